@@ -43,13 +43,13 @@ step() {
 # download lines of the go command among it, goes to the terminal. Vet is golangci-lint's, which has
 # all of what go test would look for once more.
 go_tests() {
-	counted go test -vet=off -race -json "$@"
+	plain_tests -race "$@"
 }
 
 # plain_tests is go_tests without -race, which makes arithmetic ten times as slow and has nothing to
 # find where no goroutine is started.
 plain_tests() {
-	counted go test -vet=off -json "$@"
+	counted go test -vet=off -count=1 -json "$@"
 }
 
 # counted COMMAND...: a go test -json, its tests counted one by one.
@@ -59,62 +59,14 @@ counted() {
 	[ "${codes[0]}" = 0 ] && [ "${codes[1]}" = 0 ]
 }
 
-# broker_tests PACKAGE...: tests that start real brokers, four packages at a time and four tests of one that
-# says that its tests may, since most of their time they wait. They follow programs in compressed time, which a loaded machine can disturb: a
-# test that fails is run once more, with nothing beside it, and what it says then counts. The first
-# failure stays in the output.
-broker_tests() {
-	local first=$logs/brokers.json once=$logs/brokers.counts package tests ok=0
-	: >"$once"
-	if go test -vet=off -race -json -count=1 -p 4 -parallel 4 -timeout 25m "$@" | tee "$first" | "$bin/summary" "$once"; then
-		cat "$once" >>"$counts"
-		return 0
-	fi
-	awk '{print $1, 0, $3}' "$once" >>"$counts"
-	for package in $(failed_packages "$first"); do
-		tests=$(failed_tests "$first" "$package")
-		printf '\nonce more, alone: %s %s\n' "$package" "${tests:-(all of it)}"
-		go_tests -count=1 -timeout 25m ${tests:+-run "^($tests)\$"} "$package" || ok=1
-	done
-	return $ok
-}
-
-# failed_packages JSON and failed_tests JSON PACKAGE read the output of go test -json; the tests
-# are joined for -run, and there are none where a package did not build or was cut off.
-failed_packages() {
-	grep '"Action":"fail"' "$1" | grep -v '"Test":' | sed -nE 's/.*"Package":"([^"]+)".*/\1/p' | sort -u
-}
-
-failed_tests() {
-	grep '"Action":"fail"' "$1" | grep -F "\"Package\":\"$2\"" | sed -nE 's/.*"Test":"([^"/]+)".*/\1/p' | sort -u | paste -sd '|'
-}
-
-# fuzz SECONDS DISK: every fuzz target there is for so many seconds, and those that read a broker's
-# files for DISK seconds together. An input that fails is left in the package's testdata.
+# fuzz INPUTS: runs every fuzz target on so many inputs. A failing input is left in the package's
+# testdata. The limit is a count because Go sometimes reports its own time limit as a failure.
 fuzz() {
-	local package target seconds ok=0 disk
-	disk=$(fuzz_targets | grep -c '^./collector/disk ')
+	local package target ok=0
 	while read -r package target; do
-		seconds=$1
-		[ "$package" = ./collector/disk ] && seconds=$(($2 / disk))
-		fuzz_target "$package" "$target" "$seconds" ||
-			{ fuzz_stopped_late && fuzz_target "$package" "$target" "$seconds"; } ||
-			{ cat "$logs/fuzz"; ok=1; }
-		printf '%-22s %-20s %4d s  %s\n' "$package" "$target" "$seconds" "$(grep -oE 'execs: [0-9]+' "$logs/fuzz" | tail -1)"
+		GOGC=800 go test -vet=off -run '^$' -fuzz "^$target\$" -fuzztime "${1}x" -fuzzminimizetime 1x "$package" </dev/null || ok=1
 	done < <(fuzz_targets)
 	return $ok
-}
-
-# fuzz_target PACKAGE TARGET SECONDS: an input that is merely of interest is not made smaller, which
-# would be most of a short run.
-fuzz_target() {
-	GOGC=800 go test -vet=off -run '^$' -fuzz "^$2\$" -fuzztime "${3}s" -fuzzminimizetime 1x "$1" >"$logs/fuzz" 2>&1 </dev/null
-}
-
-# fuzz_stopped_late: the last run failed for nothing but Go's own end of it, which now and then reports
-# its own deadline as a failure when a worker answers just then. No input failed, or it would be named.
-fuzz_stopped_late() {
-	grep -qx '    context deadline exceeded' "$logs/fuzz" && ! grep -qE 'Failing input|panic|hung or terminated' "$logs/fuzz"
 }
 
 # fuzz_targets lists packages and their targets.
@@ -125,7 +77,7 @@ fuzz_targets() {
 # module_tests DIR: the tests of such a module, without -race, for which its libraries would be
 # built once more; these tests start no goroutines.
 module_tests() {
-	(cd "$1" && go mod tidy -diff && go test -json ./... | "$bin/summary" "$counts")
+	(cd "$1" && go mod tidy -diff && counted go test -count=1 -json ./...)
 }
 
 # longest are the packages with brokers that take more than a minute and a half, the longest first: begun

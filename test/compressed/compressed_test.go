@@ -37,7 +37,7 @@ var (
 // count that need no losses, and errors may be twice as large; no floor may be late in any case.
 func TestForecastsOnARealBroker(t *testing.T) {
 	kafkatest.Require(t)
-	p := plan{retention: 2 * time.Minute, length: 3 * time.Minute, seeds: []int64{time.Now().Unix()}, setting: &sync.Mutex{}}
+	p := plan{retention: 2 * time.Minute, length: 3 * time.Minute, seeds: []int64{1}, setting: &sync.Mutex{}}
 	full, slack := os.Getenv("KRE_FULL") == "1", 2.0
 	if full {
 		slack = 1

@@ -1,7 +1,8 @@
 // Command summary reads the output of go test -json on standard input and prints it for people:
 // one line a package, the whole output of what failed, and every skipped test with its reason,
 // so that nothing is left out in silence. The counts are appended to the file named by the
-// argument as "passed failed skipped". It exits 1 if anything failed.
+// argument as "passed failed skipped". It exits 1 if anything failed or did not finish, or if no
+// test ran.
 package main
 
 import (

@@ -15,8 +15,10 @@ func TestSummary(t *testing.T) {
 	}{
 		"passed and skipped": {
 			in: []string{
+				`{"Action":"run","Package":"p","Test":"TestA"}`,
 				`{"Action":"output","Package":"p","Test":"TestA","Output":"=== RUN   TestA\n"}`,
 				`{"Action":"pass","Package":"p","Test":"TestA","Elapsed":0.1}`,
+				`{"Action":"run","Package":"p","Test":"TestB"}`,
 				`{"Action":"output","Package":"p","Test":"TestB","Output":"=== RUN   TestB\n"}`,
 				`{"Action":"output","Package":"p","Test":"TestB","Output":"    b_test.go:3: needs a broker\n"}`,
 				`{"Action":"skip","Package":"p","Test":"TestB","Elapsed":0}`,
@@ -27,6 +29,7 @@ func TestSummary(t *testing.T) {
 		},
 		"a failed test shows its output": {
 			in: []string{
+				`{"Action":"run","Package":"p","Test":"TestA"}`,
 				`{"Action":"output","Package":"p","Test":"TestA","Output":"    a_test.go:9: wrong\n"}`,
 				`{"Action":"fail","Package":"p","Test":"TestA","Elapsed":0.1}`,
 				`{"Action":"fail","Package":"p","Elapsed":1}`,
@@ -48,7 +51,10 @@ func TestSummary(t *testing.T) {
 			},
 			out: "p/x.go:1: undefined: y\nFAIL  p 0.0s\n", counts: "0 1 0\n", wantsFailure: true,
 		},
-		"no JSON is passed on": {in: []string{"go: no such module"}, out: "go: no such module\n", counts: "0 0 0\n"},
+		"plain text is passed on": {
+			in:  []string{"go: no such module"},
+			out: "go: no such module\n\nfailed:\nno test ran\n", counts: "0 1 0\n", wantsFailure: true,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			file := filepath.Join(t.TempDir(), "counts")

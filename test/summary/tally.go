@@ -1,9 +1,12 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
+	"slices"
 	"strings"
 )
 
@@ -16,30 +19,37 @@ type event struct {
 // name tells tests of different packages apart; "" in Test is the package as a whole.
 type name struct{ pkg, test string }
 
-// tally counts tests and keeps the output of those that have not ended.
+// tally counts test results. Whatever starts and reports no result counts as failed.
 type tally struct {
 	passed, failed, skipped int
-	output                  map[name][]string
-	failedIn                map[string]int // failed tests by package
-	skippedIn               map[string]int
-	said                    []string // by failed tests, without what programs printed
+	running                 map[name][]string // output of the tests and packages without a result yet
+	failedIn                map[string]int    // failed tests by package
+	said                    []string          // by failed tests, without what programs printed
 }
 
 func newTally() *tally {
-	return &tally{output: map[name][]string{}, failedIn: map[string]int{}, skippedIn: map[string]int{}}
+	return &tally{running: map[name][]string{}, failedIn: map[string]int{}}
 }
 
-// line takes one line of input; what is no JSON (a build error of the go command) is passed on.
+// line takes one line of input. Plain text is passed on; a damaged event is a failure.
 func (t *tally) line(out io.Writer, line string) {
 	var e event
 	if err := json.Unmarshal([]byte(line), &e); err != nil {
-		fmt.Fprint(out, line)
+		fmt.Fprintln(out, strings.TrimSuffix(line, "\n"))
+		if strings.HasPrefix(line, "{") {
+			t.fail("the output of go test is damaged")
+		}
 		return
 	}
 	n := name{e.Package, e.Test}
 	switch e.Action {
+	case "start", "run":
+		t.running[n] = nil
 	case "output":
-		t.output[n] = append(t.output[n], e.Output)
+		if _, ok := t.running[n]; !ok {
+			n.test = "" // printed after the test's result, as a panic is
+		}
+		t.running[n] = append(t.running[n], e.Output)
 	case "build-output":
 		fmt.Fprint(out, e.Output)
 	case "pass", "fail", "skip":
@@ -48,12 +58,26 @@ func (t *tally) line(out io.Writer, line string) {
 		} else {
 			t.endTest(out, e)
 		}
-		delete(t.output, n)
 	}
 }
 
+// fail counts a failure that belongs to no test.
+func (t *tally) fail(why string) {
+	t.failed++
+	t.said = append(t.said, why)
+}
+
+// unfinished lists the tests and packages without a result, sorted.
+func (t *tally) unfinished() []name {
+	return slices.SortedFunc(maps.Keys(t.running), func(a, b name) int {
+		return cmp.Or(cmp.Compare(a.pkg, b.pkg), cmp.Compare(a.test, b.test))
+	})
+}
+
 func (t *tally) endTest(out io.Writer, e event) {
-	lines := t.output[name{e.Package, e.Test}]
+	n := name{e.Package, e.Test}
+	lines := t.running[n]
+	delete(t.running, n)
 	switch e.Action {
 	case "pass":
 		t.passed++
@@ -64,7 +88,6 @@ func (t *tally) endTest(out io.Writer, e event) {
 		t.said = append(t.said, own(e, lines)...)
 	case "skip":
 		t.skipped++
-		t.skippedIn[e.Package]++
 		fmt.Fprintf(out, "left out: %s.%s: %s\n", e.Package, e.Test, reason(lines))
 	}
 }
@@ -86,8 +109,14 @@ func own(e event, lines []string) (all []string) {
 	return all
 }
 
-// last repeats what failed tests said, where it is found even in an output that was cut.
+// last fails the packages that reported no result, and repeats the messages of all failures.
 func (t *tally) last(out io.Writer) {
+	for len(t.running) > 0 {
+		t.endPackage(out, event{Action: "fail", Package: t.unfinished()[0].pkg})
+	}
+	if t.passed+t.failed+t.skipped == 0 {
+		t.fail("no test ran")
+	}
 	if len(t.said) > 0 {
 		fmt.Fprintf(out, "\nfailed:\n%s\n", strings.Join(t.said, "\n"))
 	}
@@ -103,20 +132,24 @@ func reason(lines []string) string {
 	return "no reason given"
 }
 
-// endPackage prints the package's line. A package that fails without a failed test (it did not
-// build, panicked or ran out of time) counts as one failure, and all its output is shown.
+// endPackage fails the package's unfinished tests and prints its line. A package that fails
+// without a failed test, for example because it did not build, counts as one failure.
 func (t *tally) endPackage(out io.Writer, e event) {
-	if e.Action == "skip" {
-		return // no tests
-	}
-	if e.Action == "fail" && t.failedIn[e.Package] == 0 {
-		t.failed++
-		for n, lines := range t.output {
-			if n.pkg == e.Package {
-				fmt.Fprint(out, strings.Join(lines, ""))
-			}
+	lines := t.running[name{pkg: e.Package}]
+	delete(t.running, name{pkg: e.Package})
+	for _, n := range t.unfinished() {
+		if n.pkg == e.Package {
+			t.endTest(out, event{Action: "fail", Package: n.pkg, Test: n.test})
+			t.said = append(t.said, n.pkg+"."+n.test+": did not finish")
 		}
 	}
-	word := map[string]string{"pass": "ok", "fail": "FAIL"}[e.Action]
-	fmt.Fprintf(out, "%-5s %s %.1fs\n", word, e.Package, e.Elapsed)
+	switch {
+	case e.Action == "fail" || t.failedIn[e.Package] > 0:
+		if t.failedIn[e.Package] == 0 {
+			t.failed++
+		}
+		fmt.Fprintf(out, "%sFAIL  %s %.1fs\n", strings.Join(lines, ""), e.Package, e.Elapsed)
+	case e.Action == "pass":
+		fmt.Fprintf(out, "ok    %s %.1fs\n", e.Package, e.Elapsed)
+	}
 }
