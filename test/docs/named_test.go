@@ -11,8 +11,11 @@ import (
 // namedTest is a test as the tables of docs name it: the directory of its package, a dot, its name.
 var namedTest = regexp.MustCompile("`([a-z/]+)\\.(Test[A-Za-z0-9_]+)`")
 
-// TestTablesNameTestsThatExist: each row of each table under docs names at least one test, and each
-// test that is named is there.
+// evidenceHead matches the head of a table whose last column names tests.
+var evidenceHead = regexp.MustCompile(`(?i)\| (test|real broker) \|\s*$`)
+
+// TestTablesNameTestsThatExist: each test named under docs exists, and a table with a column of tests
+// names one in every row.
 func TestTablesNameTestsThatExist(t *testing.T) {
 	files, err := filepath.Glob("../../docs/*.md")
 	if err != nil || len(files) < 2 {
@@ -23,18 +26,18 @@ func TestTablesNameTestsThatExist(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		rows := 0
+		needsTest := false
 		for line := range strings.Lines(string(text)) {
 			row := strings.HasPrefix(line, "|") && !strings.HasPrefix(line, "|---")
 			named := namedTest.FindAllStringSubmatch(line, -1)
-			if row && len(named) == 0 && rows > 0 {
+			if row && len(named) == 0 && needsTest {
 				t.Errorf("%s: no test is named in %q", file, line)
 			}
 			switch {
-			case row:
-				rows++
+			case evidenceHead.MatchString(line):
+				needsTest = true
 			case !strings.HasPrefix(line, "|"):
-				rows = 0 // the next row is the head of a table
+				needsTest = false
 			}
 			for _, name := range named {
 				if !testExists(t, name[1], name[2]) {
