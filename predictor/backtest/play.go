@@ -20,9 +20,9 @@ const workers = 2
 // played is one episode on its way to the scorer.
 type played chan *track.Track
 
-// playAll plays every episode of the chosen families and hands each on as soon as all before it
-// are played, so that little is held and the order is always the same.
-func playAll(s settings, families []sim.Family) error {
+// scoreAll plays and scores every episode of the families, and also returns the worst episodes.
+// Episodes are scored in a fixed order, so the result depends on the seed alone.
+func scoreAll(s settings, families []sim.Family) (score.Result, []gross) {
 	runtime.GOMAXPROCS(workers)
 	began := time.Now()
 	queue := make(chan played, workers)
@@ -53,7 +53,13 @@ func playAll(s settings, families []sim.Family) error {
 			fmt.Fprintf(s.log, "%v: %d episodes, now %s\n", time.Since(began).Round(time.Second), done, family)
 		}
 	}
-	result := scores.Result()
+	return scores.Result(), furthest
+}
+
+// playAll prints and publishes the scores of the families.
+func playAll(s settings, families []sim.Family) error {
+	began := time.Now()
+	result, furthest := scoreAll(s, families)
 	fmt.Fprint(s.out, report.Brief(result))
 	for _, g := range furthest {
 		fmt.Fprintln(s.out, g)
@@ -61,7 +67,7 @@ func playAll(s settings, families []sim.Family) error {
 	if err := publish(s, result); err != nil {
 		return err
 	}
-	fmt.Fprintf(s.log, "%d episodes in %v\n", done, time.Since(began).Round(time.Second))
+	fmt.Fprintf(s.log, "%d episodes in %v\n", result.Episodes, time.Since(began).Round(time.Second))
 	return kept(result)
 }
 
