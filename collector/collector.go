@@ -97,6 +97,7 @@ func (c *Collector) Poll(ctx context.Context, now func() model.Instant) *model.S
 	p := newPoll(ctx, c, now)
 	defer p.cancel()
 	p.run()
+	p.noteUnresponsive()
 	next := p.snapshot()
 	c.memory.keepOnly(next)
 	c.last.Store(next)

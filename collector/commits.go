@@ -22,7 +22,7 @@ func (p *poll) readCommits(listed map[string]listedGroup) {
 			committing = append(committing, name)
 		}
 	}
-	p.positions(p.peers, byCoordinator(listed, committing), askCommits)
+	p.positions(p.peers, byCoordinator(listed, committing), partitionFilter(nil).askCommits)
 	p.readShares(byCoordinator(listed, sharing))
 }
 
@@ -88,6 +88,7 @@ func (p *poll) applyCommits(b *peer, answer *groupCommits) {
 		return
 	}
 	g.Refused = ""
+	p.c.memory.coordinators[g.Name] = b.id
 	p.noteCommitted(answer)
 	commits := p.watchedCommits(b, g, answer)
 	if len(commits) == 0 && len(g.Offsets) > 0 && !p.c.memory.emptied[g.Name] {
@@ -170,14 +171,17 @@ func (c *commitAnswer) ofOther(t *model.Topic) bool {
 const manyGroups = 8
 
 // askCommits asks one coordinator. Older brokers take one group per request.
-func askCommits(ctx context.Context, b *peer, now func() model.Instant, groups []string) ([]groupCommits, error) {
+func (f partitionFilter) askCommits(ctx context.Context, b *peer, now func() model.Instant, groups []string) ([]groupCommits, error) {
 	if b.release.has(kmsg.OffsetFetch, manyGroups) {
-		return askManyGroups(ctx, b, now, groups)
+		return f.askManyGroups(ctx, b, now, groups)
 	}
 	requests := make([]kmsg.Request, len(groups))
 	for i, name := range groups {
 		request := kmsg.NewPtrOffsetFetchRequest()
-		request.Group, request.Topics = name, nil // all topics
+		request.Group = name
+		for topic, partitions := range f[name] {
+			request.Topics = append(request.Topics, kmsg.OffsetFetchRequestTopic{Topic: topic, Partitions: partitions})
+		}
 		requests[i] = request
 	}
 	answers, at, err := askAll[*kmsg.OffsetFetchResponse](ctx, b, now, requests)
@@ -198,11 +202,14 @@ type offsetFetch struct{ *kmsg.OffsetFetchRequest }
 // MaxVersion is the newest version that answers topic names.
 func (offsetFetch) MaxVersion() int16 { return 9 }
 
-func askManyGroups(ctx context.Context, b *peer, now func() model.Instant, groups []string) ([]groupCommits, error) {
+func (f partitionFilter) askManyGroups(ctx context.Context, b *peer, now func() model.Instant, groups []string) ([]groupCommits, error) {
 	request := kmsg.NewPtrOffsetFetchRequest()
 	for _, name := range groups {
 		g := kmsg.NewOffsetFetchRequestGroup()
-		g.Group, g.Topics = name, nil // all topics
+		g.Group = name
+		for topic, partitions := range f[name] {
+			g.Topics = append(g.Topics, kmsg.OffsetFetchRequestGroupTopic{Topic: topic, Partitions: partitions})
+		}
 		request.Groups = append(request.Groups, g)
 	}
 	answer, at, err := ask[*kmsg.OffsetFetchResponse](ctx, b, now, offsetFetch{request})

@@ -35,6 +35,9 @@ type memory struct {
 	attention model.Attention
 	startsDue map[model.PartitionKey]bool // log starts that are read whatever attention says
 
+	coordinators map[string]model.BrokerID // by group, as of its last OffsetFetch
+	unresponsive map[model.BrokerID]bool   // brokers that SampleOffsets skips
+
 	local localMemory
 
 	sizesAt    time.Time
@@ -75,6 +78,9 @@ func newMemory() memory {
 		taken:      map[string]bool{},
 		described:  map[string]description{},
 		reaches:    map[string]reaches{},
+
+		coordinators: map[string]model.BrokerID{},
+		unresponsive: map[model.BrokerID]bool{},
 	}
 }
 
@@ -100,6 +106,8 @@ func (m *memory) keepOnly(s *model.Snapshot) {
 	deleteIf(m.emptied, groupGone)
 	deleteIf(m.described, groupGone)
 	deleteIf(m.reaches, groupGone)
+	deleteIf(m.coordinators, groupGone)
+	deleteIf(m.unresponsive, brokerGone)
 }
 
 func deleteIf[K comparable, V any](m map[K]V, gone func(K) bool) {

@@ -1,0 +1,84 @@
+package collector
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"kafka-retention-exporter/model"
+)
+
+// SampleOffsets reads the log start, committed offset and high watermark of some pairs between two
+// polls, in that order: two ListOffsets per leader and one OffsetFetch per coordinator (per group before
+// Kafka 3.0). It uses the leaders and coordinators of the last poll and skips brokers that failed in it.
+// Pairs that could not be read are left out; the next poll reports the cause.
+func (c *Collector) SampleOffsets(ctx context.Context, now func() model.Instant, pairs []model.PairKey) []model.OffsetSample {
+	c.polling.Lock()
+	defer c.polling.Unlock()
+	p := newPoll(ctx, c, now)
+	defer p.cancel()
+	maps.DeleteFunc(p.peers, func(id model.BrokerID, _ *peer) bool { return c.memory.unresponsive[id] })
+	p.keys = nil
+	partitions := partitionFilter{}
+	for _, pair := range pairs {
+		if part, ok := p.before.Partitions[pair.PartitionKey]; ok {
+			p.parts[part.Key] = &part
+			partitions.add(pair)
+		}
+	}
+
+	starts := p.probe(slices.Collect(p.allAt(timeEarliest)))
+	commits := p.sampleCommits(partitions)
+	ends := p.probe(slices.Collect(p.allAt(timeLatest)))
+	p.noteUnresponsive()
+
+	samples := make([]model.OffsetSample, 0, len(pairs))
+	for _, pair := range pairs {
+		start, hasStart := starts[pair.PartitionKey].Get()
+		committed, hasCommit := commits[pair].Get()
+		end, hasEnd := ends[pair.PartitionKey].Get()
+		if hasStart && hasCommit && hasEnd && 0 <= start && start <= end {
+			at, _ := commits[pair].At()
+			samples = append(samples, model.OffsetSample{Key: pair, At: at, LogStart: start, Committed: committed, End: end})
+		}
+	}
+	return samples
+}
+
+func (p *poll) sampleCommits(partitions partitionFilter) map[model.PairKey]model.Read[model.Offset] {
+	work := map[model.BrokerID][]string{}
+	for group := range partitions {
+		if id, ok := p.c.memory.coordinators[group]; ok {
+			work[id] = append(work[id], group)
+		}
+	}
+	commits := map[model.PairKey]model.Read[model.Offset]{}
+	for _, o := range fanOut(p, work, partitions.askCommits) {
+		for _, g := range o.result {
+			for _, c := range g.commits {
+				if g.code == 0 && c.code == 0 && c.commit.Offset >= 0 {
+					commits[model.PairKey{Group: g.name, PartitionKey: c.key}] = model.ReadAt(c.commit.Offset, g.read)
+				}
+			}
+		}
+	}
+	return commits
+}
+
+// noteUnresponsive excludes the brokers that failed from sampling, until a poll reaches them again.
+func (p *poll) noteUnresponsive() {
+	for id, b := range p.peers {
+		p.c.memory.unresponsive[id] = b.failed != nil
+	}
+}
+
+// partitionFilter limits an OffsetFetch to partitions, by group and topic. A group without an entry
+// is asked for all its offsets.
+type partitionFilter map[string]map[string][]int32
+
+func (f partitionFilter) add(pair model.PairKey) {
+	if f[pair.Group] == nil {
+		f[pair.Group] = map[string][]int32{}
+	}
+	f[pair.Group][pair.Topic] = append(f[pair.Group][pair.Topic], pair.Partition)
+}

@@ -1,0 +1,77 @@
+package collector_test
+
+import (
+	"io"
+	"slices"
+	"sync/atomic"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kafka-retention-exporter/model"
+)
+
+func TestSampleOffsetsBatchesAllPairsOfABroker(t *testing.T) {
+	f := newFake(t, kfake.NumBrokers(1))
+	f.topic("orders", nil, 0, 0)
+	for partition := range int32(2) {
+		f.produce("orders", partition, 1, 2, 3, 4, 5)
+		f.commit("billing", "orders", partition, 1)
+	}
+	f.commit("audit", "orders", 1, 4)
+	c, now := newCollector(t, f.config()), clock()
+	pollWhole(t, c, now)
+	f.deleteRecords("orders", 0, 3)
+	f.commit("billing", "orders", 0, 2)
+
+	pairs := []model.PairKey{
+		{Group: "billing", PartitionKey: key("orders", 0)},
+		{Group: "audit", PartitionKey: key("orders", 1)},
+		{Group: "audit", PartitionKey: key("orders", 0)}, // no committed offset
+		{Group: "unknown", PartitionKey: key("orders", 0)},
+		{Group: "billing", PartitionKey: key("unknown", 0)},
+	}
+	var got []model.OffsetSample
+	var sent []kmsg.Key
+	for _, r := range f.watch(func() { got = c.SampleOffsets(t.Context(), now, pairs) }) {
+		sent = append(sent, r.key)
+	}
+	if want := []kmsg.Key{kmsg.ListOffsets, kmsg.OffsetFetch, kmsg.ListOffsets}; !slices.Equal(sent, want) {
+		t.Errorf("requests are %v, want %v", sent, want)
+	}
+	for i := range got {
+		got[i].At = 0
+	}
+	want := []model.OffsetSample{{Key: pairs[0], LogStart: 3, Committed: 2, End: 5}, {Key: pairs[1], Committed: 4, End: 5}}
+	if !slices.Equal(got, want) {
+		t.Errorf("samples are %+v, want %+v", got, want)
+	}
+}
+
+func TestSampleOffsetsSkipsAFailedBrokerUntilTheNextPoll(t *testing.T) {
+	f := newFake(t, kfake.NumBrokers(1))
+	f.topic("orders", nil, 0)
+	f.commit("billing", "orders", 0, 0)
+	c, now := newCollector(t, f.config()), clock()
+	pollWhole(t, c, now)
+	sample := func() int {
+		return len(c.SampleOffsets(t.Context(), now, []model.PairKey{{Group: "billing", PartitionKey: key("orders", 0)}}))
+	}
+	var recovered atomic.Bool
+	f.ControlKey(int16(kmsg.ListOffsets), func(kmsg.Request) (kmsg.Response, error, bool) {
+		f.KeepControl()
+		return nil, io.EOF, !recovered.Load()
+	})
+	if n := sample(); n != 0 {
+		t.Errorf("%d samples from a failed broker", n)
+	}
+	recovered.Store(true)
+	if sent := f.watch(func() { sample() }); len(sent) != 0 {
+		t.Errorf("%d more requests to the failed broker", len(sent))
+	}
+	pollWhole(t, c, now)
+	if n := sample(); n != 1 {
+		t.Errorf("%d samples after a good poll, want 1", n)
+	}
+}
