@@ -78,7 +78,40 @@ func (s *schedule) block(seg *segment) {
 	if overdue := s.now.Add(-partOf(age, 1-overdueBlock)); expiry(seg.stamp, age) < s.now {
 		seg.stamp = overdue
 	}
+	seg.stamp = min(seg.stamp, max(s.protection(seg.offset), s.mergeLimit(seg.offset, age)))
 	seg.next = model.Known(seg.offset + 1)
+}
+
+// mergeLimit estimates the largest timestamp that the cleaner can merge into the segment of an offset
+// before that segment expires. It is model.Forever if records yet to arrive can be merged into it.
+func (s *schedule) mergeLimit(o model.Offset, age model.Millis) model.Instant {
+	limit := model.Forever
+	idle := s.idle(s.now) || s.fleeting()
+	if idle {
+		limit = s.newest
+	}
+	// The active segment is not merged until it rolls.
+	if base, before, ok := s.rolledAfterGap(); ok && o < base.Offset && (idle || expiry(before, age) < base.Stamp.Add(s.set.SegmentMs)) {
+		limit = before
+	}
+	// A merged segment holds at most segment.bytes.
+	if size, ok := s.bytes.Size(); ok && s.set.SegmentBytes > 0 && size.Bytes > s.set.SegmentBytes {
+		full := o + model.Offset(float64(size.EndAfter-size.LogStart)*float64(s.set.SegmentBytes)/float64(size.Bytes))
+		if at, ok := s.times.Estimate(full, s.last, s.newest); ok && full < s.last {
+			limit = min(limit, at)
+		}
+	}
+	return limit
+}
+
+// rolledAfterGap returns the record that began the active segment because it came more than segment.ms
+// after all others, and the largest timestamp known before it. ok is false without such a gap.
+func (s *schedule) rolledAfterGap() (base model.Stamped, before model.Instant, ok bool) {
+	base, found := s.times.FirstSince(s.newest.Add(-s.set.SegmentMs))
+	least, most := s.times.Newest(base.Offset - 1)
+	before, known := least.Get()
+	bound, bounded := most.Get()
+	return base, before, found && known && bounded && base.Stamp.Sub(bound) > s.set.SegmentMs
 }
 
 // blockSpan is how much event time is in a block.

@@ -76,7 +76,8 @@ func (p *partition) log(key model.PartitionKey, now model.Instant) (Log, bool) {
 	if p.led {
 		l.Leader = model.Known(p.leader)
 	}
-	_, l.Sized = p.bytes.Total()
+	_, read := p.bytes.Total()
+	l.Sized = read && (start >= end || p.bytes.PerOffset() > 0)
 	l.Segments = p.segments(now, start, end)
 	l.Goes = p.goes(now, l.Segments, start)
 	return l, true
@@ -105,7 +106,7 @@ func (p *partition) segments(now model.Instant, start, end model.Offset) []model
 		bases = []model.Offset{start}
 	}
 	newest, _ := p.newest(now)
-	total, _ := p.bytes.Total()
+	total, _ := p.bytes.At(end)
 	out := make([]model.Segment, len(bases))
 	for i, base := range bases {
 		seg := model.Segment{Base: base}
@@ -155,8 +156,9 @@ func (p *partition) reader(group string, position model.Offset, now model.Instan
 	r.Before = max(0, upTo-first)
 	if from < end {
 		at, _ := p.times.Newest(from)
-		if stamp, ok := at.Get(); ok {
-			r.Lag = model.Known(max(0, now.Sub(stamp)))
+		timestamp, known := at.Get()
+		if age, dated := model.RecordAge(timestamp, now); known && dated {
+			r.Lag = model.Known(max(0, age))
 		}
 	}
 	return r

@@ -57,13 +57,15 @@ func (j *judge) nextStamp(tolerance model.Millis) model.Maybe[model.Instant] {
 	return at
 }
 
+// bytesUnread estimates the size of the unread records, of which there are some. Those written since
+// the last size reading count at the mean record size; without one the result is unknown.
 func (j *judge) bytesUnread() model.Maybe[model.Bytes] {
-	total, t := j.part.bytes.Total()
+	total, t := j.part.bytes.At(j.end)
 	upTo, u := j.part.bytes.At(j.from())
-	if !t || !u {
+	if !t || !u || j.part.bytes.PerOffset() <= 0 {
 		return model.Maybe[model.Bytes]{}
 	}
-	return model.Known(max(0, total-upTo))
+	return model.Known(max(1, total-upTo))
 }
 
 // used is the larger share of the two limits. One that is set but whose input is unknown makes

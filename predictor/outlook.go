@@ -155,10 +155,10 @@ func (p *partition) activeBytes() model.Maybe[model.Bytes] {
 // of its records, where that reaches further back than the watch; else as it was watched. Sizes are read
 // more rarely than log starts: what was deleted since the last one does not count.
 func (p *partition) byteRate() model.Maybe[float64] {
-	first, stamped := p.times.FirstPoint()
+	_, at, seen := p.volume.Last()
+	first, stamped := p.oldestDated(at)
 	total, sized := p.bytes.Total()
 	from, known := p.bytes.At(first.Offset)
-	_, at, seen := p.volume.Last()
 	if held := at.Sub(first.Stamp); stamped && sized && known && seen && total > from && held > p.volume.Span() {
 		return model.Known(float64(total-from) / float64(held) * 1000)
 	}

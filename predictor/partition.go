@@ -225,9 +225,9 @@ func (p *partition) ground(now model.Instant) (g ground, ok bool) {
 	}, true
 }
 
-// newest is the newest stamp in the log as nearly as it is known: while records keep coming it
-// runs with the clock, else it is where the answers put it.
-func (p *partition) newest(now model.Instant) (model.Instant, bool) {
+// newestIfLive estimates the largest timestamp in a log that is being written: the latest that
+// lookups and arrivals allow.
+func (p *partition) newestIfLive(now model.Instant) (model.Instant, bool) {
 	end, ok := p.end.Get()
 	if !ok {
 		return 0, false

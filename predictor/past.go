@@ -53,9 +53,9 @@ func (p *partition) notePast(set model.Settings) {
 // readPast begins one with what the log itself tells of the time before the watch.
 func (p *partition) readPast(set model.Settings) *past {
 	began, total, _ := p.volume.First()
-	oldest, known := p.times.FirstPoint()
+	oldest, known := p.oldestDated(began)
 	from := began
-	if known && oldest.Stamp < began {
+	if known {
 		from = oldest.Stamp
 	}
 	held := max(p.history(set), began.Sub(from))

@@ -10,12 +10,36 @@ func usualRate(g *model.Growth, window model.Millis) (perMs float64, ok bool) {
 	return g.Rate(window)
 }
 
-// idle tells that nothing arrives any more. At the first look only the stamps can tell.
+// idle reports whether no more records are expected. Expecting records postpones the expiry of the
+// active segment, so it needs evidence: two arrivals, or one with a current timestamp. The first
+// poll cannot show an arrival and goes by the timestamp alone.
 func (p *partition) idle(now model.Instant) bool {
-	if newest, ok := p.newest(now); ok && p.ends.Span() == 0 {
-		return now.Sub(newest) > 3*p.poll
+	patience := 3 * p.poll
+	if _, arrived := p.ends.Rose(); !arrived && p.ends.Span() > 0 || p.ends.Idle(now, patience) {
+		return true
 	}
-	return p.ends.Idle(now, 3*p.poll)
+	if _, repeated := p.ends.Every(); repeated {
+		return false
+	}
+	newest, ok := p.newestIfLive(now)
+	return ok && now.Sub(newest) > patience
+}
+
+// newest estimates the largest timestamp in the log. For an idle log it is the largest that a lookup
+// returned, so that an unfinished search never makes a forecast late.
+func (p *partition) newest(now model.Instant) (model.Instant, bool) {
+	end, _ := p.end.Get()
+	if found, bound := p.times.Newest(end - 1); bound.IsKnown() && p.ends.Span() > 0 && p.idle(now) {
+		return found.Get()
+	}
+	return p.newestIfLive(now)
+}
+
+// oldestDated returns the oldest known record, if its timestamp is a real time before now.
+func (p *partition) oldestDated(now model.Instant) (model.Stamped, bool) {
+	first, known := p.times.FirstPoint()
+	age, dated := model.RecordAge(first.Stamp, now)
+	return first, known && dated && age > 0
 }
 
 // horizon is the window of "what comes usually": a quarter of the retention in force, and no
@@ -33,8 +57,8 @@ func (p *partition) horizon() model.Millis {
 // by its records' own stamps: the only clock of what came before the watch.
 func (p *partition) earlierRate(now model.Instant) model.Maybe[float64] {
 	size, ok := p.bytes.Size()
-	first, known := p.times.FirstPoint()
-	if !ok || !known || size.Bytes <= 0 || first.Stamp >= now {
+	first, known := p.oldestDated(now)
+	if !ok || !known || size.Bytes <= 0 {
 		return model.Maybe[float64]{}
 	}
 	return model.Known(float64(size.Bytes) / float64(now.Sub(first.Stamp)))
@@ -43,8 +67,8 @@ func (p *partition) earlierRate(now model.Instant) model.Maybe[float64] {
 // earlierOffsets is that rate in offsets.
 func (s *schedule) earlierOffsets() model.Maybe[float64] {
 	start, ok := s.start.Get()
-	first, known := s.times.FirstPoint()
-	if !ok || !known || start >= s.last || first.Stamp >= s.now {
+	first, known := s.oldestDated(s.now)
+	if !ok || !known || start >= s.last {
 		return model.Maybe[float64]{}
 	}
 	return model.Known(float64(s.last-start) / float64(s.now.Sub(first.Stamp)))

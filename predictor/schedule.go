@@ -175,6 +175,9 @@ func (s *schedule) deadline(o model.Offset) (deadline, bool) {
 	}
 	seg := s.segment(min(s.index(o), s.segments-1), o)
 	d := deadline{due: at.at, lo: at.at, hi: at.at, rule: at.rule, other: at.other, closed: seg.next.IsKnown()}
+	if s.compacts() && seg.stamp >= s.newest {
+		d.closed = false // the cleaner may still merge new records into it
+	}
 	s.bound(&d, seg)
 	return d, true
 }

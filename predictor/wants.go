@@ -164,7 +164,8 @@ func (p *partition) bisect(w want, polled model.Instant) (model.Instant, bool) {
 	}
 	hi, bounded := below.Get()
 	if !bounded {
-		if ago := polled.Sub(p.capped); ago > 0 && ago <= min(w.tolerance, cappedPolls*p.poll) {
+		_, repeated := p.ends.Every() // a first arrival has no earlier one to resemble
+		if ago := polled.Sub(p.capped); repeated && ago > 0 && ago <= min(w.tolerance, cappedPolls*p.poll) {
 			return 0, false
 		}
 		switch late := polled.Add(tolerance - p.late); {
