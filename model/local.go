@@ -17,6 +17,8 @@ type LocalReplica struct {
 	HighWatermark Maybe[Offset]
 	// Below is what was right below the log start.
 	Below Below
+	// Tail is how the log ends. It is unknown while the log grows.
+	Tail Maybe[Tail]
 	// Differs is set where the files are not as brokers answer, for longer than the skew of one poll.
 	Differs Maybe[Difference]
 	// Deleted is the bytes of segments that have left the log and wait to be unlinked.
@@ -28,6 +30,11 @@ type LocalReplica struct {
 type Below struct {
 	Start  Offset
 	Marker Maybe[bool]
+}
+
+// Tail is the end of a log: offsets in [RecordsEnd, End) are transaction markers or aborted records.
+type Tail struct {
+	RecordsEnd, End Offset
 }
 
 // Difference is what the files show of a replica, and what its leader told of the partition.

@@ -8,6 +8,9 @@ import "kafka-retention-exporter/model"
 type Forecast struct {
 	Key   model.PairKey
 	State model.Maybe[State]
+	// Status is the kind of pair; Assess gives its urgency. Unconsumed is set unless Status.Expected().
+	Status     Status
+	Unconsumed Unconsumed
 	// Reason is known exactly where Loss is not.
 	Reason model.Maybe[Reason]
 
@@ -34,8 +37,8 @@ type Forecast struct {
 	// at the end.
 	ExpiredUnread model.Maybe[model.Offset]
 
-	// Unsubscribed is that the group has members, and none of them subscribes to the topic: it has left it, and
-	// what it has not read there it does not miss.
+	// Unsubscribed is that the group has members, and none of them subscribes to the topic. Unlike StatusLeft, it ends
+	// when the group has no members.
 	Unsubscribed bool
 
 	// LostOffsets counts what was deleted unread since this process started.
@@ -67,6 +70,7 @@ type Inputs struct {
 	SegmentBase   model.Maybe[model.Offset] // believed base of the segment that holds the position
 	SegmentEnd    model.Maybe[model.Offset] // believed base of the one after it
 	GroupState    string
+	GroupKind     model.GroupKind
 	Leader        model.Maybe[model.BrokerID]
 }
 

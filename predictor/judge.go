@@ -49,11 +49,11 @@ func (p *Predictor) forecast(f *Forecast, g *model.Group, q *pair) {
 	if !ok || q.absent {
 		reason := unknownPosition(g, q)
 		if f.Reason = model.Known(reason); reason == ExpiredPosition && g.Kind != model.KindExternal {
-			f.ExpiredUnread = part.unread(position)
+			f.ExpiredUnread = part.unread(q.remainder.skip(position))
 		}
 		return
 	}
-	j := judge{group: g, pair: q, part: part, now: now, cfg: p.cfg, position: position, plan: &p.plan, times: 1}
+	j := judge{group: g, pair: q, part: part, now: now, cfg: p.cfg, position: q.remainder.skip(position), plan: &p.plan, times: 1}
 	if told, ok := q.told(); ok {
 		f.Position = model.Known(told)
 	}
@@ -102,7 +102,7 @@ func (j *judge) bind() (Reason, bool) {
 		return Unreadable, false
 	}
 	j.start, j.end = start, end
-	if _, stuck := j.pair.stuck.Get(); stuck {
+	if j.pair.stuck.IsKnown() {
 		return Recreated, false
 	}
 	if j.pair.beyond >= 2 {

@@ -24,6 +24,9 @@ type PairMemory struct {
 	Pace *PaceMemory `json:"m,omitempty"`
 	// Share is of share groups: where one was told to start, and what was counted since it was whole.
 	Share *ShareMemory `json:"h,omitempty"`
+	// Activity and Remainder decide the pair's Status.
+	Activity  Activity   `json:"y,omitzero"`
+	Remainder *Remainder `json:"z,omitempty"`
 }
 
 // ShareMemory is what a share group adds to a PairMemory, whose Position it has finished up to.
@@ -63,6 +66,7 @@ func (q *pair) memory(key model.PairKey, now model.Instant) PairMemory {
 	m := PairMemory{
 		Group: key.Group, Topic: key.Topic, Partition: key.Partition, ID: q.topic,
 		Lost: q.loss.offsets, Counted: q.loss.counted, LostAt: q.loss.at, LastLost: q.loss.last, Pace: q.pace.memory(),
+		Activity: q.activity, Remainder: q.remainder.clone(),
 	}
 	m.Position, _ = q.position.Get()
 	at, _ := q.position.At()
@@ -112,7 +116,7 @@ func (p *pace) memory() *PaceMemory {
 // committed meanwhile: seen stays false, so that no clock of expiry starts with that.
 func (q *pair) recall(m PairMemory, at model.Instant) {
 	at = at.Add(-m.Ago)
-	q.topic = m.ID
+	q.topic, q.activity, q.remainder = m.ID, m.Activity, m.Remainder.clone()
 	q.position = model.ReadAt(m.Position, at)
 	q.loss = lossCount{offsets: max(0, m.Lost), counted: max(0, m.Counted), started: true, at: m.LostAt, last: max(0, m.LastLost)}
 	if m.Share != nil {

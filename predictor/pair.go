@@ -12,41 +12,49 @@ type pair struct {
 	beyond   int32 // polls running with the position above the end
 	position model.Read[model.Offset]
 	loss     lossCount
-	// stuck is the position that was committed before the topic was created again.
-	stuck model.Maybe[model.Offset]
-	pace  pace
+	pace     pace
 	// commit is the last one seen, and committedAfter an instant after which it was made.
 	commit         keptCommit
 	committedAfter model.Maybe[model.Instant]
-	sharing        *sharing // of share groups
+	sharing        *sharing   // of share groups
+	remainder      *Remainder // nil for most pairs
+	// stuck is set while the offset is the one committed before the topic was created again.
+	stuck    model.Maybe[struct{}]
+	activity Activity
 }
 
 // observe takes in the position of one poll, and then what the log start did to it.
 // before is when the group's offsets were answered the time before.
-func (q *pair) observe(s *model.Snapshot, part *partition, kind model.GroupKind, r model.Read[model.Commit], before model.Maybe[model.Instant]) {
+func (q *pair) observe(s *model.Snapshot, part *partition, g *model.Group, r model.Read[model.Commit], before model.Maybe[model.Instant]) {
 	q.follow(part, s.At)
 	commit, ok := r.FreshSince(s.Started)
 	if !ok {
 		return
 	}
 	at, _ := r.At()
-	if old, had := q.stuck.Get(); had && old != commit.Offset {
-		q.stuck = model.Maybe[model.Offset]{}
+	if old, _ := q.position.Get(); old != commit.Offset {
+		q.stuck = model.Maybe[struct{}]{}
 	}
 	q.noteCommit(commit, before)
 	q.absent, q.seen = false, true
 	position := commit.Offset
-	if kind == model.KindShare {
+	if g.Kind == model.KindShare {
 		position = q.share(commit, part)
 	} else {
 		q.sharing = nil
 	}
+	q.activity.observeCommit(g, q.position, position)
+	q.observeRemainder(g, part, position, at)
 	q.position = model.ReadAt(position, at)
 	if end, ok := part.end.Get(); ok {
 		q.noteEnd(position, end)
 		q.notePace(at, position, end, part)
 	}
-	q.noteLoss(s, part, position)
+	first := !q.loss.started
+	q.noteLoss(s, part, q.remainder.skip(position))
+	if first {
+		q.activity.FoundLost = q.activity.Inactive && q.isLost()
+	}
 }
 
 // noteLoss holds the position against the log start. One that rests may have moved since: a
@@ -77,13 +85,13 @@ func (q *pair) follow(part *partition, now model.Instant) {
 	old := part.replaced
 	if position, ok := q.position.Get(); ok && old != nil && old.id == q.topic {
 		if q.sharing == nil && !q.absent {
-			q.stuck = model.Known(position)
+			q.stuck = model.Known(struct{}{})
 		} else if n, counted := q.commit.all().Unfinished.Get(); counted {
 			position = max(position, old.end-n)
 		}
-		q.loss.replace(position, *old, now)
+		q.loss.replace(q.remainder.skip(position), *old, now)
 	}
-	q.topic, q.beyond, q.sharing = part.id, 0, nil
+	q.topic, q.beyond, q.sharing, q.remainder = part.id, 0, nil, nil
 	q.pace = pace{}
 }
 
@@ -108,7 +116,7 @@ func (q *pair) notePace(at model.Instant, position, end model.Offset, part *part
 		q.noteSpell(at, position, part)
 		q.pace.observe(at, position, part.poll, q.patience(at, part))
 	}
-	lag := end - max(position, start)
+	lag := end - max(q.remainder.skip(position), start)
 	if lag <= 0 {
 		q.pace.idle()
 	}
@@ -146,7 +154,7 @@ func (q *pair) patience(at model.Instant, part *partition) model.Millis {
 	}
 	keeps := min(part.retention(at), 1<<40)
 	if !ok {
-		return max(4*part.poll, q.coldPatience(part, keeps))
+		return max(4*part.poll, q.coldPatience(part, keeps)-q.idleBeforeStart(part))
 	}
 	return max(4*part.poll, min(usual, keeps/2))
 }
@@ -164,10 +172,22 @@ func (q *pair) coldPatience(part *partition, keeps model.Millis) model.Millis {
 	return keeps / 288
 }
 
+// idleBeforeStart returns how long the log had been idle when an inactive group was first seen. That time counts towards
+// the stall timeout: the group could have read to the end in it.
+func (q *pair) idleBeforeStart(part *partition) model.Millis {
+	end, _ := part.end.Get()
+	_, bound := part.times.Newest(end - 1)
+	_, written := part.ends.Rose()
+	if newest, ok := bound.Get(); ok && q.activity.Inactive && !written {
+		return max(0, q.pace.lively.Sub(newest))
+	}
+	return 0
+}
+
 // missing takes in that the coordinator answered and has no position for the pair: the next one is of the log that
 // is there now, whatever its offset.
 func (q *pair) missing() {
-	q.absent, q.stuck = q.seen, model.Maybe[model.Offset]{}
+	q.absent, q.stuck = q.seen, model.Maybe[struct{}]{}
 }
 
 // lossCount counts offsets that were deleted before the group read them. Its instants are 0 where there is none: what else

@@ -91,17 +91,20 @@ func (p *Predictor) observePartitions(s, old *model.Snapshot) {
 }
 
 func (p *Predictor) observeGroups(s *model.Snapshot) {
+	var activity groupActivity
 	for name, g := range s.Groups {
 		for key, commit := range g.Offsets {
 			if part := p.partitions[key]; part != nil {
 				q := p.pair(model.PairKey{Group: name, PartitionKey: key})
 				q.learn(part, g.Earlier[key], s.Started)
-				q.observe(s, part, g.Kind, commit, p.tenures[name].before)
+				q.observe(s, part, &g, commit, p.tenures[name].before)
+				activity.add(q, part)
 				if g.State == "Empty" {
 					q.pace.leave()
 				}
 			}
 		}
+		activity.apply(&g)
 	}
 	for key, q := range p.pairs {
 		if _, has := s.Groups[key.Group].Offsets[key.PartitionKey]; !has {
@@ -161,6 +164,7 @@ func (p *Predictor) Report(now model.Instant) *Report {
 		for ; len(rest) > 0 && who.entries[rest[0]].part == part; rest = rest[1:] {
 			e := who.entries[rest[0]]
 			p.forecast(&r.Pairs[rest[0]], &who.groups[e.group], e.pair)
+			p.classify(&r.Pairs[rest[0]], &who.groups[e.group], e.pair)
 		}
 		r.Partitions[part.key] = part.outlook(&p.plan)
 	}

@@ -55,6 +55,9 @@ func (p *Predictor) aim() {
 		}
 		start, _ := part.start.Get()
 		part.targets = append(part.targets, max(start, position))
+		if next := q.noRecordsBelow(position); next > max(start, position) {
+			part.targets = append(part.targets, next)
+		}
 	}
 	for _, part := range p.partitions {
 		part.reach(&p.plan.survey)

@@ -141,11 +141,11 @@ func (p *Predictor) gather(parts ...*partition) {
 }
 
 // expired lists, by group, where one had a position in this topic before it vanished. Those of share
-// groups only go when somebody takes them away.
+// groups only go when somebody takes them away. Offsets that the group no longer used are not missed.
 func (p *Predictor) expired() map[string][]*partition {
 	var out map[string][]*partition
 	for key, q := range p.pairs {
-		if !q.absent || p.snapshot.Groups[key.Group].Kind == model.KindShare {
+		if !q.absent || q.activity.Abandoned || q.activity.Left || p.snapshot.Groups[key.Group].Kind == model.KindShare {
 			continue
 		}
 		part := p.partitions[key.PartitionKey]

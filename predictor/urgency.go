@@ -1,0 +1,114 @@
+package predictor
+
+import "kafka-retention-exporter/model"
+
+// Urgency is how soon a pair needs an operator. It matches the severity of the default alert rules, without their delays.
+type Urgency int
+
+// The urgencies, the highest first.
+const (
+	UrgencyLost     Urgency = iota + 1 // records were lost: a page
+	UrgencyCritical                    // a loss is near: a page
+	UrgencyWarning                     // a warning
+	UrgencyLater                       // a loss is forecast, beyond the warning horizon
+	UrgencyUnknown                     // there is no forecast
+	UrgencySafe                        // no loss is in sight
+)
+
+var urgencyWords = [...]string{
+	UrgencyLost: "lost", UrgencyCritical: "critical", UrgencyWarning: "warning",
+	UrgencyLater: "later", UrgencyUnknown: "unknown", UrgencySafe: "safe",
+}
+
+// String returns the value of the JSON field.
+func (u Urgency) String() string { return word(urgencyWords[:], int(u)) }
+
+// Urgencies lists every urgency, the highest first.
+func Urgencies() []Urgency { return list[Urgency](len(urgencyWords)) }
+
+// Thresholds of the default alert rules. A horizon is the duration, or the retention over the divisor if that is shorter.
+const (
+	warnHorizon, warnDivisor = model.Millis(24 * 3_600_000), 2
+	pageHorizon, pageDivisor = model.Millis(4 * 3_600_000), 6
+	warnUsedRatio            = 0.5
+	recentLoss               = model.Millis(15 * 60_000)
+)
+
+// A healthy consumer can be this far behind between two commits. The age is the default of max.poll.interval.ms.
+const (
+	commitLagAge   = model.Millis(5 * 60_000)
+	commitLagRatio = 0.1
+)
+
+// Assessment is the verdict on a pair that check, the JSON API and the status page share.
+type Assessment struct {
+	Urgency Urgency
+	// Deadline is when unread offsets are or were deleted; model.Forever if no loss is in sight.
+	Deadline model.Maybe[model.Instant]
+	// Deleted is set if the log start has passed the pair, at Deadline.
+	Deleted bool
+	// IfStopped is set if the consumption rate is unknown and Deadline assumes that the group reads nothing.
+	IfStopped bool
+}
+
+// Assess returns the verdict at now. It uses only exported fields, so it follows when stale values are withdrawn.
+func (f *Forecast) Assess(now model.Instant) Assessment {
+	a := Assessment{Deadline: f.Loss, Deleted: f.State == model.Known(Lost)}
+	switch {
+	case !f.Status.Expected():
+		a.Deadline, a.Deleted = f.Unconsumed.Deadline, f.Unconsumed.Deleted
+	case f.Loss.IsKnown() || !f.Stopped.IsKnown():
+	case f.Stopped == infinite() || f.barelyBehind(now):
+		a.Deadline = infinite()
+	default:
+		a.Deadline, a.IfStopped = f.Stopped, true
+	}
+	a.Urgency = f.urgency(a, now)
+	return a
+}
+
+func (f *Forecast) urgency(a Assessment, now model.Instant) Urgency {
+	deadline, known := a.Deadline.Get()
+	within := func(horizon, divisor model.Millis) bool {
+		if retention, limited := f.Inputs.Lifetime.Get(); limited {
+			horizon = min(horizon, retention/divisor)
+		}
+		return known && deadline <= now.Add(horizon)
+	}
+	lastLost, hasLost := f.LastLost.Get()
+	expected := f.Status.Expected()
+	oneOffset := valueOr(f.Lag, 0) == 1 // it may be a transaction marker
+	onSchedule := f.State == model.Known(Batch) && deadline == model.Forever
+	switch {
+	case expected && a.Deleted, hasLost && now.Sub(lastLost) < recentLoss && !f.Status.Retired():
+		return UrgencyLost
+	case expected && !a.IfStopped && !oneOffset && within(pageHorizon, pageDivisor):
+		return UrgencyCritical
+	case within(warnHorizon, warnDivisor), expected && !onSchedule && valueOr(f.Used, 0) > warnUsedRatio:
+		return UrgencyWarning
+	case !known || a.IfStopped:
+		return UrgencyUnknown
+	case deadline != model.Forever:
+		return UrgencyLater
+	}
+	return UrgencySafe
+}
+
+// barelyBehind reports whether the lag is what a healthy consumer has between two commits.
+func (f *Forecast) barelyBehind(now model.Instant) bool {
+	return valueOr(f.Used, 1) < commitLagRatio && now.Sub(valueOr(f.NextStamp, now)) <= commitLagAge
+}
+
+// Missing returns why a pair that may have unread records has no forecast. ok is false if it has one or needs none.
+// Expired offsets are reported through ExpiredUnread instead.
+func (f *Forecast) Missing(now model.Instant) (reason Reason, ok bool) {
+	reason, ok = f.Reason.Get()
+	if !ok || f.ExpiredUnread.IsKnown() {
+		return 0, false
+	}
+	if a := f.Assess(now); a.Deadline.IsKnown() && !a.IfStopped {
+		return 0, false
+	}
+	emptyLog := f.Inputs.End.IsKnown() && f.Inputs.End == f.Inputs.LogStart
+	return reason, reason == SingleOffsetGap || !emptyLog && valueOr(f.Lag, 1) > 0
+}
