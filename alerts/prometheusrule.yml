@@ -60,6 +60,16 @@ spec:
             description: 'The exporter{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }} watches no consumer group: there are none, its filters let none through, or it may not describe them. As long as that is so, nobody is told when one loses records.'
             runbook_url: https://github.com/kafka-retention-exporter/kafka-retention-exporter/blob/main/alerts/runbooks/KafkaRetentionNothingWatched.md
             summary: The exporter reaches the Kafka cluster, and sees no consumer group to watch.
+        - alert: KafkaRetentionStateFileNotWritten
+          expr: max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_state_file_write_failing) == 1
+          for: 15m
+          keep_firing_for: 5m
+          labels:
+            severity: warning
+          annotations:
+            description: An exporter{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }} cannot write its state file; its log names the cause. A restart would lose the loss counts and history collected since the last write.
+            runbook_url: https://github.com/kafka-retention-exporter/kafka-retention-exporter/blob/main/alerts/runbooks/KafkaRetentionStateFileNotWritten.md
+            summary: The exporter cannot write its state file.
         - alert: KafkaRetentionClustersMixed
           expr: count by (job, kafka_cluster) (count by (job, kafka_cluster, cluster_id) (kafka_retention_cluster_info)) > 1
           for: 10m

@@ -8,6 +8,7 @@ func exporterRules() []rule {
 		exporterDown(),
 		pollStale(),
 		nothingWatched(),
+		stateFileNotWritten(),
 		{
 			alert: "KafkaRetentionClustersMixed", severity: Warning, scope: scopeOther,
 			// Rules and lookups keep every label of the target, but people are told of this one only, and inhibition has to name
@@ -71,6 +72,20 @@ func pollStale() rule {
 		summary: "The exporter answers, but does not reach the Kafka cluster.",
 		description: "The exporter{{ with $labels.broker }} beside broker {{ . }}{{ end }}" + clusterText + " {{ if $labels.broker }}does not reach the cluster, and no other one watches the partitions that this broker leads{{ else if gt $value 0.0 }}last read the cluster " + leftText + " ago{{ else }}has not read the cluster since it started{{ end }}. " +
 			"Its forecasts are withdrawn as they become stale; nobody is told when consumer groups lose records.",
+	}
+}
+
+// stateFileNotWritten fires if the writes of any replica fail.
+func stateFileNotWritten() rule {
+	return rule{
+		alert: "KafkaRetentionStateFileNotWritten", severity: Warning, scope: scopeOther,
+		expr: func(term) string {
+			return "max without (" + replica + ") (kafka_retention_state_file_write_failing) == 1"
+		},
+		wait: 15 * time.Minute, linger: 5 * time.Minute,
+		summary: "The exporter cannot write its state file.",
+		description: "An exporter" + clusterText + " cannot write its state file; its log names the cause. " +
+			"A restart would lose the loss counts and history collected since the last write.",
 	}
 }
 

@@ -79,7 +79,7 @@ type Runtime struct {
 }
 
 // Start begins to poll. A cluster that cannot be reached is no error: it shows in the metrics and
-// in the log. The error is what Validate finds.
+// in the log. The error is what Validate finds. A nil logger is slog.Default().
 func Start(c Config, logger *slog.Logger) (*Runtime, error) {
 	if err := c.Validate(); err != nil {
 		return nil, fmt.Errorf("check configuration: %w", err)

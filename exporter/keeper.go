@@ -4,7 +4,6 @@ import (
 	"errors"
 	"io/fs"
 	"log/slog"
-	"sync"
 
 	"kafka-retention-exporter/memory"
 	"kafka-retention-exporter/model"
@@ -25,14 +24,14 @@ type keeper struct {
 	damage  memory.Damage
 	missing bool // there was nothing to recall
 	opened  bool // that is over
-	refused bool // it is not ours to overwrite
 	kept    model.Instant
 	losses  losses // as of the last memory that was written
 
-	saving sync.WaitGroup
-	mu     sync.Mutex
-	busy   bool
-	failed bool // the last time, so that it is said once
+	writer *stateWriter
+}
+
+func newKeeper(path string, logger *slog.Logger) keeper {
+	return keeper{path: path, logger: logger, writer: &stateWriter{path: path, logger: logger}}
 }
 
 // losses sums up what must not be forgotten.
@@ -61,7 +60,7 @@ func (k *keeper) load() {
 	k.missing = err != nil
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		// Whoever may read it, or can once the disk is well, finds it as it was.
-		k.refused = true
+		k.writer.found(fileProtected)
 		k.logger.Warn("State file neither used nor overwritten", "file", k.path, "err", err)
 	}
 }
@@ -76,8 +75,12 @@ func (k *keeper) recall(p Predictor, cluster string) {
 	switch {
 	case k.missing:
 		return
-	case m.Cluster != cluster && !damage.Header:
-		k.refused = true
+	case damage.Header:
+		k.writer.found(fileDamaged)
+		k.logger.Warn("State file has no usable header: starting a new one", "file", k.path)
+		return
+	case m.Cluster != cluster:
+		k.writer.found(fileProtected)
 		k.logger.Warn("State file is of another cluster: neither used nor overwritten", "file", k.path, "cluster_id", m.Cluster, "want", cluster)
 		return
 	case damage.Any():
@@ -92,41 +95,27 @@ func (k *keeper) keep(p Predictor, report *predictor.Report) {
 		return
 	}
 	lost := lossesOf(report)
-	if lost == k.losses && k.kept > 0 && report.At.Sub(k.kept) < keepEvery || !k.begin() {
-		return
+	due := lost != k.losses || k.kept == 0 || report.At.Sub(k.kept) >= keepEvery || k.writer.failing()
+	if due && k.writer.start(p) {
+		k.kept, k.losses = report.At, lost
 	}
-	k.kept, k.losses = report.At, lost
-	m := p.Memory()
-	k.saving.Go(func() { k.end(memory.Save(k.path, m)) })
 }
 
-// close writes down the last of it.
+// close writes the final state.
 func (k *keeper) close(p Predictor) {
-	k.saving.Wait()
-	if k.keeps() && k.kept > 0 && k.begin() {
-		k.end(memory.Save(k.path, p.Memory()))
+	k.writer.wait()
+	if k.keeps() && k.kept > 0 {
+		k.writer.start(p)
+		k.writer.wait()
 	}
 }
 
-func (k *keeper) keeps() bool { return k.path != "" && k.opened && !k.refused }
+func (k *keeper) keeps() bool { return k.path != "" && k.opened }
 
-// begin tells whether a file may be written now: one at a time.
-func (k *keeper) begin() bool {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if k.busy {
-		return false
+// failing reports whether writes fail; unknown without a state file.
+func (k *keeper) failing() model.Maybe[bool] {
+	if k.path == "" {
+		return model.Maybe[bool]{}
 	}
-	k.busy = true
-	return true
-}
-
-func (k *keeper) end(err error) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	k.busy = false
-	if err != nil && !k.failed {
-		k.logger.Warn("State file not written", "err", err)
-	}
-	k.failed = err != nil
+	return model.Known(k.writer.failing())
 }

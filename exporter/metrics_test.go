@@ -64,6 +64,7 @@ func TestPedanticRegistryAndLinterAreContent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t, 30*time.Second, time.Now, variedCluster)
 		r.predictor.report = variedReport
+		r.build(exporter.Config{PollInterval: 30 * time.Second, SizesEvery: 10 * time.Minute, StateFile: t.TempDir() + "/state"}, time.Now)
 		r.start()
 		synctest.Wait()
 		registry := prometheus.NewPedanticRegistry()

@@ -1,6 +1,7 @@
 package exporter
 
 import (
+	"errors"
 	"fmt"
 	"log/slog"
 	"sync"
@@ -28,15 +29,24 @@ type Runtime struct {
 	pages    pages
 }
 
-// New makes a Runtime that has not polled yet. The clock is time.Now outside of tests.
+// New makes a Runtime that has not polled yet. A nil clock is time.Now, a nil logger slog.Default().
 func New(cfg Config, source Source, p Predictor, clock func() time.Time, logger *slog.Logger) (*Runtime, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, fmt.Errorf("check poll interval: %w", err)
 	}
+	if source == nil || p == nil {
+		return nil, errors.New("source and predictor must not be nil")
+	}
+	if clock == nil {
+		clock = time.Now
+	}
+	if logger == nil {
+		logger = slog.Default()
+	}
 	r := &Runtime{
 		cfg: cfg, source: source, predictor: &guarded{p: p}, clock: clock, began: time.Now(),
 		log: newProblemLog(logger), duration: newDurations(),
-		keeper: keeper{path: cfg.StateFile, logger: logger},
+		keeper: newKeeper(cfg.StateFile, logger),
 	}
 	r.current.Store(newState())
 	r.markProgress()

@@ -17,6 +17,8 @@ var (
 		"Polls in which this stage was incomplete, at most one per stage and poll.", "stage")
 	requestsTotal = counter("kafka_requests_total",
 		"Requests sent to brokers, by API.", "api")
+	stateFileFailing = gauge("state_file_write_failing",
+		"1 while the state file cannot be written, else 0. Absent without --state.file.")
 	forecastsUnknown = gauge("forecasts_unknown",
 		"Pairs without a loss instant, by reason; a group whose partitions cannot be known counts once.", "reason")
 )
@@ -28,7 +30,7 @@ const (
 )
 
 func selfFamilies() []*family {
-	return []*family{lastPoll, pollsTotal, pollFailures, requestsTotal, forecastsUnknown}
+	return []*family{lastPoll, pollsTotal, pollFailures, requestsTotal, stateFileFailing, forecastsUnknown}
 }
 
 // self sends what the exporter counts about itself.
@@ -37,6 +39,9 @@ func (v *view) self(out samples) {
 		out.instant(lastPoll, model.Known(at), nil)
 	}
 	out.number(pollsTotal, float64(v.polls), nil)
+	if failing, ok := v.stateFileFailing.Get(); ok {
+		out.number(stateFileFailing, bit(failing), nil)
+	}
 	for stage, n := range ordered(v.failures) {
 		out.number(pollFailures, float64(n), labelled("stage", string(stage)))
 	}

@@ -25,6 +25,8 @@ type state struct {
 	cut      map[model.PairKey]bool // without series of their own (limit.go)
 	failures map[model.Stage]int64
 	requests map[string]int64
+
+	stateFileFailing model.Maybe[bool] // unknown without a state file
 }
 
 // knownAPIs are the requests that a poll can need; each is counted from 0 on.

@@ -13,6 +13,9 @@
 // are not known are passed over. A file of a later version is not read at all; one of an earlier
 // version is: a field that it lacks is as if it had not been learned.
 //
+// A file without a usable first line has Damage.Header if it holds no data or is recognisably a state
+// file; SetAside keeps it under another name. Any other file is ErrForeign and must not be replaced.
+//
 // A file is written beside the old one, forced to the disk and then renamed over it: there is
 // always a whole one, the old or the new.
 package memory

@@ -124,9 +124,6 @@ func TestTornFiles(t *testing.T) {
 	lines := bytes.Count(whole, []byte("\n"))
 	for n := range len(whole) - 1 {
 		m, damage, err := memory.Decode(bytes.NewReader(whole[:n]))
-		if errors.Is(err, memory.ErrForeign) && n < bytes.IndexByte(whole, '\n') && n > 0 {
-			continue // not even the first line is there
-		}
 		if err != nil || !damage.Any() {
 			t.Fatalf("cut off at %d of %d: damage %+v, %v", n, len(whole), damage, err)
 		}

@@ -33,6 +33,7 @@ const maxLine = 1 << 20
 func Decode(from io.Reader) (m predictor.Memory, d Damage, err error) {
 	lines := bufio.NewScanner(from)
 	lines.Buffer(make([]byte, 0, 1<<16), maxLine)
+	lines.Split(scanLines)
 	d.Torn = true
 	first, err := readHeader(lines)
 	switch {
@@ -64,29 +65,6 @@ func Decode(from io.Reader) (m predictor.Memory, d Damage, err error) {
 		return m, d, nil
 	}
 	return m, d, lines.Err()
-}
-
-// errDamaged is of a file of ours whose first line is none.
-var errDamaged = errors.New("the first line is damaged")
-
-// readHeader reads the first line. Where that is damaged, the next one tells whose file it is.
-func readHeader(lines *bufio.Scanner) (first header, err error) {
-	if !lines.Scan() { // an empty file holds nothing of anyone's
-		return first, errors.Join(errDamaged, lines.Err())
-	}
-	if json.Unmarshal(lines.Bytes(), &first) == nil && first.Format == format {
-		if first.Version < 1 || first.Version > version {
-			return first, fmt.Errorf("%w: version %d", ErrForeign, first.Version)
-		}
-		return first, nil
-	}
-	if !lines.Scan() {
-		return first, ErrForeign
-	}
-	if l, ok := readLine(lines.Bytes()); !ok || l.Kind == "" {
-		return first, ErrForeign
-	}
-	return first, errDamaged
 }
 
 // readLine reads any other line; ok is false where it is not as it was written.
@@ -123,6 +101,9 @@ func grow[T any](to *[]T, value json.RawMessage) bool {
 
 // Load reads a file. The error wraps fs.ErrNotExist where there is none.
 func Load(path string) (predictor.Memory, Damage, error) {
+	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() { // opening a pipe would block
+		return predictor.Memory{}, Damage{}, fmt.Errorf("read memory %s: %w: not a regular file", path, ErrForeign)
+	}
 	file, err := os.Open(path)
 	if err != nil {
 		return predictor.Memory{}, Damage{}, fmt.Errorf("read memory: %w", err)
