@@ -22,6 +22,7 @@ const (
 	causeUnreachable   = "unreachable"    // no such host, no route, or no longer a broker of the cluster
 	causeDisconnected  = "disconnected"   // the connection broke
 	causeTLS           = "tls"            // one side speaks TLS and the other does not, or a certificate was refused
+	causeTLSFiles      = "tls_files"      // the TLS files are unusable; the last good ones are in use
 	causeSASL          = "sasl"           // the login failed
 	causeCanceled      = "canceled"       // the poll was ended from outside
 	causeMissing       = "missing_answer" // asked for, and not in the answer
@@ -37,9 +38,10 @@ const (
 	causeOther         = "failed"
 )
 
-// causeOf names the cause of a failed request in one word.
+// causeOf names the cause of a failed request in one word. It goes by error types, and by fixed phrases
+// where a library exports none. It never matches a single word, which could be part of a host name.
 func causeOf(err error) string {
-	for _, known := range []func(error) (string, bool){kafkaCause, answerCause, contextCause, tlsCause, networkCause} {
+	for _, known := range []func(error) (string, bool){kafkaCause, answerCause, addressCause, contextCause, tlsCause, networkCause} {
 		if cause, ok := known(err); ok {
 			return cause
 		}
@@ -93,6 +95,12 @@ func answerCause(err error) (string, bool) {
 	return "", false
 }
 
+// addressCause is for a host name that does not resolve, also where the lookup timed out.
+func addressCause(err error) (string, bool) {
+	unresolved := errors.As(err, new(*net.DNSError)) || errors.As(err, new(*net.AddrError))
+	return causeUnreachable, unresolved && !errors.Is(err, context.Canceled)
+}
+
 func contextCause(err error) (string, bool) {
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
@@ -121,27 +129,27 @@ func tlsCause(err error) (string, bool) {
 	switch {
 	case errors.As(err, &record), errors.As(err, &alert), errors.As(err, &certificate), errors.As(err, &unknown), errors.As(err, &host):
 		return causeTLS, true
-	case errors.As(err, &first) && strings.Contains(text, "SASL"):
+	case errors.As(err, &first) && strings.Contains(first.Error(), "is SASL missing"):
 		return causeSASL, true
-	case errors.As(err, &first), strings.Contains(text, "tls alert"), strings.Contains(text, "tls: "):
+	case errors.As(err, &first), strings.Contains(text, "tls alert"), fromCryptoTLS(err):
 		return causeTLS, true
 	case strings.Contains(text, "unable to dial") && errors.As(err, &op) && (op.Op == "read" || op.Op == "write"):
 		return causeTLS, true
-	case strings.Contains(strings.ToLower(text), "sasl"):
-		return causeSASL, true
 	}
 	return "", false
 }
 
+// fromCryptoTLS recognises the untyped errors of crypto/tls by their prefix.
+func fromCryptoTLS(err error) bool {
+	return err != nil && (strings.HasPrefix(err.Error(), "tls: ") || fromCryptoTLS(errors.Unwrap(err)))
+}
+
 func networkCause(err error) (string, bool) {
-	var (
-		name *net.DNSError
-		op   *net.OpError
-	)
+	var op *net.OpError
 	switch {
 	case errors.Is(err, syscall.ECONNREFUSED):
 		return causeRefused, true
-	case errors.As(err, &name), errors.Is(err, syscall.EHOSTUNREACH), errors.Is(err, syscall.ENETUNREACH):
+	case errors.Is(err, syscall.EHOSTUNREACH), errors.Is(err, syscall.ENETUNREACH):
 		return causeUnreachable, true
 	case strings.Contains(err.Error(), "unknown broker"):
 		// kgo does not export this error: its last metadata no longer lists the broker.
