@@ -1,10 +1,7 @@
 package collector
 
 import (
-	"context"
-	"crypto/tls"
 	"fmt"
-	"net"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -41,7 +38,7 @@ func newClient(c Config, hook kgo.Hook) (*kgo.Client, error) {
 	return client, nil
 }
 
-// connecting is how every client of the collector reaches the cluster.
+// connecting is how every client of the collector reaches the cluster. New has put TLS into c.Dial.
 func connecting(c Config) []kgo.Opt {
 	options := []kgo.Opt{
 		kgo.SeedBrokers(c.Brokers...),
@@ -54,47 +51,8 @@ func connecting(c Config) []kgo.Opt {
 	if c.SASL != nil {
 		options = append(options, kgo.SASL(marking{c.SASL}))
 	}
-	return append(options, dialing(c)...)
-}
-
-// dialing gives kgo a dialer where its own does not do: that one reads no file again, so that a
-// renewed authority or certificate would need a restart.
-func dialing(c Config) []kgo.Opt {
-	switch {
-	case c.TLS != nil:
-		return []kgo.Opt{kgo.Dialer(func(ctx context.Context, network, address string) (net.Conn, error) {
-			return dialTLS(ctx, c, network, address)
-		})}
-	case c.Dial != nil:
-		return []kgo.Opt{kgo.Dialer(c.Dial)}
+	if c.Dial != nil {
+		options = append(options, kgo.Dialer(c.Dial))
 	}
-	return nil
-}
-
-func dialTLS(ctx context.Context, c Config, network, address string) (net.Conn, error) {
-	config, err := c.TLS.config()
-	if err != nil {
-		return nil, err
-	}
-	dial := c.Dial
-	if dial == nil {
-		dial = (&net.Dialer{Timeout: c.BrokerDeadline}).DialContext
-	}
-	conn, err := dial(ctx, network, address)
-	if err != nil {
-		return nil, err
-	}
-	if config.ServerName == "" {
-		host, _, err := net.SplitHostPort(address)
-		if err != nil {
-			return nil, err
-		}
-		config.ServerName = host
-	}
-	secure := tls.Client(conn, config)
-	if err := secure.HandshakeContext(ctx); err != nil {
-		_ = conn.Close() // the handshake's error is the one that counts
-		return nil, err
-	}
-	return secure, nil
+	return options
 }

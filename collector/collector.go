@@ -22,6 +22,7 @@ type Collector struct {
 	config Config
 	client *kgo.Client
 	wire   *wire
+	tls    *tlsDialer                     // nil for plaintext
 	member *division.Member               // nil where the whole cluster is watched
 	disk   *disk.Reader                   // nil where no log dirs are named
 	last   atomic.Pointer[model.Snapshot] // of the last poll; never nil
@@ -38,7 +39,15 @@ func New(config Config) (*Collector, error) {
 	if err := config.Validate(); err != nil {
 		return nil, fmt.Errorf("check collector configuration: %w", err)
 	}
-	c := &Collector{config: config, wire: newWire(), disk: diskReader(config), memory: newMemory()}
+	var dialer *tlsDialer
+	if config.TLS != nil {
+		var err error
+		if dialer, err = newTLSDialer(config); err != nil {
+			return nil, fmt.Errorf("check collector configuration: %w", err)
+		}
+		config.Dial = dialer.dial
+	}
+	c := &Collector{config: config, tls: dialer, wire: newWire(), disk: diskReader(config), memory: newMemory()}
 	client, err := newClient(config, c.wire)
 	if err != nil {
 		return nil, err
@@ -96,6 +105,9 @@ func (c *Collector) Poll(ctx context.Context, now func() model.Instant) *model.S
 	c.awaitPortion(ctx)
 	p := newPoll(ctx, c, now)
 	defer p.cancel()
+	if c.tls != nil {
+		c.tls.check(p.started, &p.problems)
+	}
 	p.run()
 	p.noteUnresponsive()
 	next := p.snapshot()

@@ -37,6 +37,7 @@
 //	unreachable      no such host, no route, or not a broker of the cluster any more
 //	disconnected     the connection broke
 //	tls              one side speaks TLS and the other does not, or a certificate was refused
+//	tls_files        the TLS files have been unusable for a minute; the last good ones are in use
 //	sasl             the login failed, or is missing
 //	throttled        the broker lets us wait for longer than its time: a quota is used up
 //	too_large        an answer larger than any that can be meant

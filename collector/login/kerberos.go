@@ -31,18 +31,19 @@ func (s Settings) kerberos(env Lookup) (sasl.Mechanism, error) {
 			return nil, fmt.Errorf("%w (or keytab-file)", err)
 		}
 	}
-	if _, err := s.ticketClient(password); err != nil {
+	keys := lastGood(func() (*keytab.Keytab, error) { return keytab.Load(s.Kerberos.KeytabFile) })
+	if _, err := s.ticketClient(password, keys); err != nil {
 		return nil, err
 	}
 	return kerberos.Kerberos(func(context.Context) (kerberos.Auth, error) {
-		c, err := s.ticketClient(password)
+		c, err := s.ticketClient(password, keys)
 		return kerberos.Auth{Client: c, Service: s.Kerberos.Service}, err
 	}), nil
 }
 
 // ticketClient is a client of its own for each login; franz-go destroys it afterwards. It asks
 // nobody until it is used.
-func (s Settings) ticketClient(password secret) (*client.Client, error) {
+func (s Settings) ticketClient(password secret, readKeytab func() (*keytab.Keytab, error)) (*client.Client, error) {
 	cfg, err := krb5.Load(s.Kerberos.ConfigFile)
 	if err != nil {
 		return nil, fmt.Errorf("krb5-file: %w", err)
@@ -54,7 +55,7 @@ func (s Settings) ticketClient(password secret) (*client.Client, error) {
 	// Active Directory knows no FAST (RFC 6113), and an MIT KDC does without.
 	plain := client.DisablePAFXFAST(true)
 	if s.Kerberos.KeytabFile != "" {
-		keys, err := keytab.Load(s.Kerberos.KeytabFile)
+		keys, err := readKeytab()
 		if err != nil {
 			return nil, fmt.Errorf("keytab-file: %w", err)
 		}

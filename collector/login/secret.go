@@ -11,7 +11,7 @@ type secret func() (string, error)
 
 // fromFile reads a secret from a file; the line end after it is not part of it.
 func fromFile(path string) secret {
-	return func() (string, error) {
+	return lastGood(func() (string, error) {
 		text, err := os.ReadFile(path)
 		if err != nil {
 			return "", fmt.Errorf("read secret: %w", err)
@@ -21,7 +21,7 @@ func fromFile(path string) secret {
 			return "", fmt.Errorf("read secret: %s is empty", path)
 		}
 		return found, nil
-	}
+	})
 }
 
 // fromVariable reads a secret from an environment variable, which has a line end too where a Kubernetes secret was made
