@@ -16,11 +16,10 @@ type memory struct {
 	listed         []model.BrokerID // brokers of the last metadata
 	releases       map[model.BrokerID]release
 
-	slots        int32 // partitions of __consumer_offsets, 0 until known
-	portion      model.Portion
-	portionKnown bool
-	widened      bool                     // it changed, and which topics it needs is not known yet
-	others       map[string]model.TopicID // topics that it does not need
+	slots   int32 // partitions of __consumer_offsets, 0 until known
+	portion model.Portion
+	widened bool                     // it changed, and which topics it needs is not known yet
+	others  map[string]model.TopicID // topics that it does not need
 
 	keys []model.PartitionKey // of the partitions in the last snapshot, sorted; nil if that is to be done
 

@@ -30,23 +30,12 @@ func (c *Collector) awaitPortion(ctx context.Context) {
 	c.member.Await(ctx)
 }
 
-// portion is what this exporter answers for. After a poll that reached nobody it stays as it was:
-// a cluster that is away takes its groups along, and what was learned must not go with them.
-func (c *Collector) portion() model.Portion {
-	m := &c.memory
-	if m.portionKnown && !c.last.Load().Reached {
-		return m.portion
-	}
-	m.portionKnown = true
-	return c.member.Portion(m.slots)
-}
-
 // takePortion settles what this poll is about, and lets go of what others answer for now.
 func (p *poll) takePortion() {
 	if p.c.member == nil {
 		return
 	}
-	p.setPortion(p.c.portion())
+	p.setPortion(p.c.member.Portion(p.c.memory.slots))
 	if p.portion.Whole() {
 		return
 	}

@@ -6,7 +6,8 @@
 //
 // The protocol is the classic one, whose session timeout the client chooses: 6 s, the shortest that
 // brokers allow by default (group.min.session.timeout.ms). Under KIP-848 the broker's timeout
-// counts, 45 s by default. Assignments are cooperative and sticky, so that few things move.
+// counts, 45 s by default. A member whose session expired keeps watching its shard until it has
+// rejoined, and is then assigned the same shard, so an outage resets no counters.
 //
 // Needed beside the rights of every exporter: READ on that one group. No record is read, nothing
 // is committed.
@@ -33,12 +34,6 @@ const SessionTimeout = 6 * time.Second
 
 const heartbeatInterval = time.Second
 
-// lostPatience is how long a member that lost the group, and cannot get back, still answers for
-// what it had. The group may be away for a moment, as when its coordinator restarts, and what was
-// learned would be lost; seen twice for that long is better than not seen. Once back in the group,
-// only the new assignment counts.
-const lostPatience = time.Minute
-
 // leaveTimeout is how long a farewell may take. Without one, the others wait for the session to end.
 const leaveTimeout = 2 * time.Second
 
@@ -47,9 +42,9 @@ type Member struct {
 	client *kgo.Client
 
 	mu       sync.Mutex
-	mine     map[int32]bool
-	lost     time.Time // when the group was lost; zero while in it
-	trouble  error     // that lost it
+	mine     map[int32]time.Time // since when each partition is owned
+	lost     bool                // the session ended, and the member has not rejoined
+	trouble  error               // why it ended
 	assigned chan struct{}
 	once     sync.Once
 }
@@ -58,13 +53,14 @@ var _ kgo.HookGroupManageError = (*Member)(nil)
 
 // Join becomes a member of the group, in the background. The options are how to connect.
 func Join(group string, connection ...kgo.Opt) (*Member, error) {
-	m := &Member{mine: map[int32]bool{}, assigned: make(chan struct{})}
+	m := &Member{mine: map[int32]time.Time{}, assigned: make(chan struct{})}
 	client, err := kgo.NewClient(append(slices.Clone(connection),
 		kgo.ConsumerGroup(group),
 		kgo.ConsumeTopics(Topic),
 		kgo.DisableAutoCommit(),
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtEnd()),
-		kgo.Balancers(kgo.CooperativeStickyBalancer()),
+		// The second is chosen while a member of version 0.1.0 is in the group.
+		kgo.Balancers(balancer{m.claims}, kgo.CooperativeStickyBalancer()),
 		kgo.SessionTimeout(SessionTimeout),
 		kgo.HeartbeatInterval(heartbeatInterval),
 		kgo.OnPartitionsAssigned(m.onAssigned),
@@ -85,10 +81,17 @@ func Join(group string, connection ...kgo.Opt) (*Member, error) {
 func (m *Member) Portion(of int32) model.Portion {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if !m.lost.IsZero() && time.Since(m.lost) > lostPatience {
-		return model.PortionOf(of, nil)
-	}
 	return model.PortionOf(of, slices.Collect(maps.Keys(m.mine)))
+}
+
+func (m *Member) claims() claims {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	now, owned := time.Now(), claims{}
+	for partition, since := range m.mine {
+		owned[partition] = model.MillisOf(now.Sub(since))
+	}
+	return owned
 }
 
 // Err is what keeps the member out of the group, nil while it is in it or on its way.
@@ -117,12 +120,15 @@ func (m *Member) Close() {
 func (m *Member) onAssigned(_ context.Context, _ *kgo.Client, added map[string][]int32) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if !m.lost.IsZero() { // back again: everything it has now is among the added
-		clear(m.mine)
+	if m.lost { // after a rejoin, added is the whole assignment
+		maps.DeleteFunc(m.mine, func(partition int32, _ time.Time) bool { return !slices.Contains(added[Topic], partition) })
 	}
-	m.lost, m.trouble = time.Time{}, nil
+	m.lost, m.trouble = false, nil
+	now := time.Now()
 	for _, partition := range added[Topic] {
-		m.mine[partition] = true
+		if _, owned := m.mine[partition]; !owned {
+			m.mine[partition] = now
+		}
 	}
 	m.once.Do(func() { close(m.assigned) })
 }
@@ -138,9 +144,7 @@ func (m *Member) onRevoked(_ context.Context, _ *kgo.Client, revoked map[string]
 func (m *Member) onLost(context.Context, *kgo.Client, map[string][]int32) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.lost.IsZero() {
-		m.lost = time.Now()
-	}
+	m.lost = true
 }
 
 // OnGroupManageError notes why the group was lost; kgo tries again by itself.
