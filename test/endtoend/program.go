@@ -39,10 +39,14 @@ func Start(t testing.TB, brokers []string, flags ...string) *Program {
 func Run(t testing.TB, binary string, brokers, environment []string, flags ...string) *Program {
 	t.Helper()
 	listen := fmt.Sprintf("127.0.0.1:%d", kafkatest.FreePort(t))
+	return RunAt(t, binary, listen, brokers, environment, append([]string{"--poll.interval=1s"}, flags...)...)
+}
+
+// RunAt is Run on a given address (host:port) and with the program's default poll interval.
+func RunAt(t testing.TB, binary, listen string, brokers, environment []string, flags ...string) *Program {
+	t.Helper()
 	p := &Program{t: t, base: "http://" + listen, check: invariants.New(), log: &locked.Buffer{}}
-	args := append([]string{
-		"--kafka.brokers=" + strings.Join(brokers, ","), "--poll.interval=1s", "--web.listen-address=" + listen,
-	}, flags...)
+	args := append([]string{"--kafka.brokers=" + strings.Join(brokers, ","), "--web.listen-address=" + listen}, flags...)
 	cmd := exec.Command(binary, args...)
 	cmd.Env = append(cmd.Environ(), environment...)
 	cmd.Stdout, cmd.Stderr = p.log, p.log

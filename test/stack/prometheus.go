@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -23,6 +24,12 @@ type Prometheus struct{ base string }
 // rules, and with an Alertmanager (host:port) to be told.
 func Start(t testing.TB, exporter string, rules []byte, alertmanager string) *Prometheus {
 	t.Helper()
+	return StartEvery(t, time.Second, exporter, rules, alertmanager)
+}
+
+// StartEvery is Start with another scrape and evaluation interval.
+func StartEvery(t testing.TB, interval time.Duration, exporter string, rules []byte, alertmanager string) *Prometheus {
+	t.Helper()
 	dir := t.TempDir()
 	file := filepath.Join(dir, "rules.yml")
 	if err := os.WriteFile(file, rules, 0o644); err != nil {
@@ -32,6 +39,7 @@ func Start(t testing.TB, exporter string, rules []byte, alertmanager string) *Pr
 	if err != nil {
 		t.Fatal(err)
 	}
+	config = strings.ReplaceAll(config, "_interval: 1s", fmt.Sprintf("_interval: %dms", interval.Milliseconds()))
 	server, err := monitoring.StartPrometheus(t.Context(), dir, loopback(t), config)
 	if err != nil {
 		t.Fatal(err)
