@@ -147,6 +147,15 @@ func (p *partition) wantsUnread(start, end model.Offset, tolerance model.Millis)
 // cappedPolls is for how many polls at most what came since is taken to be stamped like what came before.
 const cappedPolls = 20
 
+// firstArrivalAfter reports whether the log had been idle for so long at the first poll, and has grown
+// at most once since. Nothing then suggests that the new records have current timestamps.
+func (p *partition) firstArrivalAfter(idle model.Millis) bool {
+	began, end, _ := p.ends.First()
+	_, below := p.times.Newest(model.Offset(end - 1))
+	_, repeated := p.ends.Every()
+	return !repeated && began.Sub(valueOr(below, began)) > idle
+}
+
 // bisect is the instant to ask about so that the bracket of P at an offset shrinks. Between
 // known edges it aims where a straight line says, within the middle half. Without an upper edge
 // it asks about the poll before, which is where a live producer's stamps are, or as far back as
@@ -164,8 +173,7 @@ func (p *partition) bisect(w want, polled model.Instant) (model.Instant, bool) {
 	}
 	hi, bounded := below.Get()
 	if !bounded {
-		_, repeated := p.ends.Every() // a first arrival has no earlier one to resemble
-		if ago := polled.Sub(p.capped); repeated && ago > 0 && ago <= min(w.tolerance, cappedPolls*p.poll) {
+		if ago := polled.Sub(p.capped); ago > 0 && ago <= min(w.tolerance, cappedPolls*p.poll) && !p.firstArrivalAfter(w.tolerance) {
 			return 0, false
 		}
 		switch late := polled.Add(tolerance - p.late); {
