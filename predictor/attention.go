@@ -82,7 +82,7 @@ func (p *Predictor) isNear(f *Forecast, q *pair, now model.Instant) bool {
 	if !f.Position.IsKnown() {
 		return false
 	}
-	if q == nil || !q.loss.started || q.isLost() {
+	if q == nil || !q.loss.started || q.isLost() || q.reset.tracker != nil {
 		return true
 	}
 	lag, ok := f.Lag.Get()

@@ -29,7 +29,7 @@ func (j *judge) crossingBeyond(l line) model.Instant {
 	if !ok || fresh.at == model.Forever {
 		return model.Forever
 	}
-	if !j.pair.inSight {
+	if !j.pair.loss.inSight {
 		faster := l
 		faster.perMs += 2 * l.stdErr
 		if j.overtaken(faster, fresh) == model.Forever {

@@ -7,23 +7,22 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// The counter is what its formula makes of the polls, and nothing else: here groups of all
-// speeds read, stand, are overtaken and go on from the log start, often between two polls.
+// Where each deletion is seen before the group's next commit, the counter is exactly its formula.
+// Here a job without members reads, pauses, is overtaken and goes on from the log start.
 func TestTheCounterOfLossesIsItsFormula(t *testing.T) {
 	for seed := range int64(6) {
 		random := rand.New(rand.NewSource(seed))
 		s, g := busy(t)
 		s.end, s.start, g.position = 10_000, 0, 4000
+		g.state = "Empty"
 		s.at(0)
 		counted, lost, want, moved := s.start, false, int64(0), false
 		var last model.Maybe[model.Instant]
 		for i := range model.Millis(40) {
 			s.end += 1000
-			if random.Intn(4) == 0 {
-				s.start += model.Offset(random.Intn(6000))
-				s.start = min(s.start, s.end)
-			}
 			switch random.Intn(4) {
+			case 2:
+				s.start = min(s.end, s.start+model.Offset(random.Intn(6000)))
 			case 0:
 				g.position = min(s.end, g.position+model.Offset(random.Intn(3000)))
 			case 1:

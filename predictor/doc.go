@@ -81,9 +81,10 @@
 //
 // # Counter of losses
 //
-// Each poll adds what the log start has passed beyond the position (pair.go). A group that loses a
-// segment and goes on from the log start, all between two polls, is seen above it both times:
-// nothing is counted, since nobody can tell from the offsets that it did not read them.
+// Each poll adds what the log start has passed beyond the committed offset (losscount.go). A running
+// consumer resets itself before a poll sees that, so pairs near a deletion are sampled between polls
+// (sampling.go) and package internal/reset looks for jumps in their commits (resets.go). Every loss
+// becomes a LossRecord (lossrecord.go).
 //
 // # Unknown
 //

@@ -20,7 +20,7 @@ func (q *pair) learn(part *partition, way []model.Passed, now model.Instant) {
 // tells neither, but for one that works in runs and whose next one is not overdue. Nor does what was before it
 // went back.
 func (p *pace) learn(way []model.Passed, now model.Instant, poll model.Millis) {
-	if p.advances >= 2 || p.rewound.IsKnown() {
+	if p.advances >= 2 || p.rewound != 0 {
 		return
 	}
 	way = sinceRewind(way)

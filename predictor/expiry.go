@@ -37,11 +37,11 @@ func (q *pair) noteCommit(commit model.Commit, before model.Maybe[model.Instant]
 	at, had := q.position.At()
 	switch {
 	case commit.At.IsKnown():
-		q.committedAfter = commit.At
+		q.committedAfter, _ = commit.At.Get()
 	case !q.seen || q.absent || !had:
-		q.committedAfter = before
+		q.committedAfter, _ = before.Get()
 	case !sameCommit(commit, q.commit.all()):
-		q.committedAfter = model.Known(at)
+		q.committedAfter = at
 	}
 	q.commit = keep(commit)
 }
@@ -200,7 +200,11 @@ type committed struct {
 }
 
 func (q *pair) committed(topic string) committed {
-	return committed{topic, q.committedAfter, q.commit.all().Expires}
+	var after model.Maybe[model.Instant]
+	if q.committedAfter != 0 {
+		after = model.Known(q.committedAfter)
+	}
+	return committed{topic, after, q.commit.all().Expires}
 }
 
 // groupOutlooks are those of the groups that have offsets to expire. The coordinator of share

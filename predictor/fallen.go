@@ -16,7 +16,7 @@ func (p *pace) carry(at model.Instant, position model.Offset) {
 	p.trail.carry(at, position)
 	p.regime, p.behind = p.regime.Add(since), p.behind.Add(since)
 	p.swings.begin(at, position)
-	p.lively, p.seen, p.rewound = at, at, model.Maybe[model.Instant]{}
+	p.lively, p.seen, p.rewound = at, at, 0
 }
 
 // carry moves the trail so that it ends there.

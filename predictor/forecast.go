@@ -43,7 +43,9 @@ type Forecast struct {
 
 	// LostOffsets counts what was deleted unread since this process started.
 	LostOffsets int64
-	LastLost    model.Maybe[model.Instant] // when the last of them were counted
+	// SkippedOffsets counts what was still in the log when the group jumped over it after a loss.
+	SkippedOffsets int64
+	LastLost       model.Maybe[model.Instant] // when the last loss was counted
 
 	// PositionAt is when the position was read, InputsAt the oldest of the readings that Loss,
 	// Floor, Lag and the others stand on. Both are for judging staleness when the page is served.
@@ -90,6 +92,11 @@ type Report struct {
 	Audit Audit
 	// Attention is what the forecasts need of the polls to come.
 	Attention model.Attention
+	// Sample lists the pairs near a deletion. Their offsets should be passed to ObserveSamples every
+	// model.SampleInterval until the next poll.
+	Sample []model.PairKey
+	// Losses are the recorded losses, the most recently updated first.
+	Losses []LossRecord
 }
 
 // Outlook is what the broker is expected to do to a partition next.

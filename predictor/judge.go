@@ -32,7 +32,8 @@ func (p *Predictor) forecast(f *Forecast, g *model.Group, q *pair) {
 	f.Inputs.GroupState = g.State
 	f.Unsubscribed = hasLeft(g, part.key.Topic)
 	if q != nil {
-		f.LostOffsets = q.loss.offsets
+		f.LostOffsets, f.SkippedOffsets = q.loss.offsets, q.loss.skipped
+		q.noteNextTimestamp(part)
 		if q.loss.last != 0 {
 			f.LastLost = model.Known(q.loss.last)
 		}
@@ -72,7 +73,7 @@ func (p *Predictor) forecast(f *Forecast, g *model.Group, q *pair) {
 		f.Reason = model.Known(reason)
 	}
 	loss, ok := f.Loss.Get()
-	q.inSight = ok && loss != model.Forever
+	q.loss.inSight = ok && loss != model.Forever
 	f.State = j.state()
 }
 

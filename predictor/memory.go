@@ -20,6 +20,7 @@ type Memory struct {
 	Groups     []GroupMemory
 	Partitions []PartitionMemory
 	Pairs      []PairMemory
+	Losses     []LossRecord
 }
 
 // PhaseMemory is when a broker runs its passes: pairs of a remainder and a width, in milliseconds; and by how
@@ -70,6 +71,9 @@ func (p *Predictor) Recall(m Memory) {
 		if m.At.Sub(g.Busy) < maxMemoryAge {
 			p.recalled.groups[g.Group] = g
 		}
+	}
+	for _, r := range m.Losses {
+		p.losses.insert(r)
 	}
 	ids := map[model.PartitionKey]model.TopicID{}
 	for _, part := range m.Partitions {
@@ -133,6 +137,8 @@ func (p *Predictor) Memory() Memory {
 			m.Pairs = append(m.Pairs, one)
 		}
 	}
+	m.Losses = p.losses.list()
+	m.Losses = m.Losses[:min(len(m.Losses), MaxLossRecords)]
 	m.sort()
 	return m
 }

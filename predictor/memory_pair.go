@@ -20,6 +20,11 @@ type PairMemory struct {
 	Counted  model.Offset  `json:"c"`
 	LostAt   model.Instant `json:"d,omitempty"`
 	LastLost model.Instant `json:"e,omitempty"`
+	// Skipped counts the offsets that resets jumped over. NextTimestamp is in Unix seconds, at or before
+	// that of the first unread record. Purges is true if the group deletes what it has read.
+	Skipped       int64  `json:"sk,omitempty"`
+	NextTimestamp uint32 `json:"ts,omitempty"`
+	Purges        bool   `json:"pu,omitempty"`
 	// Pace is how it moved; none before it was seen twice.
 	Pace *PaceMemory `json:"m,omitempty"`
 	// Share is of share groups: where one was told to start, and what was counted since it was whole.
@@ -66,6 +71,7 @@ func (q *pair) memory(key model.PairKey, now model.Instant) PairMemory {
 	m := PairMemory{
 		Group: key.Group, Topic: key.Topic, Partition: key.Partition, ID: q.topic,
 		Lost: q.loss.offsets, Counted: q.loss.counted, LostAt: q.loss.at, LastLost: q.loss.last, Pace: q.pace.memory(),
+		Skipped: q.loss.skipped, NextTimestamp: q.reset.nextTimestamp, Purges: q.reset.purges,
 		Activity: q.activity, Remainder: q.remainder.clone(),
 	}
 	m.Position, _ = q.position.Get()
@@ -86,8 +92,8 @@ func (p *pace) memory() *PaceMemory {
 		Lively: ago(p.lively), Regime: ago(p.regime), Behind: ago(p.behind),
 		Advances: int(min(p.advances, maxTrail)), Stalled: p.stalled, Near: p.near,
 	}
-	if at, ok := p.rewound.Get(); ok {
-		since := ago(at)
+	if p.rewound != 0 {
+		since := ago(p.rewound)
 		m.Rewound = &since
 	}
 	_, tip := p.trail.last()
@@ -119,6 +125,7 @@ func (q *pair) recall(m PairMemory, at model.Instant) {
 	q.topic, q.activity, q.remainder = m.ID, m.Activity, m.Remainder.clone()
 	q.position = model.ReadAt(m.Position, at)
 	q.loss = lossCount{offsets: max(0, m.Lost), counted: max(0, m.Counted), started: true, at: m.LostAt, last: max(0, m.LastLost)}
+	q.loss.skipped, q.reset = max(0, m.Skipped), resetState{nextTimestamp: m.NextTimestamp, purges: m.Purges}
 	if m.Share != nil {
 		q.sharing = &sharing{start: m.Share.Start, finished: m.Position, episode: max(0, m.Share.Episode)}
 	}
@@ -132,7 +139,7 @@ func (p *pace) recall(m PaceMemory, seen model.Instant, tip model.Offset) {
 	p.lively, p.regime, p.behind = seen.Add(-m.Lively), seen.Add(-m.Regime), seen.Add(-m.Behind)
 	p.advances, p.stalled, p.near = int32(min(max(0, m.Advances), maxTrail)), m.Stalled, m.Near
 	if m.Rewound != nil {
-		p.rewound = model.Known(seen.Add(-*m.Rewound))
+		p.rewound = seen.Add(-*m.Rewound)
 	}
 	last := int64(math.MaxInt64)
 	for _, point := range m.Trail {

@@ -24,7 +24,7 @@ type pace struct {
 	// regime begins the part of the trail that tells how it moves now: since it was first seen,
 	// went back, or went on after standing still.
 	regime  model.Instant
-	rewound model.Maybe[model.Instant] // when it went back, until its new pace is known
+	rewound model.Instant // when it went back, until its new rate is known; else 0
 	// behind is the newest poll that saw it near. Until then it went as fast as records came, which
 	// is not how fast it can.
 	behind model.Instant
@@ -46,20 +46,20 @@ func (p *pace) observe(at model.Instant, position model.Offset, poll, patience m
 	switch _, last := p.trail.last(); {
 	case position < last:
 		p.restart(at, position)
-		p.rewound, p.stalled = model.Known(at), false
+		p.rewound, p.stalled = at, false
 	case position > last:
 		p.advance(at, position, poll)
 	case at.Sub(p.lively) > patience:
 		p.stalled, p.advances = true, 0
 	}
-	if since, ok := p.rewound.Get(); ok && p.advances >= 2 && at.Sub(since) >= p.quiet(poll) {
-		p.rewound = model.Maybe[model.Instant]{}
+	if p.advances >= 2 && p.rewound != 0 && at.Sub(p.rewound) >= p.quiet(poll) {
+		p.rewound = 0
 	}
 }
 
 // idle takes in that nothing was unread at the newest poll: standing still is all it could do.
 func (p *pace) idle() {
-	p.lively, p.stalled, p.rewound = p.seen, false, model.Maybe[model.Instant]{}
+	p.lively, p.stalled, p.rewound = p.seen, false, 0
 }
 
 // keep takes in whether the group is near at the newest poll.

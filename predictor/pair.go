@@ -6,27 +6,25 @@ import "kafka-retention-exporter/model"
 type pair struct {
 	topic  model.TopicID
 	seen   bool
-	absent bool // it had a position, and the coordinator now says there is none
-	// inSight is that a loss was in sight when the group was last judged.
-	inSight  bool
-	beyond   int32 // polls running with the position above the end
-	position model.Read[model.Offset]
-	loss     lossCount
-	pace     pace
-	// commit is the last one seen, and committedAfter an instant after which it was made.
-	commit         keptCommit
-	committedAfter model.Maybe[model.Instant]
-	sharing        *sharing   // of share groups
-	remainder      *Remainder // nil for most pairs
+	absent bool  // it had a position, and the coordinator now says there is none
+	beyond uint8 // consecutive polls with the committed offset above the log end, at most 2
 	// stuck is set while the offset is the one committed before the topic was created again.
 	stuck    model.Maybe[struct{}]
 	activity Activity
+	position model.Read[model.Offset]
+	loss     lossCount
+	pace     pace
+	// commit is the last one seen, and committedAfter an instant after which it was made, 0 if unknown.
+	commit         keptCommit
+	committedAfter model.Instant
+	sharing        *sharing   // of share groups
+	remainder      *Remainder // nil for most pairs
+	reset          resetState
 }
 
 // observe takes in the position of one poll, and then what the log start did to it.
 // before is when the group's offsets were answered the time before.
 func (q *pair) observe(s *model.Snapshot, part *partition, g *model.Group, r model.Read[model.Commit], before model.Maybe[model.Instant]) {
-	q.follow(part, s.At)
 	commit, ok := r.FreshSince(s.Started)
 	if !ok {
 		return
@@ -65,6 +63,10 @@ func (q *pair) noteLoss(s *model.Snapshot, part *partition, position model.Offse
 	if !known || !fresh && position >= start {
 		return
 	}
+	if q.reset.waiting() && start-position > 1 {
+		q.loss.markLost(s.At)
+		return
+	}
 	if q.sharing == nil {
 		marker, read := part.below(start)
 		q.loss.observe(position, start, s.At, read && marker, read)
@@ -78,9 +80,9 @@ func (q *pair) noteLoss(s *model.Snapshot, part *partition, position model.Offse
 // follow notices that the topic was created again: what was unread of the old log is lost, and
 // a position from before does not belong to the new one. Share groups are told of by topic id, so
 // that none of theirs is.
-func (q *pair) follow(part *partition, now model.Instant) {
+func (q *pair) follow(part *partition, now model.Instant) (lost OffsetRange) {
 	if q.topic == part.id {
-		return
+		return lost
 	}
 	old := part.replaced
 	if position, ok := q.position.Get(); ok && old != nil && old.id == q.topic {
@@ -89,15 +91,16 @@ func (q *pair) follow(part *partition, now model.Instant) {
 		} else if n, counted := q.commit.all().Unfinished.Get(); counted {
 			position = max(position, old.end-n)
 		}
-		q.loss.replace(q.remainder.skip(position), *old, now)
+		lost = q.loss.replace(q.remainder.skip(position), *old, now)
 	}
 	q.topic, q.beyond, q.sharing, q.remainder = part.id, 0, nil, nil
-	q.pace = pace{}
+	q.pace, q.reset = pace{}, resetState{}
+	return lost
 }
 
 func (q *pair) noteEnd(position, end model.Offset) {
 	if position > end {
-		q.beyond++
+		q.beyond = min(q.beyond+1, 2)
 	} else {
 		q.beyond = 0
 	}
@@ -109,7 +112,7 @@ func (q *pair) notePace(at model.Instant, position, end model.Offset, part *part
 	switch _, lost := q.loss.lost(); {
 	case lost && position < start: // it reads nothing there, or what it had fetched before
 		return
-	case lost && q.pace.moving(part.poll):
+	case (lost || q.reset.jumped) && q.pace.moving(part.poll):
 		q.pace.carry(at, position)
 	default:
 		q.noteRunBefore(at, position, part)
@@ -188,56 +191,4 @@ func (q *pair) idleBeforeStart(part *partition) model.Millis {
 // is there now, whatever its offset.
 func (q *pair) missing() {
 	q.absent, q.stuck = q.seen, model.Maybe[struct{}]{}
-}
-
-// lossCount counts offsets that were deleted before the group read them. Its instants are 0 where there is none: what else
-// tells that would take a pair beyond the 1000 bytes that it may keep.
-type lossCount struct {
-	offsets int64
-	counted model.Offset // highest log start taken into account
-	started bool
-	at      model.Instant // since when the position is below the log start, 0 for not
-	last    model.Instant // of the poll that last counted any, 0 for none
-}
-
-// lost tells whether the position is below the log start, and since when.
-func (l *lossCount) lost() (since model.Instant, ok bool) { return l.at, l.at != 0 }
-
-// add counts offsets that one poll found to be lost.
-func (l *lossCount) add(offsets int64, now model.Instant) {
-	if offsets > 0 {
-		l.offsets += offsets
-		l.last = now
-	}
-}
-
-// observe compares a position with a log start that was read before it: "below" is then a fact.
-// A position first seen below the log start adds nothing; nor does one that was set there later,
-// since what it misses was gone before.
-// Whether the offset right below the log start is a transaction's marker shows only in the leader's
-// files, where read is set.
-func (l *lossCount) observe(position, start model.Offset, now model.Instant, marker, read bool) {
-	if !l.started {
-		l.started, l.counted = true, start
-	}
-	if start-position == 1 && l.at == 0 && !(read && !marker) {
-		if marker {
-			l.counted = max(l.counted, start) // nothing to count, nor later
-		}
-		return // it may be a transaction marker and no record at all: not counted until it is more
-	}
-	l.add(int64(start-max(position, l.counted)), now)
-	l.counted = max(l.counted, start)
-	switch {
-	case position >= start:
-		l.at = 0
-	case l.at == 0:
-		l.at = now
-	}
-}
-
-// replace counts what the group had not read of a log that was deleted with its topic.
-func (l *lossCount) replace(position model.Offset, old replacedLog, now model.Instant) {
-	l.add(int64(old.end-max(position, old.start, l.counted)), now)
-	l.counted, l.started, l.at = 0, false, 0
 }

@@ -21,6 +21,7 @@ type Predictor struct {
 	score      score
 	pool       pool
 	recalled   recalled
+	losses     lossRecords
 	round      int
 	turn       int  // the rank of the partition that is to be asked about first
 	aimed      bool // the positions of the newest poll are noted at the partitions
@@ -59,6 +60,7 @@ func (p *Predictor) Observe(s *model.Snapshot) {
 	}
 	p.snapshot, p.aimed = s, false
 	p.shelf.tidy(len(s.Topics))
+	p.losses.trim(s.At)
 	p.observePartitions(s, before)
 	p.explain(s)
 	p.observeTenures(s)
@@ -95,9 +97,7 @@ func (p *Predictor) observeGroups(s *model.Snapshot) {
 	for name, g := range s.Groups {
 		for key, commit := range g.Offsets {
 			if part := p.partitions[key]; part != nil {
-				q := p.pair(model.PairKey{Group: name, PartitionKey: key})
-				q.learn(part, g.Earlier[key], s.Started)
-				q.observe(s, part, &g, commit, p.tenures[name].before)
+				q := p.observePair(model.PairKey{Group: name, PartitionKey: key}, &g, part, commit)
 				activity.add(q, part)
 				if g.State == "Empty" {
 					q.pace.leave()
@@ -111,6 +111,31 @@ func (p *Predictor) observeGroups(s *model.Snapshot) {
 			q.missing()
 		}
 	}
+}
+
+// observePair takes one pair's committed offset and records what it has lost since the last poll.
+func (p *Predictor) observePair(key model.PairKey, g *model.Group, part *partition, commit model.Read[model.Commit]) *pair {
+	s, q := p.snapshot, p.pair(key)
+	q.learn(part, g.Earlier[key.PartitionKey], s.Started)
+	if q.topic != part.id {
+		record := q.lossRecord(key, g, s.At) // of the old topic
+		p.losses.addDeleted(record, q.follow(part, s.At))
+	}
+	for _, gap := range q.detectReset(s, part, g, commit) {
+		p.countGap(key, g, q, gap)
+	}
+	before := q.loss.offsets
+	q.observe(s, part, g, commit, p.tenures[key.Group].before)
+	if n := model.Offset(q.loss.offsets - before); n > 0 {
+		start, _ := part.start.Get()
+		record := q.lossRecord(key, g, s.At)
+		record.Deleted, record.Lost = OffsetRange{start - n, start}, int64(n)
+		if q.sharing != nil { // its unacknowledged offsets may be anywhere above its start offset
+			record.Deleted.From = max(q.sharing.start, q.sharing.finished, q.loss.counted)
+		}
+		p.losses.add(record)
+	}
+	return q
 }
 
 func (p *Predictor) pair(key model.PairKey) *pair {
@@ -170,6 +195,8 @@ func (p *Predictor) Report(now model.Instant) *Report {
 	}
 	r.Replicas = p.replicaOutlooks(r.Partitions, now)
 	r.Groups = p.groupOutlooks(who)
+	r.Losses = p.reportLosses(now)
+	r.Sample = p.pairsToSample(r, who)
 	r.Attention = p.attention(r, who)
 	return r
 }

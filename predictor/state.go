@@ -15,7 +15,7 @@ func (j *judge) standing() (State, bool) {
 	p := &j.pair.pace
 	_, falls := j.spells()
 	switch {
-	case p.rewound.IsKnown() && !p.stalled:
+	case p.rewound != 0 && !p.stalled:
 		return Rewound, true
 	case j.group.Rebalancing() && p.polls > 1:
 		return Rebalancing, true
@@ -34,7 +34,9 @@ func (j *judge) standing() (State, bool) {
 }
 
 // deserted tells a group that had members and has none. Groups that only commit never have any.
-func (j *judge) deserted() bool { return j.group.State == "Empty" && j.group.ProtocolType != "" }
+func (j *judge) deserted() bool { return consumersLeft(j.group) }
+
+func consumersLeft(g *model.Group) bool { return g.State == "Empty" && g.ProtocolType != "" }
 
 // onTime tells a group that works in regular runs and whose next one is not overdue. One that falls back from run to
 // run makes progress, but where it leaves in between.

@@ -1,0 +1,87 @@
+package reset
+
+import (
+	"slices"
+
+	"kafka-retention-exporter/model"
+)
+
+// Step is one advance of a committed offset.
+type Step struct {
+	Offsets model.Offset
+	Took    model.Millis // since the advance before it
+}
+
+func (s Step) perMs() float64 { return float64(s.Offsets) / float64(s.Took) }
+
+// rate holds the latest steps that a group made by reading, oldest first.
+type rate struct {
+	steps [maxSteps]Step
+	n     int
+}
+
+func (r *rate) add(s Step) {
+	if s.Offsets <= 0 || s.Took <= 0 {
+		return
+	}
+	if r.n == maxSteps {
+		r.n = copy(r.steps[:], r.steps[1:])
+	}
+	r.steps[r.n] = s
+	r.n++
+}
+
+func (r *rate) known() bool { return r.n > 0 }
+
+// median returns the lower median over the steps, 0 if there are none.
+func (r *rate) median(of func(Step) float64) float64 {
+	var values [maxSteps]float64
+	for i, s := range r.steps[:r.n] {
+		values[i] = of(s)
+	}
+	slices.Sort(values[:r.n])
+	return values[max(0, r.n-1)/2]
+}
+
+// interval is the usual time between two advances.
+func (r *rate) interval() model.Millis {
+	return model.Millis(r.median(func(s Step) float64 { return float64(s.Took) }))
+}
+
+// usual yields the steps without outliers. The newest always counts: the group may just have sped up.
+func (r *rate) usual(yield func(Step) bool) {
+	limit := outlierFactor * r.median(Step.perMs)
+	for i, s := range r.steps[:r.n] {
+		if (s.perMs() <= limit || i == r.n-1) && !yield(s) {
+			return
+		}
+	}
+}
+
+// perMs is the mean consumption rate, 0 if it is unknown.
+func (r *rate) perMs() float64 {
+	var total Step
+	for s := range r.usual {
+		total.Offsets += s.Offsets
+		total.Took += s.Took
+	}
+	if total.Took == 0 {
+		return 0
+	}
+	return total.perMs()
+}
+
+// expected is how many offsets the group reads in d.
+func (r *rate) expected(d model.Millis) model.Offset {
+	return model.Offset(r.perMs() * float64(max(0, d)))
+}
+
+// exceeded reports whether s is more than factor times the largest advance that reading explains.
+// Commits are seen up to resolution late, so s may have taken that much longer than it seems.
+func (r *rate) exceeded(s Step, resolution model.Millis, factor float64) bool {
+	most := r.perMs() * float64(s.Took)
+	for usual := range r.usual {
+		most = max(most, usual.perMs()*float64(min(usual.Took, s.Took+resolution)))
+	}
+	return float64(s.Offsets) > factor*most
+}

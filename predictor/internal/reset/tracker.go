@@ -1,0 +1,193 @@
+package reset
+
+import "kafka-retention-exporter/model"
+
+// Reading is a committed offset with the log start read before it and the log end read after it.
+type Reading struct {
+	At                    model.Instant
+	Start, Committed, End model.Offset
+	// Counted is the offset below which the caller has counted all losses already.
+	Counted model.Offset
+	// OldStart is true if Start is from an earlier poll.
+	OldStart bool
+	// Sampled is true for a reading between two polls.
+	Sampled bool
+	// NoMembers is true if the group's consumers have left.
+	NoMembers bool
+}
+
+func (r Reading) below() bool { return r.Committed < r.Start }
+
+// Tracker follows the readings of one group on one partition.
+type Tracker struct {
+	poll       model.Millis
+	rate       rate
+	last       Reading
+	advancedAt model.Instant // when last.Committed was first seen
+	sampledAt  model.Instant // of the newest reading between polls
+	// beforeReset is the newest reading that a reset in the next commit must have followed.
+	beforeReset Reading
+	// While last.below(): since when, and the first log start seen above last.Committed.
+	belowSince model.Instant
+	passedBy   model.Offset
+	// unconfirmed is a jump that waits for the log start or for the group's next commits.
+	unconfirmed *advance
+	jumpedAt    model.Instant
+}
+
+// New starts from the previous reading, whose committed offset was first seen at advancedAt.
+func New(poll model.Millis, last Reading, advancedAt model.Instant) Tracker {
+	return Tracker{poll: poll, last: last, advancedAt: advancedAt, beforeReset: last, belowSince: last.At, passedBy: last.Start}
+}
+
+// AddStep adds an advance from before New, oldest first.
+func (t *Tracker) AddStep(s Step) { t.rate.add(s) }
+
+// Observe takes the next reading and returns the gaps that it establishes.
+func (t *Tracker) Observe(r Reading) (gaps []Gap) {
+	if r.At < t.last.At || r.Committed < t.last.Committed || r.End < t.last.End {
+		*t = New(t.poll, r, r.At) // a clock step, a rewind or a truncated log
+		return nil
+	}
+	if r.Sampled {
+		t.sampledAt = r.At
+	}
+	var jump *advance
+	if r.Committed > t.last.Committed {
+		jump = t.advance(r)
+	}
+	if a := t.confirm(r, jump); a != nil {
+		gaps = append(gaps, a.gap())
+	}
+	switch {
+	case jump == nil:
+	case t.needsConfirmation(jump):
+		t.unconfirmed = jump
+	default:
+		gaps = append(gaps, jump.gap())
+	}
+	t.remember(r, jump != nil)
+	return gaps
+}
+
+// advance takes a higher committed offset and returns it if it may be a reset.
+func (t *Tracker) advance(r Reading) *advance {
+	a := advance{
+		rate: t.rate, from: t.last.Committed, since: t.advancedAt, before: t.beforeReset, after: r,
+		resolution: t.poll, reading: t.isReading(), observed: t.last.below(),
+	}
+	if t.isSampled(r.At) {
+		a.resolution = min(t.poll, max(r.At.Sub(t.last.At), model.SampleInterval(t.poll)))
+	}
+	if !a.reading {
+		a.before, a.since = t.last, t.last.At.Add(-min(t.rate.interval(), 2*t.poll)/2)
+	}
+	var candidate bool
+	switch {
+	case a.observed:
+		candidate = r.Committed >= t.passedBy && (a.reading || t.last.Start-a.from > 1)
+	case r.OldStart:
+		candidate = a.reading && t.unconfirmed == nil
+	default:
+		candidate = a.suggestsReset()
+	}
+	step := Step{r.Committed - a.from, r.At.Sub(t.advancedAt)}
+	t.advancedAt, t.beforeReset = r.At, t.last
+	if candidate && a.isJump() {
+		return new(a)
+	}
+	// An advance from below the log start may include a small reset.
+	if !a.observed {
+		t.rate.add(step)
+	}
+	return nil
+}
+
+// needsConfirmation reports whether the group had time to speed up unseen before the deletion.
+func (t *Tracker) needsConfirmation(a *advance) bool {
+	if !a.observed {
+		return a.after.OldStart || a.after.At.Sub(a.since) >= t.poll/2 && a.rate.known()
+	}
+	if !a.reading || a.before.At.Sub(a.since) < t.poll/2 {
+		return false
+	}
+	return a.landing() == elsewhere || a.landing() == latest && a.atEnd()
+}
+
+// confirm returns the unconfirmed jump once the group has gone on no faster than before it, or has
+// been reset again. It drops a jump that turns out to be faster reading.
+func (t *Tracker) confirm(r Reading, next *advance) *advance {
+	a := t.unconfirmed
+	if a == nil || r.OldStart {
+		return nil
+	}
+	if a.after.OldStart {
+		a.after.Start, a.after.OldStart = r.Start, false
+		if !a.suggestsReset() {
+			t.unconfirmed = nil
+			return nil
+		}
+	}
+	since := Step{r.Committed - a.after.Committed, r.At.Sub(a.after.At)}
+	if next == nil && (since.Took < t.poll/2 || since.Offsets == 0 && since.Took < t.commitTimeout()) {
+		return nil
+	}
+	t.unconfirmed = nil
+	resetAgain := next != nil && (next.observed || next.landing() == earliest)
+	if !resetAgain && a.rate.exceeded(since, a.resolution, inferredJumpFactor) {
+		return nil
+	}
+	return a
+}
+
+func (t *Tracker) remember(r Reading, jumped bool) {
+	if jumped && !r.OldStart {
+		t.jumpedAt = r.At
+	}
+	if jumped || !t.last.below() {
+		t.belowSince = r.At
+	}
+	if !t.last.below() || r.Committed >= t.passedBy {
+		t.passedBy = r.Start
+	}
+	if !r.below() && !r.OldStart {
+		t.beforeReset = r
+	}
+	t.last = r
+}
+
+// commitTimeout is how long a reading group may go without a commit.
+func (t *Tracker) commitTimeout() model.Millis {
+	return min(t.rate.interval(), maxCommitInterval)*3/2 + t.poll/2
+}
+
+func (t *Tracker) isReading() bool {
+	return t.rate.known() && t.rate.interval() <= max(maxCommitInterval, 2*t.poll) &&
+		!t.last.NoMembers && t.last.At.Sub(t.advancedAt) <= t.commitTimeout()
+}
+
+func (t *Tracker) isSampled(now model.Instant) bool {
+	return t.sampledAt != 0 && now.Sub(t.sampledAt) < t.poll
+}
+
+// Waiting reports that the committed offset is below the log start, but the group is still reading
+// and its next commits will show what it missed. Without readings between polls that would delay
+// every report, so it then holds only if the next commit is expected to reach the log start.
+func (t *Tracker) Waiting() bool {
+	r := t.last
+	if !r.below() || !t.isReading() || r.At.Sub(t.belowSince) > maxWait {
+		return false
+	}
+	return t.isSampled(r.At) || r.Committed+t.rate.expected(t.rate.interval()) >= r.Start
+}
+
+// Undecided reports whether the next commits of the group may establish a gap.
+func (t *Tracker) Undecided() bool {
+	return t.last.below() && t.isReading() || t.unconfirmed != nil && !t.unconfirmed.after.OldStart
+}
+
+// Idle reports whether the tracker can be dropped without missing a gap.
+func (t *Tracker) Idle() bool { return !t.last.below() && t.unconfirmed == nil }
+
+// JumpedSince reports whether the committed offset has jumped over deleted offsets after at.
+func (t *Tracker) JumpedSince(at model.Instant) bool { return t.jumpedAt > at }

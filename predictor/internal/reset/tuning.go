@@ -1,0 +1,20 @@
+package reset
+
+import "kafka-retention-exporter/model"
+
+const (
+	// maxSteps is how many advances of the committed offset the consumption rate is taken from.
+	maxSteps = 8
+	// outlierFactor times the median rate marks an advance as a seek, which says nothing about the rate.
+	outlierFactor = 4
+	// An advance is a jump if it exceeds the largest usual one by this factor. Less is needed once the
+	// committed offset was seen below the log start.
+	observedJumpFactor = 1.2
+	inferredJumpFactor = 1.5
+	// maxCommitInterval separates consumers that read all the time from batch jobs. It is the default
+	// of max.poll.interval.ms.
+	maxCommitInterval = model.Millis(300_000)
+	// maxWait bounds how long a group may commit below the log start before the loss is counted anyway.
+	// It is shorter than keep_firing_for of the alerts that predicted the loss.
+	maxWait = model.Millis(600_000)
+)

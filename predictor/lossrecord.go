@@ -1,0 +1,151 @@
+package predictor
+
+import (
+	"cmp"
+	"slices"
+
+	"kafka-retention-exporter/model"
+)
+
+// Limits of the list of losses. The records that changed longest ago are dropped first.
+const (
+	MaxLossRecords   = 2000
+	maxLossRecordAge = model.Millis(30 * 86_400_000)
+)
+
+// OffsetRange is the offsets [From, To).
+type OffsetRange struct {
+	From model.Offset `json:"f"`
+	To   model.Offset `json:"t"`
+}
+
+// Len is the number of offsets in the range.
+func (r OffsetRange) Len() int64 { return int64(max(0, r.To-r.From)) }
+
+// LossRecord is one gap in what a group read from a partition. It grows with each deletion for as
+// long as the group stays below the log start. The JSON tags are those of the state file.
+type LossRecord struct {
+	// ID rises with each new record, also across restarts with a state file.
+	ID        int64         `json:"n"`
+	Group     string        `json:"g"`
+	Topic     string        `json:"t"`
+	Partition int32         `json:"p"`
+	TopicID   model.TopicID `json:"i,omitzero"`
+	// External is true if the offsets are stored outside Kafka, where Kafka's tools cannot reset them.
+	External bool `json:"x,omitempty"`
+	// At is when the loss was detected, Updated when it last grew.
+	At      model.Instant `json:"a"`
+	Updated model.Instant `json:"u"`
+	// Inferred is true if the committed offset was never seen below the log start.
+	Inferred bool `json:"e,omitempty"`
+	// Deleted begins at the last committed offset, so it covers all that must be backfilled. Lost
+	// leaves out what the group probably read of it without committing.
+	Deleted OffsetRange `json:"d"`
+	Lost    int64       `json:"l"`
+	// FromTime is the record timestamp at or before Deleted.From, ToTime that at Deleted.To; 0 if unknown.
+	FromTime model.Instant `json:"df,omitempty"`
+	ToTime   model.Instant `json:"dt,omitempty"`
+	// Skipped was still in the log when the group jumped over it.
+	Skipped OffsetRange `json:"s,omitzero"`
+
+	// Readable is the part of Skipped that is in the log now, and ReadableUntil when retention is
+	// expected to delete its first offset. Both are set in a Report only.
+	Readable      OffsetRange                `json:"-"`
+	ReadableUntil model.Maybe[model.Instant] `json:"-"`
+}
+
+// Key names the record's group and partition.
+func (r *LossRecord) Key() model.PairKey {
+	return model.PairKey{Group: r.Group, PartitionKey: model.PartitionKey{Topic: r.Topic, Partition: r.Partition}}
+}
+
+// lossRecords is the list of losses.
+type lossRecords struct {
+	all    []*LossRecord
+	newest map[model.PairKey]*LossRecord
+	lastID int64
+}
+
+// add starts a record, or extends the pair's newest one if r continues its deleted range.
+func (l *lossRecords) add(r LossRecord) {
+	old := l.newest[r.Key()]
+	if old == nil || old.TopicID != r.TopicID || old.Deleted.To < r.Deleted.From || old.Deleted.To > r.Deleted.To || old.Skipped.Len() > 0 {
+		r.ID = l.lastID + 1
+		l.insert(r)
+		return
+	}
+	if r.Deleted.Len() > 0 {
+		old.Deleted.To, old.ToTime = r.Deleted.To, 0
+	}
+	old.Lost += r.Lost
+	old.Skipped, old.Updated = r.Skipped, r.Updated
+}
+
+// addDeleted adds a record of offsets that were all deleted unread, if there are any.
+func (l *lossRecords) addDeleted(r LossRecord, deleted OffsetRange) {
+	if r.Deleted, r.Lost = deleted, deleted.Len(); r.Lost > 0 {
+		l.add(r)
+	}
+}
+
+func (l *lossRecords) insert(r LossRecord) {
+	if l.newest == nil {
+		l.newest = map[model.PairKey]*LossRecord{}
+	}
+	if old := l.newest[r.Key()]; old == nil || old.ID < r.ID {
+		l.newest[r.Key()] = &r
+	}
+	l.all, l.lastID = append(l.all, &r), max(l.lastID, r.ID)
+}
+
+// trim applies the limits. It runs before a poll is observed, so that every record is in at least one Report.
+func (l *lossRecords) trim(now model.Instant) {
+	l.sort()
+	for n := len(l.all); n > MaxLossRecords || n > 0 && now.Sub(l.all[n-1].Updated) > maxLossRecordAge; n-- {
+		if r := l.all[n-1]; l.newest[r.Key()] == r {
+			delete(l.newest, r.Key())
+		}
+		l.all = slices.Delete(l.all, n-1, n)
+	}
+}
+
+func (l *lossRecords) sort() {
+	slices.SortFunc(l.all, func(a, b *LossRecord) int {
+		return cmp.Or(cmp.Compare(b.Updated, a.Updated), cmp.Compare(b.ID, a.ID))
+	})
+}
+
+// list returns copies of the records, the most recently updated first.
+func (l *lossRecords) list() []LossRecord {
+	l.sort()
+	out := slices.Grow([]LossRecord(nil), len(l.all))
+	for _, r := range l.all {
+		out = append(out, *r)
+	}
+	return out
+}
+
+// reportLosses lists the records with what the logs still hold of them.
+func (p *Predictor) reportLosses(now model.Instant) []LossRecord {
+	out := p.losses.list()
+	for i, stored := range p.losses.all {
+		r := &out[i]
+		part := p.partitions[r.Key().PartitionKey]
+		if part == nil || part.id != r.TopicID {
+			continue
+		}
+		start, _ := part.start.Get()
+		if first, ok := part.times.FirstPoint(); ok && r.ToTime == 0 && first.Offset == r.Deleted.To {
+			stored.ToTime, r.ToTime = first.Stamp, first.Stamp
+		}
+		if r.Skipped.To <= start {
+			continue
+		}
+		r.Readable = OffsetRange{max(start, r.Skipped.From), r.Skipped.To}
+		p.plan.lay(part, now)
+		if d, ok := p.plan.deadline(r.Readable.From); ok && !part.foreign {
+			r.ReadableUntil = model.Known(part.actsOn(d.due, now))
+		}
+	}
+	return out
+}

@@ -1,0 +1,76 @@
+package predictor_test
+
+import (
+	"fmt"
+	"testing"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+func TestALossRecordSaysWhatToBackfillAndWhatCanBeReadAgain(t *testing.T) {
+	r := newResetRun(t, client{perSecond: 40, commitEvery: 5 * second, buffer: 500, latest: true}, byTime(), 0)
+	r.playUntil(r.firstDeletion() + 50*second)
+	if len(r.gaps) != 1 || len(r.report.Losses) != 1 {
+		t.Fatalf("gaps %+v and records %+v, want one of each", r.gaps, r.report.Losses)
+	}
+	gap, got, start := r.gaps[0], r.report.Losses[0], r.log.Start()
+	if got.Inferred || got.Deleted.From > gap.from || got.Deleted.From < gap.from-200 || got.Deleted.To != start {
+		t.Errorf("record is %+v, want an observed deletion from the commit before %d to %d", got, gap.from, start)
+	}
+	if first := r.stamps[gap.from]; got.FromTime > first || got.FromTime < first.Add(-r.poll) || got.ToTime != r.stamps[start] {
+		t.Errorf("record times are %v to %v, want %v to %v", got.FromTime, got.ToTime, first, r.stamps[start])
+	}
+	if got.Skipped.From != start || max(got.Skipped.To-gap.to, gap.to-got.Skipped.To) > 200 || got.Readable != got.Skipped {
+		t.Errorf("skipped %v of which %v is readable, want %d to %d", got.Skipped, got.Readable, start, gap.to)
+	}
+
+	r.perSecond = 1000
+	r.restartAt(r.firstDeletion()+minute, nil)
+	r.playUntil(15 * minute)
+	deleted, _ := r.lossOf(start)
+	if until, _ := got.ReadableUntil.Get(); max(until.Sub(deleted), deleted.Sub(until)) > r.check {
+		t.Errorf("readable until %v, deleted at %v", until, deleted)
+	}
+	got.Readable, got.ReadableUntil = predictor.OffsetRange{}, model.Maybe[model.Instant]{}
+	if len(r.report.Losses) != 1 || r.report.Losses[0] != got || r.report.Pairs[0].SkippedOffsets != got.Skipped.Len() {
+		t.Errorf("after a restart the records are %+v with %d skipped, want %+v", r.report.Losses, r.report.Pairs[0].SkippedOffsets, got)
+	}
+}
+
+func TestAStoppedGroupHasOneRecordUntilItResumes(t *testing.T) {
+	for _, latest := range []bool{false, true} {
+		r := newResetRun(t, client{perSecond: 300, commitEvery: 5 * second, latest: latest}, byTime(), 0)
+		r.playUntil(2 * minute)
+		r.perSecond, r.state = 0, "Empty"
+		r.playUntil(10 * minute)
+		r.stopRetention()
+		r.perSecond, r.state = 300, "Stable"
+		r.playUntil(12 * minute)
+		r.wantCounted()
+		if l := r.report.Losses; len(l) != 1 || l[0].Lost != l[0].Deleted.Len() || l[0].Deleted.To != r.log.Start() || (l[0].Skipped.Len() > 0) != latest {
+			t.Errorf("latest=%t: records are %+v", latest, l)
+		}
+	}
+}
+
+func TestSamplesAndLossRecordsAreBounded(t *testing.T) {
+	const groups = predictor.MaxLossRecords + 50
+	s := newScene(t, settings(hour, -1, 10*minute))
+	s.newest, s.end = rising(-2*hour, second), 7200
+	for i := range groups {
+		s.reads(fmt.Sprint("g", i), 100)
+	}
+	if n := len(s.at(0).Sample); n != 100 {
+		t.Errorf("%d groups are sampled, want 100", n)
+	}
+	s.start = 600
+	for _, want := range []struct {
+		at      model.Millis
+		records int
+	}{{pollGap, groups}, {2 * pollGap, predictor.MaxLossRecords}, {31 * day, 0}} {
+		if n := len(s.at(want.at).Losses); n != want.records {
+			t.Errorf("%d records at %v, want %d", n, want.at.Duration(), want.records)
+		}
+	}
+}
