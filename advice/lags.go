@@ -32,7 +32,7 @@ func (l Lags) With(s *model.Snapshot, report *predictor.Report) Lags {
 		return out
 	}
 	for _, f := range report.Pairs {
-		if f.Unsubscribed {
+		if f.Unsubscribed || !f.Status.Expected() {
 			continue
 		}
 		lag := out[f.Key.Topic]

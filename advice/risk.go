@@ -26,19 +26,14 @@ func Risks(report *predictor.Report, within model.Millis) (risks []Risk, unsure 
 	}
 	horizon := report.At.Add(within)
 	for _, f := range report.Pairs {
-		if f.Unsubscribed {
-			continue
-		}
-		state, _ := f.State.Get()
-		loss, known := f.Loss.Get()
-		stopped, standing := f.Stopped.Get()
-		switch {
-		case known && loss <= horizon:
-			risks = append(risks, Risk{f, loss, state == predictor.Lost, true})
-		case known:
-		case standing && stopped <= horizon:
-			risks = append(risks, Risk{f, stopped, false, false})
-		case !standing:
+		a := f.Assess(report.At)
+		switch deadline, known := a.Deadline.Get(); {
+		case a.Urgency == predictor.UrgencyLost && !a.Deleted: // it has moved on since
+			at, _ := f.LastLost.Get()
+			risks = append(risks, Risk{f, at, true, true})
+		case known && deadline <= horizon:
+			risks = append(risks, Risk{f, deadline, a.Deleted, !a.IfStopped})
+		case !known:
 			unsure = append(unsure, f)
 		}
 	}

@@ -65,8 +65,8 @@ inhibit_rules:
   - source_matchers: [severity = "critical", alertname =~ "KafkaRetention(LossPredicted|LossCertain|RecordsLost)"]
     target_matchers: [severity = "warning", alertname =~ "KafkaRetention(HalfUsed|GroupStopped)"]
     equal: [job, namespace, kafka_cluster, env, region, consumergroup, topic, partition]
-  # What is forgotten has no forecast.
-  - source_matchers: [alertname = "KafkaRetentionOffsetsExpired"]
+  # These warnings say why the forecast is gone.
+  - source_matchers: [alertname =~ "KafkaRetention(OffsetsExpired|ForecastMissing)"]
     target_matchers: [alertname = "KafkaRetentionForecastUnknown"]
     equal: [job, namespace, kafka_cluster, env, region, consumergroup, topic]
   # Without the exporter or its polls, forecasts are missing by the hundred.

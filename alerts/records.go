@@ -13,6 +13,9 @@ const (
 	pairLeftIdle   = "pair:kafka_retention_group_stopped_time_to_loss_seconds:min"
 	pairBatch      = "pair:kafka_retention_group_batch:max"
 	pairLeftTopic  = "pair:kafka_retention_group_unsubscribed:max"
+	pairRetired    = "pair:kafka_retention_group_retired:max"
+	pairUnconsumed = "pair:kafka_retention_group_unconsumed_time_to_loss_seconds:min"
+	pairMissing    = "pair:kafka_retention_forecast_missing:max"
 	partLifetime   = "partition:kafka_retention_partition_effective_retention_seconds:max"
 	pairUsed       = "pair:kafka_retention_group_retention_used_ratio:max"
 )
@@ -36,11 +39,12 @@ func pairRecords() []record {
 		{partLifetime, func(o Options) string {
 			return remembered(o, "max", "kafka_retention_partition_effective_retention_seconds")
 		}},
-		// A group that has left a topic is not missing what retention deletes there, nor does it while it restarts.
+		// Bridges a restart of the group for an exporter that has not seen it leave the topic.
 		{pairLeftTopic, func(o Options) string {
 			return remembered(o, "max", "kafka_retention_group_unsubscribed") + "\n" +
 				`  unless max without (` + replica + `, state) (kafka_retention_group_state{state!~"empty|lost"})`
 		}},
+		{pairRetired, func(o Options) string { return retired(o) + "\nor\n" + pairLeftTopic }},
 		// A replica that is cut off from Kafka says of what was lost that it is, for ever.
 		{pairLost, func(Options) string {
 			state := func(which string) string {
@@ -68,7 +72,7 @@ func pairRecords() []record {
 		}},
 		// What was lost has used all of it, also where nothing is left to read and to warn of.
 		{pairUsed, func(o Options) string {
-			return "(\n" + indent(remembered(o, "max", "kafka_retention_group_retention_used_ratio")) + "\n)\nunless " + pairLeftTopic +
+			return "(\n" + indent(remembered(o, "max", "kafka_retention_group_retention_used_ratio")) + "\n)\nunless " + pairRetired +
 				"\nunless max without (" + replica + ") (last_over_time(kafka_retention_group_lag_records[" + promDuration(o.window(memory)) + "])) == 0"
 		}},
 	}
@@ -80,7 +84,7 @@ func pairRecords() []record {
 func leftUntil(o Options, instant string) string {
 	missed := "last_over_time(" + instant + "[" + promDuration(o.window(2*time.Minute)) + "])"
 	fresh := "(" + instant + " or " + missed + `) unless ignoring (state) kafka_retention_group_state{state="lost"}`
-	return "clamp_min(min without (" + replica + ") (" + fresh + ") - time(), 0)\n  unless " + pairLost + "\n  unless " + pairLeftTopic
+	return "clamp_min(min without (" + replica + ") (" + fresh + ") - time(), 0)\n  unless " + pairLost + "\n  unless " + pairRetired
 }
 
 // remembered merges replicas, and takes the last value where all of them have none.

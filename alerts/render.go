@@ -13,6 +13,7 @@ func sections() []section {
 	return []section{
 		{name: "kafka-retention-exporter", rules: exporterRules()},
 		{name: "kafka-retention-loss", records: pairRecords(), rules: append(pairRules(), groupRules()...)},
+		{name: "kafka-retention-status", records: statusRecords(), rules: statusRules()},
 		{name: "kafka-retention-cluster", rules: clusterRules()},
 	}
 }

@@ -89,8 +89,8 @@ const (
 func (t term) within(horizon time.Duration, part string) string {
 	inside := func(margin string) string {
 		return t.x + " < " + seconds(t.scaled(horizon)) + margin + "\n" +
-			"  unless " + t.x + " >= ignoring (consumergroup, partition) group_left () " + topicRetention + margin + part + "\n" +
-			"  unless " + t.x + " >= ignoring (consumergroup) group_left () " + partLifetime + margin + part
+			"  unless " + t.x + " >= ignoring (consumergroup, partition, status) group_left () " + topicRetention + margin + part + "\n" +
+			"  unless " + t.x + " >= ignoring (consumergroup, status) group_left () " + partLifetime + margin + part
 	}
 	return inside("") + "\nor\n" + inside(horizonMargin) + "\n  " + t.itself(firing)
 }

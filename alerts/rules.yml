@@ -100,6 +100,14 @@ groups:
           or
           max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_group_unsubscribed[15m]))
             unless max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state) (kafka_retention_group_state{state!~"empty|lost"})
+      - record: pair:kafka_retention_group_retired:max
+        expr: |-
+          max without (status) (
+            max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_group_status{status=~"abandoned|left"}[15m]))
+              unless ignoring (status) max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_lost_records_total unless ignoring (status) kafka_retention_group_status{status=~"abandoned|left"})
+          )
+          or
+          pair:kafka_retention_group_unsubscribed:max
       - record: pair:kafka_retention_group_lost:max
         expr: |-
           max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state) (kafka_retention_group_state{state="lost"})
@@ -112,17 +120,17 @@ groups:
         expr: |-
           clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) ((kafka_retention_group_loss_timestamp_seconds or last_over_time(kafka_retention_group_loss_timestamp_seconds[2m])) unless ignoring (state) kafka_retention_group_state{state="lost"}) - time(), 0)
             unless pair:kafka_retention_group_lost:max
-            unless pair:kafka_retention_group_unsubscribed:max
+            unless pair:kafka_retention_group_retired:max
       - record: pair:kafka_retention_group_time_to_latest_loss_seconds:min
         expr: |-
           clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) ((kafka_retention_group_loss_latest_timestamp_seconds or last_over_time(kafka_retention_group_loss_latest_timestamp_seconds[2m])) unless ignoring (state) kafka_retention_group_state{state="lost"}) - time(), 0)
             unless pair:kafka_retention_group_lost:max
-            unless pair:kafka_retention_group_unsubscribed:max
+            unless pair:kafka_retention_group_retired:max
       - record: pair:kafka_retention_group_stopped_time_to_loss_seconds:min
         expr: |-
           clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) ((kafka_retention_group_stopped_loss_timestamp_seconds or last_over_time(kafka_retention_group_stopped_loss_timestamp_seconds[2m])) unless ignoring (state) kafka_retention_group_state{state="lost"}) - time(), 0)
             unless pair:kafka_retention_group_lost:max
-            unless pair:kafka_retention_group_unsubscribed:max
+            unless pair:kafka_retention_group_retired:max
             and max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state) (kafka_retention_group_state{state=~"stalled|empty"})
             and max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_lag_records) > 0
       - record: pair:kafka_retention_group_batch:max
@@ -139,16 +147,18 @@ groups:
             or
             max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_group_retention_used_ratio[15m]))
           )
-          unless pair:kafka_retention_group_unsubscribed:max
+          unless pair:kafka_retention_group_retired:max
           unless max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_group_lag_records[15m])) == 0
       - alert: KafkaRetentionRecordsLost
         expr: |-
           pair:kafka_retention_group_lost_records:max
           and (
             max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_group_last_lost_timestamp_seconds[15m])) > time() - 900
+              unless pair:kafka_retention_group_retired:max
             or
             pair:kafka_retention_group_lost:max
               and max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_group_last_lost_timestamp_seconds[15m])) > time() - 86400
+              unless pair:kafka_retention_group_retired:max
             or
             pair:kafka_retention_group_lost:max
               and ignoring (alertname, alertstate, severity, owner) last_over_time(ALERTS{alertname="KafkaRetentionRecordsLost", severity="critical", alertstate="firing"}[24h])
@@ -181,12 +191,12 @@ groups:
         expr: |-
           (
             pair:kafka_retention_group_time_to_latest_loss_seconds:min < 14400
-              unless pair:kafka_retention_group_time_to_latest_loss_seconds:min >= ignoring (consumergroup, partition) group_left () topic:kafka_retention_topic_retention_seconds:min / 6
-              unless pair:kafka_retention_group_time_to_latest_loss_seconds:min >= ignoring (consumergroup) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 6
+              unless pair:kafka_retention_group_time_to_latest_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min / 6
+              unless pair:kafka_retention_group_time_to_latest_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 6
             or
             pair:kafka_retention_group_time_to_latest_loss_seconds:min < 14400 * 1.3
-              unless pair:kafka_retention_group_time_to_latest_loss_seconds:min >= ignoring (consumergroup, partition) group_left () topic:kafka_retention_topic_retention_seconds:min * 1.3 / 6
-              unless pair:kafka_retention_group_time_to_latest_loss_seconds:min >= ignoring (consumergroup) group_left () partition:kafka_retention_partition_effective_retention_seconds:max * 1.3 / 6
+              unless pair:kafka_retention_group_time_to_latest_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min * 1.3 / 6
+              unless pair:kafka_retention_group_time_to_latest_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max * 1.3 / 6
               and ignoring (alertname, alertstate, severity, owner) ALERTS{alertname="KafkaRetentionLossCertain", severity="critical", alertstate="firing"}
           )
           unless max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_lag_records) == 1
@@ -212,12 +222,12 @@ groups:
         expr: |-
           (
             pair:kafka_retention_group_time_to_loss_seconds:min < 14400
-              unless pair:kafka_retention_group_time_to_loss_seconds:min >= ignoring (consumergroup, partition) group_left () topic:kafka_retention_topic_retention_seconds:min / 6
-              unless pair:kafka_retention_group_time_to_loss_seconds:min >= ignoring (consumergroup) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 6
+              unless pair:kafka_retention_group_time_to_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min / 6
+              unless pair:kafka_retention_group_time_to_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 6
             or
             pair:kafka_retention_group_time_to_loss_seconds:min < 14400 * 1.3
-              unless pair:kafka_retention_group_time_to_loss_seconds:min >= ignoring (consumergroup, partition) group_left () topic:kafka_retention_topic_retention_seconds:min * 1.3 / 6
-              unless pair:kafka_retention_group_time_to_loss_seconds:min >= ignoring (consumergroup) group_left () partition:kafka_retention_partition_effective_retention_seconds:max * 1.3 / 6
+              unless pair:kafka_retention_group_time_to_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min * 1.3 / 6
+              unless pair:kafka_retention_group_time_to_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max * 1.3 / 6
               and ignoring (alertname, alertstate, severity, owner) ALERTS{alertname="KafkaRetentionLossPredicted", severity="critical", alertstate="firing"}
           )
           unless max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_lag_records) == 1
@@ -242,12 +252,12 @@ groups:
       - alert: KafkaRetentionLossPredicted
         expr: |-
           pair:kafka_retention_group_time_to_loss_seconds:min < 86400
-            unless pair:kafka_retention_group_time_to_loss_seconds:min >= ignoring (consumergroup, partition) group_left () topic:kafka_retention_topic_retention_seconds:min / 2
-            unless pair:kafka_retention_group_time_to_loss_seconds:min >= ignoring (consumergroup) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 2
+            unless pair:kafka_retention_group_time_to_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min / 2
+            unless pair:kafka_retention_group_time_to_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 2
           or
           pair:kafka_retention_group_time_to_loss_seconds:min < 86400 * 1.3
-            unless pair:kafka_retention_group_time_to_loss_seconds:min >= ignoring (consumergroup, partition) group_left () topic:kafka_retention_topic_retention_seconds:min * 1.3 / 2
-            unless pair:kafka_retention_group_time_to_loss_seconds:min >= ignoring (consumergroup) group_left () partition:kafka_retention_partition_effective_retention_seconds:max * 1.3 / 2
+            unless pair:kafka_retention_group_time_to_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min * 1.3 / 2
+            unless pair:kafka_retention_group_time_to_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max * 1.3 / 2
             and ignoring (alertname, alertstate, severity, owner) ALERTS{alertname="KafkaRetentionLossPredicted", severity="warning", alertstate="firing"}
         for: 10m
         keep_firing_for: 15m
@@ -270,12 +280,12 @@ groups:
       - alert: KafkaRetentionGroupStopped
         expr: |-
           pair:kafka_retention_group_stopped_time_to_loss_seconds:min < 86400
-            unless pair:kafka_retention_group_stopped_time_to_loss_seconds:min >= ignoring (consumergroup, partition) group_left () topic:kafka_retention_topic_retention_seconds:min / 2
-            unless pair:kafka_retention_group_stopped_time_to_loss_seconds:min >= ignoring (consumergroup) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 2
+            unless pair:kafka_retention_group_stopped_time_to_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min / 2
+            unless pair:kafka_retention_group_stopped_time_to_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 2
           or
           pair:kafka_retention_group_stopped_time_to_loss_seconds:min < 86400 * 1.3
-            unless pair:kafka_retention_group_stopped_time_to_loss_seconds:min >= ignoring (consumergroup, partition) group_left () topic:kafka_retention_topic_retention_seconds:min * 1.3 / 2
-            unless pair:kafka_retention_group_stopped_time_to_loss_seconds:min >= ignoring (consumergroup) group_left () partition:kafka_retention_partition_effective_retention_seconds:max * 1.3 / 2
+            unless pair:kafka_retention_group_stopped_time_to_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min * 1.3 / 2
+            unless pair:kafka_retention_group_stopped_time_to_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max * 1.3 / 2
             and ignoring (alertname, alertstate, severity, owner) ALERTS{alertname="KafkaRetentionGroupStopped", severity="warning", alertstate="firing"}
         for: 10m
         keep_firing_for: 15m
@@ -322,7 +332,7 @@ groups:
           runbook_url: https://github.com/kafka-retention-exporter/kafka-retention-exporter/blob/main/alerts/runbooks/KafkaRetentionHalfUsed.md
           summary: Consumer group has used more than its share of the retention.
       - alert: KafkaRetentionFailoverExposed
-        expr: (max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_failover_exposed_records) unless pair:kafka_retention_group_unsubscribed:max) > 0
+        expr: (max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_failover_exposed_records) unless pair:kafka_retention_group_retired:max) > 0
         for: 10m
         keep_firing_for: 10m
         labels:
@@ -395,6 +405,51 @@ groups:
             Group {{ $labels.consumergroup }} has lost its place on topic {{ $labels.topic }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}: the broker has no committed offsets of it any more, they expired or were deleted. When it starts, auto.offset.reset=latest skips {{ printf "%.0f" $value }} unread records, and earliest reads {{ if $read }}{{ $read | first | value | printf "%.0f" }} records{{ else }}all that is there{{ end }} a second time. Set its offsets before that: the runbook says how to find them.
           runbook_url: https://github.com/kafka-retention-exporter/kafka-retention-exporter/blob/main/alerts/runbooks/KafkaRetentionOffsetsExpired.md
           summary: 'Committed offsets of a consumer group are gone: it has lost its place.'
+  - name: kafka-retention-status
+    rules:
+      - record: pair:kafka_retention_group_unconsumed_time_to_loss_seconds:min
+        expr: clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_group_unconsumed_loss_timestamp_seconds[2m])) - time(), 0)
+      - record: pair:kafka_retention_forecast_missing:max
+        expr: |-
+          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_forecast_missing[2m]))
+            unless ignoring (reason) max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_loss_timestamp_seconds unless ignoring (reason) kafka_retention_forecast_missing)
+      - alert: KafkaRetentionNotConsumed
+        expr: |-
+          pair:kafka_retention_group_unconsumed_time_to_loss_seconds:min < 86400
+            unless pair:kafka_retention_group_unconsumed_time_to_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min / 2
+            unless pair:kafka_retention_group_unconsumed_time_to_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 2
+          or
+          pair:kafka_retention_group_unconsumed_time_to_loss_seconds:min < 86400 * 1.3
+            unless pair:kafka_retention_group_unconsumed_time_to_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min * 1.3 / 2
+            unless pair:kafka_retention_group_unconsumed_time_to_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max * 1.3 / 2
+            and ignoring (alertname, alertstate, severity, owner) ALERTS{alertname="KafkaRetentionNotConsumed", severity="warning", alertstate="firing"}
+        for: 10m
+        keep_firing_for: 15m
+        labels:
+          severity: warning
+        annotations:
+          description: |-
+            Group {{ $labels.consumergroup }} on topic {{ $labels.topic }}{{ with $labels.partition }}, partition {{ . }}{{ end }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}{{ if eq $labels.status "abandoned" }} is probably abandoned: it was below a log start when first seen, and has had no member and no new offset since. Retention {{ if lt $value 1.0 }}has deleted or is about to delete unread offsets{{ else }}begins to delete unread offsets in {{ $value | printf "%.0f" | humanizeDuration }}{{ end }}.
+            If the group is retired: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --delete --group '{{ reReplaceAll "'" "'\\''" $labels.consumergroup }}'{{ else if eq $labels.status "left" }} goes on without this topic: its consumer has died or was removed. Retention {{ if lt $value 1.0 }}has deleted or is about to delete unread offsets{{ else }}begins to delete unread offsets in {{ $value | printf "%.0f" | humanizeDuration }}{{ end }}.
+            If leaving the topic was intended: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --delete-offsets --topic {{ $labels.topic }} --group '{{ reReplaceAll "'" "'\\''" $labels.consumergroup }}'{{ else if eq $labels.status "never_committed" }} has never committed an offset on a partition that holds records. Retention {{ if lt $value 1.0 }}has deleted or is about to delete unread offsets{{ else }}begins to delete unread offsets in {{ $value | printf "%.0f" | humanizeDuration }}{{ end }}.
+            Check that its consumers know all partitions of the topic.{{ else }} has not committed the last few offsets of an idle log. Retention {{ if lt $value 1.0 }}has deleted or is about to delete unread offsets{{ else }}begins to delete unread offsets in {{ $value | printf "%.0f" | humanizeDuration }}{{ end }}.
+            They are probably an aborted transaction. If the topic has no transactions, the consumer is stuck.{{ end }}
+          runbook_url: https://github.com/kafka-retention-exporter/kafka-retention-exporter/blob/main/alerts/runbooks/KafkaRetentionNotConsumed.md
+          summary: Retention deletes offsets that a consumer group is not reading.
+      - alert: KafkaRetentionForecastMissing
+        expr: |-
+          count without (partition) (
+            pair:kafka_retention_forecast_missing:max
+            unless (pair:kafka_retention_forecast_missing:max{reason="not_enough_history"} unless pair:kafka_retention_forecast_missing:max{reason="not_enough_history"} offset 1h15m)
+          )
+        for: 15m
+        keep_firing_for: 10m
+        labels:
+          severity: warning
+        annotations:
+          description: Group {{ $labels.consumergroup }}{{ with $labels.topic }} on topic {{ . }}{{ end }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }} has no forecast, reason {{ $labels.reason }}. Retention may delete its unread records without a page beforehand. kafka_retention_forecast_missing lists the affected pairs.
+          runbook_url: https://github.com/kafka-retention-exporter/kafka-retention-exporter/blob/main/alerts/runbooks/KafkaRetentionForecastMissing.md
+          summary: A consumer group may have unread records and has no forecast.
   - name: kafka-retention-cluster
     rules:
       - alert: KafkaRetentionDiskFilling

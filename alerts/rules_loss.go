@@ -37,7 +37,7 @@ func pairRules() []rule {
 		},
 		{
 			alert: "KafkaRetentionFailoverExposed", severity: Warning, scope: scopePair,
-			base: "(max without (" + replica + ") (kafka_retention_group_failover_exposed_records{}) unless " + pairLeftTopic + ")",
+			base: "(max without (" + replica + ") (kafka_retention_group_failover_exposed_records{}) unless " + pairRetired + ")",
 			expr: func(t term) string { return t.x + " > 0" },
 			wait: 10 * time.Minute, linger: 10 * time.Minute,
 			summary: "A change of leader would lose unread records.",
@@ -80,7 +80,9 @@ func recordsLost() rule {
 			still := pairLost + "\n  and " + within(24*time.Hour)
 			// Who takes over from an exporter, or begins anew without its state, has counted nothing.
 			stays := pairLost + "\n  " + t.before(24*time.Hour)
-			return t.x + "\nand (\n" + indent(within(memory)+"\nor\n"+still+"\nor\n"+stays) + "\n)"
+			// Such an exporter also takes the group for abandoned, so only new pages leave retired pairs out.
+			inUse := "\n  unless " + pairRetired
+			return t.x + "\nand (\n" + indent(within(memory)+inUse+"\nor\n"+still+inUse+"\nor\n"+stays) + "\n)"
 		},
 		linger:      15 * time.Minute,
 		summary:     "Retention has deleted records that the consumer group had not read.",

@@ -51,6 +51,8 @@ func alertNames() map[string][]string {
 	return map[string][]string{
 		"KafkaRetentionLossPredicted":       {"critical", "warning"},
 		"KafkaRetentionLossCertain":         {"critical"},
+		"KafkaRetentionNotConsumed":         {"warning"},
+		"KafkaRetentionForecastMissing":     {"warning"},
 		"KafkaRetentionHalfUsed":            {"warning"},
 		"KafkaRetentionRecordsLost":         {"critical"},
 		"KafkaRetentionGroupStopped":        {"warning"},
@@ -114,7 +116,7 @@ func TestEveryAlertSaysWhatToDo(t *testing.T) {
 // page twice.
 func TestNoRuleTellsReplicasApart(t *testing.T) {
 	raw := regexp.MustCompile(`kafka_retention_\w+`)
-	merged := regexp.MustCompile(`(?:min|max|count) without \(instance, pod, node, pod_template_hash[\w, ]*\) \(+|count by \(job, kafka_cluster, cluster_id\) \(|unless ignoring \((?:state|broker)\) kafka`)
+	merged := regexp.MustCompile(`(?:min|max|count) without \(instance, pod, node, pod_template_hash[\w, ]*\) \(+|count by \(job, kafka_cluster, cluster_id\) \(|unless ignoring \((?:state|broker|status|reason)\) kafka`)
 	for _, r := range rendered(t, alerts.Default()) {
 		r.Expr = regexp.MustCompile(` or last_over_time\(\w+\[2m\]\)`).ReplaceAllString(r.Expr, "") // within the same
 		expr := regexp.MustCompile(`\w+:kafka_retention_\w+:\w+`).ReplaceAllString(r.Expr, "recorded")

@@ -2,8 +2,6 @@ package answers
 
 import (
 	"cmp"
-	"maps"
-	"slices"
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/model"
@@ -40,6 +38,11 @@ type Risk struct {
 	Records   Number `json:"records"`
 	Bytes     Number `json:"bytes"`
 	Lost      int64  `json:"lost_records"`
+	Status    string `json:"status"`  // see predictor.Status
+	Urgency   string `json:"urgency"` // see predictor.Urgency
+	// Note explains a status other than active or stopped. Command deletes the offsets, if the note's condition holds.
+	Note    string `json:"note,omitempty"`
+	Command string `json:"command,omitempty"`
 }
 
 // Unsure is a pair or group of which it cannot be told.
@@ -72,13 +75,13 @@ func NewCheck(s *model.Snapshot, report *predictor.Report, findings []advice.Fin
 	out.At = at(report.At)
 	risks, unsure := advice.Risks(report, within)
 	for _, r := range risks {
-		out.Risks = append(out.Risks, riskOf(r))
+		out.Risks = append(out.Risks, riskOf(r, report.At))
 	}
 	for _, f := range unsure {
 		reason, _ := f.Reason.Get()
 		out.Unsure = append(out.Unsure, Unsure{f.Key.Group, f.Key.Topic, Number{model.Known(int64(f.Key.Partition))}, reason.String()})
 	}
-	for _, name := range slices.Sorted(maps.Keys(report.UnknownGroups)) {
+	for _, name := range report.UnreadableGroups() {
 		out.Unsure = append(out.Unsure, Unsure{Group: name, Reason: report.UnknownGroups[name].String()})
 	}
 	unseen := append(advice.LeftToOthers(s, ""), advice.Untold(s)...)
@@ -92,10 +95,15 @@ func NewCheck(s *model.Snapshot, report *predictor.Report, findings []advice.Fin
 	return out
 }
 
-func riskOf(r advice.Risk) Risk {
+func riskOf(r advice.Risk, now model.Instant) Risk {
+	note := advice.NoteOn(r.Forecast)
 	out := Risk{
 		Group: r.Key.Group, Topic: r.Key.Topic, Partition: r.Key.Partition, State: "at_risk",
-		Deadline: at(r.Deadline), Floor: When{r.Floor}, Records: number(r.Lag), Bytes: number(r.Inputs.BytesUnread), Lost: r.LostOffsets,
+		Deadline: at(r.Deadline), Floor: When{r.Floor}, Records: number(advice.Unread(r.Forecast)), Bytes: number(r.Inputs.BytesUnread), Lost: r.LostOffsets,
+		Status: r.Status.String(), Urgency: r.Assess(now).Urgency.String(), Note: note.Text, Command: note.Command,
+	}
+	if note.Command != "" {
+		out.Note += " " + note.Condition + ", run the command."
 	}
 	if rule, ok := r.Rule.Get(); ok {
 		out.Rule = rule.String()

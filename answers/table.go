@@ -29,6 +29,7 @@ func (c Check) Table(w io.Writer) error {
 	if err := c.risks(w); err != nil {
 		return err
 	}
+	c.notes(w)
 	for _, u := range c.Unsure {
 		fmt.Fprintf(w, "cannot tell: %s %s: %s\n", u.Group, place(u.Topic, u.Partition), strings.ReplaceAll(u.Reason, "_", " "))
 	}
@@ -56,10 +57,22 @@ func (c Check) risks(w io.Writer) error {
 	for _, r := range c.Risks {
 		rows = append(rows, []string{
 			r.Deadline.String(), r.Group, fmt.Sprintf("%s/%d", r.Topic, r.Partition), strings.ReplaceAll(r.State, "_", " "),
-			cmp.Or(r.Rule, "-"), r.Records.String(), r.Bytes.String(), r.Floor.String(),
+			cmp.Or(r.Rule, "-"), r.Records.String(), r.Bytes.String(), r.Floor.String(), strings.ReplaceAll(r.Status, "_", " "), r.Urgency,
 		})
 	}
-	return table(w, []string{"DEADLINE (UTC)", "GROUP", "PARTITION", "STATE", "RULE", "UNREAD", "BYTES", "SAFE UNTIL"}, rows)
+	return table(w, []string{"DEADLINE (UTC)", "GROUP", "PARTITION", "STATE", "RULE", "UNREAD", "BYTES", "SAFE UNTIL", "STATUS", "URGENCY"}, rows)
+}
+
+// notes writes each note once per group and topic.
+func (c Check) notes(w io.Writer) {
+	written := map[string]bool{}
+	for _, r := range c.Risks {
+		text := fmt.Sprintf("%s on %s: %s\n  %s", r.Group, r.Topic, r.Note, r.Command)
+		if r.Note != "" && !written[text] {
+			written[text] = true
+			fmt.Fprintln(w, strings.TrimSpace(text))
+		}
+	}
 }
 
 // Table writes the outcomes for people.

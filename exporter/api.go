@@ -48,6 +48,9 @@ type (
 		Group       string     `json:"consumergroup"`
 		Topic       string     `json:"topic"`
 		Partition   int32      `json:"partition"`
+		Status      string     `json:"status"`
+		Urgency     string     `json:"urgency"`
+		Unconsumed  any        `json:"unconsumed_loss"`
 		State       any        `json:"state"`
 		Reason      any        `json:"reason"`
 		Rule        any        `json:"rule"`
@@ -140,6 +143,7 @@ func problemJSON(p model.Problem) jsonProblem {
 func pairJSON(f predictor.Forecast, polled model.Instant) jsonPair {
 	p := jsonPair{
 		Group: labelValue(f.Key.Group), Topic: labelValue(f.Key.Topic), Partition: f.Key.Partition,
+		Status: f.Status.String(), Urgency: f.Assess(polled).Urgency.String(), Unconsumed: maybeInstantJSON(f.Unconsumed.Deadline),
 		State: wordJSON(f.State), Reason: wordJSON(f.Reason), Rule: wordJSON(f.Rule),
 		Position: valueJSON(f.Position), Lag: valueJSON(f.Lag), Used: numberJSON(f.Used),
 		NextStamp: maybeInstantJSON(f.NextStamp), Loss: maybeInstantJSON(f.Loss),

@@ -57,7 +57,7 @@ func read[T any](r *rig, path string) (answer T) {
 func TestCheckListsRisksAndFindings(t *testing.T) {
 	asking(t, func(r *rig) {
 		c := read[answers.Check](r, "/api/v1/check")
-		if c.Exit != answers.ExitRisk || len(c.Risks) != 2 || c.Risks[0].Group != "reports" || c.Risks[0].State != "lost" || c.Risks[1].Group != "billing" {
+		if c.Exit != answers.ExitRisk || len(c.Risks) != 3 || c.Risks[0].Status != "left" || c.Risks[1].Group != "reports" || c.Risks[1].State != "lost" || c.Risks[2].Group != "billing" {
 			t.Errorf("exit %d, risks %+v", c.Exit, c.Risks)
 		}
 		if len(c.Findings) != 5 || c.Findings[2].Finding != "future_stamp" || len(c.Findings[2].Cure) != 2 {
@@ -66,7 +66,7 @@ func TestCheckListsRisksAndFindings(t *testing.T) {
 		if len(c.Unsure) != 4 { // without an offset, with one that expired, stale, and a share group
 			t.Errorf("unsure %+v", c.Unsure)
 		}
-		if near := read[answers.Check](r, "/api/v1/check?within=1s"); len(near.Risks) != 1 {
+		if near := read[answers.Check](r, "/api/v1/check?within=1s"); len(near.Risks) != 2 {
 			t.Errorf("within a second: %+v", near.Risks)
 		}
 	})

@@ -42,6 +42,11 @@ func folded(pairs iter.Seq[predictor.Forecast]) iter.Seq[predictor.Forecast] {
 // sums of what is counted, and the state of the one that loses first. What is unknown of one is
 // taken from the other.
 func together(a, b predictor.Forecast) predictor.Forecast {
+	status := a.Status
+	if statusRank(b.Status) > statusRank(status) {
+		status = b.Status
+	}
+	a, b = asPartOf(a, status), asPartOf(b, status)
 	out := a
 	if sooner(b, a) {
 		out.State = b.State

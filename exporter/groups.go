@@ -2,7 +2,6 @@ package exporter
 
 import (
 	"math"
-	"strconv"
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -38,7 +37,7 @@ var (
 	groupExpired = pairGauge("group_expired_unread_records",
 		"Where the group had a position that the broker has forgotten (expired or deleted offsets): offsets from there on that are still to be read, which auto.offset.reset=latest would skip. Absent once the group has a position again, or a day after the group is gone.")
 	groupUnsubscribed = pairGauge("group_unsubscribed",
-		"Constant 1 where the group has members and none of them subscribes to the topic: it has left it, and its positions there expire as they should. The shipped rules leave such pairs out.")
+		"Constant 1 where the group has members and none of them subscribes to the topic. Such pairs warn and do not page.")
 	groupLost = counter("group_lost_records_total",
 		"Offsets deleted before the group read them, an upper bound of records.", pairLabels()...)
 	groupLastLost = pairGauge("group_last_lost_timestamp_seconds",
@@ -49,6 +48,7 @@ func groupFamilies() []*family {
 	return []*family{
 		groupCommitted, groupLag, groupNextStamp, groupUsed, groupLoss, groupEarliest, groupLatest,
 		groupStopped, groupFloor, groupTimeToLoss, groupClosest, groupState, groupExposed, groupExpired, groupUnsubscribed, groupLost, groupLastLost, groupExpiry, groupTold,
+		groupStatus, groupUnconsumed, forecastMissing,
 	}
 }
 
@@ -62,12 +62,9 @@ func pairGauge(name, help string, more ...string) *family {
 // groups sends where each group stands on each partition, or on each topic as a whole.
 func (v *view) groups(out samples) {
 	for f := range v.rows(out.shape) {
-		labels := []string{"consumergroup", labelValue(f.Key.Group), "topic", labelValue(f.Key.Topic)}
-		if !out.shape.byTopic() {
-			labels = append(labels, "partition", strconv.Itoa(int(f.Key.Partition)))
-		}
-		v.group(out, f, labelled(labels...))
+		v.group(out, f, pairLabelSet(f.Key, out.shape))
 	}
+	v.exceptions(out)
 	v.offsetsExpiry(out)
 	v.told(out)
 }
@@ -95,6 +92,9 @@ func (v *view) group(out samples, f predictor.Forecast, labels *labelSet) {
 	}
 	integer(out, groupExposed, f.FailoverExposed, labels)
 	integer(out, groupExpired, f.ExpiredUnread, labels)
+	if !f.Status.Expected() {
+		out.number(groupStatus, 1, labels.and("status", f.Status.String()))
+	}
 	if f.Unsubscribed {
 		out.number(groupUnsubscribed, 1, labels)
 	}

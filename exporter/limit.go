@@ -32,6 +32,10 @@ func overLimit(report *predictor.Report, most int) map[model.PairKey]bool {
 // when they come back, then those whose loss is unknown, then those with none in sight.
 func urgency(f *predictor.Forecast) model.Instant {
 	loss, ok := f.Loss.Get()
+	if !f.Status.Expected() {
+		loss, ok = f.Unconsumed.Deadline.Get()
+		loss = max(loss, model.Forever-3) // after every pair that can page
+	}
 	switch {
 	case (!ok || loss == model.Forever) && f.LostOffsets > 0:
 		return model.Forever - 2

@@ -331,6 +331,7 @@ func variedReport(s *model.Snapshot, now model.Instant) *predictor.Report {
 	lost.Loss, lost.Earliest, lost.Latest, lost.Stopped, lost.Floor = gone, gone, gone, gone, gone
 	moved := lost
 	moved.Key.Group, moved.Unsubscribed = "moved", true
+	moved.Status, moved.Unconsumed = predictor.StatusLeft, predictor.Unconsumed{Offsets: lost.Lag, Deadline: gone, Deleted: true}
 	none := predictor.Forecast{Key: model.PairKey{Group: "fresh", PartitionKey: key}, Reason: model.Known(predictor.NoCommit)}
 	forgotten := predictor.Forecast{Key: model.PairKey{Group: "weekly", PartitionKey: key}, Reason: model.Known(predictor.ExpiredPosition), ExpiredUnread: model.Known(model.Offset(40))}
 	silent := onItsWay

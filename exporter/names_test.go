@@ -25,6 +25,7 @@ func TestContractNamesAreServed(t *testing.T) {
 	// In the style of the contract: what a group that makes it comes closest to, replicas by their files,
 	// the age of positions kept elsewhere, how long retention.bytes lasts, topics that a group has left, when it last lost something, what an expired position leaves unread, and who watches a broker alone.
 	further := []string{
+		"kafka_retention_group_status", "kafka_retention_group_unconsumed_loss_timestamp_seconds", "kafka_retention_forecast_missing",
 		"kafka_retention_state_file_write_failing",
 		"kafka_retention_partition_effective_retention_seconds", "kafka_retention_group_unsubscribed",
 		"kafka_retention_group_last_lost_timestamp_seconds", "kafka_retention_group_expired_unread_records", "kafka_retention_sidecar_up",

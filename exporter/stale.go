@@ -77,7 +77,7 @@ func (f freshness) forecast(fc predictor.Forecast, reported model.Instant) predi
 	if isLost(fc) { // also that the group does not miss it: without that the loss would be news to the alerts
 		return fc
 	}
-	fc.Unsubscribed = false
+	fc.Unsubscribed, fc.Unconsumed = false, predictor.Unconsumed{}
 	unknown := model.Maybe[model.Instant]{}
 	fc.State = model.Maybe[predictor.State]{}
 	fc.Loss, fc.Earliest, fc.Latest, fc.Stopped, fc.Floor = unknown, unknown, unknown, unknown, unknown

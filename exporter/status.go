@@ -104,7 +104,7 @@ func (p *statusPages) serveList(w http.ResponseWriter, req *http.Request) {
 		Findings:    v.findings[:min(maxFindings, len(v.findings))],
 		MoreKept:    max(0, len(v.findings)-maxFindings),
 		Next:        list.next(),
-		Lost:        list.counts[riskLost],
+		Lost:        list.counts[predictor.UrgencyLost],
 		Tiles:       list.tiles(wanted),
 		Filter:      wanted,
 		States:      stateChoices(),

@@ -13,7 +13,7 @@ import (
 type filter struct {
 	Query string // part of a group's or a topic's name, in any case
 	State string // a word of the metric group_state
-	Risk  string // a word of risk
+	Risk  string // a riskWord
 	Topic string
 	Group string
 	page  int // from 1
@@ -43,9 +43,9 @@ func (f filter) Any() bool { return !f.all() }
 
 // wants decides about one pair. What is cheap is looked at first; the state only is in the
 // forecast as it may be shown now.
-func (f filter) wants(pair *predictor.Forecast, r risk, now func() predictor.Forecast) bool {
+func (f filter) wants(pair *predictor.Forecast, u predictor.Urgency, now func() predictor.Forecast) bool {
 	switch {
-	case f.Risk != "" && f.Risk != r.String(),
+	case f.Risk != "" && f.Risk != riskWord(u),
 		f.Topic != "" && f.Topic != pair.Key.Topic,
 		f.Group != "" && f.Group != pair.Key.Group && f.Group != labelValue(pair.Key.Group),
 		f.Query != "" && !contains(pair.Key.Group, f.Query) && !contains(pair.Key.Topic, f.Query):

@@ -7,12 +7,15 @@ import (
 
 // timeLeft is the time until a loss in words, and what happens then.
 func timeLeft(f predictor.Forecast, now model.Instant) (left, saying string) {
-	at, paced, ok := deadlineOf(f)
+	a := f.Assess(now)
+	at, ok := a.Deadline.Get()
 	switch {
 	case isLost(f) && f.LostOffsets > 0:
 		return "lost " + grouped(f.LostOffsets), "offsets were deleted before it read them"
 	case isLost(f):
 		return "lost", "records were deleted before it read them, and before this program saw it"
+	case a.Deleted:
+		return "deleted", "a few offsets that it had not committed are gone"
 	case !ok:
 		return "unknown", "whether and when it loses records cannot be told"
 	case at == model.Forever:
@@ -23,7 +26,7 @@ func timeLeft(f predictor.Forecast, now model.Instant) (left, saying string) {
 		return "at the next pass", "of the broker, " + nextPassWithin(f) + ", it loses unread records"
 	}
 	left = inWords(float64(at.Sub(now)) / 1000)
-	if !paced {
+	if a.IfStopped {
 		return left, "until it loses unread records if it stands still"
 	}
 	return left, "until it loses unread records"
@@ -34,7 +37,7 @@ func timeLeft(f predictor.Forecast, now model.Instant) (left, saying string) {
 func isOverdue(f predictor.Forecast, now model.Instant) bool {
 	used, _ := f.Used.Get()
 	floor, ok := f.Floor.Get()
-	at, _, _ := deadlineOf(f)
+	at, _ := f.Assess(now).Deadline.Get()
 	check, _ := f.Inputs.CheckInterval.Get()
 	return used >= 1 && ok && floor <= now && at.Sub(now) <= check
 }

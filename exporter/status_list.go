@@ -8,66 +8,42 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// pairList is all pairs of one view in the order of the page: the soonest loss first, then what
-// is unknown, then what loses nothing or has left the topic. Only what is shown is turned into words.
+// pairList is all pairs of one view in the order of the page: those that page, then the others by their deadline, then
+// those without a forecast, then those that lose nothing. Only what is shown is turned into words.
 type pairList struct {
 	view   *view
 	pairs  []listed
-	counts map[risk]int
+	counts map[predictor.Urgency]int
 }
 
 // listed is a pair by its place in the report.
 type listed struct {
-	index    int
-	deadline model.Instant
-	risk     risk
-	paced    bool // its deadline is forecast, not only that of one that stands still
+	index int
+	predictor.Assessment
 }
 
-// Where pairs without a finite deadline stand.
-const (
-	unknownLast = model.Forever - 1
-	neverLast   = model.Forever
-)
+// unknownLast sorts pairs without a deadline between the finite ones and model.Forever.
+const unknownLast = model.Forever - 1
+
+func (p listed) order() model.Instant {
+	if at, ok := p.Deadline.Get(); ok {
+		return at
+	}
+	return unknownLast
+}
 
 func newPairList(v *view) *pairList {
-	l := &pairList{view: v, counts: map[risk]int{}}
-	i := 0
+	l := &pairList{view: v, counts: map[predictor.Urgency]int{}}
 	for f := range v.pairs() {
-		r := riskOf(f, v.report.At)
-		_, paced, _ := deadlineOf(f)
-		l.pairs = append(l.pairs, listed{i, orderOf(f), r, paced})
-		l.counts[r]++
-		i++
+		a := f.Assess(v.report.At)
+		l.pairs = append(l.pairs, listed{len(l.pairs), a})
+		l.counts[a.Urgency]++
 	}
-	slices.SortStableFunc(l.pairs, func(a, b listed) int { return cmp.Compare(a.deadline, b.deadline) })
+	slices.SortStableFunc(l.pairs, func(a, b listed) int {
+		const noPage = predictor.UrgencyWarning
+		return cmp.Or(cmp.Compare(min(a.Urgency, noPage), min(b.Urgency, noPage)), cmp.Compare(a.order(), b.order()))
+	})
 	return l
-}
-
-// orderOf is the loss, and where the pace of the group is not known the loss of one that stands still.
-func orderOf(f predictor.Forecast) model.Instant {
-	at, _, ok := deadlineOf(f)
-	switch {
-	case f.Unsubscribed:
-		return neverLast
-	case !ok:
-		return unknownLast
-	case at == model.Forever:
-		return neverLast
-	}
-	return min(at, unknownLast-1)
-}
-
-// deadlineOf is when a pair loses records. paced is false where that is only known for a group
-// that stands still.
-func deadlineOf(f predictor.Forecast) (at model.Instant, paced, ok bool) {
-	if at, ok = f.Loss.Get(); ok {
-		return at, true, true
-	}
-	if at, ok = f.Stopped.Get(); ok && at != model.Forever {
-		return at, false, true
-	}
-	return 0, false, false
 }
 
 func (l *pairList) forecast(p listed) predictor.Forecast {
@@ -80,17 +56,11 @@ func (l *pairList) forecast(p listed) predictor.Forecast {
 func (l *pairList) next() *pairText {
 	var best *listed
 	for i, p := range l.pairs {
-		if p.deadline >= unknownLast {
-			break
-		}
-		if p.risk == riskLost || best != nil && !p.paced {
+		if p.Deleted || p.order() >= unknownLast {
 			continue
 		}
-		if best == nil || !best.paced {
+		if best == nil || cmp.Or(cmp.Compare(bit(p.IfStopped), bit(best.IfStopped)), cmp.Compare(p.order(), best.order())) < 0 {
 			best = &l.pairs[i]
-		}
-		if best.paced {
-			break
 		}
 	}
 	if best == nil {
@@ -107,7 +77,7 @@ func (l *pairList) matching(f filter) []listed {
 	}
 	var out []listed
 	for _, p := range l.pairs {
-		if f.wants(&l.view.report.Pairs[p.index], p.risk, func() predictor.Forecast { return l.forecast(p) }) {
+		if f.wants(&l.view.report.Pairs[p.index], p.Urgency, func() predictor.Forecast { return l.forecast(p) }) {
 			out = append(out, p)
 		}
 	}
@@ -123,12 +93,12 @@ type tile struct {
 }
 
 func (l *pairList) tiles(f filter) (out []tile) {
-	for _, r := range risks() {
-		t := tile{Risk: r.String(), Says: r.says(), Count: grouped(int64(l.counts[r])), None: l.counts[r] == 0, On: f.Risk == r.String()}
+	for _, r := range predictor.Urgencies() {
+		t := tile{Risk: riskWord(r), Says: riskLabel(r), Count: grouped(int64(l.counts[r])), None: l.counts[r] == 0, On: f.Risk == riskWord(r)}
 		if t.On {
 			t.URL = f.with("risk", "")
 		} else {
-			t.URL = f.with("risk", r.String())
+			t.URL = f.with("risk", riskWord(r))
 		}
 		out = append(out, t)
 	}

@@ -227,7 +227,7 @@ func TestStatusPageFilters(t *testing.T) {
 			"state=stalled":                "1 to 5 of 5, out of 250",
 			"state=nonsense":               "None of 250 is like that.",
 			"state=stalled&group=Group-1":  "None of 250 is like that.",
-			"risk=safe":                    "1 to 100 of 250",
+			"risk=later":                   "1 to 100 of 250",
 			"risk=now":                     "None of 250 is like that.",
 			"page=2":                       "101 to 200 of 250",
 			"page=99":                      "201 to 250 of 250",
@@ -285,9 +285,9 @@ func TestUrgencyIsThatOfTheAlerts(t *testing.T) {
 		left, retention model.Millis // no limit in force where 0
 		want            string
 	}{
-		{4 * hour, 48 * hour, "now"}, {4*hour + 1, 48 * hour, "soon"}, {24 * hour, 48 * hour, "soon"}, {24*hour + 1, 48 * hour, "safe"},
-		{hour, 6 * hour, "now"}, {hour + 1, 6 * hour, "soon"}, {3 * hour, 6 * hour, "soon"}, {3*hour + 1, 6 * hour, "safe"},
-		{4 * hour, 0, "now"}, {24 * hour, 0, "soon"}, {25 * hour, 0, "safe"}, {-hour, 48 * hour, "now"},
+		{4 * hour, 48 * hour, "now"}, {4*hour + 1, 48 * hour, "soon"}, {24 * hour, 48 * hour, "soon"}, {24*hour + 1, 48 * hour, "later"},
+		{hour, 6 * hour, "now"}, {hour + 1, 6 * hour, "soon"}, {3 * hour, 6 * hour, "soon"}, {3*hour + 1, 6 * hour, "later"},
+		{4 * hour, 0, "now"}, {24 * hour, 0, "soon"}, {25 * hour, 0, "later"}, {-hour, 48 * hour, "now"},
 	} {
 		statusOf(t, func(_ *model.Snapshot, now model.Instant) *predictor.Report {
 			f := predictor.Forecast{Key: model.PairKey{Group: "g"}, Loss: model.Known(now.Add(c.left)), InputsAt: model.Known(now)}

@@ -32,20 +32,22 @@ type pairText struct {
 	Earliest, Latest moment
 	Floor            moment
 	Command, Effect  string // what buys time
+	Note             advice.StatusNote
 	Bar              bar
 }
 
 func pairTextOf(f predictor.Forecast, v *view) pairText {
 	now := v.report.At
+	a := f.Assess(now)
 	t := pairText{
 		Group: labelValue(f.Key.Group), Topic: labelValue(f.Key.Topic), Partition: f.Key.Partition,
 		URL:      pairURL(f.Key),
 		GroupURL: filter{Group: f.Key.Group}.with("page", ""), TopicURL: filter{Topic: f.Key.Topic}.with("page", ""),
-		Risk: riskOf(f, now).String(), Rule: ruleText(f), Why: why(f, now), Lag: "unknown", Used: "unknown",
+		Risk: riskWord(a.Urgency), Note: advice.NoteOn(f), Rule: ruleText(f), Why: why(f, now), Lag: "unknown", Used: "unknown",
 		Earliest: momentMaybe(f.Earliest), Latest: momentMaybe(f.Latest), Floor: safeUntil(f.Floor, now),
 	}
-	at, paced, ok := deadlineOf(f)
-	t.Sure = paced
+	at, ok := a.Deadline.Get()
+	t.Sure = !a.IfStopped
 	t.Left, t.Saying = timeLeft(f, now)
 	t.Short = t.Left
 	if ok && at != model.Forever && at > now && !isLost(f) {
@@ -57,7 +59,10 @@ func pairTextOf(f predictor.Forecast, v *view) pairText {
 	if state, ok := f.State.Get(); ok {
 		t.State = spaced(state.String())
 	}
-	if lag, ok := f.Lag.Get(); ok {
+	if !f.Status.Expected() {
+		t.State = spaced(f.Status.String())
+	}
+	if lag, ok := advice.Unread(f).Get(); ok {
 		t.Lag = grouped(int64(lag))
 	}
 	if used, ok := f.Used.Get(); ok {
@@ -122,8 +127,8 @@ func ruleText(f predictor.Forecast) string {
 
 // why is what brings the loss about, or keeps it away, in a sentence or two.
 func why(f predictor.Forecast, now model.Instant) string {
-	if f.Unsubscribed {
-		return "None of its members subscribes to this topic any more: it does not miss what is deleted here."
+	if !f.Status.Expected() {
+		return advice.NoteOn(f).Text
 	}
 	if reason, ok := f.Reason.Get(); ok {
 		return reasonText(reason) + runway(f, now)

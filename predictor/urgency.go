@@ -1,6 +1,10 @@
 package predictor
 
-import "kafka-retention-exporter/model"
+import (
+	"slices"
+
+	"kafka-retention-exporter/model"
+)
 
 // Urgency is how soon a pair needs an operator. It matches the severity of the default alert rules, without their delays.
 type Urgency int
@@ -53,6 +57,11 @@ type Assessment struct {
 
 // Assess returns the verdict at now. It uses only exported fields, so it follows when stale values are withdrawn.
 func (f *Forecast) Assess(now model.Instant) Assessment {
+	if f.Unsubscribed && f.Status.Expected() { // a forecast built outside this package, without a Status
+		left := *f
+		left.Status, left.Unconsumed = StatusLeft, f.unconsumed()
+		return left.Assess(now)
+	}
 	a := Assessment{Deadline: f.Loss, Deleted: f.State == model.Known(Lost)}
 	switch {
 	case !f.Status.Expected():
@@ -111,4 +120,16 @@ func (f *Forecast) Missing(now model.Instant) (reason Reason, ok bool) {
 	}
 	emptyLog := f.Inputs.End.IsKnown() && f.Inputs.End == f.Inputs.LogStart
 	return reason, reason == SingleOffsetGap || !emptyLog && valueOr(f.Lag, 1) > 0
+}
+
+// UnreadableGroups returns the sorted names of the UnknownGroups that may have unread records. A group that commits
+// nothing is not among them: it has no offset to lose.
+func (r *Report) UnreadableGroups() (names []string) {
+	for name, reason := range r.UnknownGroups {
+		if reason != NoCommit {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
 }

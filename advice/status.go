@@ -1,0 +1,53 @@
+package advice
+
+import (
+	"strings"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+// StatusNote explains why a group is not expected to read a partition.
+type StatusNote struct {
+	Text string
+	// Command removes the obsolete offsets, and Condition says when to run it. Both may be empty.
+	Condition, Command string
+}
+
+// NoteOn returns the note on a pair's status. It is empty for active and stopped pairs.
+func NoteOn(f predictor.Forecast) StatusNote {
+	command := func(action string) string {
+		tool := "kafka-consumer-groups.sh"
+		if f.Inputs.GroupKind == model.KindShare {
+			tool = "kafka-share-groups.sh"
+		} else if f.Inputs.GroupKind == model.KindStreams {
+			tool, action = "kafka-streams-groups.sh", strings.Replace(action, "--topic", "--input-topic", 1)
+		}
+		return tool + ` --bootstrap-server "$BOOTSTRAP" ` + action + " --group '" + strings.ReplaceAll(f.Key.Group, "'", `'\''`) + "'"
+	}
+	switch f.Status {
+	case predictor.StatusAbandoned:
+		return StatusNote{
+			Text:      "The group is probably abandoned: it was below a log start when first seen, and has had no member and no new offset since.",
+			Condition: "If the group is retired", Command: command("--delete"),
+		}
+	case predictor.StatusLeft:
+		return StatusNote{
+			Text:      "The group goes on without this topic: its consumer has died or was removed.",
+			Condition: "If leaving the topic was intended", Command: command("--delete-offsets --topic " + f.Key.Topic),
+		}
+	case predictor.StatusNeverCommitted:
+		return StatusNote{Text: "The group has never committed an offset on this partition."}
+	case predictor.StatusRemainder:
+		return StatusNote{Text: "Only a few offsets at the end of an idle log are unread, probably transaction markers or aborted records."}
+	}
+	return StatusNote{}
+}
+
+// Unread returns a pair's lag or, if it never committed, the offsets in the log.
+func Unread(f predictor.Forecast) model.Maybe[model.Offset] {
+	if f.Status == predictor.StatusNeverCommitted {
+		return f.Unconsumed.Offsets
+	}
+	return f.Lag
+}
