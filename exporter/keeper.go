@@ -42,7 +42,7 @@ type losses struct {
 
 func lossesOf(r *predictor.Report) (l losses) {
 	for i := range r.Pairs {
-		l.offsets += r.Pairs[i].LostOffsets
+		l.offsets += r.Pairs[i].LostOffsets + r.Pairs[i].SkippedOffsets
 		if state, ok := r.Pairs[i].State.Get(); ok && state == predictor.Lost {
 			l.pairs++
 		}

@@ -24,6 +24,7 @@ func (r *Runtime) Run(ctx context.Context) {
 	ticker := time.NewTicker(r.cfg.PollInterval)
 	defer ticker.Stop()
 	r.keeper.load()
+	r.lossLog.markLogged(r.keeper.found.Losses)
 	defer r.keeper.close(r.predictor)
 	for ctx.Err() == nil {
 		r.poll(ctx)
@@ -31,10 +32,7 @@ func (r *Runtime) Run(ctx context.Context) {
 		case <-ticker.C:
 		default:
 		}
-		select {
-		case <-ctx.Done():
-		case <-ticker.C:
-		}
+		r.waitForPoll(ctx, ticker.C)
 	}
 }
 
@@ -96,5 +94,8 @@ func (r *Runtime) publish(snap *model.Snapshot, report *predictor.Report, proble
 	next.stateFileFailing = r.keeper.failing()
 	r.current.Store(next)
 	r.log.note(next)
+	if report != nil {
+		r.lossLog.note(report.Losses)
+	}
 	r.pages.renew(r.view())
 }

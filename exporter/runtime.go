@@ -15,9 +15,10 @@ import (
 type Runtime struct {
 	cfg       Config
 	source    Source
-	predictor Predictor
+	predictor *guarded
 	clock     func() time.Time
 	log       *problemLog
+	lossLog   lossLog
 
 	asking   sync.Mutex            // held while a request waits for brokers
 	current  atomic.Pointer[state] // never nil
@@ -45,7 +46,7 @@ func New(cfg Config, source Source, p Predictor, clock func() time.Time, logger 
 	}
 	r := &Runtime{
 		cfg: cfg, source: source, predictor: &guarded{p: p}, clock: clock, began: time.Now(),
-		log: newProblemLog(logger), duration: newDurations(),
+		log: newProblemLog(logger), lossLog: lossLog{logger: logger}, duration: newDurations(),
 		keeper: newKeeper(cfg.StateFile, logger),
 	}
 	r.current.Store(newState())

@@ -15,7 +15,7 @@ import (
 	"github.com/prometheus/common/expfmt"
 )
 
-//go:embed status.html status_pair.html status_parts.html status.css status.js status.svg
+//go:embed status*.html status.css status.js status.svg
 var assets embed.FS
 
 // Handler serves the exporter over HTTP: metrics under the given path, JSON, health and the
@@ -37,6 +37,7 @@ func (r *Runtime) Handler(telemetryPath string, extra ...prometheus.Collector) (
 	for path, serve := range map[string]http.Handler{
 		telemetryPath:       http.HandlerFunc(h.metrics),
 		"/api/v1/forecasts": h.fixed("application/json; charset=utf-8", renderForecasts),
+		"/api/v1/losses":    http.HandlerFunc(h.serveLosses),
 		"/{$}":              http.HandlerFunc(status.serveList),
 		"/pair":             http.HandlerFunc(status.servePair),
 		"/status.css":       http.FileServerFS(assets),
@@ -59,7 +60,7 @@ func CheckTelemetryPath(path string) error {
 		return fmt.Errorf("must be a plain path that starts with / (got %q)", path)
 	}
 	switch path {
-	case "/", "/pair", "/status.css", "/status.js", "/status.svg", "/api/v1/forecasts", "/api/v1/check", "/api/v1/whatif", "/api/v1/plan", "/-/healthy", "/-/ready":
+	case "/", "/pair", "/status.css", "/status.js", "/status.svg", "/api/v1/forecasts", "/api/v1/losses", "/api/v1/check", "/api/v1/whatif", "/api/v1/plan", "/-/healthy", "/-/ready":
 		return fmt.Errorf("%s is taken by another page", path)
 	}
 	return nil

@@ -84,6 +84,8 @@ func take(m *predictor.Memory, l line) bool {
 		return grow(&m.Groups, l.Value)
 	case kindPartition:
 		return grow(&m.Partitions, l.Value)
+	case kindLoss:
+		return grow(&m.Losses, l.Value)
 	case kindPair:
 		return grow(&m.Pairs, l.Value)
 	}

@@ -27,6 +27,7 @@ const (
 	kindGroup     = "group"
 	kindPartition = "partition"
 	kindPair      = "pair"
+	kindLoss      = "loss"
 	kindEnd       = "end"
 )
 
@@ -61,6 +62,7 @@ func Encode(to io.Writer, m predictor.Memory) error {
 	each(&e, kindGroup, m.Groups)
 	each(&e, kindPartition, m.Partitions)
 	each(&e, kindPair, m.Pairs)
+	each(&e, kindLoss, m.Losses)
 	each(&e, kindEnd, []int{e.n})
 	return e.err
 }

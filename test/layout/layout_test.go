@@ -58,6 +58,7 @@ func TestImportsGoOneWay(t *testing.T) {
 
 func (r rule) allows(path string) bool {
 	if inside, ok := strings.CutPrefix(path, module+"/"); ok {
+		inside, _, _ = strings.Cut(inside, "/internal/") // part of the package above it
 		return inside == r.pkg || slices.Contains(r.ours, inside)
 	}
 	if path == module {

@@ -1,0 +1,50 @@
+package exporter
+
+import "kafka-retention-exporter/predictor"
+
+// How many losses a page shows. The API has all.
+const (
+	listLosses = 5
+	pairLosses = 20
+)
+
+// lossTable is the data of status_losses.html.
+type lossTable struct {
+	Rows []lossRow
+	More int
+}
+
+type lossRow struct {
+	ID                    int64
+	At                    moment
+	Group, Topic, URL     string
+	Partition             int32
+	Evidence              string
+	Lost, Deleted         string
+	FromTime, ToTime      moment
+	Skipped, SkippedRange string
+	Readable, Rewind      string
+	ReadableUntil         moment
+}
+
+func lossTableOf(records []predictor.LossRecord, limit int) lossTable {
+	table := lossTable{More: max(0, len(records)-limit)}
+	for _, r := range records[:len(records)-table.More] {
+		table.Rows = append(table.Rows, lossRow{
+			ID: r.ID, At: momentOf(r.At), Group: labelValue(r.Group), Topic: r.Topic, Partition: r.Partition, URL: pairURL(r.Key()),
+			Evidence: evidence(r), Lost: plural(r.Lost, "record"), Deleted: rangeText(r.Deleted),
+			FromTime: momentMaybe(recordTime(r.FromTime)), ToTime: momentMaybe(recordTime(r.ToTime)),
+			Skipped: plural(r.Skipped.Len(), "record"), SkippedRange: rangeText(r.Skipped),
+			Readable: rangeText(r.Readable), ReadableUntil: momentMaybe(r.ReadableUntil), Rewind: rewindCommand(r),
+		})
+	}
+	return table
+}
+
+// rangeText names the first and the last offset; it is empty for an empty range.
+func rangeText(r predictor.OffsetRange) string {
+	if r.Len() == 0 {
+		return ""
+	}
+	return offsetText(r.From) + " to " + offsetText(r.To-1)
+}
