@@ -2,6 +2,7 @@ package collector
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"strings"
 
@@ -15,6 +16,8 @@ import (
 func (p *poll) readGroups() map[string]listedGroup {
 	listed, heard := p.listGroups()
 	p.noteTaken(listed, len(heard) == len(p.peers))
+	p.unwatched = slices.DeleteFunc(slices.Collect(maps.Keys(listed)), p.c.config.watchesGroup)
+	slices.Sort(p.unwatched)
 	p.applyGroups(listed)
 	p.missingGroups(listed, heard)
 	p.readCommits(listed)

@@ -26,6 +26,8 @@ type memory struct {
 	missing   map[string]int  // topics, by how many successive metadata answers lack them
 	forbidden map[string]bool // topics whose leader says that we may not see them
 	strangers map[string]bool // topics with commits that metadata does not list
+	// strangersAt is when strangers was last cleared. Early metadata reads do not postpone that.
+	strangersAt time.Time
 
 	configsAt time.Time
 	configs   map[configAsk]bool  // settings that were answered for, if only by an error

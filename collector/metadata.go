@@ -34,13 +34,13 @@ func (p *poll) readMetadata() {
 		return
 	}
 	p.metadataReads++
-	fullTurn := due(p.c.memory.metadataAt, p.c.config.MetadataEvery)
 	p.c.memory.metadataAt, p.c.memory.metadataDue = time.Now(), false
 	p.applyBrokers(answer)
 	p.countSlots(answer)
 	p.applyTopics(answer)
-	if fullTurn {
-		clear(p.c.memory.strangers)
+	if m := &p.c.memory; due(m.strangersAt, p.c.config.MetadataEvery) {
+		clear(m.strangers)
+		m.strangersAt = m.metadataAt
 	}
 }
 

@@ -31,7 +31,8 @@ type poll struct {
 	parts     map[model.PartitionKey]*model.Partition
 	keys      []model.PartitionKey // of parts, sorted; nil after they changed, and never changed itself
 	groups    map[string]*model.Group
-	seen      int // groups listed
+	seen      int      // groups listed
+	unwatched []string // listed groups that the filters exclude, sorted
 	portion   model.Portion
 	timed     bool // when groups committed may be told
 	local     model.Read[model.LocalBroker]
@@ -154,7 +155,7 @@ func (p *poll) snapshot() *model.Snapshot {
 		Topics:     make(map[string]model.Topic, len(p.topics)),
 		Partitions: make(map[model.PartitionKey]model.Partition, len(p.parts)),
 		Groups:     make(map[string]model.Group, len(p.groups)),
-		GroupsSeen: p.seen, TopicsHidden: p.c.memory.hidden,
+		GroupsSeen: p.seen, GroupsUnwatched: p.unwatched, TopicsHidden: p.c.memory.hidden,
 		Portion: p.portion,
 		Local:   p.local, Beside: p.beside,
 		Problems: p.listProblems(),

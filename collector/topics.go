@@ -88,6 +88,7 @@ func (p *poll) missingTopic(name string) {
 	}
 	if p.unknownTopic[name] || m.missing[name] >= 2 && !m.forbidden[name] {
 		p.removeTopic(name)
+		delete(m.strangers, name)
 		return
 	}
 	if m.missing[name] < 2 {

@@ -86,6 +86,8 @@ type Snapshot struct {
 	Partitions map[PartitionKey]Partition
 	Groups     map[string]Group // watched groups that exist
 	GroupsSeen int              // groups listed, watched or not
+	// GroupsUnwatched are the listed groups that the filters exclude, sorted.
+	GroupsUnwatched []string
 	// TopicsHidden are topics that the filters let through and metadata does not list, though log
 	// dirs do; GroupsHidden are watched groups whose offsets are refused. Both are in order.
 	TopicsHidden, GroupsHidden []string
