@@ -15,6 +15,9 @@ type batch struct {
 	largest    model.Instant
 	stamped    bool // it has stamps: magic 1 and 2, and not -1
 	control    bool // it is a marker that ends a transaction, and no record
+
+	transactional bool
+	producer      int64
 }
 
 const (
@@ -23,7 +26,9 @@ const (
 	largestAt  = 35 // in it, the largest stamp
 	oldHeader  = 26 // of magic 1, up to its stamp
 	leastV2    = headerSize - frameSize
-	controlBit = 1 << 5  // of the attributes
+	controlBit = 1 << 5 // of the attributes
+	txnBit     = 1 << 4
+	producerAt = 43
 	largestOne = 1 << 30 // no broker takes a batch of that size
 )
 
@@ -51,6 +56,7 @@ func readBatch(log *window, at int64) (b batch, err error) {
 		b.last += model.Offset(int32(binary.BigEndian.Uint32(raw[23:27])))
 		b.largest = model.Instant(binary.BigEndian.Uint64(raw[largestAt : largestAt+8]))
 		b.control = raw[22]&controlBit != 0
+		b.transactional, b.producer = raw[22]&txnBit != 0, int64(binary.BigEndian.Uint64(raw[producerAt:]))
 	case magic == 1:
 		b.largest = model.Instant(binary.BigEndian.Uint64(raw[18:26]))
 	case magic == 0:

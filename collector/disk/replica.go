@@ -27,6 +27,7 @@ type replica struct {
 	whole    bool         // the last reading succeeded
 	firstOf  model.Offset // the segment whose first batch that is of
 	below    model.Maybe[model.Below]
+	tail     logTail
 }
 
 // listing is when a folder was listed, and what its time of change was then.
@@ -52,7 +53,9 @@ func (r *replica) read(f *folder, now time.Time, served model.Offset) (err error
 	f.path = r.folder
 	for range attempts {
 		if err = r.try(f, now, served); !errors.Is(err, fs.ErrNotExist) {
-			r.whole = err == nil
+			if r.whole = err == nil; r.whole {
+				r.readTail(f)
+			}
 			return err
 		}
 		if _, there := f.changed(); errors.Is(there, fs.ErrNotExist) {
@@ -204,6 +207,7 @@ func (r *replica) local(noted checkpoints) *model.LocalReplica {
 	}
 	out := &model.LocalReplica{Key: r.key, TopicID: r.topic, Dir: r.dir, Segments: r.shown, First: r.first, Deleted: r.deleted}
 	out.Below, _ = r.below.Get()
+	out.Tail = r.tail.found
 	if len(r.bases) > 0 {
 		out.Start = r.bases[0]
 	}
