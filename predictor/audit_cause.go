@@ -113,7 +113,7 @@ func limitsOf(s model.Settings) limits {
 func (e *events) overtook(m mark) bool { return e.last.at > m.made }
 
 // blame finds out why a floor was late.
-func (e *events) blame(m mark, s stepped, set model.Settings) Cause {
+func (e *events) blame(m mark, s stepped, set model.Settings, check model.Millis) Cause {
 	switch {
 	case e.overtook(m):
 		return e.last.cause
@@ -123,7 +123,9 @@ func (e *events) blame(m mark, s stepped, set model.Settings) Cause {
 		return ProduceCeiling
 	case m.empty:
 		return BackDated
-	case !s.due && !s.onBase:
+	case e.followsRestart(s, check) && (s.onBase || s.emptied):
+		return DamagedIndex
+	case !s.due && (!s.onBase || m.floorOnly && !s.exactBase): // of all DeleteRecords, some end near a base by chance
 		return RecordsDeleted
 	case e.loaded > m.made:
 		return DamagedIndex

@@ -40,6 +40,7 @@ type mark struct {
 	horizon     uint8
 	rule        uint8
 	empty       bool // for a record yet to come to an empty log: only its floor was told
+	floorOnly   bool // added by auditDeletion: it has no deadline to score
 }
 
 // ahead is milliseconds from when a forecast was made, +Inf for no end.

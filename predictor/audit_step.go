@@ -8,13 +8,15 @@ import (
 
 // stepped is one step of the log start, with what tells who made it.
 type stepped struct {
-	to     model.Offset
-	after  model.Instant              // the old log start was still told here
-	at     model.Instant              // by now it was done
-	pass   model.Maybe[model.Instant] // when the broker's phase says it was
-	due    bool                       // by the rules a pass could have made it
-	filled bool                       // the size rule was met
-	onBase bool                       // it ended where a segment was believed to begin
+	to        model.Offset
+	after     model.Instant              // the old log start was still told here
+	at        model.Instant              // by now it was done
+	pass      model.Maybe[model.Instant] // when the broker's phase says it was
+	due       bool                       // by the rules a pass could have made it
+	filled    bool                       // the size rule was met
+	onBase    bool                       // it ended where a segment was believed to begin
+	exactBase bool                       // exactly there
+	emptied   bool                       // it ended at the high watermark
 }
 
 // tooEarly is a floor that was late.
@@ -47,7 +49,11 @@ func (s stepped) truth(poll, check model.Millis) (truth seen, ok bool) {
 
 // noteStep takes down a step of the log start, while the chain is still what was believed before.
 func (p *partition) noteStep(to model.Offset, after, at model.Instant, due bool) {
-	p.audit.step = &stepped{to: to, after: after, at: at, pass: p.passWithin(after, at), due: due, filled: p.filled(to), onBase: p.nearBase(to)}
+	end, _ := p.end.Get()
+	p.audit.step = &stepped{
+		to: to, after: after, at: at, pass: p.passWithin(after, at), due: due, filled: p.filled(to),
+		onBase: p.nearBase(to), exactBase: slices.Contains(p.chain.bases, to), emptied: to >= end,
+	}
 }
 
 // passWithin is the pass between two readings, on the leader's clock, where the phase is known and there was one only.
@@ -113,6 +119,8 @@ func (p *partition) settle(s, old *model.Snapshot, f model.Partition, sc *score)
 		case step != nil && m.offset < step.to:
 			p.passed(m, *step, sc)
 			return true
+		case m.floorOnly:
+			return true
 		case looked && m.overdue(s.At):
 			if !a.events.overtook(m) && !m.empty {
 				sc.add(m, seen{at: s.At}, false)
@@ -162,9 +170,9 @@ func (p *Predictor) explain(s *model.Snapshot) {
 		if !ok || !known || read <= h.step.at {
 			return false
 		}
-		cause := part.audit.events.blame(h.mark, h.step, set)
+		cause := part.audit.events.blame(h.mark, h.step, set, part.check)
 		p.score.late(cause)
-		if truth, sharp := h.step.truth(part.poll, part.check); cause.foreseeable() && sharp && !h.mark.empty {
+		if truth, sharp := h.step.truth(part.poll, part.check); cause.foreseeable() && sharp && !h.mark.empty && !h.mark.floorOnly {
 			p.score.add(h.mark, truth, true)
 		}
 		return true

@@ -86,6 +86,7 @@ func (p *Predictor) observePartitions(s, old *model.Snapshot) {
 		}
 		if old != nil {
 			part.remember(p.cfg, old.At, &p.plan)
+			part.auditDeletion(p.cfg, f, old.At, s.At, &p.plan)
 		}
 		part.observe(s, f, p.phases, p.shelf)
 		part.settle(s, old, f, &p.score)
