@@ -54,7 +54,7 @@ func (p *Predictor) forecast(f *Forecast, g *model.Group, q *pair) {
 		}
 		return
 	}
-	j := judge{group: g, pair: q, part: part, now: now, cfg: p.cfg, position: q.remainder.skip(position), plan: &p.plan, times: 1}
+	j := judge{group: g, pair: q, part: part, now: now, cfg: p.cfg, position: q.remainder.skip(q.slowest(position, part)), plan: &p.plan, times: 1}
 	if told, ok := q.told(); ok {
 		f.Position = model.Known(told)
 	}

@@ -134,7 +134,7 @@ func (p *Predictor) readers(topic string, now model.Instant) map[model.Partition
 		if k.Topic != topic || part == nil || !ok || q.absent || q.stuck.IsKnown() || p.movedOff(k) {
 			continue
 		}
-		out[k.PartitionKey] = append(out[k.PartitionKey], part.reader(k.Group, position, now))
+		out[k.PartitionKey] = append(out[k.PartitionKey], part.reader(k.Group, q.slowest(position, part), now))
 	}
 	for _, readers := range out {
 		slices.SortFunc(readers, func(a, b Reader) int { return strings.Compare(a.Group, b.Group) })

@@ -15,7 +15,7 @@ type pace struct {
 	advances int32
 	stalled  bool          // it stood still for longer than it ever waits, and has not advanced twice since
 	near     bool          // it is as far behind as its rhythm makes it
-	resumed  bool          // it is as it was before a restart, and was not seen since
+	resumed  bool          // polls were missed since seen: a restart, or commits of another consumer
 	rests    bool          // it had read all there was, was left without members, and has not advanced since
 	seen     model.Instant // the newest poll
 	// lively is the newest poll that saw it advance or with nothing unread: since then it stands

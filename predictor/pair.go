@@ -43,10 +43,13 @@ func (q *pair) observe(s *model.Snapshot, part *partition, g *model.Group, r mod
 	}
 	q.activity.observeCommit(g, q.position, position)
 	q.observeRemainder(g, part, position, at)
+	hidden := q.noteAlternation(part, position, at)
 	q.position = model.ReadAt(position, at)
 	if end, ok := part.end.Get(); ok {
 		q.noteEnd(position, end)
-		q.notePace(at, position, end, part)
+		if !hidden {
+			q.notePace(at, q.slowest(position, part), end, part)
+		}
 	}
 	first := !q.loss.started
 	q.noteLoss(s, part, q.remainder.skip(position))

@@ -58,6 +58,8 @@ type partition struct {
 	targets     []model.Offset // positions of groups, of the newest poll (questions.go)
 	reaches     []model.Offset // up to where their segments certainly reach
 
+	alternations alternations
+
 	rank int // in the order of all
 	mark int // of the last gathering it was in
 }
@@ -71,6 +73,7 @@ type replacedLog struct {
 // observe takes in one poll's facts.
 func (p *partition) observe(s *model.Snapshot, f model.Partition, phases phases, shelf shelf) {
 	p.follow(f)
+	p.alternations.expire(s.At, p.poll)
 	p.configure(s, f, phases, shelf)
 	start, started := f.LogStart.FreshSince(s.Started)
 	end, ended := f.End.FreshSince(s.Started)

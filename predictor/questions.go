@@ -54,7 +54,7 @@ func (p *Predictor) aim() {
 			continue
 		}
 		start, _ := part.start.Get()
-		part.targets = append(part.targets, max(start, position))
+		part.targets = append(part.targets, max(start, q.slowest(position, part)))
 		if next := q.noRecordsBelow(position); next > max(start, position) {
 			part.targets = append(part.targets, next)
 		}
