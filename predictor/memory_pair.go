@@ -77,6 +77,10 @@ func (q *pair) memory(key model.PairKey, now model.Instant) PairMemory {
 	m.Position, _ = q.position.Get()
 	at, _ := q.position.At()
 	m.Ago = now.Sub(at)
+	// A reset that was counted since the last poll must not be found again after a restart.
+	if t := q.reset.tracker; t != nil && t.JumpedSince(at) && m.Position < m.Counted {
+		m.Position, m.LostAt = t.Committed(), 0
+	}
 	if s := q.sharing; s != nil {
 		m.Share = &ShareMemory{s.start, s.episode}
 	}

@@ -191,3 +191,6 @@ func (t *Tracker) Idle() bool { return !t.last.below() && t.unconfirmed == nil }
 
 // JumpedSince reports whether the committed offset has jumped over deleted offsets after at.
 func (t *Tracker) JumpedSince(at model.Instant) bool { return t.jumpedAt > at }
+
+// Committed is the committed offset of the newest reading.
+func (t *Tracker) Committed() model.Offset { return t.last.Committed }

@@ -1,0 +1,180 @@
+package virtual
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"path/filepath"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kfake"
+
+	"kafka-retention-exporter/collector"
+	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/fakebroker"
+	"kafka-retention-exporter/test/locked"
+)
+
+// resetStage is a topic with 20 records a second, one consumer with auto.offset.reset=latest, and an
+// exporter with default settings and a state file.
+type resetStage struct {
+	*collector.Collector
+	t       *testing.T
+	cluster *fakebroker.Cluster
+	file    string
+	log     locked.Buffer
+	handler http.Handler
+	samples atomic.Int64
+
+	position, missed model.Offset
+}
+
+func (s *resetStage) must(err error) {
+	s.t.Helper()
+	if err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+func newResetStage(t *testing.T, retention string, checkInterval time.Duration) *resetStage {
+	s := &resetStage{t: t, file: filepath.Join(t.TempDir(), "state")}
+	var err error
+	s.cluster, err = fakebroker.Start(t.Context(), fakebroker.Options{Brokers: 1, CheckInterval: checkInterval, Network: &kfake.VirtualNetwork{}})
+	s.must(err)
+	s.must(s.cluster.CreateTopic(t.Context(), orders.Topic, 1, map[string]string{"retention.ms": retention, "segment.ms": "71000"}))
+	return s
+}
+
+func (s *resetStage) SampleOffsets(ctx context.Context, now func() model.Instant, pairs []model.PairKey) []model.OffsetSample {
+	s.samples.Add(1)
+	return s.Collector.SampleOffsets(ctx, now, pairs)
+}
+
+func (s *resetStage) startExporter() (stop func()) {
+	config := collector.Default()
+	config.Brokers, config.Dial = s.cluster.Addresses(), s.cluster.Dial
+	var err error
+	s.Collector, err = collector.New(config)
+	s.must(err)
+	r, err := exporter.New(exporter.Config{PollInterval: 30 * time.Second, SizesEvery: config.SizesEvery, StateFile: s.file},
+		s, predictor.New(predictor.Config{Poll: 30_000}), time.Now, slog.New(slog.NewTextHandler(&s.log, nil)))
+	s.must(err)
+	s.handler, err = r.Handler("/metrics")
+	s.must(err)
+	ctx, cancel := context.WithCancel(s.t.Context())
+	var running sync.WaitGroup
+	running.Go(func() { r.Run(ctx) })
+	return sync.OnceFunc(func() { cancel(); running.Wait(); s.Close() })
+}
+
+// consume plays d in steps of 5 s, each of which ends with a commit.
+func (s *resetStage) consume(d time.Duration, perSecond model.Offset) {
+	for range d / (5 * time.Second) {
+		time.Sleep(5*time.Second + time.Millisecond)
+		records := make([]fakebroker.Record, 100)
+		for i := range records {
+			records[i].Stamp = model.InstantOf(time.Now())
+		}
+		first, err := s.cluster.Produce(s.t.Context(), orders.Topic, 0, records...)
+		s.must(err)
+		if _, deleted := s.cluster.Passed(orders, s.position); deleted {
+			s.missed, s.position = s.missed+first-s.position, first
+		}
+		s.position = min(s.position+5*perSecond, first+100)
+		s.must(s.cluster.Commit(s.t.Context(), "bill's", orders.Topic, 0, s.position))
+	}
+}
+
+func (s *resetStage) get(path string) string {
+	page := httptest.NewRecorder()
+	s.handler.ServeHTTP(page, httptest.NewRequest(http.MethodGet, path, nil))
+	return page.Body.String()
+}
+
+type servedLoss struct {
+	Group    string `json:"consumergroup"`
+	Evidence string
+	Deleted  struct{ From, To, Records model.Offset }
+	Skipped  struct {
+		From, To, Records model.Offset
+		Rewind            string `json:"rewind_command"`
+	}
+}
+
+// onlyLoss returns the one served loss, and checks it against what the consumer missed.
+func (s *resetStage) onlyLoss() servedLoss {
+	s.t.Helper()
+	var body struct{ Losses []servedLoss }
+	s.must(json.Unmarshal([]byte(s.get("/api/v1/losses")), &body))
+	if len(body.Losses) != 1 {
+		s.t.Fatalf("losses are %+v, want one", body.Losses)
+	}
+	l := body.Losses[0]
+	if off := l.Deleted.Records + l.Skipped.Records - s.missed; max(off, -off) > s.missed/20 {
+		s.t.Errorf("the loss is %+v, the consumer missed %d", l, s.missed)
+	}
+	return l
+}
+
+func TestAResetIsServedAtOnceLoggedOnceAndKept(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newResetStage(t, "150000", 37*time.Second)
+		defer s.cluster.Close()
+		stop := s.startExporter()
+		defer stop()
+		s.consume(10*time.Minute, 100)
+		if n := s.samples.Load(); n > 0 {
+			t.Errorf("%d samples while the group keeps up", n)
+		}
+		for s.missed == 0 {
+			s.consume(5*time.Second, 4)
+		}
+		s.consume(5*time.Second, 4)
+		loss := s.onlyLoss()
+		if want := fmt.Sprintf(`--group 'bill'\''s' --topic orders:0 --reset-offsets --to-offset %d --dry-run`, loss.Deleted.To); !strings.HasSuffix(loss.Skipped.Rewind, want) {
+			t.Errorf("the rewind command is %q, want it to end in %q", loss.Skipped.Rewind, want)
+		}
+
+		stop()
+		defer s.startExporter()()
+		s.consume(10*time.Second, 4)
+		if again := s.onlyLoss(); again != loss {
+			t.Errorf("after a restart the loss is %+v, want %+v", again, loss)
+		}
+		if n := strings.Count(s.log.String(), "deleted_from="); n != 1 {
+			t.Errorf("the loss is logged %d times:\n%s", n, s.log.String())
+		}
+		for path, want := range map[string]string{
+			"/api/v1/losses?group=other": `{"losses":[]}`,
+		} {
+			if page := s.get(path); !strings.Contains(page, want) {
+				t.Errorf("%s lacks %q:\n%s", path, want, page)
+			}
+		}
+	})
+}
+
+// The log start of a partition far from any deletion is not read at every poll.
+func TestAResetAfterDeleteRecordsIsInferred(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newResetStage(t, "604800000", 5*time.Minute)
+		defer s.cluster.Close()
+		defer s.startExporter()()
+		s.consume(370*time.Second, 4)
+		s.must(s.cluster.DeleteRecords(t.Context(), orders.Topic, 0, 5000))
+		s.consume(time.Minute, 4)
+		if l := s.onlyLoss(); l.Evidence != "inferred" || l.Deleted.To != 5000 {
+			t.Errorf("the loss is %+v, want one inferred up to offset 5000", l)
+		}
+	})
+}
