@@ -74,12 +74,17 @@ const lowered = `{{ $ageWas := 0.0 }}{{ $sizeWas := 0.0 }}{{ if not $differ }}` 
 // buyTime is the command that doubles the limits that are set, or more where records are older, or more bytes unread,
 // than the limit; a limit that was lowered is at least put back. It saves what is still there. Where brokers differ there is no
 // one number: the shortest limit of them, doubled, may be less than what another one keeps.
-const buyTime = lowered + "\n" + "{{ if $differ }}To buy time, raise the limits as the runbook says: the brokers' defaults differ, and what is more for one may be less for another." +
+const buyTime = lowered + "\n" + nearEpoch + "{{ else if $differ }}To buy time, raise the limits as the runbook says: the brokers' defaults differ, and what is more for one may be less for another." +
 	"{{ else }}" + `To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{ $labels.topic }} --add-config ` +
 	`{{ if $age }}retention.ms={{ printf "1000 * clamp_min(min(kafka_retention_topic_retention_seconds{%s})` + covering + `, %f)" $topic $pair $ageWas | query | first | value ` + setting + ` }}{{ end }}` +
 	"{{ if and $age $size }},{{ end }}" +
 	`{{ if $size }}retention.bytes={{ printf "clamp_min(min(kafka_retention_topic_retention_bytes{%s})` + covering + `, %f)" $topic $pair $sizeWas | query | first | value ` + setting + ` }}{{ end }}` +
 	"{{ if not (or $age $size) }}retention.ms=<twice what it is>{{ end }}{{ end }}"
+
+// nearEpoch opens the branch of buyTime for timestamps that no finite retention.ms should cover. See model.TimestampFaultOf.
+const nearEpoch = `{{ if and $age (printf "min(kafka_retention_group_next_record_timestamp_seconds{%s}) < 1e7 and vector(time()) > 1e8" $pair | query) }}` +
+	"The producer's timestamps are 0 or in seconds instead of milliseconds, so the broker dates the records to 1970. " +
+	`To keep them: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{ $labels.topic }} --add-config retention.ms=-1,message.timestamp.type=LogAppendTime`
 
 // covering is by how many times a limit must grow to hold what is unread, and as much again.
 const covering = " * (1 + (clamp_min(max(kafka_retention_group_retention_used_ratio{%s}), 1) or vector(1)))"

@@ -197,9 +197,12 @@ func standing(f predictor.Forecast, now model.Instant) string {
 		return "From its next record on there are " + sized(float64(unread)) + " in the log."
 	}
 	stamp, known := f.NextStamp.Get()
+	fault, faulty := model.TimestampFaultOf(stamp, now)
 	switch {
 	case !known:
 		return "Its next record approaches the limit."
+	case faulty:
+		return "The producer's timestamps are " + string(fault) + "."
 	case stamp > now:
 		return "Its next record is stamped in the future."
 	}
