@@ -45,33 +45,34 @@ type (
 		Group  string `json:"consumergroup,omitempty"`
 	}
 	jsonPair struct {
-		Group       string     `json:"consumergroup"`
-		Topic       string     `json:"topic"`
-		Partition   int32      `json:"partition"`
-		Status      string     `json:"status"`
-		Urgency     string     `json:"urgency"`
-		Unconsumed  any        `json:"unconsumed_loss"`
-		State       any        `json:"state"`
-		Reason      any        `json:"reason"`
-		Rule        any        `json:"rule"`
-		Position    any        `json:"committed_offset"`
-		Lag         any        `json:"lag_records"`
-		NextStamp   any        `json:"next_record_timestamp"`
-		Used        any        `json:"retention_used_ratio"`
-		Loss        any        `json:"loss"`
-		Earliest    any        `json:"loss_earliest"`
-		Latest      any        `json:"loss_latest"`
-		Stopped     any        `json:"stopped_loss"`
-		Floor       any        `json:"stopped_loss_floor"`
-		TimeToLoss  any        `json:"time_to_loss_seconds"`
-		LostRecords int64      `json:"lost_records_total"`
-		LastLost    any        `json:"last_lost"`
-		Exposed     any        `json:"failover_exposed_records"`
-		Expired     any        `json:"expired_unread_records"`
-		Left        bool       `json:"unsubscribed"`
-		PositionAt  any        `json:"committed_offset_read"`
-		InputsAt    any        `json:"inputs_read"`
-		Inputs      jsonInputs `json:"inputs"`
+		Group          string     `json:"consumergroup"`
+		Topic          string     `json:"topic"`
+		Partition      int32      `json:"partition"`
+		Status         string     `json:"status"`
+		Urgency        string     `json:"urgency"`
+		Unconsumed     any        `json:"unconsumed_loss"`
+		State          any        `json:"state"`
+		Reason         any        `json:"reason"`
+		Rule           any        `json:"rule"`
+		Position       any        `json:"committed_offset"`
+		Lag            any        `json:"lag_records"`
+		NextStamp      any        `json:"next_record_timestamp"`
+		Used           any        `json:"retention_used_ratio"`
+		Loss           any        `json:"loss"`
+		Earliest       any        `json:"loss_earliest"`
+		Latest         any        `json:"loss_latest"`
+		Stopped        any        `json:"stopped_loss"`
+		Floor          any        `json:"stopped_loss_floor"`
+		TimeToLoss     any        `json:"time_to_loss_seconds"`
+		LostRecords    int64      `json:"lost_records_total"`
+		SkippedRecords int64      `json:"skipped_records"`
+		LastLost       any        `json:"last_lost"`
+		Exposed        any        `json:"failover_exposed_records"`
+		Expired        any        `json:"expired_unread_records"`
+		Left           bool       `json:"unsubscribed"`
+		PositionAt     any        `json:"committed_offset_read"`
+		InputsAt       any        `json:"inputs_read"`
+		Inputs         jsonInputs `json:"inputs"`
 	}
 	jsonInputs struct {
 		LogStart       any    `json:"log_start_offset"`
@@ -149,7 +150,7 @@ func pairJSON(f predictor.Forecast, polled model.Instant) jsonPair {
 		NextStamp: maybeInstantJSON(f.NextStamp), Loss: maybeInstantJSON(f.Loss),
 		Earliest: maybeInstantJSON(f.Earliest), Latest: maybeInstantJSON(f.Latest),
 		Stopped: maybeInstantJSON(f.Stopped), Floor: maybeInstantJSON(f.Floor),
-		LostRecords: f.LostOffsets, LastLost: maybeInstantJSON(f.LastLost),
+		LostRecords: f.LostOffsets, SkippedRecords: f.SkippedOffsets, LastLost: maybeInstantJSON(f.LastLost),
 		Exposed: valueJSON(f.FailoverExposed), Expired: valueJSON(f.ExpiredUnread), Left: f.Unsubscribed,
 		PositionAt: maybeInstantJSON(f.PositionAt), InputsAt: maybeInstantJSON(f.InputsAt),
 		Inputs: inputsJSON(f.Inputs),

@@ -59,6 +59,7 @@ func together(a, b predictor.Forecast) predictor.Forecast {
 	out.Lag = sum(a.Lag, b.Lag)
 	out.FailoverExposed = sum(a.FailoverExposed, b.FailoverExposed)
 	out.ExpiredUnread = sum(a.ExpiredUnread, b.ExpiredUnread)
+	out.SkippedOffsets = a.SkippedOffsets + b.SkippedOffsets
 	out.LostOffsets = a.LostOffsets + b.LostOffsets
 	out.Unsubscribed = a.Unsubscribed || b.Unsubscribed // a group leaves a topic as a whole
 	out.LastLost = either(a.LastLost, b.LastLost, func(x, y model.Instant) model.Instant { return max(x, y) })

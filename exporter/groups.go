@@ -39,15 +39,17 @@ var (
 	groupUnsubscribed = pairGauge("group_unsubscribed",
 		"Constant 1 where the group has members and none of them subscribes to the topic. Such pairs warn and do not page.")
 	groupLost = counter("group_lost_records_total",
-		"Offsets deleted before the group read them, an upper bound of records.", pairLabels()...)
+		"Offsets deleted before the group read them. Exact for a stopped group, estimated from the consumption rate for a running one.", pairLabels()...)
+	groupSkipped = counter("group_skipped_records_total",
+		"Offsets that were still in the log when the group reset past them after a loss. They can be read again until retention deletes them; see /api/v1/losses. Absent while 0.", pairLabels()...)
 	groupLastLost = pairGauge("group_last_lost_timestamp_seconds",
-		"When kafka_retention_group_lost_records_total last rose, also before a restart that kept the state; absent where it never did.")
+		"When the group last lost records or skipped them in an automatic reset. Kept in the state file; absent if it never did.")
 )
 
 func groupFamilies() []*family {
 	return []*family{
 		groupCommitted, groupLag, groupNextStamp, groupUsed, groupLoss, groupEarliest, groupLatest,
-		groupStopped, groupFloor, groupTimeToLoss, groupClosest, groupState, groupExposed, groupExpired, groupUnsubscribed, groupLost, groupLastLost, groupExpiry, groupTold,
+		groupStopped, groupFloor, groupTimeToLoss, groupClosest, groupState, groupExposed, groupExpired, groupUnsubscribed, groupLost, groupSkipped, groupLastLost, groupExpiry, groupTold,
 		groupStatus, groupUnconsumed, forecastMissing,
 	}
 }
@@ -99,6 +101,9 @@ func (v *view) group(out samples, f predictor.Forecast, labels *labelSet) {
 		out.number(groupUnsubscribed, 1, labels)
 	}
 	out.number(groupLost, float64(f.LostOffsets), labels)
+	if f.SkippedOffsets > 0 {
+		out.number(groupSkipped, float64(f.SkippedOffsets), labels)
+	}
 	out.instant(groupLastLost, f.LastLost, labels)
 }
 

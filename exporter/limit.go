@@ -37,7 +37,7 @@ func urgency(f *predictor.Forecast) model.Instant {
 		loss = max(loss, model.Forever-3) // after every pair that can page
 	}
 	switch {
-	case (!ok || loss == model.Forever) && f.LostOffsets > 0:
+	case (!ok || loss == model.Forever) && f.LostOffsets+f.SkippedOffsets > 0:
 		return model.Forever - 2
 	case !ok:
 		return model.Forever - 1

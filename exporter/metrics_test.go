@@ -326,6 +326,7 @@ func variedReport(s *model.Snapshot, now model.Instant) *predictor.Report {
 	lost := onItsWay
 	lost.Key.Group, lost.State = "reports", model.Known(predictor.Lost)
 	lost.Position, lost.Lag, lost.Used, lost.LostOffsets = model.Known(model.Offset(4)), model.Known(model.Offset(90)), model.Known(1.25), 6
+	lost.SkippedOffsets = 20
 	lost.LastLost = model.Known(now - 500)
 	gone := model.Known(now - 500)
 	lost.Loss, lost.Earliest, lost.Latest, lost.Stopped, lost.Floor = gone, gone, gone, gone, gone

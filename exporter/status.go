@@ -70,6 +70,7 @@ type statusList struct {
 	MoreKept int // findings left out
 	Next     *pairText
 	Lost     int
+	Losses   lossTable
 	Tiles    []tile
 	Filter   filter
 	States   []string
@@ -105,6 +106,7 @@ func (p *statusPages) serveList(w http.ResponseWriter, req *http.Request) {
 		MoreKept:    max(0, len(v.findings)-maxFindings),
 		Next:        list.next(),
 		Lost:        list.counts[predictor.UrgencyLost],
+		Losses:      lossTableOf(v.losses(wanted.Group, wanted.Topic), listLosses),
 		Tiles:       list.tiles(wanted),
 		Filter:      wanted,
 		States:      stateChoices(),

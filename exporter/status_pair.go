@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -20,6 +21,7 @@ type statusPair struct {
 	Pair        *pairText
 	Saying      string // how the group stands
 	Lost        *lostStory
+	Losses      lossTable
 	Log         logPicture
 	Race        racePicture
 	Assumptions []string
@@ -50,6 +52,8 @@ func (p *statusPages) servePair(w http.ResponseWriter, req *http.Request) {
 			page.Findings = append(page.Findings, finding)
 		}
 	}
+	otherPartition := func(r predictor.LossRecord) bool { return r.Partition != f.Key.Partition }
+	page.Losses = lossTableOf(slices.DeleteFunc(v.losses(f.Key.Group, f.Key.Topic), otherPartition), pairLosses)
 	log, known := p.logOf(f, v)
 	if known {
 		page.Log, page.Race = logPictureOf(f, log, v.report.At), racePictureOf(f, log, v.report.At)

@@ -155,7 +155,10 @@ func TestAResetIsServedAtOnceLoggedOnceAndKept(t *testing.T) {
 			t.Errorf("the loss is logged %d times:\n%s", n, s.log.String())
 		}
 		for path, want := range map[string]string{
-			"/api/v1/losses?group=other": `{"losses":[]}`,
+			"/metrics": fmt.Sprintf(`skipped_records_total{consumergroup="bill's",partition="0",topic="orders"} %d`, loss.Skipped.Records),
+			"/":        fmt.Sprint("--to-offset ", loss.Skipped.From),
+			"/pair?group=bill's&topic=orders&partition=0": fmt.Sprint("--to-offset ", loss.Skipped.From),
+			"/api/v1/losses?group=other":                  `{"losses":[]}`,
 		} {
 			if page := s.get(path); !strings.Contains(page, want) {
 				t.Errorf("%s lacks %q:\n%s", path, want, page)
