@@ -3,7 +3,6 @@ package advice
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 
 	"kafka-retention-exporter/model"
@@ -75,11 +74,11 @@ func (q Question) unanswered(logs []predictor.Log) []string {
 func Blind(s *model.Snapshot, report *predictor.Report, topic string) []string {
 	out := slices.Concat(LeftToOthers(s, topic), Unlisted(s), ownRules(s, topic))
 	for _, f := range report.Pairs {
-		if reason, ok := f.Reason.Get(); f.Key.Topic == topic && ok && !f.Position.IsKnown() && !f.Unsubscribed {
+		if reason, ok := f.Reason.Get(); f.Key.Topic == topic && ok && !f.Position.IsKnown() && f.Status != predictor.StatusNeverCommitted {
 			out = append(out, fmt.Sprintf("group %s: where it stands on %s/%d is not known (%s)", f.Key.Group, topic, f.Key.Partition, reason))
 		}
 	}
-	for _, group := range slices.Sorted(maps.Keys(report.UnknownGroups)) {
+	for _, group := range report.UnreadableGroups() {
 		out = append(out, fmt.Sprintf("group %s: what it reads is not known (%s)", group, report.UnknownGroups[group]))
 	}
 	return out

@@ -7,8 +7,7 @@ import "kafka-retention-exporter/model"
 type Activity struct {
 	// Inactive is set while the group has had no member and has changed no offset since it was first seen.
 	Inactive bool `json:"i,omitempty"`
-	// FoundLost is set if the offset was below the log start when first seen, until it changes or the subscriptions of
-	// the group's members are known.
+	// FoundLost is set if the offset was below the log start when first seen. It implies Inactive.
 	FoundLost bool `json:"f,omitempty"`
 	Abandoned bool `json:"a,omitempty"` // implies Inactive
 	Left      bool `json:"l,omitempty"` // kept while the group has no members
@@ -51,17 +50,37 @@ func (s *groupActivity) add(q *pair, part *partition) {
 // apply updates the added pairs and resets s for the next group. A group is abandoned as a whole: otherwise its
 // partitions would page one by one as retention reaches them.
 func (s *groupActivity) apply(g *model.Group) {
+	unused := s.unusedTopics()
 	for _, p := range s.pairs {
 		switch a := p.activity; {
 		case g.HasMembers() && g.Subscribed != nil:
 			*a = Activity{Left: hasLeft(g, p.topic)}
 		case g.HasMembers() && !g.Rebalancing(): // its members cannot be described
-			*a = Activity{Left: a.Left}
+			*a = Activity{Left: a.Left && unused[p.topic]}
 		case g.HasMembers() || s.active:
-			*a = Activity{FoundLost: a.FoundLost, Left: a.Left || a.FoundLost}
+			*a = Activity{Left: unused[p.topic]}
 		default:
 			a.Abandoned = a.Abandoned || a.FoundLost || s.foundLost
 		}
 	}
 	*s = groupActivity{pairs: s.pairs[:0]}
+}
+
+// unusedTopics returns the topics that were left or found lost, and on which no offset has changed since. A topic is
+// left as a whole, because the command that cleans up deletes the offsets of all its partitions.
+func (s *groupActivity) unusedTopics() (unused map[string]bool) {
+	for _, p := range s.pairs {
+		if p.activity.Left || p.activity.FoundLost {
+			if unused == nil {
+				unused = map[string]bool{}
+			}
+			unused[p.topic] = true
+		}
+	}
+	for _, p := range s.pairs {
+		if *p.activity == (Activity{}) {
+			delete(unused, p.topic)
+		}
+	}
+	return unused
 }

@@ -2,7 +2,6 @@ package predictor
 
 import (
 	"slices"
-	"strings"
 
 	"kafka-retention-exporter/model"
 )
@@ -125,19 +124,28 @@ func (p *partition) segments(now model.Instant, start, end model.Offset) []model
 	return out
 }
 
-// readers are the groups with a position on the partitions of a topic, by name.
+// readers returns, by name, the groups that can lose records on each partition of a topic. One that never committed on
+// a partition is at its log start.
 func (p *Predictor) readers(topic string, now model.Instant) map[model.PartitionKey][]Reader {
 	out := map[model.PartitionKey][]Reader{}
-	for k, q := range p.pairs {
-		position, ok := q.position.Get()
-		part := p.partitions[k.PartitionKey]
-		if k.Topic != topic || part == nil || !ok || q.absent || q.stuck.IsKnown() || p.movedOff(k) {
+	if p.snapshot == nil {
+		return out
+	}
+	who := p.roster()
+	for _, e := range who.entries {
+		g, q := &who.groups[e.group], e.pair
+		if e.part.key.Topic != topic {
 			continue
 		}
-		out[k.PartitionKey] = append(out[k.PartitionKey], part.reader(k.Group, q.slowest(position, part), now))
-	}
-	for _, readers := range out {
-		slices.SortFunc(readers, func(a, b Reader) int { return strings.Compare(a.Group, b.Group) })
+		offset, _ := e.part.start.Get()
+		ok := statusOf(g, q) == StatusNeverCommitted && commitsOffsets(g)
+		if q != nil && !q.absent && !q.stuck.IsKnown() {
+			offset, ok = q.position.Get()
+			offset = q.noRecordsBelow(q.slowest(offset, e.part))
+		}
+		if ok {
+			out[e.part.key] = append(out[e.part.key], e.part.reader(g.Name, offset, now))
+		}
 	}
 	return out
 }

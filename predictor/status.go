@@ -92,10 +92,15 @@ func (p *Predictor) classify(f *Forecast, g *model.Group, q *pair) {
 		}
 	default:
 		state, _ := f.State.Get()
-		if state == Stalled || state == Empty || state == Lost && (!g.HasMembers() || q.pace.stalled) {
+		if state == Stalled || state == Empty || state == Lost && (consumersLeft(g) || !q.committedLately(p.plan.now, p.cfg.Poll)) {
 			f.Status = StatusStopped
 		}
 	}
+}
+
+// committedLately works below the log start too, where q.pace is not updated.
+func (q *pair) committedLately(now model.Instant, poll model.Millis) bool {
+	return now.Sub(max(q.committedAfter, q.pace.lively)) <= q.pace.parting(poll)
 }
 
 // commitsOffsets is false for groups that use Kafka only to assign partitions.

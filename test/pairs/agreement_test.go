@@ -1,0 +1,225 @@
+package pairs
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/invariants"
+)
+
+// byUrgency is what each urgency means elsewhere. The unknown pairs here have been so for long enough to warn.
+var byUrgency = map[string]struct {
+	severity, page string
+	atRisk         bool
+}{
+	"lost": {"critical", "lost", true}, "critical": {"critical", "now", true}, "warning": {"warning", "soon", true},
+	"later": {"", "later", true}, "unknown": {"warning", "unknown", false}, "safe": {"", "safe", false},
+}
+
+func (s scenario) at(minute int) verdict {
+	if minute == before {
+		return s.before
+	}
+	return s.after
+}
+
+func TestAllOutputsAgreeOnEveryKindOfPair(t *testing.T) {
+	for name, shape := range map[string]exporter.Shape{
+		"default":                   {},
+		"by topic, standard detail": {Granularity: exporter.ByTopic, Detail: exporter.Standard},
+	} {
+		t.Run(name, func(t *testing.T) {
+			scraped := history{}
+			t.Run("answers", func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) { play(t, shape, scraped) })
+			})
+			t.Run("alerts", scraped.compareAlerts)
+		})
+	}
+}
+
+func play(t *testing.T, shape exporter.Shape, scraped history) {
+	config := exporter.Config{PollInterval: 30 * time.Second, Metrics: shape, StateFile: filepath.Join(t.TempDir(), "state")}
+	begin := time.Now()
+	source := cluster{model.InstantOf(begin)}
+	e := start(t, config, source)
+	for m := 0; m <= after; m++ {
+		if m == restart {
+			e.stop()
+			e = start(t, config, source)
+		}
+		synctest.Wait()
+		page := e.get("/metrics")
+		scraped.add(t, m, page, begin)
+		if shape == (exporter.Shape{}) {
+			must(t, invariants.New().Check(strings.NewReader(page)))
+		}
+		if m == before || m == after {
+			e.compareAnswers(m)
+		}
+		time.Sleep(time.Minute)
+	}
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+type running struct {
+	t       *testing.T
+	handler http.Handler
+	stop    func()
+}
+
+func start(t *testing.T, config exporter.Config, source cluster) running {
+	p := predictor.New(predictor.Config{Poll: model.MillisOf(config.PollInterval)})
+	runtime, err := exporter.New(config, source, p, time.Now, slog.New(slog.DiscardHandler))
+	must(t, err)
+	handler, err := runtime.Handler("/metrics")
+	must(t, err)
+	ctx, cancel := context.WithCancel(t.Context())
+	done := make(chan struct{})
+	go func() { defer close(done); runtime.Run(ctx) }()
+	e := running{t, handler, func() { cancel(); <-done }}
+	t.Cleanup(e.stop)
+	return e
+}
+
+func (e running) get(path string) string {
+	w := httptest.NewRecorder()
+	e.handler.ServeHTTP(w, httptest.NewRequest(http.MethodGet, path, nil))
+	return w.Body.String()
+}
+
+type row struct {
+	Consumergroup, Status, Urgency, Command string
+	Partition                               int
+}
+
+func find(rows []row, group string) (row, bool) {
+	for _, r := range rows {
+		if r.Consumergroup == group && r.Partition == 1 {
+			return r, true
+		}
+	}
+	return row{}, false
+}
+
+func (e running) compareAnswers(m int) {
+	var api struct{ Pairs, Risks, Unsure []row }
+	must(e.t, json.Unmarshal([]byte(e.get("/api/v1/forecasts")), &api))
+	must(e.t, json.Unmarshal([]byte(e.get("/api/v1/check")), &api))
+	for name, s := range scenarios {
+		want := s.at(m)
+		means := byUrgency[want.urgency]
+		wrong := func(output string, got any) {
+			e.t.Errorf("minute %d, %s is %v, but %s has %+v", m, name, want, output, got)
+		}
+		if r, _ := find(api.Pairs, name); (verdict{r.Status, r.Urgency}) != want {
+			wrong("the JSON API", r)
+		}
+		r, atRisk := find(api.Risks, name)
+		command := map[string]string{"abandoned": "--delete --group '" + name, "left": "--delete-offsets --topic " + name}[want.status]
+		if atRisk != means.atRisk || atRisk && (verdict{r.Status, r.Urgency}) != want || !strings.Contains(r.Command, command) {
+			wrong("check", r)
+		}
+		if r, unsure := find(api.Unsure, name); unsure != (want.urgency == "unknown") {
+			wrong("check's unsure list", r)
+		}
+		if _, rows, _ := strings.Cut(e.get("/?group="+name+"&risk="+means.page), "<tbody>"); strings.Contains(rows, "partition 1<") != (want != verdict{}) {
+			wrong("the status page", "another urgency")
+		}
+		if m == before && want.urgency != "unknown" {
+			var whatif struct{ Exit int }
+			body := e.get("/api/v1/whatif?set=retention.ms=3600000&topic=" + name)
+			must(e.t, json.Unmarshal([]byte(body), &whatif))
+			if whatif.Exit != map[bool]int{true: 1}[means.atRisk] {
+				wrong("whatif", body)
+			}
+		}
+	}
+}
+
+// history holds the value of each series in each minute, in promtool's notation.
+type history map[string][]string
+
+// add takes in a scrape. Timestamps are shifted, because promtool's clock starts at 0.
+func (h history) add(t *testing.T, m int, page string, begin time.Time) {
+	for line := range strings.Lines(page) {
+		series, text, _ := strings.Cut(strings.TrimSpace(line), " ")
+		if !strings.Contains(series, "topic=") {
+			continue
+		}
+		value, err := strconv.ParseFloat(text, 64)
+		must(t, err)
+		if strings.Contains(series, "_timestamp_seconds") {
+			value -= float64(begin.Unix())
+		}
+		if h[series] == nil {
+			h[series] = slices.Repeat([]string{"stale"}, after+1)
+		}
+		h[series][m] = strconv.FormatFloat(value, 'f', -1, 64)
+	}
+}
+
+// compareAlerts evaluates the shipped rules on the history.
+func (h history) compareAlerts(t *testing.T) {
+	if _, err := exec.LookPath("promtool"); testing.Short() || err != nil && os.Getenv("KRE_BROKER") != "1" {
+		t.Skip("needs promtool and no -short")
+	}
+	rules, err := filepath.Abs("../../alerts/rules.yml")
+	must(t, err)
+	var file strings.Builder
+	fmt.Fprintf(&file, "rule_files: [%q]\nevaluation_interval: 1m\ntests:\n- interval: 1m\n  input_series:\n", rules)
+	for series, values := range h {
+		fmt.Fprintf(&file, "  - {series: %q, values: %q}\n", series, strings.Join(values, " "))
+	}
+	file.WriteString("  promql_expr_test:\n")
+	expect := func(m int, expr, samples string) {
+		fmt.Fprintf(&file, "  - {eval_time: %dm, expr: %q, exp_samples: [%s]}\n", m, expr, samples)
+	}
+	for name, s := range scenarios {
+		firing := func(severity string) string {
+			return fmt.Sprintf(`ALERTS{consumergroup=%q, alertstate="firing", severity=~%q}`, name, severity)
+		}
+		seen := map[string]bool{}
+		for _, m := range []int{before, after} {
+			severity := byUrgency[s.at(m).urgency].severity
+			if seen[severity] = true; severity == "" {
+				expect(m, firing("warning|critical"), "")
+			} else {
+				expect(m, "group("+firing(severity)+")", "{labels: '{}', value: 1}")
+			}
+			for _, higher := range []string{"critical", "warning"} { // nothing worse has fired up to now
+				if seen[higher] {
+					break
+				}
+				expect(m, "count_over_time("+firing(higher)+"[1h])", "")
+			}
+		}
+	}
+	path := filepath.Join(t.TempDir(), "test.yml")
+	must(t, os.WriteFile(path, []byte(file.String()), 0o600))
+	if out, err := exec.CommandContext(t.Context(), "promtool", "test", "rules", path).CombinedOutput(); err != nil {
+		t.Errorf("%v\n%s", err, out)
+	}
+}
