@@ -100,10 +100,10 @@ const lostText = topicQueries + pairQueries +
 {{- $lately := printf "max(kafka_retention_group_lost_records_total{%s} - min_over_time(kafka_retention_group_lost_records_total{%s}[1d])) > 0" $pair $pair | query -}}
 {{- $lost := printf "max(pair:kafka_retention_group_lost:max{%s})" $pair | query -}}
 {{- $below := false }}{{ if and $start $position }}{{ $below = lt ($position | first | value) ($start | first | value) }}{{ end -}}
-` + whoText + " has lost records: {{ if $lately }}{{ if lt ($lately | first | value) $value }}in the last day {{ end }}{{ $lately | first | value | printf \"%.0f\" }}{{ else if gt $value 0.0 }}in all {{ printf \"%.0f\" $value }}{{ else }}some{{ end }} offsets were deleted before it read them (an upper bound of records), by " + pairRuleText + " or by request." +
+` + whoText + " has lost records: {{ if $lately }}{{ if lt ($lately | first | value) $value }}in the last day {{ end }}{{ $lately | first | value | printf \"%.0f\" }}{{ else if gt $value 0.0 }}in all {{ printf \"%.0f\" $value }}{{ else }}some{{ end }} offsets were deleted before it read them, by " + pairRuleText + " or by request." +
 	"{{ if $below }} It stands at offset {{ $position | first | value | printf \"%.0f\" }}, and the log starts at {{ $start | first | value | printf \"%.0f\" }}: " +
 	"restarted with auto.offset.reset=earliest it reads on from there, with latest it skips " + unreadText + " as well." +
-	"{{ else if and $start $position }} It has moved on since, to offset {{ $position | first | value | printf \"%.0f\" }}. If auto.offset.reset=latest took it there, it has skipped what was still there as well; the runbook says how to go back.{{ end }}" +
+	"{{ else if and $start $position }} It has moved on since, to offset {{ $position | first | value | printf \"%.0f\" }}. If auto.offset.reset=latest took it there, it has also skipped records that are still in the log: the status page and /api/v1/losses have the range and the command that rewinds to it.{{ end }}" +
 	buyTime + "{{ if $below }}\n" + `To go on from the log start, with the group stopped: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group '{{ reReplaceAll "'" "'\\''" $labels.consumergroup }}' --topic {{ $labels.topic }}:{{ $labels.partition }} --reset-offsets --to-earliest --execute` +
 	"{{ else if and $lost (not $labels.partition) }}\nTo go on from the log start, reset only the partitions that stand below it: a reset of the whole topic would take the others back as well. The runbook shows how to find them.{{ end }}"
 

@@ -37,7 +37,7 @@ tests:
             exp_annotations:
               summary: Retention has deleted records that the consumer group had not read.
               description: |-
-                Group billing on topic orders, partition 3 has lost records: 4900 offsets were deleted before it read them (an upper bound of records), by retention.ms (1d 0h 0m 0s) or by request. It stands at offset 100, and the log starts at 5000: restarted with auto.offset.reset=earliest it reads on from there, with latest it skips 4000 unread records as well.
+                Group billing on topic orders, partition 3 has lost records: 4900 offsets were deleted before it read them, by retention.ms (1d 0h 0m 0s) or by request. It stands at offset 100, and the log starts at 5000: restarted with auto.offset.reset=earliest it reads on from there, with latest it skips 4000 unread records as well.
                 To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name orders --add-config retention.ms=172800000
                 To go on from the log start, with the group stopped: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group 'billing' --topic orders:3 --reset-offsets --to-earliest --execute
               runbook_url: https://github.com/kafka-retention-exporter/kafka-retention-exporter/blob/main/alerts/runbooks/KafkaRetentionRecordsLost.md
@@ -224,14 +224,14 @@ tests:
             exp_annotations:
               summary: Retention has deleted records that the consumer group had not read.
               description: |-
-                Group gone-on on topic t, partition 0 has lost records: in the last day 20 offsets were deleted before it read them (an upper bound of records), by retention.ms (7d 0h 0m 0s) or by request. It has moved on since, to offset 9000. If auto.offset.reset=latest took it there, it has skipped what was still there as well; the runbook says how to go back.
+                Group gone-on on topic t, partition 0 has lost records: in the last day 20 offsets were deleted before it read them, by retention.ms (7d 0h 0m 0s) or by request. It has moved on since, to offset 9000. If auto.offset.reset=latest took it there, it has also skipped records that are still in the log: the status page and /api/v1/losses have the range and the command that rewinds to it.
                 To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name t --add-config retention.ms=1209600000
               runbook_url: https://github.com/kafka-retention-exporter/kafka-retention-exporter/blob/main/alerts/runbooks/KafkaRetentionRecordsLost.md
           - exp_labels: {severity: critical, job: kre, consumergroup: whole, topic: t}
             exp_annotations:
               summary: Retention has deleted records that the consumer group had not read.
               description: |-
-                Group whole on topic t has lost records: 20 offsets were deleted before it read them (an upper bound of records), by retention.ms (7d 0h 0m 0s) or by request.
+                Group whole on topic t has lost records: 20 offsets were deleted before it read them, by retention.ms (7d 0h 0m 0s) or by request.
                 To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name t --add-config retention.ms=1209600000
                 To go on from the log start, reset only the partitions that stand below it: a reset of the whole topic would take the others back as well. The runbook shows how to find them.
               runbook_url: https://github.com/kafka-retention-exporter/kafka-retention-exporter/blob/main/alerts/runbooks/KafkaRetentionRecordsLost.md

@@ -71,7 +71,7 @@ func unreadNow() panel {
 }
 
 func lostSoFar() panel {
-	return atPresent(figure(about{"Lost so far", "Offsets deleted before the group read them, since the exporter started. An upper bound of records.", units.Short, 4, 4},
+	return atPresent(figure(about{"Lost so far", "Offsets deleted before the group read them, since the exporter started. Estimated for a running consumer.", units.Short, 4, 4},
 		query{maxBy(byCluster, onePair.of("group_lost_records_total")), "lost"}).Thresholds(steps(good, from(1, bad))))
 }
 
@@ -164,6 +164,7 @@ func partitions() panel {
 		used(maxBy(byPartition, pair("group_retention_used_ratio"))),
 		value("Unread", units.Short, maxBy(byPartition, pair("group_lag_records"))),
 		value("Lost so far", units.Short, maxBy(byPartition, pair("group_lost_records_total"))),
+		value("Skipped so far", units.Short, maxBy(byPartition, pair("group_skipped_records_total"))+" or 0 * "+maxBy(byPartition, pair("group_lost_records_total"))),
 		rows(maxBy(byPartition+", state", pair("group_state"))),
 	))
 }

@@ -54,7 +54,7 @@ func halfUsed() panel {
 
 func recordsLost() panel {
 	lost := maxBy(byPair, missed(increase(pairs.of("group_lost_records_total"), "$__range")))
-	return figure(about{"Records lost in the range", "Offsets that retention deleted before a group had read them, within the time range of this page. An upper bound of records: transaction markers have offsets too.", units.Short, 4, 4},
+	return figure(about{"Records lost in the range", "Offsets that retention deleted before a group had read them, within the time range of this page.", units.Short, 4, 4},
 		query{fmt.Sprintf("sum(%s)", lost), "records"}).Thresholds(steps(good, from(1, bad)))
 }
 
