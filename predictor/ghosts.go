@@ -15,7 +15,7 @@ func (p *Predictor) observeTenures(s *model.Snapshot) {
 		if t == nil {
 			t = &tenure{}
 			p.tenures[name] = t
-			if m, ok := take(p.recalled.groups, name); ok {
+			if m, ok := take(p.recalled.groups, name); ok && m.Busy != 0 {
 				t.busy = model.Known(m.Busy)
 			}
 		}

@@ -43,13 +43,16 @@ type WidthMemory struct {
 // GroupMemory is what was seen of a group as a whole.
 type GroupMemory struct {
 	Group string        `json:"g"`
-	Busy  model.Instant `json:"b"` // it had members
+	Busy  model.Instant `json:"b"` // when it last had members; 0 if never seen
+	// Expires is the earliest expiry of its offsets if its members left now: 0 if unknown, model.Forever if never.
+	Expires model.Instant `json:"x,omitempty"`
+	Gone    model.Instant `json:"o,omitempty"` // when it was found removed with its offsets; 0 while it exists
 }
 
 // maxMemoryAge is how long what was not met again is kept: as long as positions are by default.
 const maxMemoryAge = model.Millis(7 * 86_400_000)
 
-// recalled is what of a memory was not met again yet.
+// recalled holds saved state that no poll has matched yet: from the state file, and of deleted topics.
 type recalled struct {
 	groups     map[string]GroupMemory
 	partitions map[model.PartitionKey]PartitionMemory
@@ -57,20 +60,19 @@ type recalled struct {
 	at         model.Instant
 }
 
+func newRecalled(at model.Instant) recalled {
+	return recalled{map[string]GroupMemory{}, map[model.PartitionKey]PartitionMemory{}, map[model.PairKey]PairMemory{}, at}
+}
+
 // Recall takes in a memory before the first poll. Each part of it is used when what it is about is
 // met, and only as far as that is still what it was.
 func (p *Predictor) Recall(m Memory) {
-	p.recalled = recalled{map[string]GroupMemory{}, map[model.PartitionKey]PartitionMemory{}, map[model.PairKey]PairMemory{}, m.At}
+	p.recalled = newRecalled(m.At)
 	for _, f := range m.Phases {
 		p.phases[f.Broker] = f.phase()
 	}
 	for _, w := range m.Widths {
 		w.pour(p.pool)
-	}
-	for _, g := range m.Groups {
-		if m.At.Sub(g.Busy) < maxMemoryAge {
-			p.recalled.groups[g.Group] = g
-		}
 	}
 	for _, r := range m.Losses {
 		p.losses.insert(r)
@@ -82,12 +84,18 @@ func (p *Predictor) Recall(m Memory) {
 			p.recalled.partitions[part.key()] = part
 		}
 	}
+	hasPairs := map[string]bool{}
 	for _, q := range m.Pairs {
 		if q.ID == (model.TopicID{}) {
 			q.ID = ids[q.key().PartitionKey]
 		}
-		if q.Ago >= 0 && q.Ago < maxMemoryAge {
-			p.recalled.pairs[q.key()] = q
+		if q.Ago >= 0 && (q.Ago < maxMemoryAge || q.Expired) {
+			p.recalled.pairs[q.key()], hasPairs[q.Group] = q, true
+		}
+	}
+	for _, g := range m.Groups {
+		if hasPairs[g.Group] || m.At.Sub(g.Busy) < maxMemoryAge {
+			p.recalled.groups[g.Group] = g
 		}
 	}
 }
@@ -112,12 +120,7 @@ func (p *Predictor) Memory() Memory {
 	for _, key := range slices.SortedFunc(maps.Keys(p.pool), comparePools) {
 		m.Widths = append(m.Widths, WidthMemory{key.rule, uint8(key.zone), uint8(key.kin), slices.Clone(p.pool[key].codes)})
 	}
-	for name, t := range p.tenures {
-		if busy, ok := t.busy.Get(); ok {
-			m.Groups = append(m.Groups, GroupMemory{name, busy})
-		}
-	}
-	m.Groups = slices.AppendSeq(m.Groups, maps.Values(p.recalled.groups))
+	m.Groups = slices.AppendSeq(p.groupMemories(), maps.Values(p.recalled.groups))
 	m.Partitions = slices.Collect(maps.Values(p.recalled.partitions))
 	for _, part := range p.partitions {
 		if _, ok := part.start.Get(); ok {
@@ -125,13 +128,15 @@ func (p *Predictor) Memory() Memory {
 		}
 	}
 	for _, q := range p.recalled.pairs {
-		q.Ago += m.At.Sub(p.recalled.at)
-		m.Pairs = append(m.Pairs, q)
+		if q.Ago += m.At.Sub(p.recalled.at); q.Ago < maxMemoryAge {
+			m.Pairs = append(m.Pairs, q)
+		}
 	}
 	for key, q := range p.pairs {
-		if _, ok := q.position.Get(); ok && !q.absent {
+		part := p.partitions[key.PartitionKey]
+		if q.hasOffset() && (!q.absent || part != nil) || q.lostWithTopic(m.At) {
 			one := q.memory(key, m.At)
-			if part := p.partitions[key.PartitionKey]; part != nil && part.id == one.ID {
+			if part != nil && part.id == one.ID {
 				one.ID = model.TopicID{}
 			}
 			m.Pairs = append(m.Pairs, one)

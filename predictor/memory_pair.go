@@ -25,6 +25,11 @@ type PairMemory struct {
 	Skipped       int64  `json:"sk,omitempty"`
 	NextTimestamp uint32 `json:"ts,omitempty"`
 	Purges        bool   `json:"pu,omitempty"`
+	// Expired is set if the coordinator no longer has Position, NoOffset if Position is void because the topic was
+	// re-created. TopicDeleted is when the partition was found deleted; 0 while it exists.
+	Expired      bool          `json:"ex,omitempty"`
+	NoOffset     bool          `json:"no,omitempty"`
+	TopicDeleted model.Instant `json:"td,omitempty"`
 	// Pace is how it moved; none before it was seen twice.
 	Pace *PaceMemory `json:"m,omitempty"`
 	// Share is of share groups: where one was told to start, and what was counted since it was whole.
@@ -75,8 +80,11 @@ func (q *pair) memory(key model.PairKey, now model.Instant) PairMemory {
 		Activity: q.activity, Remainder: q.remainder.clone(),
 	}
 	m.Position, _ = q.position.Get()
-	at, _ := q.position.At()
-	m.Ago = now.Sub(at)
+	at, read := q.position.At()
+	if !read {
+		at = q.loss.last
+	}
+	m.Ago, m.Expired, m.NoOffset = now.Sub(at), q.absent, !read
 	// A reset that was counted since the last poll must not be found again after a restart.
 	if t := q.reset.tracker; t != nil && t.JumpedSince(at) && m.Position < m.Counted {
 		m.Position, m.LostAt = t.Committed(), 0
@@ -127,8 +135,10 @@ func (p *pace) memory() *PaceMemory {
 func (q *pair) recall(m PairMemory, at model.Instant) {
 	at = at.Add(-m.Ago)
 	q.topic, q.activity, q.remainder = m.ID, m.Activity, m.Remainder.clone()
-	q.position = model.ReadAt(m.Position, at)
-	q.loss = lossCount{offsets: max(0, m.Lost), counted: max(0, m.Counted), started: true, at: m.LostAt, last: max(0, m.LastLost)}
+	if !m.NoOffset {
+		q.position, q.absent = model.ReadAt(m.Position, at), m.Expired || m.TopicDeleted != 0
+	}
+	q.loss = lossCount{offsets: max(0, m.Lost), counted: max(0, m.Counted), started: !m.NoOffset, at: m.LostAt, last: max(0, m.LastLost)}
 	q.loss.skipped, q.reset = max(0, m.Skipped), resetState{nextTimestamp: m.NextTimestamp, purges: m.Purges}
 	if m.Share != nil {
 		q.sharing = &sharing{start: m.Share.Start, finished: m.Position, episode: max(0, m.Share.Episode)}

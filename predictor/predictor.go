@@ -4,9 +4,11 @@ import "kafka-retention-exporter/model"
 
 // Config is what the predictor must know of its surroundings.
 type Config struct {
-	Poll           model.Millis // interval of the polls
-	ClockTolerance model.Millis // taken off every floor
+	Poll           model.Millis // interval of the polls; 30 s unless positive
+	ClockTolerance model.Millis // taken off every floor; 0 if negative
 }
+
+const defaultPoll = model.Millis(30_000)
 
 // Predictor keeps what was learned and turns it into forecasts. It has no clock, does no I/O
 // and is used from one goroutine.
@@ -37,6 +39,7 @@ type Predictor struct {
 
 // New makes an empty predictor.
 func New(cfg Config) *Predictor {
+	cfg.Poll, cfg.ClockTolerance = orDefault(cfg.Poll, defaultPoll), max(0, cfg.ClockTolerance)
 	return &Predictor{
 		cfg:        cfg,
 		partitions: map[model.PartitionKey]*partition{},
@@ -45,6 +48,7 @@ func New(cfg Config) *Predictor {
 		shelf:      shelf{},
 		tenures:    map[string]*tenure{},
 		pool:       pool{},
+		recalled:   newRecalled(0),
 	}
 }
 
@@ -63,8 +67,10 @@ func (p *Predictor) Observe(s *model.Snapshot) {
 	p.losses.trim(s.At)
 	p.observePartitions(s, before)
 	p.explain(s)
+	p.observeDeletedTopics(s)
 	p.observeTenures(s)
 	p.observeGroups(s)
+	p.restoreWithoutOffsets(s)
 	p.forget(s)
 }
 
@@ -109,7 +115,7 @@ func (p *Predictor) observeGroups(s *model.Snapshot) {
 	}
 	for key, q := range p.pairs {
 		if _, has := s.Groups[key.Group].Offsets[key.PartitionKey]; !has {
-			q.missing()
+			p.observeNoOffset(key, q)
 		}
 	}
 }
@@ -151,15 +157,9 @@ func (p *Predictor) pair(key model.PairKey) *pair {
 	return q
 }
 
-// forget drops what no longer exists. A pair lives as long as its group is known, also while it
-// has no position: its counter must not restart because a topic was created again.
+// forget drops the state of groups and brokers that no longer exist.
+// A pair outlives its committed offset, so that its counters do not restart.
 func (p *Predictor) forget(s *model.Snapshot) {
-	for key := range p.partitions {
-		if _, ok := s.Partitions[key]; !ok {
-			delete(p.partitions, key)
-			p.unranked = true
-		}
-	}
 	for key := range p.pairs {
 		if p.tenures[key.Group] == nil {
 			delete(p.pairs, key)

@@ -142,10 +142,12 @@ func (p *Predictor) gather(parts ...*partition) {
 
 // expired lists, by group, where one had a position in this topic before it vanished. Those of share
 // groups only go when somebody takes them away. Offsets that the group no longer used are not missed.
+// It also lists the pairs that lost records when their topic was re-created.
 func (p *Predictor) expired() map[string][]*partition {
 	var out map[string][]*partition
 	for key, q := range p.pairs {
-		if !q.absent || q.activity.Abandoned || q.activity.Left || p.snapshot.Groups[key.Group].Kind == model.KindShare {
+		expired := q.absent && p.snapshot.Groups[key.Group].Kind != model.KindShare
+		if !expired && !q.lostWithTopic(p.snapshot.At) || q.activity.Abandoned || q.activity.Left {
 			continue
 		}
 		part := p.partitions[key.PartitionKey]

@@ -58,6 +58,8 @@ func statusOf(g *model.Group, q *pair) Status {
 		return StatusAbandoned
 	case q.activity.Left:
 		return StatusLeft
+	case !q.hasOffset() && q.loss.last != 0: // its topic was re-created
+		return StatusNeverCommitted
 	case q.remainder.current() && !q.absent && !q.isLost():
 		return StatusRemainder
 	}
