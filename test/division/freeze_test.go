@@ -1,0 +1,80 @@
+package division
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"syscall"
+	"testing"
+	"time"
+
+	"kafka-retention-exporter/collector/division"
+	"kafka-retention-exporter/test/endtoend"
+	kafkatest "kafka-retention-exporter/test/kafka"
+)
+
+// TestShardsAndCountersSurviveAFreeze stops first the broker and then one of two exporters for longer than the
+// session timeout. Records are deleted before the members have rejoined.
+func TestShardsAndCountersSurviveAFreeze(t *testing.T) {
+	kafkatest.Require(t)
+	if os.Getenv("KRE_FULL") == "" {
+		t.Skip("set KRE_FULL=1: takes about two minutes")
+	}
+	binary := endtoend.Build(t)
+	c := kafkatest.Start(t, kafkatest.Options{Properties: map[string]string{"offsets.topic.num.partitions": fmt.Sprint(slots)}})
+	ctx := c.Context(10 * patience)
+	c.Must(c.CreateTopic(ctx, kafkatest.Topic{Name: "orders"}))
+	_, err := c.Produce(ctx, "orders", 0, 10, slices.Repeat([]time.Time{time.Now()}, 1000)...)
+	c.Must(err)
+	exporters := &crew{t: t, seen: map[string]time.Time{}}
+	for i := range 2 * slots {
+		name := fmt.Sprint("group-", i)
+		c.Must(c.Commit(ctx, name, "orders", 0, 0))
+		exporters.wanted = append(exporters.wanted, endtoend.Of("group_lost_records_total", name, "orders", 0))
+	}
+	for range 2 {
+		exporters.members = append(exporters.members, endtoend.Run(t, binary, c.Addresses(), nil,
+			"--cluster.group="+group, "--state.file="+filepath.Join(t.TempDir(), "state")))
+	}
+	// owners waits until each counter is served once with the given value, and returns who serves it.
+	owners := func(lost float64) (out []int) {
+		t.Helper()
+		exporters.members[0].Await(t, "a division between both exporters", patience, func(endtoend.Page) bool {
+			s := exporters.look()
+			return s.exact && !slices.Contains(s.shows, 0)
+		})
+		for _, series := range exporters.wanted {
+			owner := exporters.owner(series)
+			if owner < 0 {
+				t.Fatalf("no exporter serves %s", series)
+			}
+			exporters.members[owner].Await(t, fmt.Sprint(series, " ", lost), patience, func(p endtoend.Page) bool { return p[series] == lost })
+			out = append(out, owner)
+		}
+		return out
+	}
+	want := owners(0)
+	deleteAndCheck := func(logStart int64) {
+		t.Helper()
+		c.Must(c.DeleteRecords(ctx, "orders", 0, logStart))
+		exporters.members[0].AwaitPolls(t, float64(2*division.SessionTimeout/pollEvery)) // any rebalance happens by then
+		if got := owners(float64(logStart)); !slices.Equal(got, want) {
+			t.Fatalf("owners %v, want %v", got, want)
+		}
+	}
+	c.Must(c.DeleteRecords(ctx, "orders", 0, 100))
+	owners(100)
+
+	c.Must(c.Broker(1).Pause())
+	time.Sleep(30 * time.Second)
+	c.Must(c.Broker(1).Resume())
+	deleteAndCheck(760)
+
+	frozen := exporters.members[1].PID()
+	c.Must(syscall.Kill(frozen, syscall.SIGSTOP))
+	t.Cleanup(func() { _ = syscall.Kill(frozen, syscall.SIGCONT) })
+	exporters.members[0].Await(t, "the takeover", patience, func(p endtoend.Page) bool { return p.Has(exporters.wanted...) })
+	c.Must(syscall.Kill(frozen, syscall.SIGCONT))
+	deleteAndCheck(900)
+}
