@@ -42,6 +42,13 @@ func (p bytePoint) sharp() bool { return p.blur < 0 }
 
 func (p bytePoint) after() Offset { return p.at + Offset(max(0, p.blur)) }
 
+// uncertainty is by how many offsets the point may be off: records arrived while its size was read.
+func (p bytePoint) uncertainty() Offset { return p.after() - p.at }
+
+// tooClose reports that the uncertainty of two points is more than 2 % of their distance, which
+// is then too short to measure the bytes per offset.
+func tooClose(a, b bytePoint) bool { return 50*(a.uncertainty()+b.uncertainty()) > b.at-a.at }
+
 // blur is how far b lies beyond a.
 func blur(a, b Offset) int32 { return int32(min(max(0, b-a), math.MaxInt32)) }
 
@@ -163,7 +170,7 @@ func (c *ByteCurve) PerOffset() float64 {
 		return 0
 	}
 	a, b := c.points[n/2-1+n%2], c.settled()
-	if b.at <= a.at || b.total <= a.total {
+	if b.at <= a.at || b.total <= a.total || tooClose(a, b) {
 		a = c.points[0]
 	}
 	if b.at <= a.at {

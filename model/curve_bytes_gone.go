@@ -19,6 +19,7 @@ func (c *ByteCurve) Gone() (gone, off Bytes) { return c.went.bytes, c.went.off }
 func (c *ByteCurve) weigh(next bytePoint, r SizeRead, full Filled) bytePoint {
 	tip, base := c.points[len(c.points)-1], c.points[0].total
 	off := float64(next.slack-tip.slack) / 3 // slack is hardly ever reached
+	off += c.PerOffset() * float64(c.settled().uncertainty()+next.uncertainty())
 	c.went = portion{next.total - r.Bytes - base, Bytes(off)}
 	if r.LogStart >= c.watched { // all that was deleted last was seen to come
 		upTo, _ := c.At(r.LogStart)

@@ -18,7 +18,7 @@ const latelySpan = 4
 // up in all bases that lie below.
 func (c *ByteCurve) lately(to bytePoint, offsets Offset) Bytes {
 	i := sort.Search(len(c.points), func(i int) bool { return c.points[i].at > to.at-latelySpan*offsets }) - 1
-	if i < 1 || offsets <= 0 { // how bytes lie below the first reading was never seen
+	if i < 1 || offsets <= 0 || tooClose(c.points[i], to) { // how bytes lie below the first reading was never seen
 		return c.infer(offsets)
 	}
 	from := c.points[i]

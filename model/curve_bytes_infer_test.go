@@ -41,3 +41,25 @@ func TestByteCurveMeasuresOldSegmentsOfRecordsThatChange(t *testing.T) {
 		t.Errorf("the oldest segment is off by up to %.1f %%", 100*worst)
 	}
 }
+
+// On a busy partition records arrive during every size read. A deletion right after the first
+// reads must not drop the bytes that were appended meanwhile.
+func TestByteCurveOfABusyPartitionAcrossAnEarlyDeletion(t *testing.T) {
+	const record = 100
+	for readsBefore := model.Offset(1); readsBefore <= 3; readsBefore++ {
+		var c model.ByteCurve
+		var start, end model.Offset
+		for i := range readsBefore + 3 {
+			if end = 3000 + 50*i; i >= readsBefore {
+				start = 300
+			}
+			c.Observe(model.SizeRead{Bytes: record * model.Bytes(end-start), EndBefore: end - 1, EndAfter: end + 1, LogStart: start, Still: true}, true, model.Filled{})
+			if got := c.PerOffset(); got != record {
+				t.Errorf("deletion after %d reads: %g bytes per offset at read %d, want %d", readsBefore, got, i+1, record)
+			}
+		}
+		if total, _ := c.Total(); total != record*model.Bytes(end) {
+			t.Errorf("deletion after %d reads: %d bytes appended, want %d", readsBefore, total, record*end)
+		}
+	}
+}

@@ -100,10 +100,10 @@ func (u *uneven) slack(inferred Bytes) Bytes {
 }
 
 // settled is the newest point that a later reading does not give up: the last sharp one, or the
-// tip where records always come while sizes are read.
+// tip where records always come while sizes are read. The first point is the log start, not a reading.
 func (c *ByteCurve) settled() bytePoint {
 	n := len(c.points)
-	for i := n - 1; i >= max(0, n-1-maxBlurred); i-- {
+	for i := n - 1; i >= max(1, n-1-maxBlurred); i-- {
 		if c.points[i].sharp() {
 			return c.points[i]
 		}
