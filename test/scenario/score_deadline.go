@@ -3,6 +3,7 @@ package scenario
 import (
 	"fmt"
 	"math"
+	"slices"
 	"time"
 )
 
@@ -40,10 +41,6 @@ func (s *Score) late(f *Forecast, l label) {
 // before that on.
 func (s *Score) stopped(forecasts []*Forecast) {
 	r := s.Record
-	share := stoppedShareTime
-	if r.Scenario.Rule != ByTime {
-		share = stoppedShareSize
-	}
 	var errors []float64
 	var worst time.Duration
 	for i, f := range forecasts {
@@ -65,8 +62,7 @@ func (s *Score) stopped(forecasts []*Forecast) {
 		}
 		off := at.Sub(middle(l)).Abs()
 		errors = append(errors, off.Seconds()/left.Seconds())
-		window := l.move.Before.Sub(l.move.After) / 2 // what the truth itself does not know
-		if off > time.Duration(share*float64(left))+r.Check+r.PollEvery+window {
+		if !r.accurate(f, at) {
 			s.StoppedWrong++
 			if off > worst {
 				worst = off
@@ -75,6 +71,28 @@ func (s *Score) stopped(forecasts []*Forecast) {
 		}
 	}
 	s.StoppedError = median(errors)
+}
+
+// baseTolerance is by how many offsets an estimated segment base may be off when segments roll by
+// size. Kafka's API does not return bases, and a size read during an append is uncertain by a record.
+const baseTolerance = 3
+
+// accurate reports whether an estimate matches the deletion of the committed offset. Under the size
+// rule, an offset within baseTolerance of a real segment base may be placed on either side of it.
+func (r *Record) accurate(f *Forecast, estimate time.Time) bool {
+	share, offsets := stoppedShareTime, []int64{f.Position}
+	if r.Scenario.Rule != ByTime {
+		share, offsets = stoppedShareSize, append(offsets, f.Position-baseTolerance, f.Position+baseTolerance)
+	}
+	return slices.ContainsFunc(offsets, func(offset int64) bool {
+		l := r.label(offset, f.MadeAt)
+		if !l.ok {
+			// If the run ended before the next segment was deleted, only a lower limit is known.
+			return !l.already && !l.across && estimate.After(r.Moves[len(r.Moves)-1].Before)
+		}
+		window := l.move.Before.Sub(l.move.After) / 2 // the uncertainty of the sampled deletion
+		return estimate.Sub(middle(l)).Abs() <= time.Duration(share*float64(middle(l).Sub(f.MadeAt)))+r.Check+r.PollEvery+window
+	})
 }
 
 // middle is the most likely instant of a move.

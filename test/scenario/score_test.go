@@ -262,3 +262,23 @@ func TestLossesAndSurprises(t *testing.T) {
 	check("an event that may have taken them came first", r.Losses(), 100.1)
 	check("surprises", r.Surprises(), 100)
 }
+
+func TestOnlyOffsetsNextToASizeRolledBaseMayBeOffByASegment(t *testing.T) {
+	for name, c := range map[string]struct {
+		rule     Rule
+		base     int64 // of the segment after committed offset 10
+		estimate float64
+		accurate bool
+	}{
+		"next to the base":           {BySize, 13, 130, true},
+		"inside the segment":         {BySize, 14, 130, false},
+		"off by two segments":        {BySize, 13, 160, false},
+		"segments that roll by time": {ByTime, 11, 130, false},
+	} {
+		r := said(100, with(func(_ float64, f *Forecast) { f.Stopped = At(at(c.estimate)) }))
+		r.Scenario.Rule, r.Moves = c.rule, []kafkatest.Change{move(0, c.base, 100), move(c.base, 40, 130)}
+		if s := ScoreOf(r); (s.StoppedWrong == 0) != c.accurate {
+			t.Errorf("%s: %d of %d estimates count as wrong", name, s.StoppedWrong, s.StoppedAsked)
+		}
+	}
+}
