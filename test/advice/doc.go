@@ -1,4 +1,3 @@
-// Package advice proves on real brokers what check, whatif and plan say: a change that was tried
-// is then really made and what goes is compared with what was said; each finding is provoked,
-// cured by the command line that it names, and gone; and logs settle where plan says.
+// Package advice is empty and only keeps its released import path. The tests of check, whatif and
+// plan against a real broker are in test/integration.
 package advice

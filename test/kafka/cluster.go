@@ -19,7 +19,7 @@ import (
 const DefaultVersion = "4.4.0"
 
 // startPatience bounds a cluster's start on a loaded machine, downloads not counted.
-const startPatience = 90 * time.Second
+const startPatience = 3 * time.Minute
 
 // Options say what cluster a test needs. The zero value is one broker of DefaultVersion in compressed time.
 type Options struct {
@@ -37,6 +37,7 @@ type Cluster struct {
 	*Ops
 	t       testing.TB
 	brokers []*Broker
+	prefix  string // of Name; empty unless the broker is shared
 }
 
 // Start runs a cluster and returns when every broker is registered and groups can commit. It fails
@@ -201,7 +202,7 @@ func (c *Cluster) Client(opts ...kgo.Opt) *kgo.Client {
 // For is the same cluster bound to a subtest: its failures, and the life of the clients, samplers and
 // contexts made through it, are the subtest's. The brokers live on with the test that started them.
 func (c *Cluster) For(t testing.TB) *Cluster {
-	return &Cluster{Ops: c.Ops, t: t, brokers: c.brokers}
+	return &Cluster{Ops: c.Ops, t: t, brokers: c.brokers, prefix: c.prefix}
 }
 
 // Must fails the test on an error of one of the other methods.

@@ -35,6 +35,8 @@
 // A topic compresses time with segment.ms, internal.segment.bytes (below the minimum of segment.bytes, since
 // 4.1) and old record stamps: history is written by Produce in one go and deleted as it comes of age.
 //
+// Tests that share a broker get it from StartSingle and Single.Share, as test/integration does.
+//
 // # Brokers
 //
 // Broker(id) can be stopped, killed, started again, paused and resumed while the test runs. Brokers end with the test whether it

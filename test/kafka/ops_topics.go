@@ -18,7 +18,7 @@ type Topic struct {
 	Configs    map[string]string // internal.segment.bytes is among the legal ones since 4.1
 }
 
-// CreateTopic makes a topic and waits until all its partitions have leaders.
+// CreateTopic makes a topic and waits until the leaders of all its partitions serve them.
 func (o *Ops) CreateTopic(ctx context.Context, t Topic) error {
 	t.Partitions, t.Replicas = max(1, t.Partitions), max(1, t.Replicas)
 	configs := map[string]*string{}
@@ -28,7 +28,15 @@ func (o *Ops) CreateTopic(ctx context.Context, t Topic) error {
 	if _, err := o.admin.CreateTopic(ctx, t.Partitions, t.Replicas, configs, t.Name); err != nil {
 		return fmt.Errorf("create topic %s: %w", t.Name, err)
 	}
-	return o.AwaitLeaders(ctx, t.Name, t.Partitions)
+	if err := o.AwaitLeaders(ctx, t.Name, t.Partitions); err != nil {
+		return err
+	}
+	// A broker lists itself as the leader before it has created the log.
+	return await(ctx, "the logs of "+t.Name, func(ctx context.Context) (bool, error) {
+		ends, err := o.admin.ListEndOffsets(ctx, t.Name)
+		err = errors.Join(err, ends.Error())
+		return err == nil && len(ends[t.Name]) == int(t.Partitions), err
+	})
 }
 
 // DeleteTopic removes a topic and waits until it is no longer listed.

@@ -16,7 +16,7 @@ const guard = "KRE_BROKER"
 func Require(t testing.TB) {
 	t.Helper()
 	if os.Getenv(guard) != "1" {
-		t.Skipf("left out: %s talks to a real Kafka broker. To run it: apt-get install default-jre-headless maven, then %s=1 go test (test/run does both)", t.Name(), guard)
+		t.Skipf("needs a real broker: runs in test/full, or with %s=1", guard)
 	}
 	var missing []string
 	for _, need := range []struct{ program, debian string }{{"java", "default-jre-headless"}, {"mvn", "maven"}} {

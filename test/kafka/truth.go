@@ -114,6 +114,13 @@ func (tr *Truth) Passed(k Key, offset int64) (c Change, ok bool) {
 	return Change{}, false
 }
 
+// AwaitSamples waits until every partition has a sample. A move before the first sample is not seen.
+func (tr *Truth) AwaitSamples(ctx context.Context) error {
+	return await(ctx, fmt.Sprintf("a sample of %v", tr.keys), func(context.Context) (bool, error) {
+		return !slices.ContainsFunc(tr.keys, func(k Key) bool { _, ok := tr.Last(k); return !ok }), nil
+	})
+}
+
 // AwaitChange waits for a move of the log start that satisfies a condition, earlier ones included.
 func (tr *Truth) AwaitChange(ctx context.Context, k Key, ok func(Change) bool) (found Change, err error) {
 	err = await(ctx, fmt.Sprintf("log start of %s/%d to move", k.Topic, k.Partition), func(context.Context) (bool, error) {

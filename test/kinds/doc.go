@@ -1,3 +1,3 @@
-// Package kinds shows on a real broker that groups of every kind are judged: by where they stand,
-// by what they are assigned, and by what is deleted before they read it.
+// Package kinds creates a group of each kind on a real broker (classic, consumer, streams, share,
+// and without members) and leaves it at a chosen offset.
 package kinds

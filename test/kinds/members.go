@@ -2,6 +2,7 @@ package kinds
 
 import (
 	"context"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -79,7 +80,23 @@ func (s Stand) sharing(ctx context.Context, c *kafkatest.Cluster) *kgo.Client {
 	answer, err := req.RequestWith(ctx, c.Client())
 	c.Must(err)
 	c.Must(kerr.ErrorForCode(answer.Resources[0].ErrorCode))
+	s.awaitConfig(ctx, c, "share.auto.offset.reset", earliest)
 	return c.Client(kgo.ShareGroup(s.Group), kgo.ConsumeTopics(s.Topic))
+}
+
+// awaitConfig waits until the broker has a group config. The controller responds before that.
+func (s Stand) awaitConfig(ctx context.Context, c *kafkatest.Cluster, name, value string) {
+	req := kmsg.NewPtrDescribeConfigsRequest()
+	req.Resources = []kmsg.DescribeConfigsRequestResource{{
+		ResourceType: kmsg.ConfigResourceTypeGroupConfig, ResourceName: s.Group, ConfigNames: []string{name},
+	}}
+	for cl := c.Client(); ; time.Sleep(50 * time.Millisecond) {
+		answer, err := req.RequestWith(ctx, cl)
+		c.Must(err)
+		if got := answer.Resources[0].Configs; len(got) == 1 && got[0].Value != nil && *got[0].Value == value {
+			return
+		}
+	}
 }
 
 // acknowledge takes so many records at least, accepts those below an offset and releases the others.

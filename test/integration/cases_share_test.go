@@ -1,4 +1,4 @@
-package cases_test
+package integration
 
 import (
 	"context"
@@ -12,12 +12,17 @@ import (
 	kafkatest "kafka-retention-exporter/test/kafka"
 )
 
+func TestShareGroupBelowLogStart(t *testing.T) {
+	c := shared(t)
+	t.Run("case 72: a share group goes on at the log start", func(t *testing.T) { shareBehind(t, c.For(t)) })
+}
+
 // shareBehind has a share group at 100 when the log start moves to 150 and the end is 200. Its
 // share.auto.offset.reset is latest, and counts only for a group without a position. The position
 // that is described trails by one round of acknowledgements.
 func shareBehind(t *testing.T, c *kafkatest.Cluster) {
-	ctx := c.Context(2 * time.Minute)
-	const group, topic = "sharers", "shared"
+	ctx := c.Context(patience)
+	group, topic := c.Name("sharers"), c.Name("shared")
 	c.Must(c.CreateTopic(ctx, kafkatest.Topic{Name: topic}))
 	setReset(ctx, c, group, "earliest")
 	fill(ctx, c, topic, 100)

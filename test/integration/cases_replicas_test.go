@@ -1,4 +1,4 @@
-package cases_test
+package integration
 
 import (
 	"context"
@@ -13,14 +13,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	kafkatest "kafka-retention-exporter/test/kafka"
+	"kafka-retention-exporter/test/tier"
 )
 
 // TestThreeBrokers shows the cases of replicas. Brokers 2 and 3 keep an hour by their own
 // configuration, broker 1 a week. A silent broker stays in the set of replicas for as long as a
 // test needs, so that high watermarks stand still when they are told to.
 func TestThreeBrokers(t *testing.T) {
-	kafkatest.Require(t)
-	t.Parallel()
+	tier.Full(t)
 	hour := map[string]string{"log.retention.ms": "3600000"}
 	c := kafkatest.Start(t, kafkatest.Options{Brokers: 3,
 		Properties: map[string]string{
@@ -29,7 +29,7 @@ func TestThreeBrokers(t *testing.T) {
 		},
 		PerBroker: map[int]map[string]string{1: {"broker.rack": "one"}, 2: with(hour, "broker.rack", "two"), 3: with(hour, "broker.rack", "three")},
 	})
-	ctx := c.Context(4 * time.Minute)
+	ctx := c.Context(patience)
 	cl, id := followerAhead(ctx, t, c)
 	t.Run("case 54: a follower refuses what only the leader has, and the leader serves it", func(t *testing.T) { nearbyReader(t, c.For(t), cl, id) })
 	t.Run("case 76: a record at or above the high watermark is not found", func(t *testing.T) { aboveHighWatermark(t, c.For(t)) })
@@ -45,7 +45,7 @@ func with(m map[string]string, key, value string) map[string]string {
 // aboveHighWatermark pauses a follower, so that what the leader appends stays above the high
 // watermark, first under the same leader and then under a new one.
 func aboveHighWatermark(t *testing.T, c *kafkatest.Cluster) {
-	ctx := c.Context(90 * time.Second)
+	ctx := c.Context(patience)
 	const topic = "watermark"
 	c.Must(c.CreateTopic(ctx, kafkatest.Topic{Name: topic, Replicas: 3, Configs: map[string]string{"retention.ms": "-1"}}))
 	c.Must(c.MoveLeader(ctx, topic, 0, 1))
@@ -125,7 +125,7 @@ func followerAhead(ctx context.Context, t *testing.T, c *kafkatest.Cluster) (*kg
 
 // failover: nothing is deleted anywhere, and the group has lost its position all the same.
 func failover(t *testing.T, c *kafkatest.Cluster, cl *kgo.Client, id kafkaID) {
-	ctx := c.Context(90 * time.Second)
+	ctx := c.Context(patience)
 	c.Broker(1).Stop()
 	leader, err := c.AwaitLeader(ctx, id.name, 0, func(leader int32) bool { return leader != 1 })
 	c.Must(err)
@@ -152,7 +152,7 @@ func awaitStart(ctx context.Context, t *testing.T, cl *kgo.Client, broker, repli
 // nearbyReader is in the rack of a follower. The leader sends it there for what the follower has,
 // and serves the rest itself as soon as it knows of the follower's start.
 func nearbyReader(t *testing.T, c *kafkatest.Cluster, cl *kgo.Client, id kafkaID) {
-	ctx := c.Context(time.Minute)
+	ctx := c.Context(patience)
 	if err := fetch(ctx, cl, 2, id, 5); !errors.Is(err, kerr.OffsetOutOfRange) {
 		t.Errorf("the follower answers %v, want OFFSET_OUT_OF_RANGE", err)
 	}

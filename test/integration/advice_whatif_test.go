@@ -1,4 +1,4 @@
-package advice
+package integration
 
 import (
 	"fmt"
@@ -10,6 +10,7 @@ import (
 
 	"kafka-retention-exporter/answers"
 	kafkatest "kafka-retention-exporter/test/kafka"
+	"kafka-retention-exporter/test/tier"
 )
 
 // quiet is a topic to which nothing is written any more: one record of each batch, in bursts an
@@ -41,7 +42,7 @@ func quietTopics() []quiet {
 }
 
 func (q quiet) make(c *kafkatest.Cluster) {
-	ctx := c.Context(time.Minute)
+	ctx := c.Context(patience)
 	partitions := max(1, q.partitions)
 	c.Must(c.CreateTopic(ctx, kafkatest.Topic{Name: q.name, Partitions: partitions, Configs: q.configs}))
 	now := time.Now()
@@ -59,23 +60,24 @@ func (q quiet) make(c *kafkatest.Cluster) {
 	}
 }
 
-// TestWhatIfAndPlan shares one broker: quiet topics, topics under load, and topics that settle.
-func TestWhatIfAndPlan(t *testing.T) {
-	kafkatest.Require(t)
-	t.Parallel()
+// TestWhatIfAndPlanUnderTraffic depends on a steady producer, so it runs alone.
+func TestWhatIfAndPlanUnderTraffic(t *testing.T) {
+	tier.Full(t)
 	c := kafkatest.Start(t, kafkatest.Options{})
 	settling := startSettling(t, c)
 	loaded := startLoad(t, c)
-	quietly(t, c)
 	loaded.compare(t, c)
 	settling.compare(t, c)
 }
 
-// quietly asks what the changes would delete, then makes them all and compares.
-func quietly(t *testing.T, c *kafkatest.Cluster) {
+// TestWhatIfOnIdleTopics asks what the changes would delete, then makes them all and compares.
+func TestWhatIfOnIdleTopics(t *testing.T) {
+	c := shared(t)
 	topics := quietTopics()
 	var names []string
-	for _, q := range topics {
+	for i := range topics {
+		q := &topics[i]
+		q.name = c.Name(q.name)
 		q.make(c)
 		names = append(names, q.name)
 	}
@@ -85,11 +87,10 @@ func quietly(t *testing.T, c *kafkatest.Cluster) {
 		said[q.name], before[q.name] = whatIf(t, c, seen, q.name, q.change...), sizes(t, c, 1, q.name)
 		q.apply(c)
 	}
-	time.Sleep(3500 * time.Millisecond) // three passes
+	awaitRetentionCheck(c)
 	for _, q := range topics {
-		t.Run("quiet/"+q.name, func(t *testing.T) {
+		t.Run(strings.TrimPrefix(q.name, c.Name("")), func(t *testing.T) {
 			c := c.For(t)
-			q.await(t, c, said[q.name])
 			q.compare(t, c, said[q.name], before[q.name])
 		})
 	}
@@ -101,21 +102,18 @@ func (q quiet) apply(c *kafkatest.Cluster) {
 		name, value, _ := strings.Cut(s, "=")
 		set[name] = value
 	}
-	c.Must(c.AlterTopic(c.Context(30*time.Second), q.name, set))
+	c.Must(c.AlterTopic(c.Context(patience), q.name, set))
 }
 
-// await gives a slow broker more time until the log starts have moved where they are expected to.
-func (q quiet) await(t *testing.T, c *kafkatest.Cluster, said answers.Outcome) {
-	t.Helper()
-	for range 50 {
-		moved := true
-		for partition, start := range starts(t, c, q.name) {
-			moved = moved && (start > 0 || said.Partitions[partition].After == 0)
-		}
-		if moved {
-			return
-		}
-		time.Sleep(200 * time.Millisecond)
+// awaitRetentionCheck returns when a whole retention check has run with the current topic configs.
+// It has three expired records deleted one after the other: the second check lies wholly in between.
+func awaitRetentionCheck(c *kafkatest.Cluster) {
+	ctx, topic := c.Context(patience), c.Name("probe")
+	c.Must(c.CreateTopic(ctx, kafkatest.Topic{Name: topic, Configs: map[string]string{"retention.ms": "0"}}))
+	truth := sampled(ctx, c, topic)
+	for offset := range int64(3) {
+		fill(ctx, c, topic, 1)
+		movedTo(ctx, c, truth, topic, offset+1)
 	}
 }
 

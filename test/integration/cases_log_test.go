@@ -1,4 +1,4 @@
-package cases_test
+package integration
 
 import (
 	"context"
@@ -14,8 +14,9 @@ import (
 	"kafka-retention-exporter/test/watch"
 )
 
-// logCases are those of DeleteRecords, of positions at the log start, and of settings.
-func logCases(t *testing.T, c *kafkatest.Cluster) {
+// TestLogStartAndSettings has the cases of DeleteRecords, of positions at the log start, and of settings.
+func TestLogStartAndSettings(t *testing.T) {
+	c := shared(t)
 	for policy, want := range map[string]error{"compact": kerr.PolicyViolation, "compact,delete": nil, "": nil, "delete": nil} {
 		t.Run("case 47: DeleteRecords under cleanup.policy "+policy, func(t *testing.T) {
 			parallel(t, c, func(t *testing.T, c *kafkatest.Cluster) { deleteUnder(t, c, policy, want) })
@@ -28,8 +29,8 @@ func logCases(t *testing.T, c *kafkatest.Cluster) {
 }
 
 func deleteUnder(t *testing.T, c *kafkatest.Cluster, policy string, want error) {
-	ctx := c.Context(time.Minute)
-	topic := map[string]string{"compact": "compacted", "compact,delete": "both", "": "neither", "delete": "deleted"}[policy]
+	ctx := c.Context(patience)
+	topic := c.Name(map[string]string{"compact": "compacted", "compact,delete": "both", "": "neither", "delete": "deleted"}[policy])
 	c.Must(c.CreateTopic(ctx, kafkatest.Topic{Name: topic, Configs: map[string]string{"cleanup.policy": policy}}))
 	fill(ctx, c, topic, 10)
 	if err := c.DeleteRecords(ctx, topic, 0, 5); !errors.Is(err, want) {
@@ -45,11 +46,11 @@ func deleteUnder(t *testing.T, c *kafkatest.Cluster, policy string, want error) 
 // atTheStart: a gap of one offset may be a transaction marker, so of the first record below the
 // start nothing is said; from the second on the group has lost.
 func atTheStart(t *testing.T, c *kafkatest.Cluster) {
-	ctx := c.Context(time.Minute)
-	c.Must(c.CreateTopic(ctx, kafkatest.Topic{Name: "edge"}))
-	fill(ctx, c, "edge", 20)
-	c.Must(c.Commit(ctx, "edge", "edge", 0, 10))
-	cl, id, w := c.Client(), topicID(ctx, c, "edge"), watch.New(t, c.Addresses(), time.Second)
+	ctx, topic := c.Context(patience), c.Name("edge")
+	c.Must(c.CreateTopic(ctx, kafkatest.Topic{Name: topic}))
+	fill(ctx, c, topic, 20)
+	c.Must(c.Commit(ctx, topic, topic, 0, 10))
+	cl, id, w := c.Client(), topicID(ctx, c, topic), newWatch(t, c)
 	for _, step := range []struct {
 		start   int64
 		fetched error
@@ -61,11 +62,11 @@ func atTheStart(t *testing.T, c *kafkatest.Cluster) {
 		{11, kerr.OffsetOutOfRange, 0, predictor.SingleOffsetGap},
 		{12, kerr.OffsetOutOfRange, 2, 0},
 	} {
-		c.Must(c.DeleteRecords(ctx, "edge", 0, step.start))
+		c.Must(c.DeleteRecords(ctx, topic, 0, step.start))
 		if err := fetch(ctx, cl, 1, id, 10); !errors.Is(err, step.fetched) {
 			t.Errorf("log start %d: fetch at 10 is answered %v, want %v", step.start, err, step.fetched)
 		}
-		f := pair(ctx, t, w, "edge", "edge")
+		f := pair(ctx, t, w, topic, topic)
 		state, _ := f.State.Get()
 		reason, _ := f.Reason.Get()
 		if f.LostOffsets != step.lost || (state == predictor.Lost) != (step.lost > 0) || reason != step.reason {
@@ -85,22 +86,22 @@ func pair(ctx context.Context, t *testing.T, w *watch.Watch, group, topic string
 }
 
 func atTheEnd(t *testing.T, c *kafkatest.Cluster) {
-	ctx := c.Context(time.Minute)
-	c.Must(c.CreateTopic(ctx, kafkatest.Topic{Name: "whole", Configs: map[string]string{"retention.ms": "-1"}}))
-	truth := c.Truth(perSecond, kafkatest.Key{Topic: "whole"})
+	ctx, topic := c.Context(patience), c.Name("whole")
+	c.Must(c.CreateTopic(ctx, kafkatest.Topic{Name: topic, Configs: map[string]string{"retention.ms": "-1"}}))
+	truth := sampled(ctx, c, topic)
 	for range 25 {
-		_, err := c.Produce(ctx, "whole", 0, 10, time.Now().Add(-8*day))
+		_, err := c.Produce(ctx, topic, 0, 10, time.Now().Add(-8*day))
 		c.Must(err)
 	}
-	c.Must(c.Commit(ctx, "whole", "whole", 0, 25))
-	w := watch.New(t, c.Addresses(), time.Second)
-	pair(ctx, t, w, "whole", "whole")
-	c.Must(c.AlterTopic(ctx, "whole", map[string]string{"retention.ms": "1000"}))
-	movedTo(ctx, c, truth, "whole", 25)
-	if err := fetch(ctx, c.Client(), 1, topicID(ctx, c, "whole"), 25); err != nil {
+	c.Must(c.Commit(ctx, topic, topic, 0, 25))
+	w := newWatch(t, c)
+	pair(ctx, t, w, topic, topic)
+	c.Must(c.AlterTopic(ctx, topic, map[string]string{"retention.ms": "1000"}))
+	movedTo(ctx, c, truth, topic, 25)
+	if err := fetch(ctx, c.Client(), 1, topicID(ctx, c, topic), 25); err != nil {
 		t.Errorf("fetch at the end is answered %v", err)
 	}
-	f := pair(ctx, t, w, "whole", "whole")
+	f := pair(ctx, t, w, topic, topic)
 	loss, ok := f.Loss.Get()
 	if state, _ := f.State.Get(); state != predictor.CaughtUp || f.LostOffsets != 0 || !ok || loss != model.Forever {
 		t.Errorf("state %v, %d offsets lost, loss %v (%t)", state, f.LostOffsets, loss, ok)
@@ -110,31 +111,26 @@ func atTheEnd(t *testing.T, c *kafkatest.Cluster) {
 // hoursOfTheFile: the value is right and its source is not (ConfigHelper looks for a synonym of
 // log.retention.ms and finds only the hours).
 func hoursOfTheFile(t *testing.T, c *kafkatest.Cluster) {
-	ctx := c.Context(time.Minute)
-	c.Must(c.CreateTopic(ctx, kafkatest.Topic{Name: "hours"}))
-	configs, err := c.Admin().DescribeTopicConfigs(ctx, "hours")
+	ctx, topic := c.Context(patience), c.Name("hours")
+	c.Must(c.CreateTopic(ctx, kafkatest.Topic{Name: topic}))
+	configs, err := c.Admin().DescribeTopicConfigs(ctx, topic)
 	c.Must(err)
 	for _, one := range configs[0].Configs {
 		if one.Key == "retention.ms" && (one.MaybeValue() != "172800000" || one.Source.String() != "DEFAULT_CONFIG" || len(one.Synonyms) != 0) {
 			t.Errorf("retention.ms: %+v", one)
 		}
 	}
-	w := watch.New(t, c.Addresses(), time.Second)
-	read := func() (model.Settings, bool) { return w.Poll(ctx).Snapshot.Topics["hours"].Settings[1].Get() }
-	set, ok := read()
-	for polls := 1; !ok && polls < 6; polls++ { // a loaded broker tells it in a later poll
-		set, ok = read()
-	}
+	set, ok := newWatch(t, c).Poll(ctx).Snapshot.Topics[topic].Settings[1].Get()
 	if !ok || set.RetentionMs != 172_800_000 || set.RetentionMsSource != model.SourceDefault {
 		t.Errorf("settings as read: %+v (%t)", set, ok)
 	}
 }
 
 func zeroOnATopic(_ *testing.T, c *kafkatest.Cluster) {
-	ctx := c.Context(time.Minute)
-	c.Must(c.CreateTopic(ctx, kafkatest.Topic{Name: "zero", Configs: map[string]string{"retention.ms": "0"}}))
-	truth := c.Truth(perSecond, kafkatest.Key{Topic: "zero"})
-	_, err := c.Produce(ctx, "zero", 0, 10, time.Now())
+	ctx, topic := c.Context(patience), c.Name("zero")
+	c.Must(c.CreateTopic(ctx, kafkatest.Topic{Name: topic, Configs: map[string]string{"retention.ms": "0"}}))
+	truth := sampled(ctx, c, topic)
+	_, err := c.Produce(ctx, topic, 0, 10, time.Now())
 	c.Must(err)
-	movedTo(ctx, c, truth, "zero", 1)
+	movedTo(ctx, c, truth, topic, 1)
 }

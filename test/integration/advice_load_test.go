@@ -1,4 +1,4 @@
-package advice
+package integration
 
 import (
 	"context"
@@ -48,7 +48,7 @@ func startLoad(t *testing.T, c *kafkatest.Cluster) load {
 		"load-size": {"retention.bytes", "40000", perSegment},
 	}}
 	for topic := range l.topics {
-		c.Must(c.CreateTopic(c.Context(30*time.Second), kafkatest.Topic{Name: topic, Configs: map[string]string{"retention.ms": "-1", "segment.ms": "4000"}}))
+		c.Must(c.CreateTopic(c.Context(patience), kafkatest.Topic{Name: topic, Configs: map[string]string{"retention.ms": "-1", "segment.ms": "4000"}}))
 		every(t, c, topic, loadBeat, 200)
 	}
 	return l
@@ -67,8 +67,8 @@ func (l load) compare(t *testing.T, c *kafkatest.Cluster) {
 			c := c.For(t)
 			truth := c.Truth(50*time.Millisecond, kafkatest.Key{Topic: topic})
 			said := whatIf(t, c, seen, topic, change.setting+"="+change.value)
-			c.Must(c.AlterTopic(c.Context(30*time.Second), topic, map[string]string{change.setting: change.value}))
-			step, err := truth.AwaitChange(c.Context(20*time.Second), kafkatest.Key{Topic: topic}, func(kafkatest.Change) bool { return true })
+			c.Must(c.AlterTopic(c.Context(patience), topic, map[string]string{change.setting: change.value}))
+			step, err := truth.AwaitChange(c.Context(patience), kafkatest.Key{Topic: topic}, func(kafkatest.Change) bool { return true })
 			c.Must(err)
 			if off := said.Partitions[0].After - step.To; off > change.segment+2 || -off > change.segment+2 {
 				t.Errorf("said %d, the pass went to %d: more than a segment of %d apart", said.Partitions[0].After, step.To, change.segment)

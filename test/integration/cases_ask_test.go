@@ -1,4 +1,4 @@
-package cases_test
+package integration
 
 import (
 	"context"
@@ -93,6 +93,28 @@ func fill(ctx context.Context, c *kafkatest.Cluster, topic string, records int) 
 		_, err := c.Produce(ctx, topic, 0, 10, time.Now())
 		c.Must(err)
 	}
+}
+
+// awaitEnd waits for a high watermark. A transaction's marker is written after its commit returns.
+func awaitEnd(ctx context.Context, c *kafkatest.Cluster, topic string, offset int64) {
+	for cl := c.Client(); ; time.Sleep(perSecond) {
+		end, err := ask(ctx, cl, 1, consumer, topic, latest)
+		c.Must(err)
+		if end.offset >= offset {
+			return
+		}
+	}
+}
+
+// sampled starts sampling the log start of the topics and waits for the first sample of each.
+func sampled(ctx context.Context, c *kafkatest.Cluster, topics ...string) *kafkatest.Truth {
+	var keys []kafkatest.Key
+	for _, topic := range topics {
+		keys = append(keys, kafkatest.Key{Topic: topic})
+	}
+	truth := c.Truth(perSecond, keys...)
+	c.Must(truth.AwaitSamples(ctx))
+	return truth
 }
 
 // movedTo waits until the log start of a topic stands at an offset, and returns that move.

@@ -1,4 +1,4 @@
-package cases_test
+package integration
 
 import (
 	"os"
@@ -8,12 +8,12 @@ import (
 	"time"
 
 	kafkatest "kafka-retention-exporter/test/kafka"
+	"kafka-retention-exporter/test/tier"
 )
 
 // TestRestart shows the cases that need a broker to end and to come back.
 func TestRestart(t *testing.T) {
-	kafkatest.Require(t)
-	t.Parallel()
+	tier.Full(t)
 	c := kafkatest.Start(t, kafkatest.Options{})
 	t.Run("case 14: without its time index a segment is judged by its file's time", func(t *testing.T) { lostTimeIndex(t, c.For(t)) })
 	t.Run("case 56: the broker's own retention may not be 0", func(t *testing.T) { zeroOnTheBroker(t, c.For(t)) })
@@ -22,7 +22,7 @@ func TestRestart(t *testing.T) {
 // lostTimeIndex has two logs whose first segments are a day old by their stamps, and takes the
 // time index from one of them while the broker is down.
 func lostTimeIndex(t *testing.T, c *kafkatest.Cluster) {
-	ctx := c.Context(2 * time.Minute)
+	ctx := c.Context(patience)
 	for _, topic := range []string{"intact", "damaged"} {
 		c.Must(c.CreateTopic(ctx, kafkatest.Topic{Name: topic, Configs: map[string]string{"retention.ms": "-1", "internal.segment.bytes": "1000"}}))
 		for _, stamp := range []time.Time{time.Now().Add(-day), time.Now()} {
@@ -40,7 +40,7 @@ func lostTimeIndex(t *testing.T, c *kafkatest.Cluster) {
 	}
 	c.Must(os.Remove(first + ".timeindex"))
 	c.Must(broker.Start(ctx))
-	truth := c.Truth(perSecond, kafkatest.Key{Topic: "intact"}, kafkatest.Key{Topic: "damaged"})
+	truth := sampled(ctx, c, "intact", "damaged")
 	for _, topic := range []string{"damaged", "intact"} {
 		c.Must(c.AlterTopic(ctx, topic, map[string]string{"retention.ms": "3600000"}))
 	}
@@ -56,7 +56,7 @@ func lostTimeIndex(t *testing.T, c *kafkatest.Cluster) {
 
 // zeroOnTheBroker: the broker ends while it reads its file.
 func zeroOnTheBroker(t *testing.T, c *kafkatest.Cluster) {
-	ctx := c.Context(2 * time.Minute)
+	ctx := c.Context(patience)
 	broker := c.Broker(1)
 	broker.Stop()
 	file := filepath.Join(filepath.Dir(broker.LogDir()), "server.properties")

@@ -1,4 +1,4 @@
-package kinds_test
+package integration
 
 import (
 	"context"
@@ -14,11 +14,11 @@ import (
 	"kafka-retention-exporter/test/watch"
 )
 
-// A topic has records offsets; its group reads up to position, and then loses what is below start.
+// Each group commits kindCommitted of kindRecords, and then loses what is below kindLogStart.
 const (
-	records  = 100
-	position = 40
-	start    = 60
+	kindRecords   = 100
+	kindCommitted = 40
+	kindLogStart  = 60
 )
 
 // kind is a kind of groups. The group and the topic it reads are called after it.
@@ -41,50 +41,52 @@ func allKinds() []kind {
 }
 
 func stand(name string) kinds.Stand {
-	return kinds.Stand{Group: name, Topic: name, Position: position, Records: records}
+	return kinds.Stand{Group: name, Topic: name, Position: kindCommitted, Records: kindRecords}
 }
 
 // TestEachKindOfGroup watches a group of each kind that stands still while records are deleted.
 func TestEachKindOfGroup(t *testing.T) {
-	kafkatest.Require(t)
-	c := kafkatest.Start(t, kafkatest.Options{})
-	ctx := c.Context(4 * time.Minute)
-	for _, k := range allKinds() {
-		fill(ctx, c, k.name)
+	c := shared(t)
+	ctx := c.Context(patience)
+	all, done := allKinds(), c.Name("finished")
+	for i := range all {
+		k := &all[i]
+		k.name = c.Name(k.name)
+		createFilled(ctx, c, k.name)
 		k.read(ctx, c, stand(k.name))
 	}
-	fill(ctx, c, "finished")
-	kinds.ShareWhole(ctx, c, stand("finished"))
+	createFilled(ctx, c, done)
+	kinds.ShareWhole(ctx, c, stand(done))
 
-	w := watch.New(t, c.Addresses(), time.Second)
-	standing := awaitAll(ctx, t, w, func(s watch.Sight, k kind) bool {
+	w := newWatch(t, c)
+	standing := awaitAll(ctx, t, w, all, func(s watch.Sight, k kind) bool {
 		f, ok := s.Pair(k.name, k.name)
 		g := s.Snapshot.Groups[k.name]
 		return ok && f.Position.IsKnown() && f.Floor.IsKnown() && g.HasMembers() == k.members && (g.Assigned != nil) == k.assigned
 	})
-	for _, k := range allKinds() {
-		t.Run(k.name, func(t *testing.T) { stands(t, standing, k) })
+	for i, k := range all {
+		t.Run(allKinds()[i].name, func(t *testing.T) { stands(t, standing, k) })
 	}
-	for _, k := range allKinds() {
-		c.Must(c.DeleteRecords(ctx, k.name, 0, start))
+	for _, k := range all {
+		c.Must(c.DeleteRecords(ctx, k.name, 0, kindLogStart))
 	}
-	c.Must(c.DeleteRecords(ctx, "finished", 0, start))
-	lost := awaitAll(ctx, t, w, func(s watch.Sight, k kind) bool {
+	c.Must(c.DeleteRecords(ctx, done, 0, kindLogStart))
+	lost := awaitAll(ctx, t, w, all, func(s watch.Sight, k kind) bool {
 		f, _ := s.Pair(k.name, k.name)
 		return f.State == model.Known(predictor.Lost)
 	})
-	for _, k := range allKinds() {
-		t.Run(k.name+" loses", func(t *testing.T) { loses(t, lost, k) })
+	for i, k := range all {
+		t.Run(allKinds()[i].name+" loses", func(t *testing.T) { loses(t, lost, k) })
 	}
-	t.Run("share that has finished", func(t *testing.T) { finished(t, lost) })
+	t.Run("share that has finished", func(t *testing.T) { finished(t, lost, done) })
 }
 
 func stands(t *testing.T, s watch.Sight, k kind) {
 	f, _ := s.Pair(k.name, k.name)
-	if at, _ := f.Position.Get(); at != position {
+	if at, _ := f.Position.Get(); at != kindCommitted {
 		t.Errorf("position %d", at)
 	}
-	if lag, _ := f.Lag.Get(); lag != records-position {
+	if lag, _ := f.Lag.Get(); lag != kindRecords-kindCommitted {
 		t.Errorf("lag %d", lag)
 	}
 	g := s.Snapshot.Groups[k.name]
@@ -98,30 +100,30 @@ func stands(t *testing.T, s watch.Sight, k kind) {
 
 func loses(t *testing.T, s watch.Sight, k kind) {
 	f, _ := s.Pair(k.name, k.name)
-	if at, _ := f.Position.Get(); at != position || f.LostOffsets != start-position {
+	if at, _ := f.Position.Get(); at != kindCommitted || f.LostOffsets != kindLogStart-kindCommitted {
 		t.Errorf("position %d, %d lost", at, f.LostOffsets)
 	}
 }
 
 // finished is a share group that has finished with everything, and may be told to start at 0 for ever.
-func finished(t *testing.T, s watch.Sight) {
-	f, ok := s.Pair("finished", "finished")
+func finished(t *testing.T, s watch.Sight, name string) {
+	f, ok := s.Pair(name, name)
 	loss, known := f.Loss.Get()
 	if lag, _ := f.Lag.Get(); !ok || !known || loss != model.Forever || lag != 0 || f.LostOffsets != 0 {
 		t.Errorf("%+v", f)
 	}
 	told, _ := f.Position.Get()
-	t.Logf("it is told to start at %d, the log at %d", told, start)
+	t.Logf("it is told to start at %d, the log at %d", told, kindLogStart)
 }
 
 // awaitAll polls until something holds of the groups of all kinds.
-func awaitAll(ctx context.Context, t *testing.T, w *watch.Watch, holds func(watch.Sight, kind) bool) watch.Sight {
+func awaitAll(ctx context.Context, t *testing.T, w *watch.Watch, all []kind, holds func(watch.Sight, kind) bool) watch.Sight {
 	t.Helper()
 	var missing []string
 	for ctx.Err() == nil {
 		s := w.Poll(ctx)
 		missing = missing[:0]
-		for _, k := range allKinds() {
+		for _, k := range all {
 			if !holds(s, k) {
 				missing = append(missing, k.name)
 			}
@@ -135,9 +137,9 @@ func awaitAll(ctx context.Context, t *testing.T, w *watch.Watch, holds func(watc
 	return watch.Sight{}
 }
 
-func fill(ctx context.Context, c *kafkatest.Cluster, topic string) {
+func createFilled(ctx context.Context, c *kafkatest.Cluster, topic string) {
 	c.Must(c.CreateTopic(ctx, kafkatest.Topic{Name: topic}))
-	stamps := make([]time.Time, records)
+	stamps := make([]time.Time, kindRecords)
 	for i := range stamps {
 		stamps[i] = time.Now()
 	}

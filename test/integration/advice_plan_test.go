@@ -1,4 +1,4 @@
-package advice
+package integration
 
 import (
 	"testing"
@@ -30,7 +30,7 @@ func startSettling(t *testing.T, c *kafkatest.Cluster) settling {
 		rule: map[string]string{"settles-by-time": "time", "settles-by-size": "size", "settles-by-both": "size"},
 	}
 	for topic, configs := range s.topics {
-		c.Must(c.CreateTopic(c.Context(30*time.Second), kafkatest.Topic{Name: topic, Configs: configs}))
+		c.Must(c.CreateTopic(c.Context(patience), kafkatest.Topic{Name: topic, Configs: configs}))
 		every(t, c, topic, 50*time.Millisecond, 1000)
 	}
 	return s
@@ -51,7 +51,7 @@ func (s settling) compare(t *testing.T, c *kafkatest.Cluster) {
 	}
 	for topic := range s.topics {
 		t.Run("plan/"+topic, func(t *testing.T) {
-			plan, err := seen.Plan(c.Context(time.Minute), topic, 0, nil)
+			plan, err := seen.Plan(c.Context(patience), topic, 0, nil)
 			if err != nil || len(plan.Topics) != 1 || len(plan.Topics[0].Partitions) != 1 {
 				t.Fatalf("%+v: %v", plan, err)
 			}

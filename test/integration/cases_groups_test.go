@@ -1,4 +1,4 @@
-package cases_test
+package integration
 
 import (
 	"context"
@@ -12,6 +12,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	kafkatest "kafka-retention-exporter/test/kafka"
+	"kafka-retention-exporter/test/tier"
 	"kafka-retention-exporter/test/watch"
 )
 
@@ -19,8 +20,13 @@ import (
 // seven days and ten minutes.
 const expiry = time.Minute
 
-// groupCases are the clocks by which committed offsets expire.
-func groupCases(t *testing.T, c *kafkatest.Cluster) {
+// TestOffsetExpiry checks the clocks by which committed offsets expire.
+func TestOffsetExpiry(t *testing.T) {
+	tier.Full(t)
+	c := kafkatest.Start(t, kafkatest.Options{Properties: map[string]string{
+		"offsets.retention.minutes":           "1",
+		"offsets.retention.check.interval.ms": "1000",
+	}})
 	t.Run("case 68: a classic group's offsets expire by when it lost its members", func(t *testing.T) { parallel(t, c, classicLeft) })
 	t.Run("case 69: a consumer group's by their commits, at once when the last member leaves", func(t *testing.T) { parallel(t, c, consumerLeft) })
 	t.Run("case 70: those of topics a classic group no longer reads, by their commits", func(t *testing.T) { parallel(t, c, unsubscribed) })
@@ -68,7 +74,7 @@ func committed(ctx context.Context, c *kafkatest.Cluster, group, topic string) b
 
 // watched is a watch that has seen the groups as they are now.
 func watched(ctx context.Context, t *testing.T, c *kafkatest.Cluster) *watch.Watch {
-	w := watch.New(t, c.Addresses(), time.Second)
+	w := newWatch(t, c)
 	w.Poll(ctx)
 	return w
 }
@@ -107,7 +113,7 @@ func expiredAfter(t *testing.T, seen time.Time, due time.Time, told model.Maybe[
 
 // classicLeft commits long before it leaves: the commit's age does not count.
 func classicLeft(t *testing.T, c *kafkatest.Cluster) {
-	ctx := c.Context(3 * time.Minute)
+	ctx := c.Context(patience)
 	cl := member(ctx, c, "classic")
 	time.Sleep(8 * time.Second)
 	w := watched(ctx, t, c)
@@ -123,7 +129,7 @@ func classicLeft(t *testing.T, c *kafkatest.Cluster) {
 // consumerLeft stays for longer than offsets are kept. While it is subscribed they stay; when it
 // leaves they go at the next sweep, much sooner than offsets.retention after it left.
 func consumerLeft(t *testing.T, c *kafkatest.Cluster) {
-	ctx := c.Context(3 * time.Minute)
+	ctx := c.Context(patience)
 	cl := member(ctx, c, "modern", kgo.ServerSideBalancer(), kgo.Balancers(kgo.RangeBalancer()))
 	commit := time.Now()
 	for time.Since(commit) < expiry+5*time.Second {
@@ -144,7 +150,7 @@ func consumerLeft(t *testing.T, c *kafkatest.Cluster) {
 
 // unsubscribed has a member that reads one topic and has committed on another as well.
 func unsubscribed(t *testing.T, c *kafkatest.Cluster) {
-	ctx := c.Context(3 * time.Minute)
+	ctx := c.Context(patience)
 	cl := member(ctx, c, "partly")
 	c.Must(c.CreateTopic(ctx, kafkatest.Topic{Name: "dropped"}))
 	w := watched(ctx, t, c)
@@ -162,7 +168,7 @@ func unsubscribed(t *testing.T, c *kafkatest.Cluster) {
 
 // onlyCommits has a reader without membership, which the coordinator does not know.
 func onlyCommits(t *testing.T, c *kafkatest.Cluster) {
-	ctx := c.Context(3 * time.Minute)
+	ctx := c.Context(patience)
 	c.Must(c.CreateTopic(ctx, kafkatest.Topic{Name: "simple"}))
 	commit := time.Now().Truncate(time.Millisecond)
 	c.Must(c.Commit(ctx, "simple", "simple", 0, 0))

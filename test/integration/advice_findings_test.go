@@ -1,4 +1,4 @@
-package advice
+package integration
 
 import (
 	"slices"
@@ -7,6 +7,7 @@ import (
 
 	"kafka-retention-exporter/answers"
 	kafkatest "kafka-retention-exporter/test/kafka"
+	"kafka-retention-exporter/test/tier"
 )
 
 // provoked is a topic that shows one finding.
@@ -37,7 +38,7 @@ func provocations() map[string]provoked {
 }
 
 func (p provoked) make(c *kafkatest.Cluster, topic string) {
-	ctx := c.Context(30 * time.Second)
+	ctx := c.Context(patience)
 	c.Must(c.CreateTopic(ctx, kafkatest.Topic{Name: topic, Configs: p.configs}))
 	now := time.Now()
 	for _, d := range p.stamps {
@@ -54,8 +55,7 @@ func (p provoked) make(c *kafkatest.Cluster, topic string) {
 
 // TestFindingsAreCured has a broker that runs no pass meanwhile, so that what is due stays.
 func TestFindingsAreCured(t *testing.T) {
-	kafkatest.Require(t)
-	t.Parallel()
+	tier.Full(t)
 	c := kafkatest.Start(t, kafkatest.Options{Properties: map[string]string{
 		"log.initial.task.delay.ms": "600000", "log.retention.check.interval.ms": "60000",
 	}})
@@ -73,7 +73,7 @@ func TestFindingsAreCured(t *testing.T) {
 		t.Logf("%s: %s: %s %s\n%s", f.Topic, f.Finding, f.Evidence, f.Consequence, f.Cure[0])
 		cure(t, c, f.Cure[0])
 		if p.after {
-			_, err := c.Produce(c.Context(30*time.Second), name, 0, 100, time.Now())
+			_, err := c.Produce(c.Context(patience), name, 0, 100, time.Now())
 			c.Must(err)
 		}
 	}
@@ -96,13 +96,13 @@ func found(c answers.Check, topic, finding string) (answers.Finding, bool) {
 // TestReplicaFindingsAreCured has two brokers of which the second keeps what sets nothing for three
 // seconds only, the first for twenty-five.
 func TestReplicaFindingsAreCured(t *testing.T) {
-	kafkatest.Require(t)
+	tier.Full(t)
 	const longest = 25 * time.Second
 	c := kafkatest.Start(t, kafkatest.Options{Brokers: 2,
 		Properties: map[string]string{"log.retention.ms": "25000"},
 		PerBroker:  map[int]map[string]string{2: {"log.retention.ms": "3000"}},
 	})
-	ctx := c.Context(2 * time.Minute)
+	ctx := c.Context(patience)
 	const topic = "split"
 	c.Must(c.CreateTopic(ctx, kafkatest.Topic{Name: topic, Replicas: 2, Configs: map[string]string{"segment.ms": "1000"}}))
 	if err := c.MoveLeader(ctx, topic, 0, 1); err != nil {

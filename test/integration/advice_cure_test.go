@@ -1,11 +1,10 @@
-package advice
+package integration
 
 import (
 	"encoding/json"
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
 	kafkatest "kafka-retention-exporter/test/kafka"
 )
@@ -20,7 +19,7 @@ var (
 // cure does what a command line says, as Kafka's own tools would.
 func cure(t *testing.T, c *kafkatest.Cluster, line string) {
 	t.Helper()
-	ctx := c.Context(30 * time.Second)
+	ctx := c.Context(patience)
 	if m := setting.FindStringSubmatch(line); m != nil {
 		c.Must(c.AlterTopic(ctx, m[1], settingsOf(m[2])))
 		return

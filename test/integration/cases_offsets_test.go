@@ -1,4 +1,4 @@
-package cases_test
+package integration
 
 import (
 	"context"
@@ -8,12 +8,13 @@ import (
 	kafkatest "kafka-retention-exporter/test/kafka"
 )
 
-// offsetCases are the answers of ListOffsets that a search for records by time builds on. The log
+// TestListOffsetsByTimestamp checks the answers of ListOffsets that a search for records by time builds on. The log
 // is the same in all of them, written once with a batch a record and once with a batch a segment.
-func offsetCases(t *testing.T, c *kafkatest.Cluster) {
+func TestListOffsetsByTimestamp(t *testing.T) {
+	c := shared(t)
 	for topic, batched := range map[string]bool{"records": false, "batches": true} {
 		t.Run(topic, func(t *testing.T) {
-			parallel(t, c, func(t *testing.T, c *kafkatest.Cluster) { byTime(t, c, topic, batched) })
+			parallel(t, c, func(t *testing.T, c *kafkatest.Cluster) { byTime(t, c, c.Name(topic), batched) })
 		})
 	}
 }
@@ -22,11 +23,11 @@ func offsetCases(t *testing.T, c *kafkatest.Cluster) {
 var none = stamped{-1, -1}
 
 // byTime has offsets 0 to 3 stamped 100, 900, 200, 200 in one segment and 4 and 5 stamped 600 in
-// the next, the active one.
+// the next, the active one. Offset 4 does not fit into the first even if the client sends it alone.
 func byTime(t *testing.T, c *kafkatest.Cluster, topic string, batched bool) {
-	ctx := c.Context(time.Minute)
+	ctx := c.Context(patience)
 	c.Must(c.CreateTopic(ctx, kafkatest.Topic{Name: topic, Configs: map[string]string{"retention.ms": "-1", "internal.segment.bytes": "1200"}}))
-	write(ctx, c, topic, batched, 10, 100, 900, 200, 200)
+	write(ctx, c, topic, batched, 150, 100, 900, 200, 200)
 	write(ctx, c, topic, true, 550, 600, 600)
 	cl := c.Client()
 	check := func(name string, at int64, want stamped) {

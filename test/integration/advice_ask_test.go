@@ -1,4 +1,4 @@
-package advice
+package integration
 
 import (
 	"testing"
@@ -17,7 +17,8 @@ func look(t *testing.T, c *kafkatest.Cluster, topics ...string) *command.Cluster
 	t.Helper()
 	config := collector.Default()
 	config.Brokers = c.Addresses()
-	seen, err := command.Look(c.Context(time.Minute), config, time.Second, topics)
+	onlyOwn(c, &config)
+	seen, err := command.Look(c.Context(patience), config, time.Second, topics)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -32,7 +33,7 @@ func whatIf(t *testing.T, c *kafkatest.Cluster, seen *command.Cluster, topic str
 	if err != nil {
 		t.Fatal(err)
 	}
-	out, err := seen.WhatIf(c.Context(time.Minute), []command.Trial{trial}, 2)
+	out, err := seen.WhatIf(c.Context(patience), []command.Trial{trial}, 2)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -42,7 +43,7 @@ func whatIf(t *testing.T, c *kafkatest.Cluster, seen *command.Cluster, topic str
 // check asks what is found.
 func check(t *testing.T, c *kafkatest.Cluster) answers.Check {
 	t.Helper()
-	out, err := look(t, c).Check(c.Context(time.Minute), 24*time.Hour)
+	out, err := look(t, c).Check(c.Context(patience), 24*time.Hour)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -52,7 +53,7 @@ func check(t *testing.T, c *kafkatest.Cluster) answers.Check {
 // sizes are the bytes of a topic's partitions in the log dirs of the broker with the given id.
 func sizes(t *testing.T, c *kafkatest.Cluster, broker int32, topic string) map[int32]int64 {
 	t.Helper()
-	dirs, err := c.Admin().DescribeAllLogDirs(c.Context(30*time.Second), nil)
+	dirs, err := c.Admin().DescribeAllLogDirs(c.Context(patience), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -68,7 +69,7 @@ func sizes(t *testing.T, c *kafkatest.Cluster, broker int32, topic string) map[i
 // starts are the log start offsets of a topic.
 func starts(t *testing.T, c *kafkatest.Cluster, topic string) map[int32]int64 {
 	t.Helper()
-	listed, err := c.Admin().ListStartOffsets(c.Context(30*time.Second), topic)
+	listed, err := c.Admin().ListStartOffsets(c.Context(patience), topic)
 	if err != nil {
 		t.Fatal(err)
 	}
