@@ -41,8 +41,9 @@ func TestStoppedGroupLosesRecordsAsForecast(t *testing.T) {
 	if late := latestFloor - seconds(movedTo(ctx, c, truth, name, 10).Before); late > 0 {
 		t.Errorf("the floor was %.3f s after the deletion", late)
 	}
-	// The broker deletes at its first retention check after the expiry; it checks every second.
-	if off := last[stopped] - seconds(expires); off < -2 || off > 3 {
+	// Timestamps are looked up to a thousandth of the retention; add one retention check and one poll.
+	const tolerance = 3.6 + 1 + 1
+	if off := last[stopped] - seconds(expires); off < -tolerance || off > tolerance {
 		t.Errorf("the forecast was %.3f s after the expiry:\n%s", off, last)
 	}
 	if after[lost] != 7 {
