@@ -1,4 +1,4 @@
-# The same steps as test/run, one by one, and the binary.
+# The binary, the three test tiers (docs/testing.md), and generated files.
 
 VERSION  := $(shell git describe --tags --always --dirty 2>/dev/null || echo unknown)
 REVISION := $(shell git rev-parse HEAD 2>/dev/null || echo unknown)
@@ -10,14 +10,14 @@ LDFLAGS  := -s -w -X $(PKG).Version=$(VERSION) -X $(PKG).Revision=$(REVISION)
 build: ## the static binary
 	CGO_ENABLED=0 go build -trimpath -ldflags '$(LDFLAGS)' -o kafka-retention-exporter .
 
-test: ## what runs with Go alone
-	go test ./...
+test: ## quick tests that need Go alone
+	go test -short ./...
 
-check: ## everything, real broker included; what CI runs
+check: ## lint, guards and tests with a real broker; what CI runs
 	test/run
 
-full: ## the long forms
-	test/full
+full: ## the long tests; PARTS="fuzz chart" selects some
+	test/full $(PARTS)
 
 docs: ## write the generated tables into README.md and alerts/README.md
 	go test -run '^TestReadmeTables$$' . ./alerts -update

@@ -11,12 +11,14 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"kafka-retention-exporter/alerts"
+	"kafka-retention-exporter/test/tier"
 )
 
 // need returns a program of Debian's packages for monitoring. Where everything is to be tested
 // (KRE_BROKER=1) a missing one fails the test.
 func need(t *testing.T, program, debian string) string {
 	t.Helper()
+	tier.Run(t)
 	path, err := exec.LookPath(program)
 	if err == nil {
 		return path

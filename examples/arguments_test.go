@@ -14,6 +14,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"kafka-retention-exporter/test/tier"
 )
 
 // object is what the tests here look at of a Kubernetes object; test/manifests decodes all of it.
@@ -49,6 +51,7 @@ type container struct {
 // TestProgramAcceptsTheArguments gives the program what containers give it, with every mounted
 // path in a temporary folder, and lets it check flags and configuration.
 func TestProgramAcceptsTheArguments(t *testing.T) {
+	tier.Run(t)
 	program := filepath.Join(t.TempDir(), "kafka-retention-exporter")
 	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", program, "kafka-retention-exporter").CombinedOutput(); err != nil {
 		t.Fatalf("build the program: %v\n%s", err, out)

@@ -8,6 +8,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/tier"
 )
 
 const roomyWorlds = 90
@@ -16,6 +17,7 @@ const roomyWorlds = 90
 // in earnest, so that their borders can be told: the floor must be close to the real instant, and
 // late nowhere.
 func TestFloorStaysCloseWhereSegmentsAreTold(t *testing.T) {
+	tier.Run(t)
 	random := rand.New(rand.NewSource(3))
 	tight := map[string][]float64{}
 	for i := range roomyWorlds {

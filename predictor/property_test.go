@@ -8,6 +8,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/tier"
 )
 
 const worlds = 2400
@@ -16,6 +17,7 @@ const worlds = 2400
 // rates, pauses, batches, segments and the disorder of stamps, nothing unread is deleted before
 // the floor, and the instants of one forecast are in order.
 func TestFloorIsNeverLate(t *testing.T) {
+	tier.Run(t)
 	random := rand.New(rand.NewSource(20))
 	said, happened, excused := 0, 0, 0
 	tight := map[string][]float64{}

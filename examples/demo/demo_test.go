@@ -16,6 +16,7 @@ import (
 
 	"kafka-retention-exporter/examples/world"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/tier"
 )
 
 // The demo runs against the clock, so it wants the machine for itself: KRE_ALONE.
@@ -145,6 +146,7 @@ func (d *demo) awaitLoss(group string) (forecast, seen model.Instant) {
 }
 
 func TestLossComesWhenItWasForecast(t *testing.T) {
+	tier.Run(t)
 	d := startDemo(t)
 	d.awaitForecasts()
 	for _, path := range []string{"/-/ready", "/-/healthy", "/", "/metrics", "/api/v1/forecasts"} {

@@ -16,6 +16,7 @@ import (
 	kafkatest "kafka-retention-exporter/test/kafka"
 	"kafka-retention-exporter/test/locked"
 	"kafka-retention-exporter/test/monitoring"
+	"kafka-retention-exporter/test/tier"
 )
 
 // The world runs against the clock, so these tests want the machine for themselves: KRE_ALONE.
@@ -82,6 +83,7 @@ func alike(text string) string {
 
 // TestAnAlertAboutTheLosingGroupArrives as README shows it.
 func TestAnAlertAboutTheLosingGroupArrives(t *testing.T) {
+	tier.Run(t)
 	if missing := monitoring.Missing(); len(missing) > 0 {
 		if os.Getenv("KRE_BROKER") == "1" {
 			t.Fatalf("programs are missing: apt-get install --no-install-recommends %v", missing)
@@ -165,6 +167,7 @@ func (s *stack) nothingIsLeft() {
 
 // TestSaysWhatToInstall where the programs are missing.
 func TestSaysWhatToInstall(t *testing.T) {
+	tier.Run(t)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	command := exec.CommandContext(ctx, build(t), "--web.listen-address=127.0.0.1:0")

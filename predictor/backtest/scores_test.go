@@ -15,6 +15,7 @@ import (
 
 	"kafka-retention-exporter/predictor/backtest/score"
 	"kafka-retention-exporter/predictor/backtest/sim"
+	"kafka-retention-exporter/test/tier"
 )
 
 var update = flag.Bool("update", false, "rewrite "+scoresFile)
@@ -27,9 +28,7 @@ type scores map[string]float64
 // TestFixedSeedScores fails when a floor of the time rule is late, and when any score differs from
 // the committed one. It uses generated traffic only, so it needs no files outside the repository.
 func TestFixedSeedScores(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs in test/run")
-	}
+	tier.Run(t)
 	result, _ := scoreAll(settings{Options: sim.Options{Seed: 20261130, Short: true}, episodes: 6, log: io.Discard}, sim.Families())
 	if err := kept(result); err != nil {
 		t.Fatal(err)

@@ -5,6 +5,8 @@ import (
 	"os"
 	"testing"
 	"time"
+
+	"kafka-retention-exporter/test/tier"
 )
 
 // TestMain runs what the command runs itself as, where it is asked for.
@@ -19,6 +21,7 @@ func TestMain(m *testing.M) {
 // TestPollOfASmallCluster is a trial that takes seconds. It holds the program, as it is built, to what
 // no machine and no load changes: requests, allocations, bytes.
 func TestPollOfASmallCluster(t *testing.T) {
+	tier.Run(t)
 	dir := t.TempDir()
 	binary, err := build(t.Context(), dir)
 	if err != nil {

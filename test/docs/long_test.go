@@ -3,6 +3,7 @@ package docs_test
 import (
 	"io/fs"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -10,17 +11,42 @@ import (
 	"testing"
 )
 
-var (
-	asked  = regexp.MustCompile(`os\.Getenv\("(KRE_[A-Z_]+)"\)`)
-	fuzzed = regexp.MustCompile(`(?m)^step "fuzzing" fuzz [0-9]+$`)
-)
+var asked = regexp.MustCompile(`os\.Getenv\("(KRE_[A-Z_]+)"\)`)
 
-// TestLongFormsAreRun: what a test leaves out unless a variable is set, test/full sets, and it fuzzes.
-// A step that is lost from a script fails nowhere else.
-func TestLongFormsAreRun(t *testing.T) {
-	if !fuzzed.MatchString(textOf(t, "../full")) {
+// TestEveryPackageIsInAPart checks the list of test/full against the tree and against the manual.
+func TestEveryPackageIsInAPart(t *testing.T) {
+	list, err := exec.CommandContext(t.Context(), "../full", "--list").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	manual := textOf(t, "../../docs/testing.md")
+	for line := range strings.Lines(string(list)) {
+		if part := strings.Fields(line)[0]; !strings.Contains(manual, "`"+part+"`") {
+			t.Errorf("docs/testing.md does not name the part %s", part)
+		}
+	}
+	words := strings.Fields(string(list))
+	if !slices.Contains(words, "fuzz") {
 		t.Error("test/full does not fuzz")
 	}
+	err = fs.WalkDir(os.DirFS("../.."), ".", func(path string, e fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return err
+		case e.IsDir() && path != "." && (e.Name()[0] == '.' || e.Name() == "testdata"):
+			return fs.SkipDir
+		case strings.HasSuffix(path, "_test.go") && !slices.Contains(words, strings.TrimSuffix("./"+filepath.Dir(path), "/.")):
+			t.Errorf("no part of test/full runs %s", path)
+		}
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// TestLongFormsAreRun checks that test/full sets every variable without which a test is skipped.
+func TestLongFormsAreRun(t *testing.T) {
 	variables := askedBy(t, "../..")
 	if len(variables) < 3 {
 		t.Fatalf("tests ask for %v only", variables)

@@ -23,12 +23,14 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/fakebroker"
+	"kafka-retention-exporter/test/tier"
 )
 
 // TestHeapStaysFlatForAWeek plays two days of polls to one exporter and seven to the next. What the
 // first one holds at its end, when every history has its length, is all that the other may hold at
 // its own, up to a fraction of what the names alone would be that it has met meanwhile. KRE_FULL=1 polls every 30 seconds instead of every twenty minutes.
 func TestHeapStaysFlatForAWeek(t *testing.T) {
+	tier.Run(t)
 	interval := 20 * time.Minute
 	if os.Getenv("KRE_FULL") == "1" {
 		interval = 30 * time.Second

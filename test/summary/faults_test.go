@@ -6,11 +6,14 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"kafka-retention-exporter/test/tier"
 )
 
 // TestPlantedFaultsFailTheRun runs the tests in testdata/planted through test/lib.sh and checks the
 // closing line and the exit code. The step itself counts as one more result.
 func TestPlantedFaultsFailTheRun(t *testing.T) {
+	tier.Run(t)
 	lib, err := filepath.Abs("../lib.sh")
 	if err != nil {
 		t.Fatal(err)

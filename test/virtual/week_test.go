@@ -21,6 +21,7 @@ import (
 	"kafka-retention-exporter/test/fakebroker"
 	"kafka-retention-exporter/test/invariants"
 	"kafka-retention-exporter/test/locked"
+	"kafka-retention-exporter/test/tier"
 )
 
 const (
@@ -199,6 +200,7 @@ func (w *week) play(d time.Duration) {
 
 // TestAWeek is the week.
 func TestAWeek(t *testing.T) {
+	tier.Run(t)
 	poll, tick := 4*time.Minute, 4*time.Minute
 	if os.Getenv("KRE_FULL") != "" {
 		poll, tick = 30*time.Second, time.Minute

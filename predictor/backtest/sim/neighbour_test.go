@@ -4,11 +4,13 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/tier"
 )
 
 // TestPassesAreToldFromNeighbours: no group is near a loss, so that log starts may rest; when the passes run is
 // known all the same once there have been a few, and to within seconds after a day.
 func TestPassesAreToldFromNeighbours(t *testing.T) {
+	tier.Run(t)
 	healthy, learned := family(t, "healthy"), 0
 	for episode := range 12 {
 		p := Draw(healthy, Options{Seed: 3}, episode)

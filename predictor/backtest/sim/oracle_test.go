@@ -6,10 +6,12 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/backtest/track"
+	"kafka-retention-exporter/test/tier"
 )
 
 // An oracle that had other ideas of the bytes to come than the forecast would be no ceiling to it.
 func TestAnOracleIsNoWorseThanTheForecast(t *testing.T) {
+	tier.Run(t)
 	said, knew, n := 0.0, 0.0, 0
 	for i := 0; n < 2000 && i < 40; i++ {
 		p := Draw(family(t, "size"), short, i)

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"kafka-retention-exporter/test/tier"
 	"kafka-retention-exporter/test/vectors/mistakes"
 )
 
@@ -22,6 +23,7 @@ func readInputs(t *testing.T) {
 }
 
 func TestTheSampleNoticesEveryMistake(t *testing.T) {
+	tier.Run(t)
 	readInputs(t)
 	for _, m := range mistakes.All() {
 		t.Run(m.Rule+": "+m.Name, func(t *testing.T) {
@@ -39,6 +41,7 @@ func TestTheSampleNoticesEveryMistake(t *testing.T) {
 
 // A mistake that changes nothing must come out as not caught, or the list would prove nothing.
 func TestWhatIsNoMistakeIsNotNoticed(t *testing.T) {
+	tier.Run(t)
 	outcome, err := mistakes.Plant(t.Context(), root, mistakes.Mistake{
 		Name: "the same in other words", File: "pass.go", Old: "if limit < 0 {\n\t\treturn stop\n\t}\n\tafter", New: "if limit <= -1 {\n\t\treturn stop\n\t}\n\tafter",
 	})
@@ -51,6 +54,7 @@ func TestWhatIsNoMistakeIsNotNoticed(t *testing.T) {
 }
 
 func TestAPanicIsNoticed(t *testing.T) {
+	tier.Run(t)
 	outcome, err := mistakes.Plant(t.Context(), root, mistakes.Mistake{
 		Name: "panics", File: "pass.go", Old: "verdict.Deleted = taken\n", New: "panic(taken)\n",
 	})
