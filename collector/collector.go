@@ -22,6 +22,7 @@ type Collector struct {
 	config Config
 	client *kgo.Client
 	wire   *wire
+	remote *remoteLookups
 	tls    *tlsDialer                     // nil for plaintext
 	member *division.Member               // nil where the whole cluster is watched
 	disk   *disk.Reader                   // nil where no log dirs are named
@@ -53,6 +54,7 @@ func New(config Config) (*Collector, error) {
 		return nil, err
 	}
 	c.client = client
+	c.remote = newRemoteLookups(&remoteClient{config: config, wire: c.wire})
 	if config.OffsetsTopic {
 		c.topic = compacted.NewTopic(client, committed.Topic)
 		c.memory.commits = committed.NewLog(func(group, topic string) bool {
@@ -76,6 +78,7 @@ func (c *Collector) Close() {
 	if c.member != nil {
 		c.member.Close()
 	}
+	c.remote.close()
 	c.client.Close()
 	for _, r := range c.kept {
 		r.Close()
@@ -112,6 +115,7 @@ func (c *Collector) Poll(ctx context.Context, now func() model.Instant) *model.S
 	p.noteUnresponsive()
 	next := p.snapshot()
 	c.memory.keepOnly(next)
+	c.remote.keepOnly(next)
 	c.last.Store(next)
 	return next
 }

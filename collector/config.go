@@ -26,7 +26,7 @@ type Config struct {
 	// (nil: no name). The filters act before anything about it is asked.
 	TopicInclude, TopicExclude *regexp.Regexp
 	GroupInclude, GroupExclude *regexp.Regexp
-	// InternalTopics watches the topics that brokers call internal as well.
+	// InternalTopics watches the topics that brokers call internal, and __remote_log_metadata, as well.
 	InternalTopics bool
 
 	// DivisionGroup is the consumer group whose members divide the cluster among themselves
@@ -47,7 +47,7 @@ type Config struct {
 	// How often things are read that change seldom. Shorter than the poll interval means at
 	// every poll.
 	MetadataEvery time.Duration // brokers, topics, leaders; also at once after an error that says they moved
-	ConfigsEvery  time.Duration // topic and broker settings
+	ConfigsEvery  time.Duration // settings of all brokers and replicas; leaders are asked more often, see "Settings" in the package comment
 	SizesEvery    time.Duration // sizes of partitions without retention.bytes, and volumes; the others at every poll
 	ReplicasEvery time.Duration // log starts on followers
 	DescribeEvery time.Duration // members of a stable group
@@ -173,8 +173,11 @@ func checkBrokers(brokers []string) error {
 
 // watchesTopic applies the topic filters.
 func (c Config) watchesTopic(name string, internal bool) bool {
-	return (c.InternalTopics || !internal) && passes(name, c.TopicInclude, c.TopicExclude)
+	return (c.InternalTopics || !internal && name != remoteLogMetadataTopic) && passes(name, c.TopicInclude, c.TopicExclude)
 }
+
+// remoteLogMetadataTopic belongs to tiered storage. It is internal, although Metadata does not flag it.
+const remoteLogMetadataTopic = "__remote_log_metadata"
 
 // watchesGroup applies the group filters.
 func (c Config) watchesGroup(name string) bool {

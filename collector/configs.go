@@ -24,16 +24,19 @@ type configAnswer struct {
 // replica of it: where the topic overrides nothing, brokers answer from their own defaults, which
 // can differ (ConfigHelper.describeConfigs). The leader's are in force for clients, and each
 // replica deletes by its own broker's.
-// Between the regular times only what was never asked is: new topics, new leaders, new brokers.
+// Between the regular times it reads what is new (topics, leaders, brokers) and what recheckConfigs marks.
 func (p *poll) readConfigs() {
 	m := &p.c.memory
 	all := due(m.configsAt, p.c.config.ConfigsEvery)
 	if all {
-		m.configsAt = time.Now()
+		m.configsAt, m.pollsSinceConfigs = time.Now(), 0
+	} else {
+		p.recheckConfigs()
 	}
 	work := p.configWork(all)
 	if len(work) > 0 || p.metadataReads > 0 {
 		p.askAllConfigs(work)
+		p.askAllConfigs(p.outdatedConfigs())
 		p.markUnreadable()
 	}
 	p.noteRefusals()

@@ -23,7 +23,7 @@ func compareAsks(a, b configAsk) int {
 	return cmp.Or(cmp.Compare(a.broker, b.broker), cmp.Compare(a.topic, b.topic))
 }
 
-// configWork is what each broker is to be asked: everything, or what it never answered.
+// configWork is what each broker is to be asked: everything, or what is not marked as answered.
 func (p *poll) configWork(all bool) map[model.BrokerID]configWork {
 	work := map[model.BrokerID]configWork{}
 	wanted := func(a configAsk) bool { return all || !p.c.memory.configs[a] }

@@ -62,7 +62,8 @@
 //
 // # What rests
 //
-// With B brokers a poll is 3B requests: the groups, what they committed, the ends. With OffsetsTopic
+// With B brokers a poll is 3B requests: the groups, what they committed, the ends. A leader of
+// partitions with unread records also gets one DescribeConfigs. With OffsetsTopic
 // there is one more to each leader of that topic, and its Metadata each minute. Everything else
 // has a clock of its own. Log starts move at the passes of retention, and sizes matter as much as
 // the time that is left: until when the ones and the others may rest, Attend is told by whoever
@@ -95,8 +96,8 @@
 //	DescribeLogDirs              leaders; all brokers for volumes                   under retention.bytes what does not rest, else SizesEvery  DESCRIBE cluster
 //	ListOffsets -1, for sizes    leaders                                            under retention.bytes what does not rest, else SizesEvery  DESCRIBE topic
 //	ListOffsets -2, for sizes    leaders                                            under retention.bytes what does not rest, else SizesEvery  DESCRIBE topic
-//	ListOffsets 0                leaders                                            when a log start has moved                                 DESCRIBE topic
-//	DescribeConfigs              each broker, for itself and the topics it holds    ConfigsEvery; at once for new topics and replicas          DESCRIBE_CONFIGS topic and cluster
+//	DescribeConfigs              each broker, for itself and the topics it holds    ConfigsEvery; leaders more often, see Settings             DESCRIBE_CONFIGS topic and cluster
+//	ListOffsets 0                leaders of topics that are not tiered              when a log start has moved                                 DESCRIBE topic
 //	DescribeGroups               coordinators                                       DescribeEvery; after a rebalance                           DESCRIBE group
 //	ConsumerGroupDescribe        coordinators                                       DescribeEvery; after a rebalance                           DESCRIBE group and its topics
 //	StreamsGroupDescribe         coordinators                                       DescribeEvery; after a rebalance                           DESCRIBE group and its topics
@@ -133,6 +134,17 @@
 // log.initial.task.delay.ms and remote.log.manager.task.interval.ms, which brokers show only
 // sometimes, and for settings that matter at the margin (jitter, index sizes, delete delay,
 // tiering).
+//
+// All replicas are asked every ConfigsEvery, and new topics and replicas at once. In between, a leader is
+// asked in every poll about the topics on which a group has unread records, and about all its topics
+// every model.Attention.SettingsPolls polls. If an answer shows a change, the other replicas are asked in
+// the same poll.
+//
+// # Tiered storage
+//
+// A timestamp lookup on a tiered topic may read remote storage with threads that consumers need. Settings
+// are therefore read before any lookup, and such lookups run in the background over a separate connection,
+// within a budget per broker and with back-off after errors (remote_queue.go, docs/tiered-storage.md).
 //
 // # Groups
 //

@@ -33,6 +33,11 @@ type memory struct {
 	configs   map[configAsk]bool  // settings that were answered for, if only by an error
 	refused   map[configAsk]error // the error; it is not asked for again before its time
 
+	pollsSinceConfigs int // since configsAt
+
+	remoteWaited time.Duration                                    // part of remoteWait that is used up
+	remoteOldest map[model.PartitionKey]model.Read[model.Stamped] // oldest records for the next snapshot
+
 	attention model.Attention
 	startsDue map[model.PartitionKey]bool // log starts that are read whatever attention says
 
@@ -79,6 +84,8 @@ func newMemory() memory {
 		taken:      map[string]bool{},
 		described:  map[string]description{},
 		reaches:    map[string]reaches{},
+
+		remoteOldest: map[model.PartitionKey]model.Read[model.Stamped]{},
 
 		coordinators: map[string]model.BrokerID{},
 		unresponsive: map[model.BrokerID]bool{},

@@ -14,6 +14,7 @@ import (
 
 // The special times of ListOffsets (broker.md 7.5).
 const (
+	timeOldest     = 0  // first record that has a timestamp
 	timeLatest     = -1 // high watermark
 	timeEarliest   = -2 // log start offset
 	timeLocalStart = -4 // local log start offset of tiered storage, version 8

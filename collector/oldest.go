@@ -19,23 +19,41 @@ type oldestAsk struct {
 // when its log start moved, or when it was empty and is no more. Where a log that has records
 // gave none (no stamps, or broker.md 9.2), the broker scans a segment in vain each time: that is
 // repeated with the sizes.
+//
+// A tiered partition is not asked: its oldest record is known only if a caller of RecordTimes needed it.
+// A topic whose settings are refused may be tiered, so it is asked within the budget for remote lookups.
 func (p *poll) readOldest() {
 	var asks []offsetAsk
-	for a := range p.allAt(0) {
-		if p.wantsOldest(p.parts[a.key]) {
+	var remote []remoteLookup
+	for a := range p.allAt(timeOldest) {
+		switch part, topic := p.parts[a.key], p.topics[a.key.Topic]; {
+		case !p.wantsOldest(part):
+		case !mayReadRemote(*topic):
 			asks = append(asks, a)
+		case topic.Unreadable && len(topic.Settings) == 0 && p.online(part):
+			remote = append(remote, remoteLookup{TimeQuestion: model.TimeQuestion{Key: a.key, At: timeOldest}, log: leaderLogOf(part), now: p.now})
 		}
 	}
-	if len(asks) == 0 {
-		return
-	}
 	p.askLeaders(model.StageTimes, asks, func(part *model.Partition, a offsetAnswer) {
-		s := stamped(a)
-		part.Oldest = model.ReadAt(s, a.read)
-		start, _ := part.LogStart.Get()
-		end, _ := part.End.Get()
-		p.c.memory.oldest[part.Key] = oldestAsk{time.Now(), start, start == end, s.Found}
+		p.setOldest(part, model.ReadAt(stamped(a), a.read))
 	})
+	p.askRemote(remote)
+	for key, oldest := range p.c.memory.remoteOldest {
+		if part := p.parts[key]; part != nil {
+			p.setOldest(part, oldest)
+		}
+	}
+	clear(p.c.memory.remoteOldest)
+}
+
+func (p *poll) setOldest(part *model.Partition, oldest model.Read[model.Stamped]) {
+	part.Oldest = oldest
+	record, _ := oldest.Get()
+	start, _ := part.LogStart.Get()
+	end, _ := part.End.Get()
+	if !record.Found || record.Offset >= start { // else it was deleted since the lookup
+		p.c.memory.oldest[part.Key] = oldestAsk{time.Now(), start, start == end, record.Found}
+	}
 }
 
 func (p *poll) wantsOldest(part *model.Partition) bool {

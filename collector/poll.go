@@ -102,6 +102,7 @@ func (p *poll) join(id model.BrokerID) {
 // that a commit below its log start is a fact and no lag is negative; sizes between two reads of
 // ends. What matters less comes after these: a broker may hang on it, and then the poll is over.
 func (p *poll) run() {
+	p.c.memory.remoteWaited = 0
 	p.carryOver()
 	p.takePortion()
 	if m := &p.c.memory; m.metadataDue || due(m.metadataAt, p.c.config.MetadataEvery) {
@@ -127,8 +128,8 @@ func (p *poll) run() {
 	p.distrustEnds()
 	p.holdStarts()
 	p.readSizes(p.withMoved(plan))
+	p.readConfigs() // before any timestamp lookup: the settings say which topics are tiered
 	p.readOldest()
-	p.readConfigs()
 	p.describeGroups(listed)
 	p.readLocalStarts()
 	p.readFollowers()

@@ -12,6 +12,10 @@ import (
 // more than one time takes as many rounds, since a broker refuses a request that names it twice.
 // The whole call takes at most twice BrokerDeadline and each broker at most BrokerDeadline of it.
 // Questions that were not answered are missing among the answers; why is in the problems.
+//
+// Questions about tiered topics run in the background within a budget per broker, and may call now
+// after RecordTimes has returned. One that is not answered promptly is missing without a problem: its
+// answer is returned by the next call that asks about that partition.
 func (c *Collector) RecordTimes(ctx context.Context, now func() model.Instant, questions []model.TimeQuestion) ([]model.TimeAnswer, []model.Problem) {
 	c.polling.Lock()
 	defer c.polling.Unlock()
@@ -19,7 +23,9 @@ func (c *Collector) RecordTimes(ctx context.Context, now func() model.Instant, q
 	defer p.cancel()
 	var answers []model.TimeAnswer
 	for _, round := range rounds(questions) {
-		answers = append(answers, p.askTimes(round)...)
+		local, remote := p.splitRemote(round)
+		answers = append(answers, p.askTimes(local)...)
+		answers = append(answers, p.askRemote(remote)...)
 	}
 	return answers, p.listProblems()
 }

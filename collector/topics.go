@@ -103,6 +103,7 @@ func (p *poll) removeTopic(name string) {
 	deleteIf(p.parts, func(k model.PartitionKey) bool { return k.Topic == name })
 	p.dropCommits(name)
 	deleteIf(p.c.memory.oldest, func(k model.PartitionKey) bool { return k.Topic == name })
+	deleteIf(p.c.memory.remoteOldest, func(k model.PartitionKey) bool { return k.Topic == name })
 	ofTopic := func(a configAsk) bool { return a.topic == name }
 	deleteIf(p.c.memory.configs, ofTopic)
 	deleteIf(p.c.memory.refused, ofTopic)
@@ -131,7 +132,7 @@ func (p *poll) applyTopic(t *kmsg.MetadataResponseTopic) {
 		p.removeTopic(name)
 		old = nil
 	}
-	topic := &model.Topic{Name: name, ID: id, Internal: t.IsInternal, Partitions: int32(len(t.Partitions))}
+	topic := &model.Topic{Name: name, ID: id, Internal: t.IsInternal || name == remoteLogMetadataTopic, Partitions: int32(len(t.Partitions))}
 	if old != nil {
 		if topic.ID == (model.TopicID{}) { // brokers that are not upgraded yet tell none
 			topic.ID = old.ID

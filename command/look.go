@@ -63,6 +63,7 @@ func (c *Cluster) look(ctx context.Context, topics []string) error {
 		if polls >= mostPolls || polls >= leastPolls && !c.undecided() {
 			return ctx.Err()
 		}
+		c.awaitRemote(ctx, topics)
 		select {
 		case <-ctx.Done():
 			return fmt.Errorf("look at the cluster: %w", ctx.Err())
@@ -86,6 +87,34 @@ func (c *Cluster) poll(ctx context.Context, topics []string) {
 		c.narrow(ctx, func() []model.TimeQuestion { return c.predictor.Study(topic) })
 	}
 	c.report = c.predictor.Report(now())
+}
+
+// awaitRemote gives the lookups on tiered topics up to onePoll. It runs between polls, so that no report
+// is made from offsets that have aged meanwhile.
+func (c *Cluster) awaitRemote(ctx context.Context, topics []string) {
+	ctx, cancel := context.WithTimeout(ctx, onePoll)
+	defer cancel()
+	for c.snapshot.Reached && ctx.Err() == nil {
+		var questions []model.TimeQuestion
+		for _, topic := range topics {
+			questions = append(questions, c.predictor.Study(topic)...)
+		}
+		if len(topics) == 0 {
+			questions = c.predictor.Questions(manyAsks)
+		}
+		if !c.await(ctx, questions) {
+			return
+		}
+	}
+}
+
+// await waits up to onePoll for answers and learns them. It reports whether there were any.
+func (c *Cluster) await(ctx context.Context, questions []model.TimeQuestion) bool {
+	ctx, cancel := context.WithTimeout(ctx, onePoll)
+	defer cancel()
+	got, _ := c.source.AwaitRecordTimes(ctx, now, questions) // what stays open shows in the answer as unsure
+	c.predictor.Learn(got)
+	return len(got) > 0
 }
 
 // scan looks for stamps in the future. Where records keep coming there is always a newer one: it is
@@ -143,11 +172,7 @@ func (c *Cluster) WhatIf(ctx context.Context, trials []Trial, factor float64) (a
 		}
 		q.Unsure = advice.Blind(c.snapshot, c.report, t.Topic)
 		at := now()
-		once := advice.Cutoffs(t.Changes, c.predictor.Logs(t.Topic, at))
-		c.narrow(ctx, func() []model.TimeQuestion {
-			defer func() { once = nil }()
-			return once
-		})
+		c.await(ctx, advice.Cutoffs(t.Changes, c.predictor.Logs(t.Topic, at)))
 		out = append(out, advice.WhatIf(q, c.predictor.Logs(t.Topic, at), at))
 	}
 	return answers.NewWhatIf(out, factor), c.unreached()

@@ -90,10 +90,17 @@ func (r *Runtime) study(ctx context.Context, topic string, changes []advice.Chan
 	defer r.asking.Unlock()
 	ctx, cancel := context.WithTimeout(ctx, minDeadline)
 	defer cancel()
-	for q := r.predictor.Study(topic); len(q) > 0 && r.learn(ctx, q); {
+	layout, stop := context.WithTimeout(ctx, minDeadline*3/4) // slow lookups must leave time for the cutoffs
+	defer stop()
+	for q := r.predictor.Study(topic); len(q) > 0 && r.learn(layout, q); {
 		q = r.predictor.Study(topic)
 	}
 	r.learn(ctx, advice.Cutoffs(changes, r.predictor.Logs(topic, now)))
+}
+
+// awaitingSource is a Source that can wait for its background lookups on tiered topics.
+type awaitingSource interface {
+	AwaitRecordTimes(context.Context, func() model.Instant, []model.TimeQuestion) ([]model.TimeAnswer, []model.Problem)
 }
 
 // learn asks questions and learns the answers; false where there are none.
@@ -101,7 +108,11 @@ func (r *Runtime) learn(ctx context.Context, questions []model.TimeQuestion) boo
 	if ctx.Err() != nil || len(questions) == 0 {
 		return false
 	}
-	got, _ := r.source.RecordTimes(ctx, r.now, questions) // the loop tells of what cannot be read
+	lookUp := r.source.RecordTimes
+	if source, ok := r.source.(awaitingSource); ok {
+		lookUp = source.AwaitRecordTimes
+	}
+	got, _ := lookUp(ctx, r.now, questions) // the loop tells of what cannot be read
 	r.predictor.Learn(got)
 	return len(got) > 0
 }

@@ -22,6 +22,9 @@ func assumptions(f predictor.Forecast, log predictor.Log, known bool, now model.
 		}
 		out = append(out, pass+".")
 	}
+	if f.Basis != 0 { // there is no floor to explain
+		return append(out, basisNotes(f.Basis)...)
+	}
 	promise := "“Safe until” is a promise for as long as nobody changes the settings or deletes records by request, no replica that is ahead becomes leader, no election is unclean and no index is damaged"
 	if _, sized := log.Settings.SizeLimit(); sized {
 		promise += ", and never much more is produced than was seen so far"

@@ -19,7 +19,7 @@ var (
 )
 
 func topicFamilies() []*family {
-	return []*family{topicRetention, topicRetentionBytes, topicInfo, topicFinding}
+	return []*family{topicRetention, topicRetentionBytes, topicInfo, topicFinding, topicBasis}
 }
 
 // applied are the settings that the leaders of one topic apply, put together.
@@ -42,6 +42,7 @@ func (v *view) topics(out samples) {
 	for _, f := range v.findings {
 		out.number(topicFinding, 1, labelled("topic", labelValue(f.Topic), "finding", f.Kind.String()))
 	}
+	v.bases(out)
 }
 
 func (v *view) appliedSettings() map[string]applied {

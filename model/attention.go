@@ -11,6 +11,9 @@ type Attention struct {
 	// Sizes are partitions under retention.bytes, with the first instant at which an older size
 	// would blur a forecast.
 	Sizes map[PartitionKey]Instant
+	// SettingsPolls is the number of polls within which a change of any topic's settings must be
+	// noticed. 0 leaves that to the collector's configuration.
+	SettingsPolls int
 }
 
 // LogStartRests tells whether a partition's log start need not be read at now.

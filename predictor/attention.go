@@ -11,6 +11,9 @@ import (
 // could be woken.
 const nearPolls = 3
 
+// settingsPolls is the number of polls within which changed settings are noticed where no group lags.
+const settingsPolls = 2
+
 // scouts is on how many partitions of a broker a pass is watched poll by poll, to learn and check
 // its phase, where nothing else looks that often.
 const scouts = 8
@@ -23,6 +26,8 @@ func (p *Predictor) attention(r *Report, who *roster) model.Attention {
 	a := model.Attention{
 		LogStarts: make(map[model.PartitionKey]model.Instant, len(p.partitions)),
 		Sizes:     map[model.PartitionKey]model.Instant{},
+
+		SettingsPolls: settingsPolls,
 	}
 	near, runways := p.nearLosses(r, who)
 	awake := p.scouts(r)
@@ -90,6 +95,9 @@ func (p *Predictor) isNear(f *Forecast, q *pair, now model.Instant) bool {
 		return true
 	}
 	floor, known := f.Floor.Get()
+	if committed, _ := f.Position.Get(); f.Basis == 0 && p.partitions[f.Key.PartitionKey].needsNoLookup(committed) {
+		floor, known = f.Stopped.Get() // without lookups there is no useful floor
+	}
 	return lag > 0 && (!known || floor <= now.Add(nearPolls*p.cfg.Poll))
 }
 

@@ -193,7 +193,7 @@ func (s *schedule) told(o model.Offset, cfg Config) (mark, bool) {
 	if _, ok := j.bind(); !ok {
 		return mark{}, false
 	}
-	if _, ok := j.limits(); !ok {
+	if _, ok := j.limits(); !ok || s.basis != 0 || s.awaitsLookups(o, s.now) {
 		return mark{}, false
 	}
 	var f Forecast

@@ -33,6 +33,9 @@ type segment struct {
 
 // segment finds the newest stamp that the segment of an offset has or is expected to get.
 func (s *schedule) segment(i int, o model.Offset) segment {
+	if s.basis.Has(Arrival) {
+		return s.arrivalSegment(o)
+	}
 	seg := segment{offset: o, rolls: model.Forever}
 	if i < s.segments && len(s.chain.bases) > 0 && s.chain.bases[i] <= o {
 		seg.base = model.Known(s.chain.bases[i])
@@ -182,7 +185,9 @@ func (s *schedule) bound(d *deadline, seg segment) {
 	age, timed := s.set.TimeLimit()
 	limit, sized := s.set.SizeLimit()
 	_, exact := s.files.holds(s, seg.offset)
-	if timed && seg.ok && !exact && !outOfSight(seg.held, age, s.now) {
+	if s.basis.Has(Arrival) {
+		d.hi = max(d.hi, expiry(s.lastAppend(seg), age))
+	} else if timed && seg.ok && !exact && !outOfSight(seg.held, age, s.now) {
 		d.lo = min(d.lo, expiry(min(s.protection(seg.offset), seg.stamp), age))
 		d.hi = max(d.hi, expiry(s.latestStamp(seg), age))
 	}

@@ -19,7 +19,7 @@ import (
 // ok is false where an input is missing. lo is model.Forever where no limit acts.
 func (s *schedule) floorOf(o model.Offset) (lo model.Instant, ok bool) {
 	set := s.set
-	if !s.known {
+	if !s.known || s.basis != 0 {
 		return 0, false
 	}
 	age, timed := set.TimeLimit()

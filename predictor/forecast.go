@@ -13,6 +13,8 @@ type Forecast struct {
 	Unconsumed Unconsumed
 	// Reason is known exactly where Loss is not.
 	Reason model.Maybe[Reason]
+	// Basis is not zero where the forecast uses less than the full model.
+	Basis Basis
 
 	Position  model.Maybe[model.Offset]  // the committed offset
 	Lag       model.Maybe[model.Offset]  // unread offsets that are still there
@@ -121,6 +123,7 @@ type Outlook struct {
 	Active   model.Maybe[model.Bytes]  // in the active segment
 	ByteRate model.Maybe[float64]      // bytes per second that arrive
 	Lifetime model.Maybe[model.Millis] // as in Inputs
+	Basis    Basis                     // of the forecasts on this partition
 }
 
 // GroupOutlook is what awaits a group as a whole.

@@ -30,6 +30,7 @@ func (p *Predictor) forecast(f *Forecast, g *model.Group, q *pair) {
 	f.Key = model.PairKey{Group: g.Name, PartitionKey: part.key}
 	f.Inputs = p.plan.flow().inputs
 	f.Inputs.GroupState = g.State
+	f.Basis = p.plan.basis
 	f.Unsubscribed = hasLeft(g, part.key.Topic)
 	if q != nil {
 		f.LostOffsets, f.SkippedOffsets = q.loss.offsets, q.loss.skipped
@@ -152,7 +153,7 @@ func (j *judge) instants(f *Forecast) (Reason, bool) {
 		return 0, true
 	}
 	j.floor(f)
-	runway, ok := j.plan.deadline(j.from())
+	runway, ok := j.plan.committedDeadline(j.from())
 	ok = ok && j.runwayKnown(runway)
 	if ok {
 		f.Stopped = model.Known(j.expected(runway.due))
@@ -196,15 +197,12 @@ func limited(s model.Settings) bool {
 
 // limits resolves the settings in force.
 func (j *judge) limits() (Reason, bool) {
-	set, ok := j.part.settings.Get()
-	if !ok {
+	if !j.plan.known {
 		return ConfigUnreadable, false
 	}
-	j.settings = set
-	if _, sized := set.SizeLimit(); sized {
-		if _, _, seen := j.part.volume.Last(); !seen || set.Tiered {
-			return SizeUnreadable, false
-		}
+	j.settings = j.plan.set
+	if j.part.sizeUnknown(j.settings) {
+		return SizeUnreadable, false
 	}
 	return 0, true
 }
@@ -228,7 +226,7 @@ func (j *judge) runwayKnown(d deadline) bool {
 }
 
 func (j *judge) whyNoRunway() Reason {
-	if _, ok := j.part.times.FirstPoint(); !ok && j.part.ends.Span() > 0 {
+	if j.part.arrivals != nil && j.part.ends.Span() > 0 {
 		if _, timed := j.settings.TimeLimit(); timed {
 			return NoTimestamps
 		}

@@ -116,7 +116,9 @@ func (p *partition) segments(now model.Instant, start, end model.Offset) []model
 			upTo, _ = p.bytes.At(up)
 		}
 		seg.Size = max(0, upTo-from)
-		if up > start {
+		if p.awaitsLookups(up-1, now) { // the segment counts as expired only where a lookup shows it
+			seg.ModTime = p.timestampAtMost(up-1, now)
+		} else if up > start {
 			seg.Largest, seg.Stamped = p.times.Estimate(up-1, end, newest)
 		}
 		out[i] = seg

@@ -68,16 +68,19 @@ func (j *judge) bytesUnread() model.Maybe[model.Bytes] {
 	return model.Known(max(1, total-upTo))
 }
 
-// used is the larger share of the two limits. One that is set but whose input is unknown makes
-// the whole unknown: the other might look healthy.
+// used is the larger share of the two limits. It is unknown if an input is missing, unless the
+// basis reports that a limit is left out.
 func (j *judge) used(stamp model.Maybe[model.Instant], bytes model.Maybe[model.Bytes]) model.Maybe[float64] {
-	set, ok := j.part.settings.Get()
-	if !ok {
+	set := j.plan.set
+	if !j.plan.known {
 		return model.Maybe[float64]{}
 	}
 	ratio := 0.0
 	if limit, on := set.TimeLimit(); on {
 		at, known := stamp.Get()
+		if !known {
+			at, known = j.plan.estimatedTimestamp(j.from())
+		}
 		if !known {
 			return model.Maybe[float64]{}
 		}

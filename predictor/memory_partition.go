@@ -36,6 +36,8 @@ type PartitionMemory struct {
 	Ends [][2]int64 `json:"g,omitempty"`
 	// Bytes are those of the log, as far as they were seen to come.
 	Bytes *model.ByteSketch `json:"c,omitempty"`
+	// Arrivals dates records without timestamps: pairs of an offset and an instant before it arrived.
+	Arrivals [][2]int64 `json:"v,omitempty"`
 	// Rule and Errors are how wrong its deadlines were, by zone.
 	Rule   uint8    `json:"r,omitempty"`
 	Errors [][]byte `json:"w,omitempty"`
@@ -55,6 +57,7 @@ func (p *partition) memory() PartitionMemory {
 	m.End, _ = p.end.Get()
 	base, exact := p.chain.exactBase()
 	m.Base = exact && p.onBase && base == m.Start
+	m.Arrivals = p.arrivals.checkpoint()
 	m.Bytes = p.bytes.Sketch()
 	m.Burst = [2]int64{int64(p.burst.offsets), int64(p.burst.bytes)}
 	m.Lack = [2]int64{int64(p.burst.lack), int64(p.burst.lacking)}
@@ -101,6 +104,9 @@ func (p *partition) recall(m PartitionMemory, f model.Partition) {
 		}
 	}
 	p.recallErrors(m)
+	if end, ok := f.End.Get(); !ok || end >= m.End {
+		p.arrivals = restoreArrivals(m.Arrivals, m.End)
+	}
 	if end, ok := f.End.Get(); !ok || end < m.End || !f.LeaderKnown || f.Leader != m.Leader || f.LeaderEpoch != m.Epoch {
 		return
 	}

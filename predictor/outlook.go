@@ -6,8 +6,8 @@ import "kafka-retention-exporter/model"
 func (p *partition) outlook(plan *schedule) Outlook {
 	now := plan.now
 	out := Outlook{
-		Lifetime: plan.flow().inputs.Lifetime,
-		Newest:   p.newestAtMost(now), Blocker: p.blocker(now), Active: p.activeBytes(), ByteRate: p.byteRate(),
+		Lifetime: plan.flow().inputs.Lifetime, Basis: plan.basis,
+		Newest: p.newestAtMost(now), Blocker: p.blocker(now), Active: p.activeBytes(), ByteRate: p.byteRate(),
 	}
 	out.FailoverLogStart = p.failover
 	if r, ok := out.Blocker.Get(); ok {
@@ -43,8 +43,8 @@ func (p *partition) nextDeletion(plan *schedule) (pass model.Instant, ok bool) {
 	if !limited(set) || start >= end {
 		return model.Forever, true
 	}
-	if _, sized := set.SizeLimit(); sized && set.Tiered {
-		return 0, false // log dirs show the local part only, and the limit is on the whole
+	if p.sizeUnknown(set) || p.awaitsLookups(start, plan.now) {
+		return 0, false
 	}
 	d, ok := plan.due(start)
 	if _, closed := p.baseAfter(start); !ok || d.at != model.Forever && !closed && p.ends.Span() == 0 {
@@ -96,7 +96,7 @@ func (p *partition) bytesTaken(plan *schedule, pass model.Instant) (n model.Byte
 			return max(0, upTo-from), ok
 		}
 	}
-	return max(0, total-from), p.laid()
+	return max(0, total-from), plan.laid()
 }
 
 // baseAfter is the base of the segment behind the one that holds an offset; ok is false in the

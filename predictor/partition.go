@@ -41,12 +41,14 @@ type partition struct {
 	local  *model.LocalReplica // of the leader, as its files were in the last poll; nil without them
 	// ledFrom is the end of the log when its leader was first seen to lead: before it, the segments
 	// of one replica among several are those of a follower, which appends in chunks of its own.
-	ledFrom model.Offset
-	right   int      // how many steps of the log start in a row led to a base of the chain
-	rules   *rules   // nil until the settings changed
-	strides *strides // nil until the settings did not tell where a segment ends
-	blocks  *blocks  // nil but of compacted logs
-	suspect *suspect // nil but between a step of the log start and the next size
+	ledFrom  model.Offset
+	right    int       // how many steps of the log start in a row led to a base of the chain
+	rules    *rules    // nil until the settings changed
+	strides  *strides  // nil until the settings did not tell where a segment ends
+	blocks   *blocks   // nil but of compacted logs
+	suspect  *suspect  // nil but between a step of the log start and the next size
+	tiering  *tiering  // nil unless the topic is tiered
+	arrivals *arrivals // nil unless records lack timestamps
 	// failover is where clients would stand after a failover (failover.go).
 	failover model.Maybe[model.Offset]
 	// replaced is the log that had this name before, once it was replaced.
@@ -99,6 +101,8 @@ func (p *partition) observe(s *model.Snapshot, f model.Partition, phases phases,
 		p.chain.keep(&p.times)
 		p.observeFirst(oldest)
 	}
+	p.observeTiering(f)
+	p.observeArrivals(f.Oldest)
 	p.failover = failoverStart(s, f, p.poll)
 	p.outlives()
 	p.extend(s.At)
@@ -139,7 +143,7 @@ func (p *partition) observeEnd(r model.Read[model.Offset], end model.Offset) {
 		p.forgetSegments()
 		p.bytes.Reset()
 		p.times.Reset()
-		p.capped = 0
+		p.capped, p.tiering, p.arrivals = 0, nil, nil
 		p.ends, p.seams = model.Growth{}, seams{}
 	}
 	if old, ok := p.end.Get(); ok {

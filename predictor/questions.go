@@ -96,10 +96,16 @@ func (p *Predictor) Learn(answers []model.TimeAnswer) {
 		}
 		end, ok := part.end.Get()
 		start, known := part.start.Get()
+		part.tiering.noteOldest(a, start)
 		if !ok || !known || a.Found && a.Offset < start || part.outdates(a) {
 			continue
 		}
-		if part.times.Learn(a, end); !a.Found {
+		if part.tiering != nil {
+			part.learnTiered(a, start, end)
+		} else {
+			part.times.Learn(a, end)
+		}
+		if !a.Found {
 			part.capped = p.snapshot.Started
 		}
 		part.extend(p.snapshot.At)

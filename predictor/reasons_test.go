@@ -39,10 +39,10 @@ func TestReasons(t *testing.T) {
 			}
 		}},
 		{"sizes denied", predictor.SizeUnreadable, 2, false, func(s *scene, _ *reader) {
-			s.settings.RetentionBytes, s.record = gib, 0
+			s.settings.RetentionMs, s.settings.RetentionBytes, s.record = -1, gib, 0
 		}},
 		{"tiered under a size limit", predictor.SizeUnreadable, 2, false, func(s *scene, _ *reader) {
-			s.settings.RetentionBytes, s.settings.Tiered = gib, true
+			s.settings.RetentionMs, s.settings.RetentionBytes, s.settings.Tiered = -1, gib, true
 		}},
 		{"records without stamps", predictor.NoTimestamps, 2, false, func(s *scene, _ *reader) {
 			s.newest = func(model.Offset) model.Instant { return -1 }

@@ -11,7 +11,7 @@ func (p *Predictor) Scan() []model.TimeQuestion {
 	}
 	var out []model.TimeQuestion
 	for key, part := range p.partitions {
-		if !part.deletes() {
+		if !part.deletes() || part.tiering != nil {
 			continue
 		}
 		end, _ := part.end.Get()

@@ -12,7 +12,8 @@ import (
 type schedule struct {
 	*partition
 	now      model.Instant
-	set      model.Settings
+	set      model.Settings // as forecasts apply them
+	basis    Basis
 	known    bool // the settings, without which nothing is
 	last     model.Offset
 	newest   model.Instant
@@ -69,6 +70,7 @@ func (s *schedule) lay(p *partition, now model.Instant) {
 	*s = schedule{partition: p, now: now, rows: s.rows[:0], files: s.files, survey: survey{fences: s.survey.fences[:0], over: true}}
 	s.files.open(p.local)
 	s.set, s.known = p.settings.Get()
+	s.set, s.basis = p.forecastSettings(s.set)
 	s.last, _ = p.end.Get()
 	s.newest, s.stamped = p.newest(now)
 	if n := len(s.files.stamps); n > 0 && !s.stamped {
@@ -78,12 +80,12 @@ func (s *schedule) lay(p *partition, now model.Instant) {
 	for _, base := range p.chain.bases {
 		s.rows = append(s.rows, row{from: base})
 	}
-	if len(s.rows) == 0 {
+	if len(s.rows) == 0 || s.basis.Has(Arrival) {
 		start, _ := p.start.Get()
-		s.rows = append(s.rows, row{from: start})
+		s.rows = append(s.rows[:0], row{from: start})
 	}
 	s.segments = len(s.rows)
-	if !p.laid() {
+	if !s.laid() {
 		s.cut()
 	}
 }

@@ -28,6 +28,9 @@ func (p *partition) study(positions []model.Offset, polled model.Instant) (model
 	if !ok || !known {
 		return 0, false
 	}
+	if p.tiering != nil {
+		return p.tieredLookup(positions, polled)
+	}
 	if t, ok := p.chain.ask.Get(); ok {
 		return t, true
 	}

@@ -20,6 +20,10 @@ func (p *partition) question(positions []model.Offset, polled model.Instant, rou
 	if !ok || !known {
 		return 0, false
 	}
+	if p.tiering != nil {
+		t, ok := p.tieredLookup(positions, polled)
+		return t, ok && limitedByTime(set)
+	}
 	var ask []model.Instant
 	if t, ok := p.chain.ask.Get(); ok && limited(set) {
 		ask = append(ask, t)

@@ -32,14 +32,14 @@ func TestSteadyPollsOfARealBroker(t *testing.T) {
 		if p["ListGroups"] != 1 || p["OffsetFetch"] != 1 || p["ListOffsets"] < 1 {
 			t.Fatalf("a poll without what each needs: %v", p)
 		}
-		if Requests(p) == 3 {
+		if Requests(p) == 4 && p["DescribeConfigs"] == 1 {
 			fast++
 		}
 	}
 	sum := Total(polls)
-	t.Logf("%d of %d polls are 3 requests: %v", fast, len(polls), sum)
+	t.Logf("%d of %d polls are 4 requests: %v", fast, len(polls), sum)
 	if len(polls) < 20 || fast < len(polls)*9/10 {
-		t.Errorf("%d of %d polls are 3 requests", fast, len(polls))
+		t.Errorf("%d of %d polls are 4 requests", fast, len(polls))
 	}
 }
 

@@ -22,7 +22,7 @@ const (
 )
 
 // TestSteadyPollsKeepToTheirBudget watches a quiet cluster for half an hour: whatever the number
-// of topics and groups, most polls are three requests to each broker, and all of them five on
+// of topics and groups, most polls are four requests to each broker, and all of them five on
 // average.
 func TestSteadyPollsKeepToTheirBudget(t *testing.T) {
 	for _, c := range []struct {
@@ -43,18 +43,18 @@ func TestSteadyPollsKeepToTheirBudget(t *testing.T) {
 					if p["ListGroups"] != b || p["OffsetFetch"] != b || p["ListOffsets"] < b {
 						t.Fatalf("a poll without what each needs: %v", p)
 					}
-					if Requests(p) == 3*b {
+					if Requests(p) == 4*b && p["DescribeConfigs"] == b {
 						fast++
 					}
 				}
 				sum := Total(polls)
 				mean := float64(Requests(sum)) / float64(len(polls))
-				t.Logf("%d of %d polls are %d requests, %.2f on average: %v", fast, len(polls), 3*b, mean, sum)
+				t.Logf("%d of %d polls are %d requests, %.2f on average: %v", fast, len(polls), 4*b, mean, sum)
 				if mean > 5*float64(b) {
 					t.Errorf("%.2f requests a poll, want at most %d", mean, 5*b)
 				}
 				if want := len(polls) / 3; fast < want {
-					t.Errorf("%d of %d polls are no more than three requests a broker, want %d", fast, len(polls), want)
+					t.Errorf("%d of %d polls are no more than four requests a broker, want %d", fast, len(polls), want)
 				}
 				for i, s := range m.saw {
 					if age := oldestStart(s); age > 300_000+model.MillisOf(c.interval) {

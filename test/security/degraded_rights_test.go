@@ -22,8 +22,9 @@ type degradation struct {
 	needs    right  // or one more, where the flags ask for it
 	flags    []string
 	gone     func(series string) bool
-	reason   string // why pairs or groups are unknown
-	unknown  int    // how many of them
+	added    []string // series that exist only without the ACL
+	reason   string   // why pairs or groups are unknown
+	unknown  int      // how many of them
 	hidden   map[string]float64
 	warned   []string
 	interval int64 // between the broker's checks, in ms, that forecasts reckon with; 0 is the real one
@@ -51,7 +52,7 @@ func degradations() []degradation {
 		},
 		{
 			name: "Describe on the cluster", lacks: right{resource: kmsg.ACLResourceTypeCluster, do: kmsg.ACLOperationDescribe},
-			gone: withoutSizes, reason: "size_unreadable", unknown: 1, warned: []string{"CLUSTER_AUTHORIZATION_FAILED"},
+			gone: withoutSizes, added: []string{`topic_forecast_basis{basis="time_only",topic="sized"}`}, warned: []string{"CLUSTER_AUTHORIZATION_FAILED"},
 		},
 		{
 			name: "DescribeConfigs on the cluster", lacks: right{resource: kmsg.ACLResourceTypeCluster, do: kmsg.ACLOperationDescribeConfigs},
@@ -143,9 +144,8 @@ func withoutSizes(series string) bool {
 	if begins(series, "partition_size_bytes{", "partition_next_deletion_bytes{", "volume_") {
 		return true
 	}
-	byTime := begins(series, "group_next_record_timestamp_seconds{")
-	return slices.Contains(endtoend.ForecastSeries("readers", "sized", 0), series) && !byTime ||
-		strings.Contains(series, `topic="sized"`) && begins(series, "partition_next_deletion_", `topic_finding{finding="active_exceeds_cap"`)
+	return strings.Contains(series, `topic="sized"`) &&
+		begins(series, endtoend.FloorMetric, "partition_next_deletion_", `topic_finding{finding="active_exceeds_cap"`)
 }
 
 // ofTheWork is what an exporter without a part of the work leaves to the others; when volumes fill
@@ -181,8 +181,8 @@ func (d degradation) check(t *testing.T, everything endtoend.Page) {
 			t.Errorf("%s is there without %v", series, d.name)
 		}
 	}
-	if more := slices.DeleteFunc(without(page, everything), isRequests); len(more) > 0 {
-		t.Errorf("there is more with fewer rights: %v", more)
+	if more := slices.DeleteFunc(without(page, everything), isRequests); !slices.Equal(more, d.added) {
+		t.Errorf("series that exist only without the ACL: %v, want %v", more, d.added)
 	}
 	for _, reason := range []string{"unreadable", "config_unreadable", "size_unreadable", "stale", "no_commit"} {
 		want := 0.0

@@ -25,19 +25,25 @@ const (
 
 // startTiered runs a broker that tiers into a folder of the test.
 func startTiered(t *testing.T) *kafkatest.Cluster {
+	properties := tieredProperties("org.apache.kafka.server.log.remote.storage.LocalTieredStorage")
+	properties["rsm.config.dir"] = filepath.Join(t.TempDir(), "remote")
 	return kafkatest.Start(t, kafkatest.Options{
-		Version: version,
-		Jars:    []string{"org.apache.kafka:kafka-storage:" + version + ":jar:test"},
-		Properties: map[string]string{
-			"remote.log.storage.system.enable":                         "true",
-			"remote.log.storage.manager.class.name":                    "org.apache.kafka.server.log.remote.storage.LocalTieredStorage",
-			"rsm.config.dir":                                           filepath.Join(t.TempDir(), "remote"),
-			"remote.log.metadata.manager.listener.name":                "PLAINTEXT",
-			"rlmm.config.remote.log.metadata.topic.replication.factor": "1",
-			"rlmm.config.remote.log.metadata.topic.num.partitions":     "2",
-			"remote.log.manager.task.interval.ms":                      fmt.Sprint(task.Milliseconds()),
-		},
+		Version:    version,
+		Jars:       []string{"org.apache.kafka:kafka-storage:" + version + ":jar:test"},
+		Properties: properties,
 	})
+}
+
+// tieredProperties enable tiered storage with a RemoteStorageManager class.
+func tieredProperties(class string) map[string]string {
+	return map[string]string{
+		"remote.log.storage.system.enable":                         "true",
+		"remote.log.storage.manager.class.name":                    class,
+		"remote.log.metadata.manager.listener.name":                "PLAINTEXT",
+		"rlmm.config.remote.log.metadata.topic.replication.factor": "1",
+		"rlmm.config.remote.log.metadata.topic.num.partitions":     "2",
+		"remote.log.manager.task.interval.ms":                      fmt.Sprint(task.Milliseconds()),
+	}
 }
 
 // tieredTopic makes a topic with segments of a second.

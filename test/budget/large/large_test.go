@@ -16,10 +16,10 @@ import (
 	"kafka-retention-exporter/test/budget"
 )
 
-// TestLargeClusterIsThreeRequestsAPoll is the size that the budget is told for: 10,000 partitions and
+// TestLargeClusterIsFourRequestsAPoll is the size that the budget is told for: 10,000 partitions and
 // 200 groups on 50 each, one broker. Once record times are looked up, four polls of five are the
-// groups, their offsets and the ends, and nothing else; what comes beside has a clock of its own.
-func TestLargeClusterIsThreeRequestsAPoll(t *testing.T) {
+// groups, their offsets, the ends and the settings of topics with lag, and nothing else; what comes beside has a clock of its own.
+func TestLargeClusterIsFourRequestsAPoll(t *testing.T) {
 	if testing.Short() {
 		t.Skip("a quarter of a minute of a processor")
 	}
@@ -37,7 +37,7 @@ func TestLargeClusterIsThreeRequestsAPoll(t *testing.T) {
 			if n < 3 || p["ListGroups"] != 1 || p["OffsetFetch"] != 1 || p["ListOffsets"] < 1 {
 				t.Fatalf("a poll without what each needs: %v", p)
 			}
-			if n == 3 {
+			if n == 4 && p["DescribeConfigs"] == 1 {
 				fast++
 				continue
 			}
@@ -45,12 +45,12 @@ func TestLargeClusterIsThreeRequestsAPoll(t *testing.T) {
 				beside[api] += n
 			}
 		}
-		t.Logf("%d of %d polls are 3 requests; the others together: %v", fast, len(polls), beside)
+		t.Logf("%d of %d polls are 4 requests; the others together: %v", fast, len(polls), beside)
 		if len(polls) < 75 || fast*10 < len(polls)*7 {
-			t.Errorf("%d of %d polls are 3 requests, want seven of ten", fast, len(polls))
+			t.Errorf("%d of %d polls are 4 requests, want seven of ten", fast, len(polls))
 		}
-		if mean := float64(budget.Requests(budget.Total(polls))) / float64(len(polls)); mean > 4 {
-			t.Errorf("%.2f requests a poll, want no more than 4", mean)
+		if mean := float64(budget.Requests(budget.Total(polls))) / float64(len(polls)); mean > 4.5 {
+			t.Errorf("%.2f requests a poll, want no more than 4.5", mean)
 		}
 	})
 }

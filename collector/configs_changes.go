@@ -1,0 +1,61 @@
+package collector
+
+import "kafka-retention-exporter/model"
+
+// Kafka does not notify clients of configuration changes, so they are polled for. Between the full
+// reads of ConfigsEvery only leaders are asked, since their settings decide what consumers lose.
+
+// recheckConfigs marks topic settings to be read again from their leaders: in every poll where a group
+// has unread records, and all of them as often as the attention says. Refused reads are not repeated.
+func (p *poll) recheckConfigs() {
+	m := &p.c.memory
+	recheck := func(part *model.Partition) {
+		if a := (configAsk{part.Leader, part.Key.Topic}); m.configs[a] && m.refused[a] == nil {
+			m.configs[a] = false
+		}
+	}
+	m.pollsSinceConfigs++
+	if every := m.attention.SettingsPolls; every > 0 && m.pollsSinceConfigs%every == 0 {
+		for _, part := range p.parts {
+			recheck(part)
+		}
+		return
+	}
+	for _, g := range p.groups {
+		for key, read := range g.Offsets {
+			if part := p.parts[key]; part != nil {
+				commit, _ := read.Get()
+				if end, _ := part.End.Get(); commit.Offset < end {
+					recheck(part)
+				}
+			}
+		}
+	}
+}
+
+// outdatedConfigs lists the replicas that were not asked about a topic whose settings changed in this
+// poll. Their old answers would look like brokers that disagree.
+func (p *poll) outdatedConfigs() map[model.BrokerID]configWork {
+	work := map[model.BrokerID]configWork{}
+	for name, t := range p.topics {
+		if !settingsChanged(p.before.Topics[name], t) {
+			continue
+		}
+		for id, read := range t.Settings {
+			if _, fresh := read.FreshSince(p.started); !fresh && p.c.memory.configs[configAsk{id, name}] {
+				work[id] = configWork{topics: append(work[id].topics, name)}
+			}
+		}
+	}
+	return work
+}
+
+func settingsChanged(before model.Topic, after *model.Topic) bool {
+	for id, read := range after.Settings {
+		now, _ := read.Get()
+		if old, known := before.Settings[id].Get(); known && old != now {
+			return true
+		}
+	}
+	return false
+}

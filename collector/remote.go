@@ -1,0 +1,215 @@
+package collector
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"kafka-retention-exporter/model"
+)
+
+// remoteLookup is a timestamp lookup that may read remote storage.
+type remoteLookup struct {
+	model.TimeQuestion
+	log  leaderLog
+	now  func() model.Instant
+	sent bool // from then on the fields above do not change
+
+	answer model.Maybe[model.TimeAnswer]
+}
+
+// leaderLog identifies the log that a lookup is about. An answer about another one is discarded.
+type leaderLog struct {
+	topic  model.TopicID
+	leader model.BrokerID
+	epoch  int32
+}
+
+func leaderLogOf(p *model.Partition) leaderLog { return leaderLog{p.TopicID, p.Leader, p.LeaderEpoch} }
+
+// remoteLookups runs lookups in the background, each broker's within its budget (remoteQueue), and keeps
+// the answers until they are collected. A partition has at most one lookup. It is safe for concurrent use.
+type remoteLookups struct {
+	client  *remoteClient
+	ctx     context.Context
+	cancel  context.CancelFunc
+	workers sync.WaitGroup
+
+	mu       sync.Mutex
+	lookups  map[model.PartitionKey]*remoteLookup
+	queues   map[model.BrokerID]*remoteQueue
+	pauses   map[model.PartitionKey]backoff // so that one broken partition does not keep its broker paused
+	problems problems
+	changed  chan struct{} // closed and replaced after each request
+}
+
+func newRemoteLookups(client *remoteClient) *remoteLookups {
+	ctx, cancel := context.WithCancel(context.Background())
+	return &remoteLookups{
+		client: client, ctx: ctx, cancel: cancel,
+		lookups: map[model.PartitionKey]*remoteLookup{},
+		queues:  map[model.BrokerID]*remoteQueue{},
+		pauses:  map[model.PartitionKey]backoff{},
+		changed: make(chan struct{}),
+	}
+}
+
+func (r *remoteLookups) close() {
+	r.mu.Lock()
+	r.cancel()
+	r.mu.Unlock()
+	r.workers.Wait()
+	r.client.close()
+}
+
+// submit queues lookups. One that finds an unsent lookup of its partition takes that one's place. It is
+// dropped if its partition is paused, has a lookup in flight or has an uncollected answer.
+func (r *remoteLookups) submit(lookups []remoteLookup) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, l := range lookups {
+		switch old := r.lookups[l.Key]; {
+		case r.ctx.Err() != nil || r.pauses[l.Key].active():
+		case old == nil:
+			r.enqueue(&l)
+		case !old.sent:
+			old.At = l.At
+		}
+	}
+}
+
+func (r *remoteLookups) enqueue(l *remoteLookup) {
+	q := r.queues[l.log.leader]
+	if q == nil {
+		q = &remoteQueue{broker: l.log.leader}
+		r.queues[q.broker] = q
+	}
+	r.lookups[l.Key], q.waiting = l, append(q.waiting, l)
+	if !q.served {
+		q.served = true
+		r.workers.Go(func() { r.serve(q) })
+	}
+}
+
+// serve sends a queue's lookups until it is empty.
+func (r *remoteLookups) serve(q *remoteQueue) {
+	for more := true; more; {
+		batch := r.nextBatch(q)
+		answers, err := r.client.lookUp(r.ctx, q.broker, batch)
+
+		r.mu.Lock()
+		r.record(q, batch, answers, err)
+		more = len(q.waiting) > 0 && r.ctx.Err() == nil
+		q.served = more
+		close(r.changed)
+		r.changed = make(chan struct{})
+		r.mu.Unlock()
+	}
+}
+
+// nextBatch waits until the budget allows a request.
+func (r *remoteLookups) nextBatch(q *remoteQueue) []*remoteLookup {
+	r.mu.Lock()
+	size, delay := q.reserve()
+	r.mu.Unlock()
+	select {
+	case <-r.ctx.Done():
+		return nil
+	case <-time.After(delay):
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return q.pop(size)
+}
+
+// record stores the outcome of one request and adjusts the back-offs.
+func (r *remoteLookups) record(q *remoteQueue, batch []*remoteLookup, answers []offsetAnswer, err error) {
+	var pause backoff
+	for _, l := range batch {
+		where := about{broker: &peer{id: q.broker}, topic: l.Key.Topic}
+		i := slices.IndexFunc(answers, func(a offsetAnswer) bool { return a.key == l.Key })
+		switch {
+		case err != nil:
+			r.problems.add(model.StageTimes, err, where)
+		case i < 0:
+			r.problems.addCause(model.StageTimes, causeMissing, missingPartitions, where)
+		case answers[i].error != 0:
+			r.problems.addCode(model.StageTimes, answers[i].error, where)
+		default:
+			l.answer = model.Known(model.TimeAnswer{TimeQuestion: l.TimeQuestion, Stamped: stamped(answers[i]), Asked: answers[i].read})
+			delete(r.pauses, l.Key)
+			continue
+		}
+		if r.lookups[l.Key] == l {
+			delete(r.lookups, l.Key)
+			r.pauses[l.Key] = r.pauses[l.Key].failed(firstPartitionPause, longestPartitionPause)
+		}
+		if i < 0 || !rejectedBeforeReading(answers[i].error) {
+			pause = q.pause.failed(firstBrokerPause, longestBrokerPause)
+		}
+	}
+	q.pause = pause
+}
+
+// rejectedBeforeReading reports whether an error code says nothing about the health of remote storage.
+func rejectedBeforeReading(code int16) bool {
+	return code == kerr.NotLeaderForPartition.Code || code == kerr.UnknownTopicOrPartition.Code || code == kerr.TopicAuthorizationFailed.Code
+}
+
+// await waits until ctx ends or none of these partitions has an unanswered lookup in a queue that is
+// worth waiting for.
+func (r *remoteLookups) await(ctx context.Context, questions []model.TimeQuestion, worth func(*remoteQueue) bool) {
+	for ctx.Err() == nil {
+		r.mu.Lock()
+		changed := r.changed
+		expected := slices.ContainsFunc(questions, func(q model.TimeQuestion) bool {
+			l := r.lookups[q.Key]
+			return l != nil && !l.answer.IsKnown() && worth(r.queues[l.log.leader])
+		})
+		r.mu.Unlock()
+		if !expected {
+			return
+		}
+		select {
+		case <-ctx.Done():
+		case <-changed:
+		}
+	}
+}
+
+// collect removes and returns the answers that are ready for the partitions of the questions, and all problems.
+func (r *remoteLookups) collect(questions []model.TimeQuestion) (answers []model.TimeAnswer, found []model.Problem) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, q := range questions {
+		if l := r.lookups[q.Key]; l != nil {
+			if a, ok := l.answer.Get(); ok {
+				answers = append(answers, a)
+				delete(r.lookups, q.Key)
+			}
+		}
+	}
+	found, r.problems = r.problems.list(), problems{}
+	return answers, found
+}
+
+// keepOnly drops the lookups and answers of logs that were deleted or changed their leader.
+func (r *remoteLookups) keepOnly(s *model.Snapshot) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	maps.DeleteFunc(r.lookups, func(key model.PartitionKey, l *remoteLookup) bool {
+		part, ok := s.Partitions[key]
+		return !ok || leaderLogOf(&part) != l.log
+	})
+	deleteIf(r.pauses, func(key model.PartitionKey) bool { _, ok := s.Partitions[key]; return !ok })
+	for id, q := range r.queues {
+		q.waiting = slices.DeleteFunc(q.waiting, func(l *remoteLookup) bool { return r.lookups[l.Key] != l })
+		if _, ok := s.Brokers[id]; !ok && !q.served {
+			delete(r.queues, id)
+		}
+	}
+}

@@ -1,0 +1,57 @@
+package collector
+
+import (
+	"context"
+	"sync"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kafka-retention-exporter/model"
+)
+
+// remoteClient sends the lookups that may read remote storage. It has its own Kafka client, created at
+// first use: kgo sends all ListOffsets of a client over one connection, where a slow one would block the poll.
+type remoteClient struct {
+	config Config
+	wire   *wire
+
+	once   sync.Once
+	client *kgo.Client
+	err    error
+}
+
+// lookUp sends one request.
+func (c *remoteClient) lookUp(ctx context.Context, broker model.BrokerID, batch []*remoteLookup) ([]offsetAnswer, error) {
+	if len(batch) == 0 {
+		return nil, nil
+	}
+	c.once.Do(func() { c.client, c.err = newClient(c.config, counted{c.wire}) })
+	if c.err != nil {
+		return nil, c.err
+	}
+	work := offsetWork{replica: replicaConsumer}
+	for _, l := range batch {
+		work.asks = append(work.asks, offsetAsk{l.Key, int64(l.At)})
+	}
+	b := &peer{id: broker, client: c.client.Broker(int(broker)), wire: c.wire, left: remoteTimeout}
+	answers, err := askOffsets(ctx, b, batch[0].now, work)
+	if err != nil {
+		c.refreshBrokers(ctx)
+	}
+	return answers, err
+}
+
+// refreshBrokers updates the client's broker addresses, which may have changed with a restart.
+func (c *remoteClient) refreshBrokers(ctx context.Context) {
+	request := kmsg.NewPtrMetadataRequest()
+	request.Topics = []kmsg.MetadataRequestTopic{} // nil would mean all topics
+	_, _ = c.client.Request(ctx, request)          // the lookup's error is the one reported
+}
+
+// close must not run concurrently with lookUp.
+func (c *remoteClient) close() {
+	if c.client != nil {
+		c.client.Close()
+	}
+}
