@@ -183,8 +183,8 @@ func (q *pair) coldPatience(part *partition, keeps model.Millis) model.Millis {
 func (q *pair) idleBeforeStart(part *partition) model.Millis {
 	end, _ := part.end.Get()
 	_, bound := part.times.Newest(end - 1)
-	_, written := part.ends.Rose()
-	if newest, ok := bound.Get(); ok && q.activity.Inactive && !written {
+	writtenAt, _ := part.ends.Rose()
+	if newest, ok := bound.Get(); ok && q.activity.Inactive && writtenAt <= q.pace.lively {
 		return max(0, q.pace.lively.Sub(newest))
 	}
 	return 0
