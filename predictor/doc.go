@@ -86,6 +86,11 @@
 // (sampling.go) and package internal/reset looks for jumps in their commits (resets.go). Every loss
 // becomes a LossRecord (lossrecord.go).
 //
+// # Status and urgency
+//
+// Forecast.Status (status.go) says whether the group is expected to read the partition, from the evidence in activity.go
+// and remainder.go. Forecast.Assess (urgency.go) says how urgent the pair is. Every output uses these two.
+//
 // # Unknown
 //
 // What cannot be told is absent, and Reason says why there is no Loss. The order of the checks

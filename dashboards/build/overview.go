@@ -29,7 +29,7 @@ func overview() (classic, error) {
 func loss() string { return minBy(byPair, missed(pairs.of("group_loss_timestamp_seconds"))) }
 
 func nextLoss() panel {
-	return figure(about{"Next loss", "Time until retention deletes the first record that a group has not read yet, by the best estimate. Zero: it has happened, or happens at the next retention pass. Unknown: no group has a forecast. Here and below, topics that a group no longer subscribes to do not count while it has members.", units.DurationSeconds, 4, 4},
+	return figure(about{"Next loss", "Time until retention deletes the first record that a group has not read yet, by the best estimate. Zero: it has happened, or happens at the next retention pass. Unknown: no group has a forecast. Here and below, abandoned groups and topics that a group has left do not count.", units.DurationSeconds, 4, 4},
 		query{left("min(" + missed(pairs.of("group_loss_timestamp_seconds")) + ")"), "next loss"}).
 		Mappings(unlimited(noLoss)).Thresholds(timeLeftSteps())
 }

@@ -58,15 +58,19 @@ func increase(counter, window string) string { return fmt.Sprintf("increase(%s[%
 
 func rate(counter string) string { return fmt.Sprintf("rate(%s[$__rate_interval])", counter) }
 
-// missed leaves out pairs whose group has left the topic, as the alerts do: it does not miss what is deleted there, and that
-// would hide what others are about to lose. Any replica of the exporter may say so.
+// missed leaves out abandoned and left pairs, as the paging alerts do: they would hide what others are about to lose.
 func missed(series string) string {
-	return fmt.Sprintf("%s unless on (%s) %s", series, byPair, pairs.of("group_unsubscribed"))
+	return withoutRetired(series, func(selector string) string { return selector })
 }
 
 // missedAt is the same at the end of the range.
-func missedAt(metric string) string {
-	return fmt.Sprintf("%s unless on (%s) %s", at(pairs.of(metric)), byPair, at(pairs.of("group_unsubscribed")))
+func missedAt(metric string) string { return withoutRetired(at(pairs.of(metric)), at) }
+
+func withoutRetired(series string, when func(string) string) string {
+	for _, retired := range []string{pairs.of("group_unsubscribed"), pairs.where(`status=~"abandoned|left"`).of("group_status")} {
+		series += fmt.Sprintf(" unless on (%s) %s", byPair, when(retired))
+	}
+	return series
 }
 
 // at takes values at the end of the dashboard's range, whatever the step.
