@@ -356,6 +356,7 @@ func variedReport(s *model.Snapshot, now model.Instant) *predictor.Report {
 		}},
 		Partitions: map[model.PartitionKey]predictor.Outlook{
 			{Topic: "orders"}: {
+				Basis:        predictor.TimeOnly | predictor.Arrival,
 				NextDeletion: model.Known(now + 90_500), NextBytes: model.Known(model.Bytes(4096)), ByteRate: model.Known(1000.0),
 				FailoverLogStart: model.Known(model.Offset(67)), Lifetime: model.Known(model.Millis(10_800_500)),
 				Blocker: model.Known(model.Stamped{Offset: 33, Stamp: now + 7*86_400_000, Found: true}), Behind: model.Known(model.Offset(40)),

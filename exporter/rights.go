@@ -15,7 +15,7 @@ type right struct{ name, costs string }
 var (
 	describeTopics   = right{"Describe on a topic", "these topics, of which nothing is known but that they are there"}
 	describeGroups   = right{"Describe on a group", "their positions; they count as unknown, reason unreadable"}
-	describeCluster  = right{"Describe on the cluster", "sizes and volumes, and forecasts under retention.bytes, reason size_unreadable"}
+	describeCluster  = right{"Describe on the cluster", "sizes and volumes, and forecasts by retention.bytes: basis time_only or reason size_unreadable"}
 	topicConfigs     = right{"DescribeConfigs on a topic", "their settings and forecasts, reason config_unreadable"}
 	clusterConfigs   = right{"DescribeConfigs on the cluster", "the brokers' check interval: 300 s is assumed, floors do not use it; and when committed offsets expire"}
 	readDivision     = right{"Read on the group of --cluster.group", "everything but the cluster's own series: this exporter gets no part of the work"}
