@@ -54,6 +54,7 @@ type (
 		State          any        `json:"state"`
 		Reason         any        `json:"reason"`
 		Rule           any        `json:"rule"`
+		Basis          []string   `json:"basis,omitempty"`
 		Position       any        `json:"committed_offset"`
 		Lag            any        `json:"lag_records"`
 		NextStamp      any        `json:"next_record_timestamp"`
@@ -145,7 +146,7 @@ func pairJSON(f predictor.Forecast, polled model.Instant) jsonPair {
 	p := jsonPair{
 		Group: labelValue(f.Key.Group), Topic: labelValue(f.Key.Topic), Partition: f.Key.Partition,
 		Status: f.Status.String(), Urgency: f.Assess(polled).Urgency.String(), Unconsumed: maybeInstantJSON(f.Unconsumed.Deadline),
-		State: wordJSON(f.State), Reason: wordJSON(f.Reason), Rule: wordJSON(f.Rule),
+		State: wordJSON(f.State), Reason: wordJSON(f.Reason), Basis: f.Basis.Names(), Rule: wordJSON(f.Rule),
 		Position: valueJSON(f.Position), Lag: valueJSON(f.Lag), Used: numberJSON(f.Used),
 		NextStamp: maybeInstantJSON(f.NextStamp), Loss: maybeInstantJSON(f.Loss),
 		Earliest: maybeInstantJSON(f.Earliest), Latest: maybeInstantJSON(f.Latest),

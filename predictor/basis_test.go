@@ -34,6 +34,21 @@ func TestUnknownSizeLeavesTheTimeRule(t *testing.T) {
 	}
 }
 
+func TestUnknownSizeIsSafeOnlyForGroupsThatKeepUp(t *testing.T) {
+	s := newScene(t, settings(day, gib, hour))
+	s.record = 0
+	behind, healthy := s.reads("behind", 0), s.reads("healthy", 0)
+	s.during(2*hour, 2*hour+10*minute, func(t model.Millis) {
+		s.end = model.Offset(t / second)
+		behind.position, healthy.position = 2*(s.end-7000), s.end-3
+	})
+	for group, want := range map[string]predictor.Urgency{"behind": predictor.UrgencyUnknown, "healthy": predictor.UrgencySafe} {
+		if f := s.of(group); f.Assess(s.now).Urgency != want {
+			t.Errorf("%s: %+v, want %v", group, f.Assess(s.now), want)
+		}
+	}
+}
+
 // withoutTimestamps is a log with an hour of retention whose records have the timestamp -1.
 func withoutTimestamps(t *testing.T) *scene {
 	s := newScene(t, settings(hour, -1, 10*minute))

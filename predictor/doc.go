@@ -99,6 +99,9 @@
 // takes precedence over all that follows; a gap of one offset, which may be a transaction
 // marker, where the leader's own files do not tell; a broker with a retention code of its own; settings unreadable; sizes unreadable; no stamps; not enough history.
 //
+// An unknown size or missing timestamps do not hide retention.ms: such forecasts have a Basis and no floor
+// (basis.go, arrivals.go). Tiered partitions get timestamp lookups only for lagging offsets (tiered.go).
+//
 // # What else a group may meet
 //
 // Another leader (failover.go): each replica runs its own passes, so the highest log start among

@@ -43,7 +43,7 @@ func (p *partition) nextDeletion(plan *schedule) (pass model.Instant, ok bool) {
 	if !limited(set) || start >= end {
 		return model.Forever, true
 	}
-	if p.sizeUnknown(set) || p.awaitsLookups(start, plan.now) {
+	if plan.basis != 0 || p.sizeUnknown(set) || p.awaitsLookups(start, plan.now) {
 		return 0, false
 	}
 	d, ok := plan.due(start)

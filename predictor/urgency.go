@@ -53,6 +53,8 @@ type Assessment struct {
 	Deleted bool
 	// IfStopped is set if the consumption rate is unknown and Deadline assumes that the group reads nothing.
 	IfStopped bool
+	// SizeUnknown is set if the group lags and retention.bytes may delete its records before Deadline.
+	SizeUnknown bool
 }
 
 // Assess returns the verdict at now. It uses only exported fields, so it follows when stale values are withdrawn.
@@ -72,6 +74,7 @@ func (f *Forecast) Assess(now model.Instant) Assessment {
 	default:
 		a.Deadline, a.IfStopped = f.Stopped, true
 	}
+	a.SizeUnknown = f.Basis.Has(TimeOnly) && f.Status.Expected() && f.State != model.Known(CaughtUp) && !f.barelyBehind(now)
 	a.Urgency = f.urgency(a, now)
 	return a
 }
@@ -99,6 +102,8 @@ func (f *Forecast) urgency(a Assessment, now model.Instant) Urgency {
 		return UrgencyUnknown
 	case deadline != model.Forever:
 		return UrgencyLater
+	case a.SizeUnknown:
+		return UrgencyUnknown
 	}
 	return UrgencySafe
 }

@@ -3,7 +3,6 @@ package tiered_test
 import (
 	"log/slog"
 	"math"
-	"os"
 	"strings"
 	"testing"
 	"time"
@@ -12,6 +11,7 @@ import (
 
 	"kafka-retention-exporter/embedded"
 	kafkatest "kafka-retention-exporter/test/kafka"
+	"kafka-retention-exporter/test/tier"
 )
 
 // loadPoll is shorter than the default, which is harder on the broker.
@@ -19,10 +19,8 @@ const loadPoll = 5 * time.Second
 
 // TestSlowRemoteStorage runs the exporter on 250 tiered partitions with 100 ms per remote read.
 func TestSlowRemoteStorage(t *testing.T) {
+	tier.Full(t)
 	kafkatest.Require(t)
-	if os.Getenv("KRE_FULL") != "1" {
-		t.Skip("takes minutes: set KRE_FULL=1")
-	}
 	for _, version := range []string{"3.9.2", kafkatest.DefaultVersion} {
 		t.Run(version, func(t *testing.T) {
 			c := startSlow(t, version)

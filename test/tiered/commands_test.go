@@ -1,0 +1,169 @@
+package tiered_test
+
+import (
+	"context"
+	"encoding/json"
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/answers"
+	"kafka-retention-exporter/collector"
+	"kafka-retention-exporter/command"
+	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+const fakePartitions = 20
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// fakeTiered starts a broker in virtual time whose timestamp lookups take latency and fail the test if they
+// exceed the budget. Its tiered topic keeps 24 hours and has retention.bytes. A group is 20 hours behind.
+func fakeTiered(t *testing.T, latency time.Duration) collector.Config {
+	var network kfake.VirtualNetwork
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.Ports(1), kfake.ListenFn(network.Listen),
+		kfake.BrokerConfigs(map[string]string{"log.cleaner.backoff.ms": "315360000000", "log.retention.check.interval.ms": "300000"}))
+	must(t, err)
+	t.Cleanup(func() { time.Sleep(latency); cluster.Close() })
+	client, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.Dialer(network.DialContext), kgo.RecordPartitioner(kgo.ManualPartitioner()))
+	must(t, err)
+	defer client.Close()
+	admin, offsets := kadm.NewClient(client), kadm.Offsets{}
+	_, err = admin.CreateTopic(t.Context(), fakePartitions, 1, map[string]*string{
+		"remote.storage.enable": new("true"), "retention.ms": new("86400000"), "retention.bytes": new("1000000000"), "segment.ms": new("3000000"),
+	}, "orders")
+	must(t, err)
+	for p := range int32(fakePartitions) {
+		for age := 23 * time.Hour; age > 0; age -= time.Hour {
+			must(t, client.ProduceSync(t.Context(), &kgo.Record{Topic: "orders", Partition: p, Timestamp: time.Now().Add(-age)}).FirstErr())
+		}
+		offsets.AddOffset("orders", p, 3, -1)
+	}
+	must(t, admin.CommitAllOffsets(t.Context(), "billing", offsets))
+	var busyUntil time.Time
+	cluster.ControlKey(int16(kmsg.ListOffsets), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		cluster.KeepControl()
+		if asked := r.(*kmsg.ListOffsetsRequest).Topics[0].Partitions; asked[0].Timestamp >= 0 {
+			if len(asked) > 4 || time.Now().Before(busyUntil) {
+				t.Errorf("%d lookups, %v after the end of the last request", len(asked), time.Since(busyUntil))
+			}
+			busyUntil = time.Now().Add(latency)
+			cluster.SleepControl(func() { time.Sleep(latency) })
+		}
+		return nil, nil, false
+	})
+	config := collector.Default()
+	config.Brokers, config.Dial = cluster.ListenAddrs(), network.DialContext
+	return config
+}
+
+func TestOneShotCommandsAnswerWithinTheBudget(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		cluster, err := command.Look(t.Context(), fakeTiered(t, 400*time.Millisecond), time.Second, nil)
+		must(t, err)
+		defer cluster.Close()
+		check, err := cluster.Check(t.Context(), 5*time.Hour)
+		must(t, err)
+		if len(check.Risks) != fakePartitions {
+			t.Errorf("within 5 hours: %d risks, unsure %v", len(check.Risks), check.Unsure)
+		}
+		// retention.ms takes nothing so soon, but retention.bytes may.
+		check, err = cluster.Check(t.Context(), 3*time.Hour)
+		must(t, err)
+		if check.Exit != answers.ExitUnsure || check.Unsure[0].Reason != "size_unreadable" {
+			t.Errorf("within 3 hours: exit %d, unsure %v", check.Exit, check.Unsure)
+		}
+	})
+}
+
+func TestOneShotWhatIfReportsOnlyLossesThatLookupsShow(t *testing.T) {
+	for _, c := range []struct {
+		latency time.Duration
+		set     string
+		exit    int
+	}{
+		{400 * time.Millisecond, "retention.ms=36000000", answers.ExitRisk},
+		{400 * time.Millisecond, "retention.ms=77400000", answers.ExitUnsure},
+		{25 * time.Second, "retention.ms=77400000", answers.ExitUnsure},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			cluster, err := command.Look(t.Context(), fakeTiered(t, c.latency), time.Second, []string{"orders"})
+			must(t, err)
+			defer cluster.Close()
+			change, err := advice.ParseChange(c.set)
+			must(t, err)
+			answer, err := cluster.WhatIf(t.Context(), []command.Trial{{Topic: "orders", Changes: []advice.Change{change}}}, 2)
+			must(t, err)
+			if answer.Exit != c.exit {
+				t.Errorf("%+v: exit %d", c, answer.Exit)
+			}
+		})
+	}
+}
+
+func TestRunningExporterAnswersWithinTheBudget(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const interval = 30 * time.Second
+		source, err := collector.New(fakeTiered(t, 400*time.Millisecond))
+		must(t, err)
+		defer source.Close()
+		runtime, err := exporter.New(exporter.Config{PollInterval: interval}, source,
+			predictor.New(predictor.Config{Poll: model.MillisOf(interval)}), time.Now, slog.New(slog.DiscardHandler))
+		must(t, err)
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		go runtime.Run(ctx)
+		handler, err := runtime.Handler("/metrics")
+		must(t, err)
+		get := func(path string) string {
+			response := httptest.NewRecorder()
+			handler.ServeHTTP(response, httptest.NewRequest(http.MethodGet, path, nil))
+			if response.Code != http.StatusOK {
+				t.Fatalf("%s: %d %s", path, response.Code, response.Body)
+			}
+			return response.Body.String()
+		}
+
+		time.Sleep(2*interval + time.Second) // the poll's own lookups have just begun
+		var answer answers.WhatIf
+		must(t, json.Unmarshal([]byte(get("/api/v1/whatif?topic=orders&set=retention.ms=36000000")), &answer))
+		if answer.Exit == answers.ExitSafe {
+			t.Error("whatif calls a loss safe while lookups are pending")
+		}
+		time.Sleep(20 * time.Minute)
+		must(t, json.Unmarshal([]byte(get("/api/v1/whatif?topic=orders&set=retention.ms=36000000")), &answer))
+		if answer.Exit != answers.ExitRisk {
+			t.Errorf("whatif: exit %d", answer.Exit)
+		}
+		get("/api/v1/plan?topic=orders")
+		page := get("/metrics")
+		for series, want := range map[string]int{
+			`topic_forecast_basis{basis="time_only",topic="orders"} 1`: 1,
+			"group_retention_used_ratio{":                              fakePartitions,
+			"group_loss_timestamp_seconds{":                            fakePartitions,
+			"group_loss_latest_timestamp_seconds{":                     fakePartitions,
+			"group_stopped_loss_floor_timestamp_seconds{":              0,
+		} {
+			if got := strings.Count(page, "\nkafka_retention_"+series); got != want {
+				t.Errorf("%d of %s, want %d", got, series, want)
+			}
+		}
+	})
+}
