@@ -44,13 +44,14 @@ func (c *commandLine) subcommands() {
 	check := c.app.Command(checkCommand, "List what is at risk, and what makes retention behave otherwise than it looks. Exits with 0 if nothing is at risk, 1 if something is, 2 if it cannot tell or is asked wrongly.")
 	check.Flag("within", "A loss within this time is a risk.").Default("24h").DurationVar(&q.within)
 
-	whatIf := c.app.Command(whatIfCommand, "Tell what the next pass of the brokers would delete if settings were changed, and which groups would lose what. Exits with 0 if none would, 1 if one would, 2 if it cannot tell or is asked wrongly.")
+	whatIf := c.app.Command(whatIfCommand, "Tell what the next pass of the brokers would delete if settings were changed, and which groups would lose what, then, later or by compaction. Exits with 0 if none would, 1 if one would, 2 if it cannot tell or is asked wrongly.")
 	whatIf.Flag("topic", "Topic to try settings on.").StringVar(&q.topic)
 	whatIf.Flag("set", "Setting to try, like retention.ms=3600000; can be repeated.").StringsVar(&q.set)
 	whatIf.Flag("from-file", "YAML file that maps topics to settings to try on them.").StringVar(&q.fromFile)
 	whatIf.Flag("factor", "How many times the largest lag the smallest safe retention is to be.").Default("2").Float64Var(&q.factor)
 
-	plan := c.app.Command(planCommand, "Tell what logs need on disk once they have settled. Exits with 0 if every volume has room, 1 if one fills up, 2 if it cannot tell or is asked wrongly.")
+	plan := c.app.Command(planCommand, "Tell what logs need on disk once they have settled. Exits with 0 if every volume has room, 1 if one fills up within the horizon, 2 if it cannot tell or is asked wrongly.")
+	plan.Flag("within", "A volume that fills up within this time is a risk.").Default("90d").DurationVar(&q.within)
 	plan.Flag("topic", "Topic to plan; all that are watched if empty.").StringVar(&q.topic)
 	plan.Flag("rate", "Bytes a second into each partition, instead of what is seen.").Float64Var(&q.rate)
 	plan.Flag("set", "Setting to plan with, like retention.ms=3600000; can be repeated.").StringsVar(&q.set)
@@ -71,7 +72,7 @@ func isQuestion(command string) bool {
 type answerer interface {
 	Check(ctx context.Context, within time.Duration) (answers.Check, error)
 	WhatIf(ctx context.Context, trials []command.Trial, factor float64) (answers.WhatIf, error)
-	Plan(ctx context.Context, topic string, rate float64, settings []string) (answers.Plan, error)
+	PlanWithin(ctx context.Context, topic string, rate float64, settings []string, within time.Duration) (answers.Plan, error)
 }
 
 // ask answers the question and prints the answer; the exit code is the answer's.
@@ -93,7 +94,7 @@ func ask(ctx context.Context, s *settings, env login.Lookup, stdout io.Writer) (
 		out, err := who.WhatIf(ctx, trials, q.factor)
 		return s.print(stdout, out, out.Exit, err)
 	default:
-		out, err := who.Plan(ctx, q.topic, q.rate, q.set)
+		out, err := who.PlanWithin(ctx, q.topic, q.rate, q.set, q.within)
 		return s.print(stdout, out, out.Exit, err)
 	}
 }
@@ -124,6 +125,8 @@ func (s *settings) trials() ([]command.Trial, error) {
 	switch {
 	case s.selected == planCommand && (q.rate < 0 || math.IsNaN(q.rate)):
 		return nil, errors.New("rate: must be a number that is not negative")
+	case s.selected == planCommand && q.within < time.Millisecond:
+		return nil, errors.New("within: want a positive duration like 30d")
 	case s.selected != whatIfCommand:
 		return nil, nil
 	case !(q.factor > 0):

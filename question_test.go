@@ -88,7 +88,19 @@ func TestCommandsAskACluster(t *testing.T) {
 			t.Fatal(err)
 		}
 		exit, w := answered[answers.WhatIf](t, "whatif", brokers, "--from-file="+path)
-		if exit != answers.ExitSafe || w.Topics[0].Partitions[0].After != 10 {
+		if exit != answers.ExitRisk || w.Topics[0].Partitions[0].After != 10 {
+			t.Fatalf("exit %d, %+v", exit, w)
+		}
+		// The next check spares group slow, which is 5 h behind.
+		l := w.Topics[0].Losing[0]
+		if at, _ := l.At.Get(); l.Cause != "later_check" || time.Until(time.UnixMilli(int64(at))) > 16*time.Minute {
+			t.Errorf("%+v, want a loss in 15 minutes", l)
+		}
+	})
+	t.Run("whatif that is safe", func(t *testing.T) {
+		t.Parallel()
+		exit, w := answered[answers.WhatIf](t, "whatif", brokers, "--topic=orders", "--set=retention.ms=172800000")
+		if exit != answers.ExitSafe || len(w.Topics[0].Safe) != 2 || len(w.Topics[0].Pending) != 1 {
 			t.Errorf("exit %d, %+v", exit, w)
 		}
 	})
@@ -112,8 +124,8 @@ func TestCommandsAskACluster(t *testing.T) {
 	})
 	t.Run("plan", func(t *testing.T) {
 		t.Parallel()
-		_, p := answered[answers.Plan](t, "plan", brokers, "--topic=orders", "--rate=1000")
-		if len(p.Topics) != 1 || p.Topics[0].Partitions[0].Least != 604_800_000 {
+		_, p := answered[answers.Plan](t, "plan", brokers, "--topic=orders", "--rate=1000", "--within=2d")
+		if p.WithinSeconds != 172_800 || len(p.Topics) != 1 || p.Topics[0].Partitions[0].Least != 604_800_000 {
 			t.Errorf("%+v", p)
 		}
 	})
@@ -134,6 +146,7 @@ func TestQuestionsThatAreWrongEndWithTwo(t *testing.T) {
 		"topic and file":        {"whatif", nobody, "--topic=t", "--from-file=x.yml"},
 		"empty file":            {"whatif", nobody, "--from-file=" + empty},
 		"factor of nothing":     {"whatif", nobody, "--topic=t", "--set=retention.ms=1", "--factor=0"},
+		"negative horizon":      {"plan", nobody, "--within=-1h"},
 		"negative rate":         {"plan", nobody, "--rate=-1"},
 		"not a URL":             {"plan", "--from=localhost:1"},
 		"nobody runs there":     {"plan", "--from=http://" + freeAddress(t)},

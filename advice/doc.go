@@ -24,14 +24,15 @@
 //	broker_unverified    the brokers' retention is not Apache Kafka's code
 //	files_disagree       the leader's files are not as it answers
 //
-// # WhatIf (whatif.go, change.go)
+// # WhatIf (whatif.go, later.go, change.go)
 //
 // WhatIf asks model.Decide, the broker's own rules, what the next pass would do to the log as it
 // is believed to be if the settings were others, and sets that against the positions of the
 // groups. A change of segment.bytes or segment.ms does nothing to a log that is there: it counts
 // from the next roll. What is believed of segments is exact where they were rolled by time and
 // Questions was answered; where they are rolled by size and batches are uneven it can be one
-// segment off.
+// segment off. For a group that the next retention check spares, it looks for a later loss and
+// for compaction of unread records; docs/commands.md has the rules.
 //
 // # Plan (plan.go, steady.go, volume.go)
 //
@@ -39,7 +40,7 @@
 // it holds rate x retention.ms, and in the mean half a segment and half a check interval more; by
 // size it holds retention.bytes, and in the mean the same on top. Deleted files stay on the disk for
 // file.delete.delay.ms. All of it once for each replica. A volume is full when the growth of what
-// it hosts, each log up to its own limit, reaches what is free.
+// it hosts, each log up to its own limit, reaches what is free. That is a risk only within Need.Within.
 //
 // # Risks (risk.go)
 //

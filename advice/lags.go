@@ -37,7 +37,7 @@ func (l Lags) With(s *model.Snapshot, report *predictor.Report) Lags {
 		}
 		lag := out[f.Key.Topic]
 		if stamp, ok := f.NextStamp.Get(); ok {
-			if d := report.At.Sub(stamp); d > lag.Time {
+			if d, dated := model.RecordAge(stamp, report.At); dated && d > lag.Time {
 				lag.Time, lag.Group, lag.Partition = d, f.Key.Group, f.Key.Partition
 			}
 		}

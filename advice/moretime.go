@@ -14,6 +14,10 @@ const (
 	leastSize = model.Bytes(1 << 20)
 )
 
+// sinceEpoch is a record age that only timestamps near 0 explain: 50 years. MoreTime then switches
+// retention.ms off instead of covering it.
+const sinceEpoch = model.Millis(50 * 365 * 24 * 3_600_000)
+
 // Room is a change that makes limits act later.
 type Room struct {
 	Command string                    // the command line that makes it
@@ -30,6 +34,9 @@ func MoreTime(topic string, age model.Maybe[model.Millis], size model.Maybe[mode
 	var settings []string
 	if limit, on := age.Get(); on {
 		more := longest(max(leastAge, covering(limit, times)), keeps.Age)
+		if times*float64(limit) > float64(sinceEpoch) {
+			more, times = -1, 1 // the used ratio says nothing about retention.bytes
+		}
 		r.Age = model.Known(more)
 		settings = append(settings, fmt.Sprintf("retention.ms=%d", more))
 	}

@@ -28,6 +28,9 @@ func (q Question) pass(l predictor.Log, now model.Instant) Pass {
 	late := untilPass(l, p.Latest, now)
 	furthest := model.Decide(late, l.Marks, after, p.Latest, release)
 	p.Furthest, p.atMost = max(p.After, furthest.Start), max(p.Bytes, model.TotalSize(late[:furthest.Deleted]))
+	if p.BytesUnknown = !l.Sized; p.BytesUnknown {
+		p.Bytes, p.BytesAnyway, p.atMost = 0, 0, 0
+	}
 	p.AllReplicas = p.Bytes * model.Bytes(max(1, q.Replicas[l.Key]))
 	p.UpTo = newestOf(gone)
 	for _, share := range verdict.Shares {
@@ -41,6 +44,9 @@ func (q Question) pass(l predictor.Log, now model.Instant) Pass {
 // untilPass is the segments as they will be at a pass: what arrives before it goes into the active one.
 func untilPass(l predictor.Log, pass, now model.Instant) []model.Segment {
 	segments := slices.Clone(l.Segments)
+	if last := len(segments) - 1; !l.Sized && last >= 0 && max(segments[last].Base, l.Marks.Start) < l.Marks.End {
+		segments[last].Size = 1 // it holds records, and model.Decide keeps an active segment of size 0
+	}
 	wait := pass.Sub(now)
 	if l.Arriving <= 0 || wait <= 0 || len(segments) == 0 {
 		return segments
@@ -66,7 +72,10 @@ func lossOf(r predictor.Reader, l predictor.Log, p Pass) (Loss, bool) {
 	if from >= p.Furthest {
 		return Loss{}, false
 	}
-	return Loss{Group: r.Group, Key: l.Key, From: from, To: p.Furthest, Bytes: max(0, p.atMost-r.Before), UpTo: p.UpTo}, true
+	return Loss{
+		Group: r.Group, Status: r.Status, Key: l.Key, From: from, To: p.Furthest, Bytes: max(0, p.atMost-r.Before), UpTo: p.UpTo,
+		At: model.Known(p.At), BytesUnknown: p.BytesUnknown,
+	}, true
 }
 
 // unsure is what of a log is not known well enough for the answer.

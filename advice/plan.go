@@ -9,6 +9,10 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
+// PlanHorizon is the default for how soon a volume must fill up to count as a risk. Any log without a
+// limit, such as a compacted one, fills its volume some day.
+const PlanHorizon = model.Millis(90 * 24 * 3_600_000)
+
 // Need is what topics need on disk once they have settled.
 type Need struct {
 	Topics  []TopicNeed
@@ -17,6 +21,17 @@ type Need struct {
 	// Unread are the log dirs that are not among the volumes, since nobody told of them.
 	Unread []string
 	Unsure []string
+	// A volume that is full no later than Within after At is a risk. A Within of 0 is unlimited.
+	At     model.Instant
+	Within model.Millis
+}
+
+// Fits reports whether a volume has room for the whole horizon.
+func (n Need) Fits(v Volume) model.Maybe[bool] {
+	if full, ok := v.Full.Get(); ok && n.Within > 0 {
+		return model.Known(full > n.At.Add(n.Within))
+	}
+	return v.Fits()
 }
 
 // TopicNeed is what one topic needs.
@@ -24,6 +39,7 @@ type TopicNeed struct {
 	Topic      string
 	Partitions []PartitionNeed
 	OnDisk     model.Bytes // all partitions, all replicas
+	Incomplete bool        // OnDisk leaves out partitions whose need is unknown or unlimited
 }
 
 // PartitionNeed is what one partition needs.
@@ -38,7 +54,7 @@ type PartitionNeed struct {
 // Plan tells where the watched topics settle; with a topic, that one only. A rate (bytes a second
 // and partition), where it is given, stands in for what was seen.
 func Plan(s *model.Snapshot, report *predictor.Report, topic string, rate model.Maybe[float64], changes []Change, now model.Instant) Need {
-	var out Need
+	out := Need{At: now, Within: PlanHorizon}
 	if s == nil || report == nil {
 		return out
 	}
@@ -116,6 +132,7 @@ func (t *topic) need(s *model.Snapshot, with supposed) (need TopicNeed, unsure [
 		need.Partitions = append(need.Partitions, one)
 		need.OnDisk += steady.OnDisk * model.Bytes(one.Replicas)
 	}
+	need.Incomplete = len(unsure) > 0
 	return need, unsure
 }
 

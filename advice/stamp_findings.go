@@ -16,7 +16,7 @@ func futureStamp(t *topic, w world) (Finding, bool) {
 		if !ok || !timed {
 			continue
 		}
-		return Finding{
+		f := Finding{
 			Kind:        FutureStamp,
 			Evidence:    fmt.Sprintf("partition %d: the record at offset %d is stamped %v", p.Key.Partition, r.Offset, r.Stamp),
 			Consequence: fmt.Sprintf("Neither its segment nor anything behind it is deleted by age before %v.", r.Stamp.Add(age).Add(1)),
@@ -24,7 +24,12 @@ func futureStamp(t *topic, w world) (Finding, bool) {
 				unblock(t.name, p, w),
 				setTopic(t.name, "message.timestamp.after.max.ms=3600000") + " # refuses further ones; what is there goes when it is due",
 			},
-		}, true
+		}
+		if fault, faulty := model.TimestampFaultOf(r.Stamp, w.now); faulty {
+			f.Evidence = faultEvidence(p, r, fault)
+			f.Consequence = "Neither its segment nor anything behind it is ever deleted by age."
+		}
+		return f, true
 	}
 	return Finding{}, false
 }
@@ -65,6 +70,9 @@ func (w world) unreadBelow(key model.PartitionKey, o model.Offset) string {
 // oldStamps: records under CreateTime that come with stamps older than retention are accepted,
 // and deleted at the next pass (broker.md 1.8).
 func oldStamps(t *topic, w world) (Finding, bool) {
+	if f, ok := nearEpoch(t, w); ok {
+		return f, true
+	}
 	for _, p := range t.partitions {
 		start, end, ok := p.edges()
 		age, timed := p.settings.TimeLimit()
@@ -83,7 +91,7 @@ func oldStamps(t *topic, w world) (Finding, bool) {
 			Consequence: fmt.Sprintf("The next pass deletes all %d offsets, however lately they were written.", end-start),
 			Cure: []string{
 				setTopic(t.name, fmt.Sprintf("retention.ms=%d", age+2*old)),
-				setTopic(t.name, "message.timestamp.type=LogAppendTime") + " # for records that are written from now on",
+				useAppendTime(t.name) + " # for records that are written from now on",
 			},
 		}, true
 	}

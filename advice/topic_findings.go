@@ -57,6 +57,9 @@ func outlivesRetention(t *topic, w world) (Finding, bool) {
 		if !p.known || !ok || start >= end || !timed || age <= 0 {
 			continue
 		}
+		if p.allNearEpoch(w.now) {
+			continue // they go at the next retention check
+		}
 		span := segmentSpan(p.settings, p.ByteRate)
 		if span < (outlives-1)*age {
 			continue
@@ -68,8 +71,9 @@ func outlivesRetention(t *topic, w world) (Finding, bool) {
 			Consequence: fmt.Sprintf("Records live up to %s and then go many at once, because a segment is kept for as long as its newest record.", lasting(age+span)),
 			Cure:        []string{setTopic(t.name, fmt.Sprintf("segment.ms=%d", max(1, age/4)))},
 		}
-		if oldest, ok := p.Oldest.Get(); ok && oldest.Found {
-			f.Evidence += fmt.Sprintf("; its oldest record is %s old", lasting(w.now.Sub(oldest.Stamp)))
+		oldest, _ := p.Oldest.Get()
+		if old, dated := model.RecordAge(oldest.Stamp, w.now); oldest.Found && dated && old >= 0 {
+			f.Evidence += fmt.Sprintf("; its oldest record is %s old", lasting(old))
 		}
 		return f, true
 	}

@@ -31,9 +31,12 @@ type Outcome struct {
 	Changes    []Change
 	Partitions []Pass
 	Losing     []Loss   // by group and partition
-	Safe       []string // groups with a position here that lose nothing at the next pass, by name
-	Smallest   Smallest
-	Unsure     []string // what could not be told; where there is anything, Safe proves nothing
+	Safe       []string // groups with a committed offset here and no loss in sight, by name
+	// Pending are the losses that follow unless a group reads on, but do not count against the change: they
+	// lie beyond WhatIfHorizon, or the consumption rate is unknown and the lag is within the limits.
+	Pending  []Loss
+	Smallest Smallest
+	Unsure   []string // what could not be told; where there is anything, Safe proves nothing
 }
 
 // Pass is what the next pass over one partition would do.
@@ -50,6 +53,7 @@ type Pass struct {
 	DiskBack     model.Instant              // when the files are unlinked: the pass and file.delete.delay.ms
 	UpTo         model.Maybe[model.Instant] // newest record time among what goes
 	Rules        []model.Rule               // that take it, in the order in which they run
+	BytesUnknown bool                       // the size of the log is not known: all byte counts are 0
 	atMost       model.Bytes                // as Bytes, if it comes at the latest
 }
 
@@ -102,7 +106,11 @@ type Loss struct {
 	From, To model.Offset // unread offsets [From, To) go
 	Bytes    model.Bytes
 	// UpTo is the newest record time among what goes.
-	UpTo model.Maybe[model.Instant]
+	UpTo         model.Maybe[model.Instant]
+	Status       predictor.Status
+	Cause        LossCause
+	At           model.Maybe[model.Instant] // when they go; unknown for compaction
+	BytesUnknown bool
 }
 
 // Records is an upper bound: offsets of transaction markers and compacted records count.
@@ -116,7 +124,8 @@ type Smallest struct {
 	Lag            Lag
 }
 
-// WhatIf tells what the next pass would delete if the settings were changed now.
+// WhatIf tells what the next pass would delete if the settings were changed now, and what each group would lose
+// then or later.
 func WhatIf(q Question, logs []predictor.Log, now model.Instant) Outcome {
 	out := Outcome{Topic: q.Topic, Changes: q.Changes}
 	if len(logs) == 0 {
@@ -128,12 +137,10 @@ func WhatIf(q Question, logs []predictor.Log, now model.Instant) Outcome {
 		pass := q.pass(l, now)
 		out.Partitions = append(out.Partitions, pass)
 		out.Unsure = append(out.Unsure, q.unsure(l)...)
+		tried := changedLog{l, changed(l.Settings, q.Changes), pass, now}
 		for _, r := range l.Readers {
-			loss, loses := lossOf(r, l, pass)
-			groups[r.Group] = groups[r.Group] || loses
-			if loses {
-				out.Losing = append(out.Losing, loss)
-			}
+			safe := tried.judge(r, &out)
+			groups[r.Group] = groups[r.Group] || !safe
 		}
 	}
 	for name, loses := range groups {

@@ -59,7 +59,7 @@ func TestWhatIf(t *testing.T) {
 		"nothing":                 {[]string{"retention.ms=86400000"}, 0, 0, nil, nil, []string{"edge", "fast", "slow"}},
 		"segments alone":          {[]string{"segment.bytes=1048576", "segment.ms=1000"}, 0, 0, nil, nil, []string{"edge", "fast", "slow"}},
 		"all, the active one too": {[]string{"retention.ms=1000"}, 1000, noon, []model.Rule{model.RuleTime}, map[string]model.Offset{"slow": 950, "edge": 500, "fast": 5}, nil},
-		"policy compact":          {[]string{"retention.ms=1000", "cleanup.policy=compact"}, 0, 0, nil, nil, []string{"edge", "fast", "slow"}},
+		"policy compact":          {[]string{"retention.ms=1000", "cleanup.policy=compact"}, 0, 0, nil, map[string]model.Offset{"slow": 950, "edge": 500, "fast": 5}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := hourly(at("slow", 50, 9*hour), at("edge", 500, 4*hour), at("fast", 995, 0))

@@ -13,6 +13,8 @@ type Plan struct {
 	Cluster int64       `json:"bytes_on_disk_all_replicas"`
 	Volumes []Volume    `json:"volumes"`
 	Unsure  []string    `json:"unsure"`
+	// WithinSeconds is how soon a volume must fill up for Exit to be ExitRisk; 0 is unlimited.
+	WithinSeconds float64 `json:"within_seconds,omitempty"`
 }
 
 // TopicNeed is that of one topic.
@@ -20,6 +22,7 @@ type TopicNeed struct {
 	Topic      string          `json:"topic"`
 	OnDisk     int64           `json:"bytes_on_disk_all_replicas"`
 	Partitions []PartitionNeed `json:"partitions"`
+	Incomplete bool            `json:"incomplete,omitempty"` // OnDisk leaves out partitions whose need is unknown or unlimited
 }
 
 // PartitionNeed is what one replica of a partition settles at: between least and most of its log,
@@ -50,6 +53,7 @@ type Volume struct {
 // makes the whole unsure.
 func NewPlan(need advice.Need, asked bool) Plan {
 	out := Plan{Topics: []TopicNeed{}, Cluster: int64(need.Cluster), Volumes: []Volume{}, Unsure: append(append([]string{}, need.Unsure...), need.Unread...)}
+	out.WithinSeconds = float64(need.Within) / 1000
 	if asked && len(need.Unsure) > 0 || len(need.Topics) == 0 || len(need.Unread) > 0 {
 		out.Exit = ExitUnsure
 	}
@@ -60,7 +64,7 @@ func NewPlan(need advice.Need, asked bool) Plan {
 		out.Volumes = append(out.Volumes, Volume{int32(v.Broker), v.Dir, number(v.Total), number(v.Free), number(v.Growth), When{v.Full}})
 	}
 	for _, v := range need.Volumes {
-		fits, known := v.Fits().Get()
+		fits, known := need.Fits(v).Get()
 		switch {
 		case !known && out.Exit == ExitSafe:
 			out.Exit = ExitUnsure
@@ -73,7 +77,7 @@ func NewPlan(need advice.Need, asked bool) Plan {
 }
 
 func topicNeed(t advice.TopicNeed) TopicNeed {
-	out := TopicNeed{Topic: t.Topic, OnDisk: int64(t.OnDisk), Partitions: []PartitionNeed{}}
+	out := TopicNeed{Topic: t.Topic, OnDisk: int64(t.OnDisk), Partitions: []PartitionNeed{}, Incomplete: t.Incomplete}
 	for _, p := range t.Partitions {
 		out.Partitions = append(out.Partitions, PartitionNeed{
 			Partition: p.Key.Partition, Rate: math.Round(p.Rate*1000) / 1000, Rule: p.Rule.String(), Now: number(p.Now),

@@ -6,6 +6,8 @@ import (
 	"io"
 	"strings"
 	"text/tabwriter"
+
+	"kafka-retention-exporter/advice"
 )
 
 // table writes lines of cells in columns.
@@ -97,30 +99,61 @@ func (o Outcome) table(w io.Writer) error {
 	for _, p := range o.Partitions {
 		rows = append(rows, []string{
 			fmt.Sprint(p.Partition), p.At.String(), cmp.Or(strings.Join(p.Rules, "+"), "-"), fmt.Sprint(p.Segments), fmt.Sprintf("%d -> %d", p.Start, p.After),
-			fmt.Sprint(p.Bytes), fmt.Sprint(p.BytesAnyway), p.UpTo.String(),
+			byteCount(p.Bytes, p.BytesUnknown), byteCount(p.BytesAnyway, p.BytesUnknown), p.UpTo.String(),
 		})
 	}
 	if err := table(w, []string{"PARTITION", "NEXT PASS (UTC)", "RULE", "SEGMENTS", "LOG START", "BYTES", "WITHOUT CHANGE", "UP TO RECORD TIME"}, rows); err != nil {
 		return err
 	}
 	if o.Disk.Bytes > 0 {
-		fmt.Fprintf(w, "%d bytes of disk come back on all replicas together by %s.\n", o.Disk.Bytes, o.Disk.At)
+		fmt.Fprintf(w, "%s bytes of disk come back on all replicas together by %s.\n", byteCount(o.Disk.Bytes, o.Disk.Incomplete), o.Disk.At)
 	}
-	rows = nil
-	for _, l := range o.Losing {
-		rows = append(rows, []string{
-			l.Group, fmt.Sprint(l.Partition), fmt.Sprintf("%d to %d", l.From, l.To-1), fmt.Sprint(l.Records), fmt.Sprint(l.Bytes), l.UpTo.String(),
-		})
-	}
-	if len(rows) > 0 {
-		if err := table(w, []string{"LOSES", "PARTITION", "OFFSETS", "RECORDS AT MOST", "BYTES", "UP TO RECORD TIME"}, rows); err != nil {
-			return err
-		}
+	if err := o.losses(w); err != nil {
+		return err
 	}
 	fmt.Fprintf(w, "Safe: %s\n", cmp.Or(strings.Join(o.Safe, ", "), "no group"))
-	fmt.Fprintf(w, "Safe for all at %g x the largest lag (%d ms, %s): retention.ms=%s, retention.bytes=%s\n",
-		o.Smallest.Factor, o.Smallest.LargestLagMs, cmp.Or(o.Smallest.Group, "no group"), o.Smallest.RetentionMs, o.Smallest.RetentionBytes)
+	for _, l := range o.Pending {
+		fmt.Fprintf(w, "  %s must read partition %d up to offset %d by %s UTC\n", l.Group, l.Partition, l.To-1, l.At)
+	}
+	if s := o.Smallest; s.RetentionMs.IsKnown() || s.RetentionBytes.IsKnown() {
+		lag := "unknown in time"
+		if s.RetentionMs.IsKnown() {
+			lag = fmt.Sprintf("%d ms, %s", s.LargestLagMs, s.Group)
+		}
+		fmt.Fprintf(w, "Safe for all that read on, at %g x the largest lag (%s): retention.ms=%s, retention.bytes=%s\n", s.Factor, lag, s.RetentionMs, s.RetentionBytes)
+	}
 	return nil
+}
+
+func (o Outcome) losses(w io.Writer) error {
+	if len(o.Losing) == 0 {
+		return nil
+	}
+	var rows [][]string
+	for _, l := range o.Losing {
+		who, when := l.Group, l.At.String()
+		if l.Status != "" {
+			who += " (" + strings.ReplaceAll(l.Status, "_", " ") + ")"
+		}
+		if l.Cause == advice.CauseCompaction.String() {
+			when = "compaction may remove unread records"
+		}
+		rows = append(rows, []string{
+			who, fmt.Sprint(l.Partition), fmt.Sprintf("%d to %d", l.From, l.To-1), fmt.Sprint(l.Records), byteCount(l.Bytes, l.BytesUnknown), l.UpTo.String(), when,
+		})
+	}
+	return table(w, []string{"LOSES", "PARTITION", "OFFSETS", "RECORDS AT MOST", "BYTES", "UP TO RECORD TIME", "WHEN (UTC)"}, rows)
+}
+
+// byteCount prints a sum of which parts may be unknown.
+func byteCount(n int64, incomplete bool) string {
+	switch {
+	case !incomplete:
+		return fmt.Sprint(n)
+	case n == 0:
+		return "unknown"
+	}
+	return fmt.Sprintf("at least %d", n)
 }
 
 // Table writes the plan for people.
@@ -129,16 +162,18 @@ func (p Plan) Table(w io.Writer) error {
 		fmt.Fprintf(w, "cannot tell: %s\n", u)
 	}
 	var rows [][]string
+	incomplete := len(p.Unsure) > 0 && len(p.Topics) == 0
 	for _, t := range p.Topics {
+		incomplete = incomplete || t.Incomplete
 		for _, n := range t.Partitions {
 			rows = append(rows, []string{
 				fmt.Sprintf("%s/%d", t.Topic, n.Partition), fmt.Sprintf("%.4g", n.Rate), n.Rule, n.Now.String(), fmt.Sprint(n.Least), fmt.Sprint(n.Mean),
 				fmt.Sprint(n.Most), fmt.Sprint(n.OnDisk), fmt.Sprint(n.Replicas),
 			})
 		}
-		rows = append(rows, []string{t.Topic, "", "", "", "", "", "", fmt.Sprint(t.OnDisk), "all"})
+		rows = append(rows, []string{t.Topic, "", "", "", "", "", "", byteCount(t.OnDisk, t.Incomplete), "all"})
 	}
-	rows = append(rows, []string{"all topics", "", "", "", "", "", "", fmt.Sprint(p.Cluster), "all"})
+	rows = append(rows, []string{"all topics", "", "", "", "", "", "", byteCount(p.Cluster, incomplete), "all"})
 	if err := table(w, []string{"LOG", "BYTES/S", "RULE", "NOW", "LEAST", "MEAN", "MOST", "ON DISK", "REPLICAS"}, rows); err != nil {
 		return err
 	}
@@ -146,7 +181,17 @@ func (p Plan) Table(w io.Writer) error {
 	for _, v := range p.Volumes {
 		rows = append(rows, []string{fmt.Sprint(v.Broker), v.Dir, v.Total.String(), v.Free.String(), v.Growth.String(), v.Full.String()})
 	}
-	return table(w, []string{"BROKER", "DIR", "TOTAL", "FREE", "STILL GROWS", "FULL"}, rows)
+	if err := table(w, []string{"BROKER", "DIR", "TOTAL", "FREE", "STILL GROWS", "FULL"}, rows); err != nil {
+		return err
+	}
+	switch days := p.WithinSeconds / 86400; {
+	case days == 0:
+	case p.Exit == ExitRisk:
+		fmt.Fprintf(w, "A volume fills up within %.6g days.\n", days)
+	case p.Exit == ExitSafe:
+		fmt.Fprintf(w, "No volume fills up within %.6g days.\n", days)
+	}
+	return nil
 }
 
 func label(i int) string {

@@ -18,6 +18,7 @@ type Outcome struct {
 	Partitions []Pass     `json:"partitions"`
 	Losing     []Loss     `json:"losing"`
 	Safe       []string   `json:"safe"`
+	Pending    []Loss     `json:"pending,omitempty"` // see advice.Outcome
 	Smallest   Smallest   `json:"smallest_safe"`
 	Unsure     []string   `json:"unsure"`
 	Disk       DiskReturn `json:"disk"`
@@ -25,27 +26,32 @@ type Outcome struct {
 
 // Pass is what the next pass does to one partition.
 type Pass struct {
-	Partition   int32    `json:"partition"`
-	At          When     `json:"next_pass"`
-	Latest      When     `json:"next_pass_latest"`
-	Start       int64    `json:"log_start_offset"`
-	After       int64    `json:"log_start_offset_after"`
-	Segments    int      `json:"segments"`
-	Bytes       int64    `json:"bytes"`
-	BytesAnyway int64    `json:"bytes_without_change"`
-	UpTo        When     `json:"up_to_record_time"`
-	Rules       []string `json:"rules"`
+	Partition    int32    `json:"partition"`
+	At           When     `json:"next_pass"`
+	Latest       When     `json:"next_pass_latest"`
+	Start        int64    `json:"log_start_offset"`
+	After        int64    `json:"log_start_offset_after"`
+	Segments     int      `json:"segments"`
+	Bytes        int64    `json:"bytes"`
+	BytesAnyway  int64    `json:"bytes_without_change"`
+	UpTo         When     `json:"up_to_record_time"`
+	Rules        []string `json:"rules"`
+	BytesUnknown bool     `json:"bytes_unknown,omitempty"` // the byte counts are 0 for lack of a size
 }
 
 // Loss is what one group loses on one partition: unread offsets from From to before To.
 type Loss struct {
-	Group     string `json:"consumergroup"`
-	Partition int32  `json:"partition"`
-	From      int64  `json:"from_offset"`
-	To        int64  `json:"to_offset"`
-	Records   int64  `json:"records_at_most"`
-	Bytes     int64  `json:"bytes"`
-	UpTo      When   `json:"up_to_record_time"`
+	Group        string `json:"consumergroup"`
+	Partition    int32  `json:"partition"`
+	From         int64  `json:"from_offset"`
+	To           int64  `json:"to_offset"`
+	Records      int64  `json:"records_at_most"`
+	Bytes        int64  `json:"bytes"`
+	UpTo         When   `json:"up_to_record_time"`
+	Status       string `json:"status,omitempty"` // of the pair, unless it is active or stopped
+	Cause        string `json:"cause"`            // next_check, later_check or compaction
+	At           When   `json:"at"`
+	BytesUnknown bool   `json:"bytes_unknown,omitempty"` // the byte counts are 0 for lack of a size
 }
 
 // Smallest is the least retention that keeps every known group whole, with the safety factor.
@@ -59,8 +65,9 @@ type Smallest struct {
 
 // DiskReturn is when and how much space comes back, on all replicas together.
 type DiskReturn struct {
-	Bytes int64 `json:"bytes_all_replicas"`
-	At    When  `json:"at"` // the last pass and file.delete.delay.ms; unknown where nothing goes
+	Bytes      int64 `json:"bytes_all_replicas"`
+	At         When  `json:"at"`                   // the last pass and file.delete.delay.ms; unknown where nothing goes
+	Incomplete bool  `json:"incomplete,omitempty"` // Bytes leaves out partitions of unknown size
 }
 
 // NewWhatIf writes outcomes, each made with the same safety factor.
@@ -96,10 +103,22 @@ func outcomeOf(o advice.Outcome, factor float64) Outcome {
 		out.Disk.add(p)
 	}
 	for _, l := range o.Losing {
-		out.Losing = append(out.Losing, Loss{
-			Group: l.Group, Partition: l.Key.Partition, From: int64(l.From), To: int64(l.To),
-			Records: int64(l.Records()), Bytes: int64(l.Bytes), UpTo: When{l.UpTo},
-		})
+		out.Losing = append(out.Losing, lossOf(l))
+	}
+	for _, l := range o.Pending {
+		out.Pending = append(out.Pending, lossOf(l))
+	}
+	return out
+}
+
+func lossOf(l advice.Loss) Loss {
+	out := Loss{
+		Group: l.Group, Partition: l.Key.Partition, From: int64(l.From), To: int64(l.To),
+		Records: int64(l.Records()), Bytes: int64(l.Bytes), UpTo: When{l.UpTo},
+		Cause: l.Cause.String(), At: When{l.At}, BytesUnknown: l.BytesUnknown,
+	}
+	if !l.Status.Expected() {
+		out.Status = l.Status.String()
 	}
 	return out
 }
@@ -108,6 +127,7 @@ func passOf(p advice.Pass) Pass {
 	out := Pass{
 		Partition: p.Key.Partition, At: at(p.At), Latest: at(p.Latest), Start: int64(p.Start), After: int64(p.After),
 		Segments: p.Segments, Bytes: int64(p.Bytes), BytesAnyway: int64(p.BytesAnyway), UpTo: When{p.UpTo}, Rules: []string{},
+		BytesUnknown: p.BytesUnknown,
 	}
 	for _, r := range p.Rules {
 		out.Rules = append(out.Rules, r.String())
@@ -120,6 +140,7 @@ func (d *DiskReturn) add(p advice.Pass) {
 		return
 	}
 	d.Bytes += int64(p.AllReplicas)
+	d.Incomplete = d.Incomplete || p.BytesUnknown
 	last, _ := d.At.Get()
 	d.At = When{model.Known(max(last, p.DiskBack))}
 }

@@ -178,8 +178,14 @@ func (c *Cluster) WhatIf(ctx context.Context, trials []Trial, factor float64) (a
 	return answers.NewWhatIf(out, factor), c.unreached()
 }
 
-// Plan answers what logs need. A topic of "" is all of them, a rate of 0 is what is seen.
-func (c *Cluster) Plan(_ context.Context, topic string, rate float64, settings []string) (answers.Plan, error) {
+// Plan is PlanWithin with the default horizon.
+func (c *Cluster) Plan(ctx context.Context, topic string, rate float64, settings []string) (answers.Plan, error) {
+	return c.PlanWithin(ctx, topic, rate, settings, advice.PlanHorizon.Duration())
+}
+
+// PlanWithin answers what logs need, and whether a volume fills up within a horizon.
+// A topic of "" is all of them, a rate of 0 is what is seen.
+func (c *Cluster) PlanWithin(_ context.Context, topic string, rate float64, settings []string, within time.Duration) (answers.Plan, error) {
 	changes, err := parse(settings)
 	if err != nil {
 		return answers.Plan{}, err
@@ -189,6 +195,7 @@ func (c *Cluster) Plan(_ context.Context, topic string, rate float64, settings [
 		given = model.Known(rate)
 	}
 	need := advice.Plan(c.snapshot, c.report, topic, given, changes, now())
+	need.Within = model.MillisOf(within)
 	return answers.NewPlan(need, topic != ""), c.unreached()
 }
 

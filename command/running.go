@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/answers"
 	"kafka-retention-exporter/collector/address"
 )
@@ -52,9 +53,15 @@ func (r Running) WhatIf(ctx context.Context, trials []Trial, factor float64) (an
 	return all, nil
 }
 
-// Plan answers what logs need. A topic of "" is all of them, a rate of 0 is what is seen.
-func (r Running) Plan(ctx context.Context, topic string, rate float64, settings []string) (out answers.Plan, err error) {
-	query := url.Values{"set": settings}
+// Plan is PlanWithin with the default horizon.
+func (r Running) Plan(ctx context.Context, topic string, rate float64, settings []string) (answers.Plan, error) {
+	return r.PlanWithin(ctx, topic, rate, settings, advice.PlanHorizon.Duration())
+}
+
+// PlanWithin answers what logs need, and whether a volume fills up within a horizon.
+// A topic of "" is all of them, a rate of 0 is what is seen.
+func (r Running) PlanWithin(ctx context.Context, topic string, rate float64, settings []string, within time.Duration) (out answers.Plan, err error) {
+	query := url.Values{"set": settings, "within": {within.String()}}
 	if topic != "" {
 		query.Set("topic", topic)
 	}

@@ -132,7 +132,15 @@ func (h *handler) plan(_ context.Context, v *view, query url.Values) (any, error
 		rate = model.Known(given)
 	}
 	topic := query.Get("topic")
-	return answers.NewPlan(advice.Plan(v.snapshot, v.reportNow(), topic, rate, changes, h.runtime.now()), topic != ""), nil
+	need := advice.Plan(v.snapshot, v.reportNow(), topic, rate, changes, h.runtime.now())
+	if text := query.Get("within"); text != "" {
+		within, err := time.ParseDuration(text)
+		if err != nil || within < time.Millisecond {
+			return nil, fmt.Errorf("read within: want a positive duration like 720h (got %q)", text)
+		}
+		need.Within = model.MillisOf(within)
+	}
+	return answers.NewPlan(need, topic != ""), nil
 }
 
 func changesOf(query url.Values) (changes []advice.Change, err error) {

@@ -29,6 +29,8 @@ type Log struct {
 	Arriving float64              // bytes per second that arrive at present, 0 if nothing was seen to
 	Gap      model.Millis         // from one record that arrives to the next
 	Readers  []Reader             // groups with a position here, by name
+	// ActiveSince is the first timestamp of the active segment; unknown while no records arrive.
+	ActiveSince model.Maybe[model.Instant]
 }
 
 // Reader is a group on a partition.
@@ -40,6 +42,7 @@ type Reader struct {
 	// Lag is how old the next unread record is, by the newest stamp up to it; unknown where
 	// nothing is unread or no stamp is known.
 	Lag model.Maybe[model.Millis]
+	Progress
 }
 
 // Logs are the partitions of a topic, in order, as believed now. Those whose edges or settings
@@ -70,7 +73,7 @@ func (p *partition) log(key model.PartitionKey, now model.Instant) (Log, bool) {
 	l := Log{
 		Key: key, Settings: set, Marks: model.Marks{Start: start, HighWatermark: end, End: end},
 		Check: p.check, NextPass: p.nextPass(now), ByteRate: p.byteRate(), Arriving: p.arriving(), Gap: p.between(),
-		Laid: p.laid(),
+		Laid: p.laid(), ActiveSince: p.activeSince(now),
 	}
 	if p.led {
 		l.Leader = model.Known(p.leader)
@@ -146,7 +149,9 @@ func (p *Predictor) readers(topic string, now model.Instant) map[model.Partition
 			offset = q.noRecordsBelow(q.slowest(offset, e.part))
 		}
 		if ok {
-			out[e.part.key] = append(out[e.part.key], e.part.reader(g.Name, offset, now))
+			r := e.part.reader(g.Name, offset, now)
+			r.Progress = p.progress(g, q, e.part, now)
+			out[e.part.key] = append(out[e.part.key], r)
 		}
 	}
 	return out

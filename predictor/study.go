@@ -22,6 +22,9 @@ func (p *Predictor) Study(topic string) []model.TimeQuestion {
 	return out
 }
 
+// studyTolerance is the resolution of timestamps for a retention that may be far shorter than the present one.
+const studyTolerance = model.Millis(10_000)
+
 func (p *partition) study(positions []model.Offset, polled model.Instant) (model.Instant, bool) {
 	set, ok := p.settings.Get()
 	end, known := p.end.Get()
@@ -35,6 +38,9 @@ func (p *partition) study(positions []model.Offset, polled model.Instant) (model
 		return t, true
 	}
 	for _, w := range p.wants(positions, end, set) {
+		if !set.Tiered {
+			w.tolerance = min(w.tolerance, max(studyTolerance, p.poll))
+		}
 		if t, ok := p.bisect(w, polled); ok {
 			return t, true
 		}

@@ -24,7 +24,8 @@ type quiet struct {
 	size       int
 	groups     map[string]int64 // committed offset on every partition
 	change     []string
-	losing     int // groups, as the author of the test expects
+	later      []string // groups that the next retention check spares, and that lose within a day
+	losing     int      // groups, as the author of the test expects
 }
 
 func quietTopics() []quiet {
@@ -33,11 +34,11 @@ func quietTopics() []quiet {
 	return []quiet{
 		{name: "by-time", configs: hourly, bursts: 6, each: 8, size: 100, groups: map[string]int64{"slow": 11, "fast": 48}, change: []string{"retention.ms=12600000"}, losing: 1},
 		{name: "by-size", configs: small, bursts: 6, each: 10, size: 400, groups: map[string]int64{"slow": 3, "fast": 60}, change: []string{"retention.bytes=12000"}, losing: 1},
-		{name: "by-both", configs: hourly, bursts: 6, each: 8, size: 300, groups: map[string]int64{"slow": 9, "middle": 20, "fast": 47}, change: []string{"retention.ms=16200000", "retention.bytes=6000"}, losing: 2},
-		{name: "many-groups", partitions: 2, configs: hourly, bursts: 6, each: 6, size: 100, groups: map[string]int64{"a": 0, "b": 7, "c": 13, "d": 30}, change: []string{"retention.ms=12600000"}, losing: 3},
-		{name: "one-safe-at-the-edge", configs: hourly, bursts: 6, each: 8, size: 100, groups: map[string]int64{"edge": 24, "before": 23}, change: []string{"retention.ms=12600000"}, losing: 1},
+		{name: "by-both", configs: hourly, bursts: 6, each: 8, size: 300, groups: map[string]int64{"slow": 9, "middle": 20, "fast": 47}, change: []string{"retention.ms=16200000", "retention.bytes=6000"}, losing: 2, later: []string{"fast"}},
+		{name: "many-groups", partitions: 2, configs: hourly, bursts: 6, each: 6, size: 100, groups: map[string]int64{"a": 0, "b": 7, "c": 13, "d": 30}, change: []string{"retention.ms=12600000"}, losing: 3, later: []string{"d"}},
+		{name: "one-safe-at-the-edge", configs: hourly, bursts: 6, each: 8, size: 100, groups: map[string]int64{"edge": 24, "before": 23}, later: []string{"edge"}, change: []string{"retention.ms=12600000"}, losing: 1},
 		{name: "all-of-it", configs: hourly, bursts: 4, each: 5, size: 100, groups: map[string]int64{"fast": 20, "last": 19}, change: []string{"retention.ms=600000"}, losing: 1},
-		{name: "nothing", configs: hourly, bursts: 4, each: 5, size: 100, groups: map[string]int64{"slow": 0}, change: []string{"retention.ms=86400000", "segment.bytes=1048576"}, losing: 0},
+		{name: "nothing", configs: hourly, bursts: 4, each: 5, size: 100, groups: map[string]int64{"slow": 0}, change: []string{"retention.ms=86400000", "segment.bytes=1048576"}, later: []string{"slow"}},
 	}
 }
 
@@ -141,8 +142,17 @@ func (q quiet) compare(t *testing.T, c *kafkatest.Cluster, said answers.Outcome,
 		}
 	}
 	claimed := map[string]string{}
+	var later []string
 	for _, l := range said.Losing {
+		if l.Cause == "later_check" {
+			later = append(later, strings.TrimPrefix(l.Group, q.name+"-"))
+			delete(safe, l.Group)
+			continue
+		}
 		claimed[fmt.Sprintf("%s/%d", l.Group, l.Partition)] = fmt.Sprintf("%d to %d, %d bytes", l.From, l.To, l.Bytes)
+	}
+	if later = slices.Compact(later); !slices.Equal(later, q.later) {
+		t.Errorf("groups %v lose later, want %v", later, q.later)
 	}
 	if !maps.Equal(claimed, lost) {
 		t.Errorf("said %v, lost %v", claimed, lost)
@@ -150,7 +160,7 @@ func (q quiet) compare(t *testing.T, c *kafkatest.Cluster, said answers.Outcome,
 	if want := slices.Sorted(maps.Keys(safe)); !slices.Equal(said.Safe, want) {
 		t.Errorf("said safe %v, whole are %v", said.Safe, want)
 	}
-	if groups := len(q.groups) - len(safe); groups != q.losing {
+	if groups := len(q.groups) - len(safe) - len(later); groups != q.losing {
 		t.Errorf("%d groups lost, the test means %d: %v", groups, q.losing, lost)
 	}
 }

@@ -1,0 +1,39 @@
+package advice_test
+
+import (
+	"cmp"
+	"strings"
+	"testing"
+
+	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/answers"
+	"kafka-retention-exporter/model"
+)
+
+// A compacted topic has no limit, and its volumes have 50 GiB free.
+func TestPlanFailsOnlyWithinItsHorizon(t *testing.T) {
+	for name, c := range map[string]struct {
+		rate   float64
+		within model.Millis
+		exit   int
+		text   string
+	}{
+		"full in 1700 years": {1, 0, 0, "No volume fills up within 90 days."},
+		"full in 62 days":    {10_000, 0, 1, "A volume fills up within 90 days."},
+		"a shorter horizon":  {10_000, 30 * day, 0, "No volume fills up within 30 days."},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := calm()
+			w.both(func(s *model.Settings) { s.Policy = model.PolicyCompact })
+			need := advice.Plan(w.snapshot(), w.report(), "", model.Known(c.rate), nil, noon)
+			need.Within = cmp.Or(c.within, need.Within)
+			plan := answers.NewPlan(need, false)
+			var text strings.Builder
+			plan.Table(&text)
+			cells := strings.Join(strings.Fields(text.String()), " ")
+			if plan.Exit != c.exit || !strings.Contains(cells, c.text) || !strings.Contains(cells, "t unknown all all topics unknown all") {
+				t.Errorf("exit %d, want %d:\n%s", plan.Exit, c.exit, &text)
+			}
+		})
+	}
+}

@@ -1,0 +1,170 @@
+package advice
+
+import (
+	"fmt"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+// WhatIfHorizon is how soon after a change a forecast loss makes a group unsafe. It is check's default.
+const WhatIfHorizon = model.Millis(24 * 3_600_000)
+
+// LossCause is what removes the records of a Loss.
+type LossCause int
+
+// The causes.
+const (
+	CauseNextCheck  LossCause = iota // the next retention check
+	CauseLaterCheck                  // a later one, once the segment is due
+	CauseCompaction                  // the log cleaner, if a later record has the same key
+)
+
+// String returns the value of the JSON field.
+func (c LossCause) String() string {
+	switch c {
+	case CauseLaterCheck:
+		return "later_check"
+	case CauseCompaction:
+		return "compaction"
+	}
+	return "next_check"
+}
+
+// changedLog is a log under the settings that are tried.
+type changedLog struct {
+	predictor.Log
+	tried model.Settings
+	next  Pass
+	now   model.Instant
+}
+
+// judge adds what a group loses on the log to the outcome, and reports whether it is safe there.
+func (l changedLog) judge(r predictor.Reader, out *Outcome) (safe bool) {
+	loss, loses := lossOf(r, l.Log, l.next)
+	unread := max(r.Position, l.Marks.Start) < l.Marks.End
+	if !loses && unread {
+		loss, loses = l.compactionLoss(r)
+	}
+	if !loses && unread && (!r.KeepsUp || l.exceedsLimit(r)) {
+		var due bool
+		loss, due = l.laterLoss(r)
+		at, _ := loss.At.Get()
+		loses = due && (l.exceedsLimit(r) || r.Rate.IsKnown() && at <= l.now.Add(WhatIfHorizon))
+		switch {
+		case due && !loses:
+			out.Pending = append(out.Pending, loss)
+		case !due && r.FallsBehind && l.tightened():
+			out.Unsure = append(out.Unsure, fmt.Sprintf("group %s: it falls behind on %s/%d and may lose records that are not written yet", r.Group, l.Key.Topic, l.Key.Partition))
+			return false
+		}
+	}
+	if loses {
+		out.Losing = append(out.Losing, loss)
+	}
+	return !loses
+}
+
+// compactionLoss returns the unread records that switching compaction on exposes. Keys are not visible
+// with Describe ACLs, so these are all of them, unless the group reads them before their segment rolls.
+func (l changedLog) compactionLoss(r predictor.Reader) (Loss, bool) {
+	active := len(l.Segments) - 1
+	if !l.tried.Policy.Compacts() || l.Settings.Policy.Compacts() || r.KeepsUp && r.Position >= l.Segments[active].Base {
+		return Loss{}, false
+	}
+	return l.lossThrough(r, active, CauseCompaction), true
+}
+
+// exceedsLimit reports whether the lag is above a tried limit already, so that only the rest of their
+// segment keeps the unread records.
+func (l changedLog) exceedsLimit(r predictor.Reader) bool {
+	age, timed := l.tried.TimeLimit()
+	size, sized := l.tried.SizeLimit()
+	lag, _ := r.Lag.Get()
+	return timed && lag > age || sized && model.TotalSize(l.Segments)-r.Before > size
+}
+
+// tightened reports whether a tried limit is new or lower than the present one.
+func (l changedLog) tightened() bool {
+	age, timed := l.tried.TimeLimit()
+	size, sized := l.tried.SizeLimit()
+	oldAge, wasTimed := l.Settings.TimeLimit()
+	oldSize, wasSized := l.Settings.SizeLimit()
+	return timed && (!wasTimed || age < oldAge) || sized && (!wasSized || size < oldSize)
+}
+
+// laterLoss finds the first segment that is due before the group has read it. An unknown
+// consumption rate counts as 0.
+func (l changedLog) laterLoss(r predictor.Reader) (Loss, bool) {
+	rate, _ := r.Rate.Get()
+	due, behind := l.NextPass, model.TotalSize(l.Segments)
+	for i, segment := range l.Segments {
+		behind -= segment.Size
+		if due = max(due, l.due(i, behind)); due == model.Forever {
+			break
+		}
+		reached := float64(max(r.Position, l.Marks.Start)) + rate*float64(due.Sub(l.now))/1000
+		if reached >= float64(model.Upper(l.Segments, i, l.Marks.End)) {
+			continue
+		}
+		loss := l.lossThrough(r, i, CauseLaterCheck)
+		unread := loss.Records()
+		loss.From, loss.At = model.Offset(reached), model.Known(due)
+		loss.Bytes = model.Bytes(float64(loss.Bytes) * float64(loss.Records()) / float64(unread))
+		return loss, true
+	}
+	return Loss{}, false
+}
+
+// lossThrough returns the unread records up to the end of segment i.
+func (l changedLog) lossThrough(r predictor.Reader, i int, cause LossCause) Loss {
+	gone := l.Segments[:i+1]
+	return Loss{
+		Group: r.Group, Status: r.Status, Key: l.Key, From: max(r.Position, l.Marks.Start), To: model.Upper(l.Segments, i, l.Marks.End),
+		Bytes: max(0, model.TotalSize(gone)-r.Before), BytesUnknown: !l.Sized, UpTo: newestOf(gone), Cause: cause,
+	}
+}
+
+// due estimates when segment i, with so many bytes behind it, breaches a tried limit.
+func (l changedLog) due(i int, behind model.Bytes) model.Instant {
+	segment, closes, due := l.Segments[i], l.now, model.Forever
+	if i == len(l.Segments)-1 {
+		open := l.untilRoll()
+		segment.Largest, closes = segment.Largest.Add(open), l.now.Add(open)
+	}
+	if age, timed := l.tried.TimeLimit(); timed && segment.Stamped {
+		due = segment.Largest.Add(age).Add(1)
+	}
+	limit, sized := l.tried.SizeLimit()
+	switch rate := l.byteRate(); {
+	case !sized || !l.Sized:
+	case behind >= limit:
+		due = l.now
+	case rate > 0:
+		due = min(due, after(closes, float64(limit-behind)/rate))
+	}
+	return due
+}
+
+// untilRoll is how long the active segment still receives records; 0 for an idle log.
+func (l changedLog) untilRoll() model.Millis {
+	first, live := l.ActiveSince.Get()
+	if !live {
+		return 0
+	}
+	active := l.Segments[len(l.Segments)-1]
+	open := l.tried.RollAfter() - max(0, active.Largest.Sub(first))
+	if rate := l.byteRate(); rate > 0 {
+		open = min(open, after(l.now, float64(l.tried.SegmentBytes-active.Size)/rate).Sub(l.now))
+	}
+	return max(0, open)
+}
+
+// byteRate is the expected bytes per second: the present rate, or else the log's mean.
+func (l changedLog) byteRate() float64 {
+	if l.Arriving > 0 {
+		return l.Arriving
+	}
+	mean, _ := l.ByteRate.Get()
+	return mean
+}

@@ -1,0 +1,45 @@
+package advice
+
+import (
+	"fmt"
+
+	"kafka-retention-exporter/model"
+)
+
+// nearEpoch finds timestamps that are 0 or in seconds, which the broker takes for January 1970. No
+// finite retention.ms is a sensible cure.
+func nearEpoch(t *topic, w world) (Finding, bool) {
+	for _, p := range t.partitions {
+		oldest, _ := p.Oldest.Get()
+		fault, faulty := model.TimestampFaultOf(oldest.Stamp, w.now)
+		if _, timed := p.settings.TimeLimit(); !p.known || !timed || !oldest.Found || !faulty || oldest.Stamp > w.now {
+			continue
+		}
+		return Finding{
+			Kind:        OldStamps,
+			Evidence:    faultEvidence(p, oldest, fault),
+			Consequence: "The broker dates such records to 1970. A segment that holds no others is deleted at the next retention check, read or not.",
+			Cure: []string{
+				useAppendTime(t.name) + " # for new records; or correct the producer's timestamps",
+				setTopic(t.name, "retention.ms=-1") + fmt.Sprintf(" # keeps what is there; set it back to %d once that is read", p.settings.RetentionMs),
+			},
+		}, true
+	}
+	return Finding{}, false
+}
+
+// useAppendTime returns the command that makes brokers replace the producers' timestamps on a topic.
+func useAppendTime(topic string) string {
+	return setTopic(topic, "message.timestamp.type=LogAppendTime")
+}
+
+func faultEvidence(p partition, r model.Stamped, fault model.TimestampFault) string {
+	return fmt.Sprintf("partition %d: the record at offset %d has the timestamp %d: the producer's timestamps are %s", p.Key.Partition, r.Offset, int64(r.Stamp), fault)
+}
+
+// allNearEpoch reports whether even the newest timestamp is 0 or in seconds.
+func (p *partition) allNearEpoch(now model.Instant) bool {
+	newest, known := p.Newest.Get()
+	_, faulty := model.TimestampFaultOf(newest, now)
+	return known && faulty && newest < now
+}

@@ -1,0 +1,38 @@
+package advice_test
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+
+	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/model"
+)
+
+func TestFaultyTimestampsAreNamedAsTheCause(t *testing.T) {
+	absurd := regexp.MustCompile(`retention.ms=\d{11}|e\+\d`)
+	for want, timestamp := range map[string]model.Instant{
+		"are 0": 0, "in seconds": noon / 1000, "in microseconds": noon * 1000, "in nanoseconds": noon * 1_000_000,
+	} {
+		t.Run(want, func(t *testing.T) {
+			c, record := calm(), model.Stamped{Offset: 100, Stamp: timestamp, Found: true}
+			c.part.Oldest, c.outlook.Newest, c.pairs[0].NextStamp = model.ReadAt(record, noon), model.Known(timestamp), model.Known(timestamp)
+			if timestamp > noon {
+				c.outlook.Blocker = model.Known(record)
+			}
+			found := c.findings(nil)
+			if len(found) != 1 || !strings.Contains(found[0].Evidence, want) || absurd.MatchString(fmt.Sprint(found)) {
+				t.Errorf("%+v", found)
+			}
+		})
+	}
+}
+
+func TestMoreTimeDoesNotCoverDecades(t *testing.T) {
+	used := float64(noon-noon/1000) / float64(day)
+	room, _ := advice.MoreTime("t", model.Known(day), model.Known(gib), model.Known(used), advice.Keeps{})
+	if !strings.Contains(room.Command, "retention.ms=-1,retention.bytes=2147483648") {
+		t.Error(room.Command)
+	}
+}

@@ -1,0 +1,34 @@
+package predictor_test
+
+import (
+	"testing"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+func TestLogsDescribeHowEachGroupProgresses(t *testing.T) {
+	for _, retention := range []model.Millis{day, -1} {
+		s := newScene(t, settings(retention, -1, day))
+		s.reads("stopped", 5).state = "Empty"
+		slow, live := s.reads("slow", 0), s.reads("live", 0)
+		s.during(hour, 2*hour, func(now model.Millis) {
+			s.end = model.Offset(now / second)
+			slow.position, live.position = s.end/2, s.end-3
+		})
+		want := map[string]predictor.Progress{
+			"stopped": {Status: predictor.StatusStopped, Rate: model.Known(0.0)},
+			"slow":    {Rate: model.Known(0.5), FallsBehind: true},
+			"live":    {KeepsUp: true},
+		}
+		l := s.pred.Logs("t", s.now)[0]
+		if l.ActiveSince != model.Known(epoch) || len(l.Readers) != len(want) {
+			t.Errorf("retention %d: %+v", retention, l)
+		}
+		for _, r := range l.Readers {
+			if r.Progress != want[r.Group] {
+				t.Errorf("retention %d, %s: %+v, want %+v", retention, r.Group, r.Progress, want[r.Group])
+			}
+		}
+	}
+}
