@@ -1,0 +1,53 @@
+// Package clients tests the exporter end to end: a real broker, the exporter binary, a real Prometheus
+// with the shipped rules, and real consumers. These are the Java consumer (classic and KIP-848), Kafka
+// Streams with exactly-once processing, librdkafka (through confluent-kafka) and franz-go.
+//
+//	KRE_BROKER=1 go test -v ./test/clients                                                # about a minute
+//	KRE_BROKER=1 KRE_FULL=1 go test -v -timeout 30m -run TestDefaultFlags ./test/clients  # about 15 minutes
+//
+// It needs a JDK, Maven, Prometheus, and Python 3.10 or newer with venv. It downloads the clients into
+// the broker cache of package test/kafka.
+//
+// # What is compared
+//
+// Each record carries a sequence number, and each client reports the gaps in the numbers it received.
+// One gap is one reset; its length is what the client missed. Committed offsets are no part of this
+// truth: a client can go on reading and committing deleted offsets from its fetch buffer. A running
+// franz-go consumer resumes at the log start under either reset policy.
+//
+// A reset counts as reported if the group's lost_records_total rose between the deletion of the first
+// missed record and two poll intervals after the client saw the gap. One rise accounts for one reset.
+// The missed records are compared with lost_records_total plus skipped_records_total. Before the
+// comparison deletions are stopped, and every client reads and commits past the log start.
+//
+// A control is a group that misses nothing. It must not be counted or paged by RecordsLost. Controls
+// catch up shortly before a deletion, are reset by an operator before it, purge their own repartition
+// topic, or keep up all the time. Those that never lag must get no page of any kind.
+//
+// # The two tests
+//
+// TestDefaultFlags runs in real time. Topics receive 200 records/s, keep 150 s of them by time or by
+// size and roll a segment every 71 s. The broker checks retention every 37 s. Slow consumers read 40
+// records/s. Most commit every 5 s and buffer 64 KiB; others commit once a minute or buffer 1 MiB. The
+// test also covers idle transactional topics, retired groups, a dead consumer in a live group,
+// DeleteRecords and an exporter restart. The shipped warnings wait longer than these topics keep
+// records, so a second Prometheus evaluates the same rules with shorter durations.
+//
+// TestEveryClient has one deletion per topic, of backdated records, with a short poll interval and the
+// shortened rules. Each step waits for a condition, and it sets no time limit for a report.
+//
+// # Debugging
+//
+// KRE_CLIENTS_FLAGS adds exporter flags, separated by spaces. KRE_CLIENTS_ARTIFACTS names a directory in
+// which each run keeps a subdirectory with these files:
+//
+//	gaps.json             the clients' gaps
+//	offsets.jsonl         log start, end and committed offsets, twice a second
+//	java.log, python.log  output of the client programs
+//	NAME.log              log of the exporter NAME
+//	NAME-losses.json      its /api/v1/losses at the end
+//	NAME-metrics.txt      its /metrics at the end
+//	NAME-counters.json    each change of its loss counters
+//	NAME-score.txt        the table of groups, and the resets that were not reported in time
+//	NAME-alerts-*.json    the alerts that fired, by scale of the rules
+package clients

@@ -1,0 +1,115 @@
+package clients
+
+import (
+	"context"
+	"encoding/binary"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+// franzHost runs franz-go consumers in the test's process.
+type franzHost struct {
+	t       *testing.T
+	broker  string
+	running sync.WaitGroup
+
+	mu      sync.Mutex
+	members map[string]*franzMember
+	seen    []gap
+}
+
+type franzMember struct {
+	rate atomic.Int64
+	stop context.CancelFunc
+}
+
+func startFranzHost(t *testing.T, broker string) *franzHost {
+	h := &franzHost{t: t, broker: broker, members: map[string]*franzMember{}}
+	t.Cleanup(h.running.Wait)
+	return h
+}
+
+func (h *franzHost) start(c consumer) {
+	ctx, cancel := context.WithCancel(h.t.Context())
+	m := &franzMember{stop: cancel}
+	m.rate.Store(int64(c.rate))
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.members[c.group] = m
+	h.running.Go(func() {
+		if err := h.consume(ctx, c, &m.rate); ctx.Err() == nil {
+			h.t.Errorf("%s: %v", c.group, err)
+		}
+	})
+}
+
+func (h *franzHost) options(c consumer) []kgo.Opt {
+	reset, commit := kgo.NewOffset().AtStart(), kgo.AutoCommitInterval(c.commitEvery)
+	if c.reset == latest {
+		reset = kgo.NewOffset().AtEnd()
+	}
+	if c.commitEvery == manualCommit {
+		commit = kgo.DisableAutoCommit()
+	}
+	return []kgo.Opt{
+		kgo.SeedBrokers(h.broker), kgo.ConsumerGroup(c.group), kgo.ConsumeTopics(c.topic), kgo.ConsumeResetOffset(reset),
+		kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.FetchMaxPartitionBytes(int32(c.buffer)), commit,
+	}
+}
+
+// consume reads until the context ends or the client fails.
+func (h *franzHost) consume(ctx context.Context, c consumer, rate *atomic.Int64) error {
+	cl, err := kgo.NewClient(h.options(c)...)
+	if err != nil {
+		return err
+	}
+	defer cl.Close()
+	for next := c.first; ctx.Err() == nil; {
+		fetches := cl.PollRecords(ctx, 10)
+		if err := fetches.Err(); err != nil {
+			return err
+		}
+		records := fetches.Records()
+		for _, r := range records {
+			sequence := int64(binary.BigEndian.Uint64(r.Value))
+			if sequence > next {
+				h.mu.Lock()
+				h.seen = append(h.seen, gap{Group: c.group, From: next, To: sequence, At: time.Now()})
+				h.mu.Unlock()
+			}
+			next = max(next, sequence+1)
+		}
+		if limit := rate.Load(); limit != unlimited {
+			time.Sleep(time.Duration(len(records)) * time.Second / time.Duration(limit))
+		}
+		if c.commitEvery == manualCommit {
+			if err := cl.CommitRecords(ctx, records...); err != nil {
+				return err
+			}
+		}
+	}
+	return ctx.Err()
+}
+
+func (h *franzHost) setRate(group string, rate int) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.members[group].rate.Store(int64(rate))
+}
+
+func (h *franzHost) stop(group string) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.members[group].stop()
+}
+
+func (h *franzHost) gaps() []gap {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return slices.Clone(h.seen)
+}

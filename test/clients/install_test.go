@@ -1,0 +1,53 @@
+package clients
+
+import (
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+
+	kafkatest "kafka-retention-exporter/test/kafka"
+)
+
+// javaCommand returns the command that runs the Java clients. The first use downloads Kafka Streams.
+func javaCommand(t *testing.T) *exec.Cmd {
+	classPath := kafkatest.ClassPath(t, "org.apache.kafka:kafka-streams:"+kafkatest.DefaultVersion+":jar")
+	return exec.Command("java", "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Dlog4j2.level=WARN",
+		"-Djava.io.tmpdir="+t.TempDir(), "-cp", classPath, "testdata/Consumers.java")
+}
+
+// pythonCommand returns the command that runs the librdkafka clients. The first use creates a virtual
+// environment, as does a change of the requirements or of the interpreter.
+func pythonCommand(t *testing.T) *exec.Cmd {
+	const requirements = "testdata/requirements.txt"
+	pinned, err := os.ReadFile(requirements)
+	must(t, err)
+	interpreter := runPython(t, "python3", "-c", "import sys; print(sys.executable, sys.version)")
+	cache := kafkatest.CacheDir(t)
+	venv := filepath.Join(cache, fmt.Sprintf("venv-%.6x", sha256.Sum256(append(pinned, interpreter...))))
+	if _, err := os.Stat(venv); err != nil {
+		must(t, os.MkdirAll(cache, 0o755))
+		partial, err := os.MkdirTemp(cache, "venv-partial-")
+		must(t, err)
+		defer os.RemoveAll(partial)
+		runPython(t, "python3", "-m", "venv", partial)
+		runPython(t, filepath.Join(partial, "bin", "python"), "-m", "pip", "install", "--only-binary=:all:", "-r", requirements)
+		if err := os.Rename(partial, venv); !errors.Is(err, fs.ErrExist) { // a concurrent run may have been first
+			must(t, err)
+		}
+	}
+	return exec.Command(filepath.Join(venv, "bin", "python"), "testdata/consumers.py")
+}
+
+func runPython(t *testing.T, python string, args ...string) []byte {
+	t.Helper()
+	out, err := exec.CommandContext(t.Context(), python, args...).CombinedOutput()
+	if err != nil {
+		t.Fatalf("install confluent-kafka (needs the Debian package python3-venv): %s %v: %v\n%s", python, args, err, out)
+	}
+	return out
+}
