@@ -15,9 +15,11 @@ type client struct {
 	commitEvery model.Millis
 	buffer      model.Offset
 	latest      bool
+	background  bool // like librdkafka, it looks up the new offset while its buffer is still being read
 
 	position float64
 	fetched  model.Offset
+	resetTo  model.Offset
 	gaps     []clientGap
 }
 
@@ -27,11 +29,13 @@ type clientGap struct {
 }
 
 func (c *client) move(now model.Instant, committed, start, end model.Offset) model.Offset {
-	if c.fetched < start && c.position >= float64(c.fetched) && c.perSecond > 0 {
-		to := start
+	if c.fetched < start && (!c.background || c.resetTo < start) {
+		c.resetTo = start
 		if c.latest {
-			to = end
+			c.resetTo = end
 		}
+	}
+	if to := c.resetTo; c.fetched < start && c.position >= float64(c.fetched) && c.perSecond > 0 {
 		c.gaps = append(c.gaps, clientGap{now, c.fetched, to})
 		c.position, c.fetched = float64(to), to
 	}
@@ -154,6 +158,7 @@ func TestSelfResetsAreCountedWithinTwoPolls(t *testing.T) {
 		"commit after 500":        {perSecond: 40, commitEvery: 12500, buffer: 1000},
 		"commit once a minute":    {perSecond: 40, commitEvery: 59 * second},
 		"large buffer":            {perSecond: 40, commitEvery: 5 * second, buffer: 6000},
+		"background reset":        {perSecond: 40, commitEvery: 5 * second, buffer: 4000, background: true},
 		"nearly as fast":          {perSecond: 150, commitEvery: 5 * second},
 		"auto-commit, no samples": {perSecond: 40, commitEvery: 5 * second},
 	} {

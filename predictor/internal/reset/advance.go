@@ -27,11 +27,13 @@ type advance struct {
 	rate       rate
 	from       model.Offset
 	since      model.Instant // the group may have been reading from this time on
-	before     Reading       // the last reading that is certainly older than a reset
+	before     Reading       // the last reading before the group can have reached the gap
 	after      Reading       // the first reading with the new committed offset
 	resolution model.Millis  // time between two readings
 	reading    bool          // the group was committing regularly
 	observed   bool          // from was seen below the log start
+
+	endBeforeDeletion model.Offset
 }
 
 // exceeds reports whether the group cannot have read so many offsets since its previous commit.
@@ -53,8 +55,11 @@ func (a *advance) produceRate() float64 {
 }
 
 func (a *advance) landing() landing {
-	// A group that resumes may have reset before the previous reading without committing yet.
-	endAtReset := a.before.End - model.Offset(a.produceRate()*float64(a.before.At.Sub(a.earliestReset())))
+	// librdkafka resets at its next fetch, long before the application has emptied its queue and commits.
+	endAtReset := a.endBeforeDeletion
+	if !a.reading { // it may have resumed before the previous reading without committing yet
+		endAtReset = a.before.End - model.Offset(a.produceRate()*float64(a.before.At.Sub(a.since)))
+	}
 	switch {
 	case !a.exceeds(a.after.Committed-a.after.Start, inferredJumpFactor):
 		return earliest

@@ -30,6 +30,8 @@ type Tracker struct {
 	// While last.below(): since when, and the first log start seen above last.Committed.
 	belowSince model.Instant
 	passedBy   model.Offset
+	// endBeforeDeletion is the log end when the group was last seen at or above the log start.
+	endBeforeDeletion model.Offset
 	// unconfirmed is a jump that waits for the log start or for the group's next commits.
 	unconfirmed *advance
 	jumpedAt    model.Instant
@@ -37,7 +39,10 @@ type Tracker struct {
 
 // New starts from the previous reading, whose committed offset was first seen at advancedAt.
 func New(poll model.Millis, last Reading, advancedAt model.Instant) Tracker {
-	return Tracker{poll: poll, last: last, advancedAt: advancedAt, beforeReset: last, belowSince: last.At, passedBy: last.Start}
+	return Tracker{
+		poll: poll, last: last, advancedAt: advancedAt, beforeReset: last,
+		belowSince: last.At, passedBy: last.Start, endBeforeDeletion: last.End,
+	}
 }
 
 // AddStep adds an advance from before New, oldest first.
@@ -74,7 +79,7 @@ func (t *Tracker) Observe(r Reading) (gaps []Gap) {
 func (t *Tracker) advance(r Reading) *advance {
 	a := advance{
 		rate: t.rate, from: t.last.Committed, since: t.advancedAt, before: t.beforeReset, after: r,
-		resolution: t.poll, reading: t.isReading(), observed: t.last.below(),
+		resolution: t.poll, reading: t.isReading(), observed: t.last.below(), endBeforeDeletion: t.endBeforeDeletion,
 	}
 	if t.isSampled(r.At) {
 		a.resolution = min(t.poll, max(r.At.Sub(t.last.At), model.SampleInterval(t.poll)))
@@ -151,7 +156,7 @@ func (t *Tracker) remember(r Reading, jumped bool) {
 		t.passedBy = r.Start
 	}
 	if !r.below() && !r.OldStart {
-		t.beforeReset = r
+		t.beforeReset, t.endBeforeDeletion = r, r.End
 	}
 	t.last = r
 }
