@@ -14,6 +14,10 @@ import (
 // written down at once: no request tells it again.
 const keepEvery = model.Millis(300_000)
 
+// keepEveryNearLoss applies while a deletion is about to pass a group: inferring a reset after a
+// crash needs the group's recent rate. It is every second poll by default.
+const keepEveryNearLoss = model.Millis(45_000)
+
 // keeper writes down what the predictor learned, and gives it back after a restart. Nothing about
 // a file stops the exporter: what cannot be read or written is said once, and done without.
 type keeper struct {
@@ -95,7 +99,11 @@ func (k *keeper) keep(p Predictor, report *predictor.Report) {
 		return
 	}
 	lost := lossesOf(report)
-	due := lost != k.losses || k.kept == 0 || report.At.Sub(k.kept) >= keepEvery || k.writer.failing()
+	every := keepEvery
+	if len(report.Sample) > 0 {
+		every = keepEveryNearLoss
+	}
+	due := lost != k.losses || k.kept == 0 || report.At.Sub(k.kept) >= every || k.writer.failing()
 	if due && k.writer.start(p) {
 		k.kept, k.losses = report.At, lost
 	}

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -178,6 +179,28 @@ func TestAResetAfterDeleteRecordsIsInferred(t *testing.T) {
 		s.consume(time.Minute, 4)
 		if l := s.onlyLoss(); l.Evidence != "inferred" || l.Deleted.To != 5000 {
 			t.Errorf("the loss is %+v, want one inferred up to offset 5000", l)
+		}
+	})
+}
+
+func TestAResetWhileTheExporterHasCrashedIsInferred(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newResetStage(t, "150000", 37*time.Second)
+		defer s.cluster.Close()
+		stop := s.startExporter()
+		defer stop()
+		s.consume(215*time.Second, 4)
+		beforeShutdown, err := os.ReadFile(s.file)
+		s.must(err)
+		stop()
+		s.must(os.WriteFile(s.file, beforeShutdown, 0o600))
+		for s.missed == 0 {
+			s.consume(5*time.Second, 4)
+		}
+		defer s.startExporter()()
+		s.consume(time.Minute, 4)
+		if l := s.onlyLoss(); l.Evidence != "inferred" {
+			t.Errorf("the loss is %+v, want it inferred", l)
 		}
 	})
 }
