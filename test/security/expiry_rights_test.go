@@ -35,8 +35,14 @@ func TestOffsetsTopicWithoutTheRight(t *testing.T) {
 	if lacking := without(want, page); len(lacking) > 0 {
 		t.Errorf("not there although only the offsets topic is refused: %v", lacking)
 	}
-	if page.Has(expiry) || page[`poll_failures_total{stage="offsets"}`] < 5 || plain.Scrape()[`poll_failures_total{stage="offsets"}`] != 0 {
+	if page.Has(expiry) || page[`poll_failures_total{stage="offsets"}`] < 5 {
 		t.Errorf("expiry known: %v; %g polls failed", page.Has(expiry), page[`poll_failures_total{stage="offsets"}`])
+	}
+	// A slow response about share groups counts at the same stage, and has nothing to do with ACLs.
+	failures := plain.Scrape()[`poll_failures_total{stage="offsets"}`]
+	plain.AwaitPolls(t, 1) // by then they are logged
+	if failures != 0 && (len(warned(plain)) > 0 || !strings.Contains(plain.Log(), lateShares)) {
+		t.Errorf("%g polls failed without --offsets.topic:\n%s", failures, plain.Log())
 	}
 	if got := warned(told); !slices.Equal(got, []string{"TOPIC_AUTHORIZATION_FAILED"}) || strings.Count(told.Log(), missingRight+`"Read on `+model.OffsetsTopic) != 1 {
 		t.Errorf("the log warns of %v:\n%s", got, told.Log())

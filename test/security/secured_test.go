@@ -151,6 +151,10 @@ func (s *secured) grant(t testing.TB, principal string, rights ...right) {
 		for _, one := range created {
 			s.Must(one.Err)
 		}
+		// The controller responds before the broker's authorizer has the ACL.
+		for len(s.describe(r.builder(t, principal))) == 0 {
+			time.Sleep(20 * time.Millisecond)
+		}
 	}
 }
 
@@ -167,9 +171,14 @@ func (s *secured) revoke(t testing.TB, principal string, r right) {
 }
 
 // rights lists what a principal may do.
-func (s *secured) rights(t testing.TB, principal string) (all []right) {
+func (s *secured) rights(t testing.TB, principal string) []right {
 	t.Helper()
-	described, err := s.Admin().DescribeACLs(s.ctx, kadm.NewACLs().AnyResource().Allow(principal).AllowHosts().Operations(kadm.OpAny).ResourcePatternType(kadm.ACLPatternAny))
+	return s.describe(kadm.NewACLs().AnyResource().Allow(principal).AllowHosts().Operations(kadm.OpAny).ResourcePatternType(kadm.ACLPatternAny))
+}
+
+// describe lists the ACLs on the broker that match a filter.
+func (s *secured) describe(filter *kadm.ACLBuilder) (all []right) {
+	described, err := s.Admin().DescribeACLs(s.ctx, filter)
 	s.Must(err)
 	for _, one := range described {
 		s.Must(one.Err)
