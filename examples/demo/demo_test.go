@@ -19,7 +19,7 @@ import (
 	"kafka-retention-exporter/test/tier"
 )
 
-// The demo runs against the clock, so it wants the machine for itself: KRE_ALONE.
+// The demo runs against the clock, so it wants the machine for itself.
 
 // demo is the program under test, built and started as a user would have it.
 type demo struct {

@@ -19,7 +19,7 @@ import (
 	"kafka-retention-exporter/test/tier"
 )
 
-// The world runs against the clock, so these tests want the machine for themselves: KRE_ALONE.
+// The world runs against the clock, so these tests want the machine for themselves.
 
 // promise is the time in which the stack has to have told somebody.
 const promise = 3 * time.Minute

@@ -10,12 +10,14 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/test/tier"
 )
 
 const root = "../.."
 
 // TestReadmeCommands does what README says to do, and holds every command in it to what is there.
 func TestReadmeCommands(t *testing.T) {
+	tier.Run(t)
 	binary := filepath.Join(t.TempDir(), "kafka-retention-exporter")
 	built := false
 	for _, command := range Commands(Readme(t)) {
@@ -39,7 +41,7 @@ func TestReadmeCommands(t *testing.T) {
 		case program == "kafka-retention-exporter" && built: // one of its commands, which are tested where they are
 			run(t, strings.Replace(command, program, binary, 1)+" --help")
 		case program == "kafka-acls.sh", strings.HasPrefix(program, "KAFKA_SASL_PASSWORD="): // run in TestSecuredBroker
-		case program == "curl", command == "go test ./...":
+		case program == "curl", command == "go test -short ./...":
 		default:
 			t.Errorf("README shows a command that no test knows: %s", command)
 		}
