@@ -104,7 +104,7 @@ func (j *judge) bind() (Reason, bool) {
 		return Unreadable, false
 	}
 	j.start, j.end = start, end
-	if j.pair.stuck.IsKnown() {
+	if j.pair.recreated {
 		return Recreated, false
 	}
 	if j.pair.beyond >= 2 {

@@ -144,7 +144,7 @@ func (p *Predictor) readers(topic string, now model.Instant) map[model.Partition
 		}
 		offset, _ := e.part.start.Get()
 		ok := statusOf(g, q) == StatusNeverCommitted && commitsOffsets(g)
-		if q != nil && !q.absent && !q.stuck.IsKnown() {
+		if q != nil && !q.absent && !q.recreated {
 			offset, ok = q.position.Get()
 			offset = q.noRecordsBelow(q.slowest(offset, e.part))
 		}

@@ -8,12 +8,12 @@ type pair struct {
 	seen   bool
 	absent bool  // it had a position, and the coordinator now says there is none
 	beyond uint8 // consecutive polls with the committed offset above the log end, at most 2
-	// stuck is set while the offset is the one committed before the topic was created again.
-	stuck    model.Maybe[struct{}]
-	activity Activity
-	position model.Read[model.Offset]
-	loss     lossCount
-	pace     pace
+	// recreated is set while the offset is the one committed before the topic was created again.
+	recreated bool
+	activity  Activity
+	position  model.Read[model.Offset]
+	loss      lossCount
+	pace      pace
 	// commit is the last one seen, and committedAfter an instant after which it was made, 0 if unknown.
 	commit         keptCommit
 	committedAfter model.Instant
@@ -31,7 +31,7 @@ func (q *pair) observe(s *model.Snapshot, part *partition, g *model.Group, r mod
 	}
 	at, _ := r.At()
 	if old, _ := q.position.Get(); old != commit.Offset {
-		q.stuck = model.Maybe[struct{}]{}
+		q.recreated = false
 	}
 	q.noteCommit(commit, before)
 	q.absent, q.seen = false, true
@@ -90,7 +90,7 @@ func (q *pair) follow(part *partition, now model.Instant) (lost OffsetRange) {
 	old := part.replaced
 	if position, ok := q.position.Get(); ok && old != nil && old.id == q.topic {
 		if q.sharing == nil && !q.absent {
-			q.stuck = model.Known(struct{}{})
+			q.recreated = true
 		} else if n, counted := q.commit.all().Unfinished.Get(); counted {
 			position = max(position, old.end-n)
 		}
@@ -193,5 +193,5 @@ func (q *pair) idleBeforeStart(part *partition) model.Millis {
 // missing takes in that the coordinator answered and has no position for the pair: the next one is of the log that
 // is there now, whatever its offset.
 func (q *pair) missing() {
-	q.absent, q.stuck = q.seen, model.Maybe[struct{}]{}
+	q.absent, q.recreated = q.seen, false
 }

@@ -57,7 +57,7 @@ func (q *pair) observeRemainder(g *model.Group, part *partition, offset model.Of
 	if moved || e && q.remainder != nil && end < q.remainder.End {
 		q.remainder = nil
 	}
-	if !s || !e || offset >= end || q.sharing != nil || q.stuck.IsKnown() {
+	if !s || !e || offset >= end || q.sharing != nil || q.recreated {
 		return
 	}
 	assigned := g.HasMembers() && g.Assigned[part.key]

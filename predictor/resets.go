@@ -27,7 +27,7 @@ func (q *pair) detectReset(s *model.Snapshot, part *partition, g *model.Group, c
 	start, hasStart := part.start.Get()
 	end, hasEnd := part.end.Get()
 	q.reset.jumped = false
-	if g.Kind == model.KindShare || q.absent || q.stuck.IsKnown() || !q.loss.started {
+	if g.Kind == model.KindShare || q.absent || q.recreated || !q.loss.started {
 		q.reset.tracker = nil
 		return nil
 	}
