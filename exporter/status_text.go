@@ -172,6 +172,9 @@ func safeWhy(f predictor.Forecast, now model.Instant) string {
 	case told && lag == 0:
 		return "It has read everything." + runway(f, now)
 	}
+	if f.Assess(now).SizeUnknown {
+		return "It catches up before retention.ms does. " + reasonText(predictor.SizeUnreadable)
+	}
 	return "It catches up before retention does." + runway(f, now)
 }
 

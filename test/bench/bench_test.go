@@ -43,7 +43,7 @@ func TestPollOfASmallCluster(t *testing.T) {
 		is   float64
 		most float64
 	}{
-		{"requests of a poll", all.Trials[one.name()].Requests, 3},
+		{"requests of a poll", all.Trials[one.name()].Requests, 4}, // groups, offsets, ends, settings of topics with lag
 		{"allocations of a poll", all.Trials[one.name()].Allocations, 8000},
 		{"allocated MB of a poll", all.Trials[one.name()].AllocatedMB, 3},
 		{"MB of a page", all.Trials[one.name()].BodyMB, 0.3},

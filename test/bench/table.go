@@ -21,6 +21,8 @@ Requests, wall times and allocations are medians of single polls, in parentheses
 cores for broker and exporter together. Memory is the peak since the start. The floor sends the three requests that cannot be avoided,
 decodes the answers and drops them.
 
+Where groups lag, a poll has a fourth request, DescribeConfigs. Rows of this exporter with a median of 3 requests were measured without it.
+
 ## Targets
 
 On the real broker, 10,000 partitions, 200 groups on 50 partitions each, one broker, steady state.

@@ -21,7 +21,7 @@ func targets() []target {
 	}
 	ten, thirty, brief := at(10*time.Second, full), at(30*time.Second, full), at(10*time.Second, standard)
 	return []target{
-		{"requests of a poll on the fast path, every 10s", ten, func(f figures) float64 { return f.Requests }, 3},
+		{"requests of a poll on the fast path, every 10s", ten, func(f figures) float64 { return f.Requests }, 4},
 		{"requests of a poll on average, every 10s", ten, func(f figures) float64 { return f.MeanRequests }, 5},
 		{"requests of a poll on average, every 30s", thirty, func(f figures) float64 { return f.MeanRequests }, 5},
 		{"ms of broker CPU a poll, every 10s", ten, func(f figures) float64 { return f.BrokerMs }, 50},
