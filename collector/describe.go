@@ -20,8 +20,8 @@ type description struct {
 
 // describeGroups asks who reads what in groups that have members: their assignment says which
 // partitions the group is answerable for before it has committed anything there. A group is asked
-// when it is first seen stable, when it is stable again after another state, and then every
-// DescribeEvery; all groups of a coordinator and kind in one request. Kafka has no assignments to
+// when it is first seen stable, when it is stable again after another state, when its commits suggest
+// another subscription, and every DescribeEvery; all groups of a coordinator and kind in one request. Kafka has no assignments to
 // tell while a group rebalances, so what it had before stays. Where share groups read is told with
 // their positions (shares.go).
 func (p *poll) describeGroups(listed map[string]listedGroup) {
@@ -68,7 +68,7 @@ func (p *poll) wantsDescription(g *model.Group) bool {
 		p.c.memory.described[g.Name] = description{at: last.at, state: g.State}
 		return false
 	}
-	return !had || last.state != stateStable || due(last.at, p.c.config.DescribeEvery)
+	return p.mayHaveResubscribed(g, last.at) || !had || last.state != stateStable || due(last.at, p.c.config.DescribeEvery)
 }
 
 // noteUndescribed makes a refusal a problem of every poll, though it is asked again only when its

@@ -62,6 +62,7 @@ type memory struct {
 	emptied   map[string]bool
 	taken     map[string]bool // names of keepers that groups of the cluster have
 	described map[string]description
+	progress  map[string]map[string]topicProgress // by group and topic
 	reaches   map[string]reaches
 }
 
@@ -83,6 +84,7 @@ func newMemory() memory {
 		emptied:    map[string]bool{},
 		taken:      map[string]bool{},
 		described:  map[string]description{},
+		progress:   map[string]map[string]topicProgress{},
 		reaches:    map[string]reaches{},
 
 		remoteOldest: map[model.PartitionKey]model.Read[model.Stamped]{},
@@ -113,6 +115,7 @@ func (m *memory) keepOnly(s *model.Snapshot) {
 	deleteIf(m.unlisted, groupGone)
 	deleteIf(m.emptied, groupGone)
 	deleteIf(m.described, groupGone)
+	deleteIf(m.progress, groupGone)
 	deleteIf(m.reaches, groupGone)
 	deleteIf(m.coordinators, groupGone)
 	deleteIf(m.unresponsive, brokerGone)

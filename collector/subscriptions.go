@@ -1,0 +1,60 @@
+package collector
+
+import (
+	"time"
+
+	"kafka-retention-exporter/model"
+)
+
+// topicProgress is when a group last kept reading a topic.
+type topicProgress struct {
+	sum model.Offset // of its committed offsets there
+	at  time.Time    // when the sum last changed or nothing was unread
+}
+
+// mayHaveResubscribed reports whether a group's commits contradict its last description: it has stopped on one of several
+// subscribed topics, or commits on another. A rebalance usually fits between two polls, so the group's state does not
+// show it. Call it once per poll.
+func (p *poll) mayHaveResubscribed(g *model.Group, described time.Time) (suspect bool) {
+	if !readsSeveralTopics(g) {
+		delete(p.c.memory.progress, g.Name)
+		return false
+	}
+	sums, unread := map[string]model.Offset{}, map[string]bool{}
+	for key, r := range g.Offsets {
+		commit, _ := r.Get()
+		sums[key.Topic] += commit.Offset
+		if part := p.parts[key]; part != nil {
+			end, _ := part.End.Get()
+			unread[key.Topic] = unread[key.Topic] || commit.Offset < end
+		}
+	}
+	now, next := time.Now(), make(map[string]topicProgress, len(sums))
+	for topic, sum := range sums {
+		last, known := p.c.memory.progress[g.Name][topic]
+		moved := known && sum != last.sum
+		if !known || moved || !unread[topic] {
+			last = topicProgress{sum, now}
+		}
+		next[topic] = last
+		// By default the first look comes after 50 s, just above session.timeout.ms. Further ones back off.
+		still := now.Sub(last.at)
+		stopped := still >= p.c.config.DescribeEvery/6 && now.Sub(described) >= still/3
+		suspect = suspect || g.Subscribed[topic] && stopped || !g.Subscribed[topic] && moved
+	}
+	p.c.memory.progress[g.Name] = next
+	return suspect
+}
+
+// readsSeveralTopics is false if the group's subscriptions are unknown.
+func readsSeveralTopics(g *model.Group) bool {
+	if g.Subscribed == nil || len(g.Subscribed) > 1 {
+		return g.Subscribed != nil
+	}
+	for key := range g.Offsets {
+		if !g.Subscribed[key.Topic] {
+			return true
+		}
+	}
+	return false
+}
