@@ -437,11 +437,7 @@ groups:
           runbook_url: https://github.com/kafka-retention-exporter/kafka-retention-exporter/blob/main/alerts/runbooks/KafkaRetentionNotConsumed.md
           summary: Retention deletes offsets that a consumer group is not reading.
       - alert: KafkaRetentionForecastMissing
-        expr: |-
-          count without (partition) (
-            pair:kafka_retention_forecast_missing:max
-            unless (pair:kafka_retention_forecast_missing:max{reason="not_enough_history"} unless pair:kafka_retention_forecast_missing:max{reason="not_enough_history"} offset 1h15m)
-          )
+        expr: count without (partition) (pair:kafka_retention_forecast_missing:max)
         for: 15m
         keep_firing_for: 10m
         labels:

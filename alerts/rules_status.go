@@ -49,11 +49,7 @@ func forecastMissing() rule {
 	const missing = "kafka_retention_forecast_missing"
 	return rule{
 		alert: "KafkaRetentionForecastMissing", severity: Warning, scope: scopePair, base: pairMissing + "{}",
-		expr: func(t term) string {
-			// After a start, the exporter waits up to 80 minutes for a commit before it calls a group stalled.
-			learning := pairMissing + `{reason="not_enough_history"}`
-			return "count without (partition) (\n  " + t.x + "\n  unless (" + learning + " unless " + learning + " offset " + promDuration(t.window(75*time.Minute)) + ")\n)"
-		},
+		expr: func(t term) string { return "count without (partition) (" + t.x + ")" },
 		wait: 15 * time.Minute, linger: 10 * time.Minute, patience: true,
 		summary: "A consumer group may have unread records and has no forecast.",
 		description: "Group {{ $labels.consumergroup }}{{ with $labels.topic }} on topic {{ . }}{{ end }}" + clusterText +

@@ -160,7 +160,7 @@ func (q *pair) patience(at model.Instant, part *partition) model.Millis {
 	}
 	keeps := min(part.retention(at), 1<<40)
 	if !ok {
-		return max(4*part.poll, q.coldPatience(part, keeps)-q.idleBeforeStart(part))
+		return max(4*part.poll, q.coldPatience(part, keeps))
 	}
 	return max(4*part.poll, min(usual, keeps/2))
 }
@@ -172,14 +172,14 @@ func (q *pair) coldPatience(part *partition, keeps model.Millis) model.Millis {
 	if q.pace.trail.len() > 0 {
 		_, last := q.pace.trail.last()
 		if left := part.left(last, q.pace.lively); left < keeps/4 {
-			return min(keeps/32, left/2, season/18)
+			return min(keeps/32, left/2, season/18) - q.idleBeforeStart(part)
 		}
 	}
 	return keeps / 288
 }
 
 // idleBeforeStart returns how long the log had been idle when an inactive group was first seen. That time counts towards
-// the stall timeout: the group could have read to the end in it.
+// the stall timeout when a loss is near: the group could have read to the end in it.
 func (q *pair) idleBeforeStart(part *partition) model.Millis {
 	end, _ := part.end.Get()
 	_, bound := part.times.Newest(end - 1)

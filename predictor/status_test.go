@@ -39,6 +39,10 @@ func TestGroupOfUnknownRateIsSafeOnlyIfBarelyBehind(t *testing.T) {
 		s.newest = stamped(-behind)
 		s.idleUntil(pollGap)
 		s.wantVerdict(predictor.StatusActive, want)
+		f := s.of("g")
+		if _, missing := f.Missing(s.now); missing != (want == predictor.UrgencyWarning) {
+			t.Errorf("%v behind: forecast missing is %t", behind.Duration(), missing)
+		}
 	}
 }
 

@@ -182,15 +182,3 @@ tests:
               description: |-
                 Group g on topic t has no forecast, reason config_unreadable. Retention may delete its unread records without a page beforehand. kafka_retention_forecast_missing lists the affected pairs.
               runbook_url: https://github.com/kafka-retention-exporter/kafka-retention-exporter/blob/main/alerts/runbooks/KafkaRetentionForecastMissing.md
-  - name: learning the consumption rate may take ninety minutes
-    interval: 1m
-    input_series:
-      - series: kafka_retention_forecast_missing{instance="a", consumergroup="g", topic="t", partition="0", reason="not_enough_history"}
-        values: 1+0x95
-    promql_expr_test:
-      - eval_time: 85m
-        expr: count(ALERTS{alertname="KafkaRetentionForecastMissing", alertstate="firing"})
-        exp_samples: []
-      - eval_time: 91m
-        expr: count(ALERTS{alertname="KafkaRetentionForecastMissing", alertstate="firing"})
-        exp_samples: [{labels: '{}', value: 1}]
