@@ -42,7 +42,7 @@ type LossRecord struct {
 	// leaves out what the group probably read of it without committing.
 	Deleted OffsetRange `json:"d"`
 	Lost    int64       `json:"l"`
-	// FromTime is the record timestamp at or before Deleted.From, ToTime that at Deleted.To; 0 if unknown.
+	// FromTime is the record timestamp at or before Deleted.From, ToTime that at or after Deleted.To; 0 if unknown.
 	FromTime model.Instant `json:"df,omitempty"`
 	ToTime   model.Instant `json:"dt,omitempty"`
 	// Skipped was still in the log when the group jumped over it.
@@ -135,8 +135,9 @@ func (p *Predictor) reportLosses(now model.Instant) []LossRecord {
 			continue
 		}
 		start, _ := part.start.Get()
-		if first, ok := part.times.FirstPoint(); ok && r.ToTime == 0 && first.Offset == r.Deleted.To {
-			stored.ToTime, r.ToTime = first.Stamp, first.Stamp
+		_, bound := part.times.Newest(r.Deleted.To)
+		if below, ok := bound.Get(); ok && (r.ToTime == 0 || below <= r.ToTime) {
+			stored.ToTime, r.ToTime = below-1, below-1
 		}
 		if r.Skipped.To <= start {
 			continue

@@ -74,3 +74,18 @@ func TestSamplesAndLossRecordsAreBounded(t *testing.T) {
 		}
 	}
 }
+
+func TestMovingARetiredGroupToTheEndDoesNotPage(t *testing.T) {
+	for _, protocol := range []string{"consumer", ""} {
+		s := newScene(t, settings(day, -1, hour))
+		s.newest, s.start, s.end = rising(-2*hour, second), 600, 7200
+		g := s.reads("g", 100)
+		g.state, g.proto = "Empty", protocol
+		s.at(0)
+		g.position = s.end
+		s.at(pollGap)
+		if f := s.of("g"); f.SkippedOffsets != 6600 || f.LostOffsets != 0 || f.LastLost.IsKnown() {
+			t.Errorf("protocol %q: %d skipped and %d lost, last at %v; want only 6600 skipped", protocol, f.SkippedOffsets, f.LostOffsets, f.LastLost)
+		}
+	}
+}

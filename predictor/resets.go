@@ -124,7 +124,7 @@ func (p *Predictor) countGap(key model.PairKey, g *model.Group, q *pair, gap res
 	if skipped.Len() > 0 {
 		r.Skipped = skipped
 		q.loss.skipped += skipped.Len()
-		if !consumersLeft(g) { // an operator who moves a stopped group is not paged for it
+		if g.HasMembers() { // an operator who moves a stopped group is not paged for it
 			q.loss.last = gap.At
 		}
 	}

@@ -200,7 +200,7 @@ func (w *week) play(d time.Duration) {
 
 // TestAWeek is the week.
 func TestAWeek(t *testing.T) {
-	tier.Run(t)
+	tier.Full(t)
 	poll, tick := 4*time.Minute, 4*time.Minute
 	if os.Getenv("KRE_FULL") != "" {
 		poll, tick = 30*time.Second, time.Minute
