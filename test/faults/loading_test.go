@@ -5,8 +5,10 @@ import (
 	"compress/gzip"
 	"context"
 	"encoding/binary"
+	"errors"
 	"hash/crc32"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -24,7 +26,7 @@ import (
 func TestCoordinatorThatIsLoading(t *testing.T) {
 	kafkatest.Require(t)
 	c := kafkatest.Start(t, kafkatest.Options{Brokers: 2, Properties: map[string]string{"offsets.topic.num.partitions": "1"}})
-	ctx := c.Context(2 * time.Minute)
+	ctx := c.Context(5 * time.Minute)
 	c.Must(c.CreateTopic(ctx, kafkatest.Topic{Name: "orders", Configs: map[string]string{"retention.ms": "3600000"}}))
 	stamp := time.Now().Add(-10 * time.Minute)
 	_, err := c.Produce(ctx, "orders", 0, 100, stamp, stamp.Add(time.Second), stamp.Add(time.Minute))
@@ -38,8 +40,12 @@ func TestCoordinatorThatIsLoading(t *testing.T) {
 		t.Fatalf("%g failures before anything happened", n)
 	}
 
+	// Between the old coordinator's resignation and the start of loading, no broker lists the group.
+	// That is another fault with its own warning, so the exporter is paused until loading has begun.
+	program.AwaitPolls(t, 1)
 	moved := time.Now()
-	c.Must(c.MoveLeader(ctx, model.OffsetsTopic, 0, 2))
+	c.Must(syscall.Kill(program.PID(), syscall.SIGSTOP))
+	c.Must(errors.Join(moveCoordinator(ctx, c, 2), syscall.Kill(program.PID(), syscall.SIGCONT)))
 	program.Await(t, "a refusal by the coordinator that loads", endtoend.Patience, func(p endtoend.Page) bool {
 		stands(t, moved, before, p)
 		return loadingFailures(p) > 0 && p[`broker_up{broker="2"}`] == 1
@@ -59,6 +65,19 @@ func TestCoordinatorThatIsLoading(t *testing.T) {
 	for line := range strings.Lines(program.Log()) {
 		if strings.Contains(line, "level=WARN") && !strings.Contains(line, "cause=COORDINATOR_LOAD_IN_PROGRESS") {
 			t.Errorf("the log warns of something else: %s", line)
+		}
+	}
+}
+
+// moveCoordinator returns when the new coordinator is loading.
+func moveCoordinator(ctx context.Context, c *kafkatest.Cluster, to int32) error {
+	if err := c.MoveLeader(ctx, model.OffsetsTopic, 0, to); err != nil {
+		return err
+	}
+	for broker := c.Client().Broker(int(to)); ; time.Sleep(20 * time.Millisecond) {
+		listed, err := kmsg.NewPtrListGroupsRequest().RequestWith(ctx, broker)
+		if err != nil || listed.ErrorCode == kerr.CoordinatorLoadInProgress.Code {
+			return err
 		}
 	}
 }
