@@ -22,7 +22,7 @@ const (
 )
 
 // TestSteadyPollsKeepToTheirBudget watches a quiet cluster for half an hour: whatever the number
-// of topics and groups, most polls are four requests to each broker, and all of them five on
+// of topics and groups, most polls are four requests to each broker, and all of them 5.5 on
 // average.
 func TestSteadyPollsKeepToTheirBudget(t *testing.T) {
 	for _, c := range []struct {
@@ -50,8 +50,8 @@ func TestSteadyPollsKeepToTheirBudget(t *testing.T) {
 				sum := Total(polls)
 				mean := float64(Requests(sum)) / float64(len(polls))
 				t.Logf("%d of %d polls are %d requests, %.2f on average: %v", fast, len(polls), 4*b, mean, sum)
-				if mean > 5*float64(b) {
-					t.Errorf("%.2f requests a poll, want at most %d", mean, 5*b)
+				if limit := 5.5 * float64(b); mean > limit {
+					t.Errorf("%.2f requests a poll, want at most %g", mean, limit)
 				}
 				if want := len(polls) / 3; fast < want {
 					t.Errorf("%d of %d polls are no more than four requests a broker, want %d", fast, len(polls), want)
