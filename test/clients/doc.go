@@ -2,8 +2,8 @@
 // with the shipped rules, and real consumers. These are the Java consumer (classic and KIP-848), Kafka
 // Streams with exactly-once processing, librdkafka (through confluent-kafka) and franz-go.
 //
-//	KRE_BROKER=1 go test -v ./test/clients                                                # about a minute
-//	KRE_BROKER=1 KRE_FULL=1 go test -v -timeout 30m -run TestDefaultFlags ./test/clients  # about 15 minutes
+//	KRE_BROKER=1 go test -v ./test/clients                                                # about 90 s
+//	KRE_BROKER=1 KRE_FULL=1 go test -v -timeout 30m -run TestDefaultFlags ./test/clients  # about 12 minutes
 //
 // It needs a JDK, Maven, Prometheus, and Python 3.10 or newer with venv. It downloads the clients into
 // the broker cache of package test/kafka.

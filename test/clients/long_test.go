@@ -54,6 +54,12 @@ func TestDefaultFlags(t *testing.T) {
 	r.exporter.awaitPolls(t, 2)
 
 	total := r.verify(t, r.exporter, r.shipped.fired(t), r.groups, 2*defaultPoll)
+	sooner := r.shortened.fired(t)
+	for _, g := range r.groups {
+		if g.role == healthy {
+			sooner.forbid(t, g.group, isPage)
+		}
+	}
 	t.Logf("%d resets, %d controls", total.resets, len(r.controls()))
 	if total.resets < 60 || len(r.controls()) < 30 {
 		t.Error("invalid scenario: want at least 60 resets and 30 controls")

@@ -48,16 +48,3 @@ func TestEveryClient(t *testing.T) {
 	e.awaitPolls(t, 3) // the one in progress and two more
 	s.verify(t, e, rules.fired(t), s.groups, patience)
 }
-
-// awaitPurge waits until a Streams application has deleted records of its repartition topic.
-func (s *suite) awaitPurge(t *testing.T, g group) {
-	await(t, g.group+" purges", func() bool {
-		now := s.trace.last()
-		for topic := range now.Committed[g.group] {
-			if topic != g.topic && now.Start[topic] > 0 {
-				return true
-			}
-		}
-		return false
-	})
-}

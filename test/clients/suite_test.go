@@ -150,6 +150,19 @@ func (s *suite) awaitRecovery(t *testing.T, groups []group) {
 	}
 }
 
+// awaitPurge waits until a Streams application has deleted records of its repartition topic.
+func (s *suite) awaitPurge(t *testing.T, g group) {
+	await(t, g.group+" purges", func() bool {
+		now := s.trace.last()
+		for topic := range now.Committed[g.group] {
+			if topic != g.topic && now.Start[topic] > 0 {
+				return true
+			}
+		}
+		return false
+	})
+}
+
 // gaps returns the gaps so far by group, oldest first.
 func (s *suite) gaps() map[string][]gap {
 	all := map[string][]gap{}
