@@ -32,11 +32,11 @@ func panels(p ...panel) []panel { return p }
 // classic is the model of dashboards that every Grafana reads; the SDK prefers one that only
 // Grafana 12 and newer do.
 //
-//lint:ignore SA1019 see above
+//nolint:staticcheck // deprecated, see above
 type classic = dashboard.Dashboard
 
 func (p page) build() (classic, error) {
-	//lint:ignore SA1019 see classic
+	//nolint:staticcheck // deprecated, see classic
 	d := dashboard.NewDashboardBuilder(p.title).Uid(p.uid).Description(p.text).
 		Tags([]string{tag, "kafka"}).Timezone("browser").Readonly().
 		Time(p.from, p.to).Refresh("1m").Tooltip(dashboard.DashboardCursorSyncCrosshair).
