@@ -25,6 +25,7 @@ func TestIdleLogExpiresWithItsNewestRecord(t *testing.T) {
 			for now := pollGap; now < 2*hour+10*minute && !t.Failed(); now += pollGap {
 				s.at(now)
 				s.of("g").between("loss", s.of("g").Loss, 2*hour, max(now, 2*hour)+s.check)
+				s.of("g").between("latest", s.of("g").Latest, 2*hour, 4*hour)
 			}
 		})
 		t.Run(set.Policy.String()+", backfilled while watched", func(t *testing.T) {
