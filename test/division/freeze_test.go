@@ -2,7 +2,6 @@ package division
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"syscall"
@@ -12,15 +11,14 @@ import (
 	"kafka-retention-exporter/collector/division"
 	"kafka-retention-exporter/test/endtoend"
 	kafkatest "kafka-retention-exporter/test/kafka"
+	"kafka-retention-exporter/test/tier"
 )
 
-// TestShardsAndCountersSurviveAFreeze stops first the broker and then one of two exporters for longer than the
+// TestShardsAndCountersSurviveAFreeze stops first the broker and then both exporters for longer than the
 // session timeout. Records are deleted before the members have rejoined.
 func TestShardsAndCountersSurviveAFreeze(t *testing.T) {
 	kafkatest.Require(t)
-	if os.Getenv("KRE_FULL") == "" {
-		t.Skip("set KRE_FULL=1: takes about two minutes")
-	}
+	tier.Full(t)
 	binary := endtoend.Build(t)
 	c := kafkatest.Start(t, kafkatest.Options{Properties: map[string]string{"offsets.topic.num.partitions": fmt.Sprint(slots)}})
 	ctx := c.Context(10 * patience)
@@ -57,7 +55,14 @@ func TestShardsAndCountersSurviveAFreeze(t *testing.T) {
 	want := owners(0)
 	deleteAndCheck := func(logStart int64) {
 		t.Helper()
-		c.Must(c.DeleteRecords(ctx, "orders", 0, logStart))
+		// The controller may fence a resumed broker until its next heartbeat.
+		exporters.members[0].Await(t, "a leader that deletes the records", patience, func(endtoend.Page) bool {
+			err := c.DeleteRecords(ctx, "orders", 0, logStart)
+			if err != nil {
+				t.Log(err)
+			}
+			return err == nil
+		})
 		exporters.members[0].AwaitPolls(t, float64(2*division.SessionTimeout/pollEvery)) // any rebalance happens by then
 		if got := owners(float64(logStart)); !slices.Equal(got, want) {
 			t.Fatalf("owners %v, want %v", got, want)
@@ -71,10 +76,18 @@ func TestShardsAndCountersSurviveAFreeze(t *testing.T) {
 	c.Must(c.Broker(1).Resume())
 	deleteAndCheck(760)
 
-	frozen := exporters.members[1].PID()
-	c.Must(syscall.Kill(frozen, syscall.SIGSTOP))
-	t.Cleanup(func() { _ = syscall.Kill(frozen, syscall.SIGCONT) })
-	exporters.members[0].Await(t, "the takeover", patience, func(p endtoend.Page) bool { return p.Has(exporters.wanted...) })
-	c.Must(syscall.Kill(frozen, syscall.SIGCONT))
+	// Whether the broker expires sessions when it resumes is a race. Here both expire, and one member rejoins late.
+	for _, m := range exporters.members {
+		c.Must(syscall.Kill(m.PID(), syscall.SIGSTOP))
+		t.Cleanup(func() { _ = syscall.Kill(m.PID(), syscall.SIGCONT) })
+	}
+	for state := ""; state != "Empty"; time.Sleep(pollEvery) {
+		groups, err := c.Admin().ListGroups(ctx)
+		c.Must(err)
+		state = groups[group].State
+	}
+	c.Must(syscall.Kill(exporters.members[1].PID(), syscall.SIGCONT))
+	exporters.members[1].Await(t, "the takeover", patience, func(p endtoend.Page) bool { return p.Has(exporters.wanted...) })
+	c.Must(syscall.Kill(exporters.members[0].PID(), syscall.SIGCONT))
 	deleteAndCheck(900)
 }

@@ -1,7 +1,6 @@
 package faults
 
 import (
-	"os"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -9,15 +8,14 @@ import (
 
 	"kafka-retention-exporter/test/endtoend"
 	kafkatest "kafka-retention-exporter/test/kafka"
+	"kafka-retention-exporter/test/tier"
 )
 
 // TestUnreadRecordsAreReportedAfterTheBrokerRemovesOffsets has two groups with 900 unread records. The topic of one
 // is deleted and re-created; the offsets of the other expire while the exporter is down.
 func TestUnreadRecordsAreReportedAfterTheBrokerRemovesOffsets(t *testing.T) {
 	kafkatest.Require(t)
-	if os.Getenv("KRE_FULL") == "" {
-		t.Skip("set KRE_FULL=1: offsets take a minute to expire")
-	}
+	tier.Full(t)
 	binary, stateFile := endtoend.Build(t), "--state.file="+filepath.Join(t.TempDir(), "state")
 	c := kafkatest.Start(t, kafkatest.Options{Properties: map[string]string{
 		"offsets.retention.minutes": "1", "offsets.retention.check.interval.ms": "1000",

@@ -1,0 +1,41 @@
+package division
+
+import (
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+// Version 0.1.0 offers only the cooperative-sticky protocol.
+func TestRollingUpgradeFromTheStickyAssignor(t *testing.T) {
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(6, Topic))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer cluster.Close()
+	seeds := kgo.SeedBrokers(cluster.ListenAddrs()...)
+	old, err := kgo.NewClient(seeds, kgo.ConsumerGroup("exporters"), kgo.ConsumeTopics(Topic),
+		kgo.Balancers(kgo.CooperativeStickyBalancer()), kgo.HeartbeatInterval(100*time.Millisecond))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer old.Close()
+	m, err := Join("exporters", seeds)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer m.Close()
+	await := func(partitions int) {
+		t.Helper()
+		for end := time.Now().Add(time.Minute); len(m.claims()) != partitions; time.Sleep(10 * time.Millisecond) {
+			if time.Now().After(end) {
+				t.Fatalf("the member owns %v, want %d partitions (%v)", m.claims(), partitions, m.Err())
+			}
+		}
+	}
+	await(3)
+	old.LeaveGroup()
+	await(6)
+}
