@@ -18,10 +18,11 @@ type group struct {
 	position float64   // of a memberless group: with the fraction of a record that its pace has earned
 	fallen   time.Time // since when it has been below the log start; zero if it is not
 	clients  []*client
+	received map[int64]bool // offsets delivered to its members
 }
 
 func newGroup(p *play, spec Group, from int64) *group {
-	return &group{play: p, spec: spec, pair: pairOf(p.spec, spec), pace: spec.Pace, position: float64(from)}
+	return &group{play: p, spec: spec, pair: pairOf(p.spec, spec), pace: spec.Pace, position: float64(from), received: map[int64]bool{}}
 }
 
 func (g *group) setPace(pace float64) {

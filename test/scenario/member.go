@@ -56,6 +56,11 @@ func (g *group) fetch(ctx context.Context, client *kgo.Client, n int) (got int) 
 	defer cancel()
 	// Errors that come with a poll are the deadline, or tell of records lost, which is what scripts are for.
 	records := client.PollRecords(polling, n).Records()
+	g.mu.Lock()
+	for _, r := range records {
+		g.received[r.Offset] = true
+	}
+	g.mu.Unlock()
 	if len(records) == 0 || g.spec.Silent {
 		return len(records)
 	}

@@ -19,6 +19,8 @@ type Record struct {
 	Polls     []Poll             // oldest first
 	PollEvery time.Duration
 	Check     time.Duration // log.retention.check.interval.ms of the broker
+
+	received map[int64]bool // offsets delivered to the group's members
 }
 
 // Commit is a committed offset. It took effect between Sent and Acked.

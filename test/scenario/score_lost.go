@@ -84,9 +84,23 @@ func (s *Score) lostUntil(end time.Time) (least, most int64) {
 			most += max(0, c.To-max(low, counted))
 		}
 		if ok && c.To-high > 1 && c.Before.Before(end.Add(-2*r.PollEvery)) {
-			least += max(0, c.To-max(high, counted))
+			least += r.missed(max(high, counted), c.To, end)
 		}
 		counted = max(counted, c.To)
 	}
 	return least, most
+}
+
+// missed counts the deleted offsets in [from, to) that the group certainly did not receive. A member
+// still delivers what it fetched before the deletion, so while it runs only the gaps behind it are certain.
+func (r *Record) missed(from, to int64, end time.Time) (n int64) {
+	if earlier, later, _ := r.Positions(end.Add(-2*r.PollEvery-r.Group.Every), end); len(r.received) > 0 && later > earlier {
+		to = min(to, earlier)
+	}
+	for offset := from; offset < to; offset++ {
+		if !r.received[offset] {
+			n++
+		}
+	}
+	return n
 }

@@ -282,3 +282,11 @@ func TestOnlyOffsetsNextToASizeRolledBaseMayBeOffByASegment(t *testing.T) {
 		}
 	}
 }
+
+func TestRecordsDeliveredFromTheFetchBufferAreNotLost(t *testing.T) {
+	r := said(110, perfect)
+	r.received = map[int64]bool{10: true, 11: true, 12: true}
+	if s := ScoreOf(r); s.LostLeast != 7 {
+		t.Errorf("at least %d lost, want 7", s.LostLeast)
+	}
+}

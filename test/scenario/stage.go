@@ -152,6 +152,7 @@ func (st *Stage) fill(records []*Record) {
 			r := records[i]
 			i++
 			r.Moves, r.Commits, r.Happened = moves, g.track.copy(), p.happened
+			r.received = g.received
 			if r.Samples = samples; len(samples) > 0 {
 				r.Start = samples[0].Start
 			}
