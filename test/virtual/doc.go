@@ -4,5 +4,5 @@
 // weekends, jobs that run once a night and miss a night, an exporter that is restarted every day
 // and has its state file, and a clock that is off.
 //
-// The short form plays a week with polls four minutes apart; with KRE_FULL=1 they are 30 s apart.
+// The week, with polls 30 s apart, runs only with KRE_FULL=1.
 package virtual

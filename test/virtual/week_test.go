@@ -5,7 +5,6 @@ import (
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -201,10 +200,7 @@ func (w *week) play(d time.Duration) {
 // TestAWeek is the week.
 func TestAWeek(t *testing.T) {
 	tier.Full(t)
-	poll, tick := 4*time.Minute, 4*time.Minute
-	if os.Getenv("KRE_FULL") != "" {
-		poll, tick = 30*time.Second, time.Minute
-	}
+	poll, tick := 30*time.Second, time.Minute
 	synctest.Test(t, func(t *testing.T) {
 		c, err := fakebroker.Start(t.Context(), fakebroker.Options{CheckInterval: check, Phase: 77 * time.Second, Network: &kfake.VirtualNetwork{}})
 		if err != nil {
