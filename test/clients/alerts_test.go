@@ -2,8 +2,6 @@ package clients
 
 import (
 	"fmt"
-	"net/http"
-	"net/http/httptest"
 	"slices"
 	"testing"
 	"time"
@@ -63,11 +61,9 @@ func (e *exporter) startPrometheus(scale float64, interval time.Duration) *prome
 	options.Scale = scale
 	rules, err := alerts.Render(options)
 	must(e.suite.t, err)
-	alertmanager := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})) // discards alerts
-	e.suite.t.Cleanup(alertmanager.Close)
 	return &prometheus{
 		suite:    e.suite,
-		server:   stack.StartEvery(e.suite.t, interval, e.address, rules, alertmanager.Listener.Addr().String()),
+		server:   stack.StartEvery(e.suite.t, interval, e.address, rules, stack.DiscardAlerts(e.suite.t)),
 		artifact: fmt.Sprintf("%s-alerts-%g.json", e.name, scale),
 	}
 }

@@ -12,7 +12,6 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/endtoend"
 	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/monitoring"
 	"kafka-retention-exporter/test/scenario"
 	"kafka-retention-exporter/test/stack"
 )
@@ -71,7 +70,7 @@ func TestDivision(t *testing.T) {
 	}
 	stage := scenario.Set(t, cluster.Addresses(), []scenario.Scenario{race()})
 	began := time.Now()
-	prometheus := stack.Start(t, strings.Join(scraped, ", "), pagingRules(t), monitoring.Nobody)
+	prometheus := stack.Start(t, strings.Join(scraped, ", "), pagingRules(t), stack.DiscardAlerts(t))
 
 	var acts []string
 	act, since := 0, time.Time{} // since when everything has been shown once

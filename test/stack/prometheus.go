@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -46,6 +47,13 @@ func StartEvery(t testing.TB, interval time.Duration, exporter string, rules []b
 	}
 	t.Cleanup(func() { stop(t, server) })
 	return &Prometheus{server.URL}
+}
+
+// DiscardAlerts returns the address of a stand-in for Alertmanager that accepts and drops everything.
+func DiscardAlerts(t testing.TB) string {
+	server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	t.Cleanup(server.Close)
+	return server.Listener.Addr().String()
 }
 
 // stop ends a server and shows what it complained of if the test has failed.

@@ -14,7 +14,6 @@ import (
 	"kafka-retention-exporter/dashboards"
 	"kafka-retention-exporter/test/endtoend"
 	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/monitoring"
 	"kafka-retention-exporter/test/names"
 	"kafka-retention-exporter/test/scenario"
 	"kafka-retention-exporter/test/stack"
@@ -52,7 +51,7 @@ func TestEveryPanelShowsData(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	prometheus := stack.Start(t, exporter, rules, monitoring.Nobody)
+	prometheus := stack.Start(t, exporter, rules, stack.DiscardAlerts(t))
 	began := time.Now()
 	stage.Run(watched, time.Second, func(time.Time) []scenario.Forecast { return nil })
 
