@@ -50,8 +50,12 @@ func (l changedLog) judge(r predictor.Reader, out *Outcome) (safe bool) {
 		var due bool
 		loss, due = l.laterLoss(r)
 		at, _ := loss.At.Get()
-		loses = due && (l.exceedsLimit(r) || r.Rate.IsKnown() && at <= l.now.Add(WhatIfHorizon))
+		soon := due && at <= l.now.Add(WhatIfHorizon)
+		loses = due && l.exceedsLimit(r) || soon && r.Rate.IsKnown()
 		switch {
+		case !soon && l.undated(r):
+			out.Unsure = append(out.Unsure, fmt.Sprintf("group %s: the timestamps of its unread records on %s/%d are not known", r.Group, l.Key.Topic, l.Key.Partition))
+			return false
 		case due && !loses:
 			out.Pending = append(out.Pending, loss)
 		case !due && r.FallsBehind && l.tightened():
@@ -82,6 +86,17 @@ func (l changedLog) exceedsLimit(r predictor.Reader) bool {
 	size, sized := l.tried.SizeLimit()
 	lag, _ := r.Lag.Get()
 	return timed && lag > age || sized && model.TotalSize(l.Segments)-r.Before > size
+}
+
+// undated reports whether a time limit is tried and the group's segment has no known timestamp.
+func (l changedLog) undated(r predictor.Reader) bool {
+	_, timed := l.tried.TimeLimit()
+	for i, segment := range l.Segments {
+		if model.Upper(l.Segments, i, l.Marks.End) > max(r.Position, l.Marks.Start) {
+			return timed && !segment.Stamped
+		}
+	}
+	return false
 }
 
 // tightened reports whether a tried limit is new or lower than the present one.

@@ -98,10 +98,11 @@ func TestOneShotWhatIfReportsOnlyLossesThatLookupsShow(t *testing.T) {
 		latency time.Duration
 		set     string
 		exit    int
+		cause   string // of every loss
 	}{
-		{400 * time.Millisecond, "retention.ms=36000000", answers.ExitRisk},
-		{400 * time.Millisecond, "retention.ms=77400000", answers.ExitUnsure},
-		{25 * time.Second, "retention.ms=77400000", answers.ExitUnsure},
+		{400 * time.Millisecond, "retention.ms=36000000", answers.ExitRisk, "next_check"},
+		{400 * time.Millisecond, "retention.ms=77400000", answers.ExitRisk, "later_check"}, // in 1.5 hours
+		{25 * time.Second, "retention.ms=77400000", answers.ExitUnsure, ""},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			cluster, err := command.Look(t.Context(), fakeTiered(t, c.latency), time.Second, []string{"orders"})
@@ -113,6 +114,11 @@ func TestOneShotWhatIfReportsOnlyLossesThatLookupsShow(t *testing.T) {
 			must(t, err)
 			if answer.Exit != c.exit {
 				t.Errorf("%+v: exit %d", c, answer.Exit)
+			}
+			for _, loss := range answer.Topics[0].Losing {
+				if loss.Cause != c.cause {
+					t.Errorf("%+v: loss %+v", c, loss)
+				}
 			}
 		})
 	}
