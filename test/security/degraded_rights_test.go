@@ -44,11 +44,12 @@ func degradations() []degradation {
 		{
 			name: "Describe on a group", lacks: right{resource: kmsg.ACLResourceTypeGroup, do: kmsg.ACLOperationDescribe},
 			gone: about(`consumergroup="shut`), reason: "unreadable", unknown: kinds, warned: []string{"GROUP_AUTHORIZATION_FAILED"},
-			hidden: map[string]float64{"groups": float64(kinds)},
+			hidden: map[string]float64{"groups": float64(kinds)}, added: missingForecasts(`partition="",reason="unreadable",topic=""`),
 		},
 		{
 			name: "DescribeConfigs on a topic", lacks: right{resource: kmsg.ACLResourceTypeTopic, do: kmsg.ACLOperationDescribeConfigs},
 			gone: withoutSettings, reason: "config_unreadable", unknown: kinds, warned: []string{"TOPIC_AUTHORIZATION_FAILED"},
+			added: missingForecasts(`partition="0",reason="config_unreadable",topic="closed"`),
 		},
 		{
 			name: "Describe on the cluster", lacks: right{resource: kmsg.ACLResourceTypeCluster, do: kmsg.ACLOperationDescribe},
@@ -70,6 +71,15 @@ func degradations() []degradation {
 			gone:  ofTheWork, warned: []string{"GROUP_AUTHORIZATION_FAILED"},
 		},
 	}
+}
+
+// missingForecasts returns the sorted forecast_missing series of the groups on the closed topic.
+func missingForecasts(labels string) (series []string) {
+	for kind := range readers() {
+		series = append(series, `forecast_missing{consumergroup="shut`+kind+`",`+labels+"}")
+	}
+	slices.Sort(series)
+	return series
 }
 
 // dividers is the group by which exporters divide the cluster, where they do.
@@ -177,7 +187,7 @@ func (d degradation) check(t *testing.T, everything endtoend.Page) {
 		t.Errorf("not there without %v, though README does not say so: %v", d.name, lacking)
 	}
 	for series := range page {
-		if d.gone(series) {
+		if d.gone(series) && !slices.Contains(d.added, series) {
 			t.Errorf("%s is there without %v", series, d.name)
 		}
 	}

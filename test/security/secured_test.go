@@ -64,13 +64,14 @@ func newSecured(t *testing.T) *secured {
 		"listener.name.sasl.scram-sha-512.sasl.jaas.config": "org.apache.kafka.common.security.scram.ScramLoginModule required;",
 	}})
 	s.plain, s.ctx = s.Addresses()[0], s.Context(8*time.Minute)
+	const records = 30 // a smaller backlog would be taken for a remainder at the end of an idle log
 	for _, topic := range []string{"open", "sized", "closed"} {
 		configs := map[string]string{"retention.ms": "600000"}
 		if topic == "sized" {
 			configs["retention.bytes"] = "1000000"
 		}
 		s.Must(s.CreateTopic(s.ctx, kafkatest.Topic{Name: topic, Configs: configs}))
-		for i := range 10 {
+		for i := range records {
 			_, err := s.Produce(s.ctx, topic, 0, 100, time.Now().Add(time.Duration(i-60)*time.Second))
 			s.Must(err)
 		}
@@ -78,7 +79,7 @@ func newSecured(t *testing.T) *secured {
 	s.Must(s.Commit(s.ctx, "readers", "sized", 0, 7))
 	for kind, read := range readers() {
 		for of, topic := range map[string]string{"readers": "open", "shut": "closed"} {
-			read(s.ctx, s.Cluster, kinds.Stand{Group: of + kind, Topic: topic, Position: 7, Records: 10})
+			read(s.ctx, s.Cluster, kinds.Stand{Group: of + kind, Topic: topic, Position: 7, Records: records})
 		}
 	}
 	return s
