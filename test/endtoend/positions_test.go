@@ -84,7 +84,7 @@ func goesStale(t *testing.T, program *Program, group string, written time.Time, 
 	if age := time.Since(written); age < 8*time.Second || age > 14*time.Second {
 		t.Errorf("%s is unknown after %v, where what it says is good for 8 s", group, age)
 	}
-	if left := stale.Mentioning(fmt.Sprintf("consumergroup=%q", group)); len(left) != 2 { // how old it is, and what was lost
+	if left := stale.Mentioning(fmt.Sprintf("consumergroup=%q", group)); len(left) != 3 || !strings.HasPrefix(left[0], "forecast_missing{") { // also its age and its loss counter
 		t.Errorf("left of %s: %v", group, left)
 	}
 	if age := float64(written.UnixMilli())/1000 - stale[fmt.Sprintf("group_positions_timestamp_seconds{consumergroup=%q}", group)]; age < -1 || age > 1 {
