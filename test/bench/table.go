@@ -21,7 +21,8 @@ Requests, wall times and allocations are medians of single polls, in parentheses
 cores for broker and exporter together. Memory is the peak since the start. The floor sends the three requests that cannot be avoided,
 decodes the answers and drops them.
 
-Where groups lag, a poll has a fourth request, DescribeConfigs. Rows of this exporter with a median of 3 requests were measured without it.
+Where groups lag, every poll also reads topic settings. The rows dated before 2026-12-25, and the targets judged by them, lack that cost.
+With it, "kafka 10000x200x50 30s full" takes 4.7 requests and 4.3 times the broker CPU of the floor (187 and 43 ms, on a slower machine).
 
 ## Targets
 
