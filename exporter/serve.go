@@ -37,7 +37,6 @@ func (r *Runtime) Handler(telemetryPath string, extra ...prometheus.Collector) (
 	for path, serve := range map[string]http.Handler{
 		telemetryPath:       http.HandlerFunc(h.metrics),
 		"/api/v1/forecasts": h.fixed("application/json; charset=utf-8", renderForecasts),
-		"/api/v1/losses":    http.HandlerFunc(h.serveLosses),
 		"/{$}":              http.HandlerFunc(status.serveList),
 		"/pair":             http.HandlerFunc(status.servePair),
 		"/status.css":       http.FileServerFS(assets),
@@ -45,6 +44,10 @@ func (r *Runtime) Handler(telemetryPath string, extra ...prometheus.Collector) (
 		"/status.svg":       http.FileServerFS(assets),
 	} {
 		mux.Handle("GET "+path, pages.limit(serve))
+	}
+	// Earlier releases accept this path for the metrics, so the metrics keep it.
+	if losses := "/api/v1/losses"; telemetryPath != losses {
+		mux.Handle("GET "+losses, pages.limit(http.HandlerFunc(h.serveLosses)))
 	}
 	for path, answer := range map[string]question{"/api/v1/check": h.check, "/api/v1/whatif": h.whatIf, "/api/v1/plan": h.plan} {
 		mux.Handle("GET "+path, questions.limit(h.asked(answer)))
@@ -60,7 +63,7 @@ func CheckTelemetryPath(path string) error {
 		return fmt.Errorf("must be a plain path that starts with / (got %q)", path)
 	}
 	switch path {
-	case "/", "/pair", "/status.css", "/status.js", "/status.svg", "/api/v1/forecasts", "/api/v1/losses", "/api/v1/check", "/api/v1/whatif", "/api/v1/plan", "/-/healthy", "/-/ready":
+	case "/", "/pair", "/status.css", "/status.js", "/status.svg", "/api/v1/forecasts", "/api/v1/check", "/api/v1/whatif", "/api/v1/plan", "/-/healthy", "/-/ready":
 		return fmt.Errorf("%s is taken by another page", path)
 	}
 	return nil
