@@ -60,6 +60,7 @@ func withSlowRemote(t *testing.T, latency time.Duration, test func(*testing.T, *
 					s.lock.Lock()
 					s.requests = append(s.requests, remoteRequest{time.Now(), len(topic.Partitions)})
 					s.lock.Unlock()
+					synctest.Wait() // kfake races with itself if the goroutine of its previous SleepControl is still running
 					cluster.SleepControl(func() { time.Sleep(latency) })
 				}
 			}

@@ -65,6 +65,7 @@ func fakeTiered(t *testing.T, latency time.Duration) collector.Config {
 				t.Errorf("%d lookups, %v after the end of the last request", len(asked), time.Since(busyUntil))
 			}
 			busyUntil = time.Now().Add(latency)
+			synctest.Wait() // kfake races with itself if the goroutine of its previous SleepControl is still running
 			cluster.SleepControl(func() { time.Sleep(latency) })
 		}
 		return nil, nil, false
