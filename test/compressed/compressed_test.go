@@ -33,7 +33,7 @@ var (
 // TestForecastsOnARealBroker runs scenario.Compressed and checks the forecasts against
 // report.Promises. With KRE_FULL=1 it pools three runs of six retentions and checks every target.
 // The default three-minute run has few losses and more warm-up, so it checks only the targets that
-// need no losses and allows twice the error. A late floor always fails.
+// need no losses and allows twice the error. A late floor under the time rule always fails.
 func TestForecastsOnARealBroker(t *testing.T) {
 	kafkatest.Require(t)
 	p := plan{retention: 2 * time.Minute, length: 3 * time.Minute, seeds: []int64{1}, setupLock: &sync.Mutex{}}
