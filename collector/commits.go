@@ -108,7 +108,8 @@ func (p *poll) applyCommits(b *brokerClient, response *groupCommits) {
 func (p *poll) watchedCommits(b *brokerClient, g *model.Group, response *groupCommits) map[model.PartitionKey]model.Read[model.Commit] {
 	commits := make(map[model.PartitionKey]model.Read[model.Commit], len(response.commits))
 	for _, c := range response.commits {
-		if p.parts[c.key] == nil || c.hasOtherTopicID(p.topics[c.key.Topic]) {
+		part := p.parts.Get(c.key)
+		if part == nil || c.hasOtherTopicID(p.topics[c.key.Topic]) {
 			p.noteUnknownTopic(c.key.Topic)
 			continue
 		}
@@ -120,11 +121,14 @@ func (p *poll) watchedCommits(b *brokerClient, g *model.Group, response *groupCo
 			continue
 		}
 		if c.commit.Offset >= 0 {
-			commits[c.key] = model.ReadAt(p.withCommitTime(g, c.key, c.commit), response.read)
+			commits[part.Key] = model.ReadAt(p.withCommitTime(g, c.key, c.commit), response.read)
 		}
 	}
 	for key, old := range g.Offsets {
-		if _, has := commits[key]; !has && p.isHidden(key.Topic) {
+		if !p.isHidden(key.Topic) {
+			continue
+		}
+		if _, has := commits[key]; !has {
 			commits[key] = old
 		}
 	}

@@ -62,7 +62,7 @@ func (p *poll) describeConfigs(work map[model.BrokerID]configWork) {
 
 // reportMissingConfigs reports resources missing from a response and marks them for the next poll.
 func (p *poll) reportMissingConfigs(b *brokerClient, w configWork, response configResponse) {
-	returned := map[configKey]bool{}
+	returned := make(map[configKey]bool, len(response.resources))
 	for i := range response.resources {
 		r := &response.resources[i]
 		returned[configKeyOf(b, r)] = true
@@ -97,9 +97,10 @@ func (p *poll) reportConfigErrors() {
 //
 // Raw request: kadm cannot select config keys, or the broker that describes a topic.
 func requestConfigs(ctx context.Context, b *brokerClient, now func() model.Instant, w configWork) (configResponse, error) {
-	request := kmsg.NewPtrDescribeConfigsRequest()
+	request, names := kmsg.NewPtrDescribeConfigsRequest(), TopicConfigNames()
+	request.Resources = make([]kmsg.DescribeConfigsRequestResource, 0, len(w.topics)+1)
 	for _, topic := range w.topics {
-		request.Resources = append(request.Resources, configResource(kmsg.ConfigResourceTypeTopic, topic, TopicConfigNames()))
+		request.Resources = append(request.Resources, configResource(kmsg.ConfigResourceTypeTopic, topic, names))
 	}
 	if w.broker {
 		own := strconv.Itoa(int(b.id))
@@ -169,35 +170,13 @@ func (p *poll) storeSettings(b *brokerClient, topic string, values platform.Conf
 // settings of former replicas. An unresponsive broker does not count; it shows in
 // Broker.LastAnswer.
 func (p *poll) markUnreadable() {
-	for _, t := range p.topics {
-		t.Unreadable = false
-	}
-	for id, topics := range p.topicsByLeader() {
-		for name := range topics {
-			if t := p.topics[name]; t != nil && p.c.state.configErrors[configKey{id, name}] != nil {
-				t.Unreadable = true
-			}
-		}
-	}
-	p.dropFormerReplicaSettings()
-}
-
-func (p *poll) dropFormerReplicaSettings() {
-	hasReplica := map[configKey]bool{}
-	for key, part := range p.parts {
-		for _, id := range part.Replicas {
-			hasReplica[configKey{id, key.Topic}] = true
-		}
-	}
-	maps.DeleteFunc(p.c.state.configErrors, func(a configKey, _ error) bool { return a.topic != "" && !hasReplica[a] })
+	errs, replicas := p.c.state.configErrors, make(map[string][]model.BrokerID, len(p.topics))
 	for name, t := range p.topics {
-		former := func(id model.BrokerID, _ model.Read[model.Settings]) bool { return !hasReplica[configKey{id, name}] }
-		for id, r := range t.Settings {
-			if former(id, r) {
-				t.Settings = maps.Clone(t.Settings)
-				maps.DeleteFunc(t.Settings, former)
-				break
-			}
-		}
+		t.Unreadable = slices.ContainsFunc(p.parts.Topic(name), func(part *partition) bool {
+			return errs[configKey{part.Leader, name}] != nil && p.online(part)
+		})
+		replicas[name] = p.replicasOf(name)
+		t.Settings = without(t.Settings, func(id model.BrokerID) bool { return !slices.Contains(replicas[name], id) })
 	}
+	maps.DeleteFunc(errs, func(k configKey, _ error) bool { return k.topic != "" && !slices.Contains(replicas[k.topic], k.broker) })
 }

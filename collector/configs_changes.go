@@ -10,21 +10,21 @@ import "kafka-retention-exporter/model"
 // repeated.
 func (p *poll) recheckConfigs() {
 	st := &p.c.state
-	recheck := func(part *model.Partition) {
+	recheck := func(part *partition) {
 		if a := (configKey{part.Leader, part.Key.Topic}); st.configsRead[a] && st.configErrors[a] == nil {
 			st.configsRead[a] = false
 		}
 	}
 	st.pollsSinceConfigs++
 	if every := st.schedule.SettingsPolls; every > 0 && st.pollsSinceConfigs%every == 0 {
-		for _, part := range p.parts {
+		for _, part := range p.parts.All() {
 			recheck(part)
 		}
 		return
 	}
 	for _, g := range p.groups {
 		for key, read := range g.Offsets {
-			if part := p.parts[key]; part != nil {
+			if part := p.parts.Get(key); part != nil {
 				commit, _ := read.Get()
 				if end, _ := part.End.Get(); commit.Offset < end {
 					recheck(part)

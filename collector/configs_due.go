@@ -31,9 +31,9 @@ func (p *poll) configWork(all bool) map[model.BrokerID]configWork {
 			work[id] = configWork{broker: true}
 		}
 	}
-	for id, topics := range p.topicsByReplica() {
-		for topic := range topics {
-			if wanted(configKey{id, topic}) {
+	for topic := range p.topics {
+		for _, id := range p.replicasOf(topic) {
+			if p.brokers[id] != nil && wanted(configKey{id, topic}) {
 				w := work[id]
 				w.topics = append(w.topics, topic)
 				work[id] = w
@@ -41,38 +41,6 @@ func (p *poll) configWork(all bool) map[model.BrokerID]configWork {
 		}
 	}
 	return work
-}
-
-// topicsByReplica returns the topics of which each live broker has a replica.
-func (p *poll) topicsByReplica() map[model.BrokerID]map[string]bool {
-	hasReplica := map[model.BrokerID]map[string]bool{}
-	for key, part := range p.parts {
-		for _, id := range part.Replicas {
-			if _, present := p.brokers[id]; !present {
-				continue
-			}
-			if hasReplica[id] == nil {
-				hasReplica[id] = map[string]bool{}
-			}
-			hasReplica[id][key.Topic] = true
-		}
-	}
-	return hasReplica
-}
-
-// topicsByLeader returns the topics of which each broker leads a partition.
-func (p *poll) topicsByLeader() map[model.BrokerID]map[string]bool {
-	leads := map[model.BrokerID]map[string]bool{}
-	for key, part := range p.parts {
-		if !p.online(part) {
-			continue
-		}
-		if leads[part.Leader] == nil {
-			leads[part.Leader] = map[string]bool{}
-		}
-		leads[part.Leader][key.Topic] = true
-	}
-	return leads
 }
 
 // configKeys lists the resources of a request.

@@ -2,6 +2,7 @@ package collector
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -93,15 +94,33 @@ type members struct {
 type describer func(context.Context, *brokerClient, func() model.Instant, []string) ([]members, error)
 
 func (p *poll) describe(work map[model.BrokerID][]string, fetch describer) {
+	names := sync.OnceValue(p.topicNames)
 	for _, o := range fanOutIsolated(p, work, fetch) {
 		if o.err != nil {
 			p.problems.add(model.StageGroups, o.err, scope{broker: o.broker, group: o.work[0], count: len(o.work)})
 			continue
 		}
 		for _, m := range o.result {
+			for id, assigned := range m.byID {
+				if name, known := names()[id]; known {
+					m.assign(name, assigned)
+				}
+			}
 			p.applyMembers(o.broker, m)
 		}
 	}
+}
+
+// topicNames maps the IDs of the watched topics, and of those left to other shards, to their names.
+func (p *poll) topicNames() map[model.TopicID]string {
+	names := make(map[model.TopicID]string, len(p.topics))
+	for name, t := range p.topics {
+		names[t.ID] = name
+	}
+	for name, id := range p.c.state.otherShardTopics {
+		names[id] = name
+	}
+	return names
 }
 
 // applyMembers stores a group description. GROUP_ID_NOT_FOUND means that the group was deleted or
@@ -120,16 +139,6 @@ func (p *poll) applyMembers(b *brokerClient, m members) {
 	if m.rebalancing { // keep the previous assignment
 		delete(p.c.state.described, g.Name)
 		return
-	}
-	for name, t := range p.topics {
-		if partitions, assigned := m.byID[t.ID]; assigned {
-			m.assign(name, partitions)
-		}
-	}
-	for name, id := range p.c.state.otherShardTopics {
-		if partitions, assigned := m.byID[id]; assigned {
-			m.assign(name, partitions)
-		}
 	}
 	p.noteNewSubscriptions(g, m)
 	p.noteSubscribed(g, m)

@@ -124,7 +124,7 @@ func (p *poll) applySource(a sourceResult) {
 	}
 	offsets := map[model.PartitionKey]model.Read[model.Commit]{}
 	for key, offset := range a.content.Offsets {
-		if p.parts[key] == nil {
+		if p.parts.Get(key) == nil {
 			p.noteUnknownTopic(key.Topic)
 			continue
 		}

@@ -34,7 +34,7 @@ func (p *poll) countPartitions(topics kadm.TopicDetails) {
 // Only TopicExclude silences a topic, since a misspelled name would not match TopicInclude.
 func (p *poll) unknownPartitions(offsets map[model.PartitionKey]model.Offset, previous []model.PartitionKey) (unknown []model.PartitionKey) {
 	for key := range offsets {
-		if p.parts[key] == nil && int(key.Partition) >= p.c.state.partitionCounts[key.Topic] && matchesFilters(key.Topic, nil, p.c.config.TopicExclude) {
+		if p.parts.Get(key) == nil && int(key.Partition) >= p.c.state.partitionCounts[key.Topic] && matchesFilters(key.Topic, nil, p.c.config.TopicExclude) {
 			unknown = append(unknown, key)
 		}
 	}

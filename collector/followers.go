@@ -18,7 +18,7 @@ func (p *poll) readFollowers() {
 		}
 		found := p.resetSticky(model.StageReplicas, o.broker.id)
 		for _, a := range o.result {
-			if part := p.parts[a.key]; part != nil {
+			if part := p.parts.Get(a.key); part != nil {
 				p.applyFollower(found, o.broker, part, a)
 			}
 		}
@@ -35,15 +35,14 @@ func (p *poll) followerWork() map[model.BrokerID]offsetWork {
 	if len(isDue) == 0 {
 		return work
 	}
-	for a := range p.allQueries(timeEarliest) {
-		part := p.parts[a.key]
+	for _, part := range p.parts.All() {
 		for _, id := range part.Replicas {
 			if id == part.Leader || !isDue[id] {
 				continue
 			}
 			w := work[id]
 			w.replica = replicaDebugging
-			w.queries = append(w.queries, a)
+			w.queries = append(w.queries, offsetQuery{part.Key, timeEarliest})
 			work[id] = w
 		}
 	}
@@ -51,7 +50,7 @@ func (p *poll) followerWork() map[model.BrokerID]offsetWork {
 }
 
 // applyFollower stores a follower's log start offset. An error code makes it unknown.
-func (p *poll) applyFollower(found *problems, b *brokerClient, part *model.Partition, a offsetResult) {
+func (p *poll) applyFollower(found *problems, b *brokerClient, part *partition, a offsetResult) {
 	starts := maps.Clone(part.FollowerLogStart)
 	if starts == nil {
 		starts = map[model.BrokerID]model.Read[model.Offset]{}

@@ -2,8 +2,6 @@ package collector
 
 import (
 	"context"
-	"iter"
-	"maps"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -59,25 +57,34 @@ func requestOffsets(ctx context.Context, b *brokerClient, now func() model.Insta
 	request.ReplicaID = w.replica
 	// Brokers apply it only to lookups in remote storage (KIP-1075).
 	request.TimeoutMillis = int32(b.budget.Milliseconds())
-	index := map[string]int{}
-	for _, a := range w.queries {
-		i, ok := index[a.key.Topic]
-		if !ok {
-			i = len(request.Topics)
-			index[a.key.Topic] = i
-			topic := kmsg.NewListOffsetsRequestTopic()
-			topic.Topic = a.key.Topic
-			request.Topics = append(request.Topics, topic)
-		}
-		one := kmsg.NewListOffsetsRequestTopicPartition()
-		one.Partition, one.Timestamp = a.key.Partition, a.at
-		request.Topics[i].Partitions = append(request.Topics[i].Partitions, one)
-	}
+	request.Topics = offsetTopics(w.queries)
 	response, at, err := send[*kmsg.ListOffsetsResponse](ctx, b, now, request)
 	if err != nil {
 		return nil, err
 	}
 	return offsetResults(response, b.id, at), nil
+}
+
+// offsetTopics groups queries by topic. It is fastest if they are sorted.
+func offsetTopics(queries []offsetQuery) (topics []kmsg.ListOffsetsRequestTopic) {
+	all := make([]kmsg.ListOffsetsRequestTopicPartition, len(queries))
+	index, from := map[string]int{}, 0
+	for i, q := range queries {
+		all[i].Default()
+		all[i].Partition, all[i].Timestamp = q.key.Partition, q.at
+		if i+1 < len(queries) && queries[i+1].key.Topic == q.key.Topic {
+			continue
+		}
+		run := slices.Clip(all[from : i+1])
+		from = i + 1
+		if t, seen := index[q.key.Topic]; seen {
+			topics[t].Partitions = append(topics[t].Partitions, run...)
+			continue
+		}
+		index[q.key.Topic] = len(topics)
+		topics = append(topics, kmsg.ListOffsetsRequestTopic{Topic: q.key.Topic, Partitions: run})
+	}
+	return topics
 }
 
 func offsetResults(response *kmsg.ListOffsetsResponse, broker model.BrokerID, at model.Instant) []offsetResult {
@@ -100,7 +107,7 @@ func offsetResults(response *kmsg.ListOffsetsResponse, broker model.BrokerID, at
 // queryLeaders sends one ListOffsets per leader and calls apply for each successful result. It
 // retries once after a leader change or topic deletion, with new metadata, and during an election
 // (KIP-207). Remaining errors become problems of the stage.
-func (p *poll) queryLeaders(stage model.Stage, queries []offsetQuery, apply func(*model.Partition, offsetResult)) {
+func (p *poll) queryLeaders(stage model.Stage, queries []offsetQuery, apply func(*partition, offsetResult)) {
 	failed := p.queryLeadersOnce(stage, queries, apply)
 	if len(failed) == 0 {
 		return
@@ -133,14 +140,14 @@ func (p *poll) offsetProblem(stage model.Stage, a offsetResult) {
 	if retryFor(a.code) == retryMoved {
 		p.c.state.metadataDue = true
 	}
-	if p.parts[a.key] == nil {
+	if p.parts.Get(a.key) == nil {
 		return // the topic was deleted
 	}
 	p.problems.addCode(stage, a.code, scope{broker: p.brokers[a.broker], topic: a.key.Topic})
 }
 
 // queryLeadersOnce sends one round and returns the results with an error code.
-func (p *poll) queryLeadersOnce(stage model.Stage, queries []offsetQuery, apply func(*model.Partition, offsetResult)) (failed []offsetResult) {
+func (p *poll) queryLeadersOnce(stage model.Stage, queries []offsetQuery, apply func(*partition, offsetResult)) (failed []offsetResult) {
 	work, leaderless := p.byLeader(queries)
 	if leaderless > 0 {
 		p.leaderless[stage] += leaderless
@@ -152,7 +159,7 @@ func (p *poll) queryLeadersOnce(stage model.Stage, queries []offsetQuery, apply 
 		}
 		responded := 0
 		for _, a := range o.result {
-			part := p.parts[a.key]
+			part := p.parts.Get(a.key)
 			if part == nil {
 				continue
 			}
@@ -187,7 +194,7 @@ func (p *poll) noteTopicStatus(a offsetResult) {
 // queryBestEffort queries leaders without retrying or reporting errors. The poll's regular reads report the
 // same ones.
 func (p *poll) queryBestEffort(queries []offsetQuery) map[model.PartitionKey]model.Read[model.Offset] {
-	found := map[model.PartitionKey]model.Read[model.Offset]{}
+	found := make(map[model.PartitionKey]model.Read[model.Offset], len(queries))
 	work, _ := p.byLeader(queries)
 	for _, o := range fanOut(p, work, requestOffsets) {
 		for _, a := range o.result {
@@ -203,7 +210,7 @@ func (p *poll) queryBestEffort(queries []offsetQuery) map[model.PartitionKey]mod
 func (p *poll) byLeader(queries []offsetQuery) (work map[model.BrokerID]offsetWork, leaderless int) {
 	work = map[model.BrokerID]offsetWork{}
 	for _, a := range queries {
-		part := p.parts[a.key]
+		part := p.parts.Get(a.key)
 		if part == nil {
 			continue
 		}
@@ -211,39 +218,25 @@ func (p *poll) byLeader(queries []offsetQuery) (work map[model.BrokerID]offsetWo
 			leaderless++
 			continue
 		}
-		w, ok := work[part.Leader]
-		if !ok { // assume balanced leaders
-			w.queries = make([]offsetQuery, 0, len(queries)/max(1, len(p.brokers))+1)
-		}
-		w.replica = replicaConsumer
-		w.queries = append(w.queries, a)
-		work[part.Leader] = w
+		p.addQuery(work, part.Leader, a, len(queries))
 	}
 	return work, leaderless
 }
 
-// online reports whether a partition's leader is a live broker.
-func (p *poll) online(part *model.Partition) bool {
-	_, listed := p.brokers[part.Leader]
-	return part.LeaderKnown && listed
+// addQuery adds one of total queries to the request for a leader.
+func (p *poll) addQuery(work map[model.BrokerID]offsetWork, leader model.BrokerID, q offsetQuery, total int) {
+	queries := work[leader].queries
+	if queries == nil { // assume balanced leaders
+		queries = make([]offsetQuery, 0, total/len(p.brokers)+1)
+	}
+	work[leader] = offsetWork{replicaConsumer, append(queries, q)}
 }
 
-// allQueries yields a query with the given timestamp for every watched partition.
-func (p *poll) allQueries(at int64) iter.Seq[offsetQuery] {
-	return func(yield func(offsetQuery) bool) {
-		for _, key := range p.sortedKeys() {
-			if !yield(offsetQuery{key, at}) {
-				return
-			}
-		}
+// allQueries returns a query with the given timestamp for every watched partition.
+func (p *poll) allQueries(at int64) []offsetQuery {
+	queries := make([]offsetQuery, len(p.parts.All()))
+	for i, part := range p.parts.All() {
+		queries[i] = offsetQuery{part.Key, at}
 	}
-}
-
-// sortedKeys returns the watched partitions in order. The result is cached until they change.
-func (p *poll) sortedKeys() []model.PartitionKey {
-	if p.keys == nil {
-		p.keys = slices.AppendSeq(make([]model.PartitionKey, 0, len(p.parts)), maps.Keys(p.parts))
-		slices.SortFunc(p.keys, model.PartitionKey.Compare)
-	}
-	return p.keys
+	return queries
 }

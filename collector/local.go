@@ -2,7 +2,6 @@ package collector
 
 import (
 	"fmt"
-	"maps"
 	"time"
 
 	"kafka-retention-exporter/collector/disk"
@@ -24,9 +23,9 @@ func (p *poll) readLocal() {
 		return
 	}
 	at := p.now()
-	logStarts := make(map[model.PartitionKey]model.Offset, len(p.parts))
-	for key, part := range p.parts {
-		logStarts[key], _ = part.LogStart.Get()
+	logStarts := make(map[model.PartitionKey]model.Offset, len(p.parts.All()))
+	for _, part := range p.parts.All() {
+		logStarts[part.Key], _ = part.LogStart.Get()
 	}
 	p.c.disk.Serves(logStarts)
 	found, problems := p.c.disk.Read(time.Now())
@@ -51,6 +50,5 @@ func (p *poll) keepLocallyLed() {
 		return
 	}
 	p.sidecarOf = model.Known(local.ID)
-	maps.DeleteFunc(p.parts, func(_ model.PartitionKey, part *model.Partition) bool { return part.Leader != local.ID })
-	p.keys = nil
+	p.parts.DeleteFunc(func(part *partition) bool { return part.Leader != local.ID })
 }

@@ -25,12 +25,12 @@ func (p *poll) compareLocal(now model.LocalBroker, at model.Instant) {
 	st := &p.c.state.local
 	mismatches := map[model.PartitionKey]mismatch{}
 	for key, r := range now.Replicas {
-		before, part := st.broker.Replicas[key], p.parts[key]
+		before, part := st.broker.Replicas[key], p.parts.Get(key)
 		if before == nil || part == nil || before.TopicID != r.TopicID || part.TopicID != r.TopicID {
 			continue
 		}
 		if start, known := part.LogStart.Get(); known && len(r.Segments) > 0 && r.Segments[0].Base > start {
-			p.invalidateLogStart(key) // it has probably advanced
+			part.startDue = true // it has probably advanced
 		}
 		d := st.mismatches[key]
 		if found, compared := compareReplica(before, r, part, now.ID, span{st.at, at}); compared {
@@ -56,7 +56,7 @@ func (s span) contains(at model.Instant, ok bool) bool { return ok && s.from < a
 // compareReplica returns how the files differ from the responses received between two reads; compared is
 // false if none was comparable. The log start offset only rises, so it must be at least the earlier
 // read's first segment base. The size must match if both reads agree on it.
-func compareReplica(before, after *model.LocalReplica, part *model.Partition, localBroker model.BrokerID, between span) (found model.Difference, compared bool) {
+func compareReplica(before, after *model.LocalReplica, part *partition, localBroker model.BrokerID, between span) (found model.Difference, compared bool) {
 	if len(before.Segments) == 0 || len(after.Segments) == 0 {
 		return found, false
 	}

@@ -1,61 +1,59 @@
 package collector
 
-import (
-	"slices"
-
-	"kafka-retention-exporter/model"
-)
+import "kafka-retention-exporter/model"
 
 // readLogStarts reads the log start offsets that are due by the read schedule, new, invalidated, or
 // needed for a size.
-func (p *poll) readLogStarts(sized []offsetQuery) {
-	wanted := map[model.PartitionKey]bool{}
-	for _, a := range sized {
-		wanted[a.key] = true
-	}
+func (p *poll) readLogStarts() {
 	var queries []offsetQuery
-	for a := range p.allQueries(timeEarliest) {
-		if wanted[a.key] || p.logStartDue(p.parts[a.key]) {
-			queries = append(queries, a)
-			p.invalidateLogStart(a.key)
+	for _, part := range p.parts.All() {
+		if part.startDue = p.logStartDue(part); part.startDue {
+			queries = append(queries, offsetQuery{part.Key, timeEarliest})
 		}
 	}
-	p.queryLeaders(model.StageLogStarts, queries, func(part *model.Partition, a offsetResult) {
+	p.queryLeaders(model.StageLogStarts, queries, func(part *partition, a offsetResult) {
 		if !p.checkOffset(model.StageLogStarts, a) {
 			return
 		}
 		part.LogStart = model.ReadAt(model.Offset(a.offset), a.read)
-		delete(p.c.state.startsDue, part.Key)
+		part.startDue = false
 	})
 }
 
 // logStartDue ignores the schedule if the clock was set back since the last read.
-func (p *poll) logStartDue(part *model.Partition) bool {
+func (p *poll) logStartDue(part *partition) bool {
 	at, read := part.LogStart.At()
-	return !read || at > p.started || p.c.state.startsDue[part.Key] || !p.c.state.schedule.LogStartRests(part.Key, p.started)
+	return !read || at > p.started || part.startDue || !p.c.state.schedule.LogStartRests(part.Key, p.started)
 }
-
-// invalidateLogStart makes every poll request a log start offset until one succeeds.
-func (p *poll) invalidateLogStart(key model.PartitionKey) { p.c.state.startsDue[key] = true }
 
 // confirmDeferredLogStarts marks deferred log start offsets as current if the leader returned the partition's
 // high watermark in this poll.
 func (p *poll) confirmDeferredLogStarts() {
-	for key, part := range p.parts {
-		if _, ok := part.End.FreshSince(p.started); ok && !p.c.state.startsDue[key] {
+	for _, part := range p.parts.All() {
+		if _, ok := part.End.FreshSince(p.started); ok && !part.startDue {
 			at, _ := part.End.At()
 			part.LogStartHolds = model.Known(at)
 		}
 	}
 }
 
-// readEnds reads the high watermark of every partition.
+// readEnds reads the high watermark of every partition. One that decreased means a recreated topic or
+// an unclean election, so metadata is refreshed at once.
 func (p *poll) readEnds() {
-	p.queryLeaders(model.StageEnds, slices.AppendSeq(make([]offsetQuery, 0, len(p.parts)), p.allQueries(timeLatest)), func(part *model.Partition, a offsetResult) {
-		if p.checkOffset(model.StageEnds, a) {
-			part.End = model.ReadAt(model.Offset(a.offset), a.read)
+	decreased := false
+	p.queryLeaders(model.StageEnds, p.allQueries(timeLatest), func(part *partition, a offsetResult) {
+		if !p.checkOffset(model.StageEnds, a) {
+			return
 		}
+		if before, known := part.End.Get(); known && model.Offset(a.offset) < before {
+			part.startDue, decreased = true, true
+		}
+		part.End = model.ReadAt(model.Offset(a.offset), a.read)
 	})
+	if valid := p.validateEnds(); decreased || !valid {
+		p.c.state.metadataDue = true
+		p.readMetadata()
+	}
 }
 
 // checkOffset rejects a negative offset that came without an error code, and adds a problem.
@@ -66,38 +64,27 @@ func (p *poll) checkOffset(stage model.Stage, a offsetResult) bool {
 	return a.offset >= 0
 }
 
-// validateEnds checks the new high watermarks. One that decreased means a recreated topic or an
-// unclean election, so metadata is refreshed at once. If one is below the log start offset, a new
-// leader returned a stale value for either, and both are discarded.
-func (p *poll) validateEnds() {
-	refresh := false
-	for key, part := range p.parts {
-		end, ok := part.End.FreshSince(p.started)
-		if !ok {
-			continue
-		}
-		if before, known := p.before.Partitions[key].End.Get(); known && end < before {
-			p.invalidateLogStart(key)
-			refresh = true
-		}
-		if start, ok := part.LogStart.Get(); ok && start > end {
+// validateEnds returns false if a new high watermark is below the log start offset. A new leader then
+// returned a stale value for either, and both are discarded.
+func (p *poll) validateEnds() bool {
+	valid := true
+	for _, part := range p.parts.All() {
+		end, fresh := part.End.FreshSince(p.started)
+		if start, known := part.LogStart.Get(); fresh && known && start > end {
 			p.discardOffsets(part)
-			refresh = true
+			valid = false
 		}
 	}
-	if refresh {
-		p.c.state.metadataDue = true
-		p.readMetadata()
-	}
+	return valid
 }
 
 // discardOffsets restores a partition's offsets and size from the previous snapshot, and adds a problem.
-func (p *poll) discardOffsets(part *model.Partition) {
+func (p *poll) discardOffsets(part *partition) {
 	old, ok := p.before.Partitions[part.Key]
 	if !ok || old.TopicID != part.TopicID {
 		old = model.Partition{}
 	}
 	part.LogStart, part.End, part.Size = old.LogStart, old.End, old.Size
-	p.invalidateLogStart(part.Key)
+	part.startDue = true
 	p.problems.addCause(model.StageEnds, causeStartAboveEnd, "the leader returned a log start offset above the high watermark", scope{broker: p.brokers[part.Leader], topic: part.Key.Topic})
 }

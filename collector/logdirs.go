@@ -17,7 +17,7 @@ import (
 
 // dirsWork builds the requests. If all is set, every broker describes all its replicas; otherwise
 // only leaders describe the wanted partitions.
-func (p *poll) dirsWork(wanted []offsetQuery, all bool) map[model.BrokerID]kadm.TopicsSet {
+func (p *poll) dirsWork(wanted []model.PartitionKey, all bool) map[model.BrokerID]kadm.TopicsSet {
 	work := map[model.BrokerID]kadm.TopicsSet{}
 	for id := range p.brokers {
 		if all && !p.dirsPaused(id) {
@@ -27,13 +27,13 @@ func (p *poll) dirsWork(wanted []offsetQuery, all bool) map[model.BrokerID]kadm.
 	if all {
 		return work
 	}
-	for _, a := range wanted {
-		part := p.parts[a.key]
+	for _, key := range wanted {
+		part := p.parts.Get(key)
 		if part == nil || p.dirsPaused(part.Leader) { // deleted or moved since planSizes
 			continue
 		}
 		partitions := work[part.Leader]
-		partitions.Add(a.key.Topic, a.key.Partition)
+		partitions.Add(key.Topic, key.Partition)
 		work[part.Leader] = partitions
 	}
 	return work
@@ -71,7 +71,7 @@ func (p *poll) readLogDirs(work map[model.BrokerID]kadm.TopicsSet) map[model.Par
 			p.c.state.hiddenTopics = slices.Sorted(maps.Keys(hidden))
 		}
 		for key, bytes := range o.result.sizes {
-			if part := p.parts[key]; part != nil && part.LeaderKnown && part.Leader == o.broker.id {
+			if part := p.parts.Get(key); part != nil && part.LeaderKnown && part.Leader == o.broker.id {
 				sizes[key] = model.ReadAt(bytes, o.result.read)
 			}
 		}
@@ -105,7 +105,7 @@ func (p *poll) checkDirsPresent(b *brokerClient, response dirsResponse) error {
 	if len(p.dirs[b.id]) > 0 {
 		return errNoLogDirs
 	}
-	for _, part := range p.parts {
+	for _, part := range p.parts.All() {
 		if slices.Contains(part.Replicas, b.id) {
 			return errNoLogDirs
 		}

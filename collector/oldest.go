@@ -25,44 +25,46 @@ type oldestLookup struct {
 func (p *poll) readOldest() {
 	var queries []offsetQuery
 	var remote []remoteLookup
-	for a := range p.allQueries(timeOldest) {
-		switch part, topic := p.parts[a.key], p.topics[a.key.Topic]; {
-		case !p.oldestDue(part):
+	for _, part := range p.parts.All() {
+		if !p.oldestDue(part) {
+			continue
+		}
+		switch topic := p.topics[part.Key.Topic]; {
 		case !mayReadRemote(*topic):
-			queries = append(queries, a)
+			queries = append(queries, offsetQuery{part.Key, timeOldest})
 		case topic.Unreadable && len(topic.Settings) == 0 && p.online(part):
-			remote = append(remote, remoteLookup{TimeQuestion: model.TimeQuestion{Key: a.key, At: timeOldest}, log: leaderLogOf(part), now: p.now})
+			remote = append(remote, remoteLookup{TimeQuestion: model.TimeQuestion{Key: part.Key, At: timeOldest}, log: leaderLogOf(&part.Partition), now: p.now})
 		}
 	}
-	p.queryLeaders(model.StageTimes, queries, func(part *model.Partition, a offsetResult) {
+	p.queryLeaders(model.StageTimes, queries, func(part *partition, a offsetResult) {
 		p.setOldest(part, model.ReadAt(recordOf(a), a.read))
 	})
 	p.lookUpRemote(remote)
 	for key, oldest := range p.c.state.remoteOldest {
-		if part := p.parts[key]; part != nil {
+		if part := p.parts.Get(key); part != nil {
 			p.setOldest(part, oldest)
 		}
 	}
 	clear(p.c.state.remoteOldest)
 }
 
-func (p *poll) setOldest(part *model.Partition, oldest model.Read[model.Stamped]) {
+func (p *poll) setOldest(part *partition, oldest model.Read[model.Stamped]) {
 	part.Oldest = oldest
 	record, _ := oldest.Get()
 	start, _ := part.LogStart.Get()
 	end, _ := part.End.Get()
 	if !record.Found || record.Offset >= start { // else it was deleted since the lookup
-		p.c.state.oldest[part.Key] = oldestLookup{time.Now(), start, start == end, record.Found}
+		part.oldestLookup = model.Known(oldestLookup{time.Now(), start, start == end, record.Found})
 	}
 }
 
-func (p *poll) oldestDue(part *model.Partition) bool {
+func (p *poll) oldestDue(part *partition) bool {
 	start, hasStart := part.LogStart.Get() // may be from an earlier poll if its read is deferred
 	end, hasEnd := part.End.FreshSince(p.started)
 	if !hasStart || !hasEnd {
 		return false
 	}
-	last, known := p.c.state.oldest[part.Key]
+	last, known := part.oldestLookup.Get()
 	switch {
 	case !known, last.start != start, last.empty && start < end:
 		return true

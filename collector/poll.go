@@ -25,8 +25,7 @@ type poll struct {
 	releaseNames   map[model.BrokerID]model.Read[string]
 	dirs           map[model.BrokerID]map[string]model.Volume
 	topics         map[string]*model.Topic
-	parts          map[model.PartitionKey]*model.Partition
-	keys           []model.PartitionKey // sorted keys of parts; nil if outdated, never modified in place
+	parts          *partitions
 	groups         map[string]*model.Group
 	groupsSeen     int
 	unwatched      []string // listed groups that the filters exclude, sorted
@@ -39,6 +38,7 @@ type poll struct {
 	metadataReads   int
 	unknownToLeader map[string]bool // topics for which a leader returned UNKNOWN_TOPIC_OR_PARTITION
 	omittedTopics   map[string]bool // topics that metadata omitted in this poll
+	removedTopics   map[string]bool // awaiting sweepRemovedTopics
 	leaderless      map[model.Stage]int
 }
 
@@ -51,6 +51,7 @@ func newPoll(ctx context.Context, c *Collector, now func() model.Instant) *poll 
 		c: c, ctx: ctx, cancel: cancel, now: now,
 		started:         now(),
 		before:          before,
+		parts:           &c.state.parts,
 		clusterID:       before.ClusterID,
 		local:           before.Local,
 		brokers:         map[model.BrokerID]*brokerClient{},
@@ -59,6 +60,7 @@ func newPoll(ctx context.Context, c *Collector, now func() model.Instant) *poll 
 		dirs:            map[model.BrokerID]map[string]model.Volume{},
 		unknownToLeader: map[string]bool{},
 		omittedTopics:   map[string]bool{},
+		removedTopics:   map[string]bool{},
 		leaderless:      map[model.Stage]int{},
 	}
 	for _, id := range c.state.liveBrokers {
@@ -67,21 +69,16 @@ func newPoll(ctx context.Context, c *Collector, now func() model.Instant) *poll 
 	return p
 }
 
-// carryOver copies the previous snapshot. Nested maps stay shared with it: clone them before
-// writing.
+// carryOver copies the brokers, topics and groups of the previous snapshot. Nested maps stay shared
+// with it: clone them before writing.
 func (p *poll) carryOver() {
 	p.topics = make(map[string]*model.Topic, len(p.before.Topics))
-	p.parts = make(map[model.PartitionKey]*model.Partition, len(p.before.Partitions))
 	p.groups = make(map[string]*model.Group, len(p.before.Groups))
-	p.keys = p.c.state.keys
 	for id, b := range p.before.Brokers {
 		p.settings[id], p.releaseNames[id], p.dirs[id] = b.Settings, b.Version, b.Dirs
 	}
 	for name, t := range p.before.Topics {
 		p.topics[name] = &t
-	}
-	for key, part := range p.before.Partitions {
-		p.parts[key] = &part
 	}
 	for name, g := range p.before.Groups {
 		g.Earlier = nil // the history is delivered once
@@ -116,14 +113,13 @@ func (p *poll) run() {
 	p.discoverShardTopics()
 	commitTimes := p.startCommitTimes()
 	plan := p.planSizes()
-	p.readLogStarts(plan.wanted)
+	p.readLogStarts()
 	awaitSources := p.startSourceReads()
 	p.awaitCommitTimes(commitTimes)
 	listed := p.readGroups()
 	p.reportShardProblems()
 	p.applySources(awaitSources())
 	p.readEnds()
-	p.validateEnds()
 	p.confirmDeferredLogStarts()
 	p.readSizes(p.addAdvanced(plan))
 	p.readConfigs() // before any timestamp lookup: the settings say which topics are tiered
@@ -140,7 +136,7 @@ func (p *poll) planMetadata() {
 	for _, b := range p.brokers {
 		p.c.state.metadataDue = p.c.state.metadataDue || b.failed != nil
 	}
-	for _, part := range p.parts {
+	for _, part := range p.parts.All() {
 		p.c.state.metadataDue = p.c.state.metadataDue || !p.online(part)
 	}
 }
@@ -153,7 +149,7 @@ func (p *poll) snapshot() *model.Snapshot {
 		ClusterID:  p.clusterID,
 		Brokers:    p.snapshotBrokers(),
 		Topics:     make(map[string]model.Topic, len(p.topics)),
-		Partitions: make(map[model.PartitionKey]model.Partition, len(p.parts)),
+		Partitions: make(map[model.PartitionKey]model.Partition, len(p.parts.All())),
 		Groups:     make(map[string]model.Group, len(p.groups)),
 		GroupsSeen: p.groupsSeen, GroupsUnwatched: p.unwatched, TopicsHidden: p.c.state.hiddenTopics,
 		Portion: p.shard,
@@ -164,8 +160,8 @@ func (p *poll) snapshot() *model.Snapshot {
 	for name, t := range p.topics {
 		next.Topics[name] = *t
 	}
-	for key, part := range p.parts {
-		next.Partitions[key] = *part
+	for _, part := range p.parts.All() {
+		next.Partitions[part.Key] = part.Partition
 	}
 	for name, g := range p.groups {
 		g.Elsewhere = p.c.state.filterMatches[name].onlyExcluded()
@@ -180,7 +176,6 @@ func (p *poll) snapshot() *model.Snapshot {
 		next.Reached = next.Reached || responded
 	}
 	next.Reached = next.Reached || p.metadataReads > 0
-	p.c.state.keys = p.keys
 	next.At = p.now()
 	return next
 }
@@ -215,7 +210,7 @@ func (p *poll) snapshotBrokers() map[model.BrokerID]model.Broker {
 		}
 		out[b.id] = broker
 	}
-	for _, part := range p.parts {
+	for _, part := range p.parts.All() {
 		for _, id := range part.Replicas {
 			add(id)
 		}

@@ -3,7 +3,6 @@ package collector
 import (
 	"context"
 	"maps"
-	"slices"
 
 	"kafka-retention-exporter/model"
 )
@@ -18,18 +17,18 @@ func (c *Collector) SampleOffsets(ctx context.Context, now func() model.Instant,
 	p := newPoll(ctx, c, now)
 	defer p.cancel()
 	maps.DeleteFunc(p.brokers, func(id model.BrokerID, _ *brokerClient) bool { return c.state.unresponsive[id] })
-	p.parts = make(map[model.PartitionKey]*model.Partition, len(pairs))
-	partitions := partitionFilter{}
+	p.parts = &partitions{}
+	filter := partitionFilter{}
 	for _, pair := range pairs {
 		if part, ok := p.before.Partitions[pair.PartitionKey]; ok {
-			p.parts[part.Key] = &part
-			partitions.add(pair)
+			p.parts.Put(part.Key, &partition{Partition: part})
+			filter.add(pair)
 		}
 	}
 
-	starts := p.queryBestEffort(slices.Collect(p.allQueries(timeEarliest)))
-	commits := p.sampleCommits(partitions)
-	ends := p.queryBestEffort(slices.Collect(p.allQueries(timeLatest)))
+	starts := p.queryBestEffort(p.allQueries(timeEarliest))
+	commits := p.sampleCommits(filter)
+	ends := p.queryBestEffort(p.allQueries(timeLatest))
 	p.noteUnresponsive()
 
 	samples := make([]model.OffsetSample, 0, len(pairs))

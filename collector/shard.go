@@ -123,6 +123,7 @@ func (p *poll) dropUnneededTopics() {
 			p.removeTopic(name)
 		}
 	}
+	p.sweepRemovedTopics()
 }
 
 // discoverShardTopics finds the topics of groups that are new to the shard, so that their log start offsets

@@ -70,7 +70,7 @@ func (p *poll) setShareAssignment(g *model.Group, response *groupCommits) {
 	}
 	g.Assigned, g.Subscribed = map[model.PartitionKey]bool{}, map[string]bool{}
 	for _, c := range response.commits {
-		if p.parts[c.key] != nil && !c.hasOtherTopicID(p.topics[c.key.Topic]) {
+		if p.parts.Get(c.key) != nil && !c.hasOtherTopicID(p.topics[c.key.Topic]) {
 			g.Assigned[c.key], g.Subscribed[c.key.Topic] = true, true
 		}
 	}

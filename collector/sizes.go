@@ -10,7 +10,7 @@ import (
 // sizePlan lists the partitions whose size a poll reads. It is made first, because each size needs
 // a log start offset from the same poll.
 type sizePlan struct {
-	wanted []offsetQuery
+	wanted []model.PartitionKey // may repeat
 	all    bool
 }
 
@@ -22,17 +22,16 @@ func (p *poll) planSizes() sizePlan {
 	if plan.all {
 		p.c.state.sizesAt = time.Now()
 	}
-	for a := range p.allQueries(timeLatest) {
-		part := p.parts[a.key]
+	for _, part := range p.parts.All() {
 		if !p.online(part) || p.dirsPaused(part.Leader) {
 			continue
 		}
 		at, sized := part.Size.At()
 		sized = sized && at <= p.started // otherwise the clock was set back
-		needed := p.sizeLimited(part) && !p.c.state.schedule.SizeRests(a.key, p.started)
+		needed := p.sizeLimited(part) && !p.c.state.schedule.SizeRests(part.Key, p.started)
 		_, failed := p.c.state.dirsFailedAt[part.Leader]
 		if plan.all || !sized || needed || failed {
-			plan.wanted = append(plan.wanted, a)
+			plan.wanted, part.startDue = append(plan.wanted, part.Key), true
 		}
 	}
 	return plan
@@ -44,16 +43,14 @@ func (p *poll) addAdvanced(plan sizePlan) sizePlan {
 	if plan.all {
 		return plan
 	}
-	planned := map[model.PartitionKey]bool{}
-	for _, a := range plan.wanted {
-		planned[a.key] = true
-	}
-	for a := range p.allQueries(timeLatest) {
-		part := p.parts[a.key]
+	for _, part := range p.parts.All() {
 		start, fresh := part.LogStart.FreshSince(p.started)
-		before, known := p.before.Partitions[a.key].LogStart.Get()
-		if fresh && known && start != before && !planned[a.key] && p.sizeLimited(part) && p.online(part) && !p.dirsPaused(part.Leader) {
-			plan.wanted = append(plan.wanted, a)
+		if !fresh || !p.sizeLimited(part) {
+			continue
+		}
+		before, known := p.before.Partitions[part.Key].LogStart.Get()
+		if known && start != before && p.online(part) && !p.dirsPaused(part.Leader) {
+			plan.wanted = append(plan.wanted, part.Key)
 		}
 	}
 	return plan
@@ -63,10 +60,10 @@ func (p *poll) addAdvanced(plan sizePlan) sizePlan {
 // which brackets each size.
 func (p *poll) readSizes(plan sizePlan) {
 	sizes := p.readLogDirs(p.dirsWork(plan.wanted, plan.all))
-	var ends, starts []offsetQuery
-	for _, key := range p.sortedKeys() {
-		if _, sized := sizes[key]; sized {
-			ends, starts = append(ends, offsetQuery{key, timeLatest}), append(starts, offsetQuery{key, timeEarliest})
+	ends, starts := make([]offsetQuery, 0, len(sizes)), make([]offsetQuery, 0, len(sizes))
+	for _, part := range p.parts.All() {
+		if _, sized := sizes[part.Key]; sized {
+			ends, starts = append(ends, offsetQuery{part.Key, timeLatest}), append(starts, offsetQuery{part.Key, timeEarliest})
 		}
 	}
 	endsAfter, startsAfter := p.queryBestEffort(ends), p.queryBestEffort(starts)
@@ -74,13 +71,13 @@ func (p *poll) readSizes(plan sizePlan) {
 		end, hasEnd := endsAfter[key]
 		start, hasStart := startsAfter[key]
 		if hasEnd && hasStart {
-			p.applySize(p.parts[key], size, end, start)
+			p.applySize(p.parts.Get(key), size, end, start)
 		}
 	}
 }
 
 // sizeLimited reports whether retention.bytes applies on the partition's leader.
-func (p *poll) sizeLimited(part *model.Partition) bool {
+func (p *poll) sizeLimited(part *partition) bool {
 	t := p.topics[part.Key.Topic]
 	if t == nil {
 		return false
@@ -93,7 +90,7 @@ func (p *poll) sizeLimited(part *model.Partition) bool {
 // applySize stores a size with the offsets that bracket it, and adopts the newer high watermark.
 // The newer log start offset is only compared: the snapshot's must be older than its committed
 // offsets.
-func (p *poll) applySize(part *model.Partition, size model.Read[model.Bytes], endAfter, startAfter model.Read[model.Offset]) {
+func (p *poll) applySize(part *partition, size model.Read[model.Bytes], endAfter, startAfter model.Read[model.Offset]) {
 	before, hasEnd := part.End.FreshSince(p.started)
 	start, hasStart := part.LogStart.FreshSince(p.started)
 	after, _ := endAfter.Get()

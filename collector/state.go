@@ -25,7 +25,7 @@ type state struct {
 	shardChanged     bool                     // and the topics it needs are not known yet
 	otherShardTopics map[string]model.TopicID // topics that the shard does not need
 
-	keys []model.PartitionKey // sorted partitions of the last snapshot; nil if outdated
+	parts partitions // the watched partitions
 
 	partitionCounts map[string]int // of all topics in the last metadata; nil without external sources
 
@@ -45,8 +45,7 @@ type state struct {
 	remoteWaited time.Duration                                    // part of remoteWait that is used up
 	remoteOldest map[model.PartitionKey]model.Read[model.Stamped] // oldest records for the next snapshot
 
-	schedule  model.Attention
-	startsDue map[model.PartitionKey]bool // log start offsets to read regardless of the schedule
+	schedule model.Attention
 
 	coordinators map[string]model.BrokerID // by group, as of its last OffsetFetch
 	unresponsive map[model.BrokerID]bool   // brokers that SampleOffsets skips
@@ -57,7 +56,6 @@ type state struct {
 	hiddenTopics   []string // in DescribeLogDirs but not in Metadata
 	replicasAt     map[model.BrokerID]time.Time
 	dirsFailedAt   map[model.BrokerID]time.Time
-	oldest         map[model.PartitionKey]oldestLookup
 	stickyProblems map[stickyKey]*problems
 
 	commits         *committed.Log // nil without Config.OffsetsTopic
@@ -84,10 +82,8 @@ func newState() state {
 		configsRead:      map[configKey]bool{},
 		configErrors:     map[configKey]error{},
 		otherShardTopics: map[string]model.TopicID{},
-		startsDue:        map[model.PartitionKey]bool{},
 		replicasAt:       map[model.BrokerID]time.Time{},
 		dirsFailedAt:     map[model.BrokerID]time.Time{},
-		oldest:           map[model.PartitionKey]oldestLookup{},
 		stickyProblems:   map[stickyKey]*problems{},
 		unlistedGroups:   map[string]unlistedStatus{},
 		restoredGroups:   map[string]bool{},
@@ -119,8 +115,6 @@ func (st *state) prune(s *model.Snapshot) {
 	configGone := func(a configKey) bool { return brokerGone(a.broker) || a.topic != "" && topicGone(a.topic) }
 	maps.DeleteFunc(st.configsRead, func(k configKey, _ bool) bool { return configGone(k) })
 	maps.DeleteFunc(st.configErrors, func(k configKey, _ error) bool { return configGone(k) })
-	retainKeys(st.oldest, s.Partitions)
-	retainKeys(st.startsDue, s.Partitions)
 	retainKeys(st.unlistedGroups, s.Groups)
 	retainKeys(st.emptiedGroups, s.Groups)
 	retainKeys(st.described, s.Groups)
@@ -133,6 +127,18 @@ func (st *state) prune(s *model.Snapshot) {
 // retainKeys deletes the entries of m whose key is not in live.
 func retainKeys[K comparable, V, L any](m map[K]V, live map[K]L) {
 	maps.DeleteFunc(m, func(key K, _ V) bool { _, ok := live[key]; return !ok })
+}
+
+// without returns m, or a copy of it if there are keys to drop. It suits maps that a snapshot shares.
+func without[K comparable, V any](m map[K]V, drop func(K) bool) map[K]V {
+	for key := range m {
+		if drop(key) {
+			kept := maps.Clone(m)
+			maps.DeleteFunc(kept, func(key K, _ V) bool { return drop(key) })
+			return kept
+		}
+	}
+	return m
 }
 
 // due reports whether the interval has passed since last. It allows 5 % of jitter, or a slightly

@@ -24,7 +24,7 @@ func (p *poll) mayHaveResubscribed(g *model.Group, described time.Time) (suspect
 	for key, r := range g.Offsets {
 		commit, _ := r.Get()
 		sums[key.Topic] += commit.Offset
-		if part := p.parts[key]; part != nil {
+		if part := p.parts.Get(key); part != nil {
 			end, _ := part.End.Get()
 			unread[key.Topic] = unread[key.Topic] || commit.Offset < end
 		}

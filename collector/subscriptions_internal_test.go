@@ -25,8 +25,9 @@ func TestGroupIsDescribedAgainWhenItsCommitsContradictItsSubscriptions(t *testin
 			key := model.PartitionKey{Topic: "orders"}
 			p := &poll{
 				c:     &Collector{config: Default(), state: newState()},
-				parts: map[model.PartitionKey]*model.Partition{key: {End: model.ReadAt[model.Offset](1000, 0)}},
+				parts: &partitions{},
 			}
+			p.parts.Put(key, &partition{Partition: model.Partition{End: model.ReadAt[model.Offset](1000, 0)}})
 			g := &model.Group{Name: "g", State: stateStable, Subscribed: map[string]bool{"other": true, "orders": c.subscribed}}
 			var got []int
 			for second := 0; second <= 360; second += 30 {

@@ -9,31 +9,30 @@ import (
 // read in this poll.
 func (p *poll) readLocalStarts() {
 	var queries []offsetQuery
-	for a := range p.allQueries(timeLocalStart) {
-		part := p.parts[a.key]
+	for _, part := range p.parts.All() {
 		leader := p.brokers[part.Leader]
 		_, fresh := part.LogStart.FreshSince(p.started)
 		if fresh && leader != nil && leader.versions.Supports(platform.LocalLogStart) && p.tiered(part) {
-			queries = append(queries, a)
+			queries = append(queries, offsetQuery{part.Key, timeLocalStart})
 		}
 	}
 	if len(queries) == 0 {
 		return
 	}
-	p.queryLeaders(model.StageLogStarts, queries, func(part *model.Partition, a offsetResult) {
+	p.queryLeaders(model.StageLogStarts, queries, func(part *partition, a offsetResult) {
 		part.LocalLogStart = model.ReadAt(model.Offset(a.offset), a.read)
 	})
 	for _, a := range queries {
-		if part := p.parts[a.key]; part != nil {
+		if part := p.parts.Get(a.key); part != nil {
 			if _, fresh := part.LocalLogStart.FreshSince(p.started); !fresh {
-				p.invalidateLogStart(a.key) // forces a retry in the next poll
+				part.startDue = true // forces a retry in the next poll
 			}
 		}
 	}
 }
 
 // tiered reports whether a partition uses Apache Kafka's tiered storage, rather than none or a vendor's.
-func (p *poll) tiered(part *model.Partition) bool {
+func (p *poll) tiered(part *partition) bool {
 	t := p.topics[part.Key.Topic]
 	if t == nil {
 		return false

@@ -20,18 +20,17 @@ func (c *Collector) RecordTimes(ctx context.Context, now func() model.Instant, q
 	defer c.polling.Unlock()
 	p := newPoll(ctx, c, now)
 	defer p.cancel()
-	var results []model.TimeAnswer
+	results := slices.Grow([]model.TimeAnswer(nil), len(queries))
 	for _, round := range rounds(queries) {
 		local, remote := p.splitRemote(round)
-		results = append(results, p.lookUpLocal(local)...)
+		results = p.lookUpLocal(results, local)
 		results = append(results, p.lookUpRemote(remote)...)
 	}
 	return results, p.listProblems()
 }
 
-// lookUpLocal sends one round.
-func (p *poll) lookUpLocal(round []model.TimeQuestion) []model.TimeAnswer {
-	results := make([]model.TimeAnswer, 0, len(round))
+// lookUpLocal sends one round and appends to results.
+func (p *poll) lookUpLocal(results []model.TimeAnswer, round []model.TimeQuestion) []model.TimeAnswer {
 	for _, o := range fanOut(p, p.timesWork(round), requestOffsets) {
 		if o.err != nil {
 			p.problems.add(model.StageTimes, o.err, scope{broker: o.broker, count: len(o.work.queries)})
@@ -59,15 +58,12 @@ func byPartition(q model.TimeQuestion, key model.PartitionKey) int { return q.Ke
 func (p *poll) timesWork(round []model.TimeQuestion) map[model.BrokerID]offsetWork {
 	work := map[model.BrokerID]offsetWork{}
 	for _, q := range round {
-		part := p.before.Partitions[q.Key]
-		if !p.online(&part) {
+		part := p.parts.Get(q.Key)
+		if !p.online(part) {
 			p.leaderless[model.StageTimes]++
 			continue
 		}
-		w := work[part.Leader]
-		w.replica = replicaConsumer
-		w.queries = append(w.queries, offsetQuery{q.Key, int64(q.At)})
-		work[part.Leader] = w
+		p.addQuery(work, part.Leader, offsetQuery{q.Key, int64(q.At)}, len(round))
 	}
 	return work
 }
@@ -79,7 +75,7 @@ func rounds(queries []model.TimeQuestion) (out [][]model.TimeQuestion) {
 	slices.SortStableFunc(rest, func(a, b model.TimeQuestion) int { return a.Key.Compare(b.Key) })
 	for len(rest) > 0 {
 		var more []model.TimeQuestion
-		round := make([]model.TimeQuestion, 0, len(rest))
+		round := rest[:0]
 		for _, q := range rest {
 			if n := len(round); n > 0 && round[n-1].Key == q.Key {
 				more = append(more, q)

@@ -56,8 +56,8 @@ func pendingLookups(queries []model.TimeQuestion, results []model.TimeAnswer) []
 func (p *poll) splitRemote(queries []model.TimeQuestion) (local []model.TimeQuestion, remote []remoteLookup) {
 	local = make([]model.TimeQuestion, 0, len(queries))
 	for _, q := range queries {
-		if part := p.before.Partitions[q.Key]; p.online(&part) && mayReadRemote(p.before.Topics[q.Key.Topic]) {
-			remote = append(remote, remoteLookup{TimeQuestion: q, log: leaderLogOf(&part), now: p.now})
+		if part := p.parts.Get(q.Key); p.online(part) && mayReadRemote(p.before.Topics[q.Key.Topic]) {
+			remote = append(remote, remoteLookup{TimeQuestion: q, log: leaderLogOf(&part.Partition), now: p.now})
 		} else {
 			local = append(local, q)
 		}

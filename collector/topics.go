@@ -2,7 +2,6 @@ package collector
 
 import (
 	"errors"
-	"maps"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -15,7 +14,6 @@ import (
 // applyTopics updates the watched topics and their partitions.
 func (p *poll) applyTopics(topics kadm.TopicDetails) {
 	present, found := map[string]bool{}, p.resetSticky(model.StageMetadata, wholeCluster)
-	p.keys = nil
 	needed := p.neededTopics()
 	p.c.state.otherShardTopics = map[string]model.TopicID{}
 	p.reportOfflineCoordinators(topics)
@@ -43,6 +41,7 @@ func (p *poll) applyTopics(topics kadm.TopicDetails) {
 			p.handleMissingTopic(name)
 		}
 	}
+	p.sweepRemovedTopics()
 }
 
 // reportOfflineCoordinators reports leaderless partitions of __consumer_offsets, whose groups are silently
@@ -90,28 +89,27 @@ func (p *poll) handleMissingTopic(name string) {
 	}
 }
 
-// removeTopic drops a topic and all its state.
+// removeTopic drops a topic and its partitions. Call sweepRemovedTopics after the last one.
 func (p *poll) removeTopic(name string) {
-	p.keys = nil
 	delete(p.topics, name)
-	maps.DeleteFunc(p.parts, func(k model.PartitionKey, _ *model.Partition) bool { return k.Topic == name })
-	p.dropCommits(name)
-	maps.DeleteFunc(p.c.state.oldest, func(k model.PartitionKey, _ oldestLookup) bool { return k.Topic == name })
-	maps.DeleteFunc(p.c.state.remoteOldest, func(k model.PartitionKey, _ model.Read[model.Stamped]) bool { return k.Topic == name })
-	maps.DeleteFunc(p.c.state.configsRead, func(k configKey, _ bool) bool { return k.topic == name })
-	maps.DeleteFunc(p.c.state.configErrors, func(k configKey, _ error) bool { return k.topic == name })
+	p.parts.DeleteTopic(name)
+	p.removedTopics[name] = true
 }
 
-// dropCommits removes the committed offsets on a deleted or recreated topic, as the coordinator
-// does. The next OffsetFetch restores any that are still valid.
-func (p *poll) dropCommits(topic string) {
-	for _, g := range p.groups {
-		kept := maps.Clone(g.Offsets)
-		maps.DeleteFunc(kept, func(k model.PartitionKey, _ model.Read[model.Commit]) bool { return k.Topic == topic })
-		if len(kept) < len(g.Offsets) {
-			g.Offsets = kept
-		}
+// sweepRemovedTopics drops the remaining state of all removed topics in one pass. Their committed
+// offsets go too, as on the coordinator; the next OffsetFetch restores any that are still valid.
+func (p *poll) sweepRemovedTopics() {
+	st, removed := &p.c.state, p.removedTopics
+	if len(removed) == 0 {
+		return
 	}
+	for _, g := range p.groups {
+		g.Offsets = without(g.Offsets, func(k model.PartitionKey) bool { return removed[k.Topic] })
+	}
+	st.remoteOldest = without(st.remoteOldest, func(k model.PartitionKey) bool { return removed[k.Topic] })
+	st.configsRead = without(st.configsRead, func(k configKey) bool { return removed[k.topic] })
+	st.configErrors = without(st.configErrors, func(k configKey) bool { return removed[k.topic] })
+	clear(removed)
 }
 
 func (p *poll) applyTopic(t kadm.TopicDetail) {
@@ -126,50 +124,42 @@ func (p *poll) applyTopic(t kadm.TopicDetail) {
 		if topic.ID == (model.TopicID{}) { // brokers before 2.8, during an upgrade
 			topic.ID = old.ID
 		}
+		topic.Name = old.Name // one copy for all keys, which then compare by address
 		topic.Settings, topic.Unreadable = old.Settings, old.Unreadable
 	}
-	p.topics[name] = topic
-	for _, partition := range t.Partitions {
-		p.applyPartition(topic, partition)
+	p.topics[topic.Name] = topic
+	for _, detail := range t.Partitions {
+		p.applyPartition(topic, detail)
 	}
 }
 
 func (p *poll) applyPartition(topic *model.Topic, m kadm.PartitionDetail) {
 	key := model.PartitionKey{Topic: topic.Name, Partition: m.Partition}
-	part := p.parts[key]
+	part := p.parts.Get(key)
 	if part == nil {
-		part = &model.Partition{Key: key}
-		p.parts[key] = part
+		part = &partition{Partition: model.Partition{Key: key}}
+		p.parts.Put(key, part)
 	}
 	if part.Leader != model.BrokerID(m.Leader) || part.LeaderEpoch != m.LeaderEpoch || part.TopicID != topic.ID {
-		p.invalidateLogStart(key) // each replica has its own log start offset
+		part.startDue = true // each replica has its own log start offset
 	}
 	part.TopicID = topic.ID
-	part.Replicas, part.ISR = brokerIDs(m.Replicas), brokerIDs(m.ISR)
+	part.Replicas, part.ISR = brokerIDs(m.Replicas, part.Replicas), brokerIDs(m.ISR, part.ISR)
 	part.Leader, part.LeaderEpoch = model.BrokerID(m.Leader), m.LeaderEpoch
 	_, part.LeaderKnown = p.brokers[part.Leader]
 	if !part.LeaderKnown {
 		part.Leader = -1
 	}
-	part.FollowerLogStart = currentFollowerStarts(part)
-}
-
-// currentFollowerStarts returns FollowerLogStart without the brokers that are no longer followers.
-func currentFollowerStarts(part *model.Partition) map[model.BrokerID]model.Read[model.Offset] {
-	former := func(id model.BrokerID, _ model.Read[model.Offset]) bool {
+	part.FollowerLogStart = without(part.FollowerLogStart, func(id model.BrokerID) bool {
 		return id == part.Leader || !slices.Contains(part.Replicas, id)
-	}
-	for id, r := range part.FollowerLogStart {
-		if former(id, r) {
-			kept := maps.Clone(part.FollowerLogStart)
-			maps.DeleteFunc(kept, former)
-			return kept
-		}
-	}
-	return part.FollowerLogStart
+	})
 }
 
-func brokerIDs(ids []int32) []model.BrokerID {
+// brokerIDs converts ids. It returns old if that is equal, as it nearly always is.
+func brokerIDs(ids []int32, old []model.BrokerID) []model.BrokerID {
+	if old != nil && slices.EqualFunc(ids, old, func(a int32, b model.BrokerID) bool { return a == int32(b) }) {
+		return old
+	}
 	out := make([]model.BrokerID, len(ids))
 	for i, id := range ids {
 		out[i] = model.BrokerID(id)

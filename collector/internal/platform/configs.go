@@ -3,6 +3,7 @@ package platform
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -54,24 +55,32 @@ func BrokerConfigNames() []string {
 		vendorConfigNames(kmsg.ConfigResourceTypeBroker)...)
 }
 
-// Configs holds the configs of one topic or broker, by name.
-type Configs map[string]configValue
+// Configs holds the configs of one topic or broker. There are too few to be worth indexing.
+type Configs []kmsg.DescribeConfigsResponseResourceConfig
 
-type configValue struct {
-	text   string
-	source model.ConfigSource
-}
-
-// NewConfigs indexes a DescribeConfigs result. It skips null values, which brokers return for
+// NewConfigs wraps a DescribeConfigs result. It drops null values, which brokers return for
 // sensitive configs.
 func NewConfigs(list []kmsg.DescribeConfigsResponseResourceConfig) Configs {
-	c := Configs{}
-	for _, one := range list {
-		if one.Value != nil {
-			c[one.Name] = configValue{*one.Value, model.ConfigSource(one.Source)}
+	isNull := func(c kmsg.DescribeConfigsResponseResourceConfig) bool { return c.Value == nil }
+	if slices.ContainsFunc(list, isNull) {
+		return slices.DeleteFunc(slices.Clone(list), isNull)
+	}
+	return list
+}
+
+type configValue struct {
+	text    string
+	source  model.ConfigSource
+	present bool
+}
+
+func (c Configs) get(name string) configValue {
+	for i := len(c) - 1; i >= 0; i-- {
+		if c[i].Name == name {
+			return configValue{*c[i].Value, model.ConfigSource(c[i].Source), true}
 		}
 	}
-	return c
+	return configValue{}
 }
 
 // configParser parses values and keeps the first error.
@@ -82,8 +91,8 @@ type configParser struct {
 
 // required parses a config that must be present.
 func (r *configParser) required(name string) int64 {
-	v, ok := r.Configs[name]
-	if !ok {
+	v := r.get(name)
+	if !v.present {
 		r.fail(fmt.Errorf("read settings: the response omits %s", name))
 		return 0
 	}
@@ -93,8 +102,8 @@ func (r *configParser) required(name string) int64 {
 // optional parses a config that may be absent, because the broker is too old or lists it only when set
 // (log.initial.task.delay.ms). Kafka's default then applies.
 func (r *configParser) optional(name string, fallback int64) int64 {
-	v, ok := r.Configs[name]
-	if !ok {
+	v := r.get(name)
+	if !v.present {
 		return fallback
 	}
 	return r.number(name, v.text)
@@ -139,11 +148,11 @@ func (c Configs) TopicSettings() (model.Settings, error) {
 		FileDeleteDelay:      model.Millis(r.optional(keyFileDeleteDelay, defaultDeleteDelay)),
 		LocalRetentionMs:     model.Millis(r.optional(keyLocalRetentionMs, useRetention)),
 		LocalRetentionBytes:  model.Bytes(r.optional(keyLocalRetentionBytes, useRetention)),
-		RetentionMsSource:    c[keyRetentionMs].source,
-		RetentionBytesSource: c[keyRetentionBytes].source,
+		RetentionMsSource:    c.get(keyRetentionMs).source,
+		RetentionBytesSource: c.get(keyRetentionBytes).source,
 	}
 	for _, name := range []string{keyPolicy, keyRetentionBytes, keySegmentBytes, keySegmentMs, keyTimestampType} {
-		if _, ok := c[name]; !ok {
+		if !c.get(name).present {
 			s.Nominal = true
 		}
 	}
@@ -151,14 +160,14 @@ func (c Configs) TopicSettings() (model.Settings, error) {
 	s.TimestampType = r.timestampType()
 	s.MaxCompactionLagMs = r.compactionLag(s.Policy)
 	// A compacted topic is never tiered (UnifiedLog.isRemoteLogEnabled).
-	s.Tiered = c[keyTiered].text == "true" && !s.Policy.Compacts()
-	s.RemoteCopyDisabled = c[keyRemoteCopyDisabled].text == "true"
+	s.Tiered = c.get(keyTiered).text == "true" && !s.Policy.Compacts()
+	s.RemoteCopyDisabled = c.get(keyRemoteCopyDisabled).text == "true"
 	return s, r.err
 }
 
 func (r *configParser) policy() model.Policy {
-	v, ok := r.Configs[keyPolicy]
-	if !ok {
+	v := r.get(keyPolicy)
+	if !v.present {
 		return model.PolicyDelete
 	}
 	policy, known := model.ParsePolicy(strings.ToLower(strings.ReplaceAll(v.text, " ", "")))
@@ -169,7 +178,7 @@ func (r *configParser) policy() model.Policy {
 }
 
 func (r *configParser) timestampType() model.TimestampType {
-	switch r.Configs[keyTimestampType].text {
+	switch r.get(keyTimestampType).text {
 	case model.CreateTime.String(), "":
 		return model.CreateTime
 	case model.LogAppendTime.String():

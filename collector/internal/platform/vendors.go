@@ -68,7 +68,7 @@ func vendorConfigNames(of kmsg.ConfigResourceType) (names []string) {
 // VendorTiered reports whether a topic uses a vendor's own tiered storage.
 func (c Configs) VendorTiered() bool {
 	for _, one := range vendorConfigs {
-		if one.tiers && c[one.name].text == "true" {
+		if one.tiers && c.get(one.name).text == "true" {
 			return true
 		}
 	}
@@ -131,7 +131,7 @@ func fromConfigNames(configs []kmsg.DescribeConfigsResponseResourceConfig) Vendo
 func fromBrokerConfig(r *kmsg.DescribeConfigsResponseResource, versions Versions) (v Vendor, conclusive bool) {
 	switch r.ErrorCode {
 	case 0:
-		if _, ok := NewConfigs(r.Configs)[keyCheckInterval]; !ok {
+		if !NewConfigs(r.Configs).get(keyCheckInterval).present {
 			v = unknownVendor.shownBy("no " + keyCheckInterval)
 		}
 		return v, true

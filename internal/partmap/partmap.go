@@ -1,0 +1,93 @@
+// Package partmap provides an ordered map keyed by topic and partition.
+//
+// A poll visits every partition many times. With a hash map of 100,000 partitions each visit misses
+// the CPU cache; here the partitions of a topic are adjacent.
+package partmap
+
+import (
+	"maps"
+	"slices"
+
+	"kafka-retention-exporter/model"
+)
+
+// Map maps partitions to values that are not nil. The zero value is empty. It is not safe for
+// concurrent use, even by readers.
+type Map[V any] struct {
+	topics map[string]topic[V]
+	sorted []*V // nil if outdated; never modified in place
+}
+
+type topic[V any] struct {
+	numbers []int32 // ascending
+	values  []*V
+}
+
+func (t topic[V]) find(number int32) (i int, found bool) {
+	if i = int(number); 0 <= i && i < len(t.numbers) && t.numbers[i] == number {
+		return i, true
+	}
+	return slices.BinarySearch(t.numbers, number)
+}
+
+// Get returns nil if the key is absent.
+func (m *Map[V]) Get(key model.PartitionKey) *V {
+	t := m.topics[key.Topic]
+	if i, found := t.find(key.Partition); found {
+		return t.values[i]
+	}
+	return nil
+}
+
+// Put adds or replaces a value.
+func (m *Map[V]) Put(key model.PartitionKey, v *V) {
+	if m.topics == nil {
+		m.topics = map[string]topic[V]{}
+	}
+	t := m.topics[key.Topic]
+	if i, found := t.find(key.Partition); found {
+		t.values[i] = v
+	} else {
+		m.topics[key.Topic] = topic[V]{slices.Insert(t.numbers, i, key.Partition), slices.Insert(t.values, i, v)}
+	}
+	m.sorted = nil
+}
+
+// Topic returns the values of a topic by partition number. The slice is valid until the next change.
+func (m *Map[V]) Topic(name string) []*V { return m.topics[name].values }
+
+// All returns the values by topic and partition. Later changes to the map do not affect the slice,
+// which callers must not modify.
+func (m *Map[V]) All() []*V {
+	if m.sorted == nil {
+		for _, name := range slices.Sorted(maps.Keys(m.topics)) {
+			m.sorted = append(m.sorted, m.topics[name].values...)
+		}
+	}
+	return m.sorted
+}
+
+// DeleteTopic removes all partitions of a topic.
+func (m *Map[V]) DeleteTopic(name string) {
+	delete(m.topics, name)
+	m.sorted = nil
+}
+
+// DeleteFunc removes the values for which del returns true.
+func (m *Map[V]) DeleteFunc(del func(*V) bool) {
+	for name, t := range m.topics {
+		kept := 0
+		for i, v := range t.values {
+			if !del(v) {
+				t.numbers[kept], t.values[kept] = t.numbers[i], v
+				kept++
+			}
+		}
+		if kept == 0 {
+			m.DeleteTopic(name)
+		} else if kept < len(t.values) {
+			clear(t.values[kept:])
+			m.topics[name], m.sorted = topic[V]{t.numbers[:kept], t.values[:kept]}, nil
+		}
+	}
+}
