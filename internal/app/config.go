@@ -35,6 +35,11 @@ func Default() Config {
 	return Config{Cluster: collector.Default(), PollInterval: 30 * time.Second, ClockTolerance: time.Second}
 }
 
+// GCPercent is the binary's default for GOGC. A poll and its metrics allocate about as much as the
+// live heap, so at Go's default of 100 most of the memory would be garbage. At 10,000 partitions, 50
+// costs tens of milliseconds per poll and saves a third of the memory.
+const GCPercent = 50
+
 // Field names a field of [Config] in an error.
 type Field string
 
