@@ -3,6 +3,7 @@ package exporter
 import (
 	"sync"
 
+	"kafka-retention-exporter/internal/poll"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -24,6 +25,16 @@ func (l *lockedPredictor) Questions(limit int) []model.TimeQuestion {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.p.Questions(limit)
+}
+
+// CatchUp forwards to the predictor if it defers lookups.
+func (l *lockedPredictor) CatchUp(limit int) []model.TimeQuestion {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if p, ok := l.p.(poll.Deferring); ok {
+		return p.CatchUp(limit)
+	}
+	return nil
 }
 
 func (l *lockedPredictor) Learn(answers []model.TimeAnswer) {

@@ -42,8 +42,8 @@ func (r *Runtime) poll(parent context.Context) {
 	if snap.Reached {
 		r.stateFile.Restore(r.predictor, snap.ClusterID)
 		step := poll.Step{Predictor: r.predictor, Lookup: r.source.RecordTimes, Now: r.now}
-		budget := poll.Budget(r.current.Load().Polls, len(snap.Partitions))
-		result.Report, result.LookupProblems = step.Run(ctx, snap, poll.Forecasts(r.predictor, budget))
+		searches := poll.Running(r.predictor, r.current.Load().Polls, len(snap.Partitions))
+		result.Report, result.LookupProblems = step.Run(ctx, snap, searches...)
 		r.source.Attend(result.Report.Attention)
 	}
 	if parent.Err() != nil {

@@ -4,45 +4,42 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor/internal/bounds"
 	"kafka-retention-exporter/predictor/internal/lookup"
 )
 
-// lookupRounds is the state of Questions.
-type lookupRounds struct {
-	round   int
-	first   int  // rank of the partition to begin with, so that a limit starves none
-	planned bool // the partitions know the committed offsets of the last poll
-	scratch bounds.Iterator
-}
-
-// Questions returns the timestamp lookups that narrow the forecasts most: at most max, and one per partition,
-// because a broker rejects duplicates in a request. Pass the results to Learn and repeat until there are none.
+// Questions returns the timestamp lookups that narrow the forecasts most: at most max, the most urgent first, and one
+// per partition, because a broker rejects duplicates in a request. Pass the results to Learn and repeat until there
+// are none.
 func (p *Predictor) Questions(max int) []model.TimeQuestion {
 	if p.snapshot == nil {
 		return nil
 	}
-	p.lookups.round++
-	p.index.sort(p.partitions)
 	p.planLookups()
-	var out []model.TimeQuestion
-	for i := range p.index.sorted {
-		part := p.index.sorted[(p.lookups.first+i)%len(p.index.sorted)]
-		if len(out) == max {
-			p.lookups.first = part.rank
-			break
-		}
-		if at, ok := part.state.Lookups().Next(part.state.Log(), part.state.Bases(), p.snapshot.Started, p.lookups.round); ok {
-			out = append(out, model.TimeQuestion{Key: part.key, At: at})
-		}
+	needed := p.lookups.take(max, func(*partition) bool { return true })
+	return byPartition(p.lookups.appendDeferred(needed, max))
+}
+
+// CatchUp is like Questions, but only for partitions whose forecasts now wait for lookups that
+// were deferred (Config.BackgroundLookups). A caller that limits its rounds of Questions should allow more of these.
+func (p *Predictor) CatchUp(max int) []model.TimeQuestion {
+	if p.snapshot == nil {
+		return nil
 	}
-	slices.SortFunc(out, func(a, b model.TimeQuestion) int { return a.Key.Compare(b.Key) })
-	return out
+	if p.planLookups(); !p.lookups.rationed {
+		return nil
+	}
+	return byPartition(p.lookups.take(max, func(part *partition) bool {
+		return part.state.Lookups().CatchesUp(part.state.Log(), part.state.Bases(), p.snapshot.Started)
+	}))
+}
+
+func byPartition(lookups []model.TimeQuestion) []model.TimeQuestion {
+	slices.SortFunc(lookups, func(a, b model.TimeQuestion) int { return a.Key.Compare(b.Key) })
+	return lookups
 }
 
 // Study is like Questions, but maps all logs of one topic whichever limits apply now. It prepares Logs.
 func (p *Predictor) Study(topic string) (out []model.TimeQuestion) {
-	p.index.sort(p.partitions)
 	p.planLookups()
 	for _, part := range p.index.topics[topic] {
 		if at, ok := part.state.Lookups().Study(part.state.Log(), part.state.Bases(), p.snapshot.Started); ok {
@@ -68,17 +65,19 @@ func (p *Predictor) Learn(answers []model.TimeAnswer) {
 	for _, a := range answers {
 		if part := p.partitions[a.Key]; part != nil {
 			part.state.Learn(p.snapshot, a)
+			part.lookups.done = false
 		}
 	}
 }
 
 // planLookups passes the committed offsets to their partitions, once per poll.
 func (p *Predictor) planLookups() {
-	if p.lookups.planned {
+	if p.lookups.planned || p.snapshot == nil {
 		return
 	}
-	p.lookups.planned = true
-	for _, part := range p.partitions {
+	p.index.sort(p.partitions)
+	p.lookups.startPoll(p.index.sorted, p.snapshot.Started, p.cfg.BackgroundLookups)
+	for _, part := range p.index.sorted {
 		part.state.Lookups().ClearTargets()
 	}
 	for key, q := range p.pairs {
@@ -90,7 +89,20 @@ func (p *Predictor) planLookups() {
 			}
 		}
 	}
-	for _, part := range p.partitions {
+	for _, part := range p.index.sorted {
 		part.state.PlanFloorLookups(&p.lookups.scratch)
 	}
+}
+
+// reviewDeferred marks the partitions on which the report shows a risk that no committed offset does. Where lookups
+// were deferred, it withholds the estimates that could raise a false topic finding.
+func reviewDeferred(part *partition, o Outlook, unconsumed bool) Outlook {
+	part.lookups.atRisk = unconsumed || o.Overdue.IsKnown()
+	if part.state.Lookups().Deferred() {
+		o.Overdue = model.Maybe[model.Instant]{}
+		if part.state.Bases().Pending().IsKnown() {
+			o.Active = model.Maybe[model.Bytes]{}
+		}
+	}
+	return o
 }

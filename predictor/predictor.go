@@ -19,6 +19,9 @@ import (
 type Config struct {
 	Poll           model.Millis // poll interval; 30 s unless positive
 	ClockTolerance model.Millis // subtracted from every floor; 0 if negative
+	// BackgroundLookups, if positive, limits the mean number of timestamp lookups per poll that map logs on which no
+	// record is at risk. It has no effect on a cluster with at most that many partitions.
+	BackgroundLookups int
 }
 
 const defaultPoll = 30_000
@@ -40,7 +43,7 @@ type Predictor struct {
 	auditor  *audit.Auditor
 	score    *score
 
-	lookups    lookupRounds
+	lookups    lookupQueue
 	index      index
 	forecaster forecaster
 }
@@ -56,6 +59,7 @@ type partition struct {
 	state   logstate.Partition
 	samples audit.Samples
 	errors  calibration.Errors
+	lookups lookupStatus
 	rank    int // in index.sorted
 }
 
@@ -197,14 +201,16 @@ func (p *Predictor) Report(now model.Instant) *Report {
 	r.Partitions = make(map[model.PartitionKey]Outlook, len(p.partitions))
 	for _, part := range p.index.sorted {
 		fc := p.forecaster.reset(p.snapshot, part, now)
+		unconsumed := false
 		for i := p.index.first[part.rank]; i >= 0; i = entries[i].next {
 			f, e := &r.Pairs[i], entries[i]
 			fc.forecast(f, e.group, e.pair)
+			unconsumed = unconsumed || f.Unconsumed.Deadline.Or(model.Forever) != model.Forever
 			if e.pair != nil {
 				e.pair.ObserveReport(fc.log, model.MaybeOf(f.Loss.Or(model.Forever) != model.Forever, f.Lag.IsKnown()))
 			}
 		}
-		r.Partitions[part.key] = fc.outlook()
+		r.Partitions[part.key] = reviewDeferred(part, fc.outlook(), unconsumed)
 	}
 	r.Replicas = p.replicaOutlooks(r.Partitions, now)
 	r.Groups = groupOutlooks(p.groups, entries)

@@ -19,6 +19,9 @@ const (
 	minSampledUsed   = 0.5  // used ratio; with a very short retention the floor is near even for healthy groups
 )
 
+// backgroundPolls is the number of polls whose deferred lookups are sent together, which saves requests.
+const backgroundPolls = 10
+
 // How long state is kept.
 const (
 	maxSavedAge         = model.Millis(7 * retention.Day)  // if not seen again: the default of offsets.retention.minutes

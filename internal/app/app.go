@@ -11,6 +11,7 @@ import (
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/internal/poll"
 	"kafka-retention-exporter/predictor"
 )
 
@@ -21,7 +22,9 @@ type Core struct {
 }
 
 // NewCore builds a Core, which the caller must close. An unreachable cluster is not an error.
-func NewCore(c Config) (Core, error) {
+func NewCore(c Config) (Core, error) { return newCore(c, c.predictorConfig()) }
+
+func newCore(c Config, forecasts predictor.Config) (Core, error) {
 	if err := c.Validate(); err != nil {
 		return Core{}, fmt.Errorf("check configuration: %w", err)
 	}
@@ -29,7 +32,7 @@ func NewCore(c Config) (Core, error) {
 	if err != nil {
 		return Core{}, err
 	}
-	return Core{Collector: source, Predictor: predictor.New(c.predictorConfig())}, nil
+	return Core{Collector: source, Predictor: predictor.New(forecasts)}, nil
 }
 
 // Close closes the broker connections.
@@ -46,7 +49,9 @@ type App struct {
 
 // New builds an App that has not polled yet. The caller must close it.
 func New(c Config) (*App, error) {
-	core, err := NewCore(c)
+	forecasts := c.predictorConfig()
+	forecasts.BackgroundLookups = poll.BackgroundLookups // only a poll loop can leave lookups for later
+	core, err := newCore(c, forecasts)
 	if err != nil {
 		return nil, err
 	}

@@ -25,6 +25,9 @@ const (
 	batchSize    = 10_000 // lookups
 )
 
+// BackgroundLookups is a running exporter's [predictor.Config.BackgroundLookups]: a few milliseconds of broker time.
+const BackgroundLookups = 200
+
 // Forecasts returns the search that narrows p's forecasts.
 func Forecasts(p Predictor, maxBatches int) Search {
 	return Search{Next: func() []model.TimeQuestion { return p.Questions(batchSize) }, MaxBatches: maxBatches}
@@ -38,4 +41,18 @@ func Budget(polls int64, partitions int) int {
 		return warmupRounds * batchesPerRound
 	}
 	return steadyRounds * batchesPerRound
+}
+
+// Deferring is a Predictor that may defer lookups; see [predictor.Predictor.CatchUp].
+type Deferring interface {
+	Predictor
+	CatchUp(limit int) []model.TimeQuestion
+}
+
+// Running returns the searches of a running exporter, with the arguments of Budget. A partition whose lookups were
+// deferred gets the rounds of the first polls when it needs them.
+func Running(p Deferring, polls int64, partitions int) []Search {
+	budget := Budget(polls, partitions)
+	catchUp := Search{Next: func() []model.TimeQuestion { return p.CatchUp(batchSize) }, MaxBatches: Budget(0, partitions) - budget}
+	return []Search{Forecasts(p, budget), catchUp}
 }

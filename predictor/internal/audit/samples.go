@@ -76,7 +76,8 @@ func (s *Samples) take(p *logstate.Partition, e *losstime.Estimator, wanted []bo
 		} else {
 			m.offset, found = c.entering(l, e.Schedule(), now.Add(left))
 		}
-		if found && !p.Missing().Any() && !p.AwaitsLookups(m.offset, now) && m.forecast(e) {
+		// Errors on a log that is not mapped yet would widen the intervals of all others.
+		if found && !p.Missing().Any() && !p.Lookups().Deferred() && !p.AwaitsLookups(m.offset, now) && m.forecast(e) {
 			s.add(m)
 		}
 	}

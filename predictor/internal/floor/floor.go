@@ -21,6 +21,7 @@ type Inputs struct {
 	Compacted *segments.Compacted
 	Bounds    *bounds.Evidence
 	Peak      *traffic.Peak
+	Lookups   *lookup.Planner
 	Files     *model.LocalReplica
 }
 
@@ -41,7 +42,7 @@ func (c *Calculator) Reset(in Inputs, now model.Instant) {
 	c.bounds.Reset(in.Log, in.Segments, in.Bounds)
 	if retention.Sized(in.Log.Settings()) {
 		c.priorRate = history.PriorByteRate(in.Log, now).Or(0)
-		c.sparse, c.warmingUp = lookup.Coverage(in.Log)
+		c.sparse, c.warmingUp = in.Lookups.Coverage(in.Log)
 	}
 }
 

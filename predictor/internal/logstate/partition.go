@@ -93,7 +93,7 @@ func (p *Partition) Lookups() *lookup.Planner { return &p.lookups }
 
 // FloorInputs returns what floors are computed from.
 func (p *Partition) FloorInputs() floor.Inputs {
-	return floor.Inputs{Log: &p.log, Segments: &p.segments, Compacted: p.compacted, Bounds: &p.bounds, Peak: &p.peak, Files: p.leader.Files}
+	return floor.Inputs{Log: &p.log, Segments: &p.segments, Compacted: p.compacted, Bounds: &p.bounds, Peak: &p.peak, Lookups: &p.lookups, Files: p.leader.Files}
 }
 
 // Missing lists the inputs that a partition's forecasts lack.

@@ -7,11 +7,11 @@ import (
 )
 
 // Coverage reports how well the log's past traffic is known. sparse means that long gaps remain. warmingUp means
-// that the first polls are still filling them, and may themselves fall in the quietest part of the day.
-func Coverage(l *history.Log) (sparse, warmingUp bool) {
+// that lookups are still filling them, and the polls so far may fall in the quietest part of the day.
+func (p *Planner) Coverage(l *history.Log) (sparse, warmingUp bool) {
 	_, width := widestGap(l)
 	return width > max(history.Lookback(l)/sparseDivisor, minGapPolls*l.Poll()),
-		width > gridStep(l) && l.Volume().Span() < warmupPolls*l.Poll()
+		width > gridStep(l) && (l.Volume().Span() < warmupPolls*l.Poll() || p.Deferred())
 }
 
 func nextGridPoint(l *history.Log) (model.Instant, bool) {

@@ -18,14 +18,23 @@ type Planner struct {
 	segmentEnds []model.Offset // the last offsets that are certainly in their segments, for the floors
 	notFoundAt  model.Instant  // the last poll in which a lookup found no record
 	tiered      *tiered        // nil unless the topic is tiered
+	owed        int            // lookups until a log whose mapping was deferred has caught up
 }
 
 // target is an offset up to which the largest timestamp is needed.
 type target struct {
 	offset    model.Offset
 	tolerance model.Millis
-	last      bool // of the log
+	kind      targetKind
 }
+
+type targetKind uint8
+
+const (
+	nextUnread targetKind = iota
+	segmentEnd
+	logEnd
+)
 
 // FineTolerance returns the precision of the timestamp at a committed offset.
 func FineTolerance(set *model.Settings) model.Millis {
@@ -68,17 +77,7 @@ func (p *Planner) Next(l *history.Log, b *segments.Bases, now model.Instant, rou
 		t, ok := p.nextTiered(l, b, now)
 		return t, ok && retention.DeletesByTime(set)
 	}
-	var useful []model.Instant
-	if t, ok := b.Pending().Get(); ok && retention.Deletes(set) {
-		useful = append(useful, t)
-	}
-	if retention.Timed(set) {
-		for _, w := range p.targets(l, b, p.committed) {
-			if t, ok := p.bisect(l, w, now); ok && !slices.Contains(useful, t) {
-				useful = append(useful, t)
-			}
-		}
-	}
+	useful := p.candidates(l, b, now)
 	switch {
 	case len(useful) == 0:
 		return nextGridPoint(l)
@@ -86,6 +85,21 @@ func (p *Planner) Next(l *history.Log, b *segments.Bases, now model.Instant, rou
 		return useful[0], true
 	}
 	return useful[round%len(useful)], true
+}
+
+// candidates returns the lookup that settles the next base, and those that narrow a target.
+func (p *Planner) candidates(l *history.Log, b *segments.Bases, now model.Instant) (useful []model.Instant) {
+	if t, ok := b.Pending().Get(); ok && retention.Deletes(l.Settings()) {
+		useful = append(useful, t)
+	}
+	if retention.Timed(l.Settings()) {
+		for _, w := range p.targets(l, b, p.committed) {
+			if t, ok := p.bisect(l, w, now); ok && !slices.Contains(useful, t) {
+				useful = append(useful, t)
+			}
+		}
+	}
+	return useful
 }
 
 // Study is like Next, but maps the whole log whichever limits apply now.
@@ -104,7 +118,8 @@ func (p *Planner) Study(l *history.Log, b *segments.Bases, now model.Instant) (m
 			return t, true
 		}
 	}
-	return 0, false
+	t, ok := nextGridPoint(l)
+	return t, ok && p.Deferred()
 }
 
 // Future returns the lookup that finds a record with a future timestamp, unless the largest timestamp is bounded.
@@ -139,13 +154,18 @@ func followsDeletion(l *history.Log, a model.TimeAnswer) bool {
 	return ok && before.Stamp >= a.At && !l.Settings().Policy.Compacts()
 }
 
-// targets lists each committed offset, the last of its segment, and the last of the log. Without groups the oldest
+// targets is small enough to be inlined, which keeps the list on the caller's stack.
+func (p *Planner) targets(l *history.Log, b *segments.Bases, committed []model.Offset) []target {
+	return p.appendTargets(make([]target, 0, 16), l, b, committed)
+}
+
+// appendTargets adds each committed offset, the last of its segment, and the last of the log. Without groups the oldest
 // segment still matters, for the next deletion.
-func (p *Planner) targets(l *history.Log, b *segments.Bases, committed []model.Offset) (out []target) {
+func (p *Planner) appendTargets(out []target, l *history.Log, b *segments.Bases, committed []model.Offset) []target {
 	tolerance := FineTolerance(l.Settings())
 	addSegmentEnd := func(o model.Offset) {
 		if _, next := b.Around(o); next.IsKnown() {
-			out = append(out, target{offset: next.Or(0) - 1, tolerance: tolerance})
+			out = append(out, target{next.Or(0) - 1, tolerance, segmentEnd})
 		}
 	}
 	if len(committed) == 0 {
@@ -154,15 +174,15 @@ func (p *Planner) targets(l *history.Log, b *segments.Bases, committed []model.O
 	}
 	for _, o := range committed {
 		if o < l.End() {
-			out = append(out, target{offset: o, tolerance: tolerance})
+			out = append(out, target{o, tolerance, nextUnread})
 		}
 		addSegmentEnd(o)
 	}
 	for _, o := range p.segmentEnds {
-		out = append(out, target{offset: o, tolerance: tolerance})
+		out = append(out, target{o, tolerance, segmentEnd})
 	}
 	if l.End() > l.Start() {
-		out = append(out, target{l.End() - 1, max(tolerance, l.Poll()), true})
+		out = append(out, target{l.End() - 1, max(tolerance, l.Poll()), logEnd})
 	}
 	return out
 }
@@ -176,7 +196,7 @@ func (p *Planner) bisect(l *history.Log, w target, now model.Instant) (model.Ins
 		return 0, false // the collector looks up the oldest record by itself
 	}
 	age, tolerance := now.Sub(lo), w.tolerance
-	if w.last {
+	if w.kind == logEnd {
 		tolerance = max(tolerance, -age/futureDivisor)
 	}
 	if hi, bounded := below.Get(); bounded {

@@ -22,6 +22,13 @@ const (
 	warmupPolls   = 6  // polls that the floor waits for the grid
 )
 
+// Rationing.
+const (
+	atRiskUsed    = 0.1 // used ratio from which a log is mapped at once; the default alerts begin at 0.5
+	recentDivisor = 4   // a healthy group is expected within the tolerance over this of now; the rest is how long a result lasts
+	owedLookups   = 80  // what the first polls give a partition that is not deferred
+)
+
 // Tiered partitions, where a lookup may read remote storage.
 const (
 	// An offset lags once it has been unread for retention.ms/lagDivisor, within these bounds in polls.

@@ -1,0 +1,172 @@
+package budget
+
+import (
+	"math"
+	"reflect"
+	"slices"
+	"testing"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+func TestGroupsThatKeepUpCostOneLookupAtStartUp(t *testing.T) {
+	const size, background = 100, 2
+	c, unlimited := newScripted(t, size, background), newScripted(t, size, 0)
+	c.groups, unlimited.groups = 5, 5
+	first, later := c.count(10), c.count(60)
+	t.Logf("lookups in five minutes and the next thirty: %d and %d, without rationing %d and %d", first, later, unlimited.count(10), unlimited.count(60))
+	if first > size+10*background || later > 4*size+60*background {
+		t.Error("want one lookup per partition every 15 polls, and those in the background")
+	}
+}
+
+func TestSmallClustersAreNotRationed(t *testing.T) {
+	c, unlimited := newScripted(t, 4, 4), newScripted(t, 4, 0)
+	for range 20 {
+		if !reflect.DeepEqual(c.run(1), unlimited.run(1)) || c.total != unlimited.total {
+			t.Fatalf("poll %d differs", c.polls)
+		}
+	}
+}
+
+func TestDeferredLookupsAreAllMadeInTurn(t *testing.T) {
+	c, unlimited := newScripted(t, 12, 4), newScripted(t, 12, 0)
+	c.run(50)
+	if least, most := slices.Min(c.lookups), slices.Max(c.lookups); most > least+1 {
+		t.Errorf("partitions got %d to %d lookups", least, most)
+	}
+	got, want := c.run(350), unlimited.run(400)
+	for key, o := range got.Partitions {
+		if o.Active != want.Partitions[key].Active || !o.Active.IsKnown() {
+			t.Errorf("%v: active segment of %v bytes, want %v", key, o.Active, want.Partitions[key].Active)
+		}
+	}
+	if n := c.count(15); n > c.partitions {
+		t.Errorf("%d lookups on logs that are mapped", n)
+	}
+}
+
+func TestUrgentPartitionsComeFirstAndNoneStarves(t *testing.T) {
+	c := newScripted(t, 6, 1)
+	c.lag = func(_, partition int) model.Millis { return []model.Millis{0, 3, 6, 1, 2, 5}[partition] * day }
+	c.predictor.Observe(c.snapshot())
+	var got []int32
+	for range 4 {
+		for _, q := range c.predictor.Questions(2) {
+			got = append(got, q.Key.Partition)
+		}
+	}
+	if want := []int32{2, 5, 1, 4, 0, 3, 2, 5}; !slices.Equal(got, want) {
+		t.Errorf("lookups on partitions %v, want %v", got, want)
+	}
+}
+
+// Each incident runs with and without rationing, from the first poll and after a calm start.
+func TestRationingChangesNoVerdict(t *testing.T) {
+	stoppedAt := func(c *scripted, lag func(partition int) model.Millis) {
+		began := c.elapsed()
+		c.lag = func(_, partition int) model.Millis { return lag(partition) + c.elapsed() - began }
+	}
+	spread := func(partition int) model.Millis { return model.Millis(partition) * 8 * hour }
+	for name, incident := range map[string]struct {
+		begin func(*scripted)
+		worst predictor.Urgency
+	}{
+		"none":              {func(*scripted) {}, predictor.UrgencySafe},
+		"all lags":          {func(c *scripted) { stoppedAt(c, spread) }, predictor.UrgencyWarning},
+		"all past half":     {func(c *scripted) { stoppedAt(c, func(p int) model.Millis { return 4*day + spread(p)/4 }) }, predictor.UrgencyWarning},
+		"all moving slowly": {func(c *scripted) { c.lag = func(_, p int) model.Millis { return 4*day + spread(p)/4 + c.elapsed()/2 } }, predictor.UrgencyWarning},
+		"all near a loss": {func(c *scripted) {
+			c.settings.RetentionMs = logAge - 4*hour
+			c.lag = func(_, p int) model.Millis { return logAge - spread(p)/40 + c.elapsed()*9/10 }
+		}, predictor.UrgencyCritical},
+		"retention.ms lowered": {func(c *scripted) { c.settings.RetentionMs = 2 * day; stoppedAt(c, spread) }, predictor.UrgencyCritical},
+		"no commit": {func(c *scripted) {
+			c.groups, c.lag = 2, func(group, p int) model.Millis { return model.Millis(-group * p % 2) }
+		}, predictor.UrgencyWarning},
+	} {
+		for when, calmPolls := range map[string]int{"at start-up": 0, "later": 12} {
+			t.Run(name+" "+when, func(t *testing.T) {
+				c, unlimited := newScripted(t, 20, 1), newScripted(t, 20, 0)
+				for _, c := range []*scripted{c, unlimited} {
+					c.run(calmPolls)
+					incident.begin(c)
+				}
+				worst := predictor.UrgencySafe
+				for i := 0; i < 30 && !t.Failed(); i++ {
+					got, want := c.run(1), unlimited.run(1)
+					for i := range got.Pairs {
+						c.checkAgainstLog(&got.Pairs[i], got.At)
+						c.compare(&got.Pairs[i], &want.Pairs[i], got.At)
+						if u := got.Pairs[i].Assess(got.At).Urgency; u != predictor.UrgencyUnknown {
+							worst = min(worst, u)
+						}
+					}
+				}
+				if worst != incident.worst {
+					t.Errorf("the worst urgency is %v, want %v", worst, incident.worst)
+				}
+			})
+		}
+	}
+}
+
+// checkAgainstLog checks the floor and the used ratio against the timestamp of the pair's next record.
+func (c *scripted) checkAgainstLog(f *predictor.Forecast, now model.Instant) {
+	c.t.Helper()
+	o, committed := f.Position.Get()
+	if !committed {
+		return
+	}
+	written, retention := timestampOf(o), c.settings.RetentionMs
+	if floor, ok := f.Floor.Get(); !ok || floor > written.Add(retention+1) {
+		c.t.Errorf("poll %d, %v: floor %v, but the record expires at %v", c.polls, f.Key, f.Floor, written.Add(retention+1))
+	}
+	want := float64(now.Sub(written)) / float64(retention)
+	if math.Abs(f.Used.Or(want)-want) > 0.02 {
+		c.t.Errorf("poll %d, %v: used ratio %v, want %.3f", c.polls, f.Key, f.Used, want)
+	}
+}
+
+// compare checks that f has the verdict and the known values of a forecast made without rationing.
+func (c *scripted) compare(f, want *predictor.Forecast, now model.Instant) {
+	c.t.Helper()
+	got, expected := min(f.Assess(now).Urgency, predictor.UrgencyUnknown), min(want.Assess(now).Urgency, predictor.UrgencyUnknown) // the last two raise no alert
+	// Rationing dates committed offsets first, so it may see a lag sooner.
+	if sooner := got < expected && f.Used.IsKnown() && !want.NextStamp.IsKnown(); got != expected && !sooner {
+		c.t.Errorf("poll %d, %v: urgency %v, want %v", c.polls, f.Key, got, expected)
+	}
+	if f.Reason != want.Reason || want.Used.IsKnown() && !f.Used.IsKnown() {
+		c.t.Errorf("poll %d, %v: reason %v and used ratio %v, want %v and %v", c.polls, f.Key, f.Reason, f.Used, want.Reason, want.Used)
+	}
+}
+
+// The floor under retention.bytes needs the peak rate, which only the log's past shows: the polls see the daily low.
+func TestFloorBySizeWaitsForDeferredLookups(t *testing.T) {
+	for _, calmPolls := range []int{0, 12} {
+		c, unlimited := newScripted(t, 20, 1), newScripted(t, 20, 0)
+		c.run(calmPolls)
+		unlimited.run(calmPolls)
+		c.settings.RetentionBytes, unlimited.settings.RetentionBytes = 60e6, 60e6
+		for i := range 12 {
+			got, want := c.run(1), unlimited.run(1)
+			for j, f := range got.Pairs {
+				left, allowed := f.Floor.Or(got.At).Sub(got.At), want.Pairs[j].Floor.Or(got.At).Sub(got.At)
+				if left > allowed+allowed/5 || i >= 6 && !f.Floor.IsKnown() { // other timestamps give a slightly different peak
+					t.Fatalf("poll %d, %v: floor in %v, without rationing in %v", c.polls, f.Key, left.Duration(), allowed.Duration())
+				}
+			}
+		}
+	}
+}
+
+func TestOverdueDeletionIsReportedOnceTheLogIsMapped(t *testing.T) {
+	c := newScripted(t, 10, 1)
+	c.settings.RetentionMs = 6 * hour
+	for key, o := range c.run(240).Partitions {
+		if !o.Overdue.IsKnown() {
+			t.Errorf("%v: overdue since %v after %d lookups", key, o.Overdue, c.lookups[key.Partition])
+		}
+	}
+}
