@@ -6,8 +6,10 @@ import "kafka-retention-exporter/model"
 // ConfigsEvery only leaders are queried, since their settings decide what consumers lose.
 
 // recheckConfigs marks topic configs to be read again from their leaders: in every poll if a group
-// has unread records, otherwise as the read schedule says. Reads that returned an error are not
-// repeated.
+// lags, otherwise as the read schedule says. Reads that returned an error are not repeated.
+//
+// A group lags if it has not reached the previous poll's high watermark. On a busy topic, every
+// group is behind the current one.
 func (p *poll) recheckConfigs() {
 	st := &p.c.state
 	recheck := func(part *partition) {
@@ -26,7 +28,7 @@ func (p *poll) recheckConfigs() {
 		for key, read := range g.Offsets {
 			if part := p.parts.Get(key); part != nil {
 				commit, _ := read.Get()
-				if end, _ := part.End.Get(); commit.Offset < end {
+				if end, known := p.before.Partitions[key].End.Get(); !known || commit.Offset < end {
 					recheck(part)
 				}
 			}

@@ -76,3 +76,19 @@ func TestUnchangedSettingsAreReadOnlyFromLeadersUntilDenied(t *testing.T) {
 	f.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.DescribeConfigs}, Err: kerr.TopicAuthorizationFailed, Count: -1})
 	inFourPolls(map[string]int{"lagging": 1, "read": 1, "ListOffsets -1": 8})
 }
+
+func TestSettingsOfABusyTopicAreReadAtEveryPollOnlyOnceItsGroupLags(t *testing.T) {
+	f, c, now := laggingAndRead(t)
+	for i, want := range []bool{false, true, false, true, true, true, true} {
+		f.produce("read", 0, 500)
+		f.commit("billing", "read", 0, int64(min(i+1, 4))) // one record behind, until it stops
+		s, got := pollOK(t, c, now), false
+		for _, read := range s.Topics["read"].Settings {
+			_, fresh := read.FreshSince(s.Started)
+			got = got || fresh
+		}
+		if got != want {
+			t.Errorf("poll %d read the settings: %v, want %v", i+1, got, want)
+		}
+	}
+}
