@@ -38,9 +38,19 @@ func (p *Planner) Deferred() bool { return p.owed > 0 }
 // CatchesUp reports whether a forecast now waits for lookups that were deferred: a group has jumped, or records have
 // come to be at risk.
 func (p *Planner) CatchesUp(l *history.Log, b *segments.Bases, now model.Instant) bool {
-	_, undated := p.undated(l, now)
-	atRisk := 0 < p.owed && p.owed < owedLookups
-	return undated || atRisk && (retention.Sized(l.Settings()) || len(p.candidates(l, b, now)) > 0)
+	if atRisk := 0 < p.owed && p.owed < owedLookups; !atRisk {
+		_, undated := p.undated(l, now)
+		return undated
+	}
+	return retention.Sized(l.Settings()) || b.Pending().IsKnown() || slices.ContainsFunc(p.targets(l, b, p.committed), func(w target) bool {
+		_, useful := p.bisect(l, target{w.offset, mappedTolerance(l), w.kind}, now)
+		return useful
+	})
+}
+
+// mappedTolerance returns how precisely a mapped log dates any offset.
+func mappedTolerance(l *history.Log) model.Millis {
+	return max(CoarseTolerance(l.Settings()), minGapPolls*l.Poll())
 }
 
 // undated returns a lookup for the lowest committed offset that has no used ratio because the log is not mapped.
@@ -48,7 +58,7 @@ func (p *Planner) undated(l *history.Log, now model.Instant) (t model.Instant, o
 	if !p.Deferred() || !retention.Timed(l.Settings()) || l.Settings().Tiered {
 		return 0, false
 	}
-	lowest, tolerance := l.End(), max(CoarseTolerance(l.Settings()), minGapPolls*l.Poll())
+	lowest, tolerance := l.End(), mappedTolerance(l)
 	for _, o := range p.committed {
 		if at, useful := p.bisect(l, target{o, tolerance, nextUnread}, now); useful && o < lowest {
 			t, ok, lowest = at, true, o
