@@ -7,11 +7,44 @@ import (
 
 // Curves bound their memory by dropping the entry whose neighbours are closest together.
 
-func (c *TimeCurve) thin() {
-	i := narrowest(len(c.points),
-		func(i int) int64 { return int64(c.points[i+1].timestamp.Sub(c.points[i-1].timestamp)) },
-		func(i int) bool { return c.recent.has(c.points[i].offset) })
-	c.points = slices.Delete(c.points, i, i+1)
+// Keep replaces the offsets whose brackets (see Newest) must survive thinning. The curve grows with
+// their number. Otherwise the searches for many offsets would keep dropping each other's results.
+func (c *TimeCurve) Keep(offsets []Offset) {
+	c.kept = append(c.kept[:0], offsets...)
+	slices.Sort(c.kept)
+	c.kept = slices.Compact(c.kept)
+}
+
+// extra returns the room for the entries that keeps pins.
+func (c *TimeCurve) extra() int { return 3 * len(c.kept) }
+
+// keeps reports whether a kept offset is in [from, to).
+func (c *TimeCurve) keeps(from, to Offset) bool {
+	i, _ := slices.BinarySearch(c.kept, from)
+	return i < len(c.kept) && c.kept[i] < to
+}
+
+// thinPoints spares the last point up to a kept offset and the two after it, which a consumer
+// reaches next.
+func (c *TimeCurve) thinPoints() {
+	for p := c.points; len(p) > maxTimePoints+c.extra(); p = c.points {
+		i := narrowest(len(p),
+			func(i int) int64 { return int64(p[i+1].timestamp.Sub(p[i-1].timestamp)) },
+			func(i int) bool { return c.recent.has(p[i].offset) || c.keeps(p[max(0, i-2)].offset, p[i+1].offset) })
+		c.points = slices.Delete(p, i, i+1)
+	}
+}
+
+// thinLimits spares the three limits after a kept offset.
+func (c *TimeCurve) thinLimits() {
+	for l := c.limits; len(l) > maxTimeLimits+c.extra(); l = c.limits {
+		i := narrowest(len(l),
+			func(i int) int64 { return int64(l[i+1].below.Sub(l[i-1].below)) },
+			func(i int) bool {
+				return c.recent.has(l[i].offset()) || c.keeps(l[max(0, i-3)].offset(), l[i].offset())
+			})
+		c.limits = slices.Delete(l, i, i+1)
+	}
 }
 
 // narrowest returns the index in [1, n-1) with the smallest span that is not pinned, or 1 if all

@@ -5,7 +5,7 @@ import (
 	"sort"
 )
 
-// Memory bounds of a TimeCurve. A dropped point is looked up again when needed.
+// Memory bounds of a TimeCurve, besides what Keep adds. A dropped point is looked up again when needed.
 const (
 	maxTimePoints = 104
 	maxTimeLimits = 63 // plus one before thinning: exactly 1 KiB
@@ -22,6 +22,7 @@ type TimeCurve struct {
 	points []timePoint // increasing in offset and timestamp
 	limits []limit     // increasing in offset and below
 	recent recentOffsets
+	kept   []Offset   // ascending; see Keep
 	widest Maybe[gap] // cached result of Widest
 }
 
@@ -240,10 +241,8 @@ func (c *TimeCurve) addPoint(r timePoint) {
 	for to < len(c.points) && (c.points[to].offset == r.offset || c.points[to].timestamp < r.timestamp) {
 		to++
 	}
-	c.points = replace(c.points, from, to, r, maxTimePoints)
-	if len(c.points) > maxTimePoints {
-		c.thin()
-	}
+	c.points = replace(c.points, from, to, r, maxTimePoints+c.extra())
+	c.thinPoints()
 }
 
 // addLimit inserts l unless an existing limit implies it, and drops the limits that l implies.
@@ -261,13 +260,8 @@ func (c *TimeCurve) addLimit(l limit) {
 	if to < len(c.limits) && c.limits[to].offset() == l.offset() {
 		to++
 	}
-	c.limits = replace(c.limits, from, to, l, maxTimeLimits)
-	if len(c.limits) > maxTimeLimits {
-		i := narrowest(len(c.limits),
-			func(i int) int64 { return int64(c.limits[i+1].below.Sub(c.limits[i-1].below)) },
-			func(i int) bool { return c.recent.has(c.limits[i].offset()) })
-		c.limits = slices.Delete(c.limits, i, i+1)
-	}
+	c.limits = replace(c.limits, from, to, l, maxTimeLimits+c.extra())
+	c.thinLimits()
 }
 
 // FirstSince returns the first known record with a timestamp >= t. If ok is false the log may still

@@ -28,6 +28,9 @@ type target struct {
 	kind      targetKind
 }
 
+// usualTargets is the length up to which lists of targets need no allocation.
+const usualTargets = 16
+
 type targetKind uint8
 
 const (
@@ -136,6 +139,7 @@ func (p *Planner) Learn(l *history.Log, est *segments.Estimator, a model.TimeAns
 	if !l.HasOffsets() || a.Found && (a.Offset < l.Start() || followsDeletion(l, a)) {
 		return false
 	}
+	p.keepTargets(l, est.Bases())
 	if p.tiered != nil {
 		p.tiered.learn(l, est, a)
 	} else {
@@ -147,6 +151,20 @@ func (p *Planner) Learn(l *history.Log, est *segments.Estimator, a model.TimeAns
 	return true
 }
 
+// shared reports whether enough groups read the partition to compete for its rounds and its time curve.
+func (p *Planner) shared() bool { return len(p.committed) >= sharedGroups }
+
+// keepTargets protects what is known about the targets of a shared partition.
+func (p *Planner) keepTargets(l *history.Log, b *segments.Bases) {
+	offsets := make([]model.Offset, 0, usualTargets)
+	if p.shared() {
+		for _, w := range p.targets(l, b, p.committed) {
+			offsets = append(offsets, w.offset)
+		}
+	}
+	l.Times().Keep(offsets)
+}
+
 // followsDeletion reports whether a result skips a known record, which must have been deleted since the log start
 // was read. It would be mistaken for a segment roll. In a compacted log such gaps are normal.
 func followsDeletion(l *history.Log, a model.TimeAnswer) bool {
@@ -156,7 +174,7 @@ func followsDeletion(l *history.Log, a model.TimeAnswer) bool {
 
 // targets is small enough to be inlined, which keeps the list on the caller's stack.
 func (p *Planner) targets(l *history.Log, b *segments.Bases, committed []model.Offset) []target {
-	return p.appendTargets(make([]target, 0, 16), l, b, committed)
+	return p.appendTargets(make([]target, 0, usualTargets), l, b, committed)
 }
 
 // appendTargets adds each committed offset, the last of its segment, and the last of the log. Without groups the oldest
@@ -202,7 +220,12 @@ func (p *Planner) bisect(l *history.Log, w target, now model.Instant) (model.Ins
 	if hi, bounded := below.Get(); bounded {
 		width := hi.Sub(lo)
 		guess := model.MaybeOf(l.Times().Estimate(w.offset, l.End(), hi)).Or(lo.Add(width / 2))
-		return min(max(guess, lo.Add(width/bisectDivisor), lo+1), hi.Add(-width/bisectDivisor)), width > tolerance+1
+		t := min(max(guess, lo.Add(width/bisectDivisor), lo+1), hi.Add(-width/bisectDivisor))
+		if w.kind == nextUnread && p.shared() {
+			// Whole multiples of the tolerance leave brackets no narrower than needed, so groups stay in them longest.
+			t = lo.Add(max(1, t.Sub(lo)/tolerance) * tolerance)
+		}
+		return t, width > tolerance+1
 	}
 	switch quiet, delayed := now.Sub(p.notFoundAt), now.Add(tolerance-l.Delay()); {
 	case quiet > 0 && quiet <= min(w.tolerance, maxQuietPolls*l.Poll()) && !firstArrivalAfter(l, w.tolerance):

@@ -11,6 +11,7 @@ const (
 	studyTolerance = model.Millis(10_000) // for what-if retentions, which may be far shorter than the present one
 	futureDivisor  = 32                   // a future timestamp is needed only to its lead over this
 	bisectDivisor  = 4                    // a guess keeps the bracket's width over this from both ends, so that it always shrinks
+	sharedGroups   = 3                    // from which the recent results that a time curve always keeps no longer cover all targets
 	maxQuietPolls  = 20                   // polls for which new records are assumed to be as backdated as the last ones
 )
 
