@@ -3,6 +3,7 @@ package advice
 import (
 	"fmt"
 
+	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 )
 
@@ -35,7 +36,7 @@ func filesDisagree(t *topic, w clusterView) (Finding, bool) {
 		}
 		f := Finding{
 			Kind:        FilesDisagree,
-			Evidence:    fmt.Sprintf("partition %d: the files of broker %d have %s, but the broker reports %s", p.Key.Partition, p.Leader, formatBytes(model.Bytes(d.Files)), formatBytes(model.Bytes(d.Told))),
+			Evidence:    fmt.Sprintf("partition %d: the files of broker %d have %s, but the broker reports %s", p.Key.Partition, p.Leader, human.Bytes(model.Bytes(d.Files)), human.Bytes(model.Bytes(d.Told))),
 			Consequence: "The files are ignored. Forecasts for this partition use only the Kafka API.",
 			Cure: []string{
 				fmt.Sprintf("--log.dirs # exporter flag: list all the log.dirs of broker %d", p.Leader),

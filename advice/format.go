@@ -23,18 +23,6 @@ func formatDuration(d model.Millis) string {
 	return fmt.Sprintf("%.4g days", s/86400)
 }
 
-// formatBytes formats b in a binary unit.
-func formatBytes(b model.Bytes) string {
-	v := float64(b)
-	for _, unit := range []string{"bytes", "KiB", "MiB", "GiB", "TiB"} {
-		if v < 1024 {
-			return fmt.Sprintf("%.4g %s", v, unit)
-		}
-		v /= 1024
-	}
-	return fmt.Sprintf("%.4g PiB", v)
-}
-
 // setConfigCommand returns the command that sets topic configs.
 func setConfigCommand(topic, settings string) string {
 	return "kafka-configs.sh --bootstrap-server \"$BOOTSTRAP\" --alter --entity-type topics --entity-name " + human.ShellWord(topic) + " --add-config '" + settings + "'"

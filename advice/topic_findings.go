@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 )
 
@@ -124,7 +125,7 @@ func retentionShort(t *topic, w clusterView) (Finding, bool) {
 		return f, true
 	}
 	if limit, on := s.SizeLimit(); on && lag.Bytes > 0 && limit < minLagFactor*lag.Bytes {
-		f.Evidence = fmt.Sprintf("retention.bytes is %s, and group %s was %s behind on partition %d", formatBytes(limit), lag.BytesGroup, formatBytes(lag.Bytes), lag.BytesSeenOn)
+		f.Evidence = fmt.Sprintf("retention.bytes is %s, and group %s was %s behind on partition %d", human.Bytes(limit), lag.BytesGroup, human.Bytes(lag.Bytes), lag.BytesSeenOn)
 		f.Cure = []string{setConfigCommand(t.name, fmt.Sprintf("retention.bytes=%d", longest(suggestedLagFactor*lag.Bytes, keeps.Size)))}
 		return f, true
 	}
@@ -153,7 +154,7 @@ func bytesExceedVolume(t *topic, w clusterView) (Finding, bool) {
 		}
 		return Finding{
 			Kind:        BytesExceedVolume,
-			Evidence:    fmt.Sprintf("retention.bytes is %s, broker %d hosts %d replicas of the topic, and its volumes have %s", formatBytes(limit), id, n, formatBytes(total)),
+			Evidence:    fmt.Sprintf("retention.bytes is %s, broker %d hosts %d replicas of the topic, and its volumes have %s", human.Bytes(limit), id, n, human.Bytes(total)),
 			Consequence: "The volume is full before the size limit deletes anything; a broker stops when its log dir is full.",
 			Cure:        []string{t.sizeLimitCommand(total / n / 10 * 8)},
 		}, true
@@ -177,7 +178,7 @@ func (t *topic) minSpacePerReplica(hosted map[model.BrokerID]model.Bytes, w clus
 func (t *topic) sizeLimitCommand(limit model.Bytes) string {
 	for _, p := range t.partitions {
 		if size, ok := p.Size.Get(); ok && size.Bytes > limit {
-			return fmt.Sprintf("# more disk, or fewer replicas there: partition %d has %s already, and a limit of %s would delete some of it", p.Key.Partition, formatBytes(size.Bytes), formatBytes(limit))
+			return fmt.Sprintf("# more disk, or fewer replicas there: partition %d has %s already, and a limit of %s would delete some of it", p.Key.Partition, human.Bytes(size.Bytes), human.Bytes(limit))
 		}
 	}
 	return setConfigCommand(t.name, fmt.Sprintf("retention.bytes=%d", limit))
@@ -215,7 +216,7 @@ func activeExceedsCap(t *topic, w clusterView) (Finding, bool) {
 		return Finding{
 			Kind: ActiveExceedsCap,
 			Evidence: fmt.Sprintf("partition %d: the active segment has %s and grows to %s before it rolls; retention.bytes is %s",
-				p.Key.Partition, formatBytes(active), formatBytes(grows), formatBytes(limit)),
+				p.Key.Partition, human.Bytes(active), human.Bytes(grows), human.Bytes(limit)),
 			Consequence: "The active segment is never deleted by size: the log stays above the limit, and then far more than the limit is deleted at once.",
 			Cure:        []string{setConfigCommand(t.name, fmt.Sprintf("segment.bytes=%d", segment))},
 		}, true

@@ -109,7 +109,7 @@ func ignoredExternalOffsets(s *model.Snapshot) []string {
 	}
 	out := UnknownPartitions(s)
 	for _, p := range s.Problems {
-		if p.Cause == "position_name_taken" {
+		if p.Cause == model.CauseNameTaken {
 			out = append(out, p.Detail)
 		}
 	}

@@ -34,7 +34,6 @@ const (
 	causeShardsUnknown = "undivided"
 	causeSourceFailed  = "position_source"
 	causeSourceStale   = "position_source_stale"
-	causeNameTaken     = "position_name_taken"
 	causeOther         = "failed"
 )
 

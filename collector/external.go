@@ -93,7 +93,7 @@ func (p *poll) applySources(results []sourceResult) {
 	for _, a := range results {
 		name := a.reader.Name
 		if p.c.state.nameConflicts[name] {
-			p.problems.addCause(model.StageOffsets, causeNameTaken,
+			p.problems.addCause(model.StageOffsets, model.CauseNameTaken,
 				fmt.Sprintf("external offsets of %s are ignored: a consumer group has the same name", name), scope{group: name})
 			if g := p.groups[name]; g != nil && g.Kind == model.KindExternal {
 				delete(p.groups, name)

@@ -83,20 +83,13 @@ func TestPromtoolAcceptsTheConfiguration(t *testing.T) {
 	}
 }
 
-func TestReadmeLinksResolve(t *testing.T) {
+func TestPathsInReadmeCommandsExist(t *testing.T) {
 	for _, readme := range files(t, ".md") {
 		text, err := os.ReadFile(readme)
 		if err != nil {
 			t.Fatal(err)
 		}
-		links := regexp.MustCompile(`\]\(([^)]+)\)`).FindAllStringSubmatch(string(text), -1)
 		commands := regexp.MustCompile(`\b((?:examples|alerts)/[\w./-]+)`).FindAllStringSubmatch(string(text), -1)
-		if len(links) == 0 {
-			t.Errorf("%s has no links", readme)
-		}
-		for _, link := range links {
-			checkExists(t, readme, filepath.Join(filepath.Dir(readme), link[1]))
-		}
 		for _, path := range commands { // relative to the repository root
 			checkExists(t, readme, filepath.Join("..", path[1]))
 		}

@@ -225,6 +225,9 @@ type Problem struct {
 	Count     int
 }
 
+// CauseNameTaken is the Problem.Cause for an external offset source that has a consumer group's name.
+const CauseNameTaken = "position_name_taken"
+
 // TimeQuestion is a timestamp lookup: a ListOffsets request for the first record with a timestamp
 // >= At. It needs only the Describe ACL.
 type TimeQuestion struct {
