@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 
@@ -29,7 +30,9 @@ func TestSecretsAreRedacted(t *testing.T) {
 func TestRequestErrorIsRedacted(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	const place = "http://me:hush@127.0.0.1:1/hush?key=hush"
+	server := httptest.NewServer(http.NotFoundHandler())
+	defer server.Close()
+	place := "http://me:hush@" + server.Listener.Addr().String() + "/hush?key=hush"
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, place, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -39,7 +42,7 @@ func TestRequestErrorIsRedacted(t *testing.T) {
 		t.Fatalf("want the secret in net/http's error: %v", err)
 	}
 	err = address.Failed(place, err)
-	if !errors.Is(err, context.Canceled) || err.Error() != "http://127.0.0.1:1: context canceled" {
+	if !errors.Is(err, context.Canceled) || err.Error() != server.URL+": context canceled" {
 		t.Errorf("got %v", err)
 	}
 }

@@ -2,6 +2,7 @@ package page
 
 import (
 	"bufio"
+	"net"
 	"net/url"
 	"os"
 	"os/exec"
@@ -36,7 +37,12 @@ func startStack(t *testing.T) (prometheus string) {
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("build: %v: %s", err, out)
 	}
-	const listen = "127.0.0.1:10090"
+	free, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	listen := free.Addr().String()
+	_ = free.Close()
 	stack := exec.Command(binary, "--prometheus="+listen)
 	out, err := stack.StdoutPipe()
 	if err != nil {
