@@ -132,6 +132,9 @@ func (f *trialFile) addTopic(topic input.Field) error {
 }
 
 func changeOf(config input.Field) (advice.Change, error) {
+	if config.Key == "cleanup.policy" && input.IsNull(config.Value) { // usually an oversight, which would turn retention off
+		return advice.Change{}, errors.New("cleanup.policy: the value is empty; want delete, compact, [compact,delete], or [] for no cleanup")
+	}
 	var items []string
 	for _, item := range input.Items(config.Value) {
 		text, err := input.Scalar(item)

@@ -24,6 +24,7 @@ var trialFiles = map[string]struct{ text, trials, note string }{
 	"units":           {"a: {retention.ms: 1d, retention.bytes: 1Ki}", "[{a [retention.bytes=1024 retention.ms=86400000]}]", ""},
 	"JSON from Helm":  {`{"a": {"retention.ms": 6.048e+08}}`, "[{a [retention.ms=604800000]}]", ""},
 	"list value":      {"a:\n  cleanup.policy: [compact, delete]", "[{a [cleanup.policy=[compact,delete]]}]", ""},
+	"quoted policy":   {`a: {cleanup.policy: ""}`, "[{a [cleanup.policy=]}]", ""},
 	"empty policy":    {`a: {cleanup.policy: []}`, "[{a [cleanup.policy=[]]}]", ""},
 	"documents":       {"---\nb: {segment.ms: 2}\n---\na: {segment.ms: 1}\n---\n", "[{a [segment.ms=1]} {b [segment.ms=2]}]", ""},
 	"merge":           {"a: &a {segment.ms: 1}\nkind: {<<: *a}", "[{a [segment.ms=1]} {kind [segment.ms=1]}]", ""},

@@ -45,7 +45,7 @@ func (s Settings) kerberos(env Lookup) (sasl.Mechanism, error) {
 }
 
 func loadKrb5(path string) (*krb5.Config, error) {
-	text, err := input.ReadTextFile(path, input.MaxSettings)
+	text, err := input.ReadLooseTextFile(path, input.MaxSettings)
 	if err != nil {
 		return nil, err
 	}

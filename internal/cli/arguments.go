@@ -124,12 +124,12 @@ func expandArgumentFiles(args []string) ([]string, error) {
 		if files == maxArgumentFiles {
 			return nil, fmt.Errorf("read arguments: more than %d files; does one include itself?", maxArgumentFiles)
 		}
-		text, err := input.ReadTextFile(args[i][1:], input.MaxSettings)
+		text, err := input.ReadLooseTextFile(args[i][1:], input.MaxSettings)
 		if err != nil {
 			return nil, fmt.Errorf("read arguments: %w", err)
 		}
 		var lines []string
-		for line := range strings.Lines(string(text)) {
+		for line := range strings.Lines(strings.ReplaceAll(string(text), "\r", "\n")) {
 			if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
 				lines = append(lines, line)
 			}

@@ -25,6 +25,7 @@ type configReader struct {
 	flags     catalog
 	env       login.Lookup
 	overrides map[string]origin // the flags that are already set
+	warn      func(format string, args ...any)
 
 	keys        flagList
 	lines       map[string]int // of the keys read so far
@@ -44,6 +45,7 @@ func (r *configReader) read() error {
 	r.keys = slices.DeleteFunc(r.flags.of(), func(f *kingpin.FlagModel) bool { return isHelpFlag(f) || strings.HasPrefix(f.Name, "config.") })
 	root, err := onlyDocument(text)
 	if root != nil {
+		r.warnUnbraced(root)
 		err = r.readSection("", root)
 	}
 	switch {
@@ -53,6 +55,16 @@ func (r *configReader) read() error {
 		return fmt.Errorf("config.file: %s holds Kafka client properties, not YAML; pass it as --command-config", r.path)
 	}
 	return fmt.Errorf("%s: %w", r.path, err)
+}
+
+// warnUnbraced warns of values that look like variables. They are valid: a name may start with "$".
+func (r *configReader) warnUnbraced(n *yaml.Node) {
+	if unbraced.MatchString(n.Value) {
+		r.warn("%s: line %d: $NAME and $(NAME) are taken literally; for a variable, write ${NAME}", r.path, n.Line)
+	}
+	for _, child := range n.Content {
+		r.warnUnbraced(child)
+	}
 }
 
 // onlyDocument returns the root of a YAML file, or nil if the file is empty.

@@ -77,9 +77,6 @@ var (
 
 // expandVariables replaces ${NAME}, ${env:NAME} and ${NAME:-default}. $${ is a literal ${.
 func expandVariables(text string, env login.Lookup) (expanded string, err error) {
-	if unbraced.MatchString(text) {
-		return "", errors.New("$NAME and $(NAME) are not expanded; write ${NAME}")
-	}
 	expanded = placeholder.ReplaceAllStringFunc(text, func(match string) string {
 		if strings.HasPrefix(match, "$$") {
 			return match[1:]

@@ -57,7 +57,7 @@ func load(args []string, env login.Lookup, out io.Writer) (s *settings, done boo
 		if err := m.add(readEnvironment(flags, typed.command(), env)); err != nil {
 			return nil, false, err
 		}
-		file := configReader{path: scratch.configFile, flags: flags, env: env, overrides: m.origin}
+		file := configReader{path: scratch.configFile, flags: flags, env: env, overrides: m.origin, warn: c.warn}
 		if err := file.read(); err != nil {
 			return nil, false, err
 		}

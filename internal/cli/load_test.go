@@ -136,7 +136,6 @@ func TestRefusedSettingsFiles(t *testing.T) {
 	for text, want := range map[string]string{
 		"bootstrap.servers=a:1\nssl.key.password=hush: x\n": "pass it as --command-config",
 		"kafka.sasl.username: ${KAFKA_USER}":                "line 1: kafka.sasl.username: the variable KAFKA_USER is not set",
-		"kafka.sasl.username: $KAFKA_USER":                  "write ${NAME}",
 		"kafka.sasl.username: ${file:/a:b}":                 "unsupported placeholder",
 		"kafka.sasl.password: hush":                         "kafka.sasl.password-file",
 		"kafka: {tls: true}":                                "kafka.tls.enabled",

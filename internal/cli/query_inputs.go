@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/command"
+	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/internal/query"
 )
 
@@ -32,6 +33,9 @@ func (s *settings) prepareQuery(stderr io.Writer) ([]command.Trial, error) {
 func (s *settings) ignoredWithFrom() (notes []string, err error) {
 	if s.query.from == "" {
 		return nil, nil
+	}
+	if u, err := input.URL(s.query.from); err == nil && u.RawQuery != "" {
+		notes = append(notes, "the query string of --from is not sent; give parameters as flags")
 	}
 	var ignored []string
 	for _, name := range slices.Sorted(maps.Keys(s.origin)) {

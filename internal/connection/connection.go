@@ -73,8 +73,8 @@ func (f Flags) warnings(file clientconfig.Config) (all []string) {
 		all = append(all, "kafka.tls.enabled: TLS is off, although security.protocol in "+f.CommandConfig+" turns it on")
 	}
 	for _, path := range []string{f.SASL.PasswordFile, f.SASL.TokenFile, f.TLS.CAPasswordFile, f.TLS.KeyPasswordFile} {
-		if secretfile.HasStraySpace(path) {
-			all = append(all, path+" has outer spaces or several lines, which count as part of the secret")
+		if warning := secretfile.Warning(path); warning != "" {
+			all = append(all, warning)
 		}
 	}
 	return all

@@ -1,7 +1,6 @@
 package query
 
 import (
-	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -73,7 +72,7 @@ func brokerValue(name, value string) (string, error) {
 	parse := input.Size
 	switch {
 	case name == "cleanup.policy":
-		return policyValue(value)
+		return policyValue(value), nil
 	case name == "message.timestamp.type":
 		return input.Choice(value, "CreateTime", "LogAppendTime")
 	case strings.HasPrefix(name, "retention.") && slices.Contains([]string{"unlimited", "infinite", "forever"}, strings.ToLower(value)):
@@ -88,15 +87,11 @@ func brokerValue(name, value string) (string, error) {
 	return strconv.FormatInt(n, 10), err
 }
 
-// policyValue rejects a blank value, which is usually an oversight and would turn retention off.
-func policyValue(value string) (string, error) {
-	list := input.List(strings.ToLower(value))
-	joined := strings.Trim(strings.Join(list, ","), "[]")
-	switch {
-	case strings.HasPrefix(value, "["):
-		return "[" + joined + "]", nil
-	case strings.TrimSpace(joined) == "":
-		return "", errors.New("the value is empty; want delete, compact, [compact,delete], or [] for no cleanup")
+// policyValue normalizes a list of policies. As in kafka-configs.sh, an empty one turns cleanup off.
+func policyValue(value string) string {
+	joined := strings.Trim(strings.Join(input.List(strings.ToLower(value)), ","), "[]")
+	if strings.HasPrefix(value, "[") {
+		return "[" + joined + "]"
 	}
-	return joined, nil
+	return joined
 }

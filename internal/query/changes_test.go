@@ -20,6 +20,7 @@ var typedChanges = map[string]string{
 	`retention.ms="1h", segment.ms=1m,`:                    "[retention.ms=3600000 segment.ms=60000]",
 	"cleanup.policy=[compact,delete],segment.ms=1":         "[cleanup.policy=[compact,delete] segment.ms=1]",
 	"cleanup.policy=Compact, Delete segment.ms=1":          "[cleanup.policy=compact,delete segment.ms=1]",
+	"cleanup.policy=":                                      "[cleanup.policy=]",
 	"cleanup.policy=[]":                                    "[cleanup.policy=[]]",
 	"retention.ms=-1,message.timestamp.type=LogAppendTime": "[retention.ms=-1 message.timestamp.type=LogAppendTime]",
 }
@@ -43,7 +44,6 @@ func TestParseChangesNamesTheCause(t *testing.T) {
 		"retention.bytes=-5GB":                  "is negative",
 		"segment.bytes=10737418240":             "the maximum is 2147483647",
 		"segment.bytes=2GiB":                    "the maximum is 2147483647",
-		"cleanup.policy=":                       "cleanup.policy: the value is empty",
 		"cleanup.policy=keep":                   "want delete, compact",
 		"log.retention.hours=24":                "(did you mean retention.ms?); want one of retention.ms, retention.bytes",
 		"segment.ms=1,ssl.key.password=hunter2": "unsupported config ssl.key.password",

@@ -6,25 +6,31 @@ import (
 	"os"
 	"regexp"
 	"strings"
+	"unicode/utf8"
 
 	"kafka-retention-exporter/internal/input"
 )
 
 var clientSettings = regexp.MustCompile(`LoginModule\s+required\b|(?m)^\s*(sasl|ssl|security)\.[a-z.]+\s*=`)
 
-// HasStraySpace reports whether the secret has outer spaces or several lines, which is valid but
-// rarely meant. It does not consume a pipe.
-func HasStraySpace(path string) bool {
+// Warning describes a secret that is valid but rarely meant, or returns "". It does not consume a pipe.
+func Warning(path string) string {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
-		return false
+		return ""
 	}
-	secret, err := Read(path)
-	return err == nil && (secret != strings.TrimSpace(secret) || strings.Contains(secret, "\n"))
+	switch secret, err := Read(path); {
+	case err != nil:
+	case secret != strings.TrimSpace(secret) || strings.ContainsAny(secret, "\r\n"):
+		return path + " has outer spaces or several lines, which count as part of the secret"
+	case !utf8.ValidString(secret):
+		return path + " is not UTF-8, so its bytes are used unchanged; if the secret is rejected, save it as UTF-8"
+	}
+	return ""
 }
 
 // Read returns the secret without a byte order mark and trailing newlines. Spaces are part of it.
 func Read(path string) (string, error) {
-	text, err := input.ReadTextFile(path, input.MaxSettings)
+	text, err := input.ReadLooseTextFile(path, input.MaxSettings)
 	if err != nil {
 		return "", fmt.Errorf("read secret: %w", err)
 	}

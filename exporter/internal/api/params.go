@@ -6,30 +6,38 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 
 	"kafka-retention-exporter/internal/input"
 )
 
-// meaningfulParams are names that a client expects to change the result of any route.
-var meaningfulParams = []string{"topic", "group", "consumergroup", "partition", "within", "set", "factor", "rate"}
+// selector matches the names of filters and topic configs. A route that ignored one would describe
+// other pairs or settings than the client expects.
+var selector = regexp.MustCompile(`^(topic|group|consumergroup|partition|set)$|^(topic|group|retention|segment|cleanup|file\.delete|message\.timestamp)\.`)
 
 // readParams parses a query string for a route that takes the known parameters. It rejects a
-// parameter that was meant for the exporter but would have no effect. Others are left alone, because
+// parameter if ignoring it would give a misleading result. Others are left alone, because
 // proxies and browsers add their own.
 func readParams(req *http.Request, known ...string) (url.Values, error) {
-	params, err := url.ParseQuery(req.URL.RawQuery)
-	if err != nil {
-		return nil, errors.New("the query string is malformed; separate parameters with &, and write % as %25 and ; as %3B")
+	isOurs := func(param string) bool {
+		name, _, _ := strings.Cut(param, "=")
+		closest := input.Closest(name, known) // a typo keeps the first letter: "date" is not "rate"
+		return selector.MatchString(name) || closest != "" && strings.HasPrefix(strings.ToLower(strings.TrimLeft(name, "-")), closest[:1])
 	}
+	for param := range strings.SplitSeq(req.URL.RawQuery, "&") {
+		if _, err := url.ParseQuery(param); err != nil && slices.ContainsFunc(strings.Split(param, ";"), isOurs) {
+			return nil, errors.New("the query string is malformed; separate parameters with &, and write % as %25 and ; as %3B")
+		}
+	}
+	params := req.URL.Query()
 	for _, name := range slices.Sorted(maps.Keys(params)) {
 		isKnown := slices.Contains(known, name)
-		isSetting := strings.Contains(name, ".") // a flag or a topic config
 		switch {
 		case isKnown && name != "set" && slices.Min(params[name]) != slices.Max(params[name]):
 			return nil, fmt.Errorf("%s: given twice with different values; keep one", name)
-		case !isKnown && (isSetting || slices.Contains(meaningfulParams, name) || input.Closest(name, known) != ""):
+		case !isKnown && isOurs(name) && slices.Max(params[name]) != "":
 			return nil, fmt.Errorf("unknown parameter %s; this route takes %s", input.Name(name), strings.Join(known, ", "))
 		}
 	}

@@ -24,6 +24,17 @@ func TestParametersTakeTheFormsOfFlags(t *testing.T) {
 	})
 }
 
+func TestHarmlessParametersAreIgnored(t *testing.T) {
+	withQueries(t, func(r *exportertest.Rig) {
+		for _, path := range []string{"check?trace.id=1", "check?topic=", "check?factor=2&rate=1", "check?from=50%&a=1;b=2", "plan?date=1"} {
+			route, _, _ := strings.Cut(path, "?")
+			if got, want := r.Get("/api/v1/"+path), r.Get("/api/v1/"+route); got.Code != http.StatusOK || got.Body.String() != want.Body.String() {
+				t.Errorf("%s: %d %s; want %s", path, got.Code, got.Body, want.Body)
+			}
+		}
+	})
+}
+
 func TestRejectedParametersAreNamed(t *testing.T) {
 	withQueries(t, func(r *exportertest.Rig) {
 		for path, want := range map[string]string{
@@ -33,6 +44,7 @@ func TestRejectedParametersAreNamed(t *testing.T) {
 			"check?witin=1h":            "unknown parameter witin; this route takes within",
 			"check?topic=orders":        "unknown parameter topic",
 			"plan?retention.ms=1":       "unknown parameter retention.ms",
+			"check?topic.include=a":     "unknown parameter topic.include",
 			"plan?rate=1e30":            "rate: ",
 			"plan?topic=orders;rate=1":  "separate parameters with &",
 			"losses?consumergroup=a":    "this route takes group, topic",
