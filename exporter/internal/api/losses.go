@@ -1,7 +1,6 @@
 package api
 
 import (
-	"encoding/json"
 	"net/http"
 
 	"kafka-retention-exporter/exporter/internal/display"
@@ -56,13 +55,12 @@ func (s *Server) ServeLosses(w http.ResponseWriter, req *http.Request) {
 	for _, r := range s.View().Losses(params.Get("group"), params.Get("topic")) {
 		body.Losses = append(body.Losses, lossJSON(r))
 	}
-	w.Header().Set("Content-Type", ContentType)
-	_ = json.NewEncoder(w).Encode(body) // fails only if the client has gone
+	respond(w, body)
 }
 
 func lossJSON(r predictor.LossRecord) jsonLoss {
 	out := jsonLoss{
-		ID: r.ID, Group: r.Group, Topic: r.Topic, Partition: r.Partition,
+		ID: r.ID, Group: display.LabelValue(r.Group), Topic: display.LabelValue(r.Topic), Partition: r.Partition,
 		At: instantJSON(r.At), Updated: instantJSON(r.Updated), Evidence: display.Evidence(r),
 		Deleted: jsonDeleted{
 			jsonRange: jsonRange{r.Deleted.From, r.Deleted.To, r.Lost},

@@ -43,6 +43,10 @@ func (s *Server) serveQuery(w http.ResponseWriter, req *http.Request, run queryF
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
+	respond(w, body)
+}
+
+func respond(w http.ResponseWriter, body any) {
 	w.Header().Set("Content-Type", ContentType)
 	encoder := json.NewEncoder(w)
 	encoder.SetEscapeHTML(false) // keep shell commands copyable

@@ -37,15 +37,16 @@ func (p *Pages) ServeList(w http.ResponseWriter, req *http.Request) {
 	rows, abandoned := all, []row(nil)
 	if q.Group == "" { // a group that was asked for by name is not set apart
 		rows, abandoned = splitAbandoned(all)
-		abandoned = q.apply(abandoned)
 	}
+	losses := lossesOutside(abandoned, v.Losses(q.Group, q.Topic))
+	abandoned = q.apply(abandoned)
 	page := listPage{
 		frame:           p.frame(v, "Kafka retention"),
 		Query:           q,
 		States:          stateChoices(),
 		HasPairs:        len(all) > 0,
 		Next:            nextCardOf(v, q, rows),
-		Losses:          lossTableOf(v.Losses(q.Group, q.Topic), listLosses),
+		Losses:          lossTableOf(losses, listLosses),
 		Tiles:           tilesOf(q, rows),
 		Main:            mainTable(v, q, q.apply(rows)),
 		Abandoned:       abandonedTable(v, q, abandoned),

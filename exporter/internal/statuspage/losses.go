@@ -2,6 +2,7 @@ package statuspage
 
 import (
 	"fmt"
+	"slices"
 
 	"kafka-retention-exporter/exporter/internal/display"
 	"kafka-retention-exporter/exporter/internal/view"
@@ -32,6 +33,16 @@ type lossRow struct {
 	Skipped, SkippedRange string
 	Readable, Rewind      string
 	ReadableUntil         displayTime
+}
+
+// lossesOutside removes the records of the abandoned rows, which grow with every deletion and would
+// always be the latest.
+func lossesOutside(abandoned []row, records []predictor.LossRecord) []predictor.LossRecord {
+	omit := make(map[[2]string]bool, len(abandoned))
+	for _, r := range abandoned {
+		omit[[2]string{r.group, r.topic}] = true
+	}
+	return slices.DeleteFunc(records, func(r predictor.LossRecord) bool { return omit[[2]string{r.Group, r.Topic}] })
 }
 
 func lossTableOf(records []predictor.LossRecord, limit int) lossTable {

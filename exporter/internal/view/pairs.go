@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"kafka-retention-exporter/exporter/internal/display"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -50,7 +51,7 @@ func (v *View) Losses(group, topic string) (out []predictor.LossRecord) {
 		return nil
 	}
 	for _, r := range v.Report.Losses {
-		if (group == "" || r.Group == group) && (topic == "" || r.Topic == topic) && len(out) < predictor.MaxLossRecords {
+		if (group == "" || r.Group == group || display.LabelValue(r.Group) == group) && (topic == "" || r.Topic == topic) && len(out) < predictor.MaxLossRecords {
 			out = append(out, r)
 		}
 	}

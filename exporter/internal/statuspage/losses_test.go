@@ -1,0 +1,63 @@
+package statuspage_test
+
+import (
+	"net/url"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"kafka-retention-exporter/exporter/internal/display"
+	"kafka-retention-exporter/exporter/internal/exportertest"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+// withLosses reports a loss for each group, the latest first. The group "old" is abandoned.
+func withLosses(t *testing.T, groups []string, test func(get func(path string) string)) {
+	synctest.Test(t, func(t *testing.T) {
+		r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.HealthyCluster)
+		r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *predictor.Report {
+			report := &predictor.Report{At: now}
+			for _, group := range groups {
+				f := forecast(group, "orders", 0, now, time.Hour)
+				if group == "old" {
+					f.Status = predictor.StatusAbandoned
+				}
+				report.Pairs = append(report.Pairs, f)
+				report.Losses = append(report.Losses, predictor.LossRecord{Group: group, Topic: "orders", At: now})
+			}
+			return report
+		}
+		r.Start()
+		synctest.Wait()
+		test(func(path string) string { return r.Get(path).Body.String() })
+	})
+}
+
+func TestRecentLossesOmitAbandonedGroups(t *testing.T) {
+	withLosses(t, []string{"old", "shop"}, func(get func(string) string) {
+		for path, want := range map[string]string{
+			"/": "Latest: shop on", "/?q=shop": "Latest: shop on", "/?group=old": "Latest: old on", "/api/v1/losses": `"old"`,
+		} {
+			if !strings.Contains(get(path), want) {
+				t.Errorf("%s lacks %q", path, want)
+			}
+		}
+	})
+}
+
+func TestLossesAreFoundByGroupIDOrLabelValue(t *testing.T) {
+	label := display.LabelValue("a\xff")
+	withLosses(t, []string{"a\xfe", "a\xff"}, func(get func(string) string) {
+		for _, name := range []string{"a\xff", label} {
+			query := "?group=" + url.QueryEscape(name)
+			if body := get("/api/v1/losses" + query); strings.Count(body, `"consumergroup"`) != 1 || !strings.Contains(body, label) {
+				t.Errorf("%q: got %s, want one loss of %s", name, body, label)
+			}
+			if !strings.Contains(get("/"+query), "Latest: "+label) {
+				t.Errorf("%q: the status page lacks the loss", name)
+			}
+		}
+	})
+}
