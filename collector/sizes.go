@@ -14,9 +14,8 @@ type sizePlan struct {
 	all    bool
 }
 
-// planSizes selects all partitions every SizesEvery, new ones at once, and those with
-// retention.bytes as the read schedule says. It skips brokers whose DescribeLogDirs failed
-// recently.
+// planSizes selects all partitions every SizesEvery, new ones at once, and others as the read
+// schedule says. It skips brokers whose DescribeLogDirs failed recently.
 func (p *poll) planSizes() sizePlan {
 	plan := sizePlan{all: due(p.c.state.sizesAt, p.c.config.SizesEvery)}
 	if plan.all {
@@ -28,7 +27,7 @@ func (p *poll) planSizes() sizePlan {
 		}
 		at, sized := part.Size.At()
 		sized = sized && at <= p.started // otherwise the clock was set back
-		needed := p.sizeLimited(part) && !p.c.state.schedule.SizeRests(part.Key, p.started)
+		needed := p.sizeLimited(part) && !p.c.state.schedule.SizeRests(part.Key, p.started) || p.c.state.schedule.SizesNow[part.Key]
 		_, failed := p.c.state.dirsFailedAt[part.Leader]
 		if plan.all || !sized || needed || failed {
 			plan.wanted, part.startDue = append(plan.wanted, part.Key), true

@@ -4,12 +4,14 @@ package model
 // lists the reads that may be deferred, and until when. Unlisted partitions are read at every poll
 // and entries expire, so a missing or stale schedule is safe.
 type Attention struct {
-	// LogStarts holds partitions on which no group is close to a loss, with the earliest time at
-	// which retention could advance the log start.
+	// LogStarts holds partitions on which no group is stopped or close to a loss, with the earliest
+	// time at which retention could advance the log start.
 	LogStarts map[PartitionKey]Instant
 	// Sizes holds partitions with retention.bytes, with the time from which an old size would make a
 	// forecast imprecise.
 	Sizes map[PartitionKey]Instant
+	// SizesNow holds partitions whose size the next poll must read, even without retention.bytes.
+	SizesNow map[PartitionKey]bool
 	// SettingsPolls is the number of polls within which a topic config change must be noticed. 0
 	// leaves it to the collector's configuration.
 	SettingsPolls int

@@ -36,10 +36,12 @@ type Auditor struct {
 
 // violation is a late floor that waits for settings newer than the deletion, which may show that they changed.
 type violation struct {
-	key     model.PartitionKey
-	id      model.TopicID
-	sample  sample
-	advance logstate.Advance
+	key       model.PartitionKey
+	id        model.TopicID
+	sample    sample
+	advance   logstate.Advance
+	purged    bool // an application purges this log regularly
+	needsSize bool // nothing else explains it
 }
 
 // New returns an auditor that reports to r.
@@ -51,6 +53,7 @@ func New(r Recorder, clockTolerance model.Millis) *Auditor {
 // the last offset that f shows deleted, since samples alone miss an early deletion between them.
 func (a *Auditor) BeforePoll(p Subject, f *model.Partition, previous, now model.Instant) {
 	l := p.State.Log()
+	p.Samples.events.purges.observeSize(l, f, now)
 	start, _ := f.LogStart.Get()
 	last := min(start, l.End()) - 1
 	deleted := l.HasOffsets() && last >= l.Start() && !l.Settings().Nominal
@@ -74,6 +77,7 @@ func (a *Auditor) BeforePoll(p Subject, f *model.Partition, previous, now model.
 func (a *Auditor) AfterPoll(p Subject, s *model.Snapshot, f *model.Partition, isr []model.BrokerID, advance *logstate.Advance) {
 	events := &p.Samples.events
 	events.observe(p.State.Log(), f, isr, s.At)
+	purged := advance != nil && events.purges.observeAdvance(f.Key.Topic, advance)
 	score := func(m sample, at model.Instant, margin model.Millis) {
 		if events.lastAt <= m.made && !m.empty {
 			class := calibration.ClassOf(m.rule, horizons[m.horizon].bucket, p.State.Log().Settings())
@@ -86,7 +90,9 @@ func (a *Auditor) AfterPoll(p Subject, s *model.Snapshot, f *model.Partition, is
 		switch deleted := advance != nil && m.offset < advance.To; {
 		case deleted && advance.Until < m.floor:
 			if len(a.pending) < maxPending {
-				a.pending = append(a.pending, violation{f.Key, p.State.ID(), m, *advance})
+				v := violation{key: f.Key, id: p.State.ID(), sample: m, advance: *advance, purged: purged}
+				v.needsSize = events.cause(p.State, v) == Unexplained
+				a.pending = append(a.pending, v)
 			}
 		case deleted:
 			if at, margin, ok := deletionTime(p.State, advance); ok && advance.Due {
@@ -104,6 +110,17 @@ func (a *Auditor) AfterPoll(p Subject, s *model.Snapshot, f *model.Partition, is
 	})
 }
 
+// SizesWanted returns the partitions on which the poll at the given time found a violation that a size may explain.
+func (a *Auditor) SizesWanted(polled model.Instant) map[model.PartitionKey]bool {
+	wanted := map[model.PartitionKey]bool{}
+	for _, v := range a.pending {
+		if v.needsSize && v.advance.Until == polled {
+			wanted[v.key] = true
+		}
+	}
+	return wanted
+}
+
 // Explain reports the violations whose topic's settings have been read again. find returns the zero Subject for a
 // partition that is gone.
 func (a *Auditor) Explain(s *model.Snapshot, find func(model.PartitionKey) Subject) {
@@ -116,7 +133,7 @@ func (a *Auditor) Explain(s *model.Snapshot, find func(model.PartitionKey) Subje
 		if !ok || !p.State.Log().HasSettings() || read <= v.advance.Until {
 			return false
 		}
-		cause := p.Samples.events.cause(p.State, v.sample, v.advance)
+		cause := p.Samples.events.cause(p.State, v)
 		a.recorder.Violated(cause)
 		if at, margin, ok := deletionTime(p.State, &v.advance); ok && cause.foreseeable() && !v.sample.empty && !v.sample.floorOnly {
 			a.record(v.sample, at, margin, true)

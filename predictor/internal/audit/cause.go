@@ -40,6 +40,7 @@ type events struct {
 	last       Cause
 	lastAt     model.Instant
 	reloadedAt model.Instant // the same leader began a new epoch, as after a restart
+	purges     purges
 }
 
 func (e *events) observe(l *history.Log, f *model.Partition, isr []model.BrokerID, now model.Instant) {
@@ -68,7 +69,8 @@ func (e *events) observe(l *history.Log, f *model.Partition, isr []model.BrokerI
 	e.end = l.End()
 }
 
-func (e *events) cause(p *logstate.Partition, m sample, a logstate.Advance) Cause {
+func (e *events) cause(p *logstate.Partition, v violation) Cause {
+	m, a := v.sample, v.advance
 	followsRestart := e.reloadedAt != 0 && a.After.Sub(e.reloadedAt) <= initialCheckDelay+p.Checks().Interval
 	switch {
 	case e.lastAt > m.made:
@@ -77,6 +79,8 @@ func (e *events) cause(p *logstate.Partition, m sample, a logstate.Advance) Caus
 		return Compaction
 	case a.Full:
 		return ProduceCeiling
+	case v.purged || e.purges.keptAt >= a.Until:
+		return RecordsDeleted
 	case m.empty:
 		return BackDated
 	case followsRestart && (a.NearBase || a.Emptied):

@@ -17,5 +17,7 @@ const (
 	minNewDivisor = 4    // a segment's length over this must enter a horizon for a new sample, which rules out jitter
 	overdueFactor = 8    // times the predicted time after which a sample is scored without a deletion
 	maxGapPolls   = 3    // polls (or one check interval) between two reads that still date a deletion
+	minPurges     = 2    // DeleteRecords calls after which the next advance is taken for one too
+	maxPurges     = 5    // remembered, so that the fifth early deletion in a row at a segment base is reported
 	maxPending    = 1000 // violations awaiting settings; more would come from the same few deletions
 )

@@ -1,11 +1,10 @@
 package pairstate
 
 import (
-	"strings"
-
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/history"
 	"kafka-retention-exporter/predictor/internal/reset"
+	"kafka-retention-exporter/predictor/internal/retention"
 )
 
 // resetDetector runs a reset.Tracker while a deletion is near or has just happened. It only reads the Pair.
@@ -33,8 +32,8 @@ func (d *resetDetector) observe(q *Pair, p *Poll) (gaps []reset.Gap) {
 	r := reset.Reading{Start: l.Start(), Committed: commit.Offset, End: l.End(), OldStart: !freshStart}
 	r.At, _ = p.Commit.At()
 
-	// A group that keeps up jumps with every burst. Kafka Streams purges its repartition topics up to its commits.
-	harmless := q.consumer.State().KeepsUp || d.purges || strings.HasSuffix(p.Key.Topic, "-repartition")
+	// A group that keeps up jumps with every burst.
+	harmless := q.consumer.State().KeepsUp || d.purges || retention.PurgedByStreams(p.Key.Topic)
 	if q.counter.Below() || r.Committed < r.Start || !harmless && r.Committed > q.offset && (r.OldStart || r.Start > q.offset) {
 		d.start(q, l)
 	}

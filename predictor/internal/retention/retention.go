@@ -4,6 +4,7 @@ package retention
 import (
 	"cmp"
 	"math"
+	"strings"
 
 	"kafka-retention-exporter/model"
 )
@@ -88,3 +89,6 @@ func Release(b model.Broker) (r model.Release) {
 	}
 	return r
 }
+
+// PurgedByStreams reports whether Kafka Streams calls DeleteRecords on a topic, up to its own commits.
+func PurgedByStreams(topic string) bool { return strings.HasSuffix(topic, "-repartition") }

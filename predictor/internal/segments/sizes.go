@@ -34,26 +34,52 @@ func (u *unverifiedAdvance) extend(l *history.Log, b *Bases) *unverifiedAdvance 
 // MayBeDeleteRecords reports whether DeleteRecords may have set the log start that is taken for a base.
 func (e *Estimator) MayBeDeleteRecords() bool { return e.unverified != nil && !e.unverified.expired }
 
+// sizeChange estimates the bytes that the log start passed, that left the disk and that were appended between
+// two size reads.
+type sizeChange struct {
+	passed, freed, appended float64
+	known                   bool // passed is valid
+}
+
+// sizeChangeOf compares size with the curve's last one. ok is false unless the log start advanced between them.
+func sizeChangeOf(bytes *model.ByteCurve, size model.SizeRead) (c sizeChange, ok bool) {
+	previous, ok := bytes.Size()
+	if !ok || !size.Still || size.LogStart <= previous.LogStart {
+		return c, false
+	}
+	from, _ := bytes.At(previous.LogStart)
+	to, known := bytes.At(size.LogStart)
+	appended := bytes.PerOffset() * float64(size.EndAfter-previous.EndAfter)
+	return sizeChange{float64(to - from), float64(previous.Bytes-size.Bytes) + appended, appended, known}, true
+}
+
+func (c sizeChange) freedNoSegment() bool {
+	return c.known && c.passed >= c.appended && c.freed <= maxFreedShare*c.passed
+}
+
+// FreedNoSegment reports whether the log start has advanced since the curve's last size while the bytes stayed.
+// Retention frees them at once; DeleteRecords leaves that to the next retention check.
+func FreedNoSegment(bytes *model.ByteCurve, size model.SizeRead) bool {
+	c, ok := sizeChangeOf(bytes, size)
+	return ok && c.passed > 0 && c.freedNoSegment()
+}
+
 // DetectDeleteRecords reports whether a size shows that the advances since the previous one freed no segment, and
 // if so undoes them. Call it before ObserveSize.
 func (e *Estimator) DetectDeleteRecords(bytes *model.ByteCurve, size model.SizeRead) bool {
 	u := e.unverified
-	previous, ok := bytes.Size()
-	if u == nil || !ok || !size.Still || size.LogStart <= previous.LogStart {
+	c, ok := sizeChangeOf(bytes, size)
+	if u == nil || !ok {
 		return false
 	}
 	e.unverified = nil
-	from, _ := bytes.At(previous.LogStart)
-	to, known := bytes.At(size.LogStart)
-	appended := bytes.PerOffset() * float64(size.EndAfter-previous.EndAfter)
-	passed, freed := float64(to-from), float64(previous.Bytes-size.Bytes)+appended
 	switch {
 	case e.bases.fromFiles:
-	case known && e.startIsBase && passed >= appended && freed <= maxFreedShare*passed:
+	case e.startIsBase && c.freedNoSegment():
 		e.bases.restart(u.base)
 		e.startIsBase, e.bases.exact, e.bases.oldest = false, u.exact, u.oldest
 		return true
-	case !u.expired && (!known || passed-freed > maxLeftShare*(passed+appended)):
+	case !u.expired && (!c.known || c.passed-c.freed > maxLeftShare*(c.passed+c.appended)):
 		e.bases.exact = false // after DeleteRecords, a check frees the whole segments and leaves the partial one
 	}
 	return false
