@@ -8,15 +8,17 @@ import (
 	"kafka-retention-exporter/predictor/internal/checktime"
 	"kafka-retention-exporter/predictor/internal/history"
 	"kafka-retention-exporter/predictor/internal/lookup"
+	"kafka-retention-exporter/predictor/internal/pairstate"
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
 // readSchedule returns which reads the collector may defer. A log start moves only at retention checks, so it is
-// read once after each, unless a group may be near it.
+// read once after each, unless a group may be near it or has stopped reading.
 func (p *Predictor) readSchedule(r *Report, entries []entry) model.Attention {
 	a := model.Attention{
-		LogStarts:     make(map[model.PartitionKey]model.Instant, len(p.partitions)),
+		LogStarts:     make(map[model.PartitionKey]model.Instant, len(p.index.sorted)),
 		Sizes:         map[model.PartitionKey]model.Instant{},
+		SizesNow:      p.auditor.SizesWanted(p.snapshot.At),
 		SettingsPolls: settingsPolls,
 	}
 	for _, part := range p.index.sorted {
@@ -28,7 +30,7 @@ func (p *Predictor) readSchedule(r *Report, entries []entry) model.Attention {
 		near, firstLoss := l.Settings().Nominal, model.Forever // a vendor may delete at any time
 		for i := p.index.first[part.rank]; i >= 0; i = entries[i].next {
 			f, q := &r.Pairs[i], entries[i].pair
-			near = near || f.Position.IsKnown() && (q.NeedsLogStart() || mayLoseSoon(f, l, r.At))
+			near = near || f.Position.IsKnown() && (q.NeedsLogStart() || mayLoseSoon(f, l, r.At) || standsStill(f, entries[i], r.At))
 			if f.State != model.Known(Lost) {
 				firstLoss = min(firstLoss, f.Stopped.Or(model.Forever))
 			}
@@ -59,6 +61,17 @@ func mayLoseSoon(f *Forecast, l *history.Log, now model.Instant) bool {
 		floor = f.Stopped
 	}
 	return f.Lag.Or(0) > 0 && floor.Or(now) <= now.Add(nearPolls*l.Poll())
+}
+
+// standsStill reports whether a group with unread records has no consumers or has missed a commit. DeleteRecords
+// must be seen before such a group resumes, because its reset then looks like catching up.
+func standsStill(f *Forecast, e entry, now model.Instant) bool {
+	if f.Lag.Or(0) == 0 || !f.Status.Expected() {
+		return false
+	}
+	c, poll := e.pair.Consumer(), e.part.state.Log().Poll()
+	pause := now.Sub(c.State().ActiveAt) - poll/2 // allows for jitter
+	return pairstate.ConsumersLeft(e.group) || pause > poll && pause > min(c.CommitInterval(), commitLagAge)
 }
 
 // nextSizeRead defers a size read under retention.bytes by at most longest. Intervals are a power of two of polls,

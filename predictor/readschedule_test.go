@@ -12,14 +12,15 @@ import (
 // the second only what its read schedule requests.
 type scheduledReads struct {
 	*simulation
-	scheduled   *predictor.Predictor
-	schedule    model.Attention
-	start       model.Read[model.Offset]
-	size        model.Read[model.SizeRead]
-	startReads  int
-	sizeReads   int
-	maxStartAge model.Millis // maximum age of the log start at a poll
-	polls       int
+	scheduled    *predictor.Predictor
+	schedule     model.Attention
+	start        model.Read[model.Offset]
+	size         model.Read[model.SizeRead]
+	startReads   int // in runningPolls
+	sizeReads    int
+	maxStartAge  model.Millis // maximum age of the log start at a poll
+	polls        int
+	runningPolls int // polls at which the group had advanced or had no lag
 }
 
 // takeSnapshot returns the current poll as a collector that follows the read schedule would see it.
@@ -28,9 +29,16 @@ func (r *scheduledReads) takeSnapshot() *model.Snapshot {
 	part := s.Partitions[key]
 	_, limited := r.settings.SizeLimit()
 	sized := limited && !r.schedule.SizeRests(key, s.Started)
+	n := len(r.forecasts)
+	running := n > 1 && (r.forecasts[n-1].committed > r.forecasts[n-2].committed || r.forecasts[n-1].Lag.Or(1) == 0)
+	if running {
+		r.runningPolls++
+	}
 	if sized || !r.schedule.LogStartRests(key, s.Started) {
 		r.start = part.LogStart
-		r.startReads++
+		if running {
+			r.startReads++
+		}
 	}
 	if sized {
 		r.size = part.Size
@@ -99,13 +107,13 @@ func TestDeferredReadsHideNoLoss(t *testing.T) {
 		if r.maxStartAge > w.checkInterval+w.poll {
 			t.Errorf("a log start was %v old, with retention checks every %v", r.maxStartAge, w.checkInterval)
 		}
-		readings, polls = readings+r.startReads, polls+r.polls
+		readings, polls = readings+r.startReads, polls+r.runningPolls
 		if n := len(w.forecasts); n > 0 && w.forecasts[n-1].LostOffsets > 0 {
 			lost++
 		}
 	}
 	t.Logf("%d log start reads in %d polls, %d simulations with losses", readings, polls, lost)
-	if lost < 40 || readings > polls*3/4 {
+	if lost < 40 || readings > polls/4 {
 		t.Errorf("only %d simulations lost anything, and %d of %d log starts were read", lost, readings, polls)
 	}
 }

@@ -32,14 +32,14 @@ func TestRequestBudgetOnRealBroker(t *testing.T) {
 		if p["ListGroups"] != 1 || p["OffsetFetch"] != 1 || p["ListOffsets"] < 1 {
 			t.Fatalf("a poll lacks a required request: %v", p)
 		}
-		if Requests(p) == 4 && p["DescribeConfigs"] == 1 {
+		if Requests(p) == 5 && p["DescribeConfigs"] == 1 {
 			fast++
 		}
 	}
 	sum := Total(polls)
-	t.Logf("%d of %d polls sent 4 requests: %v", fast, len(polls), sum)
+	t.Logf("%d of %d polls sent 5 requests: %v", fast, len(polls), sum)
 	if len(polls) < 20 || fast < len(polls)*9/10 {
-		t.Errorf("only %d of %d polls sent 4 requests", fast, len(polls))
+		t.Errorf("only %d of %d polls sent 5 requests", fast, len(polls))
 	}
 }
 

@@ -22,15 +22,24 @@ const (
 )
 
 // On a quiet cluster a plain poll sends four requests per broker, and the mean is at most 5.5,
-// regardless of the number of topics and groups.
+// regardless of the number of topics and groups. Stopped groups add one ListOffsets for log starts.
 func TestSteadyStateRequestBudget(t *testing.T) {
 	for _, c := range []struct {
 		brokers  int
 		interval time.Duration
-	}{{1, 10 * time.Second}, {1, 30 * time.Second}, {3, 10 * time.Second}, {3, 30 * time.Second}} {
-		t.Run(fmt.Sprintf("%d brokers, every %v", c.brokers, c.interval), func(t *testing.T) {
+		stopped  bool
+	}{
+		{1, 10 * time.Second, true}, {1, 30 * time.Second, true}, {3, 10 * time.Second, true}, {3, 30 * time.Second, true},
+		{1, 30 * time.Second, false}, {3, 30 * time.Second, false},
+	} {
+		t.Run(fmt.Sprintf("%d brokers, every %v, stopped %t", c.brokers, c.interval, c.stopped), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				config := quietCluster(t, c.brokers)
+				plain := int64(5)
+				if !c.stopped {
+					plain = 4
+					catchUp(t, config)
+				}
 				m, stop := Start(t, config, c.interval)
 				time.Sleep(40 * time.Minute)
 				synctest.Wait()
@@ -42,18 +51,18 @@ func TestSteadyStateRequestBudget(t *testing.T) {
 					if p["ListGroups"] != b || p["OffsetFetch"] != b || p["ListOffsets"] < b {
 						t.Fatalf("a poll lacks a required request: %v", p)
 					}
-					if Requests(p) == 4*b && p["DescribeConfigs"] == b {
+					if Requests(p) <= plain*b && (!c.stopped || p["DescribeConfigs"] == b) {
 						fast++
 					}
 				}
 				sum := Total(polls)
 				mean := float64(Requests(sum)) / float64(len(polls))
-				t.Logf("%d of %d polls sent %d requests, mean %.2f: %v", fast, len(polls), 4*b, mean, sum)
-				if limit := 5.5 * float64(b); mean > limit {
+				t.Logf("%d of %d polls sent %d requests, mean %.2f: %v", fast, len(polls), plain*b, mean, sum)
+				if limit := (float64(plain) + 1.5) * float64(b); mean > limit {
 					t.Errorf("%.2f requests per poll, want at most %g", mean, limit)
 				}
 				if want := len(polls) / 3; fast < want {
-					t.Errorf("%d of %d polls sent four requests per broker, want at least %d", fast, len(polls), want)
+					t.Errorf("%d of %d polls sent %d requests per broker, want at least %d", fast, len(polls), plain, want)
 				}
 				for i, s := range m.snapshots {
 					if age := oldestStart(s); age > 300_000+model.MillisOf(c.interval) {
@@ -90,6 +99,25 @@ func quietCluster(t *testing.T, brokers int) collector.Config {
 	config := collector.Default()
 	config.Brokers, config.Dial = cluster.ListenAddrs(), network.DialContext
 	return config
+}
+
+// catchUp moves the groups of fill to the log ends.
+func catchUp(t *testing.T, config collector.Config) {
+	t.Helper()
+	admin, err := kadm.NewOptClient(kgo.SeedBrokers(config.Brokers...), kgo.Dialer(config.Dial), kgo.DisableClientMetrics())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer admin.Close()
+	for g := range groups {
+		ends, err := admin.ListEndOffsets(t.Context(), fmt.Sprintf("topic-%d", g%topics), fmt.Sprintf("topic-%d", (g+7)%topics))
+		if err == nil {
+			err = admin.CommitAllOffsets(t.Context(), fmt.Sprintf("group-%d", g), ends.Offsets())
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
 }
 
 // fill creates topics and groups. It calls created, if not nil, after each topic.

@@ -16,8 +16,8 @@ import (
 	"kafka-retention-exporter/test/budget"
 )
 
-// With 10,000 partitions and 200 groups, most polls after the timestamp lookups send only
-// ListGroups, OffsetFetch, ListOffsets and DescribeConfigs (for topics with lag).
+// With 10,000 partitions and 200 stopped groups, most polls after the timestamp lookups send only
+// ListGroups, OffsetFetch, two ListOffsets and DescribeConfigs (for topics with lag).
 func TestLargeClusterRequestBudget(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes about 15 s of CPU")
@@ -36,7 +36,7 @@ func TestLargeClusterRequestBudget(t *testing.T) {
 			if n < 3 || p["ListGroups"] != 1 || p["OffsetFetch"] != 1 || p["ListOffsets"] < 1 {
 				t.Fatalf("a poll lacks a required request: %v", p)
 			}
-			if n == 4 && p["DescribeConfigs"] == 1 {
+			if n == 5 && p["DescribeConfigs"] == 1 {
 				fast++
 				continue
 			}
@@ -44,12 +44,12 @@ func TestLargeClusterRequestBudget(t *testing.T) {
 				others[api] += n
 			}
 		}
-		t.Logf("%d of %d polls sent 4 requests; total of the others: %v", fast, len(polls), others)
+		t.Logf("%d of %d polls sent 5 requests; total of the others: %v", fast, len(polls), others)
 		if len(polls) < 75 || fast*10 < len(polls)*7 {
-			t.Errorf("%d of %d polls sent 4 requests, want at least 7 in 10", fast, len(polls))
+			t.Errorf("%d of %d polls sent 5 requests, want at least 7 in 10", fast, len(polls))
 		}
-		if mean := float64(budget.Requests(budget.Total(polls))) / float64(len(polls)); mean > 4.5 {
-			t.Errorf("%.2f requests per poll, want at most 4.5", mean)
+		if mean := float64(budget.Requests(budget.Total(polls))) / float64(len(polls)); mean > 5.5 {
+			t.Errorf("%.2f requests per poll, want at most 5.5", mean)
 		}
 	})
 }
