@@ -16,8 +16,16 @@ func TestGroupsThatKeepUpCostOneLookupAtStartUp(t *testing.T) {
 	c.groups, unlimited.groups = 5, 5
 	first, later := c.count(10), c.count(60)
 	t.Logf("lookups in five minutes and the next thirty: %d and %d, without rationing %d and %d", first, later, unlimited.count(10), unlimited.count(60))
-	if first > size+10*background || later > 4*size+60*background {
-		t.Error("want one lookup per partition every 15 polls, and those in the background")
+	if first > size+10*background || later > 3*size+60*background {
+		t.Error("want one lookup per partition every 20 polls, and those in the background")
+	}
+}
+
+func TestGroupsThatCommitRarelyCostTwoLookupsAtStartUp(t *testing.T) {
+	c := newScripted(t, 100, 1)
+	c.lag = func(int, int) model.Millis { return 4 * pollInterval }
+	if n := c.count(10); n > 2*100+10 {
+		t.Errorf("%d lookups on 100 partitions", n)
 	}
 }
 

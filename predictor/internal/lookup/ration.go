@@ -115,12 +115,8 @@ func (p *Planner) essential(l *history.Log, b *segments.Bases, now model.Instant
 		if !ok || w.kind == segmentEnd {
 			continue
 		}
-		at, below := l.Times().Newest(w.offset)
-		if t == now && !below.IsKnown() && l.Delay() == 0 {
-			// On a busy log, one recent record dates the log end and every group that keeps up.
-			t = now.Add(-w.tolerance / recentDivisor)
-		}
-		if w.offset == slowest && at.Or(now) < lagCutoff(l, now) {
+		t = recent(l, w, now).Or(t)
+		if at, _ := l.Times().Newest(w.offset); w.offset == slowest && at.Or(now) < lagCutoff(l, now) {
 			return t, true
 		}
 		useful = append(useful, t)
@@ -129,4 +125,16 @@ func (p *Planner) essential(l *history.Log, b *segments.Bases, now model.Instant
 		return 0, false
 	}
 	return useful[round%len(useful)], true
+}
+
+// recent returns a lookup that assumes that a target has just been written, unless that is ruled out. On a busy log
+// one such record dates the log end and every group that keeps up, and the newer it is, the longer. So the first try
+// is just before the target arrived, and the second half a tolerance ago.
+func recent(l *history.Log, w target, now model.Instant) model.Maybe[model.Instant] {
+	at, below := l.Times().Newest(w.offset)
+	t := now.Add(-w.tolerance / 2)
+	if !below.IsKnown() {
+		t = max(t, min(model.MaybeOf(l.Ends().Before(int64(w.offset)+1)).Or(now), now.Add(-l.Poll()/2)))
+	}
+	return model.MaybeOf(t, l.Delay() == 0 && at.Or(now) < t && t < below.Or(now))
 }

@@ -25,9 +25,8 @@ const (
 
 // Rationing.
 const (
-	atRiskUsed    = 0.1 // used ratio from which a log is mapped at once; the default alerts begin at 0.5
-	recentDivisor = 4   // a healthy group is expected within the tolerance over this of now; the rest is how long a result lasts
-	owedLookups   = 80  // what the first polls give a partition that is not deferred
+	atRiskUsed  = 0.1 // used ratio from which a log is mapped at once; the default alerts begin at 0.5
+	owedLookups = 80  // what the first polls give a partition that is not deferred
 )
 
 // Tiered partitions, where a lookup may read remote storage.
