@@ -18,7 +18,12 @@ const (
 	maxYAMLDepth = 100
 )
 
-var tabIndent = regexp.MustCompile(`(?m)^ *\t`)
+var (
+	tabIndent = regexp.MustCompile(`(?m)^ *\t`)
+	codeFence = regexp.MustCompile("(?m)^ *```")
+	// A no-break space where YAML needs a plain one, as in text copied from a web page.
+	noBreakSpace = regexp.MustCompile(`(?m)^[ -]*([\w.-]+:)?[\x{a0}\x{202f}]`)
+)
 
 // YAML returns the root of each non-empty document in data, which may be any [Text]. Aliases are
 // replaced by their targets, so nodes may be shared and must not be modified.
@@ -55,6 +60,11 @@ func syntaxError(text []byte, err error) error {
 		fix = `put a value that starts with * or & in single quotes; a pattern is a regular expression, such as '.*\.dlq'`
 	case strings.Contains(cause, "escape"), strings.Contains(cause, "hexdecimal"):
 		fix = "put a value with backslashes in single quotes"
+	case codeFence.Match(text):
+		fix = "remove the Markdown code fence (```)"
+	case noBreakSpace.Match(text):
+		line := 1 + bytes.Count(text[:noBreakSpace.FindIndex(text)[0]], []byte("\n"))
+		fix = fmt.Sprintf("line %d has a no-break space; replace it with a plain one", line)
 	case tabIndent.Match(text):
 		fix = "indent with spaces, not tabs"
 	}
