@@ -166,9 +166,9 @@ func (p *Predictor) Memory() Memory {
 	for _, c := range p.saved.partitions {
 		m.Partitions = append(m.Partitions, PartitionMemory(c))
 	}
-	for key, part := range p.partitions {
+	for _, part := range p.partitions.All() {
 		if _, ok := part.state.Log().StartRead().Get(); ok {
-			c := part.state.Save(key)
+			c := part.state.Save(part.key)
 			part.errors.Save(&c)
 			m.Partitions = append(m.Partitions, PartitionMemory(c))
 		}
@@ -183,8 +183,8 @@ func (p *Predictor) savePairs(now model.Instant) (out []PairMemory) {
 			out = append(out, m)
 		}
 	}
-	for key, q := range p.pairs {
-		if part, o := p.partitions[key.PartitionKey], q.Offset(); o.Known && (!o.Removed || part != nil) || lostWithTopic(q, now) {
+	for key, q := range p.pairs.all {
+		if part, o := p.partitions.Get(key.PartitionKey), q.Offset(); o.Known && (!o.Removed || part != nil) || lostWithTopic(q, now) {
 			m := savePair(key, q, now)
 			if part != nil && part.state.ID() == m.ID {
 				m.ID = model.TopicID{}

@@ -10,27 +10,29 @@ import (
 // observeDeletedTopics removes the partitions that the poll lacks, and the pairs of those that no longer exist.
 // Deleting a topic is no loss unless it is re-created, so pairs with unread records or a counter wait in p.saved.
 func (p *Predictor) observeDeletedTopics(s *model.Snapshot) {
-	for key, q := range p.pairs {
+	p.pairs.deleteFunc(func(key model.PairKey, q *pairstate.Pair) bool {
 		// A sidecar does not poll the partitions that other brokers lead.
-		if key.Partition < s.Topics[key.Topic].Partitions || has(s.Partitions, key.PartitionKey) {
-			continue
+		deleted := key.Partition >= s.Topics[key.Topic].Partitions && !has(s.Partitions, key.PartitionKey)
+		if deleted {
+			p.saveDeleted(s, key, q)
 		}
-		delete(p.pairs, key)
-		part, o := p.partitions[key.PartitionKey], q.Offset()
-		if part == nil || part.state.ID() != o.Topic || removedEarlier(o, s.At, p.cfg.Poll) || !s.Portion.Owns(key.Group) {
-			continue
-		}
-		if l := part.state.Log(); q.Losses().Lost > 0 || q.Losses().Skipped > 0 || o.Known && l.Unread(o.Value).Or(0) > 0 {
-			p.saved.addDeleted(key, q, l, s.At)
-		}
-	}
-	for key := range p.partitions {
-		if !has(s.Partitions, key) {
-			delete(p.partitions, key)
-			p.index.stale = true
-		}
+		return deleted
+	})
+	if len(p.partitions.All()) > len(s.Partitions) {
+		p.partitions.DeleteFunc(func(part *partition) bool { return !has(s.Partitions, part.key) })
+		p.index.stale = true
 	}
 	p.saved.trimDeleted(s.At, p.cfg.Poll)
+}
+
+func (p *Predictor) saveDeleted(s *model.Snapshot, key model.PairKey, q *pairstate.Pair) {
+	part, o := p.partitions.Get(key.PartitionKey), q.Offset()
+	if part == nil || part.state.ID() != o.Topic || removedEarlier(o, s.At, p.cfg.Poll) || !s.Portion.Owns(key.Group) {
+		return
+	}
+	if l := part.state.Log(); q.Losses().Lost > 0 || q.Losses().Skipped > 0 || o.Known && l.Unread(o.Value).Or(0) > 0 {
+		p.saved.addDeleted(key, q, l, s.At)
+	}
 }
 
 // removedEarlier reports whether an offset expired or was deleted before its topic was.
@@ -44,25 +46,26 @@ func lostWithTopic(q *pairstate.Pair, now model.Instant) bool {
 	return last != 0 && !q.Offset().Known && now.Sub(last) <= deletedTopicAge
 }
 
-// countRecreation counts what a pair without an offset had not read, if its topic was re-created.
-func (p *Predictor) countRecreation(key model.PairKey, q *pairstate.Pair) {
-	part, g := p.partitions[key.PartitionKey], p.groups.Get(key.Group)
+// countRecreation counts what a pair without an offset had not read, if its topic was re-created. drop is true if
+// that leaves nothing to report.
+func (p *Predictor) countRecreation(key model.PairKey, q *pairstate.Pair) (drop bool) {
+	part, g := p.partitions.Get(key.PartitionKey), p.groups.Get(key.Group)
 	if part == nil || g == nil {
-		return
+		return false
 	}
-	if old := part.state.Replaced(q.Offset().Topic); old != nil {
-		p.losses.record(key, g, q.Recreate(part.state.ID(), old, p.snapshot.At))
-		if q.Losses().Last == 0 {
-			delete(p.pairs, key)
-		}
+	old := part.state.Replaced(q.Offset().Topic)
+	if old == nil {
+		return false
 	}
+	p.losses.record(key, g, q.Recreate(part.state.ID(), old, p.snapshot.At))
+	return q.Losses().Last == 0
 }
 
 // restoreWithoutOffsets restores the saved pairs whose committed offset is known to be gone. observePairs has
 // restored those that still have one.
 func (p *Predictor) restoreWithoutOffsets(s *model.Snapshot) {
 	for key, m := range p.saved.pairs {
-		part := p.partitions[key.PartitionKey]
+		part := p.partitions.Get(key.PartitionKey)
 		if part == nil {
 			g := s.Groups[key.Group]
 			p.losses.record(key, &g, p.saved.lostWithPartition(key, s))
@@ -75,12 +78,14 @@ func (p *Predictor) restoreWithoutOffsets(s *model.Snapshot) {
 		if p.groups.Get(key.Group) == nil && (m.Share != nil || !p.groups.Revive(key.Group, recreated, s.At)) {
 			continue
 		}
-		q := p.pair(key)
+		q := p.saved.takePair(key)
 		if q.Offset().Known {
 			q.LastCommit().MarkSeen()
 		}
 		q.ObserveNoOffset()
-		p.countRecreation(key, q)
+		if !p.countRecreation(key, q) {
+			p.pairs.add(key, q)
+		}
 	}
 }
 

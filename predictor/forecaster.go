@@ -23,10 +23,10 @@ type forecaster struct {
 	failoverStart model.Maybe[model.Offset]
 }
 
-func (fc *forecaster) reset(s *model.Snapshot, part *partition, now model.Instant) *forecaster {
+func (fc *forecaster) reset(part *partition, now model.Instant) *forecaster {
 	p := &part.state
 	fc.estimator.Reset(p, &part.errors, now)
-	*fc = forecaster{fc.estimator, part.key, p, p.Log(), now, inputsOf(p, now), basisOf(p), failoverStart(s, part.key, p.Log().Poll())}
+	*fc = forecaster{fc.estimator, part.key, p, p.Log(), now, inputsOf(p, now), basisOf(p), part.failoverStart}
 	return fc
 }
 

@@ -2,7 +2,6 @@ package predictor
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 
 	"kafka-retention-exporter/model"
@@ -12,7 +11,6 @@ import (
 // index orders partitions and pairs for reports. It reuses its memory from one report to the next.
 type index struct {
 	sorted []*partition
-	topics map[string][]*partition
 	stale  bool // a partition came or went
 
 	groups  []*model.Group
@@ -29,25 +27,23 @@ type entry struct {
 	next  int             // the next entry on the same partition; -1 if none
 }
 
-func (x *index) sort(all partitions) {
+func (x *index) update(sorted []*partition) {
 	if !x.stale {
 		return
 	}
-	x.sorted = slices.SortedFunc(maps.Values(all), func(a, b *partition) int { return a.key.Compare(b.key) })
-	x.topics, x.stale = map[string][]*partition{}, false
-	x.first, x.owner = make([]int, len(all)), make([]*model.Group, len(all))
-	for i, part := range x.sorted {
+	x.sorted, x.stale = sorted, false
+	x.first, x.owner = make([]int, len(sorted)), make([]*model.Group, len(sorted))
+	for i, part := range sorted {
 		part.rank = i
-		x.topics[part.key.Topic] = x.sorted[i-len(x.topics[part.key.Topic]) : i+1]
 	}
 }
 
 // add adds the entries that a group does not have yet.
-func (x *index) add(g *model.Group, all pairs, parts ...*partition) {
+func (x *index) add(g *model.Group, all *pairs, parts ...*partition) {
 	for _, part := range parts {
 		if part != nil && x.owner[part.rank] != g {
 			x.owner[part.rank] = g
-			x.entries = append(x.entries, entry{group: g, part: part, pair: all[model.PairKey{Group: g.Name, PartitionKey: part.key}]})
+			x.entries = append(x.entries, entry{group: g, part: part, pair: all.get(model.PairKey{Group: g.Name, PartitionKey: part.key})})
 		}
 	}
 }
@@ -66,26 +62,26 @@ func (x *index) link() {
 // A group is paired with the topics on which it has an offset, its assigned partitions, and those where it had one.
 func (p *Predictor) entries(unknown map[string]Reason) []entry {
 	x, removed := &p.index, p.removedOffsets()
-	x.sort(p.partitions)
+	x.update(p.partitions.All())
 	clear(x.groups)
 	clear(x.entries)
-	x.groups, x.entries = slices.AppendSeq(x.groups[:0], p.groups.All), slices.Grow(x.entries[:0], len(p.pairs))
+	x.groups, x.entries = slices.AppendSeq(x.groups[:0], p.groups.All), slices.Grow(x.entries[:0], p.pairs.count)
 	slices.SortFunc(x.groups, func(a, b *model.Group) int { return cmp.Compare(a.Name, b.Name) })
 	for _, g := range x.groups {
 		from, listed := len(x.entries), has(p.snapshot.Groups, g.Name)
 		readable := len(g.Offsets) > 0 || !g.Unsupported && g.Refused == ""
 		if listed && readable {
 			for key := range g.Offsets {
-				if topic := x.topics[key.Topic]; len(topic) > 0 && x.owner[topic[0].rank] != g {
-					x.add(g, p.pairs, topic...)
+				if topic := p.partitions.Topic(key.Topic); len(topic) > 0 && x.owner[topic[0].rank] != g {
+					x.add(g, &p.pairs, topic...)
 				}
 			}
 			for key := range g.Assigned {
-				x.add(g, p.pairs, p.partitions[key])
+				x.add(g, &p.pairs, p.partitions.Get(key))
 			}
 		}
 		if !listed || readable {
-			x.add(g, p.pairs, removed[g.Name]...)
+			x.add(g, &p.pairs, removed[g.Name]...)
 		}
 		if reason := whyNoPairs(g); listed && len(x.entries) == from && reason != 0 {
 			unknown[g.Name] = reason
@@ -100,12 +96,12 @@ func (p *Predictor) entries(unknown map[string]Reason) []entry {
 // lost with a re-created topic. Share group offsets are only ever removed on purpose.
 func (p *Predictor) removedOffsets() map[string][]*partition {
 	out := map[string][]*partition{}
-	for key, q := range p.pairs {
+	for key, q := range p.pairs.all {
 		o := q.Offset()
 		if !o.Removed && !lostWithTopic(q, p.snapshot.At) || q.Activity().Abandoned || q.Activity().Left {
 			continue
 		}
-		g, part := p.snapshot.Groups[key.Group], p.partitions[key.PartitionKey]
+		g, part := p.snapshot.Groups[key.Group], p.partitions.Get(key.PartitionKey)
 		if part != nil && part.state.ID() == o.Topic && (!o.Removed || g.Kind != model.KindShare) && !pairstate.Unsubscribed(&g, key.Topic) {
 			out[key.Group] = append(out[key.Group], part)
 		}

@@ -57,11 +57,11 @@ type Progress struct {
 // Logs returns the partitions of a topic in order, without those whose offsets or settings are unknown.
 func (p *Predictor) Logs(topic string, now model.Instant) (out []Log) {
 	entries := p.entries(map[string]Reason{})
-	for _, part := range p.index.topics[topic] {
+	for _, part := range p.partitions.Topic(topic) {
 		if l := part.state.Log(); !l.HasSettings() || !l.HasOffsets() {
 			continue
 		}
-		fc := p.forecaster.reset(p.snapshot, part, now)
+		fc := p.forecaster.reset(part, now)
 		log := describeLog(part.key, fc.part, now)
 		log.Goes = deletionTimes(fc.estimator.Schedule(), &log, now)
 		for i := p.index.first[part.rank]; i >= 0; i = entries[i].next {

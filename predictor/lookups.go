@@ -41,7 +41,7 @@ func byPartition(lookups []model.TimeQuestion) []model.TimeQuestion {
 // Study is like Questions, but maps all logs of one topic whichever limits apply now. It prepares Logs.
 func (p *Predictor) Study(topic string) (out []model.TimeQuestion) {
 	p.planLookups()
-	for _, part := range p.index.topics[topic] {
+	for _, part := range p.partitions.Topic(topic) {
 		if at, ok := part.state.Lookups().Study(part.state.Log(), part.state.Bases(), p.snapshot.Started); ok {
 			out = append(out, model.TimeQuestion{Key: part.key, At: at})
 		}
@@ -52,9 +52,9 @@ func (p *Predictor) Study(topic string) (out []model.TimeQuestion) {
 // Scan returns the lookups that find records with future timestamps, at most one per partition. It is for callers
 // that poll only once: over time, Questions finds them too.
 func (p *Predictor) Scan() (out []model.TimeQuestion) {
-	for key, part := range p.partitions {
+	for _, part := range p.partitions.All() {
 		if at, ok := lookup.Future(part.state.Log(), p.snapshot.Started); ok {
-			out = append(out, model.TimeQuestion{Key: key, At: at})
+			out = append(out, model.TimeQuestion{Key: part.key, At: at})
 		}
 	}
 	return out
@@ -63,7 +63,7 @@ func (p *Predictor) Scan() (out []model.TimeQuestion) {
 // Learn takes the results of timestamp lookups.
 func (p *Predictor) Learn(answers []model.TimeAnswer) {
 	for _, a := range answers {
-		if part := p.partitions[a.Key]; part != nil {
+		if part := p.partitions.Get(a.Key); part != nil {
 			part.state.Learn(p.snapshot, a)
 			part.lookups.done = false
 		}
@@ -75,21 +75,19 @@ func (p *Predictor) planLookups() {
 	if p.lookups.planned || p.snapshot == nil {
 		return
 	}
-	p.index.sort(p.partitions)
+	p.index.update(p.partitions.All())
 	p.lookups.startPoll(p.index.sorted, p.snapshot.Started, p.cfg.BackgroundLookups)
 	for _, part := range p.index.sorted {
-		part.state.Lookups().ClearTargets()
-	}
-	for key, q := range p.pairs {
-		if part, o := p.partitions[key.PartitionKey], q.Offset(); part != nil && o.Known && !o.Removed {
-			l := part.state.Log()
-			part.state.Lookups().AddCommitted(max(l.Start(), q.Slowest(l)))
-			if record := q.Remainder().FirstRecord(o.Value); record > max(l.Start(), o.Value) {
-				part.state.Lookups().AddCommitted(record)
+		l, planner := part.state.Log(), part.state.Lookups()
+		planner.ClearTargets()
+		for _, g := range p.pairs.on(part.key) {
+			if o := g.pair.Offset(); o.Known && !o.Removed {
+				planner.AddCommitted(max(l.Start(), g.pair.Slowest(l)))
+				if record := g.pair.Remainder().FirstRecord(o.Value); record > max(l.Start(), o.Value) {
+					planner.AddCommitted(record)
+				}
 			}
 		}
-	}
-	for _, part := range p.index.sorted {
 		part.state.PlanFloorLookups(&p.lookups.scratch)
 	}
 }

@@ -136,7 +136,7 @@ func (p *Predictor) reportLosses(now model.Instant) []LossRecord {
 	out := p.losses.list()
 	for i, stored := range p.losses.all {
 		r := &out[i]
-		part := p.partitions[r.Key().PartitionKey]
+		part := p.partitions.Get(r.Key().PartitionKey)
 		if part == nil || part.state.ID() != r.TopicID {
 			continue
 		}
@@ -149,7 +149,7 @@ func (p *Predictor) reportLosses(now model.Instant) []LossRecord {
 			continue
 		}
 		r.Readable = OffsetRange{max(start, r.Skipped.From), r.Skipped.To}
-		s := p.forecaster.reset(p.snapshot, part, now).estimator.Schedule()
+		s := p.forecaster.reset(part, now).estimator.Schedule()
 		if d, ok := s.Due(r.Readable.From); ok {
 			r.ReadableUntil = model.Known(s.CheckAfter(d.At))
 		}

@@ -23,8 +23,7 @@ func inputsOf(p *logstate.Partition, now model.Instant) Inputs {
 
 // failoverStart returns the highest log start among the in-sync replicas. Each replica applies retention to its own
 // segments, and a new leader keeps its own log start. It is unknown unless all of them responded recently.
-func failoverStart(s *model.Snapshot, key model.PartitionKey, poll model.Millis) model.Maybe[model.Offset] {
-	f := s.Partitions[key]
+func failoverStart(s *model.Snapshot, f *model.Partition, poll model.Millis) model.Maybe[model.Offset] {
 	highest, ok := f.LogStart.Get()
 	for _, id := range f.ISR {
 		if id != f.Leader {

@@ -55,7 +55,7 @@ func groupOutlooks(groups *expiry.Groups, entries []entry) map[string]GroupOutlo
 
 // Comes estimates when a partition will have received amount more bytes. ok is false if its size is unknown.
 func (p *Predictor) Comes(key model.PartitionKey, amount model.Bytes, now model.Instant) (at model.Instant, ok bool) {
-	if part := p.partitions[key]; part != nil {
+	if part := p.partitions.Get(key); part != nil {
 		l := part.state.Log()
 		if _, _, ok = l.Volume().Last(); ok {
 			at = part.state.Traffic().When(l, float64(amount), history.PriorByteRate(l, now))

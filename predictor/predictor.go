@@ -3,7 +3,9 @@ package predictor
 import (
 	"cmp"
 	"maps"
+	"slices"
 
+	"kafka-retention-exporter/internal/partmap"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/audit"
 	"kafka-retention-exporter/predictor/internal/calibration"
@@ -30,7 +32,7 @@ const defaultPoll = 30_000
 type Predictor struct {
 	cfg        Config
 	snapshot   *model.Snapshot
-	partitions partitions
+	partitions partmap.Map[partition]
 	pairs      pairs
 	groups     *expiry.Groups
 	saved      savedState
@@ -48,11 +50,6 @@ type Predictor struct {
 	forecaster forecaster
 }
 
-type (
-	partitions map[model.PartitionKey]*partition
-	pairs      map[model.PairKey]*pairstate.Pair
-)
-
 // partition joins the model of a log with the record of its forecasts.
 type partition struct {
 	key     model.PartitionKey
@@ -61,6 +58,10 @@ type partition struct {
 	errors  calibration.Errors
 	lookups lookupStatus
 	rank    int // in index.sorted
+
+	// As of the last poll.
+	isr           []model.BrokerID
+	failoverStart model.Maybe[model.Offset]
 }
 
 // subject returns the zero Subject for nil.
@@ -71,23 +72,12 @@ func (p *partition) subject() audit.Subject {
 	return audit.Subject{State: &p.state, Samples: &p.samples, Errors: &p.errors}
 }
 
-// commits returns the last commits of each group, including those whose offset was removed.
-func (all pairs) commits() map[string][]expiry.Commit {
-	out := map[string][]expiry.Commit{}
-	for key, q := range all {
-		if c := q.LastCommit(); c.Seen() {
-			out[key.Group] = append(out[key.Group], c.On(key.Topic))
-		}
-	}
-	return out
-}
-
 // New returns an empty predictor.
 func New(cfg Config) *Predictor {
 	cfg.Poll, cfg.ClockTolerance = cmp.Or(max(0, cfg.Poll), defaultPoll), max(0, cfg.ClockTolerance)
 	s := &score{}
 	return &Predictor{
-		cfg: cfg, partitions: partitions{}, pairs: pairs{}, groups: expiry.NewGroups(), saved: newSavedState(0),
+		cfg: cfg, groups: expiry.NewGroups(), saved: newSavedState(0),
 		timings: checktime.Brokers{}, settings: logstate.SettingsCache{}, errors: calibration.Pool{},
 		auditor: audit.New(s, cfg.ClockTolerance), score: s, forecaster: forecaster{estimator: losstime.New(cfg.ClockTolerance)},
 	}
@@ -106,86 +96,108 @@ func (p *Predictor) Observe(s *model.Snapshot) {
 	p.snapshot, p.lookups.planned = s, false
 	p.settings.Trim(len(s.Topics))
 	p.losses.trim(s.At)
-	for key, f := range s.Partitions {
-		p.observePartition(key, &f, previous)
+	if len(s.Partitions) > len(p.partitions.All()) {
+		p.addPartitions(s)
 	}
-	p.auditor.Explain(s, func(key model.PartitionKey) audit.Subject { return p.partitions[key].subject() })
+	for key, f := range s.Partitions { // in random order, which samples the pooled errors evenly
+		p.observePartition(p.partition(key, &f), &f, previous)
+	}
+	p.auditor.Explain(s, func(key model.PartitionKey) audit.Subject { return p.partitions.Get(key).subject() })
 	p.observeDeletedTopics(s)
 	p.groups.Observe(s, p.pairs.commits)
 	p.observePairs(s)
 	p.restoreWithoutOffsets(s)
 
 	// A pair outlives its committed offset, so that its counters do not restart, but not its group.
-	maps.DeleteFunc(p.pairs, func(key model.PairKey, _ *pairstate.Pair) bool { return p.groups.Get(key.Group) == nil })
+	p.pairs.deleteFunc(func(key model.PairKey, _ *pairstate.Pair) bool { return p.groups.Get(key.Group) == nil })
 	maps.DeleteFunc(p.timings, func(id model.BrokerID, _ *checktime.Timing) bool { return !has(s.Brokers, id) })
 }
 
 // forgetTimes drops all that was dated by a clock that has since been set back.
 func (p *Predictor) forgetTimes() {
-	for _, part := range p.partitions {
+	for _, part := range p.partitions.All() {
 		part.state.Log().ForgetTimes()
 		part.samples = audit.Samples{}
 	}
-	for _, q := range p.pairs {
+	for _, q := range p.pairs.all {
 		*q.Consumer() = consumer.Tracker{}
 	}
 	clear(p.timings)
 }
 
-func (p *Predictor) observePartition(key model.PartitionKey, f *model.Partition, previous *model.Snapshot) {
-	part := p.partitions[key]
+// addPartitions allocates new partitions in the order of reports, which then read memory sequentially.
+func (p *Predictor) addPartitions(s *model.Snapshot) {
+	for _, key := range slices.SortedFunc(maps.Keys(s.Partitions), model.PartitionKey.Compare) {
+		p.partition(key, new(s.Partitions[key]))
+	}
+}
+
+// partition returns a partition, restoring or creating it if necessary.
+func (p *Predictor) partition(key model.PartitionKey, f *model.Partition) *partition {
+	part := p.partitions.Get(key)
 	if part == nil {
 		part = &partition{key: key, state: logstate.New(p.cfg.Poll), errors: p.errors.NewErrors()}
-		p.partitions[key], p.index.stale = part, true
+		p.partitions.Put(key, part)
+		p.index.stale = true
 		if c, ok := p.saved.partitions[key]; ok && part.state.Restore(&c, f) {
 			part.errors.Restore(&c)
 		}
 		delete(p.saved.partitions, key)
 	}
+	return part
+}
+
+func (p *Predictor) observePartition(part *partition, f *model.Partition, previous *model.Snapshot) {
 	if part.state.ObserveTopic(f.TopicID) {
 		part.samples, part.errors = audit.Samples{}, p.errors.NewErrors()
 	}
-	var isr []model.BrokerID
 	if previous != nil {
-		isr = previous.Partitions[key].ISR
 		p.auditor.BeforePoll(part.subject(), f, previous.At, p.snapshot.At)
 	}
 	advance := part.state.Observe(p.snapshot, f, p.timings, p.settings)
-	p.auditor.AfterPoll(part.subject(), p.snapshot, f, isr, advance)
+	p.auditor.AfterPoll(part.subject(), p.snapshot, f, part.isr, advance)
+	part.isr, part.failoverStart = f.ISR, failoverStart(p.snapshot, f, p.cfg.Poll)
 }
 
 func (p *Predictor) observePairs(s *model.Snapshot) {
 	var activity pairstate.GroupActivity
-	for name := range s.Groups {
+	observed := 0
+	for _, name := range slices.Sorted(maps.Keys(s.Groups)) {
 		g := p.groups.Get(name)
 		poll := pairstate.Poll{Snapshot: s, Group: g, PreviousRead: p.groups.PreviousRead(name)}
 		for poll.Key, poll.Commit = range g.Offsets {
-			if part := p.partitions[poll.Key]; part != nil {
+			if part := p.partitions.Get(poll.Key); part != nil {
 				key := model.PairKey{Group: name, PartitionKey: poll.Key}
 				q := p.pair(key)
 				poll.Partition = &part.state
 				p.losses.record(key, g, q.Observe(&poll))
 				activity.Add(q, &poll)
+				observed++
 			}
 		}
 		activity.Apply(g)
 	}
-	for key, q := range p.pairs {
-		if !has(s.Groups[key.Group].Offsets, key.PartitionKey) {
-			if !removedEarlier(q.Offset(), s.At, p.cfg.Poll) {
-				p.countRecreation(key, q)
-			}
-			q.ObserveNoOffset()
-		}
+	if observed < p.pairs.count {
+		p.pairs.deleteFunc(p.observeMissingOffset)
 	}
+}
+
+// observeMissingOffset updates a pair if the poll has no offset for it, and reports whether to drop it.
+func (p *Predictor) observeMissingOffset(key model.PairKey, q *pairstate.Pair) (drop bool) {
+	if has(p.snapshot.Groups[key.Group].Offsets, key.PartitionKey) {
+		return false
+	}
+	drop = !removedEarlier(q.Offset(), p.snapshot.At, p.cfg.Poll) && p.countRecreation(key, q)
+	q.ObserveNoOffset()
+	return drop
 }
 
 // pair returns a pair, restoring or creating it if necessary.
 func (p *Predictor) pair(key model.PairKey) *pairstate.Pair {
-	q := p.pairs[key]
+	q := p.pairs.get(key)
 	if q == nil {
 		q = p.saved.takePair(key)
-		p.pairs[key] = q
+		p.pairs.add(key, q)
 	}
 	return q
 }
@@ -198,9 +210,9 @@ func (p *Predictor) Report(now model.Instant) *Report {
 	}
 	entries := p.entries(r.UnknownGroups)
 	r.Pairs = make([]Forecast, len(entries))
-	r.Partitions = make(map[model.PartitionKey]Outlook, len(p.partitions))
+	r.Partitions = make(map[model.PartitionKey]Outlook, len(p.partitions.All()))
 	for _, part := range p.index.sorted {
-		fc := p.forecaster.reset(p.snapshot, part, now)
+		fc := p.forecaster.reset(part, now)
 		unconsumed := false
 		for i := p.index.first[part.rank]; i >= 0; i = entries[i].next {
 			f, e := &r.Pairs[i], entries[i]

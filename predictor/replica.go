@@ -37,7 +37,7 @@ func (p *Predictor) replicaOutlooks(outlooks map[model.PartitionKey]Outlook, now
 		if !set.Policy.Compacts() && !set.Tiered {
 			checks := checktime.Checks{Interval: retention.CheckInterval(broker, &set), Timing: p.timings[local.ID]}
 			next := checks.Next(fileDue(files[0], &set, now))
-			if part := p.partitions[key]; part != nil && part.state.Leader().Files == r { // only leaders have a traffic forecast
+			if part := p.partitions.Get(key); part != nil && part.state.Leader().Files == r { // only leaders have a traffic forecast
 				next = outlooks[key].NextDeletion.Or(next)
 			}
 			out.runCheck(r, set, next, retention.Release(broker))

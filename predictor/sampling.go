@@ -11,7 +11,7 @@ import (
 // It reports whether they show a loss, which the next Report includes.
 func (p *Predictor) ObserveSamples(samples []model.OffsetSample) (lost bool) {
 	for _, s := range samples {
-		if q := p.pairs[s.Key]; q != nil {
+		if q := p.pairs.get(s.Key); q != nil {
 			g := p.snapshot.Groups[s.Key.Group]
 			losses := q.ObserveSample(&g, s)
 			p.losses.record(s.Key, &g, losses)
