@@ -100,7 +100,9 @@ func (q Question) rejections() (out []string) {
 
 func applyChanges(s model.Settings, changes []Change) model.Settings {
 	for _, c := range changes {
-		c.apply(&s)
+		changed := s // escapes, so it is allocated only if there is a change
+		c.apply(&changed)
+		s = changed
 	}
 	return s
 }

@@ -101,19 +101,23 @@ func (o overrides) growing(s *model.Snapshot, report *predictor.Report, b model.
 	if v.Replicas == nil || !s.Portion.Whole() || b.Unverified != "" || s.Platform.Lacks.Has(model.LocalStorage) {
 		return nil, false
 	}
+	out = make([]growingLog, 0, len(v.Replicas))
 	for key, size := range v.Replicas {
-		p, watched := s.Partitions[key]
+		outlook, watched := report.Partitions[key]
+		if !watched {
+			_, watched = s.Partitions[key]
+		}
 		if !watched {
 			continue
 		}
 		set, known := s.Topics[key.Topic].Settings[b.ID].Get()
 		if !known {
-			set, known = s.Topics[key.Topic].Settings[p.Leader].Get()
+			set, known = s.Topics[key.Topic].Settings[s.Partitions[key].Leader].Get()
 		}
 		if !known || set.Nominal {
 			return nil, false
 		}
-		set, seen := o.apply(key.Topic, set, report.Partitions[key].ByteRate)
+		set, seen := o.apply(key.Topic, set, outlook.ByteRate)
 		rate, known := seen.Get()
 		if !known {
 			return nil, false
