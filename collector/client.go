@@ -27,7 +27,7 @@ func newClient(c Config, hook kgo.Hook) (*kgo.Client, error) {
 		kgo.RetryTimeout(c.BrokerDeadline),
 		kgo.RequestRetries(2),
 		kgo.RetryBackoffFn(func(int) time.Duration { return 50 * time.Millisecond }),
-		kgo.MetadataMinAge(metadataCacheAge),
+		kgo.MetadataMinAge(100*time.Millisecond),
 		kgo.BrokerMaxReadBytes(c.MaxAnswer),
 		kgo.FetchMaxBytes(min(c.MaxAnswer, 50<<20)), // unused, but kgo requires it to be at most BrokerMaxReadBytes
 	)

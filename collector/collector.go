@@ -6,7 +6,6 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kafka-retention-exporter/collector/committed"
@@ -21,7 +20,6 @@ import (
 type Collector struct {
 	config       Config
 	client       *kgo.Client
-	admin        *adminClient // wraps client
 	monitor      *connMonitor
 	remote       *remoteLookups
 	tls          *tlsDialer                     // nil for plaintext
@@ -54,7 +52,7 @@ func New(config Config) (*Collector, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.client, c.admin = client, &adminClient{Client: kadm.NewClient(client), raw: client}
+	c.client = client
 	c.remote = newRemoteLookups(&remoteClient{config: config, monitor: c.monitor})
 	if config.OffsetsTopic {
 		c.offsetsTopic = compacted.NewTopic(client, committed.Topic)

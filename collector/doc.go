@@ -32,7 +32,7 @@
 // twice BrokerDeadline.
 //
 // A request is retried once after a leader change, a coordinator change or an election. After a broken
-// connection a raw request is retried once, and one sent through kadm at most twice.
+// connection a request is retried once, and Metadata and DescribeLogDirs at most twice.
 //
 // # Failures
 //
@@ -88,7 +88,7 @@
 //
 // # Requests
 //
-// Metadata and DescribeLogDirs go through kadm. The others are built with kmsg, each for the reason given
+// DescribeLogDirs goes through kadm. The others are built with kmsg, each for the reason given
 // in its "Raw request" comment.
 //
 // The table is in sending order. Each row is one request per broker for any number of partitions, topics

@@ -4,8 +4,6 @@ import (
 	"math"
 	"slices"
 
-	"github.com/twmb/franz-go/pkg/kadm"
-
 	"kafka-retention-exporter/model"
 )
 
@@ -14,15 +12,15 @@ const maxUnknownPartitions = 100
 
 // countPartitions records the partition count of every topic. The snapshot cannot serve for this:
 // filters, shards and sidecars leave out partitions that exist.
-func (p *poll) countPartitions(topics kadm.TopicDetails) {
+func (p *poll) countPartitions(topics topicList) {
 	if len(p.c.sources) == 0 {
 		return
 	}
 	counts := make(map[string]int, len(topics))
-	for name, t := range topics {
-		counts[name] = len(t.Partitions)
-		if t.Err != nil { // reported as a metadata problem
-			counts[name] = math.MaxInt
+	for _, t := range topics {
+		counts[*t.Topic] = len(t.Partitions)
+		if t.ErrorCode != 0 { // reported as a metadata problem
+			counts[*t.Topic] = math.MaxInt
 		}
 	}
 	p.c.state.partitionCounts = counts

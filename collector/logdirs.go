@@ -50,7 +50,7 @@ type dirsResponse struct {
 // readLogDirs updates the volumes and returns the sizes of leader replicas.
 func (p *poll) readLogDirs(work map[model.BrokerID]kadm.TopicsSet) map[model.PartitionKey]model.Read[model.Bytes] {
 	sizes, hidden := map[model.PartitionKey]model.Read[model.Bytes]{}, map[string]bool{}
-	for _, o := range fanOutIsolated(p, work, p.c.admin.describeLogDirs) {
+	for _, o := range fanOutIsolated(p, work, p.c.describeLogDirs) {
 		if b := p.brokers[o.broker.id]; b.failed != nil { // failed earlier, so nothing was sent
 			p.problems.add(model.StageLogDirs, b.failed, scope{broker: b})
 			continue
@@ -117,11 +117,11 @@ func (p *poll) checkDirsPresent(b *brokerClient, response dirsResponse) error {
 //
 // kadm uses the same connection as ListOffsets. A hung disk still blocks no offsets: the steps of a poll do
 // not overlap, and kgo closes the connection of a request that times out.
-func (a *adminClient) describeLogDirs(ctx context.Context, b *brokerClient, now func() model.Instant, partitions kadm.TopicsSet) (dirsResponse, error) {
+func (c *Collector) describeLogDirs(ctx context.Context, b *brokerClient, now func() model.Instant, partitions kadm.TopicsSet) (dirsResponse, error) {
 	var dirs kadm.DescribedLogDirs
 	var rejected error
 	at, err := b.call(ctx, now, kmsg.DescribeLogDirs, func(ctx context.Context) (err error) {
-		dirs, err = a.DescribeBrokerLogDirs(ctx, int32(b.id), partitions)
+		dirs, err = kadm.NewClient(c.client).DescribeBrokerLogDirs(ctx, int32(b.id), partitions)
 		if cause, isCode := kafkaCause(err); isCode && cause != causeSASL {
 			rejected = err // the broker responded, so it is still up
 			return nil

@@ -5,9 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
-
-	"github.com/twmb/franz-go/pkg/kadm"
 
 	"kafka-retention-exporter/collector/internal/platform"
 	"kafka-retention-exporter/model"
@@ -25,7 +24,11 @@ func (p *poll) readMetadata() {
 	if p.metadataReads >= maxMetadataReads {
 		return
 	}
-	metadata, err := p.requestMetadata()
+	routine := p.before.Reached && !p.c.state.metadataDue
+	m, err := p.requestMetadata(!routine)
+	if err == nil && routine && !slices.Equal(m.brokers, p.c.state.liveBrokers) {
+		m, err = p.requestMetadata(true)
+	}
 	if p.c.state.metadataFailed = err != nil; err != nil {
 		p.c.state.metadataDue = true
 		for _, one := range unjoin(err) {
@@ -35,10 +38,10 @@ func (p *poll) readMetadata() {
 	}
 	p.metadataReads++
 	p.c.state.metadataAt, p.c.state.metadataDue = time.Now(), false
-	p.applyBrokers(metadata)
-	p.updateShardPartitions(metadata.Topics)
-	p.applyTopics(metadata.Topics)
-	p.countPartitions(metadata.Topics)
+	p.applyBrokers(m)
+	p.updateShardPartitions(m.topics)
+	p.applyTopics(m.topics)
+	p.countPartitions(m.topics)
 	if st := &p.c.state; due(st.unknownTopicsAt, p.c.config.MetadataEvery) {
 		clear(st.unknownTopics)
 		st.unknownTopicsAt = st.metadataAt
@@ -48,27 +51,19 @@ func (p *poll) readMetadata() {
 // requestMetadata hedges the request so that an unresponsive broker does not block it: kgo sends each
 // attempt to another broker or bootstrap address. After a failure it tries all of them, since only
 // a bootstrap address leads to replaced brokers.
-func (p *poll) requestMetadata() (kadm.Metadata, error) {
+func (p *poll) requestMetadata(updateAddresses bool) (metadata, error) {
 	ctx, cancel := context.WithTimeout(p.ctx, p.c.config.BrokerDeadline)
 	defer cancel()
 	attempts := len(p.c.config.Brokers) + len(p.brokers) + 1
 	if p.before.Reached && !p.c.state.metadataFailed {
 		attempts = min(attempts, usualMetadataAttempts)
 	} else if err := p.c.client.UpdateSeedBrokers(p.c.config.Brokers...); err != nil { // drops their old connections
-		return kadm.Metadata{}, fmt.Errorf("reset the bootstrap addresses: %w", err)
+		return metadata{}, fmt.Errorf("reset the bootstrap addresses: %w", err)
 	}
-	return hedge(ctx, attempts, p.c.config.BrokerDeadline/time.Duration(max(attempts, usualMetadataAttempts)), func(ctx context.Context) (kadm.Metadata, error) {
-		metadata, err := p.c.admin.freshMetadata(ctx)
-		if err == nil && len(metadata.Brokers) == 0 {
-			err = errNoBrokers
-		}
-		return metadata, err
+	return hedge(ctx, attempts, p.c.config.BrokerDeadline/time.Duration(max(attempts, usualMetadataAttempts)), func(ctx context.Context) (metadata, error) {
+		return fetchMetadata(ctx, p.c.client, updateAddresses)
 	})
 }
-
-// errNoBrokers is the response of a broker that has not heard from the controller yet. Its empty topic
-// list means nothing.
-const errNoBrokers emptyResponseError = "metadata lists no brokers"
 
 // hedge makes up to n attempts, starting the next when one fails or after headStart. It returns
 // the first success, or all errors joined.
@@ -121,16 +116,14 @@ func unjoin(err error) []error {
 }
 
 // applyBrokers updates the cluster ID and the set of live brokers, which must not be empty.
-func (p *poll) applyBrokers(metadata kadm.Metadata) {
-	p.clusterID = cmp.Or(metadata.Cluster, p.clusterID)
-	p.c.state.clusterVendor = platform.FromMetadata(p.clusterID, metadata.Brokers[0].Host)
+func (p *poll) applyBrokers(m metadata) {
+	p.clusterID = cmp.Or(m.clusterID, p.clusterID)
+	p.c.state.clusterVendor = platform.FromMetadata(p.clusterID, m.brokers[0].host)
 	listed := map[model.BrokerID]bool{}
-	p.c.state.liveBrokers = nil
-	for _, b := range metadata.Brokers {
-		id := model.BrokerID(b.NodeID)
-		listed[id] = true
-		p.c.state.liveBrokers = append(p.c.state.liveBrokers, id)
-		p.addBroker(id)
+	p.c.state.liveBrokers = m.brokers
+	for _, b := range m.brokers {
+		listed[b.id] = true
+		p.addBroker(b.id)
 	}
 	retainKeys(p.brokers, listed)
 }

@@ -63,8 +63,8 @@ func newPoll(ctx context.Context, c *Collector, now func() model.Instant) *poll 
 		removedTopics:   map[string]bool{},
 		leaderless:      map[model.Stage]int{},
 	}
-	for _, id := range c.state.liveBrokers {
-		p.addBroker(id)
+	for _, b := range c.state.liveBrokers {
+		p.addBroker(b.id)
 	}
 	return p
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"maps"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kafka-retention-exporter/collector/division"
@@ -58,11 +57,11 @@ func (p *poll) setShard(shard model.Portion) {
 }
 
 // updateShardPartitions reads the partition count of __consumer_offsets, which determines the shards.
-func (p *poll) updateShardPartitions(topics kadm.TopicDetails) {
+func (p *poll) updateShardPartitions(topics topicList) {
 	if p.c.member == nil {
 		return
 	}
-	if n := int32(len(topics[division.Topic].Partitions)); n > 0 && n != p.c.state.shardPartitions {
+	if n := int32(len(topics.partitions(division.Topic))); n > 0 && n != p.c.state.shardPartitions {
 		p.c.state.shardPartitions = n
 		p.setShard(p.c.member.Portion(n))
 	}

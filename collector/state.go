@@ -13,9 +13,9 @@ import (
 // repeat, and deletions awaiting confirmation.
 type state struct {
 	metadataAt     time.Time
-	metadataDue    bool             // refresh in the next poll
-	metadataFailed bool             // the last refresh failed
-	liveBrokers    []model.BrokerID // from the last metadata
+	metadataDue    bool            // refresh in the next poll
+	metadataFailed bool            // the last refresh failed
+	liveBrokers    []brokerAddress // from the last metadata
 	apiVersions    map[model.BrokerID]platform.Versions
 	clusterVendor  platform.Vendor                    // by Metadata
 	vendors        map[model.BrokerID]platform.Vendor // by DescribeConfigs

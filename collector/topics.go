@@ -1,36 +1,35 @@
 package collector
 
 import (
-	"errors"
 	"slices"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/collector/internal/platform"
 	"kafka-retention-exporter/model"
 )
 
 // applyTopics updates the watched topics and their partitions.
-func (p *poll) applyTopics(topics kadm.TopicDetails) {
-	present, found := map[string]bool{}, p.resetSticky(model.StageMetadata, wholeCluster)
+func (p *poll) applyTopics(topics topicList) {
+	present, found := make(map[string]bool, len(p.topics)), p.resetSticky(model.StageMetadata, wholeCluster)
 	needed := p.neededTopics()
 	p.c.state.otherShardTopics = map[string]model.TopicID{}
 	p.reportOfflineCoordinators(topics)
-	for _, t := range topics.Sorted() { // sorted, so that problems keep their example topic
-		if t.Topic == "" || !p.c.config.watchesTopic(t.Topic, t.IsInternal) {
+	for _, t := range topics {
+		if !p.c.config.watchesTopic(*t.Topic, t.IsInternal) {
 			continue
 		}
-		if !needed(t.Topic) {
-			p.c.state.otherShardTopics[t.Topic] = model.TopicID(t.ID)
+		if !needed(*t.Topic) {
+			p.c.state.otherShardTopics[*t.Topic] = model.TopicID(t.TopicID)
 			continue
 		}
-		present[t.Topic] = true
-		if t.Err != nil {
+		present[*t.Topic] = true
+		if t.ErrorCode != 0 {
 			p.topicError(found, t)
 			continue
 		}
-		delete(p.c.state.missingTopics, t.Topic)
+		delete(p.c.state.missingTopics, *t.Topic)
 		p.applyTopic(t)
 	}
 	if len(present) == 0 && len(p.topics) > 0 {
@@ -46,9 +45,9 @@ func (p *poll) applyTopics(topics kadm.TopicDetails) {
 
 // reportOfflineCoordinators reports leaderless partitions of __consumer_offsets, whose groups are silently
 // absent from ListGroups. Metadata is refreshed in every poll until they have a leader.
-func (p *poll) reportOfflineCoordinators(topics kadm.TopicDetails) {
+func (p *poll) reportOfflineCoordinators(topics topicList) {
 	found := p.resetSticky(model.StageGroups, wholeCluster)
-	for _, one := range topics[model.OffsetsTopic].Partitions {
+	for _, one := range topics.partitions(model.OffsetsTopic) {
 		if one.Leader < 0 {
 			p.c.state.metadataDue = true
 			found.addCause(model.StageGroups, kerr.CoordinatorNotAvailable.Message,
@@ -58,12 +57,12 @@ func (p *poll) reportOfflineCoordinators(topics kadm.TopicDetails) {
 }
 
 // topicError handles a topic listed with an error, such as one being created.
-func (p *poll) topicError(found *problems, t kadm.TopicDetail) {
-	if errors.Is(t.Err, kerr.UnknownTopicOrPartition) {
-		p.handleMissingTopic(t.Topic)
+func (p *poll) topicError(found *problems, t kmsg.MetadataResponseTopic) {
+	if t.ErrorCode == kerr.UnknownTopicOrPartition.Code {
+		p.handleMissingTopic(*t.Topic)
 		return
 	}
-	found.add(model.StageMetadata, t.Err, scope{topic: t.Topic})
+	found.add(model.StageMetadata, kerr.ErrorForCode(t.ErrorCode), scope{topic: *t.Topic})
 }
 
 // handleMissingTopic decides whether a topic missing from metadata was deleted. Metadata also omits
@@ -112,8 +111,8 @@ func (p *poll) sweepRemovedTopics() {
 	clear(removed)
 }
 
-func (p *poll) applyTopic(t kadm.TopicDetail) {
-	name, id := t.Topic, model.TopicID(t.ID)
+func (p *poll) applyTopic(t kmsg.MetadataResponseTopic) {
+	name, id := *t.Topic, model.TopicID(t.TopicID)
 	old := p.topics[name]
 	if old != nil && platform.TopicRecreated(old, id, len(t.Partitions)) {
 		p.removeTopic(name)
@@ -133,7 +132,7 @@ func (p *poll) applyTopic(t kadm.TopicDetail) {
 	}
 }
 
-func (p *poll) applyPartition(topic *model.Topic, m kadm.PartitionDetail) {
+func (p *poll) applyPartition(topic *model.Topic, m kmsg.MetadataResponseTopicPartition) {
 	key := model.PartitionKey{Topic: topic.Name, Partition: m.Partition}
 	part := p.parts.Get(key)
 	if part == nil {
