@@ -96,12 +96,7 @@ func (p *Predictor) Observe(s *model.Snapshot) {
 	p.snapshot, p.lookups.planned = s, false
 	p.settings.Trim(len(s.Topics))
 	p.losses.trim(s.At)
-	if len(s.Partitions) > len(p.partitions.All()) {
-		p.addPartitions(s)
-	}
-	for key, f := range s.Partitions { // in random order, which samples the pooled errors evenly
-		p.observePartition(p.partition(key, &f), &f, previous)
-	}
+	p.observePartitions(s, previous)
 	p.auditor.Explain(s, func(key model.PartitionKey) audit.Subject { return p.partitions.Get(key).subject() })
 	p.observeDeletedTopics(s)
 	p.groups.Observe(s, p.pairs.commits)
@@ -125,25 +120,44 @@ func (p *Predictor) forgetTimes() {
 	clear(p.timings)
 }
 
-// addPartitions allocates new partitions in the order of reports, which then read memory sequentially.
-func (p *Predictor) addPartitions(s *model.Snapshot) {
-	for _, key := range slices.SortedFunc(maps.Keys(s.Partitions), model.PartitionKey.Compare) {
-		p.partition(key, new(s.Partitions[key]))
+// observePartitions goes by key, and so reads memory sequentially. Partitions with a deletion follow in random
+// order, because the pool keeps only the last of their forecast errors.
+func (p *Predictor) observePartitions(s, previous *model.Snapshot) {
+	known, advanced := 0, map[*partition]bool{}
+	for _, part := range p.partitions.All() {
+		f, polled := s.Partitions[part.key]
+		if !polled {
+			continue
+		}
+		known++
+		if start, _ := f.LogStart.Get(); start > part.state.Log().Start() {
+			advanced[part] = true
+		} else {
+			p.observePartition(part, &f, previous)
+		}
+	}
+	for part := range advanced {
+		p.observePartition(part, new(s.Partitions[part.key]), previous)
+	}
+	if known < len(s.Partitions) {
+		added := slices.DeleteFunc(slices.Collect(maps.Keys(s.Partitions)), func(key model.PartitionKey) bool { return p.partitions.Get(key) != nil })
+		slices.SortFunc(added, model.PartitionKey.Compare)
+		for _, key := range added {
+			f := s.Partitions[key]
+			p.observePartition(p.addPartition(key, &f), &f, previous)
+		}
 	}
 }
 
-// partition returns a partition, restoring or creating it if necessary.
-func (p *Predictor) partition(key model.PartitionKey, f *model.Partition) *partition {
-	part := p.partitions.Get(key)
-	if part == nil {
-		part = &partition{key: key, state: logstate.New(p.cfg.Poll), errors: p.errors.NewErrors()}
-		p.partitions.Put(key, part)
-		p.index.stale = true
-		if c, ok := p.saved.partitions[key]; ok && part.state.Restore(&c, f) {
-			part.errors.Restore(&c)
-		}
-		delete(p.saved.partitions, key)
+// addPartition restores or creates a partition.
+func (p *Predictor) addPartition(key model.PartitionKey, f *model.Partition) *partition {
+	part := &partition{key: key, state: logstate.New(p.cfg.Poll), errors: p.errors.NewErrors()}
+	p.partitions.Put(key, part)
+	p.index.stale = true
+	if c, ok := p.saved.partitions[key]; ok && part.state.Restore(&c, f) {
+		part.errors.Restore(&c)
 	}
+	delete(p.saved.partitions, key)
 	return part
 }
 
