@@ -43,6 +43,7 @@ func (c *Cache) Serve(w http.ResponseWriter, req *http.Request, v *view.View, co
 func (c *Cache) Prerender(v *view.View) {
 	c.mu.Lock()
 	before := maps.Clone(c.entries) // requests may add entries concurrently
+	c.moveTo(v)                     // even without requests, or the old view would stay in memory
 	c.mu.Unlock()
 	for k, e := range before {
 		if e.requested.Load() {
@@ -62,13 +63,18 @@ type entry struct {
 	body      *prefix // nil until rendered
 }
 
-// entry returns the entry for k. A different view empties the cache.
-func (c *Cache) entry(k variant, v *view.View, render Renderer) *entry {
-	c.mu.Lock()
-	defer c.mu.Unlock()
+// moveTo empties the cache unless it is for v. The caller holds c.mu.
+func (c *Cache) moveTo(v *view.View) {
 	if c.view != v {
 		c.view, c.entries = v, map[variant]*entry{}
 	}
+}
+
+// entry returns the entry for k.
+func (c *Cache) entry(k variant, v *view.View, render Renderer) *entry {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.moveTo(v)
 	e, ok := c.entries[k]
 	if !ok {
 		e = &entry{render: render}
