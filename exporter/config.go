@@ -18,6 +18,9 @@ type Config struct {
 	StateFile string
 	// Metrics limits the cardinality of /metrics.
 	Metrics Shape
+	// CollectGarbage runs Go's garbage collector after each poll, when the live heap is smallest. That
+	// lowers the peak memory of a process that does little else.
+	CollectGarbage bool
 }
 
 // Lower bounds that apply at very short poll intervals.

@@ -2,6 +2,7 @@ package exporter
 
 import (
 	"context"
+	"runtime"
 	"time"
 
 	"kafka-retention-exporter/exporter/internal/view"
@@ -21,6 +22,9 @@ func (r *Runtime) Run(ctx context.Context) {
 	defer r.stateFile.Close(r.predictor)
 	for ctx.Err() == nil {
 		r.poll(ctx)
+		if r.cfg.CollectGarbage {
+			runtime.GC()
+		}
 		select { // drop a tick that fired during the poll
 		case <-ticker.C:
 		default:

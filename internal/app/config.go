@@ -3,6 +3,7 @@ package app
 import (
 	"errors"
 	"log/slog"
+	"runtime/debug"
 	"time"
 
 	"kafka-retention-exporter/collector"
@@ -21,6 +22,8 @@ type Config struct {
 	// StateFile is the path of the checkpoint. Empty disables it.
 	StateFile string
 	Metrics   exporter.Shape
+	// CollectGarbage is as in [exporter.Config].
+	CollectGarbage bool
 
 	Logger *slog.Logger     // nil means slog.Default()
 	Clock  func() time.Time // nil means time.Now
@@ -35,10 +38,14 @@ func Default() Config {
 	return Config{Cluster: collector.Default(), PollInterval: 30 * time.Second, ClockTolerance: time.Second}
 }
 
-// GCPercent is the binary's default for GOGC. A poll and its metrics allocate about as much as the
-// live heap, so at Go's default of 100 most of the memory would be garbage. At 10,000 partitions, 50
-// costs tens of milliseconds per poll and saves a third of the memory.
-const GCPercent = 50
+// gcPercent leaves room for what a usual poll allocates, so that only the collection after it runs.
+const gcPercent = 50
+
+// TuneGC sets up the garbage collector for a process that runs only this exporter.
+func (c *Config) TuneGC() {
+	debug.SetGCPercent(gcPercent)
+	c.CollectGarbage = true
+}
 
 // Field names a field of [Config] in an error.
 type Field string
@@ -86,5 +93,8 @@ func (c Config) predictorConfig() predictor.Config {
 }
 
 func (c Config) exporterConfig() exporter.Config {
-	return exporter.Config{PollInterval: c.PollInterval, SizesEvery: c.Cluster.SizesEvery, StateFile: c.StateFile, Metrics: c.Metrics}
+	return exporter.Config{
+		PollInterval: c.PollInterval, SizesEvery: c.Cluster.SizesEvery, StateFile: c.StateFile, Metrics: c.Metrics,
+		CollectGarbage: c.CollectGarbage,
+	}
 }

@@ -31,7 +31,9 @@ func serve(ctx context.Context, s *settings, env login.Lookup, stdout, stderr io
 		fmt.Fprintln(stdout, "configuration is valid")
 		return nil
 	}
-	tuneGC(env)
+	if _, set := env("GOGC"); !set {
+		config.TuneGC()
+	}
 	signal.Ignore(syscall.SIGHUP) // sent to request a reload, which is not supported; it must not kill the process
 	s.log.Writer = stderr
 	config.Logger = promslog.New(&s.log)
