@@ -5,7 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
+	"sync/atomic"
 	"time"
 
 	"kafka-retention-exporter/collector/internal/platform"
@@ -24,11 +24,7 @@ func (p *poll) readMetadata() {
 	if p.metadataReads >= maxMetadataReads {
 		return
 	}
-	routine := p.before.Reached && !p.c.state.metadataDue
-	m, err := p.requestMetadata(!routine)
-	if err == nil && routine && !slices.Equal(m.brokers, p.c.state.liveBrokers) {
-		m, err = p.requestMetadata(true)
-	}
+	m, err := p.requestMetadata()
 	if p.c.state.metadataFailed = err != nil; err != nil {
 		p.c.state.metadataDue = true
 		for _, one := range unjoin(err) {
@@ -51,7 +47,7 @@ func (p *poll) readMetadata() {
 // requestMetadata hedges the request so that an unresponsive broker does not block it: kgo sends each
 // attempt to another broker or bootstrap address. After a failure it tries all of them, since only
 // a bootstrap address leads to replaced brokers.
-func (p *poll) requestMetadata(updateAddresses bool) (metadata, error) {
+func (p *poll) requestMetadata() (metadata, error) {
 	ctx, cancel := context.WithTimeout(p.ctx, p.c.config.BrokerDeadline)
 	defer cancel()
 	attempts := len(p.c.config.Brokers) + len(p.brokers) + 1
@@ -60,8 +56,14 @@ func (p *poll) requestMetadata(updateAddresses bool) (metadata, error) {
 	} else if err := p.c.client.UpdateSeedBrokers(p.c.config.Brokers...); err != nil { // drops their old connections
 		return metadata{}, fmt.Errorf("reset the bootstrap addresses: %w", err)
 	}
+	known := p.c.state.liveBrokers
+	var routine atomic.Bool // cleared by the first attempt
+	routine.Store(p.before.Reached && !p.c.state.metadataDue && len(known) > 0)
 	return hedge(ctx, attempts, p.c.config.BrokerDeadline/time.Duration(max(attempts, usualMetadataAttempts)), func(ctx context.Context) (metadata, error) {
-		return fetchMetadata(ctx, p.c.client, updateAddresses)
+		if routine.Swap(false) {
+			return refreshMetadata(ctx, p.c.client, known)
+		}
+		return discoverMetadata(ctx, p.c.client)
 	})
 }
 

@@ -3,6 +3,7 @@ package collector
 import (
 	"cmp"
 	"context"
+	"math/rand/v2"
 	"slices"
 	"strings"
 
@@ -41,35 +42,38 @@ func (l topicList) partitions(topic string) []kmsg.MetadataResponseTopicPartitio
 // list means nothing.
 const errNoBrokers emptyResponseError = "metadata lists no brokers"
 
-// opaqueMetadata hides the request's type from kgo, which then neither caches the response nor
-// learns broker addresses from it.
-type opaqueMetadata struct{ *kmsg.MetadataRequest }
-
-// fetchMetadata requests all topics from any broker. Naming topics would turn unauthorized ones into errors.
+// fetchMetadata requests all topics. Naming topics would turn unauthorized ones into errors.
 //
 // Raw request: kadm goes through kgo's cache, which hides leader changes and copies each partition four times.
-func fetchMetadata(ctx context.Context, client *kgo.Client, updateAddresses bool) (metadata, error) {
-	var request kmsg.Request = opaqueMetadata{kmsg.NewPtrMetadataRequest()}
-	if updateAddresses {
-		request = kmsg.NewPtrMetadataRequest()
-	}
-	raw, err := client.Request(ctx, request)
+func fetchMetadata(ctx context.Context, from kmsg.Requestor) (metadata, error) {
+	response, err := kmsg.NewPtrMetadataRequest().RequestWith(ctx, from)
 	if err != nil {
 		return metadata{}, err
 	}
-	response := raw.(*kmsg.MetadataResponse)
 	if response.ErrorCode != 0 || len(response.Brokers) == 0 {
 		return metadata{}, cmp.Or[error](kerr.ErrorForCode(response.ErrorCode), errNoBrokers)
 	}
-	m := newMetadata(response)
-	if updateAddresses {
-		names := make([]string, len(m.topics))
-		for i, t := range m.topics {
-			names[i] = *t.Topic
-		}
-		go client.PurgeTopicsFromClient(names...) // frees the cache; it may wait for kgo's own refresh
+	return newMetadata(response), nil
+}
+
+// discoverMetadata lets kgo choose the broker and update its addresses from the response.
+func discoverMetadata(ctx context.Context, client *kgo.Client) (metadata, error) {
+	m, err := fetchMetadata(ctx, client)
+	names := make([]string, len(m.topics))
+	for i, t := range m.topics {
+		names[i] = *t.Topic
 	}
-	return m, nil
+	go client.PurgeTopicsFromClient(names...) // frees kgo's copy; it may wait for kgo's own refresh
+	return m, err
+}
+
+// refreshMetadata bypasses kgo's cache by choosing one of the known brokers, and is enough unless those changed.
+func refreshMetadata(ctx context.Context, client *kgo.Client, known []brokerAddress) (metadata, error) {
+	m, err := fetchMetadata(ctx, client.Broker(int(known[rand.N(len(known))].id)))
+	if err == nil && !slices.Equal(m.brokers, known) {
+		return discoverMetadata(ctx, client)
+	}
+	return m, err
 }
 
 func newMetadata(response *kmsg.MetadataResponse) (m metadata) {
