@@ -79,7 +79,7 @@
 // # Read schedule
 //
 // A steady poll sends three requests per broker: ListGroups, OffsetFetch and ListOffsets. A leader of
-// partitions with unread records also gets one DescribeConfigs.
+// partitions on which a group lags also gets one DescribeConfigs.
 //
 // Log start offsets advance only at retention checks, and sizes matter only as a loss approaches, so the
 // caller can defer these reads with Attend. A log start offset is read regardless if the partition or its
@@ -141,8 +141,9 @@
 // config that determines deletion, its settings are Nominal.
 //
 // All replicas are queried every ConfigsEvery, and new ones at once. In between, a leader is queried in
-// every poll for the topics with unread records, and for all its topics every model.Attention.SettingsPolls
-// polls. After a change the other replicas are queried in the same poll.
+// every poll for the topics on which a group is behind the previous poll's high watermark, and for all its
+// topics every model.Attention.SettingsPolls polls.
+// After a change the other replicas are queried in the same poll.
 //
 // # Tiered storage
 //
