@@ -23,14 +23,16 @@ type Command struct {
 
 // Run writes the rules to out, or nothing if it fails.
 func (c Command) Run(out io.Writer) error {
+	var file overrideFile
 	if c.OverridesFile != "" {
 		text, err := input.ReadFile(c.OverridesFile, input.MaxSettings)
 		if err != nil {
 			return fmt.Errorf("read overrides: %w", err)
 		}
-		if c.Overrides, err = ReadOverrides(text); err != nil {
+		if err := file.read(text); err != nil {
 			return fmt.Errorf("%s: %w", c.OverridesFile, err)
 		}
+		c.Overrides = file.overrides
 	}
 	render, ok := map[string]func(Options) ([]byte, error){FormatPrometheus: Render, FormatKubernetes: RenderKubernetes}[c.Format]
 	if !ok {
@@ -40,7 +42,7 @@ func (c Command) Run(out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	c.warn(len(text))
+	c.warn(file.warnings, len(text))
 	if _, err := out.Write(text); err != nil {
 		return fmt.Errorf("write rules: %w", err)
 	}
@@ -50,11 +52,11 @@ func (c Command) Run(out io.Writer) error {
 // maxApplied is Kubernetes' limit on annotations, where kubectl apply stores a copy of the object.
 const maxApplied = 256 * input.KiB
 
-func (c Command) warn(size int) {
+func (c Command) warn(warnings []string, size int) {
 	if c.Warnings == nil {
 		return
 	}
-	warnings := overrideWarnings(c.Overrides)
+	warnings = append(warnings, overrideWarnings(c.Overrides)...)
 	if c.Format == FormatKubernetes && size > int(maxApplied) {
 		warnings = append(warnings, fmt.Sprintf("the PrometheusRule exceeds %s; use kubectl apply --server-side, or merge overrides", maxApplied))
 	}

@@ -13,31 +13,47 @@ import (
 // ReadOverrides decodes an overrides file of up to 1 MiB, and joins the lists of its YAML documents.
 // It rejects unknown keys, because a misspelled threshold could suppress a page.
 func ReadOverrides(text []byte) ([]Override, error) {
-	if err := input.MaxSettings.Check(int64(len(text))); err != nil {
+	var file overrideFile
+	if err := file.read(text); err != nil {
 		return nil, err
+	}
+	return file.overrides, nil
+}
+
+// overrideFile is a decoded file, with warnings about blanks that a template may have left.
+type overrideFile struct {
+	overrides []Override
+	warnings  []string
+}
+
+func (o *overrideFile) read(text []byte) error {
+	if err := input.MaxSettings.Check(int64(len(text))); err != nil {
+		return err
 	}
 	documents, err := input.YAML(text)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	var overrides []Override
 	for _, document := range documents {
 		entries, err := overrideEntries(document)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		for _, entry := range entries {
 			if input.IsNull(entry) {
 				continue
 			}
-			v, err := readOverride(entry)
+			v, err := o.readEntry(entry)
 			if err != nil {
-				return nil, err
+				return err
 			}
-			overrides = append(overrides, v)
+			o.overrides = append(o.overrides, v)
 		}
 	}
-	return overrides, nil
+	if len(o.overrides) == 0 {
+		o.warnings = append(o.warnings, "overrides: the file has no entries")
+	}
+	return nil
 }
 
 // overrideEntries returns the list under "overrides", or the document's items if it is a list.
@@ -58,7 +74,7 @@ func overrideEntries(document *yaml.Node) (entries []*yaml.Node, err error) {
 	return entries, nil
 }
 
-func readOverride(entry *yaml.Node) (v Override, err error) {
+func (o *overrideFile) readEntry(entry *yaml.Node) (v Override, err error) {
 	fields, err := input.Fields(entry)
 	if err != nil {
 		return v, err
@@ -84,6 +100,9 @@ func readOverride(entry *yaml.Node) (v Override, err error) {
 		}
 		if err != nil {
 			return v, f.Wrap(err)
+		}
+		if f.Key == "group" && v.Group == "" || f.Key == "topic" && v.Topic == "" {
+			o.warnings = append(o.warnings, fmt.Sprintf("overrides: line %d: %s is blank, so the entry matches every %[2]s", f.Line, f.Key))
 		}
 	}
 	return v, nil
