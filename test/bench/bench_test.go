@@ -1,141 +1,185 @@
 package main
 
 import (
-	"io"
+	"maps"
 	"os"
 	"path/filepath"
+	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"kafka-retention-exporter/test/docs"
-	"kafka-retention-exporter/test/tier"
 )
 
-// TestMain lets the test binary act as the command's child processes.
-func TestMain(m *testing.M) {
-	if len(os.Args) > 1 && (os.Args[1] == childFake || os.Args[1] == childBaseline) {
-		main()
-		return
-	}
-	os.Exit(m.Run())
-}
-
-// TestSmallClusterPollCost checks the costs that do not depend on the machine: requests,
-// allocations and bytes.
-func TestSmallClusterPollCost(t *testing.T) {
-	tier.Run(t)
-	dir := t.TempDir()
-	binary, err := build(t.Context(), dir)
+func must(t *testing.T, err error) {
+	t.Helper()
 	if err != nil {
 		t.Fatal(err)
 	}
-	b := &bench{dir: dir, binary: binary, out: io.Discard, timingOverride: timing{idle: 100 * time.Millisecond, baselineRounds: 2, scrapes: 3}}
-	defer b.close()
-	one := trial{kfake, size{100, 10, 20}, time.Second, full, 7}
-	standardTrial := one
-	standardTrial.detail = standard
-	var all results
-	for _, each := range []trial{one, standardTrial} {
-		if err := b.measure(t.Context(), each, &all); err != nil {
-			t.Fatal(err)
-		}
-	}
-	for _, limit := range []struct {
-		what  string
-		got   float64
-		limit float64
-	}{
-		{"requests per poll", all.Trials[one.name()].Requests, 4}, // groups, offsets, ends, settings of topics with lag
-		{"allocations per poll", all.Trials[one.name()].Allocations, 8000},
-		{"allocated MB per poll", all.Trials[one.name()].AllocatedMB, 3},
-		{"scrape MB", all.Trials[one.name()].BodyMB, 0.3},
-		{"compressed scrape kB", all.Trials[one.name()].GzipKB, 20},
-		{"scrape MB at standard detail", all.Trials[standardTrial.name()].BodyMB, 0.2},
-		{"baseline requests", all.Trials[one.baseline()].Requests, 3},
-	} {
-		t.Logf("%s: %.3f", limit.what, limit.got)
-		if limit.got <= 0 || limit.got > limit.limit {
-			t.Errorf("%s: %.3f, want at most %v", limit.what, limit.got, limit.limit)
-		}
-	}
-	if f := all.Trials[one.name()]; f.Polls < one.polls-1 || f.PeakMB <= 0 || f.Series == 0 || f.WallMs <= 0 {
-		t.Errorf("figures are missing: %+v", f)
-	}
+}
+
+func parsed(t *testing.T, lines ...string) scrape {
+	t.Helper()
+	s, err := parseScrape(strings.Join(lines, "\n"))
+	must(t, err)
+	return s
 }
 
 func TestPublishedReportMatchesResults(t *testing.T) {
 	t.Chdir("../..")
 	all, err := readResults()
-	if err != nil {
-		t.Fatal(err)
+	must(t, err)
+	if all.Cluster.Size != fullScenario().size {
+		t.Errorf("%s is of the cluster %v", resultsFile, all.Cluster.Size)
 	}
-	text, err := os.ReadFile(reportFile)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if len(all.Trials) == 0 || docs.Part(string(text), reportSection) != all.report() {
-		t.Errorf("%s does not match %s; run go run ./test/bench -write", reportFile, resultsFile)
-	}
-	known := map[string]bool{}
-	for _, one := range trials() {
-		known[one.name()], known[one.baseline()] = true, true
-	}
-	for name := range all.Trials {
-		if !known[name] {
-			t.Errorf("there is no trial %q", name)
-		}
-	}
-	for _, target := range targets() {
-		if !known[target.trial.name()] {
-			t.Errorf("target %q refers to an unknown trial", target.what)
+	for _, s := range all.sections() {
+		page, err := os.ReadFile(s.file)
+		must(t, err)
+		if docs.Part(string(page), s.name) != s.text {
+			t.Errorf("section %s of %s does not match %s; run go run ./test/bench -write -only none", s.name, s.file, resultsFile)
 		}
 	}
 }
 
-func TestWriteReplacesOnlyTheMarkedSection(t *testing.T) {
+func TestWriteReplacesOnlyTheMarkedSections(t *testing.T) {
 	t.Chdir(t.TempDir())
-	for _, file := range []string{resultsFile, reportFile} {
-		if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
-			t.Fatal(err)
+	costing := func(n float64) costs {
+		p := phaseCost{Polls: 2, CPUMs: n, BrokerMs: n, PeakMB: n, Prometheus: prometheusCost{ScrapedSeries: int(50 * n), RuleMs: n, PeakMB: n}}
+		return costs{p, p, p}
+	}
+	all := results{Cluster: comparison{Day: today(), Size: fullScenario().size, Release: costing(1000), Default: costing(1100), Summary: costing(401)}}
+	old, want := map[string]string{}, map[string]string{}
+	for _, s := range all.sections() {
+		old[s.file] += "before\n" + docs.Place(s.name, "old\n") + "after\n"
+		want[s.file] += "before\n" + docs.Place(s.name, s.text) + "after\n"
+	}
+	must(t, os.MkdirAll(filepath.Dir(resultsFile), 0o755))
+	must(t, os.MkdirAll(filepath.Dir(reportFile), 0o755))
+	for file, page := range old {
+		must(t, os.WriteFile(file, []byte(page), 0o644))
+	}
+	must(t, all.publish())
+	if saved, err := readResults(); err != nil || !reflect.DeepEqual(saved, all) {
+		t.Errorf("saved %+v, %v", saved, err)
+	}
+	for file, page := range want {
+		if got, err := os.ReadFile(file); err != nil || string(got) != page {
+			t.Errorf("got %v:\n%s\nwant:\n%s", err, got, page)
 		}
 	}
-	around := func(report string) string { return "before\n" + docs.Place(reportSection, report) + "after\n" }
-	if err := os.WriteFile(reportFile, []byte(around("old\n")), 0o644); err != nil {
-		t.Fatal(err)
-	}
-	var all results
-	all.add(trials()[0].baseline(), figures{MeanRequests: 3})
-	all.add(trials()[0].name(), figures{PeakMB: 300, Series: 1})
-	if err := all.writeIf(true); err != nil {
-		t.Fatal(err)
-	}
-	saved, err := readResults()
-	if err != nil {
-		t.Fatal(err)
-	}
-	report := saved.report()
-	if got, err := os.ReadFile(reportFile); err != nil || string(got) != around(report) {
-		t.Errorf("got %v:\n%s\nwant:\n%s", err, got, around(report))
-	}
-	for text, want := range map[string]int{"baseline |": 1, "| 250 | 300.00 | missed |": 1, "kminion": 1, "kfake": 0, "predictor": 0} {
-		if got := strings.Count(report, text); got != want {
-			t.Errorf("%q occurs %d times, want %d:\n%s", text, got, want, report)
+	for _, row := range []string{
+		"| 20,050 | 18,000: missed |",
+		"| Exporter peak memory | 1.100 | 1: missed | 0.401 | 0.6: met |",
+		"| Broker CPU per poll, calm | 500 ms | 550 ms |",
+		"| 100,000 (extrapolated) | `summary` | 4,100 MB |",
+	} {
+		if !strings.Contains(want[reportFile], row) {
+			t.Errorf("no %q in:\n%s", row, want[reportFile])
 		}
 	}
 }
 
 func TestParseScrape(t *testing.T) {
-	var p page
-	for _, line := range []string{
-		"# HELP kafka_retention_polls_total Polls.", "kafka_retention_polls_total 7.0",
-		`kafka_retention_kafka_requests_total{api="Metadata"} 2.0`, `kafka_retention_kafka_requests_total{api="ListOffsets"} 40.0`,
-		"kafka_retention_poll_duration_seconds_sum 1.5", "go_memstats_mallocs_total 1.5e+06", "go_memstats_alloc_bytes_total 3e+08", "",
-	} {
-		p.line(line)
+	s := parsed(t, "# HELP polls Polls.", "polls 7.0", `requests{api="a b"} 2.0`, `requests{api="c"} 4e+01`, "")
+	if s.sum("polls") != 7 || s.sum("requests") != 42 {
+		t.Errorf("%+v", s)
 	}
-	if p.polls != 7 || p.requests != 42 || p.pollSeconds != 1.5 || p.mallocs != 1.5e6 || p.allocated != 3e8 || p.offsetRequests != 40 || p.series != 6 {
-		t.Errorf("%+v", p)
+	other := parsed(t, "polls 1", `requests{api="c"} 1`, `requests{api="a b",added="label"} 1`)
+	if got := s.missingFrom(other); !maps.Equal(got, map[string]int{"requests": 1}) {
+		t.Errorf("missing: %v", got)
+	}
+}
+
+func TestChecksRejectInvalidPhases(t *testing.T) {
+	const forecast = "kafka_retention_group_retention_used_ratio 0\nkafka_retention_group_stopped_loss_timestamp_seconds 1"
+	described := func(text string) []rule {
+		return []rule{{Alerts: []alert{{map[string]string{"topic": "orders"}, map[string]string{"description": text}}}}}
+	}
+	alerts := map[string]int{incidentAlert: 2}
+	must(t, checkForecasts(parsed(t, forecast), 1))
+	must(t, checkRules(described("orders lags"), scrape{}))
+	must(t, checkCalm(alerts, incidentAlert))
+	must(t, checkIncident(alerts, 2))
+	for name, err := range map[string]error{
+		"missing forecast":    checkForecasts(parsed(t, forecast), 2),
+		"unknown forecast":    checkForecasts(parsed(t, forecast, `kafka_retention_forecasts_unknown{reason="stale"} 1`), 1),
+		"failing rule":        checkRules([]rule{{LastError: "duplicate series"}}, scrape{}),
+		"earlier failure":     checkRules(nil, parsed(t, "prometheus_rule_evaluation_failures_total 1")),
+		"broken template":     checkRules(described("orders <no value>"), scrape{}),
+		"topic not named":     checkRules(described("lags"), scrape{}),
+		"alert while calm":    checkCalm(alerts, ""),
+		"incomplete incident": checkIncident(alerts, 3),
+	} {
+		if err == nil {
+			t.Errorf("%s: no error", name)
+		}
+	}
+}
+
+func TestRuleTimeExcludesPauses(t *testing.T) {
+	between := func(start, end int64) span { return span{time.Unix(start, 0), time.Unix(end, 0)} }
+	p := prometheus{
+		pauses:      []span{between(28, 31), between(33, 35), between(39, 50)},
+		evaluations: map[string][]span{"a": {between(0, 20), between(30, 40)}, "b": {between(51, 52), between(60, 63)}},
+	}
+	if ms, n := p.ruleTime(time.Unix(25, 0)); ms != 6000+2000 || n != 1 {
+		t.Errorf("%v ms from %d evaluations", ms, n)
+	}
+	if _, n := p.ruleTime(time.Unix(45, 0)); n != 0 {
+		t.Errorf("%d evaluations, though one group has none", n)
+	}
+}
+
+func TestTrafficCountsLookupsApart(t *testing.T) {
+	var got traffic
+	for version, timestamp := range map[int16]int64{4: 0, 7: 1e12, 8: -1} {
+		request := listOffsets([]kadm.TopicDetail{{Topic: "a"}}, timestamp)
+		request.SetVersion(version)
+		one, err := trafficOf(kmsg.NewRequestFormatter(kmsg.FormatterClientID("test")).AppendRequest(nil, request, 1)[4:])
+		must(t, err)
+		got.add(one)
+	}
+	if want := (traffic{Requests: map[string]int{"ListOffsets": 3}, Lookups: 20, Offsets: 10}); !reflect.DeepEqual(got, want) {
+		t.Errorf("%+v, want %+v", got, want)
+	}
+}
+
+func TestScenarioLags(t *testing.T) {
+	const retention = 7 * 24 * time.Hour
+	s, now := fullScenario(), time.Now()
+	timestamps := history(now, s.slot())
+	if s.pairs() != 10_000 || s.partitions() != 10_000 || !slices.IsSortedFunc(timestamps, time.Time.Compare) || now.Sub(timestamps[0]) >= retention {
+		t.Fatalf("%v, with records from %v", s, timestamps[0])
+	}
+	l := load{end: int64(len(timestamps))}
+	l.startIncident()
+	read := int64(recordsPerWrite * (3*s.incidentPolls + maxIncidentSlots))
+	for g := range s.Groups {
+		if age := now.Sub(timestamps[l.end-calmLag(g)]); age > time.Hour || (age > s.slot()) != (g%10 == 0) {
+			t.Errorf("group %d lags by %v while calm", g, age)
+		}
+		if age := now.Sub(timestamps[l.end-l.lag(g)+read]); age <= retention/2 {
+			t.Errorf("group %d lags by %v late in the incident", g, age)
+		}
+	}
+}
+
+func TestRequestThreadsAreMatchedByName(t *testing.T) {
+	if _, err := threadCPU(os.Getpid(), servesRequests); err == nil {
+		t.Error("no error for a process that is not a broker")
+	}
+	for name, want := range map[string]bool{
+		"data-plane-kafk": true, "group-coordinat": true,
+		"GC Thread#1": false, "C2 CompilerThre": false, "kafka-1-raft-io": false, "kafka-scheduler": false,
+	} {
+		if got := servesRequests(name); got != want {
+			t.Errorf("%s: %v", name, got)
+		}
 	}
 }
 
@@ -144,7 +188,7 @@ func TestProcessUsageAndMedian(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for now := before; now < before+3*tick; {
+	for now := before; now < before+time.Millisecond; {
 		if now, err = cpuOf(os.Getpid()); err != nil {
 			t.Fatal(err)
 		}
@@ -173,19 +217,5 @@ BenchmarkForecastShared-2   	       1	1007281988 ns/op	      3457 cpu-ns/pair	  
 	}
 	if err := s.read("7113 bytes a partition\n"); err == nil {
 		t.Error("no error, though figures are missing")
-	}
-}
-
-// A group with an offset in a topic gets forecasts for all its partitions.
-func TestPairCount(t *testing.T) {
-	for _, c := range []struct {
-		size
-		want int
-	}{
-		{size{100, 10, 20}, 200}, {size{10_000, 200, 50}, 10_000}, {size{10_000, 65_000, 2}, 650_000}, {size{100_000, 2_000, 50}, 100_000},
-	} {
-		if got := c.pairs(); got != c.want {
-			t.Errorf("%v: %d, want %d", c.size, got, c.want)
-		}
 	}
 }

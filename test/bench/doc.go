@@ -1,18 +1,14 @@
-// Command bench measures what a poll costs the exporter, the broker and the scraper. It runs the
-// built binary against Kafka or kfake and compares it with a baseline: a client that only sends
-// ListGroups, OffsetFetch and ListOffsets and decodes the responses.
+// Command bench measures what the exporter costs a busy broker, a Prometheus server and its own
+// host, next to the release, commit 7998167. docs/performance.md describes the method.
 //
-//	go run ./test/bench                      # all trials, about 25 minutes
-//	go run ./test/bench -list                # their names
-//	go run ./test/bench -only '^kfake 2000'  # trials by name
-//	go run ./test/bench -only predictor      # state size and forecast cost
-//	go run ./test/bench -write               # also update docs/performance.md
+//	go run ./test/bench              # all trials
+//	go run ./test/bench -list        # their names
+//	go run ./test/bench -only kafka  # trials by name; this one takes about 16 minutes
+//	go run ./test/bench -quick       # a small cluster and short intervals, to check the benchmark
+//	go run ./test/bench -keep DIR    # also save scrapes, logs and results
+//	go run ./test/bench -write       # also update docs/performance.md and README.md
 //
-// Run -write from the repository root. It merges the new figures into test/bench/results.json and
-// renders the report from that file. Delete the file when the code or the machine has changed.
-//
-// A trial creates topics of ten partitions with 24 hours of records, and lagging groups without
-// members. There is no traffic after that. It warms up a real broker's JIT compiler, starts the
-// exporter, waits for its timestamp lookups to finish, then scrapes once per poll and reads both
-// processes' CPU time from /proc.
+// Run it from the root of a clone with its history, on an idle Linux machine with Java and
+// Prometheus. -write merges the new figures into test/bench/results.json and renders the pages from
+// that file. A run fails if a phase is not what it claims to be; a missed target is only reported.
 package main

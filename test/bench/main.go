@@ -1,24 +1,18 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"os/signal"
 	"path/filepath"
 	"regexp"
-	"strconv"
+	"slices"
 	"syscall"
-)
-
-// Subcommands that run in child processes, so that their CPU time is counted separately.
-const (
-	childFake     = "child-kfake"
-	childBaseline = "child-baseline"
 )
 
 func main() {
@@ -30,21 +24,33 @@ func main() {
 	}
 }
 
-func run(ctx context.Context, args []string, out io.Writer) error {
-	if len(args) == 2 && args[0] == childFake {
-		return serveFake(ctx, args[1])
-	}
-	if len(args) == 3 && args[0] == childBaseline {
-		rounds, err := strconv.Atoi(args[2])
-		if err != nil {
+// trial is a measurement that fills in its own part of the results.
+type trial struct {
+	name    string
+	measure func(context.Context, workspace, *results) error
+}
+
+func clusterTrial(s scenario) trial {
+	return trial{"kafka " + s.String(), func(ctx context.Context, w workspace, r *results) error { return compare(ctx, s, w, &r.Cluster) }}
+}
+
+func trials() []trial {
+	return []trial{
+		clusterTrial(fullScenario()),
+		{predictorTrial, func(ctx context.Context, _ workspace, r *results) (err error) {
+			r.Predictor, err = measurePredictor(ctx)
 			return err
-		}
-		return baseline(ctx, args[1], rounds, out)
+		}},
 	}
+}
+
+func run(ctx context.Context, args []string, out io.Writer) error {
 	flags := flag.NewFlagSet("bench", flag.ContinueOnError)
 	only := flags.String("only", "", "run only the trials whose name matches this regular expression")
-	write := flags.Bool("write", false, "update docs/performance.md and test/bench/results.json (run from the repository root)")
+	write := flags.Bool("write", false, "update docs/performance.md, README.md and "+resultsFile)
 	list := flags.Bool("list", false, "print the names of the trials")
+	quick := flags.Bool("quick", false, "run only a small cluster with short intervals, to check the benchmark itself")
+	keep := flags.String("keep", "", "save scrapes, logs and results in this `directory`")
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
@@ -52,35 +58,34 @@ func run(ctx context.Context, args []string, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	var chosen []trial
-	for _, t := range trials() {
-		if !pattern.MatchString(t.name()) {
-			continue
+	chosen := trials()
+	if *quick {
+		if *write {
+			return errors.New("-quick cannot be combined with -write")
 		}
-		chosen = append(chosen, t)
-		if *list {
-			fmt.Fprintln(out, t.name())
-		}
+		chosen = []trial{clusterTrial(quickScenario())}
 	}
-	withPredictor := pattern.MatchString(predictorTrial)
+	chosen = slices.DeleteFunc(chosen, func(t trial) bool { return !pattern.MatchString(t.name) })
 	if *list {
-		if withPredictor {
-			fmt.Fprintln(out, predictorTrial)
+		for _, t := range chosen {
+			fmt.Fprintln(out, t.name)
 		}
 		return nil
 	}
-	return measureAll(ctx, chosen, withPredictor, *write, out)
-}
-
-// measureAll runs the trials in order. With write, it saves each result immediately.
-func measureAll(ctx context.Context, chosen []trial, withPredictor, write bool, out io.Writer) error {
-	dir, err := os.MkdirTemp("", "kafka-retention-bench-")
+	if len(chosen) == 0 {
+		fmt.Fprintf(out, "no trial matches %q; see -list\n", *only)
+	}
+	temp, err := os.MkdirTemp("", "kafka-retention-bench-")
 	if err != nil {
 		return err
 	}
-	defer func() { _ = os.RemoveAll(dir) }()
-	binary, err := build(ctx, dir)
-	if err != nil {
+	defer func() { _ = os.RemoveAll(temp) }()
+	return measureAll(ctx, chosen, workspace{temp: temp, kept: cmp.Or(*keep, temp), out: out}, *write)
+}
+
+// measureAll runs the trials in order. With write, it publishes each valid result immediately.
+func measureAll(ctx context.Context, chosen []trial, w workspace, write bool) (err error) {
+	if err := os.MkdirAll(w.kept, 0o755); err != nil {
 		return err
 	}
 	var all results
@@ -88,37 +93,21 @@ func measureAll(ctx context.Context, chosen []trial, withPredictor, write bool, 
 		if all, err = readResults(); err != nil {
 			return err
 		}
-		if _, err := all.updatedPage(); err != nil { // fail before minutes of measuring
+		if err := all.publish(); err != nil { // fail before minutes of measuring
 			return err
 		}
 	}
-	all.Machine = machine()
-	if withPredictor {
-		if all.Predictor, err = measurePredictor(ctx); err != nil {
-			return err
-		}
-		if err := all.writeIf(write); err != nil {
-			return err
-		}
-	}
-	b := &bench{dir: dir, binary: binary, out: out}
-	defer b.close()
 	for _, t := range chosen {
-		if err := b.measure(ctx, t, &all); err != nil {
-			return fmt.Errorf("%s: %w", t.name(), err)
+		if err = t.measure(ctx, w, &all); err == nil && write {
+			err = all.publish()
 		}
-		if err := all.writeIf(write); err != nil {
-			return err
+		if err != nil {
+			err = fmt.Errorf("%s: %w", t.name, err)
+			break
 		}
 	}
-	fmt.Fprint(out, "\n"+all.report())
-	return nil
-}
-
-func build(ctx context.Context, dir string) (binary string, err error) {
-	binary = filepath.Join(dir, "kafka-retention-exporter")
-	if text, err := exec.CommandContext(ctx, "go", "build", "-o", binary, "kafka-retention-exporter").CombinedOutput(); err != nil {
-		return "", fmt.Errorf("build the exporter: %w\n%s", err, text)
+	for _, s := range all.sections() {
+		fmt.Fprint(w.out, "\n"+s.text)
 	}
-	return binary, nil
+	return errors.Join(err, all.save(filepath.Join(w.kept, "results.json")))
 }

@@ -3,36 +3,51 @@ package main
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 )
 
-// tick is the unit of CPU time in /proc: 1/USER_HZ.
-const tick = 10 * time.Millisecond
-
-// cpuOf returns a process's user and system time; see proc(5).
+// cpuOf returns the CPU time of a process's live threads. Go programs keep theirs.
 func cpuOf(pid int) (time.Duration, error) {
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
+	return threadCPU(pid, func(string) bool { return true })
+}
+
+// servesRequests matches a broker's request handler, network and group coordinator threads. The
+// kernel truncates names to 15 bytes, which makes the first two alike. GC threads are left out
+// because a collection cannot be attributed to one client.
+func servesRequests(thread string) bool {
+	return thread == "data-plane-kafk" || thread == "group-coordinat"
+}
+
+// threadCPU sums the CPU time of the threads whose name matches. It reads schedstat, which counts
+// nanoseconds where stat counts hundredths of a second.
+func threadCPU(pid int, match func(name string) bool) (total time.Duration, err error) {
+	threads, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*", pid))
 	if err != nil {
 		return 0, err
 	}
-	_, rest, _ := strings.Cut(string(text), ") ") // the command name may contain spaces
-	fields := strings.Fields(rest)
-	const utime, stime = 14 - 3, 15 - 3 // fields are counted from 1, and the first two are cut off
-	if len(fields) <= stime {
-		return 0, fmt.Errorf("read /proc/%d/stat: %d fields", pid, len(fields))
-	}
-	var ticks int64
-	for _, f := range []string{fields[utime], fields[stime]} {
-		n, err := strconv.ParseInt(f, 10, 64)
-		if err != nil {
-			return 0, fmt.Errorf("read /proc/%d/stat: %w", pid, err)
+	for _, dir := range threads {
+		name, err := os.ReadFile(filepath.Join(dir, "comm"))
+		if err != nil || !match(strings.TrimSpace(string(name))) {
+			continue
 		}
-		ticks += n
+		stat, err := os.ReadFile(filepath.Join(dir, "schedstat"))
+		if err != nil {
+			continue // the thread has exited
+		}
+		var used time.Duration
+		if _, err := fmt.Sscan(string(stat), &used); err != nil {
+			return 0, fmt.Errorf("read %s/schedstat: %w", dir, err)
+		}
+		total += used
 	}
-	return time.Duration(ticks) * tick, nil
+	if total == 0 {
+		return 0, fmt.Errorf("read the CPU time of process %d: no matching thread", pid)
+	}
+	return total, nil
 }
 
 // peakOf returns a process's peak resident memory (VmHWM) in MB.

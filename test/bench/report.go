@@ -2,61 +2,78 @@ package main
 
 import (
 	"fmt"
-	"strings"
+	"math"
 
 	"kafka-retention-exporter/test/docs"
 )
 
-const legend = `A trial is named by broker, partitions x groups x partitions per group, poll interval and metric detail.
-The baseline only sends ListGroups, OffsetFetch and ListOffsets. Requests and CPU times are means per poll; poll and
-scrape times are medians. Client CPU includes one scrape. Broker CPU covers the request and GC threads, net of idle use.
-A load average above the core count inflates all times.
-`
+const (
+	reportFile = "docs/performance.md"
+	readmeFile = "README.md"
+)
 
-// report renders the results as Markdown. It omits tables without measurements.
-func (r *results) report() string {
-	var b strings.Builder
-	fmt.Fprintf(&b, "Measured by `go run ./test/bench` on %s.\n", r.Machine)
-	section := func(intro string, rows [][]string, head ...string) {
-		if len(rows) > 0 {
-			b.WriteString("\n" + intro + "\n" + docs.Table(head, rows))
-		}
+// section is a generated part of a page, between the markers of package docs.
+type section struct{ file, name, text string }
+
+// sections renders the trials that were measured.
+func (r *results) sections() (all []section) {
+	if c := &r.Cluster; c.Day != "" {
+		all = append(all,
+			section{readmeFile, "cost", c.headline()},
+			section{reportFile, "sizing", c.sizing()},
+			section{reportFile, "bench", c.measurements()},
+			section{reportFile, "targets", docs.Table([]string{"Figure", "Default flags", "Limit", "`summary`", "Limit"}, c.targetRows())})
 	}
-	section(legend, r.trialRows(),
-		"trial", "pairs", "polls", "requests", "poll ms", "client CPU ms", "broker CPU ms", "peak MB", "scrape ms", "scrape MB (gzip kB)", "series", "date, load")
-	section("Targets on Kafka with 10,000 partitions and 200 groups:\n", r.targetRows(),
-		"figure", "limit", "measured", "result")
-	section(fmt.Sprintf("Targets for the predictor alone (%s, load %.1f):\n", r.Predictor.Day, r.Predictor.Load), r.Predictor.rows(),
-		"figure", "limit", "measured", "result")
-	section("Broker CPU ms for one request that covers 10,000 partitions. Trials run on a warmed-up broker.\n", requestRows(r.Requests),
-		"request", "first", "after 100")
-	section("Other exporters, per collection. They were measured separately, with the same load on two cores, so compare times only roughly.\n", r.otherRows(),
-		"exporter", "size", "requests", "poll ms", "client CPU ms", "broker CPU ms", "peak MB", "scrape MB (gzip kB)", "series")
-	return b.String()
+	if rows := r.Predictor.rows(); rows != nil {
+		intro := fmt.Sprintf("Measured on %s at a load average of %.1f.\n\n", r.Predictor.Day, r.Predictor.Load)
+		all = append(all, section{reportFile, "predictor", intro + docs.Table([]string{"Figure", "Limit", "Measured", "Result"}, rows)})
+	}
+	return all
 }
 
-func (r *results) trialRows() (rows [][]string) {
-	listed := map[string]bool{}
-	for _, t := range trials() {
-		for _, name := range []string{t.baseline(), t.name()} {
-			if f, ok := r.Trials[name]; ok && !listed[name] {
-				listed[name] = true
-				rows = append(rows, append([]string{name, fmt.Sprint(t.size.pairs())}, f.cells()...))
-			}
-		}
-	}
-	return rows
+func (r *comparison) headline() string {
+	value := func(f figure) string { return f.format(f.of(&r.Summary)) }
+	return fmt.Sprintf("On a [busy cluster](docs/performance.md) with %s pairs, `summary` serves %s series and peaks at %s. A poll takes %s of its CPU\n"+
+		"and %s of the broker's. With every group alerting, Prometheus evaluates the rules in %s.\n",
+		number(float64(r.Size.pairs())), value(scrapedSeries), value(exporterPeak), value(calmCPU), value(calmBroker), value(incidentRules))
 }
 
-func (f *figures) cells() []string {
-	cells := []string{
-		fmt.Sprint(f.Polls), fmt.Sprintf("%.1f", f.MeanRequests), fmt.Sprintf("%.0f", f.WallMs),
-		fmt.Sprintf("%.0f", f.CPUMs), fmt.Sprintf("%.0f", f.BrokerMs), fmt.Sprintf("%.0f", f.PeakMB),
+func (r *comparison) measurements() string {
+	var rows [][]string
+	for _, f := range phaseFigures() {
+		rows = append(rows, []string{f.name, f.format(f.of(&r.Release)), f.format(f.of(&r.Default)), f.format(f.of(&r.Summary))})
 	}
-	if f.Series == 0 { // the baseline is not scraped
-		cells = append(cells, "", "", "")
-	} else {
-		cells = append(cells, fmt.Sprintf("%.1f", f.ScrapeMs), fmt.Sprintf("%.2f (%.0f)", f.BodyMB, f.GzipKB), fmt.Sprint(f.Series))
+	return fmt.Sprintf("Measured on %s with %s, Prometheus %s.\n\n", r.Day, r.Machine, r.Prometheus) +
+		docs.Table([]string{"Figure", "Release " + releaseCommit, "Default flags", "`summary`"}, rows)
+}
+
+// sizing scales the measured figures linearly.
+func (r *comparison) sizing() string {
+	figures := []figure{exporterPeak, calmCPU, scrapedSeries, prometheusPeak, incidentRules}
+	head := []string{"Pairs", "Detail"}
+	for _, f := range figures {
+		head = append(head, f.name)
 	}
-	return append(cells, fmt.Sprintf("%s, %.1f", f.Day, f.Load))
+	var rows [][]string
+	add := func(detail string, c *costs, scale float64) {
+		row := []string{number(scale * float64(r.Size.pairs())), detail}
+		if scale != 1 {
+			row[0] += " (extrapolated)"
+		}
+		for _, f := range figures {
+			row = append(row, f.format(roundUp(scale*f.of(c))))
+		}
+		rows = append(rows, row)
+	}
+	for _, scale := range []float64{1, 3, 10} {
+		add("`summary`", &r.Summary, scale)
+		add("`full`", &r.Default, scale)
+	}
+	return docs.Table(head, rows)
+}
+
+// roundUp rounds to an integer with at most two significant digits.
+func roundUp(value float64) float64 {
+	step := math.Pow(10, max(0, math.Floor(math.Log10(value))-1))
+	return math.Ceil(value/step) * step
 }

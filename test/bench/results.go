@@ -8,54 +8,18 @@ import (
 	"os"
 	"runtime"
 	"strings"
+	"time"
 
 	"kafka-retention-exporter/test/docs"
 	kafkatest "kafka-retention-exporter/test/kafka"
 )
 
-// figures are the costs of one poll: means, unless marked as medians.
-type figures struct {
-	Polls         int
-	Requests      float64 // median
-	MeanRequests  float64
-	WallMs        float64 // median
-	CPUMs         float64 // exporter, including rendering and one scrape
-	BrokerMs      float64 // broker request threads, net of idle
-	BrokerTotalMs float64 // whole broker process, net of idle
-	Allocations   float64 // median
-	AllocatedMB   float64 // median
-	PeakMB        float64 // resident, since the start
-	ScrapeMs      float64 // median
-	ScrapeCPUMs   float64
-	BodyMB        float64
-	GzipKB        float64 // gzipped
-	Series        int
-	Load          float64 // one-minute load average
-	Day           string
-}
+const resultsFile = "test/bench/results.json"
 
-func (f *figures) broker(s cpuMillis) { f.BrokerMs, f.BrokerTotalMs = s.requests, s.total }
-
-// results are figures by the name of their trial.
+// results holds the last figures of each trial.
 type results struct {
-	Machine   string
-	Trials    map[string]figures
-	Predictor predictorCost
-	// Requests were measured at the targets' cluster size.
-	Requests []requestCost
-}
-
-const (
-	resultsFile   = "test/bench/results.json"
-	reportFile    = "docs/performance.md"
-	reportSection = "bench" // name in the markers of package docs
-)
-
-func (r *results) add(name string, f figures) {
-	if r.Trials == nil {
-		r.Trials = map[string]figures{}
-	}
-	r.Trials[name] = f
+	Cluster   comparison    `json:",omitzero"`
+	Predictor predictorCost `json:",omitzero"`
 }
 
 // readResults loads the results of earlier runs, if any.
@@ -70,32 +34,36 @@ func readResults() (all results, err error) {
 	return all, err
 }
 
-func (r *results) writeIf(wanted bool) error {
-	if !wanted {
-		return nil
-	}
+func (r *results) save(file string) error {
 	text, err := json.MarshalIndent(r, "", "  ")
 	if err != nil {
 		return err
 	}
-	if err := os.WriteFile(resultsFile, append(text, '\n'), 0o644); err != nil {
-		return err
-	}
-	updated, err := r.updatedPage()
-	if err != nil {
-		return err
-	}
-	return os.WriteFile(reportFile, []byte(updated), 0o644)
+	return os.WriteFile(file, append(text, '\n'), 0o644)
 }
 
-// updatedPage returns reportFile with the report in its marked section.
-func (r *results) updatedPage() (string, error) {
-	text, err := os.ReadFile(reportFile)
-	if err != nil {
-		return "", err
+// publish writes resultsFile and the generated sections of the docs.
+func (r *results) publish() error {
+	if err := r.save(resultsFile); err != nil {
+		return err
 	}
-	return docs.Replace(string(text), reportSection, r.report())
+	for _, s := range r.sections() {
+		page, err := os.ReadFile(s.file)
+		if err != nil {
+			return err
+		}
+		updated, err := docs.Replace(string(page), s.name, s.text)
+		if err != nil {
+			return fmt.Errorf("%s: %w", s.file, err)
+		}
+		if err := os.WriteFile(s.file, []byte(updated), 0o644); err != nil {
+			return err
+		}
+	}
+	return nil
 }
+
+func today() string { return time.Now().UTC().Format(time.DateOnly) }
 
 // machine describes the hardware and software versions.
 func machine() string {

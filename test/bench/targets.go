@@ -1,52 +1,53 @@
 package main
 
-import (
-	"fmt"
-	"time"
-)
+import "fmt"
 
-// target is an upper limit for a figure.
+const maxSummarySeries = 18_000
+
+// target limits a figure, as a ratio to the release's in the same run.
 type target struct {
-	what  string
-	trial trial
-	get   func(f figures) float64
-	limit float64
+	figure
+	summary, defaults float64
 }
 
 func targets() []target {
-	at := func(every time.Duration, detail string) trial {
-		return trial{cluster: kafka, size: size{10_000, 200, 50}, every: every, detail: detail}
-	}
-	ten, thirty, standardTrial := at(10*time.Second, full), at(30*time.Second, full), at(10*time.Second, standard)
 	return []target{
-		{"median requests per 10s poll", ten, func(f figures) float64 { return f.Requests }, 4},
-		{"mean requests per 10s poll", ten, func(f figures) float64 { return f.MeanRequests }, 5},
-		{"mean requests per 30s poll", thirty, func(f figures) float64 { return f.MeanRequests }, 5},
-		{"broker CPU ms per 10s poll", ten, func(f figures) float64 { return f.BrokerMs }, 50},
-		{"broker CPU ms per 30s poll", thirty, func(f figures) float64 { return f.BrokerMs }, 70},
-		{"exporter CPU ms per poll, full", ten, func(f figures) float64 { return f.CPUMs }, 400},
-		{"exporter CPU ms per poll, standard", standardTrial, func(f figures) float64 { return f.CPUMs }, 250},
-		{"CPU ms per scrape", ten, func(f figures) float64 { return f.ScrapeCPUMs }, 20},
-		{"scrape latency ms", ten, func(f figures) float64 { return f.ScrapeMs }, 100},
-		{"peak MB, full", ten, func(f figures) float64 { return f.PeakMB }, 250},
-		{"peak MB, standard", standardTrial, func(f figures) float64 { return f.PeakMB }, 150},
+		{incidentRules, 1.0 / 20, 1.0 / 3},
+		{prometheusPeak, 0.25, 1},
+		{calmCPU, 0.5, 1},
+		{exporterPeak, 0.6, 1},
+		{startupBroker, 0.5, 1},
+		{calmBroker, 1.25, 1.25},
 	}
 }
 
-// targetRows lists the targets whose trial was measured.
-func (r *results) targetRows() (rows [][]string) {
+func (r *comparison) targetRows() [][]string {
+	series, missing := scrapedSeries.of(&r.Summary), float64(total(r.MissingSeries))
+	rows := [][]string{{
+		scrapedSeries.name,
+		number(missing) + " released ones missing", "0: " + verdict(missing, 0),
+		number(series), number(maxSummarySeries) + ": " + verdict(series, maxSummarySeries),
+	}}
 	for _, t := range targets() {
-		if f, ok := r.Trials[t.trial.name()]; ok {
-			rows = append(rows, targetRow(t.what, t.limit, t.get(f)))
+		row := []string{t.name}
+		add := func(c *costs, limit float64) {
+			ratio := t.of(c) / t.of(&r.Release)
+			row = append(row, fmt.Sprintf("%.3f", ratio), fmt.Sprintf("%.3g: %s", limit, verdict(ratio, limit)))
 		}
+		add(&r.Default, t.defaults)
+		add(&r.Summary, t.summary)
+		rows = append(rows, row)
 	}
 	return rows
 }
 
 func targetRow(what string, limit, measured float64) []string {
-	result := "met"
-	if measured > limit {
-		result = "missed"
+	return []string{what, fmt.Sprint(limit), fmt.Sprintf("%.2f", measured), verdict(measured, limit)}
+}
+
+func verdict(measured, limit float64) string {
+	if measured <= limit {
+		return "met"
 	}
-	return []string{what, fmt.Sprint(limit), fmt.Sprintf("%.2f", measured), result}
+	return "missed"
 }

@@ -1,0 +1,49 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+)
+
+const releaseCommit = "7998167"
+
+// version is a built exporter and the rule file that ships with it.
+type version struct{ binary, rules string }
+
+// build compiles the module in source into dir.
+func build(ctx context.Context, source, dir string) (version, error) {
+	rules, err := filepath.Abs(filepath.Join(source, "alerts", "rules.yml"))
+	if err != nil {
+		return version{}, err
+	}
+	v := version{binary: filepath.Join(dir, "kafka-retention-exporter"), rules: rules}
+	_, err = output(ctx, "go", "build", "-C", source, "-buildvcs=false", "-o", v.binary, ".")
+	return v, err
+}
+
+// buildRelease extracts releaseCommit from the history of the current directory and compiles it.
+func buildRelease(ctx context.Context, dir string) (version, error) {
+	source := filepath.Join(dir, "release-source")
+	if err := os.Mkdir(source, 0o755); err != nil {
+		return version{}, err
+	}
+	if _, err := output(ctx, "git", "archive", "-o", source+".tar", releaseCommit); err != nil {
+		return version{}, fmt.Errorf("the benchmark needs a clone with its history: %w", err)
+	}
+	if _, err := output(ctx, "tar", "-xf", source+".tar", "-C", source); err != nil {
+		return version{}, err
+	}
+	return build(ctx, source, source)
+}
+
+func output(ctx context.Context, command ...string) (string, error) {
+	text, err := exec.CommandContext(ctx, command[0], command[1:]...).CombinedOutput()
+	if err != nil {
+		return "", fmt.Errorf("%s: %w\n%s", strings.Join(command, " "), err, text)
+	}
+	return string(text), nil
+}

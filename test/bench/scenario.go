@@ -1,0 +1,42 @@
+package main
+
+import (
+	"fmt"
+	"time"
+)
+
+const partitionsPerTopic = 10
+
+// size describes a cluster in which every group reads TopicsPerGroup adjacent topics.
+type size struct{ Topics, Groups, TopicsPerGroup int }
+
+func (s size) partitions() int  { return s.Topics * partitionsPerTopic }
+func (s size) groupTopics() int { return s.Groups * s.TopicsPerGroup }
+func (s size) pairs() int       { return s.groupTopics() * partitionsPerTopic }
+
+// String returns partitions x groups x partitions per group.
+func (s size) String() string {
+	return fmt.Sprintf("%dx%dx%d", s.partitions(), s.Groups, s.TopicsPerGroup*partitionsPerTopic)
+}
+
+// defaultInterval is the default of --poll.interval.
+const defaultInterval = 30 * time.Second
+
+// scenario sets the size and length of a run on a real broker.
+type scenario struct {
+	size
+	interval                               time.Duration // of polls, scrapes and rule evaluations
+	startupPolls, calmPolls, incidentPolls int
+}
+
+// slot is one contender's share of the interval.
+func (s scenario) slot() time.Duration { return s.interval / 3 }
+
+// fullScenario has five calm minutes, which cover every periodic read but that of non-urgent sizes.
+func fullScenario() scenario {
+	return scenario{size: size{1000, 200, 5}, interval: defaultInterval, startupPolls: 10, calmPolls: 10, incidentPolls: 5}
+}
+
+func quickScenario() scenario {
+	return scenario{size: size{20, 10, 2}, interval: 9 * time.Second, startupPolls: 5, calmPolls: 2, incidentPolls: 5}
+}
