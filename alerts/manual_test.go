@@ -54,7 +54,7 @@ func alertTable(rules []rule) string {
 	return docs.Table([]string{"alert and runbook", "severity", "for", "meaning"}, rows)
 }
 
-// TestManualCommands runs the manual's commands and checks its links.
+// TestManualCommands runs the manual's commands.
 func TestManualCommands(t *testing.T) {
 	text := string(read(t, manual))
 	requireTool(t, "promtool", "prometheus")
@@ -72,13 +72,5 @@ func TestManualCommands(t *testing.T) {
 	}
 	if !strings.Contains(text, "| **shipped pages**") {
 		t.Error("the page has no score: go test ./test/endtoend -run TestThirteenScenarios -update")
-	}
-	for _, link := range strings.Split(text, "](")[1:] {
-		if file, _, _ := strings.Cut(link, ")"); !strings.HasPrefix(file, "http") {
-			file, _, _ = strings.Cut(file, "#") // test/docs checks the heading
-			if _, err := os.Stat(filepath.Join(filepath.Dir(manual), file)); err != nil {
-				t.Errorf("broken link: %v", err)
-			}
-		}
 	}
 }
