@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"kafka-retention-exporter/internal/threshold"
 )
 
 // Options are the thresholds that the rules are rendered for.
@@ -23,7 +25,7 @@ type Options struct {
 // Default returns the options of the committed rule files.
 func Default() Options {
 	return Options{
-		Warn: 24 * time.Hour, Page: 4 * time.Hour, Used: 0.5, Scale: 1,
+		Warn: threshold.WarnHorizon, Page: threshold.PageHorizon, Used: threshold.WarnUsed, Scale: 1,
 		Runbooks: "http://localhost:10059/runbooks",
 	}
 }

@@ -20,33 +20,33 @@ const (
 // pairLabels are the labels of alert inputs that the tables lack.
 const pairLabels = "partition, status, reason"
 
-// threshold is a number that overrides can change.
-type threshold struct {
+// overridable is a threshold that overrides can change.
+type overridable struct {
 	table string
 	value func(Options) string
 }
 
-func warnThreshold() threshold {
-	return threshold{"group_topic:kafka_retention_warn_seconds:max", func(o Options) string { return seconds(o.scaled(o.Warn)) }}
+func warnThreshold() overridable {
+	return overridable{"group_topic:kafka_retention_warn_seconds:max", func(o Options) string { return seconds(o.scaled(o.Warn)) }}
 }
 
-func pageThreshold() threshold {
-	return threshold{"group_topic:kafka_retention_page_seconds:max", func(o Options) string { return seconds(o.scaled(o.Page)) }}
+func pageThreshold() overridable {
+	return overridable{"group_topic:kafka_retention_page_seconds:max", func(o Options) string { return seconds(o.scaled(o.Page)) }}
 }
 
-func usedThreshold() threshold {
-	return threshold{"group_topic:kafka_retention_warn_used_ratio:max", func(o Options) string { return number(o.Used) }}
+func usedThreshold() overridable {
+	return overridable{"group_topic:kafka_retention_warn_used_ratio:max", func(o Options) string { return number(o.Used) }}
 }
 
 // limit returns the right side of a comparison with t: a constant, unless an override changes it.
-func (o Options) limit(t threshold) string {
+func (o Options) limit(t overridable) string {
 	if !o.changes(t) {
 		return t.value(o)
 	}
 	return "ignoring (" + pairLabels + ") group_left () " + t.table
 }
 
-func (o Options) changes(t threshold) bool {
+func (o Options) changes(t overridable) bool {
 	return slices.ContainsFunc(o.Overrides, func(v Override) bool { return t.value(o.with(v)) != t.value(o) })
 }
 
@@ -73,7 +73,7 @@ func (o Options) overrideRecords(rules []rule) []ruleEntry {
 		record(entryTable, "The label entry is the number of the first matching override, or 0.",
 			`count_values without () ("entry", `+firstOf(append(matches, "0 * "+knownTable))+")"),
 	}
-	for _, t := range []threshold{warnThreshold(), pageThreshold(), usedThreshold()} {
+	for _, t := range []overridable{warnThreshold(), pageThreshold(), usedThreshold()} {
 		if o.changes(t) {
 			records = append(records, o.table(t.table, func(v Override) string { return t.value(o.with(v)) },
 				func(entries, value string) string { return entries + " * " + value }))

@@ -1,6 +1,10 @@
 package alerts
 
-import "time"
+import (
+	"time"
+
+	"kafka-retention-exporter/internal/threshold"
+)
 
 // rule defines an alert independently of thresholds. Durations are unscaled.
 type rule struct {
@@ -69,9 +73,9 @@ const (
 // applies, and the fraction of the retention that caps it.
 func (t exprContext) horizon() (limit, fraction string) {
 	if t.severity == Critical {
-		return t.limit(pageThreshold()), " / 6"
+		return t.limit(pageThreshold()), " / " + number(threshold.PageDivisor)
 	}
-	return t.limit(warnThreshold()), " / 2"
+	return t.limit(warnThreshold()), " / " + number(threshold.WarnDivisor)
 }
 
 // withinHorizon matches while the input, in seconds, is below both the horizon and its fraction of

@@ -1,6 +1,10 @@
 package alerts
 
-import "time"
+import (
+	"time"
+
+	"kafka-retention-exporter/internal/threshold"
+)
 
 // lossRules cover actual and predicted losses.
 func lossRules() []rule {
@@ -75,12 +79,12 @@ func recordsLost() rule {
 		expr: func(t exprContext) string {
 			within := func(d time.Duration) string { return pairLastLost + " > time() - " + seconds(t.window(d)) }
 			// Covers a loss that happened while Prometheus was down.
-			still := pairLost + "\n  and " + within(24*time.Hour)
+			still := pairLost + "\n  and " + within(threshold.UnresolvedLoss)
 			// An exporter that takes over the pair, or restarts without state, has counted no loss.
 			stays := pairLost + t.andFiredWithin(24*time.Hour)
 			// It also considers the group abandoned, so only new pages exclude retired pairs.
 			inUse := unless(pairRetired)
-			return t.input + unless(pairUnsubscribed) + "\nand " + block(anyOf(within(lookback)+inUse, still+inUse, stays))
+			return t.input + unless(pairUnsubscribed) + "\nand " + block(anyOf(within(threshold.RecentLoss)+inUse, still+inUse, stays))
 		},
 		keepFiring:  15 * time.Minute,
 		summary:     "Retention has deleted records that the consumer group had not read.",

@@ -2,7 +2,9 @@ package predictor
 
 import (
 	"slices"
+	"time"
 
+	"kafka-retention-exporter/internal/threshold"
 	"kafka-retention-exporter/model"
 )
 
@@ -29,14 +31,6 @@ func (u Urgency) String() string { return label(urgencyLabels[:], int(u)) }
 
 // Urgencies lists every urgency, the highest first.
 func Urgencies() []Urgency { return enumerate[Urgency](len(urgencyLabels)) }
-
-// Thresholds of the default alert rules. A horizon is the duration, or the retention over the divisor if that is shorter.
-const (
-	warnHorizon, warnDivisor = model.Millis(24 * 3_600_000), 2
-	pageHorizon, pageDivisor = model.Millis(4 * 3_600_000), 6
-	warnUsedRatio            = 0.5
-	recentLoss               = model.Millis(15 * 60_000)
-)
 
 // Assessment is the verdict on a pair that check, the JSON API and the status page share.
 type Assessment struct {
@@ -75,7 +69,8 @@ func (f *Forecast) Assess(now model.Instant) Assessment {
 
 func (f *Forecast) urgency(a Assessment, now model.Instant) Urgency {
 	deadline, known := a.Deadline.Get()
-	within := func(horizon, divisor model.Millis) bool {
+	within := func(longest time.Duration, divisor model.Millis) bool {
+		horizon := model.MillisOf(longest)
 		if retention, limited := f.Inputs.Lifetime.Get(); limited {
 			horizon = min(horizon, retention/divisor)
 		}
@@ -86,11 +81,11 @@ func (f *Forecast) urgency(a Assessment, now model.Instant) Urgency {
 	oneOffset := f.Lag.Or(0) == 1 // it may be a transaction marker
 	onSchedule := f.State == model.Known(Batch) && deadline == model.Forever
 	switch {
-	case expected && a.Deleted, hasLost && now.Sub(lastLost) < recentLoss && !f.Status.Retired():
+	case expected && a.Deleted, hasLost && now.Sub(lastLost) < model.MillisOf(threshold.RecentLoss) && !f.Status.Retired():
 		return UrgencyLost
-	case expected && !a.IfStopped && !oneOffset && within(pageHorizon, pageDivisor):
+	case expected && !a.IfStopped && !oneOffset && within(threshold.PageHorizon, threshold.PageDivisor):
 		return UrgencyCritical
-	case within(warnHorizon, warnDivisor), expected && !onSchedule && f.Used.Or(0) > warnUsedRatio:
+	case within(threshold.WarnHorizon, threshold.WarnDivisor), expected && !onSchedule && f.Used.Or(0) > threshold.WarnUsed:
 		return UrgencyWarning
 	case !known || a.IfStopped:
 		return UrgencyUnknown

@@ -5,12 +5,10 @@ import (
 
 	"kafka-retention-exporter/exporter/internal/display"
 	"kafka-retention-exporter/exporter/internal/view"
+	"kafka-retention-exporter/internal/threshold"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
-
-// recentLoss is how long after a loss KafkaRetentionRecordsLost can start to fire for a lost pair.
-const recentLoss = model.Millis(24 * 3_600_000)
 
 // summarize merges the pairs of one group and topic, which it modifies. The rules exempt some pairs
 // from some alerts. A plain merge would extend such an exemption to the whole topic, or lose it.
@@ -66,7 +64,7 @@ func lossAhead(f *predictor.Forecast) bool {
 }
 
 func lostLongAgo(f *predictor.Forecast, now model.Instant) bool {
-	return f.State == model.Known(predictor.Lost) && now.Sub(f.LastLost.Or(0)) >= recentLoss
+	return f.State == model.Known(predictor.Lost) && now.Sub(f.LastLost.Or(0)) >= model.MillisOf(threshold.UnresolvedLoss)
 }
 
 func lagIsOne(f *predictor.Forecast) bool { return f.Lag.Or(0) == 1 }
