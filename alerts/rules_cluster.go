@@ -15,7 +15,8 @@ func clusterRules() []rule {
 			},
 			wait: 15 * time.Minute, keepFiring: 15 * time.Minute,
 			summary: "A topic's retention may not work as intended.",
-			description: "Topic {{ $labels.topic }}" + clusterText + " has the finding {{ $labels.finding }}. " +
+			description: "{{ with $labels.topic }}Topic {{ . }}{{ else }}Many topics{{ end }}" + clusterText +
+				" {{ if $labels.topic }}has{{ else }}have{{ end }} the finding {{ $labels.finding }}. " +
 				"See /api/v1/check on the exporter for the evidence, and the runbook for the fix.",
 		},
 	}

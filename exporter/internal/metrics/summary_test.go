@@ -29,10 +29,12 @@ func TestSummarySeriesInAnIncident(t *testing.T) {
 		func(*model.Snapshot, model.Instant) *predictor.Report { return report })
 	series := strings.Count(page, "\nkafka_retention_")
 	t.Logf("%d series", series)
-	if series > 18_000 || strings.Contains(page, "partition=") {
+	const mostFindings = 11*100 + 1000 // see TestSeriesOfTopicsWithEveryFinding
+	if series+mostFindings > 18_000 || strings.Contains(page, "partition=") {
 		t.Error("want at most 18,000 series, and none per partition")
 	}
-	exportertest.Has(t, page, `kafka_retention_group_lost_records_total{consumergroup="group-999",topic="topic-999"} 15`)
+	exportertest.Has(t, page, `kafka_retention_topic_finding{finding="retention_short",topic=""} 1`,
+		`kafka_retention_group_lost_records_total{consumergroup="group-999",topic="topic-999"} 15`)
 }
 
 // kindsOfPair returns forecasts that the rules treat differently, for a retention of one day.

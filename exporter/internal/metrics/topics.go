@@ -52,13 +52,32 @@ func addTopics(out sampleSet, v *view.View) {
 		out.add(topicInfo, 1, newLabels("topic", display.LabelValue(name), "cleanup_policy", a.info.Policy.String(),
 			"timestamp_type", a.info.TimestampType.String(), "tiered", strconv.FormatBool(a.info.Tiered)))
 	}
-	for _, f := range v.Findings {
-		if out.opts.Detail == Summary && (f.Kind == advice.BrokerDefault || f.Kind == advice.BrokerUnverified) {
-			continue // they tend to apply to every topic, and raise no alert
-		}
-		out.add(topicFinding, 1, newLabels("topic", display.LabelValue(f.Topic), "finding", f.Kind.String()))
-	}
+	addFindings(out, v.Findings)
 	addBases(out, v)
+}
+
+// maxFindingTopics is the most topics that the summary names for one finding. Beyond it, the cause is
+// likely cluster-wide, and one series without a topic stands for all.
+const maxFindingTopics = 100
+
+func addFindings(out sampleSet, findings []advice.Finding) {
+	byKind := map[advice.Kind][]string{}
+	for _, f := range findings {
+		byKind[f.Kind] = append(byKind[f.Kind], f.Topic)
+	}
+	for kind, topics := range sortedByKey(byKind) {
+		switch {
+		case out.opts.Detail != Summary:
+		case kind == advice.BrokersDisagree: // keeps a topic's alerts from suggesting a limit that is too low
+		case kind == advice.BrokerDefault, kind == advice.BrokerUnverified: // common, and raise no alert
+			topics = nil
+		case len(topics) > maxFindingTopics:
+			topics = []string{""}
+		}
+		for _, topic := range topics {
+			out.add(topicFinding, 1, newLabels("topic", display.LabelValue(topic), "finding", kind.String()))
+		}
+	}
 }
 
 func topicConfigs(v *view.View) map[string]topicConfig {

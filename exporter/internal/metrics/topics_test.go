@@ -1,0 +1,32 @@
+package metrics
+
+import (
+	"strconv"
+	"testing"
+
+	"kafka-retention-exporter/advice"
+)
+
+func TestSeriesOfTopicsWithEveryFinding(t *testing.T) {
+	for _, c := range []struct {
+		detail       Detail
+		topics, want int
+	}{
+		{Full, 1000, 14 * 1000},
+		{Summary, 100, 12 * 100},
+		{Summary, 101, 11 + 101}, // brokers_disagree stays per topic
+		{Summary, 1000, 11 + 1000},
+	} {
+		var findings []advice.Finding
+		for i := range c.topics {
+			for _, kind := range advice.Kinds() {
+				findings = append(findings, advice.Finding{Topic: strconv.Itoa(i), Kind: kind})
+			}
+		}
+		out := sampleSet{opts: Options{Detail: c.detail}, points: map[*family]*[]point{}}
+		addFindings(out, findings)
+		if got := len(*out.points[topicFinding]); got != c.want {
+			t.Errorf("%+v: %d series", c, got)
+		}
+	}
+}
