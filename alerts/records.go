@@ -1,6 +1,9 @@
 package alerts
 
-import "time"
+import (
+	"strings"
+	"time"
+)
 
 // Recorded series, all merged across exporter replicas. A pair is a group and a partition, or a
 // group and a topic if the exporter's series have no partition label.
@@ -86,8 +89,8 @@ func (o Options) lossRecords() []ruleEntry {
 			merged("max", singleOffsetsMetric)+unless(merged("count", lossMetric+" < Inf")+" > "+merged("count", singleOffsetsMetric)))),
 		record(pairTimeToLoss, "Time to loss: the best estimate.", o.timeToLoss(lossMetric)),
 		record(pairTimeToLatestLoss, "Time to loss: the late end of the prediction interval.", o.timeToLoss("kafka_retention_group_loss_latest_timestamp_seconds")),
-		record(pairStoppedTimeToLoss, "Time to loss of a stopped group with unread records.",
-			o.timeToLoss(stopped)+
+		record(pairStoppedTimeToLoss, "Time to loss of a stopped group with unread records. A whole topic has the state of the partition that loses first, so it takes that partition's time.",
+			o.timeToLoss(lossMetric+`{partition=""}`, stopped)+
 				"\n  and "+inState(`=~"stalled|empty"`)+"\n  and "+merged("max", lagMetric+" > 0")),
 		record(pairTimeLeft, "Time to loss if a lagging group makes no progress, from one second to three years.",
 			"clamp_min(round("+merged("min", stopped)+" - time()), 1) < 1e8\n  and "+merged("max", usedMetric+" > "+number(o.lowestUsed())+usedMargin)),
@@ -137,9 +140,14 @@ func (o Options) lowestUsed() float64 {
 // inState selects pairs by the operator and value of a matcher on their state.
 func inState(matcher string) string { return merged("max", stateMetric+"{state"+matcher+"}", "state") }
 
-// timeToLoss returns the seconds until a pair's timestamp metric. It excludes lost and unused pairs.
-func (o Options) timeToLoss(metric string) string {
-	fresh := "(" + metric + " or " + o.last(metric, scrapeGap) + ") unless ignoring (state) " + stateMetric + `{state="lost"}`
+// timeToLoss returns the seconds until a pair's timestamp, from the first metric that has one. It
+// excludes lost and unused pairs.
+func (o Options) timeToLoss(metrics ...string) string {
+	var choices []string
+	for _, metric := range metrics {
+		choices = append(choices, metric, o.last(metric, scrapeGap))
+	}
+	fresh := "(" + strings.Join(choices, " or ") + ") unless ignoring (state) " + stateMetric + `{state="lost"}`
 	return secondsUntil(fresh) + unless(pairLost) + unlessUnused
 }
 

@@ -133,3 +133,19 @@ tests:
                 Group billing on topic orders (cluster east) has stopped consuming. In 8h 20m 0s, retention.ms (2d 0h 0m 0s) starts to delete its 12 unread records.
                 To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name orders --add-config retention.ms=345600000
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionGroupStopped.md
+
+  - name: a whole topic takes its deadline from the stopped partition, not from one that moves
+    interval: 1m
+    input_series:
+      - {series: 'kafka_retention_group_state{consumergroup="far", topic="t", state="stalled"}', values: 1+0x10}
+      - {series: 'kafka_retention_group_lag_records{consumergroup="far", topic="t"}', values: 50+0x10}
+      - {series: 'kafka_retention_group_loss_timestamp_seconds{consumergroup="far", topic="t"}', values: 200000+0x10}
+      - {series: 'kafka_retention_group_stopped_loss_timestamp_seconds{consumergroup="far", topic="t"}', values: 3600+0x10}
+      - {series: 'kafka_retention_group_state{consumergroup="near", topic="t", state="stalled"}', values: 1+0x10}
+      - {series: 'kafka_retention_group_lag_records{consumergroup="near", topic="t"}', values: 50+0x10}
+      - {series: 'kafka_retention_group_loss_timestamp_seconds{consumergroup="near", topic="t"}', values: 40000+0x10}
+      - {series: 'kafka_retention_group_stopped_loss_timestamp_seconds{consumergroup="near", topic="t"}', values: 3600+0x10}
+    promql_expr_test:
+      - eval_time: 10m
+        expr: pair:kafka_retention_group_stopped_time_to_loss_seconds:min * on (consumergroup) ALERTS{alertname="KafkaRetentionGroupStopped", alertstate="firing"}
+        exp_samples: [{labels: '{consumergroup="near"}', value: 39400}]

@@ -57,6 +57,7 @@ func kindsOfPair(now model.Instant) map[string]predictor.Forecast {
 		"healthy":     pair(predictor.CaughtUp, 5, 0.01, model.Forever),
 		"recovering":  pair(predictor.Progressing, 50, 0.6, model.Forever),
 		"slow":        pair(predictor.Progressing, 50, 0.1, now+100*hour),
+		"paused":      pair(predictor.Stalled, 50, 0.1, now+21*hour),
 		"critical":    pair(predictor.Stalled, 50, 0.95, now+hour),
 		"marker":      pair(predictor.Empty, 1, 0.97, now+hour/2),
 		"batch":       pair(predictor.Batch, 50, 0.8, model.Forever),
@@ -108,6 +109,9 @@ func TestSummaryAlertsTheSameGroups(t *testing.T) {
 			fmt.Fprintf(&file, "  - {eval_time: 20m, expr: %q, exp_samples: []}\n", empty)
 		}
 	}
+	// The summary may leave a stopped partition to another's alert, but must not invent one.
+	const stopped = `ALERTS{alertname="KafkaRetentionGroupStopped", job=`
+	fmt.Fprintf(&file, "  - {eval_time: 20m, expr: %q, exp_samples: []}\n", stopped+`"summary"} unless on (consumergroup) `+stopped+`"full"}`)
 	path := filepath.Join(t.TempDir(), "test.yml")
 	if err := os.WriteFile(path, []byte(file.String()), 0o600); err != nil {
 		t.Fatal(err)
