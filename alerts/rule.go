@@ -78,17 +78,18 @@ func (t exprContext) horizon() (limit, fraction string) {
 	return t.limit(warnThreshold()), " / " + number(threshold.WarnDivisor)
 }
 
-// withinHorizon matches while the input, in seconds, is below both the horizon and its fraction of
-// the retention by time or size. If the retention is unknown or infinite, only the horizon applies.
-// A firing alert gets horizonMargin.
-func (t exprContext) withinHorizon() string {
+// near matches while the input, in seconds, is below both the horizon and its fraction of the
+// retention by time or size. If the retention is unknown or infinite, only the horizon applies.
+func (t exprContext) near(margin string) string {
 	limit, fraction := t.horizon()
-	inside := func(margin string) string {
-		return t.input + " < " + limit + margin + unless(
-			t.input+" >= ignoring (consumergroup, partition, status) group_left () "+topicRetention+margin+fraction,
-			t.input+" >= ignoring (consumergroup, status) group_left () "+partitionRetention+margin+fraction)
-	}
-	return anyOf(inside(""), inside(horizonMargin)+t.andActive(firing))
+	return t.input + " < " + limit + margin + unless(
+		t.input+" >= ignoring (consumergroup, partition, status, reason) group_left () "+topicRetention+margin+fraction,
+		t.input+" >= ignoring (consumergroup, status, reason) group_left () "+partitionRetention+margin+fraction)
+}
+
+// withinHorizon is like near, and gives a firing alert horizonMargin.
+func (t exprContext) withinHorizon() string {
+	return anyOf(t.near(""), t.near(horizonMargin)+t.andActive(firing))
 }
 
 // below is like withinHorizon, for series without a topic.

@@ -11,3 +11,4 @@ overrides:
   - {group: quiet, severity: info, owner: 'a "$1" team'}
   - {group: 'billing-.*', topic: '.*', page: 8h}
   - {group: 'billing-.*', warn: 4d, owner: billing}
+  - {group: early, warn: 4d}
