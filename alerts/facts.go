@@ -62,12 +62,16 @@ const (
 	ofPair      = "{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}"
 )
 
+// queryPair completes "{{ range printf QUERY". It sets $ours unless the sample is of another cluster,
+// and so contradicts a label of the alert. Labels on one side only do not matter, so a ruler may add any.
+// In vmalert a missing label is nil, not "", and a template error keeps the alert from firing.
+const queryPair = ` $labels.topic $labels.consumergroup (or $labels.partition "") | query }}
+  {{- $ours := true }}
+  {{- range $k, $v := .Labels }}{{ if eq (index $labels $k) $v "" }}{{ else if not (eq $k "__name__" "owner" "severity") }}{{ $ours = false }}{{ end }}{{ end }}`
+
 // fetchFacts returns a template that prints nothing and defines a variable for each name: the
 // sample of exprs with that fact label, or false. A sample without the label goes to the first name.
-//
-// It skips samples of other clusters, which contradict a label of the alert. Labels on one side only
-// do not matter, so a ruler may add any. Of several replicas' samples, the largest wins.
-// In vmalert a missing label is nil, not "", and a template error keeps the alert from firing.
+// Of several replicas' samples, the largest wins.
 func fetchFacts(names []string, exprs ...string) string {
 	var declare, assign []string
 	for i, name := range names {
@@ -75,12 +79,10 @@ func fetchFacts(names []string, exprs ...string) string {
 		if i == 0 {
 			label = ""
 		}
-		declare = append(declare, "{{ $"+name+" := false -}}")
+		declare = append(declare, "{{ $"+name+" := false }}")
 		assign = append(assign, `if eq $fact "`+label+`" }}{{ $`+name+" = . }}")
 	}
 	return strings.Join(declare, "") + "\n" +
-		"{{ range printf `sort(" + strings.Join(exprs, "\n    or ") + ")` $labels.topic $labels.consumergroup (or $labels.partition \"\") | query }}\n" +
-		"  {{- $fact := or .Labels.fact \"\" }}\n" +
-		`  {{- range $k, $v := .Labels }}{{ if eq (index $labels $k) $v "" }}{{ else if eq $k "__name__" "owner" "severity" }}{{ else }}{{ $fact = "of another cluster" }}{{ end }}{{ end }}` + "\n" +
-		"  {{- " + strings.Join(assign, "\n  {{- else ") + "{{ end }}\n{{- end -}}\n"
+		"{{- range printf `sort(" + strings.Join(exprs, "\n    or ") + ")`" + queryPair +
+		"\n  {{- $fact := or .Labels.fact \"\" }}\n  {{- if not $ours }}\n  {{- else " + strings.Join(assign, "\n  {{- else ") + "{{ end }}\n{{- end -}}\n"
 }

@@ -72,7 +72,7 @@ func (o Options) lossRecords() []ruleEntry {
 		stopped = "kafka_retention_group_stopped_loss_timestamp_seconds"
 		retired = `kafka_retention_group_status{status=~"abandoned|left"}`
 	)
-	return []ruleEntry{
+	records := []ruleEntry{
 		record(topicRetention, "retention.ms, in seconds.", o.withLookback("min", ageLimitMetric)),
 		record(partitionRetention, "How long a size-limited partition keeps records.",
 			o.withLookback("max", "kafka_retention_partition_effective_retention_seconds")),
@@ -93,14 +93,17 @@ func (o Options) lossRecords() []ruleEntry {
 		record(pairStoppedTimeToLoss, "Time to loss of a stopped group with unread records. A whole topic has the state of the partition that loses first, so it takes that partition's time.",
 			o.timeToLoss(lossMetric+`{partition=""}`, stopped)+
 				"\n  and "+inState(`=~"stalled|empty"`)+"\n  and "+merged("max", lagMetric+" > 0")),
-		record(pairTimeLeft, "Time to loss if a lagging group makes no progress, from one second to three years.",
-			"clamp_min(round("+merged("min", stopped)+" - time()), 1) < 1e8\n  and "+merged("max", usedMetric+" > "+number(o.lowestUsed())+usedMargin)),
 		record(pairBatch, "A batch group that is on schedule and has no predicted loss.", anyOf(
 			merged("max", batch, "state")+unless(merged("min", lossMetric+" < Inf")),
 			merged("max", o.last(batch, lookback), "state")+unless(merged("max", stateMetric, "state")))),
 		record(pairUsed, "Lag as a share of the retention. A lost pair reports 1 even without lag, so that case is excluded.",
 			block(o.withLookback("max", usedMetric))+unlessUnused+unless(merged("max", o.last(lagMetric, lookback))+" == 0")),
 	}
+	if o.Portable {
+		return records
+	}
+	return append(records, record(pairTimeLeft, "For the description of KafkaRetentionHalfUsed: time to loss without progress, up to three years.",
+		"round("+secondsUntil(stopped)+") < 1e8\n  and "+merged("max", usedMetric+" > "+number(o.lowestUsed())+usedMargin)))
 }
 
 func (o Options) statusRecords() []ruleEntry {

@@ -108,7 +108,7 @@ func (o Options) entry(r rule) ruleEntry {
 		expr = anyOf(expr, t.whileInputIsAbsent())
 	}
 	e := ruleEntry{
-		Alert: r.alert, Labels: t.labels(), Expr: t.withOverriddenLabels(expr), comment: r.comment,
+		Alert: r.alert, Labels: t.labels(), Expr: t.withOverriddenLabels(expr),
 		Annotations: map[string]string{
 			"summary": r.summary, "description": description,
 			"runbook_url": strings.TrimSuffix(o.Runbooks, "/") + "/" + r.alert + ".md",

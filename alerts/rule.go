@@ -24,7 +24,6 @@ type rule struct {
 	keepFiring       time.Duration // keep_firing_for
 	waitSpansScrapes bool          // keep wait at minWindow or more at any scale
 
-	comment     string // optional; precedes the rule in the file
 	summary     string
 	description string // runs no template query
 	detailed    string // optional; runs one query, and replaces description unless Options.Portable is set

@@ -1,7 +1,9 @@
 package alerts_test
 
 import (
+	"fmt"
 	"regexp"
+	"slices"
 	"testing"
 
 	"gopkg.in/yaml.v3"
@@ -38,7 +40,7 @@ func TestTemplateQueriesAreLimited(t *testing.T) {
 	for _, o := range []alerts.Options{alerts.Default(), portable(alerts.Default())} {
 		for _, r := range rendered(t, o) {
 			left := 1
-			if o.Portable || r.Alert == "KafkaRetentionHalfUsed" {
+			if o.Portable {
 				left = 0
 			}
 			for _, text := range r.Annotations {
@@ -95,4 +97,21 @@ func TestRulerMayAddLabels(t *testing.T) {
 			run(t, promtool, "test", "rules", write(t, dir, c.test, read(t, "rules_test/rulers/"+c.test)))
 		})
 	}
+}
+
+// promtool shows an alert's value only in annotations, so this runs the expression as a query.
+func TestValueOfHalfUsedIsTheRatio(t *testing.T) {
+	promtool, dir, rules := requireTool(t, "promtool", "prometheus"), t.TempDir(), rendered(t, alerts.Default())
+	halfUsed := rules[slices.IndexFunc(rules, func(r rule) bool { return r.Alert == "KafkaRetentionHalfUsed" })]
+	write(t, dir, "rules.yml", read(t, "rules.yml"))
+	run(t, promtool, "test", "rules", write(t, dir, "test.yml", fmt.Appendf(nil, `
+rule_files: [rules.yml]
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'kafka_retention_group_retention_used_ratio{consumergroup="g"}', values: "0.6123456789"}
+      - {series: 'kafka_retention_group_stopped_loss_timestamp_seconds{consumergroup="g"}', values: "35160"}
+    promql_expr_test:
+      - {eval_time: 1m, expr: %q, exp_samples: [{labels: '{}', value: 0.6123456789}]}
+`, "sum("+halfUsed.Expr+")")))
 }

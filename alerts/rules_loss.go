@@ -52,21 +52,20 @@ func lossPredicted(s Severity, wait time.Duration) rule {
 	}
 }
 
-// halfUsed runs no template query, because a cluster-wide incident raises it for every pair at once.
+// halfUsed has a short description, because a cluster-wide incident raises it for every pair at once.
 func halfUsed() rule {
 	return rule{
 		alert: "KafkaRetentionHalfUsed", severity: Warning, input: pairUsed, inputLooksBack: true,
-		comment: "The value is the used ratio to three decimals. The next nine hold the seconds left, or 0 if unknown, which saves a query per alert.",
 		// The margin also applies while pending, or a ratio that oscillates around the threshold
 		// would never fire. Batch groups on schedule are expected to lag.
 		expr: func(t exprContext) string {
 			over := t.input + " > " + t.limit(usedThreshold())
-			ratio := block(anyOf(over, over+usedMargin+t.andActive(""))) + unless(pairBatch) + unlessUnused
-			return "round(" + ratio + ", 0.001)\n+ (" + pairTimeLeft + " / 1e12 or 0 * " + t.input + ")"
+			return block(anyOf(over, over+usedMargin+t.andActive(""))) + unless(pairBatch) + unlessUnused
 		},
 		wait: 5 * time.Minute, keepFiring: 5 * time.Minute,
 		summary:     "Consumer group lag has used much of the topic's retention.",
-		description: pairText + usedText + " Restart or speed up its consumers." + plainBuyTime,
+		description: usedText + " The exporter's status page shows the time left." + speedUpText,
+		detailed:    usedTimeLeftText + speedUpText,
 	}
 }
 

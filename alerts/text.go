@@ -52,12 +52,19 @@ const (
 	plainDeletionText = "retention starts to delete its unread records." + plainBuyTime
 )
 
-// usedText decodes the value of halfUsed. From a ratio of 1,000, a float64 cannot hold the seconds.
-const usedText = ` has used {{ printf "%.3f" $value | humanizePercentage }} of the retention.
-{{- $left := printf "%.12f" $value | reReplaceAll "^.*[.]...0*" "" }}
-{{- if or (eq $left "1") (ge $value 1000.0) }} The next retention check may delete unread records.
-{{- else if $left }} Without progress, it loses records in {{ humanizeDuration $left }}.
-{{- else }} There is no estimate of the time left.{{ end }}`
+// Sentences of halfUsed.
+const (
+	usedText    = pairText + ` has used {{ printf "%.3f" $value | humanizePercentage }} of the retention.`
+	speedUpText = " Restart or speed up its consumers." + plainBuyTime
+
+	usedTimeLeftText = "{{ $left := false -}}\n{{ range printf `" + pairTimeLeft + ofPair + "`" + queryPair + `
+  {{- if $ours }}{{ $left = . }}{{ end }}
+{{- end -}}
+` + usedText + `
+{{- if not $left }} There is no estimate of the time left.
+{{- else if lt $left.Value 1.0 }} The next retention check may delete unread records.
+{{- else }} Without progress, it loses records in {{ humanizeDuration $left.Value }}.{{ end }}`
+)
 
 // loweredText reports limits that were lowered in the last day, which explains a sudden alert.
 const loweredText = `

@@ -144,13 +144,15 @@ func findings() expected {
 func incident(portable bool) expected {
 	const twoHours = `(1h 5\d|2h \d)m \d+s`
 	limit, unread, fix := `retention.ms \(1d 0h 0m 0s\)`, "(44|88) unread", `\nTo buy time: kafka-configs.sh .* orders --add-config retention.ms=172800000\b`
+	left := "in " + twoHours
 	if portable {
+		left = "shows the time left"
 		limit, unread, fix = "retention", "unread", `\nTo buy time, raise `
 	}
 	deletion := twoHours + ", " + limit + " starts to delete its " + unread + " records." + fix
 	e := findings()
 	for _, g := range []struct{ name, owner, highest string }{{"stopped", "", "critical"}, {"muted", "team-orders", "warning"}} {
-		e.add(g.name, g.owner, "HalfUsed", "warning", `has used 9[12][.\d]*% of the retention.* in `+twoHours)
+		e.add(g.name, g.owner, "HalfUsed", "warning", `has used 9[12][.\d]*% of the retention.* `+left)
 		e.add(g.name, g.owner, "GroupStopped", "warning", "has stopped consuming. In "+deletion)
 		e.add(g.name, g.owner, "LossPredicted", "warning", "is predicted to lose records. In "+deletion)
 		e.add(g.name, g.owner, "LossPredicted", g.highest, "is predicted to lose records. In "+deletion)
