@@ -61,22 +61,23 @@ func addTopics(out sampleSet, v *view.View) {
 const maxFindingTopics = 100
 
 func addFindings(out sampleSet, findings []advice.Finding) {
-	byKind := map[advice.Kind][]string{}
+	total, seen := map[advice.Kind]int{}, map[advice.Kind]bool{}
 	for _, f := range findings {
-		byKind[f.Kind] = append(byKind[f.Kind], f.Topic)
+		total[f.Kind]++
 	}
-	for kind, topics := range sortedByKey(byKind) {
+	for _, f := range findings {
 		switch {
 		case out.opts.Detail != Summary:
-		case kind == advice.BrokersDisagree: // keeps a topic's alerts from suggesting a limit that is too low
-		case kind == advice.BrokerDefault, kind == advice.BrokerUnverified: // common, and raise no alert
-			topics = nil
-		case len(topics) > maxFindingTopics:
-			topics = []string{""}
+		case f.Kind == advice.BrokersDisagree: // keeps a topic's alerts from suggesting a limit that is too low
+		case f.Kind == advice.BrokerDefault, f.Kind == advice.BrokerUnverified: // common, and raise no alert
+			continue
+		case total[f.Kind] > maxFindingTopics:
+			if seen[f.Kind] {
+				continue
+			}
+			f.Topic, seen[f.Kind] = "", true
 		}
-		for _, topic := range topics {
-			out.add(topicFinding, 1, newLabels("topic", display.LabelValue(topic), "finding", kind.String()))
-		}
+		out.add(topicFinding, 1, newLabels("topic", display.LabelValue(f.Topic), "finding", f.Kind.String()))
 	}
 }
 
