@@ -19,7 +19,7 @@ const (
 	pairTimeToLoss        = "pair:kafka_retention_group_time_to_loss_seconds:min"
 	pairTimeToLatestLoss  = "pair:kafka_retention_group_time_to_latest_loss_seconds:min"
 	pairStoppedTimeToLoss = "pair:kafka_retention_group_stopped_time_to_loss_seconds:min"
-	pairTimeLeft          = "pair:kafka_retention_group_time_left_seconds:min"
+	pairNearLoss          = "pair:kafka_retention_group_near_loss_seconds:min"
 	pairBatch             = "pair:kafka_retention_group_batch:max"
 	pairUsed              = "pair:kafka_retention_group_retention_used_ratio:max"
 
@@ -40,6 +40,7 @@ const (
 	lagMetric           = "kafka_retention_group_lag_records"
 	singleOffsetsMetric = "kafka_retention_group_single_offsets_at_risk"
 	lossMetric          = "kafka_retention_group_loss_timestamp_seconds"
+	stoppedMetric       = "kafka_retention_group_stopped_loss_timestamp_seconds"
 	lostMetric          = "kafka_retention_group_lost_records_total"
 	stateMetric         = "kafka_retention_group_state"
 	usedMetric          = "kafka_retention_group_retention_used_ratio"
@@ -67,12 +68,9 @@ func record(name, comment, expr string) ruleEntry {
 const unlessUnused = "\n  unless " + pairRetired + "\n  unless " + pairUnsubscribed
 
 func (o Options) lossRecords() []ruleEntry {
-	const (
-		batch   = stateMetric + `{state="batch"}`
-		stopped = "kafka_retention_group_stopped_loss_timestamp_seconds"
-		retired = `kafka_retention_group_status{status=~"abandoned|left"}`
-	)
-	records := []ruleEntry{
+	const retired = `kafka_retention_group_status{status=~"abandoned|left"}`
+	const batch = stateMetric + `{state="batch"}`
+	return []ruleEntry{
 		record(topicRetention, "retention.ms, in seconds.", o.withLookback("min", ageLimitMetric)),
 		record(partitionRetention, "How long a size-limited partition keeps records.",
 			o.withLookback("max", "kafka_retention_partition_effective_retention_seconds")),
@@ -87,23 +85,19 @@ func (o Options) lossRecords() []ruleEntry {
 		record(pairLagIsOne, "The only unread offset may be a transaction marker, which many clients never commit past.", anyOf(
 			merged("max", lagMetric)+" == 1",
 			// The summary adds up the lag. Another sidecar may see a real loss on the same topic.
-			merged("max", singleOffsetsMetric)+unless(merged("count", lossMetric+" < Inf")+" > "+merged("count", singleOffsetsMetric)))),
+			merged("max", singleOffsetsMetric)+unless(merged("count", lossMetric+`{partition=""} < Inf`)+" > "+merged("count", singleOffsetsMetric)))),
 		record(pairTimeToLoss, "Time to loss: the best estimate.", o.timeToLoss(lossMetric)),
 		record(pairTimeToLatestLoss, "Time to loss: the late end of the prediction interval.", o.timeToLoss("kafka_retention_group_loss_latest_timestamp_seconds")),
 		record(pairStoppedTimeToLoss, "Time to loss of a stopped group with unread records. A whole topic has the state of the partition that loses first, so it takes that partition's time.",
-			o.timeToLoss(lossMetric+`{partition=""}`, stopped)+
+			o.timeToLoss(lossMetric+`{partition=""}`, stoppedMetric)+
 				"\n  and "+inState(`=~"stalled|empty"`)+"\n  and "+merged("max", lagMetric+" > 0")),
+		record(pairNearLoss, "The estimates that are near enough to alert. Spares the alerts many scans of all pairs.", pairTimeToLoss+" < "+o.longestHorizon()+horizonMargin),
 		record(pairBatch, "A batch group that is on schedule and has no predicted loss.", anyOf(
 			merged("max", batch, "state")+unless(merged("min", lossMetric+" < Inf")),
 			merged("max", o.last(batch, lookback), "state")+unless(merged("max", stateMetric, "state")))),
 		record(pairUsed, "Lag as a share of the retention. A lost pair reports 1 even without lag, so that case is excluded.",
 			block(o.withLookback("max", usedMetric))+unlessUnused+unless(merged("max", o.last(lagMetric, lookback))+" == 0")),
 	}
-	if o.Portable {
-		return records
-	}
-	return append(records, record(pairTimeLeft, "For the description of KafkaRetentionHalfUsed: time to loss without progress, up to three years.",
-		"round("+secondsUntil(stopped)+") < 1e8\n  and "+merged("max", usedMetric+" > "+number(o.lowestUsed())+usedMargin)))
 }
 
 func (o Options) statusRecords() []ruleEntry {
@@ -133,13 +127,13 @@ func (o Options) volumeRecords() []ruleEntry {
 	}
 }
 
-// lowestUsed returns the lowest threshold on the used ratio, including overrides.
-func (o Options) lowestUsed() float64 {
-	lowest := o.Used
+// longestHorizon returns the largest Warn in seconds, including overrides. No Page exceeds it.
+func (o Options) longestHorizon() string {
+	longest := o.Warn
 	for _, v := range o.Overrides {
-		lowest = min(lowest, o.with(v).Used)
+		longest = max(longest, o.with(v).Warn)
 	}
-	return lowest
+	return seconds(o.scaled(longest))
 }
 
 // inState selects pairs by the operator and value of a matcher on their state.

@@ -1,6 +1,7 @@
 package alerts
 
 import (
+	"cmp"
 	"time"
 
 	"kafka-retention-exporter/internal/threshold"
@@ -15,6 +16,8 @@ type rule struct {
 
 	input string                   // the recorded series that gives the alert its labels and value, if any
 	expr  func(exprContext) string // the alert condition
+	// nearInput, if set, records the part of input that is within any horizon.
+	nearInput string
 	// countsPartitions marks an alert that drops the partition label of its input.
 	countsPartitions bool
 	// inputLooksBack marks an input that outlasts failed scrapes by itself.
@@ -81,9 +84,10 @@ func (t exprContext) horizon() (limit, fraction string) {
 // retention by time or size. If the retention is unknown or infinite, only the horizon applies.
 func (t exprContext) near(margin string) string {
 	limit, fraction := t.horizon()
-	return t.input + " < " + limit + margin + unless(
-		t.input+" >= ignoring (consumergroup, partition, status, reason) group_left () "+topicRetention+margin+fraction,
-		t.input+" >= ignoring (consumergroup, status, reason) group_left () "+partitionRetention+margin+fraction)
+	input := cmp.Or(t.nearInput, t.input)
+	return input + " < " + limit + margin + unless(
+		input+" >= ignoring (consumergroup, partition, status, reason) group_left () "+topicRetention+margin+fraction,
+		input+" >= ignoring (consumergroup, status, reason) group_left () "+partitionRetention+margin+fraction)
 }
 
 // withinHorizon is like near, and gives a firing alert horizonMargin.

@@ -44,7 +44,7 @@ func lossIsNear(t exprContext) string {
 // alert inhibits the warning.
 func lossPredicted(s Severity, wait time.Duration) rule {
 	return rule{
-		alert: "KafkaRetentionLossPredicted", severity: s, escalates: s == Critical, input: pairTimeToLoss, expr: lossIsNear,
+		alert: "KafkaRetentionLossPredicted", severity: s, escalates: s == Critical, input: pairTimeToLoss, nearInput: pairNearLoss, expr: lossIsNear,
 		wait: wait, keepFiring: 15 * time.Minute,
 		summary:     "Consumer group is predicted to lose records to retention.",
 		description: predictedText + lossInText + plainDeletionText,

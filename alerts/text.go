@@ -57,13 +57,14 @@ const (
 	usedText    = pairText + ` has used {{ printf "%.3f" $value | humanizePercentage }} of the retention.`
 	speedUpText = " Restart or speed up its consumers." + plainBuyTime
 
-	usedTimeLeftText = "{{ $left := false -}}\n{{ range printf `" + pairTimeLeft + ofPair + "`" + queryPair + `
-  {{- if $ours }}{{ $left = . }}{{ end }}
+	// The earliest time of any replica wins. More than three years counts as no estimate.
+	usedTimeLeftText = "{{ $left := false -}}\n{{ range printf `sort_desc(" + stoppedMetric + ofPair + " - time())`" + queryPair + `
+  {{- if and $ours (lt .Value 1e8) }}{{ $left = . }}{{ end }}
 {{- end -}}
 ` + usedText + `
 {{- if not $left }} There is no estimate of the time left.
 {{- else if lt $left.Value 1.0 }} The next retention check may delete unread records.
-{{- else }} Without progress, it loses records in {{ humanizeDuration $left.Value }}.{{ end }}`
+{{- else }} Without progress, it loses records in {{ printf "%.0f" $left.Value | humanizeDuration }}.{{ end }}`
 )
 
 // loweredText reports limits that were lowered in the last day, which explains a sudden alert.

@@ -115,3 +115,13 @@ tests:
           - {labels: '{consumergroup="near", topic="orders"}', value: 1}
           - {labels: '{consumergroup="early", topic="orders"}', value: 1}
           - {labels: '{consumergroup="lagging", topic="orders"}', value: 1}
+
+  - name: a horizon beyond the default warns
+    interval: 1m
+    input_series:
+      - {series: 'kafka_retention_group_loss_timestamp_seconds{consumergroup="early", topic="t"}', values: 300000+0x12}
+      - {series: 'kafka_retention_group_loss_timestamp_seconds{consumergroup="other", topic="t"}', values: 300000+0x12}
+    promql_expr_test:
+      - eval_time: 12m
+        expr: count by (consumergroup) (ALERTS{alertname="KafkaRetentionLossPredicted", alertstate="firing"})
+        exp_samples: [{labels: '{consumergroup="early"}', value: 1}]

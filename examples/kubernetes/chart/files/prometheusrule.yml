@@ -26,7 +26,7 @@ spec:
           labels:
             severity: critical
           annotations:
-            description: '{{ with $labels.job }}Job {{ . }}{{ else }}Prometheus{{ end }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }} cannot scrape any kafka-retention-exporter{{ with $labels.broker }} on broker {{ . }}{{ end }}. Restart it or fix the scrape. Until then, new losses go unreported{{ with $labels.broker }} on partitions that this broker leads{{ end }}, and firing alerts use the last known values.'
+            description: '{{with $labels.job}}Job {{.}}{{else}}Prometheus{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} cannot scrape any kafka-retention-exporter{{with $labels.broker}} on broker {{.}}{{end}}. Restart it or fix the scrape. Until then, new losses go unreported{{with $labels.broker}} on partitions that this broker leads{{end}}, and firing alerts use the last known values.'
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionExporterDown.md
             summary: The Kafka retention exporter is down.
         - alert: KafkaRetentionPollStale
@@ -45,7 +45,7 @@ spec:
           labels:
             severity: critical
           annotations:
-            description: The exporter{{ with $labels.broker }} on broker {{ . }}{{ end }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }} {{ if $labels.broker }}cannot reach the cluster, and no other exporter covers the partitions that this broker leads{{ else if gt $value 0.0 }}last polled the cluster {{ $value | printf "%.0f" | humanizeDuration }} ago{{ else }}has not reached the cluster since it started{{ end }}. Stale forecasts are withdrawn and new losses go unreported. Check its log for the cause.
+            description: The exporter{{with $labels.broker}} on broker {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} {{if $labels.broker}}cannot reach the cluster, and no other exporter covers the partitions that this broker leads{{else if gt $value 0.0}}last polled the cluster {{$value | printf "%.0f" | humanizeDuration}} ago{{else}}has not reached the cluster since it started{{end}}. Stale forecasts are withdrawn and new losses go unreported. Check its log for the cause.
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionPollStale.md
             summary: The exporter is running but cannot reach the Kafka cluster.
         - alert: KafkaRetentionNothingWatched
@@ -57,7 +57,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            description: The exporter{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }} monitors no consumer groups, so no loss alert can fire. If the cluster has groups, check the exporter's Describe ACLs and group filters.
+            description: The exporter{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} monitors no consumer groups, so no loss alert can fire. If the cluster has groups, check the exporter's Describe ACLs and group filters.
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionNothingWatched.md
             summary: The exporter reaches the Kafka cluster but monitors no consumer groups.
         - alert: KafkaRetentionStateFileNotWritten
@@ -67,7 +67,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            description: An exporter{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }} cannot write its state file; its log names the cause. Fix that before a restart, which would lose the loss counts and history collected since the last write.
+            description: An exporter{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} cannot write its state file; its log names the cause. Fix that before a restart, which would lose the loss counts and history collected since the last write.
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionStateFileNotWritten.md
             summary: The exporter cannot write its state file.
         - alert: KafkaRetentionClustersMixed
@@ -77,7 +77,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            description: Job {{ $labels.job }} shows {{ $value }} Kafka clusters {{ with $labels.kafka_cluster }}with kafka_cluster={{ . }}{{ else }}without the label kafka_cluster{{ end }}. Alerts do not identify their cluster, may inhibit each other across clusters, and merge groups of the same name if no label differs. Set a distinct kafka_cluster for each cluster in the scrape configuration.
+            description: Job {{$labels.job}} shows {{$value}} Kafka clusters {{with $labels.kafka_cluster}}with kafka_cluster={{.}}{{else}}without the label kafka_cluster{{end}}. Alerts do not identify their cluster, may inhibit each other across clusters, and merge groups of the same name if no label differs. Set a distinct kafka_cluster for each cluster in the scrape configuration.
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionClustersMixed.md
             summary: Several Kafka clusters are scraped without distinct kafka_cluster labels.
         - alert: KafkaRetentionAuditViolated
@@ -86,7 +86,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            description: The exporter{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }} saw records deleted before their floor, the lower bound on the loss time, and found no known cause. Do not rely on floors until this is understood; the runbook says what to collect.
+            description: The exporter{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} saw records deleted before their floor, the lower bound on the loss time, and found no known cause. Do not rely on floors until this is understood; the runbook says what to collect.
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionAuditViolated.md
             summary: Records were deleted earlier than the forecast's lower bound, for no known cause.
     - name: kafka-retention-loss
@@ -136,7 +136,7 @@ spec:
             max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_lag_records) == 1
             or
             max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_single_offsets_at_risk)
-              unless count without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_loss_timestamp_seconds < Inf) > count without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_single_offsets_at_risk)
+              unless count without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_loss_timestamp_seconds{partition=""} < Inf) > count without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_single_offsets_at_risk)
         # Time to loss: the best estimate.
         - record: pair:kafka_retention_group_time_to_loss_seconds:min
           expr: |-
@@ -151,39 +151,21 @@ spec:
               unless pair:kafka_retention_group_lost:max
               unless pair:kafka_retention_group_retired:max
               unless pair:kafka_retention_group_unsubscribed:max
-        # Time to loss of a stopped group with unread records.
+        # Time to loss of a stopped group with unread records. A whole topic has the state of the partition that loses first, so it takes that partition's time.
         - record: pair:kafka_retention_group_stopped_time_to_loss_seconds:min
           expr: |-
-            clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) ((kafka_retention_group_stopped_loss_timestamp_seconds or last_over_time(kafka_retention_group_stopped_loss_timestamp_seconds[2m])) unless ignoring (state) kafka_retention_group_state{state="lost"}) - time(), 0)
+            clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) ((kafka_retention_group_loss_timestamp_seconds{partition=""} or last_over_time(kafka_retention_group_loss_timestamp_seconds{partition=""}[2m]) or kafka_retention_group_stopped_loss_timestamp_seconds or last_over_time(kafka_retention_group_stopped_loss_timestamp_seconds[2m])) unless ignoring (state) kafka_retention_group_state{state="lost"}) - time(), 0)
               unless pair:kafka_retention_group_lost:max
               unless pair:kafka_retention_group_retired:max
               unless pair:kafka_retention_group_unsubscribed:max
               and max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state) (kafka_retention_group_state{state=~"stalled|empty"})
               and max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_lag_records > 0)
-        # Time to loss if a lagging group makes no progress, from one second to three years.
-        - record: pair:kafka_retention_group_time_left_seconds:min
-          expr: |-
-            clamp_min(round(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_stopped_loss_timestamp_seconds) - time()), 1) < 1e8
-              and max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_retention_used_ratio > 0.5 * 0.9)
-        # A batch group that is on schedule and has no predicted loss.
-        - record: pair:kafka_retention_group_batch:max
-          expr: |-
-            max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state) (kafka_retention_group_state{state="batch"})
-              unless min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_loss_timestamp_seconds < Inf)
-            or
-            max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state) (last_over_time(kafka_retention_group_state{state="batch"}[15m]))
-              unless max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state) (kafka_retention_group_state)
-        # Lag as a share of the retention. A lost pair reports 1 even without lag, so that case is excluded.
-        - record: pair:kafka_retention_group_retention_used_ratio:max
-          expr: |-
-            (
-              max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_retention_used_ratio)
-              or
-              max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_group_retention_used_ratio[15m]))
-            )
-              unless pair:kafka_retention_group_retired:max
-              unless pair:kafka_retention_group_unsubscribed:max
-              unless max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_group_lag_records[15m])) == 0
+        # The estimates that are near enough to alert. Spares the alerts many scans of all pairs.
+        - record: pair:kafka_retention_group_near_loss_seconds:min
+          expr: pair:kafka_retention_group_time_to_loss_seconds:min < 86400 * 1.3
+        # The same for the late end.
+        - record: pair:kafka_retention_group_near_latest_loss_seconds:min
+          expr: pair:kafka_retention_group_time_to_latest_loss_seconds:min < 14400 * 1.3
         - alert: KafkaRetentionRecordsLost
           expr: |-
             pair:kafka_retention_group_lost_records:max
@@ -204,64 +186,66 @@ spec:
             severity: critical
           annotations:
             description: |-
-              {{ $unread := false -}}{{ $age := false -}}{{ $ageNew := false -}}{{ $size := false -}}{{ $sizeNew := false -}}{{ $sizeLead := false -}}{{ $ageWas := false -}}{{ $sizeWas := false -}}{{ $differ := false -}}{{ $epoch := false -}}{{ $start := false -}}{{ $committed := false -}}{{ $recent := false -}}{{ $lost := false -}}
-              {{ range printf `sort(topic:kafka_retention_description:fact{topic=%[1]q}
+              {{$unread := false}}{{$age := false}}{{$ageNew := false}}{{$size := false}}{{$sizeNew := false}}{{$sizeLead := false}}{{$ageWas := false}}{{$sizeWas := false}}{{$differ := false}}{{$epoch := false}}{{$start := false}}{{$committed := false}}{{$recent := false}}{{$lost := false}}
+              {{- range printf `sort(topic:kafka_retention_description:fact{topic=%[1]q}
                   or pair:kafka_retention_description:fact{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}
                   or kafka_retention_group_lag_records{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}
                   or label_replace(kafka_retention_partition_log_start_offset{topic=%[1]q,partition=%[3]q}, "fact", "start", "", "")
                   or label_replace(kafka_retention_group_committed_offset{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}, "fact", "committed", "", "")
                   or label_replace(kafka_retention_group_lost_records_total{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q} - min_over_time(kafka_retention_group_lost_records_total{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}[1d]) > 0, "fact", "recent", "", "")
-                  or label_replace(pair:kafka_retention_group_lost:max{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}, "fact", "lost", "", ""))` $labels.topic $labels.consumergroup (or $labels.partition "") | query }}
-                {{- $fact := or .Labels.fact "" }}
-                {{- range $k, $v := .Labels }}{{ if eq (index $labels $k) $v "" }}{{ else if eq $k "__name__" "owner" "severity" }}{{ else }}{{ $fact = "of another cluster" }}{{ end }}{{ end }}
-                {{- if eq $fact "" }}{{ $unread = . }}
-                {{- else if eq $fact "age" }}{{ $age = . }}
-                {{- else if eq $fact "ageNew" }}{{ $ageNew = . }}
-                {{- else if eq $fact "size" }}{{ $size = . }}
-                {{- else if eq $fact "sizeNew" }}{{ $sizeNew = . }}
-                {{- else if eq $fact "sizeLead" }}{{ $sizeLead = . }}
-                {{- else if eq $fact "ageWas" }}{{ $ageWas = . }}
-                {{- else if eq $fact "sizeWas" }}{{ $sizeWas = . }}
-                {{- else if eq $fact "differ" }}{{ $differ = . }}
-                {{- else if eq $fact "epoch" }}{{ $epoch = . }}
-                {{- else if eq $fact "start" }}{{ $start = . }}
-                {{- else if eq $fact "committed" }}{{ $committed = . }}
-                {{- else if eq $fact "recent" }}{{ $recent = . }}
-                {{- else if eq $fact "lost" }}{{ $lost = . }}{{ end }}
+                  or label_replace(pair:kafka_retention_group_lost:max{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}, "fact", "lost", "", ""))` $labels.topic $labels.consumergroup (or $labels.partition "") | query}}
+                {{- $ours := true}}
+                {{- range $k, $v := .Labels}}{{if eq (index $labels $k) $v ""}}{{else if not (eq $k "__name__" "owner" "severity")}}{{$ours = false}}{{end}}{{end}}
+                {{- $fact := or .Labels.fact ""}}
+                {{- if not $ours}}
+                {{- else if eq $fact ""}}{{$unread = .}}
+                {{- else if eq $fact "age"}}{{$age = .}}
+                {{- else if eq $fact "ageNew"}}{{$ageNew = .}}
+                {{- else if eq $fact "size"}}{{$size = .}}
+                {{- else if eq $fact "sizeNew"}}{{$sizeNew = .}}
+                {{- else if eq $fact "sizeLead"}}{{$sizeLead = .}}
+                {{- else if eq $fact "ageWas"}}{{$ageWas = .}}
+                {{- else if eq $fact "sizeWas"}}{{$sizeWas = .}}
+                {{- else if eq $fact "differ"}}{{$differ = .}}
+                {{- else if eq $fact "epoch"}}{{$epoch = .}}
+                {{- else if eq $fact "start"}}{{$start = .}}
+                {{- else if eq $fact "committed"}}{{$committed = .}}
+                {{- else if eq $fact "recent"}}{{$recent = .}}
+                {{- else if eq $fact "lost"}}{{$lost = .}}{{end}}
               {{- end -}}
-              {{ $below := false }}{{ if and $start $committed }}{{ $below = lt $committed.Value $start.Value }}{{ end -}}
-              Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }} on topic {{ $labels.topic }}{{ with $labels.partition }}, partition {{ . }}{{ end }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }} has lost records: {{ with $recent }}{{ if lt .Value $value }}in the last day, {{ end }}{{ printf "%.0f" .Value }}{{ else }}{{ if gt $value 0.0 }}a total of {{ printf "%.0f" $value }}{{ else }}some{{ end }}{{ end }} offsets were deleted before it read them, by {{ $byAge := "" }}{{ with $age }}{{ $byAge = printf "retention.ms (%s)" (humanizeDuration .Value) }}{{ end }}
-              {{- $bySize := "" }}{{ with $size }}{{ $bySize = printf "retention.bytes (%sB per partition)" (humanize1024 .Value) }}{{ end }}
-              {{- if not (and $age $size) }}{{ or $byAge $bySize "retention" }}
-              {{- else if not $sizeLead }}{{ $byAge }} or {{ $bySize }}, whichever comes first,
-              {{- else if gt $sizeLead.Value 0.001 }}{{ $bySize }}, currently tighter than {{ $byAge }},
-              {{- else }}{{ $byAge }}, currently tighter than {{ $bySize }},{{ end }} or DeleteRecords.
-              {{- if $below }} Its committed offset is {{ printf "%.0f" $committed.Value }}, and the log starts at {{ printf "%.0f" $start.Value }}: with auto.offset.reset=earliest it resumes there; with latest it also skips {{ if not $unread }}its unread records{{ else if eq $unread.Value 1.0 }}its only unread offset (possibly a transaction marker){{ else }}its {{ $unread.Value | printf "%.0f" }} unread records{{ end }}.
-              {{- else if and $start $committed }} It has since moved to offset {{ printf "%.0f" $committed.Value }}. If auto.offset.reset=latest moved it, it also skipped records that are still in the log. The status page and /api/v1/losses show their range and the rewind command.
-              {{- else if not (or $lost $labels.partition) }} If it has reset to latest, it also skipped records that are still in the log. The status page and /api/v1/losses show the partitions and the rewind command.{{ end }}
-              {{- if and $age $ageWas }} retention.ms was lowered from {{ if lt $ageWas.Value 1e11 }}{{ $ageWas.Value | humanizeDuration }}{{ else }}no limit{{ end }} to {{ $age.Value | humanizeDuration }} within the last day.{{ end }}
-              {{- if and $size $sizeWas }} retention.bytes was lowered from {{ if lt $sizeWas.Value 1e18 }}{{ $sizeWas.Value | humanize1024 }}B{{ else }}no limit{{ end }} to {{ $size.Value | humanize1024 }}B within the last day.{{ end }}
-              {{ if and $age $epoch }}The producer's timestamps are 0 or in seconds instead of milliseconds, so the broker dates the records to 1970. To keep them: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{ $labels.topic }} --add-config retention.ms=-1,message.timestamp.type=LogAppendTime
-              {{- else if $differ }}To buy time, set the topic's retention above the highest broker default. The defaults differ; see the runbook.
-              {{- else }}To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{ $labels.topic }} --add-config {{ with $ageNew }}retention.ms={{ if lt .Value 1e18 }}{{ printf "%.0f" .Value }}{{ else }}-1{{ end }}{{ if $sizeNew }},{{ end }}{{ end }}
-                {{- with $sizeNew }}retention.bytes={{ if lt .Value 1e18 }}{{ printf "%.0f" .Value }}{{ else }}-1{{ end }}{{ end }}
-                {{- if not (or $ageNew $sizeNew) }}retention.ms=<twice the current value>{{ end }}
-              {{- end }}{{ if $below }}
-              To resume from the log start, stop the group, preview the reset, then repeat it with --execute in place of --dry-run: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group '{{ reReplaceAll "'" "'\\''" $labels.consumergroup }}' --topic {{ $labels.topic }}:{{ $labels.partition }} --reset-offsets --to-earliest --dry-run
-              {{- else if and $lost (not $labels.partition) }}
-              To resume from the log start, reset only the partitions below it (see the runbook). Resetting the whole topic would rewind the others too.{{ end }}
+              {{$below := false}}{{if and $start $committed}}{{$below = lt $committed.Value $start.Value}}{{end -}}
+              Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} has lost records: {{with $recent}}{{if lt .Value $value}}in the last day, {{end}}{{printf "%.0f" .Value}}{{else}}{{if gt $value 0.0}}a total of {{printf "%.0f" $value}}{{else}}some{{end}}{{end}} offsets were deleted before it read them, by {{$byAge := ""}}{{with $age}}{{$byAge = printf "retention.ms (%s)" (humanizeDuration .Value)}}{{end}}
+              {{- $bySize := ""}}{{with $size}}{{$bySize = printf "retention.bytes (%sB per partition)" (humanize1024 .Value)}}{{end}}
+              {{- if not (and $age $size)}}{{or $byAge $bySize "retention"}}
+              {{- else if not $sizeLead}}{{$byAge}} or {{$bySize}}, whichever comes first,
+              {{- else if gt $sizeLead.Value 0.001}}{{$bySize}}, currently tighter than {{$byAge}},
+              {{- else}}{{$byAge}}, currently tighter than {{$bySize}},{{end}} or DeleteRecords.
+              {{- if $below}} Its committed offset is {{printf "%.0f" $committed.Value}}, and the log starts at {{printf "%.0f" $start.Value}}: with auto.offset.reset=earliest it resumes there; with latest it also skips {{if not $unread}}its unread records{{else if eq $unread.Value 1.0}}its only unread offset (possibly a transaction marker){{else}}its {{$unread.Value | printf "%.0f"}} unread records{{end}}.
+              {{- else if and $start $committed}} It has since moved to offset {{printf "%.0f" $committed.Value}}. If auto.offset.reset=latest moved it, it also skipped records that are still in the log. The status page and /api/v1/losses show their range and the rewind command.
+              {{- else if not (or $lost $labels.partition)}} If it has reset to latest, it also skipped records that are still in the log. The status page and /api/v1/losses show the partitions and the rewind command.{{end}}
+              {{- if and $age $ageWas}} retention.ms was lowered from {{if lt $ageWas.Value 1e11}}{{$ageWas.Value | humanizeDuration}}{{else}}no limit{{end}} to {{$age.Value | humanizeDuration}} within the last day.{{end}}
+              {{- if and $size $sizeWas}} retention.bytes was lowered from {{if lt $sizeWas.Value 1e18}}{{$sizeWas.Value | humanize1024}}B{{else}}no limit{{end}} to {{$size.Value | humanize1024}}B within the last day.{{end}}
+              {{if and $age $epoch}}The producer's timestamps are 0 or in seconds instead of milliseconds, so the broker dates the records to 1970. To keep them: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config retention.ms=-1,message.timestamp.type=LogAppendTime
+              {{- else if $differ}}To buy time, set the topic's retention above the highest broker default. The defaults differ; see the runbook.
+              {{- else}}To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config {{with $ageNew}}retention.ms={{if lt .Value 1e18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{if $sizeNew}},{{end}}{{end}}
+                {{- with $sizeNew}}retention.bytes={{if lt .Value 1e18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{end}}
+                {{- if not (or $ageNew $sizeNew)}}retention.ms=<twice the current value>{{end}}
+              {{- end}}{{if $below}}
+              To resume from the log start, stop the group, preview the reset, then repeat it with --execute in place of --dry-run: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group '{{reReplaceAll "'" "'\\''" $labels.consumergroup}}' --topic {{$labels.topic}}:{{$labels.partition}} --reset-offsets --to-earliest --dry-run
+              {{- else if and $lost (not $labels.partition)}}
+              To resume from the log start, reset only the partitions below it (see the runbook). Resetting the whole topic would rewind the others too.{{end}}
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionRecordsLost.md
             summary: Retention has deleted records that the consumer group had not read.
         - alert: KafkaRetentionLossCertain
           expr: |-
             (
-              pair:kafka_retention_group_time_to_latest_loss_seconds:min < 14400
-                unless pair:kafka_retention_group_time_to_latest_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min / 6
-                unless pair:kafka_retention_group_time_to_latest_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 6
+              pair:kafka_retention_group_near_latest_loss_seconds:min < 14400
+                unless pair:kafka_retention_group_near_latest_loss_seconds:min >= ignoring (consumergroup, partition, status, reason) group_left () topic:kafka_retention_topic_retention_seconds:min / 6
+                unless pair:kafka_retention_group_near_latest_loss_seconds:min >= ignoring (consumergroup, status, reason) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 6
               or
-              pair:kafka_retention_group_time_to_latest_loss_seconds:min < 14400 * 1.3
-                unless pair:kafka_retention_group_time_to_latest_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min * 1.3 / 6
-                unless pair:kafka_retention_group_time_to_latest_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max * 1.3 / 6
+              pair:kafka_retention_group_near_latest_loss_seconds:min < 14400 * 1.3
+                unless pair:kafka_retention_group_near_latest_loss_seconds:min >= ignoring (consumergroup, partition, status, reason) group_left () topic:kafka_retention_topic_retention_seconds:min * 1.3 / 6
+                unless pair:kafka_retention_group_near_latest_loss_seconds:min >= ignoring (consumergroup, status, reason) group_left () partition:kafka_retention_partition_effective_retention_seconds:max * 1.3 / 6
                 and ignoring (alertname, alertstate, alertgroup, severity, owner) ALERTS{alertname="KafkaRetentionLossCertain", severity="critical", alertstate="firing"}
             )
               unless pair:kafka_retention_group_lost:max
@@ -274,49 +258,51 @@ spec:
             severity: critical
           annotations:
             description: |-
-              {{ $unread := false -}}{{ $age := false -}}{{ $ageNew := false -}}{{ $size := false -}}{{ $sizeNew := false -}}{{ $sizeLead := false -}}{{ $ageWas := false -}}{{ $sizeWas := false -}}{{ $differ := false -}}{{ $epoch := false -}}
-              {{ range printf `sort(topic:kafka_retention_description:fact{topic=%[1]q}
+              {{$unread := false}}{{$age := false}}{{$ageNew := false}}{{$size := false}}{{$sizeNew := false}}{{$sizeLead := false}}{{$ageWas := false}}{{$sizeWas := false}}{{$differ := false}}{{$epoch := false}}
+              {{- range printf `sort(topic:kafka_retention_description:fact{topic=%[1]q}
                   or pair:kafka_retention_description:fact{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}
-                  or kafka_retention_group_lag_records{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q})` $labels.topic $labels.consumergroup (or $labels.partition "") | query }}
-                {{- $fact := or .Labels.fact "" }}
-                {{- range $k, $v := .Labels }}{{ if eq (index $labels $k) $v "" }}{{ else if eq $k "__name__" "owner" "severity" }}{{ else }}{{ $fact = "of another cluster" }}{{ end }}{{ end }}
-                {{- if eq $fact "" }}{{ $unread = . }}
-                {{- else if eq $fact "age" }}{{ $age = . }}
-                {{- else if eq $fact "ageNew" }}{{ $ageNew = . }}
-                {{- else if eq $fact "size" }}{{ $size = . }}
-                {{- else if eq $fact "sizeNew" }}{{ $sizeNew = . }}
-                {{- else if eq $fact "sizeLead" }}{{ $sizeLead = . }}
-                {{- else if eq $fact "ageWas" }}{{ $ageWas = . }}
-                {{- else if eq $fact "sizeWas" }}{{ $sizeWas = . }}
-                {{- else if eq $fact "differ" }}{{ $differ = . }}
-                {{- else if eq $fact "epoch" }}{{ $epoch = . }}{{ end }}
+                  or kafka_retention_group_lag_records{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q})` $labels.topic $labels.consumergroup (or $labels.partition "") | query}}
+                {{- $ours := true}}
+                {{- range $k, $v := .Labels}}{{if eq (index $labels $k) $v ""}}{{else if not (eq $k "__name__" "owner" "severity")}}{{$ours = false}}{{end}}{{end}}
+                {{- $fact := or .Labels.fact ""}}
+                {{- if not $ours}}
+                {{- else if eq $fact ""}}{{$unread = .}}
+                {{- else if eq $fact "age"}}{{$age = .}}
+                {{- else if eq $fact "ageNew"}}{{$ageNew = .}}
+                {{- else if eq $fact "size"}}{{$size = .}}
+                {{- else if eq $fact "sizeNew"}}{{$sizeNew = .}}
+                {{- else if eq $fact "sizeLead"}}{{$sizeLead = .}}
+                {{- else if eq $fact "ageWas"}}{{$ageWas = .}}
+                {{- else if eq $fact "sizeWas"}}{{$sizeWas = .}}
+                {{- else if eq $fact "differ"}}{{$differ = .}}
+                {{- else if eq $fact "epoch"}}{{$epoch = .}}{{end}}
               {{- end -}}
-              Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }} on topic {{ $labels.topic }}{{ with $labels.partition }}, partition {{ . }}{{ end }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }} is predicted to lose records. {{ if lt $value 1.0 }}At the next retention check{{ else }}Within {{ $value | printf "%.0f" | humanizeDuration }}{{ end }}, {{ $byAge := "" }}{{ with $age }}{{ $byAge = printf "retention.ms (%s)" (humanizeDuration .Value) }}{{ end }}
-              {{- $bySize := "" }}{{ with $size }}{{ $bySize = printf "retention.bytes (%sB per partition)" (humanize1024 .Value) }}{{ end }}
-              {{- if not (and $age $size) }}{{ or $byAge $bySize "retention" }}
-              {{- else if not $sizeLead }}{{ $byAge }} or {{ $bySize }}, whichever comes first,
-              {{- else if gt $sizeLead.Value 0.001 }}{{ $bySize }}, currently tighter than {{ $byAge }},
-              {{- else }}{{ $byAge }}, currently tighter than {{ $bySize }},{{ end }} starts to delete {{ if not $unread }}its unread records{{ else if eq $unread.Value 1.0 }}its only unread offset (possibly a transaction marker){{ else }}its {{ $unread.Value | printf "%.0f" }} unread records{{ end }}.
-              {{- if and $age $ageWas }} retention.ms was lowered from {{ if lt $ageWas.Value 1e11 }}{{ $ageWas.Value | humanizeDuration }}{{ else }}no limit{{ end }} to {{ $age.Value | humanizeDuration }} within the last day.{{ end }}
-              {{- if and $size $sizeWas }} retention.bytes was lowered from {{ if lt $sizeWas.Value 1e18 }}{{ $sizeWas.Value | humanize1024 }}B{{ else }}no limit{{ end }} to {{ $size.Value | humanize1024 }}B within the last day.{{ end }}
-              {{ if and $age $epoch }}The producer's timestamps are 0 or in seconds instead of milliseconds, so the broker dates the records to 1970. To keep them: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{ $labels.topic }} --add-config retention.ms=-1,message.timestamp.type=LogAppendTime
-              {{- else if $differ }}To buy time, set the topic's retention above the highest broker default. The defaults differ; see the runbook.
-              {{- else }}To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{ $labels.topic }} --add-config {{ with $ageNew }}retention.ms={{ if lt .Value 1e18 }}{{ printf "%.0f" .Value }}{{ else }}-1{{ end }}{{ if $sizeNew }},{{ end }}{{ end }}
-                {{- with $sizeNew }}retention.bytes={{ if lt .Value 1e18 }}{{ printf "%.0f" .Value }}{{ else }}-1{{ end }}{{ end }}
-                {{- if not (or $ageNew $sizeNew) }}retention.ms=<twice the current value>{{ end }}
-              {{- end }}
+              Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} is predicted to lose records. {{if lt $value 1.0}}At the next retention check{{else}}Within {{$value | printf "%.0f" | humanizeDuration}}{{end}}, {{$byAge := ""}}{{with $age}}{{$byAge = printf "retention.ms (%s)" (humanizeDuration .Value)}}{{end}}
+              {{- $bySize := ""}}{{with $size}}{{$bySize = printf "retention.bytes (%sB per partition)" (humanize1024 .Value)}}{{end}}
+              {{- if not (and $age $size)}}{{or $byAge $bySize "retention"}}
+              {{- else if not $sizeLead}}{{$byAge}} or {{$bySize}}, whichever comes first,
+              {{- else if gt $sizeLead.Value 0.001}}{{$bySize}}, currently tighter than {{$byAge}},
+              {{- else}}{{$byAge}}, currently tighter than {{$bySize}},{{end}} starts to delete {{if not $unread}}its unread records{{else if eq $unread.Value 1.0}}its only unread offset (possibly a transaction marker){{else}}its {{$unread.Value | printf "%.0f"}} unread records{{end}}.
+              {{- if and $age $ageWas}} retention.ms was lowered from {{if lt $ageWas.Value 1e11}}{{$ageWas.Value | humanizeDuration}}{{else}}no limit{{end}} to {{$age.Value | humanizeDuration}} within the last day.{{end}}
+              {{- if and $size $sizeWas}} retention.bytes was lowered from {{if lt $sizeWas.Value 1e18}}{{$sizeWas.Value | humanize1024}}B{{else}}no limit{{end}} to {{$size.Value | humanize1024}}B within the last day.{{end}}
+              {{if and $age $epoch}}The producer's timestamps are 0 or in seconds instead of milliseconds, so the broker dates the records to 1970. To keep them: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config retention.ms=-1,message.timestamp.type=LogAppendTime
+              {{- else if $differ}}To buy time, set the topic's retention above the highest broker default. The defaults differ; see the runbook.
+              {{- else}}To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config {{with $ageNew}}retention.ms={{if lt .Value 1e18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{if $sizeNew}},{{end}}{{end}}
+                {{- with $sizeNew}}retention.bytes={{if lt .Value 1e18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{end}}
+                {{- if not (or $ageNew $sizeNew)}}retention.ms=<twice the current value>{{end}}
+              {{- end}}
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossCertain.md
             summary: Consumer group is about to lose records to retention, even by the optimistic estimate.
         - alert: KafkaRetentionLossPredicted
           expr: |-
             (
-              pair:kafka_retention_group_time_to_loss_seconds:min < 14400
-                unless pair:kafka_retention_group_time_to_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min / 6
-                unless pair:kafka_retention_group_time_to_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 6
+              pair:kafka_retention_group_near_loss_seconds:min < 14400
+                unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, partition, status, reason) group_left () topic:kafka_retention_topic_retention_seconds:min / 6
+                unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, status, reason) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 6
               or
-              pair:kafka_retention_group_time_to_loss_seconds:min < 14400 * 1.3
-                unless pair:kafka_retention_group_time_to_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min * 1.3 / 6
-                unless pair:kafka_retention_group_time_to_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max * 1.3 / 6
+              pair:kafka_retention_group_near_loss_seconds:min < 14400 * 1.3
+                unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, partition, status, reason) group_left () topic:kafka_retention_topic_retention_seconds:min * 1.3 / 6
+                unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, status, reason) group_left () partition:kafka_retention_partition_effective_retention_seconds:max * 1.3 / 6
                 and ignoring (alertname, alertstate, alertgroup, severity, owner) ALERTS{alertname="KafkaRetentionLossPredicted", severity="critical", alertstate="firing"}
             )
               unless pair:kafka_retention_group_lost:max
@@ -329,49 +315,51 @@ spec:
             severity: critical
           annotations:
             description: |-
-              {{ $unread := false -}}{{ $age := false -}}{{ $ageNew := false -}}{{ $size := false -}}{{ $sizeNew := false -}}{{ $sizeLead := false -}}{{ $ageWas := false -}}{{ $sizeWas := false -}}{{ $differ := false -}}{{ $epoch := false -}}
-              {{ range printf `sort(topic:kafka_retention_description:fact{topic=%[1]q}
+              {{$unread := false}}{{$age := false}}{{$ageNew := false}}{{$size := false}}{{$sizeNew := false}}{{$sizeLead := false}}{{$ageWas := false}}{{$sizeWas := false}}{{$differ := false}}{{$epoch := false}}
+              {{- range printf `sort(topic:kafka_retention_description:fact{topic=%[1]q}
                   or pair:kafka_retention_description:fact{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}
-                  or kafka_retention_group_lag_records{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q})` $labels.topic $labels.consumergroup (or $labels.partition "") | query }}
-                {{- $fact := or .Labels.fact "" }}
-                {{- range $k, $v := .Labels }}{{ if eq (index $labels $k) $v "" }}{{ else if eq $k "__name__" "owner" "severity" }}{{ else }}{{ $fact = "of another cluster" }}{{ end }}{{ end }}
-                {{- if eq $fact "" }}{{ $unread = . }}
-                {{- else if eq $fact "age" }}{{ $age = . }}
-                {{- else if eq $fact "ageNew" }}{{ $ageNew = . }}
-                {{- else if eq $fact "size" }}{{ $size = . }}
-                {{- else if eq $fact "sizeNew" }}{{ $sizeNew = . }}
-                {{- else if eq $fact "sizeLead" }}{{ $sizeLead = . }}
-                {{- else if eq $fact "ageWas" }}{{ $ageWas = . }}
-                {{- else if eq $fact "sizeWas" }}{{ $sizeWas = . }}
-                {{- else if eq $fact "differ" }}{{ $differ = . }}
-                {{- else if eq $fact "epoch" }}{{ $epoch = . }}{{ end }}
+                  or kafka_retention_group_lag_records{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q})` $labels.topic $labels.consumergroup (or $labels.partition "") | query}}
+                {{- $ours := true}}
+                {{- range $k, $v := .Labels}}{{if eq (index $labels $k) $v ""}}{{else if not (eq $k "__name__" "owner" "severity")}}{{$ours = false}}{{end}}{{end}}
+                {{- $fact := or .Labels.fact ""}}
+                {{- if not $ours}}
+                {{- else if eq $fact ""}}{{$unread = .}}
+                {{- else if eq $fact "age"}}{{$age = .}}
+                {{- else if eq $fact "ageNew"}}{{$ageNew = .}}
+                {{- else if eq $fact "size"}}{{$size = .}}
+                {{- else if eq $fact "sizeNew"}}{{$sizeNew = .}}
+                {{- else if eq $fact "sizeLead"}}{{$sizeLead = .}}
+                {{- else if eq $fact "ageWas"}}{{$ageWas = .}}
+                {{- else if eq $fact "sizeWas"}}{{$sizeWas = .}}
+                {{- else if eq $fact "differ"}}{{$differ = .}}
+                {{- else if eq $fact "epoch"}}{{$epoch = .}}{{end}}
               {{- end -}}
-              Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }} on topic {{ $labels.topic }}{{ with $labels.partition }}, partition {{ . }}{{ end }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }} is predicted to lose records. {{ if lt $value 1.0 }}At the next retention check{{ else }}In {{ $value | printf "%.0f" | humanizeDuration }}{{ end }}, {{ $byAge := "" }}{{ with $age }}{{ $byAge = printf "retention.ms (%s)" (humanizeDuration .Value) }}{{ end }}
-              {{- $bySize := "" }}{{ with $size }}{{ $bySize = printf "retention.bytes (%sB per partition)" (humanize1024 .Value) }}{{ end }}
-              {{- if not (and $age $size) }}{{ or $byAge $bySize "retention" }}
-              {{- else if not $sizeLead }}{{ $byAge }} or {{ $bySize }}, whichever comes first,
-              {{- else if gt $sizeLead.Value 0.001 }}{{ $bySize }}, currently tighter than {{ $byAge }},
-              {{- else }}{{ $byAge }}, currently tighter than {{ $bySize }},{{ end }} starts to delete {{ if not $unread }}its unread records{{ else if eq $unread.Value 1.0 }}its only unread offset (possibly a transaction marker){{ else }}its {{ $unread.Value | printf "%.0f" }} unread records{{ end }}.
-              {{- if and $age $ageWas }} retention.ms was lowered from {{ if lt $ageWas.Value 1e11 }}{{ $ageWas.Value | humanizeDuration }}{{ else }}no limit{{ end }} to {{ $age.Value | humanizeDuration }} within the last day.{{ end }}
-              {{- if and $size $sizeWas }} retention.bytes was lowered from {{ if lt $sizeWas.Value 1e18 }}{{ $sizeWas.Value | humanize1024 }}B{{ else }}no limit{{ end }} to {{ $size.Value | humanize1024 }}B within the last day.{{ end }}
-              {{ if and $age $epoch }}The producer's timestamps are 0 or in seconds instead of milliseconds, so the broker dates the records to 1970. To keep them: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{ $labels.topic }} --add-config retention.ms=-1,message.timestamp.type=LogAppendTime
-              {{- else if $differ }}To buy time, set the topic's retention above the highest broker default. The defaults differ; see the runbook.
-              {{- else }}To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{ $labels.topic }} --add-config {{ with $ageNew }}retention.ms={{ if lt .Value 1e18 }}{{ printf "%.0f" .Value }}{{ else }}-1{{ end }}{{ if $sizeNew }},{{ end }}{{ end }}
-                {{- with $sizeNew }}retention.bytes={{ if lt .Value 1e18 }}{{ printf "%.0f" .Value }}{{ else }}-1{{ end }}{{ end }}
-                {{- if not (or $ageNew $sizeNew) }}retention.ms=<twice the current value>{{ end }}
-              {{- end }}
+              Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} is predicted to lose records. {{if lt $value 1.0}}At the next retention check{{else}}In {{$value | printf "%.0f" | humanizeDuration}}{{end}}, {{$byAge := ""}}{{with $age}}{{$byAge = printf "retention.ms (%s)" (humanizeDuration .Value)}}{{end}}
+              {{- $bySize := ""}}{{with $size}}{{$bySize = printf "retention.bytes (%sB per partition)" (humanize1024 .Value)}}{{end}}
+              {{- if not (and $age $size)}}{{or $byAge $bySize "retention"}}
+              {{- else if not $sizeLead}}{{$byAge}} or {{$bySize}}, whichever comes first,
+              {{- else if gt $sizeLead.Value 0.001}}{{$bySize}}, currently tighter than {{$byAge}},
+              {{- else}}{{$byAge}}, currently tighter than {{$bySize}},{{end}} starts to delete {{if not $unread}}its unread records{{else if eq $unread.Value 1.0}}its only unread offset (possibly a transaction marker){{else}}its {{$unread.Value | printf "%.0f"}} unread records{{end}}.
+              {{- if and $age $ageWas}} retention.ms was lowered from {{if lt $ageWas.Value 1e11}}{{$ageWas.Value | humanizeDuration}}{{else}}no limit{{end}} to {{$age.Value | humanizeDuration}} within the last day.{{end}}
+              {{- if and $size $sizeWas}} retention.bytes was lowered from {{if lt $sizeWas.Value 1e18}}{{$sizeWas.Value | humanize1024}}B{{else}}no limit{{end}} to {{$size.Value | humanize1024}}B within the last day.{{end}}
+              {{if and $age $epoch}}The producer's timestamps are 0 or in seconds instead of milliseconds, so the broker dates the records to 1970. To keep them: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config retention.ms=-1,message.timestamp.type=LogAppendTime
+              {{- else if $differ}}To buy time, set the topic's retention above the highest broker default. The defaults differ; see the runbook.
+              {{- else}}To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config {{with $ageNew}}retention.ms={{if lt .Value 1e18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{if $sizeNew}},{{end}}{{end}}
+                {{- with $sizeNew}}retention.bytes={{if lt .Value 1e18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{end}}
+                {{- if not (or $ageNew $sizeNew)}}retention.ms=<twice the current value>{{end}}
+              {{- end}}
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
             summary: Consumer group is predicted to lose records to retention.
         - alert: KafkaRetentionLossPredicted
           expr: |-
             (
-              pair:kafka_retention_group_time_to_loss_seconds:min < 86400
-                unless pair:kafka_retention_group_time_to_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min / 2
-                unless pair:kafka_retention_group_time_to_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 2
+              pair:kafka_retention_group_near_loss_seconds:min < 86400
+                unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, partition, status, reason) group_left () topic:kafka_retention_topic_retention_seconds:min / 2
+                unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, status, reason) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 2
               or
-              pair:kafka_retention_group_time_to_loss_seconds:min < 86400 * 1.3
-                unless pair:kafka_retention_group_time_to_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min * 1.3 / 2
-                unless pair:kafka_retention_group_time_to_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max * 1.3 / 2
+              pair:kafka_retention_group_near_loss_seconds:min < 86400 * 1.3
+                unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, partition, status, reason) group_left () topic:kafka_retention_topic_retention_seconds:min * 1.3 / 2
+                unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, status, reason) group_left () partition:kafka_retention_partition_effective_retention_seconds:max * 1.3 / 2
                 and ignoring (alertname, alertstate, alertgroup, severity, owner) ALERTS{alertname="KafkaRetentionLossPredicted", severity="warning", alertstate="firing"}
             )
               unless pair:kafka_retention_group_lost:max
@@ -383,49 +371,51 @@ spec:
             severity: warning
           annotations:
             description: |-
-              {{ $unread := false -}}{{ $age := false -}}{{ $ageNew := false -}}{{ $size := false -}}{{ $sizeNew := false -}}{{ $sizeLead := false -}}{{ $ageWas := false -}}{{ $sizeWas := false -}}{{ $differ := false -}}{{ $epoch := false -}}
-              {{ range printf `sort(topic:kafka_retention_description:fact{topic=%[1]q}
+              {{$unread := false}}{{$age := false}}{{$ageNew := false}}{{$size := false}}{{$sizeNew := false}}{{$sizeLead := false}}{{$ageWas := false}}{{$sizeWas := false}}{{$differ := false}}{{$epoch := false}}
+              {{- range printf `sort(topic:kafka_retention_description:fact{topic=%[1]q}
                   or pair:kafka_retention_description:fact{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}
-                  or kafka_retention_group_lag_records{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q})` $labels.topic $labels.consumergroup (or $labels.partition "") | query }}
-                {{- $fact := or .Labels.fact "" }}
-                {{- range $k, $v := .Labels }}{{ if eq (index $labels $k) $v "" }}{{ else if eq $k "__name__" "owner" "severity" }}{{ else }}{{ $fact = "of another cluster" }}{{ end }}{{ end }}
-                {{- if eq $fact "" }}{{ $unread = . }}
-                {{- else if eq $fact "age" }}{{ $age = . }}
-                {{- else if eq $fact "ageNew" }}{{ $ageNew = . }}
-                {{- else if eq $fact "size" }}{{ $size = . }}
-                {{- else if eq $fact "sizeNew" }}{{ $sizeNew = . }}
-                {{- else if eq $fact "sizeLead" }}{{ $sizeLead = . }}
-                {{- else if eq $fact "ageWas" }}{{ $ageWas = . }}
-                {{- else if eq $fact "sizeWas" }}{{ $sizeWas = . }}
-                {{- else if eq $fact "differ" }}{{ $differ = . }}
-                {{- else if eq $fact "epoch" }}{{ $epoch = . }}{{ end }}
+                  or kafka_retention_group_lag_records{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q})` $labels.topic $labels.consumergroup (or $labels.partition "") | query}}
+                {{- $ours := true}}
+                {{- range $k, $v := .Labels}}{{if eq (index $labels $k) $v ""}}{{else if not (eq $k "__name__" "owner" "severity")}}{{$ours = false}}{{end}}{{end}}
+                {{- $fact := or .Labels.fact ""}}
+                {{- if not $ours}}
+                {{- else if eq $fact ""}}{{$unread = .}}
+                {{- else if eq $fact "age"}}{{$age = .}}
+                {{- else if eq $fact "ageNew"}}{{$ageNew = .}}
+                {{- else if eq $fact "size"}}{{$size = .}}
+                {{- else if eq $fact "sizeNew"}}{{$sizeNew = .}}
+                {{- else if eq $fact "sizeLead"}}{{$sizeLead = .}}
+                {{- else if eq $fact "ageWas"}}{{$ageWas = .}}
+                {{- else if eq $fact "sizeWas"}}{{$sizeWas = .}}
+                {{- else if eq $fact "differ"}}{{$differ = .}}
+                {{- else if eq $fact "epoch"}}{{$epoch = .}}{{end}}
               {{- end -}}
-              Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }} on topic {{ $labels.topic }}{{ with $labels.partition }}, partition {{ . }}{{ end }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }} is predicted to lose records. {{ if lt $value 1.0 }}At the next retention check{{ else }}In {{ $value | printf "%.0f" | humanizeDuration }}{{ end }}, {{ $byAge := "" }}{{ with $age }}{{ $byAge = printf "retention.ms (%s)" (humanizeDuration .Value) }}{{ end }}
-              {{- $bySize := "" }}{{ with $size }}{{ $bySize = printf "retention.bytes (%sB per partition)" (humanize1024 .Value) }}{{ end }}
-              {{- if not (and $age $size) }}{{ or $byAge $bySize "retention" }}
-              {{- else if not $sizeLead }}{{ $byAge }} or {{ $bySize }}, whichever comes first,
-              {{- else if gt $sizeLead.Value 0.001 }}{{ $bySize }}, currently tighter than {{ $byAge }},
-              {{- else }}{{ $byAge }}, currently tighter than {{ $bySize }},{{ end }} starts to delete {{ if not $unread }}its unread records{{ else if eq $unread.Value 1.0 }}its only unread offset (possibly a transaction marker){{ else }}its {{ $unread.Value | printf "%.0f" }} unread records{{ end }}.
-              {{- if and $age $ageWas }} retention.ms was lowered from {{ if lt $ageWas.Value 1e11 }}{{ $ageWas.Value | humanizeDuration }}{{ else }}no limit{{ end }} to {{ $age.Value | humanizeDuration }} within the last day.{{ end }}
-              {{- if and $size $sizeWas }} retention.bytes was lowered from {{ if lt $sizeWas.Value 1e18 }}{{ $sizeWas.Value | humanize1024 }}B{{ else }}no limit{{ end }} to {{ $size.Value | humanize1024 }}B within the last day.{{ end }}
-              {{ if and $age $epoch }}The producer's timestamps are 0 or in seconds instead of milliseconds, so the broker dates the records to 1970. To keep them: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{ $labels.topic }} --add-config retention.ms=-1,message.timestamp.type=LogAppendTime
-              {{- else if $differ }}To buy time, set the topic's retention above the highest broker default. The defaults differ; see the runbook.
-              {{- else }}To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{ $labels.topic }} --add-config {{ with $ageNew }}retention.ms={{ if lt .Value 1e18 }}{{ printf "%.0f" .Value }}{{ else }}-1{{ end }}{{ if $sizeNew }},{{ end }}{{ end }}
-                {{- with $sizeNew }}retention.bytes={{ if lt .Value 1e18 }}{{ printf "%.0f" .Value }}{{ else }}-1{{ end }}{{ end }}
-                {{- if not (or $ageNew $sizeNew) }}retention.ms=<twice the current value>{{ end }}
-              {{- end }}
+              Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} is predicted to lose records. {{if lt $value 1.0}}At the next retention check{{else}}In {{$value | printf "%.0f" | humanizeDuration}}{{end}}, {{$byAge := ""}}{{with $age}}{{$byAge = printf "retention.ms (%s)" (humanizeDuration .Value)}}{{end}}
+              {{- $bySize := ""}}{{with $size}}{{$bySize = printf "retention.bytes (%sB per partition)" (humanize1024 .Value)}}{{end}}
+              {{- if not (and $age $size)}}{{or $byAge $bySize "retention"}}
+              {{- else if not $sizeLead}}{{$byAge}} or {{$bySize}}, whichever comes first,
+              {{- else if gt $sizeLead.Value 0.001}}{{$bySize}}, currently tighter than {{$byAge}},
+              {{- else}}{{$byAge}}, currently tighter than {{$bySize}},{{end}} starts to delete {{if not $unread}}its unread records{{else if eq $unread.Value 1.0}}its only unread offset (possibly a transaction marker){{else}}its {{$unread.Value | printf "%.0f"}} unread records{{end}}.
+              {{- if and $age $ageWas}} retention.ms was lowered from {{if lt $ageWas.Value 1e11}}{{$ageWas.Value | humanizeDuration}}{{else}}no limit{{end}} to {{$age.Value | humanizeDuration}} within the last day.{{end}}
+              {{- if and $size $sizeWas}} retention.bytes was lowered from {{if lt $sizeWas.Value 1e18}}{{$sizeWas.Value | humanize1024}}B{{else}}no limit{{end}} to {{$size.Value | humanize1024}}B within the last day.{{end}}
+              {{if and $age $epoch}}The producer's timestamps are 0 or in seconds instead of milliseconds, so the broker dates the records to 1970. To keep them: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config retention.ms=-1,message.timestamp.type=LogAppendTime
+              {{- else if $differ}}To buy time, set the topic's retention above the highest broker default. The defaults differ; see the runbook.
+              {{- else}}To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config {{with $ageNew}}retention.ms={{if lt .Value 1e18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{if $sizeNew}},{{end}}{{end}}
+                {{- with $sizeNew}}retention.bytes={{if lt .Value 1e18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{end}}
+                {{- if not (or $ageNew $sizeNew)}}retention.ms=<twice the current value>{{end}}
+              {{- end}}
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
             summary: Consumer group is predicted to lose records to retention.
         - alert: KafkaRetentionGroupStopped
           expr: |-
             (
               pair:kafka_retention_group_stopped_time_to_loss_seconds:min < 86400
-                unless pair:kafka_retention_group_stopped_time_to_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min / 2
-                unless pair:kafka_retention_group_stopped_time_to_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 2
+                unless pair:kafka_retention_group_stopped_time_to_loss_seconds:min >= ignoring (consumergroup, partition, status, reason) group_left () topic:kafka_retention_topic_retention_seconds:min / 2
+                unless pair:kafka_retention_group_stopped_time_to_loss_seconds:min >= ignoring (consumergroup, status, reason) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 2
               or
               pair:kafka_retention_group_stopped_time_to_loss_seconds:min < 86400 * 1.3
-                unless pair:kafka_retention_group_stopped_time_to_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min * 1.3 / 2
-                unless pair:kafka_retention_group_stopped_time_to_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max * 1.3 / 2
+                unless pair:kafka_retention_group_stopped_time_to_loss_seconds:min >= ignoring (consumergroup, partition, status, reason) group_left () topic:kafka_retention_topic_retention_seconds:min * 1.3 / 2
+                unless pair:kafka_retention_group_stopped_time_to_loss_seconds:min >= ignoring (consumergroup, status, reason) group_left () partition:kafka_retention_partition_effective_retention_seconds:max * 1.3 / 2
                 and ignoring (alertname, alertstate, alertgroup, severity, owner) ALERTS{alertname="KafkaRetentionGroupStopped", severity="warning", alertstate="firing"}
             )
               unless pair:kafka_retention_group_lost:max
@@ -437,43 +427,65 @@ spec:
             severity: warning
           annotations:
             description: |-
-              {{ $unread := false -}}{{ $age := false -}}{{ $ageNew := false -}}{{ $size := false -}}{{ $sizeNew := false -}}{{ $sizeLead := false -}}{{ $ageWas := false -}}{{ $sizeWas := false -}}{{ $differ := false -}}{{ $epoch := false -}}
-              {{ range printf `sort(topic:kafka_retention_description:fact{topic=%[1]q}
+              {{$unread := false}}{{$age := false}}{{$ageNew := false}}{{$size := false}}{{$sizeNew := false}}{{$sizeLead := false}}{{$ageWas := false}}{{$sizeWas := false}}{{$differ := false}}{{$epoch := false}}
+              {{- range printf `sort(topic:kafka_retention_description:fact{topic=%[1]q}
                   or pair:kafka_retention_description:fact{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}
-                  or kafka_retention_group_lag_records{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q})` $labels.topic $labels.consumergroup (or $labels.partition "") | query }}
-                {{- $fact := or .Labels.fact "" }}
-                {{- range $k, $v := .Labels }}{{ if eq (index $labels $k) $v "" }}{{ else if eq $k "__name__" "owner" "severity" }}{{ else }}{{ $fact = "of another cluster" }}{{ end }}{{ end }}
-                {{- if eq $fact "" }}{{ $unread = . }}
-                {{- else if eq $fact "age" }}{{ $age = . }}
-                {{- else if eq $fact "ageNew" }}{{ $ageNew = . }}
-                {{- else if eq $fact "size" }}{{ $size = . }}
-                {{- else if eq $fact "sizeNew" }}{{ $sizeNew = . }}
-                {{- else if eq $fact "sizeLead" }}{{ $sizeLead = . }}
-                {{- else if eq $fact "ageWas" }}{{ $ageWas = . }}
-                {{- else if eq $fact "sizeWas" }}{{ $sizeWas = . }}
-                {{- else if eq $fact "differ" }}{{ $differ = . }}
-                {{- else if eq $fact "epoch" }}{{ $epoch = . }}{{ end }}
+                  or kafka_retention_group_lag_records{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q})` $labels.topic $labels.consumergroup (or $labels.partition "") | query}}
+                {{- $ours := true}}
+                {{- range $k, $v := .Labels}}{{if eq (index $labels $k) $v ""}}{{else if not (eq $k "__name__" "owner" "severity")}}{{$ours = false}}{{end}}{{end}}
+                {{- $fact := or .Labels.fact ""}}
+                {{- if not $ours}}
+                {{- else if eq $fact ""}}{{$unread = .}}
+                {{- else if eq $fact "age"}}{{$age = .}}
+                {{- else if eq $fact "ageNew"}}{{$ageNew = .}}
+                {{- else if eq $fact "size"}}{{$size = .}}
+                {{- else if eq $fact "sizeNew"}}{{$sizeNew = .}}
+                {{- else if eq $fact "sizeLead"}}{{$sizeLead = .}}
+                {{- else if eq $fact "ageWas"}}{{$ageWas = .}}
+                {{- else if eq $fact "sizeWas"}}{{$sizeWas = .}}
+                {{- else if eq $fact "differ"}}{{$differ = .}}
+                {{- else if eq $fact "epoch"}}{{$epoch = .}}{{end}}
               {{- end -}}
-              Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }} on topic {{ $labels.topic }}{{ with $labels.partition }}, partition {{ . }}{{ end }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }} has stopped consuming. {{ if lt $value 1.0 }}At the next retention check{{ else }}In {{ $value | printf "%.0f" | humanizeDuration }}{{ end }}, {{ $byAge := "" }}{{ with $age }}{{ $byAge = printf "retention.ms (%s)" (humanizeDuration .Value) }}{{ end }}
-              {{- $bySize := "" }}{{ with $size }}{{ $bySize = printf "retention.bytes (%sB per partition)" (humanize1024 .Value) }}{{ end }}
-              {{- if not (and $age $size) }}{{ or $byAge $bySize "retention" }}
-              {{- else if not $sizeLead }}{{ $byAge }} or {{ $bySize }}, whichever comes first,
-              {{- else if gt $sizeLead.Value 0.001 }}{{ $bySize }}, currently tighter than {{ $byAge }},
-              {{- else }}{{ $byAge }}, currently tighter than {{ $bySize }},{{ end }} starts to delete {{ if not $unread }}its unread records{{ else if eq $unread.Value 1.0 }}its only unread offset (possibly a transaction marker){{ else }}its {{ $unread.Value | printf "%.0f" }} unread records{{ end }}.
-              {{- if and $age $ageWas }} retention.ms was lowered from {{ if lt $ageWas.Value 1e11 }}{{ $ageWas.Value | humanizeDuration }}{{ else }}no limit{{ end }} to {{ $age.Value | humanizeDuration }} within the last day.{{ end }}
-              {{- if and $size $sizeWas }} retention.bytes was lowered from {{ if lt $sizeWas.Value 1e18 }}{{ $sizeWas.Value | humanize1024 }}B{{ else }}no limit{{ end }} to {{ $size.Value | humanize1024 }}B within the last day.{{ end }}
-              {{ if and $age $epoch }}The producer's timestamps are 0 or in seconds instead of milliseconds, so the broker dates the records to 1970. To keep them: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{ $labels.topic }} --add-config retention.ms=-1,message.timestamp.type=LogAppendTime
-              {{- else if $differ }}To buy time, set the topic's retention above the highest broker default. The defaults differ; see the runbook.
-              {{- else }}To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{ $labels.topic }} --add-config {{ with $ageNew }}retention.ms={{ if lt .Value 1e18 }}{{ printf "%.0f" .Value }}{{ else }}-1{{ end }}{{ if $sizeNew }},{{ end }}{{ end }}
-                {{- with $sizeNew }}retention.bytes={{ if lt .Value 1e18 }}{{ printf "%.0f" .Value }}{{ else }}-1{{ end }}{{ end }}
-                {{- if not (or $ageNew $sizeNew) }}retention.ms=<twice the current value>{{ end }}
-              {{- end }}
+              Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} has stopped consuming. {{if lt $value 1.0}}At the next retention check{{else}}In {{$value | printf "%.0f" | humanizeDuration}}{{end}}, {{$byAge := ""}}{{with $age}}{{$byAge = printf "retention.ms (%s)" (humanizeDuration .Value)}}{{end}}
+              {{- $bySize := ""}}{{with $size}}{{$bySize = printf "retention.bytes (%sB per partition)" (humanize1024 .Value)}}{{end}}
+              {{- if not (and $age $size)}}{{or $byAge $bySize "retention"}}
+              {{- else if not $sizeLead}}{{$byAge}} or {{$bySize}}, whichever comes first,
+              {{- else if gt $sizeLead.Value 0.001}}{{$bySize}}, currently tighter than {{$byAge}},
+              {{- else}}{{$byAge}}, currently tighter than {{$bySize}},{{end}} starts to delete {{if not $unread}}its unread records{{else if eq $unread.Value 1.0}}its only unread offset (possibly a transaction marker){{else}}its {{$unread.Value | printf "%.0f"}} unread records{{end}}.
+              {{- if and $age $ageWas}} retention.ms was lowered from {{if lt $ageWas.Value 1e11}}{{$ageWas.Value | humanizeDuration}}{{else}}no limit{{end}} to {{$age.Value | humanizeDuration}} within the last day.{{end}}
+              {{- if and $size $sizeWas}} retention.bytes was lowered from {{if lt $sizeWas.Value 1e18}}{{$sizeWas.Value | humanize1024}}B{{else}}no limit{{end}} to {{$size.Value | humanize1024}}B within the last day.{{end}}
+              {{if and $age $epoch}}The producer's timestamps are 0 or in seconds instead of milliseconds, so the broker dates the records to 1970. To keep them: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config retention.ms=-1,message.timestamp.type=LogAppendTime
+              {{- else if $differ}}To buy time, set the topic's retention above the highest broker default. The defaults differ; see the runbook.
+              {{- else}}To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config {{with $ageNew}}retention.ms={{if lt .Value 1e18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{if $sizeNew}},{{end}}{{end}}
+                {{- with $sizeNew}}retention.bytes={{if lt .Value 1e18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{end}}
+                {{- if not (or $ageNew $sizeNew)}}retention.ms=<twice the current value>{{end}}
+              {{- end}}
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionGroupStopped.md
             summary: Consumer group has stopped, and retention will soon delete its unread records.
-        # The value is the used ratio to three decimals. The next nine hold the seconds left, or 0 if unknown, which saves a query per alert.
+    - name: kafka-retention-usage
+      rules:
+        # A batch group that is on schedule and has no predicted loss.
+        - record: pair:kafka_retention_group_batch:max
+          expr: |-
+            max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state) (kafka_retention_group_state{state="batch"})
+              unless min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_loss_timestamp_seconds < Inf)
+            or
+            max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state) (last_over_time(kafka_retention_group_state{state="batch"}[15m]))
+              unless max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state) (kafka_retention_group_state)
+        # Lag as a share of the retention. A lost pair reports 1 even without lag, so that case is excluded.
+        - record: pair:kafka_retention_group_retention_used_ratio:max
+          expr: |-
+            (
+              max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_retention_used_ratio)
+              or
+              max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_group_retention_used_ratio[15m]))
+            )
+              unless pair:kafka_retention_group_retired:max
+              unless pair:kafka_retention_group_unsubscribed:max
+              unless max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_group_lag_records[15m])) == 0
         - alert: KafkaRetentionHalfUsed
           expr: |-
-            round((
+            (
               pair:kafka_retention_group_retention_used_ratio:max > 0.5
               or
               pair:kafka_retention_group_retention_used_ratio:max > 0.5 * 0.9
@@ -481,19 +493,23 @@ spec:
             )
               unless pair:kafka_retention_group_batch:max
               unless pair:kafka_retention_group_retired:max
-              unless pair:kafka_retention_group_unsubscribed:max, 0.001)
-            + (pair:kafka_retention_group_time_left_seconds:min / 1e12 or 0 * pair:kafka_retention_group_retention_used_ratio:max)
+              unless pair:kafka_retention_group_unsubscribed:max
           for: 5m
           keep_firing_for: 5m
           labels:
             severity: warning
           annotations:
             description: |-
-              Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }} on topic {{ $labels.topic }}{{ with $labels.partition }}, partition {{ . }}{{ end }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }} has used {{ printf "%.3f" $value | humanizePercentage }} of the retention.
-              {{- $left := printf "%.12f" $value | reReplaceAll "^.*[.]...0*" "" }}
-              {{- if or (eq $left "1") (ge $value 1000.0) }} The next retention check may delete unread records.
-              {{- else if $left }} Without progress, it loses records in {{ humanizeDuration $left }}.
-              {{- else }} There is no estimate of the time left.{{ end }} Restart or speed up its consumers.
+              {{$left := false -}}
+              {{range printf `sort_desc(kafka_retention_group_stopped_loss_timestamp_seconds{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q} - time())` $labels.topic $labels.consumergroup (or $labels.partition "") | query}}
+                {{- $ours := true}}
+                {{- range $k, $v := .Labels}}{{if eq (index $labels $k) $v ""}}{{else if not (eq $k "__name__" "owner" "severity")}}{{$ours = false}}{{end}}{{end}}
+                {{- if and $ours (lt .Value 1e8)}}{{$left = .}}{{end}}
+              {{- end -}}
+              Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} has used {{printf "%.3f" $value | humanizePercentage}} of the retention.
+              {{- if not $left}} There is no estimate of the time left.
+              {{- else if lt $left.Value 1.0}} The next retention check may delete unread records.
+              {{- else}} Without progress, it loses records in {{printf "%.0f" $left.Value | humanizeDuration}}.{{end}} Restart or speed up its consumers.
               To buy time, raise the topic's retention. The exporter's status page and the runbook have the command.
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionHalfUsed.md
             summary: Consumer group lag has used much of the topic's retention.
@@ -505,11 +521,14 @@ spec:
         # Time to loss of offsets that the group is not reading.
         - record: pair:kafka_retention_group_unconsumed_time_to_loss_seconds:min
           expr: clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_group_unconsumed_loss_timestamp_seconds[2m])) - time(), 0)
-        # The pair may have unread records, and no replica has a forecast.
-        - record: pair:kafka_retention_forecast_missing:max
+        # The pair may have unread records, and no replica has a forecast: the time to loss without progress, or 0 if that is unknown too.
+        - record: pair:kafka_retention_forecast_missing_time_left_seconds:min
           expr: |-
-            max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_forecast_missing[2m]))
-              unless ignoring (reason) max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_loss_timestamp_seconds unless ignoring (reason) kafka_retention_forecast_missing)
+            (
+              0 * max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_forecast_missing[2m]))
+              or clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_group_unknown_rate_loss_timestamp_seconds[2m])) - time(), 0)
+            )
+              unless ignoring (reason) max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_loss_timestamp_seconds unless ignoring (reason) kafka_retention_forecast_missing unless ignoring (reason) kafka_retention_group_unknown_rate_loss_timestamp_seconds)
         # The pair exists and has no forecast.
         - record: pair:kafka_retention_forecast_absent:group
           expr: |-
@@ -539,37 +558,39 @@ spec:
             severity: warning
           annotations:
             description: |-
-              {{ $unread := false -}}{{ $age := false -}}{{ $ageNew := false -}}{{ $size := false -}}{{ $sizeNew := false -}}{{ $sizeLead := false -}}{{ $ageWas := false -}}{{ $sizeWas := false -}}{{ $differ := false -}}{{ $epoch := false -}}
-              {{ range printf `sort(topic:kafka_retention_description:fact{topic=%[1]q}
+              {{$unread := false}}{{$age := false}}{{$ageNew := false}}{{$size := false}}{{$sizeNew := false}}{{$sizeLead := false}}{{$ageWas := false}}{{$sizeWas := false}}{{$differ := false}}{{$epoch := false}}
+              {{- range printf `sort(topic:kafka_retention_description:fact{topic=%[1]q}
                   or pair:kafka_retention_description:fact{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}
-                  or kafka_retention_group_lag_records{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q})` $labels.topic $labels.consumergroup (or $labels.partition "") | query }}
-                {{- $fact := or .Labels.fact "" }}
-                {{- range $k, $v := .Labels }}{{ if eq (index $labels $k) $v "" }}{{ else if eq $k "__name__" "owner" "severity" }}{{ else }}{{ $fact = "of another cluster" }}{{ end }}{{ end }}
-                {{- if eq $fact "" }}{{ $unread = . }}
-                {{- else if eq $fact "age" }}{{ $age = . }}
-                {{- else if eq $fact "ageNew" }}{{ $ageNew = . }}
-                {{- else if eq $fact "size" }}{{ $size = . }}
-                {{- else if eq $fact "sizeNew" }}{{ $sizeNew = . }}
-                {{- else if eq $fact "sizeLead" }}{{ $sizeLead = . }}
-                {{- else if eq $fact "ageWas" }}{{ $ageWas = . }}
-                {{- else if eq $fact "sizeWas" }}{{ $sizeWas = . }}
-                {{- else if eq $fact "differ" }}{{ $differ = . }}
-                {{- else if eq $fact "epoch" }}{{ $epoch = . }}{{ end }}
+                  or kafka_retention_group_lag_records{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q})` $labels.topic $labels.consumergroup (or $labels.partition "") | query}}
+                {{- $ours := true}}
+                {{- range $k, $v := .Labels}}{{if eq (index $labels $k) $v ""}}{{else if not (eq $k "__name__" "owner" "severity")}}{{$ours = false}}{{end}}{{end}}
+                {{- $fact := or .Labels.fact ""}}
+                {{- if not $ours}}
+                {{- else if eq $fact ""}}{{$unread = .}}
+                {{- else if eq $fact "age"}}{{$age = .}}
+                {{- else if eq $fact "ageNew"}}{{$ageNew = .}}
+                {{- else if eq $fact "size"}}{{$size = .}}
+                {{- else if eq $fact "sizeNew"}}{{$sizeNew = .}}
+                {{- else if eq $fact "sizeLead"}}{{$sizeLead = .}}
+                {{- else if eq $fact "ageWas"}}{{$ageWas = .}}
+                {{- else if eq $fact "sizeWas"}}{{$sizeWas = .}}
+                {{- else if eq $fact "differ"}}{{$differ = .}}
+                {{- else if eq $fact "epoch"}}{{$epoch = .}}{{end}}
               {{- end -}}
-              Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }} on topic {{ $labels.topic }}{{ with $labels.partition }}, partition {{ . }}{{ end }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }} would lose {{ printf "%.0f" $value }} unread records if the in-sync replica that is furthest ahead became leader: {{ $byAge := "" }}{{ with $age }}{{ $byAge = printf "retention.ms (%s)" (humanizeDuration .Value) }}{{ end }}
-              {{- $bySize := "" }}{{ with $size }}{{ $bySize = printf "retention.bytes (%sB per partition)" (humanize1024 .Value) }}{{ end }}
-              {{- if not (and $age $size) }}{{ or $byAge $bySize "retention" }}
-              {{- else if not $sizeLead }}{{ $byAge }} or {{ $bySize }}, whichever comes first,
-              {{- else if gt $sizeLead.Value 0.001 }}{{ $bySize }}, currently tighter than {{ $byAge }},
-              {{- else }}{{ $byAge }}, currently tighter than {{ $bySize }},{{ end }} has already deleted them there. Do not move leaders or restart the leader until the group has read past them.
-              {{- if and $age $ageWas }} retention.ms was lowered from {{ if lt $ageWas.Value 1e11 }}{{ $ageWas.Value | humanizeDuration }}{{ else }}no limit{{ end }} to {{ $age.Value | humanizeDuration }} within the last day.{{ end }}
-              {{- if and $size $sizeWas }} retention.bytes was lowered from {{ if lt $sizeWas.Value 1e18 }}{{ $sizeWas.Value | humanize1024 }}B{{ else }}no limit{{ end }} to {{ $size.Value | humanize1024 }}B within the last day.{{ end }}
-              {{ if and $age $epoch }}The producer's timestamps are 0 or in seconds instead of milliseconds, so the broker dates the records to 1970. To keep them: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{ $labels.topic }} --add-config retention.ms=-1,message.timestamp.type=LogAppendTime
-              {{- else if $differ }}To buy time, set the topic's retention above the highest broker default. The defaults differ; see the runbook.
-              {{- else }}To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{ $labels.topic }} --add-config {{ with $ageNew }}retention.ms={{ if lt .Value 1e18 }}{{ printf "%.0f" .Value }}{{ else }}-1{{ end }}{{ if $sizeNew }},{{ end }}{{ end }}
-                {{- with $sizeNew }}retention.bytes={{ if lt .Value 1e18 }}{{ printf "%.0f" .Value }}{{ else }}-1{{ end }}{{ end }}
-                {{- if not (or $ageNew $sizeNew) }}retention.ms=<twice the current value>{{ end }}
-              {{- end }}
+              Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} would lose {{printf "%.0f" $value}} unread records if the in-sync replica that is furthest ahead became leader: {{$byAge := ""}}{{with $age}}{{$byAge = printf "retention.ms (%s)" (humanizeDuration .Value)}}{{end}}
+              {{- $bySize := ""}}{{with $size}}{{$bySize = printf "retention.bytes (%sB per partition)" (humanize1024 .Value)}}{{end}}
+              {{- if not (and $age $size)}}{{or $byAge $bySize "retention"}}
+              {{- else if not $sizeLead}}{{$byAge}} or {{$bySize}}, whichever comes first,
+              {{- else if gt $sizeLead.Value 0.001}}{{$bySize}}, currently tighter than {{$byAge}},
+              {{- else}}{{$byAge}}, currently tighter than {{$bySize}},{{end}} has already deleted them there. Do not move leaders or restart the leader until the group has read past them.
+              {{- if and $age $ageWas}} retention.ms was lowered from {{if lt $ageWas.Value 1e11}}{{$ageWas.Value | humanizeDuration}}{{else}}no limit{{end}} to {{$age.Value | humanizeDuration}} within the last day.{{end}}
+              {{- if and $size $sizeWas}} retention.bytes was lowered from {{if lt $sizeWas.Value 1e18}}{{$sizeWas.Value | humanize1024}}B{{else}}no limit{{end}} to {{$size.Value | humanize1024}}B within the last day.{{end}}
+              {{if and $age $epoch}}The producer's timestamps are 0 or in seconds instead of milliseconds, so the broker dates the records to 1970. To keep them: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config retention.ms=-1,message.timestamp.type=LogAppendTime
+              {{- else if $differ}}To buy time, set the topic's retention above the highest broker default. The defaults differ; see the runbook.
+              {{- else}}To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config {{with $ageNew}}retention.ms={{if lt .Value 1e18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{if $sizeNew}},{{end}}{{end}}
+                {{- with $sizeNew}}retention.bytes={{if lt .Value 1e18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{end}}
+                {{- if not (or $ageNew $sizeNew)}}retention.ms=<twice the current value>{{end}}
+              {{- end}}
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionFailoverExposed.md
             summary: A leader change would lose unread records.
         - alert: KafkaRetentionForecastUnknown
@@ -590,7 +611,7 @@ spec:
           labels:
             severity: info
           annotations:
-            description: Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }} on topic {{ $labels.topic }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }} has no forecast for {{ $value }} partition(s). kafka_retention_forecasts_unknown counts the reasons, and /api/v1/forecasts on the exporter lists them per partition.
+            description: Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} has no forecast for {{$value}} partition(s). kafka_retention_forecasts_unknown counts the reasons, and /api/v1/forecasts on the exporter lists them per partition.
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionForecastUnknown.md
             summary: A consumer group no longer has a forecast.
         - alert: KafkaRetentionOffsetsExpiring
@@ -607,7 +628,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            description: The committed offsets of group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }} may be deleted by the broker {{ if lt $value 1.0 }}at any moment{{ else }}in {{ $value | printf "%.0f" | humanizeDuration }}{{ end }} (offsets.retention.minutes). The group then falls back on auto.offset.reset and skips or repeats records. To buy time, start one consumer of the group, or save and recommit its offsets; see the runbook.
+            description: The committed offsets of group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} may be deleted by the broker {{if lt $value 1.0}}at any moment{{else}}in {{$value | printf "%.0f" | humanizeDuration}}{{end}} (offsets.retention.minutes). The group then falls back on auto.offset.reset and skips or repeats records. To buy time, start one consumer of the group, or save and recommit its offsets; see the runbook.
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionOffsetsExpiring.md
             summary: Committed offsets of a consumer group are about to expire.
         - alert: KafkaRetentionOffsetsExpired
@@ -618,26 +639,28 @@ spec:
             severity: warning
           annotations:
             description: |-
-              {{ $read := false -}}
-              {{ range printf `sort(sum without (partition) (clamp_min(max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_group_committed_offset{topic=%[1]q,consumergroup=%[2]q}[2d]))
+              {{$read := false}}
+              {{- range printf `sort(sum without (partition) (clamp_min(max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_group_committed_offset{topic=%[1]q,consumergroup=%[2]q}[2d]))
                   - ignoring (consumergroup) group_left () max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_partition_log_start_offset{topic=%[1]q}), 0)
-                  and max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_expired_unread_records{topic=%[1]q,consumergroup=%[2]q})))` $labels.topic $labels.consumergroup (or $labels.partition "") | query }}
-                {{- $fact := or .Labels.fact "" }}
-                {{- range $k, $v := .Labels }}{{ if eq (index $labels $k) $v "" }}{{ else if eq $k "__name__" "owner" "severity" }}{{ else }}{{ $fact = "of another cluster" }}{{ end }}{{ end }}
-                {{- if eq $fact "" }}{{ $read = . }}{{ end }}
+                  and max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_expired_unread_records{topic=%[1]q,consumergroup=%[2]q})))` $labels.topic $labels.consumergroup (or $labels.partition "") | query}}
+                {{- $ours := true}}
+                {{- range $k, $v := .Labels}}{{if eq (index $labels $k) $v ""}}{{else if not (eq $k "__name__" "owner" "severity")}}{{$ours = false}}{{end}}{{end}}
+                {{- $fact := or .Labels.fact ""}}
+                {{- if not $ours}}
+                {{- else if eq $fact ""}}{{$read = .}}{{end}}
               {{- end -}}
-              Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }} has lost its committed offsets on topic {{ $labels.topic }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}: they expired or were deleted. When it starts, auto.offset.reset=latest skips {{ printf "%.0f" $value }} unread records, and earliest reads {{ with $read }}{{ printf "%.0f" .Value }} records{{ else }}the whole log{{ end }} a second time. Restore its offsets before starting it; see the runbook.
+              Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} has lost its committed offsets on topic {{$labels.topic}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}}: they expired or were deleted. When it starts, auto.offset.reset=latest skips {{printf "%.0f" $value}} unread records, and earliest reads {{with $read}}{{printf "%.0f" .Value}} records{{else}}the whole log{{end}} a second time. Restore its offsets before starting it; see the runbook.
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionOffsetsExpired.md
             summary: Committed offsets of a consumer group have expired or were deleted.
         - alert: KafkaRetentionNotConsumed
           expr: |-
             pair:kafka_retention_group_unconsumed_time_to_loss_seconds:min < 86400
-              unless pair:kafka_retention_group_unconsumed_time_to_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min / 2
-              unless pair:kafka_retention_group_unconsumed_time_to_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 2
+              unless pair:kafka_retention_group_unconsumed_time_to_loss_seconds:min >= ignoring (consumergroup, partition, status, reason) group_left () topic:kafka_retention_topic_retention_seconds:min / 2
+              unless pair:kafka_retention_group_unconsumed_time_to_loss_seconds:min >= ignoring (consumergroup, status, reason) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 2
             or
             pair:kafka_retention_group_unconsumed_time_to_loss_seconds:min < 86400 * 1.3
-              unless pair:kafka_retention_group_unconsumed_time_to_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min * 1.3 / 2
-              unless pair:kafka_retention_group_unconsumed_time_to_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max * 1.3 / 2
+              unless pair:kafka_retention_group_unconsumed_time_to_loss_seconds:min >= ignoring (consumergroup, partition, status, reason) group_left () topic:kafka_retention_topic_retention_seconds:min * 1.3 / 2
+              unless pair:kafka_retention_group_unconsumed_time_to_loss_seconds:min >= ignoring (consumergroup, status, reason) group_left () partition:kafka_retention_partition_effective_retention_seconds:max * 1.3 / 2
               and ignoring (alertname, alertstate, alertgroup, severity, owner) ALERTS{alertname="KafkaRetentionNotConsumed", severity="warning", alertstate="firing"}
           for: 10m
           keep_firing_for: 15m
@@ -645,26 +668,33 @@ spec:
             severity: warning
           annotations:
             description: |-
-              Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }} on topic {{ $labels.topic }}{{ with $labels.partition }}, partition {{ . }}{{ end }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}{{ if eq $labels.status "abandoned" }} is probably abandoned: it was below a log start when first seen, and has had no member and no new offset since. Retention {{ if lt $value 1.0 }}has deleted or is about to delete unread offsets{{ else }}starts to delete unread offsets in {{ $value | printf "%.0f" | humanizeDuration }}{{ end }}.
-              Deleting offsets has no dry run, so list them first: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --group '{{ reReplaceAll "'" "'\\''" $labels.consumergroup }}'
-              If the group is retired, repeat that with --delete in place of --describe.{{ else if eq $labels.status "left" }} is active but no longer reads this topic: its consumer has died or was removed. Retention {{ if lt $value 1.0 }}has deleted or is about to delete unread offsets{{ else }}starts to delete unread offsets in {{ $value | printf "%.0f" | humanizeDuration }}{{ end }}.
-              Deleting offsets has no dry run, so list them first: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --group '{{ reReplaceAll "'" "'\\''" $labels.consumergroup }}'
-              If leaving the topic was intended, repeat that with --delete-offsets --topic {{ $labels.topic }} in place of --describe.{{ else if eq $labels.status "never_committed" }} has never committed an offset on a partition that holds records. Retention {{ if lt $value 1.0 }}has deleted or is about to delete unread offsets{{ else }}starts to delete unread offsets in {{ $value | printf "%.0f" | humanizeDuration }}{{ end }}.
-              Check that its consumers know all partitions of the topic.{{ else }} has not committed the last few offsets of an idle log. Retention {{ if lt $value 1.0 }}has deleted or is about to delete unread offsets{{ else }}starts to delete unread offsets in {{ $value | printf "%.0f" | humanizeDuration }}{{ end }}.
-              They are probably an aborted transaction. If the topic has no transactions, the consumer is stuck.{{ end }}
+              Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}}{{if eq $labels.status "abandoned"}} is probably abandoned: it was below a log start when first seen, and has had no member and no new offset since. Retention {{if lt $value 1.0}}has deleted or is about to delete unread offsets{{else}}starts to delete unread offsets in {{$value | printf "%.0f" | humanizeDuration}}{{end}}.
+              Deleting offsets has no dry run, so list them first: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --group '{{reReplaceAll "'" "'\\''" $labels.consumergroup}}'
+              If the group is retired, repeat that with --delete in place of --describe.{{else if eq $labels.status "left"}} is active but no longer reads this topic: its consumer has died or was removed. Retention {{if lt $value 1.0}}has deleted or is about to delete unread offsets{{else}}starts to delete unread offsets in {{$value | printf "%.0f" | humanizeDuration}}{{end}}.
+              Deleting offsets has no dry run, so list them first: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --group '{{reReplaceAll "'" "'\\''" $labels.consumergroup}}'
+              If leaving the topic was intended, repeat that with --delete-offsets --topic {{$labels.topic}} in place of --describe.{{else if eq $labels.status "never_committed"}} has never committed an offset on a partition that holds records. Retention {{if lt $value 1.0}}has deleted or is about to delete unread offsets{{else}}starts to delete unread offsets in {{$value | printf "%.0f" | humanizeDuration}}{{end}}.
+              Check that its consumers know all partitions of the topic.{{else}} has not committed the last few offsets of an idle log. Retention {{if lt $value 1.0}}has deleted or is about to delete unread offsets{{else}}starts to delete unread offsets in {{$value | printf "%.0f" | humanizeDuration}}{{end}}.
+              They are probably an aborted transaction. If the topic has no transactions, the consumer is stuck.{{end}}
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionNotConsumed.md
             summary: Retention deletes offsets that a consumer group is not reading.
         - alert: KafkaRetentionForecastMissing
           expr: |-
             count without (partition) (
-              pair:kafka_retention_forecast_missing:max
+              pair:kafka_retention_forecast_missing_time_left_seconds:min == 0
+              or
+              pair:kafka_retention_forecast_missing_time_left_seconds:min < 86400
+                unless pair:kafka_retention_forecast_missing_time_left_seconds:min >= ignoring (consumergroup, partition, status, reason) group_left () topic:kafka_retention_topic_retention_seconds:min / 2
+                unless pair:kafka_retention_forecast_missing_time_left_seconds:min >= ignoring (consumergroup, status, reason) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 2
+              or
+              pair:kafka_retention_forecast_missing_time_left_seconds:min
+                and ignoring (reason) pair:kafka_retention_group_retention_used_ratio:max > 0.5
             )
           for: 15m
           keep_firing_for: 10m
           labels:
             severity: warning
           annotations:
-            description: Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }}{{ with $labels.topic }} on topic {{ . }}{{ end }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }} has no forecast, reason {{ $labels.reason }}. Retention may delete its unread records without a page beforehand. kafka_retention_forecast_missing lists the affected pairs, and the runbook has the fix for each reason.
+            description: Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}}{{with $labels.topic}} on topic {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} has no forecast, reason {{$labels.reason}}. Retention may delete its unread records without a page beforehand. The exporter's status page lists the affected pairs, and the runbook has the fix for each reason.
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionForecastMissing.md
             summary: A consumer group may have unread records and has no forecast.
     - name: kafka-retention-cluster
@@ -691,7 +721,7 @@ spec:
           labels:
             severity: critical
           annotations:
-            description: 'Broker {{ $labels.broker }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}, directory {{ $labels.dir }}: the volume is full {{ if lt $value 1.0 }}now{{ else }}in {{ $value | printf "%.0f" | humanizeDuration }}{{ end }}, before retention frees enough space. The broker then takes the directory and all its replicas offline. To buy time, check the lag on the largest topics, then lower their retention; see the runbook.'
+            description: 'Broker {{$labels.broker}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}}, directory {{$labels.dir}}: the volume is full {{if lt $value 1.0}}now{{else}}in {{$value | printf "%.0f" | humanizeDuration}}{{end}}, before retention frees enough space. The broker then takes the directory and all its replicas offline. To buy time, check the lag on the largest topics, then lower their retention; see the runbook.'
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionDiskFilling.md
             summary: A broker's volume will fill up before retention frees space.
         - alert: KafkaRetentionDiskFilling
@@ -708,7 +738,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            description: 'Broker {{ $labels.broker }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}, directory {{ $labels.dir }}: the volume is full {{ if lt $value 1.0 }}now{{ else }}in {{ $value | printf "%.0f" | humanizeDuration }}{{ end }}, before retention frees enough space. The broker then takes the directory and all its replicas offline. To buy time, check the lag on the largest topics, then lower their retention; see the runbook.'
+            description: 'Broker {{$labels.broker}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}}, directory {{$labels.dir}}: the volume is full {{if lt $value 1.0}}now{{else}}in {{$value | printf "%.0f" | humanizeDuration}}{{end}}, before retention frees enough space. The broker then takes the directory and all its replicas offline. To buy time, check the lag on the largest topics, then lower their retention; see the runbook.'
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionDiskFilling.md
             summary: A broker's volume will fill up before retention frees space.
         - alert: KafkaRetentionTopicFinding
@@ -718,7 +748,7 @@ spec:
           labels:
             severity: info
           annotations:
-            description: Topic {{ $labels.topic }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }} has the finding {{ $labels.finding }}. See /api/v1/check on the exporter for the evidence, and the runbook for the fix.
+            description: '{{with $labels.topic}}Topic {{.}}{{else}}Many topics{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} {{if $labels.topic}}has{{else}}have{{end}} the finding {{$labels.finding}}. See /api/v1/check on the exporter for the evidence, and the runbook for the fix.'
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionTopicFinding.md
             summary: A topic's retention may not work as intended.
     - name: kafka-retention-descriptions
