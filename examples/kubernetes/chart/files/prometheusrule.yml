@@ -163,9 +163,25 @@ spec:
         # The estimates that are near enough to alert. Spares the alerts many scans of all pairs.
         - record: pair:kafka_retention_group_near_loss_seconds:min
           expr: pair:kafka_retention_group_time_to_loss_seconds:min < 86400 * 1.3
-        # The same for the late end.
-        - record: pair:kafka_retention_group_near_latest_loss_seconds:min
-          expr: pair:kafka_retention_group_time_to_latest_loss_seconds:min < 14400 * 1.3
+        # A batch group that is on schedule and has no predicted loss.
+        - record: pair:kafka_retention_group_batch:max
+          expr: |-
+            max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state) (kafka_retention_group_state{state="batch"})
+              unless min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_loss_timestamp_seconds < Inf)
+            or
+            max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state) (last_over_time(kafka_retention_group_state{state="batch"}[15m]))
+              unless max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state) (kafka_retention_group_state)
+        # Lag as a share of the retention. A lost pair reports 1 even without lag, so that case is excluded.
+        - record: pair:kafka_retention_group_retention_used_ratio:max
+          expr: |-
+            (
+              max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_retention_used_ratio)
+              or
+              max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_group_retention_used_ratio[15m]))
+            )
+              unless pair:kafka_retention_group_retired:max
+              unless pair:kafka_retention_group_unsubscribed:max
+              unless max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_group_lag_records[15m])) == 0
         - alert: KafkaRetentionRecordsLost
           expr: |-
             pair:kafka_retention_group_lost_records:max
@@ -239,13 +255,13 @@ spec:
         - alert: KafkaRetentionLossCertain
           expr: |-
             (
-              pair:kafka_retention_group_near_latest_loss_seconds:min < 14400
-                unless pair:kafka_retention_group_near_latest_loss_seconds:min >= ignoring (consumergroup, partition, status, reason) group_left () topic:kafka_retention_topic_retention_seconds:min / 6
-                unless pair:kafka_retention_group_near_latest_loss_seconds:min >= ignoring (consumergroup, status, reason) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 6
+              pair:kafka_retention_group_time_to_latest_loss_seconds:min < 14400
+                unless pair:kafka_retention_group_time_to_latest_loss_seconds:min >= ignoring (consumergroup, partition, status, reason) group_left () topic:kafka_retention_topic_retention_seconds:min / 6
+                unless pair:kafka_retention_group_time_to_latest_loss_seconds:min >= ignoring (consumergroup, status, reason) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 6
               or
-              pair:kafka_retention_group_near_latest_loss_seconds:min < 14400 * 1.3
-                unless pair:kafka_retention_group_near_latest_loss_seconds:min >= ignoring (consumergroup, partition, status, reason) group_left () topic:kafka_retention_topic_retention_seconds:min * 1.3 / 6
-                unless pair:kafka_retention_group_near_latest_loss_seconds:min >= ignoring (consumergroup, status, reason) group_left () partition:kafka_retention_partition_effective_retention_seconds:max * 1.3 / 6
+              pair:kafka_retention_group_time_to_latest_loss_seconds:min < 14400 * 1.3
+                unless pair:kafka_retention_group_time_to_latest_loss_seconds:min >= ignoring (consumergroup, partition, status, reason) group_left () topic:kafka_retention_topic_retention_seconds:min * 1.3 / 6
+                unless pair:kafka_retention_group_time_to_latest_loss_seconds:min >= ignoring (consumergroup, status, reason) group_left () partition:kafka_retention_partition_effective_retention_seconds:max * 1.3 / 6
                 and ignoring (alertname, alertstate, alertgroup, severity, owner) ALERTS{alertname="KafkaRetentionLossCertain", severity="critical", alertstate="firing"}
             )
               unless pair:kafka_retention_group_lost:max
@@ -462,27 +478,6 @@ spec:
               {{- end}}
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionGroupStopped.md
             summary: Consumer group has stopped, and retention will soon delete its unread records.
-    - name: kafka-retention-usage
-      rules:
-        # A batch group that is on schedule and has no predicted loss.
-        - record: pair:kafka_retention_group_batch:max
-          expr: |-
-            max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state) (kafka_retention_group_state{state="batch"})
-              unless min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_loss_timestamp_seconds < Inf)
-            or
-            max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state) (last_over_time(kafka_retention_group_state{state="batch"}[15m]))
-              unless max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state) (kafka_retention_group_state)
-        # Lag as a share of the retention. A lost pair reports 1 even without lag, so that case is excluded.
-        - record: pair:kafka_retention_group_retention_used_ratio:max
-          expr: |-
-            (
-              max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_retention_used_ratio)
-              or
-              max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_group_retention_used_ratio[15m]))
-            )
-              unless pair:kafka_retention_group_retired:max
-              unless pair:kafka_retention_group_unsubscribed:max
-              unless max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_group_lag_records[15m])) == 0
         - alert: KafkaRetentionHalfUsed
           expr: |-
             (
