@@ -606,7 +606,7 @@ spec:
           labels:
             severity: info
           annotations:
-            description: Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} has no forecast for {{$value}} partition(s). kafka_retention_forecasts_unknown counts the reasons, and /api/v1/forecasts on the exporter lists them per partition.
+            description: Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} has no forecast for {{if gt $value 1.0}}{{$value}} partitions{{else}}at least one partition{{end}}. kafka_retention_forecasts_unknown counts the reasons, and /api/v1/forecasts on the exporter lists them per partition.
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionForecastUnknown.md
             summary: A consumer group no longer has a forecast.
         - alert: KafkaRetentionOffsetsExpiring

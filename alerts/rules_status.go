@@ -32,7 +32,7 @@ func forecastUnknown() rule {
 		},
 		wait: 15 * time.Minute, keepFiring: 10 * time.Minute,
 		summary: "A consumer group no longer has a forecast.",
-		description: "Group " + groupName + " on topic {{ $labels.topic }}" + clusterText + " has no forecast for {{ $value }} partition(s). " +
+		description: "Group " + groupName + " on topic {{ $labels.topic }}" + clusterText + " has no forecast for {{ if gt $value 1.0 }}{{ $value }} partitions{{ else }}at least one partition{{ end }}. " +
 			"kafka_retention_forecasts_unknown counts the reasons, and /api/v1/forecasts on the exporter lists them per partition.",
 	}
 }

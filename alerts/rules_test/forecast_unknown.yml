@@ -28,7 +28,7 @@ tests:
           - exp_labels: {severity: info, job: kre, kafka_cluster: east, consumergroup: billing, topic: orders}
             exp_annotations:
               summary: A consumer group no longer has a forecast.
-              description: "Group billing on topic orders (cluster east) has no forecast for 2 partition(s). kafka_retention_forecasts_unknown counts the reasons, and /api/v1/forecasts on the exporter lists them per partition."
+              description: "Group billing on topic orders (cluster east) has no forecast for 2 partitions. kafka_retention_forecasts_unknown counts the reasons, and /api/v1/forecasts on the exporter lists them per partition."
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionForecastUnknown.md
 
   - name: silent for a group that never had a forecast, a deleted group, a flapping forecast, and one replica without it
