@@ -38,8 +38,9 @@ func Default() Config {
 	return Config{Cluster: collector.Default(), PollInterval: 30 * time.Second, ClockTolerance: time.Second}
 }
 
-// gcPercent leaves room for what a usual poll allocates, so that only the collection after it runs.
-const gcPercent = 50
+// gcPercent is low because most of the heap is long-lived history, and a poll allocates about half as
+// much again. One or two collections then run during a poll.
+const gcPercent = 30
 
 // TuneGC sets up the garbage collector for a process that runs only this exporter.
 func (c *Config) TuneGC() {
