@@ -86,7 +86,10 @@ func (o overrides) volume(s *model.Snapshot, report *predictor.Report, b model.B
 	if growth < math.MaxInt64/2 {
 		out.Growth = model.Known(model.Bytes(growth))
 	}
-	out.Full = model.Known(fullAt(float64(free), logs, now))
+	out.Full = model.Known(model.Forever)
+	if growth >= float64(free) {
+		out.Full = model.Known(fullAt(float64(free), logs, now))
+	}
 	return out
 }
 

@@ -106,12 +106,24 @@ func requestConfigs(ctx context.Context, b *brokerClient, now func() model.Insta
 		own := strconv.Itoa(int(b.id))
 		request.Resources = append(request.Resources, configResource(kmsg.ConfigResourceTypeBroker, own, platform.BrokerConfigNames()))
 	}
-	response, at, err := send[*kmsg.DescribeConfigsResponse](ctx, b, now, request)
+	response, at, err := send[*kmsg.DescribeConfigsResponse](ctx, b, now, presized{request, len(request.Resources) * configResourceBytes})
 	if err != nil {
 		return configResponse{}, err
 	}
 	return configResponse{at, response.Resources}, nil
 }
+
+// configResourceBytes is the usual encoded size of a topic's name with TopicConfigNames.
+const configResourceBytes = 480
+
+// presized reserves the buffer for a large request. Growing it step by step allocates five times its size.
+type presized struct {
+	kmsg.Request
+	bytes int
+}
+
+// AppendTo implements kmsg.Request.
+func (r presized) AppendTo(dst []byte) []byte { return r.Request.AppendTo(slices.Grow(dst, r.bytes)) }
 
 func configResource(kind kmsg.ConfigResourceType, name string, names []string) kmsg.DescribeConfigsRequestResource {
 	r := kmsg.NewDescribeConfigsRequestResource()

@@ -52,9 +52,9 @@ func pendingLookups(queries []model.TimeQuestion, results []model.TimeAnswer) []
 	return slices.DeleteFunc(queries, func(q model.TimeQuestion) bool { return done[q] })
 }
 
-// splitRemote separates the lookups that may read remote storage from the others.
+// splitRemote separates the lookups that may read remote storage from the others. It overwrites queries.
 func (p *poll) splitRemote(queries []model.TimeQuestion) (local []model.TimeQuestion, remote []remoteLookup) {
-	local = make([]model.TimeQuestion, 0, len(queries))
+	local = queries[:0]
 	for _, q := range queries {
 		if part := p.parts.Get(q.Key); p.online(part) && mayReadRemote(p.before.Topics[q.Key.Topic]) {
 			remote = append(remote, remoteLookup{TimeQuestion: q, log: leaderLogOf(&part.Partition), now: p.now})

@@ -73,13 +73,11 @@ func replace[T any](s []T, from, to int, v T, maxLen int) []T {
 	return append(s[:from+1], s[to:]...)
 }
 
-// growCapped makes room for one more element. The capacity doubles but stops at maxLen+1, the most
-// that a curve holds before it drops an entry.
+// growCapped makes room for one more element. Curves are most of the heap, so the capacity grows by
+// only a quarter, and stops at maxLen+1, the most that a curve holds before it drops an entry.
 func growCapped[T any](s []T, maxLen int) []T {
 	if len(s) < cap(s) {
 		return s
 	}
-	larger := make([]T, len(s), max(len(s)+1, min(2*len(s)+2, maxLen+1)))
-	copy(larger, s)
-	return larger
+	return append(slices.Grow([]T(nil), max(len(s)+1, min(len(s)*5/4+2, maxLen+1))), s...)
 }

@@ -63,6 +63,9 @@ func (q *lookupQueue) take(limit int, include func(*partition) bool) (out []mode
 		}
 		s := &part.state
 		if at, ok := s.Lookups().Rationed(s.Log(), s.Bases(), q.now, q.round, !q.rationed || part.lookups.atRisk); ok {
+			if len(out) == cap(out) { // append grows a large slice by a quarter, which allocates five times its size
+				out = slices.Grow(out, min(len(out)+1, limit-len(out)))
+			}
 			out = append(out, model.TimeQuestion{Key: part.key, At: at})
 		} else {
 			part.lookups.done = true

@@ -34,14 +34,13 @@ func (d *resetDetector) observe(q *Pair, p *Poll) (gaps []reset.Gap) {
 
 	// A group that keeps up jumps with every burst.
 	harmless := q.consumer.State().KeepsUp || d.purges || retention.PurgedByStreams(p.Key.Topic)
-	if q.counter.Below() || r.Committed < r.Start || !harmless && r.Committed > q.offset && (r.OldStart || r.Start > q.offset) {
-		d.start(q, l)
-	}
-	if d.tracker != nil {
-		gaps = d.track(q, p.Group, r)
-		d.jumped = d.tracker.JumpedSince(q.readAt)
-		if d.tracker.Idle() && !d.sampled {
-			d.tracker = nil
+	suspect := q.counter.Below() || r.Committed < r.Start || !harmless && r.Committed > q.offset && (r.OldStart || r.Start > q.offset)
+	if suspect || d.tracker != nil {
+		t := d.resume(q, l) // on the stack: that of a lagging group is usually idle again at once
+		gaps = track(&t, q, p.Group, r)
+		d.jumped, d.tracker = t.JumpedSince(q.readAt), nil
+		if !t.Idle() || d.sampled {
+			d.tracker = new(t)
 		}
 	}
 	// A purge is an unexpected deletion that ends just behind a group that reads normally.
@@ -51,10 +50,10 @@ func (d *resetDetector) observe(q *Pair, p *Poll) (gaps []reset.Gap) {
 	return gaps
 }
 
-// start creates the tracker, if there is none, from the last poll that the pair has taken.
-func (d *resetDetector) start(q *Pair, l *history.Log) {
+// resume returns a copy of the tracker, or starts one from the last poll that the pair has taken.
+func (d *resetDetector) resume(q *Pair, l *history.Log) reset.Tracker {
 	if d.tracker != nil {
-		return
+		return *d.tracker
 	}
 	last := reset.Reading{At: q.readAt, Start: q.counter.counted, Committed: q.remainder.Skip(q.offset), End: q.offset}
 	if first, _, ok := l.Ends().First(); ok && first.Sub(last.At) < l.Poll() {
@@ -67,21 +66,22 @@ func (d *resetDetector) start(q *Pair, l *history.Log) {
 	if o, _, ok := q.consumer.Recent(0); ok && o == last.Committed {
 		advancedAt = q.consumer.State().ActiveAt
 	}
-	d.tracker = new(reset.New(l.Poll(), last, advancedAt))
+	t := reset.New(l.Poll(), last, advancedAt)
 	for offsets, took := range q.consumer.Steps {
-		d.tracker.AddStep(reset.Step{Offsets: offsets, Took: took})
+		t.AddStep(reset.Step{Offsets: offsets, Took: took})
 	}
+	return t
 }
 
-func (d *resetDetector) track(q *Pair, g *model.Group, r reset.Reading) []reset.Gap {
+func track(t *reset.Tracker, q *Pair, g *model.Group, r reset.Reading) []reset.Gap {
 	r.Committed, r.Counted, r.NoMembers = q.remainder.Skip(r.Committed), q.counter.counted, ConsumersLeft(g)
-	return d.tracker.Observe(r)
+	return t.Observe(r)
 }
 
 // SetSampled says whether ObserveSample will be called before the next poll.
 func (q *Pair) SetSampled(l *history.Log, sampled bool) {
 	if q.resets.sampled = sampled; sampled {
-		q.resets.start(q, l)
+		q.resets.tracker = new(q.resets.resume(q, l))
 	}
 }
 
@@ -90,7 +90,7 @@ func (q *Pair) ObserveSample(g *model.Group, s model.OffsetSample) []Loss {
 	if q.resets.tracker == nil {
 		return nil
 	}
-	return q.countGaps(g, q.resets.track(q, g, reset.Reading{At: s.At, Start: s.LogStart, Committed: s.Committed, End: s.End, Sampled: true}))
+	return q.countGaps(g, track(q.resets.tracker, q, g, reset.Reading{At: s.At, Start: s.LogStart, Committed: s.Committed, End: s.End, Sampled: true}))
 }
 
 // ResetUndecided reports whether the next commits may reveal a loss.
