@@ -1,0 +1,182 @@
+package scale
+
+import (
+	"encoding/binary"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+const (
+	partitionsPerTopic = 10
+	topicsPerGroup     = 5
+	recordBytes        = 100
+
+	// In seconds, which are also offsets: each partition gets one record a second.
+	hour, day     = 3600, 24 * 3600
+	checkInterval = 300
+)
+
+// layout sets retention.ms, segment.ms and the age of the topics, in seconds.
+type layout struct{ retention, segmentSpan, age int64 }
+
+var (
+	defaultConfigs = layout{7 * day, 7 * day, 6 * day} // as in test/bench
+	hourlySegments = layout{day, hour, 2 * day}
+)
+
+// epoch is where the clock of testing/synctest starts.
+var epoch = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC).Unix()
+
+// cluster is one broker whose state is a function of the time, in Unix seconds.
+type cluster struct {
+	layout
+	topics   int
+	readers  int  // groups on each partition
+	incident bool // the groups are past half of the retention and read at half the produce rate
+}
+
+// number returns the number at the end of a topic's or group's name.
+func number(name string) int {
+	n, _ := strconv.Atoi(name[strings.IndexByte(name, '-')+1:])
+	return n
+}
+
+func topicName(i int) string { return fmt.Sprintf("topic-%05d", i) }
+
+type log struct {
+	layout
+	created int64
+}
+
+// logOf staggers the partitions, so that every retention check deletes from some.
+func (c cluster) logOf(topic string, partition int32) log {
+	return log{c.layout, epoch - c.age - int64(number(topic)*partitionsPerTopic+int(partition))*37%hour}
+}
+
+func (l log) end(now int64) int64 { return now - l.created }
+
+func (l log) start(now int64) int64 {
+	return max(0, l.end(now-now%checkInterval-l.retention)) / l.segmentSpan * l.segmentSpan
+}
+
+func (l log) lookUp(millis, now int64) (offset, timestamp int64) {
+	const latest, earliest = -1, -2
+	switch offset = max(l.start(now), l.end((millis+999)/1000)); {
+	case millis == latest:
+		return l.end(now), -1
+	case millis == earliest:
+		return l.start(now), -1
+	case offset >= l.end(now):
+		return -1, -1
+	}
+	return offset, (l.created + offset) * 1000
+}
+
+func (c cluster) lag(group int, now int64) int64 {
+	reader := int64(group % c.readers)
+	if c.incident {
+		return c.retention*55/100 + reader*hour + (now-epoch)/2
+	}
+	return 5 + reader
+}
+
+func (c cluster) metadata(port int) kmsg.Response {
+	out := &kmsg.MetadataResponse{ClusterID: new("scale"), Brokers: []kmsg.MetadataResponseBroker{{Host: "127.0.0.1", Port: int32(port)}}}
+	var partitions []kmsg.MetadataResponseTopicPartition
+	for p := range int32(partitionsPerTopic) {
+		partitions = append(partitions, kmsg.MetadataResponseTopicPartition{Partition: p, Replicas: []int32{0}, ISR: []int32{0}})
+	}
+	for i := range c.topics {
+		t := kmsg.MetadataResponseTopic{Topic: new(topicName(i)), Partitions: partitions}
+		binary.BigEndian.PutUint64(t.TopicID[:], uint64(i+1))
+		out.Topics = append(out.Topics, t)
+	}
+	return out
+}
+
+func (c cluster) listGroups() kmsg.Response {
+	out := &kmsg.ListGroupsResponse{}
+	for i := range c.topics / topicsPerGroup * c.readers {
+		out.Groups = append(out.Groups, kmsg.ListGroupsResponseGroup{Group: fmt.Sprintf("group-%05d", i), GroupState: "Empty", GroupType: "classic"})
+	}
+	return out
+}
+
+func (c cluster) offsetFetch(r *kmsg.OffsetFetchRequest, now int64) kmsg.Response {
+	out := &kmsg.OffsetFetchResponse{}
+	for _, requested := range r.Groups {
+		g, n := kmsg.OffsetFetchResponseGroup{Group: requested.Group}, number(requested.Group)
+		for i := range topicsPerGroup {
+			t := kmsg.OffsetFetchResponseGroupTopic{Topic: topicName(n/c.readers*topicsPerGroup + i)}
+			for p := range int32(partitionsPerTopic) {
+				offset := c.logOf(t.Topic, p).end(now) - c.lag(n, now)
+				t.Partitions = append(t.Partitions, kmsg.OffsetFetchResponseGroupTopicPartition{Partition: p, Offset: offset, Metadata: new("")})
+			}
+			g.Topics = append(g.Topics, t)
+		}
+		out.Groups = append(out.Groups, g)
+	}
+	return out
+}
+
+func (c cluster) listOffsets(r *kmsg.ListOffsetsRequest, now int64) kmsg.Response {
+	out := &kmsg.ListOffsetsResponse{}
+	for _, requested := range r.Topics {
+		t := kmsg.ListOffsetsResponseTopic{Topic: requested.Topic}
+		for _, p := range requested.Partitions {
+			offset, timestamp := c.logOf(t.Topic, p.Partition).lookUp(p.Timestamp, now)
+			result := kmsg.ListOffsetsResponseTopicPartition{Partition: p.Partition, Offset: offset, Timestamp: timestamp}
+			if number(t.Topic) >= c.topics {
+				result.ErrorCode = kerr.UnknownTopicOrPartition.Code
+			}
+			t.Partitions = append(t.Partitions, result)
+		}
+		out.Topics = append(out.Topics, t)
+	}
+	return out
+}
+
+func (c cluster) logDirs(now int64) kmsg.Response {
+	dir := kmsg.DescribeLogDirsResponseDir{Dir: "/data", TotalBytes: 1 << 50, UsableBytes: 1 << 49}
+	for i := range c.topics {
+		t := kmsg.DescribeLogDirsResponseDirTopic{Topic: topicName(i)}
+		for p := range int32(partitionsPerTopic) {
+			l := c.logOf(t.Topic, p)
+			t.Partitions = append(t.Partitions, kmsg.DescribeLogDirsResponseDirTopicPartition{Partition: p, Size: (l.end(now) - l.start(now)) * recordBytes})
+		}
+		dir.Topics = append(dir.Topics, t)
+	}
+	return &kmsg.DescribeLogDirsResponse{Dirs: []kmsg.DescribeLogDirsResponseDir{dir}}
+}
+
+func (c cluster) configs() map[string]string {
+	return map[string]string{
+		"retention.ms": fmt.Sprint(c.retention * 1000), "segment.ms": fmt.Sprint(c.segmentSpan*1000 - 1),
+		"cleanup.policy": "delete", "retention.bytes": "-1", "segment.bytes": "1073741824", "segment.jitter.ms": "0",
+		"segment.index.bytes": "10485760", "index.interval.bytes": "4096", "max.compaction.lag.ms": "9223372036854775807",
+		"message.timestamp.type": "CreateTime", "file.delete.delay.ms": "60000", "remote.storage.enable": "false",
+		"local.retention.ms": "-2", "local.retention.bytes": "-2", "remote.log.copy.disable": "false",
+
+		"log.retention.check.interval.ms": strconv.Itoa(checkInterval * 1000), "log.cleaner.backoff.ms": "15000",
+		"offsets.retention.minutes": "10080", "offsets.retention.check.interval.ms": "600000",
+	}
+}
+
+func (c cluster) describeConfigs(r *kmsg.DescribeConfigsRequest) kmsg.Response {
+	out, configs := &kmsg.DescribeConfigsResponse{}, c.configs()
+	for _, requested := range r.Resources {
+		resource := kmsg.DescribeConfigsResponseResource{ResourceType: requested.ResourceType, ResourceName: requested.ResourceName}
+		for _, name := range requested.ConfigNames {
+			if value, ok := configs[name]; ok {
+				resource.Configs = append(resource.Configs, kmsg.DescribeConfigsResponseResourceConfig{Name: name, Value: &value, Source: kmsg.ConfigSourceStaticBrokerConfig})
+			}
+		}
+		out.Resources = append(out.Resources, resource)
+	}
+	return out
+}
