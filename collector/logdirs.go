@@ -44,12 +44,11 @@ type dirsResponse struct {
 	read    model.Instant
 	failed  []error
 	volumes map[string]model.Volume
-	sizes   map[model.PartitionKey]model.Bytes
 }
 
 // readLogDirs updates the volumes and returns the sizes of leader replicas.
-func (p *poll) readLogDirs(work map[model.BrokerID]kadm.TopicsSet) map[model.PartitionKey]model.Read[model.Bytes] {
-	sizes, hidden := map[model.PartitionKey]model.Read[model.Bytes]{}, map[string]bool{}
+func (p *poll) readLogDirs(work map[model.BrokerID]kadm.TopicsSet) map[*partition]model.Read[model.Bytes] {
+	sizes, hidden := map[*partition]model.Read[model.Bytes]{}, map[string]bool{}
 	for _, o := range fanOutIsolated(p, work, p.c.describeLogDirs) {
 		if b := p.brokers[o.broker.id]; b.failed != nil { // failed earlier, so nothing was sent
 			p.problems.add(model.StageLogDirs, b.failed, scope{broker: b})
@@ -70,13 +69,19 @@ func (p *poll) readLogDirs(work map[model.BrokerID]kadm.TopicsSet) map[model.Par
 			p.addHiddenTopics(o.result, hidden)
 			p.c.state.hiddenTopics = slices.Sorted(maps.Keys(hidden))
 		}
-		for key, bytes := range o.result.sizes {
-			if part := p.parts.Get(key); part != nil && part.LeaderKnown && part.Leader == o.broker.id {
-				sizes[key] = model.ReadAt(bytes, o.result.read)
+		p.addLeaderSizes(o.broker.id, o.result, sizes)
+	}
+	return sizes
+}
+
+func (p *poll) addLeaderSizes(broker model.BrokerID, response dirsResponse, sizes map[*partition]model.Read[model.Bytes]) {
+	for _, dir := range slices.Sorted(maps.Keys(response.volumes)) {
+		for key, bytes := range response.volumes[dir].Replicas {
+			if part := p.parts.Get(key); part != nil && part.LeaderKnown && part.Leader == broker {
+				sizes[part] = model.ReadAt(bytes, response.read)
 			}
 		}
 	}
-	return sizes
 }
 
 // addHiddenTopics adds the topics that a broker stores but Metadata omits for lack of an ACL;
@@ -132,7 +137,7 @@ func (c *Collector) describeLogDirs(ctx context.Context, b *brokerClient, now fu
 }
 
 func newDirsResponse(dirs kadm.DescribedLogDirs, at model.Instant) dirsResponse {
-	d := dirsResponse{read: at, volumes: map[string]model.Volume{}, sizes: map[model.PartitionKey]model.Bytes{}}
+	d := dirsResponse{read: at, volumes: map[string]model.Volume{}}
 	for _, dir := range dirs.Sorted() {
 		if platform.IsRemoteLogDir(dir.Dir) {
 			continue
@@ -142,21 +147,20 @@ func newDirsResponse(dirs kadm.DescribedLogDirs, at model.Instant) dirsResponse 
 			continue
 		}
 		v := model.Volume{Total: volumeBytes(dir.TotalBytes, at), Usable: volumeBytes(dir.UsableBytes, at)}
-		v.Replicas = d.addSizes(dir)
+		v.Replicas = replicaSizes(dir)
 		d.volumes[dir.Dir] = v
 	}
 	return d
 }
 
-// addSizes records and returns the replica sizes of a log dir. It skips future replicas, which are
+// replicaSizes returns the replica sizes of a log dir. It skips future replicas, which are
 // incomplete copies.
-func (d *dirsResponse) addSizes(dir kadm.DescribedLogDir) map[model.PartitionKey]model.Bytes {
+func replicaSizes(dir kadm.DescribedLogDir) map[model.PartitionKey]model.Bytes {
 	hosted := map[model.PartitionKey]model.Bytes{}
 	for topic, partitions := range dir.Topics {
 		for _, one := range partitions {
 			if !one.IsFuture {
-				key := model.PartitionKey{Topic: topic, Partition: one.Partition}
-				d.sizes[key], hosted[key] = model.Bytes(one.Size), model.Bytes(one.Size)
+				hosted[model.PartitionKey{Topic: topic, Partition: one.Partition}] = model.Bytes(one.Size)
 			}
 		}
 	}

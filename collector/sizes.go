@@ -61,16 +61,16 @@ func (p *poll) readSizes(plan sizePlan) {
 	sizes := p.readLogDirs(p.dirsWork(plan.wanted, plan.all))
 	ends, starts := make([]offsetQuery, 0, len(sizes)), make([]offsetQuery, 0, len(sizes))
 	for _, part := range p.parts.All() {
-		if _, sized := sizes[part.Key]; sized {
+		if _, sized := sizes[part]; sized {
 			ends, starts = append(ends, offsetQuery{part.Key, timeLatest}), append(starts, offsetQuery{part.Key, timeEarliest})
 		}
 	}
 	endsAfter, startsAfter := p.queryBestEffort(ends), p.queryBestEffort(starts)
-	for key, size := range sizes {
-		end, hasEnd := endsAfter[key]
-		start, hasStart := startsAfter[key]
+	for part, size := range sizes {
+		end, hasEnd := endsAfter[part.Key]
+		start, hasStart := startsAfter[part.Key]
 		if hasEnd && hasStart {
-			p.applySize(p.parts.Get(key), size, end, start)
+			p.applySize(part, size, end, start)
 		}
 	}
 }
