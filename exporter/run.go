@@ -2,7 +2,6 @@ package exporter
 
 import (
 	"context"
-	"runtime"
 	"time"
 
 	"kafka-retention-exporter/exporter/internal/view"
@@ -22,9 +21,7 @@ func (r *Runtime) Run(ctx context.Context) {
 	defer r.stateFile.Close(r.predictor)
 	for ctx.Err() == nil {
 		r.poll(ctx)
-		if r.cfg.CollectGarbage {
-			runtime.GC()
-		}
+		r.collectGarbage()
 		select { // drop a tick that fired during the poll
 		case <-ticker.C:
 		default:
@@ -42,10 +39,11 @@ func (r *Runtime) poll(parent context.Context) {
 	defer cancel()
 
 	snap := r.source.Poll(ctx, r.now)
+	r.collectGarbage()
 	result := view.Poll{Snapshot: snap}
 	if snap.Reached {
 		r.stateFile.Restore(r.predictor, snap.ClusterID)
-		step := poll.Step{Predictor: r.predictor, Lookup: r.source.RecordTimes, Now: r.now}
+		step := poll.Step{Predictor: r.predictor, Lookup: r.lookUp, Now: r.now}
 		searches := poll.Running(r.predictor, r.current.Load().Polls, len(snap.Partitions))
 		result.Report, result.LookupProblems = step.Run(ctx, snap, searches...)
 		r.source.Attend(result.Report.Attention)

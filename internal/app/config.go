@@ -38,9 +38,8 @@ func Default() Config {
 	return Config{Cluster: collector.Default(), PollInterval: 30 * time.Second, ClockTolerance: time.Second}
 }
 
-// gcPercent is low because most of the heap is long-lived history, and a poll allocates about half as
-// much again. One or two collections then run during a poll.
-const gcPercent = 30
+// gcPercent leaves room for one usual step of a poll; see [exporter.Config.CollectGarbage].
+const gcPercent = 50
 
 // TuneGC sets up the garbage collector for a process that runs only this exporter.
 func (c *Config) TuneGC() {
