@@ -102,8 +102,8 @@ func (p *Planner) lags(l *history.Log, now model.Instant) bool {
 	return unread && retention.Timed(l.Settings()) && (!at.IsKnown() || below.Or(now) <= lagCutoff(l, now))
 }
 
-// essential returns a lookup that dates a committed offset or the log end. The slowest group goes first as long as
-// it may lag.
+// essential returns a lookup that dates a committed offset or the log end, or else one for secondBase. The slowest
+// group goes first as long as it may lag.
 func (p *Planner) essential(l *history.Log, b *segments.Bases, now model.Instant, round int) (model.Instant, bool) {
 	if !retention.Timed(l.Settings()) {
 		return 0, false
@@ -122,9 +122,17 @@ func (p *Planner) essential(l *history.Log, b *segments.Bases, now model.Instant
 		useful = append(useful, t)
 	}
 	if len(useful) == 0 {
-		return 0, false
+		return secondBase(l, b, now)
 	}
 	return useful[round%len(useful)], true
+}
+
+// secondBase returns the lookup that finds the end of the oldest segment, once its first record has expired. Without
+// it, any DeleteRecords would be taken for retention, and the new log start for a segment base.
+func secondBase(l *history.Log, b *segments.Bases, now model.Instant) (model.Instant, bool) {
+	t, pending := b.Pending().Get()
+	oldest, dated := l.Times().FirstPoint()
+	return t, pending && len(b.Settled()) == 1 && dated && retention.Expiry(oldest.Stamp, l.Settings().RetentionMs) <= now
 }
 
 // recent returns a lookup that assumes that a target has just been written, unless that is ruled out. On a busy log
@@ -136,5 +144,16 @@ func recent(l *history.Log, w target, now model.Instant) model.Maybe[model.Insta
 	if !below.IsKnown() {
 		t = max(t, min(model.MaybeOf(l.Ends().Before(int64(w.offset)+1)).Or(now), now.Add(-l.Poll()/2)))
 	}
-	return model.MaybeOf(t, l.Delay() == 0 && at.Or(now) < t && t < below.Or(now))
+	return model.MaybeOf(t, l.Delay() == 0 && at.Or(now) < t && t < below.Or(now) && !postdated(l))
+}
+
+// postdated reports whether the newest known record arrived before its timestamp. Such a log has a record with the
+// current time, far from its end.
+func postdated(l *history.Log) bool {
+	head, dated := l.Times().Head()
+	arrived, seen := l.Ends().Passed(int64(head.Offset) + 1)
+	if first, end, _ := l.Ends().First(); int64(head.Offset) < end {
+		arrived, seen = first, true
+	}
+	return dated && seen && head.Stamp > arrived.Add(l.Poll())
 }
