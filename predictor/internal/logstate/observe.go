@@ -65,6 +65,9 @@ func (p *Partition) Learn(s *model.Snapshot, a model.TimeAnswer) {
 	if p.lookups.Learn(&p.log, &p.segments, a, s.Started) {
 		p.log.UpdateDelay()
 		p.segments.Extend(&p.log, s.At)
+		if p.lookups.Deferred() {
+			p.peak.ObserveTimestamps(&p.log)
+		}
 	}
 }
 
@@ -101,6 +104,9 @@ func (p *Partition) forgetReplica() {
 func (p *Partition) observeSettings(set *model.Settings) {
 	old, known := p.log.Settings(), p.log.HasSettings()
 	p.log.Configure(set)
+	if known && !retention.Sized(old) { // retention.bytes may just have been set
+		p.peak.ObserveTimestamps(&p.log)
+	}
 	if known && set != nil && p.segments.ObserveSettings(&p.log, old) {
 		p.bounds.Invalidate()
 	}

@@ -27,18 +27,25 @@ func (p *Peak) Observe(l *history.Log) {
 		p.windows = nil
 		return
 	}
-	lookback := history.Lookback(l)
-	resolution := max(lookback/indexDivisor, poll)
-	if lookback >= poll {
-		p.indexed = max(p.indexed, int64(l.Times().Fastest(resolution)*l.Bytes().PerOffset()*float64(poll)))
-	}
+	p.ObserveTimestamps(l)
 	if p.windows == nil {
 		p.windows = &windowPeaks{}
 	}
 	p.windows.observe(l.Volume(), poll)
-	if lookback > 0 && l.Volume().Span() <= minWindowPolls*poll {
-		p.windows.observeTimestamps(l, resolution, lookback)
+	if lookback := history.Lookback(l); lookback > 0 && l.Volume().Span() <= minWindowPolls*poll {
+		p.windows.observeTimestamps(l, peakResolution(l), lookback)
 	}
+}
+
+// ObserveTimestamps updates the peak from record timestamps, where the floor cannot wait for the next size read.
+func (p *Peak) ObserveTimestamps(l *history.Log) {
+	if retention.Sized(l.Settings()) && history.Lookback(l) >= l.Poll() {
+		p.indexed = max(p.indexed, int64(l.Times().Fastest(peakResolution(l))*l.Bytes().PerOffset()*float64(l.Poll())))
+	}
+}
+
+func peakResolution(l *history.Log) model.Millis {
+	return max(history.Lookback(l)/indexDivisor, l.Poll())
 }
 
 // ForNewTopic returns what still holds after the topic was re-created, presumably for the same producers.
