@@ -18,8 +18,8 @@ type Config struct {
 	StateFile string
 	// Metrics limits the cardinality of /metrics.
 	Metrics Shape
-	// CollectGarbage runs Go's garbage collector between the steps of a poll, when the live heap is
-	// smallest. That lowers the peak memory of a process that does little else.
+	// CollectGarbage times Go's garbage collections by the polls, which saves CPU time and memory. It
+	// affects the whole process: set it for at most one Runtime, in a process that does little else.
 	CollectGarbage bool
 }
 

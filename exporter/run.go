@@ -21,7 +21,6 @@ func (r *Runtime) Run(ctx context.Context) {
 	defer r.stateFile.Close(r.predictor)
 	for ctx.Err() == nil {
 		r.poll(ctx)
-		r.collectGarbage()
 		select { // drop a tick that fired during the poll
 		case <-ticker.C:
 		default:
@@ -37,13 +36,14 @@ func (r *Runtime) poll(parent context.Context) {
 	defer r.markProgress()
 	ctx, cancel := context.WithTimeout(parent, r.cfg.pollTimeout())
 	defer cancel()
+	paced, done := r.paceGC()
+	defer done()
 
 	snap := r.source.Poll(ctx, r.now)
-	r.collectGarbage()
 	result := view.Poll{Snapshot: snap}
 	if snap.Reached {
 		r.stateFile.Restore(r.predictor, snap.ClusterID)
-		step := poll.Step{Predictor: r.predictor, Lookup: r.lookUp, Now: r.now}
+		step := poll.Step{Predictor: paced, Lookup: r.source.RecordTimes, Now: r.now}
 		searches := poll.Running(r.predictor, r.current.Load().Polls, len(snap.Partitions))
 		result.Report, result.LookupProblems = step.Run(ctx, snap, searches...)
 		r.source.Attend(result.Report.Attention)

@@ -38,7 +38,7 @@ func Default() Config {
 	return Config{Cluster: collector.Default(), PollInterval: 30 * time.Second, ClockTolerance: time.Second}
 }
 
-// gcPercent leaves room for one usual step of a poll; see [exporter.Config.CollectGarbage].
+// gcPercent applies between polls. Most of the heap is long-lived, so Go's 100 would waste memory.
 const gcPercent = 50
 
 // TuneGC sets up the garbage collector for a process that runs only this exporter.
