@@ -95,6 +95,9 @@ func (p *Predictor) entries(unknown map[string]Reason) []entry {
 // removedOffsets lists, by group, the partitions where an offset that was in use expired, or where records were
 // lost with a re-created topic. Share group offsets are only ever removed on purpose.
 func (p *Predictor) removedOffsets() map[string][]*partition {
+	if !p.pairs.anyWithoutOffset() {
+		return nil
+	}
 	out := map[string][]*partition{}
 	for key, q := range p.pairs.all {
 		o := q.Offset()

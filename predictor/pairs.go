@@ -15,7 +15,11 @@ import (
 type pairs struct {
 	byPartition partmap.Map[partitionPairs]
 	count       int
+	withOffset  int // pairs with a committed offset in the last poll
 }
+
+// anyWithoutOffset is usually false, which saves several passes over all pairs.
+func (ps *pairs) anyWithoutOffset() bool { return ps.withOffset < ps.count }
 
 type partitionPairs struct {
 	key    model.PartitionKey

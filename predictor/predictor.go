@@ -104,7 +104,9 @@ func (p *Predictor) Observe(s *model.Snapshot) {
 	p.restoreWithoutOffsets(s)
 
 	// A pair outlives its committed offset, so that its counters do not restart, but not its group.
-	p.pairs.deleteFunc(func(key model.PairKey, _ *pairstate.Pair) bool { return p.groups.Get(key.Group) == nil })
+	if p.pairs.anyWithoutOffset() {
+		p.pairs.deleteFunc(func(key model.PairKey, _ *pairstate.Pair) bool { return p.groups.Get(key.Group) == nil })
+	}
 	maps.DeleteFunc(p.timings, func(id model.BrokerID, _ *checktime.Timing) bool { return !has(s.Brokers, id) })
 }
 
@@ -175,7 +177,7 @@ func (p *Predictor) observePartition(part *partition, f *model.Partition, previo
 
 func (p *Predictor) observePairs(s *model.Snapshot) {
 	var activity pairstate.GroupActivity
-	observed := 0
+	p.pairs.withOffset = 0
 	for _, name := range slices.Sorted(maps.Keys(s.Groups)) {
 		g := p.groups.Get(name)
 		poll := pairstate.Poll{Snapshot: s, Group: g, PreviousRead: p.groups.PreviousRead(name)}
@@ -186,12 +188,14 @@ func (p *Predictor) observePairs(s *model.Snapshot) {
 				poll.Partition = &part.state
 				p.losses.record(key, g, q.Observe(&poll))
 				activity.Add(q, &poll)
-				observed++
+				if o := q.Offset(); o.Known && !o.Removed {
+					p.pairs.withOffset++
+				}
 			}
 		}
 		activity.Apply(g)
 	}
-	if observed < p.pairs.count {
+	if p.pairs.anyWithoutOffset() {
 		p.pairs.deleteFunc(p.observeMissingOffset)
 	}
 }
@@ -225,6 +229,7 @@ func (p *Predictor) Report(now model.Instant) *Report {
 	entries := p.entries(r.UnknownGroups)
 	r.Pairs = make([]Forecast, len(entries))
 	r.Partitions = make(map[model.PartitionKey]Outlook, len(p.partitions.All()))
+	candidates := probes{}
 	for _, part := range p.index.sorted {
 		fc := p.forecaster.reset(part, now)
 		unconsumed := false
@@ -236,13 +241,15 @@ func (p *Predictor) Report(now model.Instant) *Report {
 				e.pair.ObserveReport(fc.log, model.MaybeOf(f.Loss.Or(model.Forever) != model.Forever, f.Lag.IsKnown()))
 			}
 		}
-		r.Partitions[part.key] = reviewDeferred(part, fc.outlook(), unconsumed)
+		outlook := reviewDeferred(part, fc.outlook(), unconsumed)
+		r.Partitions[part.key] = outlook
+		candidates.add(part, outlook.NextDeletion, now)
 	}
 	r.Replicas = p.replicaOutlooks(r.Partitions, now)
 	r.Groups = groupOutlooks(p.groups, entries)
 	r.Losses = p.reportLosses(now)
 	r.Sample = chooseSamples(r, entries)
-	r.Attention = p.readSchedule(r, entries)
+	r.Attention = p.readSchedule(r, entries, candidates)
 	return r
 }
 

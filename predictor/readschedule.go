@@ -14,7 +14,7 @@ import (
 
 // readSchedule returns which reads the collector may defer. A log start moves only at retention checks, so it is
 // read once after each, unless a group may be near it or has stopped reading.
-func (p *Predictor) readSchedule(r *Report, entries []entry) model.Attention {
+func (p *Predictor) readSchedule(r *Report, entries []entry, candidates probes) model.Attention {
 	a := model.Attention{
 		LogStarts:     make(map[model.PartitionKey]model.Instant, len(p.index.sorted)),
 		Sizes:         map[model.PartitionKey]model.Instant{},
@@ -42,9 +42,9 @@ func (p *Predictor) readSchedule(r *Report, entries []entry) model.Attention {
 			a.Sizes[part.key] = at
 		}
 	}
-	for _, probes := range probeCandidates(r, p.index.sorted) {
-		slices.SortStableFunc(probes, func(a, b probe) int { return cmp.Compare(a.deletion, b.deletion) })
-		for _, probe := range probes[:min(maxProbes, len(probes))] {
+	for _, onBroker := range candidates {
+		slices.SortStableFunc(onBroker, func(a, b probe) int { return cmp.Compare(a.deletion, b.deletion) })
+		for _, probe := range onBroker[:min(maxProbes, len(onBroker))] {
 			delete(a.LogStarts, probe.key)
 		}
 	}
@@ -77,12 +77,15 @@ func standsStill(f *Forecast, e entry, now model.Instant) bool {
 // nextSizeRead defers a size read under retention.bytes by at most longest. Intervals are a power of two of polls,
 // so that the reads of many partitions coincide.
 func nextSizeRead(l *history.Log, longest model.Millis) (model.Instant, bool) {
+	if !retention.Sized(l.Settings()) {
+		return 0, false
+	}
 	every := l.Poll()
 	for every*2 <= longest {
 		every *= 2
 	}
 	_, at, _ := l.Volume().Last()
-	return at.Add(every - model.Millis(at)%every), every > l.Poll() && retention.Sized(l.Settings()) && l.Volume().Span() > 0
+	return at.Add(every - model.Millis(at)%every), every > l.Poll() && l.Volume().Span() > 0
 }
 
 // probe is a partition whose next deletion can reveal its broker's check timing.
@@ -91,16 +94,16 @@ type probe struct {
 	deletion model.Instant
 }
 
-func probeCandidates(r *Report, all []*partition) map[*checktime.Timing][]probe {
-	byBroker := map[*checktime.Timing][]probe{}
-	for _, part := range all {
-		checks, ahead := part.state.Checks(), nearPolls*part.state.Log().Poll()
-		if _, known := checks.Window(); !known {
-			ahead += checks.Interval / 2 // the mean wait that the forecast includes
-		}
-		if at, ok := r.Partitions[part.key].NextDeletion.Get(); ok && checks.Timing != nil && at <= checks.BrokerTime(r.At).Add(ahead) {
-			byBroker[checks.Timing] = append(byBroker[checks.Timing], probe{part.key, at})
-		}
+// probes holds the candidates by broker.
+type probes map[*checktime.Timing][]probe
+
+// add adds a partition if its next deletion is near.
+func (ps probes) add(part *partition, deletion model.Maybe[model.Instant], now model.Instant) {
+	checks, ahead := part.state.Checks(), nearPolls*part.state.Log().Poll()
+	if _, known := checks.Window(); !known {
+		ahead += checks.Interval / 2 // the mean wait that the forecast includes
 	}
-	return byBroker
+	if at, ok := deletion.Get(); ok && checks.Timing != nil && at <= checks.BrokerTime(now).Add(ahead) {
+		ps[checks.Timing] = append(ps[checks.Timing], probe{part.key, at})
+	}
 }

@@ -16,6 +16,10 @@ import (
 type Map[V any] struct {
 	topics map[string]topic[V]
 	sorted []*V // nil if outdated; never modified in place
+
+	// The topic of the last Get, which the next one usually repeats.
+	lastName string
+	last     topic[V]
 }
 
 type topic[V any] struct {
@@ -32,9 +36,11 @@ func (t topic[V]) find(number int32) (i int, found bool) {
 
 // Get returns nil if the key is absent.
 func (m *Map[V]) Get(key model.PartitionKey) *V {
-	t := m.topics[key.Topic]
-	if i, found := t.find(key.Partition); found {
-		return t.values[i]
+	if m.last.values == nil || m.lastName != key.Topic {
+		m.lastName, m.last = key.Topic, m.topics[key.Topic]
+	}
+	if i, found := m.last.find(key.Partition); found {
+		return m.last.values[i]
 	}
 	return nil
 }
@@ -50,8 +56,10 @@ func (m *Map[V]) Put(key model.PartitionKey, v *V) {
 	} else {
 		m.topics[key.Topic] = topic[V]{slices.Insert(t.numbers, i, key.Partition), slices.Insert(t.values, i, v)}
 	}
-	m.sorted = nil
+	m.changed()
 }
+
+func (m *Map[V]) changed() { m.sorted, m.last = nil, topic[V]{} }
 
 // Topic returns the values of a topic by partition number. The slice is valid until the next change.
 func (m *Map[V]) Topic(name string) []*V { return m.topics[name].values }
@@ -70,7 +78,7 @@ func (m *Map[V]) All() []*V {
 // DeleteTopic removes all partitions of a topic.
 func (m *Map[V]) DeleteTopic(name string) {
 	delete(m.topics, name)
-	m.sorted = nil
+	m.changed()
 }
 
 // DeleteFunc removes the values for which del returns true.
@@ -87,7 +95,8 @@ func (m *Map[V]) DeleteFunc(del func(*V) bool) {
 			m.DeleteTopic(name)
 		} else if kept < len(t.values) {
 			clear(t.values[kept:])
-			m.topics[name], m.sorted = topic[V]{t.numbers[:kept], t.values[:kept]}, nil
+			m.topics[name] = topic[V]{t.numbers[:kept], t.values[:kept]}
+			m.changed()
 		}
 	}
 }

@@ -82,10 +82,10 @@ func addFindings(out sampleSet, findings []advice.Finding) {
 }
 
 func topicConfigs(v *view.View) map[string]topicConfig {
-	byTopic := map[string]topicConfig{}
 	if v.Snapshot == nil {
-		return byTopic
+		return nil
 	}
+	byTopic := make(map[string]topicConfig, len(v.Snapshot.Topics))
 	type topicLeader struct {
 		topic  string
 		leader model.BrokerID

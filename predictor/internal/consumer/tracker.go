@@ -59,7 +59,11 @@ func (t *Tracker) Observe(l *history.Log, b *segments.Bases, r Reading) {
 		t.skipGap(r.At, r.Offset)
 	} else {
 		t.observeResumption(l, r)
-		t.observe(r.At, r.Offset, l.Poll(), t.stallTimeout(l, b, r))
+		var timeout model.Millis
+		if r.Offset == t.offsets.last { // otherwise it cannot stall
+			timeout = t.stallTimeout(l, b, r)
+		}
+		t.observe(r.At, r.Offset, l.Poll(), timeout)
 	}
 	if r.Lag <= 0 {
 		t.activeAt, t.stalled, t.rewoundAt = t.seenAt, false, 0
@@ -84,6 +88,11 @@ func (t *Tracker) CommitInterval() model.Millis { return t.intervals.quantile(0.
 // RunGap returns the pause after which the consumer is no longer running.
 func (t *Tracker) RunGap(poll model.Millis) model.Millis {
 	return runGap(t.intervals.quantile(runQuantile), poll)
+}
+
+// endsRun reports whether a pause exceeds RunGap. Most are too short to need the quantile.
+func (t *Tracker) endsRun(pause, poll model.Millis) bool {
+	return pause > runGap(0, poll) && pause > t.RunGap(poll)
 }
 
 // Recent returns the committed offset n changes ago, and when it was first seen.
@@ -137,7 +146,7 @@ func (t *Tracker) restart(at model.Instant, o model.Offset) {
 
 func (t *Tracker) advance(at model.Instant, o model.Offset, poll model.Millis) {
 	wait := at.Sub(t.activeAt)
-	newRun := wait > t.RunGap(poll)
+	newRun := t.endsRun(wait, poll)
 	t.runs.advance(at, newRun)
 	if t.advances > 0 || t.stalled && t.intervals.n > 0 {
 		t.intervals.add(wait)
@@ -168,7 +177,7 @@ func (t *Tracker) observeResumption(l *history.Log, r Reading) {
 	last := t.offsets.last
 	advanced := t.polls > 0 && r.Offset > last
 	// A run before the first poll that read everything ended when the next unread record was written.
-	if advanced && len(t.runs) == 0 && last >= l.Start() && r.At.Sub(t.activeAt) > t.RunGap(l.Poll()) {
+	if advanced && len(t.runs) == 0 && last >= l.Start() && t.endsRun(r.At.Sub(t.activeAt), l.Poll()) {
 		if written, _ := l.Times().Newest(last); written.IsKnown() {
 			t.runs.addUnobserved(min(written.Or(0), t.activeAt))
 		}

@@ -3,8 +3,6 @@
 package history
 
 import (
-	"cmp"
-
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/checkpoint"
 	"kafka-retention-exporter/predictor/internal/retention"
@@ -30,7 +28,12 @@ func (l *Log) Poll() model.Millis { return l.poll }
 var noSettings model.Settings
 
 // Settings returns the topic's settings, read-only. Unknown settings are zero, so that no limit applies.
-func (l *Log) Settings() *model.Settings { return cmp.Or(l.settings, &noSettings) }
+func (l *Log) Settings() *model.Settings {
+	if l.settings == nil {
+		return &noSettings
+	}
+	return l.settings
+}
 
 // HasSettings reports whether the settings are known.
 func (l *Log) HasSettings() bool { return l.settings != nil }
