@@ -23,6 +23,7 @@ func factRecords() []ruleEntry {
 	const nextRecord = "kafka_retention_group_next_record_timestamp_seconds"
 	// Thousands of years and an exabyte count as no limit.
 	age, size := merged("min", ageLimitMetric)+" < 1e11", merged("min", sizeLimitMetric)+" < 1e18"
+	sizeLimited := "\n    and " + anyReplica(sizeLimitMetric+" < 1e18", "consumergroup", "partition") // spares aggregating the others
 	records := []ruleEntry{
 		factRecord(topicFacts, "age", "retention.ms in seconds, if it is a limit.", age),
 		factRecord(topicFacts, "size", "retention.bytes, if it is a limit.", size),
@@ -33,7 +34,7 @@ func factRecords() []ruleEntry {
 			merged("min", nextRecord+" < 1e7", "consumergroup", "partition")+"\n  and on () vector(time()) > 1e8"),
 		factRecord(topicFacts, "overdue", "The highest used ratio, if above 1.", merged("max", usedMetric+" > 1", "consumergroup", "partition")),
 		factRecord(pairFacts, "sizeLead", "For a lagging pair under both limits: the used ratio minus its part by age. Positive if the size limit is nearer.",
-			merged("max", usedMetric+" > 0.25")+"\n  - clamp_min(time() - "+merged("min", nextRecord)+", 0)"+
+			merged("max", usedMetric+" > 0.25"+sizeLimited)+"\n  - clamp_min(time() - "+merged("min", nextRecord+sizeLimited)+", 0)"+
 				"\n  / ignoring (consumergroup, partition) group_left () "+block(age+"\nand "+size)),
 	}
 	records = append(records, limitRecords("age", ageLimitMetric, "1000 * ")...)

@@ -15,6 +15,11 @@ func merged(operator, expr string, labels ...string) string {
 	return operator + " without (" + strings.Join(append([]string{replica}, labels...), ", ") + ") (" + expr + ")"
 }
 
+// anyReplica is the right side of "and" or "unless". It matches like merged, without the cost of aggregating.
+func anyReplica(expr string, labels ...string) string {
+	return "ignoring (" + strings.Join(append([]string{replica}, labels...), ", ") + ") (" + expr + ")"
+}
+
 // last selects the latest sample within d, even of a series that has disappeared.
 func (o Options) last(series string, d time.Duration) string {
 	return "last_over_time(" + series + "[" + promDuration(o.window(d)) + "])"

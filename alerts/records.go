@@ -79,22 +79,22 @@ func (o Options) lossRecords() []ruleEntry {
 		record(pairRetired, "The group is abandoned or has left the topic. Outlasts the pair, so deleting its offsets raises nothing.",
 			"max without (status) "+block(merged("max", o.last(retired, lookback))+unlessContradicted("status", lostMetric, retired))),
 		record(pairLost, `The committed offset is below the log start. A disconnected replica keeps reporting "lost", so any other state wins.`,
-			inState(`="lost"`)+unless(inState(`!="lost"`))),
+			merged("max", stateMetric+`{state="lost"}`, "state")+unless(inState(`!="lost"`))),
 		record(pairLostCount, "Offsets that were deleted unread.", merged("max", lostMetric)+unless(pairUnsubscribed)),
 		record(pairLastLost, "When a loss was last counted.", merged("max", o.last("kafka_retention_group_last_lost_timestamp_seconds", lookback))),
 		record(pairLagIsOne, "The only unread offset may be a transaction marker, which many clients never commit past.", anyOf(
 			merged("max", lagMetric)+" == 1",
 			// The summary adds up the lag. Another sidecar may see a real loss on the same topic.
 			merged("max", singleOffsetsMetric)+unless(merged("count", lossMetric+`{partition=""} < Inf`)+" > "+merged("count", singleOffsetsMetric)))),
-		record(pairTimeToLoss, "Time to loss: the best estimate.", o.timeToLoss(lossMetric)),
-		record(pairTimeToLatestLoss, "Time to loss: the late end of the prediction interval.", o.timeToLoss("kafka_retention_group_loss_latest_timestamp_seconds")),
+		record(pairTimeToLoss, "Time to loss: the best estimate.", timeToLoss(o.fresh(lossMetric))),
+		record(pairTimeToLatestLoss, "Time to loss: the late end of the prediction interval.", timeToLoss(o.fresh("kafka_retention_group_loss_latest_timestamp_seconds"))),
 		record(pairStoppedTimeToLoss, "Time to loss of a stopped group with unread records. A whole topic has the state of the partition that loses first, so it takes that partition's time.",
-			o.timeToLoss(lossMetric+`{partition=""}`, stoppedMetric)+
-				"\n  and "+inState(`=~"stalled|empty"`)+"\n  and "+merged("max", lagMetric+" > 0")),
+			timeToLoss(o.fresh(lossMetric+`{partition=""}`, stoppedMetric)+
+				"\n  and "+inState(`=~"stalled|empty"`)+"\n  and "+anyReplica(lagMetric+" > 0"))),
 		record(pairNearLoss, "The estimates that are near enough to alert. Spares the alerts many scans of all pairs.", pairTimeToLoss+" < "+o.longestHorizon()+horizonMargin),
 		record(pairBatch, "A batch group that is on schedule and has no predicted loss.", anyOf(
-			merged("max", batch, "state")+unless(merged("min", lossMetric+" < Inf")),
-			merged("max", o.last(batch, lookback), "state")+unless(merged("max", stateMetric, "state")))),
+			merged("max", batch, "state")+unless(anyReplica(lossMetric+" < Inf")),
+			merged("max", o.last(batch, lookback), "state")+unless(anyReplica(stateMetric, "state")))),
 		record(pairUsed, "Lag as a share of the retention. A lost pair reports 1 even without lag, so that case is excluded.",
 			block(o.withLookback("max", usedMetric))+unlessUnused+unless(merged("max", o.last(lagMetric, lookback))+" == 0")),
 	}
@@ -109,9 +109,9 @@ func (o Options) statusRecords() []ruleEntry {
 		record(pairMissing, "The pair may have unread records, and no replica has a forecast: the time to loss without progress, or 0 if that is unknown too.",
 			firstOf([]string{"0 * " + merged("max", o.last(missingMetric, scrapeGap)), secondsUntil(o.last(unknownRateMetric, scrapeGap))})+
 				unlessContradicted("reason", lossMetric, missingMetric, unknownRateMetric)),
-		record(pairNoForecast, "The pair exists and has no forecast.", merged("group", lostMetric)+unless(merged("group", lossMetric))),
+		record(pairNoForecast, "The pair exists and has no forecast.", merged("group", lostMetric+unless(anyReplica(lossMetric)))),
 		record(pairWithdrawn, "An earlier forecast is gone. Reads one old sample, because a range would be costly.",
-			merged("group", lossMetric+ago(time.Hour))+unless(merged("group", lossMetric))),
+			merged("group", lossMetric+ago(time.Hour)+unless(anyReplica(lossMetric)))),
 		record(groupTimeToExpiry, "Time until the broker may delete the committed offsets.", secondsUntil("kafka_retention_group_offsets_expire_timestamp_seconds")),
 		record(groupExpired, "Unread records of a group whose offsets disappeared recently.",
 			"sum without (partition) ("+merged("max", expiredMetric)+")"+unless(merged("max", expiredMetric+ago(24*time.Hour), "partition"))),
@@ -136,18 +136,21 @@ func (o Options) longestHorizon() string {
 	return seconds(o.scaled(longest))
 }
 
-// inState selects pairs by the operator and value of a matcher on their state.
-func inState(matcher string) string { return merged("max", stateMetric+"{state"+matcher+"}", "state") }
+// inState is like anyReplica, for the operator and value of a matcher on their state.
+func inState(matcher string) string { return anyReplica(stateMetric+"{state"+matcher+"}", "state") }
 
-// timeToLoss returns the seconds until a pair's timestamp, from the first metric that has one. It
-// excludes lost and unused pairs.
-func (o Options) timeToLoss(metrics ...string) string {
+// fresh takes each series from the first metric that has it, through one failed scrape.
+func (o Options) fresh(metrics ...string) string {
 	var choices []string
 	for _, metric := range metrics {
 		choices = append(choices, metric, o.last(metric, scrapeGap))
 	}
-	fresh := "(" + strings.Join(choices, " or ") + ") unless ignoring (state) " + stateMetric + `{state="lost"}`
-	return secondsUntil(fresh) + unless(pairLost) + unlessUnused
+	return "(" + strings.Join(choices, " or ") + ")"
+}
+
+// timeToLoss returns the seconds until a pair's timestamp. It excludes lost and unused pairs.
+func timeToLoss(timestamp string) string {
+	return secondsUntil(timestamp+" unless ignoring (state) "+stateMetric+`{state="lost"}`) + unless(pairLost) + unlessUnused
 }
 
 // withLookback merges replicas, and falls back on the last value if none has the series.
@@ -158,6 +161,5 @@ func (o Options) withLookback(operator, metric string) string {
 // unlessContradicted drops pairs for which a replica has the witness metric and none of metrics, which
 // have one extra label: that replica knows more.
 func unlessContradicted(label, witness string, metrics ...string) string {
-	ignoring := "ignoring (" + label + ") "
-	return unless(ignoring + merged("max", strings.Join(append([]string{witness}, metrics...), " unless "+ignoring)))
+	return unless(anyReplica(strings.Join(append([]string{witness}, metrics...), " unless ignoring ("+label+") "), label))
 }

@@ -102,19 +102,19 @@ groups:
           max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_unsubscribed)
           or
           max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_group_unsubscribed[15m]))
-            unless max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state) (kafka_retention_group_state{state!~"empty|lost"})
+            unless ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state) (kafka_retention_group_state{state!~"empty|lost"})
       # The group is abandoned or has left the topic. Outlasts the pair, so deleting its offsets raises nothing.
       - record: pair:kafka_retention_group_retired:max
         expr: |-
           max without (status) (
             max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_group_status{status=~"abandoned|left"}[15m]))
-              unless ignoring (status) max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_lost_records_total unless ignoring (status) kafka_retention_group_status{status=~"abandoned|left"})
+              unless ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, status) (kafka_retention_group_lost_records_total unless ignoring (status) kafka_retention_group_status{status=~"abandoned|left"})
           )
       # The committed offset is below the log start. A disconnected replica keeps reporting "lost", so any other state wins.
       - record: pair:kafka_retention_group_lost:max
         expr: |-
           max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state) (kafka_retention_group_state{state="lost"})
-            unless max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state) (kafka_retention_group_state{state!="lost"})
+            unless ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state) (kafka_retention_group_state{state!="lost"})
       # Offsets that were deleted unread.
       - record: pair:kafka_retention_group_lost_records:max
         expr: |-
@@ -147,12 +147,12 @@ groups:
       # Time to loss of a stopped group with unread records. A whole topic has the state of the partition that loses first, so it takes that partition's time.
       - record: pair:kafka_retention_group_stopped_time_to_loss_seconds:min
         expr: |-
-          clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) ((kafka_retention_group_loss_timestamp_seconds{partition=""} or last_over_time(kafka_retention_group_loss_timestamp_seconds{partition=""}[2m]) or kafka_retention_group_stopped_loss_timestamp_seconds or last_over_time(kafka_retention_group_stopped_loss_timestamp_seconds[2m])) unless ignoring (state) kafka_retention_group_state{state="lost"}) - time(), 0)
+          clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) ((kafka_retention_group_loss_timestamp_seconds{partition=""} or last_over_time(kafka_retention_group_loss_timestamp_seconds{partition=""}[2m]) or kafka_retention_group_stopped_loss_timestamp_seconds or last_over_time(kafka_retention_group_stopped_loss_timestamp_seconds[2m]))
+            and ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state) (kafka_retention_group_state{state=~"stalled|empty"})
+            and ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_lag_records > 0) unless ignoring (state) kafka_retention_group_state{state="lost"}) - time(), 0)
             unless pair:kafka_retention_group_lost:max
             unless pair:kafka_retention_group_retired:max
             unless pair:kafka_retention_group_unsubscribed:max
-            and max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state) (kafka_retention_group_state{state=~"stalled|empty"})
-            and max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_lag_records > 0)
       # The estimates that are near enough to alert. Spares the alerts many scans of all pairs.
       - record: pair:kafka_retention_group_near_loss_seconds:min
         expr: pair:kafka_retention_group_time_to_loss_seconds:min < 86400 * 1.3
@@ -160,10 +160,10 @@ groups:
       - record: pair:kafka_retention_group_batch:max
         expr: |-
           max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state) (kafka_retention_group_state{state="batch"})
-            unless min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_loss_timestamp_seconds < Inf)
+            unless ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_loss_timestamp_seconds < Inf)
           or
           max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state) (last_over_time(kafka_retention_group_state{state="batch"}[15m]))
-            unless max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state) (kafka_retention_group_state)
+            unless ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state) (kafka_retention_group_state)
       # Lag as a share of the retention. A lost pair reports 1 even without lag, so that case is excluded.
       - record: pair:kafka_retention_group_retention_used_ratio:max
         expr: |-
@@ -516,17 +516,17 @@ groups:
             0 * max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_forecast_missing[2m]))
             or clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_group_unknown_rate_loss_timestamp_seconds[2m])) - time(), 0)
           )
-            unless ignoring (reason) max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_loss_timestamp_seconds unless ignoring (reason) kafka_retention_forecast_missing unless ignoring (reason) kafka_retention_group_unknown_rate_loss_timestamp_seconds)
+            unless ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, reason) (kafka_retention_group_loss_timestamp_seconds unless ignoring (reason) kafka_retention_forecast_missing unless ignoring (reason) kafka_retention_group_unknown_rate_loss_timestamp_seconds)
       # The pair exists and has no forecast.
       - record: pair:kafka_retention_forecast_absent:group
         expr: |-
-          group without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_lost_records_total)
-            unless group without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_loss_timestamp_seconds)
+          group without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_lost_records_total
+            unless ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_loss_timestamp_seconds))
       # An earlier forecast is gone. Reads one old sample, because a range would be costly.
       - record: pair:kafka_retention_forecast_withdrawn:group
         expr: |-
-          group without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_loss_timestamp_seconds offset 1h)
-            unless group without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_loss_timestamp_seconds)
+          group without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_loss_timestamp_seconds offset 1h
+            unless ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_loss_timestamp_seconds))
       # Time until the broker may delete the committed offsets.
       - record: group:kafka_retention_group_time_to_offsets_expiry_seconds:min
         expr: clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_offsets_expire_timestamp_seconds) - time(), 0)
@@ -771,8 +771,10 @@ groups:
       # For a lagging pair under both limits: the used ratio minus its part by age. Positive if the size limit is nearer.
       - record: pair:kafka_retention_description:fact
         expr: |-
-          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_retention_used_ratio > 0.25)
-            - clamp_min(time() - min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_next_record_timestamp_seconds), 0)
+          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_retention_used_ratio > 0.25
+              and ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, consumergroup, partition) (kafka_retention_topic_retention_bytes < 1e18))
+            - clamp_min(time() - min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_next_record_timestamp_seconds
+              and ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, consumergroup, partition) (kafka_retention_topic_retention_bytes < 1e18)), 0)
             / ignoring (consumergroup, partition) group_left () (
             min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_topic_retention_seconds) < 1e11
             and min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_topic_retention_bytes) < 1e18

@@ -114,7 +114,7 @@ func TestEveryAlertSaysWhatToDo(t *testing.T) {
 // TestEveryRuleMergesReplicas guards against two replicas paging twice.
 func TestEveryRuleMergesReplicas(t *testing.T) {
 	raw := regexp.MustCompile(`kafka_retention_\w+`)
-	merged := regexp.MustCompile(`(?:min|max|count|group) without \(instance, pod, node, pod_template_hash[\w, ]*\) \(+|count by \(job, kafka_cluster, cluster_id\) \(|unless ignoring \((?:state|broker|status|reason)\) kafka`)
+	merged := regexp.MustCompile(`(?:(?:min|max|count|group) without|(?:and|unless) ignoring) \(instance, pod, node, pod_template_hash[\w, ]*\) \(+|count by \(job, kafka_cluster, cluster_id\) \(|unless ignoring \((?:state|broker|status|reason)\) kafka`)
 	for _, r := range rendered(t, alerts.Default()) {
 		r.Expr = regexp.MustCompile(` or (last_over_time\()?kafka_retention_\w+`).ReplaceAllString(r.Expr, "") // inside the same aggregation
 		expr := regexp.MustCompile(`\w+:kafka_retention_\w+:\w+`).ReplaceAllString(r.Expr, "recorded")
