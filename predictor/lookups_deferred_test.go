@@ -81,7 +81,7 @@ func TestDeleteRecordsOnAnUnmappedLogStartsNoSegment(t *testing.T) {
 func TestFloorUsesThePeakRateOnceASizeLimitIsSet(t *testing.T) {
 	const quiet, busy = 5 * 3600, 400 * 3600 // records in the first five hours and in the next four
 	for i := range model.Millis(16) {
-		s, changed := deferredFixture(t, settings(2*day, -1, hour)), 11*minute+i/2*pollInterval
+		s, changed := deferredFixture(t, settings(2*day, -1, hour)), 20*minute+i/2*pollInterval
 		if i%2 == 1 {
 			s = newFixture(t, s.settings)
 		}
@@ -90,7 +90,7 @@ func TestFloorUsesThePeakRateOnceASizeLimitIsSet(t *testing.T) {
 			return epoch.Add(-day + model.Millis(o-fast)*second + model.Millis(fast)*10)
 		}
 		g := s.addGroup("g", 0)
-		for now := model.Millis(0); now <= 20*minute; now += s.poll {
+		for now := model.Millis(0); now <= 28*minute; now += s.poll {
 			s.end = busy + model.Offset((20*hour+now)/second)
 			g.committed = s.end - 2
 			if now >= changed {
