@@ -63,6 +63,11 @@ func (s *schedule) next(ctx context.Context, p phase) (cost pollCost, err error)
 			return cost, err
 		}
 	}
+	if c.prometheus.paused { // the exporter still has to serve one scrape per poll
+		if _, err := scrapeOf(ctx, c.exporter); err != nil {
+			return cost, err
+		}
+	}
 	return cost, s.refresh(ctx, p)
 }
 
