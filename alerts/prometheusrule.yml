@@ -256,12 +256,12 @@ spec:
           expr: |-
             (
               pair:kafka_retention_group_time_to_latest_loss_seconds:min < 14400
-                unless pair:kafka_retention_group_time_to_latest_loss_seconds:min >= ignoring (consumergroup, partition, status, reason) group_left () topic:kafka_retention_topic_retention_seconds:min / 6
-                unless pair:kafka_retention_group_time_to_latest_loss_seconds:min >= ignoring (consumergroup, status, reason) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 6
+                unless pair:kafka_retention_group_time_to_latest_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min / 6
+                unless pair:kafka_retention_group_time_to_latest_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 6
               or
               pair:kafka_retention_group_time_to_latest_loss_seconds:min < 14400 * 1.3
-                unless pair:kafka_retention_group_time_to_latest_loss_seconds:min >= ignoring (consumergroup, partition, status, reason) group_left () topic:kafka_retention_topic_retention_seconds:min * 1.3 / 6
-                unless pair:kafka_retention_group_time_to_latest_loss_seconds:min >= ignoring (consumergroup, status, reason) group_left () partition:kafka_retention_partition_effective_retention_seconds:max * 1.3 / 6
+                unless pair:kafka_retention_group_time_to_latest_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min * 1.3 / 6
+                unless pair:kafka_retention_group_time_to_latest_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max * 1.3 / 6
                 and ignoring (alertname, alertstate, alertgroup, severity, owner) ALERTS{alertname="KafkaRetentionLossCertain", severity="critical", alertstate="firing"}
             )
               unless pair:kafka_retention_group_lost:max
@@ -313,12 +313,12 @@ spec:
           expr: |-
             (
               pair:kafka_retention_group_near_loss_seconds:min < 14400
-                unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, partition, status, reason) group_left () topic:kafka_retention_topic_retention_seconds:min / 6
-                unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, status, reason) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 6
+                unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min / 6
+                unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 6
               or
               pair:kafka_retention_group_near_loss_seconds:min < 14400 * 1.3
-                unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, partition, status, reason) group_left () topic:kafka_retention_topic_retention_seconds:min * 1.3 / 6
-                unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, status, reason) group_left () partition:kafka_retention_partition_effective_retention_seconds:max * 1.3 / 6
+                unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min * 1.3 / 6
+                unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max * 1.3 / 6
                 and ignoring (alertname, alertstate, alertgroup, severity, owner) ALERTS{alertname="KafkaRetentionLossPredicted", severity="critical", alertstate="firing"}
             )
               unless pair:kafka_retention_group_lost:max
@@ -370,12 +370,12 @@ spec:
           expr: |-
             (
               pair:kafka_retention_group_near_loss_seconds:min < 86400
-                unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, partition, status, reason) group_left () topic:kafka_retention_topic_retention_seconds:min / 2
-                unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, status, reason) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 2
+                unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min / 2
+                unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 2
               or
               pair:kafka_retention_group_near_loss_seconds:min < 86400 * 1.3
-                unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, partition, status, reason) group_left () topic:kafka_retention_topic_retention_seconds:min * 1.3 / 2
-                unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, status, reason) group_left () partition:kafka_retention_partition_effective_retention_seconds:max * 1.3 / 2
+                unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min * 1.3 / 2
+                unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max * 1.3 / 2
                 and ignoring (alertname, alertstate, alertgroup, severity, owner) ALERTS{alertname="KafkaRetentionLossPredicted", severity="warning", alertstate="firing"}
             )
               unless pair:kafka_retention_group_lost:max
@@ -426,12 +426,12 @@ spec:
           expr: |-
             (
               pair:kafka_retention_group_stopped_time_to_loss_seconds:min < 86400
-                unless pair:kafka_retention_group_stopped_time_to_loss_seconds:min >= ignoring (consumergroup, partition, status, reason) group_left () topic:kafka_retention_topic_retention_seconds:min / 2
-                unless pair:kafka_retention_group_stopped_time_to_loss_seconds:min >= ignoring (consumergroup, status, reason) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 2
+                unless pair:kafka_retention_group_stopped_time_to_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min / 2
+                unless pair:kafka_retention_group_stopped_time_to_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 2
               or
               pair:kafka_retention_group_stopped_time_to_loss_seconds:min < 86400 * 1.3
-                unless pair:kafka_retention_group_stopped_time_to_loss_seconds:min >= ignoring (consumergroup, partition, status, reason) group_left () topic:kafka_retention_topic_retention_seconds:min * 1.3 / 2
-                unless pair:kafka_retention_group_stopped_time_to_loss_seconds:min >= ignoring (consumergroup, status, reason) group_left () partition:kafka_retention_partition_effective_retention_seconds:max * 1.3 / 2
+                unless pair:kafka_retention_group_stopped_time_to_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min * 1.3 / 2
+                unless pair:kafka_retention_group_stopped_time_to_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max * 1.3 / 2
                 and ignoring (alertname, alertstate, alertgroup, severity, owner) ALERTS{alertname="KafkaRetentionGroupStopped", severity="warning", alertstate="firing"}
             )
               unless pair:kafka_retention_group_lost:max
@@ -516,14 +516,11 @@ spec:
         # Time to loss of offsets that the group is not reading.
         - record: pair:kafka_retention_group_unconsumed_time_to_loss_seconds:min
           expr: clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_group_unconsumed_loss_timestamp_seconds[2m])) - time(), 0)
-        # The pair may have unread records, and no replica has a forecast: the time to loss without progress, or 0 if that is unknown too.
-        - record: pair:kafka_retention_forecast_missing_time_left_seconds:min
+        # The pair may have unread records, and no replica has a forecast.
+        - record: pair:kafka_retention_forecast_missing:max
           expr: |-
-            (
-              0 * max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_forecast_missing[2m]))
-              or clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_group_unknown_rate_loss_timestamp_seconds[2m])) - time(), 0)
-            )
-              unless ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, reason) (kafka_retention_group_loss_timestamp_seconds unless ignoring (reason) kafka_retention_forecast_missing unless ignoring (reason) kafka_retention_group_unknown_rate_loss_timestamp_seconds)
+            max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_forecast_missing[2m]))
+              unless ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, reason) (kafka_retention_group_loss_timestamp_seconds unless ignoring (reason) kafka_retention_forecast_missing)
         # The pair exists and has no forecast.
         - record: pair:kafka_retention_forecast_absent:group
           expr: |-
@@ -650,12 +647,12 @@ spec:
         - alert: KafkaRetentionNotConsumed
           expr: |-
             pair:kafka_retention_group_unconsumed_time_to_loss_seconds:min < 86400
-              unless pair:kafka_retention_group_unconsumed_time_to_loss_seconds:min >= ignoring (consumergroup, partition, status, reason) group_left () topic:kafka_retention_topic_retention_seconds:min / 2
-              unless pair:kafka_retention_group_unconsumed_time_to_loss_seconds:min >= ignoring (consumergroup, status, reason) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 2
+              unless pair:kafka_retention_group_unconsumed_time_to_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min / 2
+              unless pair:kafka_retention_group_unconsumed_time_to_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 2
             or
             pair:kafka_retention_group_unconsumed_time_to_loss_seconds:min < 86400 * 1.3
-              unless pair:kafka_retention_group_unconsumed_time_to_loss_seconds:min >= ignoring (consumergroup, partition, status, reason) group_left () topic:kafka_retention_topic_retention_seconds:min * 1.3 / 2
-              unless pair:kafka_retention_group_unconsumed_time_to_loss_seconds:min >= ignoring (consumergroup, status, reason) group_left () partition:kafka_retention_partition_effective_retention_seconds:max * 1.3 / 2
+              unless pair:kafka_retention_group_unconsumed_time_to_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min * 1.3 / 2
+              unless pair:kafka_retention_group_unconsumed_time_to_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max * 1.3 / 2
               and ignoring (alertname, alertstate, alertgroup, severity, owner) ALERTS{alertname="KafkaRetentionNotConsumed", severity="warning", alertstate="firing"}
           for: 10m
           keep_firing_for: 15m
@@ -675,21 +672,14 @@ spec:
         - alert: KafkaRetentionForecastMissing
           expr: |-
             count without (partition) (
-              pair:kafka_retention_forecast_missing_time_left_seconds:min == 0
-              or
-              pair:kafka_retention_forecast_missing_time_left_seconds:min < 86400
-                unless pair:kafka_retention_forecast_missing_time_left_seconds:min >= ignoring (consumergroup, partition, status, reason) group_left () topic:kafka_retention_topic_retention_seconds:min / 2
-                unless pair:kafka_retention_forecast_missing_time_left_seconds:min >= ignoring (consumergroup, status, reason) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 2
-              or
-              pair:kafka_retention_forecast_missing_time_left_seconds:min
-                and ignoring (reason) pair:kafka_retention_group_retention_used_ratio:max > 0.5
+              pair:kafka_retention_forecast_missing:max
             )
           for: 15m
           keep_firing_for: 10m
           labels:
             severity: warning
           annotations:
-            description: Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}}{{with $labels.topic}} on topic {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} has no forecast, reason {{$labels.reason}}. Retention may delete its unread records without a page beforehand. The exporter's status page lists the affected pairs, and the runbook has the fix for each reason.
+            description: Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}}{{with $labels.topic}} on topic {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} has no forecast, reason {{$labels.reason}}. Retention may delete its unread records without a page beforehand. kafka_retention_forecast_missing lists the affected pairs, and the runbook has the fix for each reason.
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionForecastMissing.md
             summary: A consumer group may have unread records and has no forecast.
     - name: kafka-retention-cluster

@@ -25,7 +25,7 @@ const (
 
 	pairExposed       = "pair:kafka_retention_group_failover_exposed_records:max"
 	pairUnconsumed    = "pair:kafka_retention_group_unconsumed_time_to_loss_seconds:min"
-	pairMissing       = "pair:kafka_retention_forecast_missing_time_left_seconds:min"
+	pairMissing       = "pair:kafka_retention_forecast_missing:max"
 	pairNoForecast    = "pair:kafka_retention_forecast_absent:group"
 	pairWithdrawn     = "pair:kafka_retention_forecast_withdrawn:group"
 	groupTimeToExpiry = "group:kafka_retention_group_time_to_offsets_expiry_seconds:min"
@@ -46,7 +46,6 @@ const (
 	usedMetric          = "kafka_retention_group_retention_used_ratio"
 	expiredMetric       = "kafka_retention_group_expired_unread_records"
 	missingMetric       = "kafka_retention_forecast_missing"
-	unknownRateMetric   = "kafka_retention_group_unknown_rate_loss_timestamp_seconds"
 	ageLimitMetric      = "kafka_retention_topic_retention_seconds"
 	sizeLimitMetric     = "kafka_retention_topic_retention_bytes"
 )
@@ -77,7 +76,7 @@ func (o Options) lossRecords() []ruleEntry {
 		record(pairUnsubscribed, "The group has unsubscribed from the topic. Outlasts a restart of the group.",
 			o.withLookback("max", "kafka_retention_group_unsubscribed")+unless(inState(`!~"empty|lost"`))),
 		record(pairRetired, "The group is abandoned or has left the topic. Outlasts the pair, so deleting its offsets raises nothing.",
-			"max without (status) "+block(merged("max", o.last(retired, lookback))+unlessContradicted("status", lostMetric, retired))),
+			"max without (status) "+block(agreed(o.last(retired, lookback), "status", lostMetric, retired))),
 		record(pairLost, `The committed offset is below the log start. A disconnected replica keeps reporting "lost", so any other state wins.`,
 			merged("max", stateMetric+`{state="lost"}`, "state")+unless(inState(`!="lost"`))),
 		record(pairLostCount, "Offsets that were deleted unread.", merged("max", lostMetric)+unless(pairUnsubscribed)),
@@ -106,9 +105,8 @@ func (o Options) statusRecords() []ruleEntry {
 		record(pairExposed, "Unread records that an in-sync replica has deleted.", merged("max", "kafka_retention_group_failover_exposed_records > 0")),
 		record(pairUnconsumed, "Time to loss of offsets that the group is not reading.",
 			secondsUntil(o.last("kafka_retention_group_unconsumed_loss_timestamp_seconds", scrapeGap))),
-		record(pairMissing, "The pair may have unread records, and no replica has a forecast: the time to loss without progress, or 0 if that is unknown too.",
-			firstOf([]string{"0 * " + merged("max", o.last(missingMetric, scrapeGap)), secondsUntil(o.last(unknownRateMetric, scrapeGap))})+
-				unlessContradicted("reason", lossMetric, missingMetric, unknownRateMetric)),
+		record(pairMissing, "The pair may have unread records, and no replica has a forecast.",
+			agreed(o.last(missingMetric, scrapeGap), "reason", lossMetric, missingMetric)),
 		record(pairNoForecast, "The pair exists and has no forecast.", merged("group", lostMetric+unless(anyReplica(lossMetric)))),
 		record(pairWithdrawn, "An earlier forecast is gone. Reads one old sample, because a range would be costly.",
 			merged("group", lossMetric+ago(time.Hour)+unless(anyReplica(lossMetric)))),
@@ -158,8 +156,8 @@ func (o Options) withLookback(operator, metric string) string {
 	return anyOf(merged(operator, metric), merged(operator, o.last(metric, lookback)))
 }
 
-// unlessContradicted drops pairs for which a replica has the witness metric and none of metrics, which
-// have one extra label: that replica knows more.
-func unlessContradicted(label, witness string, metrics ...string) string {
-	return unless(anyReplica(strings.Join(append([]string{witness}, metrics...), " unless ignoring ("+label+") "), label))
+// agreed merges replicas of a series with one extra label. It drops the series where a replica has
+// the witness metric for the pair without metric: that replica knows more.
+func agreed(series, label, witness, metric string) string {
+	return merged("max", series) + unless(anyReplica(witness+" unless ignoring ("+label+") "+metric, label))
 }

@@ -80,19 +80,18 @@ func (t exprContext) horizon() (limit, fraction string) {
 	return t.limit(warnThreshold()), " / " + number(threshold.WarnDivisor)
 }
 
-// near matches while the input, in seconds, is below both the horizon and its fraction of the
-// retention by time or size. If the retention is unknown or infinite, only the horizon applies.
-func (t exprContext) near(margin string) string {
+// withinHorizon matches while the input, in seconds, is below both the horizon and its fraction of
+// the retention by time or size. If the retention is unknown or infinite, only the horizon applies.
+// A firing alert gets horizonMargin.
+func (t exprContext) withinHorizon() string {
 	limit, fraction := t.horizon()
 	input := cmp.Or(t.nearInput, t.input)
-	return input + " < " + limit + margin + unless(
-		input+" >= ignoring (consumergroup, partition, status, reason) group_left () "+topicRetention+margin+fraction,
-		input+" >= ignoring (consumergroup, status, reason) group_left () "+partitionRetention+margin+fraction)
-}
-
-// withinHorizon is like near, and gives a firing alert horizonMargin.
-func (t exprContext) withinHorizon() string {
-	return anyOf(t.near(""), t.near(horizonMargin)+t.andActive(firing))
+	inside := func(margin string) string {
+		return input + " < " + limit + margin + unless(
+			input+" >= ignoring (consumergroup, partition, status) group_left () "+topicRetention+margin+fraction,
+			input+" >= ignoring (consumergroup, status) group_left () "+partitionRetention+margin+fraction)
+	}
+	return anyOf(inside(""), inside(horizonMargin)+t.andActive(firing))
 }
 
 // below is like withinHorizon, for series without a topic.

@@ -93,13 +93,10 @@ func notConsumed() rule {
 func forecastMissing() rule {
 	return rule{
 		alert: "KafkaRetentionForecastMissing", severity: Warning, input: pairMissing, countsPartitions: true,
-		// With a known deadline, it fires only if stopping the group would raise a warning.
-		expr: func(t exprContext) string {
-			return countPartitions(anyOf(t.input+" == 0", t.near(""), t.input+"\n  and ignoring (reason) "+pairUsed+" > "+t.limit(usedThreshold())))
-		},
+		expr: func(t exprContext) string { return countPartitions(t.input) },
 		wait: 15 * time.Minute, keepFiring: 10 * time.Minute, waitSpansScrapes: true,
 		summary: "A consumer group may have unread records and has no forecast.",
 		description: "Group " + groupName + "{{ with $labels.topic }} on topic {{ . }}{{ end }}" + clusterText +
-			" has no forecast, reason {{ $labels.reason }}. Retention may delete its unread records without a page beforehand. The exporter's status page lists the affected pairs, and the runbook has the fix for each reason.",
+			" has no forecast, reason {{ $labels.reason }}. Retention may delete its unread records without a page beforehand. " + missingMetric + " lists the affected pairs, and the runbook has the fix for each reason.",
 	}
 }

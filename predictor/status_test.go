@@ -40,7 +40,7 @@ func TestGroupOfUnknownRateIsSafeOnlyIfBarelyBehind(t *testing.T) {
 		s.idleUntil(pollInterval)
 		s.wantStatus(predictor.StatusActive, want)
 		f := s.forecast("g")
-		if _, missing := f.Missing(s.now); missing != (want != predictor.UrgencySafe) {
+		if _, missing := f.Missing(s.now); missing != (want == predictor.UrgencyWarning) {
 			t.Errorf("%v behind: forecast missing is %t", behind.Duration(), missing)
 		}
 	}

@@ -103,13 +103,14 @@ func (f *Forecast) barelyBehind(now model.Instant) bool {
 }
 
 // Missing returns why a pair that may have unread records has no forecast. ok is false if it has one or needs none.
+// A pair needs none while it would raise no warning even if it had stopped.
 // Expired offsets are reported through ExpiredUnread instead.
 func (f *Forecast) Missing(now model.Instant) (reason Reason, ok bool) {
 	reason, ok = f.Reason.Get()
 	if !ok || f.ExpiredUnread.IsKnown() {
 		return 0, false
 	}
-	if a := f.Assess(now); a.Deadline.IsKnown() && !a.IfStopped {
+	if a := f.Assess(now); a.Deadline.IsKnown() && (!a.IfStopped || a.Urgency > UrgencyWarning) {
 		return 0, false
 	}
 	emptyLog := f.Inputs.End.IsKnown() && f.Inputs.End == f.Inputs.LogStart

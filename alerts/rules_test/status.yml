@@ -182,5 +182,5 @@ tests:
             exp_annotations:
               summary: A consumer group may have unread records and has no forecast.
               description: |-
-                Group g on topic t has no forecast, reason config_unreadable. Retention may delete its unread records without a page beforehand. The exporter's status page lists the affected pairs, and the runbook has the fix for each reason.
+                Group g on topic t has no forecast, reason config_unreadable. Retention may delete its unread records without a page beforehand. kafka_retention_forecast_missing lists the affected pairs, and the runbook has the fix for each reason.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionForecastMissing.md

@@ -91,8 +91,7 @@ func startExporters(t *testing.T, binary string, c *fakebroker.Cluster) string {
 		address := loopback(t)
 		exporter := endtoend.RunAt(t, binary, address, c.Addresses(), nil, append(flags, "--poll.interval=1s")...)
 		exporter.Await(t, "forecasts", endtoend.Patience, func(page endtoend.Page) bool {
-			return len(page.Mentioning(`group_loss_timestamp_seconds{consumergroup="tolerated"`)) > 0 &&
-				len(page.Mentioning("forecast_missing"))+len(page.Mentioning("group_unknown_rate")) == 0
+			return len(page.Mentioning(`group_loss_timestamp_seconds{consumergroup="tolerated"`)) > 0 && len(page.Mentioning("forecast_missing")) == 0
 		})
 		targets = append(targets, fmt.Sprintf("{targets: [%q], labels: {kafka_cluster: %s}}", address, name))
 	}

@@ -96,26 +96,6 @@ tests:
           - {labels: '{alertname="KafkaRetentionLossPredicted", owner="a \"$1\" team", severity="info"}', value: 1}
           - {labels: '{alertname="KafkaRetentionRecordsLost", severity="critical"}', value: 1}
 
-  - name: a group of unknown rate warns by its own thresholds
-    interval: 1m
-    input_series:
-      - {series: 'kafka_retention_topic_retention_seconds{topic="short"}', values: 86400+0x18}
-      - {series: 'kafka_retention_group_unknown_rate_loss_timestamp_seconds{consumergroup="billing-eu", topic="orders", partition="0", reason="not_enough_history"}', values: 60000+0x18}
-      - {series: 'kafka_retention_group_retention_used_ratio{consumergroup="billing-eu", topic="orders", partition="0"}', values: 0.7+0x18}
-      - {series: 'kafka_retention_group_unknown_rate_loss_timestamp_seconds{consumergroup="near", topic="orders", partition="0", reason="not_enough_history"}', values: 60000+0x18}
-      - {series: 'kafka_retention_group_unknown_rate_loss_timestamp_seconds{consumergroup="near", topic="short", partition="0", reason="not_enough_history"}', values: 60000+0x18}
-      - {series: 'kafka_retention_group_unknown_rate_loss_timestamp_seconds{consumergroup="far", topic="orders", partition="0", reason="not_enough_history"}', values: 200000+0x18}
-      - {series: 'kafka_retention_group_unknown_rate_loss_timestamp_seconds{consumergroup="early", topic="orders", partition="0", reason="not_enough_history"}', values: 200000+0x18}
-      - {series: 'kafka_retention_group_unknown_rate_loss_timestamp_seconds{consumergroup="lagging", topic="orders", partition="0", reason="not_enough_history"}', values: 200000+0x18}
-      - {series: 'kafka_retention_group_retention_used_ratio{consumergroup="lagging", topic="orders", partition="0"}', values: 0.7+0x18}
-    promql_expr_test:
-      - eval_time: 18m
-        expr: count by (consumergroup, topic) (ALERTS{alertname="KafkaRetentionForecastMissing", alertstate="firing"})
-        exp_samples:
-          - {labels: '{consumergroup="near", topic="orders"}', value: 1}
-          - {labels: '{consumergroup="early", topic="orders"}', value: 1}
-          - {labels: '{consumergroup="lagging", topic="orders"}', value: 1}
-
   - name: a horizon beyond the default warns
     interval: 1m
     input_series:

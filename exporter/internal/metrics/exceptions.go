@@ -13,8 +13,6 @@ var (
 		"When retention deletes, or deleted, offsets that the group is not expected to read, by status; absent if none are at stake.", "status")
 	forecastMissing = pairGauge("forecast_missing",
 		"Constant 1 for a pair that may have unread records and has no forecast. Topic and partition are empty if the group's partitions are unknown.", "reason")
-	groupUnknownRate = pairGauge("group_unknown_rate_loss_timestamp_seconds",
-		"Loss time if a lagging group read nothing more. Replaces kafka_retention_forecast_missing where only the consumption rate is unknown.", "reason")
 )
 
 // addExceptions adds the series of pairs that the loss alerts do not cover. At topic granularity they
@@ -43,11 +41,7 @@ func addExceptions(out sampleSet, v *view.View) {
 		if at, ok := f.Unconsumed.Deadline.Get(); ok && at != model.Forever {
 			add(series{f.Key, groupUnconsumed, "status", f.Status.String()}, display.UnixSeconds(at))
 		}
-		switch reason, missing := f.Missing(v.Report.At); {
-		case !missing || !reached:
-		case f.Assess(v.Report.At).IfStopped: // the rules decide whether the loss is near enough
-			add(series{f.Key, groupUnknownRate, "reason", reason.String()}, display.UnixSeconds(f.Stopped.Or(0)))
-		default:
+		if reason, ok := f.Missing(v.Report.At); ok && reached {
 			add(series{f.Key, forecastMissing, "reason", reason.String()}, 1)
 		}
 	}

@@ -58,7 +58,7 @@ func groupFamilies() []*family {
 	return []*family{
 		groupCommitted, groupLag, groupNextTimestamp, groupUsed, groupLoss, groupEarliest, groupLatest,
 		groupStopped, groupFloor, groupTimeToLoss, groupClosest, groupState, groupExposed, groupExpired, groupUnsubscribed, groupLost, groupSkipped, groupLastLost, groupExpiry, groupExternalTimestamp,
-		groupStatus, groupUnconsumed, groupSingleOffsets, forecastMissing, groupUnknownRate,
+		groupStatus, groupUnconsumed, groupSingleOffsets, forecastMissing,
 	}
 }
 

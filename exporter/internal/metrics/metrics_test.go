@@ -13,7 +13,6 @@ import (
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/exporter/internal/exportertest"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
 )
 
 func TestMetricsGolden(t *testing.T) {
@@ -35,12 +34,7 @@ func withoutBuckets(page string) string {
 func TestPedanticRegistryAndLint(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.VariedCluster)
-		r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *predictor.Report {
-			report, unknownRate := exportertest.VariedReport(s, now), kindsOfPair(now)["new"]
-			unknownRate.Key.Group, unknownRate.Key.Topic = "unknown-rate", "orders"
-			report.Pairs = append(report.Pairs, unknownRate)
-			return report
-		}
+		r.Predictor.ReportFunc = exportertest.VariedReport
 		r.Build(exporter.Config{PollInterval: 30 * time.Second, SizesEvery: 10 * time.Minute, StateFile: t.TempDir() + "/state"}, time.Now)
 		r.Start()
 		synctest.Wait()

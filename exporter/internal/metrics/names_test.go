@@ -23,7 +23,7 @@ func TestContractNamesAreServed(t *testing.T) {
 	}
 	additional := []string{
 		"kafka_retention_group_status", "kafka_retention_group_unconsumed_loss_timestamp_seconds", "kafka_retention_forecast_missing",
-		"kafka_retention_state_file_write_failing", "kafka_retention_group_single_offsets_at_risk", "kafka_retention_group_unknown_rate_loss_timestamp_seconds",
+		"kafka_retention_state_file_write_failing", "kafka_retention_group_single_offsets_at_risk",
 		"kafka_retention_partition_effective_retention_seconds", "kafka_retention_group_unsubscribed",
 		"kafka_retention_group_last_lost_timestamp_seconds", "kafka_retention_group_expired_unread_records", "kafka_retention_sidecar_up",
 		"kafka_retention_group_closest_approach_seconds", "kafka_retention_segments", "kafka_retention_group_positions_timestamp_seconds",

@@ -66,7 +66,6 @@ func kindsOfPair(now model.Instant) map[string]predictor.Forecast {
 		"left":        unconsumed(lost(now), predictor.StatusLeft),
 		"remainder":   unconsumed(pair(predictor.CaughtUp, 7, 0, model.Forever), predictor.StatusRemainder),
 		"uncommitted": unconsumed(predictor.Forecast{Reason: model.Known(predictor.NoCommit)}, predictor.StatusNeverCommitted),
-		"new":         {Reason: model.Known(predictor.NotEnoughHistory), Lag: model.Known[model.Offset](50), Stopped: model.Known(now + hour)},
 		"unknown":     {Reason: model.Known(predictor.Unreadable)},
 	}
 }
@@ -149,9 +148,7 @@ func TestSummaryDoesNotCallUnknownSafe(t *testing.T) {
 	const loss, floor = "kafka_retention_group_loss_timestamp_seconds", "kafka_retention_group_stopped_loss_floor_timestamp_seconds"
 	exportertest.HasNot(t, page, loss+`{consumergroup="healthy+unknown"`, floor+`{consumergroup="critical+unknown"`,
 		loss+`{consumergroup="unknown+healthy"`, floor+`{consumergroup="unknown+critical"`)
-	exportertest.HasNot(t, page, `kafka_retention_forecast_missing{consumergroup="new+healthy"`)
-	exportertest.Has(t, page, `kafka_retention_group_unknown_rate_loss_timestamp_seconds{consumergroup="new+healthy",reason="not_enough_history",topic="orders"} 9.466884e+08`,
-		loss+`{consumergroup="healthy+uncommitted",topic="orders"} +Inf`,
+	exportertest.Has(t, page, loss+`{consumergroup="healthy+uncommitted",topic="orders"} +Inf`,
 		floor+`{consumergroup="critical+healthy",topic="orders"} 9.466884e+08`)
 }
 
