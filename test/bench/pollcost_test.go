@@ -30,7 +30,7 @@ func TestSmallClusterPollCost(t *testing.T) {
 		what       string
 		got, limit float64
 	}{
-		{"requests per poll", perPoll("kafka_retention_kafka_requests_total"), 4}, // groups, offsets, ends, configs of topics with lag
+		{"requests per poll", perPoll("kafka_retention_kafka_requests_total"), 5}, // groups, offsets, ends; configs and log starts because the groups lag and have stopped
 		{"allocations per poll", perPoll("go_memstats_mallocs_total"), 8000},
 		{"allocated MB per poll", perPoll("go_memstats_alloc_bytes_total") / 1e6, 3},
 		{"scrape MB", float64(len(last.text)) / 1e6, 0.3},
