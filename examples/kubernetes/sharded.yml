@@ -85,12 +85,12 @@ spec:
               path: /-/ready
               port: metrics
             periodSeconds: 5
-          resources: # a starting point; memory grows with the number of group-partition pairs
+          resources: # the limit suits about 10,000 partitions; see docs/performance.md
             requests:
               cpu: 50m
               memory: 64Mi
             limits:
-              memory: 256Mi
+              memory: 512Mi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -80,12 +80,12 @@ defaults:
   replicas: 1
   port: 10059
   scheme: HTTP # HTTPS if web.config.file enables TLS
-  resources: # a starting point; memory grows with the number of group-partition pairs
+  resources: # the limit suits about 10,000 partitions; see docs/performance.md
     requests:
       cpu: 50m
       memory: 64Mi
     limits:
-      memory: 256Mi
+      memory: 512Mi
   podLabels: {}
   podAnnotations: {}
   nodeSelector: {}
