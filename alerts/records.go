@@ -107,9 +107,11 @@ func (o Options) statusRecords() []ruleEntry {
 			secondsUntil(o.last("kafka_retention_group_unconsumed_loss_timestamp_seconds", scrapeGap))),
 		record(pairMissing, "The pair may have unread records, and no replica has a forecast.",
 			agreed(o.last(missingMetric, scrapeGap), "reason", lossMetric, missingMetric)),
-		record(pairNoForecast, "The pair exists and has no forecast.", merged("group", lostMetric+unless(anyReplica(lossMetric)))),
 		record(pairWithdrawn, "An earlier forecast is gone. Reads one old sample, because a range would be costly.",
 			merged("group", lossMetric+ago(time.Hour)+unless(anyReplica(lossMetric)))),
+		record(pairNoForecast, "The pair has no forecast, and its group had one on the topic. Otherwise each start would record every pair.",
+			merged("group", lostMetric+unless(anyReplica(lossMetric)))+"\n  and ignoring (partition, "+alertLabels+") "+
+				block(anyOf(pairWithdrawn, `ALERTS{alertname="`+forecastUnknown().alert+`"`+firing+"}"))),
 		record(groupTimeToExpiry, "Time until the broker may delete the committed offsets.", secondsUntil("kafka_retention_group_offsets_expire_timestamp_seconds")),
 		record(groupExpired, "Unread records of a group whose offsets disappeared recently.",
 			"sum without (partition) ("+merged("max", expiredMetric)+")"+unless(merged("max", expiredMetric+ago(24*time.Hour), "partition"))),

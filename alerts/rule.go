@@ -50,8 +50,10 @@ func (t exprContext) andFiredWithin(d time.Duration) string {
 	return andIgnoringAlertLabels + t.last(t.series(firing), d)
 }
 
-// vmalert adds alertgroup.
-const andIgnoringAlertLabels = "\n  and ignoring (alertname, alertstate, alertgroup, severity, owner) "
+const (
+	alertLabels            = "alertname, alertstate, alertgroup, severity, owner" // vmalert adds alertgroup
+	andIgnoringAlertLabels = "\n  and ignoring (" + alertLabels + ") "
+)
 
 // firing excludes pending alerts.
 const firing = `, alertstate="firing"`

@@ -54,3 +54,10 @@ tests:
         values: Inf+0x180
     promql_expr_test:
       - {eval_time: 180m, expr: 'sum(count_over_time(ALERTS{consumergroup!="", alertstate="firing"}[180m]))', exp_samples: []}
+
+  - name: a pair that waits for its first forecast adds no series
+    interval: 1m
+    input_series:
+      - {series: 'kafka_retention_group_lost_records_total{consumergroup="new", topic="orders", partition="3"}', values: 0+0x3}
+    promql_expr_test:
+      - {eval_time: 2m, expr: 'pair:kafka_retention_forecast_absent:group', exp_samples: []}
