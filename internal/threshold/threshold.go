@@ -5,8 +5,10 @@ import "time"
 
 // A loss warns or pages within its horizon, or within the retention over the divisor if that is shorter.
 const (
-	WarnHorizon, WarnDivisor = 24 * time.Hour, 2
-	PageHorizon, PageDivisor = 4 * time.Hour, 6
+	WarnHorizon = 24 * time.Hour
+	WarnDivisor = 2
+	PageHorizon = 4 * time.Hour
+	PageDivisor = 6
 )
 
 // WarnUsed is the fraction of the retention that lag may use without a warning.

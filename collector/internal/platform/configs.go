@@ -75,7 +75,7 @@ type configValue struct {
 }
 
 func (c Configs) get(name string) configValue {
-	for i := len(c) - 1; i >= 0; i-- {
+	for i := range slices.Backward(c) {
 		if c[i].Name == name {
 			return configValue{*c[i].Value, model.ConfigSource(c[i].Source), true}
 		}
