@@ -114,9 +114,11 @@ func TestEveryAlertSaysWhatToDo(t *testing.T) {
 // TestEveryRuleMergesReplicas guards against two replicas paging twice.
 func TestEveryRuleMergesReplicas(t *testing.T) {
 	raw := regexp.MustCompile(`kafka_retention_\w+`)
+	const selector = `kafka_retention_\w+(?:\{[^}]*\})?`
+	alternatives := regexp.MustCompile(`(\(` + selector + `)(?: or ` + selector + `| or last_over_time\(` + selector + `\[2m\]\))+`)
 	merged := regexp.MustCompile(`(?:(?:min|max|count|group) without|(?:and|unless) ignoring) \(instance, pod, node, pod_template_hash[\w, ]*\) \(+|count by \(job, kafka_cluster, cluster_id\) \(|unless ignoring \((?:state|broker|status|reason)\) kafka`)
 	for _, r := range rendered(t, alerts.Default()) {
-		r.Expr = regexp.MustCompile(` or (last_over_time\()?kafka_retention_\w+`).ReplaceAllString(r.Expr, "") // inside the same aggregation
+		r.Expr = alternatives.ReplaceAllString(r.Expr, "$1") // inside the same aggregation
 		expr := regexp.MustCompile(`\w+:kafka_retention_\w+:\w+`).ReplaceAllString(r.Expr, "recorded")
 		expr = strings.ReplaceAll(expr, "absent(last_over_time(kafka_retention_up", "absent(")
 		if have, want := len(merged.FindAllString(expr, -1)), len(raw.FindAllString(expr, -1)); have != want {
