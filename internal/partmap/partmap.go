@@ -14,20 +14,18 @@ import (
 // Map maps partitions to values that are not nil. The zero value is empty. It is not safe for
 // concurrent use, even by readers.
 type Map[V any] struct {
-	topics map[string]topic[V]
-	sorted []*V // nil if outdated; never modified in place
-
-	// The topic of the last Get, which the next one usually repeats.
-	lastName string
-	last     topic[V]
+	topics map[string]*topic[V]
+	sorted []*V      // nil if outdated; never modified in place
+	last   *topic[V] // of the last Get, which the next one usually repeats
 }
 
 type topic[V any] struct {
+	name    string
 	numbers []int32 // ascending
 	values  []*V
 }
 
-func (t topic[V]) find(number int32) (i int, found bool) {
+func (t *topic[V]) find(number int32) (i int, found bool) {
 	if i = int(number); 0 <= i && i < len(t.numbers) && t.numbers[i] == number {
 		return i, true
 	}
@@ -36,8 +34,10 @@ func (t topic[V]) find(number int32) (i int, found bool) {
 
 // Get returns nil if the key is absent.
 func (m *Map[V]) Get(key model.PartitionKey) *V {
-	if m.last.values == nil || m.lastName != key.Topic {
-		m.lastName, m.last = key.Topic, m.topics[key.Topic]
+	if m.last == nil || m.last.name != key.Topic {
+		if m.last = m.topics[key.Topic]; m.last == nil {
+			return nil
+		}
 	}
 	if i, found := m.last.find(key.Partition); found {
 		return m.last.values[i]
@@ -48,21 +48,30 @@ func (m *Map[V]) Get(key model.PartitionKey) *V {
 // Put adds or replaces a value.
 func (m *Map[V]) Put(key model.PartitionKey, v *V) {
 	if m.topics == nil {
-		m.topics = map[string]topic[V]{}
+		m.topics = map[string]*topic[V]{}
 	}
 	t := m.topics[key.Topic]
+	if t == nil {
+		t = &topic[V]{name: key.Topic}
+		m.topics[key.Topic] = t
+	}
 	if i, found := t.find(key.Partition); found {
 		t.values[i] = v
 	} else {
-		m.topics[key.Topic] = topic[V]{slices.Insert(t.numbers, i, key.Partition), slices.Insert(t.values, i, v)}
+		t.numbers, t.values = slices.Insert(t.numbers, i, key.Partition), slices.Insert(t.values, i, v)
 	}
 	m.changed()
 }
 
-func (m *Map[V]) changed() { m.sorted, m.last = nil, topic[V]{} }
+func (m *Map[V]) changed() { m.sorted, m.last = nil, nil }
 
 // Topic returns the values of a topic by partition number. The slice is valid until the next change.
-func (m *Map[V]) Topic(name string) []*V { return m.topics[name].values }
+func (m *Map[V]) Topic(name string) []*V {
+	if t := m.topics[name]; t != nil {
+		return t.values
+	}
+	return nil
+}
 
 // All returns the values by topic and partition. Later changes to the map do not affect the slice,
 // which callers must not modify.
@@ -95,7 +104,7 @@ func (m *Map[V]) DeleteFunc(del func(*V) bool) {
 			m.DeleteTopic(name)
 		} else if kept < len(t.values) {
 			clear(t.values[kept:])
-			m.topics[name] = topic[V]{t.numbers[:kept], t.values[:kept]}
+			t.numbers, t.values = t.numbers[:kept], t.values[:kept]
 			m.changed()
 		}
 	}
