@@ -104,6 +104,18 @@ func (l *lossRecords) insert(r LossRecord) {
 	l.all, l.lastID = append(l.all, &r), max(l.lastID, r.ID)
 }
 
+// renumberFrom orders the IDs of the records just added, all[first:], by group and partition. A poll finds
+// them in map order.
+func (l *lossRecords) renumberFrom(first int) {
+	added := l.all[first:]
+	slices.SortStableFunc(added, func(a, b *LossRecord) int {
+		return cmp.Or(cmp.Compare(a.Group, b.Group), a.Key().Compare(b.Key().PartitionKey))
+	})
+	for i, r := range added {
+		r.ID = l.lastID - int64(len(added)-1-i)
+	}
+}
+
 // trim applies the limits. It runs before a poll is observed, so that every record is in at least one Report.
 func (l *lossRecords) trim(now model.Instant) {
 	l.sort()

@@ -3,6 +3,7 @@ package predictor
 import (
 	"cmp"
 	"maps"
+	"math/rand/v2"
 	"slices"
 
 	"kafka-retention-exporter/internal/partmap"
@@ -100,8 +101,10 @@ func (p *Predictor) Observe(s *model.Snapshot) {
 	p.auditor.Explain(s, func(key model.PartitionKey) audit.Subject { return p.partitions.Get(key).subject() })
 	p.observeDeletedTopics(s)
 	p.groups.Observe(s, p.pairs.commits)
+	earlier := len(p.losses.all)
 	p.observePairs(s)
 	p.restoreWithoutOffsets(s)
+	p.losses.renumberFrom(earlier)
 
 	// A pair outlives its committed offset, so that its counters do not restart, but not its group.
 	if p.pairs.anyWithoutOffset() {
@@ -122,10 +125,11 @@ func (p *Predictor) forgetTimes() {
 	clear(p.timings)
 }
 
-// observePartitions goes by key, and so reads memory sequentially. Partitions with a deletion follow in random
-// order, because the pool keeps only the last of their forecast errors.
+// observePartitions goes by key, and so reads memory sequentially. Partitions with a deletion follow, shuffled
+// with the poll time as the seed, because the pool keeps only the last of their forecast errors.
 func (p *Predictor) observePartitions(s, previous *model.Snapshot) {
-	known, advanced := 0, map[*partition]bool{}
+	var advanced []*partition
+	known := 0
 	for _, part := range p.partitions.All() {
 		f, polled := s.Partitions[part.key]
 		if !polled {
@@ -133,13 +137,13 @@ func (p *Predictor) observePartitions(s, previous *model.Snapshot) {
 		}
 		known++
 		if start, _ := f.LogStart.Get(); start > part.state.Log().Start() {
-			advanced[part] = true
+			advanced = append(advanced, part)
 		} else {
 			p.observePartition(part, &f, previous)
 		}
 	}
-	for part := range advanced {
-		p.observePartition(part, new(s.Partitions[part.key]), previous)
+	for _, i := range rand.New(rand.NewPCG(uint64(s.At), 0)).Perm(len(advanced)) {
+		p.observePartition(advanced[i], new(s.Partitions[advanced[i].key]), previous)
 	}
 	if known < len(s.Partitions) {
 		added := slices.DeleteFunc(slices.Collect(maps.Keys(s.Partitions)), func(key model.PartitionKey) bool { return p.partitions.Get(key) != nil })

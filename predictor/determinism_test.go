@@ -1,0 +1,62 @@
+package predictor_test
+
+import (
+	"reflect"
+	"testing"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+// The result must not depend on the order in which Go iterates over a snapshot's maps.
+func TestSamePollsGiveTheSameResult(t *testing.T) {
+	run := func() (*predictor.Report, predictor.Memory) {
+		p := predictor.New(predictor.Config{Poll: pollInterval})
+		var r *predictor.Report
+		for at := hour; at < 2*hour; at += pollInterval {
+			r = pollDeletingLogs(t, p, at)
+		}
+		return r, p.Memory()
+	}
+	first, firstState := run()
+	again, againState := run()
+	if len(first.Losses) < 2 || len(firstState.Widths) == 0 {
+		t.Fatalf("%d loss records and %d classes of forecast errors, want some of both", len(first.Losses), len(firstState.Widths))
+	}
+	if !reflect.DeepEqual(first, again) {
+		t.Error("the reports differ")
+	}
+	if !reflect.DeepEqual(firstState, againState) {
+		t.Error("the checkpoints differ")
+	}
+}
+
+// pollDeletingLogs polls 30 partitions with segments of different lengths, which the same retention
+// checks delete. One group has stopped on all of them.
+func pollDeletingLogs(t *testing.T, p *predictor.Predictor, at model.Millis) *predictor.Report {
+	const retention = 20 * minute
+	logs := make([]*fixture, 30)
+	for n := range logs {
+		s, segment := newFixture(t, settings(retention, -1, 7*day)), model.Offset(100+23*n)
+		expired := model.Offset((at - at%s.checkInterval - retention) / second)
+		s.now, s.start, s.end = epoch.Add(at), expired-expired%segment, model.Offset(at/second)
+		logs[n] = s
+	}
+	snap := logs[0].snapshot()
+	topic := snap.Topics[key.Topic]
+	topic.Partitions = int32(len(logs))
+	snap.Topics[key.Topic] = topic
+	for n, s := range logs {
+		part := s.partition()
+		part.Key.Partition = int32(n)
+		snap.Partitions[part.Key] = part
+		addCommit(snap, "g", part.Key, 3500, s.now)
+	}
+	p.Observe(snap)
+	for range 6 {
+		for _, q := range p.Questions(len(logs)) {
+			p.Learn([]model.TimeAnswer{logs[q.Key.Partition].lookUp(q)})
+		}
+	}
+	return p.Report(snap.At)
+}
