@@ -131,3 +131,26 @@ func TestSizeFloorUsesTheLearnedSegmentLength(t *testing.T) {
 	left := model.Millis(s.start+80+100-s.end) * second
 	f.wantBetween("floor", f.Floor, 5*minute+left*7/10, 5*minute+left)
 }
+
+// A poll reads the log start first. A retention check may run before it reads the log end and the size.
+func TestSizeFloorOfAFullLogIsNotAfterTheLogStartRead(t *testing.T) {
+	const at = 20 * pollInterval
+	for name, sized := range map[string]bool{"with a new size": true, "with the log end only": false} {
+		t.Run(name, func(t *testing.T) {
+			s := slowedDownLog(t)
+			s.pollRange(0, at-pollInterval, func(model.Millis) { s.end += 3 })
+			s.end += 400_000
+			s.editSnapshot = func(snap *model.Snapshot) {
+				p := snap.Partitions[key]
+				snap.Started, p.LogStart = epoch.Add(at), model.ReadAt(s.start, epoch.Add(at))
+				if !sized {
+					p.Size = model.Read[model.SizeRead]{}
+				}
+				snap.Partitions[key] = p
+			}
+			s.pollAt(at + 5*second)
+			f := s.forecast("g")
+			f.wantBetween("floor", f.Floor, at-pollInterval, at)
+		})
+	}
+}

@@ -113,7 +113,7 @@ func (c *Calculator) bySize(o model.Offset, limit model.Bytes) (model.Instant, b
 	missing := limit - min(after, assumedBytesAfter(l, o))
 	d, ok := c.in.Peak.MinTime(l, missing, c.priorRate, c.sparse)
 	_, sizedAt, _ := l.Volume().Last()
-	floor := sizedAt.Add(d)
+	floor := earliestFull(l, sizedAt, d)
 
 	// The size may be several polls old, and the high watermark may show faster traffic since.
 	sizedTo, _ := l.Bytes().End()
@@ -121,10 +121,19 @@ func (c *Calculator) bySize(o model.Offset, limit model.Bytes) (model.Instant, b
 		appended := l.Bytes().PerOffset() * float64(l.End()-sizedTo)
 		rate := max(c.priorRate, appended/float64(max(at.Sub(sizedAt), l.Poll())))
 		if d, ok := c.in.Peak.MinTime(l, missing-model.Bytes(appended), rate, c.sparse); ok {
-			floor = min(floor, at.Add(d))
+			floor = min(floor, earliestFull(l, at, d))
 		}
 	}
 	return floor, ok
+}
+
+// earliestFull returns the floor of a log that needs at least d after a read to reach retention.bytes. If it may have
+// reached it already, any retention check since the log start was read may have deleted records.
+func earliestFull(l *history.Log, read model.Instant, d model.Millis) model.Instant {
+	if at, ok := l.StartRead().At(); ok && d == 0 {
+		return min(read, at)
+	}
+	return read.Add(d)
 }
 
 // assumedBytesAfter bounds the bytes after an offset from before the first poll, by unevenFactor.
