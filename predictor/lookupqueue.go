@@ -18,7 +18,7 @@ type lookupQueue struct {
 	planned bool // the partitions know the committed offsets of the last poll
 	scratch bounds.Iterator
 
-	rationed     bool
+	deferring    bool
 	polls        int
 	allowance    int // deferred lookups that may still be made
 	nextDeferred int // in all
@@ -35,7 +35,7 @@ type lookupStatus struct {
 func (q *lookupQueue) startPoll(all []*partition, now model.Instant, background int) {
 	clear(q.order)
 	q.all, q.order, q.now, q.planned = all, q.order[:0], now, true
-	q.rationed = background > 0 && len(all) > background
+	q.deferring = background > 0 && len(all) > background
 	if q.polls%backgroundPolls == 0 {
 		q.allowance = background * backgroundPolls
 	}
@@ -62,7 +62,7 @@ func (q *lookupQueue) take(limit int, include func(*partition) bool) (out []mode
 			continue
 		}
 		s := &part.state
-		if at, ok := s.Lookups().Rationed(s.Log(), s.Bases(), q.now, q.round, !q.rationed || part.lookups.atRisk); ok {
+		if at, ok := s.Lookups().NextUrgent(s.Log(), s.Bases(), q.now, q.round, !q.deferring || part.lookups.atRisk); ok {
 			if len(out) == cap(out) { // append grows a large slice by a quarter, which allocates five times its size
 				out = slices.Grow(out, min(len(out)+1, limit-len(out)))
 			}
@@ -90,7 +90,7 @@ func (q *lookupQueue) sort(limit int) {
 // appendDeferred fills a batch with deferred lookups, as far as the allowance goes. The partitions take turns.
 func (q *lookupQueue) appendDeferred(out []model.TimeQuestion, limit int) []model.TimeQuestion {
 	for range q.all {
-		if !q.rationed || q.allowance <= 0 || len(out) == limit {
+		if !q.deferring || q.allowance <= 0 || len(out) == limit {
 			break
 		}
 		q.nextDeferred %= len(q.all)

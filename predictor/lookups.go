@@ -25,7 +25,7 @@ func (p *Predictor) CatchUp(max int) []model.TimeQuestion {
 	if p.snapshot == nil {
 		return nil
 	}
-	if p.planLookups(); !p.lookups.rationed {
+	if p.planLookups(); !p.lookups.deferring {
 		return nil
 	}
 	return byPartition(p.lookups.take(max, func(part *partition) bool {

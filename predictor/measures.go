@@ -65,7 +65,7 @@ func (fc *forecaster) timestamp(o model.Offset, tolerance model.Millis) (model.I
 	return lo.Or(0), lo.IsKnown() && hi.Or(fc.now).Sub(lo.Or(0)) <= tolerance+1
 }
 
-// roughTimestamp also dates an offset where lookups are impossible or rationed.
+// roughTimestamp also dates an offset where lookups are impossible or deferred.
 func (fc *forecaster) roughTimestamp(o model.Offset) (model.Instant, bool) {
 	l := fc.log
 	switch at, ok := fc.timestamp(o, lookup.CoarseTolerance(l.Settings())); {

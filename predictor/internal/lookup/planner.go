@@ -18,7 +18,7 @@ type Planner struct {
 	segmentEnds []model.Offset // the last offsets that are certainly in their segments, for the floors
 	notFoundAt  model.Instant  // the last poll in which a lookup found no record
 	tiered      *tiered        // nil unless the topic is tiered
-	owed        int            // lookups until a log whose mapping was deferred has caught up
+	catchUpLeft int            // lookups until a log whose mapping was deferred has caught up
 }
 
 // target is an offset up to which the largest timestamp is needed.

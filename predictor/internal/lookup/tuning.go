@@ -23,10 +23,10 @@ const (
 	warmupPolls   = 6  // polls that the floor waits for the grid
 )
 
-// Rationing.
+// Deferred lookups.
 const (
-	atRiskUsed  = 0.1 // used ratio from which a log is mapped at once; the default alerts begin at 0.5
-	owedLookups = 80  // what the first polls give a partition that is not deferred
+	atRiskUsed     = 0.1 // used ratio from which a log is mapped at once; the default alerts begin at 0.5
+	catchUpLookups = 80  // what the first polls give a partition that is not deferred
 )
 
 // Tiered partitions, where a lookup may read remote storage.

@@ -15,7 +15,7 @@ func TestGroupsThatKeepUpCostOneLookupAtStartUp(t *testing.T) {
 	c, unlimited := newScripted(t, size, background), newScripted(t, size, 0)
 	c.groups, unlimited.groups = 5, 5
 	first, later := c.count(10), c.count(60)
-	t.Logf("lookups in five minutes and the next thirty: %d and %d, without rationing %d and %d", first, later, unlimited.count(10), unlimited.count(60))
+	t.Logf("lookups in five minutes and the next thirty: %d and %d, without deferral %d and %d", first, later, unlimited.count(10), unlimited.count(60))
 	if first > size+10*background || later > 3*size+60*background {
 		t.Error("want one lookup per partition every 20 polls, and those in the background")
 	}
@@ -29,7 +29,7 @@ func TestGroupsThatCommitRarelyCostTwoLookupsAtStartUp(t *testing.T) {
 	}
 }
 
-func TestSmallClustersAreNotRationed(t *testing.T) {
+func TestSmallClustersDeferNoLookups(t *testing.T) {
 	c, unlimited := newScripted(t, 4, 4), newScripted(t, 4, 0)
 	for range 20 {
 		if !reflect.DeepEqual(c.run(1), unlimited.run(1)) || c.total != unlimited.total {
@@ -70,8 +70,8 @@ func TestUrgentPartitionsComeFirstAndNoneStarves(t *testing.T) {
 	}
 }
 
-// Each incident runs with and without rationing, from the first poll and after a calm start.
-func TestRationingChangesNoVerdict(t *testing.T) {
+// Each incident runs with and without deferral, from the first poll and after a calm start.
+func TestDeferredLookupsChangeNoVerdict(t *testing.T) {
 	stoppedAt := func(c *scripted, lag func(partition int) model.Millis) {
 		began := c.elapsed()
 		c.lag = func(_, partition int) model.Millis { return lag(partition) + c.elapsed() - began }
@@ -137,11 +137,11 @@ func (c *scripted) checkAgainstLog(f *predictor.Forecast, now model.Instant) {
 	}
 }
 
-// compare checks that f has the verdict and the known values of a forecast made without rationing.
+// compare checks that f has the verdict and the known values of a forecast made without deferral.
 func (c *scripted) compare(f, want *predictor.Forecast, now model.Instant) {
 	c.t.Helper()
 	got, expected := min(f.Assess(now).Urgency, predictor.UrgencyUnknown), min(want.Assess(now).Urgency, predictor.UrgencyUnknown) // the last two raise no alert
-	// Rationing dates committed offsets first, so it may see a lag sooner.
+	// With deferral, committed offsets are looked up first, so a lag may show sooner.
 	if sooner := got < expected && f.Used.IsKnown() && !want.NextStamp.IsKnown(); got != expected && !sooner {
 		c.t.Errorf("poll %d, %v: urgency %v, want %v", c.polls, f.Key, got, expected)
 	}
@@ -162,7 +162,7 @@ func TestFloorBySizeWaitsForDeferredLookups(t *testing.T) {
 			for j, f := range got.Pairs {
 				left, allowed := f.Floor.Or(got.At).Sub(got.At), want.Pairs[j].Floor.Or(got.At).Sub(got.At)
 				if left > allowed+allowed/5 || i >= 6 && !f.Floor.IsKnown() { // other timestamps give a slightly different peak
-					t.Fatalf("poll %d, %v: floor in %v, without rationing in %v", c.polls, f.Key, left.Duration(), allowed.Duration())
+					t.Fatalf("poll %d, %v: floor in %v, without deferral in %v", c.polls, f.Key, left.Duration(), allowed.Duration())
 				}
 			}
 		}

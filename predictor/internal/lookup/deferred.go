@@ -12,33 +12,33 @@ import (
 // Most lookups map a log's past: its segments and its traffic. Under retention.ms alone, a group near the log end
 // needs neither. Its floor and used ratio follow from the timestamps at its offset and at the log end.
 
-// Rationed is like Next, but defers the lookups that map the log unless records are at risk. atRisk adds what the
+// NextUrgent is like Next, but defers the lookups that map the log unless records are at risk. atRisk adds what the
 // committed offsets do not show.
-func (p *Planner) Rationed(l *history.Log, b *segments.Bases, now model.Instant, round int, atRisk bool) (model.Instant, bool) {
+func (p *Planner) NextUrgent(l *history.Log, b *segments.Bases, now model.Instant, round int, atRisk bool) (model.Instant, bool) {
 	t, ok := p.Next(l, b, now, round)
 	set := l.Settings()
 	switch {
 	case !ok:
-		p.owed = 0
+		p.catchUpLeft = 0
 	case atRisk || set.Tiered || retention.Sized(set) || p.lags(l, now):
 		if first, undated := p.undated(l, now); undated {
 			t = first
 		}
-		p.owed = max(0, p.owed-1)
+		p.catchUpLeft = max(0, p.catchUpLeft-1)
 	default:
-		p.owed = owedLookups
+		p.catchUpLeft = catchUpLookups
 		return p.essential(l, b, now, round)
 	}
 	return t, ok
 }
 
-// Deferred reports whether the log is mapped less well than it would be without rationing.
-func (p *Planner) Deferred() bool { return p.owed > 0 }
+// Deferred reports whether the log is mapped less well than it would be without deferral.
+func (p *Planner) Deferred() bool { return p.catchUpLeft > 0 }
 
 // CatchesUp reports whether a forecast now waits for lookups that were deferred: a group has jumped, or records have
 // come to be at risk.
 func (p *Planner) CatchesUp(l *history.Log, b *segments.Bases, now model.Instant) bool {
-	if atRisk := 0 < p.owed && p.owed < owedLookups; !atRisk {
+	if atRisk := 0 < p.catchUpLeft && p.catchUpLeft < catchUpLookups; !atRisk {
 		_, undated := p.undated(l, now)
 		return undated
 	}
