@@ -51,11 +51,11 @@ func (w *watcher) run(ctx context.Context) error {
 	return nil
 }
 
-// recordingPredictor passes each report to a watcher.
+// recordingPredictor passes the report of each poll to a watcher.
 type recordingPredictor struct {
-	exporter.Predictor
+	*predictor.Predictor
 	watcher  *watcher
-	snapshot *model.Snapshot
+	snapshot *model.Snapshot // nil once its report is recorded
 }
 
 // Observe keeps the snapshot for the next Report.
@@ -68,7 +68,10 @@ func (p *recordingPredictor) Observe(s *model.Snapshot) {
 func (p *recordingPredictor) Report(now model.Instant) *predictor.Report {
 	began := time.Now()
 	r := p.Predictor.Report(now)
-	p.watcher.record(p.snapshot, r, time.Since(began))
+	if p.snapshot != nil {
+		p.watcher.record(p.snapshot, r, time.Since(began))
+		p.snapshot = nil
+	}
 	return r
 }
 
