@@ -9,7 +9,7 @@ import (
 	"kafka-retention-exporter/predictor/internal/segments"
 )
 
-// tiered rations the lookups on a tiered partition, which may read remote storage. They are made only for lagging
+// tiered limits the lookups on a tiered partition, which may read remote storage. They are made only for lagging
 // offsets, and a result may come several polls later.
 type tiered struct {
 	localStart model.Offset               // offsets below it exist in remote storage only
