@@ -119,6 +119,7 @@ func (p *poll) applySource(a sourceResult) {
 	}
 	expires := a.content.At.Add(model.MillisOf(a.reader.MaxAge))
 	g.Told, g.Lapses = model.Known(a.content.At), model.Known(expires)
+	g.Written = a.content.Written
 	if expires < a.readAt {
 		p.problems.addCause(model.StageOffsets, causeSourceStale, fmt.Sprintf("%s: the offsets are dated %v, more than %v ago", name, a.content.At, a.reader.MaxAge), scope{group: name})
 	}

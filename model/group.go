@@ -49,9 +49,11 @@ type Group struct {
 	Earlier     map[PartitionKey][]Passed
 	Refused     string // the error name if its offsets cannot be read
 	Unsupported bool   // its coordinator supports no request that returns its offsets
-	// For KindExternal, Told is the time at which the source recorded the offsets, and Lapses the
-	// time after which they are stale.
+	// For KindExternal, Told is the time at which the offsets were current, and Lapses the time
+	// after which they are stale.
 	Told, Lapses Maybe[Instant]
+	// Written is when a worker last wrote to the source, if that is a Kafka Connect offsets topic.
+	Written Maybe[Instant]
 	// UnknownPartitions are listed by an external source but not by the cluster's metadata. They are
 	// sorted, and a long list is truncated.
 	UnknownPartitions []PartitionKey

@@ -162,6 +162,7 @@ func (t *Topic) consume(p *cursor, part *kmsg.FetchResponseTopicPartition, sink 
 		return fmt.Errorf("read %s partition %d: %w", t.name, part.Partition, read.Err)
 	case p.next >= read.LastStableOffset:
 		p.done, p.current = true, true
+		p.atEnd = true
 	}
 	return nil
 }

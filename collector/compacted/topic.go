@@ -30,6 +30,7 @@ type cursor struct {
 	outOfRange bool // fetching next returned OFFSET_OUT_OF_RANGE
 	current    bool // the end was reached at least once
 	done       bool // finished or failed in the current Read
+	atEnd      bool // the current Read reached the end
 }
 
 // Record is one record; Value is nil for a tombstone. The sink must not retain Key or Value.
@@ -59,10 +60,11 @@ func (t *Topic) Current(partition int32) bool {
 	return p != nil && p.current
 }
 
-// Complete reports whether the topic exists and all partitions are Current.
+// Complete reports whether the topic exists and the last Read, if it succeeded, reached the end of all
+// partitions.
 func (t *Topic) Complete() bool {
 	for _, p := range t.cursors {
-		if !p.current {
+		if !p.atEnd {
 			return false
 		}
 	}
@@ -145,7 +147,7 @@ func (t *Topic) metadata(ctx context.Context) (none kmsg.MetadataResponseTopic, 
 func (t *Topic) selectPartitions(sink Sink) (err error) {
 	for partition, p := range t.cursors {
 		wanted := sink.Wanted == nil || sink.Wanted(partition)
-		p.done = !wanted || p.leader < 0
+		p.done, p.atEnd = !wanted || p.leader < 0, false
 		switch {
 		case !wanted && (p.next > 0 || p.current):
 			sink.Forget(partition)

@@ -17,6 +17,8 @@ import (
 type Told struct {
 	At      model.Instant // when the offsets were current
 	Offsets map[model.PartitionKey]model.Offset
+	// Written is the time of the newest record in a Kafka Connect offsets topic, of any connector.
+	Written model.Maybe[model.Instant]
 }
 
 // maxDocument is enough for over 250,000 offsets.

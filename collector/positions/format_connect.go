@@ -56,18 +56,19 @@ const maxConnectOffsets = 250_000
 type connectLog struct {
 	*Connect
 	offsets map[string]connectOffset
+	written model.Instant // the newest record of any connector
 }
 
 type connectOffset struct {
-	storedIn  int32 // partition of the offsets topic
-	key       model.PartitionKey
-	next      model.Offset
-	timestamp model.Instant
-	err       error // from decoding the value
+	storedIn int32 // partition of the offsets topic
+	key      model.PartitionKey
+	next     model.Offset
+	err      error // from decoding the value
 }
 
 // take applies one record.
 func (l *connectLog) take(r compacted.Record) {
+	l.written = max(l.written, r.Stamp)
 	id, key, ok := l.parseKey(r.Key)
 	switch {
 	case !ok:
@@ -75,7 +76,7 @@ func (l *connectLog) take(r compacted.Record) {
 		delete(l.offsets, id)
 	case len(l.offsets) < maxConnectOffsets || l.offsets[id].key == key:
 		next, err := l.parseValue(r.Value)
-		l.offsets[id] = connectOffset{r.Partition, key, next, r.Stamp, err}
+		l.offsets[id] = connectOffset{r.Partition, key, next, err}
 	}
 }
 
@@ -137,12 +138,12 @@ func asInt(field any) (int64, bool) {
 	return n, err == nil
 }
 
-// snapshot returns all offsets, dated by the newest record: workers flush all changed offsets together.
+// snapshot returns all offsets, without At.
 func (l *connectLog) snapshot() (t Told, err error) {
 	if len(l.offsets) >= maxConnectOffsets {
 		return t, fmt.Errorf("%s has more than %d offsets", l.Connector, maxConnectOffsets)
 	}
-	t = Told{Offsets: map[model.PartitionKey]model.Offset{}}
+	t = Told{Offsets: map[model.PartitionKey]model.Offset{}, Written: model.Known(l.written)}
 	for _, o := range l.offsets {
 		if o.err != nil {
 			return Told{}, fmt.Errorf("partition %d of %s: %w", o.key.Partition, o.key.Topic, o.err)
@@ -150,7 +151,7 @@ func (l *connectLog) snapshot() (t Told, err error) {
 		if _, duplicate := t.Offsets[o.key]; duplicate {
 			return Told{}, fmt.Errorf("partition %d of %s appears twice: set cluster to select one source cluster", o.key.Partition, o.key.Topic)
 		}
-		if t.At = max(t.At, o.timestamp); o.next >= 0 { // else nothing was read yet
+		if o.next >= 0 { // else nothing was read yet
 			t.Offsets[o.key] = o.next
 		}
 	}

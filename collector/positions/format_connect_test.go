@@ -1,6 +1,7 @@
 package positions_test
 
 import (
+	"context"
 	"maps"
 	"strings"
 	"testing"
@@ -67,12 +68,12 @@ func mirrored(partition string) string {
 	return `["MirrorSourceConnector",{"cluster":"eu","partition":` + partition + `,"topic":"orders"}]`
 }
 
-// expect reads and compares the offsets and their time.
-func (c *connect) expect(at model.Instant, offsets map[model.PartitionKey]model.Offset) {
+// expect reads and compares the offsets, which must be current.
+func (c *connect) expect(offsets map[model.PartitionKey]model.Offset) {
 	c.t.Helper()
 	got, err := c.reader.Read(c.t.Context(), now)
-	if err != nil || got.At != at || !maps.Equal(got.Offsets, offsets) {
-		c.t.Errorf("got %v at %v, error %v; want %v at %v", got.Offsets, got.At, err, offsets, at)
+	if err != nil || got.At != readAt || !maps.Equal(got.Offsets, offsets) {
+		c.t.Errorf("got %v at %v, error %v; want %v at %v", got.Offsets, got.At, err, offsets, readAt)
 	}
 }
 
@@ -92,14 +93,13 @@ func orders(offsets ...model.Offset) map[model.PartitionKey]model.Offset {
 	return all
 }
 
-// MirrorMaker stores the last offset copied. The newest record dates all offsets, and other keys
-// are ignored.
+// MirrorMaker stores the last offset copied. Other keys are ignored.
 func TestOffsetsOfMirrorMaker(t *testing.T) {
 	c := newConnect(t, asIs)
 	c.expectError("offsets has no offsets of MirrorSourceConnector")
 	c.write(0, readAt-9000, mirrored("0"), `{"offset":41}`)
 	c.write(1, readAt-8000, mirrored("1"), `{"offset":-1}`) // nothing copied yet
-	c.expect(readAt-8000, map[model.PartitionKey]model.Offset{{Topic: "orders"}: 42, {Topic: "orders", Partition: 1}: 0})
+	c.expect(map[model.PartitionKey]model.Offset{{Topic: "orders"}: 42, {Topic: "orders", Partition: 1}: 0})
 	for _, key := range []string{
 		`["MirrorHeartbeatConnector",{"sourceClusterAlias":"eu","targetClusterAlias":"us"}]`, `["other",{"partition":0,"topic":"orders"}]`,
 		`["MirrorSourceConnector",{"file":"x"}]`, `["MirrorSourceConnector",{"partition":"0","topic":"orders"}]`, `["MirrorSourceConnector",{"partition":-1,"topic":"orders"}]`,
@@ -107,13 +107,46 @@ func TestOffsetsOfMirrorMaker(t *testing.T) {
 	} {
 		c.write(0, readAt-1000, key, `{"offset":7}`)
 	}
-	c.expect(readAt-8000, orders(42, 0))
+	c.expect(orders(42, 0))
 	c.write(1, readAt-5000, `["MirrorSourceConnector",{"topic":"orders","partition":1,"cluster":"eu"}]`, `{"offset":9007199254740993}`) // not representable as float64
-	c.expect(readAt-5000, orders(42, 9007199254740994))
+	c.expect(orders(42, 9007199254740994))
 	c.write(1, readAt-4000, mirrored("1"), "") // deleted
-	c.expect(readAt-9000, orders(42))
-	c.write(0, readAt+120_000, mirrored("0"), `{"offset":50}`)
-	c.expectError("ahead of this clock")
+	c.expect(orders(42))
+	c.write(0, readAt+120_000, mirrored("0"), `{"offset":50}`) // the worker's clock does not matter
+	c.expect(orders(51))
+}
+
+func TestAnyConnectorShowsThatTheWorkerWrites(t *testing.T) {
+	c := newConnect(t, asIs)
+	c.write(0, readAt-900_000, mirrored("0"), `{"offset":41}`)
+	c.write(1, readAt-2000, `["MirrorHeartbeatConnector",{"sourceClusterAlias":"eu","targetClusterAlias":"us"}]`, `{"offset":0}`)
+	if got, err := c.reader.Read(t.Context(), now); err != nil || got.Written != model.Known[model.Instant](readAt-2000) {
+		t.Errorf("written at %v, error %v", got.Written, err)
+	}
+}
+
+// Offsets from the middle of the topic are old, and could be taken for a loss.
+func TestConnectOffsetsAreCurrentOnlyAtTheEndOfTheTopic(t *testing.T) {
+	c := newConnect(t, asIs)
+	c.write(0, readAt-9000, mirrored("0"), `{"offset":41}`)
+	c.expect(orders(42))
+	c.write(0, readAt-8000, mirrored("0"), `{"offset":50}`)
+	c.ControlKey(kmsg.Fetch.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		c.KeepControl()
+		request := r.(*kmsg.FetchRequest)
+		topic := kmsg.FetchResponseTopic{Topic: "offsets", TopicID: request.Topics[0].TopicID}
+		for _, p := range request.Topics[0].Partitions { // throttled: no records, and more to come
+			topic.Partitions = append(topic.Partitions, kmsg.FetchResponseTopicPartition{Partition: p.Partition, HighWatermark: 2, LastStableOffset: 2})
+		}
+		response := request.ResponseKind().(*kmsg.FetchResponse)
+		response.Topics = append(response.Topics, topic)
+		return response, nil, true
+	})
+	ctx, cancel := context.WithTimeout(t.Context(), 125*time.Millisecond)
+	defer cancel()
+	if got, err := c.reader.Read(ctx, now); err == nil {
+		t.Errorf("offsets %v count as current", got.Offsets)
+	}
 }
 
 func TestInvalidConnectOffsets(t *testing.T) {
@@ -124,7 +157,7 @@ func TestInvalidConnectOffsets(t *testing.T) {
 			c.write(0, readAt-8000, mirrored("1"), value)
 			c.expectError("partition 1 of orders: ")
 			c.write(0, readAt-7000, mirrored("1"), `{"offset":6}`)
-			c.expect(readAt-7000, orders(42, 7))
+			c.expect(orders(42, 7))
 		})
 	}
 }
@@ -138,7 +171,7 @@ func TestOffsetsOfTwoClusters(t *testing.T) {
 			c.expectError("partition 0 of orders appears twice")
 			continue
 		}
-		c.expect(readAt-9000, orders(want))
+		c.expect(orders(want))
 	}
 }
 
@@ -148,7 +181,7 @@ func TestCustomFieldNames(t *testing.T) {
 	})
 	c.write(0, readAt-9000, `["copy",{"from":"orders","part":0}]`, `{"next":42,"offset":1}`)
 	c.write(0, readAt-9000, mirrored("0"), `{"offset":7}`)
-	c.expect(readAt-9000, orders(42))
+	c.expect(orders(42))
 }
 
 func TestMissingConnectTopic(t *testing.T) {
@@ -160,5 +193,5 @@ func TestDeniedConnectTopic(t *testing.T) {
 	c.write(0, readAt-9000, mirrored("0"), `{"offset":41}`)
 	c.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Fetch}, Topic: "offsets", Err: kerr.TopicAuthorizationFailed})
 	c.expectError("TOPIC_AUTHORIZATION_FAILED")
-	c.expect(readAt-9000, orders(42))
+	c.expect(orders(42))
 }

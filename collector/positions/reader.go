@@ -55,7 +55,7 @@ func (r *Reader) Read(ctx context.Context, now func() model.Instant) (Told, erro
 func (r *Reader) readSource(ctx context.Context, now func() model.Instant) (Told, error) {
 	switch {
 	case r.topic != nil:
-		return r.topic.read(ctx)
+		return r.topic.read(ctx, now())
 	case r.File != "":
 		return r.readFileContext(ctx, now())
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kafka-retention-exporter/collector/compacted"
+	"kafka-retention-exporter/model"
 )
 
 // topicReader follows a Kafka Connect offsets topic.
@@ -27,8 +28,9 @@ func NewTopicReader(s Source, client *kgo.Client) *Reader {
 	return r
 }
 
-// read fetches new records. It fails until the whole topic has been read once.
-func (r *topicReader) read(ctx context.Context) (Told, error) {
+// read fetches new records, and fails unless it reaches the end of the topic. The connector resumes
+// from these offsets, so they are current however long ago they were written.
+func (r *topicReader) read(ctx context.Context, readAt model.Instant) (Told, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	err := r.topic.Read(ctx, compacted.Sink{Take: r.log.take, Forget: r.log.forget})
@@ -42,5 +44,6 @@ func (r *topicReader) read(ctx context.Context) (Told, error) {
 	if err != nil {
 		return Told{}, fmt.Errorf("read positions: %w", err)
 	}
+	content.At = readAt
 	return content, nil
 }
