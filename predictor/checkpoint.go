@@ -59,6 +59,7 @@ type PairMemory struct {
 	Expired       bool          `json:"ex,omitempty"` // the coordinator no longer has Position
 	NoOffset      bool          `json:"no,omitempty"` // Position is void because the topic was re-created
 	TopicDeleted  model.Instant `json:"td,omitempty"` // when the partition was found deleted; 0 while it exists
+	SourceAt      model.Instant `json:"xa,omitempty"` // when an external source's offsets were current; 0 for a group
 	Pace          *PaceMemory   `json:"m,omitempty"`
 	Share         *ShareMemory  `json:"h,omitempty"`
 	Activity      Activity      `json:"y,omitzero"`
@@ -95,6 +96,13 @@ func savePair(key model.PairKey, q *pairstate.Pair, now model.Instant) PairMemor
 	if episode, ok := c.ShareEpisode.Get(); ok {
 		m.Share = &ShareMemory{o.Reported, episode}
 	}
+	return m
+}
+
+// savePair adds what the last poll knows of the pair's group.
+func (p *Predictor) savePair(key model.PairKey, q *pairstate.Pair, now model.Instant) PairMemory {
+	m := savePair(key, q, now)
+	m.SourceAt = p.snapshot.Groups[key.Group].Told.Or(0)
 	return m
 }
 
@@ -136,7 +144,7 @@ func (p *Predictor) Recall(m Memory) {
 	hasPairs := map[string]bool{}
 	for _, q := range m.Pairs {
 		q.ID = cmp.Or(q.ID, ids[q.key().PartitionKey])
-		if q.Ago >= 0 && (q.Ago < maxSavedAge || q.Expired) {
+		if q.Ago >= 0 && (q.Ago < maxSavedAge || q.Expired || q.SourceAt != 0) {
 			p.saved.pairs[q.key()], hasPairs[q.Group] = q, true
 		}
 	}
@@ -185,7 +193,7 @@ func (p *Predictor) savePairs(now model.Instant) (out []PairMemory) {
 	}
 	for key, q := range p.pairs.all {
 		if part, o := p.partitions.Get(key.PartitionKey), q.Offset(); o.Known && (!o.Removed || part != nil) || lostWithTopic(q, now) {
-			m := savePair(key, q, now)
+			m := p.savePair(key, q, now)
 			if part != nil && part.state.ID() == m.ID {
 				m.ID = model.TopicID{}
 			}

@@ -7,47 +7,256 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// externalOffsets returns a fixture with externally stored offsets that are valid for ten minutes
-// from *updated.
-func externalOffsets(t *testing.T, updated *model.Millis) *fixture {
-	s, g := busyLog(t)
-	g.kind, g.committed, s.end = model.KindExternal, 35_000, 36_000
+const sourceMaxAge = 5 * minute
+
+// source is a fixture with an hour of retention whose group "g" is an external source, as the collector reports it.
+type source struct {
+	*fixture
+	offset     model.Offset
+	at         model.Millis               // when the offset was current
+	written    model.Maybe[model.Instant] // Connect only
+	unreadable bool
+	last       model.Group // of the last read
+}
+
+func newSource(t *testing.T) *source {
+	s := &source{fixture: newFixture(t, settings(hour, -1, 5*minute))}
+	s.checkInterval = pollInterval
+	s.forget()
 	s.editSnapshot = func(snap *model.Snapshot) {
-		k := snap.Groups["g"]
-		k.Told, k.Lapses = model.Known(epoch.Add(*updated)), model.Known(epoch.Add(*updated+10*minute))
-		snap.Groups["g"] = k
+		if lapses := epoch.Add(s.at + sourceMaxAge); !s.unreadable {
+			s.last.Told, s.last.Lapses = model.Known(epoch.Add(s.at)), model.Known(lapses)
+			s.last.Written, s.last.OffsetsRead = s.written, model.ReadAt(struct{}{}, s.now)
+			s.last.Offsets = map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(model.Commit{Offset: s.offset}, min(s.now, lapses))}
+		}
+		snap.Groups["g"] = s.last
 	}
 	return s
 }
 
-// Staleness depends on when the source updated the offsets, not on when they were read.
-func TestExternalOffsetsBecomeStale(t *testing.T) {
-	updated := model.Millis(0)
-	s := externalOffsets(t, &updated)
-	s.pollAt(0)
-	s.pollAt(10 * minute)
-	if !s.forecast("g").Floor.IsKnown() || s.forecast("g").Reason == model.Known(predictor.Stale) {
-		t.Errorf("no forecast just before the offsets become stale: %+v", s.forecast("g").Forecast)
-	}
-	s.pollAt(10*minute + second)
+// forget restarts the collector.
+func (s *source) forget() { s.last = model.Group{Name: "g", Kind: model.KindExternal} }
+
+// keepUp polls a source that has read all of a growing log.
+func (s *source) keepUp(from, to model.Millis) {
+	s.pollRange(from, to, func(t model.Millis) {
+		s.retain(t, hour)
+		s.offset, s.at = s.end, t
+	})
+}
+
+// grow polls a growing log, and leaves the source as it is.
+func (s *source) grow(from, to model.Millis) {
+	s.pollRange(from, to, func(t model.Millis) { s.retain(t, hour) })
+}
+
+func (s *source) wantUrgency(want predictor.Urgency) {
+	s.t.Helper()
 	f := s.forecast("g")
-	f.wantUnknown(predictor.Stale)
-	if f.Position.IsKnown() || f.Floor.IsKnown() || f.State.IsKnown() || f.Lag.IsKnown() {
-		t.Errorf("stale offsets have a forecast: %+v", f.Forecast)
+	if got := f.Assess(s.now).Urgency; got != want {
+		s.t.Fatalf("at %v the urgency is %v, want %v: %+v", s.now.Sub(epoch).Duration(), got, want, f.Forecast)
 	}
-	updated = 11 * minute
-	s.pollAt(12 * minute)
-	if !s.forecast("g").Floor.IsKnown() {
-		t.Errorf("no floor after an update: %+v", s.forecast("g").Forecast)
+}
+
+func (s *source) wantNoLoss() {
+	s.t.Helper()
+	if f := s.forecast("g"); f.LostOffsets != 0 || f.SkippedOffsets != 0 || len(s.report.Losses) > 0 || f.State == model.Known(predictor.Lost) {
+		s.t.Fatalf("%d lost, %d skipped, state %v, records %+v; want no loss", f.LostOffsets, f.SkippedOffsets, f.State, s.report.Losses)
+	}
+}
+
+// sourceFailures end the updates of a source at 20 minutes. Its offset, 1200, is deleted at about 80 minutes.
+var sourceFailures = map[string]func(*source){
+	"old":                        func(*source) {},
+	"unreadable":                 func(s *source) { s.unreadable = true },
+	"old, restart":               func(s *source) { s.grow(21*minute, 30*minute); s.restart(); s.forget() },
+	"unreadable after a restart": func(s *source) { s.unreadable = true; s.restart(); s.forget() },
+	"unreadable, two restarts": func(s *source) {
+		s.unreadable = true
+		for _, t := range []model.Millis{21 * minute, 26 * minute} {
+			s.grow(t, t+4*minute)
+			s.restart()
+			s.forget()
+		}
+	},
+	"old, restart without state": func(s *source) { s.pred = predictor.New(predictor.Config{Poll: s.poll}) },
+}
+
+func TestStaleSourcePagesUntilItIsCurrentAgain(t *testing.T) {
+	for name, fail := range sourceFailures {
+		t.Run(name, func(t *testing.T) {
+			s := newSource(t)
+			s.keepUp(10*minute, 20*minute)
+			s.wantUrgency(predictor.UrgencySafe)
+			fail(s)
+			s.grow(31*minute, 72*minute)
+			for now := 73 * minute; now < 4*hour; now += s.poll {
+				s.grow(now, now)
+				s.wantUrgency(predictor.UrgencyCritical)
+				s.wantNoLoss()
+				f := s.forecast("g")
+				if reason, _ := f.Missing(s.now); f.StaleAge != model.Known(now-20*minute) || f.InputsAt != model.Known(s.now) || reason != predictor.Stale {
+					t.Fatalf("at %v: age %v, inputs at %v, missing for %v", now.Duration(), f.StaleAge, f.InputsAt, reason)
+				}
+			}
+			// Only the source was broken.
+			s.unreadable = false
+			s.keepUp(4*hour, 4*hour+10*minute)
+			s.wantUrgency(predictor.UrgencySafe)
+			s.wantNoLoss()
+		})
+	}
+}
+
+func TestLossOfAStaleSourceCountsOnceItsOffsetIsConfirmed(t *testing.T) {
+	for name, fail := range sourceFailures {
+		t.Run(name, func(t *testing.T) {
+			s := newSource(t)
+			s.keepUp(10*minute, 20*minute)
+			fail(s)
+			s.grow(31*minute, 2*hour)
+			s.unreadable, s.at = false, 2*hour
+			s.grow(2*hour+s.poll, 2*hour+2*minute)
+			s.wantUrgency(predictor.UrgencyLost)
+			want := predictor.OffsetRange{From: 1200, To: s.start}
+			if got := s.report.Losses; len(got) != 1 || got[0].Deleted != want || got[0].Lost != want.Len() {
+				t.Errorf("records %+v, want one of %+v", got, want)
+			}
+		})
+	}
+}
+
+func TestStaleSourceThatIsFoundBelowTheLogStartPages(t *testing.T) {
+	s := newSource(t)
+	s.offset = 1200
+	s.grow(3*hour, 3*hour)
+	s.wantUrgency(predictor.UrgencyCritical)
+	s.wantNoLoss()
+
+	s.start = s.end // the page outlasts the last record
+	s.pollAt(5 * hour)
+	s.wantUrgency(predictor.UrgencyCritical)
+}
+
+func TestUnreadableSourceOutlastsTheAgeLimitOfTheStateFile(t *testing.T) {
+	s := newSource(t)
+	s.keepUp(10*minute, 20*minute)
+	s.unreadable = true
+	s.grow(9*day, 9*day)
+	s.restart()
+	s.forget()
+	s.grow(9*day+minute, 9*day+minute)
+	s.wantUrgency(predictor.UrgencyCritical)
+}
+
+func TestFailedReadsOfASourceChangeNothingForThreePolls(t *testing.T) {
+	s := newSource(t)
+	s.keepUp(10*minute, 20*minute)
+	s.unreadable = true
+	for polls := range model.Millis(4) {
+		now := 20*minute + (polls+1)*s.poll
+		s.grow(now, now)
+		if f := s.forecast("g"); f.StaleAge.IsKnown() != (polls == 3) || (f.Status == predictor.StatusStopped) != (polls == 3) || !f.Loss.IsKnown() {
+			t.Errorf("after %d failed reads: %+v", polls+1, f.Forecast)
+		}
+	}
+}
+
+func TestStaleSourceWithNothingAtStakeDoesNotPage(t *testing.T) {
+	t.Run("the log went idle", func(t *testing.T) {
+		s := newSource(t)
+		s.keepUp(10*minute, 20*minute)
+		s.pollRange(21*minute, 2*hour, func(t model.Millis) {
+			if t > 81*minute {
+				s.start = s.end
+			}
+		})
+		s.wantUrgency(predictor.UrgencySafe)
+	})
+	t.Run("it never had a lag or moved", func(t *testing.T) {
+		s := newSource(t)
+		s.end, s.offset, s.at = 600, 600, 10*minute
+		s.pollRange(10*minute, 20*minute, func(model.Millis) {})
+		s.restart()
+		for now := 21 * minute; now < 2*hour; now += s.poll {
+			s.grow(now, now)
+			s.wantUrgency(predictor.UrgencyUnknown)
+		}
+		s.forecast("g").wantUnknown(predictor.Stale)
+		s.wantNoLoss()
+	})
+	t.Run("it moves, with a clock that is behind", func(t *testing.T) {
+		s := newSource(t)
+		s.pollRange(10*minute, 3*hour, func(t model.Millis) {
+			s.retain(t, hour)
+			s.offset = s.end - 5
+		})
+		s.wantUrgency(predictor.UrgencyLater)
+		s.wantNoLoss()
+	})
+}
+
+// A mirror commits "last record + 1". Its offsets topic is current at every poll.
+func TestTrailingOffsetsOfAConnectSource(t *testing.T) {
+	for name, c := range map[string]struct {
+		trailing   model.Offset
+		heartbeats bool
+		found      bool // the log was idle before the first poll
+		want       predictor.Urgency
+	}{
+		"a marker":                          {trailing: 1, want: predictor.UrgencySafe},
+		"two markers":                       {trailing: 2, want: predictor.UrgencySafe},
+		"two markers, found idle":           {trailing: 2, found: true, want: predictor.UrgencySafe},
+		"five markers":                      {trailing: 5, want: predictor.UrgencyWarning},
+		"five markers, found idle":          {trailing: 5, found: true, heartbeats: true, want: predictor.UrgencyWarning},
+		"five records of a dead worker":     {trailing: 5, found: true, want: predictor.UrgencyCritical},
+		"a backlog behind a running worker": {trailing: 50, heartbeats: true, want: predictor.UrgencyCritical},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newSource(t)
+			if !c.found {
+				s.keepUp(10*minute, 19*minute)
+			}
+			s.end, s.offset, s.written = 1200, 1200-c.trailing, model.Known(epoch.Add(20*minute))
+			idle := func(t model.Millis) {
+				if s.at = t; c.heartbeats {
+					s.written = model.Known(epoch.Add(t))
+				}
+			}
+			s.pollRange(20*minute, 78*minute, idle)
+			s.wantUrgency(c.want)
+			s.start = s.end
+			s.pollRange(81*minute, 85*minute, idle)
+			if lost := s.forecast("g").LostOffsets; (lost > 0) != (c.want == predictor.UrgencyCritical) {
+				t.Errorf("%d offsets are lost", lost)
+			}
+		})
+	}
+}
+
+func TestRecordsAfterTrailingMarkersPage(t *testing.T) {
+	for name, current := range map[string]bool{"killed mirror": true, "stale file": false} {
+		t.Run(name, func(t *testing.T) {
+			s := newSource(t)
+			s.keepUp(10*minute, 20*minute)
+			s.written = model.MaybeOf(epoch.Add(20*minute), current)
+			s.pollRange(20*minute+s.poll, 88*minute, func(t model.Millis) {
+				if s.end = 1202; t >= 30*minute {
+					s.end += 5
+				}
+				if current {
+					s.at = t
+				}
+			})
+			s.wantUrgency(predictor.UrgencyCritical)
+		})
 	}
 }
 
 // The group coordinator does not manage these offsets.
 func TestExternalOffsetsDoNotExpire(t *testing.T) {
-	updated := model.Millis(0)
-	s := externalOffsets(t, &updated)
-	s.pollAt(0)
-	s.pollAt(minute)
+	s := newSource(t)
+	s.keepUp(10*minute, 11*minute)
 	if outlook, there := s.report.Groups["g"]; there {
 		t.Errorf("external offsets have an expiry: %+v", outlook)
 	}

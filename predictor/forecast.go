@@ -42,14 +42,18 @@ type Forecast struct {
 	// StatusLeft, it ends when the group has no members.
 	Unsubscribed bool
 
+	// StaleAge is the age of an external source's offsets, if they are stale. The forecast then assumes
+	// that the consumer stopped there. Once the log start has passed them, Loss is now and Lag unknown.
+	StaleAge model.Maybe[model.Millis]
+
 	// LostOffsets counts the offsets deleted unread. A state file carries it across restarts.
 	LostOffsets int64
 	// SkippedOffsets counts what was still in the log when the group jumped over it after a loss.
 	SkippedOffsets int64
 	LastLost       model.Maybe[model.Instant] // when the last loss was counted
 
-	// PositionAt is when the committed offset was read. InputsAt is the oldest read among that, the
-	// log start and the log end. Callers use them to detect stale forecasts.
+	// PositionAt is when the committed offset was read. InputsAt is the oldest read among the log
+	// start, the log end and, unless it is external, that offset. Callers use them to detect stale forecasts.
 	PositionAt model.Maybe[model.Instant]
 	InputsAt   model.Maybe[model.Instant]
 	Inputs     Inputs

@@ -34,6 +34,9 @@ func (fc *forecaster) reset(part *partition, now model.Instant) *forecaster {
 func (fc *forecaster) forecast(f *Forecast, g *model.Group, q *pairstate.Pair) {
 	f.Key, f.Inputs, f.Basis = model.PairKey{Group: g.Name, PartitionKey: fc.key}, fc.inputs, fc.basis
 	f.Inputs.GroupState, f.Inputs.GroupKind, f.Unsubscribed = g.State, g.Kind, pairstate.Unsubscribed(g, fc.key.Topic)
+	if g.Lapsed(fc.now) {
+		f.StaleAge = fc.offsetsAge(g)
+	}
 	reason := fc.checkOffset(f, g, q)
 	if reason == 0 {
 		reason = fc.predict(f, g, q)
@@ -51,7 +54,7 @@ func (fc *forecaster) checkOffset(f *Forecast, g *model.Group, q *pairstate.Pair
 	}
 	f.LostOffsets, f.SkippedOffsets, f.LastLost = losses.Lost, losses.Skipped, model.MaybeOf(losses.Last, losses.Last != 0)
 	switch {
-	case g.Lapsed(fc.now) && !losses.Below(): // a loss does not go stale
+	case f.StaleAge.IsKnown() && !losses.Below() && !fc.forecastsStale(q): // a loss does not go stale
 		return Stale
 	case o.Removed && g.Kind != model.KindShare:
 		if g.Kind != model.KindExternal {
@@ -73,6 +76,19 @@ func (fc *forecaster) checkOffset(f *Forecast, g *model.Group, q *pairstate.Pair
 	return 0
 }
 
+func (fc *forecaster) offsetsAge(g *model.Group) model.Maybe[model.Millis] {
+	return model.Known(max(0, fc.now.Sub(g.Told.Or(fc.now))))
+}
+
+// forecastsStale reports whether a stale offset is forecast. If it never had a lag or moved, nothing shows that a
+// consumer is expected to read the records that followed. q may be nil.
+func (fc *forecaster) forecastsStale(q *pairstate.Pair) bool {
+	if q == nil || !q.Offset().Known || q.Offset().Removed {
+		return false
+	}
+	return !q.NeverActive() || q.Remainder().Skip(q.Offset().Value) >= fc.log.End()
+}
+
 var doubtReasons = [...]Reason{pairstate.MaybeMarker: SingleOffsetGap, pairstate.NoShareCount: UnsupportedGroup, pairstate.OldOffset: Unreadable}
 
 // predict fills in the rest for a usable offset, and returns why there is no loss time, or 0.
@@ -83,6 +99,10 @@ func (fc *forecaster) predict(f *Forecast, g *model.Group, q *pairstate.Pair) Re
 	if losses := q.Losses(); losses.Below() {
 		f.State, f.Used = model.Known(Lost), model.MaybeOf(max(1, f.Used.Or(0)), f.Used.IsKnown())
 		f.setAll(losses.BelowSince)
+		return 0
+	}
+	if g.Kind == model.KindExternal && q.Doubt(fc.part, next) == pairstate.OldOffset {
+		fc.passedStale(f, g)
 		return 0
 	}
 	state := fc.state(g, q.Consumer(), from)
@@ -106,11 +126,21 @@ func (fc *forecaster) predict(f *Forecast, g *model.Group, q *pairstate.Pair) Re
 	return 0
 }
 
+// passedStale fills in f for an old external offset below the log start. That proves no loss, so the loss stays due
+// until the source is current again.
+func (fc *forecaster) passedStale(f *Forecast, g *model.Group) {
+	f.State, f.StaleAge, f.Used = model.Known(Stalled), fc.offsetsAge(g), model.Known(max(1, f.Used.Or(0)))
+	f.setAll(fc.now)
+	f.Floor, f.Lag = model.Maybe[model.Instant]{}, model.Maybe[model.Offset]{}
+}
+
 // state returns the first State that applies to a pair without a loss, or 0.
 func (fc *forecaster) state(g *model.Group, c *consumer.Tracker, from model.Offset) State {
 	_, cycling := c.CycleTrend(fc.now, fc.log.Poll())
 	_, scheduled := c.BatchSchedule(fc.now, fc.log.Poll())
 	switch s, empty := c.State(), pairstate.ConsumersLeft(g); {
+	case g.Lapsed(fc.now) && from < fc.log.End():
+		return Stalled
 	case s.Rewound:
 		return Rewound
 	case g.Rebalancing() && s.SeenTwice:

@@ -41,6 +41,9 @@ func (fc *forecaster) measure(f *Forecast, from model.Offset) {
 	_, startAt := fc.part.StartUnchanged()
 	endAt, _ := l.EndRead().At()
 	f.InputsAt = model.Known(min(f.PositionAt.Or(fc.now), startAt, endAt))
+	if f.Inputs.GroupKind == model.KindExternal { // old offsets are forecast too; see StaleAge
+		f.InputsAt = model.Known(min(fc.now, startAt, endAt))
+	}
 	f.Lag, f.Used = l.Unread(from), model.Known(0.0)
 	f.FailoverExposed = model.MaybeOf(max(0, min(fc.failoverStart.Or(0), l.End())-from), fc.failoverStart.IsKnown())
 	if !l.Settings().Nominal {

@@ -94,6 +94,7 @@ func (p *Predictor) Observe(s *model.Snapshot) {
 		p.forgetTimes()
 	}
 	previous := p.snapshot
+	s = p.withUnreadableSources(s)
 	p.snapshot, p.lookups.planned = s, false
 	p.settings.Trim(len(s.Topics))
 	p.losses.trim(s.At)

@@ -22,6 +22,12 @@ const (
 // backgroundPolls is the number of polls whose deferred lookups are sent together, which saves requests.
 const backgroundPolls = 10
 
+// An external source that cannot be read is stale after this many polls and this long, like any other reading.
+const (
+	unreadablePolls = 3
+	minUnreadable   = model.Millis(10_000)
+)
+
 // How long state is kept.
 const (
 	maxSavedAge         = model.Millis(7 * retention.Day)  // if not seen again: the default of offsets.retention.minutes

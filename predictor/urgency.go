@@ -104,8 +104,12 @@ func (f *Forecast) barelyBehind(now model.Instant) bool {
 
 // Missing returns why a pair that may have unread records has no forecast. ok is false if it has one or needs none.
 // A pair needs none while it would raise no warning even if it had stopped.
-// Expired offsets are reported through ExpiredUnread instead.
+// Expired offsets are reported through ExpiredUnread instead. The forecast of a stale source is only a worst case, and
+// does not count.
 func (f *Forecast) Missing(now model.Instant) (reason Reason, ok bool) {
+	if f.StaleAge.IsKnown() && f.Status.Expected() && f.State == model.Known(Stalled) {
+		return Stale, true
+	}
 	reason, ok = f.Reason.Get()
 	if !ok || f.ExpiredUnread.IsKnown() {
 		return 0, false

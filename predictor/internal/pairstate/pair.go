@@ -107,6 +107,8 @@ func (q *Pair) Observe(p *Poll) (losses []Loss) {
 		if first {
 			q.activity.FoundLost = q.activity.Inactive && q.counter.Below()
 		}
+	} else if p.Group.Kind == model.KindExternal {
+		q.observeStale(p)
 	}
 	if p.Group.State == "Empty" {
 		q.consumer.ObserveEmptyGroup()
@@ -152,7 +154,7 @@ func (q *Pair) observeCommit(p *Poll, commit model.Commit) {
 		q.consumer.SkipPoll()
 	} else if l.HasEnd() && (!q.counter.Below() || slowest >= l.Start()) {
 		q.consumer.Observe(l, p.Partition.Bases(), consumer.Reading{
-			At: at, Offset: slowest, Lag: l.End() - max(q.remainder.Skip(slowest), l.Start()),
+			At: max(at, p.Snapshot.Started), Offset: slowest, Lag: l.End() - max(q.remainder.Skip(slowest), l.Start()),
 			AfterLoss: q.counter.Below() || q.resets.jumped, Inactive: q.activity.Inactive,
 		})
 	}

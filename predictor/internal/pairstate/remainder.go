@@ -58,7 +58,8 @@ func (r *Remainder) update(q *Pair, p *Poll, moved bool) *Remainder {
 	if !l.HasOffsets() || q.offset >= end || q.share != nil || q.recreated {
 		return r
 	}
-	assigned := p.Group.HasMembers() && p.Group.Assigned[p.Key]
+	assigned := p.Group.HasMembers() && p.Group.Assigned[p.Key] || p.Group.Kind == model.KindExternal && q.sourceMayHaveRemainder(p)
+	now := max(q.readAt, p.Snapshot.Started) // a stale source is not read at every poll
 	if r != nil {
 		r.Followed = end > r.End
 		if assigned && q.consumer.State().Stalled && end-r.End > maxRemainder {
@@ -73,10 +74,10 @@ func (r *Remainder) update(q *Pair, p *Poll, moved bool) *Remainder {
 	case start == end && (!q.counter.started || q.counter.Below() && q.counter.Lost == 0): // deleted before the first poll
 		r = &Remainder{End: end, NoRecordsBelow: end}
 	case !q.counter.Below():
-		r = r.infer(l, &q.consumer, q.offset, q.readAt)
+		r = r.infer(l, &q.consumer, q.offset, now)
 	}
 	if r.Current() && start > r.NoRecordsBelow {
-		r.NoRecordsBelow, r.DeletedAt = min(start, r.End), q.readAt
+		r.NoRecordsBelow, r.DeletedAt = min(start, r.End), now
 	}
 	return r
 }

@@ -20,7 +20,7 @@ type resetDetector struct {
 func (d *resetDetector) observe(q *Pair, p *Poll) (gaps []reset.Gap) {
 	l := p.Partition.Log()
 	d.jumped = false
-	if p.Group.Kind == model.KindShare || q.removed || q.recreated || !q.counter.started {
+	if p.Group.Kind == model.KindShare || q.removed || q.recreated || !q.counter.started || q.sourceHadGap(p) {
 		d.tracker = nil
 		return nil
 	}

@@ -5,6 +5,9 @@ import "kafka-retention-exporter/model"
 // beyondEndPolls is how many polls in a row must see an offset above the log end. One may be a race between reads.
 const beyondEndPolls = 2
 
+// sourceGapPolls is how many polls without a current offset make a gap in an external source's history.
+const sourceGapPolls = 3
+
 // Remainders.
 const (
 	maxMarkers     = 2                    // trailing offsets that are assumed to be transaction markers, without a warning
