@@ -1,6 +1,6 @@
-// Package compat checks that what commit 7998167 released still works: the Go API, flags,
-// configuration keys, routes, JSON fields, metrics, rule names and the state file.
+// Package compat checks that what each release offered still works: the Go API, commands, flags,
+// configuration keys, environment variables, routes, JSON fields, metrics, rule names and the state file.
 //
-// The files in testdata were recorded at that commit, so the tests need no Git history. Additions
-// pass. Record the files again only for a new release, with -record.
+// Each release has a directory in testdata, recorded at its commit, so the tests need no Git history.
+// Additions pass. docs/testing.md says how to add a release.
 package compat

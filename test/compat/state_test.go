@@ -14,15 +14,17 @@ import (
 
 // TestStateFileLoadsWhole restores a predictor from a released state file and saves it again. Every
 // value of the file must still be there.
-func TestStateFileLoadsWhole(t *testing.T) {
-	const fixture = "testdata/state"
+func TestStateFileLoadsWhole(t *testing.T) { eachRelease(t, checkStateFile) }
+
+func checkStateFile(t *testing.T, r release) {
+	fixture := r.file("state")
 	loaded, damage, err := memory.Load(fixture)
 	if err != nil || damage.Any() {
 		t.Fatalf("damage %+v, error %v", damage, err)
 	}
 	p := predictor.New(predictor.Config{Poll: 1000})
 	p.Recall(loaded)
-	p.Observe(&model.Snapshot{ClusterID: loaded.Cluster, Started: loaded.At, At: loaded.At, Brokers: map[model.BrokerID]model.Broker{1: {ID: 1}}})
+	p.Observe(&model.Snapshot{ClusterID: loaded.Cluster, Started: loaded.At, At: loaded.At, Brokers: map[model.BrokerID]model.Broker{0: {ID: 0}, 1: {ID: 1}}})
 	var saved bytes.Buffer
 	must(t, memory.Encode(&saved, p.Memory()))
 

@@ -6,7 +6,7 @@ kafka:
   sasl:
     mechanism: SCRAM-SHA-512
     username: monitor
-    password-file: ../../../internal/cli/testdata/password
+    password-file: password
 topic:
   include: .*
   exclude: ^__|^console-

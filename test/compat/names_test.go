@@ -1,0 +1,176 @@
+package compat
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"path/filepath"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"kafka-retention-exporter/answers"
+	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/internal/cli"
+	"kafka-retention-exporter/internal/doctor"
+	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/tier"
+)
+
+// TestNames lists every name that this tree offers, and looks for those of each release in the list.
+func TestNames(t *testing.T) {
+	tier.Run(t)
+	current := names{}
+	current.addCommandLine(t)
+	current.addRules(t)
+	current.addMetrics()
+	current.addJSON(t)
+	current.addServed(t)
+	eachRelease(t, func(t *testing.T, r release) {
+		r.record(t, "names.txt", []byte(strings.Join(slices.Sorted(maps.Keys(current)), "\n")+"\n"))
+		for line := range strings.Lines(string(read(t, r.file("names.txt")))) {
+			if name := strings.TrimSpace(line); !current[name] {
+				t.Errorf("released, but missing: %s", name)
+			}
+		}
+	})
+}
+
+// addCommandLine adds the commands, their flags and variables, and the keys of the configuration file.
+func (n names) addCommandLine(t *testing.T) {
+	const (
+		commandName = `(?m)^  ([a-z]+)(?: \(default\))?$`
+		flagName    = `(?m)^ {2,6}(?:-\w, )?(--(?:\[no-\])?[\w.-]+)`
+	)
+	help, _ := runCommand(t, "--help")
+	n.addMatches("flag", flagName, help)
+	for _, command := range matches(commandName, help) {
+		n["command "+command] = true
+		if command != "help" {
+			help, _ := runCommand(t, command, "--help")
+			n.addMatches("flag "+command, flagName, help)
+			n.addVariables(t, command)
+		}
+	}
+	if isKey(t, "no.such.key") {
+		t.Fatal("an unknown key is not reported as one")
+	}
+	for _, flag := range matches(flagName, help) {
+		if key := strings.TrimPrefix(flag[2:], "[no-]"); isKey(t, key) {
+			n["key "+key] = true
+		}
+	}
+}
+
+// addVariables adds the variables that a command looks up. It has no brokers, so it ends without connecting.
+func (n names) addVariables(t *testing.T, command string) {
+	lookup := func(name string) (string, bool) {
+		if strings.HasPrefix(name, "KAFKA_") {
+			n["variable "+command+" "+name] = true
+		}
+		return "", false
+	}
+	cli.Run(t.Context(), []string{command, "--config.check"}, lookup, io.Discard, io.Discard)
+}
+
+func isKey(t *testing.T, key string) bool {
+	file := filepath.Join(t.TempDir(), "config.yml")
+	must(t, os.WriteFile(file, []byte(key+": x\n"), 0o644))
+	_, stderr := runCommand(t, "--config.check", "--config.file="+file)
+	return !strings.Contains(stderr, "unknown key")
+}
+
+// runCommand runs the program in this process, without environment variables.
+func runCommand(t *testing.T, args ...string) (stdout, stderr string) {
+	var out, errs strings.Builder
+	cli.Run(t.Context(), args, func(string) (string, bool) { return "", false }, &out, &errs)
+	return out.String(), errs.String()
+}
+
+func (n names) addRules(t *testing.T) {
+	const ruleName = `- ((?:alert|record): \S+)`
+	rules, _ := runCommand(t, "rules")
+	n.addMatches("rule", ruleName, rules+string(read(t, root+"/alerts/kafka_exporter_names.yml")))
+	portable, _ := runCommand(t, "rules", "--portable")
+	n.addMatches("rule portable", ruleName, portable)
+}
+
+var details = map[string]exporter.Detail{"full": exporter.Full, "standard": exporter.Standard, "summary": exporter.Summary}
+
+// addMetrics adds the metrics that are defined, including those that addServed does not provoke.
+func (n names) addMetrics() {
+	for _, f := range exporter.Families() {
+		n[fmt.Sprint("metric ", f.Name, " ", f.Type, " ", f.Labels)] = true
+		for word, detail := range details {
+			if f.ServedAt(detail) {
+				n["detail "+word+" "+f.Name] = true
+			}
+		}
+	}
+}
+
+func (n names) addJSON(t *testing.T) {
+	n.addFields("json check", reflect.TypeFor[answers.Check]())
+	n.addFields("json whatif", reflect.TypeFor[answers.WhatIf]())
+	n.addFields("json plan", reflect.TypeFor[answers.Plan]())
+	n.addFields("json doctor", reflect.TypeFor[doctor.Report]())
+	// The types of this response are private. The exporter's tests keep the golden file current.
+	var forecasts any
+	must(t, json.Unmarshal(read(t, root+"/exporter/internal/api/testdata/forecasts.golden.json"), &forecasts))
+	n.addKeys("json forecasts", forecasts)
+	// One state file cannot have every optional field.
+	for f := range reflect.TypeFor[predictor.Memory]().Fields() {
+		n.addFields("state "+f.Name, f.Type)
+	}
+}
+
+// names is a set of lines of names.txt.
+type names map[string]bool
+
+func (n names) addMatches(kind, pattern, text string) {
+	for _, name := range matches(pattern, text) {
+		n[kind+" "+name] = true
+	}
+}
+
+// matches returns the first group of every match.
+func matches(pattern, text string) (groups []string) {
+	for _, m := range regexp.MustCompile(pattern).FindAllStringSubmatch(text, -1) {
+		groups = append(groups, m[1])
+	}
+	return groups
+}
+
+// addFields adds the path of every JSON field of a type.
+func (n names) addFields(path string, t reflect.Type) {
+	switch t.Kind() {
+	case reflect.Pointer, reflect.Slice, reflect.Map:
+		n.addFields(path, t.Elem())
+	case reflect.Struct:
+		for _, f := range reflect.VisibleFields(t) {
+			if key, _, _ := strings.Cut(f.Tag.Get("json"), ","); key != "" && key != "-" {
+				n[path+"."+key] = true
+				n.addFields(path+"."+key, f.Type)
+			}
+		}
+	}
+}
+
+// addKeys adds the path of every key of a decoded JSON value.
+func (n names) addKeys(path string, value any) {
+	switch v := value.(type) {
+	case []any:
+		for _, item := range v {
+			n.addKeys(path, item)
+		}
+	case map[string]any:
+		for key, item := range v {
+			n[path+"."+key] = true
+			n.addKeys(path+"."+key, item)
+		}
+	}
+}
