@@ -36,6 +36,9 @@ func Risks(report *predictor.Report, within model.Millis) (risks []Risk, unsure 
 			risks = append(risks, Risk{f, deadline, a.Deleted, !a.IfStopped})
 		case !known:
 			unsure = append(unsure, f)
+		case f.StaleAge.IsKnown():
+			f.Reason = model.Known(predictor.Stale)
+			unsure = append(unsure, f)
 		case a.SizeUnknown:
 			f.Reason = model.Known(predictor.SizeUnreadable)
 			unsure = append(unsure, f)

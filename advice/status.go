@@ -17,7 +17,8 @@ type StatusNote struct {
 	Preview string
 }
 
-// NoteOn returns the note on a pair's status. It is empty for active and stopped pairs.
+// NoteOn returns the note on a pair's status. It is empty for active and stopped pairs, unless their
+// offsets are stale.
 func NoteOn(f predictor.Forecast) StatusNote {
 	command := func(action string) string {
 		tool := "kafka-consumer-groups.sh"
@@ -44,7 +45,20 @@ func NoteOn(f predictor.Forecast) StatusNote {
 	case predictor.StatusRemainder:
 		return StatusNote{Text: "Only a few offsets at the end of an idle log are unread, probably transaction markers or aborted records."}
 	}
-	return StatusNote{}
+	return StatusNote{Text: staleNote(f)}
+}
+
+// staleNote is empty unless the pair's offset is from a stale external source.
+func staleNote(f predictor.Forecast) string {
+	age, stale := f.StaleAge.Get()
+	if !stale {
+		return ""
+	}
+	text := "Its offsets are " + human.Duration(age) + " old: the consumer has stopped, or the source of the offsets is itself broken."
+	if f.Lag.Or(0) > f.Inputs.End.Or(0)-f.Inputs.LogStart.Or(0) {
+		text += " The log start has passed them. That counts as a loss only once the source confirms them."
+	}
+	return text
 }
 
 // Unread returns a pair's lag or, if it never committed, the offsets in the log.

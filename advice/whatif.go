@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -78,7 +79,12 @@ func (q Question) inputCaveats(logs []predictor.Log) []string {
 func Blind(s *model.Snapshot, report *predictor.Report, topic string) []string {
 	out := slices.Concat(LeftToOthers(s, topic), Unlisted(s), ignoredExternalOffsets(s), unverifiedLeaders(s, topic))
 	for _, f := range report.Pairs {
-		if reason, ok := f.Reason.Get(); f.Key.Topic == topic && ok && !f.Position.IsKnown() && f.Status != predictor.StatusNeverCommitted {
+		reason, unknown := f.Reason.Get()
+		switch {
+		case f.Key.Topic != topic, f.Status == predictor.StatusNeverCommitted:
+		case f.StaleAge.IsKnown():
+			out = append(out, fmt.Sprintf("group %s: its offset on %s/%d is %s old (stale)", f.Key.Group, topic, f.Key.Partition, human.Duration(f.StaleAge.Or(0))))
+		case unknown && !f.Position.IsKnown():
 			out = append(out, fmt.Sprintf("group %s: its committed offset on %s/%d is unknown (%s)", f.Key.Group, topic, f.Key.Partition, reason))
 		}
 	}

@@ -46,6 +46,7 @@ const (
 	usedMetric          = "kafka_retention_group_retention_used_ratio"
 	expiredMetric       = "kafka_retention_group_expired_unread_records"
 	missingMetric       = "kafka_retention_forecast_missing"
+	staleMetric         = "kafka_retention_group_stale_offset_timestamp_seconds"
 	ageLimitMetric      = "kafka_retention_topic_retention_seconds"
 	sizeLimitMetric     = "kafka_retention_topic_retention_bytes"
 )

@@ -267,10 +267,11 @@ groups:
           severity: critical
         annotations:
           description: |-
-            {{$unread := false}}{{$age := false}}{{$ageNew := false}}{{$size := false}}{{$sizeNew := false}}{{$sizeLead := false}}{{$ageWas := false}}{{$sizeWas := false}}{{$differ := false}}{{$epoch := false}}
+            {{$unread := false}}{{$age := false}}{{$ageNew := false}}{{$size := false}}{{$sizeNew := false}}{{$sizeLead := false}}{{$ageWas := false}}{{$sizeWas := false}}{{$differ := false}}{{$epoch := false}}{{$staleFor := false}}
             {{- range printf `sort(topic:kafka_retention_description:fact{topic=%[1]q}
                 or pair:kafka_retention_description:fact{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}
-                or kafka_retention_group_lag_records{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q})` $labels.topic $labels.consumergroup (or $labels.partition "") | query}}
+                or kafka_retention_group_lag_records{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}
+                or label_replace(time() - kafka_retention_group_stale_offset_timestamp_seconds{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}, "fact", "staleFor", "", ""))` $labels.topic $labels.consumergroup (or $labels.partition "") | query}}
               {{- $ours := true}}
               {{- range $k, $v := .Labels}}{{if eq (index $labels $k) $v ""}}{{else if not (eq $k "__name__" "owner" "severity")}}{{$ours = false}}{{end}}{{end}}
               {{- $fact := or .Labels.fact ""}}
@@ -284,14 +285,15 @@ groups:
               {{- else if eq $fact "ageWas"}}{{$ageWas = .}}
               {{- else if eq $fact "sizeWas"}}{{$sizeWas = .}}
               {{- else if eq $fact "differ"}}{{$differ = .}}
-              {{- else if eq $fact "epoch"}}{{$epoch = .}}{{end}}
+              {{- else if eq $fact "epoch"}}{{$epoch = .}}
+              {{- else if eq $fact "staleFor"}}{{$staleFor = .}}{{end}}
             {{- end -}}
             Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} is predicted to lose records. {{if lt $value 1.0}}At the next retention check{{else}}Within {{$value | printf "%.0f" | humanizeDuration}}{{end}}, {{$byAge := ""}}{{with $age}}{{$byAge = printf "retention.ms (%s)" (humanizeDuration .Value)}}{{end}}
             {{- $bySize := ""}}{{with $size}}{{$bySize = printf "retention.bytes (%sB per partition)" (humanize1024 .Value)}}{{end}}
             {{- if not (and $age $size)}}{{or $byAge $bySize "retention"}}
             {{- else if not $sizeLead}}{{$byAge}} or {{$bySize}}, whichever comes first,
             {{- else if gt $sizeLead.Value 0.001}}{{$bySize}}, currently tighter than {{$byAge}},
-            {{- else}}{{$byAge}}, currently tighter than {{$bySize}},{{end}} starts to delete {{if not $unread}}its unread records{{else if eq $unread.Value 1.0}}its only unread offset (possibly a transaction marker){{else}}its {{$unread.Value | printf "%.0f"}} unread records{{end}}.
+            {{- else}}{{$byAge}}, currently tighter than {{$bySize}},{{end}} starts to delete {{if not $unread}}its unread records{{else if eq $unread.Value 1.0}}its only unread offset (possibly a transaction marker){{else}}its {{$unread.Value | printf "%.0f"}} unread records{{end}}.{{with $staleFor}} Its offsets are {{printf "%.0f" .Value | humanizeDuration}} old: the consumer has stopped, or the source of the offsets is itself broken. If the consumer has stopped, unread records may be gone already.{{end}}
             {{- if and $age $ageWas}} retention.ms was lowered from {{if lt $ageWas.Value 1e11}}{{$ageWas.Value | humanizeDuration}}{{else}}no limit{{end}} to {{$age.Value | humanizeDuration}} within the last day.{{end}}
             {{- if and $size $sizeWas}} retention.bytes was lowered from {{if lt $sizeWas.Value 1e18}}{{$sizeWas.Value | humanize1024}}B{{else}}no limit{{end}} to {{$size.Value | humanize1024}}B within the last day.{{end}}
             {{if and $age $epoch}}The producer's timestamps are 0 or in seconds instead of milliseconds, so the broker dates the records to 1970. To keep them: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config retention.ms=-1,message.timestamp.type=LogAppendTime
@@ -324,10 +326,11 @@ groups:
           severity: critical
         annotations:
           description: |-
-            {{$unread := false}}{{$age := false}}{{$ageNew := false}}{{$size := false}}{{$sizeNew := false}}{{$sizeLead := false}}{{$ageWas := false}}{{$sizeWas := false}}{{$differ := false}}{{$epoch := false}}
+            {{$unread := false}}{{$age := false}}{{$ageNew := false}}{{$size := false}}{{$sizeNew := false}}{{$sizeLead := false}}{{$ageWas := false}}{{$sizeWas := false}}{{$differ := false}}{{$epoch := false}}{{$staleFor := false}}
             {{- range printf `sort(topic:kafka_retention_description:fact{topic=%[1]q}
                 or pair:kafka_retention_description:fact{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}
-                or kafka_retention_group_lag_records{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q})` $labels.topic $labels.consumergroup (or $labels.partition "") | query}}
+                or kafka_retention_group_lag_records{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}
+                or label_replace(time() - kafka_retention_group_stale_offset_timestamp_seconds{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}, "fact", "staleFor", "", ""))` $labels.topic $labels.consumergroup (or $labels.partition "") | query}}
               {{- $ours := true}}
               {{- range $k, $v := .Labels}}{{if eq (index $labels $k) $v ""}}{{else if not (eq $k "__name__" "owner" "severity")}}{{$ours = false}}{{end}}{{end}}
               {{- $fact := or .Labels.fact ""}}
@@ -341,14 +344,15 @@ groups:
               {{- else if eq $fact "ageWas"}}{{$ageWas = .}}
               {{- else if eq $fact "sizeWas"}}{{$sizeWas = .}}
               {{- else if eq $fact "differ"}}{{$differ = .}}
-              {{- else if eq $fact "epoch"}}{{$epoch = .}}{{end}}
+              {{- else if eq $fact "epoch"}}{{$epoch = .}}
+              {{- else if eq $fact "staleFor"}}{{$staleFor = .}}{{end}}
             {{- end -}}
             Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} is predicted to lose records. {{if lt $value 1.0}}At the next retention check{{else}}In {{$value | printf "%.0f" | humanizeDuration}}{{end}}, {{$byAge := ""}}{{with $age}}{{$byAge = printf "retention.ms (%s)" (humanizeDuration .Value)}}{{end}}
             {{- $bySize := ""}}{{with $size}}{{$bySize = printf "retention.bytes (%sB per partition)" (humanize1024 .Value)}}{{end}}
             {{- if not (and $age $size)}}{{or $byAge $bySize "retention"}}
             {{- else if not $sizeLead}}{{$byAge}} or {{$bySize}}, whichever comes first,
             {{- else if gt $sizeLead.Value 0.001}}{{$bySize}}, currently tighter than {{$byAge}},
-            {{- else}}{{$byAge}}, currently tighter than {{$bySize}},{{end}} starts to delete {{if not $unread}}its unread records{{else if eq $unread.Value 1.0}}its only unread offset (possibly a transaction marker){{else}}its {{$unread.Value | printf "%.0f"}} unread records{{end}}.
+            {{- else}}{{$byAge}}, currently tighter than {{$bySize}},{{end}} starts to delete {{if not $unread}}its unread records{{else if eq $unread.Value 1.0}}its only unread offset (possibly a transaction marker){{else}}its {{$unread.Value | printf "%.0f"}} unread records{{end}}.{{with $staleFor}} Its offsets are {{printf "%.0f" .Value | humanizeDuration}} old: the consumer has stopped, or the source of the offsets is itself broken. If the consumer has stopped, unread records may be gone already.{{end}}
             {{- if and $age $ageWas}} retention.ms was lowered from {{if lt $ageWas.Value 1e11}}{{$ageWas.Value | humanizeDuration}}{{else}}no limit{{end}} to {{$age.Value | humanizeDuration}} within the last day.{{end}}
             {{- if and $size $sizeWas}} retention.bytes was lowered from {{if lt $sizeWas.Value 1e18}}{{$sizeWas.Value | humanize1024}}B{{else}}no limit{{end}} to {{$size.Value | humanize1024}}B within the last day.{{end}}
             {{if and $age $epoch}}The producer's timestamps are 0 or in seconds instead of milliseconds, so the broker dates the records to 1970. To keep them: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config retention.ms=-1,message.timestamp.type=LogAppendTime
@@ -380,10 +384,11 @@ groups:
           severity: warning
         annotations:
           description: |-
-            {{$unread := false}}{{$age := false}}{{$ageNew := false}}{{$size := false}}{{$sizeNew := false}}{{$sizeLead := false}}{{$ageWas := false}}{{$sizeWas := false}}{{$differ := false}}{{$epoch := false}}
+            {{$unread := false}}{{$age := false}}{{$ageNew := false}}{{$size := false}}{{$sizeNew := false}}{{$sizeLead := false}}{{$ageWas := false}}{{$sizeWas := false}}{{$differ := false}}{{$epoch := false}}{{$staleFor := false}}
             {{- range printf `sort(topic:kafka_retention_description:fact{topic=%[1]q}
                 or pair:kafka_retention_description:fact{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}
-                or kafka_retention_group_lag_records{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q})` $labels.topic $labels.consumergroup (or $labels.partition "") | query}}
+                or kafka_retention_group_lag_records{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}
+                or label_replace(time() - kafka_retention_group_stale_offset_timestamp_seconds{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}, "fact", "staleFor", "", ""))` $labels.topic $labels.consumergroup (or $labels.partition "") | query}}
               {{- $ours := true}}
               {{- range $k, $v := .Labels}}{{if eq (index $labels $k) $v ""}}{{else if not (eq $k "__name__" "owner" "severity")}}{{$ours = false}}{{end}}{{end}}
               {{- $fact := or .Labels.fact ""}}
@@ -397,14 +402,15 @@ groups:
               {{- else if eq $fact "ageWas"}}{{$ageWas = .}}
               {{- else if eq $fact "sizeWas"}}{{$sizeWas = .}}
               {{- else if eq $fact "differ"}}{{$differ = .}}
-              {{- else if eq $fact "epoch"}}{{$epoch = .}}{{end}}
+              {{- else if eq $fact "epoch"}}{{$epoch = .}}
+              {{- else if eq $fact "staleFor"}}{{$staleFor = .}}{{end}}
             {{- end -}}
             Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} is predicted to lose records. {{if lt $value 1.0}}At the next retention check{{else}}In {{$value | printf "%.0f" | humanizeDuration}}{{end}}, {{$byAge := ""}}{{with $age}}{{$byAge = printf "retention.ms (%s)" (humanizeDuration .Value)}}{{end}}
             {{- $bySize := ""}}{{with $size}}{{$bySize = printf "retention.bytes (%sB per partition)" (humanize1024 .Value)}}{{end}}
             {{- if not (and $age $size)}}{{or $byAge $bySize "retention"}}
             {{- else if not $sizeLead}}{{$byAge}} or {{$bySize}}, whichever comes first,
             {{- else if gt $sizeLead.Value 0.001}}{{$bySize}}, currently tighter than {{$byAge}},
-            {{- else}}{{$byAge}}, currently tighter than {{$bySize}},{{end}} starts to delete {{if not $unread}}its unread records{{else if eq $unread.Value 1.0}}its only unread offset (possibly a transaction marker){{else}}its {{$unread.Value | printf "%.0f"}} unread records{{end}}.
+            {{- else}}{{$byAge}}, currently tighter than {{$bySize}},{{end}} starts to delete {{if not $unread}}its unread records{{else if eq $unread.Value 1.0}}its only unread offset (possibly a transaction marker){{else}}its {{$unread.Value | printf "%.0f"}} unread records{{end}}.{{with $staleFor}} Its offsets are {{printf "%.0f" .Value | humanizeDuration}} old: the consumer has stopped, or the source of the offsets is itself broken. If the consumer has stopped, unread records may be gone already.{{end}}
             {{- if and $age $ageWas}} retention.ms was lowered from {{if lt $ageWas.Value 1e11}}{{$ageWas.Value | humanizeDuration}}{{else}}no limit{{end}} to {{$age.Value | humanizeDuration}} within the last day.{{end}}
             {{- if and $size $sizeWas}} retention.bytes was lowered from {{if lt $sizeWas.Value 1e18}}{{$sizeWas.Value | humanize1024}}B{{else}}no limit{{end}} to {{$size.Value | humanize1024}}B within the last day.{{end}}
             {{if and $age $epoch}}The producer's timestamps are 0 or in seconds instead of milliseconds, so the broker dates the records to 1970. To keep them: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config retention.ms=-1,message.timestamp.type=LogAppendTime
@@ -436,10 +442,11 @@ groups:
           severity: warning
         annotations:
           description: |-
-            {{$unread := false}}{{$age := false}}{{$ageNew := false}}{{$size := false}}{{$sizeNew := false}}{{$sizeLead := false}}{{$ageWas := false}}{{$sizeWas := false}}{{$differ := false}}{{$epoch := false}}
+            {{$unread := false}}{{$age := false}}{{$ageNew := false}}{{$size := false}}{{$sizeNew := false}}{{$sizeLead := false}}{{$ageWas := false}}{{$sizeWas := false}}{{$differ := false}}{{$epoch := false}}{{$staleFor := false}}
             {{- range printf `sort(topic:kafka_retention_description:fact{topic=%[1]q}
                 or pair:kafka_retention_description:fact{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}
-                or kafka_retention_group_lag_records{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q})` $labels.topic $labels.consumergroup (or $labels.partition "") | query}}
+                or kafka_retention_group_lag_records{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}
+                or label_replace(time() - kafka_retention_group_stale_offset_timestamp_seconds{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}, "fact", "staleFor", "", ""))` $labels.topic $labels.consumergroup (or $labels.partition "") | query}}
               {{- $ours := true}}
               {{- range $k, $v := .Labels}}{{if eq (index $labels $k) $v ""}}{{else if not (eq $k "__name__" "owner" "severity")}}{{$ours = false}}{{end}}{{end}}
               {{- $fact := or .Labels.fact ""}}
@@ -453,14 +460,15 @@ groups:
               {{- else if eq $fact "ageWas"}}{{$ageWas = .}}
               {{- else if eq $fact "sizeWas"}}{{$sizeWas = .}}
               {{- else if eq $fact "differ"}}{{$differ = .}}
-              {{- else if eq $fact "epoch"}}{{$epoch = .}}{{end}}
+              {{- else if eq $fact "epoch"}}{{$epoch = .}}
+              {{- else if eq $fact "staleFor"}}{{$staleFor = .}}{{end}}
             {{- end -}}
             Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} has stopped consuming. {{if lt $value 1.0}}At the next retention check{{else}}In {{$value | printf "%.0f" | humanizeDuration}}{{end}}, {{$byAge := ""}}{{with $age}}{{$byAge = printf "retention.ms (%s)" (humanizeDuration .Value)}}{{end}}
             {{- $bySize := ""}}{{with $size}}{{$bySize = printf "retention.bytes (%sB per partition)" (humanize1024 .Value)}}{{end}}
             {{- if not (and $age $size)}}{{or $byAge $bySize "retention"}}
             {{- else if not $sizeLead}}{{$byAge}} or {{$bySize}}, whichever comes first,
             {{- else if gt $sizeLead.Value 0.001}}{{$bySize}}, currently tighter than {{$byAge}},
-            {{- else}}{{$byAge}}, currently tighter than {{$bySize}},{{end}} starts to delete {{if not $unread}}its unread records{{else if eq $unread.Value 1.0}}its only unread offset (possibly a transaction marker){{else}}its {{$unread.Value | printf "%.0f"}} unread records{{end}}.
+            {{- else}}{{$byAge}}, currently tighter than {{$bySize}},{{end}} starts to delete {{if not $unread}}its unread records{{else if eq $unread.Value 1.0}}its only unread offset (possibly a transaction marker){{else}}its {{$unread.Value | printf "%.0f"}} unread records{{end}}.{{with $staleFor}} Its offsets are {{printf "%.0f" .Value | humanizeDuration}} old: the consumer has stopped, or the source of the offsets is itself broken. If the consumer has stopped, unread records may be gone already.{{end}}
             {{- if and $age $ageWas}} retention.ms was lowered from {{if lt $ageWas.Value 1e11}}{{$ageWas.Value | humanizeDuration}}{{else}}no limit{{end}} to {{$age.Value | humanizeDuration}} within the last day.{{end}}
             {{- if and $size $sizeWas}} retention.bytes was lowered from {{if lt $sizeWas.Value 1e18}}{{$sizeWas.Value | humanize1024}}B{{else}}no limit{{end}} to {{$size.Value | humanize1024}}B within the last day.{{end}}
             {{if and $age $epoch}}The producer's timestamps are 0 or in seconds instead of milliseconds, so the broker dates the records to 1970. To keep them: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config retention.ms=-1,message.timestamp.type=LogAppendTime
@@ -677,7 +685,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          description: Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}}{{with $labels.topic}} on topic {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} has no forecast, reason {{$labels.reason}}. Retention may delete its unread records without a page beforehand. kafka_retention_forecast_missing lists the affected pairs, and the runbook has the fix for each reason.
+          description: Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}}{{with $labels.topic}} on topic {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} has no forecast, reason {{$labels.reason}}. {{if eq $labels.reason "stale"}}Its offsets or those of the log are old, and their source may be broken. {{end}}Retention may delete its unread records without a page beforehand. kafka_retention_forecast_missing lists the affected pairs, and the runbook has the fix for each reason.
           runbook_url: http://localhost:10059/runbooks/KafkaRetentionForecastMissing.md
           summary: A consumer group may have unread records and has no forecast.
   - name: kafka-retention-cluster

@@ -16,7 +16,7 @@ func lossRules() []rule {
 			wait: 2 * time.Minute, keepFiring: 15 * time.Minute,
 			summary:     "Consumer group is about to lose records to retention, even by the optimistic estimate.",
 			description: predictedText + lossWithinText + plainDeletionText,
-			detailed:    lossFacts(nil) + predictedText + lossWithinText + deletionText,
+			detailed:    forecastFacts() + predictedText + lossWithinText + deletionText,
 		},
 		lossPredicted(Critical, 2*time.Minute),
 		lossPredicted(Warning, 10*time.Minute),
@@ -25,7 +25,7 @@ func lossRules() []rule {
 			wait: 10 * time.Minute, keepFiring: 15 * time.Minute,
 			summary:     "Consumer group has stopped, and retention will soon delete its unread records.",
 			description: stopped + plainDeletionText,
-			detailed:    lossFacts(nil) + stopped + deletionText,
+			detailed:    forecastFacts() + stopped + deletionText,
 		},
 		halfUsed(),
 	}
@@ -48,7 +48,7 @@ func lossPredicted(s Severity, wait time.Duration) rule {
 		wait: wait, keepFiring: 15 * time.Minute,
 		summary:     "Consumer group is predicted to lose records to retention.",
 		description: predictedText + lossInText + plainDeletionText,
-		detailed:    lossFacts(nil) + predictedText + lossInText + deletionText,
+		detailed:    forecastFacts() + predictedText + lossInText + deletionText,
 	}
 }
 

@@ -97,6 +97,8 @@ func forecastMissing() rule {
 		wait: 15 * time.Minute, keepFiring: 10 * time.Minute, waitSpansScrapes: true,
 		summary: "A consumer group may have unread records and has no forecast.",
 		description: "Group " + groupName + "{{ with $labels.topic }} on topic {{ . }}{{ end }}" + clusterText +
-			" has no forecast, reason {{ $labels.reason }}. Retention may delete its unread records without a page beforehand. " + missingMetric + " lists the affected pairs, and the runbook has the fix for each reason.",
+			" has no forecast, reason {{ $labels.reason }}. " +
+			`{{ if eq $labels.reason "stale" }}Its offsets or those of the log are old, and their source may be broken. {{ end }}` +
+			"Retention may delete its unread records without a page beforehand. " + missingMetric + " lists the affected pairs, and the runbook has the fix for each reason.",
 	}
 }

@@ -26,6 +26,15 @@ func lossFacts(names []string, exprs ...string) string {
 		append([]string{topicFacts + ofTopic, pairFacts + ofPair, lagMetric + ofPair}, exprs...)...)
 }
 
+// forecastFacts is lossFacts plus the fact for deletionText.
+func forecastFacts() string {
+	return lossFacts([]string{"staleFor"}, labelSetter("fact")("time() - "+staleMetric+ofPair, "staleFor"))
+}
+
+// staleText qualifies a forecast from stale external offsets.
+const staleText = `{{ with $staleFor }} Its offsets are {{ printf "%.0f" .Value | humanizeDuration }} old: the consumer has stopped, ` +
+	"or the source of the offsets is itself broken. If the consumer has stopped, unread records may be gone already.{{ end }}"
+
 // pairRuleText names the limits that are set, and says which of two is nearer, if known.
 const pairRuleText = `{{ $byAge := "" }}{{ with $age }}{{ $byAge = printf "retention.ms (%s)" (humanizeDuration .Value) }}{{ end }}
 {{- $bySize := "" }}{{ with $size }}{{ $bySize = printf "retention.bytes (%sB per partition)" (humanize1024 .Value) }}{{ end }}
@@ -48,7 +57,7 @@ const (
 	lossWithinText = "{{ if lt $value 1.0 }}At the next retention check{{ else }}Within " + timeLeftText + "{{ end }}, "
 	predictedText  = pairText + " is predicted to lose records. "
 
-	deletionText      = pairRuleText + " starts to delete " + unreadText + "." + buyTime
+	deletionText      = pairRuleText + " starts to delete " + unreadText + "." + staleText + buyTime
 	plainDeletionText = "retention starts to delete its unread records." + plainBuyTime
 )
 

@@ -43,7 +43,8 @@ type Forecast struct {
 	Unsubscribed bool
 
 	// StaleAge is the age of an external source's offsets, if they are stale. The forecast then assumes
-	// that the consumer stopped there. Once the log start has passed them, Loss is now and Lag unknown.
+	// that the consumer stopped there. Once the log start has passed them, Loss is now and Lag includes
+	// the deleted offsets.
 	StaleAge model.Maybe[model.Millis]
 
 	// LostOffsets counts the offsets deleted unread. A state file carries it across restarts.

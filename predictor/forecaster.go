@@ -102,7 +102,7 @@ func (fc *forecaster) predict(f *Forecast, g *model.Group, q *pairstate.Pair) Re
 		return 0
 	}
 	if g.Kind == model.KindExternal && q.Doubt(fc.part, next) == pairstate.OldOffset {
-		fc.passedStale(f, g)
+		fc.passedStale(f, g, next)
 		return 0
 	}
 	state := fc.state(g, q.Consumer(), from)
@@ -127,11 +127,11 @@ func (fc *forecaster) predict(f *Forecast, g *model.Group, q *pairstate.Pair) Re
 }
 
 // passedStale fills in f for an old external offset below the log start. That proves no loss, so the loss stays due
-// until the source is current again.
-func (fc *forecaster) passedStale(f *Forecast, g *model.Group) {
+// until the source is current again. The lag includes the deleted offsets, because a lag below 2 would not page.
+func (fc *forecaster) passedStale(f *Forecast, g *model.Group, next model.Offset) {
 	f.State, f.StaleAge, f.Used = model.Known(Stalled), fc.offsetsAge(g), model.Known(max(1, f.Used.Or(0)))
 	f.setAll(fc.now)
-	f.Floor, f.Lag = model.Maybe[model.Instant]{}, model.Maybe[model.Offset]{}
+	f.Floor, f.Lag = model.Maybe[model.Instant]{}, model.Known(fc.log.End()-next)
 }
 
 // state returns the first State that applies to a pair without a loss, or 0.

@@ -75,7 +75,7 @@ func (fc *forecaster) classify(f *Forecast, g *model.Group, q *pairstate.Pair) {
 	if q != nil && q.Remainder() != nil && f.Lag.IsKnown() && !q.Losses().Below() {
 		// The estimates skip a remainder. Lag and floor do not depend on that assumption.
 		exact := fc.stoppedAt(q.Offset().Value)
-		f.Lag = exact.Lag
+		f.Lag = model.Known(max(f.Lag.Or(0), exact.Lag.Or(0)))
 		if floor, ok := exact.Floor.Get(); !ok || f.Floor.Or(floor) > floor {
 			f.Floor = exact.Floor
 		}

@@ -1,9 +1,12 @@
 package pairs
 
 import (
+	"bytes"
+	"compress/gzip"
 	"context"
 	"encoding/json"
 	"fmt"
+	"io"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
@@ -51,6 +54,7 @@ func TestAllOutputsAgreeOnEveryKindOfPair(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) { simulate(t, shape, scraped) })
 			})
 			t.Run("alerts", scraped.compareAlerts)
+			t.Run("released alerts", scraped.compareReleasedAlerts)
 		})
 	}
 }
@@ -112,8 +116,8 @@ func (e running) get(path string) string {
 }
 
 type row struct {
-	Consumergroup, Status, Urgency, Command string
-	Partition                               int
+	Consumergroup, Status, Urgency, Command, Note string
+	Partition                                     int
 }
 
 func find(rows []row, group string) (row, bool) {
@@ -150,6 +154,12 @@ func (e running) compareAnswers(m int) {
 		if rows, _, _ := strings.Cut(table, "</table>"); strings.Contains(rows, "Partition 1<") != (want != verdict{}) {
 			wrong("the status page", "another urgency")
 		}
+		if strings.HasSuffix(name, "-source") {
+			note := fmt.Sprintf("Its offsets are %dm old: the consumer has stopped, or the source of the offsets is itself broken.", m)
+			if page := e.get("/pair?partition=1&group=" + name + "&topic=" + name); !strings.Contains(r.Note, note) || !strings.Contains(page, note) {
+				wrong("check or the status page", "no age, as in "+r.Note)
+			}
+		}
 		if m == before && want.urgency != "unknown" {
 			var whatif struct{ Exit int }
 			body := e.get("/api/v1/whatif?set=retention.ms=3600000&topic=" + name)
@@ -183,22 +193,66 @@ func (h history) add(t *testing.T, m int, page string, begin time.Time) {
 	}
 }
 
-// compareAlerts evaluates the shipped rules on the history.
-func (h history) compareAlerts(t *testing.T) {
+// ruleTest is a test file of promtool.
+type ruleTest struct{ strings.Builder }
+
+// ruleTest begins a test of a rule file on the series whose labels match.
+func (h history) ruleTest(t *testing.T, rules string, matches func(series string) bool) *ruleTest {
 	if _, err := exec.LookPath("promtool"); testing.Short() || err != nil && os.Getenv("KRE_BROKER") != "1" {
 		t.Skip("needs promtool and no -short")
 	}
-	rules, err := filepath.Abs("../../alerts/rules.yml")
+	rules, err := filepath.Abs(rules)
 	must(t, err)
-	var file strings.Builder
-	fmt.Fprintf(&file, "rule_files: [%q]\nevaluation_interval: 1m\ntests:\n- interval: 1m\n  input_series:\n", rules)
+	file := &ruleTest{}
+	fmt.Fprintf(file, "rule_files: [%q]\nevaluation_interval: 1m\ntests:\n- interval: 1m\n  input_series:\n", rules)
 	for series, values := range h {
-		fmt.Fprintf(&file, "  - {series: %q, values: %q}\n", series, strings.Join(values, " "))
+		if matches(series) {
+			fmt.Fprintf(file, "  - {series: %q, values: %q}\n", series, strings.Join(values, " "))
+		}
 	}
 	file.WriteString("  promql_expr_test:\n")
-	expect := func(m int, expr, samples string) {
-		fmt.Fprintf(&file, "  - {eval_time: %dm, expr: %q, exp_samples: [%s]}\n", m, expr, samples)
+	return file
+}
+
+func (file *ruleTest) expect(m int, expr, samples string) {
+	fmt.Fprintf(file, "  - {eval_time: %dm, expr: %q, exp_samples: [%s]}\n", m, expr, samples)
+}
+
+func (file *ruleTest) run(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "test.yml")
+	must(t, os.WriteFile(path, []byte(file.String()), 0o600))
+	if out, err := exec.CommandContext(t.Context(), "promtool", "test", "rules", path).CombinedOutput(); err != nil {
+		t.Errorf("%v\n%s", err, out)
 	}
+}
+
+// compareReleasedAlerts checks that a stale source pages without a break with the rule files of earlier releases.
+func (h history) compareReleasedAlerts(t *testing.T) {
+	files, err := filepath.Glob("testdata/rules-*.yml.gz")
+	if err != nil || len(files) == 0 {
+		t.Fatalf("no released rule files: %v", err)
+	}
+	for _, name := range files {
+		packed, err := os.ReadFile(name)
+		must(t, err)
+		reader, err := gzip.NewReader(bytes.NewReader(packed))
+		must(t, err)
+		text, err := io.ReadAll(reader)
+		must(t, err)
+		rules := filepath.Join(t.TempDir(), "rules.yml")
+		must(t, os.WriteFile(rules, text, 0o600))
+		file := h.ruleTest(t, rules, func(series string) bool { return strings.Contains(series, `-source"`) })
+		for m := before; m <= after; m++ {
+			file.expect(m, `count(ALERTS{alertname="KafkaRetentionLossPredicted", alertstate="firing", severity="critical"})`, "{labels: '{}', value: 2}")
+			file.expect(m, `ALERTS{alertname="KafkaRetentionRecordsLost"}`, "")
+		}
+		t.Run(filepath.Base(name), file.run)
+	}
+}
+
+// compareAlerts evaluates the shipped rules on the history.
+func (h history) compareAlerts(t *testing.T) {
+	file := h.ruleTest(t, "../../alerts/rules.yml", func(string) bool { return true })
 	for name, s := range scenarios {
 		firing := func(severity string) string {
 			return fmt.Sprintf(`ALERTS{consumergroup=%q, alertstate="firing", severity=~%q}`, name, severity)
@@ -207,21 +261,17 @@ func (h history) compareAlerts(t *testing.T) {
 		for _, m := range []int{before, after} {
 			severity := byUrgency[s.at(m).urgency].severity
 			if seen[severity] = true; severity == "" {
-				expect(m, firing("warning|critical"), "")
+				file.expect(m, firing("warning|critical"), "")
 			} else {
-				expect(m, "group("+firing(severity)+")", "{labels: '{}', value: 1}")
+				file.expect(m, "group("+firing(severity)+")", "{labels: '{}', value: 1}")
 			}
 			for _, higher := range []string{"critical", "warning"} { // nothing worse has fired up to now
 				if seen[higher] {
 					break
 				}
-				expect(m, "count_over_time("+firing(higher)+"[1h])", "")
+				file.expect(m, "count_over_time("+firing(higher)+"[1h])", "")
 			}
 		}
 	}
-	path := filepath.Join(t.TempDir(), "test.yml")
-	must(t, os.WriteFile(path, []byte(file.String()), 0o600))
-	if out, err := exec.CommandContext(t.Context(), "promtool", "test", "rules", path).CombinedOutput(); err != nil {
-		t.Errorf("%v\n%s", err, out)
-	}
+	file.run(t)
 }

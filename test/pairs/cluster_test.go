@@ -22,6 +22,36 @@ type facts struct {
 	committed model.Offset // -1 for none
 	// What sets the group or topic apart from an ordinary one.
 	empty, commitOnly, unsubscribed, neverCommits, deleted, configDenied bool
+	// source is how an external source was last updated, or 0 for a consumer group.
+	source sourceKind
+}
+
+type sourceKind int
+
+const (
+	currentSource sourceKind = iota + 1
+	oldSource                // it was written in minute 0, and is stale a minute later
+	goneSource               // it can be read only in minute 0
+)
+
+// external turns g into what the collector reports for an external source.
+func (c cluster) external(g model.Group, kind sourceKind, now model.Instant) model.Group {
+	out, at := model.Group{Name: g.Name, Kind: model.KindExternal}, c.begin
+	switch {
+	case kind == currentSource:
+		at = now
+	case kind == goneSource && now >= c.begin.Add(restart*minute):
+		return out
+	case kind == goneSource:
+		now = at
+	}
+	out.Told, out.Lapses = model.Known(at), model.Known(at.Add(minute))
+	out.Offsets, out.OffsetsRead = g.Offsets, model.ReadAt(struct{}{}, now)
+	for key, read := range g.Offsets {
+		commit, _ := read.Get()
+		out.Offsets[key] = model.ReadAt(commit, min(now, at.Add(minute)))
+	}
+	return out
 }
 
 // cluster is an exporter.Source that simulates all scenarios.
@@ -82,6 +112,9 @@ func (c cluster) Poll(_ context.Context, clock func() model.Instant) *model.Snap
 		}
 		if f.commitOnly {
 			g.ProtocolType = ""
+		}
+		if f.source != 0 {
+			g = c.external(g, f.source, now)
 		}
 		if !f.deleted {
 			s.Groups[name] = g

@@ -56,6 +56,12 @@ var scenarios = map[string]scenario{
 	"abandoned-returns": {verdict{"abandoned", "warning"}, verdict{"stopped", "lost"}, func(f *facts, m int) {
 		f.committed, f.end, f.empty = 50, 2000, m < 35
 	}},
+	"killed-mirror": {verdict{"stopped", "critical"}, verdict{"stopped", "lost"}, func(f *facts, _ int) { f.source = currentSource }},
+	"idle-mirror": {verdict{"remainder", "safe"}, verdict{"remainder", "safe"}, func(f *facts, _ int) {
+		f.source, f.committed = currentSource, 998
+	}},
+	"old-source":  {verdict{"stopped", "critical"}, verdict{"stopped", "critical"}, func(f *facts, _ int) { f.source = oldSource }},
+	"gone-source": {verdict{"stopped", "critical"}, verdict{"stopped", "critical"}, func(f *facts, _ int) { f.source = goneSource }},
 	"config-denied": {verdict{"stopped", "unknown"}, verdict{"stopped", "unknown"}, func(f *facts, _ int) {
 		f.start, f.empty, f.configDenied = 100, true, true
 	}},

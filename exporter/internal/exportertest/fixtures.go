@@ -141,6 +141,7 @@ func VariedReport(s *model.Snapshot, now model.Instant) *predictor.Report {
 	moved := lost
 	moved.Key.Group, moved.Unsubscribed = "moved", true
 	moved.Status, moved.Unconsumed = predictor.StatusLeft, predictor.Unconsumed{Offsets: lost.Lag, Deadline: gone, Deleted: true}
+	lost.StaleAge = model.Known(model.Millis(600_000))
 	none := predictor.Forecast{Key: model.PairKey{Group: "fresh", PartitionKey: key}, Reason: model.Known(predictor.NoCommit)}
 	expired := predictor.Forecast{Key: model.PairKey{Group: "weekly", PartitionKey: key}, Reason: model.Known(predictor.ExpiredPosition), ExpiredUnread: model.Known(model.Offset(40))}
 	silent := atRisk

@@ -13,7 +13,7 @@ var (
 	groupCommitted = pairGauge("group_committed_offset",
 		"Committed offset: the next offset the group would read. For a share group, its start offset, which is a lower bound.").omitAt(Summary)
 	groupLag = pairGauge("group_lag_records",
-		"High watermark minus the committed offset, or minus the log start offset if that is higher.")
+		"High watermark minus the committed offset, or minus the log start offset if that is higher and the offset is not a stale external one.")
 	groupNextTimestamp = pairGauge("group_next_record_timestamp_seconds",
 		"Largest record timestamp from the log start through the next unread record. Absent if there is no lag.")
 	groupUsed = pairGauge("group_retention_used_ratio",
@@ -52,13 +52,15 @@ var (
 		"Earliest time at which the coordinator may expire the group's committed offsets; +Inf while it cannot. Absent if the event that starts the expiry (the group becoming empty, or its last commit) was not observed.", "consumergroup")
 	groupExternalTimestamp = gauge("group_positions_timestamp_seconds",
 		"Time at which external offsets (positions in the config file) were current, according to their source. Served at any age.", "consumergroup").onlyFull()
+	groupStaleOffset = pairGauge("group_stale_offset_timestamp_seconds",
+		"Time at which a stale external offset was last current; absent while it is current. The loss time then assumes that the consumer stopped there.")
 )
 
 func groupFamilies() []*family {
 	return []*family{
 		groupCommitted, groupLag, groupNextTimestamp, groupUsed, groupLoss, groupEarliest, groupLatest,
 		groupStopped, groupFloor, groupTimeToLoss, groupClosest, groupState, groupExposed, groupExpired, groupUnsubscribed, groupLost, groupSkipped, groupLastLost, groupExpiry, groupExternalTimestamp,
-		groupStatus, groupUnconsumed, groupSingleOffsets, forecastMissing,
+		groupStaleOffset, groupStatus, groupUnconsumed, groupSingleOffsets, forecastMissing,
 	}
 }
 
@@ -125,6 +127,9 @@ func addPair(out sampleSet, v *view.View, f *predictor.Forecast, labels *labelSe
 	}
 	if f.Unsubscribed {
 		out.add(groupUnsubscribed, 1, labels)
+	}
+	if age, stale := f.StaleAge.Get(); stale {
+		out.add(groupStaleOffset, display.UnixSeconds(v.Report.At.Add(-age)), labels)
 	}
 	out.add(groupLost, float64(f.LostOffsets), labels)
 	if f.SkippedOffsets > 0 {

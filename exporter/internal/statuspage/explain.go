@@ -3,6 +3,7 @@ package statuspage
 import (
 	"fmt"
 	"math"
+	"strings"
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/exporter/internal/view"
@@ -31,14 +32,15 @@ func ruleText(f predictor.Forecast) string {
 
 // explain explains a forecast in a sentence or two.
 func explain(f predictor.Forecast, now model.Instant) string {
-	if !f.Status.Expected() {
-		return advice.NoteOn(f).Text
+	note := advice.NoteOn(f).Text
+	if !f.Status.Expected() || note != "" && !view.IsLost(f) {
+		return note
 	}
 	if reason, ok := f.Reason.Get(); ok {
 		return reasonText(reason) + ifStoppedText(f, now)
 	}
 	if view.IsLost(f) {
-		return explainLost(f)
+		return strings.TrimSpace(explainLost(f) + " " + note)
 	}
 	if f.LostOffsets > 0 {
 		return explainForecast(f, now) + " It previously lost " + human.Count(f.LostOffsets, "offset") + "."

@@ -76,6 +76,7 @@ func (f Freshness) forecast(fc predictor.Forecast, reported model.Instant) predi
 	unknown := model.Maybe[model.Instant]{}
 	fc.State = model.Maybe[predictor.State]{}
 	fc.Loss, fc.Earliest, fc.Latest, fc.Stopped, fc.Floor = unknown, unknown, unknown, unknown, unknown
+	fc.StaleAge = model.Maybe[model.Millis]{}
 	fc.Rule, fc.Closest = model.Maybe[predictor.Rule]{}, model.Maybe[model.Millis]{}
 	if !lacksCommit(fc.Reason) {
 		fc.Reason = model.Known(predictor.Stale)
