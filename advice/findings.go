@@ -1,7 +1,6 @@
 package advice
 
 import (
-	"cmp"
 	"iter"
 	"maps"
 	"slices"
@@ -97,23 +96,7 @@ func (t *topic) loadPartition(p *partition, s *model.Snapshot, report *predictor
 		p.settings, p.configKnown = t.Settings[p.Leader].Get()
 	}
 	p.settings = p.settings.On(s.Brokers[p.Leader])
-	p.checkInterval = checkInterval(s.Brokers[p.Leader], p.settings)
-}
-
-// Kafka's defaults, used if a broker does not return its config.
-const (
-	defaultCheckInterval  = model.Millis(300_000)
-	defaultCleanerBackoff = model.Millis(15_000)
-)
-
-// checkInterval returns the time between retention checks. The log cleaner runs those of compacted
-// topics.
-func checkInterval(b model.Broker, s model.Settings) model.Millis {
-	known, _ := b.Settings.Get()
-	if s.Policy.Compacts() {
-		return cmp.Or(max(0, known.CleanerBackoff), defaultCleanerBackoff)
-	}
-	return cmp.Or(max(0, known.CheckInterval), defaultCheckInterval)
+	p.checkInterval = s.Brokers[p.Leader].CheckInterval(p.settings.Policy)
 }
 
 // settings returns the config of the first partition for which it is known.

@@ -128,7 +128,7 @@ func (t *topic) need(s *model.Snapshot, assumed overrides) (need TopicNeed, unsu
 			unsure = append(unsure, name+": its settings cannot be read")
 			continue
 		}
-		steady, bounded := SteadyState(set, rate, checkInterval(s.Brokers[p.Leader], set))
+		steady, bounded := SteadyState(set, rate, s.Brokers[p.Leader].CheckInterval(set.Policy))
 		if !bounded {
 			unsure = append(unsure, name+": no retention limit applies, so it grows without bound")
 			continue
@@ -168,7 +168,7 @@ func ReplicasOf(s *model.Snapshot, topic string) map[model.PartitionKey]int {
 func ReleasesOf(s *model.Snapshot) map[model.BrokerID]model.Release {
 	out := map[model.BrokerID]model.Release{}
 	for id, b := range s.Brokers {
-		out[id] = releaseOf(b)
+		out[id] = b.Release()
 	}
 	return out
 }

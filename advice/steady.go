@@ -19,7 +19,7 @@ type Steady struct {
 // A check leaves rate * retention.ms, or retention.bytes, plus up to one segment. The log then
 // grows for one interval. The mean includes half a segment and half an interval.
 func SteadyState(s model.Settings, rate float64, check model.Millis) (Steady, bool) {
-	s = withLocalLimits(s)
+	s = s.OnDisk()
 	segment := min(float64(s.SegmentBytes), rate*float64(s.RollAfter())/1000)
 	between := rate * float64(check) / 1000
 	delayed := rate * float64(s.FileDeleteDelay) / 1000
@@ -44,12 +44,4 @@ func SteadyState(s model.Settings, rate float64, check model.Millis) (Steady, bo
 		consider(model.RuleSize, float64(limit))
 	}
 	return out, found
-}
-
-// withLocalLimits replaces a tiered topic's limits with those of its local segments.
-func withLocalLimits(s model.Settings) model.Settings {
-	if s.Tiered {
-		s.RetentionMs, s.RetentionBytes = s.LocalLimits()
-	}
-	return s
 }

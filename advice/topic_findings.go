@@ -225,13 +225,4 @@ func activeExceedsCap(t *topic, w clusterView) (Finding, bool) {
 }
 
 // smallestSegment returns the minimum segment.bytes that a broker accepts.
-func smallestSegment(b model.Broker) model.Bytes { return releaseOf(b).MinTopicSegmentBytes() }
-
-func releaseOf(b model.Broker) model.Release {
-	text, _ := b.Version.Get()
-	release, err := model.ParseRelease(text)
-	if err != nil {
-		return model.Release{} // unknown counts as the newest
-	}
-	return release
-}
+func smallestSegment(b model.Broker) model.Bytes { return b.Release().MinTopicSegmentBytes() }

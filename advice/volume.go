@@ -129,7 +129,7 @@ func (o overrides) growing(s *model.Snapshot, report *predictor.Report, b model.
 			continue
 		}
 		room := math.Inf(1)
-		if steady, bounded := SteadyState(set, rate, checkInterval(b, set)); bounded {
+		if steady, bounded := SteadyState(set, rate, b.CheckInterval(set.Policy)); bounded {
 			room = max(0, float64(steady.OnDisk-size))
 		}
 		out = append(out, growingLog{room, rate})

@@ -135,7 +135,7 @@ func (g *Growth) Rate(window Millis) (perMs float64, ok bool) {
 
 // TimeFor estimates how long the counter needs to grow by amount: as long as its latest increase by
 // amount took. The part that the history does not cover is extrapolated at the rate earlier (per
-// millisecond), or else at the mean rate. ok is false if that rate is 0.
+// millisecond), or else at the mean rate. ok is false if it takes UnlimitedAge or longer.
 func (g *Growth) TimeFor(amount int64, earlier Maybe[float64]) (d Millis, ok bool) {
 	if amount <= 0 {
 		return 0, true
@@ -160,7 +160,8 @@ func (g *Growth) TimeFor(amount int64, earlier Maybe[float64]) (d Millis, ok boo
 	if rate <= 0 {
 		return 0, false
 	}
-	return spent + Millis(rest/rate), true
+	d = Sum(spent, Saturate[Millis](rest/rate))
+	return d, d < UnlimitedAge
 }
 
 // First returns the oldest sample.

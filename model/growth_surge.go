@@ -63,7 +63,7 @@ func (g *Growth) TimeInSurge(amount int64, earlier Maybe[float64]) (d Millis, ok
 	}
 	// TimeFor replays the surge once. Add the remaining repetitions.
 	d, ok = g.TimeFor(amount-(surgeDurationFactor-1)*appended, earlier)
-	return d + (surgeDurationFactor-1)*took, ok
+	return Sum(d, (surgeDurationFactor-1)*took), ok
 }
 
 func (g *Growth) rateBetween(from, to int) float64 {

@@ -48,8 +48,8 @@ func DecideRemote(remote []RemoteSegment, localOnly Bytes, start Offset, s Setti
 // remotelyExpired is the remote time rule: strict like the local one since 4.3 (KAFKA-20091);
 // 3.6 to 4.2 delete at exactly retention.ms.
 func remotelyExpired(segment RemoteSegment, s Settings, now Instant, release Release) bool {
-	limit, ok := s.TimeLimit()
-	if !ok {
+	limit := s.RetentionMs
+	if !s.Limited() || limit < 0 {
 		return false
 	}
 	age := now.Sub(segment.Largest)
@@ -62,8 +62,8 @@ func remotelyExpired(segment RemoteSegment, s Settings, now Instant, release Rel
 // remoteExcess returns the bytes by which the whole log exceeds retention.bytes
 // (RLMExpirationTask.buildRetentionSizeData), or 0 without a size limit.
 func remoteExcess(remote []RemoteSegment, localOnly Bytes, s Settings) Bytes {
-	limit, ok := s.SizeLimit()
-	if !ok {
+	limit := s.RetentionBytes
+	if !s.Limited() || limit < 0 {
 		return 0
 	}
 	total := localOnly

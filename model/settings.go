@@ -114,13 +114,3 @@ const (
 func (s Settings) Limited() bool {
 	return s.Policy.Deletes() || s.Tiered && s.Policy == PolicyNone
 }
-
-// TimeLimit returns retention.ms. ok is false if records are never deleted by age.
-func (s Settings) TimeLimit() (d Millis, ok bool) {
-	return s.RetentionMs, s.Limited() && s.RetentionMs >= 0
-}
-
-// SizeLimit returns retention.bytes. ok is false if records are never deleted by size.
-func (s Settings) SizeLimit() (b Bytes, ok bool) {
-	return s.RetentionBytes, s.Limited() && s.RetentionBytes >= 0
-}

@@ -73,3 +73,20 @@ func (d Millis) Duration() time.Duration {
 
 // String prints the offset as a plain number.
 func (o Offset) String() string { return strconv.FormatInt(int64(o), 10) }
+
+// Saturate converts f, rounding towards zero and saturating at the limits of int64. NaN gives 0. Go's own
+// conversion is undefined there, and gives a negative number on amd64.
+func Saturate[T ~int64](f float64) T {
+	switch {
+	case f >= math.MaxInt64:
+		return math.MaxInt64
+	case f <= math.MinInt64:
+		return math.MinInt64
+	case math.IsNaN(f):
+		return 0
+	}
+	return T(f)
+}
+
+// Sum returns a+b, saturating on overflow.
+func Sum[T ~int64](a, b T) T { return T(Instant(a).Add(Millis(b))) }

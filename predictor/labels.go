@@ -115,7 +115,7 @@ func (b Basis) Names() (names []string) {
 }
 
 func basisOf(p *logstate.Partition) (b Basis) {
-	if p.Missing().Size && retention.DeletesByTime(p.Log().Settings()) {
+	if p.Missing().Size && retention.Timed(p.Log().Settings()) {
 		b |= TimeOnly
 	}
 	if p.Missing().Timestamps {

@@ -40,7 +40,7 @@ func (p *Predictor) replicaOutlooks(outlooks map[model.PartitionKey]Outlook, now
 			if part := p.partitions.Get(key); part != nil && part.state.Leader().Files == r { // only leaders have a traffic forecast
 				next = outlooks[key].NextDeletion.Or(next)
 			}
-			out.runCheck(r, set, next, retention.Release(broker))
+			out.runCheck(r, set, next, broker.Release())
 		}
 		all[key] = out
 	}

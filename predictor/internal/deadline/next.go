@@ -23,7 +23,7 @@ func (s *Schedule) NextDeletion() (check model.Instant, ok bool) {
 }
 
 // Overdue returns since when retention.ms should have moved the log start. One that moved recently is not stuck:
-// the broker is deleting records that arrived late.
+// the broker is deleting records that arrived late. Settings that changed recently may not have met a retention check.
 func (s *Schedule) Overdue() (since model.Instant, ok bool) {
 	p, l := s.loc.part, s.loc.log
 	age, timed := l.Settings().TimeLimit()
@@ -33,7 +33,8 @@ func (s *Schedule) Overdue() (since model.Instant, ok bool) {
 	}
 	d, _ := s.Deadline(l.Start())
 	moved, _ := p.StartUnchanged()
-	return max(d.Hi, moved), max(d.Hi, moved) <= cutoff
+	since = max(d.Hi, moved, p.SettingsSince())
+	return since, since <= cutoff
 }
 
 // BytesDeleted returns how much a retention check deletes. ok is false without sizes or beyond the known bases.

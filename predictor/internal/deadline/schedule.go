@@ -44,7 +44,7 @@ func (s *Schedule) Reset(p *logstate.Partition, now model.Instant) {
 	l := p.Log()
 	s.loc.reset(p, now)
 	s.size, s.rows, s.fresh = sizeRule{}, s.rows[:0], row{}
-	if !p.Missing().Size || !retention.DeletesByTime(l.Settings()) {
+	if !p.Missing().Size || !retention.Timed(l.Settings()) {
 		s.size.limit, s.size.applies = l.Settings().SizeLimit()
 	}
 	for _, base := range s.loc.bases {

@@ -71,7 +71,7 @@ func bytesAfter(c *locator, seg segment) model.Bytes {
 		return 0
 	}
 	rate := model.MaybeOf(history.Rate(c.log.Volume(), history.RateWindow(c.log))).Or(c.priorRate.Or(0))
-	return -model.Bytes(rate * float64(seg.roll.Sub(c.now)))
+	return model.Saturate[model.Bytes](-rate * float64(seg.roll.Sub(c.now)))
 }
 
 func meanSegmentBytes(c *locator) model.Bytes {

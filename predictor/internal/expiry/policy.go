@@ -4,7 +4,6 @@ import (
 	"cmp"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor/internal/retention"
 )
 
 // LastCommit is a pair's last commit in little memory: most have only an offset and an epoch.
@@ -72,7 +71,7 @@ func policyOf(s *model.Snapshot) (p policy) {
 		if set, _ := b.Settings.Get(); set.OffsetsRetention > 0 {
 			p.retention = min(set.OffsetsRetention, cmp.Or(p.retention, set.OffsetsRetention))
 		}
-		r := retention.Release(b)
+		r := b.Release()
 		p.byCommit = p.byCommit || r.Known() && r.Before(2, 1)
 	}
 	return p

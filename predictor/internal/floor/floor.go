@@ -133,6 +133,9 @@ func earliestFull(l *history.Log, read model.Instant, d model.Millis) model.Inst
 	if at, ok := l.StartRead().At(); ok && d == 0 {
 		return min(read, at)
 	}
+	if d >= model.UnlimitedAge {
+		return model.Forever
+	}
 	return read.Add(d)
 }
 

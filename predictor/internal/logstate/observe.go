@@ -23,7 +23,7 @@ func (p *Partition) ObserveTopic(id model.TopicID) (recreated bool) {
 func (p *Partition) Observe(s *model.Snapshot, f *model.Partition, timings checktime.Brokers, cache SettingsCache) (advance *Advance) {
 	l := &p.log
 	p.observeLeader(f)
-	p.observeSettings(cache.resolve(s.Topics[f.Key.Topic], f.Leader, s.Brokers[p.leader.ID.Or(f.Leader)]))
+	p.observeSettings(cache.resolve(s.Topics[f.Key.Topic], f.Leader, s.Brokers[p.leader.ID.Or(f.Leader)]), s.At)
 	broker, set := s.Brokers[f.Leader], l.Settings()
 	plain := l.HasSettings() && !set.Policy.Compacts() && !set.Tiered && !set.Nominal
 	p.checks = checktime.Checks{Interval: retention.CheckInterval(broker, set)}
@@ -101,9 +101,12 @@ func (p *Partition) forgetReplica() {
 	p.traffic = nil
 }
 
-func (p *Partition) observeSettings(set *model.Settings) {
+func (p *Partition) observeSettings(set *model.Settings, at model.Instant) {
 	old, known := p.log.Settings(), p.log.HasSettings()
 	p.log.Configure(set)
+	if set != nil && set != old && *set != *old {
+		p.settingsSince = at
+	}
 	if known && !retention.Sized(old) { // retention.bytes may just have been set
 		p.peak.ObserveTimestamps(&p.log)
 	}

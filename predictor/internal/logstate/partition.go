@@ -23,6 +23,7 @@ type Partition struct {
 	checks   checktime.Checks
 	// The log start is known to have been at its present offset from startSince to startAsOf.
 	startSince, startAsOf model.Instant
+	settingsSince         model.Instant
 
 	log       history.Log
 	arrivals  *history.Arrivals
@@ -70,6 +71,9 @@ func (p *Partition) Checks() checktime.Checks { return p.checks }
 // StartUnchanged returns the period for which the log start is known or, while its read is deferred, assumed to hold.
 func (p *Partition) StartUnchanged() (since, asOf model.Instant) { return p.startSince, p.startAsOf }
 
+// SettingsSince returns the first poll that showed the present settings.
+func (p *Partition) SettingsSince() model.Instant { return p.settingsSince }
+
 // Log returns the observed history.
 func (p *Partition) Log() *history.Log { return &p.log }
 
@@ -112,7 +116,7 @@ func (p *Partition) Missing() Missing {
 	_, _, sized := p.log.Volume().Last()
 	return Missing{
 		Size:       retention.Sized(set) && (!sized || set.Tiered),
-		Timestamps: p.arrivals != nil && p.leader.Files == nil && retention.DeletesByTime(set),
+		Timestamps: p.arrivals != nil && p.leader.Files == nil && retention.Timed(set),
 		Rules:      set.Nominal && retention.Deletes(set),
 	}
 }

@@ -29,7 +29,7 @@ func (c SettingsCache) resolve(topic model.Topic, leader model.BrokerID, lastLea
 	if !found || topic.Unreadable {
 		return nil
 	}
-	set = set.On(lastLeader)
+	set = set.On(lastLeader).Normalized()
 	shared := c[set]
 	if shared == nil {
 		shared = new(set)

@@ -44,12 +44,12 @@ func FineTolerance(set *model.Settings) model.Millis {
 	if !retention.Timed(set) {
 		return minTolerance
 	}
-	return max(minTolerance, min(set.RetentionMs, retention.MaxAge)/fineDivisor)
+	return max(minTolerance, set.RetentionMs/fineDivisor)
 }
 
 // CoarseTolerance returns the precision from which a timestamp is useful.
 func CoarseTolerance(set *model.Settings) model.Millis {
-	return max(FineTolerance(set), min(set.RetentionMs, retention.MaxAge)/coarseDivisor)
+	return max(FineTolerance(set), set.RetentionMs/coarseDivisor)
 }
 
 // ClearTargets forgets the committed offsets of the previous poll.
@@ -78,7 +78,7 @@ func (p *Planner) Next(l *history.Log, b *segments.Bases, now model.Instant, rou
 	}
 	if p.tiered != nil {
 		t, ok := p.nextTiered(l, b, now)
-		return t, ok && retention.DeletesByTime(set)
+		return t, ok && retention.Timed(set)
 	}
 	useful := p.candidates(l, b, now)
 	switch {
@@ -187,7 +187,7 @@ func (p *Planner) appendTargets(out []target, l *history.Log, b *segments.Bases,
 		}
 	}
 	if len(committed) == 0 {
-		tolerance = max(tolerance, min(l.Settings().RetentionMs, retention.MaxAge)/unreadDivisor, l.Poll())
+		tolerance = max(tolerance, l.Settings().RetentionMs/unreadDivisor, l.Poll())
 		addSegmentEnd(l.Start())
 	}
 	for _, o := range committed {

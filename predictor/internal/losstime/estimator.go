@@ -11,7 +11,6 @@ import (
 	"kafka-retention-exporter/predictor/internal/floor"
 	"kafka-retention-exporter/predictor/internal/history"
 	"kafka-retention-exporter/predictor/internal/logstate"
-	"kafka-retention-exporter/predictor/internal/retention"
 )
 
 // Estimate is a loss time with its prediction interval. model.Forever means no loss.
@@ -86,7 +85,7 @@ func (e *Estimator) Safe(d deadline.Deadline, movesAt model.Maybe[model.Instant]
 func (e *Estimator) BetweenRuns(d deadline.Deadline, runs consumer.BatchSchedule) Estimate {
 	earliest := e.intervals.cautiousEarliest(d)
 	next, latest := runs.NextRun(e.part.Log().Poll())
-	grace := min(max(0, earliest.Sub(next)), retention.MaxAge) * lateRunPercent / 100
+	grace := min(max(0, earliest.Sub(next)), model.UnlimitedAge) * lateRunPercent / 100
 	if latest >= e.schedule.CheckAfter(d.At) || e.now > max(latest, next.Add(grace)) {
 		return e.Stopped(d)
 	}

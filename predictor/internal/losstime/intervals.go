@@ -72,7 +72,7 @@ func (v *intervals) margin(at model.Instant, rule retention.Rule, s side) (d mod
 		}
 		ratio = max(ratio, spread)
 	}
-	return model.Millis(math.Abs(float64(left)*math.Expm1(float64(s)*ratio))) + v.checkError, w.learned
+	return model.Sum(model.Saturate[model.Millis](math.Abs(float64(left)*math.Expm1(float64(s)*ratio))), v.checkError), w.learned
 }
 
 // edge returns one edge of the interval around at. A default margin by time stays within the segment's bound.
@@ -138,5 +138,5 @@ func (v *intervals) combine(at, a, b model.Instant) model.Instant {
 	if x*y <= 0 {
 		return a
 	}
-	return v.now.Add(model.Millis(left(at) * math.Exp(math.Copysign(math.Hypot(x, y), x))))
+	return v.now.Add(model.Saturate[model.Millis](left(at) * math.Exp(math.Copysign(math.Hypot(x, y), x))))
 }

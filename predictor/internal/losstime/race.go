@@ -53,7 +53,7 @@ func (r *race) crossingBeyondEnd(trend consumer.Trend) model.Instant {
 	}
 	lag := (float64(r.end) - trend.Mean(r.now)) / produce
 	d := (float64(r.stretched(fresh).Sub(r.now)) - lag) / (1 - trend.PerMs/produce)
-	if d > 1e17 { // would overflow
+	if d >= float64(model.UnlimitedAge) {
 		return model.Forever
 	}
 	return r.now.Add(model.Millis(max(0, d)))
@@ -66,7 +66,7 @@ func (r *race) stretched(d deadline.Due) model.Instant {
 		bySize, byTime = byTime, bySize
 	}
 	if bySize != model.Forever && bySize > r.now {
-		bySize = r.now.Add(model.Millis(float64(bySize.Sub(r.now)) * r.stretch))
+		bySize = r.now.Add(model.Saturate[model.Millis](float64(bySize.Sub(r.now)) * r.stretch))
 	}
 	return min(bySize, byTime)
 }

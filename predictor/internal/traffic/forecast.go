@@ -43,7 +43,7 @@ func (f *Forecast) TimeFor(l *history.Log, amount int64, prior model.Maybe[float
 	}
 	if f != nil && (f.bursty || f.coversDay(f.until)) {
 		d, ok := f.predict(f.until, float64(amount))
-		return model.Millis(min(d, 1<<60)), ok
+		return model.Saturate[model.Millis](d), ok && d < float64(model.UnlimitedAge)
 	}
 	return l.Volume().TimeFor(amount, prior)
 }
@@ -54,7 +54,7 @@ func (f *Forecast) When(l *history.Log, amount float64, prior model.Maybe[float6
 	if amount <= 0 {
 		return at
 	}
-	if d, ok := f.TimeFor(l, int64(math.Ceil(amount)), prior); ok {
+	if d, ok := f.TimeFor(l, model.Saturate[int64](math.Ceil(amount)), prior); ok {
 		return at.Add(d)
 	}
 	return model.Forever

@@ -64,10 +64,10 @@ func (p *Peak) MinTime(l *history.Log, amount model.Bytes, rate float64, sparse 
 	}
 	d = math.MaxInt64
 	if perPoll > 0 { // a poll's bytes may arrive all at once, so the last poll does not count
-		d = model.Millis(min(math.Ceil(float64(amount)/perPoll)-1, float64(math.MaxInt64/4/l.Poll()))) * l.Poll()
+		d = model.Saturate[model.Millis]((math.Ceil(float64(amount)/perPoll) - 1) * float64(l.Poll()))
 	}
 	if rate > 0 {
-		d = min(d, model.Millis(float64(amount)/(factor*rate)))
+		d = min(d, model.Saturate[model.Millis](float64(amount)/(factor*rate)))
 	}
 	if _, surges := l.Volume().Surge(); !surges && p.windows != nil { // earlier windows do not bound a surge
 		d = max(d, p.windows.minTime(float64(amount)/(windowFactor*factor/peakFactor), rate, l.Poll()))

@@ -62,7 +62,7 @@ func (w *windowPeaks) minTime(amount, rate float64, poll model.Millis) (d model.
 		left, d = left-n*peak, d+model.Millis(n)*span
 	}
 	if rate > 0 {
-		d = min(d, model.Millis(amount/rate))
+		d = min(d, model.Saturate[model.Millis](amount/rate))
 	}
 	return min(d, maxWindow)
 }
