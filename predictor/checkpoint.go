@@ -122,8 +122,12 @@ func (m PairMemory) restore(savedAt model.Instant) *pairstate.Pair {
 }
 
 // Recall restores a checkpoint before the first poll. Each part is used when a poll finds its subject, and only as
-// far as that is unchanged.
+// far as that is unchanged. After the first poll it only merges the loss records, which another exporter may have saved.
 func (p *Predictor) Recall(m Memory) {
+	if p.snapshot != nil {
+		p.losses.merge(m.Losses)
+		return
+	}
 	p.saved = newSavedState(m.At)
 	for _, t := range m.Phases {
 		p.timings[t.Broker] = checktime.Restore(checkpoint.Timing(t))
