@@ -3,6 +3,7 @@ package collector
 import (
 	"context"
 	"fmt"
+	"strings"
 	"sync"
 
 	"kafka-retention-exporter/collector/positions"
@@ -88,25 +89,46 @@ func (p *poll) noteNameConflicts(listed map[string]listedGroup, complete bool) {
 	}
 }
 
+// sourceProblems holds a message per source, by cause.
+type sourceProblems map[string][]sourceProblem
+
+type sourceProblem struct{ name, text string }
+
+// report adds one problem per cause. It names every source, where other problems give one example.
+func (found sourceProblems) report(to *problems) {
+	for cause, all := range found {
+		var texts []string
+		for _, one := range all {
+			texts = append(texts, one.text)
+		}
+		to.addCause(model.StageOffsets, cause, strings.Join(texts, "; "), scope{group: all[0].name, count: len(all)})
+	}
+}
+
+func (found sourceProblems) add(cause, name, text string) {
+	found[cause] = append(found[cause], sourceProblem{name, text})
+}
+
 // applySources adds each source as a group, unless its name is taken.
 func (p *poll) applySources(results []sourceResult) {
+	found := sourceProblems{}
 	for _, a := range results {
 		name := a.reader.Name
 		if p.c.state.nameConflicts[name] {
-			p.problems.addCause(model.StageOffsets, model.CauseNameTaken,
-				fmt.Sprintf("external offsets of %s are ignored: a consumer group has the same name", name), scope{group: name})
+			found.add(model.CauseNameTaken, name, fmt.Sprintf("external offsets of %s are ignored: a consumer group has the same name", name))
 			if g := p.groups[name]; g != nil && g.Kind == model.KindExternal {
 				delete(p.groups, name)
 			}
 			continue
 		}
-		p.applySource(a)
+		p.applySource(a, found)
 	}
+	found.report(&p.problems)
 }
 
 // applySource stores one source's offsets, or keeps the previous ones after an error. Offsets older than
 // MaxAge get their expiry as read time, so that they count as stale.
-func (p *poll) applySource(a sourceResult) {
+func (p *poll) applySource(a sourceResult, found sourceProblems) {
 	name := a.reader.Name
 	g := model.Group{Name: name, Kind: model.KindExternal}
 	if old := p.groups[name]; old != nil {
@@ -114,14 +136,14 @@ func (p *poll) applySource(a sourceResult) {
 	}
 	p.groups[name] = &g
 	if a.err != nil {
-		p.problems.addCause(model.StageOffsets, causeSourceFailed, name+": "+detailOf(a.err), scope{group: name})
+		found.add(causeSourceFailed, name, name+": "+detailOf(a.err))
 		return
 	}
 	expires := a.content.At.Add(model.MillisOf(a.reader.MaxAge))
 	g.Told, g.Lapses = model.Known(a.content.At), model.Known(expires)
 	g.Written = a.content.Written
 	if expires < a.readAt {
-		p.problems.addCause(model.StageOffsets, causeSourceStale, fmt.Sprintf("%s: the offsets are dated %v, more than %v ago", name, a.content.At, a.reader.MaxAge), scope{group: name})
+		found.add(causeSourceStale, name, fmt.Sprintf("%s: the offsets are dated %v, more than %v ago", name, a.content.At, a.reader.MaxAge))
 	}
 	offsets := map[model.PartitionKey]model.Read[model.Commit]{}
 	for key, offset := range a.content.Offsets {

@@ -30,6 +30,13 @@ func (c checkpoint) write(at model.Instant, offset int64) {
 	}
 }
 
+func (c checkpoint) clear() {
+	c.t.Helper()
+	if err := os.WriteFile(c.path, []byte(`{"positions": []}`), 0o600); err != nil {
+		c.t.Fatal(err)
+	}
+}
+
 // addTo adds the file to config as an external offset source.
 func (c checkpoint) addTo(config collector.Config, name string) collector.Config {
 	config.Positions = []positions.Source{{Name: name, File: c.path, MaxAge: time.Second}}
@@ -81,6 +88,27 @@ func TestStaleExternalOffsets(t *testing.T) {
 	if !g.Lapsed(s.Started) {
 		t.Errorf("group %+v is not stale at %v", g, s.Started)
 	}
+}
+
+// A source that becomes empty keeps its last offsets, so that they are still forecast.
+func TestEverySourceWithoutOffsetsIsNamed(t *testing.T) {
+	f := newFake(t)
+	f.topic("orders", nil, 0)
+	emptied, empty := newCheckpoint(t), newCheckpoint(t)
+	emptied.write(900, 7)
+	empty.clear()
+	config := emptied.addTo(f.config(), "emptied")
+	config.Positions = append(config.Positions, empty.addTo(config, "new").Positions...)
+	c, now := newCollector(t, config), clock()
+	poll(t, c, now)
+
+	emptied.clear()
+	s := poll(t, c, now)
+	const text = "emptied: read positions: the source has no offsets; new: read positions: the source has no offsets"
+	if p := problem(t, s, model.StageOffsets, "position_source"); p.Detail != text || p.Count != 2 {
+		t.Errorf("problem %+v", p)
+	}
+	carried(t, "offset", s, s.Groups["emptied"].Offsets[key("orders", 0)])
 }
 
 // A consumer group keeps its name until it is deleted, even if it is filtered out.

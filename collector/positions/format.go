@@ -32,6 +32,10 @@ const (
 	wantFormat   = `want JSON such as {"positions": [` + exampleEntry + `]}, lines such as orders,0,5, or a Spark offsets file`
 )
 
+// errNoOffsets marks a source that is well-formed and empty. That is an error, so that a writer that
+// lost its state cannot end the forecasts of its last offsets.
+var errNoOffsets = errors.New("the source has no offsets")
+
 // readDocument reads and parses the content of a file or URL. defaultTime dates the offsets unless
 // the document does.
 func readDocument(r io.Reader, defaultTime model.Instant) (Told, error) {
@@ -58,7 +62,7 @@ func parseDocument(data []byte, at model.Instant) (Told, error) {
 	content := Told{At: at}
 	switch start := bytes.TrimSpace(text); {
 	case len(start) == 0:
-		err = errors.New("unexpected end: the document is empty; " + wantFormat)
+		err = fmt.Errorf("%w: unexpected end, the document is empty; %s", errNoOffsets, wantFormat)
 	case start[0] == '{', start[0] == '[':
 		return parseJSON(text, at)
 	case start[0] == '<':

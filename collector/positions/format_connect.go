@@ -156,7 +156,7 @@ func (l *connectLog) snapshot() (t Told, err error) {
 		}
 	}
 	if len(l.offsets) == 0 {
-		return Told{}, fmt.Errorf("%s has no offsets of %s that name a topic and partition", l.Topic, l.Connector)
+		return Told{}, fmt.Errorf("%w: no key in %s names the connector %s, a topic and a partition; check connector, cluster and the field names", errNoOffsets, l.Topic, l.Connector)
 	}
 	return t, nil
 }

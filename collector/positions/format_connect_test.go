@@ -96,7 +96,7 @@ func orders(offsets ...model.Offset) map[model.PartitionKey]model.Offset {
 // MirrorMaker stores the last offset copied. Other keys are ignored.
 func TestOffsetsOfMirrorMaker(t *testing.T) {
 	c := newConnect(t, asIs)
-	c.expectError("offsets has no offsets of MirrorSourceConnector")
+	c.expectError("the source has no offsets: no key in offsets names the connector MirrorSourceConnector")
 	c.write(0, readAt-9000, mirrored("0"), `{"offset":41}`)
 	c.write(1, readAt-8000, mirrored("1"), `{"offset":-1}`) // nothing copied yet
 	c.expect(map[model.PartitionKey]model.Offset{{Topic: "orders"}: 42, {Topic: "orders", Partition: 1}: 0})

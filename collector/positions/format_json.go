@@ -49,8 +49,7 @@ func parseJSON(text []byte, at model.Instant) (Told, error) {
 
 func isList(text []byte) bool { return bytes.HasPrefix(bytes.TrimSpace(text), []byte("[")) }
 
-// parseBare parses JSON without the key "positions". It must not be empty, since any HTTP service
-// may return [] or {}.
+// parseBare parses JSON without the key "positions".
 func parseBare(text []byte) (offsetSet, error) {
 	parse := parseTopicMap
 	if isList(text) {
@@ -58,7 +57,7 @@ func parseBare(text []byte) (offsetSet, error) {
 	}
 	offsets, err := parse(text)
 	if err == nil && len(offsets) == 0 {
-		err = errors.New(`want a list "positions" of entries such as ` + exampleEntry)
+		err = fmt.Errorf(`%w: want a list "positions" of entries such as %s`, errNoOffsets, exampleEntry)
 	}
 	return offsets, err
 }

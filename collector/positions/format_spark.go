@@ -19,16 +19,25 @@ import (
 var sparkVersion = regexp.MustCompile(`^(v\d{1,3})[ \t]*(?:\n|$)`)
 
 // parseSpark parses a file of Structured Streaming's offset log (OffsetSeqLog): the version, a line
-// of metadata, then a line per source, which is "-" if the source has no offset yet. If several
-// sources read one partition, the lowest offset counts.
+// of metadata, then a line per source, which is "-" if the source has no offset yet. In v2 that
+// line begins with the source's name or number and a colon. If several sources read one partition,
+// the lowest offset counts.
 func parseSpark(text []byte) (offsetSet, error) {
-	if version := string(sparkVersion.FindSubmatch(text)[1]); version != "v1" {
-		return nil, fmt.Errorf("version %s of Spark's offset log is not supported; want v1", version)
+	version := string(sparkVersion.FindSubmatch(text)[1])
+	if version != "v1" && version != "v2" {
+		return nil, fmt.Errorf("version %s of Spark's offset log is not supported; want v1 or v2", version)
 	}
 	lowest, number := offsetSet{}, 0
 	for line := range bytes.Lines(text) {
 		number++
-		if line = bytes.TrimSpace(line); number == 1 || len(line) == 0 || string(line) == "-" {
+		line = bytes.TrimSpace(line)
+		if number == 1 || len(line) == 0 {
+			continue
+		}
+		if version == "v2" && line[0] != '{' { // not the metadata
+			_, line, _ = bytes.Cut(line, []byte(":"))
+		}
+		if string(bytes.TrimSpace(line)) == "-" {
 			continue
 		}
 		if !json.Valid(line) {
@@ -45,7 +54,7 @@ func parseSpark(text []byte) (offsetSet, error) {
 		}
 	}
 	if len(lowest) == 0 {
-		return nil, errors.New("the Spark file has no Kafka offsets; want the checkpoint directory, or a file in its offsets directory")
+		return nil, fmt.Errorf("%w: the Spark file has no Kafka offsets; want the checkpoint directory, or a file in its offsets directory", errNoOffsets)
 	}
 	return lowest, nil
 }
@@ -92,7 +101,7 @@ func lastSparkBatch(dir string) (path string, err error) {
 		}
 	}
 	if last < 0 {
-		return "", fmt.Errorf("the Spark checkpoint %s has no completed batch yet", dir)
+		return "", fmt.Errorf("%w: the Spark checkpoint %s has no completed batch yet", errNoOffsets, dir)
 	}
 	return filepath.Join(checkpoint, "offsets", strconv.Itoa(last)), nil
 }

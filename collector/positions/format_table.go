@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"cmp"
 	"encoding/csv"
-	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -70,7 +69,7 @@ func parseTable(text string) (offsetSet, error) {
 	case title != 0:
 		return nil, fmt.Errorf("line %d is neither topic,partition,offset nor a header with these names; %s", title, wantFormat)
 	case len(t.offsets) == 0:
-		return nil, errors.New("the table has no offsets; " + wantFormat)
+		return nil, fmt.Errorf("%w: the table has no row with one; %s", errNoOffsets, wantFormat)
 	}
 	return t.offsets, nil
 }

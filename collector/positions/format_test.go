@@ -18,20 +18,24 @@ import (
 
 const sparkHeader = "v1\n" + `{"batchWatermarkMs":0,"batchTimestampMs":1700000000000,"conf":{"spark.sql.shuffle.partitions":"200"}}` + "\n"
 
+const sparkHeaderV2 = "v2\n" + `{"batchWatermarkMs":0,"batchTimestampMs":1700000000000,"conf":{"spark.sql.streaming.offsetLog.formatVersion":"2"},"sourceMetadataInfo":{}}` + "\n"
+
 // formats holds the offsets of want in each format.
 var formats = map[string]string{
-	"JSON":                document(readAt),
-	"quoted numbers":      `{"at": null, "positions": [{"topic": "orders", "partition": "0", "offset": "42"}, {"topic": "orders", "partition": 1, "offset": 0.0}]}`,
-	"bare list":           `[{"topic": "orders", "partition": 0, "offset": 42}, {"Topic": "orders", "Partition": 1, "Offset": 0}]`,
-	"topic map":           `{"orders": {"0": 42, "1": 0}}`,
-	"Spark":               sparkHeader + `{"orders":{"1":0,"0":42}}`,
-	"Spark, no metadata":  "v1\n\n" + `{"orders":{"1":0,"0":42}}`,
-	"Spark, many sources": sparkHeader + "-\n51\n" + `{"logOffset":3}` + "\n" + `{"orders":{"0":42,"1":9}}` + "\n" + `{"orders":{"0":50,"1":0}}`,
-	"export":              "\norders,0,42\norders,1,0\n\n",
-	"export with group":   "\"a,b\",orders,0,42\n\"a,b\",orders,1,0",
-	"spreadsheet":         "sep=;\nOffsets of the job;;\n;;\nOffset;Note;Topic;Partition;\n42;;\"orders\";0;\n0;new;orders;1;\n",
-	"tabs":                "# job\norders\t0\t42\norders\t1\t0\n",
-	"colons":              "orders:0:42\norders:1:0\n",
+	"JSON":                 document(readAt),
+	"quoted numbers":       `{"at": null, "positions": [{"topic": "orders", "partition": "0", "offset": "42"}, {"topic": "orders", "partition": 1, "offset": 0.0}]}`,
+	"bare list":            `[{"topic": "orders", "partition": 0, "offset": 42}, {"Topic": "orders", "Partition": 1, "Offset": 0}]`,
+	"topic map":            `{"orders": {"0": 42, "1": 0}}`,
+	"Spark":                sparkHeader + `{"orders":{"1":0,"0":42}}`,
+	"Spark, no metadata":   "v1\n\n" + `{"orders":{"1":0,"0":42}}`,
+	"Spark, many sources":  sparkHeader + "-\n51\n" + `{"logOffset":3}` + "\n" + `{"orders":{"0":42,"1":9}}` + "\n" + `{"orders":{"0":50,"1":0}}`,
+	"Spark v2":             sparkHeaderV2 + `0:{"orders":{"1":0,"0":42}}`,
+	"Spark, named sources": sparkHeaderV2 + "clock:51\nfiles:" + `{"logOffset":3}` + "\nidle:-\n" + `orders_in:{"orders":{"0":42,"1":9}}` + "\n" + `replay_2:{"orders":{"0":50,"1":0}}`,
+	"export":               "\norders,0,42\norders,1,0\n\n",
+	"export with group":    "\"a,b\",orders,0,42\n\"a,b\",orders,1,0",
+	"spreadsheet":          "sep=;\nOffsets of the job;;\n;;\nOffset;Note;Topic;Partition;\n42;;\"orders\";0;\n0;new;orders;1;\n",
+	"tabs":                 "# job\norders\t0\t42\norders\t1\t0\n",
+	"colons":               "orders:0:42\norders:1:0\n",
 	"describe": "Consumer group 'g' has no active members.\n\nGROUP TOPIC  PARTITION CURRENT-OFFSET LOG-END-OFFSET LAG\n" +
 		"g     orders 0         42             50             8\ng orders 1 0 5 5\ng orders 2 - 0 -\n",
 }
@@ -68,7 +72,7 @@ func TestTimeForms(t *testing.T) {
 	for _, at := range []string{
 		`"2023-11-14T22:13:20Z"`, `"2023-11-14T22:13:20.000+0000"`, `"2023-11-14 23:13:20+01"`, `1700000000000`, `"1700000000000"`, `1700000000`, `1700000000.0`,
 	} {
-		if got, err := read(t, file(t, `{"positions": [], "at": `+at+`}`)); err != nil || got.At != 1_700_000_000_000 {
+		if got, err := read(t, file(t, `{"positions": [{"topic": "orders", "partition": 0, "offset": 1}], "at": `+at+`}`)); err != nil || got.At != 1_700_000_000_000 {
 			t.Errorf("%s: have %v, %v", at, got.At, err)
 		}
 	}
@@ -83,7 +87,10 @@ func TestRejectionsNameTheCause(t *testing.T) {
 		`{"orders": {"0": -2}}`:                          "orders: offset: -2 is negative",
 		`{"orders": {"0": 1, "one": 2}}`:                 "mixed with other fields",
 		"<html>Sign in":                                  "HTML",
-		"v2\n{}":                                         "want v1",
+		"v3\n{}":                                         "want v1 or v2",
+		sparkHeaderV2 + `a:{"orders":{"0":4`:             "line 3 is cut off",
+		sparkHeaderV2 + `a:{"orders":{"0":4}}` + "\nb:":  "line 4 is cut off",
+		sparkHeaderV2 + `a:{"orders":{"0":4}}` + "\n1":   "line 4 is cut off",
 		sparkHeader:                                      "no Kafka offsets",
 		sparkHeader + `{"orders":{"0":4`:                 "line 3 is cut off",
 		"orders,0\norders,1,5":                           "line 1 is neither",
@@ -99,6 +106,18 @@ func TestRejectionsNameTheCause(t *testing.T) {
 	} {
 		if got, err := read(t, file(t, text)); err == nil || !strings.Contains(err.Error(), cause) {
 			t.Errorf("%q: have %+v, %v; want an error about %q", text, got, err, cause)
+		}
+	}
+}
+
+func TestEveryKindOfEmptySourceIsNamedAsSuch(t *testing.T) {
+	for _, text := range []string{
+		"", " \n", `{"positions": []}`, `{"at": 1700000000, "positions": [ ]}`, `{"positions": null}`, `{"positions": {}}`, `[]`, `{}`, `null`, `{"orders": {}}`,
+		"topic,partition,offset\n", "# nothing yet\n", "GROUP TOPIC PARTITION CURRENT-OFFSET\ng orders 0 -\n",
+		sparkHeader, sparkHeader + "-", sparkHeader + `{"logOffset":3}`, sparkHeaderV2, sparkHeaderV2 + "orders_in:-\nclock:5",
+	} {
+		if got, err := read(t, file(t, text)); err == nil || !strings.Contains(err.Error(), "the source has no offsets") {
+			t.Errorf("%q: have %+v, %v", text, got, err)
 		}
 	}
 }
@@ -119,7 +138,7 @@ func TestSparkCheckpointYieldsTheLastCompletedBatch(t *testing.T) {
 	}
 	rejected("nor a Spark checkpoint")
 	write("commits/.11.tmp", "")
-	rejected("no completed batch")
+	rejected("the source has no offsets: the Spark checkpoint")
 
 	write("commits/9", "v1\n{}")
 	write("commits/10", "v1\n{}")
@@ -145,7 +164,8 @@ func FuzzFormatsAgree(f *testing.F) {
 		}
 		want := map[model.PartitionKey]model.Offset{{Topic: topic, Partition: partition}: model.Offset(offset)}
 		for _, layout := range []string{
-			`{"positions":[{"topic":%q,"partition":%d,"offset":%d}]}`, `{%q:{"%d":%d}}`, sparkHeader + `{%q:{"%d":%d}}`, "%s,%d,%d", "TOPIC PARTITION OFFSET\n%s %d %d",
+			`{"positions":[{"topic":%q,"partition":%d,"offset":%d}]}`, `{%q:{"%d":%d}}`, sparkHeader + `{%q:{"%d":%d}}`, sparkHeaderV2 + `in:{%q:{"%d":%d}}`,
+			"%s,%d,%d", "TOPIC PARTITION OFFSET\n%s %d %d",
 		} {
 			text := fmt.Sprintf(layout, topic, partition, offset)
 			if got, err := read(t, file(t, text)); err != nil || !maps.Equal(got.Offsets, want) {

@@ -40,11 +40,14 @@ func (r *Reader) Close() {
 // not become stale in time.
 const maxClockSkew = model.Millis(60_000)
 
-// Read returns the source's current offsets.
+// Read returns the source's current offsets. A source without any is an error.
 func (r *Reader) Read(ctx context.Context, now func() model.Instant) (Told, error) {
 	content, err := r.readSource(ctx, now)
 	if err != nil {
 		return Told{}, err
+	}
+	if len(content.Offsets) == 0 {
+		return Told{}, fmt.Errorf("read positions: %w", errNoOffsets)
 	}
 	if readAt := now(); content.At.Sub(readAt) > maxClockSkew {
 		return Told{}, fmt.Errorf("read positions: at is %v ahead of this clock", content.At.Sub(readAt).Duration())

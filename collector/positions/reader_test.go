@@ -73,7 +73,7 @@ func TestReadsFileAndURL(t *testing.T) {
 }
 
 func TestDefaultDocumentTime(t *testing.T) {
-	const text = `{"positions": []}`
+	const text = `{"positions": [{"topic": "orders", "partition": 0, "offset": 1}]}`
 	s := file(t, text)
 	written := time.UnixMilli(int64(readAt) - 77_000)
 	if err := os.Chtimes(s.File, written, written); err != nil {
