@@ -19,11 +19,11 @@ const (
 	mirrorTopic     = "mm2-offsets.eu.internal"
 )
 
-// MirrorMaker 2 offsets in the target cluster appear as a group. They become unknown after max-age
-// or when the target is down. A name that a real group uses is rejected.
+// MirrorMaker 2 offsets in the target cluster appear as a group. They become stale when the target is
+// down, and not with age. A name that a real group uses is rejected.
 func TestExternalOffsetsFromMirrorMaker(t *testing.T) {
 	kafkatest.Require(t)
-	binary := Build(t) // first, because it can take longer than max-age
+	binary := Build(t)
 	source, target := kafkatest.Start(t, kafkatest.Options{}), kafkatest.Start(t, kafkatest.Options{})
 	ctx := source.Context(3 * time.Minute)
 	source.Must(source.CreateTopic(ctx, kafkatest.Topic{Name: "orders", Configs: map[string]string{"retention.ms": "3600000"}}))
@@ -39,7 +39,7 @@ func TestExternalOffsetsFromMirrorMaker(t *testing.T) {
 
 	config := filepath.Join(t.TempDir(), "config.yml")
 	entry := fmt.Sprintf("connect-topic: %s, connector: %s, brokers: %q", mirrorTopic, mirrorConnector, strings.Join(target.Addresses(), ","))
-	writeFile(t, config, fmt.Sprintf("positions:\n- {name: mirror, max-age: 8s, %s}\n- {name: taken, %[1]s}\n- {name: patient, %[1]s}\n", entry))
+	writeFile(t, config, fmt.Sprintf("positions:\n- {name: mirror, max-age: 2s, %s}\n- {name: taken, %[1]s}\n- {name: patient, %[1]s}\n", entry))
 	program := Run(t, binary, source.Addresses(), nil, "--config.file="+config)
 
 	lag := func(group string) string { return Of("group_lag_records", group, "orders", 0) }
@@ -52,14 +52,16 @@ func TestExternalOffsetsFromMirrorMaker(t *testing.T) {
 		return strings.Contains(program.Log(), "cause=position_name_taken")
 	})
 
-	written := mirror.copied(ctx, 5)
+	mirror.copied(ctx, 5)
 	program.Await(t, "the new mirror offset", Patience, func(p Page) bool { return p[lag("mirror")] == 4 })
-	goesStale(t, program, "mirror", written, lag("patient"), lag("taken"))
+	if page := program.AwaitPolls(t, 4); page.Has(staleSince("mirror")) || !page.Has(floor) {
+		t.Errorf("offsets older than max-age are not current:\n%s", page)
+	}
 	mirror.copied(ctx, 9)
-	program.Await(t, "the mirror again", Patience, func(p Page) bool { return p.Has(lag("mirror")) && p[lag("mirror")] == 0 && p[StaleSeries] == 0 })
+	program.Await(t, "the mirror again", Patience, func(p Page) bool { return p.Has(lag("mirror")) && p[lag("mirror")] == 0 })
 
 	target.Broker(1).Kill()
-	program.Await(t, "the mirror unknown without its cluster", Patience, func(p Page) bool { return !p.Any(lag("patient")) })
+	program.Await(t, "the mirror stale without its cluster", Patience, func(p Page) bool { return p.Has(staleSince("patient")) })
 	if page := program.Scrape(); !page.Has(lag("taken")) || page["up"] != 1 {
 		t.Error("the target's outage affected the source cluster's series")
 	}
@@ -71,10 +73,9 @@ type fakeMirror struct {
 	target *kafkatest.Cluster
 }
 
-// copied records the last mirrored offset and returns the current time.
-func (m *fakeMirror) copied(ctx context.Context, last int) time.Time {
+// copied records the last mirrored offset.
+func (m *fakeMirror) copied(ctx context.Context, last int) {
 	m.write(ctx, `["`+mirrorConnector+`",{"cluster":"eu","partition":0,"topic":"orders"}]`, fmt.Sprintf(`{"offset":%d}`, last))
-	return time.Now()
 }
 
 func (m *fakeMirror) write(ctx context.Context, key, value string) {

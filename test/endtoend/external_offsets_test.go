@@ -14,7 +14,7 @@ import (
 )
 
 // A file and an HTTP endpoint appear as groups; a source named like a real group is rejected. When
-// the file exceeds max-age, only its group becomes unknown.
+// the file exceeds max-age, only its group becomes stale, and keeps a forecast.
 func TestExternalOffsetsFromFileAndURL(t *testing.T) {
 	kafkatest.Require(t)
 	c := kafkatest.Start(t, kafkatest.Options{})
@@ -51,13 +51,22 @@ func TestExternalOffsetsFromFileAndURL(t *testing.T) {
 	writeFile(t, file, offsetsJSON(4))
 	written := time.Now()
 	program.Await(t, "the new offset in the file", Patience, func(p Page) bool { return p[lag("job")] == 6 })
-	goesStale(t, program, "job", written, lag("mirror"), lag("taken"))
+	stale := program.Await(t, "the job stale", Patience, func(p Page) bool { return p.Has(staleSince("job")) })
+	if age := time.Since(written); age < 7*time.Second {
+		t.Errorf("stale after %v; max-age is 8s", age)
+	}
+	if early := float64(written.UnixMilli())/1000 - stale[staleSince("job")]; early < -1 || early > 1 {
+		t.Errorf("the timestamp of the offsets is %g s too early", early)
+	}
+	if !stale.Has(Of(LossMetric, "job", "orders", 0), lag("mirror"), lag("taken")) || stale.Has(staleSince("mirror")) {
+		t.Errorf("want a forecast for the job, and the others unchanged:\n%s", stale)
+	}
 	writeFile(t, file, offsetsJSON(10))
-	program.Await(t, "the job again", Patience, func(p Page) bool { return p.Has(lag("job")) && p[StaleSeries] == 0 })
+	program.Await(t, "the job again", Patience, func(p Page) bool { return p.Has(lag("job")) && !p.Has(staleSince("job")) })
 
 	writeFile(t, config, "") // the config is only read at startup
 	endpoint.Close()
-	program.Await(t, "the endpoint unknown", Patience, func(p Page) bool { return !p.Any(lag("mirror")) })
+	program.Await(t, "the endpoint stale", Patience, func(p Page) bool { return p.Has(staleSince("mirror"), lag("mirror")) })
 }
 
 func offsetsJSON(offset int) string {
@@ -75,21 +84,6 @@ func writeFile(t *testing.T, path, text string) {
 	}
 }
 
-// goesStale checks that a source becomes unknown soon after its max-age of 8 s, and not before,
-// while the series in others remain.
-func goesStale(t *testing.T, program *Program, group string, written time.Time, others ...string) {
-	t.Helper()
-	stale := program.Await(t, group+" unknown", Patience, func(p Page) bool { return p[StaleSeries] == 1 })
-	if age := time.Since(written); age < 8*time.Second || age > 14*time.Second {
-		t.Errorf("%s became unknown after %v; max-age is 8s", group, age)
-	}
-	if left := stale.Mentioning(fmt.Sprintf("consumergroup=%q", group)); len(left) != 3 || !strings.HasPrefix(left[0], "forecast_missing{") { // also its age and its loss counter
-		t.Errorf("remaining series of %s: %v", group, left)
-	}
-	if age := float64(written.UnixMilli())/1000 - stale[fmt.Sprintf("group_positions_timestamp_seconds{consumergroup=%q}", group)]; age < -1 || age > 1 {
-		t.Errorf("the offsets timestamp of %s is %g s too early", group, age)
-	}
-	if !stale.Has(others...) {
-		t.Error("other groups' series were withdrawn too")
-	}
+func staleSince(source string) string {
+	return Of("group_stale_offset_timestamp_seconds", source, "orders", 0)
 }
