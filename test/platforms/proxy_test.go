@@ -2,15 +2,14 @@ package platforms
 
 import (
 	"context"
-	"encoding/binary"
-	"io"
 	"net"
 	"strconv"
 	"sync"
 	"testing"
 
-	"github.com/twmb/franz-go/pkg/kbin"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kafka-retention-exporter/test/internal/wire"
 )
 
 // proxy has one loopback listener per broker, and advertises those instead of the brokers.
@@ -61,76 +60,17 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// serve relays one request at a time, as a broker handles them, until either side disconnects.
 func (p *proxy) serve(ctx context.Context, client net.Conn, address string) {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	context.AfterFunc(ctx, func() { _ = client.Close() })
 	broker, err := new(net.Dialer).DialContext(ctx, "tcp", address)
 	if err != nil {
+		_ = client.Close()
 		return
 	}
-	context.AfterFunc(ctx, func() { _ = broker.Close() })
-	for {
-		request, err := readFrame(client)
-		if err != nil || writeFrame(broker, request) != nil {
-			return
-		}
-		response, err := readFrame(broker)
-		if err != nil || writeFrame(client, p.rewrite(p.decodeRequest(request), response)) != nil {
-			return
-		}
-	}
-}
-
-func readFrame(r io.Reader) ([]byte, error) {
-	var size uint32
-	if err := binary.Read(r, binary.BigEndian, &size); err != nil {
-		return nil, err
-	}
-	frame := make([]byte, size)
-	_, err := io.ReadFull(r, frame)
-	return frame, err
-}
-
-func writeFrame(w io.Writer, frame []byte) error {
-	_, err := w.Write(kbin.AppendBytes(nil, frame))
-	return err
-}
-
-func (p *proxy) decodeRequest(frame []byte) kmsg.Request {
-	r := kbin.Reader{Src: frame}
-	request := kmsg.RequestForKey(r.Int16())
-	request.SetVersion(r.Int16())
-	r.Int32()          // correlation ID
-	r.NullableString() // client ID
-	if request.IsFlexible() {
-		kmsg.SkipTags(&r)
-	}
-	if err := request.ReadFrom(r.Src); err != nil {
-		p.t.Errorf("decode %T: %v", request, err)
-	}
-	return request
-}
-
-func (p *proxy) rewrite(request kmsg.Request, frame []byte) []byte {
-	r := kbin.Reader{Src: frame}
-	r.Int32() // correlation ID
-
-	if request.Key() == kmsg.ApiVersions.Int16() { // its header is never flexible
-		if binary.BigEndian.Uint16(r.Src) != 0 {
-			return frame // UNSUPPORTED_VERSION, in version 0: the client tries again
-		}
-	} else if request.IsFlexible() {
-		kmsg.SkipTags(&r)
-	}
-	response, header := request.ResponseKind(), len(frame)-len(r.Src)
-	if err := response.ReadFrom(r.Src); err != nil {
-		p.t.Errorf("decode %T: %v", response, err)
-	}
-	p.advertise(response)
-	p.platform.rewrite(request, response)
-	return response.AppendTo(frame[:header:header])
+	wire.Relay(ctx, p.t, client, broker, func(request kmsg.Request, response kmsg.Response) bool {
+		p.advertise(response)
+		p.platform.rewrite(request, response)
+		return true
+	})
 }
 
 func (p *proxy) advertise(response kmsg.Response) {

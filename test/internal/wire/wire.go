@@ -1,0 +1,102 @@
+// Package wire relays a Kafka connection and lets a test change the responses.
+package wire
+
+import (
+	"context"
+	"encoding/binary"
+	"io"
+	"net"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kbin"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// Edit changes a response in place. If it returns false, the connection is closed instead.
+type Edit func(kmsg.Request, kmsg.Response) bool
+
+// Relay passes on one request at a time, as a broker handles them. It closes both connections when
+// either side disconnects or ctx ends.
+func Relay(ctx context.Context, t *testing.T, client, broker net.Conn, edit Edit) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	context.AfterFunc(ctx, func() { _, _ = client.Close(), broker.Close() })
+	requests := make(chan []byte, maxInFlight)
+	go func() {
+		defer cancel()
+		defer close(requests)
+		for frame, err := readFrame(client); err == nil; frame, err = readFrame(client) {
+			select {
+			case requests <- frame:
+			case <-ctx.Done():
+			}
+		}
+	}()
+	for request := range requests {
+		if writeFrame(broker, request) != nil {
+			return
+		}
+		response, err := readFrame(broker)
+		if err != nil {
+			return
+		}
+		response, ok := editFrame(t, decodeRequest(t, request), response, edit)
+		if !ok || writeFrame(client, response) != nil {
+			return
+		}
+	}
+}
+
+// maxInFlight requests are read ahead, because an in-memory connection has no buffer.
+const maxInFlight = 64
+
+func readFrame(r io.Reader) ([]byte, error) {
+	var size uint32
+	if err := binary.Read(r, binary.BigEndian, &size); err != nil {
+		return nil, err
+	}
+	frame := make([]byte, size)
+	_, err := io.ReadFull(r, frame)
+	return frame, err
+}
+
+func writeFrame(w io.Writer, frame []byte) error {
+	_, err := w.Write(kbin.AppendBytes(nil, frame))
+	return err
+}
+
+func decodeRequest(t *testing.T, frame []byte) kmsg.Request {
+	r := kbin.Reader{Src: frame}
+	request := kmsg.RequestForKey(r.Int16())
+	request.SetVersion(r.Int16())
+	r.Int32()          // correlation ID
+	r.NullableString() // client ID
+	if request.IsFlexible() {
+		kmsg.SkipTags(&r)
+	}
+	if err := request.ReadFrom(r.Src); err != nil {
+		t.Errorf("decode %T: %v", request, err)
+	}
+	return request
+}
+
+func editFrame(t *testing.T, request kmsg.Request, frame []byte, edit Edit) ([]byte, bool) {
+	r := kbin.Reader{Src: frame}
+	r.Int32() // correlation ID
+
+	if request.Key() == kmsg.ApiVersions.Int16() { // its header is never flexible
+		if binary.BigEndian.Uint16(r.Src) != 0 {
+			return frame, true // UNSUPPORTED_VERSION, in version 0: the client tries again
+		}
+	} else if request.IsFlexible() {
+		kmsg.SkipTags(&r)
+	}
+	response, header := request.ResponseKind(), len(frame)-len(r.Src)
+	if err := response.ReadFrom(r.Src); err != nil {
+		t.Errorf("decode %T: %v", response, err)
+	}
+	if !edit(request, response) {
+		return nil, false
+	}
+	return response.AppendTo(frame[:header:header]), true
+}
