@@ -2,6 +2,7 @@ package collector
 
 import (
 	"context"
+	"regexp"
 	"sync"
 	"time"
 
@@ -65,11 +66,12 @@ const stateStable = "Stable"
 // Stable.
 func (p *poll) describeDue(g *model.Group) bool {
 	last, had := p.c.state.described[g.Name]
+	resubscribed := p.mayHaveResubscribed(g, last.at)
 	if g.State != stateStable {
 		p.c.state.described[g.Name] = describeStatus{at: last.at, state: g.State}
 		return false
 	}
-	return p.mayHaveResubscribed(g, last.at) || !had || last.state != stateStable || due(last.at, p.c.config.DescribeEvery)
+	return resubscribed || !had || last.state != stateStable || due(last.at, p.c.config.DescribeEvery)
 }
 
 // reportDescribeDenied repeats an authorization error in every poll until the next attempt.
@@ -86,9 +88,10 @@ type members struct {
 	assigned   map[model.PartitionKey]bool
 	subscribed map[string]bool
 	byID       map[model.TopicID][]int32 // assignments whose topic names are not resolved yet
-	// rebalancing: a rebalance began after ListGroups. opaque: a member's subscription could not be
-	// decoded, so subscribed may be incomplete.
-	rebalancing, opaque bool
+	patterns   []*regexp.Regexp          // subscriptions that the broker resolves
+	// After ListGroups a rebalance may have begun, or the last member may have left.
+	rebalancing, empty bool
+	opaque             bool // a member's subscription could not be decoded or is empty, so subscribed may be incomplete
 }
 
 type describer func(context.Context, *brokerClient, func() model.Instant, []string) ([]members, error)
@@ -136,10 +139,20 @@ func (p *poll) applyMembers(b *brokerClient, m members) {
 		}
 		return
 	}
-	if m.rebalancing { // keep the previous assignment
+	if m.rebalancing {
 		delete(p.c.state.described, g.Name)
+	}
+	if m.rebalancing || m.empty { // keep the previous description
 		return
 	}
+	for _, pattern := range m.patterns {
+		for topic := range p.topics {
+			if pattern.MatchString(topic) {
+				m.subscribed[topic] = true
+			}
+		}
+	}
+	m.opaque = m.opaque || len(m.subscribed) == 0 // a client joins before it has resolved its own pattern
 	p.noteNewSubscriptions(g, m)
 	p.noteSubscribed(g, m)
 	g.Assigned, g.Subscribed = map[model.PartitionKey]bool{}, map[string]bool{}
@@ -171,8 +184,21 @@ func (p *poll) recordDescribe(g *model.Group, code int16) {
 	}
 }
 
-func newMembers(group string, code int16) members {
-	return members{group: group, code: code, assigned: map[model.PartitionKey]bool{}, subscribed: map[string]bool{}, byID: map[model.TopicID][]int32{}}
+func newMembers(group string, code int16, state string, count int) members {
+	return members{
+		group: group, code: code, rebalancing: model.Group{State: state}.Rebalancing(), empty: count == 0,
+		assigned: map[model.PartitionKey]bool{}, subscribed: map[string]bool{}, byID: map[model.TopicID][]int32{},
+	}
+}
+
+// addPattern adds a subscription in RE2 syntax, which must match a whole topic name.
+func (m *members) addPattern(text string) {
+	pattern, err := regexp.Compile("^(?:" + text + ")$")
+	if err != nil {
+		m.opaque = true
+		return
+	}
+	m.patterns = append(m.patterns, pattern)
 }
 
 // assign adds a member's partitions. It also marks the topic as subscribed, which covers regex
@@ -197,8 +223,7 @@ func requestClassicMembers(ctx context.Context, b *brokerClient, now func() mode
 	}
 	var out []members
 	for _, g := range response.Groups {
-		m := newMembers(g.Group, g.ErrorCode)
-		m.rebalancing = model.Group{State: g.State}.Rebalancing()
+		m := newMembers(g.Group, g.ErrorCode, g.State, len(g.Members))
 		for _, member := range g.Members {
 			m.addClassic(member)
 		}
@@ -237,8 +262,13 @@ func requestConsumerMembers(ctx context.Context, b *brokerClient, now func() mod
 	}
 	var out []members
 	for _, g := range response.Groups {
-		m := newMembers(g.Group, g.ErrorCode)
+		m := newMembers(g.Group, g.ErrorCode, g.State, len(g.Members))
+		patterns := map[string]bool{}
 		for _, member := range g.Members {
+			if text := member.SubscribedTopicRegex; text != nil && *text != "" && !patterns[*text] {
+				patterns[*text] = true
+				m.addPattern(*text)
+			}
 			for _, topic := range member.SubscribedTopics {
 				m.subscribed[topic] = true
 			}

@@ -23,7 +23,7 @@ func requestStreamsMembers(ctx context.Context, b *brokerClient, now func() mode
 	var out []members
 	for i := range response.Groups {
 		g := &response.Groups[i]
-		m := newMembers(g.Group, g.ErrorCode)
+		m := newMembers(g.Group, g.ErrorCode, g.State, len(g.Members))
 		sources := sourceTopics(g.Topology)
 		for _, topics := range sources {
 			for _, topic := range topics {

@@ -14,7 +14,7 @@ type topicProgress struct {
 
 // mayHaveResubscribed reports whether a group's commits contradict its last description: it has stopped on one of several
 // subscribed topics, or commits on another. A rebalance usually fits between two polls, so the group's state does not
-// show it. Call it once per poll.
+// show it. A commit on another topic voids the description at once, in case no new one can be read. Call it once per poll.
 func (p *poll) mayHaveResubscribed(g *model.Group, described time.Time) (suspect bool) {
 	if !readsSeveralTopics(g) {
 		delete(p.c.state.progress, g.Name)
@@ -29,6 +29,7 @@ func (p *poll) mayHaveResubscribed(g *model.Group, described time.Time) (suspect
 			unread[key.Topic] = unread[key.Topic] || commit.Offset < end
 		}
 	}
+	void := false
 	now, next := time.Now(), make(map[string]topicProgress, len(sums))
 	for topic, sum := range sums {
 		last, known := p.c.state.progress[g.Name][topic]
@@ -41,10 +42,15 @@ func (p *poll) mayHaveResubscribed(g *model.Group, described time.Time) (suspect
 		// off.
 		idle := now.Sub(last.at)
 		stopped := idle >= p.c.config.DescribeEvery/6 && now.Sub(described) >= idle/3
-		suspect = suspect || g.Subscribed[topic] && stopped || !g.Subscribed[topic] && moved
+		suspect = suspect || g.Subscribed[topic] && stopped
+		void = void || !g.Subscribed[topic] && moved
+	}
+	if void {
+		g.Subscribed = nil
+		delete(p.c.state.described, g.Name)
 	}
 	p.c.state.progress[g.Name] = next
-	return suspect
+	return suspect || void
 }
 
 // readsSeveralTopics is false if the group's subscriptions are unknown.
