@@ -179,7 +179,7 @@ func (p *Predictor) Memory() Memory {
 		m.Partitions = append(m.Partitions, PartitionMemory(c))
 	}
 	for _, part := range p.partitions.All() {
-		if _, ok := part.state.Log().StartRead().Get(); ok {
+		if _, ok := part.state.Log().StartRead().Get(); ok && !has(p.saved.partitions, part.key) {
 			c := part.state.Save(part.key)
 			part.errors.Save(&c)
 			m.Partitions = append(m.Partitions, PartitionMemory(c))

@@ -151,24 +151,37 @@ func (p *Predictor) observePartitions(s, previous *model.Snapshot) {
 		slices.SortFunc(added, model.PartitionKey.Compare)
 		for _, key := range added {
 			f := s.Partitions[key]
-			p.observePartition(p.addPartition(key, &f), &f, previous)
+			p.observePartition(p.addPartition(key), &f, previous)
 		}
 	}
 }
 
-// addPartition restores or creates a partition.
-func (p *Predictor) addPartition(key model.PartitionKey, f *model.Partition) *partition {
+func (p *Predictor) addPartition(key model.PartitionKey) *partition {
 	part := &partition{key: key, state: logstate.New(p.cfg.Poll), errors: p.errors.NewErrors()}
 	p.partitions.Put(key, part)
 	p.index.stale = true
-	if c, ok := p.saved.partitions[key]; ok && part.state.Restore(&c, f) {
-		part.errors.Restore(&c)
-	}
-	delete(p.saved.partitions, key)
 	return part
 }
 
+// restorePartition starts a partition from its checkpoint, if it has one. Most of that can only be checked against a
+// high watermark, so it is repeated until a poll has one.
+func (p *Predictor) restorePartition(part *partition, f *model.Partition) {
+	c, saved := p.saved.partitions[part.key]
+	if !saved {
+		return
+	}
+	part.state, part.errors = logstate.New(p.cfg.Poll), p.errors.NewErrors()
+	sameTopic := part.state.Restore(&c, f)
+	if sameTopic {
+		part.errors.Restore(&c)
+	}
+	if _, hasEnd := f.End.Get(); hasEnd || !sameTopic {
+		delete(p.saved.partitions, part.key)
+	}
+}
+
 func (p *Predictor) observePartition(part *partition, f *model.Partition, previous *model.Snapshot) {
+	p.restorePartition(part, f)
 	if part.state.ObserveTopic(f.TopicID) {
 		part.samples, part.errors = audit.Samples{}, p.errors.NewErrors()
 	}

@@ -77,7 +77,7 @@ func standsStill(f *Forecast, e entry, now model.Instant) bool {
 // nextSizeRead defers a size read under retention.bytes by at most longest. Intervals are a power of two of polls,
 // so that the reads of many partitions coincide.
 func nextSizeRead(l *history.Log, longest model.Millis) (model.Instant, bool) {
-	if !retention.Sized(l.Settings()) {
+	if _, known := l.Bytes().Size(); !known || !retention.Sized(l.Settings()) { // a new leader's is read at once
 		return 0, false
 	}
 	every := l.Poll()

@@ -100,6 +100,13 @@ func RateWindow(l *Log) model.Millis {
 	return max(minRateWindowPolls*l.poll, age/rateWindowDivisor)
 }
 
+// ExpectedEnd extrapolates the high watermark from its last read.
+func (l *Log) ExpectedEnd(at model.Instant) model.Offset {
+	read, _ := l.end.At()
+	rate, _ := Rate(&l.ends, RateWindow(l))
+	return l.End() + model.Offset(rate*float64(max(0, at.Sub(read))))
+}
+
 // Rate returns the growth per millisecond: that of an ongoing surge, or else the mean over the window.
 func Rate(g *model.Growth, window model.Millis) (perMs float64, ok bool) {
 	if rate, ok := g.Surge(); ok {
@@ -113,6 +120,9 @@ func Rate(g *model.Growth, window model.Millis) (perMs float64, ok bool) {
 func PriorByteRate(l *Log, now model.Instant) model.Maybe[float64] {
 	size, sized := l.bytes.Size()
 	first, dated := OldestDated(l, now)
+	if !sized { // a new leader's size is not read yet
+		size.Bytes, sized = l.BytesFrom(first.Offset)
+	}
 	return model.MaybeOf(float64(size.Bytes)/float64(now.Sub(first.Stamp)), sized && dated && size.Bytes > 0)
 }
 

@@ -80,20 +80,14 @@ func (l *Log) ObserveEnd(r model.Read[model.Offset]) {
 	if end < l.End() {
 		l.bytes.Reset()
 		l.times.Reset()
-		l.ends = model.Growth{}
+		l.ForgetTimes()
 	}
 	l.end = r
 	at, _ := r.At()
 	l.ends.Add(at, int64(end))
 }
 
-// ChangeReplica forgets the sizes of the previous leader's replica.
-func (l *Log) ChangeReplica() {
-	l.bytes.Move()
-	l.volume = model.Growth{}
-}
-
-// ForgetTimes drops the series that our own clock dated.
+// ForgetTimes drops the series that are dated by polls.
 func (l *Log) ForgetTimes() { l.ends, l.volume = model.Growth{}, model.Growth{} }
 
 // Unread returns the number of offsets in the log from o on.
@@ -134,4 +128,14 @@ func (l *Log) Restore(c *checkpoint.Partition) {
 	}
 	l.end = model.ReadAt(c.End, c.At)
 	l.bytes.Resume(c.Bytes)
+}
+
+// KeepSavedSize lets the restored sizes stand in until one is read. Call it after Restore.
+func (l *Log) KeepSavedSize(c *checkpoint.Partition) {
+	total, sized := l.bytes.Total()
+	if !sized {
+		return
+	}
+	end, _ := l.bytes.End()
+	l.volume.Add(model.MaybeOf(l.ends.Reached(int64(end))).Or(c.At), int64(total))
 }

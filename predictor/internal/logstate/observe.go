@@ -94,11 +94,12 @@ func (p *Partition) observeLeader(f *model.Partition) {
 	p.leader.ID, p.leader.Epoch = model.Known(f.Leader), f.LeaderEpoch
 }
 
+// forgetReplica drops what differs between replicas, which is their segments. They hold the same bytes, so the
+// history of the traffic stays.
 func (p *Partition) forgetReplica() {
-	p.log.ChangeReplica()
+	p.log.Bytes().Move()
 	p.segments.ChangeReplica()
 	p.bounds.Invalidate()
-	p.traffic = nil
 }
 
 func (p *Partition) observeSettings(set *model.Settings, at model.Instant) {
@@ -120,7 +121,7 @@ func (p *Partition) observeEnd(r model.Read[model.Offset]) {
 	if end < p.log.End() { // truncated
 		p.forgetReplica()
 		p.lookups.ForgetResults()
-		p.arrivals = nil
+		p.arrivals, p.traffic = nil, nil
 	}
 	p.bounds.ObserveEnd(&p.log, end)
 	p.segments.ObserveEnd(end)

@@ -139,8 +139,8 @@ func (p *Partition) Save(key model.PartitionKey) checkpoint.Partition {
 	return c
 }
 
-// Restore loads as much of a checkpoint as still holds at the first poll, and reports whether it is of the same
-// topic. Segments hold only for the same leader epoch, and the log start is a base only if it has not moved.
+// Restore loads as much of a checkpoint as still holds at a poll, and reports whether it is of the same topic.
+// Segments hold only for the same leader epoch, and the log start is a base only if it has not moved.
 func (p *Partition) Restore(c *checkpoint.Partition, f *model.Partition) bool {
 	if c.ID != f.TopicID && c.ID != (model.TopicID{}) {
 		p.previous = &DeletedLog{c.ID, c.Start, c.End}
@@ -148,18 +148,27 @@ func (p *Partition) Restore(c *checkpoint.Partition, f *model.Partition) bool {
 	}
 	p.peak.Restore(c, p.log.Poll())
 	end, hasEnd := f.End.Get()
-	if len(c.Arrivals) > 0 && (!hasEnd || end >= c.End) {
+	if !hasEnd || end < c.End {
+		return true
+	}
+	if len(c.Arrivals) > 0 {
 		p.arrivals = history.RestoreArrivals(c)
 	}
-	if hasEnd && end >= c.End && f.LeaderKnown && f.Leader == c.Leader && f.LeaderEpoch == c.Epoch {
-		p.leader = Leader{ID: model.Known(c.Leader), Epoch: c.Epoch}
-		p.log.Restore(c)
-		p.segments.Restore(c)
-		p.bounds.Restore(c)
-		if start, ok := f.LogStart.Get(); ok && start == c.Start && c.Base {
-			p.log.ObserveStart(model.ReadAt(start, c.At))
-			p.segments.Restart(start, true)
-		}
+	p.log.Restore(c)
+	now, _ := f.End.At()
+	if _, sized := f.Size.Get(); !sized && now.Sub(c.At) < maxSavedSizeAge {
+		p.log.KeepSavedSize(c)
+	}
+	if !f.LeaderKnown || f.Leader != c.Leader || f.LeaderEpoch != c.Epoch {
+		p.forgetReplica()
+		return true
+	}
+	p.leader = Leader{ID: model.Known(c.Leader), Epoch: c.Epoch}
+	p.segments.Restore(c)
+	p.bounds.Restore(c)
+	if start, ok := f.LogStart.Get(); ok && start == c.Start && c.Base {
+		p.log.ObserveStart(model.ReadAt(start, c.At))
+		p.segments.Restart(start, true)
 	}
 	return true
 }
