@@ -95,7 +95,7 @@ func (r *resetRun) publish() {
 func (r *resetRun) runUntil(t model.Millis) {
 	for ; r.now < epoch.Add(t); r.now = r.now.Add(tick) {
 		r.tick()
-		if r.noSamples || r.down || r.report == nil || model.Millis(r.now)%model.SampleInterval(r.poll) != second {
+		if r.noSamples || r.down || r.leaderless || r.report == nil || model.Millis(r.now)%model.SampleInterval(r.poll) != second {
 			continue
 		}
 		for _, pair := range r.report.Sample {

@@ -33,6 +33,8 @@ type simulation struct {
 	// sizeInterval is 0 to read the size at every poll. skipPoll may be nil.
 	sizeInterval model.Millis
 	skipPoll     func(model.Instant) bool
+	// While leaderless, polls carry over the partition's values and look up no timestamps.
+	leaderless bool
 
 	now        model.Instant
 	log        *model.Log
@@ -122,11 +124,15 @@ func (w *simulation) written(at model.Instant) model.Bytes {
 }
 
 func (w *simulation) observe() {
+	before := w.snapshot
 	w.snapshot = w.takeSnapshot()
+	if w.leaderless {
+		w.snapshot.Partitions = before.Partitions
+	}
 	w.pred.Observe(w.snapshot)
 	for range 12 {
 		lookups := w.pred.Questions(100)
-		if len(lookups) == 0 {
+		if len(lookups) == 0 || w.leaderless {
 			break
 		}
 		var results []model.TimeAnswer

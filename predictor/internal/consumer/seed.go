@@ -23,7 +23,8 @@ func (t *Tracker) Seed(commits []model.Passed, now model.Instant, poll model.Mil
 	runs, within := findRuns(commits, poll)
 	if s, ok := runs.schedule(); ok && s.onTime(now, poll) {
 		*t = seeded
-		t.runs, t.intervals, t.missedPolls = runs, within, false // it is known not to have moved since
+		t.runs, t.intervals = runs, within
+		t.seenAt, t.missedPolls = max(last.At, now.Add(-poll)), false // it is known not to have moved since
 	} else if !t.stalled && seeded.advances >= 2 && now.Sub(last.At) <= commitTimeout(seeded.intervals.quantile(stallQuantile), poll) {
 		*t = seeded
 	}

@@ -15,13 +15,14 @@ type Tracker struct {
 	runs      runs
 	cycles    *cycles // nil until it resumes with a lag
 	intervals intervals
-	polls     int32
 	advances  int32 // since rateSince
 
-	stalled     bool // until it has advanced twice
+	polls       uint8 // counted up to 2
+	stalled     bool  // until it has advanced twice
 	keepsUp     bool
 	missedPolls bool // since seenAt
 	finished    bool // it caught up, lost its members and has not advanced since
+	outage      outage
 
 	seenAt    model.Instant
 	activeAt  model.Instant // the last poll in which it advanced or had no lag
@@ -55,7 +56,8 @@ func (t *Tracker) State() State {
 
 // Observe takes one poll.
 func (t *Tracker) Observe(l *history.Log, b *segments.Bases, r Reading) {
-	if r.AfterLoss && t.offsets.len() > 0 && !t.stalled && t.seenAt.Sub(t.activeAt) <= t.RunGap(l.Poll()) {
+	t.noteMissedPolls(r.At, l.Poll())
+	if r.AfterLoss && t.wasRunning(l.Poll()) || t.slowedByOutage(r, l.Poll()) {
 		t.skipGap(r.At, r.Offset)
 	} else {
 		t.observeResumption(l, r)
@@ -72,6 +74,11 @@ func (t *Tracker) Observe(l *history.Log, b *segments.Bases, r Reading) {
 		t.keptUpAt = t.offsets.lastAt()
 		t.variance.restart(t.keptUpAt, t.offsets.last)
 	}
+}
+
+// wasRunning reports whether the consumer was reading at the last poll.
+func (t *Tracker) wasRunning(poll model.Millis) bool {
+	return t.offsets.len() > 0 && !t.stalled && !t.endsRun(t.seenAt.Sub(t.activeAt), poll)
 }
 
 // SkipPoll records that a poll showed nothing of this consumer. That time is no pause.
@@ -120,7 +127,7 @@ func (t *Tracker) observe(at model.Instant, o model.Offset, poll, stallTimeout m
 	if t.missedPolls {
 		t.activeAt = t.activeAt.Add(max(0, at.Sub(t.seenAt)-poll))
 	}
-	t.seenAt, t.missedPolls, t.polls = at, false, t.polls+1
+	t.seenAt, t.missedPolls, t.polls = at, false, min(t.polls+1, 2)
 	switch {
 	case t.polls == 1:
 		t.restart(at, o)
@@ -163,13 +170,14 @@ func (t *Tracker) advance(at model.Instant, o model.Offset, poll model.Millis) {
 	t.stalled = t.stalled && t.advances < 2
 }
 
-// skipGap shifts the history to end at o, so that the rate from before a loss carries on.
+// skipGap shifts the history to end at o, so that the rate from before a loss or an outage carries on.
 func (t *Tracker) skipGap(at model.Instant, o model.Offset) {
 	gap := at.Sub(t.offsets.lastAt())
 	t.offsets.move(gap, o-t.offsets.last)
 	t.variance.restart(at, o)
 	t.rateSince, t.keptUpAt = t.rateSince.Add(gap), t.keptUpAt.Add(gap)
 	t.activeAt, t.seenAt, t.rewoundAt = at, at, 0
+	t.missedPolls = false
 }
 
 // observeResumption feeds an advance after a pause to the batch and cycle detectors.

@@ -45,6 +45,13 @@ func rewindSettling(interval, poll model.Millis) model.Millis { return max(4*pol
 // cycleTimeout is how long a stop-start cycle or its pause may last, given the longest so far.
 func cycleTimeout(longest, poll model.Millis) model.Millis { return longest*3/2 + latePolls*poll }
 
+// Outages.
+const (
+	missedPollFactor = 1.5  // poll intervals between two readings from which one is missing
+	outageAdvances   = 2    // the one across the outage, and the one in which the consumer reconnects
+	slowShare        = 0.95 // of the advance that the previous rate predicts
+)
+
 // Keeping up.
 const (
 	keepUpIntervals    = 2   // commit intervals of traffic that a healthy consumer may lag

@@ -28,6 +28,15 @@ func (q *Pair) Save() Checkpoint {
 	if t := q.resets.tracker; t != nil && t.JumpedSince(q.readAt) && q.offset < c.Counted {
 		c.Offset.Value, c.Counters.BelowSince = t.Committed(), 0
 	}
+	// One that is not counted yet must.
+	if t := q.resets.tracker; t != nil {
+		if r, ok := t.BeforeJump(); ok {
+			c.Offset.Value, c.Offset.ReadAt, c.Counted = r.Committed, r.At, r.Start
+			if c.Consumer != nil {
+				c.Consumer.Near = false // it keeps up only since the jump
+			}
+		}
+	}
 	if q.share != nil {
 		c.ShareEpisode = model.Known(int64(q.share.episode))
 	}

@@ -99,7 +99,6 @@ func (q *Pair) countDeleted(p *Poll) []Loss {
 	l, offset := p.Partition.Log(), q.remainder.Skip(q.offset)
 	start, known := l.StartRead().Get()
 	_, freshStart := l.StartRead().FreshSince(p.Snapshot.Started)
-	_, freshEnd := l.EndRead().FreshSince(p.Snapshot.Started)
 	loss := Loss{At: p.Snapshot.At, To: start}
 	switch {
 	case !known || !freshStart && offset >= start:
@@ -108,7 +107,7 @@ func (q *Pair) countDeleted(p *Poll) []Loss {
 	case q.share == nil:
 		loss.Lost = q.counter.observe(offset, start, markerBelowStart(p.Partition), loss.At)
 		loss.From = start - loss.Lost
-	case freshEnd:
+	case p.hasEnd():
 		loss.Lost = q.share.lost(&q.counter, l, offset, q.commit.Unfinished(), loss.At)
 		loss.From = max(q.share.start, q.share.finished, q.counter.counted) // unacknowledged offsets may be anywhere above
 	}

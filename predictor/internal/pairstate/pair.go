@@ -89,6 +89,12 @@ type Poll struct {
 	PreviousRead model.Instant // of the group's offsets; 0 if none
 }
 
+// hasEnd reports whether the partition's leader returned the high watermark in this poll.
+func (p *Poll) hasEnd() bool {
+	_, fresh := p.Partition.Log().EndRead().FreshSince(p.Snapshot.Started)
+	return fresh
+}
+
 // Observe takes a poll that has an offset for the pair, and returns what it has lost since the last one.
 func (q *Pair) Observe(p *Poll) (losses []Loss) {
 	l := p.Partition.Log()
@@ -144,20 +150,25 @@ func (q *Pair) observeCommit(p *Poll, commit model.Commit) {
 		q.alternation = &alternation{lowest: offset, lead: back, widest: back, returned: at}
 	}
 	q.offset, q.readAt, q.known = offset, at, true
+	if !p.hasEnd() { // the lag is unknown, and the consumer may have no leader either
+		q.resets.jumped = q.resets.jumped || q.counter.Below()
+		return
+	}
 	q.remainder = q.remainder.update(q, p, moved)
-
-	if q.beyondEnd = min(q.beyondEnd+1, beyondEndPolls); !l.HasEnd() || offset <= l.End() {
+	q.beyondEnd = min(q.beyondEnd+1, beyondEndPolls)
+	if offset <= l.End() {
 		q.beyondEnd = 0
 	}
 	// Below the log start a consumer reads nothing, or only what it had fetched.
 	if slowest := q.Slowest(l); faster {
 		q.consumer.SkipPoll()
-	} else if l.HasEnd() && (!q.counter.Below() || slowest >= l.Start()) {
+	} else if !q.counter.Below() || slowest >= l.Start() {
 		q.consumer.Observe(l, p.Partition.Bases(), consumer.Reading{
 			At: max(at, p.Snapshot.Started), Offset: slowest, Lag: l.End() - max(q.remainder.Skip(slowest), l.Start()),
 			AfterLoss: q.counter.Below() || q.resets.jumped, Inactive: q.activity.Inactive,
 		})
 	}
+	q.resets.jumped = false
 }
 
 // ObserveNoOffset records that the coordinator has no offset. The next one belongs to the present log.

@@ -13,24 +13,26 @@ type resetDetector struct {
 	nextTimestamp uint32 // Unix seconds at or before the first unread record; 0 if unknown
 	sampled       bool   // offsets are read between polls
 	purges        bool   // the group deletes what it has read, so the log start follows its commits
-	jumped        bool   // the last poll's offset is the result of a reset
+	jumped        bool   // the consumption history has not seen the offset after a reset yet
 }
 
 // observe takes a poll before the pair does.
 func (d *resetDetector) observe(q *Pair, p *Poll) (gaps []reset.Gap) {
 	l := p.Partition.Log()
-	d.jumped = false
 	if p.Group.Kind == model.KindShare || q.removed || q.recreated || !q.counter.started || q.sourceHadGap(p) {
 		d.tracker = nil
 		return nil
 	}
 	commit, fresh := p.Commit.FreshSince(p.Snapshot.Started)
-	if !fresh || !l.HasOffsets() {
+	if !fresh {
 		return nil
 	}
 	_, freshStart := l.StartRead().FreshSince(p.Snapshot.Started)
-	r := reset.Reading{Start: l.Start(), Committed: commit.Offset, End: l.End(), OldStart: !freshStart}
+	r := reset.Reading{Start: l.Start(), Committed: commit.Offset, End: l.End(), OldStart: !freshStart, OldEnd: !p.hasEnd()}
 	r.At, _ = p.Commit.At()
+	if r.OldEnd {
+		r.End = max(r.Committed, l.ExpectedEnd(r.At))
+	}
 
 	// A group that keeps up jumps with every burst.
 	harmless := q.consumer.State().KeepsUp || d.purges || retention.PurgedByStreams(p.Key.Topic)
@@ -38,8 +40,8 @@ func (d *resetDetector) observe(q *Pair, p *Poll) (gaps []reset.Gap) {
 	if suspect || d.tracker != nil {
 		t := d.resume(q, l) // on the stack: that of a lagging group is usually idle again at once
 		gaps = track(&t, q, p.Group, r)
-		d.jumped, d.tracker = t.JumpedSince(q.readAt), nil
-		if !t.Idle() || d.sampled {
+		d.jumped, d.tracker = d.jumped || t.JumpedSince(q.readAt), nil
+		if !t.Idle() || d.sampled || r.OldEnd {
 			d.tracker = new(t)
 		}
 	}

@@ -48,11 +48,12 @@ func (r *rate) interval() model.Millis {
 	return model.Millis(r.median(func(s Step) float64 { return float64(s.Took) }))
 }
 
-// usual yields the steps without outliers. The newest always counts: the group may just have sped up.
+// usual yields the steps without seeks and pauses. The newest is never taken for a seek: the group may just have sped up.
 func (r *rate) usual(yield func(Step) bool) {
-	limit := outlierFactor * r.median(Step.perMs)
+	median := r.median(Step.perMs)
 	for i, s := range r.steps[:r.n] {
-		if (s.perMs() <= limit || i == r.n-1) && !yield(s) {
+		seek := s.perMs() > outlierFactor*median && i < r.n-1
+		if !seek && s.perMs() >= median/pauseFactor && !yield(s) {
 			return
 		}
 	}

@@ -8,8 +8,8 @@ type Reading struct {
 	Start, Committed, End model.Offset
 	// Counted is the offset below which the caller has counted all losses already.
 	Counted model.Offset
-	// OldStart is true if Start is from an earlier poll.
-	OldStart bool
+	// OldStart is true if Start is from an earlier poll, and OldEnd if End is only an estimate.
+	OldStart, OldEnd bool
 	// Sampled is true for a reading between two polls.
 	Sampled bool
 	// NoMembers is true if the group's consumers have left.
@@ -25,6 +25,7 @@ type Tracker struct {
 	last       Reading
 	advancedAt model.Instant // when last.Committed was first seen
 	sampledAt  model.Instant // of the newest reading between polls
+	unseen     model.Millis  // time without readings since advancedAt, in which the group may have had no broker either
 	// beforeReset is the newest reading that a reset in the next commit must have followed.
 	beforeReset Reading
 	// While last.below(): since when, and the first log start seen above last.Committed.
@@ -50,10 +51,19 @@ func (t *Tracker) AddStep(s Step) { t.rate.add(s) }
 
 // Observe takes the next reading and returns the gaps that it establishes.
 func (t *Tracker) Observe(r Reading) (gaps []Gap) {
-	if r.At < t.last.At || r.Committed < t.last.Committed || r.End < t.last.End {
-		*t = New(t.poll, r, r.At) // a clock step, a rewind or a truncated log
+	if r.At < t.last.At || r.Committed < t.last.Committed {
+		*t = New(t.poll, r, r.At) // a clock step or a rewind
 		return nil
 	}
+	if r.OldEnd && r.Committed == t.last.Committed {
+		return nil // without a leader, a pause says nothing
+	}
+	// A sample may be newer than the poll's values, and a new leader may have deleted less.
+	if r.OldStart || t.isReading() {
+		r.Start = max(r.Start, t.last.Start)
+	}
+	r.End = max(r.End, t.last.End)
+	t.noteUnseen(r.At)
 	if r.Sampled {
 		t.sampledAt = r.At
 	}
@@ -71,8 +81,19 @@ func (t *Tracker) Observe(r Reading) (gaps []Gap) {
 	default:
 		gaps = append(gaps, jump.gap())
 	}
-	t.remember(r, jump != nil)
+	t.remember(r, jump)
 	return gaps
+}
+
+// noteUnseen adds the time for which readings were due and did not come.
+func (t *Tracker) noteUnseen(now model.Instant) {
+	due := t.poll
+	if t.last.Sampled {
+		due = model.SampleInterval(t.poll)
+	}
+	if late := now.Sub(t.last.At) - due; late > t.poll/2 && t.isReading() {
+		t.unseen += late
+	}
 }
 
 // advance takes a higher committed offset and returns it if it may be a reset.
@@ -97,7 +118,7 @@ func (t *Tracker) advance(r Reading) *advance {
 		candidate = a.suggestsReset()
 	}
 	step := Step{r.Committed - a.from, r.At.Sub(t.advancedAt)}
-	t.advancedAt, t.beforeReset = r.At, t.last
+	t.advancedAt, t.beforeReset, t.unseen = r.At, t.last, 0
 	if candidate && a.isJump() {
 		return new(a)
 	}
@@ -126,11 +147,14 @@ func (t *Tracker) confirm(r Reading, next *advance) *advance {
 	if a == nil || r.OldStart {
 		return nil
 	}
-	if a.after.OldStart {
+	if a.after.OldStart && !a.observed {
 		a.after.Start, a.after.OldStart = r.Start, false
 		if !a.suggestsReset() {
 			t.unconfirmed = nil
 			return nil
+		}
+		if a.after.OldEnd {
+			t.jumpedAt = r.At
 		}
 	}
 	since := Step{r.Committed - a.after.Committed, r.At.Sub(a.after.At)}
@@ -145,8 +169,9 @@ func (t *Tracker) confirm(r Reading, next *advance) *advance {
 	return a
 }
 
-func (t *Tracker) remember(r Reading, jumped bool) {
-	if jumped && !r.OldStart {
+func (t *Tracker) remember(r Reading, jump *advance) {
+	jumped := jump != nil
+	if jumped && (jump.observed || !r.OldStart) {
 		t.jumpedAt = r.At
 	}
 	if jumped || !t.last.below() {
@@ -168,7 +193,7 @@ func (t *Tracker) commitTimeout() model.Millis {
 
 func (t *Tracker) isReading() bool {
 	return t.rate.known() && t.rate.interval() <= max(maxCommitInterval, 2*t.poll) &&
-		!t.last.NoMembers && t.last.At.Sub(t.advancedAt) <= t.commitTimeout()
+		!t.last.NoMembers && t.last.At.Sub(t.advancedAt)-t.unseen <= t.commitTimeout()
 }
 
 func (t *Tracker) isSampled(now model.Instant) bool {
@@ -199,3 +224,12 @@ func (t *Tracker) JumpedSince(at model.Instant) bool { return t.jumpedAt > at }
 
 // Committed is the committed offset of the newest reading.
 func (t *Tracker) Committed() model.Offset { return t.last.Committed }
+
+// BeforeJump returns the last reading before a jump that is not confirmed yet. ok is false if there is none.
+func (t *Tracker) BeforeJump() (r Reading, ok bool) {
+	a := t.unconfirmed
+	if a == nil {
+		return r, false
+	}
+	return Reading{At: a.since, Start: min(a.before.Start, a.from), Committed: a.from}, true
+}

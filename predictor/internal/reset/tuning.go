@@ -7,6 +7,8 @@ const (
 	maxSteps = 8
 	// outlierFactor times the median rate marks an advance as a seek, which says nothing about the rate.
 	outlierFactor = 4
+	// The median rate over pauseFactor marks one that includes a pause, as during a failover.
+	pauseFactor = 2
 	// An advance is a jump if it exceeds the largest usual one by this factor. Less is needed once the
 	// committed offset was seen below the log start.
 	observedJumpFactor = 1.2

@@ -1,0 +1,168 @@
+package predictor_test
+
+import (
+	"fmt"
+	"math"
+	"testing"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+func TestAResetIsRecordedWhileTheLeaderIsUnreachable(t *testing.T) {
+	for _, latest := range []bool{false, true} {
+		for _, length := range []model.Millis{pollInterval, 3 * pollInterval} {
+			for from := -length; from <= pollInterval; from += 13 * second {
+				t.Run(fmt.Sprintf("latest=%t, %v from %v", latest, length.Duration(), from.Duration()), func(t *testing.T) {
+					r := newResetRun(t, client{perSecond: 20, commitEvery: 5 * second, latest: latest}, byTime(), 2)
+					deletion := r.firstDeletion()
+					r.runUntil(deletion + min(from, second))
+					r.leaderless = from <= second
+					r.runUntil(deletion + second)
+					r.stopRetention()
+					r.runUntil(deletion + from)
+					r.leaderless = true
+					r.runUntil(deletion + from + length)
+					r.leaderless = false
+					r.runUntil(deletion + 7*pollInterval)
+					r.wantCounted()
+				})
+			}
+		}
+	}
+}
+
+// The consumer has no leader either, so it has missed its commits when the new leader's first check overtakes it.
+func TestAResetRightAfterAFailoverIsRecorded(t *testing.T) {
+	for seed := range resetSeeds {
+		r := newResetRun(t, client{perSecond: 20, commitEvery: 5 * second, latest: true}, byTime(), seed)
+		deletion := r.firstDeletion()
+		r.runUntil(deletion - 50*second)
+		r.leaderless, r.perSecond = true, 0
+		r.runUntil(deletion + second)
+		r.stopRetention()
+		r.perSecond = 20
+		r.runUntil(deletion + 10*second)
+		r.leaderless = false
+		r.runUntil(deletion + 5*pollInterval)
+		r.wantCounted()
+	}
+}
+
+func TestARestartKeepsAResetThatIsNotConfirmedYet(t *testing.T) {
+	for seed := range resetSeeds {
+		r := newResetRun(t, client{perSecond: 20, commitEvery: 5 * second, latest: true}, byTime(), seed)
+		r.noSamples = true
+		afterReset := (r.firstDeletion()+6*second+model.Millis(epoch))/pollInterval*pollInterval + pollInterval - model.Millis(epoch)
+		r.runUntil(afterReset + second)
+		r.stopRetention()
+		r.restartAt(afterReset+pollInterval/2, nil)
+		r.runUntil(afterReset + 4*pollInterval)
+		r.wantCounted()
+	}
+}
+
+// fullBySize is a log of one record a second whose group has stopped 15 minutes before retention.bytes reaches it.
+// The returned function sets the log for a poll.
+func fullBySize(t *testing.T) (*fixture, func(model.Millis)) {
+	s := newFixture(t, settings(7*day, 100*model.Bytes(4*hour/second), 5*minute))
+	s.addGroup("g", 3601).state = "Empty"
+	grow := func(t model.Millis) { s.end = model.Offset(t / second) }
+	s.pollRange(3*hour+50*minute, 4*hour-pollInterval, grow)
+	s.pollRange(4*hour, 4*hour+50*minute, func(t model.Millis) { s.retain(t, 4*hour) })
+	return s, func(t model.Millis) { s.retain(t, 4*hour) }
+}
+
+// ledBy2 moves the partition to broker 2. Unless sized, its size is the one that was read last.
+func ledBy2(old model.Partition, sized bool) func(*model.Snapshot) {
+	return func(s *model.Snapshot) {
+		p := s.Partitions[key]
+		p.Leader, p.LeaderEpoch = 2, 1
+		if !sized {
+			p.Size = old.Size
+		}
+		s.Partitions[key], s.Brokers[2] = p, s.Brokers[1]
+	}
+}
+
+func TestSizesCarryOverToANewLeader(t *testing.T) {
+	for _, restart := range []bool{false, true} {
+		s, grow := fullBySize(t)
+		before, old := s.forecast("g"), s.partition()
+		loss := before.Loss.Or(0).Sub(epoch)
+		if restart {
+			state := s.pred.Memory()
+			s.pred, old = predictor.New(predictor.Config{}), model.Partition{}
+			s.pred.Recall(state)
+		}
+		for i := range model.Millis(5) {
+			at := 4*hour + 50*minute + (i+1)*pollInterval
+			s.editSnapshot = ledBy2(old, i > 0)
+			grow(at)
+			s.pollAt(at)
+			f := s.forecast("g")
+			f.wantBetween("loss", f.Loss, loss-5*minute, loss+5*minute)
+			if f.Basis != 0 || f.Assess(s.now).Urgency != predictor.UrgencyCritical {
+				t.Errorf("restart %t, poll %d: basis %v and urgency %v, want the full model and critical", restart, i, f.Basis.Names(), f.Assess(s.now).Urgency)
+			}
+			if i > 0 && !restart {
+				f.wantBetween("floor", f.Floor, at+minute, loss)
+			}
+		}
+	}
+}
+
+// catchingUp polls for 20 minutes a group that reads 6 records a second, of 5 written, ten hours behind.
+func catchingUp(t *testing.T) (*fixture, *fakeGroup) {
+	s := newFixture(t, settings(11*hour, -1, hour))
+	s.maxTimestamp = evenTimestamps(-10*hour, second/5)
+	g := s.addGroup("g", 0)
+	s.pollRange(0, 20*minute, func(t model.Millis) { s.end, g.committed = model.Offset((t+10*hour)/200), model.Offset(t*6/second) })
+	return s, g
+}
+
+func TestTimeWithoutAClusterIsNotSlowReading(t *testing.T) {
+	const down, up = 20*minute + 10*second, 23*minute + 25*second
+	for name, c := range map[string]struct {
+		reconnects model.Millis
+		polled     bool // the coordinator responds meanwhile
+	}{
+		"all brokers are down":           {0, false},
+		"the consumer reconnects slowly": {25 * second, false},
+		"only the leader is down":        {0, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, g := catchingUp(t)
+			last := s.partition()
+			for at := 20*minute + pollInterval; at < 30*minute; at += pollInterval {
+				s.end = model.Offset((at + 10*hour) / 200)
+				g.committed = model.Offset((min(at, down) + max(0, at-up-c.reconnects)) * 6 / second)
+				s.editSnapshot = nil
+				if at < up && !c.polled {
+					continue
+				}
+				if at < up {
+					s.editSnapshot = func(snap *model.Snapshot) { snap.Partitions[key] = last }
+				}
+				s.pollAt(at)
+				f := s.forecast("g")
+				f.wantState(predictor.Progressing)
+				f.wantNever("loss", f.Loss)
+				if rate := f.Inputs.Pace.Or(0); math.Abs(rate-6) > 0.1 {
+					t.Errorf("at %v the rate is %.2f, want 6", at.Duration(), rate)
+				}
+			}
+		})
+	}
+}
+
+func TestASlowdownIsNoticedWhileEveryOtherPollFails(t *testing.T) {
+	s, g := catchingUp(t)
+	for at := 21 * minute; at <= 26*minute; at += 2 * pollInterval {
+		s.end, g.committed = model.Offset((at+10*hour)/200), g.committed+60
+		s.pollAt(at)
+	}
+	if f := s.forecast("g"); f.Assess(s.now).Urgency != predictor.UrgencyCritical {
+		t.Errorf("the rate is %v and the urgency %v, want 1 and critical", f.Inputs.Pace, f.Assess(s.now).Urgency)
+	}
+}
