@@ -98,7 +98,8 @@ func TestRunbooksChangeOffsetsOnlyAfterAPreview(t *testing.T) {
 }
 
 // TestRunbookCommandsWorkOnARealBroker runs every distinct shell block once, in page order, with
-// the variables from runbooks/README.md. Each runbook has its own topic and group.
+// the variables from runbooks/README.md. Each runbook has its own topic and group. Blocks that query the
+// exporter run again on one with --metrics.detail=summary.
 func TestRunbookCommandsWorkOnARealBroker(t *testing.T) {
 	kafkatest.Require(t)
 	requireTool(t, "curl", "curl")
@@ -111,6 +112,8 @@ func TestRunbookCommandsWorkOnARealBroker(t *testing.T) {
 		prepare(t, c, p.name)
 	}
 	program := endtoend.Start(t, []string{c.Broker(1).Address()}, "--web.listen-address="+exporter)
+	summary := fmt.Sprintf("127.0.0.1:%d", kafkatest.FreePort(t))
+	awaitPair(t, endtoend.Start(t, []string{c.Broker(1).Address()}, "--web.listen-address="+summary, "--metrics.detail=summary"))
 	awaitPair(t, program)
 
 	done := map[string]bool{}
@@ -123,9 +126,12 @@ func TestRunbookCommandsWorkOnARealBroker(t *testing.T) {
 		t.Run(p.name, func(t *testing.T) {
 			t.Parallel() // each command starts a JVM
 			shell := shell{dir: t.TempDir(), env: append(os.Environ(), "PATH="+tools+":"+os.Getenv("PATH"),
-				"BOOTSTRAP="+c.Broker(1).Address(), "TOPIC=topic-"+p.name, "PARTITION=0", "GROUP=group-"+p.name, "BROKER=1", "OLD=retention.ms=604800000", "EXPORTER=http://"+exporter)}
+				"BOOTSTRAP="+c.Broker(1).Address(), "TOPIC=topic-"+p.name, "GROUP=group-"+p.name, "BROKER=1", "OLD=retention.ms=604800000", "EXPORTER=http://"+exporter)}
 			for _, block := range blocks {
 				shell.run(t, block)
+				if strings.Contains(block, "$EXPORTER") {
+					shell.run(t, "EXPORTER=http://"+summary+"\n"+block)
+				}
 				if executed := strings.ReplaceAll(block, " --dry-run\n", " --execute\n"); executed != block {
 					shell.run(t, executed)
 				}
