@@ -17,7 +17,7 @@ func Findings(s *model.Snapshot, report *predictor.Report, lags Lags, now model.
 		return nil
 	}
 	var out []Finding
-	w := clusterView{s, lags, now, consumedTopics(s)}
+	w := clusterView{s, lags, now, consumedTopics(s), usedAtRisk(report, now)}
 	for t := range topicsOf(s, report) {
 		for _, find := range []func(*topic, clusterView) (Finding, bool){
 			inertRetention, outlivesRetention, futureTimestamp, brokersDisagree, brokerDefault, retentionShort,
@@ -35,9 +35,10 @@ func Findings(s *model.Snapshot, report *predictor.Report, lags Lags, now model.
 // clusterView is the input of a finding besides the topic.
 type clusterView struct {
 	*model.Snapshot
-	lags     Lags
-	now      model.Instant
-	consumed model.Maybe[map[string]bool]
+	lags       Lags
+	now        model.Instant
+	consumed   model.Maybe[map[string]bool]
+	usedAtRisk map[string]float64
 }
 
 // topic is a topic with the state of its partitions.

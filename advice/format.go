@@ -11,6 +11,8 @@ import (
 func formatDuration(d model.Millis) string {
 	s := float64(d) / 1000
 	switch {
+	case d >= model.UnlimitedAge:
+		return "100 years or more"
 	case d < 1000:
 		return fmt.Sprintf("%d ms", d)
 	case s < 120:
@@ -19,9 +21,15 @@ func formatDuration(d model.Millis) string {
 		return fmt.Sprintf("%.4g min", s/60)
 	case s < 48*3600:
 		return fmt.Sprintf("%.4g h", s/3600)
+	case s < 9999*86400:
+		return fmt.Sprintf("%.4g days", s/86400)
 	}
-	return fmt.Sprintf("%.4g days", s/86400)
+	return fmt.Sprintf("%.4g years", s/86400/365)
 }
+
+// readOrNot ends the comment of a command that deletes records which the present config keeps. That
+// comment must name the records.
+const readOrNot = ", read or not: run whatif first"
 
 // setConfigCommand returns the command that sets topic configs.
 func setConfigCommand(topic, settings string) string {

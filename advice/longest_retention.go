@@ -7,6 +7,9 @@ import "kafka-retention-exporter/model"
 type Keeps struct {
 	Age  model.Millis
 	Size model.Bytes
+	// localTied is set if local.retention.* has a value while remote.log.copy.disable is on. Brokers then
+	// reject a retention.* that differs from it (LogConfig.validateRetentionConfigsWhenRemoteCopyDisabled).
+	localTied bool
 }
 
 // KeepsOf returns the topic's longest retention. ok is false if no broker returned its config.
@@ -16,13 +19,19 @@ func KeepsOf(t model.Topic) (k Keeps, ok bool) {
 		if !known {
 			continue
 		}
-		if !ok {
-			k, ok = Keeps{s.RetentionMs, s.RetentionBytes}, true
-			continue
-		}
-		k = Keeps{longest(k.Age, s.RetentionMs), longest(k.Size, s.RetentionBytes)}
+		ok = true
+		k.Age, k.Size = longest(k.Age, s.RetentionMs), longest(k.Size, s.RetentionBytes)
+		k.localTied = k.localTied || s.Tiered && s.RemoteCopyDisabled && (s.LocalRetentionMs != model.SameAsTotal || s.LocalRetentionBytes != model.SameAsTotal)
 	}
 	return k, ok
+}
+
+// command returns the command that sets retention.* on a topic, and what brokers require along with it.
+func (k Keeps) command(topic, settings string) string {
+	if k.localTied {
+		settings += ",local.retention.ms=-2,local.retention.bytes=-2"
+	}
+	return setConfigCommand(topic, settings)
 }
 
 // longest returns the larger of two limits. A negative limit is unlimited.

@@ -50,17 +50,15 @@ func MoreTime(topic string, age model.Maybe[model.Millis], size model.Maybe[mode
 	if len(settings) == 0 {
 		return Room{}, false
 	}
-	r.Command = setConfigCommand(topic, strings.Join(settings, ","))
+	r.Command = keeps.command(topic, strings.Join(settings, ","))
 	return r, true
 }
 
 // raiseLimit returns limit * (1 + max(usedRatio, 1)), saturating at 2^63-1, which is a legal
 // retention.ms.
 func raiseLimit[T ~int64](limit T, usedRatio float64) T {
-	if more := float64(limit) * (1 + max(usedRatio, 1)); more >= math.MaxInt64 {
-		return math.MaxInt64
-	} else if usedRatio > 1 {
-		return T(math.Ceil(more))
+	if usedRatio > 1 {
+		return model.Saturate[T](math.Ceil(float64(limit) * (1 + usedRatio)))
 	}
-	return 2 * limit
+	return model.Sum(limit, limit)
 }

@@ -40,7 +40,9 @@ type TopicNeed struct {
 	Topic      string
 	Partitions []PartitionNeed
 	OnDisk     model.Bytes // all partitions, all replicas
-	Incomplete bool        // OnDisk leaves out partitions whose need is unknown or unlimited
+	// Incomplete is set if a partition's need is unknown or unlimited. It counts with its present size, if that is known.
+	Incomplete bool
+	Now        model.Maybe[model.Bytes] // the present size of all partitions and replicas
 }
 
 // PartitionNeed is the steady-state disk usage of one partition.
@@ -49,7 +51,10 @@ type PartitionNeed struct {
 	Rate     float64 // bytes per second
 	Now      model.Maybe[model.Bytes]
 	Replicas int
-	Steady   // of one replica
+	// Steady is of one replica. Without a steady state, its Rule is 0 and its sizes are the present one.
+	Steady
+	Unlimited   bool // no limit applies
+	RateUnknown bool // Rate is 0 for lack of a measurement
 }
 
 // Plan computes the steady-state disk usage of one topic, or of all watched topics if topic is "",
@@ -67,7 +72,7 @@ func Plan(s *model.Snapshot, report *predictor.Report, topic string, rate model.
 		}
 		need, unsure := t.need(s, assumed)
 		out.Topics, out.Unsure = append(out.Topics, need), append(out.Unsure, unsure...)
-		out.Cluster += need.OnDisk
+		out.Cluster = model.Sum(out.Cluster, need.OnDisk)
 	}
 	if topic != "" && len(out.Topics) == 0 {
 		out.Unsure = append(out.Unsure, "topic "+topic+" is not known")
@@ -116,32 +121,45 @@ func (t *topic) need(s *model.Snapshot, assumed overrides) (need TopicNeed, unsu
 		need.Incomplete = true
 		return need, []string{fmt.Sprintf("%s: its disk usage on %s is not known to follow Apache Kafka's rules", t.name, vendorName(s))}
 	}
+	now, sized := model.Bytes(0), true
 	for _, p := range t.partitions {
-		set, seen := assumed.apply(t.name, p.settings, p.ByteRate)
-		rate, ok := seen.Get()
-		name := fmt.Sprintf("%s/%d", t.name, p.Key.Partition)
-		switch {
-		case !ok:
-			unsure = append(unsure, name+": its produce rate is unknown")
-			continue
-		case !p.configKnown:
-			unsure = append(unsure, name+": its settings cannot be read")
-			continue
+		one, caveat := p.need(s, assumed)
+		if caveat != "" {
+			unsure = append(unsure, fmt.Sprintf("%s/%d: %s", t.name, p.Key.Partition, caveat))
 		}
-		steady, bounded := SteadyState(set, rate, s.Brokers[p.Leader].CheckInterval(set.Policy))
-		if !bounded {
-			unsure = append(unsure, name+": no retention limit applies, so it grows without bound")
-			continue
+		now += one.Now.Or(0) * model.Bytes(one.Replicas)
+		sized = sized && one.Now.IsKnown()
+		if caveat == "" || one.Now.IsKnown() {
+			need.Partitions = append(need.Partitions, one)
+			for range one.Replicas {
+				need.OnDisk = model.Sum(need.OnDisk, one.OnDisk)
+			}
 		}
-		one := PartitionNeed{Key: p.Key, Rate: rate, Replicas: max(1, len(p.Replicas)), Steady: steady}
-		if size, ok := p.Size.Get(); ok {
-			one.Now = model.Known(size.Bytes)
-		}
-		need.Partitions = append(need.Partitions, one)
-		need.OnDisk += steady.OnDisk * model.Bytes(one.Replicas)
 	}
-	need.Incomplete = len(unsure) > 0
+	need.Now, need.Incomplete = model.MaybeOf(now, sized), len(unsure) > 0
 	return need, unsure
+}
+
+// need returns the partition's steady state, or else its present size and the reason.
+func (p *partition) need(s *model.Snapshot, assumed overrides) (need PartitionNeed, caveat string) {
+	set, seen := assumed.apply(p.Key.Topic, p.settings, p.ByteRate)
+	size, sized := p.Size.Get()
+	need = PartitionNeed{
+		Key: p.Key, Rate: seen.Or(0), RateUnknown: !seen.IsKnown(), Now: model.MaybeOf(size.Bytes, sized), Replicas: max(1, len(p.Replicas)),
+		Steady: Steady{Least: size.Bytes, Mean: size.Bytes, Most: size.Bytes, OnDisk: size.Bytes},
+	}
+	steady, bounded := SteadyState(set, need.Rate, s.Brokers[p.Leader].CheckInterval(set.Policy))
+	need.Unlimited = p.configKnown && !bounded
+	switch {
+	case need.RateUnknown:
+		return need, "its produce rate is unknown"
+	case !p.configKnown:
+		return need, "its settings cannot be read"
+	case !bounded:
+		return need, "no retention limit applies, so it grows without bound"
+	}
+	need.Steady = steady
+	return need, ""
 }
 
 // Fits reports whether the volume never fills up. It is unknown if Full is.

@@ -31,7 +31,7 @@ func TestPlanFailsOnlyWithinItsHorizon(t *testing.T) {
 			var text strings.Builder
 			plan.Table(&text)
 			cells := strings.Join(strings.Fields(text.String()), " ")
-			if plan.Exit != c.exit || !strings.Contains(cells, c.text) || !strings.Contains(cells, "t unknown all all topics unknown all") {
+			if plan.Exit != c.exit || !strings.Contains(cells, c.text) || !strings.Contains(cells, "t at least 209715200 all all topics at least 209715200 all") {
 				t.Errorf("exit %d, want %d:\n%s", plan.Exit, c.exit, &text)
 			}
 		})

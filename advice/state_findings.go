@@ -37,7 +37,7 @@ func (t *topic) replicaConfigs() []brokerConfig {
 	var out []brokerConfig
 	for id, r := range t.Settings {
 		if s, ok := r.FreshSince(newest.Add(-maxReadSkew)); ok && holds[id] {
-			out = append(out, brokerConfig{id, s})
+			out = append(out, brokerConfig{id, s.Normalized()})
 		}
 	}
 	slices.SortFunc(out, func(a, b brokerConfig) int { return int(a.broker) - int(b.broker) })
@@ -79,21 +79,21 @@ func (r brokerConfig) String() string {
 }
 
 // brokersDisagree finds differing broker defaults. Each replica applies those of its own broker.
-func brokersDisagree(t *topic, _ clusterView) (Finding, bool) {
+func brokersDisagree(t *topic, w clusterView) (Finding, bool) {
 	a, b, ok := t.findMismatch(false)
 	if !ok {
 		return Finding{}, false
 	}
-	keeps, _ := KeepsOf(t.Topic)
-	settings := fmt.Sprintf("retention.ms=%d", keeps.Age)
+	limits, _ := t.suggestedLimits(w)
+	settings := fmt.Sprintf("retention.ms=%d", limits.Age)
 	if a.RetentionBytes != b.RetentionBytes {
-		settings += fmt.Sprintf(",retention.bytes=%d", keeps.Size)
+		settings += fmt.Sprintf(",retention.bytes=%d", limits.Size)
 	}
 	return Finding{
 		Kind:        BrokersDisagree,
 		Evidence:    fmt.Sprintf("%v, %v", a, b),
 		Consequence: "The replica with the shorter retention deletes first. If it becomes leader, groups lose records that the other replicas still hold.",
-		Cure:        []string{setConfigCommand(t.name, settings)},
+		Cure:        []string{limits.command(t.name, settings)},
 	}, true
 }
 
@@ -154,21 +154,20 @@ func replicaAhead(t *topic, w clusterView) (Finding, bool) {
 				Kind:        ReplicaAhead,
 				Evidence:    fmt.Sprintf("partition %d: the log of broker %d begins at offset %d, that of the leader %d at %d", p.Key.Partition, id, ahead, p.Leader, start),
 				Consequence: fmt.Sprintf("If broker %d becomes leader, %d offsets that are readable now are lost.", id, ahead-start),
-				Cure:        []string{t.alignRetentionCommand()},
+				Cure:        []string{t.alignRetentionCommand(w)},
 			}, true
 		}
 	}
 	return Finding{}, false
 }
 
-// alignRetentionCommand returns the command that gives all replicas the longest of their
-// retention.ms values.
-func (t *topic) alignRetentionCommand() string {
-	keeps, ok := KeepsOf(t.Topic)
+// alignRetentionCommand returns the command that gives all replicas the same retention.ms.
+func (t *topic) alignRetentionCommand(w clusterView) string {
+	limits, ok := t.suggestedLimits(w)
 	if !ok {
 		return "# the topic's config cannot be read: grant DescribeConfigs on it first"
 	}
-	return setConfigCommand(t.name, fmt.Sprintf("retention.ms=%d", keeps.Age)) + " # gives all replicas the same retention; the gap closes as the leader's segments expire"
+	return limits.ageCommand(t.name) + " # gives all replicas the same retention; the gap closes as the leader's segments expire"
 }
 
 // uncovered finds a topic on which no watched group has a committed offset, assignment or
@@ -208,17 +207,22 @@ func consumedTopics(s *model.Snapshot) (none model.Maybe[map[string]bool]) {
 		if _, read := g.OffsetsRead.Get(); g.Refused != "" || g.Kind == model.KindExternal && !read {
 			return none
 		}
-		for key := range g.Offsets {
-			topics[key.Topic] = true
-		}
-		for key := range g.Assigned {
-			topics[key.Topic] = true
-		}
-		for topic := range g.Subscribed {
-			topics[topic] = true
-		}
+		addTopicsOf(g, topics)
 	}
 	return model.Known(topics)
+}
+
+// addTopicsOf adds the topics that a group reads to a set.
+func addTopicsOf(g model.Group, topics map[string]bool) {
+	for key := range g.Offsets {
+		topics[key.Topic] = true
+	}
+	for key := range g.Assigned {
+		topics[key.Topic] = true
+	}
+	for topic := range g.Subscribed {
+		topics[topic] = true
+	}
 }
 
 // brokerUnverified finds a leader with its own retention code.

@@ -32,13 +32,14 @@ func NoteOn(f predictor.Forecast) StatusNote {
 	switch f.Status {
 	case predictor.StatusAbandoned:
 		return StatusNote{
-			Text:      "The group is probably abandoned: it was below a log start when first seen, and has had no member and no new offset since.",
+			Text: "The group is probably abandoned: it was below a log start when first seen, and has had no member and no new offset since. " +
+				"A consumer that crashes at every start looks the same, so delete the group only if it is retired.",
 			Condition: "If the group is retired", Command: command("--delete"), Preview: command("--describe"),
 		}
 	case predictor.StatusLeft:
 		return StatusNote{
 			Text:      "The group goes on without this topic: its consumer has died or was removed.",
-			Condition: "If leaving the topic was intended", Command: command("--delete-offsets --topic " + human.ShellWord(f.Key.Topic)), Preview: command("--describe"),
+			Condition: "Find that consumer, and only if it is retired", Command: command("--delete-offsets --topic " + human.ShellWord(f.Key.Topic)), Preview: command("--describe"),
 		}
 	case predictor.StatusNeverCommitted:
 		return StatusNote{Text: "The group has never committed an offset on this partition."}

@@ -23,18 +23,19 @@ func SteadyState(s model.Settings, rate float64, check model.Millis) (Steady, bo
 	segment := min(float64(s.SegmentBytes), rate*float64(s.RollAfter())/1000)
 	between := rate * float64(check) / 1000
 	delayed := rate * float64(s.FileDeleteDelay) / 1000
+	bytes := model.Saturate[model.Bytes]
 	var out Steady
 	found := false
 	consider := func(rule model.Rule, kept float64) {
 		mean := kept + segment/2 + between/2
-		if found && model.Bytes(mean) >= out.Mean {
+		if found && bytes(mean) >= out.Mean {
 			return
 		}
 		found = true
 		most := kept + segment + between
 		out = Steady{
-			Least: model.Bytes(kept), Mean: model.Bytes(mean), Most: model.Bytes(most),
-			OnDisk: model.Bytes(most + delayed), Rule: rule, Segment: model.Bytes(segment),
+			Least: bytes(kept), Mean: bytes(mean), Most: bytes(most),
+			OnDisk: bytes(most + delayed), Rule: rule, Segment: bytes(segment),
 		}
 	}
 	if age, ok := s.TimeLimit(); ok {

@@ -15,13 +15,18 @@ func nearEpoch(t *topic, w clusterView) (Finding, bool) {
 		if _, timed := p.settings.TimeLimit(); !p.configKnown || !timed || !oldest.Found || !faulty || oldest.Stamp > w.now {
 			continue
 		}
+		limits, _ := KeepsOf(t.Topic)
+		undo := "--delete-config retention.ms"
+		if p.settings.RetentionMsSource == model.SourceTopic {
+			undo = fmt.Sprintf("--add-config retention.ms=%d", p.settings.RetentionMs)
+		}
 		return Finding{
 			Kind:        OldStamps,
 			Evidence:    faultEvidence(p, oldest, fault),
 			Consequence: "The broker dates such records to 1970. A segment that holds no others is deleted at the next retention check, read or not.",
 			Cure: []string{
 				useAppendTime(t.name) + " # for new records; or correct the producer's timestamps",
-				setConfigCommand(t.name, "retention.ms=-1") + fmt.Sprintf(" # keeps the existing records; set it back to %d once they are consumed", p.settings.RetentionMs),
+				limits.command(t.name, "retention.ms=-1") + " # keeps the existing records; once they are consumed, undo it with " + undo,
 			},
 		}, true
 	}

@@ -43,7 +43,8 @@ func unblockCommand(topic string, p *partition, w clusterView) string {
 	base, closed := p.Behind.Get()
 	if !closed {
 		return setConfigCommand(topic, "segment.ms=1000,segment.bytes=1048576") + fmt.Sprintf(
-			" # the segment is active and must roll first, at the latest at 1 MiB; then run check again and restore segment.ms=%d,segment.bytes=%d",
+			" # the segment is active and must roll first, at the latest at 1 MiB. Meanwhile this deletes the records beyond the topic's limits sooner, read or not."+
+				" Then run check again, and undo it: --delete-config for a value that was inherited, otherwise segment.ms=%d,segment.bytes=%d",
 			p.settings.SegmentMs, p.settings.SegmentBytes)
 	}
 	// The deletion is inside the comment, so pasting the line only shows the groups' offsets.
@@ -78,29 +79,41 @@ func oldTimestamps(t *topic, w clusterView) (Finding, bool) {
 	if f, ok := nearEpoch(t, w); ok {
 		return f, true
 	}
+	b, ok := t.backdated(w.now)
+	if !ok {
+		return Finding{}, false
+	}
+	limits, _ := t.suggestedLimits(w)
+	return Finding{
+		Kind:        OldStamps,
+		Evidence:    fmt.Sprintf("partition %d: %s, but no record is younger than %s, and retention.ms is %s", b.partition, b.evidence, formatDuration(b.age), formatDuration(b.limit)),
+		Consequence: fmt.Sprintf("The next retention check deletes all %d offsets, even those just written.", b.offsets),
+		Cure:        []string{limits.ageCommand(t.name), useAppendTime(t.name) + " # for new records"},
+	}, true
+}
+
+// backdatedLog is a partition whose records had all expired when they arrived.
+type backdatedLog struct {
+	partition  int32
+	offsets    model.Offset
+	age, limit model.Millis // the age of its newest record, and retention.ms
+	evidence   string
+}
+
+// backdated returns the first such partition of the topic.
+func (t *topic) backdated(now model.Instant) (backdatedLog, bool) {
 	for _, p := range t.partitions {
 		start, end, ok := p.offsetRange()
-		age, timed := p.settings.TimeLimit()
+		limit, timed := p.settings.TimeLimit()
 		newest, bounded := p.Newest.Get()
 		if !p.configKnown || !ok || start >= end || !timed || !bounded || p.settings.TimestampType != model.CreateTime {
 			continue
 		}
-		arrived, how := expiredOnArrival(p, newest, age, w.now)
-		if !arrived {
-			continue
+		if arrived, how := expiredOnArrival(p, newest, limit, now); arrived {
+			return backdatedLog{p.Key.Partition, end - start, now.Sub(newest), limit, how}, true
 		}
-		old := w.now.Sub(newest)
-		return Finding{
-			Kind:        OldStamps,
-			Evidence:    fmt.Sprintf("partition %d: %s, but no record is younger than %s, and retention.ms is %s", p.Key.Partition, how, formatDuration(old), formatDuration(age)),
-			Consequence: fmt.Sprintf("The next retention check deletes all %d offsets, even those just written.", end-start),
-			Cure: []string{
-				setConfigCommand(t.name, fmt.Sprintf("retention.ms=%d", age+2*old)),
-				useAppendTime(t.name) + " # for new records",
-			},
-		}, true
 	}
-	return Finding{}, false
+	return backdatedLog{}, false
 }
 
 // expiredOnArrival reports whether the newest record had expired when it was appended, with the

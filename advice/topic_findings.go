@@ -19,6 +19,7 @@ func inertRetention(t *topic, _ clusterView) (Finding, bool) {
 		return Finding{}, false
 	}
 	var evidence, names []string
+	s = s.Normalized()
 	if s.RetentionMsSource == model.SourceTopic && s.RetentionMs >= 0 {
 		evidence, names = append(evidence, fmt.Sprintf("retention.ms=%d", s.RetentionMs)), append(names, "retention.ms")
 	}
@@ -36,9 +37,28 @@ func inertRetention(t *topic, _ clusterView) (Finding, bool) {
 		Kind:        InertRetention,
 		Evidence:    fmt.Sprintf("%s is set on the topic, but cleanup.policy is %s", strings.Join(evidence, ","), s.Policy),
 		Consequence: "Nothing is ever deleted by age or size: the log grows with the number of keys, or without bound.",
-		Cure:        []string{deleteConfigCommand(t.name, strings.Join(names, ",")), setConfigCommand(t.name, deleting) + " # the next retention check then applies the limits: run whatif first"},
+		Cure:        []string{deleteConfigCommand(t.name, strings.Join(names, ",")), setConfigCommand(t.name, deleting) + " # deletes " + recordsBeyond(s) + " at the next retention check" + readOrNot},
 	}, true
 }
+
+// recordsBeyond names the records that exceed normalized limits, of which at least one is set.
+func recordsBeyond(s model.Settings) string {
+	var parts []string
+	if s.RetentionMs >= 0 {
+		parts = append(parts, "the records older than "+formatDuration(s.RetentionMs))
+	}
+	if s.RetentionBytes >= 0 {
+		parts = append(parts, "the records beyond the newest "+human.Bytes(s.RetentionBytes)+" of each partition")
+	}
+	return strings.Join(parts, " and ")
+}
+
+// The smallest segments that fixes suggest. Brokers accept smaller ones, but then run out of file
+// handles, or reject a batch that exceeds a segment.
+const (
+	minSegmentAge  = model.Millis(1000)
+	minSegmentSize = model.Bytes(1 << 20)
+)
 
 // maxLifetimeFactor is the record lifetime, in multiples of retention.ms, from which
 // outlivesRetention reports.
@@ -57,15 +77,18 @@ func outlivesRetention(t *topic, w clusterView) (Finding, bool) {
 			continue // deleted at the next retention check
 		}
 		span := segmentSpan(p.settings, p.ByteRate)
-		if span < (maxLifetimeFactor-1)*age {
+		if span < (maxLifetimeFactor-1)*age || span <= minSegmentAge {
 			continue
 		}
 		f := Finding{
 			Kind: OutlivesRetention,
 			Evidence: fmt.Sprintf("partition %d: a segment spans up to %s (segment.ms=%d, segment.bytes=%d), retention.ms is %s",
 				p.Key.Partition, formatDuration(span), p.settings.SegmentMs, p.settings.SegmentBytes, formatDuration(age)),
-			Consequence: fmt.Sprintf("Records live up to %s and are then deleted in bulk, because a segment is kept for as long as its newest record.", formatDuration(age+span)),
-			Cure:        []string{setConfigCommand(t.name, fmt.Sprintf("segment.ms=%d", max(1, age/4)))},
+			Consequence: fmt.Sprintf("Records live up to %s and are then deleted in bulk, because a segment is kept for as long as its newest record.", formatDuration(model.Sum(age, span))),
+			Cure: []string{
+				setConfigCommand(t.name, fmt.Sprintf("segment.ms=%d", max(minSegmentAge, age/4))) +
+					" # deletes the records older than " + formatDuration(age) + " sooner" + readOrNot,
+			},
 		}
 		oldest, _ := p.Oldest.Get()
 		if old, dated := model.RecordAge(oldest.Stamp, w.now); oldest.Found && dated && old >= 0 {
@@ -89,56 +112,54 @@ func segmentSpan(s model.Settings, rate model.Maybe[float64]) model.Millis {
 }
 
 // brokerDefault finds a topic without its own retention.ms.
-func brokerDefault(t *topic, _ clusterView) (Finding, bool) {
+func brokerDefault(t *topic, w clusterView) (Finding, bool) {
 	s, ok := t.settings()
 	if !ok || !s.Limited() || s.RetentionMsSource == model.SourceTopic {
 		return Finding{}, false
 	}
-	keeps, _ := KeepsOf(t.Topic)
+	limits, _ := t.suggestedLimits(w)
 	return Finding{
 		Kind:        BrokerDefault,
 		Evidence:    fmt.Sprintf("retention.ms is not set on the topic; its leader applies %d", s.RetentionMs),
 		Consequence: "A change of the brokers' default, or a new leader with a different default, changes how long records are kept.",
-		Cure:        []string{setConfigCommand(t.name, fmt.Sprintf("retention.ms=%d", keeps.Age))},
+		Cure:        []string{limits.ageCommand(t.name)},
 	}, true
 }
 
-// Retention should be at least minLagFactor times the largest lag. The suggested value is higher,
-// because a stopped group's lag keeps growing.
-const (
-	minLagFactor       = 2
-	suggestedLagFactor = 3
-)
-
 // retentionShort finds a limit below minLagFactor times the largest lag seen.
 func retentionShort(t *topic, w clusterView) (Finding, bool) {
-	s, ok := t.settings()
+	s, _ := t.settings()
 	lag := w.lags[t.name]
-	if !ok {
-		return Finding{}, false
-	}
 	f := Finding{Kind: RetentionShort, Consequence: "If a group falls twice as far behind as that, it loses records."}
-	keeps, _ := KeepsOf(t.Topic)
-	if age, timed := s.TimeLimit(); timed && lag.Time > 0 && age < minLagFactor*lag.Time {
+	if age, timed := s.TimeLimit(); timed && tooShort(age, lag.Time) {
+		limits, _ := t.suggestedLimits(w)
 		f.Evidence = fmt.Sprintf("retention.ms is %s, and group %s was %s behind on partition %d", formatDuration(age), lag.Group, formatDuration(lag.Time), lag.Partition)
-		f.Cure = []string{setConfigCommand(t.name, fmt.Sprintf("retention.ms=%d", longest(suggestedLagFactor*lag.Time, keeps.Age)))}
+		f.Cure = []string{limits.ageCommand(t.name)}
 		return f, true
 	}
-	if limit, on := s.SizeLimit(); on && lag.Bytes > 0 && limit < minLagFactor*lag.Bytes {
+	if limit, on := s.SizeLimit(); on && tooShort(limit, lag.Bytes) {
+		limits, _ := t.suggestedLimits(w)
 		f.Evidence = fmt.Sprintf("retention.bytes is %s, and group %s was %s behind on partition %d", human.Bytes(limit), lag.BytesGroup, human.Bytes(lag.Bytes), lag.BytesSeenOn)
-		f.Cure = []string{setConfigCommand(t.name, fmt.Sprintf("retention.bytes=%d", longest(suggestedLagFactor*lag.Bytes, keeps.Size)))}
+		f.Cure = []string{limits.command(t.name, fmt.Sprintf("retention.bytes=%d", limits.Size))}
 		return f, true
 	}
 	return Finding{}, false
 }
 
-// bytesExceedVolume finds a retention.bytes that does not fit on a broker. The limit applies to
-// each replica of each partition.
+// bytesExceedVolume finds a size limit that does not fit on a broker. The limit applies to each
+// replica of each partition.
 func bytesExceedVolume(t *topic, w clusterView) (Finding, bool) {
 	s, ok := t.settings()
-	limit, on := s.SizeLimit()
+	limit, on := s.OnDisk().SizeLimit()
 	if !ok || !on || limit <= 0 || s.Nominal || w.Platform.Lacks.Has(model.LocalStorage) {
 		return Finding{}, false
+	}
+	name := "retention.bytes"
+	if s.Copies(model.Release{}) {
+		name = "local.retention.bytes"
+		if s.LocalRetentionBytes == model.SameAsTotal && s.LocalRetentionMs != model.SameAsTotal {
+			return Finding{}, false // the disk is managed by age, and the size limit is meant for remote storage
+		}
 	}
 	hosted := map[model.BrokerID]model.Bytes{}
 	for _, p := range t.partitions {
@@ -154,9 +175,9 @@ func bytesExceedVolume(t *topic, w clusterView) (Finding, bool) {
 		}
 		return Finding{
 			Kind:        BytesExceedVolume,
-			Evidence:    fmt.Sprintf("retention.bytes is %s, broker %d hosts %d replicas of the topic, and its volumes have %s", human.Bytes(limit), id, n, human.Bytes(total)),
+			Evidence:    fmt.Sprintf("%s is %s, broker %d hosts %d replicas of the topic, and its volumes have %s", name, human.Bytes(limit), id, n, human.Bytes(total)),
 			Consequence: "The volume is full before the size limit deletes anything; a broker stops when its log dir is full.",
-			Cure:        []string{t.sizeLimitCommand(total / n / 10 * 8)},
+			Cure:        []string{t.sizeLimitCommand(s, total/n/10*8)},
 		}, true
 	}
 	return Finding{}, false
@@ -173,15 +194,22 @@ func (t *topic) minSpacePerReplica(hosted map[model.BrokerID]model.Bytes, w clus
 	return least
 }
 
-// sizeLimitCommand returns the command that sets retention.bytes, or a comment if that would delete
-// existing records.
-func (t *topic) sizeLimitCommand(limit model.Bytes) string {
+// sizeLimitCommand returns the command that limits the topic's size on disk, or a comment if that may
+// delete existing records.
+func (t *topic) sizeLimitCommand(s model.Settings, limit model.Bytes) string {
+	if s.Copies(model.Release{}) {
+		return setConfigCommand(t.name, fmt.Sprintf("local.retention.bytes=%d", limit)) + " # removes only local copies of segments that are in remote storage"
+	}
 	for _, p := range t.partitions {
-		if size, ok := p.Size.Get(); ok && size.Bytes > limit {
+		switch size, ok := p.Size.Get(); {
+		case !ok || s.Tiered: // the broker reports only the local part
+			return fmt.Sprintf("# more disk, or fewer replicas there: the size of partition %d is unknown, and a limit of %s may delete some of it", p.Key.Partition, human.Bytes(limit))
+		case size.Bytes > limit:
 			return fmt.Sprintf("# more disk, or fewer replicas there: partition %d has %s already, and a limit of %s would delete some of it", p.Key.Partition, human.Bytes(size.Bytes), human.Bytes(limit))
 		}
 	}
-	return setConfigCommand(t.name, fmt.Sprintf("retention.bytes=%d", limit))
+	return setConfigCommand(t.name, fmt.Sprintf("retention.bytes=%d", limit)) +
+		" # once a partition has grown, deletes the records beyond its newest " + human.Bytes(limit) + readOrNot
 }
 
 // capacity returns the total size of a broker's log dirs. ok is false if any is unknown.
@@ -212,17 +240,19 @@ func activeExceedsCap(t *topic, w clusterView) (Finding, bool) {
 		if grows <= limit {
 			continue
 		}
-		segment := max(limit/4, smallestSegment(w.Brokers[p.Leader]))
+		cure := setConfigCommand(t.name, fmt.Sprintf("segment.bytes=%d", max(limit/4, minSegmentSize))) +
+			" # deletes the records beyond the newest " + human.Bytes(limit) + " of each partition sooner" + readOrNot
+		if limit < minSegmentSize { // no segment size is small enough
+			limits, _ := t.suggestedLimits(w)
+			cure = limits.command(t.name, fmt.Sprintf("retention.bytes=%d", longest(limits.Size, 2*grows)))
+		}
 		return Finding{
 			Kind: ActiveExceedsCap,
 			Evidence: fmt.Sprintf("partition %d: the active segment has %s and grows to %s before it rolls; retention.bytes is %s",
 				p.Key.Partition, human.Bytes(active), human.Bytes(grows), human.Bytes(limit)),
 			Consequence: "The active segment is never deleted by size: the log stays above the limit, and then far more than the limit is deleted at once.",
-			Cure:        []string{setConfigCommand(t.name, fmt.Sprintf("segment.bytes=%d", segment))},
+			Cure:        []string{cure},
 		}, true
 	}
 	return Finding{}, false
 }
-
-// smallestSegment returns the minimum segment.bytes that a broker accepts.
-func smallestSegment(b model.Broker) model.Bytes { return b.Release().MinTopicSegmentBytes() }

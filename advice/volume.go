@@ -83,7 +83,7 @@ func (o overrides) volume(s *model.Snapshot, report *predictor.Report, b model.B
 	for _, g := range logs {
 		growth += g.room
 	}
-	if growth < math.MaxInt64/2 {
+	if growth < float64(model.UnlimitedSize) {
 		out.Growth = model.Known(model.Bytes(growth))
 	}
 	out.Full = model.Known(model.Forever)
@@ -158,9 +158,11 @@ func fullAt(free float64, logs []growingLog, now model.Instant) model.Instant {
 	return model.Forever
 }
 
+// addSeconds returns model.Forever from model.UnlimitedAge on.
 func addSeconds(now model.Instant, seconds float64) model.Instant {
-	if seconds > 1e14 {
+	d := model.Saturate[model.Millis](seconds * 1000)
+	if d >= model.UnlimitedAge {
 		return model.Forever
 	}
-	return now.Add(model.Millis(seconds * 1000))
+	return now.Add(d)
 }

@@ -24,6 +24,8 @@ type Question struct {
 	Unsure []string
 	// Release is each broker's Kafka release; see ReleasesOf.
 	Release map[model.BrokerID]model.Release
+	// Consumed is set if a group reads the topic, even one without a committed offset; see Consumed.
+	Consumed bool
 }
 
 // Outcome is the predicted effect of config changes on one topic.
@@ -38,6 +40,9 @@ type Outcome struct {
 	Pending  []Loss
 	Smallest Smallest
 	Unsure   []string // missing information; unless empty, Safe is not reliable
+	// Empties is set if the changes delete every record at the next retention check, or keep new ones
+	// for less than a second.
+	Empties bool
 }
 
 // Pass is the predicted effect of the next retention check on one partition.
@@ -71,6 +76,9 @@ func (q Question) inputCaveats(logs []predictor.Log) []string {
 		}
 	}
 	slices.Sort(out)
+	if len(logs) > 0 {
+		out = append(q.localRejections(logs[0].Settings), out...)
+	}
 	return slices.Concat(q.rejections(), out, q.Unsure)
 }
 
@@ -144,15 +152,25 @@ func WhatIf(q Question, logs []predictor.Log, now model.Instant) Outcome {
 	}
 	groups := map[string]bool{}
 	out.Unsure = append(out.Unsure, q.inputCaveats(logs)...)
+	var changed []changedLog
 	for _, l := range logs {
 		check := q.nextCheck(l, now)
 		out.Partitions = append(out.Partitions, check)
 		out.Unsure = append(out.Unsure, q.caveats(l)...)
 		proposed := changedLog{l, applyChanges(l.Settings, q.Changes), check, now}
+		changed = append(changed, proposed)
 		for _, r := range l.Readers {
 			safe := proposed.evaluate(r, &out)
 			groups[r.Group] = groups[r.Group] || !safe
 		}
+	}
+	out.Empties = empties(changed)
+	if len(groups) == 0 && !q.Consumed && slices.ContainsFunc(changed, changedLog.keepsLess) {
+		effect := "keeps fewer records"
+		if out.Empties {
+			effect = "empties the topic"
+		}
+		out.Unsure = append(out.Unsure, "topic "+q.Topic+": no consumer is known, and the change "+effect)
 	}
 	for name, loses := range groups {
 		if !loses {
@@ -165,4 +183,33 @@ func WhatIf(q Question, logs []predictor.Log, now model.Instant) Outcome {
 	})
 	out.Smallest = q.smallest(logs)
 	return out
+}
+
+// minUsefulAge is the retention.ms below which a topic counts as empty. Such a value was usually meant
+// in another unit.
+const minUsefulAge = model.Millis(1000)
+
+// empties computes Outcome.Empties.
+func empties(logs []changedLog) bool {
+	deletes, keeps := false, false
+	for _, l := range logs {
+		age, timed := l.proposed.TimeLimit()
+		size, sized := l.proposed.SizeLimit()
+		if l.tightened() && (timed && age < minUsefulAge || sized && size == 0) {
+			return true
+		}
+		deletes = deletes || l.tightened() && l.next.After > l.next.Start
+		keeps = keeps || l.next.After < l.Marks.End || l.Arriving > 0 || l.proposed.Tiered
+	}
+	return deletes && !keeps
+}
+
+// Consumed reports whether a watched group has a committed offset, an assignment or a subscription on
+// a topic.
+func Consumed(s *model.Snapshot, topic string) bool {
+	topics := map[string]bool{}
+	for _, g := range s.Groups {
+		addTopicsOf(g, topics)
+	}
+	return topics[topic]
 }

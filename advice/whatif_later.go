@@ -109,6 +109,11 @@ func (l changedLog) tightened() bool {
 	return timed && (!wasTimed || age < oldAge) || sized && (!wasSized || size < oldSize)
 }
 
+// keepsLess reports whether the changes tighten a limit or switch compaction on.
+func (l changedLog) keepsLess() bool {
+	return l.tightened() || l.proposed.Policy.Compacts() && !l.Settings.Policy.Compacts()
+}
+
 // laterLoss finds the first segment that is due before the group has read it. An unknown
 // consumption rate counts as 0.
 func (l changedLog) laterLoss(r predictor.Reader) (Loss, bool) {

@@ -116,7 +116,11 @@ func (q Question) caveats(l predictor.Log) (out []string) {
 func (q Question) smallest(logs []predictor.Log) Smallest {
 	out := Smallest{Lag: q.Seen}
 	rate, wait := 0.0, model.Millis(0)
+	var local Keeps // brokers reject a limit below the local one
 	for _, l := range logs {
+		if l.Settings.Tiered {
+			local = Keeps{Age: atLeastLocal(local.Age, l.Settings.LocalRetentionMs), Size: atLeastLocal(local.Size, l.Settings.LocalRetentionBytes)}
+		}
 		wait = max(wait, l.Check)
 		if perSecond, ok := l.ByteRate.Get(); ok {
 			rate = max(rate, perSecond)
@@ -133,13 +137,20 @@ func (q Question) smallest(logs []predictor.Log) Smallest {
 	}
 	if out.Lag.Time > 0 { // a stopped group's lag keeps growing until the retention check
 		ms := math.Ceil(max(q.Factor*float64(out.Lag.Time), float64(out.Lag.Time+2*wait)))
-		out.RetentionMs = model.Known(model.Millis(ms))
+		out.RetentionMs = model.Known(longest(local.Age, model.Saturate[model.Millis](ms)))
 	}
 	if out.Lag.Bytes > 0 {
 		bytes := q.Factor * max(float64(out.Lag.Bytes), rate*float64(out.Lag.Time)/1000)
-		out.RetentionBytes = model.Known(model.Bytes(math.Ceil(bytes)))
+		out.RetentionBytes = model.Known(longest(local.Size, model.Saturate[model.Bytes](math.Ceil(bytes))))
 	}
 	return out
+}
+
+func atLeastLocal[T ~int64](limit, local T) T {
+	if local == model.SameAsTotal {
+		return limit
+	}
+	return longest(limit, local)
 }
 
 // Cutoffs returns, for each log, the timestamp lookup that finds the first record to survive the

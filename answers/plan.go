@@ -22,20 +22,22 @@ type TopicNeed struct {
 	Topic      string          `json:"topic"`
 	OnDisk     int64           `json:"bytes_on_disk_all_replicas"`
 	Partitions []PartitionNeed `json:"partitions"`
-	Incomplete bool            `json:"incomplete,omitempty"` // OnDisk leaves out partitions whose need is unknown or unlimited
+	Incomplete bool            `json:"incomplete,omitempty"` // a partition's need is unknown or unlimited, so OnDisk has at most its present size
+	Now        Number          `json:"bytes_now_all_replicas"`
 }
 
 // PartitionNeed is the steady-state size of one replica of a partition; see advice.Steady.
 type PartitionNeed struct {
-	Partition int32   `json:"partition"`
-	Rate      float64 `json:"bytes_per_second"`
-	Rule      string  `json:"rule"`
-	Now       Number  `json:"bytes_now"`
-	Least     int64   `json:"bytes_least"`
-	Mean      int64   `json:"bytes_mean"`
-	Most      int64   `json:"bytes_most"`
-	OnDisk    int64   `json:"bytes_on_disk"`
-	Replicas  int     `json:"replicas"`
+	Partition   int32   `json:"partition"`
+	Rate        float64 `json:"bytes_per_second"`
+	Rule        string  `json:"rule"` // time or size; with none or unknown, all sizes are the present one
+	Now         Number  `json:"bytes_now"`
+	Least       int64   `json:"bytes_least"`
+	Mean        int64   `json:"bytes_mean"`
+	Most        int64   `json:"bytes_most"`
+	OnDisk      int64   `json:"bytes_on_disk"`
+	Replicas    int     `json:"replicas"`
+	RateUnknown bool    `json:"rate_unknown,omitempty"` // Rate is 0 for lack of a measurement
 }
 
 // Volume is a log dir's file system.
@@ -76,12 +78,22 @@ func NewPlan(need advice.Need, singleTopic bool) Plan {
 }
 
 func topicNeed(t advice.TopicNeed) TopicNeed {
-	out := TopicNeed{Topic: t.Topic, OnDisk: int64(t.OnDisk), Partitions: []PartitionNeed{}, Incomplete: t.Incomplete}
+	out := TopicNeed{Topic: t.Topic, OnDisk: int64(t.OnDisk), Partitions: []PartitionNeed{}, Incomplete: t.Incomplete, Now: number(t.Now)}
 	for _, p := range t.Partitions {
 		out.Partitions = append(out.Partitions, PartitionNeed{
-			Partition: p.Key.Partition, Rate: math.Round(p.Rate*1000) / 1000, Rule: p.Rule.String(), Now: number(p.Now),
-			Least: int64(p.Least), Mean: int64(p.Mean), Most: int64(p.Most), OnDisk: int64(p.OnDisk), Replicas: p.Replicas,
+			Partition: p.Key.Partition, Rate: math.Round(p.Rate*1000) / 1000, Rule: ruleOf(p), Now: number(p.Now),
+			Least: int64(p.Least), Mean: int64(p.Mean), Most: int64(p.Most), OnDisk: int64(p.OnDisk), Replicas: p.Replicas, RateUnknown: p.RateUnknown,
 		})
 	}
 	return out
+}
+
+func ruleOf(p advice.PartitionNeed) string {
+	switch {
+	case p.Unlimited:
+		return "none"
+	case p.Rule == 0:
+		return "unknown"
+	}
+	return p.Rule.String()
 }

@@ -36,8 +36,12 @@ func (p Plan) Table(w io.Writer) error {
 	var logs, volumes [][]string
 	for _, t := range p.Topics {
 		for _, n := range t.Partitions {
+			rate := fmt.Sprintf("%.4g", n.Rate)
+			if n.RateUnknown {
+				rate = "unknown"
+			}
 			logs = append(logs, []string{
-				fmt.Sprintf("%s/%d", t.Topic, n.Partition), fmt.Sprintf("%.4g", n.Rate), n.Rule, n.Now.String(), fmt.Sprint(n.Least), fmt.Sprint(n.Mean),
+				fmt.Sprintf("%s/%d", t.Topic, n.Partition), rate, n.Rule, n.Now.String(), fmt.Sprint(n.Least), fmt.Sprint(n.Mean),
 				fmt.Sprint(n.Most), fmt.Sprint(n.OnDisk), fmt.Sprint(n.Replicas),
 			})
 		}
@@ -56,14 +60,15 @@ func (p Plan) Table(w io.Writer) error {
 }
 
 func (t TopicNeed) row() []string {
-	rate, size := 0.0, total{incomplete: t.Incomplete}
+	leftOut := t.Incomplete && !t.Now.IsKnown()
+	rate, size := 0.0, total{incomplete: leftOut}
 	for _, n := range t.Partitions {
 		rate += n.Rate
 		size.add(n.Now.Or(0)*int64(n.Replicas), n.Now.IsKnown())
 	}
 	written := human.Bytes(rate)
-	if t.Incomplete {
-		written = total{int64(rate), true}.bytes()
+	if leftOut || slices.ContainsFunc(t.Partitions, func(n PartitionNeed) bool { return n.RateUnknown }) {
+		written = total{model.Saturate[int64](rate), true}.bytes()
 	}
 	rules := distinct(t.Partitions, func(n PartitionNeed) string { return n.Rule })
 	return []string{t.Topic, written, cmp.Or(strings.Join(rules, "+"), "-"), size.bytes(), total{t.OnDisk, t.Incomplete}.bytes()}

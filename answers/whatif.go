@@ -22,6 +22,7 @@ type Outcome struct {
 	Smallest   Smallest   `json:"smallest_safe"`
 	Unsure     []string   `json:"unsure"`
 	Disk       DiskReturn `json:"disk"`
+	Empties    bool       `json:"empties_topic,omitempty"` // see advice.Outcome
 }
 
 // Pass is the predicted effect of the next retention check on one partition.
@@ -88,7 +89,7 @@ func NewWhatIf(outcomes []advice.Outcome, factor float64) WhatIf {
 
 func outcomeOf(o advice.Outcome, factor float64) Outcome {
 	out := Outcome{
-		Topic: o.Topic, Changes: []string{}, Partitions: []Pass{}, Losing: []Loss{},
+		Topic: o.Topic, Empties: o.Empties, Changes: []string{}, Partitions: []Pass{}, Losing: []Loss{},
 		Safe: append([]string{}, o.Safe...), Unsure: append([]string{}, o.Unsure...),
 		Smallest: Smallest{
 			Factor: factor, RetentionMs: number(o.Smallest.RetentionMs), RetentionBytes: number(o.Smallest.RetentionBytes),

@@ -74,6 +74,9 @@ func (o Outcome) writeHeading(p *printer, unsure []string) {
 	p.section()
 	p.linef("%s with %s", o.Topic, strings.Join(o.Changes, ", "))
 	p.lines("cannot tell: ", unsure)
+	if o.Empties {
+		p.linef("This empties the topic. Without a unit, retention.ms is in milliseconds and retention.bytes in bytes.")
+	}
 }
 
 // writeNextCheck sums the next retention check over the partitions.

@@ -14,12 +14,12 @@ func DefaultSettings() Settings {
 		IndexIntervalBytes:   4096,
 		TimestampType:        CreateTime,
 		FileDeleteDelay:      60_000,
-		LocalRetentionMs:     sameAsTotal,
-		LocalRetentionBytes:  sameAsTotal,
+		LocalRetentionMs:     SameAsTotal,
+		LocalRetentionBytes:  SameAsTotal,
 		RetentionMsSource:    SourceDefault,
 		RetentionBytesSource: SourceDefault,
 	}
 }
 
-// sameAsTotal is the value of local.retention.* that defers to retention.*.
-const sameAsTotal = -2
+// SameAsTotal is the value of local.retention.* that defers to retention.*.
+const SameAsTotal = -2

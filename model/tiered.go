@@ -30,10 +30,10 @@ func (s Settings) Copies(release Release) bool {
 // (UnifiedLog.localRetentionMs, localRetentionSize).
 func (s Settings) LocalLimits() (d Millis, b Bytes) {
 	d, b = s.LocalRetentionMs, s.LocalRetentionBytes
-	if d == sameAsTotal {
+	if d == SameAsTotal {
 		d = s.RetentionMs
 	}
-	if b == sameAsTotal {
+	if b == SameAsTotal {
 		b = s.RetentionBytes
 	}
 	return d, b

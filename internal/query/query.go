@@ -43,6 +43,7 @@ func (s State) WhatIf(ctx context.Context, logs *LogReader, topic string, change
 	q.Seen = s.Lags[topic]
 	q.Replicas = advice.ReplicasOf(s.Snapshot, topic)
 	q.Release = advice.ReleasesOf(s.Snapshot)
+	q.Consumed = advice.Consumed(s.Snapshot, topic)
 	q.Unsure = advice.Blind(s.Snapshot, s.Report, topic)
 	return advice.WhatIf(q, logs.read(ctx, topic, changes, s.Now), s.Now)
 }
