@@ -9,8 +9,8 @@
 //
 // Each further line has a kind (k), a value (v) and the CRC-32C of both (c). The last has the kind
 // "end" and holds the number of entries. Corruption or truncation therefore loses only the affected
-// lines. Unknown kinds are ignored, and the predictor relearns missing fields. A file with another
-// version is not read.
+// lines. Loss records are written first, but lines may come in any order. Unknown kinds are ignored,
+// and the predictor relearns missing fields. A file with another version is not read.
 //
 // A file without a usable header has Damage.Header if it holds no data or is recognisably a state
 // file; [SetAside] keeps it under another name. Any other file is [ErrForeign] and must not be replaced.

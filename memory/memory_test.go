@@ -133,6 +133,21 @@ func TestTruncatedFiles(t *testing.T) {
 	}
 }
 
+func TestACutFileKeepsEveryCompleteLossRecord(t *testing.T) {
+	m := sample(2)
+	for id := range int64(8) {
+		m.Losses = append(m.Losses, predictor.LossRecord{ID: 8 - id, Group: "billing", Topic: "orders", At: now, Deleted: predictor.OffsetRange{From: 1, To: 5}, Lost: 4})
+	}
+	whole := encoded(t, m)
+	for n := range len(whole) {
+		lines := bytes.Count(whole[:n+1], []byte("\n")) // a line is complete without its newline
+		want := m.Losses[:min(max(lines-1, 0), len(m.Losses))]
+		if got, _, err := memory.Decode(bytes.NewReader(whole[:n])); err != nil || !reflect.DeepEqual(append([]predictor.LossRecord{}, got.Losses...), want) {
+			t.Fatalf("cut off at %d of %d: %d records, want %d; %v", n, len(whole), len(got.Losses), len(want), err)
+		}
+	}
+}
+
 // A corrupt byte loses only its own line.
 func TestDamagedLines(t *testing.T) {
 	want := sample(4)

@@ -57,12 +57,12 @@ func Encode(to io.Writer, m predictor.Memory) error {
 	e := encoder{lines: json.NewEncoder(to)}
 	e.lines.SetEscapeHTML(false)
 	e.err = e.lines.Encode(header{format, version, m.Cluster, m.At})
+	writeEntries(&e, kindLoss, m.Losses) // first, to survive truncation: all else can be learned again
 	writeEntries(&e, kindCheckTiming, m.Phases)
 	writeEntries(&e, kindCalibration, m.Widths)
 	writeEntries(&e, kindGroup, m.Groups)
 	writeEntries(&e, kindPartition, m.Partitions)
 	writeEntries(&e, kindPair, m.Pairs)
-	writeEntries(&e, kindLoss, m.Losses)
 	writeEntries(&e, kindEnd, []int{e.n})
 	return e.err
 }
