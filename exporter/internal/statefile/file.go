@@ -1,18 +1,15 @@
-// Package statefile decides when the state file is restored, written, set aside or left alone.
+// Package statefile decides when the state file is restored, locked, written, set aside or left alone.
 // Package memory defines its format.
 package statefile
 
 import (
-	"errors"
-	"io/fs"
 	"log/slog"
 
-	"kafka-retention-exporter/memory"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
 
-// Predictor is the owner of the state that is saved.
+// Predictor is the owner of the state that is saved. It must be safe for concurrent use.
 type Predictor interface {
 	Memory() predictor.Memory
 	Recall(predictor.Memory)
@@ -29,22 +26,19 @@ const saveIntervalNearLoss = model.Millis(45_000)
 // File saves the predictor's state and restores it after a restart. File errors are logged once
 // and never stop the exporter. It is not safe for concurrent use.
 type File struct {
-	path   string // empty disables checkpoints
-	logger *slog.Logger
+	store  *store // its empty path disables checkpoints
+	writer *writer
 
-	loaded   predictor.Memory // the file's content, until it is restored
-	damage   memory.Damage
-	missing  bool // the file is absent or unreadable
-	restored bool // the file has been restored or rejected
+	loaded   *contents // until it is restored
+	restored bool      // the file has been restored or rejected
 	savedAt  model.Instant
 	losses   lossTotals // at the last write
-
-	writer *writer
 }
 
 // New returns the File at path without reading it. With an empty path, it saves nothing.
 func New(path string, logger *slog.Logger) *File {
-	return &File{path: path, logger: logger, writer: &writer{path: path, logger: logger}}
+	s := &store{path: path, logger: logger, lock: lock{logger: logger}}
+	return &File{store: s, writer: &writer{store: s}}
 }
 
 // lossTotals summarizes a report's losses. Any change triggers a write.
@@ -66,24 +60,24 @@ func lossTotalsOf(r *predictor.Report) (l lossTotals) {
 // Load reads the file. Call it before the first poll: a large file takes seconds, which must not
 // count against a poll's deadline.
 func (f *File) Load() {
-	if f.path == "" {
-		return
-	}
-	var err error
-	f.loaded, f.damage, err = memory.Load(f.path)
-	f.missing = err != nil
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		// The error may be temporary or a matter of permissions, so preserve the file.
-		f.writer.setExisting(fileProtected)
-		f.logger.Warn("State file neither used nor overwritten", "file", f.path, "err", err)
+	if f.store.path != "" {
+		f.loaded = f.store.read()
 	}
 }
 
 // LoadedLosses returns the loss records that Load read. It returns nil after Restore.
-func (f *File) LoadedLosses() []predictor.LossRecord { return f.loaded.Losses }
+func (f *File) LoadedLosses() []predictor.LossRecord {
+	if f.loaded == nil {
+		return nil
+	}
+	return f.loaded.Losses
+}
 
 // LoadedGroups returns the groups of the pairs that Load read. It returns nil after Restore.
 func (f *File) LoadedGroups() (names []string) {
+	if f.loaded == nil {
+		return nil
+	}
 	for i := range f.loaded.Pairs { // sorted by group
 		if name := f.loaded.Pairs[i].Group; i == 0 || name != names[len(names)-1] {
 			names = append(names, name)
@@ -95,26 +89,10 @@ func (f *File) LoadedGroups() (names []string) {
 // Restore passes the loaded state to p if it belongs to the cluster. Call it before p observes its
 // first snapshot. Later calls do nothing.
 func (f *File) Restore(p Predictor, cluster string) {
-	if f.path == "" || f.restored {
-		return
+	if f.store.accept(f.loaded, cluster) {
+		p.Recall(f.loaded.Memory)
 	}
-	m, damage := f.loaded, f.damage
-	f.restored, f.loaded = true, predictor.Memory{}
-	switch {
-	case f.missing:
-		return
-	case damage.Header:
-		f.writer.setExisting(fileDamaged)
-		f.logger.Warn("State file has no usable header: starting a new one", "file", f.path)
-		return
-	case m.Cluster != cluster:
-		f.writer.setExisting(fileProtected)
-		f.logger.Warn("State file belongs to another cluster; leaving it untouched", "file", f.path, "cluster_id", m.Cluster, "want", cluster)
-		return
-	case damage.Any():
-		f.logger.Warn("State file is damaged; restoring the intact part", "file", f.path, "lines", damage.Lines, "torn", damage.Torn)
-	}
-	p.Recall(m)
+	f.restored, f.loaded = true, nil
 }
 
 // SaveIfDue starts a background write if one is due. It never waits for the disk.
@@ -133,20 +111,21 @@ func (f *File) SaveIfDue(p Predictor, report *predictor.Report) {
 	}
 }
 
-// Close writes the final state and waits for the write.
+// Close writes the final state, waits for the write and releases the lock.
 func (f *File) Close(p Predictor) {
 	f.writer.wait()
 	if f.active() && f.savedAt > 0 {
 		f.writer.start(p)
 		f.writer.wait()
 	}
+	f.store.lock.release()
 }
 
-func (f *File) active() bool { return f.path != "" && f.restored }
+func (f *File) active() bool { return f.store.path != "" && f.restored }
 
 // Failing reports whether writes fail; unknown without a state file.
 func (f *File) Failing() model.Maybe[bool] {
-	if f.path == "" {
+	if f.store.path == "" {
 		return model.Maybe[bool]{}
 	}
 	return model.Known(f.writer.failing())

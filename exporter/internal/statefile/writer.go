@@ -2,48 +2,31 @@ package statefile
 
 import (
 	"errors"
-	"io/fs"
-	"log/slog"
-	"os"
 	"sync"
 	"time"
-
-	"kafka-retention-exporter/memory"
-	"kafka-retention-exporter/predictor"
 )
 
 // writeTimeout is how long a write may run before it is reported as failing.
 const writeTimeout = 5 * time.Minute
 
-// existingFile is what must happen to the file found at startup before a new one is written.
-type existingFile uint8
-
-const (
-	fileReplaceable existingFile = iota
-	fileDamaged                  // it is set aside
-	fileProtected                // foreign or unreadable: the operator must remove it
-)
-
 // writer writes the state file in the background, one write at a time. Only the poll loop calls it.
 type writer struct {
-	path   string
-	logger *slog.Logger
-	done   sync.WaitGroup
+	store *store
+	done  sync.WaitGroup
 
-	mu       sync.Mutex
-	existing existingFile
-	started  time.Time // of the write in progress; zero if there is none
-	failed   bool      // the last write failed
+	mu      sync.Mutex
+	started time.Time // of the write in progress; zero if there is none
+	last    result
 }
 
-// setExisting records what is at the path. Call it before the first write.
-func (w *writer) setExisting(file existingFile) { w.existing = file }
-
-// failing reports whether the last write failed, hangs, or was not attempted to protect the file.
+// failing reports whether the last write failed or hangs, or the file is protected.
 func (w *writer) failing() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.failed || w.existing == fileProtected || !w.started.IsZero() && time.Since(w.started) > writeTimeout
+	if w.started.IsZero() { // otherwise the store belongs to the write
+		return w.last != written || w.store.existing == fileProtected
+	}
+	return w.last != written || time.Since(w.started) > writeTimeout
 }
 
 // start begins to write the predictor's state. It returns false if another write is in progress.
@@ -54,51 +37,50 @@ func (w *writer) start(p Predictor) bool {
 		return false
 	}
 	w.started = time.Now()
-	if existing := w.existing; existing == fileProtected {
-		w.done.Go(w.checkRemoved)
-	} else {
-		m := p.Memory()
-		w.done.Go(func() { w.finish(w.write(existing, m)) })
-	}
+	m := p.Memory()
+	w.done.Go(func() { w.finish(w.store.write(p, m)) })
 	return true
 }
 
 // wait returns when no write is in progress.
 func (w *writer) wait() { w.done.Wait() }
 
-// checkRemoved allows the next write if the protected file is gone.
-func (w *writer) checkRemoved() {
-	_, err := os.Lstat(w.path)
+// finish logs the result of a write if it differs from the last.
+func (w *writer) finish(err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.started, w.failed = time.Time{}, true
-	if errors.Is(err, fs.ErrNotExist) {
-		w.existing = fileReplaceable
-	}
-}
-
-// write returns what is at the path afterwards.
-func (w *writer) write(existing existingFile, m predictor.Memory) (existingFile, error) {
-	if existing == fileDamaged {
-		name, err := memory.SetAside(w.path)
-		if err != nil {
-			return fileDamaged, err
-		}
-		if name != "" {
-			w.logger.Info("Damaged state file set aside", "file", name)
+	result := resultOf(err)
+	if result != w.last {
+		switch logger := w.store.logger; result {
+		case written:
+			logger.Info("State file writes recovered", "file", w.store.path)
+		case lockedOut:
+			logger.Warn("State file is locked by another exporter; not writing it until that one exits", "file", w.store.path)
+		case failed:
+			logger.Warn("State file not written", "err", err)
 		}
 	}
-	return fileReplaceable, memory.Save(w.path, m)
+	w.started, w.last = time.Time{}, result
 }
 
-func (w *writer) finish(existing existingFile, err error) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
+// result is how a write ended.
+type result uint8
+
+const (
+	written result = iota
+	lockedOut
+	refused // the file is protected; the store has logged why
+	failed
+)
+
+func resultOf(err error) result {
 	switch {
-	case err != nil && !w.failed:
-		w.logger.Warn("State file not written", "err", err)
-	case err == nil && w.failed:
-		w.logger.Info("State file writes recovered", "file", w.path)
+	case err == nil:
+		return written
+	case errors.Is(err, errLocked):
+		return lockedOut
+	case errors.Is(err, errProtected):
+		return refused
 	}
-	w.existing, w.started, w.failed = existing, time.Time{}, err != nil
+	return failed
 }
