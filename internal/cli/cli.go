@@ -15,8 +15,9 @@ import (
 // Run runs the program and returns its exit code. An error is printed as one line and exits with 1,
 // except in check, whatif, plan and doctor: there it exits with 2, because 1 is a verdict on the cluster.
 func Run(ctx context.Context, args []string, env login.Lookup, stdout, stderr io.Writer) (code int) {
-	if isSupervised(args) {
-		supervise(ctx, args[1:], stdout, stderr)
+	args, supervised := splitSupervise(args, env)
+	if supervised {
+		supervise(ctx, args, stdout, stderr)
 		return 0
 	}
 	s, done, err := load(args, env, stdout)

@@ -6,11 +6,15 @@ import (
 	"os"
 	"os/signal"
 	"runtime/debug"
+	"slices"
+	"strings"
 	"syscall"
 	"time"
 
 	"github.com/prometheus/common/promslog"
 
+	"kafka-retention-exporter/collector/login"
+	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/internal/supervisor"
 )
 
@@ -35,13 +39,56 @@ func supervise(ctx context.Context, args []string, stdout, stderr io.Writer) {
 	}.Run(ctx)
 }
 
-// isSupervised reports whether args start with the supervise command and have no flag that prints and exits.
-func isSupervised(args []string) bool {
-	for _, arg := range args {
-		switch arg {
-		case "-h", "--help", "--help-long", "--help-man", "--version", "--config.check", "--config.check=true":
-			return false
+// splitSupervise removes a leading supervise command. supervised is false if the remaining arguments do not serve but
+// print something and exit: restarting those would never end.
+func splitSupervise(args []string, env login.Lookup) (rest []string, supervised bool) {
+	if len(args) == 0 || args[0] != superviseCommand {
+		return args, false
+	}
+	flags := catalog{newCommandLine(io.Discard).app.Model()}
+	typed, err := readArguments(flags, args[1:])
+	if err != nil {
+		typed = validArguments(flags, args[1:])
+	}
+	if len(typed.words) == 0 && slices.ContainsFunc(typed.assignments, func(a assignment) bool { return a.flag.Name == "help" }) {
+		return args, false // the help of supervise
+	}
+	serves := typed.command() == serveCommand && !typed.wantsHelp()
+	return args[1:], serves && !wantsConfigCheck(typed.assignments, readEnvironment(flags, serveCommand, env))
+}
+
+// validArguments returns what can be read of a command line that has an error: the known flags and a leading command.
+func validArguments(flags catalog, args []string) (a arguments) {
+	if expanded, err := expandArgumentFiles(args); err == nil {
+		args = expanded
+	}
+	args = strings.Fields(strings.Join(args, " ")) // a flag and its value may be one argument
+	for i, arg := range args {
+		if strings.HasPrefix(arg, "-") {
+			_, _ = a.addFlag(flags.of(), args[i:])
+		} else if i == 0 {
+			_ = a.addWord(flags.commands(), arg)
 		}
 	}
-	return len(args) > 0 && args[0] == superviseCommand
+	return a
+}
+
+// wantsConfigCheck reports whether the first origin that sets config.check gives it any value but false.
+func wantsConfigCheck(origins ...[]assignment) bool {
+	for _, assignments := range origins {
+		set := false
+		for _, a := range assignments {
+			if a.flag.Name != "config.check" {
+				continue
+			}
+			if on, err := input.Switch(a.values[0]); on || err != nil {
+				return true
+			}
+			set = true
+		}
+		if set {
+			break
+		}
+	}
+	return false
 }
