@@ -5,13 +5,8 @@ import (
 	"math"
 	"strings"
 
+	"kafka-retention-exporter/internal/threshold"
 	"kafka-retention-exporter/model"
-)
-
-// The minimum limits that MoreTime suggests. Doubling a tiny limit would not help.
-const (
-	minSuggestedAge  = model.Millis(60_000)
-	minSuggestedSize = model.Bytes(1 << 20)
 )
 
 // sinceEpoch is a record age that only timestamps near 0 explain: 50 years. MoreTime then switches
@@ -35,7 +30,7 @@ func MoreTime(topic string, age model.Maybe[model.Millis], size model.Maybe[mode
 	usedRatio, _ := used.Get()
 	var settings []string
 	if limit, on := age.Get(); on {
-		more := longest(max(minSuggestedAge, raiseLimit(limit, usedRatio)), keeps.Age)
+		more := longest(max(threshold.MinSuggestedMs, raiseLimit(limit, usedRatio)), keeps.Age)
 		if usedRatio*float64(limit) > float64(sinceEpoch) {
 			more, usedRatio = -1, 1 // the used ratio says nothing about retention.bytes
 		}
@@ -43,7 +38,7 @@ func MoreTime(topic string, age model.Maybe[model.Millis], size model.Maybe[mode
 		settings = append(settings, fmt.Sprintf("retention.ms=%d", more))
 	}
 	if limit, on := size.Get(); on {
-		more := longest(max(minSuggestedSize, raiseLimit(limit, usedRatio)), keeps.Size)
+		more := longest(max(threshold.MinSuggestedBytes, raiseLimit(limit, usedRatio)), keeps.Size)
 		r.Size = model.Known(more)
 		settings = append(settings, fmt.Sprintf("retention.bytes=%d", more))
 	}

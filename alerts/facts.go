@@ -1,6 +1,12 @@
 package alerts
 
-import "strings"
+import (
+	"fmt"
+	"strings"
+
+	"kafka-retention-exporter/internal/threshold"
+	"kafka-retention-exporter/model"
+)
 
 // Facts are the numbers that descriptions show besides the alert's value. A ruler expands a
 // description for every pending or firing alert at every evaluation, so recording rules compute
@@ -9,6 +15,12 @@ const (
 	topicFacts   = "topic:kafka_retention_description:fact"
 	pairFacts    = "pair:kafka_retention_description:fact"
 	topicLowered = "topic:kafka_retention_lowered_limit:max"
+)
+
+// The seconds and bytes from which a limit counts as none. Earlier exporters serve such values, and not +Inf.
+var (
+	unlimitedAge  = fmt.Sprintf("%g", float64(model.UnlimitedAge/1000))
+	unlimitedSize = fmt.Sprintf("%g", float64(model.UnlimitedSize))
 )
 
 func factRecord(series, name, comment, expr string) ruleEntry {
@@ -21,9 +33,8 @@ func topicFact(name string) string { return topicFacts + `{fact="` + name + `"}`
 
 func factRecords() []ruleEntry {
 	const nextRecord = "kafka_retention_group_next_record_timestamp_seconds"
-	// Thousands of years and an exabyte count as no limit.
-	age, size := merged("min", ageLimitMetric)+" < 1e11", merged("min", sizeLimitMetric)+" < 1e18"
-	sizeLimited := "\n    and " + anyReplica(sizeLimitMetric+" < 1e18", "consumergroup", "partition") // spares aggregating the others
+	age, size := merged("min", ageLimitMetric)+" < "+unlimitedAge, merged("min", sizeLimitMetric)+" < "+unlimitedSize
+	sizeLimited := "\n    and " + anyReplica(sizeLimitMetric+" < "+unlimitedSize, "consumergroup", "partition") // spares aggregating the others
 	records := []ruleEntry{
 		factRecord(topicFacts, "age", "retention.ms in seconds, if it is a limit.", age),
 		factRecord(topicFacts, "size", "retention.bytes, if it is a limit.", size),
@@ -37,13 +48,14 @@ func factRecords() []ruleEntry {
 			merged("max", usedMetric+" > 0.25"+sizeLimited)+"\n  - clamp_min(time() - "+merged("min", nextRecord+sizeLimited)+", 0)"+
 				"\n  / ignoring (consumergroup, partition) group_left () "+block(age+"\nand "+size)),
 	}
-	records = append(records, limitRecords("age", ageLimitMetric, "1000 * ")...)
-	return append(records, limitRecords("size", sizeLimitMetric, "")...)
+	records = append(records, limitRecords("age", ageLimitMetric, "1000 * ", threshold.MinSuggestedMs/1000)...)
+	return append(records, limitRecords("size", sizeLimitMetric, "", threshold.MinSuggestedBytes)...)
 }
 
 // limitRecords derive the earlier and the suggested value of a limit. toConfig converts to the unit
-// of the topic config. The suggestion is per topic, so that one alert's command does not undo another's.
-func limitRecords(name, metric, toConfig string) []ruleEntry {
+// of the topic config. ifZero is the suggestion for a limit of 0, in the unit of the metric.
+// The suggestion is per topic, so that one alert's command does not undo another's.
+func limitRecords(name, metric, toConfig string, ifZero int) []ruleEntry {
 	limit := topicFact(name)
 	return []ruleEntry{
 		factRecord(topicLowered, name, "The earlier value of a limit that was just lowered. Spares the next rule a long range over all topics.",
@@ -51,7 +63,9 @@ func limitRecords(name, metric, toConfig string) []ruleEntry {
 		factRecord(topicFacts, name+"Was", "The earlier value of a limit that was lowered within a day.",
 			"max_over_time("+topicLowered+"[23h]) > "+limit+unless("ignoring (fact) "+topicFact("differ"))),
 		factRecord(topicFacts, name+"New", "The suggested config value: it covers the unread records plus the current limit, and restores a lowered one.",
-			toConfig+"max without (fact) "+firstOf([]string{"2 * " + limit, limit + " * ignoring (fact) (1 + " + topicFact("overdue") + ")", topicFact(name + "Was")})),
+			toConfig+"max without (fact) "+firstOf([]string{
+				fmt.Sprintf("(%s == 0) + %d", limit, ifZero), "2 * " + limit, limit + " * ignoring (fact) (1 + " + topicFact("overdue") + ")", topicFact(name + "Was"),
+			})),
 	}
 }
 

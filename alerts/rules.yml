@@ -232,12 +232,12 @@ groups:
             {{- if $below}} Its committed offset is {{printf "%.0f" $committed.Value}}, and the log starts at {{printf "%.0f" $start.Value}}: with auto.offset.reset=earliest it resumes there; with latest it also skips {{if not $unread}}its unread records{{else if eq $unread.Value 1.0}}its only unread offset (possibly a transaction marker){{else}}its {{$unread.Value | printf "%.0f"}} unread records{{end}}.
             {{- else if and $start $committed}} It has since moved to offset {{printf "%.0f" $committed.Value}}. If auto.offset.reset=latest moved it, it also skipped records that are still in the log. The status page and /api/v1/losses show their range and the rewind command.
             {{- else if not (or $lost $labels.partition)}} If it has reset to latest, it also skipped records that are still in the log. The status page and /api/v1/losses show the partitions and the rewind command.{{end}}
-            {{- if and $age $ageWas}} retention.ms was lowered from {{if lt $ageWas.Value 1e11}}{{$ageWas.Value | humanizeDuration}}{{else}}no limit{{end}} to {{$age.Value | humanizeDuration}} within the last day.{{end}}
-            {{- if and $size $sizeWas}} retention.bytes was lowered from {{if lt $sizeWas.Value 1e18}}{{$sizeWas.Value | humanize1024}}B{{else}}no limit{{end}} to {{$size.Value | humanize1024}}B within the last day.{{end}}
+            {{- if and $age $ageWas}} retention.ms was lowered from {{if lt $ageWas.Value 3.1536e+09}}{{$ageWas.Value | humanizeDuration}}{{else}}no limit{{end}} to {{$age.Value | humanizeDuration}} within the last day.{{end}}
+            {{- if and $size $sizeWas}} retention.bytes was lowered from {{if lt $sizeWas.Value 1e+18}}{{$sizeWas.Value | humanize1024}}B{{else}}no limit{{end}} to {{$size.Value | humanize1024}}B within the last day.{{end}}
             {{if and $age $epoch}}The producer's timestamps are 0 or in seconds instead of milliseconds, so the broker dates the records to 1970. To keep them: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config retention.ms=-1,message.timestamp.type=LogAppendTime
             {{- else if $differ}}To buy time, set the topic's retention above the highest broker default. The defaults differ; see the runbook.
-            {{- else}}To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config {{with $ageNew}}retention.ms={{if lt .Value 1e18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{if $sizeNew}},{{end}}{{end}}
-              {{- with $sizeNew}}retention.bytes={{if lt .Value 1e18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{end}}
+            {{- else}}To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config {{with $ageNew}}retention.ms={{if lt .Value 1e+18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{if $sizeNew}},{{end}}{{end}}
+              {{- with $sizeNew}}retention.bytes={{if lt .Value 1e+18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{end}}
               {{- if not (or $ageNew $sizeNew)}}retention.ms=<twice the current value>{{end}}
             {{- end}}{{if $below}}
             To resume from the log start, stop the group, preview the reset, then repeat it with --execute in place of --dry-run: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group '{{reReplaceAll "'" "'\\''" $labels.consumergroup}}' --topic {{$labels.topic}}:{{$labels.partition}} --reset-offsets --to-earliest --dry-run
@@ -294,12 +294,12 @@ groups:
             {{- else if not $sizeLead}}{{$byAge}} or {{$bySize}}, whichever comes first,
             {{- else if gt $sizeLead.Value 0.001}}{{$bySize}}, currently tighter than {{$byAge}},
             {{- else}}{{$byAge}}, currently tighter than {{$bySize}},{{end}} starts to delete {{if not $unread}}its unread records{{else if eq $unread.Value 1.0}}its only unread offset (possibly a transaction marker){{else}}its {{$unread.Value | printf "%.0f"}} unread records{{end}}.{{with $staleFor}} Its offsets are {{printf "%.0f" .Value | humanizeDuration}} old: the consumer has stopped, or the source of the offsets is itself broken. If the consumer has stopped, unread records may be gone already.{{end}}
-            {{- if and $age $ageWas}} retention.ms was lowered from {{if lt $ageWas.Value 1e11}}{{$ageWas.Value | humanizeDuration}}{{else}}no limit{{end}} to {{$age.Value | humanizeDuration}} within the last day.{{end}}
-            {{- if and $size $sizeWas}} retention.bytes was lowered from {{if lt $sizeWas.Value 1e18}}{{$sizeWas.Value | humanize1024}}B{{else}}no limit{{end}} to {{$size.Value | humanize1024}}B within the last day.{{end}}
+            {{- if and $age $ageWas}} retention.ms was lowered from {{if lt $ageWas.Value 3.1536e+09}}{{$ageWas.Value | humanizeDuration}}{{else}}no limit{{end}} to {{$age.Value | humanizeDuration}} within the last day.{{end}}
+            {{- if and $size $sizeWas}} retention.bytes was lowered from {{if lt $sizeWas.Value 1e+18}}{{$sizeWas.Value | humanize1024}}B{{else}}no limit{{end}} to {{$size.Value | humanize1024}}B within the last day.{{end}}
             {{if and $age $epoch}}The producer's timestamps are 0 or in seconds instead of milliseconds, so the broker dates the records to 1970. To keep them: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config retention.ms=-1,message.timestamp.type=LogAppendTime
             {{- else if $differ}}To buy time, set the topic's retention above the highest broker default. The defaults differ; see the runbook.
-            {{- else}}To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config {{with $ageNew}}retention.ms={{if lt .Value 1e18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{if $sizeNew}},{{end}}{{end}}
-              {{- with $sizeNew}}retention.bytes={{if lt .Value 1e18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{end}}
+            {{- else}}To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config {{with $ageNew}}retention.ms={{if lt .Value 1e+18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{if $sizeNew}},{{end}}{{end}}
+              {{- with $sizeNew}}retention.bytes={{if lt .Value 1e+18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{end}}
               {{- if not (or $ageNew $sizeNew)}}retention.ms=<twice the current value>{{end}}
             {{- end}}
           runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossCertain.md
@@ -353,12 +353,12 @@ groups:
             {{- else if not $sizeLead}}{{$byAge}} or {{$bySize}}, whichever comes first,
             {{- else if gt $sizeLead.Value 0.001}}{{$bySize}}, currently tighter than {{$byAge}},
             {{- else}}{{$byAge}}, currently tighter than {{$bySize}},{{end}} starts to delete {{if not $unread}}its unread records{{else if eq $unread.Value 1.0}}its only unread offset (possibly a transaction marker){{else}}its {{$unread.Value | printf "%.0f"}} unread records{{end}}.{{with $staleFor}} Its offsets are {{printf "%.0f" .Value | humanizeDuration}} old: the consumer has stopped, or the source of the offsets is itself broken. If the consumer has stopped, unread records may be gone already.{{end}}
-            {{- if and $age $ageWas}} retention.ms was lowered from {{if lt $ageWas.Value 1e11}}{{$ageWas.Value | humanizeDuration}}{{else}}no limit{{end}} to {{$age.Value | humanizeDuration}} within the last day.{{end}}
-            {{- if and $size $sizeWas}} retention.bytes was lowered from {{if lt $sizeWas.Value 1e18}}{{$sizeWas.Value | humanize1024}}B{{else}}no limit{{end}} to {{$size.Value | humanize1024}}B within the last day.{{end}}
+            {{- if and $age $ageWas}} retention.ms was lowered from {{if lt $ageWas.Value 3.1536e+09}}{{$ageWas.Value | humanizeDuration}}{{else}}no limit{{end}} to {{$age.Value | humanizeDuration}} within the last day.{{end}}
+            {{- if and $size $sizeWas}} retention.bytes was lowered from {{if lt $sizeWas.Value 1e+18}}{{$sizeWas.Value | humanize1024}}B{{else}}no limit{{end}} to {{$size.Value | humanize1024}}B within the last day.{{end}}
             {{if and $age $epoch}}The producer's timestamps are 0 or in seconds instead of milliseconds, so the broker dates the records to 1970. To keep them: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config retention.ms=-1,message.timestamp.type=LogAppendTime
             {{- else if $differ}}To buy time, set the topic's retention above the highest broker default. The defaults differ; see the runbook.
-            {{- else}}To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config {{with $ageNew}}retention.ms={{if lt .Value 1e18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{if $sizeNew}},{{end}}{{end}}
-              {{- with $sizeNew}}retention.bytes={{if lt .Value 1e18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{end}}
+            {{- else}}To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config {{with $ageNew}}retention.ms={{if lt .Value 1e+18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{if $sizeNew}},{{end}}{{end}}
+              {{- with $sizeNew}}retention.bytes={{if lt .Value 1e+18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{end}}
               {{- if not (or $ageNew $sizeNew)}}retention.ms=<twice the current value>{{end}}
             {{- end}}
           runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
@@ -411,12 +411,12 @@ groups:
             {{- else if not $sizeLead}}{{$byAge}} or {{$bySize}}, whichever comes first,
             {{- else if gt $sizeLead.Value 0.001}}{{$bySize}}, currently tighter than {{$byAge}},
             {{- else}}{{$byAge}}, currently tighter than {{$bySize}},{{end}} starts to delete {{if not $unread}}its unread records{{else if eq $unread.Value 1.0}}its only unread offset (possibly a transaction marker){{else}}its {{$unread.Value | printf "%.0f"}} unread records{{end}}.{{with $staleFor}} Its offsets are {{printf "%.0f" .Value | humanizeDuration}} old: the consumer has stopped, or the source of the offsets is itself broken. If the consumer has stopped, unread records may be gone already.{{end}}
-            {{- if and $age $ageWas}} retention.ms was lowered from {{if lt $ageWas.Value 1e11}}{{$ageWas.Value | humanizeDuration}}{{else}}no limit{{end}} to {{$age.Value | humanizeDuration}} within the last day.{{end}}
-            {{- if and $size $sizeWas}} retention.bytes was lowered from {{if lt $sizeWas.Value 1e18}}{{$sizeWas.Value | humanize1024}}B{{else}}no limit{{end}} to {{$size.Value | humanize1024}}B within the last day.{{end}}
+            {{- if and $age $ageWas}} retention.ms was lowered from {{if lt $ageWas.Value 3.1536e+09}}{{$ageWas.Value | humanizeDuration}}{{else}}no limit{{end}} to {{$age.Value | humanizeDuration}} within the last day.{{end}}
+            {{- if and $size $sizeWas}} retention.bytes was lowered from {{if lt $sizeWas.Value 1e+18}}{{$sizeWas.Value | humanize1024}}B{{else}}no limit{{end}} to {{$size.Value | humanize1024}}B within the last day.{{end}}
             {{if and $age $epoch}}The producer's timestamps are 0 or in seconds instead of milliseconds, so the broker dates the records to 1970. To keep them: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config retention.ms=-1,message.timestamp.type=LogAppendTime
             {{- else if $differ}}To buy time, set the topic's retention above the highest broker default. The defaults differ; see the runbook.
-            {{- else}}To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config {{with $ageNew}}retention.ms={{if lt .Value 1e18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{if $sizeNew}},{{end}}{{end}}
-              {{- with $sizeNew}}retention.bytes={{if lt .Value 1e18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{end}}
+            {{- else}}To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config {{with $ageNew}}retention.ms={{if lt .Value 1e+18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{if $sizeNew}},{{end}}{{end}}
+              {{- with $sizeNew}}retention.bytes={{if lt .Value 1e+18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{end}}
               {{- if not (or $ageNew $sizeNew)}}retention.ms=<twice the current value>{{end}}
             {{- end}}
           runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
@@ -469,12 +469,12 @@ groups:
             {{- else if not $sizeLead}}{{$byAge}} or {{$bySize}}, whichever comes first,
             {{- else if gt $sizeLead.Value 0.001}}{{$bySize}}, currently tighter than {{$byAge}},
             {{- else}}{{$byAge}}, currently tighter than {{$bySize}},{{end}} starts to delete {{if not $unread}}its unread records{{else if eq $unread.Value 1.0}}its only unread offset (possibly a transaction marker){{else}}its {{$unread.Value | printf "%.0f"}} unread records{{end}}.{{with $staleFor}} Its offsets are {{printf "%.0f" .Value | humanizeDuration}} old: the consumer has stopped, or the source of the offsets is itself broken. If the consumer has stopped, unread records may be gone already.{{end}}
-            {{- if and $age $ageWas}} retention.ms was lowered from {{if lt $ageWas.Value 1e11}}{{$ageWas.Value | humanizeDuration}}{{else}}no limit{{end}} to {{$age.Value | humanizeDuration}} within the last day.{{end}}
-            {{- if and $size $sizeWas}} retention.bytes was lowered from {{if lt $sizeWas.Value 1e18}}{{$sizeWas.Value | humanize1024}}B{{else}}no limit{{end}} to {{$size.Value | humanize1024}}B within the last day.{{end}}
+            {{- if and $age $ageWas}} retention.ms was lowered from {{if lt $ageWas.Value 3.1536e+09}}{{$ageWas.Value | humanizeDuration}}{{else}}no limit{{end}} to {{$age.Value | humanizeDuration}} within the last day.{{end}}
+            {{- if and $size $sizeWas}} retention.bytes was lowered from {{if lt $sizeWas.Value 1e+18}}{{$sizeWas.Value | humanize1024}}B{{else}}no limit{{end}} to {{$size.Value | humanize1024}}B within the last day.{{end}}
             {{if and $age $epoch}}The producer's timestamps are 0 or in seconds instead of milliseconds, so the broker dates the records to 1970. To keep them: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config retention.ms=-1,message.timestamp.type=LogAppendTime
             {{- else if $differ}}To buy time, set the topic's retention above the highest broker default. The defaults differ; see the runbook.
-            {{- else}}To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config {{with $ageNew}}retention.ms={{if lt .Value 1e18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{if $sizeNew}},{{end}}{{end}}
-              {{- with $sizeNew}}retention.bytes={{if lt .Value 1e18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{end}}
+            {{- else}}To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config {{with $ageNew}}retention.ms={{if lt .Value 1e+18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{if $sizeNew}},{{end}}{{end}}
+              {{- with $sizeNew}}retention.bytes={{if lt .Value 1e+18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{end}}
               {{- if not (or $ageNew $sizeNew)}}retention.ms=<twice the current value>{{end}}
             {{- end}}
           runbook_url: http://localhost:10059/runbooks/KafkaRetentionGroupStopped.md
@@ -581,12 +581,12 @@ groups:
             {{- else if not $sizeLead}}{{$byAge}} or {{$bySize}}, whichever comes first,
             {{- else if gt $sizeLead.Value 0.001}}{{$bySize}}, currently tighter than {{$byAge}},
             {{- else}}{{$byAge}}, currently tighter than {{$bySize}},{{end}} has already deleted them there. Do not move leaders or restart the leader until the group has read past them.
-            {{- if and $age $ageWas}} retention.ms was lowered from {{if lt $ageWas.Value 1e11}}{{$ageWas.Value | humanizeDuration}}{{else}}no limit{{end}} to {{$age.Value | humanizeDuration}} within the last day.{{end}}
-            {{- if and $size $sizeWas}} retention.bytes was lowered from {{if lt $sizeWas.Value 1e18}}{{$sizeWas.Value | humanize1024}}B{{else}}no limit{{end}} to {{$size.Value | humanize1024}}B within the last day.{{end}}
+            {{- if and $age $ageWas}} retention.ms was lowered from {{if lt $ageWas.Value 3.1536e+09}}{{$ageWas.Value | humanizeDuration}}{{else}}no limit{{end}} to {{$age.Value | humanizeDuration}} within the last day.{{end}}
+            {{- if and $size $sizeWas}} retention.bytes was lowered from {{if lt $sizeWas.Value 1e+18}}{{$sizeWas.Value | humanize1024}}B{{else}}no limit{{end}} to {{$size.Value | humanize1024}}B within the last day.{{end}}
             {{if and $age $epoch}}The producer's timestamps are 0 or in seconds instead of milliseconds, so the broker dates the records to 1970. To keep them: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config retention.ms=-1,message.timestamp.type=LogAppendTime
             {{- else if $differ}}To buy time, set the topic's retention above the highest broker default. The defaults differ; see the runbook.
-            {{- else}}To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config {{with $ageNew}}retention.ms={{if lt .Value 1e18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{if $sizeNew}},{{end}}{{end}}
-              {{- with $sizeNew}}retention.bytes={{if lt .Value 1e18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{end}}
+            {{- else}}To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config {{with $ageNew}}retention.ms={{if lt .Value 1e+18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{if $sizeNew}},{{end}}{{end}}
+              {{- with $sizeNew}}retention.bytes={{if lt .Value 1e+18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{end}}
               {{- if not (or $ageNew $sizeNew)}}retention.ms=<twice the current value>{{end}}
             {{- end}}
           runbook_url: http://localhost:10059/runbooks/KafkaRetentionFailoverExposed.md
@@ -668,9 +668,9 @@ groups:
           description: |-
             Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}}{{if eq $labels.status "abandoned"}} is probably abandoned: it was below a log start when first seen, and has had no member and no new offset since. Retention {{if lt $value 1.0}}has deleted or is about to delete unread offsets{{else}}starts to delete unread offsets in {{$value | printf "%.0f" | humanizeDuration}}{{end}}.
             Deleting offsets has no dry run, so list them first: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --group '{{reReplaceAll "'" "'\\''" $labels.consumergroup}}'
-            If the group is retired, repeat that with --delete in place of --describe.{{else if eq $labels.status "left"}} is active but no longer reads this topic: its consumer has died or was removed. Retention {{if lt $value 1.0}}has deleted or is about to delete unread offsets{{else}}starts to delete unread offsets in {{$value | printf "%.0f" | humanizeDuration}}{{end}}.
+            Delete the group only if it is retired: repeat the command with --delete in place of --describe.{{else if eq $labels.status "left"}} is active but no longer reads this topic: its consumer has died or was removed. Retention {{if lt $value 1.0}}has deleted or is about to delete unread offsets{{else}}starts to delete unread offsets in {{$value | printf "%.0f" | humanizeDuration}}{{end}}.
             Deleting offsets has no dry run, so list them first: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --group '{{reReplaceAll "'" "'\\''" $labels.consumergroup}}'
-            If leaving the topic was intended, repeat that with --delete-offsets --topic {{$labels.topic}} in place of --describe.{{else if eq $labels.status "never_committed"}} has never committed an offset on a partition that holds records. Retention {{if lt $value 1.0}}has deleted or is about to delete unread offsets{{else}}starts to delete unread offsets in {{$value | printf "%.0f" | humanizeDuration}}{{end}}.
+            Delete that consumer's offsets only if it is retired: repeat the command with --delete-offsets --topic {{$labels.topic}} in place of --describe.{{else if eq $labels.status "never_committed"}} has never committed an offset on a partition that holds records. Retention {{if lt $value 1.0}}has deleted or is about to delete unread offsets{{else}}starts to delete unread offsets in {{$value | printf "%.0f" | humanizeDuration}}{{end}}.
             Check that its consumers know all partitions of the topic.{{else}} has not committed the last few offsets of an idle log. Retention {{if lt $value 1.0}}has deleted or is about to delete unread offsets{{else}}starts to delete unread offsets in {{$value | printf "%.0f" | humanizeDuration}}{{end}}.
             They are probably an aborted transaction. If the topic has no transactions, the consumer is stuck.{{end}}
           runbook_url: http://localhost:10059/runbooks/KafkaRetentionNotConsumed.md
@@ -746,12 +746,12 @@ groups:
     rules:
       # retention.ms in seconds, if it is a limit.
       - record: topic:kafka_retention_description:fact
-        expr: min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_topic_retention_seconds) < 1e11
+        expr: min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_topic_retention_seconds) < 3.1536e+09
         labels:
           fact: age
       # retention.bytes, if it is a limit.
       - record: topic:kafka_retention_description:fact
-        expr: min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_topic_retention_bytes) < 1e18
+        expr: min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_topic_retention_bytes) < 1e+18
         labels:
           fact: size
       # The brokers have different defaults.
@@ -775,12 +775,12 @@ groups:
       - record: pair:kafka_retention_description:fact
         expr: |-
           max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_retention_used_ratio > 0.25
-              and ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, consumergroup, partition) (kafka_retention_topic_retention_bytes < 1e18))
+              and ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, consumergroup, partition) (kafka_retention_topic_retention_bytes < 1e+18))
             - clamp_min(time() - min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_next_record_timestamp_seconds
-              and ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, consumergroup, partition) (kafka_retention_topic_retention_bytes < 1e18)), 0)
+              and ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, consumergroup, partition) (kafka_retention_topic_retention_bytes < 1e+18)), 0)
             / ignoring (consumergroup, partition) group_left () (
-            min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_topic_retention_seconds) < 1e11
-            and min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_topic_retention_bytes) < 1e18
+            min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_topic_retention_seconds) < 3.1536e+09
+            and min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_topic_retention_bytes) < 1e+18
           )
         labels:
           fact: sizeLead
@@ -802,7 +802,8 @@ groups:
       - record: topic:kafka_retention_description:fact
         expr: |-
           1000 * max without (fact) (
-            2 * topic:kafka_retention_description:fact{fact="age"}
+            (topic:kafka_retention_description:fact{fact="age"} == 0) + 60
+            or 2 * topic:kafka_retention_description:fact{fact="age"}
             or topic:kafka_retention_description:fact{fact="age"} * ignoring (fact) (1 + topic:kafka_retention_description:fact{fact="overdue"})
             or topic:kafka_retention_description:fact{fact="ageWas"}
           )
@@ -826,7 +827,8 @@ groups:
       - record: topic:kafka_retention_description:fact
         expr: |-
           max without (fact) (
-            2 * topic:kafka_retention_description:fact{fact="size"}
+            (topic:kafka_retention_description:fact{fact="size"} == 0) + 1048576
+            or 2 * topic:kafka_retention_description:fact{fact="size"}
             or topic:kafka_retention_description:fact{fact="size"} * ignoring (fact) (1 + topic:kafka_retention_description:fact{fact="overdue"})
             or topic:kafka_retention_description:fact{fact="sizeWas"}
           )

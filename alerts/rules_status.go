@@ -78,10 +78,10 @@ func notConsumed() rule {
 		summary: "Retention deletes offsets that a consumer group is not reading.",
 		description: pairText + `{{ if eq $labels.status "abandoned" }}` +
 			" is probably abandoned: it was below a log start when first seen, and has had no member and no new offset since." + deleted +
-			preview + "If the group is retired, repeat that with --delete in place of --describe." +
+			preview + "Delete the group only if it is retired: repeat the command with --delete in place of --describe." +
 			`{{ else if eq $labels.status "left" }}` +
 			" is active but no longer reads this topic: its consumer has died or was removed." + deleted +
-			preview + "If leaving the topic was intended, repeat that with --delete-offsets --topic {{ $labels.topic }} in place of --describe." +
+			preview + "Delete that consumer's offsets only if it is retired: repeat the command with --delete-offsets --topic {{ $labels.topic }} in place of --describe." +
 			`{{ else if eq $labels.status "never_committed" }}` +
 			" has never committed an offset on a partition that holds records." + deleted +
 			"Check that its consumers know all partitions of the topic." +

@@ -57,9 +57,10 @@ const (
 	lossWithinText = "{{ if lt $value 1.0 }}At the next retention check{{ else }}Within " + timeLeftText + "{{ end }}, "
 	predictedText  = pairText + " is predicted to lose records. "
 
-	deletionText      = pairRuleText + " starts to delete " + unreadText + "." + staleText + buyTime
 	plainDeletionText = "retention starts to delete its unread records." + plainBuyTime
 )
+
+var deletionText = pairRuleText + " starts to delete " + unreadText + "." + staleText + buyTime
 
 // Sentences of halfUsed.
 const (
@@ -77,14 +78,14 @@ const (
 )
 
 // loweredText reports limits that were lowered in the last day, which explains a sudden alert.
-const loweredText = `
-{{- if and $age $ageWas }} retention.ms was lowered from {{ if lt $ageWas.Value 1e11 }}{{ $ageWas.Value | humanizeDuration }}{{ else }}no limit{{ end }} to {{ $age.Value | humanizeDuration }} within the last day.{{ end }}
-{{- if and $size $sizeWas }} retention.bytes was lowered from {{ if lt $sizeWas.Value 1e18 }}{{ $sizeWas.Value | humanize1024 }}B{{ else }}no limit{{ end }} to {{ $size.Value | humanize1024 }}B within the last day.{{ end }}`
+var loweredText = `
+{{- if and $age $ageWas }} retention.ms was lowered from {{ if lt $ageWas.Value ` + unlimitedAge + ` }}{{ $ageWas.Value | humanizeDuration }}{{ else }}no limit{{ end }} to {{ $age.Value | humanizeDuration }} within the last day.{{ end }}
+{{- if and $size $sizeWas }} retention.bytes was lowered from {{ if lt $sizeWas.Value ` + unlimitedSize + ` }}{{ $sizeWas.Value | humanize1024 }}B{{ else }}no limit{{ end }} to {{ $size.Value | humanize1024 }}B within the last day.{{ end }}`
 
 // buyTime prints a command that raises the limits, to -1 (unlimited) if a value could overflow an
 // int64. If the brokers' defaults differ it prints none: twice the shortest could lower another
 // broker's limit.
-const buyTime = loweredText + `
+var buyTime = loweredText + `
 {{ if and $age $epoch }}The producer's timestamps are 0 or in seconds instead of milliseconds, so the broker dates the records to 1970. To keep them: ` + addConfig + `retention.ms=-1,message.timestamp.type=LogAppendTime
 {{- else if $differ }}To buy time, set the topic's retention above the highest broker default. The defaults differ; see the runbook.
 {{- else }}To buy time: ` + addConfig + `{{ with $ageNew }}retention.ms=` + configValue + `{{ if $sizeNew }},{{ end }}{{ end }}
@@ -92,7 +93,7 @@ const buyTime = loweredText + `
   {{- if not (or $ageNew $sizeNew) }}retention.ms=<twice the current value>{{ end }}
 {{- end }}`
 
-const configValue = `{{ if lt .Value 1e18 }}{{ printf "%.0f" .Value }}{{ else }}-1{{ end }}`
+var configValue = `{{ if lt .Value ` + unlimitedSize + ` }}{{ printf "%.0f" .Value }}{{ else }}-1{{ end }}`
 
 // plainBuyTime suggests no value, because a guess could lower the retention.
 const plainBuyTime = "\nTo buy time, raise the topic's retention. The exporter's status page and the runbook have the command."

@@ -38,7 +38,7 @@ tests:
               description: |-
                 Group g on topic t is probably abandoned: it was below a log start when first seen, and has had no member and no new offset since. Retention has deleted or is about to delete unread offsets.
                 Deleting offsets has no dry run, so list them first: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --group 'g'
-                If the group is retired, repeat that with --delete in place of --describe.
+                Delete the group only if it is retired: repeat the command with --delete in place of --describe.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionNotConsumed.md
   - name: an abandoned group that comes back pages at once
     interval: 1m
@@ -143,7 +143,7 @@ tests:
               description: |-
                 Group g on topic t is active but no longer reads this topic: its consumer has died or was removed. Retention starts to delete unread offsets in 45m 0s.
                 Deleting offsets has no dry run, so list them first: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --group 'g'
-                If leaving the topic was intended, repeat that with --delete-offsets --topic t in place of --describe.
+                Delete that consumer's offsets only if it is retired: repeat the command with --delete-offsets --topic t in place of --describe.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionNotConsumed.md
           - exp_labels: {severity: warning, consumergroup: g, topic: t, status: never_committed}
             exp_annotations:

@@ -19,3 +19,9 @@ const (
 	RecentLoss     = 15 * time.Minute // the group has moved on
 	UnresolvedLoss = 24 * time.Hour   // the committed offset is still below the log start
 )
+
+// The lowest limits that are suggested to postpone a loss. Doubling a tiny limit would not help.
+const (
+	MinSuggestedMs    = 60_000
+	MinSuggestedBytes = 1 << 20
+)
