@@ -6,7 +6,8 @@
 // [Risks] lists the pairs that have lost records or will within a horizon.
 //
 // [Findings] lists configs and states that make retention behave unexpectedly. Each has evidence, a
-// consequence and alternative fixes. A finding whose inputs are missing is not reported, so its
+// consequence and alternative fixes. A fix that deletes records which the present config keeps names
+// them in a comment. A finding whose inputs are missing is not reported, so its
 // absence proves nothing.
 //
 //	inert_retention      retention is set, but the cleanup policy does not delete
@@ -15,7 +16,7 @@
 //	brokers_disagree     replicas apply different broker defaults
 //	broker_default       retention.ms is not set on the topic
 //	retention_short      retention is less than twice the largest lag seen
-//	bytes_exceed_volume  retention.bytes of all replicas on a broker exceeds its disks
+//	bytes_exceed_volume  the size limit of all replicas on a broker exceeds its disks
 //	active_exceeds_cap   the active segment is or will be larger than retention.bytes
 //	old_stamps           records arrive with timestamps older than retention.ms
 //	replica_ahead        a follower has deleted records that its leader still serves

@@ -19,7 +19,7 @@ func KeepsOf(t model.Topic) (k Keeps, ok bool) {
 		if !known {
 			continue
 		}
-		ok = true
+		s, ok = s.Normalized(), true
 		k.Age, k.Size = longest(k.Age, s.RetentionMs), longest(k.Size, s.RetentionBytes)
 		k.localTied = k.localTied || s.Tiered && s.RemoteCopyDisabled && (s.LocalRetentionMs != model.SameAsTotal || s.LocalRetentionBytes != model.SameAsTotal)
 	}
@@ -40,4 +40,16 @@ func longest[T ~int64](a, b T) T {
 		return -1
 	}
 	return max(a, b)
+}
+
+// withLocalLimits raises k to the local.retention.* values that a tiered topic sets.
+func (k Keeps) withLocalLimits(s model.Settings) Keeps {
+	local := s.OnDisk().Normalized()
+	if s.Tiered && s.LocalRetentionMs != model.SameAsTotal {
+		k.Age = longest(k.Age, local.RetentionMs)
+	}
+	if s.Tiered && s.LocalRetentionBytes != model.SameAsTotal {
+		k.Size = longest(k.Size, local.RetentionBytes)
+	}
+	return k
 }

@@ -118,9 +118,7 @@ func (q Question) smallest(logs []predictor.Log) Smallest {
 	rate, wait := 0.0, model.Millis(0)
 	var local Keeps // brokers reject a limit below the local one
 	for _, l := range logs {
-		if l.Settings.Tiered {
-			local = Keeps{Age: atLeastLocal(local.Age, l.Settings.LocalRetentionMs), Size: atLeastLocal(local.Size, l.Settings.LocalRetentionBytes)}
-		}
+		local = local.withLocalLimits(l.Settings)
 		wait = max(wait, l.Check)
 		if perSecond, ok := l.ByteRate.Get(); ok {
 			rate = max(rate, perSecond)
@@ -144,13 +142,6 @@ func (q Question) smallest(logs []predictor.Log) Smallest {
 		out.RetentionBytes = model.Known(longest(local.Size, model.Saturate[model.Bytes](math.Ceil(bytes))))
 	}
 	return out
-}
-
-func atLeastLocal[T ~int64](limit, local T) T {
-	if local == model.SameAsTotal {
-		return limit
-	}
-	return longest(limit, local)
 }
 
 // Cutoffs returns, for each log, the timestamp lookup that finds the first record to survive the

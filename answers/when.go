@@ -51,7 +51,7 @@ func (w *When) UnmarshalJSON(text []byte) error {
 	if err := json.Unmarshal(text, &in); err != nil {
 		return fmt.Errorf("parse time: %w", err)
 	}
-	*w = at(model.Instant(math.Round(in.Unix * 1000)))
+	*w = at(model.Saturate[model.Instant](math.Round(in.Unix * 1000)))
 	return nil
 }
 
