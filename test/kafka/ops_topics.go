@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -135,21 +136,47 @@ func (o *Ops) MoveLeader(ctx context.Context, topic string, partition int32, to 
 	if len(order) != len(p.Replicas) {
 		return fmt.Errorf("move leader of %s/%d: broker %d is not among replicas %v", topic, partition, to, p.Replicas)
 	}
+	return o.Reassign(ctx, topic, partition, order...)
+}
+
+// Reassign moves a partition to the given replicas and waits until the first of them leads it.
+func (o *Ops) Reassign(ctx context.Context, topic string, partition int32, replicas ...int32) error {
 	var req kadm.AlterPartitionAssignmentsReq
-	req.Assign(topic, partition, order)
-	if responses, err := o.admin.AlterPartitionAssignments(ctx, req); err != nil {
-		return fmt.Errorf("move leader of %s/%d: %w", topic, partition, err)
-	} else if err := responses.Error(); err != nil {
-		return fmt.Errorf("move leader of %s/%d: %w", topic, partition, err)
+	req.Assign(topic, partition, replicas)
+	responses, err := o.admin.AlterPartitionAssignments(ctx, req)
+	if err == nil {
+		err = responses.Error()
+	}
+	if err != nil {
+		return fmt.Errorf("reassign %s/%d to %v: %w", topic, partition, replicas, err)
 	}
 	set := kadm.TopicsSet{}
 	set.Add(topic, partition)
-	return await(ctx, fmt.Sprintf("broker %d to lead %s/%d", to, topic, partition), func(ctx context.Context) (bool, error) {
-		if p, err := o.partition(ctx, topic, partition); err == nil && p.Leader == to {
+	return await(ctx, fmt.Sprintf("%s/%d to move to %v", topic, partition, replicas), func(ctx context.Context) (bool, error) {
+		p, err := o.partition(ctx, topic, partition)
+		if err == nil && p.Leader == replicas[0] && slices.Equal(p.Replicas, replicas) {
 			return true, nil
 		}
-		_, err := o.admin.ElectLeaders(ctx, kadm.ElectPreferredReplica, set)
+		_, err = o.admin.ElectLeaders(ctx, kadm.ElectPreferredReplica, set)
 		return false, err
+	})
+}
+
+// AwaitInSync waits until every replica of every partition is in sync, including those of internal topics.
+func (o *Ops) AwaitInSync(ctx context.Context) error {
+	return await(ctx, "all replicas to be in sync", func(ctx context.Context) (bool, error) {
+		resp, err := kmsg.NewPtrMetadataRequest().RequestWith(ctx, o.client)
+		if err != nil {
+			return false, err
+		}
+		for _, t := range resp.Topics {
+			for _, p := range t.Partitions {
+				if len(p.ISR) < len(p.Replicas) {
+					return false, fmt.Errorf("%s/%d has %v of %v", *t.Topic, p.Partition, p.ISR, p.Replicas)
+				}
+			}
+		}
+		return true, nil
 	})
 }
 
