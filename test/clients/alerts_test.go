@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/alerts"
+	"kafka-retention-exporter/test/internal/harness"
 	"kafka-retention-exporter/test/stack"
 )
 
@@ -51,26 +52,26 @@ func (f firedAlerts) require(t *testing.T, group, what string, matches func(aler
 
 // prometheus scrapes one exporter and evaluates the rules.
 type prometheus struct {
-	suite    *suite
+	suite    *harness.Suite
 	server   *stack.Prometheus
 	artifact string
 }
 
-func (e *exporter) startPrometheus(scale float64, interval time.Duration) *prometheus {
+func startPrometheus(e *harness.Exporter, scale float64, interval time.Duration) *prometheus {
 	options := alerts.Default()
 	options.Scale = scale
 	rules, err := alerts.Render(options)
-	must(e.suite.t, err)
+	harness.Must(e.Suite.T, err)
 	return &prometheus{
-		suite:    e.suite,
-		server:   stack.StartEvery(e.suite.t, interval, e.address, rules, stack.DiscardAlerts(e.suite.t)),
-		artifact: fmt.Sprintf("%s-alerts-%g.json", e.name, scale),
+		suite:    e.Suite,
+		server:   stack.StartEvery(e.Suite.T, interval, e.Address, rules, stack.DiscardAlerts(e.Suite.T)),
+		artifact: fmt.Sprintf("%s-alerts-%g.json", e.Name, scale),
 	}
 }
 
 func (p *prometheus) query(t *testing.T, expr string) []stack.Series {
 	series, err := p.server.Instant(t.Context(), expr, time.Now())
-	must(t, err)
+	harness.Must(t, err)
 	return series
 }
 
@@ -80,7 +81,7 @@ func (p *prometheus) fired(t *testing.T) firedAlerts {
 	// A scrape, the start of an evaluation, and the start of the next, which shows that the first has ended.
 	for _, metric := range []string{"kafka_retention_up", recorded, recorded} {
 		newer := fmt.Sprintf("max(timestamp(%s)) * 1000 > %d", metric, time.Now().UnixMilli())
-		await(t, "Prometheus has a new sample of "+metric, func() bool { return len(p.query(t, newer)) > 0 })
+		harness.Await(t, "Prometheus has a new sample of "+metric, func() bool { return len(p.query(t, newer)) > 0 })
 	}
 	all := firedAlerts{}
 	for _, s := range p.query(t, `ALERTS{alertstate="firing"}[1h]`) {
@@ -90,6 +91,6 @@ func (p *prometheus) fired(t *testing.T) firedAlerts {
 			First: s.Points[0].At, Last: s.Points[len(s.Points)-1].At,
 		})
 	}
-	p.suite.saveJSON(p.artifact, all)
+	p.suite.SaveJSON(p.artifact, all)
 	return all
 }

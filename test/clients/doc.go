@@ -6,15 +6,11 @@
 //	KRE_BROKER=1 go test -v ./test/clients                                                # about 90 s
 //	KRE_BROKER=1 KRE_FULL=1 go test -v -timeout 30m -run TestDefaultFlags ./test/clients  # about 12 minutes
 //
-// It needs a JDK, Maven, Prometheus, and Python 3.10 or newer with venv. It downloads the clients into
-// the broker cache of package test/kafka.
+// It needs Prometheus and whatever package test/internal/harness needs.
 //
 // # What is compared
 //
-// Each record carries a sequence number, and each client reports the gaps in the numbers it received.
-// One gap is one reset; its length is what the client missed. Committed offsets are no part of this
-// truth: a client can go on reading and committing deleted offsets from its fetch buffer. A running
-// franz-go consumer resumes at the log start under either reset policy.
+// The truth is the gaps that the clients saw, as test/internal/harness describes.
 //
 // A reset counts as reported if the group's lost_records_total rose between the deletion of the first
 // missed record and two poll intervals after the client saw the gap. One rise accounts for one reset.
@@ -40,15 +36,8 @@
 // # Debugging
 //
 // KRE_CLIENTS_FLAGS adds exporter flags, separated by spaces. KRE_CLIENTS_ARTIFACTS names a directory in
-// which each run keeps a subdirectory with these files:
+// which each run keeps a subdirectory with the files of the harness and these:
 //
-//	gaps.json             the clients' gaps
-//	offsets.jsonl         log start, end and committed offsets, twice a second
-//	java.log, python.log  output of the client programs
-//	NAME.log              log of the exporter NAME
-//	NAME-losses.json      its /api/v1/losses at the end
-//	NAME-metrics.txt      its /metrics at the end
-//	NAME-counters.json    each change of its loss counters
 //	NAME-score.txt        the table of groups, and the resets that were not reported in time
 //	NAME-alerts-*.json    the alerts that fired, by scale of the rules
 package clients

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"kafka-retention-exporter/test/internal/harness"
 	kafkatest "kafka-retention-exporter/test/kafka"
 	"kafka-retention-exporter/test/tier"
 )
@@ -21,7 +22,7 @@ const (
 // drive them. The exporters start after all of those and before the scenarios run.
 type longRun struct {
 	*suite
-	scenarios scenarios
+	scenarios harness.Scenarios
 	oneCheck  time.Time // of the broker's retention checks
 	end       time.Time // of deletions
 
@@ -30,21 +31,21 @@ type longRun struct {
 
 // monitor is an exporter with a Prometheus for each form of the rules.
 type monitor struct {
-	*exporter
+	*harness.Exporter
 	shipped, shortened *prometheus
 }
 
 func (r *longRun) startMonitor(name string, flags ...string) monitor {
-	e := r.startExporter(name, flags...)
-	return monitor{e, e.startPrometheus(shippedRules, evaluateEvery), e.startPrometheus(shortenedRules, evaluateEvery)}
+	e := r.StartExporter(name, flags...)
+	return monitor{e, startPrometheus(e, shippedRules, evaluateEvery), startPrometheus(e, shortenedRules, evaluateEvery)}
 }
 
 // onBoth runs the same check with default flags and with the summary.
 func (r *longRun) onBoth(t *testing.T, check func(*testing.T, monitor)) {
-	scenarios{
+	harness.Scenarios{
 		"default": func(t *testing.T) { check(t, r.exporter) },
 		"summary": func(t *testing.T) { check(t, r.summary) },
-	}.run(t)
+	}.Run(t)
 }
 
 func TestDefaultFlags(t *testing.T) {
@@ -52,11 +53,11 @@ func TestDefaultFlags(t *testing.T) {
 	kafka := kafkatest.Start(t, kafkatest.Options{Properties: map[string]string{
 		"log.retention.check.interval.ms": fmt.Sprint(checkInterval.Milliseconds()),
 	}})
-	r := &longRun{suite: newSuite(t, kafka, 5*time.Second), scenarios: scenarios{}}
+	r := &longRun{suite: newSuite(t, kafka, 5*time.Second), scenarios: harness.Scenarios{}}
 	r.oneCheck = r.addRetiredGroups()
 	r.end = time.Now().Add(deletingFor)
-	timed := r.addOrdinaryTopic("time", byTime, 80*time.Second)
-	r.addOrdinaryTopic("size", bySize, 55*time.Second)
+	timed := r.addOrdinaryTopic("time", harness.ByTime, 80*time.Second)
+	r.addOrdinaryTopic("size", harness.BySize, 55*time.Second)
 	r.addPurging(timed)
 	r.addDeadConsumers(timed)
 	r.addIdleTransactionalTopics()
@@ -64,19 +65,19 @@ func TestDefaultFlags(t *testing.T) {
 	r.addRestart()
 
 	r.exporter, r.summary = r.startMonitor("exporter"), r.startMonitor("summary", summaryFlag)
-	r.scenarios.run(t)
-	r.awaitReading(t, r.controls()...)
-	r.awaitRecovery(t, r.groups)
+	r.scenarios.Run(t)
+	r.AwaitReading(t, r.controls()...)
+	r.AwaitRecovery(t, r.Groups)
 	r.onBoth(t, r.verifyMonitor)
 }
 
 func (r *longRun) verifyMonitor(t *testing.T, m monitor) {
-	m.awaitPolls(t, 2)
-	total := r.verify(t, m.exporter, m.shipped.fired(t), r.groups, 2*defaultPoll)
+	m.AwaitPolls(t, 2)
+	total := r.verify(t, m.Exporter, m.shipped.fired(t), r.Groups, 2*defaultPoll)
 	sooner := m.shortened.fired(t)
-	for _, g := range r.groups {
-		if g.role == healthy {
-			sooner.forbid(t, g.group, isPage)
+	for _, g := range r.Groups {
+		if g.Role == harness.Healthy {
+			sooner.forbid(t, g.Group, isPage)
 		}
 	}
 	t.Logf("%d resets, %d controls", total.resets, len(r.controls()))
@@ -85,9 +86,9 @@ func (r *longRun) verifyMonitor(t *testing.T, m monitor) {
 	}
 }
 
-func (r *longRun) controls() (all []group) {
-	for _, g := range r.groups {
-		if g.role == rescued || g.role == healthy {
+func (r *longRun) controls() (all []harness.Group) {
+	for _, g := range r.Groups {
+		if g.Role == harness.Rescued || g.Role == harness.Healthy {
 			all = append(all, g)
 		}
 	}
@@ -95,63 +96,63 @@ func (r *longRun) controls() (all []group) {
 }
 
 // addOrdinaryTopic starts a topic whose retention overtakes its slow groups again and again.
-func (r *longRun) addOrdinaryTopic(name string, by limit, backdated time.Duration) *topic {
+func (r *longRun) addOrdinaryTopic(name string, by harness.Limit, backdated time.Duration) *harness.Topic {
 	l := r.startTopic(name, by, retention, backdated)
-	r.addLosing(l, allClients)
-	for i, c := range plainClients {
-		if by == bySize { // over both topics, each client gets both variants
+	r.AddLosing(l, harness.AllClients)
+	for i, c := range harness.PlainClients {
+		if by == harness.BySize { // over both topics, each client gets both variants
 			i++
 		}
-		rare := r.slowReader(l, c, resetPolicies[i%2], "minute")
-		rare.commitEvery = time.Minute
-		r.add(losing, rare)
+		rare := r.SlowReader(l, c, harness.ResetPolicies[i%2], "minute")
+		rare.CommitEvery = time.Minute
+		r.Add(harness.Losing, rare)
 
-		buffering := r.slowReader(l, c, resetPolicies[i%2], "buffer")
-		buffering.buffer = largeBuffer
-		r.add(losing, buffering)
+		buffering := r.SlowReader(l, c, harness.ResetPolicies[i%2], "buffer")
+		buffering.Buffer = harness.LargeBuffer
+		r.Add(harness.Losing, buffering)
 
-		upToDate := r.tailReader(l, c, "healthy-minute")
-		upToDate.commitEvery = time.Minute
-		r.add(healthy, upToDate)
+		upToDate := r.TailReader(l, c, "healthy-minute")
+		upToDate.CommitEvery = time.Minute
+		r.Add(harness.Healthy, upToDate)
 
 		r.addCatchUp(l, c)
 		r.addOperatorReset(l, c, i%2 == 0)
 	}
 	r.scenarios["retention of "+name] = func(t *testing.T) {
-		sleepUntil(r.end)
-		l.setRetention(t, keepAll)
+		harness.SleepUntil(r.end)
+		l.SetRetention(t, harness.KeepAll)
 	}
 	return l
 }
 
 // addCatchUp starts a slow group that speeds up and reaches the log end about 35 s before each deletion.
-func (r *longRun) addCatchUp(l *topic, c client) {
-	g := r.add(rescued, r.slowReader(l, c, latest, "catch-up"))
+func (r *longRun) addCatchUp(l *harness.Topic, c harness.Client) {
+	g := r.Add(harness.Rescued, r.SlowReader(l, c, harness.Latest, "catch-up"))
 	r.rescue(g, l, 38*time.Second, func(t *testing.T, segmentEnd int64) {
-		r.host(c).setRate(g.group, unlimited)
-		await(t, "the segment is deleted", func() bool { return r.trace.last().Start[l.name] >= segmentEnd || time.Now().After(r.end) })
-		r.host(c).setRate(g.group, slow)
+		r.Host(c).SetRate(g.Group, harness.Unlimited)
+		harness.Await(t, "the segment is deleted", func() bool { return r.Trace.Last().Start[l.Name] >= segmentEnd || time.Now().After(r.end) })
+		r.Host(c).SetRate(g.Group, harness.Slow)
 	})
 }
 
 // addOperatorReset starts a slow group that is reset 20 s before each deletion, to the log end or halfway there.
-func (r *longRun) addOperatorReset(l *topic, c client, halfway bool) {
-	g := r.add(rescued, r.slowReader(l, c, latest, "operator"))
+func (r *longRun) addOperatorReset(l *harness.Topic, c harness.Client, halfway bool) {
+	g := r.Add(harness.Rescued, r.SlowReader(l, c, harness.Latest, "operator"))
 	r.rescue(g, l, 20*time.Second, func(t *testing.T, segmentEnd int64) {
-		target := l.end.Load()
+		target := l.End.Load()
 		if halfway {
 			target = (segmentEnd + target) / 2
 		}
-		r.resetOffset(t, g.consumer, target)
+		r.ResetOffset(t, g.Consumer, target)
 	})
 }
 
 // rescue calls act at a lead time before each deletion that would pass a group's committed offset.
-func (r *longRun) rescue(g group, l *topic, lead time.Duration, act func(t *testing.T, segmentEnd int64)) {
-	r.scenarios[g.group] = func(t *testing.T) {
-		for end := l.segmentEnd(t, 0); r.expectedDeletion(l, end).Before(r.end.Add(lead)); end = l.segmentEnd(t, end) {
-			sleepUntil(r.expectedDeletion(l, end).Add(-lead))
-			if r.trace.last().committed(g.consumer) < end {
+func (r *longRun) rescue(g harness.Group, l *harness.Topic, lead time.Duration, act func(t *testing.T, segmentEnd int64)) {
+	r.scenarios[g.Group] = func(t *testing.T) {
+		for end := l.SegmentEnd(t, 0); r.expectedDeletion(l, end).Before(r.end.Add(lead)); end = l.SegmentEnd(t, end) {
+			harness.SleepUntil(r.expectedDeletion(l, end).Add(-lead))
+			if r.Trace.Last().Offset(g.Consumer) < end {
 				act(t, end)
 			}
 		}
@@ -159,20 +160,18 @@ func (r *longRun) rescue(g group, l *topic, lead time.Duration, act func(t *test
 }
 
 // expectedDeletion returns the first retention check that can delete the segment below an offset.
-func (r *longRun) expectedDeletion(l *topic, segmentEnd int64) time.Time {
+func (r *longRun) expectedDeletion(l *harness.Topic, segmentEnd int64) time.Time {
 	const uncertainty = 3 * time.Second // of oneCheck and of the segment's size
-	due := l.timestamp(segmentEnd).Add(retention - uncertainty)
+	due := l.Timestamp(segmentEnd).Add(retention - uncertainty)
 	return r.oneCheck.Add(due.Sub(r.oneCheck).Truncate(checkInterval) + checkInterval)
 }
 
 // addPurging starts Streams applications that delete records up to their own committed offset.
-func (r *longRun) addPurging(l *topic) {
+func (r *longRun) addPurging(l *harness.Topic) {
 	for _, seconds := range []int{1, 10, 30} {
-		c := r.tailReader(l, streamsRepartition, fmt.Sprintf("healthy-%ds", seconds))
-		c.commitEvery = time.Duration(seconds) * time.Second
-		g := r.add(healthy, c)
-		r.scenarios[g.group] = func(t *testing.T) { r.awaitPurge(t, g) }
+		c := r.TailReader(l, harness.StreamsRepartition, fmt.Sprintf("healthy-%ds", seconds))
+		c.CommitEvery = time.Duration(seconds) * time.Second
+		g := r.Add(harness.Healthy, c)
+		r.scenarios[g.Group] = func(t *testing.T) { r.AwaitPurge(t, g) }
 	}
 }
-
-func sleepUntil(at time.Time) { time.Sleep(time.Until(at)) }

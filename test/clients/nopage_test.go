@@ -1,11 +1,13 @@
 package clients
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"kafka-retention-exporter/test/internal/harness"
 	kafkatest "kafka-retention-exporter/test/kafka"
 )
 
@@ -22,63 +24,63 @@ func (m monitor) firedByEither(t *testing.T) firedAlerts {
 // They must not be paged, and deleting them must raise nothing. It returns the time of the retention
 // check that passed them.
 func (r *longRun) addRetiredGroups() time.Time {
-	l := r.startTopic("retired", byTime, keepAll, retention+2*segmentSpan)
-	var groups []group
-	for _, c := range plainClients {
-		groups = append(groups, r.add(special, r.slowReader(l, c, latest, "slow")))
+	l := r.startTopic("retired", harness.ByTime, harness.KeepAll, retention+2*segmentSpan)
+	var groups []harness.Group
+	for _, c := range harness.PlainClients {
+		groups = append(groups, r.Add(harness.Special, r.SlowReader(l, c, harness.Latest, "slow")))
 	}
-	r.awaitReading(r.t, groups...)
+	r.AwaitReading(r.T, groups...)
 	for _, g := range groups {
-		r.stop(r.t, g.consumer)
+		r.Stop(r.T, g.Consumer)
 	}
-	l.setRetention(r.t, retention)
+	l.SetRetention(r.T, retention)
 	r.scenarios["retired groups"] = func(t *testing.T) {
-		sleepUntil(r.end.Add(-3 * time.Minute))
+		harness.SleepUntil(r.end.Add(-3 * time.Minute))
 		deleted := time.Now()
 		for _, g := range groups {
-			_, err := r.kafka.Admin().DeleteGroup(t.Context(), g.group)
-			must(t, err)
+			_, err := r.Kafka.Admin().DeleteGroup(t.Context(), g.Group)
+			harness.Must(t, err)
 		}
-		sleepUntil(r.end)
+		harness.SleepUntil(r.end)
 		r.onBoth(t, func(t *testing.T, m monitor) {
 			fired := m.firedByEither(t)
 			for _, g := range groups {
-				fired.forbid(t, g.group, func(a alert) bool { return isPage(a) || isWarning(a) && a.First.After(deleted) })
+				fired.forbid(t, g.Group, func(a alert) bool { return isPage(a) || isWarning(a) && a.First.After(deleted) })
 			}
 		})
 	}
-	return r.trace.awaitDeletion(r.t, l.name, 0)
+	return r.Trace.AwaitDeletion(r.T, l.Name, 0)
 }
 
 // addDeadConsumers starts groups with a consumer for each of two topics and kills one of the two.
 // That is a warning before and after the loss, and no page.
-func (r *longRun) addDeadConsumers(other *topic) {
-	l := r.startTopic("left", byTime, 4*time.Minute, 0)
-	java := startProcessHost(r.t, javaCommand(r.t), r.broker(), r.path("java-killed.log"))
-	python := startProcessHost(r.t, pythonCommand(r.t), r.broker(), r.path("python-killed.log"))
-	var dying []group
-	for c, h := range map[client]host{javaClassic: java, javaKIP848: java, librdkafka: python} {
-		victim, survivor := r.tailReader(l, c, "two-topics"), r.tailReader(other, c, "two-topics")
-		survivor.group = victim.group
-		r.commitFirst(r.t, victim)
-		r.add(special, survivor)
-		h.start(victim)
-		dying = append(dying, group{victim, special})
+func (r *longRun) addDeadConsumers(other *harness.Topic) {
+	l := r.startTopic("left", harness.ByTime, 4*time.Minute, 0)
+	java := harness.StartProcessHost(r.T, harness.JavaCommand(r.T), r.Kafka.Addresses(), r.Path("java-killed.log"))
+	python := harness.StartProcessHost(r.T, harness.PythonCommand(r.T), r.Kafka.Addresses(), r.Path("python-killed.log"))
+	var dying []harness.Group
+	for c, h := range map[harness.Client]harness.Host{harness.JavaClassic: java, harness.JavaKIP848: java, harness.Librdkafka: python} {
+		victim, survivor := r.TailReader(l, c, "two-topics"), r.TailReader(other, c, "two-topics")
+		survivor.Group = victim.Group
+		r.CommitFirst(r.T, victim)
+		r.Add(harness.Special, survivor)
+		h.Start(victim)
+		dying = append(dying, harness.Group{Consumer: victim, Role: harness.Special})
 	}
 	r.scenarios["one of two consumers dies"] = func(t *testing.T) {
-		r.awaitReading(t, dying...)
-		r.exporter.awaitPolls(t, 2)
-		java.kill()
-		python.kill()
-		sleepUntil(r.end)
+		r.AwaitReading(t, dying...)
+		r.exporter.AwaitPolls(t, 2)
+		java.Kill()
+		python.Kill()
+		harness.SleepUntil(r.end)
 		r.onBoth(t, func(t *testing.T, m monitor) {
 			fired := m.firedByEither(t)
 			for _, g := range dying {
-				loss := r.trace.awaitDeletion(t, l.name, r.trace.last().committed(g.consumer))
-				warns := func(a alert) bool { return isWarning(a) && a.Topic == l.name }
-				fired.require(t, g.group, "warning before the loss", func(a alert) bool { return warns(a) && a.First.Before(loss) })
-				fired.require(t, g.group, "warning after the loss", func(a alert) bool { return warns(a) && a.Last.After(r.end) })
-				fired.forbid(t, g.group, isPage)
+				loss := r.Trace.AwaitDeletion(t, l.Name, r.Trace.Last().Offset(g.Consumer))
+				warns := func(a alert) bool { return isWarning(a) && a.Topic == l.Name }
+				fired.require(t, g.Group, "warning before the loss", func(a alert) bool { return warns(a) && a.First.Before(loss) })
+				fired.require(t, g.Group, "warning after the loss", func(a alert) bool { return warns(a) && a.Last.After(r.end) })
+				fired.forbid(t, g.Group, isPage)
 			}
 		})
 	}
@@ -94,33 +96,33 @@ func (r *longRun) addIdleTransactionalTopics() {
 
 // addIdleTopic writes transactions for three polls, then concurrent ones with the given outcomes.
 func (r *longRun) addIdleTopic(name string, forbidden func(alert) bool, last ...kgo.TransactionEndTry) {
-	must(r.t, r.kafka.CreateTopic(r.kafka.Context(waitTimeout), kafkatest.Topic{Name: name, Configs: map[string]string{
-		"retention.ms": byTime.value(retention), "segment.ms": byTime.value(segmentSpan),
+	harness.Must(r.T, r.Kafka.CreateTopic(r.Kafka.Context(harness.WaitTimeout), kafkatest.Topic{Name: name, Configs: map[string]string{
+		"retention.ms": fmt.Sprint(retention.Milliseconds()), "segment.ms": fmt.Sprint(segmentSpan.Milliseconds()),
 	}}))
-	var groups []group
-	for _, c := range plainClients {
-		reader := r.reader(name, c, "idle")
-		reader.commitEvery = manualCommit
-		groups = append(groups, r.add(special, reader))
+	var groups []harness.Group
+	for _, c := range harness.PlainClients {
+		reader := r.Reader(name, c, "idle")
+		reader.CommitEvery = harness.ManualCommit
+		groups = append(groups, r.Add(harness.Special, reader))
 	}
 	var writer transactionWriter
 	for _, suffix := range []string{"-a", "-b"} {
-		writer.producers = append(writer.producers, r.kafka.Client(kgo.TransactionalID(name+suffix), kgo.DefaultProduceTopic(name)))
+		writer.producers = append(writer.producers, r.Kafka.Client(kgo.TransactionalID(name+suffix), kgo.DefaultProduceTopic(name)))
 	}
 	r.scenarios["idle topic "+name] = func(t *testing.T) {
 		for idle := time.Now().Add(3 * defaultPoll); time.Now().Before(idle); time.Sleep(3 * time.Second) {
 			writer.write(t, kgo.TryCommit)
 		}
 		writer.write(t, last...)
-		sleepUntil(r.end)
+		harness.SleepUntil(r.end)
 		r.onBoth(t, func(t *testing.T, m monitor) {
-			fired, now, gaps := m.firedByEither(t), r.trace.last(), r.gaps()
+			fired, now, gaps := m.firedByEither(t), r.Trace.Last(), r.Gaps()
 			for _, g := range groups {
-				if at := now.committed(g.consumer); at != writer.readableEnd || at >= now.Start[name] || len(gaps[g.group]) > 0 {
+				if at := now.Offset(g.Consumer); at != writer.readableEnd || at >= now.Start[name] || len(gaps[g.Group]) > 0 {
 					t.Errorf("invalid scenario: %s is at %d with gaps %v, want %d, below the log start %d",
-						g.group, at, gaps[g.group], writer.readableEnd, now.Start[name])
+						g.Group, at, gaps[g.Group], writer.readableEnd, now.Start[name])
 				}
-				fired.forbid(t, g.group, forbidden)
+				fired.forbid(t, g.Group, forbidden)
 			}
 		})
 	}
@@ -135,10 +137,10 @@ type transactionWriter struct {
 // write opens one transaction of three records per outcome, then ends them all.
 func (w *transactionWriter) write(t *testing.T, outcomes ...kgo.TransactionEndTry) {
 	for i, outcome := range outcomes {
-		must(t, w.producers[i].BeginTransaction())
+		harness.Must(t, w.producers[i].BeginTransaction())
 		for range 3 {
-			written, err := w.producers[i].ProduceSync(t.Context(), record(w.sequence, time.Now())).First()
-			must(t, err)
+			written, err := w.producers[i].ProduceSync(t.Context(), harness.Record(w.sequence, time.Now())).First()
+			harness.Must(t, err)
 			w.sequence++
 			if outcome == kgo.TryCommit {
 				w.readableEnd = written.Offset + 1
@@ -146,6 +148,6 @@ func (w *transactionWriter) write(t *testing.T, outcomes ...kgo.TransactionEndTr
 		}
 	}
 	for i, outcome := range outcomes {
-		must(t, w.producers[i].EndTransaction(t.Context(), outcome))
+		harness.Must(t, w.producers[i].EndTransaction(t.Context(), outcome))
 	}
 }

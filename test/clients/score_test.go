@@ -9,11 +9,13 @@ import (
 	"testing"
 	"text/tabwriter"
 	"time"
+
+	"kafka-retention-exporter/test/internal/harness"
 )
 
 // reset is a gap and the time at which its first record was deleted.
 type reset struct {
-	gap
+	harness.Gap
 	deleted time.Time
 }
 
@@ -27,7 +29,7 @@ type score struct {
 
 // scoreGroup matches each reset with its own rise of the lost counter between the deletion and
 // the allowed delay after the gap. Both lists are in order of time.
-func scoreGroup(resets []reset, history []counters, delay time.Duration) score {
+func scoreGroup(resets []reset, history []harness.Counters, delay time.Duration) score {
 	sc := score{resets: len(resets)}
 	var rises []time.Time
 	for _, c := range history {
@@ -65,21 +67,21 @@ func (sc *score) writeRow(w io.Writer, name string) {
 }
 
 // verify checks an exporter's counters and alerts against the groups' gaps, and logs a table of them.
-func (s *suite) verify(t *testing.T, e *exporter, fired firedAlerts, groups []group, delay time.Duration) (total score) {
+func (s *suite) verify(t *testing.T, e *harness.Exporter, fired firedAlerts, groups []harness.Group, delay time.Duration) (total score) {
 	var report strings.Builder
 	table := tabwriter.NewWriter(&report, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "group\tresets\treported\tmissed\tlost\tskipped\tabsolute error")
-	gaps := s.gaps()
+	gaps := s.Gaps()
 	for _, g := range groups {
-		if g.role == special {
+		if g.Role == harness.Special {
 			continue
 		}
-		history := e.history(g.group)
+		history := e.History(g.Group)
 		if len(history) == 0 {
-			t.Errorf("%s: the exporter never served its counters", g.group)
+			t.Errorf("%s: the exporter never served its counters", g.Group)
 		}
-		sc := scoreGroup(s.resets(t, g.topic, gaps[g.group]), history, delay)
-		sc.writeRow(table, g.group)
+		sc := scoreGroup(s.resets(t, g.Topic, gaps[g.Group]), history, delay)
+		sc.writeRow(table, g.Group)
 		total.add(sc)
 		verifyGroup(t, g, sc, fired)
 	}
@@ -90,7 +92,7 @@ func (s *suite) verify(t *testing.T, e *exporter, fired firedAlerts, groups []gr
 			r.Group, r.From, r.To, r.deleted.Format(time.TimeOnly), r.At.Format(time.TimeOnly))
 	}
 	t.Logf("\n%s", &report)
-	s.save(e.name+"-score.txt", []byte(report.String()))
+	s.Save(e.Name+"-score.txt", []byte(report.String()))
 
 	if total.reported()*100 < total.resets*95 {
 		t.Errorf("%d of %d resets reported, want 95 %%", total.reported(), total.resets)
@@ -101,9 +103,9 @@ func (s *suite) verify(t *testing.T, e *exporter, fired firedAlerts, groups []gr
 	return total
 }
 
-func (s *suite) resets(t *testing.T, topic string, gaps []gap) (all []reset) {
+func (s *suite) resets(t *testing.T, topic string, gaps []harness.Gap) (all []reset) {
 	for _, g := range gaps {
-		at, deleted := s.trace.deletion(topic, g.From)
+		at, deleted := s.Trace.Deletion(topic, g.From)
 		if !deleted || at.After(g.At) {
 			t.Errorf("invalid scenario: no deletion explains %+v", g)
 		}
@@ -112,38 +114,38 @@ func (s *suite) resets(t *testing.T, topic string, gaps []gap) (all []reset) {
 	return all
 }
 
-func verifyGroup(t *testing.T, g group, sc score, fired firedAlerts) {
-	if (g.role == losing) != (sc.resets > 0) {
-		t.Errorf("invalid scenario: %s saw %d gaps", g.group, sc.resets)
+func verifyGroup(t *testing.T, g harness.Group, sc score, fired firedAlerts) {
+	if (g.Role == harness.Losing) != (sc.resets > 0) {
+		t.Errorf("invalid scenario: %s saw %d gaps", g.Group, sc.resets)
 		return
 	}
-	switch g.role {
-	case losing:
-		fired.require(t, g.group, "page by RecordsLost", isLossPage)
-	case rescued:
-		fired.forbid(t, g.group, isLossPage)
-	case healthy:
-		fired.forbid(t, g.group, isPage)
+	switch g.Role {
+	case harness.Losing:
+		fired.require(t, g.Group, "page by RecordsLost", isLossPage)
+	case harness.Rescued:
+		fired.forbid(t, g.Group, isLossPage)
+	case harness.Healthy:
+		fired.forbid(t, g.Group, isPage)
 	}
-	if g.role != losing && sc.lost+sc.skipped > 0 {
-		t.Errorf("%s missed nothing, but lost = %d and skipped = %d", g.group, sc.lost, sc.skipped)
+	if g.Role != harness.Losing && sc.lost+sc.skipped > 0 {
+		t.Errorf("%s missed nothing, but lost = %d and skipped = %d", g.Group, sc.lost, sc.skipped)
 	}
 }
 
 func TestEachResetNeedsItsOwnTimelyReport(t *testing.T) {
 	at := func(seconds int64) time.Time { return time.Unix(seconds, 0) }
-	resets := []reset{{gap{From: 0, To: 10, At: at(105)}, at(100)}, {gap{From: 20, To: 50, At: at(145)}, at(140)}}
+	resets := []reset{{harness.Gap{From: 0, To: 10, At: at(105)}, at(100)}, {harness.Gap{From: 20, To: 50, At: at(145)}, at(140)}}
 	for name, c := range map[string]struct {
-		history       []counters
+		history       []harness.Counters
 		reported      int
 		absoluteError int64
 	}{
-		"never counted":       {[]counters{{at(110), 0, 0}}, 0, 40},
-		"both in time":        {[]counters{{at(101), 10, 0}, {at(205), 25, 15}}, 2, 0},
-		"second too late":     {[]counters{{at(101), 10, 0}, {at(206), 45, 0}}, 1, 5},
-		"before the deletion": {[]counters{{at(99), 40, 0}}, 0, 0},
-		"one rise for both":   {[]counters{{at(150), 40, 0}}, 1, 0},
-		"only skipped rises":  {[]counters{{at(110), 5, 0}, {at(150), 5, 5}}, 1, 30},
+		"never counted":       {[]harness.Counters{{At: at(110)}}, 0, 40},
+		"both in time":        {[]harness.Counters{{At: at(101), Lost: 10}, {At: at(205), Lost: 25, Skipped: 15}}, 2, 0},
+		"second too late":     {[]harness.Counters{{At: at(101), Lost: 10}, {At: at(206), Lost: 45}}, 1, 5},
+		"before the deletion": {[]harness.Counters{{At: at(99), Lost: 40}}, 0, 0},
+		"one rise for both":   {[]harness.Counters{{At: at(150), Lost: 40}}, 1, 0},
+		"only skipped rises":  {[]harness.Counters{{At: at(110), Lost: 5}, {At: at(150), Lost: 5, Skipped: 5}}, 1, 30},
 	} {
 		if sc := scoreGroup(resets, c.history, time.Minute); sc.reported() != c.reported || sc.absoluteError != c.absoluteError {
 			t.Errorf("%s: reported %d with error %d, want %d with %d", name, sc.reported(), sc.absoluteError, c.reported, c.absoluteError)

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"kafka-retention-exporter/test/internal/harness"
 	kafkatest "kafka-retention-exporter/test/kafka"
 )
 
@@ -12,48 +13,48 @@ const summaryFlag = "--metrics.detail=summary"
 func TestEveryClient(t *testing.T) {
 	const poll = 3 * time.Second
 	s := newSuite(t, kafkatest.Start(t, kafkatest.Options{}), time.Second)
-	timed := s.startTopic("time", byTime, keepAll, 3*segmentSpan)
-	sized := s.startTopic("size", bySize, keepAll, 3*segmentSpan)
-	s.addLosing(timed, allClients)
-	s.addLosing(sized, plainClients)
-	purging := s.add(healthy, s.tailReader(timed, streamsRepartition, "healthy"))
-	rescues := scenarios{}
-	for _, c := range plainClients {
-		s.add(healthy, s.tailReader(sized, c, "healthy"))
-		faster := s.add(rescued, s.slowReader(timed, c, latest, "catch-up"))
-		rescues[faster.group] = func(t *testing.T) {
-			end := timed.end.Load()
-			s.host(c).setRate(faster.group, unlimited)
-			await(t, "it catches up", func() bool { return s.trace.last().committed(faster.consumer) >= end })
+	timed := s.startTopic("time", harness.ByTime, harness.KeepAll, 3*segmentSpan)
+	sized := s.startTopic("size", harness.BySize, harness.KeepAll, 3*segmentSpan)
+	s.AddLosing(timed, harness.AllClients)
+	s.AddLosing(sized, harness.PlainClients)
+	purging := s.Add(harness.Healthy, s.TailReader(timed, harness.StreamsRepartition, "healthy"))
+	rescues := harness.Scenarios{}
+	for _, c := range harness.PlainClients {
+		s.Add(harness.Healthy, s.TailReader(sized, c, "healthy"))
+		faster := s.Add(harness.Rescued, s.SlowReader(timed, c, harness.Latest, "catch-up"))
+		rescues[faster.Group] = func(t *testing.T) {
+			end := timed.End.Load()
+			s.Host(c).SetRate(faster.Group, harness.Unlimited)
+			harness.Await(t, "it catches up", func() bool { return s.Trace.Last().Offset(faster.Consumer) >= end })
 		}
-		moved := s.add(rescued, s.slowReader(sized, c, latest, "operator"))
-		rescues[moved.group] = func(t *testing.T) { s.resetOffset(t, moved.consumer, sized.end.Load()) }
+		moved := s.Add(harness.Rescued, s.SlowReader(sized, c, harness.Latest, "operator"))
+		rescues[moved.Group] = func(t *testing.T) { s.ResetOffset(t, moved.Consumer, sized.End.Load()) }
 	}
-	s.awaitReading(t, s.groups...)
+	s.AwaitReading(t, s.Groups...)
 
-	e := s.startExporter("exporter", "--poll.interval="+poll.String())
-	rules := e.startPrometheus(shortenedRules, 2*time.Second)
-	summary := s.startExporter("summary", "--poll.interval="+poll.String(), summaryFlag)
-	summaryRules := summary.startPrometheus(shortenedRules, 2*time.Second)
-	summary.awaitPolls(t, 4) // it started last
-	rescues.run(t)
-	e.awaitPolls(t, 2)
+	e := s.StartExporter("exporter", "--poll.interval="+poll.String())
+	rules := startPrometheus(e, shortenedRules, 2*time.Second)
+	summary := s.StartExporter("summary", "--poll.interval="+poll.String(), summaryFlag)
+	summaryRules := startPrometheus(summary, shortenedRules, 2*time.Second)
+	summary.AwaitPolls(t, 4) // it started last
+	rescues.Run(t)
+	e.AwaitPolls(t, 2)
 
-	topics := []*topic{timed, sized}
+	topics := []*harness.Topic{timed, sized}
 	for _, l := range topics { // the first segment becomes due in three polls
-		l.setRetention(t, time.Since(l.timestamp(l.segmentEnd(t, 0)))+3*poll)
+		l.SetRetention(t, time.Since(l.Timestamp(l.SegmentEnd(t, 0)))+3*poll)
 	}
 	for _, l := range topics {
-		s.trace.awaitDeletion(t, l.name, 0)
-		l.setRetention(t, keepAll)
+		s.Trace.AwaitDeletion(t, l.Name, 0)
+		l.SetRetention(t, harness.KeepAll)
 	}
-	s.awaitRecovery(t, s.groups)
-	s.awaitPurge(t, purging)
-	verify := func(e *exporter, rules *prometheus) func(*testing.T) {
+	s.AwaitRecovery(t, s.Groups)
+	s.AwaitPurge(t, purging)
+	verify := func(e *harness.Exporter, rules *prometheus) func(*testing.T) {
 		return func(t *testing.T) {
-			e.awaitPolls(t, 3) // the one in progress and two more
-			s.verify(t, e, rules.fired(t), s.groups, waitTimeout)
+			e.AwaitPolls(t, 3) // the one in progress and two more
+			s.verify(t, e, rules.fired(t), s.Groups, harness.WaitTimeout)
 		}
 	}
-	scenarios{"default": verify(e, rules), "summary": verify(summary, summaryRules)}.run(t)
+	harness.Scenarios{"default": verify(e, rules), "summary": verify(summary, summaryRules)}.Run(t)
 }

@@ -3,53 +3,55 @@ package clients
 import (
 	"testing"
 	"time"
+
+	"kafka-retention-exporter/test/internal/harness"
 )
 
 // addLosingAndHealthy starts slow groups and a healthy one for each consumer library.
-func (r *longRun) addLosingAndHealthy(l *topic) []group {
-	groups := r.addLosing(l, plainClients)
-	for _, c := range plainClients {
-		groups = append(groups, r.add(healthy, r.tailReader(l, c, "healthy")))
+func (r *longRun) addLosingAndHealthy(l *harness.Topic) []harness.Group {
+	groups := r.AddLosing(l, harness.PlainClients)
+	for _, c := range harness.PlainClients {
+		groups = append(groups, r.Add(harness.Healthy, r.TailReader(l, c, "healthy")))
 	}
 	return groups
 }
 
 // addDeleteRecords deletes unread records, between two polls, of a topic where no deletion is expected.
 func (r *longRun) addDeleteRecords() {
-	l := r.startTopic("deleted", byTime, keepAll, 0)
+	l := r.startTopic("deleted", harness.ByTime, harness.KeepAll, 0)
 	r.addLosingAndHealthy(l)
 	r.scenarios["DeleteRecords"] = func(t *testing.T) {
-		r.exporter.awaitPolls(t, 7)
-		must(t, r.kafka.DeleteRecords(t.Context(), l.name, 0, l.end.Load()/2))
+		r.exporter.AwaitPolls(t, 7)
+		harness.Must(t, r.Kafka.DeleteRecords(t.Context(), l.Name, 0, l.End.Load()/2))
 	}
 }
 
 // addRestart kills two more exporters before a deletion and starts them again, with their state files, when
 // all groups have reset.
 func (r *longRun) addRestart() {
-	l := r.startTopic("restart", byTime, retention, 0)
+	l := r.startTopic("restart", harness.ByTime, retention, 0)
 	groups := r.addLosingAndHealthy(l)
-	rules := map[*exporter]*prometheus{}
+	rules := map[*harness.Exporter]*prometheus{}
 	for name, flags := range map[string][]string{"restarted": nil, "restarted-summary": {summaryFlag}} {
-		e := r.startExporter(name, append(flags, "--topic.include=^restart$", "--state.file="+r.path(name+".state"))...)
-		rules[e] = e.startPrometheus(shippedRules, evaluateEvery)
+		e := r.StartExporter(name, append(flags, "--topic.include=^restart$", "--state.file="+r.Path(name+".state"))...)
+		rules[e] = startPrometheus(e, shippedRules, evaluateEvery)
 	}
 	r.scenarios["restart across a reset"] = func(t *testing.T) {
-		sleepUntil(r.expectedDeletion(l, l.segmentEnd(t, 0)).Add(-15 * time.Second))
+		harness.SleepUntil(r.expectedDeletion(l, l.SegmentEnd(t, 0)).Add(-15 * time.Second))
 		for e := range rules {
-			e.kill()
+			e.Kill()
 		}
-		r.trace.awaitDeletion(t, l.name, 0)
-		l.setRetention(t, keepAll)
-		r.awaitRecovery(t, groups)
-		checks := scenarios{}
+		r.Trace.AwaitDeletion(t, l.Name, 0)
+		l.SetRetention(t, harness.KeepAll)
+		r.AwaitRecovery(t, groups)
+		checks := harness.Scenarios{}
 		for e, p := range rules {
-			e.start()
-			checks[e.name] = func(t *testing.T) {
-				e.awaitPolls(t, 2)
-				r.verify(t, e, p.fired(t), groups, waitTimeout)
+			e.Start()
+			checks[e.Name] = func(t *testing.T) {
+				e.AwaitPolls(t, 2)
+				r.verify(t, e, p.fired(t), groups, harness.WaitTimeout)
 			}
 		}
-		checks.run(t)
+		checks.Run(t)
 	}
 }

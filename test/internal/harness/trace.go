@@ -1,4 +1,4 @@
-package clients
+package harness
 
 import (
 	"context"
@@ -14,28 +14,29 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// sample holds the offsets of partition 0 of every topic. What could not be read is absent.
-type sample struct {
+// Sample holds the offsets of partition 0 of every topic. What could not be read is absent.
+type Sample struct {
 	At         time.Time                   // before the first request
 	Start, End map[string]int64            // by topic
 	Committed  map[string]map[string]int64 // by group and topic
 	States     map[string]string           `json:"-"` // by group
 }
 
-func (s sample) committed(c consumer) int64 { return s.Committed[c.group][c.topic] }
+// Offset returns the committed offset of a consumer.
+func (s Sample) Offset(c Consumer) int64 { return s.Committed[c.Group][c.Topic] }
 
-// trace samples the broker twice a second, independently of the exporter.
-type trace struct {
+// Trace samples the broker twice a second, independently of the exporter.
+type Trace struct {
 	mu      sync.Mutex
-	samples []sample
+	samples []Sample
 }
 
-func startTrace(t *testing.T, cl *kgo.Client, path string) *trace {
+func startTrace(t *testing.T, cl *kgo.Client, path string) *Trace {
 	file, err := os.Create(path)
-	must(t, err)
-	t.Cleanup(func() { file.Close() })
-	tr := &trace{samples: []sample{{At: time.Now()}}}
-	every(t, 500*time.Millisecond, func(ctx context.Context) error {
+	Must(t, err)
+	t.Cleanup(func() { Must(t, file.Close()) })
+	tr := &Trace{samples: []Sample{{At: time.Now()}}}
+	Every(t, 500*time.Millisecond, func(ctx context.Context) error {
 		s, err := readSample(ctx, kadm.NewClient(cl))
 		if err != nil { // expected while a topic is being created
 			t.Logf("sample left out: %v", err)
@@ -49,8 +50,8 @@ func startTrace(t *testing.T, cl *kgo.Client, path string) *trace {
 	return tr
 }
 
-func readSample(ctx context.Context, admin *kadm.Client) (sample, error) {
-	s := sample{
+func readSample(ctx context.Context, admin *kadm.Client) (Sample, error) {
+	s := Sample{
 		At: time.Now(), Start: map[string]int64{}, End: map[string]int64{},
 		Committed: map[string]map[string]int64{}, States: map[string]string{},
 	}
@@ -69,14 +70,15 @@ func readSample(ctx context.Context, admin *kadm.Client) (sample, error) {
 	return s, nil
 }
 
-func (tr *trace) last() sample {
+// Last returns the newest sample.
+func (tr *Trace) Last() Sample {
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
 	return tr.samples[len(tr.samples)-1]
 }
 
-// deletion returns the time of the last sample before the log start passed an offset.
-func (tr *trace) deletion(topic string, offset int64) (at time.Time, deleted bool) {
+// Deletion returns the time of the last sample before the log start passed an offset.
+func (tr *Trace) Deletion(topic string, offset int64) (at time.Time, deleted bool) {
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
 	for _, s := range tr.samples {
@@ -88,10 +90,11 @@ func (tr *trace) deletion(topic string, offset int64) (at time.Time, deleted boo
 	return time.Time{}, false
 }
 
-func (tr *trace) awaitDeletion(t *testing.T, topic string, offset int64) (at time.Time) {
+// AwaitDeletion waits until Deletion has a result.
+func (tr *Trace) AwaitDeletion(t *testing.T, topic string, offset int64) (at time.Time) {
 	t.Helper()
-	await(t, fmt.Sprintf("offset %d of %s is deleted", offset, topic), func() (deleted bool) {
-		at, deleted = tr.deletion(topic, offset)
+	Await(t, fmt.Sprintf("offset %d of %s is deleted", offset, topic), func() (deleted bool) {
+		at, deleted = tr.Deletion(topic, offset)
 		return deleted
 	})
 	return at

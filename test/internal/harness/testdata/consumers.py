@@ -1,4 +1,4 @@
-"""Runs librdkafka consumers as threads. See processHost in host_test.go for the protocol."""
+"""Runs librdkafka consumers as threads. See ProcessHost in host.go for the protocol."""
 
 import os
 import sys

@@ -1,7 +1,8 @@
-package clients
+package harness
 
 import (
 	"crypto/sha256"
+	"embed"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -13,34 +14,44 @@ import (
 	kafkatest "kafka-retention-exporter/test/kafka"
 )
 
-// javaCommand returns the command that runs the Java clients. The first use downloads Kafka Streams.
-func javaCommand(t *testing.T) *exec.Cmd {
-	classPath := kafkatest.ClassPath(t, "org.apache.kafka:kafka-streams:"+kafkatest.DefaultVersion+":jar")
-	return exec.Command("java", "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Dlog4j2.level=WARN",
-		"-Djava.io.tmpdir="+t.TempDir(), "-cp", classPath, "testdata/Consumers.java")
+//go:embed testdata
+var programs embed.FS
+
+// programFile returns the path of a temporary copy of a file of testdata.
+func programFile(t *testing.T, name string) string {
+	dir := t.TempDir()
+	Must(t, os.CopyFS(dir, programs))
+	return filepath.Join(dir, "testdata", name)
 }
 
-// pythonCommand returns the command that runs the librdkafka clients. The first use creates a virtual
+// JavaCommand returns the command that runs the Java clients. The first use downloads Kafka Streams.
+func JavaCommand(t *testing.T) *exec.Cmd {
+	classPath := kafkatest.ClassPath(t, "org.apache.kafka:kafka-streams:"+kafkatest.DefaultVersion+":jar")
+	return exec.Command("java", "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Dlog4j2.level=WARN",
+		"-Djava.io.tmpdir="+t.TempDir(), "-cp", classPath, programFile(t, "Consumers.java"))
+}
+
+// PythonCommand returns the command that runs the librdkafka clients. The first use creates a virtual
 // environment, as does a change of the requirements or of the interpreter.
-func pythonCommand(t *testing.T) *exec.Cmd {
-	const requirements = "testdata/requirements.txt"
+func PythonCommand(t *testing.T) *exec.Cmd {
+	requirements := programFile(t, "requirements.txt")
 	pinned, err := os.ReadFile(requirements)
-	must(t, err)
+	Must(t, err)
 	interpreter := runPython(t, "python3", "-c", "import sys; print(sys.executable, sys.version)")
 	cache := kafkatest.CacheDir(t)
 	venv := filepath.Join(cache, fmt.Sprintf("venv-%.6x", sha256.Sum256(append(pinned, interpreter...))))
 	if _, err := os.Stat(venv); err != nil {
-		must(t, os.MkdirAll(cache, 0o755))
+		Must(t, os.MkdirAll(cache, 0o755))
 		partial, err := os.MkdirTemp(cache, "venv-partial-")
-		must(t, err)
-		defer os.RemoveAll(partial)
+		Must(t, err)
+		defer func() { _ = os.RemoveAll(partial) }() // at worst a directory stays in the cache
 		runPython(t, "python3", "-m", "venv", partial)
 		runPython(t, filepath.Join(partial, "bin", "python"), "-m", "pip", "install", "--only-binary=:all:", "-r", requirements)
 		if err := os.Rename(partial, venv); !errors.Is(err, fs.ErrExist) { // a concurrent run may have been first
-			must(t, err)
+			Must(t, err)
 		}
 	}
-	return exec.Command(filepath.Join(venv, "bin", "python"), "testdata/consumers.py")
+	return exec.Command(filepath.Join(venv, "bin", "python"), programFile(t, "consumers.py"))
 }
 
 func runPython(t *testing.T, python string, args ...string) []byte {

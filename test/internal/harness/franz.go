@@ -1,4 +1,4 @@
-package clients
+package harness
 
 import (
 	"context"
@@ -15,12 +15,12 @@ import (
 // franzHost runs franz-go consumers in the test's process.
 type franzHost struct {
 	t       *testing.T
-	broker  string
+	brokers []string
 	running sync.WaitGroup
 
 	mu      sync.Mutex
 	members map[string]*franzMember
-	seen    []gap
+	seen    []Gap
 }
 
 type franzMember struct {
@@ -28,42 +28,42 @@ type franzMember struct {
 	stop context.CancelFunc
 }
 
-func startFranzHost(t *testing.T, broker string) *franzHost {
-	h := &franzHost{t: t, broker: broker, members: map[string]*franzMember{}}
+func startFranzHost(t *testing.T, brokers []string) *franzHost {
+	h := &franzHost{t: t, brokers: brokers, members: map[string]*franzMember{}}
 	t.Cleanup(h.running.Wait)
 	return h
 }
 
-func (h *franzHost) start(c consumer) {
+func (h *franzHost) Start(c Consumer) {
 	ctx, cancel := context.WithCancel(h.t.Context())
 	m := &franzMember{stop: cancel}
-	m.rate.Store(int64(c.rate))
+	m.rate.Store(int64(c.Rate))
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.members[c.group] = m
+	h.members[c.Group] = m
 	h.running.Go(func() {
 		if err := h.consume(ctx, c, &m.rate); ctx.Err() == nil {
-			h.t.Errorf("%s: %v", c.group, err)
+			h.t.Errorf("%s: %v", c.Group, err)
 		}
 	})
 }
 
-func (h *franzHost) options(c consumer) []kgo.Opt {
-	reset, commit := kgo.NewOffset().AtStart(), kgo.AutoCommitInterval(c.commitEvery)
-	if c.reset == latest {
+func (h *franzHost) options(c Consumer) []kgo.Opt {
+	reset, commit := kgo.NewOffset().AtStart(), kgo.AutoCommitInterval(c.CommitEvery)
+	if c.reset == Latest {
 		reset = kgo.NewOffset().AtEnd()
 	}
-	if c.commitEvery == manualCommit {
+	if c.CommitEvery == ManualCommit {
 		commit = kgo.DisableAutoCommit()
 	}
 	return []kgo.Opt{
-		kgo.SeedBrokers(h.broker), kgo.ConsumerGroup(c.group), kgo.ConsumeTopics(c.topic), kgo.ConsumeResetOffset(reset),
-		kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.FetchMaxPartitionBytes(int32(c.buffer)), commit,
+		kgo.SeedBrokers(h.brokers...), kgo.ConsumerGroup(c.Group), kgo.ConsumeTopics(c.Topic), kgo.ConsumeResetOffset(reset),
+		kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.FetchMaxPartitionBytes(int32(c.Buffer)), commit,
 	}
 }
 
 // consume reads until the context ends or the client fails.
-func (h *franzHost) consume(ctx context.Context, c consumer, rate *atomic.Int64) error {
+func (h *franzHost) consume(ctx context.Context, c Consumer, rate *atomic.Int64) error {
 	cl, err := kgo.NewClient(h.options(c)...)
 	if err != nil {
 		return err
@@ -79,15 +79,15 @@ func (h *franzHost) consume(ctx context.Context, c consumer, rate *atomic.Int64)
 			sequence := int64(binary.BigEndian.Uint64(r.Value))
 			if sequence > next {
 				h.mu.Lock()
-				h.seen = append(h.seen, gap{Group: c.group, From: next, To: sequence, At: time.Now()})
+				h.seen = append(h.seen, Gap{Group: c.Group, From: next, To: sequence, At: time.Now()})
 				h.mu.Unlock()
 			}
 			next = max(next, sequence+1)
 		}
-		if limit := rate.Load(); limit != unlimited {
+		if limit := rate.Load(); limit != Unlimited {
 			time.Sleep(time.Duration(len(records)) * time.Second / time.Duration(limit))
 		}
-		if c.commitEvery == manualCommit {
+		if c.CommitEvery == ManualCommit {
 			if err := cl.CommitRecords(ctx, records...); err != nil {
 				return err
 			}
@@ -96,19 +96,19 @@ func (h *franzHost) consume(ctx context.Context, c consumer, rate *atomic.Int64)
 	return ctx.Err()
 }
 
-func (h *franzHost) setRate(group string, rate int) {
+func (h *franzHost) SetRate(group string, rate int) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.members[group].rate.Store(int64(rate))
 }
 
-func (h *franzHost) stop(group string) {
+func (h *franzHost) Stop(group string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.members[group].stop()
 }
 
-func (h *franzHost) gaps() []gap {
+func (h *franzHost) Gaps() []Gap {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return slices.Clone(h.seen)

@@ -17,7 +17,7 @@ import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.kstream.Consumed;
 import org.apache.kafka.streams.kstream.Repartitioned;
 
-/** Runs Java consumers and Streams applications as threads. See processHost in host_test.go for the protocol. */
+/** Runs Java consumers and Streams applications as threads. See ProcessHost in host.go for the protocol. */
 public class Consumers {
     public static void main(String[] args) throws Exception {
         Thread.setDefaultUncaughtExceptionHandler((thread, error) -> fail(error));

@@ -1,0 +1,215 @@
+// Package harness runs producers, real consumers and exporter binaries on real brokers, so that tests can
+// compare what an exporter reports with what the consumers missed.
+//
+// Each record carries a sequence number, and each client reports the gaps in the numbers it received.
+// One gap is one reset; its length is what the client missed. Committed offsets are no part of this
+// truth: a client can go on reading and committing deleted offsets from its fetch buffer. A running
+// franz-go consumer resumes at the log start under either reset policy.
+//
+// It needs a JDK, Maven, and Python 3.10 or newer with venv. It downloads the clients into the broker
+// cache of package test/kafka.
+//
+// A Suite writes these files into Options.Dir:
+//
+//	gaps.json             the clients' gaps
+//	offsets.jsonl         log start, end and committed offsets, twice a second
+//	java.log, python.log  output of the client programs
+//	NAME.log              log of the exporter NAME
+//	NAME-losses.json      its /api/v1/losses at the end
+//	NAME-metrics.txt      its /metrics at the end
+//	NAME-counters.json    each change of its loss counters
+package harness
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	kafkatest "kafka-retention-exporter/test/kafka"
+)
+
+// Role is what a group must experience.
+type Role int
+
+// The roles.
+const (
+	Losing  Role = iota // is overtaken and resets itself
+	Rescued             // lags, but is moved on before each deletion
+	Healthy             // never lags
+	Special             // is checked by its own scenario
+)
+
+// Group is a group of one consumer.
+type Group struct {
+	Consumer
+	Role Role
+}
+
+// Options configure a Suite.
+type Options struct {
+	Binary      string        // the exporter
+	Flags       []string      // added to those of every exporter
+	Dir         string        // of artifacts
+	CommitEvery time.Duration // the usual commit interval of consumers
+}
+
+// Suite is a cluster with its clients. Whatever it starts lives as long as t. Methods that subtests call
+// take the subtest.
+type Suite struct {
+	T      *testing.T
+	Kafka  *kafkatest.Cluster
+	Trace  *Trace
+	Groups []Group
+
+	options             Options
+	java, python, franz Host
+}
+
+// NewSuite starts the client programs and the trace.
+func NewSuite(t *testing.T, kafka *kafkatest.Cluster, o Options) *Suite {
+	s := &Suite{T: t, Kafka: kafka, options: o}
+	s.java = StartProcessHost(t, JavaCommand(t), kafka.Addresses(), s.Path("java.log"))
+	s.python = StartProcessHost(t, PythonCommand(t), kafka.Addresses(), s.Path("python.log"))
+	s.franz = startFranzHost(t, kafka.Addresses())
+	s.Trace = startTrace(t, kafka.Client(), s.Path("offsets.jsonl"))
+	t.Cleanup(func() { s.SaveJSON("gaps.json", s.Gaps()) })
+	return s
+}
+
+// Host returns the host that runs a client.
+func (s *Suite) Host(c Client) Host {
+	switch c {
+	case Librdkafka:
+		return s.python
+	case FranzGo:
+		return s.franz
+	}
+	return s.java
+}
+
+// Reader describes a consumer with the usual settings that starts at offset 0.
+func (s *Suite) Reader(topic string, c Client, label string) Consumer {
+	return Consumer{
+		Group: fmt.Sprintf("%s.%s.%s", topic, c, label), Topic: topic, client: c,
+		reset: Latest, Rate: Unlimited, CommitEvery: s.options.CommitEvery, Buffer: SmallBuffer,
+	}
+}
+
+// SlowReader describes a consumer that starts at offset 0 and falls further behind.
+func (s *Suite) SlowReader(l *Topic, c Client, reset ResetPolicy, label string) Consumer {
+	r := s.Reader(l.Name, c, label+"-"+string(reset))
+	r.reset, r.Rate = reset, Slow
+	return r
+}
+
+// TailReader describes a consumer that starts at the log end and keeps up.
+func (s *Suite) TailReader(l *Topic, c Client, label string) Consumer {
+	r := s.Reader(l.Name, c, label)
+	r.first = l.End.Load()
+	return r
+}
+
+// Add starts a group. It commits the first offset beforehand, so the reset policy applies only to a loss.
+func (s *Suite) Add(r Role, c Consumer) Group {
+	if c.client.isStreams() {
+		Must(s.T, s.Kafka.CreateTopic(s.Kafka.Context(WaitTimeout), kafkatest.Topic{Name: c.Group + "-output"}))
+	}
+	s.CommitFirst(s.T, c)
+	s.Host(c.client).Start(c)
+	g := Group{c, r}
+	s.Groups = append(s.Groups, g)
+	return g
+}
+
+// AddLosing starts a slow group for each client and reset policy.
+func (s *Suite) AddLosing(l *Topic, clients []Client) (added []Group) {
+	for _, c := range clients {
+		for _, reset := range ResetPolicies {
+			added = append(added, s.Add(Losing, s.SlowReader(l, c, reset, "slow")))
+		}
+	}
+	return added
+}
+
+// CommitFirst commits the offset at which a consumer starts.
+func (s *Suite) CommitFirst(t *testing.T, c Consumer) {
+	Must(t, s.Kafka.Commit(s.Kafka.Context(WaitTimeout), c.Group, c.Topic, 0, c.first))
+}
+
+// Stop closes a group's only consumer and waits until the group is empty.
+func (s *Suite) Stop(t *testing.T, c Consumer) {
+	s.Host(c.client).Stop(c.Group)
+	Await(t, c.Group+" is empty", func() bool { return s.Trace.Last().States[c.Group] == "Empty" })
+}
+
+// ResetOffset does what an operator does: stop the consumer, commit an offset, start it again.
+func (s *Suite) ResetOffset(t *testing.T, c Consumer, offset int64) {
+	s.Stop(t, c)
+	c.first = offset
+	s.CommitFirst(t, c)
+	s.Host(c.client).Start(c)
+}
+
+// AwaitReading waits until each group has committed progress.
+func (s *Suite) AwaitReading(t *testing.T, groups ...Group) {
+	for _, g := range groups {
+		Await(t, g.Group+" commits", func() bool { return s.Trace.Last().Offset(g.Consumer) > g.first })
+	}
+}
+
+// AwaitRecovery waits until no group has a reset ahead of it. Deletions must have stopped.
+func (s *Suite) AwaitRecovery(t *testing.T, groups []Group) {
+	for _, g := range groups {
+		if g.Role == Losing {
+			Await(t, g.Group+" commits past the log start", func() bool {
+				now := s.Trace.Last()
+				return now.Offset(g.Consumer) > now.Start[g.Topic]
+			})
+		}
+	}
+}
+
+// AwaitPurge waits until a Streams application has deleted records of its repartition topic.
+func (s *Suite) AwaitPurge(t *testing.T, g Group) {
+	Await(t, g.Group+" purges", func() bool {
+		now := s.Trace.Last()
+		for topic := range now.Committed[g.Group] {
+			if topic != g.Topic && now.Start[topic] > 0 {
+				return true
+			}
+		}
+		return false
+	})
+}
+
+// Gaps returns the gaps so far by group, oldest first.
+func (s *Suite) Gaps() map[string][]Gap {
+	all := map[string][]Gap{}
+	for _, g := range slices.Concat(s.java.Gaps(), s.python.Gaps(), s.franz.Gaps()) {
+		all[g.Group] = append(all[g.Group], g)
+	}
+	return all
+}
+
+// Path returns the path of an artifact.
+func (s *Suite) Path(name string) string { return filepath.Join(s.options.Dir, name) }
+
+// Save writes an artifact.
+func (s *Suite) Save(name string, content []byte) {
+	if err := os.WriteFile(s.Path(name), content, 0o644); err != nil {
+		s.T.Error(err)
+	}
+}
+
+// SaveJSON writes a value as an artifact.
+func (s *Suite) SaveJSON(name string, value any) {
+	text, err := json.MarshalIndent(value, "", " ")
+	if err != nil {
+		s.T.Error(err)
+	}
+	s.Save(name, text)
+}
