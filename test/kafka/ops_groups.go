@@ -3,6 +3,9 @@ package kafka
 import (
 	"context"
 	"fmt"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 const offsetsTopic = "__consumer_offsets"
@@ -32,6 +35,23 @@ func (o *Ops) AwaitGroups(ctx context.Context) error {
 		}
 		return true, nil
 	})
+}
+
+// AlterGroup sets a group config, such as share.auto.offset.reset.
+func (o *Ops) AlterGroup(ctx context.Context, group, name, value string) error {
+	req := kmsg.NewPtrIncrementalAlterConfigsRequest()
+	req.Resources = []kmsg.IncrementalAlterConfigsRequestResource{{
+		ResourceType: kmsg.ConfigResourceTypeGroupConfig, ResourceName: group,
+		Configs: []kmsg.IncrementalAlterConfigsRequestResourceConfig{{Name: name, Value: &value}},
+	}}
+	resp, err := req.RequestWith(ctx, o.client)
+	if err == nil {
+		err = kerr.ErrorForCode(resp.Resources[0].ErrorCode)
+	}
+	if err != nil {
+		return fmt.Errorf("alter group %s: %w", group, err)
+	}
+	return nil
 }
 
 // groupPerPartition returns one group name for each partition of __consumer_offsets. Kafka maps a

@@ -13,6 +13,7 @@ type Client string
 const (
 	JavaClassic        Client = "java"
 	JavaKIP848         Client = "java848"
+	JavaShare          Client = "share" // KafkaShareConsumer; it starts at the log start
 	Librdkafka         Client = "librdkafka"
 	FranzGo            Client = "franz"
 	Streams            Client = "streams"             // exactly-once
@@ -65,6 +66,8 @@ type Consumer struct {
 // mode selects the loop that a client program runs.
 func (c Consumer) mode() string {
 	switch {
+	case c.client == JavaShare:
+		return "share"
 	case c.client == Streams:
 		return "stream"
 	case c.client == StreamsRepartition:
@@ -79,6 +82,10 @@ func (c Consumer) mode() string {
 func (c Consumer) properties(brokers []string) (all []string) {
 	set := func(key string, value any) { all = append(all, fmt.Sprintf("%s=%v", key, value)) }
 	set("bootstrap.servers", strings.Join(brokers, ","))
+	if c.client == JavaShare {
+		set("group.id", c.Group)
+		return all
+	}
 	set("auto.offset.reset", c.reset)
 	if c.client == Librdkafka { // it fetches while its queue is below the limit, so the two add up
 		set("max.partition.fetch.bytes", c.Buffer/2)

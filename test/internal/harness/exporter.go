@@ -40,7 +40,7 @@ func (s *Suite) StartExporter(name string, flags ...string) *Exporter {
 		flags: slices.Concat(flags, s.options.Flags), changes: map[string][]Counters{},
 	}
 	e.Start()
-	Every(s.T, time.Second, func(context.Context) error { e.scrape(); return nil })
+	Every(s.T, time.Second, func(context.Context) error { e.Scrape(); return nil })
 	return e
 }
 
@@ -64,7 +64,8 @@ func (e *Exporter) Kill() {
 
 var lossCounter = regexp.MustCompile(`^group_(lost|skipped)_records_total\{consumergroup="([^"]+)"`)
 
-func (e *Exporter) scrape() {
+// Scrape brings History and Polls up to date.
+func (e *Exporter) Scrape() {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	page := e.Program.Scrape()
@@ -102,7 +103,7 @@ func (e *Exporter) Polls() float64 {
 
 // AwaitPolls waits until n more polls have ended.
 func (e *Exporter) AwaitPolls(t *testing.T, n float64) {
-	e.scrape()
+	e.Scrape()
 	target := e.Polls() + n
 	Await(t, fmt.Sprintf("exporter %s ends poll %g", e.Name, target), func() bool { return e.Polls() >= target })
 }

@@ -118,7 +118,11 @@ func (s *Suite) Add(r Role, c Consumer) Group {
 	if c.client.isStreams() {
 		Must(s.T, s.Kafka.CreateTopic(s.Kafka.Context(WaitTimeout), kafkatest.Topic{Name: c.Group + "-output"}))
 	}
-	s.CommitFirst(s.T, c)
+	if c.client == JavaShare {
+		Must(s.T, s.Kafka.AlterGroup(s.Kafka.Context(WaitTimeout), c.Group, "share.auto.offset.reset", string(Earliest)))
+	} else {
+		s.CommitFirst(s.T, c)
+	}
 	s.Host(c.client).Start(c)
 	g := Group{c, r}
 	s.Groups = append(s.Groups, g)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -14,18 +15,24 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
+// sampleTimeout keeps the retries for a dead broker from holding up the next samples.
+const sampleTimeout = 10 * time.Second
+
 // Sample holds the offsets of partition 0 of every topic. What could not be read is absent.
 type Sample struct {
 	At         time.Time                   // before the first request
 	Start, End map[string]int64            // by topic
-	Committed  map[string]map[string]int64 // by group and topic
+	Committed  map[string]map[string]int64 // by group and topic; of a share group, its start offset
 	States     map[string]string           `json:"-"` // by group
+
+	Leaders      map[string]int32 `json:"-"` // by topic
+	Coordinators map[string]int32 `json:"-"` // by group
 }
 
 // Offset returns the committed offset of a consumer.
 func (s Sample) Offset(c Consumer) int64 { return s.Committed[c.Group][c.Topic] }
 
-// Trace samples the broker twice a second, independently of the exporter.
+// Trace samples the cluster twice a second, independently of the exporter.
 type Trace struct {
 	mu      sync.Mutex
 	samples []Sample
@@ -37,8 +44,10 @@ func startTrace(t *testing.T, cl *kgo.Client, path string) *Trace {
 	t.Cleanup(func() { Must(t, file.Close()) })
 	tr := &Trace{samples: []Sample{{At: time.Now()}}}
 	Every(t, 500*time.Millisecond, func(ctx context.Context) error {
+		ctx, cancel := context.WithTimeout(ctx, sampleTimeout)
+		defer cancel()
 		s, err := readSample(ctx, kadm.NewClient(cl))
-		if err != nil { // expected while a topic is being created
+		if err != nil { // expected while a topic is being created or a leader changes
 			t.Logf("sample left out: %v", err)
 			return nil
 		}
@@ -54,17 +63,34 @@ func readSample(ctx context.Context, admin *kadm.Client) (Sample, error) {
 	s := Sample{
 		At: time.Now(), Start: map[string]int64{}, End: map[string]int64{},
 		Committed: map[string]map[string]int64{}, States: map[string]string{},
+		Leaders: map[string]int32{}, Coordinators: map[string]int32{},
 	}
+	topics, topicsErr := admin.ListTopics(ctx)
 	starts, startsErr := admin.ListStartOffsets(ctx)
 	ends, endsErr := admin.ListEndOffsets(ctx)
 	groups, groupsErr := admin.ListGroups(ctx)
-	if err := errors.Join(startsErr, starts.Error(), endsErr, ends.Error(), groupsErr); err != nil {
+	if err := errors.Join(topicsErr, startsErr, starts.Error(), endsErr, ends.Error(), groupsErr); err != nil {
 		return s, err
 	}
+	topics.EachPartition(func(p kadm.PartitionDetail) { s.Leaders[p.Topic] = p.Leader })
 	starts.Each(func(o kadm.ListedOffset) { s.Start[o.Topic] = o.Offset })
 	ends.Each(func(o kadm.ListedOffset) { s.End[o.Topic] = o.Offset })
-	for name, response := range admin.FetchManyOffsets(ctx, groups.Groups()...) {
-		s.States[name], s.Committed[name] = groups[name].State, map[string]int64{}
+	var consumerGroups []string
+	for name, g := range groups {
+		s.States[name], s.Coordinators[name] = g.State, g.Coordinator
+		if g.ProtocolType != "share" {
+			consumerGroups = append(consumerGroups, name)
+			continue
+		}
+		// A group that fails is absent, as below.
+		described, _ := admin.DescribeShareGroupOffsets(ctx, name)
+		s.Committed[name] = map[string]int64{}
+		for topic, partitions := range described[name].Offsets {
+			s.Committed[name][topic] = partitions[0].StartOffset
+		}
+	}
+	for name, response := range admin.FetchManyOffsets(ctx, consumerGroups...) {
+		s.Committed[name] = map[string]int64{}
 		response.Fetched.Each(func(o kadm.OffsetResponse) { s.Committed[name][o.Topic] = o.At })
 	}
 	return s, nil
@@ -75,6 +101,13 @@ func (tr *Trace) Last() Sample {
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
 	return tr.samples[len(tr.samples)-1]
+}
+
+// Samples returns all samples so far, oldest first.
+func (tr *Trace) Samples() []Sample {
+	tr.mu.Lock()
+	defer tr.mu.Unlock()
+	return slices.Clone(tr.samples)
 }
 
 // Deletion returns the time of the last sample before the log start passed an offset.

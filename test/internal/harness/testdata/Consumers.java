@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
@@ -71,6 +72,7 @@ public class Consumers {
             switch (mode) {
                 case "auto-commit" -> consume(false);
                 case "manual-commit" -> consume(true);
+                case "share" -> share();
                 case "stream" -> stream(false);
                 case "repartition" -> stream(true);
                 default -> throw new IllegalArgumentException(mode);
@@ -89,6 +91,16 @@ public class Consumers {
                     if (manualCommit && last >= 0) {
                         consumer.commitSync(Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(last + 1)));
                     }
+                }
+            }
+        }
+
+        /** Each poll acknowledges the records of the previous one. A group's only member gets them in order. */
+        void share() {
+            try (var consumer = new KafkaShareConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+                consumer.subscribe(List.of(topic));
+                while (!stopped) {
+                    consumer.poll(Duration.ofSeconds(1)).forEach(record -> process(record.value()));
                 }
             }
         }
