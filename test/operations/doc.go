@@ -36,5 +36,5 @@
 // deletions, commits and gaps, and each exporter's polls, problems, counters and urgencies. To follow one
 // group on one exporter:
 //
-//	grep -E ' (cluster|TOPIC|GROUP|EXPORTER|EXPORTER GROUP):' timeline.txt
+//	grep -E ' (cluster|TOPIC|GROUP|EXPORTER|EXPORTER/GROUP):' timeline.txt
 package operations

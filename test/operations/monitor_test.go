@@ -113,7 +113,7 @@ func (m *monitor) readForecasts() error {
 		listed[p.Group] = true
 		changed := m.noteUrgency(now, p.Group, p.Urgency)
 		if changed || polled {
-			m.timeline.add(now, m.Name+" "+p.Group, "urgency %s, status %s, state %q, reason %q, committed %d, log %v, loss in %v s",
+			m.timeline.add(now, m.Name+"/"+p.Group, "urgency %s, status %s, state %q, reason %q, committed %d, log %v, loss in %v s",
 				p.Urgency, p.Status, p.State, p.Reason, p.Committed, offsetRange{p.Inputs.Start, p.Inputs.End}, p.TimeToLoss)
 		}
 	}

@@ -65,7 +65,7 @@ func (tl *timeline) addGaps(byGroup map[string][]harness.Gap) {
 func (tl *timeline) addCounters(e *harness.Exporter, groups []harness.Group) {
 	for _, g := range groups {
 		for _, c := range e.History(g.Group) {
-			tl.add(c.At, e.Name+" "+g.Group, "lost %d, skipped %d", c.Lost, c.Skipped)
+			tl.add(c.At, e.Name+"/"+g.Group, "lost %d, skipped %d", c.Lost, c.Skipped)
 		}
 	}
 }
