@@ -37,9 +37,5 @@ func artifactDir(t *testing.T) string {
 	if !keep {
 		return t.TempDir()
 	}
-	harness.Must(t, os.MkdirAll(parent, 0o755))
-	dir, err := os.MkdirTemp(parent, t.Name()+"-")
-	harness.Must(t, err)
-	t.Logf("artifacts: %s", dir)
-	return dir
+	return harness.KeptDir(t, parent)
 }

@@ -31,7 +31,7 @@
 //
 // # Debugging
 //
-// Each test prints a table and keeps it in .cache/logs/operations/TEST-TIME, with the files of the
+// Each test prints a table and keeps it in .cache/logs/operations/TEST-TIME-*, with the files of the
 // harness, the brokers' logs and timeline.txt. The timeline has the operations, leaders, coordinators,
 // deletions, commits and gaps, and each exporter's polls, problems, counters and urgencies. To follow one
 // group on one exporter:

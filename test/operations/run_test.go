@@ -3,7 +3,6 @@ package operations
 import (
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"testing"
 	"time"
@@ -53,11 +52,7 @@ func newRun(t *testing.T) *run {
 	if !given {
 		binary = endtoend.Build(t)
 	}
-	dir, err := filepath.Abs(filepath.Join("../../.cache/logs/operations", t.Name()+time.Now().Format("-20060102-150405")))
-	harness.Must(t, err)
-	harness.Must(t, os.MkdirAll(dir, 0o755))
-	t.Logf("artifacts: %s", dir)
-
+	dir := harness.KeptDir(t, "../../.cache/logs/operations")
 	kafka := kafkatest.Start(t, kafkatest.Options{Brokers: brokers})
 	r := &run{Suite: harness.NewSuite(t, kafka, harness.Options{Binary: binary, Dir: dir, CommitEvery: commitEvery}), timeline: &timeline{}}
 	t.Cleanup(r.saveArtifacts)

@@ -199,6 +199,17 @@ func (s *Suite) Gaps() map[string][]Gap {
 	return all
 }
 
+// KeptDir creates a directory for artifacts that outlives the test, and logs its path.
+func KeptDir(t *testing.T, parent string) string {
+	parent, err := filepath.Abs(parent)
+	Must(t, err)
+	Must(t, os.MkdirAll(parent, 0o755))
+	dir, err := os.MkdirTemp(parent, t.Name()+time.Now().Format("-20060102-150405-"))
+	Must(t, err)
+	t.Logf("artifacts: %s", dir)
+	return dir
+}
+
 // Path returns the path of an artifact.
 func (s *Suite) Path(name string) string { return filepath.Join(s.options.Dir, name) }
 
