@@ -57,13 +57,21 @@ func TestLossesSurviveAKill(t *testing.T) {
 	awaitFileContains(t, file, `"l":40,`)
 	kill()
 
-	_, awaitMetric = startWithStateFile(t, binary, file, c.Addresses())
+	kill, awaitMetric = startWithStateFile(t, binary, file, c.Addresses())
 	awaitMetric("lost_records_total", "40")
 	must(t, c.DeleteRecords(ctx, "orders", 0, 60))
 	awaitMetric("lost_records_total", "50")
 	if got := awaitMetric("loss_timestamp_seconds", `1\.\d+e\+09`); got != since {
 		t.Errorf("loss time %s after two kills, %s before them", got, since)
 	}
+
+	// A process that is locked out takes over when the holder is killed.
+	awaitFileContains(t, file, `"l":50,`)
+	second := endtoend.Run(t, binary, c.Addresses(), nil, "--state.file="+file)
+	second.Await(t, "a locked file", endtoend.Patience, func(p endtoend.Page) bool { return p["state_file_write_failing"] == 1 })
+	kill()
+	must(t, c.DeleteRecords(ctx, "orders", 0, 70))
+	awaitFileContains(t, file, `"l":60,`)
 }
 
 // startWithStateFile starts the binary. awaitMetric waits until a group metric matches a pattern
