@@ -71,7 +71,7 @@ func (p *poll) fetchCommitsOnce(brokers map[model.BrokerID]*brokerClient, work m
 }
 
 // applyCommits replaces a group's committed offsets. A response that drops all of them is accepted
-// only the second time in a row. GROUP_ID_NOT_FOUND counts as no offsets: some brokers return it
+// the second time in a row, or later if the group has members, which keep them from expiring. GROUP_ID_NOT_FOUND counts as no offsets: some brokers return it
 // for groups that exist but never committed.
 func (p *poll) applyCommits(b *brokerClient, response *groupCommits) {
 	g := p.groups[response.name]
@@ -91,12 +91,15 @@ func (p *poll) applyCommits(b *brokerClient, response *groupCommits) {
 	p.c.state.coordinators[g.Name] = b.id
 	p.noteCommitted(response)
 	commits := p.watchedCommits(b, g, response)
-	if len(commits) == 0 && len(g.Offsets) > 0 && !p.c.state.emptiedGroups[g.Name] {
-		p.c.state.emptiedGroups[g.Name] = true
+	emptied := p.c.state.emptiedGroups[g.Name] + 1
+	hadOffsets := len(g.Offsets) > 0 || p.c.state.restoredGroups[g.Name]
+	if len(commits) == 0 && hadOffsets && (emptied == 1 || g.HasMembers() && emptied < confirmPolls) {
+		p.c.state.emptiedGroups[g.Name] = emptied
 		p.problems.addCause(model.StageOffsets, causeEmpty, "all committed offsets of the group have disappeared", scope{broker: b, group: g.Name})
 		return
 	}
 	delete(p.c.state.emptiedGroups, g.Name)
+	delete(p.c.state.restoredGroups, g.Name)
 	g.Offsets, g.OffsetsRead = commits, model.ReadAt(struct{}{}, response.read)
 	if g.Kind == model.KindShare {
 		p.setShareAssignment(g, response)

@@ -2,6 +2,7 @@ package collector
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"strconv"
@@ -150,10 +151,33 @@ func (p *poll) applyConfigs(b *brokerClient, r *kmsg.DescribeConfigsResponseReso
 		return
 	}
 	p.c.state.configErrors[configKey{b.id, topic}] = err
-	if r.ErrorCode == kerr.UnknownTopicOrPartition.Code { // gone, or too new for this broker
+	if topic != "" && r.ErrorCode != kerr.TopicAuthorizationFailed.Code { // try again at the next poll
 		p.c.state.configsRead[configKey{b.id, topic}] = false
+	}
+	if r.ErrorCode == kerr.UnknownTopicOrPartition.Code { // gone, or too new for this broker
 		p.c.state.metadataDue = true
 	}
+}
+
+// keptConfigReads is for how many ConfigsEvery a topic's settings outlast errors other than a denial.
+const keptConfigReads = 3
+
+func (p *poll) configsKeptSince() model.Instant {
+	return p.started.Add(-keptConfigReads * model.MillisOf(p.c.config.ConfigsEvery))
+}
+
+// mayBeTransient reports whether a topic's config error is no denial, and its settings were read recently.
+func (p *poll) mayBeTransient(key configKey) bool {
+	t := p.topics[key.topic]
+	if t == nil || errors.Is(p.c.state.configErrors[key], kerr.TopicAuthorizationFailed) {
+		return false
+	}
+	for _, read := range t.Settings {
+		if _, recent := read.FreshSince(p.configsKeptSince()); recent {
+			return true
+		}
+	}
+	return false
 }
 
 func (p *poll) storeSettings(b *brokerClient, topic string, values platform.Configs, at model.Instant) error {
@@ -178,14 +202,15 @@ func (p *poll) storeSettings(b *brokerClient, topic string, values platform.Conf
 	return err
 }
 
-// markUnreadable sets Topic.Unreadable if a current leader returned an error, and drops the
+// markUnreadable sets Topic.Unreadable if a current leader returned a lasting error, and drops the
 // settings of former replicas. An unresponsive broker does not count; it shows in
 // Broker.LastAnswer.
 func (p *poll) markUnreadable() {
 	errs, replicas := p.c.state.configErrors, make(map[string][]model.BrokerID, len(p.topics))
 	for name, t := range p.topics {
 		t.Unreadable = slices.ContainsFunc(p.parts.Topic(name), func(part *partition) bool {
-			return errs[configKey{part.Leader, name}] != nil && p.online(part)
+			key := configKey{part.Leader, name}
+			return errs[key] != nil && p.online(part) && !p.mayBeTransient(key)
 		})
 		replicas[name] = p.replicasOf(name)
 		t.Settings = without(t.Settings, func(id model.BrokerID) bool { return !slices.Contains(replicas[name], id) })

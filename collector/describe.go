@@ -162,7 +162,7 @@ func (p *poll) applyMembers(b *brokerClient, m members) {
 		}
 	}
 	for topic := range m.subscribed {
-		if p.topics[topic] != nil {
+		if p.topics[topic] != nil || p.c.config.watchesTopic(topic, platform.HasInternalName(topic)) { // metadata may lack it for now
 			g.Subscribed[topic] = true
 		}
 	}

@@ -36,7 +36,6 @@ func (c *Collector) RestoreGroups(names []string) {
 func (p *poll) resolveUnlistedGroups(listed map[string]listedGroup, complete map[model.BrokerID]bool) {
 	st := &p.c.state
 	maps.DeleteFunc(st.unlistedGroups, func(name string, _ unlistedStatus) bool { _, ok := listed[name]; return ok })
-	maps.DeleteFunc(st.restoredGroups, func(name string, _ bool) bool { return p.groups[name] != nil })
 	names, nListed := p.unlistedNames(listed), len(listed)
 	work, gone := p.routeUnlisted(names, listed, complete)
 	unconfirmed := p.removeConfirmed(append(gone, p.fetchUnlisted(work)...))
@@ -188,6 +187,7 @@ func (p *poll) removeConfirmed(gone []string) (unconfirmed int) {
 			delete(st.restoredGroups, name)
 		case st.unlistedGroups[name] == unlistedWithoutOffsets:
 			delete(p.groups, name)
+			delete(st.restoredGroups, name)
 		default:
 			st.unlistedGroups[name] = unlistedWithoutOffsets
 			unconfirmed++

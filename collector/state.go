@@ -64,8 +64,8 @@ type state struct {
 
 	listsDeniedGroups bool // ListGroups includes groups without the Describe ACL
 	unlistedGroups    map[string]unlistedStatus
-	restoredGroups    map[string]bool // from RestoreGroups, and neither found nor ruled out yet
-	emptiedGroups     map[string]bool
+	restoredGroups    map[string]bool // from RestoreGroups, and their offsets are neither read nor ruled out yet
+	emptiedGroups     map[string]int  // consecutive responses without any offset
 	nameConflicts     map[string]bool // external sources named like a consumer group
 	described         map[string]describeStatus
 	progress          map[string]map[string]topicProgress // by group and topic
@@ -87,7 +87,7 @@ func newState() state {
 		stickyProblems:   map[stickyKey]*problems{},
 		unlistedGroups:   map[string]unlistedStatus{},
 		restoredGroups:   map[string]bool{},
-		emptiedGroups:    map[string]bool{},
+		emptiedGroups:    map[string]int{},
 		nameConflicts:    map[string]bool{},
 		described:        map[string]describeStatus{},
 		progress:         map[string]map[string]topicProgress{},

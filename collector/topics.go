@@ -32,6 +32,9 @@ func (p *poll) applyTopics(topics topicList) {
 		delete(p.c.state.missingTopics, *t.Topic)
 		p.applyTopic(t)
 	}
+	if len(topics) == 0 { // as from a broker that has just started
+		p.c.state.metadataDue = true
+	}
 	if len(present) == 0 && len(p.topics) > 0 {
 		p.problems.addCause(model.StageMetadata, causeEmpty, "all watched topics have disappeared from metadata", scope{count: len(p.topics)})
 	}
@@ -65,9 +68,13 @@ func (p *poll) topicError(found *problems, t kmsg.MetadataResponseTopic) {
 	found.add(model.StageMetadata, kerr.ErrorForCode(t.ErrorCode), scope{topic: *t.Topic})
 }
 
+// confirmPolls is how many polls in a row must lack a topic, or the offsets of a group with members, before they count
+// as deleted on no other evidence. It is one more than a reading stays fresh.
+const confirmPolls = 4
+
 // handleMissingTopic decides whether a topic missing from metadata was deleted. Metadata also omits
 // unauthorized topics, and a broker that just started may know only some. The topic is removed if
-// its leader does not know it either, or after two polls without a successful ListOffsets between
+// its leader does not know it either, or after confirmPolls without a successful ListOffsets between
 // them. While the leader denies access it stays, with stale values.
 func (p *poll) handleMissingTopic(name string) {
 	st := &p.c.state
@@ -78,12 +85,12 @@ func (p *poll) handleMissingTopic(name string) {
 		p.omittedTopics[name] = true
 		st.missingTopics[name]++
 	}
-	if p.unknownToLeader[name] || st.missingTopics[name] >= 2 && !st.deniedTopics[name] {
+	if p.unknownToLeader[name] || st.missingTopics[name] >= confirmPolls && !st.deniedTopics[name] {
 		p.removeTopic(name)
 		delete(st.unknownTopics, name)
 		return
 	}
-	if st.missingTopics[name] < 2 {
+	if st.missingTopics[name] < confirmPolls {
 		st.metadataDue = true
 	}
 }

@@ -14,9 +14,30 @@ import (
 // detectVendor updates a broker's vendor. Only a conclusive response replaces an earlier result.
 func (p *poll) detectVendor(b *brokerClient, response configResponse) {
 	vendors := p.c.state.vendors
+	if p.isEmptyByAccident(b, response) {
+		return
+	}
 	if v, conclusive := platform.FromConfigs(response.resources, b.versions); conclusive || vendors[b.id].Name == "" {
 		vendors[b.id] = v
 	}
+	if len(p.topics) == 0 && vendors[b.id].OwnRetention { // the broker may have just started
+		p.c.state.configsRead[configKey{broker: b.id}] = false
+	}
+}
+
+// isEmptyByAccident reports whether a response has no config at all, although vendors hide only the broker's own:
+// it covers a topic, or the broker showed them lately.
+func (p *poll) isEmptyByAccident(b *brokerClient, response configResponse) bool {
+	coversTopic := false
+	for i := range response.resources {
+		r := &response.resources[i]
+		if len(r.Configs) > 0 || r.ErrorCode != 0 {
+			return false
+		}
+		coversTopic = coversTopic || configKeyOf(b, r).topic != ""
+	}
+	_, shown := p.settings[b.id].FreshSince(p.configsKeptSince())
+	return coversTopic || shown
 }
 
 // vendor combines what Metadata, DescribeConfigs and ApiVersions show about a broker.
