@@ -23,18 +23,23 @@ func (p *Partition) ObserveTopic(id model.TopicID) (recreated bool) {
 func (p *Partition) Observe(s *model.Snapshot, f *model.Partition, timings checktime.Brokers, cache SettingsCache) (advance *Advance) {
 	l := &p.log
 	p.observeLeader(f)
-	p.observeSettings(cache.resolve(s.Topics[f.Key.Topic], f.Leader, s.Brokers[p.leader.ID.Or(f.Leader)]), s.At)
-	broker, set := s.Brokers[f.Leader], l.Settings()
+	leader := p.leader.ID.Or(f.Leader) // the last one, while there is none
+	broker := brokerOf(s, f, leader)
+	p.observeSettings(cache.resolve(s.Topics[f.Key.Topic], f.Leader, broker), s.At)
+	set := l.Settings()
 	plain := l.HasSettings() && !set.Policy.Compacts() && !set.Tiered && !set.Nominal
 	p.checks = checktime.Checks{Interval: retention.CheckInterval(broker, set)}
 	if plain {
-		p.checks.Timing = timings.Of(f.Leader)
+		p.checks.Timing = timings.Of(leader)
 	} else if set.Nominal {
 		p.checks.Interval = 0
 	}
 	start, hasStart := f.LogStart.FreshSince(s.Started)
 	end, hasEnd := f.End.FreshSince(s.Started)
 	consistent := !hasStart || !hasEnd || start <= end // otherwise different leaders responded
+	if p.leaderChanged && hasStart && consistent {
+		p.forgetReplica()
+	}
 	if hasEnd && consistent {
 		p.observeEnd(f.End)
 	}
@@ -43,6 +48,10 @@ func (p *Partition) Observe(s *model.Snapshot, f *model.Partition, timings check
 	}
 	p.startAsOf = model.MaybeOf(f.LogStartAsOf()).Or(p.startAsOf)
 	p.observeSize(f, s.Started)
+	if p.restoredAt != 0 && s.At.Sub(p.restoredAt) < maxSavedSizeAge {
+		l.KeepSavedSize(p.restoredAt)
+	}
+	p.restoredAt = 0
 	p.observeOldest(f.Oldest)
 	p.lookups.ObserveTiering(l, f.LocalLogStart)
 	p.arrivals = p.arrivals.Update(l, f.Oldest)
@@ -79,13 +88,26 @@ func (p *Partition) PlanFloorLookups(it *bounds.Iterator) {
 	}
 }
 
+// brokerOf returns the leader. Until its settings are read, it has those of another replica.
+func brokerOf(s *model.Snapshot, f *model.Partition, leader model.BrokerID) model.Broker {
+	b := s.Brokers[leader]
+	for _, id := range f.Replicas {
+		if _, read := b.Settings.Get(); read {
+			break
+		}
+		b.Settings = s.Brokers[id].Settings
+	}
+	return b
+}
+
 func (p *Partition) observeLeader(f *model.Partition) {
 	if !f.LeaderKnown {
 		return
 	}
 	changed := p.leader.ID != model.Known(f.Leader)
 	if changed && p.leader.ID.IsKnown() {
-		p.forgetReplica()
+		p.leaderChanged = true
+		p.bounds.Invalidate()
 	}
 	// If an epoch was skipped, another broker may have led in between.
 	if len(f.Replicas) > 1 && (changed || f.LeaderEpoch > p.leader.Epoch+1) {
@@ -97,6 +119,7 @@ func (p *Partition) observeLeader(f *model.Partition) {
 // forgetReplica drops what differs between replicas, which is their segments. They hold the same bytes, so the
 // history of the traffic stays.
 func (p *Partition) forgetReplica() {
+	p.leaderChanged = false
 	p.log.Bytes().Move()
 	p.segments.ChangeReplica()
 	p.bounds.Invalidate()

@@ -20,9 +20,12 @@ type Partition struct {
 	id       model.TopicID
 	previous *DeletedLog // nil unless the topic was re-created
 	leader   Leader
-	checks   checktime.Checks
+	// leaderChanged keeps the previous leader's segments as the estimate until the new one has returned its log start.
+	leaderChanged bool
+	checks        checktime.Checks
 	// The log start is known to have been at its present offset from startSince to startAsOf.
 	startSince, startAsOf model.Instant
+	restoredAt            model.Instant // of the checkpoint, until the first Observe
 	settingsSince         model.Instant
 
 	log       history.Log
@@ -82,6 +85,9 @@ func (p *Partition) Arrivals() *history.Arrivals { return p.arrivals }
 
 // Bases returns the estimated segment bases.
 func (p *Partition) Bases() *segments.Bases { return p.segments.Bases() }
+
+// StartIsBase reports whether retention, rather than DeleteRecords, may have set the log start.
+func (p *Partition) StartIsBase() bool { return p.segments.StartIsBase() }
 
 // SegmentLength is segments.Estimator.Length.
 func (p *Partition) SegmentLength() (model.Offset, bool) { return p.segments.Length(&p.log) }
@@ -148,17 +154,14 @@ func (p *Partition) Restore(c *checkpoint.Partition, f *model.Partition) bool {
 	}
 	p.peak.Restore(c, p.log.Poll())
 	end, hasEnd := f.End.Get()
-	if !hasEnd || end < c.End {
+	if hasEnd && end < c.End {
 		return true
 	}
 	if len(c.Arrivals) > 0 {
 		p.arrivals = history.RestoreArrivals(c)
 	}
 	p.log.Restore(c)
-	now, _ := f.End.At()
-	if _, sized := f.Size.Get(); !sized && now.Sub(c.At) < maxSavedSizeAge {
-		p.log.KeepSavedSize(c)
-	}
+	p.restoredAt = c.At
 	if !f.LeaderKnown || f.Leader != c.Leader || f.LeaderEpoch != c.Epoch {
 		p.forgetReplica()
 		return true

@@ -24,6 +24,9 @@ type Estimator struct {
 // Bases returns the current estimate.
 func (e *Estimator) Bases() *Bases { return &e.bases }
 
+// StartIsBase reports whether the log start is taken for a segment base.
+func (e *Estimator) StartIsBase() bool { return e.startIsBase }
+
 // ChangeReplica forgets the bases: each replica rolls its own segments.
 func (e *Estimator) ChangeReplica() { e.bases, e.unverified, e.newReplica = Bases{}, nil, true }
 
