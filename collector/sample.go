@@ -9,7 +9,7 @@ import (
 
 // SampleOffsets reads the log start, committed offset and high watermark of some pairs between two
 // polls, in that order: two ListOffsets per leader and one OffsetFetch per coordinator (per group before
-// Kafka 3.0). It uses the leaders and coordinators of the last poll and skips brokers that failed in it.
+// Kafka 3.0), or DescribeShareGroupOffsets for share groups. It uses the leaders and coordinators of the last poll and skips brokers that failed in it.
 // Pairs that could not be read are left out; the next poll reports the cause.
 func (c *Collector) SampleOffsets(ctx context.Context, now func() model.Instant, pairs []model.PairKey) []model.OffsetSample {
 	c.polling.Lock()
@@ -44,15 +44,25 @@ func (c *Collector) SampleOffsets(ctx context.Context, now func() model.Instant,
 	return samples
 }
 
+// shareSampleDivisor gives the part of BrokerDeadline for which a sample waits for share groups: 1 s by default.
+const shareSampleDivisor = 5
+
 func (p *poll) sampleCommits(partitions partitionFilter) map[model.PairKey]model.Read[model.Offset] {
-	work := map[model.BrokerID][]string{}
+	work, shareWork := map[model.BrokerID][]string{}, map[model.BrokerID][]string{}
 	for group := range partitions {
-		if id, ok := p.c.state.coordinators[group]; ok {
+		switch id, ok := p.c.state.coordinators[group]; {
+		case !ok:
+		case p.before.Groups[group].Kind == model.KindShare:
+			shareWork[id] = append(shareWork[id], group)
+		default:
 			work[id] = append(work[id], group)
 		}
 	}
+	// Share offsets can be slow, which must not exclude their coordinator from sampling.
+	results := fanOutTo(p, p.isolatedBrokers(p.c.config.BrokerDeadline/shareSampleDivisor), shareWork, requestShareOffsets)
+	results = append(results, fanOut(p, work, partitions.requestCommits)...)
 	commits := map[model.PairKey]model.Read[model.Offset]{}
-	for _, o := range fanOut(p, work, partitions.requestCommits) {
+	for _, o := range results {
 		for _, g := range o.result {
 			for _, c := range g.commits {
 				if g.code == 0 && c.code == 0 && c.commit.Offset >= 0 {

@@ -57,6 +57,9 @@ type PairMemory struct {
 	NextTimestamp uint32        `json:"ts,omitempty"` // Unix seconds at or before the first unread record
 	Purges        bool          `json:"pu,omitempty"` // the group deletes what it has read
 	Expired       bool          `json:"ex,omitempty"` // the coordinator no longer has Position
+	Deleted       bool          `json:"de,omitempty"` // with Expired: it was removed before it could expire
+	Urgency       Urgency       `json:"ur,omitempty"` // Forecast.MinUrgency
+	HalfUsed      bool          `json:"hu,omitempty"` // the last known used ratio was above the warning threshold
 	NoOffset      bool          `json:"no,omitempty"` // Position is void because the topic was re-created
 	TopicDeleted  model.Instant `json:"td,omitempty"` // when the partition was found deleted; 0 while it exists
 	SourceAt      model.Instant `json:"xa,omitempty"` // when an external source's offsets were current; 0 for a group
@@ -85,7 +88,8 @@ func savePair(key model.PairKey, q *pairstate.Pair, now model.Instant) PairMemor
 	o, n := c.Offset, c.Counters
 	m := PairMemory{
 		Group: key.Group, Topic: key.Topic, Partition: key.Partition, ID: o.Topic,
-		Ago: now.Sub(o.ReadAt), Position: o.Value, Expired: o.Removed, NoOffset: !o.Known,
+		Ago: now.Sub(o.ReadAt), Position: o.Value, Expired: o.Removed, Deleted: o.Deleted, NoOffset: !o.Known,
+		Urgency: Urgency(c.Verdict.Urgency), HalfUsed: c.Verdict.HalfUsed,
 		Lost: n.Lost, Skipped: n.Skipped, LostAt: n.BelowSince, LastLost: n.Last,
 		Counted: c.Counted, NextTimestamp: c.NextTimestamp, Purges: c.Purges,
 		Pace: (*PaceMemory)(c.Consumer), Activity: Activity(c.Activity), Remainder: (*Remainder)(c.Remainder),
@@ -109,11 +113,14 @@ func (p *Predictor) savePair(key model.PairKey, q *pairstate.Pair, now model.Ins
 func (m PairMemory) restore(savedAt model.Instant) *pairstate.Pair {
 	c := pairstate.Checkpoint{
 		Offset: pairstate.Offset{
-			Topic: m.ID, Value: m.Position, ReadAt: savedAt.Add(-m.Ago), Known: !m.NoOffset, Removed: m.Expired || m.TopicDeleted != 0,
+			Topic: m.ID, Value: m.Position, ReadAt: savedAt.Add(-m.Ago), Known: !m.NoOffset, Removed: m.Expired || m.TopicDeleted != 0, Deleted: m.Deleted,
 		},
 		Counters: pairstate.Counters{Lost: max(0, m.Lost), Skipped: max(0, m.Skipped), BelowSince: m.LostAt, Last: max(0, m.LastLost)},
 		Counted:  max(0, m.Counted), NextTimestamp: m.NextTimestamp, Purges: m.Purges,
 		Consumer: (*checkpoint.Consumer)(m.Pace), Activity: pairstate.Activity(m.Activity), Remainder: (*pairstate.Remainder)(m.Remainder),
+	}
+	if m.Urgency == UrgencyCritical || m.Urgency == UrgencyWarning {
+		c.Verdict = pairstate.Verdict{Urgency: uint8(m.Urgency), HalfUsed: m.HalfUsed}
 	}
 	if m.Share != nil {
 		c.Offset.Reported, c.ShareEpisode = m.Share.Start, model.Known(max(0, m.Share.Episode))
@@ -148,10 +155,11 @@ func (p *Predictor) Recall(m Memory) {
 	hasPairs := map[string]bool{}
 	for _, q := range m.Pairs {
 		q.ID = cmp.Or(q.ID, ids[q.key().PartitionKey])
-		if q.Ago >= 0 && (q.Ago < maxSavedAge || q.Expired || q.SourceAt != 0) {
+		if q.Ago >= 0 && (q.Ago < maxSavedAge || q.Expired && !q.Deleted || q.SourceAt != 0) {
 			p.saved.pairs[q.key()], hasPairs[q.Group] = q, true
 		}
 	}
+	p.groups.RestoreListing(m.At, hasPairs)
 	for _, g := range m.Groups {
 		if hasPairs[g.Group] || m.At.Sub(g.Busy) < maxSavedAge {
 			p.groups.Restore(checkpoint.Group(g))

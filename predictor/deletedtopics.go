@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/internal/expiry"
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
@@ -27,7 +28,7 @@ func (p *Predictor) observeDeletedTopics(s *model.Snapshot) {
 
 func (p *Predictor) saveDeleted(s *model.Snapshot, key model.PairKey, q *pairstate.Pair) {
 	part, o := p.partitions.Get(key.PartitionKey), q.Offset()
-	if part == nil || part.state.ID() != o.Topic || removedEarlier(o, s.At, p.cfg.Poll) || !s.Portion.Owns(key.Group) {
+	if part == nil || part.state.ID() != o.Topic || removedEarlier(o, s.At, p.cfg.Poll) || !s.Portion.Owns(key.Group) || p.groups.Deleted(key.Group) {
 		return
 	}
 	if l := part.state.Log(); q.Losses().Lost > 0 || q.Losses().Skipped > 0 || o.Known && l.Unread(o.Value).Or(0) > 0 {
@@ -50,7 +51,7 @@ func lostWithTopic(q *pairstate.Pair, now model.Instant) bool {
 // that leaves nothing to report.
 func (p *Predictor) countRecreation(key model.PairKey, q *pairstate.Pair) (drop bool) {
 	part, g := p.partitions.Get(key.PartitionKey), p.groups.Get(key.Group)
-	if part == nil || g == nil {
+	if part == nil || g == nil || p.groups.Deleted(key.Group) {
 		return false
 	}
 	old := part.state.Replaced(q.Offset().Topic)
@@ -75,14 +76,15 @@ func (p *Predictor) restoreWithoutOffsets(s *model.Snapshot) {
 		if !recreated && part.state.ID() != m.ID || !offsetsAreKnown(s, key.Group) {
 			continue
 		}
-		if p.groups.Get(key.Group) == nil && (m.Share != nil || !p.groups.Revive(key.Group, recreated, s.At)) {
+		gone := p.groups.Get(key.Group) == nil || p.groups.Deleted(key.Group)
+		if gone && (m.Share != nil || m.Deleted || !p.groups.Revive(key.Group, recreated, s.At)) {
 			continue
 		}
 		q := p.saved.takePair(key)
 		if q.Offset().Known {
 			q.LastCommit().MarkSeen()
 		}
-		q.ObserveNoOffset()
+		p.observeNoOffset(key, q)
 		if !p.countRecreation(key, q) {
 			p.pairs.add(key, q)
 		}
@@ -98,5 +100,5 @@ func offsetsAreKnown(s *model.Snapshot, group string) bool {
 	if _, filtered := slices.BinarySearch(s.GroupsUnwatched, group); filtered || !s.Portion.Owns(group) {
 		return false
 	}
-	return !slices.ContainsFunc(s.Problems, func(p model.Problem) bool { return p.Stage == model.StageGroups && p.Group == "" })
+	return expiry.ListedAll(s)
 }

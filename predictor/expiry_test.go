@@ -200,3 +200,42 @@ func TestUnsubscribedTopic(t *testing.T) {
 		}
 	}
 }
+
+// The fixture's offsets.retention.minutes is seven days.
+func TestOffsetsDeletedLongBeforeTheyCanExpireAreNotReported(t *testing.T) {
+	for name, c := range map[string]struct {
+		age      model.Millis // of the last record that the group read
+		seen     bool         // with members
+		wait     model.Millis
+		unlisted bool
+		expired  bool
+	}{
+		"seen to stop":                    {age: 8 * day, seen: true, wait: 6 * day},
+		"found stopped":                   {age: day},
+		"found stopped, the group too":    {age: day, unlisted: true},
+		"found stopped, perhaps for days": {age: 8 * day, expired: true},
+		"seen to stop a week ago":         {age: day, seen: true, wait: 7 * day, expired: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newFixture(t, settings(30*day, -1, 7*day))
+			s.maxTimestamp, s.end = sameTimestamp(-c.age), 1000
+			g := s.addGroup("g", 100)
+			if c.seen {
+				s.pollAt(0)
+			}
+			g.state = "Empty"
+			s.pollAt(pollInterval)
+			s.pollAfter(c.wait + pollInterval)
+			g.noCommit, g.unlisted = true, c.unlisted
+			for range 3 {
+				s.pollAfter(pollInterval)
+				if c.expired {
+					s.forecast("g").wantUnknown(predictor.ExpiredPosition)
+				} else {
+					s.wantNoPairs()
+				}
+				s.restart()
+			}
+		})
+	}
+}

@@ -12,6 +12,8 @@ type Forecast struct {
 	Unconsumed Unconsumed
 	// Reason says why Loss is unknown. Exactly one of the two is known.
 	Reason model.Maybe[Reason]
+	// MinUrgency is the least that Assess returns, or 0. It keeps the last known urgency while inputs are missing.
+	MinUrgency Urgency
 	// Basis is not zero where the forecast uses less than the full model.
 	Basis Basis
 

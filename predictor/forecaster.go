@@ -56,7 +56,7 @@ func (fc *forecaster) checkOffset(f *Forecast, g *model.Group, q *pairstate.Pair
 	switch {
 	case f.StaleAge.IsKnown() && !losses.Below() && !fc.forecastsStale(q): // a loss does not go stale
 		return Stale
-	case o.Removed && g.Kind != model.KindShare:
+	case o.Removed && !o.Deleted && g.Kind != model.KindShare:
 		if g.Kind != model.KindExternal {
 			f.ExpiredUnread = fc.log.Unread(q.Remainder().Skip(o.Value))
 		}
@@ -206,7 +206,7 @@ func (fc *forecaster) estimate(f *Forecast, g *model.Group, q *pairstate.Pair, f
 	case state == CaughtUp:
 		return e.Safe(d, model.Known(fc.now)), true
 	case known:
-		return e.Moving(d, from, trend, q.WasLosing()), true
+		return e.Moving(d, from, trend, q.Verdict().Losing), true
 	case state == Batch: // a run has just begun
 		return e.Safe(d, model.Maybe[model.Instant]{}), true
 	}

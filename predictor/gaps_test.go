@@ -166,3 +166,47 @@ func TestASlowdownIsNoticedWhileEveryOtherPollFails(t *testing.T) {
 		t.Errorf("the rate is %v and the urgency %v, want 1 and critical", f.Inputs.Pace, f.Assess(s.now).Urgency)
 	}
 }
+
+// stoppedNearALoss is a group without members, 20 minutes from a loss.
+func stoppedNearALoss(t *testing.T) (*fixture, *fakeGroup) {
+	s := newFixture(t, settings(day, -1, hour))
+	s.maxTimestamp, s.end = evenTimestamps(-day-40*minute, second), 80_000
+	g := s.addGroup("g", 100)
+	g.state = "Empty"
+	s.pollRange(0, minute, func(model.Millis) {})
+	return s, g
+}
+
+func TestAMissingInputDoesNotLowerTheUrgency(t *testing.T) {
+	denied := func(snap *model.Snapshot) { snap.Topics["t"] = model.Topic{Name: "t", Partitions: 1, Unreadable: true} }
+	s, g := stoppedNearALoss(t)
+	s.editSnapshot = denied
+	for range 2 {
+		s.pollAfter(pollInterval)
+		f := s.forecast("g")
+		f.wantUnknown(predictor.ConfigUnreadable)
+		if u := f.Assess(s.now).Urgency; u != predictor.UrgencyCritical {
+			t.Errorf("the urgency is %v, want critical", u)
+		}
+		s.restart()
+	}
+	g.state, g.committed = "Stable", s.end
+	s.pollAfter(pollInterval)
+	if f := s.forecast("g"); f.Assess(s.now).Urgency <= predictor.UrgencyWarning {
+		t.Errorf("the urgency is %v after the group has caught up", f.Assess(s.now).Urgency)
+	}
+}
+
+func TestAGroupThatIsMissingFromTheResponsesKeepsItsHistory(t *testing.T) {
+	s, g := stoppedNearALoss(t)
+	g.state = "Stable"
+	s.pollAfter(pollInterval)
+	g.unlisted = true
+	s.pollAfter(pollInterval)
+	s.wantNoPairs()
+	g.unlisted, g.state, s.start = false, "Empty", 3601
+	s.pollAfter(pollInterval)
+	if f := s.forecast("g"); f.LostOffsets != 3501 || f.Status != predictor.StatusStopped {
+		t.Errorf("it is %v with %d lost, want stopped with 3501", f.Status, f.LostOffsets)
+	}
+}

@@ -101,7 +101,8 @@ func (p *Predictor) removedOffsets() map[string][]*partition {
 	out := map[string][]*partition{}
 	for key, q := range p.pairs.all {
 		o := q.Offset()
-		if !o.Removed && !lostWithTopic(q, p.snapshot.At) || q.Activity().Abandoned || q.Activity().Left {
+		expired := o.Removed && !o.Deleted
+		if !expired && !lostWithTopic(q, p.snapshot.At) || q.Activity().Abandoned || q.Activity().Left || p.groups.Deleted(key.Group) {
 			continue
 		}
 		g, part := p.snapshot.Groups[key.Group], p.partitions.Get(key.PartitionKey)

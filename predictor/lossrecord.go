@@ -45,6 +45,8 @@ type LossRecord struct {
 	ToTime   model.Instant `json:"dt,omitempty"`
 	// Skipped was still in the log when the group jumped over it.
 	Skipped OffsetRange `json:"s,omitzero"`
+	// MaybeRead is true if the group may as well have read Skipped. Forecast.SkippedOffsets leaves it out then.
+	MaybeRead bool `json:"mr,omitempty"`
 
 	// Readable is the part of Skipped that is in the log now, and ReadableUntil when retention is
 	// expected to delete its first offset. Both are set in a Report only.
@@ -76,7 +78,8 @@ func (l *lossRecords) add(r LossRecord) {
 		old.Deleted.To, old.ToTime = r.Deleted.To, 0
 	}
 	old.Lost += r.Lost
-	old.Skipped, old.Updated = r.Skipped, r.Updated
+	old.Skipped, old.MaybeRead = r.Skipped, r.MaybeRead
+	old.Updated = r.Updated
 }
 
 // record adds the losses of a pair.
@@ -88,7 +91,7 @@ func (l *lossRecords) record(key model.PairKey, g *model.Group, losses []pairsta
 			Deleted: OffsetRange{loss.From, loss.To}, Lost: int64(loss.Lost), FromTime: loss.FromTime,
 		}
 		if loss.Skipped > 0 {
-			r.Skipped = OffsetRange{loss.To, loss.To + loss.Skipped}
+			r.Skipped, r.MaybeRead = OffsetRange{loss.To, loss.To + loss.Skipped}, loss.MaybeRead
 		}
 		l.add(r)
 	}

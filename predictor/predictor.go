@@ -101,10 +101,11 @@ func (p *Predictor) Observe(s *model.Snapshot) {
 	p.observePartitions(s, previous)
 	p.auditor.Explain(s, func(key model.PartitionKey) audit.Subject { return p.partitions.Get(key).subject() })
 	p.observeDeletedTopics(s)
-	p.groups.Observe(s, p.pairs.commits)
+	p.groups.Observe(s, p.cfg.Poll, p.pairs.commits)
 	earlier := len(p.losses.all)
 	p.observePairs(s)
 	p.restoreWithoutOffsets(s)
+	p.retireReplacedGroups(s)
 	p.losses.renumberFrom(earlier)
 
 	// A pair outlives its committed offset, so that its counters do not restart, but not its group.
@@ -163,7 +164,7 @@ func (p *Predictor) addPartition(key model.PartitionKey) *partition {
 	return part
 }
 
-// restorePartition starts a partition from its checkpoint, if it has one. Most of that can only be checked against a
+// restorePartition starts a partition from its checkpoint, if it has one. That can only be checked against a
 // high watermark, so it is repeated until a poll has one.
 func (p *Predictor) restorePartition(part *partition, f *model.Partition) {
 	c, saved := p.saved.partitions[part.key]
@@ -224,8 +225,23 @@ func (p *Predictor) observeMissingOffset(key model.PairKey, q *pairstate.Pair) (
 		return false
 	}
 	drop = !removedEarlier(q.Offset(), p.snapshot.At, p.cfg.Poll) && p.countRecreation(key, q)
-	q.ObserveNoOffset()
+	p.observeNoOffset(key, q)
 	return drop
+}
+
+// observeNoOffset also decides, when an offset is first missing, whether it expired or was deleted.
+func (p *Predictor) observeNoOffset(key model.PairKey, q *pairstate.Pair) {
+	if o := q.Offset(); o.Known && !o.Removed {
+		var written model.Maybe[model.Instant] // weak evidence, so it counts only if polls saw the offset go
+		removedUnseen := p.snapshot.At.Sub(o.ReadAt) > 2*removedEarlierPolls*p.cfg.Poll
+		if part := p.partitions.Get(key.PartitionKey); part != nil && part.state.ID() == o.Topic && !removedUnseen {
+			written = part.state.Log().WrittenBefore(o.Value)
+		}
+		if p.groups.CannotExpire(key.Group, q.LastCommit().On(key.Topic), written, p.snapshot.At) {
+			q.LastCommit().MarkDeleted()
+		}
+	}
+	q.ObserveNoOffset()
 }
 
 // pair returns a pair, restoring or creating it if necessary.
@@ -256,7 +272,7 @@ func (p *Predictor) Report(now model.Instant) *Report {
 			fc.forecast(f, e.group, e.pair)
 			unconsumed = unconsumed || f.Unconsumed.Deadline.Or(model.Forever) != model.Forever
 			if e.pair != nil {
-				e.pair.ObserveReport(fc.log, model.MaybeOf(f.Loss.Or(model.Forever) != model.Forever, f.Lag.IsKnown()))
+				e.pair.ObserveReport(fc.log, f.applyVerdict(e.pair, p.snapshot.Started, now))
 			}
 		}
 		outlook := reviewDeferred(part, fc.outlook(), unconsumed)

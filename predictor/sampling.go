@@ -67,7 +67,7 @@ func chooseSamples(r *Report, entries []entry) (keys []model.PairKey) {
 func priorityOf(f *Forecast, e entry, now model.Instant) (samplePriority, bool) {
 	g, q := e.group, e.pair
 	switch {
-	case g.Kind == model.KindShare || g.Kind == model.KindExternal || q.Offset().Removed:
+	case g.Kind == model.KindExternal || q.Offset().Removed:
 		return 0, false
 	case q.ResetUndecided():
 		return sampleUndecided, true

@@ -33,7 +33,8 @@ func (s *savedState) takePair(key model.PairKey) *pairstate.Pair {
 
 func (s *savedState) addDeleted(key model.PairKey, q *pairstate.Pair, l *history.Log, now model.Instant) {
 	m := savePair(key, q, s.at)
-	m.Pace, m.Expired, m.TopicDeleted = nil, false, now
+	m.Expired, m.Deleted = false, false
+	m.Pace, m.TopicDeleted = nil, now
 	s.pairs[key] = m
 	s.partitions[key.PartitionKey] = checkpoint.Partition{
 		Topic: key.Topic, Partition: key.Partition, ID: m.ID, At: now, Leader: -1, Start: l.Start(), End: l.End(),

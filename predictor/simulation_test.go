@@ -25,6 +25,7 @@ type simulation struct {
 	consume func(now model.Instant, at, start, end model.Offset) model.Offset
 	state   string
 	proto   string
+	share   bool // the group is a share group
 	// probes adds groups at these fractions of the way from log start to end.
 	probes []float64
 	// restart is when the predictor restarts without a checkpoint; 0 for never.
@@ -192,9 +193,13 @@ func (w *simulation) takeSnapshot() *model.Snapshot {
 }
 
 func (w *simulation) group(name string, committed model.Offset) model.Group {
-	return model.Group{Name: name, Kind: model.KindClassic, State: w.state, ProtocolType: w.proto,
+	kind, commit := model.KindClassic, model.Commit{Offset: committed}
+	if w.share {
+		kind, commit.Unfinished = model.KindShare, model.Known(w.log.End()-committed)
+	}
+	return model.Group{Name: name, Kind: kind, State: w.state, ProtocolType: w.proto,
 		OffsetsRead: model.ReadAt(struct{}{}, w.now),
-		Offsets:     map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(model.Commit{Offset: committed}, w.now)}}
+		Offsets:     map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(commit, w.now)}}
 }
 
 // lossOf returns when the log start passed an offset, or false if it never did.

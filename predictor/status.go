@@ -12,7 +12,7 @@ type Status uint8
 const (
 	StatusActive         Status = iota // reading, or not known to have stopped
 	StatusStopped                      // stalled, or without members
-	StatusAbandoned                    // the group was found below the log start and has shown no activity since
+	StatusAbandoned                    // the group was found below the log start, or replaced, and has shown no activity since
 	StatusLeft                         // the group went on without this topic
 	StatusNeverCommitted               // the group has no committed offset on this partition
 	StatusRemainder                    // only a few offsets at the end of an idle log are unread, probably not records
@@ -62,6 +62,8 @@ func statusOf(g *model.Group, q *pairstate.Pair) Status {
 	case q.Activity().Left:
 		return StatusLeft
 	case !q.Offset().Known && q.Losses().Last != 0: // its topic was re-created
+		return StatusNeverCommitted
+	case q.Offset().Deleted:
 		return StatusNeverCommitted
 	case q.Remainder().Current() && !q.Offset().Removed && !q.Losses().Below():
 		return StatusRemainder

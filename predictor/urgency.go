@@ -50,6 +50,7 @@ func (f *Forecast) Assess(now model.Instant) Assessment {
 	if f.Unsubscribed && f.Status.Expected() { // a forecast built outside this package, without a Status
 		left := *f
 		left.Status, left.Unconsumed = StatusLeft, f.unconsumed()
+		left.MinUrgency = 0
 		return left.Assess(now)
 	}
 	a := Assessment{Deadline: f.Loss, Deleted: f.State == model.Known(Lost)}
@@ -64,6 +65,9 @@ func (f *Forecast) Assess(now model.Instant) Assessment {
 	}
 	a.SizeUnknown = f.Basis.Has(TimeOnly) && f.Status.Expected() && f.State != model.Known(CaughtUp) && !f.barelyBehind(now)
 	a.Urgency = f.urgency(a, now)
+	if f.MinUrgency != 0 {
+		a.Urgency = min(a.Urgency, f.MinUrgency)
+	}
 	return a
 }
 

@@ -39,6 +39,7 @@ type jsonDeleted struct {
 
 type jsonSkipped struct {
 	jsonRange
+	Uncertain     bool       `json:"uncertain"`
 	Readable      *jsonRange `json:"readable"`
 	ReadableUntil any        `json:"readable_until"`
 	Rewind        string     `json:"rewind_command,omitempty"`
@@ -68,7 +69,7 @@ func lossJSON(r predictor.LossRecord) jsonLoss {
 		},
 	}
 	if skipped := rangeJSON(r.Skipped); skipped != nil {
-		out.Skipped = &jsonSkipped{*skipped, rangeJSON(r.Readable), maybeInstantJSON(r.ReadableUntil), display.RewindCommand(r)}
+		out.Skipped = &jsonSkipped{*skipped, r.MaybeRead, rangeJSON(r.Readable), maybeInstantJSON(r.ReadableUntil), display.RewindCommand(r)}
 	}
 	return out
 }

@@ -30,6 +30,8 @@ func (l *Losses) Update(records []predictor.LossRecord) {
 		switch withSkipped, logged := l.logged[lossID{r.ID, r.At}]; {
 		case !logged:
 			l.logger.Warn("Consumer group lost records", lossAttributes(r)...)
+		case !withSkipped && r.MaybeRead:
+			l.logger.Warn("Consumer group may have skipped records after a loss", lossAttributes(r)...)
 		case !withSkipped && r.Skipped.Len() > 0:
 			l.logger.Warn("Consumer group skipped records after a loss", lossAttributes(r)...)
 		}
@@ -58,6 +60,9 @@ func lossAttributes(r predictor.LossRecord) []any {
 	}
 	if r.Skipped.Len() > 0 {
 		out = append(out, "skipped_from", int64(r.Skipped.From), "skipped_to", int64(r.Skipped.To))
+	}
+	if r.MaybeRead {
+		out = append(out, "skipped_uncertain", true)
 	}
 	if until, ok := r.ReadableUntil.Get(); ok {
 		out = append(out, "readable_until", until.String())

@@ -31,6 +31,7 @@ type lossRow struct {
 	Lost, Deleted         string
 	FromTime, ToTime      displayTime
 	Skipped, SkippedRange string
+	MaybeRead             bool
 	Readable, Rewind      string
 	ReadableUntil         displayTime
 }
@@ -52,7 +53,7 @@ func lossTableOf(records []predictor.LossRecord, limit int) lossTable {
 			ID: r.ID, At: formatTime(r.At), Group: nameText(r.Group), Topic: nameText(r.Topic), Partition: r.Partition, URL: pairURL(r.Key()),
 			Evidence: display.Evidence(r), Lost: human.Count(r.Lost, "record"), Deleted: rangeText(r.Deleted),
 			FromTime: formatMaybeTime(display.RecordTime(r.FromTime)), ToTime: formatMaybeTime(display.RecordTime(r.ToTime)),
-			Skipped: human.Count(r.Skipped.Len(), "record"), SkippedRange: rangeText(r.Skipped),
+			Skipped: human.Count(r.Skipped.Len(), "record"), SkippedRange: rangeText(r.Skipped), MaybeRead: r.MaybeRead,
 			Readable: rangeText(r.Readable), ReadableUntil: formatMaybeTime(r.ReadableUntil), Rewind: display.RewindCommand(r),
 		})
 	}

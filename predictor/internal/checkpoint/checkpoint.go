@@ -23,7 +23,8 @@ type Errors struct {
 // Group is what decides when a group's offsets expire.
 type Group struct {
 	Group string        `json:"g"`
-	Busy  model.Instant `json:"b"` // when it last had members; 0 if never seen
+	Busy  model.Instant `json:"b"`           // when it last had members; 0 if never seen
+	Began model.Instant `json:"n,omitempty"` // when it was created; 0 if that was not seen
 	// Expires is the earliest expiry of its offsets if its members left now: 0 if unknown, model.Forever if never.
 	Expires model.Instant `json:"x,omitempty"`
 	Gone    model.Instant `json:"o,omitempty"` // when it was found removed with its offsets; 0 while it exists

@@ -11,18 +11,23 @@ import (
 	"kafka-retention-exporter/predictor/internal/checkpoint"
 )
 
-// Groups tracks the listed groups, and those that were recently removed because their last offset expired.
+// Groups tracks the listed groups, and those that were recently removed.
 type Groups struct {
 	policy policy
 	all    map[string]*group
 	saved  map[string]checkpoint.Group // restored and not seen since
+	// listedAt is when all groups of the shard were last listed; 0 if never.
+	listedAt model.Instant
+	shard    model.Portion
 }
 
 type group struct {
 	listed             model.Group
 	busy               model.Maybe[model.Instant] // when it last had members
 	read, previousRead model.Instant              // of its offsets, as of this poll and the one before; 0 if never
-	expiredAt          model.Maybe[model.Instant]
+	began              model.Instant              // when it was first listed, if it did not exist shortly before; else 0
+	// One of these is known once it is no longer listed.
+	expiredAt, deletedAt model.Maybe[model.Instant]
 }
 
 // canExpire is false for share groups, whose coordinator keeps their offsets, and for offsets outside Kafka.
@@ -35,24 +40,39 @@ func NewGroups() *Groups {
 	return &Groups{all: map[string]*group{}, saved: map[string]checkpoint.Group{}}
 }
 
-// Observe takes one poll. A group that vanished before it could expire was deleted on purpose and is forgotten.
-// commits returns the last commits by group, and is called only if one vanished.
-func (gs *Groups) Observe(s *model.Snapshot, commits func() map[string][]Commit) {
+// ListedAll reports whether every coordinator listed its groups in the poll.
+func ListedAll(s *model.Snapshot) bool {
+	return !slices.ContainsFunc(s.Problems, func(p model.Problem) bool { return p.Stage == model.StageGroups && p.Group == "" })
+}
+
+// Observe takes one poll, and poll is their interval. A group that vanished before it could expire was deleted, or is
+// missing from the responses for now. commits returns the last commits by group, and is called only if one vanished.
+func (gs *Groups) Observe(s *model.Snapshot, poll model.Millis, commits func() map[string][]Commit) {
 	gs.policy = policyOf(s)
+	if !s.Portion.Equal(gs.shard) {
+		gs.listedAt, gs.shard = 0, s.Portion
+	}
 	for name, listed := range s.Groups {
 		g := gs.all[name]
 		if g == nil {
-			busy := gs.saved[name].Busy
-			g = &group{busy: model.MaybeOf(busy, busy != 0)}
+			c, existed := gs.saved[name]
+			g = &group{busy: model.MaybeOf(c.Busy, c.Busy != 0), began: c.Began}
+			if !existed && gs.listedAt != 0 && s.Started.Sub(gs.listedAt) <= recentPolls*poll {
+				g.began = s.Started
+			}
 			gs.all[name] = g
 			delete(gs.saved, name)
 		}
-		g.listed, g.previousRead, g.expiredAt = listed, g.read, model.Maybe[model.Instant]{}
+		g.listed, g.previousRead = listed, g.read
+		g.expiredAt, g.deletedAt = model.Maybe[model.Instant]{}, model.Maybe[model.Instant]{}
 		if _, fresh := listed.OffsetsRead.FreshSince(s.Started); fresh {
 			if g.read, _ = listed.OffsetsRead.At(); listed.HasMembers() {
 				g.busy = model.Known(s.Started)
 			}
 		}
+	}
+	if ListedAll(s) {
+		gs.listedAt = s.Started
 	}
 	var last map[string][]Commit
 	maps.DeleteFunc(gs.all, func(name string, g *group) bool {
@@ -63,14 +83,51 @@ func (gs *Groups) Observe(s *model.Snapshot, commits func() map[string][]Commit)
 			return true
 		case g.expiredAt.IsKnown():
 			return s.At.Sub(g.expiredAt.Or(0)) > reportFor
-		case gs.policy.retention == 0 || g.listed.HasMembers() || g.listed.Kind == model.KindShare:
-			return true
+		case g.deletedAt.IsKnown():
+			return s.At.Sub(g.deletedAt.Or(0)) > recentPolls*poll
 		case last == nil:
 			last = commits()
 		}
-		g.listed.Name, g.expiredAt = name, model.Known(s.At)
-		return gs.policy.expires(&g.listed, g.busy, last[name]).Or(s.At) > s.At
+		g.listed.Name = name
+		if gs.policy.retention == 0 || g.listed.HasMembers() || g.listed.Kind == model.KindShare || gs.policy.expires(&g.listed, g.busy, last[name]).Or(s.At) > s.At {
+			g.deletedAt = model.Known(s.At)
+		} else {
+			g.expiredAt = model.Known(s.At)
+		}
+		return false
 	})
+}
+
+// Deleted reports whether a group vanished before its offsets could expire.
+func (gs *Groups) Deleted(name string) bool {
+	g := gs.all[name]
+	return g != nil && g.deletedAt.IsKnown()
+}
+
+// CannotExpire reports whether an offset that was removed by now must have been deleted. written is the timestamp of
+// a record below it, which the commit followed.
+func (gs *Groups) CannotExpire(name string, c Commit, written model.Maybe[model.Instant], now model.Instant) bool {
+	g, retention := gs.all[name], gs.policy.retention
+	switch {
+	case g == nil || g.deletedAt.IsKnown():
+		return g != nil
+	case retention == 0 || !g.canExpire():
+		return false
+	case c.expires.IsKnown():
+		return c.expires.Or(0) > now.Add(clockSkew)
+	}
+	since := c.after.Or(0)
+	if g.listed.Kind == model.KindClassic && !g.listed.HasMembers() && !gs.policy.byCommit {
+		since = max(since, g.busy.Or(0))
+	}
+	at, dated := written.Get() // on a producer's clock, so it needs a wide margin
+	return since.Add(retention) > now.Add(clockSkew) || dated && at <= now && at.Add(retention/2) > now
+}
+
+// Lifetime returns when a group was created and when it last had members, as far as polls have seen that.
+func (gs *Groups) Lifetime(name string) (began, busy model.Maybe[model.Instant]) {
+	g := gs.all[name]
+	return model.MaybeOf(g.began, g.began != 0), g.busy
 }
 
 // Get returns a group as it was last listed, or nil.
@@ -104,7 +161,7 @@ func (gs *Groups) Expires(name string, commits []Commit) (at model.Maybe[model.I
 func (gs *Groups) Save(commits map[string][]Commit) []checkpoint.Group {
 	out := slices.Collect(maps.Values(gs.saved))
 	for name, g := range gs.all {
-		c := checkpoint.Group{Group: name, Busy: g.busy.Or(0), Gone: g.expiredAt.Or(0)}
+		c := checkpoint.Group{Group: name, Busy: g.busy.Or(0), Began: g.began, Gone: g.expiredAt.Or(0)}
 		if !g.canExpire() {
 			c.Expires = model.Forever
 		} else if gs.policy.retention > 0 && len(commits[name]) > 0 {
@@ -112,16 +169,23 @@ func (gs *Groups) Save(commits map[string][]Commit) []checkpoint.Group {
 			emptied.State = "Empty"
 			c.Expires = gs.policy.expires(&emptied, g.busy, commits[name]).Or(0)
 		}
-		if c != (checkpoint.Group{Group: name}) {
-			out = append(out, c)
-		}
+		out = append(out, c)
 	}
+	out = slices.DeleteFunc(out, func(c checkpoint.Group) bool { return c == checkpoint.Group{Group: c.Group} })
 	slices.SortFunc(out, func(a, b checkpoint.Group) int { return cmp.Compare(a.Group, b.Group) })
 	return out
 }
 
 // Restore keeps a checkpoint until its group is listed or revived.
 func (gs *Groups) Restore(c checkpoint.Group) { gs.saved[c.Group] = c }
+
+// RestoreListing records the time of a checkpoint and the groups that existed then. Call it before Restore.
+func (gs *Groups) RestoreListing(at model.Instant, names map[string]bool) {
+	gs.listedAt = at
+	for name := range names {
+		gs.saved[name] = checkpoint.Group{Group: name}
+	}
+}
 
 // Revive adds a saved group that is no longer listed, if the coordinator may have removed it for having no offsets:
 // they expired, or went with a deleted topic. It returns false if it was deleted or has been reported long enough.

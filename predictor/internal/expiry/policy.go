@@ -8,11 +8,12 @@ import (
 
 // LastCommit is a pair's last commit in little memory: most have only an offset and an epoch.
 type LastCommit struct {
-	offset model.Offset
-	epoch  int32
-	seen   bool
-	full   *model.Commit // nil unless it has more
-	after  model.Instant
+	offset  model.Offset
+	epoch   int32
+	seen    bool
+	deleted bool
+	full    *model.Commit // nil unless it has more
+	after   model.Instant
 }
 
 // Observe takes a commit that, if it is new, was made after previousRead. Committing the same offset again goes
@@ -33,6 +34,15 @@ func (c *LastCommit) Seen() bool { return c.seen }
 
 // MarkSeen records a commit of which nothing else is known.
 func (c *LastCommit) MarkSeen() { c.seen = true }
+
+// MarkDeleted records that the commit was removed before it could expire. The next Observe undoes it.
+func (c *LastCommit) MarkDeleted() { c.deleted = true }
+
+// Deleted reports whether MarkDeleted was called.
+func (c *LastCommit) Deleted() bool { return c.deleted }
+
+// Offset returns the committed offset.
+func (c *LastCommit) Offset() model.Offset { return c.offset }
 
 // Unfinished returns the commit's count of unacknowledged offsets.
 func (c *LastCommit) Unfinished() (n model.Maybe[model.Offset]) {

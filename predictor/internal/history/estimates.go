@@ -161,3 +161,9 @@ func Lifetime(l *Log, now model.Instant) model.Maybe[model.Millis] {
 
 // TimeScale is the unit of timeouts that scale with retention: Lifetime, or a day without one.
 func TimeScale(l *Log, now model.Instant) model.Millis { return Lifetime(l, now).Or(retention.Day) }
+
+// WrittenBefore returns the largest known timestamp of a record below o.
+func (l *Log) WrittenBefore(o model.Offset) model.Maybe[model.Instant] {
+	r, ok := l.times.Protector(o - 1)
+	return model.MaybeOf(r.Stamp, ok && r.Offset < o)
+}

@@ -130,12 +130,12 @@ func (l *Log) Restore(c *checkpoint.Partition) {
 	l.bytes.Resume(c.Bytes)
 }
 
-// KeepSavedSize lets the restored sizes stand in until one is read. Call it after Restore.
-func (l *Log) KeepSavedSize(c *checkpoint.Partition) {
+// KeepSavedSize lets the restored sizes stand in if none was read since.
+func (l *Log) KeepSavedSize(savedAt model.Instant) {
 	total, sized := l.bytes.Total()
-	if !sized {
+	if _, _, read := l.volume.Last(); read || !sized {
 		return
 	}
 	end, _ := l.bytes.End()
-	l.volume.Add(model.MaybeOf(l.ends.Reached(int64(end))).Or(c.At), int64(total))
+	l.volume.Add(model.MaybeOf(l.ends.Reached(int64(end))).Or(savedAt), int64(total))
 }

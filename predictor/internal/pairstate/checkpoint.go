@@ -13,6 +13,7 @@ type Checkpoint struct {
 	NextTimestamp uint32
 	Purges        bool
 	Activity      Activity
+	Verdict       Verdict
 	Remainder     *Remainder
 	Consumer      *checkpoint.Consumer
 	ShareEpisode  model.Maybe[int64] // known for share groups
@@ -22,7 +23,7 @@ type Checkpoint struct {
 func (q *Pair) Save() Checkpoint {
 	c := Checkpoint{
 		Offset: q.Offset(), Counters: q.counter.Counters, Counted: q.counter.counted, NextTimestamp: q.resets.nextTimestamp,
-		Purges: q.resets.purges, Activity: q.activity, Remainder: q.remainder.clone(), Consumer: q.consumer.Save(),
+		Purges: q.resets.purges, Activity: q.activity, Verdict: q.counter.verdict, Remainder: q.remainder.clone(), Consumer: q.consumer.Save(),
 	}
 	// A reset that was counted since the last poll must not be found again after a restart.
 	if t := q.resets.tracker; t != nil && t.JumpedSince(q.readAt) && q.offset < c.Counted {
@@ -48,14 +49,20 @@ func Restore(c Checkpoint) *Pair {
 	o := c.Offset
 	q := &Pair{
 		topic: o.Topic, activity: c.Activity, remainder: c.Remainder.clone(),
-		counter: lossCounter{Counters: c.Counters, counted: c.Counted, started: o.Known},
+		counter: lossCounter{Counters: c.Counters, counted: c.Counted, started: o.Known, verdict: c.Verdict},
 		resets:  resetDetector{nextTimestamp: c.NextTimestamp, purges: c.Purges},
 	}
 	if o.Known {
 		q.offset, q.readAt, q.known, q.removed = o.Value, o.ReadAt, true, o.Removed
 	}
+	if o.Deleted {
+		q.commit.MarkDeleted()
+	}
 	if episode, ok := c.ShareEpisode.Get(); ok {
 		q.share = &shareState{start: o.Reported, finished: o.Value, episode: model.Offset(episode)}
+		if episode > 0 {
+			q.share.counted = o.Value + model.Offset(episode)
+		}
 	}
 	if c.Consumer != nil {
 		q.consumer.Restore(c.Consumer, o.ReadAt, o.Value)

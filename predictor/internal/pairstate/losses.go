@@ -15,6 +15,7 @@ type Loss struct {
 	From, To, Lost, Skipped model.Offset
 	FromTime                model.Instant // record timestamp at or before From; 0 if unknown
 	Inferred                bool          // the committed offset was never seen below the log start
+	MaybeRead               bool          // the Skipped offsets may have been read, and are not counted
 }
 
 // Counters sums up a pair's losses. An instant is 0 if there is none.
@@ -31,9 +32,9 @@ func (c Counters) Below() bool { return c.BelowSince != 0 }
 // lossCounter makes sure that each deleted offset is counted once.
 type lossCounter struct {
 	Counters
-	counted  model.Offset // the highest log start accounted for
-	started  bool
-	forecast bool // a loss is predicted
+	counted model.Offset // the highest log start accounted for
+	started bool
+	verdict Verdict
 }
 
 func (c *lossCounter) markBelow(now model.Instant) { c.BelowSince = cmp.Or(c.BelowSince, now) }
@@ -118,12 +119,12 @@ func (q *Pair) countGaps(g *model.Group, gaps []reset.Gap) (losses []Loss) {
 	for _, gap := range gaps {
 		loss := Loss{
 			At: gap.At, From: min(gap.From, gap.Start), To: gap.Start,
-			Lost: gap.Lost, Skipped: max(0, gap.Resumed-gap.Start), Inferred: !gap.Observed,
+			Lost: gap.Lost, Skipped: max(0, gap.Resumed-gap.Start), Inferred: !gap.Observed, MaybeRead: gap.MaybeRead,
 		}
 		if counted := q.count(loss); counted != nil {
 			losses, q.counter.counted = append(losses, counted...), max(q.counter.counted, gap.Start)
 		}
-		if loss.Skipped > 0 && g.HasMembers() { // an operator who moves a stopped group is not paged for it
+		if loss.Skipped > 0 && !loss.MaybeRead && g.HasMembers() { // an operator who moves a stopped group is not paged for it
 			q.counter.Last = gap.At
 		}
 	}
@@ -137,7 +138,9 @@ func (q *Pair) count(loss Loss) []Loss {
 	} else if loss.Skipped == 0 {
 		return nil
 	}
-	q.counter.Skipped += int64(loss.Skipped)
+	if !loss.MaybeRead {
+		q.counter.Skipped += int64(loss.Skipped)
+	}
 	loss.Topic, loss.FromTime = q.topic, model.Instant(q.resets.nextTimestamp)*1000
 	return []Loss{loss}
 }

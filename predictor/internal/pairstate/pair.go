@@ -34,20 +34,26 @@ type Pair struct {
 // Offset describes a pair's last committed offset.
 type Offset struct {
 	Topic     model.TopicID
-	Value     model.Offset // for a share group, the first offset that may be unacknowledged
+	Value     model.Offset // the first offset that the group may not have read
 	Reported  model.Offset // as the coordinator returned it
 	ReadAt    model.Instant
 	Known     bool
 	Removed   bool // the coordinator no longer has it
+	Deleted   bool // it was removed before it could expire
 	Recreated bool // it was committed on an earlier topic of this name
 	BeyondEnd bool
 }
 
 // Offset returns the last committed offset.
 func (q *Pair) Offset() Offset {
-	o := Offset{q.topic, q.offset, q.offset, q.readAt, q.known, q.removed, q.recreated, q.beyondEnd >= beyondEndPolls}
+	o := Offset{
+		Topic: q.topic, Value: q.offset, Reported: q.offset, ReadAt: q.readAt, Known: q.known,
+		Removed: q.removed, Deleted: q.removed && q.commit.Deleted(), Recreated: q.recreated, BeyondEnd: q.beyondEnd >= beyondEndPolls,
+	}
 	if q.share != nil {
 		o.Reported = q.share.start
+	} else if q.resets.obsolete {
+		o.Reported = q.commit.Offset()
 	}
 	return o
 }
@@ -130,6 +136,10 @@ func (q *Pair) observeCommit(p *Poll, commit model.Commit) {
 	} else {
 		q.commit.Observe(commit, true, p.PreviousRead)
 	}
+	q.resets.obsolete = q.isObsolete(offset, l.Start(), at)
+	if q.resets.obsolete {
+		offset = q.offset
+	}
 	q.removed, q.recreated = false, q.recreated && q.offset == offset
 	if p.Group.Kind != model.KindShare {
 		q.share = nil
@@ -174,6 +184,9 @@ func (q *Pair) observeCommit(p *Poll, commit model.Commit) {
 // ObserveNoOffset records that the coordinator has no offset. The next one belongs to the present log.
 func (q *Pair) ObserveNoOffset() { q.removed, q.recreated = q.commit.Seen(), false }
 
+// Retire marks the pair as abandoned, until a member joins or an offset of its group changes.
+func (q *Pair) Retire() { q.activity = Activity{Inactive: true, Abandoned: true} }
+
 // Recreate moves a pair without an offset to the topic that replaced old. It keeps its counters and activity.
 func (q *Pair) Recreate(id model.TopicID, old *logstate.DeletedLog, now model.Instant) []Loss {
 	losses := q.changeTopic(id, old, now)
@@ -199,13 +212,20 @@ func (q *Pair) changeTopic(id model.TopicID, old *logstate.DeletedLog, now model
 	return losses
 }
 
-// WasLosing reports whether the last reported forecast had a loss.
-func (q *Pair) WasLosing() bool { return q.counter.forecast }
+// Verdict is what the last reports knew of a pair. Each field keeps its value while the forecast lacks the input for it.
+type Verdict struct {
+	Losing   bool  // a loss is forecast
+	HalfUsed bool  // the used ratio is above the warning threshold
+	Urgency  uint8 // a predictor.Urgency, or 0
+}
 
-// ObserveReport takes whether a reported forecast had a loss, if it could be made. It also saves the timestamp at
+// Verdict returns what was last passed to ObserveReport.
+func (q *Pair) Verdict() Verdict { return q.counter.verdict }
+
+// ObserveReport takes the verdict of a report. It also saves the timestamp at
 // the first unread offset, which cannot be looked up after its deletion.
-func (q *Pair) ObserveReport(l *history.Log, losing model.Maybe[bool]) {
-	q.counter.forecast = losing.Or(q.counter.forecast)
+func (q *Pair) ObserveReport(l *history.Log, v Verdict) {
+	q.counter.verdict = v
 	if d := &q.resets; q.known && (d.tracker == nil || d.tracker.Idle() || d.nextTimestamp == 0) {
 		at, _ := l.Times().Newest(max(q.offset, q.counter.counted))
 		d.nextTimestamp = uint32(min(max(0, at.Or(0)/1000), math.MaxUint32))

@@ -13,7 +13,16 @@ type shareState struct {
 	finished model.Offset              // all below is acknowledged
 	end      model.Maybe[model.Offset] // the log end at the previous poll
 	episode  model.Offset              // counted as lost since the group was last within the log
+	counted  model.Offset              // the log start at the last call of lost
 	doubt    Doubt
+}
+
+// skipFinished returns the first offset from start on that may be unacknowledged. s may be nil.
+func (s *shareState) skipFinished(start model.Offset) model.Offset {
+	if s == nil {
+		return start
+	}
+	return max(start, s.finished)
 }
 
 // observe returns the first offset that may be unacknowledged. If none is, that is the log end before the request.
@@ -28,7 +37,7 @@ func (s *shareState) observe(c model.Commit, l *history.Log) model.Offset {
 		}
 		s.end = model.Known(l.End())
 	}
-	return max(s.start, s.finished)
+	return s.skipFinished(s.start)
 }
 
 // lost returns the newly lost offsets. A loss is certain only if more are unacknowledged than the log holds; its
@@ -36,7 +45,7 @@ func (s *shareState) observe(c model.Commit, l *history.Log) model.Offset {
 func (s *shareState) lost(c *lossCounter, l *history.Log, offset model.Offset, unfinished model.Maybe[model.Offset], now model.Instant) (n model.Offset) {
 	start := l.Start()
 	c.begin(start)
-	s.doubt = NoDoubt
+	s.doubt, s.counted = NoDoubt, start
 	switch gap := min(unfinished.Or(0), start-offset); {
 	case offset >= start || unfinished.IsKnown() && unfinished.Or(0) <= l.End()-start:
 		if offset >= start || c.Below() {

@@ -5,6 +5,15 @@ import "kafka-retention-exporter/model"
 // beyondEndPolls is how many polls in a row must see an offset above the log end. One may be a race between reads.
 const beyondEndPolls = 2
 
+// missingPolls is the longest time between two readings of an offset that was only missing from the responses.
+const missingPolls = 5
+
+// maxObsoleteAge is how long a commit of a long deleted offset is taken for a mistake. After that it is a replay.
+const maxObsoleteAge = model.Millis(600_000)
+
+// minResetTime is the least time from a deletion to the commit that shows a consumer's reset.
+const minResetTime = model.Millis(200)
+
 // sourceGapPolls is how many polls without a current offset make a gap in an external source's history.
 const sourceGapPolls = 3
 

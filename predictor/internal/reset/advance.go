@@ -11,6 +11,8 @@ type Gap struct {
 	Lost model.Offset
 	// Observed is true if the committed offset was seen below the log start.
 	Observed bool
+	// MaybeRead is true if the group may as well have read [Start, Resumed) before it committed.
+	MaybeRead bool
 }
 
 // landing is the value of auto.offset.reset that explains a commit.
@@ -32,6 +34,8 @@ type advance struct {
 	resolution model.Millis  // time between two readings
 	reading    bool          // the group was committing regularly
 	observed   bool          // from was seen below the log start
+	// uncommitted is how long a group that had stopped read, at an unknown rate, before this commit.
+	uncommitted model.Millis
 
 	endBeforeDeletion model.Offset
 }
@@ -60,9 +64,11 @@ func (a *advance) landing() landing {
 	if !a.reading { // it may have resumed before the previous reading without committing yet
 		endAtReset = a.before.End - model.Offset(a.produceRate()*float64(a.before.At.Sub(a.since)))
 	}
+	endAtReset -= max(0, endAtReset-a.after.Start) / nearEndDivisor
 	switch {
 	case !a.exceeds(a.after.Committed-a.after.Start, inferredJumpFactor):
 		return earliest
+	case a.after.Share:
 	case a.after.Committed >= endAtReset && (a.reading || a.before.End > a.after.Start):
 		return latest
 	}
@@ -98,7 +104,7 @@ func (a *advance) suggestsReset() bool {
 
 // gap takes what the group read before and after its reset off the advance.
 func (a *advance) gap() Gap {
-	start := min(a.after.Start, a.after.Committed)
+	start := max(a.from, min(a.after.Start, a.after.Committed))
 	g := Gap{At: a.after.At, From: max(a.from, a.after.Counted), Start: start, Resumed: start, Observed: a.observed}
 	var readBefore model.Offset
 	switch a.landing() {
@@ -107,6 +113,7 @@ func (a *advance) gap() Gap {
 	case latest:
 		ago, readAfter := a.sinceResetToLatest()
 		g.Resumed = max(start, a.after.Committed-readAfter)
+		g.MaybeRead = a.uncommitted > promptCommit && a.after.Committed-start <= maxReadPerMs*model.Offset(a.uncommitted)
 		readBefore = a.rate.expected(a.after.At.Sub(a.since) - ago)
 	case elsewhere:
 		readBefore = a.rate.expected(a.before.At.Sub(a.since))

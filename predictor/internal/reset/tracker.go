@@ -10,10 +10,19 @@ type Reading struct {
 	Counted model.Offset
 	// OldStart is true if Start is from an earlier poll, and OldEnd if End is only an estimate.
 	OldStart, OldEnd bool
+	// EarlyStart is true if a deletion and a reset may lie between the reads of Start and Committed.
+	EarlyStart bool
 	// Sampled is true for a reading between two polls.
 	Sampled bool
 	// NoMembers is true if the group's consumers have left.
 	NoMembers bool
+	// Share is true for a share group, which the broker always moves to the log start.
+	Share bool
+	// Obsolete is true if the group has moved back to an offset that was deleted before. It cannot read from there,
+	// so it either goes on from its previous offset or is reset.
+	Obsolete bool
+	// CommitInterval is the usual time between the group's commits, as polls see it; 0 if unknown.
+	CommitInterval model.Millis
 }
 
 func (r Reading) below() bool { return r.Committed < r.Start }
@@ -26,6 +35,8 @@ type Tracker struct {
 	advancedAt model.Instant // when last.Committed was first seen
 	sampledAt  model.Instant // of the newest reading between polls
 	unseen     model.Millis  // time without readings since advancedAt, in which the group may have had no broker either
+	joinedAt   model.Instant // when members were first seen again, if that was since advancedAt
+	obsolete   bool          // a reading since advancedAt was Obsolete
 	// beforeReset is the newest reading that a reset in the next commit must have followed.
 	beforeReset Reading
 	// While last.below(): since when, and the first log start seen above last.Committed.
@@ -51,6 +62,10 @@ func (t *Tracker) AddStep(s Step) { t.rate.add(s) }
 
 // Observe takes the next reading and returns the gaps that it establishes.
 func (t *Tracker) Observe(r Reading) (gaps []Gap) {
+	if r.Obsolete {
+		t.obsolete = true
+		return nil
+	}
 	if r.At < t.last.At || r.Committed < t.last.Committed {
 		*t = New(t.poll, r, r.At) // a clock step or a rewind
 		return nil
@@ -64,6 +79,9 @@ func (t *Tracker) Observe(r Reading) (gaps []Gap) {
 	}
 	r.End = max(r.End, t.last.End)
 	t.noteUnseen(r.At)
+	if t.last.NoMembers && !r.NoMembers {
+		t.joinedAt = r.At
+	}
 	if r.Sampled {
 		t.sampledAt = r.At
 	}
@@ -108,25 +126,47 @@ func (t *Tracker) advance(r Reading) *advance {
 	if !a.reading {
 		a.before, a.since = t.last, t.last.At.Add(-min(t.rate.interval(), 2*t.poll)/2)
 	}
+	if !a.reading && !r.NoMembers {
+		a.uncommitted = t.uncommitted(r.CommitInterval)
+	}
 	var candidate bool
 	switch {
 	case a.observed:
 		candidate = r.Committed >= t.passedBy && (a.reading || t.last.Start-a.from > 1)
+	case t.obsolete && a.landing() == latest:
+		candidate = a.exceeds(t.last.End-a.from, inferredJumpFactor) // it had a backlog
+		a.after.OldStart = false
 	case r.OldStart:
 		candidate = a.reading && t.unconfirmed == nil
+	case r.EarlyStart && r.Start <= a.from: // the next log start decides
+		candidate = a.reading && t.unconfirmed == nil
+		a.after.OldStart = true
 	default:
 		candidate = a.suggestsReset()
 	}
 	step := Step{r.Committed - a.from, r.At.Sub(t.advancedAt)}
-	t.advancedAt, t.beforeReset, t.unseen = r.At, t.last, 0
-	if candidate && a.isJump() {
-		return new(a)
-	}
+	t.advancedAt, t.beforeReset = r.At, t.last
+	t.unseen, t.joinedAt, t.obsolete = 0, 0, false
+	jump := candidate && a.isJump()
 	// An advance from below the log start may include a small reset.
-	if !a.observed {
+	if !a.observed && (!jump || a.after.OldStart && !r.OldStart) {
 		t.rate.add(step)
 	}
-	return nil
+	if !jump {
+		return nil
+	}
+	return new(a)
+}
+
+// uncommitted returns for how long a group that had stopped is known to read before it commits.
+func (t *Tracker) uncommitted(usual model.Millis) (d model.Millis) {
+	if usual > t.poll*3/2 && usual <= maxCommitInterval {
+		d = usual
+	}
+	if since := t.last.At.Sub(t.joinedAt); t.joinedAt != 0 && since <= maxCommitInterval {
+		d = max(d, since)
+	}
+	return d
 }
 
 // needsConfirmation reports whether the group had time to speed up unseen before the deletion.
@@ -149,11 +189,11 @@ func (t *Tracker) confirm(r Reading, next *advance) *advance {
 	}
 	if a.after.OldStart && !a.observed {
 		a.after.Start, a.after.OldStart = r.Start, false
-		if !a.suggestsReset() {
+		if !a.suggestsReset() || a.after.Sampled && r.At.Sub(a.after.At) > 2*model.SampleInterval(t.poll) {
 			t.unconfirmed = nil
 			return nil
 		}
-		if a.after.OldEnd {
+		if a.after.OldEnd || a.after.EarlyStart {
 			t.jumpedAt = r.At
 		}
 	}
@@ -171,7 +211,7 @@ func (t *Tracker) confirm(r Reading, next *advance) *advance {
 
 func (t *Tracker) remember(r Reading, jump *advance) {
 	jumped := jump != nil
-	if jumped && (jump.observed || !r.OldStart) {
+	if jumped && (jump.observed || !jump.after.OldStart) {
 		t.jumpedAt = r.At
 	}
 	if jumped || !t.last.below() {
@@ -217,7 +257,7 @@ func (t *Tracker) Undecided() bool {
 }
 
 // Idle reports whether the tracker can be dropped without missing a gap.
-func (t *Tracker) Idle() bool { return !t.last.below() && t.unconfirmed == nil }
+func (t *Tracker) Idle() bool { return !t.last.below() && t.unconfirmed == nil && !t.obsolete }
 
 // JumpedSince reports whether the committed offset has jumped over deleted offsets after at.
 func (t *Tracker) JumpedSince(at model.Instant) bool { return t.jumpedAt > at }

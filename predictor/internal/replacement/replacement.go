@@ -1,0 +1,74 @@
+// Package replacement recognizes a service that takes a new group id at each start. Its previous group is never read
+// again, and nobody misses those records.
+package replacement
+
+import (
+	"regexp"
+	"strings"
+
+	"kafka-retention-exporter/model"
+)
+
+// Window is the longest time between the end of a group and the start of its successor, in either order. It covers
+// a rolling deployment.
+const Window = model.Millis(900_000)
+
+// Group is a group with the times that polls have seen.
+type Group struct {
+	*model.Group
+	Began   model.Maybe[model.Instant] // unknown if it existed at the first poll
+	Stopped model.Instant
+}
+
+// Replaces reports whether next took over from old, whose name has the same Pattern.
+func Replaces(next, old Group) bool {
+	began, isNew := next.Began.Get()
+	if !isNew || max(began.Sub(old.Stopped), old.Stopped.Sub(began)) > Window {
+		return false
+	}
+	// Instances that start together and have a group each do not replace one another.
+	if oldBegan, known := old.Began.Get(); known && (began <= oldBegan || began.Sub(oldBegan) < old.Stopped.Sub(began)) {
+		return false
+	}
+	return readsTopicsOf(next.Group, old.Group)
+}
+
+// readsTopicsOf needs a commit on one of old's topics. On the others a subscription will do, since they may be idle.
+func readsTopicsOf(next, old *model.Group) (commits bool) {
+	committed := map[string]bool{}
+	for key := range next.Offsets {
+		committed[key.Topic] = true
+	}
+	for key := range old.Offsets {
+		if !committed[key.Topic] && !next.Subscribed[key.Topic] {
+			return false
+		}
+		commits = commits || committed[key.Topic]
+	}
+	return commits
+}
+
+var (
+	uuid = regexp.MustCompile(`(?i)[0-9a-f]{8}([-_][0-9a-f]{4}){3}[-_][0-9a-f]{12}`)
+	// The pod of a Kubernetes Deployment ends in two hashes without vowels.
+	podName = regexp.MustCompile(`-[bcdfghjklmnpqrstvwxz2456789]{8,10}-[bcdfghjklmnpqrstvwxz2456789]{5}\b`)
+	word    = regexp.MustCompile(`[0-9A-Za-z]+`)
+	// Unix time in s, ms or ns from 2017 to 2033, a ULID, or hexadecimal.
+	unixTime, ulid, hex = regexp.MustCompile(`^1[5-9]\d{8}(\d{3}){0,3}$`), regexp.MustCompile(`^0[0-9A-HJKMNP-TV-Z]{25}$`), regexp.MustCompile(`^([0-9a-f]{8,}|[0-9A-F]{8,})$`)
+)
+
+const placeholder = "\x00"
+
+// Pattern returns a group's name without its generated parts. ok is false if it has none. Counters, versions and dates
+// do not count: a person may have chosen them for groups that all matter.
+func Pattern(name string) (pattern string, ok bool) {
+	pattern = podName.ReplaceAllString(uuid.ReplaceAllString(name, placeholder), placeholder)
+	pattern = word.ReplaceAllStringFunc(pattern, func(w string) string {
+		hash := hex.MatchString(w) && strings.ContainsAny(w, "0123456789") && strings.ContainsAny(w, "abcdefABCDEF")
+		if hash || unixTime.MatchString(w) || ulid.MatchString(w) {
+			return placeholder
+		}
+		return w
+	})
+	return pattern, pattern != name && strings.Trim(pattern, placeholder+"-_.") != ""
+}

@@ -1,0 +1,52 @@
+package replacement
+
+import (
+	"testing"
+
+	"kafka-retention-exporter/model"
+)
+
+func TestNamesThatDifferOnlyInAGeneratedPart(t *testing.T) {
+	for _, c := range []struct {
+		a, b string
+		want bool
+	}{
+		{"cache-3f2b8c1e-9d4a-4e7b-a1c6-5b0e7d92f814", "cache-B71D04AA-62C3-4F19-8E5D-C09A3E6F2B77", true},
+		{"anonymous.3f2b8c1e-9d4a-4e7b-a1c6-5b0e7d92f814.in", "anonymous.b71d04aa-62c3-4f19-8e5d-c09a3e6f2b77.in", true},
+		{"cache_3f2b8c1e9d4a4e7ba1c65b0e7d92f814", "cache_b71d04aa62c34f198e5dc09a3e6f2b77", true},
+		{"cache-5d4f8c7b9-x2k4q", "cache-7f9c6d5b48-mn8zp", true},
+		{"cache-1798231398000", "cache-1798317798000", true},
+		{"cache-01JFZ3K8Q2V7X9M4T6B1N5R0WD", "cache-01JG1P6H3C8Y2D7F9K4S0A5EZM", true},
+		{"orders-v1", "orders-v2", false},
+		{"tenant-10000001", "tenant-10000002", false},
+		{"report-20261224", "report-20261225", false},
+		{"cache-0", "cache-1", false},
+		{"cache-deadbeef", "cache-decafbad", false},
+		{"eu-3f2b8c1e", "us-b71d04aa", false},
+		{"3f2b8c1e-9d4a-4e7b-a1c6-5b0e7d92f814", "b71d04aa-62c3-4f19-8e5d-c09a3e6f2b77", false}, // nothing shows that it is one service
+	} {
+		a, okA := Pattern(c.a)
+		b, okB := Pattern(c.b)
+		if got := okA && okB && a == b; got != c.want {
+			t.Errorf("%s and %s: %t, want %t", c.a, c.b, got, c.want)
+		}
+	}
+}
+
+func TestASuccessorReadsEveryTopic(t *testing.T) {
+	on := func(topics ...string) *model.Group {
+		g := &model.Group{Offsets: map[model.PartitionKey]model.Read[model.Commit]{}}
+		for _, topic := range topics {
+			g.Offsets[model.PartitionKey{Topic: topic}] = model.Read[model.Commit]{}
+		}
+		return g
+	}
+	old, next := Group{Group: on("a", "b"), Stopped: 1000}, Group{Group: on("a"), Began: model.Known[model.Instant](1000)}
+	if Replaces(next, old) {
+		t.Error("a group that lacks a topic is a successor")
+	}
+	next.Subscribed = map[string]bool{"b": true}
+	if !Replaces(next, old) {
+		t.Error("a group that subscribes to the idle topic is no successor")
+	}
+}

@@ -1,0 +1,107 @@
+package predictor_test
+
+import (
+	"maps"
+	"testing"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+const (
+	oldID = "cache-3f2b8c1e-9d4a-4e7b-a1c6-5b0e7d92f814"
+	newID = "cache-b71d04aa-62c3-4f19-8e5d-c09a3e6f2b77"
+)
+
+// deployment has groups that keep up with a log of one hour's retention, each from its start to its stop.
+type deployment map[string][2]model.Millis
+
+const forever = 100 * day
+
+// run polls from the first hour to the third. before, if not nil, may change each poll.
+func (d deployment) run(t *testing.T, before func(s *fixture, at model.Millis)) (s *fixture, paged map[string]bool) {
+	s, paged = newFixture(t, settings(hour, -1, 5*minute)), map[string]bool{}
+	for at := hour; at <= 3*hour; at += pollInterval {
+		s.retain(at, hour)
+		for name, life := range d {
+			if at < life[0] {
+				continue
+			}
+			g := s.addGroup(name, model.Offset(min(at, life[1])/second))
+			if at > life[1] {
+				g.state = "Empty"
+			}
+		}
+		if before != nil {
+			before(s, at)
+		}
+		for _, f := range s.pollAt(at).Pairs {
+			paged[f.Key.Group] = paged[f.Key.Group] || f.Assess(s.now).Urgency <= predictor.UrgencyCritical
+		}
+	}
+	return s, paged
+}
+
+func TestAReplacedGroupOnlyWarns(t *testing.T) {
+	const stop = 80 * minute
+	for name, c := range map[string]struct {
+		old, next deployment
+		before    func(*fixture, model.Millis)
+		pages     bool
+	}{
+		"recreated":      {next: deployment{newID: {stop + minute, forever}}},
+		"rolling update": {next: deployment{newID: {stop - 5*minute, forever}}},
+		"the exporter restarts at every poll": {
+			next: deployment{newID: {stop - 5*minute, forever}}, before: func(s *fixture, at model.Millis) {
+				if at > hour {
+					s.restart()
+				}
+			},
+		},
+		"groups without members": {next: deployment{newID: {stop + minute, forever}}, before: func(s *fixture, _ model.Millis) {
+			for _, g := range s.groups {
+				g.state, g.proto = "Empty", ""
+			}
+		}},
+		"no successor":                 {pages: true},
+		"the other began much later":   {next: deployment{newID: {stop + 20*minute, forever}}, pages: true},
+		"the other was always there":   {next: deployment{newID: {0, forever}}, pages: true},
+		"the other is another service": {next: deployment{"search" + newID[5:]: {stop, forever}}, pages: true},
+		"both began together": {
+			old: deployment{oldID: {stop - 5*minute, stop}}, next: deployment{newID: {stop - 4*minute, forever}}, pages: true,
+		},
+		"the other never commits": {next: deployment{newID: {stop, forever}}, pages: true, before: func(s *fixture, _ model.Millis) {
+			if g := s.groups[newID]; g != nil {
+				g.noCommit, g.subscribed = true, map[string]bool{"t": true}
+			}
+		}},
+		"the other's coordinator was down": {next: deployment{newID: {stop, forever}}, pages: true, before: func(s *fixture, at model.Millis) {
+			s.editSnapshot = nil
+			if at < stop {
+				s.editSnapshot = func(snap *model.Snapshot) { snap.Problems = []model.Problem{{Stage: model.StageGroups}} }
+			}
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			all := deployment{oldID: {0, stop}}
+			maps.Copy(all, c.old)
+			maps.Copy(all, c.next)
+			s, paged := all.run(t, c.before)
+			f := s.forecast(oldID)
+			if paged[oldID] != c.pages || f.LostOffsets == 0 {
+				t.Errorf("paged: %t, want %t; %d lost", paged[oldID], c.pages, f.LostOffsets)
+			}
+			if u := f.Assess(s.now).Urgency; !c.pages && (f.Status != predictor.StatusAbandoned || u != predictor.UrgencyWarning) {
+				t.Errorf("it is %v and %v, want abandoned and a warning", f.Status, u)
+			}
+		})
+	}
+}
+
+func TestTheLastOfSeveralDeploymentsPages(t *testing.T) {
+	const last = "cache-0c9e51f7-7a20-4b83-b6d4-e81f3a5c9d06"
+	_, paged := deployment{oldID: {0, 70 * minute}, newID: {70 * minute, 75 * minute}, last: {75 * minute, 80 * minute}}.run(t, nil)
+	if paged[oldID] || paged[newID] || !paged[last] {
+		t.Errorf("paged for %v, want only %s", paged, last)
+	}
+}

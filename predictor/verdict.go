@@ -1,0 +1,54 @@
+package predictor
+
+import (
+	"cmp"
+
+	"kafka-retention-exporter/internal/threshold"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/internal/pairstate"
+)
+
+// applyVerdict sets f.MinUrgency and returns the pair's next verdict. Only a forecast from inputs that were read
+// since polled can lower an urgency, and none from a commit that may yet turn out to be a reset.
+func (f *Forecast) applyVerdict(q *pairstate.Pair, polled, now model.Instant) pairstate.Verdict {
+	v, own := q.Verdict(), f.urgencyOfDeadline(now)
+	urgency := cmp.Or(Urgency(v.Urgency), UrgencySafe)
+	reason, _ := f.Reason.Get()
+	fresh := f.InputsAt.Or(polled-1) >= polled && !q.JumpUnconfirmed()
+	if fresh {
+		v.Losing = f.Loss.Or(model.Forever) != model.Forever
+	}
+	switch {
+	case reason != 0 && !reason.isGap() || f.Status.Retired(), fresh && (f.State == model.Known(CaughtUp) || !f.Status.Expected()):
+		urgency, v.HalfUsed = own, false
+	case fresh && reason == 0:
+		if used, known := f.Used.Get(); known {
+			v.HalfUsed = used > threshold.WarnUsed && own <= UrgencyWarning
+		}
+		urgency = own
+		if v.HalfUsed {
+			urgency = min(own, UrgencyWarning)
+		}
+	case v.Losing && reason == 0: // the last known deadline draws nearer
+		urgency = min(urgency, own)
+	}
+	if urgency <= UrgencyWarning {
+		f.MinUrgency = urgency
+	}
+	v.Urgency = uint8(f.MinUrgency)
+	return v
+}
+
+// isGap reports whether the reason is an input that the exporter lacks, rather than a fact about the pair.
+func (r Reason) isGap() bool {
+	return r == Stale || r == Unreadable || r == ConfigUnreadable || r == SizeUnreadable || r == NotEnoughHistory
+}
+
+// urgencyOfDeadline leaves out past losses, which stay urgent by their own time. It is critical at most.
+func (f *Forecast) urgencyOfDeadline(now model.Instant) Urgency {
+	lastLost := f.LastLost
+	f.LastLost = model.Maybe[model.Instant]{}
+	u := f.Assess(now).Urgency
+	f.LastLost = lastLost
+	return max(u, UrgencyCritical)
+}
