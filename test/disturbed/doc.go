@@ -1,0 +1,11 @@
+// Package disturbed tests that a gap in the exporter's knowledge never lowers an urgency, mutes a page or forgets
+// a loss.
+//
+// Each seed plays one scenario twice on an in-process cluster, in virtual time. The first run has one undisturbed
+// exporter. In the second, leaders and coordinators move, and several exporters each get failed, late and empty
+// responses, restarts and crashes of up to three polls. What they serve is compared poll by poll.
+//
+//	go test ./test/disturbed                         # a few seeds
+//	KRE_FULL=1 go test ./test/disturbed              # many
+//	go test ./test/disturbed -run 'Gaps/seed=7$' -v  # one, with its disturbances
+package disturbed
