@@ -14,14 +14,15 @@
 // planned time before or after the operation, and that overtakes groups that read 40 records/s with
 // either reset policy. With one topic per phase, one operation meets every phase of a reset, and each
 // exporter meets it at another phase of its poll. Topics have three replicas, except those that are
-// reassigned: they have two, so that a broker is left to move them to.
+// reassigned: they have two, so that a broker is left to move them to. The brokers check retention every
+// second, so the exporters defer no read of a log start or a size.
 //
 // # What each exporter must do
 //
 //   - Every reset has a loss record within five polls after the consumers have recovered, and the
 //     group's urgency is then lost. The record starts at or before the gap. Its two ends, and the sum of
 //     the lost and skipped counters, are within the tolerance of the truth: 2,600 records, which a slow
-//     group reads in two polls and a commit interval. The gaps are about 8,000 and 30,000 records long.
+//     group reads in two polls and a commit interval. Most gaps have 8,000 or 40,000 records.
 //   - A share group that is overtaken again and again has loss records and a counter that rises
 //     repeatedly, to between half and twice what it missed.
 //   - A healthy group has no loss record, no count, and never the urgency critical or lost. Some keep

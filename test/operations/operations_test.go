@@ -56,7 +56,7 @@ func TestRollingRestart(t *testing.T) {
 	r.verify()
 }
 
-// The new leader copies the log in large fetches, so its segments end at other offsets than the old one's.
+// The new leader applies retention while it copies the log, so it may delete other offsets than the old one, and sooner.
 func TestReassignment(t *testing.T) {
 	before, after := []int32{1, 2}, []int32{3, 2}
 	r := newRun(t)

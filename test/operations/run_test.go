@@ -169,7 +169,7 @@ func (r *run) stop(id int32) { r.operate(fmt.Sprintf("stop broker %d", id), r.Ka
 func (r *run) endDeletions() {
 	losing := r.groups(harness.Losing)
 	for _, g := range losing {
-		r.Trace.AwaitDeletion(r.T, g.Topic, 0)
+		harness.Await(r.T, g.Group+" sees a gap", func() bool { return len(r.Gaps()[g.Group]) > 0 })
 	}
 	r.AwaitRecovery(r.T, losing)
 	r.operate("raise the retention", func() {
