@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"kafka-retention-exporter/internal/fold"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -87,20 +88,24 @@ func (r Risk) rule() string {
 // urgency returns r.Urgency, which older exporters do not send.
 func (r Risk) urgency() string { return cmp.Or(r.Urgency, spaced(r.State)) }
 
-func byUrgency(a, b Risk) int {
-	rank := func(r Risk) int {
-		return slices.IndexFunc(predictor.Urgencies(), func(u predictor.Urgency) bool { return u.String() == r.Urgency })
+// measures has the urgency 0 for a risk from an older exporter.
+func (r *Risk) measures() fold.Measures {
+	index := slices.IndexFunc(predictor.Urgencies(), func(u predictor.Urgency) bool { return u.String() == r.Urgency })
+	return fold.Measures{
+		Urgency: predictor.Urgency(index + 1), Deadline: r.Deadline.Or(fold.UnknownDeadline),
+		Unread: model.MaybeOf(model.Offset(r.Records.Or(0)), r.Records.IsKnown()),
 	}
-	return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a.Deadline.sortKey(), b.Deadline.sortKey()))
 }
 
-// riskRow describes the first, most urgent partition, and sums the unread records of all.
+func byUrgency(a, b Risk) int {
+	x, y := a.measures(), b.measures()
+	return cmp.Or(cmp.Compare(x.Urgency, y.Urgency), fold.Compare(x, y))
+}
+
+// riskRow describes a group and topic, whose partitions are sorted by urgency.
 func riskRow(partitions []Risk, now model.Instant) []string {
-	var unread total
-	for _, r := range partitions {
-		unread.add(r.Records.Get())
-	}
-	r := partitions[0]
+	row := fold.Partitions(partitions, (*Risk).measures)
+	r, unread := partitions[row.Worst], total{int64(row.Unread.Or(0)), row.UnreadPartial}
 	left := r.Deadline.timeLeft(now)
 	switch r.State {
 	case stateLost:
@@ -108,7 +113,7 @@ func riskRow(partitions []Risk, now model.Instant) []string {
 	case stateAtRiskIfStopped:
 		left += " if stopped"
 	}
-	return []string{r.urgency(), left, r.Group, r.Topic, human.Int(len(partitions)), unread.format(human.Int), cmp.Or(spaced(r.Status), "-"), r.rule()}
+	return []string{partitions[0].urgency(), left, r.Group, r.Topic, human.Int(len(partitions)), unread.format(human.Int), cmp.Or(spaced(r.Status), "-"), r.rule()}
 }
 
 // writeNote writes the note that the risks share, with the commands for the first.

@@ -22,7 +22,7 @@ func checkPairs(p *scrape) (violations []error) {
 	for key, v := range p.pairs {
 		// --metrics.detail=summary has no partition label and omits these two families.
 		summary := key.partition == "" && p.families[prefix+"group_"+left] == nil && p.families[prefix+"group_"+earliest] == nil
-		for _, problem := range pairProblems(v, p.states[key], summary) {
+		for _, problem := range pairProblems(v, p.states[key], key.partition == "", summary) {
 			violations = append(violations, fmt.Errorf("%s: %s", key, problem))
 		}
 		if _, ok := v[loss]; !ok {
@@ -39,7 +39,7 @@ func checkPairs(p *scrape) (violations []error) {
 	return violations
 }
 
-func pairProblems(v map[string]float64, states []string, summary bool) (violations []string) {
+func pairProblems(v map[string]float64, states []string, byTopic, summary bool) (violations []string) {
 	require := func(ok bool, format string, args ...any) {
 		if !ok {
 			violations = append(violations, fmt.Sprintf(format, args...))
@@ -58,16 +58,16 @@ func pairProblems(v map[string]float64, states []string, summary bool) (violatio
 	require(counted, "lost_records_total is missing")
 	require(len(states) <= 1, "more than one state: %v", states)
 	if len(states) == 1 && states[0] == "lost" {
-		return append(violations, lostProblems(v, summary)...)
+		return append(violations, lostProblems(v, byTopic)...)
 	}
 	return append(violations, caughtUpProblems(v)...)
 }
 
-// lostProblems checks a pair in state lost: all five timestamps must be the time of the loss. In
-// the summary, another partition can lower or withdraw the floor.
-func lostProblems(v map[string]float64, summary bool) (violations []string) {
+// lostProblems checks a pair in state lost: all five timestamps must be the time of the loss. By
+// topic, another partition can lower or withdraw the lower bounds.
+func lostProblems(v map[string]float64, byTopic bool) (violations []string) {
 	names := []string{earliest, latest, stopped, floor}
-	if summary {
+	if byTopic {
 		names = []string{latest, stopped}
 	}
 	for _, name := range names {

@@ -1,9 +1,13 @@
 package metrics
 
 import (
+	"cmp"
 	"iter"
+	"slices"
 
 	"kafka-retention-exporter/exporter/internal/view"
+	"kafka-retention-exporter/internal/fold"
+	"kafka-retention-exporter/internal/threshold"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -25,36 +29,39 @@ func rows(v *view.View, opts Options) iter.Seq[row] {
 			}
 			return
 		}
-		for pairs := range byGroupAndTopic(v.PairsWithinLimit()) {
-			if !yield(topicRow(v, pairs, opts)) {
+		for pairs := range byGroupAndTopic(v) {
+			r := topicRow(pairs, v.Report.At)
+			r.LostOffsets, r.SkippedOffsets = v.LossTotals(r.Key.Group, r.Key.Topic)
+			if opts.Detail == Summary && r.FailoverExposed.Or(0) == 0 { // saves a series that is nearly always 0
+				r.FailoverExposed = unknown.FailoverExposed
+			}
+			if !yield(r) {
 				return
 			}
 		}
 	}
 }
 
-func topicRow(v *view.View, pairs []predictor.Forecast, opts Options) (r row) {
-	if opts.Detail == Summary {
-		r = summarize(pairs, v.Report.At)
-	} else {
-		r.Forecast = mergeAll(pairs)
-	}
-	r.LostOffsets, r.SkippedOffsets = v.LossTotals(r.Key.Group, r.Key.Topic)
-	return r
-}
-
-// byGroupAndTopic yields runs of adjacent pairs with the same group and topic. It reuses the slice.
-func byGroupAndTopic(pairs iter.Seq[*predictor.Forecast]) iter.Seq[[]predictor.Forecast] {
+// byGroupAndTopic yields all pairs of each group and topic that has one within the limit: without the others, the floor
+// would be no lower bound. It reuses the slice.
+func byGroupAndTopic(v *view.View) iter.Seq[[]predictor.Forecast] {
+	names := func(f *predictor.Forecast) [2]string { return [2]string{f.Key.Group, f.Key.Topic} }
 	return func(yield func([]predictor.Forecast) bool) {
+		served := map[[2]string]bool{}
+		for f := range v.PairsWithinLimit() {
+			served[names(f)] = true
+		}
 		var run []predictor.Forecast
-		for f := range pairs {
-			if len(run) > 0 && (f.Key.Group != run[0].Key.Group || f.Key.Topic != run[0].Key.Topic) {
+		for f := range v.Pairs() {
+			if len(run) > 0 && names(&f) != names(&run[0]) {
 				if !yield(run) {
 					return
 				}
 				run = run[:0]
 			}
-			run = append(run, *f)
+			if served[names(&f)] {
+				run = append(run, f)
+			}
 		}
 		if len(run) > 0 {
 			yield(run)
@@ -62,82 +69,78 @@ func byGroupAndTopic(pairs iter.Seq[*predictor.Forecast]) iter.Seq[[]predictor.F
 	}
 }
 
-// mergeAll merges one or more pairs into the first, except for their loss counters.
-func mergeAll(pairs []predictor.Forecast) *predictor.Forecast {
-	all := &pairs[0]
-	all.Position = model.Maybe[model.Offset]{}
-	for i := 1; i < len(pairs); i++ {
-		mergeForecasts(all, &pairs[i])
+// unknown has no known value. It is never modified.
+var unknown predictor.Forecast
+
+// topicRow returns the series of one group and topic, except for the loss counters. It modifies the pairs.
+func topicRow(pairs []predictor.Forecast, now model.Instant) row {
+	status := slices.MaxFunc(pairs, func(a, b predictor.Forecast) int { return cmp.Compare(statusRank(a.Status), statusRank(b.Status)) }).Status
+	found := survey(pairs, status, now)
+	for i := range pairs {
+		found.withhold(&pairs[i], status, now)
 	}
-	return all
+	// The urgency is left out, because the rules have their own thresholds. The state is that of the first loss.
+	folded := fold.Partitions(pairs, func(f *predictor.Forecast) fold.Measures {
+		return fold.Measures{Deadline: f.Loss.Or(model.Forever), Unread: f.Lag, Used: f.Used}
+	})
+	all := predictor.Forecast{Key: pairs[0].Key, Status: status, State: pairs[folded.Worst].State, Lag: folded.Unread, Used: folded.Used}
+	for i := range pairs {
+		f := &pairs[i]
+		all.State = cmp.Or(all.State, f.State)
+		all.Loss, all.Earliest, all.Latest = fold.Min(all.Loss, f.Loss), fold.Min(all.Earliest, f.Earliest), fold.Min(all.Latest, f.Latest)
+		all.Stopped, all.Floor, all.Closest = fold.Min(all.Stopped, f.Stopped), fold.Min(all.Floor, f.Floor), fold.Min(all.Closest, f.Closest)
+		all.NextStamp, all.LastLost, all.StaleAge = fold.Min(all.NextStamp, f.NextStamp), fold.Max(all.LastLost, f.LastLost), fold.Max(all.StaleAge, f.StaleAge)
+		all.FailoverExposed, all.ExpiredUnread = fold.Sum(all.FailoverExposed, f.FailoverExposed), fold.Sum(all.ExpiredUnread, f.ExpiredUnread)
+		all.Unsubscribed = all.Unsubscribed || f.Unsubscribed // subscriptions cover whole topics
+	}
+	if found.noFloor { // the minimum of the others is no lower bound
+		all.Floor = unknown.Floor
+	}
+	if found.noForecast {
+		all.Closest, all.Stopped = unknown.Closest, finite(all.Stopped)
+		if !finite(all.Loss).IsKnown() {
+			all.Loss, all.Earliest, all.Latest = unknown.Loss, unknown.Earliest, unknown.Latest
+		}
+	}
+	return row{Forecast: &all, singleOffsets: !found.canPage && lossAhead(&all) && status.Expected()}
 }
 
-// mergeForecasts merges b into a, and modifies both: earliest times, largest ratio, summed counts, and
-// the state of the pair that loses records first. A value unknown in one is taken from the other.
-func mergeForecasts(a, b *predictor.Forecast) {
-	status := a.Status
-	if statusRank(b.Status) > statusRank(status) {
-		status = b.Status
+// kinds says which kinds of pair a row has.
+type kinds struct{ noFloor, noForecast, canPage, critical, lagging bool }
+
+func survey(pairs []predictor.Forecast, status predictor.Status, now model.Instant) (k kinds) {
+	for i := range pairs {
+		f := &pairs[i]
+		k.noFloor = k.noFloor || !f.Floor.IsKnown() && !setAside(f, status) && f.Status != predictor.StatusNeverCommitted
+		if f.Status.Expected() {
+			_, missing := f.Missing(now)
+			k.noForecast = k.noForecast || missing
+			k.canPage = k.canPage || canPage(f)
+			k.critical = k.critical || canPage(f) && f.Assess(now).Urgency == predictor.UrgencyCritical
+			k.lagging = k.lagging || f.Used.Or(0) > 0 && !batchOnSchedule(f)
+		}
 	}
-	adoptStatus(a, status)
-	adoptStatus(b, status)
-	if losesFirst(b, a) {
-		a.State = b.State
-	}
-	a.NextStamp = earliest(a.NextStamp, b.NextStamp)
-	a.Loss, a.Earliest, a.Latest = earliest(a.Loss, b.Loss), earliest(a.Earliest, b.Earliest), earliest(a.Latest, b.Latest)
-	a.Stopped, a.Floor = earliest(a.Stopped, b.Stopped), earliest(a.Floor, b.Floor)
-	a.Used = combine(a.Used, b.Used, func(x, y float64) float64 { return max(x, y) })
-	a.Closest = combine(a.Closest, b.Closest, func(x, y model.Millis) model.Millis { return min(x, y) })
-	a.Lag = sum(a.Lag, b.Lag)
-	a.FailoverExposed = sum(a.FailoverExposed, b.FailoverExposed)
-	a.ExpiredUnread = sum(a.ExpiredUnread, b.ExpiredUnread)
-	a.Unsubscribed = a.Unsubscribed || b.Unsubscribed // subscriptions cover whole topics
-	a.LastLost = combine(a.LastLost, b.LastLost, func(x, y model.Instant) model.Instant { return max(x, y) })
+	return k
 }
 
-// losesFirst reports whether a loses records before b. A pair of unknown state comes last, and
-// the used ratio breaks a tie.
-func losesFirst(a, b *predictor.Forecast) bool {
-	if !a.State.IsKnown() || !b.State.IsKnown() {
-		return a.State.IsKnown()
-	}
-	if a.Loss == b.Loss {
-		return a.Used.Or(0) > b.Used.Or(0)
-	}
-	at, ok := a.Loss.Get()
-	other, known := b.Loss.Get()
-	return ok && (!known || at.Before(other))
-}
-
-// mergePartitions combines two partitions of a topic. Offsets cannot be aggregated and become unknown.
-func mergePartitions(a, b view.Partition) view.Partition {
-	return view.Partition{
-		Size: sum(a.Size, b.Size), NextDeletionBytes: sum(a.NextDeletionBytes, b.NextDeletionBytes),
-		Oldest: earliest(a.Oldest, b.Oldest), NextDeletion: earliest(a.NextDeletion, b.NextDeletion),
-		EffectiveRetention: combine(a.EffectiveRetention, b.EffectiveRetention, func(x, y model.Millis) model.Millis { return max(x, y) }),
-	}
-}
-
-// combine returns join(a, b) if both are known, otherwise whichever is known.
-func combine[T any](a, b model.Maybe[T], join func(x, y T) T) model.Maybe[T] {
-	x, ok := a.Get()
-	y, known := b.Get()
+// withhold clears the values of a pair that the rules exempt from an alert. The row would extend the exemption to the
+// other pairs, or lose it.
+func (k kinds) withhold(f *predictor.Forecast, status predictor.Status, now model.Instant) {
 	switch {
-	case !ok:
-		return b
-	case !known:
-		return a
+	case setAside(f, status):
+		*f = predictor.Forecast{Key: f.Key, Lag: f.Lag, ExpiredUnread: f.ExpiredUnread, Unsubscribed: f.Unsubscribed}
+	case k.critical && lostLongAgo(f, now): // the state lost would silence the coming loss
+		f.State, f.Loss, f.Earliest, f.Latest, f.Stopped = unknown.State, unknown.Loss, unknown.Earliest, unknown.Latest, unknown.Stopped
+	case k.canPage && lossAhead(f) && !canPage(f):
+		f.Loss, f.Earliest, f.Latest = unknown.Loss, unknown.Earliest, unknown.Latest
+	case k.lagging && batchOnSchedule(f): // KafkaRetentionHalfUsed must judge only the others
+		f.State, f.Used = unknown.State, unknown.Used
 	}
-	return model.Known(join(x, y))
 }
 
-func earliest(a, b model.Maybe[model.Instant]) model.Maybe[model.Instant] {
-	return combine(a, b, func(x, y model.Instant) model.Instant { return min(x, y) })
-}
-
-func sum[T ~int64](a, b model.Maybe[T]) model.Maybe[T] {
-	return combine(a, b, func(x, y T) T { return x + y })
+// setAside reports whether a pair is retired while its row is in use. It then adds only its counts.
+func setAside(f *predictor.Forecast, row predictor.Status) bool {
+	return f.Status.Retired() && !row.Retired()
 }
 
 // statusRank orders statuses. A row of several partitions takes the highest.
@@ -153,14 +156,25 @@ func statusRank(s predictor.Status) int {
 	return 0
 }
 
-// adoptStatus prepares a pair for a row with the given status. A retired partition must neither page for
-// the partitions in use nor hide their forecast, so it adds only its counts.
-func adoptStatus(f *predictor.Forecast, row predictor.Status) {
-	if f.Status.Retired() && !row.Retired() {
-		var none predictor.Forecast
-		f.State, f.Used, f.NextStamp, f.LastLost, f.FailoverExposed = none.State, none.Used, none.NextStamp, none.LastLost, none.FailoverExposed
-		f.Loss, f.Earliest, f.Latest, f.Stopped = none.Loss, none.Earliest, none.Latest, none.Stopped
-		f.Floor = none.Floor
+// finite returns unknown for model.Forever.
+func finite(t model.Maybe[model.Instant]) model.Maybe[model.Instant] {
+	if t == model.Known(model.Forever) {
+		return unknown.Loss
 	}
-	f.Status = row
+	return t
+}
+
+func lossAhead(f *predictor.Forecast) bool {
+	return finite(f.Loss).IsKnown() && f.State != model.Known(predictor.Lost)
+}
+
+// canPage is false for a lag of 1, which may be a transaction marker.
+func canPage(f *predictor.Forecast) bool { return lossAhead(f) && f.Lag.Or(0) != 1 }
+
+func lostLongAgo(f *predictor.Forecast, now model.Instant) bool {
+	return f.State == model.Known(predictor.Lost) && now.Sub(f.LastLost.Or(0)) >= model.MillisOf(threshold.UnresolvedLoss)
+}
+
+func batchOnSchedule(f *predictor.Forecast) bool {
+	return f.State == model.Known(predictor.Batch) && !lossAhead(f)
 }

@@ -16,7 +16,7 @@ var (
 )
 
 // addExceptions adds the series of pairs that the loss alerts do not cover. At topic granularity they
-// are merged per status or reason, because mergeForecasts would let healthy partitions hide them.
+// are merged per status or reason, because topicRow would let healthy partitions hide them.
 func addExceptions(out sampleSet, v *view.View) {
 	type series struct {
 		key          model.PairKey

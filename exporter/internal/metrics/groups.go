@@ -47,7 +47,7 @@ var (
 	groupLastLost = pairGauge("group_last_lost_timestamp_seconds",
 		"When the group last lost records or skipped them in an automatic reset. Kept in the state file; absent if it never did.")
 	groupSingleOffsets = gauge("group_single_offsets_at_risk",
-		"Constant 1 if every partition with a predicted loss has a lag of 1, which may be a transaction marker. Such a loss warns and does not page.", "consumergroup", "topic").omitAt(Full, Standard)
+		"Constant 1 if every partition with a predicted loss has a lag of 1, which may be a transaction marker. Such a loss warns and does not page. Served only by topic.", "consumergroup", "topic")
 	groupExpiry = gauge("group_offsets_expire_timestamp_seconds",
 		"Earliest time at which the coordinator may expire the group's committed offsets; +Inf while it cannot. Absent if the event that starts the expiry (the group becoming empty, or its last commit) was not observed.", "consumergroup")
 	groupExternalTimestamp = gauge("group_positions_timestamp_seconds",

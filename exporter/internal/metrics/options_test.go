@@ -28,7 +28,7 @@ func scrapeShape(t *testing.T, shape exporter.Shape, cluster func(model.Instant)
 	return page, log
 }
 
-// The topic has three partitions: one at risk, one safe and one unknown.
+// The topic has three partitions: one at risk, one safe and one without a commit.
 func TestByTopic(t *testing.T) {
 	report := func(s *model.Snapshot, now model.Instant) *predictor.Report {
 		r := exportertest.SimpleReport(s, now)
@@ -45,7 +45,7 @@ func TestByTopic(t *testing.T) {
 		safe.Loss, safe.Earliest, safe.Latest, safe.Stopped, safe.Floor = never, never, never, model.Known(now+90_000), model.Known(now+40_000)
 		safe.Closest = model.Known(model.Millis(80_000))
 		safe.Lag, safe.NextStamp, safe.FailoverExposed = model.Known(model.Offset(2)), model.Known(now-1000), model.Maybe[model.Offset]{}
-		unknown := predictor.Forecast{Key: safe.Key, Reason: model.Known(predictor.NoCommit)}
+		unknown := predictor.Forecast{Key: safe.Key, Status: predictor.StatusNeverCommitted, Reason: model.Known(predictor.NoCommit)}
 		unknown.Key.Partition, unknown.ExpiredUnread = 2, model.Known(model.Offset(9))
 		r.Pairs = []predictor.Forecast{soon, safe, unknown}
 		r.Partitions = map[model.PartitionKey]predictor.Outlook{

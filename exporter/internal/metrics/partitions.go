@@ -7,6 +7,7 @@ import (
 
 	"kafka-retention-exporter/exporter/internal/display"
 	"kafka-retention-exporter/exporter/internal/view"
+	"kafka-retention-exporter/internal/fold"
 	"kafka-retention-exporter/model"
 )
 
@@ -39,20 +40,32 @@ func addPartitions(out sampleSet, v *view.View) {
 	}
 	keys := slices.SortedFunc(maps.Keys(v.Snapshot.Partitions), model.PartitionKey.Compare)
 	keys = slices.DeleteFunc(keys, func(k model.PartitionKey) bool { return !v.Snapshot.Portion.Owns(k.Topic) })
-	for i := 0; i < len(keys); i++ {
-		key := keys[i]
-		row := v.Partition(v.Snapshot.Partitions[key])
-		labels := []string{"topic", display.LabelValue(key.Topic)}
-		if !out.opts.ByTopic {
-			addPartition(out, row, newLabels(append(labels, "partition", strconv.Itoa(int(key.Partition)))...))
-			continue
+	first := 0 // of the topic's keys
+	for i, key := range keys {
+		switch topic := display.LabelValue(key.Topic); {
+		case !out.opts.ByTopic:
+			addPartition(out, v.Partition(v.Snapshot.Partitions[key]), newLabels("topic", topic, "partition", strconv.Itoa(int(key.Partition))))
+		case i+1 == len(keys) || keys[i+1].Topic != key.Topic:
+			addPartition(out, topicStorage(v, keys[first:i+1]), newLabels("topic", topic))
+			first = i + 1
 		}
-		all := mergePartitions(view.Partition{}, row)
-		for ; i+1 < len(keys) && keys[i+1].Topic == key.Topic; i++ {
-			all = mergePartitions(all, v.Partition(v.Snapshot.Partitions[keys[i+1]]))
-		}
-		addPartition(out, all, newLabels(labels...))
 	}
+}
+
+// topicStorage combines the partitions of a topic. Offsets cannot be combined and stay unknown.
+func topicStorage(v *view.View, keys []model.PartitionKey) (all view.Partition) {
+	noForecast := false
+	for _, key := range keys {
+		p := v.Partition(v.Snapshot.Partitions[key])
+		all.Size, all.NextDeletionBytes = fold.Sum(all.Size, p.Size), fold.Sum(all.NextDeletionBytes, p.NextDeletionBytes)
+		all.Oldest, all.NextDeletion = fold.Min(all.Oldest, p.Oldest), fold.Min(all.NextDeletion, p.NextDeletion)
+		all.EffectiveRetention = fold.Max(all.EffectiveRetention, p.EffectiveRetention)
+		noForecast = noForecast || !p.NextDeletion.IsKnown()
+	}
+	if noForecast {
+		all.NextDeletion = finite(all.NextDeletion)
+	}
+	return all
 }
 
 func addPartition(out sampleSet, values view.Partition, labels *labelSet) {

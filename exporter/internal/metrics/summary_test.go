@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -21,6 +22,14 @@ import (
 const hour = 3_600_000
 
 var summary = exporter.Shape{Detail: exporter.Summary}
+
+var shapesByTopic = map[string]exporter.Shape{"summary": summary, "topic": {Granularity: exporter.ByTopic}}
+
+func eachShapeByTopic(t *testing.T, test func(*testing.T, exporter.Shape)) {
+	for name, shape := range shapesByTopic {
+		t.Run(name, func(t *testing.T) { test(t, shape) })
+	}
+}
 
 func TestSummarySeriesInAnIncident(t *testing.T) {
 	var report *predictor.Report
@@ -41,7 +50,7 @@ func TestSummarySeriesInAnIncident(t *testing.T) {
 func kindsOfPair(now model.Instant) map[string]predictor.Forecast {
 	pair := func(state predictor.State, lag model.Offset, used float64, loss model.Instant) predictor.Forecast {
 		at, stopped := model.Known(loss), model.Known(min(loss, now+model.Instant((1-used)*24*hour)))
-		return predictor.Forecast{State: model.Known(state), Lag: model.Known(lag), Used: model.Known(used), Loss: at, Latest: at, Stopped: stopped, Floor: stopped}
+		return predictor.Forecast{State: model.Known(state), Lag: model.Known(lag), Used: model.Known(used), Loss: at, Earliest: at, Latest: at, Stopped: stopped, Floor: stopped}
 	}
 	lost := func(at model.Instant) predictor.Forecast {
 		f := pair(predictor.Lost, 50, 1, at)
@@ -84,7 +93,7 @@ func mixedReport(_ *model.Snapshot, now model.Instant) *predictor.Report {
 	return report
 }
 
-func TestSummaryAlertsTheSameGroups(t *testing.T) {
+func TestSeriesByTopicAlertTheSameGroups(t *testing.T) {
 	if _, err := exec.LookPath("promtool"); testing.Short() || err != nil && os.Getenv("KRE_BROKER") != "1" {
 		t.Skip("needs promtool and no -short")
 	}
@@ -95,7 +104,9 @@ func TestSummaryAlertsTheSameGroups(t *testing.T) {
 	var file strings.Builder
 	fmt.Fprintf(&file, "rule_files: [%q]\nevaluation_interval: 5m\ntests:\n- interval: 5m\n  input_series:\n", rules)
 	writeMixedSeries(t, &file, "full", exporter.Shape{})
-	writeMixedSeries(t, &file, "summary", summary)
+	for job, shape := range shapesByTopic {
+		writeMixedSeries(t, &file, job, shape)
+	}
 	file.WriteString("  promql_expr_test:\n")
 	for _, matcher := range []string{
 		`severity="critical"`, `severity="warning"`, `alertname=~".*RecordsLost"`, `alertname=~".*HalfUsed"`,
@@ -104,14 +115,16 @@ func TestSummaryAlertsTheSameGroups(t *testing.T) {
 		groups := func(job string) string {
 			return fmt.Sprintf(`group by (consumergroup) (ALERTS{alertstate="firing", topic="orders", job=%q, %s})`, job, matcher)
 		}
-		want, got := groups("full"), groups("summary")
-		for _, empty := range []string{want + " unless " + got, got + " unless " + want, "absent(" + got + ")"} {
-			fmt.Fprintf(&file, "  - {eval_time: 20m, expr: %q, exp_samples: []}\n", empty)
+		for job := range shapesByTopic {
+			want, got := groups("full"), groups(job)
+			for _, empty := range []string{want + " unless " + got, got + " unless " + want, "absent(" + got + ")"} {
+				fmt.Fprintf(&file, "  - {eval_time: 20m, expr: %q, exp_samples: []}\n", empty)
+			}
 		}
 	}
-	// The summary may leave a stopped partition to another's alert, but must not invent one.
-	const stopped = `ALERTS{alertname="KafkaRetentionGroupStopped", job=`
-	fmt.Fprintf(&file, "  - {eval_time: 20m, expr: %q, exp_samples: []}\n", stopped+`"summary"} unless on (consumergroup) `+stopped+`"full"}`)
+	// A row may leave a stopped partition to another's alert, but must not invent one.
+	const stopped = `ALERTS{alertname="KafkaRetentionGroupStopped", job`
+	fmt.Fprintf(&file, "  - {eval_time: 20m, expr: %q, exp_samples: []}\n", stopped+`!="full"} unless on (consumergroup) `+stopped+`="full"}`)
 	path := filepath.Join(t.TempDir(), "test.yml")
 	if err := os.WriteFile(path, []byte(file.String()), 0o600); err != nil {
 		t.Fatal(err)
@@ -140,16 +153,71 @@ func writeMixedSeries(t *testing.T, file *strings.Builder, job string, shape exp
 	}
 }
 
-func TestSummaryDoesNotCallUnknownSafe(t *testing.T) {
-	page, _ := scrapeShape(t, summary, exportertest.HealthyCluster, mixedReport)
-	if err := invariants.New().Check(strings.NewReader(page)); err != nil {
-		t.Error(err)
+const (
+	lossSeries  = "kafka_retention_group_loss_timestamp_seconds"
+	floorSeries = "kafka_retention_group_stopped_loss_floor_timestamp_seconds"
+)
+
+func TestAnUnknownPartitionNeitherLooksSafeNorHidesALoss(t *testing.T) {
+	eachShapeByTopic(t, func(t *testing.T, shape exporter.Shape) {
+		page, _ := scrapeShape(t, shape, exportertest.HealthyCluster, mixedReport)
+		if err := invariants.New().Check(strings.NewReader(page)); err != nil {
+			t.Error(err)
+		}
+		const now = 946684800_000
+		for kind, f := range kindsOfPair(now) {
+			for _, group := range []string{kind + "+unknown", "unknown+" + kind} {
+				labels := fmt.Sprintf(`{consumergroup=%q,topic="orders"} `, group)
+				exportertest.HasNot(t, page, floorSeries+labels)
+				if strings.Contains(page, labels+"+Inf") {
+					t.Errorf("%s has a time of +Inf", group)
+				}
+				if at := f.Loss.Or(model.Forever); at != model.Forever && f.Status.Expected() {
+					exportertest.Has(t, page, lossSeries+labels+fmt.Sprint(float64(at)/1000))
+				}
+			}
+		}
+		exportertest.Has(t, page, lossSeries+`{consumergroup="healthy+uncommitted",topic="orders"} +Inf`,
+			floorSeries+`{consumergroup="critical+healthy",topic="orders"} 9.466884e+08`)
+	})
+}
+
+// The limit keeps the pair with a loss time. The other has the earlier floor, or none.
+func TestAPairBeyondTheLimitStillBoundsItsTopicsFloor(t *testing.T) {
+	eachShapeByTopic(t, func(t *testing.T, shape exporter.Shape) {
+		shape.MaxPairs = 2
+		page, _ := scrapeShape(t, shape, exportertest.HealthyCluster, func(s *model.Snapshot, now model.Instant) *predictor.Report {
+			report := mixedReport(s, now)
+			report.Pairs = slices.DeleteFunc(report.Pairs, func(f predictor.Forecast) bool {
+				return !slices.Contains([]string{"slow+recovering", "slow+unknown", "idle+healthy"}, f.Key.Group)
+			})
+			return report
+		})
+		exportertest.Has(t, page, floorSeries+`{consumergroup="slow+recovering",topic="orders"} 9.4671936e+08`,
+			lossSeries+`{consumergroup="slow+unknown",topic="orders"} 9.470448e+08`)
+		exportertest.HasNot(t, page, floorSeries+`{consumergroup="slow+unknown"`, lossSeries+`{consumergroup="idle+healthy"`)
+	})
+}
+
+func TestNoDeletionIsRuledOutWhileAPartitionIsUnknown(t *testing.T) {
+	const next = `kafka_retention_partition_next_deletion_timestamp_seconds{topic="orders"} `
+	first, second := model.PartitionKey{Topic: "orders"}, model.PartitionKey{Topic: "orders", Partition: 1}
+	scrape := func(other model.Maybe[model.Instant]) string {
+		page, _ := scrapeShape(t, exporter.Shape{Granularity: exporter.ByTopic}, func(now model.Instant) *model.Snapshot {
+			s := exportertest.HealthyCluster(now)
+			p := s.Partitions[first]
+			p.Key = second
+			s.Partitions[second] = p
+			return s
+		}, func(_ *model.Snapshot, now model.Instant) *predictor.Report {
+			return &predictor.Report{At: now, Partitions: map[model.PartitionKey]predictor.Outlook{
+				first: {NextDeletion: model.Known(model.Forever)}, second: {NextDeletion: other},
+			}}
+		})
+		return page
 	}
-	const loss, floor = "kafka_retention_group_loss_timestamp_seconds", "kafka_retention_group_stopped_loss_floor_timestamp_seconds"
-	exportertest.HasNot(t, page, loss+`{consumergroup="healthy+unknown"`, floor+`{consumergroup="critical+unknown"`,
-		loss+`{consumergroup="unknown+healthy"`, floor+`{consumergroup="unknown+critical"`)
-	exportertest.Has(t, page, loss+`{consumergroup="healthy+uncommitted",topic="orders"} +Inf`,
-		floor+`{consumergroup="critical+healthy",topic="orders"} 9.466884e+08`)
+	exportertest.Has(t, scrape(model.Known(model.Forever)), next+"+Inf")
+	exportertest.HasNot(t, scrape(model.Maybe[model.Instant]{}), next)
 }
 
 func TestSummaryTakesEffectiveRetentionFromPartitionsAtRisk(t *testing.T) {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"kafka-retention-exporter/internal/fold"
 	"kafka-retention-exporter/predictor"
 )
 
@@ -31,7 +32,7 @@ func (f filter) apply(rows []row) (out []row) {
 			r.pairs = slices.DeleteFunc(slices.Clone(r.pairs), f.rejects)
 		}
 		if len(r.pairs) > 0 {
-			r.measures = fold(r.pairs)
+			r.Row = fold.Partitions(r.pairs, func(p *listEntry) fold.Measures { return p.Measures })
 			out = append(out, r)
 		}
 	}
@@ -39,7 +40,7 @@ func (f filter) apply(rows []row) (out []row) {
 }
 
 func (f filter) rejects(p listEntry) bool {
-	return f.Risk != "" && f.Risk != riskName(p.urgency) || f.State != "" && f.State != p.state
+	return f.Risk != "" && f.Risk != riskName(p.Urgency) || f.State != "" && f.State != p.state
 }
 
 func stateChoices() (out []string) {

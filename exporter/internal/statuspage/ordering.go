@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"strings"
 
+	"kafka-retention-exporter/internal/fold"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
 )
 
 // column names a sortable column in URLs and CSS classes.
@@ -70,7 +70,7 @@ func (o ordering) compareRows(a, b row) int {
 	case byPartitions:
 		own = cmp.Compare(len(a.pairs), len(b.pairs))
 	}
-	return cmp.Or(o.directed(own), o.compareMeasures(a.measures, b.measures), strings.Compare(a.group, b.group), strings.Compare(a.topic, b.topic))
+	return cmp.Or(o.directed(own), o.compareMeasures(a.Measures, b.Measures), strings.Compare(a.group, b.group), strings.Compare(a.topic, b.topic))
 }
 
 func (o ordering) comparePairs(a, b listEntry) int {
@@ -78,19 +78,19 @@ func (o ordering) comparePairs(a, b listEntry) int {
 	if o.column == byPartitions {
 		return o.directed(number)
 	}
-	return cmp.Or(o.compareMeasures(a.measures, b.measures), number)
+	return cmp.Or(o.compareMeasures(a.Measures, b.Measures), number)
 }
 
 // compareMeasures puts the more urgent first if the column does not decide.
-func (o ordering) compareMeasures(a, b measures) int {
-	urgency := compareUrgency(a, b)
+func (o ordering) compareMeasures(a, b fold.Measures) int {
+	urgency := fold.Compare(a, b)
 	switch o.column {
 	case byTime:
 		return o.directed(urgency)
 	case byUnread:
-		return cmp.Or(compareKnown(o, a.unread, b.unread), urgency)
+		return cmp.Or(compareKnown(o, a.Unread, b.Unread), urgency)
 	case byUsed:
-		return cmp.Or(compareKnown(o, a.used, b.used), urgency)
+		return cmp.Or(compareKnown(o, a.Used, b.Used), urgency)
 	}
 	return urgency
 }
@@ -111,13 +111,6 @@ func compareKnown[T ~int64 | ~float64](o ordering, a, b model.Maybe[T]) int {
 		return -1
 	}
 	return 1
-}
-
-// compareUrgency orders pairs that page first, the others by deadline, then those without a
-// forecast, then those with no loss in sight.
-func compareUrgency(a, b measures) int {
-	const noPage = predictor.UrgencyWarning
-	return cmp.Or(cmp.Compare(min(a.urgency, noPage), min(b.urgency, noPage)), cmp.Compare(a.deadline, b.deadline), cmp.Compare(a.urgency, b.urgency))
 }
 
 // header is a column heading that sorts by its column, or reverses the order.

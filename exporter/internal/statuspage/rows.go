@@ -10,24 +10,13 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/exporter/internal/display"
 	"kafka-retention-exporter/exporter/internal/view"
-	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/internal/fold"
 	"kafka-retention-exporter/predictor"
 )
 
-// unknownDeadline sorts between the finite deadlines and model.Forever.
-const unknownDeadline = model.Forever - 1
-
-// measures are the sortable values of a pair or a row.
-type measures struct {
-	urgency  predictor.Urgency
-	deadline model.Instant
-	unread   model.Maybe[model.Offset]
-	used     model.Maybe[float64]
-}
-
 // listEntry holds what filtering and sorting need of a pair. Only the pairs shown are formatted.
 type listEntry struct {
-	measures
+	fold.Measures
 	index              int    // in the report
 	state              string // empty if unknown
 	partition          int32
@@ -39,7 +28,7 @@ func newListEntry(v *view.View, index int) listEntry {
 	f := v.Pair(index)
 	a := f.Assess(v.Report.At)
 	p := listEntry{
-		measures: measures{a.Urgency, a.Deadline.Or(unknownDeadline), advice.Unread(f), f.Used},
+		Measures: fold.Measures{Urgency: a.Urgency, Deadline: a.Deadline.Or(fold.UnknownDeadline), Unread: advice.Unread(f), Used: f.Used},
 		index:    index, partition: f.Key.Partition, status: f.Status, deleted: a.Deleted, ifStopped: a.IfStopped,
 	}
 	if state, ok := f.State.Get(); ok {
@@ -50,7 +39,7 @@ func newListEntry(v *view.View, index int) listEntry {
 
 // row holds the pairs of one group on one topic.
 type row struct {
-	measures     // of pairs; set by filter.apply
+	fold.Row     // of pairs; set by filter.apply
 	group, topic string
 	searchText   string      // both names as displayed, in lower case
 	pairs        []listEntry // most urgent first; shared between requests
@@ -84,7 +73,7 @@ func rowsOf(v *view.View) (rows []row) {
 // isAbandoned tolerates partitions without a commit, but never sets aside a pair that can page.
 func isAbandoned(pairs []listEntry) (abandoned bool) {
 	for _, p := range pairs {
-		if p.status.Expected() || p.urgency == predictor.UrgencyLost {
+		if p.status.Expected() || p.Urgency == predictor.UrgencyLost {
 			return false
 		}
 		abandoned = abandoned || p.status == predictor.StatusAbandoned
@@ -103,27 +92,11 @@ func splitAbandoned(rows []row) (inUse, abandoned []row) {
 	return inUse, abandoned
 }
 
-// fold returns the first pair's deadline, the highest urgency and usage, and the sum of the known
-// unread offsets.
-func fold(pairs []listEntry) measures {
-	m := pairs[0].measures
-	for _, p := range pairs[1:] {
-		m.urgency = min(m.urgency, p.urgency)
-		if unread, ok := p.unread.Get(); ok {
-			m.unread = model.Known(m.unread.Or(0) + unread)
-		}
-		if used, ok := p.used.Get(); ok {
-			m.used = model.Known(max(m.used.Or(used), used))
-		}
-	}
-	return m
-}
-
 func countUrgencies(rows ...row) map[predictor.Urgency]int {
 	counts := map[predictor.Urgency]int{}
 	for _, r := range rows {
 		for _, p := range r.pairs {
-			counts[p.urgency]++
+			counts[p.Urgency]++
 		}
 	}
 	return counts
@@ -134,7 +107,7 @@ func countUrgencies(rows ...row) map[predictor.Urgency]int {
 func nextLoss(rows []row) (next listEntry, found bool) {
 	for _, r := range rows {
 		for _, p := range r.pairs {
-			if !p.deleted && p.deadline < unknownDeadline && (!found || p.losesBefore(next)) {
+			if !p.deleted && p.Deadline < fold.UnknownDeadline && (!found || p.losesBefore(next)) {
 				next, found = p, true
 			}
 		}
@@ -146,7 +119,7 @@ func (p listEntry) losesBefore(other listEntry) bool {
 	if p.ifStopped != other.ifStopped {
 		return other.ifStopped
 	}
-	return p.deadline < other.deadline
+	return p.Deadline < other.Deadline
 }
 
 // resolveGroup returns the group ID that name stands for. Links carry the ID itself, dashboards its

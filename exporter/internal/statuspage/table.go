@@ -87,24 +87,24 @@ func pairTexts(v *view.View, pairs []listEntry) (out []pairText) {
 }
 
 func rowTextOf(v *view.View, r row) rowText {
-	worst := v.Pair(r.pairs[0].index)
+	worst := v.Pair(r.pairs[r.Worst].index)
 	t := rowText{
-		ID: r.id(), Risk: riskName(r.urgency), Worst: pairTextOf(worst, v),
+		ID: r.id(), Risk: riskName(r.Urgency), Worst: pairTextOf(worst, v),
 		Count: human.Count(r.partitions, "partition"), Urgencies: urgenciesText(r),
-		Unread: orUnknown(r.unread, human.Int), Used: orUnknown(r.used, percentText),
+		Unread: orUnknown(r.Unread, human.Int), Used: orUnknown(r.Used, percentText),
 	}
 	t.TimeLeft = t.Worst.TimeLeft
 	// One partition's count would read as the row's, and one that has recovered may have no loss in sight.
-	if view.IsLost(worst) || r.urgency == predictor.UrgencyLost {
+	if view.IsLost(worst) || r.Urgency == predictor.UrgencyLost {
 		t.TimeLeft = "lost"
 	}
 	if len(r.pairs) < r.partitions {
 		t.Count = human.Int(len(r.pairs)) + " of " + t.Count
 	}
-	if r.unread.IsKnown() && slices.ContainsFunc(r.pairs, func(p listEntry) bool { return !p.unread.IsKnown() }) {
+	if r.Unread.IsKnown() && r.UnreadPartial {
 		t.Unread = "≥ " + t.Unread
 	}
-	if r.used.IsKnown() && slices.ContainsFunc(r.pairs, func(p listEntry) bool { return !p.used.IsKnown() }) {
+	if r.Used.IsKnown() && r.UsedPartial {
 		t.Used = "≥ " + t.Used
 	}
 	return t
