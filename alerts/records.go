@@ -69,6 +69,8 @@ const unlessUnused = "\n  unless " + pairRetired + "\n  unless " + pairUnsubscri
 
 func (o Options) lossRecords() []ruleEntry {
 	const retired = `kafka_retention_group_status{status=~"abandoned|left"}`
+	const paging = `ALERTS{alertname="KafkaRetentionLossPredicted", severity="critical"` + firing + "}"
+	const unreadable = missingMetric + `{reason=~"stale|.*unreadable"}`
 	const batch = stateMetric + `{state="batch"}`
 	return []ruleEntry{
 		record(topicRetention, "retention.ms, in seconds.", o.withLookback("min", ageLimitMetric)),
@@ -91,7 +93,9 @@ func (o Options) lossRecords() []ruleEntry {
 		record(pairStoppedTimeToLoss, "Time to loss of a stopped group with unread records. A whole topic has the state of the partition that loses first, so it takes that partition's time.",
 			timeToLoss(o.fresh(lossMetric+`{partition=""}`, stoppedMetric)+
 				"\n  and "+inState(`=~"stalled|empty"`)+"\n  and "+anyReplica(lagMetric+" > 0"))),
-		record(pairNearLoss, "The estimates that are near enough to alert. Spares the alerts many scans of all pairs.", pairTimeToLoss+" < "+o.longestHorizon()+horizonMargin),
+		record(pairNearLoss, "The estimates that are near enough to alert, which spares the alerts many scans. One that pages stays while its inputs cannot be read.", anyOf(
+			pairTimeToLoss+" < "+o.longestHorizon()+horizonMargin,
+			pairNearLoss+andIgnoringAlertLabels+paging+"\n  and "+anyReplica(unreadable, "reason", "alertgroup")+unless(pairTimeToLoss))),
 		record(pairBatch, "A batch group that is on schedule and has no predicted loss.", anyOf(
 			merged("max", batch, "state")+unless(anyReplica(lossMetric+" < Inf")),
 			merged("max", o.last(batch, lookback), "state")+unless(anyReplica(stateMetric, "state")))),

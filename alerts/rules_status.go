@@ -77,7 +77,7 @@ func notConsumed() rule {
 		wait: 10 * time.Minute, keepFiring: 15 * time.Minute,
 		summary: "Retention deletes offsets that a consumer group is not reading.",
 		description: pairText + `{{ if eq $labels.status "abandoned" }}` +
-			" is probably abandoned: it was below a log start when first seen, and has had no member and no new offset since." + deleted +
+			" is probably abandoned: it was below a log start when first seen or a new group id has replaced it, and it has had no member and no new offset since." + deleted +
 			preview + "Delete the group only if it is retired: repeat the command with --delete in place of --describe." +
 			`{{ else if eq $labels.status "left" }}` +
 			" is active but no longer reads this topic: its consumer has died or was removed." + deleted +

@@ -36,7 +36,7 @@ tests:
             exp_annotations:
               summary: Retention deletes offsets that a consumer group is not reading.
               description: |-
-                Group g on topic t is probably abandoned: it was below a log start when first seen, and has had no member and no new offset since. Retention has deleted or is about to delete unread offsets.
+                Group g on topic t is probably abandoned: it was below a log start when first seen or a new group id has replaced it, and it has had no member and no new offset since. Retention has deleted or is about to delete unread offsets.
                 Deleting offsets has no dry run, so list them first: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --group 'g'
                 Delete the group only if it is retired: repeat the command with --delete in place of --describe.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionNotConsumed.md

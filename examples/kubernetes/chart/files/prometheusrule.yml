@@ -160,9 +160,15 @@ spec:
               unless pair:kafka_retention_group_lost:max
               unless pair:kafka_retention_group_retired:max
               unless pair:kafka_retention_group_unsubscribed:max
-        # The estimates that are near enough to alert. Spares the alerts many scans of all pairs.
+        # The estimates that are near enough to alert, which spares the alerts many scans. One that pages stays while its inputs cannot be read.
         - record: pair:kafka_retention_group_near_loss_seconds:min
-          expr: pair:kafka_retention_group_time_to_loss_seconds:min < 86400 * 1.3
+          expr: |-
+            pair:kafka_retention_group_time_to_loss_seconds:min < 86400 * 1.3
+            or
+            pair:kafka_retention_group_near_loss_seconds:min
+              and ignoring (alertname, alertstate, alertgroup, severity, owner) ALERTS{alertname="KafkaRetentionLossPredicted", severity="critical", alertstate="firing"}
+              and ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, reason, alertgroup) (kafka_retention_forecast_missing{reason=~"stale|.*unreadable"})
+              unless pair:kafka_retention_group_time_to_loss_seconds:min
         # A batch group that is on schedule and has no predicted loss.
         - record: pair:kafka_retention_group_batch:max
           expr: |-
@@ -673,7 +679,7 @@ spec:
             severity: warning
           annotations:
             description: |-
-              Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}}{{if eq $labels.status "abandoned"}} is probably abandoned: it was below a log start when first seen, and has had no member and no new offset since. Retention {{if lt $value 1.0}}has deleted or is about to delete unread offsets{{else}}starts to delete unread offsets in {{$value | printf "%.0f" | humanizeDuration}}{{end}}.
+              Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}}{{if eq $labels.status "abandoned"}} is probably abandoned: it was below a log start when first seen or a new group id has replaced it, and it has had no member and no new offset since. Retention {{if lt $value 1.0}}has deleted or is about to delete unread offsets{{else}}starts to delete unread offsets in {{$value | printf "%.0f" | humanizeDuration}}{{end}}.
               Deleting offsets has no dry run, so list them first: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --group '{{reReplaceAll "'" "'\\''" $labels.consumergroup}}'
               Delete the group only if it is retired: repeat the command with --delete in place of --describe.{{else if eq $labels.status "left"}} is active but no longer reads this topic: its consumer has died or was removed. Retention {{if lt $value 1.0}}has deleted or is about to delete unread offsets{{else}}starts to delete unread offsets in {{$value | printf "%.0f" | humanizeDuration}}{{end}}.
               Deleting offsets has no dry run, so list them first: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --group '{{reReplaceAll "'" "'\\''" $labels.consumergroup}}'
