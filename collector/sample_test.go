@@ -75,3 +75,24 @@ func TestSampleOffsetsSkipsAFailedBrokerUntilTheNextPoll(t *testing.T) {
 		t.Errorf("%d samples after a good poll, want 1", n)
 	}
 }
+
+func TestSampleOffsetsReadsAShareGroupsStartOffset(t *testing.T) {
+	f := newFake(t, kfake.NumBrokers(1))
+	f.topic("orders", nil, 0)
+	f.produce("orders", 0, 1, 2, 3, 4, 5)
+	f.listGroups(map[string]string{"workers": "share"})
+	f.respond(kmsg.DescribeShareGroupOffsets, func(kmsg.Request) kmsg.Response {
+		return &kmsg.DescribeShareGroupOffsetsResponse{Groups: []kmsg.DescribeShareGroupOffsetsResponseGroup{{
+			GroupID: "workers",
+			Topics: []kmsg.DescribeShareGroupOffsetsResponseGroupTopic{{
+				Topic: "orders", Partitions: []kmsg.DescribeShareGroupOffsetsResponseGroupTopicPartition{{StartOffset: 2, Lag: 3}},
+			}},
+		}}}
+	})
+	c, now := newCollector(t, f.config()), clock()
+	pollOK(t, c, now)
+	got := c.SampleOffsets(t.Context(), now, []model.PairKey{{Group: "workers", PartitionKey: key("orders", 0)}})
+	if len(got) != 1 || got[0].Committed != 2 || got[0].End != 5 {
+		t.Errorf("samples are %+v, want offset 2 of 5", got)
+	}
+}

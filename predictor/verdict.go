@@ -41,7 +41,11 @@ func (f *Forecast) applyVerdict(q *pairstate.Pair, polled, now model.Instant) pa
 
 // isGap reports whether the reason is an input that the exporter lacks, rather than a fact about the pair.
 func (r Reason) isGap() bool {
-	return r == Stale || r == Unreadable || r == ConfigUnreadable || r == SizeUnreadable || r == NotEnoughHistory
+	switch r {
+	case Stale, Unreadable, ConfigUnreadable, SizeUnreadable, NoTimestamps, NotEnoughHistory:
+		return true
+	}
+	return false
 }
 
 // urgencyOfDeadline leaves out past losses, which stay urgent by their own time. It is critical at most.

@@ -142,7 +142,7 @@ func (w *watcher) dial(ctx context.Context, network, address string) (net.Conn, 
 	id := slices.Index(s.cluster.Addresses(), address)
 	client, server := net.Pipe()
 	go wire.Relay(s.t.Context(), s.t, server, broker, func(request kmsg.Request, response kmsg.Response) bool {
-		s.showConsumers(response)
+		s.showConsumers(response, len(w.disturbances) > 0 && time.Since(s.began)/poll%2 == 0)
 		for _, d := range w.disturbances {
 			if d.hits(time.Since(s.began), id, kmsg.Key(request.Key())) {
 				return d.apply(response, time.Sleep)

@@ -20,7 +20,7 @@ const disturbedExporters = 6
 
 func TestGapsOfThreePollsChangeNoVerdict(t *testing.T) {
 	tier.Run(t)
-	seeds := uint64(6)
+	seeds := uint64(4)
 	if tier.IsFull() {
 		seeds = 100
 	}

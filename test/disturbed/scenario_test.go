@@ -36,6 +36,7 @@ type consumer struct {
 	perStep     model.Offset
 	latest      bool // auto.offset.reset
 	share       bool
+	crashes     bool // its member may exit between ListGroups and DescribeGroups
 	runs        func(since time.Duration) bool
 
 	member    bool
@@ -64,7 +65,7 @@ func consumers(topic string, random *rand.Rand) []*consumer {
 		{name: "slow-share", behind: minutes(18, 26), perStep: 2, share: true, runs: always},
 		{name: "stopped", behind: minutes(12, 20), perStep: perStep, runs: func(d time.Duration) bool { return d < stops }},
 		{name: "resumes", behind: minutes(20, 24), perStep: 8, latest: true, runs: func(d time.Duration) bool { return d < stops || d > resumes }},
-		{name: "crash-loop", behind: minutes(14, 20), runs: func(d time.Duration) bool { return d < crashes && d%(up+poll) < up }},
+		{name: "crash-loop", behind: minutes(14, 20), crashes: true, runs: func(d time.Duration) bool { return d < crashes && d%(up+poll) < up }},
 	}
 	for _, c := range all {
 		c.name, c.topic = c.name+"@"+topic, topic
@@ -179,7 +180,8 @@ func (s *scenario) consume(topic string, since time.Duration) {
 }
 
 // showConsumers puts their members and offsets into a coordinator's response. The cluster has only their first commit.
-func (s *scenario) showConsumers(response kmsg.Response) {
+// If exiting is true, members that crash have just done so.
+func (s *scenario) showConsumers(response kmsg.Response, exiting bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch r := response.(type) {
@@ -193,7 +195,9 @@ func (s *scenario) showConsumers(response kmsg.Response) {
 		}
 	case *kmsg.DescribeGroupsResponse:
 		for i := range r.Groups {
-			s.groups[r.Groups[i].Group].describe(&r.Groups[i])
+			if c := s.groups[r.Groups[i].Group]; !c.crashes || !exiting {
+				c.describe(&r.Groups[i])
+			}
 		}
 	case *kmsg.OffsetFetchResponse:
 		for _, g := range r.Groups {

@@ -13,7 +13,7 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// withLosses reports a loss for each group, the latest first. The group "old" is abandoned.
+// withLosses reports a loss for each group, the latest first. The group "old" is abandoned, and "sink" may have skipped records.
 func withLosses(t *testing.T, groups []string, test func(get func(path string) string)) {
 	synctest.Test(t, func(t *testing.T) {
 		r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.HealthyCluster)
@@ -25,7 +25,11 @@ func withLosses(t *testing.T, groups []string, test func(get func(path string) s
 					f.Status = predictor.StatusAbandoned
 				}
 				report.Pairs = append(report.Pairs, f)
-				report.Losses = append(report.Losses, predictor.LossRecord{Group: group, Topic: "orders", At: now})
+				record := predictor.LossRecord{Group: group, Topic: "orders", At: now}
+				if group == "sink" {
+					record.Skipped, record.MaybeRead = predictor.OffsetRange{From: 10, To: 30}, true
+				}
+				report.Losses = append(report.Losses, record)
 			}
 			return report
 		}
@@ -40,6 +44,16 @@ func TestRecentLossesOmitAbandonedGroups(t *testing.T) {
 		for path, want := range map[string]string{
 			"/": "Latest: shop on", "/?q=shop": "Latest: shop on", "/?group=old": "Latest: old on", "/api/v1/losses": `"old"`,
 		} {
+			if !strings.Contains(get(path), want) {
+				t.Errorf("%s lacks %q", path, want)
+			}
+		}
+	})
+}
+
+func TestASkipThatMayBeReadingIsMarked(t *testing.T) {
+	withLosses(t, []string{"sink"}, func(get func(string) string) {
+		for path, want := range map[string]string{"/": "uncertain: 20 records or none", "/api/v1/losses": `"records":20,"uncertain":true`} {
 			if !strings.Contains(get(path), want) {
 				t.Errorf("%s lacks %q", path, want)
 			}
