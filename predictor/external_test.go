@@ -126,6 +126,20 @@ func TestLossOfAStaleSourceCountsOnceItsOffsetIsConfirmed(t *testing.T) {
 	}
 }
 
+// A source has no members, so nothing shows when its consumer restarted and how long it read before this commit.
+func TestRestartedSourceMayHaveReadWhatItPassed(t *testing.T) {
+	s := newSource(t)
+	s.keepUp(10*minute, 20*minute)
+	s.pollRange(21*minute, 90*minute, func(t model.Millis) {
+		s.retain(t, hour)
+		s.at = t
+	})
+	s.keepUp(90*minute+s.poll, 93*minute)
+	if got, f := s.report.Losses, s.forecast("g"); len(got) != 1 || !got[0].MaybeRead || f.LostOffsets == 0 || f.SkippedOffsets != 0 {
+		t.Errorf("%d lost, %d skipped, records %+v", f.LostOffsets, f.SkippedOffsets, got)
+	}
+}
+
 func TestStaleSourceThatIsFoundBelowTheLogStartPages(t *testing.T) {
 	s := newSource(t)
 	s.offset = 1200

@@ -100,6 +100,7 @@ func (d *resetDetector) resume(q *Pair, l *history.Log) reset.Tracker {
 func track(t *reset.Tracker, q *Pair, g *model.Group, r reset.Reading) []reset.Gap {
 	r.Obsolete, r.CommitInterval = q.isObsolete(r.Committed, r.Start, r.At), q.consumer.CommitInterval()
 	r.Committed, r.Counted, r.NoMembers = q.remainder.Skip(r.Committed), q.counter.counted, ConsumersLeft(g)
+	r.External = g.Kind == model.KindExternal
 	if q.share != nil {
 		r.Share, r.Counted = true, max(r.Counted, q.share.counted)
 	}

@@ -10,6 +10,8 @@ type Reading struct {
 	Counted model.Offset
 	// OldStart is true if Start is from an earlier poll, and OldEnd if End is only an estimate.
 	OldStart, OldEnd bool
+	// External is true for offsets that are stored outside Kafka, where no member shows a restart.
+	External bool
 	// EarlyStart is true if a deletion and a reset may lie between the reads of Start and Committed.
 	EarlyStart bool
 	// Sampled is true for a reading between two polls.
@@ -127,7 +129,7 @@ func (t *Tracker) advance(r Reading) *advance {
 		a.before, a.since = t.last, t.last.At.Add(-min(t.rate.interval(), 2*t.poll)/2)
 	}
 	if !a.reading && !r.NoMembers {
-		a.uncommitted = t.uncommitted(r.CommitInterval)
+		a.uncommitted = t.uncommitted(r)
 	}
 	var candidate bool
 	switch {
@@ -158,9 +160,12 @@ func (t *Tracker) advance(r Reading) *advance {
 	return new(a)
 }
 
-// uncommitted returns for how long a group that had stopped is known to read before it commits.
-func (t *Tracker) uncommitted(usual model.Millis) (d model.Millis) {
-	if usual > t.poll*3/2 && usual <= maxCommitInterval {
+// uncommitted returns for how long a group that had stopped may have read before it commits.
+func (t *Tracker) uncommitted(r Reading) (d model.Millis) {
+	if r.External {
+		return maxCommitInterval
+	}
+	if usual := r.CommitInterval; usual > t.poll*3/2 && usual <= maxCommitInterval {
 		d = usual
 	}
 	if since := t.last.At.Sub(t.joinedAt); t.joinedAt != 0 && since <= maxCommitInterval {
