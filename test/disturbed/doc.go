@@ -7,5 +7,5 @@
 //
 //	go test ./test/disturbed                         # a few seeds
 //	KRE_FULL=1 go test ./test/disturbed              # many
-//	go test ./test/disturbed -run 'Gaps/seed=7$' -v  # one, with its disturbances
+//	go test ./test/disturbed -run 'Gaps/seed=3$' -v  # one, with its disturbances
 package disturbed
