@@ -169,6 +169,7 @@ spec:
               and ignoring (alertname, alertstate, alertgroup, severity, owner) ALERTS{alertname="KafkaRetentionLossPredicted", severity="critical", alertstate="firing"}
               and ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, reason, alertgroup) (kafka_retention_forecast_missing{reason=~"stale|.*unreadable"})
               unless pair:kafka_retention_group_time_to_loss_seconds:min
+              unless ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state, alertgroup) (kafka_retention_group_state{state="caught_up"})
         # A batch group that is on schedule and has no predicted loss.
         - record: pair:kafka_retention_group_batch:max
           expr: |-

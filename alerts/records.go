@@ -95,7 +95,8 @@ func (o Options) lossRecords() []ruleEntry {
 				"\n  and "+inState(`=~"stalled|empty"`)+"\n  and "+anyReplica(lagMetric+" > 0"))),
 		record(pairNearLoss, "The estimates that are near enough to alert, which spares the alerts many scans. One that pages stays while its inputs cannot be read.", anyOf(
 			pairTimeToLoss+" < "+o.longestHorizon()+horizonMargin,
-			pairNearLoss+andIgnoringAlertLabels+paging+"\n  and "+anyReplica(unreadable, "reason", "alertgroup")+unless(pairTimeToLoss))),
+			pairNearLoss+andIgnoringAlertLabels+paging+"\n  and "+anyReplica(unreadable, "reason", "alertgroup")+
+				unless(pairTimeToLoss)+unless(anyReplica(stateMetric+`{state="caught_up"}`, "state", "alertgroup")))),
 		record(pairBatch, "A batch group that is on schedule and has no predicted loss.", anyOf(
 			merged("max", batch, "state")+unless(anyReplica(lossMetric+" < Inf")),
 			merged("max", o.last(batch, lookback), "state")+unless(anyReplica(stateMetric, "state")))),

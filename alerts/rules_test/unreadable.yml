@@ -16,6 +16,12 @@ tests:
         values: _x11 1+0x78 stale
       - series: kafka_retention_group_loss_timestamp_seconds{job="kre", instance="a", consumergroup="deleted", topic="orders", partition="0"}
         values: 3600+0x10 stale
+      - series: kafka_retention_group_loss_timestamp_seconds{job="kre", instance="a", consumergroup="recovered", topic="orders", partition="0"}
+        values: 3600+0x10 stale
+      - series: kafka_retention_forecast_missing{job="kre", instance="a", consumergroup="recovered", topic="orders", partition="0", reason="config_unreadable"}
+        values: _x11 1+0x110
+      - series: kafka_retention_group_state{job="kre", instance="a", consumergroup="recovered", topic="orders", partition="0", state="caught_up"}
+        values: _x40 1+0x80
     promql_expr_test:
       - eval_time: 85m
         expr: count by (consumergroup) (ALERTS{alertname="KafkaRetentionLossPredicted", severity="critical", alertstate="firing"})
