@@ -1,6 +1,7 @@
 package predictor_test
 
 import (
+	"fmt"
 	"maps"
 	"testing"
 
@@ -67,6 +68,11 @@ func TestAReplacedGroupOnlyWarns(t *testing.T) {
 		"the other began much later":   {next: deployment{newID: {stop + 20*minute, forever}}, pages: true},
 		"the other was always there":   {next: deployment{newID: {0, forever}}, pages: true},
 		"the other is another service": {next: deployment{"search" + newID[5:]: {stop, forever}}, pages: true},
+		"the other had stopped before": {next: deployment{newID: {stop - 10*minute, stop - 8*minute}}, pages: true},
+		"two stop and two begin": {next: deployment{
+			"cache-5d4f8c7b9a": {0, stop + minute}, newID: {stop, forever}, "cache-7f9c6d5b48": {stop + minute, forever},
+		}},
+		"two stop and one begins": {next: deployment{"cache-5d4f8c7b9a": {0, stop}, newID: {stop - 5*minute, forever}}, pages: true},
 		"both began together": {
 			old: deployment{oldID: {stop - 5*minute, stop}}, next: deployment{newID: {stop - 4*minute, forever}}, pages: true,
 		},
@@ -98,10 +104,18 @@ func TestAReplacedGroupOnlyWarns(t *testing.T) {
 	}
 }
 
-func TestTheLastOfSeveralDeploymentsPages(t *testing.T) {
-	const last = "cache-0c9e51f7-7a20-4b83-b6d4-e81f3a5c9d06"
-	_, paged := deployment{oldID: {0, 70 * minute}, newID: {70 * minute, 75 * minute}, last: {75 * minute, 80 * minute}}.run(t, nil)
-	if paged[oldID] || paged[newID] || !paged[last] {
-		t.Errorf("paged for %v, want only %s", paged, last)
+func TestOnlyTheLastOfManyDeploymentsPages(t *testing.T) {
+	for _, every := range []model.Millis{2 * minute, 10 * minute} {
+		all, last := deployment{}, ""
+		for at := hour; at < hour+50*minute; at += every {
+			last = fmt.Sprint("cache-", int64(epoch.Add(at)))
+			all[last] = [2]model.Millis{at, at + every}
+		}
+		_, paged := all.run(t, nil)
+		for name := range all {
+			if paged[name] != (name == last) {
+				t.Errorf("every %v: paged for %s: %t", every.Duration(), name, paged[name])
+			}
+		}
 	}
 }

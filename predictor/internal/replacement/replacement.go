@@ -3,7 +3,9 @@
 package replacement
 
 import (
+	"cmp"
 	"regexp"
+	"slices"
 	"strings"
 
 	"kafka-retention-exporter/model"
@@ -17,17 +19,50 @@ const Window = model.Millis(900_000)
 type Group struct {
 	*model.Group
 	Began   model.Maybe[model.Instant] // unknown if it existed at the first poll
-	Stopped model.Instant
+	Active  model.Instant              // when it last had members or committed
+	Stopped bool
 }
 
-// Replaces reports whether next took over from old, whose name has the same Pattern.
-func Replaces(next, old Group) bool {
+// Replaced returns the names of the stopped groups that have a successor, among groups with one Pattern. A group
+// succeeds at most one. If there are too few successors, none of the groups that they could have replaced counts.
+func Replaced(groups []Group) (names []string) {
+	slices.SortFunc(groups, func(a, b Group) int {
+		return cmp.Or(cmp.Compare(b.Active, a.Active), cmp.Compare(a.Name, b.Name))
+	})
+	successor, taken, doubtful := map[string]string{}, map[string]bool{}, map[string]bool{}
+	for _, old := range groups {
+		candidates := slices.DeleteFunc(slices.Clone(groups), func(next Group) bool { return !replaces(next, old) })
+		slices.SortStableFunc(candidates, func(a, b Group) int { return cmp.Compare(distance(a, old), distance(b, old)) })
+		if i := slices.IndexFunc(candidates, func(next Group) bool { return !taken[next.Name] }); i >= 0 {
+			successor[old.Name], taken[candidates[i].Name] = candidates[i].Name, true
+			continue
+		}
+		for _, next := range candidates {
+			doubtful[next.Name] = true
+		}
+	}
+	for old, next := range successor {
+		if !doubtful[next] {
+			names = append(names, old)
+		}
+	}
+	return names
+}
+
+// distance is the time between the end of old and the start of next, in either order.
+func distance(next, old Group) model.Millis {
+	d := next.Began.Or(0).Sub(old.Active)
+	return max(d, -d)
+}
+
+// replaces reports whether next may have taken over from old.
+func replaces(next, old Group) bool {
 	began, isNew := next.Began.Get()
-	if !isNew || max(began.Sub(old.Stopped), old.Stopped.Sub(began)) > Window {
+	if !old.Stopped || !isNew || distance(next, old) > Window || next.Active < old.Active {
 		return false
 	}
 	// Instances that start together and have a group each do not replace one another.
-	if oldBegan, known := old.Began.Get(); known && (began <= oldBegan || began.Sub(oldBegan) < old.Stopped.Sub(began)) {
+	if oldBegan, known := old.Began.Get(); known && (began <= oldBegan || began.Sub(oldBegan) < old.Active.Sub(began)) {
 		return false
 	}
 	return readsTopicsOf(next.Group, old.Group)

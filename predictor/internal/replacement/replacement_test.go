@@ -41,12 +41,12 @@ func TestASuccessorReadsEveryTopic(t *testing.T) {
 		}
 		return g
 	}
-	old, next := Group{Group: on("a", "b"), Stopped: 1000}, Group{Group: on("a"), Began: model.Known[model.Instant](1000)}
-	if Replaces(next, old) {
+	old, next := Group{Group: on("a", "b"), Active: 1000, Stopped: true}, Group{Group: on("a"), Active: 2000, Began: model.Known[model.Instant](1000)}
+	if replaces(next, old) {
 		t.Error("a group that lacks a topic is a successor")
 	}
 	next.Subscribed = map[string]bool{"b": true}
-	if !Replaces(next, old) {
+	if !replaces(next, old) {
 		t.Error("a group that subscribes to the idle topic is no successor")
 	}
 }
