@@ -56,6 +56,7 @@ type PairMemory struct {
 	Skipped       int64         `json:"sk,omitempty"` // offsets that resets jumped over
 	NextTimestamp uint32        `json:"ts,omitempty"` // Unix seconds at or before the first unread record
 	Purges        bool          `json:"pu,omitempty"` // the group deletes what it has read
+	Obsolete      bool          `json:"ob,omitempty"` // the coordinator has a long deleted offset in place of Position
 	Expired       bool          `json:"ex,omitempty"` // the coordinator no longer has Position
 	Deleted       bool          `json:"de,omitempty"` // with Expired: it was removed before it could expire
 	Urgency       Urgency       `json:"ur,omitempty"` // Forecast.MinUrgency
@@ -91,7 +92,7 @@ func savePair(key model.PairKey, q *pairstate.Pair, now model.Instant) PairMemor
 		Ago: now.Sub(o.ReadAt), Position: o.Value, Expired: o.Removed, Deleted: o.Deleted, NoOffset: !o.Known,
 		Urgency: Urgency(c.Verdict.Urgency), HalfUsed: c.Verdict.HalfUsed,
 		Lost: n.Lost, Skipped: n.Skipped, LostAt: n.BelowSince, LastLost: n.Last,
-		Counted: c.Counted, NextTimestamp: c.NextTimestamp, Purges: c.Purges,
+		Counted: c.Counted, NextTimestamp: c.NextTimestamp, Purges: c.Purges, Obsolete: c.Obsolete,
 		Pace: (*PaceMemory)(c.Consumer), Activity: Activity(c.Activity), Remainder: (*Remainder)(c.Remainder),
 	}
 	if !o.Known {
@@ -116,7 +117,7 @@ func (m PairMemory) restore(savedAt model.Instant) *pairstate.Pair {
 			Topic: m.ID, Value: m.Position, ReadAt: savedAt.Add(-m.Ago), Known: !m.NoOffset, Removed: m.Expired || m.TopicDeleted != 0, Deleted: m.Deleted,
 		},
 		Counters: pairstate.Counters{Lost: max(0, m.Lost), Skipped: max(0, m.Skipped), BelowSince: m.LostAt, Last: max(0, m.LastLost)},
-		Counted:  max(0, m.Counted), NextTimestamp: m.NextTimestamp, Purges: m.Purges,
+		Counted:  max(0, m.Counted), NextTimestamp: m.NextTimestamp, Purges: m.Purges, Obsolete: m.Obsolete,
 		Consumer: (*checkpoint.Consumer)(m.Pace), Activity: pairstate.Activity(m.Activity), Remainder: (*pairstate.Remainder)(m.Remainder),
 	}
 	if m.Urgency == UrgencyCritical || m.Urgency == UrgencyWarning {

@@ -54,6 +54,55 @@ func TestAResetAfterALongDeletedOffsetSkipsTheBacklog(t *testing.T) {
 	}
 }
 
+func TestARestartAfterALongDeletedOffsetSkipsWhatArrivedMeanwhile(t *testing.T) {
+	r := newResetRun(t, client{perSecond: 1000, commitEvery: 5 * second, latest: true}, settings(20*minute, -1, 71*second), 0)
+	r.runUntil(25 * minute)
+	read := r.simulation.committed
+	r.state = "Empty"
+	r.commitFor(7, 8*minute)
+	r.client.committed, r.fetched, r.state = 7, 7, "Stable"
+	r.runUntil(36 * minute)
+	if want := int64(r.gaps[0].to - read); r.counted < want*9/10 || r.counted > want*11/10 {
+		t.Errorf("%d counted in %+v, want %d", r.counted, r.report.Losses, want)
+	}
+}
+
+func TestALongDeletedOffsetIsNoLossAcrossARestartOfTheExporter(t *testing.T) {
+	r := newResetRun(t, client{perSecond: 1000, commitEvery: 5 * second, latest: true}, settings(5*minute, -1, 71*second), 0)
+	r.runUntil(10 * minute)
+	r.commitFor(7, 3*minute)
+	r.restartAt(13*minute+tick, nil)
+	r.commitFor(7, minute)
+	r.runUntil(18 * minute)
+	r.wantQuiet()
+}
+
+func TestALongDeletedOffsetIsForgottenOnceTheGroupIsBack(t *testing.T) {
+	s := newFixture(t, settings(day, -1, hour))
+	s.maxTimestamp, s.start, s.end = sameTimestamp(0), 1000, 5000
+	g := s.addGroup("g", 0)
+	for _, step := range []struct{ committed, end model.Offset }{{5000, 5000}, {5000, 5000}, {7, 5000}, {5000, 5000}, {5000, 55_000}, {55_000, 55_000}, {55_000, 55_000}} {
+		g.committed, s.end = step.committed, step.end
+		s.now = max(s.now, epoch)
+		s.pollAfter(pollInterval)
+	}
+	if len(s.report.Losses) > 0 {
+		t.Errorf("losses are %+v", s.report.Losses)
+	}
+}
+
+func TestAResetIsInferredIfTheGroupSpeedsUpTooLittleToExplainIt(t *testing.T) {
+	for _, latest := range []bool{false, true} {
+		r := newResetRun(t, client{perSecond: 20, commitEvery: 5 * second, latest: latest}, byTime(), 0)
+		r.runUntil(r.firstDeletion() - 20*second)
+		r.restartAt(r.firstDeletion()+20*second, nil)
+		r.stopRetention()
+		r.perSecond = 40
+		r.runUntil(r.firstDeletion() + 2*minute)
+		r.wantCounted()
+	}
+}
+
 func TestAReplayThatRetentionOvertakesIsALoss(t *testing.T) {
 	for name, from := range map[string]func(*resetRun) model.Offset{
 		"from the log start": func(r *resetRun) model.Offset { return r.log.Start() },
@@ -73,8 +122,9 @@ func TestAReplayThatRetentionOvertakesIsALoss(t *testing.T) {
 func TestASkipThatMayBeReadingIsNotCounted(t *testing.T) {
 	for _, latest := range []bool{false, true} {
 		for _, readsBefore := range []model.Millis{0, 5 * minute} {
-			for _, resumes := range []model.Millis{15*minute + 41*second, 15*minute + 55*second} {
+			for poll, resumes := range map[model.Millis]model.Millis{10 * second: 15 * minute, pollInterval: 15*minute + 41*second, minute: 15*minute + 55*second} {
 				r := newResetRun(t, client{perSecond: 5000, commitEvery: minute, latest: latest}, byTime(), 0)
+				r.poll, r.pred = poll, predictor.New(predictor.Config{Poll: poll})
 				r.runUntil(readsBefore)
 				r.perSecond, r.state = 0, "Empty"
 				r.runUntil(resumes)
@@ -83,7 +133,7 @@ func TestASkipThatMayBeReadingIsNotCounted(t *testing.T) {
 				r.commitFor(r.simulation.committed, minute)
 				r.runUntil(20 * minute)
 				r.restartAt(20*minute+second, nil)
-				r.runUntil(21 * minute)
+				r.runUntil(22 * minute)
 				f, l := r.report.Pairs[0], r.report.Losses
 				if len(l) != 1 || !l[0].MaybeRead || l[0].Skipped.Len() == 0 || f.SkippedOffsets != 0 || f.LostOffsets != l[0].Deleted.Len() || f.LostOffsets == 0 {
 					t.Errorf("latest=%t: %d lost and %d skipped in %+v, want the loss and an uncertain range", latest, f.LostOffsets, f.SkippedOffsets, l)
@@ -140,5 +190,16 @@ func TestARunningShareGroupThatIsOvertakenLosesRecords(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestAGroupThatAPollSawBelowTheLogStartIsSampledUntilTheNext(t *testing.T) {
+	for seed := range resetSeeds {
+		r := newResetRun(t, client{perSecond: 20, commitEvery: 5 * second, buffer: 100}, settings(150*second, -1, 15*second), seed)
+		r.checkInterval = second
+		r.runUntil(8 * minute)
+		r.stopRetention()
+		r.runUntil(10 * minute)
+		r.wantCounted()
 	}
 }

@@ -71,7 +71,9 @@ func priorityOf(f *Forecast, e entry, now model.Instant) (samplePriority, bool) 
 		return 0, false
 	case q.ResetUndecided():
 		return sampleUndecided, true
-	case q.Losses().Below() || !deletionIsNear(f, e, now):
+	case q.Losses().Below(): // one that still commits may be overtaken again before the next poll
+		return sampleRunning, f.Status == StatusActive
+	case !deletionIsNear(f, e, now):
 		return 0, false
 	case f.Status == StatusActive:
 		return sampleRunning, true

@@ -40,9 +40,9 @@ const (
 	deletedTopicAge   = model.Millis(retention.Day)
 	maxDeletedPairs   = 1000
 	deletedTopicPolls = 10
-	// An offset that was removed this many polls before its topic did not go with it. The collector may take two
+	// An offset that was removed this many polls before its topic did not go with it. The collector may take four
 	// polls longer to accept the deletion of a topic.
-	removedEarlierPolls = 4
+	removedEarlierPolls = 6
 )
 
 // Healthy consumers.

@@ -12,6 +12,7 @@ type Checkpoint struct {
 	Counted       model.Offset
 	NextTimestamp uint32
 	Purges        bool
+	Obsolete      bool
 	Activity      Activity
 	Verdict       Verdict
 	Remainder     *Remainder
@@ -23,7 +24,7 @@ type Checkpoint struct {
 func (q *Pair) Save() Checkpoint {
 	c := Checkpoint{
 		Offset: q.Offset(), Counters: q.counter.Counters, Counted: q.counter.counted, NextTimestamp: q.resets.nextTimestamp,
-		Purges: q.resets.purges, Activity: q.activity, Verdict: q.counter.verdict, Remainder: q.remainder.clone(), Consumer: q.consumer.Save(),
+		Purges: q.resets.purges, Obsolete: q.resets.obsolete, Activity: q.activity, Verdict: q.counter.verdict, Remainder: q.remainder.clone(), Consumer: q.consumer.Save(),
 	}
 	// A reset that was counted since the last poll must not be found again after a restart.
 	if t := q.resets.tracker; t != nil && t.JumpedSince(q.readAt) && q.offset < c.Counted {
@@ -50,7 +51,7 @@ func Restore(c Checkpoint) *Pair {
 	q := &Pair{
 		topic: o.Topic, activity: c.Activity, remainder: c.Remainder.clone(),
 		counter: lossCounter{Counters: c.Counters, counted: c.Counted, started: o.Known, verdict: c.Verdict},
-		resets:  resetDetector{nextTimestamp: c.NextTimestamp, purges: c.Purges},
+		resets:  resetDetector{nextTimestamp: c.NextTimestamp, purges: c.Purges, obsolete: c.Obsolete},
 	}
 	if o.Known {
 		q.offset, q.readAt, q.known, q.removed = o.Value, o.ReadAt, true, o.Removed

@@ -67,11 +67,8 @@ func (q *Pair) isObsolete(committed, start model.Offset, now model.Instant) bool
 	if !q.known || q.share != nil || committed >= min(q.offset, q.counter.counted, start) || q.alternation != nil && q.alternation.confirmed {
 		return false
 	}
-	if q.resets.obsolete {
-		return now.Sub(q.commit.After()) <= maxObsoleteAge
-	}
 	s := q.consumer.State()
-	return s.Advancing || s.KeepsUp
+	return (q.resets.obsolete || s.Advancing || s.KeepsUp) && now.Sub(s.ActiveAt) <= q.consumer.CommitInterval()+maxObsoleteAge
 }
 
 // resume returns a copy of the tracker, or starts one from the last poll that the pair has taken.

@@ -8,7 +8,7 @@ const beyondEndPolls = 2
 // missingPolls is the longest time between two readings of an offset that was only missing from the responses.
 const missingPolls = 5
 
-// maxObsoleteAge is how long a commit of a long deleted offset is taken for a mistake. After that it is a replay.
+// maxObsoleteAge is how long a group with unread records may stay at a long deleted offset by mistake. After that it is a replay.
 const maxObsoleteAge = model.Millis(600_000)
 
 // minResetTime is the least time from a deletion to the commit that shows a consumer's reset.

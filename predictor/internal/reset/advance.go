@@ -53,6 +53,16 @@ func (a *advance) isJump() bool {
 	return a.exceeds(offsets, inferredJumpFactor)
 }
 
+// explainedBy reports whether the reading that followed the jump, up to r, shows that the group has sped up enough.
+// One that keeps pace with the producers may be faster still.
+func (a *advance) explainedBy(since Step, r Reading) bool {
+	if !a.rate.exceeded(since, a.resolution, inferredJumpFactor) {
+		return false
+	}
+	reach := inferredJumpFactor * since.perMs() * float64(a.after.At.Sub(a.since)+a.resolution)
+	return since.Offsets >= (r.End-a.after.End)/2 || float64(a.after.Committed-a.from) <= reach
+}
+
 // produceRate is in offsets per millisecond.
 func (a *advance) produceRate() float64 {
 	return Step{a.after.End - a.before.End, max(1, a.after.At.Sub(a.before.At))}.perMs()

@@ -38,7 +38,7 @@ type Tracker struct {
 	sampledAt  model.Instant // of the newest reading between polls
 	unseen     model.Millis  // time without readings since advancedAt, in which the group may have had no broker either
 	joinedAt   model.Instant // when members were first seen again, if that was since advancedAt
-	obsolete   bool          // a reading since advancedAt was Obsolete
+	obsolete   bool          // the newest reading was Obsolete
 	// beforeReset is the newest reading that a reset in the next commit must have followed.
 	beforeReset Reading
 	// While last.below(): since when, and the first log start seen above last.Committed.
@@ -66,7 +66,10 @@ func (t *Tracker) AddStep(s Step) { t.rate.add(s) }
 func (t *Tracker) Observe(r Reading) (gaps []Gap) {
 	if r.Obsolete {
 		t.obsolete = true
-		return nil
+		if !r.NoMembers && !t.last.NoMembers { // its members may still be reading
+			return nil
+		}
+		r.Committed = t.last.Committed
 	}
 	if r.At < t.last.At || r.Committed < t.last.Committed {
 		*t = New(t.poll, r, r.At) // a clock step or a rewind
@@ -148,7 +151,7 @@ func (t *Tracker) advance(r Reading) *advance {
 	}
 	step := Step{r.Committed - a.from, r.At.Sub(t.advancedAt)}
 	t.advancedAt, t.beforeReset = r.At, t.last
-	t.unseen, t.joinedAt, t.obsolete = 0, 0, false
+	t.unseen, t.joinedAt = 0, 0
 	jump := candidate && a.isJump()
 	// An advance from below the log start may include a small reset.
 	if !a.observed && (!jump || a.after.OldStart && !r.OldStart) {
@@ -169,7 +172,7 @@ func (t *Tracker) uncommitted(r Reading) (d model.Millis) {
 		d = usual
 	}
 	if since := t.last.At.Sub(t.joinedAt); t.joinedAt != 0 && since <= maxCommitInterval {
-		d = max(d, since)
+		d = max(d, since+max(0, t.poll-rarePoll))
 	}
 	return d
 }
@@ -185,7 +188,7 @@ func (t *Tracker) needsConfirmation(a *advance) bool {
 	return a.landing() == elsewhere || a.landing() == latest && a.atEnd()
 }
 
-// confirm returns the unconfirmed jump once the group has gone on no faster than before it, or has
+// confirm returns the unconfirmed jump once the group has gone on too slowly to explain it, or has
 // been reset again. It drops a jump that turns out to be faster reading.
 func (t *Tracker) confirm(r Reading, next *advance) *advance {
 	a := t.unconfirmed
@@ -208,7 +211,7 @@ func (t *Tracker) confirm(r Reading, next *advance) *advance {
 	}
 	t.unconfirmed = nil
 	resetAgain := next != nil && (next.observed || next.landing() == earliest)
-	if !resetAgain && a.rate.exceeded(since, a.resolution, inferredJumpFactor) {
+	if !resetAgain && a.explainedBy(since, r) {
 		return nil
 	}
 	return a
@@ -228,7 +231,7 @@ func (t *Tracker) remember(r Reading, jump *advance) {
 	if !r.below() && !r.OldStart {
 		t.beforeReset, t.endBeforeDeletion = r, r.End
 	}
-	t.last = r
+	t.last, t.obsolete = r, r.Obsolete
 }
 
 // commitTimeout is how long a reading group may go without a commit.
