@@ -41,6 +41,7 @@ type Group struct {
 	OffsetsRead  Read[struct{}]        // the last time all its offsets were read
 	Assigned     map[PartitionKey]bool // nil unless the group was described; for a share group, partitions with share state
 	Subscribed   map[string]bool       // topics; nil unless the group was described
+	Members      []Member              // sorted; nil unless the group was described
 	// Elsewhere is true if the group has commits or subscriptions, but only on topics that the
 	// filters exclude.
 	Elsewhere bool
@@ -58,6 +59,9 @@ type Group struct {
 	// sorted, and a long list is truncated.
 	UnknownPartitions []PartitionKey
 }
+
+// Member is a member of a group.
+type Member struct{ Host, ClientID string }
 
 // Lapsed reports whether the offsets of an external group are stale.
 func (g Group) Lapsed(now Instant) bool {

@@ -90,7 +90,7 @@ func savePair(key model.PairKey, q *pairstate.Pair, now model.Instant) PairMemor
 	m := PairMemory{
 		Group: key.Group, Topic: key.Topic, Partition: key.Partition, ID: o.Topic,
 		Ago: now.Sub(o.ReadAt), Position: o.Value, Expired: o.Removed, Deleted: o.Deleted, NoOffset: !o.Known,
-		Urgency: Urgency(c.Verdict.Urgency), HalfUsed: c.Verdict.HalfUsed,
+		Urgency: Urgency(c.Held.Urgency), HalfUsed: c.Held.HalfUsed,
 		Lost: n.Lost, Skipped: n.Skipped, LostAt: n.BelowSince, LastLost: n.Last,
 		Counted: c.Counted, NextTimestamp: c.NextTimestamp, Purges: c.Purges, Obsolete: c.Obsolete,
 		Pace: (*PaceMemory)(c.Consumer), Activity: Activity(c.Activity), Remainder: (*Remainder)(c.Remainder),
@@ -121,7 +121,7 @@ func (m PairMemory) restore(savedAt model.Instant) *pairstate.Pair {
 		Consumer: (*checkpoint.Consumer)(m.Pace), Activity: pairstate.Activity(m.Activity), Remainder: (*pairstate.Remainder)(m.Remainder),
 	}
 	if m.Urgency == UrgencyCritical || m.Urgency == UrgencyWarning {
-		c.Verdict = pairstate.Verdict{Urgency: uint8(m.Urgency), HalfUsed: m.HalfUsed}
+		c.Held = pairstate.Held{Urgency: uint8(m.Urgency), HalfUsed: m.HalfUsed}
 	}
 	if m.Share != nil {
 		c.Offset.Reported, c.ShareEpisode = m.Share.Start, model.Known(max(0, m.Share.Episode))

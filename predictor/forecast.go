@@ -14,6 +14,12 @@ type Forecast struct {
 	Reason model.Maybe[Reason]
 	// MinUrgency is the least that Assess returns, or 0. It keeps the last known urgency while inputs are missing.
 	MinUrgency Urgency
+	// Incomplete is set if an input is missing or older than this poll. Such a forecast does not show that a risk is over.
+	Incomplete bool
+	// SeenReading is set if the exporter has seen the group read this topic, also before a restart.
+	SeenReading bool
+	// OpenTransaction is set if the group is stalled at the last stable offset.
+	OpenTransaction bool
 	// Basis is not zero where the forecast uses less than the full model.
 	Basis Basis
 
@@ -39,6 +45,12 @@ type Forecast struct {
 	// ExpiredUnread counts the offsets in the log after an expired committed offset. A reset to
 	// latest skips them.
 	ExpiredUnread model.Maybe[model.Offset]
+	// OffsetExpires is the earliest time at which the coordinator may expire the committed offset: model.Forever
+	// while it cannot. If ExpiredUnread is known, it is when the offset was last seen.
+	OffsetExpires model.Maybe[model.Instant]
+	// TombstonesExpire is when compaction may remove a tombstone that the group has not read. It is unknown
+	// unless the topic is compacted, the group was seen reading, and records are unread.
+	TombstonesExpire model.Maybe[model.Instant]
 
 	// Unsubscribed is set if the group has members and none subscribes to the topic. Unlike
 	// StatusLeft, it ends when the group has no members.
@@ -74,14 +86,16 @@ type Inputs struct {
 	// that is shorter.
 	Lifetime      model.Maybe[model.Millis]
 	CheckInterval model.Maybe[model.Millis]
-	Pace          model.Maybe[float64]      // offsets consumed per second
-	ProduceRate   model.Maybe[float64]      // offsets appended per second
-	ByteRate      model.Maybe[float64]      // bytes appended per second
-	SegmentBase   model.Maybe[model.Offset] // estimated base of the next unread offset's segment
-	SegmentEnd    model.Maybe[model.Offset] // estimated base of the following segment
-	GroupState    string
-	GroupKind     model.GroupKind
-	Leader        model.Maybe[model.BrokerID]
+	// DeleteRetention is delete.retention.ms; unknown unless the topic is compacted.
+	DeleteRetention model.Maybe[model.Millis]
+	Pace            model.Maybe[float64]      // offsets consumed per second
+	ProduceRate     model.Maybe[float64]      // offsets appended per second
+	ByteRate        model.Maybe[float64]      // bytes appended per second
+	SegmentBase     model.Maybe[model.Offset] // estimated base of the next unread offset's segment
+	SegmentEnd      model.Maybe[model.Offset] // estimated base of the following segment
+	GroupState      string
+	GroupKind       model.GroupKind
+	Leader          model.Maybe[model.BrokerID]
 }
 
 // Report is the outcome of one poll.
@@ -139,4 +153,6 @@ type GroupOutlook struct {
 	// model.Forever while none can, and unknown if the start of the retention period was not
 	// observed.
 	OffsetsExpire model.Maybe[model.Instant]
+	// OffsetsRetention is the shortest offsets.retention.minutes of the brokers.
+	OffsetsRetention model.Millis
 }

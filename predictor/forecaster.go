@@ -206,7 +206,7 @@ func (fc *forecaster) estimate(f *Forecast, g *model.Group, q *pairstate.Pair, f
 	case state == CaughtUp:
 		return e.Safe(d, model.Known(fc.now)), true
 	case known:
-		return e.Moving(d, from, trend, q.Verdict().Losing), true
+		return e.Moving(d, from, trend, q.Held().Losing), true
 	case state == Batch: // a run has just begun
 		return e.Safe(d, model.Maybe[model.Instant]{}), true
 	}

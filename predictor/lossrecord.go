@@ -47,6 +47,10 @@ type LossRecord struct {
 	Skipped OffsetRange `json:"s,omitzero"`
 	// MaybeRead is true if the group may as well have read Skipped. Forecast.SkippedOffsets leaves it out then.
 	MaybeRead bool `json:"mr,omitempty"`
+	// Expired is true if the group skipped because its committed offset had expired.
+	Expired bool `json:"ex,omitempty"`
+	// Rewound is true once the group has moved back to the readable part of Skipped.
+	Rewound bool `json:"rw,omitempty"`
 
 	// Readable is the part of Skipped that is in the log now, and ReadableUntil when retention is
 	// expected to delete its first offset. Both are set in a Report only.

@@ -32,7 +32,7 @@ func (u Urgency) String() string { return label(urgencyLabels[:], int(u)) }
 // Urgencies lists every urgency, the highest first.
 func Urgencies() []Urgency { return enumerate[Urgency](len(urgencyLabels)) }
 
-// Assessment is the verdict on a pair that check, the JSON API and the status page share.
+// Assessment rates a pair by the default thresholds.
 type Assessment struct {
 	Urgency Urgency
 	// Deadline is when unread offsets are or were deleted; model.Forever if no loss is in sight.
@@ -45,7 +45,7 @@ type Assessment struct {
 	SizeUnknown bool
 }
 
-// Assess returns the verdict at now. It uses only exported fields, so it follows when stale values are withdrawn.
+// Assess rates the pair at now. It uses only exported fields, so it follows when stale values are withdrawn.
 func (f *Forecast) Assess(now model.Instant) Assessment {
 	if f.Unsubscribed && f.Status.Expected() { // a forecast built outside this package, without a Status
 		left := *f

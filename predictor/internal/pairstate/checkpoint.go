@@ -14,7 +14,7 @@ type Checkpoint struct {
 	Purges        bool
 	Obsolete      bool
 	Activity      Activity
-	Verdict       Verdict
+	Held          Held
 	Remainder     *Remainder
 	Consumer      *checkpoint.Consumer
 	ShareEpisode  model.Maybe[int64] // known for share groups
@@ -24,7 +24,7 @@ type Checkpoint struct {
 func (q *Pair) Save() Checkpoint {
 	c := Checkpoint{
 		Offset: q.Offset(), Counters: q.counter.Counters, Counted: q.counter.counted, NextTimestamp: q.resets.nextTimestamp,
-		Purges: q.resets.purges, Obsolete: q.resets.obsolete, Activity: q.activity, Verdict: q.counter.verdict, Remainder: q.remainder.clone(), Consumer: q.consumer.Save(),
+		Purges: q.resets.purges, Obsolete: q.resets.obsolete, Activity: q.activity, Held: q.counter.held, Remainder: q.remainder.clone(), Consumer: q.consumer.Save(),
 	}
 	// A reset that was counted since the last poll must not be found again after a restart.
 	if t := q.resets.tracker; t != nil && t.JumpedSince(q.readAt) && q.offset < c.Counted {
@@ -50,7 +50,7 @@ func Restore(c Checkpoint) *Pair {
 	o := c.Offset
 	q := &Pair{
 		topic: o.Topic, activity: c.Activity, remainder: c.Remainder.clone(),
-		counter: lossCounter{Counters: c.Counters, counted: c.Counted, started: o.Known, verdict: c.Verdict},
+		counter: lossCounter{Counters: c.Counters, counted: c.Counted, started: o.Known, held: c.Held},
 		resets:  resetDetector{nextTimestamp: c.NextTimestamp, purges: c.Purges, obsolete: c.Obsolete},
 	}
 	if o.Known {

@@ -34,7 +34,7 @@ type lossCounter struct {
 	Counters
 	counted model.Offset // the highest log start accounted for
 	started bool
-	verdict Verdict
+	held    Held
 }
 
 func (c *lossCounter) markBelow(now model.Instant) { c.BelowSince = cmp.Or(c.BelowSince, now) }

@@ -212,20 +212,20 @@ func (q *Pair) changeTopic(id model.TopicID, old *logstate.DeletedLog, now model
 	return losses
 }
 
-// Verdict is what the last reports knew of a pair. Each field keeps its value while the forecast lacks the input for it.
-type Verdict struct {
+// Held is what the last reports knew of a pair. Each field keeps its value while the forecast lacks the input for it.
+type Held struct {
 	Losing   bool  // a loss is forecast
 	HalfUsed bool  // the used ratio is above the warning threshold
 	Urgency  uint8 // a predictor.Urgency, or 0
 }
 
-// Verdict returns what was last passed to ObserveReport.
-func (q *Pair) Verdict() Verdict { return q.counter.verdict }
+// Held returns what was last passed to ObserveReport.
+func (q *Pair) Held() Held { return q.counter.held }
 
-// ObserveReport takes the verdict of a report. It also saves the timestamp at
+// ObserveReport takes what a report knew. It also saves the timestamp at
 // the first unread offset, which cannot be looked up after its deletion.
-func (q *Pair) ObserveReport(l *history.Log, v Verdict) {
-	q.counter.verdict = v
+func (q *Pair) ObserveReport(l *history.Log, v Held) {
+	q.counter.held = v
 	if d := &q.resets; q.known && (d.tracker == nil || d.tracker.Idle() || d.nextTimestamp == 0) {
 		at, _ := l.Times().Newest(max(q.offset, q.counter.counted))
 		d.nextTimestamp = uint32(min(max(0, at.Or(0)/1000), math.MaxUint32))

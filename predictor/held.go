@@ -8,10 +8,10 @@ import (
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
-// applyVerdict sets f.MinUrgency and returns the pair's next verdict. Only a forecast from inputs that were read
+// holdUrgency sets f.MinUrgency and f.Incomplete, and returns what the pair keeps. Only a forecast from inputs read
 // since polled can lower an urgency, and none from a commit that may yet turn out to be a reset.
-func (f *Forecast) applyVerdict(q *pairstate.Pair, polled, now model.Instant) pairstate.Verdict {
-	v, own := q.Verdict(), f.urgencyOfDeadline(now)
+func (f *Forecast) holdUrgency(q *pairstate.Pair, polled, now model.Instant) pairstate.Held {
+	v, own := q.Held(), f.urgencyOfDeadline(now)
 	urgency := cmp.Or(Urgency(v.Urgency), UrgencySafe)
 	reason, _ := f.Reason.Get()
 	fresh := f.InputsAt.Or(polled-1) >= polled && !q.JumpUnconfirmed()
@@ -30,7 +30,9 @@ func (f *Forecast) applyVerdict(q *pairstate.Pair, polled, now model.Instant) pa
 			urgency = min(own, UrgencyWarning)
 		}
 	case v.Losing && reason == 0: // the last known deadline draws nearer
-		urgency = min(urgency, own)
+		urgency, f.Incomplete = min(urgency, own), true
+	default:
+		f.Incomplete = true
 	}
 	if urgency <= UrgencyWarning {
 		f.MinUrgency = urgency
