@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 
+	"kafka-retention-exporter/internal/alertconfig"
 	"kafka-retention-exporter/internal/input"
 )
 
@@ -23,16 +24,13 @@ type Command struct {
 
 // Run writes the rules to out, or nothing if it fails.
 func (c Command) Run(out io.Writer) error {
-	var file overrideFile
+	var file alertconfig.File
 	if c.OverridesFile != "" {
-		text, err := input.ReadFile(c.OverridesFile, input.MaxSettings)
-		if err != nil {
-			return fmt.Errorf("read overrides: %w", err)
+		var err error
+		if file, err = alertconfig.ReadFile(c.OverridesFile); err != nil {
+			return err
 		}
-		if err := file.read(text); err != nil {
-			return fmt.Errorf("%s: %w", c.OverridesFile, err)
-		}
-		c.Overrides = file.overrides
+		c.Overrides = file.Overrides
 	}
 	render, ok := map[string]func(Options) ([]byte, error){FormatPrometheus: Render, FormatKubernetes: RenderKubernetes}[c.Format]
 	if !ok {
@@ -42,7 +40,7 @@ func (c Command) Run(out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	c.warn(file.warnings, len(text))
+	c.warn(file.Warnings, len(text))
 	if _, err := out.Write(text); err != nil {
 		return fmt.Errorf("write rules: %w", err)
 	}
@@ -56,7 +54,7 @@ func (c Command) warn(warnings []string, size int) {
 	if c.Warnings == nil {
 		return
 	}
-	warnings = append(warnings, overrideWarnings(c.Overrides)...)
+	warnings = append(warnings, alertconfig.Warnings(c.Overrides)...)
 	if c.Format == FormatKubernetes && size > int(maxApplied) {
 		warnings = append(warnings, fmt.Sprintf("the PrometheusRule exceeds %s; use kubectl apply --server-side, or merge overrides", maxApplied))
 	}

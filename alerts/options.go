@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"kafka-retention-exporter/internal/alertconfig"
 	"kafka-retention-exporter/internal/threshold"
 )
 
@@ -32,40 +33,26 @@ func Default() Options {
 
 // Validate returns an error for the first invalid option, using its flag name.
 func (o Options) Validate() error {
+	if err := o.thresholds().Validate(o.Overrides); err != nil {
+		return err
+	}
 	switch {
-	case o.Page <= 0:
-		return fmt.Errorf("page: %s is not above 0", o.Page)
-	case o.Warn < o.Page:
-		return fmt.Errorf("warn: %s is less than page, %s", o.Warn, o.Page)
-	case !(o.Used > 0 && o.Used <= 1):
-		return fmt.Errorf("used: %v is not above 0 and at most 1", o.Used)
 	case !(o.Scale > 0 && o.Scale <= 1000):
 		return fmt.Errorf("scale: %v is not above 0 and at most 1000", o.Scale)
 	case o.Runbooks == "":
 		return errors.New("runbooks: is empty")
 	}
-	for i, v := range o.Overrides {
-		if err := v.validate(); err != nil {
-			return fmt.Errorf("overrides: entry %d: %w", i+1, err)
-		}
-		if err := o.with(v).Validate(); err != nil {
-			return fmt.Errorf("overrides: entry %d: %w", i+1, err)
-		}
-	}
 	return nil
+}
+
+func (o Options) thresholds() alertconfig.Thresholds {
+	return alertconfig.Thresholds{Warn: o.Warn, Page: o.Page, Used: o.Used}
 }
 
 // with returns o with the thresholds that v sets, and no overrides.
 func (o Options) with(v Override) Options {
+	t := o.thresholds().With(v)
+	o.Warn, o.Page, o.Used = t.Warn, t.Page, t.Used
 	o.Overrides = nil
-	if v.Warn != nil {
-		o.Warn = *v.Warn
-	}
-	if v.Page != nil {
-		o.Page = *v.Page
-	}
-	if v.Used != nil {
-		o.Used = *v.Used
-	}
 	return o
 }

@@ -1,49 +1,37 @@
 package alerts
 
 import (
-	"cmp"
-	"errors"
-	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
-	"time"
 
-	"kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/internal/alertconfig"
 )
 
-// Override changes the alerts of matching groups and topics. Unset thresholds are inherited from
-// Options.
-type Override struct {
-	Group string `yaml:"group"` // regular expression for the whole name; empty matches all
-	Topic string `yaml:"topic"`
+type (
+	// Override changes the alerts of matching groups and topics. Unset thresholds are inherited from Options.
+	Override = alertconfig.Override
+	// Severity is the value of the severity label: critical pages, warning can wait for working hours,
+	// and info needs no action.
+	Severity = alertconfig.Severity
+)
 
-	Used     *float64       `yaml:"used"`
-	Warn     *time.Duration `yaml:"warn"`
-	Page     *time.Duration `yaml:"page"`
-	Severity Severity       `yaml:"severity"` // maximum severity
-	Owner    string         `yaml:"owner"`    // value of the owner label
-}
+// Severities. In an Override, the empty value keeps each rule's severity.
+const (
+	Info     = alertconfig.Info
+	Warning  = alertconfig.Warning
+	Critical = alertconfig.Critical
+)
 
-func (v Override) validate() error {
-	if v.Group == "" && v.Topic == "" {
-		return errors.New("has neither group nor topic")
-	}
-	return cmp.Or(validatePattern("group", v.Group), validatePattern("topic", v.Topic), v.Severity.validate())
-}
-
-func validatePattern(key, pattern string) error {
-	_, err := regexp.Compile("^(?:" + pattern + ")$")
-	if err == nil {
-		return nil
-	}
-	_, explained := input.Pattern(pattern)
-	return fmt.Errorf("%s: %w", key, cmp.Or(explained, err))
+// ReadOverrides decodes an overrides file of up to 1 MiB, and joins the lists of its YAML documents.
+// It rejects unknown keys.
+func ReadOverrides(text []byte) ([]Override, error) {
+	file, err := alertconfig.Decode(text)
+	return file.Overrides, err
 }
 
 // matchers returns the override's label matchers. Prometheus anchors them at both ends. An
 // override with a topic never matches a group-wide alert.
-func (v Override) matchers() string {
+func matchers(v Override) string {
 	var m []string
 	if v.Group != "" {
 		m = append(m, "consumergroup=~"+strconv.Quote(v.Group))
@@ -54,41 +42,7 @@ func (v Override) matchers() string {
 	return "{" + strings.Join(m, ", ") + "}"
 }
 
-// overrideWarnings describes valid entries that probably do not match what was meant.
-func overrideWarnings(overrides []Override) (warnings []string) {
-	first := map[[2]string]int{} // entry numbers by group and topic
-	for i, v := range overrides {
-		warn := func(text string) { warnings = append(warnings, fmt.Sprintf("overrides: entry %d: %s", i+1, text)) }
-		if hint := patternHint(v.Group); hint != "" {
-			warn("group: " + hint)
-		}
-		if hint := patternHint(v.Topic); hint != "" {
-			warn("topic: " + hint)
-		}
-		key := [2]string{v.Group, v.Topic}
-		if earlier := cmp.Or(first[key], first[[2]string{v.Group, ""}], first[[2]string{"", v.Topic}]); earlier > 0 {
-			warn(fmt.Sprintf("never applies, because entry %d matches first; merge or reorder them", earlier))
-		} else {
-			first[key] = i + 1
-		}
-	}
-	return warnings
-}
-
-// patternHint offers a regular expression in place of globs or a comma-separated list.
-func patternHint(pattern string) string {
-	parts := strings.Split(pattern, "|")
-	if strings.Contains(pattern, ",") && !strings.ContainsAny(pattern, `{[\`) {
-		parts = input.List(strings.Join(parts, ","))
-	}
-	for i, part := range parts {
-		if expr, ok := input.GlobHint(part); ok {
-			parts[i] = expr
-		}
-	}
-	meant := strings.Join(parts, "|")
-	if meant == pattern {
-		return ""
-	}
-	return fmt.Sprintf("%s is read as a regular expression; you may mean '%s'", input.Quote(pattern), meant)
+// orLower returns a regular expression for s and all lower severities.
+func orLower(s Severity) string {
+	return strings.Join([]string{string(Info), string(Warning), string(Critical)}[:s.Rank()], "|")
 }

@@ -1,4 +1,4 @@
-package alerts
+package alertconfig
 
 import (
 	"errors"
@@ -10,23 +10,37 @@ import (
 	"kafka-retention-exporter/internal/input"
 )
 
-// ReadOverrides decodes an overrides file of up to 1 MiB, and joins the lists of its YAML documents.
-// It rejects unknown keys, because a misspelled threshold could suppress a page.
-func ReadOverrides(text []byte) ([]Override, error) {
-	var file overrideFile
-	if err := file.read(text); err != nil {
-		return nil, err
+// File is a decoded overrides file.
+type File struct {
+	Overrides []Override
+	// Warnings are about blanks that a template may have left.
+	Warnings []string
+}
+
+// ReadFile reads and decodes an overrides file.
+func ReadFile(path string) (File, error) {
+	text, err := input.ReadFile(path, input.MaxSettings)
+	if err != nil {
+		return File{}, fmt.Errorf("read overrides: %w", err)
 	}
-	return file.overrides, nil
+	file, err := Decode(text)
+	if err != nil {
+		return File{}, fmt.Errorf("%s: %w", path, err)
+	}
+	return file, nil
 }
 
-// overrideFile is a decoded file, with warnings about blanks that a template may have left.
-type overrideFile struct {
-	overrides []Override
-	warnings  []string
+// Decode joins the lists of an overrides file's YAML documents. It rejects unknown keys, because a misspelled
+// threshold could suppress a page.
+func Decode(text []byte) (File, error) {
+	var file File
+	if err := file.read(text); err != nil {
+		return File{}, err
+	}
+	return file, nil
 }
 
-func (o *overrideFile) read(text []byte) error {
+func (o *File) read(text []byte) error {
 	if err := input.MaxSettings.Check(int64(len(text))); err != nil {
 		return err
 	}
@@ -47,11 +61,11 @@ func (o *overrideFile) read(text []byte) error {
 			if err != nil {
 				return err
 			}
-			o.overrides = append(o.overrides, v)
+			o.Overrides = append(o.Overrides, v)
 		}
 	}
-	if len(o.overrides) == 0 {
-		o.warnings = append(o.warnings, "overrides: the file has no entries")
+	if len(o.Overrides) == 0 {
+		o.Warnings = append(o.Warnings, "overrides: the file has no entries")
 	}
 	return nil
 }
@@ -74,7 +88,7 @@ func overrideEntries(document *yaml.Node) (entries []*yaml.Node, err error) {
 	return entries, nil
 }
 
-func (o *overrideFile) readEntry(entry *yaml.Node) (v Override, err error) {
+func (o *File) readEntry(entry *yaml.Node) (v Override, err error) {
 	fields, err := input.Fields(entry)
 	if err != nil {
 		return v, err
@@ -102,7 +116,7 @@ func (o *overrideFile) readEntry(entry *yaml.Node) (v Override, err error) {
 			return v, f.Wrap(err)
 		}
 		if f.Key == "group" && v.Group == "" || f.Key == "topic" && v.Topic == "" {
-			o.warnings = append(o.warnings, fmt.Sprintf("overrides: line %d: %s is blank, so the entry matches every %[2]s", f.Line, f.Key))
+			o.Warnings = append(o.Warnings, fmt.Sprintf("overrides: line %d: %s is blank, so the entry matches every %[2]s", f.Line, f.Key))
 		}
 	}
 	return v, nil

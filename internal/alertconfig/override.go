@@ -1,0 +1,79 @@
+package alertconfig
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+	"time"
+
+	"kafka-retention-exporter/internal/input"
+)
+
+// Override changes the alerts of matching groups and topics. Unset thresholds are inherited.
+type Override struct {
+	Group string `yaml:"group"` // regular expression for the whole name; empty matches all
+	Topic string `yaml:"topic"`
+
+	Used     *float64       `yaml:"used"`
+	Warn     *time.Duration `yaml:"warn"`
+	Page     *time.Duration `yaml:"page"`
+	Severity Severity       `yaml:"severity"` // maximum severity
+	Owner    string         `yaml:"owner"`    // value of the owner label
+}
+
+func (v Override) validate() error {
+	if v.Group == "" && v.Topic == "" {
+		return errors.New("has neither group nor topic")
+	}
+	return cmp.Or(validatePattern("group", v.Group), validatePattern("topic", v.Topic), v.Severity.validate())
+}
+
+func validatePattern(key, pattern string) error {
+	_, err := regexp.Compile("^(?:" + pattern + ")$")
+	if err == nil {
+		return nil
+	}
+	_, explained := input.Pattern(pattern)
+	return fmt.Errorf("%s: %w", key, cmp.Or(explained, err))
+}
+
+// Warnings describes valid entries that probably do not match what was meant.
+func Warnings(overrides []Override) (warnings []string) {
+	first := map[[2]string]int{} // entry numbers by group and topic
+	for i, v := range overrides {
+		warn := func(text string) { warnings = append(warnings, fmt.Sprintf("overrides: entry %d: %s", i+1, text)) }
+		if hint := patternHint(v.Group); hint != "" {
+			warn("group: " + hint)
+		}
+		if hint := patternHint(v.Topic); hint != "" {
+			warn("topic: " + hint)
+		}
+		key := [2]string{v.Group, v.Topic}
+		if earlier := cmp.Or(first[key], first[[2]string{v.Group, ""}], first[[2]string{"", v.Topic}]); earlier > 0 {
+			warn(fmt.Sprintf("never applies, because entry %d matches first; merge or reorder them", earlier))
+		} else {
+			first[key] = i + 1
+		}
+	}
+	return warnings
+}
+
+// patternHint offers a regular expression in place of globs or a comma-separated list.
+func patternHint(pattern string) string {
+	parts := strings.Split(pattern, "|")
+	if strings.Contains(pattern, ",") && !strings.ContainsAny(pattern, `{[\`) {
+		parts = input.List(strings.Join(parts, ","))
+	}
+	for i, part := range parts {
+		if expr, ok := input.GlobHint(part); ok {
+			parts[i] = expr
+		}
+	}
+	meant := strings.Join(parts, "|")
+	if meant == pattern {
+		return ""
+	}
+	return fmt.Sprintf("%s is read as a regular expression; you may mean '%s'", input.Quote(pattern), meant)
+}

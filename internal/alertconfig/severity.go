@@ -1,0 +1,42 @@
+package alertconfig
+
+import "fmt"
+
+// Severity is the value of the severity label: critical pages, warning can wait for working hours,
+// and info needs no action.
+type Severity string
+
+// Severities. In an Override, the empty value keeps each rule's severity.
+const (
+	Info     Severity = "info"
+	Warning  Severity = "warning"
+	Critical Severity = "critical"
+)
+
+// Rank is 1 for info, 2 for warning, 3 for critical, and otherwise 0.
+func (s Severity) Rank() int {
+	switch s {
+	case Info:
+		return 1
+	case Warning:
+		return 2
+	case Critical:
+		return 3
+	}
+	return 0
+}
+
+func (s Severity) validate() error {
+	if s != "" && s.Rank() == 0 {
+		return fmt.Errorf("severity: %q is not info, warning or critical", string(s))
+	}
+	return nil
+}
+
+// AtMost caps s at limit, unless limit is empty.
+func (s Severity) AtMost(limit Severity) Severity {
+	if limit != "" && s.Rank() > limit.Rank() {
+		return limit
+	}
+	return s
+}
