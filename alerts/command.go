@@ -30,7 +30,7 @@ func (c Command) Run(out io.Writer) error {
 		if file, err = alertconfig.ReadFile(c.OverridesFile); err != nil {
 			return err
 		}
-		c.Overrides = file.Overrides
+		c.Overrides = overridesOf(file)
 	}
 	render, ok := map[string]func(Options) ([]byte, error){FormatPrometheus: Render, FormatKubernetes: RenderKubernetes}[c.Format]
 	if !ok {
@@ -54,7 +54,7 @@ func (c Command) warn(warnings []string, size int) {
 	if c.Warnings == nil {
 		return
 	}
-	warnings = append(warnings, alertconfig.Warnings(c.Overrides)...)
+	warnings = append(warnings, alertconfig.Warnings(configsOf(c.Overrides))...)
 	if c.Format == FormatKubernetes && size > int(maxApplied) {
 		warnings = append(warnings, fmt.Sprintf("the PrometheusRule exceeds %s; use kubectl apply --server-side, or merge overrides", maxApplied))
 	}

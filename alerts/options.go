@@ -33,7 +33,7 @@ func Default() Options {
 
 // Validate returns an error for the first invalid option, using its flag name.
 func (o Options) Validate() error {
-	if err := o.thresholds().Validate(o.Overrides); err != nil {
+	if err := o.thresholds().Validate(configsOf(o.Overrides)); err != nil {
 		return err
 	}
 	switch {
@@ -51,7 +51,7 @@ func (o Options) thresholds() alertconfig.Thresholds {
 
 // with returns o with the thresholds that v sets, and no overrides.
 func (o Options) with(v Override) Options {
-	t := o.thresholds().With(v)
+	t := o.thresholds().With(v.config())
 	o.Warn, o.Page, o.Used = t.Warn, t.Page, t.Used
 	o.Overrides = nil
 	return o

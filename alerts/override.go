@@ -3,35 +3,62 @@ package alerts
 import (
 	"strconv"
 	"strings"
+	"time"
 
 	"kafka-retention-exporter/internal/alertconfig"
 )
 
-type (
-	// Override changes the alerts of matching groups and topics. Unset thresholds are inherited from Options.
-	Override = alertconfig.Override
-	// Severity is the value of the severity label: critical pages, warning can wait for working hours,
-	// and info needs no action.
-	Severity = alertconfig.Severity
-)
+// Override changes the alerts of matching groups and topics. Unset thresholds are inherited from Options.
+type Override struct {
+	Group string `yaml:"group"` // regular expression for the whole name; empty matches all
+	Topic string `yaml:"topic"`
+
+	Used     *float64       `yaml:"used"`
+	Warn     *time.Duration `yaml:"warn"`
+	Page     *time.Duration `yaml:"page"`
+	Severity Severity       `yaml:"severity"` // maximum severity
+	Owner    string         `yaml:"owner"`    // value of the owner label
+}
+
+// Severity is the value of the severity label: critical pages, warning can wait for working hours,
+// and info needs no action.
+type Severity string
 
 // Severities. In an Override, the empty value keeps each rule's severity.
 const (
-	Info     = alertconfig.Info
-	Warning  = alertconfig.Warning
-	Critical = alertconfig.Critical
+	Info     = Severity(alertconfig.Info)
+	Warning  = Severity(alertconfig.Warning)
+	Critical = Severity(alertconfig.Critical)
 )
 
 // ReadOverrides decodes an overrides file of up to 1 MiB, and joins the lists of its YAML documents.
 // It rejects unknown keys.
 func ReadOverrides(text []byte) ([]Override, error) {
 	file, err := alertconfig.Decode(text)
-	return file.Overrides, err
+	return overridesOf(file), err
+}
+
+func overridesOf(file alertconfig.File) (out []Override) {
+	for _, v := range file.Overrides {
+		out = append(out, Override{v.Group, v.Topic, v.Used, v.Warn, v.Page, Severity(v.Severity), v.Owner})
+	}
+	return out
+}
+
+func (v Override) config() alertconfig.Override {
+	return alertconfig.Override{Group: v.Group, Topic: v.Topic, Used: v.Used, Warn: v.Warn, Page: v.Page, Severity: alertconfig.Severity(v.Severity), Owner: v.Owner}
+}
+
+func configsOf(overrides []Override) (out []alertconfig.Override) {
+	for _, v := range overrides {
+		out = append(out, v.config())
+	}
+	return out
 }
 
 // matchers returns the override's label matchers. Prometheus anchors them at both ends. An
 // override with a topic never matches a group-wide alert.
-func matchers(v Override) string {
+func (v Override) matchers() string {
 	var m []string
 	if v.Group != "" {
 		m = append(m, "consumergroup=~"+strconv.Quote(v.Group))
@@ -43,6 +70,11 @@ func matchers(v Override) string {
 }
 
 // orLower returns a regular expression for s and all lower severities.
-func orLower(s Severity) string {
-	return strings.Join([]string{string(Info), string(Warning), string(Critical)}[:s.Rank()], "|")
+func (s Severity) orLower() string {
+	return strings.Join([]string{string(Info), string(Warning), string(Critical)}[:alertconfig.Severity(s).Rank()], "|")
+}
+
+// atMost caps s at limit, unless limit is empty.
+func (s Severity) atMost(limit Severity) Severity {
+	return Severity(alertconfig.Severity(s).AtMost(alertconfig.Severity(limit)))
 }

@@ -51,7 +51,7 @@ func (o Options) changes(t overridable) bool {
 }
 
 func (o Options) lowers(s Severity) bool {
-	return slices.ContainsFunc(o.Overrides, func(v Override) bool { return s.AtMost(v.Severity) != s })
+	return slices.ContainsFunc(o.Overrides, func(v Override) bool { return s.atMost(v.Severity) != s })
 }
 
 func (o Options) hasOwners() bool {
@@ -65,7 +65,7 @@ func (o Options) overrideRecords(rules []rule) []ruleEntry {
 		inputs = append(inputs, r.input)
 	}
 	for i, v := range o.Overrides {
-		matches = append(matches, fmt.Sprintf("%d * %s%s", i+1, knownTable, matchers(v)))
+		matches = append(matches, fmt.Sprintf("%d * %s%s", i+1, knownTable, v.matchers()))
 	}
 	records := []ruleEntry{
 		record(seenTable, "Every group and topic that can alert.", "group without ("+pairLabels+") "+firstOf(slices.Compact(inputs))),
@@ -83,7 +83,7 @@ func (o Options) overrideRecords(rules []rule) []ruleEntry {
 		records = append(records, o.table(ownerTable, func(v Override) string { return v.Owner }, labelSetter("owner")))
 	}
 	if o.lowers(Critical) {
-		records = append(records, o.table(severityTable, func(v Override) string { return string(Critical.AtMost(v.Severity)) }, labelSetter("severity")))
+		records = append(records, o.table(severityTable, func(v Override) string { return string(Critical.atMost(v.Severity)) }, labelSetter("severity")))
 	}
 	return records
 }

@@ -62,7 +62,7 @@ const firing = `, alertstate="firing"`
 func (t exprContext) series(matchers string) string {
 	severity := `severity="` + string(t.severity) + `"`
 	if t.severityVaries() {
-		severity = `severity=~"` + orLower(t.severity) + `"`
+		severity = `severity=~"` + t.severity.orLower() + `"`
 	}
 	return `ALERTS{alertname="` + t.alert + `", ` + severity + matchers + `}`
 }

@@ -13,14 +13,14 @@ import (
 
 // Override changes the alerts of matching groups and topics. Unset thresholds are inherited.
 type Override struct {
-	Group string `yaml:"group"` // regular expression for the whole name; empty matches all
-	Topic string `yaml:"topic"`
+	Group string // regular expression for the whole name; empty matches all
+	Topic string
 
-	Used     *float64       `yaml:"used"`
-	Warn     *time.Duration `yaml:"warn"`
-	Page     *time.Duration `yaml:"page"`
-	Severity Severity       `yaml:"severity"` // maximum severity
-	Owner    string         `yaml:"owner"`    // value of the owner label
+	Used     *float64
+	Warn     *time.Duration
+	Page     *time.Duration
+	Severity Severity // maximum severity
+	Owner    string   // value of the owner label
 }
 
 func (v Override) validate() error {
