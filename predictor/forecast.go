@@ -45,6 +45,11 @@ type Forecast struct {
 	// ExpiredUnread counts the offsets in the log after an expired committed offset. A reset to
 	// latest skips them.
 	ExpiredUnread model.Maybe[model.Offset]
+	// ExpiredOffset is that committed offset, or the log start if that is higher. It is known if ExpiredUnread is.
+	ExpiredOffset model.Maybe[model.Offset]
+	// ExpiredDeadline is when retention deletes the first of the ExpiredUnread offsets: model.Forever if there are
+	// none or it never does.
+	ExpiredDeadline model.Maybe[model.Instant]
 	// OffsetExpires is the earliest time at which the coordinator may expire the committed offset: model.Forever
 	// while it cannot. If ExpiredUnread is known, it is when the offset was last seen.
 	OffsetExpires model.Maybe[model.Instant]
