@@ -64,6 +64,9 @@ func TestManualCommands(t *testing.T) {
 	write(t, shell.dir, "overrides.yml", []byte("overrides:"+overrides))
 	commands := endtoend.Commands(text)
 	for _, command := range commands {
+		if command == "go run ./examples/stack" {
+			continue // its own test runs it
+		}
 		// test/manifests validates the resource in place of kubectl.
 		shell.run(t, strings.TrimSuffix(command, " | kubectl apply -f -"))
 	}

@@ -5,7 +5,7 @@ import (
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
-// Status classifies a pair by whether its group is expected to read the partition. docs/pairs.md has the rules.
+// Status classifies a pair by whether its group is expected to read the partition. docs/verdict.md has the rules.
 type Status uint8
 
 // The statuses. Only active and stopped pairs can page before a loss.

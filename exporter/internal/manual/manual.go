@@ -22,11 +22,12 @@ type section struct {
 	route string // the first element of the URL path
 	dir   string // in the repository; links between pages are relative to it
 	files fs.FS
+	moved map[string]string // by former page name, a link relative to the section
 }
 
 var sections = []section{
-	{"Runbooks", "runbooks", "alerts/runbooks", runbooks.Files},
-	{"Manual", "docs", "docs", docs.Files},
+	{"Runbooks", "runbooks", "alerts/runbooks", runbooks.Files, nil},
+	{"Manual", "docs", "docs", docs.Files, movedDocs},
 }
 
 //go:embed page.html
@@ -44,15 +45,24 @@ func Routes() map[string]http.HandlerFunc {
 	return routes
 }
 
-// redirectToIndex replaces ServeMux's redirect, whose absolute path would lose a proxy's prefix.
 func (s section) redirectToIndex(w http.ResponseWriter, _ *http.Request) {
-	w.Header().Set("Location", s.route+"/")
+	redirect(w, s.route+"/")
+}
+
+// redirect sends a relative location. ServeMux and [http.Redirect] send an absolute path, which would lose a
+// proxy's prefix.
+func redirect(w http.ResponseWriter, location string) {
+	w.Header().Set("Location", location)
 	w.WriteHeader(http.StatusFound)
 }
 
 // servePage serves the index, or the page that the path names with or without ".md".
 func (s section) servePage(w http.ResponseWriter, req *http.Request) {
 	name := strings.TrimSuffix(strings.TrimPrefix(req.URL.Path, "/"+s.route+"/"), ".md")
+	if location, moved := s.moved[name]; moved {
+		redirect(w, location)
+		return
+	}
 	source, err := s.markdown(name)
 	if err != nil {
 		http.NotFound(w, req)
