@@ -17,10 +17,13 @@ var examples = map[string][]string{
 	doctorCommand:    {"doctor --kafka.brokers=localhost:9092"},
 }
 
-// helpTemplate lists the global flags last. In kingpin's default, they hide a command's own flags.
+// helpTemplate shows a command's own flags. The global flags are those of serve and supervise, which have no others.
 const helpTemplate = `{{define "examples"}}{{with Examples .}}Example:
 {{range .}}  ` + program + ` {{.}}
 {{end}}{{end}}{{end -}}
+
+{{define "global"}}Global flags:
+{{.App.Flags | FlagsToTwoColumns | FormatTwoColumns}}{{end -}}
 
 {{with .Context.SelectedCommand -}}
 usage: {{$.App.Name}} {{.Name}} [<flags>]
@@ -29,7 +32,8 @@ usage: {{$.App.Name}} {{.Name}} [<flags>]
 {{template "examples" .Name}}
 {{with .Flags}}Flags:
 {{. | FlagsToTwoColumns | FormatTwoColumns}}
-{{end -}}
+For the global flags, run {{$.App.Name}} --help.
+{{else}}{{template "global" $}}{{end -}}
 {{else -}}
 usage: {{.App.Name}} [<command>] [<flags>]
 
@@ -38,9 +42,7 @@ usage: {{.App.Name}} [<command>] [<flags>]
 Commands:
 {{range .App.Commands}}  {{.Name}}{{if .Default}} (default){{end}}
 {{.Help | Wrap 8}}{{end}}
-{{end -}}
-Global flags:
-{{.App.Flags | FlagsToTwoColumns | FormatTwoColumns}}`
+{{template "global" .}}{{end}}`
 
 func configureHelp(app *kingpin.Application) {
 	app.HelpFlag.Short('h')

@@ -16,16 +16,17 @@ import (
 	"kafka-retention-exporter/test/fakebroker"
 )
 
-func TestHelpStartsWithAnExampleAndTheCommandsFlags(t *testing.T) {
+func TestHelpShowsAnExampleAndOnlyTheCommandsFlags(t *testing.T) {
 	for _, cmd := range newCommandLine(io.Discard).app.Model().Commands {
 		_, help, _ := runCLI(t, cmd.Name, "--help")
-		own, global, _ := strings.Cut(help, "Global flags:")
-		if !strings.Contains(own, "Example:\n  "+program) || !strings.Contains(global, "--kafka.brokers") {
+		polls := cmd.Name == serveCommand || cmd.Name == superviseCommand
+		listsGlobal, pointsToGlobal := strings.Contains(help, "  --poll.interval"), strings.Contains(help, "global flags, run "+program+" --help")
+		if !strings.Contains(help, "Example:\n  "+program) || listsGlobal != polls || pointsToGlobal == polls {
 			t.Errorf("%s:\n%s", cmd.Name, help)
 		}
 		for _, flag := range cmd.Flags {
-			if !flag.Hidden && !strings.Contains(strings.ReplaceAll(own, "[no-]", ""), "  --"+flag.Name) {
-				t.Errorf("%s: --%s is not before the global flags", cmd.Name, flag.Name)
+			if !flag.Hidden && !strings.Contains(strings.ReplaceAll(help, "[no-]", ""), "  --"+flag.Name) {
+				t.Errorf("%s: --%s is not listed", cmd.Name, flag.Name)
 			}
 		}
 		for _, example := range examples[cmd.Name] {

@@ -51,8 +51,8 @@ func (n names) addCommandLine(t *testing.T) {
 	for _, command := range matches(commandName, help) {
 		n["command "+command] = true
 		if command != "help" {
-			help, _ := runCommand(t, command, "--help")
-			n.addMatches("flag "+command, flagName, help)
+			own, _ := runCommand(t, command, "--help")
+			n.addMatches("flag "+command, flagName, own+help) // every command takes the global flags
 			n.addVariables(t, command)
 		}
 	}
