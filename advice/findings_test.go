@@ -143,7 +143,7 @@ func TestTheLargestLagIsRemembered(t *testing.T) {
 	lags := advice.Lags{}.With(c.snapshot(), c.report())
 	c.pairs[0].NextStamp = model.Maybe[model.Instant]{} // it has caught up
 	f := c.findings(lags)
-	if len(f) != 1 || f[0].Kind != advice.RetentionShort || !strings.Contains(f[0].Evidence, "20 h behind") {
+	if len(f) != 1 || f[0].Kind != advice.RetentionShort || !strings.Contains(f[0].Evidence, "20h behind") {
 		t.Errorf("%+v", f)
 	}
 }

@@ -18,9 +18,9 @@ func TestPlanFailsOnlyWithinItsHorizon(t *testing.T) {
 		exit   int
 		text   string
 	}{
-		"full in 1700 years": {1, 0, 0, "No volume fills up within 90 days."},
-		"full in 62 days":    {10_000, 0, 1, "A volume fills up within 90 days."},
-		"a shorter horizon":  {10_000, 30 * day, 0, "No volume fills up within 30 days."},
+		"full in 1700 years": {1, 0, 0, "No volume fills up within 90d."},
+		"full in 62 days":    {10_000, 0, 1, "A volume fills up within 90d."},
+		"a shorter horizon":  {10_000, 30 * day, 0, "No volume fills up within 30d."},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := healthy()

@@ -86,7 +86,7 @@ func oldTimestamps(t *topic, w clusterView) (Finding, bool) {
 	limits, _ := t.suggestedLimits(w)
 	return Finding{
 		Kind:        OldStamps,
-		Evidence:    fmt.Sprintf("partition %d: %s, but no record is younger than %s, and retention.ms is %s", b.partition, b.evidence, formatDuration(b.age), formatDuration(b.limit)),
+		Evidence:    fmt.Sprintf("partition %d: %s, but no record is younger than %s, and retention.ms is %s", b.partition, b.evidence, human.Duration(b.age), human.Duration(b.limit)),
 		Consequence: fmt.Sprintf("The next retention check deletes all %d offsets, even those just written.", b.offsets),
 		Cure:        []string{limits.ageCommand(t.name), useAppendTime(t.name) + " # for new records"},
 	}, true
@@ -123,7 +123,7 @@ func expiredOnArrival(p *partition, newest model.Instant, age model.Millis, now 
 		return true, fmt.Sprintf("records arrived at %v", appendedAt)
 	}
 	if !p.settings.Nominal && now.Sub(newest)-age > 2*p.checkInterval {
-		return true, fmt.Sprintf("records must have arrived since the last retention check (one runs every %s)", formatDuration(p.checkInterval))
+		return true, fmt.Sprintf("records must have arrived since the last retention check (one runs every %s)", human.Duration(p.checkInterval))
 	}
 	return false, ""
 }

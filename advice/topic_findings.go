@@ -45,7 +45,7 @@ func inertRetention(t *topic, _ clusterView) (Finding, bool) {
 func recordsBeyond(s model.Settings) string {
 	var parts []string
 	if s.RetentionMs >= 0 {
-		parts = append(parts, "the records older than "+formatDuration(s.RetentionMs))
+		parts = append(parts, "the records older than "+human.Duration(s.RetentionMs))
 	}
 	if s.RetentionBytes >= 0 {
 		parts = append(parts, "the records beyond the newest "+human.Bytes(s.RetentionBytes)+" of each partition")
@@ -83,16 +83,16 @@ func outlivesRetention(t *topic, w clusterView) (Finding, bool) {
 		f := Finding{
 			Kind: OutlivesRetention,
 			Evidence: fmt.Sprintf("partition %d: a segment spans up to %s (segment.ms=%d, segment.bytes=%d), retention.ms is %s",
-				p.Key.Partition, formatDuration(span), p.settings.SegmentMs, p.settings.SegmentBytes, formatDuration(age)),
-			Consequence: fmt.Sprintf("Records live up to %s and are then deleted in bulk, because a segment is kept for as long as its newest record.", formatDuration(model.Sum(age, span))),
+				p.Key.Partition, human.Duration(span), p.settings.SegmentMs, p.settings.SegmentBytes, human.Duration(age)),
+			Consequence: fmt.Sprintf("Records live up to %s and are then deleted in bulk, because a segment is kept for as long as its newest record.", human.Duration(model.Sum(age, span))),
 			Cure: []string{
 				setConfigCommand(t.name, fmt.Sprintf("segment.ms=%d", max(minSegmentAge, age/4))) +
-					" # deletes the records older than " + formatDuration(age) + " sooner" + readOrNot,
+					" # deletes the records older than " + human.Duration(age) + " sooner" + readOrNot,
 			},
 		}
 		oldest, _ := p.Oldest.Get()
 		if old, dated := model.RecordAge(oldest.Stamp, w.now); oldest.Found && dated && old >= 0 {
-			f.Evidence += fmt.Sprintf("; its oldest record is %s old", formatDuration(old))
+			f.Evidence += fmt.Sprintf("; its oldest record is %s old", human.Duration(old))
 		}
 		return f, true
 	}
@@ -133,7 +133,7 @@ func retentionShort(t *topic, w clusterView) (Finding, bool) {
 	f := Finding{Kind: RetentionShort, Consequence: "If a group falls twice as far behind as that, it loses records."}
 	if age, timed := s.TimeLimit(); timed && tooShort(age, lag.Time) {
 		limits, _ := t.suggestedLimits(w)
-		f.Evidence = fmt.Sprintf("retention.ms is %s, and group %s was %s behind on partition %d", formatDuration(age), lag.Group, formatDuration(lag.Time), lag.Partition)
+		f.Evidence = fmt.Sprintf("retention.ms is %s, and group %s was %s behind on partition %d", human.Duration(age), lag.Group, human.Duration(lag.Time), lag.Partition)
 		f.Cure = []string{limits.ageCommand(t.name)}
 		return f, true
 	}

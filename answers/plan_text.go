@@ -87,9 +87,7 @@ func (p Plan) verdict() string {
 	case ExitSafe:
 		text = "No volume fills up"
 	}
-	if days := p.WithinSeconds / 86400; days >= 2 {
-		text += fmt.Sprintf(" within %.6g days", days)
-	} else if days > 0 {
+	if p.WithinSeconds > 0 {
 		text += " within " + human.Duration(model.Millis(p.WithinSeconds*1000))
 	}
 	return fmt.Sprintf("%s. Disk needed for %s, with all replicas: %s.", text, human.Count(len(p.Topics), "topic"), p.needed().bytes())

@@ -20,6 +20,8 @@ func TestFormats(t *testing.T) {
 		{List([]string{"a", "b"}, 2), "a, b"},
 		{List([]string{"a", "b", "c"}, 2), "a, b and 1 more"},
 		{Duration(-5), "0s"},
+		{Duration(999), "999ms"},
+		{Duration(math.MaxInt64), "100y or more"},
 		{Duration(59_999), "59s"},
 		{Duration(3_599_999), "59m 59s"},
 		{Duration(86_400_000 + 60_000), "1d"},

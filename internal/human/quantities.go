@@ -9,8 +9,11 @@ import (
 )
 
 // Duration formats d in its two largest units, such as "3h 20m". It rounds down, so that the time
-// left is never overstated. Anything below a second is "0s".
+// left is never overstated. A negative duration is "0s".
 func Duration(d model.Millis) string {
+	if d >= model.UnlimitedAge {
+		return "100y or more"
+	}
 	units := []struct {
 		name string
 		size model.Millis
@@ -24,6 +27,9 @@ func Duration(d model.Millis) string {
 			text += fmt.Sprintf(" %d%s", rest/units[i+1].size, units[i+1].name)
 		}
 		return text
+	}
+	if d > 0 {
+		return fmt.Sprintf("%dms", d)
 	}
 	return "0s"
 }

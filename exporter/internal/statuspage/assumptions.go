@@ -23,9 +23,9 @@ func assumptions(f predictor.Forecast, log predictor.Log, known bool, now model.
 	out = append(out, retentionRules(log.Settings)...)
 	out = append(out, segmentAssumption(log))
 	if log.Check > 0 {
-		check := fmt.Sprintf("The broker runs a retention check every %s", durationText(log.Check))
+		check := fmt.Sprintf("The broker runs a retention check every %s", human.Duration(log.Check))
 		if log.NextPass > now {
-			check += ", next in about " + durationText(log.NextPass.Sub(now))
+			check += ", next in about " + human.Duration(log.NextPass.Sub(now))
 		}
 		out = append(out, check+".")
 	}
@@ -46,7 +46,7 @@ func retentionRules(s model.Settings) (out []string) {
 		if s.TimestampType == model.LogAppendTime {
 			source = "LogAppendTime, set by the broker"
 		}
-		out = append(out, fmt.Sprintf("retention.ms deletes a whole segment at the first retention check after its newest record is %s old (%s).", durationText(age), source))
+		out = append(out, fmt.Sprintf("retention.ms deletes a whole segment at the first retention check after its newest record is %s old (%s).", human.Duration(age), source))
 	}
 	if size, ok := s.SizeLimit(); ok {
 		out = append(out, fmt.Sprintf("retention.bytes deletes the oldest segment once the rest of the log holds at least %s.", human.Bytes(size)))

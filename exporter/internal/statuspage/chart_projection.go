@@ -186,14 +186,14 @@ func (r projection) crossing(f predictor.Forecast, p axes) *crossing {
 		return nil
 	}
 	after := float64(loss.Sub(r.now))
-	return &crossing{X: p.x(after), Y: p.y(r.committedAt(after)), Anchor: "end", Text: "loss in " + durationText(model.Millis(after))}
+	return &crossing{X: p.x(after), Y: p.y(r.committedAt(after)), Anchor: "end", Text: "loss in " + human.Duration(model.Millis(after))}
 }
 
 func (p axes) timeTicks() []xLabel {
 	out := []xLabel{{X: p.x(0), Anchor: "start", Text: "now"}}
 	step := roundStep(p.span / 5)
 	for after := step; after <= p.span*0.97; after += step {
-		out = append(out, xLabel{X: p.x(after), Anchor: "middle", Text: durationText(model.Millis(after))})
+		out = append(out, xLabel{X: p.x(after), Anchor: "middle", Text: human.Duration(model.Millis(after))})
 	}
 	return out
 }
@@ -222,7 +222,7 @@ func (p axes) offsetTicks() (out []yLabel) {
 
 func projectionLabel(f predictor.Forecast, now model.Instant) string {
 	if loss, ok := f.Loss.Get(); ok && loss != model.Forever {
-		return "The log start passes the committed offset in " + durationText(loss.Sub(now)) + "."
+		return "The log start passes the committed offset in " + human.Duration(loss.Sub(now)) + "."
 	}
 	return "At the current rates, the log start does not pass the committed offset." + ifStoppedText(f, now)
 }

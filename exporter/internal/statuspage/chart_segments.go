@@ -130,7 +130,7 @@ func deletionText(at, now model.Instant) string {
 	case at <= now:
 		return "at the next retention check"
 	}
-	return "in " + durationText(at.Sub(now))
+	return "in " + human.Duration(at.Sub(now))
 }
 
 // mergeBoxes joins adjacent boxes of the same class if there are more than maxBoxes.

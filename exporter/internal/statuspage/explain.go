@@ -25,7 +25,7 @@ func ruleText(f predictor.Forecast) string {
 		return "by size"
 	}
 	if limit, ok := f.Inputs.RetentionMs.Get(); ok {
-		return "by time: retention.ms is " + durationText(limit)
+		return "by time: retention.ms is " + human.Duration(limit)
 	}
 	return "by time"
 }
@@ -93,7 +93,7 @@ func ifStoppedText(f predictor.Forecast, now model.Instant) string {
 	if stopped <= now {
 		return " If it stops, the next retention check deletes unread records."
 	}
-	return " If it stopped now, it would lose records in " + durationText(stopped.Sub(now)) + "."
+	return " If it stopped now, it would lose records in " + human.Duration(stopped.Sub(now)) + "."
 }
 
 // usageText describes how close the next unread record is to the retention limit.
@@ -115,7 +115,7 @@ func usageText(f predictor.Forecast, now model.Instant) string {
 	case timestamp > now:
 		return "Its next record has a timestamp in the future."
 	}
-	return "Its next record is " + durationText(now.Sub(timestamp)) + " old."
+	return "Its next record is " + human.Duration(now.Sub(timestamp)) + " old."
 }
 
 // isPaused reports whether the group's state, rather than a rate, explains its progress.

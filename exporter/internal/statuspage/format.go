@@ -34,14 +34,6 @@ func formatMaybeTime(m model.Maybe[model.Instant]) displayTime {
 	return displayTime{Text: "unknown"}
 }
 
-// durationText is human.Duration, but keeps the milliseconds of a duration below one second.
-func durationText(d model.Millis) string {
-	if d > 0 && d < 1000 {
-		return human.Int(d) + "ms"
-	}
-	return human.Duration(d)
-}
-
 // formatRate formats offsets per second. Low rates are shown per minute or per hour.
 func formatRate(rate float64) string {
 	switch {

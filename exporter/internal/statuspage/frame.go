@@ -63,5 +63,5 @@ func auditText(v *view.View) string {
 	if last.Late > 0 {
 		late = "was late " + human.Count(last.Late, "time")
 	}
-	return fmt.Sprintf("In the last %s, the floor %s; median error %s.", human.Count(last.Scored, "scored forecast"), late, durationText(median))
+	return fmt.Sprintf("In the last %s, the floor %s; median error %s.", human.Count(last.Scored, "scored forecast"), late, human.Duration(median))
 }

@@ -76,7 +76,7 @@ func raiseRetention(f predictor.Forecast, topic model.Topic) (command, effect st
 	}
 	var words []string
 	if more, ok := room.Age.Get(); ok {
-		words = append(words, "keeps records "+ageLimitText(more)+" instead of "+orUnknown(f.Inputs.RetentionMs, durationText))
+		words = append(words, "keeps records "+ageLimitText(more)+" instead of "+orUnknown(f.Inputs.RetentionMs, human.Duration))
 	}
 	if more, ok := room.Size.Get(); ok {
 		words = append(words, "lets each partition grow "+sizeLimitText(more)+" instead of "+orUnknown(f.Inputs.RetentionBytes, human.Bytes))
@@ -112,7 +112,7 @@ func timeLeft(f predictor.Forecast, now model.Instant) (left, caption string) {
 	case isOverdue(f, now):
 		return "at the next check", "retention deletes unread records " + nextCheckWithin(f)
 	}
-	left = durationText(at.Sub(now))
+	left = human.Duration(at.Sub(now))
 	if a.IfStopped {
 		return left, "until unread records are deleted, if the group makes no progress"
 	}
@@ -132,7 +132,7 @@ func isOverdue(f predictor.Forecast, now model.Instant) bool {
 
 func nextCheckWithin(f predictor.Forecast) string {
 	check, _ := f.Inputs.CheckInterval.Get()
-	return "within " + durationText(check)
+	return "within " + human.Duration(check)
 }
 
 // safeUntil formats the floor. A floor in the past guarantees nothing.
@@ -147,7 +147,7 @@ func ageLimitText(limit model.Millis) string {
 	if limit < 0 {
 		return "forever"
 	}
-	return "for " + durationText(limit)
+	return "for " + human.Duration(limit)
 }
 
 func sizeLimitText(limit model.Bytes) string {
