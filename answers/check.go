@@ -2,8 +2,10 @@ package answers
 
 import (
 	"cmp"
+	"math"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/internal/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -15,16 +17,18 @@ const (
 	ExitUnsure = 2
 )
 
-// Check is the result of the check command: pairs at risk, soonest first, and topic findings.
+// Check is the result of the check command: verdicts, pairs that retention puts at risk, soonest first, and topic findings.
 type Check struct {
-	Exit          int       `json:"exit"`
-	At            When      `json:"at"`
-	WithinSeconds float64   `json:"within_seconds"`
-	Risks         []Risk    `json:"risks"`
-	Findings      []Finding `json:"findings"`
-	Unsure        []Unsure  `json:"unsure"`
-	Problems      []string  `json:"problems"`         // what the last poll could not read
-	Groups        int       `json:"groups,omitempty"` // how many were checked
+	Exit          int     `json:"exit"`
+	At            When    `json:"at"`
+	WithinSeconds float64 `json:"within_seconds"`
+	// Verdicts are those with an alert or a loss within the horizon, most urgent first. Older exporters send none: nil.
+	Verdicts []Verdict `json:"verdicts"`
+	Risks    []Risk    `json:"risks"`
+	Findings []Finding `json:"findings"`
+	Unsure   []Unsure  `json:"unsure"`
+	Problems []string  `json:"problems"`         // what the last poll could not read
+	Groups   int       `json:"groups,omitempty"` // how many were checked
 }
 
 // Risk is a pair that has lost records or is predicted to.
@@ -107,6 +111,46 @@ func NewCheck(s *model.Snapshot, report *predictor.Report, findings []advice.Fin
 	}
 	return out
 }
+
+// WithVerdicts adds the verdicts that need attention at now. pairs is as in NewVerdict. An expiry of offsets within
+// the horizon sets the exit code to ExitRisk.
+func (c Check) WithVerdicts(verdicts []verdict.Verdict, pairs []predictor.Forecast, now model.Instant) Check {
+	c.Verdicts = []Verdict{}
+	atRisk, horizon := c.risksByName(), now.Add(c.within())
+	for _, v := range sortedBy(verdicts, func(a, b verdict.Verdict) int { return verdict.Compare(&a, &b) }) {
+		expires := isWithin(v.Expiry, horizon)
+		if expires {
+			c.Exit = ExitRisk
+		}
+		if expires || v.Severity != "" || isWithin(v.Deadline, horizon) || atRisk[names{v.Group, v.Topic}] != nil {
+			c.Verdicts = append(c.Verdicts, NewVerdict(&v, pairs, now))
+		}
+	}
+	return c
+}
+
+func (c Check) within() model.Millis {
+	return model.Saturate[model.Millis](math.Round(c.WithinSeconds * 1000))
+}
+
+func isWithin(deadline model.Maybe[model.Instant], horizon model.Instant) bool {
+	return deadline.Or(model.Forever) < model.Forever && deadline.Or(0) <= horizon
+}
+
+// names identifies a verdict.
+type names struct{ group, topic string }
+
+func (n names) String() string { return n.group + " on " + cmp.Or(n.topic, "all topics") }
+
+func (c Check) risksByName() map[names][]Risk {
+	out := map[names][]Risk{}
+	for _, r := range c.Risks {
+		out[r.names()] = append(out[r.names()], r)
+	}
+	return out
+}
+
+func (r Risk) names() names { return names{r.Group, r.Topic} }
 
 func riskOf(r advice.Risk, now model.Instant) Risk {
 	note := advice.NoteOn(r.Forecast)

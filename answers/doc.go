@@ -7,10 +7,12 @@
 // Each result carries the command's exit code:
 //
 //	0  no risk
-//	1  check: a pair has lost records or will within the horizon
+//	1  check: a pair has lost records or will within the horizon, or the offsets of a stopped group
+//	   that was seen reading expire within it
 //	   whatif: a group would lose records
 //	   plan: a volume fills up within the horizon
 //	2  unknown, for the reasons listed; also used for usage errors
 //
-// A known risk takes precedence over an unknown. Findings do not affect the exit code.
+// A known risk takes precedence over an unknown. Findings, tombstones and other expiries do not affect
+// the exit code.
 package answers

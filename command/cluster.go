@@ -134,7 +134,7 @@ func (c *Cluster) needsHistory() bool {
 func (c *Cluster) Check(_ context.Context, within time.Duration) (answers.Check, error) {
 	s := c.state()
 	s.Findings = advice.Findings(s.Snapshot, s.Report, advice.Lags{}.With(s.Snapshot, s.Report), s.Now)
-	return s.Check(within), nil
+	return s.Check(within, Filter{}), nil
 }
 
 // WhatIf returns what the trials would delete. It looks up the first surviving record of each

@@ -27,7 +27,22 @@ const (
 )
 
 // Running is a client of a running exporter's HTTP API.
-type Running struct{ base *url.URL }
+type Running struct {
+	base   *url.URL
+	filter *Filter // of Check; may be nil
+}
+
+var errNotAnExporter = errors.New("unexpected response: the server is not a kafka-retention-exporter")
+
+// statusError is a response other than 200.
+type statusError struct {
+	code        int
+	explanation string
+}
+
+func (e *statusError) Error() string {
+	return fmt.Sprintf("%d %s: %s", e.code, http.StatusText(e.code), e.explanation)
+}
 
 // Ask returns a client for the exporter at a URL such as http://localhost:10059. Without a scheme,
 // http is assumed. It does not connect.
@@ -40,12 +55,7 @@ func Ask(text string) (Running, error) {
 	if strings.Contains(base.EscapedPath()+base.RawQuery+base.Fragment, "@") {
 		return Running{}, errors.New(`from: the URL has "@" after its host; percent-encode special characters, as in http://user:a%2Fb@localhost:10059`)
 	}
-	return Running{base}, nil
-}
-
-// Check returns what is at risk within a horizon.
-func (r Running) Check(ctx context.Context, within time.Duration) (out answers.Check, err error) {
-	return out, r.get(ctx, "check", url.Values{"within": {within.String()}}, &out)
+	return Running{base: base}, nil
 }
 
 // WhatIf returns what the trials would delete.
@@ -82,19 +92,37 @@ func (r Running) PlanWithin(ctx context.Context, topic string, rate float64, set
 	return out, r.get(ctx, "plan", query, &out)
 }
 
-// get decodes a route's response into result. Errors show only the scheme and host of the URL.
+// get decodes the response of check, whatif or plan into result.
 func (r Running) get(ctx context.Context, route string, query url.Values, result any) error {
+	return r.request(ctx, route, query, func(text []byte) error {
+		var envelope struct{ Exit *int }
+		if json.Unmarshal(text, &envelope) != nil || envelope.Exit == nil || *envelope.Exit < answers.ExitSafe || *envelope.Exit > answers.ExitUnsure {
+			return errNotAnExporter
+		}
+		return decode(text, result)
+	})
+}
+
+func decode(text []byte, result any) error {
+	if json.Unmarshal(text, result) != nil {
+		return errors.New("the response has fields of an unexpected type; use the same version as the exporter")
+	}
+	return nil
+}
+
+// request passes a route's response to read. Errors show only the scheme and host of the URL.
+func (r Running) request(ctx context.Context, route string, query url.Values, read func([]byte) error) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, requestTimeout, fmt.Errorf("no complete response within %v", requestTimeout))
 	defer cancel()
 	endpoint := r.base.JoinPath("api/v1", route)
 	endpoint.RawQuery = query.Encode()
-	if err := fetch(ctx, endpoint, result); err != nil {
+	if err := fetch(ctx, endpoint, read); err != nil {
 		return fmt.Errorf("query exporter at %w", address.Failed(r.base.String(), err))
 	}
 	return nil
 }
 
-func fetch(ctx context.Context, endpoint *url.URL, result any) error {
+func fetch(ctx context.Context, endpoint *url.URL, read func([]byte) error) error {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, endpoint.String(), nil)
 	if err != nil {
 		return err
@@ -105,7 +133,7 @@ func fetch(ctx context.Context, endpoint *url.URL, result any) error {
 	}
 	defer func() { _ = res.Body.Close() }()
 	if res.StatusCode != http.StatusOK {
-		return fmt.Errorf("%d %s: %s", res.StatusCode, http.StatusText(res.StatusCode), explainStatus(res, endpoint))
+		return &statusError{res.StatusCode, explainStatus(res, endpoint)}
 	}
 	if strings.HasPrefix(res.Header.Get("Content-Type"), "text/html") {
 		return errors.New("the response is HTML, perhaps a login page: the server is not a kafka-retention-exporter")
@@ -114,14 +142,7 @@ func fetch(ctx context.Context, endpoint *url.URL, result any) error {
 	if err != nil {
 		return fmt.Errorf("read the response: %w", err)
 	}
-	var envelope struct{ Exit *int } // in every response of an exporter
-	if json.Unmarshal(text, &envelope) != nil || envelope.Exit == nil || *envelope.Exit < answers.ExitSafe || *envelope.Exit > answers.ExitUnsure {
-		return errors.New("unexpected response: the server is not a kafka-retention-exporter")
-	}
-	if json.Unmarshal(text, result) != nil {
-		return errors.New("the response has fields of an unexpected type; use the same version as the exporter")
-	}
-	return nil
+	return read(text)
 }
 
 // explainStatus returns one line on a failed response. It quotes only what looks like the exporter's

@@ -116,7 +116,7 @@ func (s *settings) evaluate(ctx context.Context, env login.Lookup, trials []comm
 func (s *settings) openBackend(ctx context.Context, env login.Lookup, trials []command.Trial, polled func(command.Progress)) (b backend, done func(), err error) {
 	if s.query.from != "" {
 		running, err := command.Ask(s.query.from)
-		return running, func() {}, err
+		return running.Only(s.checkFilter()), func() {}, err
 	}
 	config, err := s.appConfig(env)
 	if err != nil {

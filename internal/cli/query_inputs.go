@@ -16,34 +16,29 @@ import (
 // prepareQuery validates a query's flags before any connection is made, and notes on stderr what it
 // ignores. For whatif it returns the changes to try.
 func (s *settings) prepareQuery(stderr io.Writer) ([]command.Trial, error) {
-	ignored, err := s.ignoredWithFrom()
-	if err != nil {
-		return nil, err
-	}
 	trials, skipped, err := s.trials()
-	for _, note := range slices.Concat(ignored, skipped) {
+	for _, note := range slices.Concat(s.ignoredWithFrom(), skipped) {
 		fmt.Fprintf(stderr, "%s: note: %s\n", program, note)
 	}
 	return trials, err
 }
 
-// ignoredWithFrom names the settings that would change the result but cannot apply to a running
-// exporter. A filter on the command line is an error. The rest get a note, since a configuration
-// file or an environment is often shared with that exporter.
-func (s *settings) ignoredWithFrom() (notes []string, err error) {
+// ignoredWithFrom names the settings that would change the result but cannot apply to a running exporter. They are
+// no error, since a configuration file or an environment is often shared with that exporter.
+func (s *settings) ignoredWithFrom() (notes []string) {
 	if s.query.from == "" {
-		return nil, nil
+		return nil
 	}
 	if u, err := input.URL(s.query.from); err == nil && u.RawQuery != "" {
 		notes = append(notes, "the query string of --from is not sent; give parameters as flags")
 	}
+	exporters := []string{"kafka.brokers", "command-config", "log.dirs", "clock.tolerance", "assume.apache-retention", "topic.internal"}
+	if s.command != checkCommand {
+		exporters = append(exporters, "topic.include", "topic.exclude", "group.include", "group.exclude", "group.name")
+	}
 	var ignored []string
 	for _, name := range slices.Sorted(maps.Keys(s.origin)) {
-		isFilter := strings.HasPrefix(name, "topic.") || strings.HasPrefix(name, "group.")
-		switch {
-		case isFilter && s.origin[name] == fromFlag:
-			return nil, fmt.Errorf("%s: cannot be combined with --from, since the exporter applies its own filters; remove it, or use --kafka.brokers instead of --from", name)
-		case isFilter, slices.Contains([]string{"kafka.brokers", "command-config", "log.dirs", "clock.tolerance", "assume.apache-retention"}, name):
+		if slices.Contains(exporters, name) || s.command == checkCommand && strings.HasPrefix(name, "alerts.") {
 			ignored = append(ignored, name)
 		}
 	}
@@ -53,7 +48,22 @@ func (s *settings) ignoredWithFrom() (notes []string, err error) {
 	if len(ignored) > 0 {
 		notes = append(notes, "with --from, the exporter's own settings apply instead of "+strings.Join(ignored, ", "))
 	}
-	return notes, nil
+	return notes
+}
+
+// checkFilter returns the filter of check --from. As in a poll, the group filters do not apply to external offsets.
+func (s *settings) checkFilter() command.Filter {
+	f := command.Filter{
+		Topics:     query.Patterns{Include: s.topics.include, Exclude: s.topics.exclude},
+		Groups:     query.Patterns{Include: s.groups.include, Exclude: s.groups.exclude},
+		GroupNames: slices.Clone(s.groupNames),
+	}
+	for _, source := range s.positions {
+		if !f.Selects(source.Name, "") {
+			f.GroupNames = append(f.GroupNames, source.Name)
+		}
+	}
+	return f
 }
 
 func (s *settings) trials() (trials []command.Trial, notes []string, err error) {

@@ -40,8 +40,10 @@ func TestQueriesNameWhatTheyCannotUse(t *testing.T) {
 		out, errOut string
 	}{
 		{[]string{"check", brokers, config}, `job: topic "ordres"`, ""},
-		{[]string{"check", from, config}, "its last partition is 0", "instead of group.exclude, positions"},
-		{[]string{"check", from, "--topic.include=x"}, "", "topic.include: cannot be combined with --from"},
+		{[]string{"check", from, config}, "its last partition is 0", "instead of positions"},
+		{[]string{"check", from, "--topic.include=x"}, "none matches the topic filters", ""},
+		{[]string{"check", from, config, "--group.include=^fast$"}, "its last partition is 0", ""},
+		{[]string{"whatif", from, "--topic=orders", "--set=retention.ms=9d", "--group.include=x"}, "ordres", "instead of group.include"},
 		{[]string{"whatif", from, "--from-file=" + save("orders: {retention.ms: 9d, min.insync.replicas: 2}")}, "ordres", "skipped min.insync.replicas"},
 		{[]string{"plan", brokers, "--set=segment.bytes=10GiB"}, "", "the maximum is"},
 	} {

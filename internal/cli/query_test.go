@@ -189,6 +189,13 @@ func TestQueriesAgainstARunningExporter(t *testing.T) {
 	if code, c := runJSON[answers.Check](t, "check", from, "--within=168h"); code != answers.ExitRisk || len(c.Risks) != 1 {
 		t.Errorf("exit %d, %+v", code, c)
 	}
+	for filter, want := range map[string]int{
+		"--group.include=slow": answers.ExitRisk, "--group.exclude=slow": answers.ExitSafe, "--topic.include=kept": answers.ExitSafe, "--group.include=nobody": answers.ExitUnsure,
+	} {
+		if code, out, errOut := runCLI(t, "check", from, "--within=168h", filter); code != want || errOut != "" {
+			t.Errorf("%s: exit %d, want %d\n%s%s", filter, code, want, out, errOut)
+		}
+	}
 	if _, p := runJSON[answers.Plan](t, "plan", from, "--topic=orders", "--rate=1000"); p.Topics[0].Partitions[0].Least != 604_800_000 {
 		t.Errorf("%+v", p)
 	}

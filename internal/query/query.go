@@ -8,6 +8,7 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/answers"
+	"kafka-retention-exporter/internal/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -25,13 +26,19 @@ type State struct {
 	Now      model.Instant
 	Snapshot *model.Snapshot
 	Report   *predictor.Report // nil if there is no current forecast
+	Verdicts []verdict.Verdict // they outlast Report
 	Findings []advice.Finding
 	Lags     advice.Lags // the largest lags of past polls, if any were kept
 }
 
-// Check returns what is at risk within a horizon.
-func (s State) Check(within time.Duration) answers.Check {
-	return answers.NewCheck(s.Snapshot, s.Report, s.Findings, model.MillisOf(within))
+// Check returns what is at risk within a horizon, among the groups and topics that the filter selects.
+func (s State) Check(within time.Duration, filter Filter) answers.Check {
+	c := answers.NewCheck(filter.snapshot(s.Snapshot), filter.report(s.Report), filter.findings(s.Findings), model.MillisOf(within))
+	verdicts := keep(s.Verdicts, func(v *verdict.Verdict) bool { return filter.Selects(v.Group, v.Topic) })
+	if s.Report == nil {
+		return c.WithVerdicts(verdicts, nil, s.Now)
+	}
+	return c.WithVerdicts(verdicts, s.Report.Pairs, s.Report.At)
 }
 
 // WhatIf returns what changes to a topic's config would delete. It is the only query that waits for brokers.

@@ -66,7 +66,7 @@ func TestTimesAfterYear9999(t *testing.T) {
 		if body := r.Get("/api/v1/forecasts").Body.String(); !strings.Contains(body, `"loss":{"time":null,"unix":1000000000000000},`) {
 			t.Errorf("got %s", body)
 		}
-		if page := r.Get("/").Body.String(); !strings.Contains(page, "31709761y") {
+		if page := r.Get("/").Body.String(); !strings.Contains(page, "100y or more") {
 			t.Errorf("got %s", page)
 		}
 	})

@@ -47,7 +47,7 @@ type jsonSkipped struct {
 
 // ServeLosses lists the loss records, optionally those of one group or topic.
 func (s *Server) ServeLosses(w http.ResponseWriter, req *http.Request) {
-	params, err := readParams(req, "group", "topic")
+	params, err := readParams(req, []string{"group", "topic"}, nil)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return

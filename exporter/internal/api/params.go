@@ -17,10 +17,11 @@ import (
 // other pairs or settings than the client expects.
 var selector = regexp.MustCompile(`^(topic|group|consumergroup|partition|set)$|^(topic|group|retention|segment|cleanup|file\.delete|message\.timestamp)\.`)
 
-// readParams parses a query string for a route that takes the known parameters. It rejects a
+// readParams parses a query string for a route that takes the given parameters. It rejects a
 // parameter if ignoring it would give a misleading result. Others are left alone, because
 // proxies and browsers add their own.
-func readParams(req *http.Request, known ...string) (url.Values, error) {
+func readParams(req *http.Request, single, repeatable []string) (url.Values, error) {
+	known := slices.Concat(single, repeatable)
 	isOurs := func(param string) bool {
 		name, _, _ := strings.Cut(param, "=")
 		closest := input.Closest(name, known) // a typo keeps the first letter: "date" is not "rate"
@@ -33,11 +34,10 @@ func readParams(req *http.Request, known ...string) (url.Values, error) {
 	}
 	params := req.URL.Query()
 	for _, name := range slices.Sorted(maps.Keys(params)) {
-		isKnown := slices.Contains(known, name)
 		switch {
-		case isKnown && name != "set" && slices.Min(params[name]) != slices.Max(params[name]):
+		case slices.Contains(single, name) && slices.Min(params[name]) != slices.Max(params[name]):
 			return nil, fmt.Errorf("%s: given twice with different values; keep one", name)
-		case !isKnown && isOurs(name) && slices.Max(params[name]) != "":
+		case !slices.Contains(known, name) && isOurs(name) && slices.Max(params[name]) != "":
 			return nil, fmt.Errorf("unknown parameter %s; this route takes %s", input.Name(name), strings.Join(known, ", "))
 		}
 	}

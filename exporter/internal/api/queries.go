@@ -14,26 +14,26 @@ import (
 	"kafka-retention-exporter/internal/query"
 )
 
-// ServeCheck reports the pairs at risk and the topic findings.
+// ServeCheck reports the verdicts that need attention, the pairs at risk and the topic findings.
 func (s *Server) ServeCheck(w http.ResponseWriter, req *http.Request) {
-	s.serveQuery(w, req, s.check, "within")
+	s.serveQuery(w, req, s.check, []string{"within"}, query.FilterParams())
 }
 
 // ServeWhatIf reports what a config change would delete.
 func (s *Server) ServeWhatIf(w http.ResponseWriter, req *http.Request) {
-	s.serveQuery(w, req, s.whatIf, "topic", "set", "factor")
+	s.serveQuery(w, req, s.whatIf, []string{"topic", "factor"}, []string{"set"})
 }
 
 // ServePlan reports the disk space that logs need in the steady state.
 func (s *Server) ServePlan(w http.ResponseWriter, req *http.Request) {
-	s.serveQuery(w, req, s.plan, "topic", "set", "rate", "within")
+	s.serveQuery(w, req, s.plan, []string{"topic", "rate", "within"}, []string{"set"})
 }
 
 // queryFunc computes a response body. An error means that a parameter is invalid.
 type queryFunc func(ctx context.Context, v *view.View, params url.Values) (any, error)
 
-func (s *Server) serveQuery(w http.ResponseWriter, req *http.Request, run queryFunc, known ...string) {
-	params, err := readParams(req, known...)
+func (s *Server) serveQuery(w http.ResponseWriter, req *http.Request, run queryFunc, single, repeatable []string) {
+	params, err := readParams(req, single, repeatable)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
@@ -58,7 +58,11 @@ func (s *Server) check(_ context.Context, v *view.View, params url.Values) (any,
 	if err != nil {
 		return nil, err
 	}
-	return s.queryState(v).Check(within), nil
+	filter, err := query.ParseFilter(params)
+	if err != nil {
+		return nil, err
+	}
+	return s.queryState(v).Check(within, filter), nil
 }
 
 func (s *Server) whatIf(ctx context.Context, v *view.View, params url.Values) (any, error) {

@@ -1,6 +1,7 @@
 package api_test
 
 import (
+	"context"
 	"encoding/json"
 	"net/http"
 	"slices"
@@ -149,6 +150,51 @@ func TestStaleFindingsAreDropped(t *testing.T) {
 		exportertest.HasNot(t, r.Scrape(), "kafka_retention_topic_finding{", "kafka_retention_volume_")
 		if c := getJSON[answers.Check](r, "/api/v1/check"); c.Exit != answers.ExitUnsure || len(c.Findings) > 0 {
 			t.Errorf("%+v", c)
+		}
+	})
+}
+
+func TestCheckAndItsExitCodeFollowTheFilter(t *testing.T) {
+	withQueries(t, func(r *exportertest.Rig) {
+		r.Source.PollFunc = func(_ context.Context, now func() model.Instant) *model.Snapshot {
+			s := exportertest.VariedCluster(now())
+			s.TopicsHidden = []string{"payroll"}
+			for _, name := range []string{"archive", "reports", "fresh"} {
+				s.Groups[name] = model.Group{Name: name}
+			}
+			return s
+		}
+		time.Sleep(30 * time.Second)
+		synctest.Wait()
+		for params, want := range map[string]struct {
+			exit   int
+			groups string
+		}{
+			"group=billing":                                   {answers.ExitRisk, "billing"},
+			"group=billing&group=reports":                     {answers.ExitRisk, "billing reports"},
+			"group.include=^(b|r)&group.exclude=ing$":         {answers.ExitRisk, "reports"},
+			"group.include=archive&group.name=billing":        {answers.ExitRisk, "billing"},
+			"group=archive&topic.include=ord":                 {answers.ExitSafe, ""},
+			"group=archive&topic.exclude=payroll":             {answers.ExitSafe, ""},
+			"group=archive":                                   {answers.ExitUnsure, ""}, // it may read the hidden topic
+			"group=fresh&topic=orders":                        {answers.ExitUnsure, ""},
+			"group=archiv&topic=orders":                       {answers.ExitUnsure, ""},
+			"group=archive&topic=order":                       {answers.ExitUnsure, ""},
+			"group=archive&topic=orders&group.name=elsewhere": {answers.ExitUnsure, ""},
+		} {
+			c := getJSON[answers.Check](r, "/api/v1/check?"+params)
+			var groups []string
+			for _, risk := range c.Risks {
+				groups = append(groups, risk.Group)
+			}
+			slices.Sort(groups)
+			if c.Exit != want.exit || strings.Join(groups, " ") != want.groups {
+				t.Errorf("%s: exit %d, groups %q, problems %q; want %+v", params, c.Exit, groups, c.Problems, want)
+			}
+		}
+		c := getJSON[answers.Check](r, "/api/v1/check?topic=changes")
+		if slices.ContainsFunc(c.Findings, func(f answers.Finding) bool { return f.Topic != "changes" }) {
+			t.Errorf("findings %+v", c.Findings)
 		}
 	})
 }

@@ -1,0 +1,142 @@
+package answers
+
+import (
+	"cmp"
+	"slices"
+
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/internal/verdict"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+// entry is a group and topic in the text of check.
+type entry struct {
+	names
+	severity, timeLeft string
+	partitions         int
+	unread             total
+	cause, risk        string
+	owner              string
+	Explanation
+	atRisk bool // it counts for the exit code
+}
+
+// entries returns the groups and topics, most urgent first.
+func (c Check) entries(now model.Instant) (out []entry) {
+	if c.Verdicts == nil {
+		for _, risks := range groupBy(sortedBy(c.Risks, byUrgency), Risk.names) {
+			out = append(out, entryOfRisks(risks, now))
+		}
+		return out
+	}
+	risks := c.risksByName()
+	for _, v := range c.Verdicts {
+		e := entryOfVerdict(v, risks[names{v.Group, v.Topic}], now)
+		e.atRisk = e.atRisk || isWithin(v.Expiry.Maybe, now.Add(c.within()))
+		out = append(out, e)
+	}
+	return out
+}
+
+// entryOfVerdict takes the verdict's partitions that retention puts at risk, soonest first.
+func entryOfVerdict(v Verdict, risks []Risk, now model.Instant) entry {
+	e := entry{
+		names: names{v.Group, v.Topic}, severity: verdict.SeverityWords(verdict.Severity(orEmpty(v.Severity))),
+		timeLeft:   verdict.TimeLeftWords(verdict.Risk(orEmpty(v.Risk)), v.Deadline.Maybe, now),
+		partitions: v.Partitions, unread: total{v.Unread.Or(0), !v.Unread.IsKnown()},
+		cause: verdict.Cause(orEmpty(v.Cause)).Words(), risk: verdict.Risk(orEmpty(v.Risk)).Words(),
+		owner: v.Owner, Explanation: v.Explanation, atRisk: len(risks) > 0,
+	}
+	if len(risks) == 0 {
+		return e
+	}
+	if v.Deadline.Or(model.Forever) == model.Forever && risks[0].State == stateAtRiskIfStopped {
+		e.timeLeft = risks[0].timeLeft(now)
+	}
+	if risks[0].Nominal {
+		e.risk += " (nominal)"
+	}
+	return e
+}
+
+func orEmpty(value string) string {
+	if value == none {
+		return ""
+	}
+	return value
+}
+
+// entryOfRisks describes a group and topic in the words of an exporter without verdicts. risks are sorted by urgency.
+func entryOfRisks(risks []Risk, now model.Instant) entry {
+	first := risks[0]
+	e := entry{
+		names: first.names(), severity: cmp.Or(first.Urgency, spaced(first.State)), timeLeft: first.timeLeft(now),
+		partitions: len(risks), cause: spaced(first.Status), risk: first.rule(), atRisk: true,
+	}
+	for _, r := range risks {
+		e.unread.add(r.Records.Get())
+	}
+	return e
+}
+
+func byUrgency(a, b Risk) int {
+	rank := func(r Risk) int {
+		return slices.IndexFunc(predictor.Urgencies(), func(u predictor.Urgency) bool { return u.String() == r.Urgency })
+	}
+	return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a.Deadline.sortKey(), b.Deadline.sortKey()))
+}
+
+func (r Risk) timeLeft(now model.Instant) string {
+	switch r.State {
+	case stateLost:
+		return "lost"
+	case stateAtRiskIfStopped:
+		return r.Deadline.timeLeft(now) + " if stopped"
+	}
+	return r.Deadline.timeLeft(now)
+}
+
+func (r Risk) rule() string {
+	if r.Nominal && r.Rule != "" {
+		return r.Rule + " (nominal)"
+	}
+	return cmp.Or(r.Rule, "-")
+}
+
+func writeEntries(p *printer, entries []entry) {
+	head := []string{"SEVERITY", "TIME LEFT", "GROUP", "TOPIC", "PARTITIONS", "UNREAD", "CAUSE", "RISK"}
+	owned := slices.ContainsFunc(entries, func(e entry) bool { return e.owner != "" })
+	if owned {
+		head = append(head, "OWNER")
+	}
+	var rows [][]string
+	for _, e := range entries {
+		row := []string{e.severity, e.timeLeft, e.group, e.topic, human.Int(e.partitions), e.unread.format(human.Int), e.cause, e.risk, e.owner}
+		for i := range row {
+			row[i] = cmp.Or(row[i], "-")
+		}
+		rows = append(rows, row[:len(head)])
+	}
+	p.table(head, rows)
+}
+
+// writeExplanations writes each distinct explanation once, up to a limit, and returns whether it left any out.
+func writeExplanations(p *printer, entries []entry, limit int) (omitted bool) {
+	explained := slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return e.Explanation == Explanation{} })
+	alike := groupBy(explained, func(e entry) Explanation { return e.Explanation })
+	for _, same := range alike[:min(len(alike), limit)] {
+		e := same[0].Explanation
+		p.section()
+		p.linef("%s:", human.List(distinct(same, func(e entry) string { return e.names.String() }), maxNames))
+		for _, sentence := range []string{e.Why, e.What, e.Advice} {
+			if sentence != "" {
+				p.linef("  %s", sentence)
+			}
+		}
+		if e.Command != "" {
+			p.linef("    %s", e.Command)
+		}
+	}
+	return len(alike) > limit
+}

@@ -1,0 +1,123 @@
+package answers
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"math"
+
+	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/internal/verdict"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+// none stands for an empty severity, risk or cause.
+const none = "none"
+
+// Verdict is the exporter's verdict on one group and topic.
+type Verdict struct {
+	Group    string `json:"consumergroup"`
+	Topic    string `json:"topic"`    // empty if the group's partitions are unknown
+	Severity string `json:"severity"` // critical, warning, info or none
+	Risk     string `json:"risk"`     // what will happen, or none
+	Cause    string `json:"cause"`    // why, or none
+	Deadline When   `json:"deadline"` // when the group next loses records
+	// TimeLeft is from the poll to Deadline, and never negative.
+	TimeLeft Seconds `json:"time_left_seconds"`
+	// Expiry is when the offsets of a stopped group that was seen reading expire, or expired, with records unread.
+	Expiry     When   `json:"offsets_expiry"`
+	Partition  Number `json:"partition"` // the one that decides Risk and Deadline
+	Partitions int    `json:"partitions"`
+	Unread     Number `json:"unread_records"` // on the partitions for which it is known
+	Owner      string `json:"owner"`
+	Explanation
+	Alerts []Alert `json:"alerts"` // the one that decides Severity first
+}
+
+// Explanation describes a verdict or an alert in whole sentences. Any field may be empty.
+type Explanation struct {
+	Why     string `json:"why"`
+	What    string `json:"what"`
+	Advice  string `json:"advice"`
+	Command string `json:"command"`
+}
+
+// Alert is a condition that raises an alert of the compact rules.
+type Alert struct {
+	Name     string `json:"alert"` // without the prefix KafkaRetention
+	Severity string `json:"severity"`
+	Status   string `json:"status,omitempty"`
+	Reason   string `json:"reason,omitempty"`
+	Deadline When   `json:"deadline"`
+	Explanation
+}
+
+// NewVerdict converts a verdict. pairs are those of its report without stale values, or nil if all are stale.
+func NewVerdict(v *verdict.Verdict, pairs []predictor.Forecast, now model.Instant) Verdict {
+	out := Verdict{
+		Group: v.Group, Topic: v.Topic, Owner: v.Owner,
+		Severity: cmp.Or(string(v.Severity), none), Risk: cmp.Or(string(v.Risk), none), Cause: cmp.Or(string(v.Cause), none),
+		Deadline: When{v.Deadline}, TimeLeft: secondsUntil(v.Deadline, now), Expiry: When{v.Expiry},
+		Partitions: v.To - v.From, Explanation: explanationOf(v.Text), Alerts: []Alert{},
+	}
+	if v.Risk != verdict.NoRisk && out.Partitions > 0 {
+		out.Partition = Number{model.Known(int64(v.Partition))}
+	}
+	for i := v.From; i < min(v.To, len(pairs)); i++ {
+		unread, known := advice.Unread(pairs[i]).Get()
+		if known {
+			out.Unread = Number{model.Known(model.Sum(out.Unread.Or(0), int64(unread)))}
+		}
+	}
+	for _, a := range v.Alerts {
+		out.Alerts = append(out.Alerts, Alert{string(a.Name), string(a.Severity), a.Status, a.Reason, When{a.Deadline}, explanationOf(a.Text)})
+	}
+	return out
+}
+
+func explanationOf(t *verdict.Text) Explanation {
+	if t == nil {
+		return Explanation{}
+	}
+	return Explanation{Why: t.Why, What: t.What, Advice: t.Advice, Command: t.Command}
+}
+
+// Seconds is an optional duration. Its JSON form is a number, null if unknown, or "+Inf".
+type Seconds struct{ model.Maybe[float64] }
+
+func secondsUntil(deadline model.Maybe[model.Instant], now model.Instant) Seconds {
+	t, known := deadline.Get()
+	switch {
+	case !known:
+		return Seconds{}
+	case t == model.Forever:
+		return Seconds{model.Known(math.Inf(1))}
+	}
+	return Seconds{model.Known(float64(max(0, t.Sub(now))) / 1000)}
+}
+
+// MarshalJSON implements json.Marshaler.
+func (s Seconds) MarshalJSON() ([]byte, error) {
+	v, known := s.Get()
+	switch {
+	case !known:
+		return []byte("null"), nil
+	case math.IsInf(v, 1):
+		return []byte(`"+Inf"`), nil
+	}
+	return json.Marshal(v)
+}
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (s *Seconds) UnmarshalJSON(text []byte) error {
+	v := math.Inf(1)
+	if string(text) != `"+Inf"` {
+		err := json.Unmarshal(text, &v)
+		if err != nil {
+			return fmt.Errorf("parse seconds: %w", err)
+		}
+	}
+	*s = Seconds{model.MaybeOf(v, string(text) != "null")}
+	return nil
+}

@@ -1,0 +1,148 @@
+package query
+
+import (
+	"fmt"
+	"maps"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+
+	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+// Filter limits check to some of the groups and topics that an exporter watches. The zero value selects all.
+type Filter struct {
+	Topics, Groups Patterns
+	// GroupNames are selected whatever Groups says.
+	GroupNames []string
+}
+
+// Patterns selects the names that match Include and not Exclude. A nil pattern has no effect.
+type Patterns struct{ Include, Exclude *regexp.Regexp }
+
+func (p Patterns) selects(name string) bool {
+	return (p.Include == nil || p.Include.MatchString(name)) && (p.Exclude == nil || !p.Exclude.MatchString(name))
+}
+
+// IsZero reports whether nothing is set.
+func (f Filter) IsZero() bool {
+	return f.Topics == Patterns{} && f.Groups == Patterns{} && len(f.GroupNames) == 0
+}
+
+// Selects reports whether f selects a group and a topic. An empty name is unknown, and may be any.
+func (f Filter) Selects(group, topic string) bool {
+	return (group == "" || f.Groups.selects(group) || slices.Contains(f.GroupNames, group)) && (topic == "" || f.Topics.selects(topic))
+}
+
+// FilterParams are the query parameters of a filter. topic and group take a name, and the others are like the flags.
+// Each may be repeated.
+func FilterParams() []string {
+	return []string{"topic", "topic.include", "topic.exclude", "group", "group.include", "group.exclude", "group.name"}
+}
+
+// Params returns the query parameters that ParseFilter reads as f.
+func (f Filter) Params() url.Values {
+	params := url.Values{"group.name": f.GroupNames}
+	for name, pattern := range f.patterns() {
+		if *pattern != nil {
+			params.Set(name, (*pattern).String())
+		}
+	}
+	return params
+}
+
+func (f *Filter) patterns() map[string]**regexp.Regexp {
+	return map[string]**regexp.Regexp{
+		"topic.include": &f.Topics.Include, "topic.exclude": &f.Topics.Exclude,
+		"group.include": &f.Groups.Include, "group.exclude": &f.Groups.Exclude,
+	}
+}
+
+// ParseFilter reads FilterParams. Empty values are ignored.
+func ParseFilter(params url.Values) (f Filter, err error) {
+	values := func(name string) []string {
+		return slices.DeleteFunc(slices.Clone(params[name]), func(value string) bool { return value == "" })
+	}
+	f.GroupNames = values("group.name")
+	patterns := f.patterns()
+	for _, name := range slices.Sorted(maps.Keys(patterns)) {
+		alternatives := values(name)
+		if kind, ok := strings.CutSuffix(name, ".include"); ok {
+			for _, exact := range values(kind) {
+				alternatives = append(alternatives, "^"+regexp.QuoteMeta(exact)+"$")
+			}
+		}
+		*patterns[name], err = anyOf(alternatives)
+		if err != nil {
+			return Filter{}, fmt.Errorf("%s: %w", name, err)
+		}
+	}
+	return f, nil
+}
+
+// anyOf returns a pattern that matches what any of the alternatives does, or nil if there are none.
+func anyOf(alternatives []string) (*regexp.Regexp, error) {
+	var groups []string
+	for _, text := range alternatives {
+		_, err := input.Pattern(text)
+		if err != nil {
+			return nil, err
+		}
+		groups = append(groups, "(?:"+text+")")
+	}
+	return input.Pattern(strings.Join(groups, "|"))
+}
+
+// snapshot returns what a collector with this filter would have read.
+func (f Filter) snapshot(s *model.Snapshot) *model.Snapshot {
+	if s == nil || f.IsZero() {
+		return s
+	}
+	out := *s
+	out.Topics, out.Partitions, out.Groups = maps.Clone(s.Topics), maps.Clone(s.Partitions), map[string]model.Group{}
+	maps.DeleteFunc(out.Topics, func(name string, _ model.Topic) bool { return !f.Selects("", name) })
+	maps.DeleteFunc(out.Partitions, func(key model.PartitionKey, _ model.Partition) bool { return !f.Selects("", key.Topic) })
+	for name, g := range s.Groups {
+		if f.Selects(name, "") {
+			g.UnknownPartitions = keep(g.UnknownPartitions, func(key *model.PartitionKey) bool { return f.Selects("", key.Topic) })
+			out.Groups[name] = g
+		}
+	}
+	out.GroupsSeen = max(s.GroupsSeen, len(s.Groups))
+	named := append(keep(s.GroupsNamed, func(name *string) bool { return f.Selects(*name, "") }), f.GroupNames...)
+	out.GroupsNamed = slices.Compact(slices.Sorted(slices.Values(named)))
+	out.TopicsHidden = keep(s.TopicsHidden, func(name *string) bool { return f.Selects("", *name) })
+	out.Problems = keep(s.Problems, func(p *model.Problem) bool { return f.Selects(p.Group, p.Topic) })
+	return &out
+}
+
+// report returns the selected pairs and unknown groups.
+func (f Filter) report(r *predictor.Report) *predictor.Report {
+	if r == nil || f.IsZero() {
+		return r
+	}
+	out := *r
+	out.Pairs = keep(r.Pairs, func(p *predictor.Forecast) bool { return f.Selects(p.Key.Group, p.Key.Topic) })
+	out.UnknownGroups = maps.Clone(r.UnknownGroups)
+	maps.DeleteFunc(out.UnknownGroups, func(name string, _ predictor.Reason) bool { return !f.Selects(name, "") })
+	return &out
+}
+
+func (f Filter) findings(all []advice.Finding) []advice.Finding {
+	return keep(all, func(finding *advice.Finding) bool { return f.Selects("", finding.Topic) })
+}
+
+// keep returns the wanted items in a new slice, which is never nil.
+func keep[T any](items []T, wanted func(*T) bool) []T {
+	out := []T{}
+	for i := range items {
+		if wanted(&items[i]) {
+			out = append(out, items[i])
+		}
+	}
+	return out
+}
