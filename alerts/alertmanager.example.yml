@@ -1,5 +1,5 @@
-# Example routing for the exporter's alerts. Copy the routes under your root route, then add the
-# inhibit rules and receivers.
+# Example routing for the exporter's alerts, with or without --compact. Copy the routes
+# under your root route, then add the inhibit rules and receivers.
 #
 #   amtool check-config alertmanager.example.yml
 #   amtool config routes test --config.file=alertmanager.example.yml alertname=KafkaRetentionHalfUsed severity=warning
@@ -12,57 +12,70 @@ templates:
 
 route:
   receiver: chat
-  # One notification per group and topic, covering all partitions.
-  group_by: [alertname, severity, kafka_cluster, namespace, env, region, consumergroup, topic]
+  group_by: [alertname, severity, kafka_cluster, namespace, env, region]
   group_wait: 30s
   group_interval: 5m
   repeat_interval: 4h
   routes:
+    # Info alerts go to a daily digest.
+    - matchers: [alertname =~ "KafkaRetention.+", severity = "info"]
+      receiver: digest
+      group_by: [alertname, kafka_cluster]
+      group_wait: 10m
+      group_interval: 24h
+      repeat_interval: 7d
+    # One page for each consumer group, whatever its topics and alert names.
+    - matchers: [alertname =~ "KafkaRetention.+", severity = "critical"]
+      receiver: pager
+      group_by: [kafka_cluster, namespace, env, region, consumergroup]
+      repeat_interval: 1h
+      routes:
+        - matchers: [consumergroup =~ "billing-.*"]
+          receiver: payments-pager
+        # The label owner comes from the overrides file.
+        - matchers: [owner = "payments"]
+          receiver: payments-pager
+        # Alerts about the exporter and disks are grouped by name.
+        - matchers: [consumergroup = ""]
+          group_by: [kafka_cluster, namespace, env, region, alertname]
+    # One chat message for all groups that cross a threshold together. group_wait covers the five
+    # minutes between KafkaRetentionHalfUsed and the warning KafkaRetentionLossPredicted.
     - matchers: [alertname =~ "KafkaRetention.+"]
       receiver: chat
+      group_by: [kafka_cluster, namespace, env, region]
+      group_wait: 6m
+      group_interval: 10m
       routes:
-        # The label owner comes from the overrides of `kafka-retention-exporter rules`.
-        - matchers: [owner = "payments", severity = "critical"]
-          receiver: payments-pager
         - matchers: [owner = "payments"]
           receiver: payments-chat
-        # Routing by group name needs no override.
-        - matchers: [consumergroup =~ "billing-.*", severity = "critical"]
-          receiver: payments-pager
-        - matchers: [severity = "critical"]
-          receiver: pager
-          repeat_interval: 1h
-        # Info alerts go to a daily digest.
-        - matchers: [severity = "info"]
-          receiver: digest
-          group_by: [alertname, kafka_cluster]
-          group_wait: 10m
-          group_interval: 24h
-          repeat_interval: 7d
+        - matchers: [consumergroup = ""]
+          group_by: [kafka_cluster, namespace, env, region, alertname]
+          group_wait: 30s
 
 # Each equal list must name every label that distinguishes alerts, or one group or cluster would
 # inhibit another. Labels missing on both sides count as equal. If your clusters or Prometheus
 # servers differ by another target or external label, add it to every list.
 inhibit_rules:
-  # A critical alert inhibits its own warning.
-  - source_matchers: [severity = "critical", alertname =~ "KafkaRetention(LossPredicted|DiskFilling)"]
-    target_matchers: [severity = "warning", alertname =~ "KafkaRetention(LossPredicted|DiskFilling)"]
-    equal: [alertname, job, namespace, kafka_cluster, env, region, consumergroup, topic, partition, broker, dir]
+  # A page inhibits the warnings of its group, except those that another owner must see.
+  - source_matchers: [alertname =~ "KafkaRetention.+", severity = "critical", consumergroup != ""]
+    target_matchers: [alertname =~ "KafkaRetention.+", severity = "warning"]
+    equal: [job, namespace, kafka_cluster, env, region, consumergroup, owner]
+  - source_matchers: [alertname = "KafkaRetentionDiskFilling", severity = "critical"]
+    target_matchers: [alertname = "KafkaRetentionDiskFilling", severity = "warning"]
+    equal: [job, namespace, kafka_cluster, env, region, broker, dir]
+  # A loss replaces its prediction.
+  - source_matchers: [alertname = "KafkaRetentionRecordsLost"]
+    target_matchers: [alertname =~ "KafkaRetention(LossPredicted|LossCertain)"]
+    equal: [job, namespace, kafka_cluster, env, region, consumergroup, topic, partition]
+
+  # The rest is needed only without --compact.
   # LossCertain implies LossPredicted.
   - source_matchers: [alertname = "KafkaRetentionLossCertain"]
     target_matchers: [alertname = "KafkaRetentionLossPredicted"]
     equal: [job, namespace, kafka_cluster, env, region, consumergroup, topic, partition]
-  # Page only once for a group that keeps losing records.
-  - source_matchers: [alertname = "KafkaRetentionRecordsLost"]
-    target_matchers: [alertname =~ "KafkaRetention(LossPredicted|LossCertain)"]
-    equal: [job, namespace, kafka_cluster, env, region, consumergroup, topic, partition]
   # GroupStopped is more specific: it names the cause.
   - source_matchers: [alertname = "KafkaRetentionGroupStopped"]
     target_matchers: [alertname = "KafkaRetentionLossPredicted", severity = "warning"]
-    equal: [job, namespace, kafka_cluster, env, region, consumergroup, topic, partition]
-  # A page inhibits the warnings for the same group and partition.
-  - source_matchers: [severity = "critical", alertname =~ "KafkaRetention(LossPredicted|LossCertain|RecordsLost)"]
-    target_matchers: [severity = "warning", alertname =~ "KafkaRetention(HalfUsed|GroupStopped)"]
     equal: [job, namespace, kafka_cluster, env, region, consumergroup, topic, partition]
   # These warnings say why the forecast is gone.
   - source_matchers: [alertname =~ "KafkaRetention(OffsetsExpired|ForecastMissing)"]

@@ -9,6 +9,7 @@ import (
 	"maps"
 	"net/http"
 	"net/http/httptest"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -37,6 +38,8 @@ func TestExampleRoutes(t *testing.T) {
 		{[]string{"alertname=KafkaRetentionRecordsLost", "severity=critical", "owner=payments"}, "payments-pager"},
 		{[]string{"alertname=KafkaRetentionHalfUsed", "severity=warning", "owner=payments"}, "payments-chat"},
 		{[]string{"alertname=KafkaRetentionTopicFinding", "severity=info", "topic=orders"}, "digest"},
+		{[]string{"alertname=KafkaRetentionExporterTooOld", "severity=critical"}, "pager"},
+		{[]string{"alertname=KafkaRetentionDiskFilling", "severity=warning", "broker=1"}, "chat"},
 		{[]string{"alertname=SomethingElse", "severity=critical"}, "chat"},
 	} {
 		args := append([]string{"config", "routes", "test", "--config.file=" + exampleConfig, "--verify.receivers=" + c.want}, c.labels...)
@@ -53,8 +56,8 @@ func TestExampleInhibitionAndMessages(t *testing.T) {
 	pair := func(alert, severity, group, partition, cluster string) map[string]string {
 		return map[string]string{"alertname": alert, "severity": severity, "job": "kre", "consumergroup": group, "topic": "orders", "partition": partition, "kafka_cluster": cluster}
 	}
-	in := func(env string, labels map[string]string) map[string]string {
-		labels["env"] = env
+	with := func(name, value string, labels map[string]string) map[string]string {
+		labels[name] = value
 		return labels
 	}
 	volume := func(severity, broker string) map[string]string {
@@ -67,7 +70,9 @@ func TestExampleInhibitionAndMessages(t *testing.T) {
 		{pair("KafkaRetentionLossPredicted", "critical", "billing", "3", "east"), false},
 		{pair("KafkaRetentionLossPredicted", "warning", "billing", "3", "east"), true},
 		{pair("KafkaRetentionHalfUsed", "warning", "billing", "3", "east"), true},
-		{pair("KafkaRetentionHalfUsed", "warning", "billing", "4", "east"), false},
+		{pair("KafkaRetentionHalfUsed", "warning", "billing", "4", "east"), true},
+		{with("topic", "refunds", pair("KafkaRetentionNotConsumed", "warning", "billing", "", "east")), true},
+		{with("owner", "payments", pair("KafkaRetentionHalfUsed", "warning", "billing", "5", "east")), false},
 		{pair("KafkaRetentionHalfUsed", "warning", "billing", "3", "west"), false},
 		{pair("KafkaRetentionHalfUsed", "warning", "audit", "3", "east"), false},
 		{pair("KafkaRetentionLossCertain", "critical", "certain", "0", "east"), false},
@@ -83,12 +88,13 @@ func TestExampleInhibitionAndMessages(t *testing.T) {
 		{pair("KafkaRetentionLossCertain", "critical", "again", "0", "east"), true},
 		{pair("KafkaRetentionLossCertain", "critical", "again", "1", "east"), false},
 		{pair("KafkaRetentionLossPredicted", "critical", "again", "0", "west"), false},
-		{in("prod", pair("KafkaRetentionRecordsLost", "critical", "staged", "0", "")), false},
-		{in("prod", pair("KafkaRetentionLossCertain", "critical", "staged", "0", "")), true},
-		{in("test", pair("KafkaRetentionLossCertain", "critical", "staged", "0", "")), false},
+		{with("env", "prod", pair("KafkaRetentionRecordsLost", "critical", "staged", "0", "")), false},
+		{with("env", "prod", pair("KafkaRetentionLossCertain", "critical", "staged", "0", "")), true},
+		{with("env", "test", pair("KafkaRetentionLossCertain", "critical", "staged", "0", "")), false},
 		{pair("KafkaRetentionOffsetsExpired", "warning", "weekly", "", "east"), false},
 		{pair("KafkaRetentionForecastUnknown", "info", "weekly", "", "east"), true},
 		{volume("critical", "1"), false},
+		{map[string]string{"alertname": "KafkaRetentionNothingWatched", "severity": "warning", "job": "kre"}, false},
 		{volume("warning", "1"), true},
 		{volume("warning", "2"), false},
 		{map[string]string{"alertname": "KafkaRetentionExporterDown", "severity": "critical", "job": "kre", "kafka_cluster": "west"}, false},
@@ -105,12 +111,119 @@ func TestExampleInhibitionAndMessages(t *testing.T) {
 	if !strings.Contains(page, "what to do about KafkaRetentionLossCertain critical") {
 		t.Errorf("webhook payload lacks the description: %s", page)
 	}
-	chat := box.await(t, "/chat", "stopped")
-	for _, want := range []string{"warning: headline of KafkaRetention", "Group stopped, topic orders, cluster east.", "what to do about KafkaRetention", "Runbook: https://wiki.example/KafkaRetention"} {
+	chat := box.await(t, "/chat", "GroupStopped")
+	for _, want := range []string{"warning: ", "groups, topic orders, cluster east.", "what to do about KafkaRetention", "Runbook: https://wiki.example/KafkaRetention"} {
 		if !strings.Contains(chat, want) {
 			t.Errorf("the message has no %q: %s", want, chat)
 		}
 	}
+}
+
+// verdictAlert returns an alert as the compact rules send it.
+func verdictAlert(name, severity, group, topic, message string) map[string]any {
+	return map[string]any{
+		"labels": map[string]string{"alertname": "KafkaRetention" + name, "severity": severity, "job": "kre", "consumergroup": group, "topic": topic},
+		"annotations": map[string]string{
+			"summary": "Summary of " + name + ".", "runbook_url": "http://exporter/runbooks/" + name,
+			"description": fmt.Sprintf("Group %s on topic %s. Time left: 2h.\n%s\nhttp://exporter/group?name=%[1]s", group, topic, message),
+		},
+	}
+}
+
+func TestOneIncidentIsOneNotification(t *testing.T) {
+	requireTool(t, "prometheus-alertmanager", "prometheus-alertmanager")
+	t.Parallel()
+	const (
+		raise  = "It has no members. retention.ms (6h) will delete its unread records. To buy time: kafka-configs.sh --entity-name "
+		rewind = "To read them: kafka-consumer-groups.sh --group shop --from-file"
+	)
+	box := newMailbox(t)
+	am := startAlertmanager(t, box.port())
+	for _, topic := range []string{"a", "b", "c", "d"} {
+		am.alerts = append(am.alerts,
+			verdictAlert("LossPredicted", "critical", "shop", topic, raise+topic), verdictAlert("HalfUsed", "warning", "shop", topic, raise+topic))
+	}
+	for i := range 40 {
+		group := fmt.Sprintf("lagging-%02d", i)
+		am.alerts = append(am.alerts, verdictAlert("HalfUsed", "warning", group, "a", raise+"a"), verdictAlert("LossPredicted", "warning", group, "a", raise+"a"))
+	}
+	am.postAll()
+	first, chat := decodeNotification(t, box.await(t, "/page", "shop")), decodeNotification(t, box.await(t, "/chat", "lagging"))
+	if len(first.Alerts) != 4 || strings.Count(first.Text, "It has no members.") != 1 || strings.Count(first.Text, "kafka-configs.sh") != 4 ||
+		first.Title != "critical: Summary of LossPredicted. Group shop." {
+		t.Errorf("want four topics with one cause and four commands:\n%s\n%s", first.Title, first.Text)
+	}
+	if !strings.Contains(chat.Title, "40 groups") || strings.Contains(chat.Text, "shop") || !strings.HasSuffix(chat.Text, "runbooks/HalfUsed") {
+		t.Errorf("want forty groups, without the one that pages:\n%s\n%s", chat.Title, chat.Text)
+	}
+	for i := range 40 {
+		if group := fmt.Sprintf("lagging-%02d", i); !strings.Contains(chat.Text, group) {
+			t.Errorf("the chat message lacks %s:\n%s", group, chat.Text)
+		}
+	}
+
+	am.alerts = []map[string]any{
+		verdictAlert("RecordsLost", "critical", "shop", "a", "It skipped 5 records. "+rewind),
+		verdictAlert("RecordsLost", "critical", "shop", "b", "It skipped 7 records. "+rewind),
+	}
+	am.postAll()
+	body := box.await(t, "/page", "RecordsLost")
+	second := decodeNotification(t, body)
+	if strings.Count(second.Text, rewind) != 1 || !strings.Contains(second.Text, "It skipped 7 records.") || strings.Count(second.Text, "/group?name=shop") != 1 {
+		t.Errorf("want both counts, one rewind command and one link:\n%s", second.Text)
+	}
+	if groupKey := regexp.MustCompile(`"groupKey":"(\\.|[^"])*"`); groupKey.FindString(body) != groupKey.FindString(box.await(t, "/page", "shop")) {
+		t.Errorf("the loss opened another incident: %s", groupKey.FindString(body))
+	}
+	if n := box.count("/chat"); n != 1 {
+		t.Errorf("%d chat messages, want 1", n)
+	}
+}
+
+func TestMessagesFitAChatAtAnySize(t *testing.T) {
+	const slackLimit = 4000
+	for name, c := range map[string]struct {
+		status, want string
+		labels       func(i int) (group, topic string)
+	}{
+		"groups":   {"firing", " more.", func(i int) (string, string) { return fmt.Sprintf("a-service-with-a-long-name-%d", i), "orders" }},
+		"topics":   {"firing", "Also: topic-", func(i int) (string, string) { return "shop", fmt.Sprint("topic-", i) }},
+		"resolved": {"resolved", "Resolved, group g0: Summary", func(i int) (string, string) { return fmt.Sprint("g", i), "orders" }},
+	} {
+		var all []map[string]any
+		common := map[string]string{"topic": "orders"}
+		for i := range 1000 {
+			group, topic := c.labels(i)
+			alert := verdictAlert("LossPredicted", "warning", group, topic, strings.Repeat("Why. ", 60)+"Run: kafka-configs.sh "+topic)
+			alert["status"] = c.status
+			all = append(all, alert)
+		}
+		if name == "topics" {
+			common = map[string]string{"consumergroup": "shop"}
+		}
+		body, err := json.Marshal(map[string]any{"status": c.status, "alerts": all, "commonLabels": common})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if m := decodeNotification(t, string(body)); len(m.Title)+len(m.Text) > slackLimit || !strings.Contains(m.Text, c.want) {
+			t.Errorf("%s: %d bytes, want at most %d with %q:\n%s", name, len(m.Title)+len(m.Text), slackLimit, c.want, m.Text)
+		}
+	}
+}
+
+// decodeNotification renders a webhook or Slack request as a person would read it.
+func decodeNotification(t *testing.T, body string) (m monitoring.Message) {
+	t.Helper()
+	receiver, err := monitoring.Receiver(func(received monitoring.Message) { m = received })
+	if err != nil {
+		t.Fatal(err)
+	}
+	response := httptest.NewRecorder()
+	receiver.ServeHTTP(response, httptest.NewRequestWithContext(t.Context(), http.MethodPost, "/", strings.NewReader(body)))
+	if response.Code != http.StatusOK {
+		t.Fatal(response.Body)
+	}
+	return m
 }
 
 // alertmanager is a running server, the alerts to post, and whether each should be inhibited.
@@ -263,6 +376,12 @@ func newMailbox(t *testing.T) *mailbox {
 }
 
 func (b *mailbox) port() string { return b.server.URL[strings.LastIndex(b.server.URL, ":")+1:] }
+
+func (b *mailbox) count(path string) int {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return len(b.bodies[path])
+}
 
 // await returns the first notification to path that contains text.
 func (b *mailbox) await(t testing.TB, path, text string) (body string) {

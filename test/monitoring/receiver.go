@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"regexp"
 	"strings"
 	"text/template"
 
@@ -45,7 +46,7 @@ func (a Alerts) withStatus(status string) (some Alerts) {
 
 // Receiver returns a handler that calls notify for each webhook or Slack notification.
 func Receiver(notify func(Message)) (http.Handler, error) {
-	tmpl, err := template.New("").Parse(alerts.ExampleTemplate)
+	tmpl, err := template.New("").Option("missingkey=zero").Funcs(alertmanagerFuncs()).Parse(alerts.ExampleTemplate)
 	if err != nil {
 		return nil, fmt.Errorf("read the message template: %w", err)
 	}
@@ -59,6 +60,17 @@ func Receiver(notify func(Message)) (http.Handler, error) {
 		notify(m)
 		_, _ = io.WriteString(w, "ok") // Slack's response
 	}), nil
+}
+
+// alertmanagerFuncs returns those of Alertmanager's template functions that the example uses.
+func alertmanagerFuncs() template.FuncMap {
+	return template.FuncMap{
+		"match":       regexp.MatchString,
+		"stringSlice": func(s ...string) []string { return s },
+		"reReplaceAll": func(pattern, replacement, text string) string {
+			return regexp.MustCompile(pattern).ReplaceAllString(text, replacement)
+		},
+	}
 }
 
 // payload is the union of the webhook and Slack request bodies.
