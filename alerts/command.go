@@ -26,6 +26,9 @@ type Command struct {
 func (c Command) Run(out io.Writer) error {
 	var file alertconfig.File
 	if c.OverridesFile != "" {
+		if c.Compact {
+			return NotCompactError("overrides")
+		}
 		var err error
 		if file, err = alertconfig.ReadFile(c.OverridesFile); err != nil {
 			return err

@@ -3,6 +3,7 @@ package alerts
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"kafka-retention-exporter/internal/alertconfig"
@@ -21,18 +22,31 @@ type Options struct {
 
 	// Portable omits template queries and keep_firing_for, which some rulers lack.
 	Portable bool
+
+	// Compact selects the rules that only relay the exporter's verdicts. The exporter then holds the
+	// thresholds and overrides, and Scale applies only to waits.
+	Compact bool
+	// ExternalURL is where people reach the exporter, for the links of the compact rules. Empty means localhost.
+	ExternalURL string
 }
+
+const localExporter = "http://localhost:10059"
 
 // Default returns the options of the committed rule files.
 func Default() Options {
 	return Options{
 		Warn: threshold.WarnHorizon, Page: threshold.PageHorizon, Used: threshold.WarnUsed, Scale: 1,
-		Runbooks: "http://localhost:10059/runbooks",
+		Runbooks: localExporter + "/runbooks",
 	}
 }
 
 // Validate returns an error for the first invalid option, using its flag name.
 func (o Options) Validate() error {
+	if o.Compact {
+		if err := o.validateCompact(); err != nil {
+			return err
+		}
+	}
 	if err := o.thresholds().Validate(configsOf(o.Overrides)); err != nil {
 		return err
 	}
@@ -43,6 +57,33 @@ func (o Options) Validate() error {
 		return errors.New("runbooks: is empty")
 	}
 	return nil
+}
+
+// validateCompact rejects settings that the compact rules would ignore.
+func (o Options) validateCompact() error {
+	defaults := Default()
+	switch {
+	case o.Warn != defaults.Warn:
+		return NotCompactError("warn")
+	case o.Page != defaults.Page:
+		return NotCompactError("page")
+	case o.Used != defaults.Used:
+		return NotCompactError("used")
+	case len(o.Overrides) > 0:
+		return NotCompactError("overrides")
+	}
+	return nil
+}
+
+// NotCompactError is the name of a flag of the rules command that the compact rules leave to the exporter.
+type NotCompactError string
+
+func (flag NotCompactError) Error() string {
+	return fmt.Sprintf("%s: the compact rules have no thresholds; start the exporter with --alerts.%[1]s", string(flag))
+}
+
+func (o Options) runbook(alert string) string {
+	return strings.TrimSuffix(o.Runbooks, "/") + "/" + alert + ".md"
 }
 
 func (o Options) thresholds() alertconfig.Thresholds {

@@ -13,7 +13,8 @@ const rulesCommand = "rules"
 func (c *commandLine) rulesFlags() {
 	r, defaults := &c.rules, alerts.Default()
 	r.Options = defaults
-	rules := c.app.Command(rulesCommand, "Print the Prometheus alert rules for the given thresholds.")
+	rules := c.app.Command(rulesCommand, "Print the Prometheus alert rules.")
+	rules.Flag("compact", "Print the 14 rules that relay the exporter's verdicts. Thresholds and overrides are then the exporter's --alerts.* flags.").BoolVar(&r.Compact)
 	rules.Flag("warn", "Warn about a loss forecast within this time, or within half the retention if that is shorter.").Default("24h").SetValue(parseInto(&r.Warn, input.PositiveDuration))
 	rules.Flag("page", "Page (severity critical) for a loss forecast within this time, or within a sixth of the retention if that is shorter.").Default("4h").SetValue(parseInto(&r.Page, input.PositiveDuration))
 	rules.Flag("used", "Warn when lag uses more than this fraction of the retention.").Default("0.5").SetValue(parseInto(&r.Used, input.Share))
@@ -27,8 +28,16 @@ func (c *commandLine) rulesFlags() {
 // printRules runs the rules command. Without --runbooks, the alerts link to --web.external-url if it names a host.
 func (s *settings) printRules(out io.Writer) error {
 	rules := s.rules
-	if external := s.mount.ExternalURL; external.Host != "" && s.origin["runbooks"] == fromDefault {
-		rules.Runbooks = external.String() + "/runbooks"
+	for _, flag := range []string{"warn", "page", "used", "overrides"} {
+		if rules.Compact && s.origin[flag] != fromDefault {
+			return alerts.NotCompactError(flag)
+		}
+	}
+	if external := s.mount.ExternalURL; external.Host != "" {
+		rules.ExternalURL = external.String()
+		if s.origin["runbooks"] == fromDefault {
+			rules.Runbooks = rules.ExternalURL + "/runbooks"
+		}
 	}
 	return rules.Run(out)
 }

@@ -35,6 +35,33 @@ func TestRulesTakeThresholdsFromFlags(t *testing.T) {
 	}
 }
 
+func TestCompactRulesMatchTheShippedFile(t *testing.T) {
+	want, err := os.ReadFile(repoRoot + "alerts/compact.yml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if exit, out, log := runCLI(t, rulesCommand, "--compact"); exit != 0 || log != "" || out != string(want) {
+		t.Errorf("exit code %d, stderr %q; want 0 and the content of compact.yml", exit, log)
+	}
+	_, out, _ := runCLI(t, rulesCommand, "--compact", "--web.external-url=https://ops.example/kre/", "--runbooks=https://wiki.example")
+	if !strings.Contains(out, "https://ops.example/kre/group?name=") || strings.Contains(out, "localhost") {
+		t.Errorf("the links ignore the external URL:\n%s", out)
+	}
+}
+
+func TestCompactRulesRefuseThresholdsFromAnySource(t *testing.T) {
+	for flag, value := range map[string]string{"warn": "24h", "page": "1h", "used": "0.5", "overrides": "nowhere"} {
+		for _, c := range []struct{ arg, variable string }{{"--" + flag + "=" + value, ""}, {"--scale=1", variableName(flag)}} {
+			var out, log strings.Builder
+			env := func(name string) (string, bool) { return value, name == c.variable }
+			exit := Run(t.Context(), []string{rulesCommand, "--compact", c.arg}, env, &out, &log)
+			if exit != 1 || out.Len() > 0 || !strings.Contains(log.String(), "--alerts."+flag) {
+				t.Errorf("%+v: exit code %d, %q, and %d bytes of rules", c, exit, log.String(), out.Len())
+			}
+		}
+	}
+}
+
 func TestPortableRulesWithAWarning(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "overrides.yml")
 	if err := os.WriteFile(file, []byte("overrides: [{group: billing-*, warn: 2d}]"), 0o644); err != nil {

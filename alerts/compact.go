@@ -1,0 +1,98 @@
+package alerts
+
+import (
+	"cmp"
+	_ "embed" // for go:embed
+	"strconv"
+	"strings"
+	"text/template"
+	"time"
+)
+
+//go:embed compact.tmpl
+var compactSource string
+
+// compactHold is how long an alert about a group outlasts its series, beyond scrapeGap. It covers the
+// restart of an exporter, and the wait of the page that replaces a warning.
+const compactHold = 8 * time.Minute
+
+// compact is the data of compact.tmpl.
+type compact struct{ Options }
+
+// StatusPage is the base of the links to groups.
+func (c compact) StatusPage() string {
+	return strings.TrimSuffix(cmp.Or(c.ExternalURL, localExporter), "/")
+}
+
+// groupWarning is an alert about a group that never pages.
+type groupWarning struct{ Name, Wait, Summary string }
+
+// Warnings lists the rules that differ only in these values.
+func (c compact) Warnings() []groupWarning {
+	wait := func(d time.Duration) string { return promDuration(c.scaled(d)) }
+	return []groupWarning{
+		{"HalfUsed", wait(5 * time.Minute), "Lag has used much of the retention."},
+		{"NotConsumed", wait(10 * time.Minute), "Retention deletes records that a group is not reading."},
+		{"FailoverExposed", wait(10 * time.Minute), "A leader change would lose unread records."},
+		{"ForecastMissing", promDuration(c.window(15 * time.Minute)), "A consumer group has no forecast."},
+	}
+}
+
+// Gap is the range that bridges a failed scrape.
+func (c compact) Gap() string { return rangeOf(c.window(scrapeGap)) }
+
+// Hold is the range that replaces keep_firing_for in portable rules.
+func (c compact) Hold() string { return rangeOf(c.hold()) }
+
+// KeepPage and KeepWarning end the alerts of a group together, so that no inhibited warning outlasts its page.
+func (c compact) KeepPage() string    { return c.keepFiringFor(c.hold()) }
+func (c compact) KeepWarning() string { return c.keepFiringFor(c.window(compactHold)) }
+
+// Keep returns the keep_firing_for line for an unscaled duration.
+func (c compact) Keep(text string) (string, error) {
+	d, err := time.ParseDuration(text)
+	return c.keepFiringFor(c.scaled(d)), err
+}
+
+// Runbook returns the runbook's URL as a YAML value.
+func (c compact) Runbook(name string) string {
+	return strconv.Quote(c.runbook("KafkaRetention" + name))
+}
+
+func (c compact) hold() time.Duration { return c.window(scrapeGap) + c.window(compactHold) }
+
+func (c compact) keepFiringFor(d time.Duration) string {
+	if c.Portable {
+		return ""
+	}
+	return "\n    keep_firing_for: " + promDuration(d)
+}
+
+func rangeOf(d time.Duration) string { return "[" + promDuration(d) + "]" }
+
+// compactGroups returns the compact rules as YAML.
+func (o Options) compactGroups() (string, error) {
+	duration := func(scale func(time.Duration) time.Duration, format func(time.Duration) string) any {
+		return func(text string) (string, error) {
+			d, err := time.ParseDuration(text)
+			return format(scale(d)), err
+		}
+	}
+	rules, err := template.New("compact").Delims("[[", "]]").Funcs(template.FuncMap{
+		"scaled":        duration(o.scaled, promDuration),
+		"window":        duration(o.window, promDuration),
+		"windowSeconds": duration(o.window, seconds),
+		"over":          duration(o.window, rangeOf),
+		"replica":       func() string { return strings.ReplaceAll(replica, " ", "") },
+		"verdict":       func(alert string) string { return `kafka_retention_verdict_alert{alert="` + alert + `"}` },
+		"firing": func(alert, matchers string) string {
+			return `ALERTS{alertname="KafkaRetention` + alert + `"` + firing + matchers + "}"
+		},
+	}).Parse(compactSource)
+	if err != nil {
+		return "", err
+	}
+	var out strings.Builder
+	err = rules.Execute(&out, compact{o})
+	return out.String(), err
+}
