@@ -42,7 +42,7 @@ func TestFindings(t *testing.T) {
 		{advice.RetentionShort, "in bytes", func(c *cluster) {
 			c.configure(func(s *model.Settings) { s.RetentionBytes = gib })
 			c.pairs[0].Inputs.BytesUnread = model.Known(700 * mib)
-		}, "'retention.bytes=2202009600'"},
+		}, "'retention.bytes=3221225472'"},
 		{advice.BytesExceedVolume, "beyond the disk", func(c *cluster) { c.configure(func(s *model.Settings) { s.RetentionBytes = 200 * gib }) }, "'retention.bytes="},
 		{advice.ActiveExceedsCap, "already", func(c *cluster) {
 			c.configure(func(s *model.Settings) { s.RetentionBytes = 100 * mib })

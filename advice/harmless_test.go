@@ -65,10 +65,10 @@ func TestPinningADefaultDoesNotUndoARaise(t *testing.T) {
 		want   model.Millis
 	}{
 		"nothing lags": {func(*cluster) {}, day},
-		"a group lags": {func(c *cluster) { c.pairs[0].NextStamp = model.Known(noon.Add(-20 * hour)) }, 60 * hour},
-		"an alert suggests twice the limit": {func(c *cluster) {
+		"a group lags": {func(c *cluster) { c.pairs[0].NextStamp = model.Known(noon.Add(-20 * hour)) }, 3 * day},
+		"an alert suggests a higher limit": {func(c *cluster) {
 			c.pairs[0].Status, c.pairs[0].Loss = predictor.StatusStopped, model.Known(noon.Add(hour))
-		}, 2 * day},
+		}, 3 * day},
 		"records are backdated": {func(c *cluster) { c.outlook.Newest = model.Known(noon.Add(-2 * day)) }, 5 * day},
 	} {
 		t.Run(name, func(t *testing.T) {

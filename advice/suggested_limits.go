@@ -39,13 +39,13 @@ func (t *topic) suggestedLimits(w clusterView) (k Keeps, ok bool) {
 	size, sized := s.SizeLimit()
 	lag := w.lags[t.name]
 	if timed && tooShort(age, lag.Time) {
-		k.Age = longest(k.Age, suggestedLagFactor*lag.Time)
+		k.Age = longest(k.Age, roundAge(raiseLimit(lag.Time, 1)))
 	}
 	if sized && tooShort(size, lag.Bytes) {
-		k.Size = longest(k.Size, suggestedLagFactor*lag.Bytes)
+		k.Size = longest(k.Size, roundSize(raiseLimit(lag.Bytes, 1)))
 	}
 	if b, found := t.backdated(w.now); found {
-		k.Age = longest(k.Age, b.limit+2*b.age)
+		k.Age = longest(k.Age, roundAge(b.limit+2*b.age))
 	}
 	if used, atRisk := w.usedAtRisk[t.name]; atRisk {
 		room, _ := MoreTime(t.name, model.MaybeOf(age, timed), model.MaybeOf(size, sized), model.Known(used), k)

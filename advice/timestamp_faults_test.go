@@ -32,7 +32,7 @@ func TestFaultyTimestampsAreNamedAsTheCause(t *testing.T) {
 func TestMoreTimeDoesNotCoverDecades(t *testing.T) {
 	used := float64(noon-noon/1000) / float64(day)
 	room, _ := advice.MoreTime("t", model.Known(day), model.Known(gib), model.Known(used), advice.Keeps{})
-	if !strings.Contains(room.Command, "retention.ms=-1,retention.bytes=2147483648") {
+	if !strings.Contains(room.Command, "retention.ms=-1,retention.bytes=3221225472") {
 		t.Error(room.Command)
 	}
 }
