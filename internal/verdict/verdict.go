@@ -18,9 +18,9 @@ type Verdict struct {
 	Group, Topic string
 	// Report.Pairs[From:To] are its partitions. There are none while the group cannot be read.
 	From, To int
-	Owner    string // from the overrides
+	Owner    string // from the overrides; empty for a healthy group
 
-	// Severity is the highest of the alerts, and empty if there are none.
+	// Severity is the highest of the alerts, and empty if there are none. ForecastMissing counts after 15 minutes.
 	Severity Severity
 	Risk     Risk
 	Cause    Cause
@@ -41,8 +41,8 @@ type Verdict struct {
 // Text explains a verdict in whole sentences, without the group, the topic or the time left. It changes only when
 // the facts do, so that it can be a label value.
 type Text struct {
-	Why    string // "It has no members."
-	What   string // "retention.ms (6h) will delete its unread records."
+	Why    string // "It has stopped: it has no members."
+	What   string // "Its unread records will be deleted by retention.ms (6h)."
 	Advice string // ends with a colon if there is a Command
 	// Command is a shell command, or empty. It may cover other topics of the group.
 	Command string
@@ -56,6 +56,7 @@ type Alert struct {
 	Status, Reason string
 	Deadline       model.Maybe[model.Instant] // as in Verdict
 	Text           *Text
+	state          state
 }
 
 // AlertName is the name of an alert without the prefix KafkaRetention.

@@ -1,0 +1,123 @@
+package verdict
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+const emptyState = "Empty"
+
+// causeOf returns why the condition's partition is at risk.
+func (s *subject) causeOf(c *condition) Cause {
+	f := c.pair
+	status, state := statusOf(f), f.State.Or(0)
+	g := s.snapshot.Groups[s.group]
+	// A group that only commits is always listed as empty.
+	noMembers := state == predictor.Empty || f.Inputs.GroupState == emptyState && g.ProtocolType != ""
+	switch {
+	case c.risk == Unknown:
+		return NoCause
+	case c.risk == Skipped, c.risk == Lost:
+		return Reset
+	case !status.Expected():
+		return Cause(status.String())
+	case f.StaleAge.IsKnown():
+		return StaleOffsets
+	case state == predictor.Batch:
+		return Batch
+	case noMembers, c.risk == OffsetsExpired && !g.HasMembers():
+		return NoMembers
+	case f.OpenTransaction:
+		return OpenTransaction
+	case status == predictor.StatusStopped, state == predictor.Stalled:
+		return Stalled
+	case state == predictor.Rebalancing:
+		return Rebalancing
+	case f.Inputs.Pace.IsKnown() && f.Inputs.ProduceRate.IsKnown():
+		return Slow
+	}
+	return Behind
+}
+
+// why returns the sentence for a cause.
+func (s *subject) why(c *condition, a state) string {
+	switch a.Cause {
+	case NoMembers:
+		return "It has stopped: it has no members."
+	case Stalled:
+		if slices.ContainsFunc(s.pairs, func(f *predictor.Forecast) bool { return f.Status == predictor.StatusActive && f.Inputs.Pace.Or(0) > 0 }) {
+			return "It has stalled on some partitions: their committed offsets do not advance."
+		}
+		return "It has stalled: its committed offsets do not advance."
+	case OpenTransaction:
+		return "It is blocked by an open transaction at the last stable offset."
+	case Slow:
+		return a.Rates.sentence()
+	case Rebalancing:
+		return "It is rebalancing."
+	case Batch:
+		return "It reads in batches."
+	case StaleOffsets:
+		return "Its offsets are stale: the consumer has stopped, or their source is broken."
+	case Behind:
+		return "It lags, and its consumption rate is not known."
+	case Abandoned, Left, NeverCommitted, Remainder:
+		return noteOn(c.pair).Text
+	case Reset, NoCause:
+	}
+	return ""
+}
+
+// rates are records per second, over all partitions of a topic.
+type rates struct {
+	Read    float64 `json:"r"`
+	Written float64 `json:"w"`
+}
+
+func ratesOf(pairs []*predictor.Forecast) (r rates) {
+	for _, f := range pairs {
+		written := f.Inputs.ProduceRate.Or(0)
+		read := f.Inputs.Pace.Or(0)
+		if f.State == model.Known(predictor.CaughtUp) {
+			read = written
+		}
+		r.Read += max(0, read)
+		r.Written += max(0, written)
+	}
+	return r
+}
+
+// update returns r while it is still a fair description of current.
+func (r rates) update(current rates) rates {
+	similar := func(a, b float64) bool { return math.Abs(a-b) <= rateTolerance*max(a, b) }
+	if similar(r.Read, current.Read) && similar(r.Written, current.Written) && (r.Read < r.Written) == (current.Read < current.Written) {
+		return r
+	}
+	return current
+}
+
+func (r rates) sentence() string {
+	read, written := roundRate(r.Read, 2), roundRate(r.Written, 2)
+	if read == written {
+		read, written = roundRate(r.Read, 3), roundRate(r.Written, 3)
+	}
+	if r.Read < r.Written {
+		return fmt.Sprintf("It reads %s of the %s records written each second.", read, written)
+	}
+	return fmt.Sprintf("It reads %s records each second while %s are written, and has a backlog.", read, written)
+}
+
+// roundRate writes a rate with that many significant digits, and no exponent.
+func roundRate(rate float64, digits int) string {
+	rounded, _ := strconv.ParseFloat(strconv.FormatFloat(rate, 'g', digits, 64), 64)
+	if rounded >= 1000 {
+		return human.Int(model.Saturate[int64](rounded))
+	}
+	return strconv.FormatFloat(math.Round(rounded*1e4)/1e4, 'f', -1, 64)
+}

@@ -1,0 +1,72 @@
+package verdict
+
+import (
+	"encoding/json"
+	"slices"
+
+	"kafka-retention-exporter/model"
+)
+
+// savedVerdict is a verdict with alerts, as a record of the state file.
+type savedVerdict struct {
+	Group  string       `json:"g"`
+	Topic  string       `json:"t,omitempty"`
+	Alerts []savedAlert `json:"as"`
+}
+
+type savedAlert struct {
+	state
+	Name     AlertName      `json:"n"`
+	Reason   string         `json:"re,omitempty"`
+	Deadline *model.Instant `json:"d,omitempty"`
+	// Text is what the alert says until there is a forecast again.
+	Text [4]string `json:"x"`
+}
+
+// Save returns a record for each verdict with an alert. NotConsumed is left out: there can be very many, and the
+// first poll raises them again.
+func Save(verdicts []Verdict) (records []json.RawMessage) {
+	for i := range verdicts {
+		v := &verdicts[i]
+		saved := savedVerdict{Group: v.Group, Topic: v.Topic}
+		for _, a := range v.Alerts {
+			if a.Name == NotConsumed {
+				continue
+			}
+			one := savedAlert{state: a.state, Name: a.Name, Reason: a.Reason, Text: [4]string{a.Text.Why, a.Text.What, a.Text.Advice, a.Text.Command}}
+			if at, ok := a.Deadline.Get(); ok {
+				one.Deadline = &at
+			}
+			saved.Alerts = append(saved.Alerts, one)
+		}
+		if len(saved.Alerts) == 0 {
+			continue
+		}
+		if record, err := json.Marshal(saved); err == nil { // fails only for a rate that is not finite
+			records = append(records, record)
+		}
+	}
+	return records
+}
+
+// Restore returns saved verdicts, for Input.Previous. It skips what it cannot read: the next forecast replaces it.
+func Restore(records []json.RawMessage) (verdicts []Verdict) {
+	for _, record := range records {
+		var saved savedVerdict
+		if json.Unmarshal(record, &saved) != nil {
+			continue
+		}
+		v := Verdict{Group: saved.Group, Topic: saved.Topic}
+		for _, one := range saved.Alerts {
+			a := Alert{Name: one.Name, Reason: one.Reason, Text: &Text{one.Text[0], one.Text[1], one.Text[2], one.Text[3]}, state: one.state}
+			if one.Deadline != nil {
+				a.Deadline = model.Known(*one.Deadline)
+			}
+			if a.state.Severity.Rank() > 0 && !slices.ContainsFunc(v.Alerts, func(other Alert) bool { return other.id() == a.id() }) {
+				v.Alerts = append(v.Alerts, a)
+			}
+		}
+		verdicts = append(verdicts, v)
+	}
+	return verdicts
+}

@@ -1,0 +1,138 @@
+package verdict
+
+import (
+	"cmp"
+	"slices"
+
+	"kafka-retention-exporter/internal/alertconfig"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+// subject is one group and topic while its verdict is made.
+type subject struct {
+	*evaluation
+	key
+	pairs    []*predictor.Forecast
+	losses   []predictor.LossRecord // of the group, on any topic
+	previous alerts
+	match    alertconfig.Match
+
+	conditions []condition
+	unknown    bool // some partition has no forecast
+	expiry     model.Maybe[model.Instant]
+}
+
+func (s *subject) add(c condition) { s.conditions = append(s.conditions, c) }
+
+// decide fills in v.
+func (s *subject) decide(v *Verdict) {
+	for _, f := range s.pairs {
+		s.addConditions(f)
+	}
+	if reason, unknown := s.report.UnknownGroups[s.group]; unknown && s.topic == "" {
+		s.addMissing(nil, reason.String())
+	}
+	if slices.ContainsFunc(s.snapshot.Groups[s.group].UnknownPartitions, func(p model.PartitionKey) bool { return p.Topic == s.topic }) {
+		s.addMissing(nil, UnknownPartition)
+	}
+	v.Deadline, v.Expiry = never(), s.expiry
+	if len(s.pairs) > 0 {
+		v.Partition = s.pairs[0].Key.Partition
+	}
+	if len(s.conditions) == 0 && len(s.previous) == 0 && !s.unknown {
+		return
+	}
+	s.match = s.settings.For(s.group, s.topic)
+	v.Owner, v.Alerts = s.match.Owner, s.alerts()
+	for i := range v.Alerts {
+		a := &v.Alerts[i]
+		a.Severity = a.state.Severity.AtMost(s.match.Highest)
+	}
+	slices.SortStableFunc(v.Alerts, compareAlerts)
+	s.lead(v)
+}
+
+// alerts returns the alerts that the conditions raise, and the previous ones that are held.
+func (s *subject) alerts() (out alerts) {
+	// One loss is one alert, so it takes in the predictions.
+	lost := slices.ContainsFunc(s.conditions, func(c condition) bool { return c.id.name == RecordsLost })
+	var ids []alertID
+	for i := range s.conditions {
+		c := &s.conditions[i]
+		if lost && c.id.name == LossPredicted {
+			c.id.name = RecordsLost
+		}
+		if !slices.Contains(ids, c.id) {
+			ids = append(ids, c.id)
+		}
+	}
+	for _, a := range s.previous {
+		if !slices.Contains(ids, a.id()) && (!lost || a.Name != LossPredicted) {
+			ids = append(ids, a.id())
+		}
+	}
+	for _, id := range ids {
+		if a, raised := s.alert(id); raised {
+			out = append(out, a)
+		}
+	}
+	return out
+}
+
+// compareAlerts orders by severity, then those with a loss first, by deadline.
+func compareAlerts(a, b Alert) int {
+	order := map[AlertName]int{RecordsLost: -1, FailoverExposed: 1, HalfUsed: 2, ForecastMissing: 3}
+	return cmp.Or(
+		cmp.Compare(b.state.Severity.Rank(), a.state.Severity.Rank()), cmp.Compare(order[a.Name], order[b.Name]),
+		compareDeadlines(a.Deadline, b.Deadline), cmp.Compare(a.Status+a.Reason, b.Status+b.Reason),
+	)
+}
+
+// lead sets v from its first alert or, if that predicts no loss, from a loss that is too far off to raise one.
+func (s *subject) lead(v *Verdict) {
+	var first *Alert
+	if len(v.Alerts) > 0 {
+		first = &v.Alerts[0]
+		// Forecasts are missing for a while after each start and leader change.
+		if first.Name != ForecastMissing || s.lasted(first.state, missingWait) {
+			v.Severity = first.Severity
+		}
+	}
+	if first == nil || first.Name == HalfUsed || first.Name == ForecastMissing {
+		later := s.earliest(func(c *condition) bool {
+			return (c.id.name == LossPredicted || c.id.name == NotConsumed) && !c.secondary && c.pair.Reason != model.Known(predictor.NotEnoughHistory)
+		})
+		if later != nil {
+			first = new(s.describe(later, state{}))
+		}
+	}
+	switch {
+	case first != nil:
+		v.Risk, v.Cause, v.Partition = first.state.Risk, first.state.Cause, first.state.Partition
+		v.Deadline, v.Text = first.Deadline, first.Text
+	case s.unknown || slices.ContainsFunc(s.conditions, func(c condition) bool { return c.risk == Retention }):
+		f := s.withoutForecast()
+		v.Risk, v.Partition, v.Deadline = Unknown, f.Key.Partition, model.Maybe[model.Instant]{}
+		v.Text = unknownText(f.Reason.Or(predictor.SizeUnreadable).String())
+	}
+	if s.unknown && v.Deadline == never() {
+		v.Deadline = model.Maybe[model.Instant]{}
+	}
+}
+
+// withoutForecast returns the first pair with a reason, or else the first.
+func (s *subject) withoutForecast() *predictor.Forecast {
+	return s.pairs[max(0, slices.IndexFunc(s.pairs, func(f *predictor.Forecast) bool { return f.Reason.IsKnown() }))]
+}
+
+// earliest returns the accepted condition with the first deadline, or nil. The highest used ratio breaks a tie.
+func (s *subject) earliest(accept func(*condition) bool) (first *condition) {
+	for i := range s.conditions {
+		c := &s.conditions[i]
+		if accept(c) && (first == nil || cmp.Or(compareDeadlines(c.deadline, first.deadline), cmp.Compare(first.used, c.used)) < 0) {
+			first = c
+		}
+	}
+	return first
+}
