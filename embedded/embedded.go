@@ -38,6 +38,8 @@ type Config struct {
 	StateFile string
 	// Metrics limits the series. The zero value exports all of them.
 	Metrics exporter.Shape
+	// Alerts are the thresholds of the verdicts. The zero value has the defaults. Start checks them.
+	Alerts exporter.Alerts
 }
 
 // Default returns the binary's defaults. The caller must set Cluster.Brokers.
@@ -52,7 +54,7 @@ func (c Config) Validate() error { return c.appConfig(nil).Validate() }
 func (c Config) appConfig(logger *slog.Logger) app.Config {
 	return app.Config{
 		Cluster: c.Cluster, PollInterval: c.PollInterval, ClockTolerance: c.ClockTolerance,
-		StateFile: c.StateFile, Metrics: c.Metrics, Logger: logger,
+		StateFile: c.StateFile, Metrics: c.Metrics, Alerts: c.Alerts, Logger: logger,
 	}
 }
 

@@ -18,9 +18,20 @@ type Config struct {
 	StateFile string
 	// Metrics limits the cardinality of /metrics.
 	Metrics Shape
+	// Alerts are the thresholds of the verdicts.
+	Alerts Alerts
 	// CollectGarbage times Go's garbage collections by the polls, which saves CPU time and memory. It
 	// affects the whole process: set it for at most one Runtime, in a process that does little else.
 	CollectGarbage bool
+}
+
+// Alerts decide when a verdict is a warning or critical. A threshold of 0 is the default.
+type Alerts struct {
+	Warn time.Duration // warn about a loss within min(Warn, retention/2); 24 h
+	Page time.Duration // page for a loss within min(Page, retention/6); 4 h
+	Used float64       // warn when lag exceeds this fraction of the retention; 0.5
+	// OverridesFile sets thresholds, the highest severity and an owner by group or topic. Each poll rereads it.
+	OverridesFile string
 }
 
 // Lower bounds that apply at very short poll intervals.

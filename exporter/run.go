@@ -6,6 +6,8 @@ import (
 
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/poll"
+	"kafka-retention-exporter/internal/verdict"
+	"kafka-retention-exporter/predictor"
 )
 
 // Run polls immediately and then at every interval until ctx ends. Polls that fall due while
@@ -18,7 +20,7 @@ func (r *Runtime) Run(ctx context.Context) {
 	if source, ok := r.source.(restoringSource); ok {
 		source.RestoreGroups(r.stateFile.LoadedGroups())
 	}
-	defer r.stateFile.Close(r.predictor)
+	defer r.stateFile.Close(savedState{r})
 	for ctx.Err() == nil {
 		r.poll(ctx)
 		select { // drop a tick that fired during the poll
@@ -40,9 +42,10 @@ func (r *Runtime) poll(parent context.Context) {
 	defer done()
 
 	snap := r.source.Poll(ctx, r.now)
-	result := view.Poll{Snapshot: snap}
+	r.alerts.Refresh(r.logger)
+	result := view.Poll{Snapshot: snap, Alerting: r.alerting()}
 	if snap.Reached {
-		r.stateFile.Restore(r.predictor, snap.ClusterID)
+		result.Saved = verdict.Restore(r.stateFile.Restore(r.predictor, snap.ClusterID))
 		step := poll.Step{Predictor: paced, Lookup: r.source.RecordTimes, Now: r.now}
 		searches := poll.Running(r.predictor, r.current.Load().Polls, len(snap.Partitions))
 		result.Report, result.LookupProblems = step.Run(ctx, snap, searches...)
@@ -54,15 +57,33 @@ func (r *Runtime) poll(parent context.Context) {
 	r.pollDuration.Observe(r.clock().Sub(start).Seconds())
 	result.End, result.Requests, result.StateFileFailing = r.now(), r.source.Requests(), r.stateFile.Failing()
 	r.publish(result)
-	r.stateFile.SaveIfDue(r.predictor, result.Report)
+	r.stateFile.SaveIfDue(savedState{r}, result.Report)
 }
 
 func (r *Runtime) publish(result view.Poll) {
 	next := r.current.Load().Next(result, r.cfg.Metrics.MaxPairs)
-	r.current.Store(next)
+	r.replaceState(next)
 	r.problemLog.Update(next)
 	if result.Report != nil {
 		r.lossLog.Update(result.Report.Losses)
 	}
 	r.responses.Prerender(r.view())
 }
+
+// replaceState publishes next. A page that starts or ends is saved at once, so that it outlasts a crash.
+func (r *Runtime) replaceState(next *view.State) {
+	if last := r.current.Swap(next); !next.PagesAs(last) {
+		r.stateFile.MarkChanged()
+	}
+}
+
+// savedState adds the verdicts to the predictor's checkpoint.
+type savedState struct{ r *Runtime }
+
+func (s savedState) Memory() predictor.Memory {
+	m := s.r.predictor.Memory()
+	m.Verdicts = verdict.Save(s.r.current.Load().LastVerdicts())
+	return m
+}
+
+func (s savedState) Recall(m predictor.Memory) { s.r.predictor.Recall(m) }

@@ -14,6 +14,7 @@ import (
 	"kafka-retention-exporter/exporter/internal/metrics"
 	"kafka-retention-exporter/exporter/internal/statefile"
 	"kafka-retention-exporter/exporter/internal/view"
+	"kafka-retention-exporter/internal/alertconfig"
 	"kafka-retention-exporter/internal/query"
 	"kafka-retention-exporter/model"
 )
@@ -30,6 +31,8 @@ type Runtime struct {
 	problemLog *eventlog.Problems
 	lossLog    *eventlog.Losses
 	stateFile  *statefile.File
+	alerts     *alertconfig.Source
+	logger     *slog.Logger
 
 	// Shared with the HTTP handlers.
 	current      atomic.Pointer[view.State] // never nil
@@ -54,18 +57,32 @@ func New(cfg Config, source Source, p Predictor, clock func() time.Time, logger 
 	if logger == nil {
 		logger = slog.Default()
 	}
+	alerts, err := alertconfig.Open(alertconfig.Thresholds{Warn: cfg.Alerts.Warn, Page: cfg.Alerts.Page, Used: cfg.Alerts.Used}, cfg.Alerts.OverridesFile)
+	if err != nil {
+		return nil, fmt.Errorf("alerts.%w", err)
+	}
+	alerts.LogWarnings(logger)
 	r := &Runtime{
 		cfg: cfg, source: source, predictor: &lockedPredictor{p: p}, clock: clock, started: time.Now(),
 		problemLog: eventlog.NewProblems(logger), lossLog: eventlog.NewLosses(logger), pollDuration: metrics.NewPollDuration(),
-		stateFile: statefile.New(cfg.StateFile, logger),
+		stateFile: statefile.New(cfg.StateFile, logger), alerts: alerts, logger: logger,
 	}
 	r.logs = newLogReader(source, r.predictor, r.now)
-	r.current.Store(view.NewState())
+	state := view.NewState()
+	state.Alerting = r.alerting()
+	r.current.Store(state)
 	r.markProgress()
 	return r, nil
 }
 
 func (r *Runtime) now() model.Instant { return model.InstantOf(r.clock()) }
+
+func (r *Runtime) alerting() view.Alerting {
+	return view.Alerting{
+		Settings: r.alerts.Settings(), MaxAge: r.cfg.maxAge(),
+		OverridesFailing: model.MaybeOf(r.alerts.Failing(), r.cfg.Alerts.OverridesFile != ""),
+	}
+}
 
 func (r *Runtime) markProgress() { r.progress.Store(int64(time.Since(r.started))) }
 

@@ -38,7 +38,7 @@ func (r *Runtime) sample(ctx context.Context, sampler OffsetSampler, s *view.Sta
 		return
 	}
 	next := s.WithReport(r.predictor.Report(s.Report.At))
-	r.current.Store(next)
+	r.replaceState(next)
 	r.lossLog.Update(next.Report.Losses)
-	r.stateFile.SaveIfDue(r.predictor, next.Report)
+	r.stateFile.SaveIfDue(savedState{r}, next.Report)
 }

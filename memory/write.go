@@ -28,6 +28,7 @@ const (
 	kindPartition   = "partition"
 	kindPair        = "pair"
 	kindLoss        = "loss"
+	kindVerdict     = "verdict"
 	kindEnd         = "end"
 )
 
@@ -58,6 +59,7 @@ func Encode(to io.Writer, m predictor.Memory) error {
 	e.lines.SetEscapeHTML(false)
 	e.err = e.lines.Encode(header{format, version, m.Cluster, m.At})
 	writeEntries(&e, kindLoss, m.Losses) // first, to survive truncation: all else can be learned again
+	writeEntries(&e, kindVerdict, m.Verdicts)
 	writeEntries(&e, kindCheckTiming, m.Phases)
 	writeEntries(&e, kindCalibration, m.Widths)
 	writeEntries(&e, kindGroup, m.Groups)

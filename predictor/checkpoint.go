@@ -2,6 +2,7 @@ package predictor
 
 import (
 	"cmp"
+	"encoding/json"
 	"maps"
 	"slices"
 
@@ -22,6 +23,8 @@ type Memory struct {
 	Partitions []PartitionMemory
 	Pairs      []PairMemory
 	Losses     []LossRecord
+	// Verdicts are the exporter's records in the same file. The predictor does not use them.
+	Verdicts []json.RawMessage
 }
 
 type (

@@ -2,12 +2,14 @@ package app
 
 import (
 	"errors"
+	"fmt"
 	"log/slog"
 	"runtime/debug"
 	"time"
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/internal/alertconfig"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -22,6 +24,7 @@ type Config struct {
 	// StateFile is the path of the checkpoint. Empty disables it.
 	StateFile string
 	Metrics   exporter.Shape
+	Alerts    exporter.Alerts
 	// CollectGarbage is as in [exporter.Config].
 	CollectGarbage bool
 
@@ -81,6 +84,16 @@ func (c Config) Validate() error {
 	return nil
 }
 
+// ReadAlerts returns the settings of the verdicts, and the likely mistakes in the overrides file. Validate leaves them
+// out, because the file may be a pipe that can be read only once.
+func (c Config) ReadAlerts() (settings alertconfig.Settings, warnings []string, err error) {
+	source, err := alertconfig.Open(alertconfig.Thresholds{Warn: c.Alerts.Warn, Page: c.Alerts.Page, Used: c.Alerts.Used}, c.Alerts.OverridesFile)
+	if err != nil {
+		return settings, nil, fmt.Errorf("alerts.%w", err)
+	}
+	return source.Settings(), source.Warnings(), nil
+}
+
 // CollectorConfig returns Cluster with its broker deadline extended to suit the poll interval.
 func (c Config) CollectorConfig() collector.Config {
 	cluster := c.Cluster
@@ -95,6 +108,6 @@ func (c Config) predictorConfig() predictor.Config {
 func (c Config) exporterConfig() exporter.Config {
 	return exporter.Config{
 		PollInterval: c.PollInterval, SizesEvery: c.Cluster.SizesEvery, StateFile: c.StateFile, Metrics: c.Metrics,
-		CollectGarbage: c.CollectGarbage,
+		Alerts: c.Alerts, CollectGarbage: c.CollectGarbage,
 	}
 }

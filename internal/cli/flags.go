@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"errors"
 	"io"
 
 	"github.com/alecthomas/kingpin/v2"
@@ -36,6 +37,7 @@ func newCommandLine(out io.Writer) *commandLine {
 	defaults := app.Default()
 	c.kafkaFlags()
 	c.filterFlags()
+	c.alertFlags()
 
 	c.app.Flag("log.dirs", "Log directory of a broker on this host (sidecar mode). Comma-separated or repeated. The exporter reads exact segment boundaries from it and watches only the partitions that this broker leads.").SetValue(appendTo(&c.logDirs, parseLogDirs))
 	c.app.Flag("log.dirs.all-leaders", "With --log.dirs, also watch the partitions that other brokers lead.").BoolVar(&c.allLeaders)
@@ -71,6 +73,22 @@ func (c *commandLine) filterFlags() {
 	c.app.Flag("cluster.group", "Consumer group that several exporters join to shard the cluster's groups and topics among them. Sharding is disabled if empty.").StringVar(&c.shardGroup)
 	c.app.Flag("offsets.topic", "Read commit times from "+model.OffsetsTopic+" (needs the Read ACL). Offset expiry is then exact, and consumption rates are known at startup.").BoolVar(&c.offsetsTopic)
 	c.app.Flag("topic.internal", "Also watch internal topics, such as __consumer_offsets.").BoolVar(&c.internalTopics)
+}
+
+func (c *commandLine) alertFlags() {
+	c.flag("alerts.warn", "Warn about a loss within this time, or within half the retention if that is shorter.", "24h", parseInto(&c.alerts.Warn, input.PositiveDuration))
+	c.flag("alerts.page", "Page (severity critical) for a loss within this time, or within a sixth of the retention if that is shorter.", "4h", parseInto(&c.alerts.Page, input.PositiveDuration))
+	c.flag("alerts.used", "Warn when lag uses more than this fraction of the retention.", "0.5", parseInto(&c.alerts.Used, parseUsed))
+	c.app.Flag("alerts.overrides", "YAML file that sets thresholds, severity and owner per group or topic. It is reread when it changes.").StringVar(&c.alerts.OverridesFile)
+}
+
+// parseUsed refuses 0, which exporter.Alerts would take for the default.
+func parseUsed(text string) (float64, error) {
+	used, err := input.Share(text)
+	if err == nil && used == 0 {
+		err = errors.New("must be above 0")
+	}
+	return used, err
 }
 
 // flag defines a global flag whose value is parsed by p.

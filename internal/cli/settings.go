@@ -49,6 +49,7 @@ type settings struct {
 	mount         app.Mount
 	stateFile     string
 	metrics       exporter.Shape
+	alerts        exporter.Alerts
 	web           *web.FlagConfig
 	log           promslog.Config
 }
@@ -58,7 +59,7 @@ type filter struct{ include, exclude *regexp.Regexp }
 
 // appConfig validates the settings and converts them. Errors name the flag.
 func (s *settings) appConfig(env login.Lookup) (c app.Config, err error) {
-	c = app.Config{PollInterval: s.pollInterval, ClockTolerance: s.clockTolerance, StateFile: s.stateFile, Metrics: s.metrics}
+	c = app.Config{PollInterval: s.pollInterval, ClockTolerance: s.clockTolerance, StateFile: s.stateFile, Metrics: s.metrics, Alerts: s.alerts}
 	if c.Cluster, err = s.clusterConfig(env); err != nil {
 		return c, err
 	}

@@ -39,8 +39,9 @@ func TestBodyIsRenderedOncePerView(t *testing.T) {
 		{"later in the same interval", 10, false, 2},
 		{"after the second poll", 30, true, 4},
 		{"the third poll hangs, nothing is stale yet", 95, false, 4},
-		{"everything is stale", 125, false, 6},
-		{"nothing more can become stale", 3725, false, 6},
+		{"the forecasts are stale", 125, false, 6},
+		{"the verdicts are stale", 1000, false, 8},
+		{"nothing more can become stale", 3725, false, 8},
 	} {
 		fresh := view.Freshness{Now: 1e12 + step.second*1000, MaxAge: 90_000, SizesEvery: 600_000}
 		if step.poll {

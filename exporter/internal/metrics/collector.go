@@ -55,6 +55,7 @@ func (m viewCollector) Collect(ch chan<- prometheus.Metric) {
 // samplesOf returns all counter and gauge samples of a view.
 func samplesOf(v *view.View, opts Options) sampleSet {
 	out := sampleSet{opts: opts, points: map[*family]*[]point{}, capacity: seriesHint(v)}
+	addVerdicts(out, v)
 	addPartitions(out, v)
 	addReplicas(out, v)
 	addTopics(out, v)

@@ -81,7 +81,7 @@ func Families() []Family {
 }
 
 func allFamilies() []*family {
-	return slices.Concat(partitionFamilies(), replicaFamilies(), topicFamilies(), groupFamilies(),
+	return slices.Concat(verdictFamilies(), partitionFamilies(), replicaFamilies(), topicFamilies(), groupFamilies(),
 		clusterFamilies(), volumeFamilies(), selfFamilies(), auditFamilies())
 }
 

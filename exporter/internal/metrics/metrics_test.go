@@ -1,6 +1,7 @@
 package metrics_test
 
 import (
+	"os"
 	"regexp"
 	"strings"
 	"testing"
@@ -35,7 +36,9 @@ func TestPedanticRegistryAndLint(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.VariedCluster)
 		r.Predictor.ReportFunc = exportertest.VariedReport
-		r.Build(exporter.Config{PollInterval: 30 * time.Second, SizesEvery: 10 * time.Minute, StateFile: t.TempDir() + "/state"}, time.Now)
+		r.Build(exporter.Config{
+			PollInterval: 30 * time.Second, SizesEvery: 10 * time.Minute, StateFile: t.TempDir() + "/state", Alerts: exporter.Alerts{OverridesFile: os.DevNull},
+		}, time.Now)
 		r.Start()
 		synctest.Wait()
 		registry := prometheus.NewPedanticRegistry()

@@ -27,7 +27,9 @@ func TestContractNamesAreServed(t *testing.T) {
 		"kafka_retention_partition_effective_retention_seconds", "kafka_retention_group_unsubscribed",
 		"kafka_retention_group_last_lost_timestamp_seconds", "kafka_retention_group_expired_unread_records", "kafka_retention_sidecar_up",
 		"kafka_retention_group_closest_approach_seconds", "kafka_retention_segments", "kafka_retention_group_positions_timestamp_seconds",
-		"kafka_retention_group_stale_offset_timestamp_seconds",
+		"kafka_retention_group_stale_offset_timestamp_seconds", "kafka_retention_overrides_reload_failing",
+		"kafka_retention_verdict_severity", "kafka_retention_verdict_deadline_timestamp_seconds", "kafka_retention_verdict_alert",
+		"kafka_retention_verdicts", "kafka_retention_verdict_threshold_seconds",
 	}
 	for _, name := range served {
 		if !slices.Contains(append(additional, contract...), name) && !strings.HasPrefix(name, "kafka_retention_replica_") {

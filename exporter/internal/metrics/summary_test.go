@@ -36,8 +36,12 @@ func TestSummarySeriesInAnIncident(t *testing.T) {
 	page, _ := scrapeShape(t, summary,
 		func(now model.Instant) (s *model.Snapshot) { s, report = exportertest.Incident(now, 3); return s },
 		func(*model.Snapshot, model.Instant) *predictor.Report { return report })
-	series := strings.Count(page, "\nkafka_retention_")
-	t.Logf("%d series", series)
+	verdicts := strings.Count(page, "\nkafka_retention_verdict")
+	series := strings.Count(page, "\nkafka_retention_") - verdicts
+	t.Logf("%d series, and %d of verdicts", series, verdicts)
+	if verdicts > 4*1000+5 {
+		t.Error("want at most four verdict series for each group and topic")
+	}
 	const mostFindings = 11*100 + 1000 // see TestSeriesOfTopicsWithEveryFinding
 	if series+mostFindings > 18_000 || strings.Contains(page, "partition=") {
 		t.Error("want at most 18,000 series, and none per partition")

@@ -3,6 +3,7 @@
 package statefile
 
 import (
+	"encoding/json"
 	"log/slog"
 
 	"kafka-retention-exporter/model"
@@ -33,6 +34,7 @@ type File struct {
 	restored bool      // the file has been restored or rejected
 	savedAt  model.Instant
 	losses   lossTotals // at the last write
+	changed  bool       // see MarkChanged
 }
 
 // New returns the File at path without reading it. With an empty path, it saves nothing.
@@ -87,13 +89,18 @@ func (f *File) LoadedGroups() (names []string) {
 }
 
 // Restore passes the loaded state to p if it belongs to the cluster. Call it before p observes its
-// first snapshot. Later calls do nothing.
-func (f *File) Restore(p Predictor, cluster string) {
+// first snapshot. It returns the saved verdicts. Later calls do nothing.
+func (f *File) Restore(p Predictor, cluster string) (verdicts []json.RawMessage) {
 	if f.store.accept(f.loaded, cluster) {
 		p.Recall(f.loaded.Memory)
+		verdicts = f.loaded.Verdicts
 	}
 	f.restored, f.loaded = true, nil
+	return verdicts
 }
+
+// MarkChanged makes a write due.
+func (f *File) MarkChanged() { f.changed = true }
 
 // SaveIfDue starts a background write if one is due. It never waits for the disk.
 func (f *File) SaveIfDue(p Predictor, report *predictor.Report) {
@@ -105,9 +112,10 @@ func (f *File) SaveIfDue(p Predictor, report *predictor.Report) {
 	if len(report.Sample) > 0 {
 		interval = saveIntervalNearLoss
 	}
-	due := lost != f.losses || f.savedAt == 0 || report.At.Sub(f.savedAt) >= interval || f.writer.failing()
+	due := f.changed || lost != f.losses || f.savedAt == 0 || report.At.Sub(f.savedAt) >= interval || f.writer.failing()
 	if due && f.writer.start(p) {
 		f.savedAt, f.losses = report.At, lost
+		f.changed = false
 	}
 }
 

@@ -69,6 +69,9 @@ func (f Freshness) forecast(fc predictor.Forecast, reported model.Instant) predi
 	}
 	fc.Lag, fc.NextStamp, fc.Used = model.Maybe[model.Offset]{}, model.Maybe[model.Instant]{}, model.Maybe[float64]{}
 	fc.FailoverExposed, fc.ExpiredUnread = model.Maybe[model.Offset]{}, model.Maybe[model.Offset]{}
+	fc.ExpiredOffset, fc.ExpiredDeadline = model.Maybe[model.Offset]{}, model.Maybe[model.Instant]{}
+	fc.OffsetExpires, fc.TombstonesExpire = model.Maybe[model.Instant]{}, model.Maybe[model.Instant]{}
+	fc.Incomplete, fc.OpenTransaction = true, false
 	if IsLost(fc) { // keep Unsubscribed too, or the alerts would page for an old loss
 		return fc
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/internal/verdict"
 	"kafka-retention-exporter/model"
 )
 
@@ -20,7 +21,7 @@ const (
 const pairLimit = "pair_limit"
 
 // UnknownPartition means that an external offset source lists a partition that the cluster does not.
-const UnknownPartition = "unknown_partition"
+const UnknownPartition = verdict.UnknownPartition
 
 // maxExamples limits the topics that a summary names.
 const maxExamples = 5

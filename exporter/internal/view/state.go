@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/internal/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -22,12 +23,14 @@ type State struct {
 	// findings and volumes come from the last successful poll.
 	findings  []advice.Finding
 	volumes   []advice.Volume
+	verdicts  []verdict.Verdict
 	overLimit map[model.PairKey]bool // pairs that get no series
 	totals    lossTotals
 	Failures  map[model.Stage]int64
 	Requests  map[string]int64
 
 	StateFileFailing model.Maybe[bool] // unknown without a state file
+	Alerting
 }
 
 // knownAPIs lists the APIs whose request counters start at 0.
@@ -58,6 +61,9 @@ type Poll struct {
 	End              model.Instant
 	Requests         map[string]int64 // since startup, by API
 	StateFileFailing model.Maybe[bool]
+	Alerting
+	// Saved are the verdicts from before a restart. They count only for the first report.
+	Saved []verdict.Verdict
 }
 
 // Next returns the state after one more poll. A poll that reached no broker keeps the previous
@@ -66,11 +72,16 @@ func (s *State) Next(p Poll, maxPairs int) *State {
 	next := *s
 	next.Polls++
 	next.Snapshot, next.StateFileFailing = p.Snapshot, p.StateFileFailing
+	next.Alerting = p.Alerting
 	next.Problems = append(problemsOf(p.Snapshot), p.LookupProblems...)
 	if p.Snapshot.Reached {
 		next.Report, next.LastSuccess = p.Report, model.ReadAt(struct{}{}, p.End)
 		next.Lags, next.overLimit = s.Lags.With(p.Snapshot, p.Report), pairsOverLimit(p.Report, maxPairs)
 		next.totals = s.totals.with(p.Report)
+		if s.Report == nil {
+			next.verdicts = p.Saved
+		}
+		next.evaluate()
 		next.findings = advice.Findings(p.Snapshot, p.Report, next.Lags, p.Report.At)
 		next.volumes = advice.Volumes(p.Snapshot, p.Report, p.Report.At)
 	}
@@ -86,6 +97,7 @@ func (s *State) Next(p Poll, maxPairs int) *State {
 func (s *State) WithReport(report *predictor.Report) *State {
 	next := *s
 	next.Report, next.totals = report, s.totals.with(report)
+	next.evaluate()
 	return &next
 }
 

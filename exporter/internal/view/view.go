@@ -4,6 +4,7 @@ package view
 
 import (
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/internal/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -20,6 +21,8 @@ type View struct {
 	// Findings and Volumes are nil once the last successful poll is stale.
 	Findings []advice.Finding
 	Volumes  []advice.Volume
+	// Verdicts are sorted by group and topic. They outlast the forecasts, so that an outage mutes no page.
+	Verdicts []verdict.Verdict
 	// Unknown counts pairs and groups without a loss time. Every reason has an entry.
 	Unknown map[predictor.Reason]int
 }
@@ -31,6 +34,7 @@ func newView(s *State, fresh Freshness) *View {
 	}
 	v.sizesFailed = v.logDirFailures()
 	v.until = s.unchangedUntil(v.fresh)
+	v.addVerdicts()
 	if v.Current() {
 		v.Findings, v.Volumes = s.findings, s.volumes
 	}

@@ -1,0 +1,73 @@
+package metrics
+
+import (
+	"math"
+	"strings"
+
+	"kafka-retention-exporter/exporter/internal/display"
+	"kafka-retention-exporter/exporter/internal/view"
+	"kafka-retention-exporter/internal/alertconfig"
+	"kafka-retention-exporter/internal/verdict"
+)
+
+var (
+	verdictSeverity = gauge("verdict_severity",
+		"Severity of the verdict on a group and topic: 1 info, 2 warning, 3 critical. Absent if it has none. risk is what will happen, cause why, and owner comes from --alerts.overrides.",
+		"consumergroup", "topic", "risk", "cause", "owner")
+	verdictDeadline = gauge("verdict_deadline_timestamp_seconds",
+		"When the group next loses records, by the risk of its verdict. Present with kafka_retention_verdict_severity if known; +Inf if no loss is forecast.",
+		"consumergroup", "topic")
+	verdictAlert = gauge("verdict_alert",
+		"One series for each alert that the compact rules raise for a group and topic, with its message. The value is its deadline in Unix seconds, or +Inf if it has none.",
+		"alert", "consumergroup", "topic", "severity", "owner", "status", "reason", "message")
+	verdictCount = gauge("verdicts", "Number of verdicts with this severity. Absent if no poll has succeeded for 15 minutes.", "severity")
+	verdictLimit = gauge("verdict_threshold_seconds", "--alerts.warn and --alerts.page, by the severity that they set.", "severity")
+	overridesBad = gauge("overrides_reload_failing", "1 while the file of --alerts.overrides is invalid or unreadable, else 0. Absent without that flag.")
+)
+
+func verdictFamilies() []*family {
+	return []*family{verdictSeverity, verdictDeadline, verdictAlert, verdictCount, verdictLimit, overridesBad}
+}
+
+func addVerdicts(out sampleSet, v *view.View) {
+	thresholds := v.Settings.Thresholds()
+	out.add(verdictLimit, thresholds.Page.Seconds(), severityLabel(alertconfig.Critical))
+	out.add(verdictLimit, thresholds.Warn.Seconds(), severityLabel(alertconfig.Warning))
+	if failing, ok := v.OverridesFailing.Get(); ok {
+		out.add(overridesBad, boolValue(failing), nil)
+	}
+	count := map[verdict.Severity]int{}
+	for i := range v.Verdicts {
+		one := &v.Verdicts[i]
+		count[one.Severity]++
+		if len(one.Alerts) > 0 && (one.Severity == alertconfig.Critical || !v.OverLimit(one)) {
+			addVerdict(out, one)
+		}
+	}
+	if v.Verdicts != nil || v.Current() {
+		for _, severity := range []verdict.Severity{alertconfig.Critical, alertconfig.Info, alertconfig.Warning} {
+			out.add(verdictCount, float64(count[severity]), severityLabel(severity))
+		}
+	}
+}
+
+func severityLabel(s verdict.Severity) *labelSet { return newLabels("severity", string(s)) }
+
+func addVerdict(out sampleSet, v *verdict.Verdict) {
+	group, topic, owner := display.LabelValue(v.Group), display.LabelValue(v.Topic), display.LabelValue(v.Owner)
+	if v.Severity != "" {
+		out.add(verdictSeverity, float64(v.Severity.Rank()),
+			newLabels("consumergroup", group, "topic", topic, "risk", string(v.Risk), "cause", string(v.Cause), "owner", owner))
+		out.addTime(verdictDeadline, v.Deadline, newLabels("consumergroup", group, "topic", topic))
+	}
+	for _, a := range v.Alerts {
+		deadline := math.Inf(1)
+		if at, ok := a.Deadline.Get(); ok {
+			deadline = display.UnixSeconds(at)
+		}
+		out.add(verdictAlert, deadline, newLabels(
+			"alert", string(a.Name), "consumergroup", group, "topic", topic, "severity", string(a.Severity), "owner", owner,
+			"status", a.Status, "reason", a.Reason, "message", strings.ToValidUTF8(a.Text.Message(), "?"),
+		))
+	}
+}
