@@ -1,8 +1,11 @@
 package collector
 
 import (
+	"cmp"
 	"context"
 	"regexp"
+	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -21,10 +24,10 @@ type describeStatus struct {
 	deniedCode int16
 }
 
-// describeGroups reads subscriptions and assignments, which show the partitions a group consumes
+// describeGroups reads members, subscriptions and assignments, which show the partitions a group consumes
 // before it commits there. A stable group is described when first seen, after any other state, when
-// its commits suggest a new subscription, and every DescribeEvery. During a rebalance Kafka returns
-// no assignments, so the previous ones stay. For share groups see shares.go.
+// its commits suggest a new subscription, and every DescribeEvery. A rebalance that outlasts a poll is described for
+// its members: Kafka returns no assignments then, so the previous ones stay. For share groups see shares.go.
 func (p *poll) describeGroups(listed map[string]listedGroup) {
 	var classic, consumer, streams []string
 	for name, g := range p.groups {
@@ -69,7 +72,7 @@ func (p *poll) describeDue(g *model.Group) bool {
 	resubscribed := p.mayHaveResubscribed(g, last.at)
 	if g.State != stateStable {
 		p.c.state.described[g.Name] = describeStatus{at: last.at, state: g.State}
-		return false
+		return g.Rebalancing() && p.before.Groups[g.Name].Rebalancing()
 	}
 	return resubscribed || !had || last.state != stateStable || due(last.at, p.c.config.DescribeEvery)
 }
@@ -85,6 +88,7 @@ func (p *poll) reportDescribeDenied(coordinator model.BrokerID, g *model.Group) 
 type members struct {
 	group      string
 	code       int16
+	clients    []model.Member
 	assigned   map[model.PartitionKey]bool
 	subscribed map[string]bool
 	byID       map[model.TopicID][]int32 // assignments whose topic names are not resolved yet
@@ -139,6 +143,10 @@ func (p *poll) applyMembers(b *brokerClient, m members) {
 		}
 		return
 	}
+	slices.SortFunc(m.clients, func(a, b model.Member) int {
+		return cmp.Or(cmp.Compare(a.Host, b.Host), cmp.Compare(a.ClientID, b.ClientID))
+	})
+	g.Members = m.clients
 	if m.rebalancing {
 		delete(p.c.state.described, g.Name)
 	}
@@ -191,6 +199,11 @@ func newMembers(group string, code int16, state string, count int) members {
 	}
 }
 
+// addClient adds a member. Kafka prints its address as Java does, after a slash.
+func (m *members) addClient(host, clientID string) {
+	m.clients = append(m.clients, model.Member{Host: strings.TrimPrefix(host, "/"), ClientID: clientID})
+}
+
 // addPattern adds a subscription in RE2 syntax, which must match a whole topic name.
 func (m *members) addPattern(text string) {
 	pattern, err := regexp.Compile("^(?:" + text + ")$")
@@ -233,6 +246,7 @@ func requestClassicMembers(ctx context.Context, b *brokerClient, now func() mode
 }
 
 func (m *members) addClassic(member kmsg.DescribeGroupsResponseGroupMember) {
+	m.addClient(member.ClientHost, member.ClientID)
 	var subscription kmsg.ConsumerMemberMetadata
 	if subscription.ReadFrom(member.ProtocolMetadata) == nil {
 		for _, topic := range subscription.Topics {
@@ -265,6 +279,7 @@ func requestConsumerMembers(ctx context.Context, b *brokerClient, now func() mod
 		m := newMembers(g.Group, g.ErrorCode, g.State, len(g.Members))
 		patterns := map[string]bool{}
 		for _, member := range g.Members {
+			m.addClient(member.ClientHost, member.ClientID)
 			if text := member.SubscribedTopicRegex; text != nil && *text != "" && !patterns[*text] {
 				patterns[*text] = true
 				m.addPattern(*text)

@@ -31,6 +31,7 @@ func requestStreamsMembers(ctx context.Context, b *brokerClient, now func() mode
 			}
 		}
 		for _, member := range g.Members {
+			m.addClient(member.ClientHost, member.ClientID)
 			for _, task := range member.Assignment.ActiveTasks {
 				for _, topic := range sources[task.SubtopologyID] {
 					m.assign(topic, task.Partitions)

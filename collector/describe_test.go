@@ -2,10 +2,13 @@ package collector_test
 
 import (
 	"maps"
+	"slices"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kafka-retention-exporter/model"
 )
 
 // describedAs lists the group billing as stable, with an offset on orders, and describes it as given.
@@ -93,5 +96,75 @@ func TestACommitVoidsADescriptionThatLacksItsTopic(t *testing.T) {
 	f.commit("billing", "orders", 0, 5)
 	if got := poll(t, c, now).Groups["billing"].Subscribed; got != nil {
 		t.Errorf("subscribed to %v after a commit on orders, want it unknown", got)
+	}
+}
+
+func TestMembersOfEachKindOfGroup(t *testing.T) {
+	for groupType, response := range map[string]kmsg.Response{
+		"classic": &kmsg.DescribeGroupsResponse{Groups: []kmsg.DescribeGroupsResponseGroup{{
+			Group: "billing", State: "Stable",
+			Members: []kmsg.DescribeGroupsResponseGroupMember{{ClientHost: "/10.0.0.2", ClientID: "a"}, {ClientHost: "/10.0.0.1", ClientID: "b"}},
+		}}},
+		"consumer": &kmsg.ConsumerGroupDescribeResponse{Groups: []kmsg.ConsumerGroupDescribeResponseGroup{{
+			Group: "billing", State: "Stable",
+			Members: []kmsg.ConsumerGroupDescribeResponseGroupMember{{ClientHost: "/10.0.0.2", ClientID: "a"}, {ClientHost: "/10.0.0.1", ClientID: "b"}},
+		}}},
+		"streams": &kmsg.StreamsGroupDescribeResponse{Groups: []kmsg.StreamsGroupDescribeResponseGroup{{
+			Group: "billing", State: "Stable",
+			Members: []kmsg.StreamsGroupDescribeResponseGroupMember{{ClientHost: "/10.0.0.2", ClientID: "a"}, {ClientHost: "/10.0.0.1", ClientID: "b"}},
+		}}},
+	} {
+		t.Run(groupType, func(t *testing.T) {
+			f := describedAs(t, groupType, kmsg.Key(response.Key()), func(kmsg.Request) kmsg.Response { return response })
+			f.offerStreamsDescribe()
+			c, now := newCollector(t, f.steady()), clock()
+			want := []model.Member{{Host: "10.0.0.1", ClientID: "b"}, {Host: "10.0.0.2", ClientID: "a"}}
+			for range 2 { // the second poll describes nothing
+				if got := pollOK(t, c, now).Groups["billing"].Members; !slices.Equal(got, want) {
+					t.Errorf("members are %v, want %v", got, want)
+				}
+			}
+		})
+	}
+}
+
+func TestMembersFollowTheGroupsState(t *testing.T) {
+	f := newFake(t)
+	f.topic("orders", nil, 0)
+	f.commit("billing", "orders", 0, 0)
+	coordinator := f.CoordinatorFor("billing")
+	var state, client string
+	f.respond(kmsg.ListGroups, func(r kmsg.Request) kmsg.Response {
+		response := r.ResponseKind().(*kmsg.ListGroupsResponse)
+		if f.CurrentNode() == coordinator {
+			response.Groups = []kmsg.ListGroupsResponseGroup{{Group: "billing", GroupState: state, ProtocolType: "consumer", GroupType: "classic"}}
+		}
+		return response
+	})
+	f.respond(kmsg.DescribeGroups, func(kmsg.Request) kmsg.Response {
+		members := classicMembers("orders")
+		members[0].ClientID = client
+		return &kmsg.DescribeGroupsResponse{Groups: []kmsg.DescribeGroupsResponseGroup{{Group: "billing", State: state, Members: members}}}
+	})
+	c, now := newCollector(t, f.steady()), clock()
+	for _, step := range []struct{ state, client, want string }{
+		{"Stable", "a", "a"},
+		{"PreparingRebalance", "b", "a"},
+		{"Stable", "b", "b"},
+		{"PreparingRebalance", "c", "b"},
+		{"PreparingRebalance", "c", "c"},
+		{"Empty", "", ""},
+		{"Stable", "d", "d"},
+	} {
+		f.mu.Lock()
+		state, client = step.state, step.client
+		f.mu.Unlock()
+		var want []model.Member
+		if step.want != "" {
+			want = []model.Member{{ClientID: step.want}}
+		}
+		if got := pollOK(t, c, now).Groups["billing"].Members; !slices.Equal(got, want) {
+			t.Errorf("%+v: members are %v", step, got)
+		}
 	}
 }

@@ -96,29 +96,30 @@
 // name only watched topics and groups, and need ACLs only on those. A sign of change is a moved or missing
 // leader, an unknown or vanished topic, a decreased high watermark or an unresponsive broker.
 //
-//	request                      to                                                 how often                                            ACL
-//	ApiVersions                  each broker                                        after each new connection                            none
-//	SaslHandshake                each broker                                        each login                                           none
-//	SaslAuthenticate             each broker                                        each login                                           none
-//	Metadata                     any broker                                         MetadataEvery; at once after a sign of change        DESCRIBE topic
-//	ListOffsets -2               leaders                                            read schedule; at once after a leader change         DESCRIBE topic
-//	Fetch                        leaders of __consumer_offsets                      every poll with OffsetsTopic                         READ __consumer_offsets
-//	ListGroups                   each broker                                        every poll                                           DESCRIBE cluster, else DESCRIBE group
-//	OffsetFetch                  coordinators, all their groups at once             every poll                                           DESCRIBE group and topic
-//	DescribeShareGroupOffsets    coordinators of share groups, all of them at once  every poll                                           DESCRIBE group and topic
-//	FindCoordinator              any broker                                         after NOT_COORDINATOR; for groups no longer listed   DESCRIBE group
-//	ListOffsets -1               leaders                                            every poll                                           DESCRIBE topic
-//	DescribeLogDirs              leaders; all brokers for volumes                   read schedule with retention.bytes, else SizesEvery  DESCRIBE cluster
-//	ListOffsets -1, for sizes    leaders                                            read schedule with retention.bytes, else SizesEvery  DESCRIBE topic
-//	ListOffsets -2, for sizes    leaders                                            read schedule with retention.bytes, else SizesEvery  DESCRIBE topic
-//	DescribeConfigs              each broker, for itself and the topics it holds    ConfigsEvery; leaders more often, see Configs        DESCRIBE_CONFIGS topic and cluster
-//	ListOffsets 0                leaders of topics that are not tiered              when a log start has moved                           DESCRIBE topic
-//	DescribeGroups               coordinators                                       DescribeEvery; after a rebalance                     DESCRIBE group
-//	ConsumerGroupDescribe        coordinators                                       DescribeEvery; after a rebalance                     DESCRIBE group and its topics
-//	StreamsGroupDescribe         coordinators                                       DescribeEvery; after a rebalance                     DESCRIBE group and its topics
-//	ListOffsets -4               leaders of tiered topics                           with the log start                                   DESCRIBE topic
-//	ListOffsets -2, as debugger  followers                                          ReplicasEvery                                        DESCRIBE topic
-//	ListOffsets by time          leaders                                            RecordTimes                                          DESCRIBE topic
+//	request                         to                                                 how often                                            ACL
+//	ApiVersions                     each broker                                        after each new connection                            none
+//	SaslHandshake                   each broker                                        each login                                           none
+//	SaslAuthenticate                each broker                                        each login                                           none
+//	Metadata                        any broker                                         MetadataEvery; at once after a sign of change        DESCRIBE topic
+//	ListOffsets -2                  leaders                                            read schedule; at once after a leader change         DESCRIBE topic
+//	Fetch                           leaders of __consumer_offsets                      every poll with OffsetsTopic                         READ __consumer_offsets
+//	ListGroups                      each broker                                        every poll                                           DESCRIBE cluster, else DESCRIBE group
+//	OffsetFetch                     coordinators, all their groups at once             every poll                                           DESCRIBE group and topic
+//	DescribeShareGroupOffsets       coordinators of share groups, all of them at once  every poll                                           DESCRIBE group and topic
+//	FindCoordinator                 any broker                                         after NOT_COORDINATOR; for groups no longer listed   DESCRIBE group
+//	ListOffsets -1                  leaders                                            every poll                                           DESCRIBE topic
+//	DescribeLogDirs                 leaders; all brokers for volumes                   read schedule with retention.bytes, else SizesEvery  DESCRIBE cluster
+//	ListOffsets -1, for sizes       leaders                                            read schedule with retention.bytes, else SizesEvery  DESCRIBE topic
+//	ListOffsets -2, for sizes       leaders                                            read schedule with retention.bytes, else SizesEvery  DESCRIBE topic
+//	DescribeConfigs                 each broker, for itself and the topics it holds    ConfigsEvery; leaders more often, see Configs        DESCRIBE_CONFIGS topic and cluster
+//	ListOffsets 0                   leaders of topics that are not tiered              when a log start has moved                           DESCRIBE topic
+//	DescribeGroups                  coordinators                                       DescribeEvery; after a rebalance, or in a long one   DESCRIBE group
+//	ConsumerGroupDescribe           coordinators                                       DescribeEvery; after a rebalance, or in a long one   DESCRIBE group and its topics
+//	StreamsGroupDescribe            coordinators                                       DescribeEvery; after a rebalance, or in a long one   DESCRIBE group and its topics
+//	ListOffsets -4                  leaders of tiered topics                           with the log start                                   DESCRIBE topic
+//	ListOffsets -2, as debugger     followers                                          ReplicasEvery                                        DESCRIBE topic
+//	ListOffsets -1, read_committed  leaders                                            read schedule: where a group is stalled              DESCRIBE topic
+//	ListOffsets by time             leaders                                            RecordTimes                                          DESCRIBE topic
 //
 // ListOffsets is named with its timestamp: -2 log start offset, -1 high watermark, -4 local log start
 // offset (Kafka 3.5), 0 oldest record. "As debugger" means replica ID -2, which followers serve too.
@@ -153,7 +154,7 @@
 //
 // # Groups
 //
-// Stable classic, KIP-848 and streams groups (Kafka 4.2) are described to fill Group.Assigned and
+// Stable classic, KIP-848 and streams groups (Kafka 4.2) are described to fill Group.Members, Group.Assigned and
 // Group.Subscribed, which are nil if unknown. Committed offsets do not depend on that.
 //
 // Share groups have start offsets instead (Kafka 4.1), and a lag (4.2). A partition with start offset -1

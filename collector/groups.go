@@ -79,10 +79,10 @@ func (p *poll) applyGroups(listed map[string]listedGroup) {
 		g := l.group
 		if old := p.groups[name]; old != nil && old.Kind != model.KindExternal {
 			g.Offsets, g.OffsetsRead, g.Refused, g.Unsupported = old.Offsets, old.OffsetsRead, old.Refused, old.Unsupported
-			g.Assigned, g.Subscribed = old.Assigned, old.Subscribed
+			g.Assigned, g.Subscribed, g.Members = old.Assigned, old.Subscribed, old.Members
 		}
 		if !g.HasMembers() {
-			g.Assigned, g.Subscribed = nil, nil
+			g.Assigned, g.Subscribed, g.Members = nil, nil, nil
 		}
 		p.groups[name] = &g
 	}

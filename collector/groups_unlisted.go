@@ -161,7 +161,8 @@ func (p *poll) keepUnlisted(b *brokerClient, r *groupCommits) {
 	before := g.Offsets
 	p.applyCommits(b, r)
 	if p.c.state.unlistedGroups[r.name] != 0 {
-		g.State, g.Assigned, g.Subscribed = stateEmpty, nil, nil
+		g.State = stateEmpty
+		g.Assigned, g.Subscribed, g.Members = nil, nil, nil
 		delete(p.c.state.described, r.name)
 		if !maps.EqualFunc(before, g.Offsets, sameOffset) {
 			g.ProtocolType = ""

@@ -27,6 +27,9 @@ const (
 	replicaDebugging = -2
 )
 
+// readCommitted is the isolation level at which timeLatest returns the last stable offset.
+const readCommitted = 1
+
 // offsetQuery requests the first offset at or after a timestamp, which may be a special one.
 type offsetQuery struct {
 	key model.PartitionKey
@@ -45,8 +48,9 @@ type offsetResult struct {
 
 // offsetWork is one ListOffsets request. A partition that appears twice gets INVALID_REQUEST.
 type offsetWork struct {
-	replica int32
-	queries []offsetQuery
+	replica   int32
+	isolation int8
+	queries   []offsetQuery
 }
 
 // requestOffsets sends one ListOffsets to one broker.
@@ -54,7 +58,7 @@ type offsetWork struct {
 // Raw request: kadm takes whole topics and a single timestamp, and cannot query followers.
 func requestOffsets(ctx context.Context, b *brokerClient, now func() model.Instant, w offsetWork) ([]offsetResult, error) {
 	request := kmsg.NewPtrListOffsetsRequest()
-	request.ReplicaID = w.replica
+	request.ReplicaID, request.IsolationLevel = w.replica, w.isolation
 	// Brokers apply it only to lookups in remote storage (KIP-1075).
 	request.TimeoutMillis = int32(b.budget.Milliseconds())
 	request.Topics = offsetTopics(w.queries)
@@ -229,7 +233,7 @@ func (p *poll) addQuery(work map[model.BrokerID]offsetWork, leader model.BrokerI
 	if queries == nil { // assume balanced leaders
 		queries = make([]offsetQuery, 0, total/len(p.brokers)+1)
 	}
-	work[leader] = offsetWork{replicaConsumer, append(queries, q)}
+	work[leader] = offsetWork{replica: replicaConsumer, queries: append(queries, q)}
 }
 
 // allQueries returns a query with the given timestamp for every watched partition.

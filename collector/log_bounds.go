@@ -56,6 +56,28 @@ func (p *poll) readEnds() {
 	}
 }
 
+// readLastStable reads the last stable offsets that the read schedule asks for. It must follow readEnds, so that only
+// an open transaction puts one below the high watermark. After a failure the previous value stays, and no problem is
+// added: no forecast depends on it.
+func (p *poll) readLastStable() {
+	var queries []offsetQuery
+	for key := range p.c.state.schedule.LastStable {
+		queries = append(queries, offsetQuery{key, timeLatest})
+	}
+	work, _ := p.byLeader(queries)
+	for id, w := range work {
+		w.isolation = readCommitted
+		work[id] = w
+	}
+	for _, o := range fanOutIsolated(p, work, requestOffsets) {
+		for _, a := range o.result {
+			if part := p.parts.Get(a.key); part != nil && a.code == 0 && a.offset >= 0 {
+				part.LastStable = model.ReadAt(model.Offset(a.offset), a.read)
+			}
+		}
+	}
+}
+
 // checkOffset rejects a negative offset that came without an error code, and adds a problem.
 func (p *poll) checkOffset(stage model.Stage, a offsetResult) bool {
 	if a.offset < 0 {

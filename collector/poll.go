@@ -127,6 +127,7 @@ func (p *poll) run() {
 	p.describeGroups(listed)
 	p.readLocalStarts()
 	p.readFollowers()
+	p.readLastStable()
 	p.planMetadata()
 }
 

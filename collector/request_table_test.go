@@ -45,11 +45,12 @@ func requestRows() []requestRow {
 		{"ListOffsets -2, for sizes", "leaders", "read schedule with retention.bytes, else SizesEvery", "DESCRIBE topic", 0, 1},
 		{"DescribeConfigs", "each broker, for itself and the topics it holds", "ConfigsEvery; leaders more often, see Configs", "DESCRIBE_CONFIGS topic and cluster", 0, 0},
 		{"ListOffsets 0", "leaders of topics that are not tiered", "when a log start has moved", "DESCRIBE topic", 0, 0},
-		{"DescribeGroups", "coordinators", "DescribeEvery; after a rebalance", "DESCRIBE group", 0, 0},
-		{"ConsumerGroupDescribe", "coordinators", "DescribeEvery; after a rebalance", "DESCRIBE group and its topics", 0, 0},
-		{"StreamsGroupDescribe", "coordinators", "DescribeEvery; after a rebalance", "DESCRIBE group and its topics", 0, 0},
+		{"DescribeGroups", "coordinators", "DescribeEvery; after a rebalance, or in a long one", "DESCRIBE group", 0, 0},
+		{"ConsumerGroupDescribe", "coordinators", "DescribeEvery; after a rebalance, or in a long one", "DESCRIBE group and its topics", 0, 0},
+		{"StreamsGroupDescribe", "coordinators", "DescribeEvery; after a rebalance, or in a long one", "DESCRIBE group and its topics", 0, 0},
 		{"ListOffsets -4", "leaders of tiered topics", "with the log start", "DESCRIBE topic", 0, 1},
 		{"ListOffsets -2, as debugger", "followers", "ReplicasEvery", "DESCRIBE topic", 0, 0},
+		{"ListOffsets -1, read_committed", "leaders", "read schedule: where a group is stalled", "DESCRIBE topic", 0, 0},
 		{"ListOffsets by time", "leaders", "RecordTimes", "DESCRIBE topic", 0, 0},
 	}
 }
@@ -93,6 +94,8 @@ func offsetsRow(q *kmsg.ListOffsetsRequest, sized bool) string {
 	switch {
 	case q.ReplicaID == -2:
 		return "ListOffsets -2, as debugger"
+	case q.IsolationLevel == 1:
+		return "ListOffsets -1, read_committed"
 	case at < 0 && at >= -2 && sized:
 		return fmt.Sprintf("ListOffsets %d, for sizes", at)
 	case at > 0:
@@ -124,9 +127,11 @@ func TestRequestTable(t *testing.T) {
 
 	f.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.OffsetFetch}, Err: kerr.NotCoordinator, Count: 1})
 	seen := map[string]int{"ApiVersions": 1, "SaslHandshake": 1, "SaslAuthenticate": 1} // watch leaves them out; newFake has no login
+	c.Attend(model.Attention{LastStable: map[model.PartitionKey]bool{key("plain", 0): true}})
 	for _, name := range rowsOf(f.watch(func() { pollOK(t, c, now) })) {
 		seen[name]++
 	}
+	c.Attend(model.Attention{})
 	for _, name := range rowsOf(f.watch(func() { c.RecordTimes(t.Context(), now, []model.TimeQuestion{lookup("plain", 0, 500)}) })) {
 		seen[name]++
 	}

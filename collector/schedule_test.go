@@ -1,10 +1,12 @@
 package collector_test
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/model"
@@ -115,4 +117,47 @@ func TestSizeFollowsReadSchedule(t *testing.T) {
 	fresh(t, "size after the log start moved", s, s.Partitions[key("limited", 0)].Size)
 	s = pollOK(t, c, now)
 	carried(t, "size", s, s.Partitions[key("limited", 0)].Size)
+}
+
+func TestLastStableOffsetIsReadOnlyWhereScheduled(t *testing.T) {
+	f := newFake(t)
+	f.topic("blocked", nil, 0)
+	f.topic("calm", nil, 0)
+	f.produce("blocked", 0, 1, 2)
+	producer, err := kgo.NewClient(kgo.SeedBrokers(f.ListenAddrs()...), kgo.TransactionalID("open"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer producer.Close()
+	if err := producer.BeginTransaction(); err != nil {
+		t.Fatal(err)
+	}
+	if err := producer.ProduceSync(t.Context(), &kgo.Record{Topic: "blocked"}).FirstErr(); err != nil {
+		t.Fatal(err)
+	}
+	c, now := newCollector(t, f.steady()), clock()
+	var s *model.Snapshot
+	asked := func() (topics []string) {
+		for _, r := range f.watch(func() { s = pollOK(t, c, now) }) {
+			if list, ok := r.body.(*kmsg.ListOffsetsRequest); ok && list.IsolationLevel != 0 {
+				for _, topic := range list.Topics {
+					topics = append(topics, topic.Topic)
+				}
+			}
+		}
+		return topics
+	}
+	if got := asked(); got != nil {
+		t.Errorf("without a schedule, read_committed was asked on %v", got)
+	}
+	c.Attend(model.Attention{LastStable: map[model.PartitionKey]bool{key("blocked", 0): true, key("deleted", 0): true}})
+	if got := asked(); !slices.Equal(got, []string{"blocked"}) {
+		t.Errorf("read_committed was asked on %v, want blocked", got)
+	}
+	want(t, "last stable offset", s.Partitions[key("blocked", 0)].LastStable, 2)
+	want(t, "high watermark", s.Partitions[key("blocked", 0)].End, 3)
+
+	f.respond(kmsg.ListOffsets, func(r kmsg.Request) kmsg.Response { return r.ResponseKind() })
+	s = poll(t, c, now)
+	carried(t, "last stable offset after a failure", s, s.Partitions[key("blocked", 0)].LastStable)
 }

@@ -31,9 +31,8 @@ func (f *fake) listGroups(groups map[string]string) {
 	})
 }
 
-// enableStreamsDescribe adds StreamsGroupDescribe to kfake. Each group has one member with an active task on
-// partition 1.
-func (f *fake) enableStreamsDescribe() {
+// offerStreamsDescribe adds StreamsGroupDescribe to kfake's ApiVersions.
+func (f *fake) offerStreamsDescribe() {
 	f.t.Helper()
 	versions, err := kmsg.NewPtrApiVersionsRequest().RequestWith(f.t.Context(), f.client)
 	if err != nil {
@@ -46,6 +45,13 @@ func (f *fake) enableStreamsDescribe() {
 		one := *versions // kfake modifies responses concurrently
 		return &one
 	})
+}
+
+// enableStreamsDescribe adds StreamsGroupDescribe to kfake. Each group has one member with an active task on
+// partition 1.
+func (f *fake) enableStreamsDescribe() {
+	f.t.Helper()
+	f.offerStreamsDescribe()
 	f.respond(kmsg.StreamsGroupDescribe, func(r kmsg.Request) kmsg.Response {
 		response := r.ResponseKind().(*kmsg.StreamsGroupDescribeResponse)
 		for _, name := range r.(*kmsg.StreamsGroupDescribeRequest).Groups {

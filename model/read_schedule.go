@@ -12,6 +12,9 @@ type Attention struct {
 	Sizes map[PartitionKey]Instant
 	// SizesNow holds partitions whose size the next poll must read, even without retention.bytes.
 	SizesNow map[PartitionKey]bool
+	// LastStable holds the partitions on which a group with members is stalled. The last stable offset is read
+	// only there.
+	LastStable map[PartitionKey]bool
 	// SettingsPolls is the number of polls within which a topic config change must be noticed. 0
 	// leaves it to the collector's configuration.
 	SettingsPolls int

@@ -94,6 +94,8 @@ type Settings struct {
 	// Nominal is set if Apache Kafka's segment rules are not known to apply to the topic. A record then
 	// counts as deleted as soon as it exceeds a limit. SegmentBytes and SegmentMs are 0 if not returned.
 	Nominal bool
+	// DeleteRetentionMs is delete.retention.ms. It is unknown unless the topic is compacted.
+	DeleteRetentionMs Maybe[Millis]
 }
 
 // ConfigSource is where a setting's value comes from (DescribeConfigs "source").

@@ -161,6 +161,7 @@ type Partition struct {
 	Oldest           Read[Stamped]             // record at the log start, ListOffsets by time 0; Found false if none
 	FollowerLogStart map[BrokerID]Read[Offset] // ListOffsets -2 with replica id -2
 	LocalLogStart    Read[Offset]              // tiered: ListOffsets -4
+	LastStable       Read[Offset]              // ListOffsets -1 with read_committed; see Attention.LastStable
 }
 
 // LogStartAsOf returns the time up to which LogStart counts as current: its read time, or the last

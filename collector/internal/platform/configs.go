@@ -25,6 +25,7 @@ const (
 	keySegmentIndexBytes   = "segment.index.bytes"
 	keyIndexInterval       = "index.interval.bytes"
 	keyMaxCompactionLag    = "max.compaction.lag.ms"
+	keyDeleteRetention     = "delete.retention.ms"
 	keyTimestampType       = "message.timestamp.type"
 	keyFileDeleteDelay     = "file.delete.delay.ms"
 	keyTiered              = "remote.storage.enable"
@@ -45,7 +46,7 @@ func TopicConfigNames() []string {
 	return append([]string{
 		keyPolicy, keyRetentionMs, keyRetentionBytes, keySegmentBytes, keyInternalSegment, keySegmentMs, keySegmentJitterMs,
 		keySegmentIndexBytes, keyIndexInterval, keyMaxCompactionLag, keyTimestampType, keyFileDeleteDelay, keyTiered,
-		keyLocalRetentionMs, keyLocalRetentionBytes, keyRemoteCopyDisabled,
+		keyLocalRetentionMs, keyLocalRetentionBytes, keyRemoteCopyDisabled, keyDeleteRetention,
 	}, vendorConfigNames(kmsg.ConfigResourceTypeTopic)...)
 }
 
@@ -159,6 +160,9 @@ func (c Configs) TopicSettings() (model.Settings, error) {
 	s.Policy = r.policy()
 	s.TimestampType = r.timestampType()
 	s.MaxCompactionLagMs = r.compactionLag(s.Policy)
+	if s.Policy.Compacts() && c.get(keyDeleteRetention).present {
+		s.DeleteRetentionMs = model.Known(model.Millis(r.required(keyDeleteRetention)))
+	}
 	// A compacted topic is never tiered (UnifiedLog.isRemoteLogEnabled).
 	s.Tiered = c.get(keyTiered).text == "true" && !s.Policy.Compacts()
 	s.RemoteCopyDisabled = c.get(keyRemoteCopyDisabled).text == "true"
