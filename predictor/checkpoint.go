@@ -9,6 +9,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/checkpoint"
 	"kafka-retention-exporter/predictor/internal/checktime"
+	"kafka-retention-exporter/predictor/internal/expiry"
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
@@ -71,6 +72,13 @@ type PairMemory struct {
 	Share         *ShareMemory  `json:"h,omitempty"`
 	Activity      Activity      `json:"y,omitzero"`
 	Remainder     *Remainder    `json:"z,omitempty"`
+	// SeenReading is nil in older files, where Activity stands in for it.
+	SeenReading *bool  `json:"sr,omitempty"`
+	PassStart   uint32 `json:"ps,omitempty"` // Unix seconds at which the group began its pass over a compacted log
+	// Position was first committed within 2^CommitSpread ms after Committed, which is 0 if unknown.
+	Committed    model.Instant `json:"ca,omitempty"`
+	CommitSpread uint8         `json:"cs,omitempty"`
+	HasEpoch     bool          `json:"le,omitempty"` // that commit has a leader epoch
 }
 
 // ShareMemory is what a share group adds to a PairMemory, whose Position it has acknowledged up to.
@@ -97,6 +105,8 @@ func savePair(key model.PairKey, q *pairstate.Pair, now model.Instant) PairMemor
 		Lost: n.Lost, Skipped: n.Skipped, LostAt: n.BelowSince, LastLost: n.Last,
 		Counted: c.Counted, NextTimestamp: c.NextTimestamp, Purges: c.Purges, Obsolete: c.Obsolete,
 		Pace: (*PaceMemory)(c.Consumer), Activity: Activity(c.Activity), Remainder: (*Remainder)(c.Remainder),
+		SeenReading: new(c.SeenReading), PassStart: c.PassStart,
+		Committed: c.Commit.After, CommitSpread: c.Commit.Spread, HasEpoch: c.Commit.HasEpoch,
 	}
 	if !o.Known {
 		m.Ago = now.Sub(n.Last)
@@ -122,6 +132,11 @@ func (m PairMemory) restore(savedAt model.Instant) *pairstate.Pair {
 		Counters: pairstate.Counters{Lost: max(0, m.Lost), Skipped: max(0, m.Skipped), BelowSince: m.LostAt, Last: max(0, m.LastLost)},
 		Counted:  max(0, m.Counted), NextTimestamp: m.NextTimestamp, Purges: m.Purges, Obsolete: m.Obsolete,
 		Consumer: (*checkpoint.Consumer)(m.Pace), Activity: pairstate.Activity(m.Activity), Remainder: (*pairstate.Remainder)(m.Remainder),
+		SeenReading: m.Activity == Activity{}, PassStart: m.PassStart,
+		Commit: expiry.SavedCommit{After: m.Committed, Spread: m.CommitSpread, HasEpoch: m.HasEpoch},
+	}
+	if m.SeenReading != nil {
+		c.SeenReading = *m.SeenReading
 	}
 	if m.Urgency == UrgencyCritical || m.Urgency == UrgencyWarning {
 		c.Held = pairstate.Held{Urgency: uint8(m.Urgency), HalfUsed: m.HalfUsed}

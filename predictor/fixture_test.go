@@ -29,6 +29,7 @@ type fixture struct {
 	pred          *predictor.Predictor
 	settings      model.Settings
 	checkInterval model.Millis
+	offsetsCheck  model.Millis
 	poll          model.Millis
 	id            model.TopicID
 
@@ -49,6 +50,7 @@ type fixture struct {
 type fakeGroup struct {
 	state, proto string
 	committed    model.Offset
+	epoch        int32 // of the commit
 	noCommit     bool
 	unlisted     bool // absent from ListGroups
 	kind         model.GroupKind
@@ -143,7 +145,7 @@ func (s *fixture) snapshot() *model.Snapshot {
 	snap := &model.Snapshot{
 		Started: s.now, At: s.now, Reached: true,
 		Brokers: map[model.BrokerID]model.Broker{1: {ID: 1, Up: true,
-			Settings: model.ReadAt(model.BrokerSettings{CheckInterval: s.checkInterval, OffsetsRetention: 7 * day}, s.now)}},
+			Settings: model.ReadAt(model.BrokerSettings{CheckInterval: s.checkInterval, OffsetsRetention: 7 * day, OffsetsCheck: s.offsetsCheck}, s.now)}},
 		Topics: map[string]model.Topic{"t": {Name: "t", Partitions: 1, ID: s.id,
 			Settings: map[model.BrokerID]model.Read[model.Settings]{1: model.ReadAt(s.settings, s.now)}}},
 		Partitions: map[model.PartitionKey]model.Partition{key: s.partition()},
@@ -156,7 +158,7 @@ func (s *fixture) snapshot() *model.Snapshot {
 		g := model.Group{Name: name, Kind: r.kind, State: r.state, ProtocolType: r.proto, Subscribed: r.subscribed,
 			OffsetsRead: model.ReadAt(struct{}{}, s.now), Offsets: map[model.PartitionKey]model.Read[model.Commit]{}}
 		if !r.noCommit {
-			g.Offsets[key] = model.ReadAt(model.Commit{Offset: r.committed, Unfinished: r.unfinished}, s.now)
+			g.Offsets[key] = model.ReadAt(model.Commit{Offset: r.committed, LeaderEpoch: r.epoch, Unfinished: r.unfinished}, s.now)
 		}
 		snap.Groups[name] = g
 	}

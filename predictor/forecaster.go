@@ -43,6 +43,12 @@ func (fc *forecaster) forecast(f *Forecast, g *model.Group, q *pairstate.Pair) {
 	}
 	f.Reason = model.MaybeOf(reason, reason != 0)
 	fc.classify(f, g, q)
+	f.OpenTransaction = f.stalledWithMembers(g) && q.AtOpenTransaction(fc.part.OpenTransaction(), fc.log.Start())
+}
+
+// stalledWithMembers reports whether the group's members leave records unread. Share groups have no single offset to wait at.
+func (f *Forecast) stalledWithMembers(g *model.Group) bool {
+	return f.Status == StatusStopped && g.HasMembers() && g.Kind != model.KindShare && f.Lag.Or(0) > 0
 }
 
 // checkOffset fills in the counters and the committed offset, and returns why that is unusable, or 0.
@@ -58,7 +64,7 @@ func (fc *forecaster) checkOffset(f *Forecast, g *model.Group, q *pairstate.Pair
 		return Stale
 	case o.Removed && !o.Deleted && g.Kind != model.KindShare:
 		if g.Kind != model.KindExternal {
-			f.ExpiredUnread = fc.log.Unread(q.Remainder().Skip(o.Value))
+			fc.expired(f, q)
 		}
 		return ExpiredPosition
 	case o.Removed || !o.Known:
@@ -74,6 +80,17 @@ func (fc *forecaster) checkOffset(f *Forecast, g *model.Group, q *pairstate.Pair
 		return BeyondEnd
 	}
 	return 0
+}
+
+// expired describes an expired offset and what it has left unread.
+func (fc *forecaster) expired(f *Forecast, q *pairstate.Pair) {
+	o := q.Offset()
+	next := q.Remainder().Skip(o.Value)
+	f.OffsetExpires, f.ExpiredUnread = model.Known(o.ReadAt), fc.log.Unread(next)
+	if f.ExpiredUnread.IsKnown() {
+		stopped := fc.stoppedAt(next)
+		f.ExpiredOffset, f.ExpiredDeadline = model.Known(max(o.Value, fc.log.Start())), stopped.unconsumed().Deadline
+	}
 }
 
 func (fc *forecaster) offsetsAge(g *model.Group) model.Maybe[model.Millis] {

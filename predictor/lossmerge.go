@@ -18,6 +18,8 @@ func (l *lossRecords) merge(records []LossRecord) {
 		}
 		own := unmatched[i]
 		unmatched = slices.Delete(unmatched, i, i+1)
+		r.Rewound = r.Rewound || own.Rewound
+		own.Rewound = r.Rewound
 		if r.Deleted.Len()+r.Skipped.Len() > own.Deleted.Len()+own.Skipped.Len() {
 			r.ID, r.At = own.ID, own.At
 			*own = r

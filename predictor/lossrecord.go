@@ -47,9 +47,9 @@ type LossRecord struct {
 	Skipped OffsetRange `json:"s,omitzero"`
 	// MaybeRead is true if the group may as well have read Skipped. Forecast.SkippedOffsets leaves it out then.
 	MaybeRead bool `json:"mr,omitempty"`
-	// Expired is true if the group skipped because its committed offset had expired.
+	// Expired is true if the group's committed offset had expired.
 	Expired bool `json:"ex,omitempty"`
-	// Rewound is true once the group has moved back to the readable part of Skipped.
+	// Rewound is true once the group has moved back to or below an offset in Skipped.
 	Rewound bool `json:"rw,omitempty"`
 
 	// Readable is the part of Skipped that is in the log now, and ReadableUntil when retention is
@@ -83,6 +83,7 @@ func (l *lossRecords) add(r LossRecord) {
 	}
 	old.Lost += r.Lost
 	old.Skipped, old.MaybeRead = r.Skipped, r.MaybeRead
+	old.Expired = old.Expired || r.Expired
 	old.Updated = r.Updated
 }
 
@@ -91,13 +92,26 @@ func (l *lossRecords) record(key model.PairKey, g *model.Group, losses []pairsta
 	for _, loss := range losses {
 		r := LossRecord{
 			Group: key.Group, Topic: key.Topic, Partition: key.Partition, TopicID: loss.Topic, External: g.Kind == model.KindExternal,
-			At: loss.At, Updated: loss.At, Inferred: loss.Inferred,
+			At: loss.At, Updated: loss.At, Inferred: loss.Inferred, Expired: loss.Expired,
 			Deleted: OffsetRange{loss.From, loss.To}, Lost: int64(loss.Lost), FromTime: loss.FromTime,
 		}
 		if loss.Skipped > 0 {
 			r.Skipped, r.MaybeRead = OffsetRange{loss.To, loss.To + loss.Skipped}, loss.MaybeRead
 		}
 		l.add(r)
+	}
+}
+
+// markRewound marks the records whose group has moved back since it skipped.
+func (l *lossRecords) markRewound(all *pairs) {
+	for _, r := range l.all {
+		if r.Rewound || r.Skipped.Len() == 0 {
+			continue
+		}
+		if q := all.get(r.Key()); q != nil && q.HasOffset() {
+			o := q.Offset()
+			r.Rewound = o.Topic == r.TopicID && o.ReadAt > r.Updated && o.Value < r.Skipped.To
+		}
 	}
 }
 

@@ -16,8 +16,9 @@ func inputsOf(p *logstate.Partition, now model.Instant) Inputs {
 		LogStart: model.MaybeOf(l.StartRead().Get()), End: model.MaybeOf(l.EndRead().Get()), Size: model.MaybeOf(size.Bytes, sized),
 		RetentionMs: model.MaybeOf(l.Settings().TimeLimit()), RetentionBytes: model.MaybeOf(l.Settings().SizeLimit()),
 		Lifetime: history.Lifetime(l, now), CheckInterval: model.MaybeOf(p.Checks().Interval, !l.Settings().Nominal), Leader: p.Leader().ID,
-		ProduceRate: perSecond(history.Rate(l.Ends(), history.RateWindow(l))),
-		ByteRate:    perSecond(history.Rate(l.Volume(), history.RateWindow(l))),
+		DeleteRetention: l.Settings().DeleteRetentionMs,
+		ProduceRate:     perSecond(history.Rate(l.Ends(), history.RateWindow(l))),
+		ByteRate:        perSecond(history.Rate(l.Volume(), history.RateWindow(l))),
 	}
 }
 

@@ -45,7 +45,7 @@ func groupOutlooks(groups *expiry.Groups, entries []entry) map[string]GroupOutlo
 		}
 		if i+1 == len(entries) || entries[i+1].group != e.group {
 			if at, ok := groups.Expires(e.group.Name, commits); ok {
-				out[e.group.Name] = GroupOutlook{OffsetsExpire: at}
+				out[e.group.Name] = GroupOutlook{OffsetsExpire: at, OffsetsRetention: groups.Retention()}
 			}
 			commits = commits[:0]
 		}

@@ -11,7 +11,6 @@ import (
 	"kafka-retention-exporter/predictor/internal/audit"
 	"kafka-retention-exporter/predictor/internal/calibration"
 	"kafka-retention-exporter/predictor/internal/checktime"
-	"kafka-retention-exporter/predictor/internal/consumer"
 	"kafka-retention-exporter/predictor/internal/expiry"
 	"kafka-retention-exporter/predictor/internal/logstate"
 	"kafka-retention-exporter/predictor/internal/losstime"
@@ -104,15 +103,29 @@ func (p *Predictor) Observe(s *model.Snapshot) {
 	p.groups.Observe(s, p.cfg.Poll, p.pairs.commits)
 	earlier := len(p.losses.all)
 	p.observePairs(s)
+	if gone := p.groups.ForgetGone(s.At); len(gone) > 0 {
+		maps.DeleteFunc(p.saved.pairs, func(key model.PairKey, _ PairMemory) bool { return gone[key.Group] })
+	}
 	p.restoreWithoutOffsets(s)
 	p.retireReplacedGroups(s)
 	p.losses.renumberFrom(earlier)
-
-	// A pair outlives its committed offset, so that its counters do not restart, but not its group.
+	p.losses.markRewound(&p.pairs)
 	if p.pairs.anyWithoutOffset() {
-		p.pairs.deleteFunc(func(key model.PairKey, _ *pairstate.Pair) bool { return p.groups.Get(key.Group) == nil })
+		p.pairs.deleteFunc(p.dropWithGroup)
 	}
 	maps.DeleteFunc(p.timings, func(id model.BrokerID, _ *checktime.Timing) bool { return !has(s.Brokers, id) })
+}
+
+// dropWithGroup reports whether to drop a pair. It outlives its committed offset, so that its counters do not restart,
+// but not its group. An expired offset waits in p.saved, to show what the group skips if it returns.
+func (p *Predictor) dropWithGroup(key model.PairKey, q *pairstate.Pair) bool {
+	if p.groups.Get(key.Group) != nil {
+		return false
+	}
+	if q.Expired() && q.Consumer().SeenReading() && p.groups.Gone(key.Group) {
+		p.saved.pairs[key] = savePair(key, q, p.saved.at)
+	}
+	return true
 }
 
 // forgetTimes drops all that was dated by a clock that has since been set back.
@@ -122,7 +135,7 @@ func (p *Predictor) forgetTimes() {
 		part.samples = audit.Samples{}
 	}
 	for _, q := range p.pairs.all {
-		*q.Consumer() = consumer.Tracker{}
+		q.Consumer().ForgetTimes()
 	}
 	clear(p.timings)
 }
@@ -199,15 +212,16 @@ func (p *Predictor) observePairs(s *model.Snapshot) {
 	p.pairs.withOffset = 0
 	for _, name := range slices.Sorted(maps.Keys(s.Groups)) {
 		g := p.groups.Get(name)
-		poll := pairstate.Poll{Snapshot: s, Group: g, PreviousRead: p.groups.PreviousRead(name)}
+		poll := pairstate.Poll{Snapshot: s, Group: g, PreviousRead: p.groups.PreviousRead(name), Absence: p.groups.Absence(name)}
 		for poll.Key, poll.Commit = range g.Offsets {
 			if part := p.partitions.Get(poll.Key); part != nil {
 				key := model.PairKey{Group: name, PartitionKey: poll.Key}
 				q := p.pair(key)
 				poll.Partition = &part.state
+				part.state.DateAppends()
 				p.losses.record(key, g, q.Observe(&poll))
 				activity.Add(q, &poll)
-				if o := q.Offset(); o.Known && !o.Removed {
+				if q.HasOffset() {
 					p.pairs.withOffset++
 				}
 			}
@@ -281,6 +295,7 @@ func (p *Predictor) Report(now model.Instant) *Report {
 	}
 	r.Replicas = p.replicaOutlooks(r.Partitions, now)
 	r.Groups = groupOutlooks(p.groups, entries)
+	p.completeByTopic(r.Pairs, entries)
 	r.Losses = p.reportLosses(now)
 	r.Sample = chooseSamples(r, entries)
 	r.Attention = p.readSchedule(r, entries, candidates)

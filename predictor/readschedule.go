@@ -19,7 +19,13 @@ func (p *Predictor) readSchedule(r *Report, entries []entry, candidates probes) 
 		LogStarts:     make(map[model.PartitionKey]model.Instant, len(p.index.sorted)),
 		Sizes:         map[model.PartitionKey]model.Instant{},
 		SizesNow:      p.auditor.SizesWanted(p.snapshot.At),
+		LastStable:    map[model.PartitionKey]bool{},
 		SettingsPolls: settingsPolls,
+	}
+	for i, e := range entries {
+		if r.Pairs[i].stalledWithMembers(e.group) {
+			a.LastStable[e.part.key] = true
+		}
 	}
 	for _, part := range p.index.sorted {
 		l, leader := part.state.Log(), part.state.Leader().ID.Or(0)

@@ -10,7 +10,7 @@ import (
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
-// savedState holds checkpoints that no poll has matched yet: from the state file, and of deleted topics.
+// savedState holds checkpoints that no poll has matched yet: from the state file, of deleted topics and of expired groups.
 type savedState struct {
 	partitions map[model.PartitionKey]checkpoint.Partition
 	pairs      map[model.PairKey]PairMemory

@@ -47,8 +47,9 @@ const (
 
 // Healthy consumers.
 const (
-	commitLagAge     = model.Millis(5 * 60_000) // lag between two commits: the default of max.poll.interval.ms
-	commitLagRatio   = 0.1                      // the same as a used ratio, for short retentions
-	fallsBehindRatio = 0.9                      // of the produce rate; leaves room for noise in a rate from a few commits
-	currentRatePolls = 4                        // window of the present produce rate: short, but more than one batch
+	commitLagAge      = model.Millis(5 * 60_000) // lag between two commits: the default of max.poll.interval.ms
+	commitLagRatio    = 0.1                      // the same as a used ratio, for short retentions
+	fallsBehindRatio  = 0.9                      // of the produce rate; leaves room for noise in a rate from a few commits
+	minTombstonePolls = 5                        // a shorter delete.retention.ms counts as this long: polls need it to show that a group keeps up
+	currentRatePolls  = 4                        // window of the present produce rate: short, but more than one batch
 )

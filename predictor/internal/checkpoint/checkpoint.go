@@ -28,6 +28,7 @@ type Group struct {
 	// Expires is the earliest expiry of its offsets if its members left now: 0 if unknown, model.Forever if never.
 	Expires model.Instant `json:"x,omitempty"`
 	Gone    model.Instant `json:"o,omitempty"` // when it was found removed with its offsets; 0 while it exists
+	Emptied model.Instant `json:"e,omitempty"` // when it was first seen without members after Busy; 0 if it was not
 }
 
 // Partition is what was learned about one log. Timestamps are left out: the broker's time index has them.
@@ -58,6 +59,10 @@ type Partition struct {
 	Arrivals [][2]int64        `json:"v,omitempty"` // for records without timestamps: offset, instant before it arrived
 	Rule     uint8             `json:"r,omitempty"`
 	Errors   [][]byte          `json:"w,omitempty"` // encoded forecast errors under Rule, by horizon bucket
+	// Appends is like Arrivals, for a compacted log that a group reads.
+	Appends [][2]int64 `json:"ap,omitempty"`
+	// Stable is the last stable offset, if it was below End when last read.
+	Stable *model.Offset `json:"ls,omitempty"`
 }
 
 // Consumer is a pair's consumption history. Times are milliseconds before the last poll, and offsets are distances

@@ -22,6 +22,7 @@ type Tracker struct {
 	keepsUp     bool
 	missedPolls bool // since seenAt
 	finished    bool // it caught up, lost its members and has not advanced since
+	reads       bool // see SeenReading
 	outage      outage
 
 	seenAt    model.Instant
@@ -88,6 +89,15 @@ func (t *Tracker) SkipPoll() { t.missedPolls = true }
 func (t *Tracker) ObserveEmptyGroup() {
 	t.finished = t.finished || t.polls > 0 && t.keptUpAt >= t.activeAt
 }
+
+// MarkReading records that a consumer of the group reads the partition.
+func (t *Tracker) MarkReading() { t.reads = true }
+
+// SeenReading reports whether MarkReading was called.
+func (t *Tracker) SeenReading() bool { return t.reads }
+
+// ForgetTimes drops all that is dated by polls.
+func (t *Tracker) ForgetTimes() { *t = Tracker{reads: t.reads} }
 
 // CommitInterval returns the median time between commits; 0 if unknown.
 func (t *Tracker) CommitInterval() model.Millis { return t.intervals.quantile(0.5) }

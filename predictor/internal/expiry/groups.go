@@ -17,13 +17,16 @@ type Groups struct {
 	all    map[string]*group
 	saved  map[string]checkpoint.Group // restored and not seen since
 	// listedAt is when all groups of the shard were last listed; 0 if never.
-	listedAt model.Instant
-	shard    model.Portion
+	listedAt        model.Instant
+	previousListing model.Instant // listedAt before this poll
+	shard           model.Portion
 }
 
 type group struct {
 	listed             model.Group
 	busy               model.Maybe[model.Instant] // when it last had members
+	emptied            model.Instant              // when it was first seen without members after that; 0 if it was not
+	idle               model.Instant              // the last poll before this one in which it was absent or had no members; 0 if none
 	read, previousRead model.Instant              // of its offsets, as of this poll and the one before; 0 if never
 	began              model.Instant              // when it was first listed, if it did not exist shortly before; else 0
 	// One of these is known once it is no longer listed.
@@ -52,22 +55,29 @@ func (gs *Groups) Observe(s *model.Snapshot, poll model.Millis, commits func() m
 	if !s.Portion.Equal(gs.shard) {
 		gs.listedAt, gs.shard = 0, s.Portion
 	}
+	gs.previousListing = gs.listedAt
 	for name, listed := range s.Groups {
 		g := gs.all[name]
 		if g == nil {
 			c, existed := gs.saved[name]
-			g = &group{busy: model.MaybeOf(c.Busy, c.Busy != 0), began: c.Began}
+			g = &group{busy: model.MaybeOf(c.Busy, c.Busy != 0), emptied: c.Emptied, began: c.Began}
 			if !existed && gs.listedAt != 0 && s.Started.Sub(gs.listedAt) <= recentPolls*poll {
 				g.began = s.Started
 			}
 			gs.all[name] = g
 			delete(gs.saved, name)
 		}
+		if !g.listed.HasMembers() {
+			g.idle = max(g.read, gs.listedAt)
+		}
 		g.listed, g.previousRead = listed, g.read
 		g.expiredAt, g.deletedAt = model.Maybe[model.Instant]{}, model.Maybe[model.Instant]{}
 		if _, fresh := listed.OffsetsRead.FreshSince(s.Started); fresh {
-			if g.read, _ = listed.OffsetsRead.At(); listed.HasMembers() {
-				g.busy = model.Known(s.Started)
+			g.read, _ = listed.OffsetsRead.At()
+			if listed.HasMembers() {
+				g.busy, g.emptied = model.Known(s.Started), 0
+			} else if g.busy.IsKnown() {
+				g.emptied = cmp.Or(g.emptied, g.read)
 			}
 		}
 	}
@@ -82,7 +92,11 @@ func (gs *Groups) Observe(s *model.Snapshot, poll model.Millis, commits func() m
 		case !s.Portion.Owns(name):
 			return true
 		case g.expiredAt.IsKnown():
-			return s.At.Sub(g.expiredAt.Or(0)) > reportFor
+			over := s.At.Sub(g.expiredAt.Or(0)) > reportFor
+			if over {
+				gs.saved[name] = checkpoint.Group{Group: name, Busy: g.busy.Or(0), Gone: g.expiredAt.Or(0)}
+			}
+			return over
 		case g.deletedAt.IsKnown():
 			return s.At.Sub(g.deletedAt.Or(0)) > recentPolls*poll
 		case last == nil:
@@ -104,6 +118,21 @@ func (gs *Groups) Deleted(name string) bool {
 	return g != nil && g.deletedAt.IsKnown()
 }
 
+// Gone reports whether a group expired so long ago that it is no longer reported.
+func (gs *Groups) Gone(name string) bool { return gs.saved[name].Gone != 0 }
+
+// ForgetGone removes and returns the groups that expired too long ago to be expected back.
+func (gs *Groups) ForgetGone(now model.Instant) (names map[string]bool) {
+	names = map[string]bool{}
+	for name, c := range gs.saved {
+		if c.Gone != 0 && now.Sub(c.Gone) > goneFor {
+			names[name] = true
+			delete(gs.saved, name)
+		}
+	}
+	return names
+}
+
 // CannotExpire reports whether an offset that was removed by now must have been deleted. written is the timestamp of
 // a record below it, which the commit followed.
 func (gs *Groups) CannotExpire(name string, c Commit, written model.Maybe[model.Instant], now model.Instant) bool {
@@ -118,6 +147,9 @@ func (gs *Groups) CannotExpire(name string, c Commit, written model.Maybe[model.
 	}
 	since := c.after.Or(0)
 	if g.listed.Kind == model.KindClassic && !g.listed.HasMembers() && !gs.policy.byCommit {
+		if busy, ok := g.busy.Get(); ok && g.listed.ProtocolType != "" { // an operator's commit postpones nothing
+			return busy.Add(retention) > now.Add(clockSkew)
+		}
 		since = max(since, g.busy.Or(0))
 	}
 	at, dated := written.Get() // on a producer's clock, so it needs a wide margin
@@ -150,6 +182,22 @@ func (gs *Groups) All(yield func(*model.Group) bool) {
 // PreviousRead returns when a listed group's offsets were last read before this poll; 0 if never.
 func (gs *Groups) PreviousRead(name string) model.Instant { return gs.all[name].previousRead }
 
+// Absence is what earlier polls saw of a group that may just have returned.
+type Absence struct {
+	Idle       model.Instant // the last one in which it was absent or had no members; 0 if none
+	Listed     model.Instant // the last one that listed all groups; 0 if none
+	HadMembers bool
+}
+
+// Absence describes a listed group.
+func (gs *Groups) Absence(name string) Absence {
+	g := gs.all[name]
+	return Absence{Idle: g.idle, Listed: gs.previousListing, HadMembers: g.busy.IsKnown()}
+}
+
+// Retention returns the shortest offsets.retention.minutes of the brokers; 0 if unknown.
+func (gs *Groups) Retention() model.Millis { return gs.policy.retention }
+
 // Expires returns the earliest expiry of a group's offsets. ok is false if it has none that can expire, or if no
 // broker shows offsets.retention.minutes.
 func (gs *Groups) Expires(name string, commits []Commit) (at model.Maybe[model.Instant], ok bool) {
@@ -161,7 +209,7 @@ func (gs *Groups) Expires(name string, commits []Commit) (at model.Maybe[model.I
 func (gs *Groups) Save(commits map[string][]Commit) []checkpoint.Group {
 	out := slices.Collect(maps.Values(gs.saved))
 	for name, g := range gs.all {
-		c := checkpoint.Group{Group: name, Busy: g.busy.Or(0), Began: g.began, Gone: g.expiredAt.Or(0)}
+		c := checkpoint.Group{Group: name, Busy: g.busy.Or(0), Emptied: g.emptied, Began: g.began, Gone: g.expiredAt.Or(0)}
 		if !g.canExpire() {
 			c.Expires = model.Forever
 		} else if gs.policy.retention > 0 && len(commits[name]) > 0 {
@@ -207,6 +255,6 @@ func (gs *Groups) Revive(name string, topicDeleted bool, now model.Instant) bool
 		return false
 	}
 	delete(gs.saved, name)
-	gs.all[name] = &group{listed: model.Group{Name: name, State: "Empty"}, expiredAt: model.Known(cmp.Or(c.Gone, now))}
+	gs.all[name] = &group{listed: model.Group{Name: name, State: "Empty"}, busy: model.MaybeOf(c.Busy, c.Busy != 0), expiredAt: model.Known(cmp.Or(c.Gone, now))}
 	return true
 }

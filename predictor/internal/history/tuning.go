@@ -11,3 +11,10 @@ const (
 	arrivalsPerRetention = 128                      // resolution of arrival times: under 1 % of retention.ms
 	maxArrivals          = 3 * arrivalsPerRetention // entries; a log can outlive its retention by a long segment
 )
+
+// Appends to a compacted log are dated to within delete.retention.ms over appendsPerHorizon, an hour by default. Older
+// ones are dated less precisely, so that there are at most maxAppends ranges.
+const (
+	appendsPerHorizon = 24
+	maxAppends        = 64
+)

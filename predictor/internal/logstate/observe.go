@@ -40,6 +40,10 @@ func (p *Partition) Observe(s *model.Snapshot, f *model.Partition, timings check
 	if p.leaderChanged && hasStart && consistent {
 		p.forgetReplica()
 	}
+	if stable, ok := f.LastStable.FreshSince(s.Started); ok {
+		// Below the previous poll's high watermark, so that the usual short transactions do not count.
+		p.stable = model.MaybeOf(stable, stable < l.End())
+	}
 	if hasEnd && consistent {
 		p.observeEnd(f.End)
 	}
@@ -55,6 +59,9 @@ func (p *Partition) Observe(s *model.Snapshot, f *model.Partition, timings check
 	p.observeOldest(f.Oldest)
 	p.lookups.ObserveTiering(l, f.LocalLogStart)
 	p.arrivals = p.arrivals.Update(l, f.Oldest)
+	if p.appends != nil {
+		p.appends = p.appends.Update(l)
+	}
 	l.UpdateDelay()
 	p.segments.Extend(l, s.At)
 

@@ -30,6 +30,8 @@ type Partition struct {
 
 	log       history.Log
 	arrivals  *history.Arrivals
+	appends   *history.Appends
+	stable    model.Maybe[model.Offset] // see OpenTransaction
 	segments  segments.Estimator
 	compacted *segments.Compacted
 	bounds    bounds.Evidence
@@ -82,6 +84,19 @@ func (p *Partition) Log() *history.Log { return &p.log }
 
 // Arrivals returns nil unless the records lack timestamps.
 func (p *Partition) Arrivals() *history.Arrivals { return p.arrivals }
+
+// Appends returns nil unless the log is compacted and DateAppends was called.
+func (p *Partition) Appends() *history.Appends { return p.appends }
+
+// DateAppends starts Appends. Only logs that a group reads need them.
+func (p *Partition) DateAppends() {
+	if p.appends == nil {
+		p.appends = p.appends.Update(&p.log)
+	}
+}
+
+// OpenTransaction returns the last stable offset if a transaction held it back when it was last read.
+func (p *Partition) OpenTransaction() model.Maybe[model.Offset] { return p.stable }
 
 // Bases returns the estimated segment bases.
 func (p *Partition) Bases() *segments.Bases { return p.segments.Bases() }
@@ -142,6 +157,12 @@ func (p *Partition) Save(key model.PartitionKey) checkpoint.Partition {
 	if p.arrivals != nil {
 		p.arrivals.Save(&c)
 	}
+	if p.appends != nil {
+		p.appends.Save(&c)
+	}
+	if stable, ok := p.stable.Get(); ok {
+		c.Stable = new(stable)
+	}
 	return c
 }
 
@@ -160,6 +181,10 @@ func (p *Partition) Restore(c *checkpoint.Partition, f *model.Partition) bool {
 	if len(c.Arrivals) > 0 {
 		p.arrivals = history.RestoreArrivals(c)
 	}
+	if c.Stable != nil {
+		p.stable = model.Known(*c.Stable)
+	}
+	p.appends = history.RestoreAppends(c)
 	p.log.Restore(c)
 	p.restoredAt = c.At
 	if !f.LeaderKnown || f.Leader != c.Leader || f.LeaderEpoch != c.Epoch {

@@ -3,6 +3,7 @@ package pairstate
 import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/checkpoint"
+	"kafka-retention-exporter/predictor/internal/expiry"
 )
 
 // Checkpoint is the saved state of a Pair. predictor.PairMemory is its form in the state file and explains the fields.
@@ -13,6 +14,9 @@ type Checkpoint struct {
 	NextTimestamp uint32
 	Purges        bool
 	Obsolete      bool
+	SeenReading   bool
+	PassStart     uint32
+	Commit        expiry.SavedCommit
 	Activity      Activity
 	Held          Held
 	Remainder     *Remainder
@@ -25,6 +29,7 @@ func (q *Pair) Save() Checkpoint {
 	c := Checkpoint{
 		Offset: q.Offset(), Counters: q.counter.Counters, Counted: q.counter.counted, NextTimestamp: q.resets.nextTimestamp,
 		Purges: q.resets.purges, Obsolete: q.resets.obsolete, Activity: q.activity, Held: q.counter.held, Remainder: q.remainder.clone(), Consumer: q.consumer.Save(),
+		SeenReading: q.consumer.SeenReading(), PassStart: q.counter.pass, Commit: q.commit.Save(),
 	}
 	// A reset that was counted since the last poll must not be found again after a restart.
 	if t := q.resets.tracker; t != nil && t.JumpedSince(q.readAt) && q.offset < c.Counted {
@@ -45,16 +50,17 @@ func (q *Pair) Save() Checkpoint {
 	return c
 }
 
-// Restore is the inverse of Save. The group may have committed in the meantime, so the last commit stays unknown.
+// Restore is the inverse of Save. The group may have committed in the meantime, so the last commit is not Seen.
 func Restore(c Checkpoint) *Pair {
 	o := c.Offset
 	q := &Pair{
 		topic: o.Topic, activity: c.Activity, remainder: c.Remainder.clone(),
-		counter: lossCounter{Counters: c.Counters, counted: c.Counted, started: o.Known, held: c.Held},
+		counter: lossCounter{Counters: c.Counters, counted: c.Counted, started: o.Known, held: c.Held, pass: c.PassStart},
 		resets:  resetDetector{nextTimestamp: c.NextTimestamp, purges: c.Purges, obsolete: c.Obsolete},
 	}
 	if o.Known {
 		q.offset, q.readAt, q.known, q.removed = o.Value, o.ReadAt, true, o.Removed
+		q.commit = expiry.RestoreCommit(c.Commit, o.Value)
 	}
 	if o.Deleted {
 		q.commit.MarkDeleted()
@@ -67,6 +73,9 @@ func Restore(c Checkpoint) *Pair {
 	}
 	if c.Consumer != nil {
 		q.consumer.Restore(c.Consumer, o.ReadAt, o.Value)
+	}
+	if c.SeenReading {
+		q.consumer.MarkReading()
 	}
 	return q
 }

@@ -16,6 +16,7 @@ type Loss struct {
 	FromTime                model.Instant // record timestamp at or before From; 0 if unknown
 	Inferred                bool          // the committed offset was never seen below the log start
 	MaybeRead               bool          // the Skipped offsets may have been read, and are not counted
+	Expired                 bool          // the committed offset had expired
 }
 
 // Counters sums up a pair's losses. An instant is 0 if there is none.
@@ -35,6 +36,7 @@ type lossCounter struct {
 	counted model.Offset // the highest log start accounted for
 	started bool
 	held    Held
+	pass    uint32 // see Pair.PassStart; in Unix seconds, and here because it fits the padding
 }
 
 func (c *lossCounter) markBelow(now model.Instant) { c.BelowSince = cmp.Or(c.BelowSince, now) }

@@ -58,6 +58,9 @@ func (q *Pair) Offset() Offset {
 	return o
 }
 
+// HasOffset reports whether the coordinator had an offset when it was last asked.
+func (q *Pair) HasOffset() bool { return q.known && !q.removed }
+
 // Slowest returns the offset of the slowest consumer that commits to this pair. Only a committed offset proves a
 // loss, so a remembered one is not taken below the log start.
 func (q *Pair) Slowest(l *history.Log) model.Offset {
@@ -93,6 +96,7 @@ type Poll struct {
 	Partition    *logstate.Partition // has observed the poll already
 	Commit       model.Read[model.Commit]
 	PreviousRead model.Instant // of the group's offsets; 0 if none
+	Absence      expiry.Absence
 }
 
 // hasEnd reports whether the partition's leader returned the high watermark in this poll.
@@ -111,7 +115,11 @@ func (q *Pair) Observe(p *Poll) (losses []Loss) {
 		losses = q.changeTopic(id, p.Partition.Replaced(q.topic), p.Snapshot.At)
 	}
 	q.consumer.Seed(p.Group.Earlier[p.Key], p.Snapshot.Started, l.Poll())
-	losses = append(losses, q.countGaps(p.Group, q.resets.observe(q, p))...)
+	passed := q.countExpired(p)
+	if passed == nil {
+		passed = q.countGaps(p.Group, q.resets.observe(q, p))
+	}
+	losses = append(losses, passed...)
 	if commit, fresh := p.Commit.FreshSince(p.Snapshot.Started); fresh {
 		q.observeCommit(p, commit)
 		first := !q.counter.started
@@ -131,10 +139,16 @@ func (q *Pair) Observe(p *Poll) (losses []Loss) {
 func (q *Pair) observeCommit(p *Poll, commit model.Commit) {
 	l, offset := p.Partition.Log(), commit.Offset
 	at, _ := p.Commit.At()
-	if q.commit.Seen() && !q.removed && q.known {
-		q.commit.Observe(commit, false, q.readAt)
-	} else {
-		q.commit.Observe(commit, true, p.PreviousRead)
+	if q.showsReading(p, commit) {
+		q.consumer.MarkReading()
+	}
+	switch {
+	case q.removed || !q.known:
+		q.commit.Observe(commit, true, p.PreviousRead, at)
+	case q.commit.Seen():
+		q.commit.Observe(commit, false, q.readAt, at)
+	default:
+		q.commit.Resume(commit, q.readAt, at)
 	}
 	q.resets.obsolete = q.isObsolete(offset, l.Start(), at)
 	if q.resets.obsolete {
@@ -149,6 +163,7 @@ func (q *Pair) observeCommit(p *Poll, commit model.Commit) {
 		}
 		offset = q.share.observe(commit, l)
 	}
+	q.observePass(p, offset)
 	moved := q.known && q.offset != offset
 	if moved {
 		q.activity, q.remainder = Activity{}, nil
@@ -206,6 +221,7 @@ func (q *Pair) changeTopic(id model.TopicID, old *logstate.DeletedLog, now model
 		from = max(q.remainder.Skip(from), old.Start, q.counter.counted)
 		losses = q.count(Loss{At: now, From: from, To: old.End, Lost: old.End - from})
 		q.counter.counted, q.counter.started, q.counter.BelowSince = 0, false, 0
+		q.counter.pass = 0
 	}
 	q.topic, q.beyondEnd, q.share, q.remainder, q.alternation = id, 0, nil, nil, nil
 	q.consumer, q.resets = consumer.Tracker{}, resetDetector{}

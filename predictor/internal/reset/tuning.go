@@ -23,6 +23,8 @@ const (
 	// the default of auto.commit.interval.ms, it may have read up to maxReadPerMs offsets in each millisecond.
 	promptCommit = model.Millis(10_000)
 	maxReadPerMs = 100
+	// onePoll is how many records any consumer reads at once: the default of max.poll.records.
+	onePoll = 500
 	// Polls further apart than rarePoll hardly ever see a prompt consumer between its start and its first commit.
 	rarePoll = model.Millis(30_000)
 	// maxWait bounds how long a group may commit below the log start before the loss is counted anyway.

@@ -1,0 +1,92 @@
+package predictor
+
+import (
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/internal/expiry"
+	"kafka-retention-exporter/predictor/internal/pairstate"
+)
+
+// completeByTopic fills in the fields that depend on a group's other partitions. forecasts and entries correspond.
+func (p *Predictor) completeByTopic(forecasts []Forecast, entries []entry) {
+	var schedule expiry.Schedule
+	for from, to := 0, 0; from < len(entries); from = to {
+		first := entries[from]
+		if from == 0 || entries[from-1].group != first.group {
+			schedule = p.expirySchedule(entries[from:])
+		}
+		for to < len(entries) && entries[to].group == first.group && entries[to].part.key.Topic == first.part.key.Topic {
+			to++
+		}
+		setSeenReading(forecasts[from:to], entries[from:to])
+		setOffsetsExpire(&schedule, forecasts[from:to], entries[from:to])
+	}
+}
+
+// expirySchedule returns the schedule of the first entry's group.
+func (p *Predictor) expirySchedule(entries []entry) expiry.Schedule {
+	schedule := p.groups.Schedule(entries[0].group.Name)
+	for _, e := range entries {
+		if e.group != entries[0].group {
+			break
+		}
+		if e.hasOffset() {
+			schedule.Add(e.commit())
+		}
+	}
+	return schedule
+}
+
+func (e entry) hasOffset() bool { return e.pair != nil && e.pair.HasOffset() }
+
+func (e entry) commit() expiry.Commit { return e.pair.LastCommit().On(e.part.key.Topic) }
+
+// setSeenReading sets SeenReading and what requires it, for one group and topic.
+func setSeenReading(forecasts []Forecast, entries []entry) {
+	seen := pairstate.Subscribed(entries[0].group, entries[0].part.key.Topic)
+	for _, e := range entries {
+		seen = seen || e.pair != nil && e.pair.Consumer().SeenReading()
+	}
+	for i, e := range entries {
+		f := &forecasts[i]
+		f.SeenReading = seen
+		if seen && f.Inputs.DeleteRetention.IsKnown() {
+			f.TombstonesExpire = tombstonesExpire(f, e)
+		}
+	}
+}
+
+// tombstonesExpire counts delete.retention.ms from the arrival of the first unread record, or from the start of the
+// group's pass if that is later. Compaction starts counting when it first sees a tombstone, which is no earlier.
+func tombstonesExpire(f *Forecast, e entry) (at model.Maybe[model.Instant]) {
+	l, appends := e.part.state.Log(), e.part.state.Appends()
+	if !f.Lag.IsKnown() || appends == nil || f.State == model.Known(CaughtUp) {
+		return at
+	}
+	next := max(e.pair.Remainder().Skip(e.pair.Slowest(l)), l.Start())
+	pass, begun := e.pair.PassStart().Get()
+	horizon := max(f.Inputs.DeleteRetention.Or(0), minTombstonePolls*l.Poll())
+	return model.MaybeOf(max(appends.Of(next), pass).Add(horizon), begun && next < l.End())
+}
+
+// setOffsetsExpire sets OffsetExpires for the offsets that exist, for one group and topic. The same consumers commit
+// them all, so one that was renewed unseen shows that they all are.
+func setOffsetsExpire(schedule *expiry.Schedule, forecasts []Forecast, entries []entry) {
+	anyRenewed := false
+	for i, e := range entries {
+		if e.hasOffset() {
+			at, renewed := schedule.Earliest(e.commit(), e.pair.Offset().ReadAt)
+			forecasts[i].OffsetExpires = at
+			anyRenewed = anyRenewed || renewed && !e.pair.Activity().Left
+		}
+	}
+	if !anyRenewed {
+		return
+	}
+	for i, e := range entries {
+		if f := &forecasts[i]; e.hasOffset() {
+			if at, ok := schedule.Renewed(e.pair.Offset().ReadAt).Get(); ok {
+				f.OffsetExpires = model.Known(max(at, f.OffsetExpires.Or(at)))
+			}
+		}
+	}
+}

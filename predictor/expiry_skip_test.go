@@ -1,0 +1,210 @@
+package predictor_test
+
+import (
+	"testing"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+// expire stops group g at t=0 and removes it with its offset seven days later.
+func expire(s *fixture, committed model.Offset) *fakeGroup {
+	g := s.addGroup("g", committed)
+	g.subscribed = map[string]bool{"t": true}
+	s.stopAll(0)
+	s.pollAt(7 * day)
+	g.unlisted = true
+	s.pollAfter(pollInterval)
+	return g
+}
+
+// returnAt brings a group back with members and a commit. Ten records arrive meanwhile.
+func (s *fixture) returnAt(g *fakeGroup, committed model.Offset) {
+	g.unlisted, g.noCommit, g.state, g.committed = false, false, "Stable", committed
+	s.end += 10
+	s.pollAfter(pollInterval)
+}
+
+func (s *fixture) onlyLoss() predictor.LossRecord {
+	s.t.Helper()
+	if len(s.report.Losses) != 1 {
+		s.t.Fatalf("losses are %+v, want one", s.report.Losses)
+	}
+	return s.report.Losses[0]
+}
+
+func TestAJumpAfterAnExpiryIsALoss(t *testing.T) {
+	for name, meanwhile := range map[string]func(*fixture, *fakeGroup){
+		"at once":        func(*fixture, *fakeGroup) {},
+		"hours later":    func(s *fixture, _ *fakeGroup) { s.pollAfter(5 * hour) },
+		"days later":     func(s *fixture, _ *fakeGroup) { s.pollAfter(2 * day); s.wantNoPairs(); s.pollAfter(day) },
+		"after restarts": func(s *fixture, _ *fakeGroup) { s.pollAfter(2 * day); s.restart(); s.pollAfter(day) },
+		"still listed":   func(s *fixture, g *fakeGroup) { g.unlisted, g.noCommit = false, true; s.pollAfter(3 * day) },
+		"it joins long before it commits": func(s *fixture, g *fakeGroup) {
+			g.unlisted, g.noCommit, g.state = false, true, "Stable"
+			for range 20 {
+				s.pollAfter(pollInterval)
+			}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withRestarts(t, func(t *testing.T, restart func(*fixture)) {
+				s := longLog(t)
+				g := expire(s, 100)
+				meanwhile(s, g)
+				restart(s)
+				s.returnAt(g, 100_005)
+				jumped, skipped := s.now, predictor.OffsetRange{From: 100, To: 100_005}
+				for range 3 {
+					r, f := s.onlyLoss(), s.forecast("g")
+					if !r.Expired || r.MaybeRead || r.Rewound || r.Lost != 0 || r.Skipped != skipped || r.Readable != skipped {
+						t.Errorf("the record is %+v", r)
+					}
+					f.wantBetween("ReadableUntil", r.ReadableUntil, 29*day, 31*day)
+					if f.SkippedOffsets != skipped.Len() || f.LostOffsets != 0 || f.LastLost != model.Known(jumped) {
+						t.Errorf("skipped %d, lost %d, last at %v", f.SkippedOffsets, f.LostOffsets, f.LastLost)
+					}
+					restart(s)
+					s.pollAfter(pollInterval)
+				}
+			})
+		})
+	}
+}
+
+func TestRecordsDeletedAfterAnExpiryAreLost(t *testing.T) {
+	for name, c := range map[string]struct {
+		committed model.Offset
+		skipped   int64
+	}{"latest": {100_005, 60_005}, "earliest": {40_500, 0}} {
+		t.Run(name, func(t *testing.T) {
+			s := longLog(t)
+			g := expire(s, 100)
+			s.start = 40_000
+			s.pollAfter(hour)
+			s.returnAt(g, c.committed)
+			s.pollAfter(pollInterval)
+			r, f := s.onlyLoss(), s.forecast("g")
+			if !r.Expired || r.Deleted != (predictor.OffsetRange{From: 100, To: 40_000}) || r.Lost != 39_900 || r.Skipped.Len() != c.skipped {
+				t.Errorf("the record is %+v", r)
+			}
+			if f.LostOffsets != 39_900 || f.SkippedOffsets != c.skipped {
+				t.Errorf("lost %d, skipped %d", f.LostOffsets, f.SkippedOffsets)
+			}
+		})
+	}
+}
+
+func TestOtherReturnsAfterAnExpiryAreNoLoss(t *testing.T) {
+	for name, play := range map[string]func(*fixture){
+		"from earliest":               func(s *fixture) { s.returnAt(expire(s, 5000), 300) },
+		"from earliest, past its own": func(s *fixture) { s.returnAt(expire(s, 5000), 30_000) },
+		"restored":                    func(s *fixture) { s.returnAt(expire(s, 5000), 5000) },
+		"nothing unread":              func(s *fixture) { s.returnAt(expire(s, s.end), 100_005) },
+		"a marker unread":             func(s *fixture) { s.returnAt(expire(s, s.end-1), 100_005) },
+		"deleted": func(s *fixture) {
+			g := s.addGroup("g", 100)
+			s.stopAll(0)
+			g.unlisted = true
+			s.pollAfter(day)
+			s.returnAt(g, 100_005)
+		},
+		"a simple group deleted while the exporter was down": func(s *fixture) {
+			g := s.addGroup("g", 100)
+			g.state, g.proto = "Empty", ""
+			s.pollAt(0)
+			g.committed++
+			s.pollAfter(pollInterval)
+			s.restart()
+			s.pollAfter(day)
+			s.restart()
+			g.unlisted = true
+			s.pollAfter(day)
+			s.returnAt(g, 100_005)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := longLog(t)
+			play(s)
+			s.returnAt(s.groups["g"], s.end) // it catches up
+			if f := s.forecast("g"); len(s.report.Losses) > 0 || f.SkippedOffsets != 0 || f.LastLost.IsKnown() {
+				t.Errorf("losses %+v, skipped %d, last at %v", s.report.Losses, f.SkippedOffsets, f.LastLost)
+			}
+		})
+	}
+}
+
+func TestAJumpAfterAnExpiryPagesOnlyIfItIsCertainAndUnintended(t *testing.T) {
+	for name, c := range map[string]struct {
+		end, committed   model.Offset
+		epoch            int32
+		down             model.Millis
+		operator         bool
+		maybeRead, pages bool
+	}{
+		"a small log":                       {end: 300, committed: 305, maybeRead: true},
+		"a small log, and no record read":   {end: 300, committed: 300, epoch: noEpoch, pages: true},
+		"it has read the last old record":   {end: 100_000, committed: 100_000, maybeRead: true},
+		"more than any consumer reads":      {end: 9_000_000, committed: 9_000_000, pages: true},
+		"the exporter was down for an hour": {end: 100_000, committed: 100_005, down: hour, maybeRead: true},
+		"an operator moves it":              {end: 100_000, committed: 100_000, epoch: noEpoch, operator: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := longLog(t)
+			s.end, s.maxTimestamp = c.end, sameTimestamp(0)
+			g := expire(s, 100)
+			s.restart()
+			g.unlisted, g.state, g.committed, g.epoch = false, "Stable", c.committed, c.epoch
+			if c.operator {
+				g.state, g.proto = "Empty", ""
+			}
+			s.end += 10
+			s.pollAfter(pollInterval + c.down)
+			r, f := s.onlyLoss(), s.forecast("g")
+			if r.MaybeRead != c.maybeRead || f.LastLost.IsKnown() != c.pages || (f.SkippedOffsets == 0) != c.maybeRead {
+				t.Errorf("the record is %+v, skipped %d, last at %v", r, f.SkippedOffsets, f.LastLost)
+			}
+		})
+	}
+}
+
+func TestAnExpiredGroupIsForgottenAfterAWeek(t *testing.T) {
+	s := longLog(t)
+	expire(s, 100)
+	for range 9 {
+		s.pollAfter(day)
+	}
+	if m := s.pred.Memory(); len(m.Pairs)+len(m.Groups) > 0 {
+		t.Errorf("the state has pairs %+v and groups %+v", m.Pairs, m.Groups)
+	}
+}
+
+func TestARewindIntoASkippedRangeIsRemembered(t *testing.T) {
+	for name, skip := range map[string]func(*fixture) *fakeGroup{
+		"after an expiry": func(s *fixture) *fakeGroup { return expire(s, 100) },
+		"after a deletion": func(s *fixture) *fakeGroup {
+			g := s.addGroup("g", 100)
+			s.stopAll(0)
+			s.start = 1000
+			s.pollAfter(pollInterval)
+			return g
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := longLog(t)
+			g := skip(s)
+			s.returnAt(g, 100_005)
+			s.returnAt(g, 100_015)
+			r := s.onlyLoss()
+			if r.Rewound || r.Skipped.Len() == 0 {
+				t.Fatalf("before the rewind the record is %+v", r)
+			}
+			s.returnAt(g, r.Skipped.From)
+			s.restart()
+			s.returnAt(g, s.end)
+			if r = s.onlyLoss(); !r.Rewound {
+				t.Errorf("after the rewind the record is %+v", r)
+			}
+		})
+	}
+}
