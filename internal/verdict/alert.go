@@ -20,6 +20,8 @@ type state struct {
 	// Since is when Severity was raised, and Confirmed when a forecast last supported it.
 	Since     model.Instant `json:"a"`
 	Confirmed model.Instant `json:"u"`
+	// Absent is since when a partition of those has had no committed offset; 0 if all have one.
+	Absent model.Instant `json:"-"`
 	// PageAt is when a warning becomes critical if nothing changes; 0 if never.
 	PageAt model.Instant `json:"pa,omitempty"`
 	Limits limits        `json:"l"`
@@ -58,6 +60,9 @@ func (s *subject) alert(id alertID) (a Alert, raised bool) {
 	if was := old.state; severity.Rank() < was.Severity.Rank() {
 		lenient, near := s.highest(id, true)
 		switch {
+		case s.justVanished(&old):
+			old.state.Absent = cmp.Or(was.Absent, s.now)
+			return s.unchanged(old), true
 		case s.cannotTell(&old):
 			return s.unchanged(old), true
 		case s.ended(&old):
@@ -121,13 +126,25 @@ func (s *subject) anyRaising(a *Alert, test func(*predictor.Forecast) bool) bool
 	})
 }
 
+// justVanished reports whether a partition that raised an alert has had no committed offset for less than the grace.
+func (s *subject) justVanished(a *Alert) bool {
+	if a.Name == ForecastMissing || a.Name == NotConsumed || s.now.Sub(cmp.Or(a.state.Absent, s.now)) >= s.grace {
+		return false
+	}
+	return slices.ContainsFunc(a.state.Partitions, func(partition int32) bool {
+		return !slices.ContainsFunc(s.pairs, func(f *predictor.Forecast) bool {
+			return f.Key.Partition == partition && f.Reason != model.Known(predictor.NoCommit)
+		})
+	})
+}
+
 // cannotTell reports whether an input is missing that would show the end of an alert.
 func (s *subject) cannotTell(a *Alert) bool {
 	switch {
 	case a.Name == ForecastMissing:
 		return false
 	case len(s.pairs) == 0:
-		return true
+		return s.unreadable(s.group)
 	case a.Name == RecordsLost && a.state.Risk != Losing: // it ends by the clock
 		return false
 	}

@@ -66,10 +66,10 @@ func TestABriefForecastIsNotHeld(t *testing.T) {
 
 func TestARemedyEndsAPageAtOnce(t *testing.T) {
 	for name, remedy := range map[string]func(*cluster){
-		"it has caught up":         func(c *cluster) { *c.pair() = caughtUp("orders", 0) },
-		"the retention was raised": func(c *cluster) { c.stop(30 * hour).Inputs.RetentionMs = model.Known(9 * day) },
-		"a threshold was lowered":  func(c *cluster) { c.configure("[{group: billing, warn: 30m, page: 10m}]") },
-		"the group was deleted":    func(c *cluster) { c.report.Pairs, c.snapshot.Groups = nil, nil },
+		"it has caught up":            func(c *cluster) { *c.pair() = caughtUp("orders", 0) },
+		"the retention was raised":    func(c *cluster) { c.stop(30 * hour).Inputs.RetentionMs = model.Known(9 * day) },
+		"a threshold was lowered":     func(c *cluster) { c.configure("[{group: billing, warn: 30m, page: 10m}]") },
+		"another shard has the group": func(c *cluster) { c.report.Pairs, c.snapshot.Portion = nil, model.PortionOf(50, nil) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := newCluster(t)
@@ -78,6 +78,26 @@ func TestARemedyEndsAPageAtOnce(t *testing.T) {
 			c.expect(20*minute, critical)
 			remedy(c)
 			c.expect(minute, none)
+		})
+	}
+}
+
+func TestAPageOutlastsItsOffsetsByThreePolls(t *testing.T) {
+	for name, remove := range map[string]func(*cluster){
+		"the group":     func(c *cluster) { c.report.Pairs, c.snapshot.Groups = nil, nil },
+		"the partition": func(c *cluster) { c.report.Pairs = c.report.Pairs[1:] },
+		"the offset":    func(c *cluster) { c.hide(predictor.NoCommit); c.pair().Incomplete = false },
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newCluster(t)
+			c.stop(hour)
+			c.expect(0, critical)
+			c.restart()
+			remove(c)
+			for range 3 {
+				c.expect(minute/2, critical)
+			}
+			c.expect(minute/2, none)
 		})
 	}
 }

@@ -20,6 +20,8 @@ type Input struct {
 	Settings alertconfig.Settings
 	// Previous are the verdicts of the last report, if any.
 	Previous []Verdict
+	// Grace is how long an alert outlasts its committed offsets. A coordinator that is loading may omit them without an error.
+	Grace model.Millis
 	// Pair, if set, returns what to use in place of Report.Pairs[i], such as a copy without stale values.
 	Pair func(i int) *predictor.Forecast
 }
@@ -39,6 +41,7 @@ type evaluation struct {
 	report   *predictor.Report
 	settings alertconfig.Settings
 	now      model.Instant
+	grace    model.Millis
 
 	groupLosses map[string][]predictor.LossRecord // those of the last day
 	raises      retentionRaises
@@ -54,7 +57,7 @@ func Evaluate(in Input) []Verdict {
 	}
 	e := &evaluation{
 		snapshot: cmp.Or(in.Snapshot, &model.Snapshot{}), report: in.Report, settings: in.Settings, now: in.Report.At,
-		groupLosses: recentLosses(in.Report),
+		grace: in.Grace, groupLosses: recentLosses(in.Report),
 	}
 	e.raises = retentionRaises{evaluation: e}
 	previous := map[key]alerts{}
@@ -73,7 +76,7 @@ func Evaluate(in Input) []Verdict {
 		}
 		s.decide(v)
 	}
-	return out
+	return slices.DeleteFunc(out, func(v Verdict) bool { return v.From == v.To && len(v.Alerts) == 0 })
 }
 
 // subjects returns a blank verdict for each group and topic that has pairs, or may have some that were not read.
@@ -95,7 +98,7 @@ func (e *evaluation) subjects(previous map[key]alerts) (out []Verdict) {
 		}
 	}
 	for k := range previous {
-		if k.topic != "" && e.unreadable(k.group) {
+		if k.topic != "" && e.snapshot.Portion.Owns(k.group) {
 			unread[k] = true
 		}
 	}
@@ -117,7 +120,7 @@ func (e *evaluation) unreadable(group string) bool {
 	if reason, unknown := e.report.UnknownGroups[group]; unknown {
 		return reason != predictor.NoCommit
 	}
-	if _, listed := e.snapshot.Groups[group]; listed || !e.snapshot.Portion.Owns(group) {
+	if _, listed := e.snapshot.Groups[group]; listed {
 		return false
 	}
 	return slices.ContainsFunc(e.snapshot.Problems, func(p model.Problem) bool {

@@ -62,7 +62,8 @@ func Restore(records []json.RawMessage) (verdicts []Verdict) {
 			if one.Deadline != nil {
 				a.Deadline = model.Known(*one.Deadline)
 			}
-			if a.state.Severity.Rank() > 0 && !slices.ContainsFunc(v.Alerts, func(other Alert) bool { return other.id() == a.id() }) {
+			known := slices.Contains([]AlertName{RecordsLost, LossPredicted, FailoverExposed, ForecastMissing, HalfUsed}, a.Name)
+			if known && a.state.Severity.Rank() > 0 && !slices.ContainsFunc(v.Alerts, func(other Alert) bool { return other.id() == a.id() }) {
 				v.Alerts = append(v.Alerts, a)
 			}
 		}

@@ -11,6 +11,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"time"
 
@@ -31,6 +32,7 @@ type verdict struct {
 	Used            float64 `json:"retention_used_ratio"`
 	Lost            int64   `json:"lost_records_total"`
 	Skipped         int64   `json:"skipped_records"`
+	Severity        int     `json:"-"` // kafka_retention_verdict_severity of its group
 }
 
 // instant is in Unix seconds, 0 if unknown.
@@ -160,8 +162,18 @@ func (w *watcher) readVerdicts() map[string]verdict {
 	for _, v := range body.Pairs {
 		byGroup[v.Group] = v
 	}
+	page := httptest.NewRecorder()
+	w.handler.ServeHTTP(page, httptest.NewRequest(http.MethodGet, "/metrics", nil))
+	for _, found := range severitySeries.FindAllStringSubmatch(page.Body.String(), -1) {
+		if v, served := byGroup[found[1]]; served {
+			v.Severity = int(found[2][0] - '0')
+			byGroup[v.Group] = v
+		}
+	}
 	return byGroup
 }
+
+var severitySeries = regexp.MustCompile(`\nkafka_retention_verdict_severity\{cause="\w*",consumergroup="([^"]+)".* (\d)`)
 
 func (w *watcher) get(path string, into any) {
 	page := httptest.NewRecorder()

@@ -87,8 +87,9 @@ func checkReference(t *testing.T, w *watcher) {
 			}
 		}
 		paged := slices.ContainsFunc(w.verdicts[:], func(all map[string]verdict) bool { return all[name].pages() })
-		if safe := c.perStep > perStep; paged == safe {
-			t.Errorf("the undisturbed exporter paged for %s: %t", name, paged)
+		critical := slices.ContainsFunc(w.verdicts[:], func(all map[string]verdict) bool { return all[name].severityRank() == 2 })
+		if safe := c.perStep > perStep; paged == safe || critical == safe {
+			t.Errorf("the undisturbed exporter paged for %s: %t by urgency, %t by verdict", name, paged, critical)
 		}
 	}
 }
@@ -126,10 +127,13 @@ func (v verdict) rank() int {
 	return 0
 }
 
+// severityRank is rank for the verdict on the group.
+func (v verdict) severityRank() int { return max(0, v.Severity-1) }
+
 // compare lists what w got wrong, at most one fault of each kind per group.
 func compare(reference, w *watcher) (faults []string) {
 	for _, name := range slices.Sorted(maps.Keys(w.scenario.groups)) {
-		for _, check := range []func(reference, w *watcher, group string) string{compareLosses, compareCounters, compareUrgencies} {
+		for _, check := range []func(reference, w *watcher, group string) string{compareLosses, compareCounters, compareRanks(verdict.rank), compareRanks(verdict.severityRank)} {
 			if fault := check(reference, w, name); fault != "" {
 				faults = append(faults, name+": "+fault)
 			}
@@ -196,35 +200,38 @@ func isClose(got, want verdict) bool {
 }
 
 // lastRank returns the rank of the last verdict before poll i.
-func (w *watcher) lastRank(i int, group string) int {
+func (w *watcher) lastRank(i int, group string, rank func(verdict) int) int {
 	for _, all := range slices.Backward(w.verdicts[:i]) {
 		if v, served := all[group]; served {
-			return v.rank()
+			return rank(v)
 		}
 	}
 	return 0
 }
 
-// compareUrgencies expects a page that the undisturbed exporter has had for longer than maxGap polls, no end of a
+// compareRanks expects a page that the undisturbed exporter has had for longer than maxGap polls, no end of a
 // warning that it keeps, and no page that it does not have within maxGap polls.
-func compareUrgencies(reference, w *watcher, group string) string {
-	for i := maxGap; i < polls-maxGap; i++ {
-		got, served := w.verdicts[i][group]
-		at := w.scenario.firstPoll + time.Duration(i)*poll
-		if (!served || got.Reason == "no_commit") && w.mayLackPairs(at) || (got.Loss == 0 || got.Used == 0) && w.hasJustCrashed(at) {
-			continue
-		}
-		least, most := 2, 0
-		for k := i - maxGap; k <= i+maxGap; k++ {
-			rank := reference.verdicts[k][group].rank()
-			if most = max(most, rank); k <= i {
-				least = min(least, rank)
+func compareRanks(rank func(verdict) int) func(reference, w *watcher, group string) string {
+	return func(reference, w *watcher, group string) string {
+		for i := maxGap; i < polls-maxGap; i++ {
+			got, served := w.verdicts[i][group]
+			at := w.scenario.firstPoll + time.Duration(i)*poll
+			if (!served || got.Reason == "no_commit") && w.mayLackPairs(at) || (got.Loss == 0 || got.Used == 0) && w.hasJustCrashed(at) {
+				continue
+			}
+			least, most := 2, 0
+			for k := i - maxGap; k <= i+maxGap; k++ {
+				want := rank(reference.verdicts[k][group])
+				most = max(most, want)
+				if k <= i {
+					least = min(least, want)
+				}
+			}
+			tooLow := rank(got) < least && (least == 2 || w.lastRank(i, group, rank) > rank(got))
+			if (tooLow || rank(got) == 2 && most < 2) && !isClose(got, reference.verdicts[i][group]) {
+				return fmt.Sprintf("after the poll at %v it is %+v, undisturbed %+v", at, got, reference.verdicts[i][group])
 			}
 		}
-		tooLow := got.rank() < least && (least == 2 || w.lastRank(i, group) > got.rank())
-		if (tooLow || got.pages() && most < 2) && !isClose(got, reference.verdicts[i][group]) {
-			return fmt.Sprintf("after the poll at %v it is %+v, undisturbed %+v", at, got, reference.verdicts[i][group])
-		}
+		return ""
 	}
-	return ""
 }

@@ -117,7 +117,8 @@ func TestMetrics(t *testing.T) {
 			}
 			samples := map[string]string{} // by topic
 			for line := range strings.Lines(page) {
-				series, text, _ := strings.Cut(strings.TrimSpace(line), " ")
+				last := strings.LastIndexByte(line, ' ')
+				series, text := line[:max(0, last)], strings.TrimSpace(line[last+1:])
 				metric, _, _ := strings.Cut(series, "{")
 				if v, err := strconv.ParseFloat(text, 64); err == nil && text != "+Inf" && !s.sane(metric, v) {
 					s.fail("%s", line)

@@ -26,7 +26,7 @@ type Alerting struct {
 func (s *State) evaluate() {
 	fresh := Freshness{Now: s.Report.At, MaxAge: s.MaxAge}
 	s.verdicts = verdict.Evaluate(verdict.Input{
-		Snapshot: s.Snapshot, Report: s.Report, Settings: s.Settings, Previous: s.verdicts,
+		Snapshot: s.Snapshot, Report: s.Report, Settings: s.Settings, Previous: s.verdicts, Grace: s.MaxAge,
 		Pair: func(i int) *predictor.Forecast {
 			f := &s.Report.Pairs[i]
 			if s.MaxAge == 0 || fresh.wholeForecast(f, s.Report.At) {

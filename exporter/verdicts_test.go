@@ -1,0 +1,134 @@
+package exporter_test
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/exporter/internal/exportertest"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+// severityOf returns the series of billing's verdict, which loses records in an hour.
+func severityOf(owner, value string) string {
+	return `kafka_retention_verdict_severity{cause="behind",consumergroup="billing",owner="` + owner + `",risk="retention",topic="orders"} ` + value
+}
+
+func alertingRig(t *testing.T, config exporter.Config) *exportertest.Rig {
+	t.Helper()
+	config.PollInterval = 30 * time.Second
+	r := exportertest.NewRig(t, config.PollInterval, time.Now, exportertest.HealthyCluster)
+	r.Build(config, time.Now)
+	return r
+}
+
+func scrapeAfter(r *exportertest.Rig, wait time.Duration) string {
+	time.Sleep(wait)
+	synctest.Wait()
+	return r.Scrape()
+}
+
+func TestVerdictSeriesAtEveryDetail(t *testing.T) {
+	for _, shape := range []exporter.Shape{{}, {Detail: exporter.Standard}, {Detail: exporter.Summary}, {Granularity: exporter.ByTopic}} {
+		synctest.Test(t, func(t *testing.T) {
+			r := alertingRig(t, exporter.Config{Metrics: shape})
+			exportertest.Has(t, r.Scrape(), `kafka_retention_verdict_threshold_seconds{severity="critical"} 14400`)
+			r.Start()
+			exportertest.Has(t, scrapeAfter(r, 0), severityOf("", "3"), `kafka_retention_verdicts{severity="critical"} 1`,
+				`kafka_retention_verdict_deadline_timestamp_seconds{consumergroup="billing",topic="orders"} 9.466884e+08`)
+			r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *predictor.Report {
+				report := exportertest.SimpleReport(s, now)
+				report.Pairs[0].State, report.Pairs[0].Loss = model.Known(predictor.CaughtUp), model.Known(model.Forever)
+				report.Pairs[0].Latest = report.Pairs[0].Loss
+				return report
+			}
+			if n := strings.Count(scrapeAfter(r, 30*time.Second), "\nkafka_retention_verdict"); n != 5 {
+				t.Errorf("%+v: a healthy cluster has %d verdict series", shape, n)
+			}
+		})
+	}
+}
+
+func TestThresholdsChangeOnlyTheVerdictSeries(t *testing.T) {
+	others := func(alerts exporter.Alerts, want string) (page string) {
+		synctest.Test(t, func(t *testing.T) {
+			r := alertingRig(t, exporter.Config{Alerts: alerts})
+			r.Start()
+			page = scrapeAfter(r, time.Minute)
+		})
+		exportertest.Has(t, page, want)
+		return regexp.MustCompile(`(?m)^.*kafka_retention_verdict.*\n`).ReplaceAllString(page, "")
+	}
+	if others(exporter.Alerts{}, severityOf("", "3")) != others(exporter.Alerts{Warn: 2 * time.Hour, Page: time.Minute, Used: 0.1}, severityOf("", "2")) {
+		t.Error("the other series differ")
+	}
+}
+
+func TestThePollAfterAChangeAppliesTheOverrides(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		path := filepath.Join(t.TempDir(), "overrides.yml")
+		write := func(text string) {
+			if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		write("[{group: billing, owner: payments}]")
+		r := alertingRig(t, exporter.Config{Alerts: exporter.Alerts{OverridesFile: path}})
+		r.Start()
+		exportertest.Has(t, scrapeAfter(r, time.Hour), severityOf("payments", "3"), "kafka_retention_overrides_reload_failing 0")
+		write("[{group: billing, severity: warning}]")
+		exportertest.Has(t, scrapeAfter(r, 30*time.Second), severityOf("", "2"))
+		write("[{group: billing, severity: never}]")
+		exportertest.Has(t, scrapeAfter(r, 30*time.Second), severityOf("", "2"), "kafka_retention_overrides_reload_failing 1")
+	})
+}
+
+func TestAVerdictOutlastsTheClusterUntilThatPages(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := alertingRig(t, exporter.Config{})
+		r.Start()
+		synctest.Wait()
+		r.Source.PollFunc = func(_ context.Context, now func() model.Instant) *model.Snapshot {
+			return exportertest.Unreachable(now())
+		}
+		exportertest.Has(t, scrapeAfter(r, 15*time.Minute), severityOf("", "3"))
+		page := scrapeAfter(r, time.Second)
+		exportertest.HasNot(t, page, "kafka_retention_verdict_severity{")
+		exportertest.HasNot(t, page, "kafka_retention_verdicts{")
+	})
+}
+
+func TestAPageOutlastsACrash(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		dir := t.TempDir()
+		first := alertingRig(t, exporter.Config{StateFile: filepath.Join(dir, "first")})
+		first.Predictor.State.Cluster = "c-1"
+		first.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *predictor.Report { return &predictor.Report{At: now} }
+		first.Start()
+		synctest.Wait()
+		first.Predictor.ReportFunc = exportertest.SimpleReport
+		exportertest.Has(t, scrapeAfter(first, 30*time.Second), severityOf("", "3"))
+		saved, err := os.ReadFile(filepath.Join(dir, "first"))
+		if err == nil {
+			err = os.WriteFile(filepath.Join(dir, "second"), saved, 0o600)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		second := alertingRig(t, exporter.Config{StateFile: filepath.Join(dir, "second")})
+		second.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *predictor.Report {
+			key := exportertest.SimpleReport(s, now).Pairs[0].Key
+			return &predictor.Report{At: now, Pairs: []predictor.Forecast{{Key: key, Reason: model.Known(predictor.NotEnoughHistory), Incomplete: true}}}
+		}
+		second.Start()
+		exportertest.Has(t, scrapeAfter(second, time.Minute), severityOf("", "3"))
+	})
+}
