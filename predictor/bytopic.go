@@ -75,7 +75,7 @@ func setOffsetsExpire(schedule *expiry.Schedule, forecasts []Forecast, entries [
 	for i, e := range entries {
 		if e.hasOffset() {
 			at, renewed := schedule.Earliest(e.commit(), e.pair.Offset().ReadAt)
-			forecasts[i].OffsetExpires = at
+			forecasts[i].OffsetExpires, forecasts[i].OffsetRenewed = at, renewed
 			anyRenewed = anyRenewed || renewed && !e.pair.Activity().Left
 		}
 	}

@@ -51,9 +51,11 @@ type Forecast struct {
 	// none or it never does.
 	ExpiredDeadline model.Maybe[model.Instant]
 	// OffsetExpires is the earliest time at which the coordinator may expire the committed offset: model.Forever
-	// while it cannot. If ExpiredUnread is known, it is when the offset was last seen. It moves later, or becomes
-	// unknown, once an offset has outlasted it, which shows that the group commits unchanged offsets.
+	// while it cannot. If ExpiredUnread is known, it is when the offset was last seen.
 	OffsetExpires model.Maybe[model.Instant]
+	// OffsetRenewed is set if the offset has outlasted its earliest expiry, so the group commits it unchanged.
+	// OffsetExpires is then a later time, or unknown although no input is missing.
+	OffsetRenewed bool
 	// TombstonesExpire is when compaction may remove a tombstone that the group has not read. It is unknown
 	// unless the topic is compacted, the group was seen reading, and it does not keep up.
 	TombstonesExpire model.Maybe[model.Instant]

@@ -70,6 +70,9 @@ func TestAnOffsetThatOutlastsItsExpiryGetsALaterOne(t *testing.T) {
 		s.pollAt(7*day + 25*minute)
 		s.forecast("new").wantExpires(10*day-10*minute, 10*day-minute)
 		s.forecast("simple").wantExpiryUnknown()
+		if simple, classic := s.forecast("simple").OffsetRenewed, s.forecast("classic").OffsetRenewed; !simple || classic {
+			t.Errorf("OffsetRenewed is %v for an offset that has outlasted its expiry, and %v for one that has not", simple, classic)
+		}
 		restart(s)
 		s.pollAt(10*day + 25*minute)
 		s.forecast("new").wantExpiryUnknown()

@@ -154,7 +154,7 @@ func (s *subject) cannotTell(a *Alert) bool {
 			if f.Reason == model.Known(predictor.ExpiredPosition) {
 				return !f.ExpiredUnread.IsKnown() && !statusOf(f).Retired()
 			}
-			if !f.OffsetExpires.IsKnown() && f.Inputs.GroupState == emptyState && f.Position.IsKnown() && a.state.Risk == OffsetsExpire {
+			if !f.OffsetExpires.IsKnown() && !f.OffsetRenewed && f.Inputs.GroupState == emptyState && f.Position.IsKnown() && a.state.Risk == OffsetsExpire {
 				return true
 			}
 		case RetentionUsed:

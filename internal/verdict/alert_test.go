@@ -185,6 +185,14 @@ func TestAConsumerEndsAnExpiryPage(t *testing.T) {
 	c.expect(minute, none)
 }
 
+func TestAnOffsetThatOutlastsItsExpiryEndsThePage(t *testing.T) {
+	c := newCluster(t)
+	c.stop(3 * day).OffsetExpires = c.in(hour)
+	c.expect(0, critical)
+	c.pair().OffsetExpires, c.pair().OffsetRenewed = model.Maybe[model.Instant]{}, true
+	c.expect(2*hour, none)
+}
+
 func TestALossReplacesItsPrediction(t *testing.T) {
 	eachWay(t, func(c *cluster, pause func()) {
 		c.stop(minute)
