@@ -102,6 +102,14 @@ func TestOtherReturnsAfterAnExpiryAreNoLoss(t *testing.T) {
 		"restored":                    func(s *fixture) { s.returnAt(expire(s, 5000), 5000) },
 		"nothing unread":              func(s *fixture) { s.returnAt(expire(s, s.end), 100_005) },
 		"a marker unread":             func(s *fixture) { s.returnAt(expire(s, s.end-1), 100_005) },
+		"only missing from the responses": func(s *fixture) {
+			g := s.addGroup("g", 100)
+			s.maxTimestamp = sameTimestamp(-20 * day)
+			s.pollAt(0)
+			g.noCommit = true
+			s.pollAfter(pollInterval)
+			s.returnAt(g, 100_005)
+		},
 		"deleted": func(s *fixture) {
 			g := s.addGroup("g", 100)
 			s.stopAll(0)
@@ -206,5 +214,17 @@ func TestARewindIntoASkippedRangeIsRemembered(t *testing.T) {
 				t.Errorf("after the rewind the record is %+v", r)
 			}
 		})
+	}
+}
+
+func TestAnExpiredOffsetSkipsNothingOnARecreatedTopic(t *testing.T) {
+	s := longLog(t)
+	g := expire(s, 100)
+	s.pollAfter(hour)
+	s.id, s.end = model.TopicID{2}, 50_000
+	s.pollAfter(hour)
+	s.returnAt(g, 50_005)
+	if f := s.forecast("g"); f.SkippedOffsets != 0 {
+		t.Errorf("%d offsets are skipped: %+v", f.SkippedOffsets, s.report.Losses)
 	}
 }

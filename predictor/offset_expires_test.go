@@ -179,3 +179,22 @@ func TestAnOperatorsCommitDoesNotHideAnExpiry(t *testing.T) {
 		t.Errorf("the expired offset is %v", got)
 	}
 }
+
+// Each group appears between two polls, with its only commit, and is never seen with members.
+func TestOffsetsOfANewGroupExpireFromItsCreation(t *testing.T) {
+	s := longLog(t)
+	s.pollAt(0)
+	for name, g := range map[string]fakeGroup{
+		"classic": {proto: "consumer", kind: model.KindClassic},
+		"simple":  {kind: model.KindClassic, epoch: noEpoch},
+		"new":     {proto: "consumer", kind: model.KindConsumer},
+	} {
+		g.state = "Empty"
+		s.groups[name] = &g
+	}
+	s.pollAfter(pollInterval)
+	for name := range s.groups {
+		s.forecast(name).wantExpires(7*day, 7*day)
+		s.wantNoExpiry(name, false)
+	}
+}

@@ -12,7 +12,7 @@ type LastCommit struct {
 	epoch    int32
 	seen     bool
 	deleted  bool
-	restored bool          // after is from before a restart
+	inferred bool          // after is from a checkpoint or a listing, not from a read of the offsets
 	spread   uint8         // the commit was made within 2^spread ms of after
 	full     *model.Commit // nil unless it has more
 	after    model.Instant
@@ -23,7 +23,7 @@ type LastCommit struct {
 func (c *LastCommit) Observe(commit model.Commit, isNew bool, previousRead, now model.Instant) {
 	if isNew || commit.Offset != c.offset || commit.LeaderEpoch != c.epoch || commit.Unfinished != c.Unfinished() {
 		c.date(previousRead, now)
-		c.restored = false
+		c.inferred = false
 	}
 	c.store(commit)
 }
@@ -31,9 +31,16 @@ func (c *LastCommit) Observe(commit model.Commit, isNew bool, previousRead, now 
 // Resume takes the first commit after a restart. The saved offset was read at savedAt.
 func (c *LastCommit) Resume(commit model.Commit, savedAt, now model.Instant) {
 	if commit.Offset != c.offset {
-		c.date(savedAt, now)
+		c.Infer(commit, savedAt, now)
+		return
 	}
-	c.restored = true
+	c.store(commit)
+}
+
+// Infer takes a commit that was made after a time at which this process did not read the group's offsets.
+func (c *LastCommit) Infer(commit model.Commit, after, now model.Instant) {
+	c.date(after, now)
+	c.inferred = true
 	c.store(commit)
 }
 
@@ -44,7 +51,7 @@ func (c *LastCommit) date(after, before model.Instant) {
 func (c *LastCommit) store(commit model.Commit) {
 	if at, ok := commit.At.Get(); ok {
 		c.date(at, at)
-		c.restored = false
+		c.inferred = false
 	}
 	c.offset, c.epoch = commit.Offset, commit.LeaderEpoch
 	c.seen, c.deleted, c.full = true, false, nil
@@ -70,7 +77,7 @@ func (c *LastCommit) Save() SavedCommit {
 
 // RestoreCommit is the inverse of Save. The result is not Seen.
 func RestoreCommit(s SavedCommit, offset model.Offset) LastCommit {
-	c := LastCommit{offset: offset, epoch: -1, restored: true, after: max(0, s.After), spread: min(s.Spread, maxSpread)}
+	c := LastCommit{offset: offset, epoch: -1, inferred: true, after: max(0, s.After), spread: min(s.Spread, maxSpread)}
 	if s.HasEpoch {
 		c.epoch = 0
 	}
@@ -79,7 +86,7 @@ func RestoreCommit(s SavedCommit, offset model.Offset) LastCommit {
 
 // HasEpoch reports whether the commit has a leader epoch. Most consumers send that of the last record they have read.
 // Kafka's tools send none.
-func (c *LastCommit) HasEpoch() bool { return (c.seen || c.restored) && c.epoch >= 0 }
+func (c *LastCommit) HasEpoch() bool { return (c.seen || c.inferred) && c.epoch >= 0 }
 
 // Seen reports whether this process knows of a commit.
 func (c *LastCommit) Seen() bool { return c.seen }
@@ -106,7 +113,7 @@ func (c *LastCommit) Unfinished() (n model.Maybe[model.Offset]) {
 
 // On returns the commit as one of its group's.
 func (c *LastCommit) On(topic string) Commit {
-	out := Commit{topic: topic, after: model.MaybeOf(c.after, c.after != 0), spread: 1 << c.spread, restored: c.restored}
+	out := Commit{topic: topic, after: model.MaybeOf(c.after, c.after != 0), spread: 1 << c.spread, hasEpoch: c.HasEpoch(), inferred: c.inferred}
 	if c.full != nil {
 		out.expires = c.full.Expires
 	}
@@ -115,7 +122,7 @@ func (c *LastCommit) On(topic string) Commit {
 
 // After returns an instant at or before the commit; 0 unless this process saw it made.
 func (c *LastCommit) After() model.Instant {
-	if c.restored {
+	if c.inferred {
 		return 0
 	}
 	return c.after
@@ -126,5 +133,6 @@ type Commit struct {
 	topic          string
 	after, expires model.Maybe[model.Instant]
 	spread         model.Millis // it was made within this time of after, and perhaps again later
-	restored       bool         // after is from before a restart
+	hasEpoch       bool
+	inferred       bool // after is from a checkpoint or a listing, not from a read of the offsets
 }

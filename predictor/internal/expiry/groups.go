@@ -18,6 +18,7 @@ type Groups struct {
 	saved  map[string]checkpoint.Group // restored and not seen since
 	// listedAt is when all groups of the shard were last listed; 0 if never.
 	listedAt        model.Instant
+	restoredAt      model.Instant // of the checkpoint; 0 without one
 	previousListing model.Instant // listedAt before this poll
 	shard           model.Portion
 }
@@ -68,7 +69,7 @@ func (gs *Groups) Observe(s *model.Snapshot, poll model.Millis, commits func() m
 			delete(gs.saved, name)
 		}
 		if !g.listed.HasMembers() {
-			g.idle = max(g.read, gs.listedAt)
+			g.idle = max(g.read, gs.listedAt, gs.restoredAt)
 		}
 		g.listed, g.previousRead = listed, g.read
 		g.expiredAt, g.deletedAt = model.Maybe[model.Instant]{}, model.Maybe[model.Instant]{}
@@ -187,12 +188,17 @@ type Absence struct {
 	Idle       model.Instant // the last one in which it was absent or had no members; 0 if none
 	Listed     model.Instant // the last one that listed all groups; 0 if none
 	HadMembers bool
+	Created    bool // it did not exist at Listed
+	Expiring   bool // its offsets can expire, and the brokers show when
 }
 
 // Absence describes a listed group.
 func (gs *Groups) Absence(name string) Absence {
 	g := gs.all[name]
-	return Absence{Idle: g.idle, Listed: gs.previousListing, HadMembers: g.busy.IsKnown()}
+	return Absence{
+		Idle: g.idle, Listed: gs.previousListing, HadMembers: g.busy.IsKnown(),
+		Created: g.began > gs.previousListing, Expiring: g.canExpire() && gs.policy.retention > 0,
+	}
 }
 
 // Retention returns the shortest offsets.retention.minutes of the brokers; 0 if unknown.
@@ -229,7 +235,7 @@ func (gs *Groups) Restore(c checkpoint.Group) { gs.saved[c.Group] = c }
 
 // RestoreListing records the time of a checkpoint and the groups that existed then. Call it before Restore.
 func (gs *Groups) RestoreListing(at model.Instant, names map[string]bool) {
-	gs.listedAt = at
+	gs.listedAt, gs.restoredAt = at, at
 	for name := range names {
 		gs.saved[name] = checkpoint.Group{Group: name}
 	}

@@ -27,10 +27,10 @@ func policyOf(s *model.Snapshot) (p policy) {
 
 // expires returns the earliest instant at which one of a group's offsets may expire: model.Forever while none can,
 // unknown if the start of its retention period was not seen. busy is when the group last had members.
-// A restored commit time counts as unknown.
+// An inferred commit time counts as unknown.
 func (p policy) expires(g *model.Group, busy model.Maybe[model.Instant], commits []Commit) model.Maybe[model.Instant] {
 	committed := func(c Commit) model.Maybe[model.Instant] {
-		return model.MaybeOf(c.after.Or(0), c.after.IsKnown() && !c.restored)
+		return model.MaybeOf(c.after.Or(0), c.after.IsKnown() && !c.inferred)
 	}
 	switch classic := g.Kind == model.KindClassic; {
 	case p.byCommit, classic && g.ProtocolType == "":

@@ -31,17 +31,27 @@ func (s *Schedule) Earliest(c Commit, seenAt model.Instant) (at model.Maybe[mode
 	case s.policy.retention == 0:
 		return at, false
 	}
-	c.restored = false
-	at = s.policy.expires(&g.listed, g.busy, []Commit{c})
+	c.inferred = false
+	busy, emptied := s.lastMembers()
+	at = s.policy.expires(&g.listed, busy, []Commit{c})
 	if !s.outlasted(at, seenAt) {
 		return at, false
 	}
 	c.after = model.MaybeOf(c.after.Or(0).Add(c.spread), c.after.IsKnown())
-	latest := s.policy.expires(&g.listed, model.MaybeOf(max(g.emptied, g.busy.Or(0)), g.busy.IsKnown()), []Commit{c})
+	latest := s.policy.expires(&g.listed, model.MaybeOf(emptied, busy.IsKnown()), []Commit{c})
 	if s.outlasted(latest, seenAt) {
 		return model.Maybe[model.Instant]{}, true
 	}
 	return at, false
+}
+
+// lastMembers returns the times between which the last member left. If no poll saw one, a consumer's commit dates it.
+func (s *Schedule) lastMembers() (busy model.Maybe[model.Instant], emptied model.Instant) {
+	g, c := s.group, s.newest
+	if !g.busy.IsKnown() && g.listed.Kind == model.KindClassic && c.hasEpoch {
+		return c.after, c.after.Or(0).Add(c.spread)
+	}
+	return g.busy, max(g.emptied, g.busy.Or(0))
 }
 
 // Renewed returns the earliest expiry of an offset whose consumer commits unchanged offsets for as long as it runs,

@@ -13,7 +13,8 @@ func (q *Pair) Expired() bool {
 
 // countExpired returns what the first commit after an expiry has passed over. The pair has not taken the poll yet.
 func (q *Pair) countExpired(p *Poll) []Loss {
-	if !q.Expired() || p.Group.Kind == model.KindExternal {
+	// The offset of a group that has had members all along was only missing from the responses.
+	if !q.Expired() || !p.Absence.Expiring || p.Absence.Idle < q.readAt {
 		return nil
 	}
 	l, old := p.Partition.Log(), q.remainder.Skip(q.offset)
@@ -27,7 +28,7 @@ func (q *Pair) countExpired(p *Poll) []Loss {
 	if loss.To-old > 1 && !q.resets.purges && !retention.PurgedByStreams(p.Key.Topic) {
 		loss.Lost = max(0, loss.To-max(old, q.counter.counted))
 	}
-	idle := max(q.readAt, p.Absence.Idle)
+	idle := p.Absence.Idle
 	restart := reset.Restart{
 		Start: l.Start(), Unread: loss.To, End: model.Offset(l.Ends().At(idle)), Committed: commit.Offset,
 		HadEpoch: q.commit.HasEpoch(), HasEpoch: commit.LeaderEpoch >= 0,

@@ -143,6 +143,8 @@ func (q *Pair) observeCommit(p *Poll, commit model.Commit) {
 		q.consumer.MarkReading()
 	}
 	switch {
+	case !q.known && p.Absence.Created:
+		q.commit.Infer(commit, p.Absence.Listed, at)
 	case q.removed || !q.known:
 		q.commit.Observe(commit, true, p.PreviousRead, at)
 	case q.commit.Seen():
@@ -222,6 +224,9 @@ func (q *Pair) changeTopic(id model.TopicID, old *logstate.DeletedLog, now model
 		losses = q.count(Loss{At: now, From: from, To: old.End, Lost: old.End - from})
 		q.counter.counted, q.counter.started, q.counter.BelowSince = 0, false, 0
 		q.counter.pass = 0
+	}
+	if q.removed && q.topic != (model.TopicID{}) { // the offset says nothing about the new log
+		q.commit.MarkDeleted()
 	}
 	q.topic, q.beyondEnd, q.share, q.remainder, q.alternation = id, 0, nil, nil, nil
 	q.consumer, q.resets = consumer.Tracker{}, resetDetector{}
