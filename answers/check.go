@@ -112,9 +112,9 @@ func NewCheck(s *model.Snapshot, report *predictor.Report, findings []advice.Fin
 	return out
 }
 
-// WithVerdicts adds the verdicts that need attention at now. pairs is as in NewVerdict. An expiry of offsets within
+// WithVerdicts adds the verdicts that need attention at now. pair is as in NewVerdict. An expiry of offsets within
 // the horizon sets the exit code to ExitRisk.
-func (c Check) WithVerdicts(verdicts []verdict.Verdict, pairs []predictor.Forecast, now model.Instant) Check {
+func (c Check) WithVerdicts(verdicts []verdict.Verdict, pair func(int) predictor.Forecast, now model.Instant) Check {
 	c.Verdicts = []Verdict{}
 	atRisk, horizon := c.risksByName(), now.Add(c.within())
 	for _, v := range sortedBy(verdicts, func(a, b verdict.Verdict) int { return verdict.Compare(&a, &b) }) {
@@ -123,7 +123,7 @@ func (c Check) WithVerdicts(verdicts []verdict.Verdict, pairs []predictor.Foreca
 			c.Exit = ExitRisk
 		}
 		if expires || v.Severity != "" || isWithin(v.Deadline, horizon) || atRisk[names{v.Group, v.Topic}] != nil {
-			c.Verdicts = append(c.Verdicts, NewVerdict(&v, pairs, now))
+			c.Verdicts = append(c.Verdicts, NewVerdict(&v, pair, now))
 		}
 	}
 	return c

@@ -53,8 +53,8 @@ type Alert struct {
 	Explanation
 }
 
-// NewVerdict converts a verdict. pairs are those of its report without stale values, or nil if all are stale.
-func NewVerdict(v *verdict.Verdict, pairs []predictor.Forecast, now model.Instant) Verdict {
+// NewVerdict converts a verdict. pair returns a forecast of its report without stale values, by index.
+func NewVerdict(v *verdict.Verdict, pair func(int) predictor.Forecast, now model.Instant) Verdict {
 	out := Verdict{
 		Group: v.Group, Topic: v.Topic, Owner: v.Owner,
 		Severity: cmp.Or(string(v.Severity), none), Risk: cmp.Or(string(v.Risk), none), Cause: cmp.Or(string(v.Cause), none),
@@ -64,8 +64,8 @@ func NewVerdict(v *verdict.Verdict, pairs []predictor.Forecast, now model.Instan
 	if v.Risk != verdict.NoRisk && out.Partitions > 0 {
 		out.Partition = Number{model.Known(int64(v.Partition))}
 	}
-	for i := v.From; i < min(v.To, len(pairs)); i++ {
-		unread, known := advice.Unread(pairs[i]).Get()
+	for i := v.From; i < v.To; i++ {
+		unread, known := advice.Unread(pair(i)).Get()
 		if known {
 			out.Unread = Number{model.Known(model.Sum(out.Unread.Or(0), int64(unread)))}
 		}

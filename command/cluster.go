@@ -11,9 +11,11 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/answers"
 	"kafka-retention-exporter/collector"
+	"kafka-retention-exporter/internal/alertconfig"
 	"kafka-retention-exporter/internal/app"
 	"kafka-retention-exporter/internal/poll"
 	"kafka-retention-exporter/internal/query"
+	"kafka-retention-exporter/internal/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -32,6 +34,7 @@ type Cluster struct {
 	core     app.Core
 	snapshot *model.Snapshot
 	report   *predictor.Report // nil if no broker responded
+	alerts   AlertSettings
 }
 
 // Look polls a cluster a few times. tolerance is the largest clock skew between brokers. topics
@@ -130,10 +133,17 @@ func (c *Cluster) needsHistory() bool {
 	})
 }
 
+// AlertSettings are the thresholds and overrides of the verdicts. The zero value is the defaults.
+type AlertSettings = alertconfig.Settings
+
+// SetAlerts sets what later calls of Check use.
+func (c *Cluster) SetAlerts(settings AlertSettings) { c.alerts = settings }
+
 // Check returns what is at risk within a horizon.
 func (c *Cluster) Check(_ context.Context, within time.Duration) (answers.Check, error) {
 	s := c.state()
 	s.Findings = advice.Findings(s.Snapshot, s.Report, advice.Lags{}.With(s.Snapshot, s.Report), s.Now)
+	s.Verdicts = verdict.Evaluate(verdict.Input{Snapshot: s.Snapshot, Report: s.Report, Settings: c.alerts})
 	return s.Check(within, Filter{}), nil
 }
 

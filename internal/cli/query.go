@@ -42,8 +42,8 @@ func (c *commandLine) subcommands() {
 	q := &c.query
 	c.app.Command(serveCommand, "Poll the cluster and serve metrics, the API and the status page.").Default()
 
-	check := c.app.Command(checkCommand, "List the groups at risk and the findings that change how retention behaves. Exits with 0 if nothing is at risk, 1 if something is, and 2 on an error or an unknown result.")
-	check.Flag("within", "Count a loss forecast within this time as a risk.").Default("24h").SetValue(parseInto(&q.within, input.NonNegativeDuration))
+	check := c.app.Command(checkCommand, "Show the verdict on each group at risk, and the findings that change how retention behaves. The topic and group filters apply, also with --from. Exits with 0 if nothing is at risk, 1 if something is, and 2 on an error or an unknown result.")
+	check.Flag("within", "Count as a risk a loss within this time: by retention, or by the expiry of a stopped group's offsets.").Default("24h").SetValue(parseInto(&q.within, input.NonNegativeDuration))
 
 	whatIf := c.app.Command(whatIfCommand, "Show what a topic config change would delete, and which groups would lose records at the next retention check, later or through compaction. Changes nothing. Exits with 0 if no group would, 1 if one would, and 2 on an error or an unknown result.")
 	whatIf.Flag("topic", "Topic whose config would change.").StringVar(&q.topic)
@@ -122,6 +122,17 @@ func (s *settings) openBackend(ctx context.Context, env login.Lookup, trials []c
 	if err != nil {
 		return nil, nil, err
 	}
+	var alerts command.AlertSettings
+	if s.command == checkCommand {
+		var warnings []string
+		alerts, warnings, err = config.ReadAlerts()
+		if err != nil {
+			return nil, nil, err
+		}
+		for _, warning := range warnings {
+			s.warn("alerts.%s", warning)
+		}
+	}
 	var topics []string
 	for _, t := range trials {
 		topics = append(topics, t.Topic)
@@ -130,6 +141,7 @@ func (s *settings) openBackend(ctx context.Context, env login.Lookup, trials []c
 	if err != nil {
 		return nil, nil, err
 	}
+	cluster.SetAlerts(alerts)
 	return cluster, cluster.Close, nil
 }
 

@@ -125,6 +125,19 @@ func TestQueriesAgainstACluster(t *testing.T) {
 	})
 }
 
+func TestCheckUsesTheAlertSettings(t *testing.T) {
+	overrides := filepath.Join(t.TempDir(), "overrides.yml")
+	must(t, os.WriteFile(overrides, []byte("overrides:\n- {group: slow, owner: payments}\n"), 0o600))
+	brokers := "--kafka.brokers=" + startIdleCluster(t)
+	exit, c := runJSON[answers.Check](t, "check", brokers, "--alerts.used=0.01", "--alerts.overrides="+overrides)
+	if exit != answers.ExitSafe || len(c.Verdicts) != 1 || c.Verdicts[0].Severity != "warning" || c.Verdicts[0].Owner != "payments" {
+		t.Errorf("exit %d, %+v", exit, c)
+	}
+	if exit, _, errOut := runCLI(t, "check", brokers, "--alerts.overrides="+overrides+".missing"); exit != answers.ExitUnsure || !strings.Contains(errOut, "alerts.overrides") {
+		t.Errorf("exit %d, %s", exit, errOut)
+	}
+}
+
 func TestInvalidQueriesExitWithTwo(t *testing.T) {
 	unreachable := "--kafka.brokers=" + freeAddress(t)
 	empty := filepath.Join(t.TempDir(), "empty.yml")

@@ -36,9 +36,9 @@ func (s State) Check(within time.Duration, filter Filter) answers.Check {
 	c := answers.NewCheck(filter.snapshot(s.Snapshot), filter.report(s.Report), filter.findings(s.Findings), model.MillisOf(within))
 	verdicts := keep(s.Verdicts, func(v *verdict.Verdict) bool { return filter.Selects(v.Group, v.Topic) })
 	if s.Report == nil {
-		return c.WithVerdicts(verdicts, nil, s.Now)
+		return c.WithVerdicts(verdicts, func(int) predictor.Forecast { return predictor.Forecast{} }, s.Now)
 	}
-	return c.WithVerdicts(verdicts, s.Report.Pairs, s.Report.At)
+	return c.WithVerdicts(verdicts, func(i int) predictor.Forecast { return s.Report.Pairs[i] }, s.Report.At)
 }
 
 // WhatIf returns what changes to a topic's config would delete. It is the only query that waits for brokers.

@@ -25,6 +25,7 @@ type (
 		Hidden           jsonHidden        `json:"hidden"`
 		Problems         []jsonProblem     `json:"problems"`
 		Findings         []answers.Finding `json:"findings"`
+		Verdicts         []answers.Verdict `json:"verdicts"`
 		Pairs            []jsonPair        `json:"pairs"`
 	}
 	jsonHidden struct {
@@ -92,18 +93,14 @@ type (
 		GroupState     string `json:"group_state"`
 		Leader         any    `json:"leader"`
 	}
-	jsonInstant struct {
-		Time any     `json:"time"` // RFC 3339; null outside the years 0 to 9999
-		Unix float64 `json:"unix"` // seconds
-	}
 )
 
-// WriteForecasts writes every pair's forecast and its inputs.
+// WriteForecasts writes every verdict, and every pair's forecast with its inputs.
 func WriteForecasts(w io.Writer, v *view.View) error {
 	out := jsonReport{
 		Up: v.Up(), LastPoll: nil,
 		ForecastsUnknown: map[string]int{}, UnknownGroups: []jsonUnknown{}, Hidden: jsonHidden{display.Truncate(nil), display.Truncate(nil)},
-		Problems: []jsonProblem{}, Findings: answers.Findings(v.Findings), Pairs: []jsonPair{},
+		Problems: []jsonProblem{}, Findings: answers.Findings(v.Findings), Verdicts: []answers.Verdict{}, Pairs: []jsonPair{},
 	}
 	if v.Snapshot != nil {
 		out.ClusterID = v.Snapshot.ClusterID
@@ -122,6 +119,11 @@ func WriteForecasts(w io.Writer, v *view.View) error {
 		for _, group := range slices.Sorted(maps.Keys(v.Report.UnknownGroups)) {
 			out.UnknownGroups = append(out.UnknownGroups, jsonUnknown{display.LabelValue(group), v.Report.UnknownGroups[group].String()})
 		}
+	}
+	for i := range v.Verdicts {
+		one := answers.NewVerdict(&v.Verdicts[i], v.Pair, v.Report.At)
+		one.Group, one.Topic = display.LabelValue(one.Group), display.LabelValue(one.Topic)
+		out.Verdicts = append(out.Verdicts, one)
 	}
 	for f := range v.Pairs() {
 		out.Pairs = append(out.Pairs, pairJSON(f, v.Report.At))

@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"kafka-retention-exporter/exporter/internal/display"
+	"kafka-retention-exporter/internal/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -42,7 +43,11 @@ type jsonSkipped struct {
 	Uncertain     bool       `json:"uncertain"`
 	Readable      *jsonRange `json:"readable"`
 	ReadableUntil any        `json:"readable_until"`
+	Expired       bool       `json:"expired"` // the committed offset had expired
+	Rewound       bool       `json:"rewound"` // the group has moved back to the readable part
 	Rewind        string     `json:"rewind_command,omitempty"`
+	// GroupRewind covers every partition and topic of the group.
+	GroupRewind string `json:"group_rewind_command,omitempty"`
 }
 
 // ServeLosses lists the loss records, optionally those of one group or topic.
@@ -53,13 +58,17 @@ func (s *Server) ServeLosses(w http.ResponseWriter, req *http.Request) {
 		return
 	}
 	body := jsonLosses{Losses: []jsonLoss{}}
-	for _, r := range s.View().Losses(params.Get("group"), params.Get("topic")) {
-		body.Losses = append(body.Losses, lossJSON(r))
+	v, rewinds := s.View(), map[string]string{}
+	for _, r := range v.Losses(params.Get("group"), params.Get("topic")) {
+		if _, done := rewinds[r.Group]; !done {
+			rewinds[r.Group] = verdict.RewindCommand(r.Group, v.Report.Losses)
+		}
+		body.Losses = append(body.Losses, lossJSON(r, rewinds[r.Group]))
 	}
 	respond(w, body)
 }
 
-func lossJSON(r predictor.LossRecord) jsonLoss {
+func lossJSON(r predictor.LossRecord, groupRewind string) jsonLoss {
 	out := jsonLoss{
 		ID: r.ID, Group: display.LabelValue(r.Group), Topic: display.LabelValue(r.Topic), Partition: r.Partition,
 		At: instantJSON(r.At), Updated: instantJSON(r.Updated), Evidence: display.Evidence(r),
@@ -69,7 +78,10 @@ func lossJSON(r predictor.LossRecord) jsonLoss {
 		},
 	}
 	if skipped := rangeJSON(r.Skipped); skipped != nil {
-		out.Skipped = &jsonSkipped{*skipped, r.MaybeRead, rangeJSON(r.Readable), maybeInstantJSON(r.ReadableUntil), display.RewindCommand(r)}
+		out.Skipped = &jsonSkipped{
+			jsonRange: *skipped, Uncertain: r.MaybeRead, Readable: rangeJSON(r.Readable), ReadableUntil: maybeInstantJSON(r.ReadableUntil),
+			Expired: r.Expired, Rewound: r.Rewound, Rewind: display.RewindCommand(r), GroupRewind: groupRewind,
+		}
 	}
 	return out
 }

@@ -83,7 +83,7 @@ func (s *Server) whatIf(ctx context.Context, v *view.View, params url.Values) (a
 }
 
 func (s *Server) queryState(v *view.View) query.State {
-	return query.State{Now: s.Now(), Snapshot: v.Snapshot, Report: v.FreshReport(), Findings: v.Findings, Lags: v.Lags}
+	return query.State{Now: s.Now(), Snapshot: v.Snapshot, Report: v.FreshReport(), Verdicts: v.Verdicts, Findings: v.Findings, Lags: v.Lags}
 }
 
 func (s *Server) plan(_ context.Context, v *view.View, params url.Values) (any, error) {

@@ -2,9 +2,8 @@ package api
 
 import (
 	"math"
-	"time"
 
-	"kafka-retention-exporter/exporter/internal/display"
+	"kafka-retention-exporter/answers"
 	"kafka-retention-exporter/model"
 )
 
@@ -37,20 +36,6 @@ func floatJSON(v float64) any {
 	return v
 }
 
-func maybeInstantJSON(m model.Maybe[model.Instant]) any {
-	if t, ok := m.Get(); ok {
-		return instantJSON(t)
-	}
-	return nil
-}
+func maybeInstantJSON(m model.Maybe[model.Instant]) any { return answers.When{Maybe: m} }
 
-func instantJSON(t model.Instant) any {
-	if t == model.Forever {
-		return "+Inf"
-	}
-	out := jsonInstant{Unix: display.UnixSeconds(t)}
-	if at := time.UnixMilli(int64(t)).UTC(); at.Year() >= 0 && at.Year() <= 9999 {
-		out.Time = at.Format("2006-01-02T15:04:05.000Z07:00")
-	}
-	return out
-}
+func instantJSON(t model.Instant) any { return maybeInstantJSON(model.Known(t)) }

@@ -1,6 +1,7 @@
 package exportertest
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -46,7 +47,9 @@ func SimpleReport(s *model.Snapshot, now model.Instant) *predictor.Report {
 			report.Pairs = append(report.Pairs, simpleForecast(s, name, key, commit, now))
 		}
 	}
-	slices.SortFunc(report.Pairs, func(a, b predictor.Forecast) int { return strings.Compare(a.Key.Group, b.Key.Group) })
+	slices.SortFunc(report.Pairs, func(a, b predictor.Forecast) int {
+		return cmp.Or(strings.Compare(a.Key.Group, b.Key.Group), a.Key.PartitionKey.Compare(b.Key.PartitionKey))
+	})
 	return report
 }
 
