@@ -39,6 +39,9 @@ func (k Kind) String() string {
 	return kindLabels[k]
 }
 
+// Harmless reports whether healthy topics have the finding: with default settings, on a vendor's broker, or without a consumer.
+func (k Kind) Harmless() bool { return k == BrokerDefault || k == BrokerUnverified || k == Uncovered }
+
 // Kinds lists every kind.
 func Kinds() []Kind {
 	out := make([]Kind, 0, len(kindLabels)-1)

@@ -27,7 +27,7 @@ func FuzzRequest(f *testing.F) {
 	handler := handlerAt(f, now)
 	allowed := []int{http.StatusOK, http.StatusBadRequest, http.StatusNotFound, http.StatusServiceUnavailable}
 	f.Fuzz(func(t *testing.T, query string) {
-		for _, path := range []string{"/", "/pair", "/metrics", "/api/v1/forecasts", "/api/v1/losses", "/api/v1/check", "/api/v1/whatif", "/api/v1/plan"} {
+		for _, path := range []string{"/", "/group", "/pair", "/metrics", "/api/v1/forecasts", "/api/v1/losses", "/api/v1/check", "/api/v1/whatif", "/api/v1/plan"} {
 			w := getWithQuery(handler, path, query)
 			if !slices.Contains(allowed, w.Code) {
 				t.Errorf("%s?%s: status %d", path, query, w.Code)

@@ -32,7 +32,7 @@ func (r *Runtime) Handler(telemetryPath string, extra ...prometheus.Collector) (
 		return nil, fmt.Errorf("check telemetry path: %w", err)
 	}
 	status, err := statuspage.New(statuspage.Config{
-		View: r.view, Logs: r.predictor.Logs, MetricsPath: telemetryPath, Refresh: r.cfg.PollInterval,
+		View: r.view, Now: r.now, Logs: r.predictor.Logs, MetricsPath: telemetryPath, Refresh: r.cfg.PollInterval,
 	})
 	if err != nil {
 		return nil, err
@@ -50,6 +50,7 @@ func (r *Runtime) Handler(telemetryPath string, extra ...prometheus.Collector) (
 		"/api/v1/whatif":    queries.limit(v1.ServeWhatIf),
 		"/api/v1/plan":      queries.limit(v1.ServePlan),
 		"/{$}":              pages.limit(status.ServeList),
+		"/group":            pages.limit(status.ServeGroup),
 		"/pair":             pages.limit(status.ServePair),
 		"/status.css":       pages.limit(statuspage.ServeAsset),
 		"/status.js":        pages.limit(statuspage.ServeAsset),
@@ -58,8 +59,12 @@ func (r *Runtime) Handler(telemetryPath string, extra ...prometheus.Collector) (
 	for path, handler := range manual.Routes() {
 		routes[path] = pages.limit(handler)
 	}
-	// This may replace /api/v1/losses or a route of the manual, which earlier releases accept as the telemetry path.
-	routes[telemetryPath] = pages.limit(r.metricsHandler(encoder))
+	// This may replace /group, /api/v1/losses or a route of the manual, which earlier releases accept as the telemetry path.
+	serveMetrics := r.metricsHandler(encoder)
+	if telemetryPath == "/group" {
+		serveMetrics = ifNamed(status.ServeGroup, serveMetrics)
+	}
+	routes[telemetryPath] = pages.limit(serveMetrics)
 	mux := http.NewServeMux()
 	for path, handler := range routes {
 		mux.Handle("GET "+path, handler)
@@ -67,6 +72,17 @@ func (r *Runtime) Handler(telemetryPath string, extra ...prometheus.Collector) (
 	mux.HandleFunc("GET /-/healthy", probe(r.Healthy, "Healthy.", "The poll loop has made no progress for too long."))
 	mux.HandleFunc("GET /-/ready", probe(r.Ready, "Ready.", "No poll has reached a broker yet."))
 	return withSecurityHeaders(mux), nil
+}
+
+// ifNamed chooses a handler by whether the request has the parameter name, as the links in alerts do.
+func ifNamed(named, other http.HandlerFunc) http.HandlerFunc {
+	return func(w http.ResponseWriter, req *http.Request) {
+		if req.URL.Query().Has("name") {
+			named(w, req)
+		} else {
+			other(w, req)
+		}
+	}
 }
 
 // CheckTelemetryPath rejects a path that another route uses or that http.ServeMux would treat as a

@@ -173,6 +173,20 @@ func TestTheTelemetryPathTakesPrecedenceOverTheLossesRoute(t *testing.T) {
 	}
 }
 
+func TestMetricsAtTheRouteOfGroupsLeaveTheirPagesReachable(t *testing.T) {
+	r := exportertest.NewRig(t, time.Hour, time.Now, exportertest.HealthyCluster)
+	var err error
+	r.Handler, err = r.Runtime.Handler("/group")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for path, want := range map[string]string{"/group": "kafka_retention_up 0", "/group?name=billing": "<title>Group billing</title>"} {
+		if page := r.Get(path).Body.String(); !strings.Contains(page, want) {
+			t.Errorf("%s lacks %q:\n%s", path, want, page)
+		}
+	}
+}
+
 func TestNoProfilesAreServed(t *testing.T) {
 	r := exportertest.NewRig(t, time.Hour, time.Now, exportertest.HealthyCluster)
 	for _, path := range []string{"/debug/pprof/", "/debug/pprof/heap", "/debug/vars"} {

@@ -1,4 +1,4 @@
-// Package fold combines the partitions of one group and topic into one row, for the metrics, the status page and check.
+// Package fold combines the values of several partitions, of which any may be unknown.
 package fold
 
 import (
@@ -6,48 +6,31 @@ import (
 	"math"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
 )
-
-// UnknownDeadline sorts after every loss and before model.Forever: a partition without a forecast neither hides
-// a loss nor passes for safe.
-const UnknownDeadline = model.Forever - 1
 
 // Measures describe a partition, or a row of them.
 type Measures struct {
-	Urgency  predictor.Urgency
 	Deadline model.Instant
 	Unread   model.Maybe[model.Offset]
 	Used     model.Maybe[float64]
 }
 
-// Compare orders the partitions that page first, and the others by deadline.
-func Compare(a, b Measures) int {
-	const noPage = predictor.UrgencyWarning
-	return cmp.Or(cmp.Compare(min(a.Urgency, noPage), min(b.Urgency, noPage)), cmp.Compare(a.Deadline, b.Deadline), cmp.Compare(a.Urgency, b.Urgency))
-}
-
-// Row has the worst partition's deadline, the highest urgency and used ratio, and the sum of the unread offsets.
+// Row has the earliest deadline, the sum of the unread offsets and the highest used ratio.
 type Row struct {
 	Measures
-	// Worst is the index of the first partition by Compare. The used ratio breaks a tie.
+	// Worst is the index of the partition with that deadline. The used ratio breaks a tie.
 	Worst int
-	// If a partition's value is unknown, that of the row is only a lower bound.
-	UnreadPartial, UsedPartial bool
 }
 
 // Partitions folds one or more partitions.
-func Partitions[T any](partitions []T, measure func(*T) Measures) Row {
+func Partitions[T any](partitions []T, measure func(*T) Measures) (row Row) {
 	worst := measure(&partitions[0])
-	row := Row{Measures: Measures{Urgency: worst.Urgency}}
 	for i := range partitions {
 		m := measure(&partitions[i])
-		if cmp.Or(Compare(m, worst), cmp.Compare(worst.Used.Or(0), m.Used.Or(0))) < 0 {
+		if cmp.Or(cmp.Compare(m.Deadline, worst.Deadline), cmp.Compare(worst.Used.Or(0), m.Used.Or(0))) < 0 {
 			worst, row.Worst = m, i
 		}
-		row.Urgency = min(row.Urgency, m.Urgency)
-		row.Unread, row.UnreadPartial = Sum(row.Unread, m.Unread), row.UnreadPartial || !m.Unread.IsKnown()
-		row.Used, row.UsedPartial = Max(row.Used, m.Used), row.UsedPartial || !m.Used.IsKnown()
+		row.Unread, row.Used = Sum(row.Unread, m.Unread), Max(row.Used, m.Used)
 	}
 	row.Deadline = worst.Deadline
 	return row

@@ -27,8 +27,35 @@ func TimeLeftWords(r Risk, deadline model.Maybe[model.Instant], now model.Instan
 		return "unknown"
 	case at == model.Forever:
 		return "no loss expected"
-	case at.Sub(now) < 1000:
+	case isDue(at, now):
 		return "due"
 	}
 	return human.Duration(at.Sub(now))
+}
+
+// Caption continues TimeLeftWords for a deadline that is a time.
+func (r Risk) Caption(deadline, now model.Instant) string {
+	event := "retention deletes unread records"
+	switch r {
+	case Losing:
+		event = "retention deletes more unread records"
+	case Skipped:
+		event = "retention deletes the records that it skipped"
+	case OffsetsExpire:
+		event = "its committed offsets expire"
+	case Tombstones:
+		event = "compaction may remove unread tombstones"
+	default:
+	}
+	if isDue(deadline, now) {
+		return "at any moment, " + event
+	}
+	return "until " + event
+}
+
+func isDue(deadline, now model.Instant) bool { return deadline.Sub(now) < 1000 }
+
+// Causes lists every cause.
+func Causes() []Cause {
+	return []Cause{NoMembers, Stalled, OpenTransaction, Slow, Rebalancing, Batch, Reset, StaleOffsets, Behind, Abandoned, Left, NeverCommitted, Remainder}
 }

@@ -18,13 +18,13 @@ func callOf(function, selector string, x, y float64) string {
 
 // samplePages returns the pages for the accessibility tests. Together they show every kind of row.
 func samplePages(t *testing.T, s *testServer) (pages []string) {
-	pages = []string{"/", "/?q=fraud&state=stalled", "/?risk=lost", "/?risk=unknown", "/?q=nobody", "/?group=fraud-writer&topic=stock-levels"}
+	pages = []string{"/", "/?q=fraud&state=stalled", "/?risk=lost", "/?group=fraud-writer&findings=all", "/group?name=fraud-writer", "/group?name=billing-cache", "/?risk=unknown", "/?q=nobody", "/?group=fraud-writer&topic=stock-levels"}
 	for _, p := range s.pairs() {
 		if p.State == "lost" || p.State == "stalled" && p.Partition == 9 {
 			pages = append(pages, fmt.Sprintf("/pair?group=%s&topic=%s&partition=%d", p.Group, p.Topic, p.Partition))
 		}
 	}
-	if len(pages) < 8 {
+	if len(pages) < 11 {
 		t.Fatalf("too few pages: %v", pages)
 	}
 	return pages
@@ -183,7 +183,7 @@ func checkKeyboard(t *testing.T, s *testServer) {
 	if first := eval[stop](b, focused); first.Href != "#content" || !first.Shown {
 		t.Errorf("the first stop is %+v, want the skip link", first)
 	}
-	wanted := map[string]bool{"q": true, "state": true, "copy": true, "list-by-unread": true, "metrics": true, "./?risk=now": true, "./pair?group=billing&partition=0&topic=payments": true}
+	wanted := map[string]bool{"q": true, "cause": true, "copy": true, "list-by-unread": true, "metrics": true, "./?severity=critical": true, "./group?name=billing": true}
 	for range 60 {
 		b.do(chromedp.KeyEvent(kb.Tab))
 		at := eval[stop](b, focused)

@@ -1,7 +1,9 @@
 package page
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"log/slog"
 	"math"
 	"net/http"
@@ -44,12 +46,16 @@ type consumer struct {
 	only   model.Maybe[int32] // restricts the group to one partition
 	// spread is the additional lag per partition number.
 	spread model.Millis
+	// These count from startup; 0 is never. After stopsAfter it reads no more and is in stoppedState.
+	stopsAfter, jumpsToEndAfter model.Millis
+	stoppedState                string
 }
 
 // cluster is an exporter.Source whose clock advances by one interval with each poll.
 type cluster struct {
-	topics map[string]topic
-	groups map[string][]consumer
+	topics           map[string]topic
+	groups           map[string][]consumer
+	offsetsRetention model.Millis // 0 is Kafka's default
 
 	mu        sync.Mutex
 	now       model.Instant
@@ -98,7 +104,7 @@ func (c *cluster) Poll(context.Context, func() model.Instant) *model.Snapshot {
 	s := &model.Snapshot{
 		Started: c.now, At: c.now, Reached: true, ClusterID: "Dv0Wq3mTQ1KpYh7rXs2LbA", GroupsSeen: len(c.groups),
 		Brokers: map[model.BrokerID]model.Broker{1: {ID: 1, Up: true, LastAnswer: model.ReadAt(struct{}{}, c.now),
-			Settings: model.ReadAt(model.BrokerSettings{CheckInterval: checkEvery}, c.now)}},
+			Settings: model.ReadAt(model.BrokerSettings{CheckInterval: checkEvery, OffsetsRetention: cmp.Or(c.offsetsRetention, 7*day)}, c.now)}},
 		Topics: map[string]model.Topic{}, Partitions: map[model.PartitionKey]model.Partition{}, Groups: map[string]model.Group{},
 	}
 	for name, t := range c.topics {
@@ -134,15 +140,27 @@ func (c *cluster) group(name string, consumers []consumer) model.Group {
 	}
 	for _, r := range consumers {
 		g.State = r.state
+		running := c.now.Sub(begin)
+		if r.stopsAfter > 0 && running > r.stopsAfter {
+			g.State, running = r.stoppedState, r.stopsAfter
+		}
+		if r.jumpsToEndAfter > 0 && running > r.jumpsToEndAfter {
+			g.State, r.behind, r.speed = "Stable", 0, 1
+		}
 		t := c.topics[r.topic]
 		for i := range t.partitions {
 			if only, one := r.only.Get(); one && only != i {
 				continue
 			}
 			late := r.behind + model.Millis(i)*r.spread
-			read := begin.Add(-late).Add(model.Millis(r.speed * float64(c.now.Sub(begin))))
+			read := begin.Add(-late).Add(model.Millis(r.speed * float64(running)))
 			key := model.PartitionKey{Topic: r.topic, Partition: i}
 			g.Offsets[key] = model.ReadAt(model.Commit{Offset: min(t.offsetAt(read), t.offsetAt(c.now))}, c.now)
+		}
+	}
+	if g.State == "Stable" {
+		for i := range 3 {
+			g.Members = append(g.Members, model.Member{Host: fmt.Sprint("10.4.17.", 21+i), ClientID: fmt.Sprintf("consumer-%s-%d", name, i+1)})
 		}
 	}
 	return g

@@ -2,7 +2,8 @@
 // with 10,000 pairs, with and without JavaScript.
 //
 //	cd test/page && go test ./...          # needs Debian's chromium
-//	cd test/page && go test ./... -update  # also writes the screenshots to exporter/pictures
+//	cd test/page && go test ./... -update  # also writes the screenshots of the docs to exporter/pictures
+//	cd test/page && go test . -shots=DIR   # also writes every screenshot to DIR
 //
 // The tests use the real exporter and predictor on a simulated cluster in virtual time, so every
 // run renders the same pages.

@@ -85,3 +85,27 @@ func wideTopic() *cluster {
 	c.groups["console-consumer-48213"] = []consumer{{topic: changes, behind: 5 * day, state: "Empty"}}
 	return c
 }
+
+const minute = model.Millis(60_000)
+
+// shop has four topics and three groups that keep up.
+func shop() *cluster {
+	c := &cluster{topics: map[string]topic{}, groups: map[string][]consumer{}}
+	for i, name := range []string{"orders", "payments", "refunds", "shipments"} {
+		c.topics[name] = topic{partitions: 3, perSecond: float64(40 - 9*i), recordSize: 900, settings: settings(day, -1, hour)}
+		c.groups["archive"] = append(c.groups["archive"], consumer{topic: name, behind: 2000, speed: 1, state: "Stable"})
+	}
+	c.groups["search-index"] = []consumer{{topic: "orders", behind: 2000, speed: 1, state: "Stable"}}
+	c.groups["fraud-report"] = []consumer{{topic: "payments", behind: 2000, speed: 1, state: "Stable"}}
+	return c
+}
+
+// shopWith adds the group billing, which reads the topics alike.
+func shopWith(billing consumer, topics ...string) *cluster {
+	c := shop()
+	for _, name := range topics {
+		billing.topic = name
+		c.groups["billing"] = append(c.groups["billing"], billing)
+	}
+	return c
+}

@@ -9,56 +9,43 @@ import (
 	"time"
 
 	"github.com/chromedp/chromedp"
+
+	"kafka-retention-exporter/answers"
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/model"
 )
 
 // pair is an entry of /api/v1/forecasts.
 type pair struct {
-	Group     string          `json:"consumergroup"`
-	Topic     string          `json:"topic"`
-	Partition int             `json:"partition"`
-	State     string          `json:"state"`
-	Rule      string          `json:"rule"`
-	Loss      json.RawMessage `json:"loss"`
-	Left      json.RawMessage `json:"time_to_loss_seconds"`
-	Inputs    struct {
-		RetentionMs int64 `json:"retention_ms"`
-	} `json:"inputs"`
+	Group     string `json:"consumergroup"`
+	Topic     string `json:"topic"`
+	Partition int    `json:"partition"`
+	State     string `json:"state"`
 }
 
-// left returns the time to loss. ok is false if it is infinite or unknown, or the records are
-// already lost.
-func (p pair) left() (seconds float64, ok bool) {
-	return seconds, json.Unmarshal(p.Left, &seconds) == nil && string(p.Left) != "null" && p.State != "lost"
-}
-
-func (s *testServer) pairs() []pair {
+func getJSON[T any](s *testServer, route string) (body T) {
 	s.t.Helper()
-	resp, err := http.Get(s.url + "/api/v1/forecasts")
+	resp, err := http.Get(s.url + "/api/v1/" + route)
 	if err != nil {
 		s.t.Fatal(err)
 	}
 	defer resp.Body.Close()
-	var out struct {
-		Pairs []pair `json:"pairs"`
-	}
-	if err := json.NewDecoder(resp.Body).Decode(&out); err != nil {
+	if err := json.NewDecoder(resp.Body).Decode(&body); err != nil {
 		s.t.Fatal(err)
 	}
-	return out.Pairs
+	return body
 }
 
-// next returns the pair that loses records next according to the API.
-func (s *testServer) next() (next pair, seconds float64) {
+func (s *testServer) pairs() []pair { return getJSON[struct{ Pairs []pair }](s, "forecasts").Pairs }
+
+// mostUrgent returns the first verdict of check.
+func (s *testServer) mostUrgent() answers.Verdict {
 	s.t.Helper()
-	for _, p := range s.pairs() {
-		if left, ok := p.left(); ok && (next.Group == "" || left < seconds) {
-			next, seconds = p, left
-		}
+	verdicts := getJSON[answers.Check](s, "check").Verdicts
+	if len(verdicts) == 0 || verdicts[0].Command == "" {
+		s.t.Fatalf("no verdict with a command: %+v", verdicts)
 	}
-	if next.Group == "" {
-		s.t.Fatal("no pair loses records")
-	}
-	return next, seconds
+	return verdicts[0]
 }
 
 // visibleTextJS returns the text that is visible without scrolling.
@@ -80,13 +67,13 @@ func TestTenThousandPairs(t *testing.T) {
 	t.Parallel()
 	s := serve(t, manyPairs(), 96) // long enough to classify stopped groups with little lag
 	for name, test := range map[string]func(*testing.T, *testServer){
-		"the first screen shows the next loss": checkFirstScreen,
-		"filtering while typing":               checkFiltering,
-		"works without JavaScript":             checkWithoutScript,
-		"pages stay small":                     checkPageSize,
-		"accessible names":                     checkAccessibleNames,
-		"contrast":                             checkContrast,
-		"pictures":                             func(t *testing.T, s *testServer) { takeScreenshots(t, "list-10000", s.url+"/", false) },
+		"the first screen shows the most urgent verdict": checkFirstScreen,
+		"filtering while typing":                         checkFiltering,
+		"works without JavaScript":                       checkWithoutScript,
+		"pages stay small":                               checkPageSize,
+		"accessible names":                               checkAccessibleNames,
+		"contrast":                                       checkContrast,
+		"pictures":                                       func(t *testing.T, s *testServer) { takeScreenshots(t, "list-10000", s.url+"/", false) },
 	} {
 		t.Run(name, func(t *testing.T) { test(t, s) })
 	}
@@ -96,11 +83,11 @@ func TestThreePairs(t *testing.T) {
 	t.Parallel()
 	s := serve(t, threePairs(), 40)
 	for name, test := range map[string]func(*testing.T, *testServer){
-		"the first screen shows the next loss": checkFirstScreen,
-		"charts agree with the forecast":       checkCharts,
-		"light and dark differ":                checkColourSchemes,
-		"the keyboard reaches everything":      checkKeyboard,
-		"pictures of the list":                 func(t *testing.T, s *testServer) { takeScreenshots(t, "list-3", s.url+"/", false) },
+		"the first screen shows the most urgent verdict": checkFirstScreen,
+		"charts agree with the forecast":                 checkCharts,
+		"light and dark differ":                          checkColourSchemes,
+		"the keyboard reaches everything":                checkKeyboard,
+		"pictures of the list":                           func(t *testing.T, s *testServer) { takeScreenshots(t, "list-3", s.url+"/", false) },
 		"pictures of a pair": func(t *testing.T, s *testServer) {
 			takeScreenshots(t, "pair", s.url+"/pair?group=search-index&topic=orders&partition=0", true)
 		},
@@ -111,17 +98,12 @@ func TestThreePairs(t *testing.T) {
 
 func checkFirstScreen(t *testing.T, s *testServer) {
 	b := openTab(t)
-	next, seconds := s.next()
+	next := s.mostUrgent()
 	b.open(s.url + "/")
 	screen := eval[string](b, visibleTextJS)
-	words := fmt.Sprintf("%dh %dm", int(seconds)/3600, int(seconds)%3600/60)
-	if seconds < 3600 {
-		words = fmt.Sprintf("%dm %ds", int(seconds)/60, int(seconds)%60)
-	}
+	words := human.Duration(model.Millis(next.TimeLeft.Or(0) * 1000))
 	for _, want := range []string{
-		"Next expected loss", next.Group, next.Topic, "Partition\n" + fmt.Sprint(next.Partition), words,
-		"Deleted by " + next.Rule + ": retention.ms is ", "To buy time",
-		fmt.Sprintf("--alter --entity-type topics --entity-name %s --add-config 'retention.ms=%d'", next.Topic, 2*next.Inputs.RetentionMs),
+		"Most urgent", next.Severity, next.Group, next.Topic, words, next.Why, next.What, next.Advice, next.Command,
 	} {
 		if !strings.Contains(screen, want) {
 			t.Errorf("the first screen lacks %q; it has:\n%s", want, screen)
@@ -136,24 +118,24 @@ func checkFiltering(t *testing.T, s *testServer) {
 	b := openTab(t)
 	b.open(s.url + "/")
 	b.do(chromedp.KeyEvent("/"), chromedp.KeyEvent("writ fraud"))
-	b.await(`document.querySelector("#count").innerText === "10 rows: 1 group, 10 topics, 100 pairs"`)
+	b.await(`document.querySelector("#count").innerText === "1 group, 10 topics, 100 pairs"`)
 	if at := eval[string](b, "location.search"); at != "?q=writ+fraud" {
 		t.Errorf("the address ends in %q", at)
 	}
-	b.do(chromedp.SetValue(chromedp.CSS("#state"), "stalled"))
-	eval[bool](b, `document.querySelector("#state").dispatchEvent(new Event("input", {bubbles: true}))`)
-	b.await(rowCountJS + " === 1")
+	b.do(chromedp.SetValue(chromedp.CSS("#cause"), "stalled"))
+	eval[bool](b, `document.querySelector("#cause").dispatchEvent(new Event("input", {bubbles: true}))`)
+	b.await(`document.querySelector("#count").innerText === "1 group, 1 topic, 10 pairs"`)
 	if got := eval[[]string](b, `[...new Set([...document.querySelectorAll(".pairs tbody th a")].map((a) => a.firstChild.data))]`); len(got) != 1 || got[0] != "fraud-writer" {
 		t.Errorf("groups in the rows: %v", got)
 	}
 	b.open(eval[string](b, "location.href")) // the URL alone must restore the filter
-	if got := b.text("#count"); got != "1 row: 1 group, 1 topic, 10 pairs" {
+	if got := b.text("#count"); got != "1 group, 1 topic, 10 pairs" {
 		t.Errorf("after reload: %s", got)
 	}
 	b.follow("#all a")
-	b.await(`document.querySelector("#count").innerText === "1 to 100 of 1,000 rows: 100 groups, 10 topics, 10,000 pairs"`)
-	b.follow(".tile.risk-lost")
-	b.await(rowCountJS + " === 1")
+	b.await(`document.querySelector("#count").innerText === "100 groups, 10 topics, 10,000 pairs"`)
+	b.follow(".tile.level-critical")
+	b.await(rowCountJS + ` === document.querySelectorAll(".pairs tr.level-critical").length`)
 	b.follow(".chip")
 	b.await(rowCountJS + " === 100")
 	b.checkClean(s.url)
@@ -165,17 +147,14 @@ func checkWithoutScript(t *testing.T, s *testServer) {
 	b.open(s.url + "/")
 	b.do(chromedp.SendKeys(chromedp.CSS("#q"), "ments"))
 	b.follow("#filter button")
-	if got := b.text("#count"); got != "1 to 100 of 200 rows: 100 groups, 2 topics, 2,000 pairs" {
+	if got := b.text("#count"); got != "100 groups, 2 topics, 2,000 pairs" {
 		t.Errorf("filtered: %s", got)
 	}
 	b.follow("#list-by-topic")
-	b.follow("a[rel=next]")
-	if got := b.text("#count"); got != "101 to 200 of 200 rows: 100 groups, 2 topics, 2,000 pairs" {
-		t.Errorf("next page: %s", got)
-	}
-	b.follow(".toggle")
+	b.follow(".c-topic .toggle")
+	b.follow(".c-partitions .toggle")
 	b.follow(".partition a")
-	if got := b.text("h1"); !strings.Contains(got, "on shipments, partition") {
+	if got := b.text("h1"); !strings.Contains(got, "ments, partition") {
 		t.Errorf("the pair's page is headed %q", got)
 	}
 	b.checkClean(s.url)
@@ -237,7 +216,7 @@ func checkPageSize(t *testing.T, s *testServer) {
 	}
 	started := time.Now()
 	b.do(chromedp.KeyEvent("/"), chromedp.KeyEvent("price"))
-	b.await(`document.querySelector("#count").innerText === "100 rows: 100 groups, 1 topic, 1,000 pairs"`)
+	b.await(`document.querySelector("#count").innerText === "100 groups, 1 topic, 1,000 pairs"`)
 	t.Logf("%d bytes, loaded in %.0f ms; filtered within %v of the first key", bytes,
 		eval[float64](b, `performance.getEntriesByType("navigation")[0].duration`), time.Since(started).Round(time.Millisecond))
 	b.checkClean(s.url)
@@ -252,13 +231,13 @@ func TestUnusualNames(t *testing.T) {
 		if over := eval[int](b, "document.documentElement.scrollWidth - innerWidth"); over > 0 {
 			t.Errorf("at %d the list is %d too wide", width, over)
 		}
-		for _, link := range eval[[]string](b, `[...document.querySelectorAll("td.c-time a")].map((a) => a.href)`) {
+		for _, link := range eval[[]string](b, `[...document.querySelectorAll("th.c-group a")].map((a) => a.href)`) {
 			b.open(link)
 			if over := eval[int](b, "document.documentElement.scrollWidth - innerWidth"); over > 0 {
 				t.Errorf("at %d %s is %d too wide", width, link, over)
 			}
-			if !eval[bool](b, `document.querySelector("h1").innerText.includes(" on ") && document.querySelectorAll("main img").length === 0`) {
-				t.Errorf("%s is not a valid pair page", link)
+			if !eval[bool](b, `document.querySelector("h1").innerText.startsWith("Group ") && document.querySelector("#topics") !== null && document.querySelectorAll("main img").length === 0`) {
+				t.Errorf("%s is not a valid group page", link)
 			}
 		}
 	}

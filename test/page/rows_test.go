@@ -19,7 +19,7 @@ func TestOpenAndSortRows(t *testing.T) {
 	takeScreenshots(t, "list-open", eval[string](b, "location.href")+"#list", false)
 
 	b.do(chromedp.Click(chromedp.CSS("#list-by-unread")))
-	b.await(`document.querySelector(".toggle").innerText === "2,000 partitions"`)
+	b.await(`document.querySelector(".toggle").innerText.includes("clickstream")`)
 	b.do(chromedp.Click(chromedp.CSS(".toggle")))
 	b.await(partitions + " === 15")
 	before := b.text("#status time")

@@ -15,21 +15,36 @@ import (
 	"testing"
 )
 
-var update = flag.Bool("update", false, "write the pictures to exporter/pictures and examples/stack")
+var (
+	update = flag.Bool("update", false, "write the pictures of the docs to exporter/pictures and examples/stack")
+	shots  = flag.String("shots", "", "write every screenshot to this directory")
+)
 
-// takeScreenshots takes light and dark screenshots for the docs, and checks that neither is blank.
+// inDocs names the screenshots that the docs show.
+var inDocs = []string{"list-3-light", "list-open-light"}
+
+// takeScreenshots takes light and dark screenshots of a page.
 func takeScreenshots(t *testing.T, name, url string, whole bool) {
 	b := openTab(t)
 	for _, scheme := range []string{"light", "dark"} {
 		b.scheme(scheme)
 		b.open(url)
-		shot := b.screenshot(whole)
-		if len(shot) < 20_000 {
-			t.Errorf("%s, %s: screenshot of %d bytes is probably blank", name, scheme, len(shot))
-		}
-		if *update {
-			writePNG(t, filepath.Join("../../exporter/pictures", name+"-"+scheme+".png"), shot)
-		}
+		b.save(name+"-"+scheme, whole)
+	}
+}
+
+// save takes a screenshot, checks that it is not blank, and writes it where the flags say.
+func (b *tab) save(name string, whole bool) {
+	b.t.Helper()
+	shot := b.screenshot(whole)
+	if len(shot) < 20_000 {
+		b.t.Errorf("%s: a screenshot of %d bytes is probably blank", name, len(shot))
+	}
+	if *shots != "" {
+		writePNG(b.t, filepath.Join(*shots, name+".png"), shot)
+	}
+	if *update && slices.Contains(inDocs, name) {
+		writePNG(b.t, filepath.Join("../../exporter/pictures", name+".png"), shot)
 	}
 }
 

@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"kafka-retention-exporter/internal/human"
-	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
 
@@ -16,18 +15,12 @@ func Evidence(r predictor.LossRecord) string {
 	return "observed"
 }
 
-// RewindCommand returns a dry run that moves the group back to the skipped records, or "" if none
+// RewindCommand returns a dry run that moves the group back to the skipped records of one partition, or "" if none
 // are left or Kafka does not store the group's offsets.
 func RewindCommand(r predictor.LossRecord) string {
 	if r.Readable.Len() == 0 || r.External {
 		return ""
 	}
-	return ResetCommand(r.Key(), fmt.Sprintf("--to-offset %d", r.Readable.From))
-}
-
-// ResetCommand returns a dry run that resets a pair's committed offset. target is an option such as
-// --to-earliest.
-func ResetCommand(key model.PairKey, target string) string {
-	return fmt.Sprintf(`kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group %s --topic %s:%d --reset-offsets %s --dry-run`,
-		human.ShellQuote(key.Group), human.ShellWord(key.Topic), key.Partition, target)
+	return fmt.Sprintf(`kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group %s --topic %s:%d --reset-offsets --to-offset %d --dry-run`,
+		human.ShellQuote(r.Group), human.ShellWord(r.Topic), r.Partition, r.Readable.From)
 }

@@ -32,7 +32,7 @@ func assumptions(f predictor.Forecast, log predictor.Log, known bool, now model.
 	if f.Basis != 0 { // there is no floor to explain
 		return append(out, basisNotes(f.Basis)...)
 	}
-	floor := "“Safe until” assumes no config change, DeleteRecords request, unclean election, corrupt index or failover to a replica with a higher log start"
+	floor := "“Safe until” is the earliest loss of any kind if the group stops now. It assumes no config change, DeleteRecords request, unclean election, corrupt index or failover to a replica with a higher log start"
 	if _, sized := log.Settings.SizeLimit(); sized {
 		floor += ". It also assumes that producers do not far exceed their observed peak rate"
 	}

@@ -57,7 +57,16 @@ func explainForecast(f predictor.Forecast, now model.Instant) string {
 	case loss == model.Forever:
 		return explainSafe(f, now)
 	}
+	if isOverdue(f, now) {
+		return "Its next record is past the limit, and the next retention check deletes it within " + orUnknown(f.Inputs.CheckInterval, human.Duration) + ". " + rateText(f)
+	}
 	return usageText(f, now) + " " + rateText(f)
+}
+
+// isOverdue reports whether the next unread record only awaits the next retention check. The time of that check may
+// be unknown, and then the time left does not decrease.
+func isOverdue(f predictor.Forecast, now model.Instant) bool {
+	return f.Used.Or(0) >= 1 && f.Floor.Or(model.Forever) <= now && f.Loss.Or(model.Forever).Sub(now) <= f.Inputs.CheckInterval.Or(0)
 }
 
 func explainLost(f predictor.Forecast) string {
@@ -93,7 +102,7 @@ func ifStoppedText(f predictor.Forecast, now model.Instant) string {
 	if stopped <= now {
 		return " If it stops, the next retention check deletes unread records."
 	}
-	return " If it stopped now, it would lose records in " + human.Duration(stopped.Sub(now)) + "."
+	return " If it stopped now, retention would delete unread records in " + human.Duration(stopped.Sub(now)) + "."
 }
 
 // usageText describes how close the next unread record is to the retention limit.
@@ -154,7 +163,7 @@ func stateText(s predictor.State) string {
 	case predictor.CaughtUp:
 		return "is caught up"
 	case predictor.Stalled:
-		return "has made no progress for longer than usual"
+		return "is stalled: it has made no progress for longer than usual"
 	case predictor.Progressing:
 		return "is lagging but making progress"
 	}

@@ -96,3 +96,16 @@ func groupsOf(page string) []string { return captures(page, `"row" class="c-grou
 func partitionsOf(page string) []string {
 	return captures(page, `"row" class="c-partitions"><a [^>]*>Partition (\d+)`)
 }
+
+// verdictsOf returns the severity and time left of each group and topic in the tables.
+func verdictsOf(page string) (out []string) {
+	for _, cell := range captures(page, `<td class="c-time"><span class="severity">(.*?)</td>`) {
+		out = append(out, strings.Replace(cell, "</span>", "", 1))
+	}
+	return out
+}
+
+// topCard returns the class and the headline of the first card.
+func topCard(page string) string {
+	return captures(page, `<section class="card ([^"]*)`)[0] + " " + captures(page, `<p class="left">([^<]*)`)[0]
+}

@@ -47,8 +47,6 @@ func formatRate(rate float64) string {
 	return fmt.Sprintf("%.3g offsets/h", rate*3600)
 }
 
-func spaced(word string) string { return strings.ReplaceAll(word, "_", " ") }
-
 func orUnknown[T any](m model.Maybe[T], text func(T) string) string {
 	if v, ok := m.Get(); ok {
 		return text(v)

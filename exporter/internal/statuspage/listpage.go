@@ -2,9 +2,10 @@ package statuspage
 
 import (
 	"net/http"
+	"slices"
 
-	"kafka-retention-exporter/advice"
-	"kafka-retention-exporter/exporter/internal/view"
+	"kafka-retention-exporter/internal/alertconfig"
+	"kafka-retention-exporter/internal/verdict"
 	"kafka-retention-exporter/predictor"
 )
 
@@ -12,109 +13,115 @@ import (
 type listPage struct {
 	frame
 	Query           query
-	States          []string
-	HasPairs        bool // before filtering
-	Next            nextCard
+	Causes          []verdict.Cause
+	HasGroups       bool // before filtering
+	Top             topCard
 	Losses          lossTable
 	Tiles           []tile
 	Main, Abandoned table
 	AbandonedGroups int
 	Problems        []problemRow
 	Unknown         []unknownRow
-	Findings        []advice.Finding
-	MoreFindings    int
+	Findings        findingList
 }
-
-// maxFindings limits the findings on the page. The API returns all.
-const maxFindings = 100
 
 // ServeList serves one page of the list, as the URL query describes it.
 func (p *Pages) ServeList(w http.ResponseWriter, req *http.Request) {
-	v := p.cfg.View()
-	all := p.cachedRows(v)
+	s := p.scene()
 	q := parseQuery(req.URL.Query())
-	q.Group = resolveGroup(all, q.Group)
-	rows, abandoned := all, []row(nil)
-	if q.Group == "" { // a group that was asked for by name is not set apart
-		rows, abandoned = splitAbandoned(all)
+	q.Group = resolveGroup(s.topics, q.Group)
+	apart := s.abandoned
+	if q.Group != "" { // a group that was asked for by name is not set apart
+		apart = nil
 	}
-	losses := lossesOutside(abandoned, v.Losses(q.Group, q.Topic))
-	abandoned = q.apply(abandoned)
+	inUse, abandoned := splitGroups(groupRows(q.topics(s.View, s.topics)), apart)
+	named, _ := splitGroups(groupRows(filter{Group: q.Group, Topic: q.Topic}.topics(s.View, s.topics)), apart)
+	// The losses of an abandoned group grow with every deletion, and would always be the latest.
+	losses := slices.DeleteFunc(s.Losses(q.Group, q.Topic), func(r predictor.LossRecord) bool { return apart[r.Group] })
+	tiles := tilesOf(q, inUse)
+	inUse, abandoned = q.groups(inUse), q.groups(abandoned)
+	otherFindings := q
+	otherFindings.harmless = !q.harmless
 	page := listPage{
-		frame:           p.frame(v, "Kafka retention"),
+		frame:           p.frame(s.View, "Kafka retention"),
 		Query:           q,
-		States:          stateChoices(),
-		HasPairs:        len(all) > 0,
-		Next:            nextCardOf(v, q, rows),
-		Losses:          lossTableOf(losses, listLosses),
-		Tiles:           tilesOf(q, rows),
-		Main:            mainTable(v, q, q.apply(rows)),
-		Abandoned:       abandonedTable(v, q, abandoned),
-		AbandonedGroups: countGroups(abandoned),
-		Unknown:         unknownRows(v),
-		Findings:        v.Findings[:min(maxFindings, len(v.Findings))],
-		MoreFindings:    max(0, len(v.Findings)-maxFindings),
+		Causes:          verdict.Causes(),
+		HasGroups:       len(s.topics) > 0,
+		Top:             s.topCard(named),
+		Losses:          s.lossTable(losses, listLosses, nil),
+		Tiles:           tiles,
+		Main:            s.mainTable(q, inUse),
+		Abandoned:       s.abandonedTable(q, abandoned),
+		AbandonedGroups: len(abandoned),
+		Unknown:         unknownRows(s.View),
+		Findings:        findingListOf(s.Findings, q.findingTopics(inUse, abandoned), q.harmless, otherFindings.url()),
 	}
-	if v.Snapshot != nil {
-		page.Problems = problemRows(v.State)
+	if s.Snapshot != nil {
+		page.Problems = problemRows(s.State)
 	}
 	p.render(w, req, http.StatusOK, "list.html", page)
 }
 
-// cachedRows builds the rows once per view. Callers must not modify them.
-func (p *Pages) cachedRows(v *view.View) []row {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.rowsView != v {
-		p.rows, p.rowsView = rowsOf(v), v
-	}
-	return p.rows
-}
-
-// nextCard shows the next loss in the cluster, or in the group and topic that the URL names.
-type nextCard struct {
-	Pair       *pairText // nil if none is at risk
-	Scope      string    // empty for the cluster
-	AnyLost    bool
-	AllUnknown bool
-}
-
-func nextCardOf(v *view.View, q query, rows []row) nextCard {
-	rows = filter{Group: q.Group, Topic: q.Topic}.apply(rows)
-	counts := countUrgencies(rows...)
-	card := nextCard{AnyLost: counts[predictor.UrgencyLost] > 0, AllUnknown: len(counts) == 1 && counts[predictor.UrgencyUnknown] > 0}
-	if q.Group != "" {
-		card.Scope += " for this group"
-	}
-	if q.Topic != "" {
-		card.Scope += " on this topic"
-	}
-	if next, ok := nextLoss(rows); ok {
-		text := pairTextOf(v.Pair(next.index), v)
-		card.Pair = &text
-	}
-	return card
-}
-
-// tile toggles the filter for one urgency, and counts the pairs that it would show.
-type tile struct {
-	Risk, Label, URL string
-	Pairs            int
-	Selected         bool
-}
-
-func tilesOf(q query, rows []row) (out []tile) {
-	anyRisk := q.filter
-	anyRisk.Risk = ""
-	counts := countUrgencies(anyRisk.apply(rows)...)
-	for _, u := range predictor.Urgencies() {
-		t := tile{Risk: riskName(u), Label: u.String(), Pairs: counts[u], Selected: q.Risk == riskName(u)}
-		next := t.Risk
-		if t.Selected {
-			next = ""
+func splitGroups(groups []row, apart map[string]bool) (inUse, abandoned []row) {
+	for _, g := range groups {
+		if apart[g.Group] {
+			abandoned = append(abandoned, g)
+		} else {
+			inUse = append(inUse, g)
 		}
-		t.URL = q.filteredURL(func(f *filter) { f.Risk = next })
-		out = append(out, t)
+	}
+	return inUse, abandoned
+}
+
+// topCard sums up the cluster, or the group and topic that the URL names.
+type topCard struct {
+	Card            *card // the most urgent verdict; nil if none has an alert or a deadline
+	Groups, Unknown int   // Unknown counts the groups that lack a forecast
+}
+
+// topTopics is how many topics the top card covers. The group's page has all.
+const topTopics = 5
+
+func (s scene) topCard(groups []row) topCard {
+	top := topCard{Groups: len(groups)}
+	if len(groups) == 0 {
+		return top
+	}
+	for _, g := range groups {
+		if g.Risk == verdict.Unknown {
+			top.Unknown++
+		}
+	}
+	first := slices.MinFunc(groups, ordering{column: byTime}.compare)
+	cards := s.cards(first.topics, topTopics)
+	if len(cards) > 0 && (first.Severity != "" || first.Risk != verdict.Unknown) {
+		top.Card = &cards[0]
+	}
+	return top
+}
+
+// tile toggles the filter for one severity, and counts the groups that it would show.
+type tile struct {
+	Level, Label, URL string
+	Groups            int
+	Selected          bool
+}
+
+func tilesOf(q query, groups []row) (out []tile) {
+	counts := map[verdict.Severity]int{}
+	for _, g := range groups {
+		counts[g.Severity]++
+	}
+	for _, severity := range []verdict.Severity{alertconfig.Critical, alertconfig.Warning, alertconfig.Info, ""} {
+		name := severityName(severity)
+		t := tile{Level: "level-" + name, Label: verdict.SeverityWords(severity), Groups: counts[severity], Selected: q.Severity == name}
+		if t.Selected {
+			name = ""
+		}
+		t.URL = q.filteredURL(func(f *filter) { f.Severity = name })
+		if severity != alertconfig.Info || t.Groups > 0 || t.Selected { // only overrides use info
+			out = append(out, t)
+		}
 	}
 	return out
 }

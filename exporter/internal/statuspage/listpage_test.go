@@ -1,10 +1,12 @@
 package statuspage_test
 
 import (
+	"context"
 	"html"
 	"net/http"
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -38,14 +40,17 @@ func TestStatusPagesEscapeNames(t *testing.T) {
 		if strings.Contains(page, "<script>") || strings.Contains(page, "<b>") {
 			t.Error("a name is served as markup")
 		}
-		links := regexp.MustCompile(`<td class="c-time"><a href="\./(pair\?[^"]+)"`).FindAllStringSubmatch(page, -1)
+		links := captures(page, `"c-group"><a href="\./(group\?[^"]+)"`)
 		if len(links) != len(odd)+1 {
-			t.Fatalf("%d links to pairs, want %d", len(links), len(odd)+1)
+			t.Fatalf("%d links to groups, want %d", len(links), len(odd)+1)
+		}
+		for _, toggle := range toggles(page) {
+			links = append(links, captures(r.Get(toggle[1:]).Body.String(), `href="\./(pair\?[^"]+)"`)[0])
 		}
 		for _, link := range links {
-			w := r.Get("/" + strings.ReplaceAll(link[1], "&amp;", "&"))
+			w := r.Get("/" + link)
 			if w.Code != http.StatusOK || strings.Contains(w.Body.String(), "<script>") || strings.Contains(w.Body.String(), "<b>") {
-				t.Errorf("%s: status %d", link[1], w.Code)
+				t.Errorf("%s: status %d", link, w.Code)
 			}
 		}
 	})
@@ -58,6 +63,7 @@ func TestInvisibleCharactersAreEscaped(t *testing.T) {
 			s := exportertest.HealthyCluster(now)
 			s.ClusterID, s.GroupsHidden, s.TopicsHidden = name, []string{name}, []string{name}
 			s.Problems = []model.Problem{{Stage: model.StageEnds, Cause: "odd", Detail: name}}
+			s.Groups[name] = model.Group{Members: []model.Member{{Host: name, ClientID: name}}}
 			return s
 		})
 		r.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *predictor.Report {
@@ -72,7 +78,7 @@ func TestInvisibleCharactersAreEscaped(t *testing.T) {
 		r.Start()
 		synctest.Wait()
 		for _, path := range []string{
-			"/", "/?group=N&topic=N", "/?q=N&risk=N&state=N&sort=N&open=N",
+			"/", "/?group=N&topic=N", "/?q=N&risk=N&state=N&sort=N&open=N&cause=N&severity=N&findings=N", "/group?name=N", "/group?name=Nx",
 			"/pair?group=N&topic=N&partition=0", "/pair?group=N&topic=old&partition=0", "/pair?group=N&topic=N&partition=N",
 		} {
 			page := html.UnescapeString(r.Get(strings.ReplaceAll(path, "N", url.QueryEscape(name))).Body.String())
@@ -81,62 +87,58 @@ func TestInvisibleCharactersAreEscaped(t *testing.T) {
 			}
 		}
 		for _, parameter := range []string{"q", "group"} { // the form submits names as they are shown
-			if got := groupsOf(r.Get("/?" + parameter + "=" + url.QueryEscape(shown)).Body.String()); len(got) != 2 {
+			if got := groupsOf(r.Get("/?" + parameter + "=" + url.QueryEscape(shown)).Body.String()); len(got) != 1 {
 				t.Errorf("%s finds %q", parameter, got)
 			}
 		}
 	})
 }
 
-// Neither a lost pair nor an earlier one with an unknown consumption rate displaces a forecast
-// loss.
-func TestNextLossPrefersForecasts(t *testing.T) {
-	unknownRate := func(s *model.Snapshot, now model.Instant) *predictor.Report {
-		report := exportertest.VariedReport(s, now)
-		early := report.Pairs[1]
-		early.Key.Group, early.Loss, early.Stopped = "early", model.Maybe[model.Instant]{}, model.Known(now+60_000)
-		early.Reason = model.Known(predictor.NotEnoughHistory)
-		report.Pairs = append(report.Pairs, early)
-		return report
-	}
-	only := func(s *model.Snapshot, now model.Instant) *predictor.Report {
-		report := unknownRate(s, now)
-		report.Pairs = report.Pairs[len(report.Pairs)-1:]
-		return report
-	}
-	for name, c := range map[string]struct {
-		report       func(*model.Snapshot, model.Instant) *predictor.Report
-		title, group string
-	}{
-		"one is forecast":        {unknownRate, "Next expected loss", ">billing</a></dd>"},
-		"only one that may stop": {only, "Next possible loss", ">early</a></dd>"},
-		"no forecast": {func(_ *model.Snapshot, now model.Instant) *predictor.Report {
-			return &predictor.Report{At: now, Pairs: []predictor.Forecast{{Key: model.PairKey{Group: "g"}}}}
-		}, "card risk-unknown", ">Unknown<"},
-		"nobody": {func(_ *model.Snapshot, now model.Instant) *predictor.Report { return &predictor.Report{At: now} },
-			"Next expected loss", "No committed offsets found"},
+func TestTopCardWithoutARisk(t *testing.T) {
+	safe := func(now model.Instant) predictor.Forecast { return forecast("safe", "t", 0, now, never) }
+	unknown := predictor.Forecast{Key: model.PairKey{Group: "unknown"}}
+	for want, pairs := range map[string]func(model.Instant) []predictor.Forecast{
+		"level-safe No loss expected":           func(now model.Instant) []predictor.Forecast { return []predictor.Forecast{safe(now)} },
+		"level-none No known risk":              func(now model.Instant) []predictor.Forecast { return []predictor.Forecast{safe(now), unknown} },
+		"level-none Unknown":                    func(model.Instant) []predictor.Forecast { return []predictor.Forecast{unknown} },
+		"level-none No committed offsets found": func(model.Instant) []predictor.Forecast { return nil },
 	} {
-		t.Run(name, func(t *testing.T) {
-			withStatusPage(t, c.report, func(r *exportertest.Rig) {
-				card, _, _ := strings.Cut(r.Get("/").Body.String(), "</section>")
-				if !strings.Contains(card, c.title) || !strings.Contains(card, c.group) {
-					t.Errorf("got %s", card)
-				}
-			})
+		withPairs(t, pairs, func(get func(string) string) {
+			if got := topCard(get("")); got != want {
+				t.Errorf("got %q, want %q", got, want)
+			}
 		})
 	}
 }
 
+// While no broker responds, an alert stays and its time runs out, and nothing passes for safe.
+func TestListDuringAnOutage(t *testing.T) {
+	withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *predictor.Report {
+		return &predictor.Report{At: now, Pairs: []predictor.Forecast{forecast("late", "t", 0, now, time.Hour), forecast("safe", "t", 0, now, never)}}
+	}, func(r *exportertest.Rig) {
+		r.Source.PollFunc = func(_ context.Context, now func() model.Instant) *model.Snapshot {
+			return exportertest.Unreachable(now())
+		}
+		for _, want := range [][]string{{"critical 50m", "no alert unknown"}, {"no alert unknown", "no alert unknown"}} {
+			time.Sleep(10 * time.Minute)
+			synctest.Wait()
+			if got := verdictsOf(r.Get("/").Body.String()); !slices.Equal(got, want) {
+				t.Errorf("got %q, want %q", got, want)
+			}
+		}
+	})
+}
+
 // The cases lie on both sides of min(24 h, retention/2) and min(4 h, retention/6).
-func TestUrgencyMatchesAlertThresholds(t *testing.T) {
+func TestSeverityMatchesAlertThresholds(t *testing.T) {
 	const hour = model.Millis(3_600_000)
 	for _, c := range []struct {
 		left, retention model.Millis // retention 0 means unlimited
 		want            string
 	}{
-		{4 * hour, 48 * hour, "now"}, {4*hour + 1, 48 * hour, "soon"}, {24 * hour, 48 * hour, "soon"}, {24*hour + 1, 48 * hour, "later"},
-		{hour, 6 * hour, "now"}, {hour + 1, 6 * hour, "soon"}, {3 * hour, 6 * hour, "soon"}, {3*hour + 1, 6 * hour, "later"},
-		{4 * hour, 0, "now"}, {24 * hour, 0, "soon"}, {25 * hour, 0, "later"}, {-hour, 48 * hour, "now"},
+		{4 * hour, 48 * hour, "critical"}, {4*hour + 1, 48 * hour, "warning"}, {24 * hour, 48 * hour, "warning"}, {24*hour + 1, 48 * hour, "none"},
+		{hour, 6 * hour, "critical"}, {hour + 1, 6 * hour, "warning"}, {3 * hour, 6 * hour, "warning"}, {3*hour + 1, 6 * hour, "none"},
+		{4 * hour, 0, "critical"}, {24 * hour, 0, "warning"}, {25 * hour, 0, "none"}, {-hour, 48 * hour, "critical"},
 	} {
 		withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *predictor.Report {
 			f := predictor.Forecast{Key: model.PairKey{Group: "g"}, Loss: model.Known(now.Add(c.left)), InputsAt: model.Known(now)}
@@ -145,14 +147,14 @@ func TestUrgencyMatchesAlertThresholds(t *testing.T) {
 			}
 			return &predictor.Report{At: now, Pairs: []predictor.Forecast{f}}
 		}, func(r *exportertest.Rig) {
-			if page := r.Get("/").Body.String(); !strings.Contains(page, `<tr class="risk-`+c.want+`">`) {
+			if page := r.Get("/").Body.String(); !strings.Contains(page, `<tr class="level-`+c.want+`">`) {
 				t.Errorf("%d ms left of %d: not %s", c.left, c.retention, c.want)
 			}
 		})
 	}
 }
 
-// An overdue pair shows no countdown and no past floor, but does show its earlier losses.
+// An overdue pair shows no past floor, but does show its earlier losses.
 func TestOverduePair(t *testing.T) {
 	withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *predictor.Report {
 		f := predictor.Forecast{
@@ -162,8 +164,8 @@ func TestOverduePair(t *testing.T) {
 		f.Inputs.CheckInterval = model.Known(model.Millis(300_000))
 		return &predictor.Report{At: now, Pairs: []predictor.Forecast{f}}
 	}, func(r *exportertest.Rig) {
-		page := r.Get("/").Body.String()
-		for _, words := range []string{"at the next check", "retention deletes unread records within 5m", "not safe now", "It previously lost 1,365 offsets."} {
+		page := r.Get("/pair?group=g&partition=0").Body.String()
+		for _, words := range []string{"the next retention check deletes it within 5m", "not safe now", "It previously lost 1,365 offsets."} {
 			if !strings.Contains(page, words) {
 				t.Errorf("the page does not say %q", words)
 			}
@@ -173,7 +175,7 @@ func TestOverduePair(t *testing.T) {
 
 func TestTimeLeftAtUnitBoundaries(t *testing.T) {
 	for left, want := range map[model.Millis]string{
-		400: "400ms", 59_400: "59s", 59_600: "59s", 61_000: "1m 1s", 3_599_700: "59m 59s",
+		400: "due", 59_400: "59s", 59_600: "59s", 61_000: "1m 1s", 3_599_700: "59m 59s",
 		5_400_000: "1h 30m", 86_400_000: "1d", 90_000_000: "1d 1h", 86_399_999: "23h 59m",
 		5 * 86_400_000: "5d", 0: "due", 365 * 5 * 86_400_000: "5y",
 	} {

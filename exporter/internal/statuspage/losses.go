@@ -3,59 +3,64 @@ package statuspage
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"kafka-retention-exporter/exporter/internal/display"
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/internal/verdict"
 	"kafka-retention-exporter/predictor"
 )
 
 // Limits on the losses that a page shows. The API returns all.
 const (
-	listLosses = 5
-	pairLosses = 20
+	listLosses  = 5
+	pairLosses  = 20
+	groupLosses = 50
 )
 
 // lossTable is the data of losses.html.
 type lossTable struct {
-	Rows []lossRow
-	More int
+	Rows    []lossRow
+	More    int
+	Rewinds []rewind
 }
+
+// rewind is the command that moves a group back on all its topics.
+type rewind struct{ Group, Command string }
 
 type lossRow struct {
-	ID                    int64
-	At                    displayTime
-	Group, Topic, URL     string
-	Partition             int32
-	Evidence              string
-	Lost, Deleted         string
-	FromTime, ToTime      displayTime
-	Skipped, SkippedRange string
-	MaybeRead             bool
-	Readable, Rewind      string
-	ReadableUntil         displayTime
+	At                          displayTime
+	Group, Topic, URL           string
+	Partition                   int32
+	Evidence                    string
+	Lost, Deleted               string
+	FromTime, ToTime            displayTime
+	Skipped, SkippedRange       string
+	MaybeRead, Expired, Rewound bool
+	Readable                    string
+	ReadableUntil               displayTime
 }
 
-// lossesOutside removes the records of the abandoned rows, which grow with every deletion and would
-// always be the latest.
-func lossesOutside(abandoned []row, records []predictor.LossRecord) []predictor.LossRecord {
-	omit := make(map[[2]string]bool, len(abandoned))
-	for _, r := range abandoned {
-		omit[[2]string{r.group, r.topic}] = true
-	}
-	return slices.DeleteFunc(records, func(r predictor.LossRecord) bool { return omit[[2]string{r.Group, r.Topic}] })
-}
-
-func lossTableOf(records []predictor.LossRecord, limit int) lossTable {
+// lossTable formats the first records. It leaves out a rewind command that one of the cards has.
+func (s scene) lossTable(records []predictor.LossRecord, limit int, cards []card) lossTable {
 	table := lossTable{More: max(0, len(records)-limit)}
+	var groups []string
 	for _, r := range records[:len(records)-table.More] {
+		groups = appendNew(groups, r.Group)
 		table.Rows = append(table.Rows, lossRow{
-			ID: r.ID, At: formatTime(r.At), Group: nameText(r.Group), Topic: nameText(r.Topic), Partition: r.Partition, URL: pairURL(r.Key()),
+			At: formatTime(r.At), Group: nameText(r.Group), Topic: nameText(r.Topic), Partition: r.Partition, URL: pairURL(r.Key()),
 			Evidence: display.Evidence(r), Lost: human.Count(r.Lost, "record"), Deleted: rangeText(r.Deleted),
 			FromTime: formatMaybeTime(display.RecordTime(r.FromTime)), ToTime: formatMaybeTime(display.RecordTime(r.ToTime)),
-			Skipped: human.Count(r.Skipped.Len(), "record"), SkippedRange: rangeText(r.Skipped), MaybeRead: r.MaybeRead,
-			Readable: rangeText(r.Readable), ReadableUntil: formatMaybeTime(r.ReadableUntil), Rewind: display.RewindCommand(r),
+			Skipped: human.Count(r.Skipped.Len(), "record"), SkippedRange: rangeText(r.Skipped), MaybeRead: r.MaybeRead, Expired: r.Expired, Rewound: r.Rewound,
+			Readable: rangeText(r.Readable), ReadableUntil: formatMaybeTime(r.ReadableUntil),
 		})
+	}
+	for _, group := range groups {
+		command := verdict.RewindCommand(group, s.Report.Losses)
+		if command != "" && !slices.ContainsFunc(cards, func(c card) bool { return strings.Contains(c.Text.Command, command) }) {
+			table.Rewinds = append(table.Rewinds, rewind{nameText(group), command})
+		}
 	}
 	return table
 }
@@ -73,11 +78,10 @@ type lossHelp struct {
 	Summary string
 	When    displayTime
 	Choices []string
-	Reset   string // dry run that resets the group to the log start
 }
 
 // newLossHelp returns nil unless the pair is in state lost. An external consumer stores its offsets
-// outside Kafka, so neither kafka-consumer-groups.sh nor auto.offset.reset applies to it.
+// outside Kafka, so auto.offset.reset does not apply to it.
 func newLossHelp(f predictor.Forecast, external bool) *lossHelp {
 	if !view.IsLost(f) {
 		return nil
@@ -99,6 +103,5 @@ func newLossHelp(f predictor.Forecast, external bool) *lossHelp {
 	if end, ok := f.Inputs.End.Get(); ok && end > start {
 		s.Choices = append(s.Choices, fmt.Sprintf("With latest, it also skips %s still in the log.", human.Count(end-start, "offset")))
 	}
-	s.Reset = display.ResetCommand(f.Key, "--to-earliest")
 	return s
 }

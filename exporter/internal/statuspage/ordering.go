@@ -2,9 +2,10 @@ package statuspage
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
-	"kafka-retention-exporter/internal/fold"
+	"kafka-retention-exporter/internal/verdict"
 	"kafka-retention-exporter/model"
 )
 
@@ -25,15 +26,15 @@ var columns = []struct {
 	label        string
 	largestFirst bool // on the first click
 }{
-	{byTime, "Time left", false},
+	{byTime, "Severity and time left", false},
 	{byGroup, "Group", false},
-	{byTopic, "Topic", false},
+	{byTopic, "Topics", false},
 	{byPartitions, "Partitions", false},
 	{byUnread, "Unread offsets", true},
 	{byUsed, "Retention used", true},
 }
 
-// ordering is the sort order of rows, and of the partitions in a row.
+// ordering is the sort order of groups, of their topics and of their partitions.
 type ordering struct {
 	column     column
 	descending bool
@@ -60,39 +61,33 @@ func (o ordering) String() string {
 	return string(o.column)
 }
 
-func (o ordering) compareRows(a, b row) int {
+// sorted returns a sorted copy.
+func (o ordering) sorted(rows []row) []row { return slices.SortedFunc(slices.Values(rows), o.compare) }
+
+// compare puts the more urgent first if the column does not decide.
+func (o ordering) compare(a, b row) int {
 	var own int
 	switch o.column {
-	case byGroup:
-		own = strings.Compare(a.group, b.group)
-	case byTopic:
-		own = strings.Compare(a.topic, b.topic)
-	case byPartitions:
-		own = cmp.Compare(len(a.pairs), len(b.pairs))
-	}
-	return cmp.Or(o.directed(own), o.compareMeasures(a.Measures, b.Measures), strings.Compare(a.group, b.group), strings.Compare(a.topic, b.topic))
-}
-
-func (o ordering) comparePairs(a, b listEntry) int {
-	number := cmp.Compare(a.partition, b.partition)
-	if o.column == byPartitions {
-		return o.directed(number)
-	}
-	return cmp.Or(o.compareMeasures(a.Measures, b.Measures), number)
-}
-
-// compareMeasures puts the more urgent first if the column does not decide.
-func (o ordering) compareMeasures(a, b fold.Measures) int {
-	urgency := fold.Compare(a, b)
-	switch o.column {
 	case byTime:
-		return o.directed(urgency)
+		own = o.directed(verdict.Compare(a.Verdict, b.Verdict))
+	case byGroup:
+		own = o.directed(strings.Compare(a.Group, b.Group))
+	case byTopic:
+		own = o.directed(strings.Compare(a.Topic, b.Topic))
+	case byPartitions:
+		own = o.directed(cmp.Compare(a.partitions, b.partitions))
+		if a.Group == b.Group && a.Topic == b.Topic {
+			own = o.directed(cmp.Compare(a.Partition, b.Partition))
+		}
 	case byUnread:
-		return cmp.Or(compareKnown(o, a.Unread, b.Unread), urgency)
+		own = compareKnown(o, a.unread, b.unread)
 	case byUsed:
-		return cmp.Or(compareKnown(o, a.Used, b.Used), urgency)
+		own = compareKnown(o, a.used, b.used)
 	}
-	return urgency
+	return cmp.Or(
+		own, verdict.Compare(a.Verdict, b.Verdict),
+		strings.Compare(a.Group, b.Group), strings.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition),
+	)
 }
 
 func (o ordering) directed(comparison int) int {
@@ -129,7 +124,7 @@ func headersOf(q query) (out []header) {
 		case ordering{c.name, true}:
 			h.Sorted, next.descending = "descending", false
 		}
-		h.URL = query{filter: q.filter, Sort: next, open: q.open}.url()
+		h.URL = query{filter: q.filter, Sort: next, open: q.open, harmless: q.harmless}.url()
 		out = append(out, h)
 	}
 	return out

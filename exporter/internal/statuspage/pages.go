@@ -1,9 +1,8 @@
-// Package statuspage renders the HTML list, with a row per group and topic, and the page of each pair.
+// Package statuspage renders the verdicts as HTML: the list, with a row per group, and a page for each group and pair.
 //
 // The pages are complete without JavaScript; static/status.js only updates them in place, filters
-// while the user types and adds copy buttons. The list is paginated, so its size does not grow with
-// the cluster. Urgencies match the thresholds of the shipped alerts. All links are relative, so a
-// proxy may add a path prefix.
+// while the user types and adds copy buttons. They are paginated, so their size does not grow with
+// the cluster. All links are relative, so a proxy may add a path prefix.
 package statuspage
 
 import (
@@ -31,6 +30,7 @@ var static embed.FS
 // Config connects the pages to a running exporter.
 type Config struct {
 	View func() *view.View
+	Now  func() model.Instant
 	// Logs returns the estimated segments of a topic's partitions.
 	Logs        func(topic string, now model.Instant) []predictor.Log
 	MetricsPath string
@@ -38,14 +38,38 @@ type Config struct {
 	Refresh time.Duration
 }
 
-// Pages serves the list of pairs and the page of each pair.
+// Pages serves the list and the pages of groups and pairs.
 type Pages struct {
 	cfg       Config
 	templates *template.Template
 
-	mu       sync.Mutex
-	rows     []row
-	rowsView *view.View // from which rows was built
+	mu   sync.Mutex
+	last scene
+}
+
+// scene is a view with what every page derives from it. Requests share it and must not modify it.
+type scene struct {
+	*view.View
+	topics    []row // sorted by group
+	abandoned map[string]bool
+	// now is where the time left counts from: the last poll, unless that is stale.
+	now model.Instant
+}
+
+func (p *Pages) scene() scene {
+	v := p.cfg.View()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.last.View != v {
+		topics := topicRows(v)
+		p.last = scene{View: v, topics: topics, abandoned: abandonedGroups(v, topics)}
+	}
+	s := p.last
+	s.now = p.cfg.Now()
+	if v.Current() {
+		s.now = v.Report.At
+	}
+	return s
 }
 
 // New parses the templates.

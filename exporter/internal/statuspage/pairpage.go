@@ -9,8 +9,6 @@ import (
 	"strconv"
 	"strings"
 
-	"kafka-retention-exporter/advice"
-	"kafka-retention-exporter/exporter/internal/display"
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
@@ -23,6 +21,8 @@ type pairPage struct {
 	Found       bool
 	Requested   string
 	Pair        *pairText
+	Verdict     line   // of the group and topic
+	Cards       []card // empty without a risk
 	StateText   string
 	Lost        *lossHelp
 	Losses      lossTable
@@ -30,34 +30,32 @@ type pairPage struct {
 	Projection  projectionChart
 	Assumptions []string
 	Inputs      []input
-	Findings    []advice.Finding
+	Findings    findingList
 }
 
 // ServePair serves the page of the pair named by the parameters group, topic and partition.
 func (p *Pages) ServePair(w http.ResponseWriter, req *http.Request) {
-	v := p.cfg.View()
-	q := req.URL.Query()
-	f, ok := findPair(v, q)
+	s, q := p.scene(), req.URL.Query()
+	v := s.View
+	f, topic, ok := s.findPair(q)
 	if !ok {
 		requested := nameText(q.Get("group")) + " on " + nameText(q.Get("topic")) + ", partition " + nameText(q.Get("partition"))
 		p.render(w, req, http.StatusNotFound, "pair.html", pairPage{frame: p.frame(v, "No such pair"), Requested: requested})
 		return
 	}
-	text := pairTextOf(f, v)
+	text := s.pairText(f, topic)
 	page := pairPage{
 		frame: p.frame(v, fmt.Sprintf("%s on %s, partition %d", text.Group, text.Topic, text.Partition)),
-		Found: true, Pair: &text, Lost: newLossHelp(f, v.Snapshot.Groups[f.Key.Group].Kind == model.KindExternal), Inputs: inputsOf(f, v),
+		Found: true, Pair: &text, Verdict: s.line(topic), Cards: s.cards([]row{topic}, 1),
+		Lost: newLossHelp(f, v.Snapshot.Groups[f.Key.Group].Kind == model.KindExternal), Inputs: inputsOf(f, v),
 	}
 	if state, ok := f.State.Get(); ok && !strings.Contains(text.Why, stateText(state)) {
 		page.StateText = "The group " + stateText(state) + "."
 	}
-	for _, finding := range v.Findings {
-		if finding.Topic == f.Key.Topic {
-			page.Findings = append(page.Findings, finding)
-		}
-	}
+	sameTopic := func(name string) bool { return name == f.Key.Topic }
+	page.Findings = findingListOf(v.Findings, sameTopic, false, query{filter: filter{Topic: f.Key.Topic}, harmless: true}.url())
 	otherPartition := func(r predictor.LossRecord) bool { return r.Partition != f.Key.Partition }
-	page.Losses = lossTableOf(slices.DeleteFunc(v.Losses(f.Key.Group, f.Key.Topic), otherPartition), pairLosses)
+	page.Losses = s.lossTable(slices.DeleteFunc(v.Losses(f.Key.Group, f.Key.Topic), otherPartition), pairLosses, page.Cards)
 	log, known := p.logOf(f, v)
 	if known {
 		page.Projection = newProjectionChart(f, log, v.Report.At)
@@ -69,20 +67,20 @@ func (p *Pages) ServePair(w http.ResponseWriter, req *http.Request) {
 	p.render(w, req, http.StatusOK, "pair.html", page)
 }
 
-// findPair accepts the raw group ID or its label value.
-func findPair(v *view.View, q url.Values) (predictor.Forecast, bool) {
+// findPair returns the pair and the row of its group and topic.
+func (s scene) findPair(q url.Values) (f predictor.Forecast, topic row, ok bool) {
 	partition, err := strconv.ParseInt(q.Get("partition"), 10, 32)
-	if err != nil || v.Report == nil {
-		return predictor.Forecast{}, false
+	if err != nil {
+		return f, topic, false
 	}
-	for i := range v.Report.Pairs {
-		key := v.Report.Pairs[i].Key
-		if key.Partition == int32(partition) && key.Topic == q.Get("topic") &&
-			(key.Group == q.Get("group") || display.LabelValue(key.Group) == q.Get("group")) {
-			return v.Pair(i), true
+	for _, r := range ofGroup(s.topics, resolveGroup(s.topics, q.Get("group"))) {
+		for i := r.From; i < r.To && r.Topic == q.Get("topic"); i++ {
+			if s.Report.Pairs[i].Key.Partition == int32(partition) {
+				return s.Pair(i), r, true
+			}
 		}
 	}
-	return predictor.Forecast{}, false
+	return f, topic, false
 }
 
 // logOf returns the predictor's estimate of the pair's log, or false if there is none or its inputs
@@ -122,7 +120,7 @@ func inputsOf(f predictor.Forecast, v *view.View) []input {
 		{"Produce rate (bytes)", orUnknown(in.ByteRate, func(r float64) string { return human.Bytes(r) + "/s" })},
 		{"Group state at the coordinator", cmp.Or(nameText(in.GroupState), "unknown")},
 		{"Leader", orUnknown(in.Leader, func(b model.BrokerID) string { return "broker " + strconv.Itoa(int(b)) })},
-		{"Loss time if stopped now", formatMaybeTime(f.Stopped).Text},
+		{"Deletion by retention if stopped now", formatMaybeTime(f.Stopped).Text},
 		{"Unread offsets at risk in a failover", orUnknown(f.FailoverExposed, human.Int)},
 		{"Offsets lost so far", human.Int(f.LostOffsets)},
 		{"Committed offset read at", formatMaybeTime(f.PositionAt).Text},

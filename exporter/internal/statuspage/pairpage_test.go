@@ -88,14 +88,14 @@ func TestExternalConsumerGetsNoResetCommand(t *testing.T) {
 		report := withInputs(s, now)
 		for i := range report.Pairs {
 			if report.Pairs[i].Key.Group == "reports" {
-				report.Pairs[i].Key.Group = "stream-job"
+				report.Pairs[i].Key.Group, report.Pairs[i].Inputs.GroupKind = "stream-job", model.KindExternal
 			}
 		}
 		return report
 	}
 	withStatusPage(t, job, func(r *exportertest.Rig) {
 		page := r.Get("/pair?group=stream-job&topic=orders&partition=0").Body.String()
-		if !strings.Contains(page, "set its stored offset to 10.") || strings.Contains(page, "--reset-offsets") || strings.Contains(page, "auto.offset.reset") {
+		if !strings.Contains(page, "set its stored offset to 10.") || strings.Contains(page, "--reset-offsets") || strings.Contains(page, "auto.offset.reset=earliest") {
 			t.Errorf("got %s", page)
 		}
 	})
@@ -112,7 +112,8 @@ func TestPairPageNamesTheStateOnce(t *testing.T) {
 				f.State = model.Known(state)
 				return []predictor.Forecast{f}
 			}, func(get func(string) string) {
-				if n := strings.Count(get("pair?group=g&topic=t&partition=0"), sentence); n != 1 {
+				_, partition, _ := strings.Cut(get("pair?group=g&topic=t&partition=0"), "This partition")
+				if n := strings.Count(partition, sentence); n != 1 {
 					t.Errorf("%v with %v left: %q occurs %d times", state, left, sentence, n)
 				}
 			})

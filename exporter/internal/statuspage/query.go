@@ -15,7 +15,8 @@ const (
 	pageRows       = 100
 	abandonedRows  = 20
 	maxOpenRows    = 10  // opening another closes the one that was opened first
-	openPartitions = 12  // shown below an opened row
+	openTopics     = 20  // shown below an opened group
+	openPartitions = 12  // shown below an opened topic
 	maxSearchRunes = 300 // every row repeats the search in a link
 )
 
@@ -26,6 +27,7 @@ type query struct {
 	Sort                ordering
 	open                []rowID // oldest first
 	page, abandonedPage int
+	harmless            bool // show the harmless findings too
 }
 
 // parseQuery ignores an invalid sort order, row ID or page number.
@@ -34,9 +36,10 @@ func parseQuery(v url.Values) query {
 	q := query{
 		filter: filter{
 			Search: fmt.Sprintf("%.*s", maxSearchRunes, search),
-			State:  v.Get("state"), Risk: v.Get("risk"), Group: v.Get("group"), Topic: v.Get("topic"),
+			Group:  v.Get("group"), Topic: v.Get("topic"), Cause: v.Get("cause"), Severity: v.Get("severity"),
+			State: v.Get("state"), Risk: v.Get("risk"),
 		},
-		Sort: parseOrdering(v.Get("sort")),
+		Sort: parseOrdering(v.Get("sort")), harmless: v.Get("findings") == "all",
 	}
 	q.page, _ = strconv.Atoi(v.Get("page"))
 	q.abandonedPage, _ = strconv.Atoi(v.Get("abandoned_page"))
@@ -51,7 +54,10 @@ func parseQuery(v url.Values) query {
 // url returns a relative URL, because a proxy may add a path prefix.
 func (q query) url() string {
 	v := url.Values{}
-	for name, value := range map[string]string{"q": q.Search, "state": q.State, "risk": q.Risk, "group": q.Group, "topic": q.Topic, "sort": q.Sort.String()} {
+	for name, value := range map[string]string{
+		"q": q.Search, "group": q.Group, "topic": q.Topic, "cause": q.Cause, "severity": q.Severity,
+		"state": q.State, "risk": q.Risk, "sort": q.Sort.String(), "findings": q.Findings(),
+	} {
 		if value != "" {
 			v.Set(name, value)
 		}
@@ -70,15 +76,23 @@ func (q query) url() string {
 	return "./?" + v.Encode()
 }
 
+// Findings returns the value of the findings parameter.
+func (q query) Findings() string {
+	if q.harmless {
+		return "all"
+	}
+	return ""
+}
+
 func listURL(f filter) string { return query{filter: f}.url() }
 
 // filteredURL returns the first page of the list with a changed filter.
 func (q query) filteredURL(change func(*filter)) string {
 	change(&q.filter)
-	return query{filter: q.filter, Sort: q.Sort}.url()
+	return query{filter: q.filter, Sort: q.Sort, harmless: q.harmless}.url()
 }
 
-// SingleRow reports whether q names one row. The list then pages through that row's partitions.
+// SingleRow reports whether q names a group and a topic. The list then pages through their partitions.
 func (q query) SingleRow() bool { return q.Group != "" && q.Topic != "" }
 
 func (q query) isOpen(id rowID) bool { return slices.Contains(q.open, id) }
@@ -93,6 +107,26 @@ func (q query) toggled(id rowID) query {
 	return q
 }
 
+// groupToggle returns the link that opens a group, or closes it with its topics. An open topic opens its group, and a
+// group that q names is always open.
+func (q query) groupToggle(g row) toggle {
+	if q.Group != "" {
+		return toggle{Open: true}
+	}
+	id, closed := groupID(g.Group), q
+	if len(q.open) > 0 {
+		closed.open = slices.DeleteFunc(slices.Clone(q.open), func(other rowID) bool { return other == id })
+		for _, t := range g.topics {
+			own := topicID(t.Group, t.Topic)
+			closed.open = slices.DeleteFunc(closed.open, func(other rowID) bool { return other == own })
+		}
+	}
+	if len(closed.open) < len(q.open) {
+		return toggle{ID: id, URL: closed.url(), Open: true}
+	}
+	return toggle{ID: id, URL: q.toggled(id).url()}
+}
+
 type chip struct{ Name, Label, Value, RemoveURL string }
 
 // Chips returns the active conditions that have no form field.
@@ -104,6 +138,8 @@ func (q query) Chips() (out []chip) {
 	}
 	add("group", "Group", q.Group, func(f *filter) { f.Group = "" })
 	add("topic", "Topic", q.Topic, func(f *filter) { f.Topic = "" })
+	add("severity", "Severity", q.Severity, func(f *filter) { f.Severity = "" })
+	add("state", "State", q.State, func(f *filter) { f.State = "" })
 	add("risk", "Risk", q.Risk, func(f *filter) { f.Risk = "" })
 	return out
 }

@@ -1,6 +1,7 @@
 package statuspage
 
 import (
+	"cmp"
 	"fmt"
 	"hash/fnv"
 	"slices"
@@ -10,140 +11,152 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/exporter/internal/display"
 	"kafka-retention-exporter/exporter/internal/view"
+	"kafka-retention-exporter/internal/alertconfig"
 	"kafka-retention-exporter/internal/fold"
+	"kafka-retention-exporter/internal/verdict"
+	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
 
-// listEntry holds what filtering and sorting need of a pair. Only the pairs shown are formatted.
-type listEntry struct {
-	fold.Measures
-	index              int    // in the report
-	state              string // empty if unknown
-	partition          int32
-	status             predictor.Status
-	deleted, ifStopped bool
+// amounts describe one or more partitions: the sum of their unread offsets and the highest used ratio.
+type amounts struct {
+	partitions int
+	unread     model.Maybe[model.Offset]
+	used       model.Maybe[float64]
+	// If a partition's value is unknown, the total is only a lower bound.
+	unreadPartial, usedPartial bool
 }
 
-func newListEntry(v *view.View, index int) listEntry {
-	f := v.Pair(index)
-	a := f.Assess(v.Report.At)
-	p := listEntry{
-		Measures: fold.Measures{Urgency: a.Urgency, Deadline: a.Deadline.Or(fold.UnknownDeadline), Unread: advice.Unread(f), Used: f.Used},
-		index:    index, partition: f.Key.Partition, status: f.Status, deleted: a.Deleted, ifStopped: a.IfStopped,
-	}
-	if state, ok := f.State.Get(); ok {
-		p.state = state.String()
-	}
-	return p
+func amountsOf(f predictor.Forecast) amounts {
+	unread := advice.Unread(f)
+	return amounts{partitions: 1, unread: unread, used: f.Used, unreadPartial: !unread.IsKnown(), usedPartial: !f.Used.IsKnown()}
 }
 
-// row holds the pairs of one group on one topic.
+func (a *amounts) add(b amounts) {
+	a.partitions += b.partitions
+	a.unread, a.unreadPartial = fold.Sum(a.unread, b.unread), a.unreadPartial || b.unreadPartial
+	a.used, a.usedPartial = fold.Max(a.used, b.used), a.usedPartial || b.usedPartial
+}
+
+// row is a group, one of its topics or a partition. Only the rows that a page shows are formatted.
 type row struct {
-	fold.Row     // of pairs; set by filter.apply
-	group, topic string
-	searchText   string      // both names as displayed, in lower case
-	pairs        []listEntry // most urgent first; shared between requests
-	partitions   int         // len(pairs) before filtering
-	abandoned    bool
+	// Verdict is the most urgent of a group. That of a partition has a risk and a deadline, but no severity.
+	*verdict.Verdict
+	amounts
+	searchText string // of a topic: both names as displayed, in lower case
+	topics     []row  // of a group
+	pair       int    // of a partition: its index in the report
 }
 
-func rowsOf(v *view.View) (rows []row) {
-	if v.Report == nil {
-		return nil
-	}
-	index := map[[2]string]int{}
-	for i := range v.Report.Pairs {
-		key := v.Report.Pairs[i].Key
-		names := [2]string{key.Group, key.Topic}
-		if _, ok := index[names]; !ok {
-			index[names] = len(rows)
-			rows = append(rows, row{group: key.Group, topic: key.Topic, searchText: strings.ToLower(nameText(key.Group) + " " + nameText(key.Topic))})
+// topicRows returns a row for each verdict, sorted by group.
+func topicRows(v *view.View) []row {
+	verdicts := v.LastVerdicts()
+	rows := make([]row, len(verdicts))
+	for i := range verdicts {
+		r := row{Verdict: &verdicts[i]}
+		if v.Verdicts == nil || !v.Current() && r.Risk == verdict.NoRisk { // an old poll does not show that it is safe
+			r.Verdict = &verdict.Verdict{Group: r.Group, Topic: r.Topic, From: r.From, To: r.To, Risk: verdict.Unknown}
 		}
-		r := &rows[index[names]]
-		r.pairs = append(r.pairs, newListEntry(v, i))
+		r.searchText = strings.ToLower(nameText(r.Group) + " " + nameText(r.Topic))
+		for j := r.From; j < r.To; j++ {
+			r.add(amountsOf(v.Pair(j)))
+		}
+		rows[i] = r
 	}
-	for i := range rows {
-		r := &rows[i]
-		slices.SortFunc(r.pairs, ordering{column: byTime}.comparePairs)
-		r.partitions, r.abandoned = len(r.pairs), isAbandoned(r.pairs)
+	slices.SortStableFunc(rows, func(a, b row) int { return cmp.Compare(a.Group, b.Group) }) // a predictor may use any order
+	return rows
+}
+
+// groupRows folds topic rows, which must be sorted by group.
+func groupRows(topics []row) (groups []row) {
+	for i, t := range topics {
+		if i == 0 || t.Group != topics[i-1].Group {
+			groups = append(groups, row{Verdict: t.Verdict})
+		}
+		g := &groups[len(groups)-1]
+		g.topics = topics[i-len(g.topics) : i+1]
+		g.add(t.amounts)
+		if verdict.Compare(t.Verdict, g.Verdict) < 0 {
+			g.Verdict = t.Verdict
+		}
+	}
+	return groups
+}
+
+// partitionRows returns the partitions of a topic row that the filter selects.
+func partitionRows(v *view.View, topic row, only filter) (rows []row) {
+	var pairs []predictor.Forecast
+	for i := topic.From; i < topic.To; i++ {
+		if f := v.Pair(i); only.selectsPair(f, v.Report.At) {
+			pairs, rows = append(pairs, f), append(rows, row{amounts: amountsOf(f), pair: i})
+		}
+	}
+	for i, deadlines := range topic.Deadlines(v.Report, pairs...) {
+		first := deadlines[0]
+		rows[i].Verdict = &verdict.Verdict{Group: topic.Group, Topic: topic.Topic, Partition: pairs[i].Key.Partition, Risk: first.Risk, Deadline: first.At}
 	}
 	return rows
 }
 
-// isAbandoned tolerates partitions without a commit, but never sets aside a pair that can page.
-func isAbandoned(pairs []listEntry) (abandoned bool) {
-	for _, p := range pairs {
-		if p.status.Expected() || p.Urgency == predictor.UrgencyLost {
-			return false
+// ofGroup returns the topic rows of one group.
+func ofGroup(topics []row, group string) []row {
+	from, _ := slices.BinarySearchFunc(topics, group, func(r row, name string) int { return cmp.Compare(r.Group, name) })
+	to := from
+	for to < len(topics) && topics[to].Group == group {
+		to++
+	}
+	return topics[from:to]
+}
+
+// abandonedGroups returns the groups that are abandoned and not critical.
+func abandonedGroups(v *view.View, topics []row) map[string]bool {
+	found := map[string]bool{}
+	for _, g := range groupRows(topics) {
+		if g.Severity != alertconfig.Critical && isAbandoned(v, g) {
+			found[g.Group] = true
 		}
-		abandoned = abandoned || p.status == predictor.StatusAbandoned
+	}
+	return found
+}
+
+// isAbandoned tolerates partitions without a commit.
+func isAbandoned(v *view.View, group row) (abandoned bool) {
+	for _, t := range group.topics {
+		for i := t.From; i < t.To; i++ {
+			status := v.Report.Pairs[i].Status
+			if status.Expected() {
+				return false
+			}
+			abandoned = abandoned || status == predictor.StatusAbandoned
+		}
 	}
 	return abandoned
 }
 
-func splitAbandoned(rows []row) (inUse, abandoned []row) {
-	for _, r := range rows {
-		if r.abandoned {
-			abandoned = append(abandoned, r)
-		} else {
-			inUse = append(inUse, r)
-		}
-	}
-	return inUse, abandoned
-}
-
-func countUrgencies(rows ...row) map[predictor.Urgency]int {
-	counts := map[predictor.Urgency]int{}
-	for _, r := range rows {
-		for _, p := range r.pairs {
-			counts[p.Urgency]++
-		}
-	}
-	return counts
-}
-
-// nextLoss returns the pair with the earliest forecast loss or, failing that, the earliest loss if
-// its group stops. It skips pairs whose records are already deleted.
-func nextLoss(rows []row) (next listEntry, found bool) {
-	for _, r := range rows {
-		for _, p := range r.pairs {
-			if !p.deleted && p.Deadline < fold.UnknownDeadline && (!found || p.losesBefore(next)) {
-				next, found = p, true
-			}
-		}
-	}
-	return next, found
-}
-
-func (p listEntry) losesBefore(other listEntry) bool {
-	if p.ifStopped != other.ifStopped {
-		return other.ifStopped
-	}
-	return p.Deadline < other.Deadline
-}
-
-// resolveGroup returns the group ID that name stands for. Links carry the ID itself, dashboards its
+// resolveGroup returns the group ID that name stands for. Links carry the ID itself, alerts and dashboards its
 // label value, and the filter form its displayed name.
-func resolveGroup(rows []row, name string) string {
-	if name == "" || slices.ContainsFunc(rows, func(r row) bool { return r.group == name }) {
+func resolveGroup(topics []row, name string) string {
+	if name == "" || len(ofGroup(topics, name)) > 0 {
 		return name
 	}
-	for _, r := range rows {
-		if display.LabelValue(r.group) == name || nameText(r.group) == name {
-			return r.group
+	for _, r := range topics {
+		if display.LabelValue(r.Group) == name || nameText(r.Group) == name {
+			return r.Group
 		}
 	}
 	return name
 }
 
-// rowID identifies a row in URLs and element IDs. It is a hash, because names can be very long.
+// rowID identifies a group, or a group and topic, in URLs and element IDs. It is a hash, because names can be very long.
 type rowID uint64
 
-func (r row) id() rowID {
+func topicID(group, topic string) rowID {
 	h := fnv.New64a()
-	fmt.Fprint(h, r.topic, "/", r.group) // a topic name has no slash
+	fmt.Fprint(h, topic, "/", group) // a topic name has no slash
 	return rowID(h.Sum64())
 }
+
+func groupID(group string) rowID { return topicID(group, "*") }
 
 func (id rowID) String() string { return strconv.FormatUint(uint64(id), 36) }
 

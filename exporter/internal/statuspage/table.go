@@ -1,12 +1,11 @@
 package statuspage
 
 import (
-	"slices"
-	"strings"
+	"cmp"
 
-	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/human"
-	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/internal/verdict"
+	"kafka-retention-exporter/model"
 )
 
 // table is the data of table.html.
@@ -14,127 +13,178 @@ type table struct {
 	ID      string // of the enclosing section
 	Count   string
 	Headers []header
-	Rows    []rowText
+	Groups  []groupText
 	Pages   pageLinks
 }
 
-// rowText is a row formatted for table.html.
-type rowText struct {
-	ID           rowID
-	Risk         string // CSS class
+// line has the cells that groups, topics and partitions share.
+type line struct {
+	Level        string // CSS class
+	Severity     string
 	TimeLeft     string
-	Worst        pairText
-	Count        string // of the partitions
-	Urgencies    string // partitions by urgency, if they differ
+	Risk, Cause  string
+	Partitions   string
 	Unread, Used string
-	ToggleURL    string     // empty if the row is always open
-	Partitions   []pairText // empty while the row is closed
-	AllURL       string     // set if Partitions omits some
 }
 
-// mainTable lists rows or, if q names a single row, its partitions.
-func mainTable(v *view.View, q query, rows []row) table {
+// toggle is the link that opens or closes a row.
+type toggle struct {
+	ID   rowID
+	URL  string // empty if the row is always open
+	Open bool
+}
+
+type groupText struct {
+	line
+	Name, URL string
+	Toggle    toggle
+	Topic     string      // the most urgent
+	Others    int         // topics
+	Topics    []topicText // empty while the row is closed
+	AllURL    string      // set if Topics omits some
+}
+
+type topicText struct {
+	line
+	Name, URL string
+	Toggle    toggle
+	Text      *verdict.Text   // set for the most urgent topic and for open ones
+	Rows      []partitionText // empty while the row is closed
+	AllURL    string          // set if Rows omits some
+}
+
+type partitionText struct {
+	line
+	Number   int32
+	URL, Why string
+	Bar      bar
+}
+
+// mainTable lists groups or, if q names a group and topic, their partitions.
+func (s scene) mainTable(q query, groups []row) table {
 	pageURL := func(n int) string {
 		other := q
 		other.page = n
 		return other.url()
 	}
-	if !q.SingleRow() || len(rows) == 0 {
-		return rowTable(v, q, rows, "list", pageRows, q.page, pageURL)
+	if !q.SingleRow() || len(groups) == 0 {
+		return s.groupTable(q, groups, "list", pageRows, q.page, pageURL)
 	}
-	shown, pages := paginate(sortedPairs(rows[0], q.Sort), "partition", pageRows, q.page, pageURL)
-	text := rowTextOf(v, rows[0])
-	text.Partitions = pairTexts(v, shown)
-	return table{ID: "list", Count: pages.Range, Headers: headersOf(q), Rows: []rowText{text}, Pages: pages}
+	topic := groups[0].topics[0]
+	shown, pages := paginate(q.Sort.sorted(partitionRows(s.View, topic, q.filter)), "partition", pageRows, q.page, pageURL)
+	text := s.topicText(topic)
+	text.Rows = s.partitionTexts(shown)
+	group := s.groupText(groups[0])
+	group.Topics = []topicText{text}
+	return table{ID: "list", Count: pages.Range, Headers: headersOf(q), Groups: []groupText{group}, Pages: pages}
 }
 
-func abandonedTable(v *view.View, q query, rows []row) table {
-	return rowTable(v, q, rows, "abandoned", abandonedRows, q.abandonedPage, func(n int) string {
+func (s scene) abandonedTable(q query, groups []row) table {
+	return s.groupTable(q, groups, "abandoned", abandonedRows, q.abandonedPage, func(n int) string {
 		other := q
 		other.abandonedPage = n
 		return other.url()
 	})
 }
 
-// rowTable sorts rows in place and formats one page of them.
-func rowTable(v *view.View, q query, rows []row, id string, size, page int, pageURL func(int) string) table {
-	slices.SortFunc(rows, q.Sort.compareRows)
-	shown, pages := paginate(rows, "row", size, page, pageURL)
-	t := table{ID: id, Count: pages.Range + ": " + totalsText(rows), Headers: headersOf(q), Pages: pages}
-	for _, r := range shown {
-		text := rowTextOf(v, r)
-		text.ToggleURL = q.toggled(text.ID).url()
-		if q.isOpen(text.ID) {
-			text.Partitions = pairTexts(v, sortedPairs(r, q.Sort)[:min(len(r.pairs), openPartitions)])
-			if len(r.pairs) > openPartitions {
-				text.AllURL = q.filteredURL(func(f *filter) { f.Search, f.Group, f.Topic = "", r.group, r.topic })
+// groupTable formats one page of groups.
+func (s scene) groupTable(q query, groups []row, id string, size, page int, pageURL func(int) string) table {
+	shown, pages := paginate(q.Sort.sorted(groups), "group", size, page, pageURL)
+	t := table{ID: id, Count: pages.Range + ", " + totalsText(groups), Headers: headersOf(q), Pages: pages}
+	for _, g := range shown {
+		text := s.groupText(g)
+		text.Toggle = q.groupToggle(g)
+		if text.Toggle.Open {
+			topics := q.Sort.sorted(g.topics)
+			for _, topic := range topics[:min(len(topics), openTopics)] {
+				text.Topics = append(text.Topics, s.openedTopic(q, g, topic))
+			}
+			if len(topics) > openTopics {
+				text.AllURL = text.URL
 			}
 		}
-		t.Rows = append(t.Rows, text)
+		t.Groups = append(t.Groups, text)
 	}
 	return t
 }
 
-func sortedPairs(r row, o ordering) []listEntry {
-	return slices.SortedFunc(slices.Values(r.pairs), o.comparePairs)
+func (s scene) groupText(g row) groupText {
+	return groupText{line: s.line(g), Name: nameText(g.Group), URL: groupURL(g.Group), Topic: topicName(g.Topic), Others: len(g.topics) - 1}
 }
 
-func pairTexts(v *view.View, pairs []listEntry) (out []pairText) {
-	for _, p := range pairs {
-		out = append(out, pairTextOf(v.Pair(p.index), v))
+func (s scene) topicText(topic row) topicText {
+	text := topicText{line: s.line(topic), Name: topicName(topic.Topic), URL: listURL(filter{Topic: topic.Topic})}
+	if all := topic.To - topic.From; topic.partitions < all {
+		text.Partitions = human.Int(topic.partitions) + " of " + human.Count(all, "partition")
+	}
+	return text
+}
+
+// openedTopic formats a topic of an open group. The only topic of a group is always open.
+func (s scene) openedTopic(q query, group, topic row) topicText {
+	text := s.topicText(topic)
+	text.Toggle = toggle{Open: true}
+	if len(group.topics) > 1 && topic.partitions > 0 {
+		id := topicID(topic.Group, topic.Topic)
+		text.Toggle = toggle{ID: id, URL: q.toggled(id).url(), Open: q.isOpen(id)}
+	}
+	if text.Toggle.Open || topic.Verdict == group.Verdict {
+		text.Text = topic.Text
+	}
+	if !text.Toggle.Open {
+		return text
+	}
+	partitions := q.Sort.sorted(partitionRows(s.View, topic, q.filter))
+	text.Rows = s.partitionTexts(partitions[:min(len(partitions), openPartitions)])
+	if len(partitions) > openPartitions {
+		text.AllURL = q.filteredURL(func(f *filter) { *f = filter{Group: topic.Group, Topic: topic.Topic, State: f.State, Risk: f.Risk} })
+	}
+	return text
+}
+
+func (s scene) partitionTexts(partitions []row) (out []partitionText) {
+	for _, p := range partitions {
+		f := s.Pair(p.pair)
+		text := partitionText{line: s.line(p), Number: p.Partition, URL: pairURL(f.Key), Why: explain(f, s.Report.At)}
+		if s.InputsFresh(f) {
+			text.Bar = barOf(f)
+		}
+		out = append(out, text)
 	}
 	return out
 }
 
-func rowTextOf(v *view.View, r row) rowText {
-	worst := v.Pair(r.pairs[r.Worst].index)
-	t := rowText{
-		ID: r.id(), Risk: riskName(r.Urgency), Worst: pairTextOf(worst, v),
-		Count: human.Count(r.partitions, "partition"), Urgencies: urgenciesText(r),
-		Unread: orUnknown(r.Unread, human.Int), Used: orUnknown(r.Used, percentText),
+func (s scene) line(r row) line {
+	l := line{
+		Level: levelOf(r.Verdict), Severity: verdict.SeverityWords(r.Severity), TimeLeft: verdict.TimeLeftWords(r.Risk, r.Deadline, s.now),
+		Risk: r.Risk.Words(), Cause: r.Cause.Words(), Partitions: human.Count(r.partitions, "partition"),
+		Unread: orUnknown(r.unread, human.Int), Used: orUnknown(r.used, percentText),
 	}
-	t.TimeLeft = t.Worst.TimeLeft
-	// One partition's count would read as the row's, and one that has recovered may have no loss in sight.
-	if view.IsLost(worst) || r.Urgency == predictor.UrgencyLost {
-		t.TimeLeft = "lost"
+	if r.unread.IsKnown() && r.unreadPartial {
+		l.Unread = "≥ " + l.Unread
 	}
-	if len(r.pairs) < r.partitions {
-		t.Count = human.Int(len(r.pairs)) + " of " + t.Count
+	if r.used.IsKnown() && r.usedPartial {
+		l.Used = "≥ " + l.Used
 	}
-	if r.Unread.IsKnown() && r.UnreadPartial {
-		t.Unread = "≥ " + t.Unread
-	}
-	if r.Used.IsKnown() && r.UsedPartial {
-		t.Used = "≥ " + t.Used
-	}
-	return t
+	return l
 }
 
-// urgenciesText returns, for example, "2 critical, 8 safe". It is empty if all pairs agree.
-func urgenciesText(r row) string {
-	var parts []string
-	counts := countUrgencies(r)
-	for _, u := range predictor.Urgencies() {
-		if n := counts[u]; n > 0 && n < len(r.pairs) {
-			parts = append(parts, human.Int(n)+"\u00a0"+u.String())
-		}
+// levelOf returns the CSS class that gives a verdict its colour. Without an alert, only a known absence of risk is green.
+func levelOf(v *verdict.Verdict) string {
+	if v.Severity == "" && v.Risk == verdict.NoRisk && v.Deadline == model.Known(model.Forever) {
+		return "level-safe"
 	}
-	return strings.Join(parts, ", ")
+	return "level-" + severityName(v.Severity)
 }
 
-func totalsText(rows []row) string {
-	topics, pairs := map[string]bool{}, 0
-	for _, r := range rows {
-		topics[r.topic] = true
-		pairs += len(r.pairs)
-	}
-	return human.Count(countGroups(rows), "group") + ", " + human.Count(len(topics), "topic") + ", " + human.Count(pairs, "pair")
-}
+func topicName(topic string) string { return cmp.Or(nameText(topic), "all topics") }
 
-func countGroups(rows []row) int {
-	groups := map[string]bool{}
-	for _, r := range rows {
-		groups[r.group] = true
+func totalsText(groups []row) string {
+	pairs := 0
+	for _, g := range groups {
+		pairs += g.partitions
 	}
-	return len(groups)
+	topics := topicsOf(groups)
+	delete(topics, "")
+	return human.Count(len(topics), "topic") + ", " + human.Count(pairs, "pair")
 }

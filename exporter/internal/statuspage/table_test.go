@@ -57,14 +57,14 @@ func TestListOrderAndPagination(t *testing.T) {
 
 func TestStatusPageFilters(t *testing.T) {
 	const (
-		all     = " of 250 rows: 250 groups, 1 topic, 500 pairs"
-		one     = "1 row: 1 group, 1 topic, 2 pairs"
-		stalled = "5 rows: 5 groups, 1 topic, 5 pairs"
-		none    = "No pairs match."
+		all     = " of 250 groups, 1 topic, 500 pairs"
+		one     = "1 group, 1 topic, 2 pairs"
+		stalled = "5 groups, 1 topic, 5 pairs"
+		none    = "No groups match."
 	)
 	withPairs(t, grid(250, 2), func(get func(string) string) {
 		for want, queries := range map[string][]string{
-			"1 to 100" + all:   {"", "topic=events", "risk=later", "page=-1", "page=x", "sort=-nonsense", "open=%3Cb%3E", "q=+"},
+			"1 to 100" + all:   {"", "topic=events", "risk=later", "severity=none", "page=-1", "page=x", "sort=-nonsense", "open=%3Cb%3E", "q=+"},
 			"101 to 200" + all: {"page=2"},
 			"201 to 250" + all: {"page=99", "page=99999999999999999999"},
 			"2 partitions":     {"group=Group-1&topic=events"},
@@ -73,7 +73,7 @@ func TestStatusPageFilters(t *testing.T) {
 			stalled:            {"state=stalled", "q=group&state=stalled&page=1"},
 			none: {
 				"q=nobody", "q=events+nobody", "q=249events", "q=%3Cb%3E", "group=group-1", "topic=u", "group=Group-1&topic=u",
-				"state=nonsense", "state=stalled&group=Group-1", "risk=now",
+				"state=nonsense", "state=stalled&group=Group-1", "risk=now", "severity=critical", "cause=batch",
 			},
 		} {
 			for _, query := range queries {
@@ -107,10 +107,9 @@ func TestRowFoldsItsPartitions(t *testing.T) {
 	withPairs(t, mixed, func(get func(string) string) {
 		for query, wanted := range map[string][]string{
 			"?group=a": {
-				`<tr class="risk-now">`, ">2h</a>", ">3 partitions<", "1\u00a0critical, 1\u00a0unknown, 1\u00a0safe", ">≥ 1,300<", ">≥ 40%<", `title="Partition 1:`,
-				"Next expected loss for this group", `"left">2h<`,
+				`<tr class="level-critical">`, "</span> 2h<", ">3 partitions<", ">≥ 1,300<", ">≥ 40%<", "Most urgent for this group", `"left">2h<`,
 			},
-			"?group=a&risk=safe": {`<tr class="risk-safe">`, ">1 of 3 partitions<", ">700<", ">40%<", "critical</strong> 1 pair<"},
+			"?group=a&risk=safe": {`<tr class="level-critical">`, ">1 partition<", ">700<", ">40%<", "critical</strong> 1 group<"},
 		} {
 			for _, want := range wanted {
 				if !strings.Contains(get(query), want) {
@@ -172,7 +171,7 @@ func TestAbandonedGroupsAreApart(t *testing.T) {
 		if !slices.Equal(groupsOf(top), []string{"Group-0"}) || len(groupsOf(apart)) != 20 {
 			t.Errorf("in use: %v; abandoned: %v", groupsOf(top), groupsOf(apart))
 		}
-		for _, want := range []string{">Group-0</a></dd>", "warning</strong> 1 pair<", "abandoned</strong> 25 groups"} {
+		for _, want := range []string{">Group-0</a></dd>", "</strong> 1 group<", "abandoned</strong> 25 groups"} {
 			if !strings.Contains(top, want) {
 				t.Errorf("the page lacks %q", want)
 			}
@@ -186,14 +185,43 @@ func TestAbandonedGroupsAreApart(t *testing.T) {
 	})
 }
 
-func TestRecoveredPartitionDoesNotMakeItsRowSafe(t *testing.T) {
+func TestRecoveredPartitionDoesNotHideTheNextLoss(t *testing.T) {
 	withPairs(t, func(now model.Instant) []predictor.Forecast {
 		recovered := forecast("g", "t", 0, now, never)
 		recovered.LastLost = model.Known(now)
 		return []predictor.Forecast{recovered, forecast("g", "t", 1, now, time.Hour)}
 	}, func(get func(string) string) {
-		if got := captures(get(""), `<td class="c-time"><a [^>]*>([^<]*)`); !slices.Equal(got, []string{"lost"}) {
-			t.Errorf("time left: %q", got)
+		page := get("")
+		if got := verdictsOf(page); !slices.Equal(got, []string{"critical 1h"}) || !strings.Contains(page, "Records were deleted before it read them.") {
+			t.Errorf("verdicts %q in %s", got, page)
+		}
+	})
+}
+
+func TestGroupOpensIntoTopicsAndPartitions(t *testing.T) {
+	withPairs(t, func(now model.Instant) (pairs []predictor.Forecast) {
+		for i := range 25 {
+			for p := range 2 {
+				pairs = append(pairs, forecast("g", fmt.Sprintf("t%02d", i), p, now, time.Duration(26-i)*time.Hour-time.Duration(p)*time.Minute))
+			}
+		}
+		return pairs
+	}, func(get func(string) string) {
+		topicsOf := func(page string) []string { return captures(page, `"row" class="c-topic"><a [^>]*>([^<]*)`) }
+		closed := get("")
+		if got := verdictsOf(closed); !slices.Equal(got, []string{"critical 1h 59m"}) || !strings.Contains(closed, `t24 <span class="dim">and 24 more`) {
+			t.Fatalf("verdicts %q in %s", got, closed)
+		}
+		group := get(toggles(closed)[0])
+		if got := topicsOf(group); len(got) != 20 || got[0] != "t24" || partitionsOf(group) != nil || !strings.Contains(group, "List all on the group") {
+			t.Fatalf("topics %q in %s", got, group)
+		}
+		topic := get(toggles(group)[2])
+		if got := partitionsOf(topic); !slices.Equal(got, []string{"1", "0"}) || !strings.Contains(topic, "topic=t23") {
+			t.Errorf("partitions %q", got)
+		}
+		if got := get(toggles(topic)[0]); got != closed {
+			t.Errorf("closing the group leaves the topics %q", topicsOf(got))
 		}
 	})
 }

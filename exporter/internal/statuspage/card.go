@@ -1,0 +1,81 @@
+package statuspage
+
+import (
+	"slices"
+	"strings"
+
+	"kafka-retention-exporter/internal/verdict"
+	"kafka-retention-exporter/model"
+)
+
+// card explains the verdicts of one group that differ only in topic, deadline and command.
+type card struct {
+	line                  // of the most urgent
+	Caption        string // continues TimeLeft
+	Group, URL     string
+	Topics         []link
+	More           int // topics that are left out
+	Deadline       displayTime
+	Owner          string
+	Text           verdict.Text // with a line of Command for each topic that needs its own
+	Alerts         []link       // to their runbooks
+	OtherSentences []string     // what the other alerts add
+}
+
+type link struct{ Text, URL string }
+
+// cards returns the cards for topic rows of one group, the most urgent first. A card covers at most maxTopics.
+func (s scene) cards(topics []row, maxTopics int) (out []card) {
+	type likeness struct {
+		severity verdict.Severity
+		risk     verdict.Risk
+		owner    string
+		text     verdict.Text
+	}
+	index := map[likeness]int{}
+	for _, r := range (ordering{column: byTime}).sorted(topics) {
+		if r.Text == nil {
+			continue
+		}
+		key := likeness{r.Severity, r.Risk, r.Owner, verdict.Text{Why: r.Text.Why, What: r.Text.What, Advice: r.Text.Advice}}
+		if _, seen := index[key]; !seen {
+			index[key] = len(out)
+			out = append(out, s.newCard(r, key.text))
+		}
+		c := &out[index[key]]
+		if len(c.Topics) < maxTopics {
+			c.add(r.Verdict)
+		} else {
+			c.More++
+		}
+	}
+	return out
+}
+
+func (s scene) newCard(r row, text verdict.Text) card {
+	c := card{line: s.line(r), Group: nameText(r.Group), URL: groupURL(r.Group), Owner: nameText(r.Owner), Text: text}
+	if at := r.Deadline.Or(model.Forever); at != model.Forever {
+		c.Deadline, c.Caption = formatTime(at), r.Risk.Caption(at, s.now)
+	}
+	return c
+}
+
+func (c *card) add(v *verdict.Verdict) {
+	c.Topics = append(c.Topics, link{topicName(v.Topic), listURL(filter{Group: v.Group, Topic: v.Topic})})
+	if command := v.Text.Command; command != "" && !slices.Contains(strings.Split(c.Text.Command, "\n"), command) {
+		c.Text.Command = strings.TrimPrefix(c.Text.Command+"\n"+command, "\n")
+	}
+	for _, a := range v.Alerts {
+		c.Alerts = appendNew(c.Alerts, link{string(a.Name), "runbooks/KafkaRetention" + string(a.Name)})
+		if a.Text != nil && a.Text.What != v.Text.What {
+			c.OtherSentences = appendNew(c.OtherSentences, a.Text.What)
+		}
+	}
+}
+
+func appendNew[T comparable](list []T, item T) []T {
+	if slices.Contains(list, item) {
+		return list
+	}
+	return append(list, item)
+}

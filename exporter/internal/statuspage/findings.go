@@ -1,0 +1,82 @@
+package statuspage
+
+import (
+	"slices"
+	"strings"
+
+	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/internal/human"
+)
+
+// Limits for the findings of one kind. The API returns all.
+const (
+	namedFindings = 3
+	shownFindings = 10
+)
+
+// findingList is the data of the template "findings".
+type findingList struct {
+	Kinds []findingKind
+	// Harmless counts the findings that healthy topics have, and ToggleURL shows or hides them.
+	Harmless  int
+	Shown     bool
+	ToggleURL string
+}
+
+type findingKind struct {
+	Kind     advice.Kind
+	Count    int
+	Topics   string
+	Findings []advice.Finding
+	More     int
+}
+
+// findingListOf folds by kind the findings on the wanted topics.
+func findingListOf(all []advice.Finding, wanted func(topic string) bool, showHarmless bool, toggleURL string) findingList {
+	list := findingList{Shown: showHarmless, ToggleURL: toggleURL}
+	byKind := map[advice.Kind][]advice.Finding{}
+	for _, f := range all {
+		if !wanted(f.Topic) {
+			continue
+		}
+		if f.Kind.Harmless() {
+			list.Harmless++
+		}
+		if showHarmless || !f.Kind.Harmless() {
+			byKind[f.Kind] = append(byKind[f.Kind], f)
+		}
+	}
+	for _, kind := range advice.Kinds() {
+		found := byKind[kind]
+		if len(found) == 0 {
+			continue
+		}
+		topics := make([]string, len(found))
+		for i, f := range found {
+			topics[i] = f.Topic
+		}
+		shown := found[:min(len(found), shownFindings)]
+		list.Kinds = append(list.Kinds, findingKind{kind, len(found), human.List(topics, namedFindings), shown, len(found) - len(shown)})
+	}
+	return list
+}
+
+// findingTopics returns whether the list shows a topic's findings: if a listed group reads it, or if the filter
+// selects it by name alone.
+func (f filter) findingTopics(groups ...[]row) func(topic string) bool {
+	read := topicsOf(slices.Concat(groups...))
+	byName, found := f == filter{Search: f.Search, Topic: f.Topic}, f.search()
+	return func(topic string) bool {
+		return read[topic] || byName && matches(f.Topic, topic) && found(strings.ToLower(nameText(topic)))
+	}
+}
+
+func topicsOf(groups []row) map[string]bool {
+	topics := map[string]bool{}
+	for _, g := range groups {
+		for _, t := range g.topics {
+			topics[t.Topic] = true
+		}
+	}
+	return topics
+}

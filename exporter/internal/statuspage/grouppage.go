@@ -1,0 +1,143 @@
+package statuspage
+
+import (
+	"cmp"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+
+	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/exporter/internal/display"
+	"kafka-retention-exporter/internal/verdict"
+	"kafka-retention-exporter/model"
+)
+
+// maxMembers limits the members on a group's page.
+const maxMembers = 200
+
+// groupPage is the data of group.html.
+type groupPage struct {
+	frame
+	ID        string // of the section with the topics
+	Name      string
+	Missing   string // why the group is not known; empty if it is
+	SearchURL string
+	Summary   line // of all its topics
+	Cards     []card
+	Notes     []advice.StatusNote
+	Topics    []topicText
+	Pages     pageLinks
+	Losses    lossTable
+	Members   *memberList // nil if Kafka does not know its members
+	Findings  findingList
+}
+
+// ServeGroup serves the page of the group that the parameter name gives. Alerts link to it.
+func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
+	s, params := p.scene(), req.URL.Query()
+	name := resolveGroup(s.topics, params.Get("name"))
+	page := groupPage{frame: p.frame(s.View, "Group "+nameText(name)), ID: "topics", Name: nameText(name), SearchURL: parseQuery(url.Values{"q": {name}}).url()}
+	topics := ofGroup(s.topics, name)
+	var group model.Group
+	var watched bool
+	if s.Snapshot != nil {
+		group, watched = s.Snapshot.Groups[name]
+	}
+	if !watched && len(topics) == 0 {
+		page.Missing = s.whyMissing(name)
+	}
+	number, _ := strconv.Atoi(params.Get("page"))
+	shown, pages := paginate(ordering{column: byTime}.sorted(topics), "topic", pageRows, number, func(n int) string {
+		return groupURL(name) + "&page=" + strconv.Itoa(n)
+	})
+	page.Pages, page.Cards, page.Notes = pages, s.cards(shown, pageRows), s.deletionNotes(shown)
+	for _, topic := range shown {
+		text := s.topicText(topic)
+		text.URL = listURL(filter{Group: name, Topic: topic.Topic})
+		page.Topics = append(page.Topics, text)
+	}
+	groups := groupRows(topics)
+	if len(groups) > 0 {
+		page.Summary = s.line(groups[0])
+	}
+	if name != "" { // an empty name would match all
+		page.Losses = s.lossTable(s.Losses(name, ""), groupLosses, page.Cards)
+	}
+	if watched && group.Kind != model.KindExternal {
+		page.Members = memberListOf(group)
+	}
+	read := topicsOf(groups)
+	page.Findings = findingListOf(s.Findings, func(topic string) bool { return read[topic] }, false, query{filter: filter{Group: name}, harmless: true}.url())
+	code := http.StatusOK
+	if page.Missing != "" {
+		code = http.StatusNotFound
+	}
+	p.render(w, req, code, "group.html", page)
+}
+
+// whyMissing says why the exporter does not know a group, and where to look for it.
+func (s scene) whyMissing(name string) string {
+	isIt := func(other string) bool { return other == name || display.LabelValue(other) == name }
+	switch {
+	case name == "":
+		return "The address names no group. Use group?name=GROUP."
+	case s.Report == nil:
+		return "No poll has reached a broker yet, so no group is known."
+	case slices.ContainsFunc(s.Snapshot.GroupsHidden, isIt):
+		return "The exporter lacks the Describe ACL on this group."
+	case !s.Snapshot.Portion.Owns(name):
+		return "This exporter is one of several shards, and the group belongs to another. Open the same address on the other exporters."
+	case slices.ContainsFunc(s.Snapshot.GroupsUnwatched, isIt):
+		return "The group exists, but this exporter's filters exclude it."
+	}
+	return "The last poll did not find this group. It may have been deleted, its offsets may have expired, " +
+		"or another exporter may watch it: another shard, or one for another cluster."
+}
+
+// deletionNotes returns the commands that delete offsets which the group no longer uses.
+func (s scene) deletionNotes(topics []row) (notes []advice.StatusNote) {
+	for _, t := range topics {
+		for i := t.From; i < t.To; i++ {
+			if note := advice.NoteOn(s.Report.Pairs[i]); note.Command != "" {
+				notes = appendNew(notes, note)
+				break
+			}
+		}
+	}
+	return notes
+}
+
+// memberList folds the members that have the same host and client ID.
+type memberList struct {
+	Rows []memberRow
+	More int
+	None string // says why there are no rows
+}
+
+type memberRow struct {
+	Host, ClientID string
+	Count          int
+}
+
+func memberListOf(g model.Group) *memberList {
+	list := &memberList{}
+	for i, m := range g.Members {
+		switch {
+		case list.More == 0 && i > 0 && m == g.Members[i-1]:
+			list.Rows[len(list.Rows)-1].Count++
+		case len(list.Rows) < maxMembers:
+			list.Rows = append(list.Rows, memberRow{cmp.Or(nameText(m.Host), "unknown"), cmp.Or(nameText(m.ClientID), "none"), 1})
+		default:
+			list.More++
+		}
+	}
+	list.None = "The members could not be read."
+	if g.Members != nil || g.State == "Empty" || g.State == "Dead" {
+		list.None = "The group has " + verdict.NoMembers.Words() + "."
+	}
+	return list
+}
+
+// groupURL returns a relative URL, because a proxy may add a path prefix.
+func groupURL(group string) string { return "./group?" + url.Values{"name": {group}}.Encode() }
