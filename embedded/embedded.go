@@ -38,7 +38,7 @@ type Config struct {
 	StateFile string
 	// Metrics limits the series. The zero value exports all of them.
 	Metrics exporter.Shape
-	// Alerts are the thresholds of the verdicts. The zero value has the defaults. Start checks them.
+	// Alerts are the thresholds of the verdicts. The zero value has the defaults. Start reads the overrides file.
 	Alerts exporter.Alerts
 }
 

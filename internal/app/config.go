@@ -58,6 +58,7 @@ const (
 	FieldCluster        Field = "cluster"
 	FieldPollInterval   Field = "poll interval"
 	FieldClockTolerance Field = "clock tolerance"
+	FieldAlerts         Field = "alerts"
 )
 
 // ConfigError reports an invalid field.
@@ -77,6 +78,9 @@ func (c Config) Validate() error {
 	if c.ClockTolerance < 0 {
 		return &ConfigError{FieldClockTolerance, errors.New("must not be negative")}
 	}
+	if _, err := alertconfig.Open(c.thresholds(), ""); err != nil {
+		return &ConfigError{FieldAlerts, err}
+	}
 	loop := c.exporterConfig()
 	if err := loop.Validate(); err != nil {
 		return &ConfigError{FieldPollInterval, err}
@@ -84,14 +88,18 @@ func (c Config) Validate() error {
 	return nil
 }
 
-// ReadAlerts returns the settings of the verdicts, and the likely mistakes in the overrides file. Validate leaves them
-// out, because the file may be a pipe that can be read only once.
+// ReadAlerts returns the settings of the verdicts, and the likely mistakes in the overrides file. Validate does not
+// read that file, because it may be a pipe that can be read only once.
 func (c Config) ReadAlerts() (settings alertconfig.Settings, warnings []string, err error) {
-	source, err := alertconfig.Open(alertconfig.Thresholds{Warn: c.Alerts.Warn, Page: c.Alerts.Page, Used: c.Alerts.Used}, c.Alerts.OverridesFile)
+	source, err := alertconfig.Open(c.thresholds(), c.Alerts.OverridesFile)
 	if err != nil {
 		return settings, nil, fmt.Errorf("alerts.%w", err)
 	}
 	return source.Settings(), source.Warnings(), nil
+}
+
+func (c Config) thresholds() alertconfig.Thresholds {
+	return alertconfig.Thresholds{Warn: c.Alerts.Warn, Page: c.Alerts.Page, Used: c.Alerts.Used}
 }
 
 // CollectorConfig returns Cluster with its broker deadline extended to suit the poll interval.

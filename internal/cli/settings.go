@@ -94,6 +94,9 @@ func withFlagName(err error) error {
 		return fmt.Errorf("%s: %s", cmp.Or(flag, invalid.Field), invalid.Reason)
 	}
 	if invalid, ok := errors.AsType[*app.ConfigError](err); ok {
+		if invalid.Field == app.FieldAlerts { // the error begins with the rest of the flag
+			return fmt.Errorf("alerts.%w", invalid.Err)
+		}
 		flag := map[app.Field]string{
 			app.FieldCluster:        "kafka.tls", // the collector's other errors are all about TLS files
 			app.FieldPollInterval:   "poll.interval",

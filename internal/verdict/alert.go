@@ -236,6 +236,10 @@ func (s *subject) describe(c *condition, next state) Alert {
 	if c.pair != nil {
 		next.Partition, next.Rates = c.pair.Key.Partition, next.Rates.update(ratesOf(s.pairs))
 		next.Cause = s.causeOf(c)
+		// No rate is measured below the log start.
+		if next.Cause == Behind && c.risk == Losing && len(s.previous) > 0 && s.previous[0].state.Cause == Slow {
+			next.Cause, next.Rates = Slow, s.previous[0].state.Rates
+		}
 	}
 	return Alert{Name: c.id.name, Status: c.id.status, Reason: c.id.reason, Deadline: c.deadline, Text: s.text(c, next), state: next}
 }

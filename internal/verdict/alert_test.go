@@ -207,6 +207,16 @@ func TestALossReplacesItsPrediction(t *testing.T) {
 	})
 }
 
+func TestASlowGroupKeepsItsCauseBelowTheLogStart(t *testing.T) {
+	c := newCluster(t)
+	f := c.lag(c.in(minute))
+	before := c.expect(0, critical)
+	f.State, f.LastLost, f.Inputs.Pace = model.Known(predictor.Lost), c.in(0), model.Maybe[float64]{}
+	if v := c.expect(minute, critical); v.Risk != verdict.Losing || v.Text.Why != before.Text.Why {
+		t.Errorf("%+v", v.Text)
+	}
+}
+
 func TestSkippedRecordsStayOnViewAfterThePage(t *testing.T) {
 	c := newCluster(t)
 	c.skip(c.pair(), 707, 3*day)

@@ -134,7 +134,11 @@ func (s *subject) addRetention(f *predictor.Forecast, a predictor.Assessment) {
 	}
 	switch {
 	case a.Deleted:
-		c.risk, c.least = Losing, alertconfig.Warning
+		c.risk = Losing
+		// A consumer does not commit on an empty partition, so an old offset can stay below its log start.
+		if !status.Expected() || f.Lag.Or(1) > 0 {
+			c.least = alertconfig.Warning
+		}
 	case !a.Deadline.IsKnown():
 		s.unknown = s.unknown || !f.ExpiredUnread.IsKnown()
 		return

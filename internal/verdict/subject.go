@@ -82,11 +82,17 @@ func (s *subject) alerts() (out alerts) {
 
 // compareAlerts orders by severity, then those with a loss first, by deadline.
 func compareAlerts(a, b Alert) int {
-	order := map[AlertName]int{RecordsLost: -1, FailoverExposed: 1, HalfUsed: 2, ForecastMissing: 3}
 	return cmp.Or(
-		cmp.Compare(b.state.Severity.Rank(), a.state.Severity.Rank()), cmp.Compare(order[a.Name], order[b.Name]),
+		cmp.Compare(b.state.Severity.Rank(), a.state.Severity.Rank()), cmp.Compare(a.Name.order(), b.Name.order()),
 		compareDeadlines(a.Deadline, b.Deadline), cmp.Compare(a.Status+a.Reason, b.Status+b.Reason),
 	)
+}
+
+func (n AlertName) order() int {
+	if n == NotConsumed {
+		n = LossPredicted
+	}
+	return slices.Index([]AlertName{RecordsLost, LossPredicted, FailoverExposed, HalfUsed, ForecastMissing}, n)
 }
 
 // lead sets v from its first alert or, if that predicts no loss, from a loss that is too far off to raise one.

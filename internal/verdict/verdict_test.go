@@ -160,6 +160,9 @@ func TestVerdicts(t *testing.T) {
 		"found below the log start": {
 			arrange: func(c *cluster) { c.fallBehind(4 * minute) }, want: "critical next_deletion no_members 4m LossPredicted HalfUsed",
 		},
+		"an old offset on an empty partition": {
+			arrange: func(c *cluster) { f := c.fallBehind(4 * minute); f.Lag = offsets(0) }, want: "next_deletion no_members never",
+		},
 		"an abandoned group loses records": {
 			arrange: func(c *cluster) {
 				f := c.fallBehind(4 * minute)
