@@ -17,6 +17,7 @@ func overview() (classic, error) {
 		text: "Which consumer groups lose records to retention, and when.",
 		from: "now-24h", to: "now", variables: variables,
 		sections: []section{
+			{"Verdicts", panels(verdictTable())},
 			{"Now", panels(nextLoss(), lostNow(), withinADay(), halfUsed(), recordsLost(), unknownNow())},
 			{"Predicted losses", panels(forecastTable())},
 			{"Groups over time", panels(timeLeftByGroup(), usedOverTime(), timeLeftIfStopped(), lostOverTime(), states())},
@@ -68,6 +69,21 @@ func unknownNow() panel {
 
 // maxRows keeps the browser responsive on large clusters.
 const maxRows = 500
+
+func verdictTable() panel {
+	const byVerdict = byGroup + ", topic"
+	severity := firstN(maxRows, "topk", byVerdict, maxBy(byVerdict, pairs.of("verdict_severity")), maxBy(byVerdict+", risk, cause", pairs.of("verdict_severity")))
+	left := timeUntil(minBy(byVerdict, pairs.of("verdict_deadline_timestamp_seconds"))) + " and on (" + byVerdict + ") (" + severity + ")"
+	names := []map[string]any{{"type": "value", "options": map[string]any{
+		"1": map[string]any{"text": "info"}, "2": map[string]any{"text": "warning", "color": warning}, "3": map[string]any{"text": "critical", "color": bad},
+	}}}
+	return tablePanel(panelInfo{"Groups at risk", fmt.Sprintf("The exporter's verdict on up to %d groups and topics: the earliest way to lose records, its cause and the time left. Empty on a healthy cluster. Click a group for the status page, which has the command.", maxRows), units.NoUnit, 24, 7},
+		"Time left",
+		label("Cluster", "kafka_cluster"), label("Group", "consumergroup", link("The group on the status page", statusPage+"?group=${__data.fields.Group:percentencode}")), label("Topic", "topic"),
+		value("Severity", units.NoUnit, severity, property("mappings", names), colorText()),
+		timeLeft("Time left", left, noLoss), label("Risk", "risk"), label("Cause", "cause"),
+	).NoValue("none")
+}
 
 func forecastTable() panel {
 	soonest := func(expr string) string { return firstN(maxRows, "bottomk", byPair, loss(), expr) }
