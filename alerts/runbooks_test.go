@@ -39,7 +39,9 @@ func TestEveryAlertHasARunbookWithAllSections(t *testing.T) {
 	for _, p := range runbooks(t) {
 		have[p.name] = p.text
 	}
-	for name := range alertNames() {
+	names := alertNames()
+	names["KafkaRetentionExporterTooOld"] = nil // only in the compact rules
+	for name := range names {
 		for _, section := range []string{"# " + name, "## Meaning", "## Check", "## Fix"} {
 			if !strings.Contains(have[name], section+"\n") {
 				t.Errorf("runbooks/%s.md has no %q", name, section)
