@@ -4,13 +4,17 @@ import (
 	"context"
 	"flag"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"gopkg.in/yaml.v3"
 
 	"kafka-retention-exporter/alerts"
 	"kafka-retention-exporter/test/docs"
@@ -31,19 +35,45 @@ func scaleOf(retention time.Duration) float64 { return retention.Hours() / 24 }
 // comparison rules, scaled to the retention.
 func watchAlerts(t *testing.T, p *Program, retention time.Duration) *stack.Prometheus {
 	t.Helper()
-	o := alerts.Default()
-	o.Scale = scaleOf(retention)
-	shipped, err := alerts.Render(o)
-	if err != nil {
-		t.Fatal(err)
-	}
-	rules, err := score.RuleFile(shipped, score.Families(o.Scale)...)
+	rules, err := score.RuleFile(bothRuleSets(t, scaleOf(retention)), score.Families(scaleOf(retention))...)
 	if err != nil {
 		t.Fatal(err)
 	}
 	alertmanager := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	t.Cleanup(alertmanager.Close)
 	return stack.Start(t, strings.TrimPrefix(p.base, "http://"), rules, alertmanager.Listener.Addr().String())
+}
+
+// bothRuleSets returns the rules with and without --compact, the former renamed with score.CompactPrefix.
+func bothRuleSets(t *testing.T, scale float64) []byte {
+	t.Helper()
+	var groups []any
+	for prefix, compact := range map[string]bool{"KafkaRetention": false, score.CompactPrefix: true} {
+		o := alerts.Default()
+		o.Scale, o.Compact = scale, compact
+		text, err := alerts.Render(o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var file struct{ Groups []any }
+		if err := yaml.Unmarshal([]byte(strings.ReplaceAll(string(text), "KafkaRetention", prefix)), &file); err != nil {
+			t.Fatal(err)
+		}
+		groups = append(groups, file.Groups...)
+	}
+	text, err := yaml.Marshal(map[string]any{"groups": groups})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return text
+}
+
+// thresholdFlags gives the exporter the thresholds of the scaled rules.
+func thresholdFlags(retention time.Duration) []string {
+	scaled := func(d time.Duration) string {
+		return time.Duration(float64(d) * scaleOf(retention)).Round(time.Millisecond).String()
+	}
+	return []string{"--alerts.warn=" + scaled(alerts.Default().Warn), "--alerts.page=" + scaled(alerts.Default().Page)}
 }
 
 // scoreAlerts adds the alerts of a run to the board.
@@ -57,6 +87,12 @@ func scoreAlerts(t *testing.T, board *score.Board, p *stack.Prometheus, records 
 		t.Fatal(err)
 	}
 	board.Add(run, func(set score.Set) score.Alarms { return alarms(fired, set) })
+	paged := func(alert string) []string {
+		return slices.Sorted(maps.Keys(alarms(fired, score.Set{Alerts: []string{alert}})))
+	}
+	if have, want := paged(score.CompactPrefix+"RecordsLost"), paged("KafkaRetentionRecordsLost"); !slices.Equal(have, want) {
+		t.Errorf("the compact rules report losses of %q, the others of %q", have, want)
+	}
 }
 
 // runOf returns the pairs' actual losses between the first and last poll.

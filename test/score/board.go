@@ -16,6 +16,7 @@ type Board struct {
 	retentions []time.Duration
 	pairs      int
 	shipped    []entry
+	compact    []entry
 	baselines  [][]entry // by family, then by candidate
 }
 
@@ -32,14 +33,14 @@ func Families(scale float64) []Family {
 // Add scores a run. fired returns the firings of a rule set.
 func (b *Board) Add(r Run, fired func(Set) Alarms) {
 	if len(b.retentions) == 0 {
-		b.shipped = entries(shipped())
+		b.shipped, b.compact = entries(shipped()), entries(compact())
 		for _, f := range Families(r.Scale) {
 			b.baselines = append(b.baselines, entries(f.sets()))
 		}
 	}
 	b.retentions = append(b.retentions, time.Duration(r.Scale*24*float64(time.Hour)).Round(time.Second))
 	b.pairs = len(r.Fates)
-	for _, group := range append(b.baselines, b.shipped) {
+	for _, group := range append(b.baselines, b.shipped, b.compact) {
 		for i := range group {
 			group[i].sum = Pool(group[i].sum, Of(r, fired(group[i].set), group[i].set.Terms))
 		}
@@ -54,7 +55,7 @@ func entries(sets []Set) []entry {
 	return all
 }
 
-// Broken lists the targets that the shipped paging alerts miss.
+// Broken lists the targets that the shipped paging alerts miss, and where the compact rules do worse than the others.
 func (b *Board) Broken() []string {
 	if len(b.retentions) == 0 {
 		return []string{"nothing was scored"}
@@ -71,6 +72,12 @@ func (b *Board) Broken() []string {
 	for _, family := range b.baselines {
 		other := best(family)
 		broken(pages.Precision() <= other.sum.Precision(), "precision: %.2f, no better than %.2f of %s", pages.Precision(), other.sum.Precision(), other.set.Name)
+	}
+	for i, e := range b.compact {
+		have, want := e.sum, b.shipped[i].sum
+		broken(have.Recalled < want.Recalled, "%s recalls %d episodes, not %d", e.set.Name, have.Recalled, want.Recalled)
+		broken(have.Early+have.False > want.Early+want.False, "%s is early or false %d times, not %d", e.set.Name, have.Early+have.False, want.Early+want.False)
+		broken(have.Flaps > want.Flaps, "%s flaps %d times, not %d", e.set.Name, have.Flaps, want.Flaps)
 	}
 	return all
 }

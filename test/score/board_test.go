@@ -45,7 +45,8 @@ func TestBoard(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var b score.Board
 			b.Add(losing(), func(s score.Set) score.Alarms {
-				if s.Has(map[string]string{"alertname": "KafkaRetentionLossPredicted", "severity": "critical"}) {
+				if s.Has(map[string]string{"alertname": "KafkaRetentionLossPredicted", "severity": "critical"}) ||
+					s.Labels["severity"] == "critical" && s.Alerts[0] == score.CompactPrefix+"LossPredicted" {
 					return c.shipped
 				}
 				return c.baselines
@@ -63,6 +64,21 @@ func TestBoard(t *testing.T) {
 				t.Errorf("broken: %q", broken)
 			}
 		})
+	}
+}
+
+func TestBoardFailsIfTheCompactRulesDoWorse(t *testing.T) {
+	for want, compact := range map[string]score.Alarms{"recalls 9 episodes, not 10": alarms(9, 1), "is early or false 2 times, not 1": alarms(10, 2)} {
+		var b score.Board
+		b.Add(losing(), func(s score.Set) score.Alarms {
+			if strings.HasPrefix(s.Alerts[0], score.CompactPrefix) {
+				return compact
+			}
+			return alarms(10, 1)
+		})
+		if broken := strings.Join(b.Broken(), "\n"); !strings.Contains(broken, want) {
+			t.Errorf("no %q in %s", want, broken)
+		}
 	}
 }
 

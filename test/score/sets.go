@@ -38,10 +38,23 @@ func shipped() []Set {
 	critical, warn := map[string]string{"severity": "critical"}, map[string]string{"severity": "warning"}
 	return []Set{
 		{"**shipped pages**: `KafkaRetentionLossPredicted` (critical), `KafkaRetentionLossCertain`", paging(), []string{"KafkaRetentionLossPredicted", "KafkaRetentionLossCertain"}, critical},
-		{"of these `KafkaRetentionLossCertain` alone", paging(), []string{"KafkaRetentionLossCertain"}, critical},
 		{"shipped warning `KafkaRetentionLossPredicted`", warning(), []string{"KafkaRetentionLossPredicted"}, warn},
 		{"shipped warning `KafkaRetentionHalfUsed`", warning(), []string{"KafkaRetentionHalfUsed"}, warn},
+		{"shipped page `KafkaRetentionLossCertain` alone", paging(), []string{"KafkaRetentionLossCertain"}, critical},
 		{"shipped warning `KafkaRetentionGroupStopped` (groups that stand still)", warning(), []string{"KafkaRetentionGroupStopped"}, warn},
+	}
+}
+
+// CompactPrefix replaces KafkaRetention in the names of the compact rules, so that one Prometheus can evaluate both sets.
+const CompactPrefix = "Compact"
+
+// compact returns the sets of rules --compact. Each must equal or beat the set of shipped at the same index.
+func compact() []Set {
+	predicted := []string{CompactPrefix + "LossPredicted"}
+	return []Set{
+		{"**compact pages**: `KafkaRetentionLossPredicted` (critical)", paging(), predicted, map[string]string{"severity": "critical"}},
+		{"compact `KafkaRetentionLossPredicted`, from its warning on", warning(), predicted, nil},
+		{"compact warning `KafkaRetentionHalfUsed`", warning(), []string{CompactPrefix + "HalfUsed"}, nil},
 	}
 }
 
