@@ -1,4 +1,4 @@
-// Package rulers runs both forms of the alert rules on Prometheus 2, Prometheus 3 and vmalert, which
+// Package rulers runs every form of the alert rules on Prometheus 2, Prometheus 3 and vmalert, which
 // scrape the same exporters. The Kafka cluster is in-process and its records are backdated, so that
 // the expected alerts do not depend on timing.
 package rulers

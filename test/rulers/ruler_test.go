@@ -28,7 +28,7 @@ type ruleState struct {
 }
 
 type alert struct {
-	State               string
+	State, ActiveAt     string
 	Labels, Annotations map[string]string
 }
 

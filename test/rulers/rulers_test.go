@@ -2,6 +2,8 @@ package rulers
 
 import (
 	"fmt"
+	"maps"
+	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -24,32 +26,57 @@ const (
 // subject is one ruler with one form of the rules.
 type subject struct {
 	ruler
-	name     string
-	portable bool
+	name string
+	form
 }
+
+// form is the flags of the rules command.
+type form struct{ compact, portable bool }
 
 func TestEveryRulerRaisesTheSameAlerts(t *testing.T) {
 	tier.Full(t)
 	programs := map[string]startFunc{"prometheus 2": prometheus("prometheus"), "prometheus 3": prometheus(buildPrometheus3(t)), "vmalert": vmalert}
 	binary := endtoend.Build(t)
 	cluster := startCluster(t)
-	scrapes := startExporters(t, binary, cluster)
+	overrides := tempFile(t, exporterOverrides("0.5"))
+	scrapes := startExporters(t, binary, cluster, overrides)
 	var subjects []subject
 	for name, start := range programs {
-		subjects = append(subjects,
-			subject{start(t, scrapes, render(t, false)), name, false},
-			subject{start(t, scrapes, render(t, true)), name + ", portable", true})
+		for _, f := range []form{{}, {portable: true}, {compact: true}, {compact: true, portable: true}} {
+			subjects = append(subjects, subject{start(t, scrapes, render(t, f)), fmt.Sprintf("%s, %+v", name, f), f})
+		}
 	}
 
 	for p := range int32(partitions) {
 		must(t, cluster.DeleteRecords(t.Context(), "orders", p, 2))
 	}
-	await(t, subjects, incident)
+	await(t, subjects, func(f form) expected {
+		if f.compact {
+			return compactIncident("50%")
+		}
+		return incident(f.portable)
+	})
+
+	// Another threshold changes the messages of HalfUsed, which must stay the same alerts.
+	compact := slices.DeleteFunc(slices.Clone(subjects), func(s subject) bool { return !s.compact })
+	before := activeSince(t, compact)
+	must(t, os.WriteFile(overrides, []byte(exporterOverrides("0.6")), 0o644))
+	await(t, compact, func(form) expected { return compactIncident("60%") })
+	if after := activeSince(t, compact); !maps.Equal(before, after) {
+		t.Errorf("a new message restarted alerts:\n%v\n%v", before, after)
+	}
 
 	for _, group := range []string{"stopped", "muted", "lost"} {
 		commit(t, cluster, group, "orders", records)
 	}
-	await(t, subjects, func(bool) expected { return findings() })
+	await(t, subjects, func(f form) expected {
+		if f.compact { // the loss is recent
+			e := expected{}
+			e.addCompact("lost", "", "RecordsLost", "critical", `\n.*4 offsets were deleted before it read them\..*`)
+			return e
+		}
+		return findings()
+	})
 }
 
 // startCluster creates the topic orders with a day of retention, and two topics with default
@@ -83,13 +110,17 @@ func commit(t *testing.T, c *fakebroker.Cluster, group, topic string, offset mod
 	}
 }
 
-// startExporters returns scrape_configs that show the cluster twice, as "default" and "summary".
-func startExporters(t *testing.T, binary string, c *fakebroker.Cluster) string {
+// startExporters returns scrape_configs that show the cluster twice, as "default" and, with two replicas, as "summary".
+func startExporters(t *testing.T, binary string, c *fakebroker.Cluster, overrides string) string {
 	t.Helper()
 	var targets []string
-	for name, flags := range map[string][]string{"default": nil, "summary": {"--metrics.detail=summary"}} {
+	for _, name := range []string{"default", "summary", "summary"} {
+		flags := []string{"--poll.interval=1s", "--alerts.overrides=" + overrides}
+		if name == "summary" {
+			flags = append(flags, "--metrics.detail=summary")
+		}
 		address := loopback(t)
-		exporter := endtoend.RunAt(t, binary, address, c.Addresses(), nil, append(flags, "--poll.interval=1s")...)
+		exporter := endtoend.RunAt(t, binary, address, c.Addresses(), nil, flags...)
 		exporter.Await(t, "forecasts", endtoend.Patience, func(page endtoend.Page) bool {
 			return len(page.Mentioning(`group_loss_timestamp_seconds{consumergroup="tolerated"`)) > 0 && len(page.Mentioning("forecast_missing")) == 0
 		})
@@ -98,14 +129,26 @@ func startExporters(t *testing.T, binary string, c *fakebroker.Cluster) string {
 	return "scrape_configs: [{job_name: kafka-retention, scrape_interval: 2s, static_configs: [" + strings.Join(targets, ", ") + "]}]\n"
 }
 
+// exporterOverrides equal those of render, with a used threshold for the groups that alert.
+func exporterOverrides(used string) string {
+	return fmt.Sprintf(`overrides:
+  - {group: muted, severity: warning, owner: "team-{{ $labels.topic }}", used: %s}
+  - {group: tolerated, used: 0.99, warn: 1h, page: 1h}
+  - {group: ".*", used: %[1]s}
+`, used)
+}
+
 // render speeds up the rules, but keeps their horizons.
-func render(t *testing.T, portable bool) string {
+func render(t *testing.T, f form) string {
 	t.Helper()
 	o := alerts.Default()
-	o.Scale, o.Warn, o.Page, o.Portable = 1.0/speedup, o.Warn*speedup, o.Page*speedup, portable
-	o.Overrides = []alerts.Override{
-		{Group: "muted", Severity: alerts.Warning, Owner: "team-{{ $labels.topic }}"},
-		{Group: "tolerated", Used: new(0.99), Warn: new(time.Hour * speedup), Page: new(time.Hour * speedup)},
+	o.Scale, o.Compact, o.Portable = 1.0/speedup, f.compact, f.portable
+	if !f.compact {
+		o.Warn, o.Page = o.Warn*speedup, o.Page*speedup
+		o.Overrides = []alerts.Override{
+			{Group: "muted", Severity: alerts.Warning, Owner: "team-{{ $labels.topic }}"},
+			{Group: "tolerated", Used: new(0.99), Warn: new(time.Hour * speedup), Page: new(time.Hour * speedup)},
+		}
 	}
 	text, err := alerts.Render(o)
 	must(t, err)
@@ -129,6 +172,45 @@ func (e expected) add(group, owner, name, severity, text string) {
 	for p := range partitions {
 		e[identity{name, severity, owner, "default", group, "orders", fmt.Sprint(p)}] = fmt.Sprintf(`^Group %s on topic orders, partition %d \(cluster default\) %s`, group, p, text)
 	}
+}
+
+// addCompact expects one alert from each cluster, with text between the names and the link.
+func (e expected) addCompact(group, owner, name, severity, text string) {
+	for _, cluster := range []string{"default", "summary"} {
+		e[identity{name, severity, owner, cluster, group, "orders", ""}] =
+			fmt.Sprintf(`^Group %s on topic orders \(cluster %s\)\.%s\nhttp://localhost:10059/group\?name=%[1]s$`, group, cluster, text)
+	}
+}
+
+// compactIncident has the groups and highest severities of incident.
+func compactIncident(used string) expected {
+	const twoHours, fix = ` Time left: (1h 5\dm|2h( \dm)?)\.\nIt has st.* `, `.* To buy time: kafka-configs.sh .* orders --add-config 'retention.ms=\d+'`
+	e := expected{}
+	for _, g := range []struct{ name, owner, highest string }{{"stopped", "", "critical"}, {"muted", "team-orders", "warning"}} {
+		e.addCompact(g.name, g.owner, "HalfUsed", "warning", twoHours+"Its lag has used over "+used+fix)
+		e.addCompact(g.name, g.owner, "LossPredicted", g.highest, twoHours+`Its unread records will be deleted by retention.ms \(1d\)`+fix)
+	}
+	e.addCompact("lost", "", "HalfUsed", "warning", ".*\n.*Its lag has used over "+used+fix)
+	e.addCompact("lost", "", "RecordsLost", "critical", ".*\n.*4 offsets were deleted before it read them.*--to-earliest --dry-run")
+	return e
+}
+
+// activeSince returns when each alert of each subject began.
+func activeSince(t *testing.T, subjects []subject) map[string]string {
+	t.Helper()
+	since := map[string]string{}
+	for _, s := range subjects {
+		rules, err := s.rules(t)
+		must(t, err)
+		for _, r := range rules {
+			for _, a := range r.Alerts {
+				if a.State == "firing" {
+					since[fmt.Sprint(s.name, a.Labels)] = a.ActiveAt
+				}
+			}
+		}
+	}
+	return since
 }
 
 // findings outlast the lag that caused them.
@@ -163,12 +245,12 @@ func incident(portable bool) expected {
 }
 
 // await waits until all rulers fire exactly the expected alerts at the same time.
-func await(t *testing.T, subjects []subject, want func(portable bool) expected) {
+func await(t *testing.T, subjects []subject, want func(form) expected) {
 	t.Helper()
 	for end := time.Now().Add(4 * time.Minute); ; time.Sleep(time.Second) {
 		var report strings.Builder
 		for _, s := range subjects {
-			for _, d := range s.differences(t, want(s.portable)) {
+			for _, d := range s.differences(t, want(s.form)) {
 				fmt.Fprintf(&report, "\n%s: %s", s.name, d)
 			}
 		}
