@@ -31,6 +31,19 @@ func compare(ctx context.Context, s scenario, w workspace, result *comparison) e
 	if err != nil {
 		return err
 	}
+	if err := onBroker(ctx, s, w, contenders, runPhases); err != nil {
+		return err
+	}
+	release, defaults := contenders[0], contenders[1]
+	if r.MissingSeries = release.calmScrape.missingFrom(defaults.calmScrape); len(r.MissingSeries) > 0 {
+		defaults.check(calm, fmt.Errorf("released series are missing: %v", r.MissingSeries))
+	}
+	*result = r
+	return problemsOf(contenders)
+}
+
+// onBroker fills a broker, and runs phases with the contenders on it.
+func onBroker(ctx context.Context, s scenario, w workspace, contenders []*contender, phases func(context.Context, scenario, *schedule) error) error {
 	b, err := startBroker(w.temp)
 	if err != nil {
 		return err
@@ -54,15 +67,10 @@ func compare(ctx context.Context, s scenario, w workspace, result *comparison) e
 		}
 		defer c.stop()
 	}
-	slots := &schedule{broker: b, load: l, contenders: contenders, slot: s.slot(), start: time.Now(), out: w.out}
-	if err := runPhases(ctx, s, slots); err != nil {
-		return err
-	}
-	release, defaults := contenders[0], contenders[1]
-	if r.MissingSeries = release.calmScrape.missingFrom(defaults.calmScrape); len(r.MissingSeries) > 0 {
-		defaults.check(calm, fmt.Errorf("released series are missing: %v", r.MissingSeries))
-	}
-	*result = r
+	return phases(ctx, s, &schedule{broker: b, load: l, contenders: contenders, slot: s.slot(), start: time.Now(), out: w.out})
+}
+
+func problemsOf(contenders []*contender) error {
 	var problems []error
 	for _, c := range contenders {
 		problems = append(problems, c.problems...)

@@ -4,6 +4,7 @@
 //	go run ./test/bench              # all trials
 //	go run ./test/bench -list        # their names
 //	go run ./test/bench -only kafka  # trials by name; this one takes about 18 minutes
+//	go run ./test/bench -only rules  # the compact rules next to the others
 //	go run ./test/bench -quick       # a small cluster and short intervals, to check the benchmark
 //	go run ./test/bench -keep DIR    # also save scrapes, logs and results
 //	go run ./test/bench -write       # also update docs/performance.md and README.md

@@ -37,6 +37,7 @@ func clusterTrial(s scenario) trial {
 func trials() []trial {
 	return []trial{
 		clusterTrial(fullScenario()),
+		rulesTrial(fullScenario()),
 		{predictorTrial, func(ctx context.Context, _ workspace, r *results) (err error) {
 			r.Predictor, err = measurePredictor(ctx)
 			return err
@@ -63,7 +64,7 @@ func run(ctx context.Context, args []string, out io.Writer) error {
 		if *write {
 			return errors.New("-quick cannot be combined with -write")
 		}
-		chosen = []trial{clusterTrial(quickScenario())}
+		chosen = []trial{clusterTrial(quickScenario()), rulesTrial(quickScenario())}
 	}
 	chosen = slices.DeleteFunc(chosen, func(t trial) bool { return !pattern.MatchString(t.name) })
 	if *list {

@@ -24,6 +24,9 @@ func (r *results) sections() (all []section) {
 			section{reportFile, "bench", c.measurements()},
 			section{reportFile, "targets", docs.Table([]string{"Figure", "Default flags", "Limit", "`summary`", "Limit"}, c.targetRows())})
 	}
+	if r.Rules.Day != "" {
+		all = append(all, section{reportFile, "rules", r.Rules.text()})
+	}
 	if rows := r.Predictor.rows(); rows != nil {
 		intro := fmt.Sprintf("Measured on %s at a load average of %.1f.\n\n", r.Predictor.Day, r.Predictor.Load)
 		all = append(all, section{reportFile, "predictor", intro + docs.Table([]string{"Figure", "Limit", "Measured", "Result"}, rows)})

@@ -19,6 +19,7 @@ const resultsFile = "test/bench/results.json"
 // results holds the last figures of each trial.
 type results struct {
 	Cluster   comparison    `json:",omitzero"`
+	Rules     rulesCost     `json:",omitzero"`
 	Predictor predictorCost `json:",omitzero"`
 }
 

@@ -27,16 +27,17 @@ type scenario struct {
 	size
 	interval                               time.Duration // of polls, scrapes and rule evaluations
 	startupPolls, calmPolls, incidentPolls int
+	contenders                             int
 }
 
 // slot is one contender's share of the interval.
-func (s scenario) slot() time.Duration { return s.interval / 3 }
+func (s scenario) slot() time.Duration { return s.interval / time.Duration(s.contenders) }
 
 // fullScenario has five calm minutes, which cover every periodic read but that of non-urgent sizes.
 func fullScenario() scenario {
-	return scenario{size: size{1000, 200, 5}, interval: defaultInterval, startupPolls: 10, calmPolls: 10, incidentPolls: 5}
+	return scenario{size: size{1000, 200, 5}, interval: defaultInterval, startupPolls: 10, calmPolls: 10, incidentPolls: 5, contenders: 3}
 }
 
 func quickScenario() scenario {
-	return scenario{size: size{20, 10, 2}, interval: 9 * time.Second, startupPolls: 5, calmPolls: 2, incidentPolls: 5}
+	return scenario{size: size{20, 10, 2}, interval: 9 * time.Second, startupPolls: 5, calmPolls: 2, incidentPolls: 5, contenders: 3}
 }
