@@ -10,7 +10,7 @@ global:
   evaluation_interval: 30s
 
 rule_files:
-  - ../../alerts/rules.yml # or the output of `kafka-retention-exporter rules`
+  - ../../alerts/compact.rules.yml # the output of `kafka-retention-exporter rules --compact`
 
 scrape_configs:
   - job_name: kafka-retention

@@ -35,7 +35,7 @@ func (s servers) run(ctx context.Context) error {
 }
 
 func (s servers) runIn(ctx context.Context, dir string) error {
-	rules, err := writeRules(dir)
+	rules, err := s.writeRules(dir)
 	if err != nil {
 		return err
 	}
@@ -72,10 +72,11 @@ func (s servers) runIn(ctx context.Context, dir string) error {
 	}
 }
 
-// writeRules writes the output of "kafka-retention-exporter rules --scale=..." to dir.
-func writeRules(dir string) (path string, err error) {
+// writeRules writes the output of "kafka-retention-exporter rules --compact --scale=..." to dir.
+func (s servers) writeRules(dir string) (path string, err error) {
 	o := alerts.Default()
-	o.Scale = scale
+	o.Compact, o.Scale, o.ExternalURL = true, scale, "http://"+s.exporter
+	o.Runbooks = o.ExternalURL + "/runbooks"
 	text, err := alerts.Render(o)
 	if err != nil {
 		return "", fmt.Errorf("render rules: %w", err)

@@ -36,12 +36,12 @@ func TestRulesTakeThresholdsFromFlags(t *testing.T) {
 }
 
 func TestCompactRulesMatchTheShippedFile(t *testing.T) {
-	want, err := os.ReadFile(repoRoot + "alerts/compact.yml")
+	want, err := os.ReadFile(repoRoot + "alerts/compact.rules.yml")
 	if err != nil {
 		t.Fatal(err)
 	}
 	if exit, out, log := runCLI(t, rulesCommand, "--compact"); exit != 0 || log != "" || out != string(want) {
-		t.Errorf("exit code %d, stderr %q; want 0 and the content of compact.yml", exit, log)
+		t.Errorf("exit code %d, stderr %q; want 0 and the content of compact.rules.yml", exit, log)
 	}
 	_, out, _ := runCLI(t, rulesCommand, "--compact", "--web.external-url=https://ops.example/kre/", "--runbooks=https://wiki.example")
 	if !strings.Contains(out, "https://ops.example/kre/group?name=") || strings.Contains(out, "localhost") {

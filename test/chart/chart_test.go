@@ -211,10 +211,37 @@ func TestRulesAreTheShippedOnes(t *testing.T) {
 	}
 }
 
+func TestCompactRulesLinkToTheExporter(t *testing.T) {
+	groups := rendered(t, values(t, "prometheusRule: {enabled: true, compact: true, exporterUrl: 'https://ops.example/{{ $labels.kafka_cluster }}/'}")).rules[0].Spec.Groups
+	if len(groups) != 1 || len(groups[0].Rules) != 14 {
+		t.Fatalf("not the compact rules: %+v", groups)
+	}
+	if text := groups[0].Rules[1].Annotations["description"]; !strings.Contains(text, "\nhttps://ops.example/{{ $labels.kafka_cluster }}/group?name=") {
+		t.Errorf("description %q", text)
+	}
+}
+
+func TestChangedOverridesRestartNoPod(t *testing.T) {
+	var checksums []string
+	for _, page := range []string{"2h", "8h"} {
+		o := rendered(t, values(t, "defaults: {config: {alerts: {warn: 12h}}, overrides: [{group: a, page: "+page+"}]}"))
+		files := o.configs[0].Data
+		if !strings.Contains(files["config.yml"], "alerts:\n  overrides: /etc/kafka-retention-exporter/overrides.yml\n  warn: 12h\n") ||
+			strings.TrimSpace(files["overrides.yml"]) != "overrides:\n- group: a\n  page: "+page {
+			t.Errorf("files %q", files)
+		}
+		checksums = append(checksums, o.deployments[0].Spec.Template.Annotations["checksum/config"])
+	}
+	if checksums[0] != checksums[1] {
+		t.Errorf("checksums %q", checksums)
+	}
+}
+
 func TestInvalidValuesAreRejected(t *testing.T) {
 	for _, c := range []struct{ name, values, want string }{
 		{"misspelt value", "serviceMonitors: {enabled: true}", "serviceMonitors"},
 		{"misspelt value of a cluster", "clusters: [{name: a, replica: 2, config: {kafka: {brokers: [b]}}}]", "replica"},
+		{"two sources of overrides", "defaults: {config: {alerts: {overrides: /own.yml}}, overrides: [{group: a, page: 1h}]}", "both overrides"},
 		{"no cluster", "clusters: []", "clusters"},
 		{"cluster without a name", "clusters: [{config: {kafka: {brokers: [b]}}}]", "name"},
 		{"invalid object name", "clusters: [{name: A_B, config: {kafka: {brokers: [b]}}}]", "pattern"},

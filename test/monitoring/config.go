@@ -20,7 +20,7 @@ const Nobody = "127.0.0.1:9"
 func PrometheusConfig(exporter, rules, alertmanager string) (string, error) {
 	return replaced(examples.PrometheusConfig,
 		"kafka-retention-exporter:10059", exporter,
-		"../../alerts/rules.yml", rules,
+		"../../alerts/compact.rules.yml", rules,
 		"alertmanager:9093", alertmanager,
 		"_interval: 30s", "_interval: 1s")
 }

@@ -58,6 +58,10 @@ defaults:
     log:
       level: info
       format: logfmt
+  # Entries of the exporter's overrides file; see docs/alerts.md. A changed entry applies without a restart.
+  # These and config.alerts (warn, page, used) reach Prometheus' alerts with prometheusRule.compact.
+  #   - {group: billing-.*, page: 8h, owner: payments}
+  overrides: []
   # Secrets to mount as files. Refer to them in config with kafka.tls.ca-file,
   # kafka.sasl.password-file, web.config.file and so on.
   #   - name: kafka-user         # the Secret
@@ -114,5 +118,7 @@ serviceMonitor:
 prometheusRule:
   enabled: false # needs the Prometheus operator
   labels: {}
+  compact: false # recommended: the 14 rules that relay the exporter's verdicts
+  exporterUrl: "" # for the links in alerts; may contain {{ $labels.kafka_cluster }}. http://localhost:10059 if empty
   # Replaces the default alerts. Paste the groups that `kafka-retention-exporter rules` prints.
   groups: []

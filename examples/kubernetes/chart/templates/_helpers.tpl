@@ -66,6 +66,10 @@ kafka_cluster: {{ .cluster.name }}
     {{- $state := mergeOverwrite (dict "file" "/var/lib/kafka-retention-exporter/state") (dig "state" (dict) $c.config) -}}
     {{- $_ := set $c.config "state" $state -}}
   {{- end -}}
+  {{- if $c.overrides -}}
+    {{- if or (dig "alerts" "overrides" "" $c.config) (get $c.config "alerts.overrides") }}{{ fail (printf "cluster %s has both overrides and config.alerts.overrides" .name) }}{{ end -}}
+    {{- $_ := set $c.config "alerts" (merge (dict "overrides" "/etc/kafka-retention-exporter/overrides.yml") (dig "alerts" (dict) $c.config)) -}}
+  {{- end -}}
   {{- $all = append $all $c -}}
 {{- end -}}
 {{ toYaml (dict "clusters" $all) }}

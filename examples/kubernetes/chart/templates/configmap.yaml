@@ -12,4 +12,8 @@ metadata:
 data:
   config.yml: |
     {{- toYaml .config | nindent 4 }}
+  {{- with .overrides }}
+  overrides.yml: |
+    {{- toYaml (dict "overrides" .) | nindent 4 }}
+  {{- end }}
 {{- end }}

@@ -11,6 +11,8 @@ metadata:
     {{- end }}
 spec:
   groups:
-    {{- $shipped := (.Files.Get "files/prometheusrule.yml" | fromYaml).spec.groups }}
+    {{- $text := .Files.Get (ternary "files/prometheusrule-compact.yml" "files/prometheusrule.yml" (not (empty .Values.prometheusRule.compact))) }}
+    {{- with .Values.prometheusRule.exporterUrl }}{{ $text = replace "http://localhost:10059" (trimSuffix "/" .) $text }}{{ end }}
+    {{- $shipped := (fromYaml $text).spec.groups }}
     {{- default $shipped .Values.prometheusRule.groups | toYaml | nindent 4 }}
 {{- end }}
