@@ -18,7 +18,7 @@ const (
 )
 
 // pairLabels are the labels of alert inputs that the tables lack.
-const pairLabels = "partition, status, reason"
+const pairLabels = "partition, status, reason, risk"
 
 // overridable is a threshold that overrides can change.
 type overridable struct {
@@ -62,13 +62,17 @@ func (o Options) hasOwners() bool {
 func (o Options) overrideRecords(rules []rule) []ruleEntry {
 	var inputs, matches []string
 	for _, r := range rules {
-		inputs = append(inputs, r.input)
+		for _, input := range []string{r.input, r.verdictInput} {
+			if input != "" && !slices.Contains(inputs, input) {
+				inputs = append(inputs, input)
+			}
+		}
 	}
 	for i, v := range o.Overrides {
 		matches = append(matches, fmt.Sprintf("%d * %s%s", i+1, knownTable, v.matchers()))
 	}
 	records := []ruleEntry{
-		record(seenTable, "Every group and topic that can alert.", "group without ("+pairLabels+") "+firstOf(slices.Compact(inputs))),
+		record(seenTable, "Every group and topic that can alert.", "group without ("+pairLabels+") "+firstOf(inputs)),
 		record(knownTable, "The same, through failed scrapes.", o.last(seenTable, lookback)),
 		record(entryTable, "The label entry is the number of the first matching override, or 0.",
 			`count_values without () ("entry", `+firstOf(append(matches, "0 * "+knownTable))+")"),

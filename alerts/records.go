@@ -1,8 +1,11 @@
 package alerts
 
 import (
+	"fmt"
 	"strings"
 	"time"
+
+	"kafka-retention-exporter/internal/alertconfig"
 )
 
 // Recorded series, all merged across exporter replicas. A pair is a group and a partition, or a
@@ -30,6 +33,8 @@ const (
 	pairWithdrawn     = "pair:kafka_retention_forecast_withdrawn:group"
 	groupTimeToExpiry = "group:kafka_retention_group_time_to_offsets_expiry_seconds:min"
 	groupExpired      = "group_topic:kafka_retention_group_expired_unread_records:sum"
+	expiryDeadline    = "group_topic:kafka_retention_time_to_offsets_expiry_seconds:min"
+	tombstoneDeadline = "group_topic:kafka_retention_time_to_tombstone_removal_seconds:min"
 
 	volumeTimeToFull        = "volume:kafka_retention_volume_time_to_full_seconds:min"
 	offlineVolumeTimeToFull = "volume:kafka_retention_offline_volume_time_to_full_seconds:min"
@@ -48,6 +53,7 @@ const (
 	missingMetric       = "kafka_retention_forecast_missing"
 	staleMetric         = "kafka_retention_group_stale_offset_timestamp_seconds"
 	ageLimitMetric      = "kafka_retention_topic_retention_seconds"
+	severityMetric      = "kafka_retention_verdict_severity"
 	sizeLimitMetric     = "kafka_retention_topic_retention_bytes"
 )
 
@@ -119,9 +125,20 @@ func (o Options) statusRecords() []ruleEntry {
 			merged("group", lostMetric+unless(anyReplica(lossMetric)))+"\n  and ignoring (partition, "+alertLabels+") "+
 				block(anyOf(pairWithdrawn, `ALERTS{alertname="`+forecastUnknown().alert+`"`+firing+"}"))),
 		record(groupTimeToExpiry, "Time until the broker may delete the committed offsets.", secondsUntil("kafka_retention_group_offsets_expire_timestamp_seconds")),
+		deadlineRecord(expiryDeadline, "offsets_expire", Critical, "Time until the offsets expire, if the exporter's verdict pages for that."),
+		deadlineRecord(tombstoneDeadline, "tombstones", Info, "Time until compaction may remove unread tombstones, if the exporter's verdict warns of that."),
 		record(groupExpired, "Unread records of a group whose offsets disappeared recently.",
 			"sum without (partition) ("+merged("max", expiredMetric)+")"+unless(merged("max", expiredMetric+ago(24*time.Hour), "partition"))),
 	}
+}
+
+// deadlineRecord records the time left of the verdicts that have a risk and at least a severity.
+// An exporter without verdicts leaves it empty.
+func deadlineRecord(name string, risk string, least Severity, comment string) ruleEntry {
+	atRisk := fmt.Sprintf("%s{risk=%q} >= %d", severityMetric, risk, alertconfig.Severity(least).Rank())
+	r := record(name, comment, secondsUntil("kafka_retention_verdict_deadline_timestamp_seconds")+"\n  and "+anyReplica(atRisk, "risk", "cause", "owner"))
+	r.Labels = map[string]string{"risk": risk}
+	return r
 }
 
 func (o Options) volumeRecords() []ruleEntry {

@@ -89,7 +89,7 @@ func (e ruleEntry) MarshalYAML() (any, error) {
 }
 
 // groups returns the rule groups. A group is evaluated in order, so each alert shares one with its
-// input. Mimir allows 20 rules in a group by default.
+// input. Mimir allows 20 rules in a group by default, which leaves no room for a verdictInput.
 func (o Options) groups() []ruleGroup {
 	global := o.with(Override{})
 	groups := []ruleGroup{

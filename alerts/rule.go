@@ -18,6 +18,8 @@ type rule struct {
 	expr  func(exprContext) string // the alert condition
 	// nearInput, if set, records the part of input that is within any horizon.
 	nearInput string
+	// verdictInput, if set, is a second input: the time left until a deadline that only the exporter knows.
+	verdictInput string
 	// countsPartitions marks an alert that drops the partition label of its input.
 	countsPartitions bool
 	// inputLooksBack marks an input that outlasts failed scrapes by itself.

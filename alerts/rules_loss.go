@@ -43,13 +43,31 @@ func lossIsNear(t exprContext) string {
 // lossPredicted uses one name for both severities, so that they share a runbook and the critical
 // alert inhibits the warning.
 func lossPredicted(s Severity, wait time.Duration) rule {
+	verdictInput, verdictText := tombstoneDeadline, tombstonesText
+	if s == Critical {
+		verdictInput, verdictText = expiryDeadline, expiryText
+	}
+	unlessVerdict := func(text string) string {
+		return "{{ if $labels.risk }}" + verdictText + "{{ else }}" + text + "{{ end }}"
+	}
 	return rule{
-		alert: "KafkaRetentionLossPredicted", severity: s, escalates: s == Critical, input: pairTimeToLoss, nearInput: pairNearLoss, expr: lossIsNear,
+		alert: "KafkaRetentionLossPredicted", severity: s, escalates: s == Critical, input: pairTimeToLoss, nearInput: pairNearLoss, verdictInput: verdictInput,
+		expr: func(t exprContext) string { return anyOf(lossIsNear(t), verdictIsNear(t)) },
 		wait: wait, keepFiring: 15 * time.Minute,
 		summary:     "Consumer group is predicted to lose records to retention.",
-		description: predictedText + lossInText + plainDeletionText,
-		detailed:    forecastFacts() + predictedText + lossInText + deletionText,
+		description: unlessVerdict(predictedText + lossInText + plainDeletionText),
+		detailed:    unlessVerdict(forecastFacts() + predictedText + lossInText + deletionText),
 	}
+}
+
+// verdictIsNear is the condition on verdictInput. Both the exporter's threshold and the rule's must be crossed.
+func verdictIsNear(t exprContext) string {
+	t.input = t.verdictInput
+	limit, _ := t.horizon()
+	if t.Portable {
+		return anyOf(t.below(limit), t.whileInputIsAbsent())
+	}
+	return t.below(limit)
 }
 
 // halfUsed has a short description, because a cluster-wide incident raises it for every pair at once.

@@ -130,7 +130,7 @@ func TestEveryRuleMergesReplicas(t *testing.T) {
 // TestEveryMetricExists checks that each metric in a rule or description is exported or recorded.
 func TestEveryMetricExists(t *testing.T) {
 	known := servedMetrics()
-	rules := rendered(t, alerts.Default())
+	rules := append(rendered(t, alerts.Default()), rendered(t, compact(alerts.Default()))...)
 	names := regexp.MustCompile(`[\w:]*kafka_retention_[\w:]+`)
 	for _, r := range rules {
 		if r.Record != "" {

@@ -60,6 +60,14 @@ const (
 	plainDeletionText = "retention starts to delete its unread records." + plainBuyTime
 )
 
+// Descriptions of the deadlines that come from the exporter's verdict.
+const (
+	expiryText = pairText + " has stopped with records unread, and its committed offsets expire {{ if lt $value 1.0 }}at any moment{{ else }}in " + timeLeftText +
+		"{{ end }}. With auto.offset.reset=latest it then skips them.\nRaising the retention does not help. Start a consumer, or save the offsets; see the runbook."
+	tombstonesText = pairText + " may miss tombstones: compaction can remove unread ones {{ if lt $value 1.0 }}at any moment{{ else }}in " + timeLeftText +
+		"{{ end }}.\nRestart or speed up its consumers, or raise delete.retention.ms; see the runbook."
+)
+
 var deletionText = pairRuleText + " starts to delete " + unreadText + "." + staleText + buyTime
 
 // Sentences of halfUsed.
@@ -109,11 +117,13 @@ const (
 // because the alert fires at once and they would lag behind.
 func lostText() string {
 	fact := labelSetter("fact")
-	return lossFacts([]string{"start", "committed", "recent", "lost"},
+	return lossFacts([]string{"start", "committed", "recent", "lost", "skipped"},
 		fact("kafka_retention_partition_log_start_offset"+ofPartition, "start"),
 		fact("kafka_retention_group_committed_offset"+ofPair, "committed"),
 		fact(lostMetric+ofPair+" - min_over_time("+lostMetric+ofPair+"[1d]) > 0", "recent"),
 		fact(pairLost+ofPair, "lost"),
+		fact(`kafka_retention_verdict_alert{alert="RecordsLost",topic=%[1]q,consumergroup=%[2]q} - time() < 1e9`+
+			" and ignoring (alert, severity, message, reason, risk, cause) "+severityMetric+`{risk="skipped_records",topic=%[1]q,consumergroup=%[2]q}`, "skipped"),
 	) + `{{ $below := false }}{{ if and $start $committed }}{{ $below = lt $committed.Value $start.Value }}{{ end -}}
 ` + pairText + ` has lost records: {{ with $recent }}{{ if lt .Value $value }}in the last day, {{ end }}{{ printf "%.0f" .Value }}{{ else }}` + lostTotalText +
 		`{{ end }} offsets were deleted before it read them, by ` + pairRuleText + ` or DeleteRecords.
@@ -123,7 +133,9 @@ func lostText() string {
 		buyTime + `{{ if $below }}
 To resume from the log start, stop the group, preview the reset, then repeat it with --execute in place of --dry-run: ` + groupsTool + groupOption + ` --topic {{ $labels.topic }}:{{ $labels.partition }} --reset-offsets --to-earliest --dry-run
 {{- else if and $lost (not $labels.partition) }}
-To resume from the log start, reset only the partitions below it (see the runbook). Resetting the whole topic would rewind the others too.{{ end }}`
+To resume from the log start, reset only the partitions below it (see the runbook). Resetting the whole topic would rewind the others too.{{ end }}
+{{- with $skipped }}
+The skipped records can be read {{ if lt .Value 1.0 }}until the next retention check{{ else }}for {{ printf "%.0f" .Value | humanizeDuration }}{{ end }}. {{ .Labels.message }}{{ end }}`
 }
 
 // expiredText describes what each auto.offset.reset policy would do.

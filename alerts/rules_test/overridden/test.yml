@@ -96,6 +96,20 @@ tests:
           - {labels: '{alertname="KafkaRetentionLossPredicted", owner="a \"$1\" team", severity="info"}', value: 1}
           - {labels: '{alertname="KafkaRetentionRecordsLost", severity="critical"}', value: 1}
 
+  - name: an expiry pages only within the page threshold, and not a capped group
+    interval: 1m
+    input_series:
+      - {series: 'kafka_retention_verdict_severity{consumergroup="quiet", topic="t", risk="offsets_expire"}', values: 3+0x5}
+      - {series: 'kafka_retention_verdict_severity{consumergroup="billing-eu", topic="t", risk="offsets_expire"}', values: 3+0x5}
+      - {series: 'kafka_retention_verdict_severity{consumergroup="other", topic="t", risk="offsets_expire"}', values: 3+0x5}
+      - {series: 'kafka_retention_verdict_deadline_timestamp_seconds{consumergroup="quiet", topic="t"}', values: 3000+0x5}
+      - {series: 'kafka_retention_verdict_deadline_timestamp_seconds{consumergroup="billing-eu", topic="t"}', values: 25000+0x5}
+      - {series: 'kafka_retention_verdict_deadline_timestamp_seconds{consumergroup="other", topic="t"}', values: 25000+0x5}
+    promql_expr_test:
+      - eval_time: 5m
+        expr: count by (consumergroup, severity) (ALERTS{alertname="KafkaRetentionLossPredicted", alertstate="firing"})
+        exp_samples: [{labels: '{consumergroup="billing-eu", severity="critical"}', value: 1}]
+
   - name: a horizon beyond the default warns
     interval: 1m
     input_series:

@@ -209,14 +209,15 @@ spec:
             severity: critical
           annotations:
             description: |-
-              {{$unread := false}}{{$age := false}}{{$ageNew := false}}{{$size := false}}{{$sizeNew := false}}{{$sizeLead := false}}{{$ageWas := false}}{{$sizeWas := false}}{{$differ := false}}{{$epoch := false}}{{$start := false}}{{$committed := false}}{{$recent := false}}{{$lost := false}}
+              {{$unread := false}}{{$age := false}}{{$ageNew := false}}{{$size := false}}{{$sizeNew := false}}{{$sizeLead := false}}{{$ageWas := false}}{{$sizeWas := false}}{{$differ := false}}{{$epoch := false}}{{$start := false}}{{$committed := false}}{{$recent := false}}{{$lost := false}}{{$skipped := false}}
               {{- range printf `sort(topic:kafka_retention_description:fact{topic=%[1]q}
                   or pair:kafka_retention_description:fact{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}
                   or kafka_retention_group_lag_records{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}
                   or label_replace(kafka_retention_partition_log_start_offset{topic=%[1]q,partition=%[3]q}, "fact", "start", "", "")
                   or label_replace(kafka_retention_group_committed_offset{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}, "fact", "committed", "", "")
                   or label_replace(kafka_retention_group_lost_records_total{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q} - min_over_time(kafka_retention_group_lost_records_total{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}[1d]) > 0, "fact", "recent", "", "")
-                  or label_replace(pair:kafka_retention_group_lost:max{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}, "fact", "lost", "", ""))` $labels.topic $labels.consumergroup (or $labels.partition "") | query}}
+                  or label_replace(pair:kafka_retention_group_lost:max{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}, "fact", "lost", "", "")
+                  or label_replace(kafka_retention_verdict_alert{alert="RecordsLost",topic=%[1]q,consumergroup=%[2]q} - time() < 1e9 and ignoring (alert, severity, message, reason, risk, cause) kafka_retention_verdict_severity{risk="skipped_records",topic=%[1]q,consumergroup=%[2]q}, "fact", "skipped", "", ""))` $labels.topic $labels.consumergroup (or $labels.partition "") | query}}
                 {{- $ours := true}}
                 {{- range $k, $v := .Labels}}{{if eq (index $labels $k) $v ""}}{{else if not (eq $k "__name__" "owner" "severity")}}{{$ours = false}}{{end}}{{end}}
                 {{- $fact := or .Labels.fact ""}}
@@ -234,7 +235,8 @@ spec:
                 {{- else if eq $fact "start"}}{{$start = .}}
                 {{- else if eq $fact "committed"}}{{$committed = .}}
                 {{- else if eq $fact "recent"}}{{$recent = .}}
-                {{- else if eq $fact "lost"}}{{$lost = .}}{{end}}
+                {{- else if eq $fact "lost"}}{{$lost = .}}
+                {{- else if eq $fact "skipped"}}{{$skipped = .}}{{end}}
               {{- end -}}
               {{$below := false}}{{if and $start $committed}}{{$below = lt $committed.Value $start.Value}}{{end -}}
               Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} has lost records: {{with $recent}}{{if lt .Value $value}}in the last day, {{end}}{{printf "%.0f" .Value}}{{else}}{{if gt $value 0.0}}a total of {{printf "%.0f" $value}}{{else}}some{{end}}{{end}} offsets were deleted before it read them, by {{$byAge := ""}}{{with $age}}{{$byAge = printf "retention.ms (%s)" (humanizeDuration .Value)}}{{end}}
@@ -257,6 +259,8 @@ spec:
               To resume from the log start, stop the group, preview the reset, then repeat it with --execute in place of --dry-run: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group '{{reReplaceAll "'" "'\\''" $labels.consumergroup}}' --topic {{$labels.topic}}:{{$labels.partition}} --reset-offsets --to-earliest --dry-run
               {{- else if and $lost (not $labels.partition)}}
               To resume from the log start, reset only the partitions below it (see the runbook). Resetting the whole topic would rewind the others too.{{end}}
+              {{- with $skipped}}
+              The skipped records can be read {{if lt .Value 1.0}}until the next retention check{{else}}for {{printf "%.0f" .Value | humanizeDuration}}{{end}}. {{.Labels.message}}{{end}}
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionRecordsLost.md
             summary: Retention has deleted records that the consumer group had not read.
         - alert: KafkaRetentionLossCertain
@@ -334,13 +338,19 @@ spec:
               unless pair:kafka_retention_group_retired:max
               unless pair:kafka_retention_group_unsubscribed:max
               unless pair:kafka_retention_group_lag_is_one:max
+            or
+            group_topic:kafka_retention_time_to_offsets_expiry_seconds:min < 14400
+            or
+            group_topic:kafka_retention_time_to_offsets_expiry_seconds:min < 14400 * 1.3
+              and ignoring (alertname, alertstate, alertgroup, severity, owner) ALERTS{alertname="KafkaRetentionLossPredicted", severity="critical", alertstate="firing"}
           for: 2m
           keep_firing_for: 15m
           labels:
             severity: critical
           annotations:
             description: |-
-              {{$unread := false}}{{$age := false}}{{$ageNew := false}}{{$size := false}}{{$sizeNew := false}}{{$sizeLead := false}}{{$ageWas := false}}{{$sizeWas := false}}{{$differ := false}}{{$epoch := false}}{{$staleFor := false}}
+              {{if $labels.risk}}Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} has stopped with records unread, and its committed offsets expire {{if lt $value 1.0}}at any moment{{else}}in {{$value | printf "%.0f" | humanizeDuration}}{{end}}. With auto.offset.reset=latest it then skips them.
+              Raising the retention does not help. Start a consumer, or save the offsets; see the runbook.{{else}}{{$unread := false}}{{$age := false}}{{$ageNew := false}}{{$size := false}}{{$sizeNew := false}}{{$sizeLead := false}}{{$ageWas := false}}{{$sizeWas := false}}{{$differ := false}}{{$epoch := false}}{{$staleFor := false}}
               {{- range printf `sort(topic:kafka_retention_description:fact{topic=%[1]q}
                   or pair:kafka_retention_description:fact{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}
                   or kafka_retention_group_lag_records{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}
@@ -374,7 +384,7 @@ spec:
               {{- else}}To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config {{with $ageNew}}retention.ms={{if lt .Value 1e+18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{if $sizeNew}},{{end}}{{end}}
                 {{- with $sizeNew}}retention.bytes={{if lt .Value 1e+18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{end}}
                 {{- if not (or $ageNew $sizeNew)}}retention.ms=<twice the current value>{{end}}
-              {{- end}}
+              {{- end}}{{end}}
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
             summary: Consumer group is predicted to lose records to retention.
         - alert: KafkaRetentionLossPredicted
@@ -392,13 +402,19 @@ spec:
               unless pair:kafka_retention_group_lost:max
               unless pair:kafka_retention_group_retired:max
               unless pair:kafka_retention_group_unsubscribed:max
+            or
+            group_topic:kafka_retention_time_to_tombstone_removal_seconds:min < 86400
+            or
+            group_topic:kafka_retention_time_to_tombstone_removal_seconds:min < 86400 * 1.3
+              and ignoring (alertname, alertstate, alertgroup, severity, owner) ALERTS{alertname="KafkaRetentionLossPredicted", severity="warning", alertstate="firing"}
           for: 10m
           keep_firing_for: 15m
           labels:
             severity: warning
           annotations:
             description: |-
-              {{$unread := false}}{{$age := false}}{{$ageNew := false}}{{$size := false}}{{$sizeNew := false}}{{$sizeLead := false}}{{$ageWas := false}}{{$sizeWas := false}}{{$differ := false}}{{$epoch := false}}{{$staleFor := false}}
+              {{if $labels.risk}}Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} may miss tombstones: compaction can remove unread ones {{if lt $value 1.0}}at any moment{{else}}in {{$value | printf "%.0f" | humanizeDuration}}{{end}}.
+              Restart or speed up its consumers, or raise delete.retention.ms; see the runbook.{{else}}{{$unread := false}}{{$age := false}}{{$ageNew := false}}{{$size := false}}{{$sizeNew := false}}{{$sizeLead := false}}{{$ageWas := false}}{{$sizeWas := false}}{{$differ := false}}{{$epoch := false}}{{$staleFor := false}}
               {{- range printf `sort(topic:kafka_retention_description:fact{topic=%[1]q}
                   or pair:kafka_retention_description:fact{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}
                   or kafka_retention_group_lag_records{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}
@@ -432,7 +448,7 @@ spec:
               {{- else}}To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config {{with $ageNew}}retention.ms={{if lt .Value 1e+18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{if $sizeNew}},{{end}}{{end}}
                 {{- with $sizeNew}}retention.bytes={{if lt .Value 1e+18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{end}}
                 {{- if not (or $ageNew $sizeNew)}}retention.ms=<twice the current value>{{end}}
-              {{- end}}
+              {{- end}}{{end}}
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
             summary: Consumer group is predicted to lose records to retention.
         - alert: KafkaRetentionGroupStopped
@@ -554,6 +570,20 @@ spec:
         # Time until the broker may delete the committed offsets.
         - record: group:kafka_retention_group_time_to_offsets_expiry_seconds:min
           expr: clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_offsets_expire_timestamp_seconds) - time(), 0)
+        # Time until the offsets expire, if the exporter's verdict pages for that.
+        - record: group_topic:kafka_retention_time_to_offsets_expiry_seconds:min
+          expr: |-
+            clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_verdict_deadline_timestamp_seconds) - time(), 0)
+              and ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, risk, cause, owner) (kafka_retention_verdict_severity{risk="offsets_expire"} >= 3)
+          labels:
+            risk: offsets_expire
+        # Time until compaction may remove unread tombstones, if the exporter's verdict warns of that.
+        - record: group_topic:kafka_retention_time_to_tombstone_removal_seconds:min
+          expr: |-
+            clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_verdict_deadline_timestamp_seconds) - time(), 0)
+              and ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, risk, cause, owner) (kafka_retention_verdict_severity{risk="tombstones"} >= 1)
+          labels:
+            risk: tombstones
         # Unread records of a group whose offsets disappeared recently.
         - record: group_topic:kafka_retention_group_expired_unread_records:sum
           expr: |-
