@@ -135,7 +135,7 @@ func TestOneIncidentIsOneNotification(t *testing.T) {
 	t.Parallel()
 	const (
 		raise  = "It has no members. retention.ms (6h) will delete its unread records. To buy time: kafka-configs.sh --entity-name "
-		rewind = "To read them: kafka-consumer-groups.sh --group shop --from-file"
+		rewind = "printf a,0,1 b,0,2 >reset.csv && kafka-consumer-groups.sh --group shop --from-file"
 	)
 	box := newMailbox(t)
 	am := startAlertmanager(t, box.port())
@@ -163,8 +163,8 @@ func TestOneIncidentIsOneNotification(t *testing.T) {
 	}
 
 	am.alerts = []map[string]any{
-		verdictAlert("RecordsLost", "critical", "shop", "a", "It skipped 5 records. "+rewind),
-		verdictAlert("RecordsLost", "critical", "shop", "b", "It skipped 7 records. "+rewind),
+		verdictAlert("RecordsLost", "critical", "shop", "a", "It skipped 5 records. To read them: kafka-configs.sh a --add-config 'retention.ms=1' && "+rewind),
+		verdictAlert("RecordsLost", "critical", "shop", "b", "It skipped 7 records. To read them: kafka-configs.sh b --add-config 'retention.ms=1' && "+rewind),
 	}
 	am.postAll()
 	body := box.await(t, "/page", "RecordsLost")

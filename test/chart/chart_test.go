@@ -211,8 +211,16 @@ func TestRulesAreTheShippedOnes(t *testing.T) {
 	}
 }
 
+func inline(t *testing.T, text string) (v map[string]any) {
+	t.Helper()
+	if err := yaml.Unmarshal([]byte(text), &v); err != nil {
+		t.Fatal(err)
+	}
+	return v
+}
+
 func TestCompactRulesLinkToTheExporter(t *testing.T) {
-	groups := rendered(t, values(t, "prometheusRule: {enabled: true, compact: true, exporterUrl: 'https://ops.example/{{ $labels.kafka_cluster }}/'}")).rules[0].Spec.Groups
+	groups := rendered(t, inline(t, "prometheusRule: {enabled: true, compact: true, exporterUrl: 'https://ops.example/{{ $labels.kafka_cluster }}/'}")).rules[0].Spec.Groups
 	if len(groups) != 1 || len(groups[0].Rules) != 14 {
 		t.Fatalf("not the compact rules: %+v", groups)
 	}
@@ -224,7 +232,7 @@ func TestCompactRulesLinkToTheExporter(t *testing.T) {
 func TestChangedOverridesRestartNoPod(t *testing.T) {
 	var checksums []string
 	for _, page := range []string{"2h", "8h"} {
-		o := rendered(t, values(t, "defaults: {config: {alerts: {warn: 12h}}, overrides: [{group: a, page: "+page+"}]}"))
+		o := rendered(t, inline(t, "defaults: {config: {alerts: {warn: 12h}}, overrides: [{group: a, page: "+page+"}]}"))
 		files := o.configs[0].Data
 		if !strings.Contains(files["config.yml"], "alerts:\n  overrides: /etc/kafka-retention-exporter/overrides.yml\n  warn: 12h\n") ||
 			strings.TrimSpace(files["overrides.yml"]) != "overrides:\n- group: a\n  page: "+page {

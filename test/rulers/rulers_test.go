@@ -70,9 +70,9 @@ func TestEveryRulerRaisesTheSameAlerts(t *testing.T) {
 		commit(t, cluster, group, "orders", records)
 	}
 	await(t, subjects, func(f form) expected {
-		if f.compact { // the loss is recent
+		if f.compact { // to the exporter, the commit of lost is a reset that skips records
 			e := expected{}
-			e.addCompact("lost", "", "RecordsLost", "critical", `\n.*4 offsets were deleted before it read them\..*`)
+			e.addCompact("lost", "", "RecordsLost", "critical", ` Time left: .*\n.*4 offsets were deleted before it read them.* 88 records.* --from-file .*`)
 			return e
 		}
 		return findings()
