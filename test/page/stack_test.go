@@ -22,9 +22,9 @@ func TestStackScreenshot(t *testing.T) {
 	// Debian's package has its pages under /classic.
 	b.open(startStack(t) + "/classic/graph?" + url.Values{
 		"g0.expr": {`sum by (consumergroup, alertname, severity) (ALERTS{alertstate="firing", consumergroup!=""})`}, "g0.tab": {"1"},
-		"g1.expr": {`pair:kafka_retention_group_time_to_loss_seconds:min < Inf`}, "g1.tab": {"0"}, "g1.range_input": {"1m"}, "g1.step_input": {"1"},
+		"g1.expr": {`kafka_retention_verdict_deadline_timestamp_seconds - time() < Inf`}, "g1.tab": {"0"}, "g1.range_input": {"1m"}, "g1.step_input": {"1"},
 	}.Encode())
-	b.await(`document.querySelectorAll("svg path").length > 0 && document.body.innerText.includes("KafkaRetentionLossCertain")`)
+	b.await(`document.querySelectorAll("svg path").length > 0 && document.body.innerText.includes("KafkaRetentionLossPredicted")`)
 	writePNG(t, "../../examples/stack/prometheus.png", b.screenshot(true))
 }
 
