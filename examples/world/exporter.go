@@ -22,7 +22,7 @@ type exporterServer struct {
 func newExporter(brokers []string, listener net.Listener, logger *slog.Logger) (*exporterServer, error) {
 	config := app.Default()
 	config.Cluster.Brokers, config.PollInterval, config.Logger = brokers, PollInterval, logger
-	config.ClockTolerance = 0 // the brokers share this process's clock
+	config.ClockTolerance = 0                                       // the brokers share this process's clock
 	config.Alerts.Warn, config.Alerts.Page = Retention, Retention/6 // the defaults, for a retention of a day
 	a, err := app.New(config)
 	if err != nil {
