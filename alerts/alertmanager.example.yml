@@ -67,6 +67,10 @@ inhibit_rules:
   - source_matchers: [alertname = "KafkaRetentionRecordsLost"]
     target_matchers: [alertname =~ "KafkaRetention(LossPredicted|LossCertain)"]
     equal: [job, namespace, kafka_cluster, env, region, consumergroup, topic, partition]
+  # The page after a reset replaces the one from before it.
+  - source_matchers: [alertname = "KafkaRetentionRecordsLost", reason = "skipped"]
+    target_matchers: [alertname = "KafkaRetentionRecordsLost", reason = ""]
+    equal: [job, namespace, kafka_cluster, env, region, consumergroup, topic]
 
   # The rest is needed only without --compact.
   # LossCertain implies LossPredicted.

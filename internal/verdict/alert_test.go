@@ -207,6 +207,24 @@ func TestALossReplacesItsPrediction(t *testing.T) {
 	})
 }
 
+func TestASkipAfterALossIsANewAlert(t *testing.T) {
+	eachWay(t, func(c *cluster, pause func()) {
+		wantOnly := func(reason string) {
+			c.t.Helper()
+			pause()
+			if v := c.expect(minute, critical); v.Alerts[0].Reason != reason || len(v.Alerts) > 1 && v.Alerts[1].Name == verdict.RecordsLost {
+				c.t.Errorf("want one RecordsLost with the reason %q: %+v", reason, v.Alerts)
+			}
+		}
+		c.fallBehind(5 * minute).LastLost = c.in(0)
+		wantOnly("")
+		r := c.skip(c.lag(never()), 707, hour)
+		wantOnly("skipped")
+		r.Rewound = true
+		wantOnly("skipped")
+	})
+}
+
 func TestASlowGroupKeepsItsCauseBelowTheLogStart(t *testing.T) {
 	c := newCluster(t)
 	f := c.lag(c.in(minute))

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/internal/alertconfig"
+	"kafka-retention-exporter/internal/threshold"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -57,18 +58,22 @@ func (s *subject) decide(v *Verdict) {
 func (s *subject) alerts() (out alerts) {
 	// One loss is one alert, so it takes in the predictions.
 	lost := slices.ContainsFunc(s.conditions, func(c condition) bool { return c.id.name == RecordsLost })
+	lossID := alertID{name: RecordsLost}
+	if lost && s.hasSkipped() {
+		lossID.reason = skippedReason
+	}
 	var ids []alertID
 	for i := range s.conditions {
 		c := &s.conditions[i]
-		if lost && c.id.name == LossPredicted {
-			c.id.name = RecordsLost
+		if lost && c.id.name.concernsLoss() {
+			c.id = lossID
 		}
 		if !slices.Contains(ids, c.id) {
 			ids = append(ids, c.id)
 		}
 	}
 	for _, a := range s.previous {
-		if !slices.Contains(ids, a.id()) && (!lost || a.Name != LossPredicted) {
+		if !slices.Contains(ids, a.id()) && (!lost || !a.Name.concernsLoss()) {
 			ids = append(ids, a.id())
 		}
 	}
@@ -78,6 +83,20 @@ func (s *subject) alerts() (out alerts) {
 		}
 	}
 	return out
+}
+
+func (n AlertName) concernsLoss() bool { return n == RecordsLost || n == LossPredicted }
+
+// skippedReason makes RecordsLost a new alert when the group skips records. A new message alone notifies nobody.
+const skippedReason = "skipped"
+
+// hasSkipped reports whether the group has skipped records during the present loss.
+func (s *subject) hasSkipped() bool {
+	recent := func(r predictor.LossRecord) bool {
+		return r.Topic == s.topic && r.Skipped.Len() > 0 && s.now.Sub(r.Updated).Duration() < threshold.RecentLoss
+	}
+	reported := func(a Alert) bool { return a.Name == RecordsLost && a.Reason == skippedReason }
+	return slices.ContainsFunc(s.losses, recent) || slices.ContainsFunc(s.previous, reported)
 }
 
 // compareAlerts orders by severity, then those with a loss first, by deadline.

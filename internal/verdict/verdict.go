@@ -52,7 +52,7 @@ type Text struct {
 type Alert struct {
 	Name     AlertName
 	Severity Severity
-	// Status is set for NotConsumed and Reason for ForecastMissing. They are labels of those alerts.
+	// Status is set for NotConsumed and Reason for ForecastMissing, and for RecordsLost after a skip. They are labels.
 	Status, Reason string
 	Deadline       model.Maybe[model.Instant] // as in Verdict
 	Text           *Text
