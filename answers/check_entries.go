@@ -18,8 +18,14 @@ type entry struct {
 	unread             total
 	cause, risk        string
 	owner              string
-	Explanation
+	explanation
 	atRisk bool // it counts for the exit code
+}
+
+// explanation adds the commands that delete unused offsets.
+type explanation struct {
+	Explanation
+	review, deletion string
 }
 
 // entries returns the groups and topics, most urgent first.
@@ -46,13 +52,17 @@ func entryOfVerdict(v Verdict, risks []Risk, now model.Instant) entry {
 		timeLeft:   verdict.TimeLeftWords(verdict.Risk(orEmpty(v.Risk)), v.Deadline.Maybe, now),
 		partitions: v.Partitions, unread: total{v.Unread.Or(0), !v.Unread.IsKnown()},
 		cause: verdict.Cause(orEmpty(v.Cause)).Words(), risk: verdict.Risk(orEmpty(v.Risk)).Words(),
-		owner: v.Owner, Explanation: v.Explanation, atRisk: len(risks) > 0,
+		owner: v.Owner, explanation: explanation{Explanation: v.Explanation}, atRisk: len(risks) > 0,
 	}
 	if len(risks) == 0 {
 		return e
 	}
 	if v.Deadline.Or(model.Forever) == model.Forever && risks[0].State == stateAtRiskIfStopped {
 		e.timeLeft = risks[0].timeLeft(now)
+	}
+	if r := risks[0]; r.Command != "" && r.Preview == v.Command { // there may be no group's page to refer to
+		e.Why, e.Advice, e.Command = r.Note, "", ""
+		e.review, e.deletion = r.Preview, r.Command
 	}
 	if risks[0].Nominal {
 		e.risk += " (nominal)"
@@ -123,10 +133,10 @@ func writeEntries(p *printer, entries []entry) {
 
 // writeExplanations writes each distinct explanation once, up to a limit, and returns whether it left any out.
 func writeExplanations(p *printer, entries []entry, limit int) (omitted bool) {
-	explained := slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return e.Explanation == Explanation{} })
-	alike := groupBy(explained, func(e entry) Explanation { return e.Explanation })
+	explained := slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return e.explanation == explanation{} })
+	alike := groupBy(explained, func(e entry) explanation { return e.explanation })
 	for _, same := range alike[:min(len(alike), limit)] {
-		e := same[0].Explanation
+		e := same[0].explanation
 		p.section()
 		p.linef("%s:", human.List(distinct(same, func(e entry) string { return e.names.String() }), maxNames))
 		for _, sentence := range []string{e.Why, e.What, e.Advice} {
@@ -137,6 +147,7 @@ func writeExplanations(p *printer, entries []entry, limit int) (omitted bool) {
 		if e.Command != "" {
 			p.linef("    %s", e.Command)
 		}
+		writeDeletion(p, e.review, e.deletion)
 	}
 	return len(alike) > limit
 }

@@ -89,9 +89,13 @@ func writeNote(p *printer, risks []Risk) {
 	p.section()
 	p.linef("%s: %s", spaced(r.Status), human.List(distinct(risks, func(r Risk) string { return r.names().String() }), maxNames))
 	p.linef("  %s", r.Note)
-	if r.Command != "" {
-		p.linef("  review: %s", r.Preview)
-		p.linef("  delete: %s", r.Command)
+	writeDeletion(p, r.Preview, r.Command)
+}
+
+func writeDeletion(p *printer, review, deletion string) {
+	if deletion != "" {
+		p.linef("  review: %s", review)
+		p.linef("  delete: %s", deletion)
 	}
 }
 

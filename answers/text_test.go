@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/answers"
+	"kafka-retention-exporter/internal/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -71,8 +72,12 @@ func TestCheckSummaryFoldsByKind(t *testing.T) {
 func TestDeletionFollowsAReadOnlyCommand(t *testing.T) {
 	f := forecast("a\nb", model.Known(noon))
 	f.Status, f.Unconsumed.Deadline = predictor.StatusAbandoned, model.Known(noon)
-	wantSummary(t, answers.NewCheck(nil, &predictor.Report{At: noon, Pairs: []predictor.Forecast{f}}, nil, 1),
-		"no dry run", `--describe --group $'a\012b'`, `--delete --group $'a\012b'`)
+	report := &predictor.Report{At: noon, Pairs: []predictor.Forecast{f}}
+	older := answers.NewCheck(nil, report, nil, 1)
+	current := older.WithVerdicts(verdict.Evaluate(verdict.Input{Report: report}), func(int) predictor.Forecast { return f }, noon)
+	for _, c := range []answers.Check{older, current} {
+		wantSummary(t, c, "abandoned", "no dry run", `--describe --group $'a\012b'`, `--delete --group $'a\012b'`)
+	}
 }
 
 func TestNominalEstimateIsMarked(t *testing.T) {

@@ -34,7 +34,7 @@ type Cluster struct {
 	core     app.Core
 	snapshot *model.Snapshot
 	report   *predictor.Report // nil if no broker responded
-	alerts   AlertSettings
+	alerts   *AlertSettings
 }
 
 // Look polls a cluster a few times. tolerance is the largest clock skew between brokers. topics
@@ -60,7 +60,7 @@ func LookWithProgress(ctx context.Context, config collector.Config, tolerance ti
 	if err != nil {
 		return nil, err
 	}
-	c := &Cluster{core: core}
+	c := &Cluster{core: core, alerts: &AlertSettings{}}
 	if err := c.warmUp(ctx, topics, polled); err != nil {
 		core.Close()
 		return nil, err
@@ -137,13 +137,13 @@ func (c *Cluster) needsHistory() bool {
 type AlertSettings = alertconfig.Settings
 
 // SetAlerts sets what later calls of Check use.
-func (c *Cluster) SetAlerts(settings AlertSettings) { c.alerts = settings }
+func (c *Cluster) SetAlerts(settings AlertSettings) { c.alerts = &settings }
 
 // Check returns what is at risk within a horizon.
 func (c *Cluster) Check(_ context.Context, within time.Duration) (answers.Check, error) {
 	s := c.state()
 	s.Findings = advice.Findings(s.Snapshot, s.Report, advice.Lags{}.With(s.Snapshot, s.Report), s.Now)
-	s.Verdicts = verdict.Evaluate(verdict.Input{Snapshot: s.Snapshot, Report: s.Report, Settings: c.alerts})
+	s.Verdicts = verdict.Evaluate(verdict.Input{Snapshot: s.Snapshot, Report: s.Report, Settings: *c.alerts})
 	return s.Check(within, Filter{}), nil
 }
 
