@@ -11,7 +11,14 @@ import (
 
 // jsonLosses is the body of /api/v1/losses. Offset ranges include "from" and exclude "to".
 type jsonLosses struct {
-	Losses []jsonLoss `json:"losses"`
+	Losses  []jsonLoss   `json:"losses"`
+	Rewinds []jsonRewind `json:"group_rewinds,omitempty"` // for the groups in Losses that can still read what they skipped
+}
+
+// jsonRewind has the command that covers every partition and topic of a group.
+type jsonRewind struct {
+	Group   string `json:"consumergroup"`
+	Command string `json:"command"`
 }
 
 type jsonLoss struct {
@@ -46,8 +53,6 @@ type jsonSkipped struct {
 	Expired       bool       `json:"expired"` // the committed offset had expired
 	Rewound       bool       `json:"rewound"` // the group has moved back to the readable part
 	Rewind        string     `json:"rewind_command,omitempty"`
-	// GroupRewind covers every partition and topic of the group.
-	GroupRewind string `json:"group_rewind_command,omitempty"`
 }
 
 // ServeLosses lists the loss records, optionally those of one group or topic.
@@ -58,17 +63,21 @@ func (s *Server) ServeLosses(w http.ResponseWriter, req *http.Request) {
 		return
 	}
 	body := jsonLosses{Losses: []jsonLoss{}}
-	v, rewinds := s.View(), map[string]string{}
+	v, seen := s.View(), map[string]bool{}
 	for _, r := range v.Losses(params.Get("group"), params.Get("topic")) {
-		if _, done := rewinds[r.Group]; !done {
-			rewinds[r.Group] = verdict.RewindCommand(r.Group, v.Report.Losses)
+		body.Losses = append(body.Losses, lossJSON(r))
+		if seen[r.Group] {
+			continue
 		}
-		body.Losses = append(body.Losses, lossJSON(r, rewinds[r.Group]))
+		seen[r.Group] = true
+		if command := verdict.RewindCommand(r.Group, v.Report.Losses); command != "" {
+			body.Rewinds = append(body.Rewinds, jsonRewind{display.LabelValue(r.Group), command})
+		}
 	}
 	respond(w, body)
 }
 
-func lossJSON(r predictor.LossRecord, groupRewind string) jsonLoss {
+func lossJSON(r predictor.LossRecord) jsonLoss {
 	out := jsonLoss{
 		ID: r.ID, Group: display.LabelValue(r.Group), Topic: display.LabelValue(r.Topic), Partition: r.Partition,
 		At: instantJSON(r.At), Updated: instantJSON(r.Updated), Evidence: display.Evidence(r),
@@ -80,7 +89,7 @@ func lossJSON(r predictor.LossRecord, groupRewind string) jsonLoss {
 	if skipped := rangeJSON(r.Skipped); skipped != nil {
 		out.Skipped = &jsonSkipped{
 			jsonRange: *skipped, Uncertain: r.MaybeRead, Readable: rangeJSON(r.Readable), ReadableUntil: maybeInstantJSON(r.ReadableUntil),
-			Expired: r.Expired, Rewound: r.Rewound, Rewind: display.RewindCommand(r), GroupRewind: groupRewind,
+			Expired: r.Expired, Rewound: r.Rewound, Rewind: display.RewindCommand(r),
 		}
 	}
 	return out

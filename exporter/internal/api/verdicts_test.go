@@ -83,7 +83,7 @@ func TestOnlyTheExpiryOfAGroupSeenReadingCountsForCheck(t *testing.T) {
 func TestLossesHaveARewindCommandForTheWholeGroup(t *testing.T) {
 	withDeadlines(t, func(r *exportertest.Rig) {
 		body := r.Get("/api/v1/losses?topic=orders").Body.String()
-		for _, want := range []string{`"expired":true,"rewound":false`, "--topic orders:0 --reset-offsets --to-offset 10", `"group_rewind_command":"printf '%s\\n' orders,0,10 payments,0,10 `} {
+		for _, want := range []string{`"expired":true,"rewound":false`, "--topic orders:0 --reset-offsets --to-offset 10", `"group_rewinds":[{"consumergroup":"skipped","command":"printf '%s\\n' orders,0,10 payments,0,10 `} {
 			if !strings.Contains(body, want) {
 				t.Errorf("%s lacks %s", body, want)
 			}
