@@ -141,11 +141,11 @@ func (c *cluster) group(name string, consumers []consumer) model.Group {
 	for _, r := range consumers {
 		g.State = r.state
 		running := c.now.Sub(begin)
-		if r.stopsAfter > 0 && running > r.stopsAfter {
+		switch {
+		case r.jumpsToEndAfter > 0 && running > r.jumpsToEndAfter:
+			r.behind, r.speed = 0, 1
+		case r.stopsAfter > 0 && running > r.stopsAfter:
 			g.State, running = r.stoppedState, r.stopsAfter
-		}
-		if r.jumpsToEndAfter > 0 && running > r.jumpsToEndAfter {
-			g.State, r.behind, r.speed = "Stable", 0, 1
 		}
 		t := c.topics[r.topic]
 		for i := range t.partitions {

@@ -231,7 +231,7 @@ func TestUnusualNames(t *testing.T) {
 		if over := eval[int](b, "document.documentElement.scrollWidth - innerWidth"); over > 0 {
 			t.Errorf("at %d the list is %d too wide", width, over)
 		}
-		for _, link := range eval[[]string](b, `[...document.querySelectorAll("th.c-group a")].map((a) => a.href)`) {
+		for _, link := range eval[[]string](b, `[...document.querySelectorAll("tbody .c-group a")].map((a) => a.href)`) {
 			b.open(link)
 			if over := eval[int](b, "document.documentElement.scrollWidth - innerWidth"); over > 0 {
 				t.Errorf("at %d %s is %d too wide", width, link, over)

@@ -186,7 +186,7 @@ func (r projection) crossing(f predictor.Forecast, p axes) *crossing {
 		return nil
 	}
 	after := float64(loss.Sub(r.now))
-	return &crossing{X: p.x(after), Y: p.y(r.committedAt(after)), Anchor: "end", Text: "loss in " + human.Duration(model.Millis(after))}
+	return &crossing{X: p.x(after), Y: p.y(r.committedAt(after)), Anchor: "end", Text: "deletion in " + human.Duration(model.Millis(after))}
 }
 
 func (p axes) timeTicks() []xLabel {

@@ -13,8 +13,11 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// maxMembers limits the members on a group's page.
-const maxMembers = 200
+// Limits on a group's page. Each card may have a command that names every partition of the group.
+const (
+	maxMembers = 200
+	maxCards   = 20
+)
 
 // groupPage is the data of group.html.
 type groupPage struct {
@@ -25,6 +28,7 @@ type groupPage struct {
 	SearchURL string
 	Summary   line // of all its topics
 	Cards     []card
+	MoreCards int
 	Notes     []advice.StatusNote
 	Topics    []topicText
 	Pages     pageLinks
@@ -51,7 +55,10 @@ func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
 	shown, pages := paginate(ordering{column: byTime}.sorted(topics), "topic", pageRows, number, func(n int) string {
 		return groupURL(name) + "&page=" + strconv.Itoa(n)
 	})
-	page.Pages, page.Cards, page.Notes = pages, s.cards(shown, pageRows), s.deletionNotes(shown)
+	page.Pages = pages
+	cards := s.cards(shown, pageRows)
+	page.Cards, page.MoreCards = cards[:min(len(cards), maxCards)], max(0, len(cards)-maxCards)
+	page.Notes = s.deletionNotes(shown)
 	for _, topic := range shown {
 		text := s.topicText(topic)
 		text.URL = listURL(filter{Group: name, Topic: topic.Topic})

@@ -76,6 +76,7 @@ func splitGroups(groups []row, apart map[string]bool) (inUse, abandoned []row) {
 // topCard sums up the cluster, or the group and topic that the URL names.
 type topCard struct {
 	Card            *card // the most urgent verdict; nil if none has an alert or a deadline
+	OtherTopics     int   // of that group, with an alert that Card does not describe
 	Groups, Unknown int   // Unknown counts the groups that lack a forecast
 }
 
@@ -96,6 +97,8 @@ func (s scene) topCard(groups []row) topCard {
 	cards := s.cards(first.topics, topTopics)
 	if len(cards) > 0 && (first.Severity != "" || first.Risk != verdict.Unknown) {
 		top.Card = &cards[0]
+		alerting := slices.DeleteFunc(slices.Clone(first.topics), func(t row) bool { return t.Severity == "" })
+		top.OtherTopics = max(0, len(alerting)-len(top.Card.Topics)-top.Card.More)
 	}
 	return top
 }

@@ -31,7 +31,8 @@ type rewind struct{ Group, Command string }
 
 type lossRow struct {
 	At                          displayTime
-	Group, Topic, URL           string
+	Group, Topic                string
+	GroupURL, URL               string
 	Partition                   int32
 	Evidence                    string
 	Lost, Deleted               string
@@ -49,7 +50,8 @@ func (s scene) lossTable(records []predictor.LossRecord, limit int, cards []card
 	for _, r := range records[:len(records)-table.More] {
 		groups = appendNew(groups, r.Group)
 		table.Rows = append(table.Rows, lossRow{
-			At: formatTime(r.At), Group: nameText(r.Group), Topic: nameText(r.Topic), Partition: r.Partition, URL: pairURL(r.Key()),
+			At: formatTime(r.At), Group: nameText(r.Group), Topic: nameText(r.Topic), Partition: r.Partition,
+			GroupURL: groupURL(r.Group), URL: pairURL(r.Key()),
 			Evidence: display.Evidence(r), Lost: human.Count(r.Lost, "record"), Deleted: rangeText(r.Deleted),
 			FromTime: formatMaybeTime(display.RecordTime(r.FromTime)), ToTime: formatMaybeTime(display.RecordTime(r.ToTime)),
 			Skipped: human.Count(r.Skipped.Len(), "record"), SkippedRange: rangeText(r.Skipped), MaybeRead: r.MaybeRead, Expired: r.Expired, Rewound: r.Rewound,

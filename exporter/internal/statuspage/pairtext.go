@@ -71,8 +71,11 @@ func (s scene) safeUntil(f predictor.Forecast, deadlines []verdict.Deadline) dis
 		}
 	}
 	until = min(until, f.OffsetExpires.Or(model.Forever), f.TombstonesExpire.Or(model.Forever))
-	if period := s.Report.Groups[f.Key.Group].OffsetsRetention; period > 0 && f.Inputs.GroupKind != model.KindExternal {
-		until = min(until, s.Report.At.Add(period))
+	if group := s.Report.Groups[f.Key.Group]; f.Inputs.GroupKind != model.KindExternal {
+		until = min(until, group.OffsetsExpire.Or(model.Forever))
+		if group.OffsetsRetention > 0 {
+			until = min(until, s.Report.At.Add(group.OffsetsRetention))
+		}
 	}
 	if until <= s.now || f.ExpiredUnread.Or(0) > 0 || f.FailoverExposed.Or(0) > 0 {
 		return displayTime{Text: "not safe now"}

@@ -143,6 +143,9 @@ func TestGroupPageHasEveryCommandOnce(t *testing.T) {
 		}
 		return pairs
 	}, func(get func(string) string) {
+		if !strings.Contains(get(""), "also has alerts on 1 other topic.") {
+			t.Error("the top card hides the alert on old")
+		}
 		page := get("group?name=g")
 		for _, want := range []string{"--entity-name a ", "--entity-name b ", "--delete-offsets --topic old", `class="card level-critical"`} {
 			if n := strings.Count(page, want); n != 1 {
