@@ -1,9 +1,9 @@
 package alerts_test
 
 import (
+	"cmp"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -14,10 +14,12 @@ import (
 
 const manual = "../docs/alerts.md"
 
-// TestManualTables compares the manual's table of alerts with the rules.
+// TestManualTables compares the manual's table of alerts with the compact rules.
 func TestManualTables(t *testing.T) {
 	have := string(read(t, manual))
-	want, err := docs.Replace(have, "alerts", alertTable(rendered(t, alerts.Default())))
+	compact := alerts.Default()
+	compact.Compact = true
+	want, err := docs.Replace(have, "alerts", alertTable(rendered(t, compact)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -32,24 +34,16 @@ func TestManualTables(t *testing.T) {
 	}
 }
 
-// alertTable returns one row per alert name.
+// alertTable returns one row per rule. A rule without a severity label takes that of its series.
 func alertTable(rules []rule) string {
 	var rows [][]string
 	for _, r := range rules {
-		if r.Alert == "" {
-			continue
+		name := "[" + r.Alert + "](../alerts/runbooks/" + r.Alert + ".md)"
+		severity := cmp.Or(r.Labels["severity"], "critical, warning")
+		if strings.Contains(r.Expr, "kafka_retention_verdict_alert") {
+			severity = "the verdict's"
 		}
-		wait := r.For
-		if wait == "" {
-			wait = "0s"
-		}
-		name, severity := "["+r.Alert+"](../alerts/runbooks/"+r.Alert+".md)", r.Labels["severity"]
-		if i := slices.IndexFunc(rows, func(row []string) bool { return row[0] == name }); i >= 0 {
-			rows[i][1] += ", " + severity
-			rows[i][2] += ", " + wait
-			continue
-		}
-		rows = append(rows, []string{name, severity, wait, r.Annotations["summary"]})
+		rows = append(rows, []string{name, severity, cmp.Or(r.For, "0s"), r.Annotations["summary"]})
 	}
 	return docs.Table([]string{"alert and runbook", "severity", "for", "meaning"}, rows)
 }
@@ -59,9 +53,8 @@ func TestManualCommands(t *testing.T) {
 	text := string(read(t, manual))
 	requireTool(t, "promtool", "prometheus")
 	shell := shell{dir: t.TempDir(), env: append(os.Environ(), "PATH="+filepath.Dir(endtoend.Build(t))+":"+os.Getenv("PATH"))}
-	_, overrides, _ := strings.Cut(text, "```yaml\noverrides:")
-	overrides, _, _ = strings.Cut(overrides, "```")
-	write(t, shell.dir, "overrides.yml", []byte("overrides:"+overrides))
+	overrides := endtoend.YAMLExample(t, string(read(t, "../docs/verdict.md")), "overrides")
+	write(t, shell.dir, "overrides.yml", []byte(overrides))
 	commands := endtoend.Commands(text)
 	for _, command := range commands {
 		if command == "go run ./examples/stack" {

@@ -75,7 +75,7 @@ func exampleFiles(t *testing.T) string {
 	dir := t.TempDir()
 	for name, text := range map[string]string{
 		"config.yml":        YAMLExample(t, ManualPage(t, "configuration.md"), "kafka"),
-		"overrides.yml":     YAMLExample(t, ManualPage(t, "alerts.md"), "overrides"),
+		"overrides.yml":     YAMLExample(t, ManualPage(t, "verdict.md"), "overrides"),
 		"client.properties": "bootstrap.servers=kafka-1:9092\n",
 		"password.txt":      "secret",
 	} {

@@ -58,7 +58,7 @@ defaults:
     log:
       level: info
       format: logfmt
-  # Entries of the exporter's overrides file; see docs/alerts.md. A changed entry applies without a restart.
+  # Entries of the exporter's overrides file; see docs/verdict.md. A changed entry applies without a restart.
   # These and config.alerts (warn, page, used) reach Prometheus' alerts with prometheusRule.compact.
   #   - {group: billing-.*, page: 8h, owner: payments}
   overrides: []
