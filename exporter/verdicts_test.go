@@ -105,6 +105,23 @@ func TestAVerdictOutlastsTheClusterUntilThatPages(t *testing.T) {
 	})
 }
 
+func TestAnOldPollShowsNothingAsSafe(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := alertingRig(t, exporter.Config{Alerts: exporter.Alerts{Warn: time.Minute, Page: time.Second}})
+		r.Start()
+		synctest.Wait()
+		r.Source.PollFunc = func(_ context.Context, now func() model.Instant) *model.Snapshot {
+			return exportertest.Unreachable(now())
+		}
+		for _, want := range []string{`"risk":"retention"`, `"risk":"unknown"`} {
+			if body := r.Get("/api/v1/forecasts").Body.String(); !strings.Contains(body, want) {
+				t.Errorf("no %s in %s", want, body)
+			}
+			time.Sleep(2 * time.Minute)
+		}
+	})
+}
+
 func TestAPageOutlastsACrash(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		dir := t.TempDir()

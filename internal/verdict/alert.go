@@ -20,6 +20,8 @@ type state struct {
 	// Since is when Severity was raised, and Confirmed when a forecast last supported it.
 	Since     model.Instant `json:"a"`
 	Confirmed model.Instant `json:"u"`
+	// Restored is set until a forecast has been made since the start.
+	Restored bool `json:"-"`
 	// Absent is since when a partition of those has had no committed offset; 0 if all have one.
 	Absent model.Instant `json:"-"`
 	// PageAt is when a warning becomes critical if nothing changes; 0 if never.
@@ -70,6 +72,7 @@ func (s *subject) alert(id alertID) (a Alert, raised bool) {
 			next.Severity, next.Partitions = was.Severity, near
 		case s.held(&old):
 			next = was
+			next.Restored = false
 		}
 	}
 	if next.Severity == "" {
@@ -105,12 +108,18 @@ func (s *subject) highest(id alertID, lenient bool) (highest Severity, partition
 
 // leading returns the condition that an alert describes: the earliest way to lose records.
 func (s *subject) leading(id alertID) *condition {
-	losing := func(c *condition) bool { return c.id == id && (c.risk == Skipped || c.risk == Losing) }
-	if id.name == RecordsLost && s.earliest(losing) != nil {
-		return s.earliest(losing)
-	}
 	raised := func(c *condition) bool { return c.id == id && c.severity(s.match.Thresholds, s.now, true) != "" }
 	primary := func(c *condition) bool { return c.id == id && !c.secondary }
+	losing := s.earliest(func(c *condition) bool { return c.id == id && (c.risk == Skipped || c.risk == Losing) })
+	if id.name == RecordsLost && losing != nil {
+		first := s.earliest(primary)
+		if first.risk == OffsetsExpire {
+			return first
+		}
+		lead := *losing // its cure also covers retention on other partitions
+		lead.deadline = first.deadline
+		return &lead
+	}
 	if s.earliest(func(c *condition) bool { return raised(c) && primary(c) }) == nil {
 		return cmp.Or(s.earliest(raised), s.earliest(primary))
 	}
@@ -126,9 +135,9 @@ func (s *subject) anyRaising(a *Alert, test func(*predictor.Forecast) bool) bool
 	})
 }
 
-// justVanished reports whether a partition that raised an alert has had no committed offset for less than the grace.
+// justVanished reports whether a partition of a restored alert has had no committed offset for less than the grace.
 func (s *subject) justVanished(a *Alert) bool {
-	if a.Name == ForecastMissing || a.Name == NotConsumed || s.now.Sub(cmp.Or(a.state.Absent, s.now)) >= s.grace {
+	if !a.state.Restored || a.Name == ForecastMissing || s.now.Sub(cmp.Or(a.state.Absent, s.now)) >= s.grace {
 		return false
 	}
 	return slices.ContainsFunc(a.state.Partitions, func(partition int32) bool {

@@ -69,6 +69,7 @@ func TestARemedyEndsAPageAtOnce(t *testing.T) {
 		"it has caught up":            func(c *cluster) { *c.pair() = caughtUp("orders", 0) },
 		"the retention was raised":    func(c *cluster) { c.stop(30 * hour).Inputs.RetentionMs = model.Known(9 * day) },
 		"a threshold was lowered":     func(c *cluster) { c.configure("[{group: billing, warn: 30m, page: 10m}]") },
+		"the group was deleted":       func(c *cluster) { c.report.Pairs, c.snapshot.Groups = nil, nil },
 		"another shard has the group": func(c *cluster) { c.report.Pairs, c.snapshot.Portion = nil, model.PortionOf(50, nil) },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -82,7 +83,7 @@ func TestARemedyEndsAPageAtOnce(t *testing.T) {
 	}
 }
 
-func TestAPageOutlastsItsOffsetsByThreePolls(t *testing.T) {
+func TestARestoredPageWaitsThreePollsForItsOffsets(t *testing.T) {
 	for name, remove := range map[string]func(*cluster){
 		"the group":     func(c *cluster) { c.report.Pairs, c.snapshot.Groups = nil, nil },
 		"the partition": func(c *cluster) { c.report.Pairs = c.report.Pairs[1:] },

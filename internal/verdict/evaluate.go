@@ -20,7 +20,8 @@ type Input struct {
 	Settings alertconfig.Settings
 	// Previous are the verdicts of the last report, if any.
 	Previous []Verdict
-	// Grace is how long an alert outlasts its committed offsets. A coordinator that is loading may omit them without an error.
+	// Grace is how long a restored alert waits for its committed offsets. A coordinator that is loading may omit them
+	// without an error, and after a start the collector has no earlier ones to keep.
 	Grace model.Millis
 	// Pair, if set, returns what to use in place of Report.Pairs[i], such as a copy without stale values.
 	Pair func(i int) *predictor.Forecast

@@ -59,6 +59,7 @@ func Restore(records []json.RawMessage) (verdicts []Verdict) {
 		v := Verdict{Group: saved.Group, Topic: saved.Topic}
 		for _, one := range saved.Alerts {
 			a := Alert{Name: one.Name, Reason: one.Reason, Text: &Text{one.Text[0], one.Text[1], one.Text[2], one.Text[3]}, state: one.state}
+			a.state.Restored = true
 			if one.Deadline != nil {
 				a.Deadline = model.Known(*one.Deadline)
 			}

@@ -24,6 +24,14 @@ func sentences(parts ...string) string {
 	return strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), " ")
 }
 
+// Outdated returns v as it stands once its report is too old. An alert stays; any other verdict becomes unknown.
+func (v *Verdict) Outdated() Verdict {
+	if len(v.Alerts) > 0 {
+		return *v
+	}
+	return Verdict{Group: v.Group, Topic: v.Topic, From: v.From, To: v.To, Partition: v.Partition, Risk: Unknown, Text: unknownText(predictor.Stale.String())}
+}
+
 // text explains an alert's leading condition.
 func (s *subject) text(c *condition, a state) *Text {
 	if c.risk == Unknown {
@@ -186,7 +194,6 @@ func (s *subject) explainLosing(t *Text, c *condition) {
 	if c.deadline != never() {
 		t.What = "Its committed offset is below the log start, and " + limitsText(c.pair) + " will delete more of its unread records."
 	}
-	t.Advice = "With auto.offset.reset=latest it will also skip the rest."
 	var below []int32
 	for _, f := range s.pairs {
 		if f.State == model.Known(predictor.Lost) {
@@ -195,7 +202,7 @@ func (s *subject) explainLosing(t *Text, c *condition) {
 	}
 	raise, resume := s.raises.command(s.topic), ""
 	if kind := c.pair.Inputs.GroupKind; kind != model.KindExternal && kind != model.KindShare && kind != model.KindStreams && len(below) > 0 {
-		resume = resumeCommand(s.group, s.topic, below)
+		t.Advice, resume = "With auto.offset.reset=latest it will also skip the rest.", resumeCommand(s.group, s.topic, below)
 	}
 	adviseReset(t, raise, resume, "resume from the log start")
 }

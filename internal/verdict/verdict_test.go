@@ -157,6 +157,17 @@ func TestVerdicts(t *testing.T) {
 			arrange: func(c *cluster) { c.fallBehind(4 * minute).LastLost = c.in(-hour) }, want: "critical next_deletion no_members 4m RecordsLost HalfUsed",
 			says: []string{"--topic orders:0 --reset-offsets --to-earliest --dry-run"},
 		},
+		"a losing group's offsets expire first": {
+			arrange: func(c *cluster) { f := c.fallBehind(2 * day); f.LastLost, f.OffsetExpires = c.in(-hour), c.in(hour) },
+			want:    "critical offsets_expire no_members 1h0m RecordsLost HalfUsed", expiry: true, says: []string{"were deleted before it read them", "Start a consumer"},
+		},
+		"a losing group loses another partition first": {
+			arrange: func(c *cluster) {
+				c.fallBehind(2 * day).LastLost = c.in(-hour)
+				c.report.Pairs[1].Lag, c.report.Pairs[1].Loss = offsets(9), c.in(hour)
+			},
+			want: "critical next_deletion no_members 1h0m RecordsLost HalfUsed",
+		},
 		"found below the log start": {
 			arrange: func(c *cluster) { c.fallBehind(4 * minute) }, want: "critical next_deletion no_members 4m LossPredicted HalfUsed",
 		},

@@ -54,7 +54,9 @@ func topicRows(v *view.View) []row {
 	rows := make([]row, len(verdicts))
 	for i := range verdicts {
 		r := row{Verdict: &verdicts[i]}
-		if v.Verdicts == nil || !v.Current() && r.Risk == verdict.NoRisk { // an old poll does not show that it is safe
+		if v.Verdicts != nil {
+			r.Verdict = &v.Verdicts[i]
+		} else {
 			r.Verdict = &verdict.Verdict{Group: r.Group, Topic: r.Topic, From: r.From, To: r.To, Risk: verdict.Unknown}
 		}
 		r.searchText = strings.ToLower(nameText(r.Group) + " " + nameText(r.Topic))

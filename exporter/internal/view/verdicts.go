@@ -55,8 +55,16 @@ func (s *State) critical() (names [][2]string) {
 // addVerdicts sets Verdicts, and ends the view when they go stale.
 func (v *View) addVerdicts() {
 	at, polled := v.LastSuccess.At()
-	if until := at.Add(max(verdictAge, v.fresh.MaxAge)); polled && !until.Before(v.fresh.Now) {
-		v.Verdicts, v.until = v.verdicts, min(v.until, until)
+	until := at.Add(max(verdictAge, v.fresh.MaxAge))
+	if !polled || until.Before(v.fresh.Now) {
+		return
+	}
+	v.Verdicts, v.until = v.verdicts, min(v.until, until)
+	if !v.Current() {
+		v.Verdicts = make([]verdict.Verdict, len(v.verdicts))
+		for i := range v.verdicts {
+			v.Verdicts[i] = v.verdicts[i].Outdated()
+		}
 	}
 }
 
