@@ -3,10 +3,11 @@ package alerts
 import (
 	"cmp"
 	_ "embed" // for go:embed
-	"strconv"
 	"strings"
 	"text/template"
 	"time"
+
+	"gopkg.in/yaml.v3"
 )
 
 //go:embed compact.tmpl
@@ -31,10 +32,12 @@ type groupWarning struct{ Name, Wait, Summary string }
 func (c compact) Warnings() []groupWarning {
 	wait := func(d time.Duration) string { return promDuration(c.scaled(d)) }
 	return []groupWarning{
-		{"HalfUsed", wait(5 * time.Minute), "Lag has used much of the retention."},
-		{"NotConsumed", wait(10 * time.Minute), "Retention deletes records that a group is not reading."},
+		// A cluster-wide incident raises this for every group at once. Prometheus parses each annotation, even a
+		// constant, for each alert at each evaluation, so it has only a description.
+		{"HalfUsed", wait(5 * time.Minute), ""},
+		{"NotConsumed", wait(10 * time.Minute), "A group is not reading its records."},
 		{"FailoverExposed", wait(10 * time.Minute), "A leader change would lose unread records."},
-		{"ForecastMissing", promDuration(c.window(15 * time.Minute)), "A consumer group has no forecast."},
+		{"ForecastMissing", promDuration(c.window(15 * time.Minute)), "A group has no forecast."},
 	}
 }
 
@@ -54,9 +57,13 @@ func (c compact) Keep(text string) (string, error) {
 	return c.keepFiringFor(c.scaled(d)), err
 }
 
-// Runbook returns the runbook's URL as a YAML value.
-func (c compact) Runbook(name string) string {
-	return strconv.Quote(c.runbook("KafkaRetention" + name))
+// RunbookURL takes the name of an alert without its prefix.
+func (c compact) RunbookURL(name string) string { return c.runbook("KafkaRetention" + name) }
+
+// Runbook returns RunbookURL as a YAML value.
+func (c compact) Runbook(name string) (string, error) {
+	text, err := yaml.Marshal(c.RunbookURL(name))
+	return strings.TrimSpace(string(text)), err
 }
 
 func (c compact) hold() time.Duration { return c.window(scrapeGap) + c.window(compactHold) }

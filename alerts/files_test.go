@@ -13,7 +13,7 @@ var update = flag.Bool("update", false, "write the committed rule files")
 func TestGeneratedFilesAreCurrent(t *testing.T) {
 	for file, render := range map[string]func(alerts.Options) ([]byte, error){
 		"compact.rules.yml": func(o alerts.Options) ([]byte, error) { return alerts.Render(compact(o)) },
-		"../examples/kubernetes/chart/files/prometheusrule-compact.rules.yml": func(o alerts.Options) ([]byte, error) {
+		"../examples/kubernetes/chart/files/prometheusrule-compact.yml": func(o alerts.Options) ([]byte, error) {
 			return alerts.RenderKubernetes(compact(o))
 		},
 		"rules.yml": alerts.Render, "prometheusrule.yml": alerts.RenderKubernetes,

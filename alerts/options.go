@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 	"time"
+	"unicode"
 
 	"kafka-retention-exporter/internal/alertconfig"
 	"kafka-retention-exporter/internal/threshold"
@@ -71,6 +72,8 @@ func (o Options) validateCompact() error {
 		return NotCompactError("used")
 	case len(o.Overrides) > 0:
 		return NotCompactError("overrides")
+	case strings.ContainsFunc(o.Runbooks+o.ExternalURL, unicode.IsControl):
+		return errors.New("runbooks: a URL has a control character")
 	}
 	return nil
 }

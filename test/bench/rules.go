@@ -22,7 +22,7 @@ type rulesCost struct {
 	Plain, Compact prometheusCost
 }
 
-// rulesTrial skips the calm phase of s. The shorter history favours the plain rules, which read long ranges.
+// rulesTrial runs the phases of s with one exporter and Prometheus for each rule set.
 func rulesTrial(s scenario) trial {
 	s.contenders = 2
 	return trial{"rules " + s.String(), func(ctx context.Context, w workspace, r *results) error {
@@ -43,7 +43,11 @@ func rulesTrial(s scenario) trial {
 	}}
 }
 
-func runIncident(ctx context.Context, _ scenario, slots *schedule) error {
+func runIncident(ctx context.Context, s scenario, slots *schedule) error {
+	// The earlier phases fill the ranges that the rules read.
+	if err := slots.measure(ctx, startup, s.startupPolls+s.calmPolls, nil); err != nil {
+		return err
+	}
 	slots.load.startIncident()
 	unfinished := func(c *contender) bool {
 		_, n := c.prometheus.ruleTime(c.alertingAt)

@@ -11,7 +11,7 @@ tests:
       - {series: 'kafka_retention_verdict_alert{instance="a", alert="LossPredicted", consumergroup="warn", topic="t", severity="warning", message="Why."}', values: 123456+0x20 stale}
       - {series: 'kafka_retention_verdict_alert{instance="a", alert="HalfUsed", consumergroup="a b&c\n", topic="t", severity="info", message="Why."}', values: Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf stale}
       - {series: 'kafka_retention_verdict_alert{instance="a", alert="NotConsumed", consumergroup="left", topic="t", severity="warning", message="Why.", status="left"}', values: 60+0x20 stale}
-      - {series: 'kafka_retention_verdict_alert{instance="a", alert="FailoverExposed", consumergroup="exposed", topic="t", severity="warning", message="Why."}', values: 645+0x20 stale}
+      - {series: 'kafka_retention_verdict_alert{instance="a", alert="FailoverExposed", consumergroup="exposed", topic="t", severity="warning", message="Why."}', values: 645.7+0x20 stale}
       - {series: 'kafka_retention_verdict_alert{instance="a", alert="ForecastMissing", consumergroup="hidden", severity="warning", message="Why.", reason="unreadable"}', values: Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf stale}
     alert_rule_test:
       - eval_time: 0m
@@ -47,12 +47,11 @@ tests:
         exp_alerts:
           - exp_labels: {severity: info, consumergroup: "a b&c\n", topic: t}
             exp_annotations:
-              summary: Lag has used much of the retention.
-              runbook_url: http://localhost:10059/runbooks/KafkaRetentionHalfUsed.md
               description: |-
-                Group a b&c? on topic t.
+                Group "a b&c\n" on topic t.
                 Why.
                 http://localhost:10059/group?name=a+b%26c%0A
+                Runbook: http://localhost:10059/runbooks/KafkaRetentionHalfUsed.md
       - eval_time: 9m
         alertname: KafkaRetentionNotConsumed
         exp_alerts: []
@@ -61,7 +60,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, consumergroup: left, topic: t, status: left}
             exp_annotations:
-              summary: Retention deletes records that a group is not reading.
+              summary: A group is not reading its records.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionNotConsumed.md
               description: |-
                 Group left on topic t. Time left: 0s.
@@ -108,7 +107,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, consumergroup: hidden, reason: unreadable}
             exp_annotations:
-              summary: A consumer group has no forecast.
+              summary: A group has no forecast.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionForecastMissing.md
               description: |-
                 Group hidden.

@@ -9,7 +9,7 @@ spec:
  groups:
  - name: kafka-retention
    rules:
-   # The message moves to __name__, so that a new text is not a new alert.
+   # The message moves to __name__, outside the alert's identity.
    - alert: KafkaRetentionRecordsLost
      expr: |
        label_replace(label_join(bottomk without (message) (1,
@@ -19,11 +19,11 @@ spec:
      keep_firing_for: 10m
      annotations:
        summary: A consumer group has lost records.
-       runbook_url: "http://localhost:10059/runbooks/KafkaRetentionRecordsLost.md"
+       runbook_url: http://localhost:10059/runbooks/KafkaRetentionRecordsLost.md
        description: &group |-
-         Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }}{{ with $labels.topic }} on topic {{ . }}{{ end }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}.{{ if lt $value 1.0 }} Time left: 0s.{{ else if lt $value 1e9 }} Time left: {{ printf "%.0f" $value | humanizeDuration | reReplaceAll `^(\w+( [1-9]\w+)?).*` "$1" }}.{{ end }}
-         {{ $labels.__name__ }}
-         http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
+         Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}}{{with $labels.topic}} on topic {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}}.{{if lt $value 1.0}} Time left: 0s.{{else if lt $value 1e9}} Time left: {{humanizeDuration $value|reReplaceAll ` 0.*|( \w+).*|\.\d+` "$1"}}.{{end}}
+         {{$labels.__name__}}
+         http://localhost:10059/group?name={{urlquery $labels.consumergroup}}
    - alert: KafkaRetentionLossPredicted
      expr: |
        label_replace(label_join(bottomk without (message) (1,
@@ -37,7 +37,7 @@ spec:
      keep_firing_for: 10m
      annotations:
        summary: A consumer group is predicted to lose records.
-       runbook_url: "http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md"
+       runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
        description: *group
    - alert: KafkaRetentionHalfUsed
      expr: |
@@ -48,9 +48,11 @@ spec:
      for: 5m
      keep_firing_for: 8m
      annotations:
-       summary: Lag has used much of the retention.
-       runbook_url: "http://localhost:10059/runbooks/KafkaRetentionHalfUsed.md"
-       description: *group
+       description: |-
+         {{printf "Group %q on topic %s." $labels.consumergroup $labels.topic}}{{if lt $value 1.0}} Time left: 0s.{{else if lt $value 1e9}} Time left: {{humanizeDuration $value|reReplaceAll ` 0.*|( \w+).*|\.\d+` "$1"}}.{{end}}
+         {{$labels.__name__}}
+         http://localhost:10059/group?name={{urlquery $labels.consumergroup}}
+         Runbook: http://localhost:10059/runbooks/KafkaRetentionHalfUsed.md
    - alert: KafkaRetentionNotConsumed
      expr: |
        label_replace(label_join(bottomk without (message) (1,
@@ -60,8 +62,8 @@ spec:
      for: 10m
      keep_firing_for: 8m
      annotations:
-       summary: Retention deletes records that a group is not reading.
-       runbook_url: "http://localhost:10059/runbooks/KafkaRetentionNotConsumed.md"
+       summary: A group is not reading its records.
+       runbook_url: http://localhost:10059/runbooks/KafkaRetentionNotConsumed.md
        description: *group
    - alert: KafkaRetentionFailoverExposed
      expr: |
@@ -73,7 +75,7 @@ spec:
      keep_firing_for: 8m
      annotations:
        summary: A leader change would lose unread records.
-       runbook_url: "http://localhost:10059/runbooks/KafkaRetentionFailoverExposed.md"
+       runbook_url: http://localhost:10059/runbooks/KafkaRetentionFailoverExposed.md
        description: *group
    - alert: KafkaRetentionForecastMissing
      expr: |
@@ -84,8 +86,8 @@ spec:
      for: 15m
      keep_firing_for: 8m
      annotations:
-       summary: A consumer group has no forecast.
-       runbook_url: "http://localhost:10059/runbooks/KafkaRetentionForecastMissing.md"
+       summary: A group has no forecast.
+       runbook_url: http://localhost:10059/runbooks/KafkaRetentionForecastMissing.md
        description: *group
    - alert: KafkaRetentionExporterDown
      expr: |
@@ -100,7 +102,7 @@ spec:
      labels: {severity: critical}
      annotations:
        summary: The Kafka retention exporter is down.
-       runbook_url: "http://localhost:10059/runbooks/KafkaRetentionExporterDown.md"
+       runbook_url: http://localhost:10059/runbooks/KafkaRetentionExporterDown.md
        description: Losses go unreported. Restart it or fix the scrape.
    - alert: KafkaRetentionPollStale
      expr: |
@@ -114,7 +116,7 @@ spec:
      labels: {severity: critical}
      annotations:
        summary: The exporter cannot reach Kafka.
-       runbook_url: "http://localhost:10059/runbooks/KafkaRetentionPollStale.md"
+       runbook_url: http://localhost:10059/runbooks/KafkaRetentionPollStale.md
        description: Losses go unreported. Its log has the cause.
    - alert: KafkaRetentionExporterTooOld
      expr: |
@@ -125,7 +127,7 @@ spec:
      labels: {severity: critical}
      annotations:
        summary: An exporter is too old for these rules.
-       runbook_url: "http://localhost:10059/runbooks/KafkaRetentionExporterTooOld.md"
+       runbook_url: http://localhost:10059/runbooks/KafkaRetentionExporterTooOld.md
        description: Losses go unreported. Upgrade it.
    - alert: KafkaRetentionNothingWatched
      expr: |
@@ -135,8 +137,8 @@ spec:
      keep_firing_for: 15m
      labels: {severity: warning}
      annotations:
-       summary: The exporter monitors no consumer groups.
-       runbook_url: "http://localhost:10059/runbooks/KafkaRetentionNothingWatched.md"
+       summary: The exporter monitors no groups.
+       runbook_url: http://localhost:10059/runbooks/KafkaRetentionNothingWatched.md
        description: Check its ACLs and group filters.
    - alert: KafkaRetentionStateFileNotWritten
      expr: max without (instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart) (kafka_retention_state_file_write_failing) == 1
@@ -145,8 +147,8 @@ spec:
      labels: {severity: warning}
      annotations:
        summary: The exporter cannot write its state file.
-       runbook_url: "http://localhost:10059/runbooks/KafkaRetentionStateFileNotWritten.md"
-       description: Its log has the cause. Fix it before a restart.
+       runbook_url: http://localhost:10059/runbooks/KafkaRetentionStateFileNotWritten.md
+       description: See its log, before any restart.
    - alert: KafkaRetentionClustersMixed
      expr: count by (job, kafka_cluster) (count by (job, kafka_cluster, cluster_id) (kafka_retention_cluster_info)) > 1
      for: 10m
@@ -154,7 +156,7 @@ spec:
      labels: {severity: warning}
      annotations:
        summary: Several Kafka clusters have the same labels.
-       runbook_url: "http://localhost:10059/runbooks/KafkaRetentionClustersMixed.md"
+       runbook_url: http://localhost:10059/runbooks/KafkaRetentionClustersMixed.md
        description: Give each its own kafka_cluster label.
    - alert: KafkaRetentionAuditViolated
      expr: |
@@ -164,8 +166,8 @@ spec:
      labels: {severity: warning}
      annotations:
        summary: Records were deleted before their floor.
-       runbook_url: "http://localhost:10059/runbooks/KafkaRetentionAuditViolated.md"
-       description: Do not rely on floors until the cause is known.
+       runbook_url: http://localhost:10059/runbooks/KafkaRetentionAuditViolated.md
+       description: Do not rely on floors.
    - alert: KafkaRetentionDiskFilling
      expr: |
        min without (alertname,alertstate,alertgroup,instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart) (
@@ -177,6 +179,6 @@ spec:
      keep_firing_for: 15m
      annotations:
        summary: A broker's volume will fill up.
-       runbook_url: "http://localhost:10059/runbooks/KafkaRetentionDiskFilling.md"
+       runbook_url: http://localhost:10059/runbooks/KafkaRetentionDiskFilling.md
        description: |-
-         Broker {{ $labels.broker }}, directory {{ $labels.dir }}.{{ if lt $value 1.0 }} Time left: 0s.{{ else if lt $value 1e9 }} Time left: {{ printf "%.0f" $value | humanizeDuration | reReplaceAll `^(\w+( [1-9]\w+)?).*` "$1" }}.{{ end }}
+         Broker {{$labels.broker}}, directory {{$labels.dir}}.{{if lt $value 1.0}} Time left: 0s.{{else if lt $value 1e9}} Time left: {{humanizeDuration $value|reReplaceAll ` 0.*|( \w+).*|\.\d+` "$1"}}.{{end}}
