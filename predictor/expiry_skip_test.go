@@ -228,3 +228,18 @@ func TestAnExpiredOffsetSkipsNothingOnARecreatedTopic(t *testing.T) {
 		t.Errorf("%d offsets are skipped: %+v", f.SkippedOffsets, s.report.Losses)
 	}
 }
+
+// The skipped records were written in a burst, so only lookups can date them.
+func TestSkippedRecordsKeepTheirDeadlineAfterARestart(t *testing.T) {
+	s := longLog(t)
+	s.maxTimestamp = func(o model.Offset) model.Instant {
+		if o < 100_000 {
+			return epoch.Add(-10 * day)
+		}
+		return epoch.Add(7 * day)
+	}
+	s.returnAt(expire(s, 100), 100_005)
+	s.restart()
+	s.pollAfter(pollInterval)
+	s.forecast("g").wantBetween("ReadableUntil", s.onlyLoss().ReadableUntil, 20*day, 20*day+hour)
+}

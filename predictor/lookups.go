@@ -3,6 +3,7 @@ package predictor
 import (
 	"slices"
 
+	"kafka-retention-exporter/internal/threshold"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/lookup"
 )
@@ -77,6 +78,7 @@ func (p *Predictor) planLookups() {
 	}
 	p.index.update(p.partitions.All())
 	p.lookups.startPoll(p.index.sorted, p.snapshot.Started, p.cfg.BackgroundLookups)
+	skipped := p.skippedOffsets()
 	for _, part := range p.index.sorted {
 		l, planner := part.state.Log(), part.state.Lookups()
 		planner.ClearTargets()
@@ -88,8 +90,28 @@ func (p *Predictor) planLookups() {
 				}
 			}
 		}
+		if o, ok := skipped[part]; ok {
+			planner.AddCommitted(o)
+		}
 		part.state.PlanFloorLookups(&p.lookups.scratch)
 	}
+}
+
+// skippedOffsets returns, by partition, the first offset that a group has skipped lately and can still read.
+// Its deadline is reported like that of a committed offset.
+func (p *Predictor) skippedOffsets() map[*partition]model.Offset {
+	first := map[*partition]model.Offset{}
+	for _, r := range p.losses.all {
+		part := p.partitions.Get(r.Key().PartitionKey)
+		if part == nil || part.state.ID() != r.TopicID || r.Rewound || p.snapshot.At.Sub(r.Updated).Duration() >= threshold.UnresolvedLoss {
+			continue
+		}
+		o := max(r.Skipped.From, part.state.Log().Start())
+		if lowest, seen := first[part]; o < r.Skipped.To && (!seen || o < lowest) {
+			first[part] = o
+		}
+	}
+	return first
 }
 
 // reviewDeferred marks the partitions on which the report shows a risk that no committed offset does. Where lookups
