@@ -29,7 +29,7 @@ type longRun struct {
 	exporter, summary monitor
 }
 
-// monitor is an exporter with a Prometheus for each form of the rules.
+// monitor is an exporter with a Prometheus for each scale of the rules.
 type monitor struct {
 	*harness.Exporter
 	shipped, shortened *prometheus
