@@ -1,0 +1,167 @@
+package incident
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"os"
+	"os/exec"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"kafka-retention-exporter/test/internal/harness"
+	kafkatest "kafka-retention-exporter/test/kafka"
+)
+
+// retention is that of every topic. Alerts warn within 15 minutes of a loss and page within 5.
+const retention = 30 * time.Minute
+
+// programs are the paths of the exporter and of the directory with Kafka's tools.
+type programs struct{ exporter, tools string }
+
+// incident is one test's view of a cluster. The names of its groups and topics begin with its prefix.
+type incident struct {
+	t        *testing.T
+	kafka    *kafkatest.Cluster
+	programs programs
+	prefix   string
+	workDir  string // of commands
+}
+
+func newIncident(t *testing.T, kafka *kafkatest.Cluster, p programs, prefix string) *incident {
+	return &incident{t: t, kafka: kafka.For(t), programs: p, prefix: prefix, workDir: t.TempDir()}
+}
+
+func (in *incident) monitor() *monitor {
+	return startMonitor(in.t, in.programs.exporter, in.kafka.Addresses(), in.prefix)
+}
+
+// run runs a command as a person would paste it.
+func (in *incident) run(command string) {
+	in.t.Helper()
+	shell := exec.CommandContext(in.t.Context(), "bash", "-euc", command)
+	shell.Dir = in.workDir
+	shell.Env = append(os.Environ(), "PATH="+in.programs.tools+":"+os.Getenv("PATH"), "BOOTSTRAP="+in.kafka.Addresses()[0])
+	if out, err := shell.CombinedOutput(); err != nil {
+		in.t.Fatalf("%s: %v\n%s", command, err, out)
+	}
+}
+
+// topic has partitions that all get the same records.
+type topic struct {
+	in         *incident
+	name       string
+	partitions int32
+}
+
+func (in *incident) createTopic(name string, partitions int32) topic {
+	name = in.prefix + "-" + name
+	in.kafka.Must(in.kafka.CreateTopic(in.t.Context(), kafkatest.Topic{Name: name, Partitions: partitions, Configs: map[string]string{
+		"retention.ms": fmt.Sprint(retention.Milliseconds()), "segment.ms": "5000",
+	}}))
+	return topic{in, name, partitions}
+}
+
+// write appends n records with one timestamp to each partition.
+func (l topic) write(n int, timestamp time.Time) {
+	for p := range l.partitions {
+		_, err := l.in.kafka.Produce(l.in.t.Context(), l.name, p, 50, slices.Repeat([]time.Time{timestamp}, n)...)
+		l.in.kafka.Must(err)
+	}
+}
+
+// writeBacklog appends n records to each partition that retention deletes at the deadline. One more ends their segment.
+func (l topic) writeBacklog(n int, deadline time.Time) {
+	l.write(n, deadline.Add(-retention))
+	l.write(1, time.Now())
+}
+
+// offsets are by partition.
+type offsets map[int32]int64
+
+func (l topic) ends() offsets {
+	listed, err := l.in.kafka.Admin().ListEndOffsets(l.in.t.Context(), l.name)
+	l.in.kafka.Must(err)
+	out := offsets{}
+	for p, o := range listed[l.name] {
+		out[p] = o.Offset
+	}
+	return out
+}
+
+func (l topic) committed(group string) offsets {
+	fetched, err := l.in.kafka.Admin().FetchOffsets(l.in.t.Context(), group)
+	l.in.kafka.Must(err)
+	out := offsets{}
+	for p, o := range fetched[l.name] {
+		out[p] = o.At
+	}
+	return out
+}
+
+// awaitRead waits until a group has committed the log ends.
+func (l topic) awaitRead(group string) {
+	harness.Await(l.in.t, group+" has read "+l.name, func() bool { return maps.Equal(l.committed(group), l.ends()) })
+}
+
+// consumer is the only member of a group. It reads committed records.
+type consumer struct {
+	stop func() // returns when it has left the group
+
+	mu    sync.Mutex
+	first offsets // of the first record that it received
+}
+
+// consume starts a consumer. reset is its auto.offset.reset.
+func (in *incident) consume(group string, reset kgo.Offset, topics ...topic) *consumer {
+	var names []string
+	for _, l := range topics {
+		names = append(names, l.name)
+	}
+	client, err := kgo.NewClient(kgo.SeedBrokers(in.kafka.Addresses()...), kgo.ConsumerGroup(group), kgo.ConsumeTopics(names...),
+		kgo.ConsumeResetOffset(reset), kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.AutoCommitInterval(500*time.Millisecond))
+	in.kafka.Must(err)
+	ctx, cancel := context.WithCancel(in.t.Context())
+	c := &consumer{first: offsets{}}
+	var running sync.WaitGroup
+	running.Go(func() {
+		for ctx.Err() == nil {
+			client.PollFetches(ctx).EachRecord(c.receive)
+		}
+	})
+	c.stop = sync.OnceFunc(func() {
+		cancel()
+		running.Wait()
+		client.Close()
+	})
+	in.t.Cleanup(c.stop)
+	return c
+}
+
+func (c *consumer) receive(r *kgo.Record) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if _, seen := c.first[r.Partition]; !seen {
+		c.first[r.Partition] = r.Offset
+	}
+}
+
+// awaitRecords writes until the consumer has received a record on each partition, and returns the first offsets.
+func (c *consumer) awaitRecords(l topic) (first offsets) {
+	harness.Await(l.in.t, "a consumer receives records of "+l.name, func() bool {
+		l.write(1, time.Now())
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		first = maps.Clone(c.first)
+		return len(first) == int(l.partitions)
+	})
+	return first
+}
+
+func earliest() kgo.Offset { return kgo.NewOffset().AtStart() }
+
+func latest() kgo.Offset { return kgo.NewOffset().AtEnd() }

@@ -1,0 +1,241 @@
+package incident
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"kafka-retention-exporter/test/endtoend"
+	"kafka-retention-exporter/test/internal/harness"
+	kafkatest "kafka-retention-exporter/test/kafka"
+	"kafka-retention-exporter/test/tier"
+)
+
+// offsetsRetention is that of the second broker. An expiry pages within 30 s.
+const offsetsRetention = 3 * time.Minute
+
+func TestIncidents(t *testing.T) {
+	tier.Full(t)
+	kafkatest.Require(t)
+	p := programs{exporter: endtoend.Build(t), tools: kafkatest.Tools(t)}
+	expiring := kafkatest.Start(t, kafkatest.Options{Properties: map[string]string{
+		"offsets.retention.minutes": fmt.Sprint(offsetsRetention.Minutes()), "offsets.retention.check.interval.ms": "1000",
+	}})
+	kafka := kafkatest.Start(t, kafkatest.Options{})
+	harness.Scenarios{
+		"a service stops":       func(t *testing.T) { serviceStops(newIncident(t, kafka, p, "service")) },
+		"forty groups lag":      func(t *testing.T) { fortyGroupsLag(newIncident(t, kafka, p, "forty")) },
+		"a group is reset":      func(t *testing.T) { groupIsReset(newIncident(t, kafka, p, "reset")) },
+		"a transaction is open": func(t *testing.T) { transactionIsOpen(newIncident(t, kafka, p, "blocked")) },
+		"offsets expire":        func(t *testing.T) { offsetsExpire(newIncident(t, expiring, p, "expiry")) },
+	}.Run(t)
+}
+
+// old is the timestamp of records that must precede a backlog, and that retention keeps until they are read.
+func old() time.Time { return time.Now().Add(3*time.Minute - retention) }
+
+// readAndStop starts a monitor that sees a group read its topics, and stops the group.
+func (in *incident) readAndStop(group string, topics ...topic) *monitor {
+	c := in.consume(group, earliest(), topics...)
+	for _, l := range topics {
+		l.awaitRead(group)
+	}
+	m := in.monitor()
+	c.stop()
+	return m
+}
+
+// Two of the four topics reach the page threshold at once, and two a little later.
+func serviceStops(in *incident) {
+	t, group := in.t, "service"
+	var topics []topic
+	for _, name := range []string{"orders", "payments", "refunds", "shipments"} {
+		l := in.createTopic(name, 2)
+		l.write(10, old())
+		topics = append(topics, l)
+	}
+	m := in.readAndStop(group, topics...)
+	for i, seconds := range []time.Duration{280, 290, 310, 315} {
+		topics[i].writeBacklog(500, time.Now().Add(seconds*time.Second))
+	}
+
+	m.await(pager, "the first page", anything).wantSaying(t, "Group "+group, "it has no members", "Time left: ", "/group?name="+group)
+	page := m.await(pager, "a page about all topics", func(n notification) bool { return len(n.Alerts.Firing()) >= len(topics) })
+	commands := page.commands()
+	if len(commands) != len(topics) {
+		t.Fatalf("the page has the commands %q, want one for each topic", commands)
+	}
+	for _, command := range commands {
+		in.run(command)
+	}
+	raised := time.Now()
+	m.await(pager, "the page is resolved", resolved)
+	harness.SleepUntil(raised.Add(settled))
+
+	if active := m.query("ALERTS or kafka_retention_verdict_alert"); len(active) > 0 {
+		t.Errorf("after the commands there are still %v", active)
+	}
+	if pages := m.sent(pager); !resolved(pages[len(pages)-1]) {
+		t.Error("the last page is not resolved")
+	}
+	if messages := m.sent(chat); len(messages) > 0 {
+		t.Errorf("%d chat messages beside the page", len(messages))
+	}
+	m.wantOneIncident()
+}
+
+func fortyGroupsLag(in *incident) {
+	const groups = 40
+	l := in.createTopic("events", 1)
+	l.write(10, old())
+	var consumers []*consumer
+	for i := range groups {
+		consumers = append(consumers, in.consume(fmt.Sprintf("forty-%02d", i), earliest(), l))
+	}
+	for i := range groups {
+		l.awaitRead(fmt.Sprintf("forty-%02d", i))
+	}
+	m := in.monitor()
+	for _, c := range consumers {
+		c.stop()
+	}
+	l.writeBacklog(500, time.Now().Add(12*time.Minute))
+
+	message := m.await(chat, "a chat message", anything)
+	message.wantSaying(in.t, "warning: ", "40 groups", "forty-00", "forty-39")
+	harness.SleepUntil(message.at.Add(settled))
+	if messages, pages := len(m.sent(chat)), len(m.sent(pager)); messages != 1 || pages != 0 {
+		in.t.Errorf("%d chat messages and %d pages, want one message", messages, pages)
+	}
+}
+
+// The start of a stopped group's backlog is deleted. The group then starts at the log end.
+func groupIsReset(in *incident) {
+	t, group := in.t, "reset"
+	l := in.createTopic("orders", 2)
+	l.write(10, old())
+	m := in.readAndStop(group, l)
+	l.write(100, old())
+	readable, readableUntil := l.ends(), time.Now().Add(20*time.Minute)
+	l.writeBacklog(2000, readableUntil)
+	for p, offset := range readable {
+		in.kafka.Must(in.kafka.DeleteRecords(t.Context(), l.name, p, offset))
+	}
+	m.await(pager, "a page about the loss", saying("200 offsets were deleted"))
+	harness.Await(t, "the exporter has dated the backlog", func() bool {
+		return len(m.query(fmt.Sprint("kafka_retention_verdict_deadline_timestamp_seconds < ", readableUntil.Unix()+10))) > 0
+	})
+
+	resumed := in.consume(group, latest(), l).awaitRecords(l)
+	page := wantSkipped(t, m, readable, resumed, readableUntil)
+	page.wantSaying(t, "200 offsets were deleted", "--reset-offsets")
+	if strings.Contains(page.Text, "below the log start") {
+		t.Errorf("the page also describes the group as it was before the reset:\n%s", page.Text)
+	}
+	m.wantOneIncident()
+}
+
+// wantSkipped checks that a page gives the records between two sets of offsets, and their deadline. The exporter cannot
+// tell which records the group read between its reset and its first commit.
+func wantSkipped(t *testing.T, m *monitor, from, to offsets, readableUntil time.Time) notification {
+	t.Helper()
+	var skipped int64
+	for p := range from {
+		skipped += to[p] - from[p]
+	}
+	page := m.await(pager, "a page about skipped records", saying("It skipped"))
+	reported, err := strconv.ParseInt(strings.ReplaceAll(page.find(t, `It skipped ([\d,]+) records`), ",", ""), 10, 64)
+	harness.Must(t, err)
+	if reported < skipped*99/100 || reported > skipped*102/100 {
+		t.Errorf("the page reports %d skipped records, and the consumer missed %d", reported, skipped)
+	}
+	// Prometheus sends an alert's text again only once a minute, so the time left may be that old.
+	if late := page.deadline(t).Sub(readableUntil); late < -5*time.Second || late > time.Minute+5*time.Second {
+		t.Errorf("the page's time left ends %v after the deletion", late)
+	}
+	return page
+}
+
+func transactionIsOpen(in *incident) {
+	t, group := in.t, "blocked"
+	l, written := in.createTopic("orders", 1), time.Now().Add(290*time.Second-retention)
+	l.write(10, written)
+	in.consume(group, earliest(), l)
+	l.awaitRead(group)
+	m := in.monitor()
+	for range 6 { // shows how often it commits
+		l.write(10, written)
+		time.Sleep(time.Second)
+	}
+
+	producer := in.kafka.Client(kgo.TransactionalID(group), kgo.TransactionTimeout(10*time.Minute))
+	harness.Must(t, producer.BeginTransaction())
+	harness.Must(t, producer.ProduceSync(t.Context(), &kgo.Record{Topic: l.name, Timestamp: written}).FirstErr())
+	l.writeBacklog(500, written.Add(retention))
+	m.await(pager, "the first page", anything).wantSaying(t, "Group "+group, "blocked by an open transaction")
+
+	harness.Must(t, producer.EndTransaction(t.Context(), kgo.TryAbort))
+	m.await(pager, "the page is resolved", resolved)
+	m.wantOneIncident()
+}
+
+func offsetsExpire(in *incident) {
+	t, group := in.t, "expiry"
+	l := in.createTopic("orders", 3)
+	l.write(10, time.Now().Add(-time.Minute))
+	m := in.readAndStop(group, l)
+	stoppedAt, readableUntil := l.committed(group), time.Now().Add(retention)
+	l.writeBacklog(2000, readableUntil)
+
+	page := m.await(pager, "a page about the expiry", anything)
+	if !maps.Equal(l.committed(group), stoppedAt) {
+		t.Error("the page came after the expiry")
+	}
+	page.wantSaying(t, "it has no members", "offsets will expire", "Raising the topic's retention does not help")
+	in.run(onlyCommand(t, page))
+	saved, err := os.ReadFile(filepath.Join(in.workDir, group+"-offsets.csv"))
+	harness.Must(t, err)
+	if rows := slices.Sorted(slices.Values(strings.Fields(string(saved)))); !slices.Equal(rows, []string{l.name + ",0,10", l.name + ",1,10", l.name + ",2,10"}) {
+		t.Errorf("the page's command saved %q", saved)
+	}
+	harness.Await(t, "the exporter reports the expiry", func() bool {
+		return len(m.query(`kafka_retention_verdict_severity{risk="offsets_expired"} == 3`)) > 0
+	})
+
+	c := in.consume(group, latest(), l)
+	page = wantSkipped(t, m, stoppedAt, c.awaitRecords(l), readableUntil)
+	page.wantSaying(t, "offsets had expired")
+	l.awaitRead(group)
+	c.stop()
+	if recorded := m.query(`sum(kafka_retention_group_skipped_records_total) >= 6000`); len(recorded) == 0 {
+		t.Error("the skipped records are not counted")
+	}
+
+	rewind := onlyCommand(t, page)
+	in.run(rewind)
+	if got := l.committed(group); !maps.Equal(got, l.ends()) {
+		t.Errorf("the dry run moved the group to %v", got)
+	}
+	in.run(strings.Replace(rewind, "--dry-run", "--execute", 1))
+	if got := in.consume(group, latest(), l).awaitRecords(l); !maps.Equal(got, stoppedAt) {
+		t.Errorf("after the rewind the group reads from %v, want %v", got, stoppedAt)
+	}
+	m.wantOneIncident()
+}
+
+func onlyCommand(t *testing.T, n notification) string {
+	t.Helper()
+	commands := n.commands()
+	if len(commands) != 1 {
+		t.Fatalf("want one command in:\n%s", n.Text)
+	}
+	return commands[0]
+}

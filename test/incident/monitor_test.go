@@ -1,0 +1,196 @@
+package incident
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"kafka-retention-exporter/alerts"
+	"kafka-retention-exporter/test/endtoend"
+	"kafka-retention-exporter/test/internal/harness"
+	kafkatest "kafka-retention-exporter/test/kafka"
+	"kafka-retention-exporter/test/monitoring"
+	"kafka-retention-exporter/test/stack"
+)
+
+// The waits of the rules and of Alertmanager are shortened, so that 10 minutes take 40 s.
+const (
+	scale      = 1.0 / 15
+	tenMinutes = 40 * time.Second
+	// settled is how long an alert needs from its cause to a chat message: its wait, group_interval and some polls.
+	settled = 2*tenMinutes + 10*time.Second
+)
+
+// The receivers of the example configuration.
+const (
+	pager = "/page"
+	chat  = "/chat"
+)
+
+// monitor is an exporter with its Prometheus and Alertmanager, and the notifications so far.
+type monitor struct {
+	t          *testing.T
+	exporter   *endtoend.Program
+	prometheus *stack.Prometheus
+	began      time.Time
+
+	mu       sync.Mutex
+	received []notification
+}
+
+type notification struct {
+	monitoring.Message
+	groupKey string // of the Alertmanager group; only webhooks have one
+	at       time.Time
+}
+
+// startMonitor watches the groups and topics whose names begin with prefix.
+func startMonitor(t *testing.T, binary string, brokers []string, prefix string) *monitor {
+	m := &monitor{t: t, began: time.Now()}
+	receiver := httptest.NewServer(http.HandlerFunc(m.receive))
+	t.Cleanup(receiver.Close)
+	t.Cleanup(m.logNotifications)
+
+	config, err := monitoring.AlertmanagerConfig(receiver.Listener.Addr().String(), scale)
+	harness.Must(t, err)
+	alertmanager, exporter := freeAddress(t), freeAddress(t)
+	server, err := monitoring.StartAlertmanager(t.Context(), t.TempDir(), alertmanager, config)
+	harness.Must(t, err)
+	t.Cleanup(server.Stop)
+
+	m.exporter = endtoend.RunAt(t, binary, exporter, brokers, nil, "--poll.interval=1s", "--group.include=^"+prefix, "--topic.include=^"+prefix)
+	options := alerts.Default()
+	options.Compact, options.Scale = true, scale
+	rules, err := alerts.Render(options)
+	harness.Must(t, err)
+	m.prometheus = stack.Start(t, exporter, rules, alertmanager)
+	harness.Await(t, "Prometheus has scraped a poll", func() bool { return len(m.query("kafka_retention_polls_total > 3")) > 0 })
+	return m
+}
+
+func freeAddress(t *testing.T) string { return fmt.Sprintf("127.0.0.1:%d", kafkatest.FreePort(t)) }
+
+func (m *monitor) receive(w http.ResponseWriter, r *http.Request) {
+	var webhook struct{ GroupKey string }
+	body, err := io.ReadAll(r.Body)
+	if err == nil {
+		err = json.Unmarshal(body, &webhook)
+	}
+	if err != nil {
+		m.t.Errorf("read a notification: %v", err)
+		return
+	}
+	render, err := monitoring.Receiver(func(message monitoring.Message) {
+		m.mu.Lock()
+		defer m.mu.Unlock()
+		m.received = append(m.received, notification{message, webhook.GroupKey, time.Now()})
+	})
+	if err != nil {
+		m.t.Error(err)
+		return
+	}
+	r.Body = io.NopCloser(bytes.NewReader(body))
+	render.ServeHTTP(w, r)
+}
+
+func (m *monitor) logNotifications() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, n := range m.received {
+		m.t.Logf("%.0f s, %s: %s\n%s", n.at.Sub(m.began).Seconds(), n.Path, n.Title, n.Text)
+	}
+}
+
+// sent returns the notifications to one receiver.
+func (m *monitor) sent(receiver string) []notification {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return slices.DeleteFunc(slices.Clone(m.received), func(n notification) bool { return n.Path != receiver })
+}
+
+// await returns the first notification to a receiver that matches.
+func (m *monitor) await(receiver, what string, matches func(notification) bool) (found notification) {
+	m.t.Helper()
+	harness.Await(m.t, what, func() bool {
+		all := m.sent(receiver)
+		i := slices.IndexFunc(all, matches)
+		if i >= 0 {
+			found = all[i]
+		}
+		return i >= 0
+	})
+	return found
+}
+
+func anything(notification) bool { return true }
+
+func saying(text string) func(notification) bool {
+	return func(n notification) bool { return strings.Contains(n.Text, text) }
+}
+
+func resolved(n notification) bool { return len(n.Alerts.Firing()) == 0 }
+
+func (m *monitor) query(expr string) []stack.Series {
+	series, err := m.prometheus.Instant(m.t.Context(), expr, time.Now())
+	harness.Must(m.t, err)
+	return series
+}
+
+// wantOneIncident checks that all pages belong to one Alertmanager group.
+func (m *monitor) wantOneIncident() {
+	m.t.Helper()
+	groups := map[string]bool{}
+	for _, n := range m.sent(pager) {
+		groups[n.groupKey] = true
+	}
+	if len(groups) != 1 || groups[""] {
+		m.t.Errorf("the pages belong to the Alertmanager groups %v, want one", groups)
+	}
+}
+
+// wantSaying checks that a notification contains each of the texts.
+func (n notification) wantSaying(t *testing.T, texts ...string) {
+	t.Helper()
+	for _, text := range texts {
+		if !strings.Contains(n.Title+"\n"+n.Text, text) {
+			t.Errorf("no %q in:\n%s\n%s", text, n.Title, n.Text)
+		}
+	}
+}
+
+// find returns the first submatch of a pattern in the text.
+func (n notification) find(t *testing.T, pattern string) string {
+	t.Helper()
+	match := regexp.MustCompile(pattern).FindStringSubmatch(n.Text)
+	if match == nil {
+		t.Fatalf("no %s in:\n%s", pattern, n.Text)
+	}
+	return match[1]
+}
+
+// deadline returns the time at which the first "Time left" ends.
+func (n notification) deadline(t *testing.T) time.Time {
+	t.Helper()
+	left, err := time.ParseDuration(strings.ReplaceAll(n.find(t, `Time left: ([^.]+)\.`), " ", ""))
+	harness.Must(t, err)
+	return n.at.Add(left)
+}
+
+var commandAtLineEnd = regexp.MustCompile(`(?m): ((?:kafka-[a-z-]+\.sh --|printf ).*)$`)
+
+// commands returns the shell commands in the text.
+func (n notification) commands() (all []string) {
+	for _, match := range commandAtLineEnd.FindAllStringSubmatch(n.Text, -1) {
+		all = append(all, match[1])
+	}
+	return all
+}
