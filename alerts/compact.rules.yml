@@ -5,27 +5,27 @@ groups:
   # The message moves to __name__, outside the alert's identity.
   - alert: KafkaRetentionRecordsLost
     expr: |
-      label_replace(label_join(bottomk without (message) (1,
+      label_replace(label_join(bottomk without (message) (1, clamp_min(
       min without (alert,instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart) (
         kafka_retention_verdict_alert{alert="RecordsLost"}
-      )) - time(), "__name__", "", "message"), "message", "", "", "")
+      ) - time(), 0)), "__name__", "", "message"), "message", "", "", "")
     keep_firing_for: 10m
     annotations:
       summary: A consumer group has lost records.
       runbook_url: http://localhost:10059/runbooks/KafkaRetentionRecordsLost.md
       description: &group |-
-        Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}}{{with $labels.topic}} on topic {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}}.{{if lt $value 1.0}} Time left: 0s.{{else if lt $value 1e9}} Time left: {{humanizeDuration $value|reReplaceAll ` 0.*|( \w+).*|\.\d+` "$1"}}.{{end}}
+        Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}}{{with $labels.topic}} on topic {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}}.{{if lt $value 1e9}} Time left: {{humanizeDuration $value|reReplaceAll ` 0.*|( \w+).*|\.\d+` "$1"}}.{{end}}
         {{$labels.__name__}}
         http://localhost:10059/group?name={{urlquery $labels.consumergroup}}
   - alert: KafkaRetentionLossPredicted
     expr: |
-      label_replace(label_join(bottomk without (message) (1,
+      label_replace(label_join(bottomk without (message) (1, clamp_min(
       min without (alert,instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart) (
         kafka_retention_verdict_alert{alert="LossPredicted", severity="critical"}
         or last_over_time(kafka_retention_verdict_alert{alert="LossPredicted", severity="critical"}[2m]) unless on (instance) kafka_retention_up == 1
         or ignoring (severity,message,instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)
           kafka_retention_verdict_alert{alert="LossPredicted"} and on (consumergroup, topic) kafka_retention_verdict_alert{alert="LossPredicted"} offset 8m
-      )) - time(), "__name__", "", "message"), "message", "", "", "")
+      ) - time(), 0)), "__name__", "", "message"), "message", "", "", "")
     for: 2m
     keep_firing_for: 10m
     annotations:
@@ -34,24 +34,24 @@ groups:
       description: *group
   - alert: KafkaRetentionHalfUsed
     expr: |
-      label_replace(label_join(bottomk without (message) (1,
+      label_replace(label_join(bottomk without (message) (1, clamp_min(
       min without (alert,instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart) (
         last_over_time(kafka_retention_verdict_alert{alert="HalfUsed"}[2m])
-      )) - time(), "__name__", "", "message"), "message", "", "", "")
+      ) - time(), 0)), "__name__", "", "message"), "message", "", "", "")
     for: 5m
     keep_firing_for: 8m
     annotations:
       description: |-
-        {{printf "Group %q on topic %s." $labels.consumergroup $labels.topic}}{{if lt $value 1.0}} Time left: 0s.{{else if lt $value 1e9}} Time left: {{humanizeDuration $value|reReplaceAll ` 0.*|( \w+).*|\.\d+` "$1"}}.{{end}}
+        {{printf "Group %q on topic %s." $labels.consumergroup $labels.topic}}{{if lt $value 1e9}} Time left: {{humanizeDuration $value|reReplaceAll ` 0.*|( \w+).*|\.\d+` "$1"}}.{{end}}
         {{$labels.__name__}}
         http://localhost:10059/group?name={{urlquery $labels.consumergroup}}
         Runbook: http://localhost:10059/runbooks/KafkaRetentionHalfUsed.md
   - alert: KafkaRetentionNotConsumed
     expr: |
-      label_replace(label_join(bottomk without (message) (1,
+      label_replace(label_join(bottomk without (message) (1, clamp_min(
       min without (alert,instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart) (
         last_over_time(kafka_retention_verdict_alert{alert="NotConsumed"}[2m])
-      )) - time(), "__name__", "", "message"), "message", "", "", "")
+      ) - time(), 0)), "__name__", "", "message"), "message", "", "", "")
     for: 10m
     keep_firing_for: 8m
     annotations:
@@ -60,10 +60,10 @@ groups:
       description: *group
   - alert: KafkaRetentionFailoverExposed
     expr: |
-      label_replace(label_join(bottomk without (message) (1,
+      label_replace(label_join(bottomk without (message) (1, clamp_min(
       min without (alert,instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart) (
         last_over_time(kafka_retention_verdict_alert{alert="FailoverExposed"}[2m])
-      )) - time(), "__name__", "", "message"), "message", "", "", "")
+      ) - time(), 0)), "__name__", "", "message"), "message", "", "", "")
     for: 10m
     keep_firing_for: 8m
     annotations:
@@ -72,10 +72,10 @@ groups:
       description: *group
   - alert: KafkaRetentionForecastMissing
     expr: |
-      label_replace(label_join(bottomk without (message) (1,
+      label_replace(label_join(bottomk without (message) (1, clamp_min(
       min without (alert,instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart) (
         last_over_time(kafka_retention_verdict_alert{alert="ForecastMissing"}[2m])
-      )) - time(), "__name__", "", "message"), "message", "", "", "")
+      ) - time(), 0)), "__name__", "", "message"), "message", "", "", "")
     for: 15m
     keep_firing_for: 8m
     annotations:
@@ -163,15 +163,15 @@ groups:
       description: Do not rely on floors.
   - alert: KafkaRetentionDiskFilling
     expr: |
-      min without (alertname,alertstate,alertgroup,instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart) (
+      clamp_min(min without (alertname,alertstate,alertgroup,instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart) (
         kafka_retention_volume_full_timestamp_seconds - time() < ignoring (broker, dir, severity) group_left (severity) kafka_retention_verdict_threshold_seconds{severity="critical"}
         or max_over_time(kafka_retention_volume_full_timestamp_seconds[5m]) - time() < ignoring (broker, dir, severity) group_left (severity) kafka_retention_verdict_threshold_seconds{severity="warning"}
         or Inf * ALERTS{alertname="KafkaRetentionDiskFilling"} and on (broker, dir) last_over_time(kafka_retention_volume_full_timestamp_seconds[24h])
-          unless on (job, kafka_cluster, broker, dir) kafka_retention_volume_full_timestamp_seconds)
+          unless on (job, kafka_cluster, broker, dir) kafka_retention_volume_full_timestamp_seconds), 0)
     for: 5m
     keep_firing_for: 15m
     annotations:
       summary: A broker's volume will fill up.
       runbook_url: http://localhost:10059/runbooks/KafkaRetentionDiskFilling.md
       description: |-
-        Broker {{$labels.broker}}, directory {{$labels.dir}}.{{if lt $value 1.0}} Time left: 0s.{{else if lt $value 1e9}} Time left: {{humanizeDuration $value|reReplaceAll ` 0.*|( \w+).*|\.\d+` "$1"}}.{{end}}
+        Broker {{$labels.broker}}, directory {{$labels.dir}}.{{if lt $value 1e9}} Time left: {{humanizeDuration $value|reReplaceAll ` 0.*|( \w+).*|\.\d+` "$1"}}.{{end}}
