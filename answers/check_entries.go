@@ -2,6 +2,7 @@ package answers
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"kafka-retention-exporter/internal/human"
@@ -123,12 +124,37 @@ func writeEntries(p *printer, entries []entry) {
 	var rows [][]string
 	for _, e := range entries {
 		row := []string{e.severity, e.timeLeft, e.group, e.topic, human.Int(e.partitions), e.unread.format(human.Int), e.cause, e.risk, e.owner}
-		for i := range row {
-			row[i] = cmp.Or(row[i], "-")
-		}
-		rows = append(rows, row[:len(head)])
+		rows = append(rows, cells(head, row...))
 	}
 	p.table(head, rows)
+}
+
+// writePartitions repeats each entry for its partitions that retention puts at risk. An entry without any has one row.
+func writePartitions(p *printer, entries []entry, risks map[names][]Risk) {
+	head := []string{"SEVERITY", "TIME LEFT", "GROUP", "PARTITION", "CAUSE", "RISK", "STATE", "RULE", "UNREAD", "BYTES", "DELETION (UTC)", "EARLIEST IF STOPPED"}
+	var rows [][]string
+	for _, e := range entries {
+		if len(risks[e.names]) == 0 {
+			rows = append(rows, cells(head, e.severity, e.timeLeft, e.group, e.topic, e.cause, e.risk, "", "", e.unread.exact()))
+		}
+		for _, r := range risks[e.names] {
+			rows = append(rows, cells(
+				head, e.severity, e.timeLeft, e.group, fmt.Sprintf("%s/%d", r.Topic, r.Partition), e.cause, e.risk,
+				spaced(r.State), r.rule(), r.Records.String(), r.Bytes.String(), r.Deadline.String(), r.Floor.String(),
+			))
+		}
+	}
+	p.table(head, rows)
+}
+
+// cells returns one value for each heading, with "-" for an empty or missing one.
+func cells(head []string, values ...string) []string {
+	row := make([]string, len(head))
+	copy(row, values)
+	for i := range row {
+		row[i] = cmp.Or(row[i], "-")
+	}
+	return row
 }
 
 // writeExplanations writes each distinct explanation once, up to a limit, and returns whether it left any out.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/internal/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -45,22 +46,19 @@ func (c Check) Summary(w io.Writer, now model.Instant) error {
 	return p.finish(c.conclusion(entries))
 }
 
-// Table writes every verdict, partition and finding, with exact times and sizes.
+// Table writes a row for each partition at risk, with exact times and sizes, and every explanation and finding.
 func (c Check) Table(w io.Writer) error {
 	p, entries := newPrinter(w), c.entries(c.At.Or(model.InstantOf(time.Now())))
-	writeEntries(p, entries)
+	writePartitions(p, entries, c.risksByName())
 	writeExplanations(p, entries, len(entries))
-	var rows [][]string
-	for _, r := range c.Risks {
-		rows = append(rows, []string{
-			r.Deadline.String(), r.Group, fmt.Sprintf("%s/%d", r.Topic, r.Partition), spaced(r.State),
-			r.rule(), r.Records.String(), r.Bytes.String(), r.Floor.String(),
-		})
+	explained := map[string]bool{}
+	for _, e := range entries {
+		explained[e.deletion] = e.deletion != ""
 	}
-	p.section()
-	p.table([]string{"DELETION (UTC)", "GROUP", "PARTITION", "STATE", "RULE", "UNREAD", "BYTES", "EARLIEST IF STOPPED"}, rows)
 	for _, risks := range groupBy(c.Risks, func(r Risk) string { return r.names().String() + r.Note }) {
-		writeNote(p, risks)
+		if !explained[risks[0].Command] {
+			writeNote(p, risks)
+		}
 	}
 	for _, f := range c.Findings {
 		p.section()
@@ -147,6 +145,9 @@ func severityCounts(groups [][]entry) string {
 		label := same[0][0].severity
 		if label == predictor.UrgencyUnknown.String() { // a risk has a deadline, so only the consumption rate is unknown
 			label = "if stopped"
+		}
+		if label == verdict.SeverityWords("") {
+			label = "with " + label
 		}
 		counts = append(counts, human.Int(len(same))+" "+label)
 	}

@@ -70,10 +70,13 @@ func TestOnlyTheExpiryOfAGroupSeenReadingCountsForCheck(t *testing.T) {
 			c := getJSON[answers.Check](r, "/api/v1/check?"+params)
 			var summary, table strings.Builder
 			c.Summary(&summary, 0)
+			if c.Exit != want.exit || len(c.Verdicts) != want.verdicts || !strings.Contains(strings.Join(strings.Fields(summary.String()), " "), want.text) {
+				t.Errorf("%s: exit %d, want %+v:\n%s", params, c.Exit, want, &summary)
+			}
 			c.Table(&table)
-			for _, text := range []string{summary.String(), table.String()} {
-				if c.Exit != want.exit || len(c.Verdicts) != want.verdicts || !strings.Contains(strings.Join(strings.Fields(text), " "), want.text) {
-					t.Errorf("%s: exit %d, want %+v:\n%s", params, c.Exit, want, text)
+			for _, v := range c.Verdicts {
+				if !strings.Contains(table.String(), "  "+v.Group+"  ") || !strings.Contains(table.String(), v.Command) {
+					t.Errorf("%s: the detailed table lacks the verdict:\n%s", params, &table)
 				}
 			}
 		}
