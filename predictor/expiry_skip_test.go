@@ -243,3 +243,33 @@ func TestSkippedRecordsKeepTheirDeadlineAfterARestart(t *testing.T) {
 	s.pollAfter(pollInterval)
 	s.forecast("g").wantBetween("ReadableUntil", s.onlyLoss().ReadableUntil, 20*day, 20*day+hour)
 }
+
+// A group that only commits may be running while the offset of an idle partition expires.
+func TestAGroupThatOnlyCommitsSkipsOnlyAnOldBacklog(t *testing.T) {
+	for age, losses := range map[model.Millis]int{0: 0, hour: 1} {
+		s := longLog(t)
+		s.end = 99_000
+		g := s.addGroup("g", s.end)
+		g.state, g.proto, g.epoch = "Empty", "", -1
+		s.pollAt(0)
+		for range 10 {
+			s.end += 100
+			g.committed = s.end
+			s.pollAfter(pollInterval)
+		}
+		s.pollAfter(7 * day)
+		g.unlisted = true
+		for range 20 {
+			s.pollAfter(pollInterval)
+		}
+		s.end += 2000
+		for range 1 + age/pollInterval {
+			s.pollAfter(pollInterval)
+		}
+		g.unlisted, g.committed = false, s.end
+		s.pollAfter(pollInterval)
+		if len(s.report.Losses) != losses {
+			t.Errorf("after a backlog of %v the losses are %+v", age.Duration(), s.report.Losses)
+		}
+	}
+}

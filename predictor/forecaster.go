@@ -43,12 +43,15 @@ func (fc *forecaster) forecast(f *Forecast, g *model.Group, q *pairstate.Pair) {
 	}
 	f.Reason = model.MaybeOf(reason, reason != 0)
 	fc.classify(f, g, q)
-	f.OpenTransaction = f.stalledWithMembers(g) && q.AtOpenTransaction(fc.part.OpenTransaction(), fc.log.Start())
+	f.SeenReading = q != nil && q.Consumer().SeenReading() // setSeenReading extends it to the topic
+	f.OpenTransaction = f.stalledWhileRunning(g) && q.AtOpenTransaction(fc.part.OpenTransaction(), fc.log.Start())
 }
 
-// stalledWithMembers reports whether the group's members leave records unread. Share groups have no single offset to wait at.
-func (f *Forecast) stalledWithMembers(g *model.Group) bool {
-	return f.Status == StatusStopped && g.HasMembers() && g.Kind != model.KindShare && f.Lag.Or(0) > 0
+// stalledWhileRunning reports whether consumers that may be running leave records unread. A group that only commits
+// counts if it was seen reading. Share groups have no single offset to wait at.
+func (f *Forecast) stalledWhileRunning(g *model.Group) bool {
+	running := g.HasMembers() || f.SeenReading && !pairstate.ConsumersLeft(g) && !f.StaleAge.IsKnown()
+	return f.Status == StatusStopped && running && g.Kind != model.KindShare && f.Lag.Or(0) > 0
 }
 
 // checkOffset fills in the counters and the committed offset, and returns why that is unusable, or 0.

@@ -53,6 +53,16 @@ func TestOpenTransaction(t *testing.T) {
 	}
 }
 
+func TestOpenTransactionOfAGroupThatOnlyCommits(t *testing.T) {
+	var stable model.Offset
+	s, g := transactionalLog(t, &stable)
+	stable, g.state, g.proto = g.committed, "Empty", ""
+	s.writeAndRead(10*minute, 0)
+	if !s.forecast("g").OpenTransaction {
+		t.Error("it is only stalled")
+	}
+}
+
 func TestOpenTransactionOutlastsFailedRequestsAndRestarts(t *testing.T) {
 	var stable model.Offset
 	s, g := transactionalLog(t, &stable)

@@ -23,7 +23,7 @@ func (p *Predictor) readSchedule(r *Report, entries []entry, candidates probes) 
 		SettingsPolls: settingsPolls,
 	}
 	for i, e := range entries {
-		if r.Pairs[i].stalledWithMembers(e.group) {
+		if r.Pairs[i].stalledWhileRunning(e.group) {
 			a.LastStable[e.part.key] = true
 		}
 	}

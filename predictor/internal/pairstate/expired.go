@@ -29,8 +29,12 @@ func (q *Pair) countExpired(p *Poll) []Loss {
 		loss.Lost = max(0, loss.To-max(old, q.counter.counted))
 	}
 	idle := p.Absence.Idle
+	backlogAt := idle
+	if !p.Absence.HadMembers { // it may have been running, and have read recent records before this commit
+		backlogAt = idle.Add(-reset.MaxCommitInterval)
+	}
 	restart := reset.Restart{
-		Start: l.Start(), Unread: loss.To, End: model.Offset(l.Ends().At(idle)), Committed: commit.Offset,
+		Start: l.Start(), Unread: loss.To, End: model.Offset(l.Ends().At(backlogAt)), Committed: commit.Offset,
 		HadEpoch: q.commit.HasEpoch(), HasEpoch: commit.LeaderEpoch >= 0,
 		Running: now.Sub(idle), Unseen: now.Sub(max(idle, p.Absence.Listed)),
 	}

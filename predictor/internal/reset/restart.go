@@ -34,7 +34,7 @@ func (r *Restart) MaybeRead() bool {
 		return false
 	case r.Committed-r.Start <= onePoll:
 		return true
-	case r.HasEpoch && r.Committed <= r.End, r.Unseen > maxCommitInterval: // it has read an old record, or had time to
+	case r.HasEpoch && r.Committed <= r.End, r.Unseen > MaxCommitInterval: // it has read an old record, or had time to
 		return passed <= maxReadPerMs*model.Offset(r.Running)
 	}
 	return float64(passed) <= inferredJumpFactor*float64(r.rate.expected(r.Running))

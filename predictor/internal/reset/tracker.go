@@ -166,12 +166,12 @@ func (t *Tracker) advance(r Reading) *advance {
 // uncommitted returns for how long a group that had stopped may have read before it commits.
 func (t *Tracker) uncommitted(r Reading) (d model.Millis) {
 	if r.External {
-		return maxCommitInterval
+		return MaxCommitInterval
 	}
-	if usual := r.CommitInterval; usual > t.poll*3/2 && usual <= maxCommitInterval {
+	if usual := r.CommitInterval; usual > t.poll*3/2 && usual <= MaxCommitInterval {
 		d = usual
 	}
-	if since := t.last.At.Sub(t.joinedAt); t.joinedAt != 0 && since <= maxCommitInterval {
+	if since := t.last.At.Sub(t.joinedAt); t.joinedAt != 0 && since <= MaxCommitInterval {
 		d = max(d, since+max(0, t.poll-rarePoll))
 	}
 	return d
@@ -236,11 +236,11 @@ func (t *Tracker) remember(r Reading, jump *advance) {
 
 // commitTimeout is how long a reading group may go without a commit.
 func (t *Tracker) commitTimeout() model.Millis {
-	return min(t.rate.interval(), maxCommitInterval)*3/2 + t.poll/2
+	return min(t.rate.interval(), MaxCommitInterval)*3/2 + t.poll/2
 }
 
 func (t *Tracker) isReading() bool {
-	return t.rate.known() && t.rate.interval() <= max(maxCommitInterval, 2*t.poll) &&
+	return t.rate.known() && t.rate.interval() <= max(MaxCommitInterval, 2*t.poll) &&
 		!t.last.NoMembers && t.last.At.Sub(t.advancedAt)-t.unseen <= t.commitTimeout()
 }
 

@@ -16,9 +16,9 @@ const (
 	// A commit within the log's length over this of its end counts as at the end. That may have been read after the
 	// reset, and read_committed consumers go to the last stable offset.
 	nearEndDivisor = 20
-	// maxCommitInterval separates consumers that read all the time from batch jobs. It is the default
+	// MaxCommitInterval separates consumers that read all the time from batch jobs. It is the default
 	// of max.poll.interval.ms.
-	maxCommitInterval = model.Millis(300_000)
+	MaxCommitInterval = model.Millis(300_000)
 	// A consumer that restarts may be far faster than before. If it commits later than promptCommit, which is twice
 	// the default of auto.commit.interval.ms, it may have read up to maxReadPerMs offsets in each millisecond.
 	promptCommit = model.Millis(10_000)
