@@ -85,6 +85,13 @@ func (s *subject) alert(id alertID) (a Alert, raised bool) {
 	if lead == nil {
 		return s.recovering(old, next), true
 	}
+	// A later deadline on another partition must not replace one that cannot be read.
+	if deciding := old; next.Severity == old.state.Severity && id.name == LossPredicted && compareDeadlines(old.Deadline, lead.deadline) < 0 {
+		deciding.state.Partitions = []int32{old.state.Partition}
+		if s.cannotTell(&deciding) {
+			return s.unchanged(old), true
+		}
+	}
 	return s.describe(lead, next), true
 }
 

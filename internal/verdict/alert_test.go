@@ -176,6 +176,24 @@ func TestAnExpiryIsNoRecovery(t *testing.T) {
 	})
 }
 
+func TestAnExpiryEndsNoPageForALoss(t *testing.T) {
+	c := newCluster(t)
+	c.fallBehind(3 * day).LastLost = c.in(0)
+	c.expect(0, critical)
+	c.expire(c.pair())
+	c.expect(hour, critical)
+}
+
+func TestALaterDeadlineHidesNoUnreadableOne(t *testing.T) {
+	c := newCluster(t)
+	c.stop(5 * hour)
+	c.report.Pairs[1].Lag, c.report.Pairs[1].Loss = offsets(9), c.in(20*hour)
+	c.expect(0, warning)
+	c.hide(predictor.Stale)
+	c.expect(59*minute, warning)
+	c.expect(minute, critical)
+}
+
 func TestAConsumerEndsAnExpiryPage(t *testing.T) {
 	c := newCluster(t)
 	c.stop(3 * day).OffsetExpires = c.in(hour)

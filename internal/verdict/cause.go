@@ -17,9 +17,6 @@ const emptyState = "Empty"
 func (s *subject) causeOf(c *condition) Cause {
 	f := c.pair
 	status, state := statusOf(f), f.State.Or(0)
-	g := s.snapshot.Groups[s.group]
-	// A group that only commits is always listed as empty.
-	noMembers := state == predictor.Empty || f.Inputs.GroupState == emptyState && g.ProtocolType != ""
 	switch {
 	case c.risk == Unknown:
 		return NoCause
@@ -31,7 +28,7 @@ func (s *subject) causeOf(c *condition) Cause {
 		return StaleOffsets
 	case state == predictor.Batch:
 		return Batch
-	case noMembers, c.risk == OffsetsExpired && !g.HasMembers():
+	case s.membersLeft(f), c.risk == OffsetsExpired && !s.snapshot.Groups[s.group].HasMembers():
 		return NoMembers
 	case f.OpenTransaction:
 		return OpenTransaction
@@ -39,10 +36,17 @@ func (s *subject) causeOf(c *condition) Cause {
 		return Stalled
 	case state == predictor.Rebalancing:
 		return Rebalancing
+	case f.Lag == model.Known[model.Offset](0):
+		return NoCause
 	case f.Inputs.Pace.IsKnown() && f.Inputs.ProduceRate.IsKnown():
 		return Slow
 	}
 	return Behind
+}
+
+// membersLeft is false for a group that only commits, which is always listed as empty.
+func (s *subject) membersLeft(f *predictor.Forecast) bool {
+	return f.State == model.Known(predictor.Empty) || f.Inputs.GroupState == emptyState && s.snapshot.Groups[s.group].ProtocolType != ""
 }
 
 // why returns the sentence for a cause.

@@ -170,13 +170,14 @@ func (s *subject) addExpiry(f *predictor.Forecast) {
 			return
 		}
 		c := condition{id: alertID{name: LossPredicted}, risk: OffsetsExpired, deadline: f.ExpiredDeadline, pair: f, least: alertconfig.Warning, secondary: unread == 0}
-		if unread > 1 && f.SeenReading {
+		pages := unread > 1 && f.SeenReading
+		if pages {
 			s.noteExpiry(f.OffsetExpires.Or(s.now))
-			if s.previous.paged(LossPredicted) { // the expiry must not look like a recovery
+			if s.previous.paged(LossPredicted) || s.previous.paged(RecordsLost) { // the expiry must not look like a recovery
 				c.least = alertconfig.Critical
 			}
 		}
-		s.add(c)
+		s.add(c.within(f.Inputs.Lifetime, pages))
 		return
 	}
 	unread := f.Lag.Or(0)
@@ -185,6 +186,10 @@ func (s *subject) addExpiry(f *predictor.Forecast) {
 	}
 	if !known || at == model.Forever || unread == 0 && f.Unsubscribed {
 		return
+	}
+	// An operator's rewind makes a group without members look active.
+	if status == predictor.StatusActive && f.State == model.Known(predictor.Rewound) && s.membersLeft(f) {
+		status = predictor.StatusStopped
 	}
 	pages := status == predictor.StatusStopped && f.SeenReading && unread > 1
 	if pages {

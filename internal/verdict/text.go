@@ -237,7 +237,7 @@ func (s *subject) explainSkipped(t *Text, c *condition) {
 
 // adviseReset adds the commands that raise the retention and move the group. Either may be empty.
 func adviseReset(t *Text, raise, reset, purpose string) {
-	const execute = "stop the group and repeat the reset with --execute in place of --dry-run:"
+	const execute = "repeat the reset with --execute in place of --dry-run while the group is stopped:"
 	switch {
 	case raise != "" && reset != "":
 		t.Advice, t.Command = sentences(t.Advice, "This raises the retention and previews a reset. To "+purpose+", "+execute), raise+" && "+reset
@@ -253,14 +253,29 @@ func (s *subject) explainExpiry(t *Text, c *condition) {
 	if c.pair.Lag.Or(0) == 0 && c.pair.ExpiredUnread.Or(0) == 0 {
 		effect = "With auto.offset.reset=latest it will then skip what is written until it starts; with earliest it reads the whole log again."
 	}
+	raise := ""
+	if s.retentionIsNear(c) {
+		effect += " Its unread records will also be deleted soon by " + limitsText(c.pair) + "."
+		raise = s.raises.command(s.topic)
+	}
 	if c.risk == OffsetsExpire {
 		t.What = "Its committed offsets will expire (offsets.retention.minutes). " + effect
 		t.Advice, t.Command = "Raising the topic's retention does not help. Start a consumer, or save the offsets:", saveOffsetsCommand(s.group)
+		if raise != "" {
+			t.Advice, t.Command = "Raising the retention does not prevent the expiry. Start a consumer, or both raise it and save the offsets:", raise+" && "+t.Command
+		}
 		return
 	}
 	t.What = "Its committed offsets have expired. " + strings.Replace(effect, " then", "", 1)
 	t.Advice = "Restore its offsets before it starts."
-	if t.Command = s.restoreCommand(); t.Command != "" {
-		t.Advice = "Restore them before it starts, with --execute in place of --dry-run:"
-	}
+	adviseReset(t, raise, s.restoreCommand(), "restore them")
+}
+
+// retentionIsNear reports whether retention, too, would raise an alert for the group of an expiry.
+func (s *subject) retentionIsNear(expiry *condition) bool {
+	return slices.ContainsFunc(s.conditions, func(c condition) bool {
+		c.least = ""
+		deletes := c.risk == Retention || c.risk == Losing || c.risk == OffsetsExpired
+		return c.id.name == expiry.id.name && deletes && c.severity(s.match.Thresholds, s.now, false) != ""
+	})
 }

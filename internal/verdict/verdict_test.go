@@ -82,6 +82,24 @@ func TestVerdicts(t *testing.T) {
 			arrange: func(c *cluster) { c.stop(2 * day).OffsetExpires = c.in(3 * hour) }, want: "critical offsets_expire no_members 3h0m LossPredicted", expiry: true,
 			says: []string{"does not help", "Start a consumer, or save the offsets", "--to-current --dry-run --export"},
 		},
+		"offsets expire just before the records": {
+			arrange: func(c *cluster) { c.stop(4 * hour).OffsetExpires = c.in(3 * hour) }, want: "critical offsets_expire no_members 3h0m LossPredicted", expiry: true,
+			says: []string{"also be deleted soon by retention.ms", "Start a consumer", "'retention.ms=1814400000' && kafka-consumer-groups.sh"},
+		},
+		"an operator rewound the stopped group": {
+			arrange: func(c *cluster) {
+				f := c.stop(2 * day)
+				f.OffsetExpires, f.State, f.Status = c.in(hour), model.Known(predictor.Rewound), predictor.StatusActive
+			},
+			want: "critical offsets_expire no_members 1h0m LossPredicted", expiry: true,
+		},
+		"retention reaches expired offsets": {
+			arrange: func(c *cluster) { c.expire(c.stop(0)); c.pair().ExpiredDeadline = c.in(hour) }, want: "critical offsets_expired no_members 1h0m LossPredicted", expiry: true,
+			says: []string{"'retention.ms=1814400000' && ", "--to-offset 1000 --dry-run"},
+		},
+		"an idle offset of a running group expires": {
+			arrange: func(c *cluster) { c.pair().OffsetExpires = c.in(hour) }, want: "warning offsets_expire 1h0m LossPredicted",
+		},
 		"offsets expire first, in days": {
 			arrange: func(c *cluster) { c.stop(6 * day).OffsetExpires = c.in(5 * day) }, want: "offsets_expire no_members 120h0m", expiry: true,
 		},
@@ -145,7 +163,7 @@ func TestVerdicts(t *testing.T) {
 		},
 		"a jump after an expiry": {
 			arrange: func(c *cluster) { c.skip(c.pair(), 0, 3*day).Expired = true }, want: "critical skipped_records reset 72h0m RecordsLost",
-			says: []string{"had expired, and it restarted at the log end. It skipped 64,851 records", "--dry-run: kafka-consumer-groups.sh"},
+			says: []string{"had expired, and it restarted at the log end. It skipped 64,851 records", "is stopped: kafka-consumer-groups.sh"},
 		},
 		"a rewound group": {
 			arrange: func(c *cluster) { c.skip(c.pair(), 707, 5*minute).Rewound = true }, want: "critical lost reset never RecordsLost",
