@@ -32,9 +32,7 @@ type groupWarning struct{ Name, Wait, Summary string }
 func (c compact) Warnings() []groupWarning {
 	wait := func(d time.Duration) string { return promDuration(c.scaled(d)) }
 	return []groupWarning{
-		// A cluster-wide incident raises this for every group at once. Prometheus parses each annotation, even a
-		// constant, for each alert at each evaluation, so it has only a description.
-		{"HalfUsed", wait(5 * time.Minute), ""},
+		{"HalfUsed", wait(5 * time.Minute), "Lag has used much of the retention."},
 		{"NotConsumed", wait(10 * time.Minute), "A group is not reading its records."},
 		{"FailoverExposed", wait(10 * time.Minute), "A leader change would lose unread records."},
 		{"ForecastMissing", promDuration(c.window(15 * time.Minute)), "A group has no forecast."},
@@ -57,12 +55,9 @@ func (c compact) Keep(text string) (string, error) {
 	return c.keepFiringFor(c.scaled(d)), err
 }
 
-// RunbookURL takes the name of an alert without its prefix.
-func (c compact) RunbookURL(name string) string { return c.runbook("KafkaRetention" + name) }
-
-// Runbook returns RunbookURL as a YAML value.
+// Runbook returns the runbook's URL as a YAML value. It takes the name of an alert without its prefix.
 func (c compact) Runbook(name string) (string, error) {
-	text, err := yaml.Marshal(c.RunbookURL(name))
+	text, err := yaml.Marshal(c.runbook("KafkaRetention" + name))
 	return strings.TrimSpace(string(text)), err
 }
 

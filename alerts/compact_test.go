@@ -1,7 +1,6 @@
 package alerts_test
 
 import (
-	"cmp"
 	"errors"
 	"maps"
 	"path/filepath"
@@ -40,7 +39,7 @@ func TestCompactRulesStayWithinTheirLimits(t *testing.T) {
 		for _, r := range rules {
 			a := r.Annotations
 			if r.Alert == "" || strings.Count(r.Expr, "\n") > 10 || o.Portable && r.KeepFiringFor != "" || regexp.MustCompile(`\bquery\b`).MatchString(a["description"]) ||
-				a["description"] == "" || !strings.HasSuffix(cmp.Or(a["runbook_url"], a["description"]), "/"+r.Alert+".md") {
+				a["summary"] == "" || a["description"] == "" || !strings.HasSuffix(a["runbook_url"], "/"+r.Alert+".md") {
 				t.Errorf("%s: %+v", form, r)
 			}
 		}

@@ -36,7 +36,6 @@ func TestManualTables(t *testing.T) {
 
 // alertTable returns one row per rule. A rule without a severity label takes that of its series.
 func alertTable(rules []rule) string {
-	summaries := map[string]string{"KafkaRetentionHalfUsed": "Lag has used much of the retention."} // it has no such annotation
 	var rows [][]string
 	for _, r := range rules {
 		name := "[" + r.Alert + "](../alerts/runbooks/" + r.Alert + ".md)"
@@ -44,7 +43,7 @@ func alertTable(rules []rule) string {
 		if strings.Contains(r.Expr, "kafka_retention_verdict_alert") {
 			severity = "the verdict's"
 		}
-		rows = append(rows, []string{name, severity, cmp.Or(r.For, "0s"), cmp.Or(r.Annotations["summary"], summaries[r.Alert])})
+		rows = append(rows, []string{name, severity, cmp.Or(r.For, "0s"), r.Annotations["summary"]})
 	}
 	return docs.Table([]string{"alert and runbook", "severity", "for", "meaning"}, rows)
 }

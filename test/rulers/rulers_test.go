@@ -177,11 +177,8 @@ func (e expected) add(group, owner, name, severity, text string) {
 // addCompact expects one alert from each cluster, with text between the names and the link.
 func (e expected) addCompact(group, owner, name, severity, text string) {
 	for _, cluster := range []string{"default", "summary"} {
-		who, runbook := fmt.Sprintf(`%s on topic orders \(cluster %s\)`, group, cluster), ""
-		if name == "HalfUsed" {
-			who, runbook = fmt.Sprintf("%q on topic orders", group), `\nRunbook: \S+`
-		}
-		e[identity{name, severity, owner, cluster, group, "orders", ""}] = "^Group " + who + `\.` + text + `\nhttp://localhost:10059/group\?name=` + group + runbook + "$"
+		e[identity{name, severity, owner, cluster, group, "orders", ""}] =
+			fmt.Sprintf(`^Group %s on topic orders \(cluster %s\)\.%s\nhttp://localhost:10059/group\?name=%[1]s$`, group, cluster, text)
 	}
 }
 

@@ -47,11 +47,12 @@ tests:
         exp_alerts:
           - exp_labels: {severity: info, consumergroup: "a b&c\n", topic: t}
             exp_annotations:
+              summary: Lag has used much of the retention.
+              runbook_url: http://localhost:10059/runbooks/KafkaRetentionHalfUsed.md
               description: |-
-                Group "a b&c\n" on topic t.
+                Group a b&c? on topic t.
                 Why.
                 http://localhost:10059/group?name=a+b%26c%0A
-                Runbook: http://localhost:10059/runbooks/KafkaRetentionHalfUsed.md
       - eval_time: 9m
         alertname: KafkaRetentionNotConsumed
         exp_alerts: []
@@ -235,3 +236,15 @@ tests:
       - {series: 'kafka_retention_verdict_alert{instance="b", alert="ForecastMissing", consumergroup="g", topic="t", severity="warning", message="Why."}', values: 9000+0x8 stale}
     promql_expr_test:
       - {eval_time: 30m, expr: 'count_over_time(ALERTS{alertstate="firing", consumergroup!=""}[30m])', exp_samples: []}
+
+  - name: a group of the same name in another cluster shortens no wait
+    interval: 1m
+    input_series:
+      - {series: 'kafka_retention_up{instance="a", kafka_cluster="east"}', values: 1+0x20}
+      - {series: 'kafka_retention_up{instance="b", kafka_cluster="west"}', values: 1+0x20}
+      - {series: 'kafka_retention_verdict_alert{instance="a", kafka_cluster="east", alert="LossPredicted", consumergroup="page", topic="t", severity="critical", message="Why."}', values: 9000+0x20}
+      - {series: 'kafka_retention_verdict_alert{instance="b", kafka_cluster="west", alert="LossPredicted", consumergroup="page", topic="t", severity="critical", message="Why."}', values: _x10 9000 stale}
+      - {series: 'kafka_retention_verdict_alert{instance="a", kafka_cluster="east", alert="LossPredicted", consumergroup="warn", topic="t", severity="warning", message="Why."}', values: 9000+0x20}
+      - {series: 'kafka_retention_verdict_alert{instance="b", kafka_cluster="west", alert="LossPredicted", consumergroup="warn", topic="t", severity="warning", message="Why."}', values: _x10 9000+0x2 stale}
+    promql_expr_test:
+      - {eval_time: 20m, expr: 'count by (kafka_cluster) (count_over_time(ALERTS{alertstate="firing", consumergroup!=""}[20m]))', exp_samples: [{labels: '{kafka_cluster="east"}', value: 2}]}

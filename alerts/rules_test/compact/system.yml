@@ -69,3 +69,13 @@ tests:
               description: |-
                 Broker 1, directory /d. Time left: 2h.
           - {exp_labels: {severity: warning, broker: "1", dir: /d}, exp_annotations: *disk}
+
+  - name: a removed broker's alert ends although another cluster has that broker and directory
+    interval: 5m
+    input_series:
+      - {series: 'kafka_retention_verdict_threshold_seconds{instance="a", kafka_cluster="east", severity="critical"}', values: 14400+0x320}
+      - {series: 'kafka_retention_volume_full_timestamp_seconds{instance="a", kafka_cluster="east", broker="3", dir="/d"}', values: 9000+0x5 stale}
+      - {series: 'kafka_retention_volume_full_timestamp_seconds{instance="b", kafka_cluster="west", broker="3", dir="/d"}', values: 1e12+0x320}
+    promql_expr_test:
+      - {eval_time: 1h, expr: 'count(ALERTS{alertname="KafkaRetentionDiskFilling"})', exp_samples: [{labels: '{}', value: 1}]}
+      - {eval_time: 26h, expr: 'ALERTS{alertname="KafkaRetentionDiskFilling"}', exp_samples: []}

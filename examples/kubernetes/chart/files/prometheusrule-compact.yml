@@ -31,7 +31,7 @@ spec:
          kafka_retention_verdict_alert{alert="LossPredicted", severity="critical"}
          or last_over_time(kafka_retention_verdict_alert{alert="LossPredicted", severity="critical"}[2m]) unless on (instance) kafka_retention_up == 1
          or ignoring (severity,message,instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)
-           kafka_retention_verdict_alert{alert="LossPredicted"} and on (consumergroup, topic) kafka_retention_verdict_alert{alert="LossPredicted"} offset 8m
+           kafka_retention_verdict_alert{alert="LossPredicted"} and on (job, kafka_cluster, consumergroup, topic) kafka_retention_verdict_alert{alert="LossPredicted"} offset 8m
        ) - time(), 0)), "__name__", "", "message"), "message", "", "", "")
      for: 2m
      keep_firing_for: 10m
@@ -48,11 +48,9 @@ spec:
      for: 5m
      keep_firing_for: 8m
      annotations:
-       description: |-
-         {{printf "Group %q on topic %s." $labels.consumergroup $labels.topic}}{{if lt $value 1e9}} Time left: {{humanizeDuration $value|reReplaceAll ` 0.*|( \w+).*|\.\d+` "$1"}}.{{end}}
-         {{$labels.__name__}}
-         http://localhost:10059/group?name={{urlquery $labels.consumergroup}}
-         Runbook: http://localhost:10059/runbooks/KafkaRetentionHalfUsed.md
+       summary: Lag has used much of the retention.
+       runbook_url: http://localhost:10059/runbooks/KafkaRetentionHalfUsed.md
+       description: *group
    - alert: KafkaRetentionNotConsumed
      expr: |
        label_replace(label_join(bottomk without (message) (1, clamp_min(
@@ -173,7 +171,7 @@ spec:
        clamp_min(min without (alertname,alertstate,alertgroup,instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart) (
          kafka_retention_volume_full_timestamp_seconds - time() < ignoring (broker, dir, severity) group_left (severity) kafka_retention_verdict_threshold_seconds{severity="critical"}
          or max_over_time(kafka_retention_volume_full_timestamp_seconds[5m]) - time() < ignoring (broker, dir, severity) group_left (severity) kafka_retention_verdict_threshold_seconds{severity="warning"}
-         or Inf * ALERTS{alertname="KafkaRetentionDiskFilling"} and on (broker, dir) last_over_time(kafka_retention_volume_full_timestamp_seconds[24h])
+         or Inf * ALERTS{alertname="KafkaRetentionDiskFilling"} and on (job, kafka_cluster, broker, dir) last_over_time(kafka_retention_volume_full_timestamp_seconds[24h])
            unless on (job, kafka_cluster, broker, dir) kafka_retention_volume_full_timestamp_seconds), 0)
      for: 5m
      keep_firing_for: 15m
