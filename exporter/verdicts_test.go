@@ -40,15 +40,17 @@ func TestVerdictSeriesAtEveryDetail(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			r := alertingRig(t, exporter.Config{Metrics: shape})
 			exportertest.Has(t, r.Scrape(), `kafka_retention_verdict_threshold_seconds{severity="critical"} 14400`)
+			r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *predictor.Report {
+				report := exportertest.SimpleReport(s, now)
+				if f := &report.Pairs[0]; r.Predictor.Observed.Load() > 1 {
+					f.State, f.Loss = model.Known(predictor.CaughtUp), model.Known(model.Forever)
+					f.Latest = f.Loss
+				}
+				return report
+			}
 			r.Start()
 			exportertest.Has(t, scrapeAfter(r, 0), severityOf("", "3"), `kafka_retention_verdicts{severity="critical"} 1`,
 				`kafka_retention_verdict_deadline_timestamp_seconds{consumergroup="billing",topic="orders"} 9.466884e+08`)
-			r.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *predictor.Report {
-				report := exportertest.SimpleReport(s, now)
-				report.Pairs[0].State, report.Pairs[0].Loss = model.Known(predictor.CaughtUp), model.Known(model.Forever)
-				report.Pairs[0].Latest = report.Pairs[0].Loss
-				return report
-			}
 			if n := strings.Count(scrapeAfter(r, 30*time.Second), "\nkafka_retention_verdict"); n != 5 {
 				t.Errorf("%+v: a healthy cluster has %d verdict series", shape, n)
 			}
@@ -95,9 +97,9 @@ func TestAVerdictOutlastsTheClusterUntilThatPages(t *testing.T) {
 		r := alertingRig(t, exporter.Config{})
 		r.Start()
 		synctest.Wait()
-		r.Source.PollFunc = func(_ context.Context, now func() model.Instant) *model.Snapshot {
+		r.Source.SetPoll(func(_ context.Context, now func() model.Instant) *model.Snapshot {
 			return exportertest.Unreachable(now())
-		}
+		})
 		exportertest.Has(t, scrapeAfter(r, 15*time.Minute), severityOf("", "3"))
 		page := scrapeAfter(r, time.Second)
 		exportertest.HasNot(t, page, "kafka_retention_verdict_severity{")
@@ -110,9 +112,9 @@ func TestAnOldPollShowsNothingAsSafe(t *testing.T) {
 		r := alertingRig(t, exporter.Config{Alerts: exporter.Alerts{Warn: time.Minute, Page: time.Second}})
 		r.Start()
 		synctest.Wait()
-		r.Source.PollFunc = func(_ context.Context, now func() model.Instant) *model.Snapshot {
+		r.Source.SetPoll(func(_ context.Context, now func() model.Instant) *model.Snapshot {
 			return exportertest.Unreachable(now())
-		}
+		})
 		for _, want := range []string{`"risk":"retention"`, `"risk":"unknown"`} {
 			if body := r.Get("/api/v1/forecasts").Body.String(); !strings.Contains(body, want) {
 				t.Errorf("no %s in %s", want, body)
@@ -127,10 +129,13 @@ func TestAPageOutlastsACrash(t *testing.T) {
 		dir := t.TempDir()
 		first := alertingRig(t, exporter.Config{StateFile: filepath.Join(dir, "first")})
 		first.Predictor.State.Cluster = "c-1"
-		first.Predictor.ReportFunc = func(_ *model.Snapshot, now model.Instant) *predictor.Report { return &predictor.Report{At: now} }
+		first.Predictor.ReportFunc = func(s *model.Snapshot, now model.Instant) *predictor.Report {
+			if first.Predictor.Observed.Load() == 1 { // the first poll is always saved
+				return &predictor.Report{At: now}
+			}
+			return exportertest.SimpleReport(s, now)
+		}
 		first.Start()
-		synctest.Wait()
-		first.Predictor.ReportFunc = exportertest.SimpleReport
 		exportertest.Has(t, scrapeAfter(first, 30*time.Second), severityOf("", "3"))
 		saved, err := os.ReadFile(filepath.Join(dir, "first"))
 		if err == nil {

@@ -156,14 +156,14 @@ func TestStaleFindingsAreDropped(t *testing.T) {
 
 func TestCheckAndItsExitCodeFollowTheFilter(t *testing.T) {
 	withQueries(t, func(r *exportertest.Rig) {
-		r.Source.PollFunc = func(_ context.Context, now func() model.Instant) *model.Snapshot {
+		r.Source.SetPoll(func(_ context.Context, now func() model.Instant) *model.Snapshot {
 			s := exportertest.VariedCluster(now())
 			s.TopicsHidden = []string{"payroll"}
 			for _, name := range []string{"archive", "reports", "fresh"} {
 				s.Groups[name] = model.Group{Name: name}
 			}
 			return s
-		}
+		})
 		time.Sleep(30 * time.Second)
 		synctest.Wait()
 		for params, want := range map[string]struct {

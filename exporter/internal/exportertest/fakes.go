@@ -3,6 +3,7 @@ package exportertest
 import (
 	"context"
 	"maps"
+	"sync"
 	"sync/atomic"
 
 	"kafka-retention-exporter/model"
@@ -15,11 +16,22 @@ type Source struct {
 	LookupFunc    func([]model.TimeQuestion) ([]model.TimeAnswer, []model.Problem)
 	AttendFunc    func(model.Attention)
 	RequestCounts map[string]int64
+	mu            sync.Mutex // guards PollFunc
+}
+
+// SetPoll replaces PollFunc while the loop runs.
+func (s *Source) SetPoll(poll func(ctx context.Context, now func() model.Instant) *model.Snapshot) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.PollFunc = poll
 }
 
 // Poll implements exporter.Source.
 func (s *Source) Poll(ctx context.Context, now func() model.Instant) *model.Snapshot {
-	return s.PollFunc(ctx, now)
+	s.mu.Lock()
+	poll := s.PollFunc
+	s.mu.Unlock()
+	return poll(ctx, now)
 }
 
 // Attend implements exporter.Source.

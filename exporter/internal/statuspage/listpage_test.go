@@ -116,9 +116,9 @@ func TestListDuringAnOutage(t *testing.T) {
 	withStatusPage(t, func(_ *model.Snapshot, now model.Instant) *predictor.Report {
 		return &predictor.Report{At: now, Pairs: []predictor.Forecast{forecast("late", "t", 0, now, time.Hour), forecast("safe", "t", 0, now, never)}}
 	}, func(r *exportertest.Rig) {
-		r.Source.PollFunc = func(_ context.Context, now func() model.Instant) *model.Snapshot {
+		r.Source.SetPoll(func(_ context.Context, now func() model.Instant) *model.Snapshot {
 			return exportertest.Unreachable(now())
-		}
+		})
 		for _, want := range [][]string{{"critical 50m", "no alert unknown"}, {"no alert unknown", "no alert unknown"}} {
 			time.Sleep(10 * time.Minute)
 			synctest.Wait()
