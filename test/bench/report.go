@@ -37,7 +37,7 @@ func (r *results) sections() (all []section) {
 func (r *comparison) headline() string {
 	value := func(f figure) string { return f.format(f.of(&r.Summary)) }
 	return fmt.Sprintf("On a [busy cluster](docs/performance.md) with %s pairs, `summary` serves %s series and peaks at %s. A poll takes %s of its CPU\n"+
-		"and %s of the broker's. With every group alerting, Prometheus evaluates the rules in %s.\n",
+		"and %s of the broker's. With every group alerting, Prometheus evaluates the full rule set in %s.\n",
 		number(float64(r.Size.pairs())), value(scrapedSeries), value(exporterPeak), value(calmCPU), value(calmBroker), value(incidentRules))
 }
 
