@@ -53,8 +53,8 @@ func runIncident(ctx context.Context, s scenario, slots *schedule) error {
 		_, n := c.prometheus.ruleTime(c.alertingAt)
 		return c.alertingAt.IsZero() || n < ruleEvaluations
 	}
-	for slices.ContainsFunc(slots.contenders, unfinished) {
-		if slots.slots == len(slots.contenders)*maxIncidentSlots {
+	for n := 0; slices.ContainsFunc(slots.contenders, unfinished); n++ {
+		if n == len(slots.contenders)*maxIncidentSlots {
 			return errors.New("the rules were not evaluated with all alerts active")
 		}
 		if _, err := slots.next(ctx, incident); err != nil {
