@@ -1,0 +1,5 @@
+package clientoptions
+
+var jaas = []Row{
+	{JAAS, Honoured, "username password tokenauth", "PLAIN, SCRAM"},
+}

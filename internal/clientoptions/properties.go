@@ -1,0 +1,5 @@
+package clientoptions
+
+var properties = []Row{
+	{Property, Honoured, "bootstrap.servers metadata.broker.list client.id security.protocol", "Cluster"},
+}
