@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"kafka-retention-exporter/collector/internal/platform"
+	"kafka-retention-exporter/internal/kafkaconn"
 	"kafka-retention-exporter/model"
 )
 
@@ -21,7 +22,7 @@ import (
 type brokerClient struct {
 	id             model.BrokerID
 	client         *kgo.Broker
-	monitor        *connMonitor
+	monitor        *kafkaconn.Monitor
 	versions       platform.Versions
 	budget         time.Duration
 	isolated       bool  // send raw requests over the second connection
@@ -87,13 +88,13 @@ func (b *brokerClient) call(ctx context.Context, now func() model.Instant, api k
 	case err == nil:
 		b.lastResponse = model.ReadAt(struct{}{}, now())
 		return at, nil
-	case errors.Is(err, context.DeadlineExceeded) && b.monitor.isThrottled(b.id):
-		err = fmt.Errorf("%w: %w", errThrottled, err)
+	case errors.Is(err, context.DeadlineExceeded) && b.monitor.IsThrottled(b.id):
+		err = fmt.Errorf("%w: %w", kafkaconn.ErrThrottled, err)
 	case strings.Contains(err.Error(), "broker is too old"):
 		// kgo's unexported error for an API missing from ApiVersions, as on managed services.
 		err = fmt.Errorf("the broker does not support %s: %w", api.Name(), kerr.UnsupportedVersion)
 	}
-	if !isRequestError(err) {
+	if !kafkaconn.IsRequestError(err) {
 		b.failed = err
 	}
 	return at, err

@@ -13,6 +13,7 @@ import (
 	"kafka-retention-exporter/collector/disk"
 	"kafka-retention-exporter/collector/division"
 	"kafka-retention-exporter/collector/positions"
+	"kafka-retention-exporter/internal/kafkaconn"
 	"kafka-retention-exporter/model"
 )
 
@@ -20,9 +21,9 @@ import (
 type Collector struct {
 	config       Config
 	client       *kgo.Client
-	monitor      *connMonitor
+	monitor      *kafkaconn.Monitor
 	remote       *remoteLookups
-	tls          *tlsDialer                     // nil for plaintext
+	connector    *kafkaconn.Connector
 	member       *division.Member               // nil without sharding
 	disk         *disk.Reader                   // nil without Config.LogDirs
 	last         atomic.Pointer[model.Snapshot] // never nil
@@ -39,21 +40,17 @@ func New(config Config) (*Collector, error) {
 	if err := config.Validate(); err != nil {
 		return nil, fmt.Errorf("check collector configuration: %w", err)
 	}
-	var dialer *tlsDialer
-	if config.TLS != nil {
-		var err error
-		if dialer, err = newTLSDialer(config); err != nil {
-			return nil, fmt.Errorf("check collector configuration: %w", err)
-		}
-		config.Dial = dialer.dial
+	connector, err := kafkaconn.New(config.connection())
+	if err != nil {
+		return nil, fmt.Errorf("check collector configuration: %w", err)
 	}
-	c := &Collector{config: config, tls: dialer, monitor: newConnMonitor(), disk: diskReader(config), state: newState()}
-	client, err := newClient(config, c.monitor)
+	c := &Collector{config: config, connector: connector, monitor: kafkaconn.NewMonitor(), disk: diskReader(config), state: newState()}
+	client, err := connector.NewClient(kgo.WithHooks(c.monitor))
 	if err != nil {
 		return nil, err
 	}
 	c.client = client
-	c.remote = newRemoteLookups(&remoteClient{config: config, monitor: c.monitor})
+	c.remote = newRemoteLookups(&remoteClient{connector: connector, monitor: c.monitor})
 	if config.OffsetsTopic {
 		c.offsetsTopic = compacted.NewTopic(client, committed.Topic)
 		c.state.commits = committed.NewLog(func(group, topic string) bool {
@@ -86,7 +83,7 @@ func (c *Collector) Close() {
 
 // Requests returns the number of requests sent since New by API name, including SASL and
 // ApiVersions.
-func (c *Collector) Requests() map[string]int64 { return c.monitor.requests() }
+func (c *Collector) Requests() map[string]int64 { return c.monitor.Requests() }
 
 // Attend sets the read schedule, which lets later polls defer reads. Without one, every poll reads
 // all log start offsets and the sizes of all partitions with retention.bytes.
@@ -107,8 +104,8 @@ func (c *Collector) Poll(ctx context.Context, now func() model.Instant) *model.S
 	c.awaitShard(ctx)
 	p := newPoll(ctx, c, now)
 	defer p.cancel()
-	if c.tls != nil {
-		c.tls.check(p.started, &p.problems)
+	if err := c.connector.CheckTLS(p.started); err != nil {
+		p.problems.addCause(model.StageMetadata, causeTLSFiles, "using the last good TLS files: "+kafkaconn.DetailOf(err), scope{})
 	}
 	p.run()
 	p.noteUnresponsive()

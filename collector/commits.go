@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/collector/internal/platform"
+	"kafka-retention-exporter/internal/kafkaconn"
 	"kafka-retention-exporter/model"
 )
 
@@ -95,7 +96,7 @@ func (p *poll) applyCommits(b *brokerClient, response *groupCommits) {
 	hadOffsets := len(g.Offsets) > 0 || p.c.state.restoredGroups[g.Name]
 	if len(commits) == 0 && hadOffsets && (emptied == 1 || g.HasMembers() && emptied < confirmPolls) {
 		p.c.state.emptiedGroups[g.Name] = emptied
-		p.problems.addCause(model.StageOffsets, causeEmpty, "all committed offsets of the group have disappeared", scope{broker: b, group: g.Name})
+		p.problems.addCause(model.StageOffsets, kafkaconn.CauseEmpty, "all committed offsets of the group have disappeared", scope{broker: b, group: g.Name})
 		return
 	}
 	delete(p.c.state.emptiedGroups, g.Name)

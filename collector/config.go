@@ -14,6 +14,7 @@ import (
 
 	"kafka-retention-exporter/collector/internal/platform"
 	"kafka-retention-exporter/collector/positions"
+	"kafka-retention-exporter/internal/kafkaconn"
 )
 
 // Config selects a cluster, what to watch and how often. Start from Default and set Brokers.
@@ -80,7 +81,7 @@ type Config struct {
 func Default() Config {
 	return Config{
 		BrokerDeadline: 2 * time.Second,
-		MaxAnswer:      defaultMaxResponseBytes,
+		MaxAnswer:      kafkaconn.DefaultMaxResponseBytes,
 		MetadataEvery:  time.Minute,
 		ConfigsEvery:   time.Minute,
 		SizesEvery:     10 * time.Minute,
@@ -95,15 +96,6 @@ func Default() Config {
 func Patience(least, pollInterval time.Duration) time.Duration {
 	return max(least, min(pollInterval/6, 10*time.Second))
 }
-
-// ConfigError describes an invalid field of Config.
-type ConfigError struct {
-	Field  string
-	Reason string
-}
-
-// Error names the field and the reason.
-func (e *ConfigError) Error() string { return e.Field + ": " + e.Reason }
 
 // Validate returns the first error found: a *ConfigError, or an error reading a TLS file.
 func (c Config) Validate() error {
@@ -122,33 +114,30 @@ func (c Config) Validate() error {
 		{"DescribeEvery", c.DescribeEvery},
 	} {
 		if d.value <= 0 {
-			return &ConfigError{d.field, fmt.Sprintf("want a positive duration, have %v", d.value)}
+			return &ConfigError{Field: d.field, Reason: fmt.Sprintf("want a positive duration, have %v", d.value)}
 		}
 	}
 	if c.BrokerDeadline < minDeadline || c.BrokerDeadline > maxDeadline {
-		return &ConfigError{"BrokerDeadline", fmt.Sprintf("want between %v and %v, have %v", minDeadline, maxDeadline, c.BrokerDeadline)}
+		return &ConfigError{Field: "BrokerDeadline", Reason: fmt.Sprintf("want between %v and %v, have %v", minDeadline, maxDeadline, c.BrokerDeadline)}
 	}
 	if c.MaxAnswer <= 0 {
-		return &ConfigError{"MaxAnswer", fmt.Sprintf("want a positive number of bytes, have %d", c.MaxAnswer)}
+		return &ConfigError{Field: "MaxAnswer", Reason: fmt.Sprintf("want a positive number of bytes, have %d", c.MaxAnswer)}
 	}
 	if slices.Contains(c.LogDirs, "") { // "" would mean the working directory
-		return &ConfigError{"LogDirs", "want the path of a log dir, have none"}
+		return &ConfigError{Field: "LogDirs", Reason: "want the path of a log dir, have none"}
 	}
 	if err := positions.Validate(c.Positions); err != nil {
-		return &ConfigError{"Positions", err.Error()}
+		return &ConfigError{Field: "Positions", Reason: err.Error()}
 	}
 	for _, s := range c.Positions {
 		if s.Connect == nil || s.Connect.Brokers == nil {
 			continue
 		}
 		if invalid, ok := errors.AsType[*ConfigError](checkBrokers(s.Connect.Brokers)); ok {
-			return &ConfigError{"Positions", s.Name + ": brokers: " + invalid.Reason}
+			return &ConfigError{Field: "Positions", Reason: s.Name + ": brokers: " + invalid.Reason}
 		}
 	}
-	if c.TLS == nil {
-		return nil
-	}
-	_, err := c.TLS.config()
+	_, err := kafkaconn.New(c.connection())
 	return err
 }
 
@@ -161,15 +150,15 @@ const (
 
 func checkBrokers(brokers []string) error {
 	if len(brokers) == 0 {
-		return &ConfigError{"Brokers", "want at least one host:port"}
+		return &ConfigError{Field: "Brokers", Reason: "want at least one host:port"}
 	}
 	for _, b := range brokers {
 		host, port, err := net.SplitHostPort(b)
 		if err != nil {
-			return &ConfigError{"Brokers", fmt.Sprintf("want host:port, have %q", b)}
+			return &ConfigError{Field: "Brokers", Reason: fmt.Sprintf("want host:port, have %q", b)}
 		}
 		if n, err := strconv.ParseUint(port, 10, 16); host == "" || err != nil || n == 0 {
-			return &ConfigError{"Brokers", fmt.Sprintf("want host:port, have %q", b)}
+			return &ConfigError{Field: "Brokers", Reason: fmt.Sprintf("want host:port, have %q", b)}
 		}
 	}
 	return nil

@@ -6,7 +6,10 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/twmb/franz-go/pkg/kgo"
+
 	"kafka-retention-exporter/collector/positions"
+	"kafka-retention-exporter/internal/kafkaconn"
 	"kafka-retention-exporter/model"
 )
 
@@ -26,11 +29,11 @@ func (c *Collector) openSources() error {
 			c.sources = append(c.sources, positions.NewReader(source))
 			continue
 		}
-		config := c.config
+		brokers := c.config.Brokers
 		if source.Connect.Brokers != nil {
-			config.Brokers = source.Connect.Brokers
+			brokers = source.Connect.Brokers
 		}
-		client, err := newClient(config, requestCounter{c.monitor})
+		client, err := c.connector.NewClient(kgo.SeedBrokers(brokers...), kgo.WithHooks(c.monitor.CountOnly()))
 		if err != nil {
 			return fmt.Errorf("external offsets of %s: %w", source.Name, err)
 		}
@@ -136,7 +139,7 @@ func (p *poll) applySource(a sourceResult, found sourceProblems) {
 	}
 	p.groups[name] = &g
 	if a.err != nil {
-		found.add(causeSourceFailed, name, name+": "+detailOf(a.err))
+		found.add(causeSourceFailed, name, name+": "+kafkaconn.DetailOf(a.err))
 		return
 	}
 	expires := a.content.At.Add(model.MillisOf(a.reader.MaxAge))

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"kafka-retention-exporter/collector/positions"
+	"kafka-retention-exporter/internal/kafkaconn"
 	"kafka-retention-exporter/model"
 )
 
@@ -40,7 +41,7 @@ func (p *poll) resolveUnlistedGroups(listed map[string]listedGroup, complete map
 	work, gone := p.routeUnlisted(names, listed, complete)
 	unconfirmed := p.removeConfirmed(append(gone, p.fetchUnlisted(work)...))
 	if unconfirmed > 0 && nListed == 0 && !p.describePlatform().Lacks.Has(model.EmptyGroups) {
-		p.problems.addCause(model.StageGroups, causeEmpty, "all groups have disappeared from ListGroups", scope{count: unconfirmed})
+		p.problems.addCause(model.StageGroups, kafkaconn.CauseEmpty, "all groups have disappeared from ListGroups", scope{count: unconfirmed})
 	}
 	p.groupsSeen = nListed + len(slices.DeleteFunc(names, func(name string) bool { return p.groups[name] == nil }))
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/collector/internal/platform"
+	"kafka-retention-exporter/internal/kafkaconn"
 	"kafka-retention-exporter/model"
 )
 
@@ -99,7 +100,7 @@ func (p *poll) addHiddenTopics(response dirsResponse, hidden map[string]bool) {
 	}
 }
 
-const errNoLogDirs emptyResponseError = "the broker returned no log dirs; the Describe ACL on the cluster may be missing"
+const errNoLogDirs kafkaconn.EmptyResponseError = "the broker returned no log dirs; the Describe ACL on the cluster may be missing"
 
 // checkDirsPresent returns an error if a broker that must have log dirs returned none. Before Kafka 3.2
 // that is the only sign of a missing ACL.
@@ -127,7 +128,7 @@ func (c *Collector) describeLogDirs(ctx context.Context, b *brokerClient, now fu
 	var rejected error
 	at, err := b.call(ctx, now, kmsg.DescribeLogDirs, func(ctx context.Context) (err error) {
 		dirs, err = kadm.NewClient(c.client).DescribeBrokerLogDirs(ctx, int32(b.id), partitions)
-		if cause, isCode := kafkaCause(err); isCode && cause != causeSASL {
+		if cause, isCode := kafkaconn.KafkaCause(err); isCode && cause != kafkaconn.CauseSASL {
 			rejected = err // the broker responded, so it is still up
 			return nil
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kafka-retention-exporter/internal/kafkaconn"
 	"kafka-retention-exporter/model"
 )
 
@@ -40,7 +41,7 @@ func (l topicList) partitions(topic string) []kmsg.MetadataResponseTopicPartitio
 
 // errNoBrokers is the response of a broker that has not heard from the controller yet. Its empty topic
 // list means nothing.
-const errNoBrokers emptyResponseError = "metadata lists no brokers"
+const errNoBrokers kafkaconn.EmptyResponseError = "metadata lists no brokers"
 
 // fetchMetadata requests all topics. Naming topics would turn unauthorized ones into errors.
 //

@@ -6,7 +6,18 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"kafka-retention-exporter/internal/kafkaconn"
 	"kafka-retention-exporter/model"
+)
+
+// Values of Problem.Cause beside those of kafkaconn.CauseOf. The package comment defines them.
+const (
+	causeTLSFiles      = "tls_files"
+	causeMissing       = "missing_answer"
+	causeStartAboveEnd = "start_above_end"
+	causeShardsUnknown = "undivided"
+	causeSourceFailed  = "position_source"
+	causeSourceStale   = "position_source_stale"
 )
 
 type problemKey struct {
@@ -30,7 +41,7 @@ type scope struct {
 }
 
 func (p *problems) add(stage model.Stage, err error, a scope) {
-	p.addCause(stage, causeOf(err), detailOf(err), a)
+	p.addCause(stage, kafkaconn.CauseOf(err), kafkaconn.DetailOf(err), a)
 }
 
 // addCode adds a Kafka error code, unless it is 0.

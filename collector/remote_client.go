@@ -7,14 +7,15 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kafka-retention-exporter/internal/kafkaconn"
 	"kafka-retention-exporter/model"
 )
 
 // remoteClient sends the lookups that may read remote storage. It has its own Kafka client, created at
 // first use: kgo sends all ListOffsets of a client over one connection, where a slow one would block the poll.
 type remoteClient struct {
-	config  Config
-	monitor *connMonitor
+	connector *kafkaconn.Connector
+	monitor   *kafkaconn.Monitor
 
 	once   sync.Once
 	client *kgo.Client
@@ -26,7 +27,7 @@ func (c *remoteClient) lookUp(ctx context.Context, broker model.BrokerID, batch 
 	if len(batch) == 0 {
 		return nil, nil
 	}
-	c.once.Do(func() { c.client, c.err = newClient(c.config, requestCounter{c.monitor}) })
+	c.once.Do(func() { c.client, c.err = c.connector.NewClient(kgo.WithHooks(c.monitor.CountOnly())) })
 	if c.err != nil {
 		return nil, c.err
 	}

@@ -16,7 +16,7 @@ func (c *Collector) joinShardGroup() (err error) {
 		return nil
 	}
 	// The member has its own connections, so that a hanging poll cannot delay a heartbeat.
-	c.member, err = division.Join(c.config.DivisionGroup, append(connectionOptions(c.config), kgo.WithHooks(requestCounter{c.monitor}))...)
+	c.member, err = division.Join(c.config.DivisionGroup, append(c.connector.Options(), kgo.WithHooks(c.monitor.CountOnly()))...)
 	return err
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/collector/internal/platform"
+	"kafka-retention-exporter/internal/kafkaconn"
 	"kafka-retention-exporter/model"
 )
 
@@ -36,7 +37,7 @@ func (p *poll) applyTopics(topics topicList) {
 		p.c.state.metadataDue = true
 	}
 	if len(present) == 0 && len(p.topics) > 0 {
-		p.problems.addCause(model.StageMetadata, causeEmpty, "all watched topics have disappeared from metadata", scope{count: len(p.topics)})
+		p.problems.addCause(model.StageMetadata, kafkaconn.CauseEmpty, "all watched topics have disappeared from metadata", scope{count: len(p.topics)})
 	}
 	for name := range p.topics {
 		if !present[name] {

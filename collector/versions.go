@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/collector/internal/platform"
+	"kafka-retention-exporter/internal/kafkaconn"
 	"kafka-retention-exporter/model"
 )
 
@@ -16,7 +17,7 @@ func (p *poll) readVersions() {
 	work := map[model.BrokerID]struct{}{}
 	for id := range p.brokers {
 		_, known := p.c.state.apiVersions[id]
-		if p.c.monitor.takeConnected(id) || !known {
+		if p.c.monitor.TakeConnected(id) || !known {
 			work[id] = struct{}{}
 		}
 	}
@@ -28,7 +29,7 @@ func (p *poll) readVersions() {
 		a.broker.versions = a.result
 		p.c.state.apiVersions[a.broker.id] = a.result
 		// Ignore a connection that this request opened.
-		p.c.monitor.takeConnected(a.broker.id)
+		p.c.monitor.TakeConnected(a.broker.id)
 		if name := a.result.Release(); name != "" {
 			p.releaseNames[a.broker.id] = model.ReadAt(name, p.now())
 		}
@@ -40,7 +41,7 @@ func (p *poll) readVersions() {
 // Raw request: kadm queries all brokers under one deadline, and with its own client software name.
 func requestVersions(ctx context.Context, b *brokerClient, now func() model.Instant, _ struct{}) (platform.Versions, error) {
 	request := kmsg.NewPtrApiVersionsRequest()
-	request.ClientSoftwareName, request.ClientSoftwareVersion = softwareName, softwareVersion
+	request.ClientSoftwareName, request.ClientSoftwareVersion = kafkaconn.SoftwareName, kafkaconn.SoftwareVersion
 	response, _, err := send[*kmsg.ApiVersionsResponse](ctx, b, now, request)
 	if err != nil {
 		return platform.Versions{}, err

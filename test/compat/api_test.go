@@ -3,6 +3,7 @@ package compat
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -20,8 +21,11 @@ func TestGoAPI(t *testing.T) {
 	output(t, root, apidiff, "-m", "-w", current, module)
 	eachRelease(t, func(t *testing.T, r release) {
 		r.record(t, "api.zip", read(t, current))
-		if changes := output(t, ".", apidiff, "-m", "-incompatible", r.file("api.zip"), current); changes != "" {
-			t.Errorf("incompatible with the released API:\n%s", changes)
+		report := output(t, ".", apidiff, "-m", "-incompatible", r.file("api.zip"), current)
+		changes := slices.DeleteFunc(slices.Collect(strings.Lines(report)), kafkaconnMove.explains)
+		changes = append(changes, kafkaconnMove.changes(t, apidiff, r.file("api.zip"), current)...)
+		if len(changes) > 0 {
+			t.Errorf("incompatible with the released API:\n%s", strings.Join(changes, ""))
 		}
 	})
 }

@@ -1,4 +1,4 @@
-package collector
+package kafkaconn
 
 import (
 	"crypto/tls"

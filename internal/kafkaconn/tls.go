@@ -1,4 +1,4 @@
-package collector
+package kafkaconn
 
 import (
 	"cmp"
@@ -33,15 +33,6 @@ type TLSFiles struct {
 type tlsContents struct {
 	TLSFiles
 	ca, cert, key certstore.Store // Name is empty if not configured
-}
-
-// config reads and decodes the files.
-func (f TLSFiles) config() (*tls.Config, error) {
-	contents, err := f.read()
-	if err != nil {
-		return nil, err
-	}
-	return contents.decode()
 }
 
 func (f TLSFiles) read() (c tlsContents, err error) {

@@ -1,4 +1,4 @@
-package collector
+package kafkaconn
 
 import (
 	"context"
@@ -8,11 +8,11 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl"
 )
 
-// errLogin marks a client-side SASL failure, such as a rejection by the token service or KDC, or an
+// ErrLogin marks a client-side SASL failure, such as a rejection by the token service or KDC, or an
 // unreadable file.
-var errLogin = errors.New("log in")
+var ErrLogin = errors.New("log in")
 
-// markedMechanism wraps a mechanism's errors in errLogin. kgo returns them unchanged, so causeOf could not
+// markedMechanism wraps a mechanism's errors in ErrLogin. kgo returns them unchanged, so CauseOf could not
 // recognise them otherwise.
 type markedMechanism struct{ sasl.Mechanism }
 
@@ -45,10 +45,10 @@ func (s markedSession) Challenge(challenge []byte) (done bool, response []byte, 
 	return done, response, err
 }
 
-// markLogin wraps err in errLogin unless it is a cancellation.
+// markLogin wraps err in ErrLogin unless it is a cancellation.
 func markLogin(err error) error {
 	if errors.Is(err, context.Canceled) {
 		return err
 	}
-	return fmt.Errorf("%w: %w", errLogin, err)
+	return fmt.Errorf("%w: %w", ErrLogin, err)
 }

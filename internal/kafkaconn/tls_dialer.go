@@ -1,4 +1,4 @@
-package collector
+package kafkaconn
 
 import (
 	"cmp"
@@ -22,7 +22,7 @@ type tlsDialer struct {
 	lastGood *tls.Config // never nil
 	contents tlsContents // what lastGood was decoded from
 
-	unusableSince model.Maybe[model.Instant] // used by polls only
+	unusableSince model.Maybe[model.Instant] // used by CheckTLS only
 }
 
 func newTLSDialer(c Config) (*tlsDialer, error) {
@@ -76,9 +76,14 @@ func (d *tlsDialer) configFor(host string) *tls.Config {
 	return config
 }
 
-// check reloads the files and adds a problem once they have been unusable for rotationGrace, so that
-// a failed rotation is noticed before the old certificate expires.
-func (d *tlsDialer) check(now model.Instant, found *problems) {
+// CheckTLS reloads the TLS files. It returns their error once they have been unusable for
+// rotationGrace, so that a failed rotation is noticed before the old certificate expires. Calls must
+// not overlap.
+func (c *Connector) CheckTLS(now model.Instant) error {
+	d := c.tls
+	if d == nil {
+		return nil
+	}
 	err := d.reload()
 	switch since, unusable := d.unusableSince.Get(); {
 	case err == nil:
@@ -86,8 +91,9 @@ func (d *tlsDialer) check(now model.Instant, found *problems) {
 	case !unusable:
 		d.unusableSince = model.Known(now)
 	case now.Sub(since) >= rotationGrace:
-		found.addCause(model.StageMetadata, causeTLSFiles, "using the last good TLS files: "+detailOf(err), scope{})
+		return err
 	}
+	return nil
 }
 
 func (d *tlsDialer) dial(ctx context.Context, network, address string) (net.Conn, error) {
@@ -95,7 +101,7 @@ func (d *tlsDialer) dial(ctx context.Context, network, address string) (net.Conn
 	if err != nil {
 		return nil, err
 	}
-	_ = d.reload() // check reports the error
+	_ = d.reload() // CheckTLS reports the error
 	conn, err := d.plain(ctx, network, address)
 	if err != nil {
 		return nil, err

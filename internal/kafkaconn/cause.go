@@ -1,4 +1,4 @@
-package collector
+package kafkaconn
 
 import (
 	"context"
@@ -15,64 +15,58 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// Values of Problem.Cause other than Kafka's error names. The package comment defines them.
+// The results of CauseOf other than Kafka's error names. Package collector's comment defines them.
 const (
-	causeDeadline      = "deadline"
-	causeRefused       = "refused"
-	causeUnreachable   = "unreachable"
-	causeDisconnected  = "disconnected"
-	causeTLS           = "tls"
-	causeTLSFiles      = "tls_files"
-	causeSASL          = "sasl"
-	causeCanceled      = "canceled"
-	causeMissing       = "missing_answer"
-	causeEmpty         = "empty_answer"
-	causeStartAboveEnd = "start_above_end"
-	causeTooLarge      = "too_large"
-	causeMalformed     = "malformed"
-	causeThrottled     = "throttled"
-	causeShardsUnknown = "undivided"
-	causeSourceFailed  = "position_source"
-	causeSourceStale   = "position_source_stale"
-	causeOther         = "failed"
+	CauseDeadline     = "deadline"
+	CauseRefused      = "refused"
+	CauseUnreachable  = "unreachable"
+	CauseDisconnected = "disconnected"
+	CauseTLS          = "tls"
+	CauseSASL         = "sasl"
+	CauseCanceled     = "canceled"
+	CauseEmpty        = "empty_answer"
+	CauseTooLarge     = "too_large"
+	CauseMalformed    = "malformed"
+	CauseThrottled    = "throttled"
+	CauseOther        = "failed"
 )
 
-// causeOf names the cause of a failed request in one word. It goes by error types, and by fixed phrases
+// CauseOf names the cause of a failed request in one word. It goes by error types, and by fixed phrases
 // where a library exports none. It never matches a single word, which could be part of a host name.
-func causeOf(err error) string {
-	for _, classify := range []func(error) (string, bool){kafkaCause, responseCause, addressCause, contextCause, tlsCause, networkCause} {
+func CauseOf(err error) string {
+	for _, classify := range []func(error) (string, bool){KafkaCause, responseCause, addressCause, contextCause, tlsCause, networkCause} {
 		if cause, ok := classify(err); ok {
 			return cause
 		}
 	}
-	return causeOther
+	return CauseOther
 }
 
-// kafkaCause classifies Kafka error codes.
-func kafkaCause(err error) (string, bool) {
+// KafkaCause classifies Kafka error codes.
+func KafkaCause(err error) (string, bool) {
 	var code *kerr.Error
 	if !errors.As(err, &code) {
 		return "", false
 	}
 	switch code {
 	case kerr.SaslAuthenticationFailed, kerr.UnsupportedSaslMechanism, kerr.IllegalSaslState:
-		return causeSASL, true
+		return CauseSASL, true
 	}
 	return code.Message, true
 }
 
-// errThrottled marks a deadline that expired while the broker throttled the client (KIP-219).
-var errThrottled = errors.New("throttled by a broker quota")
+// ErrThrottled marks a deadline that expired while the broker throttled the client (KIP-219).
+var ErrThrottled = errors.New("throttled by a broker quota")
 
-// emptyResponseError describes a response that is empty although it must have content.
-type emptyResponseError string
+// EmptyResponseError describes a response that is empty although it must have content.
+type EmptyResponseError string
 
-func (e emptyResponseError) Error() string { return string(e) }
+func (e EmptyResponseError) Error() string { return string(e) }
 
-// isRequestError reports whether err affects one request only, so that the broker is still usable.
-func isRequestError(err error) bool {
+// IsRequestError reports whether err affects one request only, so that the broker is still usable.
+func IsRequestError(err error) bool {
 	cause, _ := responseCause(err)
-	return cause == causeTooLarge || cause == causeMalformed || errors.Is(err, kerr.UnsupportedVersion)
+	return cause == CauseTooLarge || cause == CauseMalformed || errors.Is(err, kerr.UnsupportedVersion)
 }
 
 // responseCause classifies unusable responses, throttling and client-side SASL errors. kgo has no
@@ -81,16 +75,16 @@ func isRequestError(err error) bool {
 func responseCause(err error) (string, bool) {
 	text := err.Error()
 	switch {
-	case errors.Is(err, errThrottled):
-		return causeThrottled, true
-	case errors.As(err, new(emptyResponseError)):
-		return causeEmpty, true
-	case errors.Is(err, errLogin):
-		return causeSASL, true
+	case errors.Is(err, ErrThrottled):
+		return CauseThrottled, true
+	case errors.As(err, new(EmptyResponseError)):
+		return CauseEmpty, true
+	case errors.Is(err, ErrLogin):
+		return CauseSASL, true
 	case errors.Is(err, kbin.ErrNotEnoughData):
-		return causeMalformed, true
+		return CauseMalformed, true
 	case strings.Contains(text, "invalid large response size") && !strings.Contains(text, "tls alert"):
-		return causeTooLarge, true
+		return CauseTooLarge, true
 	}
 	return "", false
 }
@@ -98,15 +92,15 @@ func responseCause(err error) (string, bool) {
 // addressCause classifies failed DNS lookups, including timeouts.
 func addressCause(err error) (string, bool) {
 	unresolved := errors.As(err, new(*net.DNSError)) || errors.As(err, new(*net.AddrError))
-	return causeUnreachable, unresolved && !errors.Is(err, context.Canceled)
+	return CauseUnreachable, unresolved && !errors.Is(err, context.Canceled)
 }
 
 func contextCause(err error) (string, bool) {
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
-		return causeDeadline, true
+		return CauseDeadline, true
 	case errors.Is(err, context.Canceled), errors.Is(err, kgo.ErrClientClosed):
-		return causeCanceled, true
+		return CauseCanceled, true
 	}
 	return "", false
 }
@@ -129,13 +123,13 @@ func tlsCause(err error) (string, bool) {
 	text := err.Error()
 	switch {
 	case errors.As(err, &record), errors.As(err, &alert), errors.As(err, &certificate), errors.As(err, &unknown), errors.As(err, &host):
-		return causeTLS, true
+		return CauseTLS, true
 	case errors.As(err, &first) && strings.Contains(first.Error(), "is SASL missing"):
-		return causeSASL, true
+		return CauseSASL, true
 	case errors.As(err, &first), strings.Contains(text, "tls alert"), fromCryptoTLS(err):
-		return causeTLS, true
+		return CauseTLS, true
 	case strings.Contains(text, "unable to dial") && errors.As(err, &op) && (op.Op == "read" || op.Op == "write"):
-		return causeTLS, true
+		return CauseTLS, true
 	}
 	return "", false
 }
@@ -149,23 +143,23 @@ func networkCause(err error) (string, bool) {
 	var op *net.OpError
 	switch {
 	case errors.Is(err, syscall.ECONNREFUSED):
-		return causeRefused, true
+		return CauseRefused, true
 	case errors.Is(err, syscall.EHOSTUNREACH), errors.Is(err, syscall.ENETUNREACH):
-		return causeUnreachable, true
+		return CauseUnreachable, true
 	case strings.Contains(err.Error(), "unknown broker"):
 		// kgo does not export this error: its last metadata no longer lists the broker.
-		return causeUnreachable, true
+		return CauseUnreachable, true
 	case errors.As(err, &op) && op.Timeout():
-		return causeDeadline, true
+		return CauseDeadline, true
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, net.ErrClosed), errors.As(err, &op),
 		strings.Contains(err.Error(), "connection has died"):
-		return causeDisconnected, true
+		return CauseDisconnected, true
 	}
 	return "", false
 }
 
-// detailOf formats err as one line of bounded length.
-func detailOf(err error) string {
+// DetailOf formats err as one line of bounded length.
+func DetailOf(err error) string {
 	text := strings.Join(strings.Fields(err.Error()), " ")
 	const maxLength = 300
 	if len(text) > maxLength {

@@ -1,0 +1,60 @@
+package collector
+
+import (
+	"net"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"kafka-retention-exporter/collector/internal/probe"
+	"kafka-retention-exporter/internal/kafkaconn"
+)
+
+type (
+	// ConfigError describes an invalid field of Config.
+	ConfigError = kafkaconn.ConfigError
+	// TLSFiles configures TLS to the brokers. The files are read again for every connection.
+	TLSFiles = kafkaconn.TLSFiles
+	// HostCheck says where a broker's certificate must have its host name.
+	HostCheck = kafkaconn.HostCheck
+	// Prober finds out why a connection or login fails, and tests single ACLs. It serves the doctor
+	// command; its members are not a stable API.
+	Prober = probe.Prober
+)
+
+// The values of HostCheck.
+const (
+	HostInSAN             = kafkaconn.HostInSAN
+	HostInSANOrCommonName = kafkaconn.HostInSANOrCommonName
+	HostUnchecked         = kafkaconn.HostUnchecked
+)
+
+func (c Config) connection() kafkaconn.Config {
+	return kafkaconn.Config{
+		Brokers: c.Brokers, ClientID: c.ClientID, BrokerDeadline: c.BrokerDeadline, MaxResponseBytes: c.MaxAnswer,
+		TLS: c.TLS, ReloadTLS: c.ReloadTLS, SASL: c.SASL, Dial: c.Dial,
+	}
+}
+
+// NewProber returns a Prober that connects as a collector with this configuration would.
+func NewProber(c Config) (*Prober, error) {
+	if err := c.Validate(); err != nil {
+		return nil, err
+	}
+	connector, err := kafkaconn.New(c.connection())
+	if err != nil {
+		return nil, err
+	}
+	p := &Prober{LookupHost: net.DefaultResolver.LookupHost, Dial: c.Dial, Timeout: c.BrokerDeadline, ClientID: c.ClientID, ErrLogin: kafkaconn.ErrLogin}
+	if p.Dial == nil {
+		p.Dial = new(net.Dialer).DialContext
+	}
+	if c.TLS != nil {
+		p.TLS = connector.TLSConfig
+		p.Unverified = c.TLS.InsecureSkipVerify
+	}
+	if c.SASL != nil {
+		p.Mechanism = c.SASL.Name()
+	}
+	p.Client = append(connector.Options(), kgo.RequestTimeoutOverhead(2*c.BrokerDeadline))
+	return p, nil
+}
