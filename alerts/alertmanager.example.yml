@@ -23,7 +23,7 @@ route:
       group_by: [alertname, kafka_cluster]
       group_wait: 10m
       group_interval: 24h
-      repeat_interval: 7d
+      repeat_interval: 4d # Alertmanager forgets a notification after --data.retention, 120h by default
     # One page for each consumer group, whatever its topics and alert names.
     - matchers: [alertname =~ "KafkaRetention.+", severity = "critical"]
       receiver: pager
@@ -100,25 +100,36 @@ receivers:
     webhook_configs:
       - url: http://127.0.0.1:9099/payments
         send_resolved: true
-  # The templates work with any receiver that has a text field, such as Slack.
+  # The templates work with any receiver that has a text field. Any Kafka client can choose a group's name, so
+  # these receivers escape it, replace the default fallback, which has raw labels, and turn off formatting.
   - name: chat
     slack_configs:
       - api_url: http://127.0.0.1:9099/chat
         channel: "#kafka"
         send_resolved: true
-        title: '{{ template "kafka_retention.title" . }}'
-        text: '{{ template "kafka_retention.text" . }}'
+        title: &slack_title >-
+          {{ define "kafka_retention.escape" }}{{ template "kafka_retention.escape_slack" . }}{{ end -}}
+          {{ template "kafka_retention.title" . }}
+        text: &slack_text >-
+          {{ define "kafka_retention.escape" }}{{ template "kafka_retention.escape_slack" . }}{{ end -}}
+          {{ template "kafka_retention.text" . }}
+        fallback: *slack_title
+        mrkdwn_in: [pretext]
   - name: payments-chat
     slack_configs:
       - api_url: http://127.0.0.1:9099/payments-chat
         channel: "#payments"
         send_resolved: true
-        title: '{{ template "kafka_retention.title" . }}'
-        text: '{{ template "kafka_retention.text" . }}'
+        title: *slack_title
+        text: *slack_text
+        fallback: *slack_title
+        mrkdwn_in: [pretext]
   - name: digest
     slack_configs:
       - api_url: http://127.0.0.1:9099/digest
         channel: "#kafka-digest"
         send_resolved: false
-        title: '{{ template "kafka_retention.title" . }}'
-        text: '{{ template "kafka_retention.text" . }}'
+        title: *slack_title
+        text: *slack_text
+        fallback: *slack_title
+        mrkdwn_in: [pretext]

@@ -180,6 +180,54 @@ func TestOneIncidentIsOneNotification(t *testing.T) {
 	}
 }
 
+func TestNamesStayTextAndAlertmanagerHasNoWarning(t *testing.T) {
+	requireTool(t, "prometheus-alertmanager", "prometheus-alertmanager")
+	t.Parallel()
+	const group, cluster, command = "<!channel> *a* &lt;", "<https://example.org|east>", "printf a >reset.csv && kafka-consumer-groups.sh"
+	box := newMailbox(t)
+	am := startAlertmanager(t, box.port())
+	add := func(severity, owner, group string) map[string]any {
+		alert := verdictAlert("LossPredicted", severity, group, "<@U1>", command)
+		maps.Copy(alert["labels"].(map[string]string), map[string]string{"kafka_cluster": cluster, "owner": owner, "env": "<#C1>", "region": "<!here>"})
+		am.alerts = append(am.alerts, alert)
+		return alert
+	}
+	add("critical", "search", group)
+	add("warning", "payments", group)
+	add("info", "search", group)
+	for i := range 20 { // more than are described in full
+		add("warning", "billing", fmt.Sprint(group, i))
+	}
+	am.postAll()
+	check := func(path, text string) {
+		body := box.await(t, path, text)
+		var message struct{ Attachments []map[string]any }
+		if err := json.Unmarshal([]byte(body), &message); err != nil {
+			t.Fatal(err)
+		}
+		if fields := message.Attachments[0]; strings.ContainsAny(fmt.Sprint(fields), "<>") || fmt.Sprint(fields["mrkdwn_in"]) != "[pretext]" {
+			t.Errorf("%s gets markup: %v", path, fields)
+		}
+	}
+	check("/chat", "Also: ")
+	check("/payments-chat", "channel")
+	check("/digest", "channel")
+	for _, path := range []string{"/page", "/payments-chat", "/digest"} {
+		m := decodeNotification(t, box.await(t, path, "channel"))
+		if !strings.Contains(m.Title, "Group "+group+", topic <@U1>, cluster "+cluster) || !strings.Contains(m.Text, group) || !strings.Contains(m.Text, command) {
+			t.Errorf("%s shows other names or another command:\n%s\n%s", path, m.Title, m.Text)
+		}
+	}
+
+	am.alerts = nil
+	add("warning", "billing", group+"0")["endsAt"] = time.Now()
+	am.postAll()
+	check("/chat", "Resolved, group ")
+	if warnings := am.console(); warnings != "" {
+		t.Errorf("Alertmanager logs:\n%s", warnings)
+	}
+}
+
 func TestMessagesFitAChatAtAnySize(t *testing.T) {
 	const slackLimit = 4000
 	for name, c := range map[string]struct {
@@ -228,10 +276,11 @@ func decodeNotification(t *testing.T, body string) (m monitoring.Message) {
 
 // alertmanager is a running server, the alerts to post, and whether each should be inhibited.
 type alertmanager struct {
-	t      testing.TB
-	base   string
-	alerts []map[string]any
-	muted  map[string]bool
+	t       testing.TB
+	base    string
+	alerts  []map[string]any
+	muted   map[string]bool
+	console func() string
 }
 
 // startAlertmanager runs the example with shortened waits and its receivers on port.
@@ -251,7 +300,7 @@ func startAlertmanager(t *testing.T, port string) *alertmanager {
 			t.Logf("Alertmanager's console:\n%s", server.Console())
 		}
 	})
-	am := &alertmanager{t: t, base: server.URL, muted: map[string]bool{}}
+	am := &alertmanager{t: t, base: server.URL, muted: map[string]bool{}, console: server.Console}
 	return am
 }
 

@@ -89,7 +89,8 @@ func decodeMessage(tmpl *template.Template, body io.Reader) (m Message, err erro
 		return m, fmt.Errorf("decode the message: %w", err)
 	}
 	if len(p.Attachments) > 0 {
-		return Message{Title: p.Attachments[0].Title, Text: strings.TrimSpace(p.Attachments[0].Text)}, nil
+		shown := strings.NewReplacer("&lt;", "<", "&gt;", ">", "&amp;", "&").Replace // Slack decodes only these
+		return Message{Title: shown(p.Attachments[0].Title), Text: shown(strings.TrimSpace(p.Attachments[0].Text))}, nil
 	}
 	m.Alerts = p.Alerts
 	for name, out := range map[string]*string{"kafka_retention.title": &m.Title, "kafka_retention.text": &m.Text} {
