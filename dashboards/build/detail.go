@@ -114,9 +114,12 @@ func offsetsChart() panel {
 		query{projectedEnd(), forecastLine + "end {{kafka_cluster}}"},
 	).LineWidth(2).NoValue(seeStatusPage).
 		OverrideByRegexp("/^"+forecastLine+"/", dashed).
-		OverrideByRegexp("/log start/", fixedColor(bad)).OverrideByRegexp("/committed/", fixedColor("blue")).
-		OverrideByRegexp("/end/", fixedColor(good)).OverrideByRegexp("/failover/", fixedColor(warning))
+		OverrideByRegexp(linesOf("log start"), fixedColor(bad)).OverrideByRegexp(linesOf("committed"), fixedColor("blue")).
+		OverrideByRegexp(linesOf("end"), fixedColor(good)).OverrideByRegexp(linesOf("failover start"), fixedColor(warning))
 }
+
+// linesOf matches an offset's line and its forecast. It is anchored, because a legend ends with the cluster's name.
+func linesOf(offset string) string { return "/^(" + forecastLine + ")?" + offset + ".*/" }
 
 func fixedColor(name string) []dashboard.DynamicConfigValue {
 	return []dashboard.DynamicConfigValue{property("color", map[string]any{"mode": "fixed", "fixedColor": name})}
@@ -124,13 +127,15 @@ func fixedColor(name string) []dashboard.DynamicConfigValue {
 
 func forecastHistory() panel {
 	until := func(name string) string { return finite(timeUntil(minBy(byCluster, onePair.of(name)))) }
-	return chart(panelInfo{"Forecast history", "Time to loss: the estimate, its 90% prediction interval, the estimate if the group stops, and the floor (lower bound). An accurate forecast falls by one second per second. Lines end when no loss is predicted.", units.DurationSeconds, 12, 9},
+	// Grafana finds the other edge of a band by its exact name, so these legends cannot name a cluster.
+	bound := func(name string) string { return finite(timeUntil("min(" + onePair.of(name) + ")")) }
+	return chart(panelInfo{"Forecast history", "Time to loss: the estimate, its 90% prediction interval, the estimate if the group stops, and the floor (lower bound). An accurate forecast falls by one second per second. Lines end when no loss is predicted. With several clusters, the interval is that of the first loss.", units.DurationSeconds, 12, 9},
 		query{until("group_loss_timestamp_seconds"), "estimate {{kafka_cluster}}"},
-		query{until("group_loss_earliest_timestamp_seconds"), "earliest {{kafka_cluster}}"},
-		query{until("group_loss_latest_timestamp_seconds"), "latest {{kafka_cluster}}"},
+		query{bound("group_loss_earliest_timestamp_seconds"), "earliest"},
+		query{bound("group_loss_latest_timestamp_seconds"), "latest"},
 		query{until("group_stopped_loss_timestamp_seconds"), "if stopped {{kafka_cluster}}"},
 		query{until("group_stopped_loss_floor_timestamp_seconds"), "floor {{kafka_cluster}}"},
-	).Min(0).OverrideByRegexp("/^latest/", []dashboard.DynamicConfigValue{property("custom.fillBelowTo", "earliest ")})
+	).Min(0).OverrideByName("latest", []dashboard.DynamicConfigValue{property("custom.fillBelowTo", "earliest")})
 }
 
 func bytesAgainstCap() panel {
@@ -179,9 +184,8 @@ func audit() []panel {
 	const window = "1d"
 	counted := func(metric, by string) string { return sumBy(by, increase(clusters.of(metric), window)) }
 	const unscored = "not scored yet"
-	quantile := func(q string) string {
-		return fmt.Sprintf("histogram_quantile(%s, %s) >= 0", q, sumBy(byCluster+", le", increase(clusters.of("audit_deadline_error_seconds_bucket"), window)))
-	}
+	errors := histogram{clusters, "audit_deadline_error_seconds", func(counter string) string { return increase(counter, window) }}
+	quantile := func(q string) string { return errors.quantile(q, byCluster) + " >= 0" }
 	return panels(
 		atPresent(statPanel(panelInfo{"Forecasts scored", "Forecast deletion times that were compared with the actual deletion in the last day.", units.Short, 6, 4},
 			query{counted("audit_deadlines_total", byCluster), "scored"}).NoValue(unscored)),

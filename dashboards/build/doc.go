@@ -5,6 +5,7 @@
 //   - Exporter replicas are merged per kafka_cluster, with min for timestamps and time left, and max otherwise.
 //   - Timestamps are never summed or averaged: one +Inf (no loss predicted) would hide the rest.
 //   - An absent series is unknown and never becomes a healthy-looking number.
+//   - Histograms are read in both forms, native and classic.
 //   - +Inf is mapped to text in tables and stats, and dropped from charts, where it would break the axis.
 //
 // The range of "Group and partition" ends in the future, to draw the forecast (projection.go). Its

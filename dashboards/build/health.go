@@ -64,12 +64,10 @@ func builds() panel {
 }
 
 func pollDuration() panel {
-	quantile := func(q string) string {
-		return fmt.Sprintf("histogram_quantile(%s, %s)", q, sumBy("le", rate(instances.of("poll_duration_seconds_bucket"))))
-	}
+	durations := histogram{instances, "poll_duration_seconds", rate}
 	return chart(panelInfo{"Poll duration", "Time taken by each poll. The exporter skips polls while one overruns the interval.", units.Seconds, 12, 8},
-		query{quantile("0.5"), "median"}, query{quantile("0.99"), "p99"},
-		query{rate(instances.of("poll_duration_seconds_sum")) + " / " + rate(instances.of("poll_duration_seconds_count")), "mean " + instanceLegend}).
+		query{durations.quantile("0.5"), "median"}, query{durations.quantile("0.99"), "p99"},
+		query{durations.mean(), "mean " + instanceLegend}).
 		Min(0)
 }
 

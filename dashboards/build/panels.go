@@ -125,14 +125,18 @@ func usedSteps() fixed[dashboard.ThresholdsConfig] {
 	return steps(good, from(0.5, warning), from(1, bad))
 }
 
-// infAs displays +Inf as text. No real duration or timestamp reaches 1e15.
+// infAs displays +Inf as text. Older Grafana releases take a range's missing end for 0, so the value is also mapped
+// by name, as JavaScript and Prometheus print it. No real duration or timestamp reaches 1e15.
 func infAs(text string) []dashboard.ValueMapping {
-	return []dashboard.ValueMapping{{RangeMap: &dashboard.RangeMap{
-		Type: dashboard.MappingTypeRangeToText,
-		Options: dashboard.DashboardRangeMapOptions{
-			From: new(1e15), Result: dashboard.ValueMappingResult{Text: new(text), Color: new(good)},
-		},
-	}}}
+	result := dashboard.ValueMappingResult{Text: new(text), Color: new(good)}
+	return []dashboard.ValueMapping{
+		{ValueMap: &dashboard.ValueMap{
+			Type: dashboard.MappingTypeValueToText, Options: map[string]dashboard.ValueMappingResult{"Infinity": result, "+Inf": result},
+		}},
+		{RangeMap: &dashboard.RangeMap{
+			Type: dashboard.MappingTypeRangeToText, Options: dashboard.DashboardRangeMapOptions{From: new(1e15), Result: result},
+		}},
+	}
 }
 
 const noLoss = "no loss predicted"

@@ -56,6 +56,26 @@ func increase(counter, window string) string { return fmt.Sprintf("increase(%s[%
 
 func rate(counter string) string { return fmt.Sprintf("rate(%s[$__rate_interval])", counter) }
 
+// histogram is a histogram metric. Prometheus stores it as a native histogram, as classic series, or as both,
+// depending on the scrape configuration, so each query reads either form.
+type histogram struct {
+	scope  scope
+	metric string
+	change func(counter string) string // rate or increase
+}
+
+func (h histogram) series(suffix string) string { return h.change(h.scope.of(h.metric + suffix)) }
+
+func (h histogram) quantile(q string, by ...string) string {
+	native := sumBy(strings.Join(by, ", "), h.series(""))
+	buckets := sumBy(strings.Join(append(by, "le"), ", "), h.series("_bucket"))
+	return fmt.Sprintf("(histogram_quantile(%s, %s) or histogram_quantile(%[1]s, %[3]s))", q, native, buckets)
+}
+
+func (h histogram) mean() string {
+	return fmt.Sprintf("histogram_sum(%s) / histogram_count(%[1]s) or %s / %s", h.series(""), h.series("_sum"), h.series("_count"))
+}
+
 // inUse excludes abandoned and left pairs, as the paging alerts do. They would hide other groups'
 // losses.
 func inUse(series string) string {

@@ -1,0 +1,162 @@
+package dashboards_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"kafka-retention-exporter/dashboards"
+	"kafka-retention-exporter/exporter"
+)
+
+// fieldConfig holds the display settings of a panel.
+type fieldConfig struct {
+	Defaults  struct{ Mappings json.RawMessage }
+	Overrides []override
+}
+
+type override struct {
+	Matcher    struct{ ID, Options string }
+	Properties []struct {
+		ID    string
+		Value json.RawMessage
+	}
+}
+
+func (o override) matches(t *testing.T, name string) bool {
+	t.Helper()
+	switch o.Matcher.ID {
+	case "byName":
+		return name == o.Matcher.Options
+	case "byRegexp":
+		return regexp.MustCompile(strings.Trim(o.Matcher.Options, "/")).MatchString(name)
+	}
+	t.Fatalf("unknown matcher %s", o.Matcher.ID)
+	return false
+}
+
+func fieldConfigOf(t *testing.T, d dashboards.Dashboard, p dashboards.Panel) fieldConfig {
+	t.Helper()
+	text, err := os.ReadFile(d.File)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var file struct {
+		Panels []struct{ FieldConfig fieldConfig }
+	}
+	if err := json.Unmarshal(text, &file); err != nil {
+		t.Fatal(err)
+	}
+	return file.Panels[slices.IndexFunc(d.Panels, func(other dashboards.Panel) bool { return other.ID == p.ID })].FieldConfig
+}
+
+// fieldName returns the name under which Grafana shows a query's values, if every label has the given value.
+func fieldName(t *testing.T, p dashboards.Panel, q dashboards.Query, label string) string {
+	t.Helper()
+	if p.Type != "table" {
+		return regexp.MustCompile(`\{\{\w+\}\}`).ReplaceAllLiteralString(q.Legend, label)
+	}
+	var organize struct{ RenameByName map[string]string }
+	if err := json.Unmarshal(p.Transformations[1].Options, &organize); err != nil {
+		t.Fatal(err)
+	}
+	return organize.RenameByName["Value #"+q.RefID]
+}
+
+func TestStylesDoNotDependOnLabelValues(t *testing.T) {
+	forEachPanel(t, func(t *testing.T, d dashboards.Dashboard, p dashboards.Panel) {
+		if p.Type == "table" { // columns have fixed names
+			return
+		}
+		labels := []string{"main", "backend"}
+		for _, q := range p.Targets {
+			labels = append(labels, fieldName(t, p, q, ""))
+		}
+		for _, o := range fieldConfigOf(t, d, p).Overrides {
+			styled := func(label string) (ids []string) {
+				for _, q := range p.Targets {
+					if o.matches(t, fieldName(t, p, q, label)) {
+						ids = append(ids, q.RefID)
+					}
+				}
+				return ids
+			}
+			for _, label := range labels {
+				if len(styled("")) == 0 || !slices.Equal(styled(label), styled("")) {
+					t.Errorf("%s styles %v with the label %q, and %v without", o.Matcher.Options, styled(label), label, styled(""))
+				}
+			}
+		}
+	})
+}
+
+func TestBandsEndAtASeriesWithAFixedName(t *testing.T) {
+	bands := 0
+	forEachPanel(t, func(t *testing.T, d dashboards.Dashboard, p dashboards.Panel) {
+		for _, o := range fieldConfigOf(t, d, p).Overrides {
+			for _, property := range o.Properties {
+				if property.ID != "custom.fillBelowTo" {
+					continue
+				}
+				bands++
+				isEdge := func(q dashboards.Query) bool {
+					return fmt.Sprintf("%q", fieldName(t, p, q, "main")) == string(property.Value)
+				}
+				if !slices.ContainsFunc(p.Targets, isEdge) {
+					t.Errorf("no series is named %s", property.Value)
+				}
+			}
+		}
+	})
+	if bands == 0 {
+		t.Error("no panel has a band")
+	}
+}
+
+func TestInfinityIsDroppedOrShownAsText(t *testing.T) {
+	var infinite []string
+	for _, f := range exporter.Families() {
+		if strings.Contains(f.Help, "+Inf") || strings.Contains(f.Name, "_loss_") {
+			infinite = append(infinite, f.Name)
+		}
+	}
+	if len(infinite) == 0 {
+		t.Fatal("no metric's help mentions +Inf")
+	}
+	forEachPanel(t, func(t *testing.T, d dashboards.Dashboard, p dashboards.Panel) {
+		config := fieldConfigOf(t, d, p)
+		for _, q := range p.Targets {
+			// The first metric gives the value; others filter.
+			if !slices.Contains(infinite, metricsIn(q.Expr)[0]) || strings.Contains(q.Expr, "< Inf") || strings.HasPrefix(q.Expr, "count(") {
+				continue
+			}
+			mappings := config.Defaults.Mappings
+			for _, o := range config.Overrides {
+				for _, property := range o.Properties {
+					if property.ID == "mappings" && o.matches(t, fieldName(t, p, q, "")) {
+						mappings = property.Value
+					}
+				}
+			}
+			if !strings.Contains(string(mappings), `"Infinity":`) || !strings.Contains(string(mappings), `"+Inf":`) {
+				t.Errorf("query %s has no value mapping for +Inf: %s", q.RefID, mappings)
+			}
+		}
+	})
+}
+
+func TestHistogramsAreReadInBothForms(t *testing.T) {
+	forEachPanel(t, func(t *testing.T, _ dashboards.Dashboard, p dashboards.Panel) {
+		for _, f := range exporter.Families() {
+			for _, q := range p.Targets {
+				if native, classic := strings.Contains(q.Expr, f.Name+"{"), strings.Contains(q.Expr, f.Name+"_"); f.Type == "histogram" && native != classic {
+					t.Errorf("query %s reads %s as native: %t, as classic: %t", q.RefID, f.Name, native, classic)
+				}
+			}
+		}
+	})
+}
