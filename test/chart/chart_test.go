@@ -96,22 +96,6 @@ func TestClusterWinsOverDefaults(t *testing.T) {
 	}
 }
 
-// TestProbesNeedNoPassword exists because an HTTP probe without the web password would restart the
-// pod forever.
-func TestProbesNeedNoPassword(t *testing.T) {
-	for _, web := range []string{"{config: {file: /etc/web.yml}}", "{config.file: /etc/web.yml}"} {
-		v, err := chartutil.ReadValues([]byte("clusters: [{name: main, config: {kafka: {brokers: [\"a:1\"]}, web: " + web + "}}]"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		o := rendered(t, v)
-		c := o.deployments[0].Spec.Template.Spec.Containers[0]
-		if c.LivenessProbe.TCPSocket == nil || c.LivenessProbe.HTTPGet != nil || c.ReadinessProbe.TCPSocket == nil {
-			t.Errorf("web: %s: %+v, %+v", web, c.LivenessProbe, c.ReadinessProbe)
-		}
-	}
-}
-
 func TestPodsAreConfined(t *testing.T) {
 	for _, d := range rendered(t, values(t, everything)).deployments {
 		pod := d.Spec.Template.Spec
@@ -179,6 +163,9 @@ func TestMonitorFollowsTheRoutePrefix(t *testing.T) {
 		"web: {external-url: 'https://ops.example/kre/'}":                 "/kre/metrics",
 		"web: {external-url: 'https://ops.example/kre', route-prefix: /}": "/metrics",
 		"web.route-prefix: kre, web.telemetry-path: /own":                 "/kre/own",
+		"web.external-url: 'ops.example:8443/kre'":                        "/kre/metrics",
+		"web.external-url: ops.example":                                   "/metrics",
+		"web: {external-url: /kre}, web.telemetry-path: /own":             "/kre/own",
 	} {
 		o := renderedFrom(t, "{serviceMonitor: {enabled: true}, defaults: {config: {"+config+"}}}")
 		if got := o.monitors[0].Spec.Endpoints[0].Path; got != want {
@@ -256,7 +243,11 @@ func TestInvalidValuesAreRejected(t *testing.T) {
 		{"cluster without brokers", "clusters: [{name: a}]", "cluster a has no config.kafka.brokers"},
 		{"duplicate name", "clusters: [{name: a, config: {kafka: {brokers: [b]}}}, {name: a, config: {kafka: {brokers: [c]}}}]", "two clusters are named a"},
 		{"one claim for several replicas", "defaults: {replicas: 2, state: {claim: {enabled: true}}}", "2 replicas cannot share one state claim"},
-		{"listen address instead of port", "defaults: {config: {web: {listen-address: ':1'}}}", "web"},
+		{"listen address instead of port", "defaults: {config: {web: {listen-address: ':1'}}}", "set port instead"},
+		{"dotted listen address", "defaults: {config: {web.listen-address: ':1'}}", "set port instead"},
+		{"dotted second source of overrides", "defaults: {config: {alerts.overrides: /own.yml}, overrides: [{group: a, page: 1h}]}", "both overrides"},
+		{"two forms of a default", "defaults: {config: {metrics.detail: summary, metrics: {detail: standard}}}", "defaults.config sets metrics.detail twice"},
+		{"two forms in a cluster", "clusters: [{name: a, config: {kafka.brokers: b, metrics.detail: summary, metrics: {detail: full}}}]", "cluster a sets metrics.detail twice"},
 	} {
 		var v map[string]any
 		if err := yaml.Unmarshal([]byte(c.values), &v); err != nil {

@@ -1,6 +1,8 @@
 package chart
 
 import (
+	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -43,9 +45,13 @@ func values(t *testing.T, path string) chartutil.Values {
 	return v
 }
 
-// render returns the documents that helm template would, sorted by template name.
 func render(chart *helm.Chart, v map[string]any) (documents []string, err error) {
-	release := chartutil.ReleaseOptions{Name: "kre", Namespace: "monitoring", Revision: 1, IsInstall: true}
+	return renderRelease(chart, "kre", "monitoring", v)
+}
+
+// renderRelease returns the documents that helm template would, sorted by template name.
+func renderRelease(chart *helm.Chart, name, namespace string, v map[string]any) (documents []string, err error) {
+	release := chartutil.ReleaseOptions{Name: name, Namespace: namespace, Revision: 1, IsInstall: true}
 	all, err := chartutil.ToRenderValues(chart, v, release, nil)
 	if err != nil {
 		return nil, err
@@ -104,8 +110,15 @@ func (o *objects) add(document string) error {
 }
 
 func decode[T any](document string, into *[]T) error {
+	// yaml.Unmarshal would turn a number into a string where a field needs one. The API server does not.
+	text, err := yaml.YAMLToJSONStrict([]byte(document))
+	if err != nil {
+		return fmt.Errorf("%w in\n%s", err, document)
+	}
+	decoder := json.NewDecoder(bytes.NewReader(text))
+	decoder.DisallowUnknownFields()
 	var one T
-	if err := yaml.UnmarshalStrict([]byte(document), &one); err != nil {
+	if err := decoder.Decode(&one); err != nil {
 		return fmt.Errorf("%w in\n%s", err, document)
 	}
 	*into = append(*into, one)
@@ -113,9 +126,14 @@ func decode[T any](document string, into *[]T) error {
 }
 
 // rendered renders the chart with v and decodes the result.
-func rendered(t *testing.T, v map[string]any) (o objects) {
+func rendered(t *testing.T, v map[string]any) objects {
 	t.Helper()
-	documents, err := render(load(t), v)
+	return renderedRelease(t, load(t), "kre", "monitoring", v)
+}
+
+func renderedRelease(t *testing.T, chart *helm.Chart, name, namespace string, v map[string]any) (o objects) {
+	t.Helper()
+	documents, err := renderRelease(chart, name, namespace, v)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,8 +5,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
@@ -133,34 +131,6 @@ func text(t *testing.T, path string, chart *helm.Chart, v map[string]any) string
 		t.Fatalf("%s: %v", path, err)
 	}
 	return strings.Join(documents, "\n---\n")
-}
-
-// TestEveryFlagCanBeSet sets each documented flag and looks for it in the rendered configuration.
-func TestEveryFlagCanBeSet(t *testing.T) {
-	// These are not configuration keys, or are set by another chart value.
-	skipped := []string{"version", "config.file", "config.check", "web.listen-address"}
-	table := regexp.MustCompile(`(?s)<!-- generated: flags -->.*?<!-- end of flags -->`).FindString(read(t, "../../docs/configuration.md"))
-	flags := regexp.MustCompile("(?m)^\\| `--([\\w.-]+)`").FindAllStringSubmatch(table, -1)
-	if len(flags) < 35 {
-		t.Fatalf("docs/configuration.md lists only %d flags", len(flags))
-	}
-	for _, f := range flags {
-		section, name, _ := strings.Cut(f[1], ".")
-		if slices.Contains(skipped, f[1]) {
-			continue
-		}
-		settings := map[string]any{section: map[string]any{name: "own"}}
-		cluster := map[string]any{"name": "a", "config": map[string]any{"kafka": map[string]any{"brokers": []any{"b"}}}}
-		o := rendered(t, map[string]any{"defaults": map[string]any{"config": settings}, "clusters": []any{cluster}})
-		_, config := o.config(t, "a")
-		want := "own"
-		if f[1] == "kafka.brokers" {
-			want = "[b]"
-		}
-		if in, _ := config[section].(map[string]any); fmt.Sprint(in[name]) != want {
-			t.Errorf("--%s does not reach the configuration: %v", f[1], config)
-		}
-	}
 }
 
 // TestProgramAcceptsTheConfiguration runs --config.check on each rendered file.

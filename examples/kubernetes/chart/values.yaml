@@ -11,6 +11,8 @@ imagePullSecrets: [] # - name: registry
 
 nameOverride: "" # value of the app.kubernetes.io/name label
 fullnameOverride: "" # prefix of object names; the release name if empty
+# true gives names that no other release or parent chart has. false cuts the prefix to 22 characters.
+uniqueNames: false
 labels: {} # for every object
 
 serviceAccount:
@@ -38,7 +40,8 @@ securityContext: # of the container
 # Defaults for every entry in clusters, which can override any of them.
 # Maps are merged and lists are replaced.
 defaults:
-  # Exporter configuration; see docs/configuration.md. Use port instead of web.listen-address.
+  # Exporter configuration; see docs/configuration.md. Keys may be nested or dotted.
+  # Use port instead of web.listen-address.
   config:
     poll:
       interval: 30s

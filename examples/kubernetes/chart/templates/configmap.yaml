@@ -1,17 +1,14 @@
-{{- range (include "exporter.clusters" . | fromYaml).clusters }}
+{{- range (include "kafkaRetention.clusters" . | fromYaml).clusters }}
 {{- $of := dict "top" $ "cluster" . }}
 ---
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ include "exporter.clusterName" $of }}
-  namespace: {{ $.Release.Namespace }}
-  labels:
-    {{- include "exporter.labels" $ | nindent 4 }}
-    kafka_cluster: {{ .name }}
+  name: {{ include "kafkaRetention.objectName" $of | quote }}
+  {{- include "kafkaRetention.metadata" $of | nindent 2 }}
 data:
   config.yml: |
-    {{- toYaml .config | nindent 4 }}
+    {{- include "kafkaRetention.configFile" . | nindent 4 }}
   {{- with .overrides }}
   overrides.yml: |
     {{- toYaml (dict "overrides" .) | nindent 4 }}

@@ -1,19 +1,23 @@
-{{- range (include "exporter.clusters" . | fromYaml).clusters }}
+{{- range (include "kafkaRetention.clusters" . | fromYaml).clusters }}
 {{- $of := dict "top" $ "cluster" . }}
+{{- $taken := dict }}
+{{- range .volumes }}{{ $_ := set $taken (toString .name) true }}{{ end }}
+{{- $configVolume := include "kafkaRetention.volumeName" (dict "name" "config" "taken" $taken) }}
+{{- $stateVolume := include "kafkaRetention.volumeName" (dict "name" "state" "taken" $taken) }}
+{{- range .secrets }}{{ $_ := set . "volume" (include "kafkaRetention.volumeName" (dict "name" (print "secret-" .name) "taken" $taken)) }}{{ end }}
+{{- $webConfig := get .settings "web.config.file" }}
+{{- range .env }}{{ if and (eq (toString .name) "KAFKA_RETENTION_EXPORTER_WEB_CONFIG_FILE") (or .value .valueFrom) }}{{ $webConfig = true }}{{ end }}{{ end }}
 ---
 apiVersion: apps/v1
 kind: Deployment
 metadata:
-  name: {{ include "exporter.clusterName" $of }}
-  namespace: {{ $.Release.Namespace }}
-  labels:
-    {{- include "exporter.labels" $ | nindent 4 }}
-    kafka_cluster: {{ .name }}
+  name: {{ include "kafkaRetention.objectName" $of | quote }}
+  {{- include "kafkaRetention.metadata" $of | nindent 2 }}
 spec:
-  replicas: {{ .replicas }}
+  replicas: {{ int .replicas }}
   selector:
     matchLabels:
-      {{- include "exporter.selector" $of | nindent 6 }}
+      {{- include "kafkaRetention.selector" $of | nindent 6 }}
   strategy:
     {{- if and .state.enabled .state.claim.enabled }}
     type: Recreate # only one pod may use the volume
@@ -26,25 +30,19 @@ spec:
   template:
     metadata:
       labels:
-        {{- include "exporter.selector" $of | nindent 8 }}
-        {{- with .podLabels }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
-      annotations:
-        checksum/config: {{ toYaml .config | sha256sum }} # restarts the pod when the config changes
-        {{- with .podAnnotations }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+        {{- merge (include "kafkaRetention.selector" $of | fromYaml) (default (dict) .podLabels) | toYaml | nindent 8 }}
+      annotations: # the checksum restarts the pod when the config changes
+        {{- mergeOverwrite (dict "checksum/config" (include "kafkaRetention.configFile" . | sha256sum)) (default (dict) .podAnnotations) | toYaml | nindent 8 }}
     spec:
-      serviceAccountName: {{ include "exporter.serviceAccount" $ }}
+      serviceAccountName: {{ include "kafkaRetention.serviceAccount" $ | quote }}
       automountServiceAccountToken: false
       {{- with $.Values.imagePullSecrets }}
       imagePullSecrets:
         {{- toYaml . | nindent 8 }}
       {{- end }}
-      terminationGracePeriodSeconds: {{ .terminationGracePeriodSeconds }}
+      terminationGracePeriodSeconds: {{ int .terminationGracePeriodSeconds }}
       {{- with .priorityClassName }}
-      priorityClassName: {{ . }}
+      priorityClassName: {{ quote . }}
       {{- end }}
       {{- with .nodeSelector }}
       nodeSelector:
@@ -70,9 +68,9 @@ spec:
         - name: exporter
           {{- with $.Values.image }}
           {{- if .digest }}
-          image: {{ printf "%s@%s" .repository .digest }}
+          image: {{ printf "%s@%s" .repository .digest | quote }}
           {{- else }}
-          image: {{ printf "%s:%s" .repository (default $.Chart.AppVersion .tag) }}
+          image: {{ printf "%s:%s" .repository (default $.Chart.AppVersion .tag) | quote }}
           {{- end }}
           imagePullPolicy: {{ .pullPolicy }}
           {{- end }}
@@ -89,7 +87,7 @@ spec:
           ports:
             - name: metrics
               containerPort: {{ .port }}
-          {{- if or (dig "web" "config" "file" "" .config) (dig "web" "config.file" "" .config) }}
+          {{- if $webConfig }}
           # The web config may require a password or client certificate, so probe only the port.
           livenessProbe:
             tcpSocket:
@@ -124,39 +122,41 @@ spec:
             {{- toYaml . | nindent 12 }}
           {{- end }}
           volumeMounts:
-            - name: config
+            - name: {{ $configVolume }}
               mountPath: /etc/kafka-retention-exporter
               readOnly: true
             {{- if .state.enabled }}
-            - name: state
+            - name: {{ $stateVolume }}
               mountPath: /var/lib/kafka-retention-exporter
             {{- end }}
             {{- range .secrets }}
-            - name: secret-{{ .name }}
-              mountPath: {{ .mountPath }}
+            - name: {{ .volume }}
+              mountPath: {{ quote .mountPath }}
               readOnly: true
             {{- end }}
             {{- with .volumeMounts }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
       volumes:
-        - name: config
+        - name: {{ $configVolume }}
           configMap:
-            name: {{ include "exporter.clusterName" $of }}
+            name: {{ include "kafkaRetention.objectName" $of | quote }}
         {{- if .state.enabled }}
-        - name: state
+        - name: {{ $stateVolume }}
           {{- if .state.claim.enabled }}
           persistentVolumeClaim:
-            claimName: {{ default (include "exporter.clusterName" $of) .state.claim.existing }}
-          {{- else }}
+            claimName: {{ or .state.claim.existing (include "kafkaRetention.claimName" $of) | quote }}
+          {{- else if .state.sizeLimit }}
           emptyDir:
-            sizeLimit: {{ .state.sizeLimit }}
+            sizeLimit: {{ quote .state.sizeLimit }}
+          {{- else }}
+          emptyDir: {}
           {{- end }}
         {{- end }}
         {{- range .secrets }}
-        - name: secret-{{ .name }}
+        - name: {{ .volume }}
           secret:
-            secretName: {{ .name }}
+            secretName: {{ quote .name }}
             defaultMode: 288 # 0440
             {{- with .items }}
             items:

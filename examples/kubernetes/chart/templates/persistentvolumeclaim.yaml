@@ -1,23 +1,20 @@
-{{- range (include "exporter.clusters" . | fromYaml).clusters }}
+{{- range (include "kafkaRetention.clusters" . | fromYaml).clusters }}
 {{- if and .state.enabled .state.claim.enabled (not .state.claim.existing) }}
 {{- $of := dict "top" $ "cluster" . }}
 ---
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
-  name: {{ include "exporter.clusterName" $of }}
-  namespace: {{ $.Release.Namespace }}
-  labels:
-    {{- include "exporter.labels" $ | nindent 4 }}
-    kafka_cluster: {{ .name }}
+  name: {{ include "kafkaRetention.claimName" $of | quote }}
+  {{- include "kafkaRetention.metadata" $of | nindent 2 }}
 spec:
   accessModes:
     {{- toYaml .state.claim.accessModes | nindent 4 }}
   {{- with .state.claim.storageClass }}
-  storageClassName: {{ . }}
+  storageClassName: {{ quote . }}
   {{- end }}
   resources:
     requests:
-      storage: {{ .state.claim.size }}
+      storage: {{ quote .state.claim.size }}
 {{- end }}
 {{- end }}

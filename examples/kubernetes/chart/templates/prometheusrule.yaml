@@ -1,18 +1,16 @@
-{{- if and .Values.prometheusRule.enabled (not (include "exporter.disabled" .)) }}
+{{- if and .Values.prometheusRule.enabled (not (include "kafkaRetention.disabled" .)) }}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
-  name: {{ include "exporter.fullname" . }}
-  namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "exporter.labels" . | nindent 4 }}
-    {{- with .Values.prometheusRule.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+  name: {{ include "kafkaRetention.objectName" (dict "top" .) | quote }}
+  {{- include "kafkaRetention.metadata" (dict "top" . "labels" .Values.prometheusRule.labels) | nindent 2 }}
 spec:
   groups:
     {{- $text := .Files.Get (ternary "files/prometheusrule-compact.yml" "files/prometheusrule.yml" (not (empty .Values.prometheusRule.compact))) }}
-    {{- with .Values.prometheusRule.exporterUrl }}{{ $text = replace "http://localhost:10059" (trimSuffix "/" .) $text }}{{ end }}
-    {{- $shipped := (fromYaml $text).spec.groups }}
-    {{- default $shipped .Values.prometheusRule.groups | toYaml | nindent 4 }}
+    {{- $shipped := toJson (fromYaml $text).spec.groups }}
+    {{- with .Values.prometheusRule.exporterUrl }}
+    {{- $escaped := trimSuffix "/" . | toJson | trimPrefix `"` | trimSuffix `"` }}
+    {{- $shipped = replace "http://localhost:10059" $escaped $shipped }}
+    {{- end }}
+    {{- default (fromJsonArray $shipped) .Values.prometheusRule.groups | toYaml | nindent 4 }}
 {{- end }}

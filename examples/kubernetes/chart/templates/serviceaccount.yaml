@@ -1,11 +1,9 @@
-{{- if and .Values.serviceAccount.create (not (include "exporter.disabled" .)) }}
+{{- if and .Values.serviceAccount.create (not (include "kafkaRetention.disabled" .)) }}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
-  name: {{ include "exporter.serviceAccount" . }}
-  namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "exporter.labels" . | nindent 4 }}
+  name: {{ include "kafkaRetention.serviceAccount" . | quote }}
+  {{- include "kafkaRetention.metadata" (dict "top" .) | nindent 2 }}
   {{- with .Values.serviceAccount.annotations }}
   annotations:
     {{- toYaml . | nindent 4 }}

@@ -1,36 +1,28 @@
 {{- if .Values.serviceMonitor.enabled }}
-{{- range (include "exporter.clusters" . | fromYaml).clusters }}
+{{- $monitor := .Values.serviceMonitor }}
+{{- range (include "kafkaRetention.clusters" . | fromYaml).clusters }}
 {{- $of := dict "top" $ "cluster" . }}
+{{- $endpoint := dict "port" "metrics" "path" (include "kafkaRetention.metricsPath" .) "scheme" (lower .scheme) }}
+{{- with $monitor.interval }}{{ $_ := set $endpoint "interval" . }}{{ end }}
+{{- with $monitor.scrapeTimeout }}{{ $_ := set $endpoint "scrapeTimeout" . }}{{ end }}
+{{- $endpoint = mergeOverwrite $endpoint (deepCopy (default (dict) $monitor.endpoint)) }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
-  name: {{ include "exporter.clusterName" $of }}
-  namespace: {{ $.Release.Namespace }}
-  labels:
-    {{- include "exporter.labels" $ | nindent 4 }}
-    kafka_cluster: {{ .name }}
-    {{- with $.Values.serviceMonitor.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+  name: {{ include "kafkaRetention.objectName" $of | quote }}
+  {{- include "kafkaRetention.metadata" (dict "top" $ "cluster" . "labels" $monitor.labels) | nindent 2 }}
 spec:
   selector:
     matchLabels:
-      {{- include "exporter.selector" $of | nindent 6 }}
+      {{- include "kafkaRetention.selector" $of | nindent 6 }}
   endpoints:
-    - port: metrics
-      path: {{ include "exporter.metricsPath" .config }}
-      scheme: {{ lower .scheme }}
-      interval: {{ $.Values.serviceMonitor.interval }}
-      scrapeTimeout: {{ $.Values.serviceMonitor.scrapeTimeout }}
-      {{- with $.Values.serviceMonitor.endpoint }}
-      {{- toYaml . | nindent 6 }}
-      {{- end }}
+    - {{ omit $endpoint "relabelings" | toYaml | indent 6 | trim }}
       relabelings:
         # Must be unique per Kafka cluster; alerts and dashboards rely on it.
         - targetLabel: kafka_cluster
-          replacement: {{ .name }}
-        {{- with $.Values.serviceMonitor.relabelings }}
+          replacement: {{ quote .name }}
+        {{- with concat (default (list) $monitor.relabelings) (default (list) $endpoint.relabelings) }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
 {{- end }}

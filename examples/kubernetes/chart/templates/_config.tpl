@@ -1,0 +1,86 @@
+{{- /*
+The exporter's configuration. Its keys may be nested, dotted or both, so the chart works on
+"settings": a dict by flag name.
+*/}}
+
+{{- /* defaults.config of values.yaml. Helm merges it into the user's, where a dotted key must replace it. */}}
+{{- define "kafkaRetention.presets" -}}
+poll.interval: 30s
+clock.tolerance: 1s
+topic.include: ""
+topic.exclude: ""
+topic.internal: false
+group.include: ""
+group.exclude: ^console-consumer-
+metrics.granularity: partition
+metrics.detail: full
+metrics.max-pairs: 0
+log.level: info
+log.format: logfmt
+{{- end }}
+
+{{- /* Adds section to settings, with prefix before each key. Of two values for a key, one must be its preset. */}}
+{{- define "kafkaRetention.flatten" -}}
+{{- range $name, $value := .section -}}
+  {{- $key := print $.prefix $name -}}
+  {{- $known := toJson (get $.settings $key) -}}
+  {{- $preset := ternary (toJson (get $.presets $key)) "" (hasKey $.presets $key) -}}
+  {{- if kindIs "map" $value -}}
+    {{- include "kafkaRetention.flatten" (dict "section" $value "prefix" (print $key ".") "settings" $.settings "presets" $.presets "where" $.where) -}}
+  {{- else if or (not (hasKey $.settings $key)) (eq $known $preset) -}}
+    {{- $_ := set $.settings $key $value -}}
+  {{- else if not (has (toJson $value) (list $known $preset)) -}}
+    {{- fail (printf "%s sets %s twice with different values; keep either the nested or the dotted key" $.where $key) -}}
+  {{- end -}}
+{{- end -}}
+{{- end }}
+
+{{- /* Applies config to settings. null removes a key or a section. */}}
+{{- define "kafkaRetention.apply" -}}
+{{- $own := dict -}}
+{{- include "kafkaRetention.flatten" (dict "section" .config "prefix" "" "settings" $own "presets" .presets "where" .where) -}}
+{{- range $key, $value := $own -}}
+  {{- if kindIs "invalid" $value -}}
+    {{- range keys $.settings -}}
+      {{- if hasPrefix (print $key ".") (print . ".") }}{{ $_ := unset $.settings . }}{{ end -}}
+    {{- end -}}
+  {{- else -}}
+    {{- $_ := set $.settings $key $value -}}
+  {{- end -}}
+{{- end -}}
+{{- end }}
+
+{{- /* A cluster's config.yml. Keys are nested, except below one that has a value itself, as log.dirs does. */}}
+{{- define "kafkaRetention.configFile" -}}
+{{- $file := dict -}}
+{{- range $key, $value := .settings -}}
+  {{- $section := $file -}}
+  {{- $path := "" -}}
+  {{- range initial (splitList "." $key) -}}
+    {{- if hasKey $.settings (print $path .) }}{{ break }}{{ end -}}
+    {{- if not (hasKey $section .) }}{{ $_ := set $section . (dict) }}{{ end -}}
+    {{- $section = get $section . -}}
+    {{- $path = print $path . "." -}}
+  {{- end -}}
+  {{- $_ := set $section (trimPrefix $path $key) $value -}}
+{{- end -}}
+{{ toYaml $file }}
+{{- end }}
+
+{{- /* The value of flag in cluster, from env or else the settings. Empty if neither sets it. */}}
+{{- define "kafkaRetention.flag" -}}
+{{- $value := get .cluster.settings .flag -}}
+{{- $variable := print "KAFKA_RETENTION_EXPORTER_" (.flag | upper | replace "." "_" | replace "-" "_") -}}
+{{- range .cluster.env -}}
+  {{- if and (eq (toString .name) $variable) .value }}{{ $value = .value }}{{ end -}}
+{{- end -}}
+{{ toString $value | trim }}
+{{- end }}
+
+{{- /* The path to scrape, including the route prefix. Takes a cluster. */}}
+{{- define "kafkaRetention.metricsPath" -}}
+{{- $external := include "kafkaRetention.flag" (dict "cluster" . "flag" "web.external-url") -}}
+{{- $prefix := include "kafkaRetention.flag" (dict "cluster" . "flag" "web.route-prefix") | default (regexReplaceAll "^([A-Za-z]+://)?[^/]*" $external "") -}}
+{{- $path := include "kafkaRetention.flag" (dict "cluster" . "flag" "web.telemetry-path") | default "/metrics" -}}
+{{ with trimAll "/" $prefix }}/{{ . }}{{ end }}/{{ trimPrefix "/" $path }}
+{{- end }}
