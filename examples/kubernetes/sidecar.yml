@@ -1,5 +1,5 @@
 # Three brokers, each with the exporter as a sidecar. It reads exact segment data from the log dirs,
-# for the partitions that its broker leads. Copy the exporter container, its volume and the PodMonitor
+# for the partitions that its broker leads. Copy the exporter container, its state volume and the PodMonitor
 # to your own brokers.
 #
 # A pod is unready while any of its containers is down, even one without probes. So "supervise" restarts
@@ -55,6 +55,19 @@ spec:
       containers:
         - name: kafka
           image: apache/kafka:4.1.0
+          # Kafka does not start with lost+found in a log dir, so a new volume gets a subdirectory.
+          # A volume that is already a log dir stays one. The link tells the exporter which it is.
+          command:
+            - bash
+            - -ec
+            - |
+              volume=/var/lib/kafka/data
+              if [ -e "$volume/meta.properties" ]; then
+                export KAFKA_LOG_DIRS=$volume
+                rmdir "$volume/lost+found" 2>/dev/null || true # only if it is empty
+              fi
+              ln -sfn "$KAFKA_LOG_DIRS" /run/kafka/log-dir
+              exec /etc/kafka/docker/run
           env:
             - name: POD_NAME
               valueFrom:
@@ -79,7 +92,7 @@ spec:
             - name: KAFKA_CONTROLLER_LISTENER_NAMES
               value: CONTROLLER
             - name: KAFKA_LOG_DIRS
-              value: /var/lib/kafka/data
+              value: /var/lib/kafka/data/kafka
           ports:
             - name: kafka
               containerPort: 9092
@@ -104,13 +117,15 @@ spec:
           volumeMounts:
             - name: data
               mountPath: /var/lib/kafka/data
+            - name: log-dir-link
+              mountPath: /run/kafka
         # Not an init container: the broker starts even if this image cannot be pulled.
         - name: exporter
           image: registry.example.com/kafka-retention-exporter:0.1.0 # placeholder: build it from the Dockerfile
           args:
             - supervise
             - --kafka.brokers=localhost:9092
-            - --log.dirs=/var/lib/kafka/data # once for each of the broker's log.dirs
+            - --log.dirs=/run/kafka/log-dir # with your own brokers, give each of their log.dirs
             - --group.exclude=^console-consumer-
             - --state.file=/var/lib/kafka-retention-exporter/state
           env:
@@ -136,10 +151,15 @@ spec:
             - name: data
               mountPath: /var/lib/kafka/data
               readOnly: true
+            - name: log-dir-link
+              mountPath: /run/kafka
+              readOnly: true
             - name: exporter-state
               mountPath: /var/lib/kafka-retention-exporter
       volumes:
         - name: exporter-state
+          emptyDir: {}
+        - name: log-dir-link
           emptyDir: {}
   volumeClaimTemplates:
     - metadata:

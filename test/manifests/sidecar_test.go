@@ -1,6 +1,8 @@
 package manifests
 
 import (
+	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -49,8 +51,70 @@ func TestSidecarCannotDisturbBroker(t *testing.T) {
 	for _, mount := range c.VolumeMounts {
 		mounts[mount.Name] = mount
 	}
-	if !mounts[data].ReadOnly || !slices.Contains(c.Args, "--log.dirs="+mounts[data].MountPath) || mounts[data].MountPath != broker.VolumeMounts[0].MountPath {
+	if !mounts[data].ReadOnly || mounts[data].MountPath != broker.VolumeMounts[0].MountPath {
 		t.Errorf("mount %+v, arguments %v", mounts[data], c.Args)
+	}
+}
+
+// TestBrokerAndSidecarAgreeOnTheLogDir runs the broker's command twice on each kind of volume, with a
+// stand-in for the image's start script.
+func TestBrokerAndSidecarAgreeOnTheLogDir(t *testing.T) {
+	pod := read(t, filepath.Join(folder, "sidecar.yml")).statefulSets[0].Spec.Template.Spec
+	broker, sidecar := pod.Containers[0], pod.Containers[1]
+	for name, c := range map[string]struct {
+		files   []string // a directory ends in a slash
+		logDir  string
+		entries []string // of the log dir afterwards
+	}{
+		"new":                         {nil, "kafka", []string{"meta.properties"}},
+		"new with lost+found":         {[]string{"lost+found/"}, "kafka", []string{"meta.properties"}},
+		"in use":                      {[]string{"meta.properties", "orders-0/"}, ".", []string{"meta.properties", "orders-0"}},
+		"formatted beside lost+found": {[]string{"meta.properties", "lost+found/"}, ".", []string{"meta.properties"}},
+		"with recovered files":        {[]string{"meta.properties", "lost+found/#12"}, ".", []string{"lost+found", "meta.properties"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			root := t.TempDir()
+			local := func(c core.Container) *strings.Replacer {
+				pairs := []string{"/etc/kafka/docker/run", `sh -c 'mkdir -p "$KAFKA_LOG_DIRS" && touch "$KAFKA_LOG_DIRS/meta.properties" && printf %s "$KAFKA_LOG_DIRS"'`}
+				for _, mount := range c.VolumeMounts {
+					create(t, root, mount.Name+"/")
+					pairs = append(pairs, mount.MountPath, filepath.Join(root, mount.Name))
+				}
+				return strings.NewReplacer(pairs...)
+			}
+			for _, file := range c.files {
+				create(t, root, "data/"+file)
+			}
+			want := filepath.Join(root, "data", c.logDir)
+			for range 2 {
+				start := exec.CommandContext(t.Context(), broker.Command[0], broker.Command[1], local(broker).Replace(broker.Command[2]))
+				start.Env = os.Environ()
+				for _, variable := range broker.Env {
+					start.Env = append(start.Env, variable.Name+"="+local(broker).Replace(variable.Value))
+				}
+				if got, err := start.CombinedOutput(); err != nil || string(got) != want {
+					t.Fatalf("the broker uses %s (%v), want %s", got, err, want)
+				}
+			}
+			flag := sidecar.Args[slices.IndexFunc(sidecar.Args, func(arg string) bool { return strings.HasPrefix(arg, "--log.dirs=") })]
+			entries, err := os.ReadDir(local(sidecar).Replace(strings.TrimPrefix(flag, "--log.dirs=")))
+			if err != nil || !slices.EqualFunc(entries, c.entries, func(e os.DirEntry, name string) bool { return e.Name() == name }) {
+				t.Errorf("the sidecar sees %v (%v), want %v", entries, err, c.entries)
+			}
+		})
+	}
+}
+
+// create makes an empty file below root, or a directory if name ends in a slash.
+func create(t *testing.T, root, name string) {
+	t.Helper()
+	dir, file := filepath.Split(name)
+	err := os.MkdirAll(filepath.Join(root, dir), 0o755)
+	if err == nil && file != "" {
+		err = os.WriteFile(filepath.Join(root, name), nil, 0o600)
+	}
+	if err != nil {
+		t.Fatal(err)
 	}
 }
 
