@@ -32,6 +32,7 @@ type object struct {
 					Name      string
 					ConfigMap struct{ Name string } `yaml:"configMap"`
 					Secret    struct {
+						Name  string `yaml:"secretName"`
 						Items []struct{ Key, Path string }
 					}
 				}
@@ -91,6 +92,9 @@ func deploymentArgs(t *testing.T, objects []object) []string {
 		contents := map[string]map[string]string{}
 		for _, v := range pod.Volumes {
 			contents[v.Name] = map[string]string{}
+			if strings.HasSuffix(v.Secret.Name, "-ca-cert") {
+				contents[v.Name]["ca.crt"] = fakeSecret(t, "ca.crt")
+			}
 			for _, item := range v.Secret.Items {
 				contents[v.Name][item.Path] = fakeSecret(t, item.Key)
 			}

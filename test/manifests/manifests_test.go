@@ -250,3 +250,17 @@ func TestStrimziUserCanOnlyDescribe(t *testing.T) {
 		t.Errorf("secrets %v are mounted, want %v", secrets, want)
 	}
 }
+
+// TestStrimziTrustsTheWholeSecret exists because the previous CA is kept under a key with a date in
+// its name. test/kubernetes tries the handshake.
+func TestStrimziTrustsTheWholeSecret(t *testing.T) {
+	m := read(t, filepath.Join(folder, "strimzi/deployment.yml"))
+	pod := m.deployments[0].Spec.Template.Spec
+	volume, mount := pod.Volumes[1], pod.Containers[0].VolumeMounts[1]
+	if volume.Name != mount.Name || len(volume.Secret.Items) > 0 || mount.SubPath != "" {
+		t.Errorf("volume %+v, mount %+v", volume.Secret, mount)
+	}
+	if config := m.configs[0].Data["config.yml"]; !slices.Contains(strings.Fields(config), mount.MountPath) {
+		t.Errorf("ca-file is not the directory %s:\n%s", mount.MountPath, config)
+	}
+}

@@ -19,7 +19,7 @@ data:
       brokers: [my-cluster-kafka-bootstrap.kafka.svc:9093] # the listener with tls: true
       tls:
         enabled: true
-        ca-file: /etc/kafka-cluster-ca/ca.crt
+        ca-file: /etc/kafka-cluster-ca # every *.crt in it
       sasl:
         mechanism: SCRAM-SHA-512
         username: kafka-retention-exporter
@@ -110,10 +110,8 @@ spec:
             name: kafka-retention-exporter
         - name: cluster-ca
           secret:
+            # All keys: while Strimzi replaces the CA key, brokers still use the CA in ca-DATE.crt.
             secretName: my-cluster-cluster-ca-cert
-            items:
-              - key: ca.crt
-                path: ca.crt
         - name: user
           secret:
             secretName: kafka-retention-exporter
