@@ -131,6 +131,26 @@ tools() {
 	fi
 }
 
+# with_kubernetes COMMAND...: runs it with etcd, kube-apiserver, kubectl and helm on PATH. micromamba
+# installs pinned ones into .cache. Without micromamba, those on PATH are used.
+with_kubernetes() {
+	local pins=(etcd=3.4.16 kubernetes-server=1.34.3 kubernetes-client=1.34.3 kubernetes-helm=4.2.0)
+	local prefix program
+	prefix=$(cd .cache && pwd -P)/kubernetes
+	if [ "$(cat "$prefix/stamp" 2>/dev/null)" != "${pins[*]}" ] && command -v micromamba >/dev/null; then
+		rm -rf "$prefix"
+		micromamba create --yes --quiet --prefix "$prefix" --override-channels --channel conda-forge "${pins[@]}" || return
+		echo "${pins[*]}" >"$prefix/stamp"
+	fi
+	local PATH=$prefix/bin:$PATH
+	for program in etcd kube-apiserver kubectl helm; do
+		command -v "$program" >/dev/null && continue
+		echo "missing $program. Put etcd, kube-apiserver, kubectl and helm on PATH, or micromamba, which installs: ${pins[*]}" >&2
+		return 1
+	done
+	"$@"
+}
+
 # prepare_tests NEED...: what every run needs, and the programs that missing_packages knows by these names.
 prepare_tests() {
 	prepare "Go" need_go
