@@ -34,6 +34,9 @@ type Settings struct {
 	Extensions string // OAUTHBEARER: comma-separated name=value pairs (KIP-342)
 	// TokenCA is a file of CAs for the token endpoint; empty: the system's.
 	TokenCA, TokenCAPassword string
+	TokenCAPEM               string // text instead of TokenCA
+	TokenHostUnchecked       bool   // the endpoint's certificate may have any name; its chain is verified
+	TokenURLEncode           bool   // the client ID and secret are always URL-encoded (RFC 6749 2.3.1)
 
 	AWS AWS
 }

@@ -55,21 +55,51 @@ func isolateAWS(t *testing.T) {
 	t.Setenv("AWS_SHARED_CREDENTIALS_FILE", os.DevNull)
 }
 
-func TestMSKProfileAssumesRole(t *testing.T) {
-	sts := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if !strings.Contains(r.Header.Get("Authorization"), "Credential=AKIDPROFILE/") || r.FormValue("RoleArn") != "arn:aws:iam::1:role/r" || r.FormValue("ExternalId") != "id" {
-			t.Errorf("request %v with %v", r.Form, r.Header)
-		}
-		fmt.Fprint(w, `<AssumeRoleResponse><AssumeRoleResult><Credentials><AccessKeyId>AKIDROLE</AccessKeyId><SecretAccessKey>s</SecretAccessKey>`+
-			`<SessionToken>t</SessionToken><Expiration>2100-01-01T00:00:00Z</Expiration></Credentials></AssumeRoleResult></AssumeRoleResponse>`)
-	}))
-	defer sts.Close()
+func TestMSKAssumesRoleWithTheGivenCredentials(t *testing.T) {
 	isolateAWS(t)
-	t.Setenv("AWS_ENDPOINT_URL_STS", sts.URL)
+	t.Setenv("AWS_ACCESS_KEY_ID", "AKIDDEFAULT")
+	t.Setenv("AWS_SECRET_ACCESS_KEY", "s")
 	t.Setenv("AWS_SHARED_CREDENTIALS_FILE", file(t, "[ops]\naws_access_key_id=AKIDPROFILE\naws_secret_access_key=s\n"))
-	s := login.Settings{Mechanism: "AWS_MSK_IAM", AWS: login.AWS{Profile: "ops", RoleARN: "arn:aws:iam::1:role/r", ExternalID: "id"}}
-	if sent := initialMessage(t, s, environment()); !strings.Contains(sent, "AKIDROLE/") {
-		t.Errorf("not signed by the role: %s", sent)
+	for caller, settings := range map[string]login.AWS{
+		"AKIDPROFILE": {Profile: "ops", NoDefaultProviders: true},
+		"AKIDGIVEN":   {AccessKeyID: "AKIDGIVEN", SecretAccessKey: "s", SessionToken: "session"},
+		"AKIDDEFAULT": {NoDefaultProviders: true},
+	} {
+		sts := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if !strings.Contains(r.Header.Get("Authorization"), "Credential="+caller+"/") || r.Header.Get("X-Amz-Security-Token") != settings.SessionToken ||
+				r.FormValue("RoleArn") != "arn:aws:iam::1:role/r" || r.FormValue("ExternalId") != "id" {
+				t.Errorf("request %v with %v", r.Form, r.Header)
+			}
+			fmt.Fprint(w, `<AssumeRoleResponse><AssumeRoleResult><Credentials><AccessKeyId>AKIDROLE</AccessKeyId><SecretAccessKey>s</SecretAccessKey>`+
+				`<SessionToken>t</SessionToken><Expiration>2100-01-01T00:00:00Z</Expiration></Credentials></AssumeRoleResult></AssumeRoleResponse>`)
+		}))
+		defer sts.Close()
+		t.Setenv("AWS_ENDPOINT_URL_STS", sts.URL)
+		settings.RoleARN, settings.ExternalID = "arn:aws:iam::1:role/r", "id"
+		if sent := initialMessage(t, login.Settings{Mechanism: "AWS_MSK_IAM", AWS: settings}, environment()); !strings.Contains(sent, "AKIDROLE/") {
+			t.Errorf("not signed by the role: %s", sent)
+		}
+	}
+}
+
+func TestMSKProfileWithoutCredentialsFallsBackOnlyWithDefaultProviders(t *testing.T) {
+	container := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprint(w, `{"AccessKeyId":"AKIDCONTAINER","SecretAccessKey":"s"}`)
+	}))
+	defer container.Close()
+	isolateAWS(t)
+	t.Setenv("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI", "")
+	t.Setenv("AWS_CONTAINER_CREDENTIALS_FULL_URI", container.URL)
+	t.Setenv("AWS_CONFIG_FILE", file(t, "[profile ops]\nregion=eu-west-1\n"))
+	for noDefaults, want := range map[bool]string{false: "AKIDCONTAINER/", true: "awsAddDefaultProviders is false"} {
+		mechanism, err := login.New(login.Settings{Mechanism: "AWS_MSK_IAM", AWS: login.AWS{Profile: "ops", NoDefaultProviders: noDefaults}}, environment())
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, sent, err := mechanism.Authenticate(t.Context(), "b.kafka.eu-west-1.amazonaws.com:9098")
+		if !strings.Contains(fmt.Sprint(string(sent), err), want) {
+			t.Errorf("sent %s, %v; want %s", sent, err, want)
+		}
 	}
 }
 
