@@ -61,8 +61,8 @@ func (n namespace) addSecret(name string, files map[string]string) {
 type object struct {
 	Kind     string
 	Metadata struct {
-		Name, UID   string
-		Annotations map[string]string
+		Name, UID, DeletionTimestamp string
+		Annotations                  map[string]string
 	}
 	Data map[string]string
 	Spec struct {
@@ -80,7 +80,9 @@ func (n namespace) objects() map[string]object {
 	harness.Must(n.t, json.Unmarshal(output(n.t, n.kubectl(nil, "get", kinds, "--output=json")), &list))
 	all := map[string]object{}
 	for _, o := range list.Items {
-		all[o.Kind+"/"+o.Metadata.Name] = o
+		if o.Metadata.DeletionTimestamp == "" { // without controllers, a deleted claim keeps its finalizer
+			all[o.Kind+"/"+o.Metadata.Name] = o
+		}
 	}
 	return all
 }
