@@ -3,6 +3,7 @@ package alerts
 import (
 	"fmt"
 	"io"
+	"regexp"
 
 	"kafka-retention-exporter/internal/alertconfig"
 	"kafka-retention-exporter/internal/input"
@@ -53,11 +54,20 @@ func (c Command) Run(out io.Writer) error {
 // maxApplied is Kubernetes' limit on annotations, where kubectl apply stores a copy of the object.
 const maxApplied = 256 * input.KiB
 
+// urlCredentials matches user information or a query, also in a URL that does not parse because of
+// its password.
+var urlCredentials = regexp.MustCompile(`^([^/]*//)?[^/]*@|^[^/]*//[^/]*:.*@|\?.`)
+
 func (c Command) warn(warnings []string, size int) {
 	if c.Warnings == nil {
 		return
 	}
 	warnings = append(warnings, alertconfig.Warnings(configsOf(c.Overrides))...)
+	for _, link := range [][2]string{{"runbooks", c.Runbooks}, {"web.external-url", c.ExternalURL}} {
+		if urlCredentials.MatchString(link[1]) {
+			warnings = append(warnings, link[0]+": the URL has a user, password or query, which is copied into the rules and every notification; remove any credentials")
+		}
+	}
 	if c.Format == FormatKubernetes && size > int(maxApplied) {
 		warnings = append(warnings, fmt.Sprintf("the PrometheusRule exceeds %s; use kubectl apply --server-side, or merge overrides", maxApplied))
 	}

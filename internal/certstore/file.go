@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/internal/secretfile"
 )
 
 // maxFileBytes is about twenty times the size of a system's CA bundle.
@@ -18,7 +19,7 @@ func Read(path, password string) (Store, error) {
 		return readDirectory(path)
 	}
 	data, err := input.ReadFile(path, maxFileBytes)
-	return Store{Name: path, Data: string(data), Password: password}, err
+	return Store{Name: path, Data: string(data), Password: password}, secretfile.HidePath(err)
 }
 
 func readDirectory(path string) (Store, error) {

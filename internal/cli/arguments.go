@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/internal/secretfile"
 )
 
 // maxArgumentFiles stops argument files that include each other.
@@ -126,7 +127,7 @@ func expandArgumentFiles(args []string) ([]string, error) {
 		}
 		text, err := input.ReadLooseTextFile(args[i][1:], input.MaxSettings)
 		if err != nil {
-			return nil, fmt.Errorf("read arguments: %w", err)
+			return nil, fmt.Errorf("read arguments: %w", secretfile.HidePath(err))
 		}
 		var lines []string
 		for line := range strings.Lines(strings.ReplaceAll(string(text), "\r", "\n")) {

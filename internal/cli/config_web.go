@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"io/fs"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -13,6 +14,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/internal/secretfile"
 )
 
 // validateListeners checks the flags of the exporter toolkit.
@@ -40,17 +42,29 @@ func validateWebConfig(path string) error {
 	}
 	data, err := input.ReadFile(path, input.MaxSettings)
 	if err != nil {
-		return err
+		return secretfile.HidePath(err)
 	}
 	root, err := onlyDocument(data)
 	if err != nil {
 		return fmt.Errorf("%s: %w", path, err)
 	}
 	var badEncoding error // matters only if the toolkit fails
-	for _, file := range webTLSFiles(root, filepath.Dir(path)) {
+	tls := webTLSConfig(root)
+	for _, key := range []string{"cert_file", "key_file", "client_ca_file"} {
+		written, _ := tls[key].(string)
+		if written == "" {
+			continue
+		}
+		file := written
+		if !filepath.IsAbs(file) {
+			file = filepath.Join(filepath.Dir(path), file)
+		}
 		content, err := input.ReadFile(file, input.MaxSettings)
-		if errors.Is(err, input.ErrTooLarge) {
-			return err
+		if failed, ok := errors.AsType[*fs.PathError](err); ok {
+			failed.Path = written // with the directory before it, a key would pass for a path
+		}
+		if err != nil {
+			return fmt.Errorf("%s: %s: %w", path, key, secretfile.HidePath(err))
 		}
 		if bytes.HasPrefix(content, []byte("\ufeff")) || bytes.Contains(content, []byte{0}) {
 			badEncoding = fmt.Errorf("%s: is binary, UTF-16 or has a byte order mark; save it as PEM in plain UTF-8", file)
@@ -66,22 +80,15 @@ func validateWebConfig(path string) error {
 	}
 }
 
-// webTLSFiles returns the paths of the certificates and the key that a web configuration names.
-func webTLSFiles(root *yaml.Node, dir string) (paths []string) {
+// webTLSConfig returns the tls_server_config section of a web configuration.
+func webTLSConfig(root *yaml.Node) map[string]any {
 	var config struct {
 		TLS map[string]any `yaml:"tls_server_config"`
 	}
 	if root == nil || root.Decode(&config) != nil {
 		return nil // the toolkit reports a wrong structure
 	}
-	for _, key := range []string{"cert_file", "key_file", "client_ca_file"} {
-		if path, _ := config.TLS[key].(string); filepath.IsAbs(path) {
-			paths = append(paths, path)
-		} else if path != "" {
-			paths = append(paths, filepath.Join(dir, path))
-		}
-	}
-	return paths
+	return config.TLS
 }
 
 var webDecodeError = regexp.MustCompile(`(line \d+): (?:field (.*) not found|cannot unmarshal|.* (already set))`)

@@ -11,6 +11,7 @@ import (
 	"golang.org/x/text/encoding/charmap"
 
 	"kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/internal/secretfile"
 )
 
 var (
@@ -25,7 +26,7 @@ var (
 func ReadFile(path string) (string, error) {
 	data, err := input.ReadFile(path, input.MaxSettings)
 	if err != nil {
-		return "", err
+		return "", secretfile.HidePath(err)
 	}
 	text, err := input.Text(data)
 	if err != nil && !bytes.Contains(data, []byte{0}) {

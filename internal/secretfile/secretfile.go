@@ -1,4 +1,5 @@
-// Package secretfile reads a password or token from a file. Errors never quote the content.
+// Package secretfile reads a password or token from a file. Errors never quote the content,
+// nor a secret that is given in place of the path.
 package secretfile
 
 import (
@@ -32,7 +33,7 @@ func Warning(path string) string {
 func Read(path string) (string, error) {
 	text, err := input.ReadLooseTextFile(path, input.MaxSettings)
 	if err != nil {
-		return "", fmt.Errorf("read secret: %w", err)
+		return "", fmt.Errorf("read secret: %w", HidePath(err))
 	}
 	secret := strings.TrimRight(string(text), "\r\n")
 	switch {
