@@ -4,25 +4,33 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 
+	"github.com/magiconair/properties"
+
 	"kafka-retention-exporter/collector/login"
+	"kafka-retention-exporter/internal/clientoptions"
+	"kafka-retention-exporter/internal/input"
 )
+
+const kafkaProviders = "org.apache.kafka.common.config.provider."
 
 var (
 	// placeholder matches ${provider:key} and ${provider:path:key}, as Kafka's ConfigTransformer does.
-	placeholder = regexp.MustCompile(`\$\{([\w.-]+):(?:([^}]*?):)?([^}]*)\}`)
+	placeholder  = regexp.MustCompile(`\$\{([^}]*?):(?:([^}]*?):)?([^}]*)\}`)
+	providerName = regexp.MustCompile(`^[\w.-]+$`)
 	// unfilled matches a value or JAAS option that is still a template's {{ NAME }} or a shell's ${NAME}.
 	unfilled = regexp.MustCompile(`(^|["'])(\{\{ *\w+ *\}\}|\$\{\w+\})($|["'/:])`)
 )
 
 // provider is an entry of config.providers (KIP-297), with its restrictions (KIP-887, KIP-993).
 type provider struct {
+	prefix           string // of its keys
 	class            string
-	allowedPaths     []string
+	allowedPaths     string // comma-separated; empty: all
 	allowedVariables string
 }
 
@@ -34,12 +42,16 @@ type providers struct {
 func newProviders(file *options, env login.Lookup) providers {
 	all := providers{map[string]provider{}, env}
 	for _, name := range splitList(file.get("config.providers")) {
-		prefix := "config.providers." + name
-		all.byName[name] = provider{
-			class:            file.get(prefix + ".class"),
-			allowedPaths:     splitList(file.get(prefix + ".param.allowed.paths")),
-			allowedVariables: cmp.Or(file.get(prefix+".param.allowlist.pattern"), ".*"),
+		p := provider{prefix: "config.providers." + name + ".", allowedVariables: ".*"}
+		p.class = file.get(p.prefix + "class")
+		if strings.HasSuffix(p.class, ".EnvVarConfigProvider") {
+			if key := p.prefix + "param.allowlist.pattern"; file.has(key) { // an empty one allows nothing
+				p.allowedVariables = file.get(key)
+			}
+		} else {
+			p.allowedPaths = file.get(p.prefix + "param.allowed.paths")
 		}
+		all.byName[name] = p
 	}
 	return all
 }
@@ -52,6 +64,9 @@ func (all providers) expand(value string) (expanded string, err error) {
 	}
 	expanded = placeholder.ReplaceAllStringFunc(value, func(match string) string {
 		parts := placeholder.FindStringSubmatch(match)
+		if _, declared := all.byName[parts[1]]; !declared && !providerName.MatchString(parts[1]) {
+			return match // part of a password
+		}
 		text, failed := all.resolve(parts[1], parts[2], parts[3])
 		err = cmp.Or(err, failed)
 		return text
@@ -60,25 +75,41 @@ func (all providers) expand(value string) (expanded string, err error) {
 }
 
 func (all providers) resolve(name, path, key string) (string, error) {
-	const kafka = "org.apache.kafka.common.config.provider."
-	switch p := all.byName[name]; p.class {
-	case kafka + "EnvVarConfigProvider", "io.strimzi.kafka.EnvVarConfigProvider":
-		return p.variable(key, all.env)
-	case kafka + "FileConfigProvider":
-		return p.property(path, key)
-	case kafka + "DirectoryConfigProvider":
-		text, err := p.readFile(filepath.Join(path, key))
-		return strings.TrimRight(text, "\r\n"), err
-	case "":
-		return "", errors.New("has a placeholder whose provider is not declared; add lines such as config.providers=env and config.providers.env.class=" + kafka + "EnvVarConfigProvider")
-	default:
-		return "", fmt.Errorf("config provider %s is not supported; use Kafka's FileConfigProvider, DirectoryConfigProvider or EnvVarConfigProvider", p.class)
+	p, declared := all.byName[name]
+	switch row := clientoptions.Find(clientoptions.Provider, p.class); {
+	case !declared:
+		return "", errors.New("has a placeholder whose provider is not declared; add lines such as config.providers=env and config.providers.env.class=" + kafkaProviders + "EnvVarConfigProvider")
+	case p.class == "":
+		return "", fmt.Errorf("%sclass is not set", p.prefix)
+	case row.Handling != clientoptions.Honoured:
+		advice := cmp.Or(row.Reason, "use Kafka's FileConfigProvider, DirectoryConfigProvider or EnvVarConfigProvider")
+		return "", fmt.Errorf("%sclass: config provider %s is not supported; %s", p.prefix, p.class, advice)
 	}
+	switch p.class {
+	case kafkaProviders + "FileConfigProvider":
+		return p.property(path, key)
+	case kafkaProviders + "DirectoryConfigProvider":
+		return p.fileContent(path, key)
+	case kafkaProviders + "EnvVarConfigProvider": // Strimzi's ignores a path
+		if path != "" {
+			return "", fmt.Errorf("EnvVarConfigProvider takes no path or default; write ${%s:NAME}", name)
+		}
+	}
+	return p.variable(key, all.env)
 }
 
+// nestedClass matches Java's unions and intersections of character classes, which Go reads differently.
+var nestedClass = regexp.MustCompile(`\[[^\]]*(\[|&&)`)
+
 func (p provider) variable(name string, env login.Lookup) (string, error) {
-	if allowed, _ := regexp.MatchString("^(?:"+p.allowedVariables+")$", name); !allowed {
-		return "", fmt.Errorf("environment variable %s does not match the provider's allowlist.pattern", name)
+	key := p.prefix + "param.allowlist.pattern"
+	pattern, err := regexp.Compile(p.allowedVariables)
+	if err != nil || nestedClass.MatchString(p.allowedVariables) {
+		return "", fmt.Errorf("%s is invalid or has syntax of Java's own, such as a lookahead; write a pattern such as KAFKA_.*", key)
+	}
+	pattern.Longest()
+	if pattern.FindString(name) != name {
+		return "", fmt.Errorf("environment variable %s does not match %s", name, key)
 	}
 	value, ok := env(name)
 	if !ok {
@@ -87,29 +118,75 @@ func (p provider) variable(name string, env login.Lookup) (string, error) {
 	return strings.TrimRight(value, "\r\n"), nil
 }
 
+// property returns a value of a Java properties file, with its trailing spaces.
 func (p provider) property(path, key string) (string, error) {
-	text, err := p.readFile(path)
+	if err := p.checkPath(path); err != nil {
+		return "", err
+	}
+	text, err := ReadFile(path)
 	if err != nil {
 		return "", err
 	}
-	values, err := parseProperties(text)
-	if err != nil {
-		return "", fmt.Errorf("%s: %w", path, err)
+	loader := properties.Loader{Encoding: properties.UTF8, DisableExpansion: true}
+	values, err := loader.LoadBytes([]byte(text + "\n\n"))
+	if err != nil { // it may quote the text
+		return "", fmt.Errorf(`%s: a line has no key or an invalid \u escape; write key=value, and a backslash as \\`, path)
 	}
-	value, ok := values[key]
+	value, ok := values.Get(key)
 	if !ok {
 		return "", fmt.Errorf("%s has no key %s", path, key)
 	}
 	return value, nil
 }
 
-func (p provider) readFile(path string) (string, error) {
-	contains := func(dir string) bool {
-		relative, err := filepath.Rel(dir, path)
-		return err == nil && filepath.IsLocal(relative)
+// fileContent returns the text of a file directly in dir, without trailing newlines.
+func (p provider) fileContent(dir, name string) (string, error) {
+	if err := p.checkPath(dir); err != nil {
+		return "", err
 	}
-	if len(p.allowedPaths) > 0 && !slices.ContainsFunc(p.allowedPaths, contains) {
-		return "", fmt.Errorf("%s is outside the provider's allowed.paths", path)
+	if name != filepath.Base(name) {
+		return "", errors.New("DirectoryConfigProvider reads only files directly in the directory; write ${PROVIDER:DIRECTORY:FILE}")
 	}
-	return ReadFile(path)
+	text, err := ReadFile(dir + string(filepath.Separator) + name) // Join would resolve ".." before symbolic links
+	return strings.TrimRight(text, "\r\n"), err
+}
+
+// checkPath applies allowed.paths. As in Kafka 4, it resolves symbolic links first.
+func (p provider) checkPath(path string) error {
+	if path == "" {
+		return errors.New("has a placeholder without a path; write ${PROVIDER:PATH:KEY}")
+	}
+	if p.allowedPaths == "" {
+		return nil
+	}
+	key := p.prefix + "param.allowed.paths"
+	target, err := realPath(path)
+	if err != nil {
+		return fmt.Errorf("has a placeholder whose path does not exist or is outside %s", key)
+	}
+	allowed := false
+	for entry := range strings.SplitSeq(strings.TrimRight(p.allowedPaths, ","), ",") {
+		entry = strings.TrimSpace(entry)
+		dir, err := realPath(entry)
+		if err != nil || !filepath.IsAbs(entry) {
+			return fmt.Errorf("%s: %s is not an absolute path that exists", key, input.Quote(entry))
+		}
+		relative, err := filepath.Rel(dir, target)
+		allowed = allowed || err == nil && filepath.IsLocal(relative)
+	}
+	if !allowed {
+		return fmt.Errorf("%s is outside %s", path, key)
+	}
+	return nil
+}
+
+func realPath(path string) (string, error) {
+	if !filepath.IsAbs(path) {
+		dir, err := os.Getwd()
+		if err != nil {
+			return "", err
+		}
+		path = dir + string(filepath.Separator) + path
+	}
+	return filepath.EvalSymlinks(path)
 }
