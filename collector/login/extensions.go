@@ -13,12 +13,13 @@ var (
 )
 
 // parseExtensions reads name=value pairs separated by commas. An item without "=" continues the
-// previous value, which may be a list itself.
+// previous value, which may be a list itself. As in librdkafka, \, is a comma within a value.
 func parseExtensions(text string) (map[string]string, error) {
 	extensions := map[string]string{}
 	var name string
-	for item := range strings.SplitSeq(text, ",") {
-		if item = strings.TrimSpace(item); item == "" {
+	for item := range strings.SplitSeq(strings.ReplaceAll(text, `\,`, "\x00"), ",") {
+		item = strings.TrimSpace(strings.ReplaceAll(item, "\x00", ","))
+		if item == "" {
 			continue
 		}
 		if key, value, ok := strings.Cut(item, "="); ok {

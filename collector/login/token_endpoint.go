@@ -109,7 +109,12 @@ func (e *tokenEndpoint) request() (accessToken, error) {
 func (e *tokenEndpoint) repeats(i int, secret string) bool {
 	isBasic := func(auth clientAuth) bool { return auth != formFields }
 	credentials := e.settings.Username + secret
-	return isBasic(e.auths[i]) && slices.ContainsFunc(e.auths[:i], isBasic) && url.QueryEscape(credentials) == credentials
+	return isBasic(e.auths[i]) && slices.ContainsFunc(e.auths[:i], isBasic) && formEncode(credentials) == credentials
+}
+
+// formEncode escapes the characters that Java's URLEncoder does.
+func formEncode(text string) string {
+	return strings.NewReplacer("~", "%7E", "%2A", "*").Replace(url.QueryEscape(text))
 }
 
 func (e *tokenEndpoint) post(client *http.Client, auth clientAuth, secret string) (status int, body []byte, err error) {
@@ -130,7 +135,7 @@ func (e *tokenEndpoint) post(client *http.Client, auth clientAuth, secret string
 	}
 	request.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 	if auth == basicEncoded {
-		id, secret = url.QueryEscape(id), url.QueryEscape(secret)
+		id, secret = formEncode(id), formEncode(secret)
 	}
 	if auth != formFields {
 		request.SetBasicAuth(id, secret)

@@ -67,6 +67,7 @@ func TestClientSecretIsSentAsKafkaDoesAndThenInTheOtherForms(t *testing.T) {
 		"endpoint without Basic":   {accepted: form, want: []string{verbatim, encoded, form, form}},
 		"urlencode":                {urlEncode: true, accepted: encoded, want: []string{encoded, encoded}},
 		"urlencode, without Basic": {urlEncode: true, accepted: form, want: []string{encoded, form, form}},
+		"urlencode as in Java":     {secret: "~* ", urlEncode: true, accepted: "header id:%7E*+", want: []string{"header id:%7E*+", "header id:%7E*+"}},
 		"nothing to encode":        {secret: "s", accepted: "form id:s", want: []string{"header id:s", "form id:s", "form id:s"}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -1,10 +1,12 @@
 package certstore
 
 import (
+	"bytes"
 	"crypto/sha1"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/pavlo-v-chernykh/keystore-go/v4"
@@ -81,6 +83,14 @@ func parseJKSCertificates(entries []keystore.Certificate) (certs []*x509.Certifi
 	return certs
 }
 
+var errSeveralIdentities = errors.New("holds keys for different subjects from one CA, so the identity is ambiguous; " +
+	"keep one with: keytool -delete -keystore FILE -alias OTHER")
+
+// competes reports whether a broker's list of CAs cannot decide between two identities.
+func competes(a, b *x509.Certificate) bool {
+	return bytes.Equal(a.RawIssuer, b.RawIssuer) && a.Subject.String() != b.Subject.String()
+}
+
 func jksKeyPairs(s Store, keyPassword string) (pairs []tls.Certificate, err error) {
 	store, err := loadJKS(s)
 	if err != nil {
@@ -101,6 +111,9 @@ func jksKeyPairs(s Store, keyPassword string) (pairs []tls.Certificate, err erro
 		pair, err := keyPair(key, parseJKSCertificates(entry.CertificateChain))
 		if err != nil {
 			return nil, err
+		}
+		if slices.ContainsFunc(pairs, func(other tls.Certificate) bool { return competes(pair.Leaf, other.Leaf) }) {
+			return nil, errSeveralIdentities
 		}
 		pairs = append(pairs, pair)
 	}

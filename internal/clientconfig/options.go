@@ -3,7 +3,9 @@ package clientconfig
 import (
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -66,12 +68,47 @@ func (o *options) oneOf(key string, choices ...string) string {
 	return ""
 }
 
-// skip accepts keys that need no action.
-func (o *options) skip(keys ...string) {
-	for _, key := range keys {
-		o.read[key] = true
+// boolean returns the key's value in any spelling of the clients, or unset if it has none.
+func (o *options) boolean(key string, unset bool) bool {
+	value := o.get(key)
+	if value == "" {
+		return unset
+	}
+	on, err := strconv.ParseBool(strings.ToLower(value))
+	if err != nil {
+		o.fail(key, "unsupported value; want true or false, without quotes or a comment")
+	}
+	return on
+}
+
+// only accepts no value or one of the choices, and otherwise fails with the reason.
+func (o *options) only(key, reason string, choices ...string) {
+	value := unshaded(o.get(key))
+	if value != "" && !slices.ContainsFunc(choices, func(choice string) bool { return strings.EqualFold(value, choice) }) {
+		o.fail(key, reason)
 	}
 }
+
+// setting is one of the places where a value may be written.
+type setting struct {
+	in  *options
+	key string
+}
+
+// first returns the value of the first setting that has one. The later ones stay unread.
+func first(settings ...setting) string {
+	for _, s := range settings {
+		if value := s.in.get(s.key); value != "" {
+			return value
+		}
+	}
+	return ""
+}
+
+var shading = regexp.MustCompile(`^[\w.]+\.((org\.apache\.kafka|software\.amazon\.msk)\.)`)
+
+// unshaded returns a class name without the prefix that Flink and Databricks add.
+func unshaded(class string) string { return shading.ReplaceAllString(class, "$1") }
 
 // unread returns the sorted keys that have a value and were not read.
 func (o *options) unread() []string {

@@ -3,18 +3,17 @@ package clientconfig
 import (
 	"cmp"
 	"fmt"
-	"net/url"
 	"slices"
 	"strings"
 
 	"kafka-retention-exporter/collector/login"
+	"kafka-retention-exporter/internal/clientoptions"
 )
 
 const (
-	jaasKey       = "sasl.jaas.config"
-	kafkaSecurity = "org.apache.kafka.common.security."
-	mskPackage    = "software.amazon.msk.auth.iam."
-	mskOAuth      = mskPackage + "IAMOAuthBearerLoginCallbackHandler"
+	jaasKey         = "sasl.jaas.config"
+	kafkaSecurity   = "org.apache.kafka.common.security."
+	loginHandlerKey = "sasl.login.callback.handler.class"
 )
 
 // moduleMechanisms maps a login module to its mechanisms. Kafka's client takes a user and password
@@ -27,50 +26,56 @@ var moduleMechanisms = map[string][]string{
 	mskPackage + "IAMLoginModule":                        {"AWS_MSK_IAM"},
 }
 
-func readSASL(file *options) (s login.Settings) {
+// readSASL also returns the JAAS options that have no effect.
+func readSASL(file *options, env login.Lookup) (s login.Settings, unused []string) {
 	file.oneOf("sasl.mechanism", login.Mechanisms()...)
 	file.oneOf("sasl.mechanisms", login.Mechanisms()...)
 	mechanism := cmp.Or(strings.ToUpper(file.get("sasl.mechanism", "sasl.mechanisms")), "GSSAPI") // both clients' default
 	jaas := readJAAS(file, mechanism)
-	switch {
-	case mechanism == "AWS_MSK_IAM", mechanism == "OAUTHBEARER" && file.get("sasl.login.callback.handler.class") == mskOAuth:
-		// MSK's IAM listener accepts both mechanisms for the same identity.
-		s, mechanism = readMSK(file, jaas), "AWS_MSK_IAM"
-	case mechanism == "OAUTHBEARER":
-		s = readOAuth(file, jaas)
-	case mechanism == "GSSAPI":
+	if mechanism == "OAUTHBEARER" && unshaded(file.get(loginHandlerKey)) == mskOAuth {
+		mechanism = "AWS_MSK_IAM" // MSK's IAM listener accepts both mechanisms for the same identity
+	}
+	checkClasses(file, mechanism)
+	switch mechanism {
+	case "AWS_MSK_IAM":
+		s.AWS = readMSK(jaas)
+	case "OAUTHBEARER":
+		s = readOAuth(file, jaas, env)
+	case "GSSAPI":
 		s = readKerberos(file, jaas)
 	default:
-		s.Username = cmp.Or(jaas.get("username"), file.get("sasl.username"))
-		s.Password = cmp.Or(jaas.get("password"), file.get("sasl.password"))
-		s.DelegationToken = mechanism != "PLAIN" && jaas.oneOf("tokenauth", "true", "false") == "true"
+		s.Username = first(setting{jaas, "username"}, setting{file, "sasl.username"})
+		s.Password = first(setting{jaas, "password"}, setting{file, "sasl.password"})
+		s.DelegationToken = mechanism != "PLAIN" && jaas.boolean("tokenauth", false)
 	}
 	s.Mechanism = mechanism
 
-	// Templates often set the Kerberos service for every mechanism.
-	file.skip("sasl.kerberos.service.name")
-	jaas.skip("serviceName", "debug")
-	for _, key := range jaas.unread() {
-		jaas.fail(key, "this option is not supported with "+mechanism+"; correct or remove it")
+	unused = jaas.unread()
+	for _, key := range unused {
+		switch row := clientoptions.Find(clientoptions.JAAS, key); row.Handling {
+		case clientoptions.Honoured, clientoptions.Ignored: // as in Java, if it is for another mechanism
+		case clientoptions.Refused:
+			jaas.fail(key, row.Reason)
+		default:
+			jaas.fail(key, "this option is unknown; correct or remove it")
+		}
 	}
 	if jaas.err != nil {
 		file.fail(jaasKey, jaas.err.Error())
 	}
-	return s
+	return s, unused
 }
 
 func readJAAS(file *options, mechanism string) *options {
 	text := file.get(jaasKey)
 	if text == "" {
-		return newOptions(nil)
+		return newOptions(map[string]string{})
 	}
 	module, values, err := parseJAAS(text)
-	if i := strings.Index(module, kafkaSecurity); i > 0 { // shaded, as in Flink and Databricks
-		module = module[i:]
-	}
-	switch mechanisms, known := moduleMechanisms[module]; {
+	switch mechanisms, known := moduleMechanisms[unshaded(module)]; {
 	case err != nil:
 		file.fail(jaasKey, err.Error())
+		values = map[string]string{}
 	case !known:
 		file.fail(jaasKey, "login module "+module+" is not supported; use that of PLAIN, SCRAM, OAUTHBEARER, Kerberos or MSK IAM")
 	case !slices.Contains(mechanisms, mechanism):
@@ -79,64 +84,25 @@ func readJAAS(file *options, mechanism string) *options {
 	return newOptions(values)
 }
 
-func readMSK(file, jaas *options) login.Settings {
-	file.oneOf("sasl.client.callback.handler.class", mskPackage+"IAMClientCallbackHandler", mskOAuth)
-	jaas.skip("awsDebugCreds", "awsMaxRetries", "awsMaxBackOffTimeMs")
-	return login.Settings{AWS: login.AWS{
-		Profile:     jaas.get("awsProfileName"),
-		RoleARN:     jaas.get("awsRoleArn"),
-		SessionName: jaas.get("awsRoleSessionName"),
-		ExternalID:  jaas.get("awsRoleExternalId"),
-		STSRegion:   jaas.get("awsStsRegion"),
-	}}
-}
-
-func readKerberos(file, jaas *options) (s login.Settings) {
-	s.Username, s.Kerberos.Realm, _ = strings.Cut(cmp.Or(jaas.get("principal"), file.get("sasl.kerberos.principal")), "@")
-	s.Kerberos.KeytabFile = cmp.Or(jaas.get("keyTab"), file.get("sasl.kerberos.keytab"))
-	s.Kerberos.Service = cmp.Or(jaas.get("serviceName"), file.get("sasl.kerberos.service.name"))
-	if jaas.oneOf("useKeyTab", "true", "false") == "false" {
-		s.Kerberos.KeytabFile = ""
+// checkClasses refuses Java classes that may log in differently from the built-in mechanism.
+func checkClasses(file *options, mechanism string) {
+	const (
+		authenticator = kafkaSecurity + "authenticator."
+		reason        = "Java classes cannot be loaded; remove it, and give the credentials in sasl.jaas.config"
+	)
+	loginHandlers := []string{authenticator + "AbstractLogin$DefaultLoginCallbackHandler"}
+	clientHandlers := []string{
+		authenticator + "SaslClientCallbackHandler", kafkaSecurity + "kerberos.KerberosClientCallbackHandler",
+		kafkaOAuth + "internals.OAuthBearerSaslClientCallbackHandler",
 	}
-	if jaas.oneOf("useTicketCache", "true", "false") == "true" && s.Kerberos.KeytabFile == "" {
-		jaas.fail("useTicketCache", `a ticket cache is not supported; write useKeyTab=true keyTab="FILE" principal="NAME"`)
+	whyNoLoginHandler := reason
+	switch mechanism {
+	case "AWS_MSK_IAM":
+		loginHandlers, clientHandlers = append(loginHandlers, mskOAuth, mskHandler), append(clientHandlers, mskOAuth, mskHandler)
+	case "OAUTHBEARER":
+		loginHandlers, whyNoLoginHandler = oauthHandlers, whyNoOAuthHandler(file.get(loginHandlerKey))
 	}
-	jaas.skip("storeKey", "doNotPrompt", "refreshKrb5Config", "renewTGT", "renewTicket", "client", "isInitiator")
-	return s
-}
-
-// readOAuth reads the client credentials grant as Kafka, librdkafka and Strimzi spell it.
-func readOAuth(file, jaas *options) login.Settings {
-	const prefix, classes = "sasl.oauthbearer.", kafkaSecurity + "oauthbearer."
-	file.oneOf("sasl.login.callback.handler.class", classes+"OAuthBearerLoginCallbackHandler",
-		classes+"secured.OAuthBearerLoginCallbackHandler", "io.strimzi.kafka.oauth.client.JaasClientOauthLoginCallbackHandler")
-	file.oneOf(prefix+"jwt.retriever.class", classes+"ClientCredentialsJwtRetriever", classes+"DefaultJwtRetriever", classes+"FileJwtRetriever")
-	file.oneOf(prefix+"method", "oidc")
-	file.oneOf(prefix+"grant.type", "client_credentials")
-	jaas.oneOf("ssl.truststore.type", storeTypes...)
-	jaas.oneOf("oauth.ssl.truststore.type", storeTypes...)
-	jaas.skip("oauth.username.claim", "oauth.access.token.is.jwt", "oauth.connect.timeout.seconds", "oauth.read.timeout.seconds")
-	s := login.Settings{
-		Username:        cmp.Or(file.get(prefix+"client.credentials.client.id", prefix+"client.id"), jaas.get("clientId", "oauth.client.id")),
-		Password:        cmp.Or(file.get(prefix+"client.credentials.client.secret", prefix+"client.secret"), jaas.get("clientSecret", "oauth.client.secret")),
-		TokenURL:        cmp.Or(file.get(prefix+"token.endpoint.url"), jaas.get("oauth.token.endpoint.uri")),
-		TokenScope:      cmp.Or(file.get(prefix+"scope"), jaas.get("scope", "oauth.scope")),
-		TokenAudience:   jaas.get("oauth.audience"),
-		Token:           jaas.get("oauth.access.token"),
-		TokenFile:       jaas.get("oauth.access.token.location"),
-		TokenCA:         cmp.Or(file.get("https.ca.location"), jaas.get("ssl.truststore.location", "oauth.ssl.truststore.location")),
-		TokenCAPassword: jaas.get("ssl.truststore.password", "oauth.ssl.truststore.password"),
-		Extensions:      file.get(prefix + "extensions"),
-	}
-	if endpoint, err := url.Parse(s.TokenURL); err == nil && endpoint.Scheme == "file" {
-		s.TokenURL, s.TokenFile = "", cmp.Or(endpoint.Path, endpoint.Opaque)
-	}
-	for _, key := range jaas.unread() {
-		for _, extension := range []string{"extension_", "oauth.sasl.extension."} {
-			if name, ok := strings.CutPrefix(key, extension); ok {
-				s.Extensions = strings.TrimPrefix(s.Extensions+","+name+"="+jaas.get(key), ",")
-			}
-		}
-	}
-	return s
+	file.only(loginHandlerKey, whyNoLoginHandler, loginHandlers...)
+	file.only("sasl.client.callback.handler.class", reason, clientHandlers...)
+	file.only("sasl.login.class", reason, authenticator+"DefaultLogin", kafkaSecurity+"kerberos.KerberosLogin", kafkaOAuth+"internals.OAuthBearerRefreshingLogin")
 }

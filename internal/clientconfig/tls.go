@@ -12,7 +12,7 @@ var storeTypes = []string{"JKS", "PKCS12", "PEM"}
 
 func readTLS(file *options) collector.TLSFiles {
 	t := collector.TLSFiles{
-		CA:           file.get("ssl.truststore.location", "ssl.ca.location"),
+		CA:           withoutProbe(file.get("ssl.truststore.location", "ssl.ca.location")),
 		CAPEM:        file.get("ssl.truststore.certificates", "ssl.ca.pem"),
 		CAPassword:   file.get("ssl.truststore.password"),
 		Cert:         file.get("ssl.keystore.location", "ssl.certificate.location"),
@@ -21,13 +21,12 @@ func readTLS(file *options) collector.TLSFiles {
 		Key:          file.get("ssl.key.location"),
 		KeyPEM:       file.get("ssl.keystore.key", "ssl.key.pem"),
 		KeyPassword:  file.get("ssl.key.password"),
-		CipherSuites: strings.Join(splitList(file.get("ssl.cipher.suites")), ","),
+		CipherSuites: readCipherSuites(file),
 		HostCheck:    collector.HostInSANOrCommonName,
-
-		InsecureSkipVerify: file.oneOf("enable.ssl.certificate.verification", "true", "false") == "false",
 	}
-	if t.CA == "probe" { // librdkafka's name for the system's CAs
-		t.CA = ""
+	// A truststore marks a file for the Java client, which does not know this key and always verifies.
+	if file.get("ssl.truststore.location")+file.get("ssl.truststore.certificates") == "" {
+		t.InsecureSkipVerify = !file.boolean("enable.ssl.certificate.verification", true)
 	}
 	const identification = "ssl.endpoint.identification.algorithm"
 	if file.has(identification) && file.oneOf(identification, "https", "none") != "https" {
@@ -38,9 +37,35 @@ func readTLS(file *options) collector.TLSFiles {
 	// These need no action: the content decides a store's format.
 	file.oneOf("ssl.truststore.type", storeTypes...)
 	file.oneOf("ssl.keystore.type", storeTypes...)
-	file.oneOf("ssl.keymanager.algorithm", "SunX509", "PKIX")
-	file.oneOf("ssl.trustmanager.algorithm", "PKIX", "SunX509")
+	file.oneOf("ssl.keymanager.algorithm", "SunX509", "PKIX", "NewSunX509")
+	file.oneOf("ssl.trustmanager.algorithm", "PKIX", "SunX509", "SunPKIX", "X509", "X.509")
+	file.only("ssl.engine.factory.class", "plug-ins cannot be loaded; give keys and CAs as files", kafkaSecurity+"ssl.DefaultSslEngineFactory")
+	file.only("ssl.ca.certificate.stores", "only Root, the system's CAs, is supported; export the others and name the file in ssl.ca.location", "Root")
 	return t
+}
+
+// withoutProbe returns "" for probe, librdkafka's name for the system's CAs.
+func withoutProbe(location string) string {
+	if location == "probe" {
+		return ""
+	}
+	return location
+}
+
+// readCipherSuites returns the IANA names that the Java client takes. librdkafka takes a pattern in
+// OpenSSL's syntax, which stays unread: Go offers only secure suites.
+func readCipherSuites(file *options) string {
+	const key = "ssl.cipher.suites"
+	value := file.get(key)
+	names := splitList(strings.ReplaceAll(value, ":", ","))
+	if !strings.Contains(value, "_") || strings.Contains(value, "-") {
+		file.read[key] = false
+		return ""
+	}
+	if !slices.ContainsFunc(tls.CipherSuites(), func(suite *tls.CipherSuite) bool { return slices.Contains(names, suite.Name) }) {
+		file.fail(key, "none of these is supported; want names such as TLS_AES_256_GCM_SHA384")
+	}
+	return strings.Join(names, ",")
 }
 
 // readVersions returns the bounds on the TLS version, or 0 where the file sets none.

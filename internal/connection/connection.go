@@ -48,7 +48,7 @@ func (f Flags) Apply(c *collector.Config, env login.Lookup) (r Result, err error
 		return mergeSASL(f.SASL, current.SASL), err
 	}, env)
 	if err != nil && file.SASL.Mechanism != "" {
-		return r, fmt.Errorf("command-config: %s: its sasl.* settings are incomplete or invalid: kafka.sasl.%w", f.CommandConfig, err)
+		return r, fmt.Errorf("command-config: %s: its sasl.* settings are incomplete or invalid: kafka.sasl.%w; check %s", f.CommandConfig, err, fileKeys(file.SASL.Mechanism))
 	} else if err != nil {
 		return r, fmt.Errorf("kafka.sasl.%w", err)
 	}
@@ -65,6 +65,12 @@ func (f Flags) Apply(c *collector.Config, env login.Lookup) (r Result, err error
 func (f Flags) warnings(file clientconfig.Config) (all []string) {
 	if len(file.Unused) > 0 {
 		all = append(all, "command-config: these keys have no effect: "+strings.Join(file.Unused, ", "))
+	}
+	for _, warning := range file.Warnings {
+		all = append(all, "command-config: "+warning)
+	}
+	if s := file.SASL; s.Token+s.TokenFile != "" && s.Username+s.TokenURL+s.TokenScope != "" && f.SASL.TokenURL == "" {
+		all = append(all, "command-config: a token is given, so the settings of the client credentials grant have no effect")
 	}
 	if f.CommandConfig != "" && len(file.Brokers) == 0 && partsOf(file) == (parts{}) {
 		all = append(all, "command-config: "+f.CommandConfig+" sets no brokers, TLS or SASL")
@@ -108,12 +114,12 @@ func openProperties(path string, env login.Lookup) (first clientconfig.Config, r
 
 // parts is what a rotation of credentials leaves unchanged.
 type parts struct {
-	tls, ca, cert bool
-	mechanism     string
+	tls, ca, cert, tokenCA bool
+	mechanism              string
 }
 
 func partsOf(c clientconfig.Config) parts {
-	return parts{c.TLSEnabled, c.TLS.CA+c.TLS.CAPEM != "", c.TLS.Cert+c.TLS.CertPEM != "", c.SASL.Mechanism}
+	return parts{c.TLSEnabled, c.TLS.CA+c.TLS.CAPEM != "", c.TLS.Cert+c.TLS.CertPEM != "", c.SASL.TokenCA+c.SASL.TokenCAPEM != "", c.SASL.Mechanism}
 }
 
 // rereadable returns a function that reads path, or yields "" if path is empty. A pipe, as from the

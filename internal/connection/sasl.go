@@ -20,8 +20,13 @@ func mergeSASL(flags, file login.Settings) login.Settings {
 		s = login.Settings{Mechanism: file.Mechanism, Extensions: file.Extensions}
 	case flags.TokenURL != "":
 		s.Token, s.TokenFile = "", ""
+	case file.Token+file.TokenFile != "": // as in Kafka's clients, the token makes the grant unnecessary
+		s = login.Settings{Mechanism: file.Mechanism, Extensions: file.Extensions, Token: file.Token, TokenFile: file.TokenFile}
 	case flags.PasswordFile != "":
 		s.Kerberos.KeytabFile = ""
+	}
+	if flags.TokenCA != "" {
+		s.TokenCAPEM = ""
 	}
 	for target, flag := range map[*string]string{
 		&s.Mechanism:           flags.Mechanism,
@@ -51,4 +56,15 @@ func family(mechanism string) string {
 		return "PLAIN"
 	}
 	return mechanism
+}
+
+// fileKeys names the keys that a file needs for a mechanism.
+func fileKeys(mechanism string) string {
+	switch family(mechanism) {
+	case "OAUTHBEARER":
+		return "sasl.oauthbearer.token.endpoint.url, sasl.oauthbearer.client.id and .secret, or sasl.jaas.config"
+	case "GSSAPI":
+		return "sasl.mechanism, principal and keyTab in sasl.jaas.config, or sasl.kerberos.principal and sasl.kerberos.keytab"
+	}
+	return "username and password in sasl.jaas.config, or sasl.username and sasl.password"
 }
