@@ -7,11 +7,11 @@ import (
 	"strings"
 )
 
-const jaasSpace = `(?:\s|/\*.*?\*/|//.*)*` // with comments
+const jaasSpace = `(?:\s|/\*(?:[^*]|\*+[^*/])*\*+/|//.*(?:\n|$))*` // with comments
 
 var (
 	jaasModule = regexp.MustCompile(`^` + jaasSpace + `([\w.$]+)\s+(?i:required|requisite|sufficient|optional)`)
-	jaasOption = regexp.MustCompile(`^` + jaasSpace + `([\w.$-]+)\s*=\s*(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|([^\s"';=“”‘’]+))`)
+	jaasOption = regexp.MustCompile(`^` + jaasSpace + `["']?([\w.$-]+)["']?\s*=\s*(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|((?:/*[^\s"';=“”‘’\x80-\x9f/*]|\*)+))`)
 	jaasEnd    = regexp.MustCompile(`^` + jaasSpace + `;` + jaasSpace + `$`)
 	jaasEscape = regexp.MustCompile(`\\([0-3][0-7]{2}|[0-7]{1,2}|.)`)
 

@@ -9,8 +9,6 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/magiconair/properties"
-
 	"kafka-retention-exporter/collector/login"
 	"kafka-retention-exporter/internal/clientoptions"
 	"kafka-retention-exporter/internal/input"
@@ -71,7 +69,7 @@ func (all providers) expand(value string) (expanded string, err error) {
 		err = cmp.Or(err, failed)
 		return text
 	})
-	return strings.TrimSpace(expanded), err
+	return trim(expanded), err
 }
 
 func (all providers) resolve(name, path, key string) (string, error) {
@@ -123,16 +121,15 @@ func (p provider) property(path, key string) (string, error) {
 	if err := p.checkPath(path); err != nil {
 		return "", err
 	}
-	text, err := ReadFile(path)
+	text, _, err := readText(path)
 	if err != nil {
 		return "", err
 	}
-	loader := properties.Loader{Encoding: properties.UTF8, DisableExpansion: true}
-	values, err := loader.LoadBytes([]byte(text + "\n\n"))
-	if err != nil { // it may quote the text
-		return "", fmt.Errorf(`%s: a line has no key or an invalid \u escape; write key=value, and a backslash as \\`, path)
+	values, err := loadProperties(text)
+	if err != nil {
+		return "", fmt.Errorf("%s: %w", path, err)
 	}
-	value, ok := values.Get(key)
+	value, ok := values[key]
 	if !ok {
 		return "", fmt.Errorf("%s has no key %s", path, key)
 	}
@@ -147,7 +144,7 @@ func (p provider) fileContent(dir, name string) (string, error) {
 	if name != filepath.Base(name) {
 		return "", errors.New("DirectoryConfigProvider reads only files directly in the directory; write ${PROVIDER:DIRECTORY:FILE}")
 	}
-	text, err := ReadFile(dir + string(filepath.Separator) + name) // Join would resolve ".." before symbolic links
+	text, _, err := readText(dir + string(filepath.Separator) + name) // Join would resolve ".." before symbolic links
 	return strings.TrimRight(text, "\r\n"), err
 }
 

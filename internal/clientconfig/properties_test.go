@@ -1,0 +1,53 @@
+package clientconfig
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// test/security compares such files with the real clients.
+func TestPasswordIsReadAsTheRealClientReadsIt(t *testing.T) {
+	const user = plain + `username="u" `
+	for name, c := range map[string]struct{ text, want string }{
+		"continued key":             {strings.Replace(user, "jaas.", "jaas.\\\n  ", 1) + `password="a";`, "a"},
+		"continued value":           {user + "password=\"a\\\r\n  #b\";\\", "a#b"},
+		"comment is not continued":  {"# a \\\n" + user + `password="a";`, "a"},
+		"surrogate pair":            {user + `password="\ud83d\uDD11";`, "🔑"},
+		"escaped backslash":         {user + `password="\\\\ud83d\\\\udd11";`, `\ud83d\udd11`},
+		"ISO 8859-1":                {user + "password=\"\xe4\";", "ä"},
+		"UTF-8 in a Java file":      {user + "\\\n" + `password="ä";`, "Ã¤"},
+		"UTF-8 with a mark":         {"\ufeff" + user + `password="ä";`, "ä"},
+		"UTF-8 for librdkafka":      {saslSSL + "sasl.mechanisms=PLAIN\nsasl.username=u\nsasl.password=ä\u00a0", "ä\u00a0"},
+		"JAAS comment after a word": {user + `password=a/*b*/;`, "a"},
+		"JAAS comment over lines":   {user + `/* a\nb */ // password="b"\n password="a";`, "a"},
+		"JAAS name in quotes":       {user + `"password"="a";`, "a"},
+	} {
+		path := filepath.Join(t.TempDir(), "client.properties")
+		if err := os.WriteFile(path, []byte(c.text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		text, err := ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, err := Parse(text, env); err != nil || got.SASL.Password != c.want {
+			t.Errorf("%s: have %q, %v; want %q", name, got.SASL.Password, err, c.want)
+		}
+	}
+}
+
+func TestCurlyQuotesInAFileAreRefused(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "client.properties")
+	if err := os.WriteFile(path, []byte(plain+`username="u" password=“a”;`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	text, err := ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := Parse(text, env); err == nil || !strings.Contains(err.Error(), "straight quotes") {
+		t.Errorf("have %v", err)
+	}
+}
