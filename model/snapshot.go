@@ -183,6 +183,8 @@ type SizeRead struct {
 	EndAfter  Offset // high watermark read after the size
 	LogStart  Offset
 	Still     bool
+	// Remote is the size in object storage, which only Redpanda reports. Bytes is the size on the leader's disk.
+	Remote Maybe[Bytes]
 }
 
 // Stamped is a record's offset and timestamp, as returned by a timestamp lookup.

@@ -100,7 +100,7 @@ func (fc *forecaster) usedRatio(from model.Offset, unread model.Maybe[model.Byte
 		apply(float64(fc.now.Sub(at)), float64(age), ok)
 	}
 	if limit, sized := fc.estimator.Schedule().SizeLimit(); sized {
-		apply(float64(unread.Or(0)), float64(limit), unread.IsKnown() && !fc.log.Settings().Tiered)
+		apply(float64(unread.Or(0)), float64(limit), unread.IsKnown() && !fc.part.SizeIsLocal())
 	}
 	return model.MaybeOf(ratio, known)
 }

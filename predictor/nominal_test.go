@@ -1,6 +1,7 @@
 package predictor_test
 
 import (
+	"fmt"
 	"testing"
 
 	"kafka-retention-exporter/model"
@@ -103,4 +104,63 @@ func TestContinuousDeletion(t *testing.T) {
 			t.Errorf("%d floor violations (%v) without a floor", n, cause)
 		}
 	}
+}
+
+// Redpanda uploads whole segments, and applies retention.bytes to what it has uploaded.
+func TestRemoteSizeGivesAForecastBySize(t *testing.T) {
+	const recordSize, kept = 1000, 3600 // records, one per second
+	// Retention deletes delay records after each upload.
+	for _, c := range []struct{ upload, delay model.Offset }{{1, 0}, {120, 0}, {600, 0}, {600, 150}, {1200, 300}} {
+		upload := c.upload
+		for name, retention := range map[string]model.Millis{"a day": day, "two hours": 2 * hour, "unlimited": -1} {
+			t.Run(fmt.Sprintf("%+v, %s", c, name), func(t *testing.T) {
+				s := nominalFixture(t, settings(retention, kept*recordSize, 0))
+				s.settings.Tiered = true
+				var uploaded model.Offset
+				s.editPartition(func(p *model.Partition) {
+					p.Size = model.ReadAt(model.SizeRead{
+						Bytes: recordSize * model.Bytes(s.end-uploaded+60), Remote: model.Known(recordSize * model.Bytes(uploaded-s.start)),
+						EndBefore: s.end, EndAfter: s.end, LogStart: s.start, Still: true,
+					}, s.now)
+				})
+				const stoppedAt, lostAt = 7200 + 1, 3 * hour
+				stopped, healthy := s.addGroup("stopped", 0), s.addGroup("healthy", 0)
+				step := func(t model.Millis) {
+					s.end = model.Offset(t / second)
+					uploaded = s.end - s.end%upload
+					s.start = max(0, (s.end-c.delay)/upload*upload-kept)
+					healthy.committed, stopped.committed = s.end-3, min(s.end-3, stoppedAt)
+				}
+				s.pollRange(70*minute, 130*minute, step)
+				stopped.state = "Empty"
+				for at := 131 * minute; at < lostAt; at += minute {
+					s.pollRange(at, at, step)
+					f, slack := s.forecast("stopped"), model.Millis(upload)*second
+					f.wantNoFloor(predictor.Nominal)
+					f.wantBetween("loss", f.Loss, lostAt-slack-2*minute, lostAt+slack+2*minute)
+					f = s.forecast("healthy")
+					f.wantNever("loss", f.Loss)
+				}
+			})
+		}
+	}
+}
+
+// A group that has just stopped gets no timestamp lookup on a tiered topic, but retention.bytes needs none.
+func TestRemoteSizeLimitAppliesToARecentOffset(t *testing.T) {
+	kept := model.Offset(6 * pollInterval / second)
+	s := nominalFixture(t, settings(day, 1000*model.Bytes(kept), 0))
+	s.settings.Tiered = true
+	s.editPartition(func(p *model.Partition) {
+		p.Size = model.ReadAt(model.SizeRead{
+			Remote: model.Known(1000 * model.Bytes(kept)), EndBefore: s.end, EndAfter: s.end, LogStart: s.start, Still: true,
+		}, s.now)
+	})
+	g := s.addGroup("g", 0)
+	s.pollRange(30*minute, hour+4*pollInterval, func(t model.Millis) {
+		s.end = model.Offset(t / second)
+		s.start, g.committed = s.end-kept, min(s.end-1, 3600)
+	})
+	f := s.forecast("g")
+	f.wantBetween("if stopped", f.Stopped, hour+5*pollInterval, hour+7*pollInterval)
 }

@@ -166,14 +166,26 @@ func (s *Schedule) Deadline(o model.Offset) (Deadline, bool) {
 // segment until a second poll shows whether records arrive.
 func (s *Schedule) Committed(o model.Offset) (d Deadline, ok bool) {
 	l := s.loc.log
-	if s.loc.part.AwaitsLookups(o, s.loc.now) {
-		if !lookup.Skipped(l, o) {
-			return Deadline{}, false
-		}
-		o = l.End()
+	switch {
+	case !retention.Timed(l.Settings()) || !s.loc.part.AwaitsLookups(o, s.loc.now):
+		d, ok = s.Deadline(o)
+	case lookup.Skipped(l, o):
+		d, ok = s.undated(o)
 	}
-	d, ok = s.Deadline(o)
 	return d, ok && (d.At == model.Forever || d.At <= s.loc.now || d.Closed || l.Ends().Span() > 0)
+}
+
+// undated returns the deadline of a recent offset without a timestamp: that of the log end, unless o is due
+// earlier by size.
+func (s *Schedule) undated(o model.Offset) (Deadline, bool) {
+	d, ok := s.Deadline(s.loc.log.End())
+	if !ok || !s.size.applies {
+		return d, ok
+	}
+	if at, known := s.size.due(&s.loc, s.loc.locate(o)); known && at < d.At {
+		d.At, d.Rule, d.Lo = at, retention.BySize, min(d.Lo, at)
+	}
+	return d, true
 }
 
 // Lifetime returns how long the newest record will be kept, at most retention.ms.

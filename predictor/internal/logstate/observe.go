@@ -193,7 +193,16 @@ func (p *Partition) observeStart(r model.Read[model.Offset], now model.Instant) 
 func (p *Partition) observeSize(f *model.Partition, polled model.Instant) {
 	l := &p.log
 	size, ok := f.Size.FreshSince(polled)
-	if l.Settings().Tiered { // the size is that of the local segments
+	switch remote, reported := size.Remote.Get(); {
+	case !l.Settings().Tiered:
+		p.remote = nil
+	case reported && size.Still:
+		if p.remote == nil {
+			p.remote = &remoteSize{}
+			l.Bytes().Move() // the difference from earlier sizes is no traffic
+		}
+		size.Bytes = p.remote.whole(size, remote)
+	default: // the size is that of the local segments
 		local, fresh := f.LocalLogStart.FreshSince(polled)
 		size.LogStart, ok = max(size.LogStart, local), ok && fresh
 	}

@@ -38,6 +38,7 @@ type Partition struct {
 	peak      traffic.Peak
 	traffic   *traffic.Forecast
 	lookups   lookup.Planner
+	remote    *remoteSize // nil unless the log is tiered and its remote size was reported
 }
 
 // Leader describes the last known leader.
@@ -123,7 +124,7 @@ func (p *Partition) FloorInputs() floor.Inputs {
 
 // Missing lists the inputs that a partition's forecasts lack.
 type Missing struct {
-	Size       bool // retention.bytes applies to a log of unknown size; DescribeLogDirs omits remote segments
+	Size       bool // retention.bytes applies to a log of unknown size; see SizeIsLocal
 	Timestamps bool // retention.ms applies, and records can only be dated by their arrival
 	Rules      bool // a limit applies, and the broker's segments and retention checks are unknown
 }
@@ -136,11 +137,14 @@ func (p *Partition) Missing() Missing {
 	set := p.log.Settings()
 	_, _, sized := p.log.Volume().Last()
 	return Missing{
-		Size:       retention.Sized(set) && (!sized || set.Tiered),
+		Size:       retention.Sized(set) && (!sized || p.SizeIsLocal()),
 		Timestamps: p.arrivals != nil && p.leader.Files == nil && retention.Timed(set),
 		Rules:      set.Nominal && retention.Deletes(set),
 	}
 }
+
+// SizeIsLocal reports whether the log is tiered and its sizes omit the remote segments.
+func (p *Partition) SizeIsLocal() bool { return p.log.Settings().Tiered && p.remote == nil }
 
 // AwaitsLookups reports whether the timestamp at o is still too uncertain for a forecast.
 func (p *Partition) AwaitsLookups(o model.Offset, now model.Instant) bool {
