@@ -13,16 +13,16 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// startCommitTimes reads new records of __consumer_offsets in the background, for at most BrokerDeadline
-// and only in this exporter's shard. wait is nil if no read was started.
+// startCommitTimes reads new records of __consumer_offsets in the background, for at most BrokerDeadline.
+// wait is nil if no read was started.
 func (p *poll) startCommitTimes() (wait func() error) {
 	st := &p.c.state
 	if p.c.offsetsTopic == nil || st.commitsDenied != nil && !due(st.commitsDeniedAt, p.c.config.ConfigsEvery) {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(p.ctx, p.c.config.BrokerDeadline)
-	done, shard := make(chan error, 1), p.shard
-	sink := compacted.Sink{Wanted: shard.Keeps, Take: st.commits.Take, Forget: st.commits.Forget}
+	done := make(chan error, 1)
+	sink := compacted.Sink{Wanted: p.offsetsPartitions().Keeps, Take: st.commits.Take, Forget: st.commits.Forget}
 	go func() {
 		err := p.c.offsetsTopic.Read(ctx, sink)
 		if isTopicDenied(err) {
@@ -34,6 +34,16 @@ func (p *poll) startCommitTimes() (wait func() error) {
 		defer cancel()
 		return <-done
 	}
+}
+
+// offsetsPartitions returns the partitions of __consumer_offsets that may hold commits of the shard's groups.
+func (p *poll) offsetsPartitions() model.Portion {
+	for id := range p.brokers {
+		if p.vendor(id).OwnGroupHash {
+			return model.Portion{}
+		}
+	}
+	return p.shard
 }
 
 func isTopicDenied(err error) bool { return errors.Is(err, kerr.TopicAuthorizationFailed) }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/collector/internal/platform"
@@ -45,18 +46,20 @@ type dirsResponse struct {
 	read    model.Instant
 	failed  []error
 	volumes map[string]model.Volume
+	remote  map[model.PartitionKey]model.Bytes // sizes in object storage
+	dirs    kadm.DescribedLogDirs              // as returned
 }
 
 // readLogDirs updates the volumes and returns the sizes of leader replicas.
-func (p *poll) readLogDirs(work map[model.BrokerID]kadm.TopicsSet) map[*partition]model.Read[model.Bytes] {
-	sizes, hidden := map[*partition]model.Read[model.Bytes]{}, map[string]bool{}
+func (p *poll) readLogDirs(work map[model.BrokerID]kadm.TopicsSet) map[*partition]model.Read[model.SizeRead] {
+	sizes, hidden := map[*partition]model.Read[model.SizeRead]{}, map[string]bool{}
 	for _, o := range fanOutIsolated(p, work, p.c.describeLogDirs) {
 		if b := p.brokers[o.broker.id]; b.failed != nil { // failed earlier, so nothing was sent
 			p.problems.add(model.StageLogDirs, b.failed, scope{broker: b})
 			continue
 		}
 		found := p.resetSticky(model.StageLogDirs, o.broker.id)
-		if err := cmp.Or(o.err, p.checkDirsPresent(o.broker, o.result)); err != nil {
+		if err := cmp.Or(o.err, p.checkDirsPresent(o.broker, o.result, o.work == nil)); err != nil {
 			found.add(model.StageLogDirs, err, scope{broker: o.broker})
 			p.c.state.dirsFailedAt[o.broker.id] = time.Now()
 			continue
@@ -75,11 +78,12 @@ func (p *poll) readLogDirs(work map[model.BrokerID]kadm.TopicsSet) map[*partitio
 	return sizes
 }
 
-func (p *poll) addLeaderSizes(broker model.BrokerID, response dirsResponse, sizes map[*partition]model.Read[model.Bytes]) {
+func (p *poll) addLeaderSizes(broker model.BrokerID, response dirsResponse, sizes map[*partition]model.Read[model.SizeRead]) {
 	for _, dir := range slices.Sorted(maps.Keys(response.volumes)) {
 		for key, bytes := range response.volumes[dir].Replicas {
 			if part := p.parts.Get(key); part != nil && part.LeaderKnown && part.Leader == broker {
-				sizes[part] = model.ReadAt(bytes, response.read)
+				remote, reported := response.remote[key]
+				sizes[part] = model.ReadAt(model.SizeRead{Bytes: bytes, Remote: model.MaybeOf(remote, reported)}, response.read)
 			}
 		}
 	}
@@ -102,21 +106,27 @@ func (p *poll) addHiddenTopics(response dirsResponse, hidden map[string]bool) {
 
 const errNoLogDirs kafkaconn.EmptyResponseError = "the broker returned no log dirs; the Describe ACL on the cluster may be missing"
 
-// checkDirsPresent returns an error if a broker that must have log dirs returned none. Before Kafka 3.2
-// that is the only sign of a missing ACL.
-func (p *poll) checkDirsPresent(b *brokerClient, response dirsResponse) error {
-	if len(response.volumes) > 0 || len(response.failed) > 0 {
-		return nil
-	}
-	if len(p.dirs[b.id]) > 0 {
+// checkDirsPresent returns an error if a response is empty for lack of an ACL, or if a broker that must have log dirs
+// returned none. all says that every replica was requested; a few new ones may not exist yet.
+func (p *poll) checkDirsPresent(b *brokerClient, response dirsResponse, all bool) error {
+	_, failedBefore := p.c.state.dirsFailedAt[b.id]
+	hosts := p.hostsReplicas(b.id)
+	switch {
+	case p.vendor(b.id).DeniesLogDirs(response.dirs, b.versions, hosts && (all || failedBefore)):
+		return fmt.Errorf("the broker listed none of its replicas: %w", kerr.ClusterAuthorizationFailed)
+	case len(response.dirs) == 0 && (hosts || len(p.dirs[b.id]) > 0):
 		return errNoLogDirs
 	}
+	return nil
+}
+
+func (p *poll) hostsReplicas(id model.BrokerID) bool {
 	for _, part := range p.parts.All() {
-		if slices.Contains(part.Replicas, b.id) {
-			return errNoLogDirs
+		if slices.Contains(part.Replicas, id) {
+			return true
 		}
 	}
-	return nil
+	return false
 }
 
 // describeLogDirs describes the given partitions on one broker, or all if partitions is nil.
@@ -138,9 +148,10 @@ func (c *Collector) describeLogDirs(ctx context.Context, b *brokerClient, now fu
 }
 
 func newDirsResponse(dirs kadm.DescribedLogDirs, at model.Instant) dirsResponse {
-	d := dirsResponse{read: at, volumes: map[string]model.Volume{}}
+	d := dirsResponse{read: at, volumes: map[string]model.Volume{}, dirs: dirs}
 	for _, dir := range dirs.Sorted() {
 		if platform.IsRemoteLogDir(dir.Dir) {
+			d.remote = replicaSizes(dir)
 			continue
 		}
 		if dir.Err != nil {

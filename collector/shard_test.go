@@ -5,8 +5,10 @@ import (
 	"maps"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -220,4 +222,36 @@ func TestCommitTimesOfAShard(t *testing.T) {
 	}
 	two.Close()
 	pollUntil(t, one, now, "the takeover of the other shard", func(s *model.Snapshot) bool { return knownTimes(s) == 6 })
+}
+
+// Redpanda stores a group in another partition of __consumer_offsets than Apache Kafka does.
+func TestShardsFindCommitTimesInAnyPartitionOnRedpanda(t *testing.T) {
+	f := newFake(t, kfake.ClusterID("redpanda.0b1c"))
+	f.topic("orders", nil, 0)
+	f.topic(division.Topic, nil, 0, 1, 2, 0)
+	groups := []string{"a", "b", "c", "d"} // one for each partition
+	for _, group := range groups {
+		f.commit(group, "orders", 0, 7)
+		record := commitRecord(group, 0, 7, 200)
+		record.Partition = 0
+		f.write(f.client, record)
+	}
+	config := f.offsetsTopicConfig()
+	config.DivisionGroup = shardGroup
+	a, b, now := newCollector(t, config), newCollector(t, config), clock()
+	for deadline := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) {
+		x, y := a.Poll(t.Context(), now), b.Poll(t.Context(), now)
+		if len(x.Groups) > 0 && len(y.Groups) > 0 && len(x.Groups)+len(y.Groups) == len(groups) {
+			break
+		}
+		if time.Now().After(deadline) {
+			t.Fatalf("the shards have %d and %d groups", len(x.Groups), len(y.Groups))
+		}
+	}
+	for _, c := range []*collector.Collector{a, b} {
+		s := pollOK(t, c, now)
+		for group := range s.Groups {
+			committedAt(t, s, group, model.Known[model.Instant](200))
+		}
+	}
 }

@@ -89,18 +89,20 @@ func (p *poll) sizeLimited(part *partition) bool {
 // applySize stores a size with the offsets that bracket it, and adopts the newer high watermark.
 // The newer log start offset is only compared: the snapshot's must be older than its committed
 // offsets.
-func (p *poll) applySize(part *partition, size model.Read[model.Bytes], endAfter, startAfter model.Read[model.Offset]) {
+func (p *poll) applySize(part *partition, size model.Read[model.SizeRead], endAfter, startAfter model.Read[model.Offset]) {
 	before, hasEnd := part.End.FreshSince(p.started)
 	start, hasStart := part.LogStart.FreshSince(p.started)
 	after, _ := endAfter.Get()
 	if !hasEnd || !hasStart || after < before {
 		return
 	}
-	bytes, _ := size.Get()
+	read, _ := size.Get()
 	at, _ := size.At()
 	startAgain, _ := startAfter.Get()
 	part.End = endAfter
-	part.Size = model.ReadAt(model.SizeRead{Bytes: bytes, EndBefore: before, EndAfter: after, LogStart: start, Still: start == startAgain}, at)
+	read.EndBefore, read.EndAfter = before, after
+	read.LogStart, read.Still = start, start == startAgain
+	part.Size = model.ReadAt(read, at)
 }
 
 // dirsPaused reports whether a broker does not offer DescribeLogDirs, or it failed within ConfigsEvery.

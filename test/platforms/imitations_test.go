@@ -16,7 +16,9 @@ type imitation struct {
 	maxVersions      map[kmsg.Key]int16 // -1 removes the API
 	topic, broker    configShape
 	logDirsError     *kerr.Error
-	remoteLogDir     bool
+	remoteLogDir     bool // has the whole log, and the disks a tenth of it
+	diskless         bool // log dirs list no replicas
+	deniesLogDirs    bool // as Redpanda does without Describe on the cluster
 	leadersOnly      bool // for ListOffsets
 	hidesEmptyGroups bool
 }
@@ -47,11 +49,11 @@ var imitations = map[string]imitation{
 		product: "Confluent Cloud", basis: nominal, broker: noConfigs, logDirsError: kerr.ClusterAuthorizationFailed, leadersOnly: true,
 		topic: configShape{set: map[string]string{"confluent.tier.enable": "true"}},
 	},
-	"redpanda": {
-		product: "Redpanda", basis: nominal, broker: noConfigs, remoteLogDir: true, leadersOnly: true,
-		topic:       configShape{only: basicTopic, set: map[string]string{"redpanda.remote.read": "false", "redpanda.remote.write": "false", "segment.ms": "1209600000"}},
-		maxVersions: map[kmsg.Key]int16{kmsg.DescribeLogDirs: 2, kmsg.ListOffsets: 4, kmsg.ListGroups: 4, kmsg.OffsetFetch: 7, kmsg.FindCoordinator: 3},
-	},
+	"aiven-classic":   {product: "Aiven Inkless", topic: configShape{set: map[string]string{"diskless.enable": "false"}}},
+	"aiven-diskless":  diskless("Aiven Inkless", "diskless.enable"),
+	"ursa-diskless":   diskless("Ursa for Kafka", "ursa.storage.enable"),
+	"redpanda":        redpanda("local"),
+	"redpanda-tiered": redpanda("tiered"),
 	"msk-serverless": {
 		product: "Amazon MSK Serverless", basis: []string{"nominal", "time_only"}, broker: configShape{err: kerr.InvalidRequest}, leadersOnly: true,
 		topic:       configShape{set: map[string]string{"retention.bytes": "268435456000"}},
@@ -69,6 +71,20 @@ var imitations = map[string]imitation{
 	},
 }
 
+func diskless(product, config string) imitation {
+	return imitation{product: product, basis: nominal, diskless: true, topic: configShape{set: map[string]string{config: "true"}}}
+}
+
+func redpanda(storageMode string) imitation {
+	return imitation{
+		product: "Redpanda", basis: nominal, broker: noConfigs, remoteLogDir: storageMode != "local", leadersOnly: true,
+		topic: configShape{only: basicTopic, set: map[string]string{
+			"redpanda.storage.mode": storageMode, "redpanda.remote.read": "false", "redpanda.remote.write": "false", "segment.ms": "1209600000",
+		}},
+		maxVersions: map[kmsg.Key]int16{kmsg.DescribeLogDirs: 2, kmsg.ListOffsets: 4, kmsg.ListGroups: 4, kmsg.OffsetFetch: 7, kmsg.FindCoordinator: 3},
+	}
+}
+
 func (m imitation) rewrite(request kmsg.Request, response kmsg.Response) {
 	switch r := response.(type) {
 	case *kmsg.ApiVersionsResponse:
@@ -79,18 +95,37 @@ func (m imitation) rewrite(request kmsg.Request, response kmsg.Response) {
 			shapes[r.Resources[i].ResourceType].apply(&r.Resources[i], request.(*kmsg.DescribeConfigsRequest))
 		}
 	case *kmsg.DescribeLogDirsResponse:
-		if m.remoteLogDir && len(r.Dirs) > 0 {
-			r.Dirs = append(r.Dirs, kmsg.DescribeLogDirsResponseDir{Dir: "remote://bucket", Topics: r.Dirs[0].Topics})
-		}
-		if m.logDirsError != nil {
-			r.ErrorCode, r.Dirs = m.logDirsError.Code, nil
-		}
+		m.rewriteLogDirs(r)
 	case *kmsg.ListGroupsResponse:
 		r.Groups = slices.DeleteFunc(r.Groups, func(g kmsg.ListGroupsResponseGroup) bool { return m.hidesEmptyGroups && g.GroupState == "Empty" })
 	case *kmsg.ListOffsetsResponse:
 		if m.leadersOnly && request.(*kmsg.ListOffsetsRequest).ReplicaID != -1 {
 			rejectAll(r)
 		}
+	}
+}
+
+func (m imitation) rewriteLogDirs(r *kmsg.DescribeLogDirsResponse) {
+	remote := kmsg.DescribeLogDirsResponseDir{Dir: "remote://bucket"}
+	for i := range r.Dirs {
+		if m.diskless || m.deniesLogDirs {
+			r.Dirs[i].Topics = nil
+		}
+		if !m.remoteLogDir {
+			continue
+		}
+		for _, topic := range r.Dirs[i].Topics {
+			remote.Topics = append(remote.Topics, kmsg.DescribeLogDirsResponseDirTopic{Topic: topic.Topic, Partitions: slices.Clone(topic.Partitions)})
+			for j := range topic.Partitions {
+				topic.Partitions[j].Size /= 10
+			}
+		}
+	}
+	if len(remote.Topics) > 0 || m.remoteLogDir && m.deniesLogDirs {
+		r.Dirs = append(r.Dirs, remote)
+	}
+	if m.logDirsError != nil {
+		r.ErrorCode, r.Dirs = m.logDirsError.Code, nil
 	}
 }
 

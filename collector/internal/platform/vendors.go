@@ -13,6 +13,9 @@ import (
 type Vendor struct {
 	model.Platform
 	OwnRetention bool // Apache Kafka's segment rules are not known to apply to any topic
+	// OwnGroupHash is set if groups may be mapped to partitions of __consumer_offsets by another hash than Apache
+	// Kafka's. Redpanda uses a jump hash of xxHash64 (coordinator_ntp_mapper.h).
+	OwnGroupHash bool
 }
 
 // fork returns a vendor that runs Apache Kafka's retention code.
@@ -22,7 +25,8 @@ func fork(name string, lacks model.Capabilities) Vendor {
 
 // independent returns a vendor with its own storage layer.
 func independent(name string, lacks model.Capabilities) Vendor {
-	return Vendor{model.Platform{Name: name, Lacks: lacks | model.BrokerConfigs | model.FollowerOffsets | model.LocalStorage}, true}
+	lacks |= model.BrokerConfigs | model.FollowerOffsets | model.LocalStorage
+	return Vendor{Platform: model.Platform{Name: name, Lacks: lacks}, OwnRetention: true, OwnGroupHash: true}
 }
 
 func (v Vendor) shownBy(evidence string) Vendor {
@@ -33,6 +37,8 @@ func (v Vendor) shownBy(evidence string) Vendor {
 var (
 	autoMQ            = fork("AutoMQ", model.LocalStorage)
 	confluentPlatform = fork("Confluent Platform", 0)
+	inkless           = fork("Aiven Inkless", 0)
+	ursa              = fork("Ursa for Kafka", 0)
 	confluentCloud    = independent("Confluent Cloud", model.LogSizes) // DescribeLogDirs is refused or times out
 	eventHubs         = independent("Azure Event Hubs", model.LogSizes|model.EmptyGroups)
 	mskServerless     = independent("Amazon MSK Serverless", model.LogSizes)
@@ -41,15 +47,27 @@ var (
 	unknownVendor     = independent("an unknown Kafka-compatible service", 0)
 )
 
+// Redpanda's configs that put a topic in object storage and are not booleans.
+const (
+	keyRedpandaMode        = "redpanda.storage.mode"
+	keyRedpandaReadReplica = "redpanda.remote.readreplica"
+)
+
 // vendorConfigs are configs that Apache Kafka does not have. Each is both requested and detected.
 var vendorConfigs = []struct {
 	name   string
 	of     kmsg.ConfigResourceType
 	vendor Vendor
-	tiers  bool // "true" puts the topic in the vendor's own tiered storage
+	tiers  bool // "true" puts the topic's records in the vendor's object storage
 }{
 	{"redpanda.remote.read", kmsg.ConfigResourceTypeTopic, redpanda, false},
 	{"redpanda.remote.write", kmsg.ConfigResourceTypeTopic, redpanda, true},
+	{keyRedpandaMode, kmsg.ConfigResourceTypeTopic, redpanda, false},
+	{keyRedpandaReadReplica, kmsg.ConfigResourceTypeTopic, redpanda, false},
+	{"redpanda.cloud_topic.enabled", kmsg.ConfigResourceTypeTopic, redpanda, true}, // before storage modes
+	{"diskless.enable", kmsg.ConfigResourceTypeTopic, inkless, true},
+	{"inkless.enable", kmsg.ConfigResourceTypeTopic, inkless, true}, // its former name
+	{"ursa.storage.enable", kmsg.ConfigResourceTypeTopic, ursa, true},
 	{"warpstream.compression.type.fetch", kmsg.ConfigResourceTypeTopic, warpStream, false},
 	{"confluent.tier.enable", kmsg.ConfigResourceTypeTopic, confluentPlatform, true},
 	{"confluent.tier.feature", kmsg.ConfigResourceTypeBroker, confluentPlatform, false},
@@ -65,10 +83,18 @@ func vendorConfigNames(of kmsg.ConfigResourceType) (names []string) {
 	return names
 }
 
-// VendorTiered reports whether a topic uses a vendor's own tiered storage.
+// VendorTiered reports whether a vendor keeps some or all of a topic's records in object storage. Its own code then
+// deletes them, and the size on the broker's disk is not that of the log.
 func (c Configs) VendorTiered() bool {
+	if bucket := c.get(keyRedpandaReadReplica).text; bucket != "" && bucket != "false" {
+		return true
+	}
+	// A mode overrides redpanda.remote.write. All but local (tiered, cloud, tiered_cloud) use object storage.
+	if mode := c.get(keyRedpandaMode).text; mode != "" && mode != "unset" {
+		return mode != "local"
+	}
 	for _, one := range vendorConfigs {
-		if one.tiers && c.get(one.name).text == "true" {
+		if one.tiers && strings.EqualFold(c.get(one.name).text, "true") {
 			return true
 		}
 	}
@@ -146,7 +172,3 @@ func fromBrokerConfig(r *kmsg.DescribeConfigsResponseResource, versions Versions
 	}
 	return v.shownBy(kerr.TypedErrorForCode(r.ErrorCode).Message + " for broker configs"), true
 }
-
-// IsRemoteLogDir reports whether a DescribeLogDirs entry is object storage rather than a disk. Redpanda
-// lists its tiered storage that way.
-func IsRemoteLogDir(dir string) bool { return strings.HasPrefix(dir, "remote://") }

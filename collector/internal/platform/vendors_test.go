@@ -1,10 +1,13 @@
 package platform
 
 import (
+	"slices"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/kversion"
 )
 
 func TestFromMetadata(t *testing.T) {
@@ -31,6 +34,64 @@ func TestMissingACLIsNoSignOfAVendor(t *testing.T) {
 		}
 		if v, conclusive := FromConfigs(resources, Versions{}); v != (Vendor{}) || conclusive {
 			t.Errorf("%s: %v, conclusive %v", err.Message, v, conclusive)
+		}
+	}
+}
+
+func TestVendorTiered(t *testing.T) {
+	for _, c := range []struct {
+		configs map[string]string
+		want    bool
+	}{
+		{nil, false},
+		{map[string]string{"remote.storage.enable": "true"}, false},
+		{map[string]string{"confluent.tier.enable": "true"}, true},
+		{map[string]string{"redpanda.remote.write": "true"}, true},
+		{map[string]string{"redpanda.remote.write": "true", "redpanda.storage.mode": "unset"}, true},
+		{map[string]string{"redpanda.remote.write": "true", "redpanda.storage.mode": "local"}, false},
+		{map[string]string{"redpanda.remote.write": "false", "redpanda.storage.mode": "unset"}, false},
+		{map[string]string{"redpanda.remote.write": "false", "redpanda.storage.mode": "tiered"}, true},
+		{map[string]string{"redpanda.storage.mode": "cloud"}, true},
+		{map[string]string{"redpanda.storage.mode": "tiered_cloud"}, true},
+		{map[string]string{"redpanda.cloud_topic.enabled": "true"}, true},
+		{map[string]string{"redpanda.remote.readreplica": "bucket"}, true},
+		{map[string]string{"diskless.enable": "TRUE"}, true},
+		{map[string]string{"diskless.enable": "true", "remote.storage.enable": "true"}, true},
+		{map[string]string{"diskless.enable": "false"}, false},
+		{map[string]string{"inkless.enable": "true"}, true},
+		{map[string]string{"ursa.storage.enable": "true"}, true},
+	} {
+		if got := configsWith(completeTopic(), c.configs).VendorTiered(); got != c.want {
+			t.Errorf("%v: have %t", c.configs, got)
+		}
+		for name := range c.configs {
+			if !slices.Contains(TopicConfigNames(), name) {
+				t.Errorf("%s is not requested", name)
+			}
+		}
+	}
+}
+
+func TestDeniesLogDirs(t *testing.T) {
+	old := Versions{kversion.V3_1_0()}
+	empty, remote := kadm.DescribedLogDir{Dir: "/data"}, kadm.DescribedLogDir{Dir: "remote://"}
+	used := kadm.DescribedLogDir{Dir: "/data", Topics: kadm.DescribedLogDirTopics{"orders": {0: {}}}}
+	for name, c := range map[string]struct {
+		vendor          Vendor
+		versions        Versions
+		dirs            kadm.DescribedLogDirs
+		expects, denied bool
+	}{
+		"Redpanda, not yet recognized": {dirs: kadm.DescribedLogDirs{"/data": empty, "remote://": remote}, denied: true},
+		"Redpanda without remote dir":  {vendor: redpanda, dirs: kadm.DescribedLogDirs{"/data": empty}, expects: true, denied: true},
+		"Redpanda without replicas":    {vendor: redpanda, dirs: kadm.DescribedLogDirs{"/data": empty}},
+		"Redpanda with replicas":       {vendor: redpanda, dirs: kadm.DescribedLogDirs{"/data": used, "remote://": remote}, expects: true},
+		"Kafka 3.1":                    {versions: old, expects: true, denied: true},
+		"Kafka 3.1 with a failed disk": {versions: old, dirs: kadm.DescribedLogDirs{"/data": {Err: kerr.KafkaStorageError}}, expects: true},
+		"diskless topics":              {vendor: inkless, dirs: kadm.DescribedLogDirs{"/data": empty}, expects: true},
+	} {
+		if got := c.vendor.DeniesLogDirs(c.dirs, c.versions, c.expects); got != c.denied {
+			t.Errorf("%s: have %t", name, got)
 		}
 	}
 }

@@ -21,6 +21,7 @@ var (
 	LogDirs                = Feature{kmsg.DescribeLogDirs, 0}           // 1.0
 	BatchedOffsetFetch     = Feature{kmsg.OffsetFetch, 8}               // 3.0
 	BatchedFindCoordinator = Feature{kmsg.FindCoordinator, 4}           // 3.0
+	logDirsErrorCode       = Feature{kmsg.DescribeLogDirs, 3}           // 3.2
 	LocalLogStart          = Feature{kmsg.ListOffsets, 8}               // 3.5
 	ShareGroupOffsets      = Feature{kmsg.DescribeShareGroupOffsets, 0} // 4.1
 	StreamsGroupDescribe   = Feature{kmsg.StreamsGroupDescribe, 0}      // 4.2

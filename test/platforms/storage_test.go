@@ -1,0 +1,117 @@
+package platforms
+
+import (
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kafka-retention-exporter/answers"
+	"kafka-retention-exporter/command"
+	"kafka-retention-exporter/internal/acl"
+	"kafka-retention-exporter/internal/diagnosis"
+	"kafka-retention-exporter/internal/doctor"
+	"kafka-retention-exporter/model"
+)
+
+// value returns the value of a series once it is served.
+func (e exporter) value(series string) float64 {
+	e.t.Helper()
+	e.await("/metrics", "\n"+series+" ")
+	_, rest, _ := strings.Cut(e.get("/metrics"), "\n"+series+" ")
+	text, _, _ := strings.Cut(rest, "\n")
+	n, err := strconv.ParseFloat(text, 64)
+	must(e.t, err)
+	return n
+}
+
+func TestRedpandaSizeIsThatOfTheWholeLog(t *testing.T) {
+	t.Parallel()
+	var whole float64
+	for _, mode := range []string{"local", "tiered", "cloud"} {
+		platform := redpanda(mode)
+		platform.topic.set["retention.bytes"], platform.topic.set["retention.ms"] = "5000", "-1"
+		config, _ := fakeCluster(t, platform)
+		e := start(t, config)
+		used := e.value(`kafka_retention_group_retention_used_ratio{consumergroup="stopped",partition="0",topic="orders"}`)
+		if mode == "local" {
+			whole = used
+		}
+		page := e.get("/metrics")
+		if used < 0.5 || math.Abs(used/whole-1) > 0.02 || strings.Contains(page, `basis="time_only"`) || strings.Contains(page, `tiered="true"`) == (mode == "local") {
+			t.Errorf("%s: used ratio %v, want %v:\n%s", mode, used, whole, page)
+		}
+		e.Close()
+	}
+}
+
+func TestDisklessRecordIsDueAtItsRetention(t *testing.T) {
+	for _, name := range []string{"diskless.enable", "inkless.enable", "ursa.storage.enable"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			platform := diskless("", name)
+			platform.topic.set["segment.ms"] = "604800000"
+			config, nextUnread := fakeCluster(t, platform)
+			e := start(t, config)
+			defer e.Close()
+			e.await("/api/v1/check", `"nominal"`)
+			risk := query[answers.Check](e, "check").Risks[0]
+			if late := risk.Deadline.Or(0).Sub(model.InstantOf(nextUnread.Add(24 * time.Hour))); risk.Floor.IsKnown() || late.Duration().Abs() > time.Second {
+				t.Errorf("risk %+v, want a day after %v and no floor", risk, nextUnread)
+			}
+		})
+	}
+}
+
+// A command polls once, so it cannot see a group fall behind before it looks up timestamps.
+func TestCommandsForecastTopicsInObjectStorage(t *testing.T) {
+	for _, name := range []string{"aiven-diskless", "redpanda-tiered"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			config, _ := fakeCluster(t, imitations[name])
+			cluster, err := command.Look(t.Context(), config.Cluster, time.Second, nil)
+			must(t, err)
+			defer cluster.Close()
+			_, report := cluster.Result()
+			for _, f := range report.Pairs {
+				if !f.Loss.IsKnown() {
+					t.Errorf("no forecast: %+v", f)
+				}
+			}
+		})
+	}
+}
+
+func TestDoctorNamesTheACLBehindEmptyLogDirs(t *testing.T) {
+	denied := func(m imitation) imitation {
+		m.deniesLogDirs = true
+		return m
+	}
+	for name, c := range map[string]struct {
+		platform imitation
+		missing  bool
+	}{
+		"Redpanda":                      {denied(redpanda("tiered")), true},
+		"Redpanda without a remote dir": {denied(redpanda("local")), true},
+		"Kafka 3.1":                     {denied(imitation{maxVersions: map[kmsg.Key]int16{kmsg.DescribeLogDirs: 2}}), true},
+		"Redpanda with the ACL":         {redpanda("tiered"), false},
+		"only diskless topics":          {imitations["aiven-diskless"], false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			config, _ := fakeCluster(t, c.platform)
+			report, err := doctor.Run(t.Context(), doctor.Config{Cluster: config.Cluster, ClockTolerance: time.Second})
+			must(t, err)
+			names := func(r diagnosis.Result) bool {
+				return r.Step == diagnosis.ACLs && r.Subject == acl.DescribeCluster.Name
+			}
+			if slices.ContainsFunc(report.Results, names) != c.missing {
+				t.Errorf("want the ACL missing: %t, have %+v", c.missing, report.Results)
+			}
+		})
+	}
+}
