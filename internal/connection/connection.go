@@ -48,7 +48,7 @@ func (f Flags) Apply(c *collector.Config, env login.Lookup) (r Result, err error
 		return mergeSASL(f.SASL, current.SASL), err
 	}, env)
 	if err != nil && file.SASL.Mechanism != "" {
-		return r, fmt.Errorf("command-config: %s: its sasl.* settings are incomplete or invalid: kafka.sasl.%w; check %s", f.CommandConfig, err, fileKeys(file.SASL.Mechanism))
+		return r, fmt.Errorf("command-config: %s: its sasl.* settings are incomplete or invalid: kafka.sasl.%w", f.CommandConfig, withFileKeys(err, file.SASL.Mechanism))
 	} else if err != nil {
 		return r, fmt.Errorf("kafka.sasl.%w", err)
 	}

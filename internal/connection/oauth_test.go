@@ -66,3 +66,21 @@ func TestProfileBesideRoleIsWarnedAbout(t *testing.T) {
 		t.Errorf("have %q, %v", result.Warnings, err)
 	}
 }
+
+func TestIncompleteLoginNamesTheKeyOfTheFile(t *testing.T) {
+	const endpoint = "\nsasl.oauthbearer.token.endpoint.url="
+	for text, want := range map[string]string{
+		plain("u", ""):               "sasl.password",
+		"security.protocol=SASL_SSL": "sasl.kerberos.principal",
+		oauthEntry + ";":             "sasl.oauthbearer.token.endpoint.url",
+
+		oauthEntry + "clientId=i clientSecret=s;" + endpoint + "idp.test:443":                          "sasl.oauthbearer.token.endpoint.url",
+		oauthEntry + "clientId=i;" + endpoint + "https://idp.test":                                     "clientSecret",
+		oauthEntry + "clientId=i clientSecret=s;" + endpoint + "https://idp.test\nhttps.ca.pem=no-pem": "https.ca.pem",
+	} {
+		c := collector.Default()
+		if _, err := (Flags{CommandConfig: write(t, text)}).Apply(&c, noEnv); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: have %v, want %s", text, err, want)
+		}
+	}
+}

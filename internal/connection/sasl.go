@@ -2,6 +2,8 @@ package connection
 
 import (
 	"cmp"
+	"fmt"
+	"strings"
 
 	"kafka-retention-exporter/collector/login"
 )
@@ -58,13 +60,29 @@ func family(mechanism string) string {
 	return mechanism
 }
 
-// fileKeys names the keys that a file needs for a mechanism.
-func fileKeys(mechanism string) string {
-	switch family(mechanism) {
-	case "OAUTHBEARER":
-		return "sasl.oauthbearer.token.endpoint.url, sasl.oauthbearer.client.id and .secret, or sasl.jaas.config"
-	case "GSSAPI":
-		return "sasl.mechanism, principal and keyTab in sasl.jaas.config, or sasl.kerberos.principal and sasl.kerberos.keytab"
+// withFileKeys adds the keys of a properties file that stand for the flag with which err starts.
+func withFileKeys(err error, mechanism string) error {
+	const endpoint = "sasl.oauthbearer.token.endpoint.url, or oauth.token.endpoint.uri in sasl.jaas.config"
+	keys := map[string]string{
+		"username":      "sasl.username, or username in sasl.jaas.config",
+		"password-file": "sasl.password, or password in sasl.jaas.config",
+		"keytab-file":   "sasl.kerberos.keytab, or keyTab in sasl.jaas.config",
+		"token-url":     endpoint,
+		"token-file":    endpoint,
+		"token-ca-file": "https.ca.location, https.ca.pem, or the ssl.truststore options in sasl.jaas.config",
+		"extensions":    "sasl.oauthbearer.extensions, or extension_NAME in sasl.jaas.config",
 	}
-	return "username and password in sasl.jaas.config, or sasl.username and sasl.password"
+	switch mechanism {
+	case "OAUTHBEARER":
+		keys["username"] = "sasl.oauthbearer.client.id, or clientId in sasl.jaas.config"
+		keys["password-file"] = "sasl.oauthbearer.client.secret, or clientSecret in sasl.jaas.config"
+	case "GSSAPI":
+		keys["username"] = "sasl.mechanism and sasl.kerberos.principal, or principal in sasl.jaas.config"
+		keys["password-file"] = keys["keytab-file"]
+	}
+	flag, _, _ := strings.Cut(err.Error(), ":")
+	if keys[flag] == "" {
+		return err
+	}
+	return fmt.Errorf("%w; see %s", err, keys[flag])
 }
