@@ -144,7 +144,7 @@ func (e *tokenEndpoint) post(client *http.Client, auth clientAuth, secret string
 	if err != nil {
 		return 0, nil, err
 	}
-	defer response.Body.Close()
+	defer func() { _ = response.Body.Close() }()
 	body, err = io.ReadAll(io.LimitReader(response.Body, maxTokenResponse))
 	return response.StatusCode, body, err
 }
