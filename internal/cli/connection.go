@@ -49,7 +49,7 @@ func (c *commandLine) saslFlags() {
 		c.sasl.Extensions = strings.Trim(c.sasl.Extensions+","+text, ",")
 		return nil
 	}})
-	flag("krb5-file", "GSSAPI: Kerberos configuration file.").Default("/etc/krb5.conf").StringVar(&c.sasl.Kerberos.ConfigFile)
+	flag("krb5-file", "GSSAPI: Kerberos configuration file. KRB5_CONFIG replaces the default.").Default("/etc/krb5.conf").StringVar(&c.sasl.Kerberos.ConfigFile)
 	flag("keytab-file", "GSSAPI: keytab to use instead of a password, read at each login.").StringVar(&c.sasl.Kerberos.KeytabFile)
 	flag("realm", "GSSAPI: the user's realm. Defaults to default_realm in the Kerberos configuration.").StringVar(&c.sasl.Kerberos.Realm)
 	flag("service", "GSSAPI: the brokers' Kerberos service name.").Default(connection.DefaultKerberosService).StringVar(&c.sasl.Kerberos.Service)
@@ -72,6 +72,9 @@ func (s *settings) applyConnection(c *collector.Config, env login.Lookup) error 
 	}}
 	if s.origin["kafka.sasl.service"] == fromDefault {
 		flags.SASL.Kerberos.Service = ""
+	}
+	if files, _ := env("KRB5_CONFIG"); files != "" && s.origin["kafka.sasl.krb5-file"] == fromDefault {
+		flags.SASL.Kerberos.ConfigFile = files
 	}
 	result, err := flags.Apply(c, env)
 	s.user, s.warnings = result.User, append(s.warnings, result.Warnings...)
