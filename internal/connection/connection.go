@@ -36,7 +36,7 @@ func (f Flags) Apply(c *collector.Config, env login.Lookup) (r Result, err error
 	if err != nil {
 		return r, fmt.Errorf("command-config: %w", err)
 	}
-	r.Warnings = f.warnings(file)
+	r.Warnings = append(f.warnings(file), krb5Warnings(mergeSASL(f.SASL, file.SASL))...)
 	if c.Brokers = f.Brokers; len(c.Brokers) == 0 {
 		c.Brokers = file.Brokers
 	}

@@ -42,7 +42,7 @@ func readArchitecture(t *testing.T) architecture {
 	if err != nil {
 		t.Fatal(err)
 	}
-	rows := regexp.MustCompile("(?m)^\\| `([a-z/]+)` \\| [^|]+ \\|([a-z/, ]*)\\|$").FindAllStringSubmatch(string(page), -1)
+	rows := regexp.MustCompile("(?m)^\\| `([a-z0-9/]+)` \\| [^|]+ \\|([a-z0-9/, ]*)\\|$").FindAllStringSubmatch(string(page), -1)
 	resolve := func(name string) string {
 		var paths []string
 		for _, row := range rows {
