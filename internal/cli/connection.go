@@ -89,7 +89,15 @@ func (s *settings) explainTLS(err error) error {
 	case noPassword:
 		return fmt.Errorf("%w; set --kafka.tls.ca-password-file for a truststore, --kafka.tls.key-password-file for a key or keystore", err)
 	case s.commandConfig != "" && strings.HasPrefix(err.Error(), "kafka.tls"):
-		return fmt.Errorf("%w (see the ssl.* keys in %s)", err, s.commandConfig)
+		return fmt.Errorf("%w (see %s in %s)", err, storeKeys(err), s.commandConfig)
 	}
 	return err
+}
+
+// storeKeys names the properties that give the store of a TLS error.
+func storeKeys(err error) string {
+	if strings.Contains(err.Error(), "read CA file") {
+		return "ssl.truststore.location, ssl.truststore.certificates, ssl.ca.location or ssl.ca.pem"
+	}
+	return "ssl.keystore.location, ssl.keystore.key, ssl.certificate.location, ssl.key.location or ssl.key.pem"
 }
