@@ -90,7 +90,7 @@ func TestSyntax(t *testing.T) {
 		"[libdefaults]|X = {|default_realm = B|}|default_realm = A":       "A",
 		"[libdefaults]|X =|{|default_realm = B|}|default_realm = A":       "A",
 		"[libdefaults]|err_fmt =|X = { }|include = b|default_realm = A=B": "A=B",
-		"[appdefaults]|default_realm = B":                                 "",
+		"[appdefaults]|default_realm = B|pam = { debug = false }":         "",
 	} {
 		expect(t, text, mustLoad(t, text, others...).Realm, realm)
 	}

@@ -153,6 +153,7 @@ func (p *profile) readFile(path string) error {
 type parser struct {
 	*profile
 	dir, where string
+	section    string
 	stack      []*node // the open section and its open subsections
 	pending    *node   // a tag without a value, whose brace may follow on the next line
 }
@@ -173,7 +174,7 @@ func (p *parser) parseLine(line string) error {
 	case header != nil && len(p.stack) > 1:
 		return errors.New("a section starts inside braces; add the missing }")
 	case header != nil:
-		p.stack = []*node{p.open(header[1], header[2] != "")}
+		p.section, p.stack = header[1], []*node{p.open(header[1], header[2] != "")}
 	case line[0] == '[':
 		return errors.New("want a section header such as [libdefaults] on a line of its own")
 	case len(p.stack) == 0: // text before the first section is a comment
@@ -205,7 +206,7 @@ func (p *parser) parseRelation(line string) error {
 		p.pending = parent.open(name, final)
 	case text == "{":
 		p.stack = append(p.stack, parent.open(name, final))
-	case strings.TrimSpace(text[1:]) != "}":
+	case strings.TrimSpace(text[1:]) != "}" && p.section != "appdefaults": // nothing is read from there
 		return fmt.Errorf("%s: write each relation and the closing brace on a line of its own", input.Name(name))
 	}
 	return nil
