@@ -16,6 +16,7 @@ import (
 	"kafka-retention-exporter/internal/diagnosis"
 	"kafka-retention-exporter/internal/doctor"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/tier"
 )
 
 // value returns the value of a series once it is served.
@@ -67,8 +68,8 @@ func TestDisklessRecordIsDueAtItsRetention(t *testing.T) {
 	}
 }
 
-// A command polls once, so it cannot see a group fall behind before it looks up timestamps.
 func TestCommandsForecastTopicsInObjectStorage(t *testing.T) {
+	tier.Full(t)
 	for _, name := range []string{"aiven-diskless", "redpanda-tiered"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -77,6 +78,9 @@ func TestCommandsForecastTopicsInObjectStorage(t *testing.T) {
 			must(t, err)
 			defer cluster.Close()
 			_, report := cluster.Result()
+			if len(report.Pairs) != 2 {
+				t.Fatalf("%d pairs, want 2", len(report.Pairs))
+			}
 			for _, f := range report.Pairs {
 				if !f.Loss.IsKnown() {
 					t.Errorf("no forecast: %+v", f)
@@ -102,6 +106,9 @@ func TestDoctorNamesTheACLBehindEmptyLogDirs(t *testing.T) {
 		"only diskless topics":          {imitations["aiven-diskless"], false},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name != "Redpanda" { // each takes five seconds
+				tier.Full(t)
+			}
 			t.Parallel()
 			config, _ := fakeCluster(t, c.platform)
 			report, err := doctor.Run(t.Context(), doctor.Config{Cluster: config.Cluster, ClockTolerance: time.Second})
