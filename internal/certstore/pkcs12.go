@@ -3,6 +3,7 @@ package certstore
 import (
 	"crypto"
 	"crypto/x509"
+	"encoding/pem"
 	"errors"
 	"strings"
 
@@ -26,6 +27,24 @@ func pkcs12Certificates(s Store) ([]*x509.Certificate, error) {
 		return nil, errors.New("is a PKCS12 store whose certificates are not marked as trusted; convert it with: openssl pkcs12 -nokeys -in FILE -out ca.pem")
 	}
 	return nil, err
+}
+
+// OwnCertificate returns the PEM certificate of the key in a PKCS12 keystore that has no trusted
+// certificate entry, and "" for any other store. In such a store Java trusts nothing else.
+func (s Store) OwnCertificate() string {
+	if s.format() != formatPKCS12 {
+		return ""
+	}
+	// ToPEM fails on the attribute that marks an entry as trusted.
+	_, err := pkcs12.ToPEM([]byte(s.Data), s.Password) //nolint:staticcheck // its malformed keys are not used
+	if err != nil {
+		return ""
+	}
+	pairs, err := KeyPairs(s, s)
+	if err != nil {
+		return ""
+	}
+	return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: pairs[0].Leaf.Raw}))
 }
 
 func pkcs12Key(s Store) (crypto.PrivateKey, error) {

@@ -57,6 +57,14 @@ func readOAuth(file, jaas *options, env login.Lookup) login.Settings {
 		TokenCAPEM:      either("oauth.ssl.truststore.certificates", setting{jaas, "ssl.truststore.certificates"}, setting{file, "https.ca.pem"}),
 		TokenCAPassword: either("oauth.ssl.truststore.password", setting{jaas, "ssl.truststore.password"}),
 	}
+	if !isStrimzi {
+		s.Username, s.Password = trim(s.Username), trim(s.Password)
+		// Kafka's clients put the scope into the form as it is, so the endpoint decodes it.
+		scope, err := url.QueryUnescape(s.TokenScope)
+		if err == nil && !s.TokenURLEncode {
+			s.TokenScope = scope
+		}
+	}
 	if s.TokenCA != "" && s.TokenCAPEM != "" {
 		file.fail("the token endpoint's CAs", "keep one of ssl.truststore.location and ssl.truststore.certificates, or of https.ca.location and https.ca.pem")
 	}

@@ -126,6 +126,7 @@ func TestOptionsThatTheRealClientWouldNotUseAreListed(t *testing.T) {
 		{strimzi + "oauth.client.id=a;", "sasl.oauthbearer.client.credentials.client.id", "b"},
 		{oauth + "clientId=a;", "sasl.oauthbearer.client.id", "b"},
 		{ssl + "ssl.truststore.location=f", "enable.ssl.certificate.verification", "false"},
+		{plain + "username=a;", "enable.ssl.certificate.verification", "false"},
 		{ssl, "ssl.cipher.suites", "ECDHE-RSA-AES256-GCM-SHA384:!aNULL"},
 	} {
 		got := mustParse(t, c.base+"\n"+c.key+"="+c.value)
@@ -137,6 +138,7 @@ func TestOptionsThatTheRealClientWouldNotUseAreListed(t *testing.T) {
 
 func TestIdentityAndTrustOptions(t *testing.T) {
 	for text, want := range map[string]login.Settings{
+		oauth + `clientId=" a " clientSecret=" b " scope="c%20d+e";`:                       {Username: "a", Password: "b", TokenScope: "c d e"},
 		strimzi + `oauth.ssl.truststore.certificates="pem" oauth.ssl.truststore.type=PEM;`: {TokenCAPEM: "pem"},
 		strimzi + `oauth.ssl.endpoint.identification.algorithm="";`:                        {TokenHostUnchecked: true},
 		strimzi + `oauth.ssl.endpoint.identification.algorithm="HTTPS";`:                   {},

@@ -24,9 +24,11 @@ func readTLS(file *options) collector.TLSFiles {
 		CipherSuites: readCipherSuites(file),
 		HostCheck:    collector.HostInSANOrCommonName,
 	}
-	// A truststore marks a file for the Java client, which does not know this key and always verifies.
-	if file.get("ssl.truststore.location")+file.get("ssl.truststore.certificates") == "" {
-		t.InsecureSkipVerify = !file.boolean("enable.ssl.certificate.verification", true)
+	// A truststore or JAAS entry marks a file for the Java client, which does not know this key and always verifies.
+	const verification = "enable.ssl.certificate.verification"
+	t.InsecureSkipVerify = !file.boolean(verification, true)
+	if t.InsecureSkipVerify && file.get("ssl.truststore.location")+file.get("ssl.truststore.certificates")+file.values[jaasKey] != "" {
+		t.InsecureSkipVerify, file.read[verification] = false, false
 	}
 	const identification = "ssl.endpoint.identification.algorithm"
 	if file.has(identification) && file.oneOf(identification, "https", "none") != "https" {

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"os"
 
 	"kafka-retention-exporter/collector"
+	"kafka-retention-exporter/internal/certstore"
 	"kafka-retention-exporter/internal/secretfile"
 	"kafka-retention-exporter/model"
 )
@@ -43,11 +45,28 @@ func (f TLSFlags) reader(properties propertiesReader) func() (collector.TLSFiles
 		}
 		t = f.override(file.TLS)
 		t.CAPassword = cmp.Or(caPassword, t.CAPassword)
+		if f.CAFile == "" {
+			t = withoutKeystoreCAs(t)
+		}
 		if keyPassword != "" {
 			t.CertPassword, t.KeyPassword = keyPassword, keyPassword
 		}
 		return t, nil
 	}
+}
+
+// withoutKeystoreCAs follows Java if the truststore is a keystore: the issuers of its key are not trusted.
+func withoutKeystoreCAs(t collector.TLSFiles) collector.TLSFiles {
+	info, err := os.Stat(t.CA)
+	if err != nil || !info.Mode().IsRegular() || t.CAPEM != "" { // a pipe can be read only once
+		return t
+	}
+	store, _ := certstore.Read(t.CA, t.CAPassword) // loading t reports the error
+	own := store.OwnCertificate()
+	if own != "" {
+		t.CA, t.CAPEM = "", own
+	}
+	return t
 }
 
 func (f TLSFlags) override(t collector.TLSFiles) collector.TLSFiles {

@@ -32,10 +32,13 @@ func (c *Config) HostNames(ctx context.Context, dns Resolver, host string) iter.
 		if c.shortNameDomain != "" && !strings.ContainsAny(name, ".:") && !offer(normalize(name+"."+c.shortNameDomain)) {
 			return
 		}
-		if !c.useDNS || !offer(forwardName(ctx, dns, host)) || !c.useReverseDNS {
+		if c.useDNS && !offer(forwardName(ctx, dns, host)) {
 			return
 		}
-		offer(reverseName(ctx, dns, host))
+		// Kafka's Java client looks up the name of an IP address, whatever krb5.conf says.
+		if c.useDNS && c.useReverseDNS || net.ParseIP(host) != nil {
+			offer(reverseName(ctx, dns, host))
+		}
 	}
 }
 

@@ -253,6 +253,8 @@ func TestHostNames(t *testing.T) {
 	} {
 		expect(t, text, slices.Collect(mustLoad(t, "[libdefaults]|"+text).HostNames(t.Context(), &fakeDNS{}, "Broker")), want)
 	}
+	withoutDNS := mustLoad(t, "[libdefaults]|dns_canonicalize_hostname = false|rdns = false")
+	expect(t, "an IP address", slices.Collect(withoutDNS.HostNames(t.Context(), &fakeDNS{}, "192.0.2.1")), "[192.0.2.1 reverse.test]")
 	dns := &fakeDNS{}
 	for range mustLoad(t, "[libdefaults]").HostNames(t.Context(), dns, "broker") {
 		break
