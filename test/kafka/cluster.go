@@ -29,6 +29,7 @@ type Options struct {
 	PerBroker  map[int]map[string]string // overrides of Properties, by broker ID
 	JVM        []string                  // extra JVM flags, such as "-Xmx1g"
 	Jars       []string                  // extra Maven artifacts: group:artifact:version:jar[:classifier]
+	Classes    []string                  // directories of compiled plugins
 }
 
 // Cluster is a set of brokers with IDs 1 to n that stops when its test ends.
@@ -84,7 +85,7 @@ func brokerClassPath(o Options) (classPath string, err error) {
 	for _, dir := range append([]string{own}, more...) {
 		all = append(all, filepath.Join(dir, "*"))
 	}
-	return strings.Join(all, string(os.PathListSeparator)), nil
+	return strings.Join(append(all, o.Classes...), string(os.PathListSeparator)), nil
 }
 
 // prepare creates each broker's directory and config files.

@@ -5,6 +5,7 @@ import (
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
+	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/pem"
@@ -31,7 +32,7 @@ type credentials struct{ cert, key, bundle string }
 func newAuthority(t *testing.T, name string) authority {
 	t.Helper()
 	template := certificateFor(name)
-	template.IsCA, template.KeyUsage = true, x509.KeyUsageCertSign
+	template.IsCA, template.KeyUsage = true, x509.KeyUsageCertSign|x509.KeyUsageCRLSign
 	a := authority{folder: t.TempDir(), cert: template}
 	a.key = newKey(t)
 	der, err := x509.CreateCertificate(rand.Reader, template, template, a.key.Public(), a.key)
@@ -45,11 +46,30 @@ func newAuthority(t *testing.T, name string) authority {
 	return a
 }
 
+// intermediate returns a CA that a has signed.
+func (a authority) intermediate(t *testing.T, name string) authority {
+	t.Helper()
+	template := certificateFor(name)
+	template.IsCA, template.KeyUsage = true, x509.KeyUsageCertSign
+	files := a.issue(t, name, template)
+	pair, err := tls.LoadX509KeyPair(files.cert, files.key)
+	if err != nil {
+		t.Fatalf("create CA %s: %v", name, err)
+	}
+	return authority{folder: a.folder, cert: pair.Leaf, key: pair.PrivateKey.(*ecdsa.PrivateKey), file: files.cert}
+}
+
 // sign issues a certificate for server and client authentication.
 func (a authority) sign(t *testing.T, name string) credentials {
 	t.Helper()
+	return a.issue(t, name, certificateFor(name))
+}
+
+// issue signs a template. name is that of the files.
+func (a authority) issue(t *testing.T, name string, template *x509.Certificate) credentials {
+	t.Helper()
 	key := newKey(t)
-	der, err := x509.CreateCertificate(rand.Reader, certificateFor(name), a.cert, key.Public(), a.key)
+	der, err := x509.CreateCertificate(rand.Reader, template, a.cert, key.Public(), a.key)
 	if err != nil {
 		t.Fatalf("sign certificate of %s: %v", name, err)
 	}
