@@ -24,7 +24,7 @@ type Config struct {
 	TLS        collector.TLSFiles
 	SASL       login.Settings
 	Unused     []string // keys and JAAS options without effect, such as acks
-	Warnings   []string // where the login differs from that of Kafka's clients
+	Warnings   []string // where the login may differ from the intended one
 }
 
 var (
@@ -55,8 +55,8 @@ func Parse(text string, env login.Lookup) (Config, error) {
 	var jaasUnused []string
 	if strings.HasPrefix(protocol, "SASL") {
 		c.SASL, jaasUnused = readSASL(file, env)
-		c.Warnings = mskWarnings(c.SASL.AWS)
 	}
+	c.Warnings = append(mskWarnings(c.SASL.AWS), encodingWarnings(file)...)
 	for _, key := range file.unread() {
 		if reason := whyRefused(key, values, protocol); reason != "" {
 			file.fail(displayKey(key), reason)

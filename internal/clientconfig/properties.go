@@ -5,7 +5,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -57,6 +59,19 @@ func readText(path string) (_ string, unmarkedUTF8 bool, _ error) {
 func fromLatin1(raw string) string {
 	text, _ := charmap.ISO8859_1.NewDecoder().String(raw) // every byte is valid
 	return text
+}
+
+// encodingWarnings names the credentials in use that are UTF-8 read as ISO 8859-1. The broker's
+// refusal of such a password gives no hint of the cause.
+func encodingWarnings(file *options) (all []string) {
+	for _, key := range slices.Sorted(maps.Keys(file.values)) {
+		value := file.values[key]
+		raw, err := charmap.ISO8859_1.NewEncoder().String(value)
+		if file.read[key] && credentialLine.MatchString(key) && err == nil && raw != value && utf8.ValidString(raw) {
+			all = append(all, key+` has UTF-8 characters, but is read as ISO 8859-1, as by Kafka's tools; if the login fails, write them as \uXXXX`)
+		}
+	}
+	return all
 }
 
 // parseProperties reads client properties and trims the values, as Kafka's ConfigDef does.

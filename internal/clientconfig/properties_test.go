@@ -38,6 +38,35 @@ func TestPasswordIsReadAsTheRealClientReadsIt(t *testing.T) {
 	}
 }
 
+func TestUTF8CredentialsReadAsISO88591GetAWarning(t *testing.T) {
+	const user = plain + `username="u" `
+	for name, c := range map[string]struct{ text, wantKey string }{
+		"JAAS password":      {user + `password="hushä";`, "sasl.jaas.config"},
+		"store password":     {user + "password=\"hush\";\nssl.truststore.password=hushà", "ssl.truststore.password"},
+		"ASCII":              {user + `password="hush";`, ""},
+		"escape":             {user + `password="hush\u00e4";`, ""},
+		"ISO 8859-1":         {user + "password=\"hush\xe4\";", ""},
+		"byte order mark":    {"\ufeff" + user + `password="hushä";`, ""},
+		"librdkafka":         {saslSSL + "sasl.mechanisms=PLAIN\nsasl.username=u\nsasl.password=hushä", ""},
+		"another client key": {user + "password=\"hush\";\nschema.registry.ssl.key.password=hushä", ""},
+	} {
+		path := filepath.Join(t.TempDir(), "client.properties")
+		if err := os.WriteFile(path, []byte(c.text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		text, err := ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		got, err := Parse(text, env)
+		warnings := strings.Join(got.Warnings, "\n")
+		key, _, _ := strings.Cut(warnings, " has UTF-8 characters")
+		if err != nil || key != c.wantKey || strings.Contains(warnings, "hush") {
+			t.Errorf("%s: have %q, %v; want a warning for %q", name, warnings, err, c.wantKey)
+		}
+	}
+}
+
 func TestCurlyQuotesInAFileAreRefused(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "client.properties")
 	if err := os.WriteFile(path, []byte(plain+`username="u" password=“a”;`), 0o600); err != nil {
