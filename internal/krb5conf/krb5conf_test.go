@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/internal/clientoptions"
-	"kafka-retention-exporter/test/krb5files"
+	"kafka-retention-exporter/internal/krb5test"
 )
 
 // writeFiles writes pairs of name and text, in which DIR stands for the directory that it returns.
@@ -53,7 +53,7 @@ func expect(t *testing.T, subject string, have any, want string) {
 
 func TestFilesOfDistributions(t *testing.T) {
 	const byDefault = "[18 17 20 19 16 23]"
-	paths := krb5files.Write(t, "127.0.0.1:750")
+	paths := krb5test.Write(t, "127.0.0.1:750")
 	for name, enctypes := range map[string]string{"rhel8": "[18 20 17 19]", "rhel9": "[20 19 18 17]", "freeipa": "[20 19 18 17]", "debian": byDefault, "suse": byDefault} {
 		c, err := Load(paths[name], "")
 		if err != nil {
@@ -61,7 +61,7 @@ func TestFilesOfDistributions(t *testing.T) {
 		}
 		d := c.Library().LibDefaults
 		expect(t, name, []any{c.Realm, c.kdcs[c.Realm], d.DefaultTktEnctypeIDs, d.DefaultTGSEnctypeIDs, d.DNSLookupKDC},
-			fmt.Sprintf("[%s [127.0.0.1:750] %s %[2]s true]", krb5files.Realm, enctypes))
+			fmt.Sprintf("[%s [127.0.0.1:750] %s %[2]s true]", krb5test.Realm, enctypes))
 	}
 }
 

@@ -20,8 +20,8 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl"
 
 	sasllogin "kafka-retention-exporter/collector/login"
+	"kafka-retention-exporter/internal/krb5test"
 	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/krb5files"
 	"kafka-retention-exporter/test/process"
 )
 
@@ -33,7 +33,7 @@ type kdc struct {
 	env     []string
 }
 
-const realm = krb5files.Realm
+const realm = krb5test.Realm
 
 func newKDC(t *testing.T) *kdc {
 	t.Helper()
@@ -162,7 +162,7 @@ func TestKrb5FilesOfDistributionsLogIn(t *testing.T) {
 			k.withKeys(t, service, aesTypes, 20, 19, 18, 17), service, realm),
 	}}
 	c := kafkatest.Start(t, kafkatest.Options{Properties: broker.and().properties(), JVM: []string{"-Djava.security.krb5.conf=" + k.config}})
-	for distribution, config := range krb5files.Write(t, k.address) {
+	for distribution, config := range krb5test.Write(t, k.address) {
 		for user, keytabFile := range keytabs {
 			t.Run(distribution+"/"+user, func(t *testing.T) {
 				client, err := kgo.NewClient(kgo.SeedBrokers(broker.address), kgo.SASL(kerberosLogin(t, user, config, keytabFile)))

@@ -1,5 +1,5 @@
-// Package krb5files provides krb5.conf files with the settings that distributions ship.
-package krb5files
+// Package krb5test provides krb5.conf files with the settings that distributions ship.
+package krb5test
 
 import (
 	"embed"
