@@ -56,7 +56,7 @@ func Parse(text string, env login.Lookup) (Config, error) {
 	if strings.HasPrefix(protocol, "SASL") {
 		c.SASL, jaasUnused = readSASL(file, env)
 	}
-	c.Warnings = append(mskWarnings(c.SASL.AWS), encodingWarnings(file)...)
+	c.Warnings = append(mskWarnings(c.SASL.AWS), encodingWarnings(text, file)...)
 	for _, key := range file.unread() {
 		if reason := whyRefused(key, values, protocol); reason != "" {
 			file.fail(displayKey(key), reason)

@@ -5,11 +5,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"regexp"
-	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/magiconair/properties"
 	"golang.org/x/text/encoding/charmap"
@@ -23,52 +20,38 @@ var (
 	javaKey       = regexp.MustCompile(`(?m)^\s*(sasl\.jaas\.config|ssl\.truststore\.)`)
 	secretLine    = regexp.MustCompile(`(?m)^\s*[a-z.]+\.(username|password|secret|extensions)\s*=.*$`)
 	otherFormat   = regexp.MustCompile(`(?m)^(kafka:\s*$|kafka\.brokers:|apiVersion:|\s*(KafkaClient\s*)?\{)|\A\s*-----BEGIN`)
-	// credentialLine matches the logical lines of a Java file that hold a name or a secret.
-	credentialLine = regexp.MustCompile(`(?m)^(sasl\.jaas\.config|[a-z.]+\.(password|secret|credentials\.client\.id))\b.*$`)
+	// nonASCIICredential matches a logical line with a name or a secret, and captures its key.
+	nonASCIICredential = regexp.MustCompile(`(?m)^(sasl\.jaas\.config|[a-z.]+\.(?:password|secret|credentials\.client\.id))\b.*[^[:ascii:]]`)
 	// escape matches a surrogate pair, or else the start of any other escape.
 	escape = regexp.MustCompile(`\\u(?i:d[89ab][0-9a-f]{2})\\u(?i:d[c-f][0-9a-f]{2})|\\.`)
 )
 
-// ReadFile returns the text of client properties. Kafka's tools read them as ISO 8859-1 even if they
-// were saved as UTF-8, so the credentials of a Java file are read that way: the broker gets the same ones.
+// ReadFile returns the text of a properties file. What is not Unicode is read as ISO 8859-1.
 func ReadFile(path string) (string, error) {
-	text, unmarkedUTF8, err := readText(path)
-	if !unmarkedUTF8 || !javaKey.MatchString(text) {
-		return text, err
-	}
-	return credentialLine.ReplaceAllStringFunc(logicalLines(text), fromLatin1), nil
-}
-
-// readText reads what is not Unicode as ISO 8859-1. unmarkedUTF8 means UTF-8 without a byte order mark.
-func readText(path string) (_ string, unmarkedUTF8 bool, _ error) {
 	data, err := input.ReadFile(path, input.MaxSettings)
 	if err != nil {
-		return "", false, secretfile.HidePath(err)
+		return "", secretfile.HidePath(err)
 	}
-	hasNUL := bytes.Contains(data, []byte{0})
 	text, err := input.Text(data)
-	if err != nil && !hasNUL {
-		text, err = input.Text([]byte(fromLatin1(string(data))))
+	if err != nil && !bytes.Contains(data, []byte{0}) {
+		data, _ = charmap.ISO8859_1.NewDecoder().Bytes(data) // every byte is valid
+		text, err = input.Text(data)
 	}
 	if err != nil {
-		return "", false, fmt.Errorf("%s: %w", path, err)
+		return "", fmt.Errorf("%s: %w", path, err)
 	}
-	return string(text), utf8.Valid(data) && !hasNUL && !bytes.HasPrefix(data, []byte("\ufeff")), nil
+	return string(text), nil
 }
 
-func fromLatin1(raw string) string {
-	text, _ := charmap.ISO8859_1.NewDecoder().String(raw) // every byte is valid
-	return text
-}
-
-// encodingWarnings names the credentials in use that are UTF-8 read as ISO 8859-1. The broker's
-// refusal of such a password gives no hint of the cause.
-func encodingWarnings(file *options) (all []string) {
-	for _, key := range slices.Sorted(maps.Keys(file.values)) {
-		value := file.values[key]
-		raw, err := charmap.ISO8859_1.NewEncoder().String(value)
-		if file.read[key] && credentialLine.MatchString(key) && err == nil && raw != value && utf8.ValidString(raw) {
-			all = append(all, key+` has UTF-8 characters, but is read as ISO 8859-1, as by Kafka's tools; if the login fails, write them as \uXXXX`)
+// encodingWarnings names the credentials in use that Kafka's tools may read differently. They take a
+// UTF-8 file for ISO 8859-1. The exporter does not, because that would change passwords that work.
+func encodingWarnings(text string, file *options) (all []string) {
+	if !javaKey.MatchString(text) {
+		return nil
+	}
+	for _, line := range nonASCIICredential.FindAllStringSubmatch(logicalLines(text), -1) {
+		if key := line[1]; file.read[key] {
+			all = append(all, key+` has characters outside ASCII, which Kafka's tools misread in a UTF-8 file; write them as \uXXXX, so that both send the same`)
 		}
 	}
 	return all

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// test/security compares such files with the real clients.
+// test/security compares such files with the real clients. Only UTF-8 in a Java file is read differently.
 func TestPasswordIsReadAsTheRealClientReadsIt(t *testing.T) {
 	const user = plain + `username="u" `
 	for name, c := range map[string]struct{ text, want string }{
@@ -17,7 +17,7 @@ func TestPasswordIsReadAsTheRealClientReadsIt(t *testing.T) {
 		"surrogate pair":            {user + `password="\ud83d\uDD11";`, "🔑"},
 		"escaped backslash":         {user + `password="\\\\ud83d\\\\udd11";`, `\ud83d\udd11`},
 		"ISO 8859-1":                {user + "password=\"\xe4\";", "ä"},
-		"UTF-8 in a Java file":      {user + "\\\n" + `password="ä";`, "Ã¤"},
+		"UTF-8 in a Java file":      {user + "\\\n" + `password="ä";`, "ä"},
 		"UTF-8 with a mark":         {"\ufeff" + user + `password="ä";`, "ä"},
 		"UTF-8 for librdkafka":      {saslSSL + "sasl.mechanisms=PLAIN\nsasl.username=u\nsasl.password=ä\u00a0", "ä\u00a0"},
 		"JAAS comment after a word": {user + `password=a/*b*/;`, "a"},
@@ -38,15 +38,15 @@ func TestPasswordIsReadAsTheRealClientReadsIt(t *testing.T) {
 	}
 }
 
-func TestUTF8CredentialsReadAsISO88591GetAWarning(t *testing.T) {
+func TestJavaCredentialsOutsideASCIIGetAWarning(t *testing.T) {
 	const user = plain + `username="u" `
 	for name, c := range map[string]struct{ text, wantKey string }{
 		"JAAS password":      {user + `password="hushä";`, "sasl.jaas.config"},
 		"store password":     {user + "password=\"hush\";\nssl.truststore.password=hushà", "ssl.truststore.password"},
 		"ASCII":              {user + `password="hush";`, ""},
 		"escape":             {user + `password="hush\u00e4";`, ""},
-		"ISO 8859-1":         {user + "password=\"hush\xe4\";", ""},
-		"byte order mark":    {"\ufeff" + user + `password="hushä";`, ""},
+		"ISO 8859-1":         {user + "password=\"hush\xe4\";", "sasl.jaas.config"},
+		"byte order mark":    {"\ufeff" + user + `password="hushä";`, "sasl.jaas.config"},
 		"librdkafka":         {saslSSL + "sasl.mechanisms=PLAIN\nsasl.username=u\nsasl.password=hushä", ""},
 		"another client key": {user + "password=\"hush\";\nschema.registry.ssl.key.password=hushä", ""},
 	} {
@@ -60,7 +60,7 @@ func TestUTF8CredentialsReadAsISO88591GetAWarning(t *testing.T) {
 		}
 		got, err := Parse(text, env)
 		warnings := strings.Join(got.Warnings, "\n")
-		key, _, _ := strings.Cut(warnings, " has UTF-8 characters")
+		key, _, _ := strings.Cut(warnings, " has characters")
 		if err != nil || key != c.wantKey || strings.Contains(warnings, "hush") {
 			t.Errorf("%s: have %q, %v; want a warning for %q", name, warnings, err, c.wantKey)
 		}

@@ -121,7 +121,7 @@ func (p provider) property(path, key string) (string, error) {
 	if err := p.checkPath(path); err != nil {
 		return "", err
 	}
-	text, _, err := readText(path)
+	text, err := ReadFile(path)
 	if err != nil {
 		return "", err
 	}
@@ -144,7 +144,7 @@ func (p provider) fileContent(dir, name string) (string, error) {
 	if name != filepath.Base(name) {
 		return "", errors.New("DirectoryConfigProvider reads only files directly in the directory; write ${PROVIDER:DIRECTORY:FILE}")
 	}
-	text, _, err := readText(dir + string(filepath.Separator) + name) // Join would resolve ".." before symbolic links
+	text, err := ReadFile(dir + string(filepath.Separator) + name) // Join would resolve ".." before symbolic links
 	return strings.TrimRight(text, "\r\n"), err
 }
 

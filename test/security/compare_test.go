@@ -28,10 +28,11 @@ type shape struct {
 	want     outcome
 }
 
-// outcome is made by same, refused or fails.
+// outcome is made by same, refused, warned or fails.
 type outcome struct {
 	identity string          // the real client's principal; empty if it fails
-	key      string          // the exporter refuses to start and names this key
+	key      string          // the exporter does not log in, and names this key
+	starts   bool            // it names the key in a warning
 	reason   string          // part of the real client's error
 	cause    diagnosis.Cause // the exporter's failure
 }
@@ -41,6 +42,9 @@ func same(identity string) outcome { return outcome{identity: identity} }
 
 // refused expects that the real client logs in, and that the exporter names the key and does not start.
 func refused(identity, key string) outcome { return outcome{identity: identity, key: key} }
+
+// warned is like refused, but the exporter starts with a warning and the broker rejects its login.
+func warned(identity, key string) outcome { return outcome{identity: identity, key: key, starts: true} }
 
 // fails expects that neither client gets a request through to the broker.
 func fails(reason string, cause diagnosis.Cause) outcome {
@@ -156,6 +160,8 @@ func (a *attempt) checkExporter(t *testing.T, principals []string) {
 	var ok bool
 	var want string
 	switch w := a.want; {
+	case w.starts:
+		ok, want = got == "" && len(failures) == 1 && strings.Contains(a.stderr.String(), w.key), "a failed login and a warning that names "+w.key
 	case w.key != "":
 		ok, want = got == "" && a.exit == 2 && strings.Contains(output, w.key), "a refusal that names "+w.key
 	case w.identity != "":
