@@ -35,9 +35,26 @@ var epoch = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC).Unix()
 // cluster is one broker whose state is a function of the time, in Unix seconds.
 type cluster struct {
 	layout
+	workload workload
 	topics   int
-	readers  int  // groups on each partition
-	incident bool // the groups are past half of the retention and read at half the produce rate
+	readers  int   // groups on each topic
+	onset    int64 // seconds for which an incident's groups are still calm
+}
+
+// workload is what the groups do. None has members.
+type workload string
+
+const (
+	calm     workload = "calm"     // each reads topicsPerGroup topics and is seconds behind
+	incident workload = "incident" // they move past half of the retention and read at half the produce rate
+	idle     workload = "idle"     // each has one old offset on the first topic, and never commits
+)
+
+func (c cluster) groups() int {
+	if c.workload == idle {
+		return c.readers
+	}
+	return c.topics / topicsPerGroup * c.readers
 }
 
 // number returns the number at the end of a topic's or group's name.
@@ -79,7 +96,7 @@ func (l log) lookUp(millis, now int64) (offset, timestamp int64) {
 
 func (c cluster) lag(group int, now int64) int64 {
 	reader := int64(group % c.readers)
-	if c.incident {
+	if c.workload == incident && now >= epoch+c.onset {
 		return c.retention*55/100 + reader*hour + (now-epoch)/2
 	}
 	return 5 + reader
@@ -101,7 +118,7 @@ func (c cluster) metadata(port int) kmsg.Response {
 
 func (c cluster) listGroups() kmsg.Response {
 	out := &kmsg.ListGroupsResponse{}
-	for i := range c.topics / topicsPerGroup * c.readers {
+	for i := range c.groups() {
 		out.Groups = append(out.Groups, kmsg.ListGroupsResponseGroup{Group: fmt.Sprintf("group-%05d", i), GroupState: "Empty", GroupType: "classic"})
 	}
 	return out
@@ -110,18 +127,28 @@ func (c cluster) listGroups() kmsg.Response {
 func (c cluster) offsetFetch(r *kmsg.OffsetFetchRequest, now int64) kmsg.Response {
 	out := &kmsg.OffsetFetchResponse{}
 	for _, requested := range r.Groups {
-		g, n := kmsg.OffsetFetchResponseGroup{Group: requested.Group}, number(requested.Group)
-		for i := range topicsPerGroup {
-			t := kmsg.OffsetFetchResponseGroupTopic{Topic: topicName(n/c.readers*topicsPerGroup + i)}
-			for p := range int32(partitionsPerTopic) {
-				offset := c.logOf(t.Topic, p).end(now) - c.lag(n, now)
-				t.Partitions = append(t.Partitions, kmsg.OffsetFetchResponseGroupTopicPartition{Partition: p, Offset: offset, Metadata: new("")})
-			}
-			g.Topics = append(g.Topics, t)
-		}
-		out.Groups = append(out.Groups, g)
+		out.Groups = append(out.Groups, kmsg.OffsetFetchResponseGroup{Group: requested.Group, Topics: c.committed(number(requested.Group), now)})
 	}
 	return out
+}
+
+func (c cluster) committed(group int, now int64) (topics []kmsg.OffsetFetchResponseGroupTopic) {
+	offsetAt := func(topic string, partition int32, produced int64) kmsg.OffsetFetchResponseGroupTopicPartition {
+		return kmsg.OffsetFetchResponseGroupTopicPartition{Partition: partition, Offset: c.logOf(topic, partition).end(produced), Metadata: new("")}
+	}
+	if c.workload == idle {
+		t := kmsg.OffsetFetchResponseGroupTopic{Topic: topicName(0)}
+		t.Partitions = append(t.Partitions, offsetAt(t.Topic, int32(group%partitionsPerTopic), epoch-day-int64(group)))
+		return append(topics, t)
+	}
+	for i := range topicsPerGroup {
+		t := kmsg.OffsetFetchResponseGroupTopic{Topic: topicName(group/c.readers*topicsPerGroup + i)}
+		for p := range int32(partitionsPerTopic) {
+			t.Partitions = append(t.Partitions, offsetAt(t.Topic, p, now-c.lag(group, now)))
+		}
+		topics = append(topics, t)
+	}
+	return topics
 }
 
 func (c cluster) listOffsets(r *kmsg.ListOffsetsRequest, now int64) kmsg.Response {

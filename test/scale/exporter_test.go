@@ -1,7 +1,10 @@
 package scale
 
 import (
+	"bytes"
 	"encoding/json"
+	"errors"
+	"flag"
 	"fmt"
 	"log/slog"
 	"net/http"
@@ -10,6 +13,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"runtime/pprof"
 	"strings"
 	"syscall"
 	"testing"
@@ -23,25 +27,43 @@ import (
 // jobVariable passes a job to the child process.
 const jobVariable = "KRE_SCALE_JOB"
 
+var profiles = flag.String("profiles", "", "write the exporter's cpu.pprof and heap.pprof to this `directory`")
+
 type job struct {
 	Broker, ResultFile string
+	HeapProfile        string // empty for none
+	Mark               string // a label that shows that a group has the intended workload
 	Polls              int
+	Onset              time.Duration // polls before it are not counted
 	Detail             exporter.Detail
 }
 
-// result is what a job cost, from its first poll on, and how it ended.
+// result is what a job cost, from its onset on, and how it ended.
 type result struct {
 	CPUMillis, AllocatedMB float64 // per poll and scrape
 	PeakMB                 float64 // resident; 0 without /proc
 	LiveMB                 float64 // heap after the last poll
-	CaughtUp, Progressing  int     // series of kafka_retention_group_state
+	Series, Marked         int     // all series, and those with the job's Mark
 }
 
+var marks = map[workload]string{calm: `state="caught_up"`, incident: `state="progressing"`, idle: `status="never_committed"`}
+
 // measure runs the exporter against c in a child process, and checks that it saw the intended workload.
-func measure(tb testing.TB, c cluster, polls int, detail exporter.Detail, childFlags ...string) (r result) {
-	j := job{serve(tb, func() cluster { return c }), filepath.Join(tb.TempDir(), "result.json"), polls, detail}
+func measure(tb testing.TB, c cluster, polls int, detail exporter.Detail) (r result) {
+	j := job{
+		Broker: serve(tb, func() cluster { return c }), ResultFile: filepath.Join(tb.TempDir(), "result.json"),
+		Polls: polls, Onset: time.Duration(c.onset) * time.Second, Detail: detail, Mark: marks[c.workload],
+	}
+	args := []string{"-test.run=^TestWorkloads$"}
+	if *profiles != "" {
+		if err := os.MkdirAll(*profiles, 0o750); err != nil {
+			tb.Fatal(err)
+		}
+		j.HeapProfile = filepath.Join(*profiles, "heap.pprof")
+		args = append(args, "-test.cpuprofile="+filepath.Join(*profiles, "cpu.pprof"), "-test.memprofilerate=65536")
+	}
 	text, _ := json.Marshal(j)
-	child := exec.CommandContext(tb.Context(), os.Args[0], append(childFlags, "-test.run=^TestWorkloads$")...)
+	child := exec.CommandContext(tb.Context(), os.Args[0], args...)
 	child.Env = append(os.Environ(), jobVariable+"="+string(text))
 	if out, err := child.CombinedOutput(); err != nil || strings.Contains(string(out), "WARN") {
 		tb.Fatalf("exporter: %v\n%s", err, out)
@@ -50,15 +72,12 @@ func measure(tb testing.TB, c cluster, polls int, detail exporter.Detail, childF
 	if err := json.Unmarshal(text, &r); err != nil {
 		tb.Fatal(err)
 	}
-	got, want := r.CaughtUp, c.topics*c.readers
-	if c.incident {
-		got = r.Progressing
-	}
+	want := c.topics * c.readers
 	if detail != exporter.Summary {
 		want *= partitionsPerTopic
 	}
-	if got != want {
-		tb.Fatalf("%+v: %d series have the workload's state, want %d", c, got, want)
+	if r.Marked != want {
+		tb.Fatalf("%+v: %d series have %s, want %d", c, r.Marked, j.Mark, want)
 	}
 	return r
 }
@@ -71,8 +90,9 @@ func TestWorkloads(t *testing.T) {
 		synctest.Test(t, j.run)
 		return
 	}
-	measure(t, cluster{layout: defaultConfigs, topics: 5, readers: 1}, 10, exporter.Full)
-	measure(t, cluster{layout: hourlySegments, topics: 5, readers: 5, incident: true}, 10, exporter.Summary)
+	measure(t, cluster{layout: defaultConfigs, workload: calm, topics: 5, readers: 1}, 10, exporter.Full)
+	measure(t, cluster{layout: hourlySegments, workload: incident, topics: 5, readers: 5}, 10, exporter.Summary)
+	measure(t, cluster{layout: defaultConfigs, workload: idle, topics: 1, readers: 20}, 10, exporter.Summary)
 }
 
 func (j job) run(t *testing.T) {
@@ -90,13 +110,21 @@ func (j job) run(t *testing.T) {
 		t.Fatal(err)
 	}
 	a.Start(t.Context())
-	for wait, i := config.PollInterval/2, 0; i < j.Polls; wait, i = config.PollInterval, i+1 {
+	var before totals
+	uncounted := int(j.Onset / config.PollInterval)
+	for wait, i := config.PollInterval/2, -uncounted; i < j.Polls; wait, i = config.PollInterval, i+1 {
+		if i == 0 && uncounted > 0 {
+			before = readTotals()
+		}
 		time.Sleep(wait)
 		scrape(handler, &httptest.ResponseRecorder{}, "gzip") // keeps no body
 	}
-	r, last := usage(j.Polls), httptest.NewRecorder()
+	r, last := usage(before, j.Polls), httptest.NewRecorder()
+	if j.HeapProfile != "" {
+		writeHeapProfile(t, j.HeapProfile)
+	}
 	scrape(handler, last, "identity")
-	r.CaughtUp, r.Progressing = strings.Count(last.Body.String(), `state="caught_up"`), strings.Count(last.Body.String(), `state="progressing"`)
+	r.Series, r.Marked = countSeries(last.Body.String(), j.Mark)
 	text, _ := json.Marshal(r)
 	if err := os.WriteFile(j.ResultFile, text, 0o600); err != nil {
 		t.Fatal(err)
@@ -109,10 +137,40 @@ func scrape(handler http.Handler, w http.ResponseWriter, encoding string) {
 	handler.ServeHTTP(w, request)
 }
 
-func usage(polls int) result {
+func countSeries(scraped, mark string) (all, marked int) {
+	for line := range strings.Lines(scraped) {
+		if line[0] == '#' {
+			continue
+		}
+		all++
+		if strings.HasPrefix(line, "kafka_retention_group_") && strings.Contains(line, mark) {
+			marked++
+		}
+	}
+	return all, marked
+}
+
+func writeHeapProfile(t *testing.T, path string) {
+	var profile bytes.Buffer
+	if err := errors.Join(pprof.WriteHeapProfile(&profile), os.WriteFile(path, profile.Bytes(), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// totals are counted from the start of the process.
+type totals struct{ cpuMillis, allocatedMB float64 }
+
+func readTotals() totals {
 	var u syscall.Rusage
 	syscall.Getrusage(syscall.RUSAGE_SELF, &u)
-	var peakKiB float64 // u.Maxrss would include the parent's
+	var m runtime.MemStats
+	runtime.ReadMemStats(&m)
+	return totals{float64(u.Utime.Nano()+u.Stime.Nano()) / 1e6, float64(m.TotalAlloc) / 1e6}
+}
+
+func usage(before totals, polls int) result {
+	after := readTotals()
+	var peakKiB float64 // Rusage.Maxrss would include the parent's
 	status, _ := os.ReadFile("/proc/self/status")
 	_, peak, _ := strings.Cut(string(status), "VmHWM:")
 	fmt.Sscan(peak, &peakKiB)
@@ -120,7 +178,7 @@ func usage(polls int) result {
 	runtime.GC()
 	runtime.ReadMemStats(&m)
 	return result{
-		CPUMillis: float64(u.Utime.Nano()+u.Stime.Nano()) / 1e6 / float64(polls), AllocatedMB: float64(m.TotalAlloc) / 1e6 / float64(polls),
+		CPUMillis: (after.cpuMillis - before.cpuMillis) / float64(polls), AllocatedMB: (after.allocatedMB - before.allocatedMB) / float64(polls),
 		PeakMB: peakKiB * 1024 / 1e6, LiveMB: float64(m.HeapAlloc) / 1e6,
 	}
 }

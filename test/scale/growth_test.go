@@ -17,18 +17,34 @@ func (r result) report(b *testing.B) {
 	b.ReportMetric(r.AllocatedMB, "alloc-MB/poll")
 	b.ReportMetric(r.PeakMB, "peak-MB")
 	b.ReportMetric(r.LiveMB, "live-MB")
+	b.ReportMetric(float64(r.Series), "series")
+}
+
+// BenchmarkWorkload runs the phases of test/bench at its size, for profiling. The incident's figures
+// leave out the five calm minutes before it, but its profiles include them.
+func BenchmarkWorkload(b *testing.B) {
+	for _, w := range []struct {
+		cluster cluster
+		polls   int
+	}{
+		{cluster{layout: defaultConfigs, workload: calm, topics: 1000, readers: 1}, 20},
+		{cluster{layout: defaultConfigs, workload: incident, topics: 1000, readers: 1, onset: 300}, 10},
+		{cluster{layout: defaultConfigs, workload: idle, topics: 1, readers: 65_000}, 4},
+	} {
+		b.Run(string(w.cluster.workload), func(b *testing.B) { measure(b, w.cluster, w.polls, exporter.Summary).report(b) })
+	}
 }
 
 // BenchmarkGrowth compares the first ten minutes on 10,000 and 100,000 partitions. Neither cpu-growth
 // nor peak-growth should exceed 12.
 func BenchmarkGrowth(b *testing.B) {
 	const polls = 20
-	for _, phase := range []string{"calm", "incident"} {
+	for _, phase := range []workload{calm, incident} {
 		for _, readers := range []int{1, 5} {
 			var small result
 			for i, topics := range []int{1000, 10_000} {
 				b.Run(fmt.Sprintf("%s/groups=%d/partitions=%d", phase, readers, topics*partitionsPerTopic), func(b *testing.B) {
-					r := measure(b, cluster{defaultConfigs, topics, readers, phase == "incident"}, polls, exporter.Summary)
+					r := measure(b, cluster{layout: defaultConfigs, workload: phase, topics: topics, readers: readers}, polls, exporter.Summary)
 					if r.report(b); i == 0 {
 						small = r
 					} else if small.PeakMB > 0 {
@@ -46,7 +62,7 @@ func BenchmarkUptime(b *testing.B) {
 	const pollsPerHour = 120
 	for _, hours := range []int{1, 12, 24} {
 		b.Run(fmt.Sprintf("hours=%d", hours), func(b *testing.B) {
-			measure(b, cluster{layout: hourlySegments, topics: 100, readers: 1}, hours*pollsPerHour, exporter.Summary).report(b)
+			measure(b, cluster{layout: hourlySegments, workload: calm, topics: 100, readers: 1}, hours*pollsPerHour, exporter.Summary).report(b)
 		})
 	}
 }
@@ -57,7 +73,9 @@ func BenchmarkDropTopics(b *testing.B) {
 	for _, topics := range []int{500, 1000, 2000} {
 		b.Run(fmt.Sprintf("topics=%d", topics), func(b *testing.B) {
 			var existing atomic.Int64
-			address := serve(b, func() cluster { return cluster{layout: defaultConfigs, topics: int(existing.Load()), readers: 1} })
+			address := serve(b, func() cluster {
+				return cluster{layout: defaultConfigs, workload: calm, topics: int(existing.Load()), readers: 1}
+			})
 			config := collector.Default()
 			config.Brokers, config.Dial = []string{address}, dialWithClock
 			for b.Loop() {
