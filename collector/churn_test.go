@@ -28,17 +28,29 @@ func TestShortLivedTopicsLeaveNoEntries(t *testing.T) {
 			t.Fatal(err)
 		}
 		poll(t, c, now)
-		n := 0
-		for _, field := range reflect.ValueOf(c).Elem().FieldByName("state").Fields() {
-			if field.Kind() == reflect.Map {
-				n += field.Len()
-			}
-		}
-		counts = append(counts, n)
+		counts = append(counts, mapEntries(reflect.ValueOf(c)))
 	}
 	if counts[19] > slices.Max(counts[:5]) {
 		t.Errorf("entries after each topic: %v", counts)
 	}
+}
+
+// mapEntries counts the entries of the maps in the collector and in each owner of its state.
+func mapEntries(c reflect.Value) (n int) {
+	owners := []reflect.Value{c.Elem()}
+	for _, field := range c.Elem().Fields() {
+		if field.Kind() == reflect.Pointer && field.Type().Elem().PkgPath() == c.Elem().Type().PkgPath() {
+			owners = append(owners, field.Elem())
+		}
+	}
+	for _, owner := range owners {
+		for _, field := range owner.Fields() {
+			if field.Kind() == reflect.Map {
+				n += field.Len()
+			}
+		}
+	}
+	return n
 }
 
 func TestFilteredGroupsAreNamed(t *testing.T) {

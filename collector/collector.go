@@ -5,33 +5,39 @@ import (
 	"fmt"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"kafka-retention-exporter/collector/committed"
-	"kafka-retention-exporter/collector/compacted"
-	"kafka-retention-exporter/collector/disk"
-	"kafka-retention-exporter/collector/division"
-	"kafka-retention-exporter/collector/positions"
 	"kafka-retention-exporter/internal/kafkaconn"
 	"kafka-retention-exporter/model"
 )
 
 // Collector reads one cluster. It is safe for concurrent use; polls run one at a time.
 type Collector struct {
-	config       Config
-	client       *kgo.Client
-	monitor      *kafkaconn.Monitor
-	remote       *remoteLookups
-	connector    *kafkaconn.Connector
-	member       *division.Member               // nil without sharding
-	disk         *disk.Reader                   // nil without Config.LogDirs
-	last         atomic.Pointer[model.Snapshot] // never nil
-	sources      []*positions.Reader            // one per Config.Positions
-	offsetsTopic *compacted.Topic               // nil without Config.OffsetsTopic
+	config    Config
+	client    *kgo.Client
+	monitor   *kafkaconn.Monitor
+	connector *kafkaconn.Connector
+	last      atomic.Pointer[model.Snapshot] // never nil
 
-	polling sync.Mutex // guards state
-	state   state
+	polling  sync.Mutex // guards the fields below and what they point to
+	schedule model.Attention
+	sticky   stickyProblems
+
+	// The owners of the state between polls; see the package comment.
+	brokers     *brokerInfo
+	shard       *sharding
+	topology    *topology
+	local       *localReader
+	commitTimes *commitTimes
+	members     *memberReader
+	groups      *groupReader
+	sources     *externalSources
+	offsets     *offsetReader
+	sizes       *sizeReader
+	configs     *configReader
+	times       *timeReader
 }
 
 // New creates a collector without waiting for a connection: polls report an unreachable cluster as
@@ -44,23 +50,16 @@ func New(config Config) (*Collector, error) {
 	if err != nil {
 		return nil, fmt.Errorf("check collector configuration: %w", err)
 	}
-	c := &Collector{config: config, connector: connector, monitor: kafkaconn.NewMonitor(), disk: diskReader(config), state: newState()}
-	client, err := connector.NewClient(kgo.WithHooks(c.monitor))
+	c := &Collector{config: config, connector: connector, monitor: kafkaconn.NewMonitor(), sticky: stickyProblems{}}
+	c.client, err = connector.NewClient(kgo.WithHooks(c.monitor))
 	if err != nil {
 		return nil, err
 	}
-	c.client = client
-	c.remote = newRemoteLookups(&remoteClient{connector: connector, monitor: c.monitor})
-	if config.OffsetsTopic {
-		c.offsetsTopic = compacted.NewTopic(client, committed.Topic)
-		c.state.commits = committed.NewLog(func(group, topic string) bool {
-			return config.watchesGroup(group) && config.watchesTopic(topic, false)
-		})
-	}
 	c.last.Store(&model.Snapshot{})
-	err = c.openSources()
+	c.createOwners()
+	err = c.sources.open(connector, c.monitor)
 	if err == nil {
-		err = c.joinShardGroup()
+		err = c.shard.join(connector, c.monitor)
 	}
 	if err != nil {
 		c.Close()
@@ -69,16 +68,37 @@ func New(config Config) (*Collector, error) {
 	return c, nil
 }
 
+// createOwners gives each owner the earlier ones that it uses. The callbacks are the only way back.
+func (c *Collector) createOwners() {
+	config := &c.config
+	c.brokers = newBrokerInfo(config, c.client, c.monitor)
+	c.shard = &sharding{config: config}
+	c.topology = newTopology(config, c.client, c.brokers, c.shard)
+	c.local = newLocalReader(config, c.topology)
+	c.commitTimes = newCommitTimes(config, c.client, c.brokers, c.shard)
+	c.members = newMemberReader(config, c.shard, c.topology)
+	c.groups = &groupReader{config: config, brokers: c.brokers, shard: c.shard, topology: c.topology, commitTimes: c.commitTimes, members: c.members, groups: map[string]*group{}, restored: map[string]bool{}}
+	c.sources = &externalSources{config: config, shard: c.shard, topology: c.topology, groups: c.groups, conflicts: map[string]bool{}}
+	c.offsets = &offsetReader{config: config, brokers: c.brokers, topology: c.topology, followersAt: map[model.BrokerID]time.Time{}}
+	c.sizes = newSizeReader(config, c.client, c.brokers, c.topology, c.offsets)
+	c.configs = newConfigReader(config, c.brokers, c.topology, c.groups)
+	c.times = newTimeReader(config, c.topology, c.offsets, &remoteClient{connector: c.connector, monitor: c.monitor})
+
+	c.shard.onChange = c.topology.invalidate
+	c.topology.consumed = c.groups.consumedTopics
+	c.topology.onRemove = func(topics map[string]bool) {
+		c.groups.dropTopics(topics)
+		c.configs.dropTopics(topics)
+		c.times.dropTopics(topics)
+	}
+}
+
 // Close closes all connections. A running poll returns what it has read so far.
 func (c *Collector) Close() {
-	if c.member != nil {
-		c.member.Close()
-	}
-	c.remote.close()
+	c.shard.close()
+	c.times.remote.close()
 	c.client.Close()
-	for _, r := range c.sources {
-		r.Close()
-	}
+	c.sources.close()
 }
 
 // Requests returns the number of requests sent since New by API name, including SASL and
@@ -90,7 +110,15 @@ func (c *Collector) Requests() map[string]int64 { return c.monitor.Requests() }
 func (c *Collector) Attend(a model.Attention) {
 	c.polling.Lock()
 	defer c.polling.Unlock()
-	c.state.schedule = a
+	c.schedule = a
+}
+
+// RestoreGroups names the groups of an earlier run. Those that still have committed offsets are
+// watched even if no broker lists them.
+func (c *Collector) RestoreGroups(names []string) {
+	c.polling.Lock()
+	defer c.polling.Unlock()
+	c.groups.restore(names)
 }
 
 // Poll reads the cluster once. It returns within twice BrokerDeadline or when ctx ends. With
@@ -101,17 +129,55 @@ func (c *Collector) Attend(a model.Attention) {
 func (c *Collector) Poll(ctx context.Context, now func() model.Instant) *model.Snapshot {
 	c.polling.Lock()
 	defer c.polling.Unlock()
-	c.awaitShard(ctx)
+	c.shard.await(ctx)
 	p := newPoll(ctx, c, now)
 	defer p.cancel()
 	if err := c.connector.CheckTLS(p.started); err != nil {
 		p.problems.addCause(model.StageMetadata, causeTLSFiles, "using the last good TLS files: "+kafkaconn.DetailOf(err), scope{})
 	}
-	p.run()
-	p.noteUnresponsive()
-	next := p.snapshot()
-	c.state.prune(next)
-	c.remote.prune(next)
+	p.run(c)
+	c.brokers.noteUnresponsive(p)
+	next := p.snapshot(c)
+	for _, owner := range []interface{ prune(*model.Snapshot) }{c.brokers, c.topology, c.members, c.offsets, c.sizes, c.configs, c.times, c.sticky} {
+		owner.prune(next)
+	}
 	c.last.Store(next)
 	return next
+}
+
+// SampleOffsets reads the log start, committed offset and high watermark of some pairs between two
+// polls, in that order: two ListOffsets per leader and one OffsetFetch per coordinator (per group before
+// Kafka 3.0), or DescribeShareGroupOffsets for share groups. It uses the leaders and coordinators of the last poll and skips brokers that failed in it.
+// Pairs that could not be read are left out; the next poll reports the cause.
+func (c *Collector) SampleOffsets(ctx context.Context, now func() model.Instant, pairs []model.PairKey) []model.OffsetSample {
+	c.polling.Lock()
+	defer c.polling.Unlock()
+	p := newPoll(ctx, c, now)
+	defer p.cancel()
+	c.brokers.skipUnresponsive(p)
+	var parts partitions
+	filter := partitionFilter{}
+	for _, pair := range pairs {
+		if part := c.topology.parts.Get(pair.PartitionKey); part != nil {
+			parts.Put(part.Key, part)
+			filter.add(pair)
+		}
+	}
+
+	starts := c.offsets.queryBestEffort(p, queriesFor(parts.All(), timeEarliest))
+	commits := c.groups.sampleCommits(p, filter)
+	ends := c.offsets.queryBestEffort(p, queriesFor(parts.All(), timeLatest))
+	c.brokers.noteUnresponsive(p)
+
+	samples := make([]model.OffsetSample, 0, len(pairs))
+	for _, pair := range pairs {
+		start, hasStart := starts[pair.PartitionKey].Get()
+		committed, hasCommit := commits[pair].Get()
+		end, hasEnd := ends[pair.PartitionKey].Get()
+		if hasStart && hasCommit && hasEnd && 0 <= start && start <= end {
+			at, _ := commits[pair].At()
+			samples = append(samples, model.OffsetSample{Key: pair, At: at, LogStart: start, Committed: committed, End: end})
+		}
+	}
+	return samples
 }

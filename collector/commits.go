@@ -4,18 +4,16 @@ import (
 	"context"
 
 	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kafka-retention-exporter/collector/internal/platform"
 	"kafka-retention-exporter/internal/kafkaconn"
 	"kafka-retention-exporter/model"
 )
 
 // readCommits reads the committed offsets of all watched groups, or for share groups the start
 // offsets.
-func (p *poll) readCommits(listed map[string]listedGroup) {
+func (gr *groupReader) readCommits(p *poll, listed map[string]listedGroup) {
 	var committing, shareGroups []string
-	for name, g := range p.groups {
+	for name, g := range gr.groups {
 		switch _, ok := listed[name]; {
 		case !ok:
 		case g.Kind == model.KindShare:
@@ -24,8 +22,8 @@ func (p *poll) readCommits(listed map[string]listedGroup) {
 			committing = append(committing, name)
 		}
 	}
-	p.fetchCommits(p.brokers, byCoordinator(listed, committing), partitionFilter(nil).requestCommits)
-	p.readShareOffsets(byCoordinator(listed, shareGroups))
+	gr.fetchCommits(p, p.brokers, byCoordinator(listed, committing), partitionFilter(nil).requestCommits)
+	gr.readShareOffsets(p, byCoordinator(listed, shareGroups))
 }
 
 const detailMissingGroups = "the response omits requested groups"
@@ -34,23 +32,23 @@ type commitFetcher func(context.Context, *brokerClient, func() model.Instant, []
 
 // fetchCommits calls fetch once per coordinator. Groups whose coordinator has moved since ListGroups
 // are looked up and retried once.
-func (p *poll) fetchCommits(brokers map[model.BrokerID]*brokerClient, work map[model.BrokerID][]string, fetch commitFetcher) {
-	moved := p.fetchCommitsOnce(brokers, work, fetch, true)
+func (gr *groupReader) fetchCommits(p *poll, brokers map[model.BrokerID]*brokerClient, work map[model.BrokerID][]string, fetch commitFetcher) {
+	moved := gr.fetchCommitsOnce(p, brokers, work, fetch, true)
 	if len(moved) == 0 {
 		return
 	}
 	found := map[model.BrokerID][]string{}
 	for _, c := range p.findCoordinators(moved) {
-		if p.checkCoordinator(c) {
+		if gr.checkCoordinator(p, c) {
 			found[c.broker] = append(found[c.broker], c.group)
 		}
 	}
-	p.fetchCommitsOnce(brokers, found, fetch, false)
+	gr.fetchCommitsOnce(p, brokers, found, fetch, false)
 }
 
 // fetchCommitsOnce sends one round. Groups whose coordinator has moved are returned if mayRetry, and
 // reported as problems otherwise.
-func (p *poll) fetchCommitsOnce(brokers map[model.BrokerID]*brokerClient, work map[model.BrokerID][]string, fetch commitFetcher, mayRetry bool) (moved []string) {
+func (gr *groupReader) fetchCommitsOnce(p *poll, brokers map[model.BrokerID]*brokerClient, work map[model.BrokerID][]string, fetch commitFetcher, mayRetry bool) (moved []string) {
 	for _, o := range fanOutTo(p, brokers, work, fetch) {
 		if o.err != nil {
 			p.problems.add(model.StageOffsets, o.err, scope{broker: o.broker, group: o.work[0], count: len(o.work)})
@@ -62,7 +60,7 @@ func (p *poll) fetchCommitsOnce(brokers map[model.BrokerID]*brokerClient, work m
 				moved = append(moved, g.name)
 				continue
 			}
-			p.applyCommits(o.broker, g)
+			gr.applyCommits(p, o.broker, g)
 		}
 		if missing := len(o.work) - len(o.result); missing > 0 {
 			p.problems.addCause(model.StageOffsets, causeMissing, detailMissingGroups, scope{broker: o.broker, count: missing})
@@ -72,49 +70,53 @@ func (p *poll) fetchCommitsOnce(brokers map[model.BrokerID]*brokerClient, work m
 }
 
 // applyCommits replaces a group's committed offsets. A response that drops all of them is accepted
-// the second time in a row, or later if the group has members, which keep them from expiring. GROUP_ID_NOT_FOUND counts as no offsets: some brokers return it
-// for groups that exist but never committed.
-func (p *poll) applyCommits(b *brokerClient, response *groupCommits) {
-	g := p.groups[response.name]
+// the second time in a row, or later if the group has members, which keep them from expiring.
+// GROUP_ID_NOT_FOUND counts as no offsets: some brokers return it for groups that exist but never committed.
+func (gr *groupReader) applyCommits(p *poll, b *brokerClient, response *groupCommits) {
+	g := gr.groups[response.name]
 	if g == nil {
 		return
 	}
-	if g.Unsupported = response.code == kerr.UnsupportedVersion.Code; g.Unsupported {
+	g.Unsupported = response.code == kerr.UnsupportedVersion.Code
+	if g.Unsupported {
 		return // an old broker is not a problem
 	}
 	if response.code != 0 && response.code != kerr.GroupIDNotFound.Code {
 		p.problems.addCode(model.StageOffsets, response.code, scope{broker: b, group: g.Name})
-		p.noteGroupDenied(g.Name, response.code)
-		p.c.state.listsDeniedGroups = p.c.state.listsDeniedGroups || g.Refused != ""
+		g.noteDenied(response.code)
+		gr.listsDenied = gr.listsDenied || g.Refused != ""
 		return
 	}
 	g.Refused = ""
-	p.c.state.coordinators[g.Name] = b.id
-	p.noteCommitted(response)
-	commits := p.watchedCommits(b, g, response)
-	emptied := p.c.state.emptiedGroups[g.Name] + 1
-	hadOffsets := len(g.Offsets) > 0 || p.c.state.restoredGroups[g.Name]
+	g.coordinator = model.Known(b.id)
+	g.filter.committed = filterMatch{}
+	for i := range response.commits {
+		g.filter.committed.add(gr.topology.includes(response.commits[i].key.Topic))
+	}
+	commits := gr.watchedCommits(p, b, g, response)
+	emptied := g.emptied + 1
+	hadOffsets := len(g.Offsets) > 0 || gr.restored[g.Name]
 	if len(commits) == 0 && hadOffsets && (emptied == 1 || g.HasMembers() && emptied < confirmPolls) {
-		p.c.state.emptiedGroups[g.Name] = emptied
+		g.emptied = emptied
 		p.problems.addCause(model.StageOffsets, kafkaconn.CauseEmpty, "all committed offsets of the group have disappeared", scope{broker: b, group: g.Name})
 		return
 	}
-	delete(p.c.state.emptiedGroups, g.Name)
-	delete(p.c.state.restoredGroups, g.Name)
+	g.emptied = 0
+	delete(gr.restored, g.Name)
 	g.Offsets, g.OffsetsRead = commits, model.ReadAt(struct{}{}, response.read)
 	if g.Kind == model.KindShare {
-		p.setShareAssignment(g, response)
+		gr.members.setShareAssignment(g, response)
 	}
 }
 
 // watchedCommits returns the committed offsets on watched partitions. An offset on an unknown topic
 // triggers one early metadata refresh, since the topic may be new.
-func (p *poll) watchedCommits(b *brokerClient, g *model.Group, response *groupCommits) map[model.PartitionKey]model.Read[model.Commit] {
+func (gr *groupReader) watchedCommits(p *poll, b *brokerClient, g *group, response *groupCommits) map[model.PartitionKey]model.Read[model.Commit] {
 	commits := make(map[model.PartitionKey]model.Read[model.Commit], len(response.commits))
 	for _, c := range response.commits {
-		part := p.parts.Get(c.key)
-		if part == nil || c.hasOtherTopicID(p.topics[c.key.Topic]) {
-			p.noteUnknownTopic(c.key.Topic)
+		part := gr.topology.parts.Get(c.key)
+		if part == nil || c.hasOtherTopicID(gr.topology.topics[c.key.Topic]) {
+			gr.topology.noteUnknownTopic(c.key.Topic)
 			continue
 		}
 		if c.code != 0 {
@@ -125,11 +127,11 @@ func (p *poll) watchedCommits(b *brokerClient, g *model.Group, response *groupCo
 			continue
 		}
 		if c.commit.Offset >= 0 {
-			commits[part.Key] = model.ReadAt(p.withCommitTime(g, c.key, c.commit), response.read)
+			commits[part.Key] = model.ReadAt(gr.commitTimes.addTo(&g.Group, c.key, c.commit), response.read)
 		}
 	}
 	for key, old := range g.Offsets {
-		if !p.isHidden(key.Topic) {
+		if !gr.topology.isHidden(key.Topic) {
 			continue
 		}
 		if _, has := commits[key]; !has {
@@ -139,124 +141,45 @@ func (p *poll) watchedCommits(b *brokerClient, g *model.Group, response *groupCo
 	return commits
 }
 
-// isHidden reports whether a topic is unauthorized or missing from metadata. Coordinators silently
-// omit its offsets, which must not be mistaken for expiry.
-func (p *poll) isHidden(topic string) bool {
-	return p.c.state.deniedTopics[topic] || p.c.state.missingTopics[topic] > 0
-}
-
-// noteUnknownTopic schedules a metadata refresh the first time a watched but unknown topic is seen, and
-// reports whether it did.
-func (p *poll) noteUnknownTopic(topic string) bool {
-	if p.c.state.unknownTopics[topic] || !p.c.config.watchesTopic(topic, false) {
-		return false
+// readShareOffsets reads the start offsets of share groups. The group coordinator gets them from the
+// share coordinator, which on Kafka 4.4 occasionally takes over two seconds. The request is
+// isolated so that other groups are not affected.
+func (gr *groupReader) readShareOffsets(p *poll, work map[model.BrokerID][]string) {
+	if len(work) == 0 {
+		return
 	}
-	p.c.state.unknownTopics[topic] = true
-	p.c.state.metadataDue = true
-	return true
+	isolated := p.isolatedBrokers(gr.config.BrokerDeadline * 3 / 2)
+	gr.fetchCommits(p, isolated, work, requestShareOffsets)
+	p.noteIsolatedFailures(isolated)
 }
 
-// groupCommits is a coordinator's response for one group.
-type groupCommits struct {
-	name    string
-	code    int16
-	read    model.Instant
-	commits []partitionCommit
-}
+// shareSampleDivisor gives the part of BrokerDeadline for which a sample waits for share groups: 1 s by default.
+const shareSampleDivisor = 5
 
-type partitionCommit struct {
-	key    model.PartitionKey
-	topic  model.TopicID // zero if the response has only topic names
-	code   int16
-	commit model.Commit
-}
-
-// hasOtherTopicID reports whether the offset belongs to another topic with the same name.
-func (c *partitionCommit) hasOtherTopicID(t *model.Topic) bool {
-	return c.topic != model.TopicID{} && t != nil && c.topic != t.ID
-}
-
-// requestCommits sends OffsetFetch to one coordinator, one request per group if it cannot batch them.
-//
-// Raw request: kadm routes it through FindCoordinator, and cannot select partitions or give each
-// broker its own deadline.
-func (f partitionFilter) requestCommits(ctx context.Context, b *brokerClient, now func() model.Instant, groups []string) ([]groupCommits, error) {
-	if b.versions.Supports(platform.BatchedOffsetFetch) {
-		return f.requestCommitsBatched(ctx, b, now, groups)
-	}
-	requests := make([]kmsg.Request, len(groups))
-	for i, name := range groups {
-		request := kmsg.NewPtrOffsetFetchRequest()
-		request.Group = name
-		for topic, partitions := range f[name] {
-			request.Topics = append(request.Topics, kmsg.OffsetFetchRequestTopic{Topic: topic, Partitions: partitions})
+func (gr *groupReader) sampleCommits(p *poll, partitions partitionFilter) map[model.PairKey]model.Read[model.Offset] {
+	work, shareWork := map[model.BrokerID][]string{}, map[model.BrokerID][]string{}
+	for name := range partitions {
+		g := gr.groups[name]
+		switch id, ok := g.lastCoordinator(); {
+		case !ok:
+		case g.Kind == model.KindShare:
+			shareWork[id] = append(shareWork[id], name)
+		default:
+			work[id] = append(work[id], name)
 		}
-		requests[i] = request
 	}
-	responses, at, err := sendAll[*kmsg.OffsetFetchResponse](ctx, b, now, requests)
-	if err != nil {
-		return nil, err
-	}
-	out := make([]groupCommits, len(groups))
-	for i, response := range responses {
-		out[i] = singleGroupCommits(groups[i], response, at)
-	}
-	return out, nil
-}
-
-// offsetFetchByName caps OffsetFetch below version 10, which returns topic IDs. Names are enough, since a
-// topic's offsets are deleted with it.
-type offsetFetchByName struct{ *kmsg.OffsetFetchRequest }
-
-// MaxVersion implements kmsg.Request.
-func (offsetFetchByName) MaxVersion() int16 { return 9 }
-
-func (f partitionFilter) requestCommitsBatched(ctx context.Context, b *brokerClient, now func() model.Instant, groups []string) ([]groupCommits, error) {
-	request := kmsg.NewPtrOffsetFetchRequest()
-	for _, name := range groups {
-		g := kmsg.NewOffsetFetchRequestGroup()
-		g.Group = name
-		for topic, partitions := range f[name] {
-			g.Topics = append(g.Topics, kmsg.OffsetFetchRequestGroupTopic{Topic: topic, Partitions: partitions})
-		}
-		request.Groups = append(request.Groups, g)
-	}
-	response, at, err := send[*kmsg.OffsetFetchResponse](ctx, b, now, offsetFetchByName{request})
-	if err != nil {
-		return nil, err
-	}
-	out := make([]groupCommits, 0, len(response.Groups))
-	for _, g := range response.Groups {
-		n := 0
-		for i := range g.Topics {
-			n += len(g.Topics[i].Partitions)
-		}
-		one := groupCommits{name: g.Group, code: g.ErrorCode, read: at, commits: make([]partitionCommit, 0, n)}
-		for _, t := range g.Topics {
-			for _, c := range t.Partitions {
-				one.commits = append(one.commits, commitOf(t.Topic, c.Partition, c.ErrorCode, c.Offset, c.LeaderEpoch))
+	// Share offsets can be slow, which must not exclude their coordinator from sampling.
+	results := fanOutTo(p, p.isolatedBrokers(gr.config.BrokerDeadline/shareSampleDivisor), shareWork, requestShareOffsets)
+	results = append(results, fanOut(p, work, partitions.requestCommits)...)
+	commits := map[model.PairKey]model.Read[model.Offset]{}
+	for _, o := range results {
+		for _, g := range o.result {
+			for _, c := range g.commits {
+				if g.code == 0 && c.code == 0 && c.commit.Offset >= 0 {
+					commits[model.PairKey{Group: g.name, PartitionKey: c.key}] = model.ReadAt(c.commit.Offset, g.read)
+				}
 			}
 		}
-		out = append(out, one)
 	}
-	return out, nil
-}
-
-// singleGroupCommits converts a response older than version 8.
-func singleGroupCommits(group string, response *kmsg.OffsetFetchResponse, at model.Instant) groupCommits {
-	one := groupCommits{name: group, code: response.ErrorCode, read: at}
-	for _, t := range response.Topics {
-		for _, c := range t.Partitions {
-			one.commits = append(one.commits, commitOf(t.Topic, c.Partition, c.ErrorCode, c.Offset, c.LeaderEpoch))
-		}
-	}
-	return one
-}
-
-func commitOf(topic string, partition int32, code int16, offset int64, epoch int32) partitionCommit {
-	return partitionCommit{
-		key:    model.PartitionKey{Topic: topic, Partition: partition},
-		code:   code,
-		commit: model.Commit{Offset: model.Offset(offset), LeaderEpoch: epoch},
-	}
+	return commits
 }

@@ -7,26 +7,50 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kafka-retention-exporter/collector/committed"
 	"kafka-retention-exporter/collector/compacted"
 	"kafka-retention-exporter/model"
 )
 
-// startCommitTimes reads new records of __consumer_offsets in the background, for at most BrokerDeadline.
+// commitTimes follows __consumer_offsets for the times of commits.
+type commitTimes struct {
+	config  *Config
+	brokers *brokerInfo
+	shard   *sharding
+
+	topic    *compacted.Topic // nil without Config.OffsetsTopic
+	log      *committed.Log
+	current  bool  // the topic was read in this poll
+	denied   error // the last authorization error
+	deniedAt time.Time
+}
+
+func newCommitTimes(config *Config, client *kgo.Client, brokers *brokerInfo, shard *sharding) *commitTimes {
+	ct := &commitTimes{config: config, brokers: brokers, shard: shard}
+	if config.OffsetsTopic {
+		ct.topic = compacted.NewTopic(client, committed.Topic)
+		ct.log = committed.NewLog(func(group, topic string) bool { return config.watchesGroup(group) && config.watchesTopic(topic, false) })
+	}
+	return ct
+}
+
+func (ct *commitTimes) beginPoll() { ct.current = false }
+
+// start reads new records of __consumer_offsets in the background, for at most BrokerDeadline.
 // wait is nil if no read was started.
-func (p *poll) startCommitTimes() (wait func() error) {
-	st := &p.c.state
-	if p.c.offsetsTopic == nil || st.commitsDenied != nil && !due(st.commitsDeniedAt, p.c.config.ConfigsEvery) {
+func (ct *commitTimes) start(p *poll) (wait func() error) {
+	if ct.topic == nil || ct.denied != nil && !due(ct.deniedAt, ct.config.ConfigsEvery) {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(p.ctx, p.c.config.BrokerDeadline)
+	ctx, cancel := context.WithTimeout(p.ctx, ct.config.BrokerDeadline)
 	done := make(chan error, 1)
-	sink := compacted.Sink{Wanted: p.offsetsPartitions().Keeps, Take: st.commits.Take, Forget: st.commits.Forget}
+	sink := compacted.Sink{Wanted: ct.offsetsPartitions(p).Keeps, Take: ct.log.Take, Forget: ct.log.Forget}
 	go func() {
-		err := p.c.offsetsTopic.Read(ctx, sink)
+		err := ct.topic.Read(ctx, sink)
 		if isTopicDenied(err) {
-			p.c.offsetsTopic.Reset(sink)
+			ct.topic.Reset(sink)
 		}
 		done <- err
 	}()
@@ -37,27 +61,26 @@ func (p *poll) startCommitTimes() (wait func() error) {
 }
 
 // offsetsPartitions returns the partitions of __consumer_offsets that may hold commits of the shard's groups.
-func (p *poll) offsetsPartitions() model.Portion {
+func (ct *commitTimes) offsetsPartitions(p *poll) model.Portion {
 	for id := range p.brokers {
-		if p.vendor(id).OwnGroupHash {
+		if ct.brokers.vendor(id).OwnGroupHash {
 			return model.Portion{}
 		}
 	}
-	return p.shard
+	return ct.shard.portion
 }
 
 func isTopicDenied(err error) bool { return errors.Is(err, kerr.TopicAuthorizationFailed) }
 
-// awaitCommitTimes must run before committed offsets are read. An authorization error is reported in
+// await must run before committed offsets are read. An authorization error is reported in
 // every poll and retried after ConfigsEvery.
-func (p *poll) awaitCommitTimes(wait func() error) {
-	st := &p.c.state
-	err := st.commitsDenied
+func (ct *commitTimes) await(p *poll, wait func() error) {
+	err := ct.denied
 	if wait != nil {
-		p.hasCommitTimes = true
-		err, st.commitsDenied = wait(), nil
+		ct.current = true
+		err, ct.denied = wait(), nil
 		if isTopicDenied(err) {
-			st.commitsDenied, st.commitsDeniedAt = err, time.Now()
+			ct.denied, ct.deniedAt = err, time.Now()
 		}
 	}
 	if err != nil {
@@ -65,17 +88,17 @@ func (p *poll) awaitCommitTimes(wait func() error) {
 	}
 }
 
-// withCommitTime adds the commit time to c and the pair's commit history to g, if they are known.
-func (p *poll) withCommitTime(g *model.Group, key model.PartitionKey, c model.Commit) model.Commit {
-	if !p.hasCommitTimes || g.Kind == model.KindShare {
+// addTo adds the commit time to c and the pair's commit history to g, if they are known.
+func (ct *commitTimes) addTo(g *model.Group, key model.PartitionKey, c model.Commit) model.Commit {
+	if !ct.current || g.Kind == model.KindShare {
 		return c
 	}
-	log, pair := p.c.state.commits, model.PairKey{Group: g.Name, PartitionKey: key}
-	if history := log.Earlier(pair, p.c.offsetsTopic.Current); history != nil {
+	log, pair := ct.log, model.PairKey{Group: g.Name, PartitionKey: key}
+	if history := log.Earlier(pair, ct.topic.Current); history != nil {
 		if g.Earlier == nil {
 			g.Earlier = map[model.PartitionKey][]model.Passed{}
 		}
 		g.Earlier[key] = history
 	}
-	return log.Times(pair, c, p.c.offsetsTopic.Current)
+	return log.Times(pair, c, ct.topic.Current)
 }

@@ -15,6 +15,45 @@ import (
 	"kafka-retention-exporter/model"
 )
 
+// configReader reads the settings of brokers, and sets those of the topics.
+type configReader struct {
+	config   *Config
+	brokers  *brokerInfo
+	topology *topology
+	groups   *groupReader
+
+	readAt    time.Time           // of all configs
+	polls     int                 // since readAt
+	responded map[configKey]bool  // possibly with an error; the others are due
+	errors    map[configKey]error // repeated until the next attempt
+	settings  map[model.BrokerID]model.Read[model.BrokerSettings]
+}
+
+func newConfigReader(config *Config, brokers *brokerInfo, top *topology, groups *groupReader) *configReader {
+	return &configReader{
+		config: config, brokers: brokers, topology: top, groups: groups,
+		responded: map[configKey]bool{}, errors: map[configKey]error{}, settings: map[model.BrokerID]model.Read[model.BrokerSettings]{},
+	}
+}
+
+func (cr *configReader) prune(s *model.Snapshot) {
+	retainKeys(cr.settings, s.Brokers)
+	cr.drop(func(k configKey) bool {
+		_, hasBroker := s.Brokers[k.broker]
+		_, hasTopic := s.Topics[k.topic]
+		return !hasBroker || k.topic != "" && !hasTopic
+	})
+}
+
+func (cr *configReader) dropTopics(removed map[string]bool) {
+	cr.drop(func(k configKey) bool { return removed[k.topic] })
+}
+
+func (cr *configReader) drop(gone func(configKey) bool) {
+	maps.DeleteFunc(cr.responded, func(k configKey, _ bool) bool { return gone(k) })
+	maps.DeleteFunc(cr.errors, func(k configKey, _ error) bool { return gone(k) })
+}
+
 // TopicConfigNames returns the configs that are requested for each topic.
 func TopicConfigNames() []string { return platform.TopicConfigNames() }
 
@@ -24,53 +63,52 @@ type configResponse struct {
 	resources []kmsg.DescribeConfigsResponseResource
 }
 
-// readConfigs reads the topic and broker configs that are due. A topic is described on every broker
+// read reads the topic and broker configs that are due. A topic is described on every broker
 // with a replica, because brokers fill in their own defaults (ConfigHelper.describeConfigs) and
 // each replica deletes by its broker's values. Between full reads it covers only new topics,
 // replicas and brokers, and what recheckConfigs marks.
-func (p *poll) readConfigs() {
-	st := &p.c.state
-	all := due(st.configsAt, p.c.config.ConfigsEvery)
+func (cr *configReader) read(p *poll, schedule *model.Attention) {
+	all := due(cr.readAt, cr.config.ConfigsEvery)
 	if all {
-		st.configsAt, st.pollsSinceConfigs = time.Now(), 0
+		cr.readAt, cr.polls = time.Now(), 0
 	} else {
-		p.recheckConfigs()
+		cr.recheckConfigs(p, schedule)
 	}
-	work := p.configWork(all)
-	if len(work) > 0 || p.metadataReads > 0 {
-		p.describeConfigs(work)
-		p.describeConfigs(p.outdatedConfigs())
-		p.markUnreadable()
+	work := cr.dueWork(p, all)
+	if len(work) > 0 || cr.topology.refreshed() {
+		cr.describeConfigs(p, work)
+		cr.describeConfigs(p, cr.outdatedConfigs(p))
+		cr.markUnreadable(p)
 	}
-	p.reportConfigErrors()
+	cr.reportConfigErrors(p)
 }
 
-func (p *poll) describeConfigs(work map[model.BrokerID]configWork) {
+func (cr *configReader) describeConfigs(p *poll, work map[model.BrokerID]configWork) {
 	for _, o := range fanOutIsolated(p, work, requestConfigs) {
 		if o.err != nil {
 			p.problems.add(model.StageConfigs, o.err, scope{broker: o.broker, count: len(o.work.topics)})
-			p.recordConfigAttempt(o.broker, o.work, false)
+			cr.recordConfigAttempt(o.broker, o.work, false)
 			continue
 		}
-		p.recordConfigAttempt(o.broker, o.work, true)
-		p.detectVendor(o.broker, o.result)
+		cr.recordConfigAttempt(o.broker, o.work, true)
+		cr.detectVendor(p, o.broker, o.result)
 		for i := range o.result.resources {
-			p.applyConfigs(o.broker, &o.result.resources[i], o.result.read)
+			cr.applyConfigs(o.broker, &o.result.resources[i], o.result.read)
 		}
-		p.reportMissingConfigs(o.broker, o.work, o.result)
+		cr.reportMissingConfigs(p, o.broker, o.work, o.result)
 	}
 }
 
 // reportMissingConfigs reports resources missing from a response and marks them for the next poll.
-func (p *poll) reportMissingConfigs(b *brokerClient, w configWork, response configResponse) {
+func (cr *configReader) reportMissingConfigs(p *poll, b *brokerClient, w configWork, response configResponse) {
 	returned := make(map[configKey]bool, len(response.resources))
 	for i := range response.resources {
 		r := &response.resources[i]
 		returned[configKeyOf(b, r)] = true
 	}
 	for _, a := range configKeys(b, w) {
-		if !returned[a] && (a.topic != "" || !p.lacks(b.id, model.BrokerConfigs)) {
-			p.c.state.configsRead[a] = false
+		if !returned[a] && (a.topic != "" || !cr.brokers.lacks(b.id, model.BrokerConfigs)) {
+			cr.responded[a] = false
 			p.problems.addCause(model.StageConfigs, causeMissing, "the response omits requested configs", scope{broker: b, topic: a.topic})
 		}
 	}
@@ -85,8 +123,8 @@ func configKeyOf(b *brokerClient, r *kmsg.DescribeConfigsResponseResource) confi
 
 // reportConfigErrors repeats config errors in every poll until the next attempt, so that a missing ACL
 // does not flap.
-func (p *poll) reportConfigErrors() {
-	errs := p.c.state.configErrors
+func (cr *configReader) reportConfigErrors(p *poll) {
+	errs := cr.errors
 	for _, a := range slices.SortedFunc(maps.Keys(errs), compareConfigKeys) {
 		if b := p.brokers[a.broker]; b != nil {
 			p.problems.add(model.StageConfigs, errs[a], scope{broker: b, topic: a.topic})
@@ -134,65 +172,65 @@ func configResource(kind kmsg.ConfigResourceType, name string, names []string) k
 
 // recordConfigAttempt records whether the broker responded and clears its earlier errors. Without a response the
 // request is repeated in the next poll.
-func (p *poll) recordConfigAttempt(b *brokerClient, w configWork, responded bool) {
+func (cr *configReader) recordConfigAttempt(b *brokerClient, w configWork, responded bool) {
 	for _, a := range configKeys(b, w) {
-		p.c.state.configsRead[a] = responded
-		delete(p.c.state.configErrors, a)
+		cr.responded[a] = responded
+		delete(cr.errors, a)
 	}
 }
 
-func (p *poll) applyConfigs(b *brokerClient, r *kmsg.DescribeConfigsResponseResource, at model.Instant) {
+func (cr *configReader) applyConfigs(b *brokerClient, r *kmsg.DescribeConfigsResponseResource, at model.Instant) {
 	topic := configKeyOf(b, r).topic
 	err := kerr.ErrorForCode(r.ErrorCode)
 	if err == nil {
-		err = p.storeSettings(b, topic, platform.NewConfigs(r.Configs), at)
+		err = cr.storeSettings(b, topic, platform.NewConfigs(r.Configs), at)
 	}
-	if err == nil || topic == "" && p.lacks(b.id, model.BrokerConfigs) {
+	if err == nil || topic == "" && cr.brokers.lacks(b.id, model.BrokerConfigs) {
 		return
 	}
-	p.c.state.configErrors[configKey{b.id, topic}] = err
+	cr.errors[configKey{b.id, topic}] = err
 	if topic != "" && r.ErrorCode != kerr.TopicAuthorizationFailed.Code { // try again at the next poll
-		p.c.state.configsRead[configKey{b.id, topic}] = false
+		cr.responded[configKey{b.id, topic}] = false
 	}
 	if r.ErrorCode == kerr.UnknownTopicOrPartition.Code { // gone, or too new for this broker
-		p.c.state.metadataDue = true
+		cr.topology.invalidate()
 	}
 }
 
 // keptConfigReads is for how many ConfigsEvery a topic's settings outlast errors other than a denial.
 const keptConfigReads = 3
 
-func (p *poll) configsKeptSince() model.Instant {
-	return p.started.Add(-keptConfigReads * model.MillisOf(p.c.config.ConfigsEvery))
+func (cr *configReader) configsKeptSince(p *poll) model.Instant {
+	return p.started.Add(-keptConfigReads * model.MillisOf(cr.config.ConfigsEvery))
 }
 
 // mayBeTransient reports whether a topic's config error is no denial, and its settings were read recently.
-func (p *poll) mayBeTransient(key configKey) bool {
-	t := p.topics[key.topic]
-	if t == nil || errors.Is(p.c.state.configErrors[key], kerr.TopicAuthorizationFailed) {
+func (cr *configReader) mayBeTransient(p *poll, key configKey) bool {
+	t := cr.topology.topics[key.topic]
+	if t == nil || errors.Is(cr.errors[key], kerr.TopicAuthorizationFailed) {
 		return false
 	}
 	for _, read := range t.Settings {
-		if _, recent := read.FreshSince(p.configsKeptSince()); recent {
+		if _, recent := read.FreshSince(cr.configsKeptSince(p)); recent {
 			return true
 		}
 	}
 	return false
 }
 
-func (p *poll) storeSettings(b *brokerClient, topic string, values platform.Configs, at model.Instant) error {
+func (cr *configReader) storeSettings(b *brokerClient, topic string, values platform.Configs, at model.Instant) error {
 	if topic == "" {
 		s, err := values.BrokerSettings()
 		if err == nil {
-			p.settings[b.id] = model.ReadAt(s, at)
+			cr.settings[b.id] = model.ReadAt(s, at)
 		}
 		return err
 	}
 	s, err := values.TopicSettings()
-	if values.VendorTiered() && !p.c.config.AssumeApache {
+	if values.VendorTiered() && !cr.config.AssumeApache {
 		s.Tiered, s.Nominal = true, true
 	}
-	if t := p.topics[topic]; t != nil && err == nil {
+	if t := cr.topology.topics[topic]; t != nil && err == nil {
 		t.Settings = maps.Clone(t.Settings)
 		if t.Settings == nil {
 			t.Settings = map[model.BrokerID]model.Read[model.Settings]{}
@@ -205,15 +243,41 @@ func (p *poll) storeSettings(b *brokerClient, topic string, values platform.Conf
 // markUnreadable sets Topic.Unreadable if a current leader returned a lasting error, and drops the
 // settings of former replicas. An unresponsive broker does not count; it shows in
 // Broker.LastAnswer.
-func (p *poll) markUnreadable() {
-	errs, replicas := p.c.state.configErrors, make(map[string][]model.BrokerID, len(p.topics))
-	for name, t := range p.topics {
-		t.Unreadable = slices.ContainsFunc(p.parts.Topic(name), func(part *partition) bool {
+func (cr *configReader) markUnreadable(p *poll) {
+	errs, replicas := cr.errors, make(map[string][]model.BrokerID, len(cr.topology.topics))
+	for name, t := range cr.topology.topics {
+		t.Unreadable = slices.ContainsFunc(cr.topology.parts.Topic(name), func(part *partition) bool {
 			key := configKey{part.Leader, name}
-			return errs[key] != nil && p.online(part) && !p.mayBeTransient(key)
+			return errs[key] != nil && p.online(part) && !cr.mayBeTransient(p, key)
 		})
-		replicas[name] = p.replicasOf(name)
+		replicas[name] = cr.topology.replicasOf(name)
 		t.Settings = without(t.Settings, func(id model.BrokerID) bool { return !slices.Contains(replicas[name], id) })
 	}
 	maps.DeleteFunc(errs, func(k configKey, _ error) bool { return k.topic != "" && !slices.Contains(replicas[k.topic], k.broker) })
+}
+
+// detectVendor has brokerInfo identify the vendor from a response that is not empty by accident.
+func (cr *configReader) detectVendor(p *poll, b *brokerClient, response configResponse) {
+	if cr.isEmptyByAccident(p, b, response) {
+		return
+	}
+	vendor := cr.brokers.noteConfigs(b, response.resources)
+	if len(cr.topology.topics) == 0 && vendor.OwnRetention { // the broker may have just started
+		cr.responded[configKey{broker: b.id}] = false
+	}
+}
+
+// isEmptyByAccident reports whether a response has no config at all, although vendors hide only the broker's own:
+// it covers a topic, or the broker showed them lately.
+func (cr *configReader) isEmptyByAccident(p *poll, b *brokerClient, response configResponse) bool {
+	coversTopic := false
+	for i := range response.resources {
+		r := &response.resources[i]
+		if len(r.Configs) > 0 || r.ErrorCode != 0 {
+			return false
+		}
+		coversTopic = coversTopic || configKeyOf(b, r).topic != ""
+	}
+	_, shown := cr.settings[b.id].FreshSince(cr.configsKeptSince(p))
+	return coversTopic || shown
 }

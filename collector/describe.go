@@ -3,18 +3,37 @@ package collector
 import (
 	"cmp"
 	"context"
-	"regexp"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/collector/internal/platform"
 	"kafka-retention-exporter/model"
 )
+
+// memberReader decides when to describe a group, and sets its Members, Assigned and Subscribed.
+type memberReader struct {
+	config   *Config
+	shard    *sharding
+	topology *topology
+
+	described map[string]describeStatus
+	progress  map[string]map[string]topicProgress // by group and topic
+}
+
+func newMemberReader(config *Config, shard *sharding, top *topology) *memberReader {
+	return &memberReader{config: config, shard: shard, topology: top, described: map[string]describeStatus{}, progress: map[string]map[string]topicProgress{}}
+}
+
+func (mr *memberReader) prune(s *model.Snapshot) {
+	retainKeys(mr.described, s.Groups)
+	retainKeys(mr.progress, s.Groups)
+}
+
+// invalidate has a group described as soon as it is stable.
+func (mr *memberReader) invalidate(name string) { delete(mr.described, name) }
 
 // describeStatus records when a group was last described, its last listed state and any authorization
 // error code.
@@ -24,18 +43,18 @@ type describeStatus struct {
 	deniedCode int16
 }
 
-// describeGroups reads members, subscriptions and assignments, which show the partitions a group consumes
+// read reads members, subscriptions and assignments, which show the partitions a group consumes
 // before it commits there. A stable group is described when first seen, after any other state, when
 // its commits suggest a new subscription, and every DescribeEvery. A rebalance that outlasts a poll is described for
-// its members: Kafka returns no assignments then, so the previous ones stay. For share groups see shares.go.
-func (p *poll) describeGroups(listed map[string]listedGroup) {
+// its members: Kafka returns no assignments then, so the previous ones stay.
+func (mr *memberReader) read(p *poll, groups map[string]*group, listed map[string]listedGroup) {
 	var classic, consumer, streams []string
-	for name, g := range p.groups {
+	for name, g := range groups {
 		if _, ok := listed[name]; !ok {
 			continue
 		}
-		if !p.describeDue(g) {
-			p.reportDescribeDenied(listed[name].coordinator, g)
+		if !mr.describeDue(p, g) {
+			mr.reportDescribeDenied(p, listed[name].coordinator, g)
 			continue
 		}
 		switch {
@@ -47,9 +66,9 @@ func (p *poll) describeGroups(listed map[string]listedGroup) {
 			classic = append(classic, name)
 		}
 	}
-	p.describe(byCoordinator(listed, classic), requestClassicMembers)
-	p.describe(byCoordinator(listed, consumer), requestConsumerMembers)
-	p.describe(byCoordinator(listed, streams), requestStreamsMembers)
+	mr.describe(p, groups, byCoordinator(listed, classic), requestClassicMembers)
+	mr.describe(p, groups, byCoordinator(listed, consumer), requestConsumerMembers)
+	mr.describe(p, groups, byCoordinator(listed, streams), requestStreamsMembers)
 }
 
 // canDescribeStreams reports whether a broker can describe streams groups. Their offsets are read either
@@ -67,41 +86,27 @@ const stateStable = "Stable"
 
 // describeDue reports whether to describe g in this poll. It also records states other than
 // Stable.
-func (p *poll) describeDue(g *model.Group) bool {
-	last, had := p.c.state.described[g.Name]
-	resubscribed := p.mayHaveResubscribed(g, last.at)
+func (mr *memberReader) describeDue(p *poll, g *group) bool {
+	last, had := mr.described[g.Name]
+	resubscribed := mr.mayHaveResubscribed(g, last.at)
 	if g.State != stateStable {
-		p.c.state.described[g.Name] = describeStatus{at: last.at, state: g.State}
+		mr.described[g.Name] = describeStatus{at: last.at, state: g.State}
 		return g.Rebalancing() && p.before.Groups[g.Name].Rebalancing()
 	}
-	return resubscribed || !had || last.state != stateStable || due(last.at, p.c.config.DescribeEvery)
+	return resubscribed || !had || last.state != stateStable || due(last.at, mr.config.DescribeEvery)
 }
 
 // reportDescribeDenied repeats an authorization error in every poll until the next attempt.
-func (p *poll) reportDescribeDenied(coordinator model.BrokerID, g *model.Group) {
+func (mr *memberReader) reportDescribeDenied(p *poll, coordinator model.BrokerID, g *group) {
 	if b := p.brokers[coordinator]; b != nil {
-		p.problems.addCode(model.StageGroups, p.c.state.described[g.Name].deniedCode, scope{broker: b, group: g.Name})
+		p.problems.addCode(model.StageGroups, mr.described[g.Name].deniedCode, scope{broker: b, group: g.Name})
 	}
-}
-
-// members holds the combined subscriptions and assignments of a group's members.
-type members struct {
-	group      string
-	code       int16
-	clients    []model.Member
-	assigned   map[model.PartitionKey]bool
-	subscribed map[string]bool
-	byID       map[model.TopicID][]int32 // assignments whose topic names are not resolved yet
-	patterns   []*regexp.Regexp          // subscriptions that the broker resolves
-	// After ListGroups a rebalance may have begun, or the last member may have left.
-	rebalancing, empty bool
-	opaque             bool // a member's subscription could not be decoded or is empty, so subscribed may be incomplete
 }
 
 type describer func(context.Context, *brokerClient, func() model.Instant, []string) ([]members, error)
 
-func (p *poll) describe(work map[model.BrokerID][]string, fetch describer) {
-	names := sync.OnceValue(p.topicNames)
+func (mr *memberReader) describe(p *poll, groups map[string]*group, work map[model.BrokerID][]string, fetch describer) {
+	names := sync.OnceValue(mr.topology.topicNames)
 	for _, o := range fanOutIsolated(p, work, fetch) {
 		if o.err != nil {
 			p.problems.add(model.StageGroups, o.err, scope{broker: o.broker, group: o.work[0], count: len(o.work)})
@@ -113,31 +118,18 @@ func (p *poll) describe(work map[model.BrokerID][]string, fetch describer) {
 					m.assign(name, assigned)
 				}
 			}
-			p.applyMembers(o.broker, m)
+			if g := groups[m.group]; g != nil {
+				mr.applyMembers(p, o.broker, g, m)
+			}
 		}
 	}
 }
 
-// topicNames maps the IDs of the watched topics, and of those left to other shards, to their names.
-func (p *poll) topicNames() map[model.TopicID]string {
-	names := make(map[model.TopicID]string, len(p.topics))
-	for name, t := range p.topics {
-		names[t.ID] = name
-	}
-	for name, id := range p.c.state.otherShardTopics {
-		names[id] = name
-	}
-	return names
-}
-
 // applyMembers stores a group description. GROUP_ID_NOT_FOUND means that the group was deleted or
 // changed its type, which the next ListGroups shows.
-func (p *poll) applyMembers(b *brokerClient, m members) {
-	g := p.groups[m.group]
-	if g == nil {
-		return
-	}
-	if p.recordDescribe(g, m.code); m.code != 0 {
+func (mr *memberReader) applyMembers(p *poll, b *brokerClient, g *group, m members) {
+	mr.recordDescribe(g, m.code)
+	if m.code != 0 {
 		if m.code != kerr.GroupIDNotFound.Code {
 			p.problems.addCode(model.StageGroups, m.code, scope{broker: b, group: g.Name})
 		}
@@ -148,29 +140,31 @@ func (p *poll) applyMembers(b *brokerClient, m members) {
 	})
 	g.Members = m.clients
 	if m.rebalancing {
-		delete(p.c.state.described, g.Name)
+		delete(mr.described, g.Name)
 	}
 	if m.rebalancing || m.empty { // keep the previous description
 		return
 	}
 	for _, pattern := range m.patterns {
-		for topic := range p.topics {
+		for topic := range mr.topology.topics {
 			if pattern.MatchString(topic) {
 				m.subscribed[topic] = true
 			}
 		}
 	}
 	m.opaque = m.opaque || len(m.subscribed) == 0 // a client joins before it has resolved its own pattern
-	p.noteNewSubscriptions(g, m)
-	p.noteSubscribed(g, m)
+	mr.noteNewSubscriptions(g, m)
+	g.filter.subscribed = filterMatch{included: m.opaque}
 	g.Assigned, g.Subscribed = map[model.PartitionKey]bool{}, map[string]bool{}
 	for key := range m.assigned {
-		if p.topics[key.Topic] != nil {
+		if mr.topology.topics[key.Topic] != nil {
 			g.Assigned[key] = true
 		}
 	}
 	for topic := range m.subscribed {
-		if p.topics[topic] != nil || p.c.config.watchesTopic(topic, platform.HasInternalName(topic)) { // metadata may lack it for now
+		included := mr.topology.includes(topic) // metadata may lack it for now
+		g.filter.subscribed.add(included)
+		if included {
 			g.Subscribed[topic] = true
 		}
 	}
@@ -179,119 +173,102 @@ func (p *poll) applyMembers(b *brokerClient, m members) {
 	}
 }
 
-// recordDescribe defers the next description by DescribeEvery, unless code is a transient
-// error.
-func (p *poll) recordDescribe(g *model.Group, code int16) {
-	switch code {
-	case 0, kerr.GroupIDNotFound.Code:
-		p.c.state.described[g.Name] = describeStatus{at: time.Now(), state: g.State}
-	case kerr.GroupAuthorizationFailed.Code, kerr.TopicAuthorizationFailed.Code:
-		p.c.state.described[g.Name] = describeStatus{at: time.Now(), state: g.State, deniedCode: code}
-	default:
-		delete(p.c.state.described, g.Name)
-	}
-}
-
-func newMembers(group string, code int16, state string, count int) members {
-	return members{
-		group: group, code: code, rebalancing: model.Group{State: state}.Rebalancing(), empty: count == 0,
-		assigned: map[model.PartitionKey]bool{}, subscribed: map[string]bool{}, byID: map[model.TopicID][]int32{},
-	}
-}
-
-// addClient adds a member. Kafka prints its address as Java does, after a slash.
-func (m *members) addClient(host, clientID string) {
-	m.clients = append(m.clients, model.Member{Host: strings.TrimPrefix(host, "/"), ClientID: clientID})
-}
-
-// addPattern adds a subscription in RE2 syntax, which must match a whole topic name.
-func (m *members) addPattern(text string) {
-	pattern, err := regexp.Compile("^(?:" + text + ")$")
-	if err != nil {
-		m.opaque = true
+// setShareAssignment treats the partitions in which an active share group has state as assigned. That
+// includes start offset -1, which lasts until the first acknowledgement.
+func (mr *memberReader) setShareAssignment(g *group, response *groupCommits) {
+	if !g.HasMembers() {
 		return
 	}
-	m.patterns = append(m.patterns, pattern)
-}
-
-// assign adds a member's partitions. It also marks the topic as subscribed, which covers regex
-// subscriptions.
-func (m *members) assign(topic string, partitions []int32) {
-	m.subscribed[topic] = true
-	for _, partition := range partitions {
-		m.assigned[model.PartitionKey{Topic: topic, Partition: partition}] = true
-	}
-}
-
-// requestClassicMembers describes groups of the classic protocol. Brokers do not validate member
-// metadata, so it may not decode.
-//
-// Raw request: in kadm one unauthorized group fails the whole call.
-func requestClassicMembers(ctx context.Context, b *brokerClient, now func() model.Instant, groups []string) ([]members, error) {
-	request := kmsg.NewPtrDescribeGroupsRequest()
-	request.Groups = groups
-	response, _, err := send[*kmsg.DescribeGroupsResponse](ctx, b, now, request)
-	if err != nil {
-		return nil, err
-	}
-	var out []members
-	for _, g := range response.Groups {
-		m := newMembers(g.Group, g.ErrorCode, g.State, len(g.Members))
-		for _, member := range g.Members {
-			m.addClassic(member)
-		}
-		out = append(out, m)
-	}
-	return out, nil
-}
-
-func (m *members) addClassic(member kmsg.DescribeGroupsResponseGroupMember) {
-	m.addClient(member.ClientHost, member.ClientID)
-	var subscription kmsg.ConsumerMemberMetadata
-	if subscription.ReadFrom(member.ProtocolMetadata) == nil {
-		for _, topic := range subscription.Topics {
-			m.subscribed[topic] = true
-		}
-	} else {
-		m.opaque = true
-	}
-	var assignment kmsg.ConsumerMemberAssignment
-	if assignment.ReadFrom(member.MemberAssignment) == nil {
-		for _, t := range assignment.Topics {
-			m.assign(t.Topic, t.Partitions)
+	g.Assigned, g.Subscribed = map[model.PartitionKey]bool{}, map[string]bool{}
+	for _, c := range response.commits {
+		if mr.topology.parts.Get(c.key) != nil && !c.hasOtherTopicID(mr.topology.topics[c.key.Topic]) {
+			g.Assigned[c.key], g.Subscribed[c.key.Topic] = true, true
 		}
 	}
 }
 
-// requestConsumerMembers describes KIP-848 groups. It uses topic IDs, so that an assignment on a
-// deleted topic does not apply to a recreated one.
-//
-// Raw request: in kadm one unauthorized group fails the whole call.
-func requestConsumerMembers(ctx context.Context, b *brokerClient, now func() model.Instant, groups []string) ([]members, error) {
-	request := kmsg.NewPtrConsumerGroupDescribeRequest()
-	request.Groups = groups
-	response, _, err := send[*kmsg.ConsumerGroupDescribeResponse](ctx, b, now, request)
-	if err != nil {
-		return nil, err
+// recordDescribe defers the next description by DescribeEvery, unless code is a transient
+// error.
+func (mr *memberReader) recordDescribe(g *group, code int16) {
+	switch code {
+	case 0, kerr.GroupIDNotFound.Code:
+		mr.described[g.Name] = describeStatus{at: time.Now(), state: g.State}
+	case kerr.GroupAuthorizationFailed.Code, kerr.TopicAuthorizationFailed.Code:
+		mr.described[g.Name] = describeStatus{at: time.Now(), state: g.State, deniedCode: code}
+	default:
+		delete(mr.described, g.Name)
 	}
-	var out []members
-	for _, g := range response.Groups {
-		m := newMembers(g.Group, g.ErrorCode, g.State, len(g.Members))
-		patterns := map[string]bool{}
-		for _, member := range g.Members {
-			m.addClient(member.ClientHost, member.ClientID)
-			if text := member.SubscribedTopicRegex; text != nil && *text != "" && !patterns[*text] {
-				patterns[*text] = true
-				m.addPattern(*text)
-			}
-			for _, topic := range member.SubscribedTopics {
-				m.subscribed[topic] = true
-			}
-			for _, t := range member.Assignment.TopicPartitions {
-				m.byID[t.TopicID] = append(m.byID[t.TopicID], t.Partitions...)
-			}
+}
+
+// noteNewSubscriptions handles subscriptions to topics that the shard did not need so far: it schedules a
+// metadata refresh and a new description of the group.
+func (mr *memberReader) noteNewSubscriptions(g *group, m members) {
+	if mr.shard.portion.Whole() {
+		return
+	}
+	for topic := range m.subscribed {
+		if mr.topology.topics[topic] == nil && mr.topology.noteUnknownTopic(topic) {
+			delete(mr.described, g.Name)
 		}
-		out = append(out, m)
 	}
-	return out, nil
+}
+
+// topicProgress tracks when a group last made progress on a topic.
+type topicProgress struct {
+	sum model.Offset // of its committed offsets there
+	at  time.Time    // when the sum last changed or nothing was unread
+}
+
+// mayHaveResubscribed reports whether a group's commits contradict its last description: it has stopped on one of several
+// subscribed topics, or commits on another. A rebalance usually fits between two polls, so the group's state does not
+// show it. A commit on another topic voids the description at once, in case no new one can be read. Call it once per poll.
+func (mr *memberReader) mayHaveResubscribed(g *group, described time.Time) (suspect bool) {
+	if !readsSeveralTopics(g) {
+		delete(mr.progress, g.Name)
+		return false
+	}
+	sums, unread := map[string]model.Offset{}, map[string]bool{}
+	for key, r := range g.Offsets {
+		commit, _ := r.Get()
+		sums[key.Topic] += commit.Offset
+		if part := mr.topology.parts.Get(key); part != nil {
+			end, _ := part.End.Get()
+			unread[key.Topic] = unread[key.Topic] || commit.Offset < end
+		}
+	}
+	void := false
+	now, next := time.Now(), make(map[string]topicProgress, len(sums))
+	for topic, sum := range sums {
+		last, known := mr.progress[g.Name][topic]
+		moved := known && sum != last.sum
+		if !known || moved || !unread[topic] {
+			last = topicProgress{sum, now}
+		}
+		next[topic] = last
+		// By default the first check comes after 50 s, just above session.timeout.ms. Further ones back
+		// off.
+		idle := now.Sub(last.at)
+		stopped := idle >= mr.config.DescribeEvery/6 && now.Sub(described) >= idle/3
+		suspect = suspect || g.Subscribed[topic] && stopped
+		void = void || !g.Subscribed[topic] && moved
+	}
+	if void {
+		g.Subscribed = nil
+		delete(mr.described, g.Name)
+	}
+	mr.progress[g.Name] = next
+	return suspect || void
+}
+
+// readsSeveralTopics is false if the group's subscriptions are unknown.
+func readsSeveralTopics(g *group) bool {
+	if g.Subscribed == nil || len(g.Subscribed) > 1 {
+		return g.Subscribed != nil
+	}
+	for key := range g.Offsets {
+		if !g.Subscribed[key.Topic] {
+			return true
+		}
+	}
+	return false
 }

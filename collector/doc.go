@@ -20,6 +20,25 @@
 //	login              SASL mechanisms
 //	address            URL redaction
 //
+// # Owners
+//
+// Each type below keeps and prunes one part of the state between polls. Others read its fields, but change
+// them only through its methods. topology and groupReader hold the working copies of topics, partitions and
+// groups, in which each reader sets the values that it reads.
+//
+//	brokerInfo       brokers.go      API versions, vendors, unresponsive brokers
+//	sharding         shard.go        this exporter's shard
+//	topology         metadata.go     live brokers, topics, partitions, their deletion
+//	localReader      local.go        log dirs of the local broker
+//	commitTimes      committimes.go  __consumer_offsets
+//	memberReader     describe.go     members and subscriptions
+//	groupReader      groups.go       groups, committed offsets, their deletion
+//	externalSources  external.go     external offsets
+//	offsetReader     offsets.go      log start offsets and high watermarks
+//	sizeReader       sizes.go        sizes and volumes
+//	configReader     configs.go      topic and broker configs
+//	timeReader       times.go        timestamp lookups, oldest records
+//
 // # One poll
 //
 // A poll is a sequence of steps (poll.run), each of which queries all brokers concurrently. Log start

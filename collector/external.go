@@ -3,6 +3,7 @@ package collector
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 
@@ -13,6 +14,23 @@ import (
 	"kafka-retention-exporter/model"
 )
 
+// externalSources reads offsets that are stored outside Kafka's groups, and adds each source as a group.
+type externalSources struct {
+	config   *Config
+	shard    *sharding
+	topology *topology
+	groups   *groupReader
+
+	readers   []*positions.Reader // one per Config.Positions
+	conflicts map[string]bool     // sources named like a consumer group
+}
+
+func (ex *externalSources) close() {
+	for _, r := range ex.readers {
+		r.Close()
+	}
+}
+
 // sourceResult is the result of reading one external offset source.
 type sourceResult struct {
 	reader  *positions.Reader
@@ -21,36 +39,36 @@ type sourceResult struct {
 	err     error
 }
 
-// openSources creates a reader per external offset source. A Kafka Connect topic may be in another
+// open creates a reader per external offset source. A Kafka Connect topic may be in another
 // cluster, so it gets its own client, with the same credentials.
-func (c *Collector) openSources() error {
-	for _, source := range c.config.Positions {
+func (ex *externalSources) open(connector *kafkaconn.Connector, monitor *kafkaconn.Monitor) error {
+	for _, source := range ex.config.Positions {
 		if source.Connect == nil {
-			c.sources = append(c.sources, positions.NewReader(source))
+			ex.readers = append(ex.readers, positions.NewReader(source))
 			continue
 		}
-		brokers := c.config.Brokers
+		brokers := ex.config.Brokers
 		if source.Connect.Brokers != nil {
 			brokers = source.Connect.Brokers
 		}
-		client, err := c.connector.NewClient(kgo.SeedBrokers(brokers...), kgo.WithHooks(c.monitor.CountOnly()))
+		client, err := connector.NewClient(kgo.SeedBrokers(brokers...), kgo.WithHooks(monitor.CountOnly()))
 		if err != nil {
 			return fmt.Errorf("external offsets of %s: %w", source.Name, err)
 		}
-		c.sources = append(c.sources, positions.NewTopicReader(source, client))
+		ex.readers = append(ex.readers, positions.NewTopicReader(source, client))
 	}
 	return nil
 }
 
-// startSourceReads reads the external offset sources in the background, for at most BrokerDeadline. Like
+// start reads the external offset sources in the background, for at most BrokerDeadline. Like
 // committed offsets, they must be read after log start offsets and before high watermarks.
-func (p *poll) startSourceReads() (wait func() []sourceResult) {
-	ctx, cancel := context.WithTimeout(p.ctx, p.c.config.BrokerDeadline)
-	sources := p.ownedSources()
+func (ex *externalSources) start(p *poll) (wait func() []sourceResult) {
+	ctx, cancel := context.WithTimeout(p.ctx, ex.config.BrokerDeadline)
+	sources := ex.owned()
 	results := make([]sourceResult, len(sources))
 	var wg sync.WaitGroup
 	for i, reader := range sources {
-		if p.c.state.nameConflicts[reader.Name] {
+		if ex.conflicts[reader.Name] {
 			results[i] = sourceResult{reader: reader}
 			continue
 		}
@@ -67,10 +85,10 @@ func (p *poll) startSourceReads() (wait func() []sourceResult) {
 	}
 }
 
-// ownedSources returns the sources in this exporter's shard. They are sharded by name, like groups.
-func (p *poll) ownedSources() (owned []*positions.Reader) {
-	for _, r := range p.c.sources {
-		if p.shard.Owns(r.Name) {
+// owned returns the sources in this exporter's shard. They are sharded by name, like groups.
+func (ex *externalSources) owned() (owned []*positions.Reader) {
+	for _, r := range ex.readers {
+		if ex.shard.portion.Owns(r.Name) {
 			owned = append(owned, r)
 		}
 	}
@@ -79,15 +97,15 @@ func (p *poll) ownedSources() (owned []*positions.Reader) {
 
 // noteNameConflicts records which sources have the name of a consumer group, watched or not. Only a
 // complete group list clears a conflict.
-func (p *poll) noteNameConflicts(listed map[string]listedGroup, complete bool) {
-	for _, r := range p.c.sources {
+func (ex *externalSources) noteNameConflicts(listed map[string]listedGroup, complete bool) {
+	for _, r := range ex.readers {
 		_, ok := listed[r.Name]
-		g := p.groups[r.Name]
+		g := ex.groups.groups[r.Name]
 		switch {
 		case ok:
-			p.c.state.nameConflicts[r.Name] = true
+			ex.conflicts[r.Name] = true
 		case complete && (g == nil || g.Kind == model.KindExternal): // otherwise the group's deletion is unconfirmed
-			delete(p.c.state.nameConflicts, r.Name)
+			delete(ex.conflicts, r.Name)
 		}
 	}
 }
@@ -112,32 +130,26 @@ func (found sourceProblems) add(cause, name, text string) {
 	found[cause] = append(found[cause], sourceProblem{name, text})
 }
 
-// applySources adds each source as a group, unless its name is taken.
-func (p *poll) applySources(results []sourceResult) {
+// apply adds each source as a group, unless its name is taken.
+func (ex *externalSources) apply(p *poll, results []sourceResult) {
 	found := sourceProblems{}
 	for _, a := range results {
 		name := a.reader.Name
-		if p.c.state.nameConflicts[name] {
+		if ex.conflicts[name] {
 			found.add(model.CauseNameTaken, name, fmt.Sprintf("external offsets of %s are ignored: a consumer group has the same name", name))
-			if g := p.groups[name]; g != nil && g.Kind == model.KindExternal {
-				delete(p.groups, name)
-			}
+			ex.groups.removeExternal(name)
 			continue
 		}
-		p.applySource(a, found)
+		ex.applySource(a, found)
 	}
 	found.report(&p.problems)
 }
 
 // applySource stores one source's offsets, or keeps the previous ones after an error. Offsets older than
 // MaxAge get their expiry as read time, so that they count as stale.
-func (p *poll) applySource(a sourceResult, found sourceProblems) {
+func (ex *externalSources) applySource(a sourceResult, found sourceProblems) {
 	name := a.reader.Name
-	g := model.Group{Name: name, Kind: model.KindExternal}
-	if old := p.groups[name]; old != nil {
-		g = *old
-	}
-	p.groups[name] = &g
+	g := ex.groups.external(name)
 	if a.err != nil {
 		found.add(causeSourceFailed, name, name+": "+kafkaconn.DetailOf(a.err))
 		return
@@ -150,12 +162,37 @@ func (p *poll) applySource(a sourceResult, found sourceProblems) {
 	}
 	offsets := map[model.PartitionKey]model.Read[model.Commit]{}
 	for key, offset := range a.content.Offsets {
-		if p.parts.Get(key) == nil {
-			p.noteUnknownTopic(key.Topic)
+		if ex.topology.parts.Get(key) == nil {
+			ex.topology.noteUnknownTopic(key.Topic)
 			continue
 		}
 		offsets[key] = model.ReadAt(model.Commit{Offset: offset, LeaderEpoch: -1}, min(a.readAt, expires))
 	}
-	g.UnknownPartitions = p.unknownPartitions(a.content.Offsets, g.UnknownPartitions)
+	g.UnknownPartitions = ex.unknownPartitions(a.content.Offsets, g.UnknownPartitions)
 	g.Offsets, g.OffsetsRead = offsets, model.ReadAt(struct{}{}, a.readAt)
+}
+
+// maxUnknownPartitions bounds the series and messages caused by a source of the wrong cluster.
+const maxUnknownPartitions = 100
+
+// unknownPartitions returns the partitions of a source that metadata does not list, sorted. A
+// partition may just have been created, so one that is not in previous waits for fresh metadata.
+//
+// Only TopicExclude silences a topic, since a misspelled name would not match TopicInclude.
+func (ex *externalSources) unknownPartitions(offsets map[model.PartitionKey]model.Offset, previous []model.PartitionKey) (unknown []model.PartitionKey) {
+	for key := range offsets {
+		if !ex.topology.exists(key) && matchesFilters(key.Topic, nil, ex.config.TopicExclude) {
+			unknown = append(unknown, key)
+		}
+	}
+	slices.SortFunc(unknown, model.PartitionKey.Compare)
+	var confirmed []model.PartitionKey
+	for _, key := range unknown[:min(len(unknown), maxUnknownPartitions)] {
+		if ex.topology.refreshed() || slices.Contains(previous, key) {
+			confirmed = append(confirmed, key)
+		} else {
+			ex.topology.invalidate()
+		}
+	}
+	return confirmed
 }

@@ -12,28 +12,113 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// readGroups lists groups and reads their committed offsets.
-func (p *poll) readGroups() map[string]listedGroup {
-	listed, complete := p.listGroups()
-	p.noteNameConflicts(listed, len(complete) == len(p.brokers))
-	p.unwatched = slices.DeleteFunc(slices.Collect(maps.Keys(listed)), p.c.config.watchesGroup)
-	slices.Sort(p.unwatched)
-	p.applyGroups(listed)
-	p.resolveUnlistedGroups(listed, complete)
-	p.readCommits(listed)
-	return listed
+// groupReader holds the watched groups. It lists them, reads their committed offsets and decides when one
+// counts as deleted.
+type groupReader struct {
+	config      *Config
+	brokers     *brokerInfo
+	shard       *sharding
+	topology    *topology
+	commitTimes *commitTimes
+	members     *memberReader
+
+	groups      map[string]*group
+	restored    map[string]bool // from RestoreGroups, and their offsets are neither read nor ruled out yet
+	listsDenied bool            // ListGroups includes groups without the Describe ACL
+
+	// Of the current poll.
+	seen      int
+	unwatched []string // listed groups that the filters exclude, sorted
+}
+
+// group is the working copy of a watched group. Snapshots share its slices and maps: replace them, never
+// modify them.
+type group struct {
+	model.Group
+	coordinator model.Maybe[model.BrokerID] // as of its last OffsetFetch
+	unlisted    unlistedStatus
+	emptied     uint8 // consecutive responses without any offset
+	filter      groupFilterMatch
+}
+
+// lastCoordinator accepts a nil group.
+func (g *group) lastCoordinator() (model.BrokerID, bool) {
+	if g == nil {
+		return 0, false
+	}
+	return g.coordinator.Get()
+}
+
+// noteDenied sets Refused if code is GROUP_AUTHORIZATION_FAILED. It accepts a nil group.
+func (g *group) noteDenied(code int16) {
+	if g != nil && code == kerr.GroupAuthorizationFailed.Code {
+		g.Refused = kerr.GroupAuthorizationFailed.Message
+	}
+}
+
+// filterMatch records whether a set of topics has any that the filters exclude, and any that they include.
+type filterMatch struct{ excluded, included bool }
+
+func (m *filterMatch) add(included bool) {
+	m.included = m.included || included
+	m.excluded = m.excluded || !included
+}
+
+// groupFilterMatch holds the filterMatch of a group's latest committed offsets and latest subscriptions.
+type groupFilterMatch struct{ committed, subscribed filterMatch }
+
+func (r groupFilterMatch) onlyExcluded() bool {
+	return (r.committed.excluded || r.subscribed.excluded) && !r.committed.included && !r.subscribed.included
+}
+
+func (gr *groupReader) beginPoll() { gr.seen, gr.unwatched = 0, nil }
+
+// copyTo also clears each group's commit history, which is delivered once.
+func (gr *groupReader) copyTo(s *model.Snapshot) {
+	s.GroupsSeen, s.GroupsUnwatched, s.GroupsNamed = gr.seen, gr.unwatched, gr.config.Groups
+	s.Groups = make(map[string]model.Group, len(gr.groups))
+	for name, g := range gr.groups {
+		g.Elsewhere = g.filter.onlyExcluded()
+		s.Groups[name] = g.Group
+		g.Earlier = nil
+		if g.Refused != "" {
+			s.GroupsHidden = append(s.GroupsHidden, name)
+		}
+	}
+	slices.Sort(s.GroupsHidden)
+}
+
+// read applies the result of list and reads the committed offsets.
+func (gr *groupReader) read(p *poll, listed map[string]listedGroup, complete map[model.BrokerID]bool) {
+	gr.unwatched = slices.DeleteFunc(slices.Collect(maps.Keys(listed)), gr.config.watchesGroup)
+	slices.Sort(gr.unwatched)
+	gr.applyGroups(listed)
+	gr.resolveUnlistedGroups(p, listed, complete)
+	gr.readCommits(p, listed)
+}
+
+// readNew reads the offsets and members of the groups that are not watched yet.
+func (gr *groupReader) readNew(p *poll) {
+	listed, _ := gr.list(p)
+	for name := range gr.groups {
+		delete(listed, name)
+	}
+	gr.applyGroups(listed)
+	gr.readCommits(p, listed)
+	gr.members.read(p, gr.groups, listed)
 }
 
 // listedGroup is a group as its coordinator lists it.
 type listedGroup struct {
-	coordinator model.BrokerID
-	group       model.Group // name, kind, state and protocol type
+	coordinator         model.BrokerID
+	kind                model.GroupKind
+	state, protocolType string
 }
 
-// listGroups queries every broker. Each lists only the groups it coordinates, so no FindCoordinator
+// list queries every broker. Each lists only the groups it coordinates, so no FindCoordinator
 // is needed. complete holds the brokers that returned no error; a loading coordinator returns a
 // partial list with its error.
-func (p *poll) listGroups() (listed map[string]listedGroup, complete map[model.BrokerID]bool) {
+func (gr *groupReader) list(p *poll) (listed map[string]listedGroup, complete map[model.BrokerID]bool) {
 	work := map[model.BrokerID]struct{}{}
 	for id := range p.brokers {
 		work[id] = struct{}{}
@@ -46,8 +131,8 @@ func (p *poll) listGroups() (listed map[string]listedGroup, complete map[model.B
 			complete[o.broker.id] = true
 		}
 		for _, g := range o.result {
-			if !p.c.config.isShardGroup(g.Name) {
-				listed[g.Name] = listedGroup{o.broker.id, g}
+			if !gr.config.isShardGroup(g.Group) {
+				listed[g.Group] = listedGroup{o.broker.id, platform.GroupKind(g.GroupType, g.ProtocolType), g.GroupState, g.ProtocolType}
 			}
 		}
 	}
@@ -57,34 +142,31 @@ func (p *poll) listGroups() (listed map[string]listedGroup, complete map[model.B
 // requestGroups sends ListGroups.
 //
 // Raw request: kadm queries all brokers under one deadline, and drops the partial list of a loading coordinator.
-func requestGroups(ctx context.Context, b *brokerClient, now func() model.Instant, _ struct{}) ([]model.Group, error) {
+func requestGroups(ctx context.Context, b *brokerClient, now func() model.Instant, _ struct{}) ([]kmsg.ListGroupsResponseGroup, error) {
 	response, _, err := send[*kmsg.ListGroupsResponse](ctx, b, now, kmsg.NewPtrListGroupsRequest())
 	if err != nil {
 		return nil, err
 	}
-	groups := make([]model.Group, 0, len(response.Groups))
-	for _, g := range response.Groups {
-		groups = append(groups, model.Group{Name: g.Group, Kind: platform.GroupKind(g.GroupType, g.ProtocolType), State: g.GroupState, ProtocolType: g.ProtocolType})
-	}
-	return groups, kerr.ErrorForCode(response.ErrorCode)
+	return response.Groups, kerr.ErrorForCode(response.ErrorCode)
 }
 
 // applyGroups updates the watched groups. Brokers before 2.6 list no states, so the members of
 // their groups are unknown.
-func (p *poll) applyGroups(listed map[string]listedGroup) {
+func (gr *groupReader) applyGroups(listed map[string]listedGroup) {
 	for name, l := range listed {
-		if !p.watchesGroup(name) {
+		if !gr.shard.watchesGroup(name) {
 			continue
 		}
-		g := l.group
-		if old := p.groups[name]; old != nil && old.Kind != model.KindExternal {
-			g.Offsets, g.OffsetsRead, g.Refused, g.Unsupported = old.Offsets, old.OffsetsRead, old.Refused, old.Unsupported
-			g.Assigned, g.Subscribed, g.Members = old.Assigned, old.Subscribed, old.Members
+		g := gr.groups[name]
+		if g == nil || g.Kind == model.KindExternal {
+			g = &group{Group: model.Group{Name: name}}
+			gr.groups[name] = g
 		}
+		g.Kind, g.State, g.ProtocolType = l.kind, l.state, l.protocolType
+		g.Earlier, g.unlisted = nil, 0
 		if !g.HasMembers() {
 			g.Assigned, g.Subscribed, g.Members = nil, nil, nil
 		}
-		p.groups[name] = &g
 	}
 }
 
@@ -97,4 +179,53 @@ func byCoordinator(listed map[string]listedGroup, names []string) map[model.Brok
 		work[b] = append(work[b], name)
 	}
 	return work
+}
+
+// dropOtherShards drops the groups that moved to other exporters.
+func (gr *groupReader) dropOtherShards() {
+	maps.DeleteFunc(gr.groups, func(name string, g *group) bool {
+		if g.Kind == model.KindExternal { // group filters do not apply to external sources
+			return !gr.shard.portion.Owns(name)
+		}
+		return !gr.shard.watchesGroup(name)
+	})
+}
+
+// dropTopics drops the committed offsets on removed topics, as the coordinator does. The next OffsetFetch
+// restores any that are still valid.
+func (gr *groupReader) dropTopics(removed map[string]bool) {
+	for _, g := range gr.groups {
+		g.Offsets = without(g.Offsets, func(k model.PartitionKey) bool { return removed[k.Topic] })
+	}
+}
+
+// consumedTopics returns the topics on which a watched group has offsets, assignments or subscriptions.
+func (gr *groupReader) consumedTopics() map[string]bool {
+	read := map[string]bool{}
+	for _, g := range gr.groups {
+		for key := range g.Offsets {
+			read[key.Topic] = true
+		}
+		for key := range g.Assigned {
+			read[key.Topic] = true
+		}
+		for topic := range g.Subscribed {
+			read[topic] = true
+		}
+	}
+	return read
+}
+
+// external returns the group of an external source, which it adds if necessary.
+func (gr *groupReader) external(name string) *model.Group {
+	if gr.groups[name] == nil {
+		gr.groups[name] = &group{Group: model.Group{Name: name, Kind: model.KindExternal}}
+	}
+	return &gr.groups[name].Group
+}
+
+func (gr *groupReader) removeExternal(name string) {
+	if g := gr.groups[name]; g != nil && g.Kind == model.KindExternal {
+		delete(gr.groups, name)
+	}
 }

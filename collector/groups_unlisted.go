@@ -1,11 +1,15 @@
 package collector
 
 import (
+	"cmp"
+	"context"
 	"maps"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kafka-retention-exporter/collector/internal/platform"
 	"kafka-retention-exporter/collector/positions"
 	"kafka-retention-exporter/internal/kafkaconn"
 	"kafka-retention-exporter/model"
@@ -22,40 +26,34 @@ const (
 	unlistedWithoutOffsets
 )
 
-// RestoreGroups names the groups of an earlier run. Those that still have committed offsets are
-// watched even if no broker lists them.
-func (c *Collector) RestoreGroups(names []string) {
-	c.polling.Lock()
-	defer c.polling.Unlock()
+func (gr *groupReader) restore(names []string) {
 	for _, name := range names {
-		c.state.restoredGroups[name] = true
+		gr.restored[name] = true
 	}
 }
 
 // resolveUnlistedGroups handles the known, named and restored groups that no broker listed. A known
 // group whose coordinator's list failed is added to listed, so that its offsets are still fetched.
-func (p *poll) resolveUnlistedGroups(listed map[string]listedGroup, complete map[model.BrokerID]bool) {
-	st := &p.c.state
-	maps.DeleteFunc(st.unlistedGroups, func(name string, _ unlistedStatus) bool { _, ok := listed[name]; return ok })
-	names, nListed := p.unlistedNames(listed), len(listed)
-	work, gone := p.routeUnlisted(names, listed, complete)
-	unconfirmed := p.removeConfirmed(append(gone, p.fetchUnlisted(work)...))
-	if unconfirmed > 0 && nListed == 0 && !p.describePlatform().Lacks.Has(model.EmptyGroups) {
+func (gr *groupReader) resolveUnlistedGroups(p *poll, listed map[string]listedGroup, complete map[model.BrokerID]bool) {
+	names, nListed := gr.unlistedNames(listed), len(listed)
+	work, gone := gr.routeUnlisted(p, names, listed, complete)
+	unconfirmed := gr.removeConfirmed(append(gone, gr.fetchUnlisted(p, work)...))
+	if unconfirmed > 0 && nListed == 0 && !gr.brokers.platform(p).Lacks.Has(model.EmptyGroups) {
 		p.problems.addCause(model.StageGroups, kafkaconn.CauseEmpty, "all groups have disappeared from ListGroups", scope{count: unconfirmed})
 	}
-	p.groupsSeen = nListed + len(slices.DeleteFunc(names, func(name string) bool { return p.groups[name] == nil }))
+	gr.seen = nListed + len(slices.DeleteFunc(names, func(name string) bool { return gr.groups[name] == nil }))
 }
 
 // unlistedNames returns the groups to look for, sorted.
-func (p *poll) unlistedNames(listed map[string]listedGroup) (names []string) {
-	for name, g := range p.groups {
+func (gr *groupReader) unlistedNames(listed map[string]listedGroup) (names []string) {
+	for name, g := range gr.groups {
 		if _, ok := listed[name]; !ok && g.Kind != model.KindExternal {
 			names = append(names, name)
 		}
 	}
-	for _, name := range slices.AppendSeq(slices.Clone(p.c.config.Groups), maps.Keys(p.c.state.restoredGroups)) {
-		external := slices.ContainsFunc(p.c.sources, func(r *positions.Reader) bool { return r.Name == name })
-		if p.groups[name] == nil && !external && p.watchesGroup(name) {
+	for _, name := range slices.AppendSeq(slices.Clone(gr.config.Groups), maps.Keys(gr.restored)) {
+		external := slices.ContainsFunc(gr.config.Positions, func(s positions.Source) bool { return s.Name == name })
+		if gr.groups[name] == nil && !external && gr.shard.watchesGroup(name) {
 			names = append(names, name)
 		}
 	}
@@ -65,19 +63,19 @@ func (p *poll) unlistedNames(listed map[string]listedGroup) (names []string) {
 
 // routeUnlisted returns the groups whose offsets to fetch, by coordinator, and those for which the
 // list alone decides: OffsetFetch serves neither unauthorized groups nor share groups.
-func (p *poll) routeUnlisted(names []string, listed map[string]listedGroup, complete map[model.BrokerID]bool) (work map[model.BrokerID][]string, gone []string) {
+func (gr *groupReader) routeUnlisted(p *poll, names []string, listed map[string]listedGroup, complete map[model.BrokerID]bool) (work map[model.BrokerID][]string, gone []string) {
 	work = map[model.BrokerID][]string{}
-	for _, c := range p.unlistedCoordinators(names, complete) {
-		g, omitted := p.groups[c.group], p.wouldBeListed(c, complete)
+	for _, c := range gr.unlistedCoordinators(p, names, complete) {
+		g, omitted := gr.groups[c.group], gr.wouldBeListed(p, c, complete)
 		switch {
 		case g == nil:
-			if p.mayAddUnlisted(c, omitted) {
+			if gr.mayAddUnlisted(p, c, omitted) {
 				work[c.broker] = append(work[c.broker], c.group)
 			}
 		case !omitted:
-			delete(p.c.state.unlistedGroups, c.group)
-			if p.checkCoordinator(c) {
-				listed[c.group] = listedGroup{c.broker, *g}
+			g.unlisted = 0
+			if gr.checkCoordinator(p, c) {
+				listed[c.group] = listedGroup{coordinator: c.broker}
 			}
 		case c.code != 0 || g.Kind == model.KindShare:
 			gone = append(gone, c.group)
@@ -90,21 +88,22 @@ func (p *poll) routeUnlisted(names []string, listed map[string]listedGroup, comp
 
 // mayAddUnlisted reports whether to fetch the offsets of a group that is not watched yet. A restored
 // one waits for its coordinator's list, and is dropped if unauthorized.
-func (p *poll) mayAddUnlisted(c groupCoordinator, omitted bool) bool {
-	if slices.Contains(p.c.config.Groups, c.group) {
-		return p.checkCoordinator(c)
+func (gr *groupReader) mayAddUnlisted(p *poll, c groupCoordinator, omitted bool) bool {
+	if slices.Contains(gr.config.Groups, c.group) {
+		return gr.checkCoordinator(p, c)
 	}
 	if c.code == kerr.GroupAuthorizationFailed.Code {
-		delete(p.c.state.restoredGroups, c.group)
+		delete(gr.restored, c.group)
 	}
-	return omitted && p.c.state.restoredGroups[c.group]
+	return omitted && gr.restored[c.group]
 }
 
 // unlistedCoordinators is findCoordinators without a lookup for groups that had offsets in the last poll.
-func (p *poll) unlistedCoordinators(names []string, complete map[model.BrokerID]bool) (found []groupCoordinator) {
+func (gr *groupReader) unlistedCoordinators(p *poll, names []string, complete map[model.BrokerID]bool) (found []groupCoordinator) {
 	var unknown []string
 	for _, name := range names {
-		if id, ok := p.c.state.coordinators[name]; ok && complete[id] && p.c.state.unlistedGroups[name] == unlistedWithOffsets {
+		g := gr.groups[name]
+		if id, ok := g.lastCoordinator(); ok && complete[id] && g.unlisted == unlistedWithOffsets {
 			found = append(found, groupCoordinator{group: name, broker: id})
 		} else {
 			unknown = append(unknown, name)
@@ -115,15 +114,15 @@ func (p *poll) unlistedCoordinators(names []string, complete map[model.BrokerID]
 
 // wouldBeListed reports whether Apache Kafka would have listed the group if it existed. For an unauthorized
 // group that requires complete lists from all brokers, and that they list such groups at all.
-func (p *poll) wouldBeListed(c groupCoordinator, complete map[model.BrokerID]bool) bool {
+func (gr *groupReader) wouldBeListed(p *poll, c groupCoordinator, complete map[model.BrokerID]bool) bool {
 	if c.code == kerr.GroupAuthorizationFailed.Code {
-		return p.c.state.listsDeniedGroups && len(complete) == len(p.brokers)
+		return gr.listsDenied && len(complete) == len(p.brokers)
 	}
 	return c.code == 0 && complete[c.broker]
 }
 
 // fetchUnlisted updates the groups that have offsets and returns those that have none.
-func (p *poll) fetchUnlisted(work map[model.BrokerID][]string) (gone []string) {
+func (gr *groupReader) fetchUnlisted(p *poll, work map[model.BrokerID][]string) (gone []string) {
 	for _, o := range fanOut(p, work, partitionFilter(nil).requestCommits) {
 		if o.err != nil {
 			p.problems.add(model.StageOffsets, o.err, scope{broker: o.broker, group: o.work[0], count: len(o.work)})
@@ -133,11 +132,13 @@ func (p *poll) fetchUnlisted(work map[model.BrokerID][]string) (gone []string) {
 		for i := range o.result {
 			switch r := &o.result[i]; {
 			case r.code != 0 && r.code != kerr.GroupIDNotFound.Code:
-				delete(p.c.state.coordinators, r.name)
 				p.problems.addCode(model.StageOffsets, r.code, scope{broker: o.broker, group: r.name})
-				p.noteGroupDenied(r.name, r.code)
-			case slices.ContainsFunc(r.commits, p.mayBeWatchedOffset):
-				p.keepUnlisted(o.broker, r)
+				if g := gr.groups[r.name]; g != nil {
+					g.coordinator = model.Maybe[model.BrokerID]{}
+					g.noteDenied(r.code)
+				}
+			case slices.ContainsFunc(r.commits, gr.mayBeWatchedOffset):
+				gr.keepUnlisted(p, o.broker, r)
 			default:
 				gone = append(gone, r.name)
 			}
@@ -146,30 +147,30 @@ func (p *poll) fetchUnlisted(work map[model.BrokerID][]string) (gone []string) {
 	return gone
 }
 
-func (p *poll) mayBeWatchedOffset(c partitionCommit) bool {
-	return (c.code != 0 || c.commit.Offset >= 0) && p.c.config.watchesTopic(c.key.Topic, false)
+func (gr *groupReader) mayBeWatchedOffset(c partitionCommit) bool {
+	return (c.code != 0 || c.commit.Offset >= 0) && gr.config.watchesTopic(c.key.Topic, false)
 }
 
 // keepUnlisted stores the offsets of an unlisted group. It counts as empty from the second omission,
 // since a loading coordinator may return an empty list without an error. If its offsets still change
 // after that, or it was never listed, it is judged by its commits like a group that never has members.
-func (p *poll) keepUnlisted(b *brokerClient, r *groupCommits) {
-	g := p.groups[r.name]
+func (gr *groupReader) keepUnlisted(p *poll, b *brokerClient, r *groupCommits) {
+	g := gr.groups[r.name]
 	if g == nil {
-		g = &model.Group{Name: r.name, Kind: model.KindClassic, State: stateEmpty}
-		p.groups[r.name] = g
+		g = &group{Group: model.Group{Name: r.name, Kind: model.KindClassic, State: stateEmpty}}
+		gr.groups[r.name] = g
 	}
 	before := g.Offsets
-	p.applyCommits(b, r)
-	if p.c.state.unlistedGroups[r.name] != 0 {
+	gr.applyCommits(p, b, r)
+	if g.unlisted != 0 {
 		g.State = stateEmpty
 		g.Assigned, g.Subscribed, g.Members = nil, nil, nil
-		delete(p.c.state.described, r.name)
+		gr.members.invalidate(r.name)
 		if !maps.EqualFunc(before, g.Offsets, sameOffset) {
 			g.ProtocolType = ""
 		}
 	}
-	p.c.state.unlistedGroups[r.name] = unlistedWithOffsets
+	g.unlisted = unlistedWithOffsets
 }
 
 const stateEmpty = "Empty"
@@ -181,19 +182,96 @@ func sameOffset(a, b model.Read[model.Commit]) bool {
 }
 
 // removeConfirmed removes the groups that were gone in the last poll too, and counts the others.
-func (p *poll) removeConfirmed(gone []string) (unconfirmed int) {
-	st := &p.c.state
+func (gr *groupReader) removeConfirmed(gone []string) (unconfirmed int) {
 	for _, name := range gone {
-		switch {
-		case p.groups[name] == nil:
-			delete(st.restoredGroups, name)
-		case st.unlistedGroups[name] == unlistedWithoutOffsets:
-			delete(p.groups, name)
-			delete(st.restoredGroups, name)
+		switch g := gr.groups[name]; {
+		case g == nil:
+			delete(gr.restored, name)
+		case g.unlisted == unlistedWithoutOffsets:
+			delete(gr.groups, name)
+			delete(gr.restored, name)
 		default:
-			st.unlistedGroups[name] = unlistedWithoutOffsets
+			g.unlisted = unlistedWithoutOffsets
 			unconfirmed++
 		}
 	}
 	return unconfirmed
+}
+
+// findCoordinators looks up the groups' coordinators on one broker that has not failed in this
+// poll.
+func (p *poll) findCoordinators(groups []string) (found []groupCoordinator) {
+	slices.Sort(groups)
+	work := map[model.BrokerID][]string{}
+	for _, id := range slices.Sorted(maps.Keys(p.brokers)) {
+		if p.brokers[id].failed == nil && len(groups) > 0 {
+			work[id] = groups
+			break
+		}
+	}
+	for _, o := range fanOutIsolated(p, work, requestCoordinators) {
+		if o.err != nil {
+			p.problems.add(model.StageOffsets, o.err, scope{broker: o.broker, group: groups[0], count: len(groups)})
+		} else if missing := len(groups) - len(o.result); missing > 0 {
+			p.problems.addCause(model.StageOffsets, causeMissing, detailMissingGroups, scope{broker: o.broker, count: missing})
+		}
+		found = append(found, o.result...)
+	}
+	return found
+}
+
+// checkCoordinator reports whether a group has a live coordinator, and adds a problem if not.
+func (gr *groupReader) checkCoordinator(p *poll, c groupCoordinator) bool {
+	if c.code == 0 && p.brokers[c.broker] != nil {
+		return true
+	}
+	p.problems.addCode(model.StageOffsets, cmp.Or(c.code, kerr.CoordinatorNotAvailable.Code), scope{group: c.group})
+	gr.groups[c.group].noteDenied(c.code)
+	return false
+}
+
+// groupCoordinator is the FindCoordinator result for one group.
+type groupCoordinator struct {
+	group  string
+	broker model.BrokerID
+	code   int16
+}
+
+// requestCoordinators sends FindCoordinator, one request per group if the broker cannot batch them.
+//
+// Raw request: kadm picks any broker. This lookup mostly runs because one is unresponsive, and must avoid
+// that one; hedging would cost extra requests and time before the offsets are read.
+func requestCoordinators(ctx context.Context, b *brokerClient, now func() model.Instant, groups []string) ([]groupCoordinator, error) {
+	if b.versions.Supports(platform.BatchedFindCoordinator) {
+		return requestCoordinatorsBatched(ctx, b, now, groups)
+	}
+	requests := make([]kmsg.Request, len(groups))
+	for i, g := range groups {
+		request := kmsg.NewPtrFindCoordinatorRequest()
+		request.CoordinatorKey = g
+		requests[i] = request
+	}
+	responses, _, err := sendAll[*kmsg.FindCoordinatorResponse](ctx, b, now, requests)
+	if err != nil {
+		return nil, err
+	}
+	out := make([]groupCoordinator, len(groups))
+	for i, a := range responses {
+		out[i] = groupCoordinator{groups[i], model.BrokerID(a.NodeID), a.ErrorCode}
+	}
+	return out, nil
+}
+
+func requestCoordinatorsBatched(ctx context.Context, b *brokerClient, now func() model.Instant, groups []string) ([]groupCoordinator, error) {
+	request := kmsg.NewPtrFindCoordinatorRequest()
+	request.CoordinatorKeys = groups
+	response, _, err := send[*kmsg.FindCoordinatorResponse](ctx, b, now, request)
+	if err != nil {
+		return nil, err
+	}
+	out := make([]groupCoordinator, 0, len(response.Coordinators))
+	for _, c := range response.Coordinators {
+		out = append(out, groupCoordinator{c.Key, model.BrokerID(c.NodeID), c.ErrorCode})
+	}
+	return out, nil
 }

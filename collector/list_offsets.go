@@ -111,8 +111,8 @@ func offsetResults(response *kmsg.ListOffsetsResponse, broker model.BrokerID, at
 // queryLeaders sends one ListOffsets per leader and calls apply for each successful result. It
 // retries once after a leader change or topic deletion, with new metadata, and during an election
 // (KIP-207). Remaining errors become problems of the stage.
-func (p *poll) queryLeaders(stage model.Stage, queries []offsetQuery, apply func(*partition, offsetResult)) {
-	failed := p.queryLeadersOnce(stage, queries, apply)
+func (off *offsetReader) queryLeaders(p *poll, stage model.Stage, queries []offsetQuery, apply func(*partition, offsetResult)) {
+	failed := off.queryLeadersOnce(p, stage, queries, apply)
 	if len(failed) == 0 {
 		return
 	}
@@ -128,31 +128,31 @@ func (p *poll) queryLeaders(stage model.Stage, queries []offsetQuery, apply func
 			refresh = refresh || r == retryMoved
 			continue
 		}
-		p.offsetProblem(stage, f)
+		off.offsetProblem(p, stage, f)
 	}
 	if refresh {
-		p.readMetadata()
+		off.topology.refresh(p)
 	}
-	for _, f := range p.queryLeadersOnce(stage, retries, apply) {
-		p.offsetProblem(stage, f)
+	for _, f := range off.queryLeadersOnce(p, stage, retries, apply) {
+		off.offsetProblem(p, stage, f)
 	}
 }
 
 // offsetProblem reports a partition's error and schedules a metadata refresh if its leader may have
 // moved.
-func (p *poll) offsetProblem(stage model.Stage, a offsetResult) {
+func (off *offsetReader) offsetProblem(p *poll, stage model.Stage, a offsetResult) {
 	if retryFor(a.code) == retryMoved {
-		p.c.state.metadataDue = true
+		off.topology.invalidate()
 	}
-	if p.parts.Get(a.key) == nil {
+	if off.topology.parts.Get(a.key) == nil {
 		return // the topic was deleted
 	}
 	p.problems.addCode(stage, a.code, scope{broker: p.brokers[a.broker], topic: a.key.Topic})
 }
 
 // queryLeadersOnce sends one round and returns the results with an error code.
-func (p *poll) queryLeadersOnce(stage model.Stage, queries []offsetQuery, apply func(*partition, offsetResult)) (failed []offsetResult) {
-	work, leaderless := p.byLeader(queries)
+func (off *offsetReader) queryLeadersOnce(p *poll, stage model.Stage, queries []offsetQuery, apply func(*partition, offsetResult)) (failed []offsetResult) {
+	work, leaderless := off.byLeader(p, queries)
 	if leaderless > 0 {
 		p.leaderless[stage] += leaderless
 	}
@@ -163,12 +163,12 @@ func (p *poll) queryLeadersOnce(stage model.Stage, queries []offsetQuery, apply 
 		}
 		responded := 0
 		for _, a := range o.result {
-			part := p.parts.Get(a.key)
+			part := off.topology.parts.Get(a.key)
 			if part == nil {
 				continue
 			}
 			responded++
-			p.noteTopicStatus(a)
+			off.topology.noteTopicStatus(a)
 			if a.code != 0 {
 				failed = append(failed, a)
 				continue
@@ -182,24 +182,11 @@ func (p *poll) queryLeadersOnce(stage model.Stage, queries []offsetQuery, apply 
 	return failed
 }
 
-// noteTopicStatus records whether the leader confirmed the topic, denied access or did not know it.
-func (p *poll) noteTopicStatus(a offsetResult) {
-	switch a.code {
-	case 0:
-		delete(p.c.state.deniedTopics, a.key.Topic)
-		delete(p.c.state.missingTopics, a.key.Topic)
-	case kerr.TopicAuthorizationFailed.Code:
-		p.c.state.deniedTopics[a.key.Topic] = true
-	case kerr.UnknownTopicOrPartition.Code:
-		p.unknownToLeader[a.key.Topic] = true
-	}
-}
-
 // queryBestEffort queries leaders without retrying or reporting errors. The poll's regular reads report the
 // same ones.
-func (p *poll) queryBestEffort(queries []offsetQuery) map[model.PartitionKey]model.Read[model.Offset] {
+func (off *offsetReader) queryBestEffort(p *poll, queries []offsetQuery) map[model.PartitionKey]model.Read[model.Offset] {
 	found := make(map[model.PartitionKey]model.Read[model.Offset], len(queries))
-	work, _ := p.byLeader(queries)
+	work, _ := off.byLeader(p, queries)
 	for _, o := range fanOut(p, work, requestOffsets) {
 		for _, a := range o.result {
 			if a.code == 0 {
@@ -211,10 +198,10 @@ func (p *poll) queryBestEffort(queries []offsetQuery) map[model.PartitionKey]mod
 }
 
 // byLeader builds one request per leader and counts the partitions without one.
-func (p *poll) byLeader(queries []offsetQuery) (work map[model.BrokerID]offsetWork, leaderless int) {
+func (off *offsetReader) byLeader(p *poll, queries []offsetQuery) (work map[model.BrokerID]offsetWork, leaderless int) {
 	work = map[model.BrokerID]offsetWork{}
 	for _, a := range queries {
-		part := p.parts.Get(a.key)
+		part := off.topology.parts.Get(a.key)
 		if part == nil {
 			continue
 		}
@@ -236,11 +223,31 @@ func (p *poll) addQuery(work map[model.BrokerID]offsetWork, leader model.BrokerI
 	work[leader] = offsetWork{replica: replicaConsumer, queries: append(queries, q)}
 }
 
-// allQueries returns a query with the given timestamp for every watched partition.
-func (p *poll) allQueries(at int64) []offsetQuery {
-	queries := make([]offsetQuery, len(p.parts.All()))
-	for i, part := range p.parts.All() {
+// queriesFor returns a query with the given timestamp for each partition.
+func queriesFor(parts []*partition, at int64) []offsetQuery {
+	queries := make([]offsetQuery, len(parts))
+	for i, part := range parts {
 		queries[i] = offsetQuery{part.Key, at}
 	}
 	return queries
+}
+
+// retry says whether and how to repeat a ListOffsets in the same poll.
+type retry int
+
+const (
+	retryNever retry = iota + 1
+	retrySame        // transient error on the same leader
+	retryMoved       // metadata is out of date
+)
+
+func retryFor(code int16) retry {
+	switch code {
+	case kerr.NotLeaderForPartition.Code, kerr.UnknownTopicOrPartition.Code, kerr.LeaderNotAvailable.Code,
+		kerr.UnknownTopicID.Code, kerr.FencedLeaderEpoch.Code, kerr.UnknownLeaderEpoch.Code, kerr.KafkaStorageError.Code:
+		return retryMoved
+	case kerr.OffsetNotAvailable.Code, kerr.ReplicaNotAvailable.Code:
+		return retrySame
+	}
+	return retryNever
 }

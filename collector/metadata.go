@@ -5,12 +5,100 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"sync/atomic"
 	"time"
 
-	"kafka-retention-exporter/collector/internal/platform"
+	"github.com/twmb/franz-go/pkg/kgo"
+
 	"kafka-retention-exporter/model"
 )
+
+// topology holds what Metadata shows: the live brokers, and the watched topics and partitions. It decides
+// when to refresh them and when a topic counts as deleted.
+type topology struct {
+	config   *Config
+	client   *kgo.Client
+	brokers  *brokerInfo
+	shard    *sharding
+	consumed func() map[string]bool       // returns the topics that watched groups consume
+	onRemove func(topics map[string]bool) // drops the other owners' state of topics
+
+	readAt  time.Time
+	invalid bool // refresh in the next poll
+	failed  bool // the last refresh failed
+
+	clusterID       string
+	live            []brokerAddress
+	topics          map[string]*model.Topic // snapshots share their Settings: replace, never modify
+	parts           partitions
+	otherShard      map[string]model.TopicID // topics that the shard does not need
+	partitionCounts map[string]int           // of all topics; nil without external sources
+
+	missing   map[string]int  // consecutive polls whose metadata omitted the topic
+	denied    map[string]bool // the leader returned TOPIC_AUTHORIZATION_FAILED
+	unknown   map[string]bool // consumed by a group, but not in topics
+	unknownAt time.Time       // when unknown was last cleared; early refreshes do not postpone that
+
+	// Of the current poll.
+	reads           int
+	unknownToLeader map[string]bool // a leader returned UNKNOWN_TOPIC_OR_PARTITION
+	omitted         map[string]bool // by metadata
+	removed         map[string]bool // awaiting sweepRemovedTopics
+}
+
+func newTopology(config *Config, client *kgo.Client, brokers *brokerInfo, shard *sharding) *topology {
+	return &topology{
+		config: config, client: client, brokers: brokers, shard: shard,
+		topics: map[string]*model.Topic{}, otherShard: map[string]model.TopicID{},
+		missing: map[string]int{}, denied: map[string]bool{}, unknown: map[string]bool{},
+	}
+}
+
+func (top *topology) beginPoll() {
+	top.reads = 0
+	top.unknownToLeader, top.omitted, top.removed = map[string]bool{}, map[string]bool{}, map[string]bool{}
+}
+
+func (top *topology) copyTo(s *model.Snapshot) {
+	s.ClusterID = top.clusterID
+	s.Topics = make(map[string]model.Topic, len(top.topics))
+	for name, t := range top.topics {
+		s.Topics[name] = *t
+	}
+	s.Partitions = make(map[model.PartitionKey]model.Partition, len(top.parts.All()))
+	for _, part := range top.parts.All() {
+		s.Partitions[part.Key] = part.Partition
+	}
+}
+
+func (top *topology) prune(s *model.Snapshot) {
+	retainKeys(top.missing, s.Topics)
+	retainKeys(top.denied, s.Topics)
+}
+
+// invalidate schedules a refresh for the next poll.
+func (top *topology) invalidate() { top.invalid = true }
+
+// refreshed reports whether metadata was read in this poll.
+func (top *topology) refreshed() bool { return top.reads > 0 }
+
+func (top *topology) refreshIfDue(p *poll) {
+	if top.invalid || due(top.readAt, top.config.MetadataEvery) {
+		top.refresh(p)
+	}
+}
+
+// planRefresh schedules a metadata refresh for the next poll if a broker failed or a partition has
+// no leader.
+func (top *topology) planRefresh(p *poll) {
+	for _, b := range p.brokers {
+		top.invalid = top.invalid || b.failed != nil
+	}
+	for _, part := range top.parts.All() {
+		top.invalid = top.invalid || !p.online(part)
+	}
+}
 
 // maxMetadataReads per poll: the scheduled one, and one after a sign that leaders or topics
 // changed.
@@ -19,51 +107,55 @@ const maxMetadataReads = 2
 // usualMetadataAttempts limits the brokers tried for metadata while the cluster is reachable.
 const usualMetadataAttempts = 4
 
-// readMetadata refreshes brokers and topics. A failed read removes nothing.
-func (p *poll) readMetadata() {
-	if p.metadataReads >= maxMetadataReads {
+// refresh refreshes brokers and topics. A failed read removes nothing.
+func (top *topology) refresh(p *poll) {
+	if top.reads >= maxMetadataReads {
 		return
 	}
-	m, err := p.requestMetadata()
-	if p.c.state.metadataFailed = err != nil; err != nil {
-		p.c.state.metadataDue = true
+	m, err := top.request(p)
+	top.failed = err != nil
+	if err != nil {
+		top.invalid = true
 		for _, one := range unjoin(err) {
 			p.problems.add(model.StageMetadata, one, scope{})
 		}
 		return
 	}
-	p.metadataReads++
-	p.c.state.metadataAt, p.c.state.metadataDue = time.Now(), false
-	p.applyBrokers(m)
-	p.updateShardPartitions(m.topics)
-	p.applyTopics(m.topics)
-	p.countPartitions(m.topics)
-	if st := &p.c.state; due(st.unknownTopicsAt, p.c.config.MetadataEvery) {
-		clear(st.unknownTopics)
-		st.unknownTopicsAt = st.metadataAt
+	top.reads++
+	top.readAt, top.invalid = time.Now(), false
+	top.clusterID = cmp.Or(m.clusterID, top.clusterID)
+	top.live = m.brokers
+	top.brokers.noteCluster(top.clusterID, m.brokers[0].host)
+	p.brokers = top.brokers.clients(top.live, p.brokers)
+	top.shard.countPartitions(m.topics)
+	top.applyTopics(p, m.topics)
+	top.countPartitions(m.topics)
+	if due(top.unknownAt, top.config.MetadataEvery) {
+		clear(top.unknown)
+		top.unknownAt = top.readAt
 	}
 }
 
-// requestMetadata hedges the request so that an unresponsive broker does not block it: kgo sends each
+// request hedges the request so that an unresponsive broker does not block it: kgo sends each
 // attempt to another broker or bootstrap address. After a failure it tries all of them, since only
 // a bootstrap address leads to replaced brokers.
-func (p *poll) requestMetadata() (metadata, error) {
-	ctx, cancel := context.WithTimeout(p.ctx, p.c.config.BrokerDeadline)
+func (top *topology) request(p *poll) (metadata, error) {
+	ctx, cancel := context.WithTimeout(p.ctx, top.config.BrokerDeadline)
 	defer cancel()
-	attempts := len(p.c.config.Brokers) + len(p.brokers) + 1
-	if p.before.Reached && !p.c.state.metadataFailed {
+	attempts := len(top.config.Brokers) + len(p.brokers) + 1
+	if p.before.Reached && !top.failed {
 		attempts = min(attempts, usualMetadataAttempts)
-	} else if err := p.c.client.UpdateSeedBrokers(p.c.config.Brokers...); err != nil { // drops their old connections
+	} else if err := top.client.UpdateSeedBrokers(top.config.Brokers...); err != nil { // drops their old connections
 		return metadata{}, fmt.Errorf("reset the bootstrap addresses: %w", err)
 	}
-	known := p.c.state.liveBrokers
+	known := top.live
 	var routine atomic.Bool // cleared by the first attempt
-	routine.Store(p.before.Reached && !p.c.state.metadataDue && len(known) > 0)
-	return hedge(ctx, attempts, p.c.config.BrokerDeadline/time.Duration(max(attempts, usualMetadataAttempts)), func(ctx context.Context) (metadata, error) {
+	routine.Store(p.before.Reached && !top.invalid && len(known) > 0)
+	return hedge(ctx, attempts, top.config.BrokerDeadline/time.Duration(max(attempts, usualMetadataAttempts)), func(ctx context.Context) (metadata, error) {
 		if routine.Swap(false) {
-			return refreshMetadata(ctx, p.c.client, known)
+			return refreshMetadata(ctx, top.client, known)
 		}
-		return discoverMetadata(ctx, p.c.client)
+		return discoverMetadata(ctx, top.client)
 	})
 }
 
@@ -117,15 +209,23 @@ func unjoin(err error) []error {
 	return []error{err}
 }
 
-// applyBrokers updates the cluster ID and the set of live brokers, which must not be empty.
-func (p *poll) applyBrokers(m metadata) {
-	p.clusterID = cmp.Or(m.clusterID, p.clusterID)
-	p.c.state.clusterVendor = platform.FromMetadata(p.clusterID, m.brokers[0].host)
-	listed := map[model.BrokerID]bool{}
-	p.c.state.liveBrokers = m.brokers
-	for _, b := range m.brokers {
-		listed[b.id] = true
-		p.addBroker(b.id)
+// countPartitions records the partition count of every topic. The snapshot cannot serve for this:
+// filters, shards and sidecars leave out partitions that exist.
+func (top *topology) countPartitions(topics topicList) {
+	if len(top.config.Positions) == 0 {
+		return
 	}
-	retainKeys(p.brokers, listed)
+	counts := make(map[string]int, len(topics))
+	for _, t := range topics {
+		counts[*t.Topic] = len(t.Partitions)
+		if t.ErrorCode != 0 { // reported as a metadata problem
+			counts[*t.Topic] = math.MaxInt
+		}
+	}
+	top.partitionCounts = counts
+}
+
+// exists reports whether metadata lists a partition, watched or not. It serves external sources only.
+func (top *topology) exists(key model.PartitionKey) bool {
+	return top.parts.Get(key) != nil || int(key.Partition) < top.partitionCounts[key.Topic]
 }

@@ -2,196 +2,131 @@ package collector
 
 import (
 	"context"
+	"maps"
 	"slices"
-
-	"github.com/twmb/franz-go/pkg/kerr"
+	"time"
 
 	"kafka-retention-exporter/model"
 )
 
-// poll builds the next snapshot. It starts from the previous one, and each step replaces what it
-// could read. Only the polling goroutine accesses it; the goroutines of fanOut return results.
+// poll is one Poll, SampleOffsets or RecordTimes: its deadline, broker clients and problems. Only the
+// polling goroutine accesses it; the goroutines of fanOut return results.
 type poll struct {
-	c      *Collector
-	ctx    context.Context
-	cancel context.CancelFunc
-	now    func() model.Instant
+	ctx     context.Context
+	cancel  context.CancelFunc
+	now     func() model.Instant
+	started model.Instant
+	before  *model.Snapshot
 
-	started        model.Instant
-	before         *model.Snapshot
-	clusterID      string
-	brokers        map[model.BrokerID]*brokerClient
-	settings       map[model.BrokerID]model.Read[model.BrokerSettings]
-	releaseNames   map[model.BrokerID]model.Read[string]
-	dirs           map[model.BrokerID]map[string]model.Volume
-	topics         map[string]*model.Topic
-	parts          *partitions
-	groups         map[string]*model.Group
-	groupsSeen     int
-	unwatched      []string // listed groups that the filters exclude, sorted
-	shard          model.Portion
-	hasCommitTimes bool // __consumer_offsets was read in this poll
-	local          model.Read[model.LocalBroker]
-	sidecarOf      model.Maybe[model.BrokerID]
+	budget  time.Duration // of each broker
+	brokers map[model.BrokerID]*brokerClient
 
-	problems        problems
-	metadataReads   int
-	unknownToLeader map[string]bool // topics for which a leader returned UNKNOWN_TOPIC_OR_PARTITION
-	omittedTopics   map[string]bool // topics that metadata omitted in this poll
-	removedTopics   map[string]bool // awaiting sweepRemovedTopics
-	leaderless      map[model.Stage]int
+	problems   problems
+	sticky     stickyProblems
+	leaderless map[model.Stage]int // partitions that could not be queried
 }
 
 // newPoll prepares the broker clients. It allocates nothing per topic, partition or group, because
 // SampleOffsets and RecordTimes call it often and for few partitions.
 func newPoll(ctx context.Context, c *Collector, now func() model.Instant) *poll {
 	ctx, cancel := context.WithTimeout(ctx, 2*c.config.BrokerDeadline)
-	before := c.last.Load()
 	p := &poll{
-		c: c, ctx: ctx, cancel: cancel, now: now,
-		started:         now(),
-		before:          before,
-		parts:           &c.state.parts,
-		clusterID:       before.ClusterID,
-		local:           before.Local,
-		brokers:         map[model.BrokerID]*brokerClient{},
-		settings:        map[model.BrokerID]model.Read[model.BrokerSettings]{},
-		releaseNames:    map[model.BrokerID]model.Read[string]{},
-		dirs:            map[model.BrokerID]map[string]model.Volume{},
-		unknownToLeader: map[string]bool{},
-		omittedTopics:   map[string]bool{},
-		removedTopics:   map[string]bool{},
-		leaderless:      map[model.Stage]int{},
+		ctx: ctx, cancel: cancel, now: now, started: now(), before: c.last.Load(),
+		budget: c.config.BrokerDeadline,
+		sticky: c.sticky, leaderless: map[model.Stage]int{},
 	}
-	for _, b := range c.state.liveBrokers {
-		p.addBroker(b.id)
-	}
+	p.brokers = c.brokers.clients(c.topology.live, nil)
 	return p
 }
 
-// carryOver copies the brokers, topics and groups of the previous snapshot. Nested maps stay shared
-// with it: clone them before writing.
-func (p *poll) carryOver() {
-	p.topics = make(map[string]*model.Topic, len(p.before.Topics))
-	p.groups = make(map[string]*model.Group, len(p.before.Groups))
-	for id, b := range p.before.Brokers {
-		p.settings[id], p.releaseNames[id], p.dirs[id] = b.Settings, b.Version, b.Dirs
+// run executes the steps, each of which replaces what it could read. Log start offsets are read before
+// committed offsets, and those before high watermarks, so that an offset below the log start is certain and
+// lag is never negative. Sizes are read between two reads of the high watermark. Secondary requests come
+// last, since a hanging one may use up the poll's time.
+func (p *poll) run(c *Collector) {
+	c.topology.beginPoll()
+	c.commitTimes.beginPoll()
+	c.groups.beginPoll()
+	c.times.beginPoll()
+	c.shard.update()
+	if !c.shard.portion.Whole() {
+		c.groups.dropOtherShards()
+		c.topology.dropUnneededTopics()
 	}
-	for name, t := range p.before.Topics {
-		p.topics[name] = &t
+	c.topology.refreshIfDue(p)
+	c.local.read(p)
+	if id, ok := c.local.sidecarOf().Get(); ok {
+		c.topology.keepLedBy(id)
 	}
-	for name, g := range p.before.Groups {
-		g.Earlier = nil // the history is delivered once
-		p.groups[name] = &g
-	}
-}
-
-func (p *poll) addBroker(id model.BrokerID) {
-	if p.brokers[id] == nil {
-		p.brokers[id] = &brokerClient{id: id, client: p.c.client.Broker(int(id)), monitor: p.c.monitor, budget: p.c.config.BrokerDeadline, versions: p.c.state.apiVersions[id]}
-	}
-}
-
-// run executes the steps. Log start offsets are read before committed offsets, and those before
-// high watermarks, so that an offset below the log start is certain and lag is never negative.
-// Sizes are read between two reads of the high watermark. Secondary requests come last, since a
-// hanging one may use up the poll's time.
-func (p *poll) run() {
-	p.c.state.remoteWaited = 0
-	p.carryOver()
-	p.updateShard()
-	if st := &p.c.state; st.metadataDue || due(st.metadataAt, p.c.config.MetadataEvery) {
-		p.readMetadata()
-	}
-	p.readLocal()
-	p.keepLocallyLed()
 	if len(p.brokers) == 0 {
-		p.c.state.metadataDue = true
+		c.topology.invalidate()
 		return
 	}
-	p.readVersions()
-	p.discoverShardTopics()
-	commitTimes := p.startCommitTimes()
-	plan := p.planSizes()
-	p.readLogStarts()
-	awaitSources := p.startSourceReads()
-	p.awaitCommitTimes(commitTimes)
-	listed := p.readGroups()
-	p.reportShardProblems()
-	p.applySources(awaitSources())
-	p.readEnds()
-	p.confirmDeferredLogStarts()
-	p.readSizes(p.addAdvanced(plan))
-	p.readConfigs() // before any timestamp lookup: the settings say which topics are tiered
-	p.readOldest()
-	p.describeGroups(listed)
-	p.readLocalStarts()
-	p.readFollowers()
-	p.readLastStable()
-	p.planMetadata()
+	c.brokers.readVersions(p)
+	if c.shard.changed {
+		p.discoverShardTopics(c)
+	}
+	commitTimes := c.commitTimes.start(p)
+	sizes := c.sizes.plan(p, &c.schedule)
+	c.offsets.readLogStarts(p, &c.schedule)
+	awaitSources := c.sources.start(p)
+	c.commitTimes.await(p, commitTimes)
+	listed, complete := c.groups.list(p)
+	c.sources.noteNameConflicts(listed, len(complete) == len(p.brokers))
+	c.groups.read(p, listed, complete)
+	c.shard.reportProblems(p)
+	c.sources.apply(p, awaitSources())
+	c.offsets.readEnds(p)
+	c.offsets.confirmDeferredLogStarts(p)
+	c.sizes.read(p, sizes)
+	c.configs.read(p, &c.schedule) // before any timestamp lookup: the settings say which topics are tiered
+	c.times.readOldest(p)
+	c.members.read(p, c.groups.groups, listed)
+	c.offsets.readLocalStarts(p)
+	c.offsets.readFollowers(p)
+	c.offsets.readLastStable(p, &c.schedule)
+	c.topology.planRefresh(p)
 }
 
-// planMetadata schedules a metadata refresh for the next poll if a broker failed or a partition has
-// no leader.
-func (p *poll) planMetadata() {
-	for _, b := range p.brokers {
-		p.c.state.metadataDue = p.c.state.metadataDue || b.failed != nil
-	}
-	for _, part := range p.parts.All() {
-		p.c.state.metadataDue = p.c.state.metadataDue || !p.online(part)
-	}
+// discoverShardTopics finds the topics of groups that are new to the shard, so that their log start offsets
+// can be read before the regular OffsetFetch. It discards its problems, which the regular reads
+// report again.
+func (p *poll) discoverShardTopics(c *Collector) {
+	regular := p.problems
+	p.problems = problems{}
+	c.groups.readNew(p)
+	p.problems = regular
+	c.shard.topicsDiscovered()
+	c.topology.dropUnneededTopics()
 }
 
 // snapshot returns the poll's immutable result.
-func (p *poll) snapshot() *model.Snapshot {
-	p.reportSticky()
+func (p *poll) snapshot(c *Collector) *model.Snapshot {
+	p.reportSticky(c.topology.topics)
 	next := &model.Snapshot{
-		Started:    p.started,
-		ClusterID:  p.clusterID,
-		Brokers:    p.snapshotBrokers(),
-		Topics:     make(map[string]model.Topic, len(p.topics)),
-		Partitions: make(map[model.PartitionKey]model.Partition, len(p.parts.All())),
-		Groups:     make(map[string]model.Group, len(p.groups)),
-		GroupsSeen: p.groupsSeen, GroupsUnwatched: p.unwatched, TopicsHidden: p.c.state.hiddenTopics,
-		Portion: p.shard,
-		Local:   p.local, Beside: p.sidecarOf,
-		Problems: p.listProblems(),
-		Platform: p.describePlatform(), GroupsNamed: p.c.config.Groups,
+		Started:      p.started,
+		Reached:      c.topology.refreshed(),
+		Brokers:      p.snapshotBrokers(c),
+		TopicsHidden: c.sizes.hiddenTopics,
+		Portion:      c.shard.portion,
+		Local:        c.local.last,
+		Beside:       c.local.sidecarOf(),
+		Problems:     slices.DeleteFunc(p.listProblems(), c.brokers.isNotOffered),
+		Platform:     c.brokers.platform(p),
 	}
-	for name, t := range p.topics {
-		next.Topics[name] = *t
-	}
-	for _, part := range p.parts.All() {
-		next.Partitions[part.Key] = part.Partition
-	}
-	for name, g := range p.groups {
-		g.Elsewhere = p.c.state.filterMatches[name].onlyExcluded()
-		next.Groups[name] = *g
-		if g.Refused != "" {
-			next.GroupsHidden = append(next.GroupsHidden, name)
-		}
-	}
-	slices.Sort(next.GroupsHidden)
+	c.topology.copyTo(next)
+	c.groups.copyTo(next)
 	for _, b := range p.brokers {
 		_, responded := b.lastResponse.Get()
 		next.Reached = next.Reached || responded
 	}
-	next.Reached = next.Reached || p.metadataReads > 0
 	next.At = p.now()
 	return next
 }
 
-// listProblems returns all problems, after adding those of leaderless partitions.
-func (p *poll) listProblems() []model.Problem {
-	for stage, n := range p.leaderless {
-		p.problems.addCause(stage, kerr.LeaderNotAvailable.Message, "partitions have no live leader", scope{count: n})
-	}
-	return slices.DeleteFunc(p.problems.list(), p.isNotOffered)
-}
-
 // snapshotBrokers returns the live brokers, plus unlisted ones that are still assigned replicas, which
 // count as down.
-func (p *poll) snapshotBrokers() map[model.BrokerID]model.Broker {
+func (p *poll) snapshotBrokers(c *Collector) map[model.BrokerID]model.Broker {
 	out := map[model.BrokerID]model.Broker{}
 	add := func(id model.BrokerID) {
 		if _, ok := out[id]; ok {
@@ -199,7 +134,7 @@ func (p *poll) snapshotBrokers() map[model.BrokerID]model.Broker {
 		}
 		out[id] = model.Broker{
 			ID: id, LastAnswer: p.before.Brokers[id].LastAnswer,
-			Settings: p.settings[id], Version: p.releaseNames[id], Unverified: p.unverified(id), Dirs: p.dirs[id],
+			Settings: c.configs.settings[id], Version: c.brokers.releases[id], Unverified: c.brokers.unverified(id), Dirs: c.sizes.dirs[id],
 		}
 	}
 	for _, b := range p.brokers {
@@ -211,10 +146,38 @@ func (p *poll) snapshotBrokers() map[model.BrokerID]model.Broker {
 		}
 		out[b.id] = broker
 	}
-	for _, part := range p.parts.All() {
+	for _, part := range c.topology.parts.All() {
 		for _, id := range part.Replicas {
 			add(id)
 		}
 	}
 	return out
+}
+
+// online reports whether a partition's leader is a live broker. part may be nil.
+func (p *poll) online(part *partition) bool {
+	return part != nil && part.LeaderKnown && p.brokers[part.Leader] != nil
+}
+
+// retainKeys deletes the entries of m whose key is not in live.
+func retainKeys[K comparable, V, L any](m map[K]V, live map[K]L) {
+	maps.DeleteFunc(m, func(key K, _ V) bool { _, ok := live[key]; return !ok })
+}
+
+// without returns m, or a copy of it if there are keys to drop. It suits maps that a snapshot shares.
+func without[K comparable, V any](m map[K]V, drop func(K) bool) map[K]V {
+	for key := range m {
+		if drop(key) {
+			kept := maps.Clone(m)
+			maps.DeleteFunc(kept, func(key K, _ V) bool { return drop(key) })
+			return kept
+		}
+	}
+	return m
+}
+
+// due reports whether the interval has passed since last. It allows 5 % of jitter, or a slightly
+// early poll would delay the read by a whole poll interval.
+func due(last time.Time, every time.Duration) bool {
+	return last.IsZero() || time.Since(last) >= every-every/20
 }

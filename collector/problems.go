@@ -2,6 +2,7 @@ package collector
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -78,4 +79,54 @@ func (p *problems) list() []model.Problem {
 		return cmp.Or(cmp.Compare(a.Stage, b.Stage), cmp.Compare(a.Broker, b.Broker), cmp.Compare(a.Cause, b.Cause))
 	})
 	return out
+}
+
+// listProblems returns all problems, after adding those of leaderless partitions.
+func (p *poll) listProblems() []model.Problem {
+	for stage, n := range p.leaderless {
+		p.problems.addCause(stage, kerr.LeaderNotAvailable.Message, "partitions have no live leader", scope{count: n})
+	}
+	return p.problems.list()
+}
+
+// stickyProblems holds the problems of infrequent reads. They are repeated in every poll until the next such
+// read, so that they do not flap.
+type stickyProblems map[stickyKey]*problems
+
+// stickyKey identifies an infrequent read, of one broker or of the whole cluster.
+type stickyKey struct {
+	stage  model.Stage
+	broker model.BrokerID
+}
+
+const wholeCluster model.BrokerID = -1
+
+// reset clears and returns the problem list of an infrequent read.
+func (s stickyProblems) reset(stage model.Stage, broker model.BrokerID) *problems {
+	found := &problems{}
+	s[stickyKey{stage, broker}] = found
+	return found
+}
+
+// reportSticky repeats the sticky problems, except those of brokers and topics that no longer exist.
+func (p *poll) reportSticky(topics map[string]*model.Topic) {
+	for _, found := range p.sticky {
+		for _, one := range found.list() {
+			var b *brokerClient
+			if one.HasBroker {
+				b = p.brokers[one.Broker]
+			}
+			if one.HasBroker && b == nil || one.Stage != model.StageMetadata && one.Topic != "" && topics[one.Topic] == nil {
+				continue
+			}
+			p.problems.addCause(one.Stage, one.Cause, one.Detail, scope{broker: b, topic: one.Topic, count: one.Count})
+		}
+	}
+}
+
+func (s stickyProblems) prune(next *model.Snapshot) {
+	maps.DeleteFunc(s, func(key stickyKey, _ *problems) bool {
+		_, exists := next.Brokers[key.broker]
+		return key.broker != wholeCluster && !exists
+	})
 }

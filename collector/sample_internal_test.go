@@ -8,13 +8,17 @@ import (
 
 func TestSampleOffsetsAllocationsDoNotGrowWithTheCluster(t *testing.T) {
 	allocations := func(partitions int32) float64 {
-		last := &model.Snapshot{Partitions: map[model.PartitionKey]model.Partition{}}
+		config := Default()
+		config.Brokers = []string{"kafka:9092"} // never dialed: no broker is known yet
+		c, err := New(config)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer c.Close()
 		for i := range partitions {
 			key := model.PartitionKey{Topic: "orders", Partition: i}
-			last.Partitions[key] = model.Partition{Key: key}
+			c.topology.parts.Put(key, &partition{Partition: model.Partition{Key: key}})
 		}
-		c := &Collector{config: Default(), state: newState()}
-		c.last.Store(last)
 		pairs := []model.PairKey{{Group: "billing", PartitionKey: model.PartitionKey{Topic: "orders"}}}
 		return testing.AllocsPerRun(100, func() { c.SampleOffsets(t.Context(), func() model.Instant { return 0 }, pairs) })
 	}

@@ -1,11 +1,48 @@
 package collector
 
 import (
+	"cmp"
+	"context"
+	"fmt"
 	"maps"
+	"slices"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kafka-retention-exporter/collector/internal/platform"
+	"kafka-retention-exporter/internal/kafkaconn"
 	"kafka-retention-exporter/model"
 )
+
+// sizeReader reads the sizes of partitions and volumes from DescribeLogDirs.
+type sizeReader struct {
+	config   *Config
+	client   *kgo.Client
+	brokers  *brokerInfo
+	topology *topology
+	offsets  *offsetReader
+
+	readAt       time.Time                                  // of all sizes
+	failedAt     map[model.BrokerID]time.Time               // brokers whose last request failed
+	dirs         map[model.BrokerID]map[string]model.Volume // snapshots share the inner maps
+	hiddenTopics []string                                   // in DescribeLogDirs but not in Metadata
+}
+
+func newSizeReader(config *Config, client *kgo.Client, brokers *brokerInfo, top *topology, offsets *offsetReader) *sizeReader {
+	return &sizeReader{
+		config: config, client: client, brokers: brokers, topology: top, offsets: offsets,
+		failedAt: map[model.BrokerID]time.Time{}, dirs: map[model.BrokerID]map[string]model.Volume{},
+	}
+}
+
+func (sr *sizeReader) prune(s *model.Snapshot) {
+	retainKeys(sr.failedAt, s.Brokers)
+	retainKeys(sr.dirs, s.Brokers)
+}
 
 // sizePlan lists the partitions whose size a poll reads. It is made first, because each size needs
 // a log start offset from the same poll.
@@ -14,23 +51,24 @@ type sizePlan struct {
 	all    bool
 }
 
-// planSizes selects all partitions every SizesEvery, new ones at once, and others as the read
+// plan selects all partitions every SizesEvery, new ones at once, and others as the read
 // schedule says. It skips brokers whose DescribeLogDirs failed recently.
-func (p *poll) planSizes() sizePlan {
-	plan := sizePlan{all: due(p.c.state.sizesAt, p.c.config.SizesEvery)}
+func (sr *sizeReader) plan(p *poll, schedule *model.Attention) sizePlan {
+	plan := sizePlan{all: due(sr.readAt, sr.config.SizesEvery)}
 	if plan.all {
-		p.c.state.sizesAt = time.Now()
+		sr.readAt = time.Now()
 	}
-	for _, part := range p.parts.All() {
-		if !p.online(part) || p.dirsPaused(part.Leader) {
+	for _, part := range sr.topology.parts.All() {
+		if !p.online(part) || sr.dirsPaused(part.Leader) {
 			continue
 		}
 		at, sized := part.Size.At()
 		sized = sized && at <= p.started // otherwise the clock was set back
-		needed := p.sizeLimited(part) && !p.c.state.schedule.SizeRests(part.Key, p.started) || p.c.state.schedule.SizesNow[part.Key]
-		_, failed := p.c.state.dirsFailedAt[part.Leader]
+		needed := sr.sizeLimited(part) && !schedule.SizeRests(part.Key, p.started) || schedule.SizesNow[part.Key]
+		_, failed := sr.failedAt[part.Leader]
 		if plan.all || !sized || needed || failed {
-			plan.wanted, part.startDue = append(plan.wanted, part.Key), true
+			plan.wanted = append(plan.wanted, part.Key)
+			part.invalidateLogStart()
 		}
 	}
 	return plan
@@ -38,58 +76,48 @@ func (p *poll) planSizes() sizePlan {
 
 // addAdvanced adds the partitions with retention.bytes whose log start just advanced: their size is
 // then exactly the bytes from a known segment base.
-func (p *poll) addAdvanced(plan sizePlan) sizePlan {
+func (sr *sizeReader) addAdvanced(p *poll, plan sizePlan) sizePlan {
 	if plan.all {
 		return plan
 	}
-	for _, part := range p.parts.All() {
+	for _, part := range sr.topology.parts.All() {
 		start, fresh := part.LogStart.FreshSince(p.started)
-		if !fresh || !p.sizeLimited(part) {
+		if !fresh || !sr.sizeLimited(part) {
 			continue
 		}
 		before, known := p.before.Partitions[part.Key].LogStart.Get()
-		if known && start != before && p.online(part) && !p.dirsPaused(part.Leader) {
+		if known && start != before && p.online(part) && !sr.dirsPaused(part.Leader) {
 			plan.wanted = append(plan.wanted, part.Key)
 		}
 	}
 	return plan
 }
 
-// readSizes describes the log dirs and then reads high watermarks and log start offsets again,
+// read describes the log dirs and then reads high watermarks and log start offsets again,
 // which brackets each size.
-func (p *poll) readSizes(plan sizePlan) {
-	sizes := p.readLogDirs(p.dirsWork(plan.wanted, plan.all))
+func (sr *sizeReader) read(p *poll, plan sizePlan) {
+	plan = sr.addAdvanced(p, plan)
+	sizes := sr.readLogDirs(p, sr.dirsWork(p, plan.wanted, plan.all))
 	ends, starts := make([]offsetQuery, 0, len(sizes)), make([]offsetQuery, 0, len(sizes))
-	for _, part := range p.parts.All() {
+	for _, part := range sr.topology.parts.All() {
 		if _, sized := sizes[part]; sized {
 			ends, starts = append(ends, offsetQuery{part.Key, timeLatest}), append(starts, offsetQuery{part.Key, timeEarliest})
 		}
 	}
-	endsAfter, startsAfter := p.queryBestEffort(ends), p.queryBestEffort(starts)
+	endsAfter, startsAfter := sr.offsets.queryBestEffort(p, ends), sr.offsets.queryBestEffort(p, starts)
 	for part, size := range sizes {
 		end, hasEnd := endsAfter[part.Key]
 		start, hasStart := startsAfter[part.Key]
 		if hasEnd && hasStart {
-			p.applySize(part, size, end, start)
+			sr.applySize(p, part, size, end, start)
 		}
 	}
-}
-
-// sizeLimited reports whether retention.bytes applies on the partition's leader.
-func (p *poll) sizeLimited(part *partition) bool {
-	t := p.topics[part.Key.Topic]
-	if t == nil {
-		return false
-	}
-	settings, ok := t.Settings[part.Leader].Get()
-	_, limited := settings.SizeLimit()
-	return ok && limited
 }
 
 // applySize stores a size with the offsets that bracket it, and adopts the newer high watermark.
 // The newer log start offset is only compared: the snapshot's must be older than its committed
 // offsets.
-func (p *poll) applySize(part *partition, size model.Read[model.SizeRead], endAfter, startAfter model.Read[model.Offset]) {
+func (sr *sizeReader) applySize(p *poll, part *partition, size model.Read[model.SizeRead], endAfter, startAfter model.Read[model.Offset]) {
 	before, hasEnd := part.End.FreshSince(p.started)
 	start, hasStart := part.LogStart.FreshSince(p.started)
 	after, _ := endAfter.Get()
@@ -107,15 +135,15 @@ func (p *poll) applySize(part *partition, size model.Read[model.SizeRead], endAf
 
 // dirsPaused reports whether a broker does not offer DescribeLogDirs, or it failed within ConfigsEvery.
 // A missing ACL or a hung disk rarely changes between polls.
-func (p *poll) dirsPaused(id model.BrokerID) bool {
-	at, failed := p.c.state.dirsFailedAt[id]
-	return failed && !due(at, p.c.config.ConfigsEvery) || p.lacks(id, model.LogSizes)
+func (sr *sizeReader) dirsPaused(id model.BrokerID) bool {
+	at, failed := sr.failedAt[id]
+	return failed && !due(at, sr.config.ConfigsEvery) || sr.brokers.lacks(id, model.LogSizes)
 }
 
 // applyDirs updates the volumes in the response and keeps the others. It replaces their replica
 // lists only if all partitions were requested.
-func (p *poll) applyDirs(b *brokerClient, response dirsResponse, everything bool) {
-	dirs := maps.Clone(p.dirs[b.id])
+func (sr *sizeReader) applyDirs(b *brokerClient, response dirsResponse, everything bool) {
+	dirs := maps.Clone(sr.dirs[b.id])
 	if dirs == nil {
 		dirs = map[string]model.Volume{}
 	}
@@ -125,5 +153,173 @@ func (p *poll) applyDirs(b *brokerClient, response dirsResponse, everything bool
 		}
 		dirs[dir] = v
 	}
-	p.dirs[b.id] = dirs
+	sr.dirs[b.id] = dirs
+}
+
+// sizeLimited reports whether retention.bytes applies on the partition's leader.
+func (sr *sizeReader) sizeLimited(part *partition) bool {
+	settings, ok := sr.topology.leaderSettings(part).Get()
+	_, limited := settings.SizeLimit()
+	return ok && limited
+}
+
+// dirsWork builds the requests. If all is set, every broker describes all its replicas; otherwise
+// only leaders describe the wanted partitions.
+func (sr *sizeReader) dirsWork(p *poll, wanted []model.PartitionKey, all bool) map[model.BrokerID]kadm.TopicsSet {
+	work := map[model.BrokerID]kadm.TopicsSet{}
+	for id := range p.brokers {
+		if all && !sr.dirsPaused(id) {
+			work[id] = nil
+		}
+	}
+	if all {
+		return work
+	}
+	for _, key := range wanted {
+		part := sr.topology.parts.Get(key)
+		if part == nil || sr.dirsPaused(part.Leader) { // deleted or moved since the plan was made
+			continue
+		}
+		partitions := work[part.Leader]
+		partitions.Add(key.Topic, key.Partition)
+		work[part.Leader] = partitions
+	}
+	return work
+}
+
+// dirsResponse is one broker's DescribeLogDirs result.
+type dirsResponse struct {
+	read    model.Instant
+	failed  []error
+	volumes map[string]model.Volume
+	remote  map[model.PartitionKey]model.Bytes // sizes in object storage
+	dirs    kadm.DescribedLogDirs              // as returned
+}
+
+// readLogDirs updates the volumes and returns the sizes of leader replicas.
+func (sr *sizeReader) readLogDirs(p *poll, work map[model.BrokerID]kadm.TopicsSet) map[*partition]model.Read[model.SizeRead] {
+	sizes, hidden := map[*partition]model.Read[model.SizeRead]{}, map[string]bool{}
+	for _, o := range fanOutIsolated(p, work, sr.describeLogDirs) {
+		if b := p.brokers[o.broker.id]; b.failed != nil { // failed earlier, so nothing was sent
+			p.problems.add(model.StageLogDirs, b.failed, scope{broker: b})
+			continue
+		}
+		found := p.sticky.reset(model.StageLogDirs, o.broker.id)
+		if err := cmp.Or(o.err, sr.checkDirsPresent(o.broker, o.result, o.work == nil)); err != nil {
+			found.add(model.StageLogDirs, err, scope{broker: o.broker})
+			sr.failedAt[o.broker.id] = time.Now()
+			continue
+		}
+		delete(sr.failedAt, o.broker.id)
+		for _, err := range o.result.failed {
+			found.add(model.StageLogDirs, err, scope{broker: o.broker})
+		}
+		sr.applyDirs(o.broker, o.result, o.work == nil)
+		if o.work == nil {
+			sr.addHiddenTopics(p, o.result, hidden)
+			sr.hiddenTopics = slices.Sorted(maps.Keys(hidden))
+		}
+		sr.addLeaderSizes(o.broker.id, o.result, sizes)
+	}
+	return sizes
+}
+
+func (sr *sizeReader) addLeaderSizes(broker model.BrokerID, response dirsResponse, sizes map[*partition]model.Read[model.SizeRead]) {
+	for _, dir := range slices.Sorted(maps.Keys(response.volumes)) {
+		for key, bytes := range response.volumes[dir].Replicas {
+			if part := sr.topology.parts.Get(key); part != nil && part.LeaderKnown && part.Leader == broker {
+				remote, reported := response.remote[key]
+				sizes[part] = model.ReadAt(model.SizeRead{Bytes: bytes, Remote: model.MaybeOf(remote, reported)}, response.read)
+			}
+		}
+	}
+}
+
+// addHiddenTopics adds the topics that a broker stores but Metadata omits for lack of an ACL;
+// DescribeLogDirs does not filter by topic ACLs. Previously known topics are skipped, since they
+// may be being deleted.
+func (sr *sizeReader) addHiddenTopics(p *poll, response dirsResponse, hidden map[string]bool) {
+	for _, v := range response.volumes {
+		for key := range v.Replicas {
+			_, known := p.before.Topics[key.Topic]
+			_, other := sr.topology.otherShard[key.Topic]
+			if sr.topology.topics[key.Topic] == nil && !known && !other && sr.config.watchesTopic(key.Topic, platform.HasInternalName(key.Topic)) {
+				hidden[key.Topic] = true
+			}
+		}
+	}
+}
+
+const errNoLogDirs kafkaconn.EmptyResponseError = "the broker returned no log dirs; the Describe ACL on the cluster may be missing"
+
+// checkDirsPresent returns an error if a response is empty for lack of an ACL, or if a broker that must have log dirs
+// returned none. all says that every replica was requested; a few new ones may not exist yet.
+func (sr *sizeReader) checkDirsPresent(b *brokerClient, response dirsResponse, all bool) error {
+	_, failedBefore := sr.failedAt[b.id]
+	hosts := slices.ContainsFunc(sr.topology.parts.All(), func(part *partition) bool { return slices.Contains(part.Replicas, b.id) })
+	switch {
+	case sr.brokers.vendor(b.id).DeniesLogDirs(response.dirs, b.versions, hosts && (all || failedBefore)):
+		return fmt.Errorf("the broker listed none of its replicas: %w", kerr.ClusterAuthorizationFailed)
+	case len(response.dirs) == 0 && (hosts || len(sr.dirs[b.id]) > 0):
+		return errNoLogDirs
+	}
+	return nil
+}
+
+// describeLogDirs describes the given partitions on one broker, or all if partitions is nil.
+//
+// kadm uses the same connection as ListOffsets. A hung disk still blocks no offsets: the steps of a poll do
+// not overlap, and kgo closes the connection of a request that times out.
+func (sr *sizeReader) describeLogDirs(ctx context.Context, b *brokerClient, now func() model.Instant, partitions kadm.TopicsSet) (dirsResponse, error) {
+	var dirs kadm.DescribedLogDirs
+	var rejected error
+	at, err := b.call(ctx, now, kmsg.DescribeLogDirs, func(ctx context.Context) (err error) {
+		dirs, err = kadm.NewClient(sr.client).DescribeBrokerLogDirs(ctx, int32(b.id), partitions)
+		if cause, isCode := kafkaconn.KafkaCause(err); isCode && cause != kafkaconn.CauseSASL {
+			rejected = err // the broker responded, so it is still up
+			return nil
+		}
+		return err
+	})
+	return newDirsResponse(dirs, at), cmp.Or(err, rejected)
+}
+
+func newDirsResponse(dirs kadm.DescribedLogDirs, at model.Instant) dirsResponse {
+	d := dirsResponse{read: at, volumes: map[string]model.Volume{}, dirs: dirs}
+	for _, dir := range dirs.Sorted() {
+		if platform.IsRemoteLogDir(dir.Dir) {
+			d.remote = replicaSizes(dir)
+			continue
+		}
+		if dir.Err != nil {
+			d.failed = append(d.failed, fmt.Errorf("log dir %s: %w", dir.Dir, dir.Err))
+			continue
+		}
+		v := model.Volume{Total: volumeBytes(dir.TotalBytes, at), Usable: volumeBytes(dir.UsableBytes, at)}
+		v.Replicas = replicaSizes(dir)
+		d.volumes[dir.Dir] = v
+	}
+	return d
+}
+
+// replicaSizes returns the replica sizes of a log dir. It skips future replicas, which are
+// incomplete copies.
+func replicaSizes(dir kadm.DescribedLogDir) map[model.PartitionKey]model.Bytes {
+	hosted := map[model.PartitionKey]model.Bytes{}
+	for topic, partitions := range dir.Topics {
+		for _, one := range partitions {
+			if !one.IsFuture {
+				hosted[model.PartitionKey{Topic: topic, Partition: one.Partition}] = model.Bytes(one.Size)
+			}
+		}
+	}
+	return hosted
+}
+
+// volumeBytes treats -1 as unknown. Brokers report volume sizes since Kafka 3.3.
+func volumeBytes(n int64, at model.Instant) model.Read[model.Bytes] {
+	if n < 0 {
+		return model.Read[model.Bytes]{}
+	}
+	return model.ReadAt(model.Bytes(n), at)
 }

@@ -23,17 +23,15 @@ func TestGroupIsDescribedAgainWhenItsCommitsContradictItsSubscriptions(t *testin
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			key := model.PartitionKey{Topic: "orders"}
-			p := &poll{
-				c:     &Collector{config: Default(), state: newState()},
-				parts: &partitions{},
-			}
-			p.parts.Put(key, &partition{Partition: model.Partition{End: model.ReadAt[model.Offset](1000, 0)}})
-			g := &model.Group{Name: "g", State: stateStable, Subscribed: map[string]bool{"other": true, "orders": c.subscribed}}
+			config := Default()
+			mr := newMemberReader(&config, nil, &topology{})
+			mr.topology.parts.Put(key, &partition{Partition: model.Partition{End: model.ReadAt[model.Offset](1000, 0)}})
+			g := &group{Group: model.Group{Name: "g", State: stateStable, Subscribed: map[string]bool{"other": true, "orders": c.subscribed}}}
 			var got []int
 			for second := 0; second <= 360; second += 30 {
 				g.Offsets = map[model.PartitionKey]model.Read[model.Commit]{key: model.ReadAt(model.Commit{Offset: model.Offset(c.committed(second))}, 0)}
-				if p.describeDue(g) {
-					p.recordDescribe(g, 0)
+				if mr.describeDue(&poll{}, g) {
+					mr.recordDescribe(g, 0)
 					got = append(got, second)
 				}
 				time.Sleep(30 * time.Second)

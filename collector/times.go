@@ -3,9 +3,33 @@ package collector
 import (
 	"context"
 	"slices"
+	"time"
 
 	"kafka-retention-exporter/model"
 )
+
+// timeReader performs timestamp lookups, and sets the oldest record of the partitions.
+type timeReader struct {
+	config   *Config
+	topology *topology
+	offsets  *offsetReader
+
+	remote *remoteLookups
+	waited time.Duration                                    // the part of remoteWait that is used up
+	oldest map[model.PartitionKey]model.Read[model.Stamped] // from remote lookups, for the next snapshot
+}
+
+func newTimeReader(config *Config, top *topology, offsets *offsetReader, client *remoteClient) *timeReader {
+	return &timeReader{config: config, topology: top, offsets: offsets, remote: newRemoteLookups(client), oldest: map[model.PartitionKey]model.Read[model.Stamped]{}}
+}
+
+func (tr *timeReader) beginPoll() { tr.waited = 0 }
+
+func (tr *timeReader) prune(s *model.Snapshot) { tr.remote.prune(s) }
+
+func (tr *timeReader) dropTopics(removed map[string]bool) {
+	tr.oldest = without(tr.oldest, func(k model.PartitionKey) bool { return removed[k.Topic] })
+}
 
 // RecordTimes performs timestamp lookups on the leaders known from the last poll. Each round is one
 // ListOffsets per leader. Several lookups on one partition take as many rounds, since a request
@@ -22,16 +46,16 @@ func (c *Collector) RecordTimes(ctx context.Context, now func() model.Instant, q
 	defer p.cancel()
 	results := slices.Grow([]model.TimeAnswer(nil), len(queries))
 	for _, round := range rounds(queries) {
-		local, remote := p.splitRemote(round)
-		results = p.lookUpLocal(results, local)
-		results = append(results, p.lookUpRemote(remote)...)
+		local, remote := c.times.splitRemote(p, round)
+		results = c.times.lookUpLocal(p, results, local)
+		results = append(results, c.times.lookUpRemote(p, remote)...)
 	}
 	return results, p.listProblems()
 }
 
 // lookUpLocal sends one round and appends to results.
-func (p *poll) lookUpLocal(results []model.TimeAnswer, round []model.TimeQuestion) []model.TimeAnswer {
-	for _, o := range fanOut(p, p.timesWork(round), requestOffsets) {
+func (tr *timeReader) lookUpLocal(p *poll, results []model.TimeAnswer, round []model.TimeQuestion) []model.TimeAnswer {
+	for _, o := range fanOut(p, tr.timesWork(p, round), requestOffsets) {
 		if o.err != nil {
 			p.problems.add(model.StageTimes, o.err, scope{broker: o.broker, count: len(o.work.queries)})
 			continue
@@ -43,7 +67,9 @@ func (p *poll) lookUpLocal(results []model.TimeAnswer, round []model.TimeQuestio
 				}
 				continue
 			}
-			p.c.state.metadataDue = p.c.state.metadataDue || retryFor(a.code) == retryMoved
+			if retryFor(a.code) == retryMoved {
+				tr.topology.invalidate()
+			}
 			p.problems.addCode(model.StageTimes, a.code, scope{broker: o.broker, topic: a.key.Topic})
 		}
 		if missing := len(o.work.queries) - len(o.result); missing > 0 {
@@ -55,10 +81,10 @@ func (p *poll) lookUpLocal(results []model.TimeAnswer, round []model.TimeQuestio
 
 func byPartition(q model.TimeQuestion, key model.PartitionKey) int { return q.Key.Compare(key) }
 
-func (p *poll) timesWork(round []model.TimeQuestion) map[model.BrokerID]offsetWork {
+func (tr *timeReader) timesWork(p *poll, round []model.TimeQuestion) map[model.BrokerID]offsetWork {
 	work := map[model.BrokerID]offsetWork{}
 	for _, q := range round {
-		part := p.parts.Get(q.Key)
+		part := tr.topology.parts.Get(q.Key)
 		if !p.online(part) {
 			p.leaderless[model.StageTimes]++
 			continue
@@ -86,4 +112,168 @@ func rounds(queries []model.TimeQuestion) (out [][]model.TimeQuestion) {
 		out, rest = append(out, round), more
 	}
 	return out
+}
+
+// AwaitRecordTimes is RecordTimes for callers that can wait for tiered topics. It returns when
+// every lookup has finished or failed, or when ctx ends. It keeps to the same budget and blocks no
+// poll.
+func (c *Collector) AwaitRecordTimes(ctx context.Context, now func() model.Instant, queries []model.TimeQuestion) (results []model.TimeAnswer, found []model.Problem) {
+	topics, open := c.last.Load().Topics, slices.Clone(queries)
+	lookUp := func() {
+		got, more := c.RecordTimes(ctx, now, open)
+		results, found = append(results, got...), append(found, more...)
+		open = slices.DeleteFunc(pendingLookups(open, got), func(q model.TimeQuestion) bool { return !mayReadRemote(topics[q.Key.Topic]) })
+	}
+	// A partition that was busy with an earlier lookup needs another turn.
+	for before := -1; len(results) > before && len(open) > 0 && ctx.Err() == nil; {
+		before = len(results)
+		lookUp()
+		if len(open) > 0 {
+			c.times.remote.await(ctx, open, (*remoteQueue).progressing)
+			lookUp()
+		}
+	}
+	return results, found
+}
+
+// remoteWait is the total time that a poll and the RecordTimes calls after it wait for remote lookups.
+// It lets a few lagging partitions make several lookups per poll. Long queues are not waited for.
+const remoteWait = 250 * time.Millisecond
+
+// mayReadRemote reports whether a timestamp lookup may read remote storage: the topic is tiered, or its
+// settings are unknown.
+func mayReadRemote(t model.Topic) bool {
+	for _, read := range t.Settings {
+		if s, _ := read.Get(); s.Tiered {
+			return true
+		}
+	}
+	return len(t.Settings) == 0
+}
+
+func pendingLookups(queries []model.TimeQuestion, results []model.TimeAnswer) []model.TimeQuestion {
+	done := make(map[model.TimeQuestion]bool, len(results))
+	for _, a := range results {
+		done[a.TimeQuestion] = true
+	}
+	return slices.DeleteFunc(queries, func(q model.TimeQuestion) bool { return done[q] })
+}
+
+// splitRemote separates the lookups that may read remote storage from the others. It overwrites queries.
+func (tr *timeReader) splitRemote(p *poll, queries []model.TimeQuestion) (local []model.TimeQuestion, remote []remoteLookup) {
+	local = queries[:0]
+	for _, q := range queries {
+		if part := tr.topology.parts.Get(q.Key); p.online(part) && mayReadRemote(p.before.Topics[q.Key.Topic]) {
+			remote = append(remote, remoteLookup{TimeQuestion: q, log: leaderLogOf(&part.Partition), now: p.now})
+		} else {
+			local = append(local, q)
+		}
+	}
+	return local, remote
+}
+
+// lookUpRemote submits lookups and returns the results that are ready for their partitions, which may
+// be those of earlier lookups.
+func (tr *timeReader) lookUpRemote(p *poll, lookups []remoteLookup) []model.TimeAnswer {
+	if len(lookups) == 0 {
+		return nil
+	}
+	queries := make([]model.TimeQuestion, len(lookups))
+	for i, l := range lookups {
+		queries[i] = l.TimeQuestion
+	}
+	tr.remote.submit(lookups)
+
+	began := time.Now()
+	ctx, cancel := context.WithTimeout(p.ctx, remoteWait-tr.waited)
+	defer cancel()
+	tr.remote.await(ctx, queries, (*remoteQueue).nearlyDone)
+	tr.waited += time.Since(began)
+
+	results, found := tr.remote.collect(queries)
+	for _, one := range found {
+		p.problems.addCause(one.Stage, one.Cause, one.Detail, scope{broker: p.brokers[one.Broker], topic: one.Topic, count: one.Count})
+	}
+	for _, a := range results {
+		if a.At == timeOldest {
+			tr.oldest[a.Key] = model.ReadAt(a.Stamped, a.Asked)
+		}
+	}
+	return results
+}
+
+// oldestLookup is a partition's state at the last lookup of its oldest record.
+type oldestLookup struct {
+	at    time.Time
+	start model.Offset
+	empty bool
+	found bool
+}
+
+// readOldest reads the timestamp of the record at the log start, using ListOffsets with timestamp
+// 0, which needs only the Describe ACL. It is repeated when the log start advances or an empty log
+// gets records. If a non-empty log yields nothing, as with records without timestamps, each attempt
+// costs the broker a segment scan, so it is repeated only every SizesEvery.
+//
+// Tiered partitions are skipped: their oldest record is known only if a caller of RecordTimes
+// needed it. A topic with unreadable settings may be tiered, so it uses the budget for remote
+// lookups.
+func (tr *timeReader) readOldest(p *poll) {
+	var queries []offsetQuery
+	var remote []remoteLookup
+	for _, part := range tr.topology.parts.All() {
+		if !tr.oldestDue(p, part) {
+			continue
+		}
+		switch topic := tr.topology.topics[part.Key.Topic]; {
+		case !mayReadRemote(*topic):
+			queries = append(queries, offsetQuery{part.Key, timeOldest})
+		case topic.Unreadable && len(topic.Settings) == 0 && p.online(part):
+			remote = append(remote, remoteLookup{TimeQuestion: model.TimeQuestion{Key: part.Key, At: timeOldest}, log: leaderLogOf(&part.Partition), now: p.now})
+		}
+	}
+	tr.offsets.queryLeaders(p, model.StageTimes, queries, func(part *partition, a offsetResult) {
+		setOldest(part, model.ReadAt(recordOf(a), a.read))
+	})
+	tr.lookUpRemote(p, remote)
+	for key, oldest := range tr.oldest {
+		if part := tr.topology.parts.Get(key); part != nil {
+			setOldest(part, oldest)
+		}
+	}
+	clear(tr.oldest)
+}
+
+func setOldest(part *partition, oldest model.Read[model.Stamped]) {
+	part.Oldest = oldest
+	record, _ := oldest.Get()
+	start, _ := part.LogStart.Get()
+	end, _ := part.End.Get()
+	if !record.Found || record.Offset >= start { // else it was deleted since the lookup
+		part.oldestLookup = model.Known(oldestLookup{time.Now(), start, start == end, record.Found})
+	}
+}
+
+func (tr *timeReader) oldestDue(p *poll, part *partition) bool {
+	start, hasStart := part.LogStart.Get() // may be from an earlier poll if its read is deferred
+	end, hasEnd := part.End.FreshSince(p.started)
+	if !hasStart || !hasEnd {
+		return false
+	}
+	last, known := part.oldestLookup.Get()
+	switch {
+	case !known, last.start != start, last.empty && start < end:
+		return true
+	case last.found || last.empty:
+		return false
+	}
+	return due(last.at, tr.config.SizesEvery)
+}
+
+// recordOf converts the result of a timestamp lookup, in which -1 means no such record.
+func recordOf(a offsetResult) model.Stamped {
+	if a.offset < 0 || a.timestamp < 0 {
+		return model.Stamped{}
+	}
+	return model.Stamped{Offset: model.Offset(a.offset), Stamp: model.Instant(a.timestamp), Found: true}
 }

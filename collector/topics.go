@@ -8,52 +8,66 @@ import (
 
 	"kafka-retention-exporter/collector/internal/platform"
 	"kafka-retention-exporter/internal/kafkaconn"
+	"kafka-retention-exporter/internal/partmap"
 	"kafka-retention-exporter/model"
 )
 
+// partition is the working copy of a watched partition. Snapshots share its slices and maps: replace
+// them, never modify them. topology sets the leader and the replicas, and each reader the values that it reads.
+type partition struct {
+	model.Partition
+	startDue     bool // every poll requests the log start offset until one succeeds
+	oldestLookup model.Maybe[oldestLookup]
+}
+
+type partitions = partmap.Map[partition]
+
+// invalidateLogStart has the log start offset read whatever the read schedule says.
+func (part *partition) invalidateLogStart() { part.startDue = true }
+
 // applyTopics updates the watched topics and their partitions.
-func (p *poll) applyTopics(topics topicList) {
-	present, found := make(map[string]bool, len(p.topics)), p.resetSticky(model.StageMetadata, wholeCluster)
-	needed := p.neededTopics()
-	p.c.state.otherShardTopics = map[string]model.TopicID{}
-	p.reportOfflineCoordinators(topics)
+func (top *topology) applyTopics(p *poll, topics topicList) {
+	present, found := make(map[string]bool, len(top.topics)), p.sticky.reset(model.StageMetadata, wholeCluster)
+	needed := top.neededTopics()
+	top.otherShard = map[string]model.TopicID{}
+	top.reportOfflineCoordinators(p, topics)
 	for _, t := range topics {
-		if !p.c.config.watchesTopic(*t.Topic, t.IsInternal) {
+		if !top.config.watchesTopic(*t.Topic, t.IsInternal) {
 			continue
 		}
 		if !needed(*t.Topic) {
-			p.c.state.otherShardTopics[*t.Topic] = model.TopicID(t.TopicID)
+			top.otherShard[*t.Topic] = model.TopicID(t.TopicID)
 			continue
 		}
 		present[*t.Topic] = true
 		if t.ErrorCode != 0 {
-			p.topicError(found, t)
+			top.topicError(found, t)
 			continue
 		}
-		delete(p.c.state.missingTopics, *t.Topic)
-		p.applyTopic(t)
+		delete(top.missing, *t.Topic)
+		top.applyTopic(p, t)
 	}
 	if len(topics) == 0 { // as from a broker that has just started
-		p.c.state.metadataDue = true
+		top.invalid = true
 	}
-	if len(present) == 0 && len(p.topics) > 0 {
-		p.problems.addCause(model.StageMetadata, kafkaconn.CauseEmpty, "all watched topics have disappeared from metadata", scope{count: len(p.topics)})
+	if len(present) == 0 && len(top.topics) > 0 {
+		p.problems.addCause(model.StageMetadata, kafkaconn.CauseEmpty, "all watched topics have disappeared from metadata", scope{count: len(top.topics)})
 	}
-	for name := range p.topics {
+	for name := range top.topics {
 		if !present[name] {
-			p.handleMissingTopic(name)
+			top.handleMissingTopic(name)
 		}
 	}
-	p.sweepRemovedTopics()
+	top.sweepRemovedTopics()
 }
 
 // reportOfflineCoordinators reports leaderless partitions of __consumer_offsets, whose groups are silently
 // absent from ListGroups. Metadata is refreshed in every poll until they have a leader.
-func (p *poll) reportOfflineCoordinators(topics topicList) {
-	found := p.resetSticky(model.StageGroups, wholeCluster)
+func (top *topology) reportOfflineCoordinators(p *poll, topics topicList) {
+	found := p.sticky.reset(model.StageGroups, wholeCluster)
 	for _, one := range topics.partitions(model.OffsetsTopic) {
 		if one.Leader < 0 {
-			p.c.state.metadataDue = true
+			top.invalid = true
 			found.addCause(model.StageGroups, kerr.CoordinatorNotAvailable.Message,
 				"partitions of "+model.OffsetsTopic+" have no leader: their groups cannot be listed", scope{})
 		}
@@ -61,9 +75,9 @@ func (p *poll) reportOfflineCoordinators(topics topicList) {
 }
 
 // topicError handles a topic listed with an error, such as one being created.
-func (p *poll) topicError(found *problems, t kmsg.MetadataResponseTopic) {
+func (top *topology) topicError(found *problems, t kmsg.MetadataResponseTopic) {
 	if t.ErrorCode == kerr.UnknownTopicOrPartition.Code {
-		p.handleMissingTopic(*t.Topic)
+		top.handleMissingTopic(*t.Topic)
 		return
 	}
 	found.add(model.StageMetadata, kerr.ErrorForCode(t.ErrorCode), scope{topic: *t.Topic})
@@ -77,53 +91,44 @@ const confirmPolls = 4
 // unauthorized topics, and a broker that just started may know only some. The topic is removed if
 // its leader does not know it either, or after confirmPolls without a successful ListOffsets between
 // them. While the leader denies access it stays, with stale values.
-func (p *poll) handleMissingTopic(name string) {
-	st := &p.c.state
-	if p.topics[name] == nil {
+func (top *topology) handleMissingTopic(name string) {
+	if top.topics[name] == nil {
 		return
 	}
-	if !p.omittedTopics[name] { // count once per poll: both responses may come from one broker
-		p.omittedTopics[name] = true
-		st.missingTopics[name]++
+	if !top.omitted[name] { // count once per poll: both responses may come from one broker
+		top.omitted[name] = true
+		top.missing[name]++
 	}
-	if p.unknownToLeader[name] || st.missingTopics[name] >= confirmPolls && !st.deniedTopics[name] {
-		p.removeTopic(name)
-		delete(st.unknownTopics, name)
+	if top.unknownToLeader[name] || top.missing[name] >= confirmPolls && !top.denied[name] {
+		top.removeTopic(name)
+		delete(top.unknown, name)
 		return
 	}
-	if st.missingTopics[name] < confirmPolls {
-		st.metadataDue = true
+	if top.missing[name] < confirmPolls {
+		top.invalid = true
 	}
 }
 
 // removeTopic drops a topic and its partitions. Call sweepRemovedTopics after the last one.
-func (p *poll) removeTopic(name string) {
-	delete(p.topics, name)
-	p.parts.DeleteTopic(name)
-	p.removedTopics[name] = true
+func (top *topology) removeTopic(name string) {
+	delete(top.topics, name)
+	top.parts.DeleteTopic(name)
+	top.removed[name] = true
 }
 
-// sweepRemovedTopics drops the remaining state of all removed topics in one pass. Their committed
-// offsets go too, as on the coordinator; the next OffsetFetch restores any that are still valid.
-func (p *poll) sweepRemovedTopics() {
-	st, removed := &p.c.state, p.removedTopics
-	if len(removed) == 0 {
-		return
+// sweepRemovedTopics has the other owners drop their state of all removed topics in one pass.
+func (top *topology) sweepRemovedTopics() {
+	if len(top.removed) > 0 {
+		top.onRemove(top.removed)
+		clear(top.removed)
 	}
-	for _, g := range p.groups {
-		g.Offsets = without(g.Offsets, func(k model.PartitionKey) bool { return removed[k.Topic] })
-	}
-	st.remoteOldest = without(st.remoteOldest, func(k model.PartitionKey) bool { return removed[k.Topic] })
-	st.configsRead = without(st.configsRead, func(k configKey) bool { return removed[k.topic] })
-	st.configErrors = without(st.configErrors, func(k configKey) bool { return removed[k.topic] })
-	clear(removed)
 }
 
-func (p *poll) applyTopic(t kmsg.MetadataResponseTopic) {
+func (top *topology) applyTopic(p *poll, t kmsg.MetadataResponseTopic) {
 	name, id := *t.Topic, model.TopicID(t.TopicID)
-	old := p.topics[name]
+	old := top.topics[name]
 	if old != nil && platform.TopicRecreated(old, id, len(t.Partitions)) {
-		p.removeTopic(name)
+		top.removeTopic(name)
 		old = nil
 	}
 	topic := &model.Topic{Name: name, ID: id, Internal: platform.IsInternalTopic(name, t.IsInternal), Partitions: int32(len(t.Partitions))}
@@ -134,21 +139,21 @@ func (p *poll) applyTopic(t kmsg.MetadataResponseTopic) {
 		topic.Name = old.Name // one copy for all keys, which then compare by address
 		topic.Settings, topic.Unreadable = old.Settings, old.Unreadable
 	}
-	p.topics[topic.Name] = topic
+	top.topics[topic.Name] = topic
 	for _, detail := range t.Partitions {
-		p.applyPartition(topic, detail)
+		top.applyPartition(p, topic, detail)
 	}
 }
 
-func (p *poll) applyPartition(topic *model.Topic, m kmsg.MetadataResponseTopicPartition) {
+func (top *topology) applyPartition(p *poll, topic *model.Topic, m kmsg.MetadataResponseTopicPartition) {
 	key := model.PartitionKey{Topic: topic.Name, Partition: m.Partition}
-	part := p.parts.Get(key)
+	part := top.parts.Get(key)
 	if part == nil {
 		part = &partition{Partition: model.Partition{Key: key}}
-		p.parts.Put(key, part)
+		top.parts.Put(key, part)
 	}
 	if part.Leader != model.BrokerID(m.Leader) || part.LeaderEpoch != m.LeaderEpoch || part.TopicID != topic.ID {
-		part.startDue = true // each replica has its own log start offset
+		part.invalidateLogStart() // each replica has its own log start offset
 	}
 	part.TopicID = topic.ID
 	part.Replicas, part.ISR = brokerIDs(m.Replicas, part.Replicas), brokerIDs(m.ISR, part.ISR)
@@ -172,4 +177,99 @@ func brokerIDs(ids []int32, old []model.BrokerID) []model.BrokerID {
 		out[i] = model.BrokerID(id)
 	}
 	return out
+}
+
+// neededTopics returns a predicate for the topics to read: those in the shard and those its groups
+// consume. After a shard change all are needed until poll.discoverShardTopics has run.
+func (top *topology) neededTopics() func(topic string) bool {
+	if top.shard.portion.Whole() || top.shard.changed {
+		return func(string) bool { return true }
+	}
+	read := top.consumed()
+	return func(topic string) bool {
+		return top.shard.portion.Owns(topic) || read[topic] || top.unknown[topic]
+	}
+}
+
+func (top *topology) dropUnneededTopics() {
+	needed := top.neededTopics()
+	for name, t := range top.topics {
+		if !needed(name) {
+			top.otherShard[name] = t.ID
+			top.removeTopic(name)
+		}
+	}
+	top.sweepRemovedTopics()
+}
+
+// keepLedBy drops the partitions that a broker does not lead. The other brokers' sidecars watch those.
+func (top *topology) keepLedBy(id model.BrokerID) {
+	top.parts.DeleteFunc(func(part *partition) bool { return part.Leader != id })
+}
+
+// noteTopicStatus records whether the leader confirmed the topic, denied access or did not know it.
+func (top *topology) noteTopicStatus(a offsetResult) {
+	switch a.code {
+	case 0:
+		delete(top.denied, a.key.Topic)
+		delete(top.missing, a.key.Topic)
+	case kerr.TopicAuthorizationFailed.Code:
+		top.denied[a.key.Topic] = true
+	case kerr.UnknownTopicOrPartition.Code:
+		top.unknownToLeader[a.key.Topic] = true
+	}
+}
+
+// noteUnknownTopic schedules a metadata refresh the first time a watched but unknown topic is seen, and
+// reports whether it did.
+func (top *topology) noteUnknownTopic(topic string) bool {
+	if top.unknown[topic] || !top.config.watchesTopic(topic, false) {
+		return false
+	}
+	top.unknown[topic] = true
+	top.invalid = true
+	return true
+}
+
+// isHidden reports whether a topic is unauthorized or missing from metadata. Coordinators silently
+// omit its offsets, which must not be mistaken for expiry.
+func (top *topology) isHidden(topic string) bool {
+	return top.denied[topic] || top.missing[topic] > 0
+}
+
+// includes applies the topic filters. Unknown and unauthorized topics are judged by name.
+func (top *topology) includes(topic string) bool {
+	return top.topics[topic] != nil || top.config.watchesTopic(topic, platform.HasInternalName(topic))
+}
+
+// topicNames maps the IDs of the watched topics, and of those left to other shards, to their names.
+func (top *topology) topicNames() map[model.TopicID]string {
+	names := make(map[model.TopicID]string, len(top.topics))
+	for name, t := range top.topics {
+		names[t.ID] = name
+	}
+	for name, id := range top.otherShard {
+		names[id] = name
+	}
+	return names
+}
+
+// replicasOf returns the brokers, live or not, that are assigned a replica of a topic.
+func (top *topology) replicasOf(topic string) (ids []model.BrokerID) {
+	for _, part := range top.parts.Topic(topic) {
+		for _, id := range part.Replicas {
+			if i, found := slices.BinarySearch(ids, id); !found {
+				ids = slices.Insert(ids, i, id)
+			}
+		}
+	}
+	return ids
+}
+
+// leaderSettings returns the settings of a partition's topic on its leader.
+func (top *topology) leaderSettings(part *partition) model.Read[model.Settings] {
+	if t := top.topics[part.Key.Topic]; t != nil {
+		return t.Settings[part.Leader]
+	}
+	return model.Read[model.Settings]{}
 }

@@ -1,0 +1,180 @@
+package collector
+
+import (
+	"context"
+	"regexp"
+	"strings"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kafka-retention-exporter/model"
+)
+
+// members holds the combined subscriptions and assignments of a group's members.
+type members struct {
+	group      string
+	code       int16
+	clients    []model.Member
+	assigned   map[model.PartitionKey]bool
+	subscribed map[string]bool
+	byID       map[model.TopicID][]int32 // assignments whose topic names are not resolved yet
+	patterns   []*regexp.Regexp          // subscriptions that the broker resolves
+	// After ListGroups a rebalance may have begun, or the last member may have left.
+	rebalancing, empty bool
+	opaque             bool // a member's subscription could not be decoded or is empty, so subscribed may be incomplete
+}
+
+func newMembers(group string, code int16, state string, count int) members {
+	return members{
+		group: group, code: code, rebalancing: model.Group{State: state}.Rebalancing(), empty: count == 0,
+		assigned: map[model.PartitionKey]bool{}, subscribed: map[string]bool{}, byID: map[model.TopicID][]int32{},
+	}
+}
+
+// addClient adds a member. Kafka prints its address as Java does, after a slash.
+func (m *members) addClient(host, clientID string) {
+	m.clients = append(m.clients, model.Member{Host: strings.TrimPrefix(host, "/"), ClientID: clientID})
+}
+
+// addPattern adds a subscription in RE2 syntax, which must match a whole topic name.
+func (m *members) addPattern(text string) {
+	pattern, err := regexp.Compile("^(?:" + text + ")$")
+	if err != nil {
+		m.opaque = true
+		return
+	}
+	m.patterns = append(m.patterns, pattern)
+}
+
+// assign adds a member's partitions. It also marks the topic as subscribed, which covers regex
+// subscriptions.
+func (m *members) assign(topic string, partitions []int32) {
+	m.subscribed[topic] = true
+	for _, partition := range partitions {
+		m.assigned[model.PartitionKey{Topic: topic, Partition: partition}] = true
+	}
+}
+
+// requestClassicMembers describes groups of the classic protocol. Brokers do not validate member
+// metadata, so it may not decode.
+//
+// Raw request: in kadm one unauthorized group fails the whole call.
+func requestClassicMembers(ctx context.Context, b *brokerClient, now func() model.Instant, groups []string) ([]members, error) {
+	request := kmsg.NewPtrDescribeGroupsRequest()
+	request.Groups = groups
+	response, _, err := send[*kmsg.DescribeGroupsResponse](ctx, b, now, request)
+	if err != nil {
+		return nil, err
+	}
+	var out []members
+	for _, g := range response.Groups {
+		m := newMembers(g.Group, g.ErrorCode, g.State, len(g.Members))
+		for _, member := range g.Members {
+			m.addClassic(member)
+		}
+		out = append(out, m)
+	}
+	return out, nil
+}
+
+func (m *members) addClassic(member kmsg.DescribeGroupsResponseGroupMember) {
+	m.addClient(member.ClientHost, member.ClientID)
+	var subscription kmsg.ConsumerMemberMetadata
+	if subscription.ReadFrom(member.ProtocolMetadata) == nil {
+		for _, topic := range subscription.Topics {
+			m.subscribed[topic] = true
+		}
+	} else {
+		m.opaque = true
+	}
+	var assignment kmsg.ConsumerMemberAssignment
+	if assignment.ReadFrom(member.MemberAssignment) == nil {
+		for _, t := range assignment.Topics {
+			m.assign(t.Topic, t.Partitions)
+		}
+	}
+}
+
+// requestConsumerMembers describes KIP-848 groups. It uses topic IDs, so that an assignment on a
+// deleted topic does not apply to a recreated one.
+//
+// Raw request: in kadm one unauthorized group fails the whole call.
+func requestConsumerMembers(ctx context.Context, b *brokerClient, now func() model.Instant, groups []string) ([]members, error) {
+	request := kmsg.NewPtrConsumerGroupDescribeRequest()
+	request.Groups = groups
+	response, _, err := send[*kmsg.ConsumerGroupDescribeResponse](ctx, b, now, request)
+	if err != nil {
+		return nil, err
+	}
+	var out []members
+	for _, g := range response.Groups {
+		m := newMembers(g.Group, g.ErrorCode, g.State, len(g.Members))
+		patterns := map[string]bool{}
+		for _, member := range g.Members {
+			m.addClient(member.ClientHost, member.ClientID)
+			if text := member.SubscribedTopicRegex; text != nil && *text != "" && !patterns[*text] {
+				patterns[*text] = true
+				m.addPattern(*text)
+			}
+			for _, topic := range member.SubscribedTopics {
+				m.subscribed[topic] = true
+			}
+			for _, t := range member.Assignment.TopicPartitions {
+				m.byID[t.TopicID] = append(m.byID[t.TopicID], t.Partitions...)
+			}
+		}
+		out = append(out, m)
+	}
+	return out, nil
+}
+
+// requestStreamsMembers describes streams groups (KIP-1071). An active task consumes one partition
+// number of each source topic of its subtopology. Standby and warm-up tasks read only changelogs
+// and commit nothing.
+//
+// Raw request: kadm has no StreamsGroupDescribe.
+func requestStreamsMembers(ctx context.Context, b *brokerClient, now func() model.Instant, groups []string) ([]members, error) {
+	request := kmsg.NewPtrStreamsGroupDescribeRequest()
+	request.Groups = groups
+	response, _, err := send[*kmsg.StreamsGroupDescribeResponse](ctx, b, now, request)
+	if err != nil {
+		return nil, err
+	}
+	var out []members
+	for i := range response.Groups {
+		g := &response.Groups[i]
+		m := newMembers(g.Group, g.ErrorCode, g.State, len(g.Members))
+		sources := sourceTopics(g.Topology)
+		for _, topics := range sources {
+			for _, topic := range topics {
+				m.subscribed[topic] = true
+			}
+		}
+		for _, member := range g.Members {
+			m.addClient(member.ClientHost, member.ClientID)
+			for _, task := range member.Assignment.ActiveTasks {
+				for _, topic := range sources[task.SubtopologyID] {
+					m.assign(topic, task.Partitions)
+				}
+			}
+		}
+		out = append(out, m)
+	}
+	return out, nil
+}
+
+// sourceTopics returns the source topics of each subtopology, including repartition topics.
+func sourceTopics(topology *kmsg.StreamsGroupDescribeResponseGroupTopology) map[string][]string {
+	sources := map[string][]string{}
+	if topology == nil {
+		return sources
+	}
+	for _, sub := range topology.Subtopologies {
+		topics := sub.SourceTopics
+		for _, repartition := range sub.RepartitionSourceTopics {
+			topics = append(topics, repartition.Topic)
+		}
+		sources[sub.SubtopologyID] = topics
+	}
+	return sources
+}
