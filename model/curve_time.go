@@ -7,8 +7,9 @@ import (
 
 // Memory bounds of a TimeCurve, besides what Keep adds. A dropped point is looked up again when needed.
 const (
-	maxTimePoints = 104
-	maxTimeLimits = 63 // plus one before thinning: exactly 1 KiB
+	maxTimePoints    = 104
+	maxTimeLimits    = 63 // plus one before thinning: exactly 1 KiB
+	maxRecentOffsets = 32
 )
 
 // TimeCurve holds what is known of P(o), the largest timestamp in [log start, o] of a partition. P
@@ -22,25 +23,23 @@ type TimeCurve struct {
 	points []timePoint // increasing in offset and timestamp
 	limits []limit     // increasing in offset and below
 	recent recentOffsets
-	kept   []Offset   // ascending; see Keep
-	widest Maybe[gap] // cached result of Widest
+	kept   []Offset // ascending; see Keep
+	widest gap      // cached result of Widest; zero if outdated
 }
 
-// recentOffsets is a ring of the latest lookup results, which thinning must keep. A binary search
-// yields points close together, and those would otherwise be dropped first.
-type recentOffsets struct {
-	offsets [32]uint32 // the low 32 bits are enough to distinguish them
-	count   int
-}
+// recentOffsets lists the latest lookup results, which thinning must keep. A binary search yields
+// points close together, and those would otherwise be dropped first. The low 32 bits of an offset are
+// enough to distinguish them.
+type recentOffsets []uint32
 
 func (r *recentOffsets) add(o Offset) {
-	r.offsets[r.count%len(r.offsets)] = uint32(o)
-	r.count++
+	if len(*r) == maxRecentOffsets {
+		*r = slices.Delete(*r, 0, 1)
+	}
+	*r = append(*r, uint32(o))
 }
 
-func (r *recentOffsets) has(o Offset) bool {
-	return slices.Contains(r.offsets[:min(r.count, len(r.offsets))], uint32(o))
-}
+func (r *recentOffsets) has(o Offset) bool { return slices.Contains(*r, uint32(o)) }
 
 // timePoint is a record with P(offset) = timestamp.
 type timePoint struct {
@@ -95,7 +94,7 @@ func (c *TimeCurve) LearnOldest(r Stamped) {
 
 // Trim drops the points and limits below the log start.
 func (c *TimeCurve) Trim(start Offset) {
-	c.widest = Maybe[gap]{}
+	c.widest = gap{}
 	i := sort.Search(len(c.points), func(i int) bool { return c.points[i].offset >= start })
 	c.points = append(c.points[:0], c.points[i:]...)
 	j := sort.Search(len(c.limits), func(j int) bool { return c.limits[j].offset() > start })
@@ -231,7 +230,7 @@ func (c *TimeCurve) firstLimit(o Offset) int {
 
 // addPoint inserts r and drops the points that contradict it.
 func (c *TimeCurve) addPoint(r timePoint) {
-	c.widest = Maybe[gap]{}
+	c.widest = gap{}
 	i := sort.Search(len(c.points), func(i int) bool { return c.points[i].offset >= r.offset })
 	from := i
 	for from > 0 && c.points[from-1].timestamp > r.timestamp {
@@ -251,7 +250,7 @@ func (c *TimeCurve) addLimit(l limit) {
 	if j < len(c.limits) && c.limits[j].below <= l.below {
 		return
 	}
-	c.widest = Maybe[gap]{}
+	c.widest = gap{}
 	from := j
 	for from > 0 && c.limits[from-1].below >= l.below {
 		from--

@@ -8,12 +8,10 @@ import "sort"
 // Widest returns the longest timestamp range [from, below) that holds records with unknown
 // timestamps. A lookup inside it adds the most information.
 func (c *TimeCurve) Widest() (from, below Instant) {
-	w, ok := c.widest.Get()
-	if !ok {
-		w.from, w.below = c.findWidest()
-		c.widest = Known(w)
+	if c.widest == (gap{}) {
+		c.widest.from, c.widest.below = c.findWidest()
 	}
-	return w.from, w.below
+	return c.widest.from, c.widest.below
 }
 
 // gap is the timestamp range [from, below).
