@@ -164,3 +164,26 @@ func TestStateSizePerPair(t *testing.T) {
 		t.Errorf("%d bytes retained per pair, want no more than %d", got, maximum)
 	}
 }
+
+func TestAnOffsetThatNeverMovesTakesLittleMemory(t *testing.T) {
+	const groups, maximum = 5000, 800 // for the pair and its group
+	poll := func(i int) *model.Snapshot {
+		now := epoch.Add(pollInterval * model.Millis(i))
+		snap := clusterSnapshot(10, 0, now, model.Offset(100*i))
+		for g := range groups {
+			addCommit(snap, fmt.Sprint("g", g), model.PartitionKey{Topic: "t0"}, 5000, now)
+		}
+		return snap
+	}
+	got := retainedBytes(func() any {
+		p := predictor.New(predictor.Config{Poll: pollInterval})
+		for i := range 10 {
+			p.Observe(poll(i))
+		}
+		return p
+	}) - retainedBytes(func() any { return poll(0) })
+	t.Logf("%d bytes per group", got/groups)
+	if got/groups > maximum {
+		t.Errorf("%d bytes retained per group, want no more than %d", got/groups, maximum)
+	}
+}

@@ -26,7 +26,7 @@ func (t *Tracker) Save() *checkpoint.Consumer {
 			c.Trail = append(c.Trail, [2]int64{int64(ago(h.at(i))), int64(h.last - h.offset(i))})
 		}
 	}
-	for i := max(t.intervals.n-savedIntervals, 0); i < t.intervals.n; i++ {
+	for i := max(t.intervals.count()-savedIntervals, 0); i < t.intervals.count(); i++ {
 		c.Waits = append(c.Waits, t.intervals.ring[i%maxIntervals])
 	}
 	for _, r := range t.runs {
@@ -35,9 +35,9 @@ func (t *Tracker) Save() *checkpoint.Consumer {
 	for _, r := range t.cycles.list() {
 		c.Spells = append(c.Spells, [4]int64{int64(ago(r.stopped)), int64(ago(r.at)), int64(h.last - r.offset), int64(r.lag)})
 	}
-	for _, w := range t.variance {
-		if w.samples > 0 {
-			c.Swings = append(c.Swings, [2]float32{w.variance, float32(w.samples)})
+	for k := range windows {
+		if n := t.variance.samples(k); n > 0 {
+			c.Swings = append(c.Swings, [2]float32{t.variance.all.windows[k].variance, float32(n)})
 		}
 	}
 	return c
@@ -62,7 +62,7 @@ func (t *Tracker) Restore(c *checkpoint.Consumer, seenAt model.Instant, last mod
 	}
 	t.offsets.add(seenAt, last)
 	for _, wait := range c.Waits {
-		t.intervals.add(model.Millis(max(0, wait)))
+		t.intervals = t.intervals.add(model.Millis(max(0, wait)))
 	}
 	for _, r := range c.Runs {
 		t.runs.add(run{before(max(0, r[0])), int32(min(max(unobserved, r[1]), math.MaxInt32)), int32(min(max(0, r[2]), math.MaxInt32-1))})
@@ -79,7 +79,8 @@ func (t *Tracker) Restore(c *checkpoint.Consumer, seenAt model.Instant, last mod
 	t.variance.restart(seenAt, last)
 	for k, s := range c.Swings {
 		if k < windows && s[0] >= 0 && s[1] >= 1 && s[1] <= maxWindowSamples {
-			t.variance[k].variance, t.variance[k].samples = s[0], int32(s[1])
+			all := t.variance.allocate()
+			all.windows[k].variance, all.samples[k] = s[0], uint8(s[1])
 		}
 	}
 }

@@ -10,18 +10,27 @@ import (
 // offsetHistory holds ascending committed offsets with the polls that first saw them; older ones are thinned out.
 // Points are 32-bit distances from the first, so it spans at most 24 days, and offsets lose low bits beyond 2^32.
 type offsetHistory struct {
-	n      int32
-	shift  uint8 // low bits dropped from deltas
-	begin  model.Instant
-	base   model.Offset
-	last   model.Offset // exact
+	n          int32
+	shift      uint8 // low bits dropped from deltas
+	begin      model.Instant
+	base       model.Offset
+	last       model.Offset // exact
+	*distances              // nil until there is a second point
+}
+
+type distances struct {
 	millis [maxPoints]int32
 	deltas [maxPoints]uint32
 }
 
 func (h *offsetHistory) len() int { return int(h.n) }
 
-func (h *offsetHistory) at(i int) model.Instant { return h.begin.Add(model.Millis(h.millis[i])) }
+func (h *offsetHistory) at(i int) model.Instant {
+	if i == 0 {
+		return h.begin
+	}
+	return h.begin.Add(model.Millis(h.millis[i]))
+}
 
 func (h *offsetHistory) lastAt() model.Instant { return h.at(h.len() - 1) }
 
@@ -40,6 +49,9 @@ func (h *offsetHistory) move(d model.Millis, n model.Offset) {
 }
 
 func (h *offsetHistory) add(at model.Instant, o model.Offset) {
+	if h.n > 0 && h.distances == nil {
+		h.distances = &distances{}
+	}
 	for h.n > 0 && at.Sub(h.begin) > math.MaxInt32 {
 		h.drop(0)
 	}
@@ -47,7 +59,8 @@ func (h *offsetHistory) add(at model.Instant, o model.Offset) {
 		h.drop(h.densest())
 	}
 	if h.n == 0 {
-		h.begin, h.base, h.shift = at, o, 0
+		*h = offsetHistory{n: 1, begin: at, base: o, last: o}
+		return
 	}
 	for ; (o-h.base)>>h.shift > math.MaxUint32; h.shift++ {
 		for i := range h.n {
@@ -65,7 +78,7 @@ func (h *offsetHistory) drop(i int) {
 		return
 	}
 	ms, delta := h.millis[0], h.deltas[0]
-	h.begin, h.base = h.at(0), h.base+model.Offset(delta)<<h.shift
+	h.begin, h.base = h.begin.Add(model.Millis(ms)), h.base+model.Offset(delta)<<h.shift
 	for k := range h.n {
 		h.millis[k] -= ms
 		h.deltas[k] -= delta

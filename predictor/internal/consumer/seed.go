@@ -41,10 +41,10 @@ func sinceLast(commits []model.Passed, isBreak func(a, b model.Passed) bool) []m
 }
 
 func runGapOf(commits []model.Passed, quantile float64, poll model.Millis) model.Millis {
-	var all intervals
+	var all *intervals
 	for _, c := range commits {
 		if wait, ok := c.Wait.Get(); ok {
-			all.add(wait)
+			all = all.add(wait)
 		}
 	}
 	return runGap(all.quantile(quantile), poll)
@@ -66,14 +66,14 @@ func lastRun(commits []model.Passed, poll model.Millis) *checkpoint.Consumer {
 
 // findRuns returns the batch runs and the commit intervals within them. The commits are thinned out, so a run's
 // end is derived from how long the next one waited.
-func findRuns(commits []model.Passed, poll model.Millis) (r runs, within intervals) {
+func findRuns(commits []model.Passed, poll model.Millis) (r runs, within *intervals) {
 	gap := runGapOf(commits, seedRunQuantile, poll)
 	for _, c := range commits {
 		wait, known := c.Wait.Get()
 		switch end := c.At.Add(-wait); {
 		case !known:
 		case wait <= gap:
-			within.add(max(wait, poll))
+			within = within.add(max(wait, poll))
 		case len(r) == 0:
 			r.addUnobserved(end)
 		case end > r[len(r)-1].start:

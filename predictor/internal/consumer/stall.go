@@ -10,19 +10,36 @@ import (
 	"kafka-retention-exporter/predictor/internal/segments"
 )
 
-// intervals holds the latest times that a consumer with a lag went without a commit.
+// intervals holds the latest times that a consumer with a lag went without a commit. nil holds none.
 type intervals struct {
-	ring [maxIntervals]int32 // milliseconds
-	n    int32
+	ring   [maxIntervals]int32 // milliseconds
+	n      int32
+	median model.Millis // needed several times a poll
 }
 
-func (v *intervals) add(d model.Millis) {
+func (v *intervals) add(d model.Millis) *intervals {
+	if v == nil {
+		v = &intervals{}
+	}
 	v.ring[v.n%maxIntervals] = int32(min(d, math.MaxInt32))
 	v.n++
+	v.median = v.quantile(0.5)
+	return v
+}
+
+// count includes those that are no longer held.
+func (v *intervals) count() int32 {
+	if v == nil {
+		return 0
+	}
+	return v.n
 }
 
 // quantile returns 0 if there are none.
 func (v *intervals) quantile(q float64) model.Millis {
+	if v == nil {
+		return 0
+	}
 	sorted, n := v.ring, min(v.n, maxIntervals)
 	slices.Sort(sorted[:n])
 	return model.Millis(sorted[max(0, int(math.Ceil(q*float64(n)))-1)])
@@ -31,7 +48,7 @@ func (v *intervals) quantile(q float64) model.Millis {
 // stallTimeout returns how long the consumer may stand still. It is at most half of a record's lifetime: a consumer
 // that returns less often loses records in between.
 func (t *Tracker) stallTimeout(l *history.Log, b *segments.Bases, r Reading) model.Millis {
-	poll, known := l.Poll(), t.intervals.n > 0
+	poll, known := l.Poll(), t.intervals != nil
 	timeout := commitTimeout(t.intervals.quantile(stallQuantile), poll)
 	if t.cycles.fallsBehind(t.activeAt, r.At, poll) {
 		_, pause := t.cycles.longest()

@@ -8,13 +8,14 @@ import (
 	"kafka-retention-exporter/predictor/internal/segments"
 )
 
-// Tracker follows one pair. The zero value has seen nothing.
+// Tracker follows one pair. The zero value has seen nothing. It allocates only once the offset moves, so that idle
+// groups cost little.
 type Tracker struct {
 	offsets   offsetHistory
 	variance  rateVariance
 	runs      runs
 	cycles    *cycles // nil until it resumes with a lag
-	intervals intervals
+	intervals *intervals
 	advances  int32 // since rateSince
 
 	polls       uint8 // counted up to 2
@@ -100,7 +101,12 @@ func (t *Tracker) SeenReading() bool { return t.reads }
 func (t *Tracker) ForgetTimes() { *t = Tracker{reads: t.reads} }
 
 // CommitInterval returns the median time between commits; 0 if unknown.
-func (t *Tracker) CommitInterval() model.Millis { return t.intervals.quantile(0.5) }
+func (t *Tracker) CommitInterval() model.Millis {
+	if t.intervals == nil {
+		return 0
+	}
+	return t.intervals.median
+}
 
 // RunGap returns the pause after which the consumer is no longer running.
 func (t *Tracker) RunGap(poll model.Millis) model.Millis {
@@ -165,10 +171,10 @@ func (t *Tracker) advance(at model.Instant, o model.Offset, poll model.Millis) {
 	wait := at.Sub(t.activeAt)
 	newRun := t.endsRun(wait, poll)
 	t.runs.advance(at, newRun)
-	if t.advances > 0 || t.stalled && t.intervals.n > 0 {
-		t.intervals.add(wait)
+	if t.advances > 0 || t.stalled && t.intervals != nil {
+		t.intervals = t.intervals.add(wait)
 	} else if t.stalled { // the wait began before the first poll, which on average halved it
-		t.intervals.add(2 * wait)
+		t.intervals = t.intervals.add(2 * wait)
 	}
 	if newRun || t.stalled && t.advances == 0 {
 		t.rateSince, t.advances = at, 0
@@ -208,7 +214,7 @@ func (t *Tracker) observeResumption(l *history.Log, r Reading) {
 }
 
 func (t *Tracker) lagIsNormal(l *history.Log, lag model.Offset) bool {
-	if t.intervals.n == 0 || t.stalled || t.advances < 2 && !t.keepsUp {
+	if t.intervals == nil || t.stalled || t.advances < 2 && !t.keepsUp {
 		return false
 	}
 	interval := t.CommitInterval()
