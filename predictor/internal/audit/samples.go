@@ -21,7 +21,7 @@ type Samples struct {
 // cursor is the sampling state of one horizon.
 type cursor struct {
 	next model.Instant
-	last model.Maybe[model.Offset] // offsets up to here have been within the horizon
+	end  model.Offset // the offsets below it have been within the horizon; 0 before the first
 }
 
 // sample is the forecast for a consumer stopped at an offset.
@@ -42,12 +42,7 @@ func (m *sample) since(t model.Instant) float32 {
 	return float32(t.Sub(m.made))
 }
 
-func (s *Samples) add(m sample) {
-	if s.open == nil {
-		s.open = make([]sample, 0, maxOpen*len(horizons))
-	}
-	s.open = append(s.open, m)
-}
+func (s *Samples) add(m sample) { s.open = append(s.open, m) }
 
 // wanted returns the horizons that are ready for a new sample.
 func (s *Samples) wanted(now model.Instant) (wanted [len(horizons)]bool) {
@@ -85,20 +80,20 @@ func (s *Samples) take(p *logstate.Partition, e *losstime.Estimator, wanted []bo
 
 // newest returns the last offset, or the next one of an empty log, unless it was returned before.
 func (c *cursor) newest(l *history.Log) (model.Offset, bool) {
-	o, previous := max(l.Start(), l.End()-1), c.last.Or(-1)
-	c.last = model.Known(max(o, previous))
+	o, previous := max(l.Start(), l.End()-1), c.end-1
+	c.end = max(o, previous) + 1
 	return o, o > previous
 }
 
 // entering picks one of the offsets that have become due by t since the last call. The first call has none.
 func (c *cursor) entering(l *history.Log, s *deadline.Schedule, t model.Instant) (model.Offset, bool) {
 	last, length, ok := s.LastDueBy(t)
-	previous, called := c.last.Get()
-	previous = max(previous, l.Start()-1)
+	called, previous := c.end > 0, max(c.end, l.Start())-1
 	if !ok || called && last-previous < max(1, length/minNewDivisor) {
 		return 0, false
 	}
-	if c.last = model.Known(last); !called {
+	c.end = last + 1
+	if !called {
 		return 0, false
 	}
 	const golden = 0x9E3779B97F4A7C15 // Fibonacci hashing favours no part of a segment
