@@ -26,27 +26,41 @@ type Group struct {
 // Replaced returns the names of the stopped groups that have a successor, among groups with one Pattern. A group
 // succeeds at most one. If there are too few successors, none of the groups that they could have replaced counts.
 func Replaced(groups []Group) (names []string) {
-	slices.SortFunc(groups, func(a, b Group) int {
-		return cmp.Or(cmp.Compare(b.Active, a.Active), cmp.Compare(a.Name, b.Name))
-	})
-	successor, taken, doubtful := map[string]string{}, map[string]bool{}, map[string]bool{}
+	slices.SortFunc(groups, lastActiveFirst)
+	byTopic := cohortsByTopic(groups)
+	type succession struct {
+		old    string
+		cohort *cohort
+		member int
+	}
+	var found []succession
 	for _, old := range groups {
-		candidates := slices.DeleteFunc(slices.Clone(groups), func(next Group) bool { return !replaces(next, old) })
-		slices.SortStableFunc(candidates, func(a, b Group) int { return cmp.Compare(distance(a, old), distance(b, old)) })
-		if i := slices.IndexFunc(candidates, func(next Group) bool { return !taken[next.Name] }); i >= 0 {
-			successor[old.Name], taken[candidates[i].Name] = candidates[i].Name, true
+		var best *cohort
+		candidates := successors(old, byTopic)
+		for _, c := range candidates {
+			if c.hasSuccessorFor(old) && (best == nil || c.compare(best, old) < 0) {
+				best = c
+			}
+		}
+		if best != nil {
+			found = append(found, succession{old.Name, best, best.taken})
+			best.taken++
 			continue
 		}
-		for _, next := range candidates {
-			doubtful[next.Name] = true
+		for _, c := range candidates {
+			c.doubtful = c.taken
 		}
 	}
-	for old, next := range successor {
-		if !doubtful[next] {
-			names = append(names, old)
+	for _, s := range found {
+		if s.member >= s.cohort.doubtful {
+			names = append(names, s.old)
 		}
 	}
 	return names
+}
+
+func lastActiveFirst(a, b Group) int {
+	return cmp.Or(cmp.Compare(b.Active, a.Active), cmp.Compare(a.Name, b.Name))
 }
 
 // distance is the time between the end of old and the start of next, in either order.

@@ -1,6 +1,10 @@
 package replacement
 
 import (
+	"cmp"
+	"fmt"
+	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"kafka-retention-exporter/model"
@@ -48,5 +52,73 @@ func TestASuccessorReadsEveryTopic(t *testing.T) {
 	next.Subscribed = map[string]bool{"b": true}
 	if !replaces(next, old) {
 		t.Error("a group that subscribes to the idle topic is no successor")
+	}
+}
+
+// replacedPairwise is the definition of Replaced: it compares every group with every other.
+func replacedPairwise(groups []Group) (names []string) {
+	slices.SortFunc(groups, lastActiveFirst)
+	succeeds, doubtful := map[string]string{}, map[string]bool{}
+	for _, old := range groups {
+		candidates := slices.DeleteFunc(slices.Clone(groups), func(next Group) bool { return !replaces(next, old) })
+		slices.SortStableFunc(candidates, func(a, b Group) int { return cmp.Compare(distance(a, old), distance(b, old)) })
+		i := slices.IndexFunc(candidates, func(next Group) bool { return succeeds[next.Name] == "" })
+		if i >= 0 {
+			succeeds[candidates[i].Name] = old.Name
+			continue
+		}
+		for _, next := range candidates {
+			doubtful[next.Name] = true
+		}
+	}
+	for next, old := range succeeds {
+		if !doubtful[next] {
+			names = append(names, old)
+		}
+	}
+	return names
+}
+
+// randomGroups begin and stop in the given number of polls over half an hour, and read up to two topics.
+func randomGroups(r *rand.Rand, n, polls int) (groups []Group) {
+	step := 2 * model.Instant(Window) / model.Instant(polls)
+	topic := func() string { return []string{"a", "a", "a", "b"}[r.IntN(4)] }
+	for i := range n {
+		g := &model.Group{
+			Name: fmt.Sprint("g", i), Subscribed: map[string]bool{topic(): r.IntN(2) == 0},
+			Offsets: map[model.PartitionKey]model.Read[model.Commit]{{Topic: topic()}: {}, {Topic: topic(), Partition: 1}: {}},
+		}
+		began := step * model.Instant(r.IntN(polls))
+		active := began + step*model.Instant(r.IntN(polls))
+		groups = append(groups, Group{Group: g, Began: model.MaybeOf(began, r.IntN(4) > 0), Active: active, Stopped: r.IntN(3) == 0})
+	}
+	return groups
+}
+
+func TestCohortsFindTheSameGroupsAsPairwiseComparison(t *testing.T) {
+	r, total := rand.New(rand.NewPCG(1, 2)), 0
+	for range 1000 {
+		groups := randomGroups(r, 1+r.IntN(30), 1+r.IntN(6))
+		got, want := Replaced(groups), replacedPairwise(groups)
+		slices.Sort(got)
+		slices.Sort(want)
+		if !slices.Equal(got, want) {
+			t.Fatalf("%v are replaced, want %v", got, want)
+		}
+		total += len(want)
+	}
+	if total < 1000 {
+		t.Errorf("only %d groups were replaced in all", total)
+	}
+}
+
+func BenchmarkReplaced(b *testing.B) {
+	for _, n := range []int{1000, 10_000} {
+		b.Run(fmt.Sprint("groups=", n), func(b *testing.B) {
+			groups := randomGroups(rand.New(rand.NewPCG(1, 2)), n, 60)
+			for b.Loop() {
+				Replaced(groups)
+			}
+		})
 	}
 }
