@@ -199,7 +199,7 @@ func (p *Predictor) Memory() Memory {
 	for _, c := range p.errors.Save() {
 		m.Widths = append(m.Widths, WidthMemory(c))
 	}
-	for _, c := range p.groups.Save(p.pairs.commits()) {
+	for _, c := range p.groups.Save(p.pairs.commits(func(string) bool { return true })) {
 		m.Groups = append(m.Groups, GroupMemory(c))
 	}
 	for _, c := range p.saved.partitions {

@@ -11,15 +11,19 @@ import (
 // observeDeletedTopics removes the partitions that the poll lacks, and the pairs of those that no longer exist.
 // Deleting a topic is no loss unless it is re-created, so pairs with unread records or a counter wait in p.saved.
 func (p *Predictor) observeDeletedTopics(s *model.Snapshot) {
-	p.pairs.deleteFunc(func(key model.PairKey, q *pairstate.Pair) bool {
+	lacksAny := len(p.partitions.All()) > len(s.Partitions)
+	p.pairs.deletePartitions(func(on *partitionPairs) bool {
+		polled := p.partitions.Get(on.key) != nil && (!lacksAny || has(s.Partitions, on.key))
 		// A sidecar does not poll the partitions that other brokers lead.
-		deleted := key.Partition >= s.Topics[key.Topic].Partitions && !has(s.Partitions, key.PartitionKey)
-		if deleted {
-			p.saveDeleted(s, key, q)
+		if polled || on.key.Partition < s.Topics[on.key.Topic].Partitions {
+			return false
 		}
-		return deleted
+		for _, g := range on.groups {
+			p.saveDeleted(s, model.PairKey{Group: g.name, PartitionKey: on.key}, g.pair)
+		}
+		return true
 	})
-	if len(p.partitions.All()) > len(s.Partitions) {
+	if lacksAny {
 		p.partitions.DeleteFunc(func(part *partition) bool { return !has(s.Partitions, part.key) })
 		p.index.stale = true
 	}

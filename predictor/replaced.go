@@ -27,11 +27,8 @@ func (p *Predictor) recentGroupsByPattern(s *model.Snapshot) map[string][]replac
 		return began.IsKnown() && s.At.Sub(began.Or(0)) <= horizon
 	}
 	recent := map[string][]replacement.Group{}
-	for name := range s.Groups {
-		if !isNew(name) {
-			continue
-		}
-		if pattern, ok := replacement.Pattern(name); ok {
+	for _, name := range p.groups.BeganSince(s.At.Add(-horizon)) {
+		if pattern, ok := replacement.Pattern(name); ok && has(s.Groups, name) {
 			recent[pattern] = nil
 		}
 	}

@@ -50,8 +50,8 @@ func ListedAll(s *model.Snapshot) bool {
 }
 
 // Observe takes one poll, and poll is their interval. A group that vanished before it could expire was deleted, or is
-// missing from the responses for now. commits returns the last commits by group, and is called only if one vanished.
-func (gs *Groups) Observe(s *model.Snapshot, poll model.Millis, commits func() map[string][]Commit) {
+// missing from the responses for now. commits returns the last commits of the groups that it is asked for.
+func (gs *Groups) Observe(s *model.Snapshot, poll model.Millis, commits func(selected func(group string) bool) map[string][]Commit) {
 	gs.policy = policyOf(s)
 	if !s.Portion.Equal(gs.shard) {
 		gs.listedAt, gs.shard = 0, s.Portion
@@ -85,7 +85,13 @@ func (gs *Groups) Observe(s *model.Snapshot, poll model.Millis, commits func() m
 	if ListedAll(s) {
 		gs.listedAt = s.Started
 	}
-	var last map[string][]Commit
+	if len(gs.all) > len(s.Groups) {
+		gs.observeUnlisted(s, poll, commits)
+	}
+}
+
+func (gs *Groups) observeUnlisted(s *model.Snapshot, poll model.Millis, commits func(func(string) bool) map[string][]Commit) {
+	vanished := map[string]*group{}
 	maps.DeleteFunc(gs.all, func(name string, g *group) bool {
 		switch _, listed := s.Groups[name]; {
 		case listed:
@@ -100,17 +106,22 @@ func (gs *Groups) Observe(s *model.Snapshot, poll model.Millis, commits func() m
 			return over
 		case g.deletedAt.IsKnown():
 			return s.At.Sub(g.deletedAt.Or(0)) > recentPolls*poll
-		case last == nil:
-			last = commits()
 		}
+		vanished[name] = g
+		return false
+	})
+	if len(vanished) == 0 {
+		return
+	}
+	last := commits(func(name string) bool { return vanished[name] != nil })
+	for name, g := range vanished {
 		g.listed.Name = name
 		if gs.policy.retention == 0 || g.listed.HasMembers() || g.listed.Kind == model.KindShare || gs.policy.expires(&g.listed, g.busy, last[name]).Or(s.At) > s.At {
 			g.deletedAt = model.Known(s.At)
 		} else {
 			g.expiredAt = model.Known(s.At)
 		}
-		return false
-	})
+	}
 }
 
 // Deleted reports whether a group vanished before its offsets could expire.
@@ -161,6 +172,16 @@ func (gs *Groups) CannotExpire(name string, c Commit, written model.Maybe[model.
 func (gs *Groups) Lifetime(name string) (began, busy model.Maybe[model.Instant]) {
 	g := gs.all[name]
 	return model.MaybeOf(g.began, g.began != 0), g.busy
+}
+
+// BeganSince returns the groups that polls saw begin at or after t, in no order.
+func (gs *Groups) BeganSince(t model.Instant) (names []string) {
+	for name, g := range gs.all {
+		if g.began != 0 && g.began >= t {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // Get returns a group as it was last listed, or nil.

@@ -1,0 +1,43 @@
+package predictor
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/internal/pairstate"
+)
+
+func TestPairsAddedInAnyOrderAreFoundAndSorted(t *testing.T) {
+	r := rand.New(rand.NewPCG(1, 2))
+	var ps pairs
+	want := map[model.PairKey]*pairstate.Pair{}
+	for range 50 {
+		for range r.IntN(40) {
+			key := model.PairKey{Group: fmt.Sprint(r.IntN(300)), PartitionKey: model.PartitionKey{Topic: "t", Partition: r.Int32N(3)}}
+			q := &pairstate.Pair{}
+			ps.add(key, q)
+			want[key] = cmp.Or(want[key], q)
+			if ps.get(key) != want[key] {
+				t.Fatalf("%v is not the pair that was added first", key)
+			}
+		}
+		var keys []model.PairKey
+		for key, q := range ps.all {
+			keys = append(keys, key)
+			if q != want[key] {
+				t.Fatalf("%v has another pair", key)
+			}
+		}
+		sorted := slices.SortedFunc(maps.Keys(want), func(a, b model.PairKey) int {
+			return cmp.Or(a.Compare(b.PartitionKey), cmp.Compare(a.Group, b.Group))
+		})
+		if !slices.Equal(keys, sorted) || ps.count != len(want) {
+			t.Fatalf("%d pairs %v, want %v", ps.count, keys, sorted)
+		}
+	}
+}
