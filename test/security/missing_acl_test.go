@@ -1,6 +1,7 @@
 package security
 
 import (
+	"fmt"
 	"math"
 	"slices"
 	"strconv"
@@ -44,12 +45,12 @@ func degradations() []degradation {
 		{
 			name: "Describe on a group", lacks: acl{resource: kmsg.ACLResourceTypeGroup, operation: kmsg.ACLOperationDescribe},
 			gone: hasLabel(`consumergroup="shut`), reason: "unreadable", unknown: kinds, warned: []string{"GROUP_AUTHORIZATION_FAILED"},
-			hidden: map[string]float64{"groups": float64(kinds)}, added: missingForecasts(`partition="",reason="unreadable",topic=""`),
+			hidden: map[string]float64{"groups": float64(kinds)}, added: missingForecasts("unreadable", "", ""),
 		},
 		{
 			name: "DescribeConfigs on a topic", lacks: acl{resource: kmsg.ACLResourceTypeTopic, operation: kmsg.ACLOperationDescribeConfigs},
 			gone: needsConfigs, reason: "config_unreadable", unknown: kinds, warned: []string{"TOPIC_AUTHORIZATION_FAILED"},
-			added: missingForecasts(`partition="0",reason="config_unreadable",topic="closed"`),
+			added: missingForecasts("config_unreadable", "closed", "0"),
 		},
 		{
 			name: "Describe on the cluster", lacks: acl{resource: kmsg.ACLResourceTypeCluster, operation: kmsg.ACLOperationDescribe},
@@ -73,10 +74,14 @@ func degradations() []degradation {
 	}
 }
 
-// missingForecasts returns the sorted forecast_missing series of the groups on the closed topic.
-func missingForecasts(labels string) (series []string) {
+// missingForecasts returns the sorted series that report the groups on the closed topic as without a forecast.
+func missingForecasts(reason, topic, partition string) (series []string) {
+	message := "It has no forecast (reason " + reason + "), so retention could delete unread records without a page beforehand. " +
+		"The runbook of KafkaRetentionForecastMissing has the fix for each reason."
 	for kind := range readers() {
-		series = append(series, `forecast_missing{consumergroup="shut`+kind+`",`+labels+"}")
+		series = append(series,
+			fmt.Sprintf(`forecast_missing{consumergroup=%q,partition=%q,reason=%q,topic=%q}`, "shut"+kind, partition, reason, topic),
+			fmt.Sprintf(`verdict_alert{alert="ForecastMissing",consumergroup=%q,message=%q,owner="",reason=%q,severity="warning",status="",topic=%q}`, "shut"+kind, message, reason, topic))
 	}
 	slices.Sort(series)
 	return series
