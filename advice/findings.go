@@ -91,7 +91,7 @@ func topicsOf(s *model.Snapshot, report *predictor.Report) iter.Seq[*topic] {
 
 func (t *topic) loadPartition(p *partition, s *model.Snapshot, report *predictor.Report, key model.PartitionKey) {
 	p.Partition = s.Partitions[key]
-	p.Outlook = report.Partitions[key]
+	p.Outlook, _ = report.Outlook(key)
 	p.settings, p.configKnown = model.Settings{}, false
 	if p.LeaderKnown && !t.Unreadable {
 		p.settings, p.configKnown = t.Settings[p.Leader].Get()

@@ -31,8 +31,7 @@ func (l Lags) With(s *model.Snapshot, report *predictor.Report) Lags {
 	if report == nil {
 		return out
 	}
-	for i := range report.Pairs {
-		f := &report.Pairs[i]
+	for _, f := range report.All() {
 		if f.Unsubscribed || !f.Status.Expected() {
 			continue
 		}

@@ -26,7 +26,8 @@ func Risks(report *predictor.Report, within model.Millis) (risks []Risk, unsure 
 		return nil, nil
 	}
 	horizon := report.At.Add(within)
-	for _, f := range report.Pairs {
+	for _, shared := range report.All() {
+		f := *shared
 		a := f.Assess(report.At)
 		switch deadline, known := a.Deadline.Get(); {
 		case a.Urgency == predictor.UrgencyLost && !a.Deleted: // the group has since skipped the lost records

@@ -20,8 +20,7 @@ func tooShort[T ~int64](limit, lag T) bool { return limit/minLagFactor < lag }
 // usedAtRisk returns the highest used ratio of each topic on which a group raises an alert.
 func usedAtRisk(report *predictor.Report, now model.Instant) map[string]float64 {
 	out := map[string]float64{}
-	for i := range report.Pairs {
-		f := &report.Pairs[i]
+	for _, f := range report.All() {
 		if f.Status.Expected() && f.Assess(now).Urgency <= predictor.UrgencyWarning {
 			out[f.Key.Topic] = max(out[f.Key.Topic], f.Used.Or(0))
 		}

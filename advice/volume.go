@@ -106,7 +106,7 @@ func (o overrides) growing(s *model.Snapshot, report *predictor.Report, b model.
 	}
 	out = make([]growingLog, 0, len(v.Replicas))
 	for key, size := range v.Replicas {
-		outlook, watched := report.Partitions[key]
+		outlook, watched := report.Outlook(key)
 		if !watched {
 			_, watched = s.Partitions[key]
 		}

@@ -86,7 +86,7 @@ func (q Question) inputCaveats(logs []predictor.Log) []string {
 // exporters, unlisted groups, unverified brokers and unknown committed offsets.
 func Blind(s *model.Snapshot, report *predictor.Report, topic string) []string {
 	out := slices.Concat(LeftToOthers(s, topic), Unlisted(s), ignoredExternalOffsets(s), unverifiedLeaders(s, topic))
-	for _, f := range report.Pairs {
+	for _, f := range report.All() {
 		reason, unknown := f.Reason.Get()
 		switch {
 		case f.Key.Topic != topic, f.Status == predictor.StatusNeverCommitted:

@@ -6,8 +6,8 @@ import (
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
-// completeByTopic fills in the fields that depend on a group's other partitions. forecasts and entries correspond.
-func (p *Predictor) completeByTopic(forecasts []Forecast, entries []entry) {
+// describeTopics sets the fields of the entries that depend on a group's other partitions.
+func (p *Predictor) describeTopics(entries []entry) {
 	var schedule expiry.Schedule
 	for from, to := 0, 0; from < len(entries); from = to {
 		first := entries[from]
@@ -17,8 +17,8 @@ func (p *Predictor) completeByTopic(forecasts []Forecast, entries []entry) {
 		for to < len(entries) && entries[to].group == first.group && entries[to].part.key.Topic == first.part.key.Topic {
 			to++
 		}
-		setSeenReading(forecasts[from:to], entries[from:to])
-		setOffsetsExpire(&schedule, forecasts[from:to], entries[from:to])
+		setSeenReading(entries[from:to])
+		setOffsetsExpire(&schedule, entries[from:to])
 	}
 }
 
@@ -36,28 +36,35 @@ func (p *Predictor) expirySchedule(entries []entry) expiry.Schedule {
 	return schedule
 }
 
-func (e entry) hasOffset() bool { return e.pair != nil && e.pair.HasOffset() }
+func (e *entry) hasOffset() bool { return e.pair != nil && e.pair.HasOffset() }
 
-func (e entry) commit() expiry.Commit { return e.pair.LastCommit().On(e.part.key.Topic) }
+func (e *entry) commit() expiry.Commit { return e.pair.LastCommit().On(e.part.key.Topic) }
 
-// setSeenReading sets SeenReading and what requires it, for one group and topic.
-func setSeenReading(forecasts []Forecast, entries []entry) {
+// setSeenReading takes the entries of one group and topic.
+func setSeenReading(entries []entry) {
 	seen := pairstate.Subscribed(entries[0].group, entries[0].part.key.Topic)
 	for _, e := range entries {
 		seen = seen || e.pair != nil && e.pair.Consumer().SeenReading()
 	}
-	for i, e := range entries {
-		f := &forecasts[i]
-		f.SeenReading = seen
-		if seen && f.Inputs.DeleteRetention.IsKnown() {
-			f.TombstonesExpire = tombstonesExpire(f, e)
-		}
+	for i := range entries {
+		entries[i].seenReading = seen
+	}
+}
+
+// complete adds the results of describeTopics to the entry's forecast, and what requires them.
+func (e *entry) complete(f *Forecast) {
+	f.SeenReading = e.seenReading
+	if e.seenReading && f.Inputs.DeleteRetention.IsKnown() {
+		f.TombstonesExpire = tombstonesExpire(f, e)
+	}
+	if e.hasOffset() {
+		f.OffsetExpires, f.OffsetRenewed = model.MaybeOf(e.offsetExpires, e.offsetExpiresKnown), e.offsetRenewed
 	}
 }
 
 // tombstonesExpire counts delete.retention.ms from the arrival of the first unread record, or from the start of the
 // group's pass if that is later. Compaction starts counting when it first sees a tombstone, which is no earlier.
-func tombstonesExpire(f *Forecast, e entry) (at model.Maybe[model.Instant]) {
+func tombstonesExpire(f *Forecast, e *entry) (at model.Maybe[model.Instant]) {
 	l, appends := e.part.state.Log(), e.part.state.Appends()
 	if !f.Lag.IsKnown() || appends == nil || f.State == model.Known(CaughtUp) {
 		return at
@@ -68,24 +75,25 @@ func tombstonesExpire(f *Forecast, e entry) (at model.Maybe[model.Instant]) {
 	return model.MaybeOf(max(appends.Of(next), pass).Add(horizon), begun && next < l.End())
 }
 
-// setOffsetsExpire sets OffsetExpires for the offsets that exist, for one group and topic. The same consumers commit
+// setOffsetsExpire sets the expiry of the offsets that exist, for one group and topic. The same consumers commit
 // them all, so one that was renewed unseen shows that they all are.
-func setOffsetsExpire(schedule *expiry.Schedule, forecasts []Forecast, entries []entry) {
+func setOffsetsExpire(schedule *expiry.Schedule, entries []entry) {
 	anyRenewed := false
-	for i, e := range entries {
-		if e.hasOffset() {
+	for i := range entries {
+		if e := &entries[i]; e.hasOffset() {
 			at, renewed := schedule.Earliest(e.commit(), e.pair.Offset().ReadAt)
-			forecasts[i].OffsetExpires, forecasts[i].OffsetRenewed = at, renewed
+			e.offsetExpires, e.offsetExpiresKnown = at.Get()
+			e.offsetRenewed = renewed
 			anyRenewed = anyRenewed || renewed && !e.pair.Activity().Left
 		}
 	}
 	if !anyRenewed {
 		return
 	}
-	for i, e := range entries {
-		if f := &forecasts[i]; e.hasOffset() {
-			if at, ok := schedule.Renewed(e.pair.Offset().ReadAt).Get(); ok {
-				f.OffsetExpires = model.Known(max(at, f.OffsetExpires.Or(at)))
+	for i := range entries {
+		if e := &entries[i]; e.hasOffset() {
+			if at, ok := schedule.Renewed(e.pair.Offset().ReadAt).Get(); ok && (!e.offsetExpiresKnown || at > e.offsetExpires) {
+				e.offsetExpires, e.offsetExpiresKnown = at, true
 			}
 		}
 	}

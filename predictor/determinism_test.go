@@ -32,8 +32,8 @@ func TestSamePollsGiveTheSameResult(t *testing.T) {
 }
 
 // pollDeletingLogs polls 30 partitions with segments of different lengths, which the same retention
-// checks delete. One group has stopped on all of them.
-func pollDeletingLogs(t *testing.T, p *predictor.Predictor, at model.Millis) *predictor.Report {
+// checks delete. One group has stopped on all of them, and the others have committed only on the first.
+func pollDeletingLogs(t *testing.T, p *predictor.Predictor, at model.Millis, others ...string) *predictor.Report {
 	const retention = 20 * minute
 	logs := make([]*fixture, 30)
 	for n := range logs {
@@ -51,6 +51,9 @@ func pollDeletingLogs(t *testing.T, p *predictor.Predictor, at model.Millis) *pr
 		part.Key.Partition = int32(n)
 		snap.Partitions[part.Key] = part
 		addCommit(snap, "g", part.Key, 3500, s.now)
+	}
+	for _, group := range others {
+		addCommit(snap, group, key, 3400, logs[0].now)
 	}
 	p.Observe(snap)
 	for range 6 {

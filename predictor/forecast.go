@@ -106,29 +106,6 @@ type Inputs struct {
 	Leader          model.Maybe[model.BrokerID]
 }
 
-// Report is the outcome of one poll.
-type Report struct {
-	At    model.Instant
-	Pairs []Forecast // ordered by group, topic, partition
-	// Partitions covers every polled partition, with or without groups.
-	Partitions map[model.PartitionKey]Outlook
-	// Replicas covers the replicas whose segment files are read.
-	Replicas map[model.PartitionKey]ReplicaOutlook
-	// Groups covers the groups whose offsets can expire.
-	Groups map[string]GroupOutlook
-	// UnknownGroups holds the groups whose partitions cannot be determined.
-	UnknownGroups map[string]Reason
-	// Audit is the accuracy of earlier forecasts.
-	Audit Audit
-	// Attention lists the reads that the next polls may defer.
-	Attention model.Attention
-	// Sample lists the pairs near a deletion. Their offsets should be passed to ObserveSamples every
-	// model.SampleInterval until the next poll.
-	Sample []model.PairKey
-	// Losses are the recorded losses, the most recently updated first.
-	Losses []LossRecord
-}
-
 // Outlook is what the broker is expected to do to a partition next.
 type Outlook struct {
 	// NextDeletion is the next retention check expected to delete a segment, and NextBytes how much

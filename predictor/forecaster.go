@@ -21,12 +21,16 @@ type forecaster struct {
 	inputs        Inputs // the partition's share
 	basis         Basis
 	failoverStart model.Maybe[model.Offset]
+	wholeLog      model.Maybe[unread] // cached for the never-committed pairs
 }
 
 func (fc *forecaster) reset(part *partition, now model.Instant) *forecaster {
 	p := &part.state
 	fc.estimator.Reset(p, &part.errors, now)
-	*fc = forecaster{fc.estimator, part.key, p, p.Log(), now, inputsOf(p, now), basisOf(p), part.failoverStart}
+	*fc = forecaster{
+		estimator: fc.estimator, key: part.key, part: p, log: p.Log(), now: now,
+		inputs: inputsOf(p, now), basis: basisOf(p), failoverStart: part.failoverStart,
+	}
 	return fc
 }
 

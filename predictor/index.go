@@ -15,8 +15,29 @@ type index struct {
 
 	groups  []*model.Group
 	entries []entry
-	first   []int          // by rank, the partition's first entry; -1 if none
+	first   []int32        // by rank, the partition's first entry; -1 if none
 	owner   []*model.Group // by rank, the last group that got an entry
+
+	// For packed reports.
+	keys                        *partitionOrder // nil until needed
+	forecastBytes, outlookBytes int             // of the last one
+}
+
+// partitionOrder numbers the partitions as index.sorted does. Reports share it, so it is immutable.
+type partitionOrder struct {
+	keys  []model.PartitionKey
+	ranks map[model.PartitionKey]int32
+}
+
+func (x *index) order() *partitionOrder {
+	if x.keys == nil {
+		x.keys = &partitionOrder{make([]model.PartitionKey, len(x.sorted)), make(map[model.PartitionKey]int32, len(x.sorted))}
+		for rank, part := range x.sorted {
+			x.keys.keys[rank] = part.key
+			x.keys.ranks[part.key] = int32(rank)
+		}
+	}
+	return x.keys
 }
 
 // entry is one pair of a report.
@@ -24,7 +45,12 @@ type entry struct {
 	group *model.Group
 	part  *partition
 	pair  *pairstate.Pair // nil before the first commit
-	next  int             // the next entry on the same partition; -1 if none
+	next  int32           // the next entry on the same partition; -1 if none
+
+	hasPosition bool // as in its Forecast
+	// Set by describeTopics, for the fields of Forecast with these names.
+	seenReading, offsetRenewed, offsetExpiresKnown bool
+	offsetExpires                                  model.Instant
 }
 
 func (x *index) update(sorted []*partition) {
@@ -32,7 +58,8 @@ func (x *index) update(sorted []*partition) {
 		return
 	}
 	x.sorted, x.stale = sorted, false
-	x.first, x.owner = make([]int, len(sorted)), make([]*model.Group, len(sorted))
+	x.keys = nil
+	x.first, x.owner = make([]int32, len(sorted)), make([]*model.Group, len(sorted))
 	for i, part := range sorted {
 		part.rank = i
 	}
@@ -54,7 +81,7 @@ func (x *index) link() {
 		x.first[i], x.owner[i] = -1, nil
 	}
 	for i, e := range slices.Backward(x.entries) {
-		x.entries[i].next, x.first[e.part.rank] = x.first[e.part.rank], i
+		x.entries[i].next, x.first[e.part.rank] = x.first[e.part.rank], int32(i)
 	}
 }
 

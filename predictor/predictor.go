@@ -24,6 +24,8 @@ type Config struct {
 	// BackgroundLookups, if positive, limits the mean number of timestamp lookups per poll that map logs on which no
 	// record is at risk. It has no effect on a cluster with at most that many partitions.
 	BackgroundLookups int
+	// PackReports saves most of a Report's memory. Its forecasts and outlooks can then be read only through its methods.
+	PackReports bool
 }
 
 const defaultPoll = 30_000
@@ -266,40 +268,6 @@ func (p *Predictor) pair(key model.PairKey) *pairstate.Pair {
 		p.pairs.add(key, q)
 	}
 	return q
-}
-
-// Report forecasts every pair as of now. It goes by partition, so that the groups on one share its deadlines.
-func (p *Predictor) Report(now model.Instant) *Report {
-	r := &Report{At: now, Audit: p.score.summary(), UnknownGroups: map[string]Reason{}}
-	if p.snapshot == nil {
-		return r
-	}
-	entries := p.entries(r.UnknownGroups)
-	r.Pairs = make([]Forecast, len(entries))
-	r.Partitions = make(map[model.PartitionKey]Outlook, len(p.partitions.All()))
-	candidates := probes{}
-	for _, part := range p.index.sorted {
-		fc := p.forecaster.reset(part, now)
-		unconsumed := false
-		for i := p.index.first[part.rank]; i >= 0; i = entries[i].next {
-			f, e := &r.Pairs[i], entries[i]
-			fc.forecast(f, e.group, e.pair)
-			unconsumed = unconsumed || f.Unconsumed.Deadline.Or(model.Forever) != model.Forever
-			if e.pair != nil {
-				e.pair.ObserveReport(fc.log, f.holdUrgency(e.pair, p.snapshot.Started, now))
-			}
-		}
-		outlook := reviewDeferred(part, fc.outlook(), unconsumed)
-		r.Partitions[part.key] = outlook
-		candidates.add(part, outlook.NextDeletion, now)
-	}
-	r.Replicas = p.replicaOutlooks(r.Partitions, now)
-	r.Groups = groupOutlooks(p.groups, entries)
-	p.completeByTopic(r.Pairs, entries)
-	r.Losses = p.reportLosses(now)
-	r.Sample = chooseSamples(r, entries)
-	r.Attention = p.readSchedule(r, entries, candidates)
-	return r
 }
 
 func has[K comparable, V any](m map[K]V, key K) bool {

@@ -12,20 +12,44 @@ import (
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
+// readPlan is what the forecasts of one report require of the read schedule.
+type readPlan struct {
+	partitions []partitionReads // by rank
+	lastStable map[model.PartitionKey]bool
+	probes     probes
+}
+
+type partitionReads struct {
+	near      bool // a group may be near the log start, or has stopped reading
+	firstLoss model.Instant
+}
+
+func (p *Predictor) newReadPlan() readPlan {
+	return readPlan{slices.Repeat([]partitionReads{{firstLoss: model.Forever}}, len(p.index.sorted)), map[model.PartitionKey]bool{}, probes{}}
+}
+
+// addPair also sets e.hasPosition.
+func (plan readPlan) addPair(e *entry, f *Forecast, now model.Instant) {
+	if f.stalledWhileRunning(e.group) {
+		plan.lastStable[e.part.key] = true
+	}
+	e.hasPosition = f.Position.IsKnown()
+	reads := &plan.partitions[e.part.rank]
+	reads.near = reads.near || e.hasPosition && (mayLoseSoon(f, e.part.state.Log(), now) || standsStill(f, e, now))
+	if f.State != model.Known(Lost) {
+		reads.firstLoss = min(reads.firstLoss, f.Stopped.Or(model.Forever))
+	}
+}
+
 // readSchedule returns which reads the collector may defer. A log start moves only at retention checks, so it is
-// read once after each, unless a group may be near it or has stopped reading.
-func (p *Predictor) readSchedule(r *Report, entries []entry, candidates probes) model.Attention {
+// read once after each, unless a group may be near it or has stopped reading. The samples must have been chosen.
+func (p *Predictor) readSchedule(plan readPlan, entries []entry, now model.Instant) model.Attention {
 	a := model.Attention{
 		LogStarts:     make(map[model.PartitionKey]model.Instant, len(p.index.sorted)),
 		Sizes:         map[model.PartitionKey]model.Instant{},
 		SizesNow:      p.auditor.SizesWanted(p.snapshot.At),
-		LastStable:    map[model.PartitionKey]bool{},
+		LastStable:    plan.lastStable,
 		SettingsPolls: settingsPolls,
-	}
-	for i, e := range entries {
-		if r.Pairs[i].stalledWhileRunning(e.group) {
-			a.LastStable[e.part.key] = true
-		}
 	}
 	for _, part := range p.index.sorted {
 		l, leader := part.state.Log(), part.state.Leader().ID.Or(0)
@@ -33,22 +57,19 @@ func (p *Predictor) readSchedule(r *Report, entries []entry, candidates probes) 
 		if checks.Interval <= minDeferPolls*p.cfg.Poll {
 			continue
 		}
-		near, firstLoss := l.Settings().Nominal, model.Forever // a vendor may delete at any time
-		for i := p.index.first[part.rank]; i >= 0; i = entries[i].next {
-			f, q := &r.Pairs[i], entries[i].pair
-			near = near || f.Position.IsKnown() && (q.NeedsLogStart() || mayLoseSoon(f, l, r.At) || standsStill(f, entries[i], r.At))
-			if f.State != model.Known(Lost) {
-				firstLoss = min(firstLoss, f.Stopped.Or(model.Forever))
-			}
+		reads := plan.partitions[part.rank]
+		near := reads.near || l.Settings().Nominal // a vendor may delete at any time
+		for i := p.index.first[part.rank]; i >= 0 && !near; i = entries[i].next {
+			near = entries[i].hasPosition && entries[i].pair.NeedsLogStart()
 		}
 		if at, read := l.StartRead().At(); read && !near {
 			a.LogStarts[part.key] = checks.NextFinished(at)
 		}
-		if at, ok := nextSizeRead(l, min(checks.Interval, firstLoss.Sub(r.At)/sizeReads)); ok {
+		if at, ok := nextSizeRead(l, min(checks.Interval, reads.firstLoss.Sub(now)/sizeReads)); ok {
 			a.Sizes[part.key] = at
 		}
 	}
-	for _, onBroker := range candidates {
+	for _, onBroker := range plan.probes {
 		slices.SortStableFunc(onBroker, func(a, b probe) int { return cmp.Compare(a.deletion, b.deletion) })
 		for _, probe := range onBroker[:min(maxProbes, len(onBroker))] {
 			delete(a.LogStarts, probe.key)
@@ -71,7 +92,7 @@ func mayLoseSoon(f *Forecast, l *history.Log, now model.Instant) bool {
 
 // standsStill reports whether a group with unread records has no consumers or has missed a commit. DeleteRecords
 // must be seen before such a group resumes, because its reset then looks like catching up.
-func standsStill(f *Forecast, e entry, now model.Instant) bool {
+func standsStill(f *Forecast, e *entry, now model.Instant) bool {
 	if f.Lag.Or(0) == 0 || !f.Status.Expected() {
 		return false
 	}

@@ -21,7 +21,7 @@ type ReplicaOutlook struct {
 }
 
 // replicaOutlooks covers the replicas whose files the last poll read.
-func (p *Predictor) replicaOutlooks(outlooks map[model.PartitionKey]Outlook, now model.Instant) map[model.PartitionKey]ReplicaOutlook {
+func (p *Predictor) replicaOutlooks(report *Report, now model.Instant) map[model.PartitionKey]ReplicaOutlook {
 	local, ok := p.snapshot.Local.FreshSince(p.snapshot.Started)
 	if !ok {
 		return nil
@@ -38,7 +38,8 @@ func (p *Predictor) replicaOutlooks(outlooks map[model.PartitionKey]Outlook, now
 			checks := checktime.Checks{Interval: retention.CheckInterval(broker, &set), Timing: p.timings[local.ID]}
 			next := checks.Next(fileDue(files[0], &set, now))
 			if part := p.partitions.Get(key); part != nil && part.state.Leader().Files == r { // only leaders have a traffic forecast
-				next = outlooks[key].NextDeletion.Or(next)
+				outlook, _ := report.Outlook(key)
+				next = outlook.NextDeletion.Or(next)
 			}
 			out.runCheck(r, set, next, broker.Release())
 		}

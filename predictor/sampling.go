@@ -30,41 +30,46 @@ const (
 	sampleStopped // the next poll sees these below the log start, unless they restart just then
 )
 
-// chooseSamples returns the pairs whose offsets are read between polls.
-func chooseSamples(r *Report, entries []entry) (keys []model.PairKey) {
-	type candidate struct {
-		index    int
-		priority samplePriority
-		deletion model.Instant
+// sampleCandidates are the pairs whose offsets are worth reading between polls.
+type sampleCandidates []sampleCandidate
+
+type sampleCandidate struct {
+	entry    int32
+	priority samplePriority
+	deletion model.Instant
+}
+
+// add ends the sampling of the i-th entry, and makes it a candidate if it needs more.
+func (all *sampleCandidates) add(i int32, e *entry, f *Forecast, now model.Instant) {
+	if e.pair == nil {
+		return
 	}
-	var candidates []candidate
-	for i, e := range entries {
-		if e.pair == nil {
-			continue
-		}
-		e.pair.SetSampled(e.part.state.Log(), false)
-		if priority, ok := priorityOf(&r.Pairs[i], e, r.At); ok {
-			candidates = append(candidates, candidate{i, priority, r.Pairs[i].Stopped.Or(0)})
-		}
+	e.pair.SetSampled(e.part.state.Log(), false)
+	if priority, ok := priorityOf(f, e, now); ok {
+		*all = append(*all, sampleCandidate{i, priority, f.Stopped.Or(0)})
 	}
-	slices.SortStableFunc(candidates, func(a, b candidate) int {
-		return cmp.Or(cmp.Compare(a.priority, b.priority), cmp.Compare(a.deletion, b.deletion))
+}
+
+// choose marks the candidates that fit the limits as sampled, and returns them.
+func (all *sampleCandidates) choose(entries []entry) (keys []model.PairKey) {
+	slices.SortFunc(*all, func(a, b sampleCandidate) int {
+		return cmp.Or(cmp.Compare(a.priority, b.priority), cmp.Compare(a.deletion, b.deletion), cmp.Compare(a.entry, b.entry))
 	})
 	groups := map[*model.Group]bool{}
-	for _, c := range candidates {
-		e := entries[c.index]
+	for _, c := range *all {
+		e := &entries[c.entry]
 		if len(keys) == maxSampledPairs || len(groups) == maxSampledGroups && !groups[e.group] {
 			continue
 		}
 		groups[e.group] = true
 		e.pair.SetSampled(e.part.state.Log(), true)
-		keys = append(keys, r.Pairs[c.index].Key)
+		keys = append(keys, model.PairKey{Group: e.group.Name, PartitionKey: e.part.key})
 	}
 	return keys
 }
 
 // priorityOf returns false for a pair that needs no samples.
-func priorityOf(f *Forecast, e entry, now model.Instant) (samplePriority, bool) {
+func priorityOf(f *Forecast, e *entry, now model.Instant) (samplePriority, bool) {
 	g, q := e.group, e.pair
 	switch {
 	case g.Kind == model.KindExternal || q.Offset().Removed:
@@ -83,7 +88,7 @@ func priorityOf(f *Forecast, e entry, now model.Instant) (samplePriority, bool) 
 
 // deletionIsNear reports whether retention may pass the committed offset of a lagging group within
 // the next polls. The estimate may be late by one retention check.
-func deletionIsNear(f *Forecast, e entry, now model.Instant) bool {
+func deletionIsNear(f *Forecast, e *entry, now model.Instant) bool {
 	horizon := now.Add(nearPolls * e.part.state.Log().Poll())
 	return f.Floor.Or(now) <= horizon && f.Used.Or(1) >= minSampledUsed &&
 		f.Stopped.IsKnown() && f.Stopped.Or(0) <= horizon.Add(e.part.state.Checks().Interval)

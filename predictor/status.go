@@ -89,10 +89,13 @@ func (fc *forecaster) classify(f *Forecast, g *model.Group, q *pairstate.Pair) {
 		if !commitsOffsets(g) {
 			f.Unconsumed = nothingUnconsumed()
 		} else if !g.Lapsed(fc.now) {
-			fc.unconsumedFrom(f, g, 0)
+			if !fc.wholeLog.IsKnown() {
+				fc.wholeLog = model.Known(fc.unreadFrom(0))
+			}
+			f.setUnconsumed(g, fc.wholeLog.Or(unread{}))
 		}
 	case StatusRemainder:
-		fc.unconsumedFrom(f, g, q.Remainder().NoRecordsBelow)
+		f.setUnconsumed(g, fc.unreadFrom(q.Remainder().NoRecordsBelow))
 		if at := q.Remainder().DeletedAt; at != 0 && fc.now.Sub(at) < remainderDeletedFor {
 			f.Unconsumed.Deadline, f.Unconsumed.Deleted = model.Known(at), true
 		}
@@ -112,15 +115,26 @@ func committedLately(q *pairstate.Pair, now model.Instant, poll model.Millis) bo
 // commitsOffsets is false for groups that use Kafka only to assign partitions.
 func commitsOffsets(g *model.Group) bool { return len(g.Offsets) > 0 }
 
-// unconsumedFrom sets f.Unconsumed to the offsets from the given one on, unless a commit is probably on its way.
-func (fc *forecaster) unconsumedFrom(f *Forecast, g *model.Group, from model.Offset) {
-	stopped := fc.stoppedAt(from)
-	f.Unconsumed = stopped.unconsumed()
-	if g.HasMembers() && stopped.barelyBehind(fc.now) {
+// unread describes the offsets from one on, whatever the group.
+type unread struct {
+	Unconsumed
+	recent   bool // no more than a healthy consumer has between two commits
+	inputsAt model.Maybe[model.Instant]
+}
+
+func (fc *forecaster) unreadFrom(o model.Offset) unread {
+	stopped := fc.stoppedAt(o)
+	return unread{stopped.unconsumed(), stopped.barelyBehind(fc.now), stopped.InputsAt}
+}
+
+// setUnconsumed leaves out the deadline if a commit is probably on its way.
+func (f *Forecast) setUnconsumed(g *model.Group, u unread) {
+	f.Unconsumed = u.Unconsumed
+	if g.HasMembers() && u.recent {
 		f.Unconsumed.Deadline = never()
 	}
 	if !f.InputsAt.IsKnown() {
-		f.InputsAt = stopped.InputsAt
+		f.InputsAt = u.inputsAt
 	}
 }
 

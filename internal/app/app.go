@@ -51,6 +51,7 @@ type App struct {
 func New(c Config) (*App, error) {
 	forecasts := c.predictorConfig()
 	forecasts.BackgroundLookups = poll.BackgroundLookups // only a poll loop can leave lookups for later
+	forecasts.PackReports = true
 	core, err := newCore(c, forecasts)
 	if err != nil {
 		return nil, err

@@ -60,8 +60,8 @@ func Of(snap *model.Snapshot, report *predictor.Report) Summary {
 			s.BrokersUp++
 		}
 	}
-	for i := range report.Pairs {
-		s.addPair(&report.Pairs[i])
+	for _, f := range report.All() {
+		s.addPair(f)
 	}
 	for _, reason := range report.UnknownGroups {
 		s.UnknownGroups[reason.String()]++

@@ -125,11 +125,10 @@ func (f Filter) report(r *predictor.Report) *predictor.Report {
 	if r == nil || f.IsZero() {
 		return r
 	}
-	out := *r
-	out.Pairs = keep(r.Pairs, func(p *predictor.Forecast) bool { return f.Selects(p.Key.Group, p.Key.Topic) })
+	out := r.Derive(func(p *predictor.Forecast) bool { return f.Selects(p.Key.Group, p.Key.Topic) })
 	out.UnknownGroups = maps.Clone(r.UnknownGroups)
 	maps.DeleteFunc(out.UnknownGroups, func(name string, _ predictor.Reason) bool { return !f.Selects(name, "") })
-	return &out
+	return out
 }
 
 func (f Filter) findings(all []advice.Finding) []advice.Finding {

@@ -38,7 +38,7 @@ func (s State) Check(within time.Duration, filter Filter) answers.Check {
 	if s.Report == nil {
 		return c.WithVerdicts(verdicts, func(int) predictor.Forecast { return predictor.Forecast{} }, s.Now)
 	}
-	return c.WithVerdicts(verdicts, func(i int) predictor.Forecast { return s.Report.Pairs[i] }, s.Report.At)
+	return c.WithVerdicts(verdicts, s.Report.Pair, s.Report.At)
 }
 
 // WhatIf returns what changes to a topic's config would delete. It is the only query that waits for brokers.

@@ -1,10 +1,10 @@
 package verdict
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
+	"sort"
 	"strconv"
 	"strings"
 	"unicode"
@@ -49,8 +49,7 @@ func (r *retentionRaises) command(topic string) string {
 func (r *retentionRaises) collect() {
 	r.byTopic, r.commands = map[string]topicNeed{}, map[string]string{}
 	lowest := r.settings.LowestUsed()
-	for i := range r.report.Pairs {
-		f := &r.report.Pairs[i]
+	for _, f := range r.report.All() {
 		need, seen := r.byTopic[f.Key.Topic]
 		if !seen {
 			need.used = 1
@@ -89,11 +88,11 @@ func RewindCommand(group string, records []predictor.LossRecord) string {
 // restoreCommand returns a dry run that commits all expired offsets of the group again.
 func (s *subject) restoreCommand() string {
 	offsets := map[model.PartitionKey]model.Offset{}
-	pairs := s.report.Pairs
-	first, _ := slices.BinarySearchFunc(pairs, s.group, func(f predictor.Forecast, group string) int { return cmp.Compare(f.Key.Group, group) })
-	for i := first; i < len(pairs) && pairs[i].Key.Group == s.group; i++ {
-		if offset, ok := pairs[i].ExpiredOffset.Get(); ok && !statusOf(&pairs[i]).Retired() {
-			offsets[pairs[i].Key.PartitionKey] = offset
+	r := s.report
+	for i := sort.Search(r.Len(), func(i int) bool { return r.Key(i).Group >= s.group }); i < r.Len() && r.Key(i).Group == s.group; i++ {
+		f := r.Pair(i)
+		if offset, ok := f.ExpiredOffset.Get(); ok && !statusOf(&f).Retired() {
+			offsets[f.Key.PartitionKey] = offset
 		}
 	}
 	return resetCommand(s.group, offsets)

@@ -158,7 +158,8 @@ func (s *subject) lossTime(f *predictor.Forecast, a predictor.Assessment) model.
 	case f.Lag == model.Known[model.Offset](0):
 		return never()
 	}
-	return s.report.Partitions[f.Key.PartitionKey].NextDeletion
+	outlook, _ := s.report.Outlook(f.Key.PartitionKey)
+	return outlook.NextDeletion
 }
 
 // addExpiry adds the expiry of the committed offset. It pages only for a stopped group that was seen reading.

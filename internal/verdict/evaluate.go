@@ -23,8 +23,8 @@ type Input struct {
 	// Grace is how long a restored alert waits for its committed offsets. A coordinator that is loading may omit them
 	// without an error, and after a start the collector has no earlier ones to keep.
 	Grace model.Millis
-	// Pair, if set, returns what to use in place of Report.Pairs[i], such as a copy without stale values.
-	Pair func(i int) *predictor.Forecast
+	// ClearStale, if set, is applied to a copy of each forecast.
+	ClearStale func(*predictor.Forecast)
 }
 
 // key names a verdict.
@@ -53,9 +53,6 @@ func Evaluate(in Input) []Verdict {
 	if in.Report == nil {
 		return nil
 	}
-	if in.Pair == nil {
-		in.Pair = func(i int) *predictor.Forecast { return &in.Report.Pairs[i] }
-	}
 	e := &evaluation{
 		snapshot: cmp.Or(in.Snapshot, &model.Snapshot{}), report: in.Report, settings: in.Settings, now: in.Report.At,
 		grace: in.Grace, groupLosses: recentLosses(in.Report),
@@ -69,11 +66,17 @@ func Evaluate(in Input) []Verdict {
 	}
 	out := e.subjects(previous)
 	var s subject
+	var forecasts []predictor.Forecast
 	for i := range out {
 		v := &out[i]
 		s = subject{evaluation: e, key: v.key(), previous: previous[v.key()], losses: e.groupLosses[v.Group], pairs: s.pairs[:0], conditions: s.conditions[:0]}
-		for j := v.From; j < v.To; j++ {
-			s.pairs = append(s.pairs, in.Pair(j))
+		forecasts = slices.Grow(forecasts[:0], v.To-v.From)[:v.To-v.From]
+		for j := range forecasts {
+			forecasts[j] = in.Report.Pair(v.From + j)
+			if in.ClearStale != nil {
+				in.ClearStale(&forecasts[j])
+			}
+			s.pairs = append(s.pairs, &forecasts[j])
 		}
 		s.decide(v)
 	}
@@ -82,9 +85,9 @@ func Evaluate(in Input) []Verdict {
 
 // subjects returns a blank verdict for each group and topic that has pairs, or may have some that were not read.
 func (e *evaluation) subjects(previous map[key]alerts) (out []Verdict) {
-	pairs := e.report.Pairs
-	for i := range pairs {
-		if k := (key{pairs[i].Key.Group, pairs[i].Key.Topic}); i == 0 || k != out[len(out)-1].key() {
+	for i := range e.report.Len() {
+		pair := e.report.Key(i)
+		if k := (key{pair.Group, pair.Topic}); i == 0 || k != out[len(out)-1].key() {
 			out = append(out, Verdict{Group: k.group, Topic: k.topic, From: i})
 		}
 		out[len(out)-1].To = i + 1

@@ -16,7 +16,7 @@ type Severity = alertconfig.Severity
 type Verdict struct {
 	// Topic is empty for a group whose partitions are unknown.
 	Group, Topic string
-	// Report.Pairs[From:To] are its partitions. There are none while the group cannot be read.
+	// The pairs of the report from From to before To are its partitions. There are none while the group cannot be read.
 	From, To int
 	Owner    string // from the overrides; empty for a healthy group
 

@@ -77,8 +77,8 @@ func (p *recordingPredictor) Report(now model.Instant) *predictor.Report {
 
 func (w *watcher) record(s *model.Snapshot, r *predictor.Report, spent time.Duration) {
 	forecasts := map[model.PairKey]predictor.Forecast{}
-	for _, f := range r.Pairs {
-		forecasts[f.Key] = f
+	for _, f := range r.All() {
+		forecasts[f.Key] = *f
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -63,9 +63,9 @@ type recorder struct {
 
 func (e recorder) Report(now model.Instant) *predictor.Report {
 	r := e.Predictor.Report(now)
-	for _, f := range r.Pairs {
+	for _, f := range r.All() {
 		name := f.Key.Group
-		e.week.observed[name] = append(e.week.observed[name], observation{model.InstantOf(time.Now()), f})
+		e.week.observed[name] = append(e.week.observed[name], observation{model.InstantOf(time.Now()), *f})
 	}
 	e.week.audits[len(e.week.audits)-1] = r.Audit
 	return r

@@ -71,7 +71,7 @@ func seriesHint(v *view.View) int {
 	if v.Snapshot == nil || v.Report == nil {
 		return 0
 	}
-	return max(len(v.Snapshot.Partitions), len(v.Report.Pairs))
+	return max(len(v.Snapshot.Partitions), v.Report.Len())
 }
 
 // constMetric is a constant prometheus.Metric that shares its labels with others.

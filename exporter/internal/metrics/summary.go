@@ -14,8 +14,7 @@ func addEffectiveRetention(out sampleSet, v *view.View, configs map[string]topic
 		return
 	}
 	atRisk := map[string][]model.PartitionKey{}
-	for i := range v.Report.Pairs {
-		f := &v.Report.Pairs[i]
+	for _, f := range v.Report.All() {
 		if (lossAhead(f) || f.Unconsumed.Deadline.Or(model.Forever) != model.Forever) && configs[f.Key.Topic].sizeLimited() {
 			atRisk[f.Key.Topic] = append(atRisk[f.Key.Topic], f.Key.PartitionKey)
 		}

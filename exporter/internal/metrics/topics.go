@@ -128,7 +128,7 @@ func addBases(out sampleSet, v *view.View) {
 		return
 	}
 	byTopic := map[string]predictor.Basis{}
-	for key, outlook := range v.Report.Partitions {
+	for key, outlook := range v.Report.Outlooks() {
 		if outlook.Basis == 0 || !v.Snapshot.Portion.Owns(key.Topic) {
 			continue
 		}

@@ -50,9 +50,9 @@ type lossTotals struct {
 }
 
 func lossTotalsOf(r *predictor.Report) (l lossTotals) {
-	for i := range r.Pairs {
-		l.offsets += r.Pairs[i].LostOffsets + r.Pairs[i].SkippedOffsets
-		if state, ok := r.Pairs[i].State.Get(); ok && state == predictor.Lost {
+	for _, f := range r.All() {
+		l.offsets += f.LostOffsets + f.SkippedOffsets
+		if state, ok := f.State.Get(); ok && state == predictor.Lost {
 			l.pairs++
 		}
 	}

@@ -106,7 +106,7 @@ func (s scene) whyMissing(name string) string {
 func (s scene) deletionNotes(topics []row) (notes []advice.StatusNote) {
 	for _, t := range topics {
 		for i := t.From; i < t.To; i++ {
-			if note := advice.NoteOn(s.Report.Pairs[i]); note.Command != "" {
+			if note := advice.NoteOn(s.Report.Pair(i)); note.Command != "" {
 				notes = appendNew(notes, note)
 				break
 			}

@@ -75,7 +75,7 @@ func (s scene) findPair(q url.Values) (f predictor.Forecast, topic row, ok bool)
 	}
 	for _, r := range ofGroup(s.topics, resolveGroup(s.topics, q.Get("group"))) {
 		for i := r.From; i < r.To && r.Topic == q.Get("topic"); i++ {
-			if s.Report.Pairs[i].Key.Partition == int32(partition) {
+			if s.Report.Key(i).Partition == int32(partition) {
 				return s.Pair(i), r, true
 			}
 		}

@@ -125,7 +125,7 @@ func abandonedGroups(v *view.View, topics []row) map[string]bool {
 func isAbandoned(v *view.View, group row) (abandoned bool) {
 	for _, t := range group.topics {
 		for i := t.From; i < t.To; i++ {
-			status := v.Report.Pairs[i].Status
+			status := v.Report.Pair(i).Status
 			if status.Expected() {
 				return false
 			}

@@ -39,20 +39,13 @@ func (h *expiryScan) addSize(r model.Read[model.SizeRead], lastResponse model.Re
 	}
 }
 
-// unchangedUntil returns the last time at which no further reading in s has gone stale. It must
-// cover every reading whose freshness a view checks.
+// unchangedUntil returns the last time at which no further reading in s has gone stale. With
+// scanReport, it must cover every reading whose freshness a view checks.
 func (s *State) unchangedUntil(fresh Freshness) model.Instant {
 	h := expiryScan{fresh: fresh, until: model.Forever}
 	addRead(&h, s.LastSuccess)
 	if s.Snapshot != nil {
 		h.addSnapshot(s.Snapshot)
-	}
-	if s.Report != nil {
-		h.add(s.Report.At)
-		for i := range s.Report.Pairs {
-			h.addMaybe(s.Report.Pairs[i].PositionAt)
-			h.addMaybe(s.Report.Pairs[i].InputsAt)
-		}
 	}
 	return h.until
 }

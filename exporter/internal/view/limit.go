@@ -9,25 +9,30 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// pairsOverLimit returns the pairs that get no series because of the limit: those least at risk. A limit
-// of 0 means none.
-func pairsOverLimit(report *predictor.Report, limit int) map[model.PairKey]bool {
-	if report == nil || limit <= 0 || len(report.Pairs) <= limit {
+// pairsOverLimit returns, for each pair of the report, whether it gets no series because of the limit. Those are
+// the least at risk. It returns nil if there are none; a limit of 0 means none.
+func pairsOverLimit(report *predictor.Report, limit int) []bool {
+	if report == nil || limit <= 0 || report.Len() <= limit {
 		return nil
 	}
-	order := make([]int, len(report.Pairs))
-	for i := range order {
-		order[i] = i
+	type ranked struct {
+		rank  model.Instant
+		index int
 	}
-	slices.SortStableFunc(order, func(a, b int) int {
-		return cmp.Compare(limitRank(&report.Pairs[a]), limitRank(&report.Pairs[b]))
-	})
-	dropped := make(map[model.PairKey]bool, len(order)-limit)
-	for _, i := range order[limit:] {
-		dropped[report.Pairs[i].Key] = true
+	order := make([]ranked, report.Len())
+	for i, f := range report.All() {
+		order[i] = ranked{limitRank(f), i}
 	}
-	return dropped
+	slices.SortFunc(order, func(a, b ranked) int { return cmp.Or(cmp.Compare(a.rank, b.rank), a.index-b.index) })
+	over := make([]bool, len(order))
+	for _, pair := range order[limit:] {
+		over[pair.index] = true
+	}
+	return over
 }
+
+// isOverLimit reports whether the i-th pair gets no series.
+func (s *State) isOverLimit(i int) bool { return s.overLimit != nil && s.overLimit[i] }
 
 // limitRank returns a sort key; lower keys keep their series. The order is: pairs with a loss time,
 // pairs with past losses (their counters would look like new losses if they reappeared), pairs
@@ -55,13 +60,12 @@ func (v *View) PairsWithinLimit() iter.Seq[*predictor.Forecast] {
 			return
 		}
 		var cleared predictor.Forecast
-		for i := range v.Report.Pairs {
-			f := &v.Report.Pairs[i]
+		for i, f := range v.Report.All() {
 			if !v.fresh.wholeForecast(f, v.Report.At) {
-				cleared = v.Pair(i)
+				cleared = v.fresh.forecast(*f, v.Report.At)
 				f = &cleared
 			}
-			if !v.overLimit[f.Key] && !yield(f) {
+			if !v.isOverLimit(i) && !yield(f) {
 				return
 			}
 		}

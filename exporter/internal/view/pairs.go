@@ -3,7 +3,6 @@ package view
 import (
 	"iter"
 	"math"
-	"slices"
 
 	"kafka-retention-exporter/exporter/internal/display"
 	"kafka-retention-exporter/model"
@@ -16,7 +15,7 @@ func (v *View) Pairs() iter.Seq[predictor.Forecast] {
 		if v.Report == nil {
 			return
 		}
-		for i := range v.Report.Pairs {
+		for i := range v.Report.Len() {
 			if !yield(v.Pair(i)) {
 				return
 			}
@@ -24,9 +23,9 @@ func (v *View) Pairs() iter.Seq[predictor.Forecast] {
 	}
 }
 
-// Pair returns Report.Pairs[i] with stale fields cleared.
+// Pair returns Report.Pair(i) with stale fields cleared.
 func (v *View) Pair(i int) predictor.Forecast {
-	return v.fresh.forecast(v.Report.Pairs[i], v.Report.At)
+	return v.fresh.forecast(v.Report.Pair(i), v.Report.At)
 }
 
 // InputsFresh reports whether f.Inputs, which Pair never clears, are fresh.
@@ -34,15 +33,19 @@ func (v *View) InputsFresh(f predictor.Forecast) bool {
 	return v.fresh.isFresh(inputsAt(f, v.Report.At))
 }
 
-// FreshReport returns a copy of the report with stale fields cleared, or nil if no poll succeeded
+// FreshReport returns the report with stale fields cleared, or nil if no poll succeeded
 // recently.
 func (v *View) FreshReport() *predictor.Report {
 	if v.Report == nil || !v.Current() {
 		return nil
 	}
-	now := *v.Report
-	now.Pairs = slices.Collect(v.Pairs())
-	return &now
+	if !v.anyStale {
+		return v.Report
+	}
+	return v.Report.Derive(func(f *predictor.Forecast) bool {
+		*f = v.fresh.forecast(*f, v.Report.At)
+		return true
+	})
 }
 
 // Losses returns the loss records of a group on a topic, newest first. An empty name matches all.

@@ -24,7 +24,8 @@ type State struct {
 	findings  []advice.Finding
 	volumes   []advice.Volume
 	verdicts  []verdict.Verdict
-	overLimit map[model.PairKey]bool // pairs that get no series
+	maxPairs  int
+	overLimit []bool // see pairsOverLimit
 	totals    lossTotals
 	Failures  map[model.Stage]int64
 	Requests  map[string]int64
@@ -77,7 +78,7 @@ func (s *State) Next(p Poll, maxPairs int) *State {
 	if p.Snapshot.Reached {
 		next.Report, next.LastSuccess = p.Report, model.ReadAt(struct{}{}, p.End)
 		next.Lags, next.overLimit = s.Lags.With(p.Snapshot, p.Report), pairsOverLimit(p.Report, maxPairs)
-		next.totals = s.totals.with(p.Report)
+		next.totals, next.maxPairs = s.totals.with(p.Report), maxPairs
 		if s.Report == nil {
 			next.verdicts = p.Saved
 		}
@@ -97,6 +98,7 @@ func (s *State) Next(p Poll, maxPairs int) *State {
 func (s *State) WithReport(report *predictor.Report) *State {
 	next := *s
 	next.Report, next.totals = report, s.totals.with(report)
+	next.overLimit = pairsOverLimit(report, s.maxPairs)
 	next.evaluate()
 	return &next
 }

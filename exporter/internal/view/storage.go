@@ -29,7 +29,7 @@ func (v *View) Partition(p model.Partition) (values Partition) {
 	if v.Report == nil || !values.LogStart.IsKnown() {
 		return values
 	}
-	outlook := v.Report.Partitions[p.Key]
+	outlook, _ := v.Report.Outlook(p.Key)
 	values.FailoverLogStart = outlook.FailoverLogStart
 	if set, ok := v.LeaderSettings(p); ok {
 		if _, sized := set.SizeLimit(); sized {

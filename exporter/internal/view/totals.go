@@ -29,8 +29,7 @@ type lossTotals map[groupTopic]map[int32]lossCounters
 // with returns a copy updated from the report.
 func (t lossTotals) with(report *predictor.Report) lossTotals {
 	next := lossTotals{}
-	for i := range report.Pairs {
-		f := &report.Pairs[i]
+	for _, f := range report.All() {
 		key := groupTopic{f.Key.Group, f.Key.Topic}
 		if f.LostOffsets == 0 && f.SkippedOffsets == 0 && t[key] == nil {
 			continue

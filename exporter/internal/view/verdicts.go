@@ -27,12 +27,10 @@ func (s *State) evaluate() {
 	fresh := Freshness{Now: s.Report.At, MaxAge: s.MaxAge}
 	s.verdicts = verdict.Evaluate(verdict.Input{
 		Snapshot: s.Snapshot, Report: s.Report, Settings: s.Settings, Previous: s.verdicts, Grace: s.MaxAge,
-		Pair: func(i int) *predictor.Forecast {
-			f := &s.Report.Pairs[i]
-			if s.MaxAge == 0 || fresh.wholeForecast(f, s.Report.At) {
-				return f
+		ClearStale: func(f *predictor.Forecast) {
+			if s.MaxAge != 0 && !fresh.wholeForecast(f, s.Report.At) {
+				*f = fresh.forecast(*f, s.Report.At)
 			}
-			return new(fresh.forecast(*f, s.Report.At))
 		},
 	})
 }
@@ -70,10 +68,5 @@ func (v *View) addVerdicts() {
 
 // OverLimit reports whether all partitions of a verdict are over --metrics.max-pairs.
 func (v *View) OverLimit(of *verdict.Verdict) bool {
-	for i := of.From; i < of.To; i++ {
-		if !v.overLimit[v.Report.Pairs[i].Key] {
-			return false
-		}
-	}
-	return of.From < of.To
+	return v.overLimit != nil && of.From < of.To && !slices.Contains(v.overLimit[of.From:of.To], false)
 }

@@ -16,6 +16,7 @@ type View struct {
 	*State
 	fresh       Freshness
 	sizesFailed map[model.BrokerID]bool
+	anyStale    bool // some forecast has stale inputs
 	// until is the last time at which the view is still accurate.
 	until model.Instant
 	// Findings and Volumes are nil once the last successful poll is stale.
@@ -38,18 +39,35 @@ func newView(s *State, fresh Freshness) *View {
 	if v.Current() {
 		v.Findings, v.Volumes = s.findings, s.volumes
 	}
-	v.Unknown[predictor.Limit] = len(s.overLimit)
-	for f := range v.PairsWithinLimit() {
-		if reason, ok := f.Reason.Get(); ok {
-			v.Unknown[reason]++
-		}
-	}
 	if s.Report != nil {
-		for _, reason := range s.Report.UnknownGroups {
-			v.Unknown[reason]++
-		}
+		v.scanReport()
 	}
 	return v
+}
+
+// scanReport sets Unknown and anyStale, and ends the view when the next forecast goes stale.
+func (v *View) scanReport() {
+	h := expiryScan{fresh: v.fresh, until: v.until}
+	h.add(v.Report.At)
+	for i, f := range v.Report.All() {
+		h.addMaybe(f.PositionAt)
+		h.addMaybe(f.InputsAt)
+		reason := f.Reason
+		if !v.fresh.wholeForecast(f, v.Report.At) {
+			v.anyStale = true
+			reason = v.fresh.forecast(*f, v.Report.At).Reason
+		}
+		if v.isOverLimit(i) {
+			reason = model.Known(predictor.Limit)
+		}
+		if r, unknown := reason.Get(); unknown {
+			v.Unknown[r]++
+		}
+	}
+	v.until = h.until
+	for _, reason := range v.Report.UnknownGroups {
+		v.Unknown[reason]++
+	}
 }
 
 // Up reports whether the last poll reached a broker. It turns false if the poll loop hangs.

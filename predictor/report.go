@@ -1,0 +1,199 @@
+package predictor
+
+import (
+	"iter"
+
+	"kafka-retention-exporter/model"
+)
+
+// Report is the outcome of one poll. With Config.PackReports, Pairs and Partitions are nil; the methods read
+// either form.
+type Report struct {
+	At    model.Instant
+	Pairs []Forecast // ordered by group, topic, partition
+	// Partitions covers every polled partition, with or without groups.
+	Partitions map[model.PartitionKey]Outlook
+	// Replicas covers the replicas whose segment files are read.
+	Replicas map[model.PartitionKey]ReplicaOutlook
+	// Groups covers the groups whose offsets can expire.
+	Groups map[string]GroupOutlook
+	// UnknownGroups holds the groups whose partitions cannot be determined.
+	UnknownGroups map[string]Reason
+	// Audit is the accuracy of earlier forecasts.
+	Audit Audit
+	// Attention lists the reads that the next polls may defer.
+	Attention model.Attention
+	// Sample lists the pairs near a deletion. Their offsets should be passed to ObserveSamples every
+	// model.SampleInterval until the next poll.
+	Sample []model.PairKey
+	// Losses are the recorded losses, the most recently updated first.
+	Losses []LossRecord
+
+	packed *packedReport
+}
+
+// Len returns the number of pairs.
+func (r *Report) Len() int {
+	if r.packed == nil {
+		return len(r.Pairs)
+	}
+	return len(r.packed.pairs)
+}
+
+// Key returns the key of the i-th pair. It is much cheaper than Pair.
+func (r *Report) Key(i int) model.PairKey {
+	if r.packed == nil {
+		return r.Pairs[i].Key
+	}
+	return r.packed.key(i)
+}
+
+// Pair returns the forecast of the i-th pair.
+func (r *Report) Pair(i int) (f Forecast) {
+	if r.packed == nil {
+		return r.Pairs[i]
+	}
+	r.packed.load(i, &f)
+	return f
+}
+
+// All yields the forecasts in order. Callers must not modify or keep one.
+func (r *Report) All() iter.Seq2[int, *Forecast] {
+	return func(yield func(int, *Forecast) bool) {
+		var loaded Forecast
+		for i := range r.Len() {
+			f := &loaded
+			if r.packed == nil {
+				f = &r.Pairs[i]
+			} else {
+				r.packed.load(i, f)
+			}
+			if !yield(i, f) {
+				return
+			}
+		}
+	}
+}
+
+// Derive returns a report with the forecasts that keep accepts. keep may change them, except for the key and the
+// group's state and kind.
+func (r *Report) Derive(keep func(*Forecast) bool) *Report {
+	out := *r
+	var f Forecast
+	if r.packed == nil {
+		out.Pairs = []Forecast{}
+		for _, f = range r.Pairs {
+			if keep(&f) {
+				out.Pairs = append(out.Pairs, f)
+			}
+		}
+		return &out
+	}
+	packed := *r.packed
+	packed.pairs = nil
+	rows := newForecastRows(packed.at, len(packed.partitions.keys), 0)
+	for i, pair := range r.packed.pairs {
+		r.packed.load(i, &f)
+		if keep(&f) {
+			pair.row = rows.add(pair.partition, &f)
+			packed.pairs = append(packed.pairs, pair)
+		}
+	}
+	packed.forecasts = rows.finish()
+	out.packed = &packed
+	return &out
+}
+
+// Outlook returns that of a partition. ok is false if it was not polled.
+func (r *Report) Outlook(key model.PartitionKey) (o Outlook, ok bool) {
+	if r.packed == nil {
+		o, ok = r.Partitions[key]
+		return o, ok
+	}
+	rank, ok := r.packed.partitions.ranks[key]
+	if ok {
+		o = r.packed.outlook(rank)
+	}
+	return o, ok
+}
+
+// Outlooks yields those of all polled partitions, in no particular order.
+func (r *Report) Outlooks() iter.Seq2[model.PartitionKey, Outlook] {
+	return func(yield func(model.PartitionKey, Outlook) bool) {
+		for key, o := range r.Partitions {
+			if !yield(key, o) {
+				return
+			}
+		}
+		if r.packed == nil {
+			return
+		}
+		for rank, key := range r.packed.partitions.keys {
+			if !yield(key, r.packed.outlook(int32(rank))) {
+				return
+			}
+		}
+	}
+}
+
+// Report forecasts every pair as of now. It goes by partition, so that the groups on one share its deadlines.
+func (p *Predictor) Report(now model.Instant) *Report {
+	r := &Report{At: now, Audit: p.score.summary(), UnknownGroups: map[string]Reason{}}
+	if p.snapshot == nil {
+		return r
+	}
+	entries := p.entries(r.UnknownGroups)
+	p.describeTopics(entries)
+	out, reads := p.newReportWriter(r), p.newReadPlan()
+	var samples sampleCandidates
+	var f Forecast
+	for _, part := range p.index.sorted {
+		fc := p.forecaster.reset(part, now)
+		unconsumed := false
+		for i := p.index.first[part.rank]; i >= 0; i = entries[i].next {
+			e := &entries[i]
+			f = Forecast{}
+			fc.forecast(&f, e.group, e.pair)
+			unconsumed = unconsumed || f.Unconsumed.Deadline.Or(model.Forever) != model.Forever
+			if e.pair != nil {
+				e.pair.ObserveReport(fc.log, f.holdUrgency(e.pair, p.snapshot.Started, now))
+			}
+			e.complete(&f)
+			samples.add(i, e, &f, now)
+			reads.addPair(e, &f, now)
+			out.setPair(i, &f)
+		}
+		outlook := reviewDeferred(part, fc.outlook(), unconsumed)
+		reads.probes.add(part, outlook.NextDeletion, now)
+		out.setOutlook(part, outlook)
+	}
+	out.finish()
+	r.Replicas = p.replicaOutlooks(r, now)
+	r.Groups = groupOutlooks(p.groups, entries)
+	r.Losses = p.reportLosses(now)
+	r.Sample = samples.choose(entries)
+	r.Attention = p.readSchedule(reads, entries, now)
+	return r
+}
+
+// reportWriter stores the forecasts and outlooks of one report.
+type reportWriter interface {
+	setPair(i int32, f *Forecast)
+	setOutlook(part *partition, o Outlook) // in the order of index.sorted
+	finish()
+}
+
+func (p *Predictor) newReportWriter(r *Report) reportWriter {
+	if p.cfg.PackReports {
+		return newPacker(r, &p.index)
+	}
+	r.Pairs = make([]Forecast, len(p.index.entries))
+	r.Partitions = make(map[model.PartitionKey]Outlook, len(p.index.sorted))
+	return plainWriter{r}
+}
+
+type plainWriter struct{ *Report }
+
+func (w plainWriter) setPair(i int32, f *Forecast)          { w.Pairs[i] = *f }
+func (w plainWriter) setOutlook(part *partition, o Outlook) { w.Partitions[part.key] = o }
+func (plainWriter) finish()                                 {}
