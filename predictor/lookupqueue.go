@@ -11,15 +11,17 @@ import (
 // lookupQueue decides which partitions get a timestamp lookup. A round offers one to each, and may take several batches.
 type lookupQueue struct {
 	all     []*partition // by key
-	order   []*partition // by urgency if a round takes several batches; empty until the poll's first batch
+	order   []*partition // the partitions that may need a lookup in this poll
 	next    int          // in order; a poll resumes an unfinished round, so that a limit starves none
 	round   int
 	now     model.Instant
+	sorted  bool // order begins with those that lag, by urgency
 	planned bool // the partitions know the committed offsets of the last poll
 	scratch bounds.Iterator
 
 	deferring    bool
 	polls        int
+	places       int // lagging logs that may still be mapped in this poll
 	allowance    int // deferred lookups that may still be made
 	nextDeferred int // in all
 }
@@ -27,27 +29,42 @@ type lookupQueue struct {
 // lookupStatus is a partition's state in the queue.
 type lookupStatus struct {
 	urgency float32
+	queued  bool // it is in order
 	done    bool // it needs no lookup until the next poll or result
+	placed  bool // it took one of this poll's places
 	atRisk  bool // see reviewDeferred
 }
 
-// startPoll takes Config.BackgroundLookups.
+// startPoll takes Config.BackgroundLookups. Each partition must then be passed to plan.
 func (q *lookupQueue) startPoll(all []*partition, now model.Instant, background int) {
 	clear(q.order)
-	q.all, q.order, q.now, q.planned = all, q.order[:0], now, true
-	q.deferring = background > 0 && len(all) > background
+	q.all, q.order, q.now, q.planned, q.sorted = all, q.order[:0], now, true, false
+	q.deferring, q.places = background > 0 && len(all) > background, background
 	if q.polls%backgroundPolls == 0 {
 		q.allowance = background * backgroundPolls
 	}
 	q.polls++
-	for _, part := range all {
-		part.lookups.done = false
+}
+
+// plan queues a partition that knows its committed offsets, unless it needs no lookup.
+func (q *lookupQueue) plan(part *partition) {
+	part.lookups = lookupStatus{done: true, atRisk: part.lookups.atRisk}
+	if s := &part.state; !q.deferring || part.lookups.atRisk || !s.Lookups().Rests(s.Log(), s.Bases(), q.now) {
+		q.add(part)
 	}
+}
+
+// add offers a partition further lookups.
+func (q *lookupQueue) add(part *partition) {
+	if !part.lookups.queued {
+		q.order = append(q.order, part)
+	}
+	part.lookups.queued, part.lookups.done = true, false
 }
 
 // take returns at most limit lookups that cannot wait, on the partitions that include accepts.
 func (q *lookupQueue) take(limit int, include func(*partition) bool) (out []model.TimeQuestion) {
-	if len(q.order) == 0 {
+	if !q.sorted {
 		q.sort(limit)
 	}
 	for range q.order {
@@ -61,8 +78,7 @@ func (q *lookupQueue) take(limit int, include func(*partition) bool) (out []mode
 		if q.next++; part.lookups.done || !include(part) {
 			continue
 		}
-		s := &part.state
-		if at, ok := s.Lookups().NextUrgent(s.Log(), s.Bases(), q.now, q.round, !q.deferring || part.lookups.atRisk); ok {
+		if at, ok := q.nextUrgent(part); ok {
 			if len(out) == cap(out) { // append grows a large slice by a quarter, which allocates five times its size
 				out = slices.Grow(out, min(len(out)+1, limit-len(out)))
 			}
@@ -75,14 +91,33 @@ func (q *lookupQueue) take(limit int, include func(*partition) bool) (out []mode
 	return out
 }
 
+// nextUrgent returns a partition's next lookup that cannot wait. A lagging log that needs one takes a free place, and
+// is then mapped as in a small cluster.
+func (q *lookupQueue) nextUrgent(part *partition) (model.Instant, bool) {
+	s, status := &part.state, &part.lookups
+	takesPlace := q.deferring && q.places > 0 && !status.placed && s.Lookups().Lags(s.Log(), q.now)
+	at, ok := s.Lookups().NextUrgent(s.Log(), s.Bases(), q.now, q.round, !q.deferring || status.atRisk || status.placed || takesPlace)
+	if ok && takesPlace {
+		status.placed = true
+		q.places--
+	}
+	return at, ok
+}
+
 func (q *lookupQueue) sort(limit int) {
-	if q.order = append(q.order, q.all...); len(q.order) <= limit {
+	q.sorted = true
+	if len(q.order) <= limit && !q.deferring {
 		return
 	}
-	for _, part := range q.order {
-		part.lookups.urgency = float32(part.state.Lookups().Urgency(part.state.Log(), q.now))
+	lagging := 0
+	for i, part := range q.order {
+		if used, lags := part.state.Lookups().Urgency(part.state.Log(), q.now); lags {
+			part.lookups.urgency = float32(used)
+			q.order[i], q.order[lagging] = q.order[lagging], part
+			lagging++
+		}
 	}
-	slices.SortFunc(q.order, func(a, b *partition) int {
+	slices.SortFunc(q.order[:lagging], func(a, b *partition) int {
 		return cmp.Or(cmp.Compare(b.lookups.urgency, a.lookups.urgency), a.rank-b.rank)
 	})
 }

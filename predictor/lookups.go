@@ -66,7 +66,7 @@ func (p *Predictor) Learn(answers []model.TimeAnswer) {
 	for _, a := range answers {
 		if part := p.partitions.Get(a.Key); part != nil {
 			part.state.Learn(p.snapshot, a)
-			part.lookups.done = false
+			p.lookups.add(part)
 		}
 	}
 }
@@ -94,6 +94,7 @@ func (p *Predictor) planLookups() {
 			planner.AddCommitted(o)
 		}
 		part.state.PlanFloorLookups(&p.lookups.scratch)
+		p.lookups.plan(part)
 	}
 }
 

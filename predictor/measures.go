@@ -53,7 +53,7 @@ func (fc *forecaster) measure(f *Forecast, from model.Offset) {
 	if from >= l.End() {
 		return
 	}
-	f.NextStamp = model.MaybeOf(fc.timestamp(from, lookup.FineTolerance(l.Settings())))
+	f.NextStamp = model.MaybeOf(fc.timestamp(from, fc.part.Lookups().Tolerance(l, from, fc.now)))
 	total, hasTotal := l.Bytes().At(l.End()) // records since the last size read count at the mean size
 	read, hasRead := l.Bytes().At(from)
 	f.Inputs.BytesUnread = model.MaybeOf(max(1, total-read), hasTotal && hasRead && l.Bytes().PerOffset() > 0)

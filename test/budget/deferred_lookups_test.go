@@ -1,7 +1,6 @@
 package budget
 
 import (
-	"math"
 	"reflect"
 	"slices"
 	"testing"
@@ -89,16 +88,19 @@ func TestDeferredLookupsChangeNoVerdict(t *testing.T) {
 			c.settings.RetentionMs = logAge - 4*hour
 			c.lag = func(_, p int) model.Millis { return logAge - spread(p)/40 + c.elapsed()*9/10 }
 		}, predictor.UrgencyCritical},
+		"two groups catching up": {func(c *scripted) {
+			c.groups, c.lag = 2, func(group, p int) model.Millis { return model.Millis(group)*3*day + spread(p)/8 + hour - 2*c.elapsed() }
+		}, predictor.UrgencyWarning},
 		"retention.ms lowered": {func(c *scripted) { c.settings.RetentionMs = 2 * day; stoppedAt(c, spread) }, predictor.UrgencyCritical},
 		"no commit": {func(c *scripted) {
 			c.groups, c.lag = 2, func(group, p int) model.Millis { return model.Millis(-group * p % 2) }
 		}, predictor.UrgencyWarning},
 	} {
-		for when, calmPolls := range map[string]int{"at start-up": 0, "later": 12} {
+		for when, before := range map[string]int{"at start-up": 0, "later": 12} {
 			t.Run(name+" "+when, func(t *testing.T) {
 				c, unlimited := newScripted(t, 20, 1), newScripted(t, 20, 0)
 				for _, c := range []*scripted{c, unlimited} {
-					c.run(calmPolls)
+					c.run(before)
 					incident.begin(c)
 				}
 				worst := predictor.UrgencySafe
@@ -127,12 +129,12 @@ func (c *scripted) checkAgainstLog(f *predictor.Forecast, now model.Instant) {
 	if !committed {
 		return
 	}
-	written, retention := timestampOf(o), c.settings.RetentionMs
+	written, retention := c.timestampOf(o), c.settings.RetentionMs
 	if floor, ok := f.Floor.Get(); !ok || floor > written.Add(retention+1) {
 		c.t.Errorf("poll %d, %v: floor %v, but the record expires at %v", c.polls, f.Key, f.Floor, written.Add(retention+1))
 	}
 	want := float64(now.Sub(written)) / float64(retention)
-	if math.Abs(f.Used.Or(want)-want) > 0.02 {
+	if excess := f.Used.Or(want) - want; excess < 0 || excess > 0.02 {
 		c.t.Errorf("poll %d, %v: used ratio %v, want %.3f", c.polls, f.Key, f.Used, want)
 	}
 }
@@ -142,7 +144,11 @@ func (c *scripted) compare(f, want *predictor.Forecast, now model.Instant) {
 	c.t.Helper()
 	got, expected := min(f.Assess(now).Urgency, predictor.UrgencyUnknown), min(want.Assess(now).Urgency, predictor.UrgencyUnknown) // the last two raise no alert
 	// With deferral, committed offsets are looked up first, so a lag may show sooner.
-	if sooner := got < expected && f.Used.IsKnown() && !want.NextStamp.IsKnown(); got != expected && !sooner {
+	sooner := got < expected && f.Used.IsKnown() && !want.NextStamp.IsKnown()
+	// A used ratio is an upper bound, to within a thousandth near the threshold.
+	borderline := min(got, expected) == predictor.UrgencyWarning && min(f.Used.Or(1), want.Used.Or(1)) <= 0.5 &&
+		max(f.Used.Or(0), want.Used.Or(0)) > 0.5 && f.Used.Or(1) <= 0.501
+	if got != expected && !sooner && !borderline {
 		c.t.Errorf("poll %d, %v: urgency %v, want %v", c.polls, f.Key, got, expected)
 	}
 	if f.Reason != want.Reason || want.Used.IsKnown() && !f.Used.IsKnown() {
@@ -152,10 +158,10 @@ func (c *scripted) compare(f, want *predictor.Forecast, now model.Instant) {
 
 // The floor under retention.bytes needs the peak rate, which only the log's past shows: the polls see the daily low.
 func TestFloorBySizeWaitsForDeferredLookups(t *testing.T) {
-	for _, calmPolls := range []int{0, 12} {
+	for _, before := range []int{0, 12} {
 		c, unlimited := newScripted(t, 20, 1), newScripted(t, 20, 0)
-		c.run(calmPolls)
-		unlimited.run(calmPolls)
+		c.run(before)
+		unlimited.run(before)
 		c.settings.RetentionBytes, unlimited.settings.RetentionBytes = 60e6, 60e6
 		for i := range 12 {
 			got, want := c.run(1), unlimited.run(1)

@@ -24,11 +24,13 @@ const (
 // scripted runs the exporter's poll step on logs that are given by a formula, so that they can hold millions of
 // records. All partitions have the same records, and nothing is deleted.
 type scripted struct {
-	t          *testing.T
+	t          testing.TB
 	predictor  *predictor.Predictor
 	settings   model.Settings
 	partitions int
 	groups     int
+	// timestampOf dates a record, in ascending order.
+	timestampOf func(model.Offset) model.Instant
 	// lag gives the age of a group's next record. A negative one means that it has no offset.
 	lag func(group, partition int) model.Millis
 
@@ -39,25 +41,25 @@ type scripted struct {
 }
 
 // newScripted returns a cluster on which one group keeps up. background is predictor.Config.BackgroundLookups.
-func newScripted(t *testing.T, partitions, background int) *scripted {
+func newScripted(t testing.TB, partitions, background int) *scripted {
 	return &scripted{
-		t: t, partitions: partitions, groups: 1, lookups: make([]int, partitions), now: firstPoll,
+		t: t, partitions: partitions, groups: 1, lookups: make([]int, partitions), now: firstPoll, timestampOf: dailyCycle,
 		predictor: predictor.New(predictor.Config{Poll: pollInterval, BackgroundLookups: background}),
 		settings:  model.Settings{Policy: model.PolicyDelete, RetentionMs: week, RetentionBytes: -1, SegmentMs: day / 4, SegmentBytes: 1 << 30},
 		lag:       func(int, int) model.Millis { return 5000 },
 	}
 }
 
-// timestampOf dates a record. One arrives per second on average, nine times as many at the daily peak as at the low.
-func timestampOf(o model.Offset) model.Instant {
+// dailyCycle dates a record. One arrives per second on average, nine times as many at the daily peak as at the low.
+func dailyCycle(o model.Offset) model.Instant {
 	const radian = float64(day) / (2 * math.Pi)
 	even := 1000 * float64(o)
 	return firstPoll.Add(model.Millis(even-0.8*radian*math.Sin(even/radian)) - logAge)
 }
 
 // offsetAt returns the first record at or after t.
-func offsetAt(t model.Instant) model.Offset {
-	return model.Offset(sort.Search(1<<21, func(o int) bool { return timestampOf(model.Offset(o)) >= t }))
+func (c *scripted) offsetAt(t model.Instant) model.Offset {
+	return model.Offset(sort.Search(1<<21, func(o int) bool { return c.timestampOf(model.Offset(o)) >= t }))
 }
 
 func (c *scripted) elapsed() model.Millis { return c.now.Sub(firstPoll) }
@@ -87,8 +89,8 @@ func (c *scripted) lookUp(_ context.Context, _ func() model.Instant, batch []mod
 		c.lookups[q.Key.Partition]++
 		c.total++
 		result := model.TimeAnswer{TimeQuestion: q, Asked: c.now}
-		if o := offsetAt(q.At); timestampOf(o) < c.now {
-			result.Stamped = model.Stamped{Offset: o, Stamp: timestampOf(o), Found: true}
+		if o := c.offsetAt(q.At); c.timestampOf(o) < c.now {
+			result.Stamped = model.Stamped{Offset: o, Stamp: c.timestampOf(o), Found: true}
 		}
 		results = append(results, result)
 	}
@@ -103,12 +105,12 @@ func (c *scripted) snapshot() *model.Snapshot {
 		Partitions: map[model.PartitionKey]model.Partition{},
 		Groups:     map[string]model.Group{},
 	}
-	end := offsetAt(c.now)
+	end := c.offsetAt(c.now)
 	for i := range c.partitions {
 		key := model.PartitionKey{Topic: "t", Partition: int32(i)}
 		s.Partitions[key] = model.Partition{
 			Key: key, Leader: 1, LeaderKnown: true, LogStart: model.ReadAt[model.Offset](0, c.now), End: model.ReadAt(end, c.now),
-			Oldest: model.ReadAt(model.Stamped{Stamp: timestampOf(0), Found: true}, c.now),
+			Oldest: model.ReadAt(model.Stamped{Stamp: c.timestampOf(0), Found: true}, c.now),
 			Size:   model.ReadAt(model.SizeRead{Bytes: 100 * model.Bytes(end), EndBefore: end, EndAfter: end, Still: true}, c.now),
 		}
 	}
@@ -119,7 +121,7 @@ func (c *scripted) snapshot() *model.Snapshot {
 		}
 		for key := range s.Partitions {
 			if lag := c.lag(i, int(key.Partition)); lag >= 0 {
-				g.Offsets[key] = model.ReadAt(model.Commit{Offset: offsetAt(c.now.Add(-lag))}, c.now)
+				g.Offsets[key] = model.ReadAt(model.Commit{Offset: c.offsetAt(c.now.Add(-lag))}, c.now)
 			}
 		}
 		s.Groups[g.Name] = g

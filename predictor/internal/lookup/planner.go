@@ -72,13 +72,12 @@ func (p *Planner) ForgetResults() { p.notFoundAt, p.tiered = 0, nil }
 
 // Next returns a timestamp whose lookup narrows a forecast. The candidates take turns by round, so that none starves.
 func (p *Planner) Next(l *history.Log, b *segments.Bases, now model.Instant, round int) (model.Instant, bool) {
-	set := l.Settings()
-	if !l.HasSettings() || !l.HasEnd() || len(p.committed) == 0 && !l.Deletable() {
+	if !p.plans(l) {
 		return 0, false
 	}
 	if p.tiered != nil {
 		t, ok := p.nextTiered(l, b, now)
-		return t, ok && retention.Timed(set)
+		return t, ok && retention.Timed(l.Settings())
 	}
 	useful := p.candidates(l, b, now)
 	switch {
@@ -88,6 +87,11 @@ func (p *Planner) Next(l *history.Log, b *segments.Bases, now model.Instant, rou
 		return useful[0], true
 	}
 	return useful[round%len(useful)], true
+}
+
+// plans reports whether the log is known well enough for lookups, and anything depends on them.
+func (p *Planner) plans(l *history.Log) bool {
+	return l.HasSettings() && l.HasEnd() && (len(p.committed) > 0 || l.Deletable())
 }
 
 // candidates returns the lookup that settles the next base, and those that narrow a target.
@@ -221,7 +225,7 @@ func (p *Planner) bisect(l *history.Log, w target, now model.Instant) (model.Ins
 		width := hi.Sub(lo)
 		guess := model.MaybeOf(l.Times().Estimate(w.offset, l.End(), hi)).Or(lo.Add(width / 2))
 		t := min(max(guess, lo.Add(width/bisectDivisor), lo+1), hi.Add(-width/bisectDivisor))
-		if w.kind == nextUnread && p.shared() {
+		if w.kind == nextUnread && (p.shared() || p.waits()) {
 			// Whole multiples of the tolerance leave brackets no narrower than needed, so groups stay in them longest.
 			t = lo.Add(max(1, t.Sub(lo)/tolerance) * tolerance)
 		}

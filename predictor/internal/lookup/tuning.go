@@ -25,7 +25,7 @@ const (
 
 // Deferred lookups.
 const (
-	atRiskUsed     = 0.1 // used ratio from which a log is mapped at once; the default alerts begin at 0.5
+	lagUsed        = 0.1 // used ratio from which a group lags; the default alerts begin at 0.5
 	catchUpLookups = 80  // what the first polls give a partition that is not deferred
 )
 
