@@ -20,7 +20,7 @@ var (
 
 	// Other projects' own addresses, for their own documents and software.
 	upstreamHosts  = []string{"www.apache.org", "json-schema.org", "www.w3.org"}
-	upstreamRepos  = []string{"/prometheus/exporter-toolkit", "/danielqsj/kafka_exporter", "/redpanda-data/kminion", "/seglo/kafka-lag-exporter"}
+	upstreamRepos  = []string{"/prometheus/exporter-toolkit", "/danielqsj/kafka_exporter", "/redpanda-data/kminion", "/seglo/kafka-lag-exporter", "/googleapis/managedkafka"}
 	upstreamImages = []string{"golang", "gcr.io/distroless/static-debian13", "apache/kafka", "prom/prometheus", "prom/alertmanager", "grafana/grafana"}
 )
 
