@@ -18,6 +18,8 @@ type index struct {
 	first   []int32        // by rank, the partition's first entry; -1 if none
 	owner   []*model.Group // by rank, the last group that got an entry
 
+	logStarts deferredLogStarts
+
 	// For packed reports.
 	keys                        *partitionOrder // nil until needed
 	forecastBytes, outlookBytes int             // of the last one
@@ -58,7 +60,7 @@ func (x *index) update(sorted []*partition) {
 		return
 	}
 	x.sorted, x.stale = sorted, false
-	x.keys = nil
+	x.keys, x.logStarts = nil, deferredLogStarts{}
 	x.first, x.owner = make([]int32, len(sorted)), make([]*model.Group, len(sorted))
 	for i, part := range sorted {
 		part.rank = i

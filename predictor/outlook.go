@@ -36,8 +36,9 @@ func (fc *forecaster) outlook() Outlook {
 }
 
 // groupOutlooks covers the groups that have offsets that can expire.
-func groupOutlooks(groups *expiry.Groups, entries []entry) map[string]GroupOutlook {
-	out := map[string]GroupOutlook{}
+func groupOutlooks(groups *expiry.Groups, x *index) map[string]GroupOutlook {
+	entries := x.entries
+	out := make(map[string]GroupOutlook, len(x.groups))
 	var commits []expiry.Commit
 	for i, e := range entries {
 		if e.pair != nil && e.pair.LastCommit().Seen() && !e.pair.Offset().Removed {

@@ -45,12 +45,12 @@ func (plan readPlan) addPair(e *entry, f *Forecast, now model.Instant) {
 // read once after each, unless a group may be near it or has stopped reading. The samples must have been chosen.
 func (p *Predictor) readSchedule(plan readPlan, entries []entry, now model.Instant) model.Attention {
 	a := model.Attention{
-		LogStarts:     make(map[model.PartitionKey]model.Instant, len(p.index.sorted)),
 		Sizes:         map[model.PartitionKey]model.Instant{},
 		SizesNow:      p.auditor.SizesWanted(p.snapshot.At),
 		LastStable:    plan.lastStable,
 		SettingsPolls: settingsPolls,
 	}
+	logStarts := make([]model.Instant, len(p.index.sorted))
 	for _, part := range p.index.sorted {
 		l, leader := part.state.Log(), part.state.Leader().ID.Or(0)
 		checks := checktime.Checks{Interval: retention.CheckInterval(p.snapshot.Brokers[leader], &model.Settings{}), Timing: p.timings[leader]}
@@ -63,7 +63,7 @@ func (p *Predictor) readSchedule(plan readPlan, entries []entry, now model.Insta
 			near = entries[i].hasPosition && entries[i].pair.NeedsLogStart()
 		}
 		if at, read := l.StartRead().At(); read && !near {
-			a.LogStarts[part.key] = checks.NextFinished(at)
+			logStarts[part.rank] = checks.NextFinished(at)
 		}
 		if at, ok := nextSizeRead(l, min(checks.Interval, reads.firstLoss.Sub(now)/sizeReads)); ok {
 			a.Sizes[part.key] = at
@@ -72,10 +72,30 @@ func (p *Predictor) readSchedule(plan readPlan, entries []entry, now model.Insta
 	for _, onBroker := range plan.probes {
 		slices.SortStableFunc(onBroker, func(a, b probe) int { return cmp.Compare(a.deletion, b.deletion) })
 		for _, probe := range onBroker[:min(maxProbes, len(onBroker))] {
-			delete(a.LogStarts, probe.key)
+			logStarts[probe.rank] = 0
 		}
 	}
+	a.LogStarts = p.index.logStarts.update(logStarts, p.index.sorted)
 	return a
+}
+
+// deferredLogStarts keeps Attention.LogStarts, which between two retention checks is the same in most reports.
+type deferredLogStarts struct {
+	byRank []model.Instant // 0 where the read is not deferred
+	byKey  map[model.PartitionKey]model.Instant
+}
+
+// update returns byRank as a map that must not be modified.
+func (d *deferredLogStarts) update(byRank []model.Instant, sorted []*partition) map[model.PartitionKey]model.Instant {
+	if d.byKey == nil || !slices.Equal(byRank, d.byRank) {
+		*d = deferredLogStarts{byRank, make(map[model.PartitionKey]model.Instant, len(d.byKey))}
+		for rank, until := range byRank {
+			if until != 0 {
+				d.byKey[sorted[rank].key] = until
+			}
+		}
+	}
+	return d.byKey
 }
 
 // mayLoseSoon is also true if the time left is unknown.
@@ -117,7 +137,7 @@ func nextSizeRead(l *history.Log, longest model.Millis) (model.Instant, bool) {
 
 // probe is a partition whose next deletion can reveal its broker's check timing.
 type probe struct {
-	key      model.PartitionKey
+	rank     int
 	deletion model.Instant
 }
 
@@ -131,6 +151,6 @@ func (ps probes) add(part *partition, deletion model.Maybe[model.Instant], now m
 		ahead += checks.Interval / 2 // the mean wait that the forecast includes
 	}
 	if at, ok := deletion.Get(); ok && checks.Timing != nil && at <= checks.BrokerTime(now).Add(ahead) {
-		ps[checks.Timing] = append(ps[checks.Timing], probe{part.key, at})
+		ps[checks.Timing] = append(ps[checks.Timing], probe{part.rank, at})
 	}
 }

@@ -169,7 +169,7 @@ func (p *Predictor) Report(now model.Instant) *Report {
 	}
 	out.finish()
 	r.Replicas = p.replicaOutlooks(r, now)
-	r.Groups = groupOutlooks(p.groups, entries)
+	r.Groups = groupOutlooks(p.groups, &p.index)
 	r.Losses = p.reportLosses(now)
 	r.Sample = samples.choose(entries)
 	r.Attention = p.readSchedule(reads, entries, now)
