@@ -20,7 +20,7 @@ type Config struct {
 	Metrics Shape
 	// Alerts are the thresholds of the verdicts.
 	Alerts Alerts
-	// CollectGarbage times Go's garbage collections by the polls, which saves CPU time and memory. It
+	// CollectGarbage runs Go's garbage collector after each poll, which saves CPU time and memory. It
 	// affects the whole process: set it for at most one Runtime, in a process that does little else.
 	CollectGarbage bool
 }

@@ -2,6 +2,7 @@ package exporter
 
 import (
 	"context"
+	"runtime"
 	"time"
 
 	"kafka-retention-exporter/exporter/internal/view"
@@ -23,6 +24,9 @@ func (r *Runtime) Run(ctx context.Context) {
 	defer r.stateFile.Close(savedState{r})
 	for ctx.Err() == nil {
 		r.poll(ctx)
+		if r.cfg.CollectGarbage {
+			runtime.GC() // during a poll two snapshots are alive, which would raise the heap goal
+		}
 		select { // drop a tick that fired during the poll
 		case <-ticker.C:
 		default:
@@ -38,15 +42,13 @@ func (r *Runtime) poll(parent context.Context) {
 	defer r.markProgress()
 	ctx, cancel := context.WithTimeout(parent, r.cfg.pollTimeout())
 	defer cancel()
-	paced, done := r.paceGC()
-	defer done()
 
 	snap := r.source.Poll(ctx, r.now)
 	r.alerts.Refresh(r.logger)
 	result := view.Poll{Snapshot: snap, Alerting: r.alerting()}
 	if snap.Reached {
 		result.Saved = verdict.Restore(r.stateFile.Restore(r.predictor, snap.ClusterID))
-		step := poll.Step{Predictor: paced, Lookup: r.source.RecordTimes, Now: r.now}
+		step := poll.Step{Predictor: r.predictor, Lookup: r.source.RecordTimes, Now: r.now}
 		searches := poll.Running(r.predictor, r.current.Load().Polls, len(snap.Partitions))
 		result.Report, result.LookupProblems = step.Run(ctx, snap, searches...)
 		r.source.Attend(result.Report.Attention)
