@@ -35,6 +35,8 @@ type brokerClient struct {
 	lastResponse model.Read[struct{}]
 }
 
+func (b *brokerClient) responded() bool { return b.lastResponse != model.Read[struct{}]{} }
+
 // send sends one raw request; see call for at. The caller checks the error codes in the response.
 func send[R kmsg.Response](ctx context.Context, b *brokerClient, now func() model.Instant, request kmsg.Request) (response R, at model.Instant, err error) {
 	responses, at, err := sendAll[R](ctx, b, now, []kmsg.Request{request})

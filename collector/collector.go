@@ -80,7 +80,7 @@ func (c *Collector) createOwners() {
 	c.groups = &groupReader{config: config, brokers: c.brokers, shard: c.shard, topology: c.topology, commitTimes: c.commitTimes, members: c.members, groups: map[string]*group{}, restored: map[string]bool{}}
 	c.sources = &externalSources{config: config, shard: c.shard, topology: c.topology, groups: c.groups, conflicts: map[string]bool{}}
 	c.offsets = &offsetReader{config: config, brokers: c.brokers, topology: c.topology, followersAt: map[model.BrokerID]time.Time{}}
-	c.sizes = newSizeReader(config, c.client, c.brokers, c.topology, c.offsets)
+	c.sizes = newSizeReader(config, c.client, c.brokers, c.topology)
 	c.configs = newConfigReader(config, c.brokers, c.topology, c.groups)
 	c.times = newTimeReader(config, c.topology, c.offsets, &remoteClient{connector: c.connector, monitor: c.monitor})
 
@@ -155,18 +155,18 @@ func (c *Collector) SampleOffsets(ctx context.Context, now func() model.Instant,
 	p := newPoll(ctx, c, now)
 	defer p.cancel()
 	c.brokers.skipUnresponsive(p)
-	var parts partitions
+	var keys []model.PartitionKey
 	filter := partitionFilter{}
 	for _, pair := range pairs {
-		if part := c.topology.parts.Get(pair.PartitionKey); part != nil {
-			parts.Put(part.Key, part)
+		if c.topology.parts.Get(pair.PartitionKey) != nil {
+			keys = append(keys, pair.PartitionKey)
 			filter.add(pair)
 		}
 	}
-
-	starts := c.offsets.queryBestEffort(p, queriesFor(parts.All(), timeEarliest))
+	parts := c.topology.partitionsOf(keys)
+	starts := p.queryBestEffort(parts, timeEarliest)
 	commits := c.groups.sampleCommits(p, filter)
-	ends := c.offsets.queryBestEffort(p, queriesFor(parts.All(), timeLatest))
+	ends := p.queryBestEffort(parts, timeLatest)
 	c.brokers.noteUnresponsive(p)
 
 	samples := make([]model.OffsetSample, 0, len(pairs))

@@ -12,7 +12,8 @@ import (
 // readCommits reads the committed offsets of all watched groups, or for share groups the start
 // offsets.
 func (gr *groupReader) readCommits(p *poll, listed map[string]listedGroup) {
-	var committing, shareGroups []string
+	var shareGroups []string
+	committing := make([]string, 0, len(gr.groups))
 	for name, g := range gr.groups {
 		switch _, ok := listed[name]; {
 		case !ok:
@@ -23,50 +24,53 @@ func (gr *groupReader) readCommits(p *poll, listed map[string]listedGroup) {
 		}
 	}
 	gr.fetchCommits(p, p.brokers, byCoordinator(listed, committing), partitionFilter(nil).requestCommits)
-	gr.readShareOffsets(p, byCoordinator(listed, shareGroups))
+	// The group coordinator gets start offsets from the share coordinator, which on Kafka 4.4 occasionally takes
+	// over two seconds. The request is isolated so that other groups are not affected.
+	isolated := p.isolatedBrokers(gr.config.BrokerDeadline * 3 / 2)
+	gr.fetchCommits(p, isolated, byCoordinator(listed, shareGroups), requestShareOffsets)
+	p.noteIsolatedFailures(isolated)
 }
 
 const detailMissingGroups = "the response omits requested groups"
 
-type commitFetcher func(context.Context, *brokerClient, func() model.Instant, []string) ([]groupCommits, error)
+type commitFetcher func(context.Context, *brokerClient, func() model.Instant, []string) (commitResponse, error)
 
 // fetchCommits calls fetch once per coordinator. Groups whose coordinator has moved since ListGroups
 // are looked up and retried once.
 func (gr *groupReader) fetchCommits(p *poll, brokers map[model.BrokerID]*brokerClient, work map[model.BrokerID][]string, fetch commitFetcher) {
-	moved := gr.fetchCommitsOnce(p, brokers, work, fetch, true)
-	if len(moved) == 0 {
-		return
-	}
+	var moved []string
+	p.forEachGroup(brokers, work, fetch, func(b *brokerClient, g *groupCommits) {
+		if g.code == kerr.NotCoordinator.Code || g.code == kerr.CoordinatorNotAvailable.Code {
+			moved = append(moved, g.name)
+		} else {
+			gr.applyCommits(p, b, g)
+		}
+	})
 	found := map[model.BrokerID][]string{}
 	for _, c := range p.findCoordinators(moved) {
 		if gr.checkCoordinator(p, c) {
 			found[c.broker] = append(found[c.broker], c.group)
 		}
 	}
-	gr.fetchCommitsOnce(p, brokers, found, fetch, false)
+	p.forEachGroup(brokers, found, fetch, func(b *brokerClient, g *groupCommits) { gr.applyCommits(p, b, g) })
 }
 
-// fetchCommitsOnce sends one round. Groups whose coordinator has moved are returned if mayRetry, and
-// reported as problems otherwise.
-func (gr *groupReader) fetchCommitsOnce(p *poll, brokers map[model.BrokerID]*brokerClient, work map[model.BrokerID][]string, fetch commitFetcher, mayRetry bool) (moved []string) {
+// forEachGroup sends one round and calls apply for each group in the responses.
+func (p *poll) forEachGroup(brokers map[model.BrokerID]*brokerClient, work map[model.BrokerID][]string, fetch commitFetcher, apply func(*brokerClient, *groupCommits)) {
 	for _, o := range fanOutTo(p, brokers, work, fetch) {
 		if o.err != nil {
 			p.problems.add(model.StageOffsets, o.err, scope{broker: o.broker, group: o.work[0], count: len(o.work)})
 			continue
 		}
-		for i := range o.result {
-			g := &o.result[i]
-			if mayRetry && (g.code == kerr.NotCoordinator.Code || g.code == kerr.CoordinatorNotAvailable.Code) {
-				moved = append(moved, g.name)
-				continue
-			}
-			gr.applyCommits(p, o.broker, g)
+		missing := len(o.work)
+		for g := range o.result {
+			apply(o.broker, g)
+			missing--
 		}
-		if missing := len(o.work) - len(o.result); missing > 0 {
+		if missing > 0 {
 			p.problems.addCause(model.StageOffsets, causeMissing, detailMissingGroups, scope{broker: o.broker, count: missing})
 		}
 	}
-	return moved
 }
 
 // applyCommits replaces a group's committed offsets. A response that drops all of them is accepted
@@ -131,26 +135,11 @@ func (gr *groupReader) watchedCommits(p *poll, b *brokerClient, g *group, respon
 		}
 	}
 	for key, old := range g.Offsets {
-		if !gr.topology.isHidden(key.Topic) {
-			continue
-		}
-		if _, has := commits[key]; !has {
+		if _, has := commits[key]; !has && gr.topology.isHidden(key.Topic) {
 			commits[key] = old
 		}
 	}
 	return commits
-}
-
-// readShareOffsets reads the start offsets of share groups. The group coordinator gets them from the
-// share coordinator, which on Kafka 4.4 occasionally takes over two seconds. The request is
-// isolated so that other groups are not affected.
-func (gr *groupReader) readShareOffsets(p *poll, work map[model.BrokerID][]string) {
-	if len(work) == 0 {
-		return
-	}
-	isolated := p.isolatedBrokers(gr.config.BrokerDeadline * 3 / 2)
-	gr.fetchCommits(p, isolated, work, requestShareOffsets)
-	p.noteIsolatedFailures(isolated)
 }
 
 // shareSampleDivisor gives the part of BrokerDeadline for which a sample waits for share groups: 1 s by default.
@@ -168,18 +157,16 @@ func (gr *groupReader) sampleCommits(p *poll, partitions partitionFilter) map[mo
 			work[id] = append(work[id], name)
 		}
 	}
-	// Share offsets can be slow, which must not exclude their coordinator from sampling.
-	results := fanOutTo(p, p.isolatedBrokers(gr.config.BrokerDeadline/shareSampleDivisor), shareWork, requestShareOffsets)
-	results = append(results, fanOut(p, work, partitions.requestCommits)...)
 	commits := map[model.PairKey]model.Read[model.Offset]{}
-	for _, o := range results {
-		for _, g := range o.result {
-			for _, c := range g.commits {
-				if g.code == 0 && c.code == 0 && c.commit.Offset >= 0 {
-					commits[model.PairKey{Group: g.name, PartitionKey: c.key}] = model.ReadAt(c.commit.Offset, g.read)
-				}
+	add := func(_ *brokerClient, g *groupCommits) {
+		for _, c := range g.commits {
+			if g.code == 0 && c.code == 0 && c.commit.Offset >= 0 {
+				commits[model.PairKey{Group: g.name, PartitionKey: c.key}] = model.ReadAt(c.commit.Offset, g.read)
 			}
 		}
 	}
+	// Share offsets can be slow, which must not exclude their coordinator from sampling.
+	p.forEachGroup(p.isolatedBrokers(gr.config.BrokerDeadline/shareSampleDivisor), shareWork, requestShareOffsets, add)
+	p.forEachGroup(p.brokers, work, partitions.requestCommits, add)
 	return commits
 }

@@ -2,6 +2,7 @@ package collector
 
 import (
 	"context"
+	"iter"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -9,6 +10,23 @@ import (
 	"kafka-retention-exporter/collector/internal/platform"
 	"kafka-retention-exporter/model"
 )
+
+// commitResponse yields a coordinator's groups. Each is valid until the next, which reuses its memory.
+type commitResponse = iter.Seq[*groupCommits]
+
+// eachGroup returns a commitResponse that has convert fill in one of n groups at a time.
+func eachGroup(n int, at model.Instant, convert func(i int, to *groupCommits)) commitResponse {
+	return func(yield func(*groupCommits) bool) {
+		var one groupCommits
+		for i := range n {
+			one = groupCommits{read: at, commits: one.commits[:0]}
+			convert(i, &one)
+			if !yield(&one) {
+				return
+			}
+		}
+	}
+}
 
 // groupCommits is a coordinator's response for one group.
 type groupCommits struct {
@@ -45,7 +63,7 @@ func (f partitionFilter) add(pair model.PairKey) {
 //
 // Raw request: kadm routes it through FindCoordinator, and cannot select partitions or give each
 // broker its own deadline.
-func (f partitionFilter) requestCommits(ctx context.Context, b *brokerClient, now func() model.Instant, groups []string) ([]groupCommits, error) {
+func (f partitionFilter) requestCommits(ctx context.Context, b *brokerClient, now func() model.Instant, groups []string) (commitResponse, error) {
 	if b.versions.Supports(platform.BatchedOffsetFetch) {
 		return f.requestCommitsBatched(ctx, b, now, groups)
 	}
@@ -62,11 +80,14 @@ func (f partitionFilter) requestCommits(ctx context.Context, b *brokerClient, no
 	if err != nil {
 		return nil, err
 	}
-	out := make([]groupCommits, len(groups))
-	for i, response := range responses {
-		out[i] = singleGroupCommits(groups[i], response, at)
-	}
-	return out, nil
+	return eachGroup(len(groups), at, func(i int, to *groupCommits) {
+		to.name, to.code = groups[i], responses[i].ErrorCode
+		for _, t := range responses[i].Topics {
+			for _, c := range t.Partitions {
+				to.commits = append(to.commits, commitOf(t.Topic, c.Partition, c.ErrorCode, c.Offset, c.LeaderEpoch))
+			}
+		}
+	}), nil
 }
 
 // offsetFetchByName caps OffsetFetch below version 10, which returns topic IDs. Names are enough, since a
@@ -76,46 +97,30 @@ type offsetFetchByName struct{ *kmsg.OffsetFetchRequest }
 // MaxVersion implements kmsg.Request.
 func (offsetFetchByName) MaxVersion() int16 { return 9 }
 
-func (f partitionFilter) requestCommitsBatched(ctx context.Context, b *brokerClient, now func() model.Instant, groups []string) ([]groupCommits, error) {
+func (f partitionFilter) requestCommitsBatched(ctx context.Context, b *brokerClient, now func() model.Instant, groups []string) (commitResponse, error) {
 	request := kmsg.NewPtrOffsetFetchRequest()
-	for _, name := range groups {
-		g := kmsg.NewOffsetFetchRequestGroup()
+	request.Groups = make([]kmsg.OffsetFetchRequestGroup, len(groups))
+	for i, name := range groups {
+		g := &request.Groups[i]
+		g.Default()
 		g.Group = name
 		for topic, partitions := range f[name] {
 			g.Topics = append(g.Topics, kmsg.OffsetFetchRequestGroupTopic{Topic: topic, Partitions: partitions})
 		}
-		request.Groups = append(request.Groups, g)
 	}
 	response, at, err := send[*kmsg.OffsetFetchResponse](ctx, b, now, offsetFetchByName{request})
 	if err != nil {
 		return nil, err
 	}
-	out := make([]groupCommits, 0, len(response.Groups))
-	for _, g := range response.Groups {
-		n := 0
-		for i := range g.Topics {
-			n += len(g.Topics[i].Partitions)
-		}
-		one := groupCommits{name: g.Group, code: g.ErrorCode, read: at, commits: make([]partitionCommit, 0, n)}
+	return eachGroup(len(response.Groups), at, func(i int, to *groupCommits) {
+		g := &response.Groups[i]
+		to.name, to.code = g.Group, g.ErrorCode
 		for _, t := range g.Topics {
 			for _, c := range t.Partitions {
-				one.commits = append(one.commits, commitOf(t.Topic, c.Partition, c.ErrorCode, c.Offset, c.LeaderEpoch))
+				to.commits = append(to.commits, commitOf(t.Topic, c.Partition, c.ErrorCode, c.Offset, c.LeaderEpoch))
 			}
 		}
-		out = append(out, one)
-	}
-	return out, nil
-}
-
-// singleGroupCommits converts a response older than version 8.
-func singleGroupCommits(group string, response *kmsg.OffsetFetchResponse, at model.Instant) groupCommits {
-	one := groupCommits{name: group, code: response.ErrorCode, read: at}
-	for _, t := range response.Topics {
-		for _, c := range t.Partitions {
-			one.commits = append(one.commits, commitOf(t.Topic, c.Partition, c.ErrorCode, c.Offset, c.LeaderEpoch))
-		}
-	}
-	return one
+	}), nil
 }
 
 func commitOf(topic string, partition int32, code int16, offset int64, epoch int32) partitionCommit {
@@ -130,27 +135,21 @@ func commitOf(topic string, partition int32, code int16, offset int64, epoch int
 // UNSUPPORTED_VERSION.
 //
 // Raw request: in kadm one unauthorized group fails the whole call.
-func requestShareOffsets(ctx context.Context, b *brokerClient, now func() model.Instant, groups []string) ([]groupCommits, error) {
+func requestShareOffsets(ctx context.Context, b *brokerClient, now func() model.Instant, groups []string) (commitResponse, error) {
 	if !b.versions.Supports(platform.ShareGroupOffsets) {
-		out := make([]groupCommits, len(groups))
-		for i, name := range groups {
-			out[i] = groupCommits{name: name, code: kerr.UnsupportedVersion.Code}
-		}
-		return out, nil
+		return eachGroup(len(groups), 0, func(i int, to *groupCommits) { to.name, to.code = groups[i], kerr.UnsupportedVersion.Code }), nil
 	}
 	request := kmsg.NewPtrDescribeShareGroupOffsetsRequest()
 	for _, name := range groups {
-		g := kmsg.NewDescribeShareGroupOffsetsRequestGroup()
-		g.GroupID, g.Topics = name, nil // all topics
-		request.Groups = append(request.Groups, g)
+		request.Groups = append(request.Groups, kmsg.DescribeShareGroupOffsetsRequestGroup{GroupID: name}) // all topics
 	}
 	response, at, err := send[*kmsg.DescribeShareGroupOffsetsResponse](ctx, b, now, request)
 	if err != nil {
 		return nil, err
 	}
-	out := make([]groupCommits, 0, len(response.Groups))
-	for _, g := range response.Groups {
-		one := groupCommits{name: g.GroupID, code: g.ErrorCode, read: at}
+	return eachGroup(len(response.Groups), at, func(i int, to *groupCommits) {
+		g := &response.Groups[i]
+		to.name, to.code = g.GroupID, g.ErrorCode
 		for _, t := range g.Topics {
 			for _, s := range t.Partitions {
 				c := commitOf(t.Topic, s.Partition, s.ErrorCode, s.StartOffset, s.LeaderEpoch)
@@ -158,10 +157,8 @@ func requestShareOffsets(ctx context.Context, b *brokerClient, now func() model.
 				if response.Version > 0 && s.Lag >= 0 {
 					c.commit.Unfinished = model.Known(model.Offset(s.Lag))
 				}
-				one.commits = append(one.commits, c)
+				to.commits = append(to.commits, c)
 			}
 		}
-		out = append(out, one)
-	}
-	return out, nil
+	}), nil
 }

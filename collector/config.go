@@ -154,10 +154,7 @@ func checkBrokers(brokers []string) error {
 	}
 	for _, b := range brokers {
 		host, port, err := net.SplitHostPort(b)
-		if err != nil {
-			return &ConfigError{Field: "Brokers", Reason: fmt.Sprintf("want host:port, have %q", b)}
-		}
-		if n, err := strconv.ParseUint(port, 10, 16); host == "" || err != nil || n == 0 {
+		if n, portErr := strconv.ParseUint(port, 10, 16); err != nil || host == "" || portErr != nil || n == 0 {
 			return &ConfigError{Field: "Brokers", Reason: fmt.Sprintf("want host:port, have %q", b)}
 		}
 	}

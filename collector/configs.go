@@ -103,8 +103,7 @@ func (cr *configReader) describeConfigs(p *poll, work map[model.BrokerID]configW
 func (cr *configReader) reportMissingConfigs(p *poll, b *brokerClient, w configWork, response configResponse) {
 	returned := make(map[configKey]bool, len(response.resources))
 	for i := range response.resources {
-		r := &response.resources[i]
-		returned[configKeyOf(b, r)] = true
+		returned[configKeyOf(b, &response.resources[i])] = true
 	}
 	for _, a := range configKeys(b, w) {
 		if !returned[a] && (a.topic != "" || !cr.brokers.lacks(b.id, model.BrokerConfigs)) {
@@ -124,10 +123,9 @@ func configKeyOf(b *brokerClient, r *kmsg.DescribeConfigsResponseResource) confi
 // reportConfigErrors repeats config errors in every poll until the next attempt, so that a missing ACL
 // does not flap.
 func (cr *configReader) reportConfigErrors(p *poll) {
-	errs := cr.errors
-	for _, a := range slices.SortedFunc(maps.Keys(errs), compareConfigKeys) {
+	for _, a := range slices.SortedFunc(maps.Keys(cr.errors), compareConfigKeys) {
 		if b := p.brokers[a.broker]; b != nil {
-			p.problems.add(model.StageConfigs, errs[a], scope{broker: b, topic: a.topic})
+			p.problems.add(model.StageConfigs, cr.errors[a], scope{broker: b, topic: a.topic})
 		}
 	}
 }
@@ -139,11 +137,11 @@ func requestConfigs(ctx context.Context, b *brokerClient, now func() model.Insta
 	request, names := kmsg.NewPtrDescribeConfigsRequest(), TopicConfigNames()
 	request.Resources = make([]kmsg.DescribeConfigsRequestResource, 0, len(w.topics)+1)
 	for _, topic := range w.topics {
-		request.Resources = append(request.Resources, configResource(kmsg.ConfigResourceTypeTopic, topic, names))
+		request.Resources = append(request.Resources, kmsg.DescribeConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: topic, ConfigNames: names})
 	}
 	if w.broker {
 		own := strconv.Itoa(int(b.id))
-		request.Resources = append(request.Resources, configResource(kmsg.ConfigResourceTypeBroker, own, platform.BrokerConfigNames()))
+		request.Resources = append(request.Resources, kmsg.DescribeConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: own, ConfigNames: platform.BrokerConfigNames()})
 	}
 	response, at, err := send[*kmsg.DescribeConfigsResponse](ctx, b, now, presized{request, len(request.Resources) * configResourceBytes})
 	if err != nil {
@@ -163,12 +161,6 @@ type presized struct {
 
 // AppendTo implements kmsg.Request.
 func (r presized) AppendTo(dst []byte) []byte { return r.Request.AppendTo(slices.Grow(dst, r.bytes)) }
-
-func configResource(kind kmsg.ConfigResourceType, name string, names []string) kmsg.DescribeConfigsRequestResource {
-	r := kmsg.NewDescribeConfigsRequestResource()
-	r.ResourceType, r.ResourceName, r.ConfigNames = kind, name, names
-	return r
-}
 
 // recordConfigAttempt records whether the broker responded and clears its earlier errors. Without a response the
 // request is repeated in the next poll.
@@ -231,11 +223,7 @@ func (cr *configReader) storeSettings(b *brokerClient, topic string, values plat
 		s.Tiered, s.Nominal = true, true
 	}
 	if t := cr.topology.topics[topic]; t != nil && err == nil {
-		t.Settings = maps.Clone(t.Settings)
-		if t.Settings == nil {
-			t.Settings = map[model.BrokerID]model.Read[model.Settings]{}
-		}
-		t.Settings[b.id] = model.ReadAt(s, at)
+		t.Settings = with(t.Settings, b.id, model.ReadAt(s, at))
 	}
 	return err
 }

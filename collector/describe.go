@@ -50,17 +50,18 @@ type describeStatus struct {
 func (mr *memberReader) read(p *poll, groups map[string]*group, listed map[string]listedGroup) {
 	var classic, consumer, streams []string
 	for name, g := range groups {
-		if _, ok := listed[name]; !ok {
+		l, ok := listed[name]
+		if !ok {
 			continue
 		}
-		if !mr.describeDue(p, g) {
-			mr.reportDescribeDenied(p, listed[name].coordinator, g)
-			continue
-		}
-		switch {
+		switch b := p.brokers[l.coordinator]; {
+		case !mr.describeDue(p, g):
+			if b != nil { // an authorization error is repeated until the next attempt
+				p.problems.addCode(model.StageGroups, mr.described[name].deniedCode, scope{broker: b, group: name})
+			}
 		case g.Kind == model.KindConsumer:
 			consumer = append(consumer, name)
-		case g.Kind == model.KindStreams && p.canDescribeStreams(listed[name].coordinator):
+		case g.Kind == model.KindStreams && b != nil && b.versions.Supports(platform.StreamsGroupDescribe):
 			streams = append(streams, name)
 		case g.Kind == model.KindClassic && g.ProtocolType == consumerProtocol:
 			classic = append(classic, name)
@@ -69,13 +70,6 @@ func (mr *memberReader) read(p *poll, groups map[string]*group, listed map[strin
 	mr.describe(p, groups, byCoordinator(listed, classic), requestClassicMembers)
 	mr.describe(p, groups, byCoordinator(listed, consumer), requestConsumerMembers)
 	mr.describe(p, groups, byCoordinator(listed, streams), requestStreamsMembers)
-}
-
-// canDescribeStreams reports whether a broker can describe streams groups. Their offsets are read either
-// way.
-func (p *poll) canDescribeStreams(coordinator model.BrokerID) bool {
-	b := p.brokers[coordinator]
-	return b != nil && b.versions.Supports(platform.StreamsGroupDescribe)
 }
 
 // consumerProtocol is the protocol type whose member metadata is ConsumerMemberMetadata. Others,
@@ -90,17 +84,12 @@ func (mr *memberReader) describeDue(p *poll, g *group) bool {
 	last, had := mr.described[g.Name]
 	resubscribed := mr.mayHaveResubscribed(g, last.at)
 	if g.State != stateStable {
-		mr.described[g.Name] = describeStatus{at: last.at, state: g.State}
+		if had { // an idle group needs no entry
+			mr.described[g.Name] = describeStatus{at: last.at, state: g.State}
+		}
 		return g.Rebalancing() && p.before.Groups[g.Name].Rebalancing()
 	}
 	return resubscribed || !had || last.state != stateStable || due(last.at, mr.config.DescribeEvery)
-}
-
-// reportDescribeDenied repeats an authorization error in every poll until the next attempt.
-func (mr *memberReader) reportDescribeDenied(p *poll, coordinator model.BrokerID, g *group) {
-	if b := p.brokers[coordinator]; b != nil {
-		p.problems.addCode(model.StageGroups, mr.described[g.Name].deniedCode, scope{broker: b, group: g.Name})
-	}
 }
 
 type describer func(context.Context, *brokerClient, func() model.Instant, []string) ([]members, error)

@@ -9,17 +9,6 @@
 //	defer c.Close()
 //	snapshot := c.Poll(ctx, func() model.Instant { return model.InstantOf(time.Now()) })
 //
-// # Subpackages
-//
-//	internal/platform  differences between Kafka versions and vendors
-//	positions          external offset sources and their formats
-//	committed          commit times from __consumer_offsets
-//	compacted          incremental reader of compacted topics
-//	disk               segment files of a local broker (sidecar mode)
-//	division           sharding across exporters
-//	login              SASL mechanisms
-//	address            URL redaction
-//
 // # Owners
 //
 // Each type below keeps and prunes one part of the state between polls. Others read its fields, but change

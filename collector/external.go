@@ -110,55 +110,39 @@ func (ex *externalSources) noteNameConflicts(listed map[string]listedGroup, comp
 	}
 }
 
-// sourceProblems holds a message per source, by cause.
-type sourceProblems map[string][]sourceProblem
-
-type sourceProblem struct{ name, text string }
-
-// report adds one problem per cause. It names every source, where other problems give one example.
-func (found sourceProblems) report(to *problems) {
-	for cause, all := range found {
-		var texts []string
-		for _, one := range all {
-			texts = append(texts, one.text)
-		}
-		to.addCause(model.StageOffsets, cause, strings.Join(texts, "; "), scope{group: all[0].name, count: len(all)})
-	}
-}
-
-func (found sourceProblems) add(cause, name, text string) {
-	found[cause] = append(found[cause], sourceProblem{name, text})
-}
-
 // apply adds each source as a group, unless its name is taken.
 func (ex *externalSources) apply(p *poll, results []sourceResult) {
-	found := sourceProblems{}
+	// Each cause is one problem. It names every source, where other problems give one example.
+	names, texts := map[string][]string{}, map[string][]string{}
 	for _, a := range results {
 		name := a.reader.Name
-		if ex.conflicts[name] {
-			found.add(model.CauseNameTaken, name, fmt.Sprintf("external offsets of %s are ignored: a consumer group has the same name", name))
-			ex.groups.removeExternal(name)
-			continue
+		cause, text := ex.applySource(a)
+		if cause != "" {
+			names[cause], texts[cause] = append(names[cause], name), append(texts[cause], text)
 		}
-		ex.applySource(a, found)
 	}
-	found.report(&p.problems)
+	for cause, all := range names {
+		p.problems.addCause(model.StageOffsets, cause, strings.Join(texts[cause], "; "), scope{group: all[0], count: len(all)})
+	}
 }
 
 // applySource stores one source's offsets, or keeps the previous ones after an error. Offsets older than
-// MaxAge get their expiry as read time, so that they count as stale.
-func (ex *externalSources) applySource(a sourceResult, found sourceProblems) {
+// MaxAge get their expiry as read time, so that they count as stale. cause is empty without a problem.
+func (ex *externalSources) applySource(a sourceResult) (cause, text string) {
 	name := a.reader.Name
+	if ex.conflicts[name] {
+		ex.groups.removeExternal(name)
+		return model.CauseNameTaken, fmt.Sprintf("external offsets of %s are ignored: a consumer group has the same name", name)
+	}
 	g := ex.groups.external(name)
 	if a.err != nil {
-		found.add(causeSourceFailed, name, name+": "+kafkaconn.DetailOf(a.err))
-		return
+		return causeSourceFailed, name + ": " + kafkaconn.DetailOf(a.err)
 	}
 	expires := a.content.At.Add(model.MillisOf(a.reader.MaxAge))
 	g.Told, g.Lapses = model.Known(a.content.At), model.Known(expires)
 	g.Written = a.content.Written
 	if expires < a.readAt {
-		found.add(causeSourceStale, name, fmt.Sprintf("%s: the offsets are dated %v, more than %v ago", name, a.content.At, a.reader.MaxAge))
+		cause, text = causeSourceStale, fmt.Sprintf("%s: the offsets are dated %v, more than %v ago", name, a.content.At, a.reader.MaxAge)
 	}
 	offsets := map[model.PartitionKey]model.Read[model.Commit]{}
 	for key, offset := range a.content.Offsets {
@@ -170,6 +154,7 @@ func (ex *externalSources) applySource(a sourceResult, found sourceProblems) {
 	}
 	g.UnknownPartitions = ex.unknownPartitions(a.content.Offsets, g.UnknownPartitions)
 	g.Offsets, g.OffsetsRead = offsets, model.ReadAt(struct{}{}, a.readAt)
+	return cause, text
 }
 
 // maxUnknownPartitions bounds the series and messages caused by a source of the wrong cluster.

@@ -90,7 +90,11 @@ func (gr *groupReader) copyTo(s *model.Snapshot) {
 
 // read applies the result of list and reads the committed offsets.
 func (gr *groupReader) read(p *poll, listed map[string]listedGroup, complete map[model.BrokerID]bool) {
-	gr.unwatched = slices.DeleteFunc(slices.Collect(maps.Keys(listed)), gr.config.watchesGroup)
+	for name := range listed {
+		if !gr.config.watchesGroup(name) {
+			gr.unwatched = append(gr.unwatched, name)
+		}
+	}
 	slices.Sort(gr.unwatched)
 	gr.applyGroups(listed)
 	gr.resolveUnlistedGroups(p, listed, complete)
@@ -110,29 +114,24 @@ func (gr *groupReader) readNew(p *poll) {
 
 // listedGroup is a group as its coordinator lists it.
 type listedGroup struct {
-	coordinator         model.BrokerID
-	kind                model.GroupKind
-	state, protocolType string
+	coordinator                   model.BrokerID
+	*kmsg.ListGroupsResponseGroup // nil if only FindCoordinator knows it
 }
 
 // list queries every broker. Each lists only the groups it coordinates, so no FindCoordinator
 // is needed. complete holds the brokers that returned no error; a loading coordinator returns a
 // partial list with its error.
 func (gr *groupReader) list(p *poll) (listed map[string]listedGroup, complete map[model.BrokerID]bool) {
-	work := map[model.BrokerID]struct{}{}
-	for id := range p.brokers {
-		work[id] = struct{}{}
-	}
-	listed, complete = map[string]listedGroup{}, map[model.BrokerID]bool{}
-	for _, o := range fanOut(p, work, requestGroups) {
+	listed, complete = make(map[string]listedGroup, len(gr.groups)), map[model.BrokerID]bool{}
+	for _, o := range fanOut(p, p.brokers, requestGroups) {
 		if o.err != nil {
 			p.problems.add(model.StageGroups, o.err, scope{broker: o.broker})
 		} else {
 			complete[o.broker.id] = true
 		}
-		for _, g := range o.result {
-			if !gr.config.isShardGroup(g.Group) {
-				listed[g.Group] = listedGroup{o.broker.id, platform.GroupKind(g.GroupType, g.ProtocolType), g.GroupState, g.ProtocolType}
+		for i := range o.result {
+			if g := &o.result[i]; !gr.config.isShardGroup(g.Group) {
+				listed[g.Group] = listedGroup{o.broker.id, g}
 			}
 		}
 	}
@@ -142,7 +141,7 @@ func (gr *groupReader) list(p *poll) (listed map[string]listedGroup, complete ma
 // requestGroups sends ListGroups.
 //
 // Raw request: kadm queries all brokers under one deadline, and drops the partial list of a loading coordinator.
-func requestGroups(ctx context.Context, b *brokerClient, now func() model.Instant, _ struct{}) ([]kmsg.ListGroupsResponseGroup, error) {
+func requestGroups(ctx context.Context, b *brokerClient, now func() model.Instant, _ *brokerClient) ([]kmsg.ListGroupsResponseGroup, error) {
 	response, _, err := send[*kmsg.ListGroupsResponse](ctx, b, now, kmsg.NewPtrListGroupsRequest())
 	if err != nil {
 		return nil, err
@@ -162,7 +161,7 @@ func (gr *groupReader) applyGroups(listed map[string]listedGroup) {
 			g = &group{Group: model.Group{Name: name}}
 			gr.groups[name] = g
 		}
-		g.Kind, g.State, g.ProtocolType = l.kind, l.state, l.protocolType
+		g.Kind, g.State, g.ProtocolType = platform.GroupKind(l.GroupType, l.ProtocolType), l.GroupState, l.ProtocolType
 		g.Earlier, g.unlisted = nil, 0
 		if !g.HasMembers() {
 			g.Assigned, g.Subscribed, g.Members = nil, nil, nil

@@ -123,32 +123,24 @@ func (gr *groupReader) wouldBeListed(p *poll, c groupCoordinator, complete map[m
 
 // fetchUnlisted updates the groups that have offsets and returns those that have none.
 func (gr *groupReader) fetchUnlisted(p *poll, work map[model.BrokerID][]string) (gone []string) {
-	for _, o := range fanOut(p, work, partitionFilter(nil).requestCommits) {
-		if o.err != nil {
-			p.problems.add(model.StageOffsets, o.err, scope{broker: o.broker, group: o.work[0], count: len(o.work)})
-		} else if missing := len(o.work) - len(o.result); missing > 0 {
-			p.problems.addCause(model.StageOffsets, causeMissing, detailMissingGroups, scope{broker: o.broker, count: missing})
-		}
-		for i := range o.result {
-			switch r := &o.result[i]; {
-			case r.code != 0 && r.code != kerr.GroupIDNotFound.Code:
-				p.problems.addCode(model.StageOffsets, r.code, scope{broker: o.broker, group: r.name})
-				if g := gr.groups[r.name]; g != nil {
-					g.coordinator = model.Maybe[model.BrokerID]{}
-					g.noteDenied(r.code)
-				}
-			case slices.ContainsFunc(r.commits, gr.mayBeWatchedOffset):
-				gr.keepUnlisted(p, o.broker, r)
-			default:
-				gone = append(gone, r.name)
-			}
-		}
+	mayBeWatched := func(c partitionCommit) bool {
+		return (c.code != 0 || c.commit.Offset >= 0) && gr.config.watchesTopic(c.key.Topic, false)
 	}
+	p.forEachGroup(p.brokers, work, partitionFilter(nil).requestCommits, func(b *brokerClient, r *groupCommits) {
+		switch {
+		case r.code != 0 && r.code != kerr.GroupIDNotFound.Code:
+			p.problems.addCode(model.StageOffsets, r.code, scope{broker: b, group: r.name})
+			if g := gr.groups[r.name]; g != nil {
+				g.coordinator = model.Maybe[model.BrokerID]{}
+				g.noteDenied(r.code)
+			}
+		case slices.ContainsFunc(r.commits, mayBeWatched):
+			gr.keepUnlisted(p, b, r)
+		default:
+			gone = append(gone, r.name)
+		}
+	})
 	return gone
-}
-
-func (gr *groupReader) mayBeWatchedOffset(c partitionCommit) bool {
-	return (c.code != 0 || c.commit.Offset >= 0) && gr.config.watchesTopic(c.key.Topic, false)
 }
 
 // keepUnlisted stores the offsets of an unlisted group. It counts as empty from the second omission,
@@ -241,37 +233,27 @@ type groupCoordinator struct {
 //
 // Raw request: kadm picks any broker. This lookup mostly runs because one is unresponsive, and must avoid
 // that one; hedging would cost extra requests and time before the offsets are read.
-func requestCoordinators(ctx context.Context, b *brokerClient, now func() model.Instant, groups []string) ([]groupCoordinator, error) {
+func requestCoordinators(ctx context.Context, b *brokerClient, now func() model.Instant, groups []string) (out []groupCoordinator, _ error) {
 	if b.versions.Supports(platform.BatchedFindCoordinator) {
-		return requestCoordinatorsBatched(ctx, b, now, groups)
+		response, _, err := send[*kmsg.FindCoordinatorResponse](ctx, b, now, &kmsg.FindCoordinatorRequest{CoordinatorKeys: groups})
+		if err != nil {
+			return nil, err
+		}
+		for _, c := range response.Coordinators {
+			out = append(out, groupCoordinator{c.Key, model.BrokerID(c.NodeID), c.ErrorCode})
+		}
+		return out, nil
 	}
 	requests := make([]kmsg.Request, len(groups))
 	for i, g := range groups {
-		request := kmsg.NewPtrFindCoordinatorRequest()
-		request.CoordinatorKey = g
-		requests[i] = request
+		requests[i] = &kmsg.FindCoordinatorRequest{CoordinatorKey: g}
 	}
 	responses, _, err := sendAll[*kmsg.FindCoordinatorResponse](ctx, b, now, requests)
 	if err != nil {
 		return nil, err
 	}
-	out := make([]groupCoordinator, len(groups))
 	for i, a := range responses {
-		out[i] = groupCoordinator{groups[i], model.BrokerID(a.NodeID), a.ErrorCode}
-	}
-	return out, nil
-}
-
-func requestCoordinatorsBatched(ctx context.Context, b *brokerClient, now func() model.Instant, groups []string) ([]groupCoordinator, error) {
-	request := kmsg.NewPtrFindCoordinatorRequest()
-	request.CoordinatorKeys = groups
-	response, _, err := send[*kmsg.FindCoordinatorResponse](ctx, b, now, request)
-	if err != nil {
-		return nil, err
-	}
-	out := make([]groupCoordinator, 0, len(response.Coordinators))
-	for _, c := range response.Coordinators {
-		out = append(out, groupCoordinator{c.Key, model.BrokerID(c.NodeID), c.ErrorCode})
+		out = append(out, groupCoordinator{groups[i], model.BrokerID(a.NodeID), a.ErrorCode})
 	}
 	return out, nil
 }

@@ -2,7 +2,6 @@ package collector
 
 import (
 	"context"
-	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -30,12 +29,6 @@ const (
 // readCommitted is the isolation level at which timeLatest returns the last stable offset.
 const readCommitted = 1
 
-// offsetQuery requests the first offset at or after a timestamp, which may be a special one.
-type offsetQuery struct {
-	key model.PartitionKey
-	at  int64
-}
-
 // offsetResult is the ListOffsets result for one partition. Its values are valid if code is 0.
 type offsetResult struct {
 	key       model.PartitionKey
@@ -48,121 +41,93 @@ type offsetResult struct {
 
 // offsetWork is one ListOffsets request. A partition that appears twice gets INVALID_REQUEST.
 type offsetWork struct {
-	replica   int32
-	isolation int8
-	queries   []offsetQuery
+	replica    int32
+	isolation  int8
+	topics     []kmsg.ListOffsetsRequestTopic
+	partitions []kmsg.ListOffsetsRequestTopicPartition // of all topics, which hold slices of it
+}
+
+// add requests the first offset at or after a timestamp, which may be a special one. Call it in the order of the keys.
+func (w *offsetWork) add(key model.PartitionKey, at int64) {
+	if n := len(w.topics); n == 0 || w.topics[n-1].Topic != key.Topic {
+		w.topics = append(w.topics, kmsg.ListOffsetsRequestTopic{Topic: key.Topic})
+	}
+	w.partitions = append(w.partitions, kmsg.ListOffsetsRequestTopicPartition{Partition: key.Partition, CurrentLeaderEpoch: -1, Timestamp: at, MaxNumOffsets: 1})
+	t := &w.topics[len(w.topics)-1]
+	t.Partitions = w.partitions[len(w.partitions)-len(t.Partitions)-1:]
+}
+
+// offsetResponse is one broker's ListOffsets response. The zero value has no results.
+type offsetResponse struct {
+	broker model.BrokerID
+	read   model.Instant
+	topics []kmsg.ListOffsetsResponseTopic
+}
+
+func (r offsetResponse) all(yield func(offsetResult) bool) {
+	for _, t := range r.topics {
+		for _, one := range t.Partitions {
+			key := model.PartitionKey{Topic: t.Topic, Partition: one.Partition}
+			if !yield(offsetResult{key: key, broker: r.broker, code: one.ErrorCode, offset: one.Offset, timestamp: one.Timestamp, read: r.read}) {
+				return
+			}
+		}
+	}
 }
 
 // requestOffsets sends one ListOffsets to one broker.
 //
 // Raw request: kadm takes whole topics and a single timestamp, and cannot query followers.
-func requestOffsets(ctx context.Context, b *brokerClient, now func() model.Instant, w offsetWork) ([]offsetResult, error) {
+func requestOffsets(ctx context.Context, b *brokerClient, now func() model.Instant, w *offsetWork) (offsetResponse, error) {
 	request := kmsg.NewPtrListOffsetsRequest()
-	request.ReplicaID, request.IsolationLevel = w.replica, w.isolation
+	request.ReplicaID, request.IsolationLevel, request.Topics = w.replica, w.isolation, w.topics
 	// Brokers apply it only to lookups in remote storage (KIP-1075).
 	request.TimeoutMillis = int32(b.budget.Milliseconds())
-	request.Topics = offsetTopics(w.queries)
 	response, at, err := send[*kmsg.ListOffsetsResponse](ctx, b, now, request)
 	if err != nil {
-		return nil, err
+		return offsetResponse{}, err
 	}
-	return offsetResults(response, b.id, at), nil
-}
-
-// offsetTopics groups queries by topic. It is fastest if they are sorted.
-func offsetTopics(queries []offsetQuery) (topics []kmsg.ListOffsetsRequestTopic) {
-	all := make([]kmsg.ListOffsetsRequestTopicPartition, len(queries))
-	index, from := map[string]int{}, 0
-	for i, q := range queries {
-		all[i].Default()
-		all[i].Partition, all[i].Timestamp = q.key.Partition, q.at
-		if i+1 < len(queries) && queries[i+1].key.Topic == q.key.Topic {
-			continue
-		}
-		run := slices.Clip(all[from : i+1])
-		from = i + 1
-		if t, seen := index[q.key.Topic]; seen {
-			topics[t].Partitions = append(topics[t].Partitions, run...)
-			continue
-		}
-		index[q.key.Topic] = len(topics)
-		topics = append(topics, kmsg.ListOffsetsRequestTopic{Topic: q.key.Topic, Partitions: run})
-	}
-	return topics
-}
-
-func offsetResults(response *kmsg.ListOffsetsResponse, broker model.BrokerID, at model.Instant) []offsetResult {
-	n := 0
-	for i := range response.Topics {
-		n += len(response.Topics[i].Partitions)
-	}
-	out := make([]offsetResult, 0, n)
-	for _, t := range response.Topics {
-		for _, one := range t.Partitions {
-			out = append(out, offsetResult{
-				key:    model.PartitionKey{Topic: t.Topic, Partition: one.Partition},
-				broker: broker, code: one.ErrorCode, offset: one.Offset, timestamp: one.Timestamp, read: at,
-			})
-		}
-	}
-	return out
+	return offsetResponse{b.id, at, response.Topics}, nil
 }
 
 // queryLeaders sends one ListOffsets per leader and calls apply for each successful result. It
 // retries once after a leader change or topic deletion, with new metadata, and during an election
 // (KIP-207). Remaining errors become problems of the stage.
-func (off *offsetReader) queryLeaders(p *poll, stage model.Stage, queries []offsetQuery, apply func(*partition, offsetResult)) {
-	failed := off.queryLeadersOnce(p, stage, queries, apply)
-	if len(failed) == 0 {
-		return
-	}
-	var retries []offsetQuery
+func (off *offsetReader) queryLeaders(p *poll, stage model.Stage, parts []*partition, at int64, apply func(*partition, offsetResult)) {
+	var retries []model.PartitionKey
 	refresh := false
-	wanted := map[model.PartitionKey]int64{}
-	for _, a := range queries {
-		wanted[a.key] = a.at
-	}
-	for _, f := range failed {
-		if r := retryFor(f.code); r != retryNever {
-			retries = append(retries, offsetQuery{f.key, wanted[f.key]})
-			refresh = refresh || r == retryMoved
-			continue
+	for _, a := range off.queryLeadersOnce(p, stage, parts, at, apply) {
+		if leaderMayHaveMoved(a.code) || a.code == kerr.OffsetNotAvailable.Code || a.code == kerr.ReplicaNotAvailable.Code {
+			retries = append(retries, a.key)
+			refresh = refresh || leaderMayHaveMoved(a.code)
+		} else {
+			p.problems.addCode(stage, a.code, scope{broker: p.brokers[a.broker], topic: a.key.Topic})
 		}
-		off.offsetProblem(p, stage, f)
 	}
 	if refresh {
 		off.topology.refresh(p)
 	}
-	for _, f := range off.queryLeadersOnce(p, stage, retries, apply) {
-		off.offsetProblem(p, stage, f)
+	for _, a := range off.queryLeadersOnce(p, stage, off.topology.partitionsOf(retries), at, apply) {
+		if leaderMayHaveMoved(a.code) {
+			off.topology.invalidate()
+		}
+		p.problems.addCode(stage, a.code, scope{broker: p.brokers[a.broker], topic: a.key.Topic})
 	}
-}
-
-// offsetProblem reports a partition's error and schedules a metadata refresh if its leader may have
-// moved.
-func (off *offsetReader) offsetProblem(p *poll, stage model.Stage, a offsetResult) {
-	if retryFor(a.code) == retryMoved {
-		off.topology.invalidate()
-	}
-	if off.topology.parts.Get(a.key) == nil {
-		return // the topic was deleted
-	}
-	p.problems.addCode(stage, a.code, scope{broker: p.brokers[a.broker], topic: a.key.Topic})
 }
 
 // queryLeadersOnce sends one round and returns the results with an error code.
-func (off *offsetReader) queryLeadersOnce(p *poll, stage model.Stage, queries []offsetQuery, apply func(*partition, offsetResult)) (failed []offsetResult) {
-	work, leaderless := off.byLeader(p, queries)
+func (off *offsetReader) queryLeadersOnce(p *poll, stage model.Stage, parts []*partition, at int64, apply func(*partition, offsetResult)) (failed []offsetResult) {
+	work, leaderless := p.byLeader(parts, at)
 	if leaderless > 0 {
 		p.leaderless[stage] += leaderless
 	}
 	for _, o := range fanOut(p, work, requestOffsets) {
 		if o.err != nil {
-			p.problems.add(stage, o.err, scope{broker: o.broker, topic: o.work.queries[0].key.Topic, count: len(o.work.queries)})
+			p.problems.add(stage, o.err, scope{broker: o.broker, topic: o.work.topics[0].Topic, count: len(o.work.partitions)})
 			continue
 		}
 		responded := 0
-		for _, a := range o.result {
+		for a := range o.result.all {
 			part := off.topology.parts.Get(a.key)
 			if part == nil {
 				continue
@@ -175,7 +140,7 @@ func (off *offsetReader) queryLeadersOnce(p *poll, stage model.Stage, queries []
 			}
 			apply(part, a)
 		}
-		if missing := len(o.work.queries) - responded; missing > 0 {
+		if missing := len(o.work.partitions) - responded; missing > 0 {
 			p.problems.addCause(stage, causeMissing, detailMissingPartitions, scope{broker: o.broker, count: missing})
 		}
 	}
@@ -184,11 +149,11 @@ func (off *offsetReader) queryLeadersOnce(p *poll, stage model.Stage, queries []
 
 // queryBestEffort queries leaders without retrying or reporting errors. The poll's regular reads report the
 // same ones.
-func (off *offsetReader) queryBestEffort(p *poll, queries []offsetQuery) map[model.PartitionKey]model.Read[model.Offset] {
-	found := make(map[model.PartitionKey]model.Read[model.Offset], len(queries))
-	work, _ := off.byLeader(p, queries)
+func (p *poll) queryBestEffort(parts []*partition, at int64) map[model.PartitionKey]model.Read[model.Offset] {
+	found := make(map[model.PartitionKey]model.Read[model.Offset], len(parts))
+	work, _ := p.byLeader(parts, at)
 	for _, o := range fanOut(p, work, requestOffsets) {
-		for _, a := range o.result {
+		for a := range o.result.all {
 			if a.code == 0 {
 				found[a.key] = model.ReadAt(model.Offset(a.offset), a.read)
 			}
@@ -198,56 +163,32 @@ func (off *offsetReader) queryBestEffort(p *poll, queries []offsetQuery) map[mod
 }
 
 // byLeader builds one request per leader and counts the partitions without one.
-func (off *offsetReader) byLeader(p *poll, queries []offsetQuery) (work map[model.BrokerID]offsetWork, leaderless int) {
-	work = map[model.BrokerID]offsetWork{}
-	for _, a := range queries {
-		part := off.topology.parts.Get(a.key)
-		if part == nil {
-			continue
-		}
-		if !p.online(part) {
+func (p *poll) byLeader(parts []*partition, at int64) (work map[model.BrokerID]*offsetWork, leaderless int) {
+	work = map[model.BrokerID]*offsetWork{}
+	for _, part := range parts {
+		if p.online(part) {
+			p.workFor(work, part.Leader, len(parts)).add(part.Key, at)
+		} else {
 			leaderless++
-			continue
 		}
-		p.addQuery(work, part.Leader, a, len(queries))
 	}
 	return work, leaderless
 }
 
-// addQuery adds one of total queries to the request for a leader.
-func (p *poll) addQuery(work map[model.BrokerID]offsetWork, leader model.BrokerID, q offsetQuery, total int) {
-	queries := work[leader].queries
-	if queries == nil { // assume balanced leaders
-		queries = make([]offsetQuery, 0, total/len(p.brokers)+1)
+// workFor returns a broker's request. A new one has room for an even share of total partitions.
+func (p *poll) workFor(work map[model.BrokerID]*offsetWork, id model.BrokerID, total int) *offsetWork {
+	if work[id] == nil {
+		work[id] = &offsetWork{replica: replicaConsumer, partitions: make([]kmsg.ListOffsetsRequestTopicPartition, 0, total/len(p.brokers)+1)}
 	}
-	work[leader] = offsetWork{replica: replicaConsumer, queries: append(queries, q)}
+	return work[id]
 }
 
-// queriesFor returns a query with the given timestamp for each partition.
-func queriesFor(parts []*partition, at int64) []offsetQuery {
-	queries := make([]offsetQuery, len(parts))
-	for i, part := range parts {
-		queries[i] = offsetQuery{part.Key, at}
-	}
-	return queries
-}
-
-// retry says whether and how to repeat a ListOffsets in the same poll.
-type retry int
-
-const (
-	retryNever retry = iota + 1
-	retrySame        // transient error on the same leader
-	retryMoved       // metadata is out of date
-)
-
-func retryFor(code int16) retry {
+// leaderMayHaveMoved reports whether an error code of ListOffsets suggests that metadata is out of date.
+func leaderMayHaveMoved(code int16) bool {
 	switch code {
 	case kerr.NotLeaderForPartition.Code, kerr.UnknownTopicOrPartition.Code, kerr.LeaderNotAvailable.Code,
 		kerr.UnknownTopicID.Code, kerr.FencedLeaderEpoch.Code, kerr.UnknownLeaderEpoch.Code, kerr.KafkaStorageError.Code:
-		return retryMoved
-	case kerr.OffsetNotAvailable.Code, kerr.ReplicaNotAvailable.Code:
-		return retrySame
+		return true
 	}
-	return retryNever
+	return false
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"kafka-retention-exporter/internal/partmap"
 	"kafka-retention-exporter/model"
 )
 
@@ -31,7 +32,7 @@ type topology struct {
 	clusterID       string
 	live            []brokerAddress
 	topics          map[string]*model.Topic // snapshots share their Settings: replace, never modify
-	parts           partitions
+	parts           partmap.Map[partition]
 	otherShard      map[string]model.TopicID // topics that the shard does not need
 	partitionCounts map[string]int           // of all topics; nil without external sources
 

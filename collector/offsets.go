@@ -2,6 +2,7 @@ package collector
 
 import (
 	"maps"
+	"slices"
 	"time"
 
 	"kafka-retention-exporter/collector/internal/platform"
@@ -22,14 +23,14 @@ func (off *offsetReader) prune(s *model.Snapshot) { retainKeys(off.followersAt, 
 // readLogStarts reads the log start offsets that are due by the read schedule, new, invalidated, or
 // needed for a size.
 func (off *offsetReader) readLogStarts(p *poll, schedule *model.Attention) {
-	var queries []offsetQuery
+	var parts []*partition
 	for _, part := range off.topology.parts.All() {
 		part.startDue = logStartDue(part, schedule, p.started)
 		if part.startDue {
-			queries = append(queries, offsetQuery{part.Key, timeEarliest})
+			parts = append(parts, part)
 		}
 	}
-	off.queryLeaders(p, model.StageLogStarts, queries, func(part *partition, a offsetResult) {
+	off.queryLeaders(p, model.StageLogStarts, parts, timeEarliest, func(part *partition, a offsetResult) {
 		if !p.checkOffset(model.StageLogStarts, a) {
 			return
 		}
@@ -59,7 +60,7 @@ func (off *offsetReader) confirmDeferredLogStarts(p *poll) {
 // an unclean election, so metadata is refreshed at once.
 func (off *offsetReader) readEnds(p *poll) {
 	decreased := false
-	off.queryLeaders(p, model.StageEnds, queriesFor(off.topology.parts.All(), timeLatest), func(part *partition, a offsetResult) {
+	off.queryLeaders(p, model.StageEnds, off.topology.parts.All(), timeLatest, func(part *partition, a offsetResult) {
 		if !p.checkOffset(model.StageEnds, a) {
 			return
 		}
@@ -79,17 +80,12 @@ func (off *offsetReader) readEnds(p *poll) {
 // an open transaction puts one below the high watermark. After a failure the previous value stays, and no problem is
 // added: no forecast depends on it.
 func (off *offsetReader) readLastStable(p *poll, schedule *model.Attention) {
-	var queries []offsetQuery
-	for key := range schedule.LastStable {
-		queries = append(queries, offsetQuery{key, timeLatest})
-	}
-	work, _ := off.byLeader(p, queries)
-	for id, w := range work {
+	work, _ := p.byLeader(off.topology.partitionsOf(slices.Collect(maps.Keys(schedule.LastStable))), timeLatest)
+	for _, w := range work {
 		w.isolation = readCommitted
-		work[id] = w
 	}
 	for _, o := range fanOutIsolated(p, work, requestOffsets) {
-		for _, a := range o.result {
+		for a := range o.result.all {
 			if part := off.topology.parts.Get(a.key); part != nil && a.code == 0 && a.offset >= 0 {
 				part.LastStable = model.ReadAt(model.Offset(a.offset), a.read)
 			}
@@ -133,27 +129,22 @@ func (p *poll) discardOffsets(part *partition) {
 // readLocalStarts reads the local log start offset of tiered partitions whose log start offset was
 // read in this poll.
 func (off *offsetReader) readLocalStarts(p *poll) {
-	var queries []offsetQuery
+	var parts []*partition
 	for _, part := range off.topology.parts.All() {
 		leader := p.brokers[part.Leader]
 		_, fresh := part.LogStart.FreshSince(p.started)
 		settings, _ := off.topology.leaderSettings(part).Get()
 		tiered := settings.Tiered && !settings.Nominal // as in Apache Kafka, not by a vendor
 		if fresh && leader != nil && leader.versions.Supports(platform.LocalLogStart) && tiered {
-			queries = append(queries, offsetQuery{part.Key, timeLocalStart})
+			parts = append(parts, part)
 		}
 	}
-	if len(queries) == 0 {
-		return
-	}
-	off.queryLeaders(p, model.StageLogStarts, queries, func(part *partition, a offsetResult) {
+	off.queryLeaders(p, model.StageLogStarts, parts, timeLocalStart, func(part *partition, a offsetResult) {
 		part.LocalLogStart = model.ReadAt(model.Offset(a.offset), a.read)
 	})
-	for _, a := range queries {
-		if part := off.topology.parts.Get(a.key); part != nil {
-			if _, fresh := part.LocalLogStart.FreshSince(p.started); !fresh {
-				part.startDue = true // forces a retry in the next poll
-			}
+	for _, part := range parts {
+		if _, fresh := part.LocalLogStart.FreshSince(p.started); !fresh {
+			part.startDue = true // forces a retry in the next poll
 		}
 	}
 }
@@ -163,12 +154,12 @@ func (off *offsetReader) readLocalStarts(p *poll) {
 func (off *offsetReader) readFollowers(p *poll) {
 	for _, o := range fanOut(p, off.followerWork(p), requestOffsets) {
 		if o.err != nil {
-			p.problems.add(model.StageReplicas, o.err, scope{broker: o.broker, count: len(o.work.queries)})
+			p.problems.add(model.StageReplicas, o.err, scope{broker: o.broker, count: len(o.work.partitions)})
 			delete(off.followersAt, o.broker.id)
 			continue
 		}
 		found := p.sticky.reset(model.StageReplicas, o.broker.id)
-		for _, a := range o.result {
+		for a := range o.result.all {
 			if part := off.topology.parts.Get(a.key); part != nil {
 				applyFollower(found, o.broker, part, a)
 			}
@@ -176,8 +167,8 @@ func (off *offsetReader) readFollowers(p *poll) {
 	}
 }
 
-func (off *offsetReader) followerWork(p *poll) map[model.BrokerID]offsetWork {
-	work, isDue := map[model.BrokerID]offsetWork{}, map[model.BrokerID]bool{}
+func (off *offsetReader) followerWork(p *poll) map[model.BrokerID]*offsetWork {
+	work, isDue := map[model.BrokerID]*offsetWork{}, map[model.BrokerID]bool{}
 	for id := range p.brokers {
 		if due(off.followersAt[id], off.config.ReplicasEvery) && !off.brokers.lacks(id, model.FollowerOffsets) {
 			isDue[id], off.followersAt[id] = true, time.Now()
@@ -188,13 +179,11 @@ func (off *offsetReader) followerWork(p *poll) map[model.BrokerID]offsetWork {
 	}
 	for _, part := range off.topology.parts.All() {
 		for _, id := range part.Replicas {
-			if id == part.Leader || !isDue[id] {
-				continue
+			if id != part.Leader && isDue[id] {
+				w := p.workFor(work, id, 0)
+				w.replica = replicaDebugging
+				w.add(part.Key, timeEarliest)
 			}
-			w := work[id]
-			w.replica = replicaDebugging
-			w.queries = append(w.queries, offsetQuery{part.Key, timeEarliest})
-			work[id] = w
 		}
 	}
 	return work
@@ -202,15 +191,10 @@ func (off *offsetReader) followerWork(p *poll) map[model.BrokerID]offsetWork {
 
 // applyFollower stores a follower's log start offset. An error code makes it unknown.
 func applyFollower(found *problems, b *brokerClient, part *partition, a offsetResult) {
-	starts := maps.Clone(part.FollowerLogStart)
-	if starts == nil {
-		starts = map[model.BrokerID]model.Read[model.Offset]{}
-	}
 	if a.code == 0 {
-		starts[b.id] = model.ReadAt(model.Offset(a.offset), a.read)
-	} else {
-		delete(starts, b.id)
-		found.addCode(model.StageReplicas, a.code, scope{broker: b, topic: part.Key.Topic})
+		part.FollowerLogStart = with(part.FollowerLogStart, b.id, model.ReadAt(model.Offset(a.offset), a.read))
+		return
 	}
-	part.FollowerLogStart = starts
+	part.FollowerLogStart = without(part.FollowerLogStart, func(id model.BrokerID) bool { return id == b.id })
+	found.addCode(model.StageReplicas, a.code, scope{broker: b, topic: part.Key.Topic})
 }

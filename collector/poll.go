@@ -117,8 +117,7 @@ func (p *poll) snapshot(c *Collector) *model.Snapshot {
 	c.topology.copyTo(next)
 	c.groups.copyTo(next)
 	for _, b := range p.brokers {
-		_, responded := b.lastResponse.Get()
-		next.Reached = next.Reached || responded
+		next.Reached = next.Reached || b.responded()
 	}
 	next.At = p.now()
 	return next
@@ -132,19 +131,18 @@ func (p *poll) snapshotBrokers(c *Collector) map[model.BrokerID]model.Broker {
 		if _, ok := out[id]; ok {
 			return
 		}
-		out[id] = model.Broker{
+		broker := model.Broker{
 			ID: id, LastAnswer: p.before.Brokers[id].LastAnswer,
 			Settings: c.configs.settings[id], Version: c.brokers.releases[id], Unverified: c.brokers.unverified(id), Dirs: c.sizes.dirs[id],
 		}
-	}
-	for _, b := range p.brokers {
-		add(b.id)
-		broker := out[b.id]
-		if _, responded := b.lastResponse.Get(); responded {
+		if b := p.brokers[id]; b != nil && b.responded() {
 			broker.LastAnswer = b.lastResponse
 			broker.Up = b.failed == nil && !b.isolatedFailed
 		}
-		out[b.id] = broker
+		out[id] = broker
+	}
+	for id := range p.brokers {
+		add(id)
 	}
 	for _, part := range c.topology.parts.All() {
 		for _, id := range part.Replicas {
@@ -164,7 +162,15 @@ func retainKeys[K comparable, V, L any](m map[K]V, live map[K]L) {
 	maps.DeleteFunc(m, func(key K, _ V) bool { _, ok := live[key]; return !ok })
 }
 
-// without returns m, or a copy of it if there are keys to drop. It suits maps that a snapshot shares.
+// with returns a copy of m with one more or one replaced entry. It suits maps that a snapshot shares.
+func with[K comparable, V any](m map[K]V, key K, value V) map[K]V {
+	out := make(map[K]V, len(m)+1)
+	maps.Copy(out, m)
+	out[key] = value
+	return out
+}
+
+// without returns m, or a copy of it if there are keys to drop.
 func without[K comparable, V any](m map[K]V, drop func(K) bool) map[K]V {
 	for key := range m {
 		if drop(key) {

@@ -93,7 +93,7 @@ type remoteClient struct {
 	err    error
 }
 
-// lookUp sends one request.
+// lookUp sends one request. It sorts batch.
 func (c *remoteClient) lookUp(ctx context.Context, broker model.BrokerID, batch []*remoteLookup) ([]offsetResult, error) {
 	if len(batch) == 0 {
 		return nil, nil
@@ -102,16 +102,17 @@ func (c *remoteClient) lookUp(ctx context.Context, broker model.BrokerID, batch 
 	if c.err != nil {
 		return nil, c.err
 	}
-	work := offsetWork{replica: replicaConsumer}
+	work := &offsetWork{replica: replicaConsumer}
+	slices.SortFunc(batch, func(a, b *remoteLookup) int { return a.Key.Compare(b.Key) })
 	for _, l := range batch {
-		work.queries = append(work.queries, offsetQuery{l.Key, int64(l.At)})
+		work.add(l.Key, int64(l.At))
 	}
 	b := &brokerClient{id: broker, client: c.client.Broker(int(broker)), monitor: c.monitor, budget: remoteTimeout}
-	results, err := requestOffsets(ctx, b, batch[0].now, work)
+	response, err := requestOffsets(ctx, b, batch[0].now, work)
 	if err != nil {
 		c.refreshBrokers(ctx)
 	}
-	return results, err
+	return slices.Collect(response.all), err
 }
 
 // refreshBrokers updates the client's broker addresses, which may have changed with a restart.

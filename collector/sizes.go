@@ -24,7 +24,6 @@ type sizeReader struct {
 	client   *kgo.Client
 	brokers  *brokerInfo
 	topology *topology
-	offsets  *offsetReader
 
 	readAt       time.Time                                  // of all sizes
 	failedAt     map[model.BrokerID]time.Time               // brokers whose last request failed
@@ -32,9 +31,9 @@ type sizeReader struct {
 	hiddenTopics []string                                   // in DescribeLogDirs but not in Metadata
 }
 
-func newSizeReader(config *Config, client *kgo.Client, brokers *brokerInfo, top *topology, offsets *offsetReader) *sizeReader {
+func newSizeReader(config *Config, client *kgo.Client, brokers *brokerInfo, top *topology) *sizeReader {
 	return &sizeReader{
-		config: config, client: client, brokers: brokers, topology: top, offsets: offsets,
+		config: config, client: client, brokers: brokers, topology: top,
 		failedAt: map[model.BrokerID]time.Time{}, dirs: map[model.BrokerID]map[string]model.Volume{},
 	}
 }
@@ -98,13 +97,9 @@ func (sr *sizeReader) addAdvanced(p *poll, plan sizePlan) sizePlan {
 func (sr *sizeReader) read(p *poll, plan sizePlan) {
 	plan = sr.addAdvanced(p, plan)
 	sizes := sr.readLogDirs(p, sr.dirsWork(p, plan.wanted, plan.all))
-	ends, starts := make([]offsetQuery, 0, len(sizes)), make([]offsetQuery, 0, len(sizes))
-	for _, part := range sr.topology.parts.All() {
-		if _, sized := sizes[part]; sized {
-			ends, starts = append(ends, offsetQuery{part.Key, timeLatest}), append(starts, offsetQuery{part.Key, timeEarliest})
-		}
-	}
-	endsAfter, startsAfter := sr.offsets.queryBestEffort(p, ends), sr.offsets.queryBestEffort(p, starts)
+	parts := slices.SortedFunc(maps.Keys(sizes), func(a, b *partition) int { return a.Key.Compare(b.Key) })
+	endsAfter := p.queryBestEffort(parts, timeLatest)
+	startsAfter := p.queryBestEffort(parts, timeEarliest)
 	for part, size := range sizes {
 		end, hasEnd := endsAfter[part.Key]
 		start, hasStart := startsAfter[part.Key]
@@ -143,10 +138,8 @@ func (sr *sizeReader) dirsPaused(id model.BrokerID) bool {
 // applyDirs updates the volumes in the response and keeps the others. It replaces their replica
 // lists only if all partitions were requested.
 func (sr *sizeReader) applyDirs(b *brokerClient, response dirsResponse, everything bool) {
-	dirs := maps.Clone(sr.dirs[b.id])
-	if dirs == nil {
-		dirs = map[string]model.Volume{}
-	}
+	dirs := map[string]model.Volume{}
+	maps.Copy(dirs, sr.dirs[b.id])
 	for dir, v := range response.volumes {
 		if !everything {
 			v.Replicas = dirs[dir].Replicas
@@ -167,12 +160,12 @@ func (sr *sizeReader) sizeLimited(part *partition) bool {
 // only leaders describe the wanted partitions.
 func (sr *sizeReader) dirsWork(p *poll, wanted []model.PartitionKey, all bool) map[model.BrokerID]kadm.TopicsSet {
 	work := map[model.BrokerID]kadm.TopicsSet{}
-	for id := range p.brokers {
-		if all && !sr.dirsPaused(id) {
-			work[id] = nil
-		}
-	}
 	if all {
+		for id := range p.brokers {
+			if !sr.dirsPaused(id) {
+				work[id] = nil
+			}
+		}
 		return work
 	}
 	for _, key := range wanted {
@@ -295,9 +288,7 @@ func newDirsResponse(dirs kadm.DescribedLogDirs, at model.Instant) dirsResponse 
 			d.failed = append(d.failed, fmt.Errorf("log dir %s: %w", dir.Dir, dir.Err))
 			continue
 		}
-		v := model.Volume{Total: volumeBytes(dir.TotalBytes, at), Usable: volumeBytes(dir.UsableBytes, at)}
-		v.Replicas = replicaSizes(dir)
-		d.volumes[dir.Dir] = v
+		d.volumes[dir.Dir] = model.Volume{Total: volumeBytes(dir.TotalBytes, at), Usable: volumeBytes(dir.UsableBytes, at), Replicas: replicaSizes(dir)}
 	}
 	return d
 }

@@ -57,22 +57,24 @@ func (c *Collector) RecordTimes(ctx context.Context, now func() model.Instant, q
 func (tr *timeReader) lookUpLocal(p *poll, results []model.TimeAnswer, round []model.TimeQuestion) []model.TimeAnswer {
 	for _, o := range fanOut(p, tr.timesWork(p, round), requestOffsets) {
 		if o.err != nil {
-			p.problems.add(model.StageTimes, o.err, scope{broker: o.broker, count: len(o.work.queries)})
+			p.problems.add(model.StageTimes, o.err, scope{broker: o.broker, count: len(o.work.partitions)})
 			continue
 		}
-		for _, a := range o.result {
+		responded := 0
+		for a := range o.result.all {
+			responded++
 			if a.code == 0 {
 				if i, requested := slices.BinarySearchFunc(round, a.key, byPartition); requested {
 					results = append(results, model.TimeAnswer{TimeQuestion: round[i], Stamped: recordOf(a), Asked: a.read})
 				}
 				continue
 			}
-			if retryFor(a.code) == retryMoved {
+			if leaderMayHaveMoved(a.code) {
 				tr.topology.invalidate()
 			}
 			p.problems.addCode(model.StageTimes, a.code, scope{broker: o.broker, topic: a.key.Topic})
 		}
-		if missing := len(o.work.queries) - len(o.result); missing > 0 {
+		if missing := len(o.work.partitions) - responded; missing > 0 {
 			p.problems.addCause(model.StageTimes, causeMissing, detailMissingPartitions, scope{broker: o.broker, count: missing})
 		}
 	}
@@ -81,15 +83,15 @@ func (tr *timeReader) lookUpLocal(p *poll, results []model.TimeAnswer, round []m
 
 func byPartition(q model.TimeQuestion, key model.PartitionKey) int { return q.Key.Compare(key) }
 
-func (tr *timeReader) timesWork(p *poll, round []model.TimeQuestion) map[model.BrokerID]offsetWork {
-	work := map[model.BrokerID]offsetWork{}
+func (tr *timeReader) timesWork(p *poll, round []model.TimeQuestion) map[model.BrokerID]*offsetWork {
+	work := map[model.BrokerID]*offsetWork{}
 	for _, q := range round {
 		part := tr.topology.parts.Get(q.Key)
 		if !p.online(part) {
 			p.leaderless[model.StageTimes]++
 			continue
 		}
-		p.addQuery(work, part.Leader, offsetQuery{q.Key, int64(q.At)}, len(round))
+		p.workFor(work, part.Leader, len(round)).add(q.Key, int64(q.At))
 	}
 	return work
 }
@@ -219,7 +221,7 @@ type oldestLookup struct {
 // needed it. A topic with unreadable settings may be tiered, so it uses the budget for remote
 // lookups.
 func (tr *timeReader) readOldest(p *poll) {
-	var queries []offsetQuery
+	var local []*partition
 	var remote []remoteLookup
 	for _, part := range tr.topology.parts.All() {
 		if !tr.oldestDue(p, part) {
@@ -227,12 +229,12 @@ func (tr *timeReader) readOldest(p *poll) {
 		}
 		switch topic := tr.topology.topics[part.Key.Topic]; {
 		case !mayReadRemote(*topic):
-			queries = append(queries, offsetQuery{part.Key, timeOldest})
+			local = append(local, part)
 		case topic.Unreadable && len(topic.Settings) == 0 && p.online(part):
 			remote = append(remote, remoteLookup{TimeQuestion: model.TimeQuestion{Key: part.Key, At: timeOldest}, log: leaderLogOf(&part.Partition), now: p.now})
 		}
 	}
-	tr.offsets.queryLeaders(p, model.StageTimes, queries, func(part *partition, a offsetResult) {
+	tr.offsets.queryLeaders(p, model.StageTimes, local, timeOldest, func(part *partition, a offsetResult) {
 		setOldest(part, model.ReadAt(recordOf(a), a.read))
 	})
 	tr.lookUpRemote(p, remote)

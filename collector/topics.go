@@ -8,7 +8,6 @@ import (
 
 	"kafka-retention-exporter/collector/internal/platform"
 	"kafka-retention-exporter/internal/kafkaconn"
-	"kafka-retention-exporter/internal/partmap"
 	"kafka-retention-exporter/model"
 )
 
@@ -19,8 +18,6 @@ type partition struct {
 	startDue     bool // every poll requests the log start offset until one succeeds
 	oldestLookup model.Maybe[oldestLookup]
 }
-
-type partitions = partmap.Map[partition]
 
 // invalidateLogStart has the log start offset read whatever the read schedule says.
 func (part *partition) invalidateLogStart() { part.startDue = true }
@@ -40,12 +37,15 @@ func (top *topology) applyTopics(p *poll, topics topicList) {
 			continue
 		}
 		present[*t.Topic] = true
-		if t.ErrorCode != 0 {
-			top.topicError(found, t)
-			continue
+		switch t.ErrorCode {
+		case 0:
+			delete(top.missing, *t.Topic)
+			top.applyTopic(p, t)
+		case kerr.UnknownTopicOrPartition.Code:
+			top.handleMissingTopic(*t.Topic)
+		default: // as while it is being created
+			found.addCode(model.StageMetadata, t.ErrorCode, scope{topic: *t.Topic})
 		}
-		delete(top.missing, *t.Topic)
-		top.applyTopic(p, t)
 	}
 	if len(topics) == 0 { // as from a broker that has just started
 		top.invalid = true
@@ -72,15 +72,6 @@ func (top *topology) reportOfflineCoordinators(p *poll, topics topicList) {
 				"partitions of "+model.OffsetsTopic+" have no leader: their groups cannot be listed", scope{})
 		}
 	}
-}
-
-// topicError handles a topic listed with an error, such as one being created.
-func (top *topology) topicError(found *problems, t kmsg.MetadataResponseTopic) {
-	if t.ErrorCode == kerr.UnknownTopicOrPartition.Code {
-		top.handleMissingTopic(*t.Topic)
-		return
-	}
-	found.add(model.StageMetadata, kerr.ErrorForCode(t.ErrorCode), scope{topic: *t.Topic})
 }
 
 // confirmPolls is how many polls in a row must lack a topic, or the offsets of a group with members, before they count
@@ -264,6 +255,17 @@ func (top *topology) replicasOf(topic string) (ids []model.BrokerID) {
 		}
 	}
 	return ids
+}
+
+// partitionsOf returns the watched partitions among keys, in order and each once. It sorts keys.
+func (top *topology) partitionsOf(keys []model.PartitionKey) (parts []*partition) {
+	slices.SortFunc(keys, model.PartitionKey.Compare)
+	for _, key := range keys {
+		if part := top.parts.Get(key); part != nil {
+			parts = append(parts, part)
+		}
+	}
+	return slices.Compact(parts)
 }
 
 // leaderSettings returns the settings of a partition's topic on its leader.
