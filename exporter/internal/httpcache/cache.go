@@ -21,21 +21,20 @@ type Renderer func(w io.Writer, v *view.View) error
 type Cache struct {
 	mu      sync.Mutex
 	view    *view.View
-	entries map[variant]*entry
+	entries map[string]*entry // by content type
 }
 
 // Serve sends the body for v, rendering it if necessary. Bodies are keyed by content type and not by
 // path, so routes that share a Cache must use different content types. The tail is appended and not cached.
 func (c *Cache) Serve(w http.ResponseWriter, req *http.Request, v *view.View, contentType string, render Renderer, tail []byte) {
-	k := variant{contentType, acceptsGzip(req)}
-	e := c.entry(k, v, render)
+	e := c.entry(contentType, v, render)
 	e.requested.Store(true)
-	body, err := e.get(k, v)
+	body, err := e.get(v)
 	if err != nil {
-		http.Error(w, err.Error(), http.StatusInternalServerError)
+		http.Error(w, fmt.Sprintf("render %s: %v", contentType, err), http.StatusInternalServerError)
 		return
 	}
-	k.send(w, http.StatusOK, body, tail)
+	send(w, req, http.StatusOK, contentType, body, tail)
 }
 
 // Prerender renders for v the bodies that clients requested from the previous view, so the next scrape
@@ -45,11 +44,11 @@ func (c *Cache) Prerender(v *view.View) {
 	before := maps.Clone(c.entries) // requests may add entries concurrently
 	c.moveTo(v)                     // even without requests, or the old view would stay in memory
 	c.mu.Unlock()
-	for k, e := range before {
+	for contentType, e := range before {
 		if e.requested.Load() {
-			next := c.entry(k, v, e.render)
+			next := c.entry(contentType, v, e.render)
 			next.sizeHint.CompareAndSwap(0, e.sizeHint.Load())
-			_, _ = next.get(k, v)
+			_, _ = next.get(v)
 		}
 	}
 }
@@ -66,33 +65,33 @@ type entry struct {
 // moveTo empties the cache unless it is for v. The caller holds c.mu.
 func (c *Cache) moveTo(v *view.View) {
 	if c.view != v {
-		c.view, c.entries = v, map[variant]*entry{}
+		c.view, c.entries = v, map[string]*entry{}
 	}
 }
 
-// entry returns the entry for k.
-func (c *Cache) entry(k variant, v *view.View, render Renderer) *entry {
+// entry returns the entry for a content type, and adds it if it is missing.
+func (c *Cache) entry(contentType string, v *view.View, render Renderer) *entry {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.moveTo(v)
-	e, ok := c.entries[k]
+	e, ok := c.entries[contentType]
 	if !ok {
 		e = &entry{render: render}
-		c.entries[k] = e
+		c.entries[contentType] = e
 	}
 	return e
 }
 
 // get returns the body, rendering it on first use.
-func (e *entry) get(k variant, v *view.View) (*prefix, error) {
+func (e *entry) get(v *view.View) (*prefix, error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if e.body != nil {
 		return e.body, nil
 	}
-	body, err := newPrefix(k.gzipped, int(e.sizeHint.Load()*17/16), func(w io.Writer) error { return e.render(w, v) })
+	body, err := newPrefix(int(e.sizeHint.Load()*17/16), func(w io.Writer) error { return e.render(w, v) })
 	if err != nil {
-		return nil, fmt.Errorf("render %s: %w", k.contentType, err)
+		return nil, err
 	}
 	e.body = body
 	e.sizeHint.Store(int64(len(body.data)))

@@ -5,6 +5,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -23,7 +24,7 @@ func serve(c *httpcache.Cache, v *view.View, encoding string, render httpcache.R
 	return w.Body
 }
 
-// Each view is rendered once plain and once gzipped.
+// Plain and gzipped responses share one rendering.
 func TestBodyIsRenderedOncePerView(t *testing.T) {
 	var cache httpcache.Cache
 	var views view.Cache
@@ -35,13 +36,13 @@ func TestBodyIsRenderedOncePerView(t *testing.T) {
 		poll   bool
 		want   int
 	}{
-		{"after the first poll", 0, true, 2},
-		{"later in the same interval", 10, false, 2},
-		{"after the second poll", 30, true, 4},
-		{"the third poll hangs, nothing is stale yet", 95, false, 4},
-		{"the forecasts are stale", 125, false, 6},
-		{"the verdicts are stale", 1000, false, 8},
-		{"nothing more can become stale", 3725, false, 8},
+		{"after the first poll", 0, true, 1},
+		{"later in the same interval", 10, false, 1},
+		{"after the second poll", 30, true, 2},
+		{"the third poll hangs, nothing is stale yet", 95, false, 2},
+		{"the forecasts are stale", 125, false, 3},
+		{"the verdicts are stale", 1000, false, 4},
+		{"nothing more can become stale", 3725, false, 4},
 	} {
 		fresh := view.Freshness{Now: 1e12 + step.second*1000, MaxAge: 90_000, SizesEvery: 600_000}
 		if step.poll {
@@ -73,6 +74,21 @@ func TestBodyAndTailAreOneGzipMember(t *testing.T) {
 			if got, err := io.ReadAll(z); err != nil || string(got) != body+tail {
 				t.Errorf("%d + %d bytes: got %d, %v", len(body), len(tail), len(got), err)
 			}
+		}
+	}
+}
+
+func TestPlainResponseIsBodyAndTail(t *testing.T) {
+	var numbers strings.Builder
+	for i := range 100_000 {
+		numbers.WriteString(strconv.Itoa(i * i))
+	}
+	for _, body := range []string{"", "x", strings.Repeat("x", 1<<16), numbers.String()} {
+		w := httptest.NewRecorder()
+		render := func(w io.Writer, _ *view.View) error { _, err := io.WriteString(w, body); return err }
+		new(httpcache.Cache).Serve(w, httptest.NewRequest(http.MethodGet, "/", nil), new(view.View), "text/plain", render, []byte("tail"))
+		if length := w.Header().Get("Content-Length"); w.Body.String() != body+"tail" || length != strconv.Itoa(w.Body.Len()) {
+			t.Errorf("%d + 4 bytes: got %d, with Content-Length %s", len(body), w.Body.Len(), length)
 		}
 	}
 }

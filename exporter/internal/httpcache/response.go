@@ -9,33 +9,29 @@ import (
 
 // ServeUncached sends what render writes, or status 500 if it fails.
 func ServeUncached(w http.ResponseWriter, req *http.Request, code int, contentType string, render func(io.Writer) error) {
-	k := variant{contentType, acceptsGzip(req)}
-	body, err := newPrefix(k.gzipped, 0, render)
+	body, err := newPrefix(0, render)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return
 	}
-	k.send(w, code, body, nil)
+	send(w, req, code, contentType, body, nil)
 }
 
-// variant is the content type and encoding of a body.
-type variant struct {
-	contentType string
-	gzipped     bool
-}
-
-func (k variant) send(w http.ResponseWriter, code int, body *prefix, tail []byte) {
-	ending := body.ending(tail)
+// send writes a response whose body ends with tail. Its writes fail only if the client has gone.
+func send(w http.ResponseWriter, req *http.Request, code int, contentType string, body *prefix, tail []byte) {
 	header := w.Header()
-	header.Set("Content-Type", k.contentType)
+	header.Set("Content-Type", contentType)
 	header.Add("Vary", "Accept-Encoding")
-	header.Set("Content-Length", strconv.Itoa(len(body.data)+len(ending)))
-	if k.gzipped {
+	start, size := body.plain, body.sum.size
+	if acceptsGzip(req) {
 		header.Set("Content-Encoding", "gzip")
+		start, size = body.gzipped, int64(len(body.data))
+		tail = body.ending(tail)
 	}
+	header.Set("Content-Length", strconv.FormatInt(size+int64(len(tail)), 10))
 	w.WriteHeader(code)
-	_, _ = w.Write(body.data) // fails only if the client has gone
-	_, _ = w.Write(ending)
+	_, _ = io.Copy(w, start())
+	_, _ = w.Write(tail)
 }
 
 // acceptsGzip reports whether Accept-Encoding lists gzip without q=0.
