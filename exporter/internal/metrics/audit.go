@@ -30,7 +30,7 @@ func addAudit(out sampleSet, v *view.View) {
 	out.add(auditDeadlines, float64(a.Deadlines), nil)
 	out.add(auditHits, float64(a.BandHits), nil)
 	for _, c := range predictor.Causes() {
-		out.add(auditViolations, float64(a.Violations[c]), newLabels("cause", c.String()))
+		out.add(auditViolations, float64(a.Violations[c]), out.labels("cause", c.String()))
 	}
 }
 

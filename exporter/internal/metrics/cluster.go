@@ -35,7 +35,7 @@ func addCluster(out sampleSet, v *view.View) {
 		return
 	}
 	if id, sidecar := v.Snapshot.Beside.Get(); sidecar {
-		out.add(sidecarUp, boolValue(v.Up()), newLabels("broker", strconv.Itoa(int(id))))
+		out.add(sidecarUp, boolValue(v.Up()), out.labels("broker", strconv.Itoa(int(id))))
 	}
 	addBrokers(out, v)
 	addVolumes(out, v)
@@ -43,17 +43,17 @@ func addCluster(out sampleSet, v *view.View) {
 		return
 	}
 	if id := v.Snapshot.ClusterID; id != "" {
-		out.add(clusterInfo, 1, newLabels("cluster_id", display.LabelValue(id)))
+		out.add(clusterInfo, 1, out.labels("cluster_id", display.LabelValue(id)))
 	}
-	out.add(groupCount, float64(v.Snapshot.GroupsSeen), newLabels("kind", "seen"))
-	out.add(groupCount, float64(watchedGroups(v.Snapshot)), newLabels("kind", "watched"))
-	out.add(hiddenCount, float64(len(v.Snapshot.GroupsHidden)), newLabels("kind", "groups"))
-	out.add(hiddenCount, float64(len(v.Snapshot.TopicsHidden)), newLabels("kind", "topics"))
+	out.add(groupCount, float64(v.Snapshot.GroupsSeen), out.labels("kind", "seen"))
+	out.add(groupCount, float64(watchedGroups(v.Snapshot)), out.labels("kind", "watched"))
+	out.add(hiddenCount, float64(len(v.Snapshot.GroupsHidden)), out.labels("kind", "groups"))
+	out.add(hiddenCount, float64(len(v.Snapshot.TopicsHidden)), out.labels("kind", "topics"))
 }
 
 func addBrokers(out sampleSet, v *view.View) {
 	for id := range sortedByKey(knownBrokers(v)) {
-		b, broker := v.Snapshot.Brokers[id], newLabels("broker", strconv.Itoa(int(id)))
+		b, broker := v.Snapshot.Brokers[id], out.labels("broker", strconv.Itoa(int(id)))
 		if v.Polling() {
 			out.add(brokerUp, boolValue(b.Up && v.Snapshot.Reached), broker)
 		}

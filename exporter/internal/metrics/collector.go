@@ -45,16 +45,29 @@ func (m viewCollector) Describe(ch chan<- *prometheus.Desc) {
 
 // Collect implements prometheus.Collector.
 func (m viewCollector) Collect(ch chan<- prometheus.Metric) {
-	for f, points := range samplesOf(m.view(), m.opts).points {
-		for _, p := range *points {
-			ch <- &constMetric{family: f, desc: f.descFor(m.opts), point: p}
+	set := samplesOf(m.view(), m.opts, appendPlainLabel)
+	pairs := make([]dto.LabelPair, len(set.all))
+	for id, l := range set.all {
+		pairs[id].Name, pairs[id].Value = new(l.name), new(l.encoded[len(l.name)+1:])
+	}
+	for f, series := range set.families {
+		for labels, value := range series.all {
+			metric := &constMetric{family: f, desc: f.descFor(m.opts), labels: make([]*dto.LabelPair, len(labels)), value: value}
+			for i, id := range labels {
+				metric.labels[i] = &pairs[id]
+			}
+			ch <- metric
 		}
 	}
 }
 
+func appendPlainLabel(b []byte, name, value string) []byte {
+	return append(append(append(b, name...), '='), value...)
+}
+
 // samplesOf returns all counter and gauge samples of a view.
-func samplesOf(v *view.View, opts Options) sampleSet {
-	out := sampleSet{opts: opts, points: map[*family]*[]point{}, capacity: seriesHint(v)}
+func samplesOf(v *view.View, opts Options, encodeLabel func(b []byte, name, value string) []byte) sampleSet {
+	out := newSampleSet(opts, encodeLabel)
 	addVerdicts(out, v)
 	addPartitions(out, v)
 	addReplicas(out, v)
@@ -66,19 +79,12 @@ func samplesOf(v *view.View, opts Options) sampleSet {
 	return out
 }
 
-// seriesHint estimates the number of series in a family that has a partition label.
-func seriesHint(v *view.View) int {
-	if v.Snapshot == nil || v.Report == nil {
-		return 0
-	}
-	return max(len(v.Snapshot.Partitions), v.Report.Len())
-}
-
 // constMetric is a constant prometheus.Metric that shares its labels with others.
 type constMetric struct {
-	family *family
-	desc   *prometheus.Desc
-	point
+	family  *family
+	desc    *prometheus.Desc
+	labels  []*dto.LabelPair
+	value   float64
 	gauge   dto.Gauge
 	counter dto.Counter
 }
@@ -88,7 +94,7 @@ func (s *constMetric) Desc() *prometheus.Desc { return s.desc }
 
 // Write implements prometheus.Metric. It does not copy, because the registry only reads.
 func (s *constMetric) Write(out *dto.Metric) error {
-	out.Label = s.labels.asPairs()
+	out.Label = s.labels
 	if s.family.valueType == prometheus.CounterValue {
 		s.counter.Value = &s.value
 		out.Counter = &s.counter

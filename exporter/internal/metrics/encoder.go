@@ -42,9 +42,9 @@ func (e *Encoder) Encode(to io.Writer, v *view.View, format expfmt.Format) error
 	current := func() *view.View { return v }
 	collectors := []prometheus.Collector{e.pollDuration, auditHistogram{current}}
 	var own sampleSet
-	write := familyWriter(format)
-	if write != nil {
-		own = samplesOf(v, e.opts)
+	writer := writerFor(format)
+	if writer != nil {
+		own = samplesOf(v, e.opts, writer.appendLabel)
 	} else {
 		collectors = append(collectors, viewCollector{e.opts, current})
 	}
@@ -56,7 +56,7 @@ func (e *Encoder) Encode(to io.Writer, v *view.View, format expfmt.Format) error
 	encoder, pending := expfmt.NewEncoder(w, format), own.sorted()
 	for len(pending)+len(gathered) > 0 {
 		if len(gathered) == 0 || len(pending) > 0 && pending[0].name < gathered[0].GetName() {
-			write(w, pending[0], *own.points[pending[0]])
+			writer.writeFamily(w, pending[0], own)
 			pending = pending[1:]
 			continue
 		}
@@ -68,15 +68,22 @@ func (e *Encoder) Encode(to io.Writer, v *view.View, format expfmt.Format) error
 	return w.Flush()
 }
 
-// familyWriter returns nil for the formats that are left to expfmt, such as protobuf's debug text.
-func familyWriter(format expfmt.Format) func(*bufio.Writer, *family, []point) {
+// familyWriter writes one exposition format.
+type familyWriter interface {
+	appendLabel(b []byte, name, value string) []byte
+	// writeFamily needs labels that appendLabel has encoded. Write errors surface in w.Flush.
+	writeFamily(w *bufio.Writer, f *family, set sampleSet)
+}
+
+// writerFor returns nil for the formats that are left to expfmt, such as protobuf's debug text.
+func writerFor(format expfmt.Format) familyWriter {
 	switch format.FormatType() {
 	case expfmt.TypeTextPlain:
-		return textFormat{}.writeFamily
+		return textFormat{}
 	case expfmt.TypeOpenMetrics:
-		return textFormat{openMetrics: true}.writeFamily
+		return textFormat{openMetrics: true}
 	case expfmt.TypeProtoDelim:
-		return writeProtoFamily
+		return protoFormat{}
 	default:
 		return nil
 	}

@@ -56,6 +56,6 @@ func addExceptions(out sampleSet, v *view.View) {
 		}
 	}
 	for _, s := range order {
-		out.add(s.family, lowest[s], pairLabelSet(s.key, out.opts).with(s.label, s.value))
+		out.add(s.family, lowest[s], out.with(pairLabelSet(out, s.key), s.label, s.value))
 	}
 }

@@ -75,20 +75,20 @@ func pairGauge(name, help string, more ...string) *family {
 const noPartition = -1
 
 // pairLabelSet returns the labels of a pair's series.
-func pairLabelSet(key model.PairKey, opts Options) *labelSet {
+func pairLabelSet(out sampleSet, key model.PairKey) labelSet {
 	group, topic, partition := display.LabelValue(key.Group), display.LabelValue(key.Topic), ""
-	if opts.ByTopic {
-		return newLabels("consumergroup", group, "topic", topic)
+	if out.opts.ByTopic {
+		return out.labels("consumergroup", group, "topic", topic)
 	}
 	if key.Partition != noPartition {
 		partition = strconv.Itoa(int(key.Partition))
 	}
-	return newLabels("consumergroup", group, "partition", partition, "topic", topic)
+	return out.labels("consumergroup", group, "partition", partition, "topic", topic)
 }
 
 func addGroups(out sampleSet, v *view.View) {
 	for r := range rows(v, out.opts) {
-		labels := pairLabelSet(r.Key, out.opts)
+		labels := pairLabelSet(out, r.Key)
 		addPair(out, v, r.Forecast, labels)
 		if r.singleOffsets {
 			out.add(groupSingleOffsets, 1, labels)
@@ -99,7 +99,7 @@ func addGroups(out sampleSet, v *view.View) {
 	addExternalTimestamps(out, v)
 }
 
-func addPair(out sampleSet, v *view.View, f *predictor.Forecast, labels *labelSet) {
+func addPair(out sampleSet, v *view.View, f *predictor.Forecast, labels labelSet) {
 	addInt(out, groupCommitted, f.Position, labels)
 	addInt(out, groupLag, f.Lag, labels)
 	out.addTime(groupNextTimestamp, f.NextStamp, labels)
@@ -118,12 +118,12 @@ func addPair(out sampleSet, v *view.View, f *predictor.Forecast, labels *labelSe
 		out.add(groupClosest, float64(left)/1000, labels)
 	}
 	if state, ok := f.State.Get(); ok {
-		out.add(groupState, 1, labels.with("state", state.String()))
+		out.add(groupState, 1, out.with(labels, "state", state.String()))
 	}
 	addInt(out, groupExposed, f.FailoverExposed, labels)
 	addInt(out, groupExpired, f.ExpiredUnread, labels)
 	if !f.Status.Expected() {
-		out.add(groupStatus, 1, labels.with("status", f.Status.String()))
+		out.add(groupStatus, 1, out.with(labels, "status", f.Status.String()))
 	}
 	if f.Unsubscribed {
 		out.add(groupUnsubscribed, 1, labels)
@@ -146,7 +146,7 @@ func addOffsetsExpiry(out sampleSet, v *view.View) {
 	for name, outlook := range sortedByKey(v.Report.Groups) {
 		at, ok := v.Snapshot.Groups[name].OffsetsRead.At()
 		if ok && v.IsFresh(at) {
-			out.addTime(groupExpiry, outlook.OffsetsExpire, newLabels("consumergroup", display.LabelValue(name)))
+			out.addTime(groupExpiry, outlook.OffsetsExpire, out.labels("consumergroup", display.LabelValue(name)))
 		}
 	}
 }
@@ -156,9 +156,13 @@ func addExternalTimestamps(out sampleSet, v *view.View) {
 	if v.Snapshot == nil || !v.Current() {
 		return
 	}
-	for name, g := range sortedByKey(v.Snapshot.Groups) {
+	told := map[string]model.Maybe[model.Instant]{}
+	for name, g := range v.Snapshot.Groups {
 		if g.Kind == model.KindExternal {
-			out.addTime(groupExternalTimestamp, g.Told, newLabels("consumergroup", display.LabelValue(name)))
+			told[name] = g.Told
 		}
+	}
+	for name, at := range sortedByKey(told) {
+		out.addTime(groupExternalTimestamp, at, out.labels("consumergroup", display.LabelValue(name)))
 	}
 }

@@ -3,88 +3,63 @@ package metrics
 import (
 	"cmp"
 	"slices"
-
-	dto "github.com/prometheus/client_model/go"
 )
 
-type label struct{ name, value string }
+// labelID is an index into labelTable.all.
+type labelID uint32
 
-// labelSet holds labels sorted by name and caches their encodings. All samples of a pair share one
-// set: at 100,000 pairs, encoding labels per sample would dominate the cost of a scrape. A nil set
-// is empty. A set is not safe for concurrent use.
-type labelSet struct {
-	labels []label
-	text   string           // cached for the text formats
-	proto  string           // cached for protobuf
-	pairs  []*dto.LabelPair // cached for the registry
+// labelSet holds the labels of a series, sorted by name.
+type labelSet []labelID
+
+// label is a name with a value, as the response has them.
+type label struct{ name, encoded string }
+
+// labelTable encodes and stores each distinct label once, however many series have it.
+type labelTable struct {
+	encode  func(b []byte, name, value string) []byte
+	all     []label
+	ids     map[string]labelID // by encoding
+	scratch []byte
 }
 
-// scratchSize lets most label sets be encoded on the stack.
-const scratchSize = 256
-
-// newLabels builds a set from alternating names and values.
-func newLabels(namesAndValues ...string) *labelSet {
-	set := &labelSet{labels: make([]label, 0, len(namesAndValues)/2)}
-	for i := 0; i+1 < len(namesAndValues); i += 2 {
-		set.labels = append(set.labels, label{namesAndValues[i], namesAndValues[i+1]})
-	}
-	return set.sorted()
+// labels builds a set from alternating names and values.
+func (t *labelTable) labels(namesAndValues ...string) labelSet {
+	return t.with(nil, namesAndValues...)
 }
 
-// with returns a copy with one more label.
-func (l *labelSet) with(name, value string) *labelSet {
-	more := &labelSet{labels: slices.Concat(l.labels, []label{{name, value}})}
-	return more.sorted()
+// with returns a copy of a set with more labels.
+func (t *labelTable) with(set labelSet, namesAndValues ...string) labelSet {
+	set = append(make(labelSet, 0, len(set)+len(namesAndValues)/2), set...)
+	for pair := range slices.Chunk(namesAndValues, 2) {
+		set = append(set, t.id(pair[0], pair[1]))
+	}
+	slices.SortFunc(set, func(a, b labelID) int { return cmp.Compare(t.all[a].name, t.all[b].name) })
+	return set
 }
 
-func (l *labelSet) sorted() *labelSet {
-	slices.SortFunc(l.labels, func(a, b label) int { return cmp.Compare(a.name, b.name) })
-	return l
+func (t *labelTable) id(name, value string) labelID {
+	t.scratch = t.encode(t.scratch[:0], name, value)
+	id, known := t.ids[string(t.scratch)]
+	if !known {
+		id = labelID(len(t.all))
+		t.all = appendDoubling(t.all, label{name, string(t.scratch)})
+		t.ids[t.all[id].encoded] = id
+	}
+	return id
 }
 
-// asText returns {name="value",...}, or "" for a nil set.
-func (l *labelSet) asText() string {
-	if l == nil {
-		return ""
+// appendLabels appends the encoding of a set.
+func (t *labelTable) appendLabels(b []byte, set labelSet) []byte {
+	for _, id := range set {
+		b = append(b, t.all[id].encoded...)
 	}
-	if l.text == "" {
-		text, before := make([]byte, 0, scratchSize), byte('{')
-		for _, one := range l.labels {
-			text = append(append(append(text, before), one.name...), '=', '"')
-			text = append(appendEscaped(text, one.value, true), '"')
-			before = ','
-		}
-		l.text = string(append(text, '}'))
-	}
-	return l.text
+	return b
 }
 
-// asProto returns the encoded label fields of a Metric message.
-func (l *labelSet) asProto() string {
-	if l == nil {
-		return ""
+// appendDoubling allocates about twice a slice's final size in all, where append allocates five times.
+func appendDoubling[S ~[]T, T any](s S, more ...T) S {
+	if len(s)+len(more) > cap(s) {
+		s = append(make(S, 0, 2*len(s)+len(more)), s...)
 	}
-	if l.proto == "" {
-		b := make([]byte, 0, scratchSize)
-		for _, one := range l.labels {
-			b = appendHeader(b, metricLabelField, fieldSize(len(one.name))+fieldSize(len(one.value)))
-			b = appendString(appendString(b, labelNameField, one.name), labelValueField, one.value)
-		}
-		l.proto = string(b)
-	}
-	return l.proto
-}
-
-// asPairs returns the registry's form. Callers must not modify it.
-func (l *labelSet) asPairs() []*dto.LabelPair {
-	if l == nil {
-		return nil
-	}
-	if l.pairs == nil {
-		l.pairs = make([]*dto.LabelPair, len(l.labels))
-		for i := range l.labels {
-			l.pairs[i] = &dto.LabelPair{Name: &l.labels[i].name, Value: &l.labels[i].value}
-		}
-	}
-	return l.pairs
+	return append(s, more...)
 }

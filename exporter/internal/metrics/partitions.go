@@ -44,9 +44,9 @@ func addPartitions(out sampleSet, v *view.View) {
 	for i, key := range keys {
 		switch topic := display.LabelValue(key.Topic); {
 		case !out.opts.ByTopic:
-			addPartition(out, v.Partition(v.Snapshot.Partitions[key]), newLabels("topic", topic, "partition", strconv.Itoa(int(key.Partition))))
+			addPartition(out, v.Partition(v.Snapshot.Partitions[key]), out.labels("topic", topic, "partition", strconv.Itoa(int(key.Partition))))
 		case i+1 == len(keys) || keys[i+1].Topic != key.Topic:
-			addPartition(out, topicStorage(v, keys[first:i+1]), newLabels("topic", topic))
+			addPartition(out, topicStorage(v, keys[first:i+1]), out.labels("topic", topic))
 			first = i + 1
 		}
 	}
@@ -68,7 +68,7 @@ func topicStorage(v *view.View, keys []model.PartitionKey) (all view.Partition) 
 	return all
 }
 
-func addPartition(out sampleSet, values view.Partition, labels *labelSet) {
+func addPartition(out sampleSet, values view.Partition, labels labelSet) {
 	addInt(out, partitionLogStart, values.LogStart, labels)
 	addInt(out, partitionEnd, values.HighWatermark, labels)
 	addInt(out, partitionSize, values.Size, labels)

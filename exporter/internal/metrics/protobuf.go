@@ -23,8 +23,15 @@ const (
 	valueSize = tagSize + 8 // of a Gauge or Counter
 )
 
-// writeProtoFamily writes a length-delimited MetricFamily. Write errors surface in w.Flush.
-func writeProtoFamily(w *bufio.Writer, f *family, points []point) {
+// protoFormat writes length-delimited MetricFamily messages.
+type protoFormat struct{}
+
+func (protoFormat) appendLabel(b []byte, name, value string) []byte {
+	b = appendHeader(b, metricLabelField, fieldSize(len(name))+fieldSize(len(value)))
+	return appendString(appendString(b, labelNameField, name), labelValueField, value)
+}
+
+func (protoFormat) writeFamily(w *bufio.Writer, f *family, set sampleSet) {
 	kind, field := dto.MetricType_GAUGE, protowire.Number(metricGaugeField)
 	if f.valueType == prometheus.CounterValue {
 		kind, field = dto.MetricType_COUNTER, metricCounterField
@@ -32,19 +39,25 @@ func writeProtoFamily(w *bufio.Writer, f *family, points []point) {
 	head := appendString(appendString(nil, familyNameField, f.name), familyHelpField, f.help)
 	head = protowire.AppendVarint(protowire.AppendTag(head, familyTypeField, protowire.VarintType), uint64(kind))
 	size := len(head)
-	for _, p := range points {
-		size += fieldSize(metricSize(p))
+	for labels := range set.families[f].all {
+		size += fieldSize(metricSize(set, labels))
 	}
 	_, _ = w.Write(append(protowire.AppendVarint(w.AvailableBuffer(), uint64(size)), head...))
-	for _, p := range points {
-		b := appendHeader(w.AvailableBuffer(), familyMetricField, metricSize(p))
-		b = appendHeader(append(b, p.labels.asProto()...), field, valueSize)
+	for labels, value := range set.families[f].all {
+		b := appendHeader(w.AvailableBuffer(), familyMetricField, metricSize(set, labels))
+		b = appendHeader(set.appendLabels(b, labels), field, valueSize)
 		b = protowire.AppendTag(b, valueField, protowire.Fixed64Type)
-		_, _ = w.Write(protowire.AppendFixed64(b, math.Float64bits(p.value)))
+		_, _ = w.Write(protowire.AppendFixed64(b, math.Float64bits(value)))
 	}
 }
 
-func metricSize(p point) int { return len(p.labels.asProto()) + fieldSize(valueSize) }
+func metricSize(set sampleSet, labels labelSet) int {
+	size := fieldSize(valueSize)
+	for _, id := range labels {
+		size += len(set.all[id].encoded)
+	}
+	return size
+}
 
 // fieldSize returns the size of a string or message field with n bytes of content.
 func fieldSize(n int) int { return tagSize + protowire.SizeBytes(n) }

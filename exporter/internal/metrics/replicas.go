@@ -54,7 +54,7 @@ func addReplicas(out sampleSet, v *view.View) {
 		return
 	}
 	for _, key := range slices.SortedFunc(maps.Keys(local.Replicas), model.PartitionKey.Compare) {
-		labels := newLabels("broker", strconv.Itoa(int(local.ID)), "topic", display.LabelValue(key.Topic), "partition", strconv.Itoa(int(key.Partition)))
+		labels := out.labels("broker", strconv.Itoa(int(local.ID)), "topic", display.LabelValue(key.Topic), "partition", strconv.Itoa(int(key.Partition)))
 		outlook, known := v.Report.Replicas[key]
 		if !known { // the topic is not monitored
 			continue
@@ -63,7 +63,7 @@ func addReplicas(out sampleSet, v *view.View) {
 	}
 }
 
-func addReplica(out sampleSet, r *model.LocalReplica, o predictor.ReplicaOutlook, labels *labelSet) {
+func addReplica(out sampleSet, r *model.LocalReplica, o predictor.ReplicaOutlook, labels labelSet) {
 	out.add(replicaSegments, float64(len(r.Segments)), labels)
 	out.add(replicaDeleted, float64(r.Deleted), labels)
 	out.addTime(replicaOldest, r.First, labels)

@@ -10,53 +10,59 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-type point struct {
-	labels *labelSet
-	value  float64
+// samples are the series of one family. All have the same number of labels.
+type samples struct {
+	labels []labelID
+	values []float64
+}
+
+// all yields each series' labels and value, in the order in which they were added.
+func (s *samples) all(yield func(labelSet, float64) bool) {
+	n := len(s.labels) / len(s.values)
+	for i, value := range s.values {
+		if !yield(s.labels[i*n:(i+1)*n], value) {
+			return
+		}
+	}
 }
 
 // sampleSet collects the series of one view by family.
 type sampleSet struct {
-	opts   Options
-	points map[*family]*[]point
-	// capacity is the initial capacity for families with a partition label. Growing them by append would
-	// copy them a dozen times.
-	capacity int
+	*labelTable
+	opts     Options
+	families map[*family]*samples
 }
 
-func (s sampleSet) add(f *family, v float64, l *labelSet) {
+func newSampleSet(opts Options, encodeLabel func(b []byte, name, value string) []byte) sampleSet {
+	return sampleSet{&labelTable{encode: encodeLabel, ids: map[string]labelID{}}, opts, map[*family]*samples{}}
+}
+
+func (s sampleSet) add(f *family, v float64, l labelSet) {
 	if f.omitted[s.opts.Detail] {
 		return
 	}
-	points, ok := s.points[f]
-	if !ok {
-		points = new(s.allocate(f))
-		s.points[f] = points
+	to := s.families[f]
+	if to == nil {
+		to = &samples{}
+		s.families[f] = to
 	}
-	*points = append(*points, point{l, v})
-}
-
-func (s sampleSet) allocate(f *family) []point {
-	if s.opts.ByTopic || !slices.Contains(f.labels, "partition") {
-		return nil
-	}
-	return make([]point, 0, s.capacity)
+	to.labels, to.values = appendDoubling(to.labels, l...), appendDoubling(to.values, v)
 }
 
 // sorted returns the families that have samples, sorted by name.
 func (s sampleSet) sorted() []*family {
-	return slices.SortedFunc(maps.Keys(s.points), func(a, b *family) int { return cmp.Compare(a.name, b.name) })
+	return slices.SortedFunc(maps.Keys(s.families), func(a, b *family) int { return cmp.Compare(a.name, b.name) })
 }
 
 // addInt adds a sample unless the value is unknown.
-func addInt[T ~int64](s sampleSet, f *family, m model.Maybe[T], l *labelSet) {
+func addInt[T ~int64](s sampleSet, f *family, m model.Maybe[T], l labelSet) {
 	if n, ok := m.Get(); ok {
 		s.add(f, float64(n), l)
 	}
 }
 
 // addTime adds a sample in Unix seconds unless the time is unknown.
-func (s sampleSet) addTime(f *family, m model.Maybe[model.Instant], l *labelSet) {
+func (s sampleSet) addTime(f *family, m model.Maybe[model.Instant], l labelSet) {
 	if t, ok := m.Get(); ok {
 		s.add(f, display.UnixSeconds(t), l)
 	}
@@ -65,7 +71,9 @@ func (s sampleSet) addTime(f *family, m model.Maybe[model.Instant], l *labelSet)
 // sortedByKey iterates over a map in key order, which keeps the output deterministic.
 func sortedByKey[K cmp.Ordered, V any](m map[K]V) iter.Seq2[K, V] {
 	return func(yield func(K, V) bool) {
-		for _, key := range slices.Sorted(maps.Keys(m)) {
+		keys := slices.AppendSeq(make([]K, 0, len(m)), maps.Keys(m))
+		slices.Sort(keys)
+		for _, key := range keys {
 			if !yield(key, m[key]) {
 				return
 			}

@@ -44,13 +44,13 @@ func addSelf(out sampleSet, v *view.View) {
 		out.add(stateFileFailing, boolValue(failing), nil)
 	}
 	for stage, n := range sortedByKey(v.Failures) {
-		out.add(pollFailures, float64(n), newLabels("stage", string(stage)))
+		out.add(pollFailures, float64(n), out.labels("stage", string(stage)))
 	}
 	for api, n := range sortedByKey(v.Requests) {
-		out.add(requestsTotal, float64(n), newLabels("api", api))
+		out.add(requestsTotal, float64(n), out.labels("api", api))
 	}
 	for reason, n := range sortedByKey(v.Unknown) {
-		out.add(forecastsUnknown, float64(n), newLabels("reason", reason.String()))
+		out.add(forecastsUnknown, float64(n), out.labels("reason", reason.String()))
 	}
 }
 

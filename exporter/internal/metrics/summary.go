@@ -29,6 +29,6 @@ func addEffectiveRetention(out sampleSet, v *view.View, configs map[string]topic
 				keys = append(keys, model.PartitionKey{Topic: topic, Partition: n})
 			}
 		}
-		addPartition(out, view.Partition{EffectiveRetention: topicStorage(v, keys).EffectiveRetention}, newLabels("topic", display.LabelValue(topic)))
+		addPartition(out, view.Partition{EffectiveRetention: topicStorage(v, keys).EffectiveRetention}, out.labels("topic", display.LabelValue(topic)))
 	}
 }

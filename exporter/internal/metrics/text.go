@@ -13,22 +13,32 @@ import (
 // textFormat writes the Prometheus text format or OpenMetrics.
 type textFormat struct{ openMetrics bool }
 
-// writeFamily writes HELP, TYPE and the samples. Write errors surface in w.Flush.
-func (t textFormat) writeFamily(w *bufio.Writer, f *family, points []point) {
+// appendLabel appends ,name="value".
+func (textFormat) appendLabel(b []byte, name, value string) []byte {
+	b = append(append(append(b, ','), name...), '=', '"')
+	return append(appendEscaped(b, value, true), '"')
+}
+
+// writeFamily writes HELP, TYPE and the samples.
+func (t textFormat) writeFamily(w *bufio.Writer, f *family, set sampleSet) {
 	line := w.AvailableBuffer()
 	line = append(append(append(line, "# HELP "...), t.familyName(f)...), ' ')
 	line = append(appendEscaped(line, f.help, t.openMetrics), '\n')
 	line = append(append(append(line, "# TYPE "...), t.familyName(f)...), ' ')
 	line = append(append(line, f.typeName()...), '\n')
 	_, _ = w.Write(line)
-	var value []byte // formatting is slow, and neighbors often have the same value
-	for i, p := range points {
-		if i == 0 || p.value != points[i-1].value {
-			value = append(t.appendFloat(append(value[:0], ' '), p.value), '\n')
+	var ending []byte // formatting is slow, and neighbors often have the same value
+	last := math.NaN()
+	for labels, value := range set.families[f].all {
+		if value != last {
+			ending, last = append(t.appendFloat(append(ending[:0], ' '), value), '\n'), value
 		}
-		line = append(append(w.AvailableBuffer(), f.name...), p.labels.asText()...)
-		line = append(line, value...)
-		_, _ = w.Write(line)
+		line = append(w.AvailableBuffer(), f.name...)
+		if len(labels) > 0 {
+			line = append(set.appendLabels(line, labels), '}')
+			line[len(f.name)] = '{' // in place of the first comma
+		}
+		_, _ = w.Write(append(line, ending...))
 	}
 }
 
@@ -55,9 +65,6 @@ func (t textFormat) appendFloat(b []byte, v float64) []byte {
 
 // appendEscaped appends s, escaping backslashes, newlines and optionally quotes.
 func appendEscaped(b []byte, s string, quotes bool) []byte {
-	if !strings.ContainsAny(s, "\\\n\"") {
-		return append(b, s...)
-	}
 	for i := range len(s) {
 		switch c := s[i]; {
 		case c == '\\':

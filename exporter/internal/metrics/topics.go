@@ -46,10 +46,10 @@ func addTopics(out sampleSet, v *view.View) {
 		addEffectiveRetention(out, v, configs)
 	}
 	for name, a := range sortedByKey(configs) {
-		topic := newLabels("topic", display.LabelValue(name))
+		topic := out.labels("topic", display.LabelValue(name))
 		out.add(topicRetention, a.seconds, topic)
 		out.add(topicRetentionBytes, a.bytes, topic)
-		out.add(topicInfo, 1, newLabels("topic", display.LabelValue(name), "cleanup_policy", a.info.Policy.String(),
+		out.add(topicInfo, 1, out.labels("topic", display.LabelValue(name), "cleanup_policy", a.info.Policy.String(),
 			"timestamp_type", a.info.TimestampType.String(), "tiered", strconv.FormatBool(a.info.Tiered)))
 	}
 	addFindings(out, v.Findings)
@@ -77,7 +77,7 @@ func addFindings(out sampleSet, findings []advice.Finding) {
 			}
 			f.Topic, seen[f.Kind] = "", true
 		}
-		out.add(topicFinding, 1, newLabels("topic", display.LabelValue(f.Topic), "finding", f.Kind.String()))
+		out.add(topicFinding, 1, out.labels("topic", display.LabelValue(f.Topic), "finding", f.Kind.String()))
 	}
 }
 
@@ -138,7 +138,7 @@ func addBases(out sampleSet, v *view.View) {
 	}
 	for topic, basis := range sortedByKey(byTopic) {
 		for _, name := range basis.Names() {
-			out.add(topicBasis, 1, newLabels("topic", display.LabelValue(topic), "basis", name))
+			out.add(topicBasis, 1, out.labels("topic", display.LabelValue(topic), "basis", name))
 		}
 	}
 }

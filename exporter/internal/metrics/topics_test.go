@@ -23,9 +23,9 @@ func TestSeriesOfTopicsWithEveryFinding(t *testing.T) {
 				findings = append(findings, advice.Finding{Topic: strconv.Itoa(i), Kind: kind})
 			}
 		}
-		out := sampleSet{opts: Options{Detail: c.detail}, points: map[*family]*[]point{}}
+		out := newSampleSet(Options{Detail: c.detail}, appendPlainLabel)
 		addFindings(out, findings)
-		if got := len(*out.points[topicFinding]); got != c.want {
+		if got := len(out.families[topicFinding].values); got != c.want {
 			t.Errorf("%+v: %d series", c, got)
 		}
 	}

@@ -1,13 +1,14 @@
 package metrics
 
 import (
-	"math"
+	"slices"
 	"strings"
 
 	"kafka-retention-exporter/exporter/internal/display"
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/alertconfig"
 	"kafka-retention-exporter/internal/verdict"
+	"kafka-retention-exporter/model"
 )
 
 var (
@@ -31,43 +32,46 @@ func verdictFamilies() []*family {
 
 func addVerdicts(out sampleSet, v *view.View) {
 	thresholds := v.Settings.Thresholds()
-	out.add(verdictLimit, thresholds.Page.Seconds(), severityLabel(alertconfig.Critical))
-	out.add(verdictLimit, thresholds.Warn.Seconds(), severityLabel(alertconfig.Warning))
+	out.add(verdictLimit, thresholds.Page.Seconds(), severityLabel(out, alertconfig.Critical))
+	out.add(verdictLimit, thresholds.Warn.Seconds(), severityLabel(out, alertconfig.Warning))
 	if failing, ok := v.OverridesFailing.Get(); ok {
 		out.add(overridesBad, boolValue(failing), nil)
 	}
+	messages := map[*verdict.Text]labelID{} // many verdicts share a text
 	count := map[verdict.Severity]int{}
 	for i := range v.Verdicts {
 		one := &v.Verdicts[i]
 		count[one.Severity]++
 		if len(one.Alerts) > 0 && (one.Severity == alertconfig.Critical || !v.OverLimit(one)) {
-			addVerdict(out, one)
+			addVerdict(out, one, messages)
 		}
 	}
 	if v.Verdicts != nil || v.Current() {
 		for _, severity := range []verdict.Severity{alertconfig.Critical, alertconfig.Info, alertconfig.Warning} {
-			out.add(verdictCount, float64(count[severity]), severityLabel(severity))
+			out.add(verdictCount, float64(count[severity]), severityLabel(out, severity))
 		}
 	}
 }
 
-func severityLabel(s verdict.Severity) *labelSet { return newLabels("severity", string(s)) }
+func severityLabel(out sampleSet, s verdict.Severity) labelSet {
+	return out.labels("severity", string(s))
+}
 
-func addVerdict(out sampleSet, v *verdict.Verdict) {
-	group, topic, owner := display.LabelValue(v.Group), display.LabelValue(v.Topic), display.LabelValue(v.Owner)
+func addVerdict(out sampleSet, v *verdict.Verdict, messages map[*verdict.Text]labelID) {
+	subject := out.labels("consumergroup", display.LabelValue(v.Group), "topic", display.LabelValue(v.Topic))
+	owner := display.LabelValue(v.Owner)
 	if v.Severity != "" {
-		out.add(verdictSeverity, float64(v.Severity.Rank()),
-			newLabels("consumergroup", group, "topic", topic, "risk", string(v.Risk), "cause", string(v.Cause), "owner", owner))
-		out.addTime(verdictDeadline, v.Deadline, newLabels("consumergroup", group, "topic", topic))
+		out.add(verdictSeverity, float64(v.Severity.Rank()), out.with(subject, "risk", string(v.Risk), "cause", string(v.Cause), "owner", owner))
+		out.addTime(verdictDeadline, v.Deadline, subject)
 	}
-	for _, a := range v.Alerts {
-		deadline := math.Inf(1)
-		if at, ok := a.Deadline.Get(); ok {
-			deadline = display.UnixSeconds(at)
+	for i := range v.Alerts {
+		a := &v.Alerts[i]
+		message, known := messages[a.Text]
+		if !known {
+			message = out.id("message", strings.ToValidUTF8(a.Text.Message(), "?"))
+			messages[a.Text] = message
 		}
-		out.add(verdictAlert, deadline, newLabels(
-			"alert", string(a.Name), "consumergroup", group, "topic", topic, "severity", string(a.Severity), "owner", owner,
-			"status", a.Status, "reason", a.Reason, "message", strings.ToValidUTF8(a.Text.Message(), "?"),
-		))
+		out.add(verdictAlert, display.UnixSeconds(a.Deadline.Or(model.Forever)), out.with(slices.Concat(subject, labelSet{message}),
+			"alert", string(a.Name), "severity", string(a.Severity), "owner", owner, "status", a.Status, "reason", a.Reason))
 	}
 }

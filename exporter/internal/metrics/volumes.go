@@ -22,7 +22,7 @@ func addVolumes(out sampleSet, v *view.View) {
 		if !ok || !v.VolumeFresh(vol) {
 			continue
 		}
-		labels := newLabels("broker", strconv.Itoa(int(vol.Broker)), "dir", display.LabelValue(vol.Dir))
+		labels := out.labels("broker", strconv.Itoa(int(vol.Broker)), "dir", display.LabelValue(vol.Dir))
 		out.add(volumeFree, float64(free), labels)
 		out.addTime(volumeFull, vol.Full, labels)
 	}
