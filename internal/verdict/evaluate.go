@@ -3,6 +3,8 @@ package verdict
 import (
 	"cmp"
 	"slices"
+	"sort"
+	"strings"
 
 	"kafka-retention-exporter/internal/alertconfig"
 	"kafka-retention-exporter/internal/threshold"
@@ -18,7 +20,7 @@ type Input struct {
 	Snapshot *model.Snapshot
 	Report   *predictor.Report
 	Settings alertconfig.Settings
-	// Previous are the verdicts of the last report, if any.
+	// Previous are the verdicts of the last report, if any, as Evaluate or Restore returned them.
 	Previous []Verdict
 	// Grace is how long a restored alert waits for its committed offsets. A coordinator that is loading may omit them
 	// without an error, and after a start the collector has no earlier ones to keep.
@@ -33,7 +35,21 @@ type key struct{ group, topic string }
 func (v *Verdict) key() key { return key{v.Group, v.Topic} }
 
 func (k key) compare(other key) int {
-	return cmp.Or(cmp.Compare(k.group, other.group), cmp.Compare(k.topic, other.topic))
+	return cmp.Or(strings.Compare(k.group, other.group), strings.Compare(k.topic, other.topic))
+}
+
+// sortByKey is quick for verdicts that are sorted already.
+func sortByKey(verdicts []Verdict) {
+	slices.SortFunc(verdicts, func(a, b Verdict) int { return a.key().compare(b.key()) })
+}
+
+// find returns the verdict with that key among sorted ones, or nil.
+func find(verdicts []Verdict, k key) *Verdict {
+	i, found := sort.Find(len(verdicts), func(i int) int { return k.compare(verdicts[i].key()) })
+	if !found {
+		return nil
+	}
+	return &verdicts[i]
 }
 
 // evaluation is what all verdicts of one report share.
@@ -46,6 +62,8 @@ type evaluation struct {
 
 	groupLosses map[string][]predictor.LossRecord // those of the last day
 	raises      retentionRaises
+	texts       map[Text]*Text // equal texts are stored once
+	limitNames  map[deletingLimits]string
 }
 
 // Evaluate returns a verdict for each group and topic, sorted by both. It returns nil without a report.
@@ -55,21 +73,24 @@ func Evaluate(in Input) []Verdict {
 	}
 	e := &evaluation{
 		snapshot: cmp.Or(in.Snapshot, &model.Snapshot{}), report: in.Report, settings: in.Settings, now: in.Report.At,
-		grace: in.Grace, groupLosses: recentLosses(in.Report),
+		grace: in.Grace, groupLosses: map[string][]predictor.LossRecord{},
+		texts: map[Text]*Text{}, limitNames: map[deletingLimits]string{},
 	}
-	e.raises = retentionRaises{evaluation: e}
-	previous := map[key]alerts{}
-	for i := range in.Previous {
-		if v := &in.Previous[i]; len(v.Alerts) > 0 {
-			previous[v.key()] = v.Alerts
+	for _, r := range in.Report.Losses {
+		if e.unresolved(&r) {
+			e.groupLosses[r.Group] = append(e.groupLosses[r.Group], r)
 		}
 	}
-	out := e.subjects(previous)
+	e.raises = retentionRaises{evaluation: e}
+	out := e.subjects(in.Previous)
 	var s subject
 	var forecasts []predictor.Forecast
 	for i := range out {
 		v := &out[i]
-		s = subject{evaluation: e, key: v.key(), previous: previous[v.key()], losses: e.groupLosses[v.Group], pairs: s.pairs[:0], conditions: s.conditions[:0]}
+		s = subject{evaluation: e, key: v.key(), losses: e.groupLosses[v.Group], pairs: s.pairs[:0], conditions: s.conditions[:0]}
+		if last := find(in.Previous, s.key); last != nil {
+			s.previous = last.Alerts
+		}
 		forecasts = slices.Grow(forecasts[:0], v.To-v.From)[:v.To-v.From]
 		for j := range forecasts {
 			forecasts[j] = in.Report.Pair(v.From + j)
@@ -84,39 +105,59 @@ func Evaluate(in Input) []Verdict {
 }
 
 // subjects returns a blank verdict for each group and topic that has pairs, or may have some that were not read.
-func (e *evaluation) subjects(previous map[key]alerts) (out []Verdict) {
-	for i := range e.report.Len() {
-		pair := e.report.Key(i)
-		if k := (key{pair.Group, pair.Topic}); i == 0 || k != out[len(out)-1].key() {
-			out = append(out, Verdict{Group: k.group, Topic: k.topic, From: i})
-		}
-		out[len(out)-1].To = i + 1
+func (e *evaluation) subjects(previous []Verdict) []Verdict {
+	n := 0
+	for range e.pairRanges {
+		n++
 	}
+	out := make([]Verdict, 0, n)
+	for from, to := range e.pairRanges {
+		first := e.report.Key(from)
+		out = append(out, Verdict{Group: first.Group, Topic: first.Topic, From: from, To: to})
+	}
+	sortByKey(out)
 	unread := map[key]bool{}
-	for _, group := range e.report.UnreadableGroups() {
-		unread[key{group: group}] = true
-	}
-	for name := range e.snapshot.Groups {
-		for _, p := range e.snapshot.Groups[name].UnknownPartitions {
-			unread[key{name, p.Topic}] = true
+	expect := func(k key) {
+		if find(out, k) == nil {
+			unread[k] = true
 		}
 	}
-	for k := range previous {
-		if k.topic != "" && e.snapshot.Portion.Owns(k.group) {
-			unread[k] = true
+	for _, group := range e.report.UnreadableGroups() {
+		expect(key{group: group})
+	}
+	for name, g := range e.snapshot.Groups {
+		for _, p := range g.UnknownPartitions {
+			expect(key{name, p.Topic})
+		}
+	}
+	for i := range previous {
+		if v := &previous[i]; len(v.Alerts) > 0 && v.Topic != "" && e.snapshot.Portion.Owns(v.Group) {
+			expect(v.key())
 		}
 	}
 	if len(unread) == 0 {
 		return out
 	}
-	for i := range out {
-		delete(unread, out[i].key())
-	}
 	for k := range unread {
 		out = append(out, Verdict{Group: k.group, Topic: k.topic})
 	}
-	slices.SortFunc(out, func(a, b Verdict) int { return a.key().compare(b.key()) })
+	sortByKey(out)
 	return out
+}
+
+// pairRanges yields the indexes [from, to) of the pairs of each group and topic.
+func (e *evaluation) pairRanges(yield func(from, to int) bool) {
+	for from, to := 0, 0; from < e.report.Len(); from = to {
+		first := e.report.Key(from)
+		for to = from + 1; to < e.report.Len(); to++ {
+			if next := e.report.Key(to); next.Group != first.Group || next.Topic != first.Topic {
+				break
+			}
+		}
+		if !yield(from, to) {
+			return
+		}
+	}
 }
 
 // unreadable reports whether a group may have pairs that the report lacks.
@@ -132,12 +173,7 @@ func (e *evaluation) unreadable(group string) bool {
 	})
 }
 
-func recentLosses(report *predictor.Report) map[string][]predictor.LossRecord {
-	out := map[string][]predictor.LossRecord{}
-	for _, r := range report.Losses {
-		if report.At.Sub(r.Updated).Duration() < threshold.UnresolvedLoss {
-			out[r.Group] = append(out[r.Group], r)
-		}
-	}
-	return out
+// unresolved reports whether a loss is recent enough to count.
+func (e *evaluation) unresolved(r *predictor.LossRecord) bool {
+	return e.now.Sub(r.Updated).Duration() < threshold.UnresolvedLoss
 }

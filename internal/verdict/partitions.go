@@ -16,7 +16,12 @@ type Deadline struct {
 // Deadlines returns those of each of some partitions of v, the earliest first. Each has at least one, which may be of
 // the risk NoRisk or Unknown. report is the one that v was made from.
 func (v *Verdict) Deadlines(report *predictor.Report, pairs ...predictor.Forecast) [][]Deadline {
-	s := subject{evaluation: &evaluation{report: report, now: report.At}, key: v.key(), losses: recentLosses(report)[v.Group]}
+	s := subject{evaluation: &evaluation{report: report, now: report.At}, key: v.key()}
+	for i := range report.Losses {
+		if r := &report.Losses[i]; r.Group == v.Group && s.unresolved(r) {
+			s.losses = append(s.losses, *r)
+		}
+	}
 	out := make([][]Deadline, len(pairs))
 	for i := range pairs {
 		s.conditions, s.unknown = s.conditions[:0], false

@@ -70,5 +70,6 @@ func Restore(records []json.RawMessage) (verdicts []Verdict) {
 		}
 		verdicts = append(verdicts, v)
 	}
+	sortByKey(verdicts)
 	return verdicts
 }

@@ -139,7 +139,7 @@ func (s *subject) lead(v *Verdict) {
 	case s.unknown || slices.ContainsFunc(s.conditions, func(c condition) bool { return c.risk == Retention }):
 		f := s.withoutForecast()
 		v.Risk, v.Partition, v.Deadline = Unknown, f.Key.Partition, model.Maybe[model.Instant]{}
-		v.Text = unknownText(f.Reason.Or(predictor.SizeUnreadable).String())
+		v.Text = s.shared(unknownText(f.Reason.Or(predictor.SizeUnreadable).String()))
 	}
 	if s.unknown && v.Deadline == never() {
 		v.Deadline = model.Maybe[model.Instant]{}

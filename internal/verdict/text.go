@@ -29,11 +29,23 @@ func (v *Verdict) Outdated() Verdict {
 	if len(v.Alerts) > 0 {
 		return *v
 	}
-	return Verdict{Group: v.Group, Topic: v.Topic, From: v.From, To: v.To, Partition: v.Partition, Risk: Unknown, Text: unknownText(predictor.Stale.String())}
+	return Verdict{Group: v.Group, Topic: v.Topic, From: v.From, To: v.To, Partition: v.Partition, Risk: Unknown, Text: &staleText}
+}
+
+var staleText = unknownText(predictor.Stale.String())
+
+// shared returns the one copy of t in this evaluation.
+func (e *evaluation) shared(t Text) *Text {
+	stored := e.texts[t]
+	if stored == nil {
+		stored = new(t)
+		e.texts[t] = stored
+	}
+	return stored
 }
 
 // text explains an alert's leading condition.
-func (s *subject) text(c *condition, a state) *Text {
+func (s *subject) text(c *condition, a state) Text {
 	if c.risk == Unknown {
 		return unknownText(c.id.reason)
 	}
@@ -44,7 +56,7 @@ func (s *subject) text(c *condition, a state) *Text {
 		t.What = s.retentionText(c)
 		s.adviseMoreTime(t, a.Cause)
 	case RetentionUsed:
-		t.What = "Its lag has used over " + percent(s.match.Used) + " of " + limitsText(f) + "."
+		t.What = "Its lag has used over " + percent(s.match.Used) + " of " + s.limitsText(f) + "."
 		s.adviseMoreTime(t, a.Cause)
 	case Losing:
 		s.explainLosing(t, c)
@@ -68,11 +80,11 @@ func (s *subject) text(c *condition, a state) *Text {
 	if c.id.name == RecordsLost {
 		t.What = sentences(s.lostText(), t.What)
 	}
-	return t
+	return *t
 }
 
-func unknownText(reason string) *Text {
-	return &Text{
+func unknownText(reason string) Text {
+	return Text{
 		What:   "It has no forecast (reason " + reason + "), so retention could delete unread records without a page beforehand.",
 		Advice: "The runbook of KafkaRetentionForecastMissing has the fix for each reason.",
 	}
@@ -80,12 +92,12 @@ func unknownText(reason string) *Text {
 
 func (s *subject) retentionText(c *condition) string {
 	f := c.pair
-	text := "Its unread records will be deleted by " + limitsText(f) + "."
+	text := "Its unread records will be deleted by " + s.limitsText(f) + "."
 	switch {
 	case f.Lag.Or(0) == 1:
-		text = "Its only unread offset, which may be a transaction marker, will be deleted by " + limitsText(f) + "."
+		text = "Its only unread offset, which may be a transaction marker, will be deleted by " + s.limitsText(f) + "."
 	case statusOf(f).Expected() && f.Assess(s.now).IfStopped:
-		text = "If it reads no more, its unread records will be deleted by " + limitsText(f) + "."
+		text = "If it reads no more, its unread records will be deleted by " + s.limitsText(f) + "."
 	}
 	if fault, faulty := model.TimestampFaultOf(f.NextStamp.Or(s.now), s.now); faulty {
 		text += " The producer's timestamps are " + string(fault) + "."
@@ -99,14 +111,28 @@ func (s *subject) retentionText(c *condition) string {
 	return text
 }
 
+// deletingLimits are the limits of a pair, and the one that deletes its next record if that is known.
+type deletingLimits struct {
+	age  model.Maybe[model.Millis]
+	size model.Maybe[model.Bytes]
+	rule predictor.Rule
+}
+
 // limitsText names the limit that deletes a pair's next record, or all that may.
-func limitsText(f *predictor.Forecast) string {
+func (e *evaluation) limitsText(f *predictor.Forecast) string {
+	l := deletingLimits{f.Inputs.RetentionMs, f.Inputs.RetentionBytes, f.Rule.Or(0)}
+	if e.limitNames[l] == "" {
+		e.limitNames[l] = l.String()
+	}
+	return e.limitNames[l]
+}
+
+func (l deletingLimits) String() string {
 	var limits []string
-	rule := f.Rule.Or(0)
-	if age, ok := f.Inputs.RetentionMs.Get(); ok && rule != predictor.BySize {
+	if age, ok := l.age.Get(); ok && l.rule != predictor.BySize {
 		limits = append(limits, "retention.ms ("+human.Duration(age)+")")
 	}
-	if size, ok := f.Inputs.RetentionBytes.Get(); ok && rule != predictor.ByTime {
+	if size, ok := l.size.Get(); ok && l.rule != predictor.ByTime {
 		limits = append(limits, "retention.bytes ("+human.Bytes(size)+" per partition)")
 	}
 	if len(limits) == 0 {
@@ -192,7 +218,7 @@ func (s *subject) stillBelow(r predictor.LossRecord) bool {
 func (s *subject) explainLosing(t *Text, c *condition) {
 	t.What = "Its committed offset is below the log start."
 	if c.deadline != never() {
-		t.What = "Its committed offset is below the log start, and " + limitsText(c.pair) + " will delete more of its unread records."
+		t.What = "Its committed offset is below the log start, and " + s.limitsText(c.pair) + " will delete more of its unread records."
 	}
 	var below []int32
 	for _, f := range s.pairs {
@@ -255,7 +281,7 @@ func (s *subject) explainExpiry(t *Text, c *condition) {
 	}
 	raise := ""
 	if s.retentionIsNear(c) {
-		effect += " Its unread records will also be deleted soon by " + limitsText(c.pair) + "."
+		effect += " Its unread records will also be deleted soon by " + s.limitsText(c.pair) + "."
 		raise = s.raises.command(s.topic)
 	}
 	if c.risk == OffsetsExpire {

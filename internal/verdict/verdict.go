@@ -39,7 +39,7 @@ type Verdict struct {
 }
 
 // Text explains a verdict in whole sentences, without the group, the topic or the time left. It changes only when
-// the facts do, so that it can be a label value.
+// the facts do, so that it can be a label value. Verdicts share equal texts, which must not be modified.
 type Text struct {
 	Why    string // "It has stopped: it has no members."
 	What   string // "Its unread records will be deleted by retention.ms (6h)."
