@@ -4,6 +4,7 @@ import (
 	"iter"
 	"maps"
 	"slices"
+	"sync"
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -17,7 +18,7 @@ func Findings(s *model.Snapshot, report *predictor.Report, lags Lags, now model.
 		return nil
 	}
 	var out []Finding
-	w := clusterView{s, lags, now, consumedTopics(s), usedAtRisk(report, now)}
+	w := clusterView{s, lags, now, consumedTopics(s), sync.OnceValue(func() map[string]float64 { return usedAtRisk(report, now) })}
 	for t := range topicsOf(s, report) {
 		for _, find := range []func(*topic, clusterView) (Finding, bool){
 			inertRetention, outlivesRetention, futureTimestamp, brokersDisagree, brokerDefault, retentionShort,
@@ -38,7 +39,7 @@ type clusterView struct {
 	lags       Lags
 	now        model.Instant
 	consumed   model.Maybe[map[string]bool]
-	usedAtRisk map[string]float64
+	usedAtRisk func() map[string]float64
 }
 
 // topic is a topic with the state of its partitions.

@@ -46,7 +46,7 @@ func (t *topic) suggestedLimits(w clusterView) (k Keeps, ok bool) {
 	if b, found := t.backdated(w.now); found {
 		k.Age = longest(k.Age, roundAge(b.limit+2*b.age))
 	}
-	if used, atRisk := w.usedAtRisk[t.name]; atRisk {
+	if used, atRisk := w.usedAtRisk()[t.name]; atRisk {
 		room, _ := MoreTime(t.name, model.MaybeOf(age, timed), model.MaybeOf(size, sized), model.Known(used), k)
 		k.Age, k.Size = room.Age.Or(k.Age), room.Size.Or(k.Size)
 	}
