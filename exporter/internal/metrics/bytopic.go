@@ -2,8 +2,6 @@ package metrics
 
 import (
 	"cmp"
-	"iter"
-	"slices"
 
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/fold"
@@ -12,69 +10,55 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// row holds the values of the series that share a pair's labels.
-type row struct {
-	*predictor.Forecast
-	singleOffsets bool // see groupSingleOffsets
+// topicRows folds the pairs of each group and topic into one row of series.
+type topicRows struct {
+	out   sampleSet
+	view  *view.View
+	pairs []predictor.Forecast // of the current row
+	// served is set if one of them is within the limit. The others count too, or the floor would be no lower bound.
+	served bool
 }
 
-// rows yields one row per pair within the limit, or one per group and topic. A row is valid until the next.
-func rows(v *view.View, opts Options) iter.Seq[row] {
-	return func(yield func(row) bool) {
-		if !opts.ByTopic {
-			for f := range v.PairsWithinLimit() {
-				if !yield(row{Forecast: f}) {
-					return
-				}
-			}
-			return
-		}
-		for pairs := range byGroupAndTopic(v) {
-			r := topicRow(pairs, v.Report.At)
-			r.LostOffsets, r.SkippedOffsets = v.LossTotals(r.Key.Group, r.Key.Topic)
-			if opts.Detail == Summary && r.FailoverExposed.Or(0) == 0 { // saves a series that is nearly always 0
-				r.FailoverExposed = unknown.FailoverExposed
-			}
-			if !yield(r) {
-				return
-			}
-		}
+// add takes the pairs in report order.
+func (r *topicRows) add(f *predictor.Forecast, withinLimit bool) {
+	if len(r.pairs) > 0 && !sameGroupAndTopic(f.Key, r.pairs[0].Key) {
+		r.flush()
 	}
+	r.pairs = append(r.pairs, *f)
+	r.served = r.served || withinLimit
 }
 
-// byGroupAndTopic yields all pairs of each group and topic that has one within the limit: without the others, the floor
-// would be no lower bound. It reuses the slice.
-func byGroupAndTopic(v *view.View) iter.Seq[[]predictor.Forecast] {
-	names := func(f *predictor.Forecast) [2]string { return [2]string{f.Key.Group, f.Key.Topic} }
-	return func(yield func([]predictor.Forecast) bool) {
-		served := map[[2]string]bool{}
-		for f := range v.PairsWithinLimit() {
-			served[names(f)] = true
+func sameGroupAndTopic(a, b model.PairKey) bool { return a.Group == b.Group && a.Topic == b.Topic }
+
+// flush adds the series of the current row.
+func (r *topicRows) flush() {
+	if r.served {
+		row, singleOffsets := topicRow(r.pairs, r.view.Report.At)
+		row.LostOffsets, row.SkippedOffsets = r.view.LossTotals(row.Key.Group, row.Key.Topic)
+		if r.out.opts.Detail == Summary && row.FailoverExposed.Or(0) == 0 { // saves a series that is nearly always 0
+			row.FailoverExposed = unknown.FailoverExposed
 		}
-		var run []predictor.Forecast
-		for f := range v.Pairs() {
-			if len(run) > 0 && names(&f) != names(&run[0]) {
-				if !yield(run) {
-					return
-				}
-				run = run[:0]
-			}
-			if served[names(&f)] {
-				run = append(run, f)
-			}
-		}
-		if len(run) > 0 {
-			yield(run)
+		labels := pairLabelSet(r.out, row.Key)
+		addPair(r.out, r.view, &row, labels)
+		if singleOffsets {
+			r.out.add(groupSingleOffsets, 1, labels)
 		}
 	}
+	r.pairs, r.served = r.pairs[:0], false
 }
 
 // unknown has no known value. It is never modified.
 var unknown predictor.Forecast
 
-// topicRow returns the series of one group and topic, except for the loss counters. It modifies the pairs.
-func topicRow(pairs []predictor.Forecast, now model.Instant) row {
-	status := slices.MaxFunc(pairs, func(a, b predictor.Forecast) int { return cmp.Compare(statusRank(a.Status), statusRank(b.Status)) }).Status
+// topicRow returns the values of one group and topic, except for the loss counters. It modifies the pairs.
+// singleOffsets is the condition of groupSingleOffsets.
+func topicRow(pairs []predictor.Forecast, now model.Instant) (all predictor.Forecast, singleOffsets bool) {
+	status := pairs[0].Status
+	for i := range pairs {
+		if statusRank(pairs[i].Status) > statusRank(status) {
+			status = pairs[i].Status
+		}
+	}
 	found := survey(pairs, status, now)
 	for i := range pairs {
 		found.withhold(&pairs[i], status, now)
@@ -83,7 +67,7 @@ func topicRow(pairs []predictor.Forecast, now model.Instant) row {
 	folded := fold.Partitions(pairs, func(f *predictor.Forecast) fold.Measures {
 		return fold.Measures{Deadline: f.Loss.Or(model.Forever), Unread: f.Lag, Used: f.Used}
 	})
-	all := predictor.Forecast{Key: pairs[0].Key, Status: status, State: pairs[folded.Worst].State, Lag: folded.Unread, Used: folded.Used}
+	all = predictor.Forecast{Key: pairs[0].Key, Status: status, State: pairs[folded.Worst].State, Lag: folded.Unread, Used: folded.Used}
 	for i := range pairs {
 		f := &pairs[i]
 		all.State = cmp.Or(all.State, f.State)
@@ -102,7 +86,7 @@ func topicRow(pairs []predictor.Forecast, now model.Instant) row {
 			all.Loss, all.Earliest, all.Latest = unknown.Loss, unknown.Earliest, unknown.Latest
 		}
 	}
-	return row{Forecast: &all, singleOffsets: !found.canPage && lossAhead(&all) && status.Expected()}
+	return all, !found.canPage && lossAhead(&all) && status.Expected()
 }
 
 // kinds says which kinds of pair a row has.

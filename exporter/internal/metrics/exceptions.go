@@ -1,9 +1,12 @@
 package metrics
 
 import (
+	"slices"
+
 	"kafka-retention-exporter/exporter/internal/display"
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
 )
 
 var (
@@ -15,47 +18,68 @@ var (
 		"Constant 1 for a pair that may have unread records and has no forecast. Topic and partition are empty if the group's partitions are unknown.", "reason")
 )
 
-// addExceptions adds the series of pairs that the loss alerts do not cover. At topic granularity they
+// exceptions adds the series of pairs that the loss alerts do not cover. At topic granularity they
 // are merged per status or reason, because topicRow would let healthy partitions hide them.
-func addExceptions(out sampleSet, v *view.View) {
-	type series struct {
-		key          model.PairKey
-		family       *family
-		label, value string
+type exceptions struct {
+	out  sampleSet
+	view *view.View
+	// reached is false if no poll succeeded recently. Every forecast is then missing, and kafka_retention_up reports that.
+	reached bool
+
+	key     model.PairKey
+	pending []exception // of key, or of its group and topic
+}
+
+type exception struct {
+	family      *family
+	label, kind string
+	value       float64 // the lowest
+}
+
+// addPair takes the pairs in report order.
+func (e *exceptions) addPair(f *predictor.Forecast) {
+	if at := f.Unconsumed.Deadline.Or(model.Forever); at != model.Forever {
+		e.add(f.Key, exception{groupUnconsumed, "status", f.Status.String(), display.UnixSeconds(at)})
 	}
-	var order []series
-	lowest := map[series]float64{}
-	add := func(s series, value float64) {
-		if out.opts.ByTopic {
-			s.key.Partition = 0
-		}
-		if old, seen := lowest[s]; seen {
-			value = min(value, old)
-		} else {
-			order = append(order, s)
-		}
-		lowest[s] = value
+	if reason, ok := f.Missing(e.view.Report.At); ok && e.reached {
+		e.add(f.Key, exception{forecastMissing, "reason", reason.String(), 1})
 	}
-	reached := v.Current() // otherwise every forecast is missing, and kafka_retention_up reports that
-	for f := range v.PairsWithinLimit() {
-		if at, ok := f.Unconsumed.Deadline.Get(); ok && at != model.Forever {
-			add(series{f.Key, groupUnconsumed, "status", f.Status.String()}, display.UnixSeconds(at))
-		}
-		if reason, ok := f.Missing(v.Report.At); ok && reached {
-			add(series{f.Key, forecastMissing, "reason", reason.String()}, 1)
-		}
+}
+
+func (e *exceptions) add(key model.PairKey, x exception) {
+	if !e.out.opts.ByTopic || !sameGroupAndTopic(key, e.key) {
+		e.flush()
+		e.key = key
 	}
-	if v.Report != nil && reached {
-		for _, group := range v.Report.UnreadableGroups() {
-			add(series{model.PairKey{Group: group, PartitionKey: model.PartitionKey{Partition: noPartition}}, forecastMissing, "reason", v.Report.UnknownGroups[group].String()}, 1)
-		}
-		for name, g := range sortedByKey(v.Snapshot.Groups) {
-			for _, key := range g.UnknownPartitions {
-				add(series{model.PairKey{Group: name, PartitionKey: key}, forecastMissing, "reason", view.UnknownPartition}, 1)
-			}
-		}
+	i := slices.IndexFunc(e.pending, func(old exception) bool { return old.family == x.family && old.kind == x.kind })
+	if i < 0 {
+		e.pending = append(e.pending, x)
+		return
 	}
-	for _, s := range order {
-		out.add(s.family, lowest[s], out.with(pairLabelSet(out, s.key), s.label, s.value))
+	e.pending[i].value = min(e.pending[i].value, x.value)
+}
+
+// flush adds the pending series.
+func (e *exceptions) flush() {
+	for _, x := range e.pending {
+		e.out.add(x.family, x.value, e.out.with(pairLabelSet(e.out, e.key), x.label, x.kind))
+	}
+	e.pending = e.pending[:0]
+}
+
+// addUnknownPairs adds the groups whose partitions are unknown, and the partitions that the cluster does not have.
+func (e *exceptions) addUnknownPairs() {
+	v := e.view
+	if v.Report == nil || !e.reached {
+		return
+	}
+	for _, group := range v.Report.UnreadableGroups() {
+		key := model.PairKey{Group: group, PartitionKey: model.PartitionKey{Partition: noPartition}}
+		e.add(key, exception{forecastMissing, "reason", v.Report.UnknownGroups[group].String(), 1})
+	}
+	for name, g := range groupsWhere(v.Snapshot, func(g model.Group) bool { return len(g.UnknownPartitions) > 0 }) {
+		for _, key := range g.UnknownPartitions {
+			e.add(model.PairKey{Group: name, PartitionKey: key}, exception{forecastMissing, "reason", view.UnknownPartition, 1})
+		}
 	}
 }

@@ -1,6 +1,7 @@
 package metrics
 
 import (
+	"iter"
 	"strconv"
 
 	"kafka-retention-exporter/exporter/internal/display"
@@ -87,14 +88,20 @@ func pairLabelSet(out sampleSet, key model.PairKey) labelSet {
 }
 
 func addGroups(out sampleSet, v *view.View) {
-	for r := range rows(v, out.opts) {
-		labels := pairLabelSet(out, r.Key)
-		addPair(out, v, r.Forecast, labels)
-		if r.singleOffsets {
-			out.add(groupSingleOffsets, 1, labels)
+	rows, uncovered := topicRows{out: out, view: v}, exceptions{out: out, view: v, reached: v.Current()}
+	for f, withinLimit := range v.Forecasts() {
+		if withinLimit {
+			uncovered.addPair(f)
+		}
+		if out.opts.ByTopic {
+			rows.add(f, withinLimit)
+		} else if withinLimit {
+			addPair(out, v, f, pairLabelSet(out, f.Key))
 		}
 	}
-	addExceptions(out, v)
+	rows.flush()
+	uncovered.addUnknownPairs()
+	uncovered.flush()
 	addOffsetsExpiry(out, v)
 	addExternalTimestamps(out, v)
 }
@@ -156,13 +163,18 @@ func addExternalTimestamps(out sampleSet, v *view.View) {
 	if v.Snapshot == nil || !v.Current() {
 		return
 	}
-	told := map[string]model.Maybe[model.Instant]{}
-	for name, g := range v.Snapshot.Groups {
-		if g.Kind == model.KindExternal {
-			told[name] = g.Told
+	for name, g := range groupsWhere(v.Snapshot, func(g model.Group) bool { return g.Kind == model.KindExternal }) {
+		out.addTime(groupExternalTimestamp, g.Told, out.labels("consumergroup", display.LabelValue(name)))
+	}
+}
+
+// groupsWhere yields the accepted groups by name.
+func groupsWhere(s *model.Snapshot, accept func(model.Group) bool) iter.Seq2[string, model.Group] {
+	accepted := map[string]model.Group{}
+	for name, g := range s.Groups {
+		if accept(g) {
+			accepted[name] = g
 		}
 	}
-	for name, at := range sortedByKey(told) {
-		out.addTime(groupExternalTimestamp, at, out.labels("consumergroup", display.LabelValue(name)))
-	}
+	return sortedByKey(accepted)
 }

@@ -37,8 +37,10 @@ func newSampleSet(opts Options, encodeLabel func(b []byte, name, value string) [
 	return sampleSet{&labelTable{encode: encodeLabel, ids: map[string]labelID{}}, opts, map[*family]*samples{}}
 }
 
+func (s sampleSet) serves(f *family) bool { return !f.omitted[s.opts.Detail] }
+
 func (s sampleSet) add(f *family, v float64, l labelSet) {
-	if f.omitted[s.opts.Detail] {
+	if !s.serves(f) {
 		return
 	}
 	to := s.families[f]

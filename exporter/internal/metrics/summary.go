@@ -10,24 +10,38 @@ import (
 // thresholds by it, so it is the longest among the partitions with a loss ahead, if there are any:
 // an idle partition would make a busy one page early.
 func addEffectiveRetention(out sampleSet, v *view.View, configs map[string]topicConfig) {
-	if v.Report == nil {
+	sized := map[string]bool{}
+	for topic, config := range configs {
+		if config.sizeLimited() {
+			sized[topic] = true
+		}
+	}
+	if v.Report == nil || len(sized) == 0 {
 		return
 	}
-	atRisk := map[string][]model.PartitionKey{}
-	for _, f := range v.Report.All() {
-		if (lossAhead(f) || f.Unconsumed.Deadline.Or(model.Forever) != model.Forever) && configs[f.Key.Topic].sizeLimited() {
-			atRisk[f.Key.Topic] = append(atRisk[f.Key.Topic], f.Key.PartitionKey)
-		}
-	}
-	for topic, config := range sortedByKey(configs) {
-		if !config.sizeLimited() {
+	atRisk := map[model.PartitionKey]bool{}
+	for i := range v.Report.Len() {
+		key := v.Report.Key(i).PartitionKey
+		if !sized[key.Topic] || atRisk[key] {
 			continue
 		}
-		keys := atRisk[topic]
+		if f := v.Report.Pair(i); lossAhead(&f) || f.Unconsumed.Deadline.Or(model.Forever) != model.Forever {
+			atRisk[key] = true
+		}
+	}
+	byTopic := map[string][]model.PartitionKey{}
+	for key := range atRisk {
+		byTopic[key.Topic] = append(byTopic[key.Topic], key)
+	}
+	var all []model.PartitionKey
+	for topic := range sortedByKey(sized) {
+		keys := byTopic[topic]
 		if keys == nil {
+			all = all[:0]
 			for n := range v.Snapshot.Topics[topic].Partitions {
-				keys = append(keys, model.PartitionKey{Topic: topic, Partition: n})
+				all = append(all, model.PartitionKey{Topic: topic, Partition: n})
 			}
+			keys = all
 		}
 		addPartition(out, view.Partition{EffectiveRetention: topicStorage(v, keys).EffectiveRetention}, out.labels("topic", display.LabelValue(topic)))
 	}

@@ -31,8 +31,15 @@ func topicFamilies() []*family {
 // topicConfig merges the configs that the leaders of one topic apply.
 type topicConfig struct {
 	seconds, bytes float64 // the smallest limits; +Inf if no leader has one
-	info           model.Settings
+	info           topicTraits
 	infoFrom       model.BrokerID // the leader with the lowest ID, since leaders can differ
+}
+
+// topicTraits are the labels of topicInfo.
+type topicTraits struct {
+	policy        model.Policy
+	timestampType model.TimestampType
+	tiered        bool
 }
 
 func (a topicConfig) sizeLimited() bool { return !math.IsInf(a.bytes, 1) }
@@ -49,8 +56,10 @@ func addTopics(out sampleSet, v *view.View) {
 		topic := out.labels("topic", display.LabelValue(name))
 		out.add(topicRetention, a.seconds, topic)
 		out.add(topicRetentionBytes, a.bytes, topic)
-		out.add(topicInfo, 1, out.labels("topic", display.LabelValue(name), "cleanup_policy", a.info.Policy.String(),
-			"timestamp_type", a.info.TimestampType.String(), "tiered", strconv.FormatBool(a.info.Tiered)))
+		if out.serves(topicInfo) {
+			out.add(topicInfo, 1, out.with(topic, "cleanup_policy", a.info.policy.String(),
+				"timestamp_type", a.info.timestampType.String(), "tiered", strconv.FormatBool(a.info.tiered)))
+		}
 	}
 	addFindings(out, v.Findings)
 	addBases(out, v)
@@ -108,7 +117,7 @@ func topicConfigs(v *view.View) map[string]topicConfig {
 // merge merges one more leader's config. known is false for the first.
 func (a topicConfig) merge(s model.Settings, from model.BrokerID, known bool) topicConfig {
 	if !known {
-		a = topicConfig{seconds: math.Inf(1), bytes: math.Inf(1), info: s, infoFrom: from}
+		a = topicConfig{seconds: math.Inf(1), bytes: math.Inf(1)}
 	}
 	if ms, ok := s.TimeLimit(); ok {
 		a.seconds = min(a.seconds, float64(ms)/1000)
@@ -116,8 +125,8 @@ func (a topicConfig) merge(s model.Settings, from model.BrokerID, known bool) to
 	if limit, ok := s.SizeLimit(); ok {
 		a.bytes = min(a.bytes, float64(limit))
 	}
-	if from < a.infoFrom {
-		a.info, a.infoFrom = s, from
+	if !known || from < a.infoFrom {
+		a.info, a.infoFrom = topicTraits{s.Policy, s.TimestampType, s.Tiered}, from
 	}
 	return a
 }

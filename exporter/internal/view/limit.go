@@ -52,10 +52,10 @@ func limitRank(f *predictor.Forecast) model.Instant {
 	return loss
 }
 
-// PairsWithinLimit is Pairs without those over --metrics.max-pairs. Callers must not modify or keep a
-// forecast.
-func (v *View) PairsWithinLimit() iter.Seq[*predictor.Forecast] {
-	return func(yield func(*predictor.Forecast) bool) {
+// Forecasts yields each forecast with stale fields cleared, and whether it is within --metrics.max-pairs. Callers must
+// not modify or keep one.
+func (v *View) Forecasts() iter.Seq2[*predictor.Forecast, bool] {
+	return func(yield func(*predictor.Forecast, bool) bool) {
 		if v.Report == nil {
 			return
 		}
@@ -65,7 +65,7 @@ func (v *View) PairsWithinLimit() iter.Seq[*predictor.Forecast] {
 				cleared = v.fresh.forecast(*f, v.Report.At)
 				f = &cleared
 			}
-			if !v.isOverLimit(i) && !yield(f) {
+			if !yield(f, !v.isOverLimit(i)) {
 				return
 			}
 		}
