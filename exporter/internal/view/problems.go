@@ -60,8 +60,8 @@ func (s *State) ProblemsByCause() map[string]ProblemSummary {
 			Detail: strings.Join(topics[:min(len(topics), maxExamples)], "; "), text: "External offsets list unknown partitions",
 		}
 	}
-	if n := len(s.overLimit); n > 0 {
-		found[pairLimit] = ProblemSummary{Count: n, text: "Some pairs have no series: --metrics.max-pairs exceeded"}
+	if s.overLimit != nil {
+		found[pairLimit] = ProblemSummary{Count: len(s.overLimit) - s.maxPairs, text: "Some pairs have no series: --metrics.max-pairs exceeded"}
 	}
 	return found
 }
