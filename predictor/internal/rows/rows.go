@@ -46,30 +46,27 @@ func (c *Coder) Truncate(n uint32) { c.data = c.data[:n] }
 // Finish returns the rows in the form that Reader needs.
 func (c *Coder) Finish() []byte { return append(c.data, make([]byte, padding)...) }
 
-func (c *Coder) write(v, base int64, known bool) {
+func write(data []byte, v, base int64, known bool) []byte {
 	switch {
 	case !known:
-		c.data = append(c.data, unknown)
+		return append(data, unknown)
 	case v == math.MaxInt64:
-		c.data = append(c.data, forever)
-	default:
-		d := v - base
-		zigzag := uint64(d<<1) ^ uint64(d>>63)
-		n := (bits.Len64(zigzag) + 7) / 8
-		end := len(c.data) + 1 + n
-		c.data = binary.LittleEndian.AppendUint64(append(c.data, byte(n)), zigzag)[:end]
+		return append(data, forever)
 	}
+	d := v - base
+	zigzag := uint64(d<<1) ^ uint64(d>>63)
+	n := (bits.Len64(zigzag) + 7) / 8
+	return binary.LittleEndian.AppendUint64(append(data, byte(n)), zigzag)[:len(data)+1+n]
 }
 
-func (c *Coder) read(base int64) (v int64, known bool) {
-	n := c.data[c.next]
-	c.next++
-	if n >= forever {
-		return math.MaxInt64, n == forever
+// read returns the value at data[i], which must be known, and the position of the next.
+func read(data []byte, i int, base int64) (v int64, next int) {
+	n := data[i]
+	if n == forever {
+		return math.MaxInt64, i + 1
 	}
-	zigzag := binary.LittleEndian.Uint64(c.data[c.next:]) & (1<<(8*n) - 1)
-	c.next += int(n)
-	return base + (int64(zigzag>>1) ^ -int64(zigzag&1)), true
+	zigzag := binary.LittleEndian.Uint64(data[i+1:]) & (1<<(8*n) - 1)
+	return base + (int64(zigzag>>1) ^ -int64(zigzag&1)), i + 1 + int(n)
 }
 
 type integer interface {
@@ -79,11 +76,11 @@ type integer interface {
 // Int codes a number.
 func Int[T integer](c *Coder, field *T) {
 	if !c.reading {
-		c.write(int64(*field), 0, true)
+		c.data = write(c.data, int64(*field), 0, true)
 		return
 	}
-	v, _ := c.read(0)
-	*field = T(v)
+	v, next := read(c.data, c.next, 0)
+	*field, c.next = T(v), next
 }
 
 // Maybe codes numbers that may be unknown.
@@ -92,27 +89,43 @@ func Maybe[T integer](c *Coder, fields ...*model.Maybe[T]) { codeFrom(c, 0, fiel
 // Instants codes times that may be unknown.
 func (c *Coder) Instants(fields ...*model.Maybe[model.Instant]) { codeFrom(c, int64(c.base), fields) }
 
+// codeFrom works on local copies of the Coder's fields, which keeps them in registers.
 func codeFrom[T integer](c *Coder, base int64, fields []*model.Maybe[T]) {
-	for _, field := range fields {
-		if c.reading {
-			v, known := c.read(base)
-			*field = model.MaybeOf(T(v), known)
-		} else {
+	data, i := c.data, c.next
+	if !c.reading {
+		for _, field := range fields {
 			v, known := field.Get()
-			c.write(int64(v), base, known)
+			data = write(data, int64(v), base, known)
 		}
+		c.data = data
+		return
 	}
+	for _, field := range fields {
+		if data[i] == unknown {
+			*field = model.Maybe[T]{}
+			i++
+			continue
+		}
+		var v int64
+		v, i = read(data, i, base)
+		*field = model.Known(T(v))
+	}
+	c.next = i
 }
 
 // Floats codes numbers that may be unknown, without rounding.
 func (c *Coder) Floats(fields ...*model.Maybe[float64]) {
 	for _, field := range fields {
-		if c.reading {
-			v, known := c.read(0)
-			*field = model.MaybeOf(math.Float64frombits(uint64(v)), known)
-		} else {
-			v, known := field.Get()
-			c.write(int64(math.Float64bits(v)), 0, known)
+		switch v, known := field.Get(); {
+		case !c.reading:
+			c.data = write(c.data, int64(math.Float64bits(v)), 0, known)
+		case c.data[c.next] == unknown:
+			*field = model.Maybe[float64]{}
+			c.next++
+		default:
+			var word int64
+			word, c.next = read(c.data, c.next, 0)
+			*field = model.Known(math.Float64frombits(uint64(word)))
 		}
 	}
 }
