@@ -9,11 +9,11 @@ import (
 // from an arbitrary origin. Each size read adds a point. The zero value is ready to use.
 type ByteCurve struct {
 	points    []bytePoint // increasing in offset and total
-	last      Maybe[SizeRead]
-	skipped   int // consecutive reads that Observe skipped
+	last      SizeRead    // zero if there is none; any other is Still
 	variation sizeVariation
 	// observedFrom is the log end at the first read. Of earlier records only the total size is known.
 	observedFrom Offset
+	skipped      uint8        // consecutive reads that Observe skipped
 	startsAtBase bool         // the first point is a segment base
 	lastDeleted  logRange     // the most recently deleted range
 	deletedBytes byteEstimate // see Gone
@@ -61,7 +61,7 @@ const maxInexactReads = 2
 const minVariationReads = 8
 
 // Size returns the last size read that Observe accepted.
-func (c *ByteCurve) Size() (SizeRead, bool) { return c.last.Get() }
+func (c *ByteCurve) Size() (SizeRead, bool) { return c.last, c.last.Still }
 
 // Reset empties the curve.
 func (c *ByteCurve) Reset() { *c = ByteCurve{} }
@@ -104,8 +104,10 @@ func (c *ByteCurve) At(o Offset) (Bytes, bool) {
 		end := c.points[n-1]
 		return end.total + Bytes(c.PerOffset()*float64(o-end.at)), true
 	}
-	if unobserved, ok := c.unobserved(); i == 1 && ok && o >= c.points[0].at {
-		return unobserved.bytesAt(o), true
+	if i == 1 && o > c.points[0].at {
+		if unobserved, ok := c.unobserved(); ok {
+			return unobserved.bytesAt(o), true
+		}
 	}
 	a, b := c.points[i-1], c.points[i]
 	if b.at == a.at {
@@ -136,8 +138,10 @@ func (c *ByteCurve) Offset(total Bytes) (Offset, bool) {
 		}
 		return end.at + Offset(float64(total-end.total)/rate+roundingSlack), true
 	}
-	if unobserved, ok := c.unobserved(); i == 1 && ok && total >= c.points[0].total {
-		return unobserved.offset(total), true
+	if i == 1 && total >= c.points[0].total {
+		if unobserved, ok := c.unobserved(); ok {
+			return unobserved.offset(total), true
+		}
 	}
 	a, b := c.points[i-1], c.points[i]
 	if b.total == a.total {
@@ -149,7 +153,7 @@ func (c *ByteCurve) Offset(total Bytes) (Offset, bool) {
 
 // AtMost returns an upper bound on the bytes from an offset to the log end at the last size read.
 func (c *ByteCurve) AtMost(from Offset) (Bytes, bool) {
-	size, ok := c.last.Get()
+	size, ok := c.Size()
 	if !ok {
 		return 0, false
 	}

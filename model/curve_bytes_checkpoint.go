@@ -26,7 +26,7 @@ const maxSketchPoints = 24
 
 // Sketch returns a checkpoint of the curve, or nil if it has no read of the current replica.
 func (c *ByteCurve) Sketch() *ByteSketch {
-	last, ok := c.last.Get()
+	last, ok := c.Size()
 	if !ok || len(c.points) < 2 {
 		return nil
 	}
@@ -65,6 +65,6 @@ func (c *ByteCurve) Resume(s *ByteSketch) {
 	}
 	*c = ByteCurve{
 		points: points, observedFrom: s.End - s.Watched, startsAtBase: s.Based, variation: sizeVariation{reads: s.Even, deviation: float64(s.Uneven) / 1e6},
-		last: Known(SizeRead{Bytes: s.Size, EndBefore: s.End, EndAfter: s.End, LogStart: s.Start, Still: true}),
+		last: SizeRead{Bytes: s.Size, EndBefore: s.End, EndAfter: s.End, LogStart: s.Start, Still: true},
 	}
 }

@@ -2,7 +2,7 @@ package model
 
 // Move prepares for reads from another replica, which has the same records but other segment bases.
 func (c *ByteCurve) Move() {
-	c.last, c.startsAtBase, c.lastDeleted, c.skipped = Maybe[SizeRead]{}, false, logRange{}, 0
+	c.last, c.startsAtBase, c.lastDeleted, c.skipped = SizeRead{}, false, logRange{}, 0
 }
 
 // observeNewReplica adds the first read after Move.
@@ -11,13 +11,13 @@ func (c *ByteCurve) observeNewReplica(r SizeRead) {
 	next := r.point(0)
 	appended := c.infer(next.at - from.at)
 	next.total, next.slack = max(tip.total, from.total+appended), tip.slack+float32(c.variation.slack(appended))
-	c.last = Known(r)
+	c.last = r
 	c.extend(next)
 }
 
 // Begins estimates the base offset of the first segment from the log's size.
 func (c *ByteCurve) Begins() (Offset, bool) {
-	r, ok := c.last.Get()
+	r, ok := c.Size()
 	total, known := c.Total()
 	if !ok || !known || len(c.points) < 2 {
 		return 0, false

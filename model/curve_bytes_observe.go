@@ -17,13 +17,13 @@ func (c *ByteCurve) Observe(r SizeRead, base bool, full Filled) bool {
 	if !r.Still || r.EndAfter < r.EndBefore {
 		return false
 	}
-	prev, ok := c.last.Get()
+	prev, ok := c.Size()
 	if !ok && len(c.points) > 1 {
 		c.observeNewReplica(r)
 		return true
 	}
 	if !ok || len(c.points) == 0 {
-		c.last, c.observedFrom = Known(r), r.EndAfter
+		c.last, c.observedFrom = r, r.EndAfter
 		c.points = append(c.points[:0],
 			bytePoint{at: r.LogStart, margin: exact}, r.point(r.Bytes))
 		return true
@@ -36,7 +36,7 @@ func (c *ByteCurve) Observe(r SizeRead, base bool, full Filled) bool {
 	if !deleted {
 		c.variation.observe(r, prev, c.PerOffset())
 	}
-	c.last, c.skipped = Known(r), 0
+	c.last, c.skipped = r, 0
 	next := c.nextPoint(r, prev, deleted)
 	c.deletedBytes = byteEstimate{}
 	if deleted && base && c.startsAtBase {

@@ -9,34 +9,36 @@ const (
 // Growth is the sampled history of a counter, such as the log end offset or the bytes appended.
 // Older samples are thinned out progressively. The zero value is ready to use.
 type Growth struct {
-	points       growthPoints
+	words        []int64 // the samples; see point
 	lastIncrease Instant // time of the last sample that showed an increase
 	gapMean      float64 // moving average of the milliseconds between increases
 	pastPeak     float32 // highest rate per millisecond that was followed by a sharp slowdown
 	surge        uint8   // index at which the current surge begins; 0 if none
 	increased    bool
+	n            uint8 // number of samples
+	wide         bool  // see point
 }
 
 // Add records a sample, unless it is no newer than the last. A lower value means that the log was
 // replaced, and restarts the history.
 func (g *Growth) Add(at Instant, value int64) {
-	n := g.points.len()
-	if n > 0 && at <= g.points.get(n-1).at {
+	n := g.len()
+	if n > 0 && at <= g.point(n-1).at {
 		return
 	}
-	if n > 0 && value < g.points.get(n-1).value {
+	if n > 0 && value < g.point(n-1).value {
 		*g = Growth{}
 		n = 0
 	}
-	if n > 0 && value > g.points.get(n-1).value {
+	if n > 0 && value > g.point(n-1).value {
 		g.recordIncrease(at)
 	}
 	if n == maxGrowthPoints { // thin first, so that the slice never outgrows its allocation
 		old := n + 1 - growthRecent
-		i := narrowest(old, func(i int) int64 { return int64(g.points.get(i+1).at-g.points.get(i-1).at) * int64(old-i+8) }, nonePinned)
-		g.points.delete(i)
+		i := narrowest(old, func(i int) int64 { return int64(g.point(i+1).at-g.point(i-1).at) * int64(old-i+8) }, nonePinned)
+		g.deletePoint(i)
 	}
-	g.points.add(growthPoint{at, value})
+	g.appendPoint(growthPoint{at, value})
 	g.recordPeak()
 	g.surge = uint8(g.findSurge())
 }
@@ -55,10 +57,10 @@ func (g *Growth) recordIncrease(at Instant) {
 // Idle reports whether the counter has been constant for longer than both timeout and three times
 // the usual interval between increases.
 func (g *Growth) Idle(now Instant, timeout Millis) bool {
-	if g.points.len() == 0 {
+	if g.len() == 0 {
 		return true
 	}
-	since := g.points.get(0).at
+	since := g.point(0).at
 	if g.increased {
 		since = g.lastIncrease
 	}
@@ -74,52 +76,52 @@ func (g *Growth) Rose() (at Instant, ok bool) { return g.lastIncrease, g.increas
 // Passed returns the time of the first sample >= value. ok is false unless the counter crossed
 // value within the history.
 func (g *Growth) Passed(value int64) (at Instant, ok bool) {
-	i := g.points.firstAtLeast(value)
-	if i == 0 || i == g.points.len() {
+	i := g.firstAtLeast(value)
+	if i == 0 || i == g.len() {
 		return 0, false
 	}
-	return g.points.get(i).at, true
+	return g.point(i).at, true
 }
 
 // Before returns the time of the last sample < value. ok is as for Passed.
 func (g *Growth) Before(value int64) (at Instant, ok bool) {
-	i := g.points.firstAtLeast(value)
-	if i == 0 || i == g.points.len() {
+	i := g.firstAtLeast(value)
+	if i == 0 || i == g.len() {
 		return 0, false
 	}
-	return g.points.get(i - 1).at, true
+	return g.point(i - 1).at, true
 }
 
 // Around returns the last sample <= value (0 if none) and the first sample > value. ok is false if
 // no sample is greater.
 func (g *Growth) Around(value int64) (below, above int64, ok bool) {
-	i := g.points.firstAbove(value)
-	if i == g.points.len() {
+	i := g.firstAbove(value)
+	if i == g.len() {
 		return 0, 0, false
 	}
 	if i > 0 {
-		below = g.points.get(i - 1).value
+		below = g.point(i - 1).value
 	}
-	return below, g.points.get(i).value, true
+	return below, g.point(i).value, true
 }
 
 // Span returns the time from the first sample to the last.
 func (g *Growth) Span() Millis {
-	if g.points.len() < 2 {
+	if g.len() < 2 {
 		return 0
 	}
-	return g.points.last().at.Sub(g.points.get(0).at)
+	return g.newest().at.Sub(g.point(0).at)
 }
 
 // Rate returns the mean increase per millisecond over the last window, or over the whole history if
 // that is shorter. ok is false with fewer than two samples.
 func (g *Growth) Rate(window Millis) (perMs float64, ok bool) {
-	n := g.points.len()
+	n := g.len()
 	if n < 2 {
 		return 0, false
 	}
-	tip := g.points.get(n - 1)
-	from := g.points.get(min(g.windowStart(window), n-2))
+	tip := g.point(n - 1)
+	from := g.point(min(g.windowStart(window), n-2))
 	return float64(tip.value-from.value) / float64(tip.at.Sub(from.at)), true
 }
 
@@ -130,17 +132,17 @@ func (g *Growth) TimeFor(amount int64, earlier Maybe[float64]) (d Millis, ok boo
 	if amount <= 0 {
 		return 0, true
 	}
-	n := g.points.len()
+	n := g.len()
 	rest, spent := float64(amount), Millis(0)
 	if n >= 2 {
-		tip := g.points.get(n - 1)
+		tip := g.point(n - 1)
 		target := tip.value - amount
-		if i := g.points.firstAbove(target) - 1; i >= 0 {
-			a, b := g.points.get(i), g.points.get(i+1)
+		if i := g.firstAbove(target) - 1; i >= 0 {
+			a, b := g.point(i), g.point(i+1)
 			fraction := float64(target-a.value) / float64(b.value-a.value)
 			return tip.at.Sub(a.at) - Millis(fraction*float64(b.at.Sub(a.at))), true
 		}
-		rest -= float64(tip.value - g.points.get(0).value)
+		rest -= float64(tip.value - g.point(0).value)
 		spent = g.Span()
 	}
 	rate, known := earlier.Get()
@@ -156,62 +158,65 @@ func (g *Growth) TimeFor(amount int64, earlier Maybe[float64]) (d Millis, ok boo
 
 // First returns the oldest sample.
 func (g *Growth) First() (at Instant, value int64, ok bool) {
-	if g.points.len() == 0 {
+	if g.len() == 0 {
 		return 0, 0, false
 	}
-	return g.points.get(0).at, g.points.get(0).value, true
+	return g.point(0).at, g.point(0).value, true
 }
 
 // Last returns the newest sample.
 func (g *Growth) Last() (value int64, at Instant, ok bool) {
-	if g.points.len() == 0 {
+	if g.len() == 0 {
 		return 0, 0, false
 	}
-	p := g.points.last()
+	p := g.newest()
 	return p.value, p.at, true
 }
 
 // Since returns the increase over the window that ends at the newest sample. covered is the time
 // actually spanned: at least window, unless the history is shorter.
 func (g *Growth) Since(window Millis) (amount int64, covered Millis) {
-	n := g.points.len()
+	n := g.len()
 	if n < 2 {
 		return 0, 0
 	}
-	tip, from := g.points.get(n-1), g.points.get(g.windowStart(window))
+	tip, from := g.point(n-1), g.point(g.windowStart(window))
 	return tip.value - from.value, tip.at.Sub(from.at)
 }
 
 // windowStart returns the index of the newest sample at least window before the last, or 0.
 func (g *Growth) windowStart(window Millis) int {
-	from := g.points.last().at.Add(-window)
-	return max(0, g.points.firstAfter(from)-1)
+	from := g.newest().at.Add(-window)
+	if g.point(0).at >= from {
+		return 0
+	}
+	return g.firstAfter(from) - 1
 }
 
 // Reached interpolates the time at which the counter reached value. ok is as for Passed.
 func (g *Growth) Reached(value int64) (at Instant, ok bool) {
-	i := g.points.firstAtLeast(value)
-	if i == 0 || i == g.points.len() {
+	i := g.firstAtLeast(value)
+	if i == 0 || i == g.len() {
 		return 0, false
 	}
-	a, b := g.points.get(i-1), g.points.get(i)
+	a, b := g.point(i-1), g.point(i)
 	fraction := float64(value-a.value) / float64(b.value-a.value)
 	return a.at.Add(Millis(fraction * float64(b.at.Sub(a.at)))), true
 }
 
 // At interpolates the counter at t. Outside the history it returns the nearest sample.
 func (g *Growth) At(t Instant) float64 {
-	n := g.points.len()
-	i := g.points.firstAfter(t)
+	n := g.len()
+	i := g.firstAfter(t)
 	switch {
 	case n == 0:
 		return 0
 	case i == 0:
-		return float64(g.points.get(0).value)
+		return float64(g.point(0).value)
 	case i == n:
-		return float64(g.points.get(n - 1).value)
+		return float64(g.point(n - 1).value)
 	}
-	a, b := g.points.get(i-1), g.points.get(i)
+	a, b := g.point(i-1), g.point(i)
 	fraction := float64(t.Sub(a.at)) / float64(b.at.Sub(a.at))
 	return float64(a.value) + fraction*float64(b.value-a.value)
 }
@@ -219,10 +224,10 @@ func (g *Growth) At(t Instant) float64 {
 // Sketch returns a checkpoint: samples at exponentially growing distances from the newest, oldest
 // first. Adding them to an empty Growth reproduces the rates approximately.
 func (g *Growth) Sketch() (at []Instant, values []int64) {
-	for i := range g.points.len() {
-		left := g.points.len() - 1 - i
+	for i := range g.len() {
+		left := g.len() - 1 - i
 		if left&(left+1) == 0 || i == 0 {
-			p := g.points.get(i)
+			p := g.point(i)
 			at, values = append(at, p.at), append(values, p.value)
 		}
 	}

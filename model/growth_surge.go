@@ -15,16 +15,20 @@ func (g *Growth) Surge() (perMs float64, ok bool) {
 	if g.surge == 0 {
 		return 0, false
 	}
-	return g.rateBetween(int(g.surge), g.points.len()-1), true
+	return g.rateBetween(int(g.surge), g.len()-1), true
 }
 
 // findSurge returns the index at which the current surge begins, or 0.
 func (g *Growth) findSurge() int {
-	n := g.points.len()
+	n := g.len()
 	begin := n - 1
 	newest := g.rateBetween(n-2, n-1)
-	for begin > 0 && newest > 0 && g.rateBetween(begin-1, begin) >= newest/2 {
-		begin--
+	for to := g.newest(); begin > 0 && newest > 0; begin-- {
+		from := g.point(begin - 1)
+		if from.rateTo(to) < newest/2 {
+			break
+		}
+		to = from
 	}
 	if begin < surgeIntervals || n-1-begin < surgeIntervals {
 		return 0
@@ -44,7 +48,7 @@ func (g *Growth) findSurge() int {
 // recordPeak saves the previous interval's rate if the rate has just halved. This keeps a recurring
 // burst from counting as a surge after thinning has flattened the earlier ones.
 func (g *Growth) recordPeak() {
-	n := g.points.len()
+	n := g.len()
 	if rate := g.rateBetween(n-3, n-2); g.rateBetween(n-2, n-1) < rate/2 {
 		g.pastPeak = max(g.pastPeak, float32(rate))
 	}
@@ -56,7 +60,7 @@ func (g *Growth) TimeInSurge(amount int64, earlier Maybe[float64]) (d Millis, ok
 	if !ok {
 		return g.TimeFor(amount, earlier)
 	}
-	first, last := g.points.get(int(g.surge)), g.points.last()
+	first, last := g.point(int(g.surge)), g.newest()
 	appended, took := last.value-first.value, last.at.Sub(first.at)
 	if amount <= surgeDurationFactor*appended {
 		return Millis(float64(max(amount, 0)) / rate), true
@@ -70,6 +74,9 @@ func (g *Growth) rateBetween(from, to int) float64 {
 	if from < 0 || to <= from {
 		return 0
 	}
-	a, b := g.points.get(from), g.points.get(to)
+	return g.point(from).rateTo(g.point(to))
+}
+
+func (a growthPoint) rateTo(b growthPoint) float64 {
 	return float64(b.value-a.value) / float64(b.at.Sub(a.at))
 }

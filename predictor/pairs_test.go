@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+	"unsafe"
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/pairstate"
@@ -39,5 +40,15 @@ func TestPairsAddedInAnyOrderAreFoundAndSorted(t *testing.T) {
 		if !slices.Equal(keys, sorted) || ps.count != len(want) {
 			t.Fatalf("%d pairs %v, want %v", ps.count, keys, sorted)
 		}
+	}
+}
+
+// One more byte would move each to the allocator's next size class. Objects over 512 bytes have an 8-byte header.
+func TestPartitionsAndPairsStayInTheirSizeClass(t *testing.T) {
+	if got := unsafe.Sizeof(partition{}); got > 1024-8 {
+		t.Errorf("a partition takes %d bytes, want at most 1016", got)
+	}
+	if got := unsafe.Sizeof(pairstate.Pair{}); got > 320 {
+		t.Errorf("a pair takes %d bytes, want at most 320", got)
 	}
 }

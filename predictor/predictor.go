@@ -54,16 +54,13 @@ type Predictor struct {
 
 // partition joins the model of a log with the record of its forecasts.
 type partition struct {
-	key     model.PartitionKey
-	state   logstate.Partition
-	samples audit.Samples
-	errors  calibration.Errors
-	lookups lookupStatus
-	rank    int // in index.sorted
-
-	// As of the last poll.
-	isr           []model.BrokerID
-	failoverStart model.Maybe[model.Offset]
+	key           model.PartitionKey
+	state         logstate.Partition
+	samples       audit.Samples
+	errors        calibration.Errors
+	lookups       lookupStatus
+	rank          int                       // in index.sorted
+	failoverStart model.Maybe[model.Offset] // as of the last poll
 }
 
 // subject returns the zero Subject for nil.
@@ -205,21 +202,24 @@ func (p *Predictor) observePartition(part *partition, f *model.Partition, previo
 		p.auditor.BeforePoll(part.subject(), f, previous.At, p.snapshot.At)
 	}
 	advance := part.state.Observe(p.snapshot, f, p.timings, p.settings)
-	p.auditor.AfterPoll(part.subject(), p.snapshot, f, part.isr, advance)
-	part.isr, part.failoverStart = f.ISR, failoverStart(p.snapshot, f, p.cfg.Poll)
+	p.auditor.AfterPoll(part.subject(), p.snapshot, previous, f, advance)
+	part.failoverStart = failoverStart(p.snapshot, f, p.cfg.Poll)
 }
 
 func (p *Predictor) observePairs(s *model.Snapshot) {
 	var activity pairstate.GroupActivity
+	var keys []model.PartitionKey
 	p.pairs.withOffset = 0
-	for _, name := range slices.Sorted(maps.Keys(s.Groups)) {
-		g := p.groups.Get(name)
-		poll := pairstate.Poll{Snapshot: s, Group: g, PreviousRead: p.groups.PreviousRead(name), Absence: p.groups.Absence(name)}
-		for poll.Key, poll.Commit = range g.Offsets {
+	for name, listing := range p.groups.Listed {
+		g := listing.Group
+		poll := pairstate.Poll{Snapshot: s, Group: g, PreviousRead: listing.PreviousRead, Absence: listing.Absence}
+		keys = slices.AppendSeq(keys[:0], maps.Keys(g.Offsets))
+		slices.SortFunc(keys, model.PartitionKey.Compare) // to read and allocate memory sequentially
+		for _, poll.Key = range keys {
 			if part := p.partitions.Get(poll.Key); part != nil {
 				key := model.PairKey{Group: name, PartitionKey: poll.Key}
 				q := p.pair(key)
-				poll.Partition = &part.state
+				poll.Partition, poll.Commit = &part.state, g.Offsets[poll.Key]
 				part.state.DateAppends()
 				p.losses.record(key, g, q.Observe(&poll))
 				activity.Add(q, &poll)

@@ -28,7 +28,7 @@ func (p *Predictor) recentGroupsByPattern(s *model.Snapshot) map[string][]replac
 	}
 	recent := map[string][]replacement.Group{}
 	for _, name := range p.groups.BeganSince(s.At.Add(-horizon)) {
-		if pattern, ok := replacement.Pattern(name); ok && has(s.Groups, name) {
+		if pattern, ok := replacement.Pattern(name); ok {
 			recent[pattern] = nil
 		}
 	}

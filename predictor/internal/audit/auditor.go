@@ -53,7 +53,7 @@ func New(r Recorder, clockTolerance model.Millis) *Auditor {
 // the last offset that f shows deleted, since samples alone miss an early deletion between them.
 func (a *Auditor) BeforePoll(p Subject, f *model.Partition, previous, now model.Instant) {
 	l := p.State.Log()
-	p.Samples.events.purges.observeSize(l, f, now)
+	p.Samples.events.observeSize(l, f, now)
 	start, _ := f.LogStart.Get()
 	last := min(start, l.End()) - 1
 	deleted := l.HasOffsets() && last >= l.Start() && !l.Settings().Nominal
@@ -72,14 +72,14 @@ func (a *Auditor) BeforePoll(p Subject, f *model.Partition, previous, now model.
 	}
 }
 
-// AfterPoll scores the samples that an advance, which may be nil, has deleted, and those long overdue. isr is that
-// of the previous poll. After an unforeseeable event only the floor is judged.
-func (a *Auditor) AfterPoll(p Subject, s *model.Snapshot, f *model.Partition, isr []model.BrokerID, advance *logstate.Advance) {
+// AfterPoll scores the samples that an advance, which may be nil, has deleted, and those long overdue. previous is
+// nil at the first poll. After an unforeseeable event only the floor is judged.
+func (a *Auditor) AfterPoll(p Subject, s, previous *model.Snapshot, f *model.Partition, advance *logstate.Advance) {
 	events := &p.Samples.events
-	events.observe(p.State.Log(), f, isr, s.At)
-	purged := advance != nil && events.purges.observeAdvance(f.Key.Topic, advance)
+	events.observe(p.State.Log(), f, previous, s.At)
+	purged := advance != nil && events.observeAdvance(f.Key.Topic, advance)
 	score := func(m sample, at model.Instant, margin model.Millis) {
-		if events.lastAt <= m.made && !m.empty {
+		if events.past().lastAt <= m.made && !m.empty {
 			class := calibration.ClassOf(m.rule, horizons[m.horizon].bucket, p.State.Log().Settings())
 			p.Errors.Add(class, float64(m.loss), float64(m.since(at)-m.loss), losstime.CheckError(p.State)+margin)
 			a.record(m, at, margin, false)
@@ -91,7 +91,7 @@ func (a *Auditor) AfterPoll(p Subject, s *model.Snapshot, f *model.Partition, is
 		case deleted && advance.Until < m.floor:
 			if len(a.pending) < maxPending {
 				v := violation{key: f.Key, id: p.State.ID(), sample: m, advance: *advance, purged: purged}
-				v.needsSize = events.cause(p.State, v) == Unexplained
+				v.needsSize = events.past().cause(p.State, v) == Unexplained
 				a.pending = append(a.pending, v)
 			}
 		case deleted:
@@ -133,7 +133,7 @@ func (a *Auditor) Explain(s *model.Snapshot, find func(model.PartitionKey) Subje
 		if !ok || !p.State.Log().HasSettings() || read <= v.advance.Until {
 			return false
 		}
-		cause := p.Samples.events.cause(p.State, v)
+		cause := p.Samples.events.past().cause(p.State, v)
 		a.recorder.Violated(cause)
 		if at, margin, ok := deletionTime(p.State, &v.advance); ok && cause.foreseeable() && !v.sample.empty && !v.sample.floorOnly {
 			a.record(v.sample, at, margin, true)

@@ -33,21 +33,47 @@ func (c Cause) foreseeable() bool { return c == Unexplained || c == ProduceCeili
 
 // events detects, by comparing polls, what voids the earlier forecasts of a log.
 type events struct {
-	leader     model.Maybe[model.BrokerID]
-	epoch      int32
-	end        model.Offset
-	settings   *model.Settings
+	leader   model.Maybe[model.BrokerID]
+	epoch    int32
+	end      model.Offset
+	settings *model.Settings
+	found    *findings // nil until there is one
+}
+
+type findings struct {
 	last       Cause
 	lastAt     model.Instant
 	reloadedAt model.Instant // the same leader began a new epoch, as after a restart
 	purges     purges
 }
 
-func (e *events) observe(l *history.Log, f *model.Partition, isr []model.BrokerID, now model.Instant) {
+// past returns the findings so far.
+func (e *events) past() findings {
+	if e.found == nil {
+		return findings{}
+	}
+	return *e.found
+}
+
+// update returns the findings for writing.
+func (e *events) update() *findings {
+	if e.found == nil {
+		e.found = &findings{}
+	}
+	return e.found
+}
+
+func (e *events) record(c Cause, now model.Instant) {
+	f := e.update()
+	f.last, f.lastAt = c, now
+}
+
+// observe takes a poll that the log has observed. previous is nil at the first.
+func (e *events) observe(l *history.Log, f *model.Partition, previous *model.Snapshot, now model.Instant) {
 	if old, set := e.settings, l.Settings(); l.HasSettings() {
-		if old != nil && (old.RetentionMs != set.RetentionMs || old.RetentionBytes != set.RetentionBytes ||
+		if old != nil && old != set && (old.RetentionMs != set.RetentionMs || old.RetentionBytes != set.RetentionBytes ||
 			retention.Timed(old) != retention.Timed(set) || retention.Sized(old) != retention.Sized(set)) {
-			e.last, e.lastAt = ConfigChanged, now
+			e.record(ConfigChanged, now)
 		}
 		e.settings = set
 	}
@@ -55,21 +81,25 @@ func (e *events) observe(l *history.Log, f *model.Partition, isr []model.BrokerI
 		switch {
 		case !known || f.Leader == leader && f.LeaderEpoch == e.epoch:
 		case f.Leader == leader:
-			e.reloadedAt = now
-		case len(isr) > 0 && !slices.Contains(isr, f.Leader):
-			e.last, e.lastAt = UncleanElection, now
+			e.update().reloadedAt = now
+		case previous != nil && wasOutOfSync(f.Leader, previous.Partitions[f.Key].ISR):
+			e.record(UncleanElection, now)
 		default:
-			e.last, e.lastAt = Failover, now
+			e.record(Failover, now)
 		}
 		e.leader, e.epoch = model.Known(f.Leader), f.LeaderEpoch
 	}
 	if l.End() < e.end {
-		e.last, e.lastAt = UncleanElection, now
+		e.record(UncleanElection, now)
 	}
 	e.end = l.End()
 }
 
-func (e *events) cause(p *logstate.Partition, v violation) Cause {
+func wasOutOfSync(id model.BrokerID, isr []model.BrokerID) bool {
+	return len(isr) > 0 && !slices.Contains(isr, id)
+}
+
+func (e findings) cause(p *logstate.Partition, v violation) Cause {
 	m, a := v.sample, v.advance
 	followsRestart := e.reloadedAt != 0 && a.After.Sub(e.reloadedAt) <= initialCheckDelay+p.Checks().Interval
 	switch {

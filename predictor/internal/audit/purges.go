@@ -15,19 +15,19 @@ type purges struct {
 }
 
 // observeSize must be called before the log observes f.
-func (p *purges) observeSize(l *history.Log, f *model.Partition, now model.Instant) {
+func (e *events) observeSize(l *history.Log, f *model.Partition, now model.Instant) {
 	if size, ok := f.Size.Get(); ok && !l.Settings().Tiered && segments.FreedNoSegment(l.Bytes(), size) {
-		p.keptAt = now
+		e.update().purges.keptAt = now
 	}
 }
 
 // observeAdvance reports whether an application was purging the log regularly before a.
-func (p *purges) observeAdvance(topic string, a *logstate.Advance) (regular bool) {
-	regular = p.lead >= minPurges || retention.PurgedByStreams(topic)
+func (e *events) observeAdvance(topic string, a *logstate.Advance) (regular bool) {
+	lead := e.past().purges.lead
 	if !a.Due && !a.NearBase {
-		p.lead = min(p.lead+1, maxPurges)
-	} else {
-		p.lead = max(p.lead-1, 0)
+		e.update().purges.lead = min(lead+1, maxPurges)
+	} else if lead > 0 {
+		e.update().purges.lead = lead - 1
 	}
-	return regular
+	return lead >= minPurges || retention.PurgedByStreams(topic)
 }

@@ -8,7 +8,7 @@ import (
 
 func TestFirstAdvanceOfARepartitionTopicIsAPurge(t *testing.T) {
 	for topic, want := range map[string]bool{"app-counts-repartition": true, "orders": false} {
-		if got := new(purges).observeAdvance(topic, &logstate.Advance{NearBase: true, AtBase: true}); got != want {
+		if got := new(events).observeAdvance(topic, &logstate.Advance{NearBase: true, AtBase: true}); got != want {
 			t.Errorf("%s: got %t, want %t", topic, got, want)
 		}
 	}

@@ -15,6 +15,7 @@ import (
 type Groups struct {
 	policy policy
 	all    map[string]*group
+	sorted []namedGroup                // all, by name; nil if outdated
 	saved  map[string]checkpoint.Group // restored and not seen since
 	// listedAt is when all groups of the shard were last listed; 0 if never.
 	listedAt        model.Instant
@@ -33,6 +34,13 @@ type group struct {
 	// One of these is known once it is no longer listed.
 	expiredAt, deletedAt model.Maybe[model.Instant]
 }
+
+type namedGroup struct {
+	name string
+	*group
+}
+
+func (g *group) isListed() bool { return !g.expiredAt.IsKnown() && !g.deletedAt.IsKnown() }
 
 // canExpire is false for share groups, whose coordinator keeps their offsets, and for offsets outside Kafka.
 func (g *group) canExpire() bool {
@@ -65,8 +73,7 @@ func (gs *Groups) Observe(s *model.Snapshot, poll model.Millis, commits func(sel
 			if !existed && gs.listedAt != 0 && s.Started.Sub(gs.listedAt) <= recentPolls*poll {
 				g.began = s.Started
 			}
-			gs.all[name] = g
-			delete(gs.saved, name)
+			gs.add(name, g)
 		}
 		if !g.listed.HasMembers() {
 			g.idle = max(g.read, gs.listedAt, gs.restoredAt)
@@ -90,6 +97,23 @@ func (gs *Groups) Observe(s *model.Snapshot, poll model.Millis, commits func(sel
 	}
 }
 
+// add replaces the group's checkpoint.
+func (gs *Groups) add(name string, g *group) {
+	delete(gs.saved, name)
+	gs.all[name], gs.sorted = g, nil
+}
+
+func (gs *Groups) byName() []namedGroup {
+	if gs.sorted == nil {
+		gs.sorted = make([]namedGroup, 0, len(gs.all))
+		for name, g := range gs.all {
+			gs.sorted = append(gs.sorted, namedGroup{name, g})
+		}
+		slices.SortFunc(gs.sorted, func(a, b namedGroup) int { return cmp.Compare(a.name, b.name) })
+	}
+	return gs.sorted
+}
+
 func (gs *Groups) observeUnlisted(s *model.Snapshot, poll model.Millis, commits func(func(string) bool) map[string][]Commit) {
 	vanished := map[string]*group{}
 	maps.DeleteFunc(gs.all, func(name string, g *group) bool {
@@ -110,6 +134,9 @@ func (gs *Groups) observeUnlisted(s *model.Snapshot, poll model.Millis, commits 
 		vanished[name] = g
 		return false
 	})
+	if len(gs.all) < len(gs.sorted) {
+		gs.sorted = nil
+	}
 	if len(vanished) == 0 {
 		return
 	}
@@ -174,11 +201,11 @@ func (gs *Groups) Lifetime(name string) (began, busy model.Maybe[model.Instant])
 	return model.MaybeOf(g.began, g.began != 0), g.busy
 }
 
-// BeganSince returns the groups that polls saw begin at or after t, in no order.
+// BeganSince returns the listed groups that polls saw begin at or after t.
 func (gs *Groups) BeganSince(t model.Instant) (names []string) {
-	for name, g := range gs.all {
-		if g.began != 0 && g.began >= t {
-			names = append(names, name)
+	for _, g := range gs.byName() {
+		if g.began != 0 && g.began >= t && g.isListed() {
+			names = append(names, g.name)
 		}
 	}
 	return names
@@ -192,17 +219,30 @@ func (gs *Groups) Get(name string) *model.Group {
 	return nil
 }
 
-// All yields every group, in no order.
+// All yields every group, by name.
 func (gs *Groups) All(yield func(*model.Group) bool) {
-	for _, g := range gs.all {
+	for _, g := range gs.byName() {
 		if !yield(&g.listed) {
 			return
 		}
 	}
 }
 
-// PreviousRead returns when a listed group's offsets were last read before this poll; 0 if never.
-func (gs *Groups) PreviousRead(name string) model.Instant { return gs.all[name].previousRead }
+// Listing is a group of the last poll, with what earlier polls saw of it.
+type Listing struct {
+	Group        *model.Group
+	PreviousRead model.Instant // when its offsets were last read before this poll; 0 if never
+	Absence      Absence
+}
+
+// Listed yields the groups of the last poll, by name.
+func (gs *Groups) Listed(yield func(string, Listing) bool) {
+	for _, g := range gs.byName() {
+		if g.isListed() && !yield(g.name, Listing{&g.listed, g.previousRead, gs.absence(g.group)}) {
+			return
+		}
+	}
+}
 
 // Absence is what earlier polls saw of a group that may just have returned.
 type Absence struct {
@@ -213,9 +253,7 @@ type Absence struct {
 	Expiring   bool // its offsets can expire, and the brokers show when
 }
 
-// Absence describes a listed group.
-func (gs *Groups) Absence(name string) Absence {
-	g := gs.all[name]
+func (gs *Groups) absence(g *group) Absence {
 	return Absence{
 		Idle: g.idle, Listed: gs.previousListing, HadMembers: g.busy.IsKnown(),
 		Created: g.began > gs.previousListing, Expiring: g.canExpire() && gs.policy.retention > 0,
@@ -281,7 +319,6 @@ func (gs *Groups) Revive(name string, topicDeleted bool, now model.Instant) bool
 		gs.saved[name] = c
 		return false
 	}
-	delete(gs.saved, name)
-	gs.all[name] = &group{listed: model.Group{Name: name, State: "Empty"}, busy: model.MaybeOf(c.Busy, c.Busy != 0), expiredAt: model.Known(cmp.Or(c.Gone, now))}
+	gs.add(name, &group{listed: model.Group{Name: name, State: "Empty"}, busy: model.MaybeOf(c.Busy, c.Busy != 0), expiredAt: model.Known(cmp.Or(c.Gone, now))})
 	return true
 }

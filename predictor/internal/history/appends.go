@@ -17,7 +17,7 @@ type Appends struct {
 // Update returns the appends after a poll: nil unless the log is compacted. a may be nil.
 func (a *Appends) Update(l *Log) *Appends {
 	horizon, compacted := l.Settings().DeleteRetentionMs.Get()
-	at, _ := l.end.At()
+	at := l.endAt
 	switch {
 	case !l.HasSettings() || !l.HasEnd():
 		return a

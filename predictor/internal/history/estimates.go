@@ -102,9 +102,8 @@ func RateWindow(l *Log) model.Millis {
 
 // ExpectedEnd extrapolates the high watermark from its last read.
 func (l *Log) ExpectedEnd(at model.Instant) model.Offset {
-	read, _ := l.end.At()
 	rate, _ := Rate(&l.ends, RateWindow(l))
-	return l.End() + model.Offset(rate*float64(max(0, at.Sub(read))))
+	return l.End() + model.Offset(rate*float64(max(0, at.Sub(l.endAt))))
 }
 
 // Rate returns the growth per millisecond: that of an ongoing surge, or else the mean over the window.

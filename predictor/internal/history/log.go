@@ -10,13 +10,15 @@ import (
 
 // Log is the observed history of one partition. Only package logstate and timestamp lookups modify it.
 type Log struct {
-	poll         model.Millis
-	settings     *model.Settings // shared between partitions; nil if unknown
-	start, end   model.Read[model.Offset]
-	times        model.TimeCurve
-	bytes        model.ByteCurve
-	ends, volume model.Growth
-	delay        model.Millis
+	poll             model.Millis
+	settings         *model.Settings // shared between partitions; nil if unknown
+	start, end       model.Offset    // 0 until read
+	startAt, endAt   model.Instant
+	hasStart, hasEnd bool
+	times            model.TimeCurve
+	bytes            model.ByteCurve
+	ends, volume     model.Growth
+	delay            model.Millis
 }
 
 // New returns an empty history for the given poll interval.
@@ -39,22 +41,29 @@ func (l *Log) Settings() *model.Settings {
 func (l *Log) HasSettings() bool { return l.settings != nil }
 
 // StartRead returns the last read of the log start offset.
-func (l *Log) StartRead() model.Read[model.Offset] { return l.start }
+func (l *Log) StartRead() model.Read[model.Offset] { return readOf(l.start, l.startAt, l.hasStart) }
 
 // EndRead returns the last read of the high watermark.
-func (l *Log) EndRead() model.Read[model.Offset] { return l.end }
+func (l *Log) EndRead() model.Read[model.Offset] { return readOf(l.end, l.endAt, l.hasEnd) }
+
+func readOf(o model.Offset, at model.Instant, ok bool) model.Read[model.Offset] {
+	if !ok {
+		return model.Read[model.Offset]{}
+	}
+	return model.ReadAt(o, at)
+}
 
 // Start returns the log start offset; 0 if unknown.
-func (l *Log) Start() model.Offset { return model.MaybeOf(l.start.Get()).Or(0) }
+func (l *Log) Start() model.Offset { return l.start }
 
 // End returns the high watermark; 0 if unknown.
-func (l *Log) End() model.Offset { return model.MaybeOf(l.end.Get()).Or(0) }
+func (l *Log) End() model.Offset { return l.end }
 
 // HasEnd reports whether the high watermark is known.
-func (l *Log) HasEnd() bool { return model.MaybeOf(l.end.Get()).IsKnown() }
+func (l *Log) HasEnd() bool { return l.hasEnd }
 
 // HasOffsets reports whether both the log start and the high watermark are known.
-func (l *Log) HasOffsets() bool { return l.HasEnd() && model.MaybeOf(l.start.Get()).IsKnown() }
+func (l *Log) HasOffsets() bool { return l.hasStart && l.hasEnd }
 
 // Times maps an offset to the largest timestamp up to it.
 func (l *Log) Times() *model.TimeCurve { return &l.times }
@@ -72,7 +81,10 @@ func (l *Log) Volume() *model.Growth { return &l.volume }
 func (l *Log) Configure(set *model.Settings) { l.settings = set }
 
 // ObserveStart records a log start.
-func (l *Log) ObserveStart(r model.Read[model.Offset]) { l.start = r }
+func (l *Log) ObserveStart(r model.Read[model.Offset]) {
+	l.start, l.hasStart = r.Get()
+	l.startAt, _ = r.At()
+}
 
 // ObserveEnd records a high watermark. A lower one means truncation, which voids what is known of the records.
 func (l *Log) ObserveEnd(r model.Read[model.Offset]) {
@@ -82,9 +94,9 @@ func (l *Log) ObserveEnd(r model.Read[model.Offset]) {
 		l.times.Reset()
 		l.ForgetTimes()
 	}
-	l.end = r
-	at, _ := r.At()
-	l.ends.Add(at, int64(end))
+	l.end, l.hasEnd = r.Get()
+	l.endAt, _ = r.At()
+	l.ends.Add(l.endAt, int64(end))
 }
 
 // ForgetTimes drops the series that are dated by polls.
@@ -113,7 +125,7 @@ func (l *Log) SawArrive(o model.Offset) bool {
 
 // Save fills in the offsets and their history.
 func (l *Log) Save(c *checkpoint.Partition) {
-	c.At, _ = l.start.At()
+	c.At = l.startAt
 	c.Start, c.End, c.Poll, c.Bytes = l.Start(), l.End(), l.poll, l.bytes.Sketch()
 	at, ends := l.ends.Sketch()
 	for i := range at {
@@ -126,7 +138,7 @@ func (l *Log) Restore(c *checkpoint.Partition) {
 	for _, point := range c.Ends {
 		l.ends.Add(c.At.Add(-model.Millis(point[0])), int64(c.End)-point[1])
 	}
-	l.end = model.ReadAt(c.End, c.At)
+	l.end, l.endAt, l.hasEnd = c.End, c.At, true
 	l.bytes.Resume(c.Bytes)
 }
 

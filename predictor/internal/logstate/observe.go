@@ -22,10 +22,11 @@ func (p *Partition) ObserveTopic(id model.TopicID) (recreated bool) {
 // Observe takes one poll. It returns the log start advance since the previous read, or nil.
 func (p *Partition) Observe(s *model.Snapshot, f *model.Partition, timings checktime.Brokers, cache SettingsCache) (advance *Advance) {
 	l := &p.log
+	restoredAt, _ := l.EndRead().At() // if p.restored
 	p.observeLeader(f)
 	leader := p.leader.ID.Or(f.Leader) // the last one, while there is none
 	broker := brokerOf(s, f, leader)
-	p.observeSettings(cache.resolve(s.Topics[f.Key.Topic], f.Leader, broker), s.At)
+	p.observeSettings(cache.resolve(s.Topics[f.Key.Topic], f.Leader, broker, l.Settings()), s.At)
 	set := l.Settings()
 	plain := l.HasSettings() && !set.Policy.Compacts() && !set.Tiered && !set.Nominal
 	p.checks = checktime.Checks{Interval: retention.CheckInterval(broker, set)}
@@ -42,7 +43,7 @@ func (p *Partition) Observe(s *model.Snapshot, f *model.Partition, timings check
 	}
 	if stable, ok := f.LastStable.FreshSince(s.Started); ok {
 		// Below the previous poll's high watermark, so that the usual short transactions do not count.
-		p.stable = model.MaybeOf(stable, stable < l.End())
+		p.stable, p.inTransaction = stable, stable < l.End()
 	}
 	if hasEnd && consistent {
 		p.observeEnd(f.End)
@@ -52,10 +53,10 @@ func (p *Partition) Observe(s *model.Snapshot, f *model.Partition, timings check
 	}
 	p.startAsOf = model.MaybeOf(f.LogStartAsOf()).Or(p.startAsOf)
 	p.observeSize(f, s.Started)
-	if p.restoredAt != 0 && s.At.Sub(p.restoredAt) < maxSavedSizeAge {
-		l.KeepSavedSize(p.restoredAt)
+	if p.restored && s.At.Sub(restoredAt) < maxSavedSizeAge {
+		l.KeepSavedSize(restoredAt)
 	}
-	p.restoredAt = 0
+	p.restored = false
 	p.observeOldest(f.Oldest)
 	p.lookups.ObserveTiering(l, f.LocalLogStart)
 	p.arrivals = p.arrivals.Update(l, f.Oldest)

@@ -15,23 +15,25 @@ import (
 	"kafka-retention-exporter/predictor/internal/traffic"
 )
 
-// Partition is all that is known about one log, regardless of who reads it.
+// Partition is all that is known about one log, regardless of who reads it. There may be 100,000, so rare parts are
+// behind pointers and small fields are adjacent, here and in its components.
 type Partition struct {
 	id       model.TopicID
 	previous *DeletedLog // nil unless the topic was re-created
 	leader   Leader
 	// leaderChanged keeps the previous leader's segments as the estimate until the new one has returned its log start.
 	leaderChanged bool
+	restored      bool // from a checkpoint, until the first Observe
+	inTransaction bool
+	stable        model.Offset // if inTransaction; see OpenTransaction
 	checks        checktime.Checks
 	// The log start is known to have been at its present offset from startSince to startAsOf.
 	startSince, startAsOf model.Instant
-	restoredAt            model.Instant // of the checkpoint, until the first Observe
 	settingsSince         model.Instant
 
 	log       history.Log
 	arrivals  *history.Arrivals
 	appends   *history.Appends
-	stable    model.Maybe[model.Offset] // see OpenTransaction
 	segments  segments.Estimator
 	compacted *segments.Compacted
 	bounds    bounds.Evidence
@@ -97,7 +99,9 @@ func (p *Partition) DateAppends() {
 }
 
 // OpenTransaction returns the last stable offset if a transaction held it back when it was last read.
-func (p *Partition) OpenTransaction() model.Maybe[model.Offset] { return p.stable }
+func (p *Partition) OpenTransaction() model.Maybe[model.Offset] {
+	return model.MaybeOf(p.stable, p.inTransaction)
+}
 
 // Bases returns the estimated segment bases.
 func (p *Partition) Bases() *segments.Bases { return p.segments.Bases() }
@@ -164,8 +168,8 @@ func (p *Partition) Save(key model.PartitionKey) checkpoint.Partition {
 	if p.appends != nil {
 		p.appends.Save(&c)
 	}
-	if stable, ok := p.stable.Get(); ok {
-		c.Stable = new(stable)
+	if p.inTransaction {
+		c.Stable = new(p.stable)
 	}
 	return c
 }
@@ -186,11 +190,11 @@ func (p *Partition) Restore(c *checkpoint.Partition, f *model.Partition) bool {
 		p.arrivals = history.RestoreArrivals(c)
 	}
 	if c.Stable != nil {
-		p.stable = model.Known(*c.Stable)
+		p.stable, p.inTransaction = *c.Stable, true
 	}
 	p.appends = history.RestoreAppends(c)
 	p.log.Restore(c)
-	p.restoredAt = c.At
+	p.restored = c.At != 0
 	if !f.LeaderKnown || f.Leader != c.Leader || f.LeaderEpoch != c.Epoch {
 		p.forgetReplica()
 		return true

@@ -16,8 +16,9 @@ func (c SettingsCache) Trim(topics int) {
 }
 
 // resolve returns the leader's settings or, until a new leader's are read, those with the shortest retention.ms.
-// It returns nil if none are known or access is now denied, since they may have changed.
-func (c SettingsCache) resolve(topic model.Topic, leader model.BrokerID, lastLeader model.Broker) *model.Settings {
+// It returns nil if none are known or access is now denied, since they may have changed. usual is
+// returned if it is equal, which saves hashing them.
+func (c SettingsCache) resolve(topic model.Topic, leader model.BrokerID, lastLeader model.Broker, usual *model.Settings) *model.Settings {
 	set, found := topic.Settings[leader].Get()
 	if !found {
 		for _, r := range topic.Settings {
@@ -30,6 +31,9 @@ func (c SettingsCache) resolve(topic model.Topic, leader model.BrokerID, lastLea
 		return nil
 	}
 	set = set.On(lastLeader).Normalized()
+	if set == *usual {
+		return usual
+	}
 	shared := c[set]
 	if shared == nil {
 		shared = new(set)

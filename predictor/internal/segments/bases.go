@@ -12,13 +12,14 @@ import (
 // Bases holds the estimated segment base offsets of a log. Its exported methods only read.
 type Bases struct {
 	offsets   []model.Offset // ascending; the first is at or below the log start
-	settled   int            // how many are final; the rest are interpolated until pending is looked up
-	pending   model.Maybe[model.Instant]
-	rolls     []roll                     // ascending; kept because the time curve drops points
-	oldest    model.Maybe[model.Stamped] // first record of the first segment, which may be deleted
-	fromFiles bool                       // all were read from the leader's files
-	exact     bool                       // the first is certainly a base
-	undated   bool                       // the others were estimated without the first one's timestamp
+	rolls     []roll         // ascending; kept because the time curve drops points
+	oldest    model.Stamped  // first record of the first segment, which may be deleted
+	pendingAt model.Instant  // see Pending
+	settled   int32          // how many are final; the rest are interpolated until pendingAt is looked up
+	pending   bool
+	fromFiles bool // all were read from the leader's files
+	exact     bool // the first is certainly a base
+	undated   bool // the others were estimated without the first one's timestamp
 }
 
 // roll is a lookup result that starts a segment: the first record with a timestamp at or after threshold.
@@ -35,7 +36,7 @@ func (b *Bases) All() []model.Offset { return b.offsets }
 func (b *Bases) Settled() []model.Offset { return b.offsets[:b.settled] }
 
 // Pending returns the timestamp whose lookup settles the next base.
-func (b *Bases) Pending() model.Maybe[model.Instant] { return b.pending }
+func (b *Bases) Pending() model.Maybe[model.Instant] { return model.MaybeOf(b.pendingAt, b.pending) }
 
 // Exact returns the first base. ok is false unless a segment certainly begins there.
 func (b *Bases) Exact() (base model.Offset, ok bool) {
@@ -115,7 +116,7 @@ func (b *Bases) rollTimestamp(base model.Offset) (model.Instant, bool) {
 // FirstTimestamp estimates the timestamp of a segment's first record, assuming ordered timestamps. If that record
 // was deleted unseen, the oldest known one stands in.
 func (b *Bases) FirstTimestamp(times *model.TimeCurve, base model.Offset) (model.Instant, bool) {
-	if r, ok := b.oldest.Get(); ok && r.Offset == base {
+	if r := b.oldest; r.Found && r.Offset == base {
 		return r.Stamp, true
 	}
 	if at, ok := b.rollTimestamp(base); ok {
@@ -134,12 +135,12 @@ func (b *Bases) restart(base model.Offset) {
 	b.rolls = slices.DeleteFunc(b.rolls, func(r roll) bool { return r.offset != base })
 }
 
-func (b *Bases) truncate(n int) { b.offsets, b.settled = b.offsets[:n], n }
+func (b *Bases) truncate(n int) { b.offsets, b.settled = b.offsets[:n], int32(n) }
 
 // advance drops the segments below a new log start. A base that the estimate missed restarts it.
 func (b *Bases) advance(start model.Offset, isBase bool) {
 	if i := b.index(start); i >= 0 && (!isBase || b.offsets[i] == start) {
-		b.offsets, b.settled, b.exact = slices.Delete(b.offsets, 0, i), max(1, b.settled-i), b.exact && i == 0
+		b.offsets, b.settled, b.exact = slices.Delete(b.offsets, 0, i), max(1, b.settled-int32(i)), b.exact && i == 0
 	} else {
 		b.restart(start)
 	}
@@ -161,12 +162,12 @@ func (b *Bases) dateFirst(times *model.TimeCurve) {
 	if b.undated && !b.fromFiles {
 		b.truncate(1)
 	}
-	b.oldest, b.undated = model.Known(r), false
+	b.oldest, b.undated = r, false
 }
 
 // dropSizeRolls discards the bases from the first one that was derived from sizes.
 func (b *Bases) dropSizeRolls() {
-	for i := 1; i < b.settled && !b.fromFiles; i++ {
+	for i := 1; i < int(b.settled) && !b.fromFiles; i++ {
 		if _, byTime := b.rollTimestamp(b.offsets[i]); !byTime {
 			b.truncate(i)
 		}

@@ -27,7 +27,7 @@ func TestFirstTimestampOutlivesTimeCurve(t *testing.T) {
 		"in the time curve":               {curve(below, model.Stamped{Offset: base, Stamp: begins, Found: true}), Bases{}, begins},
 		"only in a lookup result":         {curve(below), Bases{rolls: []roll{lookedUp}}, begins},
 		"lookup result of another offset": {curve(below), Bases{rolls: []roll{{1, base - 1, 2}}}, below.Stamp},
-		"deleted oldest record":           {curve(), Bases{oldest: model.Known(model.Stamped{Offset: base, Stamp: begins})}, begins},
+		"deleted oldest record":           {curve(), Bases{oldest: model.Stamped{Offset: base, Stamp: begins, Found: true}}, begins},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if got, ok := c.bases.FirstTimestamp(c.times, base); !ok || got != c.want {

@@ -108,7 +108,7 @@ func (e *Estimator) ObserveFiles(files []model.Segment) {
 	for i := range files {
 		b.offsets = append(b.offsets, files[i].Base)
 	}
-	b.fromFiles, b.exact, b.settled, b.pending = true, true, len(files), model.Maybe[model.Instant]{}
+	b.fromFiles, b.exact, b.settled, b.pending = true, true, int32(len(files)), false
 }
 
 // Extend settles as many bases as the log's history allows, and interpolates the rest.
@@ -118,9 +118,10 @@ func (e *Estimator) Extend(l *history.Log, now model.Instant) {
 		return
 	}
 	b := &e.bases
-	b.truncate(b.settled)
+	b.truncate(int(b.settled))
 	r.appendBases()
-	b.settled, b.pending, b.fromFiles = len(b.offsets), r.pending, false
+	b.settled, b.fromFiles = int32(len(b.offsets)), false
+	b.pendingAt, b.pending = r.pending.Get()
 	if r.interpolate = r.pending.IsKnown(); r.interpolate {
 		r.appendBases()
 	}
@@ -145,7 +146,7 @@ func (e *Estimator) Length(l *history.Log) (n model.Offset, ok bool) {
 // the estimate, or if o may belong to the previous segment.
 func (e *Estimator) LikelyEnd(o, maxBatch model.Offset) (end model.Offset, ok bool) {
 	i := e.bases.index(o)
-	if i < 0 || i+1 >= e.bases.settled || e.confirmations < minConfirmations {
+	if i < 0 || i+1 >= int(e.bases.settled) || e.confirmations < minConfirmations {
 		return 0, false
 	}
 	base, next := e.bases.offsets[i], e.bases.offsets[i+1]

@@ -11,7 +11,7 @@ import (
 type unverifiedAdvance struct {
 	base    model.Offset // the estimated base below the new log start
 	exact   bool
-	oldest  model.Maybe[model.Stamped]
+	oldest  model.Stamped
 	expired bool // all deleted records had certainly expired: DeleteRecords has no reason to stop just there
 }
 
@@ -118,5 +118,5 @@ func (e *Estimator) findFirstBase(l *history.Log, size model.SizeRead) {
 		first.Stamp = first.Stamp.Add(-max(0, mirrored.Sub(first.Stamp)))
 	}
 	b.restart(first.Offset)
-	e.startIsBase, b.exact, b.oldest = false, false, model.Known(first)
+	e.startIsBase, b.exact, b.oldest = false, false, first
 }
