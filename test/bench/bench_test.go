@@ -1,6 +1,9 @@
 package main
 
 import (
+	"context"
+	"errors"
+	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
@@ -52,7 +55,7 @@ func TestWriteReplacesOnlyTheMarkedSections(t *testing.T) {
 		p := phaseCost{Polls: 2, CPUMs: n, BrokerMs: n, PeakMB: n, Prometheus: prometheusCost{ScrapedSeries: int(50 * n), RuleMs: n, PeakMB: n}}
 		return costs{p, p, p}
 	}
-	all := results{Cluster: comparison{Day: today(), Size: fullScenario().size, Release: costing(1000), Default: costing(1100), Summary: costing(401)}}
+	all := results{Cluster: comparison{Day: today(), Size: fullScenario().size, Release: costing(987), Default: costing(1100), Summary: costing(401)}}
 	old, want := map[string]string{}, map[string]string{}
 	for _, s := range all.sections() {
 		old[s.file] += "before\n" + docs.Place(s.name, "old\n") + "after\n"
@@ -63,7 +66,7 @@ func TestWriteReplacesOnlyTheMarkedSections(t *testing.T) {
 	for file, page := range old {
 		must(t, os.WriteFile(file, []byte(page), 0o644))
 	}
-	must(t, all.publish())
+	must(t, publish(all))
 	if saved, err := readResults(); err != nil || !reflect.DeepEqual(saved, all) {
 		t.Errorf("saved %+v, %v", saved, err)
 	}
@@ -73,14 +76,74 @@ func TestWriteReplacesOnlyTheMarkedSections(t *testing.T) {
 		}
 	}
 	for _, row := range []string{
-		"| 20,050 | 18,000: missed |",
-		"| Exporter peak memory | 1.100 | 1: missed | 0.401 | 0.6: met |",
-		"| Broker CPU per poll, calm | 500 ms | 550 ms |",
+		"| Broker CPU per poll, calm | 550 ms | 200 ms |\n",
 		"| 100,000 (extrapolated) | `summary` | 4,100 MB |",
 	} {
 		if !strings.Contains(want[reportFile], row) {
 			t.Errorf("no %q in:\n%s", row, want[reportFile])
 		}
+	}
+}
+
+func TestFailedTrialKeepsItsFiguresAndTheNextRuns(t *testing.T) {
+	t.Chdir(t.TempDir())
+	must(t, os.MkdirAll(filepath.Dir(resultsFile), 0o755))
+	must(t, os.MkdirAll(filepath.Dir(reportFile), 0o755))
+	must(t, os.WriteFile(reportFile, []byte(docs.Place("idle", "")), 0o644))
+	failure := errors.New("the broker died")
+	chosen := []trial{
+		{"kafka", func(_ context.Context, _ workspace, r *results) error {
+			r.Cluster.Day = today()
+			r.Cluster.Release.Calm = phaseCost{Polls: 2, CPUMs: 400, BrokerMs: 200, PeakMB: 100}
+			r.Cluster.Summary.Calm = phaseCost{Polls: 1, CPUMs: 160, BrokerMs: 100, PeakMB: 60}
+			return failure
+		}},
+		{"idle", func(_ context.Context, _ workspace, r *results) error {
+			r.Idle = idleComparison{Day: today(), Groups: 65_000, Release: idleCost{Polls: 5, PeakMB: 1600}, Summary: idleCost{Polls: 5, PeakMB: 400}}
+			return nil
+		}},
+	}
+	var out strings.Builder
+	if err := measureAll(t.Context(), chosen, workspace{kept: "kept", out: &out}, true); !errors.Is(err, failure) {
+		t.Errorf("error %v", err)
+	}
+	want := `| Exporter peak memory, calm | 100 MB | 60 MB | 0.600 | 0.65 | met |
+| Exporter CPU per poll and scrape, calm | 200 ms | 160 ms | 0.800 | 0.75 | missed |
+| Broker CPU per poll, calm | 100 ms | 100 ms | 1.000 | 1 | met |
+| Exporter peak memory, 65,000 idle groups | 1,600 MB | 400 MB | 0.250 | 0.3 | met |
+`
+	if !strings.Contains(out.String(), want) {
+		t.Errorf("printed:\n%s\nwant:\n%s", &out, want)
+	}
+	if kept, err := os.ReadFile("kept/results.json"); err != nil || !strings.Contains(string(kept), `"CPUMs": 160`) {
+		t.Errorf("kept %s, %v", kept, err)
+	}
+	if published, err := readResults(); err != nil || published.Cluster.Day != "" || published.Idle.Summary.PeakMB != 400 {
+		t.Errorf("published %+v, %v", published, err)
+	}
+}
+
+func TestFirstVerdictsAreComparedOneByOne(t *testing.T) {
+	// Each string gives a group's state after each poll: calm, lagging without a loss time, or with a verdict.
+	observed := func(groups map[string]string) firstVerdicts {
+		f := firstVerdicts{}
+		for group, states := range groups {
+			for i, state := range states {
+				lines := []string{fmt.Sprintf("%s{consumergroup=%q} %v", usedRatio, group, map[rune]float64{'c': 0.5, 'l': 0.7, 'v': 0.7}[state])}
+				if state != 'l' {
+					lines = append(lines, fmt.Sprintf("%s{consumergroup=%q} 1e9", stoppedLossTime, group))
+				}
+				f.observe(parsed(t, lines...), i+1)
+			}
+		}
+		return f
+	}
+	got := compareVerdicts(
+		observed(map[string]string{"same": "cvv", "earlier": "ccv", "later": "vvv", "never": "ccv"}),
+		observed(map[string]string{"same": "lvv", "earlier": "vvv", "later": "lcv", "never": "cll"}))
+	want := verdictDelay{Compared: 4, Later: 2, Release: map[int]int{1: 1, 2: 1, 3: 2}, Current: map[int]int{1: 1, 2: 1, 3: 1}}
+	if !reflect.DeepEqual(got, want) {
+		t.Errorf("%+v, want %+v", got, want)
 	}
 }
 
@@ -103,7 +166,9 @@ func TestChecksRejectInvalidPhases(t *testing.T) {
 	alerts := map[string]int{incidentAlert: 2}
 	must(t, checkForecasts(parsed(t, forecast), 1))
 	must(t, checkRules(described("orders lags"), scrape{}))
-	must(t, checkCalm(alerts, incidentAlert))
+	must(t, checkCalm(nil))
+	must(t, checkIdle(parsed(t, forecast, "kafka_retention_polls_total 5"), idleScenario{groups: 1, polls: 5}))
+	must(t, checkReleasedSeries(parsed(t, forecast), parsed(t, forecast, "added 1")))
 	must(t, checkIncident(alerts, 2))
 	for name, err := range map[string]error{
 		"missing forecast":    checkForecasts(parsed(t, forecast), 2),
@@ -112,7 +177,10 @@ func TestChecksRejectInvalidPhases(t *testing.T) {
 		"earlier failure":     checkRules(nil, parsed(t, "prometheus_rule_evaluation_failures_total 1")),
 		"broken template":     checkRules(described("orders <no value>"), scrape{}),
 		"topic not named":     checkRules(described("lags"), scrape{}),
-		"alert while calm":    checkCalm(alerts, ""),
+		"alert while calm":    checkCalm(alerts),
+		"missing idle group":  checkIdle(parsed(t, forecast, "kafka_retention_polls_total 5"), idleScenario{groups: 2, polls: 5}),
+		"slow idle polls":     checkIdle(parsed(t, forecast, "kafka_retention_polls_total 3"), idleScenario{groups: 1, polls: 5}),
+		"removed series":      checkReleasedSeries(parsed(t, forecast, "removed 1"), parsed(t, forecast)),
 		"incomplete incident": checkIncident(alerts, 3),
 	} {
 		if err == nil {
@@ -158,7 +226,7 @@ func TestScenarioLags(t *testing.T) {
 	}
 	l := load{end: int64(len(timestamps))}
 	l.startIncident()
-	read := int64(recordsPerWrite * (3*s.incidentPolls + maxIncidentSlots))
+	read := int64(recordsPerWrite * (slotsPerInterval*s.incidentPolls + maxIncidentSlots))
 	for g := range s.Groups {
 		if age := now.Sub(timestamps[l.end-calmLag(g)]); age > time.Hour || (age > s.slot()) != (g%10 == 0) {
 			t.Errorf("group %d lags by %v while calm", g, age)

@@ -2,6 +2,7 @@ package main
 
 import (
 	"net"
+	"os"
 	"strconv"
 
 	"kafka-retention-exporter/test/kafka"
@@ -17,6 +18,10 @@ type broker struct {
 // startBroker uses production settings: G1, the C2 compiler, a 2 GB heap and a retention check
 // every five minutes. Index files are kept small because they are preallocated.
 func startBroker(dir string) (*broker, error) {
+	dir, err := os.MkdirTemp(dir, "broker-")
+	if err != nil {
+		return nil, err
+	}
 	address, free, err := reserveAddress()
 	if err != nil {
 		return nil, err

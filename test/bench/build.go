@@ -9,18 +9,29 @@ import (
 	"strings"
 )
 
-const releaseCommit = "7998167"
+const releaseCommit = "df1c88b"
 
-// version is a built exporter and the rule file that ships with it.
-type version struct{ binary, rules string }
+// version is a built exporter and the directory of the rule files that ship with it.
+type version struct{ binary, alerts string }
+
+// versions are the two exporters that a trial compares.
+type versions struct{ release, current version }
+
+func buildVersions(ctx context.Context, dir string) (v versions, err error) {
+	if v.release, err = buildRelease(ctx, dir); err != nil {
+		return v, err
+	}
+	v.current, err = build(ctx, ".", dir)
+	return v, err
+}
 
 // build compiles the module in source into dir.
 func build(ctx context.Context, source, dir string) (version, error) {
-	rules, err := filepath.Abs(filepath.Join(source, "alerts", "rules.yml"))
+	alerts, err := filepath.Abs(filepath.Join(source, "alerts"))
 	if err != nil {
 		return version{}, err
 	}
-	v := version{binary: filepath.Join(dir, "kafka-retention-exporter"), rules: rules}
+	v := version{binary: filepath.Join(dir, "kafka-retention-exporter"), alerts: alerts}
 	_, err = output(ctx, "go", "build", "-C", source, "-buildvcs=false", "-o", v.binary, ".")
 	return v, err
 }

@@ -9,22 +9,50 @@ import (
 // incidentAlert is the alert that every group must raise in the incident, and none before.
 const incidentAlert = "KafkaRetentionHalfUsed"
 
+// The series that both versions serve for a forecast.
+const (
+	usedRatio       = "kafka_retention_group_retention_used_ratio"
+	stoppedLossTime = "kafka_retention_group_stopped_loss_timestamp_seconds"
+)
+
 // checkForecasts requires want used ratios and loss times, from polls that all succeeded.
 func checkForecasts(s scrape, want int) error {
-	var errs []error
-	for _, metric := range []string{"kafka_retention_group_retention_used_ratio", "kafka_retention_group_stopped_loss_timestamp_seconds"} {
+	errs := []error{checkZero(s, "kafka_retention_forecasts_unknown"), checkZero(s, "kafka_retention_poll_failures_total")}
+	for _, metric := range []string{usedRatio, stoppedLossTime} {
 		if got := len(s.samples[metric]); got != want {
 			errs = append(errs, fmt.Errorf("%s has %d series, want %d", metric, got, want))
 		}
 	}
-	for _, metric := range []string{"kafka_retention_forecasts_unknown", "kafka_retention_poll_failures_total"} {
-		for labels, value := range s.samples[metric] {
-			if value != 0 {
-				errs = append(errs, fmt.Errorf("%s{%s} is %v", metric, labels, value))
-			}
+	return errors.Join(errs...)
+}
+
+// checkIdle requires a used ratio for every group, from polls that all succeeded. The last poll may
+// still have been running.
+func checkIdle(s scrape, want idleScenario) error {
+	if got := len(s.samples[usedRatio]); got != want.groups {
+		return fmt.Errorf("%s has %d series, want %d", usedRatio, got, want.groups)
+	}
+	if got := int(pollsOf(s)); got < want.polls-1 {
+		return fmt.Errorf("%d of %d polls have ended", got, want.polls)
+	}
+	return checkZero(s, "kafka_retention_poll_failures_total")
+}
+
+func checkZero(s scrape, metric string) error {
+	var errs []error
+	for labels, value := range s.samples[metric] {
+		if value != 0 {
+			errs = append(errs, fmt.Errorf("%s{%s} is %v", metric, labels, value))
 		}
 	}
 	return errors.Join(errs...)
+}
+
+func checkReleasedSeries(release, current scrape) error {
+	if missing := release.missingFrom(current); len(missing) > 0 {
+		return fmt.Errorf("released series are missing: %v", missing)
+	}
+	return nil
 }
 
 // checkRules requires that no evaluation failed and that every alert has its message. own holds
@@ -58,12 +86,10 @@ func (a alert) expanded() bool {
 	return text != "" && strings.Contains(text, a.Labels["consumergroup"]) && strings.Contains(text, a.Labels["topic"])
 }
 
-// checkCalm requires that no alert but the tolerated one is pending or firing.
-func checkCalm(alerts map[string]int, tolerated string) error {
-	for name := range alerts {
-		if name != tolerated {
-			return fmt.Errorf("alerts on a calm cluster: %v", alerts)
-		}
+// checkCalm requires that no alert is pending or firing.
+func checkCalm(alerts map[string]int) error {
+	if len(alerts) > 0 {
+		return fmt.Errorf("alerts on a calm cluster: %v", alerts)
 	}
 	return nil
 }

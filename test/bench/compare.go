@@ -7,43 +7,45 @@ import (
 	"io"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"time"
 )
 
-// maxIncidentSlots bounds the wait for one contender's alerts and their evaluation.
-const maxIncidentSlots = 24
+// maxIncidentSlots bounds the wait for the alerts and their evaluation after the incident's measured polls.
+const maxIncidentSlots = 30
 
-// workspace says where a run puts its files and its progress.
-type workspace struct {
-	temp string // binaries and data
-	kept string // logs and scrapes
-	out  io.Writer
-}
-
-// compare runs the scenario with all contenders. If only checks fail, it still fills in result.
-func compare(ctx context.Context, s scenario, w workspace, result *comparison) error {
+// compare runs the scenario with the release, and with the working tree at two levels of detail.
+func compare(ctx context.Context, s scenario, w workspace, r *comparison) error {
 	banner, err := output(ctx, "prometheus", "--version")
 	if err != nil {
 		return err
 	}
-	r := comparison{Day: today(), Machine: machine(), Size: s.size, Prometheus: regexp.MustCompile(`\d+\.\d+\.\d+`).FindString(banner)}
-	contenders, err := buildContenders(ctx, s, w.temp, &r)
+	v, err := w.versions()
 	if err != nil {
 		return err
 	}
-	if err := onBroker(ctx, s, w, contenders, runPhases); err != nil {
-		return err
+	*r = comparison{Day: today(), Machine: machine(), Size: s.size, Prometheus: regexp.MustCompile(`\d+\.\d+\.\d+`).FindString(banner)}
+	summarized := func(name string, v version, c *costs, sets ...ruleSet) *contender {
+		return &contender{name: name, version: v, flags: []string{summaryFlag}, forecasts: s.groupTopics(), ruleSets: sets, verdicts: firstVerdicts{}, costs: c}
 	}
-	release, defaults := contenders[0], contenders[1]
-	if r.MissingSeries = release.calmScrape.missingFrom(defaults.calmScrape); len(r.MissingSeries) > 0 {
-		defaults.check(calm, fmt.Errorf("released series are missing: %v", r.MissingSeries))
+	release := summarized("release", v.release, &r.Release, fullRules)
+	summary := summarized("summary", v.current, &r.Summary, fullRules, compactRules)
+	defaults := &contender{name: "default", version: v.current, forecasts: s.pairs(), ruleSets: []ruleSet{fullRules}, costs: &r.Default}
+	contenders := []*contender{release, summary, defaults}
+
+	problems := []error{onBroker(ctx, s, w, contenders)}
+	if summary.calmScrape.samples != nil {
+		summary.check(calm, checkReleasedSeries(release.calmScrape, summary.calmScrape))
 	}
-	*result = r
-	return problemsOf(contenders)
+	r.Verdicts = compareVerdicts(release.verdicts, summary.verdicts)
+	for _, c := range contenders {
+		problems = append(problems, c.problems...)
+	}
+	return errors.Join(problems...)
 }
 
-// onBroker fills a broker, and runs phases with the contenders on it.
-func onBroker(ctx context.Context, s scenario, w workspace, contenders []*contender, phases func(context.Context, scenario, *schedule) error) error {
+// onBroker fills a broker, and runs the phases with the contenders on it.
+func onBroker(ctx context.Context, s scenario, w workspace, contenders []*contender) error {
 	b, err := startBroker(w.temp)
 	if err != nil {
 		return err
@@ -58,38 +60,19 @@ func onBroker(ctx context.Context, s scenario, w workspace, contenders []*conten
 		return err
 	}
 	for _, c := range contenders {
-		c.files, c.flags = filepath.Join(w.kept, c.name), append(c.flags, "--kafka.brokers="+b.proxy.address())
-		if s.interval != defaultInterval {
-			c.flags = append(c.flags, "--poll.interval="+s.interval.String())
-		}
+		c.files, c.flags = filepath.Join(w.kept, c.name), append(c.flags, pollFlags(b.proxy.address(), s.interval)...)
 		if err := c.prepare(ctx, w.temp, s.interval); err != nil {
 			return err
 		}
 		defer c.stop()
 	}
-	return phases(ctx, s, &schedule{broker: b, load: l, contenders: contenders, slot: s.slot(), start: time.Now(), out: w.out})
+	return runPhases(ctx, s, &schedule{broker: b, load: l, contenders: contenders, slot: s.slot(), start: time.Now(), out: w.out})
 }
 
-func problemsOf(contenders []*contender) error {
-	var problems []error
-	for _, c := range contenders {
-		problems = append(problems, c.problems...)
-	}
-	return errors.Join(problems...)
-}
+const summaryFlag = "--metrics.detail=summary"
 
-// buildContenders returns the release, then this tree with default flags and with the summary.
-func buildContenders(ctx context.Context, s scenario, dir string, r *comparison) ([]*contender, error) {
-	release, err := buildRelease(ctx, dir)
-	if err != nil {
-		return nil, err
-	}
-	current, err := build(ctx, ".", dir)
-	return []*contender{
-		{name: "release", version: release, forecasts: s.pairs(), costs: &r.Release, calmAlert: "KafkaRetentionTopicFinding"},
-		{name: "default", version: current, forecasts: s.pairs(), costs: &r.Default},
-		{name: "summary", version: current, forecasts: s.groupTopics(), costs: &r.Summary, flags: []string{"--metrics.detail=summary"}},
-	}, err
+func pollFlags(broker string, interval time.Duration) []string {
+	return []string{"--kafka.brokers=" + broker, "--poll.interval=" + interval.String()}
 }
 
 // fill creates the topics, their history and the groups, and warms up the broker.
@@ -126,39 +109,21 @@ func runPhases(ctx context.Context, s scenario, slots *schedule) error {
 	if err := slots.measure(ctx, calm, s.calmPolls, endCalm); err != nil {
 		return err
 	}
-
-	// The release's rules take more than a core in the incident, so they run last and alone.
-	release, current := slots.contenders[:1], slots.contenders[1:]
-	release[0].prometheus.pause()
 	slots.load.startIncident()
+	began := time.Now()
 	if err := slots.measure(ctx, incident, s.incidentPolls, nil); err != nil {
 		return err
 	}
-	if err := endIncident(ctx, slots, current); err != nil {
-		return err
-	}
-	release[0].prometheus.resume()
-	return endIncident(ctx, slots, release)
-}
-
-// endIncident keeps the load running until the contenders' rules have been evaluated with all
-// alerts active, then stops the contenders.
-func endIncident(ctx context.Context, slots *schedule, contenders []*contender) error {
-	for _, c := range contenders {
-		for n := 0; n < maxIncidentSlots && !c.evaluatedIncident(); n++ {
-			if _, err := slots.next(ctx, incident); err != nil {
-				return err
-			}
+	unfinished := func(m *monitor) bool { return !m.evaluatedIncident() }
+	for n := 0; n < maxIncidentSlots && slices.ContainsFunc(slots.monitors(), unfinished); n++ {
+		if _, err := slots.next(ctx, incident); err != nil {
+			return err
 		}
 	}
-	for _, c := range contenders {
-		if !c.evaluatedIncident() {
-			c.check(incident, errors.New("the rules were not evaluated with all alerts active"))
-		}
-		if err := c.endPhase(ctx, incident, c.alertingAt, slots.out); err != nil {
+	for _, c := range slots.contenders {
+		if err := c.endPhase(ctx, incident, began, slots.out); err != nil {
 			return fmt.Errorf("%s, %s: %w", c.name, incident, err)
 		}
-		c.stop()
 	}
 	return nil
 }

@@ -1,29 +1,28 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
-	"slices"
+	"path/filepath"
 	"time"
 )
 
-// contender is one exporter configuration with its own Prometheus.
+// contender is one exporter configuration with its own Prometheus for each rule set.
 type contender struct {
 	name      string
 	version   version
 	flags     []string
-	forecasts int    // series per forecast metric, and alerts in the incident
-	calmAlert string // the alert that it raises on a healthy cluster, if any
+	forecasts int // series per forecast metric, and alerts in the incident
+	ruleSets  []ruleSet
 	files     string // path prefix of its logs and saved scrapes
 
 	exporter   *server
-	prometheus *prometheus
+	monitors   []*monitor
 	cpu        time.Duration // of the exporter, at the end of its last poll
-	alertingAt time.Time     // when all the incident's alerts were first seen
+	verdicts   firstVerdicts // nil if they are not compared
 	calmScrape scrape
 	costs      *costs
 	problems   []error // failed checks
@@ -34,15 +33,22 @@ func (c *contender) prepare(ctx context.Context, dir string, interval time.Durat
 	if c.exporter, err = newServer(c.files + "-exporter.log"); err != nil {
 		return err
 	}
-	c.prometheus, err = startPrometheus(ctx, dir, c.files+"-prometheus.log", c.version.rules, c.exporter.address, interval)
-	if err != nil {
-		c.exporter.stop()
+	for _, set := range c.ruleSets {
+		logFile := fmt.Sprintf("%s-%s.log", c.files, set)
+		p, err := startPrometheus(ctx, dir, logFile, filepath.Join(c.version.alerts, string(set)), c.exporter.address, interval)
+		if err != nil {
+			c.stop()
+			return err
+		}
+		c.monitors = append(c.monitors, &monitor{prometheus: p, set: set})
 	}
-	return err
+	return nil
 }
 
 func (c *contender) stop() {
-	c.prometheus.stop()
+	for _, m := range c.monitors {
+		m.stop()
+	}
 	c.exporter.stop()
 }
 
@@ -68,73 +74,43 @@ func (c *contender) awaitPoll(ctx context.Context, p *proxy) (time.Duration, err
 	return c.cpu - before, err
 }
 
-// watchAlerts sets alertingAt once all the incident's alerts are active and the loss times are
-// known again. After a rewind they need a new consumption rate.
-func (c *contender) watchAlerts(ctx context.Context) error {
-	if !c.alertingAt.IsZero() {
+// watchVerdicts records the first verdicts that the given poll of the incident brought.
+func (c *contender) watchVerdicts(ctx context.Context, poll int) error {
+	if c.verdicts == nil || len(c.verdicts) == c.forecasts {
 		return nil
 	}
-	n, err := c.prometheus.count(ctx, fmt.Sprintf("count(ALERTS{alertname=%q}) and sum(kafka_retention_forecasts_unknown) == 0", incidentAlert))
-	if n >= c.forecasts {
-		c.alertingAt = time.Now()
-	}
+	s, err := scrapeOf(ctx, c.exporter)
+	c.verdicts.observe(s, poll)
 	return err
 }
 
-// evaluatedIncident reports whether every rule group was evaluated with all alerts active.
-func (c *contender) evaluatedIncident() bool {
-	_, n := c.prometheus.ruleTime(c.alertingAt)
-	return !c.alertingAt.IsZero() && n > 0
-}
-
-// endPhase records what Prometheus pays, from the evaluations after since, and checks the phase.
-func (c *contender) endPhase(ctx context.Context, p phase, since time.Time, out io.Writer) (err error) {
-	cost := &c.costs.of(p).Prometheus
-	cost.RuleMs, cost.Evaluations = c.prometheus.ruleTime(since)
-	cost.RuleSeries = int(c.prometheus.own.sum("prometheus_rule_group_last_evaluation_samples"))
-	if cost.PeakMB, err = peakOf(c.prometheus.PID()); err != nil {
-		return err
-	}
-	if cost.ScrapedSeries, err = c.prometheus.count(ctx, "scrape_samples_post_metric_relabeling"); err != nil {
-		return err
-	}
-	if cost.ScrapedSeries == 0 || cost.Evaluations == 0 {
-		c.check(p, errors.New("a scrape or a rule evaluation is missing"))
-	}
+// endPhase records what the Prometheus servers pay, and checks the phase. It counts the rule
+// evaluations after start, and in the incident only those with all alerts active.
+func (c *contender) endPhase(ctx context.Context, p phase, start time.Time, out io.Writer) error {
 	s, err := scrapeOf(ctx, c.exporter)
 	if err != nil {
 		return err
 	}
-	rules, err := c.prometheus.rules(ctx)
-	if err != nil {
-		return err
-	}
-	cost.ScrapeMB, cost.Alerts = float64(len(s.text))/1e6, countAlerts(rules)
-	c.check(p, checkForecasts(s, c.forecasts), checkRules(rules, c.prometheus.own))
+	c.check(p, checkForecasts(s, c.forecasts))
 	if p == calm {
 		c.calmScrape = s
-		c.check(p, checkCalm(cost.Alerts, c.calmAlert))
-	} else {
-		c.check(p, checkIncident(cost.Alerts, c.forecasts))
 	}
-	fmt.Fprintf(out, "%s %s: %+v\n", p, c.name, *cost)
-	printCostliest(out, rules)
-	return os.WriteFile(fmt.Sprintf("%s-%s.txt", c.files, p), []byte(s.text), 0o644)
-}
-
-func countAlerts(rules []rule) map[string]int {
-	alerts := map[string]int{}
-	for _, r := range rules {
-		if len(r.Alerts) > 0 {
-			alerts[r.Name] += len(r.Alerts)
+	for _, m := range c.monitors {
+		cost, since := &c.costs.of(p).Prometheus, start
+		if m.set == compactRules {
+			cost = &c.costs.of(p).Compact
 		}
+		if m.alertingAt.After(since) {
+			since = m.alertingAt
+		}
+		cost.ScrapeMB = float64(len(s.text)) / 1e6
+		rules, err := m.measure(ctx, since, cost)
+		if err != nil {
+			return err
+		}
+		c.check(p, m.check(p, rules, cost, c.forecasts))
+		fmt.Fprintf(out, "%s %s, %s: %+v\n", p, c.name, m.set, *cost)
+		printCostliest(out, rules)
 	}
-	return alerts
-}
-
-func printCostliest(out io.Writer, rules []rule) {
-	slices.SortFunc(rules, func(a, b rule) int { return cmp.Compare(b.EvaluationTime, a.EvaluationTime) })
-	for _, r := range rules[:min(8, len(rules))] {
-		fmt.Fprintf(out, "%10.1f ms  %s\n", 1000*r.EvaluationTime, r.Name)
-	}
+	return os.WriteFile(fmt.Sprintf("%s-%s.txt", c.files, p), []byte(s.text), 0o644)
 }

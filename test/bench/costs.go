@@ -15,10 +15,11 @@ const (
 
 // comparison is the result of a run on a real broker.
 type comparison struct {
-	Day, Machine, Prometheus  string
-	Size                      size
-	Release, Default, Summary costs
-	MissingSeries             map[string]int // series of the release that default flags lack, by metric
+	Day, Machine, Prometheus string
+	Size                     size
+	Release                  costs `json:",omitzero"` // with summary
+	Default, Summary         costs
+	Verdicts                 verdictDelay `json:",omitzero"`
 }
 
 // costs are one contender's figures.
@@ -34,7 +35,8 @@ type phaseCost struct {
 	CPUMs, BrokerMs float64
 	PeakMB          float64 // resident, since the exporter started
 	Traffic         traffic
-	Prometheus      prometheusCost `json:",omitzero"`
+	Prometheus      prometheusCost `json:",omitzero"` // with the full rule set
+	Compact         prometheusCost `json:",omitzero"` // with the compact rules
 }
 
 func (p *phaseCost) add(poll pollCost) {

@@ -11,7 +11,7 @@ type figure struct {
 	of         func(*costs) float64
 }
 
-// Figures that appear in more than one table.
+// Figures that appear outside the table of all measurements.
 var (
 	scrapedSeries = figure{"Scraped series", "", func(c *costs) float64 {
 		return float64(max(c.Calm.Prometheus.ScrapedSeries, c.Incident.Prometheus.ScrapedSeries))
@@ -20,7 +20,9 @@ var (
 	prometheusPeak = figure{"Prometheus peak memory", "MB", func(c *costs) float64 { return c.Incident.Prometheus.PeakMB }}
 	calmCPU        = figure{"Exporter CPU per poll and scrape, calm", "ms", func(c *costs) float64 { return c.Calm.cpuPerPoll() }}
 	exporterPeak   = figure{"Exporter peak memory", "MB", func(c *costs) float64 { return c.Incident.PeakMB }}
-	startupBroker  = figure{"Broker CPU per poll, start-up", "ms", func(c *costs) float64 { return c.Startup.brokerPerPoll() }}
+	calmPeak       = figure{"Exporter peak memory, calm", "MB", func(c *costs) float64 { return c.Calm.PeakMB }}
+	incidentPeak   = figure{"Exporter peak memory, incident", "MB", exporterPeak.of}
+	incidentBroker = figure{"Broker CPU per poll, incident", "ms", func(c *costs) float64 { return c.Incident.brokerPerPoll() }}
 	calmBroker     = figure{"Broker CPU per poll, calm", "ms", func(c *costs) float64 { return c.Calm.brokerPerPoll() }}
 )
 

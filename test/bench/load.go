@@ -196,3 +196,26 @@ func (l *load) commit(ctx context.Context) error {
 	}
 	return workers.Wait()
 }
+
+// commitIdle commits one offset for each group, on the first topic, at a record that is one to two
+// days old. The only broker is every group's coordinator, which saves a FindCoordinator per group.
+func (l *load) commitIdle(ctx context.Context, groups int) error {
+	const day = int(24 * time.Hour / oldSpacing) // in records
+	workers, ctx := errgroup.WithContext(ctx)
+	workers.SetLimit(32)
+	for g := range groups {
+		partition := kmsg.NewOffsetCommitRequestTopicPartition()
+		partition.Partition, partition.Offset = int32(g%partitionsPerTopic), int64(oldRecords-day-g/partitionsPerTopic%day)
+		request := kmsg.NewPtrOffsetCommitRequest()
+		request.Group = groupName(g)
+		request.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: l.topics[0].Topic, TopicID: l.topics[0].ID, Partitions: []kmsg.OffsetCommitRequestTopicPartition{partition}}}
+		workers.Go(func() error {
+			response, err := request.RequestWith(ctx, l.leader)
+			if err != nil {
+				return err
+			}
+			return kerr.ErrorForCode(response.Topics[0].Partitions[0].ErrorCode)
+		})
+	}
+	return workers.Wait()
+}

@@ -12,7 +12,9 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"sync"
 	"syscall"
+	"time"
 )
 
 func main() {
@@ -24,25 +26,32 @@ func main() {
 	}
 }
 
-// trial is a measurement that fills in its own part of the results.
+// workspace is what the trials of a run share.
+type workspace struct {
+	temp     string // binaries and data
+	kept     string // logs, scrapes and results
+	out      io.Writer
+	versions func() (versions, error) // builds them on first use
+}
+
+// trial is a measurement that fills in its own part of the results, as far as it gets.
 type trial struct {
 	name    string
 	measure func(context.Context, workspace, *results) error
 }
 
-func clusterTrial(s scenario) trial {
-	return trial{"kafka " + s.String(), func(ctx context.Context, w workspace, r *results) error { return compare(ctx, s, w, &r.Cluster) }}
+func brokerTrials(busy scenario, idle idleScenario) []trial {
+	return []trial{
+		{"kafka " + busy.String(), func(ctx context.Context, w workspace, r *results) error { return compare(ctx, busy, w, &r.Cluster) }},
+		{fmt.Sprint("idle ", idle.groups), func(ctx context.Context, w workspace, r *results) error { return compareIdle(ctx, idle, w, &r.Idle) }},
+	}
 }
 
 func trials() []trial {
-	return []trial{
-		clusterTrial(fullScenario()),
-		rulesTrial(fullScenario()),
-		{predictorTrial, func(ctx context.Context, _ workspace, r *results) (err error) {
-			r.Predictor, err = measurePredictor(ctx)
-			return err
-		}},
-	}
+	return append(brokerTrials(fullScenario(), fullIdleScenario()), trial{predictorTrial, func(ctx context.Context, _ workspace, r *results) (err error) {
+		r.Predictor, err = measurePredictor(ctx)
+		return err
+	}})
 }
 
 func run(ctx context.Context, args []string, out io.Writer) error {
@@ -50,7 +59,7 @@ func run(ctx context.Context, args []string, out io.Writer) error {
 	only := flags.String("only", "", "run only the trials whose name matches this regular expression")
 	write := flags.Bool("write", false, "update docs/performance.md, README.md and "+resultsFile)
 	list := flags.Bool("list", false, "print the names of the trials")
-	quick := flags.Bool("quick", false, "run only a small cluster with short intervals, to check the benchmark itself")
+	quick := flags.Bool("quick", false, "run only small clusters with short intervals, to check the benchmark itself")
 	keep := flags.String("keep", "", "save scrapes, logs and results in this `directory`")
 	if err := flags.Parse(args); err != nil {
 		return err
@@ -64,7 +73,7 @@ func run(ctx context.Context, args []string, out io.Writer) error {
 		if *write {
 			return errors.New("-quick cannot be combined with -write")
 		}
-		chosen = []trial{clusterTrial(quickScenario()), rulesTrial(quickScenario())}
+		chosen = brokerTrials(quickScenario(), quickIdleScenario())
 	}
 	chosen = slices.DeleteFunc(chosen, func(t trial) bool { return !pattern.MatchString(t.name) })
 	if *list {
@@ -81,34 +90,42 @@ func run(ctx context.Context, args []string, out io.Writer) error {
 		return err
 	}
 	defer func() { _ = os.RemoveAll(temp) }()
-	return measureAll(ctx, chosen, workspace{temp: temp, kept: cmp.Or(*keep, temp), out: out}, *write)
+	built := sync.OnceValues(func() (versions, error) { return buildVersions(ctx, temp) })
+	return measureAll(ctx, chosen, workspace{temp: temp, kept: cmp.Or(*keep, temp), out: out, versions: built}, *write)
 }
 
-// measureAll runs the trials in order. With write, it publishes each valid result immediately.
-func measureAll(ctx context.Context, chosen []trial, w workspace, write bool) (err error) {
+// measureAll runs the trials in order, and prints and saves the figures of each when it ends. With
+// write, it also publishes those of a trial that did not fail.
+func measureAll(ctx context.Context, chosen []trial, w workspace, write bool) error {
 	if err := os.MkdirAll(w.kept, 0o755); err != nil {
 		return err
 	}
-	var all results
 	if write {
-		if all, err = readResults(); err != nil {
-			return err
-		}
-		if err := all.publish(); err != nil { // fail before minutes of measuring
+		if err := publish(results{}); err != nil { // fail before minutes of measuring
 			return err
 		}
 	}
+	var all results
+	var failures []error
 	for _, t := range chosen {
-		if err = t.measure(ctx, w, &all); err == nil && write {
-			err = all.publish()
+		var measured results
+		start := time.Now()
+		err := t.measure(ctx, w, &measured)
+		if err == nil && write {
+			err = publish(measured)
 		}
-		if err != nil {
-			err = fmt.Errorf("%s: %w", t.name, err)
+		all.merge(measured)
+		if err := errors.Join(err, all.save(filepath.Join(w.kept, "results.json"))); err != nil {
+			failures = append(failures, fmt.Errorf("%s: %w", t.name, err))
+			fmt.Fprintf(w.out, "\n%s failed: %v\n", t.name, err)
+		}
+		for _, s := range measured.sections() {
+			fmt.Fprint(w.out, "\n"+s.text)
+		}
+		fmt.Fprintf(w.out, "%s\n%s took %v\n\n", all.ratios(), t.name, time.Since(start).Round(time.Second))
+		if ctx.Err() != nil {
 			break
 		}
 	}
-	for _, s := range all.sections() {
-		fmt.Fprint(w.out, "\n"+s.text)
-	}
-	return errors.Join(err, all.save(filepath.Join(w.kept, "results.json")))
+	return errors.Join(failures...)
 }

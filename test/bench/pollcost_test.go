@@ -44,8 +44,6 @@ func TestSmallClusterPollCost(t *testing.T) {
 	}
 }
 
-func pollsOf(s scrape) float64 { return s.sum("kafka_retention_polls_total") }
-
 // laggingCluster starts kfake with a day of hourly records and 200 pairs that do not move.
 func laggingCluster(t *testing.T) (address string) {
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.BrokerConfigs(map[string]string{

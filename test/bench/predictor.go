@@ -6,6 +6,8 @@ import (
 	"os/exec"
 	"regexp"
 	"strconv"
+
+	"kafka-retention-exporter/test/docs"
 )
 
 // predictorTrial names the trial that runs the predictor's own benchmarks.
@@ -58,16 +60,11 @@ func (s *predictorCost) read(text string) error {
 	return nil
 }
 
-// rows compares the figures with their targets. It returns nil if they were not measured.
-func (s *predictorCost) rows() [][]string {
-	if s.Day == "" {
-		return nil
-	}
-	return [][]string{
-		targetRow("state kB per partition", 8, s.PartitionBytes/1000),
-		targetRow("state kB per pair", 1, s.PairBytes/1000),
-		targetRow("CPU µs per forecast, 1 group per partition", 5, s.ForecastNs/1000),
-		targetRow("CPU µs per forecast, 50 groups per partition", 5, s.SharedNs/1000),
-		targetRow("CPU s per 100,000 pairs", 0.5, s.SharedNs*100_000/1e9),
-	}
+func (s *predictorCost) text() string {
+	return fmt.Sprintf("Measured on %s at a load average of %.1f.\n\n", s.Day, s.Load) + docs.Table([]string{"Figure", "Measured"}, [][]string{
+		{"State per partition", number(s.PartitionBytes) + " bytes"},
+		{"State per pair", number(s.PairBytes) + " bytes"},
+		{"CPU per forecast, 1 group per partition", number(s.ForecastNs/1000) + " µs"},
+		{"CPU per forecast, 50 groups per partition", number(s.SharedNs/1000) + " µs"},
+	})
 }

@@ -40,7 +40,6 @@ func (s span) without(pauses []span) time.Duration {
 // measured, and reports evaluation times net of those pauses.
 type prometheus struct {
 	*server
-	paused      bool
 	pauses      []span
 	own         scrape            // its own metrics at the last refresh
 	evaluations map[string][]span // by rule group
@@ -71,16 +70,14 @@ func startPrometheus(ctx context.Context, dir, logFile, rules, target string, in
 	return &prometheus{server: s, evaluations: map[string][]span{}}, nil
 }
 
-func (p *prometheus) active() bool { return p.Running() && !p.paused }
-
 // pause and resume ignore a server that has exited: the next request to it fails.
 func (p *prometheus) pause() {
 	_ = p.Signal(syscall.SIGSTOP)
-	p.paused, p.pauses = true, append(p.pauses, span{start: time.Now()})
+	p.pauses = append(p.pauses, span{start: time.Now()})
 }
 
 func (p *prometheus) resume() {
-	p.paused, p.pauses[len(p.pauses)-1].end = false, time.Now()
+	p.pauses[len(p.pauses)-1].end = time.Now()
 	_ = p.Signal(syscall.SIGCONT)
 }
 

@@ -15,21 +15,19 @@ const (
 // section is a generated part of a page, between the markers of package docs.
 type section struct{ file, name, text string }
 
-// sections renders the trials that were measured.
+// sections renders the trials that were measured to their end.
 func (r *results) sections() (all []section) {
-	if c := &r.Cluster; c.Day != "" {
-		all = append(all,
-			section{readmeFile, "cost", c.headline()},
-			section{reportFile, "sizing", c.sizing()},
-			section{reportFile, "bench", c.measurements()},
-			section{reportFile, "targets", docs.Table([]string{"Figure", "Default flags", "Limit", "`summary`", "Limit"}, c.targetRows())})
+	if c := &r.Cluster; c.Default.Incident.Prometheus.PeakMB > 0 && c.Summary.Incident.Prometheus.PeakMB > 0 {
+		all = append(all, section{readmeFile, "cost", c.headline()}, section{reportFile, "sizing", c.sizing()}, section{reportFile, "bench", c.measurements()})
 	}
-	if r.Rules.Day != "" {
-		all = append(all, section{reportFile, "rules", r.Rules.text()})
+	if c := &r.Cluster; c.Summary.Incident.Compact.PeakMB > 0 {
+		all = append(all, section{reportFile, "rules", c.ruleSets()})
 	}
-	if rows := r.Predictor.rows(); rows != nil {
-		intro := fmt.Sprintf("Measured on %s at a load average of %.1f.\n\n", r.Predictor.Day, r.Predictor.Load)
-		all = append(all, section{reportFile, "predictor", intro + docs.Table([]string{"Figure", "Limit", "Measured", "Result"}, rows)})
+	if r.Idle.Summary.Polls > 0 {
+		all = append(all, section{reportFile, "idle", r.Idle.text()})
+	}
+	if r.Predictor.Day != "" {
+		all = append(all, section{reportFile, "predictor", r.Predictor.text()})
 	}
 	return all
 }
@@ -44,10 +42,22 @@ func (r *comparison) headline() string {
 func (r *comparison) measurements() string {
 	var rows [][]string
 	for _, f := range phaseFigures() {
-		rows = append(rows, []string{f.name, f.format(f.of(&r.Release)), f.format(f.of(&r.Default)), f.format(f.of(&r.Summary))})
+		rows = append(rows, []string{f.name, f.format(f.of(&r.Default)), f.format(f.of(&r.Summary))})
 	}
 	return fmt.Sprintf("Measured on %s with %s, Prometheus %s.\n\n", r.Day, r.Machine, r.Prometheus) +
-		docs.Table([]string{"Figure", "Release " + releaseCommit, "Default flags", "`summary`"}, rows)
+		docs.Table([]string{"Figure", "Default flags", "`summary`"}, rows)
+}
+
+// ruleSets compares the two Prometheus servers of the exporter with summary.
+func (r *comparison) ruleSets() string {
+	row := func(name string, calm, incident prometheusCost) []string {
+		return []string{name, number(calm.RuleMs) + " ms", number(incident.RuleMs) + " ms", number(incident.PeakMB) + " MB"}
+	}
+	c := &r.Summary
+	return docs.Table([]string{"Rule set", "Rule evaluation, calm", incidentRules.name, prometheusPeak.name}, [][]string{
+		row("`rules`", c.Calm.Prometheus, c.Incident.Prometheus),
+		row("`rules --compact`", c.Calm.Compact, c.Incident.Compact),
+	})
 }
 
 // sizing scales the measured figures linearly.

@@ -18,9 +18,22 @@ const resultsFile = "test/bench/results.json"
 
 // results holds the last figures of each trial.
 type results struct {
-	Cluster   comparison    `json:",omitzero"`
-	Rules     rulesCost     `json:",omitzero"`
-	Predictor predictorCost `json:",omitzero"`
+	Cluster   comparison     `json:",omitzero"`
+	Idle      idleComparison `json:",omitzero"`
+	Predictor predictorCost  `json:",omitzero"`
+}
+
+// merge replaces the figures of the trials that newer has.
+func (r *results) merge(newer results) {
+	if newer.Cluster.Day != "" {
+		r.Cluster = newer.Cluster
+	}
+	if newer.Idle.Day != "" {
+		r.Idle = newer.Idle
+	}
+	if newer.Predictor.Day != "" {
+		r.Predictor = newer.Predictor
+	}
 }
 
 // readResults loads the results of earlier runs, if any.
@@ -43,8 +56,13 @@ func (r *results) save(file string) error {
 	return os.WriteFile(file, append(text, '\n'), 0o644)
 }
 
-// publish writes resultsFile and the generated sections of the docs.
-func (r *results) publish() error {
+// publish merges new figures into resultsFile, and renders the generated sections of the docs from it.
+func publish(measured results) error {
+	r, err := readResults()
+	if err != nil {
+		return err
+	}
+	r.merge(measured)
 	if err := r.save(resultsFile); err != nil {
 		return err
 	}

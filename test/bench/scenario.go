@@ -27,17 +27,19 @@ type scenario struct {
 	size
 	interval                               time.Duration // of polls, scrapes and rule evaluations
 	startupPolls, calmPolls, incidentPolls int
-	contenders                             int
 }
 
+// slotsPerInterval is the number of contenders.
+const slotsPerInterval = 3
+
 // slot is one contender's share of the interval.
-func (s scenario) slot() time.Duration { return s.interval / time.Duration(s.contenders) }
+func (s scenario) slot() time.Duration { return s.interval / slotsPerInterval }
 
 // fullScenario has five calm minutes, which cover every periodic read but that of non-urgent sizes.
 func fullScenario() scenario {
-	return scenario{size: size{1000, 200, 5}, interval: defaultInterval, startupPolls: 10, calmPolls: 10, incidentPolls: 5, contenders: 3}
+	return scenario{size: size{1000, 200, 5}, interval: defaultInterval, startupPolls: 10, calmPolls: 10, incidentPolls: 5}
 }
 
 func quickScenario() scenario {
-	return scenario{size: size{20, 10, 2}, interval: 9 * time.Second, startupPolls: 5, calmPolls: 2, incidentPolls: 5, contenders: 3}
+	return scenario{size: size{20, 10, 2}, interval: 9 * time.Second, startupPolls: 5, calmPolls: 2, incidentPolls: 5}
 }

@@ -14,13 +14,21 @@ const pollMargin = 100 * time.Millisecond
 // load, and its contender polls a quarter of the way in. So the broker serves one client at a
 // time, and all contenders see the same lag.
 type schedule struct {
-	broker     *broker
-	load       *load
-	contenders []*contender
-	slot       time.Duration
-	start      time.Time
-	slots      int // completed
-	out        io.Writer
+	broker        *broker
+	load          *load
+	contenders    []*contender
+	slot          time.Duration
+	start         time.Time
+	slots         int // started
+	incidentSlots int // those of them in the incident
+	out           io.Writer
+}
+
+func (s *schedule) monitors() (all []*monitor) {
+	for _, c := range s.contenders {
+		all = append(all, c.monitors...)
+	}
+	return all
 }
 
 // measure runs a number of poll intervals. If not nil, last is called after each contender's last poll.
@@ -47,26 +55,25 @@ func (s *schedule) measure(ctx context.Context, p phase, polls int, last func(*c
 	return nil
 }
 
-// next runs one slot and returns the cost of its poll, or zero if its contender was stopped.
+// next runs one slot and returns the cost of its poll.
 func (s *schedule) next(ctx context.Context, p phase) (cost pollCost, err error) {
 	c, start := s.contenders[s.slots%len(s.contenders)], s.start.Add(time.Duration(s.slots)*s.slot)
 	s.slots++
 	if err := s.alone(ctx, start, func() error { return s.load.write(ctx, time.Now()) }); err != nil {
 		return cost, err
 	}
-	if c.prometheus.Running() {
-		err := s.alone(ctx, start.Add(s.slot/4), func() (err error) {
-			cost, err = s.poll(ctx, c)
-			return err
-		})
-		if err != nil {
-			return cost, err
-		}
+	err = s.alone(ctx, start.Add(s.slot/4), func() (err error) {
+		cost, err = s.poll(ctx, c)
+		return err
+	})
+	if err != nil {
+		return cost, err
 	}
-	if c.prometheus.paused { // the exporter still has to serve one scrape per poll
-		if _, err := scrapeOf(ctx, c.exporter); err != nil {
+	if p == incident {
+		if err := c.watchVerdicts(ctx, s.incidentSlots/len(s.contenders)+1); err != nil {
 			return cost, err
 		}
+		s.incidentSlots++
 	}
 	return cost, s.refresh(ctx, p)
 }
@@ -76,11 +83,9 @@ func (s *schedule) alone(ctx context.Context, at time.Time, do func() error) err
 	if err := sleep(ctx, time.Until(at)); err != nil {
 		return err
 	}
-	for _, c := range s.contenders {
-		if c.prometheus.active() {
-			c.prometheus.pause()
-			defer c.prometheus.resume()
-		}
+	for _, m := range s.monitors() {
+		m.pause()
+		defer m.resume()
 	}
 	return do()
 }
@@ -113,15 +118,14 @@ func (s *schedule) poll(ctx context.Context, c *contender) (cost pollCost, err e
 
 func (s *schedule) refresh(ctx context.Context, p phase) error {
 	for _, c := range s.contenders {
-		if !c.prometheus.active() {
-			continue
-		}
-		err := c.prometheus.refresh(ctx)
-		if err == nil && p == incident {
-			err = c.watchAlerts(ctx)
-		}
-		if err != nil {
-			return err
+		for _, m := range c.monitors {
+			err := m.refresh(ctx)
+			if err == nil && p == incident {
+				err = m.watchAlerts(ctx, c.forecasts)
+			}
+			if err != nil {
+				return err
+			}
 		}
 	}
 	return nil

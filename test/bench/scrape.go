@@ -67,6 +67,15 @@ func (s scrape) sum(metric string) (total float64) {
 	return total
 }
 
+func (s scrape) series() (n int) {
+	for _, series := range s.samples {
+		n += len(series)
+	}
+	return n
+}
+
+func pollsOf(s scrape) float64 { return s.sum("kafka_retention_polls_total") }
+
 // missingFrom counts, by metric, the series of s that other lacks.
 func (s scrape) missingFrom(other scrape) map[string]int {
 	missing := map[string]int{}

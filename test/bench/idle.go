@@ -1,0 +1,173 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"time"
+
+	"kafka-retention-exporter/test/docs"
+)
+
+// idleScenario is one busy topic with groups that each committed one offset and never return.
+type idleScenario struct {
+	groups, polls int
+	interval      time.Duration // of polls and scrapes
+}
+
+func fullIdleScenario() idleScenario  { return idleScenario{65_000, 5, defaultInterval} }
+func quickIdleScenario() idleScenario { return idleScenario{300, 5, 2 * time.Second} }
+
+// idleComparison is the result of an idleScenario, with summary.
+type idleComparison struct {
+	Day, Machine     string
+	Groups           int
+	Release, Summary idleCost
+}
+
+// idleCost is an exporter's state after its last scrape.
+type idleCost struct {
+	Polls, Series int
+	CPUMs, PeakMB float64 // since it started
+}
+
+// idleContender is an exporter that the benchmark scrapes itself.
+type idleContender struct {
+	*server
+	name, binary string
+	last         scrape
+	cost         *idleCost
+}
+
+func compareIdle(ctx context.Context, s idleScenario, w workspace, r *idleComparison) error {
+	v, err := w.versions()
+	if err != nil {
+		return err
+	}
+	b, err := startBroker(w.temp)
+	if err != nil {
+		return err
+	}
+	defer b.stop()
+	l, err := newLoad(b.Address(), size{Topics: 1})
+	if err != nil {
+		return err
+	}
+	defer l.close()
+	if err := s.fill(ctx, l, w.out); err != nil {
+		return err
+	}
+	release := &idleContender{name: "release", binary: v.release.binary, cost: &r.Release}
+	current := &idleContender{name: "summary", binary: v.current.binary, cost: &r.Summary}
+	both := []*idleContender{release, current}
+	for _, c := range both {
+		if c.server, err = newServer(filepath.Join(w.kept, c.name+"-idle.log")); err != nil {
+			return err
+		}
+		defer c.stop()
+	}
+	r.Day, r.Machine, r.Groups = today(), machine(), s.groups
+	if err := s.alternate(ctx, l, both, append(pollFlags(b.Address(), s.interval), summaryFlag), w.out); err != nil {
+		return err
+	}
+	release.stop()
+	problems := []error{checkReleasedSeries(release.last, current.last), current.runCheck(ctx, w.out)}
+	for _, c := range both {
+		if err := checkIdle(c.last, s); err != nil {
+			problems = append(problems, fmt.Errorf("%s: %w", c.name, err))
+		}
+		problems = append(problems, os.WriteFile(filepath.Join(w.kept, c.name+"-idle.txt"), []byte(c.last.text), 0o644))
+	}
+	return errors.Join(problems...)
+}
+
+func (s idleScenario) slot() time.Duration { return s.interval / 2 }
+
+func (s idleScenario) fill(ctx context.Context, l *load, out io.Writer) error {
+	start := time.Now()
+	if err := l.createTopics(ctx); err != nil {
+		return err
+	}
+	if err := l.advance(ctx, history(time.Now(), s.slot())); err != nil {
+		return err
+	}
+	if err := l.commitIdle(ctx, s.groups); err != nil {
+		return fmt.Errorf("commit: %w", err)
+	}
+	fmt.Fprintf(out, "created %d groups in %.0f s\n", s.groups, time.Since(start).Seconds())
+	return nil
+}
+
+// alternate gives each exporter half of every interval: it polls at the start, and is scraped after
+// two thirds. Starting an exporter sets the times of all its polls.
+func (s idleScenario) alternate(ctx context.Context, l *load, both []*idleContender, flags []string, out io.Writer) error {
+	start := time.Now()
+	for i := range len(both) * s.polls {
+		c, at := both[i%len(both)], start.Add(time.Duration(i)*s.slot())
+		if err := sleep(ctx, time.Until(at)); err != nil {
+			return err
+		}
+		if c.Process == nil {
+			if err := c.start(c.binary, flags...); err != nil {
+				return err
+			}
+		}
+		if err := sleep(ctx, time.Until(at.Add(s.slot()*2/3))); err != nil {
+			return err
+		}
+		if err := c.measure(ctx); err != nil {
+			return fmt.Errorf("%s: %w", c.name, errors.Join(err, c.exited()))
+		}
+		fmt.Fprintf(out, "idle %-7s %+v\n", c.name, *c.cost)
+		if err := l.write(ctx, time.Now()); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (c *idleContender) measure(ctx context.Context) (err error) {
+	if c.last, err = scrapeOf(ctx, c.server); err != nil {
+		return err
+	}
+	cpu, err := cpuOf(c.PID())
+	if err != nil {
+		return err
+	}
+	peak, err := peakOf(c.PID())
+	if err != nil {
+		return err
+	}
+	*c.cost = idleCost{Polls: int(pollsOf(c.last)), Series: c.last.series(), CPUMs: milliseconds(cpu), PeakMB: peak}
+	return nil
+}
+
+// runCheck requires that check --from gives a verdict on the exporter's groups: safe or at risk.
+func (c *idleContender) runCheck(ctx context.Context, out io.Writer) error {
+	const atRisk = 1 // exit code
+	var answer, messages bytes.Buffer
+	command := exec.CommandContext(ctx, c.binary, "check", "--from="+c.address, "--output=json")
+	command.Stdout, command.Stderr = &answer, &messages
+	start := time.Now()
+	err := command.Run()
+	if (err != nil && command.ProcessState.ExitCode() != atRisk) || !json.Valid(answer.Bytes()) {
+		return errors.Join(fmt.Errorf("check --from gave no verdict: %.500s%.500s", &messages, &answer), err)
+	}
+	peak, err := peakOf(c.PID())
+	fmt.Fprintf(out, "check --from: exit code %d, %.1f MB in %.1f s; the exporter's peak is now %.0f MB\n",
+		command.ProcessState.ExitCode(), float64(answer.Len())/1e6, time.Since(start).Seconds(), peak)
+	return err
+}
+
+func (r *idleComparison) text() string {
+	c := r.Summary
+	row := []string{number(float64(r.Groups)), number(c.PeakMB) + " MB", number(c.CPUMs/float64(c.Polls)) + " ms", number(float64(c.Series))}
+	return fmt.Sprintf("Measured on %s with %s.\n\n", r.Day, r.Machine) +
+		docs.Table([]string{"Idle groups", "Exporter peak memory", "Exporter CPU per poll and scrape", "Scraped series"}, [][]string{row})
+}

@@ -1,0 +1,97 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"time"
+)
+
+// ruleSet is the name of a rule file.
+type ruleSet string
+
+const (
+	fullRules    ruleSet = "rules.yml"
+	compactRules ruleSet = "compact.rules.yml"
+)
+
+// monitor is a Prometheus server that evaluates one rule set on one contender.
+type monitor struct {
+	*prometheus
+	set        ruleSet
+	alertingAt time.Time // when all the incident's alerts were first seen
+}
+
+// watchAlerts sets alertingAt once want incident alerts are active and the loss times are known
+// again. After a rewind they need a new consumption rate.
+func (m *monitor) watchAlerts(ctx context.Context, want int) error {
+	if !m.alertingAt.IsZero() {
+		return nil
+	}
+	n, err := m.count(ctx, fmt.Sprintf("count(ALERTS{alertname=%q}) and sum(kafka_retention_forecasts_unknown) == 0", incidentAlert))
+	if n >= want {
+		m.alertingAt = time.Now()
+	}
+	return err
+}
+
+// evaluatedIncident reports whether every rule group was evaluated with all alerts active.
+func (m *monitor) evaluatedIncident() bool {
+	_, n := m.ruleTime(m.alertingAt)
+	return !m.alertingAt.IsZero() && n > 0
+}
+
+// measure records what the server pays, from the evaluations after since, and returns its rules.
+func (m *monitor) measure(ctx context.Context, since time.Time, cost *prometheusCost) (rules []rule, err error) {
+	cost.RuleMs, cost.Evaluations = m.ruleTime(since)
+	cost.RuleSeries = int(m.own.sum("prometheus_rule_group_last_evaluation_samples"))
+	if cost.PeakMB, err = peakOf(m.PID()); err != nil {
+		return nil, err
+	}
+	if cost.ScrapedSeries, err = m.count(ctx, "scrape_samples_post_metric_relabeling"); err != nil {
+		return nil, err
+	}
+	rules, err = m.rules(ctx)
+	cost.Alerts = countAlerts(rules)
+	return rules, err
+}
+
+// check requires that the rules ran without errors, and raised no alert but want in the incident.
+func (m *monitor) check(p phase, rules []rule, cost *prometheusCost, want int) error {
+	errs := []error{checkRules(rules, m.own)}
+	if cost.ScrapedSeries == 0 || cost.Evaluations == 0 {
+		errs = append(errs, errors.New("a scrape or a rule evaluation is missing"))
+	}
+	if p == incident {
+		errs = append(errs, checkIncident(cost.Alerts, want))
+		if !m.evaluatedIncident() {
+			errs = append(errs, errors.New("the rules were not evaluated with all alerts active"))
+		}
+	} else {
+		errs = append(errs, checkCalm(cost.Alerts))
+	}
+	if err := errors.Join(errs...); err != nil {
+		return fmt.Errorf("%s: %w", m.set, err)
+	}
+	return nil
+}
+
+func countAlerts(rules []rule) map[string]int {
+	alerts := map[string]int{}
+	for _, r := range rules {
+		if len(r.Alerts) > 0 {
+			alerts[r.Name] += len(r.Alerts)
+		}
+	}
+	return alerts
+}
+
+func printCostliest(out io.Writer, rules []rule) {
+	slices.SortFunc(rules, func(a, b rule) int { return cmp.Compare(b.EvaluationTime, a.EvaluationTime) })
+	for _, r := range rules[:min(4, len(rules))] {
+		fmt.Fprintf(out, "%10.1f ms  %s\n", 1000*r.EvaluationTime, r.Name)
+	}
+}

@@ -1,0 +1,56 @@
+package main
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"kafka-retention-exporter/test/docs"
+)
+
+// ratios compares the working tree with the release, both with summary, as far as both were measured.
+// The table is only printed: its figures mean nothing once there is a newer release.
+func (r *results) ratios() string {
+	var rows [][]string
+	add := func(f figure, release, current, limit float64) {
+		if release > 0 && current > 0 { // NaN without polls
+			ratio := current / release
+			rows = append(rows, []string{f.name, f.format(release), f.format(current), fmt.Sprintf("%.3f", ratio), fmt.Sprint(limit), outcome(ratio <= limit)})
+		}
+	}
+	c := &r.Cluster
+	for _, l := range []struct {
+		figure
+		limit float64
+	}{{calmPeak, 0.65}, {incidentPeak, 0.65}, {calmCPU, 0.75}, {calmBroker, 1}, {incidentBroker, 0.6}} {
+		add(l.figure, l.of(&c.Release), l.of(&c.Summary), l.limit)
+	}
+	if v := c.Verdicts; v.Compared > 0 {
+		all := c.Size.groupTopics()
+		rows = append(rows, []string{
+			"First verdicts, by poll of the incident", formatByPoll(v.Release), formatByPoll(v.Current),
+			fmt.Sprintf("%d of %d later", v.Later, all), "0", outcome(v.Later == 0 && v.Compared == all),
+		})
+	}
+	add(figure{name: "Exporter peak memory, " + number(float64(r.Idle.Groups)) + " idle groups", unit: "MB"}, r.Idle.Release.PeakMB, r.Idle.Summary.PeakMB, 0.3)
+	if rows == nil {
+		return ""
+	}
+	return "\n" + docs.Table([]string{"With `summary`", "Release " + releaseCommit, "Working tree", "Ratio", "At most", "Result"}, rows)
+}
+
+func formatByPoll(counts map[int]int) string {
+	var parts []string
+	for _, poll := range slices.Sorted(maps.Keys(counts)) {
+		parts = append(parts, fmt.Sprintf("%d at poll %d", counts[poll], poll))
+	}
+	return strings.Join(parts, ", ")
+}
+
+func outcome(met bool) string {
+	if met {
+		return "met"
+	}
+	return "missed"
+}
