@@ -25,26 +25,33 @@ func Risks(report *predictor.Report, within model.Millis) (risks []Risk, unsure 
 	if report == nil {
 		return nil, nil
 	}
-	horizon := report.At.Add(within)
-	for _, shared := range report.All() {
-		f := *shared
-		a := f.Assess(report.At)
-		switch deadline, known := a.Deadline.Get(); {
-		case a.Urgency == predictor.UrgencyLost && !a.Deleted: // the group has since skipped the lost records
-			at, _ := f.LastLost.Get()
-			risks = append(risks, Risk{f, at, true, true})
-		case known && deadline <= horizon:
-			risks = append(risks, Risk{f, deadline, a.Deleted, !a.IfStopped})
-		case !known:
-			unsure = append(unsure, f)
-		case f.StaleAge.IsKnown():
-			f.Reason = model.Known(predictor.Stale)
-			unsure = append(unsure, f)
-		case a.SizeUnknown:
-			f.Reason = model.Known(predictor.SizeUnreadable)
-			unsure = append(unsure, f)
+	for _, f := range report.All() {
+		switch r, atRisk, unknown := RiskOf(*f, report.At, within); {
+		case atRisk:
+			risks = append(risks, r)
+		case unknown:
+			unsure = append(unsure, r.Forecast)
 		}
 	}
 	slices.SortStableFunc(risks, func(a, b Risk) int { return cmp.Compare(a.Deadline, b.Deadline) })
 	return risks, unsure
+}
+
+// RiskOf is Risks for one pair. If its forecast is unknown, the result has only the Forecast, with the reason.
+func RiskOf(f predictor.Forecast, now model.Instant, within model.Millis) (r Risk, atRisk, unknown bool) {
+	a := f.Assess(now)
+	switch deadline, known := a.Deadline.Get(); {
+	case a.Urgency == predictor.UrgencyLost && !a.Deleted: // the group has since skipped the lost records
+		return Risk{f, f.LastLost.Or(0), true, true}, true, false
+	case known && deadline <= now.Add(within):
+		return Risk{f, deadline, a.Deleted, !a.IfStopped}, true, false
+	case !known:
+	case f.StaleAge.IsKnown():
+		f.Reason = model.Known(predictor.Stale)
+	case a.SizeUnknown:
+		f.Reason = model.Known(predictor.SizeUnreadable)
+	default:
+		return Risk{}, false, false
+	}
+	return Risk{Forecast: f}, false, true
 }
