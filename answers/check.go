@@ -5,7 +5,6 @@ import (
 	"math"
 
 	"kafka-retention-exporter/advice"
-	"kafka-retention-exporter/internal/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -79,54 +78,7 @@ type Finding struct {
 // NewCheck builds the result for the given horizon. A nil report means that the cluster was not
 // reached.
 func NewCheck(s *model.Snapshot, report *predictor.Report, findings []advice.Finding, within model.Millis) Check {
-	out := Check{
-		Exit: ExitUnsure, WithinSeconds: float64(within) / 1000,
-		Risks: []Risk{}, Findings: Findings(findings), Unsure: []Unsure{}, Problems: problems(s),
-	}
-	if report == nil {
-		return out
-	}
-	out.At = at(report.At)
-	if s != nil {
-		out.Groups = len(s.Groups)
-	}
-	risks, unsure := advice.Risks(report, within)
-	for _, r := range risks {
-		out.Risks = append(out.Risks, riskOf(r, report.At))
-	}
-	for _, f := range unsure {
-		reason, _ := f.Reason.Get()
-		out.Unsure = append(out.Unsure, Unsure{f.Key.Group, f.Key.Topic, Number{model.Known(int64(f.Key.Partition))}, reason.String()})
-	}
-	for _, name := range report.UnreadableGroups() {
-		out.Unsure = append(out.Unsure, Unsure{Group: name, Reason: report.UnknownGroups[name].String()})
-	}
-	caveats := append(advice.LeftToOthers(s, ""), advice.Untold(s)...)
-	out.Problems = append(out.Problems, caveats...)
-	switch {
-	case len(out.Risks) > 0:
-		out.Exit = ExitRisk
-	case len(out.Unsure) == 0 && len(caveats) == 0:
-		out.Exit = ExitSafe
-	}
-	return out
-}
-
-// WithVerdicts adds the verdicts that need attention at now. pair is as in NewVerdict. An expiry of offsets within
-// the horizon sets the exit code to ExitRisk.
-func (c Check) WithVerdicts(verdicts []verdict.Verdict, pair func(int) predictor.Forecast, now model.Instant) Check {
-	c.Verdicts = []Verdict{}
-	atRisk, horizon := c.risksByName(), now.Add(c.within())
-	for _, v := range sortedBy(verdicts, func(a, b verdict.Verdict) int { return verdict.Compare(&a, &b) }) {
-		expires := isWithin(v.Expiry, horizon)
-		if expires {
-			c.Exit = ExitRisk
-		}
-		if expires || v.Severity != "" || isWithin(v.Deadline, horizon) || atRisk[names{v.Group, v.Topic}] != nil {
-			c.Verdicts = append(c.Verdicts, NewVerdict(&v, pair, now))
-		}
-	}
-	return c
+	return NewCheckStream(s, report, findings, within).Collect()
 }
 
 func (c Check) within() model.Millis {

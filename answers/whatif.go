@@ -1,6 +1,8 @@
 package answers
 
 import (
+	"slices"
+
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/model"
 )
@@ -103,13 +105,16 @@ func outcomeOf(o advice.Outcome, factor float64) Outcome {
 		out.Partitions = append(out.Partitions, retentionCheckOf(p))
 		out.Disk.add(p)
 	}
-	for _, l := range o.Losing {
-		out.Losing = append(out.Losing, lossOf(l))
-	}
-	for _, l := range o.Pending {
-		out.Pending = append(out.Pending, lossOf(l))
-	}
+	out.Losing, out.Pending = appendLosses(out.Losing, o.Losing), appendLosses(nil, o.Pending)
 	return out
+}
+
+func appendLosses(to []Loss, losses []advice.Loss) []Loss {
+	to = slices.Grow(to, len(losses))
+	for _, l := range losses {
+		to = append(to, lossOf(l))
+	}
+	return to
 }
 
 func lossOf(l advice.Loss) Loss {

@@ -144,7 +144,7 @@ func (c *Cluster) Check(_ context.Context, within time.Duration) (answers.Check,
 	s := c.state()
 	s.Findings = advice.Findings(s.Snapshot, s.Report, advice.Lags{}.With(s.Snapshot, s.Report), s.Now)
 	s.Verdicts = verdict.Evaluate(verdict.Input{Snapshot: s.Snapshot, Report: s.Report, Settings: *c.alerts})
-	return s.Check(within, Filter{}), nil
+	return s.Check(within, Filter{}).Collect(), nil
 }
 
 // WhatIf returns what the trials would delete. It looks up the first surviving record of each

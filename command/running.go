@@ -2,7 +2,6 @@ package command
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -20,19 +19,14 @@ import (
 	"kafka-retention-exporter/internal/input"
 )
 
-const (
-	requestTimeout = 30 * time.Second
-	maxResponse    = 128 * input.MiB
-	maxMessage     = 1000 // bytes of an error response
-)
+// maxMessage is how many bytes of an error response are read.
+const maxMessage = 1000
 
 // Running is a client of a running exporter's HTTP API.
 type Running struct {
 	base   *url.URL
 	filter *Filter // of Check; may be nil
 }
-
-var errNotAnExporter = errors.New("unexpected response: the server is not a kafka-retention-exporter")
 
 // statusError is a response other than 200.
 type statusError struct {
@@ -67,7 +61,7 @@ func (r Running) WhatIf(ctx context.Context, trials []Trial, factor float64) (an
 			query.Add("set", c.String())
 		}
 		var one answers.WhatIf
-		if err := r.get(ctx, "whatif", query, &one); err != nil {
+		if err := r.get(ctx, "whatif", query, &one.Exit, target{result: &one}); err != nil {
 			return all, err
 		}
 		all = all.With(one)
@@ -89,40 +83,44 @@ func (r Running) PlanWithin(ctx context.Context, topic string, rate float64, set
 	if rate != 0 {
 		query.Set("rate", strconv.FormatFloat(rate, 'g', -1, 64))
 	}
-	return out, r.get(ctx, "plan", query, &out)
+	err = r.get(ctx, "plan", query, &out.Exit, target{result: &out})
+	return out, err
 }
 
-// get decodes the response of check, whatif or plan into result.
-func (r Running) get(ctx context.Context, route string, query url.Values, result any) error {
-	return r.request(ctx, route, query, func(text []byte) error {
-		var envelope struct{ Exit *int }
-		if json.Unmarshal(text, &envelope) != nil || envelope.Exit == nil || *envelope.Exit < answers.ExitSafe || *envelope.Exit > answers.ExitUnsure {
+// get decodes the response of check, whatif or plan. exit points into the target's result.
+func (r Running) get(ctx context.Context, route string, query url.Values, exit *int, to target) error {
+	*exit = -1 // stays if the response has no such field
+	err := r.request(ctx, route, query, func(res *http.Response) error {
+		err := to.decode(res)
+		valid := *exit >= answers.ExitSafe && *exit <= answers.ExitUnsure
+		if !valid && (err == nil || errors.Is(err, errUnexpectedType)) {
 			return errNotAnExporter
 		}
-		return decode(text, result)
+		return err
 	})
-}
-
-func decode(text []byte, result any) error {
-	if json.Unmarshal(text, result) != nil {
-		return errors.New("the response has fields of an unexpected type; use the same version as the exporter")
+	if err != nil {
+		*exit = answers.ExitUnsure
 	}
-	return nil
+	return err
 }
 
 // request passes a route's response to read. Errors show only the scheme and host of the URL.
-func (r Running) request(ctx context.Context, route string, query url.Values, read func([]byte) error) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, requestTimeout, fmt.Errorf("no complete response within %v", requestTimeout))
-	defer cancel()
+func (r Running) request(ctx context.Context, route string, query url.Values, read func(*http.Response) error) error {
+	ctx, deadline := withDeadline(ctx)
+	defer deadline.stop()
 	endpoint := r.base.JoinPath("api/v1", route)
 	endpoint.RawQuery = query.Encode()
-	if err := fetch(ctx, endpoint, read); err != nil {
+	err := fetch(ctx, endpoint, func(res *http.Response) error {
+		res.Body = deadline.extendedBy(res.Body)
+		return read(res)
+	})
+	if err != nil {
 		return fmt.Errorf("query exporter at %w", address.Failed(r.base.String(), err))
 	}
 	return nil
 }
 
-func fetch(ctx context.Context, endpoint *url.URL, read func([]byte) error) error {
+func fetch(ctx context.Context, endpoint *url.URL, read func(*http.Response) error) error {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, endpoint.String(), nil)
 	if err != nil {
 		return err
@@ -138,11 +136,7 @@ func fetch(ctx context.Context, endpoint *url.URL, read func([]byte) error) erro
 	if strings.HasPrefix(res.Header.Get("Content-Type"), "text/html") {
 		return errors.New("the response is HTML, perhaps a login page: the server is not a kafka-retention-exporter")
 	}
-	text, err := input.ReadBody(res, maxResponse)
-	if err != nil {
-		return fmt.Errorf("read the response: %w", err)
-	}
-	return read(text)
+	return read(res)
 }
 
 // explainStatus returns one line on a failed response. It quotes only what looks like the exporter's

@@ -4,6 +4,7 @@ import (
 	"sync"
 
 	"kafka-retention-exporter/internal/poll"
+	"kafka-retention-exporter/internal/query"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -59,6 +60,12 @@ func (l *lockedPredictor) Logs(topic string, now model.Instant) []predictor.Log 
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.p.Logs(topic, now)
+}
+
+func (l *lockedPredictor) LogsWithoutReaders(topic string, now model.Instant) []predictor.Log {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return query.LogsWithoutReaders(l.p, topic, now)
 }
 
 func (l *lockedPredictor) Memory() predictor.Memory {

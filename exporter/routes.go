@@ -32,7 +32,7 @@ func (r *Runtime) Handler(telemetryPath string, extra ...prometheus.Collector) (
 		return nil, fmt.Errorf("check telemetry path: %w", err)
 	}
 	status, err := statuspage.New(statuspage.Config{
-		View: r.view, Now: r.now, Logs: r.predictor.Logs, MetricsPath: telemetryPath, Refresh: r.cfg.PollInterval,
+		View: r.view, Now: r.now, Logs: r.predictor.LogsWithoutReaders, MetricsPath: telemetryPath, Refresh: r.cfg.PollInterval,
 	})
 	if err != nil {
 		return nil, err
@@ -44,7 +44,7 @@ func (r *Runtime) Handler(telemetryPath string, extra ...prometheus.Collector) (
 	v1 := &api.Server{View: r.view, Now: r.now, Logs: r.logs}
 	pages, queries := make(limiter, maxPageRequests), make(limiter, maxQueryRequests)
 	routes := map[string]http.Handler{
-		"/api/v1/forecasts": pages.limit(r.serveForecasts),
+		"/api/v1/forecasts": pages.limit(v1.ServeForecasts),
 		"/api/v1/losses":    pages.limit(v1.ServeLosses),
 		"/api/v1/check":     queries.limit(v1.ServeCheck),
 		"/api/v1/whatif":    queries.limit(v1.ServeWhatIf),
@@ -111,10 +111,6 @@ func (r *Runtime) metricsHandler(encoder *metrics.Encoder) http.HandlerFunc {
 			return encoder.Encode(to, v, format)
 		}, tail)
 	}
-}
-
-func (r *Runtime) serveForecasts(w http.ResponseWriter, req *http.Request) {
-	r.responses.Serve(w, req, r.view(), api.ContentType, api.WriteForecasts, nil)
 }
 
 // probe responds with 200 if ok returns true, otherwise 503. ok must not block, so that a slow

@@ -55,8 +55,26 @@ type Progress struct {
 }
 
 // Logs returns the partitions of a topic in order, without those whose offsets or settings are unknown.
-func (p *Predictor) Logs(topic string, now model.Instant) (out []Log) {
+func (p *Predictor) Logs(topic string, now model.Instant) []Log {
 	entries := p.entries(map[string]Reason{})
+	var readers []Reader // reused, so that each log gets a slice of the exact size
+	return p.logs(topic, now, func(part *partition, fc *forecaster, log *Log) {
+		readers = readers[:0]
+		for i := p.index.first[part.rank]; i >= 0; i = entries[i].next {
+			if r, ok := fc.reader(entries[i].group, entries[i].pair, log.Segments[0].Base); ok {
+				readers = append(readers, r)
+			}
+		}
+		log.Readers = append(log.Readers, readers...)
+	})
+}
+
+// LogsWithoutReaders is Logs at a cost that does not grow with the groups.
+func (p *Predictor) LogsWithoutReaders(topic string, now model.Instant) []Log {
+	return p.logs(topic, now, func(*partition, *forecaster, *Log) {})
+}
+
+func (p *Predictor) logs(topic string, now model.Instant, complete func(*partition, *forecaster, *Log)) (out []Log) {
 	for _, part := range p.partitions.Topic(topic) {
 		if l := part.state.Log(); !l.HasSettings() || !l.HasOffsets() {
 			continue
@@ -64,11 +82,7 @@ func (p *Predictor) Logs(topic string, now model.Instant) (out []Log) {
 		fc := p.forecaster.reset(part, now)
 		log := describeLog(part.key, fc.part, now)
 		log.Goes = deletionTimes(fc.estimator.Schedule(), &log, now)
-		for i := p.index.first[part.rank]; i >= 0; i = entries[i].next {
-			if r, ok := fc.reader(entries[i].group, entries[i].pair, log.Segments[0].Base); ok {
-				log.Readers = append(log.Readers, r)
-			}
-		}
+		complete(part, fc, &log)
 		out = append(out, log)
 	}
 	return out

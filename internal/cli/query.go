@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
 	"time"
@@ -13,6 +12,7 @@ import (
 	"kafka-retention-exporter/collector/login"
 	"kafka-retention-exporter/command"
 	"kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/internal/jsonstream"
 	"kafka-retention-exporter/model"
 )
 
@@ -83,18 +83,19 @@ func runQuery(ctx context.Context, s *settings, env login.Lookup, stdout, stderr
 		return answers.ExitUnsure, err
 	}
 	status := startProgress(ifTerminal(stderr, env), "Waiting for a response")
-	out, exit, err := s.evaluate(ctx, env, trials, status.polled)
+	write, exit, err := s.evaluate(ctx, env, trials, status.polled)
 	status.stop()
 	if err != nil {
 		return answers.ExitUnsure, err
 	}
-	if err := s.query.print(stdout, out); err != nil {
+	if err := write(stdout); err != nil {
 		return answers.ExitUnsure, fmt.Errorf("print result: %w", err)
 	}
 	return exit, nil
 }
 
-func (s *settings) evaluate(ctx context.Context, env login.Lookup, trials []command.Trial, polled func(command.Progress)) (_ queryResult, exit int, _ error) {
+// evaluate returns a function that prints the result, and the exit code.
+func (s *settings) evaluate(ctx context.Context, env login.Lookup, trials []command.Trial, polled func(command.Progress)) (write func(io.Writer) error, exit int, _ error) {
 	b, done, err := s.openBackend(ctx, env, trials, polled)
 	if err != nil {
 		return nil, answers.ExitUnsure, err
@@ -102,15 +103,29 @@ func (s *settings) evaluate(ctx context.Context, env login.Lookup, trials []comm
 	defer done()
 	switch q := s.query; s.command {
 	case checkCommand:
-		out, err := b.Check(ctx, q.within)
-		return out, out.Exit, err
+		return q.check(ctx, b)
 	case whatIfCommand:
 		out, err := b.WhatIf(ctx, trials, q.factor)
-		return out, out.Exit, err
+		return q.printer(out), out.Exit, err
 	default:
 		out, err := b.PlanWithin(ctx, q.topic, q.rate, q.set, q.within)
-		return out, out.Exit, err
+		return q.printer(out), out.Exit, err
 	}
+}
+
+// check keeps only as much of an exporter's response as the output needs.
+func (q querySettings) check(ctx context.Context, b backend) (write func(io.Writer) error, exit int, _ error) {
+	check := b.Check
+	running, fromExporter := b.(command.Running)
+	switch {
+	case fromExporter && q.output == "json":
+		exit, writeJSON, err := running.CheckJSON(ctx, q.within)
+		return func(w io.Writer) error { return writeJSON(jsonstream.Indent(w)) }, exit, err
+	case fromExporter && !q.detail:
+		check = running.CheckSummary
+	}
+	out, err := check(ctx, q.within)
+	return q.printer(out), out.Exit, err
 }
 
 func (s *settings) openBackend(ctx context.Context, env login.Lookup, trials []command.Trial, polled func(command.Progress)) (b backend, done func(), err error) {
@@ -151,6 +166,10 @@ type queryResult interface {
 	Table(w io.Writer) error
 }
 
+func (q querySettings) printer(out queryResult) func(io.Writer) error {
+	return func(w io.Writer) error { return q.print(w, out) }
+}
+
 func (q querySettings) print(w io.Writer, out queryResult) error {
 	switch {
 	case q.output == "json":
@@ -162,8 +181,5 @@ func (q querySettings) print(w io.Writer, out queryResult) error {
 }
 
 func printJSON(w io.Writer, out any) error {
-	encoder := json.NewEncoder(w)
-	encoder.SetEscapeHTML(false) // keep suggested commands ready to paste
-	encoder.SetIndent("", "  ")
-	return encoder.Encode(out)
+	return jsonstream.Encode(jsonstream.Indent(w), out, nil)
 }

@@ -14,7 +14,7 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// Filter limits check to some of the groups and topics that an exporter watches. The zero value selects all.
+// Filter limits check or the forecasts to some of the groups and topics that an exporter watches. The zero value selects all.
 type Filter struct {
 	Topics, Groups Patterns
 	// GroupNames are selected whatever Groups says.
@@ -35,7 +35,12 @@ func (f Filter) IsZero() bool {
 
 // Selects reports whether f selects a group and a topic. An empty name is unknown, and may be any.
 func (f Filter) Selects(group, topic string) bool {
-	return (group == "" || f.Groups.selects(group) || slices.Contains(f.GroupNames, group)) && (topic == "" || f.Topics.selects(topic))
+	return (group == "" || f.SelectsGroup(group)) && (topic == "" || f.Topics.selects(topic))
+}
+
+// SelectsGroup reports whether f selects a group, whose name may be empty.
+func (f Filter) SelectsGroup(name string) bool {
+	return f.Groups.selects(name) || slices.Contains(f.GroupNames, name)
 }
 
 // FilterParams are the query parameters of a filter. topic and group take a name, and the others are like the flags.
@@ -125,13 +130,21 @@ func (f Filter) report(r *predictor.Report) *predictor.Report {
 	if r == nil || f.IsZero() {
 		return r
 	}
-	out := r.Derive(func(p *predictor.Forecast) bool { return f.Selects(p.Key.Group, p.Key.Topic) })
+	var last model.PairKey
+	selected := true
+	out := r.Derive(func(p *predictor.Forecast) bool {
+		if p.Key.Group != last.Group || p.Key.Topic != last.Topic { // patterns are slow
+			last, selected = p.Key, f.Selects(p.Key.Group, p.Key.Topic)
+		}
+		return selected
+	})
 	out.UnknownGroups = maps.Clone(r.UnknownGroups)
 	maps.DeleteFunc(out.UnknownGroups, func(name string, _ predictor.Reason) bool { return !f.Selects(name, "") })
 	return out
 }
 
-func (f Filter) findings(all []advice.Finding) []advice.Finding {
+// Findings returns those on the selected topics.
+func (f Filter) Findings(all []advice.Finding) []advice.Finding {
 	return keep(all, func(finding *advice.Finding) bool { return f.Selects("", finding.Topic) })
 }
 

@@ -18,6 +18,17 @@ type Predictor interface {
 	Logs(topic string, now model.Instant) []predictor.Log
 }
 
+// LogsWithoutReaders returns a topic's logs, and saves computing their readers if p can.
+func LogsWithoutReaders(p Predictor, topic string, now model.Instant) []predictor.Log {
+	cheaper, ok := p.(interface {
+		LogsWithoutReaders(topic string, now model.Instant) []predictor.Log
+	})
+	if ok {
+		return cheaper.LogsWithoutReaders(topic, now)
+	}
+	return p.Logs(topic, now)
+}
+
 // Segments returns the search that locates every segment of the topics, whatever their retention.
 func Segments(p Predictor, topics ...string) poll.Search {
 	return poll.Search{MaxBatches: poll.Unlimited, Next: func() (batch []model.TimeQuestion) {
@@ -55,7 +66,7 @@ func (r *LogReader) read(ctx context.Context, topic string, changes []advice.Cha
 	step := poll.Step{Predictor: r.Predictor, Lookup: r.Lookup, Now: r.Now}
 	step.Resolve(segmentsCtx, Segments(r.Predictor, topic))
 	step.Resolve(ctx, poll.Search{MaxBatches: 1, Next: func() []model.TimeQuestion {
-		return advice.Cutoffs(changes, r.Predictor.Logs(topic, at))
+		return advice.Cutoffs(changes, LogsWithoutReaders(r.Predictor, topic, at))
 	}})
 	return r.Predictor.Logs(topic, at)
 }

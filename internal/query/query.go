@@ -32,9 +32,12 @@ type State struct {
 }
 
 // Check returns what is at risk within a horizon, among the groups and topics that the filter selects.
-func (s State) Check(within time.Duration, filter Filter) answers.Check {
-	c := answers.NewCheck(filter.snapshot(s.Snapshot), filter.report(s.Report), filter.findings(s.Findings), model.MillisOf(within))
-	verdicts := keep(s.Verdicts, func(v *verdict.Verdict) bool { return filter.Selects(v.Group, v.Topic) })
+func (s State) Check(within time.Duration, filter Filter) answers.CheckStream {
+	c := answers.NewCheckStream(filter.snapshot(s.Snapshot), filter.report(s.Report), filter.Findings(s.Findings), model.MillisOf(within))
+	verdicts := s.Verdicts
+	if !filter.IsZero() {
+		verdicts = keep(verdicts, func(v *verdict.Verdict) bool { return filter.Selects(v.Group, v.Topic) })
+	}
 	if s.Report == nil {
 		return c.WithVerdicts(verdicts, func(int) predictor.Forecast { return predictor.Forecast{} }, s.Now)
 	}

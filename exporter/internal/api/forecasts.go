@@ -1,14 +1,17 @@
 package api
 
 import (
-	"encoding/json"
 	"io"
+	"iter"
 	"maps"
+	"net/http"
 	"slices"
 
 	"kafka-retention-exporter/answers"
 	"kafka-retention-exporter/exporter/internal/display"
+	"kafka-retention-exporter/exporter/internal/httpcache"
 	"kafka-retention-exporter/exporter/internal/view"
+	"kafka-retention-exporter/internal/jsonstream"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -95,12 +98,24 @@ type (
 	}
 )
 
-// WriteForecasts writes every verdict, and every pair's forecast with its inputs.
-func WriteForecasts(w io.Writer, v *view.View) error {
+// ServeForecasts lists the verdicts, and the pairs' forecasts with their inputs.
+func (s *Server) ServeForecasts(w http.ResponseWriter, req *http.Request) {
+	only, err := readSelection(req)
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusBadRequest)
+		return
+	}
+	v := s.View()
+	lists := jsonstream.Lists{"verdicts": jsonstream.Items(verdictsJSON(v, only)), "pairs": jsonstream.Items(pairsJSON(v, only))}
+	httpcache.Stream(w, req, contentType, func(to io.Writer) error { return jsonstream.Encode(to, reportJSON(v, only), lists) })
+}
+
+// reportJSON returns the body without its verdicts and pairs.
+func reportJSON(v *view.View, only selection) jsonReport {
 	out := jsonReport{
 		Up: v.Up(), LastPoll: nil,
 		ForecastsUnknown: map[string]int{}, UnknownGroups: []jsonUnknown{}, Hidden: jsonHidden{display.Truncate(nil), display.Truncate(nil)},
-		Problems: []jsonProblem{}, Findings: answers.Findings(v.Findings), Verdicts: []answers.Verdict{}, Pairs: []jsonPair{},
+		Problems: []jsonProblem{}, Findings: answers.Findings(only.Findings(v.Findings)),
 	}
 	if v.Snapshot != nil {
 		out.ClusterID = v.Snapshot.ClusterID
@@ -117,20 +132,45 @@ func WriteForecasts(w io.Writer, v *view.View) error {
 	}
 	if v.Report != nil {
 		for _, group := range slices.Sorted(maps.Keys(v.Report.UnknownGroups)) {
-			out.UnknownGroups = append(out.UnknownGroups, jsonUnknown{display.LabelValue(group), v.Report.UnknownGroups[group].String()})
+			if reason := v.Report.UnknownGroups[group]; only.unknownGroup(group, reason) {
+				out.UnknownGroups = append(out.UnknownGroups, jsonUnknown{display.LabelValue(group), reason.String()})
+			}
 		}
 	}
-	for i := range v.Verdicts {
-		one := answers.NewVerdict(&v.Verdicts[i], v.Pair, v.Report.At)
-		one.Group, one.Topic = display.LabelValue(one.Group), display.LabelValue(one.Topic)
-		out.Verdicts = append(out.Verdicts, one)
+	return out
+}
+
+func verdictsJSON(v *view.View, only selection) iter.Seq[answers.Verdict] {
+	return func(yield func(answers.Verdict) bool) {
+		for i := range v.Verdicts {
+			if !only.verdict(v, &v.Verdicts[i]) {
+				continue
+			}
+			one := answers.NewVerdict(&v.Verdicts[i], v.Pair, v.Report.At)
+			one.Group, one.Topic = display.LabelValue(one.Group), display.LabelValue(one.Topic)
+			if !yield(one) {
+				return
+			}
+		}
 	}
-	for f := range v.Pairs() {
-		out.Pairs = append(out.Pairs, pairJSON(f, v.Report.At))
+}
+
+func pairsJSON(v *view.View, only selection) iter.Seq[jsonPair] {
+	return func(yield func(jsonPair) bool) {
+		if v.Report == nil {
+			return
+		}
+		var last model.PairKey
+		var named bool
+		for i := range v.Report.Len() {
+			if key := v.Report.Key(i); i == 0 || key.Group != last.Group || key.Topic != last.Topic {
+				last, named = key, only.names(key.Group, key.Topic)
+			}
+			if named && only.urgency(v, i) && !yield(pairJSON(v.Pair(i), v.Report.At)) {
+				return
+			}
+		}
 	}
-	encoder := json.NewEncoder(w)
-	encoder.SetEscapeHTML(false) // keep shell commands copyable
-	return encoder.Encode(out)
 }
 
 func problemJSON(p model.Problem) jsonProblem {

@@ -74,7 +74,7 @@ func (s *Server) ServeLosses(w http.ResponseWriter, req *http.Request) {
 			body.Rewinds = append(body.Rewinds, jsonRewind{display.LabelValue(r.Group), command})
 		}
 	}
-	respond(w, body)
+	respond(w, req, body)
 }
 
 func lossJSON(r predictor.LossRecord) jsonLoss {

@@ -38,17 +38,21 @@ func TestHarmlessParametersAreIgnored(t *testing.T) {
 func TestRejectedParametersAreNamed(t *testing.T) {
 	withQueries(t, func(r *exportertest.Rig) {
 		for path, want := range map[string]string{
-			"check?within=-1h":          `within: "-1h" is negative`,
-			"check?within=3600":         `within: "3600" has no unit`,
-			"check?within=1h&within=2h": "within: given twice",
-			"check?witin=1h":            "unknown parameter witin; this route takes within",
-			"check?partition=1":         "unknown parameter partition",
-			"plan?retention.ms=1":       "unknown parameter retention.ms",
-			"check?topic.include=*a":    `topic.include: "*a" is a glob`,
-			"check?group.inclde=a":      "unknown parameter group.inclde",
-			"plan?rate=1e30":            "rate: ",
-			"plan?topic=orders;rate=1":  "separate parameters with &",
-			"losses?consumergroup=a":    "this route takes group, topic",
+			"check?within=-1h":           `within: "-1h" is negative`,
+			"check?within=3600":          `within: "3600" has no unit`,
+			"check?within=1h&within=2h":  "within: given twice",
+			"check?witin=1h":             "unknown parameter witin; this route takes within",
+			"check?partition=1":          "unknown parameter partition",
+			"plan?retention.ms=1":        "unknown parameter retention.ms",
+			"check?topic.include=*a":     `topic.include: "*a" is a glob`,
+			"check?group.inclde=a":       "unknown parameter group.inclde",
+			"plan?rate=1e30":             "rate: ",
+			"plan?topic=orders;rate=1":   "separate parameters with &",
+			"losses?consumergroup=a":     "this route takes group, topic",
+			"forecasts?urgency=soon":     `urgency: "soon" is not supported`,
+			"forecasts?urgncy=lost":      "unknown parameter urgncy",
+			"forecasts?consumergroup=a":  "unknown parameter consumergroup",
+			"forecasts?group.include=*a": `group.include: "*a" is a glob`,
 		} {
 			if w := r.Get("/api/v1/" + path); w.Code != http.StatusBadRequest || !strings.Contains(w.Body.String(), want) {
 				t.Errorf("%s: %d %s; want 400 %s", path, w.Code, w.Body, want)

@@ -2,21 +2,28 @@ package api
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
+	"io"
 	"net/http"
 	"net/url"
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/answers"
+	"kafka-retention-exporter/exporter/internal/httpcache"
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/internal/jsonstream"
 	"kafka-retention-exporter/internal/query"
 )
 
 // ServeCheck reports the verdicts that need attention, the pairs at risk and the topic findings.
 func (s *Server) ServeCheck(w http.ResponseWriter, req *http.Request) {
-	s.serveQuery(w, req, s.check, []string{"within"}, query.FilterParams())
+	check, err := s.check(req)
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusBadRequest)
+		return
+	}
+	httpcache.Stream(w, req, contentType, check.WriteJSON)
 }
 
 // ServeWhatIf reports what a config change would delete.
@@ -43,26 +50,28 @@ func (s *Server) serveQuery(w http.ResponseWriter, req *http.Request, run queryF
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
-	respond(w, body)
+	respond(w, req, body)
 }
 
-func respond(w http.ResponseWriter, body any) {
-	w.Header().Set("Content-Type", ContentType)
-	encoder := json.NewEncoder(w)
-	encoder.SetEscapeHTML(false) // keep shell commands copyable
-	_ = encoder.Encode(body)     // fails only if the client has gone
+// respond sends a struct as JSON.
+func respond(w http.ResponseWriter, req *http.Request, body any) {
+	httpcache.Stream(w, req, contentType, func(to io.Writer) error { return jsonstream.Encode(to, body, nil) })
 }
 
-func (s *Server) check(_ context.Context, v *view.View, params url.Values) (any, error) {
+func (s *Server) check(req *http.Request) (none answers.CheckStream, err error) {
+	params, err := readParams(req, []string{"within"}, query.FilterParams())
+	if err != nil {
+		return none, err
+	}
 	within, err := param(params, "within", query.DefaultHorizon, input.NonNegativeDuration)
 	if err != nil {
-		return nil, err
+		return none, err
 	}
 	filter, err := query.ParseFilter(params)
 	if err != nil {
-		return nil, err
+		return none, err
 	}
-	return s.queryState(v).Check(within, filter), nil
+	return s.queryState(s.View()).Check(within, filter), nil
 }
 
 func (s *Server) whatIf(ctx context.Context, v *view.View, params url.Values) (any, error) {

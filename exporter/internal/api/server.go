@@ -8,10 +8,10 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// ContentType is the content type of every successful response.
-const ContentType = "application/json; charset=utf-8"
+// contentType is that of every successful response.
+const contentType = "application/json; charset=utf-8"
 
-// Server serves the routes whose response depends on URL parameters.
+// Server serves the routes.
 type Server struct {
 	View func() *view.View
 	Now  func() model.Instant

@@ -1,0 +1,116 @@
+package command
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+	"time"
+
+	"kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/internal/jsonstream"
+)
+
+const (
+	// A response may take requestTimeout, and a second more for each minRate bytes that have arrived.
+	requestTimeout = 30 * time.Second
+	minRate        = 1 << 20
+	// maxResponse limits a response that does not begin as an exporter's.
+	maxResponse = 128 * input.MiB
+)
+
+// exporterLimits end a response that begins as an exporter's and never ends. Text is enough for ten million pairs.
+var exporterLimits = jsonstream.Limits{Text: 8192 * input.MiB, Value: maxResponse, Kept: 1024 * input.MiB}
+
+// exporterBeginnings are the first bytes of the responses of every release.
+var exporterBeginnings = []string{`{"exit":`, `{"up":`}
+
+var (
+	errNotAnExporter  = errors.New("unexpected response: the server is not a kafka-retention-exporter")
+	errUnexpectedType = errors.New("the response has fields of an unexpected type; use the same version as the exporter")
+)
+
+// target says where a response goes.
+type target struct {
+	result any
+	keep   func(item any) bool // as in jsonstream.Decode; may be nil
+	text   io.Writer           // gets a copy of the JSON; may be nil
+}
+
+func (t target) decode(res *http.Response) error {
+	body, ofExporter, err := bodyOf(res)
+	if err == nil && t.text != nil {
+		body = io.TeeReader(body, t.text)
+	}
+	if err == nil {
+		err = jsonstream.Decode(body, t.result, exporterLimits, t.keep)
+	}
+	switch {
+	case err == nil:
+		return nil
+	case errors.Is(err, jsonstream.ErrType):
+		return errUnexpectedType
+	case errors.Is(err, jsonstream.ErrSyntax) && !ofExporter:
+		return errNotAnExporter
+	}
+	return fmt.Errorf("read the response: %w", err)
+}
+
+// bodyOf returns the body of an exporter as it arrives. Any other is read first, up to maxResponse.
+func bodyOf(res *http.Response) (body io.Reader, ofExporter bool, err error) {
+	buffered := bufio.NewReaderSize(res.Body, 64<<10)
+	first, err := buffered.Peek(len(exporterBeginnings[0]))
+	if err != nil && !errors.Is(err, io.EOF) {
+		return nil, false, err
+	}
+	if slices.ContainsFunc(exporterBeginnings, func(beginning string) bool { return bytes.HasPrefix(first, []byte(beginning)) }) {
+		return buffered, true, nil
+	}
+	whole := *res
+	whole.Body = io.NopCloser(buffered)
+	text, err := input.ReadBody(&whole, maxResponse)
+	if errors.Is(err, input.ErrTooLarge) {
+		err = fmt.Errorf("%w for a server that is not a kafka-retention-exporter", err)
+	}
+	return bytes.NewReader(text), false, err
+}
+
+// deadline cancels a request whose response is too slow.
+type deadline struct {
+	io.ReadCloser // the body
+	cancel        context.CancelCauseFunc
+	timer         *time.Timer
+	at            time.Time
+}
+
+func withDeadline(ctx context.Context) (context.Context, *deadline) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	began := time.Now()
+	timer := time.AfterFunc(requestTimeout, func() {
+		cancel(fmt.Errorf("no complete response within %v", time.Since(began).Truncate(time.Second)))
+	})
+	return ctx, &deadline{cancel: cancel, timer: timer, at: began.Add(requestTimeout)}
+}
+
+// extendedBy returns a body that moves the deadline as it is read.
+func (d *deadline) extendedBy(body io.ReadCloser) io.ReadCloser {
+	d.ReadCloser = body
+	return d
+}
+
+// Read never allows more than requestTimeout for the next bytes.
+func (d *deadline) Read(p []byte) (int, error) {
+	n, err := d.ReadCloser.Read(p)
+	d.at = d.at.Add(time.Duration(n) * time.Second / minRate)
+	d.timer.Reset(min(time.Until(d.at), requestTimeout))
+	return n, err
+}
+
+func (d *deadline) stop() {
+	d.timer.Stop()
+	d.cancel(nil)
+}
