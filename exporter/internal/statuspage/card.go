@@ -25,7 +25,7 @@ type card struct {
 type link struct{ Text, URL string }
 
 // cards returns the cards for topic rows of one group, the most urgent first. A card covers at most maxTopics.
-func (s scene) cards(topics []row, maxTopics int) (out []card) {
+func (s scene) cards(topics []*row, maxTopics int) (out []card) {
 	type likeness struct {
 		severity verdict.Severity
 		risk     verdict.Risk
@@ -52,7 +52,7 @@ func (s scene) cards(topics []row, maxTopics int) (out []card) {
 	return out
 }
 
-func (s scene) newCard(r row, text verdict.Text) card {
+func (s scene) newCard(r *row, text verdict.Text) card {
 	c := card{line: s.line(r), Group: nameText(r.Group), URL: groupURL(r.Group), Owner: nameText(r.Owner), Text: text}
 	if at := r.Deadline.Or(model.Forever); at != model.Forever {
 		c.Deadline, c.Caption = formatTime(at), r.Risk.Caption(at, s.now)

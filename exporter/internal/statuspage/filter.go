@@ -25,27 +25,37 @@ type filter struct {
 // Any reports whether any condition is set.
 func (f filter) Any() bool { return f != filter{} }
 
+// groupsOf returns the groups that have a matching topic, folded from those topics. It ignores Severity.
+func (f filter) groupsOf(s scene) []*row {
+	if f == (filter{Severity: f.Severity}) {
+		return s.groups
+	}
+	return groupRows(f.topics(s.View, s.topics))
+}
+
 // topics returns the matching topic rows, with the amounts of their matching partitions. It ignores Severity.
-func (f filter) topics(v *view.View, all []row) (out []row) {
+func (f filter) topics(v *view.View, all []*row) (out []*row) {
 	found := f.search()
 	for _, r := range all {
 		if !matches(f.Group, r.Group) || !matches(f.Topic, r.Topic) || !matches(f.Cause, string(r.Cause)) || !found(r.searchText) {
 			continue
 		}
 		if f.State != "" || f.Risk != "" {
-			r.amounts = f.selectedAmounts(v, r)
-			if r.partitions == 0 {
+			selected := f.selectedAmounts(v, r)
+			if selected.partitions == 0 {
 				continue
 			}
+			r = new(*r)
+			r.amounts = selected
 		}
 		out = append(out, r)
 	}
 	return out
 }
 
-// groups returns the group rows with the wanted severity.
-func (f filter) groups(all []row) []row {
-	return slices.DeleteFunc(slices.Clone(all), func(g row) bool { return !matches(f.Severity, severityName(g.Severity)) })
+// withSeverity returns the group rows with the wanted severity.
+func (f filter) withSeverity(all []*row) []*row {
+	return slices.DeleteFunc(slices.Clone(all), func(g *row) bool { return !matches(f.Severity, severityName(g.Severity)) })
 }
 
 // search returns whether a text in lower case has all the words.
@@ -56,7 +66,7 @@ func (f filter) search() func(text string) bool {
 	}
 }
 
-func (f filter) selectedAmounts(v *view.View, topic row) (total amounts) {
+func (f filter) selectedAmounts(v *view.View, topic *row) (total amounts) {
 	for i := topic.From; i < topic.To; i++ {
 		if pair := v.Pair(i); f.selectsPair(pair, v.Report.At) {
 			total.add(amountsOf(pair))

@@ -63,7 +63,7 @@ func findingListOf(all []advice.Finding, wanted func(topic string) bool, showHar
 
 // findingTopics returns whether the list shows a topic's findings: if a listed group reads it, or if the filter
 // selects it by name alone.
-func (f filter) findingTopics(groups ...[]row) func(topic string) bool {
+func (f filter) findingTopics(groups ...[]*row) func(topic string) bool {
 	read := topicsOf(slices.Concat(groups...))
 	byName, found := f == filter{Search: f.Search, Topic: f.Topic}, f.search()
 	return func(topic string) bool {
@@ -71,7 +71,7 @@ func (f filter) findingTopics(groups ...[]row) func(topic string) bool {
 	}
 }
 
-func topicsOf(groups []row) map[string]bool {
+func topicsOf(groups []*row) map[string]bool {
 	topics := map[string]bool{}
 	for _, g := range groups {
 		for _, t := range g.topics {

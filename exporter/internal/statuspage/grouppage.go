@@ -103,7 +103,7 @@ func (s scene) whyMissing(name string) string {
 }
 
 // deletionNotes returns the commands that delete offsets which the group no longer uses.
-func (s scene) deletionNotes(topics []row) (notes []advice.StatusNote) {
+func (s scene) deletionNotes(topics []*row) (notes []advice.StatusNote) {
 	for _, t := range topics {
 		for i := t.From; i < t.To; i++ {
 			if note := advice.NoteOn(s.Report.Pair(i)); note.Command != "" {

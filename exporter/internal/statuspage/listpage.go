@@ -34,12 +34,12 @@ func (p *Pages) ServeList(w http.ResponseWriter, req *http.Request) {
 	if q.Group != "" { // a group that was asked for by name is not set apart
 		apart = nil
 	}
-	inUse, abandoned := splitGroups(groupRows(q.topics(s.View, s.topics)), apart)
-	named, _ := splitGroups(groupRows(filter{Group: q.Group, Topic: q.Topic}.topics(s.View, s.topics)), apart)
+	inUse, abandoned := splitGroups(q.groupsOf(s), apart)
+	named, _ := splitGroups(filter{Group: q.Group, Topic: q.Topic}.groupsOf(s), apart)
 	// The losses of an abandoned group grow with every deletion, and would always be the latest.
 	losses := slices.DeleteFunc(s.Losses(q.Group, q.Topic), func(r predictor.LossRecord) bool { return apart[r.Group] })
 	tiles := tilesOf(q, inUse)
-	inUse, abandoned = q.groups(inUse), q.groups(abandoned)
+	inUse, abandoned = q.withSeverity(inUse), q.withSeverity(abandoned)
 	otherFindings := q
 	otherFindings.harmless = !q.harmless
 	page := listPage{
@@ -62,7 +62,7 @@ func (p *Pages) ServeList(w http.ResponseWriter, req *http.Request) {
 	p.render(w, req, http.StatusOK, "list.html", page)
 }
 
-func splitGroups(groups []row, apart map[string]bool) (inUse, abandoned []row) {
+func splitGroups(groups []*row, apart map[string]bool) (inUse, abandoned []*row) {
 	for _, g := range groups {
 		if apart[g.Group] {
 			abandoned = append(abandoned, g)
@@ -83,7 +83,7 @@ type topCard struct {
 // topTopics is how many topics the top card covers. The group's page has all.
 const topTopics = 5
 
-func (s scene) topCard(groups []row) topCard {
+func (s scene) topCard(groups []*row) topCard {
 	top := topCard{Groups: len(groups)}
 	if len(groups) == 0 {
 		return top
@@ -97,7 +97,7 @@ func (s scene) topCard(groups []row) topCard {
 	cards := s.cards(first.topics, topTopics)
 	if len(cards) > 0 && (first.Severity != "" || first.Risk != verdict.Unknown) {
 		top.Card = &cards[0]
-		alerting := slices.DeleteFunc(slices.Clone(first.topics), func(t row) bool { return t.Severity == "" })
+		alerting := slices.DeleteFunc(slices.Clone(first.topics), func(t *row) bool { return t.Severity == "" })
 		top.OtherTopics = max(0, len(alerting)-len(top.Card.Topics)-top.Card.More)
 	}
 	return top
@@ -110,7 +110,7 @@ type tile struct {
 	Selected          bool
 }
 
-func tilesOf(q query, groups []row) (out []tile) {
+func tilesOf(q query, groups []*row) (out []tile) {
 	counts := map[verdict.Severity]int{}
 	for _, g := range groups {
 		counts[g.Severity]++

@@ -62,10 +62,14 @@ func (o ordering) String() string {
 }
 
 // sorted returns a sorted copy.
-func (o ordering) sorted(rows []row) []row { return slices.SortedFunc(slices.Values(rows), o.compare) }
+func (o ordering) sorted(rows []*row) []*row {
+	rows = slices.Clone(rows)
+	slices.SortFunc(rows, o.compare)
+	return rows
+}
 
 // compare puts the more urgent first if the column does not decide.
-func (o ordering) compare(a, b row) int {
+func (o ordering) compare(a, b *row) int {
 	var own int
 	switch o.column {
 	case byTime:

@@ -11,8 +11,10 @@ import (
 	"html/template"
 	"io"
 	"net/http"
+	"runtime"
 	"sync"
 	"time"
+	"weak"
 
 	"kafka-retention-exporter/exporter/internal/httpcache"
 	"kafka-retention-exporter/exporter/internal/view"
@@ -43,33 +45,53 @@ type Pages struct {
 	cfg       Config
 	templates *template.Template
 
-	mu   sync.Mutex
-	last scene
+	// last has the rows of lastView until that is collected. A strong pointer would keep an old poll in memory.
+	mu       sync.Mutex
+	lastView weak.Pointer[view.View]
+	last     rows
 }
 
-// scene is a view with what every page derives from it. Requests share it and must not modify it.
+// rows is what every page derives from a view. Requests share it and must not modify it.
+type rows struct {
+	topics, groups []*row // sorted by group
+	abandoned      map[string]bool
+}
+
+// scene is what a request shows.
 type scene struct {
 	*view.View
-	topics    []row // sorted by group
-	abandoned map[string]bool
+	rows
 	// now is where the time left counts from: the last poll, unless that is stale.
 	now model.Instant
 }
 
 func (p *Pages) scene() scene {
 	v := p.cfg.View()
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.last.View != v {
-		topics := topicRows(v)
-		p.last = scene{View: v, topics: topics, abandoned: abandonedGroups(v, topics)}
-	}
-	s := p.last
-	s.now = p.cfg.Now()
+	s := scene{View: v, rows: p.rowsOf(v), now: p.cfg.Now()}
 	if v.Current() {
 		s.now = v.Report.At
 	}
 	return s
+}
+
+func (p *Pages) rowsOf(v *view.View) rows {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.lastView.Value() != v {
+		topics := topicRows(v)
+		groups := groupRows(topics)
+		p.lastView, p.last = weak.Make(v), rows{topics, groups, abandonedGroups(groups)}
+		runtime.AddCleanup(v, p.forget, p.lastView)
+	}
+	return p.last
+}
+
+func (p *Pages) forget(collected weak.Pointer[view.View]) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.lastView == collected {
+		p.last = rows{}
+	}
 }
 
 // New parses the templates.

@@ -46,7 +46,7 @@ func (p *Pages) ServePair(w http.ResponseWriter, req *http.Request) {
 	text := s.pairText(f, topic)
 	page := pairPage{
 		frame: p.frame(v, fmt.Sprintf("%s on %s, partition %d", text.Group, text.Topic, text.Partition)),
-		Found: true, Pair: &text, Verdict: s.line(topic), Cards: s.cards([]row{topic}, 1),
+		Found: true, Pair: &text, Verdict: s.line(topic), Cards: s.cards([]*row{topic}, 1),
 		Lost: newLossHelp(f, v.Snapshot.Groups[f.Key.Group].Kind == model.KindExternal), Inputs: inputsOf(f, v),
 	}
 	if state, ok := f.State.Get(); ok && !strings.Contains(text.Why, stateText(state)) {
@@ -68,7 +68,7 @@ func (p *Pages) ServePair(w http.ResponseWriter, req *http.Request) {
 }
 
 // findPair returns the pair and the row of its group and topic.
-func (s scene) findPair(q url.Values) (f predictor.Forecast, topic row, ok bool) {
+func (s scene) findPair(q url.Values) (f predictor.Forecast, topic *row, ok bool) {
 	partition, err := strconv.ParseInt(q.Get("partition"), 10, 32)
 	if err != nil {
 		return f, topic, false

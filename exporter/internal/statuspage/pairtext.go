@@ -34,7 +34,7 @@ type deadlineText struct {
 }
 
 // pairText formats a pair of the given group and topic.
-func (s scene) pairText(f predictor.Forecast, topic row) pairText {
+func (s scene) pairText(f predictor.Forecast, topic *row) pairText {
 	t := pairText{
 		Group: nameText(f.Key.Group), Topic: nameText(f.Key.Topic), Partition: f.Key.Partition,
 		GroupURL: groupURL(f.Key.Group), TopicURL: listURL(filter{Topic: f.Key.Topic}),

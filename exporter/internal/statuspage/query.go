@@ -109,7 +109,7 @@ func (q query) toggled(id rowID) query {
 
 // groupToggle returns the link that opens a group, or closes it with its topics. An open topic opens its group, and a
 // group that q names is always open.
-func (q query) groupToggle(g row) toggle {
+func (q query) groupToggle(g *row) toggle {
 	if q.Group != "" {
 		return toggle{Open: true}
 	}

@@ -38,22 +38,25 @@ func (a *amounts) add(b amounts) {
 	a.used, a.usedPartial = fold.Max(a.used, b.used), a.usedPartial || b.usedPartial
 }
 
-// row is a group, one of its topics or a partition. Only the rows that a page shows are formatted.
+// row is a group, one of its topics or a partition. Only the rows that a page shows are formatted. Requests share
+// the rows of groups and topics, and must not modify them.
 type row struct {
 	// Verdict is the most urgent of a group. That of a partition has a risk and a deadline, but no severity.
 	*verdict.Verdict
 	amounts
 	searchText string // of a topic: both names as displayed, in lower case
-	topics     []row  // of a group
+	topics     []*row // of a group
 	pair       int    // of a partition: its index in the report
+	// Of a topic: whether one of its partitions has such a status.
+	anyExpected, anyAbandoned bool
 }
 
 // topicRows returns a row for each verdict, sorted by group.
-func topicRows(v *view.View) []row {
+func topicRows(v *view.View) []*row {
 	verdicts := v.LastVerdicts()
-	rows := make([]row, len(verdicts))
+	rows := make([]*row, len(verdicts))
 	for i := range verdicts {
-		r := row{Verdict: &verdicts[i]}
+		r := &row{Verdict: &verdicts[i]}
 		if v.Verdicts != nil {
 			r.Verdict = &v.Verdicts[i]
 		} else {
@@ -61,21 +64,24 @@ func topicRows(v *view.View) []row {
 		}
 		r.searchText = strings.ToLower(nameText(r.Group) + " " + nameText(r.Topic))
 		for j := r.From; j < r.To; j++ {
-			r.add(amountsOf(v.Pair(j)))
+			f := v.Pair(j)
+			r.add(amountsOf(f))
+			r.anyExpected = r.anyExpected || f.Status.Expected()
+			r.anyAbandoned = r.anyAbandoned || f.Status == predictor.StatusAbandoned
 		}
 		rows[i] = r
 	}
-	slices.SortStableFunc(rows, func(a, b row) int { return cmp.Compare(a.Group, b.Group) }) // a predictor may use any order
+	slices.SortStableFunc(rows, func(a, b *row) int { return cmp.Compare(a.Group, b.Group) }) // a predictor may use any order
 	return rows
 }
 
 // groupRows folds topic rows, which must be sorted by group.
-func groupRows(topics []row) (groups []row) {
+func groupRows(topics []*row) (groups []*row) {
 	for i, t := range topics {
 		if i == 0 || t.Group != topics[i-1].Group {
-			groups = append(groups, row{Verdict: t.Verdict})
+			groups = append(groups, &row{Verdict: t.Verdict})
 		}
-		g := &groups[len(groups)-1]
+		g := groups[len(groups)-1]
 		g.topics = topics[i-len(g.topics) : i+1]
 		g.add(t.amounts)
 		if verdict.Compare(t.Verdict, g.Verdict) < 0 {
@@ -86,11 +92,11 @@ func groupRows(topics []row) (groups []row) {
 }
 
 // partitionRows returns the partitions of a topic row that the filter selects.
-func partitionRows(v *view.View, topic row, only filter) (rows []row) {
+func partitionRows(v *view.View, topic *row, only filter) (rows []*row) {
 	var pairs []predictor.Forecast
 	for i := topic.From; i < topic.To; i++ {
 		if f := v.Pair(i); only.selectsPair(f, v.Report.At) {
-			pairs, rows = append(pairs, f), append(rows, row{amounts: amountsOf(f), pair: i})
+			pairs, rows = append(pairs, f), append(rows, &row{amounts: amountsOf(f), pair: i})
 		}
 	}
 	for i, deadlines := range topic.Deadlines(v.Report, pairs...) {
@@ -101,8 +107,8 @@ func partitionRows(v *view.View, topic row, only filter) (rows []row) {
 }
 
 // ofGroup returns the topic rows of one group.
-func ofGroup(topics []row, group string) []row {
-	from, _ := slices.BinarySearchFunc(topics, group, func(r row, name string) int { return cmp.Compare(r.Group, name) })
+func ofGroup(topics []*row, group string) []*row {
+	from, _ := slices.BinarySearchFunc(topics, group, func(r *row, name string) int { return cmp.Compare(r.Group, name) })
 	to := from
 	for to < len(topics) && topics[to].Group == group {
 		to++
@@ -110,34 +116,22 @@ func ofGroup(topics []row, group string) []row {
 	return topics[from:to]
 }
 
-// abandonedGroups returns the groups that are abandoned and not critical.
-func abandonedGroups(v *view.View, topics []row) map[string]bool {
+// abandonedGroups returns the groups that are abandoned and not critical. It tolerates partitions without a commit.
+func abandonedGroups(groups []*row) map[string]bool {
 	found := map[string]bool{}
-	for _, g := range groupRows(topics) {
-		if g.Severity != alertconfig.Critical && isAbandoned(v, g) {
+	for _, g := range groups {
+		expected := slices.ContainsFunc(g.topics, func(t *row) bool { return t.anyExpected })
+		abandoned := slices.ContainsFunc(g.topics, func(t *row) bool { return t.anyAbandoned })
+		if abandoned && !expected && g.Severity != alertconfig.Critical {
 			found[g.Group] = true
 		}
 	}
 	return found
 }
 
-// isAbandoned tolerates partitions without a commit.
-func isAbandoned(v *view.View, group row) (abandoned bool) {
-	for _, t := range group.topics {
-		for i := t.From; i < t.To; i++ {
-			status := v.Report.Pair(i).Status
-			if status.Expected() {
-				return false
-			}
-			abandoned = abandoned || status == predictor.StatusAbandoned
-		}
-	}
-	return abandoned
-}
-
 // resolveGroup returns the group ID that name stands for. Links carry the ID itself, alerts and dashboards its
 // label value, and the filter form its displayed name.
-func resolveGroup(topics []row, name string) string {
+func resolveGroup(topics []*row, name string) string {
 	if name == "" || len(ofGroup(topics, name)) > 0 {
 		return name
 	}

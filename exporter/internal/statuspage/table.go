@@ -61,7 +61,7 @@ type partitionText struct {
 }
 
 // mainTable lists groups or, if q names a group and topic, their partitions.
-func (s scene) mainTable(q query, groups []row) table {
+func (s scene) mainTable(q query, groups []*row) table {
 	pageURL := func(n int) string {
 		other := q
 		other.page = n
@@ -79,7 +79,7 @@ func (s scene) mainTable(q query, groups []row) table {
 	return table{ID: "list", Count: pages.Range, Headers: headersOf(q), Groups: []groupText{group}, Pages: pages}
 }
 
-func (s scene) abandonedTable(q query, groups []row) table {
+func (s scene) abandonedTable(q query, groups []*row) table {
 	return s.groupTable(q, groups, "abandoned", abandonedRows, q.abandonedPage, func(n int) string {
 		other := q
 		other.abandonedPage = n
@@ -88,7 +88,7 @@ func (s scene) abandonedTable(q query, groups []row) table {
 }
 
 // groupTable formats one page of groups.
-func (s scene) groupTable(q query, groups []row, id string, size, page int, pageURL func(int) string) table {
+func (s scene) groupTable(q query, groups []*row, id string, size, page int, pageURL func(int) string) table {
 	shown, pages := paginate(q.Sort.sorted(groups), "group", size, page, pageURL)
 	t := table{ID: id, Count: pages.Range + ", " + totalsText(groups), Headers: headersOf(q), Pages: pages}
 	for _, g := range shown {
@@ -108,11 +108,11 @@ func (s scene) groupTable(q query, groups []row, id string, size, page int, page
 	return t
 }
 
-func (s scene) groupText(g row) groupText {
+func (s scene) groupText(g *row) groupText {
 	return groupText{line: s.line(g), Name: nameText(g.Group), URL: groupURL(g.Group), Topic: topicName(g.Topic), Others: len(g.topics) - 1}
 }
 
-func (s scene) topicText(topic row) topicText {
+func (s scene) topicText(topic *row) topicText {
 	text := topicText{line: s.line(topic), Name: topicName(topic.Topic), URL: listURL(filter{Topic: topic.Topic})}
 	if all := topic.To - topic.From; topic.partitions < all {
 		text.Partitions = human.Int(topic.partitions) + " of " + human.Count(all, "partition")
@@ -121,7 +121,7 @@ func (s scene) topicText(topic row) topicText {
 }
 
 // openedTopic formats a topic of an open group. The only topic of a group is always open.
-func (s scene) openedTopic(q query, group, topic row) topicText {
+func (s scene) openedTopic(q query, group, topic *row) topicText {
 	text := s.topicText(topic)
 	text.Toggle = toggle{Open: true}
 	if len(group.topics) > 1 && topic.partitions > 0 {
@@ -142,7 +142,7 @@ func (s scene) openedTopic(q query, group, topic row) topicText {
 	return text
 }
 
-func (s scene) partitionTexts(partitions []row) (out []partitionText) {
+func (s scene) partitionTexts(partitions []*row) (out []partitionText) {
 	for _, p := range partitions {
 		f := s.Pair(p.pair)
 		text := partitionText{line: s.line(p), Number: p.Partition, URL: pairURL(f.Key), Why: explain(f, s.Report.At)}
@@ -154,7 +154,7 @@ func (s scene) partitionTexts(partitions []row) (out []partitionText) {
 	return out
 }
 
-func (s scene) line(r row) line {
+func (s scene) line(r *row) line {
 	l := line{
 		Level: levelOf(r.Verdict), Severity: verdict.SeverityWords(r.Severity), TimeLeft: verdict.TimeLeftWords(r.Risk, r.Deadline, s.now),
 		Risk: r.Risk.Words(), Cause: r.Cause.Words(), Partitions: human.Count(r.partitions, "partition"),
@@ -179,7 +179,7 @@ func levelOf(v *verdict.Verdict) string {
 
 func topicName(topic string) string { return cmp.Or(nameText(topic), "all topics") }
 
-func totalsText(groups []row) string {
+func totalsText(groups []*row) string {
 	pairs := 0
 	for _, g := range groups {
 		pairs += g.partitions
