@@ -97,7 +97,11 @@ func (gr *groupReader) applyCommits(p *poll, b *brokerClient, response *groupCom
 	for i := range response.commits {
 		g.filter.committed.add(gr.topology.includes(response.commits[i].key.Topic))
 	}
-	commits := gr.watchedCommits(p, b, g, response)
+	commits := g.Offsets
+	unchanged := gr.config.ShareOffsets && gr.repeatsOffsets(g, response)
+	if !unchanged {
+		commits = gr.watchedCommits(p, b, g, response)
+	}
 	emptied := g.emptied + 1
 	hadOffsets := len(g.Offsets) > 0 || gr.restored[g.Name]
 	if len(commits) == 0 && hadOffsets && (emptied == 1 || g.HasMembers() && emptied < confirmPolls) {
@@ -107,26 +111,51 @@ func (gr *groupReader) applyCommits(p *poll, b *brokerClient, response *groupCom
 	}
 	g.emptied = 0
 	delete(gr.restored, g.Name)
-	g.Offsets, g.OffsetsRead = commits, model.ReadAt(struct{}{}, response.read)
+	g.Offsets, g.OffsetsUnchanged = commits, unchanged
+	g.OffsetsRead = model.ReadAt(struct{}{}, response.read)
 	if g.Kind == model.KindShare {
 		gr.members.setShareAssignment(g, response)
 	}
 }
 
-// watchedCommits returns the committed offsets on watched partitions. An offset on an unknown topic
+// repeatsOffsets reports whether a response has no error, and exactly the offsets that g has.
+func (gr *groupReader) repeatsOffsets(g *group, response *groupCommits) bool {
+	same := 0
+	for _, c := range response.commits {
+		if gr.watchedPartition(c) == nil || c.code == 0 && c.commit.Offset < 0 {
+			continue
+		}
+		if old, had := g.Offsets[c.key].Get(); c.code != 0 || !had || old != gr.commitTimes.addTo(&g.Group, c.key, c.commit) {
+			return false
+		}
+		same++
+	}
+	return same > 0 && same == len(g.Offsets)
+}
+
+// watchedPartition returns the partition of an offset, or nil if it is not watched. An offset on an unknown topic
 // triggers one early metadata refresh, since the topic may be new.
+func (gr *groupReader) watchedPartition(c partitionCommit) *partition {
+	part := gr.topology.parts.Get(c.key)
+	if part == nil || c.hasOtherTopicID(part) {
+		gr.topology.noteUnknownTopic(c.key.Topic)
+		return nil
+	}
+	return part
+}
+
+// watchedCommits returns the committed offsets on watched partitions, and the old ones that could not be read.
 func (gr *groupReader) watchedCommits(p *poll, b *brokerClient, g *group, response *groupCommits) map[model.PartitionKey]model.Read[model.Commit] {
 	commits := make(map[model.PartitionKey]model.Read[model.Commit], len(response.commits))
 	for _, c := range response.commits {
-		part := gr.topology.parts.Get(c.key)
-		if part == nil || c.hasOtherTopicID(gr.topology.topics[c.key.Topic]) {
-			gr.topology.noteUnknownTopic(c.key.Topic)
+		part := gr.watchedPartition(c)
+		if part == nil {
 			continue
 		}
 		if c.code != 0 {
 			p.problems.addCode(model.StageOffsets, c.code, scope{broker: b, group: g.Name, topic: c.key.Topic})
 			if old, had := g.Offsets[c.key]; had {
-				commits[c.key] = old
+				commits[c.key] = g.LastRead(old)
 			}
 			continue
 		}
@@ -136,7 +165,7 @@ func (gr *groupReader) watchedCommits(p *poll, b *brokerClient, g *group, respon
 	}
 	for key, old := range g.Offsets {
 		if _, has := commits[key]; !has && gr.topology.isHidden(key.Topic) {
-			commits[key] = old
+			commits[key] = g.LastRead(old)
 		}
 	}
 	return commits

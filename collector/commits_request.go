@@ -44,8 +44,8 @@ type partitionCommit struct {
 }
 
 // hasOtherTopicID reports whether the offset belongs to another topic with the same name.
-func (c *partitionCommit) hasOtherTopicID(t *model.Topic) bool {
-	return c.topic != model.TopicID{} && t != nil && c.topic != t.ID
+func (c *partitionCommit) hasOtherTopicID(part *partition) bool {
+	return c.topic != model.TopicID{} && c.topic != part.TopicID
 }
 
 // partitionFilter limits an OffsetFetch to partitions, by group and topic. For a group without an

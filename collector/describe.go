@@ -170,7 +170,7 @@ func (mr *memberReader) setShareAssignment(g *group, response *groupCommits) {
 	}
 	g.Assigned, g.Subscribed = map[model.PartitionKey]bool{}, map[string]bool{}
 	for _, c := range response.commits {
-		if mr.topology.parts.Get(c.key) != nil && !c.hasOtherTopicID(mr.topology.topics[c.key.Topic]) {
+		if part := mr.topology.parts.Get(c.key); part != nil && !c.hasOtherTopicID(part) {
 			g.Assigned[c.key], g.Subscribed[c.key.Topic] = true, true
 		}
 	}

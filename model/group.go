@@ -58,10 +58,21 @@ type Group struct {
 	// UnknownPartitions are listed by an external source but not by the cluster's metadata. They are
 	// sorted, and a long list is truncated.
 	UnknownPartitions []PartitionKey
+	// OffsetsUnchanged is true if Offsets is the map of an earlier snapshot, with its read times, because the read at
+	// OffsetsRead returned the same offsets. Only a collector with Config.ShareOffsets sets it; see LastRead.
+	OffsetsUnchanged bool
 }
 
 // Member is a member of a group.
 type Member struct{ Host, ClientID string }
+
+// LastRead returns one of Offsets with the time at which it was last read.
+func (g *Group) LastRead(offset Read[Commit]) Read[Commit] {
+	if g.OffsetsUnchanged {
+		offset.at = g.OffsetsRead.at
+	}
+	return offset
+}
 
 // Lapsed reports whether the offsets of an external group are stale.
 func (g Group) Lapsed(now Instant) bool {

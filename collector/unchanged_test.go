@@ -1,0 +1,79 @@
+package collector_test
+
+import (
+	"reflect"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kafka-retention-exporter/model"
+)
+
+func sameMap(a, b model.Group) bool {
+	return reflect.ValueOf(a.Offsets).Pointer() == reflect.ValueOf(b.Offsets).Pointer()
+}
+
+func TestUnchangedOffsetsAreSharedOnlyOnRequest(t *testing.T) {
+	f := newFake(t)
+	f.topic("orders", nil, 0, 0)
+	f.topic("other", nil, 0)
+	f.commit("billing", "orders", 0, 1)
+	f.commit("billing", "other", 0, 1)
+	for _, share := range []bool{false, true} {
+		config := f.steady()
+		config.ShareOffsets, config.TopicExclude = share, pattern("^other$")
+		c, now := newCollector(t, config), clock()
+		first, second := pollOK(t, c, now), pollOK(t, c, now)
+		g := second.Groups["billing"]
+		if shared := sameMap(first.Groups["billing"], g); shared != share || g.OffsetsUnchanged != share {
+			t.Errorf("ShareOffsets %v: shared %v, OffsetsUnchanged %v", share, shared, g.OffsetsUnchanged)
+		}
+		fresh(t, "the offset", second, g.LastRead(g.Offsets[key("orders", 0)]))
+	}
+}
+
+func TestChangedOffsetsLeaveEarlierSnapshotsAlone(t *testing.T) {
+	f := newFake(t)
+	f.topic("orders", nil, 0, 0)
+	f.commit("billing", "orders", 0, 1)
+	config := f.steady()
+	config.ShareOffsets = true
+	c, now := newCollector(t, config), clock()
+	pollOK(t, c, now)
+	for _, partition := range []int32{0, 1} { // an offset moves, then one is added
+		before := pollOK(t, c, now).Groups["billing"]
+		old := before.Offsets[key("orders", partition)]
+		f.commit("billing", "orders", partition, 2)
+		s := pollOK(t, c, now)
+		read := s.Groups["billing"].Offsets[key("orders", partition)]
+		fresh(t, "the new offset", s, read)
+		if got := value(t, "the new offset", read).Offset; got != 2 || before.Offsets[key("orders", partition)] != old {
+			t.Errorf("partition %d: offset %d, earlier snapshot %v", partition, got, before.Offsets)
+		}
+	}
+}
+
+func TestSharedOffsetThatFailsKeepsItsLastReadTime(t *testing.T) {
+	f := newFake(t)
+	f.topic("orders", nil, 0)
+	f.commit("billing", "orders", 0, 1)
+	config := f.steady()
+	config.ShareOffsets = true
+	c, now := newCollector(t, config), clock()
+	pollOK(t, c, now)
+	before := pollOK(t, c, now).Groups["billing"]
+	f.ControlKey(int16(kmsg.OffsetFetch), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		response := r.ResponseKind().(*kmsg.OffsetFetchResponse)
+		response.Groups = []kmsg.OffsetFetchResponseGroup{{Group: "billing", Topics: []kmsg.OffsetFetchResponseGroupTopic{{
+			Topic: "orders", Partitions: []kmsg.OffsetFetchResponseGroupTopicPartition{{Offset: -1, ErrorCode: kerr.UnstableOffsetCommit.Code}},
+		}}}}
+		return response, nil, true
+	})
+	s := poll(t, c, now)
+	problem(t, s, model.StageOffsets, kerr.UnstableOffsetCommit.Message)
+	g, k := s.Groups["billing"], key("orders", 0)
+	if got, want := g.LastRead(g.Offsets[k]), before.LastRead(before.Offsets[k]); got != want {
+		t.Errorf("offset %v, want %v", got, want)
+	}
+}
