@@ -52,6 +52,7 @@ func New(c Config) (*App, error) {
 	forecasts := c.predictorConfig()
 	forecasts.BackgroundLookups = poll.BackgroundLookups // only a poll loop can leave lookups for later
 	forecasts.PackReports = true
+	c.Cluster.ShareOffsets = true
 	core, err := newCore(c, forecasts)
 	if err != nil {
 		return nil, err

@@ -106,7 +106,9 @@ func (p *Poll) hasEnd() bool {
 }
 
 // Observe takes a poll that has an offset for the pair, and returns what it has lost since the last one.
+// It brings the read time of p.Commit up to date.
 func (q *Pair) Observe(p *Poll) (losses []Loss) {
+	p.Commit = p.Group.LastRead(p.Commit)
 	l := p.Partition.Log()
 	if q.alternation.ended(p.Snapshot.At, l.Poll()) {
 		q.alternation = nil
