@@ -257,13 +257,13 @@ func (s *subject) describe(c *condition, next state) Alert {
 			next.Cause, next.Rates = Slow, s.previous[0].state.Rates
 		}
 	}
-	return Alert{Name: c.id.name, Status: c.id.status, Reason: c.id.reason, Deadline: c.deadline, Text: s.shared(s.text(c, next)), state: next}
+	return Alert{Name: c.id.name, Status: c.id.status, Reason: c.id.reason, Deadline: c.deadline, Text: s.shared.text(s.text(c, next)), state: next}
 }
 
 // recovering returns a held alert whose partitions have no loss forecast.
 func (s *subject) recovering(old Alert, next state) Alert {
 	next.Cause, next.PageAt = NoCause, 0
 	old.state, old.Deadline = next, never()
-	old.Text = s.shared(Text{What: "It was at risk minutes ago and is not now. The alert ends if that lasts."})
+	old.Text = s.shared.text(Text{What: "It was at risk minutes ago and is not now. The alert ends if that lasts."})
 	return old
 }

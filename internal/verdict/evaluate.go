@@ -62,7 +62,7 @@ type evaluation struct {
 
 	groupLosses map[string][]predictor.LossRecord // those of the last day
 	raises      retentionRaises
-	texts       map[Text]*Text // equal texts are stored once
+	shared      shared
 	limitNames  map[deletingLimits]string
 }
 
@@ -74,7 +74,7 @@ func Evaluate(in Input) []Verdict {
 	e := &evaluation{
 		snapshot: cmp.Or(in.Snapshot, &model.Snapshot{}), report: in.Report, settings: in.Settings, now: in.Report.At,
 		grace: in.Grace, groupLosses: map[string][]predictor.LossRecord{},
-		texts: map[Text]*Text{}, limitNames: map[deletingLimits]string{},
+		shared: newShared(), limitNames: map[deletingLimits]string{},
 	}
 	for _, r := range in.Report.Losses {
 		if e.unresolved(&r) {
@@ -87,7 +87,7 @@ func Evaluate(in Input) []Verdict {
 	var forecasts []predictor.Forecast
 	for i := range out {
 		v := &out[i]
-		s = subject{evaluation: e, key: v.key(), losses: e.groupLosses[v.Group], pairs: s.pairs[:0], conditions: s.conditions[:0]}
+		s = subject{evaluation: e, key: v.key(), losses: e.groupLosses[v.Group], pairs: s.pairs[:0], conditions: s.conditions[:0], raised: s.raised[:0]}
 		if last := find(in.Previous, s.key); last != nil {
 			s.previous = last.Alerts
 		}

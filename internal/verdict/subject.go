@@ -20,6 +20,7 @@ type subject struct {
 	match    alertconfig.Match
 
 	conditions []condition
+	raised     alerts
 	unknown    bool // some partition has no forecast
 	expiry     model.Maybe[model.Instant]
 }
@@ -45,24 +46,21 @@ func (s *subject) decide(v *Verdict) {
 		return
 	}
 	s.match = s.settings.For(s.group, s.topic)
-	v.Owner, v.Alerts = s.match.Owner, s.alerts()
-	for i := range v.Alerts {
-		a := &v.Alerts[i]
-		a.Severity = a.state.Severity.AtMost(s.match.Highest)
-	}
-	slices.SortStableFunc(v.Alerts, compareAlerts)
+	s.raiseAlerts()
+	slices.SortStableFunc(s.raised, compareAlerts)
+	v.Owner, v.Alerts = s.match.Owner, s.shared.copyOf(s.raised)
 	s.lead(v)
 }
 
-// alerts returns the alerts that the conditions raise, and the previous ones that are held.
-func (s *subject) alerts() (out alerts) {
+// raiseAlerts sets s.raised to the alerts that the conditions raise, and the previous ones that are held.
+func (s *subject) raiseAlerts() {
 	// One loss is one alert, so it takes in the predictions.
 	lost := slices.ContainsFunc(s.conditions, func(c condition) bool { return c.id.name == RecordsLost })
 	lossID := alertID{name: RecordsLost}
 	if lost && s.hasSkipped() {
 		lossID.reason = skippedReason
 	}
-	var ids []alertID
+	ids := make([]alertID, 0, 8) // on the stack
 	for i := range s.conditions {
 		c := &s.conditions[i]
 		if lost && c.id.name.concernsLoss() {
@@ -79,10 +77,10 @@ func (s *subject) alerts() (out alerts) {
 	}
 	for _, id := range ids {
 		if a, raised := s.alert(id); raised {
-			out = append(out, a)
+			a.Severity = a.state.Severity.AtMost(s.match.Highest)
+			s.raised = append(s.raised, a)
 		}
 	}
-	return out
 }
 
 func (n AlertName) concernsLoss() bool { return n == RecordsLost || n == LossPredicted }
@@ -139,7 +137,7 @@ func (s *subject) lead(v *Verdict) {
 	case s.unknown || slices.ContainsFunc(s.conditions, func(c condition) bool { return c.risk == Retention }):
 		f := s.withoutForecast()
 		v.Risk, v.Partition, v.Deadline = Unknown, f.Key.Partition, model.Maybe[model.Instant]{}
-		v.Text = s.shared(unknownText(f.Reason.Or(predictor.SizeUnreadable).String()))
+		v.Text = s.shared.text(unknownText(f.Reason.Or(predictor.SizeUnreadable).String()))
 	}
 	if s.unknown && v.Deadline == never() {
 		v.Deadline = model.Maybe[model.Instant]{}

@@ -34,16 +34,6 @@ func (v *Verdict) Outdated() Verdict {
 
 var staleText = unknownText(predictor.Stale.String())
 
-// shared returns the one copy of t in this evaluation.
-func (e *evaluation) shared(t Text) *Text {
-	stored := e.texts[t]
-	if stored == nil {
-		stored = new(t)
-		e.texts[t] = stored
-	}
-	return stored
-}
-
 // text explains an alert's leading condition.
 func (s *subject) text(c *condition, a state) Text {
 	if c.risk == Unknown {

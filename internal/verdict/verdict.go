@@ -12,7 +12,7 @@ import (
 // Severity is empty, info, warning or critical. Only an override makes it info.
 type Severity = alertconfig.Severity
 
-// Verdict is the state of one group on one topic.
+// Verdict is the state of one group on one topic. It may share Alerts and Text with others, so they are read-only.
 type Verdict struct {
 	// Topic is empty for a group whose partitions are unknown.
 	Group, Topic string
@@ -39,7 +39,7 @@ type Verdict struct {
 }
 
 // Text explains a verdict in whole sentences, without the group, the topic or the time left. It changes only when
-// the facts do, so that it can be a label value. Verdicts share equal texts, which must not be modified.
+// the facts do, so that it can be a label value.
 type Text struct {
 	Why    string // "It has stopped: it has no members."
 	What   string // "Its unread records will be deleted by retention.ms (6h)."
