@@ -5,6 +5,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -306,4 +307,14 @@ func poll(m predictor.Memory, at model.Instant, more model.Offset) *model.Snapsh
 		g.Offsets[model.PartitionKey{Topic: q.Topic, Partition: q.Partition}] = model.ReadAt(model.Commit{Offset: max(0, q.Position) + more}, at)
 	}
 	return s
+}
+
+func BenchmarkEncode(b *testing.B) {
+	m := sample(65_000)
+	b.ReportAllocs()
+	for b.Loop() {
+		if err := memory.Encode(io.Discard, m); err != nil {
+			b.Fatal(err)
+		}
+	}
 }

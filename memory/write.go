@@ -2,6 +2,7 @@ package memory
 
 import (
 	"bufio"
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"hash/crc32"
@@ -57,6 +58,7 @@ func checksum(kind string, value []byte) uint32 {
 func Encode(to io.Writer, m predictor.Memory) error {
 	e := encoder{lines: json.NewEncoder(to)}
 	e.lines.SetEscapeHTML(false)
+	e.values = json.NewEncoder(&e.value)
 	e.err = e.lines.Encode(header{format, version, m.Cluster, m.At})
 	writeEntries(&e, kindLoss, m.Losses) // first, to survive truncation: all else can be learned again
 	writeEntries(&e, kindVerdict, m.Verdicts)
@@ -69,21 +71,26 @@ func Encode(to io.Writer, m predictor.Memory) error {
 	return e.err
 }
 
+// encoder reuses its buffers, so that a large checkpoint leaves little garbage.
 type encoder struct {
-	lines *json.Encoder
-	n     int
-	err   error
+	lines  *json.Encoder
+	values *json.Encoder // writes to value
+	value  bytes.Buffer
+	n      int
+	err    error
 }
 
 func writeEntries[T any](e *encoder, kind string, values []T) {
-	for _, v := range values {
+	l := &line{Kind: kind}
+	for i := 0; i < len(values) && e.err == nil; i++ {
+		e.value.Reset()
+		e.err = e.values.Encode(&values[i])
 		if e.err != nil {
 			return
 		}
-		var b []byte
-		if b, e.err = json.Marshal(v); e.err == nil {
-			e.err = e.lines.Encode(line{kind, checksum(kind, b), b})
-		}
+		l.Value = bytes.TrimSpace(e.value.Bytes())
+		l.Sum = checksum(kind, l.Value)
+		e.err = e.lines.Encode(l)
 		e.n++
 	}
 }
