@@ -30,8 +30,8 @@ func (t *labelTable) labels(namesAndValues ...string) labelSet {
 // with returns a copy of a set with more labels.
 func (t *labelTable) with(set labelSet, namesAndValues ...string) labelSet {
 	set = append(make(labelSet, 0, len(set)+len(namesAndValues)/2), set...)
-	for pair := range slices.Chunk(namesAndValues, 2) {
-		set = append(set, t.id(pair[0], pair[1]))
+	for i := 0; i+1 < len(namesAndValues); i += 2 {
+		set = append(set, t.id(namesAndValues[i], namesAndValues[i+1]))
 	}
 	slices.SortFunc(set, func(a, b labelID) int { return cmp.Compare(t.all[a].name, t.all[b].name) })
 	return set
