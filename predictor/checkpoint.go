@@ -199,9 +199,12 @@ func (p *Predictor) Memory() Memory {
 	for _, c := range p.errors.Save() {
 		m.Widths = append(m.Widths, WidthMemory(c))
 	}
-	for _, c := range p.groups.Save(p.pairs.commits(func(string) bool { return true })) {
+	groups := p.groups.Save(p.pairs.commits(func(string) bool { return true }))
+	m.Groups = slices.Grow(m.Groups, len(groups))
+	for _, c := range groups {
 		m.Groups = append(m.Groups, GroupMemory(c))
 	}
+	m.Partitions = slices.Grow(m.Partitions, len(p.snapshot.Partitions))
 	for _, c := range p.saved.partitions {
 		m.Partitions = append(m.Partitions, PartitionMemory(c))
 	}
@@ -217,6 +220,7 @@ func (p *Predictor) Memory() Memory {
 }
 
 func (p *Predictor) savePairs(now model.Instant) (out []PairMemory) {
+	out = slices.Grow(out, len(p.saved.pairs)+p.pairs.count)
 	for _, m := range p.saved.pairs {
 		if m.Ago += now.Sub(p.saved.at); m.Ago < maxSavedAge {
 			out = append(out, m)
