@@ -193,7 +193,12 @@ func TestLogsAreMappedBeforeAnyPageIsDue(t *testing.T) {
 			return week*5/6 - hour/10 + model.Millis(partition)*hour/4 + c.elapsed() - began
 		}
 	}
-	got, want := c.run(6), unlimited.run(6)
+	clear(c.lookups)
+	c.run(1)
+	if least := slices.Min(c.lookups); least < 16 {
+		t.Errorf("a log near its loss got only %d lookups in the first poll", least)
+	}
+	got, want := c.run(5), unlimited.run(6)
 	for i := range got.Pairs {
 		f, expected := &got.Pairs[i], want.Pairs[i].Stopped.Or(0)
 		if d := f.Stopped.Or(0).Sub(expected); max(d, -d) > week/1000 || !got.Partitions[f.Key.PartitionKey].Active.IsKnown() {

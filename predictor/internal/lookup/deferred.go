@@ -89,7 +89,7 @@ func (p *Planner) waits() bool { return p.catchUpLeft == catchUpLookups }
 func (p *Planner) CatchesUp(l *history.Log, b *segments.Bases, now model.Instant) bool {
 	if !p.Deferred() || p.waits() {
 		_, undated := p.undated(l, now)
-		return undated
+		return undated || p.waits() && p.behind(l, riskCutoff(l, now), now)
 	}
 	return retention.Sized(l.Settings()) || b.Pending().IsKnown() || slices.ContainsFunc(p.targets(l, b, p.committed), func(w target) bool {
 		_, useful := p.bisect(l, target{w.offset, mappedTolerance(l), w.kind}, now)
