@@ -22,7 +22,8 @@ type Config struct {
 	Poll           model.Millis // poll interval; 30 s unless positive
 	ClockTolerance model.Millis // subtracted from every floor; 0 if negative
 	// BackgroundLookups, if positive, limits the mean number of timestamp lookups per poll that map logs on which no
-	// record is at risk. It has no effect on a cluster with at most that many partitions.
+	// record is at risk. Beyond that, this many logs on which a group lags are mapped at a time. It has no effect on a
+	// cluster with at most that many partitions.
 	BackgroundLookups int
 	// PackReports saves most of a Report's memory. Its forecasts and outlooks can then be read only through its methods.
 	PackReports bool
