@@ -113,8 +113,7 @@ func hasList(t reflect.Type) (found bool) {
 	if t.Kind() != reflect.Struct {
 		return false
 	}
-	for i := range t.NumField() {
-		field := t.Field(i)
+	for field := range t.Fields() {
 		if field.Anonymous {
 			return false
 		}
@@ -192,8 +191,8 @@ func (d *decoder) list(v reflect.Value) error {
 func (d *decoder) shareStrings(v reflect.Value) {
 	switch {
 	case v.Kind() == reflect.Struct:
-		for i := range v.NumField() {
-			d.shareStrings(v.Field(i))
+		for _, field := range v.Fields() {
+			d.shareStrings(field)
 		}
 	case v.Kind() == reflect.Slice:
 		for i := range v.Len() {
