@@ -30,6 +30,7 @@ func compare(ctx context.Context, s scenario, w workspace, r *comparison) error 
 	}
 	release := summarized("release", v.release, &r.Release, fullRules)
 	summary := summarized("summary", v.current, &r.Summary, fullRules, compactRules)
+	release.extraScrape = true // as many scrapes as summary has
 	defaults := &contender{name: "default", version: v.current, forecasts: s.pairs(), ruleSets: []ruleSet{fullRules}, costs: &r.Default}
 	contenders := []*contender{release, summary, defaults}
 
