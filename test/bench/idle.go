@@ -21,7 +21,9 @@ type idleScenario struct {
 	interval      time.Duration // of polls and scrapes
 }
 
-func fullIdleScenario() idleScenario  { return idleScenario{65_000, 5, defaultInterval} }
+// fullIdleScenario has a poll to spare: the lookups for so many groups take five, and some series need them.
+func fullIdleScenario() idleScenario { return idleScenario{65_000, 6, defaultInterval} }
+
 func quickIdleScenario() idleScenario { return idleScenario{300, 5, 2 * time.Second} }
 
 // idleComparison is the result of an idleScenario, with summary.
