@@ -105,7 +105,7 @@ func newPacker(r *Report, x *index) *packer {
 }
 
 // withRoom returns a capacity for rows that took size bytes in the last report.
-func withRoom(size int) int { return size + size/32 }
+func withRoom(size int) int { return size + size/16 }
 
 func (w *packer) setPair(i int32, f *Forecast) {
 	pair := &w.report.pairs[i]
