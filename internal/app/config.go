@@ -41,7 +41,7 @@ func Default() Config {
 	return Config{Cluster: collector.Default(), PollInterval: 30 * time.Second, ClockTolerance: time.Second}
 }
 
-// gcPercent is above what a calm poll allocates. Most of the heap is long-lived, so Go's 100 would waste memory.
+// gcPercent is about what a calm poll allocates. Most of the heap is long-lived, so Go's 100 would waste memory.
 const gcPercent = 50
 
 // TuneGC sets up the garbage collector for a process that runs only this exporter.

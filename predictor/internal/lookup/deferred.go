@@ -91,10 +91,15 @@ func (p *Planner) CatchesUp(l *history.Log, b *segments.Bases, now model.Instant
 		_, undated := p.undated(l, now)
 		return undated || p.waits() && p.behind(l, riskCutoff(l, now), now)
 	}
-	return retention.Sized(l.Settings()) || b.Pending().IsKnown() || slices.ContainsFunc(p.targets(l, b, p.committed), func(w target) bool {
-		_, useful := p.bisect(l, target{w.offset, mappedTolerance(l), w.kind}, now)
-		return useful
-	})
+	if retention.Sized(l.Settings()) || b.Pending().IsKnown() {
+		return true
+	}
+	for w := range p.targets(l, b, p.committed) {
+		if _, useful := p.bisect(l, target{w.offset, mappedTolerance(l), w.kind}, now); useful {
+			return true
+		}
+	}
+	return false
 }
 
 // mappedTolerance returns how precisely a mapped log dates any offset.
@@ -195,7 +200,7 @@ func (p *Planner) essential(l *history.Log, b *segments.Bases, now model.Instant
 	}
 	slowest, _ := p.slowest(l)
 	var useful []model.Instant
-	for _, w := range p.targets(l, b, p.committed) {
+	for w := range p.targets(l, b, p.committed) {
 		switch {
 		case w.kind == segmentEnd:
 			continue

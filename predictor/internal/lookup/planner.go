@@ -3,6 +3,7 @@
 package lookup
 
 import (
+	"iter"
 	"slices"
 
 	"kafka-retention-exporter/model"
@@ -27,9 +28,6 @@ type target struct {
 	tolerance model.Millis
 	kind      targetKind
 }
-
-// usualTargets is the length up to which lists of targets need no allocation.
-const usualTargets = 16
 
 type targetKind uint8
 
@@ -100,7 +98,7 @@ func (p *Planner) candidates(l *history.Log, b *segments.Bases, now model.Instan
 		useful = append(useful, t)
 	}
 	if retention.Timed(l.Settings()) {
-		for _, w := range p.targets(l, b, p.committed) {
+		for w := range p.targets(l, b, p.committed) {
 			if t, ok := p.bisect(l, w, now); ok && !slices.Contains(useful, t) {
 				useful = append(useful, t)
 			}
@@ -119,7 +117,7 @@ func (p *Planner) Study(l *history.Log, b *segments.Bases, now model.Instant) (m
 	case b.Pending().IsKnown():
 		return b.Pending().Get()
 	}
-	for _, w := range p.targets(l, b, p.committed) {
+	for w := range p.targets(l, b, p.committed) {
 		w.tolerance = min(w.tolerance, max(studyTolerance, l.Poll()))
 		if t, ok := p.bisect(l, w, now); ok {
 			return t, true
@@ -160,9 +158,10 @@ func (p *Planner) shared() bool { return len(p.committed) >= sharedGroups }
 
 // keepTargets protects what is known about the targets of a shared partition.
 func (p *Planner) keepTargets(l *history.Log, b *segments.Bases) {
-	offsets := make([]model.Offset, 0, usualTargets)
+	var offsets []model.Offset
 	if p.shared() {
-		for _, w := range p.targets(l, b, p.committed) {
+		offsets = make([]model.Offset, 0, 2*len(p.committed)+len(p.segmentEnds)+1)
+		for w := range p.targets(l, b, p.committed) {
 			offsets = append(offsets, w.offset)
 		}
 	}
@@ -176,37 +175,37 @@ func followsDeletion(l *history.Log, a model.TimeAnswer) bool {
 	return ok && before.Stamp >= a.At && !l.Settings().Policy.Compacts()
 }
 
-// targets is small enough to be inlined, which keeps the list on the caller's stack.
-func (p *Planner) targets(l *history.Log, b *segments.Bases, committed []model.Offset) []target {
-	return p.appendTargets(make([]target, 0, usualTargets), l, b, committed)
+// targets yields each committed offset, the last of its segment, and the last of the log. Without groups the oldest
+// segment still matters, for the next deletion.
+func (p *Planner) targets(l *history.Log, b *segments.Bases, committed []model.Offset) iter.Seq[target] {
+	return func(yield func(target) bool) { p.yieldTargets(yield, l, b, committed) }
 }
 
-// appendTargets adds each committed offset, the last of its segment, and the last of the log. Without groups the oldest
-// segment still matters, for the next deletion.
-func (p *Planner) appendTargets(out []target, l *history.Log, b *segments.Bases, committed []model.Offset) []target {
+func (p *Planner) yieldTargets(yield func(target) bool, l *history.Log, b *segments.Bases, committed []model.Offset) {
 	tolerance := FineTolerance(l.Settings())
-	addSegmentEnd := func(o model.Offset) {
-		if _, next := b.Around(o); next.IsKnown() {
-			out = append(out, target{next.Or(0) - 1, tolerance, segmentEnd})
-		}
+	yieldSegmentEnd := func(o model.Offset) bool {
+		_, next := b.Around(o)
+		return !next.IsKnown() || yield(target{next.Or(0) - 1, tolerance, segmentEnd})
 	}
 	if len(committed) == 0 {
 		tolerance = max(tolerance, l.Settings().RetentionMs/unreadDivisor, l.Poll())
-		addSegmentEnd(l.Start())
+		if !yieldSegmentEnd(l.Start()) {
+			return
+		}
 	}
 	for _, o := range committed {
-		if o < l.End() {
-			out = append(out, target{o, tolerance, nextUnread})
+		if o < l.End() && !yield(target{o, tolerance, nextUnread}) || !yieldSegmentEnd(o) {
+			return
 		}
-		addSegmentEnd(o)
 	}
 	for _, o := range p.segmentEnds {
-		out = append(out, target{o, tolerance, segmentEnd})
+		if !yield(target{o, tolerance, segmentEnd}) {
+			return
+		}
 	}
 	if l.End() > l.Start() {
-		out = append(out, target{l.End() - 1, max(tolerance, l.Poll()), logEnd})
+		yield(target{l.End() - 1, max(tolerance, l.Poll()), logEnd})
 	}
-	return out
 }
 
 // bisect returns the lookup that narrows the bracket around a target's timestamp. Without an upper bound it tries

@@ -71,7 +71,7 @@ func (p *Planner) nextTiered(l *history.Log, b *segments.Bases, now model.Instan
 	if t, ok := b.Pending().Get(); ok && slices.Max(b.Settled()) <= slices.Max(lagging) {
 		useful = append(useful, t)
 	}
-	for _, w := range p.targets(l, b, lagging) {
+	for w := range p.targets(l, b, lagging) {
 		if t, ok := p.bisect(l, w, now); ok {
 			useful = append(useful, t)
 		}
