@@ -42,7 +42,7 @@ func Default() Config {
 }
 
 // gcPercent is about what a calm poll allocates. Most of the heap is long-lived, so Go's 100 would waste memory.
-const gcPercent = 50
+const gcPercent = 40
 
 // TuneGC sets up the garbage collector for a process that runs only this exporter.
 func (c *Config) TuneGC() {
