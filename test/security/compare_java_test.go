@@ -55,7 +55,7 @@ var javaShapes = []shape{
 	{"Unicode escape", "sasl", plainLogin + `username="umlaut" password="p\u00E4ss";`, same("umlaut")},
 	{"surrogate pair", "sasl", plainLogin + `username="emoji" password="a\ud83d\udd11b";`, same("emoji")},
 	{"ISO 8859-1", "sasl", plainLogin + "username=\"umlaut\" password=\"p\xe4ss\";", same("umlaut")},
-	{"UTF-8, which Java reads as ISO 8859-1", "sasl", plainLogin + `username="bytes" password="päss";`, warned("bytes", "sasl.jaas.config")},
+	{"UTF-8, which Java reads as ISO 8859-1", "sasl", plainLogin + `username="bytes" password="päss";`, rejected("bytes", "sasl.jaas.config")},
 	{"dollar signs", "sasl", plainLogin + `username="dollar" password="a${b}c$d";`, same("dollar")},
 	{"keys of other clients", "sasl", "acks=all\ngroup.id=g\nschema.registry.ssl.truststore.location=/none\nbasic.auth.user.info=a:b\n" + plainLogin + alice, same("alice")},
 	{"JAAS wins over librdkafka's keys", "sasl", "sasl.username=bob\nsasl.password=bob-secret\n" + plainLogin + alice, same("alice")},

@@ -28,7 +28,7 @@ type shape struct {
 	want     outcome
 }
 
-// outcome is made by same, refused, warned or fails.
+// outcome is made by same, refused, rejected or fails.
 type outcome struct {
 	identity string          // the real client's principal; empty if it fails
 	key      string          // the exporter does not log in, and names this key
@@ -43,8 +43,8 @@ func same(identity string) outcome { return outcome{identity: identity} }
 // refused expects that the real client logs in, and that the exporter names the key and does not start.
 func refused(identity, key string) outcome { return outcome{identity: identity, key: key} }
 
-// warned is like refused, but the exporter starts with a warning and the broker rejects its login.
-func warned(identity, key string) outcome { return outcome{identity: identity, key: key, starts: true} }
+// rejected is like refused, but the exporter starts with a warning and the broker rejects its login.
+func rejected(identity, key string) outcome { return outcome{identity: identity, key: key, starts: true} }
 
 // fails expects that neither client gets a request through to the broker.
 func fails(reason string, cause diagnosis.Cause) outcome {
