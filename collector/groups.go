@@ -162,7 +162,7 @@ func (gr *groupReader) applyGroups(listed map[string]listedGroup) {
 			gr.groups[name] = g
 		}
 		g.Kind, g.State, g.ProtocolType = platform.GroupKind(l.GroupType, l.ProtocolType), l.GroupState, l.ProtocolType
-		g.Earlier, g.unlisted = nil, 0
+		g.unlisted = 0
 		if !g.HasMembers() {
 			g.Assigned, g.Subscribed, g.Members = nil, nil, nil
 		}
