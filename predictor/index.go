@@ -1,7 +1,6 @@
 package predictor
 
 import (
-	"cmp"
 	"slices"
 
 	"kafka-retention-exporter/model"
@@ -95,7 +94,6 @@ func (p *Predictor) entries(unknown map[string]Reason) []entry {
 	clear(x.groups)
 	clear(x.entries)
 	x.groups, x.entries = slices.AppendSeq(x.groups[:0], p.groups.All), slices.Grow(x.entries[:0], p.pairs.count)
-	slices.SortFunc(x.groups, func(a, b *model.Group) int { return cmp.Compare(a.Name, b.Name) })
 	for _, g := range x.groups {
 		from, listed := len(x.entries), has(p.snapshot.Groups, g.Name)
 		readable := len(g.Offsets) > 0 || !g.Unsupported && g.Refused == ""
