@@ -142,6 +142,7 @@ func TestShortLivedTopicsLeaveBoundedState(t *testing.T) {
 	for _, committed := range []model.Offset{100, 1000} {
 		s, g := withUnread(t)
 		g.committed = committed
+		s.pollAfter(pollInterval) // the read schedule depends on the lag
 		retained := func() int { return retainedEntries(reflect.ValueOf(s.pred).Elem()) }
 		before := retained()
 		var counts []int
