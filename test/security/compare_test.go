@@ -44,7 +44,9 @@ func same(identity string) outcome { return outcome{identity: identity} }
 func refused(identity, key string) outcome { return outcome{identity: identity, key: key} }
 
 // rejected is like refused, but the exporter starts with a warning and the broker rejects its login.
-func rejected(identity, key string) outcome { return outcome{identity: identity, key: key, starts: true} }
+func rejected(identity, key string) outcome {
+	return outcome{identity: identity, key: key, starts: true}
+}
 
 // fails expects that neither client gets a request through to the broker.
 func fails(reason string, cause diagnosis.Cause) outcome {
