@@ -8,6 +8,7 @@ import (
 
 // describeTopics sets the fields of the entries that depend on a group's other partitions.
 func (p *Predictor) describeTopics(entries []entry) {
+	p.index.described = true
 	var schedule expiry.Schedule
 	for from, to := 0, 0; from < len(entries); from = to {
 		first := entries[from]

@@ -22,6 +22,8 @@ type forecaster struct {
 	basis         Basis
 	failoverStart model.Maybe[model.Offset]
 	wholeLog      model.Maybe[unread] // cached for the never-committed pairs
+	// minTolerance is set under other limits, because the lookups were only as precise as the actual ones need.
+	minTolerance model.Millis
 }
 
 func (fc *forecaster) reset(part *partition, now model.Instant) *forecaster {

@@ -11,6 +11,8 @@ import (
 type index struct {
 	sorted []*partition
 	stale  bool // a partition came or went
+	// described is set while the entries are those of the last poll, with the results of describeTopics.
+	described bool
 
 	groups  []*model.Group
 	entries []entry
@@ -91,6 +93,7 @@ func (x *index) link() {
 func (p *Predictor) entries(unknown map[string]Reason) []entry {
 	x, removed := &p.index, p.removedOffsets()
 	x.update(p.partitions.All())
+	x.described = false
 	clear(x.groups)
 	clear(x.entries)
 	x.groups, x.entries = slices.AppendSeq(x.groups[:0], p.groups.All), slices.Grow(x.entries[:0], p.pairs.count)

@@ -66,7 +66,7 @@ func (fc *forecaster) timestamp(o model.Offset, tolerance model.Millis) (model.I
 		return first, true
 	}
 	lo, hi := fc.log.Times().Newest(o)
-	return lo.Or(0), lo.IsKnown() && hi.Or(fc.now).Sub(lo.Or(0)) <= tolerance+1
+	return lo.Or(0), lo.IsKnown() && hi.Or(fc.now).Sub(lo.Or(0)) <= max(tolerance, fc.minTolerance)+1
 }
 
 // roughTimestamp also dates an offset where lookups are impossible or deferred.

@@ -94,7 +94,7 @@ func (p *Predictor) Observe(s *model.Snapshot) {
 	}
 	previous := p.snapshot
 	s = p.withUnreadableSources(s)
-	p.snapshot, p.lookups.planned = s, false
+	p.snapshot, p.lookups.planned, p.index.described = s, false, false
 	p.settings.Trim(len(s.Topics))
 	p.losses.trim(s.At)
 	p.observePartitions(s, previous)

@@ -1,0 +1,51 @@
+package predictor
+
+import (
+	"slices"
+	"strings"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/internal/lookup"
+)
+
+// ReportUnder forecasts one topic as if its retention.ms were age and its retention.bytes size; -1 is no limit. It
+// changes no later forecast. The result is not packed, and has only At, Pairs and Partitions. Until the next
+// Observe, all results for a topic list the same pairs in the same order.
+func (p *Predictor) ReportUnder(topic string, age model.Millis, size model.Bytes, now model.Instant) *Report {
+	r := &Report{At: now, Partitions: map[model.PartitionKey]Outlook{}}
+	if p.snapshot == nil {
+		return r
+	}
+	if !p.index.described {
+		p.describeTopics(p.entries(map[string]Reason{}))
+	}
+	for _, part := range p.partitions.Topic(topic) {
+		p.reportPartitionUnder(r, part, age, size)
+	}
+	slices.SortStableFunc(r.Pairs, func(a, b Forecast) int { return strings.Compare(a.Key.Group, b.Key.Group) })
+	return r
+}
+
+func (p *Predictor) reportPartitionUnder(r *Report, part *partition, age model.Millis, size model.Bytes) {
+	l := part.state.Log()
+	actual := l.Settings()
+	if l.HasSettings() {
+		other := *actual
+		other.RetentionMs, other.RetentionBytes = age, size
+		l.Configure(new(other.Normalized()))
+		defer l.Configure(actual)
+	}
+	fc := p.forecaster.reset(part, r.At)
+	fc.minTolerance = lookup.CoarseTolerance(actual)
+	for i := p.index.first[part.rank]; i >= 0; i = p.index.entries[i].next {
+		e := &p.index.entries[i]
+		var f Forecast
+		fc.forecast(&f, e.group, e.pair)
+		if e.pair != nil {
+			f.holdUrgency(e.pair, p.snapshot.Started, r.At)
+		}
+		e.complete(&f)
+		r.Pairs = append(r.Pairs, f)
+	}
+	r.Partitions[part.key] = fc.outlook()
+}
