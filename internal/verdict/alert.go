@@ -257,7 +257,7 @@ func (s *subject) describe(c *condition, next state) Alert {
 			next.Cause, next.Rates = Slow, s.previous[0].state.Rates
 		}
 	}
-	return Alert{Name: c.id.name, Status: c.id.status, Reason: c.id.reason, Deadline: c.deadline, Text: s.shared.text(s.text(c, next)), state: next}
+	return Alert{Name: c.id.name, Status: c.id.status, Reason: c.id.reason, Deadline: s.deadlineOf(c), Text: s.shared.text(s.text(c, next)), state: next}
 }
 
 // recovering returns a held alert whose partitions have no loss forecast.

@@ -82,7 +82,7 @@ func RewindCommand(group string, records []predictor.LossRecord) string {
 			offsets[partition] = r.Skipped.From
 		}
 	}
-	return resetCommand(group, offsets)
+	return ResetCommand(group, offsets)
 }
 
 // restoreCommand returns a dry run that commits all expired offsets of the group again.
@@ -95,15 +95,15 @@ func (s *subject) restoreCommand() string {
 			offsets[f.Key.PartitionKey] = offset
 		}
 	}
-	return resetCommand(s.group, offsets)
+	return ResetCommand(s.group, offsets)
 }
 
 func groupsTool(group string) string {
 	return `kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group ` + human.ShellQuote(group)
 }
 
-// resetCommand returns a dry run that sets a group's offsets, or "" for none.
-func resetCommand(group string, offsets map[model.PartitionKey]model.Offset) string {
+// ResetCommand returns a dry run that sets a group's offsets, or "" for none.
+func ResetCommand(group string, offsets map[model.PartitionKey]model.Offset) string {
 	partitions := slices.SortedFunc(maps.Keys(offsets), model.PartitionKey.Compare)
 	switch len(partitions) {
 	case 0:

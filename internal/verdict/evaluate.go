@@ -25,6 +25,8 @@ type Input struct {
 	// Grace is how long a restored alert waits for its committed offsets. A coordinator that is loading may omit them
 	// without an error, and after a start the collector has no earlier ones to keep.
 	Grace model.Millis
+	// Extensions are the topics whose retention protect has raised.
+	Extensions map[string]Extension
 	// ClearStale, if set, is applied to a copy of each forecast.
 	ClearStale func(*predictor.Forecast)
 }
@@ -88,12 +90,14 @@ func Evaluate(in Input) []Verdict {
 	for i := range out {
 		v := &out[i]
 		s = subject{evaluation: e, key: v.key(), losses: e.groupLosses[v.Group], pairs: s.pairs[:0], conditions: s.conditions[:0], raised: s.raised[:0]}
+		extension := in.Extensions[v.Topic]
+		s.extended, s.protection = extension.Original != nil, extension.Groups[v.Group]
 		if last := find(in.Previous, s.key); last != nil {
 			s.previous = last.Alerts
 		}
 		forecasts = slices.Grow(forecasts[:0], v.To-v.From)[:v.To-v.From]
 		for j := range forecasts {
-			forecasts[j] = in.Report.Pair(v.From + j)
+			forecasts[j] = extension.original(in.Report.Pair(v.From + j))
 			if in.ClearStale != nil {
 				in.ClearStale(&forecasts[j])
 			}

@@ -18,6 +18,9 @@ type subject struct {
 	losses   []predictor.LossRecord // of the group, on any topic
 	previous alerts
 	match    alertconfig.Match
+	// extended is set if the pairs are forecast under the original retention.
+	extended   bool
+	protection Protection
 
 	conditions []condition
 	raised     alerts
@@ -32,6 +35,7 @@ func (s *subject) decide(v *Verdict) {
 	for _, f := range s.pairs {
 		s.addConditions(f)
 	}
+	s.postponePages()
 	if reason, unknown := s.report.UnknownGroups[s.group]; unknown && s.topic == "" {
 		s.addMissing(nil, reason.String())
 	}

@@ -43,11 +43,11 @@ func (s *subject) text(c *condition, a state) Text {
 	t := &Text{Why: s.why(c, a)}
 	switch c.risk {
 	case Retention:
-		t.What = s.retentionText(c)
-		s.adviseMoreTime(t, a.Cause)
+		t.What = sentences(s.retentionText(c), s.protectionText())
+		s.adviseMoreTime(t, c, a.Cause)
 	case RetentionUsed:
-		t.What = "Its lag has used over " + percent(s.match.Used) + " of " + s.limitsText(f) + "."
-		s.adviseMoreTime(t, a.Cause)
+		t.What = sentences("Its lag has used over "+percent(s.match.Used)+" of "+s.limitsText(f)+".", s.protectionText())
+		s.adviseMoreTime(t, c, a.Cause)
 	case Losing:
 		s.explainLosing(t, c)
 	case Skipped:
@@ -109,12 +109,15 @@ type deletingLimits struct {
 }
 
 // limitsText names the limit that deletes a pair's next record, or all that may.
-func (e *evaluation) limitsText(f *predictor.Forecast) string {
+func (s *subject) limitsText(f *predictor.Forecast) string {
 	l := deletingLimits{f.Inputs.RetentionMs, f.Inputs.RetentionBytes, f.Rule.Or(0)}
-	if e.limitNames[l] == "" {
-		e.limitNames[l] = l.String()
+	if s.limitNames[l] == "" {
+		s.limitNames[l] = l.String()
 	}
-	return e.limitNames[l]
+	if s.extended && f.State != model.Known(predictor.Lost) {
+		return "the original " + s.limitNames[l]
+	}
+	return s.limitNames[l]
 }
 
 func (l deletingLimits) String() string {
@@ -153,8 +156,11 @@ func cure(cause Cause) string {
 	}
 }
 
-func (s *subject) adviseMoreTime(t *Text, cause Cause) {
+func (s *subject) adviseMoreTime(t *Text, c *condition, cause Cause) {
 	t.Advice = cure(cause)
+	if s.hasTime(c) { // a change by hand would end the protection
+		return
+	}
 	if t.Command = s.raises.command(s.topic); t.Command != "" {
 		t.Advice += " To buy time:"
 	}

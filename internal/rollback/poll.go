@@ -1,0 +1,80 @@
+// Package rollback decides whether a topic's retention can be lowered again without a loss. It has no clock and does
+// no I/O.
+package rollback
+
+import (
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+// Predictor forecasts a topic under other limits, as [predictor.Predictor.ReportUnder] does. It may return nil.
+type Predictor interface {
+	ReportUnder(topic string, age model.Millis, size model.Bytes, now model.Instant) *predictor.Report
+}
+
+// Poll is the result of a poll that reached a broker. Predictor must not have observed a later one.
+type Poll struct {
+	Snapshot  *model.Snapshot
+	Report    *predictor.Report
+	Predictor Predictor
+	Interval  model.Millis
+}
+
+// Limits are a topic's retention.ms and retention.bytes; -1 is no limit.
+type Limits struct {
+	Age  model.Millis
+	Size model.Bytes
+}
+
+// Under forecasts a topic under other limits. The result is empty if the predictor cannot.
+func (p *Poll) Under(topic string, limits Limits) *predictor.Report {
+	if r := p.Predictor.ReportUnder(topic, limits.Age, limits.Size, p.Report.At); r != nil {
+		return r
+	}
+	return &predictor.Report{At: p.Report.At}
+}
+
+// Fresh reports whether this poll read the offsets that a forecast rests on.
+func (p *Poll) Fresh(f *predictor.Forecast) bool {
+	if f.ExpiredUnread.IsKnown() {
+		_, read := p.Snapshot.Partitions[f.Key.PartitionKey].End.FreshSince(p.Snapshot.Started)
+		return read
+	}
+	at, known := f.InputsAt.Get()
+	return known && at >= p.Snapshot.Started && !f.StaleAge.IsKnown()
+}
+
+// The lead time precedes the default page, so that a raise that fails or is reverted shows while there is time.
+const (
+	longestLead  = model.Millis(6 * 3_600_000)
+	leadDivisor  = 4
+	minLeadPolls = 5
+)
+
+// Lead returns from how long before its floor a pair counts as close to a loss. configured is 0 for the default.
+func (p *Poll) Lead(f *predictor.Forecast, configured model.Millis) model.Millis {
+	if configured == 0 {
+		configured = min(longestLead, f.Inputs.Lifetime.Or(model.UnlimitedAge)/leadDivisor)
+	}
+	return max(configured, minLeadPolls*p.Interval)
+}
+
+// Floor returns the earliest time at which a pair of r next loses records. Below the log start and after an
+// expiry there is only an estimate.
+func Floor(r *predictor.Report, f *predictor.Forecast) model.Maybe[model.Instant] {
+	switch {
+	case f.ExpiredUnread.IsKnown():
+		return f.ExpiredDeadline
+	case f.Lag == model.Known[model.Offset](0):
+		return model.Known(model.Forever)
+	case f.State == model.Known(predictor.Lost):
+		outlook, _ := r.Outlook(f.Key.PartitionKey)
+		return outlook.NextDeletion
+	}
+	return f.Floor
+}
+
+// Reads reports whether a pair has a committed offset, or an expired one, from which its group is expected to read.
+func Reads(f *predictor.Forecast) bool {
+	return f.Status.Expected() && f.Reason != model.Known(predictor.SingleOffsetGap)
+}
