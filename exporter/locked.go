@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/internal/poll"
 	"kafka-retention-exporter/internal/query"
+	"kafka-retention-exporter/internal/rollback"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -66,6 +67,16 @@ func (l *lockedPredictor) LogsWithoutReaders(topic string, now model.Instant) []
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return query.LogsWithoutReaders(l.p, topic, now)
+}
+
+// ReportUnder forwards to the predictor if it can forecast under other limits. Otherwise it returns nil.
+func (l *lockedPredictor) ReportUnder(topic string, age model.Millis, size model.Bytes, now model.Instant) *predictor.Report {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if p, ok := l.p.(rollback.Predictor); ok {
+		return p.ReportUnder(topic, age, size, now)
+	}
+	return nil
 }
 
 func (l *lockedPredictor) Memory() predictor.Memory {

@@ -7,7 +7,9 @@ import (
 
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/poll"
+	"kafka-retention-exporter/internal/rollback"
 	"kafka-retention-exporter/internal/verdict"
+	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
 
@@ -52,6 +54,10 @@ func (r *Runtime) poll(parent context.Context) {
 		searches := poll.Running(r.predictor, r.current.Load().Polls, len(snap.Partitions))
 		result.Report, result.LookupProblems = step.Run(ctx, snap, searches...)
 		r.source.Attend(result.Report.Attention)
+		if r.controller != nil {
+			r.markProgress()
+			result.Protection = r.controller.Step(parent, r.forecasts(snap, result.Report))
+		}
 	}
 	if parent.Err() != nil {
 		return // shutting down: cancelled requests say nothing about the cluster
@@ -60,6 +66,10 @@ func (r *Runtime) poll(parent context.Context) {
 	result.End, result.Requests, result.StateFileFailing = r.now(), r.source.Requests(), r.stateFile.Failing()
 	r.publish(result)
 	r.stateFile.SaveIfDue(savedState{r}, result.Report)
+}
+
+func (r *Runtime) forecasts(snap *model.Snapshot, report *predictor.Report) rollback.Poll {
+	return rollback.Poll{Snapshot: snap, Report: report, Predictor: r.predictor, Interval: model.MillisOf(r.cfg.PollInterval)}
 }
 
 func (r *Runtime) publish(result view.Poll) {

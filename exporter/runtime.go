@@ -15,6 +15,7 @@ import (
 	"kafka-retention-exporter/exporter/internal/statefile"
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/alertconfig"
+	"kafka-retention-exporter/internal/protect"
 	"kafka-retention-exporter/internal/query"
 	"kafka-retention-exporter/model"
 )
@@ -33,6 +34,7 @@ type Runtime struct {
 	stateFile  *statefile.File
 	alerts     *alertconfig.Source
 	logger     *slog.Logger
+	controller *protect.Controller // nil unless the command is protect
 
 	// Shared with the HTTP handlers.
 	current      atomic.Pointer[view.State] // never nil
@@ -74,6 +76,9 @@ func New(cfg Config, source Source, p Predictor, clock func() time.Time, logger 
 	r.markProgress()
 	return r, nil
 }
+
+// Protect makes each poll run the controller of the protect command. Call it before Run. It is not a stable API.
+func (r *Runtime) Protect(c *protect.Controller) { r.controller = c }
 
 func (r *Runtime) now() model.Instant { return model.InstantOf(r.clock()) }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/internal/protect"
 	"kafka-retention-exporter/internal/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -20,6 +21,8 @@ type State struct {
 	LastSuccess model.Read[struct{}]
 	Polls       int64
 	Lags        advice.Lags // the largest since startup
+	// Protection is of the last successful poll. It is nil before that, and unless the command is protect.
+	Protection *protect.Status
 	// findings and volumes come from the last successful poll.
 	findings  []advice.Finding
 	volumes   []advice.Volume
@@ -58,6 +61,7 @@ func NewState() *State {
 type Poll struct {
 	Snapshot         *model.Snapshot
 	Report           *predictor.Report // nil unless Snapshot.Reached
+	Protection       *protect.Status
 	LookupProblems   []model.Problem
 	End              model.Instant
 	Requests         map[string]int64 // since startup, by API
@@ -79,6 +83,7 @@ func (s *State) Next(p Poll, maxPairs int) *State {
 		next.Report, next.LastSuccess = p.Report, model.ReadAt(struct{}{}, p.End)
 		next.Lags, next.overLimit = s.Lags.With(p.Snapshot, p.Report), pairsOverLimit(p.Report, maxPairs)
 		next.totals, next.maxPairs = s.totals.with(p.Report), maxPairs
+		next.Protection = p.Protection
 		if s.Report == nil {
 			next.verdicts = p.Saved
 		}

@@ -27,6 +27,7 @@ func (s *State) evaluate() {
 	fresh := Freshness{Now: s.Report.At, MaxAge: s.MaxAge}
 	s.verdicts = verdict.Evaluate(verdict.Input{
 		Snapshot: s.Snapshot, Report: s.Report, Settings: s.Settings, Previous: s.verdicts, Grace: s.MaxAge,
+		Extensions: s.Protection.Extensions(),
 		ClearStale: func(f *predictor.Forecast) {
 			if s.MaxAge != 0 && !fresh.wholeForecast(f, s.Report.At) {
 				*f = fresh.forecast(*f, s.Report.At)

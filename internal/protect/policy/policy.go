@@ -1,0 +1,55 @@
+// Package policy reads the file that says which topics protect may extend, for whom and how far.
+package policy
+
+import (
+	"regexp"
+
+	"kafka-retention-exporter/model"
+)
+
+// Policy is a decoded policy file, with its defaults applied.
+type Policy struct {
+	StateTopic string
+	DryRun     bool
+	// MinFree is the share of each file system that extensions must leave free.
+	MinFree float64
+	Rules   []Rule
+}
+
+// Rule protects some groups on some topics.
+type Rule struct {
+	// Topic and Group match whole names.
+	Topic, Group *regexp.Regexp
+	// MaxAge and MaxSize cap retention.ms and retention.bytes. They are 0 if not set.
+	MaxAge      model.Millis
+	MaxSize     model.Bytes
+	MaxDuration model.Millis
+	// Page is false if a protected group pages only when its protection is about to end.
+	Page bool
+	// Lead is 0 for the default.
+	Lead         model.Millis
+	ReleaseAfter model.Millis
+}
+
+// DefaultReleaseAfter is 15 minutes.
+const DefaultReleaseAfter = model.Millis(15 * 60_000)
+
+// For returns the first rule that matches, or nil.
+func (p *Policy) For(group, topic string) *Rule {
+	for i := range p.Rules {
+		if r := &p.Rules[i]; r.Topic.MatchString(topic) && r.Group.MatchString(group) {
+			return r
+		}
+	}
+	return nil
+}
+
+// Names reports whether a rule matches the topic. None matches the state topic.
+func (p *Policy) Names(topic string) bool {
+	for i := range p.Rules {
+		if p.Rules[i].Topic.MatchString(topic) {
+			return topic != p.StateTopic
+		}
+	}
+	return false
+}
