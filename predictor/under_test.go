@@ -1,0 +1,66 @@
+package predictor_test
+
+import (
+	"reflect"
+	"testing"
+
+	"kafka-retention-exporter/model"
+)
+
+// stoppedLog has a record a minute for two days, and a group that stopped after the first 1,000.
+func stoppedLog(t *testing.T, age model.Millis, size model.Bytes) *fixture {
+	t.Helper()
+	s := newFixture(t, settings(age, size, hour))
+	s.maxTimestamp = evenTimestamps(-2*day, minute)
+	s.addGroup("stopped", 1000).state = "Empty"
+	reader := s.addGroup("reading", 0)
+	s.pollRange(0, hour, func(at model.Millis) {
+		s.end = model.Offset((at + 2*day) / minute)
+		reader.committed = s.end
+	})
+	return s
+}
+
+func TestReportUnderOtherLimitsAgreesWithATopicThatHasThem(t *testing.T) {
+	for name, c := range map[string]struct {
+		age  model.Millis
+		size model.Bytes
+	}{
+		"by time": {2 * day, -1}, "past due": {day, -1}, "by size": {-1, 250 * kib}, "both": {2 * day, 200 * kib},
+	} {
+		t.Run(name, func(t *testing.T) {
+			want := stoppedLog(t, c.age, c.size).forecast("stopped")
+			raised := stoppedLog(t, max(-1, 4*c.age), max(-1, 4*c.size))
+			pairs := raised.pred.ReportUnder(key.Topic, c.age, c.size, raised.now).Pairs
+			if len(pairs) != 2 || pairs[0].Key.Group != "reading" || pairs[1].Key.Group != "stopped" {
+				t.Fatalf("the pairs are %+v", pairs)
+			}
+			got := pairs[1]
+			if apart := got.Loss.Or(0).Sub(want.Loss.Or(model.Forever)); max(apart, -apart) > 10*minute {
+				t.Errorf("the loss is at %v, want %v", got.Loss, want.Loss)
+			}
+			if apart := got.Used.Or(0) - want.Used.Or(9); max(apart, -apart) > 0.02 {
+				t.Errorf("the used ratio is %v, want %v", got.Used, want.Used)
+			}
+			if got.Floor.Or(model.Forever) > want.Loss.Or(0) {
+				t.Errorf("the floor %v is after the loss at %v", got.Floor, want.Loss)
+			}
+			if loss := pairs[0].Loss; loss != model.Known(model.Forever) {
+				t.Errorf("the reading group loses records at %v", loss)
+			}
+		})
+	}
+}
+
+func TestReportUnderChangesNoForecast(t *testing.T) {
+	asked, other := stoppedLog(t, 7*day, gib), stoppedLog(t, 7*day, gib)
+	if same := asked.pred.ReportUnder(key.Topic, 7*day, gib, asked.now); !reflect.DeepEqual(same.Pairs, asked.report.Pairs) {
+		t.Errorf("under its own limits:\n got %+v\nwant %+v", same.Pairs, asked.report.Pairs)
+	}
+	for at := hour + minute; at < 2*hour; at += minute {
+		asked.pred.ReportUnder(key.Topic, minute, kib, asked.now)
+		if got, want := asked.pollAt(at), other.pollAt(at); !reflect.DeepEqual(got, want) {
+			t.Fatalf("at %d ms:\n got %+v\nwant %+v", at, got, want)
+		}
+	}
+}
