@@ -6,12 +6,14 @@ import "kafka-retention-exporter/internal/human"
 // comment must name the records.
 const readOrNot = ", read or not: run whatif first"
 
+const alterTopic = `kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name `
+
 // setConfigCommand returns the command that sets topic configs.
 func setConfigCommand(topic, settings string) string {
-	return "kafka-configs.sh --bootstrap-server \"$BOOTSTRAP\" --alter --entity-type topics --entity-name " + human.ShellWord(topic) + " --add-config '" + settings + "'"
+	return alterTopic + human.ShellWord(topic) + " --add-config '" + settings + "'"
 }
 
 // deleteConfigCommand returns the command that removes topic configs.
 func deleteConfigCommand(topic, names string) string {
-	return "kafka-configs.sh --bootstrap-server \"$BOOTSTRAP\" --alter --entity-type topics --entity-name " + human.ShellWord(topic) + " --delete-config " + names
+	return alterTopic + human.ShellWord(topic) + " --delete-config " + names
 }

@@ -6,6 +6,7 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/internal/protect"
+	"kafka-retention-exporter/internal/rollback"
 	"kafka-retention-exporter/internal/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -27,6 +28,7 @@ type State struct {
 	findings  []advice.Finding
 	volumes   []advice.Volume
 	verdicts  []verdict.Verdict
+	raises    []rollback.Raise
 	maxPairs  int
 	overLimit []bool // see pairsOverLimit
 	totals    lossTotals
@@ -62,6 +64,7 @@ type Poll struct {
 	Snapshot         *model.Snapshot
 	Report           *predictor.Report // nil unless Snapshot.Reached
 	Protection       *protect.Status
+	Raises           []rollback.Raise
 	LookupProblems   []model.Problem
 	End              model.Instant
 	Requests         map[string]int64 // since startup, by API
@@ -83,7 +86,7 @@ func (s *State) Next(p Poll, maxPairs int) *State {
 		next.Report, next.LastSuccess = p.Report, model.ReadAt(struct{}{}, p.End)
 		next.Lags, next.overLimit = s.Lags.With(p.Snapshot, p.Report), pairsOverLimit(p.Report, maxPairs)
 		next.totals, next.maxPairs = s.totals.with(p.Report), maxPairs
-		next.Protection = p.Protection
+		next.Protection, next.raises = p.Protection, p.Raises
 		if s.Report == nil {
 			next.verdicts = p.Saved
 		}

@@ -51,14 +51,14 @@ func (s *State) critical() (names [][2]string) {
 	return names
 }
 
-// addVerdicts sets Verdicts, and ends the view when they go stale.
+// addVerdicts sets Verdicts and Raises, and ends the view when they go stale.
 func (v *View) addVerdicts() {
 	at, polled := v.LastSuccess.At()
 	until := at.Add(max(verdictAge, v.fresh.MaxAge))
 	if !polled || until.Before(v.fresh.Now) {
 		return
 	}
-	v.Verdicts, v.until = v.verdicts, min(v.until, until)
+	v.Verdicts, v.Raises, v.until = v.verdicts, v.raises, min(v.until, until)
 	if !v.Current() {
 		v.Verdicts = make([]verdict.Verdict, len(v.verdicts))
 		for i := range v.verdicts {

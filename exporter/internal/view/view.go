@@ -4,6 +4,7 @@ package view
 
 import (
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/internal/rollback"
 	"kafka-retention-exporter/internal/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -24,6 +25,8 @@ type View struct {
 	Volumes  []advice.Volume
 	// Verdicts are sorted by group and topic. They outlast the forecasts, so that an outage mutes no page.
 	Verdicts []verdict.Verdict
+	// Raises are sorted by topic, and served as long as the verdicts.
+	Raises []rollback.Raise
 	// Unknown counts pairs and groups without a loss time. Every reason has an entry.
 	Unknown map[predictor.Reason]int
 }
