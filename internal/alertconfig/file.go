@@ -3,7 +3,6 @@ package alertconfig
 import (
 	"errors"
 	"fmt"
-	"strings"
 
 	"gopkg.in/yaml.v3"
 
@@ -96,9 +95,9 @@ func (o *File) readEntry(entry *yaml.Node) (v Override, err error) {
 	for _, f := range fields {
 		switch f.Key {
 		case "group":
-			v.Group, err = readPatterns(f.Value)
+			v.Group, err = input.Patterns(f.Value)
 		case "topic":
-			v.Topic, err = readPatterns(f.Value)
+			v.Topic, err = input.Patterns(f.Value)
 		case "used":
 			v.Used, err = readOptional(f.Value, input.Share)
 		case "warn":
@@ -108,7 +107,7 @@ func (o *File) readEntry(entry *yaml.Node) (v Override, err error) {
 		case "severity":
 			v.Severity, err = readSeverity(f.Value)
 		case "owner":
-			v.Owner, err = readString(f.Value)
+			v.Owner, err = input.OptionalScalar(f.Value)
 		default:
 			err = errors.New("unknown key; use group, topic, used, warn, page, severity or owner")
 		}
@@ -122,16 +121,9 @@ func (o *File) readEntry(entry *yaml.Node) (v Override, err error) {
 	return v, nil
 }
 
-func readString(n *yaml.Node) (string, error) {
-	if input.IsNull(n) {
-		return "", nil
-	}
-	return input.Scalar(n)
-}
-
 // readOptional returns nil for a blank value.
 func readOptional[T any](n *yaml.Node, parse func(string) (T, error)) (value *T, err error) {
-	text, err := readString(n)
+	text, err := input.OptionalScalar(n)
 	if err == nil && text != "" {
 		value = new(T)
 		*value, err = parse(text)
@@ -140,33 +132,9 @@ func readOptional[T any](n *yaml.Node, parse func(string) (T, error)) (value *T,
 }
 
 func readSeverity(n *yaml.Node) (Severity, error) {
-	text, err := readString(n)
+	text, err := input.OptionalScalar(n)
 	if err == nil && text != "" {
 		text, err = input.Choice(text, string(Info), string(Warning), string(Critical))
 	}
 	return Severity(text), err
-}
-
-// readPatterns reads a regular expression, or a list of alternatives.
-func readPatterns(n *yaml.Node) (string, error) {
-	if n.Kind != yaml.SequenceNode {
-		return readString(n)
-	}
-	var patterns []string
-	for _, item := range input.Items(n) {
-		pattern, err := readString(item)
-		if err != nil {
-			return "", err
-		}
-		if strings.Contains(pattern, "(?") { // keep flags such as (?i) from reaching later items
-			pattern = fmt.Sprintf("(?:%s)", pattern)
-		}
-		if pattern != "" {
-			patterns = append(patterns, pattern)
-		}
-	}
-	if len(patterns) == 0 {
-		return "", errors.New("the list is empty; add a name, or remove the key to match all")
-	}
-	return strings.Join(patterns, "|"), nil
 }

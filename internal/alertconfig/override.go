@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"regexp"
-	"strings"
 	"time"
 
 	"kafka-retention-exporter/internal/input"
@@ -31,12 +29,10 @@ func (v Override) validate() error {
 }
 
 func validatePattern(key, pattern string) error {
-	_, err := regexp.Compile("^(?:" + pattern + ")$")
-	if err == nil {
-		return nil
+	if _, err := input.WholeName(pattern); err != nil {
+		return fmt.Errorf("%s: %w", key, err)
 	}
-	_, explained := input.Pattern(pattern)
-	return fmt.Errorf("%s: %w", key, cmp.Or(explained, err))
+	return nil
 }
 
 // Warnings describes valid entries that probably do not match what was meant.
@@ -44,10 +40,10 @@ func Warnings(overrides []Override) (warnings []string) {
 	first := map[[2]string]int{} // entry numbers by group and topic
 	for i, v := range overrides {
 		warn := func(text string) { warnings = append(warnings, fmt.Sprintf("overrides: entry %d: %s", i+1, text)) }
-		if hint := patternHint(v.Group); hint != "" {
+		if hint := input.PatternHint(v.Group); hint != "" {
 			warn("group: " + hint)
 		}
-		if hint := patternHint(v.Topic); hint != "" {
+		if hint := input.PatternHint(v.Topic); hint != "" {
 			warn("topic: " + hint)
 		}
 		key := [2]string{v.Group, v.Topic}
@@ -58,22 +54,4 @@ func Warnings(overrides []Override) (warnings []string) {
 		}
 	}
 	return warnings
-}
-
-// patternHint offers a regular expression in place of globs or a comma-separated list.
-func patternHint(pattern string) string {
-	parts := strings.Split(pattern, "|")
-	if strings.Contains(pattern, ",") && !strings.ContainsAny(pattern, `{[\`) {
-		parts = input.List(strings.Join(parts, ","))
-	}
-	for i, part := range parts {
-		if expr, ok := input.GlobHint(part); ok {
-			parts[i] = expr
-		}
-	}
-	meant := strings.Join(parts, "|")
-	if meant == pattern {
-		return ""
-	}
-	return fmt.Sprintf("%s is read as a regular expression; you may mean '%s'", input.Quote(pattern), meant)
 }

@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strings"
 	"text/template"
+
+	"kafka-retention-exporter/internal/input"
 )
 
 // Settings are valid thresholds and overrides. The zero value has the default thresholds.
@@ -40,7 +42,9 @@ func NewSettings(t Thresholds, overrides []Override) (Settings, error) {
 		if err != nil {
 			return Settings{}, fmt.Errorf("overrides: entry %d: owner: %w; it may use $labels.consumergroup and $labels.topic", i+1, err)
 		}
-		s.entries = append(s.entries, entry{v, wholeName(v.Group), wholeName(v.Topic), owner})
+		group, _ := input.WholeName(v.Group) // Validate has compiled both
+		topic, _ := input.WholeName(v.Topic)
+		s.entries = append(s.entries, entry{v, group, topic, owner})
 		s.lowestUsed = min(s.lowestUsed, t.With(v).Used)
 	}
 	return s, nil
@@ -64,14 +68,6 @@ func (s Settings) For(group, topic string) Match {
 		}
 	}
 	return Match{Thresholds: s.Thresholds()}
-}
-
-// wholeName compiles a valid pattern as Prometheus does in a label matcher.
-func wholeName(pattern string) *regexp.Regexp {
-	if pattern == "" {
-		return nil
-	}
-	return regexp.MustCompile("^(?s:" + pattern + ")$")
 }
 
 // parseOwner accepts the text functions of Prometheus' templates, so that one file serves the rules and the exporter.

@@ -1,10 +1,14 @@
 package input
 
 import (
+	"cmp"
 	"errors"
+	"fmt"
 	"regexp"
 	"regexp/syntax"
 	"strings"
+
+	"gopkg.in/yaml.v3"
 )
 
 var (
@@ -40,4 +44,59 @@ func GlobHint(text string) (pattern string, ok bool) {
 		return "", false
 	}
 	return strings.NewReplacer(".", `\.`, "**", ".*", "*", ".*", "?", ".").Replace(text), true
+}
+
+// PatternHint offers a regular expression in place of globs or a comma-separated list.
+func PatternHint(pattern string) string {
+	parts := strings.Split(pattern, "|")
+	if strings.Contains(pattern, ",") && !strings.ContainsAny(pattern, `{[\`) {
+		parts = List(strings.Join(parts, ","))
+	}
+	for i, part := range parts {
+		if expr, ok := GlobHint(part); ok {
+			parts[i] = expr
+		}
+	}
+	meant := strings.Join(parts, "|")
+	if meant == pattern {
+		return ""
+	}
+	return fmt.Sprintf("%s is read as a regular expression; you may mean '%s'", Quote(pattern), meant)
+}
+
+// WholeName compiles a [Pattern] as Prometheus does in a label matcher: it must match the whole name.
+func WholeName(text string) (*regexp.Regexp, error) {
+	if text == "" {
+		return nil, nil
+	}
+	pattern, err := regexp.Compile("^(?s:" + text + ")$")
+	if err != nil {
+		_, explained := Pattern(text)
+		return nil, cmp.Or(explained, err)
+	}
+	return pattern, nil
+}
+
+// Patterns returns the text of a regular expression, or joins a list of alternatives. It is empty for a blank value.
+func Patterns(n *yaml.Node) (string, error) {
+	if n.Kind != yaml.SequenceNode {
+		return OptionalScalar(n)
+	}
+	var patterns []string
+	for _, item := range Items(n) {
+		pattern, err := OptionalScalar(item)
+		if err != nil {
+			return "", err
+		}
+		if strings.Contains(pattern, "(?") { // keep flags such as (?i) from reaching later items
+			pattern = fmt.Sprintf("(?:%s)", pattern)
+		}
+		if pattern != "" {
+			patterns = append(patterns, pattern)
+		}
+	}
+	if len(patterns) == 0 {
+		return "", errors.New("the list is empty; add a name, or write '.*' to match all")
+	}
+	return strings.Join(patterns, "|"), nil
 }

@@ -162,6 +162,14 @@ func Scalar(n *yaml.Node) (string, error) {
 	return n.Value, nil
 }
 
+// OptionalScalar is [Scalar], but returns "" for a blank value.
+func OptionalScalar(n *yaml.Node) (string, error) {
+	if IsNull(n) {
+		return "", nil
+	}
+	return Scalar(n)
+}
+
 // Wrap prefixes a non-nil error with the field's line and key.
 func (f Field) Wrap(err error) error {
 	if err == nil {

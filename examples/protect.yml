@@ -1,0 +1,18 @@
+# A policy for `kafka-retention-exporter protect`. docs/protect.md describes each key.
+state_topic: _retention_protect
+dry_run: true # log what would change, and write nothing
+min_free: 20%
+rules:
+  - topic: orders
+    group: billing
+    max_retention_ms: 14d
+    max_duration: 3d
+  # A topic with both limits needs both caps.
+  - topic: 'clicks\..*'
+    group: [warehouse, search]
+    max_retention_ms: 3d
+    max_retention_bytes: 50GB # per partition
+    max_duration: 36h
+    page: false
+    lead: 2h
+    release_after: 30m

@@ -1,0 +1,110 @@
+package policy
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+
+	"gopkg.in/yaml.v3"
+
+	"kafka-retention-exporter/internal/input"
+)
+
+const (
+	defaultStateTopic = "_retention_protect"
+	defaultMinFree    = 0.2
+)
+
+var (
+	errNoRules = errors.New(`the policy has no rules; list at least one under "rules:", with topic, group, a cap and max_duration`)
+	topicName  = regexp.MustCompile(`^[\w.-]{1,249}$`)
+)
+
+// ReadFile reads and decodes a policy file. Errors name the path.
+func ReadFile(path string) (*Policy, error) {
+	text, err := input.ReadFile(path, input.MaxSettings)
+	if err != nil {
+		return nil, fmt.Errorf("read the policy: %w", err)
+	}
+	p, err := Decode(text)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return p, nil
+}
+
+// Decode reads a policy. The file grants writes, so whatever the overrides file only warns of is an error here.
+func Decode(text []byte) (*Policy, error) {
+	if err := input.MaxSettings.Check(int64(len(text))); err != nil {
+		return nil, err
+	}
+	documents, err := input.YAML(text)
+	switch {
+	case err != nil:
+		return nil, err
+	case len(documents) == 0:
+		return nil, errNoRules
+	case len(documents) > 1:
+		return nil, fmt.Errorf(`line %d: a second YAML document begins; list all rules under one "rules:"`, documents[1].Line)
+	case documents[0].Kind == yaml.SequenceNode:
+		return nil, fmt.Errorf(`line %d: want the list under "rules:"`, documents[0].Line)
+	}
+	return readPolicy(documents[0])
+}
+
+func readPolicy(document *yaml.Node) (*Policy, error) {
+	fields, err := input.Fields(document)
+	if err != nil {
+		return nil, err
+	}
+	p := &Policy{StateTopic: defaultStateTopic, DryRun: true, MinFree: defaultMinFree}
+	rules := input.Field{Line: document.Line}
+	for _, f := range fields {
+		switch f.Key {
+		case "state_topic":
+			p.StateTopic, err = read(f.Value, stateTopic)
+		case "dry_run":
+			p.DryRun, err = read(f.Value, input.Switch)
+		case "min_free":
+			p.MinFree, err = read(f.Value, minFree)
+		case "rules":
+			rules = f
+		default:
+			err = errors.New("unknown key; use state_topic, dry_run, min_free or rules")
+		}
+		if err != nil {
+			return nil, f.Wrap(err)
+		}
+	}
+	if rules.Value == nil || len(input.Items(rules.Value)) == 0 {
+		return nil, fmt.Errorf("line %d: %w", rules.Line, errNoRules)
+	}
+	if p.Rules, err = readRules(input.Items(rules.Value)); err != nil {
+		return nil, err
+	}
+	return p, nil
+}
+
+// read parses a value that must not be blank.
+func read[T any](n *yaml.Node, parse func(string) (T, error)) (value T, err error) {
+	text, err := input.Scalar(n)
+	if err != nil {
+		return value, err
+	}
+	return parse(text)
+}
+
+func stateTopic(text string) (string, error) {
+	if !topicName.MatchString(text) || text == "." || text == ".." {
+		return "", fmt.Errorf("%s is not a topic name; want up to 249 letters, digits, dots, underscores and hyphens", input.Quote(text))
+	}
+	return text, nil
+}
+
+func minFree(text string) (float64, error) {
+	share, err := input.Share(text)
+	if err != nil || share == 0 || share == 1 {
+		return 0, fmt.Errorf("%s is not a share above 0 and below 1; want a percentage such as 20%% or a fraction such as 0.2", input.Quote(text))
+	}
+	return share, nil
+}
