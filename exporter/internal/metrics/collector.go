@@ -69,6 +69,8 @@ func appendPlainLabel(b []byte, name, value string) []byte {
 func samplesOf(v *view.View, opts Options, encodeLabel func(b []byte, name, value string) []byte) sampleSet {
 	out := newSampleSet(opts, encodeLabel)
 	addVerdicts(out, v)
+	addRaises(out, v)
+	addProtection(out, v)
 	addPartitions(out, v)
 	addReplicas(out, v)
 	addTopics(out, v)

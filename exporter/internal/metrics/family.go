@@ -82,7 +82,7 @@ func Families() []Family {
 
 func allFamilies() []*family {
 	return slices.Concat(verdictFamilies(), partitionFamilies(), replicaFamilies(), topicFamilies(), groupFamilies(),
-		clusterFamilies(), volumeFamilies(), selfFamilies(), auditFamilies())
+		clusterFamilies(), volumeFamilies(), protectFamilies(), selfFamilies(), auditFamilies())
 }
 
 // Serves reports whether the metric with the given name, one of Families, is served at d.

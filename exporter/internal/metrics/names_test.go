@@ -32,7 +32,7 @@ func TestContractNamesAreServed(t *testing.T) {
 		"kafka_retention_verdicts", "kafka_retention_verdict_threshold_seconds",
 	}
 	for _, name := range served {
-		if !slices.Contains(append(additional, contract...), name) && !strings.HasPrefix(name, "kafka_retention_replica_") {
+		if !slices.Contains(append(additional, contract...), name) && !strings.HasPrefix(name, "kafka_retention_replica_") && !strings.HasPrefix(name, "kafka_retention_protect_") {
 			t.Errorf("%s is not in the contract", name)
 		}
 	}

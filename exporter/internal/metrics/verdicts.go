@@ -19,7 +19,7 @@ var (
 		"When the group next loses records, by the risk of its verdict. Present with kafka_retention_verdict_severity if known; +Inf if no loss is forecast.",
 		"consumergroup", "topic")
 	verdictAlert = gauge("verdict_alert",
-		"One series for each alert that the compact rules raise for a group and topic, with its message. The value is its deadline in Unix seconds, or +Inf if it has none.",
+		"One series for each alert that the compact rules raise for a group or topic, with its message. The value is its deadline in Unix seconds, or +Inf if it has none.",
 		"alert", "consumergroup", "topic", "severity", "owner", "status", "reason", "message")
 	verdictCount = gauge("verdicts", "Number of verdicts with this severity. Absent if no poll has succeeded for 15 minutes.", "severity")
 	verdictLimit = gauge("verdict_threshold_seconds", "--alerts.warn and --alerts.page, by the severity that they set.", "severity")
@@ -46,12 +46,15 @@ func addVerdicts(out sampleSet, v *view.View) {
 			addVerdict(out, one, messages)
 		}
 	}
-	if v.Verdicts != nil || v.Current() {
+	if servesVerdicts(v) {
 		for _, severity := range []verdict.Severity{alertconfig.Critical, alertconfig.Info, alertconfig.Warning} {
 			out.add(verdictCount, float64(count[severity]), severityLabel(out, severity))
 		}
 	}
 }
+
+// servesVerdicts is false before the first successful poll and long after the last.
+func servesVerdicts(v *view.View) bool { return v.Verdicts != nil || v.Current() }
 
 func severityLabel(out sampleSet, s verdict.Severity) labelSet {
 	return out.labels("severity", string(s))

@@ -1,0 +1,51 @@
+package metrics
+
+import (
+	"math"
+	"strings"
+
+	"kafka-retention-exporter/exporter/internal/display"
+	"kafka-retention-exporter/exporter/internal/view"
+	"kafka-retention-exporter/internal/alertconfig"
+)
+
+// maxMessage is in bytes, as for a verdict's message.
+const maxMessage = 1000
+
+// topicAlert is a series of verdictAlert that belongs to no verdict.
+type topicAlert struct {
+	name, topic, group     string
+	severity               alertconfig.Severity
+	owner, reason, message string
+}
+
+func (a topicAlert) addTo(out sampleSet) {
+	out.add(verdictAlert, math.Inf(1), out.labels(
+		"alert", a.name, "consumergroup", display.LabelValue(a.group), "topic", display.LabelValue(a.topic), "severity", string(a.severity),
+		"owner", display.LabelValue(a.owner), "status", "", "reason", a.reason, "message", messageLabel(a.message, "")))
+}
+
+func addRaises(out sampleSet, v *view.View) {
+	seen := map[string]bool{}
+	for _, r := range v.Raises {
+		if seen[r.Topic] {
+			continue
+		}
+		seen[r.Topic] = true
+		reason := "unsafe"
+		if r.Safe {
+			reason = "safe"
+		}
+		topicAlert{name: "Raised", topic: r.Topic, severity: alertconfig.Info, reason: reason, message: messageLabel(r.Message, r.Command)}.addTo(out)
+	}
+}
+
+// messageLabel joins a text and its command into valid UTF-8 of at most maxMessage bytes. It never cuts the command.
+func messageLabel(text, command string) string {
+	if whole := strings.ToValidUTF8(strings.TrimSpace(text+" "+command), "?"); len(whole) <= maxMessage {
+		return whole
+	}
+	const ending = " ... The rest is on the status page."
+	text = strings.ToValidUTF8(text, "?")
+	return strings.ToValidUTF8(text[:min(len(text), maxMessage-len(ending))], "") + ending
+}
