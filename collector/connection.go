@@ -35,12 +35,18 @@ func (c Config) connection() kafkaconn.Config {
 	}
 }
 
-// NewProber returns a Prober that connects as a collector with this configuration would.
-func NewProber(c Config) (*Prober, error) {
+// NewConnector returns a maker of clients that connect as a collector with this configuration would. It serves the
+// protect command; its members are not a stable API.
+func NewConnector(c Config) (*kafkaconn.Connector, error) {
 	if err := c.Validate(); err != nil {
 		return nil, err
 	}
-	connector, err := kafkaconn.New(c.connection())
+	return kafkaconn.New(c.connection())
+}
+
+// NewProber returns a Prober that connects as a collector with this configuration would.
+func NewProber(c Config) (*Prober, error) {
+	connector, err := NewConnector(c)
 	if err != nil {
 		return nil, err
 	}

@@ -12,6 +12,8 @@ const (
 	Describe        Operation = "Describe"
 	DescribeConfigs Operation = "DescribeConfigs"
 	Read            Operation = "Read"
+	Write           Operation = "Write"
+	AlterConfigs    Operation = "AlterConfigs"
 )
 
 // Resource is a resource type, spelled as the option of kafka-acls.sh.
@@ -19,9 +21,10 @@ type Resource string
 
 // The resource types that the exporter uses.
 const (
-	Topic   Resource = "topic"
-	Group   Resource = "group"
-	Cluster Resource = "cluster"
+	Topic           Resource = "topic"
+	Group           Resource = "group"
+	Cluster         Resource = "cluster"
+	TransactionalID Resource = "transactional-id"
 )
 
 // ACL is one permission.
@@ -53,7 +56,19 @@ var (
 		"its external offsets are unreadable or stale"}
 )
 
-// All returns every ACL, in the order of reporting.
+// The ACLs that protect needs in addition. It also requires DescribeCluster and ClusterConfigs.
+var (
+	AlterTopics = ACL{"AlterConfigs on a topic of the policy", AlterConfigs, Topic, "AlterTopicDynamicConfiguration",
+		"the retention of these topics is neither raised nor restored"}
+	ReadState         = ACL{"Read on the state topic", Read, Topic, "ReadData", protectStops}
+	WriteState        = ACL{"Write on the state topic", Write, Topic, "WriteData", protectStops}
+	StateConfigs      = ACL{"DescribeConfigs on the state topic", DescribeConfigs, Topic, "DescribeTopicDynamicConfiguration", protectStops}
+	WriteTransactions = ACL{"Write on the transactional ID", Write, TransactionalID, "AlterTransactionalId", protectStops}
+)
+
+const protectStops = "protect changes nothing"
+
+// All returns every ACL of the exporter, in the order of reporting.
 func All() []ACL {
 	return []ACL{DescribeTopics, DescribeGroups, DescribeCluster, TopicConfigs, ClusterConfigs, ReadShardGroup, ReadOffsetsTopic, ReadConnectTopic}
 }
