@@ -38,13 +38,15 @@ func newCore(c Config, forecasts predictor.Config) (Core, error) {
 // Close closes the broker connections.
 func (c Core) Close() { c.Collector.Close() }
 
-// App is a complete exporter for one cluster. The embedded runtime provides Run, Handler, Collectors,
-// Ready and Healthy. Poll with one of Run, [App.Start] and [App.Serve].
+// App is a complete exporter for one cluster. The embedded runtime provides Handler, Collectors,
+// Ready and Healthy. Poll with one of [App.Run], [App.Start] and [App.Serve].
 type App struct {
 	*exporter.Runtime
 	core   Core
 	logger *slog.Logger
 	stop   func() // ends the loop of Start and waits for it
+	// controller is nil unless the App is from NewProtecting.
+	controller *Controller
 }
 
 // New builds an App that has not polled yet. The caller must close it.
@@ -87,4 +89,7 @@ func (a *App) Start(ctx context.Context) {
 func (a *App) Close() {
 	a.stop()
 	a.core.Close()
+	if a.controller != nil {
+		a.controller.Close()
+	}
 }

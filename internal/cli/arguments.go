@@ -44,7 +44,12 @@ func readArguments(flags catalog, args []string) (a arguments, err error) {
 }
 
 func (a *arguments) addWord(commands []string, word string) error {
-	switch {
+	switch both := a.command() + " " + word; {
+	case slices.Contains(commands, both):
+		a.words[len(a.words)-1] = both
+		return nil
+	case a.command() == protectCommand:
+		return fmt.Errorf("unexpected argument %s; want protect, protect status or protect release, and --policy=FILE", input.Quote(word))
 	case len(a.words) > 0 && a.command() != "help":
 		return fmt.Errorf("unexpected argument %s; write --flag=value, and quote a value with spaces or *", input.Quote(word))
 	case word != "help" && !slices.Contains(commands, word):

@@ -13,7 +13,7 @@ import (
 )
 
 // Run runs the program and returns its exit code. An error is printed as one line and exits with 1,
-// except in check, whatif, plan and doctor: there it exits with 2, because 1 is a verdict on the cluster.
+// except in the commands for which 1 is a verdict on the cluster: there it exits with 2.
 func Run(ctx context.Context, args []string, env login.Lookup, stdout, stderr io.Writer) (code int) {
 	args, supervised := splitSupervise(args, env)
 	if supervised {
@@ -29,13 +29,17 @@ func Run(ctx context.Context, args []string, env login.Lookup, stdout, stderr io
 	case done:
 		return 0
 	case err != nil:
-		if slices.ContainsFunc(args, isQuery) || slices.Contains(args, doctorCommand) { // the parser may not have reached the command
+		if slices.ContainsFunc(args, givesVerdict) { // the parser may not have reached the command
 			code = answers.ExitUnsure
 		}
 	case isQuery(s.command):
 		code, err = runQuery(ctx, s, env, stdout, stderr)
 	case s.command == doctorCommand:
 		code, err = runDoctor(ctx, s, env, stdout, stderr)
+	case s.command == statusCommand:
+		code, err = runStatus(ctx, s, env, stdout, stderr)
+	case s.command == releaseCommand:
+		code, err = runRelease(ctx, s, env, stdout, stderr)
 	case s.command == rulesCommand:
 		s.rules.Warnings = stderr
 		err = s.printRules(stdout)
@@ -49,4 +53,9 @@ func Run(ctx context.Context, args []string, env login.Lookup, stdout, stderr io
 		return max(code, 1)
 	}
 	return code
+}
+
+// givesVerdict reports whether word ends the name of a command whose exit code is a verdict.
+func givesVerdict(word string) bool {
+	return isQuery(word) || word == doctorCommand || slices.Contains([]string{statusCommand, releaseCommand}, protectCommand+" "+word)
 }

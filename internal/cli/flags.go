@@ -58,6 +58,7 @@ func newCommandLine(out io.Writer) *commandLine {
 	c.app.GetFlag(logflag.FormatFlagName).SetValue(oneOf(c.log.Format.Set, promslog.FormatFlagOptions...))
 	c.subcommands()
 	c.doctorFlags()
+	c.protectFlags()
 	c.rulesFlags()
 	c.app.Command(superviseCommand, superviseHelp)
 	return c

@@ -14,6 +14,9 @@ var examples = map[string][]string{
 	whatIfCommand:    {"whatif --kafka.brokers=localhost:9092 --topic=orders --set=retention.ms=1d"},
 	planCommand:      {"plan --from=http://localhost:10059 --topic=orders --set=retention.ms=14d"},
 	rulesCommand:     {"rules --warn=2d --page=6h"},
+	protectCommand:   {"protect --kafka.brokers=localhost:9092 --policy=protect.yml"},
+	statusCommand:    {"protect status --kafka.brokers=localhost:9092 --policy=protect.yml"},
+	releaseCommand:   {"protect release --kafka.brokers=localhost:9092 --policy=protect.yml --topic=orders"},
 	doctorCommand:    {"doctor --kafka.brokers=localhost:9092"},
 }
 

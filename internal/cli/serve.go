@@ -8,7 +8,6 @@ import (
 	"os/signal"
 	"syscall"
 
-	"github.com/prometheus/common/promslog"
 	"github.com/prometheus/common/version"
 	"github.com/prometheus/exporter-toolkit/web"
 
@@ -16,10 +15,19 @@ import (
 	"kafka-retention-exporter/internal/app"
 )
 
+const configIsValid = "configuration is valid"
+
+// serves reports whether a command runs the exporter.
+func serves(command string) bool { return command == serveCommand || command == protectCommand }
+
 // serve runs the exporter until ctx ends or a listener fails. No failure of the cluster ends it.
 func serve(ctx context.Context, s *settings, env login.Lookup, stdout, stderr io.Writer) error {
 	config, err := s.appConfig(env)
 	s.printWarnings(stderr)
+	if err != nil {
+		return err
+	}
+	rules, err := s.exporterPolicy()
 	if err != nil {
 		return err
 	}
@@ -35,19 +43,23 @@ func serve(ctx context.Context, s *settings, env login.Lookup, stdout, stderr io
 			s.warn("alerts.%s", w)
 		}
 		s.printWarnings(stderr)
-		fmt.Fprintln(stdout, "configuration is valid")
+		fmt.Fprintln(stdout, configIsValid)
 		return nil
 	}
 	if _, set := env("GOGC"); !set {
 		config.TuneGC()
 	}
 	signal.Ignore(syscall.SIGHUP) // sent to request a reload, which is not supported; it must not kill the process
-	s.log.Writer = stderr
-	config.Logger = promslog.New(&s.log)
+	config.Logger = s.logger(stderr)
 	config.Logger.Info("Starting "+program, "version", version.Info())
 	config.Logger.Info("Build context", "build_context", version.BuildContext())
 
-	a, err := app.New(config)
+	var a *app.App
+	if rules == nil {
+		a, err = app.New(config)
+	} else {
+		a, err = app.NewProtecting(config, rules)
+	}
 	if err != nil {
 		return err
 	}

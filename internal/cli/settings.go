@@ -22,6 +22,7 @@ import (
 type settings struct {
 	command     string // name of the command
 	query       querySettings
+	protect     protectSettings
 	rules       alerts.Command
 	configFile  string
 	configCheck bool
@@ -78,7 +79,7 @@ func (s *settings) clusterConfig(env login.Lookup) (c collector.Config, err erro
 	c.LogDirs, c.AllLeaders = s.logDirs, s.allLeaders
 	c.GroupInclude, c.GroupExclude, c.Groups = s.groups.include, s.groups.exclude, s.groupNames
 	c.AssumeApache, c.Positions = s.assumeApache, s.positions
-	if isQuery(s.command) {
+	if isQuery(s.command) || s.command == statusCommand || s.command == releaseCommand {
 		c.AllLeaders = true // a query covers the whole cluster, even with a sidecar's or shard's configuration
 	} else {
 		c.DivisionGroup, c.OffsetsTopic = s.shardGroup, s.offsetsTopic

@@ -20,7 +20,7 @@ import (
 
 const (
 	superviseCommand = "supervise"
-	superviseHelp    = "Run serve in a child process and restart it whenever it exits or uses twice GOMEMLIMIT. For a sidecar, whose container must keep running. Must be the first argument."
+	superviseHelp    = "Run serve or protect in a child process and restart it whenever it exits or uses twice GOMEMLIMIT. For a sidecar, whose container must keep running. Must be the first argument."
 )
 
 // supervise runs the exporter with args until ctx ends. It leaves their parsing to the child, so that
@@ -53,8 +53,7 @@ func splitSupervise(args []string, env login.Lookup) (rest []string, supervised 
 	if len(typed.words) == 0 && slices.ContainsFunc(typed.assignments, func(a assignment) bool { return a.flag.Name == "help" }) {
 		return args, false // the help of supervise
 	}
-	serves := typed.command() == serveCommand && !typed.wantsHelp()
-	return args[1:], serves && !wantsConfigCheck(typed.assignments, readEnvironment(flags, serveCommand, env))
+	return args[1:], serves(typed.command()) && !typed.wantsHelp() && !wantsConfigCheck(typed.assignments, readEnvironment(flags, serveCommand, env))
 }
 
 // validArguments returns what can be read of a command line that has an error: the known flags and a leading command.
@@ -66,7 +65,7 @@ func validArguments(flags catalog, args []string) (a arguments) {
 	for i, arg := range args {
 		if strings.HasPrefix(arg, "-") {
 			_, _ = a.addFlag(flags.of(), args[i:])
-		} else if i == 0 {
+		} else if i == len(a.words) {
 			_ = a.addWord(flags.commands(), arg)
 		}
 	}

@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 	"io"
+	"log/slog"
 
 	"github.com/prometheus/common/promslog"
 )
@@ -15,14 +16,18 @@ func (s *settings) warn(format string, args ...any) {
 // printWarnings writes each warning once: as a log entry if the exporter is about to run, else as a
 // plain line.
 func (s *settings) printWarnings(stderr io.Writer) {
-	log := s.log
-	log.Writer = stderr
 	for _, warning := range s.warnings {
-		if s.command == serveCommand && !s.configCheck {
-			promslog.New(&log).Warn("Suspicious setting", "detail", warning)
+		if serves(s.command) && !s.configCheck {
+			s.logger(stderr).Warn("Suspicious setting", "detail", warning)
 		} else {
 			fmt.Fprintf(stderr, "%s: warning: %s\n", program, warning)
 		}
 	}
 	s.warnings = nil
+}
+
+func (s *settings) logger(stderr io.Writer) *slog.Logger {
+	log := s.log
+	log.Writer = stderr
+	return promslog.New(&log)
 }

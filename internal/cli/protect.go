@@ -1,0 +1,123 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/alecthomas/kingpin/v2"
+
+	"kafka-retention-exporter/collector/login"
+	"kafka-retention-exporter/command"
+	"kafka-retention-exporter/internal/app"
+	"kafka-retention-exporter/internal/protect"
+	"kafka-retention-exporter/internal/protect/policy"
+	"kafka-retention-exporter/internal/rollback"
+	"kafka-retention-exporter/model"
+)
+
+// To kingpin, a command of two words is one argument; see arguments.addWord.
+const (
+	protectCommand = "protect"
+	statusCommand  = "protect status"
+	releaseCommand = "protect release"
+)
+
+// protectSettings holds the flags of the protect commands.
+type protectSettings struct {
+	policyFile string
+	topic      string
+	all, force bool
+}
+
+func (c *commandLine) protectFlags() {
+	p := &c.protect
+	run := c.app.Command(protectCommand, "Like serve, and raise a topic's retention before a group that the policy names loses records, then restore it. A dry run unless the policy says otherwise.")
+	status := c.app.Command(statusCommand, "Show the topics that protect has extended, and its problems. Changes nothing. Exits with 0 if there are none, 1 if there are, and 2 on an error or an unknown result.")
+	release := c.app.Command(releaseCommand, "Restore the original retention of extended topics. Exits with 0 if all are restored, 1 if one is not, and 2 on an error.")
+	for _, cmd := range []*kingpin.CmdClause{run, status, release} {
+		cmd.Flag("policy", "YAML file that names the topics and groups to protect, and the caps.").StringVar(&p.policyFile)
+	}
+	status.Flag("output", "Output format: table or json.").Default("table").SetValue(oneOf(textInto(&c.query.output), "table", "json"))
+	release.Flag("topic", "Topic to restore.").StringVar(&p.topic)
+	release.Flag("all", "Restore all extended topics.").BoolVar(&p.all)
+	release.Flag("force", "Restore even if a group would lose records, or if that is unknown.").BoolVar(&p.force)
+}
+
+func (p protectSettings) readPolicy() (*policy.Policy, error) {
+	if p.policyFile == "" {
+		return nil, errors.New("policy: no file is given; write --policy=FILE")
+	}
+	return policy.ReadFile(p.policyFile)
+}
+
+// exporterPolicy returns nil unless the command is protect.
+func (s *settings) exporterPolicy() (*policy.Policy, error) {
+	const why = "protect must see all groups and partitions to know whether a restore loses records"
+	switch {
+	case s.command != protectCommand:
+		return nil, nil
+	case s.shardGroup != "":
+		return nil, errors.New("cluster.group: " + why + ", and a shard sees only some; run it without sharding")
+	case len(s.logDirs) > 0 && !s.allLeaders:
+		return nil, errors.New("log.dirs: " + why + ", and a sidecar sees only those of its broker; add --log.dirs.all-leaders or remove --log.dirs")
+	}
+	return s.protect.readPolicy()
+}
+
+// withController polls the cluster as check does, and calls use with a controller that runs no steps. With
+// --config.check it only validates.
+func (s *settings) withController(ctx context.Context, env login.Lookup, stdout, stderr io.Writer, use func(context.Context, *protect.Controller, rollback.Poll) error) error {
+	rules, err := s.protect.readPolicy()
+	if err != nil {
+		return err
+	}
+	config, err := s.appConfig(env)
+	if err != nil {
+		return err
+	}
+	if s.configCheck {
+		_, err := fmt.Fprintln(stdout, configIsValid)
+		return err
+	}
+	s.printWarnings(stderr)
+	config.Logger = s.logger(stderr)
+	controller, err := app.NewController(config, rules)
+	if err != nil {
+		return err
+	}
+	defer controller.Close()
+
+	status := startProgress(ifTerminal(stderr, env), "Waiting for a response")
+	cluster, err := command.LookWithProgress(ctx, config.CollectorConfig(), s.clockTolerance, recordedTopics(ctx, controller.Store), status.polled)
+	status.stop()
+	if err != nil {
+		return err
+	}
+	defer cluster.Close()
+	poll, err := cluster.LastPoll()
+	if err != nil {
+		return err
+	}
+	poll.Interval = model.MillisOf(s.pollInterval) // for the same lead time as a running instance
+	ctx, cancel := context.WithTimeout(ctx, controllerTimeout)
+	defer cancel()
+	return use(ctx, controller.Controller, poll)
+}
+
+const (
+	firstLoadTimeout  = 5 * time.Second
+	controllerTimeout = time.Minute
+)
+
+// recordedTopics returns those whose segments must all be located, to forecast them under their original limits.
+func recordedTopics(ctx context.Context, store protect.Store) []string {
+	ctx, cancel := context.WithTimeout(ctx, firstLoadTimeout)
+	defer cancel()
+	values, _ := store.Load(ctx) // the controller loads it again, and reports the error
+	return slices.Sorted(maps.Keys(protect.Decode(values).Records))
+}
