@@ -70,7 +70,6 @@ func (t *topic) watchGroups() {
 	r := &t.record
 	r.Groups = slices.DeleteFunc(r.Groups, t.isDone)
 	r.Yielded = r.Yielded && slices.ContainsFunc(r.Groups, func(g Group) bool { return g.Suspended })
-	t.out.Memory.committed = map[string]bool{}
 	if t.extended {
 		t.noteGroups(r)
 	}
@@ -142,6 +141,7 @@ func (t *topic) noteGroups(r *Record) {
 		}
 	}
 	slices.SortFunc(r.Groups, func(a, b Group) int { return strings.Compare(a.Name, b.Name) })
+	t.out.Memory.committed = map[string]bool{}
 	var duration model.Millis
 	room := maxSavedOffsets
 	for i := range r.Groups {

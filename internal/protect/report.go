@@ -142,7 +142,7 @@ func (r report) addExtensionProblems() {
 			Advice:  "Otherwise restore them before it starts, with --execute in place of --dry-run:",
 			Command: cmp.Or(verdict.ResetCommand(g.Name, offsets), "kafka-consumer-groups.sh --reset-offsets"),
 		}
-		r.add(Problem{Reason: OffsetsExpired, Critical: true, Message: text.Message()}, g.Name)
+		r.add(Problem{Reason: OffsetsExpired, Critical: true, Message: text.Message(), Command: text.Command}, g.Name)
 	}
 }
 

@@ -62,6 +62,8 @@ type Problem struct {
 	Critical bool
 	// Message is whole sentences with the cause and the cure. It changes only when the facts do.
 	Message string
+	// Command is the whole command that Message ends with or refers to, or empty.
+	Command string
 }
 
 // ProblemReason is the kind of a Problem. Its values are those of the label.
