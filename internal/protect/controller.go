@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
-	"reflect"
 	"slices"
 	"time"
 
@@ -21,7 +20,7 @@ import (
 const (
 	// stepTimeout bounds how long a step delays the publication of its poll.
 	stepTimeout = 8 * time.Second
-	// writeWindow is how long after its commit a change may be sent. No successor takes over sooner.
+	// writeWindow is how long after its decision a change may be sent. No successor takes over sooner.
 	writeWindow = 5 * time.Second
 	// Brokers show a change within about 100 ms. A slower one is confirmed by a later step.
 	confirmReads = 4
@@ -146,15 +145,12 @@ func (s *step) commit(ctx context.Context, intents bool) bool {
 // act makes the decided changes, and leaves the decisions as they stand afterwards.
 func (s *step) act(ctx context.Context) {
 	if !s.journal.acquired {
-		before := s.journal.state
 		if !s.journal.acquire(ctx, s.Store) {
 			return
 		}
-		if !reflect.DeepEqual(before, s.journal.state) {
-			s.read(ctx)
-		}
+		s.read(ctx) // the previous instance may have made a change meanwhile
 	}
-	deadline := s.Clock().Add(writeWindow)
+	recorded := len(s.updates(true)) > 0
 	if !s.commit(ctx, true) {
 		return
 	}
@@ -164,12 +160,13 @@ func (s *step) act(ctx context.Context) {
 			changes[d.Status.Topic] = d.Changes
 		}
 	}
-	s.failures = nil
-	if len(changes) == 0 {
+	if s.failures = nil; !recorded && len(changes) == 0 {
 		return
 	}
-	s.send(ctx, changes, deadline)
-	s.confirm(ctx, changes)
+	if len(changes) > 0 {
+		s.send(ctx, changes)
+		s.confirm(ctx, changes)
+	}
 	s.decide()
 	if len(s.updates(false)) > 0 {
 		s.commit(ctx, false)
@@ -177,17 +174,17 @@ func (s *step) act(ctx context.Context) {
 }
 
 // send removes from changes those that it does not make. Kafka has no compare-and-set, so it reads each topic last thing.
-func (s *step) send(ctx context.Context, changes map[string]map[Key]Setting, deadline time.Time) {
+func (s *step) send(ctx context.Context, changes map[string]map[Key]Setting) {
 	s.failures = map[string]error{}
 	latest := s.Cluster.Describe(ctx, slices.Sorted(maps.Keys(changes)))
-	left := deadline.Sub(s.Clock())
+	left := writeWindow - s.now().Sub(s.in.Now).Duration()
 	for topic := range changes {
 		before, _, _ := s.in.Topics[topic].agreed()
 		switch actual, _, err := latest[topic].agreed(); {
 		case err != nil:
 			s.failures[topic] = fmt.Errorf("read the config: %w", err)
 		case left <= 0:
-			s.failures[topic] = fmt.Errorf("it could not be sent within %s of its commit", writeWindow)
+			s.failures[topic] = fmt.Errorf("it could not be sent within %s of the decision", writeWindow)
 		case latest[topic].ID == s.in.Topics[topic].ID && maps.Equal(before, actual):
 			continue
 		default:

@@ -56,10 +56,11 @@ func pairsOf(r *predictor.Report, group string) []predictor.Forecast {
 	return r.Pairs[from:to]
 }
 
-// watchGroups finds the needs, and updates the groups and the end of the record.
+// watchGroups finds the needs, judges a restore, and updates the groups and the end of the record.
 func (t *topic) watchGroups() {
 	t.out.Memory = t.in.Memory[t.name]
 	if !t.forecastable() {
+		t.out.Safety.Unknown = []string{"the topic has no current forecast"}
 		return
 	}
 	for from, pairs := range byGroup(t.under(t.restored)) {
@@ -69,9 +70,17 @@ func (t *topic) watchGroups() {
 	}
 	r := &t.record
 	r.Groups = slices.DeleteFunc(r.Groups, t.isDone)
-	r.Yielded = r.Yielded && slices.ContainsFunc(r.Groups, func(g Group) bool { return g.Suspended })
-	if t.extended {
-		t.noteGroups(r)
+	r.Yielded = r.Yielded && r.suspended()
+	if !t.extended {
+		return
+	}
+	s := &t.out.Safety
+	*s = t.in.Judge(t.name, t.under(t.restored))
+	t.noteGroups(r)
+	for _, g := range r.Groups {
+		if !slices.ContainsFunc(pairsOf(t.under(t.restored), g.Name), hasOffset) {
+			s.Unknown = append(s.Unknown, "group "+g.Name+" has no committed offsets")
+		}
 	}
 }
 
@@ -113,15 +122,20 @@ func (t *topic) isDone(g Group) bool {
 		original[l.Key] = l.Original.Value
 	}
 	pairs := pairsOf(t.under(original), g.Name)
-	_, unreadable := t.in.Report.UnknownGroups[g.Name]
 	switch {
 	case !t.extended && !g.Suspended:
-		return !t.record.extended()
+		return true
 	case !slices.ContainsFunc(pairs, hasOffset):
 		// The predictor keeps expired offsets, so those that vanish from one poll to the next were deleted.
-		return !unreadable && (!t.extended || t.in.Memory[t.name].committed[g.Name]) && len(t.in.Judge(t.name, t.under(original)).Unknown) == 0
+		return !t.unread(g.Name) && (!t.extended || t.in.Memory[t.name].committed[g.Name])
 	}
 	return g.Suspended && t.recovered(pairs)
+}
+
+// unread reports whether a group may have offsets that this poll lacks.
+func (t *topic) unread(group string) bool {
+	return slices.Contains(t.in.Report.UnreadableGroups(), group) ||
+		slices.ContainsFunc(t.in.Snapshot.Problems, func(p model.Problem) bool { return p.Stage == model.StageGroups && p.Group == "" })
 }
 
 func hasOffset(f predictor.Forecast) bool { return f.Position.IsKnown() || f.ExpiredUnread.IsKnown() }
@@ -133,11 +147,15 @@ func (t *topic) recovered(pairs []predictor.Forecast) bool {
 	})
 }
 
-// noteGroups adds the groups that the extension is for, saves their offsets and sets the end by their rules.
+// noteGroups adds the named groups that depend on the extension, saves their offsets and sets the end by their rules.
 func (t *topic) noteGroups(r *Record) {
+	names := slices.Clone(t.out.Safety.Losing)
 	for _, n := range t.needs {
-		if r.group(n.group) == nil {
-			r.Groups = append(r.Groups, Group{Name: n.group})
+		names = append(names, n.group)
+	}
+	for _, name := range names {
+		if r.group(name) == nil && t.in.Policy.For(name, t.name) != nil {
+			r.Groups = append(r.Groups, Group{Name: name})
 		}
 	}
 	slices.SortFunc(r.Groups, func(a, b Group) int { return strings.Compare(a.Name, b.Name) })
@@ -164,14 +182,4 @@ func (t *topic) noteGroups(r *Record) {
 	if duration > 0 {
 		r.End = r.Start.Add(duration)
 	}
-}
-
-// withoutOffsets returns the groups of the record that the poll knows nothing of, as after an expiry and a restart.
-func (t *topic) withoutOffsets() (groups []Group) {
-	for _, g := range t.record.Groups {
-		if !slices.ContainsFunc(pairsOf(t.under(t.restored), g.Name), hasOffset) {
-			groups = append(groups, g)
-		}
-	}
-	return groups
 }

@@ -79,7 +79,7 @@ func (r *raise) choose() (obstacle Problem) {
 	for _, n := range r.needs {
 		g := r.record.group(n.group)
 		switch why := missingCap(r.present, n.rule); {
-		case g != nil && g.Suspended:
+		case g != nil && g.Suspended, r.extended && n.floor > r.record.End:
 		case why != "":
 			obstacle = problem(Unsupported, why)
 		case n.noFloor:

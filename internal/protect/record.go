@@ -92,6 +92,10 @@ func (r *Record) group(name string) *Group {
 	return nil
 }
 
+func (r *Record) suspended() bool {
+	return slices.ContainsFunc(r.Groups, func(g Group) bool { return g.Suspended })
+}
+
 // clone copies all but Written and Offsets, which are replaced rather than modified.
 func (r *Record) clone() Record {
 	c := *r

@@ -26,7 +26,7 @@ type report struct{ *topic }
 
 func (t *topic) decision() Decision {
 	r := report{t}
-	if len(t.record.Limits) > 0 && (t.extended || len(t.record.Groups) > 0 || t.in.Now.Sub(t.record.At) < keptFor) {
+	if len(t.record.Limits) > 0 && (t.extended || t.record.suspended() || t.in.Now.Sub(t.record.At) < keptFor) {
 		t.out.Record = &t.record
 	}
 	r.addObstacle()
@@ -50,13 +50,13 @@ func (r report) add(p Problem, groups ...string) {
 		p.Topic, p.Group = r.name, group
 		r.out.Problems = append(r.out.Problems, p)
 	}
-	if !strings.Contains(r.out.Status.Note, p.Message) {
-		r.note(p.Message)
-	}
+	r.note(p.Message)
 }
 
 func (r report) note(sentence string) {
-	r.out.Status.Note = strings.TrimSpace(r.out.Status.Note + " " + sentence)
+	if s := &r.out.Status; !strings.Contains(s.Note, sentence) {
+		s.Note = strings.TrimSpace(s.Note + " " + sentence)
+	}
 }
 
 func (r report) groups() (names []string) {
@@ -64,11 +64,6 @@ func (r report) groups() (names []string) {
 		names = append(names, g.Name)
 	}
 	return names
-}
-
-// lossIsNear reports whether a need is forecast to lose records within its lead time, divided by divisor.
-func (r report) lossIsNear(n *need, divisor model.Millis) bool {
-	return n.loss <= r.in.Now.Add(n.lead/divisor)
 }
 
 // addObstacle reports why a needed change is not made. It pages if a loss is forecast, not for a near floor alone.
@@ -90,14 +85,18 @@ func (r report) addObstacle() {
 		if p.Reason == UnknownInput { // leave time for a broker to restart
 			divisor = 2
 		}
-		p.Critical = r.lossIsNear(&n, divisor)
-		r.add(p, n.group)
+		if p.Critical = n.loss <= r.in.Now.Add(n.lead/divisor); p.Critical || p.Reason != Cap {
+			r.add(p, n.group)
+		} else { // a surge brings the floor under retention.bytes near at any limit
+			r.note(p.Message)
+		}
 	}
 }
 
-// addForeignChange pages unless the other value gives the group time.
+// addForeignChange pages unless the other value gives the group time. It waits for the commit, since an instance with
+// an old copy of the record would take the active one's change for a foreign one.
 func (r report) addForeignChange() {
-	if !r.record.Yielded {
+	if !r.record.Yielded || !r.in.State.Records[r.name].Yielded {
 		return
 	}
 	var changed []string
@@ -129,10 +128,14 @@ func (r report) addExtensionProblems() {
 		p.Critical = r.in.Now >= record.End
 		r.add(p, r.groups()...)
 	}
-	if !r.forecastable() || len(r.in.Judge(r.name, r.under(r.restored)).Unknown) > 0 {
-		return // the offsets may only be unreadable
-	}
-	for _, g := range r.withoutOffsets() {
+	for _, g := range record.Groups {
+		// The verdict pages for an expiry only if this process has seen the group read.
+		covered := func(f predictor.Forecast) bool {
+			return f.Position.IsKnown() || f.ExpiredUnread.IsKnown() && f.SeenReading
+		}
+		if !r.forecastable() || r.unread(g.Name) || slices.ContainsFunc(pairsOf(r.under(r.restored), g.Name), covered) {
+			continue
+		}
 		offsets := map[model.PartitionKey]model.Offset{}
 		for partition, offset := range g.Offsets {
 			offsets[model.PartitionKey{Topic: r.name, Partition: partition}] = offset
@@ -155,7 +158,7 @@ func (r report) addEnd() {
 		p.Critical = true
 		r.add(p, r.groups()...)
 	}
-	if len(record.Groups) > 0 && record.Groups[0].Suspended && !record.Yielded {
+	if record.suspended() && !record.Yielded {
 		r.note("It is not raised again for " + human.Escape(human.List(r.groups(), 3)) + " before a recovery.")
 	}
 }

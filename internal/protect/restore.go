@@ -14,7 +14,6 @@ func (t *topic) considerRestore() {
 		t.out.Memory = Memory{}
 		return
 	}
-	t.judge()
 	waitsFor := t.releaseWaitsFor()
 	switch request := t.in.Release; {
 	case t.actual == nil:
@@ -31,19 +30,6 @@ func (t *topic) considerRestore() {
 		t.restore(Recovered, "its groups have recovered")
 	default:
 		t.out.Status.Note = "The restore waits: " + waitsFor + "."
-	}
-}
-
-// judge sets the safety of a restore.
-func (t *topic) judge() {
-	s := &t.out.Safety
-	if !t.forecastable() {
-		s.Unknown = []string{"the topic has no current forecast"}
-		return
-	}
-	*s = t.in.Judge(t.name, t.under(t.restored))
-	for _, g := range t.withoutOffsets() {
-		s.Unknown = append(s.Unknown, "group "+g.Name+" has no committed offsets")
 	}
 }
 

@@ -3,6 +3,7 @@ package protect
 import (
 	"errors"
 	"maps"
+	"slices"
 
 	"kafka-retention-exporter/internal/rollback"
 	"kafka-retention-exporter/model"
@@ -86,8 +87,21 @@ func (t *topic) under(v values) *predictor.Report {
 	limits := v.limits()
 	if t.reports[limits] == nil {
 		t.reports[limits] = t.in.Under(t.name, limits)
+		for _, g := range t.in.State.Records[t.name].Groups {
+			expectBack(pairsOf(t.reports[limits], g.Name))
+		}
 	}
 	return t.reports[limits]
+}
+
+// expectBack keeps a protected group from counting as abandoned because a restart found it below the log start.
+func expectBack(pairs []predictor.Forecast) {
+	lost := slices.ContainsFunc(pairs, func(f predictor.Forecast) bool { return f.State == model.Known(predictor.Lost) })
+	for i := range pairs {
+		if lost && pairs[i].Status == predictor.StatusAbandoned {
+			pairs[i].Status = predictor.StatusStopped
+		}
+	}
 }
 
 // forecastable reports whether the poll is recent, and of the topic that was described.
