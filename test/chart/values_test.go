@@ -29,6 +29,9 @@ func TestEveryValueReachesTheManifests(t *testing.T) {
 	}
 	leaves, usual := 0, text(t, "", chart, all)
 	walk("", map[string]any(all), func(path string, old any, set func(any)) {
+		if path == ".clusters[1].protect.enabled" {
+			return // that cluster is sharded, so true is an error
+		}
 		leaves++
 		before := usual
 		if undo, ok := unhide(all, path); ok {
@@ -133,7 +136,7 @@ func text(t *testing.T, path string, chart *helm.Chart, v map[string]any) string
 	return strings.Join(documents, "\n---\n")
 }
 
-// TestProgramAcceptsTheConfiguration runs --config.check on each rendered file.
+// TestProgramAcceptsTheConfiguration runs --config.check with each container's arguments and files.
 func TestProgramAcceptsTheConfiguration(t *testing.T) {
 	program := filepath.Join(t.TempDir(), "kafka-retention-exporter")
 	build := exec.CommandContext(t.Context(), "go", "build", "-o", program, ".")
@@ -142,17 +145,22 @@ func TestProgramAcceptsTheConfiguration(t *testing.T) {
 		t.Fatalf("build the program: %v\n%s", err, out)
 	}
 	for _, v := range []map[string]any{nil, values(t, everything)} {
-		for _, c := range rendered(t, v).configs {
+		o := rendered(t, v)
+		for i, c := range o.configs {
 			folder := t.TempDir()
 			secret, file := filepath.Join(folder, "secret"), filepath.Join(folder, "config.yml")
 			config := strings.ReplaceAll(c.Data["config.yml"], "/etc/kafka-user/secret", secret)
 			config = strings.ReplaceAll(config, "/var/lib/kafka-retention-exporter", folder)
-			for path, content := range map[string]string{secret: "secret", file: config} {
+			for path, content := range map[string]string{secret: "secret", file: config, filepath.Join(folder, "protect.yml"): c.Data["protect.yml"]} {
 				if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
 					t.Fatal(err)
 				}
 			}
-			if out, err := exec.CommandContext(t.Context(), program, "--config.file="+file, "--config.check").CombinedOutput(); err != nil {
+			args := []string{"--config.check"}
+			for _, arg := range o.deployments[i].Spec.Template.Spec.Containers[0].Args {
+				args = append(args, strings.ReplaceAll(arg, "/etc/kafka-retention-exporter", folder))
+			}
+			if out, err := exec.CommandContext(t.Context(), program, args...).CombinedOutput(); err != nil {
 				t.Errorf("%v\n%s\n%s", err, out, config)
 			}
 		}

@@ -65,6 +65,12 @@ defaults:
   # These and config.alerts (warn, page, used) reach Prometheus' alerts with prometheusRule.compact.
   #   - {group: billing-.*, page: 8h, owner: payments}
   overrides: []
+  # Runs `protect`, which raises retention before a loss. Read docs/protect.md first. A changed policy restarts the pod.
+  protect:
+    enabled: false
+    # The policy file. It is a dry run unless it has dry_run: false.
+    #   rules: [{topic: orders, group: billing, max_retention_ms: 14d, max_duration: 3d}]
+    policy: {}
   # Secrets to mount as files. Refer to them in config with kafka.tls.ca-file,
   # kafka.sasl.password-file, web.config.file and so on.
   #   - name: kafka-user         # the Secret

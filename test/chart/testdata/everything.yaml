@@ -28,6 +28,11 @@ defaults:
       topologyKey: zone
       whenUnsatisfiable: ScheduleAnyway
   priorityClassName: high
+  protect:
+    enabled: true
+    policy:
+      min_free: 10%
+      rules: [{topic: orders, group: app, max_retention_ms: 1209600000, max_duration: 3d}]
   serviceAnnotations: {note: two}
 clusters:
   - name: main
@@ -50,6 +55,7 @@ clusters:
         - {name: job, file: /etc/positions/job.json, max-age: 15m}
         - {name: mirror, connect-topic: mm2-offsets.eu.internal, connector: MirrorSourceConnector, brokers: "target:9092"}
     replicas: 3
+    protect: {enabled: false}
     resources: {limits: {memory: 1Gi}}
 serviceMonitor:
   enabled: true

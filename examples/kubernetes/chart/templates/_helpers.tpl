@@ -5,7 +5,7 @@
 {{ if eq (toString .Values.enabled) "false" }}true{{ end }}
 {{- end }}
 
-{{- /* Validates the clusters and returns them as YAML under "clusters": merged with the defaults, and with settings in place of config. */}}
+{{- /* Validates the clusters and returns them as YAML under "clusters": merged with the defaults, with settings in place of config, and with policyFile if protect is on. */}}
 {{- define "kafkaRetention.clusters" -}}
 {{- $all := list -}}
 {{- $names := list -}}
@@ -30,7 +30,13 @@
     {{- if get $settings "alerts.overrides" }}{{ fail (printf "cluster %s has both overrides and config.alerts.overrides" .name) }}{{ end -}}
     {{- $_ = set $settings "alerts.overrides" "/etc/kafka-retention-exporter/overrides.yml" -}}
   {{- end -}}
-  {{- $all = append $all (set $c "settings" $settings) -}}
+  {{- $_ = set $c "settings" $settings -}}
+  {{- if dig "protect" "enabled" false $c -}}
+    {{- if not (dig "protect" "policy" "rules" "" $c) }}{{ fail (printf "cluster %s has protect.enabled and no protect.policy.rules" .name) }}{{ end -}}
+    {{- if include "kafkaRetention.flag" (dict "cluster" $c "flag" "cluster.group") }}{{ fail (printf "cluster %s: protect must see all groups and cannot be sharded; remove config.cluster.group" .name) }}{{ end -}}
+    {{- $_ = set $c "policyFile" (toYaml $c.protect.policy) -}}
+  {{- end -}}
+  {{- $all = append $all $c -}}
 {{- end -}}
 {{ toYaml (dict "clusters" $all) }}
 {{- end }}

@@ -13,4 +13,8 @@ data:
   overrides.yml: |
     {{- toYaml (dict "overrides" .) | nindent 4 }}
   {{- end }}
+  {{- with .policyFile }}
+  protect.yml: |
+    {{- . | nindent 4 }}
+  {{- end }}
 {{- end }}

@@ -32,7 +32,9 @@ spec:
       labels:
         {{- merge (include "kafkaRetention.selector" $of | fromYaml) (default (dict) .podLabels) | toYaml | nindent 8 }}
       annotations: # the checksum restarts the pod when the config changes
-        {{- mergeOverwrite (dict "checksum/config" (include "kafkaRetention.configFile" . | sha256sum)) (default (dict) .podAnnotations) | toYaml | nindent 8 }}
+        {{- $checksums := dict "checksum/config" (include "kafkaRetention.configFile" . | sha256sum) }}
+        {{- with .policyFile }}{{ $_ := set $checksums "checksum/policy" (sha256sum .) }}{{ end }}
+        {{- mergeOverwrite $checksums (default (dict) .podAnnotations) | toYaml | nindent 8 }}
     spec:
       serviceAccountName: {{ include "kafkaRetention.serviceAccount" $ | quote }}
       automountServiceAccountToken: false
@@ -75,6 +77,10 @@ spec:
           imagePullPolicy: {{ .pullPolicy }}
           {{- end }}
           args:
+            {{- if .policyFile }}
+            - protect
+            - --policy=/etc/kafka-retention-exporter/protect.yml
+            {{- end }}
             - --config.file=/etc/kafka-retention-exporter/config.yml
           {{- with .env }}
           env:
