@@ -30,8 +30,8 @@ func TestHelpShowsAnExampleAndOnlyTheCommandsFlags(t *testing.T) {
 			}
 		}
 		for _, example := range examples[cmd.Name] {
-			if got, err := newCommandLine(io.Discard).app.Parse(strings.Fields(example)); err != nil || got != cmd.Name {
-				t.Errorf("%s: command %q, %v", example, got, err)
+			if got := loaded(t, nil, strings.Fields(example)...).command; got != cmd.Name {
+				t.Errorf("%s: command %q", example, got)
 			}
 		}
 	}
