@@ -21,6 +21,7 @@ func TestManualTables(t *testing.T) {
 		"docs/metrics.md":       {"metrics": metricTable()},
 		"docs/configuration.md": {"flags": flagTable()},
 		"docs/commands.md":      {"commands": commandTable(doctorCommand, checkCommand, whatIfCommand, planCommand)},
+		"docs/protect.md":       {"protect": commandTable(protectCommand, statusCommand, releaseCommand)},
 		"docs/alerts.md":        {"rules": commandTable(rulesCommand)},
 	} {
 		t.Run(path, func(t *testing.T) { checkTables(t, repoRoot+path, tables) })
