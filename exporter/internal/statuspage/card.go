@@ -17,9 +17,9 @@ type card struct {
 	More           int // topics that are left out
 	Deadline       displayTime
 	Owner          string
-	Text           verdict.Text // with a line of Command for each topic that needs its own
-	Alerts         []link       // to their runbooks
-	OtherSentences []string     // what the other alerts add
+	Text           explanation // with a line of Command for each topic that needs its own
+	Alerts         []link      // to their runbooks
+	OtherSentences []string    // what the other alerts add
 }
 
 type link struct{ Text, URL string }
@@ -44,7 +44,7 @@ func (s scene) cards(topics []*row, maxTopics int) (out []card) {
 		}
 		c := &out[index[key]]
 		if len(c.Topics) < maxTopics {
-			c.add(r.Verdict)
+			c.add(r.Verdict, s)
 		} else {
 			c.More++
 		}
@@ -53,17 +53,18 @@ func (s scene) cards(topics []*row, maxTopics int) (out []card) {
 }
 
 func (s scene) newCard(r *row, text verdict.Text) card {
-	c := card{line: s.line(r), Group: nameText(r.Group), URL: groupURL(r.Group), Owner: nameText(r.Owner), Text: text}
+	c := card{line: s.line(r), Group: nameText(r.Group), URL: groupURL(r.Group), Owner: nameText(r.Owner), Text: explanation{Text: text}}
 	if at := r.Deadline.Or(model.Forever); at != model.Forever {
 		c.Deadline, c.Caption = formatTime(at), r.Risk.Caption(at, s.now)
 	}
 	return c
 }
 
-func (c *card) add(v *verdict.Verdict) {
+func (c *card) add(v *verdict.Verdict, s scene) {
 	c.Topics = append(c.Topics, link{topicName(v.Topic), listURL(filter{Group: v.Group, Topic: v.Topic})})
 	if command := v.Text.Command; command != "" && !slices.Contains(strings.Split(c.Text.Command, "\n"), command) {
 		c.Text.Command = strings.TrimPrefix(c.Text.Command+"\n"+command, "\n")
+		c.Text.Change.join(s.verdictChange("card", v))
 	}
 	for _, a := range v.Alerts {
 		c.Alerts = appendNew(c.Alerts, link{string(a.Name), "runbooks/KafkaRetention" + string(a.Name)})

@@ -2,6 +2,7 @@ package statuspage
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"kafka-retention-exporter/advice"
@@ -27,15 +28,20 @@ type findingKind struct {
 	Kind     advice.Kind
 	Count    int
 	Topics   string
-	Findings []advice.Finding
+	Findings []findingText
 	More     int
 }
 
-// findingListOf folds by kind the findings on the wanted topics.
-func findingListOf(all []advice.Finding, wanted func(topic string) bool, showHarmless bool, toggleURL string) findingList {
+type findingText struct {
+	advice.Finding
+	Change configChange
+}
+
+// findingList folds by kind the findings on the wanted topics.
+func (s scene) findingList(wanted func(topic string) bool, showHarmless bool, toggleURL string) findingList {
 	list := findingList{Shown: showHarmless, ToggleURL: toggleURL}
 	byKind := map[advice.Kind][]advice.Finding{}
-	for _, f := range all {
+	for _, f := range s.Findings {
 		if !wanted(f.Topic) {
 			continue
 		}
@@ -55,7 +61,10 @@ func findingListOf(all []advice.Finding, wanted func(topic string) bool, showHar
 		for i, f := range found {
 			topics[i] = f.Topic
 		}
-		shown := found[:min(len(found), shownFindings)]
+		var shown []findingText
+		for i, f := range found[:min(len(found), shownFindings)] {
+			shown = append(shown, findingText{f, s.changeOf(kind.String()+"-"+strconv.Itoa(i), f.Topic, f.Cure...)})
+		}
 		list.Kinds = append(list.Kinds, findingKind{kind, len(found), human.List(topics, namedFindings), shown, len(found) - len(shown)})
 	}
 	return list

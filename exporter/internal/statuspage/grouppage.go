@@ -22,19 +22,21 @@ const (
 // groupPage is the data of group.html.
 type groupPage struct {
 	frame
-	ID        string // of the section with the topics
-	Name      string
-	Missing   string // why the group is not known; empty if it is
-	SearchURL string
-	Summary   line // of all its topics
-	Cards     []card
-	MoreCards int
-	Notes     []advice.StatusNote
-	Topics    []topicText
-	Pages     pageLinks
-	Losses    lossTable
-	Members   *memberList // nil if Kafka does not know its members
-	Findings  findingList
+	ID         string // of the section with the topics
+	Name       string
+	Missing    string // why the group is not known; empty if it is
+	SearchURL  string
+	Summary    line // of all its topics
+	Cards      []card
+	MoreCards  int
+	Protection protection
+	Extended   bool // one of Topics is
+	Notes      []advice.StatusNote
+	Topics     []topicText
+	Pages      pageLinks
+	Losses     lossTable
+	Members    *memberList // nil if Kafka does not know its members
+	Findings   findingList
 }
 
 // ServeGroup serves the page of the group that the parameter name gives. Alerts link to it.
@@ -58,11 +60,11 @@ func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
 	page.Pages = pages
 	cards := s.cards(shown, pageRows)
 	page.Cards, page.MoreCards = cards[:min(len(cards), maxCards)], max(0, len(cards)-maxCards)
-	page.Notes = s.deletionNotes(shown)
+	page.Protection, page.Notes = s.protectionOf(name, ""), s.deletionNotes(shown)
 	for _, topic := range shown {
 		text := s.topicText(topic)
 		text.URL = listURL(filter{Group: name, Topic: topic.Topic})
-		page.Topics = append(page.Topics, text)
+		page.Topics, page.Extended = append(page.Topics, text), page.Extended || text.Extended
 	}
 	groups := groupRows(topics)
 	if len(groups) > 0 {
@@ -75,7 +77,7 @@ func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
 		page.Members = memberListOf(group)
 	}
 	read := topicsOf(groups)
-	page.Findings = findingListOf(s.Findings, func(topic string) bool { return read[topic] }, false, query{filter: filter{Group: name}, harmless: true}.url())
+	page.Findings = s.findingList(func(topic string) bool { return read[topic] }, false, query{filter: filter{Group: name}, harmless: true}.url())
 	code := http.StatusOK
 	if page.Missing != "" {
 		code = http.StatusNotFound

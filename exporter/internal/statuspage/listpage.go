@@ -17,6 +17,7 @@ type listPage struct {
 	HasGroups       bool // before filtering
 	Top             topCard
 	Losses          lossTable
+	Protection      protection
 	Tiles           []tile
 	Main, Abandoned table
 	AbandonedGroups int
@@ -49,12 +50,13 @@ func (p *Pages) ServeList(w http.ResponseWriter, req *http.Request) {
 		HasGroups:       len(s.topics) > 0,
 		Top:             s.topCard(named),
 		Losses:          s.lossTable(losses, listLosses, nil),
+		Protection:      s.protection(q.Group, q.Topic),
 		Tiles:           tiles,
 		Main:            s.mainTable(q, inUse),
 		Abandoned:       s.abandonedTable(q, abandoned),
 		AbandonedGroups: len(abandoned),
 		Unknown:         unknownRows(s.View),
-		Findings:        findingListOf(s.Findings, q.findingTopics(inUse, abandoned), q.harmless, otherFindings.url()),
+		Findings:        s.findingList(q.findingTopics(inUse, abandoned), q.harmless, otherFindings.url()),
 	}
 	if s.Snapshot != nil {
 		page.Problems = problemRows(s.State)

@@ -16,9 +16,11 @@ import (
 	"time"
 	"weak"
 
+	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/exporter/internal/httpcache"
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/internal/protect"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -55,6 +57,8 @@ type Pages struct {
 type rows struct {
 	topics, groups []*row // sorted by group
 	abandoned      map[string]bool
+	status         *protect.Status // nil without protect, and once it is stale
+	extensions     map[string]*protect.TopicStatus
 }
 
 // scene is what a request shows.
@@ -80,7 +84,8 @@ func (p *Pages) rowsOf(v *view.View) rows {
 	if p.lastView.Value() != v {
 		topics := topicRows(v)
 		groups := groupRows(topics)
-		p.lastView, p.last = weak.Make(v), rows{topics, groups, abandonedGroups(groups)}
+		status, extensions := extensionsOf(v)
+		p.lastView, p.last = weak.Make(v), rows{topics, groups, abandonedGroups(groups), status, extensions}
 		runtime.AddCleanup(v, p.forget, p.lastView)
 	}
 	return p.last
@@ -96,7 +101,9 @@ func (p *Pages) forget(collected weak.Pointer[view.View]) {
 
 // New parses the templates.
 func New(cfg Config) (*Pages, error) {
-	funcs := template.FuncMap{"count": human.Count[int], "escape": human.Escape, "nameParts": nameParts}
+	funcs := template.FuncMap{
+		"count": human.Count[int], "escape": human.Escape, "nameParts": nameParts, "strimziNote": func() string { return advice.StrimziNote },
+	}
 	t, err := template.New("").Funcs(funcs).ParseFS(templates, "templates/*.html")
 	if err != nil {
 		return nil, fmt.Errorf("parse status pages: %w", err)

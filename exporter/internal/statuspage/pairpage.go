@@ -23,6 +23,7 @@ type pairPage struct {
 	Pair        *pairText
 	Verdict     line   // of the group and topic
 	Cards       []card // empty without a risk
+	Protection  protection
 	StateText   string
 	Lost        *lossHelp
 	Losses      lossTable
@@ -48,12 +49,13 @@ func (p *Pages) ServePair(w http.ResponseWriter, req *http.Request) {
 		frame: p.frame(v, fmt.Sprintf("%s on %s, partition %d", text.Group, text.Topic, text.Partition)),
 		Found: true, Pair: &text, Verdict: s.line(topic), Cards: s.cards([]*row{topic}, 1),
 		Lost: newLossHelp(f, v.Snapshot.Groups[f.Key.Group].Kind == model.KindExternal), Inputs: inputsOf(f, v),
+		Protection: s.protectionOf(f.Key.Group, f.Key.Topic),
 	}
 	if state, ok := f.State.Get(); ok && !strings.Contains(text.Why, stateText(state)) {
 		page.StateText = "The group " + stateText(state) + "."
 	}
 	sameTopic := func(name string) bool { return name == f.Key.Topic }
-	page.Findings = findingListOf(v.Findings, sameTopic, false, query{filter: filter{Topic: f.Key.Topic}, harmless: true}.url())
+	page.Findings = s.findingList(sameTopic, false, query{filter: filter{Topic: f.Key.Topic}, harmless: true}.url())
 	otherPartition := func(r predictor.LossRecord) bool { return r.Partition != f.Key.Partition }
 	page.Losses = s.lossTable(slices.DeleteFunc(v.Losses(f.Key.Group, f.Key.Topic), otherPartition), pairLosses, page.Cards)
 	log, known := p.logOf(f, v)
@@ -112,7 +114,7 @@ func inputsOf(f predictor.Forecast, v *view.View) []input {
 		{"High watermark", orUnknown(in.End, human.Int)},
 		{"Log size", orUnknown(in.Size, human.Bytes)},
 		{"Segment of the committed offset", segmentText(in)},
-		{"Effective retention.ms", limitText(in.RetentionMs, human.Duration)},
+		{"Effective retention.ms", limitText(in.RetentionMs, ageLimitText)},
 		{"Effective retention.bytes", limitText(in.RetentionBytes, human.Bytes)},
 		{"Retention check interval", orUnknown(in.CheckInterval, human.Duration)},
 		{"Consumption rate", orUnknown(in.Pace, formatRate)},

@@ -22,6 +22,7 @@ type pairText struct {
 	Rule             string // the retention limit that deletes its next record
 	Why              string
 	Lag, Used        string
+	OriginalUsed     string      // empty unless the topic is extended
 	Earliest, Latest displayTime // of that deletion; zero if none is forecast
 	SafeUntil        displayTime
 	ExpiryUnknown    bool // its offset can expire, at a time that SafeUntil leaves out
@@ -42,6 +43,10 @@ func (s scene) pairText(f predictor.Forecast, topic *row) pairText {
 		Note:   advice.NoteOn(f), Rule: ruleText(f), Why: explain(f, s.Report.At),
 		Lag: orUnknown(advice.Unread(f), human.Int), Used: orUnknown(f.Used, percentText),
 		ExpiryUnknown: !f.OffsetExpires.IsKnown() && f.Inputs.GroupState == "Empty",
+	}
+	if s.extensions[f.Key.Topic] != nil {
+		_, used := s.original(f)
+		t.OriginalUsed = orUnknown(used, percentText)
 	}
 	deadlines := topic.Deadlines(s.Report, f)[0]
 	for _, d := range deadlines {
@@ -64,6 +69,10 @@ func (s scene) safeUntil(f predictor.Forecast, deadlines []verdict.Deadline) dis
 	until, known := f.Floor.Get()
 	if !known {
 		return displayTime{Text: "unknown"}
+	}
+	if e := s.extensions[f.Key.Topic]; e != nil { // the original limits return
+		floor, _ := s.original(f)
+		until = min(until, max(e.End, floor.Or(e.End)))
 	}
 	for _, d := range deadlines {
 		if d.Risk != verdict.Retention && d.Risk != verdict.RetentionUsed {

@@ -25,6 +25,7 @@ type line struct {
 	Risk, Cause  string
 	Partitions   string
 	Unread, Used string
+	Extended     bool // the topic of the verdict is
 }
 
 // toggle is the link that opens or closes a row.
@@ -48,7 +49,7 @@ type topicText struct {
 	line
 	Name, URL string
 	Toggle    toggle
-	Text      *verdict.Text   // set for the most urgent topic and for open ones
+	Text      *explanation    // set for the most urgent topic and for open ones
 	Rows      []partitionText // empty while the row is closed
 	AllURL    string          // set if Rows omits some
 }
@@ -128,8 +129,8 @@ func (s scene) openedTopic(q query, group, topic *row) topicText {
 		id := topicID(topic.Group, topic.Topic)
 		text.Toggle = toggle{ID: id, URL: q.toggled(id).url(), Open: q.isOpen(id)}
 	}
-	if text.Toggle.Open || topic.Verdict == group.Verdict {
-		text.Text = topic.Text
+	if topic.Text != nil && (text.Toggle.Open || topic.Verdict == group.Verdict) {
+		text.Text = &explanation{*topic.Text, s.verdictChange("row", topic.Verdict)}
 	}
 	if !text.Toggle.Open {
 		return text
@@ -146,6 +147,7 @@ func (s scene) partitionTexts(partitions []*row) (out []partitionText) {
 	for _, p := range partitions {
 		f := s.Pair(p.pair)
 		text := partitionText{line: s.line(p), Number: p.Partition, URL: pairURL(f.Key), Why: explain(f, s.Report.At)}
+		text.Extended = false // the row above the partitions says so
 		if s.InputsFresh(f) {
 			text.Bar = barOf(f)
 		}
@@ -158,7 +160,7 @@ func (s scene) line(r *row) line {
 	l := line{
 		Level: levelOf(r.Verdict), Severity: verdict.SeverityWords(r.Severity), TimeLeft: verdict.TimeLeftWords(r.Risk, r.Deadline, s.now),
 		Risk: r.Risk.Words(), Cause: r.Cause.Words(), Partitions: human.Count(r.partitions, "partition"),
-		Unread: orUnknown(r.unread, human.Int), Used: orUnknown(r.used, percentText),
+		Unread: orUnknown(r.unread, human.Int), Used: orUnknown(r.used, percentText), Extended: s.extensions[r.Topic] != nil,
 	}
 	if r.unread.IsKnown() && r.unreadPartial {
 		l.Unread = "≥ " + l.Unread

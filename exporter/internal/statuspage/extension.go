@@ -1,0 +1,70 @@
+package statuspage
+
+import (
+	"kafka-retention-exporter/exporter/internal/view"
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/internal/protect"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+// extensionsOf returns the status of protect while verdicts are served, and its extended topics.
+func extensionsOf(v *view.View) (*protect.Status, map[string]*protect.TopicStatus) {
+	if v.Protection == nil || v.Verdicts == nil && !v.Current() {
+		return nil, nil
+	}
+	extended := map[string]*protect.TopicStatus{}
+	for i := range v.Protection.Topics {
+		if t := &v.Protection.Topics[i]; t.Extended {
+			extended[t.Topic] = t
+		}
+	}
+	return v.Protection, extended
+}
+
+type extensionText struct {
+	Limits     []limitChange
+	Groups     []link
+	MoreGroups int
+	Extra      string
+	End        displayTime
+	EndsIn     string
+}
+
+type limitChange struct{ Key, Original, Present string }
+
+func (s scene) extensionText(t *protect.TopicStatus) *extensionText {
+	e := &extensionText{
+		MoreGroups: max(0, len(t.Groups)-shownNames), End: formatTime(t.End), EndsIn: "overdue",
+		Extra: orUnknown(t.ExtraBytes, human.Bytes),
+	}
+	if t.End > s.now {
+		e.EndsIn = "in " + human.Duration(t.End.Sub(s.now))
+	}
+	for _, l := range t.Limits {
+		original := protect.Format(l.Key, l.Original.Value)
+		if l.Original.Inherited() {
+			original += ", inherited"
+		}
+		e.Limits = append(e.Limits, limitChange{string(l.Key), original, protect.Format(l.Key, l.Value)})
+	}
+	for _, group := range t.Groups[:len(t.Groups)-e.MoreGroups] {
+		e.Groups = append(e.Groups, link{nameText(group), groupURL(group)})
+	}
+	return e
+}
+
+// original returns a pair's forecast under the original retention of its extended topic. What is unknown or stale
+// in f is unknown there too.
+func (s scene) original(f predictor.Forecast) (floor model.Maybe[model.Instant], used model.Maybe[float64]) {
+	report := s.status.Extensions()[f.Key.Topic].Original
+	if report == nil || !s.InputsFresh(f) {
+		return floor, used
+	}
+	for _, other := range report.All() {
+		if other.Key == f.Key {
+			return other.Floor, other.Used
+		}
+	}
+	return floor, used
+}
