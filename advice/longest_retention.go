@@ -1,6 +1,11 @@
 package advice
 
-import "kafka-retention-exporter/model"
+import (
+	"slices"
+	"strings"
+
+	"kafka-retention-exporter/model"
+)
 
 // Keeps is the longest retention that any broker applies to a topic; negative is unlimited. Broker
 // defaults can differ, and a lower topic config would delete records on some broker.
@@ -26,12 +31,29 @@ func KeepsOf(t model.Topic) (k Keeps, ok bool) {
 	return k, ok
 }
 
+// untieLocal makes local.retention.* follow retention.*.
+const untieLocal = "local.retention.ms=-2,local.retention.bytes=-2"
+
 // command returns the command that sets retention.* on a topic, and what brokers require along with it.
 func (k Keeps) command(topic, settings string) string {
 	if k.localTied {
-		settings += ",local.retention.ms=-2,local.retention.bytes=-2"
+		settings += "," + untieLocal
 	}
 	return setConfigCommand(topic, settings)
+}
+
+// Rollback returns one command that sets some of retention.ms and retention.bytes, given as name=value, and removes others.
+func (k Keeps) Rollback(topic string, set, deleted []string) string {
+	if k.localTied {
+		set = append(slices.Clip(set), untieLocal)
+	}
+	switch {
+	case len(set) == 0:
+		return deleteConfigCommand(topic, strings.Join(deleted, ","))
+	case len(deleted) == 0:
+		return setConfigCommand(topic, strings.Join(set, ","))
+	}
+	return setConfigCommand(topic, strings.Join(set, ",")) + " --delete-config " + strings.Join(deleted, ",")
 }
 
 // longest returns the larger of two limits. A negative limit is unlimited.

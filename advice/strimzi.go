@@ -10,20 +10,20 @@ import (
 const StrimziNote = "Strimzi and Terraform undo a direct change, so make it where the topic is defined. With Strimzi:"
 
 var (
-	// configCommand matches what setConfigCommand and deleteConfigCommand write for a valid topic name, and a comment.
+	// configCommand matches what setConfigCommand and deleteConfigCommand write for a valid topic name, and what follows.
 	configCommand = regexp.MustCompile(`^` + regexp.QuoteMeta(alterTopic) +
-		`'?([\w.-]+)'?(?: --add-config '([^']+)')?(?: --delete-config ([\w.,]+))?( # .*)?$`)
+		`'?([\w.-]+)'?(?: --add-config '([^']+)')?(?: --delete-config ([\w.,]+))?( (?:#|&&) .*)?$`)
 	configSetting = regexp.MustCompile(`([\w.]+)=(?:\[([^\]]*)\]|([^,]*))`)
 )
 
-// StrimziPatch returns a suggested command as a patch of the topic's KafkaTopic resource, with the same comment. It
-// returns "" for a command that changes no topic config.
+// StrimziPatch returns a suggested command as a patch of the topic's KafkaTopic resource, with the same comment
+// or further commands. It returns "" for a command that changes no topic config.
 func StrimziPatch(command string) string {
 	m := configCommand.FindStringSubmatch(command)
 	if m == nil {
 		return ""
 	}
-	topic, set, deleted, comment := m[1], m[2], m[3], m[4]
+	topic, set, deleted, rest := m[1], m[2], m[3], m[4]
 	// Values are strings, which no tool on the way rounds or writes with an exponent. Null removes a key.
 	config := map[string]*string{}
 	for _, s := range configSetting.FindAllStringSubmatch(set, -1) {
@@ -38,5 +38,5 @@ func StrimziPatch(command string) string {
 	}
 	// The resource's name need not be the topic's, and cannot be if that has capitals or underscores.
 	resource := `"$(kubectl get kafkatopic -o jsonpath='{.items[?(@.status.topicName=="` + topic + `")].metadata.name}')"`
-	return "kubectl patch kafkatopic " + resource + ` --type merge -p '{"spec":{"config":` + string(patch) + `}}'` + comment
+	return "kubectl patch kafkatopic " + resource + ` --type merge -p '{"spec":{"config":` + string(patch) + `}}'` + rest
 }

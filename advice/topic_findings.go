@@ -1,6 +1,7 @@
 package advice
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math"
@@ -37,20 +38,20 @@ func inertRetention(t *topic, _ clusterView) (Finding, bool) {
 		Kind:        InertRetention,
 		Evidence:    fmt.Sprintf("%s is set on the topic, but cleanup.policy is %s", strings.Join(evidence, ","), s.Policy),
 		Consequence: "Nothing is ever deleted by age or size: the log grows with the number of keys, or without bound.",
-		Cure:        []string{deleteConfigCommand(t.name, strings.Join(names, ",")), setConfigCommand(t.name, deleting) + " # deletes " + recordsBeyond(s) + " at the next retention check" + readOrNot},
+		Cure:        []string{deleteConfigCommand(t.name, strings.Join(names, ",")), setConfigCommand(t.name, deleting) + " # deletes " + RecordsBeyond(s.RetentionMs, s.RetentionBytes) + " at the next retention check" + readOrNot},
 	}, true
 }
 
-// recordsBeyond names the records that exceed normalized limits, of which at least one is set.
-func recordsBeyond(s model.Settings) string {
+// RecordsBeyond names the records that exceed a retention.ms and a retention.bytes; a negative one is no limit.
+func RecordsBeyond(age model.Millis, size model.Bytes) string {
 	var parts []string
-	if s.RetentionMs >= 0 {
-		parts = append(parts, "the records older than "+human.Duration(s.RetentionMs))
+	if age >= 0 {
+		parts = append(parts, "the records older than "+human.Duration(age))
 	}
-	if s.RetentionBytes >= 0 {
-		parts = append(parts, "the records beyond the newest "+human.Bytes(s.RetentionBytes)+" of each partition")
+	if size >= 0 {
+		parts = append(parts, "the records beyond the newest "+human.Bytes(size)+" of each partition")
 	}
-	return strings.Join(parts, " and ")
+	return cmp.Or(strings.Join(parts, " and "), "no records")
 }
 
 // The smallest segments that fixes suggest. Brokers accept smaller ones, but then run out of file

@@ -25,6 +25,7 @@ type Check struct {
 	Verdicts []Verdict `json:"verdicts"`
 	Risks    []Risk    `json:"risks"`
 	Findings []Finding `json:"findings"`
+	Raises   []Raise   `json:"raises,omitzero"` // only a running exporter knows them
 	Unsure   []Unsure  `json:"unsure"`
 	Problems []string  `json:"problems"`         // what the last poll could not read
 	Groups   int       `json:"groups,omitempty"` // how many were checked
@@ -45,6 +46,8 @@ type Risk struct {
 	Status    string `json:"status"`            // see predictor.Status
 	Urgency   string `json:"urgency"`           // see predictor.Urgency
 	Nominal   bool   `json:"nominal,omitempty"` // Deadline is a nominal estimate; see predictor.Nominal
+	// Original is set during an extension by protect. The times are then those of the original retention.
+	Original bool `json:"original_retention,omitempty"`
 	// Note explains a status other than active or stopped. Command deletes the offsets, if the note's condition holds.
 	Note    string `json:"note,omitempty"`
 	Command string `json:"command,omitempty"`
@@ -73,6 +76,8 @@ type Finding struct {
 	Evidence    string   `json:"evidence"`
 	Consequence string   `json:"consequence"`
 	Cure        []string `json:"cure"` // alternative fixes
+	// Strimzi has each Cure for a KafkaTopic, or "" if it changes no topic config. It is nil if none does.
+	Strimzi []string `json:"strimzi,omitempty"`
 }
 
 // NewCheck builds the result for the given horizon. A nil report means that the cluster was not
@@ -131,9 +136,21 @@ func riskOf(r advice.Risk, now model.Instant) Risk {
 func Findings(findings []advice.Finding) []Finding {
 	out := []Finding{}
 	for _, f := range findings {
-		out = append(out, Finding{f.Topic, f.Kind.String(), f.Evidence, f.Consequence, f.Cure})
+		out = append(out, Finding{f.Topic, f.Kind.String(), f.Evidence, f.Consequence, f.Cure, strimziPatches(f.Cure)})
 	}
 	return out
+}
+
+func strimziPatches(commands []string) (patches []string) {
+	for i, command := range commands {
+		if patch := advice.StrimziPatch(command); patch != "" {
+			if patches == nil {
+				patches = make([]string, len(commands))
+			}
+			patches[i] = patch
+		}
+	}
+	return patches
 }
 
 func problems(s *model.Snapshot) []string {

@@ -109,10 +109,14 @@ func (r Risk) timeLeft(now model.Instant) string {
 }
 
 func (r Risk) rule() string {
-	if r.Nominal && r.Rule != "" {
-		return r.Rule + " (nominal)"
+	rule := r.Rule
+	if r.Original && rule != "" {
+		rule = "original " + rule
 	}
-	return cmp.Or(r.Rule, "-")
+	if r.Nominal && rule != "" {
+		rule += " (nominal)"
+	}
+	return cmp.Or(rule, "-")
 }
 
 func writeEntries(p *printer, entries []entry) {
@@ -172,6 +176,7 @@ func writeExplanations(p *printer, entries []entry, limit int) (omitted bool) {
 		}
 		if e.Command != "" {
 			p.linef("    %s", e.Command)
+			p.strimzi(e.Command)
 		}
 		writeDeletion(p, e.review, e.deletion)
 	}

@@ -8,6 +8,7 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/internal/jsonstream"
+	"kafka-retention-exporter/internal/rollback"
 	"kafka-retention-exporter/internal/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -69,6 +70,27 @@ func (c CheckStream) WithVerdicts(verdicts []verdict.Verdict, pair func(int) pre
 		for _, v := range listed {
 			if !yield(NewVerdict(v, pair, now)) {
 				return
+			}
+		}
+	}
+	return c
+}
+
+// WithRaises adds raises, which do not change the exit code.
+func (c CheckStream) WithRaises(raises []rollback.Raise) CheckStream {
+	c.rest.Raises = Raises(raises)
+	return c
+}
+
+// WithExtensions marks the risks on extended topics, whose forecasts must be those of [verdict.Judged].
+func (c CheckStream) WithExtensions(extensions map[string]verdict.Extension) CheckStream {
+	if risks := c.risks; risks != nil && len(extensions) > 0 {
+		c.risks = func(yield func(Risk) bool) {
+			for r := range risks {
+				_, extended := extensions[r.Topic]
+				if r.Original = extended && r.State != stateLost; !yield(r) {
+					return
+				}
 			}
 		}
 	}

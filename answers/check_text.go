@@ -27,6 +27,7 @@ func (c Check) Summary(w io.Writer, now model.Instant) error {
 			writeNote(p, risks)
 		}
 	}
+	writeRaises(p, c.Raises)
 	for _, kind := range groupBy(c.Findings, func(f Finding) string { return f.Finding }) {
 		topics := distinct(kind, func(f Finding) string { return f.Topic })
 		p.section()
@@ -60,6 +61,7 @@ func (c Check) Table(w io.Writer) error {
 			writeNote(p, risks)
 		}
 	}
+	writeRaises(p, c.Raises)
 	for _, f := range c.Findings {
 		p.section()
 		p.linef("%s: %s", f.Topic, f.Finding)
@@ -104,6 +106,7 @@ func (f Finding) writeAdvice(p *printer) {
 		p.linef("  %-4s %s", label, fix)
 		label = "or:"
 	}
+	p.strimzi(f.Cure...)
 }
 
 // conclusion returns the last line. It counts each group once, at its highest severity.
@@ -131,6 +134,9 @@ func (c Check) conclusion(entries []entry) string {
 	}
 	if n := len(distinct(c.Unsure, func(u Unsure) string { return u.Group })); n > 0 {
 		text += " " + human.Count(n, "group") + " with an unknown forecast."
+	}
+	if n := len(c.Raises); n > 0 {
+		text += " " + human.Count(n, "topic") + " with a raised retention."
 	}
 	if n := len(c.Findings); n > 0 {
 		text += " " + human.Count(n, "finding") + "."

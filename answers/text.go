@@ -9,6 +9,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 )
@@ -20,9 +21,12 @@ const maxNames = 3
 type printer struct {
 	out          *bufio.Writer // keeps the first error until Flush
 	started, gap bool
+	patches      map[string]bool // the Strimzi patches written so far
 }
 
-func newPrinter(w io.Writer) *printer { return &printer{out: bufio.NewWriter(w)} }
+func newPrinter(w io.Writer) *printer {
+	return &printer{out: bufio.NewWriter(w), patches: map[string]bool{}}
+}
 
 // section puts a blank line between the previous and the next output, if both exist.
 func (p *printer) section() { p.gap = p.started }
@@ -42,6 +46,21 @@ func (p *printer) linef(format string, args ...any) {
 func (p *printer) lines(prefix string, lines []string) {
 	for _, line := range lines {
 		p.linef("%s%s", prefix, line)
+	}
+}
+
+// strimzi writes the Strimzi form of alternative commands, each only once. Only the first gives the reason.
+func (p *printer) strimzi(commands ...string) {
+	intro := "With Strimzi:"
+	if len(p.patches) == 0 {
+		intro = advice.StrimziNote
+	}
+	for _, command := range commands {
+		if patch := advice.StrimziPatch(command); patch != "" && !p.patches[patch] {
+			p.linef("  %s", intro)
+			p.linef("    %s", patch)
+			p.patches[patch], intro = true, "or:"
+		}
 	}
 }
 

@@ -41,6 +41,7 @@ type Explanation struct {
 	What    string `json:"what"`
 	Advice  string `json:"advice"`
 	Command string `json:"command"`
+	Strimzi string `json:"strimzi,omitempty"` // Command for a KafkaTopic, if it changes a topic config
 }
 
 // Alert is a condition that raises an alert of the compact rules.
@@ -80,7 +81,7 @@ func explanationOf(t *verdict.Text) Explanation {
 	if t == nil {
 		return Explanation{}
 	}
-	return Explanation{Why: t.Why, What: t.What, Advice: t.Advice, Command: t.Command}
+	return Explanation{Why: t.Why, What: t.What, Advice: t.Advice, Command: t.Command, Strimzi: advice.StrimziPatch(t.Command)}
 }
 
 // Seconds is an optional duration. Its JSON form is a number, null if unknown, or "+Inf".

@@ -49,7 +49,9 @@ func (r *Runtime) poll(parent context.Context) {
 	r.alerts.Refresh(r.logger)
 	result := view.Poll{Snapshot: snap, Alerting: r.alerting()}
 	if snap.Reached {
-		result.Saved = verdict.Restore(r.stateFile.Restore(r.predictor, snap.ClusterID))
+		saved := r.stateFile.Restore(r.predictor, snap.ClusterID)
+		result.Saved = verdict.Restore(saved.Verdicts)
+		r.raises.Restore(saved.Raises)
 		step := poll.Step{Predictor: r.predictor, Lookup: r.source.RecordTimes, Now: r.now}
 		searches := poll.Running(r.predictor, r.current.Load().Polls, len(snap.Partitions))
 		result.Report, result.LookupProblems = step.Run(ctx, snap, searches...)
@@ -58,6 +60,7 @@ func (r *Runtime) poll(parent context.Context) {
 			r.markProgress()
 			result.Protection = r.controller.Step(parent, r.forecasts(snap, result.Report))
 		}
+		result.Raises = r.trackRaises(&result)
 	}
 	if parent.Err() != nil {
 		return // shutting down: cancelled requests say nothing about the cluster
@@ -78,6 +81,7 @@ func (r *Runtime) publish(result view.Poll) {
 	r.problemLog.Update(next)
 	if result.Report != nil {
 		r.lossLog.Update(result.Report.Losses)
+		r.raises.Watch(new(r.forecasts(result.Snapshot, result.Report)), next.LastVerdicts())
 	}
 	r.responses.Prerender(r.view())
 }
@@ -89,12 +93,12 @@ func (r *Runtime) replaceState(next *view.State) {
 	}
 }
 
-// savedState adds the verdicts to the predictor's checkpoint.
+// savedState adds the verdicts and raises to the predictor's checkpoint.
 type savedState struct{ r *Runtime }
 
 func (s savedState) Memory() predictor.Memory {
 	m := s.r.predictor.Memory()
-	m.Verdicts = verdict.Save(s.r.current.Load().LastVerdicts())
+	m.Verdicts, m.Raises = verdict.Save(s.r.current.Load().LastVerdicts()), s.r.raises.Save()
 	return m
 }
 

@@ -17,6 +17,7 @@ import (
 	"kafka-retention-exporter/internal/alertconfig"
 	"kafka-retention-exporter/internal/protect"
 	"kafka-retention-exporter/internal/query"
+	"kafka-retention-exporter/internal/rollback"
 	"kafka-retention-exporter/model"
 )
 
@@ -34,6 +35,7 @@ type Runtime struct {
 	stateFile  *statefile.File
 	alerts     *alertconfig.Source
 	logger     *slog.Logger
+	raises     rollback.Tracker
 	controller *protect.Controller // nil unless the command is protect
 
 	// Shared with the HTTP handlers.

@@ -100,6 +100,8 @@ func addEntry(m *predictor.Memory, l line) bool {
 		return appendJSON(&m.Losses, l.Value)
 	case kindVerdict:
 		return appendJSON(&m.Verdicts, l.Value)
+	case kindRaise:
+		return appendJSON(&m.Raises, l.Value)
 	case kindPair:
 		return appendJSON(&m.Pairs, l.Value)
 	}

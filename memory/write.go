@@ -30,6 +30,7 @@ const (
 	kindPair        = "pair"
 	kindLoss        = "loss"
 	kindVerdict     = "verdict"
+	kindRaise       = "raise"
 	kindEnd         = "end"
 )
 
@@ -60,7 +61,8 @@ func Encode(to io.Writer, m predictor.Memory) error {
 	e.lines.SetEscapeHTML(false)
 	e.values = json.NewEncoder(&e.value)
 	e.err = e.lines.Encode(header{format, version, m.Cluster, m.At})
-	writeEntries(&e, kindLoss, m.Losses) // first, to survive truncation: all else can be learned again
+	writeEntries(&e, kindLoss, m.Losses) // these two first, to survive truncation: all else can be learned again
+	writeEntries(&e, kindRaise, m.Raises)
 	writeEntries(&e, kindVerdict, m.Verdicts)
 	writeEntries(&e, kindCheckTiming, m.Phases)
 	writeEntries(&e, kindCalibration, m.Widths)

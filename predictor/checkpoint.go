@@ -24,8 +24,9 @@ type Memory struct {
 	Partitions []PartitionMemory
 	Pairs      []PairMemory
 	Losses     []LossRecord
-	// Verdicts are the exporter's records in the same file. The predictor does not use them.
+	// Verdicts and Raises are the exporter's records in the same file. The predictor does not use them.
 	Verdicts []json.RawMessage
+	Raises   []json.RawMessage
 }
 
 type (

@@ -10,6 +10,7 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/internal/rollback"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -146,6 +147,11 @@ func (f Filter) report(r *predictor.Report) *predictor.Report {
 // Findings returns those on the selected topics.
 func (f Filter) Findings(all []advice.Finding) []advice.Finding {
 	return keep(all, func(finding *advice.Finding) bool { return f.Selects("", finding.Topic) })
+}
+
+// Raises returns those of the selected topics.
+func (f Filter) Raises(all []rollback.Raise) []rollback.Raise {
+	return keep(all, func(r *rollback.Raise) bool { return f.Selects("", r.Topic) })
 }
 
 // keep returns the wanted items in a new slice, which is never nil.

@@ -8,6 +8,7 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/answers"
+	"kafka-retention-exporter/internal/rollback"
 	"kafka-retention-exporter/internal/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -27,13 +28,17 @@ type State struct {
 	Snapshot *model.Snapshot
 	Report   *predictor.Report // nil if there is no current forecast
 	Verdicts []verdict.Verdict // they outlast Report
-	Findings []advice.Finding
-	Lags     advice.Lags // the largest lags of past polls, if any were kept
+	Raises   []rollback.Raise
+	// Extensions are the topics on which Report has the forecasts of [verdict.Judged].
+	Extensions map[string]verdict.Extension
+	Findings   []advice.Finding
+	Lags       advice.Lags // the largest lags of past polls, if any were kept
 }
 
 // Check returns what is at risk within a horizon, among the groups and topics that the filter selects.
 func (s State) Check(within time.Duration, filter Filter) answers.CheckStream {
 	c := answers.NewCheckStream(filter.snapshot(s.Snapshot), filter.report(s.Report), filter.Findings(s.Findings), model.MillisOf(within))
+	c = c.WithRaises(filter.Raises(s.Raises)).WithExtensions(s.Extensions)
 	verdicts := s.Verdicts
 	if !filter.IsZero() {
 		verdicts = keep(verdicts, func(v *verdict.Verdict) bool { return filter.Selects(v.Group, v.Topic) })

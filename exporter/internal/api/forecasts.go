@@ -12,6 +12,7 @@ import (
 	"kafka-retention-exporter/exporter/internal/httpcache"
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/jsonstream"
+	"kafka-retention-exporter/internal/protect/overview"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -20,16 +21,18 @@ import (
 // If the loss time is null, "reason" explains why.
 type (
 	jsonReport struct {
-		Up               bool              `json:"up"`
-		ClusterID        string            `json:"cluster_id"`
-		LastPoll         any               `json:"last_poll"`
-		ForecastsUnknown map[string]int    `json:"forecasts_unknown"`
-		UnknownGroups    []jsonUnknown     `json:"unknown_groups"`
-		Hidden           jsonHidden        `json:"hidden"`
-		Problems         []jsonProblem     `json:"problems"`
-		Findings         []answers.Finding `json:"findings"`
-		Verdicts         []answers.Verdict `json:"verdicts"`
-		Pairs            []jsonPair        `json:"pairs"`
+		Up               bool               `json:"up"`
+		ClusterID        string             `json:"cluster_id"`
+		LastPoll         any                `json:"last_poll"`
+		ForecastsUnknown map[string]int     `json:"forecasts_unknown"`
+		UnknownGroups    []jsonUnknown      `json:"unknown_groups"`
+		Hidden           jsonHidden         `json:"hidden"`
+		Problems         []jsonProblem      `json:"problems"`
+		Findings         []answers.Finding  `json:"findings"`
+		Raises           []answers.Raise    `json:"raises"`
+		Protect          *overview.Overview `json:"protect,omitempty"`
+		Verdicts         []answers.Verdict  `json:"verdicts"`
+		Pairs            []jsonPair         `json:"pairs"`
 	}
 	jsonHidden struct {
 		Topics display.NameList `json:"topics"`
@@ -116,6 +119,10 @@ func reportJSON(v *view.View, only selection) jsonReport {
 		Up: v.Up(), LastPoll: nil,
 		ForecastsUnknown: map[string]int{}, UnknownGroups: []jsonUnknown{}, Hidden: jsonHidden{display.Truncate(nil), display.Truncate(nil)},
 		Problems: []jsonProblem{}, Findings: answers.Findings(only.Findings(v.Findings)),
+		Raises: answers.Raises(only.Raises(v.Raises)),
+	}
+	if v.Protection != nil && v.Current() {
+		out.Protect = new(overview.New(v.Protection))
 	}
 	if v.Snapshot != nil {
 		out.ClusterID = v.Snapshot.ClusterID

@@ -10,15 +10,18 @@ import (
 
 	"kafka-retention-exporter/answers"
 	"kafka-retention-exporter/docs"
+	"kafka-retention-exporter/internal/protect/overview"
 )
 
 func TestManualDescribesEveryField(t *testing.T) {
 	verdict, pair := reflect.TypeFor[answers.Verdict](), reflect.TypeFor[jsonPair]()
+	protect := reflect.TypeFor[overview.Overview]()
 	for _, c := range []struct {
 		page, heading string
 		fields        []string
 	}{
-		{"api.md", "Forecasts", jsonNames(reflect.TypeFor[jsonReport](), verdict, pair)},
+		{"api.md", "Forecasts", jsonNames(reflect.TypeFor[jsonReport](), verdict, pair, protect)},
+		{"api.md", "Protect", jsonNames(protect)},
 		{"api.md", "Verdicts", jsonNames(verdict)},
 		{"api.md", "Pairs", jsonNames(pair)},
 		{"losses.md", "The record of a loss", jsonNames(reflect.TypeFor[jsonLoss]())},

@@ -14,6 +14,7 @@ import (
 	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/internal/jsonstream"
 	"kafka-retention-exporter/internal/query"
+	"kafka-retention-exporter/predictor"
 )
 
 // ServeCheck reports the verdicts that need attention, the pairs at risk and the topic findings.
@@ -71,7 +72,10 @@ func (s *Server) check(req *http.Request) (none answers.CheckStream, err error) 
 	if err != nil {
 		return none, err
 	}
-	return s.queryState(s.View()).Check(within, filter), nil
+	v := s.View()
+	state := s.queryState(v, v.JudgedReport())
+	state.Raises, state.Extensions = v.Raises, v.Protection.Extensions()
+	return state.Check(within, filter), nil
 }
 
 func (s *Server) whatIf(ctx context.Context, v *view.View, params url.Values) (any, error) {
@@ -87,12 +91,12 @@ func (s *Server) whatIf(ctx context.Context, v *view.View, params url.Values) (a
 	if err != nil {
 		return nil, err
 	}
-	outcome := s.queryState(v).WhatIf(ctx, s.Logs, topic, changes, factor)
+	outcome := s.queryState(v, v.FreshReport()).WhatIf(ctx, s.Logs, topic, changes, factor)
 	return answers.NewWhatIf([]advice.Outcome{outcome}, factor), nil
 }
 
-func (s *Server) queryState(v *view.View) query.State {
-	return query.State{Now: s.Now(), Snapshot: v.Snapshot, Report: v.FreshReport(), Verdicts: v.Verdicts, Findings: v.Findings, Lags: v.Lags}
+func (s *Server) queryState(v *view.View, report *predictor.Report) query.State {
+	return query.State{Now: s.Now(), Snapshot: v.Snapshot, Report: report, Verdicts: v.Verdicts, Findings: v.Findings, Lags: v.Lags}
 }
 
 func (s *Server) plan(_ context.Context, v *view.View, params url.Values) (any, error) {
@@ -108,5 +112,5 @@ func (s *Server) plan(_ context.Context, v *view.View, params url.Values) (any, 
 	if err != nil {
 		return nil, err
 	}
-	return s.queryState(v).Plan(params.Get("topic"), rate, changes, within), nil
+	return s.queryState(v, v.FreshReport()).Plan(params.Get("topic"), rate, changes, within), nil
 }

@@ -3,7 +3,6 @@
 package statefile
 
 import (
-	"encoding/json"
 	"log/slog"
 
 	"kafka-retention-exporter/model"
@@ -89,14 +88,14 @@ func (f *File) LoadedGroups() (names []string) {
 }
 
 // Restore passes the loaded state to p if it belongs to the cluster. Call it before p observes its
-// first snapshot. It returns the saved verdicts. Later calls do nothing.
-func (f *File) Restore(p Predictor, cluster string) (verdicts []json.RawMessage) {
+// first snapshot. It returns that state, for the exporter's own records. Later calls do nothing.
+func (f *File) Restore(p Predictor, cluster string) (saved predictor.Memory) {
 	if f.store.accept(f.loaded, cluster) {
 		p.Recall(f.loaded.Memory)
-		verdicts = f.loaded.Verdicts
+		saved = f.loaded.Memory
 	}
 	f.restored, f.loaded = true, nil
-	return verdicts
+	return saved
 }
 
 // MarkChanged makes a write due.

@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"kafka-retention-exporter/exporter/internal/display"
+	"kafka-retention-exporter/internal/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -44,6 +45,18 @@ func (v *View) FreshReport() *predictor.Report {
 	}
 	return v.Report.Derive(func(f *predictor.Forecast) bool {
 		*f = v.fresh.forecast(*f, v.Report.At)
+		return true
+	})
+}
+
+// JudgedReport is FreshReport with the forecasts that the verdicts rest on; see [verdict.Judged].
+func (v *View) JudgedReport() *predictor.Report {
+	extensions := v.Protection.Extensions()
+	if len(extensions) == 0 || !v.Current() {
+		return v.FreshReport()
+	}
+	return v.Report.Derive(func(f *predictor.Forecast) bool {
+		*f = v.fresh.forecast(verdict.Judged(*f, extensions), v.Report.At)
 		return true
 	})
 }

@@ -65,6 +65,12 @@ func (v *View) addVerdicts() {
 			v.Verdicts[i] = v.verdicts[i].Outdated()
 		}
 	}
+	if !v.Current() || !v.Snapshot.Reached {
+		v.Raises = slices.Clone(v.raises)
+		for i := range v.Raises {
+			v.Raises[i] = v.Raises[i].Outdated()
+		}
+	}
 }
 
 // OverLimit reports whether all partitions of a verdict are over --metrics.max-pairs.
