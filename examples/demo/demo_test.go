@@ -33,12 +33,12 @@ type demo struct {
 	lines []string
 }
 
-func startDemo(t *testing.T) *demo {
+func startDemo(t *testing.T, args ...string) *demo {
 	binary := filepath.Join(t.TempDir(), "demo")
 	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", binary, ".").CombinedOutput(); err != nil {
 		t.Fatalf("build: %v: %s", err, out)
 	}
-	d := &demo{t: t, started: time.Now(), command: exec.Command(binary, "--web.listen-address=127.0.0.1:0"), ended: make(chan error, 1)}
+	d := &demo{t: t, started: time.Now(), command: exec.Command(binary, append(args, "--web.listen-address=127.0.0.1:0")...), ended: make(chan error, 1)}
 	d.command.Stderr = os.Stderr
 	out, err := d.command.StdoutPipe()
 	if err != nil {
@@ -168,6 +168,18 @@ func TestLossComesWhenItWasForecast(t *testing.T) {
 	line := d.await(5*time.Second, regexp.MustCompile(`^exports lost at .* said .* \(off by (\S+) s\)$`))
 	if off, err := strconv.ParseFloat(line[1], 64); err != nil || off > world.CheckInterval.Seconds() {
 		t.Errorf("unexpected output %q (%v)", line[0], err)
+	}
+	d.stop()
+}
+
+func TestProtectedGroupLosesNothing(t *testing.T) {
+	tier.Full(t)
+	d := startDemo(t, "--protect")
+	d.await(time.Minute, regexp.MustCompile(`^protect changed the retention from 1m0s`))
+	d.await(2*time.Minute, regexp.MustCompile(`^protect changed the retention from \S+ to 1m0s`))
+	pairs, err := fetchForecasts(t.Context(), d.url+"/api/v1/forecasts")
+	if err != nil || len(pairs) != 2 || pairs[0].Lost+pairs[1].Lost != 0 {
+		t.Errorf("%+v, %v", pairs, err)
 	}
 	d.stop()
 }

@@ -6,4 +6,7 @@
 //
 // The table comes from /api/v1/forecasts. Each loss is compared with the forecast from 30 seconds
 // earlier.
+//
+// With --protect there are two groups. One stalls for longer than the retention and loses nothing, because protect
+// raises the retention until it has caught up.
 package main

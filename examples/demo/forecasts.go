@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"time"
 
+	"kafka-retention-exporter/examples/world"
 	"kafka-retention-exporter/model"
 )
 
@@ -19,6 +20,9 @@ type pair struct {
 	Committed *int64   `json:"committed_offset"`
 	Loss      *instant `json:"loss"`
 	Lost      int64    `json:"lost_records_total"`
+	Inputs    struct {
+		Retention *model.Millis `json:"retention_ms"`
+	} `json:"inputs"`
 }
 
 // instant is a time in the API: an object, or the string "+Inf".
@@ -43,6 +47,16 @@ func (i *instant) UnmarshalJSON(raw []byte) error {
 }
 
 func (p pair) lost() bool { return p.State != nil && *p.State == "lost" }
+
+// retention returns the topic's retention to the second, or the initial one if no pair has it.
+func retention(pairs []pair) time.Duration {
+	for _, p := range pairs {
+		if p.Inputs.Retention != nil {
+			return p.Inputs.Retention.Duration().Round(time.Second)
+		}
+	}
+	return world.Retention
+}
 
 func fetchForecasts(ctx context.Context, url string) ([]pair, error) {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)

@@ -30,6 +30,7 @@ func run(ctx context.Context, args []string, stdout *os.File, stderr io.Writer) 
 	flags.SetOutput(io.Discard) // errors are printed by main
 	listen := flags.String("web.listen-address", ":10059", "Address on which to expose metrics and web interface.")
 	duration := flags.Duration("duration", 0, "How long to run; 0 means until Ctrl-C.")
+	protect := flags.Bool("protect", false, "Run protect, which raises the retention for the stalled group and restores it.")
 	if err := flags.Parse(args); errors.Is(err, flag.ErrHelp) {
 		flags.SetOutput(stderr)
 		flags.Usage()
@@ -49,13 +50,13 @@ func run(ctx context.Context, args []string, stdout *os.File, stderr io.Writer) 
 	if err != nil {
 		return err
 	}
-	return runDemo(ctx, listener, newScreen(stdout), slog.New(slog.NewTextHandler(stderr, &slog.HandlerOptions{Level: slog.LevelWarn})))
-}
-
-func runDemo(ctx context.Context, listener net.Listener, out *screen, logger *slog.Logger) error {
-	w, err := world.Begin(ctx, listener, logger)
+	begin := world.Begin
+	if *protect {
+		begin = world.BeginProtected
+	}
+	w, err := begin(ctx, listener, slog.New(slog.NewTextHandler(stderr, &slog.HandlerOptions{Level: slog.LevelWarn})))
 	if err != nil {
 		return err
 	}
-	return w.Run(ctx, (&monitor{api: w.URL() + "/api/v1/forecasts", world: w, out: out, url: w.URL()}).run)
+	return w.Run(ctx, (&monitor{api: w.URL() + "/api/v1/forecasts", world: w, out: newScreen(stdout), url: w.URL()}).run)
 }

@@ -31,6 +31,7 @@ type sample struct {
 func (w *monitor) run(ctx context.Context) error {
 	w.history, w.lost = map[string][]sample{}, map[string]bool{}
 	w.out.printLinks(w.url)
+	kept := world.Retention
 	for ctx.Err() == nil {
 		pairs, err := fetchForecasts(ctx, w.api)
 		if err != nil {
@@ -39,6 +40,10 @@ func (w *monitor) run(ctx context.Context) error {
 		now := time.Now()
 		for _, p := range pairs {
 			w.record(p, model.InstantOf(now))
+		}
+		if next := retention(pairs); next != kept {
+			w.out.event(fmt.Sprintf("protect changed the retention from %s to %s; seen at %s", kept, next, formatTime(model.InstantOf(now))))
+			kept = next
 		}
 		w.out.show(now, pairs, w.url)
 		select {

@@ -62,7 +62,7 @@ func (s *screen) show(now time.Time, pairs []pair, url string) {
 func table(now time.Time, pairs []pair) string {
 	var b strings.Builder
 	const row = "%-10s  %-13s  %-13s  %-55s  %s\n"
-	fmt.Fprintf(&b, "%s  topic %s: records are kept for %s, checked every %s\n", now.Format("15:04:05"), world.Topic, world.Retention, world.CheckInterval)
+	fmt.Fprintf(&b, "%s  topic %s: records are kept for %s, checked every %s\n", now.Format("15:04:05"), world.Topic, retention(pairs), world.CheckInterval)
 	fmt.Fprintf(&b, row, "GROUP", "STATE", "TIME LEFT", "FORECAST", "LOST SO FAR")
 	for _, p := range pairs {
 		fmt.Fprintf(&b, row, p.Group, p.state(), p.timeLeft(now), p.outlook(), fmt.Sprint(p.Lost))

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/internal/app"
+	"kafka-retention-exporter/internal/protect/policy"
 )
 
 // PollInterval is the exporter's poll interval, shortened to match the retention.
@@ -19,16 +20,18 @@ type exporterServer struct {
 	listener net.Listener
 }
 
-func newExporter(brokers []string, listener net.Listener, logger *slog.Logger) (*exporterServer, error) {
+func newExporter(brokers []string, listener net.Listener, logger *slog.Logger, rules *policy.Policy) (e *exporterServer, err error) {
 	config := app.Default()
 	config.Cluster.Brokers, config.PollInterval, config.Logger = brokers, PollInterval, logger
 	config.ClockTolerance = 0                                       // the brokers share this process's clock
 	config.Alerts.Warn, config.Alerts.Page = Retention, Retention/6 // the defaults, for a retention of a day
-	a, err := app.New(config)
-	if err != nil {
-		return nil, err
+	e = &exporterServer{listener: listener}
+	if rules == nil {
+		e.app, err = app.New(config)
+	} else {
+		e.app, err = app.NewProtecting(config, rules)
 	}
-	return &exporterServer{a, listener}, nil
+	return e, err
 }
 
 func (e *exporterServer) run(ctx context.Context) error {

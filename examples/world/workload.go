@@ -26,9 +26,9 @@ type consumer struct {
 	offset float64
 }
 
-func newWorkload(cluster *fakebroker.Cluster, now time.Time) *workload {
+func newWorkload(cluster *fakebroker.Cluster, groups []script, now time.Time) *workload {
 	w := &workload{cluster: cluster, began: now, next: now.Add(-history)}
-	for _, s := range scripts() {
+	for _, s := range groups {
 		w.consumers = append(w.consumers, &consumer{script: s})
 	}
 	return w

@@ -14,6 +14,7 @@ import (
 	"sync"
 	"time"
 
+	"kafka-retention-exporter/internal/protect/policy"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/fakebroker"
 )
@@ -28,15 +29,26 @@ type World struct {
 // Begin starts the cluster and writes its initial records. The caller must call Run next, which
 // serves the exporter on listener and releases everything.
 func Begin(ctx context.Context, listener net.Listener, logger *slog.Logger) (*World, error) {
-	cluster, err := fakebroker.Start(ctx, fakebroker.Options{Brokers: 3, CheckInterval: CheckInterval})
+	return begin(ctx, listener, logger, setup{brokers: 3, groups: scripts()})
+}
+
+// setup is what differs between worlds.
+type setup struct {
+	brokers int
+	groups  []script
+	rules   *policy.Policy // nil without protect
+}
+
+func begin(ctx context.Context, listener net.Listener, logger *slog.Logger, s setup) (*World, error) {
+	cluster, err := fakebroker.Start(ctx, fakebroker.Options{Brokers: s.brokers, CheckInterval: CheckInterval})
 	if err != nil {
 		return nil, errors.Join(err, listener.Close())
 	}
-	exporter, err := newExporter(cluster.Addresses(), listener, logger)
+	exporter, err := newExporter(cluster.Addresses(), listener, logger, s.rules)
 	if err != nil {
 		return nil, errors.Join(err, listener.Close(), cluster.Close())
 	}
-	w := &World{cluster, exporter, newWorkload(cluster, time.Now())}
+	w := &World{cluster, exporter, newWorkload(cluster, s.groups, time.Now())}
 	if err := w.workload.prepare(ctx); err != nil {
 		return nil, errors.Join(err, listener.Close(), w.close())
 	}
