@@ -126,6 +126,8 @@ func TestReleaseSeesGroupsThatTheFiltersHide(t *testing.T) {
 
 func TestRelease(t *testing.T) {
 	t.Parallel()
+	var cases sync.WaitGroup // they mostly wait, so -parallel need not limit them
+	defer cases.Wait()
 	for _, test := range []struct {
 		key, value string
 		committed  model.Offset
@@ -139,15 +141,15 @@ func TestRelease(t *testing.T) {
 		{"retention.bytes", "66000", riskyRecords - 10, "--all", 0, "orders: The original retention is restored."},
 		{"retention.bytes", "66000", 0, "--all", 1, "group billing would lose records"},
 	} {
-		t.Run(test.key+test.flags, func(t *testing.T) {
-			t.Parallel()
+		run := func(t *testing.T) {
 			c, policy := extend(t, test.key, test.value)
 			must(t, c.Commit(t.Context(), "billing", "orders", 0, test.committed))
 			expect(t, test.exit, test.want, append(strings.Fields("protect release "+test.flags), policy, c.brokers)...)
 			if got := c.config(t, test.key); (got == test.value) != (test.exit == 0) {
 				t.Errorf("%s is %s", test.key, got)
 			}
-		})
+		}
+		cases.Go(func() { t.Run(test.key+test.flags, run) })
 	}
 }
 
