@@ -3,11 +3,11 @@ package alerts
 import (
 	"cmp"
 	_ "embed" // for go:embed
+	"regexp"
+	"strconv"
 	"strings"
 	"text/template"
 	"time"
-
-	"gopkg.in/yaml.v3"
 )
 
 //go:embed compact.tmpl
@@ -42,6 +42,17 @@ func (c compact) Warnings() []groupWarning {
 // Gap is the range that bridges a failed scrape.
 func (c compact) Gap() string { return rangeOf(c.window(scrapeGap)) }
 
+// WarningGap is Gap, or in portable rules a range that also covers a restart.
+func (c compact) WarningGap() string {
+	if c.Portable {
+		return rangeOf(c.window(5 * time.Minute))
+	}
+	return c.Gap()
+}
+
+// LastExtended is shared with the full rules.
+func (c compact) LastExtended() string { return c.lastExtended() }
+
 // Hold is the range that replaces keep_firing_for in portable rules.
 func (c compact) Hold() string { return rangeOf(c.hold()) }
 
@@ -55,10 +66,15 @@ func (c compact) Keep(text string) (string, error) {
 	return c.keepFiringFor(c.scaled(d)), err
 }
 
-// Runbook returns the runbook's URL as a YAML value. It takes the name of an alert without its prefix.
-func (c compact) Runbook(name string) (string, error) {
-	text, err := yaml.Marshal(c.runbook("KafkaRetention" + name))
-	return strings.TrimSpace(string(text)), err
+var plainURL = regexp.MustCompile(`^\w[\w:/.-]*$`)
+
+// Runbook returns the runbook's URL as a value of a YAML flow mapping. It takes the name of an alert without its prefix.
+func (c compact) Runbook(name string) string {
+	url := c.runbook("KafkaRetention" + name)
+	if plainURL.MatchString(url) {
+		return url
+	}
+	return strconv.Quote(url)
 }
 
 func (c compact) hold() time.Duration { return c.window(scrapeGap) + c.window(compactHold) }
@@ -67,7 +83,7 @@ func (c compact) keepFiringFor(d time.Duration) string {
 	if c.Portable {
 		return ""
 	}
-	return "\n    keep_firing_for: " + promDuration(d)
+	return "\n   keep_firing_for: " + promDuration(d)
 }
 
 func rangeOf(d time.Duration) string { return "[" + promDuration(d) + "]" }
@@ -85,10 +101,10 @@ func (o Options) compactGroups() (string, error) {
 		"window":        duration(o.window, promDuration),
 		"windowSeconds": duration(o.window, seconds),
 		"over":          duration(o.window, rangeOf),
-		"replica":       func() string { return strings.ReplaceAll(replica, " ", "") },
+		"replica":       func() string { return replica },
 		"verdict":       func(alert string) string { return `kafka_retention_verdict_alert{alert="` + alert + `"}` },
 		"firing": func(alert, matchers string) string {
-			return `ALERTS{alertname="KafkaRetention` + alert + `"` + firing + matchers + "}"
+			return `ALERTS{alert="` + alert + `"` + firing + matchers + "}"
 		},
 	}).Parse(compactSource)
 	if err != nil {
@@ -96,5 +112,20 @@ func (o Options) compactGroups() (string, error) {
 	}
 	var out strings.Builder
 	err = rules.Execute(&out, compact{o})
-	return out.String(), err
+	return tighten(out.String()), err
+}
+
+var (
+	// An expression, on the line of its key or in a block below it.
+	exprEntry = regexp.MustCompile(`(?m)^   expr: (?:\|\n)?(.*(?:\n     .*)*)`)
+	// PromQL needs no space beside punctuation. The strings in the compact rules contain none.
+	optionalSpace = regexp.MustCompile(`\s*([(){},=<>+*-])\s*`)
+)
+
+// tighten puts each expression on one line, without optional spaces.
+func tighten(rules string) string {
+	return exprEntry.ReplaceAllStringFunc(rules, func(entry string) string {
+		expr := strings.Join(strings.Fields(exprEntry.FindStringSubmatch(entry)[1]), " ")
+		return "   expr: " + optionalSpace.ReplaceAllString(expr, "$1")
+	})
 }

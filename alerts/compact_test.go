@@ -26,24 +26,38 @@ func compactForms() map[string]alerts.Options {
 
 func TestCompactRulesStayWithinTheirLimits(t *testing.T) {
 	for form, o := range compactForms() {
-		o.Scale = 1.0 / 7 // the longest durations
-		for _, render := range []func(alerts.Options) ([]byte, error){alerts.Render, alerts.RenderKubernetes} {
-			if text, err := render(o); err != nil || len(text) > 12<<10 {
-				t.Errorf("%s: %d bytes, %v", form, len(text), err)
+		largest := 0
+		for _, o.Scale = range []float64{1, 97.0 / 7, 1.0 / 7, 1.0 / 13, 1.0 / 67, 1.0 / 97, 1.0 / 997} { // long durations
+			for _, render := range []func(alerts.Options) ([]byte, error){alerts.Render, alerts.RenderKubernetes} {
+				text, err := render(o)
+				if err != nil || len(text) > 12<<10 {
+					t.Errorf("%s at scale %v: %d bytes, %v", form, o.Scale, len(text), err)
+				}
+				largest = max(largest, len(text))
 			}
 		}
+		t.Logf("%s: at most %d bytes", form, largest)
 		rules := rendered(t, o)
-		if len(rules) != 14 {
+		if len(rules) != 17 {
 			t.Errorf("%s: %d rules", form, len(rules))
 		}
 		for _, r := range rules {
 			a := r.Annotations
 			if r.Alert == "" || strings.Count(r.Expr, "\n") > 10 || o.Portable && r.KeepFiringFor != "" || regexp.MustCompile(`\bquery\b`).MatchString(a["description"]) ||
-				a["summary"] == "" || a["description"] == "" || !strings.HasSuffix(a["runbook_url"], "/"+r.Alert+".md") {
+				a["summary"] == "" || a["description"] == "" || !strings.HasSuffix(runbookOf(r), "/"+r.Alert+".md") {
 				t.Errorf("%s: %+v", form, r)
 			}
 		}
 	}
+}
+
+// runbookOf returns a rule's runbook_url for the verdict alert that its expression selects.
+func runbookOf(r rule) string {
+	url := r.Annotations["runbook_url"]
+	if relayed := regexp.MustCompile(`\{alert="(\w+)"`).FindStringSubmatch(r.Expr); relayed != nil {
+		return strings.Replace(url, "{{$labels.alert}}", relayed[1], 1)
+	}
+	return url
 }
 
 func TestCompactResourceHoldsTheSameRules(t *testing.T) {

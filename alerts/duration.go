@@ -20,8 +20,14 @@ func (o Options) window(d time.Duration) time.Duration {
 }
 
 // promDuration formats d in Prometheus' syntax. Unlike its model.Duration, it writes a day as 24h,
-// as the flags do.
+// as the flags do. It rounds to the largest unit of which d has ten.
 func promDuration(d time.Duration) string {
+	for _, unit := range []time.Duration{time.Hour, time.Minute, time.Second} {
+		if d >= 10*unit {
+			d = d.Round(unit)
+			break
+		}
+	}
 	var out strings.Builder
 	for _, unit := range []struct {
 		length time.Duration

@@ -18,7 +18,7 @@ const (
 )
 
 // pairLabels are the labels of alert inputs that the tables lack.
-const pairLabels = "partition, status, reason, risk"
+const pairLabels = "partition, status, reason, risk, message"
 
 // overridable is a threshold that overrides can change.
 type overridable struct {
@@ -62,7 +62,7 @@ func (o Options) hasOwners() bool {
 func (o Options) overrideRecords(rules []rule) []ruleEntry {
 	var inputs, matches []string
 	for _, r := range rules {
-		for _, input := range []string{r.input, r.verdictInput} {
+		for _, input := range []string{r.input, r.verdictInput, r.relay} {
 			if input != "" && !slices.Contains(inputs, input) {
 				inputs = append(inputs, input)
 			}

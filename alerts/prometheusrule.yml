@@ -48,6 +48,25 @@ spec:
             description: The exporter{{with $labels.broker}} on broker {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} {{if $labels.broker}}cannot reach the cluster, and no other exporter covers the partitions that this broker leads{{else if gt $value 0.0}}last polled the cluster {{$value | printf "%.0f" | humanizeDuration}} ago{{else}}has not reached the cluster since it started{{end}}. Stale forecasts are withdrawn and new losses go unreported. Check its log for the cause.
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionPollStale.md
             summary: The exporter is running but cannot reach the Kafka cluster.
+        - alert: KafkaRetentionProtectDown
+          expr: |-
+            last_over_time(max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_protect_extensions[1m]))[24h:1m]) > 0
+              unless on (job, kafka_cluster) kafka_retention_protect_topics
+              unless on (job, kafka_cluster) min by (job, kafka_cluster) (
+              last_over_time(kafka_retention_protect_original_retention_seconds[1d])
+                >= bool on (job, kafka_cluster, topic) group_left () max by (job, kafka_cluster, topic) (kafka_retention_topic_retention_seconds)
+              or
+              last_over_time(kafka_retention_protect_original_retention_bytes[1d])
+                >= bool on (job, kafka_cluster, topic) group_left () max by (job, kafka_cluster, topic) (kafka_retention_topic_retention_bytes)
+            ) == 1
+          for: 5m
+          keep_firing_for: 5m
+          labels:
+            severity: critical
+          annotations:
+            description: No instance of protect reports{{with $labels.kafka_cluster}} (cluster {{.}}){{end}}, and the last one had raised a topic's retention. Nothing raises it further or restores it. Start protect, or run protect release.
+            runbook_url: http://localhost:10059/runbooks/KafkaRetentionProtectDown.md
+            summary: A topic is extended and protect is down.
         - alert: KafkaRetentionNothingWatched
           expr: |-
             max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, kind) (kafka_retention_groups{kind="watched"}) == 0
@@ -89,6 +108,62 @@ spec:
             description: The exporter{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} saw records deleted before their floor, the lower bound on the loss time, and found no known cause. Do not rely on floors until this is understood; the runbook says what to collect.
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionAuditViolated.md
             summary: Records were deleted earlier than the forecast's lower bound, for no known cause.
+    - name: kafka-retention-protect
+      rules:
+        # protect has raised the topic's retention.
+        - record: topic:kafka_retention_protect_extended:group
+          expr: group without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_protect_extension_start_timestamp_seconds or last_over_time(kafka_retention_protect_extension_start_timestamp_seconds[2m]) unless on (job, kafka_cluster) kafka_retention_protect_topics)
+        # Time left on an extended topic, if lag has used much of the original retention.
+        - record: group_topic:kafka_retention_protected_half_used_seconds:min
+          expr: |-
+            clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, alert, severity, owner) ((kafka_retention_verdict_alert{alert="HalfUsed"} or last_over_time(kafka_retention_verdict_alert{alert="HalfUsed"}[2m]) unless on (job, kafka_cluster) kafka_retention_protect_topics)
+              and ignoring (alert, consumergroup, severity, owner, message) last_over_time(kafka_retention_protect_extension_start_timestamp_seconds[15m])) - time(), 0)
+        # Time left on an extended topic, if the verdict predicts a loss.
+        - record: group_topic:kafka_retention_protected_loss_seconds:min
+          expr: |-
+            clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, alert, severity, owner) ((kafka_retention_verdict_alert{alert="LossPredicted"} or last_over_time(kafka_retention_verdict_alert{alert="LossPredicted"}[2m]) unless on (job, kafka_cluster) kafka_retention_protect_topics)
+              and ignoring (alert, consumergroup, severity, owner, message) last_over_time(kafka_retention_protect_extension_start_timestamp_seconds[15m])) - time(), 0)
+        # The same, if the verdict pages.
+        - record: group_topic:kafka_retention_protected_critical_loss_seconds:min
+          expr: |-
+            clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, alert, severity, owner) ((kafka_retention_verdict_alert{alert="LossPredicted", severity="critical"} or last_over_time(kafka_retention_verdict_alert{alert="LossPredicted", severity="critical"}[2m]) unless on (job, kafka_cluster) kafka_retention_protect_topics)
+              and ignoring (alert, consumergroup, severity, owner, message) last_over_time(kafka_retention_protect_extension_start_timestamp_seconds[15m])) - time(), 0)
+        # What keeps protect from preventing a loss.
+        - record: group_topic:kafka_retention_protect_problem_seconds:min
+          expr: clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, alert, severity, owner) (kafka_retention_verdict_alert{alert="ProtectFailing"} or last_over_time(kafka_retention_verdict_alert{alert="ProtectFailing"}[2m]) unless on (job, kafka_cluster) kafka_retention_protect_topics) - time(), 0)
+        # The same, if it pages.
+        - record: group_topic:kafka_retention_protect_critical_problem_seconds:min
+          expr: clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, alert, severity, owner) (kafka_retention_verdict_alert{alert="ProtectFailing", severity="critical"} or last_over_time(kafka_retention_verdict_alert{alert="ProtectFailing", severity="critical"}[2m]) unless on (job, kafka_cluster) kafka_retention_protect_topics) - time(), 0)
+        - alert: KafkaRetentionProtectFailing
+          expr: |-
+            label_join(label_join((
+              0 * group without (alertname, alertstate, alertgroup, severity, owner) (ALERTS{alertname="KafkaRetentionProtectFailing", severity="critical"})
+                + ignoring (partition, risk, message) group_left (message) bottomk without (message) (1, group_topic:kafka_retention_protect_critical_problem_seconds:min)
+              or ignoring (partition, risk, message) bottomk without (message) (1, group_topic:kafka_retention_protect_critical_problem_seconds:min)
+            ), "__name__", "", "message"), "message", "")
+          for: 2m
+          keep_firing_for: 15m
+          labels:
+            severity: critical
+          annotations:
+            description: '{{with $labels.topic}}Topic {{.}}{{with $labels.consumergroup}}, group {{printf "%q" .}}{{end}}. {{end}}{{$labels.__name__}}'
+            runbook_url: http://localhost:10059/runbooks/KafkaRetentionProtectFailing.md
+            summary: Loss protection is failing.
+        - alert: KafkaRetentionProtectFailing
+          expr: |-
+            label_join(label_join((
+              0 * group without (alertname, alertstate, alertgroup, severity, owner) (ALERTS{alertname="KafkaRetentionProtectFailing", severity="warning"})
+                + ignoring (partition, risk, message) group_left (message) bottomk without (message) (1, group_topic:kafka_retention_protect_problem_seconds:min)
+              or ignoring (partition, risk, message) bottomk without (message) (1, group_topic:kafka_retention_protect_problem_seconds:min)
+            ), "__name__", "", "message"), "message", "")
+          for: 2m
+          keep_firing_for: 15m
+          labels:
+            severity: warning
+          annotations:
+            description: '{{with $labels.topic}}Topic {{.}}{{with $labels.consumergroup}}, group {{printf "%q" .}}{{end}}. {{end}}{{$labels.__name__}}'
+            runbook_url: http://localhost:10059/runbooks/KafkaRetentionProtectFailing.md
+            summary: Loss protection is failing.
     - name: kafka-retention-loss
       rules:
         # retention.ms, in seconds.
@@ -278,6 +353,7 @@ spec:
               unless pair:kafka_retention_group_lost:max
               unless pair:kafka_retention_group_retired:max
               unless pair:kafka_retention_group_unsubscribed:max
+              unless ignoring (partition, message) (group_topic:kafka_retention_protected_loss_seconds:min and ignoring (consumergroup, message) topic:kafka_retention_protect_extended:group)
               unless pair:kafka_retention_group_lag_is_one:max
           for: 2m
           keep_firing_for: 15m
@@ -324,32 +400,41 @@ spec:
             summary: Consumer group is about to lose records to retention, even by the optimistic estimate.
         - alert: KafkaRetentionLossPredicted
           expr: |-
-            (
-              pair:kafka_retention_group_near_loss_seconds:min < 14400
-                unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min / 6
-                unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 6
-              or
-              pair:kafka_retention_group_near_loss_seconds:min < 14400 * 1.3
-                unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min * 1.3 / 6
-                unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max * 1.3 / 6
-                and ignoring (alertname, alertstate, alertgroup, severity, owner) ALERTS{alertname="KafkaRetentionLossPredicted", severity="critical", alertstate="firing"}
-            )
-              unless pair:kafka_retention_group_lost:max
-              unless pair:kafka_retention_group_retired:max
-              unless pair:kafka_retention_group_unsubscribed:max
-              unless pair:kafka_retention_group_lag_is_one:max
-            or
-            group_topic:kafka_retention_time_to_offsets_expiry_seconds:min < 14400
-            or
-            group_topic:kafka_retention_time_to_offsets_expiry_seconds:min < 14400 * 1.3
-              and ignoring (alertname, alertstate, alertgroup, severity, owner) ALERTS{alertname="KafkaRetentionLossPredicted", severity="critical", alertstate="firing"}
+            label_join(label_join((
+              0 * group without (alertname, alertstate, alertgroup, severity, owner) (ALERTS{alertname="KafkaRetentionLossPredicted", severity="critical"})
+                + ignoring (partition, risk, message) group_left (message) bottomk without (message) (1, group_topic:kafka_retention_protected_critical_loss_seconds:min)
+              or ignoring (partition, risk, message) bottomk without (message) (1, group_topic:kafka_retention_protected_critical_loss_seconds:min)
+              or ignoring (message) (
+                (
+                  pair:kafka_retention_group_near_loss_seconds:min < 14400
+                    unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min / 6
+                    unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 6
+                  or
+                  pair:kafka_retention_group_near_loss_seconds:min < 14400 * 1.3
+                    unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min * 1.3 / 6
+                    unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max * 1.3 / 6
+                    and ignoring (alertname, alertstate, alertgroup, severity, owner) ALERTS{alertname="KafkaRetentionLossPredicted", severity="critical", alertstate="firing"}
+                )
+                  unless pair:kafka_retention_group_lost:max
+                  unless pair:kafka_retention_group_retired:max
+                  unless pair:kafka_retention_group_unsubscribed:max
+                  unless ignoring (partition, message) (group_topic:kafka_retention_protected_loss_seconds:min and ignoring (consumergroup, message) topic:kafka_retention_protect_extended:group)
+                  unless pair:kafka_retention_group_lag_is_one:max
+                or
+                group_topic:kafka_retention_time_to_offsets_expiry_seconds:min < 14400
+                or
+                group_topic:kafka_retention_time_to_offsets_expiry_seconds:min < 14400 * 1.3
+                  and ignoring (alertname, alertstate, alertgroup, severity, owner) ALERTS{alertname="KafkaRetentionLossPredicted", severity="critical", alertstate="firing"}
+              )
+            ), "__name__", "", "message"), "message", "")
           for: 2m
           keep_firing_for: 15m
           labels:
             severity: critical
           annotations:
             description: |-
-              {{if $labels.risk}}Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} has stopped with records unread, and its committed offsets expire {{if lt $value 1.0}}at any moment{{else}}in {{$value | printf "%.0f" | humanizeDuration}}{{end}}. With auto.offset.reset=latest it then skips them.
+              {{if $labels.__name__}}Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}}.{{if lt $value 1e9}} Time left: {{$value | printf "%.0f" | humanizeDuration}}.{{end}}
+              {{$labels.__name__}}{{else}}{{if $labels.risk}}Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} has stopped with records unread, and its committed offsets expire {{if lt $value 1.0}}at any moment{{else}}in {{$value | printf "%.0f" | humanizeDuration}}{{end}}. With auto.offset.reset=latest it then skips them.
               Raising the retention does not help. Start a consumer, or save the offsets; see the runbook.{{else}}{{$unread := false}}{{$age := false}}{{$ageNew := false}}{{$size := false}}{{$sizeNew := false}}{{$sizeLead := false}}{{$ageWas := false}}{{$sizeWas := false}}{{$differ := false}}{{$epoch := false}}{{$staleFor := false}}
               {{- range printf `sort(topic:kafka_retention_description:fact{topic=%[1]q}
                   or pair:kafka_retention_description:fact{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}
@@ -384,36 +469,45 @@ spec:
               {{- else}}To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config {{with $ageNew}}retention.ms={{if lt .Value 1e+18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{if $sizeNew}},{{end}}{{end}}
                 {{- with $sizeNew}}retention.bytes={{if lt .Value 1e+18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{end}}
                 {{- if not (or $ageNew $sizeNew)}}retention.ms=<twice the current value>{{end}}
-              {{- end}}{{end}}
+              {{- end}}{{end}}{{end}}
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
             summary: Consumer group is predicted to lose records to retention.
         - alert: KafkaRetentionLossPredicted
           expr: |-
-            (
-              pair:kafka_retention_group_near_loss_seconds:min < 86400
-                unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min / 2
-                unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 2
-              or
-              pair:kafka_retention_group_near_loss_seconds:min < 86400 * 1.3
-                unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min * 1.3 / 2
-                unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max * 1.3 / 2
-                and ignoring (alertname, alertstate, alertgroup, severity, owner) ALERTS{alertname="KafkaRetentionLossPredicted", severity="warning", alertstate="firing"}
-            )
-              unless pair:kafka_retention_group_lost:max
-              unless pair:kafka_retention_group_retired:max
-              unless pair:kafka_retention_group_unsubscribed:max
-            or
-            group_topic:kafka_retention_time_to_tombstone_removal_seconds:min < 86400
-            or
-            group_topic:kafka_retention_time_to_tombstone_removal_seconds:min < 86400 * 1.3
-              and ignoring (alertname, alertstate, alertgroup, severity, owner) ALERTS{alertname="KafkaRetentionLossPredicted", severity="warning", alertstate="firing"}
+            label_join(label_join((
+              0 * group without (alertname, alertstate, alertgroup, severity, owner) (ALERTS{alertname="KafkaRetentionLossPredicted", severity="warning"})
+                + ignoring (partition, risk, message) group_left (message) bottomk without (message) (1, group_topic:kafka_retention_protected_loss_seconds:min)
+              or ignoring (partition, risk, message) bottomk without (message) (1, group_topic:kafka_retention_protected_loss_seconds:min)
+              or ignoring (message) (
+                (
+                  pair:kafka_retention_group_near_loss_seconds:min < 86400
+                    unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min / 2
+                    unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max / 2
+                  or
+                  pair:kafka_retention_group_near_loss_seconds:min < 86400 * 1.3
+                    unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, partition, status) group_left () topic:kafka_retention_topic_retention_seconds:min * 1.3 / 2
+                    unless pair:kafka_retention_group_near_loss_seconds:min >= ignoring (consumergroup, status) group_left () partition:kafka_retention_partition_effective_retention_seconds:max * 1.3 / 2
+                    and ignoring (alertname, alertstate, alertgroup, severity, owner) ALERTS{alertname="KafkaRetentionLossPredicted", severity="warning", alertstate="firing"}
+                )
+                  unless pair:kafka_retention_group_lost:max
+                  unless pair:kafka_retention_group_retired:max
+                  unless pair:kafka_retention_group_unsubscribed:max
+                  unless ignoring (partition, message) (group_topic:kafka_retention_protected_loss_seconds:min and ignoring (consumergroup, message) topic:kafka_retention_protect_extended:group)
+                or
+                group_topic:kafka_retention_time_to_tombstone_removal_seconds:min < 86400
+                or
+                group_topic:kafka_retention_time_to_tombstone_removal_seconds:min < 86400 * 1.3
+                  and ignoring (alertname, alertstate, alertgroup, severity, owner) ALERTS{alertname="KafkaRetentionLossPredicted", severity="warning", alertstate="firing"}
+              )
+            ), "__name__", "", "message"), "message", "")
           for: 10m
           keep_firing_for: 15m
           labels:
             severity: warning
           annotations:
             description: |-
-              {{if $labels.risk}}Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} may miss tombstones: compaction can remove unread ones {{if lt $value 1.0}}at any moment{{else}}in {{$value | printf "%.0f" | humanizeDuration}}{{end}}.
+              {{if $labels.__name__}}Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}}.{{if lt $value 1e9}} Time left: {{$value | printf "%.0f" | humanizeDuration}}.{{end}}
+              {{$labels.__name__}}{{else}}{{if $labels.risk}}Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} may miss tombstones: compaction can remove unread ones {{if lt $value 1.0}}at any moment{{else}}in {{$value | printf "%.0f" | humanizeDuration}}{{end}}.
               Restart or speed up its consumers, or raise delete.retention.ms; see the runbook.{{else}}{{$unread := false}}{{$age := false}}{{$ageNew := false}}{{$size := false}}{{$sizeNew := false}}{{$sizeLead := false}}{{$ageWas := false}}{{$sizeWas := false}}{{$differ := false}}{{$epoch := false}}{{$staleFor := false}}
               {{- range printf `sort(topic:kafka_retention_description:fact{topic=%[1]q}
                   or pair:kafka_retention_description:fact{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}
@@ -448,7 +542,7 @@ spec:
               {{- else}}To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config {{with $ageNew}}retention.ms={{if lt .Value 1e+18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{if $sizeNew}},{{end}}{{end}}
                 {{- with $sizeNew}}retention.bytes={{if lt .Value 1e+18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{end}}
                 {{- if not (or $ageNew $sizeNew)}}retention.ms=<twice the current value>{{end}}
-              {{- end}}{{end}}
+              {{- end}}{{end}}{{end}}
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
             summary: Consumer group is predicted to lose records to retention.
         - alert: KafkaRetentionGroupStopped
@@ -466,6 +560,7 @@ spec:
               unless pair:kafka_retention_group_lost:max
               unless pair:kafka_retention_group_retired:max
               unless pair:kafka_retention_group_unsubscribed:max
+              unless ignoring (partition, message) (group_topic:kafka_retention_protected_loss_seconds:min and ignoring (consumergroup, message) topic:kafka_retention_protect_extended:group)
           for: 10m
           keep_firing_for: 15m
           labels:
@@ -511,22 +606,31 @@ spec:
             summary: Consumer group has stopped, and retention will soon delete its unread records.
         - alert: KafkaRetentionHalfUsed
           expr: |-
-            (
-              pair:kafka_retention_group_retention_used_ratio:max > 0.5
-              or
-              pair:kafka_retention_group_retention_used_ratio:max > 0.5 * 0.9
-                and ignoring (alertname, alertstate, alertgroup, severity, owner) ALERTS{alertname="KafkaRetentionHalfUsed", severity="warning"}
-            )
-              unless pair:kafka_retention_group_batch:max
-              unless pair:kafka_retention_group_retired:max
-              unless pair:kafka_retention_group_unsubscribed:max
+            label_join(label_join((
+              0 * group without (alertname, alertstate, alertgroup, severity, owner) (ALERTS{alertname="KafkaRetentionHalfUsed", severity="warning"})
+                + ignoring (partition, risk, message) group_left (message) bottomk without (message) (1, group_topic:kafka_retention_protected_half_used_seconds:min)
+              or ignoring (partition, risk, message) bottomk without (message) (1, group_topic:kafka_retention_protected_half_used_seconds:min)
+              or ignoring (message) (
+                (
+                  pair:kafka_retention_group_retention_used_ratio:max > 0.5
+                  or
+                  pair:kafka_retention_group_retention_used_ratio:max > 0.5 * 0.9
+                    and ignoring (alertname, alertstate, alertgroup, severity, owner) ALERTS{alertname="KafkaRetentionHalfUsed", severity="warning"}
+                )
+                  unless pair:kafka_retention_group_batch:max
+                  unless pair:kafka_retention_group_retired:max
+                  unless pair:kafka_retention_group_unsubscribed:max
+                  unless ignoring (partition, message) (group_topic:kafka_retention_protected_half_used_seconds:min and ignoring (consumergroup, message) topic:kafka_retention_protect_extended:group)
+              )
+            ), "__name__", "", "message"), "message", "")
           for: 5m
           keep_firing_for: 5m
           labels:
             severity: warning
           annotations:
             description: |-
-              {{$left := false -}}
+              {{if $labels.__name__}}Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}}.{{if lt $value 1e9}} Time left: {{$value | printf "%.0f" | humanizeDuration}}.{{end}}
+              {{$labels.__name__}}{{else}}{{$left := false -}}
               {{range printf `sort_desc(kafka_retention_group_stopped_loss_timestamp_seconds{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q} - time())` $labels.topic $labels.consumergroup (or $labels.partition "") | query}}
                 {{- $ours := true}}
                 {{- range $k, $v := .Labels}}{{if eq (index $labels $k) $v ""}}{{else if not (eq $k "__name__" "owner" "severity")}}{{$ours = false}}{{end}}{{end}}
@@ -536,7 +640,7 @@ spec:
               {{- if not $left}} There is no estimate of the time left.
               {{- else if lt $left.Value 1.0}} The next retention check may delete unread records.
               {{- else}} Without progress, it loses records in {{printf "%.0f" $left.Value | humanizeDuration}}.{{end}} Restart or speed up its consumers.
-              To buy time, raise the topic's retention. The exporter's status page and the runbook have the command.
+              To buy time, raise the topic's retention. The exporter's status page and the runbook have the command.{{end}}
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionHalfUsed.md
             summary: Consumer group lag has used much of the topic's retention.
     - name: kafka-retention-status
@@ -742,6 +846,9 @@ spec:
           expr: |-
             clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_volume_full_timestamp_seconds[24h])) - time(), 0)
               unless min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_volume_full_timestamp_seconds)
+        # Someone raised the retention while a group was at risk.
+        - record: topic:kafka_retention_raised_seconds:min
+          expr: clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, alert, severity, owner) (last_over_time(kafka_retention_verdict_alert{alert="Raised"}[2m])) - time(), 0)
         - alert: KafkaRetentionDiskFilling
           expr: |-
             volume:kafka_retention_volume_time_to_full_seconds:min < 14400
@@ -786,6 +893,20 @@ spec:
             description: '{{with $labels.topic}}Topic {{.}}{{else}}Many topics{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} {{if $labels.topic}}has{{else}}have{{end}} the finding {{$labels.finding}}. See /api/v1/check on the exporter for the evidence, and the runbook for the fix.'
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionTopicFinding.md
             summary: A topic's retention may not work as intended.
+        - alert: KafkaRetentionRaised
+          expr: |-
+            label_join(label_join((
+              0 * group without (alertname, alertstate, alertgroup, severity, owner) (ALERTS{alertname="KafkaRetentionRaised", severity="info"})
+                + ignoring (partition, risk, message) group_left (message) bottomk without (message) (1, topic:kafka_retention_raised_seconds:min)
+              or ignoring (partition, risk, message) bottomk without (message) (1, topic:kafka_retention_raised_seconds:min)
+            ), "__name__", "", "message"), "message", "")
+          keep_firing_for: 3m
+          labels:
+            severity: info
+          annotations:
+            description: '{{with $labels.topic}}Topic {{.}}{{with $labels.consumergroup}}, group {{printf "%q" .}}{{end}}. {{end}}{{$labels.__name__}}'
+            runbook_url: http://localhost:10059/runbooks/KafkaRetentionRaised.md
+            summary: A topic's retention was raised.
     - name: kafka-retention-descriptions
       rules:
         # retention.ms in seconds, if it is a limit.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"gopkg.in/yaml.v3"
@@ -39,7 +40,7 @@ func RenderKubernetes(o Options) ([]byte, error) {
 		return nil, err
 	}
 	text, err := encodeYAML(compactHeader, head)
-	// One space is enough, and saves 200 bytes.
+	// One space is enough, and saves 100 bytes.
 	return append(text, "spec:\n "+strings.ReplaceAll(strings.TrimSpace(groups), "\n", "\n ")+"\n"...), err
 }
 
@@ -89,20 +90,21 @@ func (e ruleEntry) MarshalYAML() (any, error) {
 }
 
 // groups returns the rule groups. A group is evaluated in order, so each alert shares one with its
-// input. Mimir allows 20 rules in a group by default, which leaves no room for a verdictInput.
+// input. Mimir allows 20 rules in a group by default, which leaves no room for a verdictInput or relay.
 func (o Options) groups() []ruleGroup {
 	global := o.with(Override{})
 	groups := []ruleGroup{
 		global.group("exporter", nil, exporterRules()),
+		o.group("protect", o.protectRecords(), protectRules()),
 		o.group("loss", o.lossRecords(), lossRules()),
 		o.group("status", o.statusRecords(), statusRules()),
-		global.group("cluster", o.volumeRecords(), clusterRules()),
+		global.group("cluster", append(o.volumeRecords(), o.raisedRecord()), append(clusterRules(), raised())),
 	}
 	if !o.Portable {
 		groups = append(groups, o.group("descriptions", factRecords(), nil))
 	}
 	if len(o.Overrides) > 0 {
-		groups = append(groups, o.group("overrides", o.overrideRecords(append(lossRules(), statusRules()...)), nil))
+		groups = append(groups, o.group("overrides", o.overrideRecords(slices.Concat(lossRules(), statusRules(), protectRules())), nil))
 	}
 	return groups
 }
@@ -121,14 +123,12 @@ var unpadded = strings.NewReplacer("{{ ", "{{", " }}", "}}")
 
 func (o Options) entry(r rule) ruleEntry {
 	t := exprContext{o, r}
-	expr, description := r.expr(t), r.description
+	description := r.description
 	if !o.Portable {
 		description = cmp.Or(r.detailed, description)
-	} else if r.input != "" && !r.inputLooksBack {
-		expr = anyOf(expr, t.whileInputIsAbsent())
 	}
 	e := ruleEntry{
-		Alert: r.alert, Labels: t.labels(), Expr: t.withOverriddenLabels(expr),
+		Alert: r.alert, Labels: t.labels(), Expr: t.expression(),
 		Annotations: map[string]string{
 			"summary": r.summary, "description": unpadded.Replace(description),
 			"runbook_url": o.runbook(r.alert),

@@ -20,6 +20,10 @@ type rule struct {
 	nearInput string
 	// verdictInput, if set, is a second input: the time left until a deadline that only the exporter knows.
 	verdictInput string
+	// relay, if set, raises the alert whatever expr says, which may then be nil.
+	relay string
+	// groupIsOptional marks a relay that has series without a group. Overrides do not apply to those.
+	groupIsOptional bool
 	// countsPartitions marks an alert that drops the partition label of its input.
 	countsPartitions bool
 	// inputLooksBack marks an input that outlasts failed scrapes by itself.
@@ -39,6 +43,28 @@ type rule struct {
 type exprContext struct {
 	Options
 	rule
+}
+
+// expression returns the whole expression of the alerting rule.
+func (t exprContext) expression() string {
+	var own string
+	if t.expr != nil {
+		own = t.expr(t)
+	}
+	if t.Portable && t.input != "" && !t.inputLooksBack {
+		own = anyOf(own, t.whileInputIsAbsent())
+	}
+	if t.relay == "" {
+		return t.withOverriddenLabels(own)
+	}
+	if !t.groupIsOptional || len(t.Overrides) == 0 {
+		return messageToName(t.withOverriddenLabels(t.withRelay(own)))
+	}
+	grouped, others := t, t
+	grouped.relay += `{consumergroup!=""}`
+	others.relay += `{consumergroup=""}`
+	return messageToName(anyOf(
+		grouped.withOverriddenLabels(grouped.withRelay("")), labelSetter("severity")(block(others.withRelay("")), string(t.severity))))
 }
 
 // andActive restricts an expression to instances that were pending or firing at the previous

@@ -7,6 +7,7 @@ func exporterRules() []rule {
 	return []rule{
 		exporterDown(),
 		pollStale(),
+		protectDown(),
 		nothingWatched(),
 		stateFileNotWritten(),
 		{

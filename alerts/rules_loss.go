@@ -33,7 +33,7 @@ func lossRules() []rule {
 
 // lossIsNear is the condition on a time to loss. A lag of 1 warns but does not page.
 func lossIsNear(t exprContext) string {
-	expr := block(t.withinHorizon()) + unless(pairLost) + unlessUnused
+	expr := block(t.withinHorizon()) + unless(pairLost) + unlessUnused + unlessRelayed(protectedLoss)
 	if t.severity == Critical {
 		expr += unless(pairLagIsOne)
 	}
@@ -43,15 +43,16 @@ func lossIsNear(t exprContext) string {
 // lossPredicted uses one name for both severities, so that they share a runbook and the critical
 // alert inhibits the warning.
 func lossPredicted(s Severity, wait time.Duration) rule {
-	verdictInput, verdictText := tombstoneDeadline, tombstonesText
+	verdictInput, verdictText, relay := tombstoneDeadline, tombstonesText, protectedLoss
 	if s == Critical {
-		verdictInput, verdictText = expiryDeadline, expiryText
+		verdictInput, verdictText, relay = expiryDeadline, expiryText, protectedPage
 	}
 	unlessVerdict := func(text string) string {
-		return "{{ if $labels.risk }}" + verdictText + "{{ else }}" + text + "{{ end }}"
+		return unlessRelayedText("{{ if $labels.risk }}" + verdictText + "{{ else }}" + text + "{{ end }}")
 	}
 	return rule{
-		alert: "KafkaRetentionLossPredicted", severity: s, escalates: s == Critical, input: pairTimeToLoss, nearInput: pairNearLoss, verdictInput: verdictInput,
+		alert: "KafkaRetentionLossPredicted", severity: s, escalates: s == Critical, input: pairTimeToLoss, nearInput: pairNearLoss,
+		verdictInput: verdictInput, relay: relay,
 		expr: func(t exprContext) string { return anyOf(lossIsNear(t), verdictIsNear(t)) },
 		wait: wait, keepFiring: 15 * time.Minute,
 		summary:     "Consumer group is predicted to lose records to retention.",
@@ -73,17 +74,21 @@ func verdictIsNear(t exprContext) string {
 // halfUsed has a short description, because a cluster-wide incident raises it for every pair at once.
 func halfUsed() rule {
 	return rule{
-		alert: "KafkaRetentionHalfUsed", severity: Warning, input: pairUsed, inputLooksBack: true,
+		alert: "KafkaRetentionHalfUsed", severity: Warning, input: pairUsed, inputLooksBack: true, relay: protectedUsed,
 		// The margin also applies while pending, or a ratio that oscillates around the threshold
 		// would never fire. Batch groups on schedule are expected to lag.
 		expr: func(t exprContext) string {
 			over := t.input + " > " + t.limit(usedThreshold())
-			return block(anyOf(over, over+usedMargin+t.andActive(""))) + unless(pairBatch) + unlessUnused
+			expr := anyOf(over, over+usedMargin+t.andActive(""))
+			if t.Portable { // a raise can lower the ratio an evaluation before the relay is recorded
+				expr = anyOf(expr, "max_over_time("+t.input+rangeOf(t.window(scrapeGap))+") > "+t.limit(usedThreshold())+t.andActive(firing))
+			}
+			return block(expr) + unless(pairBatch) + unlessUnused + unlessRelayed(t.relay)
 		},
 		wait: 5 * time.Minute, keepFiring: 5 * time.Minute,
 		summary:     "Consumer group lag has used much of the topic's retention.",
-		description: usedText + " The exporter's status page shows the time left." + speedUpText,
-		detailed:    usedTimeLeftText + speedUpText,
+		description: unlessRelayedText(usedText + " The exporter's status page shows the time left." + speedUpText),
+		detailed:    unlessRelayedText(usedTimeLeftText + speedUpText),
 	}
 }
 

@@ -45,7 +45,7 @@ func decoded(t *testing.T, text []byte) []rule {
 	return all
 }
 
-// alertNames returns the released alerts and their severities.
+// alertNames returns the alerts of the full rules and their severities.
 func alertNames() map[string][]string {
 	return map[string][]string{
 		"KafkaRetentionLossPredicted":       {"critical", "warning"},
@@ -67,6 +67,9 @@ func alertNames() map[string][]string {
 		"KafkaRetentionStateFileNotWritten": {"warning"},
 		"KafkaRetentionAuditViolated":       {"warning"},
 		"KafkaRetentionClustersMixed":       {"warning"},
+		"KafkaRetentionProtectFailing":      {"critical", "warning"},
+		"KafkaRetentionProtectDown":         {"critical"},
+		"KafkaRetentionRaised":              {"info"},
 	}
 }
 
@@ -105,7 +108,8 @@ func TestEveryAlertSaysWhatToDo(t *testing.T) {
 		if r.KeepFiringFor == "" {
 			t.Errorf("%s: no keep_firing_for", r.Alert)
 		}
-		if strings.Contains(r.Expr, "by (") && r.Alert != "KafkaRetentionClustersMixed" { // which ignores other labels on purpose
+		labeled, _, _ := strings.Cut(r.Expr, "\n  unless on (job, kafka_cluster) ")        // what follows gives the alert no labels
+		if strings.Contains(labeled, "by (") && r.Alert != "KafkaRetentionClustersMixed" { // which ignores other labels on purpose
 			t.Errorf("%s: by() drops the labels of the target: %s", r.Alert, r.Expr)
 		}
 	}
@@ -116,7 +120,8 @@ func TestEveryRuleMergesReplicas(t *testing.T) {
 	raw := regexp.MustCompile(`kafka_retention_\w+`)
 	const selector = `kafka_retention_\w+(?:\{[^}]*\})?`
 	alternatives := regexp.MustCompile(`(\(` + selector + `)(?: or ` + selector + `| or last_over_time\(` + selector + `\[2m\]\))+`)
-	merged := regexp.MustCompile(`(?:(?:min|max|count|group) without|(?:and|unless) ignoring) \(instance, pod, node, pod_template_hash[\w, ]*\) \(+|count by \(job, kafka_cluster, cluster_id\) \(|unless ignoring \((?:state|broker|status|reason)\) kafka`)
+	merged := regexp.MustCompile(`(?:(?:min|max|count|group) without|(?:and|unless) ignoring) \(instance, pod, node, pod_template_hash[\w, ]*\) \(+|count by \(job, kafka_cluster, cluster_id\) \(|unless ignoring \((?:state|broker|status|reason)\) kafka` +
+		`|unless on \(job, kafka_cluster\) kafka|and ignoring \(alert, [\w, ]*\) last_over_time\(kafka|max by \(job, kafka_cluster, topic\) \(|last_over_time\(\w+\[1d\]\)\s+>= bool on`)
 	for _, r := range rendered(t, alerts.Default()) {
 		r.Expr = alternatives.ReplaceAllString(r.Expr, "$1") // inside the same aggregation
 		expr := regexp.MustCompile(`\w+:kafka_retention_\w+:\w+`).ReplaceAllString(r.Expr, "recorded")

@@ -60,6 +60,11 @@ const (
 	plainDeletionText = "retention starts to delete its unread records." + plainBuyTime
 )
 
+// unlessRelayedText replaces a description by the verdict's message, if the alert has one.
+func unlessRelayedText(text string) string {
+	return "{{ if $labels.__name__ }}" + pairText + ".{{ if lt $value 1e9 }} Time left: " + timeLeftText + ".{{ end }}\n" + messageText + "{{ else }}" + text + "{{ end }}"
+}
+
 // Descriptions of the deadlines that come from the exporter's verdict.
 const (
 	expiryText = pairText + " has stopped with records unread, and its committed offsets expire {{ if lt $value 1.0 }}at any moment{{ else }}in " + timeLeftText +

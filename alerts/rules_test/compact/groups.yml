@@ -17,7 +17,7 @@ tests:
       - eval_time: 0m
         alertname: KafkaRetentionRecordsLost
         exp_alerts:
-          - exp_labels: {severity: critical, consumergroup: lost, topic: t, kafka_cluster: east}
+          - exp_labels: {alert: RecordsLost, severity: critical, consumergroup: lost, topic: t, kafka_cluster: east}
             exp_annotations:
               summary: A consumer group has lost records.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionRecordsLost.md
@@ -31,7 +31,7 @@ tests:
       - eval_time: 2m
         alertname: KafkaRetentionLossPredicted
         exp_alerts:
-          - exp_labels: {severity: critical, consumergroup: page, topic: t, owner: shop}
+          - exp_labels: {alert: LossPredicted, severity: critical, consumergroup: page, topic: t, owner: shop}
             exp_annotations:
               summary: A consumer group is predicted to lose records.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
@@ -45,7 +45,7 @@ tests:
       - eval_time: 5m
         alertname: KafkaRetentionHalfUsed
         exp_alerts:
-          - exp_labels: {severity: info, consumergroup: "a b&c\n", topic: t}
+          - exp_labels: {alert: HalfUsed, severity: info, consumergroup: "a b&c\n", topic: t}
             exp_annotations:
               summary: Lag has used much of the retention.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionHalfUsed.md
@@ -59,7 +59,7 @@ tests:
       - eval_time: 10m
         alertname: KafkaRetentionNotConsumed
         exp_alerts:
-          - exp_labels: {severity: warning, consumergroup: left, topic: t, status: left}
+          - exp_labels: {alert: NotConsumed, severity: warning, consumergroup: left, topic: t, status: left}
             exp_annotations:
               summary: A group is not reading its records.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionNotConsumed.md
@@ -73,7 +73,7 @@ tests:
       - eval_time: 10m
         alertname: KafkaRetentionFailoverExposed
         exp_alerts:
-          - exp_labels: {severity: warning, consumergroup: exposed, topic: t}
+          - exp_labels: {alert: FailoverExposed, severity: warning, consumergroup: exposed, topic: t}
             exp_annotations:
               summary: A leader change would lose unread records.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionFailoverExposed.md
@@ -84,7 +84,7 @@ tests:
       - eval_time: 10m
         alertname: KafkaRetentionLossPredicted
         exp_alerts:
-          - exp_labels: {severity: critical, consumergroup: page, topic: t, owner: shop}
+          - exp_labels: {alert: LossPredicted, severity: critical, consumergroup: page, topic: t, owner: shop}
             exp_annotations:
               summary: A consumer group is predicted to lose records.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
@@ -92,7 +92,7 @@ tests:
                 Group page on topic t. Time left: 1h 52m.
                 Why.
                 http://localhost:10059/group?name=page
-          - exp_labels: {severity: warning, consumergroup: warn, topic: t}
+          - exp_labels: {alert: LossPredicted, severity: warning, consumergroup: warn, topic: t}
             exp_annotations:
               summary: A consumer group is predicted to lose records.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
@@ -106,7 +106,7 @@ tests:
       - eval_time: 15m
         alertname: KafkaRetentionForecastMissing
         exp_alerts:
-          - exp_labels: {severity: warning, consumergroup: hidden, reason: unreadable}
+          - exp_labels: {alert: ForecastMissing, severity: warning, consumergroup: hidden, reason: unreadable}
             exp_annotations:
               summary: A group has no forecast.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionForecastMissing.md
@@ -137,7 +137,7 @@ tests:
       - eval_time: 3m
         alertname: KafkaRetentionLossPredicted
         exp_alerts:
-          - exp_labels: {severity: critical, consumergroup: g, topic: t}
+          - exp_labels: {alert: LossPredicted, severity: critical, consumergroup: g, topic: t}
             exp_annotations:
               summary: A consumer group is predicted to lose records.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
@@ -148,7 +148,7 @@ tests:
       - eval_time: 3m
         alertname: KafkaRetentionRecordsLost
         exp_alerts:
-          - exp_labels: {severity: critical, consumergroup: g, topic: t}
+          - exp_labels: {alert: RecordsLost, severity: critical, consumergroup: g, topic: t}
             exp_annotations:
               summary: A consumer group has lost records.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionRecordsLost.md
@@ -175,7 +175,7 @@ tests:
       - eval_time: 20m
         alertname: KafkaRetentionLossPredicted
         exp_alerts:
-          - exp_labels: {severity: critical, consumergroup: g, topic: t, env: prod}
+          - exp_labels: {alert: LossPredicted, severity: critical, consumergroup: g, topic: t, env: prod}
             exp_annotations:
               summary: A consumer group is predicted to lose records.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
@@ -183,7 +183,7 @@ tests:
                 Group g on topic t. Time left: 1h.
                 C.
                 http://localhost:10059/group?name=g
-          - exp_labels: {severity: warning, consumergroup: g, topic: t, env: test}
+          - exp_labels: {alert: LossPredicted, severity: warning, consumergroup: g, topic: t, env: test}
             exp_annotations:
               summary: A consumer group is predicted to lose records.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md

@@ -7,176 +7,101 @@ metadata:
     app.kubernetes.io/name: kafka-retention-exporter
 spec:
  groups:
- - name: kafka-retention
-   rules:
-   # The message moves to __name__, outside the alert's identity.
-   - alert: KafkaRetentionRecordsLost
-     expr: |
-       label_replace(label_join(bottomk without (message) (1, clamp_min(
-       min without (alert,instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart) (
-         kafka_retention_verdict_alert{alert="RecordsLost"}
-       ) - time(), 0)), "__name__", "", "message"), "message", "", "", "")
-     keep_firing_for: 10m
-     annotations:
-       summary: A consumer group has lost records.
-       runbook_url: http://localhost:10059/runbooks/KafkaRetentionRecordsLost.md
-       description: &group |-
-         Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}}{{with $labels.topic}} on topic {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}}.{{if lt $value 1e9}} Time left: {{humanizeDuration $value|reReplaceAll ` 0.*|( \w+).*|\.\d+` "$1"}}.{{end}}
-         {{$labels.__name__}}
-         http://localhost:10059/group?name={{urlquery $labels.consumergroup}}
-   - alert: KafkaRetentionLossPredicted
-     expr: |
-       label_replace(label_join(bottomk without (message) (1, clamp_min(
-       min without (alert,instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart) (
-         kafka_retention_verdict_alert{alert="LossPredicted", severity="critical"}
-         or last_over_time(kafka_retention_verdict_alert{alert="LossPredicted", severity="critical"}[2m]) unless on (instance) kafka_retention_up == 1
-         or ignoring (severity,message,instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)
-           kafka_retention_verdict_alert{alert="LossPredicted"} and on (job, kafka_cluster, consumergroup, topic) kafka_retention_verdict_alert{alert="LossPredicted"} offset 8m
-       ) - time(), 0)), "__name__", "", "message"), "message", "", "", "")
-     for: 2m
-     keep_firing_for: 10m
-     annotations:
-       summary: A consumer group is predicted to lose records.
-       runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
-       description: *group
-   - alert: KafkaRetentionHalfUsed
-     expr: |
-       label_replace(label_join(bottomk without (message) (1, clamp_min(
-       min without (alert,instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart) (
-         last_over_time(kafka_retention_verdict_alert{alert="HalfUsed"}[2m])
-       ) - time(), 0)), "__name__", "", "message"), "message", "", "", "")
-     for: 5m
-     keep_firing_for: 8m
-     annotations:
-       summary: Lag has used much of the retention.
-       runbook_url: http://localhost:10059/runbooks/KafkaRetentionHalfUsed.md
-       description: *group
-   - alert: KafkaRetentionNotConsumed
-     expr: |
-       label_replace(label_join(bottomk without (message) (1, clamp_min(
-       min without (alert,instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart) (
-         last_over_time(kafka_retention_verdict_alert{alert="NotConsumed"}[2m])
-       ) - time(), 0)), "__name__", "", "message"), "message", "", "", "")
-     for: 10m
-     keep_firing_for: 8m
-     annotations:
-       summary: A group is not reading its records.
-       runbook_url: http://localhost:10059/runbooks/KafkaRetentionNotConsumed.md
-       description: *group
-   - alert: KafkaRetentionFailoverExposed
-     expr: |
-       label_replace(label_join(bottomk without (message) (1, clamp_min(
-       min without (alert,instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart) (
-         last_over_time(kafka_retention_verdict_alert{alert="FailoverExposed"}[2m])
-       ) - time(), 0)), "__name__", "", "message"), "message", "", "", "")
-     for: 10m
-     keep_firing_for: 8m
-     annotations:
-       summary: A leader change would lose unread records.
-       runbook_url: http://localhost:10059/runbooks/KafkaRetentionFailoverExposed.md
-       description: *group
-   - alert: KafkaRetentionForecastMissing
-     expr: |
-       label_replace(label_join(bottomk without (message) (1, clamp_min(
-       min without (alert,instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart) (
-         last_over_time(kafka_retention_verdict_alert{alert="ForecastMissing"}[2m])
-       ) - time(), 0)), "__name__", "", "message"), "message", "", "", "")
-     for: 15m
-     keep_firing_for: 8m
-     annotations:
-       summary: A group has no forecast.
-       runbook_url: http://localhost:10059/runbooks/KafkaRetentionForecastMissing.md
-       description: *group
-   - alert: KafkaRetentionExporterDown
-     expr: |
-       max without (instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart) (
-         kafka_retention_up + 1 or 0 * last_over_time(kafka_retention_up[1d])
-         or (kafka_retention_sidecar_up + 1 or 0 * last_over_time(kafka_retention_sidecar_up[1d]))
-         and on (job, kafka_cluster, broker) kafka_retention_broker_up == 1
-         unless on (job, kafka_cluster) (kafka_retention_up == 1 unless ignoring (broker) kafka_retention_sidecar_up)
-       ) == 0 or absent(last_over_time(kafka_retention_up[1d]))
-     for: 5m
-     keep_firing_for: 5m
-     labels: {severity: critical}
-     annotations:
-       summary: The Kafka retention exporter is down.
-       runbook_url: http://localhost:10059/runbooks/KafkaRetentionExporterDown.md
-       description: Losses go unreported. Restart it or fix the scrape.
-   - alert: KafkaRetentionPollStale
-     expr: |
-       max without (instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart) (
-         kafka_retention_up == 1 or kafka_retention_last_poll_timestamp_seconds >= time() - 300 or kafka_retention_up
-         or kafka_retention_sidecar_up and on (job, kafka_cluster, broker) kafka_retention_broker_up == 1
-         unless on (job, kafka_cluster) (kafka_retention_up == 1 unless ignoring (broker) kafka_retention_sidecar_up)
-       ) == 0
-     for: 5m
-     keep_firing_for: 5m
-     labels: {severity: critical}
-     annotations:
-       summary: The exporter cannot reach Kafka.
-       runbook_url: http://localhost:10059/runbooks/KafkaRetentionPollStale.md
-       description: Losses go unreported. Its log has the cause.
-   - alert: KafkaRetentionExporterTooOld
-     expr: |
-       max without (instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart) (
-         kafka_retention_up unless ignoring (severity) kafka_retention_verdict_threshold_seconds)
-     for: 10m
-     keep_firing_for: 5m
-     labels: {severity: critical}
-     annotations:
-       summary: An exporter is too old for these rules.
-       runbook_url: http://localhost:10059/runbooks/KafkaRetentionExporterTooOld.md
-       description: Losses go unreported. Upgrade it.
-   - alert: KafkaRetentionNothingWatched
-     expr: |
-       max without (kind,consumergroup,topic,partition,instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart) (
-         kafka_retention_groups{kind="watched"} or kafka_retention_group_lost_records_total + 1) == 0
-     for: 15m
-     keep_firing_for: 15m
-     labels: {severity: warning}
-     annotations:
-       summary: The exporter monitors no groups.
-       runbook_url: http://localhost:10059/runbooks/KafkaRetentionNothingWatched.md
-       description: Check its ACLs and group filters.
-   - alert: KafkaRetentionStateFileNotWritten
-     expr: max without (instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart) (kafka_retention_state_file_write_failing) == 1
-     for: 15m
-     keep_firing_for: 5m
-     labels: {severity: warning}
-     annotations:
-       summary: The exporter cannot write its state file.
-       runbook_url: http://localhost:10059/runbooks/KafkaRetentionStateFileNotWritten.md
-       description: See its log, before any restart.
-   - alert: KafkaRetentionClustersMixed
-     expr: count by (job, kafka_cluster) (count by (job, kafka_cluster, cluster_id) (kafka_retention_cluster_info)) > 1
-     for: 10m
-     keep_firing_for: 10m
-     labels: {severity: warning}
-     annotations:
-       summary: Several Kafka clusters have the same labels.
-       runbook_url: http://localhost:10059/runbooks/KafkaRetentionClustersMixed.md
-       description: Give each its own kafka_cluster label.
-   - alert: KafkaRetentionAuditViolated
-     expr: |
-       max without (instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart) (
-         increase(kafka_retention_audit_floor_violations_total{cause="unexplained"}[1h])) > 0
-     keep_firing_for: 1h
-     labels: {severity: warning}
-     annotations:
-       summary: Records were deleted before their floor.
-       runbook_url: http://localhost:10059/runbooks/KafkaRetentionAuditViolated.md
-       description: Do not rely on floors.
-   - alert: KafkaRetentionDiskFilling
-     expr: |
-       clamp_min(min without (alertname,alertstate,alertgroup,instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart) (
-         kafka_retention_volume_full_timestamp_seconds - time() < ignoring (broker, dir, severity) group_left (severity) kafka_retention_verdict_threshold_seconds{severity="critical"}
-         or max_over_time(kafka_retention_volume_full_timestamp_seconds[5m]) - time() < ignoring (broker, dir, severity) group_left (severity) kafka_retention_verdict_threshold_seconds{severity="warning"}
-         or Inf * ALERTS{alertname="KafkaRetentionDiskFilling"} and on (job, kafka_cluster, broker, dir) last_over_time(kafka_retention_volume_full_timestamp_seconds[24h])
-           unless on (job, kafka_cluster, broker, dir) kafka_retention_volume_full_timestamp_seconds), 0)
-     for: 5m
-     keep_firing_for: 15m
-     annotations:
-       summary: A broker's volume will fill up.
-       runbook_url: http://localhost:10059/runbooks/KafkaRetentionDiskFilling.md
-       description: |-
-         Broker {{$labels.broker}}, directory {{$labels.dir}}.{{if lt $value 1e9}} Time left: {{humanizeDuration $value|reReplaceAll ` 0.*|( \w+).*|\.\d+` "$1"}}.{{end}}
+ -
+  name: kafka-retention
+  rules:
+  - alert: KafkaRetentionRecordsLost
+    expr: label_join(label_join(bottomk without(message)(1,clamp_min(min without(instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)(kafka_retention_verdict_alert{alert="RecordsLost"})-time(),0)),"__name__","","message"),"message","")
+    keep_firing_for: 10m
+    annotations:
+      summary: A consumer group has lost records.
+      runbook_url: &r "http://localhost:10059/runbooks/KafkaRetention{{$labels.alert}}.md"
+      description: &g |-
+        Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}}{{with $labels.topic}} on topic {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}}.{{if lt $value 1e9}} Time left: {{humanizeDuration $value|reReplaceAll ` 0.*|( \w+).*|\.\d+` "$1"}}.{{end}}
+        {{$labels.__name__}}
+        http://localhost:10059/group?name={{urlquery $labels.consumergroup}}
+  - alert: KafkaRetentionLossPredicted
+    expr: label_join(label_join(bottomk without(message)(1,clamp_min(min without(instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)(kafka_retention_verdict_alert{alert="LossPredicted",severity="critical"}or last_over_time(kafka_retention_verdict_alert{alert="LossPredicted",severity="critical"}[2m])unless on(instance)kafka_retention_up==1 or ignoring(severity,message,instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)kafka_retention_verdict_alert{alert="LossPredicted"}and on(job,kafka_cluster,consumergroup,topic)kafka_retention_verdict_alert{alert="LossPredicted"}offset 8m)-time(),0)),"__name__","","message"),"message","")
+    for: 2m
+    keep_firing_for: 10m
+    annotations: {summary: A consumer group is predicted to lose records., runbook_url: *r, description: *g}
+  - alert: KafkaRetentionHalfUsed
+    expr: label_join(label_join(bottomk without(message)(1,clamp_min(min without(instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)(last_over_time(kafka_retention_verdict_alert{alert="HalfUsed"}[2m]))-time(),0)),"__name__","","message"),"message","")
+    for: 5m
+    keep_firing_for: 8m
+    annotations: {summary: Lag has used much of the retention., runbook_url: *r, description: *g}
+  - alert: KafkaRetentionNotConsumed
+    expr: label_join(label_join(bottomk without(message)(1,clamp_min(min without(instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)(last_over_time(kafka_retention_verdict_alert{alert="NotConsumed"}[2m]))-time(),0)),"__name__","","message"),"message","")
+    for: 10m
+    keep_firing_for: 8m
+    annotations: {summary: A group is not reading its records., runbook_url: *r, description: *g}
+  - alert: KafkaRetentionFailoverExposed
+    expr: label_join(label_join(bottomk without(message)(1,clamp_min(min without(instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)(last_over_time(kafka_retention_verdict_alert{alert="FailoverExposed"}[2m]))-time(),0)),"__name__","","message"),"message","")
+    for: 10m
+    keep_firing_for: 8m
+    annotations: {summary: A leader change would lose unread records., runbook_url: *r, description: *g}
+  - alert: KafkaRetentionForecastMissing
+    expr: label_join(label_join(bottomk without(message)(1,clamp_min(min without(instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)(last_over_time(kafka_retention_verdict_alert{alert="ForecastMissing"}[2m]))-time(),0)),"__name__","","message"),"message","")
+    for: 15m
+    keep_firing_for: 8m
+    annotations: {summary: A group has no forecast., runbook_url: *r, description: *g}
+  - alert: KafkaRetentionProtectFailing
+    expr: label_join(label_join(bottomk without(message)(1,min without(instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)(kafka_retention_verdict_alert{alert="ProtectFailing"}or last_over_time(kafka_retention_verdict_alert{alert="ProtectFailing"}[2m])unless on(job,kafka_cluster)kafka_retention_protect_topics)),"__name__","","message"),"message","")
+    for: 2m
+    keep_firing_for: 10m
+    annotations: {summary: Loss protection is failing., runbook_url: *r, description: &t '{{with $labels.topic}}Topic {{.}}{{with $labels.consumergroup}}, group {{printf "%q" .}}{{end}}. {{end}}{{$labels.__name__}}'}
+  - alert: KafkaRetentionRaised
+    expr: label_join(label_join(bottomk without(message)(1,min without(instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)(last_over_time(kafka_retention_verdict_alert{alert="Raised"}[5m]))),"__name__","","message"),"message","")
+    annotations: {summary: A topic's retention was raised., runbook_url: *r, description: *t}
+  - alert: KafkaRetentionProtectDown
+    expr: last_over_time(max without(instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)(last_over_time(kafka_retention_protect_extensions[1m]))[24h:1m])>0 unless on(job,kafka_cluster)kafka_retention_protect_topics
+    for: 5m
+    keep_firing_for: 5m
+    labels: &c {severity: critical}
+    annotations: {summary: A topic is extended and protect is down., runbook_url: http://localhost:10059/runbooks/KafkaRetentionProtectDown.md, description: Start it or run protect release.}
+  - alert: KafkaRetentionExporterDown
+    expr: max without(instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)(kafka_retention_up+1 or 0*last_over_time(kafka_retention_up[1d])or(kafka_retention_sidecar_up+1 or 0*last_over_time(kafka_retention_sidecar_up[1d]))and on(job,kafka_cluster,broker)kafka_retention_broker_up==1 unless on(job,kafka_cluster)(kafka_retention_up==1 unless ignoring(broker)kafka_retention_sidecar_up))==0 or absent(last_over_time(kafka_retention_up[1d]))
+    for: 5m
+    keep_firing_for: 5m
+    labels: *c
+    annotations: {summary: The Kafka retention exporter is down., runbook_url: http://localhost:10059/runbooks/KafkaRetentionExporterDown.md, description: Losses go unreported. Restart it or fix the scrape.}
+  - alert: KafkaRetentionPollStale
+    expr: max without(instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)(kafka_retention_up==1 or kafka_retention_last_poll_timestamp_seconds>=time()-300 or kafka_retention_up or kafka_retention_sidecar_up and on(job,kafka_cluster,broker)kafka_retention_broker_up==1 unless on(job,kafka_cluster)(kafka_retention_up==1 unless ignoring(broker)kafka_retention_sidecar_up))==0
+    for: 5m
+    keep_firing_for: 5m
+    labels: *c
+    annotations: {summary: The exporter cannot reach Kafka., runbook_url: http://localhost:10059/runbooks/KafkaRetentionPollStale.md, description: Losses go unreported. Its log has the cause.}
+  - alert: KafkaRetentionExporterTooOld
+    expr: max without(instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)(kafka_retention_up unless ignoring(severity)kafka_retention_verdict_threshold_seconds)
+    for: 10m
+    keep_firing_for: 5m
+    labels: *c
+    annotations: {summary: An exporter is too old for these rules., runbook_url: http://localhost:10059/runbooks/KafkaRetentionExporterTooOld.md, description: Losses go unreported. Upgrade it.}
+  - alert: KafkaRetentionNothingWatched
+    expr: max without(kind,consumergroup,topic,partition,instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)(kafka_retention_groups{kind="watched"}or kafka_retention_group_lost_records_total+1)==0
+    for: 15m
+    keep_firing_for: 15m
+    labels: &w {severity: warning}
+    annotations: {summary: The exporter monitors no groups., runbook_url: http://localhost:10059/runbooks/KafkaRetentionNothingWatched.md, description: Check its ACLs and group filters.}
+  - alert: KafkaRetentionStateFileNotWritten
+    expr: max without(instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)(kafka_retention_state_file_write_failing)==1
+    for: 15m
+    keep_firing_for: 5m
+    labels: *w
+    annotations: {summary: The exporter cannot write its state file., runbook_url: http://localhost:10059/runbooks/KafkaRetentionStateFileNotWritten.md, description: See its log before any restart.}
+  - alert: KafkaRetentionClustersMixed
+    expr: count by(job,kafka_cluster)(count by(job,kafka_cluster,cluster_id)(kafka_retention_cluster_info))>1
+    for: 10m
+    keep_firing_for: 10m
+    labels: *w
+    annotations: {summary: Several Kafka clusters have the same labels., runbook_url: http://localhost:10059/runbooks/KafkaRetentionClustersMixed.md, description: Give each its own kafka_cluster label.}
+  - alert: KafkaRetentionAuditViolated
+    expr: max without(instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)(increase(kafka_retention_audit_floor_violations_total{cause="unexplained"}[1h]))>0
+    keep_firing_for: 1h
+    labels: *w
+    annotations: {summary: Records were deleted before their floor., runbook_url: http://localhost:10059/runbooks/KafkaRetentionAuditViolated.md, description: Do not rely on floors.}
+  - alert: KafkaRetentionDiskFilling
+    expr: clamp_min(min without(alertname,alertstate,alertgroup,instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)(kafka_retention_volume_full_timestamp_seconds-time()<ignoring(broker,dir,severity)group_left(severity)kafka_retention_verdict_threshold_seconds{severity="critical"}or max_over_time(kafka_retention_volume_full_timestamp_seconds[5m])-time()<ignoring(broker,dir,severity)group_left(severity)kafka_retention_verdict_threshold_seconds{severity="warning"}or Inf*ALERTS{alertname="KafkaRetentionDiskFilling"}and on(job,kafka_cluster,broker,dir)last_over_time(kafka_retention_volume_full_timestamp_seconds[24h])unless on(job,kafka_cluster,broker,dir)kafka_retention_volume_full_timestamp_seconds),0)
+    for: 5m
+    keep_firing_for: 15m
+    annotations: {summary: A broker's volume will fill up., runbook_url: http://localhost:10059/runbooks/KafkaRetentionDiskFilling.md, description: 'Broker {{$labels.broker}}, directory {{$labels.dir}}.{{if lt $value 1e9}} Time left: {{humanizeDuration $value|reReplaceAll ` 0.*|( \w+).*|\.\d+` "$1"}}.{{end}}'}
