@@ -69,6 +69,9 @@ func (t *topic) watchGroups() {
 		}
 	}
 	r := &t.record
+	for i, g := range r.Groups {
+		r.Groups[i].Suspended = g.Suspended && t.staysSuspended(g)
+	}
 	r.Groups = slices.DeleteFunc(r.Groups, t.isDone)
 	r.Yielded = r.Yielded && r.suspended()
 	if !t.extended {
@@ -98,6 +101,9 @@ func (t *topic) needOf(from int, pairs []predictor.Forecast) need {
 			continue
 		}
 		floor, known := rollback.Floor(present, now).Get()
+		if !known && now.State == model.Known(predictor.Lost) {
+			continue // the next deletion is unknown for a few polls after a start
+		}
 		if !known {
 			floor, n.noFloor = now.Stopped.Or(model.Forever), true
 		}
@@ -115,21 +121,22 @@ func lossTime(r *predictor.Report, f *predictor.Forecast) model.Maybe[model.Inst
 	return rollback.Floor(r, f)
 }
 
-// isDone reports whether a group can leave the record.
-func (t *topic) isDone(g Group) bool {
+// staysSuspended reports whether a suspended group has yet to recover, by the retention that it had at first.
+func (t *topic) staysSuspended(g Group) bool {
 	original := maps.Clone(t.present)
 	for _, l := range t.record.Limits {
 		original[l.Key] = l.Original.Value
 	}
-	pairs := pairsOf(t.under(original), g.Name)
-	switch {
-	case !t.extended && !g.Suspended:
-		return true
-	case !slices.ContainsFunc(pairs, hasOffset):
-		// The predictor keeps expired offsets, so those that vanish from one poll to the next were deleted.
-		return !t.unread(g.Name) && (!t.extended || t.in.Memory[t.name].committed[g.Name])
+	return t.unread(g.Name) || !t.recovered(pairsOf(t.under(original), g.Name))
+}
+
+// isDone reports whether a group can leave the record. It stays during the page for the end, which is addressed to it.
+func (t *topic) isDone(g Group) bool {
+	if !t.extended {
+		return !g.Suspended && !t.record.endedUnsafely(t.in.Now)
 	}
-	return g.Suspended && t.recovered(pairs)
+	// The predictor keeps expired offsets, so those that vanish from one poll to the next were deleted.
+	return t.in.Memory[t.name].committed[g.Name] && !t.unread(g.Name) && !slices.ContainsFunc(pairsOf(t.under(t.restored), g.Name), hasOffset)
 }
 
 // unread reports whether a group may have offsets that this poll lacks.

@@ -201,6 +201,7 @@ func (r *raise) set(next values, end model.Instant) {
 	}
 	if !r.extended {
 		intent.Start, intent.End = r.in.Now, end
+		intent.Groups = slices.DeleteFunc(intent.Groups, func(g Group) bool { return !g.Suspended })
 		r.noteGroups(intent)
 	}
 	for _, key := range Keys() {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"kafka-retention-exporter/internal/threshold"
 	"kafka-retention-exporter/model"
 )
 
@@ -94,6 +95,11 @@ func (r *Record) group(name string) *Group {
 
 func (r *Record) suspended() bool {
 	return slices.ContainsFunc(r.Groups, func(g Group) bool { return g.Suspended })
+}
+
+// endedUnsafely reports whether the last change was a restore that still pages.
+func (r *Record) endedUnsafely(now model.Instant) bool {
+	return r.Unsafe != "" && now.Sub(r.At).Duration() < threshold.RecentLoss
 }
 
 // clone copies all but Written and Offsets, which are replaced rather than modified.

@@ -107,9 +107,11 @@ func (r report) addForeignChange() {
 	}
 	p := problem(ForeignChange, "Someone else has changed "+cmp.Or(strings.Join(changed, " and "), "its retention")+
 		", so protect leaves it alone until the group has recovered. If Strimzi or Terraform manages the topic, raise the retention there.")
-	for _, group := range r.groups() {
-		p.Critical = slices.ContainsFunc(r.needs, func(n need) bool { return n.group == group && n.loss != model.Forever })
-		r.add(p, group)
+	for _, g := range r.record.Groups {
+		if g.Suspended {
+			p.Critical = slices.ContainsFunc(r.needs, func(n need) bool { return n.group == g.Name && n.loss != model.Forever })
+			r.add(p, g.Name)
+		}
 	}
 }
 
@@ -152,14 +154,14 @@ func (r report) addExtensionProblems() {
 // addEnd pages for a while after a restore that was not safe.
 func (r report) addEnd() {
 	record := &r.record
-	if record.Unsafe != "" && r.in.Now.Sub(record.At).Duration() < threshold.RecentLoss {
+	if record.endedUnsafely(r.in.Now) {
 		why := map[Reason]string{MaxDuration: "at max_duration", LowDiskSpace: "for lack of disk space", Released: "by force"}[record.Reason]
 		p := problem(Ended, "The original retention was restored "+why+", although "+record.Unsafe+".")
 		p.Critical = true
 		r.add(p, r.groups()...)
 	}
 	if record.suspended() && !record.Yielded {
-		r.note("It is not raised again for " + human.Escape(human.List(r.groups(), 3)) + " before a recovery.")
+		r.note("It is not raised again for its groups before they have recovered.")
 	}
 }
 
@@ -213,6 +215,9 @@ func (r report) protectedUntil(group string) model.Maybe[model.Instant] {
 			continue
 		}
 		loss, known := lossTime(under, &f).Get()
+		if !known && !wasTold { // as while its rate is unknown
+			loss, known = f.Stopped.Get()
+		}
 		if !known {
 			return model.MaybeOf(min(told, r.record.End), wasTold)
 		}
