@@ -1,0 +1,241 @@
+package protectsim
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"kafka-retention-exporter/internal/protect"
+	"kafka-retention-exporter/model"
+)
+
+// call is a method of protect.Cluster or protect.Store.
+type call string
+
+const (
+	describe call = "Describe"
+	logDirs  call = "LogDirs"
+	alter    call = "Alter"
+	load     call = "Load"
+	acquire  call = "Acquire"
+	commit   call = "Commit"
+)
+
+// failure is how a call goes wrong.
+type failure int
+
+const (
+	none    failure = iota
+	refused         // it has no effect
+	unheard         // a write is applied and returns an error; a read returns old or partial data
+	delayed         // a write returns an error and is applied later; a read is as for unheard
+)
+
+// faults disturb the processes. Each may be nil.
+type faults struct {
+	// boundary runs in a process before and after each call. It may crash or pause it.
+	boundary func(p *process, c call, after bool)
+	// failure also returns how old the data is, or how late the write.
+	failure func(p *process, c call) (failure, model.Millis)
+	gaps    func() gaps
+}
+
+const latency model.Millis = 5 // each way
+
+var errInjected = errors.New("injected failure")
+
+// do makes a call. Its effect runs between the two boundaries.
+func (p *process) do(c call, effect func(f failure, by model.Millis)) {
+	p.step.read = nil
+	p.cross(c, false)
+	f, by := none, model.Millis(0)
+	if p.w.faults.failure != nil {
+		f, by = p.w.faults.failure(p, c)
+	}
+	if f != none {
+		p.w.logf("%s: %s fails in way %d", p.name, c, f)
+		p.step.disturbed = true
+	}
+	effect(f, by)
+	p.cross(c, true)
+}
+
+func (p *process) cross(c call, after bool) {
+	p.sleep(latency)
+	if p.w.faults.boundary != nil {
+		p.w.faults.boundary(p, c, after)
+	}
+}
+
+func (p *process) Describe(_ context.Context, topics []string) map[string]protect.Description {
+	out := map[string]protect.Description{}
+	p.do(describe, func(f failure, _ model.Millis) {
+		p.step.read = map[*topic]int{}
+		for _, name := range topics {
+			out[name] = protect.Description{Err: errInjected}
+			if f != refused {
+				out[name] = p.describe(p.w.topic(name), f != none)
+			}
+		}
+	})
+	return out
+}
+
+// describe takes the ID from the first replica that responds, which if partial is the only one.
+func (p *process) describe(t *topic, partial bool) protect.Description {
+	d := protect.Description{Replicas: map[model.BrokerID]map[protect.Key]protect.Config{}}
+	oldest := len(t.versions) - 1
+	for _, b := range p.w.brokers {
+		hosts := slices.ContainsFunc(t.partitions, func(part *partition) bool { return slices.Contains(part.replicas, b.id) })
+		if b.down || !hosts || partial && len(d.Replicas) > 0 {
+			continue
+		}
+		shown := p.w.shown(t, b.id)
+		v := t.versions[shown]
+		if oldest = min(oldest, shown); len(d.Replicas) == 0 {
+			d.ID = v.id
+		}
+		d.Replicas[b.id] = map[protect.Key]protect.Config{}
+		for key, value := range v.defaults {
+			d.Replicas[b.id][key] = protect.Config{Setting: v.setting(v.overrides, key), Default: value}
+		}
+	}
+	p.step.read[t] = oldest
+	p.step.disturbed = p.step.disturbed || oldest < len(t.versions)-1 && p.step.committed == nil
+	return d
+}
+
+func (p *process) LogDirs(_ context.Context, topics []string) (dirs []protect.LogDir, err error) {
+	p.do(logDirs, func(f failure, _ model.Millis) {
+		for _, b := range p.w.brokers {
+			if b.down || f == refused || f != none && b.id == 0 {
+				err = errInjected
+				continue
+			}
+			dir := p.w.logDir(b)
+			maps.DeleteFunc(dir.Sizes, func(key model.PartitionKey, _ model.Bytes) bool { return !slices.Contains(topics, key.Topic) })
+			dirs = append(dirs, dir)
+		}
+		p.step.dirs = dirs
+	})
+	return dirs, err
+}
+
+// Alter ignores the deadline of its context, like a process that is paused just after it has checked that.
+func (p *process) Alter(_ context.Context, changes map[string]map[protect.Key]protect.Setting) map[string]error {
+	var writes []*write
+	for _, name := range slices.Sorted(maps.Keys(changes)) {
+		writes = append(writes, p.w.checker.sent(p, p.w.topic(name), maps.Clone(changes[name])))
+	}
+	errs := map[string]error{}
+	p.do(alter, func(f failure, by model.Millis) {
+		for _, wr := range writes {
+			switch f {
+			case none, unheard:
+				p.w.apply(wr)
+			case delayed:
+				p.w.after(by, func() { p.w.apply(wr) })
+			case refused:
+			}
+			if f != none {
+				errs[wr.topic.name] = errInjected
+			}
+		}
+	})
+	return errs
+}
+
+func (w *world) apply(wr *write) {
+	w.logf("%s writes %v to %s: %s", wr.by.name, wr.settings, wr.topic.name, wr.reason)
+	w.checker.applied(wr)
+	v := *wr.topic.config()
+	for key, s := range wr.settings {
+		v.overrides = v.overrides.with(key, s)
+	}
+	v.foreign = false
+	w.configure(wr.topic, v)
+}
+
+// store is the state topic.
+type store struct {
+	epoch int
+	// history has its content after each commit.
+	history []content
+}
+
+type content struct {
+	at     model.Instant
+	by     *process
+	values map[string][]byte
+}
+
+func (s *store) asOf(at model.Instant) content {
+	for _, c := range slices.Backward(s.history) {
+		if c.at <= at {
+			return c
+		}
+	}
+	return content{}
+}
+
+func (p *process) Load(context.Context) (values map[string][]byte, err error) {
+	p.do(load, func(f failure, age model.Millis) {
+		if f == none {
+			age = 0
+		}
+		if values = p.w.store.asOf(p.w.now.Add(-age)).values; f == refused {
+			values, err = nil, errInjected
+		}
+	})
+	return values, err
+}
+
+func (p *process) Acquire(context.Context) (values map[string][]byte, err error) {
+	p.w.checker.writes(p, acquire)
+	p.do(acquire, func(f failure, _ model.Millis) {
+		s := &p.w.store
+		if f != refused {
+			p.w.checker.acquired(p)
+			s.epoch++
+		}
+		if f != none {
+			err = errInjected
+			return
+		}
+		p.epoch, values = s.epoch, s.asOf(p.w.now).values
+	})
+	return values, err
+}
+
+func (p *process) Commit(_ context.Context, values map[string][]byte) (err error) {
+	p.w.checker.writes(p, commit)
+	p.step.committed, p.step.committedAt = values, p.w.now
+	s, epoch := &p.w.store, p.epoch
+	apply := func() {
+		if epoch != s.epoch {
+			return
+		}
+		next := map[string][]byte{}
+		maps.Copy(next, s.asOf(p.w.now).values)
+		maps.Copy(next, values)
+		maps.DeleteFunc(next, func(_ string, value []byte) bool { return value == nil })
+		s.history = append(s.history, content{p.w.now, p, next})
+	}
+	p.do(commit, func(f failure, by model.Millis) {
+		switch f {
+		case none, unheard:
+			apply()
+		case delayed:
+			p.w.after(by, apply)
+		case refused:
+		}
+		if f != none {
+			p.epoch, err = -1, errInjected
+		} else if epoch != s.epoch {
+			p.w.logf("%s is fenced", p.name)
+			p.step.disturbed, err = true, protect.ErrFenced
+		}
+	})
+	return err
+}

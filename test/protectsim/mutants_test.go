@@ -1,0 +1,129 @@
+package protectsim
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"kafka-retention-exporter/test/tier"
+)
+
+// mutant is the product without one check.
+type mutant struct {
+	invariant int
+	name      string
+	edits     []edit
+}
+
+// edit replaces text that occurs once in a file, whose path is relative to internal/protect.
+type edit struct{ file, old, new string }
+
+var mutants = []mutant{
+	{1, "any topic is raised", []edit{
+		{"decide.go", "rules.Names(topic) && rules.For(f.Key.Group, topic) != nil", "true"},
+		{"groups.go", "t.in.Policy.For(n.group, t.name); n.rule == nil || !t.in.Policy.Names(t.name)", "&t.in.Policy.Rules[0]; false"},
+	}},
+	{2, "no cap", []edit{{"raise.go", "max(out[key], limit-1)", "max(out[key], 100*limit-1)"}}},
+	{2, "a cap below the original lowers it", []edit{{"raise.go", "max(out[key], limit-1)", "limit - 1"}}},
+	{3, "a failed commit is ignored", []edit{{"controller.go", "if !s.commit(ctx, true) {", "if !s.commit(ctx, true) && false {"}}},
+	{4, "an inherited value is restored as an override", []edit{
+		{"restore.go", "= l.Original, l.Original", "= l.Original, Setting{l.Original.Value, model.SourceTopic}"},
+	}},
+	{4, "any override counts as ours", []edit{{"record.go", "slices.Contains(l.Written, s.Value)", "s != l.Original"}}},
+	{4, "the topic ID is ignored", []edit{
+		{"topic.go", " || d.Err == nil && d.ID != t.record.TopicID", ""},
+		{"topic.go", " && t.in.Topics[t.name].ID == t.record.TopicID", ""},
+	}},
+	{4, "the last read is ignored", []edit{{"controller.go", "maps.Equal(before, actual):", "maps.Equal(before, actual), true:"}}},
+	{5, "groups that are not named are ignored", []edit{{"restore.go", "case !t.out.Safety.Safe():", "case false:"}}},
+	{5, "a release needs no force", []edit{{"restore.go", "request.Force || t.out.Safety.Safe()", "true"}}},
+	{5, "an unsafe restore does not page", []edit{{"report.go", "if record.endedUnsafely(r.in.Now) {", "if false {"}}},
+	{6, "no end", []edit{{"restore.go", "case t.in.Now >= t.record.End:", "case false:"}}},
+	{7, "old offsets count as fresh", []edit{{"../rollback/poll.go", "at >= p.Snapshot.Started &&", "at > 0 &&"}}},
+	{7, "an old poll counts as current", []edit{{"decide.go", "<= max(3*in.Interval, minPollAge)", "<= 1000*minPollAge"}}},
+	{7, "an old decision is sent", []edit{{"controller.go", "case left <= 0:", "case false:"}}},
+	{7, "unknown disk space counts as enough", []edit{{"raise.go", `r.disks.unknown(r.topic); err != ""`, "r.disks.unknown(r.topic); false"}}},
+	{8, "the verdict judges by the raised retention", []edit{{"../verdict/extension.go", "return e.Original.Pairs[i]", "return f"}}},
+	{8, "every rule is quiet", []edit{{"report.go", "rule != nil && !rule.Page", "rule != nil"}}},
+	{9, "a dry run acts", []edit{{"controller.go", "if !c.Policy.DryRun && c.journal", "if c.journal"}}},
+	{9, "a dry run releases", []edit{{"release.go", "if !c.Policy.DryRun && slices", "if slices"}}},
+}
+
+// sources returns the changed files by absolute path.
+func (m mutant) sources(t *testing.T) map[string]string {
+	out := map[string]string{}
+	for _, e := range m.edits {
+		path, err := filepath.Abs(filepath.Join("../../internal/protect", e.file))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if out[path] == "" {
+			text, err := os.ReadFile(path)
+			if err != nil {
+				t.Fatal(err)
+			}
+			out[path] = string(text)
+		}
+		if n := strings.Count(out[path], e.old); n != 1 {
+			t.Errorf("%s: %q occurs %d times in %s, want once", m.name, e.old, n, e.file)
+		}
+		out[path] = strings.Replace(out[path], e.old, e.new, 1)
+	}
+	return out
+}
+
+// overlay writes the changed files, and returns the argument of go's -overlay.
+func (m mutant) overlay(t *testing.T) string {
+	dir, replace := t.TempDir(), map[string]string{}
+	write := func(name string, data []byte) string {
+		path := filepath.Join(dir, name)
+		if err := os.WriteFile(path, data, 0o644); err != nil {
+			t.Fatal(err)
+		}
+		return path
+	}
+	for path, text := range m.sources(t) {
+		replace[path] = write(filepath.Base(path), []byte(text))
+	}
+	list, err := json.Marshal(map[string]map[string]string{"Replace": replace})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return write("overlay.json", list)
+}
+
+func TestEveryInvariantHasAMutantThatApplies(t *testing.T) {
+	covered := map[int]bool{}
+	for _, m := range mutants {
+		m.sources(t)
+		covered[m.invariant] = true
+	}
+	for invariant := 1; invariant <= 9; invariant++ {
+		if !covered[invariant] {
+			t.Errorf("invariant %d has no mutant", invariant)
+		}
+	}
+}
+
+// TestRandomRuns is the control: it passes with the same seeds on the product.
+func TestMutantsAreCaught(t *testing.T) {
+	tier.Full(t)
+	for _, m := range mutants {
+		t.Run(fmt.Sprint(m.invariant, " ", m.name), func(t *testing.T) {
+			t.Parallel()
+			run := exec.CommandContext(t.Context(), "go", "test", "-overlay", m.overlay(t), "-vet=off", "-count=1", "-failfast", "-run", "^TestRandomRuns$", ".")
+			run.Env = append(os.Environ(), "SEED=1", fmt.Sprint("INVARIANT=", m.invariant))
+			out, _ := run.CombinedOutput() // it must fail, and the output says why
+			caught := regexp.MustCompile(fmt.Sprintf(`FAIL: TestRandomRuns/seed/(\d+) .*\n.* (invariant %d: .*)`, m.invariant)).FindSubmatch(out)
+			if caught == nil {
+				t.Fatalf("no run failed for invariant %d:\n%s", m.invariant, out)
+			}
+			t.Logf("seed %s: %s", caught[1], caught[2])
+		})
+	}
+}

@@ -1,0 +1,343 @@
+package protectsim
+
+import (
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"os"
+	"slices"
+	"strconv"
+	"sync"
+	"testing"
+
+	"kafka-retention-exporter/internal/protect"
+	"kafka-retention-exporter/internal/protect/policy"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/tier"
+)
+
+const (
+	quickRuns, fullRuns = 16, 400
+
+	// Faults go on for troubled. Then all groups catch up, and one instance has until settled to restore everything.
+	troubled = 8 * minute
+	settled  = troubled + 210*second
+)
+
+// TestRandomRuns begins at the seed SEED, or 1. Each subtest is named after its seed.
+func TestRandomRuns(t *testing.T) {
+	tier.Run(t)
+	first, runs := uint64(1), uint64(quickRuns)
+	if tier.IsFull() {
+		runs = fullRuns
+	}
+	if text := os.Getenv("SEED"); text != "" {
+		var err error
+		if first, err = strconv.ParseUint(text, 10, 64); err != nil {
+			t.Fatal(err)
+		}
+	}
+	var mu sync.Mutex
+	var finished uint64
+	counts := map[string]int{}
+	t.Run("seed", func(t *testing.T) {
+		for seed := first; seed < first+runs; seed++ {
+			t.Run(fmt.Sprint(seed), func(t *testing.T) {
+				if os.Getenv("INVARIANT") == "" { // -failfast does not stop parallel tests
+					t.Parallel()
+				}
+				w := playRandom(t, seed)
+				mu.Lock()
+				defer mu.Unlock()
+				finished++
+				for name, n := range w.checker.counts {
+					counts[name] += n
+				}
+			})
+		}
+	})
+	for _, name := range slices.Sorted(maps.Keys(counts)) {
+		t.Logf("%8d %s", counts[name], name)
+	}
+	for _, name := range []string{
+		string(protect.AtRisk), string(protect.Recovered), string(protect.DefaultRaised), string(protect.MaxDuration),
+		string(protect.LowDiskSpace), string(protect.Released), takeovers, lateRaises, lossyRestores, comparedPages, overwrittenRisk, oldValueRisk,
+	} {
+		if counts[name] == 0 && finished == runs {
+			t.Errorf("no run had this: %s", name)
+		}
+	}
+}
+
+func TestRunsRepeat(t *testing.T) {
+	tier.Run(t)
+	t.Parallel()
+	if !slices.Equal(playRandom(t, 1).trace, playRandom(t, 1).trace) {
+		t.Error("two runs with one seed differ")
+	}
+}
+
+// chance disturbs a world at random.
+type chance struct {
+	*world
+	*rand.Rand
+	calm bool
+	// The probabilities of a crash, a pause and a foreign change at a call boundary, and of a failure of a call.
+	// Each run leaves some at 0, so that the others are not always hidden by them.
+	crashes, pauses, races, failures float64
+}
+
+func pick[T any](c *chance, options ...T) T { return options[c.IntN(len(options))] }
+
+func (c *chance) happens(probability float64) bool { return !c.calm && c.Float64() < probability }
+
+func (c *chance) between(least, most model.Millis) model.Millis {
+	return least + model.Millis(c.Int64N(int64(most-least)))
+}
+
+// often repeats something at random intervals with a given mean, while faults go on.
+func (c *chance) often(mean model.Millis, do func()) {
+	c.after(1+model.Millis(c.ExpFloat64()*float64(mean)), func() {
+		if !c.calm {
+			do()
+			c.often(mean, do)
+		}
+	})
+}
+
+// maybeOften is often in half of the runs.
+func (c *chance) maybeOften(mean model.Millis, do func()) {
+	if c.happens(0.5) {
+		c.often(mean, do)
+	}
+}
+
+func playRandom(t *testing.T, seed uint64) *world {
+	c := &chance{Rand: rand.New(rand.NewPCG(seed, 0))}
+	s := seconds
+	s.poll, s.tick = pick(c, 2*second, 3*second), second
+	s.check, s.configs = pick(c, second, 5*second), pick(c, s.poll, minute)
+	c.world = newWorld(t, s)
+	c.populate()
+	c.until(0)
+	c.disturbClients()
+	c.disturbConfigs()
+	c.disturbBrokers()
+	c.disturbCalls()
+	c.runProcesses()
+	c.until(troubled)
+	c.settle()
+	return c.world
+}
+
+func (c *chance) drawOverrides() limits {
+	return pick(c, byTime, bySize, byBoth, nil, nil, limits{size: retentionBytes})
+}
+
+// populate adds two named topics and one that no rule names. Each has a named group, and two have another.
+func (c *chance) populate() {
+	c.offsetsRetention = pick(c, c.offsetsRetention, 150*second)
+	for i, name := range []string{"orders", "payments", "other"} {
+		t := c.addTopic(name, pick(c, 1, 1, 2), c.drawOverrides())
+		c.addGroup("billing-"+name, t)
+		if i < 2 {
+			c.addGroup(pick(c, "audit-", "guest-")+name, t)
+		}
+	}
+	for _, b := range c.brokers {
+		b.total = pick[model.Bytes](c, 20_000_000, 100_000_000, 100_000_000)
+	}
+	c.drawPolicy()
+}
+
+func (c *chance) drawPolicy() {
+	rules := []policy.Rule{c.rule(pick(c, "orders|payments", "orders|payments", "orders"), "billing-.*"), c.rule("orders|payments", "audit-.*")}
+	for i := range rules {
+		r, times := &rules[i], pick[int64](c, 2, 4, 4)
+		r.MaxAge, r.MaxSize = model.Millis(times)*c.retention, model.Bytes(times*retentionBytes)
+		if c.IntN(8) == 0 {
+			r.MaxSize = retentionBytes / 2
+		}
+		r.MaxDuration, r.Page, r.ReleaseAfter = pick(c, minute, 2*minute, 5*minute), c.IntN(5) > 0, pick(c, c.poll, 10*second)
+	}
+	c.setRules(rules...)
+}
+
+// fallBehind makes a group stop, stall or slow down again and again, with at most a pause in between.
+func (c *chance) fallBehind(g *group, pause model.Millis) {
+	c.after(c.between(0, pause), func() {
+		if c.calm {
+			return
+		}
+		pick(c, func() { c.stop(g) }, func() { c.stop(g) }, func() { c.read(g, 0) }, func() { c.read(g, 0.3) })()
+		c.after(pick(c, c.between(70*second, 130*second), c.between(70*second, 130*second), c.between(30*second, 5*minute)), func() {
+			c.read(g, 10)
+			c.after(30*second, func() { c.fallBehind(g, pause) })
+		})
+	})
+}
+
+func (c *chance) disturbClients() {
+	for _, g := range c.groups {
+		c.fallBehind(g, pick(c, 20*second, minute, 5*minute))
+	}
+	c.maybeOften(4*minute, func() {
+		g := c.addGroup(fmt.Sprint(pick(c, "audit-", "guest-"), len(c.groups)), pick(c, c.topics...))
+		c.read(g, 3)
+	})
+	c.maybeOften(2*minute, func() {
+		if t := pick(c, c.topics...); t.rate == c.rate {
+			c.logf("%s surges", t.name)
+			t.rate *= 3
+			c.after(20*second, func() { t.rate = c.rate })
+		}
+	})
+}
+
+// meddle makes a foreign change. Its values are round, unlike those of protect.
+func (c *chance) meddle(t *topic) {
+	switch c.IntN(6) {
+	case 0, 1:
+		c.revert(t)
+	case 2:
+		c.set(t, ms, pick(c, override(60_000), override(200_000), override(200_000), override(900_000), override(-1), protect.Setting{}))
+	case 3:
+		c.set(t, size, pick(c, override(700_000), override(2_000_000), override(-1), protect.Setting{}))
+	case 4:
+		c.create(t, c.drawOverrides())
+	default:
+		c.create(t, t.config().overrides)
+	}
+}
+
+func (c *chance) disturbConfigs() {
+	c.maybeOften(2*minute, func() { c.meddle(pick(c, c.topics...)) })
+	c.maybeOften(2*minute, func() { c.setDefault(ms, pick[int64](c, 70_000, 90_000, 110_000, 400_000, -1)) })
+}
+
+func (c *chance) disturbBrokers() {
+	c.maybeOften(3*minute, func() {
+		if b := pick(c, c.brokers...); !slices.ContainsFunc(c.brokers, func(b *broker) bool { return b.down }) {
+			c.logf("broker %d goes down", b.id)
+			b.down = true
+			c.after(c.between(second, 30*second), func() { b.down = false })
+		}
+	})
+	c.maybeOften(2*minute, func() {
+		b := pick(c, c.brokers...)
+		c.leaveFree(b, pick(c, 0.05, 0.09, 0.22))
+		c.after(c.between(5*second, 40*second), func() { b.other = 0 })
+	})
+	c.maybeOften(minute, func() {
+		b := pick(c, c.brokers...)
+		b.lag = pick[model.Millis](c, 20, 115, 115, 4*second)
+		c.logf("broker %d lags by %d ms", b.id, b.lag)
+	})
+}
+
+func (c *chance) disturbCalls() {
+	c.crashes, c.pauses, c.races, c.failures = pick(c, 0, 0.001), pick(c, 0, 0.0005, 0.001), pick(c, 0, 0.0005), pick(c, 0, 0.005, 0.02)
+	// The calls around a config change are few, and they matter most.
+	weight := func(p *process, made call) float64 {
+		if made == alter {
+			return 100
+		}
+		if made == acquire || len(p.step.committed) > 1 && slices.ContainsFunc(c.topics, func(t *topic) bool {
+			intent, _ := recordOf(p.step.committed, t)
+			return intent.Pending
+		}) {
+			return 20
+		}
+		return 1
+	}
+	c.faults.boundary = func(p *process, made call, _ bool) {
+		switch weight := weight(p, made); {
+		case c.happens(weight * c.crashes):
+			p.crash()
+		case c.happens(weight * c.pauses):
+			p.pause(pick(c, c.between(100, 5*second), c.between(5*second, 30*second), c.between(30*second, 3*minute)))
+		case c.happens((weight - 1) * c.races):
+			c.meddle(pick(c, c.topics[:2]...))
+		}
+	}
+	c.faults.failure = func(p *process, made call) (failure, model.Millis) {
+		if !c.happens(min(10, weight(p, made)) * c.failures) {
+			return none, 0
+		}
+		return pick(c, refused, unheard, delayed), pick(c, c.between(1, 5*second), c.between(5*second, 2*minute))
+	}
+	var missing gaps
+	c.faults.gaps = func() gaps { return missing }
+	c.maybeOften(40*second, func() {
+		t, g := pick(c, c.topics...), pick(c, c.groups...)
+		missing = pick(c, gaps{topic: t}, gaps{group: g}, gaps{group: g, unlisted: true})
+		c.logf("polls lack the topic %s: %t, the group %s: %t, the list: %t", t.name, missing.topic != nil, g.name, missing.group != nil, missing.unlisted)
+		c.after(c.between(second, 40*second), func() { missing = gaps{} })
+	})
+}
+
+// runProcesses keeps one or two instances running, and adds dry runs and subcommands.
+func (c *chance) runProcesses() {
+	instances := make([]*process, pick(c, 1, 2, 2))
+	skewed := func(p *process) *process {
+		p.skew = c.between(-maxSkew, maxSkew)
+		return p
+	}
+	c.every(c.poll+137, func() {
+		for i, p := range instances {
+			if (p == nil || p.ended || p.stopping) && c.happens(0.6) {
+				instances[i] = skewed(c.start())
+			}
+		}
+	})
+	c.maybeOften(3*minute, func() {
+		if c.happens(0.5) {
+			c.drawPolicy()
+		}
+		if p := pick(c, instances...); p != nil {
+			p.stopping = true
+		}
+	})
+	dryRun := func(start func() *process) *process {
+		c.policy = new(*c.policy)
+		c.policy.DryRun = true
+		defer func() { c.setRules(c.policy.Rules...) }()
+		return start()
+	}
+	release := func() *process {
+		return skewed(c.release(pick(c, "", "orders"), c.happens(0.4), func([]protect.Outcome, error) {}))
+	}
+	c.maybeOften(minute, func() { release() })
+	c.often(2*minute, func() {
+		p := pick(c, c.inspect, func() *process { return dryRun(c.start) }, func() *process { return dryRun(release) })()
+		c.after(10*second, func() { p.stopping = true })
+	})
+}
+
+// settle ends the faults, and expects every topic to get its original back.
+func (c *chance) settle() {
+	c.calm = true
+	c.logf("the faults end")
+	for _, p := range c.processes {
+		p.stopping = true
+	}
+	for _, g := range c.groups {
+		c.read(g, 30)
+	}
+	c.until(troubled + 5*second)
+	p := c.start()
+	for c.until(troubled + 20*second); c.elapsed() < settled && len(p.status.Topics) > 0; {
+		c.until(c.elapsed() + c.poll)
+	}
+	c.until(c.elapsed() + 3*c.poll)
+	for _, t := range c.topics {
+		if t.config().extended() && !c.checker.topics[t].overwritten {
+			c.checker.fail(0, "%s is still extended: %+v", t.name, p.status.Topics)
+		}
+	}
+	for _, problem := range p.status.Problems {
+		if problem.Reason != protect.Ended {
+			c.checker.fail(0, "a problem remains: %+v", problem)
+		}
+	}
+}

@@ -1,0 +1,464 @@
+package protectsim
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"kafka-retention-exporter/internal/protect"
+	"kafka-retention-exporter/internal/verdict"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/tier"
+)
+
+// eachLimit runs a test for each kind of retention.
+func eachLimit(t *testing.T, test func(*story)) {
+	t.Parallel()
+	for name, overrides := range map[string]limits{"time": byTime, "size": bySize, "both": byBoth, "inherited": nil} {
+		t.Run(name, func(t *testing.T) { test(newStory(t, seconds, overrides)) })
+	}
+}
+
+// comeBack lets billing catch up from 190 s on.
+func (s *story) comeBack() {
+	s.until(190 * second)
+	s.read(s.billing, 10)
+	s.until(330 * second)
+}
+
+func TestStoppedGroup(t *testing.T) {
+	eachLimit(t, func(s *story) {
+		s.begin()
+		s.comeBack()
+		s.expectExtension(2, 4, protect.Recovered)
+		s.expectNothingMissed()
+		s.expectProblems()
+		s.expectCalm()
+		s.expect(s.always(62*second, 190*second, alerts(s.billing, verdict.HalfUsed)), "the alert for half of the retention has a gap")
+		s.expect(s.always(97*second, 190*second, pages(s.billing)), "the page is late or has a gap; it began at %d ms", s.first(pages(s.billing)))
+		n := s.messageChanges(s.billing, 97*second, 190*second)
+		s.expect(n <= 2, "the message changed %d times", n)
+	})
+}
+
+func TestSlowGroup(t *testing.T) {
+	eachLimit(t, func(s *story) {
+		s.begin()
+		s.read(s.billing, 0.3)
+		s.comeBack()
+		s.expectExtension(1, 3, protect.Recovered)
+		s.expectNothingMissed()
+		s.expectProblems()
+		s.expectCalm()
+	})
+}
+
+func TestSurge(t *testing.T) {
+	for _, from := range []model.Millis{20 * second, 60 * second, 100 * second, 195 * second} {
+		t.Run(fmt.Sprint("from ", from.Duration()), func(t *testing.T) {
+			s := newStory(t, seconds, bySize)
+			s.policy.Rules[0].MaxSize = 10 * retentionBytes
+			s.begin()
+			s.after(from-10*second, func() { s.orders.rate *= 5 })
+			s.after(from+20*second, func() { s.orders.rate /= 5 })
+			s.comeBack()
+			s.until(400 * second)
+			s.expectExtension(2, 10, protect.Recovered)
+			s.expectNothingMissed()
+			s.expectProblems()
+			s.expectCalm()
+		})
+	}
+}
+
+func TestHealthyGroups(t *testing.T) {
+	eachLimit(t, func(s *story) {
+		s.until(0)
+		s.start()
+		s.until(100 * second)
+		s.orders.rate *= 5
+		s.until(130 * second)
+		s.orders.rate /= 5
+		s.until(200 * second)
+		s.expect(len(s.writes(s.orders)) == 0 && len(s.store.history) == 1, "%d writes and %d commits", len(s.writes(s.orders)), len(s.store.history))
+		s.expect(s.always(0, never, func(t told) bool { return t.of(s.billing).Severity == "" }), "billing has an alert")
+		s.expectProblems()
+	})
+}
+
+func TestDefaultRaisedAboveOurs(t *testing.T) {
+	s := newStory(t, seconds, nil)
+	s.begin()
+	s.until(100 * second)
+	s.setDefault(ms, int64(hour))
+	s.comeBack()
+	at := s.expectExtension(1, 1, protect.DefaultRaised)
+	s.expect(at <= 102*second && len(s.orders.config().overrides) == 0, "overrides %v from %d ms", s.orders.config().overrides, at)
+	s.expect(s.always(103*second, never, func(t told) bool { return !pages(s.billing)(t) }), "it pages with an hour left")
+	s.expectNothingMissed()
+	s.expectProblems()
+}
+
+func TestGroupNeverReturns(t *testing.T) {
+	eachLimit(t, func(s *story) {
+		s.policy.Rules[0].MaxDuration = 2 * minute
+		s.begin()
+		s.until(400 * second)
+		end := s.expectExtension(2, 4, protect.MaxDuration)
+		length := end - s.writes(s.orders)[0].at
+		s.expect(length >= 2*minute-second && length <= 2*minute+2*second, "the extension lasted %d ms", length)
+		s.expect(s.first(pagesFor(s.orders, protect.Ending)) < end-20*second, "no page announces the end")
+		s.expect(s.always(end+second, never, pagesFor(s.orders, protect.Ended)), "the end does not page")
+		s.expect(s.always(97*second, never, pages(s.billing)), "the page has a gap")
+		s.expectProblems(protect.Ending, protect.Ended)
+
+		s.read(s.billing, 10)
+		s.until(450 * second)
+		s.stop(s.billing)
+		s.until(550 * second)
+		s.expect(s.orders.config().extended(), "a recovery does not renew the protection")
+	})
+}
+
+func TestCap(t *testing.T) {
+	eachLimit(t, func(s *story) {
+		p := s.begin()
+		s.until(420 * second)
+		capped, lost := s.first(pagesFor(s.orders, protect.Cap)), s.first(alerts(s.billing, verdict.RecordsLost))
+		s.expect(lost > 365*second && capped < lost-15*second && s.always(capped, never, pagesFor(s.orders, protect.Cap)), "the cap pages at %d ms, the loss at %d ms", capped, lost)
+		s.expectProblems(protect.Cap)
+		n := s.messageChanges(s.billing, 97*second, 360*second)
+		s.expect(n <= 5, "the message changed %d times", n)
+
+		s.restart(p) // it now finds the group below the log start
+		s.until(500 * second)
+		s.expect(s.orders.config().extended(), "the rest of the backlog is given up")
+	})
+}
+
+func TestNewGroupReadsTheSurplus(t *testing.T) {
+	eachLimit(t, func(s *story) {
+		s.begin()
+		s.until(185 * second)
+		audit := s.addGroup("audit", s.orders)
+		s.read(audit, 2)
+		s.comeBack()
+		s.until(400 * second)
+		at := s.expectExtension(2, 4, protect.Recovered)
+		s.expect(at > 270*second, "restored at %d ms", at)
+		s.expectNothingMissed()
+		s.expectProblems()
+	})
+}
+
+func TestPersonSetsAnotherValue(t *testing.T) {
+	s := newStory(t, seconds, byTime)
+	s.begin()
+	s.until(100 * second)
+	s.set(s.orders, ms, override(int64(hour)))
+	s.comeBack()
+	s.expect(len(s.writes(s.orders)) == 1 && s.orders.config().overrides[ms] == int64(hour), "overrides %v", s.orders.config().overrides)
+	s.expect(s.first(pagesFor(s.orders, protect.ForeignChange)) == never, "it pages with an hour left")
+	s.expectProblems(protect.ForeignChange)
+	s.expectCalm()
+}
+
+func TestToolReverts(t *testing.T) {
+	eachLimit(t, func(s *story) {
+		s.begin()
+		s.every(20*second, func() { s.revert(s.orders) })
+		s.comeBack()
+		s.expect(len(s.writes(s.orders)) == 1, "%d writes", len(s.writes(s.orders)))
+		paged, lost := s.first(pagesFor(s.orders, protect.ForeignChange)), s.first(alerts(s.billing, verdict.RecordsLost))
+		s.expect(paged < lost && s.always(paged, 190*second, pagesFor(s.orders, protect.ForeignChange)), "the revert pages at %d ms, the loss at %d ms", paged, lost)
+		s.expectProblems(protect.ForeignChange)
+	})
+}
+
+// Each run kills the controller at the nth call boundary of every step that changes the config.
+func TestKilledAroundEachWrite(t *testing.T) {
+	t.Parallel()
+	for n := range 14 {
+		t.Run(fmt.Sprint(n), func(t *testing.T) {
+			s := newStory(t, seconds, byBoth)
+			crossed, crashes, spared := 0, 0, 0
+			s.faults.boundary = func(p *process, c call, after bool) {
+				if c == load && !after {
+					crossed = 0
+				}
+				intent, _ := recordOf(p.step.committed, s.orders)
+				if crossed == 0 && intent.Reason == "" || len(s.checker.applies) < spared {
+					return
+				}
+				if crossed++; crossed == n+1 {
+					crashes, spared = crashes+1, len(s.checker.applies)+1
+					s.start()
+					p.crash()
+				}
+			}
+			s.begin()
+			s.comeBack()
+			s.expect(crashes > 0 || n >= 10, "no crash")
+			s.expectExtension(2, 6, protect.Recovered) // a new predictor's floor by size is early
+			s.expectNothingMissed()
+			s.expectProblems()
+			s.expectCalm()
+		})
+	}
+}
+
+func TestRaiseArrivesAfterTheRestore(t *testing.T) {
+	s := newStory(t, seconds, byTime)
+	old := s.begin()
+	s.faults.boundary = func(p *process, c call, after bool) {
+		if p == old && c == alter && !after && s.elapsed() > 100*second {
+			s.start()
+			p.pause(260*second - s.elapsed())
+		}
+	}
+	s.comeBack()
+	all := s.writes(s.orders)
+	late, repair := all[len(all)-2], all[len(all)-1]
+	s.expect(late.by == old && s.checker.counts[lateRaises] == 1, "no raise came late")
+	s.expect(repair.reason == protect.Recovered && repair.at <= late.at+2*s.poll && !s.orders.config().extended(), "the last write is at %d ms", repair.at)
+	s.expectNothingMissed()
+	s.expectProblems()
+}
+
+func TestOffsetsExpire(t *testing.T) {
+	t.Parallel()
+	for name, restartAt := range map[string]model.Millis{"no restart": 0, "restart before": 100 * second, "restart after": 150 * second} {
+		t.Run(name, func(t *testing.T) {
+			s := newStory(t, seconds, byTime)
+			s.offsetsRetention = 2 * minute
+			if p := s.begin(); restartAt > 0 {
+				s.until(restartAt)
+				s.restart(p)
+			}
+			s.until(300 * second)
+			s.expect(s.orders.config().extended(), "the extension has ended")
+			// A process that never saw the offsets has no forecast, so it cannot raise further.
+			start := s.orders.partitions[0].log.Start()
+			s.expect(start <= s.billing.offsets[0] || restartAt > 130*second, "the log starts at %d, after %d", start, s.billing.offsets[0])
+			s.expect(s.always(135*second, never, func(t told) bool {
+				text := ""
+				if pages(s.billing)(t) {
+					text = t.of(s.billing).Text.Message()
+				}
+				for _, p := range t.status.Problems {
+					if p.Critical {
+						text += p.Message
+					}
+				}
+				return strings.Contains(text, fmt.Sprint(s.billing.offsets[0]))
+			}), "no page names the offset")
+		})
+	}
+}
+
+// twoTopics adds topic payments, on the brokers of orders, with a protected group.
+func (s *story) twoTopics() (*topic, *group) {
+	payments := s.addTopic("payments", 1, byTime)
+	payments.partitions[0].replicas = s.orders.partitions[0].replicas
+	s.setRules(s.rule("orders|payments", ".*"))
+	s.brokers[0].total = 20_000_000
+	return payments, s.addGroup("ledger", payments)
+}
+
+func TestDiskFitsOneStep(t *testing.T) {
+	s := newStory(t, seconds, byTime)
+	payments, ledger := s.twoTopics()
+	s.until(0)
+	s.stop(ledger)
+	s.until(6 * second)
+	s.stop(s.billing)
+	s.leaveFree(s.brokers[0], 0.24) // 800 kB above min_free; a step takes 450 kB
+	s.until(76 * second)
+	s.start()
+	s.until(110 * second)
+	s.expect(len(s.writes(payments)) == 1 && len(s.writes(s.orders)) == 0, "%d and %d writes", len(s.writes(payments)), len(s.writes(s.orders)))
+	paged := s.first(pagesFor(s.orders, protect.DiskSpace))
+	s.expect(paged < 90*second && s.always(paged, never, pagesFor(s.orders, protect.DiskSpace)), "orders pages at %d ms", paged)
+	s.until(200 * second)
+	s.expect(s.logDir(s.brokers[0]).Usable >= s.brokers[0].total/5, "only %d bytes are free", s.logDir(s.brokers[0]).Usable)
+}
+
+func TestDiskFills(t *testing.T) {
+	s := newStory(t, seconds, byTime)
+	payments, ledger := s.twoTopics()
+	s.begin()
+	s.until(80 * second)
+	s.stop(ledger)
+	s.until(230 * second)
+	s.leaveFree(s.brokers[0], 0.09)
+	s.until(250 * second)
+	at := s.expectExtension(3, 5, protect.LowDiskSpace)
+	s.expect(at <= 232*second && s.always(at+second, never, pagesFor(s.orders, protect.Ended)), "restored at %d ms, or without a page", at)
+	s.expect(payments.config().extended(), "the smaller extension has ended too")
+}
+
+func TestTopicIsRecreated(t *testing.T) {
+	t.Parallel()
+	for name, copied := range map[string]bool{"with the original": false, "with a copy of our value": true} {
+		t.Run(name, func(t *testing.T) {
+			s := newStory(t, seconds, byTime)
+			s.policy.Rules[0].MaxDuration = 2 * minute
+			s.begin()
+			s.until(100 * second)
+			s.create(s.orders, map[bool]limits{false: byTime, true: s.orders.config().overrides}[copied])
+			s.read(s.billing, 10)
+			s.comeBack()
+			s.expect(len(s.writes(s.orders)) == 1, "%d writes", len(s.writes(s.orders)))
+			s.expect(len(s.told[len(s.told)-1].status.Topics) == 0, "status %+v", s.told[len(s.told)-1].status.Topics)
+			s.expectProblems()
+		})
+	}
+}
+
+func TestRefusals(t *testing.T) {
+	t.Parallel()
+	for c, reason := range map[call]protect.ProblemReason{
+		alter: protect.Refused, commit: protect.StateTopic, acquire: protect.StateTopic, load: protect.StateTopic,
+		describe: protect.UnknownInput, logDirs: protect.UnknownInput,
+	} {
+		t.Run(string(c), func(t *testing.T) {
+			s := newStory(t, seconds, byTime)
+			s.faults.failure = func(_ *process, made call) (failure, model.Millis) { return map[call]failure{c: refused}[made], 0 }
+			s.begin()
+			s.until(150 * second)
+			s.expect(len(s.writes(s.orders)) == 0, "the config has changed")
+			s.expect(s.always(96*second, never, func(t told) bool { return len(t.status.Problems) == 1 && t.status.Problems[0].Critical }), "no page, or a gap")
+			s.expect(s.always(0, never, func(t told) bool { return len(t.status.Extensions()) == 0 }), "the group counts as protected")
+			s.expectProblems(reason)
+		})
+	}
+}
+
+func TestNoInstanceIsActive(t *testing.T) {
+	s := newStory(t, seconds, byTime)
+	p := s.begin()
+	s.until(100 * second)
+	s.policy = new(*s.policy)
+	s.policy.DryRun = true
+	s.restart(p)
+	s.until(110 * second)
+	s.expect(s.always(105*second, never, pagesFor(s.orders, protect.NoController)), "no page")
+
+	s.setRules()
+	release := func(force, restored bool) {
+		var got []protect.Outcome
+		s.release("", force, func(outcomes []protect.Outcome, _ error) { got = outcomes })
+		s.until(s.elapsed() + 2*second)
+		s.expect(len(got) == 1 && got[0].Unsafe && got[0].Restored == restored, "force %t: %+v", force, got)
+	}
+	release(false, false)
+	release(true, true)
+	s.expectExtension(1, 1, protect.Released)
+}
+
+func TestQuietRule(t *testing.T) {
+	eachLimit(t, func(s *story) {
+		s.policy.Rules[0].Page, s.policy.Rules[0].MaxDuration = false, 3*minute
+		s.begin()
+		s.until(300 * second)
+		end := s.expectExtension(3, 5, protect.MaxDuration)
+		paged := s.first(pages(s.billing))
+		s.expect(paged > end-30*second && paged < end-10*second, "it pages at %d ms and ends at %d ms", paged, end)
+		s.expect(s.always(62*second, end, func(t told) bool { return t.of(s.billing).Severity != "" }), "the warning has a gap")
+	})
+}
+
+func TestTwoCapsOnOneTopic(t *testing.T) {
+	s := newStory(t, seconds, byTime)
+	audit, low := s.addGroup("audit", s.orders), s.rule("orders", "billing")
+	low.MaxAge = 2 * s.retention
+	s.setRules(low, s.rule("orders", "audit"))
+	s.begin()
+	s.until(180 * second)
+	s.expect(s.orders.config().overrides[ms] == int64(low.MaxAge)-1, "billing has got %v", s.orders.config().overrides)
+	s.expect(s.first(pagesFor(s.orders, protect.Cap)) < 180*second, "its cap does not page")
+	s.stop(audit)
+	s.until(480 * second)
+	s.read(audit, 10)
+	s.read(s.billing, 10)
+	s.until(600 * second)
+	s.expect(audit.missed == 0 && s.billing.missed > 0, "audit missed %d, billing %d", audit.missed, s.billing.missed)
+	s.expectExtension(4, 7, protect.Recovered)
+}
+
+func TestPolicyChangesAcrossARestart(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct{ duration, want model.Millis }{
+		"rule removed": {0, 2 * minute}, "shorter": {minute, minute}, "longer": {3 * minute, 3 * minute},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newStory(t, seconds, byTime)
+			s.policy.Rules[0].MaxDuration = 2 * minute
+			p := s.begin()
+			s.until(100 * second)
+			s.setRules(s.rule("orders", "billing"))
+			if s.policy.Rules[0].MaxDuration = c.duration; c.duration == 0 {
+				s.setRules(s.rule("other", "billing"))
+			}
+			s.restart(p)
+			s.until(300 * second)
+			length := s.expectExtension(1, 5, protect.MaxDuration) - s.writes(s.orders)[0].at
+			s.expect(length >= c.want-second && length <= c.want+2*second, "the extension lasted %d ms", length)
+			s.expect(c.duration > 0 || len(s.writes(s.orders)) == 2, "it is raised without a rule")
+		})
+	}
+}
+
+func TestBrokerDown(t *testing.T) {
+	t.Parallel()
+	t.Run("briefly, when a raise is due", func(t *testing.T) {
+		s := newStory(t, seconds, byTime)
+		s.begin()
+		s.until(75 * second)
+		s.brokers[0].down = true
+		s.until(86 * second)
+		s.brokers[0].down = false
+		s.comeBack()
+		s.expectExtension(2, 4, protect.Recovered)
+		s.expectNothingMissed()
+		s.expect(s.first(pagesFor(s.orders, protect.UnknownInput)) == never, "it pages")
+	})
+	t.Run("until the loss", func(t *testing.T) {
+		s := newStory(t, seconds, byTime)
+		s.begin()
+		s.brokers[0].down = true
+		s.until(120 * second)
+		paged, lost := s.first(pagesFor(s.orders, protect.UnknownInput)), s.first(alerts(s.billing, verdict.RecordsLost))
+		s.expect(len(s.writes(s.orders)) == 0 && paged < lost-5*second, "it pages at %d ms, the loss at %d ms", paged, lost)
+	})
+	t.Run("during the restore", func(t *testing.T) {
+		s := newStory(t, seconds, byTime)
+		s.begin()
+		s.after(185*second, func() { s.brokers[0].down = true })
+		s.comeBack()
+		s.expectExtension(2, 4, protect.Recovered)
+		s.expectNothingMissed()
+		s.expectProblems()
+	})
+}
+
+func TestGroupStopsForNineDays(t *testing.T) {
+	tier.Run(t)
+	s := newStory(t, weeks, nil)
+	s.policy.Rules[0].MaxDuration, s.policy.Rules[0].ReleaseAfter = 3*day, 15*minute
+	s.until(0)
+	s.stop(s.billing)
+	s.until(6 * day)
+	s.start()
+	s.until(9 * day)
+	s.read(s.billing, 50)
+	s.until(9*day + 8*hour)
+	s.expectExtension(1, 1, protect.Recovered)
+	raised, paged := s.writes(s.orders)[0].at, s.first(pages(s.billing))
+	s.expect(raised > 6*day+17*hour && raised < paged && paged < 7*day+3*hour && s.always(paged, 9*day, pages(s.billing)), "raised at %v, paged at %v", raised.Duration(), paged.Duration())
+	n := s.messageChanges(s.billing, paged, 9*day)
+	s.expect(n <= 1, "the message changed %d times", n)
+	s.expectNothingMissed()
+	s.expectProblems()
+	s.expectCalm()
+}
