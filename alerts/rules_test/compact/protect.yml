@@ -1,0 +1,48 @@
+# The texts. ../protect has the behavior.
+rule_files: [compact.yml]
+evaluation_interval: 1m
+tests:
+  - name: each alert about protect has its labels and text
+    interval: 1m
+    input_series:
+      - {series: 'kafka_retention_verdict_alert{alert="ProtectFailing", instance="a", topic="t", consumergroup="g", severity="critical", reason="cap", message="It is at its cap."}', values: Inf Inf Inf}
+      - {series: 'kafka_retention_verdict_alert{alert="ProtectFailing", instance="a", severity="warning", reason="state_topic", message="No state topic."}', values: Inf Inf Inf}
+      - {series: 'kafka_retention_verdict_alert{alert="Raised", instance="a", topic="t", severity="info", reason="safe", message="The old retention is safe again: restore"}', values: Inf}
+      - {series: 'kafka_retention_protect_extensions{instance="b", kafka_cluster="east"}', values: 1 stale}
+    alert_rule_test:
+      - {eval_time: 1m, alertname: KafkaRetentionProtectFailing, exp_alerts: []}
+      - eval_time: 2m
+        alertname: KafkaRetentionProtectFailing
+        exp_alerts:
+          - exp_labels: {alert: ProtectFailing, topic: t, consumergroup: g, reason: cap, severity: critical}
+            exp_annotations:
+              summary: Loss protection is failing.
+              runbook_url: http://localhost:10059/runbooks/KafkaRetentionProtectFailing.md
+              description: |-
+                Topic t, group "g". It is at its cap.
+          - exp_labels: {alert: ProtectFailing, reason: state_topic, severity: warning}
+            exp_annotations:
+              summary: Loss protection is failing.
+              runbook_url: http://localhost:10059/runbooks/KafkaRetentionProtectFailing.md
+              description: |-
+                No state topic.
+      - eval_time: 0m
+        alertname: KafkaRetentionRaised
+        exp_alerts:
+          - exp_labels: {alert: Raised, topic: t, reason: safe, severity: info}
+            exp_annotations:
+              summary: A topic's retention was raised.
+              runbook_url: http://localhost:10059/runbooks/KafkaRetentionRaised.md
+              description: |-
+                Topic t. The old retention is safe again: restore
+      - {eval_time: 12m, alertname: KafkaRetentionRaised, exp_alerts: []}
+      - {eval_time: 4m, alertname: KafkaRetentionProtectDown, exp_alerts: []}
+      - eval_time: 5m
+        alertname: KafkaRetentionProtectDown
+        exp_alerts:
+          - exp_labels: {kafka_cluster: east, severity: critical}
+            exp_annotations:
+              summary: A topic is extended and protect is down.
+              runbook_url: http://localhost:10059/runbooks/KafkaRetentionProtectDown.md
+              description: |-
+                Start it or run protect release.
