@@ -76,8 +76,8 @@ func alterTopic(ctx context.Context, client *kadm.Client, request alterFunc, top
 	case errors.Is(r.Err, kerr.UnknownTopicOrPartition):
 		return protect.ErrNoTopic
 	case errors.Is(r.Err, kerr.PolicyViolation), errors.Is(r.Err, kerr.InvalidConfig), errors.Is(r.Err, kerr.InvalidRequest):
-		message := kafkaconn.DetailOf(fmt.Errorf("the broker refuses it (%s) %s", kafkaconn.CauseOf(r.Err), r.ErrMessage))
-		return errors.New(strings.Replace(strings.TrimSuffix(message, "."), ") ", "): ", 1))
+		refusal := fmt.Errorf("the broker refuses it with %s: %s", kafkaconn.CauseOf(r.Err), r.ErrMessage)
+		return errors.New(strings.TrimRight(kafkaconn.DetailOf(refusal), ".:"))
 	default:
 		return explain(r.Err, acl.AlterTopics, topic)
 	}

@@ -73,8 +73,8 @@ type metadata struct {
 	topics  map[string]kmsg.MetadataResponseTopic
 }
 
-// metadata creates no topic. Raw request: kadm would answer from kgo's cache.
-func (c *Client) metadata(ctx context.Context, topics ...string) (metadata, error) {
+// metadata returns all topics for nil, and creates none. Raw request: kadm would answer from kgo's cache.
+func (c *Client) metadata(ctx context.Context, topics []string) (metadata, error) {
 	if err := c.connect(); err != nil {
 		return metadata{}, err
 	}
@@ -88,7 +88,9 @@ func (c *Client) metadata(ctx context.Context, topics ...string) (metadata, erro
 	for {
 		go func() { // kgo takes the brokers in turn
 			request := kmsg.NewPtrMetadataRequest()
-			request.Topics = []kmsg.MetadataRequestTopic{} // nil asks for all
+			if topics != nil {
+				request.Topics = []kmsg.MetadataRequestTopic{}
+			}
 			for _, topic := range topics {
 				request.Topics = append(request.Topics, kmsg.MetadataRequestTopic{Topic: &topic})
 			}

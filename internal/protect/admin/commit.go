@@ -38,7 +38,7 @@ func (c *Client) Acquire(ctx context.Context) (map[string][]byte, error) {
 	if err := c.locate(ctx); err != nil {
 		return nil, err
 	}
-	if err := c.checkCompacted(ctx); err != nil {
+	if err := c.checkCompacted(ctx, c.state.partition.Leader); err != nil {
 		return nil, err
 	}
 	// The coordinator grants an epoch only after it has written the markers of the last transaction.
@@ -63,9 +63,9 @@ func (c *Client) Acquire(ctx context.Context) (map[string][]byte, error) {
 	return c.values(err)
 }
 
-func (c *Client) checkCompacted(ctx context.Context) error {
+func (c *Client) checkCompacted(ctx context.Context, broker int32) error {
 	const key = "cleanup.policy"
-	response, err := send[*kmsg.DescribeConfigsResponse](ctx, c, c.state.partition.Leader, &kmsg.DescribeConfigsRequest{
+	response, err := send[*kmsg.DescribeConfigsResponse](ctx, c, broker, &kmsg.DescribeConfigsRequest{
 		Resources: []kmsg.DescribeConfigsRequestResource{{ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: c.stateTopic, ConfigNames: []string{key}}},
 	})
 	if err != nil {

@@ -39,7 +39,7 @@ var builtInDefaults = map[protect.Key]int64{protect.RetentionMs: (7 * 24 * time.
 
 // Describe implements protect.Cluster.
 func (c *Client) Describe(ctx context.Context, topics []string) map[string]protect.Description {
-	m, metadataErr := c.metadata(ctx, topics...)
+	m, metadataErr := c.metadata(ctx, topics)
 	replies, hosted := askReplicas[*kmsg.DescribeConfigsResponse](ctx, c, m, configsRequest), m.replicas()
 	out := map[string]protect.Description{}
 	for _, topic := range topics {

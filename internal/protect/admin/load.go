@@ -59,7 +59,7 @@ func (c *Client) values(err error) (map[string][]byte, error) {
 
 // locate finds the state topic's leader. A new topic ID discards the copy and the right to write.
 func (c *Client) locate(ctx context.Context) error {
-	m, err := c.metadata(ctx, c.stateTopic)
+	m, err := c.metadata(ctx, []string{c.stateTopic})
 	topic := m.topics[c.stateTopic]
 	switch err = cmp.Or(err, m.identified(c.stateTopic)); {
 	case errors.Is(err, protect.ErrNoTopic):
@@ -98,13 +98,17 @@ func (c *Client) read(ctx context.Context, end int64) (err error) {
 		s.values = map[string][]byte{}
 	}
 	for {
+		before := s.next
 		stable, err := c.fetch(ctx)
 		switch {
 		case err != nil:
 			return explain(err, acl.ReadState, c.stateTopic)
 		case s.next >= max(stable, end):
 			return nil
-		case s.next >= stable && !pause(ctx):
+		case s.next > before || pause(ctx):
+		case s.next < stable: // a quota empties the responses
+			return failure(context.DeadlineExceeded)
+		default:
 			return fmt.Errorf("topic %s has an open transaction of another producer; kafka-transactions.sh finds and aborts it", c.stateTopic)
 		}
 	}

@@ -17,7 +17,10 @@ import (
 
 // LogDirs implements protect.Cluster. It asks the brokers that have a replica of the topics.
 func (c *Client) LogDirs(ctx context.Context, topics []string) (dirs []protect.LogDir, first error) {
-	m, first := c.metadata(ctx, topics...)
+	if len(topics) == 0 {
+		return nil, nil
+	}
+	m, first := c.metadata(ctx, topics)
 	replies := askReplicas[*kmsg.DescribeLogDirsResponse](ctx, c, m, logDirsRequest)
 	for _, broker := range slices.Sorted(maps.Keys(replies)) {
 		r := replies[broker]

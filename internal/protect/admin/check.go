@@ -1,0 +1,61 @@
+package admin
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"math"
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kafka-retention-exporter/internal/acl"
+	"kafka-retention-exporter/internal/protect"
+)
+
+// Validate returns the errors that Alter would, and changes nothing.
+func (c *Client) Validate(ctx context.Context, changes map[string]map[protect.Key]protect.Setting) map[string]error {
+	return c.alter(ctx, changes, (*kadm.Client).ValidateAlterTopicConfigs)
+}
+
+// Topics returns the names of all visible topics, sorted.
+func (c *Client) Topics(ctx context.Context) ([]string, error) {
+	m, err := c.metadata(ctx, nil)
+	return slices.Sorted(maps.Keys(m.topics)), err
+}
+
+// CheckStore returns the state topic's replication factor, or 0, and the errors that Load, Acquire and Commit would
+// have. It writes nothing and fences nobody.
+func (c *Client) CheckStore(ctx context.Context) (replicas int, errs []error) {
+	m, err := c.metadata(ctx, []string{})
+	if err != nil || len(m.brokers) == 0 {
+		return 0, []error{cmp.Or(err, errIncomplete)}
+	}
+	broker := slices.Min(slices.Collect(maps.Keys(m.brokers)))
+	_, loadErr := c.Load(ctx)
+	if c.state.id != [16]byte{} {
+		broker = c.state.partition.Leader
+	}
+	configErr := c.checkCompacted(ctx, broker)
+	if errors.Is(configErr, kerr.UnknownTopicOrPartition) && loadErr != nil {
+		configErr = nil
+	}
+	errs = []error{loadErr, configErr, c.checkWrite(ctx, broker)}
+	return len(c.state.partition.Replicas), slices.DeleteFunc(errs, func(err error) bool { return err == nil })
+}
+
+// checkWrite adds the state topic to the transaction of a producer that does not exist. A broker checks Write on the
+// transactional ID, then Write on the topic, and only then rejects the producer.
+func (c *Client) checkWrite(ctx context.Context, broker int32) error {
+	response, err := send[*kmsg.AddPartitionsToTxnResponse](ctx, c, broker, c.addPartition(&producer{id: math.MaxInt64}))
+	if err != nil {
+		return failure(err)
+	}
+	if denied, ok := errors.AsType[*DeniedError](explain(addPartitionError(response), acl.WriteState, c.stateTopic)); ok {
+		return denied
+	}
+	return nil
+}
