@@ -40,15 +40,18 @@ type trial struct {
 	measure func(context.Context, workspace, *results) error
 }
 
-func brokerTrials(busy scenario, idle idleScenario) []trial {
+func brokerTrials(busy scenario, idle idleScenario, protect protectScenario) []trial {
 	return []trial{
 		{"kafka " + busy.String(), func(ctx context.Context, w workspace, r *results) error { return compare(ctx, busy, w, &r.Cluster) }},
 		{fmt.Sprint("idle ", idle.groups), func(ctx context.Context, w workspace, r *results) error { return compareIdle(ctx, idle, w, &r.Idle) }},
+		{"protect " + protect.String(), func(ctx context.Context, w workspace, r *results) error {
+			return compareProtect(ctx, protect, w, &r.Protect)
+		}},
 	}
 }
 
 func trials() []trial {
-	return append(brokerTrials(fullScenario(), fullIdleScenario()), trial{predictorTrial, func(ctx context.Context, _ workspace, r *results) (err error) {
+	return append(brokerTrials(fullScenario(), fullIdleScenario(), fullProtectScenario()), trial{predictorTrial, func(ctx context.Context, _ workspace, r *results) (err error) {
 		r.Predictor, err = measurePredictor(ctx)
 		return err
 	}})
@@ -73,7 +76,7 @@ func run(ctx context.Context, args []string, out io.Writer) error {
 		if *write {
 			return errors.New("-quick cannot be combined with -write")
 		}
-		chosen = brokerTrials(quickScenario(), quickIdleScenario())
+		chosen = brokerTrials(quickScenario(), quickIdleScenario(), quickProtectScenario())
 	}
 	chosen = slices.DeleteFunc(chosen, func(t trial) bool { return !pattern.MatchString(t.name) })
 	if *list {

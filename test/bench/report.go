@@ -26,6 +26,9 @@ func (r *results) sections() (all []section) {
 	if r.Idle.Summary.Polls > 0 {
 		all = append(all, section{reportFile, "idle", r.Idle.text()})
 	}
+	if r.Protect.Plain.Polls > 1 {
+		all = append(all, section{reportFile, "protect", r.Protect.text()})
+	}
 	if r.Predictor.Day != "" {
 		all = append(all, section{reportFile, "predictor", r.Predictor.text()})
 	}

@@ -18,9 +18,10 @@ const resultsFile = "test/bench/results.json"
 
 // results holds the last figures of each trial.
 type results struct {
-	Cluster   comparison     `json:",omitzero"`
-	Idle      idleComparison `json:",omitzero"`
-	Predictor predictorCost  `json:",omitzero"`
+	Cluster   comparison        `json:",omitzero"`
+	Idle      idleComparison    `json:",omitzero"`
+	Protect   protectComparison `json:",omitzero"`
+	Predictor predictorCost     `json:",omitzero"`
 }
 
 // merge replaces the figures of the trials that newer has.
@@ -30,6 +31,9 @@ func (r *results) merge(newer results) {
 	}
 	if newer.Idle.Day != "" {
 		r.Idle = newer.Idle
+	}
+	if newer.Protect.Day != "" {
+		r.Protect = newer.Protect
 	}
 	if newer.Predictor.Day != "" {
 		r.Predictor = newer.Predictor
