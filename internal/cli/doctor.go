@@ -15,6 +15,8 @@ const doctorCommand = "doctor"
 func (c *commandLine) doctorFlags() {
 	cmd := c.app.Command(doctorCommand, "Check the connection, TLS, the login, the ACLs and what can be forecast, and say how to fix each fault. Changes nothing. Exits with 0 if no step fails, 1 if one does, and 2 on invalid settings.")
 	cmd.Flag("output", "Output format: table or json.").Default("table").SetValue(oneOf(textInto(&c.query.output), "table", "json"))
+	cmd.Flag("policy", "Also check what protect needs for this policy file: its state topic, its ACLs and the brokers' consent to the caps.").
+		IsSetByUser(&c.protect.checked).StringVar(&c.protect.policyFile)
 }
 
 // runDoctor examines the cluster with the exporter's settings, prints the report and returns its exit code.
@@ -23,8 +25,14 @@ func runDoctor(ctx context.Context, s *settings, env login.Lookup, stdout, stder
 	if err != nil {
 		return answers.ExitUnsure, err
 	}
+	examined := doctor.Config{Cluster: config.CollectorConfig(), ClockTolerance: config.ClockTolerance, User: s.user}
+	if s.protect.checked {
+		if examined.Policy, err = s.protect.readPolicy(); err != nil {
+			return answers.ExitUnsure, err
+		}
+	}
 	status := startProgress(ifTerminal(stderr, env), "Examining the cluster")
-	report, err := doctor.Run(ctx, doctor.Config{Cluster: config.CollectorConfig(), ClockTolerance: config.ClockTolerance, User: s.user})
+	report, err := doctor.Run(ctx, examined)
 	status.stop()
 	if err != nil {
 		return answers.ExitUnsure, err

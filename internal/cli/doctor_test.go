@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -17,6 +19,10 @@ func TestDoctorCommand(t *testing.T) {
 		value, ok := map[string]string{"KAFKA_SASL_PASSWORD": "sesame"}[name]
 		return value, ok
 	}
+	policy := filepath.Join(t.TempDir(), "protect.yml")
+	if err := os.WriteFile(policy, []byte("state_topic: state\nrules: [{topic: a, group: b, max_retention_ms: 9d, max_duration: 1d}]"), 0o600); err != nil {
+		t.Fatal(err)
+	}
 	for _, c := range []struct {
 		flags string
 		exit  int
@@ -24,6 +30,9 @@ func TestDoctorCommand(t *testing.T) {
 	}{
 		{"--output=json", 1, `"cause": "sasl_required"`},
 		{"--kafka.sasl.mechanism=PLAIN --kafka.sasl.username=monitor", 1, "--allow-principal User:monitor "},
+		{"--policy=" + policy, 1, "skipped  protect"},
+		{"--policy=absent.yml", 2, "absent.yml"},
+		{"--policy=", 2, "policy"},
 		{"--no-such-flag", 2, "no-such-flag"},
 		{"--kafka.tls.enabled --kafka.tls.ca-file=absent.pem", 2, "absent.pem"},
 	} {

@@ -30,6 +30,7 @@ const (
 // protectSettings holds the flags of the protect commands.
 type protectSettings struct {
 	policyFile string
+	checked    bool // doctor has --policy
 	topic      string
 	all, force bool
 }

@@ -15,9 +15,10 @@ const (
 	Poll      Step = "poll"
 	Platform  Step = "platform"
 	Forecasts Step = "forecasts"
+	Protect   Step = "protect" // only with a policy
 )
 
-// Steps returns all steps in order.
+// Steps returns the steps of every run, in order.
 func Steps() []Step {
 	return []Step{Resolve, Connect, TLS, Login, Brokers, ACLs, Poll, Platform, Forecasts}
 }
@@ -67,6 +68,15 @@ const (
 	NotOffered         Cause = "not_offered"
 	NothingWatched     Cause = "nothing_watched"
 	NoForecast         Cause = "no_forecast"
+
+	StateTopic    Cause = "state_topic"
+	InvalidRecord Cause = "invalid_record"
+	NoController  Cause = "no_controller"
+	ChangeRefused Cause = "change_refused"
+	NotRaised     Cause = "not_raised"
+	NoMatch       Cause = "no_match"
+	Filtered      Cause = "filtered"
+	Sharded       Cause = "sharded"
 )
 
 // Result is one statement about a step. It never contains a secret.
@@ -74,7 +84,7 @@ type Result struct {
 	Step    Step   `json:"step"`
 	Status  Status `json:"status"`
 	Cause   Cause  `json:"cause,omitempty"`
-	Subject string `json:"subject,omitempty"` // an address, a broker or an ACL
+	Subject string `json:"subject,omitempty"` // an address, a broker, an ACL, a rule or topics
 	Message string `json:"message"`
 	Fix     string `json:"fix,omitempty"`
 	Command string `json:"command,omitempty"` // applies Fix in a POSIX shell

@@ -11,6 +11,7 @@ import (
 	"kafka-retention-exporter/command"
 	"kafka-retention-exporter/internal/coverage"
 	"kafka-retention-exporter/internal/diagnosis"
+	"kafka-retention-exporter/internal/protect/policy"
 )
 
 // maxNames limits a list of names in a message.
@@ -20,7 +21,8 @@ const maxNames = 10
 type Config struct {
 	Cluster        collector.Config // as the exporter would use it
 	ClockTolerance time.Duration
-	User           string // the SASL user name, for the commands that grant ACLs
+	User           string         // the SASL user name, for the commands that grant ACLs
+	Policy         *policy.Policy // adds the checks for protect, unless it is nil
 	// LookupHost replaces the system's resolver in tests, together with Cluster.Dial.
 	LookupHost func(ctx context.Context, host string) ([]string, error)
 }
@@ -36,12 +38,12 @@ func Run(ctx context.Context, c Config) (Report, error) {
 	}
 	results, working := checkBootstrap(ctx, prober, c.Cluster.Brokers)
 	if len(working) == 0 {
-		return newReport(results, nil), ctx.Err()
+		return c.newReport(results, nil), ctx.Err()
 	}
 	advertised, usable := checkAdvertised(ctx, prober, working)
 	results = append(results, advertised...)
 	if !usable {
-		return newReport(results, nil), ctx.Err()
+		return c.newReport(results, nil), ctx.Err()
 	}
 
 	cluster, err := command.Look(ctx, wholeCluster(c.Cluster), c.ClockTolerance, nil)
@@ -52,14 +54,21 @@ func Run(ctx context.Context, c Config) (Report, error) {
 	snap, forecasts := cluster.Result()
 	results = append(results, checkPoll(snap, c.Cluster)...)
 	if !snap.Reached {
-		return newReport(results, nil), ctx.Err()
+		return c.newReport(results, nil), ctx.Err()
 	}
 	acls := aclCheck{prober: prober, config: c, endpoint: working[0], snap: snap}
 	summary := coverage.Of(snap, forecasts)
 	results = append(results, acls.run(ctx)...)
 	results = append(results, describePlatform(snap)...)
 	results = append(results, describeForecasts(snap, summary)...)
-	return newReport(results, &summary), ctx.Err()
+	if c.Policy != nil {
+		more, err := checkProtect(ctx, c, newGrantee(c, working[0]), snap, forecasts, results)
+		if err != nil {
+			return Report{}, err
+		}
+		results = append(results, more...)
+	}
+	return c.newReport(results, &summary), ctx.Err()
 }
 
 // wholeCluster widens a shard's or sidecar's configuration. The exporters' own group stays unwatched.

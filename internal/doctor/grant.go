@@ -67,6 +67,20 @@ func (g grantee) missing(a acl.ACL, resourceName string, affected []string) diag
 	return r
 }
 
+// missingOn is like missing, and grants a on each affected name.
+func (g grantee) missingOn(a acl.ACL, affected []string) diagnosis.Result {
+	if len(affected) == 0 {
+		return g.missing(a, wildcard, nil)
+	}
+	r := g.missing(a, affected[0], affected)
+	if !g.iam {
+		for _, name := range affected[1:] {
+			r.Command += " --" + string(a.Resource) + " " + human.ShellWord(name)
+		}
+	}
+	return r
+}
+
 // list returns the command that shows the ACLs that apply to a resource, or "" under IAM.
 func (g grantee) list(a acl.ACL, name string) string {
 	if g.iam {
@@ -75,12 +89,17 @@ func (g grantee) list(a acl.ACL, name string) string {
 	return g.command("--list --resource-pattern-type match", a.Resource, name)
 }
 
-func (g grantee) command(action string, resource acl.Resource, name string) string {
-	words := []string{"kafka-acls.sh --bootstrap-server", human.ShellWord(g.address)}
+// connection returns the options that connect one of Kafka's tools.
+func (g grantee) connection() string {
+	options := "--bootstrap-server " + human.ShellWord(g.address)
 	if g.secured {
-		words = append(words, "--command-config admin.properties")
+		options += " --command-config admin.properties"
 	}
-	words = append(words, action, "--"+string(resource))
+	return options
+}
+
+func (g grantee) command(action string, resource acl.Resource, name string) string {
+	words := []string{"kafka-acls.sh", g.connection(), action, "--" + string(resource)}
 	if resource != acl.Cluster {
 		words = append(words, human.ShellWord(name))
 	}

@@ -18,9 +18,13 @@ type Report struct {
 }
 
 // newReport orders the results and marks the steps without any as skipped.
-func newReport(results []diagnosis.Result, summary *coverage.Summary) Report {
+func (c Config) newReport(results []diagnosis.Result, summary *coverage.Summary) Report {
 	r := Report{Summary: summary}
-	for _, step := range diagnosis.Steps() {
+	steps := diagnosis.Steps()
+	if c.Policy != nil {
+		steps = append(steps, diagnosis.Protect)
+	}
+	for _, step := range steps {
 		before := len(r.Results)
 		for _, result := range results {
 			if result.Step == step {

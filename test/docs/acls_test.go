@@ -16,7 +16,7 @@ import (
 // and the table must agree with the collector's list of requests.
 func TestACLsAreTheSameEverywhere(t *testing.T) {
 	table := aclTable(t)
-	page := textOf(t, "../../docs/permissions.md")
+	page, _, _ := strings.Cut(textOf(t, "../../docs/permissions.md"), "\n## Protect")
 	granted := map[string]bool{}
 	for _, command := range regexp.MustCompile(`(?m)^\$ (kafka-acls\.sh .*)$`).FindAllStringSubmatch(page, -1) {
 		for _, acl := range aclsOfCommand(command[1]) {

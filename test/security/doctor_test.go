@@ -101,8 +101,6 @@ func (s *secured) checkConnectionFaults(t *testing.T) {
 
 // checkPrintedGrants withholds each ACL in turn, and runs the command that doctor prints for it.
 func (s *secured) checkPrintedGrants(t *testing.T) {
-	folder, tools := t.TempDir(), kafkatest.Tools(t)
-	s.Must(os.WriteFile(filepath.Join(folder, "admin.properties"), []byte(s.adminProperties()), 0o600))
 	for i, d := range degradations() {
 		t.Run(d.name, func(t *testing.T) {
 			user := fmt.Sprint("user-", i)
@@ -115,11 +113,7 @@ func (s *secured) checkPrintedGrants(t *testing.T) {
 				t.Fatalf("want only this ACL, got %+v", failed)
 			}
 
-			shell := exec.CommandContext(s.ctx, "sh", "-c", failed[0].Command)
-			shell.Dir, shell.Env = folder, append(shell.Environ(), "PATH="+tools+":"+os.Getenv("PATH"))
-			if out, err := shell.CombinedOutput(); err != nil {
-				t.Fatalf("%s: %v\n%s", failed[0].Command, err, out)
-			}
+			s.administer(t, failed[0].Command)
 			for len(s.acls(t, "User:"+user)) == len(granted) { // until the broker has it, or s.ctx ends
 				time.Sleep(20 * time.Millisecond)
 			}
@@ -128,6 +122,18 @@ func (s *secured) checkPrintedGrants(t *testing.T) {
 				t.Errorf("want no failure and %d full forecasts after the grant", pairs)
 			}
 		})
+	}
+}
+
+// administer runs a command of Kafka's tools as a super user.
+func (s *secured) administer(t *testing.T, command string) {
+	t.Helper()
+	folder := t.TempDir()
+	s.Must(os.WriteFile(filepath.Join(folder, "admin.properties"), []byte(s.adminProperties()), 0o600))
+	shell := exec.CommandContext(s.ctx, "sh", "-c", command)
+	shell.Dir, shell.Env = folder, append(shell.Environ(), "PATH="+kafkatest.Tools(t)+":"+os.Getenv("PATH"), "BOOTSTRAP="+s.sasl)
+	if out, err := shell.CombinedOutput(); err != nil {
+		t.Fatalf("%s: %v\n%s", command, err, out)
 	}
 }
 

@@ -136,6 +136,8 @@ func (r acl) builder(t testing.TB, principal string) *kadm.ACLBuilder {
 		return b.Groups(r.name)
 	case kmsg.ACLResourceTypeCluster:
 		return b.Clusters()
+	case kmsg.ACLResourceTypeTransactionalId:
+		return b.TransactionalIDs(r.name)
 	}
 	t.Fatalf("unsupported resource type in %v", r)
 	return nil

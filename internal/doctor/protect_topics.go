@@ -1,0 +1,117 @@
+package doctor
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"kafka-retention-exporter/internal/acl"
+	"kafka-retention-exporter/internal/diagnosis"
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/internal/protect"
+	"kafka-retention-exporter/internal/protect/admin"
+	"kafka-retention-exporter/model"
+)
+
+// topicsPerBatch topics are validated within one deadline.
+const topicsPerBatch = 50
+
+// topicFaults collects topics by what is wrong with them, so that each fault is reported once.
+type topicFaults struct {
+	denied  map[acl.ACL][]string
+	results map[diagnosis.Result][]string // without a subject
+	order   []diagnosis.Result
+}
+
+func (f *topicFaults) add(r diagnosis.Result, topics ...string) {
+	if f.results[r] == nil {
+		f.order = append(f.order, r)
+	}
+	f.results[r] = append(f.results[r], topics...)
+}
+
+// addError adds a missing ACL, or else r with the error's text.
+func (f *topicFaults) addError(err error, r diagnosis.Result, topics ...string) {
+	if denied, ok := errors.AsType[*admin.DeniedError](err); ok {
+		f.denied[denied.ACL] = append(f.denied[denied.ACL], topics...)
+		return
+	}
+	r.Message += err.Error()
+	f.add(r, topics...)
+}
+
+// checkTopics asks the brokers whether they would raise each named topic to its caps.
+func (p *protectCheck) checkTopics(ctx context.Context) {
+	faults := &topicFaults{denied: map[acl.ACL][]string{}, results: map[diagnosis.Result][]string{}}
+	suited := slices.DeleteFunc(p.namedTopics(), func(topic string) bool {
+		why := protect.Obstacle(p.snap, p.Policy, topic)
+		if why != "" {
+			faults.add(warning(diagnosis.Protect, diagnosis.NotRaised, why, ""), topic)
+		}
+		return why != ""
+	})
+	for topics := range slices.Chunk(suited, topicsPerBatch) {
+		p.checkBatch(ctx, topics, faults)
+	}
+	for _, r := range faults.order {
+		r.Subject = human.List(faults.results[r], maxNames)
+		p.add(r)
+	}
+	for _, a := range append(acl.All(), acl.AlterTopics) {
+		if topics := faults.denied[a]; topics != nil {
+			p.addDenied(a, topics...)
+		}
+	}
+}
+
+func (p *protectCheck) checkBatch(ctx context.Context, topics []string, faults *topicFaults) {
+	ctx, cancel := p.limit(ctx)
+	defer cancel()
+	descriptions, changes := p.client.Describe(ctx, topics), map[string]map[protect.Key]protect.Setting{}
+	for _, topic := range topics {
+		d := descriptions[topic]
+		if d.Err != nil {
+			faults.addError(d.Err, failure(diagnosis.Protect, diagnosis.NotRaised, "its config cannot be read: ", ""), topic)
+		}
+		switch caps, room := p.caps(topic, d); {
+		case room || p.extended[topic]:
+			changes[topic] = caps
+		case len(caps) == 0:
+			faults.add(passed(diagnosis.Protect, "no retention limit, so nothing to raise"), topic)
+		default:
+			faults.add(warning(diagnosis.Protect, diagnosis.NotRaised, "It is not raised, because its retention is already at its caps or above.", "Raise the caps in the policy."), topic)
+		}
+	}
+	refusals := p.client.Validate(ctx, changes)
+	for _, topic := range slices.Sorted(maps.Keys(changes)) {
+		if err := refusals[topic]; err != nil {
+			faults.addError(err, failure(diagnosis.Protect, diagnosis.ChangeRefused, "a raise to the caps fails: ",
+				"If the brokers' alter.config.policy.class.name refuses it, lower the caps or have that policy changed."), topic)
+		} else {
+			faults.add(passed(diagnosis.Protect, "the brokers would accept a raise to the caps"), topic)
+		}
+	}
+	if _, err := p.client.LogDirs(ctx, topics); err != nil {
+		faults.addError(err, failure(diagnosis.Protect, diagnosis.NotRaised, "a topic is not raised while the disk space of a replica is unknown: ", ""), topics...)
+	}
+}
+
+// caps returns the highest values that protect would write, and whether one is above the present value. Without a
+// description, every cap counts.
+func (p *protectCheck) caps(topic string, d protect.Description) (caps map[protect.Key]protect.Setting, room bool) {
+	var present map[protect.Key]protect.Config
+	if len(d.Replicas) > 0 {
+		present = d.Replicas[slices.Min(slices.Collect(maps.Keys(d.Replicas)))]
+	}
+	caps = map[protect.Key]protect.Setting{}
+	for _, rule := range p.Policy.Rules {
+		for key, limit := range map[protect.Key]int64{protect.RetentionMs: int64(rule.MaxAge), protect.RetentionBytes: int64(rule.MaxSize)} {
+			if value := present[key].Value; limit > 0 && value >= 0 && rule.Topic.MatchString(topic) {
+				caps[key] = protect.Setting{Value: max(caps[key].Value, limit-1, value), Source: model.SourceTopic}
+				room = room || limit-1 > value
+			}
+		}
+	}
+	return caps, room
+}
