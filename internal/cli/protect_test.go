@@ -197,6 +197,7 @@ func TestOnlyProtectWrites(t *testing.T) {
 		{"whatif --topic=orders --set=retention.ms=1h", 1, "billing"},
 		{"plan", 0, "orders"},
 		{"doctor", 0, ""},
+		{"doctor " + live, 0, "_retention_protect"},
 		{"protect status " + live, 1, "retention.ms 10h 30m  7h"},
 		{"protect release --all --force " + dry, 1, "Dry run: it would set retention.ms to 7h"},
 		{"protect release --all --force --config.check " + live, 0, configIsValid},

@@ -127,7 +127,7 @@ serviceMonitor:
 prometheusRule:
   enabled: false # needs the Prometheus operator
   labels: {}
-  compact: false # recommended: the 14 rules that relay the exporter's verdicts
+  compact: false # recommended: the rules that relay the exporter's verdicts
   exporterUrl: "" # for the links in alerts; may contain {{ $labels.kafka_cluster }}. http://localhost:10059 if empty
   # Replaces the default alerts. Paste the groups that `kafka-retention-exporter rules` prints.
   groups: []
