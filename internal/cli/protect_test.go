@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 	"sync"
@@ -165,6 +166,8 @@ func (c riskyCluster) recordWrites() func() []string {
 			reads = !r.AllowAutoTopicCreation
 		case *kmsg.IncrementalAlterConfigsRequest:
 			reads = r.ValidateOnly
+		case *kmsg.AddPartitionsToTxnRequest: // doctor tests the ACLs with a producer that does not exist
+			reads = r.ProducerID == math.MaxInt64
 		}
 		mu.Lock()
 		defer mu.Unlock()
@@ -197,7 +200,7 @@ func TestOnlyProtectWrites(t *testing.T) {
 		{"whatif --topic=orders --set=retention.ms=1h", 1, "billing"},
 		{"plan", 0, "orders"},
 		{"doctor", 0, ""},
-		{"doctor " + live, 0, "_retention_protect"},
+		{"doctor " + live, 1, "would accept a raise"},
 		{"protect status " + live, 1, "retention.ms 10h 30m  7h"},
 		{"protect release --all --force " + dry, 1, "Dry run: it would set retention.ms to 7h"},
 		{"protect release --all --force --config.check " + live, 0, configIsValid},

@@ -208,7 +208,7 @@ func inline(t *testing.T, text string) (v map[string]any) {
 
 func TestCompactRulesLinkToTheExporter(t *testing.T) {
 	groups := rendered(t, inline(t, "prometheusRule: {enabled: true, compact: true, exporterUrl: 'https://ops.example/{{ $labels.kafka_cluster }}/'}")).rules[0].Spec.Groups
-	if len(groups) != 1 || len(groups[0].Rules) != 14 {
+	if len(groups) != 1 || len(groups[0].Rules) != strings.Count(read(t, folder+"/files/prometheusrule-compact.yml"), "- alert:") {
 		t.Fatalf("not the compact rules: %+v", groups)
 	}
 	if text := groups[0].Rules[1].Annotations["description"]; !strings.Contains(text, "\nhttps://ops.example/{{ $labels.kafka_cluster }}/group?name=") {
