@@ -413,8 +413,9 @@ func (c *checker) checkPage(p *process, g *group) {
 	case got.Severity == alertconfig.Critical:
 		delete(c.unpaged, g)
 		c.counts[comparedPages]++
-		if knows && got.Risk == verdict.Retention && got.Deadline != model.Known(model.Forever) && !p.step.disturbed &&
-			p.step.missing == (gaps{}) && !strings.Contains(got.Text.Message(), "protected until") {
+		// An alert keeps its message while its forecast is incomplete.
+		complete := !p.step.disturbed && p.step.missing == (gaps{}) && got.Cause != verdict.Behind
+		if knows && complete && got.Risk == verdict.Retention && got.Deadline != model.Known(model.Forever) && !strings.Contains(got.Text.Message(), "protected until") {
 			c.w.logf("%s says of %s: %s", p.name, g.name, got.Text.Message())
 			c.fail(8, "the page for %s does not say until when it is protected", g.name)
 		}
