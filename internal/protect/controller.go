@@ -145,10 +145,13 @@ func (s *step) commit(ctx context.Context, intents bool) bool {
 // act makes the decided changes, and leaves the decisions as they stand afterwards.
 func (s *step) act(ctx context.Context) {
 	if !s.journal.acquired {
+		last := s.journal.state.Heartbeat
 		if !s.journal.acquire(ctx, s.Store) {
 			return
 		}
-		s.read(ctx) // the previous instance may have made a change meanwhile
+		if s.journal.state.Heartbeat != last { // the records may be newer than the configs
+			s.read(ctx)
+		}
 	}
 	recorded := len(s.updates(true)) > 0
 	if !s.commit(ctx, true) {
@@ -168,7 +171,7 @@ func (s *step) act(ctx context.Context) {
 		s.confirm(ctx, changes)
 	}
 	s.decide()
-	if len(s.updates(false)) > 0 {
+	if len(s.updates(false)) > 0 && ctx.Err() == nil { // otherwise the next step commits the result
 		s.commit(ctx, false)
 	}
 }

@@ -40,7 +40,8 @@ func newTopic(in *Input, name string) *topic {
 	t.settings = settingsOf(in.Snapshot, name)
 	d := in.Topics[name]
 	t.actual, t.mixed, t.unreadable = d.agreed()
-	gone := errors.Is(d.Err, ErrNoTopic) || d.Err == nil && d.ID != t.record.TopicID
+	// A broker that is starting may not know a topic yet.
+	gone := errors.Is(d.Err, ErrNoTopic) && in.Snapshot.Topics[name].ID != t.record.TopicID || d.Err == nil && d.ID != t.record.TopicID
 	switch {
 	case gone:
 		t.setAside()
@@ -64,7 +65,7 @@ func newTopic(in *Input, name string) *topic {
 	return t
 }
 
-// setAside ends the record of a deleted topic. It keeps the original, since a starting broker may not know a topic yet.
+// setAside ends the record of a deleted topic. It keeps the original, in case the brokers were wrong.
 func (t *topic) setAside() {
 	r := &t.record
 	if r.extended() {

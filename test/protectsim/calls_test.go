@@ -29,7 +29,7 @@ const (
 	none    failure = iota
 	refused         // it has no effect
 	unheard         // a write is applied and returns an error; a read returns old or partial data
-	delayed         // a write returns an error and is applied later; a read is as for unheard
+	delayed         // a write returns an error and is applied later; Describe finds no topic, other reads are as for unheard
 )
 
 // faults disturb the processes. Each may be nil.
@@ -73,9 +73,13 @@ func (p *process) Describe(_ context.Context, topics []string) map[string]protec
 	p.do(describe, func(f failure, _ model.Millis) {
 		p.step.read = map[*topic]int{}
 		for _, name := range topics {
-			out[name] = protect.Description{Err: errInjected}
-			if f != refused {
-				out[name] = p.describe(p.w.topic(name), f != none)
+			switch t := p.w.topic(name); {
+			case f == refused:
+				out[name] = protect.Description{Err: errInjected}
+			case f == delayed || t == nil:
+				out[name] = protect.Description{Err: protect.ErrNoTopic}
+			default:
+				out[name] = p.describe(t, f == unheard)
 			}
 		}
 	})

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/internal/protect"
+	"kafka-retention-exporter/internal/protect/policy"
 	"kafka-retention-exporter/internal/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/tier"
@@ -313,6 +314,59 @@ func TestTopicIsRecreated(t *testing.T) {
 			s.expectProblems()
 		})
 	}
+}
+
+func TestTopicIsDeleted(t *testing.T) {
+	s := newStory(t, seconds, byTime)
+	s.begin()
+	s.until(100 * second)
+	s.topics, s.groups = nil, nil
+	s.until(110 * second)
+	commits := len(s.store.history)
+	s.until(150 * second)
+	s.expect(len(s.writes(s.orders)) == 1 && len(s.store.history) == commits, "it goes on writing")
+	s.expect(len(s.told[len(s.told)-1].status.Topics) == 0, "status %+v", s.told[len(s.told)-1].status.Topics)
+	s.expectProblems()
+}
+
+func TestGroupIsDeleted(t *testing.T) {
+	s := newStory(t, seconds, byTime)
+	s.begin()
+	s.until(100 * second)
+	s.billing.offsets = nil
+	s.until(2*minute + policy.DefaultReleaseAfter) // no rule applies any more
+	s.expectExtension(1, 1, protect.Recovered)
+	s.expectProblems()
+	s.expectCalm()
+}
+
+func TestStandbySeesNoForeignChange(t *testing.T) {
+	s := newStory(t, seconds, byTime)
+	s.begin()
+	s.until(90 * second)
+	standby := s.start()
+	s.faults.boundary = func(p *process, c call, after bool) {
+		if p == standby && c == load && after { // the active instance takes its step meanwhile
+			p.sleep(s.poll - 100)
+		}
+	}
+	s.comeBack()
+	s.expectExtension(2, 4, protect.Recovered)
+	s.expect(s.checker.counts[takeovers] == 0, "the standby took over")
+	s.expectProblems()
+	s.expectCalm()
+}
+
+func TestSecondGroupDependsOnTheExtension(t *testing.T) {
+	s := newStory(t, seconds, byTime)
+	audit := s.addGroup("audit", s.orders)
+	s.policy.Rules[0] = s.rule("orders", "billing|audit")
+	s.policy.Rules[0].MaxDuration = 2 * minute
+	s.begin()
+	s.until(80 * second)
+	s.stop(audit) // its floor is never near under the raised retention
+	s.until(300 * second)
+	s.expectExtension(2, 4, protect.MaxDuration)
 }
 
 func TestRefusals(t *testing.T) {

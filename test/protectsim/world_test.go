@@ -127,5 +127,8 @@ func (w *world) until(d model.Millis) {
 }
 
 func (w *world) topic(name string) *topic {
-	return w.topics[slices.IndexFunc(w.topics, func(t *topic) bool { return t.name == name })]
+	if i := slices.IndexFunc(w.topics, func(t *topic) bool { return t.name == name }); i >= 0 {
+		return w.topics[i]
+	}
+	return nil
 }
