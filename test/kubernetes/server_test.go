@@ -43,6 +43,7 @@ func TestOnAPIServer(t *testing.T) {
 		"ManifestsInstall":         manifestsInstall,
 		"ManifestsUpgrade":         manifestsUpgrade,
 		"StrimziCAKeyIsReplaced":   strimziCAKeyIsReplaced,
+		"StrimziPatchFindsTopic":   strimziPatchFindsItsTopic,
 		"BrokerStartsOnANewVolume": brokerStartsOnANewVolume,
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -86,7 +87,8 @@ func startServer(t *testing.T) *server {
 	})
 
 	for kind, group := range map[string]string{
-		"ServiceMonitor": "monitoring.coreos.com", "PodMonitor": "monitoring.coreos.com", "PrometheusRule": "monitoring.coreos.com", "KafkaUser": "kafka.strimzi.io",
+		"ServiceMonitor": "monitoring.coreos.com", "PodMonitor": "monitoring.coreos.com", "PrometheusRule": "monitoring.coreos.com",
+		"KafkaUser": "kafka.strimzi.io", "KafkaTopic": "kafka.strimzi.io",
 	} {
 		// These accept any content. test/chart and test/manifests check it against the operators' types.
 		create := s.command("kubectl", "create", "-f", "-")
