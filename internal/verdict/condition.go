@@ -139,6 +139,9 @@ func (s *subject) addRetention(f *predictor.Forecast, a predictor.Assessment) {
 		if !status.Expected() || f.Lag.Or(1) > 0 {
 			c.least = alertconfig.Warning
 		}
+		if s.extended && status.Expected() && f.Lag.Or(1) > 0 { // the original retention would be deleting more
+			c.least = alertconfig.Critical
+		}
 	case !a.Deadline.IsKnown():
 		s.unknown = s.unknown || !f.ExpiredUnread.IsKnown()
 		return
