@@ -1,4 +1,4 @@
-// Package wire relays a Kafka connection and lets a test change the responses.
+// Package wire relays a Kafka connection and lets a test hold requests and change responses.
 package wire
 
 import (
@@ -15,9 +15,19 @@ import (
 // Edit changes a response in place. If it returns false, the connection is closed instead.
 type Edit func(kmsg.Request, kmsg.Response) bool
 
+// Admit sees a request before the broker does, and may delay it. If it returns false, the connection is closed instead.
+type Admit func(kmsg.Request) bool
+
+// AdmitAll passes every request on.
+func AdmitAll(kmsg.Request) bool { return true }
+
 // Relay passes on one request at a time, as a broker handles them. It closes both connections when
 // either side disconnects or ctx ends.
 func Relay(ctx context.Context, t *testing.T, client, broker net.Conn, edit Edit) {
+	relay(ctx, t, client, broker, AdmitAll, edit)
+}
+
+func relay(ctx context.Context, t *testing.T, client, broker net.Conn, admit Admit, edit Edit) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	context.AfterFunc(ctx, func() { _, _ = client.Close(), broker.Close() })
@@ -32,15 +42,16 @@ func Relay(ctx context.Context, t *testing.T, client, broker net.Conn, edit Edit
 			}
 		}
 	}()
-	for request := range requests {
-		if writeFrame(broker, request) != nil {
+	for frame := range requests {
+		request := decodeRequest(t, frame)
+		if !admit(request) || writeFrame(broker, frame) != nil {
 			return
 		}
 		response, err := readFrame(broker)
 		if err != nil {
 			return
 		}
-		response, ok := editFrame(t, decodeRequest(t, request), response, edit)
+		response, ok := editFrame(t, request, response, edit)
 		if !ok || writeFrame(client, response) != nil {
 			return
 		}
