@@ -14,8 +14,6 @@ import (
 	"testing"
 	"time"
 
-	"gopkg.in/yaml.v3"
-
 	"kafka-retention-exporter/alerts"
 	"kafka-retention-exporter/test/docs"
 	"kafka-retention-exporter/test/scenario"
@@ -35,37 +33,17 @@ func scaleOf(retention time.Duration) float64 { return retention.Hours() / 24 }
 // comparison rules, scaled to the retention.
 func watchAlerts(t *testing.T, p *Program, retention time.Duration) *stack.Prometheus {
 	t.Helper()
-	rules, err := score.RuleFile(bothRuleSets(t, scaleOf(retention)), score.Families(scaleOf(retention))...)
+	shipped, err := score.BothRuleSets(scaleOf(retention))
+	if err != nil {
+		t.Fatal(err)
+	}
+	rules, err := score.RuleFile(shipped, score.Families(scaleOf(retention))...)
 	if err != nil {
 		t.Fatal(err)
 	}
 	alertmanager := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	t.Cleanup(alertmanager.Close)
 	return stack.Start(t, strings.TrimPrefix(p.base, "http://"), rules, alertmanager.Listener.Addr().String())
-}
-
-// bothRuleSets returns the rules with and without --compact, the former renamed with score.CompactPrefix.
-func bothRuleSets(t *testing.T, scale float64) []byte {
-	t.Helper()
-	var groups []any
-	for prefix, compact := range map[string]bool{"KafkaRetention": false, score.CompactPrefix: true} {
-		o := alerts.Default()
-		o.Scale, o.Compact = scale, compact
-		text, err := alerts.Render(o)
-		if err != nil {
-			t.Fatal(err)
-		}
-		var file struct{ Groups []any }
-		if err := yaml.Unmarshal([]byte(strings.ReplaceAll(string(text), "KafkaRetention", prefix)), &file); err != nil {
-			t.Fatal(err)
-		}
-		groups = append(groups, file.Groups...)
-	}
-	text, err := yaml.Marshal(map[string]any{"groups": groups})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return text
 }
 
 // thresholdFlags gives the exporter the thresholds of the scaled rules.
