@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -12,6 +13,27 @@ import (
 	"kafka-retention-exporter/test/endtoend"
 	kafkatest "kafka-retention-exporter/test/kafka"
 )
+
+// splitReadme separates the section on protect from the rest.
+func splitReadme(t *testing.T) (rest, protect string) {
+	before, after, _ := strings.Cut(endtoend.Readme(t), "\n## Prevent the loss\n")
+	protect, after, found := strings.Cut(after, "\n## ")
+	if !found {
+		t.Fatal("the README has no section on protect")
+	}
+	return before + "\n" + after, protect
+}
+
+// runInShell runs a command in the root of the repository, with bin as GOBIN and first in PATH.
+func runInShell(t *testing.T, c *kafkatest.Cluster, bin, command string, wantExit int, wantOutput string) {
+	t.Helper()
+	cmd := exec.CommandContext(c.Context(waitTimeout), "sh", "-c", command)
+	cmd.Dir, cmd.Env = "../..", append(os.Environ(), "GOBIN="+bin, "PATH="+bin+":"+os.Getenv("PATH"))
+	out, err := cmd.CombinedOutput()
+	if cmd.ProcessState.ExitCode() != wantExit || !strings.Contains(string(out), wantOutput) {
+		t.Fatalf("%s: %v, want exit %d and %q in:\n%s", command, err, wantExit, wantOutput, out)
+	}
+}
 
 // TestReadmeCommands runs the README's commands in order. It replaces only addresses and names, so
 // that they stay within the test's part of the shared broker.
@@ -24,15 +46,10 @@ func TestReadmeCommands(t *testing.T) {
 		"=orders", "="+name, "=kre.state", "="+dir+"/kre.state", ">", ">"+dir+"/")
 	run := func(command string, wantExit int, wantOutput string) {
 		t.Helper()
-		cmd := exec.CommandContext(c.Context(waitTimeout), "sh", "-c", command)
-		cmd.Dir, cmd.Env = "../..", append(os.Environ(), "GOBIN="+dir, "PATH="+dir+":"+os.Getenv("PATH"))
-		out, err := cmd.CombinedOutput()
-		if cmd.ProcessState.ExitCode() != wantExit || !strings.Contains(string(out), wantOutput) {
-			t.Fatalf("%s: %v, want exit %d and %q in:\n%s", command, err, wantExit, wantOutput, out)
-		}
+		runInShell(t, c, dir, command, wantExit, wantOutput)
 	}
 
-	readme := endtoend.Readme(t)
+	readme, _ := splitReadme(t)
 	for _, command := range endtoend.Commands(readme) {
 		command = local.Replace(command)
 		args := strings.TrimPrefix(command, "kafka-retention-exporter ")
@@ -63,4 +80,48 @@ func TestReadmeCommands(t *testing.T) {
 	config := filepath.Join(dir, "prometheus.yml")
 	c.Must(os.WriteFile(config, []byte(endtoend.YAMLExample(t, readme, "rule_files")), 0o600))
 	run("promtool check config "+config, 0, "1 rule files found")
+}
+
+// TestReadmeProtectCommands runs them for a stopped group that is three hours from a loss, so the release is refused.
+// It lowers min_free, so that it does not depend on the machine's free space.
+func TestReadmeProtectCommands(t *testing.T) {
+	c := shared(t)
+	bin := kafkatest.Tools(t)
+	binary, err := buildExporter()
+	c.Must(err)
+	c.Must(os.Symlink(binary, filepath.Join(bin, "kafka-retention-exporter")))
+	name := emptyGroupBehind(c, map[string]string{"retention.ms": "604800000"}, time.Now().Add(3*time.Hour-7*24*time.Hour), 100, 50)
+	policy := filepath.Join(t.TempDir(), "protect.yml")
+	filters := fmt.Sprintf("--topic.include=%s --group.include=%s", name, name)
+	local := strings.NewReplacer("=localhost:9092", "="+c.Addresses()[0]+" "+filters, "localhost:9092", c.Addresses()[0],
+		"protect.yml", policy, "orders", name, "billing", name)
+	_, section := splitReadme(t)
+	c.Must(os.WriteFile(policy, []byte(local.Replace(endtoend.YAMLExample(t, section, "dry_run"))+"min_free: 0.1%\n"), 0o600))
+
+	for _, command := range endtoend.Commands(section) {
+		command = local.Replace(command)
+		args := strings.TrimPrefix(command, "kafka-retention-exporter ")
+		is := func(prefix string) bool { return strings.HasPrefix(args, prefix) }
+		switch {
+		case is("kafka-topics.sh"):
+			runInShell(t, c, bin, command, 0, "Created topic")
+			c.Must(c.AwaitLeaders(c.Context(waitTimeout), "_retention_protect", 1))
+		case is("doctor"):
+			runInShell(t, c, bin, command, 0, "_retention_protect")
+		case is("protect --kafka.brokers="):
+			flags := slices.Delete(strings.Fields(args), 1, 2)
+			endtoend.Run(t, binary, c.Addresses(), nil, flags...).Await(t, "the raise", waitTimeout, func(p endtoend.Page) bool {
+				return p[`protect_changes_total{reason="at_risk"}`] == 1
+			})
+		case is("protect status"):
+			runInShell(t, c, bin, command, 1, name)
+		case is("protect release"):
+			runInShell(t, c, bin, command, 1, "group "+name+" would lose records")
+		default:
+			t.Errorf("the test does not know the README's command %q", command)
+		}
+	}
+	if got := retentionOf(c.Context(waitTimeout), c, name); got.MaybeValue() != "907199999" {
+		t.Errorf("retention.ms is %s, want one step above the original", got.MaybeValue())
+	}
 }
