@@ -1,0 +1,135 @@
+package protect
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"testing"
+
+	"kafka-retention-exporter/test/endtoend"
+	"kafka-retention-exporter/test/internal/harness"
+	kafkatest "kafka-retention-exporter/test/kafka"
+	"kafka-retention-exporter/test/tier"
+)
+
+type scenario struct {
+	name    string
+	cluster clusterKind
+	run     func(*stage)
+}
+
+var scenarios = []scenario{
+	{"01 group stops", shared, groupStops},
+	{"01 group stops and one of three brokers restarts", threeBrokers, brokerRestarts},
+	{"02 group is slow", shared, groupIsSlow(byTime)},
+	{"03 group stops by size", shared, groupStopsBySize},
+	{"03 group is slow by size", shared, groupIsSlow(bySize)},
+	{"03 surge by size", shared, surge},
+	{"04 groups are healthy", shared, groupsAreHealthy},
+	{"05 broker default is raised", shortDefault, defaultIsRaised},
+	{"06 group never returns", shared, groupNeverReturns},
+	{"06 group never returns and the cap is reached", shared, capIsReached},
+	{"07 new group reads from the log start", shared, newGroupReads},
+	{"08 person sets another value", shared, personSetsValue},
+	{"09 tool reverts the config", shared, toolReverts},
+	{"10 killed around each commit of an intent", shared, killedAround(intentCommit)},
+	{"10 killed around each config change", shared, killedAround(configChange)},
+	{"10 killed around each commit of a result", shared, killedAround(resultCommit)},
+	{"11 replaced instance raises late", shared, replacedInstanceRaises},
+	{"12 offsets expire", shortOffsets, offsetsExpire},
+	{"12 offsets expire and the controller restarts", shortOffsets, offsetsExpireBeforeRestart},
+	{"13 disk fits one of two steps", shared, diskFitsOne},
+	{"14 free space falls", shared, freeSpaceFalls},
+	{"15 topic is re-created", shared, topicIsRecreated},
+	{"16 ACL refuses", restricted, aclRefuses},
+	{"16 broker policy refuses", restricted, brokerPolicyRefuses},
+	{"16 state topic is missing", restricted, stateTopicIsMissing},
+	{"17 dry run", shared, dryRun},
+	{"17 compacted and tiered topics", restricted, compactedAndTiered},
+	{"18 no instance is active", shared, noInstanceIsActive},
+}
+
+func TestMain(m *testing.M) {
+	if err := flag.Set("test.parallel", strconv.Itoa(len(scenarios))); err != nil {
+		panic(err)
+	}
+	os.Exit(m.Run())
+}
+
+// suite is what the scenarios share.
+type suite struct {
+	binary, tools string
+	clusters      map[clusterKind]*kafkatest.Cluster
+	alerts        *alertLog
+}
+
+// TestScenarios starts the servers that the selected scenarios need before it runs any, because a starting broker
+// delays the polls of the others.
+func TestScenarios(t *testing.T) {
+	tier.Full(t)
+	kafkatest.Require(t)
+	all := &suite{binary: endtoend.Build(t), tools: kafkatest.Tools(t), clusters: map[clusterKind]*kafkatest.Cluster{}}
+	targets := map[string][]string{}
+	for i, sc := range scenarios {
+		t.Run(sc.name, func(t *testing.T) {
+			id := fmt.Sprintf("s%s%c", sc.name[:2], 'a'+i%26)
+			targets[id], all.clusters[sc.cluster] = []string{freeAddress(t), freeAddress(t)}, nil
+			t.Parallel()
+			if all.alerts == nil {
+				t.Fatal("the servers did not start")
+			}
+			sc.run(newStage(t, all, sc.cluster, id, targets[id]))
+		})
+	}
+	for kind := range all.clusters {
+		all.clusters[kind] = kafkatest.Start(t, kind.options(t))
+	}
+	all.alerts = startPrometheus(t, targets)
+}
+
+func freeAddress(t *testing.T) string { return fmt.Sprintf("127.0.0.1:%d", kafkatest.FreePort(t)) }
+
+type clusterKind int
+
+const (
+	shared clusterKind = iota
+	threeBrokers
+	shortDefault // its topics inherit the retention
+	shortOffsets // offsets expire after a minute
+	restricted   // has an authorizer, testdata/FixedRetention.java and tiered storage
+)
+
+func (k clusterKind) options(t *testing.T) (o kafkatest.Options) {
+	switch k {
+	case threeBrokers:
+		o.Brokers = 3
+	case shortDefault:
+		o.Properties = map[string]string{"log.retention.ms": fmt.Sprint(byTime.original)}
+	case shortOffsets:
+		o.Properties = map[string]string{"offsets.retention.minutes": "1", "offsets.retention.check.interval.ms": "1000"}
+	case restricted:
+		o.Classes = []string{t.TempDir()}
+		javac := exec.CommandContext(t.Context(), "javac", "-proc:none", "-cp", kafkatest.ClassPath(t), "-d", o.Classes[0], "testdata/FixedRetention.java")
+		javac.Stderr = t.Output()
+		harness.Must(t, javac.Run())
+		o.Version = "4.3.1" // the test jar of 4.4.0 lacks LocalTieredStorage
+		o.Jars = []string{"org.apache.kafka:kafka-storage:" + o.Version + ":jar:test"}
+		o.Properties = map[string]string{
+			"authorizer.class.name":          "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+			"allow.everyone.if.no.acl.found": "true",
+			"alter.config.policy.class.name": "FixedRetention",
+
+			"remote.log.storage.system.enable":                         "true",
+			"remote.log.storage.manager.class.name":                    "org.apache.kafka.server.log.remote.storage.LocalTieredStorage",
+			"remote.log.metadata.manager.listener.name":                "PLAINTEXT",
+			"remote.log.manager.task.interval.ms":                      "1000",
+			"rlmm.config.remote.log.metadata.topic.replication.factor": "1",
+			"rlmm.config.remote.log.metadata.topic.num.partitions":     "1",
+			"rsm.config.dir": filepath.Join(t.TempDir(), "remote"),
+		}
+	}
+	return o
+}

@@ -1,0 +1,147 @@
+package protect
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kafka-retention-exporter/test/internal/harness"
+	kafkatest "kafka-retention-exporter/test/kafka"
+)
+
+// At the normal rate, both limits keep 90 s.
+const (
+	normalRate = 20 // records per second
+	recordSize = 510
+	// tick is the interval of batches and of commits.
+	tick = 500 * time.Millisecond
+)
+
+// limit is the config by which a topic deletes.
+type limit struct {
+	key      string
+	original int64
+}
+
+var (
+	byTime = limit{"retention.ms", 90_000}
+	bySize = limit{"retention.bytes", 950_000}
+)
+
+func (l limit) capSetting(factor int64) string {
+	if l == bySize {
+		return fmt.Sprintf("max_retention_bytes: %d", factor*l.original)
+	}
+	return fmt.Sprintf("max_retention_ms: %ds", factor*l.original/1000)
+}
+
+// topic has one partition, with a replica on every broker.
+type topic struct {
+	s       *stage
+	name    string
+	limit   limit
+	configs map[string]string
+	rate    atomic.Int64 // records per second
+	writing sync.Mutex
+}
+
+// createTopic takes further configs as pairs of a key and a value. An empty value leaves the key out.
+func (s *stage) createTopic(name string, by limit, configs ...string) *topic {
+	l := &topic{s: s, name: s.name(name), limit: by, configs: map[string]string{"retention.ms": "-1", "segment.ms": "3000"}}
+	l.configs[by.key] = fmt.Sprint(by.original)
+	for pair := range slices.Chunk(configs, 2) {
+		l.configs[pair[0]] = pair[1]
+	}
+	maps.DeleteFunc(l.configs, func(_, value string) bool { return value == "" })
+	l.rate.Store(normalRate)
+	l.create()
+	s.topics = append(s.topics, l)
+	return l
+}
+
+func (l *topic) create() {
+	l.s.kafka.Must(l.s.kafka.CreateTopic(l.s.t.Context(), kafkatest.Topic{Name: l.name, Replicas: l.s.replicas(), Configs: l.configs}))
+}
+
+// produce writes until the scenario ends. Its client is its own, so that other topics do not delay it.
+func (l *topic) produce() {
+	ops, err := kafkatest.NewOps(l.s.kafka.Addresses())
+	harness.Must(l.s.t, err)
+	l.s.t.Cleanup(ops.Close)
+	harness.Every(l.s.t, tick, func(ctx context.Context) error {
+		l.writing.Lock()
+		defer l.writing.Unlock()
+		n := int(float64(l.rate.Load()) * tick.Seconds())
+		if n == 0 {
+			return nil
+		}
+		_, err := ops.Produce(ctx, l.name, 0, recordSize, slices.Repeat([]time.Time{time.Now()}, n)...)
+		return err
+	})
+}
+
+// stopProducing returns when no batch is in flight.
+func (l *topic) stopProducing() {
+	l.writing.Lock()
+	defer l.writing.Unlock()
+	l.rate.Store(0)
+}
+
+func (l *topic) start() int64 {
+	listed, err := l.s.kafka.Admin().ListStartOffsets(l.s.t.Context(), l.name)
+	l.s.kafka.Must(err)
+	l.s.kafka.Must(listed.Error())
+	return listed[l.name][0].Offset
+}
+
+func (l *topic) end() int64 {
+	listed, err := l.s.kafka.Admin().ListEndOffsets(l.s.t.Context(), l.name)
+	l.s.kafka.Must(err)
+	l.s.kafka.Must(listed.Error())
+	return listed[l.name][0].Offset
+}
+
+// setting is the value of a limit as a broker reports it.
+type setting struct {
+	value    int64
+	override bool
+}
+
+func (l *topic) original() setting {
+	_, override := l.configs[l.limit.key]
+	return setting{l.limit.original, override}
+}
+
+func (l *topic) setting() setting {
+	described, err := l.s.kafka.Admin().DescribeTopicConfigs(l.s.t.Context(), l.name)
+	l.s.kafka.Must(err)
+	l.s.kafka.Must(described[0].Err)
+	for _, c := range described[0].Configs {
+		if c.Key == l.limit.key {
+			value, err := strconv.ParseInt(c.MaybeValue(), 10, 64)
+			l.s.kafka.Must(err)
+			return setting{value, c.Source == kmsg.ConfigSourceDynamicTopicConfig}
+		}
+	}
+	l.s.t.Fatalf("%s has no %s", l.name, l.limit.key)
+	return setting{}
+}
+
+func (l *topic) wantSetting(want setting) {
+	l.s.t.Helper()
+	if got := l.setting(); got != want {
+		l.s.t.Errorf("at %.0f s, %s of %s is %+v, want %+v", l.s.now(), l.limit.key, l.name, got, want)
+	}
+}
+
+// set changes the limit as a person or another tool does.
+func (l *topic) set(ctx context.Context, value int64) error {
+	return l.s.kafka.AlterTopic(ctx, l.name, map[string]string{l.limit.key: fmt.Sprint(value)})
+}
