@@ -325,6 +325,7 @@ func (c *chance) settle() {
 		c.read(g, 30)
 	}
 	c.until(troubled + 5*second)
+	c.setRules(c.rule(".*", ".*"))
 	p := c.start()
 	for c.until(troubled + 20*second); c.elapsed() < settled && len(p.status.Topics) > 0; {
 		c.until(c.elapsed() + c.poll)

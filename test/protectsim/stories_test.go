@@ -331,6 +331,7 @@ func TestTopicIsDeleted(t *testing.T) {
 
 func TestGroupIsDeleted(t *testing.T) {
 	s := newStory(t, seconds, byTime)
+	s.policy.Rules[0].MaxDuration = hour
 	s.begin()
 	s.until(100 * second)
 	s.billing.offsets = nil
