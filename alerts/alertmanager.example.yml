@@ -24,6 +24,10 @@ route:
       group_wait: 10m
       group_interval: 24h
       repeat_interval: 4d # Alertmanager forgets a notification after --data.retention, 120h by default
+      routes:
+        # That a rollback has become safe does not wait for the next day.
+        - matchers: [alertname = "KafkaRetentionRaised"]
+          group_interval: 1h
     # One page for each consumer group, whatever its topics and alert names.
     - matchers: [alertname =~ "KafkaRetention.+", severity = "critical"]
       receiver: pager
@@ -35,7 +39,10 @@ route:
         # The label owner comes from the overrides file.
         - matchers: [owner = "payments"]
           receiver: payments-pager
-        # Alerts about the exporter and disks are grouped by name.
+        # These often have one cause.
+        - matchers: [alertname =~ "KafkaRetention(ExporterDown|PollStale|ProtectDown)"]
+          group_by: [kafka_cluster, namespace, env, region]
+        # Other alerts without a group are grouped by name.
         - matchers: [consumergroup = ""]
           group_by: [kafka_cluster, namespace, env, region, alertname]
     # One chat message for all groups that cross a threshold together. group_wait covers the five
@@ -71,8 +78,16 @@ inhibit_rules:
   - source_matchers: [alertname = "KafkaRetentionRecordsLost", reason = "skipped"]
     target_matchers: [alertname = "KafkaRetentionRecordsLost", reason = ""]
     equal: [job, namespace, kafka_cluster, env, region, consumergroup, topic]
+  # While replicas disagree, or the earlier alert has not ended yet, a rollback is not called safe.
+  - source_matchers: [alertname = "KafkaRetentionRaised", reason = "unsafe"]
+    target_matchers: [alertname = "KafkaRetentionRaised", reason = "safe"]
+    equal: [job, namespace, kafka_cluster, env, region, topic]
 
   # The rest is needed only without --compact.
+  # The page comes with a warning, also if it has no group.
+  - source_matchers: [alertname = "KafkaRetentionProtectFailing", severity = "critical"]
+    target_matchers: [alertname = "KafkaRetentionProtectFailing", severity = "warning"]
+    equal: [job, namespace, kafka_cluster, env, region, consumergroup, topic, reason]
   # LossCertain implies LossPredicted.
   - source_matchers: [alertname = "KafkaRetentionLossCertain"]
     target_matchers: [alertname = "KafkaRetentionLossPredicted"]

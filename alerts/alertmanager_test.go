@@ -40,6 +40,8 @@ func TestExampleRoutes(t *testing.T) {
 		{[]string{"alertname=KafkaRetentionTopicFinding", "severity=info", "topic=orders"}, "digest"},
 		{[]string{"alertname=KafkaRetentionExporterTooOld", "severity=critical"}, "pager"},
 		{[]string{"alertname=KafkaRetentionDiskFilling", "severity=warning", "broker=1"}, "chat"},
+		{[]string{"alertname=KafkaRetentionProtectFailing", "severity=critical", "consumergroup=audit", "owner=payments"}, "payments-pager"},
+		{[]string{"alertname=KafkaRetentionProtectFailing", "severity=warning", "reason=state_topic"}, "chat"},
 		{[]string{"alertname=SomethingElse", "severity=critical"}, "chat"},
 	} {
 		args := append([]string{"config", "routes", "test", "--config.file=" + exampleConfig, "--verify.receivers=" + c.want}, c.labels...)
@@ -93,6 +95,12 @@ func TestExampleInhibitionAndMessages(t *testing.T) {
 		{with("env", "test", pair("KafkaRetentionLossCertain", "critical", "staged", "0", "")), false},
 		{pair("KafkaRetentionOffsetsExpired", "warning", "weekly", "", "east"), false},
 		{pair("KafkaRetentionForecastUnknown", "info", "weekly", "", "east"), true},
+		{with("reason", "no_controller", pair("KafkaRetentionProtectFailing", "critical", "", "", "east")), false},
+		{with("reason", "no_controller", pair("KafkaRetentionProtectFailing", "warning", "", "", "east")), true},
+		{with("reason", "state_topic", pair("KafkaRetentionProtectFailing", "warning", "", "", "east")), false},
+		{with("reason", "unsafe", pair("KafkaRetentionRaised", "info", "", "", "east")), false},
+		{with("reason", "safe", pair("KafkaRetentionRaised", "info", "", "", "east")), true},
+		{with("reason", "safe", pair("KafkaRetentionRaised", "info", "", "", "west")), false},
 		{volume("critical", "1"), false},
 		{map[string]string{"alertname": "KafkaRetentionNothingWatched", "severity": "warning", "job": "kre"}, false},
 		{volume("warning", "1"), true},
@@ -177,6 +185,48 @@ func TestOneIncidentIsOneNotification(t *testing.T) {
 	}
 	if n := box.count("/chat"); n != 1 {
 		t.Errorf("%d chat messages, want 1", n)
+	}
+}
+
+func TestAlertsAboutProtectJoinTheirIncidents(t *testing.T) {
+	requireTool(t, "prometheus-alertmanager", "prometheus-alertmanager")
+	t.Parallel()
+	box := newMailbox(t)
+	am := startAlertmanager(t, box.port())
+	add := func(name, severity, group, topic, reason, description string) map[string]any {
+		alert := verdictAlert(name, severity, group, topic, "")
+		labels := alert["labels"].(map[string]string)
+		labels["reason"] = reason
+		maps.DeleteFunc(labels, func(_, v string) bool { return v == "" })
+		alert["annotations"].(map[string]string)["description"] = description
+		am.alerts = append(am.alerts, alert)
+		return alert
+	}
+	add("LossPredicted", "critical", "shop", "a", "", "It is protected until noon.")
+	add("ProtectFailing", "critical", "shop", "a", "cap", "It is at its cap.")
+	add("ProtectFailing", "critical", "", "b", "no_controller", "No instance is active.")
+	add("ExporterDown", "critical", "", "", "", "Restart it.")
+	add("ProtectDown", "critical", "", "", "", "Run protect release.")
+	unsafe := add("Raised", "info", "", "c", "unsafe", "A rollback would lose records.")
+	am.postAll()
+	expect := func(path, title string, texts ...string) {
+		t.Helper()
+		m := decodeNotification(t, box.await(t, path, texts[0]))
+		if m.Title != title || slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(m.Text, text) }) {
+			t.Errorf("want %q with %q:\n%s\n%s", title, texts, m.Title, m.Text)
+		}
+	}
+	expect("/page", "critical: 2 alerts about Kafka retention. Group shop, topic a.", "It is at its cap.", "It is protected until noon.", "runbooks/ProtectFailing")
+	expect("/page", "critical: Summary of ProtectFailing. Topic b.", "No instance is active.")
+	expect("/page", "critical: 2 alerts about Kafka retention.", "Run protect release.", "Restart it.")
+	expect("/digest", "info: Summary of Raised. Topic c.", "A rollback would lose records.")
+
+	unsafe["endsAt"] = time.Now()
+	add("Raised", "info", "", "c", "safe", "It is safe again.")
+	am.postAll()
+	expect("/digest", "info: Summary of Raised. Topic c.", "It is safe again.")
+	if n := box.count("/page"); n != 3 {
+		t.Errorf("%d pages, want 3", n)
 	}
 }
 

@@ -2,7 +2,7 @@
 // or a PrometheusRule ([RenderKubernetes]). docs/verdict.md explains the thresholds and overrides.
 //
 // The compact rules ([Options.Compact]) relay the exporter's verdicts, and are written in compact.tmpl.
-// The other rules compute their own verdicts, and take no new features.
+// The full rules compute their own verdicts, and relay only what the released metrics cannot show (relay.go).
 //
 // Rules merge exporter replicas by aggregating without instance, pod and similar labels. They keep
 // all other target labels, so that groups of the same name on two clusters raise two alerts.

@@ -323,7 +323,8 @@ groups:
             {{- else}}To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config {{with $ageNew}}retention.ms={{if lt .Value 1e+18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{if $sizeNew}},{{end}}{{end}}
               {{- with $sizeNew}}retention.bytes={{if lt .Value 1e+18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{end}}
               {{- if not (or $ageNew $sizeNew)}}retention.ms=<twice the current value>{{end}}
-            {{- end}}{{if $below}}
+            {{- end}}
+            With Strimzi or Terraform, see the runbook.{{if $below}}
             To resume from the log start, stop the group, preview the reset, then repeat it with --execute in place of --dry-run: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group '{{reReplaceAll "'" "'\\''" $labels.consumergroup}}' --topic {{$labels.topic}}:{{$labels.partition}} --reset-offsets --to-earliest --dry-run
             {{- else if and $lost (not $labels.partition)}}
             To resume from the log start, reset only the partitions below it (see the runbook). Resetting the whole topic would rewind the others too.{{end}}
@@ -389,6 +390,7 @@ groups:
               {{- with $sizeNew}}retention.bytes={{if lt .Value 1e+18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{end}}
               {{- if not (or $ageNew $sizeNew)}}retention.ms=<twice the current value>{{end}}
             {{- end}}
+            With Strimzi or Terraform, see the runbook.
           runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossCertain.md
           summary: Consumer group is about to lose records to retention, even by the optimistic estimate.
       - alert: KafkaRetentionLossPredicted
@@ -462,7 +464,8 @@ groups:
             {{- else}}To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config {{with $ageNew}}retention.ms={{if lt .Value 1e+18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{if $sizeNew}},{{end}}{{end}}
               {{- with $sizeNew}}retention.bytes={{if lt .Value 1e+18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{end}}
               {{- if not (or $ageNew $sizeNew)}}retention.ms=<twice the current value>{{end}}
-            {{- end}}{{end}}{{end}}
+            {{- end}}
+            With Strimzi or Terraform, see the runbook.{{end}}{{end}}
           runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
           summary: Consumer group is predicted to lose records to retention.
       - alert: KafkaRetentionLossPredicted
@@ -535,7 +538,8 @@ groups:
             {{- else}}To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {{$labels.topic}} --add-config {{with $ageNew}}retention.ms={{if lt .Value 1e+18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{if $sizeNew}},{{end}}{{end}}
               {{- with $sizeNew}}retention.bytes={{if lt .Value 1e+18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{end}}
               {{- if not (or $ageNew $sizeNew)}}retention.ms=<twice the current value>{{end}}
-            {{- end}}{{end}}{{end}}
+            {{- end}}
+            With Strimzi or Terraform, see the runbook.{{end}}{{end}}
           runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
           summary: Consumer group is predicted to lose records to retention.
       - alert: KafkaRetentionGroupStopped
@@ -595,6 +599,7 @@ groups:
               {{- with $sizeNew}}retention.bytes={{if lt .Value 1e+18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{end}}
               {{- if not (or $ageNew $sizeNew)}}retention.ms=<twice the current value>{{end}}
             {{- end}}
+            With Strimzi or Terraform, see the runbook.
           runbook_url: http://localhost:10059/runbooks/KafkaRetentionGroupStopped.md
           summary: Consumer group has stopped, and retention will soon delete its unread records.
       - alert: KafkaRetentionHalfUsed
@@ -633,7 +638,7 @@ groups:
             {{- if not $left}} There is no estimate of the time left.
             {{- else if lt $left.Value 1.0}} The next retention check may delete unread records.
             {{- else}} Without progress, it loses records in {{printf "%.0f" $left.Value | humanizeDuration}}.{{end}} Restart or speed up its consumers.
-            To buy time, raise the topic's retention. The exporter's status page and the runbook have the command.{{end}}
+            To buy time, raise the topic's retention. The exporter's status page and the runbook have the command, also for Strimzi.{{end}}
           runbook_url: http://localhost:10059/runbooks/KafkaRetentionHalfUsed.md
           summary: Consumer group lag has used much of the topic's retention.
   - name: kafka-retention-status
@@ -730,6 +735,7 @@ groups:
               {{- with $sizeNew}}retention.bytes={{if lt .Value 1e+18}}{{printf "%.0f" .Value}}{{else}}-1{{end}}{{end}}
               {{- if not (or $ageNew $sizeNew)}}retention.ms=<twice the current value>{{end}}
             {{- end}}
+            With Strimzi or Terraform, see the runbook.
           runbook_url: http://localhost:10059/runbooks/KafkaRetentionFailoverExposed.md
           summary: A leader change would lose unread records.
       - alert: KafkaRetentionForecastUnknown

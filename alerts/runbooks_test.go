@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/alerts"
 	"kafka-retention-exporter/test/endtoend"
 	kafkatest "kafka-retention-exporter/test/kafka"
@@ -62,7 +63,7 @@ func TestRunbooksNameOnlyMetricsAndPagesThatExist(t *testing.T) {
 				t.Errorf("%s: %s does not exist", p.name, name)
 			}
 		}
-		for _, link := range regexp.MustCompile(`\]\(([\w./-]+\.md)(?:#\w+)?\)`).FindAllStringSubmatch(p.text, -1) {
+		for _, link := range regexp.MustCompile(`\]\(([\w./-]+\.md)(?:#[\w-]+)?\)`).FindAllStringSubmatch(p.text, -1) {
 			if _, err := os.Stat(filepath.Join("runbooks", link[1])); err != nil {
 				t.Errorf("%s links to %s", p.name, link[1])
 			}
@@ -196,6 +197,27 @@ func checkClasses(t *testing.T, tools string) {
 		if script := string(read(t, filepath.Join(tools, row[1]))); !strings.Contains(script, " "+row[2]+" ") {
 			t.Errorf("%s does not run %s: %s", row[1], row[2], script)
 		}
+	}
+}
+
+func TestRunbookShowsTheStrimziPatchThatIsSuggested(t *testing.T) {
+	patch := advice.StrimziPatch(`kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name orders --add-config 'retention.ms=1209600000'`)
+	if patch == "" || !strings.Contains(string(read(t, "runbooks/KafkaRetentionLossPredicted.md")), patch) {
+		t.Errorf("the runbook lacks %q", patch)
+	}
+}
+
+func TestRunbookHasACureForEveryProblemOfProtect(t *testing.T) {
+	reasons := regexp.MustCompile(`ProblemReason = "(\w+)"`).FindAllSubmatch(read(t, "../internal/protect/status.go"), -1)
+	rows := regexp.MustCompile("(?m)^\\| `(\\w+)` \\|").FindAllSubmatch(read(t, "runbooks/KafkaRetentionProtectFailing.md"), -1)
+	names := func(matches [][][]byte) (names []string) {
+		for _, m := range matches {
+			names = append(names, string(m[1]))
+		}
+		return slices.Sorted(slices.Values(names))
+	}
+	if have, want := names(rows[1:]), names(reasons); !slices.Equal(have, want) { // the first row is the header
+		t.Errorf("the runbook has %q, want %q", have, want)
 	}
 }
 

@@ -104,12 +104,13 @@ var buyTime = loweredText + `
 {{- else }}To buy time: ` + addConfig + `{{ with $ageNew }}retention.ms=` + configValue + `{{ if $sizeNew }},{{ end }}{{ end }}
   {{- with $sizeNew }}retention.bytes=` + configValue + `{{ end }}
   {{- if not (or $ageNew $sizeNew) }}retention.ms=<twice the current value>{{ end }}
-{{- end }}`
+{{- end }}
+With Strimzi or Terraform, see the runbook.`
 
 var configValue = `{{ if lt .Value ` + unlimitedSize + ` }}{{ printf "%.0f" .Value }}{{ else }}-1{{ end }}`
 
 // plainBuyTime suggests no value, because a guess could lower the retention.
-const plainBuyTime = "\nTo buy time, raise the topic's retention. The exporter's status page and the runbook have the command."
+const plainBuyTime = "\nTo buy time, raise the topic's retention. The exporter's status page and the runbook have the command, also for Strimzi."
 
 const (
 	lostTotalText = `{{ if gt $value 0.0 }}a total of {{ printf "%.0f" $value }}{{ else }}some{{ end }}`

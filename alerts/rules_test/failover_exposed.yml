@@ -43,4 +43,5 @@ tests:
               description: |-
                 Group billing on topic orders (cluster east) would lose 800 unread records if the in-sync replica that is furthest ahead became leader: retention.ms (1d 0h 0m 0s) has already deleted them there. Do not move leaders or restart the leader until the group has read past them.
                 To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name orders --add-config retention.ms=172800000
+                With Strimzi or Terraform, see the runbook.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionFailoverExposed.md

@@ -132,6 +132,7 @@ tests:
               description: |-
                 Group billing on topic orders (cluster east) has stopped consuming. In 8h 20m 0s, retention.ms (2d 0h 0m 0s) starts to delete its 12 unread records.
                 To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name orders --add-config retention.ms=345600000
+                With Strimzi or Terraform, see the runbook.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionGroupStopped.md
 
   - name: a whole topic takes its deadline from the stopped partition, not from one that moves

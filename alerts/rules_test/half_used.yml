@@ -82,7 +82,7 @@ tests:
               summary: Consumer group lag has used much of the topic's retention.
               description: |-
                 Group billing on topic orders (cluster east) has used 60% of the retention. There is no estimate of the time left. Restart or speed up its consumers.
-                To buy time, raise the topic's retention. The exporter's status page and the runbook have the command.
+                To buy time, raise the topic's retention. The exporter's status page and the runbook have the command, also for Strimzi.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionHalfUsed.md
 
   - name: a batch group is silent until it misses a run, also across missed scrapes and at topic granularity
@@ -137,26 +137,26 @@ tests:
               summary: Consumer group lag has used much of the topic's retention.
               description: |-
                 Group slow on topic t has used 61.2% of the retention. Without progress, it loses records in 9h 36m 0s. Restart or speed up its consumers.
-                To buy time, raise the topic's retention. The exporter's status page and the runbook have the command.
+                To buy time, raise the topic's retention. The exporter's status page and the runbook have the command, also for Strimzi.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionHalfUsed.md
           - exp_labels: {severity: warning, consumergroup: unrolled, topic: t}
             exp_annotations:
               summary: Consumer group lag has used much of the topic's retention.
               description: |-
                 Group unrolled on topic t has used 150% of the retention. Without progress, it loses records in 1m 40s. Restart or speed up its consumers.
-                To buy time, raise the topic's retention. The exporter's status page and the runbook have the command.
+                To buy time, raise the topic's retention. The exporter's status page and the runbook have the command, also for Strimzi.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionHalfUsed.md
           - exp_labels: {severity: warning, consumergroup: due, topic: t}
             exp_annotations:
               summary: Consumer group lag has used much of the topic's retention.
               description: |-
                 Group due on topic t has used 101% of the retention. The next retention check may delete unread records. Restart or speed up its consumers.
-                To buy time, raise the topic's retention. The exporter's status page and the runbook have the command.
+                To buy time, raise the topic's retention. The exporter's status page and the runbook have the command, also for Strimzi.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionHalfUsed.md
           - exp_labels: {severity: warning, consumergroup: blocked, topic: t}
             exp_annotations:
               summary: Consumer group lag has used much of the topic's retention.
               description: |-
                 Group blocked on topic t has used 70% of the retention. There is no estimate of the time left. Restart or speed up its consumers.
-                To buy time, raise the topic's retention. The exporter's status page and the runbook have the command.
+                To buy time, raise the topic's retention. The exporter's status page and the runbook have the command, also for Strimzi.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionHalfUsed.md

@@ -108,6 +108,7 @@ tests:
               description: |-
                 Group billing on topic orders, partition 0 (cluster main) is predicted to lose records. In 2h 30m 0s, retention.ms (7d 0h 0m 0s) starts to delete its 500 unread records.
                 To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name orders --add-config retention.ms=1209600000
+                With Strimzi or Terraform, see the runbook.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
           - exp_labels: {severity: warning, job: kafka-retention-exporter, namespace: prod, kafka_cluster: main, consumergroup: billing, topic: orders, partition: "0"}
             exp_annotations:
@@ -115,6 +116,7 @@ tests:
               description: |-
                 Group billing on topic orders, partition 0 (cluster main) is predicted to lose records. In 2h 30m 0s, retention.ms (7d 0h 0m 0s) starts to delete its 500 unread records.
                 To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name orders --add-config retention.ms=1209600000
+                With Strimzi or Terraform, see the runbook.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
 
   - name: the warning fires although every eighth scrape fails

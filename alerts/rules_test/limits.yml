@@ -21,6 +21,7 @@ tests:
               description: |-
                 Group billing on topic orders, partition 0 would lose 500 unread records if the in-sync replica that is furthest ahead became leader: retention.ms (7d 0h 0m 0s) has already deleted them there. Do not move leaders or restart the leader until the group has read past them.
                 To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name orders --add-config retention.ms=1209600000
+                With Strimzi or Terraform, see the runbook.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionFailoverExposed.md
 
   - name: a limit of 2^63-1 ms counts as off, since doubling it would overflow
@@ -39,6 +40,7 @@ tests:
               description: |-
                 Group billing on topic orders, partition 0 would lose 500 unread records if the in-sync replica that is furthest ahead became leader: retention.bytes (10GiB per partition) has already deleted them there. Do not move leaders or restart the leader until the group has read past them.
                 To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name orders --add-config retention.bytes=21474836480
+                With Strimzi or Terraform, see the runbook.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionFailoverExposed.md
 
   - name: lowered limits are reported and at least restored
@@ -57,6 +59,7 @@ tests:
               description: |-
                 Group billing on topic orders, partition 0 would lose 500 unread records if the in-sync replica that is furthest ahead became leader: retention.ms (1h 0m 0s) or retention.bytes (1GiB per partition), whichever comes first, has already deleted them there. Do not move leaders or restart the leader until the group has read past them. retention.ms was lowered from 7d 0h 0m 0s to 1h 0m 0s within the last day. retention.bytes was lowered from 10GiB to 1GiB within the last day.
                 To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name orders --add-config retention.ms=604800000,retention.bytes=10737418240
+                With Strimzi or Terraform, see the runbook.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionFailoverExposed.md
 
   - name: a slightly lowered limit is doubled
@@ -74,6 +77,7 @@ tests:
               description: |-
                 Group billing on topic orders, partition 0 would lose 500 unread records if the in-sync replica that is furthest ahead became leader: retention.ms (1h 30m 0s) has already deleted them there. Do not move leaders or restart the leader until the group has read past them. retention.ms was lowered from 2h 0m 0s to 1h 30m 0s within the last day.
                 To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name orders --add-config retention.ms=10800000
+                With Strimzi or Terraform, see the runbook.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionFailoverExposed.md
 
   - name: limits that were off, or of 2^63-1, are switched off again
@@ -92,6 +96,7 @@ tests:
               description: |-
                 Group billing on topic orders, partition 0 would lose 500 unread records if the in-sync replica that is furthest ahead became leader: retention.ms (1h 0m 0s) or retention.bytes (1GiB per partition), whichever comes first, has already deleted them there. Do not move leaders or restart the leader until the group has read past them. retention.ms was lowered from no limit to 1h 0m 0s within the last day. retention.bytes was lowered from no limit to 1GiB within the last day.
                 To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name orders --add-config retention.ms=-1,retention.bytes=-1
+                With Strimzi or Terraform, see the runbook.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionFailoverExposed.md
 
   - name: a limit that was raised is not lowered
@@ -109,6 +114,7 @@ tests:
               description: |-
                 Group billing on topic orders, partition 0 would lose 500 unread records if the in-sync replica that is furthest ahead became leader: retention.ms (7d 0h 0m 0s) has already deleted them there. Do not move leaders or restart the leader until the group has read past them.
                 To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name orders --add-config retention.ms=1209600000
+                With Strimzi or Terraform, see the runbook.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionFailoverExposed.md
 
   - name: the text names the nearer limit if it is known
@@ -138,6 +144,7 @@ tests:
               description: |-
                 Group old on topic orders, partition 0 is predicted to lose records. At the next retention check, retention.ms (1d 3h 46m 40s), currently tighter than retention.bytes (1kiB per partition), starts to delete its unread records.
                 To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name orders --add-config retention.ms=200000000,retention.bytes=2048
+                With Strimzi or Terraform, see the runbook.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
           - exp_labels: {severity: critical, job: kre, consumergroup: without-timestamps, topic: orders, partition: "0"}
             exp_annotations:
@@ -145,6 +152,7 @@ tests:
               description: |-
                 Group without-timestamps on topic orders, partition 0 is predicted to lose records. At the next retention check, retention.ms (1d 3h 46m 40s) or retention.bytes (1kiB per partition), whichever comes first, starts to delete its unread records.
                 To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name orders --add-config retention.ms=200000000,retention.bytes=2048
+                With Strimzi or Terraform, see the runbook.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
 
   - name: a lag of 1 is described as a possible transaction marker
@@ -166,4 +174,5 @@ tests:
               description: |-
                 Group billing on topic orders, partition 0 is predicted to lose records. At the next retention check, retention starts to delete its only unread offset (possibly a transaction marker).
                 To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name orders --add-config retention.ms=<twice the current value>
+                With Strimzi or Terraform, see the runbook.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md

@@ -96,4 +96,5 @@ tests:
               description: |-
                 Group billing on topic orders, partition 3 is predicted to lose records. Within 1h 0m 0s, retention.bytes (1GiB per partition) starts to delete its 500 unread records.
                 To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name orders --add-config retention.bytes=2147483648
+                With Strimzi or Terraform, see the runbook.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossCertain.md

@@ -255,6 +255,7 @@ tests:
               description: |-
                 Group billing on topic orders, partition 3 (cluster east) is predicted to lose records. In 2h 0m 0s, retention.bytes (10GiB per partition), currently tighter than retention.ms (7d 0h 0m 0s), starts to delete its 1200000 unread records.
                 To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name orders --add-config retention.ms=1209600000,retention.bytes=21474836480
+                With Strimzi or Terraform, see the runbook.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
           - exp_labels: {severity: warning, job: kre, kafka_cluster: east, consumergroup: billing, topic: orders, partition: "3"}
             exp_annotations: *text
@@ -278,6 +279,7 @@ tests:
               description: |-
                 Group billing on topic orders is predicted to lose records. At the next retention check, retention.ms (1d 0h 0m 0s) starts to delete its unread records.
                 To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name orders --add-config retention.ms=172800000
+                With Strimzi or Terraform, see the runbook.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
 
   - name: a lag of 1 warns and does not page, since it may be a transaction marker
@@ -322,6 +324,7 @@ tests:
               description: |-
                 Group yearend on topic ledger, partition 0 is predicted to lose records. At the next retention check, retention.ms (10d 0h 0m 0s) starts to delete its unread records.
                 To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name ledger --add-config retention.ms=3024000000
+                With Strimzi or Terraform, see the runbook.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
 
   - name: no command is suggested if the brokers have different defaults
@@ -343,4 +346,5 @@ tests:
               description: |-
                 Group billing on topic split, partition 0 is predicted to lose records. At the next retention check, retention.ms (1h 0m 0s) starts to delete its unread records.
                 To buy time, set the topic's retention above the highest broker default. The defaults differ; see the runbook.
+                With Strimzi or Terraform, see the runbook.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md

@@ -39,6 +39,7 @@ tests:
               description: |-
                 Group billing on topic orders, partition 3 has lost records: 4900 offsets were deleted before it read them, by retention.ms (1d 0h 0m 0s) or DeleteRecords. Its committed offset is 100, and the log starts at 5000: with auto.offset.reset=earliest it resumes there; with latest it also skips its 4000 unread records.
                 To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name orders --add-config retention.ms=172800000
+                With Strimzi or Terraform, see the runbook.
                 To resume from the log start, stop the group, preview the reset, then repeat it with --execute in place of --dry-run: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group 'billing' --topic orders:3 --reset-offsets --to-earliest --dry-run
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionRecordsLost.md
       - {eval_time: 100m, alertname: KafkaRetentionRecordsLost, exp_alerts: *lost}
@@ -226,6 +227,7 @@ tests:
               description: |-
                 Group gone-on on topic t, partition 0 has lost records: in the last day, 20 offsets were deleted before it read them, by retention.ms (7d 0h 0m 0s) or DeleteRecords. It has since moved to offset 9000. If auto.offset.reset=latest moved it, it also skipped records that are still in the log. The status page and /api/v1/losses show their range and the rewind command.
                 To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name t --add-config retention.ms=1209600000
+                With Strimzi or Terraform, see the runbook.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionRecordsLost.md
           - exp_labels: {severity: critical, job: kre, consumergroup: whole, topic: t}
             exp_annotations:
@@ -233,5 +235,6 @@ tests:
               description: |-
                 Group whole on topic t has lost records: 20 offsets were deleted before it read them, by retention.ms (7d 0h 0m 0s) or DeleteRecords.
                 To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name t --add-config retention.ms=1209600000
+                With Strimzi or Terraform, see the runbook.
                 To resume from the log start, reset only the partitions below it (see the runbook). Resetting the whole topic would rewind the others too.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionRecordsLost.md

@@ -19,6 +19,7 @@ tests:
               description: |-
                 Group loader on topic orders, partition 3 is predicted to lose records. In 5m 0s, retention starts to delete its unread records. Its offsets are 4m 0s old: the consumer has stopped, or the source of the offsets is itself broken. If the consumer has stopped, unread records may be gone already.
                 To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name orders --add-config retention.ms=<twice the current value>
+                With Strimzi or Terraform, see the runbook.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
     promql_expr_test:
       - {eval_time: 60m, expr: 'count(ALERTS{alertname="KafkaRetentionLossPredicted", alertstate="firing", severity="critical"})', exp_samples: [{labels: '{}', value: 1}]}

@@ -19,4 +19,5 @@ tests:
               description: |-
                 Group billing on topic orders, partition 0 would lose 500 unread records if the in-sync replica that is furthest ahead became leader: retention.ms (7d 0h 0m 0s) has already deleted them there. Do not move leaders or restart the leader until the group has read past them.
                 The producer's timestamps are 0 or in seconds instead of milliseconds, so the broker dates the records to 1970. To keep them: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name orders --add-config retention.ms=-1,message.timestamp.type=LogAppendTime
+                With Strimzi or Terraform, see the runbook.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionFailoverExposed.md

@@ -53,5 +53,6 @@ tests:
               description: |-
                 Group g on topic t, partition 0 has lost records: a total of 707 offsets were deleted before it read them, by retention or DeleteRecords.
                 To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name t --add-config retention.ms=<twice the current value>
+                With Strimzi or Terraform, see the runbook.
                 The skipped records can be read for 5m 0s. It skipped 64,851 records.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionRecordsLost.md

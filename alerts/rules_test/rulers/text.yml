@@ -18,4 +18,5 @@ tests:
               description: |-
                 Group a?b on topic t is predicted to lose records. Within 10m 0s, retention.ms (1d 0h 0m 0s) starts to delete its 70 unread records.
                 To buy time: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name t --add-config retention.ms=172800000
+                With Strimzi or Terraform, see the runbook.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossCertain.md
