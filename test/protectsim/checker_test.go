@@ -431,7 +431,9 @@ func (c *checker) checkPage(p *process, g *group) {
 // wouldPage reports whether the plain exporter pages for records that a group has yet to read.
 func (c *checker) wouldPage(p *process, g *group) bool {
 	plain := p.plain.verdictOf(g)
-	if plain.Severity != alertconfig.Critical || !g.committed() {
+	// Without the log end, it pages by an old deadline although the group is catching up.
+	outdated := p.step.missing.topic == g.topic && g.members && g.speed > g.topic.rate
+	if plain.Severity != alertconfig.Critical || !g.committed() || outdated {
 		return false
 	}
 	behind := false
