@@ -84,7 +84,9 @@ type record struct {
 }
 
 func recordOf(values map[string][]byte, t *topic) (r record, found bool) {
-	return r, json.Unmarshal(values["topic/"+t.name], &r) == nil
+	value := values["topic/"+t.name]
+	found = value != nil && json.Unmarshal(value, &r) == nil
+	return r, found
 }
 
 func newChecker(w *world) checker {

@@ -30,6 +30,7 @@ var mutants = []mutant{
 	}},
 	{2, "no cap", []edit{{"raise.go", "max(out[key], limit-1)", "max(out[key], 100*limit-1)"}}},
 	{2, "a cap below the original lowers it", []edit{{"raise.go", "max(out[key], limit-1)", "limit - 1"}}},
+	{2, "a limit is added", []edit{{"raise.go", "present.limited(key) && (values{", "(values{"}}},
 	{3, "a failed commit is ignored", []edit{{"controller.go", "if !s.commit(ctx, true) {", "if !s.commit(ctx, true) && false {"}}},
 	{4, "an inherited value is restored as an override", []edit{
 		{"restore.go", "= l.Original, l.Original", "= l.Original, Setting{l.Original.Value, model.SourceTopic}"},
@@ -50,6 +51,7 @@ var mutants = []mutant{
 	{7, "unknown disk space counts as enough", []edit{{"raise.go", `r.disks.unknown(r.topic); err != ""`, "r.disks.unknown(r.topic); false"}}},
 	{8, "the verdict judges by the raised retention", []edit{{"../verdict/extension.go", "return e.Original.Pairs[i]", "return f"}}},
 	{8, "every rule is quiet", []edit{{"report.go", "rule != nil && !rule.Page", "rule != nil"}}},
+	{8, "the message has no end", []edit{{"report.go", "Until: model.Known(until), ", ""}}},
 	{9, "a dry run acts", []edit{{"controller.go", "if !c.Policy.DryRun && c.journal", "if c.journal"}}},
 	{9, "a dry run releases", []edit{{"release.go", "if !c.Policy.DryRun && slices", "if slices"}}},
 }

@@ -116,6 +116,16 @@ func (p *process) poll() rollback.Poll {
 	return p.exporter.poll(p.step.missing)
 }
 
+// changing returns a topic for which the step's last commit has an intent, or nil.
+func (p *process) changing() *topic {
+	for _, t := range p.w.topics {
+		if intent, _ := recordOf(p.step.committed, t); intent.Pending {
+			return t
+		}
+	}
+	return nil
+}
+
 // start runs protect.
 func (w *world) start() *process {
 	return w.spawn(func(p *process) {

@@ -236,16 +236,13 @@ func (c *chance) disturbBrokers() {
 }
 
 func (c *chance) disturbCalls() {
-	c.crashes, c.pauses, c.races, c.failures = pick(c, 0, 0.001), pick(c, 0, 0.0005, 0.001), pick(c, 0, 0.0005), pick(c, 0, 0.005, 0.02)
+	c.crashes, c.pauses, c.races, c.failures = pick(c, 0, 0.001), pick(c, 0, 0.0005, 0.001), pick(c, 0, 0.03), pick(c, 0, 0.005, 0.02)
 	// The calls around a config change are few, and they matter most.
 	weight := func(p *process, made call) float64 {
-		if made == alter {
+		switch {
+		case made == alter:
 			return 100
-		}
-		if made == acquire || len(p.step.committed) > 1 && slices.ContainsFunc(c.topics, func(t *topic) bool {
-			intent, _ := recordOf(p.step.committed, t)
-			return intent.Pending
-		}) {
+		case made == acquire || p.changing() != nil:
 			return 20
 		}
 		return 1
@@ -256,8 +253,8 @@ func (c *chance) disturbCalls() {
 			p.crash()
 		case c.happens(weight * c.pauses):
 			p.pause(pick(c, c.between(100, 5*second), c.between(5*second, 30*second), c.between(30*second, 3*minute)))
-		case c.happens((weight - 1) * c.races):
-			c.meddle(pick(c, c.topics[:2]...))
+		case p.changing() != nil && c.happens(c.races):
+			c.meddle(p.changing())
 		}
 	}
 	c.faults.failure = func(p *process, made call) (failure, model.Millis) {

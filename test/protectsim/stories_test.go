@@ -179,7 +179,7 @@ func TestToolReverts(t *testing.T) {
 // Each run kills the controller at the nth call boundary of every step that changes the config.
 func TestKilledAroundEachWrite(t *testing.T) {
 	t.Parallel()
-	for n := range 14 {
+	for n := range 12 {
 		t.Run(fmt.Sprint(n), func(t *testing.T) {
 			s := newStory(t, seconds, byBoth)
 			crossed, crashes, spared := 0, 0, 0
@@ -187,8 +187,7 @@ func TestKilledAroundEachWrite(t *testing.T) {
 				if c == load && !after {
 					crossed = 0
 				}
-				intent, _ := recordOf(p.step.committed, s.orders)
-				if crossed == 0 && intent.Reason == "" || len(s.checker.applies) < spared {
+				if crossed == 0 && p.changing() == nil || len(s.checker.applies) < spared {
 					return
 				}
 				if crossed++; crossed == n+1 {
@@ -199,7 +198,7 @@ func TestKilledAroundEachWrite(t *testing.T) {
 			}
 			s.begin()
 			s.comeBack()
-			s.expect(crashes > 0 || n >= 10, "no crash")
+			s.expect(crashes > 0, "no crash")
 			s.expectExtension(2, 6, protect.Recovered) // a new predictor's floor by size is early
 			s.expectNothingMissed()
 			s.expectProblems()
