@@ -1,6 +1,7 @@
 package rollback
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -8,6 +9,7 @@ import (
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/internal/verdict"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
 )
 
 // Raise is a topic whose retention someone raised while a group was at risk.
@@ -56,6 +58,7 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 	// Judge looks only as far ahead as the lead time. A rollback must not bring the alert back either.
 	r.verdicts = verdict.Evaluate(verdict.Input{Snapshot: in.Snapshot, Report: lower, Settings: in.Settings, Previous: r.verdicts})
 	alerting := r.groups((*verdict.Verdict).RetentionAlerts)
+	r.noteBehind(lower, slices.Concat(safety.Losing, alerting))
 	if len(safety.Losing)+len(alerting) > 0 {
 		r.AtRisk, r.Announced = now, 0
 	}
@@ -79,10 +82,27 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 	return r.safe(raise, plan)
 }
 
+// maxBehind bounds a record whose groups keep changing their names.
+const maxBehind = 100
+
+// noteBehind outlasts the predictor's memory of expired offsets.
+func (r *record) noteBehind(lower *predictor.Report, atRisk []string) {
+	for _, f := range lower.All() {
+		if f.Position.IsKnown() {
+			r.Behind = slices.DeleteFunc(r.Behind, func(group string) bool { return group == f.Key.Group })
+		}
+	}
+	r.Behind = slices.Compact(slices.Sorted(slices.Values(append(r.Behind, atRisk...))))
+	r.Behind = r.Behind[:min(len(r.Behind), maxBehind)]
+}
+
 func (r *record) safe(raise Raise, plan plan) Raise {
 	text := append([]string{raise.change, "The old retention is safe again."}, plan.notes...)
 	if unconsumed := r.groups(isUnconsumed); len(unconsumed) > 0 {
 		text = append(text, "That leaves out the unread records of "+groupNames(unconsumed)+", which nobody is expected to read.")
+	}
+	if len(r.Behind) > 0 {
+		text = append(text, "That leaves out the unread records of "+groupNames(r.Behind)+", whose offsets have expired or were deleted.")
 	}
 	text = append(text, "To keep the raise, do nothing: this notice ends after "+human.Duration(safeFor)+".", "The rollback deletes "+plan.deletes+":")
 	raise.Safe, raise.Message = true, strings.Join(text, " ")

@@ -41,6 +41,8 @@ type record struct {
 	// AtRisk is when a group last was, under the old retention.
 	AtRisk   model.Instant `json:"r,omitempty"`
 	RaisedAt model.Instant `json:"a,omitempty"`
+	// Behind are the groups that are at risk under the old retention, or were when their offsets vanished. It is sorted.
+	Behind []string `json:"g,omitempty"`
 	// SafeSince starts the polls that all found a rollback safe. Announced is when that was first said since a risk.
 	SafeSince model.Instant `json:"s,omitempty"`
 	Announced model.Instant `json:"n,omitempty"`

@@ -30,6 +30,9 @@ func TestFromRaiseToRollback(t *testing.T) {
 	c.run(13 * minute)
 	c.want("")
 	c.want(inherit, "safe again", "deletes the records older than 10h:", "Check that the default of retention.ms is still 10h")
+	if strings.Contains(c.raises[0].Message, "billing") {
+		t.Errorf("the group has recovered: %s", c.raises[0].Message)
+	}
 	if patch := c.raises[0].Strimzi; !strings.HasSuffix(patch, `{"retention.ms":null}}}'`) {
 		t.Errorf("the patch is %s", patch)
 	}
@@ -183,6 +186,34 @@ func TestSafeIsWithdrawnAtOnceAndReturnsLate(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestExpiredOffsetsAreNoRecovery(t *testing.T) {
+	expired := false
+	c := atRisk(t, func(c *cluster) {
+		c.edit = func(s *model.Snapshot) {
+			for id, b := range s.Brokers {
+				b.Settings = model.ReadAt(model.BrokerSettings{CheckInterval: 5 * minute, OffsetsRetention: hour}, c.now)
+				s.Brokers[id] = b
+			}
+			reader := s.Groups["billing"]
+			reader.Name, reader.State = "reader", "Stable"
+			reader.Offsets = map[model.PartitionKey]model.Read[model.Commit]{orders: model.ReadAt(model.Commit{Offset: c.end()}, c.now)}
+			if s.Groups["reader"] = reader; expired {
+				delete(s.Groups, "billing")
+			}
+		}
+	})
+	c.setAge(-1)
+	c.run(hour)
+	expired, c.interval = true, 10*minute
+	for range 2 {
+		c.run(23 * hour)
+		c.want("", "group billing")
+	}
+	c.run(2 * day) // until the predictor has forgotten the group
+	c.restart()
+	c.want(inherit, "leaves out the unread records of group billing, whose offsets have expired")
 }
 
 func TestAGroupThatLeftIsNamed(t *testing.T) {
