@@ -207,11 +207,9 @@ func TestExpiredOffsetsAreNoRecovery(t *testing.T) {
 	c.setAge(-1)
 	c.run(hour)
 	expired, c.interval = true, 10*minute
-	for range 2 {
-		c.run(23 * hour)
-		c.want("", "group billing")
-	}
-	c.run(2 * day) // until the predictor has forgotten the group
+	c.run(23 * hour)
+	c.want("", "group billing")
+	c.run(2 * hour) // the predictor reports expired offsets for a day
 	c.restart()
 	c.want(inherit, "leaves out the unread records of group billing, whose offsets have expired")
 }
