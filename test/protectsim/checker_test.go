@@ -314,7 +314,7 @@ func (c *checker) applied(wr *write) {
 	c.counts[string(wr.reason)]++
 	since := t.versions[wr.read+1:]
 	switch {
-	case slices.ContainsFunc(since, func(v *version) bool { return v.foreign }):
+	case slices.ContainsFunc(since, func(v *version) bool { return v.foreign && !v.ofDefault }):
 		c.w.logf("%s", overwrittenRisk)
 		c.counts[overwrittenRisk]++
 		h.overwritten = true

@@ -40,9 +40,10 @@ type version struct {
 	overrides, defaults limits
 	// original are the overrides as they would be without protect.
 	original limits
-	foreign  bool // protect did not make the change
-	at       model.Instant
-	shownAt  [brokerCount]model.Instant
+	// foreign is set if protect did not make the change, and ofDefault if it was to the brokers' config.
+	foreign, ofDefault bool
+	at                 model.Instant
+	shownAt            [brokerCount]model.Instant
 }
 
 func (v *version) setting(overrides limits, key protect.Key) protect.Setting {
@@ -189,7 +190,7 @@ func (w *world) setDefault(key protect.Key, value int64) {
 	w.defaults = w.defaults.with(key, override(value))
 	for _, t := range w.topics {
 		v := *t.config()
-		v.foreign = true
+		v.foreign, v.ofDefault = true, true
 		w.configure(t, v)
 	}
 }

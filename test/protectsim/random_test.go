@@ -85,6 +85,8 @@ type chance struct {
 	// The probabilities of a crash, a pause and a foreign change at a call boundary, and of a failure of a call.
 	// Each run leaves some at 0, so that the others are not always hidden by them.
 	crashes, pauses, races, failures float64
+	// holds is the probability that a change waits for the end of its extension.
+	holds float64
 }
 
 func pick[T any](c *chance, options ...T) T { return options[c.IntN(len(options))] }
@@ -212,7 +214,10 @@ func (c *chance) meddle(t *topic) {
 
 func (c *chance) disturbConfigs() {
 	c.maybeOften(2*minute, func() { c.meddle(pick(c, c.topics...)) })
-	c.maybeOften(2*minute, func() { c.setDefault(ms, pick[int64](c, 70_000, 90_000, 110_000, 400_000, -1)) })
+	c.maybeOften(minute, func() {
+		c.setDefault(ms, pick[int64](c, 110_000, 400_000, 400_000, -1))
+		c.after(c.between(5*second, 20*second), func() { c.setDefault(ms, pick[int64](c, 70_000, 90_000)) })
+	})
 }
 
 func (c *chance) disturbBrokers() {
@@ -223,7 +228,7 @@ func (c *chance) disturbBrokers() {
 			c.after(c.between(second, 30*second), func() { b.down = false })
 		}
 	})
-	c.maybeOften(2*minute, func() {
+	c.maybeOften(minute, func() {
 		b := pick(c, c.brokers...)
 		c.leaveFree(b, pick(c, 0.05, 0.09, 0.22))
 		c.after(c.between(5*second, 40*second), func() { b.other = 0 })
@@ -237,6 +242,7 @@ func (c *chance) disturbBrokers() {
 
 func (c *chance) disturbCalls() {
 	c.crashes, c.pauses, c.races, c.failures = pick(c, 0, 0.001), pick(c, 0, 0.0005, 0.001), pick(c, 0, 0.03), pick(c, 0, 0.005, 0.02)
+	c.holds = pick(c, 0, 0.5)
 	// The calls around a config change are few, and they matter most.
 	weight := func(p *process, made call) float64 {
 		switch {
@@ -247,8 +253,13 @@ func (c *chance) disturbCalls() {
 		}
 		return 1
 	}
-	c.faults.boundary = func(p *process, made call, _ bool) {
+	c.faults.boundary = func(p *process, made call, after bool) {
 		switch weight := weight(p, made); {
+		case made == alter && !after && p.changing() != nil && p.changing().config().extended() && c.happens(c.holds):
+			p.stopping = true // so that it is replaced
+			for t, end := p.changing(), c.now.Add(4*minute); t.config().extended() && c.now < end; {
+				p.pause(10 * second)
+			}
 		case c.happens(weight * c.crashes):
 			p.crash()
 		case c.happens(weight * c.pauses):

@@ -179,7 +179,7 @@ func TestToolReverts(t *testing.T) {
 // Each run kills the controller at the nth call boundary of every step that changes the config.
 func TestKilledAroundEachWrite(t *testing.T) {
 	t.Parallel()
-	for n := range 12 {
+	for n := range 10 { // of the intent, the last read, the change, its check and the result
 		t.Run(fmt.Sprint(n), func(t *testing.T) {
 			s := newStory(t, seconds, byBoth)
 			crossed, crashes, spared := 0, 0, 0
