@@ -53,9 +53,13 @@ func (f Freshness) settings(r model.Read[model.Settings], unreadable bool, lastR
 	return s, ok && f.isFresh(at)
 }
 
-// wholeForecast reports whether forecast would clear nothing, which saves copying fc.
-func (f Freshness) wholeForecast(fc *predictor.Forecast, reported model.Instant) bool {
-	return f.isFresh(fc.PositionAt.Or(f.Now)) && f.isFresh(fc.InputsAt.Or(reported))
+// cleared returns fc itself if nothing in it is stale, and otherwise the result of forecast, stored in into.
+func (f Freshness) cleared(into, fc *predictor.Forecast, reported model.Instant) *predictor.Forecast {
+	if f.isFresh(fc.PositionAt.Or(f.Now)) && f.isFresh(fc.InputsAt.Or(reported)) {
+		return fc
+	}
+	*into = f.forecast(*fc, reported)
+	return into
 }
 
 // forecast clears the fields of a forecast whose inputs are stale. Past losses, with their times

@@ -61,11 +61,7 @@ func (v *View) Forecasts() iter.Seq2[*predictor.Forecast, bool] {
 		}
 		var cleared predictor.Forecast
 		for i, f := range v.Report.All() {
-			if !v.fresh.wholeForecast(f, v.Report.At) {
-				cleared = v.fresh.forecast(*f, v.Report.At)
-				f = &cleared
-			}
-			if !yield(f, !v.isOverLimit(i)) {
+			if !yield(v.fresh.cleared(&cleared, f, v.Report.At), !v.isOverLimit(i)) {
 				return
 			}
 		}

@@ -1,7 +1,6 @@
 package view
 
 import (
-	"iter"
 	"math"
 
 	"kafka-retention-exporter/exporter/internal/display"
@@ -9,20 +8,6 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
-
-// Pairs yields the forecasts in report order, with stale fields cleared.
-func (v *View) Pairs() iter.Seq[predictor.Forecast] {
-	return func(yield func(predictor.Forecast) bool) {
-		if v.Report == nil {
-			return
-		}
-		for i := range v.Report.Len() {
-			if !yield(v.Pair(i)) {
-				return
-			}
-		}
-	}
-}
 
 // Pair returns Report.Pair(i) with stale fields cleared.
 func (v *View) Pair(i int) predictor.Forecast {

@@ -29,8 +29,8 @@ func (s *State) evaluate() {
 		Snapshot: s.Snapshot, Report: s.Report, Settings: s.Settings, Previous: s.verdicts, Grace: s.MaxAge,
 		Extensions: s.Protection.Extensions(),
 		ClearStale: func(f *predictor.Forecast) {
-			if s.MaxAge != 0 && !fresh.wholeForecast(f, s.Report.At) {
-				*f = fresh.forecast(*f, s.Report.At)
+			if s.MaxAge != 0 {
+				fresh.cleared(f, f, s.Report.At)
 			}
 		},
 	})

@@ -52,14 +52,13 @@ func newView(s *State, fresh Freshness) *View {
 func (v *View) scanReport() {
 	h := expiryScan{fresh: v.fresh, until: v.until}
 	h.add(v.Report.At)
+	var cleared predictor.Forecast
 	for i, f := range v.Report.All() {
 		h.addMaybe(f.PositionAt)
 		h.addMaybe(f.InputsAt)
-		reason := f.Reason
-		if !v.fresh.wholeForecast(f, v.Report.At) {
-			v.anyStale = true
-			reason = v.fresh.forecast(*f, v.Report.At).Reason
-		}
+		current := v.fresh.cleared(&cleared, f, v.Report.At)
+		v.anyStale = v.anyStale || current != f
+		reason := current.Reason
 		if v.isOverLimit(i) {
 			reason = model.Known(predictor.Limit)
 		}
