@@ -60,7 +60,7 @@ func (s *protectSetup) store(key, value string) {
 
 func (s *protectSetup) refuseAlter(code *kerr.Error) {
 	respond(s.Kfake(), kmsg.IncrementalAlterConfigs, func(r *kmsg.IncrementalAlterConfigsResponse) {
-		r.Resources = []kmsg.IncrementalAlterConfigsResponseResource{{ErrorCode: code.Code, ErrorMessage: new("at most a week")}}
+		r.Resources = []kmsg.IncrementalAlterConfigsResponseResource{{ResourceName: "orders", ErrorCode: code.Code, ErrorMessage: new("at most a week")}}
 	})
 }
 

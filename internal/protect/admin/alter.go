@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -37,47 +38,65 @@ func (c *Client) alter(ctx context.Context, changes map[string]map[protect.Key]p
 	if clientErr == nil {
 		defer client.Close()
 	}
-	errs := map[string]error{}
+	// kadm sends one change to any number of topics in a request.
+	alike := map[string][]string{}
 	for _, topic := range slices.Sorted(maps.Keys(changes)) {
-		err := clientErr
-		if err == nil {
-			err = alterTopic(ctx, kadm.NewClient(client), request, topic, changes[topic])
+		change := fmt.Sprint(changes[topic])
+		alike[change] = append(alike[change], topic)
+	}
+	errs := map[string]error{}
+	for _, change := range slices.Sorted(maps.Keys(alike)) {
+		topics := alike[change]
+		var responses kadm.AlterConfigsResponses
+		configs, err := operations(changes[topics[0]])
+		if err = cmp.Or(clientErr, err); err == nil {
+			responses, err = request(kadm.NewClient(client), ctx, configs, topics...)
+			err = alterFailure(err)
 		}
-		if err != nil {
-			errs[topic] = err
+		for _, topic := range topics {
+			if err := cmp.Or(err, refusal(responses, topic)); err != nil {
+				errs[topic] = err
+			}
 		}
 	}
 	return errs
 }
 
-func alterTopic(ctx context.Context, client *kadm.Client, request alterFunc, topic string, settings map[protect.Key]protect.Setting) error {
-	var configs []kadm.AlterConfig
+func operations(settings map[protect.Key]protect.Setting) (configs []kadm.AlterConfig, err error) {
 	for _, key := range slices.Sorted(maps.Keys(settings)) {
 		switch setting := settings[key]; {
 		case !slices.Contains(protect.Keys(), key):
-			return fmt.Errorf("protect does not write %s", key)
+			return nil, fmt.Errorf("protect does not write %s", key)
 		case setting.Inherited():
 			configs = append(configs, kadm.AlterConfig{Op: kadm.DeleteConfig, Name: string(key)})
 		default:
 			configs = append(configs, kadm.AlterConfig{Op: kadm.SetConfig, Name: string(key), Value: new(strconv.FormatInt(setting.Value, 10))})
 		}
 	}
-	responses, err := request(client, ctx, configs, topic)
+	return configs, nil
+}
+
+// alterFailure keeps nil.
+func alterFailure(err error) error {
 	if shards, ok := errors.AsType[*kadm.ShardErrors](err); ok {
 		err = shards.Errs[0].Err
 	}
-	switch {
-	case err != nil:
-		return failure(err)
-	case len(responses) != 1:
-		return errIncomplete
+	if err == nil {
+		return nil
 	}
-	switch r := responses[0]; {
+	return failure(err)
+}
+
+// refusal returns why a topic was not changed, or nil.
+func refusal(responses kadm.AlterConfigsResponses, topic string) error {
+	switch r, missing := responses.On(topic, nil); {
+	case missing != nil:
+		return errIncomplete
 	case errors.Is(r.Err, kerr.UnknownTopicOrPartition):
 		return protect.ErrNoTopic
 	case errors.Is(r.Err, kerr.PolicyViolation), errors.Is(r.Err, kerr.InvalidConfig), errors.Is(r.Err, kerr.InvalidRequest):
-		refusal := fmt.Errorf("the broker refuses it with %s: %s", kafkaconn.CauseOf(r.Err), r.ErrMessage)
-		return errors.New(strings.TrimRight(kafkaconn.DetailOf(refusal), ".:"))
+		err := fmt.Errorf("the broker refuses it with %s: %s", kafkaconn.CauseOf(r.Err), r.ErrMessage)
+		return errors.New(strings.TrimRight(kafkaconn.DetailOf(err), ".:"))
 	default:
 		return explain(r.Err, acl.AlterTopics, topic)
 	}

@@ -98,6 +98,31 @@ func TestRefusedAlterNamesTheCause(t *testing.T) {
 	}
 }
 
+// A request per topic would not fit in the time that a change may take.
+func TestEqualChangesShareARequest(t *testing.T) {
+	k, ctx := newFake(t, kfake.SeedTopics(1, "a", "b", "c", "d")), within(t, time.Minute)
+	var requests atomic.Int32
+	k.observe(func(r kmsg.Request) {
+		if r.Key() == kmsg.IncrementalAlterConfigs.Int16() {
+			requests.Add(1)
+		}
+	})
+	want := map[string]int64{"a": 5, "absent": 5, "b": 6, "c": 5, "d": 6}
+	changes := map[string]map[protect.Key]protect.Setting{}
+	for topic, value := range want {
+		changes[topic] = map[protect.Key]protect.Setting{protect.RetentionMs: override(value)}
+	}
+	c := k.client(t, "state")
+	if errs := c.Alter(ctx, changes); len(errs) != 1 || !errors.Is(errs["absent"], protect.ErrNoTopic) || requests.Load() != 2 {
+		t.Errorf("%d requests, want 2; %v", requests.Load(), errs)
+	}
+	for topic, d := range c.Describe(ctx, []string{"a", "b", "c", "d"}) {
+		if got := d.Replicas[0][protect.RetentionMs].Setting; got != override(want[topic]) {
+			t.Errorf("%s has %+v, want %d", topic, got, want[topic])
+		}
+	}
+}
+
 func TestAlterIsNotSentAgainOrLate(t *testing.T) {
 	k := newFake(t, kfake.SeedTopics(1, "a", "b"))
 	c := k.client(t, "state")
@@ -113,7 +138,7 @@ func TestAlterIsNotSentAgainOrLate(t *testing.T) {
 	})
 	wantError(t, c.Alter(ctx, change("a", protect.RetentionMs, override(5)))["a"], "the request failed")
 	changes := change("a", protect.RetentionMs, override(5))
-	changes["b"] = changes["a"]
+	changes["b"] = change("b", protect.RetentionMs, override(6))["b"]
 	if errs := c.Alter(ctx, changes); len(errs) != 2 || requests.Load() != 2 {
 		t.Errorf("%d requests, want one per call; %v", requests.Load(), errs)
 	}

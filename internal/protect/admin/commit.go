@@ -91,8 +91,10 @@ func (c *Client) Commit(ctx context.Context, values map[string][]byte) error {
 		return nil
 	}
 	err := coordinate(ctx, c, p, c.addPartition(p), addPartitionError)
-	if err == nil {
-		err = c.produce(ctx, p, values)
+	for _, batch := range inBatches(values) {
+		if err == nil {
+			err = c.produce(ctx, p, batch)
+		}
 	}
 	if err == nil {
 		request := &kmsg.EndTxnRequest{TransactionalID: c.stateTopic, ProducerID: p.id, ProducerEpoch: p.epoch, Commit: true}
@@ -102,6 +104,21 @@ func (c *Client) Commit(ctx context.Context, values map[string][]byte) error {
 		c.producer = nil
 	}
 	return explain(err, acl.WriteState, c.stateTopic)
+}
+
+// batchBytes is half of the default max.message.bytes.
+const batchBytes = 1 << 19
+
+// inBatches splits values into parts of at most batchBytes, or of one value.
+func inBatches(values map[string][]byte) (batches []map[string][]byte) {
+	room := 0
+	for key, value := range values {
+		if room -= len(key) + len(value); room < 0 || len(batches) == 0 {
+			batches, room = append(batches, map[string][]byte{}), batchBytes-len(key)-len(value)
+		}
+		batches[len(batches)-1][key] = value
+	}
+	return batches
 }
 
 func (c *Client) addPartition(p *producer) kmsg.Request {

@@ -70,6 +70,19 @@ func testLargeState(t *testing.T, k *cluster, state string) {
 		must(t, writer.Commit(within(t, time.Minute), one(key, want[key])))
 	}
 	k.acquired(t, state, want)
+
+	// Together these exceed max.message.bytes.
+	values := map[string][]byte{}
+	for i := range 300 {
+		key := "topic/" + strconv.Itoa(i)
+		want[key] = strings.Repeat("x", 5000)
+		values[key] = []byte(want[key])
+	}
+	writer = k.client(t, state)
+	_, err := writer.Acquire(within(t, time.Minute))
+	must(t, err)
+	must(t, writer.Commit(within(t, time.Minute), values))
+	k.acquired(t, state, want)
 }
 
 func testFencing(t *testing.T, k *cluster, state string) {
