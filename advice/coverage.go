@@ -15,15 +15,16 @@ func LeftToOthers(s *model.Snapshot, topic string) []string {
 	if !s.Portion.Whole() {
 		return []string{"this exporter covers only a part of the groups: run the command directly against the cluster"}
 	}
-	watched, total := 0, 0
-	for name, t := range s.Topics {
-		if topic == "" || name == topic {
-			total += int(t.Partitions)
+	watched, total := 0, int(s.Topics[topic].Partitions)
+	for i := range s.Topics[topic].Partitions {
+		if _, ok := s.Partitions[model.PartitionKey{Topic: topic, Partition: i}]; ok {
+			watched++
 		}
 	}
-	for key := range s.Partitions {
-		if topic == "" || key.Topic == topic {
-			watched++
+	if topic == "" {
+		watched = len(s.Partitions)
+		for _, t := range s.Topics {
+			total += int(t.Partitions)
 		}
 	}
 	if watched >= total {
