@@ -20,7 +20,6 @@ type configChange struct {
 // changeOf returns the zero value unless a command changes a topic config.
 func (s scene) changeOf(id, topic string, commands ...string) (c configChange) {
 	for _, command := range commands {
-		command, _, _ = strings.Cut(command, " && ") // a config change comes first
 		if patch := advice.StrimziPatch(command); patch != "" {
 			limit := slices.ContainsFunc(protect.Keys(), func(key protect.Key) bool { return strings.Contains(patch, `"`+string(key)+`":`) })
 			c.join(configChange{id, []string{patch}, limit && s.extensions[topic] != nil})

@@ -4,7 +4,7 @@ import (
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/internal/protect"
-	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/internal/verdict"
 	"kafka-retention-exporter/predictor"
 )
 
@@ -54,17 +54,11 @@ func (s scene) extensionText(t *protect.TopicStatus) *extensionText {
 	return e
 }
 
-// original returns a pair's forecast under the original retention of its extended topic. What is unknown or stale
-// in f is unknown there too.
-func (s scene) original(f predictor.Forecast) (floor model.Maybe[model.Instant], used model.Maybe[float64]) {
-	report := s.status.Extensions()[f.Key.Topic].Original
-	if report == nil || !s.InputsFresh(f) {
-		return floor, used
+// original returns a pair's forecast under the original retention of its extended topic, or one with no known value.
+func (s scene) original(f predictor.Forecast) predictor.Forecast {
+	extensions := s.status.Extensions()
+	if extensions[f.Key.Topic].Original == nil || !s.InputsFresh(f) {
+		return predictor.Forecast{}
 	}
-	for _, other := range report.All() {
-		if other.Key == f.Key {
-			return other.Floor, other.Used
-		}
-	}
-	return floor, used
+	return verdict.Judged(f, extensions)
 }

@@ -45,8 +45,7 @@ func (s scene) pairText(f predictor.Forecast, topic *row) pairText {
 		ExpiryUnknown: !f.OffsetExpires.IsKnown() && f.Inputs.GroupState == "Empty",
 	}
 	if s.extensions[f.Key.Topic] != nil {
-		_, used := s.original(f)
-		t.OriginalUsed = orUnknown(used, percentText)
+		t.OriginalUsed = orUnknown(s.original(f).Used, percentText)
 	}
 	deadlines := topic.Deadlines(s.Report, f)[0]
 	for _, d := range deadlines {
@@ -71,8 +70,7 @@ func (s scene) safeUntil(f predictor.Forecast, deadlines []verdict.Deadline) dis
 		return displayTime{Text: "unknown"}
 	}
 	if e := s.extensions[f.Key.Topic]; e != nil { // the original limits return
-		floor, _ := s.original(f)
-		until = min(until, max(e.End, floor.Or(e.End)))
+		until = min(until, max(e.End, s.original(f).Floor.Or(e.End)))
 	}
 	for _, d := range deadlines {
 		if d.Risk != verdict.Retention && d.Risk != verdict.RetentionUsed {

@@ -54,7 +54,7 @@ type raisedTopic struct {
 // protectProblem folds the problems that differ only in their group.
 type protectProblem struct {
 	line
-	Groups, Message, Command, Runbook string
+	Groups, Message, Command string
 }
 
 type raiseText struct {
@@ -216,14 +216,10 @@ func (s scene) protectProblems(problems []protect.Problem) (out []protectProblem
 	}
 	slices.SortStableFunc(all, func(a, b *folded) int { return b.severity.Rank() - a.severity.Rank() })
 	for _, f := range all {
-		p := protectProblem{
+		out = append(out, protectProblem{
 			line:   line{Level: "level-" + severityName(f.severity), Severity: verdict.SeverityWords(f.severity)},
-			Groups: human.List(f.groups, shownNames), Message: strings.TrimSuffix(f.Message, f.Command), Command: f.Command, Runbook: "ProtectFailing",
-		}
-		if f.Reason == protect.NoController {
-			p.Runbook = "ProtectDown"
-		}
-		out = append(out, p)
+			Groups: human.List(f.groups, shownNames), Message: strings.TrimSuffix(f.Message, f.Command), Command: f.Command,
+		})
 	}
 	return out
 }
