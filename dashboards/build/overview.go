@@ -21,7 +21,7 @@ func overview() (classic, error) {
 			{"Now", panels(nextLoss(), lostNow(), withinADay(), halfUsed(), recordsLost(), unknownNow())},
 			{"Predicted losses", panels(forecastTable())},
 			{"Groups over time", panels(timeLeftByGroup(), usedOverTime(), timeLeftIfStopped(), lostOverTime(), states())},
-			{"Topics and volumes", panels(findings(), settings(), volumes())},
+			{"Topics and volumes", panels(findings(), settings(), volumes(), extensions())},
 		},
 	}.build()
 }
@@ -162,6 +162,19 @@ func settings() panel {
 		label("Policy", "cleanup_policy"), label("Timestamp type", "timestamp_type"), label("Tiered", "tiered"),
 		labelSource(maxBy(byTopic+", cleanup_policy, timestamp_type, tiered", topics.of("topic_info"))),
 	)
+}
+
+func extensions() panel {
+	end := minBy(byTopic, topics.of("protect_extension_end_timestamp_seconds"))
+	notRaised := property("noValue", "not raised")
+	return tablePanel(panelInfo{"Extensions", "Topics whose retention the command protect has raised; empty without it. Extra estimates what all replicas hold beyond the original limits, which return at End at the latest. Click a topic for its groups and problems on the status page.", units.NoUnit, 24, 6},
+		"End",
+		label("Cluster", "kafka_cluster"), label("Topic", "topic", link("The topic on the status page", statusPage+"?topic=${__data.fields.Topic:percentencode}")),
+		value("Extra", units.BytesIEC, maxBy(byTopic, topics.of("protect_extension_extra_bytes")), property("noValue", "unknown")),
+		value("End", units.DatetimeISO, milliseconds(end)), value("Ends in", units.DurationSeconds, timeUntil(end)),
+		value("Original time", units.DurationSeconds, minBy(byTopic, topics.of("protect_original_retention_seconds")), mapped("off"), notRaised),
+		value("Original bytes", units.BytesIEC, minBy(byTopic, topics.of("protect_original_retention_bytes")), mapped("off"), notRaised),
+	).NoValue("none")
 }
 
 func volumes() panel {

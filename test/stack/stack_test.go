@@ -38,24 +38,26 @@ func orders() scenario.Scenario {
 
 const runTime = 45 * time.Second
 
-// TestEveryPanelShowsData runs every dashboard query against a Prometheus that has scraped the
-// exporter.
+// TestEveryPanelShowsData runs every dashboard query against a Prometheus that has scraped protect, and against one
+// that has scraped the summary of the plain exporter.
 func TestEveryPanelShowsData(t *testing.T) {
 	kafkatest.Require(t)
 	t.Parallel()                // mostly idle
 	binary := endtoend.Build(t) // before the scenario's clock starts
 	cluster := kafkatest.Start(t, kafkatest.Options{})
-	stage := scenario.Set(t, cluster.Addresses(), []scenario.Scenario{orders()})
+	stage := scenario.Set(t, cluster.Addresses(), []scenario.Scenario{orders(), payments()})
+	policy := protectPayments(t, cluster.Addresses())
 	rules, err := alerts.Render(alerts.Default())
 	if err != nil {
 		t.Fatal(err)
 	}
 	monitor := func(flags ...string) *stack.Prometheus {
 		address := net.JoinHostPort("127.0.0.1", strconv.Itoa(kafkatest.FreePort(t)))
-		endtoend.Run(t, binary, cluster.Addresses(), nil, append(flags, "--web.listen-address="+address)...)
+		// The state topic is empty at the first read of sizes. Its byte rate, and so the volume's forecast, needs another.
+		endtoend.Run(t, binary, cluster.Addresses(), nil, append(flags, "--web.listen-address="+address, "--topic.exclude=^_protect$")...)
 		return stack.Start(t, address, rules, stack.DiscardAlerts(t))
 	}
-	summary, prometheus := monitor("--metrics.detail=summary"), monitor()
+	summary, prometheus := monitor("--metrics.detail=summary"), monitor("protect", "--policy="+policy)
 	began := time.Now()
 	stage.Run(runTime, time.Second, func(time.Time) []scenario.Forecast { return nil })
 
@@ -71,6 +73,9 @@ func TestEveryPanelShowsData(t *testing.T) {
 			}
 		}
 		t.Run(d.UID+" on the summary", func(t *testing.T) { checkSummary(t, summary, viewOf(d, began, time.Now()), d) })
+		if d.UID == "kafka-retention-overview" {
+			t.Run("the extension's values", func(t *testing.T) { checkExtension(t, prometheus, summary, v, d) })
+		}
 		if d.UID == "kafka-retention-group-partition" {
 			t.Run("forecast lines meet at the loss", func(t *testing.T) { checkCrossing(t, prometheus, v, d) })
 		}
@@ -88,7 +93,7 @@ func checkSummary(t *testing.T, p *stack.Prometheus, v stack.View, d dashboards.
 		})
 	}
 	for _, panel := range d.Panels {
-		if panel.Type == "row" || panel.Title == "Exposed to failover" { // absent while 0
+		if panel.Type == "row" || panel.Title == "Exposed to failover" || panel.Title == extensionsPanel { // absent while 0, and without protect
 			continue
 		}
 		served := slices.DeleteFunc(slices.Clone(panel.Targets), omitted)
