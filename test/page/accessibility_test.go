@@ -39,9 +39,9 @@ func needsName(role string) bool {
 	return false
 }
 
-func checkAccessibleNames(t *testing.T, s *testServer) {
+func checkAccessibleNames(t *testing.T, s *testServer, pages []string) {
 	b := openTab(t)
-	for _, page := range samplePages(t, s) {
+	for _, page := range pages {
 		b.open(s.url + page)
 		command(b, accessibility.Enable, struct{}{})
 		tree := command(b, accessibility.GetFullAXTree, accessibility.GetFullAXTreeParams{})
@@ -135,9 +135,8 @@ const contrastJS = `(() => {
 	return {Checked: checked, Low: low};
 })()`
 
-func checkContrast(t *testing.T, s *testServer) {
+func checkContrast(t *testing.T, s *testServer, pages []string) {
 	b := openTab(t)
-	pages := samplePages(t, s)
 	for _, scheme := range []string{"light", "dark"} {
 		b.scheme(scheme)
 		for _, page := range pages {

@@ -34,6 +34,7 @@ type topic struct {
 	perSecond  float64 // records per partition
 	recordSize float64
 	settings   model.Settings
+	deletedTo  model.Offset // the log start at the last config change
 }
 
 // consumer is a group on one topic.
@@ -56,6 +57,7 @@ type cluster struct {
 	topics           map[string]topic
 	groups           map[string][]consumer
 	offsetsRetention model.Millis // 0 is Kafka's default
+	policy           string       // of protect; empty for the plain exporter
 
 	mu        sync.Mutex
 	now       model.Instant
@@ -88,7 +90,7 @@ func (t topic) logStart(now model.Instant) model.Offset {
 		behind := float64(lastCheck.Sub(origin))/1000*t.perSecond*t.recordSize - float64(limit)
 		segments = max(segments, model.Millis(behind/perSegment))
 	}
-	return t.offsetAt(origin.Add(segments * span))
+	return max(t.deletedTo, t.offsetAt(origin.Add(segments*span)))
 }
 
 // Poll advances the clock and returns a snapshot.
@@ -210,6 +212,9 @@ func serve(t *testing.T, c *cluster, polls int) *testServer {
 	r, err := exporter.New(cfg, c, forecasts, c.clock, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
+	}
+	if c.policy != "" {
+		r.Protect(controllerOf(t, c))
 	}
 	h, err := r.Handler("/metrics")
 	if err != nil {

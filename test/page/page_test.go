@@ -71,8 +71,8 @@ func TestTenThousandPairs(t *testing.T) {
 		"filtering while typing":                         checkFiltering,
 		"works without JavaScript":                       checkWithoutScript,
 		"pages stay small":                               checkPageSize,
-		"accessible names":                               checkAccessibleNames,
-		"contrast":                                       checkContrast,
+		"accessible names":                               func(t *testing.T, s *testServer) { checkAccessibleNames(t, s, samplePages(t, s)) },
+		"contrast":                                       func(t *testing.T, s *testServer) { checkContrast(t, s, samplePages(t, s)) },
 		"pictures":                                       func(t *testing.T, s *testServer) { takeScreenshots(t, "list-10000", s.url+"/", false) },
 	} {
 		t.Run(name, func(t *testing.T) { test(t, s) })
