@@ -60,7 +60,9 @@ func (s *protectSetup) store(key, value string) {
 
 func (s *protectSetup) refuseAlter(code *kerr.Error) {
 	respond(s.Kfake(), kmsg.IncrementalAlterConfigs, func(r *kmsg.IncrementalAlterConfigsResponse) {
-		r.Resources = []kmsg.IncrementalAlterConfigsResponseResource{{ResourceName: "orders", ErrorCode: code.Code, ErrorMessage: new("at most a week")}}
+		for _, topic := range []string{"orders", "orders2"} {
+			r.Resources = append(r.Resources, kmsg.IncrementalAlterConfigsResponseResource{ResourceName: topic, ErrorCode: code.Code, ErrorMessage: new("at most a week")})
+		}
 	})
 }
 
