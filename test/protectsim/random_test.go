@@ -266,6 +266,7 @@ func (c *chance) disturbCalls() {
 			p.pause(pick(c, c.between(100, 5*second), c.between(5*second, 30*second), c.between(30*second, 3*minute)))
 		case p.changing() != nil && c.happens(c.races):
 			c.meddle(p.changing())
+			p.sleep(pick[model.Millis](c, 0, 200, 200)) // the brokers may show it before the next read
 		}
 	}
 	c.faults.failure = func(p *process, made call) (failure, model.Millis) {
