@@ -49,7 +49,7 @@ func TestTheOriginalRetentionDecidesTheSeverityDuringAnExtension(t *testing.T) {
 					t.Errorf("%q lacks %q", message, want)
 				}
 			}
-			if (v.Text.Command != "") != test.command {
+			if (v.Text.Command != "") != test.command || strings.Contains(message, "without protect") != test.command {
 				t.Errorf("the command is %q", v.Text.Command)
 			}
 		})

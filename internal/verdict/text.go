@@ -158,10 +158,14 @@ func cure(cause Cause) string {
 
 func (s *subject) adviseMoreTime(t *Text, c *condition, cause Cause) {
 	t.Advice = cure(cause)
-	if s.hasTime(c) { // a change by hand would end the protection
+	if s.hasTime(c) {
 		return
 	}
-	if t.Command = s.raises.command(s.topic); t.Command != "" {
+	switch t.Command = s.raises.command(s.topic); {
+	case t.Command == "":
+	case s.extended:
+		t.Advice += " To buy time without protect, which will then leave the topic alone:"
+	default:
 		t.Advice += " To buy time:"
 	}
 }
