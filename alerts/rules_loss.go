@@ -48,7 +48,7 @@ func lossPredicted(s Severity, wait time.Duration) rule {
 		verdictInput, verdictText, relay = expiryDeadline, expiryText, protectedPage
 	}
 	unlessVerdict := func(text string) string {
-		return unlessRelayedText("{{ if $labels.risk }}" + verdictText + "{{ else }}" + text + "{{ end }}")
+		return ifRelayed(pairText+relayedText, "{{ if $labels.risk }}"+verdictText+"{{ else }}"+text+"{{ end }}")
 	}
 	return rule{
 		alert: "KafkaRetentionLossPredicted", severity: s, escalates: s == Critical, input: pairTimeToLoss, nearInput: pairNearLoss,
@@ -87,8 +87,8 @@ func halfUsed() rule {
 		},
 		wait: 5 * time.Minute, keepFiring: 5 * time.Minute,
 		summary:     "Consumer group lag has used much of the topic's retention.",
-		description: unlessRelayedText(usedText + " The exporter's status page shows the time left." + speedUpText),
-		detailed:    unlessRelayedText(usedTimeLeftText + speedUpText),
+		description: pairText + ifRelayed(relayedText, usedText+" The exporter's status page shows the time left."+speedUpText),
+		detailed:    pairText + ifRelayed(relayedText, usedTimeLeftText+speedUpText),
 	}
 }
 

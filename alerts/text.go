@@ -60,9 +60,12 @@ const (
 	plainDeletionText = "retention starts to delete its unread records." + plainBuyTime
 )
 
-// unlessRelayedText replaces a description by the verdict's message, if the alert has one.
-func unlessRelayedText(text string) string {
-	return "{{ if $labels.__name__ }}" + pairText + ".{{ if lt $value 1e9 }} Time left: " + timeLeftText + ".{{ end }}\n" + messageText + "{{ else }}" + text + "{{ end }}"
+// relayedText follows pairText if the alert has a message from the verdict, which is then the dot.
+const relayedText = ".{{ if lt $value 1e9 }} Time left: " + timeLeftText + ".{{ end }}\n{{ . }}"
+
+// ifRelayed chooses between the text with such a message and that without.
+func ifRelayed(with, without string) string {
+	return "{{ with $labels.__name__ }}" + with + "{{ else }}" + without + "{{ end }}"
 }
 
 // Descriptions of the deadlines that come from the exporter's verdict.
@@ -75,16 +78,15 @@ const (
 
 var deletionText = pairRuleText + " starts to delete " + unreadText + "." + staleText + buyTime
 
-// Sentences of halfUsed.
+// Sentences of halfUsed, which follow pairText.
 const (
-	usedText    = pairText + ` has used {{ printf "%.3f" $value | humanizePercentage }} of the retention.`
+	usedText    = ` has used {{ printf "%.3f" $value | humanizePercentage }} of the retention.`
 	speedUpText = " Restart or speed up its consumers." + plainBuyTime
 
 	// The earliest time of any replica wins. More than three years counts as no estimate.
 	usedTimeLeftText = "{{ $left := false -}}\n{{ range printf `sort_desc(" + stoppedMetric + ofPair + " - time())`" + queryPair + `
   {{- if and $ours (lt .Value 1e8) }}{{ $left = . }}{{ end }}
-{{- end -}}
-` + usedText + `
+{{- end }}` + usedText + `
 {{- if not $left }} There is no estimate of the time left.
 {{- else if lt $left.Value 1.0 }} The next retention check may delete unread records.
 {{- else }} Without progress, it loses records in {{ printf "%.0f" $left.Value | humanizeDuration }}.{{ end }}`

@@ -12,7 +12,7 @@ tests:
       - {series: 'kafka_retention_verdict_alert{alert="HalfUsed", instance="a", consumergroup="firing", topic="t", severity="warning", message="Why."}', values: 9000+0x6 stale}
       - {series: 'kafka_retention_verdict_alert{alert="HalfUsed", instance="a", consumergroup="firing", topic="t", severity="warning", message="Protected."}', values: _x7 90000+0x9 stale}
       - {series: 'kafka_retention_verdict_alert{alert="HalfUsed", instance="a", consumergroup="firing", topic="t", severity="warning", message="Restored."}', values: _x17 9000+0x23}
-      - {series: 'kafka_retention_group_retention_used_ratio{instance="a", consumergroup="late", topic="t", partition="0"}', values: 0.4+0x6 0.2+0x9 0.7+0x23}
+      - {series: 'kafka_retention_group_retention_used_ratio{instance="a", consumergroup="late", topic="t", partition="0"}', values: 0.4+0x6 0.2+0x12 0.7+0x20}
       - {series: 'kafka_retention_verdict_alert{alert="HalfUsed", instance="a", consumergroup="late", topic="t", severity="warning", message="Why."}', values: _x9 90000+0x31}
       - {series: 'kafka_retention_group_retention_used_ratio{instance="a", consumergroup="recovers", topic="t", partition="0"}', values: 0.6+0x6 0.2+0x33}
       - {series: 'kafka_retention_verdict_alert{alert="HalfUsed", instance="a", consumergroup="recovers", topic="t", severity="warning", message="Why."}', values: 90000+0x12 stale}

@@ -435,8 +435,8 @@ spec:
             severity: critical
           annotations:
             description: |-
-              {{if $labels.__name__}}Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}}.{{if lt $value 1e9}} Time left: {{$value | printf "%.0f" | humanizeDuration}}.{{end}}
-              {{$labels.__name__}}{{else}}{{if $labels.risk}}Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} has stopped with records unread, and its committed offsets expire {{if lt $value 1.0}}at any moment{{else}}in {{$value | printf "%.0f" | humanizeDuration}}{{end}}. With auto.offset.reset=latest it then skips them.
+              {{with $labels.__name__}}Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}}.{{if lt $value 1e9}} Time left: {{$value | printf "%.0f" | humanizeDuration}}.{{end}}
+              {{.}}{{else}}{{if $labels.risk}}Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} has stopped with records unread, and its committed offsets expire {{if lt $value 1.0}}at any moment{{else}}in {{$value | printf "%.0f" | humanizeDuration}}{{end}}. With auto.offset.reset=latest it then skips them.
               Raising the retention does not help. Start a consumer, or save the offsets; see the runbook.{{else}}{{$unread := false}}{{$age := false}}{{$ageNew := false}}{{$size := false}}{{$sizeNew := false}}{{$sizeLead := false}}{{$ageWas := false}}{{$sizeWas := false}}{{$differ := false}}{{$epoch := false}}{{$staleFor := false}}
               {{- range printf `sort(topic:kafka_retention_description:fact{topic=%[1]q}
                   or pair:kafka_retention_description:fact{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}
@@ -509,8 +509,8 @@ spec:
             severity: warning
           annotations:
             description: |-
-              {{if $labels.__name__}}Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}}.{{if lt $value 1e9}} Time left: {{$value | printf "%.0f" | humanizeDuration}}.{{end}}
-              {{$labels.__name__}}{{else}}{{if $labels.risk}}Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} may miss tombstones: compaction can remove unread ones {{if lt $value 1.0}}at any moment{{else}}in {{$value | printf "%.0f" | humanizeDuration}}{{end}}.
+              {{with $labels.__name__}}Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}}.{{if lt $value 1e9}} Time left: {{$value | printf "%.0f" | humanizeDuration}}.{{end}}
+              {{.}}{{else}}{{if $labels.risk}}Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} may miss tombstones: compaction can remove unread ones {{if lt $value 1.0}}at any moment{{else}}in {{$value | printf "%.0f" | humanizeDuration}}{{end}}.
               Restart or speed up its consumers, or raise delete.retention.ms; see the runbook.{{else}}{{$unread := false}}{{$age := false}}{{$ageNew := false}}{{$size := false}}{{$sizeNew := false}}{{$sizeLead := false}}{{$ageWas := false}}{{$sizeWas := false}}{{$differ := false}}{{$epoch := false}}{{$staleFor := false}}
               {{- range printf `sort(topic:kafka_retention_description:fact{topic=%[1]q}
                   or pair:kafka_retention_description:fact{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q}
@@ -634,14 +634,13 @@ spec:
             severity: warning
           annotations:
             description: |-
-              {{if $labels.__name__}}Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}}.{{if lt $value 1e9}} Time left: {{$value | printf "%.0f" | humanizeDuration}}.{{end}}
-              {{$labels.__name__}}{{else}}{{$left := false -}}
+              Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}}{{with $labels.__name__}}.{{if lt $value 1e9}} Time left: {{$value | printf "%.0f" | humanizeDuration}}.{{end}}
+              {{.}}{{else}}{{$left := false -}}
               {{range printf `sort_desc(kafka_retention_group_stopped_loss_timestamp_seconds{topic=%[1]q,consumergroup=%[2]q,partition=%[3]q} - time())` $labels.topic $labels.consumergroup (or $labels.partition "") | query}}
                 {{- $ours := true}}
                 {{- range $k, $v := .Labels}}{{if eq (index $labels $k) $v ""}}{{else if not (eq $k "__name__" "owner" "severity")}}{{$ours = false}}{{end}}{{end}}
                 {{- if and $ours (lt .Value 1e8)}}{{$left = .}}{{end}}
-              {{- end -}}
-              Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}} on topic {{$labels.topic}}{{with $labels.partition}}, partition {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}} has used {{printf "%.3f" $value | humanizePercentage}} of the retention.
+              {{- end}} has used {{printf "%.3f" $value | humanizePercentage}} of the retention.
               {{- if not $left}} There is no estimate of the time left.
               {{- else if lt $left.Value 1.0}} The next retention check may delete unread records.
               {{- else}} Without progress, it loses records in {{printf "%.0f" $left.Value | humanizeDuration}}.{{end}} Restart or speed up its consumers.
