@@ -134,7 +134,7 @@ func retentionShort(t *topic, w clusterView) (Finding, bool) {
 	f := Finding{Kind: RetentionShort, Consequence: "If a group falls twice as far behind as that, it loses records."}
 	if age, timed := s.TimeLimit(); timed && tooShort(age, lag.Time) {
 		limits, _ := t.suggestedLimits(w)
-		f.Evidence = fmt.Sprintf("retention.ms is %s, and group %s was %s behind on partition %d", human.Duration(age), lag.Group, human.Duration(lag.Time), lag.Partition)
+		f.Evidence = fmt.Sprintf("retention.ms is %s, and group %s was %s behind on partition %d", human.Retention(age), lag.Group, human.Duration(lag.Time), lag.Partition)
 		f.Cure = []string{limits.ageCommand(t.name)}
 		return f, true
 	}

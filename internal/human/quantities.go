@@ -34,6 +34,14 @@ func Duration(d model.Millis) string {
 	return "0s"
 }
 
+// Retention is Duration for a value of retention.ms. It shows 59999, as protect writes it, as "1m".
+func Retention(limit model.Millis) string {
+	if limit > 1000 && limit%1000 == 999 {
+		limit = model.Sum(limit, 1)
+	}
+	return Duration(limit)
+}
+
 // Bytes formats a size in binary units, with three significant digits.
 func Bytes[T ~int64 | ~float64](size T) string {
 	b := float64(size)

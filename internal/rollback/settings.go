@@ -24,7 +24,7 @@ func (k key) format(value int64) string {
 	case k.limit(value) < 0:
 		return "unlimited"
 	case k == retentionMs:
-		return human.Duration(model.Millis(value))
+		return human.Retention(model.Millis(value))
 	}
 	return human.Bytes(value)
 }

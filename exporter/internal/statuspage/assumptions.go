@@ -46,7 +46,7 @@ func retentionRules(s model.Settings) (out []string) {
 		if s.TimestampType == model.LogAppendTime {
 			source = "LogAppendTime, set by the broker"
 		}
-		out = append(out, fmt.Sprintf("retention.ms deletes a whole segment at the first retention check after its newest record is %s old (%s).", ageLimitText(age), source))
+		out = append(out, fmt.Sprintf("retention.ms deletes a whole segment at the first retention check after its newest record is %s old (%s).", human.Retention(age), source))
 	}
 	if size, ok := s.SizeLimit(); ok {
 		out = append(out, fmt.Sprintf("retention.bytes deletes the oldest segment once the rest of the log holds at least %s.", human.Bytes(size)))

@@ -25,7 +25,7 @@ func ruleText(f predictor.Forecast) string {
 		return "by size"
 	}
 	if limit, ok := f.Inputs.RetentionMs.Get(); ok {
-		return "by time: retention.ms is " + ageLimitText(limit)
+		return "by time: retention.ms is " + human.Retention(limit)
 	}
 	return "by time"
 }

@@ -7,7 +7,6 @@ import (
 
 	"kafka-retention-exporter/exporter/internal/display"
 	"kafka-retention-exporter/internal/human"
-	"kafka-retention-exporter/internal/protect"
 	"kafka-retention-exporter/model"
 )
 
@@ -60,11 +59,6 @@ func limitText[T any](m model.Maybe[T], text func(T) string) string {
 		return text(v)
 	}
 	return "unlimited or unknown"
-}
-
-// ageLimitText shows a value of protect, which is one less than round, as the round one.
-func ageLimitText(limit model.Millis) string {
-	return protect.Format(protect.RetentionMs, int64(limit))
 }
 
 func percentText(ratio float64) string { return fmt.Sprintf("%.0f%%", ratio*100) }

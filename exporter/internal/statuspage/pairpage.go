@@ -114,7 +114,7 @@ func inputsOf(f predictor.Forecast, v *view.View) []input {
 		{"High watermark", orUnknown(in.End, human.Int)},
 		{"Log size", orUnknown(in.Size, human.Bytes)},
 		{"Segment of the committed offset", segmentText(in)},
-		{"Effective retention.ms", limitText(in.RetentionMs, ageLimitText)},
+		{"Effective retention.ms", limitText(in.RetentionMs, human.Retention)},
 		{"Effective retention.bytes", limitText(in.RetentionBytes, human.Bytes)},
 		{"Retention check interval", orUnknown(in.CheckInterval, human.Duration)},
 		{"Consumption rate", orUnknown(in.Pace, formatRate)},
