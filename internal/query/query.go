@@ -37,7 +37,11 @@ type State struct {
 
 // Check returns what is at risk within a horizon, among the groups and topics that the filter selects.
 func (s State) Check(within time.Duration, filter Filter) answers.CheckStream {
-	c := answers.NewCheckStream(filter.snapshot(s.Snapshot), filter.report(s.Report), filter.Findings(s.Findings), model.MillisOf(within))
+	findings := keep(filter.Findings(s.Findings), func(f *advice.Finding) bool {
+		_, extended := s.Extensions[f.Topic]
+		return !extended || f.Kind != advice.RetentionShort // its fix would end the extension
+	})
+	c := answers.NewCheckStream(filter.snapshot(s.Snapshot), filter.report(s.Report), findings, model.MillisOf(within))
 	c = c.WithRaises(filter.Raises(s.Raises)).WithExtensions(s.Extensions)
 	verdicts := s.Verdicts
 	if !filter.IsZero() {

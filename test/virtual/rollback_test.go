@@ -3,6 +3,7 @@ package virtual
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
@@ -172,6 +173,9 @@ func TestCheckCountsAnExtendedTopicByItsOriginalRetention(t *testing.T) {
 		var soon answers.Check
 		if b.get("check?within=15m", &soon); soon.Exit != answers.ExitRisk || !soon.Risks[0].Original {
 			t.Errorf("within 15 minutes: %+v", soon)
+		}
+		if text := fmt.Sprint(soon.Findings); strings.Contains(text, "retention_short") {
+			t.Errorf("check suggests a change that ends the extension: %s", text)
 		}
 		b.check("", answers.ExitRisk, 0, "It is protected until", "original time")
 
