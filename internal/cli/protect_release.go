@@ -27,7 +27,7 @@ func runRelease(ctx context.Context, s *settings, env login.Lookup, stdout, stde
 	err = s.withController(ctx, env, stdout, stderr, func(ctx context.Context, c *protect.Controller, poll rollback.Poll) error {
 		outcomes, err := c.Release(ctx, poll, request.topic, request.force)
 		if err != nil {
-			return fmt.Errorf("use the state topic: %w", err)
+			return fmt.Errorf("cannot use the state topic: %w", err)
 		}
 		if len(outcomes) == 0 && request.all {
 			fmt.Fprintln(stdout, "No topic is extended.")

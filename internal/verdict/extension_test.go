@@ -44,7 +44,7 @@ func TestTheOriginalRetentionDecidesTheSeverityDuringAnExtension(t *testing.T) {
 				t.Errorf("the severity is %q and the deadline %v: %+v", v.Severity, v.Deadline, v)
 			}
 			message := v.Text.Message()
-			for _, want := range []string{"the original retention.ms (7d)", "protected until " + verdict.Timestamp(c.now.Add(test.protected))} {
+			for _, want := range []string{"would be deleted by the original retention.ms (7d)", "protected until " + verdict.Timestamp(c.now.Add(test.protected))} {
 				if !strings.Contains(message, want) {
 					t.Errorf("%q lacks %q", message, want)
 				}

@@ -82,12 +82,16 @@ func unknownText(reason string) Text {
 
 func (s *subject) retentionText(c *condition) string {
 	f := c.pair
-	text := "Its unread records will be deleted by " + s.limitsText(f) + "."
+	deleted := "will be deleted by " + s.limitsText(f) + "."
+	if s.extended {
+		deleted = "would be deleted by " + s.limitsText(f) + "."
+	}
+	text := "Its unread records " + deleted
 	switch {
 	case f.Lag.Or(0) == 1:
-		text = "Its only unread offset, which may be a transaction marker, will be deleted by " + s.limitsText(f) + "."
+		text = "Its only unread offset, which may be a transaction marker, " + deleted
 	case statusOf(f).Expected() && f.Assess(s.now).IfStopped:
-		text = "If it reads no more, its unread records will be deleted by " + s.limitsText(f) + "."
+		text = "If it reads no more, its unread records " + deleted
 	}
 	if fault, faulty := model.TimestampFaultOf(f.NextStamp.Or(s.now), s.now); faulty {
 		text += " The producer's timestamps are " + string(fault) + "."
@@ -123,7 +127,7 @@ func (s *subject) limitsText(f *predictor.Forecast) string {
 func (l deletingLimits) String() string {
 	var limits []string
 	if age, ok := l.age.Get(); ok && l.rule != predictor.BySize {
-		limits = append(limits, "retention.ms ("+human.Duration(age)+")")
+		limits = append(limits, "retention.ms ("+human.Retention(age)+")")
 	}
 	if size, ok := l.size.Get(); ok && l.rule != predictor.ByTime {
 		limits = append(limits, "retention.bytes ("+human.Bytes(size)+" per partition)")
