@@ -213,8 +213,8 @@ func (r *raise) set(next values, end model.Instant) {
 			intent.Limits = append(intent.Limits, Limit{Key: key})
 		}
 		l := intent.limit(key)
-		if !r.holds(key) && l.Original != actual {
-			l.Original, l.Written = actual, nil
+		if !r.holds(key) {
+			l.Original = actual
 		}
 		l.Previous, l.Next = actual, Setting{next[key], model.SourceTopic}
 		if !l.ours(l.Next) {

@@ -198,8 +198,13 @@ func (c *checker) checkRaise(wr *write) {
 		caps[ms], caps[size] = max(caps[ms], int64(rule.MaxAge)), max(caps[size], int64(rule.MaxSize))
 	}
 	for key, s := range wr.settings {
-		if original := v.setting(v.original, key).Value; s.Source != model.SourceTopic || original < 0 || s.Value < original || s.Value > caps[key] {
-			c.fail(2, "%s of %s is set to %v, with the original %d and the cap %d", key, wr.topic.name, s, original, caps[key])
+		// The replicas may have shown the default of any version since v.
+		above := slices.ContainsFunc(wr.topic.versions[wr.read:], func(shown *version) bool {
+			original := shown.setting(v.original, key).Value
+			return original >= 0 && s.Value >= original
+		})
+		if s.Source != model.SourceTopic || !above || s.Value > caps[key] {
+			c.fail(2, "%s of %s is set to %v, with the original %d and the cap %d", key, wr.topic.name, s, v.setting(v.original, key).Value, caps[key])
 		}
 	}
 }

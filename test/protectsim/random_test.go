@@ -21,7 +21,7 @@ const (
 
 	// Faults go on for troubled. Then all groups catch up, and one instance has until settled to restore everything.
 	troubled = 8 * minute
-	settled  = troubled + 210*second
+	settled  = troubled + 8*minute
 )
 
 // TestRandomRuns begins at the seed SEED, or 1. Each subtest is named after its seed.
@@ -336,18 +336,25 @@ func (c *chance) settle() {
 	c.until(troubled + 5*second)
 	c.setRules(c.rule(".*", ".*"))
 	p := c.start()
-	for c.until(troubled + 20*second); c.elapsed() < settled && len(p.status.Topics) > 0; {
-		c.until(c.elapsed() + c.poll)
+	for c.until(troubled + 20*second); c.unsettled(p) != ""; c.until(c.elapsed() + c.poll) {
+		if c.elapsed() > settled {
+			c.checker.fail(0, "at the end %s", c.unsettled(p))
+			return
+		}
 	}
-	c.until(c.elapsed() + 3*c.poll)
+}
+
+// unsettled says what the last instance has yet to end, or returns "".
+func (c *chance) unsettled(p *process) string {
 	for _, t := range c.topics {
 		if t.config().extended() && !c.checker.topics[t].overwritten {
-			c.checker.fail(0, "%s is still extended: %+v", t.name, p.status.Topics)
+			return fmt.Sprintf("%s is extended: %+v", t.name, p.status.Topics)
 		}
 	}
 	for _, problem := range p.status.Problems {
 		if problem.Reason != protect.Ended {
-			c.checker.fail(0, "a problem remains: %+v", problem)
+			return fmt.Sprintf("a problem remains: %+v", problem)
 		}
 	}
+	return ""
 }

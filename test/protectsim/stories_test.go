@@ -225,6 +225,25 @@ func TestRaiseArrivesAfterTheRestore(t *testing.T) {
 	s.expectProblems()
 }
 
+func TestRaiseArrivesDuringTheNextExtension(t *testing.T) {
+	s := newStory(t, seconds, nil)
+	old := s.begin()
+	s.faults.boundary = func(p *process, c call, after bool) {
+		if p == old && c == alter && !after && s.elapsed() > 100*second {
+			s.start()
+			p.pause(420*second - s.elapsed())
+		}
+	}
+	s.comeBack()
+	s.setDefault(ms, 70_000) // the steps now differ
+	s.stop(s.billing)
+	s.until(430 * second)
+	s.read(s.billing, 10)
+	s.until(500 * second)
+	s.expect(s.checker.counts[oldValueRisk] == 1 && len(s.orders.config().overrides) == 0, "overrides %v", s.orders.config().overrides)
+	s.expectProblems()
+}
+
 func TestOffsetsExpire(t *testing.T) {
 	t.Parallel()
 	for name, restartAt := range map[string]model.Millis{"no restart": 0, "restart before": 100 * second, "restart after": 150 * second} {
