@@ -4,15 +4,18 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"math"
 	"slices"
+	"strconv"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/internal/acl"
+	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/internal/protect"
 )
 
@@ -43,7 +46,7 @@ func (c *Client) CheckStore(ctx context.Context) (replicas int, errs []error) {
 	if errors.Is(configErr, kerr.UnknownTopicOrPartition) && loadErr != nil {
 		configErr = nil
 	}
-	errs = []error{loadErr, configErr, c.checkWrite(ctx, broker)}
+	errs = []error{loadErr, configErr, c.checkWrite(ctx, broker), c.checkTransactionLog(ctx, broker)}
 	return len(c.state.partition.Replicas), slices.DeleteFunc(errs, func(err error) bool { return err == nil })
 }
 
@@ -56,6 +59,29 @@ func (c *Client) checkWrite(ctx context.Context, broker int32) error {
 	}
 	if denied, ok := errors.AsType[*DeniedError](explain(addPartitionError(response), acl.WriteState, c.stateTopic)); ok {
 		return denied
+	}
+	return nil
+}
+
+// checkTransactionLog returns an error only if the brokers are known to be too few to create their transaction log,
+// as one or two are with Kafka's defaults.
+func (c *Client) checkTransactionLog(ctx context.Context, broker int32) error {
+	const topic, key = "__transaction_state", "transaction.state.log.replication.factor"
+	m, _ := c.metadata(ctx, []string{topic})
+	if m.topics[topic].ErrorCode != kerr.UnknownTopicOrPartition.Code {
+		return nil
+	}
+	var own configs
+	if response, err := send[*kmsg.DescribeConfigsResponse](ctx, c, broker, &kmsg.DescribeConfigsRequest{Resources: []kmsg.DescribeConfigsRequestResource{
+		{ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: strconv.Itoa(int(broker)), ConfigNames: []string{key}},
+	}}); err == nil {
+		own, _ = configsOf(response, "", acl.ClusterConfigs)
+	}
+	if replicas, _ := strconv.Atoi(*cmp.Or(own[key].Value, new(""))); replicas > len(m.brokers) {
+		return &StateTopicError{
+			Problem: fmt.Sprintf("transactions are not possible, because %s is %d and the cluster has %s", key, replicas, human.Count(len(m.brokers), "broker")),
+			Advice:  "lower it and transaction.state.log.min.isr in server.properties, then restart the brokers",
+		}
 	}
 	return nil
 }

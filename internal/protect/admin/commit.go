@@ -41,8 +41,13 @@ func (c *Client) Acquire(ctx context.Context) (map[string][]byte, error) {
 	if err := c.checkCompacted(ctx, c.state.partition.Leader); err != nil {
 		return nil, err
 	}
-	// The coordinator grants an epoch only after it has written the markers of the last transaction.
 	p, id := &producer{coordinator: -1}, c.state.id
+	if errors.Is(c.findCoordinator(ctx, p), kerr.CoordinatorNotAvailable) {
+		if err := c.checkTransactionLog(ctx, c.state.partition.Leader); err != nil {
+			return nil, err
+		}
+	}
+	// The coordinator grants an epoch only after it has written the markers of the last transaction.
 	request := kmsg.NewPtrInitProducerIDRequest()
 	request.TransactionalID, request.TransactionTimeoutMillis = &c.stateTopic, int32(transactionTimeout.Milliseconds())
 	err := coordinate(ctx, c, p, request, func(r *kmsg.InitProducerIDResponse) error {

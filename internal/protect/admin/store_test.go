@@ -269,3 +269,13 @@ func TestErrorsHaveNoAddress(t *testing.T) {
 		}
 	}
 }
+
+func TestAcquireExplainsTooFewBrokersForTransactions(t *testing.T) {
+	k := newFake(t, kfake.NumBrokers(1), kfake.BrokerConfigs(map[string]string{"transaction.state.log.replication.factor": "3"}))
+	k.createState(t, "state")
+	respond(k, kmsg.FindCoordinator, func(_ kmsg.Request, r *kmsg.FindCoordinatorResponse) {
+		r.ErrorCode = kerr.CoordinatorNotAvailable.Code
+	})
+	_, err := k.client(t, "state").Acquire(within(t, 10*time.Second))
+	wantError(t, err, "transaction.state.log.replication.factor is 3 and the cluster has 1 broker")
+}
