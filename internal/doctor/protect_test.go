@@ -29,8 +29,8 @@ type protectSetup struct {
 	t *testing.T
 }
 
-func newProtectSetup(t *testing.T, brokers int) *protectSetup {
-	cluster, err := fakebroker.Start(t.Context(), fakebroker.Options{Brokers: brokers})
+func newProtectSetup(t *testing.T, options fakebroker.Options) *protectSetup {
+	cluster, err := fakebroker.Start(t.Context(), options)
 	must(t, err)
 	t.Cleanup(func() { cluster.Close() })
 	s := &protectSetup{cluster, configFor(cluster.Addresses()...), t}
@@ -125,7 +125,8 @@ func TestPolicy(t *testing.T) {
 		},
 		"compacted":     {func(s *protectSetup) { s.create("orders2", "cleanup.policy", "compact") }, "warning not_raised", "orders2: It is not raised, because it is compacted"},
 		"no cap":        {func(s *protectSetup) { s.create("orders2", "retention.bytes", "5000000") }, "warning not_raised", "no max_retention_bytes"},
-		"above its cap": {func(s *protectSetup) { s.create("orders2", "retention.ms", "9000000000") }, "warning not_raised", "already at its caps"},
+		"above its cap": {func(s *protectSetup) { s.create("orders2", "retention.ms", "9000000000") }, "warning not_raised", "already at its caps or above: retention.ms is 104d 4h"},
+		"full disk":     {func(s *protectSetup) { s.Policy.MinFree = 1 - 1e-12 }, "warning not_raised", "has 99% of free space, and min_free is 100%"},
 		"unlimited":     {func(s *protectSetup) { s.create("orders2", "retention.ms", "-1") }, "", "orders2: no retention limit"},
 		"no such topic": {func(s *protectSetup) { s.Policy.Rules[0].Topic = regexp.MustCompile("^order$") }, "warning no_match", "rule 1: matches no watched topic"},
 		"no such group": {func(s *protectSetup) { s.Policy.Rules[0].Group = regexp.MustCompile("^bill$") }, "warning no_match", "rule 1: matches no watched group"},
@@ -133,7 +134,7 @@ func TestPolicy(t *testing.T) {
 		"group filter":  {func(s *protectSetup) { s.Config.Cluster.GroupInclude = regexp.MustCompile("other") }, "warning filtered", "billing, which the group filters exclude"},
 		"shard":         {func(s *protectSetup) { s.Config.Cluster.DivisionGroup = "exporters" }, "failed sharded", "without --cluster.group"},
 	}, func(t *testing.T, c testCase) {
-		s := newProtectSetup(t, 1)
+		s := newProtectSetup(t, fakebroker.Options{})
 		c.prepare(s)
 		s.forbidWrites()
 		report, text := examine(t, s.Config)
@@ -150,7 +151,7 @@ func TestPolicy(t *testing.T) {
 
 func TestStateTopicWithOneReplica(t *testing.T) {
 	t.Parallel()
-	s := newProtectSetup(t, 3)
+	s := newProtectSetup(t, fakebroker.Options{Brokers: 3})
 	ops, err := kafkatest.NewOps(s.Addresses())
 	must(t, err)
 	defer ops.Close()
@@ -158,6 +159,17 @@ func TestStateTopicWithOneReplica(t *testing.T) {
 	must(t, ops.CreateTopic(t.Context(), kafkatest.Topic{Name: "single", Configs: map[string]string{"cleanup.policy": "compact"}}))
 	if report, text := examine(t, s.Config); !strings.Contains(protectFaults(report), "warning state_topic") || !strings.Contains(text, "replication factor is 1") {
 		t.Errorf("no warning in:\n%s", text)
+	}
+}
+
+func TestTooFewBrokersForTransactions(t *testing.T) {
+	t.Parallel()
+	for replicas, want := range map[string]string{"1": "", "3": "failed state_topic"} {
+		s := newProtectSetup(t, fakebroker.Options{Configs: map[string]string{"transaction.state.log.replication.factor": replicas}})
+		s.forbidWrites()
+		if report, text := examine(t, s.Config); protectFaults(report) != want || strings.Contains(text, "is 3 and the cluster has 1 broker") != (want != "") {
+			t.Errorf("with %s replicas, want %q in:\n%s", replicas, want, text)
+		}
 	}
 }
 

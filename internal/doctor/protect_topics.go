@@ -3,8 +3,10 @@ package doctor
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"kafka-retention-exporter/internal/acl"
 	"kafka-retention-exporter/internal/diagnosis"
@@ -80,7 +82,7 @@ func (p *protectCheck) checkBatch(ctx context.Context, topics []string, faults *
 		case len(caps) == 0:
 			faults.add(passed(diagnosis.Protect, "no retention limit, so nothing to raise"), topic)
 		default:
-			faults.add(warning(diagnosis.Protect, diagnosis.NotRaised, "It is not raised, because its retention is already at its caps or above.", "Raise the caps in the policy."), topic)
+			faults.add(warning(diagnosis.Protect, diagnosis.NotRaised, "It is not raised, because it is already at its caps or above: "+limitsText(caps)+".", "Raise the caps in the policy."), topic)
 		}
 	}
 	refusals := p.client.Validate(ctx, changes)
@@ -92,8 +94,38 @@ func (p *protectCheck) checkBatch(ctx context.Context, topics []string, faults *
 			faults.add(passed(diagnosis.Protect, "the brokers would accept a raise to the caps"), topic)
 		}
 	}
-	if _, err := p.client.LogDirs(ctx, topics); err != nil {
+	p.checkDisks(ctx, topics, faults)
+}
+
+func limitsText(limits map[protect.Key]protect.Setting) string {
+	var parts []string
+	for _, key := range slices.Sorted(maps.Keys(limits)) {
+		parts = append(parts, string(key)+" is "+protect.Format(key, limits[key].Value))
+	}
+	return strings.Join(parts, " and ")
+}
+
+// checkDisks finds the topics with a replica on a file system that has no space for an extension.
+func (p *protectCheck) checkDisks(ctx context.Context, topics []string, faults *topicFaults) {
+	dirs, err := p.client.LogDirs(ctx, topics)
+	if err != nil {
 		faults.addError(err, failure(diagnosis.Protect, diagnosis.NotRaised, "a topic is not raised while the disk space of a replica is unknown: ", ""), topics...)
+	}
+	for _, dir := range dirs {
+		if float64(dir.Usable) >= p.Policy.MinFree*float64(dir.Total) {
+			continue
+		}
+		hosted := map[string]bool{}
+		for partition := range dir.Sizes {
+			hosted[partition.Topic] = true
+		}
+		why := fmt.Sprintf("It is not raised, because broker %d (%s) has %d%% of free space, and min_free is %.3g%%.",
+			dir.Broker, dir.Path, int(100*float64(dir.Usable)/float64(dir.Total)), 100*p.Policy.MinFree)
+		for _, topic := range topics {
+			if hosted[topic] {
+				faults.add(warning(diagnosis.Protect, diagnosis.NotRaised, why, "Add or free disk space, or lower min_free."), topic)
+			}
+		}
 	}
 }
 
