@@ -39,11 +39,10 @@ type Controller struct {
 	// Sleep waits between two reads of a changed config. nil is time.Sleep.
 	Sleep func(time.Duration)
 
-	journal  journal
-	log      eventLog
-	memory   map[string]Memory
-	failures map[string]error
-	changes  map[Reason]int64
+	journal journal
+	log     eventLog
+	memory  map[string]Memory
+	changes map[Reason]int64
 }
 
 // step is one run of a Controller.
@@ -51,6 +50,7 @@ type step struct {
 	*Controller
 	in        Input
 	decisions []Decision
+	failures  map[string]error
 }
 
 func (c *Controller) now() model.Instant { return model.InstantOf(c.Clock()) }
@@ -163,7 +163,7 @@ func (s *step) act(ctx context.Context) {
 			changes[d.Status.Topic] = d.Changes
 		}
 	}
-	if s.failures = nil; !recorded && len(changes) == 0 {
+	if !recorded && len(changes) == 0 {
 		return
 	}
 	if len(changes) > 0 {

@@ -24,7 +24,7 @@ type Input struct {
 	LogDirsErr error
 	// Memory is that of the previous decisions, by topic.
 	Memory map[string]Memory
-	// Failures are the errors of the last changes, by topic.
+	// Failures are the errors of this step's changes, by topic.
 	Failures map[string]error
 	// Unattended is set if no instance can make changes.
 	Unattended bool

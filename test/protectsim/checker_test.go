@@ -413,7 +413,7 @@ func (c *checker) checkLossPages(p *process, t *topic, active bool) {
 func (c *checker) checkPage(p *process, g *group) {
 	t, h := g.topic, c.topics[g.topic]
 	rule, got := ruleOf(p.policy, g), p.exporter.verdictOf(g)
-	knows := slices.ContainsFunc(p.status.Topics, func(s protect.TopicStatus) bool { return s.Topic == t.name && s.Extended })
+	knows := slices.ContainsFunc(p.status.Topics, func(s protect.TopicStatus) bool { return s.Topic == t.name && s.End > p.clock() })
 	switch {
 	case !t.config().extended() || h.overwritten || rule != nil && !rule.Page || !c.wouldPage(p, g):
 		delete(c.unpaged, g)
