@@ -421,7 +421,10 @@ func (c *checker) checkPage(p *process, g *group) {
 		delete(c.unpaged, g)
 		c.counts[comparedPages]++
 		// An alert keeps its message while its forecast is incomplete.
-		complete := !p.step.disturbed && p.step.missing == (gaps{}) && got.Cause != verdict.Behind
+		complete := !p.step.disturbed && p.step.missing == (gaps{})
+		for i := got.From; i < got.To; i++ {
+			complete = complete && !p.exporter.report.Pair(i).Incomplete
+		}
 		if knows && complete && got.Risk == verdict.Retention && got.Deadline != model.Known(model.Forever) && !strings.Contains(got.Text.Message(), "protected until") {
 			c.w.logf("%s says of %s: %s", p.name, g.name, got.Text.Message())
 			c.fail(8, "the page for %s does not say until when it is protected", g.name)

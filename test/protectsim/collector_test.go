@@ -28,6 +28,7 @@ type exporter struct {
 	predictor *predictor.Predictor
 	polls     int64
 	last      *model.Snapshot
+	report    *predictor.Report
 	verdicts  []verdict.Verdict
 }
 
@@ -47,7 +48,7 @@ func (e *exporter) poll(missing gaps) rollback.Poll {
 	e.last = e.snapshot(missing)
 	step := poll.Step{Predictor: e.predictor, Lookup: e.lookup, Now: e.clock}
 	report, _ := step.Run(context.Background(), e.last, poll.Running(e.predictor, e.polls, len(e.last.Partitions))...)
-	e.polls++
+	e.polls, e.report = e.polls+1, report
 	return rollback.Poll{Snapshot: e.last, Report: report, Predictor: e.predictor, Interval: e.w.poll}
 }
 
