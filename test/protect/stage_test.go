@@ -37,6 +37,7 @@ type stage struct {
 	topics    []*topic
 	consumers []*consumer
 	zero      time.Time
+	started   func() // unlocks suite.starting
 
 	mu        sync.Mutex
 	instances []*instance
@@ -57,6 +58,9 @@ func newStage(t *testing.T, all *suite, kind clusterKind, id string, addresses [
 		policy: policy{capFactor: 4, maxDuration: 600}, disk: disk{empty: diskSize * 9 / 10, sizes: map[string]int64{}}, zero: time.Now(),
 	}
 	t.Cleanup(s.report)
+	all.starting.Lock()
+	s.started = sync.OnceFunc(all.starting.Unlock)
+	t.Cleanup(s.started)
 	return s
 }
 
@@ -94,6 +98,7 @@ func (s *stage) begin() *instance {
 }
 
 func (s *stage) startClock(controller *instance) {
+	s.started()
 	controller.awaitPolls(2)
 	s.zero = time.Now()
 	for _, l := range s.topics {
@@ -151,7 +156,7 @@ func (s *stage) report() {
 			result = append(result, fmt.Sprintf("first %s page at %.0f", set, s.secondOf(pages[0].StartsAt)))
 		}
 	}
-	s.t.Log(strings.Join(result, "; "))
+	s.t.Log(s.id + ": " + strings.Join(result, "; "))
 
 	timeline := s.timeline()
 	harness.Must(s.t, os.WriteFile(filepath.Join(s.dir, "timeline.txt"), []byte(timeline), 0o600))
@@ -166,7 +171,7 @@ func (s *stage) report() {
 // timeline lists the config changes and the alerts.
 func (s *stage) timeline() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "second 0 is %s\n", s.zero.UTC().Format(time.RFC3339Nano))
+	fmt.Fprintf(&b, "%s: second 0 is %s\n", s.t.Name(), s.zero.UTC().Format(time.RFC3339Nano))
 	for _, c := range s.changes() {
 		fmt.Fprintln(&b, c)
 	}

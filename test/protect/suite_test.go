@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strconv"
+	"sync"
 	"testing"
 
 	"kafka-retention-exporter/test/endtoend"
@@ -64,6 +65,8 @@ type suite struct {
 	binary, tools string
 	clusters      map[clusterKind]*kafkatest.Cluster
 	alerts        *alertLog
+	// starting lets one scenario at a time create its topics and start its controller.
+	starting sync.Mutex
 }
 
 // TestScenarios starts the servers that the selected scenarios need before it runs any, because a starting broker
