@@ -47,19 +47,7 @@ func (c *consumer) joinOr(reset kgo.Offset) {
 	client, err := kgo.NewClient(kgo.SeedBrokers(s.kafka.Addresses()...), kgo.ConsumerGroup(c.group), kgo.ConsumeTopics(c.l.name),
 		kgo.ConsumeResetOffset(reset), kgo.FetchMaxPartitionBytes(1), kgo.DisableAutoCommit())
 	s.kafka.Must(err)
-	ctx, cancel := context.WithCancel(s.t.Context())
-	var running sync.WaitGroup
-	running.Go(func() {
-		for ticks := time.Tick(tick); ctx.Err() == nil; <-ticks {
-			c.readOneTick(ctx, client)
-		}
-	})
-	c.leave = sync.OnceFunc(func() {
-		cancel()
-		running.Wait()
-		client.Close()
-	})
-	s.t.Cleanup(c.leave)
+	c.leave = s.everyTick(func(ctx context.Context) { c.readOneTick(ctx, client) }, client.Close)
 }
 
 // readOneTick ignores errors. They are timeouts, losses that missed counts, or failed commits that a later one covers.
@@ -67,7 +55,7 @@ func (c *consumer) readOneTick(ctx context.Context, client *kgo.Client) {
 	polling, cancel := context.WithTimeout(ctx, tick*4/5)
 	defer cancel()
 	var last *kgo.Record
-	for left := int(float64(c.rate.Load()) * tick.Seconds()); left > 0 && polling.Err() == nil; {
+	for left := perTick(c.rate.Load()); left > 0 && polling.Err() == nil; {
 		for _, last = range client.PollRecords(polling, left).Records() {
 			c.receive(last)
 			left--

@@ -32,9 +32,9 @@ func defaultIsRaised(s *stage) {
 	controller.awaitPolls(2)
 	orders.wantChanges(1, 1)
 
-	s.sleepUntil(returnsAt)
+	s.sleepUntil(152) // our value would have deleted at 145 s
 	billing.join()
-	s.sleep(afterwards)
+	s.sleep(2 * releaseAfter)
 	billing.wantSaved()
 	orders.wantChanges(1, 1)
 	orders.wantSetting(setting{value: 600_000})
@@ -84,7 +84,7 @@ func topicIsRecreated(s *stage) {
 	s.kafka.Must(s.kafka.DeleteTopic(s.t.Context(), orders.name))
 	orders.configs[byTime.key] = fmt.Sprint(raise.value())
 	orders.create()
-	orders.rate.Store(normalRate)
+	orders.produce()
 	billing := orders.consume("billing")
 
 	s.sleepUntil(raise.at() + s.policy.maxDuration + afterwards)

@@ -48,6 +48,8 @@ func reads(request kmsg.Request) bool {
 	switch r := request.(type) {
 	case *kmsg.IncrementalAlterConfigsRequest:
 		return r.ValidateOnly
+	case *kmsg.AddPartitionsToTxnRequest: // without InitProducerID it fails, and doctor tests the ACLs with it
+		return true
 	case *kmsg.ApiVersionsRequest, *kmsg.MetadataRequest, *kmsg.FindCoordinatorRequest, *kmsg.FetchRequest, *kmsg.OffsetFetchRequest,
 		*kmsg.OffsetForLeaderEpochRequest, *kmsg.ListOffsetsRequest, *kmsg.ListGroupsRequest, *kmsg.DescribeGroupsRequest,
 		*kmsg.ConsumerGroupDescribeRequest, *kmsg.DescribeConfigsRequest, *kmsg.DescribeLogDirsRequest, *kmsg.DescribeACLsRequest,
@@ -80,7 +82,7 @@ func (in *instance) admit(request kmsg.Request) bool {
 		}
 	case *kmsg.InitProducerIDRequest:
 		in.writes.open = 0
-	case *kmsg.AddPartitionsToTxnRequest, *kmsg.EndTxnRequest:
+	case *kmsg.EndTxnRequest:
 	default:
 		s.t.Errorf("%s sent %s", in.name, kmsg.NameForKey(request.Key()))
 	}

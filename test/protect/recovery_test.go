@@ -127,7 +127,7 @@ func groupsAreHealthy(s *stage) {
 	orders, clicks := s.createTopic("orders", byTime), s.createTopic("clicks", bySize)
 	controller := s.begin()
 	groups := []*consumer{orders.consume("billing"), clicks.consume("billing"), orders.consume("audit")}
-	s.sleepUntil(returnsAt + afterwards)
+	s.sleepUntil(170)
 	for _, c := range groups {
 		c.wantNothingMissed()
 		if c.l.start() == 0 {

@@ -6,9 +6,11 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"sync"
 	"testing"
+	"time"
 
 	"kafka-retention-exporter/test/endtoend"
 	"kafka-retention-exporter/test/internal/harness"
@@ -22,25 +24,31 @@ type scenario struct {
 	run     func(*stage)
 }
 
-var scenarios = []scenario{
+// Two cores cannot keep the polls of all scenarios on time, so the short ones begin when the long ones are nearly over.
+const secondHalf = 185 * time.Second
+
+var longScenarios = []scenario{
 	{"01 group stops", shared, groupStops},
 	{"01 group stops and one of three brokers restarts", threeBrokers, brokerRestarts},
 	{"02 group is slow", shared, groupIsSlow(byTime)},
 	{"03 group stops by size", shared, groupStopsBySize},
 	{"03 group is slow by size", shared, groupIsSlow(bySize)},
 	{"03 surge by size", shared, surge},
-	{"04 groups are healthy", shared, groupsAreHealthy},
-	{"05 broker default is raised", shortDefault, defaultIsRaised},
 	{"06 group never returns", shared, groupNeverReturns},
 	{"06 group never returns and the cap is reached", shared, capIsReached},
 	{"07 new group reads from the log start", shared, newGroupReads},
-	{"08 person sets another value", shared, personSetsValue},
-	{"09 tool reverts the config", shared, toolReverts},
 	{"10 killed around each commit of an intent", shared, killedAround(intentCommit)},
 	{"10 killed around each config change", shared, killedAround(configChange)},
 	{"10 killed around each commit of a result", shared, killedAround(resultCommit)},
 	{"11 replaced instance raises late", shared, replacedInstanceRaises},
 	{"12 offsets expire", shortOffsets, offsetsExpire},
+}
+
+var shortScenarios = []scenario{
+	{"04 groups are healthy", shared, groupsAreHealthy},
+	{"05 broker default is raised", shortDefault, defaultIsRaised},
+	{"08 person sets another value", shared, personSetsValue},
+	{"09 tool reverts the config", shared, toolReverts},
 	{"12 offsets expire and the controller restarts", shortOffsets, offsetsExpireBeforeRestart},
 	{"13 disk fits one of two steps", shared, diskFitsOne},
 	{"14 free space falls", shared, freeSpaceFalls},
@@ -54,7 +62,7 @@ var scenarios = []scenario{
 }
 
 func TestMain(m *testing.M) {
-	if err := flag.Set("test.parallel", strconv.Itoa(len(scenarios))); err != nil {
+	if err := flag.Set("test.parallel", strconv.Itoa(len(longScenarios)+len(shortScenarios))); err != nil {
 		panic(err)
 	}
 	os.Exit(m.Run())
@@ -76,13 +84,21 @@ func TestScenarios(t *testing.T) {
 	kafkatest.Require(t)
 	all := &suite{binary: endtoend.Build(t), tools: kafkatest.Tools(t), clusters: map[clusterKind]*kafkatest.Cluster{}}
 	targets := map[string][]string{}
-	for i, sc := range scenarios {
+	var delay time.Duration // of the short scenarios
+	for i, sc := range slices.Concat(longScenarios, shortScenarios) {
 		t.Run(sc.name, func(t *testing.T) {
 			id := fmt.Sprintf("s%s%c", sc.name[:2], 'a'+i%26)
 			targets[id], all.clusters[sc.cluster] = []string{freeAddress(t), freeAddress(t)}, nil
+			long := i < len(longScenarios)
+			if long {
+				delay = secondHalf
+			}
 			t.Parallel()
 			if all.alerts == nil {
 				t.Fatal("the servers did not start")
+			}
+			if !long {
+				time.Sleep(delay)
 			}
 			sc.run(newStage(t, all, sc.cluster, id, targets[id]))
 		})
@@ -128,7 +144,7 @@ func (k clusterKind) options(t *testing.T) (o kafkatest.Options) {
 			"remote.log.storage.system.enable":                         "true",
 			"remote.log.storage.manager.class.name":                    "org.apache.kafka.server.log.remote.storage.LocalTieredStorage",
 			"remote.log.metadata.manager.listener.name":                "PLAINTEXT",
-			"remote.log.manager.task.interval.ms":                      "1000",
+			"remote.log.manager.task.interval.ms":                      "5000",
 			"rlmm.config.remote.log.metadata.topic.replication.factor": "1",
 			"rlmm.config.remote.log.metadata.topic.num.partitions":     "1",
 			"rsm.config.dir": filepath.Join(t.TempDir(), "remote"),

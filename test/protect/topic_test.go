@@ -12,7 +12,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kafka-retention-exporter/test/internal/harness"
 	kafkatest "kafka-retention-exporter/test/kafka"
 )
 
@@ -49,7 +48,8 @@ type topic struct {
 	limit   limit
 	configs map[string]string
 	rate    atomic.Int64 // records per second
-	writing sync.Mutex
+	// stopProducing returns when no batch is in flight.
+	stopProducing func()
 }
 
 // createTopic takes further configs as pairs of a key and a value. An empty value leaves the key out.
@@ -70,28 +70,36 @@ func (l *topic) create() {
 	l.s.kafka.Must(l.s.kafka.CreateTopic(l.s.t.Context(), kafkatest.Topic{Name: l.name, Replicas: l.s.replicas(), Configs: l.configs}))
 }
 
-// produce writes until the scenario ends. Its client is its own, so that other topics do not delay it.
+// produce writes in the background. Its client is its own, so that other topics do not delay it.
 func (l *topic) produce() {
 	ops, err := kafkatest.NewOps(l.s.kafka.Addresses())
-	harness.Must(l.s.t, err)
-	l.s.t.Cleanup(ops.Close)
-	harness.Every(l.s.t, tick, func(ctx context.Context) error {
-		l.writing.Lock()
-		defer l.writing.Unlock()
-		n := int(float64(l.rate.Load()) * tick.Seconds())
-		if n == 0 {
-			return nil
+	l.s.kafka.Must(err)
+	l.stopProducing = l.s.everyTick(func(ctx context.Context) {
+		timestamps := slices.Repeat([]time.Time{time.Now()}, perTick(l.rate.Load()))
+		if _, err := ops.Produce(ctx, l.name, 0, recordSize, timestamps...); err != nil && ctx.Err() == nil {
+			l.s.t.Error(err)
 		}
-		_, err := ops.Produce(ctx, l.name, 0, recordSize, slices.Repeat([]time.Time{time.Now()}, n)...)
-		return err
-	})
+	}, ops.Close)
 }
 
-// stopProducing returns when no batch is in flight.
-func (l *topic) stopProducing() {
-	l.writing.Lock()
-	defer l.writing.Unlock()
-	l.rate.Store(0)
+func perTick(rate int64) int { return int(float64(rate) * tick.Seconds()) }
+
+// everyTick calls do in the background until stop is called or the scenario ends, and then calls after.
+func (s *stage) everyTick(do func(context.Context), after func()) (stop func()) {
+	ctx, cancel := context.WithCancel(s.t.Context())
+	var running sync.WaitGroup
+	running.Go(func() {
+		defer after()
+		for ticks := time.Tick(tick); ctx.Err() == nil; <-ticks {
+			do(ctx)
+		}
+	})
+	stop = func() {
+		cancel()
+		running.Wait()
+	}
+	s.t.Cleanup(stop)
+	return stop
 }
 
 func (l *topic) start() int64 {
