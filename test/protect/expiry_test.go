@@ -24,7 +24,7 @@ func offsetsExpireBeforeRestart(s *stage) {
 	controller.kill()
 	s.startController(nil)
 	s.awaitAlert(billing.l.failingPage("offsets_expired", billing.resetFlags()))
-	s.sleepUntil(125)
+	s.sleepUntil(120)
 	resetAsPaged(billing)
 }
 
@@ -59,7 +59,7 @@ func (c *consumer) resetFlags() string {
 	return fmt.Sprintf("--topic %s:0 --reset-offsets --to-offset %d ", c.l.name, c.next())
 }
 
-var resetCommand = regexp.MustCompile(`kafka-consumer-groups\.sh .*--reset-offsets.*--dry-run`)
+var resetCommand = regexp.MustCompile(`kafka-consumer-groups\.sh .*--to-offset \d+ --dry-run`)
 
 // resetAsPaged runs the command of the page. Without it, the consumer would resume at the log end.
 func resetAsPaged(billing *consumer) {

@@ -126,7 +126,7 @@ func surge(s *stage) {
 func groupsAreHealthy(s *stage) {
 	orders, clicks := s.createTopic("orders", byTime), s.createTopic("clicks", bySize)
 	controller := s.begin()
-	groups := []*consumer{orders.consume("billing"), clicks.consume("billing"), orders.consume("audit")}
+	groups := []*consumer{orders.consume("billing"), clicks.consume("reports"), orders.consume("audit")}
 	s.sleepUntil(170)
 	for _, c := range groups {
 		c.wantNothingMissed()

@@ -21,7 +21,7 @@ func aclRefuses(s *stage) {
 		s.kafka.Must(err)
 		s.kafka.Must(created[0].Err)
 	}
-	wantRefusal(orders, orders.failingPage("refused", "TOPIC_AUTHORIZATION_FAILED"), "AlterConfigs")
+	wantRefusal(orders, orders.failingPage("refused", "AlterConfigs"), "AlterConfigs")
 }
 
 func brokerPolicyRefuses(s *stage) {
@@ -78,7 +78,7 @@ func compactedAndTiered(s *stage) {
 	compacted := s.createTopic("compacted", byTime, "cleanup.policy", "compact,delete", "min.compaction.lag.ms", "600000")
 	tiered := s.createTopic("tiered", byTime, "remote.storage.enable", "true", "local.retention.ms", "10000")
 	controller := s.begin()
-	groups := map[string]*consumer{"it is compacted": compacted.consume("billing"), "it is tiered": tiered.consume("billing")}
+	groups := map[string]*consumer{"it is compacted": compacted.consume("billing"), "it is tiered": tiered.consume("reports")}
 	s.sleepUntil(stopsAt)
 	for _, c := range groups {
 		c.leave()

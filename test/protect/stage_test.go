@@ -44,7 +44,7 @@ type stage struct {
 	sent      []*change
 }
 
-// policy has a rule for the group billing on each topic of the stage.
+// policy has a rule for the groups billing and reports on each topic of the stage.
 type policy struct {
 	defaultDryRun bool // dry_run is left out
 	noStateTopic  bool // it is not created
@@ -76,8 +76,8 @@ func (s *stage) prepare() {
 	}
 	text += "rules:\n"
 	for _, l := range s.topics {
-		text += fmt.Sprintf("  - {topic: %s, group: %s, %s, max_duration: %gs, release_after: %gs}\n",
-			l.name, s.name("billing"), l.limit.capSetting(s.policy.capFactor), s.policy.maxDuration, releaseAfter)
+		text += fmt.Sprintf("  - {topic: %s, group: %q, %s, max_duration: %gs, release_after: %gs}\n",
+			l.name, s.name("(billing|reports)"), l.limit.capSetting(s.policy.capFactor), s.policy.maxDuration, releaseAfter)
 	}
 	harness.Must(s.t, os.WriteFile(filepath.Join(s.dir, "policy.yml"), []byte(text), 0o600))
 	if !s.policy.noStateTopic {
