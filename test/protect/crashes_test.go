@@ -147,12 +147,12 @@ func noInstanceIsActive(s *stage) {
 	orders := s.createTopic("orders", byTime)
 	controller, billing := s.beginAndStop(orders)
 	orders.awaitRaise()
-	s.sleep(5)
+	s.awaitAlert(orders.lossPage()) // Prometheus has then seen the extension
 	controller.kill()
 	plain := s.serve(s.addresses[0], nil)
 	s.awaitAlert(match{name: "ProtectDown", severity: "critical"})
 
-	s.sleepUntil(105)
+	s.sleepUntil(110)
 	status, _ := s.inspect("protect", "status")
 	s.wantText("the status", status, orders.name, "no instance")
 	refused, exit := s.run("protect", "release", "--all")
