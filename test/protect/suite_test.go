@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kgo"
+
 	"kafka-retention-exporter/test/endtoend"
 	"kafka-retention-exporter/test/internal/harness"
 	kafkatest "kafka-retention-exporter/test/kafka"
@@ -104,7 +106,11 @@ func TestScenarios(t *testing.T) {
 		})
 	}
 	for kind := range all.clusters {
-		all.clusters[kind] = kafkatest.Start(t, kind.options(t))
+		c := kafkatest.Start(t, kind.options(t))
+		// This creates __transaction_state, which would delay a controller's first poll by seconds.
+		_, _, err := c.Client(kgo.TransactionalID("first")).ProducerID(c.Context(patience))
+		c.Must(err)
+		all.clusters[kind] = c
 	}
 	all.alerts = startPrometheus(t, targets)
 }
