@@ -16,8 +16,8 @@ const sameSpace = 1e-4
 
 // fileSystem is the storage of one or more log dirs.
 type fileSystem struct {
-	LogDir // the first
-	logs   []replica
+	LogDir                      // the first
+	logs   map[string][]replica // by topic
 	// reserved is what each topic's extension may still take.
 	reserved map[string]model.Bytes
 }
@@ -40,7 +40,7 @@ func newDisks(in *Input, topics []*topic) *disks {
 	for _, dir := range in.LogDirs {
 		fs := d.fileSystemOf(dir)
 		for key, size := range dir.Sizes {
-			fs.logs = append(fs.logs, replica{key, dir.Broker, size})
+			fs.logs[key.Topic] = append(fs.logs[key.Topic], replica{key, dir.Broker, size})
 		}
 	}
 	for _, t := range topics {
@@ -60,17 +60,13 @@ func (d *disks) fileSystemOf(dir LogDir) *fileSystem {
 			return fs
 		}
 	}
-	fs := &fileSystem{LogDir: dir, reserved: map[string]model.Bytes{}}
+	fs := &fileSystem{LogDir: dir, logs: map[string][]replica{}, reserved: map[string]model.Bytes{}}
 	d.systems = append(d.systems, fs)
 	return fs
 }
 
 func (fs *fileSystem) String() string {
 	return fmt.Sprintf("broker %d (%s)", fs.Broker, human.Escape(fs.Path))
-}
-
-func (fs *fileSystem) logsOf(t *topic) []replica {
-	return slices.DeleteFunc(slices.Clone(fs.logs), func(r replica) bool { return r.Topic != t.name })
 }
 
 // meanRate returns the bytes per second that filled a log, or 0.
@@ -89,7 +85,7 @@ func (d *disks) notePeaks(t *topic) {
 	maps.Copy(peak, t.out.Memory.peak)
 	perOffset := map[int32]float64{}
 	for _, fs := range d.systems {
-		for _, r := range fs.logsOf(t) {
+		for _, r := range fs.logs[t.name] {
 			p := d.in.Snapshot.Partitions[r.PartitionKey]
 			start, _ := p.LogStart.Get()
 			if end, _ := p.End.Get(); end > start {
@@ -112,7 +108,7 @@ func (d *disks) checkInterval(broker model.BrokerID) model.Millis {
 
 // growth returns how much a topic's logs on a file system grow until the end, at their peak rates.
 func (d *disks) growth(fs *fileSystem, t *topic, limits values, end model.Instant) (sum model.Bytes) {
-	for _, r := range fs.logsOf(t) {
+	for _, r := range fs.logs[t.name] {
 		rate, check := t.out.Memory.peak[r.Partition], d.checkInterval(r.broker)
 		most := model.Saturate[model.Bytes](rate * (max(0, end.Sub(d.in.Now)) + check + t.settings.FileDeleteDelay).Duration().Seconds())
 		if steady, limited := advice.SteadyState(limits.apply(t.settings), rate, check); limited {
@@ -125,7 +121,7 @@ func (d *disks) growth(fs *fileSystem, t *topic, limits values, end model.Instan
 
 // extra estimates what a restore frees on a file system.
 func (d *disks) extra(fs *fileSystem, t *topic) (sum model.Bytes) {
-	for _, r := range fs.logsOf(t) {
+	for _, r := range fs.logs[t.name] {
 		if steady, limited := advice.SteadyState(t.restored.apply(t.settings), d.meanRate(r), d.checkInterval(r.broker)); limited {
 			sum += max(0, r.size-steady.Mean)
 		}
@@ -151,7 +147,7 @@ func (d *disks) reserve(t *topic, limits values, end model.Instant) {
 func (d *disks) unmeasured(t *topic) string {
 	measured := map[replica]bool{}
 	for _, fs := range d.systems {
-		for _, r := range fs.logsOf(t) {
+		for _, r := range fs.logs[t.name] {
 			measured[replica{r.PartitionKey, r.broker, 0}] = true
 		}
 	}
@@ -185,13 +181,16 @@ func (d *disks) unknown(t *topic) string {
 // lacksSpace names a file system that cannot hold a topic with these limits, or returns "".
 func (d *disks) lacksSpace(t *topic, limits values, end model.Instant) string {
 	for _, fs := range d.systems {
+		if len(fs.logs[t.name]) == 0 {
+			continue
+		}
 		taken := d.growth(fs, t, limits, end)
 		for name, reserved := range fs.reserved {
 			if name != t.name {
 				taken = model.Sum(taken, reserved)
 			}
 		}
-		if len(fs.logsOf(t)) > 0 && float64(fs.Usable-taken) < d.in.Policy.MinFree*float64(fs.Total) {
+		if float64(fs.Usable-taken) < d.in.Policy.MinFree*float64(fs.Total) {
 			return fs.String()
 		}
 	}
@@ -205,7 +204,7 @@ func (d *disks) freeSpace() {
 		var candidates []*topic
 		for _, t := range d.topics {
 			switch {
-			case len(fs.logsOf(t)) == 0:
+			case len(fs.logs[t.name]) == 0:
 			case t.out.Intent != nil:
 				free += d.extra(fs, t)
 			case t.extended && t.actual != nil:
