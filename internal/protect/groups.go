@@ -6,9 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"kafka-retention-exporter/internal/protect/policy"
 	"kafka-retention-exporter/internal/rollback"
-	"kafka-retention-exporter/internal/threshold"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -18,20 +16,6 @@ const recoveredUsed = 0.25
 
 // maxSavedOffsets keeps a record far below the default max.message.bytes.
 const maxSavedOffsets = 10_000
-
-// need is a named group with a floor within its lead time.
-type need struct {
-	group string
-	rule  *policy.Rule
-	// pairs are those that have used half of the original retention, as indexes of the reports.
-	pairs []int
-	lead  model.Millis
-	floor model.Instant
-	// noFloor is set if floor is only an estimate.
-	noFloor bool
-	// loss is the estimate, or the floor if there is none.
-	loss model.Instant
-}
 
 // byGroup yields each group's pairs, and the index of the first.
 func byGroup(r *predictor.Report) iter.Seq2[int, []predictor.Forecast] {
@@ -64,9 +48,7 @@ func (t *topic) watchGroups() {
 		return
 	}
 	for from, pairs := range byGroup(t.under(t.restored)) {
-		if n := t.needOf(from, pairs); n.floor <= t.in.Now.Add(n.lead) {
-			t.needs = append(t.needs, n)
-		}
+		t.addNeed(from, pairs)
 	}
 	r := &t.record
 	for i, g := range r.Groups {
@@ -83,42 +65,9 @@ func (t *topic) watchGroups() {
 	for _, g := range r.Groups {
 		if !slices.ContainsFunc(pairsOf(t.under(t.restored), g.Name), hasOffset) {
 			s.Unknown = append(s.Unknown, "group "+g.Name+" has no committed offsets")
+			t.addNeedWithoutOffsets(g.Name)
 		}
 	}
-}
-
-// needOf takes a group's pairs under the original retention. The floor is model.Forever if it needs nothing.
-func (t *topic) needOf(from int, pairs []predictor.Forecast) need {
-	n := need{group: pairs[0].Key.Group, floor: model.Forever, loss: model.Forever}
-	if n.rule = t.in.Policy.For(n.group, t.name); n.rule == nil || !t.in.Policy.Names(t.name) {
-		return n
-	}
-	present := t.under(t.present)
-	for i := range pairs {
-		f, now := &pairs[i], &present.Pairs[from+i]
-		expired := f.ExpiredUnread.Or(0) > 0 && t.extended && t.record.group(n.group) != nil
-		if !rollback.Reads(f) || !t.in.Fresh(f) || f.Used.Or(0) < threshold.WarnUsed && !expired {
-			continue
-		}
-		floor, known := rollback.Floor(present, now).Get()
-		if !known && now.State == model.Known(predictor.Lost) {
-			continue // the next deletion is unknown for a few polls after a start
-		}
-		if !known {
-			floor, n.noFloor = now.Stopped.Or(model.Forever), true
-		}
-		n.pairs, n.floor, n.lead = append(n.pairs, from+i), min(n.floor, floor), max(n.lead, t.in.Lead(now, n.rule.Lead))
-		n.loss = min(n.loss, lossTime(present, now).Or(floor))
-	}
-	return n
-}
-
-// lossTime returns the estimate of when a pair next loses records.
-func lossTime(r *predictor.Report, f *predictor.Forecast) model.Maybe[model.Instant] {
-	if a := f.Assess(r.At); !a.Deleted && !f.ExpiredUnread.IsKnown() {
-		return a.Deadline
-	}
-	return rollback.Floor(r, f)
 }
 
 // staysSuspended reports whether a suspended group has yet to recover, by the retention that it had at first.
@@ -174,14 +123,16 @@ func (t *topic) noteGroups(r *Record) {
 		if rule := t.in.Policy.For(g.Name, t.name); rule != nil {
 			duration = max(duration, rule.MaxDuration)
 		}
-		offsets := map[int32]model.Offset{}
+		offsets, stopped := map[int32]model.Offset{}, false
 		for _, f := range pairsOf(t.under(t.restored), g.Name) {
 			if offset, ok := f.Position.Get(); ok {
 				offsets[f.Key.Partition] = offset
 			}
+			stopped = stopped || f.Status == predictor.StatusStopped || f.State == model.Known(predictor.Batch)
 		}
 		t.out.Memory.committed[g.Name] = len(offsets) > 0
-		if len(offsets) > 0 && len(offsets) <= room {
+		// Offsets that move cannot expire, and would change the record at each poll.
+		if stopped && !t.in.Snapshot.Groups[g.Name].HasMembers() && len(offsets) > 0 && len(offsets) <= room {
 			g.Offsets = offsets
 		}
 		room -= len(g.Offsets)

@@ -8,7 +8,6 @@ import (
 
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/internal/protect/policy"
-	"kafka-retention-exporter/internal/rollback"
 	"kafka-retention-exporter/internal/verdict"
 	"kafka-retention-exporter/model"
 )
@@ -82,8 +81,8 @@ func (r *raise) choose() (obstacle Problem) {
 		case g != nil && g.Suspended, r.extended && n.floor > r.record.End:
 		case why != "":
 			obstacle = problem(Unsupported, why)
-		case n.noFloor:
-			obstacle = problem(UnknownInput, "It is not raised, because the forecast has no floor.")
+		case n.unsure:
+			obstacle = problem(UnknownInput, "It is not raised, because the group's offsets are stale or its forecast has no floor.")
 		default:
 			r.served = append(r.served, n)
 		}
@@ -154,16 +153,6 @@ func (r *raise) after(steps int) values {
 		out[key] = min(out[key], model.Sum(from, model.Saturate[int64](float64(step)*float64(steps))))
 	}
 	return out
-}
-
-// floorUnder returns a need's floor under other limits.
-func (r *raise) floorUnder(v values, n *need) model.Instant {
-	report, floor := r.under(v), model.Forever
-	for _, i := range n.pairs {
-		f := &report.Pairs[i]
-		floor = min(floor, rollback.Floor(report, f).Or(f.Stopped.Or(n.floor)))
-	}
-	return floor
 }
 
 // suffices reports whether each group has its floor beyond its lead time, or all that its own rule allows.

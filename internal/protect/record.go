@@ -57,7 +57,7 @@ func (l *Limit) ours(s Setting) bool { return !s.Inherited() && slices.Contains(
 // Group is one for which the topic was extended.
 type Group struct {
 	Name string `json:"name"`
-	// Offsets are its last committed offsets by partition, in case they expire.
+	// Offsets are its committed offsets by partition when it last had no members, in case they expire.
 	Offsets map[int32]model.Offset `json:"offsets,omitempty"`
 	// Suspended is set if it gets no raise until it has recovered.
 	Suspended bool `json:"suspended,omitempty"`

@@ -26,7 +26,7 @@ type edit struct{ file, old, new string }
 var mutants = []mutant{
 	{1, "any topic is raised", []edit{
 		{"decide.go", "rules.Names(topic) && rules.For(f.Key.Group, topic) != nil", "true"},
-		{"groups.go", "t.in.Policy.For(n.group, t.name); n.rule == nil || !t.in.Policy.Names(t.name)", "&t.in.Policy.Rules[0]; false"},
+		{"need.go", "if t.in.Policy.Names(t.name) {", "if n.rule = &t.in.Policy.Rules[0]; false {"},
 	}},
 	{2, "no cap", []edit{{"raise.go", "max(out[key], limit-1)", "max(out[key], 100*limit-1)"}}},
 	{2, "a cap below the original lowers it", []edit{{"raise.go", "max(out[key], limit-1)", "limit - 1"}}},

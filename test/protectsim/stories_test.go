@@ -256,9 +256,8 @@ func TestOffsetsExpire(t *testing.T) {
 			}
 			s.until(300 * second)
 			s.expect(s.orders.config().extended(), "the extension has ended")
-			// A process that never saw the offsets has no forecast, so it cannot raise further.
 			start := s.orders.partitions[0].log.Start()
-			s.expect(start <= s.billing.offsets[0] || restartAt > 130*second, "the log starts at %d, after %d", start, s.billing.offsets[0])
+			s.expect(start <= s.billing.offsets[0], "the log starts at %d, after %d", start, s.billing.offsets[0])
 			s.expect(s.always(135*second, never, func(t told) bool {
 				text := ""
 				if pages(s.billing)(t) {
