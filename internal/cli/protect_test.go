@@ -94,7 +94,7 @@ func extend(t *testing.T, key, value string) (c riskyCluster, policy string) {
 	t.Helper()
 	c, policy = startRiskyCluster(t, map[string]string{key: value}), "--policy="+savedFile(t, livePolicy)
 	log := serveUntil(t, nil, "kafka_retention_protect_extensions 1", "protect", policy, c.brokers)
-	if !strings.Contains(log, "dry_run=false") || c.config(t, key) == value {
+	if !strings.Contains(log, "dry_run=false") || !strings.Contains(log, "stays raised") || c.config(t, key) == value {
 		t.Fatalf("%s is %s after:\n%s", key, c.config(t, key), log)
 	}
 	return c, policy

@@ -80,6 +80,7 @@ func (c *Controller) Inspect(ctx context.Context, p rollback.Poll) *Status {
 
 // Stop lets another instance take over at once.
 func (c *Controller) Stop(ctx context.Context) {
+	c.log.stop(c.Logger)
 	if c.journal.acquired {
 		_ = c.journal.commit(ctx, c.Store, Heartbeat{Instance: c.Instance, At: c.now()}, nil) // otherwise it waits three polls
 		c.journal.acquired = false

@@ -7,7 +7,10 @@ import (
 )
 
 // eventLog logs each problem, and each change of a dry run, when it begins.
-type eventLog struct{ logged map[Problem]bool }
+type eventLog struct {
+	logged map[Problem]bool
+	last   *Status
+}
 
 func (l *eventLog) update(logger *slog.Logger, s *Status, decisions []Decision) {
 	current := map[Problem]bool{}
@@ -29,7 +32,19 @@ func (l *eventLog) update(logger *slog.Logger, s *Status, decisions []Decision) 
 			logger.Info("Dry run: protect would change a topic", changeAttributes(d)...)
 		}
 	}
-	l.logged = current
+	l.logged, l.last = current, s
+}
+
+// stop warns of the extensions that outlast this instance.
+func (l *eventLog) stop(logger *slog.Logger) {
+	if l.last == nil {
+		return
+	}
+	for _, t := range l.last.Topics {
+		if t.Extended {
+			logger.Warn("The retention stays raised until an instance of protect or protect release restores it", "topic", t.Topic)
+		}
+	}
 }
 
 func logChange(logger *slog.Logger, d *Decision) {

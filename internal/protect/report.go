@@ -156,12 +156,13 @@ func (r report) addEnd() {
 	record := &r.record
 	if record.endedUnsafely(r.in.Now) {
 		why := map[Reason]string{MaxDuration: "at max_duration", LowDiskSpace: "for lack of disk space", Released: "by force"}[record.Reason]
-		p := problem(Ended, "The original retention was restored "+why+", although "+record.Unsafe+".")
+		p := problem(Ended, "The original retention was restored "+why+", although "+record.Unsafe+
+			". To keep the records that are left, raise the retention yourself.")
 		p.Critical = true
 		r.add(p, r.groups()...)
 	}
 	if record.suspended() && !record.Yielded {
-		r.note("It is not raised again for its groups before they have recovered.")
+		r.note("It is not raised again until its groups have recovered.")
 	}
 }
 
@@ -240,7 +241,7 @@ func Format(key Key, value int64) string {
 	case !(values{key: value}).limited(key):
 		return "unlimited"
 	case key == RetentionMs:
-		return human.Duration(model.Millis(model.Sum(value, value%10/9))) // ours are one less than round
+		return human.Retention(model.Millis(value))
 	}
 	return human.Bytes(value)
 }
