@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"sort"
+	"strings"
 
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/internal/protect/policy"
@@ -45,7 +46,7 @@ func (r *raise) decide() (obstacle Problem) {
 	}
 	wanted := 1 + sort.Search(maxSteps-1, func(i int) bool { return r.suffices(r.after(i+1)) || maps.Equal(r.after(i+1), r.after(i+2)) })
 	if !r.helps(r.after(wanted)) {
-		return problem(Cap, "Its retention is at the policy's cap. Raise the cap and restart protect.")
+		return problem(Cap, "Its retention is at the policy's cap. Raise "+capNames(r.present)+" and restart protect.")
 	}
 	if err := r.disks.unknown(r.topic); err != "" {
 		return problem(UnknownInput, "It is not raised, because "+err+".")
@@ -110,6 +111,17 @@ func capOf(rule *policy.Rule, key Key) (limit int64, name string) {
 		return int64(rule.MaxAge), "max_retention_ms"
 	}
 	return int64(rule.MaxSize), "max_retention_bytes"
+}
+
+// capNames returns the policy's keys for the limits that a topic has.
+func capNames(present values) string {
+	var names []string
+	for _, key := range Keys() {
+		if _, name := capOf(&policy.Rule{}, key); present.limited(key) {
+			names = append(names, name)
+		}
+	}
+	return strings.Join(names, " and ")
 }
 
 func missingCap(present values, rule *policy.Rule) string {
@@ -184,7 +196,7 @@ func (r *raise) end() model.Instant {
 // set decides to write the limits.
 func (r *raise) set(next values, end model.Instant) {
 	first := r.served[0]
-	intent := r.intend(AtRisk, "the floor of group "+human.Escape(first.group)+" is "+verdict.Timestamp(first.floor))
+	intent := r.intend(AtRisk, "group "+human.Escape(first.group)+" could lose records from "+verdict.Timestamp(first.floor))
 	if id := r.in.Topics[r.name].ID; id != intent.TopicID {
 		intent.Version, intent.TopicID, intent.Limits = FormatVersion, id, nil
 	}
