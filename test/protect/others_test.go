@@ -77,7 +77,7 @@ func toolReverts(s *stage) {
 func topicIsRecreated(s *stage) {
 	s.policy.maxDuration = 60
 	orders := s.createTopic("orders", byTime)
-	s.beginAndStop(orders)
+	controller, _ := s.beginAndStop(orders)
 	raise := orders.awaitRaise()
 	s.sleep(5)
 	orders.stopProducing()
@@ -93,5 +93,7 @@ func topicIsRecreated(s *stage) {
 		s.t.Errorf("the changes are %v, want only the raise of the old topic", sent)
 	}
 	orders.wantSetting(setting{raise.value(), true})
-	s.awaitNoPage()
+	s.wantText("the metrics", controller.get("/metrics"), "kafka_retention_protect_extensions 0\n")
+	s.wantAlertBy(s.now(), match{name: "RecordsLost", topic: orders.name}) // the backlog of the old topic
+	s.wantNoAlert(match{name: "ProtectFailing", severity: "critical"})
 }
