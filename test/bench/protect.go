@@ -179,5 +179,5 @@ func (r *protectComparison) text() string {
 			row("Requests per poll", "", (*phaseCost).requestsPerPoll),
 			row("Exporter CPU per poll", "ms", (*phaseCost).cpuPerPoll),
 		}) +
-		fmt.Sprintf("\nThe ratio of broker CPU is %.2f ± %.2f (two standard errors). The limit of %v is %s.\n", ratio, margin, protectLimit, outcome(ratio <= protectLimit))
+		fmt.Sprintf("\nThe ratio of broker CPU is %.2f ± %.2f (two standard errors). It should not exceed %v.\n", ratio, margin, protectLimit)
 }
