@@ -25,8 +25,9 @@ const (
 )
 
 // Tracker finds the topics whose retention is raised while a group is at risk. The zero value is ready. After each
-// poll that reached a broker, call Update, and then Watch with that poll's verdicts.
+// poll that reached a broker, call Update, and then Watch with that poll's verdicts. Save may run beside them.
 type Tracker struct {
+	mu sync.Mutex
 	// records has only the topics that are raised, or were lately at risk, lowered or extended.
 	records map[string]*record
 	topics  map[string]model.Topic // of the last poll
@@ -78,6 +79,8 @@ type Originals struct{ Age, Size model.Maybe[Setting] }
 
 // Update returns the raises, sorted by topic. changed is set if one has begun, ended or has another value.
 func (t *Tracker) Update(in *Input) (raises []Raise, changed bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
 	t.addLowered(in)
 	for name, originals := range in.Extended {
 		t.addExtended(name, originals, in)
@@ -104,6 +107,8 @@ func (t *Tracker) Update(in *Input) (raises []Raise, changed bool) {
 
 // Watch notes the settings of the topics on which a group is at risk.
 func (t *Tracker) Watch(p *Poll, verdicts []verdict.Verdict) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
 	for i := range verdicts {
 		if v := &verdicts[i]; v.RetentionAlerts() {
 			if r := t.add(v.Topic, p.Snapshot.Topics[v.Topic], p.Interval); r != nil {
@@ -217,6 +222,8 @@ func (r *record) permanent(raise Raise, now model.Instant) bool {
 
 // Save returns the records for the state file, sorted by topic.
 func (t *Tracker) Save() (saved []json.RawMessage) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
 	for _, name := range slices.Sorted(maps.Keys(t.records)) {
 		line, _ := json.Marshal(t.records[name]) // it has no field that can fail
 		saved = append(saved, line)
@@ -226,6 +233,8 @@ func (t *Tracker) Save() (saved []json.RawMessage) {
 
 // Restore takes what Save returned, before the first Update. It skips what it cannot read.
 func (t *Tracker) Restore(saved []json.RawMessage) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
 	for _, line := range saved {
 		var whole struct {
 			record
