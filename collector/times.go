@@ -210,12 +210,16 @@ type oldestLookup struct {
 	start model.Offset
 	empty bool
 	found bool
+	// dated is set if an earlier lookup found a record. at is then the first of those that have found none since.
+	dated bool
 }
 
 // readOldest reads the timestamp of the record at the log start, using ListOffsets with timestamp
 // 0, which needs only the Describe ACL. It is repeated when the log start advances or an empty log
 // gets records. If a non-empty log yields nothing, as with records without timestamps, each attempt
-// costs the broker a segment scan, so it is repeated only every SizesEvery.
+// costs the broker a segment scan, so it is repeated only every SizesEvery. A log with timestamps
+// yields nothing from DeleteRecords until the next retention check (see model.TimeAnswer), so it is
+// asked at every poll, for up to SizesEvery.
 //
 // Tiered partitions are skipped: their oldest record is known only if a caller of RecordTimes
 // needed it. A topic with unreadable settings may be tiered, so it uses the budget for remote
@@ -235,25 +239,33 @@ func (tr *timeReader) readOldest(p *poll) {
 		}
 	}
 	tr.offsets.queryLeaders(p, model.StageTimes, local, timeOldest, func(part *partition, a offsetResult) {
-		setOldest(part, model.ReadAt(recordOf(a), a.read))
+		tr.setOldest(part, model.ReadAt(recordOf(a), a.read))
 	})
 	tr.lookUpRemote(p, remote)
 	for key, oldest := range tr.oldest {
 		if part := tr.topology.parts.Get(key); part != nil {
-			setOldest(part, oldest)
+			tr.setOldest(part, oldest)
 		}
 	}
 	clear(tr.oldest)
 }
 
-func setOldest(part *partition, oldest model.Read[model.Stamped]) {
+func (tr *timeReader) setOldest(part *partition, oldest model.Read[model.Stamped]) {
 	part.Oldest = oldest
 	record, _ := oldest.Get()
 	start, _ := part.LogStart.Get()
 	end, _ := part.End.Get()
-	if !record.Found || record.Offset >= start { // else it was deleted since the lookup
-		part.oldestLookup = model.Known(oldestLookup{time.Now(), start, start == end, record.Found})
+	if record.Found && record.Offset < start { // it was deleted since the lookup
+		return
 	}
+	last, _ := part.oldestLookup.Get()
+	next := oldestLookup{time.Now(), start, start == end, record.Found, last.found || last.dated}
+	if repeated := last.dated && !last.found && !last.empty && last.start == start; repeated && !record.Found {
+		if next.dated = !due(last.at, tr.config.SizesEvery); next.dated {
+			next.at = last.at
+		}
+	}
+	part.oldestLookup = model.Known(next)
 }
 
 func (tr *timeReader) oldestDue(p *poll, part *partition) bool {
@@ -269,7 +281,7 @@ func (tr *timeReader) oldestDue(p *poll, part *partition) bool {
 	case last.found || last.empty:
 		return false
 	}
-	return due(last.at, tr.config.SizesEvery)
+	return last.dated || due(last.at, tr.config.SizesEvery)
 }
 
 // recordOf converts the result of a timestamp lookup, in which -1 means no such record.

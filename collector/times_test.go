@@ -132,3 +132,21 @@ func TestOldestRecordIsReadOnlyWhenLogStartAdvances(t *testing.T) {
 	s := pollOK(t, c, now)
 	want(t, "oldest", s.Partitions[key("orders", 0)].Oldest, model.Stamped{Offset: 1, Stamp: 600, Found: true})
 }
+
+// After DeleteRecords, a broker searches a segment below the log start until a retention check removes it.
+func TestOldestRecordIsAskedForAgainAfterDeleteRecords(t *testing.T) {
+	f := newFake(t)
+	f.topic("orders", nil, 0)
+	f.produce("orders", 0, 500, 600, 700)
+	c := newCollector(t, f.steady())
+	now := clock()
+	pollOK(t, c, now)
+
+	f.deleteRecords("orders", 0, 1)
+	retentionCheck := f.fixOffsets(map[int64]int64{0: -1})
+	for range 3 {
+		want(t, "oldest", pollOK(t, c, now).Partitions[key("orders", 0)].Oldest, model.Stamped{})
+	}
+	retentionCheck()
+	want(t, "oldest", pollOK(t, c, now).Partitions[key("orders", 0)].Oldest, model.Stamped{Offset: 1, Stamp: 600, Found: true})
+}
