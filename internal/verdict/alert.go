@@ -120,6 +120,9 @@ func (s *subject) leading(id alertID) *condition {
 	losing := s.earliest(func(c *condition) bool { return c.id == id && (c.risk == Skipped || c.risk == Losing) })
 	if id.name == RecordsLost && losing != nil {
 		first := s.earliest(primary)
+		if !losing.deadline.IsKnown() && !raised(first) { // a distant deadline must not stand in for an unknown one
+			return losing
+		}
 		if first.risk == OffsetsExpire {
 			return first
 		}

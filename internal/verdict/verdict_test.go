@@ -179,6 +179,14 @@ func TestVerdicts(t *testing.T) {
 			arrange: func(c *cluster) { f := c.fallBehind(2 * day); f.LastLost, f.OffsetExpires = c.in(-hour), c.in(hour) },
 			want:    "critical offsets_expire no_members 1h0m RecordsLost HalfUsed", expiry: true, says: []string{"were deleted before it read them", "Start a consumer"},
 		},
+		"a distant expiry does not replace an unknown deletion": {
+			arrange: func(c *cluster) {
+				f := c.fallBehind(0)
+				f.LastLost, f.OffsetExpires = c.in(-hour), c.in(6*day)
+				clear(c.report.Partitions)
+			},
+			want: "critical next_deletion no_members unknown RecordsLost HalfUsed", expiry: true, says: []string{"--to-earliest"},
+		},
 		"a losing group loses another partition first": {
 			arrange: func(c *cluster) {
 				c.fallBehind(2 * day).LastLost = c.in(-hour)
