@@ -80,8 +80,11 @@ func serviceStops(in *incident) {
 	m.await(pager, "the page is resolved", resolved)
 	harness.SleepUntil(raised.Add(settled))
 
-	if active := m.query("ALERTS or kafka_retention_verdict_alert"); len(active) > 0 {
+	if active := m.query(`ALERTS{alert!="Raised"} or kafka_retention_verdict_alert{alert!="Raised"}`); len(active) > 0 {
 		t.Errorf("after the commands there are still %v", active)
+	}
+	if notices := m.query(`ALERTS{alert="Raised", severity="info", reason="unsafe"}`); len(notices) != len(topics) {
+		t.Errorf("the notices of a raise are %v, want one for each topic", notices)
 	}
 	if pages := m.sent(pager); !resolved(pages[len(pages)-1]) {
 		t.Error("the last page is not resolved")
