@@ -90,7 +90,8 @@ func (t *topic) isDone(g Group) bool {
 
 // unread reports whether a group may have offsets that this poll lacks.
 func (t *topic) unread(group string) bool {
-	return slices.Contains(t.in.Report.UnreadableGroups(), group) ||
+	reason, unknown := t.in.Report.UnknownGroups[group]
+	return unknown && reason != predictor.NoCommit ||
 		slices.ContainsFunc(t.in.Snapshot.Problems, func(p model.Problem) bool { return p.Stage == model.StageGroups && p.Group == "" })
 }
 
