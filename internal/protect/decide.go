@@ -44,7 +44,7 @@ type Memory struct {
 	joining   map[string]model.Instant // since when each group has had members and no offset
 	committed map[string]bool          // the groups that had offsets
 	peak      map[int32]float64        // bytes per second, by partition
-	until     map[string]model.Instant // as last told to each group
+	until     map[string]model.Instant // as last reported for each group
 }
 
 // Decision is the result for one topic.

@@ -190,16 +190,16 @@ func (r report) setExtension() {
 		return
 	}
 	e := verdict.Extension{Original: r.under(r.restored), Groups: map[string]verdict.Protection{}}
-	told := map[string]model.Instant{}
+	reported := map[string]model.Instant{}
 	for _, pairs := range byGroup(e.Original) {
 		group := pairs[0].Key.Group
 		rule := r.in.Policy.For(group, r.name)
 		if until, known := r.protectedUntil(group).Get(); known && r.extended {
-			told[group] = until
+			reported[group] = until
 			e.Groups[group] = verdict.Protection{Until: model.Known(until), Quiet: rule != nil && !rule.Page}
 		}
 	}
-	r.out.Extension, r.out.Memory.until = e, told
+	r.out.Extension, r.out.Memory.until = e, reported
 }
 
 // protectedUntil returns the end, or the earlier loss under the limits that a group can count on.
@@ -209,26 +209,26 @@ func (r report) protectedUntil(group string) model.Maybe[model.Instant] {
 	if rule := r.in.Policy.For(group, r.name); rule != nil && !stopped {
 		limits = capped(r.present, rule)
 	}
-	told, wasTold := r.in.Memory[r.name].until[group]
+	last, hasLast := r.in.Memory[r.name].until[group]
 	until, under := r.record.End, r.under(limits)
 	for _, f := range pairsOf(under, group) {
 		if !rollback.Reads(&f) || f.State == model.Known(predictor.Lost) {
 			continue
 		}
 		loss, known := lossTime(under, &f).Get()
-		if !known && !wasTold { // as while its rate is unknown
+		if !known && !hasLast { // as while its rate is unknown
 			loss, known = f.Stopped.Get()
 		}
 		if !known {
-			return model.MaybeOf(min(told, r.record.End), wasTold)
+			return model.MaybeOf(min(last, r.record.End), hasLast)
 		}
 		until = min(until, loss)
 	}
 	// An estimate moves at every poll, and a message must not.
 	switch left := max(0, until.Sub(r.in.Now)); {
 	case until == r.record.End:
-	case wasTold && told <= until && until.Sub(told) <= max(left/5, r.in.Interval):
-		until = told
+	case hasLast && last <= until && until.Sub(last) <= max(left/5, r.in.Interval):
+		until = last
 	default:
 		until = until.Add(-left / 20)
 	}
