@@ -13,7 +13,7 @@ import (
 // file is never regenerated: later releases must read it.
 func versionOneLog(t *testing.T) (records [][2]string) {
 	t.Helper()
-	text, err := os.ReadFile("testdata/state-v1.tsv")
+	text, err := os.ReadFile("../../test/compat/testdata/f55f81c/state-topic.tsv")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,5 +1,6 @@
 // Package compat checks that what each release offered still works: the Go API, commands, flags,
 // configuration keys, environment variables, routes, JSON fields, metrics, rule names and the state file.
+// Package protect tests the state topic in testdata, and test/pairs the released rule files.
 //
 // Each release has a directory in testdata, recorded at its commit, so the tests need no Git history.
 // Additions pass. docs/testing.md says how to add a release.

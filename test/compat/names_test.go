@@ -17,6 +17,7 @@ import (
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/internal/cli"
 	"kafka-retention-exporter/internal/doctor"
+	"kafka-retention-exporter/internal/protect/overview"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/tier"
 )
@@ -43,7 +44,7 @@ func TestNames(t *testing.T) {
 // addCommandLine adds the commands, their flags and variables, and the keys of the configuration file.
 func (n names) addCommandLine(t *testing.T) {
 	const (
-		commandName = `(?m)^  ([a-z]+)(?: \(default\))?$`
+		commandName = `(?m)^  ([a-z]+(?: [a-z]+)?)(?: \(default\))?$`
 		flagName    = `(?m)^ {2,6}(?:-\w, )?(--(?:\[no-\])?[\w.-]+)`
 	)
 	help, _ := runCommand(t, "--help")
@@ -51,7 +52,7 @@ func (n names) addCommandLine(t *testing.T) {
 	for _, command := range matches(commandName, help) {
 		n["command "+command] = true
 		if command != "help" {
-			own, _ := runCommand(t, command, "--help")
+			own, _ := runCommand(t, append(strings.Fields(command), "--help")...)
 			n.addMatches("flag "+command, flagName, own+help) // every command takes the global flags
 			n.addVariables(t, command)
 		}
@@ -74,7 +75,7 @@ func (n names) addVariables(t *testing.T, command string) {
 		}
 		return "", false
 	}
-	cli.Run(t.Context(), []string{command, "--config.check"}, lookup, io.Discard, io.Discard)
+	cli.Run(t.Context(), append(strings.Fields(command), "--config.check"), lookup, io.Discard, io.Discard)
 }
 
 func isKey(t *testing.T, key string) bool {
@@ -97,6 +98,8 @@ func (n names) addRules(t *testing.T) {
 	n.addMatches("rule", ruleName, rules+string(read(t, root+"/alerts/kafka_exporter_names.yml")))
 	portable, _ := runCommand(t, "rules", "--portable")
 	n.addMatches("rule portable", ruleName, portable)
+	compact, _ := runCommand(t, "rules", "--compact")
+	n.addMatches("rule compact", ruleName, compact)
 }
 
 var details = map[string]exporter.Detail{"full": exporter.Full, "standard": exporter.Standard, "summary": exporter.Summary}
@@ -118,6 +121,7 @@ func (n names) addJSON(t *testing.T) {
 	n.addFields("json whatif", reflect.TypeFor[answers.WhatIf]())
 	n.addFields("json plan", reflect.TypeFor[answers.Plan]())
 	n.addFields("json doctor", reflect.TypeFor[doctor.Report]())
+	n.addFields("json protect status", reflect.TypeFor[overview.Overview]())
 	// The types of this response are private. The exporter's tests keep the golden file current.
 	var forecasts any
 	must(t, json.Unmarshal(read(t, root+"/exporter/internal/api/testdata/forecasts.golden.json"), &forecasts))

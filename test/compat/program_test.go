@@ -15,6 +15,9 @@ func TestProgram(t *testing.T) {
 		output(t, "testdata", binary, "--config.check", "--config.file="+string(r)+"/config.yml")
 		output(t, ".", binary, "rules", "--overrides="+r.file("overrides.yml"))
 	})
+	t.Run("policy", func(t *testing.T) {
+		output(t, ".", binary, "protect", "--config.check", "--kafka.brokers=one:9092", "--policy="+release("f55f81c").file("protect.yml"))
+	})
 	t.Run("password variable", func(t *testing.T) {
 		t.Setenv("KAFKA_SASL_PASSWORD", "secret")
 		output(t, ".", binary, "--config.check", "--kafka.brokers=one:9092", "--kafka.sasl.mechanism=PLAIN", "--kafka.sasl.username=monitor")

@@ -17,7 +17,7 @@ const (
 // release is a released commit, and the name of its directory in testdata.
 type release string
 
-var releases = []release{"7998167", "df1c88b"}
+var releases = []release{"7998167", "df1c88b", "f55f81c"}
 
 var recording = flag.String("record", "", "record the API and the names of this tree as those of the given release")
 

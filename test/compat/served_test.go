@@ -13,10 +13,13 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/internal/app"
+	"kafka-retention-exporter/internal/protect/policy"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/fakebroker"
 )
@@ -27,6 +30,7 @@ var routes = []string{
 	"/metrics", "/-/healthy", "/-/ready", "/api/v1/forecasts", "/api/v1/check?within=1h",
 	"/api/v1/whatif?topic=orders&set=retention.ms%3D60000&factor=2", "/api/v1/plan?topic=orders&rate=1000&within=30d",
 	"/api/v1/losses", "/api/v1/losses?group=resumed&topic=orders", "/docs/", "/runbooks/",
+	"/group?name=stopped", "/api/v1/forecasts?group=stopped&topic=orders&urgency=lost",
 }
 
 // addServed adds what running exporters serve after a loss: the routes, the fields of a loss record, and the
@@ -35,26 +39,25 @@ func (n names) addServed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, err := fakebroker.Start(t.Context(), fakebroker.Options{CheckInterval: 37 * time.Second, Network: &kfake.VirtualNetwork{}})
 		must(t, err)
-		defer c.Close()
+		t.Cleanup(func() { c.Close() })
 		exporters := map[string]http.Handler{}
 		for word, detail := range details {
 			for by, granularity := range map[string]exporter.Granularity{"partition": exporter.ByPartition, "topic": exporter.ByTopic} {
-				config := app.Default()
-				config.Cluster.Brokers, config.Cluster.Dial = c.Addresses(), c.Dial
+				config := configFor(t, c)
 				config.Metrics = exporter.Shape{Detail: detail, Granularity: granularity}
-				config.StateFile, config.Logger = filepath.Join(t.TempDir(), "state"), slog.New(slog.DiscardHandler)
 				a, err := app.New(config)
 				must(t, err)
-				defer a.Close()
-				exporters[word+" by "+by], err = a.Handler("/metrics")
-				must(t, err)
-				a.Start(t.Context())
+				exporters[word+" by "+by] = start(t, a)
 			}
 		}
+		exporters["protect"] = startProtect(t, c)
 		playLosses(t, c)
+		raiseRetention(t, c)
 
 		for shape, handler := range exporters {
-			n.addSeries("series "+shape, get(handler, "/metrics").Body.String())
+			page := get(handler, "/metrics").Body.String()
+			n.addSeries("series "+shape, page)
+			n.addMatches("relayed "+shape, `\nkafka_retention_verdict_alert\{alert="(\w+)"`, page)
 		}
 		handler := exporters["full by partition"]
 		n.addRoutes(t, handler)
@@ -62,6 +65,42 @@ func (n names) addServed(t *testing.T) {
 		must(t, json.Unmarshal(get(handler, "/api/v1/losses").Body.Bytes(), &losses))
 		n.addKeys("json losses", losses)
 	})
+}
+
+func configFor(t *testing.T, c *fakebroker.Cluster) app.Config {
+	config := app.Default()
+	config.Cluster.Brokers, config.Cluster.Dial = c.Addresses(), c.Dial
+	config.StateFile, config.Logger = filepath.Join(t.TempDir(), "state"), slog.New(slog.DiscardHandler)
+	return config
+}
+
+// start polls until the test ends, and returns the routes.
+func start(t *testing.T, a *app.App) http.Handler {
+	t.Cleanup(a.Close)
+	handler, err := a.Handler("/metrics")
+	must(t, err)
+	a.Start(t.Context())
+	return handler
+}
+
+// startProtect runs protect without its state topic, so that it reports a problem and changes nothing.
+func startProtect(t *testing.T, c *fakebroker.Cluster) http.Handler {
+	rules, err := policy.ReadFile(release("f55f81c").file("protect.yml"))
+	must(t, err)
+	a, err := app.NewProtecting(configFor(t, c), rules)
+	must(t, err)
+	return start(t, a)
+}
+
+// raiseRetention raises that of orders as an operator would, and waits until the exporters have seen it.
+func raiseRetention(t *testing.T, c *fakebroker.Cluster) {
+	client, err := kgo.NewClient(c.ClientOptions()...)
+	must(t, err)
+	defer client.Close()
+	responses, err := kadm.NewClient(client).AlterTopicConfigs(t.Context(), []kadm.AlterConfig{{Name: "retention.ms", Value: new("200000")}}, "orders")
+	must(t, err)
+	must(t, responses[0].Err)
+	time.Sleep(70 * time.Second)
 }
 
 // playLosses runs three groups for ten minutes. One keeps up, one stops, and one resumes at the log end after a loss.

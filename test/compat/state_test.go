@@ -2,18 +2,28 @@ package compat
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
+	"log/slog"
+	"os"
+	"path/filepath"
 	"reflect"
+	"regexp"
 	"slices"
 	"testing"
+	"testing/synctest"
+	"time"
 
+	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/internal/rollback"
+	"kafka-retention-exporter/internal/verdict"
 	"kafka-retention-exporter/memory"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
 
-// TestStateFileLoadsWhole restores a predictor from a released state file and saves it again. Every
-// value of the file must still be there.
+// TestStateFileLoadsWhole restores the predictor, the verdicts and the raises from a released state file, and saves
+// them again. Every value of the file must still be there.
 func TestStateFileLoadsWhole(t *testing.T) { eachRelease(t, checkStateFile) }
 
 func checkStateFile(t *testing.T, r release) {
@@ -25,8 +35,12 @@ func checkStateFile(t *testing.T, r release) {
 	p := predictor.New(predictor.Config{Poll: 1000})
 	p.Recall(loaded)
 	p.Observe(&model.Snapshot{ClusterID: loaded.Cluster, Started: loaded.At, At: loaded.At, Brokers: map[model.BrokerID]model.Broker{0: {ID: 0}, 1: {ID: 1}}})
+	var raises rollback.Tracker
+	raises.Restore(loaded.Raises)
+	again := p.Memory()
+	again.Verdicts, again.Raises = verdict.Save(verdict.Restore(loaded.Verdicts)), raises.Save()
 	var saved bytes.Buffer
-	must(t, memory.Encode(&saved, p.Memory()))
+	must(t, memory.Encode(&saved, again))
 
 	kept := entries(t, saved.Bytes())
 	for _, want := range entries(t, read(t, fixture)) {
@@ -34,6 +48,51 @@ func checkStateFile(t *testing.T, r release) {
 			t.Errorf("lost or changed: %v", want)
 		}
 	}
+}
+
+// TestSavedPageAndRaiseAreServed starts an exporter with a released state file while the groups cannot be listed.
+func TestSavedPageAndRaiseAreServed(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "state")
+	must(t, os.WriteFile(file, read(t, release("f55f81c").file("state")), 0o600))
+	loaded, _, err := memory.Load(file)
+	must(t, err)
+	clock := func() time.Time { return time.UnixMilli(int64(loaded.At)) }
+	config := exporter.Config{PollInterval: time.Minute, StateFile: file}
+	r, err := exporter.New(config, unlisted{loaded}, predictor.New(predictor.Config{Poll: 60_000}), clock, slog.New(slog.DiscardHandler))
+	must(t, err)
+	handler, err := r.Handler("/metrics")
+	must(t, err)
+	synctest.Test(t, func(t *testing.T) {
+		go r.Run(t.Context())
+		synctest.Wait()
+		page := get(handler, "/metrics").Body.String()
+		for _, want := range []string{
+			`alert="LossPredicted",consumergroup="billing",message="It has stalled.* --add-config 'retention.ms=\d+'".*severity="critical"`,
+			`alert="Raised",.*message="Its retention.ms was raised from 1h to 1h 10m`,
+		} {
+			if !regexp.MustCompile(want).MatchString(page) {
+				t.Errorf("no series matches %s in:\n%s", want, page)
+			}
+		}
+	})
+}
+
+// unlisted is the cluster of a state file, whose groups and topic configs cannot be read.
+type unlisted struct{ saved predictor.Memory }
+
+func (u unlisted) Poll(_ context.Context, now func() model.Instant) *model.Snapshot {
+	return &model.Snapshot{
+		ClusterID: u.saved.Cluster, Reached: true, Started: now(), At: now(),
+		Topics:   map[string]model.Topic{"orders": {Name: "orders", ID: u.saved.Partitions[0].ID, Unreadable: true}},
+		Problems: []model.Problem{{Stage: model.StageGroups, Cause: "COORDINATOR_LOAD_IN_PROGRESS"}},
+	}
+}
+
+func (unlisted) Attend(model.Attention)     {}
+func (unlisted) Requests() map[string]int64 { return nil }
+
+func (unlisted) RecordTimes(context.Context, func() model.Instant, []model.TimeQuestion) ([]model.TimeAnswer, []model.Problem) {
+	return nil, nil
 }
 
 type entry struct {
@@ -55,6 +114,10 @@ func entries(t *testing.T, file []byte) []entry {
 
 // includes reports whether two JSON values are equal, apart from additional keys in got.
 func includes(got, want any) bool {
+	if wantList, ok := want.([]any); ok {
+		gotList, _ := got.([]any)
+		return slices.EqualFunc(gotList, wantList, includes)
+	}
 	wantObject, ok := want.(map[string]any)
 	if !ok {
 		return reflect.DeepEqual(got, want)

@@ -53,7 +53,8 @@ func TestAllOutputsAgreeOnEveryKindOfPair(t *testing.T) {
 			t.Run("answers", func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) { simulate(t, shape, scraped) })
 			})
-			t.Run("alerts", scraped.compareAlerts)
+			t.Run("alerts", func(t *testing.T) { scraped.compareAlerts(t, "../../alerts/rules.yml") })
+			t.Run("released compact alerts", func(t *testing.T) { scraped.compareAlerts(t, unpack(t, "testdata/compact-f55f81c.yml.gz")) })
 			t.Run("released alerts", scraped.compareReleasedAlerts)
 		})
 	}
@@ -171,19 +172,22 @@ func (e running) compareAnswers(m int) {
 	}
 }
 
+const verdictAlert = "kafka_retention_verdict_alert"
+
 // history holds the value of each series in each minute, in promtool's notation.
 type history map[string][]string
 
 // add records a scrape. Timestamps are shifted, because promtool's clock starts at 0.
 func (h history) add(t *testing.T, m int, page string, begin time.Time) {
 	for line := range strings.Lines(page) {
-		series, text, _ := strings.Cut(strings.TrimSpace(line), " ")
-		if !strings.Contains(series, "topic=") {
+		if !strings.HasPrefix(line, "kafka_retention_") || !strings.Contains(line, "topic=") {
 			continue
 		}
-		value, err := strconv.ParseFloat(text, 64)
+		end := strings.LastIndex(line, " ") // a message has spaces
+		series := line[:end]
+		value, err := strconv.ParseFloat(strings.TrimSpace(line[end:]), 64)
 		must(t, err)
-		if strings.Contains(series, "_timestamp_seconds") {
+		if strings.Contains(series, "_timestamp_seconds") || strings.HasPrefix(series, verdictAlert) {
 			value -= float64(begin.Unix())
 		}
 		if h[series] == nil {
@@ -233,15 +237,7 @@ func (h history) compareReleasedAlerts(t *testing.T) {
 		t.Fatalf("no released rule files: %v", err)
 	}
 	for _, name := range files {
-		packed, err := os.ReadFile(name)
-		must(t, err)
-		reader, err := gzip.NewReader(bytes.NewReader(packed))
-		must(t, err)
-		text, err := io.ReadAll(reader)
-		must(t, err)
-		rules := filepath.Join(t.TempDir(), "rules.yml")
-		must(t, os.WriteFile(rules, text, 0o600))
-		file := h.ruleTest(t, rules, func(series string) bool { return strings.Contains(series, `-source"`) })
+		file := h.ruleTest(t, unpack(t, name), func(series string) bool { return strings.Contains(series, `-source"`) })
 		for m := before; m <= after; m++ {
 			file.expect(m, `count(ALERTS{alertname="KafkaRetentionLossPredicted", alertstate="firing", severity="critical"})`, "{labels: '{}', value: 2}")
 			file.expect(m, `ALERTS{alertname="KafkaRetentionRecordsLost"}`, "")
@@ -250,9 +246,22 @@ func (h history) compareReleasedAlerts(t *testing.T) {
 	}
 }
 
-// compareAlerts evaluates the shipped rules on the history.
-func (h history) compareAlerts(t *testing.T) {
-	file := h.ruleTest(t, "../../alerts/rules.yml", func(string) bool { return true })
+// unpack returns the path of an uncompressed copy of a rule file.
+func unpack(t *testing.T, name string) string {
+	packed, err := os.ReadFile(name)
+	must(t, err)
+	reader, err := gzip.NewReader(bytes.NewReader(packed))
+	must(t, err)
+	text, err := io.ReadAll(reader)
+	must(t, err)
+	path := filepath.Join(t.TempDir(), "rules.yml")
+	must(t, os.WriteFile(path, text, 0o600))
+	return path
+}
+
+// compareAlerts evaluates a rule file on the history.
+func (h history) compareAlerts(t *testing.T, rules string) {
+	file := h.ruleTest(t, rules, func(string) bool { return true })
 	for name, s := range scenarios {
 		firing := func(severity string) string {
 			return fmt.Sprintf(`ALERTS{consumergroup=%q, alertstate="firing", severity=~%q}`, name, severity)

@@ -1,0 +1,7 @@
+kafka.brokers: [one:9092, two:9092]
+alerts:
+  warn: 2d
+  page: 6h
+  used: 60%
+  overrides: f55f81c/overrides.yml
+state.file: state
