@@ -74,7 +74,7 @@ func TestDeletionFollowsAReadOnlyCommand(t *testing.T) {
 	f.Status, f.Unconsumed.Deadline = predictor.StatusAbandoned, model.Known(noon)
 	report := &predictor.Report{At: noon, Pairs: []predictor.Forecast{f}}
 	older := answers.NewCheck(nil, report, nil, 1)
-	current := answers.NewCheckStream(nil, report, nil, 1).WithVerdicts(verdict.Evaluate(verdict.Input{Report: report}), report.Pair, noon).Collect()
+	current := answers.NewCheckStream(nil, report, nil, 1).WithVerdicts(new(verdict.Judge).Evaluate(verdict.Input{Report: report}), report.Pair, noon).Collect()
 	for _, c := range []answers.Check{older, current} {
 		wantSummary(t, c, "abandoned", "no dry run", `--describe --group $'a\012b'`, `--delete --group $'a\012b'`)
 	}

@@ -143,7 +143,7 @@ func (c *Cluster) SetAlerts(settings AlertSettings) { c.alerts = &settings }
 func (c *Cluster) Check(_ context.Context, within time.Duration) (answers.Check, error) {
 	s := c.state()
 	s.Findings = advice.Findings(s.Snapshot, s.Report, advice.Lags{}.With(s.Snapshot, s.Report), s.Now)
-	s.Verdicts = verdict.Evaluate(verdict.Input{Snapshot: s.Snapshot, Report: s.Report, Settings: *c.alerts})
+	s.Verdicts = new(verdict.Judge).Evaluate(verdict.Input{Snapshot: s.Snapshot, Report: s.Report, Settings: *c.alerts})
 	return s.Check(within, Filter{}).Collect(), nil
 }
 

@@ -50,7 +50,7 @@ func (r *Runtime) poll(parent context.Context) {
 	result := view.Poll{Snapshot: snap, Alerting: r.alerting()}
 	if snap.Reached {
 		saved := r.stateFile.Restore(r.predictor, snap.ClusterID)
-		result.Saved = verdict.Restore(saved.Verdicts)
+		result.Saved = saved.Verdicts
 		r.raises.Restore(saved.Raises)
 		step := poll.Step{Predictor: r.predictor, Lookup: r.source.RecordTimes, Now: r.now}
 		searches := poll.Running(r.predictor, r.current.Load().Polls, len(snap.Partitions))

@@ -37,6 +37,7 @@ type cluster struct {
 
 	predictor *predictor.Predictor
 	tracker   rollback.Tracker
+	judge     verdict.Judge
 	verdicts  []verdict.Verdict
 	raises    []rollback.Raise
 	changes   int
@@ -138,7 +139,7 @@ func (c *cluster) poll() {
 	if c.raises, changed = c.tracker.Update(&in); changed {
 		c.changes++
 	}
-	c.verdicts = verdict.Evaluate(verdict.Input{Snapshot: s, Report: in.Report, Previous: c.verdicts})
+	c.verdicts = c.judge.Evaluate(verdict.Input{Snapshot: s, Report: in.Report})
 	c.tracker.Watch(&in.Poll, c.verdicts)
 }
 

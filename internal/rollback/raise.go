@@ -56,7 +56,7 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 	lower := in.Under(r.Topic, plan.limits)
 	safety := in.Judge(r.Topic, lower)
 	// Judge looks only as far ahead as the lead time. A rollback must not bring the alert back either.
-	r.verdicts = verdict.Evaluate(verdict.Input{Snapshot: in.Snapshot, Report: lower, Settings: in.Settings, Previous: r.verdicts})
+	r.verdicts = r.underOld.Evaluate(verdict.Input{Snapshot: in.Snapshot, Report: lower, Settings: in.Settings})
 	alerting := r.groups((*verdict.Verdict).RetentionAlerts)
 	r.noteBehind(lower, slices.Concat(safety.Losing, alerting))
 	if len(safety.Losing)+len(alerting) > 0 {

@@ -49,7 +49,8 @@ type record struct {
 	Announced model.Instant `json:"n,omitempty"`
 
 	missing  model.Instant     // since when the topic is not listed
-	verdicts []verdict.Verdict // the last under the old retention
+	underOld verdict.Judge     // judges the forecasts under the old retention
+	verdicts []verdict.Verdict // its last result
 }
 
 type limit struct {

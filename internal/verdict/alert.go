@@ -43,6 +43,11 @@ type alerts []Alert
 
 func (a *Alert) id() alertID { return alertID{a.Name, a.Status, a.Reason} }
 
+// index returns the position of the alert with that id, or -1.
+func (as alerts) index(id alertID) int {
+	return slices.IndexFunc(as, func(a Alert) bool { return a.id() == id })
+}
+
 func (as alerts) has(name AlertName) bool {
 	return slices.ContainsFunc(as, func(a Alert) bool { return a.Name == name })
 }
@@ -54,7 +59,7 @@ func (as alerts) paged(name AlertName) bool {
 // alert returns the alert with that id, if its conditions raise it or it is held.
 func (s *subject) alert(id alertID) (a Alert, raised bool) {
 	var old Alert
-	if i := slices.IndexFunc(s.previous, func(a Alert) bool { return a.id() == id }); i >= 0 {
+	if i := s.previous.index(id); i >= 0 {
 		old = s.previous[i]
 	}
 	severity, partitions := s.highest(id, false)
@@ -147,14 +152,7 @@ func (s *subject) anyRaising(a *Alert, test func(*predictor.Forecast) bool) bool
 
 // justVanished reports whether a partition of a restored alert has had no committed offset for less than the grace.
 func (s *subject) justVanished(a *Alert) bool {
-	if !a.state.Restored || a.Name == ForecastMissing || s.now.Sub(cmp.Or(a.state.Absent, s.now)) >= s.grace {
-		return false
-	}
-	return slices.ContainsFunc(a.state.Partitions, func(partition int32) bool {
-		return !slices.ContainsFunc(s.pairs, func(f *predictor.Forecast) bool {
-			return f.Key.Partition == partition && f.Reason != model.Known(predictor.NoCommit)
-		})
-	})
+	return a.state.Restored && s.now.Sub(cmp.Or(a.state.Absent, s.now)) < s.grace && s.offsetsMissing(a)
 }
 
 // cannotTell reports whether an input is missing that would show the end of an alert.

@@ -268,7 +268,7 @@ func TestSkippedRecordsStayOnViewAfterThePage(t *testing.T) {
 
 func TestUnreadableSavedVerdictsAreSkipped(t *testing.T) {
 	c := newCluster(t)
-	c.last = verdict.Restore([]json.RawMessage{
+	c.last = c.judge.Restore([]json.RawMessage{
 		[]byte(`7`), []byte(`null`), []byte(`{"g":"billing","t":"orders","as":[{"n":"LossPredicted","s":"fatal"},{"n":"Other","s":"critical","ps":[9,0]}]}`),
 	})
 	c.expect(0, none)

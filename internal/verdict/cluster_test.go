@@ -27,6 +27,7 @@ type cluster struct {
 	snapshot model.Snapshot
 	report   predictor.Report
 	settings alertconfig.Settings
+	judge    verdict.Judge
 	last     []verdict.Verdict
 }
 
@@ -97,7 +98,7 @@ func (c *cluster) configure(overrides string) {
 func (c *cluster) after(d model.Millis) verdict.Verdict {
 	c.now = c.now.Add(d)
 	c.report.At = c.now
-	c.last = verdict.Evaluate(verdict.Input{Snapshot: &c.snapshot, Report: &c.report, Settings: c.settings, Previous: c.last, Grace: 90_000})
+	c.last = c.judge.Evaluate(verdict.Input{Snapshot: &c.snapshot, Report: &c.report, Settings: c.settings, Grace: 90_000})
 	if len(c.last) == 0 {
 		return verdict.Verdict{}
 	}
@@ -113,7 +114,10 @@ func (c *cluster) expect(after model.Millis, want verdict.Severity) verdict.Verd
 	return v
 }
 
-func (c *cluster) restart() { c.last = verdict.Restore(verdict.Save(c.last)) }
+func (c *cluster) restart() {
+	c.judge = verdict.Judge{}
+	c.last = c.judge.Restore(verdict.Save(c.last))
+}
 
 // skip records that the group has jumped over 64,851 offsets of a pair.
 func (c *cluster) skip(f *predictor.Forecast, lost int64, readableFor model.Millis) *predictor.LossRecord {

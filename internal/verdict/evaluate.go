@@ -20,8 +20,6 @@ type Input struct {
 	Snapshot *model.Snapshot
 	Report   *predictor.Report
 	Settings alertconfig.Settings
-	// Previous are the verdicts of the last report, if any, as Evaluate or Restore returned them.
-	Previous []Verdict
 	// Grace is how long a restored alert waits for its committed offsets. A coordinator that is loading may omit them
 	// without an error, and after a start the collector has no earlier ones to keep.
 	Grace model.Millis
@@ -68,8 +66,16 @@ type evaluation struct {
 	limitNames  map[deletingLimits]string
 }
 
-// Evaluate returns a verdict for each group and topic, sorted by both. It returns nil without a report.
-func Evaluate(in Input) []Verdict {
+// Judge makes the verdicts of successive reports, each of which depends on the alerts before it. The zero value is ready.
+type Judge struct {
+	last []Verdict
+	// absent has the alerts that ended because their committed offsets were missing from the responses.
+	absent map[key]alerts
+}
+
+// Evaluate returns a verdict for each group and topic, sorted by both, and remembers them. The caller must not modify
+// them. It returns nil without a report.
+func (j *Judge) Evaluate(in Input) []Verdict {
 	if in.Report == nil {
 		return nil
 	}
@@ -84,7 +90,8 @@ func Evaluate(in Input) []Verdict {
 		}
 	}
 	e.raises = retentionRaises{evaluation: e}
-	out := e.subjects(in.Previous)
+	j.forgetAbsent(e.now.Add(-absentFactor * in.Grace))
+	out := e.subjects(j.last)
 	var s subject
 	var forecasts []predictor.Forecast
 	for i := range out {
@@ -92,20 +99,23 @@ func Evaluate(in Input) []Verdict {
 		s = subject{evaluation: e, key: v.key(), losses: e.groupLosses[v.Group], pairs: s.pairs[:0], conditions: s.conditions[:0], raised: s.raised[:0]}
 		extension := in.Extensions[v.Topic]
 		s.extended, s.protection = extension.Original != nil, extension.Groups[v.Group]
-		if last := find(in.Previous, s.key); last != nil {
+		if last := find(j.last, s.key); last != nil {
 			s.previous = last.Alerts
 		}
 		forecasts = slices.Grow(forecasts[:0], v.To-v.From)[:v.To-v.From]
-		for j := range forecasts {
-			forecasts[j] = extension.original(in.Report.Pair(v.From + j))
+		for n := range forecasts {
+			forecasts[n] = extension.original(in.Report.Pair(v.From + n))
 			if in.ClearStale != nil {
-				in.ClearStale(&forecasts[j])
+				in.ClearStale(&forecasts[n])
 			}
-			s.pairs = append(s.pairs, &forecasts[j])
+			s.pairs = append(s.pairs, &forecasts[n])
 		}
+		j.resumeAbsent(&s)
 		s.decide(v)
+		j.noteAbsent(&s)
 	}
-	return slices.DeleteFunc(out, func(v Verdict) bool { return v.From == v.To && len(v.Alerts) == 0 })
+	j.last = slices.DeleteFunc(out, func(v Verdict) bool { return v.From == v.To && len(v.Alerts) == 0 })
+	return j.last
 }
 
 // subjects returns a blank verdict for each group and topic that has pairs, or may have some that were not read.

@@ -16,8 +16,8 @@ func (c *cluster) extended(p verdict.Protection) verdict.Verdict {
 	original, raised := c.report, c.report
 	raised.At, raised.Pairs = c.now, slices.Clone(raised.Pairs)
 	raised.Pairs[0].Loss, raised.Pairs[0].Inputs.RetentionMs = c.in(20*day), model.Known(28*day)
-	c.last = verdict.Evaluate(verdict.Input{
-		Snapshot: &c.snapshot, Report: &raised, Settings: c.settings, Previous: c.last,
+	c.last = c.judge.Evaluate(verdict.Input{
+		Snapshot: &c.snapshot, Report: &raised, Settings: c.settings,
 		Extensions: map[string]verdict.Extension{"orders": {Original: &original, Groups: map[string]verdict.Protection{"billing": p}}},
 	})
 	return c.last[0]

@@ -49,8 +49,9 @@ func Save(verdicts []Verdict) (records []json.RawMessage) {
 	return records
 }
 
-// Restore returns saved verdicts, for Input.Previous. It skips what it cannot read: the next forecast replaces it.
-func Restore(records []json.RawMessage) (verdicts []Verdict) {
+// Restore takes what Save returned, before the first Evaluate, and returns those verdicts. It skips what it cannot
+// read: the next forecast replaces it.
+func (j *Judge) Restore(records []json.RawMessage) (verdicts []Verdict) {
 	for _, record := range records {
 		var saved savedVerdict
 		if json.Unmarshal(record, &saved) != nil {
@@ -64,12 +65,13 @@ func Restore(records []json.RawMessage) (verdicts []Verdict) {
 				a.Deadline = model.Known(*one.Deadline)
 			}
 			known := slices.Contains([]AlertName{RecordsLost, LossPredicted, FailoverExposed, ForecastMissing, HalfUsed}, a.Name)
-			if known && a.state.Severity.Rank() > 0 && !slices.ContainsFunc(v.Alerts, func(other Alert) bool { return other.id() == a.id() }) {
+			if known && a.state.Severity.Rank() > 0 && alerts(v.Alerts).index(a.id()) < 0 {
 				v.Alerts = append(v.Alerts, a)
 			}
 		}
 		verdicts = append(verdicts, v)
 	}
 	sortByKey(verdicts)
+	j.last = verdicts
 	return verdicts
 }

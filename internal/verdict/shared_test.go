@@ -63,7 +63,7 @@ func TestSavedVerdictsMayComeInAnyOrder(t *testing.T) {
 	c.expect(0, critical)
 	saved := verdict.Save(c.last)
 	slices.Reverse(saved)
-	c.last, c.report.Pairs = verdict.Restore(saved), nil
+	c.last, c.report.Pairs = c.judge.Restore(saved), nil
 	c.after(minute)
 	if len(c.last) != 3 || slices.ContainsFunc(c.last, func(v verdict.Verdict) bool { return v.Severity != critical }) {
 		t.Errorf("within the grace the verdicts are %+v, want three pages", c.last)

@@ -14,6 +14,10 @@ const (
 // keeps up swings between a loss and none. With a short retention it is a quarter of the warning threshold.
 const holdFor = 15 * minute
 
+// absentFactor times Input.Grace is how long an alert is remembered while its committed offsets are missing. That
+// outlasts the ten polls for which the predictor remembers the pair.
+const absentFactor = 4
+
 // How long the rules wait before an alert fires. A shorter alert is not held, or holding would make it fire.
 const (
 	pageWait    = 2 * minute

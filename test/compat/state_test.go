@@ -38,7 +38,7 @@ func checkStateFile(t *testing.T, r release) {
 	var raises rollback.Tracker
 	raises.Restore(loaded.Raises)
 	again := p.Memory()
-	again.Verdicts, again.Raises = verdict.Save(verdict.Restore(loaded.Verdicts)), raises.Save()
+	again.Verdicts, again.Raises = verdict.Save(new(verdict.Judge).Restore(loaded.Verdicts)), raises.Save()
 	var saved bytes.Buffer
 	must(t, memory.Encode(&saved, again))
 

@@ -29,7 +29,7 @@ type verdict struct {
 	Status, Urgency string
 	State, Reason   string
 	Loss            instant
-	Used            float64 `json:"retention_used_ratio"`
+	Used            float64 `json:"retention_used_ratio"` // 0 if unknown
 	Lost            int64   `json:"lost_records_total"`
 	Skipped         int64   `json:"skipped_records"`
 	Severity        int     `json:"-"` // kafka_retention_verdict_severity of its group

@@ -29,6 +29,7 @@ type exporter struct {
 	polls     int64
 	last      *model.Snapshot
 	report    *predictor.Report
+	judge     verdict.Judge
 	verdicts  []verdict.Verdict
 }
 
@@ -53,8 +54,8 @@ func (e *exporter) poll(missing gaps) rollback.Poll {
 }
 
 func (e *exporter) evaluate(p rollback.Poll, status *protect.Status) {
-	e.verdicts = verdict.Evaluate(verdict.Input{
-		Snapshot: p.Snapshot, Report: p.Report, Previous: e.verdicts, Grace: 3 * p.Interval, Extensions: status.Extensions(),
+	e.verdicts = e.judge.Evaluate(verdict.Input{
+		Snapshot: p.Snapshot, Report: p.Report, Grace: 3 * p.Interval, Extensions: status.Extensions(),
 	})
 }
 

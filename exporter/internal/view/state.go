@@ -1,6 +1,7 @@
 package view
 
 import (
+	"encoding/json"
 	"maps"
 	"slices"
 
@@ -27,6 +28,7 @@ type State struct {
 	// findings and volumes come from the last successful poll.
 	findings  []advice.Finding
 	volumes   []advice.Volume
+	judge     *verdict.Judge // only the poll loop uses it
 	verdicts  []verdict.Verdict
 	raises    []rollback.Raise
 	maxPairs  int
@@ -49,7 +51,7 @@ func knownAPIs() []string {
 
 // NewState returns the state before the first poll, with all counters at 0.
 func NewState() *State {
-	s := &State{Failures: map[model.Stage]int64{}, Requests: map[string]int64{}}
+	s := &State{judge: &verdict.Judge{}, Failures: map[model.Stage]int64{}, Requests: map[string]int64{}}
 	for _, stage := range model.Stages() {
 		s.Failures[stage] = 0
 	}
@@ -71,7 +73,7 @@ type Poll struct {
 	StateFileFailing model.Maybe[bool]
 	Alerting
 	// Saved are the verdicts from before a restart. They count only for the first report.
-	Saved []verdict.Verdict
+	Saved []json.RawMessage
 }
 
 // Next returns the state after one more poll. A poll that reached no broker keeps the previous
@@ -88,7 +90,7 @@ func (s *State) Next(p Poll, maxPairs int) *State {
 		next.totals, next.maxPairs = s.totals.with(p.Report), maxPairs
 		next.Protection, next.raises = p.Protection, p.Raises
 		if s.Report == nil {
-			next.verdicts = p.Saved
+			s.judge.Restore(p.Saved)
 		}
 		next.evaluate()
 		next.findings = advice.Findings(p.Snapshot, p.Report, next.Lags, p.Report.At)

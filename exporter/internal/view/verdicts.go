@@ -25,8 +25,8 @@ type Alerting struct {
 // evaluate replaces the verdicts of an unpublished state with those of its report.
 func (s *State) evaluate() {
 	fresh := Freshness{Now: s.Report.At, MaxAge: s.MaxAge}
-	s.verdicts = verdict.Evaluate(verdict.Input{
-		Snapshot: s.Snapshot, Report: s.Report, Settings: s.Settings, Previous: s.verdicts, Grace: s.MaxAge,
+	s.verdicts = s.judge.Evaluate(verdict.Input{
+		Snapshot: s.Snapshot, Report: s.Report, Settings: s.Settings, Grace: s.MaxAge,
 		Extensions: s.Protection.Extensions(),
 		ClearStale: func(f *predictor.Forecast) {
 			if s.MaxAge != 0 {
