@@ -23,7 +23,7 @@ full: ## the long tests; PARTS="fuzz chart" selects some
 	test/full $(PARTS)
 
 docs: ## regenerate the tables in docs
-	go test -run '^TestManualTables$$' ./internal/cli ./internal/clientoptions ./alerts -update
+	go test -run '^TestManualTables$$' ./internal/cli ./internal/connection/clientoptions ./alerts -update
 
 vectors: ## regenerate the test vectors with Kafka's own log class
 	test/oracle/run.sh --out model/testdata/vectors --seed 2026 --logs 60

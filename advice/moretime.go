@@ -5,7 +5,7 @@ import (
 	"math"
 	"strings"
 
-	"kafka-retention-exporter/internal/threshold"
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
 )
 

@@ -5,7 +5,7 @@ import (
 	"io"
 	"regexp"
 
-	"kafka-retention-exporter/internal/alertconfig"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/internal/input"
 )
 

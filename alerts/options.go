@@ -7,8 +7,8 @@ import (
 	"time"
 	"unicode"
 
-	"kafka-retention-exporter/internal/alertconfig"
-	"kafka-retention-exporter/internal/threshold"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
 )
 
 // Options are the thresholds that the rules are rendered for.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"kafka-retention-exporter/internal/alertconfig"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 )
 
 // Override changes the alerts of matching groups and topics. Unset thresholds are inherited from Options.

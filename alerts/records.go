@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"kafka-retention-exporter/internal/alertconfig"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 )
 
 // Recorded series, all merged across exporter replicas. A pair is a group and a partition, or a

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"kafka-retention-exporter/internal/threshold"
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
 )
 
 // rule defines an alert independently of thresholds. Durations are unscaled.

@@ -3,7 +3,7 @@ package alerts
 import (
 	"time"
 
-	"kafka-retention-exporter/internal/threshold"
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
 )
 
 // lossRules cover actual and predicted losses.

@@ -208,7 +208,7 @@ func TestRunbookShowsTheStrimziPatchThatIsSuggested(t *testing.T) {
 }
 
 func TestRunbookHasACureForEveryProblemOfProtect(t *testing.T) {
-	reasons := regexp.MustCompile(`ProblemReason = "(\w+)"`).FindAllSubmatch(read(t, "../internal/protect/status.go"), -1)
+	reasons := regexp.MustCompile(`ProblemReason = "(\w+)"`).FindAllSubmatch(read(t, "../internal/engine/protect/status.go"), -1)
 	rows := regexp.MustCompile("(?m)^\\| `(\\w+)` \\|").FindAllSubmatch(read(t, "runbooks/KafkaRetentionProtectFailing.md"), -1)
 	names := func(matches [][][]byte) (names []string) {
 		for _, m := range matches {

@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/internal/engine/rollback"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/jsonstream"
-	"kafka-retention-exporter/internal/rollback"
-	"kafka-retention-exporter/internal/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )

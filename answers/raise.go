@@ -1,6 +1,6 @@
 package answers
 
-import "kafka-retention-exporter/internal/rollback"
+import "kafka-retention-exporter/internal/engine/rollback"
 
 // Raise is a topic whose retention someone raised while a group was at risk.
 type Raise struct {

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/answers"
-	"kafka-retention-exporter/internal/verdict"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )

@@ -7,7 +7,7 @@ import (
 	"math"
 
 	"kafka-retention-exporter/advice"
-	"kafka-retention-exporter/internal/verdict"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )

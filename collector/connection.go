@@ -6,7 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kafka-retention-exporter/collector/internal/probe"
-	"kafka-retention-exporter/internal/kafkaconn"
+	"kafka-retention-exporter/internal/connection/kafkaconn"
 )
 
 type (

@@ -11,11 +11,11 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/answers"
 	"kafka-retention-exporter/collector"
-	"kafka-retention-exporter/internal/alertconfig"
 	"kafka-retention-exporter/internal/app"
+	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/internal/poll"
 	"kafka-retention-exporter/internal/query"
-	"kafka-retention-exporter/internal/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )

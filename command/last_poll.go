@@ -1,6 +1,6 @@
 package command
 
-import "kafka-retention-exporter/internal/rollback"
+import "kafka-retention-exporter/internal/engine/rollback"
 
 // LastPoll returns what protect status and protect release decide on, without its Interval. It is not a stable API.
 func (c *Cluster) LastPoll() (rollback.Poll, error) {

@@ -3,9 +3,9 @@ package exporter
 import (
 	"sync"
 
+	"kafka-retention-exporter/internal/engine/rollback"
 	"kafka-retention-exporter/internal/poll"
 	"kafka-retention-exporter/internal/query"
-	"kafka-retention-exporter/internal/rollback"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )

@@ -2,8 +2,8 @@ package exporter
 
 import (
 	"kafka-retention-exporter/exporter/internal/view"
-	"kafka-retention-exporter/internal/protect"
-	"kafka-retention-exporter/internal/rollback"
+	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/rollback"
 	"kafka-retention-exporter/model"
 )
 

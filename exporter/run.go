@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"kafka-retention-exporter/exporter/internal/view"
+	"kafka-retention-exporter/internal/engine/rollback"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/poll"
-	"kafka-retention-exporter/internal/rollback"
-	"kafka-retention-exporter/internal/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )

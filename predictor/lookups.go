@@ -3,7 +3,7 @@ package predictor
 import (
 	"slices"
 
-	"kafka-retention-exporter/internal/threshold"
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/lookup"
 )

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"kafka-retention-exporter/internal/threshold"
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
 )
 

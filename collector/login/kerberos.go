@@ -16,9 +16,8 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl"
 	"github.com/twmb/franz-go/pkg/sasl/kerberos"
 
+	"kafka-retention-exporter/internal/connection/krb5conf"
 	"kafka-retention-exporter/internal/input"
-	"kafka-retention-exporter/internal/krb5conf"
-	"kafka-retention-exporter/internal/secretfile"
 )
 
 // Kerberos holds the GSSAPI settings.
@@ -57,7 +56,7 @@ func (s Settings) kerberos(env Lookup) (sasl.Mechanism, error) {
 func loadKeytab(path string) (*keytab.Keytab, error) {
 	data, err := input.ReadFile(path, input.MaxSettings)
 	if err != nil {
-		return nil, secretfile.HidePath(err)
+		return nil, input.HideSecretPath(err)
 	}
 	keys := keytab.New()
 	if keys.Unmarshal(data) != nil { // its error quotes the keys

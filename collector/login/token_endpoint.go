@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/collector/address"
-	"kafka-retention-exporter/internal/certstore"
+	"kafka-retention-exporter/internal/connection/certstore"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/internal/app"
-	"kafka-retention-exporter/internal/protect/policy"
+	"kafka-retention-exporter/internal/engine/protect/policy"
 )
 
 // PollInterval is the exporter's poll interval, shortened to match the retention.

@@ -7,7 +7,7 @@ import (
 	"net"
 	"time"
 
-	"kafka-retention-exporter/internal/protect/policy"
+	"kafka-retention-exporter/internal/engine/protect/policy"
 )
 
 const policyFile = `

@@ -14,7 +14,7 @@ import (
 	"sync"
 	"time"
 
-	"kafka-retention-exporter/internal/protect/policy"
+	"kafka-retention-exporter/internal/engine/protect/policy"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/fakebroker"
 )

@@ -9,7 +9,7 @@ import (
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/exporter"
-	"kafka-retention-exporter/internal/alertconfig"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )

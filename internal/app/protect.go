@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"kafka-retention-exporter/collector"
-	"kafka-retention-exporter/internal/protect"
-	"kafka-retention-exporter/internal/protect/admin"
-	"kafka-retention-exporter/internal/protect/policy"
+	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/protect/admin"
+	"kafka-retention-exporter/internal/engine/protect/policy"
 )
 
 // handoverTimeout fits within shutdownTimeout.

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/internal/input"
-	"kafka-retention-exporter/internal/secretfile"
 )
 
 // maxArgumentFiles stops argument files that include each other.
@@ -132,7 +131,7 @@ func expandArgumentFiles(args []string) ([]string, error) {
 		}
 		text, err := input.ReadLooseTextFile(args[i][1:], input.MaxSettings)
 		if err != nil {
-			return nil, fmt.Errorf("read arguments: %w", secretfile.HidePath(err))
+			return nil, fmt.Errorf("read arguments: %w", input.HideSecretPath(err))
 		}
 		var lines []string
 		for line := range strings.Lines(strings.ReplaceAll(string(text), "\r", "\n")) {

@@ -13,7 +13,6 @@ import (
 	"kafka-retention-exporter/collector/login"
 	"kafka-retention-exporter/collector/positions"
 	"kafka-retention-exporter/internal/input"
-	"kafka-retention-exporter/internal/secretfile"
 )
 
 // clientPropertyLine recognizes a Kafka client's properties file.
@@ -40,7 +39,7 @@ func (r *configReader) read() error {
 	}
 	text, err := input.ReadTextFile(r.path, input.MaxSettings)
 	if err != nil {
-		return fmt.Errorf("config.file: %w", secretfile.HidePath(err))
+		return fmt.Errorf("config.file: %w", input.HideSecretPath(err))
 	}
 	r.lines = map[string]int{}
 	r.keys = slices.DeleteFunc(r.flags.of(), func(f *kingpin.FlagModel) bool { return isHelpFlag(f) || strings.HasPrefix(f.Name, "config.") })

@@ -14,7 +14,6 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"kafka-retention-exporter/internal/input"
-	"kafka-retention-exporter/internal/secretfile"
 )
 
 // validateListeners checks the flags of the exporter toolkit.
@@ -42,7 +41,7 @@ func validateWebConfig(path string) error {
 	}
 	data, err := input.ReadFile(path, input.MaxSettings)
 	if err != nil {
-		return secretfile.HidePath(err)
+		return input.HideSecretPath(err)
 	}
 	root, err := onlyDocument(data)
 	if err != nil {
@@ -64,7 +63,7 @@ func validateWebConfig(path string) error {
 			failed.Path = written // with the directory before it, a key would pass for a path
 		}
 		if err != nil {
-			return fmt.Errorf("%s: %s: %w", path, key, secretfile.HidePath(err))
+			return fmt.Errorf("%s: %s: %w", path, key, input.HideSecretPath(err))
 		}
 		if bytes.HasPrefix(content, []byte("\ufeff")) || bytes.Contains(content, []byte{0}) {
 			badEncoding = fmt.Errorf("%s: is binary, UTF-16 or has a byte order mark; save it as PEM in plain UTF-8", file)

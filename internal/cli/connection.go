@@ -9,8 +9,8 @@ import (
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/collector/login"
-	"kafka-retention-exporter/internal/certstore"
-	"kafka-retention-exporter/internal/connection"
+	"kafka-retention-exporter/internal/connection/certstore"
+	"kafka-retention-exporter/internal/connection/clientconfig"
 	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/model"
 )
@@ -52,7 +52,7 @@ func (c *commandLine) saslFlags() {
 	flag("krb5-file", "GSSAPI: Kerberos configuration file. KRB5_CONFIG replaces the default.").Default("/etc/krb5.conf").StringVar(&c.sasl.Kerberos.ConfigFile)
 	flag("keytab-file", "GSSAPI: keytab to use instead of a password, read at each login.").StringVar(&c.sasl.Kerberos.KeytabFile)
 	flag("realm", "GSSAPI: the user's realm. Defaults to default_realm in the Kerberos configuration.").StringVar(&c.sasl.Kerberos.Realm)
-	flag("service", "GSSAPI: the brokers' Kerberos service name.").Default(connection.DefaultKerberosService).StringVar(&c.sasl.Kerberos.Service)
+	flag("service", "GSSAPI: the brokers' Kerberos service name.").Default(clientconfig.DefaultKerberosService).StringVar(&c.sasl.Kerberos.Service)
 }
 
 // applyConnection sets the brokers, TLS and SASL of c. A flag's default does not override --command-config.
@@ -63,7 +63,7 @@ func (s *settings) applyConnection(c *collector.Config, env login.Lookup) error 
 		}
 		return model.Known(value)
 	}
-	flags := connection.Flags{CommandConfig: s.commandConfig, Brokers: s.brokers, SASL: s.sasl, TLS: connection.TLSFlags{
+	flags := clientconfig.Flags{CommandConfig: s.commandConfig, Brokers: s.brokers, SASL: s.sasl, TLS: clientconfig.TLSFlags{
 		Enabled:            ifGiven("kafka.tls.enabled", s.tls.enabled),
 		InsecureSkipVerify: ifGiven("kafka.tls.insecure-skip-verify", s.tls.insecureSkipVerify),
 

@@ -18,7 +18,7 @@ func connectionFile(t *testing.T, text string) (path string) {
 }
 
 func TestStoresInFlags(t *testing.T) {
-	expand := strings.NewReplacer("--", "--kafka.tls.", "@", "../certstore/testdata/", "STORE", connectionFile(t, "store-secret\n"), "KEY", connectionFile(t, "key-secret")).Replace
+	expand := strings.NewReplacer("--", "--kafka.tls.", "@", "../connection/certstore/testdata/", "STORE", connectionFile(t, "store-secret\n"), "KEY", connectionFile(t, "key-secret")).Replace
 	for flags, want := range map[string]string{
 		"--ca-file=@trust.jks":                               "is valid",
 		"--ca-file=@ca.der":                                  "is valid",

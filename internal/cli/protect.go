@@ -14,9 +14,9 @@ import (
 	"kafka-retention-exporter/collector/login"
 	"kafka-retention-exporter/command"
 	"kafka-retention-exporter/internal/app"
-	"kafka-retention-exporter/internal/protect"
-	"kafka-retention-exporter/internal/protect/policy"
-	"kafka-retention-exporter/internal/rollback"
+	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/protect/policy"
+	"kafka-retention-exporter/internal/engine/rollback"
 	"kafka-retention-exporter/model"
 )
 

@@ -8,9 +8,9 @@ import (
 
 	"kafka-retention-exporter/answers"
 	"kafka-retention-exporter/collector/login"
+	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/rollback"
 	"kafka-retention-exporter/internal/human"
-	"kafka-retention-exporter/internal/protect"
-	"kafka-retention-exporter/internal/rollback"
 )
 
 // runRelease restores the topics, prints a line for each and returns the exit code.

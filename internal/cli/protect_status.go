@@ -6,15 +6,15 @@ import (
 
 	"kafka-retention-exporter/answers"
 	"kafka-retention-exporter/collector/login"
-	"kafka-retention-exporter/internal/protect"
-	"kafka-retention-exporter/internal/protect/overview"
-	"kafka-retention-exporter/internal/rollback"
+	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/rollback"
+	"kafka-retention-exporter/internal/query"
 )
 
 // runStatus prints the extensions and problems, and returns the exit code.
 func runStatus(ctx context.Context, s *settings, env login.Lookup, stdout, stderr io.Writer) (exit int, err error) {
 	err = s.withController(ctx, env, stdout, stderr, func(ctx context.Context, c *protect.Controller, poll rollback.Poll) error {
-		out := overview.New(c.Inspect(ctx, poll))
+		out := query.NewProtectStatus(c.Inspect(ctx, poll))
 		if exit = out.Exit; s.query.output == "json" {
 			return printJSON(stdout, out)
 		}

@@ -15,7 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kafka-retention-exporter/internal/protect/overview"
+	"kafka-retention-exporter/internal/query"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/fakebroker"
 	"kafka-retention-exporter/test/locked"
@@ -103,7 +103,7 @@ func extend(t *testing.T, key, value string) (c riskyCluster, policy string) {
 func TestStatusWithoutAController(t *testing.T) {
 	t.Parallel()
 	c, policy := extend(t, "retention.ms", sevenHours)
-	exit, o := runJSON[overview.Overview](t, "protect", "status", policy, c.brokers)
+	exit, o := runJSON[query.ProtectStatus](t, "protect", "status", policy, c.brokers)
 	if exit != 1 || len(o.Extensions) != 1 || o.Extensions[0].Limits[0].Original != 25200000 || !o.Extensions[0].ExtraBytes.IsKnown() {
 		t.Errorf("exit %d: %+v", exit, o)
 	}

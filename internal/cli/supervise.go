@@ -15,7 +15,6 @@ import (
 
 	"kafka-retention-exporter/collector/login"
 	"kafka-retention-exporter/internal/input"
-	"kafka-retention-exporter/internal/supervisor"
 )
 
 const (
@@ -31,7 +30,7 @@ func supervise(ctx context.Context, args []string, stdout, stderr io.Writer) {
 		self = os.Args[0]
 	}
 	signal.Ignore(syscall.SIGHUP)
-	supervisor.Supervisor{
+	supervisor{
 		Path: self, Args: args, Stdout: stdout, Stderr: stderr,
 		Logger:     promslog.New(&promslog.Config{Writer: stderr}),
 		MaxMemory:  2 * uint64(debug.SetMemoryLimit(-1)), // -1 only reads GOMEMLIMIT, which defaults to MaxInt64

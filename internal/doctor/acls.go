@@ -7,8 +7,8 @@ import (
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/collector/positions"
-	"kafka-retention-exporter/internal/acl"
-	"kafka-retention-exporter/internal/diagnosis"
+	"kafka-retention-exporter/internal/connection/acl"
+	"kafka-retention-exporter/internal/connection/diagnosis"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 )

@@ -14,8 +14,8 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 
 	"kafka-retention-exporter/collector/positions"
-	"kafka-retention-exporter/internal/acl"
-	"kafka-retention-exporter/internal/diagnosis"
+	"kafka-retention-exporter/internal/connection/acl"
+	"kafka-retention-exporter/internal/connection/diagnosis"
 	"kafka-retention-exporter/model"
 )
 

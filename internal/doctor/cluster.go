@@ -8,9 +8,9 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/collector"
-	"kafka-retention-exporter/internal/acl"
+	"kafka-retention-exporter/internal/connection/acl"
+	"kafka-retention-exporter/internal/connection/diagnosis"
 	"kafka-retention-exporter/internal/coverage"
-	"kafka-retention-exporter/internal/diagnosis"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 )

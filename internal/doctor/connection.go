@@ -9,7 +9,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"kafka-retention-exporter/collector"
-	"kafka-retention-exporter/internal/diagnosis"
+	"kafka-retention-exporter/internal/connection/diagnosis"
 	"kafka-retention-exporter/internal/human"
 )
 

@@ -21,7 +21,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
 	"kafka-retention-exporter/collector"
-	"kafka-retention-exporter/internal/diagnosis"
+	"kafka-retention-exporter/internal/connection/diagnosis"
 )
 
 // faultCase is a configuration with exactly one fault.

@@ -9,9 +9,9 @@ import (
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/command"
+	"kafka-retention-exporter/internal/connection/diagnosis"
 	"kafka-retention-exporter/internal/coverage"
-	"kafka-retention-exporter/internal/diagnosis"
-	"kafka-retention-exporter/internal/protect/policy"
+	"kafka-retention-exporter/internal/engine/protect/policy"
 )
 
 // maxNames limits a list of names in a message.

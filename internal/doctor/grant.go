@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"strings"
 
-	"kafka-retention-exporter/internal/acl"
-	"kafka-retention-exporter/internal/diagnosis"
+	"kafka-retention-exporter/internal/connection/acl"
+	"kafka-retention-exporter/internal/connection/diagnosis"
 	"kafka-retention-exporter/internal/human"
 )
 

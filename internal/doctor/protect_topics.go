@@ -8,11 +8,11 @@ import (
 	"slices"
 	"strings"
 
-	"kafka-retention-exporter/internal/acl"
-	"kafka-retention-exporter/internal/diagnosis"
+	"kafka-retention-exporter/internal/connection/acl"
+	"kafka-retention-exporter/internal/connection/diagnosis"
+	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/protect/admin"
 	"kafka-retention-exporter/internal/human"
-	"kafka-retention-exporter/internal/protect"
-	"kafka-retention-exporter/internal/protect/admin"
 	"kafka-retention-exporter/model"
 )
 

@@ -5,8 +5,8 @@ import (
 	"io"
 	"strings"
 
+	"kafka-retention-exporter/internal/connection/diagnosis"
 	"kafka-retention-exporter/internal/coverage"
-	"kafka-retention-exporter/internal/diagnosis"
 	"kafka-retention-exporter/internal/human"
 )
 

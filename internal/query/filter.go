@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/internal/engine/rollback"
 	"kafka-retention-exporter/internal/input"
-	"kafka-retention-exporter/internal/rollback"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )

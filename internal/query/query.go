@@ -8,8 +8,8 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/answers"
-	"kafka-retention-exporter/internal/rollback"
-	"kafka-retention-exporter/internal/verdict"
+	"kafka-retention-exporter/internal/engine/rollback"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )

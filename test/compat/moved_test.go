@@ -19,7 +19,7 @@ type move struct {
 	values   string // regular expression of their constants
 }
 
-var kafkaconnMove = move{"collector", "internal/kafkaconn", "ConfigError|TLSFiles|HostCheck", "HostInSAN|HostInSANOrCommonName|HostUnchecked"}
+var kafkaconnMove = move{"collector", "internal/connection/kafkaconn", "ConfigError|TLSFiles|HostCheck", "HostInSAN|HostInSANOrCommonName|HostUnchecked"}
 
 // explains reports whether a line of apidiff says only that a moved type has its new package.
 func (m move) explains(line string) bool {

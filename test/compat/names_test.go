@@ -17,7 +17,7 @@ import (
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/internal/cli"
 	"kafka-retention-exporter/internal/doctor"
-	"kafka-retention-exporter/internal/protect/overview"
+	"kafka-retention-exporter/internal/query"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/tier"
 )
@@ -121,7 +121,7 @@ func (n names) addJSON(t *testing.T) {
 	n.addFields("json whatif", reflect.TypeFor[answers.WhatIf]())
 	n.addFields("json plan", reflect.TypeFor[answers.Plan]())
 	n.addFields("json doctor", reflect.TypeFor[doctor.Report]())
-	n.addFields("json protect status", reflect.TypeFor[overview.Overview]())
+	n.addFields("json protect status", reflect.TypeFor[query.ProtectStatus]())
 	// The types of this response are private. The exporter's tests keep the golden file current.
 	var forecasts any
 	must(t, json.Unmarshal(read(t, root+"/exporter/internal/api/testdata/forecasts.golden.json"), &forecasts))

@@ -19,7 +19,7 @@ import (
 
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/internal/app"
-	"kafka-retention-exporter/internal/protect/policy"
+	"kafka-retention-exporter/internal/engine/protect/policy"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/fakebroker"
 )

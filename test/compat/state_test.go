@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"kafka-retention-exporter/exporter"
-	"kafka-retention-exporter/internal/rollback"
-	"kafka-retention-exporter/internal/verdict"
+	"kafka-retention-exporter/internal/engine/rollback"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/memory"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"

@@ -12,7 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"kafka-retention-exporter/internal/threshold"
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/test/tier"
 )
 

@@ -91,7 +91,7 @@ func (a architecture) allows(pkg, imported string) bool {
 	case within(pkg, "answers", "memory", "collector/disk", "predictor/backtest"):
 		return !thirdParty
 	case within(imported, "github.com/twmb"):
-		return within(pkg, "collector", "internal/kafkaconn", writer)
+		return within(pkg, "collector", "internal/connection/kafkaconn", writer)
 	case within(imported, "github.com/prometheus/client_golang"):
 		return within(pkg, "exporter", "embedded", "internal/app")
 	}

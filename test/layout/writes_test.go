@@ -16,7 +16,7 @@ import (
 )
 
 // writer is the package that may write to Kafka.
-const writer = "internal/protect/admin"
+const writer = "internal/engine/protect/admin"
 
 // readOnly matches the requests and kadm methods that change no record, offset, config or ACL. Heartbeat keeps a
 // shard in its group.
@@ -69,7 +69,9 @@ func writesOf(t *testing.T, pkg string) (found []string) {
 
 func TestOnlyOnePackageWritesToKafka(t *testing.T) {
 	for pkg, paths := range productImports(t) {
-		hasClient := slices.ContainsFunc(paths, func(path string) bool { return within(path, "github.com/twmb", module+"/internal/kafkaconn") })
+		hasClient := slices.ContainsFunc(paths, func(path string) bool {
+			return within(path, "github.com/twmb", module+"/internal/connection/kafkaconn")
+		})
 		if hasClient && pkg != writer {
 			if found := writesOf(t, pkg); len(found) > 0 {
 				t.Errorf("%s uses %v, but only %s may write to Kafka", pkg, found, writer)

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"kafka-retention-exporter/internal/protect"
-	"kafka-retention-exporter/internal/protect/policy"
+	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/protect/policy"
 	"kafka-retention-exporter/model"
 )
 

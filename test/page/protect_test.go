@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/internal/protect"
+	"kafka-retention-exporter/internal/engine/protect"
 	"kafka-retention-exporter/model"
 )
 

@@ -12,8 +12,8 @@ import (
 
 	"kafka-retention-exporter/answers"
 	"kafka-retention-exporter/command"
-	"kafka-retention-exporter/internal/acl"
-	"kafka-retention-exporter/internal/diagnosis"
+	"kafka-retention-exporter/internal/connection/acl"
+	"kafka-retention-exporter/internal/connection/diagnosis"
 	"kafka-retention-exporter/internal/doctor"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/tier"

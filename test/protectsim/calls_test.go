@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"kafka-retention-exporter/internal/protect"
+	"kafka-retention-exporter/internal/engine/protect"
 	"kafka-retention-exporter/model"
 )
 

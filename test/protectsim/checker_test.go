@@ -8,10 +8,10 @@ import (
 	"strconv"
 	"strings"
 
-	"kafka-retention-exporter/internal/alertconfig"
-	"kafka-retention-exporter/internal/protect"
-	"kafka-retention-exporter/internal/protect/policy"
-	"kafka-retention-exporter/internal/verdict"
+	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/protect/policy"
+	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/model"
 )
 

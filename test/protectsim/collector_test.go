@@ -4,10 +4,10 @@ import (
 	"context"
 	"slices"
 
+	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/rollback"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/poll"
-	"kafka-retention-exporter/internal/protect"
-	"kafka-retention-exporter/internal/rollback"
-	"kafka-retention-exporter/internal/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )

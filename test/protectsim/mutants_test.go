@@ -20,7 +20,7 @@ type mutant struct {
 	edits     []edit
 }
 
-// edit replaces text that occurs once in a file, whose path is relative to internal/protect.
+// edit replaces text that occurs once in a file, whose path is relative to internal/engine/protect.
 type edit struct{ file, old, new string }
 
 var mutants = []mutant{
@@ -60,7 +60,7 @@ var mutants = []mutant{
 func (m mutant) sources(t *testing.T) map[string]string {
 	out := map[string]string{}
 	for _, e := range m.edits {
-		path, err := filepath.Abs(filepath.Join("../../internal/protect", e.file))
+		path, err := filepath.Abs(filepath.Join("../../internal/engine/protect", e.file))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -7,9 +7,9 @@ import (
 	"log/slog"
 	"time"
 
-	"kafka-retention-exporter/internal/protect"
-	"kafka-retention-exporter/internal/protect/policy"
-	"kafka-retention-exporter/internal/rollback"
+	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/protect/policy"
+	"kafka-retention-exporter/internal/engine/rollback"
 	"kafka-retention-exporter/model"
 )
 

@@ -6,8 +6,8 @@ import (
 	"math"
 	"testing"
 
-	"kafka-retention-exporter/internal/protect"
-	"kafka-retention-exporter/internal/verdict"
+	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 )
 

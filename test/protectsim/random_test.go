@@ -10,8 +10,8 @@ import (
 	"sync"
 	"testing"
 
-	"kafka-retention-exporter/internal/protect"
-	"kafka-retention-exporter/internal/protect/policy"
+	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/protect/policy"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/tier"
 )

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/internal/protect"
-	"kafka-retention-exporter/internal/protect/policy"
-	"kafka-retention-exporter/internal/verdict"
+	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/protect/policy"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/tier"
 )

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"testing"
 
-	"kafka-retention-exporter/internal/alertconfig"
-	"kafka-retention-exporter/internal/protect"
-	"kafka-retention-exporter/internal/verdict"
+	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/model"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/internal/protect/policy"
+	"kafka-retention-exporter/internal/engine/protect/policy"
 	"kafka-retention-exporter/model"
 )
 

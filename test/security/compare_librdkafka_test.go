@@ -1,6 +1,6 @@
 package security
 
-import "kafka-retention-exporter/internal/diagnosis"
+import "kafka-retention-exporter/internal/connection/diagnosis"
 
 // The beginnings of files.
 const (

@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"kafka-retention-exporter/internal/diagnosis"
+	"kafka-retention-exporter/internal/connection/diagnosis"
 	"kafka-retention-exporter/internal/doctor"
 	"kafka-retention-exporter/test/endtoend"
 	"kafka-retention-exporter/test/internal/harness"

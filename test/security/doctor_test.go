@@ -13,7 +13,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
-	"kafka-retention-exporter/internal/diagnosis"
+	"kafka-retention-exporter/internal/connection/diagnosis"
 	"kafka-retention-exporter/internal/doctor"
 	kafkatest "kafka-retention-exporter/test/kafka"
 )

@@ -20,7 +20,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl"
 
 	sasllogin "kafka-retention-exporter/collector/login"
-	"kafka-retention-exporter/internal/krb5test"
+	"kafka-retention-exporter/internal/connection/krb5test"
 	kafkatest "kafka-retention-exporter/test/kafka"
 	"kafka-retention-exporter/test/process"
 )

@@ -10,8 +10,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	documented "kafka-retention-exporter/internal/acl"
-	"kafka-retention-exporter/internal/diagnosis"
+	documented "kafka-retention-exporter/internal/connection/acl"
+	"kafka-retention-exporter/internal/connection/diagnosis"
 	"kafka-retention-exporter/test/endtoend"
 	kafkatest "kafka-retention-exporter/test/kafka"
 	"kafka-retention-exporter/test/tier"

@@ -21,8 +21,8 @@ import (
 	"kafka-retention-exporter/answers"
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/internal/app"
-	"kafka-retention-exporter/internal/protect/overview"
-	"kafka-retention-exporter/internal/protect/policy"
+	"kafka-retention-exporter/internal/engine/protect/policy"
+	"kafka-retention-exporter/internal/query"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/fakebroker"
 	"kafka-retention-exporter/test/internal/harness"
@@ -157,7 +157,7 @@ func TestCheckCountsAnExtendedTopicByItsOriginalRetention(t *testing.T) {
 		b.start("", rules)
 		b.fallBehind(55)
 		var forecasts struct {
-			Protect  overview.Overview
+			Protect  query.ProtectStatus
 			Verdicts []answers.Verdict
 			Pairs    []struct {
 				TimeToLoss float64 `json:"time_to_loss_seconds"`
@@ -197,7 +197,7 @@ func TestARestoreByProtectLeavesNoRaise(t *testing.T) {
 		var extended []bool
 		for range 20 {
 			var forecasts struct {
-				Protect overview.Overview
+				Protect query.ProtectStatus
 				Raises  []answers.Raise
 			}
 			if b.get("forecasts", &forecasts); len(forecasts.Raises) > 0 {

@@ -8,11 +8,10 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/answers"
-	"kafka-retention-exporter/exporter/internal/display"
 	"kafka-retention-exporter/exporter/internal/httpcache"
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/jsonstream"
-	"kafka-retention-exporter/internal/protect/overview"
+	"kafka-retention-exporter/internal/query"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -21,22 +20,22 @@ import (
 // If the loss time is null, "reason" explains why.
 type (
 	jsonReport struct {
-		Up               bool               `json:"up"`
-		ClusterID        string             `json:"cluster_id"`
-		LastPoll         any                `json:"last_poll"`
-		ForecastsUnknown map[string]int     `json:"forecasts_unknown"`
-		UnknownGroups    []jsonUnknown      `json:"unknown_groups"`
-		Hidden           jsonHidden         `json:"hidden"`
-		Problems         []jsonProblem      `json:"problems"`
-		Findings         []answers.Finding  `json:"findings"`
-		Raises           []answers.Raise    `json:"raises"`
-		Protect          *overview.Overview `json:"protect,omitempty"`
-		Verdicts         []answers.Verdict  `json:"verdicts"`
-		Pairs            []jsonPair         `json:"pairs"`
+		Up               bool                 `json:"up"`
+		ClusterID        string               `json:"cluster_id"`
+		LastPoll         any                  `json:"last_poll"`
+		ForecastsUnknown map[string]int       `json:"forecasts_unknown"`
+		UnknownGroups    []jsonUnknown        `json:"unknown_groups"`
+		Hidden           jsonHidden           `json:"hidden"`
+		Problems         []jsonProblem        `json:"problems"`
+		Findings         []answers.Finding    `json:"findings"`
+		Raises           []answers.Raise      `json:"raises"`
+		Protect          *query.ProtectStatus `json:"protect,omitempty"`
+		Verdicts         []answers.Verdict    `json:"verdicts"`
+		Pairs            []jsonPair           `json:"pairs"`
 	}
 	jsonHidden struct {
-		Topics display.NameList `json:"topics"`
-		Groups display.NameList `json:"groups"`
+		Topics view.NameList `json:"topics"`
+		Groups view.NameList `json:"groups"`
 	}
 	jsonUnknown struct {
 		Group  string `json:"consumergroup"`
@@ -117,16 +116,16 @@ func (s *Server) ServeForecasts(w http.ResponseWriter, req *http.Request) {
 func reportJSON(v *view.View, only selection) jsonReport {
 	out := jsonReport{
 		Up: v.Up(), LastPoll: nil,
-		ForecastsUnknown: map[string]int{}, UnknownGroups: []jsonUnknown{}, Hidden: jsonHidden{display.Truncate(nil), display.Truncate(nil)},
+		ForecastsUnknown: map[string]int{}, UnknownGroups: []jsonUnknown{}, Hidden: jsonHidden{view.Truncate(nil), view.Truncate(nil)},
 		Problems: []jsonProblem{}, Findings: answers.Findings(only.Findings(v.Findings)),
 		Raises: answers.Raises(only.Raises(v.Raises)),
 	}
 	if v.Protection != nil && v.Current() {
-		out.Protect = new(overview.New(v.Protection))
+		out.Protect = new(query.NewProtectStatus(v.Protection))
 	}
 	if v.Snapshot != nil {
 		out.ClusterID = v.Snapshot.ClusterID
-		out.Hidden = jsonHidden{display.Truncate(v.Snapshot.TopicsHidden), display.Truncate(v.Snapshot.GroupsHidden)}
+		out.Hidden = jsonHidden{view.Truncate(v.Snapshot.TopicsHidden), view.Truncate(v.Snapshot.GroupsHidden)}
 	}
 	if at, ok := v.LastSuccess.At(); ok {
 		out.LastPoll = instantJSON(at)
@@ -140,7 +139,7 @@ func reportJSON(v *view.View, only selection) jsonReport {
 	if v.Report != nil {
 		for _, group := range slices.Sorted(maps.Keys(v.Report.UnknownGroups)) {
 			if reason := v.Report.UnknownGroups[group]; only.unknownGroup(group, reason) {
-				out.UnknownGroups = append(out.UnknownGroups, jsonUnknown{display.LabelValue(group), reason.String()})
+				out.UnknownGroups = append(out.UnknownGroups, jsonUnknown{view.LabelValue(group), reason.String()})
 			}
 		}
 	}
@@ -154,7 +153,7 @@ func verdictsJSON(v *view.View, only selection) iter.Seq[answers.Verdict] {
 				continue
 			}
 			one := answers.NewVerdict(&v.Verdicts[i], v.Pair, v.Report.At)
-			one.Group, one.Topic = display.LabelValue(one.Group), display.LabelValue(one.Topic)
+			one.Group, one.Topic = view.LabelValue(one.Group), view.LabelValue(one.Topic)
 			if !yield(one) {
 				return
 			}
@@ -183,7 +182,7 @@ func pairsJSON(v *view.View, only selection) iter.Seq[jsonPair] {
 func problemJSON(p model.Problem) jsonProblem {
 	out := jsonProblem{
 		Stage: string(p.Stage), Cause: p.Cause, Count: max(1, p.Count), Detail: p.Detail,
-		Topic: display.LabelValue(p.Topic), Group: display.LabelValue(p.Group),
+		Topic: view.LabelValue(p.Topic), Group: view.LabelValue(p.Group),
 	}
 	if p.HasBroker {
 		out.Broker = p.Broker
@@ -193,7 +192,7 @@ func problemJSON(p model.Problem) jsonProblem {
 
 func pairJSON(f predictor.Forecast, polled model.Instant) jsonPair {
 	p := jsonPair{
-		Group: display.LabelValue(f.Key.Group), Topic: display.LabelValue(f.Key.Topic), Partition: f.Key.Partition,
+		Group: view.LabelValue(f.Key.Group), Topic: view.LabelValue(f.Key.Topic), Partition: f.Key.Partition,
 		Status: f.Status.String(), Urgency: f.Assess(polled).Urgency.String(), Unconsumed: maybeInstantJSON(f.Unconsumed.Deadline),
 		State: enumJSON(f.State), Reason: enumJSON(f.Reason), Basis: f.Basis.Names(), Rule: enumJSON(f.Rule),
 		Committed: valueJSON(f.Position), Lag: valueJSON(f.Lag), Used: numberJSON(f.Used),

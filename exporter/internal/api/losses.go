@@ -3,8 +3,8 @@ package api
 import (
 	"net/http"
 
-	"kafka-retention-exporter/exporter/internal/display"
-	"kafka-retention-exporter/internal/verdict"
+	"kafka-retention-exporter/exporter/internal/view"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -71,7 +71,7 @@ func (s *Server) ServeLosses(w http.ResponseWriter, req *http.Request) {
 		}
 		seen[r.Group] = true
 		if command := verdict.RewindCommand(r.Group, v.Report.Losses); command != "" {
-			body.Rewinds = append(body.Rewinds, jsonRewind{display.LabelValue(r.Group), command})
+			body.Rewinds = append(body.Rewinds, jsonRewind{view.LabelValue(r.Group), command})
 		}
 	}
 	respond(w, req, body)
@@ -79,17 +79,17 @@ func (s *Server) ServeLosses(w http.ResponseWriter, req *http.Request) {
 
 func lossJSON(r predictor.LossRecord) jsonLoss {
 	out := jsonLoss{
-		ID: r.ID, Group: display.LabelValue(r.Group), Topic: display.LabelValue(r.Topic), Partition: r.Partition,
-		At: instantJSON(r.At), Updated: instantJSON(r.Updated), Evidence: display.Evidence(r),
+		ID: r.ID, Group: view.LabelValue(r.Group), Topic: view.LabelValue(r.Topic), Partition: r.Partition,
+		At: instantJSON(r.At), Updated: instantJSON(r.Updated), Evidence: view.Evidence(r),
 		Deleted: jsonDeleted{
 			jsonRange: jsonRange{r.Deleted.From, r.Deleted.To, r.Lost},
-			FromTime:  maybeInstantJSON(display.RecordTime(r.FromTime)), ToTime: maybeInstantJSON(display.RecordTime(r.ToTime)),
+			FromTime:  maybeInstantJSON(view.RecordTime(r.FromTime)), ToTime: maybeInstantJSON(view.RecordTime(r.ToTime)),
 		},
 	}
 	if skipped := rangeJSON(r.Skipped); skipped != nil {
 		out.Skipped = &jsonSkipped{
 			jsonRange: *skipped, Uncertain: r.MaybeRead, Readable: rangeJSON(r.Readable), ReadableUntil: maybeInstantJSON(r.ReadableUntil),
-			Expired: r.Expired, Rewound: r.Rewound, Rewind: display.RewindCommand(r),
+			Expired: r.Expired, Rewound: r.Rewound, Rewind: view.RewindCommand(r),
 		}
 	}
 	return out

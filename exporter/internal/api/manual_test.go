@@ -10,12 +10,12 @@ import (
 
 	"kafka-retention-exporter/answers"
 	"kafka-retention-exporter/docs"
-	"kafka-retention-exporter/internal/protect/overview"
+	"kafka-retention-exporter/internal/query"
 )
 
 func TestManualDescribesEveryField(t *testing.T) {
 	verdict, pair := reflect.TypeFor[answers.Verdict](), reflect.TypeFor[jsonPair]()
-	protect := reflect.TypeFor[overview.Overview]()
+	protect := reflect.TypeFor[query.ProtectStatus]()
 	for _, c := range []struct {
 		page, heading string
 		fields        []string

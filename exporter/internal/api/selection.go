@@ -5,11 +5,10 @@ import (
 	"net/http"
 	"slices"
 
-	"kafka-retention-exporter/exporter/internal/display"
 	"kafka-retention-exporter/exporter/internal/view"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/internal/query"
-	"kafka-retention-exporter/internal/verdict"
 	"kafka-retention-exporter/predictor"
 )
 
@@ -43,7 +42,7 @@ func readSelection(req *http.Request) (s selection, err error) {
 
 // names matches the names as the response has them. An empty topic is unknown, and may be any.
 func (s selection) names(group, topic string) bool {
-	return s.SelectsGroup(display.LabelValue(group)) && s.Selects("", display.LabelValue(topic))
+	return s.SelectsGroup(view.LabelValue(group)) && s.Selects("", view.LabelValue(topic))
 }
 
 // urgency reports whether the urgency of the pair with this index is selected.

@@ -3,9 +3,8 @@ package eventlog
 import (
 	"log/slog"
 
-	"kafka-retention-exporter/exporter/internal/display"
 	"kafka-retention-exporter/exporter/internal/view"
-	"kafka-retention-exporter/internal/acl"
+	"kafka-retention-exporter/internal/connection/acl"
 )
 
 // aclLog logs each missing ACL once, at the first poll that shows it.
@@ -28,7 +27,7 @@ func (l *aclLog) update(logger *slog.Logger, s *view.State) {
 		}
 		args := []any{"acl", a.Name, "count", denial.Count}
 		if len(denial.Names) > 0 {
-			args = append(args, "names", display.Truncate(denial.Names))
+			args = append(args, "names", view.Truncate(denial.Names))
 		}
 		logger.Warn("Missing ACL", append(args, "impact", a.Impact)...)
 		l.logged[a] = true

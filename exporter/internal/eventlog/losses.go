@@ -4,7 +4,7 @@ import (
 	"log/slog"
 	"slices"
 
-	"kafka-retention-exporter/exporter/internal/display"
+	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -49,7 +49,7 @@ func (l *Losses) MarkLogged(records []predictor.LossRecord) {
 
 func lossAttributes(r predictor.LossRecord) []any {
 	out := []any{
-		"id", r.ID, "group", r.Group, "topic", r.Topic, "partition", r.Partition, "evidence", display.Evidence(r),
+		"id", r.ID, "group", r.Group, "topic", r.Topic, "partition", r.Partition, "evidence", view.Evidence(r),
 		"lost", r.Lost, "deleted_from", int64(r.Deleted.From), "deleted_to", int64(r.Deleted.To),
 	}
 	if r.FromTime != 0 {
@@ -67,7 +67,7 @@ func lossAttributes(r predictor.LossRecord) []any {
 	if until, ok := r.ReadableUntil.Get(); ok {
 		out = append(out, "readable_until", until.String())
 	}
-	if command := display.RewindCommand(r); command != "" {
+	if command := view.RewindCommand(r); command != "" {
 		out = append(out, "rewind_command", command)
 	}
 	return out

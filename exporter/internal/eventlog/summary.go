@@ -5,9 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"kafka-retention-exporter/exporter/internal/display"
 	"kafka-retention-exporter/exporter/internal/view"
-	"kafka-retention-exporter/internal/acl"
+	"kafka-retention-exporter/internal/connection/acl"
 	"kafka-retention-exporter/internal/coverage"
 	"kafka-retention-exporter/model"
 )
@@ -45,7 +44,7 @@ func summaryAttributes(s *view.State) []any {
 		{"reduced_by_basis", c.ByBasis.String()},
 		{"none_by_reason", c.ByReason.String()},
 		{"unknown_groups", c.UnknownGroups.String()},
-		{"named_groups_not_found", display.Truncate(c.NamedNotFound).String()},
+		{"named_groups_not_found", view.Truncate(c.NamedNotFound).String()},
 		{"platform_lacks", strings.Join(c.Lacks, ", ")},
 	} {
 		if optional.value != "" {

@@ -3,7 +3,6 @@ package metrics
 import (
 	"strconv"
 
-	"kafka-retention-exporter/exporter/internal/display"
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/model"
 )
@@ -43,7 +42,7 @@ func addCluster(out sampleSet, v *view.View) {
 		return
 	}
 	if id := v.Snapshot.ClusterID; id != "" {
-		out.add(clusterInfo, 1, out.labels("cluster_id", display.LabelValue(id)))
+		out.add(clusterInfo, 1, out.labels("cluster_id", view.LabelValue(id)))
 	}
 	out.add(groupCount, float64(v.Snapshot.GroupsSeen), out.labels("kind", "seen"))
 	out.add(groupCount, float64(watchedGroups(v.Snapshot)), out.labels("kind", "watched"))

@@ -3,7 +3,6 @@ package metrics
 import (
 	"slices"
 
-	"kafka-retention-exporter/exporter/internal/display"
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -39,7 +38,7 @@ type exception struct {
 // addPair takes the pairs in report order.
 func (e *exceptions) addPair(f *predictor.Forecast) {
 	if at := f.Unconsumed.Deadline.Or(model.Forever); at != model.Forever {
-		e.add(f.Key, exception{groupUnconsumed, "status", f.Status.String(), display.UnixSeconds(at)})
+		e.add(f.Key, exception{groupUnconsumed, "status", f.Status.String(), view.UnixSeconds(at)})
 	}
 	if reason, ok := f.Missing(e.view.Report.At); ok && e.reached {
 		e.add(f.Key, exception{forecastMissing, "reason", reason.String(), 1})

@@ -4,7 +4,6 @@ import (
 	"iter"
 	"strconv"
 
-	"kafka-retention-exporter/exporter/internal/display"
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -77,7 +76,7 @@ const noPartition = -1
 
 // pairLabelSet returns the labels of a pair's series.
 func pairLabelSet(out sampleSet, key model.PairKey) labelSet {
-	group, topic, partition := display.LabelValue(key.Group), display.LabelValue(key.Topic), ""
+	group, topic, partition := view.LabelValue(key.Group), view.LabelValue(key.Topic), ""
 	if out.opts.ByTopic {
 		return out.labels("consumergroup", group, "topic", topic)
 	}
@@ -136,7 +135,7 @@ func addPair(out sampleSet, v *view.View, f *predictor.Forecast, labels labelSet
 		out.add(groupUnsubscribed, 1, labels)
 	}
 	if age, stale := f.StaleAge.Get(); stale {
-		out.add(groupStaleOffset, display.UnixSeconds(v.Report.At.Add(-age)), labels)
+		out.add(groupStaleOffset, view.UnixSeconds(v.Report.At.Add(-age)), labels)
 	}
 	out.add(groupLost, float64(f.LostOffsets), labels)
 	if f.SkippedOffsets > 0 {
@@ -153,7 +152,7 @@ func addOffsetsExpiry(out sampleSet, v *view.View) {
 	for name, outlook := range sortedByKey(v.Report.Groups) {
 		at, ok := v.Snapshot.Groups[name].OffsetsRead.At()
 		if ok && v.IsFresh(at) {
-			out.addTime(groupExpiry, outlook.OffsetsExpire, out.labels("consumergroup", display.LabelValue(name)))
+			out.addTime(groupExpiry, outlook.OffsetsExpire, out.labels("consumergroup", view.LabelValue(name)))
 		}
 	}
 }
@@ -164,7 +163,7 @@ func addExternalTimestamps(out sampleSet, v *view.View) {
 		return
 	}
 	for name, g := range groupsWhere(v.Snapshot, func(g model.Group) bool { return g.Kind == model.KindExternal }) {
-		out.addTime(groupExternalTimestamp, g.Told, out.labels("consumergroup", display.LabelValue(name)))
+		out.addTime(groupExternalTimestamp, g.Told, out.labels("consumergroup", view.LabelValue(name)))
 	}
 }
 

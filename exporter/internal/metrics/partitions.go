@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strconv"
 
-	"kafka-retention-exporter/exporter/internal/display"
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/fold"
 	"kafka-retention-exporter/model"
@@ -42,7 +41,7 @@ func addPartitions(out sampleSet, v *view.View) {
 	keys = slices.DeleteFunc(keys, func(k model.PartitionKey) bool { return !v.Snapshot.Portion.Owns(k.Topic) })
 	first := 0 // of the topic's keys
 	for i, key := range keys {
-		switch topic := display.LabelValue(key.Topic); {
+		switch topic := view.LabelValue(key.Topic); {
 		case !out.opts.ByTopic:
 			addPartition(out, v.Partition(v.Snapshot.Partitions[key]), out.labels("topic", topic, "partition", strconv.Itoa(int(key.Partition))))
 		case i+1 == len(keys) || keys[i+1].Topic != key.Topic:

@@ -3,10 +3,9 @@ package metrics
 import (
 	"math"
 
-	"kafka-retention-exporter/exporter/internal/display"
 	"kafka-retention-exporter/exporter/internal/view"
-	"kafka-retention-exporter/internal/alertconfig"
-	"kafka-retention-exporter/internal/protect"
+	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/model"
 )
 
@@ -67,7 +66,7 @@ func changeReasons() []protect.Reason {
 }
 
 func addExtension(out sampleSet, t *protect.TopicStatus) {
-	topic := out.labels("topic", display.LabelValue(t.Topic))
+	topic := out.labels("topic", view.LabelValue(t.Topic))
 	out.addTime(extensionStart, model.Known(t.Start), topic)
 	out.addTime(extensionEnd, model.Known(t.End), topic)
 	addInt(out, extensionExtra, t.ExtraBytes, topic)
@@ -96,7 +95,7 @@ func addProtectProblems(out sampleSet, problems []protect.Problem, settings aler
 				continue
 			}
 			seen[id] = true
-			severity, owner := display.Routing(p, settings)
+			severity, owner := view.Routing(p, settings)
 			topicAlert{"ProtectFailing", p.Topic, p.Group, severity, owner, string(p.Reason), p.Message}.addTo(out)
 		}
 	}

@@ -13,9 +13,9 @@ import (
 	"kafka-retention-exporter/exporter/internal/exportertest"
 	"kafka-retention-exporter/exporter/internal/metrics"
 	"kafka-retention-exporter/exporter/internal/view"
-	"kafka-retention-exporter/internal/alertconfig"
-	"kafka-retention-exporter/internal/protect"
-	"kafka-retention-exporter/internal/rollback"
+	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/rollback"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/model"
 )
 

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strconv"
 
-	"kafka-retention-exporter/exporter/internal/display"
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -54,7 +53,7 @@ func addReplicas(out sampleSet, v *view.View) {
 		return
 	}
 	for _, key := range slices.SortedFunc(maps.Keys(local.Replicas), model.PartitionKey.Compare) {
-		labels := out.labels("broker", strconv.Itoa(int(local.ID)), "topic", display.LabelValue(key.Topic), "partition", strconv.Itoa(int(key.Partition)))
+		labels := out.labels("broker", strconv.Itoa(int(local.ID)), "topic", view.LabelValue(key.Topic), "partition", strconv.Itoa(int(key.Partition)))
 		outlook, known := v.Report.Replicas[key]
 		if !known { // the topic is not monitored
 			continue

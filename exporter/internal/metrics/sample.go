@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"kafka-retention-exporter/exporter/internal/display"
+	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/model"
 )
 
@@ -66,7 +66,7 @@ func addInt[T ~int64](s sampleSet, f *family, m model.Maybe[T], l labelSet) {
 // addTime adds a sample in Unix seconds unless the time is unknown.
 func (s sampleSet) addTime(f *family, m model.Maybe[model.Instant], l labelSet) {
 	if t, ok := m.Get(); ok {
-		s.add(f, display.UnixSeconds(t), l)
+		s.add(f, view.UnixSeconds(t), l)
 	}
 }
 

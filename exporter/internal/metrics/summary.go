@@ -1,7 +1,6 @@
 package metrics
 
 import (
-	"kafka-retention-exporter/exporter/internal/display"
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/model"
 )
@@ -43,6 +42,6 @@ func addEffectiveRetention(out sampleSet, v *view.View, configs map[string]topic
 			}
 			keys = all
 		}
-		addPartition(out, view.Partition{EffectiveRetention: topicStorage(v, keys).EffectiveRetention}, out.labels("topic", display.LabelValue(topic)))
+		addPartition(out, view.Partition{EffectiveRetention: topicStorage(v, keys).EffectiveRetention}, out.labels("topic", view.LabelValue(topic)))
 	}
 }

@@ -4,9 +4,8 @@ import (
 	"math"
 	"strings"
 
-	"kafka-retention-exporter/exporter/internal/display"
 	"kafka-retention-exporter/exporter/internal/view"
-	"kafka-retention-exporter/internal/alertconfig"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 )
 
 // maxMessage is in bytes, as for a verdict's message.
@@ -21,8 +20,8 @@ type topicAlert struct {
 
 func (a topicAlert) addTo(out sampleSet) {
 	out.add(verdictAlert, math.Inf(1), out.labels(
-		"alert", a.name, "consumergroup", display.LabelValue(a.group), "topic", display.LabelValue(a.topic), "severity", string(a.severity),
-		"owner", display.LabelValue(a.owner), "status", "", "reason", a.reason, "message", messageLabel(a.message, "")))
+		"alert", a.name, "consumergroup", view.LabelValue(a.group), "topic", view.LabelValue(a.topic), "severity", string(a.severity),
+		"owner", view.LabelValue(a.owner), "status", "", "reason", a.reason, "message", messageLabel(a.message, "")))
 }
 
 func addRaises(out sampleSet, v *view.View) {

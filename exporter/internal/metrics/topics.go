@@ -5,7 +5,6 @@ import (
 	"strconv"
 
 	"kafka-retention-exporter/advice"
-	"kafka-retention-exporter/exporter/internal/display"
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -53,7 +52,7 @@ func addTopics(out sampleSet, v *view.View) {
 		addEffectiveRetention(out, v, configs)
 	}
 	for name, a := range sortedByKey(configs) {
-		topic := out.labels("topic", display.LabelValue(name))
+		topic := out.labels("topic", view.LabelValue(name))
 		out.add(topicRetention, a.seconds, topic)
 		out.add(topicRetentionBytes, a.bytes, topic)
 		if out.serves(topicInfo) {
@@ -86,7 +85,7 @@ func addFindings(out sampleSet, findings []advice.Finding) {
 			}
 			f.Topic, seen[f.Kind] = "", true
 		}
-		out.add(topicFinding, 1, out.labels("topic", display.LabelValue(f.Topic), "finding", f.Kind.String()))
+		out.add(topicFinding, 1, out.labels("topic", view.LabelValue(f.Topic), "finding", f.Kind.String()))
 	}
 }
 
@@ -147,7 +146,7 @@ func addBases(out sampleSet, v *view.View) {
 	}
 	for topic, basis := range sortedByKey(byTopic) {
 		for _, name := range basis.Names() {
-			out.add(topicBasis, 1, out.labels("topic", display.LabelValue(topic), "basis", name))
+			out.add(topicBasis, 1, out.labels("topic", view.LabelValue(topic), "basis", name))
 		}
 	}
 }

@@ -4,10 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"kafka-retention-exporter/exporter/internal/display"
 	"kafka-retention-exporter/exporter/internal/view"
-	"kafka-retention-exporter/internal/alertconfig"
-	"kafka-retention-exporter/internal/verdict"
+	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/model"
 )
 
@@ -61,8 +60,8 @@ func severityLabel(out sampleSet, s verdict.Severity) labelSet {
 }
 
 func addVerdict(out sampleSet, v *verdict.Verdict, messages map[*verdict.Text]labelID) {
-	subject := out.labels("consumergroup", display.LabelValue(v.Group), "topic", display.LabelValue(v.Topic))
-	owner := display.LabelValue(v.Owner)
+	subject := out.labels("consumergroup", view.LabelValue(v.Group), "topic", view.LabelValue(v.Topic))
+	owner := view.LabelValue(v.Owner)
 	if v.Severity != "" {
 		out.add(verdictSeverity, float64(v.Severity.Rank()), out.with(subject, "risk", string(v.Risk), "cause", string(v.Cause), "owner", owner))
 		out.addTime(verdictDeadline, v.Deadline, subject)
@@ -74,7 +73,7 @@ func addVerdict(out sampleSet, v *verdict.Verdict, messages map[*verdict.Text]la
 			message = out.id("message", strings.ToValidUTF8(a.Text.Message(), "?"))
 			messages[a.Text] = message
 		}
-		out.add(verdictAlert, display.UnixSeconds(a.Deadline.Or(model.Forever)), out.with(slices.Concat(subject, labelSet{message}),
+		out.add(verdictAlert, view.UnixSeconds(a.Deadline.Or(model.Forever)), out.with(slices.Concat(subject, labelSet{message}),
 			"alert", string(a.Name), "severity", string(a.Severity), "owner", owner, "status", a.Status, "reason", a.Reason))
 	}
 }

@@ -3,7 +3,6 @@ package metrics
 import (
 	"strconv"
 
-	"kafka-retention-exporter/exporter/internal/display"
 	"kafka-retention-exporter/exporter/internal/view"
 )
 
@@ -22,7 +21,7 @@ func addVolumes(out sampleSet, v *view.View) {
 		if !ok || !v.VolumeFresh(vol) {
 			continue
 		}
-		labels := out.labels("broker", strconv.Itoa(int(vol.Broker)), "dir", display.LabelValue(vol.Dir))
+		labels := out.labels("broker", strconv.Itoa(int(vol.Broker)), "dir", view.LabelValue(vol.Dir))
 		out.add(volumeFree, float64(free), labels)
 		out.addTime(volumeFull, vol.Full, labels)
 	}

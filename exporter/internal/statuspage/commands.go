@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/advice"
-	"kafka-retention-exporter/internal/protect"
-	"kafka-retention-exporter/internal/verdict"
+	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/verdict"
 )
 
 // configChange is the data of the template "change", which follows commands that change topic configs.

@@ -2,9 +2,9 @@ package statuspage
 
 import (
 	"kafka-retention-exporter/exporter/internal/view"
+	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/human"
-	"kafka-retention-exporter/internal/protect"
-	"kafka-retention-exporter/internal/verdict"
 	"kafka-retention-exporter/predictor"
 )
 

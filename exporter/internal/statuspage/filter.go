@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/exporter/internal/view"
-	"kafka-retention-exporter/internal/verdict"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )

@@ -5,7 +5,7 @@ import (
 	"math"
 	"strings"
 
-	"kafka-retention-exporter/exporter/internal/display"
+	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 )
@@ -64,7 +64,7 @@ func limitText[T any](m model.Maybe[T], text func(T) string) string {
 func percentText(ratio float64) string { return fmt.Sprintf("%.0f%%", ratio*100) }
 
 // nameText returns a name as the metrics label it, with its invisible characters escaped.
-func nameText(name string) string { return human.Escape(display.LabelValue(name)) }
+func nameText(name string) string { return human.Escape(view.LabelValue(name)) }
 
 // nameParts splits a name after its first dots, where browsers would not wrap it otherwise.
 func nameParts(name string) []string { return strings.SplitAfterN(name, ".", 10) }

@@ -8,8 +8,8 @@ import (
 	"strconv"
 
 	"kafka-retention-exporter/advice"
-	"kafka-retention-exporter/exporter/internal/display"
-	"kafka-retention-exporter/internal/verdict"
+	"kafka-retention-exporter/exporter/internal/view"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 )
 
@@ -87,7 +87,7 @@ func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
 
 // whyMissing says why the exporter does not know a group, and where to look for it.
 func (s scene) whyMissing(name string) string {
-	isIt := func(other string) bool { return other == name || display.LabelValue(other) == name }
+	isIt := func(other string) bool { return other == name || view.LabelValue(other) == name }
 	switch {
 	case name == "":
 		return "The address names no group. Use group?name=GROUP."

@@ -4,8 +4,8 @@ import (
 	"net/http"
 	"slices"
 
-	"kafka-retention-exporter/internal/alertconfig"
-	"kafka-retention-exporter/internal/verdict"
+	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/predictor"
 )
 

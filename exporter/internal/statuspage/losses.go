@@ -5,10 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"kafka-retention-exporter/exporter/internal/display"
 	"kafka-retention-exporter/exporter/internal/view"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/human"
-	"kafka-retention-exporter/internal/verdict"
 	"kafka-retention-exporter/predictor"
 )
 
@@ -52,8 +51,8 @@ func (s scene) lossTable(records []predictor.LossRecord, limit int, cards []card
 		table.Rows = append(table.Rows, lossRow{
 			At: formatTime(r.At), Group: nameText(r.Group), Topic: nameText(r.Topic), Partition: r.Partition,
 			GroupURL: groupURL(r.Group), URL: pairURL(r.Key()),
-			Evidence: display.Evidence(r), Lost: human.Count(r.Lost, "record"), Deleted: rangeText(r.Deleted),
-			FromTime: formatMaybeTime(display.RecordTime(r.FromTime)), ToTime: formatMaybeTime(display.RecordTime(r.ToTime)),
+			Evidence: view.Evidence(r), Lost: human.Count(r.Lost, "record"), Deleted: rangeText(r.Deleted),
+			FromTime: formatMaybeTime(view.RecordTime(r.FromTime)), ToTime: formatMaybeTime(view.RecordTime(r.ToTime)),
 			Skipped: human.Count(r.Skipped.Len(), "record"), SkippedRange: rangeText(r.Skipped), MaybeRead: r.MaybeRead, Expired: r.Expired, Rewound: r.Rewound,
 			Readable: rangeText(r.Readable), ReadableUntil: formatMaybeTime(r.ReadableUntil),
 		})

@@ -7,8 +7,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"kafka-retention-exporter/exporter/internal/display"
 	"kafka-retention-exporter/exporter/internal/exportertest"
+	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -62,7 +62,7 @@ func TestASkipThatMayBeReadingIsMarked(t *testing.T) {
 }
 
 func TestLossesAreFoundByGroupIDOrLabelValue(t *testing.T) {
-	label := display.LabelValue("a\xff")
+	label := view.LabelValue("a\xff")
 	withLosses(t, []string{"a\xfe", "a\xff"}, func(get func(string) string) {
 		for _, name := range []string{"a\xff", label} {
 			query := "?group=" + url.QueryEscape(name)

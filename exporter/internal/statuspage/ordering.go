@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"kafka-retention-exporter/internal/verdict"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 )
 

@@ -19,8 +19,8 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/exporter/internal/httpcache"
 	"kafka-retention-exporter/exporter/internal/view"
+	"kafka-retention-exporter/internal/engine/protect"
 	"kafka-retention-exporter/internal/human"
-	"kafka-retention-exporter/internal/protect"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )

@@ -5,8 +5,8 @@ import (
 	"strconv"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/human"
-	"kafka-retention-exporter/internal/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"kafka-retention-exporter/exporter/internal/display"
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
@@ -34,10 +33,10 @@ func problemRows(s *view.State) (out []problemRow) {
 // without an error.
 func hiddenProblems(s *model.Snapshot) (out []problemRow) {
 	if n := len(s.TopicsHidden); n > 0 {
-		out = append(out, problemRow{Cause: "hidden topics", Count: n, Detail: "their consumers are not monitored because the Describe ACL is missing: " + display.Truncate(s.TopicsHidden).String()})
+		out = append(out, problemRow{Cause: "hidden topics", Count: n, Detail: "their consumers are not monitored because the Describe ACL is missing: " + view.Truncate(s.TopicsHidden).String()})
 	}
 	if n := len(s.GroupsHidden); n > 0 {
-		out = append(out, problemRow{Cause: "hidden groups", Count: n, Detail: "their committed offsets are unknown because the Describe ACL is missing: " + display.Truncate(s.GroupsHidden).String()})
+		out = append(out, problemRow{Cause: "hidden groups", Count: n, Detail: "their committed offsets are unknown because the Describe ACL is missing: " + view.Truncate(s.GroupsHidden).String()})
 	}
 	return out
 }

@@ -6,12 +6,12 @@ import (
 	"slices"
 	"strings"
 
-	"kafka-retention-exporter/exporter/internal/display"
-	"kafka-retention-exporter/internal/alertconfig"
+	"kafka-retention-exporter/exporter/internal/view"
+	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/rollback"
+	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/internal/human"
-	"kafka-retention-exporter/internal/protect"
-	"kafka-retention-exporter/internal/rollback"
-	"kafka-retention-exporter/internal/verdict"
 )
 
 // Limits of the section. A page for one topic shows that topic.
@@ -168,7 +168,7 @@ func (s scene) topicFacts(group string) map[string]*topicFacts {
 
 // higher returns the severity of a problem's alert if that is above the given one.
 func (s scene) higher(severity verdict.Severity, p protect.Problem) verdict.Severity {
-	if own, _ := display.Routing(p, s.Settings); own.Rank() > severity.Rank() {
+	if own, _ := view.Routing(p, s.Settings); own.Rank() > severity.Rank() {
 		return own
 	}
 	return severity

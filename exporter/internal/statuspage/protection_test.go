@@ -14,8 +14,8 @@ import (
 	"kafka-retention-exporter/exporter/internal/exportertest"
 	"kafka-retention-exporter/exporter/internal/statuspage"
 	"kafka-retention-exporter/exporter/internal/view"
-	"kafka-retention-exporter/internal/protect"
-	"kafka-retention-exporter/internal/rollback"
+	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/rollback"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )

@@ -9,11 +9,10 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/advice"
-	"kafka-retention-exporter/exporter/internal/display"
 	"kafka-retention-exporter/exporter/internal/view"
-	"kafka-retention-exporter/internal/alertconfig"
+	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/internal/fold"
-	"kafka-retention-exporter/internal/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -136,7 +135,7 @@ func resolveGroup(topics []*row, name string) string {
 		return name
 	}
 	for _, r := range topics {
-		if display.LabelValue(r.Group) == name || nameText(r.Group) == name {
+		if view.LabelValue(r.Group) == name || nameText(r.Group) == name {
 			return r.Group
 		}
 	}

@@ -3,8 +3,8 @@ package statuspage
 import (
 	"cmp"
 
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/human"
-	"kafka-retention-exporter/internal/verdict"
 	"kafka-retention-exporter/model"
 )
 

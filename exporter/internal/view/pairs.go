@@ -3,8 +3,7 @@ package view
 import (
 	"math"
 
-	"kafka-retention-exporter/exporter/internal/display"
-	"kafka-retention-exporter/internal/verdict"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -52,7 +51,7 @@ func (v *View) Losses(group, topic string) (out []predictor.LossRecord) {
 		return nil
 	}
 	for _, r := range v.Report.Losses {
-		if (group == "" || r.Group == group || display.LabelValue(r.Group) == group) && (topic == "" || r.Topic == topic) && len(out) < predictor.MaxLossRecords {
+		if (group == "" || r.Group == group || LabelValue(r.Group) == group) && (topic == "" || r.Topic == topic) && len(out) < predictor.MaxLossRecords {
 			out = append(out, r)
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/advice"
-	"kafka-retention-exporter/internal/verdict"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 )
 

@@ -3,8 +3,8 @@ package view
 import (
 	"slices"
 
-	"kafka-retention-exporter/internal/alertconfig"
-	"kafka-retention-exporter/internal/verdict"
+	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )

@@ -1,0 +1,138 @@
+package admin
+
+import (
+	"context"
+	"maps"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kafka-retention-exporter/internal/connection/kafkaconn"
+	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/model"
+	kafkatest "kafka-retention-exporter/test/kafka"
+)
+
+// cluster is a fake or a real one. Each test names its own state topic.
+type cluster struct {
+	*kafkatest.Ops
+	addresses []string
+	fake      *kfake.Cluster // nil for a real one
+}
+
+func newFake(t *testing.T, options ...kfake.Opt) *cluster {
+	t.Helper()
+	fake, err := kfake.NewCluster(options...)
+	must(t, err)
+	t.Cleanup(fake.Close)
+	ops, err := kafkatest.NewOps(fake.ListenAddrs())
+	must(t, err)
+	t.Cleanup(ops.Close)
+	return &cluster{ops, fake.ListenAddrs(), fake}
+}
+
+func (k *cluster) client(t *testing.T, stateTopic string) *Client {
+	t.Helper()
+	connector, err := kafkaconn.New(kafkaconn.Config{Brokers: k.addresses, BrokerDeadline: time.Minute, MaxResponseBytes: kafkaconn.DefaultMaxResponseBytes})
+	must(t, err)
+	c := New(connector, stateTopic)
+	t.Cleanup(c.Close)
+	return c
+}
+
+func (k *cluster) createState(t *testing.T, name string) {
+	t.Helper()
+	must(t, k.CreateTopic(within(t, time.Minute), kafkatest.Topic{Name: name, Configs: map[string]string{"cleanup.policy": "compact"}}))
+}
+
+// acquired returns a client that may commit, and that has read want.
+func (k *cluster) acquired(t *testing.T, stateTopic string, want map[string]string) *Client {
+	t.Helper()
+	c := k.client(t, stateTopic)
+	got, err := c.Acquire(within(t, time.Minute))
+	if err != nil || !equal(got, want) {
+		t.Fatalf("acquired %q, %v; want %q", got, err, want)
+	}
+	return c
+}
+
+// respond replaces the responses of one API.
+func respond[R kmsg.Response](k *cluster, key kmsg.Key, fill func(kmsg.Request, R)) {
+	k.fake.ControlKey(key.Int16(), func(request kmsg.Request) (kmsg.Response, error, bool) {
+		k.fake.KeepControl()
+		response := request.ResponseKind().(R)
+		fill(request, response)
+		return response, nil, true
+	})
+}
+
+// observe calls see before each request is served.
+func (k *cluster) observe(see func(kmsg.Request)) {
+	k.fake.Control(func(request kmsg.Request) (kmsg.Response, error, bool) {
+		k.fake.KeepControl()
+		see(request)
+		return nil, nil, false
+	})
+}
+
+func refuseAlter(k *cluster, code *kerr.Error, message string) {
+	respond(k, kmsg.IncrementalAlterConfigs, func(_ kmsg.Request, r *kmsg.IncrementalAlterConfigsResponse) {
+		r.Resources = []kmsg.IncrementalAlterConfigsResponseResource{{ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: "orders", ErrorCode: code.Code, ErrorMessage: &message}}
+	})
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func wantError(t *testing.T, err error, text string) {
+	t.Helper()
+	if err == nil || !strings.Contains(err.Error(), text) {
+		t.Errorf("got error %v, want %q", err, text)
+	}
+}
+
+func within(t *testing.T, d time.Duration) context.Context {
+	ctx, cancel := context.WithTimeout(t.Context(), d)
+	t.Cleanup(cancel)
+	return ctx
+}
+
+// eventually waits for brokers, which apply changes and write markers after they respond.
+func eventually(t *testing.T, what string, done func() bool) {
+	t.Helper()
+	for deadline := time.Now().Add(time.Minute); !done(); time.Sleep(10 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			t.Fatalf("waited in vain for %s", what)
+		}
+	}
+}
+
+func equal(got map[string][]byte, want map[string]string) bool {
+	return maps.EqualFunc(got, want, func(a []byte, b string) bool { return string(a) == b })
+}
+
+func awaitLoad(t *testing.T, c *Client, want map[string]string) {
+	t.Helper()
+	eventually(t, "the committed values", func() bool {
+		got, err := c.Load(within(t, time.Minute))
+		return err == nil && equal(got, want)
+	})
+}
+
+func one(key, value string) map[string][]byte { return map[string][]byte{key: []byte(value)} }
+
+func override(value int64) protect.Setting {
+	return protect.Setting{Value: value, Source: model.SourceTopic}
+}
+
+func change(topic string, key protect.Key, to protect.Setting) map[string]map[protect.Key]protect.Setting {
+	return map[string]map[protect.Key]protect.Setting{topic: {key: to}}
+}

@@ -1,0 +1,107 @@
+package protect
+
+import (
+	"errors"
+	"maps"
+	"slices"
+
+	"kafka-retention-exporter/internal/engine/rollback"
+	"kafka-retention-exporter/model"
+)
+
+// configs are both keys of a topic.
+type configs map[Key]Config
+
+var errDisagree = errors.New("its replicas have different limits")
+
+// agreed returns the configs on which the replicas agree, with the shortest default. mixed is set if they inherit
+// different values.
+func (d Description) agreed() (out configs, mixed bool, err error) {
+	if d.Err != nil {
+		return nil, false, d.Err
+	}
+	for _, broker := range slices.Sorted(maps.Keys(d.Replicas)) {
+		if out == nil {
+			out = maps.Clone(d.Replicas[broker])
+		}
+		for key, c := range d.Replicas[broker] {
+			first := out[key]
+			if !first.same(c.Setting) {
+				return nil, false, errDisagree
+			}
+			mixed = mixed || first.Value != c.Value
+			if keepsLess(c.Default, first.Default) {
+				out[key] = c
+			}
+		}
+	}
+	if len(out) != len(Keys()) {
+		return nil, false, errors.New("no replica returned its limits")
+	}
+	return out, mixed, nil
+}
+
+// keepsLess compares limits, of which a negative one is unlimited.
+func keepsLess(a, b int64) bool { return a >= 0 && (b < 0 || a < b) }
+
+// values are the numbers of both keys.
+type values map[Key]int64
+
+func valuesOf(s model.Settings) values {
+	return values{RetentionMs: int64(s.RetentionMs), RetentionBytes: int64(s.RetentionBytes)}
+}
+
+func (v values) limits() rollback.Limits {
+	return rollback.Limits{Age: model.Millis(v[RetentionMs]), Size: model.Bytes(v[RetentionBytes])}
+}
+
+// apply returns the settings with these limits.
+func (v values) apply(s model.Settings) model.Settings {
+	s.RetentionMs, s.RetentionBytes = v.limits().Age, v.limits().Size
+	return s.Normalized()
+}
+
+// limited reports whether a key deletes records.
+func (v values) limited(key Key) bool {
+	s := v.apply(model.Settings{})
+	return key == RetentionMs && s.RetentionMs >= 0 || key == RetentionBytes && s.RetentionBytes >= 0
+}
+
+// reconcile makes a record agree with the config. Any value that protect has sent is ours, whenever it shows up.
+// late is set if one arrived after the restore.
+func (r *Record) reconcile(now model.Instant, actual configs) (late bool) {
+	wasExtended := r.extended()
+	waiting, foreign := false, false
+	for i := range r.Limits {
+		l := &r.Limits[i]
+		c := actual[l.Key]
+		if l.ours(c.Setting) && l.Original.Inherited() {
+			l.Original.Value = c.Default
+		}
+		switch {
+		case c.same(l.Next):
+		case r.Pending && c.same(l.Previous):
+			waiting = true
+		case l.ours(c.Setting):
+			l.Next, late = c.Setting, !wasExtended
+		default:
+			foreign = foreign || l.ours(l.Next) || r.Pending && l.ours(l.Previous)
+			l.Next = c.Setting
+		}
+	}
+	if foreign {
+		r.Yielded, r.At, r.Unsafe = true, now, ""
+	}
+	if foreign || r.Pending && !waiting && r.Reason.suspends() {
+		for i := range r.Groups {
+			r.Groups[i].Suspended = true
+		}
+	}
+	r.Pending = r.Pending && waiting
+	return late
+}
+
+// extended reports whether the topic may have a value of ours, as far as the record shows.
+func (r *Record) extended() bool {
+	return slices.ContainsFunc(r.Limits, func(l Limit) bool { return l.ours(l.Next) || r.Pending && l.ours(l.Previous) })
+}

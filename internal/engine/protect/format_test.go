@@ -1,0 +1,94 @@
+package protect
+
+import (
+	"os"
+	"reflect"
+	"strings"
+	"testing"
+
+	"kafka-retention-exporter/model"
+)
+
+// versionOneLog returns the keys and values that protect wrote to a real broker during a raise and a release. The
+// file is never regenerated: later releases must read it.
+func versionOneLog(t *testing.T) (records [][2]string) {
+	t.Helper()
+	text, err := os.ReadFile("../../../test/compat/testdata/f55f81c/state-topic.tsv")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for line := range strings.Lines(string(text)) {
+		key, value, _ := strings.Cut(strings.TrimSpace(line), "\t")
+		records = append(records, [2]string{key, value})
+	}
+	return records
+}
+
+// versionOneIntent is the position of the first raise's intent in versionOneLog.
+const versionOneIntent = 2
+
+func TestVersionOneIsEncodedAsItWasRead(t *testing.T) {
+	for _, r := range versionOneLog(t) {
+		key, value := r[0], r[1]
+		state := Decode(map[string][]byte{key: []byte(value)})
+		again := encode(state.Records["orders"])
+		if key == heartbeatKey {
+			again = encode(state.Heartbeat)
+		}
+		if string(again) != value || len(state.Invalid) > 0 {
+			t.Errorf("%s\nbecame\n%s\n%v", value, again, state.Invalid)
+		}
+	}
+}
+
+func TestVersionOneKeepsItsMeaning(t *testing.T) {
+	values := map[string][]byte{"another key": []byte("is ignored")}
+	for _, r := range versionOneLog(t)[:versionOneIntent+1] {
+		values[r[0]] = []byte(r[1])
+	}
+	inherited, overridden := Setting{604_800_000, model.SourceDefault}, Setting{1_000_000, model.SourceTopic}
+	want := State{
+		Heartbeat: Heartbeat{Version: 1, Instance: "vm-bwt4ttv5", At: 1798271070373, Lasts: 5000},
+		Invalid:   map[string]error{},
+		Records: map[string]Record{"orders": {
+			Version: 1, TopicID: model.TopicID{0x44, 0xd9, 0x4b, 0x10, 0xc2, 0x20, 0x43, 0xf0, 0x8c, 0xee, 0x4d, 0xa6, 0xcc, 0x0c, 0x37, 0xea},
+			Start: 1798271070354, End: 1798357470354, At: 1798271070354, Reason: AtRisk, Pending: true,
+			Limits: []Limit{
+				{Key: RetentionMs, Original: inherited, Previous: inherited, Next: Setting{907_199_999, model.SourceTopic}, Written: []int64{907_199_999}},
+				{Key: RetentionBytes, Original: overridden, Previous: overridden, Next: Setting{1_499_999, model.SourceTopic}, Written: []int64{1_499_999}},
+			},
+			Groups: []Group{{Name: "billing", Offsets: map[int32]model.Offset{0: 0}}},
+		}},
+	}
+	if got := Decode(values); !reflect.DeepEqual(got, want) {
+		t.Errorf("got  %+v\nwant %+v", got, want)
+	}
+	values["topic/orders"] = append([]byte(`{"added_later":[1],`), values["topic/orders"][1:]...)
+	if got := Decode(values); !reflect.DeepEqual(got, want) {
+		t.Errorf("with an unknown field: %+v", got)
+	}
+}
+
+func TestNewerAndDamagedRecordsAreInvalid(t *testing.T) {
+	valid := versionOneLog(t)[versionOneIntent][1]
+	with := func(old, replacement string) string { return strings.Replace(valid, old, replacement, 1) }
+	for value, want := range map[string]string{
+		with(`"version":1`, `"version":2`):         "newer release",
+		`{"version":2,"limits":"of another type"}`: "newer release",
+		"":                                       "not valid JSON",
+		"\x00\xff":                               "not valid JSON",
+		valid[:len(valid)/2]:                     "not valid JSON",
+		with("RNlLEMIgQ_CM7k2mzAw36g", "short"):  "not valid JSON",
+		"null":                                   "lacks",
+		with(`"version":1,`, ""):                 "lacks",
+		with(`"end"`, `"other"`):                 "lacks",
+		with("retention.bytes", "segment.bytes"): "unknown or repeated key",
+		with("retention.bytes", "retention.ms"):  "unknown or repeated key",
+		with(`"original"`, `"other"`):            "no original value",
+	} {
+		state := Decode(map[string][]byte{"topic/damaged": []byte(value), "topic/orders": []byte(valid), heartbeatKey: []byte("\xff")})
+		if err := state.Invalid["damaged"]; err == nil || !strings.Contains(err.Error(), want) || len(state.Records) != 1 {
+			t.Errorf("%q: %v with %d records, want %q and the other record", value, err, len(state.Records), want)
+		}
+	}
+}

@@ -1,0 +1,270 @@
+package verdict
+
+import (
+	"cmp"
+	"slices"
+
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+// state is what an alert carries from one report to the next. The JSON tags are those of the state file.
+type state struct {
+	Severity  Severity `json:"s"` // before an override limits it
+	Risk      Risk     `json:"r"`
+	Cause     Cause    `json:"c,omitempty"`
+	Partition int32    `json:"p,omitempty"`
+	// Partitions are those that raised Severity.
+	Partitions []int32 `json:"ps,omitempty"`
+	// Since is when Severity was raised, and Confirmed when a forecast last supported it.
+	Since     model.Instant `json:"a"`
+	Confirmed model.Instant `json:"u"`
+	// Restored is set until a forecast has been made since the start.
+	Restored bool `json:"-"`
+	// Absent is since when a partition of those has had no committed offset; 0 if all have one.
+	Absent model.Instant `json:"-"`
+	// PageAt is when a warning becomes critical if nothing changes; 0 if never.
+	PageAt model.Instant `json:"pa,omitempty"`
+	Limits limits        `json:"l"`
+	Rates  rates         `json:"ra,omitzero"`
+}
+
+// limits are what an operator can change to end an alert. A limit that the topic does not have is 0.
+type limits struct {
+	Age  model.Millis `json:"ms,omitempty"`
+	Size model.Bytes  `json:"b,omitempty"`
+	Warn model.Millis `json:"w"`
+	Page model.Millis `json:"p"`
+	Used float64      `json:"u"`
+}
+
+type alerts []Alert
+
+func (a *Alert) id() alertID { return alertID{a.Name, a.Status, a.Reason} }
+
+// index returns the position of the alert with that id, or -1.
+func (as alerts) index(id alertID) int {
+	return slices.IndexFunc(as, func(a Alert) bool { return a.id() == id })
+}
+
+func (as alerts) has(name AlertName) bool {
+	return slices.ContainsFunc(as, func(a Alert) bool { return a.Name == name })
+}
+
+func (as alerts) paged(name AlertName) bool {
+	return slices.ContainsFunc(as, func(a Alert) bool { return a.Name == name && a.state.Severity == alertconfig.Critical })
+}
+
+// alert returns the alert with that id, if its conditions raise it or it is held.
+func (s *subject) alert(id alertID) (a Alert, raised bool) {
+	var old Alert
+	if i := s.previous.index(id); i >= 0 {
+		old = s.previous[i]
+	}
+	severity, partitions := s.highest(id, false)
+	next := state{Severity: severity, Partitions: partitions, Since: s.now, Confirmed: s.now, Rates: old.state.Rates}
+	if was := old.state; severity.Rank() < was.Severity.Rank() {
+		lenient, near := s.highest(id, true)
+		switch {
+		case s.justVanished(&old):
+			old.state.Absent = cmp.Or(was.Absent, s.now)
+			return s.unchanged(old), true
+		case s.cannotTell(&old):
+			return s.unchanged(old), true
+		case s.ended(&old):
+		case lenient.Rank() >= was.Severity.Rank():
+			next.Severity, next.Partitions = was.Severity, near
+		case s.held(&old):
+			next = was
+			next.Restored = false
+		}
+	}
+	if next.Severity == "" {
+		return a, false
+	}
+	if next.Severity.Rank() <= old.state.Severity.Rank() {
+		next.Since = min(old.state.Since, s.now)
+	}
+	lead := s.leading(id)
+	if lead == nil {
+		return s.recovering(old, next), true
+	}
+	// A later deadline on another partition must not replace one that cannot be read.
+	if deciding := old; next.Severity == old.state.Severity && id.name == LossPredicted && compareDeadlines(old.Deadline, lead.deadline) < 0 {
+		deciding.state.Partitions = []int32{old.state.Partition}
+		if s.cannotTell(&deciding) {
+			return s.unchanged(old), true
+		}
+	}
+	return s.describe(lead, next), true
+}
+
+// highest returns the highest severity among an alert's conditions, and the partitions that have it.
+func (s *subject) highest(id alertID, lenient bool) (highest Severity, partitions []int32) {
+	for i := range s.conditions {
+		c := &s.conditions[i]
+		if c.id != id {
+			continue
+		}
+		severity := c.severity(s.match.Thresholds, s.now, lenient)
+		if severity.Rank() > highest.Rank() {
+			highest, partitions = severity, nil
+		}
+		if severity == highest && severity != "" && c.pair != nil {
+			partitions = append(partitions, c.pair.Key.Partition)
+		}
+	}
+	return highest, slices.Compact(partitions)
+}
+
+// leading returns the condition that an alert describes: the earliest way to lose records.
+func (s *subject) leading(id alertID) *condition {
+	raised := func(c *condition) bool { return c.id == id && c.severity(s.match.Thresholds, s.now, true) != "" }
+	primary := func(c *condition) bool { return c.id == id && !c.secondary }
+	losing := s.earliest(func(c *condition) bool { return c.id == id && (c.risk == Skipped || c.risk == Losing) })
+	if id.name == RecordsLost && losing != nil {
+		first := s.earliest(primary)
+		if !losing.deadline.IsKnown() && !raised(first) { // a distant deadline must not stand in for an unknown one
+			return losing
+		}
+		if first.risk == OffsetsExpire {
+			return first
+		}
+		lead := *losing // its cure also covers retention on other partitions
+		lead.deadline = first.deadline
+		return &lead
+	}
+	if s.earliest(func(c *condition) bool { return raised(c) && primary(c) }) == nil {
+		return cmp.Or(s.earliest(raised), s.earliest(primary))
+	}
+	// Skipped records raise nothing by themselves, and would hide the cure of what does.
+	return s.earliest(func(c *condition) bool { return primary(c) && c.risk != Skipped })
+}
+
+// anyRaising reports whether a partition that raised an alert passes the test.
+func (s *subject) anyRaising(a *Alert, test func(*predictor.Forecast) bool) bool {
+	return slices.ContainsFunc(s.pairs, func(f *predictor.Forecast) bool {
+		_, raised := slices.BinarySearch(a.state.Partitions, f.Key.Partition)
+		return raised && test(f)
+	})
+}
+
+// justVanished reports whether a partition of a restored alert has had no committed offset for less than the grace.
+func (s *subject) justVanished(a *Alert) bool {
+	return a.state.Restored && s.now.Sub(cmp.Or(a.state.Absent, s.now)) < s.grace && s.offsetsMissing(a)
+}
+
+// cannotTell reports whether an input is missing that would show the end of an alert.
+func (s *subject) cannotTell(a *Alert) bool {
+	switch {
+	case a.Name == ForecastMissing:
+		return false
+	case len(s.pairs) == 0:
+		return s.unreadable(s.group)
+	case a.Name == RecordsLost && a.state.Risk != Losing: // it ends by the clock
+		return false
+	}
+	return s.anyRaising(a, func(f *predictor.Forecast) bool {
+		switch a.state.Risk {
+		case OffsetsExpire, OffsetsExpired:
+			if f.Reason == model.Known(predictor.ExpiredPosition) {
+				return !f.ExpiredUnread.IsKnown() && !statusOf(f).Retired()
+			}
+			if !f.OffsetExpires.IsKnown() && !f.OffsetRenewed && f.Inputs.GroupState == emptyState && f.Position.IsKnown() && a.state.Risk == OffsetsExpire {
+				return true
+			}
+		case RetentionUsed:
+			if !f.Used.IsKnown() && f.Lag.Or(0) > 0 && f.State != model.Known(predictor.CaughtUp) && statusOf(f).Expected() {
+				return true
+			}
+		default:
+		}
+		return f.Incomplete
+	})
+}
+
+// unchanged returns an alert whose forecast is missing. Its last known deadline draws nearer, unless the group is
+// being read and only its rate is not known yet.
+func (s *subject) unchanged(a Alert) Alert {
+	starting := s.anyRaising(&a, func(f *predictor.Forecast) bool { return f.Reason == model.Known(predictor.NotEnoughHistory) })
+	if at := a.state.PageAt; at != 0 && at <= s.now && a.state.Severity == alertconfig.Warning && !starting {
+		a.state.Severity, a.state.Since = alertconfig.Critical, s.now
+	}
+	return a
+}
+
+// ended reports whether an alert is over for a reason that is no estimate.
+func (s *subject) ended(a *Alert) bool {
+	if a.Name == RecordsLost || a.Name == ForecastMissing {
+		return true
+	}
+	return !s.anyRaising(a, func(f *predictor.Forecast) bool {
+		caughtUp := f.State == model.Known(predictor.CaughtUp) || f.Lag == model.Known[model.Offset](0)
+		applies := statusOf(f).Expected() && f.Loss.IsKnown() || a.Status == statusOf(f).String()
+		if a.state.Risk == OffsetsExpire || a.state.Risk == Tombstones || a.state.Risk == RetentionUsed {
+			caughtUp, applies = false, true // the margin is all that keeps these
+		}
+		return applies && !caughtUp && s.limitsOf(f) == a.state.Limits
+	})
+}
+
+// held reports whether an alert stays although its forecast is beyond the margin.
+func (s *subject) held(a *Alert) bool {
+	wait := warningWait
+	if a.state.Severity == alertconfig.Critical {
+		wait = pageWait
+	}
+	estimated := a.state.Risk == Retention || a.state.Risk == Losing || a.state.Risk == Failover
+	if !estimated || !s.lasted(a.state, wait) {
+		return false
+	}
+	return s.anyRaising(a, func(f *predictor.Forecast) bool {
+		horizon := condition{}.within(f.Inputs.Lifetime, false)
+		since := s.now.Sub(a.state.Confirmed)
+		return since >= 0 && since < min(holdFor, horizon.warnHorizon(s.match.Thresholds)/4)
+	})
+}
+
+// lasted reports whether forecasts have supported an alert for as long as its rule waits.
+func (s *subject) lasted(a state, wait model.Millis) bool {
+	scale := min(1, float64(model.MillisOf(s.match.Warn))/float64(fullWaitsFrom))
+	return float64(a.Confirmed.Sub(a.Since)) >= scale*float64(wait)
+}
+
+func (s *subject) limitsOf(f *predictor.Forecast) limits {
+	l := limits{Warn: model.MillisOf(s.match.Warn), Page: model.MillisOf(s.match.Page), Used: s.match.Used}
+	if f != nil {
+		l.Age, l.Size = f.Inputs.RetentionMs.Or(0), f.Inputs.RetentionBytes.Or(0)
+	}
+	return l
+}
+
+// describe completes an alert from its leading condition.
+func (s *subject) describe(c *condition, next state) Alert {
+	next.Risk, next.Limits, next.PageAt = c.risk, s.limitsOf(c.pair), 0
+	for i := range s.conditions {
+		other := &s.conditions[i]
+		if at := other.deadline.Or(model.Forever); other.id == c.id && other.pageWithin > 0 && at != model.Forever {
+			pageAt := at.Add(-other.pageHorizon(s.match.Thresholds))
+			next.PageAt = min(pageAt, cmp.Or(next.PageAt, pageAt))
+		}
+	}
+	if c.pair != nil {
+		next.Partition, next.Rates = c.pair.Key.Partition, next.Rates.update(ratesOf(s.pairs))
+		next.Cause = s.causeOf(c)
+		// No rate is measured below the log start.
+		if next.Cause == Behind && c.risk == Losing && len(s.previous) > 0 && s.previous[0].state.Cause == Slow {
+			next.Cause, next.Rates = Slow, s.previous[0].state.Rates
+		}
+	}
+	return Alert{Name: c.id.name, Status: c.id.status, Reason: c.id.reason, Deadline: s.deadlineOf(c), Text: s.shared.text(s.text(c, next)), state: next}
+}
+
+// recovering returns a held alert whose partitions have no loss forecast.
+func (s *subject) recovering(old Alert, next state) Alert {
+	next.Cause, next.PageAt = NoCause, 0
+	old.state, old.Deadline = next, never()
+	old.Text = s.shared.text(Text{What: "It was at risk minutes ago and is not now. The alert ends if that lasts."})
+	return old
+}

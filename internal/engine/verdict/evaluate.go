@@ -1,0 +1,193 @@
+package verdict
+
+import (
+	"cmp"
+	"slices"
+	"sort"
+	"strings"
+
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+// UnknownPartition is the reason for a partition that an external offset source lists and the cluster does not.
+const UnknownPartition = "unknown_partition"
+
+// Input is what verdicts are made from.
+type Input struct {
+	Snapshot *model.Snapshot
+	Report   *predictor.Report
+	Settings alertconfig.Settings
+	// Grace is how long a restored alert waits for its committed offsets. A coordinator that is loading may omit them
+	// without an error, and after a start the collector has no earlier ones to keep.
+	Grace model.Millis
+	// Extensions are the topics whose retention protect has raised.
+	Extensions map[string]Extension
+	// ClearStale, if set, is applied to a copy of each forecast.
+	ClearStale func(*predictor.Forecast)
+}
+
+// key names a verdict.
+type key struct{ group, topic string }
+
+func (v *Verdict) key() key { return key{v.Group, v.Topic} }
+
+func (k key) compare(other key) int {
+	return cmp.Or(strings.Compare(k.group, other.group), strings.Compare(k.topic, other.topic))
+}
+
+// sortByKey is quick for verdicts that are sorted already.
+func sortByKey(verdicts []Verdict) {
+	slices.SortFunc(verdicts, func(a, b Verdict) int { return a.key().compare(b.key()) })
+}
+
+// find returns the verdict with that key among sorted ones, or nil.
+func find(verdicts []Verdict, k key) *Verdict {
+	i, found := sort.Find(len(verdicts), func(i int) int { return k.compare(verdicts[i].key()) })
+	if !found {
+		return nil
+	}
+	return &verdicts[i]
+}
+
+// evaluation is what all verdicts of one report share.
+type evaluation struct {
+	snapshot *model.Snapshot
+	report   *predictor.Report
+	settings alertconfig.Settings
+	now      model.Instant
+	grace    model.Millis
+
+	groupLosses map[string][]predictor.LossRecord // those of the last day
+	raises      retentionRaises
+	shared      shared
+	limitNames  map[deletingLimits]string
+}
+
+// Judge makes the verdicts of successive reports, each of which depends on the alerts before it. The zero value is ready.
+type Judge struct {
+	last []Verdict
+	// absent has the alerts that ended because their committed offsets were missing from the responses.
+	absent map[key]alerts
+}
+
+// Evaluate returns a verdict for each group and topic, sorted by both, and remembers them. The caller must not modify
+// them. It returns nil without a report.
+func (j *Judge) Evaluate(in Input) []Verdict {
+	if in.Report == nil {
+		return nil
+	}
+	e := &evaluation{
+		snapshot: cmp.Or(in.Snapshot, &model.Snapshot{}), report: in.Report, settings: in.Settings, now: in.Report.At,
+		grace: in.Grace, groupLosses: map[string][]predictor.LossRecord{},
+		shared: newShared(), limitNames: map[deletingLimits]string{},
+	}
+	for _, r := range in.Report.Losses {
+		if e.unresolved(&r) {
+			e.groupLosses[r.Group] = append(e.groupLosses[r.Group], r)
+		}
+	}
+	e.raises = retentionRaises{evaluation: e}
+	j.forgetAbsent(e.now.Add(-absentFactor * in.Grace))
+	out := e.subjects(j.last)
+	var s subject
+	var forecasts []predictor.Forecast
+	for i := range out {
+		v := &out[i]
+		s = subject{evaluation: e, key: v.key(), losses: e.groupLosses[v.Group], pairs: s.pairs[:0], conditions: s.conditions[:0], raised: s.raised[:0]}
+		extension := in.Extensions[v.Topic]
+		s.extended, s.protection = extension.Original != nil, extension.Groups[v.Group]
+		if last := find(j.last, s.key); last != nil {
+			s.previous = last.Alerts
+		}
+		forecasts = slices.Grow(forecasts[:0], v.To-v.From)[:v.To-v.From]
+		for n := range forecasts {
+			forecasts[n] = extension.original(in.Report.Pair(v.From + n))
+			if in.ClearStale != nil {
+				in.ClearStale(&forecasts[n])
+			}
+			s.pairs = append(s.pairs, &forecasts[n])
+		}
+		j.resumeAbsent(&s)
+		s.decide(v)
+		j.noteAbsent(&s)
+	}
+	j.last = slices.DeleteFunc(out, func(v Verdict) bool { return v.From == v.To && len(v.Alerts) == 0 })
+	return j.last
+}
+
+// subjects returns a blank verdict for each group and topic that has pairs, or may have some that were not read.
+func (e *evaluation) subjects(previous []Verdict) []Verdict {
+	n := 0
+	for range e.pairRanges {
+		n++
+	}
+	out := make([]Verdict, 0, n)
+	for from, to := range e.pairRanges {
+		first := e.report.Key(from)
+		out = append(out, Verdict{Group: first.Group, Topic: first.Topic, From: from, To: to})
+	}
+	sortByKey(out)
+	unread := map[key]bool{}
+	expect := func(k key) {
+		if find(out, k) == nil {
+			unread[k] = true
+		}
+	}
+	for _, group := range e.report.UnreadableGroups() {
+		expect(key{group: group})
+	}
+	for name, g := range e.snapshot.Groups {
+		for _, p := range g.UnknownPartitions {
+			expect(key{name, p.Topic})
+		}
+	}
+	for i := range previous {
+		if v := &previous[i]; len(v.Alerts) > 0 && v.Topic != "" && e.snapshot.Portion.Owns(v.Group) {
+			expect(v.key())
+		}
+	}
+	if len(unread) == 0 {
+		return out
+	}
+	for k := range unread {
+		out = append(out, Verdict{Group: k.group, Topic: k.topic})
+	}
+	sortByKey(out)
+	return out
+}
+
+// pairRanges yields the indexes [from, to) of the pairs of each group and topic.
+func (e *evaluation) pairRanges(yield func(from, to int) bool) {
+	for from, to := 0, 0; from < e.report.Len(); from = to {
+		first := e.report.Key(from)
+		for to = from + 1; to < e.report.Len(); to++ {
+			if next := e.report.Key(to); next.Group != first.Group || next.Topic != first.Topic {
+				break
+			}
+		}
+		if !yield(from, to) {
+			return
+		}
+	}
+}
+
+// unreadable reports whether a group may have pairs that the report lacks.
+func (e *evaluation) unreadable(group string) bool {
+	if reason, unknown := e.report.UnknownGroups[group]; unknown {
+		return reason != predictor.NoCommit
+	}
+	if _, listed := e.snapshot.Groups[group]; listed {
+		return false
+	}
+	return slices.ContainsFunc(e.snapshot.Problems, func(p model.Problem) bool {
+		return p.Stage == model.StageGroups && (p.Group == "" || p.Group == group)
+	})
+}
+
+// unresolved reports whether a loss is recent enough to count.
+func (e *evaluation) unresolved(r *predictor.LossRecord) bool {
+	return e.now.Sub(r.Updated).Duration() < threshold.UnresolvedLoss
+}

@@ -1,0 +1,84 @@
+package verdict
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+// Extension is a topic whose retention protect has raised. The original retention decides the severity of its
+// verdicts, because a raise removes no cause and can be undone at any time.
+type Extension struct {
+	// Original forecasts the topic under that retention.
+	Original *predictor.Report
+	Groups   map[string]Protection
+}
+
+// Protection is what an extension does for one group.
+type Protection struct {
+	// Until is when the extension ends or the group loses records despite it.
+	Until model.Maybe[model.Instant]
+	// Quiet postpones the page for retention until Until is near.
+	Quiet bool
+}
+
+// original returns a pair's forecast under the original retention. A real loss is reported as it is.
+func (e Extension) original(f predictor.Forecast) predictor.Forecast {
+	if e.Original == nil || f.State == model.Known(predictor.Lost) {
+		return f
+	}
+	i, found := slices.BinarySearchFunc(e.Original.Pairs, f.Key, func(other predictor.Forecast, key model.PairKey) int {
+		return cmp.Or(strings.Compare(other.Key.Group, key.Group), other.Key.PartitionKey.Compare(key.PartitionKey))
+	})
+	if !found || e.Original.Pairs[i].LastLost != f.LastLost {
+		return f
+	}
+	return e.Original.Pairs[i]
+}
+
+// deadlineOf returns when a condition takes records, which protection postpones.
+func (s *subject) deadlineOf(c *condition) model.Maybe[model.Instant] {
+	until, protected := s.protection.Until.Get()
+	if at, known := c.deadline.Get(); protected && known && (c.risk == Retention || c.risk == RetentionUsed) {
+		return model.Known(max(at, until))
+	}
+	return c.deadline
+}
+
+// postponePages leaves the warnings of a quiet group to the original retention, and its pages to the protected deadline.
+func (s *subject) postponePages() {
+	if !s.protection.Quiet {
+		return
+	}
+	for i, c := range s.conditions {
+		if c.risk == Retention && c.pageWithin > 0 {
+			s.conditions[i].pageWithin = 0
+			c.deadline = s.deadlineOf(&c)
+			s.add(c)
+		}
+	}
+}
+
+// hasTime reports whether the group is protected for longer than the page threshold.
+func (s *subject) hasTime(c *condition) bool {
+	end := condition{deadline: s.protection.Until}.within(c.pair.Inputs.Lifetime, true)
+	return s.protection.Until.IsKnown() && end.severity(s.match.Thresholds, s.now, true) != alertconfig.Critical
+}
+
+func (s *subject) protectionText() string {
+	until, protected := s.protection.Until.Get()
+	if !protected {
+		return ""
+	}
+	return "It is protected until " + Timestamp(until) + " by a raised retention."
+}
+
+// Timestamp writes an instant for a message.
+func Timestamp(at model.Instant) string {
+	return time.UnixMilli(int64(at)).UTC().Format("2006-01-02 15:04:05 UTC")
+}

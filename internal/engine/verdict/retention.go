@@ -1,0 +1,27 @@
+package verdict
+
+import (
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/predictor"
+)
+
+// RetentionAlerts reports whether a group that is expected to read has a warning or page that a higher retention would
+// postpone.
+func (v *Verdict) RetentionAlerts() bool {
+	for i := range v.Alerts {
+		a := &v.Alerts[i]
+		switch a.state.Risk {
+		case Retention, RetentionUsed, Losing, Skipped, OffsetsExpired:
+			if a.Name != NotConsumed && a.Severity.Rank() >= alertconfig.Warning.Rank() {
+				return true
+			}
+		default:
+		}
+	}
+	return false
+}
+
+// Judged returns the forecast by which a pair is judged: during an extension, that under the original retention.
+func Judged(f predictor.Forecast, extensions map[string]Extension) predictor.Forecast {
+	return extensions[f.Key.Topic].original(f)
+}

@@ -1,0 +1,165 @@
+package verdict
+
+import (
+	"cmp"
+	"slices"
+
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+// subject is one group and topic while its verdict is made.
+type subject struct {
+	*evaluation
+	key
+	pairs    []*predictor.Forecast
+	losses   []predictor.LossRecord // of the group, on any topic
+	previous alerts
+	match    alertconfig.Match
+	// extended is set if the pairs are forecast under the original retention.
+	extended   bool
+	protection Protection
+
+	conditions []condition
+	raised     alerts
+	unknown    bool // some partition has no forecast
+	expiry     model.Maybe[model.Instant]
+}
+
+func (s *subject) add(c condition) { s.conditions = append(s.conditions, c) }
+
+// decide fills in v.
+func (s *subject) decide(v *Verdict) {
+	for _, f := range s.pairs {
+		s.addConditions(f)
+	}
+	s.postponePages()
+	if reason, unknown := s.report.UnknownGroups[s.group]; unknown && s.topic == "" {
+		s.addMissing(nil, reason.String())
+	}
+	if slices.ContainsFunc(s.snapshot.Groups[s.group].UnknownPartitions, func(p model.PartitionKey) bool { return p.Topic == s.topic }) {
+		s.addMissing(nil, UnknownPartition)
+	}
+	v.Deadline, v.Expiry = never(), s.expiry
+	if len(s.pairs) > 0 {
+		v.Partition = s.pairs[0].Key.Partition
+	}
+	if len(s.conditions) == 0 && len(s.previous) == 0 && !s.unknown {
+		return
+	}
+	s.match = s.settings.For(s.group, s.topic)
+	s.raiseAlerts()
+	slices.SortStableFunc(s.raised, compareAlerts)
+	v.Owner, v.Alerts = s.match.Owner, s.shared.copyOf(s.raised)
+	s.lead(v)
+}
+
+// raiseAlerts sets s.raised to the alerts that the conditions raise, and the previous ones that are held.
+func (s *subject) raiseAlerts() {
+	// One loss is one alert, so it takes in the predictions.
+	lost := slices.ContainsFunc(s.conditions, func(c condition) bool { return c.id.name == RecordsLost })
+	lossID := alertID{name: RecordsLost}
+	if lost && s.hasSkipped() {
+		lossID.reason = skippedReason
+	}
+	ids := make([]alertID, 0, 8) // on the stack
+	for i := range s.conditions {
+		c := &s.conditions[i]
+		if lost && c.id.name.concernsLoss() {
+			c.id = lossID
+		}
+		if !slices.Contains(ids, c.id) {
+			ids = append(ids, c.id)
+		}
+	}
+	for _, a := range s.previous {
+		if !slices.Contains(ids, a.id()) && (!lost || !a.Name.concernsLoss()) {
+			ids = append(ids, a.id())
+		}
+	}
+	for _, id := range ids {
+		if a, raised := s.alert(id); raised {
+			a.Severity = a.state.Severity.AtMost(s.match.Highest)
+			s.raised = append(s.raised, a)
+		}
+	}
+}
+
+func (n AlertName) concernsLoss() bool { return n == RecordsLost || n == LossPredicted }
+
+// skippedReason makes RecordsLost a new alert when the group skips records. A new message alone notifies nobody.
+const skippedReason = "skipped"
+
+// hasSkipped reports whether the group has skipped records during the present loss.
+func (s *subject) hasSkipped() bool {
+	recent := func(r predictor.LossRecord) bool {
+		return r.Topic == s.topic && r.Skipped.Len() > 0 && s.now.Sub(r.Updated).Duration() < threshold.RecentLoss
+	}
+	reported := func(a Alert) bool { return a.Name == RecordsLost && a.Reason == skippedReason }
+	return slices.ContainsFunc(s.losses, recent) || slices.ContainsFunc(s.previous, reported)
+}
+
+// compareAlerts orders by severity, then those with a loss first, by deadline.
+func compareAlerts(a, b Alert) int {
+	return cmp.Or(
+		cmp.Compare(b.state.Severity.Rank(), a.state.Severity.Rank()), cmp.Compare(a.Name.order(), b.Name.order()),
+		compareDeadlines(a.Deadline, b.Deadline), cmp.Compare(a.Status+a.Reason, b.Status+b.Reason),
+	)
+}
+
+func (n AlertName) order() int {
+	if n == NotConsumed {
+		n = LossPredicted
+	}
+	return slices.Index([]AlertName{RecordsLost, LossPredicted, FailoverExposed, HalfUsed, ForecastMissing}, n)
+}
+
+// lead sets v from its first alert or, if that predicts no loss, from a loss that is too far off to raise one.
+func (s *subject) lead(v *Verdict) {
+	var first *Alert
+	if len(v.Alerts) > 0 {
+		first = &v.Alerts[0]
+		// Forecasts are missing for a while after each start and leader change.
+		if first.Name != ForecastMissing || s.lasted(first.state, missingWait) {
+			v.Severity = first.Severity
+		}
+	}
+	if first == nil || first.Name == HalfUsed || first.Name == ForecastMissing {
+		later := s.earliest(func(c *condition) bool {
+			return (c.id.name == LossPredicted || c.id.name == NotConsumed) && !c.secondary && c.pair.Reason != model.Known(predictor.NotEnoughHistory)
+		})
+		if later != nil {
+			first = new(s.describe(later, state{}))
+		}
+	}
+	switch {
+	case first != nil:
+		v.Risk, v.Cause, v.Partition = first.state.Risk, first.state.Cause, first.state.Partition
+		v.Deadline, v.Text = first.Deadline, first.Text
+	case s.unknown || slices.ContainsFunc(s.conditions, func(c condition) bool { return c.risk == Retention }):
+		f := s.withoutForecast()
+		v.Risk, v.Partition, v.Deadline = Unknown, f.Key.Partition, model.Maybe[model.Instant]{}
+		v.Text = s.shared.text(unknownText(f.Reason.Or(predictor.SizeUnreadable).String()))
+	}
+	if s.unknown && v.Deadline == never() {
+		v.Deadline = model.Maybe[model.Instant]{}
+	}
+}
+
+// withoutForecast returns the first pair with a reason, or else the first.
+func (s *subject) withoutForecast() *predictor.Forecast {
+	return s.pairs[max(0, slices.IndexFunc(s.pairs, func(f *predictor.Forecast) bool { return f.Reason.IsKnown() }))]
+}
+
+// earliest returns the accepted condition with the first deadline, or nil. The highest used ratio breaks a tie.
+func (s *subject) earliest(accept func(*condition) bool) (first *condition) {
+	for i := range s.conditions {
+		c := &s.conditions[i]
+		if accept(c) && (first == nil || cmp.Or(compareDeadlines(c.deadline, first.deadline), cmp.Compare(first.used, c.used)) < 0) {
+			first = c
+		}
+	}
+	return first
+}

@@ -1,0 +1,311 @@
+package verdict
+
+import (
+	"slices"
+	"strings"
+
+	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+// Message joins the text, with the command last. A command that would make it too long for a label is left out.
+func (t *Text) Message() string {
+	whole := sentences(t.Why, t.What, t.Advice, t.Command)
+	if len(whole) <= maxMessage {
+		return whole
+	}
+	return sentences(t.Why, t.What, t.Advice, "The command is on the group's page.")
+}
+
+func sentences(parts ...string) string {
+	return strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), " ")
+}
+
+// Outdated returns v as it stands once its report is too old. An alert stays; any other verdict becomes unknown.
+func (v *Verdict) Outdated() Verdict {
+	if len(v.Alerts) > 0 {
+		return *v
+	}
+	return Verdict{Group: v.Group, Topic: v.Topic, From: v.From, To: v.To, Partition: v.Partition, Risk: Unknown, Text: &staleText}
+}
+
+var staleText = unknownText(predictor.Stale.String())
+
+// text explains an alert's leading condition.
+func (s *subject) text(c *condition, a state) Text {
+	if c.risk == Unknown {
+		return unknownText(c.id.reason)
+	}
+	f := c.pair
+	t := &Text{Why: s.why(c, a)}
+	switch c.risk {
+	case Retention:
+		t.What = sentences(s.retentionText(c), s.protectionText())
+		s.adviseMoreTime(t, c, a.Cause)
+	case RetentionUsed:
+		t.What = sentences("Its lag has used over "+percent(s.match.Used)+" of "+s.limitsText(f)+".", s.protectionText())
+		s.adviseMoreTime(t, c, a.Cause)
+	case Losing:
+		s.explainLosing(t, c)
+	case Skipped:
+		s.explainSkipped(t, c)
+	case Lost:
+		t.What, t.Advice = "It has moved past the gap.", "The group's page lists the offsets to backfill."
+	case OffsetsExpire, OffsetsExpired:
+		s.explainExpiry(t, c)
+	case Tombstones:
+		t.What = "Compaction may remove tombstones that it has not read (delete.retention.ms is " + human.Duration(f.Inputs.DeleteRetention.Or(0)) + "), and it would then keep deleted keys."
+		t.Advice, t.Command = cure(a.Cause)+" To buy time:", advice.KeepTombstones(s.topic, f.Inputs.DeleteRetention.Or(0))
+	case Failover:
+		t.What = "An in-sync replica has deleted records that it has not read, and a leader change would lose them."
+		t.Advice = "Do not move leaders or restart the leader until it has read past them."
+	case Unknown, NoRisk:
+	}
+	if c.id.name == NotConsumed {
+		adviseUnconsumed(t, f)
+	}
+	if c.id.name == RecordsLost {
+		t.What = sentences(s.lostText(), t.What)
+	}
+	return *t
+}
+
+func unknownText(reason string) Text {
+	return Text{
+		What:   "It has no forecast (reason " + reason + "), so retention could delete unread records without a page beforehand.",
+		Advice: "The runbook of KafkaRetentionForecastMissing has the fix for each reason.",
+	}
+}
+
+func (s *subject) retentionText(c *condition) string {
+	f := c.pair
+	deleted := "will be deleted by " + s.limitsText(f) + "."
+	if s.extended {
+		deleted = "would be deleted by " + s.limitsText(f) + "."
+	}
+	text := "Its unread records " + deleted
+	switch {
+	case f.Lag.Or(0) == 1:
+		text = "Its only unread offset, which may be a transaction marker, " + deleted
+	case statusOf(f).Expected() && f.Assess(s.now).IfStopped:
+		text = "If it reads no more, its unread records " + deleted
+	}
+	if fault, faulty := model.TimestampFaultOf(f.NextStamp.Or(s.now), s.now); faulty {
+		text += " The producer's timestamps are " + string(fault) + "."
+	}
+	expires := s.earliest(func(other *condition) bool {
+		return other.risk == OffsetsExpire && other.severity(s.match.Thresholds, s.now, true) != ""
+	})
+	if expires != nil && c.id.name != NotConsumed {
+		text += " Its committed offsets also expire soon, and a higher retention does not prevent that."
+	}
+	return text
+}
+
+// deletingLimits are the limits of a pair, and the one that deletes its next record if that is known.
+type deletingLimits struct {
+	age  model.Maybe[model.Millis]
+	size model.Maybe[model.Bytes]
+	rule predictor.Rule
+}
+
+// limitsText names the limit that deletes a pair's next record, or all that may.
+func (s *subject) limitsText(f *predictor.Forecast) string {
+	l := deletingLimits{f.Inputs.RetentionMs, f.Inputs.RetentionBytes, f.Rule.Or(0)}
+	if s.limitNames[l] == "" {
+		s.limitNames[l] = l.String()
+	}
+	if s.extended && f.State != model.Known(predictor.Lost) {
+		return "the original " + s.limitNames[l]
+	}
+	return s.limitNames[l]
+}
+
+func (l deletingLimits) String() string {
+	var limits []string
+	if age, ok := l.age.Get(); ok && l.rule != predictor.BySize {
+		limits = append(limits, "retention.ms ("+human.Retention(age)+")")
+	}
+	if size, ok := l.size.Get(); ok && l.rule != predictor.ByTime {
+		limits = append(limits, "retention.bytes ("+human.Bytes(size)+" per partition)")
+	}
+	if len(limits) == 0 {
+		return "retention"
+	}
+	return strings.Join(limits, " or ")
+}
+
+func percent(share float64) string { return roundRate(100*share, 3) + "%" }
+
+// cure says what removes a cause.
+func cure(cause Cause) string {
+	switch cause {
+	case NoMembers:
+		return "Start its consumers."
+	case Stalled:
+		return "Find out why its consumers do not commit."
+	case OpenTransaction:
+		return "Find the transaction with kafka-transactions.sh describe-producers, and end it."
+	case Rebalancing:
+		return "Find out why its members keep joining or leaving."
+	case Batch:
+		return "Run it sooner."
+	case StaleOffsets:
+		return "Check the consumer and the source of its offsets."
+	default:
+		return "Speed up or add consumers."
+	}
+}
+
+func (s *subject) adviseMoreTime(t *Text, c *condition, cause Cause) {
+	t.Advice = cure(cause)
+	if s.hasTime(c) {
+		return
+	}
+	switch t.Command = s.raises.command(s.topic); {
+	case t.Command == "":
+	case s.extended:
+		t.Advice += " To buy time without protect, which will then leave the topic alone:"
+	default:
+		t.Advice += " To buy time:"
+	}
+}
+
+func noteOn(f *predictor.Forecast) advice.StatusNote {
+	pair := *f
+	pair.Status = statusOf(f)
+	return advice.NoteOn(pair)
+}
+
+// adviseUnconsumed gives only the read-only command, because deleting offsets has no dry run.
+func adviseUnconsumed(t *Text, f *predictor.Forecast) {
+	t.Advice, t.Command = "", ""
+	switch note := noteOn(f); {
+	case note.Command != "":
+		t.Advice, t.Command = note.Condition+", delete its offsets with the command on the group's page. List them first:", note.Preview
+	case f.Status == predictor.StatusNeverCommitted:
+		t.Advice = "Check that its consumers know all partitions of the topic."
+	default:
+		t.Advice = "If the topic has no transactions, the consumer is stuck."
+	}
+}
+
+// lostText counts the offsets of the losses that raise the alert.
+func (s *subject) lostText() string {
+	var lost int64
+	for _, r := range s.losses {
+		if r.Topic == s.topic && (s.now.Sub(r.Updated).Duration() < threshold.RecentLoss || s.stillBelow(r)) {
+			lost = model.Sum(lost, r.Lost)
+		}
+	}
+	switch {
+	case lost == 1:
+		return "1 offset was deleted before it read it."
+	case lost > 0:
+		return human.Int(lost) + " offsets were deleted before it read them."
+	case slices.ContainsFunc(s.losses, func(r predictor.LossRecord) bool { return r.Topic == s.topic && r.Skipped.Len() > 0 }):
+		return ""
+	}
+	return "Records were deleted before it read them."
+}
+
+// stillBelow reports whether the group is still at the gap that r records.
+func (s *subject) stillBelow(r predictor.LossRecord) bool {
+	return slices.ContainsFunc(s.pairs, func(f *predictor.Forecast) bool {
+		return f.Key == r.Key() && f.State == model.Known(predictor.Lost) && f.Position.Or(0) < r.Deleted.To
+	})
+}
+
+func (s *subject) explainLosing(t *Text, c *condition) {
+	t.What = "Its committed offset is below the log start."
+	if c.deadline != never() {
+		t.What = "Its committed offset is below the log start, and " + s.limitsText(c.pair) + " will delete more of its unread records."
+	}
+	var below []int32
+	for _, f := range s.pairs {
+		if f.State == model.Known(predictor.Lost) {
+			below = append(below, f.Key.Partition)
+		}
+	}
+	raise, resume := s.raises.command(s.topic), ""
+	if kind := c.pair.Inputs.GroupKind; kind != model.KindExternal && kind != model.KindShare && kind != model.KindStreams && len(below) > 0 {
+		t.Advice, resume = "With auto.offset.reset=latest it will also skip the rest.", resumeCommand(s.group, s.topic, below)
+	}
+	adviseReset(t, raise, resume, "resume from the log start")
+}
+
+func (s *subject) explainSkipped(t *Text, c *condition) {
+	var skipped, readable int64
+	var expired, uncertain bool
+	for _, r := range s.losses {
+		if r.Topic == s.topic && canRewind(r) {
+			skipped, readable = model.Sum(skipped, r.Skipped.Len()), model.Sum(readable, r.Readable.Len())
+			expired, uncertain = expired || r.Expired, uncertain || r.MaybeRead
+		}
+	}
+	t.Why = "It was reset to the log end."
+	if expired {
+		t.Why = "Its committed offsets had expired, and it restarted at the log end."
+	}
+	verb, some := "skipped ", "which"
+	if uncertain {
+		t.Why, verb = "It has moved to the log end.", "read or skipped "
+	}
+	if readable < skipped {
+		some = "of which some"
+	}
+	t.What = "It " + verb + human.Count(skipped, "record") + ", " + some + " can still be read until retention deletes them."
+	raise := ""
+	if horizon := (condition{deadline: c.deadline}).within(c.pair.Inputs.Lifetime, false); horizon.severity(s.match.Thresholds, s.now, true) != "" {
+		raise = s.raises.command(s.topic)
+	}
+	adviseReset(t, raise, RewindCommand(s.group, s.losses), "read them")
+}
+
+// adviseReset adds the commands that raise the retention and move the group. Either may be empty.
+func adviseReset(t *Text, raise, reset, purpose string) {
+	const execute = "repeat the reset with --execute in place of --dry-run while the group is stopped:"
+	switch {
+	case raise != "" && reset != "":
+		t.Advice, t.Command = sentences(t.Advice, "This raises the retention and previews a reset. To "+purpose+", "+execute), raise+" && "+reset
+	case reset != "":
+		t.Advice, t.Command = sentences(t.Advice, "To "+purpose+", "+execute), reset
+	case raise != "":
+		t.Advice, t.Command = sentences(t.Advice, "To buy time:"), raise
+	}
+}
+
+func (s *subject) explainExpiry(t *Text, c *condition) {
+	effect := "With auto.offset.reset=latest it will then skip its unread records; with earliest it reads the whole log again."
+	if c.pair.Lag.Or(0) == 0 && c.pair.ExpiredUnread.Or(0) == 0 {
+		effect = "With auto.offset.reset=latest it will then skip what is written until it starts; with earliest it reads the whole log again."
+	}
+	raise := ""
+	if s.retentionIsNear(c) {
+		effect += " Its unread records will also be deleted soon by " + s.limitsText(c.pair) + "."
+		raise = s.raises.command(s.topic)
+	}
+	if c.risk == OffsetsExpire {
+		t.What = "Its committed offsets will expire (offsets.retention.minutes). " + effect
+		t.Advice, t.Command = "Raising the topic's retention does not help. Start a consumer, or save the offsets:", saveOffsetsCommand(s.group)
+		if raise != "" {
+			t.Advice, t.Command = "Raising the retention does not prevent the expiry. Start a consumer, or both raise it and save the offsets:", raise+" && "+t.Command
+		}
+		return
+	}
+	t.What = "Its committed offsets have expired. " + strings.Replace(effect, " then", "", 1)
+	t.Advice = "Restore its offsets before it starts."
+	adviseReset(t, raise, s.restoreCommand(), "restore them")
+}
+
+// retentionIsNear reports whether retention, too, would raise an alert for the group of an expiry.
+func (s *subject) retentionIsNear(expiry *condition) bool {
+	return slices.ContainsFunc(s.conditions, func(c condition) bool {
+		c.least = ""
+		deletes := c.risk == Retention || c.risk == Losing || c.risk == OffsetsExpired
+		return c.id.name == expiry.id.name && deletes && c.severity(s.match.Thresholds, s.now, false) != ""
+	})
+}

@@ -1,0 +1,24 @@
+package input_test
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"kafka-retention-exporter/internal/input"
+)
+
+func TestSecretsKeepTheirBytes(t *testing.T) {
+	for saved, want := range map[string]string{
+		"caf\xe9\r\n": "caf\xe9", "a\rb\n": "a\rb", "$HOME${X}": "$HOME${X}", "\ufeffcafé": "café",
+		"\xff\xfea\x00\n\x00": "a", "a\x00b\x00": "ab", "\xff\xfe\xc6\x5b": "密",
+	} {
+		path := filepath.Join(t.TempDir(), "secret")
+		if err := os.WriteFile(path, []byte(saved), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if got, err := input.ReadSecret(path); err != nil || got != want {
+			t.Errorf("%q: got %q, %v; want %q", saved, got, err, want)
+		}
+	}
+}
