@@ -4,6 +4,8 @@ import (
 	"errors"
 	"regexp"
 	"strings"
+
+	"kafka-retention-exporter/internal/input"
 )
 
 // The syntax of RFC 7628, section 3.1.
@@ -29,7 +31,7 @@ func parseExtensions(text string) (map[string]string, error) {
 			extensions[name] += "," + item
 		}
 		if name == "auth" || !extensionName.MatchString(name) || !extensionValue.MatchString(extensions[name]) {
-			return nil, errors.New(`extensions: want pairs like logicalCluster=lkc-1,identityPoolId=pool-1; a name has only letters and is not "auth"`)
+			return nil, input.Invalid("extensions", errors.New(`want pairs like logicalCluster=lkc-1,identityPoolId=pool-1; a name has only letters and is not "auth"`))
 		}
 	}
 	return extensions, nil

@@ -31,7 +31,7 @@ type Kerberos struct {
 // kerberos logs in with a Kerberos ticket (GSSAPI). Files are read at every login.
 func (s Settings) kerberos(env Lookup) (sasl.Mechanism, error) {
 	if s.Username == "" {
-		return nil, fmt.Errorf("username: mechanism %s requires one", s.Mechanism)
+		return nil, input.Invalid("username", fmt.Errorf("mechanism %s requires one", s.Mechanism))
 	}
 	var password secret
 	if s.Kerberos.KeytabFile == "" {
@@ -119,13 +119,13 @@ func (k gssapi) newClient() (*client.Client, *krb5conf.Config, error) {
 	if k.keytab == nil {
 		password, err := k.password()
 		if err != nil {
-			return nil, nil, fmt.Errorf("password-file: %w", err)
+			return nil, nil, input.Invalid("password-file", err)
 		}
 		return client.NewWithPassword(k.user, config.Realm, password, library, noFAST), config, nil
 	}
 	keys, err := k.keytab()
 	if err != nil {
-		return nil, nil, fmt.Errorf("keytab-file: %w", err)
+		return nil, nil, input.Invalid("keytab-file", err)
 	}
 	enctypes := &library.LibDefaults.DefaultTktEnctypeIDs
 	*enctypes = keytabTypesFirst(*enctypes, keys, k.user, config.Realm)

@@ -11,6 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
+
+	"kafka-retention-exporter/internal/input"
 )
 
 // Settings configures SASL. Errors name a field by its flag, without the prefix "kafka.sasl.".
@@ -81,7 +83,7 @@ func New(s Settings, env Lookup) (sasl.Mechanism, error) {
 	}
 	typed := s.Mechanism
 	if s.Mechanism = Canonical(typed); s.Mechanism == "" {
-		return nil, fmt.Errorf("mechanism: want one of %s, have %q", strings.Join(Mechanisms(), ", "), typed)
+		return nil, input.Invalid("mechanism", fmt.Errorf("want one of %s, have %q", strings.Join(Mechanisms(), ", "), typed))
 	}
 	if err := s.rejectUnused(); err != nil {
 		return nil, err
@@ -122,7 +124,7 @@ func (s Settings) rejectUnused() error {
 		{"realm", s.Kerberos.Realm != "", []string{mechanismKerberos}},
 	} {
 		if setting.given && !slices.Contains(setting.mechanisms, s.Mechanism) {
-			return fmt.Errorf("%s: not used by mechanism %s", setting.name, s.Mechanism)
+			return input.Invalid(setting.name, fmt.Errorf("not used by mechanism %s", s.Mechanism))
 		}
 	}
 	return nil
@@ -153,7 +155,7 @@ func (s Settings) userAndPassword(env Lookup) (sasl.Mechanism, error) {
 // password's reader.
 func (s Settings) credentials(env Lookup) (secret, error) {
 	if s.Username == "" {
-		return nil, fmt.Errorf("username: mechanism %s requires one", s.Mechanism)
+		return nil, input.Invalid("username", fmt.Errorf("mechanism %s requires one", s.Mechanism))
 	}
 	password := fromVariable(PasswordVariable, env)
 	if s.PasswordFile != "" {
@@ -162,7 +164,7 @@ func (s Settings) credentials(env Lookup) (secret, error) {
 		password = fromText(s.Password)
 	}
 	if _, err := password(); err != nil {
-		return nil, fmt.Errorf("password-file: %w", err)
+		return nil, input.Invalid("password-file", err)
 	}
 	return password, nil
 }

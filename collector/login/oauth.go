@@ -3,11 +3,12 @@ package login
 import (
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/sasl"
 	"github.com/twmb/franz-go/pkg/sasl/oauth"
+
+	"kafka-retention-exporter/internal/input"
 )
 
 // oauth authenticates with a bearer token (KIP-255), from a file that another process refreshes or
@@ -32,13 +33,13 @@ func (s Settings) token(env Lookup) (secret, error) {
 	case s.Token != "" && s.TokenFile == "":
 		return fromText(s.Token), nil
 	case (s.TokenFile == "") == (s.TokenURL == ""):
-		return nil, errors.New("token-file: mechanism OAUTHBEARER requires exactly one of token-file and token-url")
+		return nil, input.Invalid("token-file", errors.New("mechanism OAUTHBEARER requires exactly one of token-file and token-url"))
 	case s.TokenFile != "" && s.Username+s.PasswordFile+s.TokenScope+s.TokenAudience != "":
-		return nil, errors.New("token-file: cannot be combined with username, password-file, token-scope or token-audience")
+		return nil, input.Invalid("token-file", errors.New("cannot be combined with username, password-file, token-scope or token-audience"))
 	case s.TokenFile != "":
 		bearer := fromFile(s.TokenFile)
 		if _, err := bearer(); err != nil {
-			return nil, fmt.Errorf("token-file: %w", err)
+			return nil, input.Invalid("token-file", err)
 		}
 		return bearer, nil
 	}

@@ -5,6 +5,8 @@ import (
 	"errors"
 
 	"github.com/twmb/franz-go/pkg/sasl"
+
+	"kafka-retention-exporter/internal/input"
 )
 
 // Reloading is New for settings that can change, such as a user and password in a properties file.
@@ -21,7 +23,7 @@ func Reloading(read func() (Settings, error), env Lookup) (sasl.Mechanism, error
 			return mechanism, err
 		}
 		if mechanism != nil && next.Mechanism != settings.Mechanism {
-			return nil, errors.New("mechanism: a change needs a restart")
+			return nil, input.Invalid("mechanism", errors.New("a change needs a restart"))
 		}
 		built, err := New(next, env)
 		if err == nil {

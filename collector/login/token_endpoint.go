@@ -16,6 +16,7 @@ import (
 
 	"kafka-retention-exporter/collector/address"
 	"kafka-retention-exporter/internal/connection/certstore"
+	"kafka-retention-exporter/internal/input"
 )
 
 const (
@@ -49,13 +50,13 @@ func newTokenEndpoint(s Settings, env Lookup) (e *tokenEndpoint, err error) {
 		e.auths = []clientAuth{basicEncoded, formFields}
 	}
 	if e.url, err = endpointURL(s.TokenURL); err != nil {
-		return nil, fmt.Errorf("token-url: %w", err)
+		return nil, input.Invalid("token-url", err)
 	}
 	if e.secret, err = s.credentials(env); err != nil {
 		return nil, err
 	}
 	if _, err := e.client(); err != nil {
-		return nil, fmt.Errorf("token-ca-file: %w", err)
+		return nil, input.Invalid("token-ca-file", err)
 	}
 	return e, nil
 }

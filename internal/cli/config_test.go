@@ -8,9 +8,11 @@ import (
 	"testing"
 	"time"
 
+	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/collector/login"
 	"kafka-retention-exporter/collector/positions"
 	"kafka-retention-exporter/exporter"
+	"kafka-retention-exporter/model"
 )
 
 // checkConfig runs the program with --config.check.
@@ -79,14 +81,14 @@ func TestGoodConfigurationFile(t *testing.T) {
 	if err != nil || done {
 		t.Fatal(err)
 	}
-	if got := strings.Join(s.brokers, " "); got != "one:9092 two:9092" {
+	if got := strings.Join(s.connection.Brokers, " "); got != "one:9092 two:9092" {
 		t.Errorf("brokers %q", got)
 	}
-	if s.tls != (tlsSettings{enabled: true, serverName: "kafka.example"}) {
-		t.Errorf("tls %+v", s.tls)
+	if s.connection.TLSEnabled != model.Known(true) || s.connection.TLS != (collector.TLSFiles{ServerName: "kafka.example"}) {
+		t.Errorf("tls %+v", s.connection)
 	}
-	if s.sasl != (login.Settings{Mechanism: "SCRAM-SHA-512", Username: "monitor", PasswordFile: "testdata/password", Kerberos: login.Kerberos{ConfigFile: "/etc/krb5.conf", Service: "kafka"}}) {
-		t.Errorf("sasl %+v", s.sasl)
+	if s.connection.SASL != (login.Settings{Mechanism: "SCRAM-SHA-512", Username: "monitor", PasswordFile: "testdata/password", Kerberos: login.Kerberos{ConfigFile: "/etc/krb5.conf", Service: "kafka"}}) {
+		t.Errorf("sasl %+v", s.connection.SASL)
 	}
 	if s.topics.include.String() != ".*" || s.topics.exclude.String() != "^__|^console-" || s.groups.include.String() != "^app" || s.groups.exclude.String() != "x$" {
 		t.Errorf("filters %v %v", s.topics, s.groups)
@@ -119,11 +121,11 @@ func TestFlagsOverrideTheFile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if strings.Join(s.brokers, " ") != "three:1" || s.pollInterval != 5*time.Second || strings.Join(*s.web.WebListenAddresses, " ") != ":9" ||
-		s.tls.enabled || s.log.Level.String() != "warn" || s.topics.exclude != nil {
+	if strings.Join(s.connection.Brokers, " ") != "three:1" || s.pollInterval != 5*time.Second || strings.Join(*s.web.WebListenAddresses, " ") != ":9" ||
+		s.connection.TLSEnabled.Or(false) || s.log.Level.String() != "warn" || s.topics.exclude != nil {
 		t.Errorf("the file overrode a flag: %+v", s)
 	}
-	if s.sasl.Username != "monitor" {
+	if s.connection.SASL.Username != "monitor" {
 		t.Error("a setting that is only in the file was dropped")
 	}
 }
@@ -133,7 +135,7 @@ func TestDefaults(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if strings.Join(s.brokers, " ") != "a:1 b:2" || s.pollInterval != 30*time.Second || s.clockTolerance != time.Second ||
+	if strings.Join(s.connection.Brokers, " ") != "a:1 b:2" || s.pollInterval != 30*time.Second || s.clockTolerance != time.Second ||
 		strings.Join(*s.web.WebListenAddresses, " ") != ":10059" || s.telemetryPath != "/metrics" || s.topics.include != nil || s.internalTopics {
 		t.Errorf("defaults %+v", s)
 	}

@@ -29,7 +29,7 @@ func FuzzConfiguration(f *testing.F) {
 		if err != nil || done {
 			return
 		}
-		if _, err := s.appConfig(emptyEnv); err == nil && len(s.brokers) == 0 {
+		if _, err := s.appConfig(emptyEnv); err == nil && len(s.connection.Brokers) == 0 {
 			t.Error("accepted without a broker")
 		}
 	})

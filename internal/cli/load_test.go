@@ -56,17 +56,17 @@ func TestEquivalentSpellings(t *testing.T) {
 		flags, files []string
 	}{
 		{
-			func(s *settings) any { return s.brokers }, "[a:1 b:2]",
+			func(s *settings) any { return s.connection.Brokers }, "[a:1 b:2]",
 			[]string{"--kafka.brokers=PLAINTEXT://a:1,b:2", "--kafka.brokers=a:1 --kafka.brokers b:2", "-kafka.brokers=a:1,b:2"},
 			[]string{"kafka.brokers: [PLAINTEXT://a:1, b:2]\n---\n", "kafka.brokers: >\n  a:1\n  b:2\n", `{"kafka": {"brokers": "a:1,b:2"}}`},
 		},
 		{
-			func(s *settings) any { return s.tls.enabled }, "true",
+			func(s *settings) any { return s.connection.TLSEnabled.Or(false) }, "true",
 			[]string{"--kafka.tls.enabled=true", "--kafka.tls.enabled true", "--kafka.tls.enabled check", "--kafka.tls.enabled=1 --kafka.tls.enabled"},
 			[]string{"kafka.tls.enabled: True", "kafka: {tls: {enabled: 'yes'}}", "topic.internal: &x on\nkafka.tls.enabled: *x"},
 		},
 		{
-			func(s *settings) any { return s.tls.enabled }, "false",
+			func(s *settings) any { return s.connection.TLSEnabled.Or(false) }, "false",
 			[]string{"--kafka.tls.enabled=False", "--kafka.tls.enabled off", "--no-kafka.tls.enabled"},
 			[]string{"kafka:\n  tls:\n    # enabled: true\npositions:\ntopic:\n  exclude:\n", "---\n# nothing\n"},
 		},
@@ -82,10 +82,10 @@ func TestEquivalentSpellings(t *testing.T) {
 			[]string{"--log.dirs=/home/me/a,/b", "--log.dirs=~/a --log.dirs=/b"}, []string{"log.dirs: ${HOME}/a, /b"},
 		},
 		{
-			func(s *settings) any { return s.sasl.Username }, "monitor",
+			func(s *settings) any { return s.connection.SASL.Username }, "monitor",
 			nil, []string{"kafka.sasl.username: ${KAFKA_USER}", "kafka.sasl.username: ${env:KAFKA_USER}", "kafka.sasl.username: ${NONE:-monitor}"},
 		},
-		{func(s *settings) any { return s.sasl.Username }, "$ConnectionString${X}", nil, []string{"kafka.sasl.username: $ConnectionString$${X}"}},
+		{func(s *settings) any { return s.connection.SASL.Username }, "$ConnectionString${X}", nil, []string{"kafka.sasl.username: $ConnectionString$${X}"}},
 		{func(s *settings) any { return s.positions[0].MaxAge }, "24h0m0s", nil, []string{"positions: [{name: a, file: b, max-age: 1d}]"}},
 		{func(s *settings) any { return s.metrics.MaxPairs }, "1000000", nil, []string{"metrics.max-pairs: 1e+06"}},
 		{func(s *settings) any { return s.log.Format }, "json", []string{"--log.format=JSON"}, nil},
@@ -199,7 +199,7 @@ func TestFlagOverridesVariableOverridesFile(t *testing.T) {
 		"KAFKA_RETENTION_EXPORTER_CLUSTER_GROUP":  "",
 		"KAFKA_RETENTION_EXPORTER_WITHIN":         "2d",
 	}, "check", "--poll.interval=5s")
-	if fmt.Sprint(s.brokers) != "[a:1 b:2]" || s.internalTopics || s.pollInterval != 5*time.Second || s.shardGroup != "exporters" || s.query.within != 48*time.Hour {
+	if fmt.Sprint(s.connection.Brokers) != "[a:1 b:2]" || s.internalTopics || s.pollInterval != 5*time.Second || s.shardGroup != "exporters" || s.query.within != 48*time.Hour {
 		t.Errorf("%+v", s)
 	}
 	checkRefused(t, variables{variableName("poll.interval"): "30"}, `KAFKA_RETENTION_EXPORTER_POLL_INTERVAL: "30" has no unit`)

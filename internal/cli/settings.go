@@ -16,6 +16,8 @@ import (
 	"kafka-retention-exporter/collector/positions"
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/internal/app"
+	"kafka-retention-exporter/internal/connection/clientconfig"
+	"kafka-retention-exporter/internal/input"
 )
 
 // settings holds the parsed flags and configuration file.
@@ -29,18 +31,15 @@ type settings struct {
 	origin      map[string]origin // by flag name
 	warnings    []string
 
-	commandConfig  string
+	connection     clientconfig.Flags
 	user           string // the SASL user from any source; set by appConfig
-	brokers        []string
 	topics, groups filter
 	groupNames     []string
 	internalTopics bool
 	shardGroup     string
 	offsetsTopic   bool
-	tls            tlsSettings
 	logDirs        []string
 	allLeaders     bool
-	sasl           login.Settings
 
 	pollInterval, clockTolerance time.Duration
 	assumeApache                 bool
@@ -92,7 +91,7 @@ func (s *settings) clusterConfig(env login.Lookup) (c collector.Config, err erro
 func withFlagName(err error) error {
 	if invalid, ok := errors.AsType[*collector.ConfigError](err); ok {
 		flag := map[string]string{"Brokers": "kafka.brokers", "TLS": "kafka.tls", "Positions": positionsKey, "LogDirs": "log.dirs"}[invalid.Field]
-		return fmt.Errorf("%s: %s", cmp.Or(flag, invalid.Field), invalid.Reason)
+		return input.Invalid(cmp.Or(flag, invalid.Field), errors.New(invalid.Reason))
 	}
 	if invalid, ok := errors.AsType[*app.ConfigError](err); ok {
 		if invalid.Field == app.FieldAlerts { // the error begins with the rest of the flag
@@ -103,7 +102,7 @@ func withFlagName(err error) error {
 			app.FieldPollInterval:   "poll.interval",
 			app.FieldClockTolerance: "clock.tolerance",
 		}[invalid.Field]
-		return fmt.Errorf("%s: %w", cmp.Or(flag, string(invalid.Field)), invalid.Err)
+		return input.Invalid(cmp.Or(flag, string(invalid.Field)), invalid.Err)
 	}
 	return err
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/model"
 )
 
 // setter parses a flag's text and stores the result. It is a kingpin.Value.
@@ -19,6 +20,18 @@ func (setter) String() string          { return "" }
 type repeatable struct{ setter }
 
 func (repeatable) IsCumulative() bool { return true }
+
+// optionalSwitch is the value of a boolean flag that stays unknown unless it is given.
+type optionalSwitch struct{ target *model.Maybe[bool] }
+
+func (s optionalSwitch) Set(text string) error {
+	on, err := input.Switch(text)
+	*s.target = model.MaybeOf(on, err == nil)
+	return err
+}
+
+func (optionalSwitch) String() string   { return "" }
+func (optionalSwitch) IsBoolFlag() bool { return true }
 
 func parseInto[T any](target *T, parse func(string) (T, error)) setter {
 	return func(text string) error {

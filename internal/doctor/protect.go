@@ -98,7 +98,7 @@ func (p *protectCheck) checkStore(ctx context.Context, report *predictor.Report)
 			}
 		} else if unsuited, ok := errors.AsType[*admin.StateTopicError](err); ok {
 			r := failure(diagnosis.Protect, diagnosis.StateTopic, unsuited.Problem, strings.ToUpper(unsuited.Advice[:1])+unsuited.Advice[1:]+", and run doctor again.")
-			r.Command = strings.Replace(unsuited.Command, `--bootstrap-server "$BOOTSTRAP"`, p.to.connection(), 1)
+			r.Command = unsuited.Command(p.to.connection())
 			note(r)
 		} else {
 			note(failure(diagnosis.Protect, diagnosis.StateTopic, err.Error(), ""))

@@ -11,14 +11,19 @@ import (
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/collector/login"
 	"kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/model"
 )
 
 // Flags holds the values of the connection flags. A zero value leaves the setting to CommandConfig.
 type Flags struct {
 	CommandConfig string
 	Brokers       []string
-	TLS           TLSFlags
 	SASL          login.Settings
+
+	// TLS has the files and the server name. The two switches are unknown unless their flags are given.
+	TLS                             collector.TLSFiles
+	TLSEnabled, InsecureSkipVerify  model.Maybe[bool]
+	CAPasswordFile, KeyPasswordFile string
 }
 
 // Result is what Apply found besides the collector's settings.
@@ -50,10 +55,10 @@ func (f Flags) Apply(c *collector.Config, env login.Lookup) (r Result, err error
 		return r, fmt.Errorf("kafka.sasl.%w", err)
 	}
 
-	if !f.TLS.Enabled.Or(file.TLSEnabled) {
-		return r, f.TLS.checkUnused()
+	if !f.TLSEnabled.Or(file.TLSEnabled) {
+		return r, f.checkTLSUnused()
 	}
-	c.ReloadTLS = f.TLS.reader(reread)
+	c.ReloadTLS = f.tlsReader(reread)
 	files, err := c.ReloadTLS()
 	c.TLS = &files
 	return r, err
@@ -72,10 +77,10 @@ func (f Flags) warnings(file Config) (all []string) {
 	if f.CommandConfig != "" && len(file.Brokers) == 0 && partsOf(file) == (parts{}) {
 		all = append(all, "command-config: "+f.CommandConfig+" sets no brokers, TLS or SASL")
 	}
-	if file.TLSEnabled && !f.TLS.Enabled.Or(true) {
+	if file.TLSEnabled && !f.TLSEnabled.Or(true) {
 		all = append(all, "kafka.tls.enabled: TLS is off, although security.protocol in "+f.CommandConfig+" turns it on")
 	}
-	for _, path := range []string{f.SASL.PasswordFile, f.SASL.TokenFile, f.TLS.CAPasswordFile, f.TLS.KeyPasswordFile} {
+	for _, path := range []string{f.SASL.PasswordFile, f.SASL.TokenFile, f.CAPasswordFile, f.KeyPasswordFile} {
 		if warning := input.SecretWarning(path); warning != "" {
 			all = append(all, warning)
 		}

@@ -2,10 +2,11 @@ package clientconfig
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
-	"strings"
 
 	"kafka-retention-exporter/collector/login"
+	"kafka-retention-exporter/internal/input"
 )
 
 // DefaultKerberosService applies if neither a flag nor the file names the brokers' service.
@@ -60,7 +61,7 @@ func family(mechanism string) string {
 	return mechanism
 }
 
-// withFileKeys adds the keys of a properties file that stand for the flag with which err starts.
+// withFileKeys adds the keys of a properties file that stand for the flag that err names.
 func withFileKeys(err error, mechanism string) error {
 	const endpoint = "sasl.oauthbearer.token.endpoint.url, or oauth.token.endpoint.uri in sasl.jaas.config"
 	keys := map[string]string{
@@ -80,9 +81,9 @@ func withFileKeys(err error, mechanism string) error {
 		keys["username"] = "sasl.mechanism and sasl.kerberos.principal, or principal in sasl.jaas.config"
 		keys["password-file"] = keys["keytab-file"]
 	}
-	flag, _, _ := strings.Cut(err.Error(), ":")
-	if keys[flag] == "" {
+	invalid, ok := errors.AsType[*input.SettingError](err)
+	if !ok || keys[invalid.Name] == "" {
 		return err
 	}
-	return fmt.Errorf("%w; see %s", err, keys[flag])
+	return fmt.Errorf("%w; see %s", err, keys[invalid.Name])
 }

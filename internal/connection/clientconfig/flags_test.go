@@ -65,7 +65,7 @@ func TestPrecedence(t *testing.T) {
 	}
 	wantLogin(t, apply(t, f, env), "u variable")
 
-	f.Brokers, f.TLS.Enabled, f.SASL = []string{"flag:1"}, model.Known(false), login.Settings{Username: "other", PasswordFile: write(t, "flag")}
+	f.Brokers, f.TLSEnabled, f.SASL = []string{"flag:1"}, model.Known(false), login.Settings{Username: "other", PasswordFile: write(t, "flag")}
 	c := apply(t, f, env)
 	if wantLogin(t, c, "other flag"); c.Brokers[0] != "flag:1" || c.TLS != nil {
 		t.Errorf("from flags: brokers %v, TLS %v", c.Brokers, c.TLS)
@@ -76,7 +76,7 @@ func TestWarnings(t *testing.T) {
 	properties := write(t, plainLogin("u", "p"))
 	for want, f := range map[string]Flags{
 		"sets no brokers": {CommandConfig: write(t, "")},
-		"TLS is off":      {CommandConfig: properties, TLS: TLSFlags{Enabled: model.Known(false)}},
+		"TLS is off":      {CommandConfig: properties, TLSEnabled: model.Known(false)},
 		"outer spaces":    {CommandConfig: properties, SASL: login.Settings{PasswordFile: write(t, "p \n")}},
 	} {
 		if r, err := f.Apply(new(collector.Config), noEnv); err != nil || len(r.Warnings) != 1 || !strings.Contains(r.Warnings[0], want) {
@@ -106,7 +106,7 @@ func TestEncodings(t *testing.T) {
 			wantLogin(t, apply(t, f, noEnv), "u p")
 			ca, err := os.ReadFile(stores + "ca.pem")
 			must(t, err)
-			f.SASL.PasswordFile, f.TLS.CAFile = write(t, encode("two words\n")), write(t, encode(string(ca)))
+			f.SASL.PasswordFile, f.TLS.CA = write(t, encode("two words\n")), write(t, encode(string(ca)))
 			c := apply(t, f, noEnv)
 			wantLogin(t, c, "u two words")
 			must(t, c.Validate())
@@ -195,7 +195,7 @@ func TestBrokerVerification(t *testing.T) {
 		"shared cipher suite":   {trusted + anyHost + "ssl.cipher.suites=TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384", "", true},
 		"other cipher suite":    {trusted + anyHost + "ssl.cipher.suites=TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384", "", false},
 	} {
-		f := Flags{CommandConfig: write(t, broker+c.properties), TLS: TLSFlags{ServerName: c.serverName}}
+		f := Flags{CommandConfig: write(t, broker+c.properties), TLS: collector.TLSFiles{ServerName: c.serverName}}
 		config := apply(t, f, noEnv)
 		doctor, err := collector.NewProber(config)
 		must(t, err)

@@ -9,26 +9,18 @@ import (
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/internal/connection/certstore"
 	"kafka-retention-exporter/internal/input"
-	"kafka-retention-exporter/model"
 )
 
-// TLSFlags holds the kafka.tls flags.
-type TLSFlags struct {
-	Enabled, InsecureSkipVerify           model.Maybe[bool]
-	CAFile, CertFile, KeyFile, ServerName string
-	CAPasswordFile, KeyPasswordFile       string
-}
-
-// checkUnused rejects TLS flags while TLS is off: a user who names a CA does not expect plaintext.
-func (f TLSFlags) checkUnused() error {
-	if f.InsecureSkipVerify.Or(false) || cmp.Or(f.CAFile, f.CertFile, f.KeyFile, f.ServerName, f.CAPasswordFile, f.KeyPasswordFile) != "" {
+// checkTLSUnused rejects TLS flags while TLS is off: a user who names a CA does not expect plaintext.
+func (f Flags) checkTLSUnused() error {
+	if f.InsecureSkipVerify.Or(false) || f.TLS != (collector.TLSFiles{}) || f.CAPasswordFile+f.KeyPasswordFile != "" {
 		return errors.New("kafka.tls.enabled: other TLS settings are given, but TLS is off")
 	}
 	return nil
 }
 
-// reader returns a function that reads the current TLS settings.
-func (f TLSFlags) reader(properties propertiesReader) func() (collector.TLSFiles, error) {
+// tlsReader returns a function that reads the current TLS settings.
+func (f Flags) tlsReader(properties propertiesReader) func() (collector.TLSFiles, error) {
 	readCAPassword, readKeyPassword := rereadable(f.CAPasswordFile, input.ReadSecret), rereadable(f.KeyPasswordFile, input.ReadSecret)
 	return func() (t collector.TLSFiles, err error) {
 		file, err := properties()
@@ -43,9 +35,9 @@ func (f TLSFlags) reader(properties propertiesReader) func() (collector.TLSFiles
 		if err != nil {
 			return t, fmt.Errorf("kafka.tls.key-password-file: %w", err)
 		}
-		t = f.override(file.TLS)
+		t = f.overrideTLS(file.TLS)
 		t.CAPassword = cmp.Or(caPassword, t.CAPassword)
-		if f.CAFile == "" {
+		if f.TLS.CA == "" {
 			t = withoutKeystoreCAs(t)
 		}
 		if keyPassword != "" {
@@ -69,17 +61,18 @@ func withoutKeystoreCAs(t collector.TLSFiles) collector.TLSFiles {
 	return t
 }
 
-func (f TLSFlags) override(t collector.TLSFiles) collector.TLSFiles {
-	if f.CAFile != "" {
-		t.CA, t.CAPEM = f.CAFile, ""
+func (f Flags) overrideTLS(t collector.TLSFiles) collector.TLSFiles {
+	if f.TLS.CA != "" {
+		t.CA, t.CAPEM = f.TLS.CA, ""
 	}
-	if f.CertFile != "" {
-		t.Cert, t.CertPEM = f.CertFile, ""
+	if f.TLS.Cert != "" {
+		t.Cert, t.CertPEM = f.TLS.Cert, ""
 	}
-	if f.CertFile != "" || f.KeyFile != "" { // the file's key belongs to the file's certificate
-		t.Key, t.KeyPEM = f.KeyFile, ""
+	if f.TLS.Cert != "" || f.TLS.Key != "" { // the file's key belongs to the file's certificate
+		t.Key, t.KeyPEM = f.TLS.Key, ""
 	}
-	if t.ServerName = f.ServerName; t.ServerName != "" && t.HostCheck == collector.HostUnchecked {
+	t.ServerName = f.TLS.ServerName
+	if t.ServerName != "" && t.HostCheck == collector.HostUnchecked {
 		t.HostCheck = collector.HostInSANOrCommonName
 	}
 	t.InsecureSkipVerify = f.InsecureSkipVerify.Or(t.InsecureSkipVerify)

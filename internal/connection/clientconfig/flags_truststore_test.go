@@ -3,6 +3,8 @@ package clientconfig
 import (
 	"strings"
 	"testing"
+
+	"kafka-retention-exporter/collector"
 )
 
 func TestIssuersInAKeystoreAreNotTrusted(t *testing.T) {
@@ -16,7 +18,7 @@ func TestIssuersInAKeystoreAreNotTrusted(t *testing.T) {
 	for name, f := range map[string]Flags{
 		"a truststore":                    {CommandConfig: file("trust.p12")},
 		"a keystore with a trusted entry": {CommandConfig: file("keytool.p12")},
-		"a keystore given by the flag":    {CommandConfig: file("trust.p12"), TLS: TLSFlags{CAFile: stores + "openssl.p12"}},
+		"a keystore given by the flag":    {CommandConfig: file("trust.p12"), TLS: collector.TLSFiles{CA: stores + "openssl.p12"}},
 	} {
 		if got := apply(t, f, noEnv).TLS; got.CA == "" || got.CAPEM != "" {
 			t.Errorf("%s: have %q and %q, want the whole store", name, got.CA, got.CAPEM)

@@ -3,6 +3,7 @@ package kafkaconn
 import (
 	"cmp"
 	"crypto/tls"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -28,6 +29,9 @@ type TLSFiles struct {
 	CipherSuites           string // comma-separated IANA names
 }
 
+// ErrReadCA marks an error about the trusted certificates. All other errors of TLSFiles are about the client's own.
+var ErrReadCA = errors.New("read CA file")
+
 // tlsContents is TLSFiles with the files read. It is comparable, so that unchanged stores are not
 // decrypted again.
 type tlsContents struct {
@@ -38,7 +42,7 @@ type tlsContents struct {
 func (f TLSFiles) read() (c tlsContents, err error) {
 	c.TLSFiles = f
 	if c.ca, err = readStore(f.CA, f.CAPEM, f.CAPassword); err != nil {
-		return c, fmt.Errorf("read CA file: %w", err)
+		return c, fmt.Errorf("%w: %w", ErrReadCA, err)
 	}
 	var keyErr error
 	c.cert, err = readStore(f.Cert, f.CertPEM, f.CertPassword)
@@ -75,7 +79,7 @@ func (c tlsContents) decode() (config *tls.Config, err error) {
 	}
 	if c.ca.Name != "" {
 		if config.RootCAs, err = c.ca.Pool(); err != nil {
-			return nil, fmt.Errorf("read CA file: %w", err)
+			return nil, fmt.Errorf("%w: %w", ErrReadCA, err)
 		}
 	}
 	if c.key.Name == "" && c.cert.HasKey() {

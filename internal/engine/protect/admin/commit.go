@@ -81,7 +81,7 @@ func (c *Client) checkCompacted(ctx context.Context, broker int32) error {
 		return cmp.Or(err, errIncomplete)
 	case *configs[key].Value != "compact":
 		return &StateTopicError{fmt.Sprintf("topic %s has %s=%s", c.stateTopic, key, *configs[key].Value), "if only protect uses it, make it compacted",
-			fmt.Sprintf(`kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name %s --add-config %s=compact`, c.stateTopic, key)}
+			"kafka-configs.sh", fmt.Sprintf(`--alter --entity-type topics --entity-name %s --add-config %s=compact`, c.stateTopic, key)}
 	}
 	return nil
 }

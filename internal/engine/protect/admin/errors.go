@@ -28,14 +28,23 @@ func (e *DeniedError) Error() string {
 type StateTopicError struct {
 	Problem string
 	Advice  string
-	Command string // carries out the advice, or is empty
+	// Tool with these Arguments carries out the advice. Both are empty if no command does.
+	Tool, Arguments string
+}
+
+// Command returns the command for a tool's connection options, or "".
+func (e *StateTopicError) Command(connection string) string {
+	if e.Tool == "" {
+		return ""
+	}
+	return e.Tool + " " + connection + " " + e.Arguments
 }
 
 func (e *StateTopicError) Error() string {
-	if e.Command == "" {
+	if e.Tool == "" {
 		return e.Problem + "; " + e.Advice
 	}
-	return e.Problem + "; " + e.Advice + ": " + e.Command
+	return e.Problem + "; " + e.Advice + ": " + e.Command(`--bootstrap-server "$BOOTSTRAP"`)
 }
 
 // requestError keeps addresses and durations out of an error's text.

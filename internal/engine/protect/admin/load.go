@@ -63,8 +63,8 @@ func (c *Client) locate(ctx context.Context) error {
 	topic := m.topics[c.stateTopic]
 	switch err = cmp.Or(err, m.identified(c.stateTopic)); {
 	case errors.Is(err, protect.ErrNoTopic):
-		return &StateTopicError{"topic " + c.stateTopic + " does not exist", "create it", fmt.Sprintf(
-			`kafka-topics.sh --bootstrap-server "$BOOTSTRAP" --create --topic %s --partitions 1 --replication-factor %d --config cleanup.policy=compact`,
+		return &StateTopicError{"topic " + c.stateTopic + " does not exist", "create it", "kafka-topics.sh", fmt.Sprintf(
+			`--create --topic %s --partitions 1 --replication-factor %d --config cleanup.policy=compact`,
 			c.stateTopic, min(3, len(m.brokers)))}
 	case errors.As(err, new(*DeniedError)): // Read implies Describe
 		return &DeniedError{acl.ReadState, c.stateTopic}
