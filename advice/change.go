@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
 )
 
@@ -123,7 +124,7 @@ func (q Question) localRejections(s model.Settings) (out []string) {
 
 // conflicts reports whether a local limit exceeds the total one or, with copying disabled, differs from it.
 func conflicts[T ~int64](total, local T, copyDisabled bool) bool {
-	return local != model.SameAsTotal && local != total && (copyDisabled || total >= 0 && longest(total, local) == local)
+	return local != model.SameAsTotal && local != total && (copyDisabled || total >= 0 && topicconfig.Longest(total, local) == local)
 }
 
 // applyChanges returns the normalized settings after the changes.

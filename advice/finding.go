@@ -1,6 +1,10 @@
 package advice
 
-import "strconv"
+import (
+	"strconv"
+
+	"kafka-retention-exporter/internal/engine/topicconfig"
+)
 
 // Kind is the type of a Finding. The package documentation describes each one.
 type Kind int
@@ -58,4 +62,24 @@ type Finding struct {
 	Evidence    string // what was observed, with numbers
 	Consequence string
 	Cure        []string // alternative fixes, as shell commands or comments
+	// Strimzi has each Cure for a KafkaTopic, or "" if it changes no topic config. It is nil if none does.
+	Strimzi []string
+	// ChangesLimit is set if a Cure changes retention.ms or retention.bytes.
+	ChangesLimit bool
+}
+
+// curedBy returns f with alternative fixes, of which some may change a topic config.
+func (f Finding) curedBy(commands ...topicconfig.Command) Finding {
+	f.Cure = make([]string, len(commands))
+	for i, c := range commands {
+		f.Cure[i], f.ChangesLimit = c.Shell, f.ChangesLimit || c.ChangesLimit
+		if c.Strimzi == "" {
+			continue
+		}
+		if f.Strimzi == nil {
+			f.Strimzi = make([]string, len(commands))
+		}
+		f.Strimzi[i] = c.Strimzi
+	}
+	return f
 }

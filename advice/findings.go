@@ -4,8 +4,9 @@ import (
 	"iter"
 	"maps"
 	"slices"
-	"sync"
 
+	"kafka-retention-exporter/internal/engine/topicconfig"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -14,11 +15,17 @@ import (
 // of each kind, which names one partition or group as evidence. lags must already include report
 // (see Lags.With). The result is nil before the first report.
 func Findings(s *model.Snapshot, report *predictor.Report, lags Lags, now model.Instant) []Finding {
+	return FindingsBeside(new(verdict.Judge).Evaluate(verdict.Input{Snapshot: s, Report: report}), s, report, lags, now)
+}
+
+// FindingsBeside is Findings for a report whose verdicts are made already. No fix undoes the command of one of their
+// alerts. It is not a stable API.
+func FindingsBeside(verdicts []verdict.Verdict, s *model.Snapshot, report *predictor.Report, lags Lags, now model.Instant) []Finding {
 	if s == nil || report == nil {
 		return nil
 	}
 	var out []Finding
-	w := clusterView{s, lags, now, consumedTopics(s), sync.OnceValue(func() map[string]float64 { return usedAtRisk(report, now) })}
+	w := clusterView{s, lags, now, consumedTopics(s), verdict.SuggestedLimits(verdicts)}
 	for t := range topicsOf(s, report) {
 		for _, find := range []func(*topic, clusterView) (Finding, bool){
 			inertRetention, outlivesRetention, futureTimestamp, brokersDisagree, brokerDefault, retentionShort,
@@ -36,10 +43,10 @@ func Findings(s *model.Snapshot, report *predictor.Report, lags Lags, now model.
 // clusterView is the input of a finding besides the topic.
 type clusterView struct {
 	*model.Snapshot
-	lags       Lags
-	now        model.Instant
-	consumed   model.Maybe[map[string]bool]
-	usedAtRisk func() map[string]float64
+	lags     Lags
+	now      model.Instant
+	consumed model.Maybe[map[string]bool]
+	raised   map[string]topicconfig.Limits // by the commands of the alerts
 }
 
 // topic is a topic with the state of its partitions.

@@ -1,6 +1,7 @@
 package advice
 
 import (
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -32,21 +33,27 @@ func (l Lags) With(s *model.Snapshot, report *predictor.Report) Lags {
 		return out
 	}
 	for _, f := range report.All() {
-		if f.Unsubscribed || !f.Status.Expected() {
-			continue
-		}
-		lag := out[f.Key.Topic]
-		if timestamp, ok := f.NextStamp.Get(); ok {
-			if d, dated := model.RecordAge(timestamp, report.At); dated && d > lag.Time {
-				lag.Time, lag.Group, lag.Partition = d, f.Key.Group, f.Key.Partition
-			}
-		}
-		if n, ok := f.Inputs.BytesUnread.Get(); ok && n > lag.Bytes {
-			lag.Bytes, lag.BytesGroup, lag.BytesSeenOn = n, f.Key.Group, f.Key.Partition
-		}
-		if lag != (Lag{}) {
-			out[f.Key.Topic] = lag
-		}
+		out.Add(f, report.At)
 	}
 	return out
+}
+
+// Add updates l with the lag of one pair at now.
+func (l Lags) Add(f *predictor.Forecast, now model.Instant) {
+	if !verdict.StatusOf(f).Expected() {
+		return
+	}
+	before := l[f.Key.Topic]
+	lag := before
+	if timestamp, ok := f.NextStamp.Get(); ok {
+		if d, dated := model.RecordAge(timestamp, now); dated && d > lag.Time {
+			lag.Time, lag.Group, lag.Partition = d, f.Key.Group, f.Key.Partition
+		}
+	}
+	if n, ok := f.Inputs.BytesUnread.Get(); ok && n > lag.Bytes {
+		lag.Bytes, lag.BytesGroup, lag.BytesSeenOn = n, f.Key.Group, f.Key.Partition
+	}
+	if lag != before {
+		l[f.Key.Topic] = lag
+	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -41,7 +42,7 @@ func Risks(report *predictor.Report, within model.Millis) (risks []Risk, unsure 
 func RiskOf(f predictor.Forecast, now model.Instant, within model.Millis) (r Risk, atRisk, unknown bool) {
 	a := f.Assess(now)
 	switch deadline, known := a.Deadline.Get(); {
-	case a.Urgency == predictor.UrgencyLost && !a.Deleted: // the group has since skipped the lost records
+	case verdict.LostRecently(&f, now) && !a.Deleted: // the group has since skipped the lost records
 		return Risk{f, f.LastLost.Or(0), true, true}, true, false
 	case known && deadline <= now.Add(within):
 		return Risk{f, deadline, a.Deleted, !a.IfStopped}, true, false

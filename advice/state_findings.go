@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 )
@@ -84,17 +85,15 @@ func brokersDisagree(t *topic, w clusterView) (Finding, bool) {
 	if !ok {
 		return Finding{}, false
 	}
-	limits, _ := t.suggestedLimits(w)
-	settings := fmt.Sprintf("retention.ms=%d", limits.Age)
+	keys := []topicconfig.Key{topicconfig.RetentionMs}
 	if a.RetentionBytes != b.RetentionBytes {
-		settings += fmt.Sprintf(",retention.bytes=%d", limits.Size)
+		keys = append(keys, topicconfig.RetentionBytes)
 	}
 	return Finding{
 		Kind:        BrokersDisagree,
 		Evidence:    fmt.Sprintf("%v, %v", a, b),
 		Consequence: "The replica with the shorter retention deletes first. If it becomes leader, groups lose records that the other replicas still hold.",
-		Cure:        []string{limits.command(t.name, settings)},
-	}, true
+	}.curedBy(t.setSuggested(w, keys...)), true
 }
 
 // notApplied finds a broker that applies an old topic config because it lags behind the metadata
@@ -154,20 +153,19 @@ func replicaAhead(t *topic, w clusterView) (Finding, bool) {
 				Kind:        ReplicaAhead,
 				Evidence:    fmt.Sprintf("partition %d: the log of broker %d begins at offset %d, that of the leader %d at %d", p.Key.Partition, id, ahead, p.Leader, start),
 				Consequence: fmt.Sprintf("If broker %d becomes leader, %d offsets that are readable now are lost.", id, ahead-start),
-				Cure:        []string{t.alignRetentionCommand(w)},
-			}, true
+			}.curedBy(t.alignRetentionCommand(w)), true
 		}
 	}
 	return Finding{}, false
 }
 
 // alignRetentionCommand returns the command that gives all replicas the same retention.ms.
-func (t *topic) alignRetentionCommand(w clusterView) string {
+func (t *topic) alignRetentionCommand(w clusterView) topicconfig.Command {
 	limits, ok := t.suggestedLimits(w)
 	if !ok {
-		return "# the topic's config cannot be read: grant DescribeConfigs on it first"
+		return topicconfig.Command{Shell: "# the topic's config cannot be read: grant DescribeConfigs on it first"}
 	}
-	return limits.ageCommand(t.name) + " # gives all replicas the same retention; the gap closes as the leader's segments expire"
+	return t.setLimits(limits, topicconfig.RetentionMs).Commented("gives all replicas the same retention; the gap closes as the leader's segments expire")
 }
 
 // uncovered finds a topic on which no watched group has a committed offset, assignment or

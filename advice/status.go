@@ -1,9 +1,7 @@
 package advice
 
 import (
-	"strings"
-
-	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -19,48 +17,7 @@ type StatusNote struct {
 
 // NoteOn returns the note on a pair's status. It is empty for active and stopped pairs, unless their
 // offsets are stale.
-func NoteOn(f predictor.Forecast) StatusNote {
-	command := func(action string) string {
-		tool := "kafka-consumer-groups.sh"
-		if f.Inputs.GroupKind == model.KindShare {
-			tool = "kafka-share-groups.sh"
-		} else if f.Inputs.GroupKind == model.KindStreams {
-			tool, action = "kafka-streams-groups.sh", strings.Replace(action, "--topic", "--input-topic", 1)
-		}
-		return tool + ` --bootstrap-server "$BOOTSTRAP" ` + action + " --group " + human.ShellQuote(f.Key.Group)
-	}
-	switch f.Status {
-	case predictor.StatusAbandoned:
-		return StatusNote{
-			Text: "The group is probably abandoned: it was below a log start when first seen or a new group id has replaced it, and it has had no member and no new offset since. " +
-				"A consumer that crashes at every start looks the same, so delete the group only if it is retired.",
-			Condition: "If the group is retired", Command: command("--delete"), Preview: command("--describe"),
-		}
-	case predictor.StatusLeft:
-		return StatusNote{
-			Text:      "The group goes on without this topic: its consumer has died or was removed.",
-			Condition: "Find that consumer, and only if it is retired", Command: command("--delete-offsets --topic " + human.ShellWord(f.Key.Topic)), Preview: command("--describe"),
-		}
-	case predictor.StatusNeverCommitted:
-		return StatusNote{Text: "The group has never committed an offset on this partition."}
-	case predictor.StatusRemainder:
-		return StatusNote{Text: "Only a few offsets at the end of an idle log are unread, probably transaction markers or aborted records."}
-	}
-	return StatusNote{Text: staleNote(f)}
-}
-
-// staleNote is empty unless the pair's offset is from a stale external source.
-func staleNote(f predictor.Forecast) string {
-	age, stale := f.StaleAge.Get()
-	if !stale {
-		return ""
-	}
-	text := "Its offsets are " + human.Duration(age) + " old: the consumer has stopped, or the source of the offsets is itself broken."
-	if f.Lag.Or(0) > f.Inputs.End.Or(0)-f.Inputs.LogStart.Or(0) {
-		text += " The log start has passed them. That counts as a loss only once the source confirms them."
-	}
-	return text
-}
+func NoteOn(f predictor.Forecast) StatusNote { return StatusNote(verdict.NoteOn(&f)) }
 
 // Unread returns a pair's lag or, if it never committed, the offsets in the log.
 func Unread(f predictor.Forecast) model.Maybe[model.Offset] {

@@ -1,59 +1,56 @@
 package advice
 
 import (
-	"fmt"
-
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
 )
 
-// Retention should be at least minLagFactor times the largest lag. The suggested value is higher,
-// because a stopped group's lag keeps growing.
-const (
-	minLagFactor       = 2
-	suggestedLagFactor = 3
-)
+// minLagFactor is how many times the largest lag the retention should be at least.
+const minLagFactor = 2
+
+// readOrNot ends the comment of a command that deletes records which the present config keeps. That
+// comment must name the records.
+const readOrNot = ", read or not: run whatif first"
 
 // tooShort reports whether a limit is below minLagFactor times a lag.
 func tooShort[T ~int64](limit, lag T) bool { return limit/minLagFactor < lag }
 
-// usedAtRisk returns the highest used ratio of each topic on which a group raises an alert.
-func usedAtRisk(report *predictor.Report, now model.Instant) map[string]float64 {
-	out := map[string]float64{}
-	for _, f := range report.All() {
-		if f.Status.Expected() && f.Assess(now).Urgency <= predictor.UrgencyWarning {
-			out[f.Key.Topic] = max(out[f.Key.Topic], f.Used.Or(0))
-		}
-	}
-	return out
-}
-
 // suggestedLimits returns the limits that every fix for the topic sets, so that one fix never undoes
 // another, or the command of an alert. They are no lower than any broker's, and cover lagging groups
 // and backdated records. ok is false if no broker returned the topic's config.
-func (t *topic) suggestedLimits(w clusterView) (k Keeps, ok bool) {
-	k, ok = KeepsOf(t.Topic)
+func (t *topic) suggestedLimits(w clusterView) (l topicconfig.Limits, ok bool) {
+	l, ok = topicconfig.LongestOf(t.Topic)
 	s, _ := t.settings()
+	lag := w.lags[t.name]
 	age, timed := s.TimeLimit()
 	size, sized := s.SizeLimit()
-	lag := w.lags[t.name]
 	if timed && tooShort(age, lag.Time) {
-		k.Age = longest(k.Age, roundAge(raiseLimit(lag.Time, 1)))
+		l.Age = topicconfig.Longest(l.Age, topicconfig.AgeFor(lag.Time))
 	}
 	if sized && tooShort(size, lag.Bytes) {
-		k.Size = longest(k.Size, roundSize(raiseLimit(lag.Bytes, 1)))
+		l.Size = topicconfig.Longest(l.Size, topicconfig.SizeFor(lag.Bytes))
 	}
 	if b, found := t.backdated(w.now); found {
-		k.Age = longest(k.Age, roundAge(b.limit+2*b.age))
+		l.Age = topicconfig.Longest(l.Age, topicconfig.RoundAge(b.limit+2*b.age))
 	}
-	if used, atRisk := w.usedAtRisk()[t.name]; atRisk {
-		room, _ := MoreTime(t.name, model.MaybeOf(age, timed), model.MaybeOf(size, sized), model.Known(used), k)
-		k.Age, k.Size = room.Age.Or(k.Age), room.Size.Or(k.Size)
+	if suggested, alerts := w.raised[t.name]; alerts { // an alert may have no command, as after a loss
+		present := topicconfig.Limits{Age: model.MaybeOf(age, timed).Or(topicconfig.Unlimited), Size: model.MaybeOf(size, sized).Or(topicconfig.Unlimited)}
+		l = l.Longest(suggested).Longest(present.Raised(1, l))
 	}
-	return k, ok
+	return l, ok
 }
 
-// ageCommand returns the command that sets retention.ms to k.Age.
-func (k Keeps) ageCommand(topic string) string {
-	return k.command(topic, fmt.Sprintf("retention.ms=%d", k.Age))
+// setLimits returns the command that sets some of the topic's limits.
+func (t *topic) setLimits(l topicconfig.Limits, keys ...topicconfig.Key) topicconfig.Command {
+	entries := make([]topicconfig.Entry, len(keys))
+	for i, key := range keys {
+		entries[i] = key.Entry(l.Get(key))
+	}
+	return topicconfig.SetLimits(t.name, t.Topic, entries...)
+}
+
+// setSuggested returns the command that sets some of the topic's limits to the suggested values.
+func (t *topic) setSuggested(w clusterView, keys ...topicconfig.Key) topicconfig.Command {
+	limits, _ := t.suggestedLimits(w)
+	return t.setLimits(limits, keys...)
 }

@@ -3,6 +3,7 @@ package advice
 import (
 	"fmt"
 
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
 )
 
@@ -15,7 +16,6 @@ func nearEpoch(t *topic, w clusterView) (Finding, bool) {
 		if _, timed := p.settings.TimeLimit(); !p.configKnown || !timed || !oldest.Found || !faulty || oldest.Stamp > w.now {
 			continue
 		}
-		limits, _ := KeepsOf(t.Topic)
 		undo := "--delete-config retention.ms"
 		if p.settings.RetentionMsSource == model.SourceTopic {
 			undo = fmt.Sprintf("--add-config retention.ms=%d", p.settings.RetentionMs)
@@ -24,18 +24,18 @@ func nearEpoch(t *topic, w clusterView) (Finding, bool) {
 			Kind:        OldStamps,
 			Evidence:    faultEvidence(p, oldest, fault),
 			Consequence: "The broker dates such records to 1970. A segment that holds no others is deleted at the next retention check, read or not.",
-			Cure: []string{
-				useAppendTime(t.name) + " # for new records; or correct the producer's timestamps",
-				limits.command(t.name, "retention.ms=-1") + " # keeps the existing records; once they are consumed, undo it with " + undo,
-			},
-		}, true
+		}.curedBy(
+			useAppendTime(t.name).Commented("for new records; or correct the producer's timestamps"),
+			t.setLimits(topicconfig.Limits{Age: topicconfig.Unlimited}, topicconfig.RetentionMs).
+				Commented("keeps the existing records; once they are consumed, undo it with "+undo),
+		), true
 	}
 	return Finding{}, false
 }
 
 // useAppendTime returns the command that makes brokers replace the producers' timestamps on a topic.
-func useAppendTime(topic string) string {
-	return setConfigCommand(topic, "message.timestamp.type=LogAppendTime")
+func useAppendTime(topic string) topicconfig.Command {
+	return topicconfig.Set(topic, topicconfig.Entry{Name: "message.timestamp.type", Value: model.LogAppendTime.String()})
 }
 
 func faultEvidence(p *partition, r model.Stamped, fault model.TimestampFault) string {

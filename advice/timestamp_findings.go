@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 )
@@ -21,11 +22,11 @@ func futureTimestamp(t *topic, w clusterView) (Finding, bool) {
 			Kind:        FutureStamp,
 			Evidence:    fmt.Sprintf("partition %d: the record at offset %d has the timestamp %v", p.Key.Partition, r.Offset, r.Stamp),
 			Consequence: fmt.Sprintf("Neither its segment nor any later one is deleted by age before %v.", r.Stamp.Add(age).Add(1)),
-			Cure: []string{
-				unblockCommand(t.name, p, w),
-				setConfigCommand(t.name, "message.timestamp.after.max.ms=3600000") + " # rejects new records like it; existing ones stay until they expire",
-			},
-		}
+		}.curedBy(
+			unblockCommand(t.name, p, w),
+			topicconfig.Set(t.name, topicconfig.Entry{Name: "message.timestamp.after.max.ms", Value: "3600000"}).
+				Commented("rejects new records like it; existing ones stay until they expire"),
+		)
 		if fault, faulty := model.TimestampFaultOf(r.Stamp, w.now); faulty {
 			f.Evidence = faultEvidence(p, r, fault)
 			f.Consequence = "Neither its segment nor any later one is ever deleted by age."
@@ -39,20 +40,20 @@ func futureTimestamp(t *topic, w clusterView) (Finding, bool) {
 // the one record is not enough: a segment keeps its largest timestamp until the log start reaches
 // the next segment. An active segment must therefore roll first. segment.ms does not roll it if the
 // future timestamp is in its first batch, so the command lowers segment.bytes too.
-func unblockCommand(topic string, p *partition, w clusterView) string {
+func unblockCommand(topic string, p *partition, w clusterView) topicconfig.Command {
 	base, closed := p.Behind.Get()
 	if !closed {
-		return setConfigCommand(topic, "segment.ms=1000,segment.bytes=1048576") + fmt.Sprintf(
-			" # the segment is active and must roll first, at the latest at 1 MiB. Meanwhile this deletes the records beyond the topic's limits sooner, read or not."+
+		return topicconfig.Set(topic, topicconfig.Number("segment.ms", minSegmentAge), topicconfig.Number("segment.bytes", minSegmentSize)).Commented(fmt.Sprintf(
+			"the segment is active and must roll first, at the latest at 1 MiB. Meanwhile this deletes the records beyond the topic's limits sooner, read or not."+
 				" Then run check again, and undo it: --delete-config for a value that was inherited, otherwise segment.ms=%d,segment.bytes=%d",
-			p.settings.SegmentMs, p.settings.SegmentBytes)
+			p.settings.SegmentMs, p.settings.SegmentBytes))
 	}
 	// The deletion is inside the comment, so pasting the line only shows the groups' offsets.
 	offsets := fmt.Sprintf(`{"version":1,"partitions":[{"topic":%q,"partition":%d,"offset":%d}]}`, topic, p.Key.Partition, base)
-	return `kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --all-groups | grep -wFe ` + human.ShellWord(topic) +
+	return topicconfig.Command{Shell: `kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --all-groups | grep -wFe ` + human.ShellWord(topic) +
 		" # read-only. The deletion has no dry run: echo " + human.ShellQuote(offsets) +
 		` >offsets.json && kafka-delete-records.sh --bootstrap-server "$BOOTSTRAP" --offset-json-file offsets.json` +
-		" # deletes everything up to the end of its segment" + w.unreadBelow(p.Key, base)
+		" # deletes everything up to the end of its segment" + w.unreadBelow(p.Key, base)}
 }
 
 // unreadBelow returns a clause that names the groups with unread records below an offset, or "".
@@ -83,13 +84,11 @@ func oldTimestamps(t *topic, w clusterView) (Finding, bool) {
 	if !ok {
 		return Finding{}, false
 	}
-	limits, _ := t.suggestedLimits(w)
 	return Finding{
 		Kind:        OldStamps,
 		Evidence:    fmt.Sprintf("partition %d: %s, but no record is younger than %s, and retention.ms is %s", b.partition, b.evidence, human.Duration(b.age), human.Duration(b.limit)),
 		Consequence: fmt.Sprintf("The next retention check deletes all %d offsets, even those just written.", b.offsets),
-		Cure:        []string{limits.ageCommand(t.name), useAppendTime(t.name) + " # for new records"},
-	}, true
+	}.curedBy(t.setSuggested(w, topicconfig.RetentionMs), useAppendTime(t.name).Commented("for new records")), true
 }
 
 // backdatedLog is a partition whose records had all expired when they arrived.

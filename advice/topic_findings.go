@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 )
@@ -30,16 +31,18 @@ func inertRetention(t *topic, _ clusterView) (Finding, bool) {
 	if len(names) == 0 {
 		return Finding{}, false
 	}
-	deleting := "cleanup.policy=delete"
+	deleting := topicconfig.Entry{Name: "cleanup.policy", Value: "delete"}
 	if s.Policy.Compacts() {
-		deleting = "cleanup.policy=[compact,delete]"
+		deleting.Value = "compact,delete"
 	}
 	return Finding{
 		Kind:        InertRetention,
 		Evidence:    fmt.Sprintf("%s is set on the topic, but cleanup.policy is %s", strings.Join(evidence, ","), s.Policy),
 		Consequence: "Nothing is ever deleted by age or size: the log grows with the number of keys, or without bound.",
-		Cure:        []string{deleteConfigCommand(t.name, strings.Join(names, ",")), setConfigCommand(t.name, deleting) + " # deletes " + RecordsBeyond(s.RetentionMs, s.RetentionBytes) + " at the next retention check" + readOrNot},
-	}, true
+	}.curedBy(
+		topicconfig.Change{Topic: t.name, Delete: names}.Command(),
+		topicconfig.Set(t.name, deleting).Commented("deletes "+RecordsBeyond(s.RetentionMs, s.RetentionBytes)+" at the next retention check"+readOrNot),
+	), true
 }
 
 // RecordsBeyond names the records that exceed a retention.ms and a retention.bytes; a negative one is no limit.
@@ -86,11 +89,8 @@ func outlivesRetention(t *topic, w clusterView) (Finding, bool) {
 			Evidence: fmt.Sprintf("partition %d: a segment spans up to %s (segment.ms=%d, segment.bytes=%d), retention.ms is %s",
 				p.Key.Partition, human.Duration(span), p.settings.SegmentMs, p.settings.SegmentBytes, human.Duration(age)),
 			Consequence: fmt.Sprintf("Records live up to %s and are then deleted in bulk, because a segment is kept for as long as its newest record.", human.Duration(model.Sum(age, span))),
-			Cure: []string{
-				setConfigCommand(t.name, fmt.Sprintf("segment.ms=%d", max(minSegmentAge, age/4))) +
-					" # deletes the records older than " + human.Duration(age) + " sooner" + readOrNot,
-			},
-		}
+		}.curedBy(topicconfig.Set(t.name, topicconfig.Number("segment.ms", max(minSegmentAge, age/4))).
+			Commented("deletes the records older than " + human.Duration(age) + " sooner" + readOrNot))
 		oldest, _ := p.Oldest.Get()
 		if old, dated := model.RecordAge(oldest.Stamp, w.now); oldest.Found && dated && old >= 0 {
 			f.Evidence += fmt.Sprintf("; its oldest record is %s old", human.Duration(old))
@@ -118,13 +118,11 @@ func brokerDefault(t *topic, w clusterView) (Finding, bool) {
 	if !ok || !s.Limited() || s.RetentionMsSource == model.SourceTopic {
 		return Finding{}, false
 	}
-	limits, _ := t.suggestedLimits(w)
 	return Finding{
 		Kind:        BrokerDefault,
 		Evidence:    fmt.Sprintf("retention.ms is not set on the topic; its leader applies %d", s.RetentionMs),
 		Consequence: "A change of the brokers' default, or a new leader with a different default, changes how long records are kept.",
-		Cure:        []string{limits.ageCommand(t.name)},
-	}, true
+	}.curedBy(t.setSuggested(w, topicconfig.RetentionMs)), true
 }
 
 // retentionShort finds a limit below minLagFactor times the largest lag seen.
@@ -133,16 +131,12 @@ func retentionShort(t *topic, w clusterView) (Finding, bool) {
 	lag := w.lags[t.name]
 	f := Finding{Kind: RetentionShort, Consequence: "If a group falls twice as far behind as that, it loses records."}
 	if age, timed := s.TimeLimit(); timed && tooShort(age, lag.Time) {
-		limits, _ := t.suggestedLimits(w)
 		f.Evidence = fmt.Sprintf("retention.ms is %s, and group %s was %s behind on partition %d", human.Retention(age), lag.Group, human.Duration(lag.Time), lag.Partition)
-		f.Cure = []string{limits.ageCommand(t.name)}
-		return f, true
+		return f.curedBy(t.setSuggested(w, topicconfig.RetentionMs)), true
 	}
 	if limit, on := s.SizeLimit(); on && tooShort(limit, lag.Bytes) {
-		limits, _ := t.suggestedLimits(w)
 		f.Evidence = fmt.Sprintf("retention.bytes is %s, and group %s was %s behind on partition %d", human.Bytes(limit), lag.BytesGroup, human.Bytes(lag.Bytes), lag.BytesSeenOn)
-		f.Cure = []string{limits.command(t.name, fmt.Sprintf("retention.bytes=%d", limits.Size))}
-		return f, true
+		return f.curedBy(t.setSuggested(w, topicconfig.RetentionBytes)), true
 	}
 	return Finding{}, false
 }
@@ -178,8 +172,7 @@ func bytesExceedVolume(t *topic, w clusterView) (Finding, bool) {
 			Kind:        BytesExceedVolume,
 			Evidence:    fmt.Sprintf("%s is %s, broker %d hosts %d replicas of the topic, and its volumes have %s", name, human.Bytes(limit), id, n, human.Bytes(total)),
 			Consequence: "The volume is full before the size limit deletes anything; a broker stops when its log dir is full.",
-			Cure:        []string{t.sizeLimitCommand(s, total/n/10*8)},
-		}, true
+		}.curedBy(t.sizeLimitCommand(s, total/n/10*8)), true
 	}
 	return Finding{}, false
 }
@@ -197,20 +190,20 @@ func (t *topic) minSpacePerReplica(hosted map[model.BrokerID]model.Bytes, w clus
 
 // sizeLimitCommand returns the command that limits the topic's size on disk, or a comment if that may
 // delete existing records.
-func (t *topic) sizeLimitCommand(s model.Settings, limit model.Bytes) string {
+func (t *topic) sizeLimitCommand(s model.Settings, limit model.Bytes) topicconfig.Command {
 	if s.Copies(model.Release{}) {
-		return setConfigCommand(t.name, fmt.Sprintf("local.retention.bytes=%d", limit)) + " # removes only local copies of segments that are in remote storage"
+		return topicconfig.Set(t.name, topicconfig.Number("local.retention.bytes", limit)).Commented("removes only local copies of segments that are in remote storage")
 	}
 	for _, p := range t.partitions {
 		switch size, ok := p.Size.Get(); {
 		case !ok || s.Tiered: // the broker reports only the local part
-			return fmt.Sprintf("# more disk, or fewer replicas there: the size of partition %d is unknown, and a limit of %s may delete some of it", p.Key.Partition, human.Bytes(limit))
+			return topicconfig.Command{Shell: fmt.Sprintf("# more disk, or fewer replicas there: the size of partition %d is unknown, and a limit of %s may delete some of it", p.Key.Partition, human.Bytes(limit))}
 		case size.Bytes > limit:
-			return fmt.Sprintf("# more disk, or fewer replicas there: partition %d has %s already, and a limit of %s would delete some of it", p.Key.Partition, human.Bytes(size.Bytes), human.Bytes(limit))
+			return topicconfig.Command{Shell: fmt.Sprintf("# more disk, or fewer replicas there: partition %d has %s already, and a limit of %s would delete some of it", p.Key.Partition, human.Bytes(size.Bytes), human.Bytes(limit))}
 		}
 	}
-	return setConfigCommand(t.name, fmt.Sprintf("retention.bytes=%d", limit)) +
-		" # once a partition has grown, deletes the records beyond its newest " + human.Bytes(limit) + readOrNot
+	return topicconfig.Set(t.name, topicconfig.RetentionBytes.Entry(int64(limit))).
+		Commented("once a partition has grown, deletes the records beyond its newest " + human.Bytes(limit) + readOrNot)
 }
 
 // capacity returns the total size of a broker's log dirs. ok is false if any is unknown.
@@ -241,19 +234,18 @@ func activeExceedsCap(t *topic, w clusterView) (Finding, bool) {
 		if grows <= limit {
 			continue
 		}
-		cure := setConfigCommand(t.name, fmt.Sprintf("segment.bytes=%d", max(limit/4, minSegmentSize))) +
-			" # deletes the records beyond the newest " + human.Bytes(limit) + " of each partition sooner" + readOrNot
+		cure := topicconfig.Set(t.name, topicconfig.Number("segment.bytes", max(limit/4, minSegmentSize))).
+			Commented("deletes the records beyond the newest " + human.Bytes(limit) + " of each partition sooner" + readOrNot)
 		if limit < minSegmentSize { // no segment size is small enough
 			limits, _ := t.suggestedLimits(w)
-			cure = limits.command(t.name, fmt.Sprintf("retention.bytes=%d", longest(limits.Size, 2*grows)))
+			cure = t.setLimits(limits.Longest(topicconfig.Limits{Size: 2 * grows}), topicconfig.RetentionBytes)
 		}
 		return Finding{
 			Kind: ActiveExceedsCap,
 			Evidence: fmt.Sprintf("partition %d: the active segment has %s and grows to %s before it rolls; retention.bytes is %s",
 				p.Key.Partition, human.Bytes(active), human.Bytes(grows), human.Bytes(limit)),
 			Consequence: "The active segment is never deleted by size: the log stays above the limit, and then far more than the limit is deleted at once.",
-			Cure:        []string{cure},
-		}, true
+		}.curedBy(cure), true
 	}
 	return Finding{}, false
 }

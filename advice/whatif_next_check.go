@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -116,9 +117,9 @@ func (q Question) caveats(l predictor.Log) (out []string) {
 func (q Question) smallest(logs []predictor.Log) Smallest {
 	out := Smallest{Lag: q.Seen}
 	rate, wait := 0.0, model.Millis(0)
-	var local Keeps // brokers reject a limit below the local one
+	var local topicconfig.Limits // brokers reject a limit below the local one
 	for _, l := range logs {
-		local = local.withLocalLimits(l.Settings)
+		local = local.Longest(localLimits(l.Settings))
 		wait = max(wait, l.Check)
 		if perSecond, ok := l.ByteRate.Get(); ok {
 			rate = max(rate, perSecond)
@@ -135,11 +136,11 @@ func (q Question) smallest(logs []predictor.Log) Smallest {
 	}
 	if out.Lag.Time > 0 { // a stopped group's lag keeps growing until the retention check
 		ms := math.Ceil(max(q.Factor*float64(out.Lag.Time), float64(out.Lag.Time+2*wait)))
-		out.RetentionMs = model.Known(longest(local.Age, model.Saturate[model.Millis](ms)))
+		out.RetentionMs = model.Known(topicconfig.Longest(local.Age, model.Saturate[model.Millis](ms)))
 	}
 	if out.Lag.Bytes > 0 {
 		bytes := q.Factor * max(float64(out.Lag.Bytes), rate*float64(out.Lag.Time)/1000)
-		out.RetentionBytes = model.Known(longest(local.Size, model.Saturate[model.Bytes](math.Ceil(bytes))))
+		out.RetentionBytes = model.Known(topicconfig.Longest(local.Size, model.Saturate[model.Bytes](math.Ceil(bytes))))
 	}
 	return out
 }
@@ -155,4 +156,16 @@ func Cutoffs(changes []Change, logs []predictor.Log) []model.TimeQuestion {
 		}
 	}
 	return out
+}
+
+// localLimits returns the local.retention.* values that a tiered topic sets, and 0 for those that it does not.
+func localLimits(s model.Settings) (l topicconfig.Limits) {
+	local := s.OnDisk().Normalized()
+	if s.Tiered && s.LocalRetentionMs != model.SameAsTotal {
+		l.Age = local.RetentionMs
+	}
+	if s.Tiered && s.LocalRetentionBytes != model.SameAsTotal {
+		l.Size = local.RetentionBytes
+	}
+	return l
 }

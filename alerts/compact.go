@@ -8,6 +8,8 @@ import (
 	"strings"
 	"text/template"
 	"time"
+
+	"kafka-retention-exporter/alerts/internal/promql"
 )
 
 //go:embed compact.tmpl
@@ -18,7 +20,13 @@ var compactSource string
 const compactHold = 8 * time.Minute
 
 // compact is the data of compact.tmpl.
-type compact struct{ Options }
+type compact struct {
+	Options
+	timing
+}
+
+// timing gives compact the methods of promql.Scale, whose name Options has too.
+type timing = promql.Scale
 
 // StatusPage is the base of the links to groups.
 func (c compact) StatusPage() string {
@@ -30,40 +38,37 @@ type groupWarning struct{ Name, Wait, Summary string }
 
 // Warnings lists the rules that differ only in these values.
 func (c compact) Warnings() []groupWarning {
-	wait := func(d time.Duration) string { return promDuration(c.scaled(d)) }
+	wait := func(d time.Duration) string { return promql.Duration(c.Scaled(d)) }
 	return []groupWarning{
 		{"HalfUsed", wait(5 * time.Minute), "Lag has used much of the retention."},
 		{"NotConsumed", wait(10 * time.Minute), "A group is not reading its records."},
 		{"FailoverExposed", wait(10 * time.Minute), "A leader change would lose unread records."},
-		{"ForecastMissing", promDuration(c.window(15 * time.Minute)), "A group has no forecast."},
+		{"ForecastMissing", promql.Duration(c.Window(15 * time.Minute)), "A group has no forecast."},
 	}
 }
 
 // Gap is the range that bridges a failed scrape.
-func (c compact) Gap() string { return rangeOf(c.window(scrapeGap)) }
+func (c compact) Gap() string { return promql.Range(c.Window(promql.ScrapeGap)) }
 
 // WarningGap is Gap, or in portable rules a range that also covers a restart.
 func (c compact) WarningGap() string {
 	if c.Portable {
-		return rangeOf(c.window(5 * time.Minute))
+		return promql.Range(c.Window(5 * time.Minute))
 	}
 	return c.Gap()
 }
 
-// LastExtended is shared with the full rules.
-func (c compact) LastExtended() string { return c.lastExtended() }
-
 // Hold is the range that replaces keep_firing_for in portable rules.
-func (c compact) Hold() string { return rangeOf(c.hold()) }
+func (c compact) Hold() string { return promql.Range(c.hold()) }
 
 // KeepPage and KeepWarning end the alerts of a group together, so that no inhibited warning outlasts its page.
 func (c compact) KeepPage() string    { return c.keepFiringFor(c.hold()) }
-func (c compact) KeepWarning() string { return c.keepFiringFor(c.window(compactHold)) }
+func (c compact) KeepWarning() string { return c.keepFiringFor(c.Window(compactHold)) }
 
 // Keep returns the keep_firing_for line for an unscaled duration.
 func (c compact) Keep(text string) (string, error) {
 	d, err := time.ParseDuration(text)
-	return c.keepFiringFor(c.scaled(d)), err
+	return c.keepFiringFor(c.Scaled(d)), err
 }
 
 var plainURL = regexp.MustCompile(`^\w[\w:/.-]*$`)
@@ -77,41 +82,40 @@ func (c compact) Runbook(name string) string {
 	return strconv.Quote(url)
 }
 
-func (c compact) hold() time.Duration { return c.window(scrapeGap) + c.window(compactHold) }
+func (c compact) hold() time.Duration { return c.Window(promql.ScrapeGap) + c.Window(compactHold) }
 
 func (c compact) keepFiringFor(d time.Duration) string {
 	if c.Portable {
 		return ""
 	}
-	return "\n   keep_firing_for: " + promDuration(d)
+	return "\n   keep_firing_for: " + promql.Duration(d)
 }
-
-func rangeOf(d time.Duration) string { return "[" + promDuration(d) + "]" }
 
 // compactGroups returns the compact rules as YAML.
 func (o Options) compactGroups() (string, error) {
-	duration := func(scale func(time.Duration) time.Duration, format func(time.Duration) string) any {
+	scale := promql.Scale(o.Scale)
+	duration := func(resize func(time.Duration) time.Duration, format func(time.Duration) string) any {
 		return func(text string) (string, error) {
 			d, err := time.ParseDuration(text)
-			return format(scale(d)), err
+			return format(resize(d)), err
 		}
 	}
 	rules, err := template.New("compact").Delims("[[", "]]").Funcs(template.FuncMap{
-		"scaled":        duration(o.scaled, promDuration),
-		"window":        duration(o.window, promDuration),
-		"windowSeconds": duration(o.window, seconds),
-		"over":          duration(o.window, rangeOf),
-		"replica":       func() string { return replica },
+		"scaled":        duration(scale.Scaled, promql.Duration),
+		"window":        duration(scale.Window, promql.Duration),
+		"windowSeconds": duration(scale.Window, promql.Seconds),
+		"over":          duration(scale.Window, promql.Range),
+		"replica":       func() string { return promql.Replica },
 		"verdict":       func(alert string) string { return `kafka_retention_verdict_alert{alert="` + alert + `"}` },
 		"firing": func(alert, matchers string) string {
-			return `ALERTS{alert="` + alert + `"` + firing + matchers + "}"
+			return `ALERTS{alert="` + alert + `", alertstate="firing"` + matchers + "}"
 		},
 	}).Parse(compactSource)
 	if err != nil {
 		return "", err
 	}
 	var out strings.Builder
-	err = rules.Execute(&out, compact{o})
+	err = rules.Execute(&out, compact{o, scale})
 	return tighten(out.String()), err
 }
 

@@ -7,6 +7,8 @@ import (
 	"time"
 	"unicode"
 
+	"kafka-retention-exporter/alerts/internal/full"
+	"kafka-retention-exporter/alerts/internal/promql"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/internal/engine/verdict/threshold"
 )
@@ -93,10 +95,6 @@ func (o Options) thresholds() alertconfig.Thresholds {
 	return alertconfig.Thresholds{Warn: o.Warn, Page: o.Page, Used: o.Used}
 }
 
-// with returns o with the thresholds that v sets, and no overrides.
-func (o Options) with(v Override) Options {
-	t := o.thresholds().With(v.config())
-	o.Warn, o.Page, o.Used = t.Warn, t.Page, t.Used
-	o.Overrides = nil
-	return o
+func (o Options) full() full.Options {
+	return full.Options{Thresholds: o.thresholds(), Scale: promql.Scale(o.Scale), Overrides: configsOf(o.Overrides), Portable: o.Portable, Runbook: o.runbook}
 }

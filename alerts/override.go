@@ -1,8 +1,6 @@
 package alerts
 
 import (
-	"strconv"
-	"strings"
 	"time"
 
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
@@ -54,27 +52,4 @@ func configsOf(overrides []Override) (out []alertconfig.Override) {
 		out = append(out, v.config())
 	}
 	return out
-}
-
-// matchers returns the override's label matchers. Prometheus anchors them at both ends. An
-// override with a topic never matches a group-wide alert.
-func (v Override) matchers() string {
-	var m []string
-	if v.Group != "" {
-		m = append(m, "consumergroup=~"+strconv.Quote(v.Group))
-	}
-	if v.Topic != "" {
-		m = append(m, "topic=~"+strconv.Quote(v.Topic), `topic!=""`)
-	}
-	return "{" + strings.Join(m, ", ") + "}"
-}
-
-// orLower returns a regular expression for s and all lower severities.
-func (s Severity) orLower() string {
-	return strings.Join([]string{string(Info), string(Warning), string(Critical)}[:alertconfig.Severity(s).Rank()], "|")
-}
-
-// atMost caps s at limit, unless limit is empty.
-func (s Severity) atMost(limit Severity) Severity {
-	return Severity(alertconfig.Severity(s).AtMost(alertconfig.Severity(limit)))
 }

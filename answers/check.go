@@ -136,21 +136,9 @@ func riskOf(r advice.Risk, now model.Instant) Risk {
 func Findings(findings []advice.Finding) []Finding {
 	out := []Finding{}
 	for _, f := range findings {
-		out = append(out, Finding{f.Topic, f.Kind.String(), f.Evidence, f.Consequence, f.Cure, strimziPatches(f.Cure)})
+		out = append(out, Finding{f.Topic, f.Kind.String(), f.Evidence, f.Consequence, f.Cure, f.Strimzi})
 	}
 	return out
-}
-
-func strimziPatches(commands []string) (patches []string) {
-	for i, command := range commands {
-		if patch := advice.StrimziPatch(command); patch != "" {
-			if patches == nil {
-				patches = make([]string, len(commands))
-			}
-			patches[i] = patch
-		}
-	}
-	return patches
 }
 
 func problems(s *model.Snapshot) []string {

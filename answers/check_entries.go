@@ -176,7 +176,7 @@ func writeExplanations(p *printer, entries []entry, limit int) (omitted bool) {
 		}
 		if e.Command != "" {
 			p.linef("    %s", e.Command)
-			p.strimzi(e.Command)
+			p.strimzi(e.Strimzi)
 		}
 		writeDeletion(p, e.review, e.deletion)
 	}

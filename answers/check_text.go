@@ -106,7 +106,7 @@ func (f Finding) writeAdvice(p *printer) {
 		p.linef("  %-4s %s", label, fix)
 		label = "or:"
 	}
-	p.strimzi(f.Cure...)
+	p.strimzi(f.Strimzi...)
 }
 
 // conclusion returns the last line. It counts each group once, at its highest severity.

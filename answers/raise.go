@@ -28,7 +28,7 @@ func writeRaises(p *printer, raises []Raise) {
 		p.linef("  %s", r.Message)
 		if r.Command != "" {
 			p.linef("    %s", r.Command)
-			p.strimzi(r.Command)
+			p.strimzi(r.Strimzi)
 		}
 	}
 }

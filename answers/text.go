@@ -50,13 +50,13 @@ func (p *printer) lines(prefix string, lines []string) {
 }
 
 // strimzi writes the Strimzi form of alternative commands, each only once. Only the first gives the reason.
-func (p *printer) strimzi(commands ...string) {
+func (p *printer) strimzi(patches ...string) {
 	intro := "With Strimzi:"
 	if len(p.patches) == 0 {
 		intro = advice.StrimziNote
 	}
-	for _, command := range commands {
-		if patch := advice.StrimziPatch(command); patch != "" && !p.patches[patch] {
+	for _, patch := range patches {
+		if patch != "" && !p.patches[patch] {
 			p.linef("  %s", intro)
 			p.linef("    %s", patch)
 			p.patches[patch], intro = true, "or:"

@@ -81,7 +81,7 @@ func explanationOf(t *verdict.Text) Explanation {
 	if t == nil {
 		return Explanation{}
 	}
-	return Explanation{Why: t.Why, What: t.What, Advice: t.Advice, Command: t.Command, Strimzi: advice.StrimziPatch(t.Command)}
+	return Explanation{Why: t.Why, What: t.What, Advice: t.Advice, Command: t.Command, Strimzi: t.Strimzi}
 }
 
 // Seconds is an optional duration. Its JSON form is a number, null if unknown, or "+Inf".

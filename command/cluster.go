@@ -12,9 +12,8 @@ import (
 	"kafka-retention-exporter/answers"
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/internal/app"
-	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
-	"kafka-retention-exporter/internal/poll"
 	"kafka-retention-exporter/internal/query"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -31,10 +30,9 @@ const (
 
 // Cluster evaluates queries on the result of [Look].
 type Cluster struct {
-	core     app.Core
-	snapshot *model.Snapshot
-	report   *predictor.Report // nil if no broker responded
-	alerts   *AlertSettings
+	core   app.Core
+	engine *engine.Engine
+	alerts *AlertSettings
 }
 
 // Look polls a cluster a few times. tolerance is the largest clock skew between brokers. topics
@@ -61,6 +59,7 @@ func LookWithProgress(ctx context.Context, config collector.Config, tolerance ti
 		return nil, err
 	}
 	c := &Cluster{core: core, alerts: &AlertSettings{}}
+	c.engine = engine.New(engine.Config{Predictor: core.Predictor, Lookup: core.Collector.RecordTimes, Now: now, Interval: model.MillisOf(pollInterval)})
 	if err := c.warmUp(ctx, topics, polled); err != nil {
 		core.Close()
 		return nil, err
@@ -76,8 +75,8 @@ func now() model.Instant { return model.InstantOf(time.Now()) }
 func (c *Cluster) warmUp(ctx context.Context, topics []string, polled func(Progress)) error {
 	for polls := 1; ; polls++ {
 		start := time.Now()
-		c.poll(ctx, topics)
-		polled(Progress{Polls: polls, MaxPolls: maxPolls, Reached: c.snapshot.Reached, Groups: len(c.snapshot.Groups), Partitions: len(c.snapshot.Partitions)})
+		snapshot := c.poll(ctx, topics).Snapshot
+		polled(Progress{Polls: polls, MaxPolls: maxPolls, Reached: snapshot.Reached, Groups: len(snapshot.Groups), Partitions: len(snapshot.Partitions)})
 		if polls >= maxPolls || polls >= minPolls && !c.needsHistory() {
 			return ctx.Err()
 		}
@@ -91,19 +90,14 @@ func (c *Cluster) warmUp(ctx context.Context, topics []string, polled func(Progr
 }
 
 // poll reads the cluster once and runs every timestamp search to its end.
-func (c *Cluster) poll(ctx context.Context, topics []string) {
+func (c *Cluster) poll(ctx context.Context, topics []string) *engine.Result {
 	ctx, cancel := context.WithTimeout(ctx, pollTimeout)
 	defer cancel()
-	c.snapshot = c.core.Collector.Poll(ctx, now)
-	if !c.snapshot.Reached {
-		return
-	}
-	searches := []poll.Search{poll.Forecasts(c.core.Predictor, poll.Unlimited), {Next: c.core.Predictor.Scan, MaxBatches: maxScans}}
+	searches := []engine.Search{c.engine.Forecasts(engine.Unlimited), {Next: c.core.Predictor.Scan, MaxBatches: maxScans}}
 	for _, topic := range topics {
-		searches = append(searches, query.Segments(c.core.Predictor, topic))
+		searches = append(searches, c.engine.Segments(topic))
 	}
-	step := poll.Step{Predictor: c.core.Predictor, Lookup: c.core.Collector.RecordTimes, Now: now}
-	c.report, _ = step.Run(ctx, c.snapshot, searches...) // a failed lookup makes the result unsure
+	return c.engine.Step(ctx, engine.Input{Snapshot: c.core.Collector.Poll(ctx, now), Searches: searches})
 }
 
 // awaitRemote waits up to pollTimeout for lookups on tiered topics. It runs between polls, so that
@@ -111,27 +105,18 @@ func (c *Cluster) poll(ctx context.Context, topics []string) {
 func (c *Cluster) awaitRemote(ctx context.Context, topics []string) {
 	ctx, cancel := context.WithTimeout(ctx, pollTimeout)
 	defer cancel()
-	if !c.snapshot.Reached {
+	if !c.engine.Last().Snapshot.Reached {
 		return
 	}
-	search := query.Segments(c.core.Predictor, topics...)
+	search := c.engine.Segments(topics...)
 	if len(topics) == 0 {
-		search = poll.Forecasts(c.core.Predictor, poll.Unlimited)
+		search = c.engine.Forecasts(engine.Unlimited)
 	}
-	poll.Step{Predictor: c.core.Predictor, Lookup: c.core.Collector.AwaitRecordTimes, Now: now}.Resolve(ctx, search)
-}
-
-func (c *Cluster) state() query.State {
-	return query.State{Now: now(), Snapshot: c.snapshot, Report: c.report}
+	c.engine.Resolve(ctx, c.core.Collector.AwaitRecordTimes, search)
 }
 
 // needsHistory reports whether some pair needs more polls for a forecast.
-func (c *Cluster) needsHistory() bool {
-	return c.report != nil && slices.ContainsFunc(c.report.Pairs, func(f predictor.Forecast) bool {
-		reason, ok := f.Reason.Get()
-		return ok && reason == predictor.NotEnoughHistory
-	})
-}
+func (c *Cluster) needsHistory() bool { return c.engine.Last().Reasons[predictor.NotEnoughHistory] > 0 }
 
 // AlertSettings are the thresholds and overrides of the verdicts. The zero value is the defaults.
 type AlertSettings = alertconfig.Settings
@@ -141,19 +126,16 @@ func (c *Cluster) SetAlerts(settings AlertSettings) { c.alerts = &settings }
 
 // Check returns what is at risk within a horizon.
 func (c *Cluster) Check(_ context.Context, within time.Duration) (answers.Check, error) {
-	s := c.state()
-	s.Findings = advice.Findings(s.Snapshot, s.Report, advice.Lags{}.With(s.Snapshot, s.Report), s.Now)
-	s.Verdicts = new(verdict.Judge).Evaluate(verdict.Input{Snapshot: s.Snapshot, Report: s.Report, Settings: *c.alerts})
-	return s.Check(within, Filter{}).Collect(), nil
+	return query.Check(c.engine.Last().Under(*c.alerts), now(), within, Filter{}).Collect(), nil
 }
 
 // WhatIf returns what the trials would delete. It looks up the first surviving record of each
 // partition.
 func (c *Cluster) WhatIf(ctx context.Context, trials []Trial, factor float64) (answers.WhatIf, error) {
-	logs := &query.LogReader{Predictor: c.core.Predictor, Lookup: c.core.Collector.AwaitRecordTimes, Now: now, Timeout: pollTimeout}
+	logs := &query.LogReader{Engine: c.engine, Lookup: c.core.Collector.AwaitRecordTimes, Timeout: pollTimeout}
 	var out []advice.Outcome
 	for _, t := range trials {
-		out = append(out, c.state().WhatIf(ctx, logs, t.Topic, t.Changes, factor))
+		out = append(out, query.WhatIf(ctx, c.engine.Last(), now(), logs, t.Topic, t.Changes, factor))
 	}
 	return answers.NewWhatIf(out, factor), c.connectionError()
 }
@@ -170,16 +152,17 @@ func (c *Cluster) PlanWithin(_ context.Context, topic string, rate float64, sett
 	if err != nil {
 		return answers.Plan{}, err
 	}
-	return c.state().Plan(topic, rate, changes, within), c.connectionError()
+	return query.Plan(c.engine.Last(), now(), topic, rate, changes, within), c.connectionError()
 }
 
 // connectionError returns the causes if no poll reached a broker, and otherwise nil.
 func (c *Cluster) connectionError() error {
-	if c.report != nil {
+	last := c.engine.Last()
+	if last.Report != nil {
 		return nil
 	}
 	var causes []string
-	for _, p := range c.snapshot.Problems {
+	for _, p := range last.Snapshot.Problems {
 		causes = append(causes, p.Cause)
 	}
 	slices.Sort(causes)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"kafka-retention-exporter/internal/engine"
 	"kafka-retention-exporter/model"
 )
 
@@ -34,11 +35,8 @@ type Alerts struct {
 	OverridesFile string
 }
 
-// Lower bounds that apply at very short poll intervals.
-const (
-	minPollTimeout = 5 * time.Second
-	minMaxAge      = 10 * time.Second
-)
+// minPollTimeout applies at very short poll intervals.
+const minPollTimeout = 5 * time.Second
 
 // minInterval keeps a typo from overloading the cluster.
 const minInterval = 100 * time.Millisecond
@@ -55,7 +53,7 @@ func (c *Config) Validate() error {
 func (c *Config) pollTimeout() time.Duration { return max(c.PollInterval, minPollTimeout) }
 
 // maxAge is how long a value is served after it was last read.
-func (c *Config) maxAge() model.Millis { return model.MillisOf(max(3*c.PollInterval, minMaxAge)) }
+func (c *Config) maxAge() model.Millis { return engine.MaxAge(model.MillisOf(c.PollInterval)) }
 
 // healthTimeout is how long the loop may go without starting or ending a poll before it is unhealthy.
 func (c *Config) healthTimeout() time.Duration {

@@ -1,9 +1,9 @@
 // Package exporter runs the poll loop and serves its results over HTTP. It reaches Kafka only
 // through [Source], so the loop can be tested without a broker and in virtual time.
 //
-// Each poll reads a snapshot, passes it to the predictor, runs the timestamp lookups that the
-// predictor needs, and publishes snapshot and report as one immutable state. After a poll that
-// reaches no broker, the previous forecasts are served until they are stale.
+// Each poll reads a snapshot and gives it to the engine, which makes the forecasts and verdicts. This
+// package has only the timer and the outputs. After a poll that reaches no broker, the previous
+// forecasts are served until they are stale.
 //
 // A pair is a consumer group and one partition that it reads. Its floor is a lower bound on the
 // time at which it loses records if the group stops now.

@@ -14,8 +14,8 @@ import (
 	"kafka-retention-exporter/exporter/internal/metrics"
 	"kafka-retention-exporter/exporter/internal/statefile"
 	"kafka-retention-exporter/exporter/internal/view"
+	"kafka-retention-exporter/internal/engine"
 	"kafka-retention-exporter/internal/engine/protect"
-	"kafka-retention-exporter/internal/engine/rollback"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/internal/query"
 	"kafka-retention-exporter/model"
@@ -23,11 +23,11 @@ import (
 
 // Runtime polls one cluster and serves the results.
 type Runtime struct {
-	cfg       Config
-	source    Source
-	predictor *lockedPredictor
-	clock     func() time.Time
-	started   time.Time
+	cfg     Config
+	source  Source
+	engine  *engine.Engine
+	clock   func() time.Time
+	started time.Time
 
 	// Used only by the poll loop.
 	problemLog *eventlog.Problems
@@ -35,7 +35,6 @@ type Runtime struct {
 	stateFile  *statefile.File
 	alerts     *alertconfig.Source
 	logger     *slog.Logger
-	raises     rollback.Tracker
 	controller *protect.Controller // nil unless the command is protect
 
 	// Shared with the HTTP handlers.
@@ -67,13 +66,16 @@ func New(cfg Config, source Source, p Predictor, clock func() time.Time, logger 
 	}
 	alerts.LogWarnings(logger)
 	r := &Runtime{
-		cfg: cfg, source: source, predictor: &lockedPredictor{p: p}, clock: clock, started: time.Now(),
+		cfg: cfg, source: source, clock: clock, started: time.Now(),
 		problemLog: eventlog.NewProblems(logger), lossLog: eventlog.NewLosses(logger), pollDuration: metrics.NewPollDuration(),
 		stateFile: statefile.New(cfg.StateFile, logger), alerts: alerts, logger: logger,
 	}
-	r.logs = newLogReader(source, r.predictor, r.now)
-	state := view.NewState()
-	state.Alerting = r.alerting()
+	r.engine = engine.New(engine.Config{
+		Predictor: p, Lookup: source.RecordTimes, Now: r.now, Interval: model.MillisOf(cfg.PollInterval), MaxAge: cfg.maxAge(),
+	})
+	r.logs = newLogReader(source, r.engine)
+	state := view.NewState(cfg.Metrics.MaxPairs)
+	state.Settings, state.OverridesFailing = alerts.Settings(), r.overridesFailing()
 	r.current.Store(state)
 	r.markProgress()
 	return r, nil
@@ -84,11 +86,8 @@ func (r *Runtime) Protect(c *protect.Controller) { r.controller = c }
 
 func (r *Runtime) now() model.Instant { return model.InstantOf(r.clock()) }
 
-func (r *Runtime) alerting() view.Alerting {
-	return view.Alerting{
-		Settings: r.alerts.Settings(), MaxAge: r.cfg.maxAge(),
-		OverridesFailing: model.MaybeOf(r.alerts.Failing(), r.cfg.Alerts.OverridesFile != ""),
-	}
+func (r *Runtime) overridesFailing() model.Maybe[bool] {
+	return model.MaybeOf(r.alerts.Failing(), r.cfg.Alerts.OverridesFile != "")
 }
 
 func (r *Runtime) markProgress() { r.progress.Store(int64(time.Since(r.started))) }
@@ -111,13 +110,13 @@ func (r *Runtime) view() *view.View {
 }
 
 // newLogReader returns the reader behind whatif, the only route that waits for brokers.
-func newLogReader(source Source, p query.Predictor, now func() model.Instant) *query.LogReader {
+func newLogReader(source Source, e *engine.Engine) *query.LogReader {
 	lookup := source.RecordTimes
 	if source, ok := source.(awaitingSource); ok {
 		lookup = source.AwaitRecordTimes
 	}
 	return &query.LogReader{
-		Predictor: p, Lookup: lookup, Now: now, Timeout: minPollTimeout,
+		Engine: e, Lookup: lookup, Timeout: minPollTimeout,
 		SegmentsTimeout: minPollTimeout * 3 / 4, // slow lookups must leave time for the cutoffs
 	}
 }

@@ -34,11 +34,7 @@ func (r *Runtime) waitForPoll(ctx context.Context, due <-chan time.Time) {
 func (r *Runtime) sample(ctx context.Context, sampler OffsetSampler, s *view.State) {
 	ctx, cancel := context.WithTimeout(ctx, r.cfg.pollTimeout()/2)
 	defer cancel()
-	if !r.predictor.ObserveSamples(sampler.SampleOffsets(ctx, r.now, s.Report.Sample)) {
-		return
+	if result := r.engine.ObserveSamples(sampler.SampleOffsets(ctx, r.now, s.Report.Sample)); result != nil {
+		r.publish(s.With(result))
 	}
-	next := s.WithReport(r.predictor.Report(s.Report.At))
-	r.replaceState(next)
-	r.lossLog.Update(next.Report.Losses)
-	r.stateFile.SaveIfDue(savedState{r}, next.Report)
 }

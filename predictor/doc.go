@@ -8,7 +8,7 @@
 //   - Stopped, the best estimate of that time;
 //   - Loss, the best estimate at the group's consumption rate, within a 90 % prediction interval.
 //
-// What cannot be known is absent, and Reason says why. Every output ranks pairs by Status and Forecast.Assess.
+// What cannot be known is absent, and Reason says why. Whether a forecast is urgent is for the verdict to decide.
 //
 // This package holds the API, routes each poll and assembles the Report. docs/architecture.md lists the internal
 // packages, each of which keeps its tuned constants in tuning.go. docs/forecast.md has the conditions of the floor.

@@ -8,7 +8,8 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// Urgency is how soon a pair needs an operator. It matches the severity of the default alert rules, without their delays.
+// Urgency rates a pair by retention alone and by the default thresholds. It is released, and is kept for compatibility:
+// its rules do not change. The verdict decides what is urgent, and also knows of expiries and the operator's settings.
 type Urgency int
 
 // The urgencies, the highest first.

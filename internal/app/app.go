@@ -11,7 +11,7 @@ import (
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/exporter"
-	"kafka-retention-exporter/internal/poll"
+	"kafka-retention-exporter/internal/engine"
 	"kafka-retention-exporter/predictor"
 )
 
@@ -52,7 +52,7 @@ type App struct {
 // New builds an App that has not polled yet. The caller must close it.
 func New(c Config) (*App, error) {
 	forecasts := c.predictorConfig()
-	forecasts.BackgroundLookups = poll.BackgroundLookups // only a poll loop can leave lookups for later
+	forecasts.BackgroundLookups = engine.BackgroundLookups // only a poll loop can leave lookups for later
 	forecasts.PackReports = true
 	c.Cluster.ShareOffsets = true
 	core, err := newCore(c, forecasts)

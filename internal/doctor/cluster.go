@@ -10,7 +10,7 @@ import (
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/internal/connection/acl"
 	"kafka-retention-exporter/internal/connection/diagnosis"
-	"kafka-retention-exporter/internal/coverage"
+	"kafka-retention-exporter/internal/engine"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 )
@@ -71,7 +71,7 @@ func releasesOf(snap *model.Snapshot) (releases []string) {
 	return slices.Compact(releases)
 }
 
-func describeForecasts(snap *model.Snapshot, s coverage.Summary) []diagnosis.Result {
+func describeForecasts(snap *model.Snapshot, s engine.Coverage) []diagnosis.Result {
 	pairs := passed(diagnosis.Forecasts, fmt.Sprintf("%s of group and partition: %d full, %d reduced%s, %d none%s",
 		human.Count(s.Full+s.Reduced+s.None, "pair"), s.Full, s.Reduced, inParentheses(s.ByBasis), s.None, inParentheses(s.ByReason)))
 	if s.WarmingUp > 0 {
@@ -99,7 +99,7 @@ var nothingWatchedFixes = map[advice.Nothing]string{
 	advice.NoTopicsWatched: "No visible topic matches --topic.include and --topic.exclude.",
 }
 
-func inParentheses(c coverage.Counts) string {
+func inParentheses(c engine.Counts) string {
 	if len(c) == 0 {
 		return ""
 	}

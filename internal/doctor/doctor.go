@@ -10,7 +10,6 @@ import (
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/command"
 	"kafka-retention-exporter/internal/connection/diagnosis"
-	"kafka-retention-exporter/internal/coverage"
 	"kafka-retention-exporter/internal/engine/protect/policy"
 )
 
@@ -57,7 +56,7 @@ func Run(ctx context.Context, c Config) (Report, error) {
 		return c.newReport(results, nil), ctx.Err()
 	}
 	acls := aclCheck{prober: prober, config: c, endpoint: working[0], snap: snap}
-	summary := coverage.Of(snap, forecasts)
+	summary := cluster.Coverage()
 	results = append(results, acls.run(ctx)...)
 	results = append(results, describePlatform(snap)...)
 	results = append(results, describeForecasts(snap, summary)...)

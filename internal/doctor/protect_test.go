@@ -17,6 +17,7 @@ import (
 	"kafka-retention-exporter/internal/engine/protect"
 	"kafka-retention-exporter/internal/engine/protect/admin"
 	"kafka-retention-exporter/internal/engine/protect/policy"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/fakebroker"
 	kafkatest "kafka-retention-exporter/test/kafka"
@@ -102,10 +103,10 @@ func TestPolicy(t *testing.T) {
 		},
 		"newer record": {func(s *protectSetup) { s.store("topic/orders", `{"version":2}`) }, "failed invalid_record", "needs a newer release"},
 		"abandoned extension": {func(s *protectSetup) {
-			original, raised := protect.Setting{Value: 400_000, Source: model.SourceTopic}, protect.Setting{Value: 600_000, Source: model.SourceTopic}
+			original, raised := topicconfig.Setting{Value: 400_000, Source: model.SourceTopic}, topicconfig.Setting{Value: 600_000, Source: model.SourceTopic}
 			record, err := json.Marshal(protect.Record{
 				Version: 1, TopicID: s.Kfake().TopicInfo("orders").TopicID, End: model.InstantOf(time.Now().Add(time.Hour)),
-				Limits: []protect.Limit{{Key: protect.RetentionMs, Original: original, Previous: original, Next: raised, Written: []int64{raised.Value}}},
+				Limits: []protect.Limit{{Key: topicconfig.RetentionMs, Original: original, Previous: original, Next: raised, Written: []int64{raised.Value}}},
 			})
 			must(s.t, err)
 			s.store("topic/orders", string(record))

@@ -12,6 +12,7 @@ import (
 	"kafka-retention-exporter/internal/connection/diagnosis"
 	"kafka-retention-exporter/internal/engine/protect"
 	"kafka-retention-exporter/internal/engine/protect/admin"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 )
@@ -70,7 +71,7 @@ func (p *protectCheck) checkTopics(ctx context.Context) {
 func (p *protectCheck) checkBatch(ctx context.Context, topics []string, faults *topicFaults) {
 	ctx, cancel := p.limit(ctx)
 	defer cancel()
-	descriptions, changes := p.client.Describe(ctx, topics), map[string]map[protect.Key]protect.Setting{}
+	descriptions, changes := p.client.Describe(ctx, topics), map[string]map[topicconfig.Key]topicconfig.Setting{}
 	for _, topic := range topics {
 		d := descriptions[topic]
 		if d.Err != nil {
@@ -97,10 +98,10 @@ func (p *protectCheck) checkBatch(ctx context.Context, topics []string, faults *
 	p.checkDisks(ctx, topics, faults)
 }
 
-func limitsText(limits map[protect.Key]protect.Setting) string {
+func limitsText(limits map[topicconfig.Key]topicconfig.Setting) string {
 	var parts []string
 	for _, key := range slices.Sorted(maps.Keys(limits)) {
-		parts = append(parts, string(key)+" is "+protect.Format(key, limits[key].Value))
+		parts = append(parts, string(key)+" is "+key.Format(limits[key].Value))
 	}
 	return strings.Join(parts, " and ")
 }
@@ -131,16 +132,16 @@ func (p *protectCheck) checkDisks(ctx context.Context, topics []string, faults *
 
 // caps returns the highest values that protect would write, and whether one is above the present value. Without a
 // description, every cap counts.
-func (p *protectCheck) caps(topic string, d protect.Description) (caps map[protect.Key]protect.Setting, room bool) {
-	var present map[protect.Key]protect.Config
+func (p *protectCheck) caps(topic string, d protect.Description) (caps map[topicconfig.Key]topicconfig.Setting, room bool) {
+	var present map[topicconfig.Key]protect.Config
 	if len(d.Replicas) > 0 {
 		present = d.Replicas[slices.Min(slices.Collect(maps.Keys(d.Replicas)))]
 	}
-	caps = map[protect.Key]protect.Setting{}
+	caps = map[topicconfig.Key]topicconfig.Setting{}
 	for _, rule := range p.Policy.Rules {
-		for key, limit := range map[protect.Key]int64{protect.RetentionMs: int64(rule.MaxAge), protect.RetentionBytes: int64(rule.MaxSize)} {
+		for key, limit := range map[topicconfig.Key]int64{topicconfig.RetentionMs: int64(rule.Caps.Age), topicconfig.RetentionBytes: int64(rule.Caps.Size)} {
 			if value := present[key].Value; limit > 0 && value >= 0 && rule.Topic.MatchString(topic) {
-				caps[key] = protect.Setting{Value: max(caps[key].Value, limit-1, value), Source: model.SourceTopic}
+				caps[key] = topicconfig.Setting{Value: max(caps[key].Value, limit-1, value), Source: model.SourceTopic}
 				room = room || limit-1 > value
 			}
 		}

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/internal/connection/diagnosis"
-	"kafka-retention-exporter/internal/coverage"
+	"kafka-retention-exporter/internal/engine"
 	"kafka-retention-exporter/internal/human"
 )
 
@@ -14,11 +14,11 @@ import (
 type Report struct {
 	Exit    int                `json:"exit"`    // 1 if a step failed, otherwise 0
 	Results []diagnosis.Result `json:"results"` // at least one per step, in order
-	Summary *coverage.Summary  `json:"summary"` // nil if no poll succeeded
+	Summary *engine.Coverage   `json:"summary"` // nil if no poll succeeded
 }
 
 // newReport orders the results and marks the steps without any as skipped.
-func (c Config) newReport(results []diagnosis.Result, summary *coverage.Summary) Report {
+func (c Config) newReport(results []diagnosis.Result, summary *engine.Coverage) Report {
 	r := Report{Summary: summary}
 	steps := diagnosis.Steps()
 	if c.Policy != nil {

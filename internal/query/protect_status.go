@@ -3,6 +3,7 @@ package query
 import (
 	"kafka-retention-exporter/answers"
 	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
 )
 
@@ -28,20 +29,24 @@ type Extension struct {
 	Start      answers.When   `json:"start"`
 	End        answers.When   `json:"end"`
 	Note       string         `json:"note,omitempty"`
+
+	ownNote string // Note without the problems
 }
 
 // Limit is a raised retention.ms or retention.bytes.
 type Limit struct {
-	Key       protect.Key `json:"key"`
-	Value     int64       `json:"value"`
-	Original  int64       `json:"original"`
-	Inherited bool        `json:"original_inherited"`
+	Key       topicconfig.Key `json:"key"`
+	Value     int64           `json:"value"`
+	Original  int64           `json:"original"`
+	Inherited bool            `json:"original_inherited"`
 }
 
 // Note says why a topic is not raised, or what a dry run would do.
 type Note struct {
 	Topic string `json:"topic"`
 	Note  string `json:"note"`
+
+	ownNote string // Note without the problems
 }
 
 // Problem is a [protect.Problem].
@@ -58,9 +63,9 @@ func NewProtectStatus(s *protect.Status) ProtectStatus {
 	o := ProtectStatus{DryRun: s.DryRun, StateError: s.StateErr, NamedTopics: s.Named, Extensions: []Extension{}, Notes: []Note{}, Problems: []Problem{}}
 	for _, t := range s.Topics {
 		if t.Extended {
-			o.Extensions = append(o.Extensions, newExtension(t))
+			o.Extensions = append(o.Extensions, newExtension(t, t.NoteWith(s.Problems)))
 		} else {
-			o.Notes = append(o.Notes, Note{t.Topic, t.Note})
+			o.Notes = append(o.Notes, Note{t.Topic, t.NoteWith(s.Problems), t.Note})
 		}
 	}
 	for _, p := range s.Problems {
@@ -79,10 +84,10 @@ func NewProtectStatus(s *protect.Status) ProtectStatus {
 	return o
 }
 
-func newExtension(t protect.TopicStatus) Extension {
+func newExtension(t protect.TopicStatus, note string) Extension {
 	extra, known := t.ExtraBytes.Get()
 	e := Extension{
-		Topic: t.Topic, Groups: append([]string{}, t.Groups...), Limits: []Limit{}, Note: t.Note,
+		Topic: t.Topic, Groups: append([]string{}, t.Groups...), Limits: []Limit{}, Note: note, ownNote: t.Note,
 		ExtraBytes: answers.Number{Maybe: model.MaybeOf(int64(extra), known)},
 		Start:      answers.When{Maybe: model.Known(t.Start)}, End: answers.When{Maybe: model.Known(t.End)},
 	}

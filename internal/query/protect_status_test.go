@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/query"
 	"kafka-retention-exporter/model"
 )
@@ -14,8 +15,8 @@ func extended() *protect.Status {
 	return &protect.Status{
 		StateKnown: true, Named: 2,
 		Topics: []protect.TopicStatus{{Topic: "keys", Note: "It is compacted."}, {
-			Topic: "orders", Extended: true, Groups: []string{"bill\ning"}, Start: 0, End: 86_400_000, Note: "The restore waits. It is at the cap.",
-			Limits: []protect.LimitStatus{{Key: protect.RetentionMs, Value: 7_199_999, Original: protect.Setting{Value: 3_600_000, Source: model.SourceDefault}}},
+			Topic: "orders", Extended: true, Groups: []string{"bill\ning"}, Start: 0, End: 86_400_000, Note: "The restore waits.",
+			Limits: []protect.LimitStatus{{Key: topicconfig.RetentionMs, Value: 7_199_999, Original: topicconfig.Setting{Value: 3_600_000, Source: model.SourceDefault}}},
 		}},
 		Problems: []protect.Problem{{Topic: "orders", Group: "bill\ning", Reason: protect.Cap, Critical: true, Message: "It is at the cap."}},
 	}

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"kafka-retention-exporter/internal/engine/protect"
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/human"
 )
@@ -31,11 +30,11 @@ func (o ProtectStatus) extensions() string {
 	for _, e := range o.Extensions {
 		var limits, originals []string
 		for _, l := range e.Limits {
-			original := protect.Format(l.Key, l.Original)
+			original := l.Key.Format(l.Original)
 			if l.Inherited {
 				original += " (inherited)"
 			}
-			limits, originals = append(limits, string(l.Key)+" "+protect.Format(l.Key, l.Value)), append(originals, original)
+			limits, originals = append(limits, string(l.Key)+" "+l.Key.Format(l.Value)), append(originals, original)
 		}
 		extra := "unknown"
 		if n, known := e.ExtraBytes.Get(); known {
@@ -51,7 +50,6 @@ func (o ProtectStatus) extensions() string {
 // remarks lists the problems, and then what the notes add to them.
 func (o ProtectStatus) remarks() string {
 	var out strings.Builder
-	said := map[string][]string{} // by topic
 	for _, p := range o.Problems {
 		subject := p.Topic
 		switch {
@@ -61,21 +59,17 @@ func (o ProtectStatus) remarks() string {
 			subject += ", group " + p.Group
 		}
 		fmt.Fprintln(&out, human.Escape(p.Severity+": "+subject+": "+p.Message))
-		said[p.Topic] = append(said[p.Topic], p.Message)
 	}
 	note := func(topic, text string) {
-		for _, message := range said[topic] {
-			text = strings.Replace(text+" ", message+" ", "", 1)
-		}
-		if text = strings.TrimSpace(text); text != "" {
+		if text != "" {
 			fmt.Fprintln(&out, human.Escape(topic+": "+text))
 		}
 	}
 	for _, e := range o.Extensions {
-		note(e.Topic, e.Note)
+		note(e.Topic, e.ownNote)
 	}
 	for _, n := range o.Notes {
-		note(n.Topic, n.Note)
+		note(n.Topic, n.ownNote)
 	}
 	return out.String()
 }

@@ -7,7 +7,7 @@ import (
 	"sort"
 	"testing"
 
-	"kafka-retention-exporter/internal/poll"
+	"kafka-retention-exporter/internal/engine"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -66,9 +66,9 @@ func (c *scripted) elapsed() model.Millis { return c.now.Sub(firstPoll) }
 
 // run polls n times and returns the last report.
 func (c *scripted) run(n int) (r *predictor.Report) {
-	step := poll.Step{Predictor: c.predictor, Lookup: c.lookUp, Now: func() model.Instant { return c.now }}
+	e := engine.New(engine.Config{Predictor: c.predictor, Lookup: c.lookUp, Now: func() model.Instant { return c.now }})
 	for range n {
-		r, _ = step.Run(c.t.Context(), c.snapshot(), poll.Running(c.predictor, c.polls, c.partitions)...)
+		r = e.Step(c.t.Context(), engine.Input{Snapshot: c.snapshot(), Searches: e.Running(c.polls, c.partitions)}).Report
 		c.polls, c.now = c.polls+1, c.now.Add(pollInterval)
 	}
 	return r

@@ -22,8 +22,10 @@ func TestGoAPI(t *testing.T) {
 	eachRelease(t, func(t *testing.T, r release) {
 		r.record(t, "api.zip", read(t, current))
 		report := output(t, ".", apidiff, "-m", "-incompatible", r.file("api.zip"), current)
-		changes := slices.DeleteFunc(slices.Collect(strings.Lines(report)), kafkaconnMove.explains)
-		changes = append(changes, kafkaconnMove.changes(t, apidiff, r.file("api.zip"), current)...)
+		changes := slices.DeleteFunc(slices.Collect(strings.Lines(report)), onlyMoved)
+		for _, types := range reachable {
+			changes = append(changes, types.changes(t, apidiff, r, current)...)
+		}
 		if len(changes) > 0 {
 			t.Errorf("incompatible with the released API:\n%s", strings.Join(changes, ""))
 		}

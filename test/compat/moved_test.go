@@ -11,28 +11,64 @@ import (
 	"testing"
 )
 
-// move is a set of released types that another package now defines, with aliases in their old place.
-// apidiff does not follow such an alias: it reports every use as changed, and ignores the members.
-type move struct {
-	from, to string // package paths within the module
-	types    string // regular expression of the types
-	values   string // regular expression of their constants
+// A released name may be an alias of an internal type, or have one in its signature. Other modules cannot import such
+// a type, so its package may move. But they can use its fields and methods, which apidiff ignores, and apidiff reports
+// every use of a moved type as changed.
+
+// internalTypes are those of one package that other modules can reach.
+type internalTypes struct {
+	// pkg is the present package, and released the one in each release that has them. Both are within the module.
+	pkg      string
+	released map[release]string
+	names    string // regular expression of the types and their constants
 }
 
-var kafkaconnMove = move{"collector", "internal/connection/kafkaconn", "ConfigError|TLSFiles|HostCheck", "HostInSAN|HostInSANOrCommonName|HostUnchecked"}
-
-// explains reports whether a line of apidiff says only that a moved type has its new package.
-func (m move) explains(line string) bool {
-	change := regexp.MustCompile(`^- \./` + m.from + `\.\S+: changed from (.*\b(?:` + m.types + `)\b.*) to (.*)\n$`).FindStringSubmatch(line)
-	return change != nil && change[1] == strings.ReplaceAll(change[2], module+"/"+m.to+".", "")
+var reachable = []internalTypes{
+	{
+		"internal/connection/kafkaconn", map[release]string{"7998167": "collector", "df1c88b": "collector", "f55f81c": "internal/kafkaconn"},
+		"ConfigError|TLSFiles|HostCheck|HostInSAN|HostInSANOrCommonName|HostUnchecked",
+	},
+	{"internal/engine/verdict/alertconfig", map[release]string{"f55f81c": "internal/alertconfig"}, "Settings|Thresholds|Match"},
+	{"internal/query", map[release]string{"f55f81c": "internal/query"}, "Filter|Patterns"},
+	{"internal/engine/rollback", map[release]string{"f55f81c": "internal/rollback"}, "Poll|Raise"},
+	{"internal/engine/verdict", map[release]string{"f55f81c": "internal/verdict"}, "Verdict|Extension"},
 }
 
-// changes compares the moved types and constants of a release with their present definitions.
-func (m move) changes(t *testing.T, apidiff, released, current string) []string {
+var (
+	changedType     = regexp.MustCompile(`^- \S+: changed from (.*) to (.*)\n$`)
+	internalPackage = regexp.MustCompile(module + `/internal/[\w/]+\.`)
+)
+
+// onlyMoved reports whether a line of apidiff says only that an internal type has another package.
+func onlyMoved(line string) bool {
+	change := changedType.FindStringSubmatch(line)
+	return change != nil && internalPackage.ReplaceAllString(change[1], "") == internalPackage.ReplaceAllString(change[2], "")
+}
+
+// changes compares the types of a release with their present definitions.
+func (it internalTypes) changes(t *testing.T, apidiff string, r release, current string) []string {
 	t.Helper()
-	report := output(t, ".", apidiff, "-allow-internal", "-incompatible", exportData(t, released, m.from), exportData(t, current, m.to))
-	moved := regexp.MustCompile(`^- (\(\*)?(` + m.types + `|` + m.values + `)\b`)
-	return slices.DeleteFunc(slices.Collect(strings.Lines(report)), func(line string) bool { return !moved.MatchString(line) })
+	if it.released[r] == "" {
+		return nil
+	}
+	report := output(t, ".", apidiff, "-allow-internal", "-incompatible", exportData(t, r.file("api.zip"), it.released[r]), exportData(t, current, it.pkg))
+	concerned := regexp.MustCompile(`^- (\(\*)?(` + it.names + `)\b`)
+	return slices.DeleteFunc(slices.Collect(strings.Lines(report)), func(line string) bool { return !concerned.MatchString(line) || onlyMoved(line) })
+}
+
+func TestOnlyAMoveIsExcused(t *testing.T) {
+	const old, moved = module + "/internal/verdict.", module + "/internal/engine/verdict."
+	for line, want := range map[string]bool{
+		"changed from func([]" + old + "Verdict) to func([]" + moved + "Verdict)":      true,
+		"changed from func([]" + old + "Verdict) to func([]" + moved + "Alert)":        false,
+		"changed from func([]" + old + "Verdict) to func([]" + moved + "Verdict, int)": false,
+		"changed from int to int64": false,
+		"removed":                   false,
+	} {
+		if onlyMoved("- ./answers.F: "+line+"\n") != want {
+			t.Errorf("%s: excused is %t", line, !want)
+		}
+	}
 }
 
 // exportData writes one package of a module's recorded API in the format of "apidiff -w".

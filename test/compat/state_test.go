@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/exporter"
-	"kafka-retention-exporter/internal/engine/rollback"
+	"kafka-retention-exporter/internal/engine"
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/memory"
 	"kafka-retention-exporter/model"
@@ -33,12 +33,11 @@ func checkStateFile(t *testing.T, r release) {
 		t.Fatalf("damage %+v, error %v", damage, err)
 	}
 	p := predictor.New(predictor.Config{Poll: 1000})
-	p.Recall(loaded)
+	e := engine.New(engine.Config{Predictor: p})
+	e.Recall(loaded)
 	p.Observe(&model.Snapshot{ClusterID: loaded.Cluster, Started: loaded.At, At: loaded.At, Brokers: map[model.BrokerID]model.Broker{0: {ID: 0}, 1: {ID: 1}}})
-	var raises rollback.Tracker
-	raises.Restore(loaded.Raises)
-	again := p.Memory()
-	again.Verdicts, again.Raises = verdict.Save(new(verdict.Judge).Restore(loaded.Verdicts)), raises.Save()
+	again := e.Memory()
+	again.Verdicts = verdict.Save(new(verdict.Judge).Restore(loaded.Verdicts)) // the engine has none before its first poll
 	var saved bytes.Buffer
 	must(t, memory.Encode(&saved, again))
 

@@ -121,7 +121,7 @@ func productImports(t *testing.T) graph {
 	return imports
 }
 
-var testHelper = regexp.MustCompile(`internal/\w+test$`)
+var testHelper = regexp.MustCompile(`internal/.*\wtest$`)
 
 func TestImportsFollowTheTables(t *testing.T) {
 	a, imports := readArchitecture(t), productImports(t)

@@ -9,6 +9,7 @@ import (
 
 	"kafka-retention-exporter/internal/engine/protect"
 	"kafka-retention-exporter/internal/engine/protect/policy"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
 )
 
@@ -32,9 +33,9 @@ func (c *cluster) Describe(_ context.Context, topics []string) map[string]protec
 	out := map[string]protect.Description{}
 	for _, name := range topics {
 		s := c.topics[name].settings
-		out[name] = protect.Description{ID: model.TopicID{1}, Replicas: map[model.BrokerID]map[protect.Key]protect.Config{1: {
-			protect.RetentionMs:    {Setting: protect.Setting{Value: int64(s.RetentionMs), Source: model.SourceTopic}, Default: int64(hour)},
-			protect.RetentionBytes: {Setting: protect.Setting{Value: int64(s.RetentionBytes), Source: model.SourceTopic}, Default: -1},
+		out[name] = protect.Description{ID: model.TopicID{1}, Replicas: map[model.BrokerID]map[topicconfig.Key]protect.Config{1: {
+			topicconfig.RetentionMs:    {Setting: topicconfig.Setting{Value: int64(s.RetentionMs), Source: model.SourceTopic}, Default: int64(hour)},
+			topicconfig.RetentionBytes: {Setting: topicconfig.Setting{Value: int64(s.RetentionBytes), Source: model.SourceTopic}, Default: -1},
 		}}}
 	}
 	return out
@@ -55,16 +56,16 @@ func (c *cluster) LogDirs(_ context.Context, topics []string) ([]protect.LogDir,
 }
 
 // Alter implements protect.Cluster. The tests use it for changes by hand too.
-func (c *cluster) Alter(_ context.Context, changes map[string]map[protect.Key]protect.Setting) map[string]error {
+func (c *cluster) Alter(_ context.Context, changes map[string]map[topicconfig.Key]topicconfig.Setting) map[string]error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for name, settings := range changes {
 		t := c.topics[name]
 		t.deletedTo = t.logStart(c.now)
-		if s, changed := settings[protect.RetentionMs]; changed {
+		if s, changed := settings[topicconfig.RetentionMs]; changed {
 			t.settings.RetentionMs = model.Millis(s.Value)
 		}
-		if s, changed := settings[protect.RetentionBytes]; changed {
+		if s, changed := settings[topicconfig.RetentionBytes]; changed {
 			t.settings.RetentionBytes = model.Bytes(s.Value)
 		}
 		c.topics[name] = t

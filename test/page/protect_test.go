@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
 )
 
@@ -117,8 +117,8 @@ func TestRaiseByHand(t *testing.T) {
 	c := shopWith(stopped(22*hour), "orders")
 	c.groups["ledger"] = []consumer{stopped(22 * hour).on("payments")}
 	b, s := openTab(t), serve(t, c, 30)
-	threeDays := map[protect.Key]protect.Setting{protect.RetentionMs: {Value: int64(3 * day)}}
-	c.Alter(t.Context(), map[string]map[protect.Key]protect.Setting{"orders": threeDays, "payments": threeDays})
+	threeDays := map[topicconfig.Key]topicconfig.Setting{topicconfig.RetentionMs: {Value: int64(3 * day)}}
+	c.Alter(t.Context(), map[string]map[topicconfig.Key]topicconfig.Setting{"orders": threeDays, "payments": threeDays})
 	s.poll(2)
 	c.groups["billing"] = []consumer{{topic: "orders", behind: 2000, speed: 1, state: "Stable"}}
 	s.poll(60)

@@ -7,7 +7,9 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/internal/sim"
 )
 
 // call is a method of protect.Cluster or protect.Store.
@@ -38,7 +40,7 @@ type faults struct {
 	boundary func(p *process, c call, after bool)
 	// failure also returns how old the data is, or how late the write.
 	failure func(p *process, c call) (failure, model.Millis)
-	gaps    func() gaps
+	gaps    func() sim.Gaps
 }
 
 const latency model.Millis = 5 // each way
@@ -54,7 +56,7 @@ func (p *process) do(c call, effect func(f failure, by model.Millis)) {
 		f, by = p.w.faults.failure(p, c)
 	}
 	if f != none {
-		p.w.logf("%s: %s fails in way %d", p.name, c, f)
+		p.w.Logf("%s: %s fails in way %d", p.name, c, f)
 		p.step.disturbed = true
 	}
 	effect(f, by)
@@ -71,9 +73,9 @@ func (p *process) cross(c call, after bool) {
 func (p *process) Describe(_ context.Context, topics []string) map[string]protect.Description {
 	out := map[string]protect.Description{}
 	p.do(describe, func(f failure, _ model.Millis) {
-		p.step.read = map[*topic]int{}
+		p.step.read = map[*sim.Topic]int{}
 		for _, name := range topics {
-			switch t := p.w.topic(name); {
+			switch t := p.w.Topic(name); {
 			case f == refused:
 				out[name] = protect.Description{Err: errInjected}
 			case f == delayed || t == nil:
@@ -86,38 +88,21 @@ func (p *process) Describe(_ context.Context, topics []string) map[string]protec
 	return out
 }
 
-// describe takes the ID from the first replica that responds, which if partial is the only one.
-func (p *process) describe(t *topic, partial bool) protect.Description {
-	d := protect.Description{Replicas: map[model.BrokerID]map[protect.Key]protect.Config{}}
-	oldest := len(t.versions) - 1
-	for _, b := range p.w.brokers {
-		hosts := slices.ContainsFunc(t.partitions, func(part *partition) bool { return slices.Contains(part.replicas, b.id) })
-		if b.down || !hosts || partial && len(d.Replicas) > 0 {
-			continue
-		}
-		shown := p.w.shown(t, b.id)
-		v := t.versions[shown]
-		if oldest = min(oldest, shown); len(d.Replicas) == 0 {
-			d.ID = v.id
-		}
-		d.Replicas[b.id] = map[protect.Key]protect.Config{}
-		for key, value := range v.defaults {
-			d.Replicas[b.id][key] = protect.Config{Setting: v.setting(v.overrides, key), Default: value}
-		}
-	}
+func (p *process) describe(t *sim.Topic, partial bool) protect.Description {
+	d, oldest := p.w.Describe(t, partial)
 	p.step.read[t] = oldest
-	p.step.disturbed = p.step.disturbed || oldest < len(t.versions)-1 && p.step.committed == nil
+	p.step.disturbed = p.step.disturbed || oldest < len(t.Versions)-1 && p.step.committed == nil
 	return d
 }
 
 func (p *process) LogDirs(_ context.Context, topics []string) (dirs []protect.LogDir, err error) {
 	p.do(logDirs, func(f failure, _ model.Millis) {
-		for _, b := range p.w.brokers {
-			if b.down || f == refused || f != none && b.id == 0 {
+		for _, b := range p.w.Brokers {
+			if b.Down || f == refused || f != none && b.ID == 0 {
 				err = errInjected
 				continue
 			}
-			dir := p.w.logDir(b)
+			dir := p.w.LogDir(b)
 			maps.DeleteFunc(dir.Sizes, func(key model.PartitionKey, _ model.Bytes) bool { return !slices.Contains(topics, key.Topic) })
 			dirs = append(dirs, dir)
 		}
@@ -127,10 +112,10 @@ func (p *process) LogDirs(_ context.Context, topics []string) (dirs []protect.Lo
 }
 
 // Alter ignores the deadline of its context, like a process that is paused just after it has checked that.
-func (p *process) Alter(_ context.Context, changes map[string]map[protect.Key]protect.Setting) map[string]error {
+func (p *process) Alter(_ context.Context, changes map[string]map[topicconfig.Key]topicconfig.Setting) map[string]error {
 	var writes []*write
 	for _, name := range slices.Sorted(maps.Keys(changes)) {
-		writes = append(writes, p.w.checker.sent(p, p.w.topic(name), maps.Clone(changes[name])))
+		writes = append(writes, p.w.checker.sent(p, p.w.Topic(name), maps.Clone(changes[name])))
 	}
 	errs := map[string]error{}
 	p.do(alter, func(f failure, by model.Millis) {
@@ -139,11 +124,11 @@ func (p *process) Alter(_ context.Context, changes map[string]map[protect.Key]pr
 			case none, unheard:
 				p.w.apply(wr)
 			case delayed:
-				p.w.after(by, func() { p.w.apply(wr) })
+				p.w.After(by, func() { p.w.apply(wr) })
 			case refused:
 			}
 			if f != none {
-				errs[wr.topic.name] = errInjected
+				errs[wr.topic.Name] = errInjected
 			}
 		}
 	})
@@ -151,14 +136,9 @@ func (p *process) Alter(_ context.Context, changes map[string]map[protect.Key]pr
 }
 
 func (w *world) apply(wr *write) {
-	w.logf("%s writes %v to %s: %s", wr.by.name, wr.settings, wr.topic.name, wr.reason)
+	w.Logf("%s writes %v to %s: %s", wr.by.name, wr.settings, wr.topic.Name, wr.reason)
 	w.checker.applied(wr)
-	v := *wr.topic.config()
-	for key, s := range wr.settings {
-		v.overrides = v.overrides.with(key, s)
-	}
-	v.foreign = false
-	w.configure(wr.topic, v)
+	w.Write(wr.topic, wr.settings)
 }
 
 // store is the state topic.
@@ -188,7 +168,7 @@ func (p *process) Load(context.Context) (values map[string][]byte, err error) {
 		if f == none {
 			age = 0
 		}
-		if values = p.w.store.asOf(p.w.now.Add(-age)).values; f == refused {
+		if values = p.w.store.asOf(p.w.Now.Add(-age)).values; f == refused {
 			values, err = nil, errInjected
 		}
 	})
@@ -207,37 +187,37 @@ func (p *process) Acquire(context.Context) (values map[string][]byte, err error)
 			err = errInjected
 			return
 		}
-		p.epoch, values = s.epoch, s.asOf(p.w.now).values
+		p.epoch, values = s.epoch, s.asOf(p.w.Now).values
 	})
 	return values, err
 }
 
 func (p *process) Commit(_ context.Context, values map[string][]byte) (err error) {
 	p.w.checker.writes(p, commit)
-	p.step.committed, p.step.committedAt = values, p.w.now
+	p.step.committed, p.step.committedAt = values, p.w.Now
 	s, epoch := &p.w.store, p.epoch
 	apply := func() {
 		if epoch != s.epoch {
 			return
 		}
 		next := map[string][]byte{}
-		maps.Copy(next, s.asOf(p.w.now).values)
+		maps.Copy(next, s.asOf(p.w.Now).values)
 		maps.Copy(next, values)
 		maps.DeleteFunc(next, func(_ string, value []byte) bool { return value == nil })
-		s.history = append(s.history, content{p.w.now, p, next})
+		s.history = append(s.history, content{p.w.Now, p, next})
 	}
 	p.do(commit, func(f failure, by model.Millis) {
 		switch f {
 		case none, unheard:
 			apply()
 		case delayed:
-			p.w.after(by, apply)
+			p.w.After(by, apply)
 		case refused:
 		}
 		if f != none {
 			p.epoch, err = -1, errInjected
 		} else if epoch != s.epoch {
-			p.w.logf("%s is fenced", p.name)
+			p.w.Logf("%s is fenced", p.name)
 			p.step.disturbed, err = true, protect.ErrFenced
 		}
 	})

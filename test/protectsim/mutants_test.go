@@ -28,12 +28,12 @@ var mutants = []mutant{
 		{"decide.go", "rules.Names(topic) && rules.For(f.Key.Group, topic) != nil", "true"},
 		{"need.go", "if t.in.Policy.Names(t.name) {", "if n.rule = &t.in.Policy.Rules[0]; false {"},
 	}},
-	{2, "no cap", []edit{{"raise.go", "max(out[key], limit-1)", "max(out[key], 100*limit-1)"}}},
-	{2, "a cap below the original lowers it", []edit{{"raise.go", "max(out[key], limit-1)", "limit - 1"}}},
-	{2, "a limit is added", []edit{{"raise.go", "present.limited(key) && (values{", "(values{"}}},
+	{2, "no cap", []edit{{"raise.go", "rule.Caps.Get(key)-1", "100*rule.Caps.Get(key)-1"}}},
+	{2, "a cap below the original lowers it", []edit{{"raise.go", "max(out.Get(key), rule.Caps.Get(key)-1)", "rule.Caps.Get(key)-1"}}},
+	{2, "a limit is added", []edit{{"raise.go", "present.Has(key) && rule.Caps.Has(key)", "rule.Caps.Has(key)"}}},
 	{3, "a failed commit is ignored", []edit{{"controller.go", "if !s.commit(ctx, true) {", "if !s.commit(ctx, true) && false {"}}},
 	{4, "an inherited value is restored as an override", []edit{
-		{"restore.go", "= l.Original, l.Original", "= l.Original, Setting{l.Original.Value, model.SourceTopic}"},
+		{"restore.go", "= l.Original, l.Original", "= l.Original, topicconfig.Setting{Value: l.Original.Value, Source: model.SourceTopic}"},
 	}},
 	{4, "any override counts as ours", []edit{{"record.go", "slices.Contains(l.Written, s.Value)", "s != l.Original"}}},
 	{4, "the topic ID is ignored", []edit{

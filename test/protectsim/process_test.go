@@ -11,6 +11,7 @@ import (
 	"kafka-retention-exporter/internal/engine/protect/policy"
 	"kafka-retention-exporter/internal/engine/rollback"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/internal/sim"
 )
 
 // process is protect or one of its subcommands. It is a coroutine, so only one runs at a time.
@@ -27,7 +28,7 @@ type process struct {
 	cancel          func()
 	stopping, ended bool
 	epoch           int // of its transactional ID
-	exporter, plain *exporter
+	exporter, plain exporter
 	status          *protect.Status
 	step            step
 }
@@ -35,13 +36,13 @@ type process struct {
 // step is what truly happened in a process's present step.
 type step struct {
 	began   model.Instant
-	missing gaps
+	missing sim.Gaps
 	// groups are those that had committed by the poll. The value is false if the offsets had expired.
-	groups map[*group]bool
+	groups map[*sim.Consumer]bool
 	// disturbed is set if a call was delayed, failed or returned old data.
 	disturbed bool
 	// read has the oldest version that the last call returned of each topic, if that was Describe.
-	read map[*topic]int
+	read map[*sim.Topic]int
 	// dirs are the log dirs as last returned.
 	dirs []protect.LogDir
 	// committed are the values of the last Commit, and committedAt is when that was called.
@@ -74,15 +75,15 @@ func (w *world) spawn(run func(*process)) *process {
 	var resume func()
 	resume = func() {
 		if d, running := next(); running {
-			w.after(d, resume)
+			w.After(d, resume)
 		}
 	}
 	p.cancel = cancel
-	w.after(w.tick/5, resume)
+	w.After(w.Tick/5, resume)
 	return p
 }
 
-func (p *process) clock() model.Instant { return p.w.now.Add(p.skew) }
+func (p *process) clock() model.Instant { return p.w.Now.Add(p.skew) }
 
 func (p *process) sleep(d model.Millis) {
 	if !p.yield(d) {
@@ -92,33 +93,35 @@ func (p *process) sleep(d model.Millis) {
 
 // crash ends the running process.
 func (p *process) crash() {
-	p.w.logf("%s crashes", p.name)
+	p.w.Logf("%s crashes", p.name)
 	panic(killed{})
 }
 
 // pause suspends the running process.
 func (p *process) pause(d model.Millis) {
-	p.w.logf("%s pauses for %d ms", p.name, d)
+	p.w.Logf("%s pauses for %d ms", p.name, d)
 	p.step.disturbed = true
 	p.sleep(d)
 }
 
-func (p *process) poll() rollback.Poll {
-	p.step = step{began: p.w.now, groups: map[*group]bool{}}
+// poll runs both engines, and with the exporter's a method of the controller.
+func (p *process) poll(control func(context.Context, rollback.Poll) *protect.Status) {
+	p.step = step{began: p.w.Now, groups: map[*sim.Consumer]bool{}}
 	if p.w.faults.gaps != nil {
 		p.step.missing = p.w.faults.gaps()
 	}
-	for _, g := range p.w.groups {
-		if g.offsets != nil {
-			p.step.groups[g] = !g.expired
+	for _, g := range p.w.Consumers {
+		if g.Offsets != nil {
+			p.step.groups[g] = !g.Expired
 		}
 	}
-	return p.exporter.poll(p.step.missing)
+	p.plain.poll(p.step.missing, nil)
+	p.status = p.exporter.poll(p.step.missing, func(polled rollback.Poll) *protect.Status { return control(context.Background(), polled) }).Protection
 }
 
 // changing returns a topic for which the step's last commit has an intent, or nil.
-func (p *process) changing() *topic {
-	for _, t := range p.w.topics {
+func (p *process) changing() *sim.Topic {
+	for _, t := range p.w.Topics {
 		if intent, _ := recordOf(p.step.committed, t); intent.Pending {
 			return t
 		}
@@ -129,17 +132,14 @@ func (p *process) changing() *topic {
 // start runs protect.
 func (w *world) start() *process {
 	return w.spawn(func(p *process) {
-		w.logf("%s starts, dry run %t, skew %d ms", p.name, p.readOnly, p.skew)
+		w.Logf("%s starts, dry run %t, skew %d ms", p.name, p.readOnly, p.skew)
 		for !p.stopping {
-			polled := p.poll()
-			p.plain.evaluate(p.plain.poll(p.step.missing), nil)
 			before := p.status
-			p.status = p.controller.Step(context.Background(), polled)
-			p.exporter.evaluate(polled, p.status)
+			p.poll(p.controller.Step)
 			w.checker.published(p, before)
-			p.sleep(w.poll - w.now.Sub(p.step.began)%w.poll)
+			p.sleep(w.Poll - w.Now.Sub(p.step.began)%w.Poll)
 		}
-		w.logf("%s stops", p.name)
+		w.Logf("%s stops", p.name)
 		p.controller.Stop(context.Background())
 	})
 }
@@ -148,8 +148,9 @@ func (w *world) start() *process {
 func (w *world) release(topic string, force bool, done func([]protect.Outcome, error)) *process {
 	return w.spawn(func(p *process) {
 		p.release, p.force = true, force
-		outcomes, err := p.controller.Release(context.Background(), p.poll(), topic, force)
-		w.logf("%s released %q, force %t: %v, %v", p.name, topic, force, outcomes, err)
+		p.poll(func(context.Context, rollback.Poll) *protect.Status { return nil })
+		outcomes, err := p.controller.Release(context.Background(), p.exporter.LastPoll(), topic, force)
+		w.Logf("%s released %q, force %t: %v, %v", p.name, topic, force, outcomes, err)
 		done(outcomes, err)
 	})
 }
@@ -158,6 +159,6 @@ func (w *world) release(topic string, force bool, done func([]protect.Outcome, e
 func (w *world) inspect() *process {
 	return w.spawn(func(p *process) {
 		p.readOnly = true
-		p.status = p.controller.Inspect(context.Background(), p.poll())
+		p.poll(p.controller.Inspect)
 	})
 }

@@ -12,7 +12,9 @@ import (
 
 	"kafka-retention-exporter/internal/engine/protect"
 	"kafka-retention-exporter/internal/engine/protect/policy"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/internal/sim"
 	"kafka-retention-exporter/test/tier"
 )
 
@@ -72,7 +74,7 @@ func TestRandomRuns(t *testing.T) {
 func TestRunsRepeat(t *testing.T) {
 	tier.Run(t)
 	t.Parallel()
-	if !slices.Equal(playRandom(t, 1).trace, playRandom(t, 1).trace) {
+	if !slices.Equal(playRandom(t, 1).Trace, playRandom(t, 1).Trace) {
 		t.Error("two runs with one seed differ")
 	}
 }
@@ -99,7 +101,7 @@ func (c *chance) between(least, most model.Millis) model.Millis {
 
 // often repeats something at random intervals with a given mean, while faults go on.
 func (c *chance) often(mean model.Millis, do func()) {
-	c.after(1+model.Millis(c.ExpFloat64()*float64(mean)), func() {
+	c.After(1+model.Millis(c.ExpFloat64()*float64(mean)), func() {
 		if !c.calm {
 			do()
 			c.often(mean, do)
@@ -117,37 +119,37 @@ func (c *chance) maybeOften(mean model.Millis, do func()) {
 func playRandom(t *testing.T, seed uint64) *world {
 	c := &chance{Rand: rand.New(rand.NewPCG(seed, 0))}
 	s := seconds
-	s.poll, s.tick = pick(c, 2*second, 3*second), second
-	s.check, s.configs = pick(c, second, 5*second), pick(c, s.poll, minute)
+	s.Poll, s.Tick = pick(c, 2*second, 3*second), second
+	s.Check, s.Configs = pick(c, second, 5*second), pick(c, s.Poll, minute)
 	c.world = newWorld(t, s)
 	c.populate()
-	c.until(0)
+	c.Until(0)
 	c.disturbClients()
 	c.disturbConfigs()
 	c.disturbBrokers()
 	c.disturbCalls()
 	c.runProcesses()
-	c.until(troubled)
+	c.Until(troubled)
 	c.settle()
 	return c.world
 }
 
-func (c *chance) drawOverrides() limits {
-	return pick(c, byTime, bySize, byBoth, nil, nil, limits{size: retentionBytes})
+func (c *chance) drawOverrides() sim.Overrides {
+	return pick(c, byTime, bySize, byBoth, nil, nil, sim.Overrides{size: retentionBytes})
 }
 
 // populate adds two named topics and one that no rule names. Each has a named group, and two have another.
 func (c *chance) populate() {
-	c.offsetsRetention = pick(c, c.offsetsRetention, 150*second)
+	c.OffsetsRetention = pick(c, c.OffsetsRetention, 150*second)
 	for i, name := range []string{"orders", "payments", "other"} {
-		t := c.addTopic(name, pick(c, 1, 1, 2), c.drawOverrides())
-		c.addGroup("billing-"+name, t)
+		t := c.AddTopic(name, pick(c, 1, 1, 2), c.drawOverrides())
+		c.AddConsumer("billing-"+name, t).Latest = c.happens(0.5)
 		if i < 2 {
-			c.addGroup(pick(c, "audit-", "guest-")+name, t)
+			c.AddConsumer(pick(c, "audit-", "guest-")+name, t)
 		}
 	}
-	for _, b := range c.brokers {
-		b.total = pick[model.Bytes](c, 20_000_000, 100_000_000, 100_000_000)
+	for _, b := range c.Brokers {
+		b.Total = pick[model.Bytes](c, 20_000_000, 100_000_000, 100_000_000)
 	}
 	c.drawPolicy()
 }
@@ -156,87 +158,87 @@ func (c *chance) drawPolicy() {
 	rules := []policy.Rule{c.rule(pick(c, "orders|payments", "orders|payments", "orders"), "billing-.*"), c.rule("orders|payments", "audit-.*")}
 	for i := range rules {
 		r, times := &rules[i], pick[int64](c, 2, 4, 4)
-		r.MaxAge, r.MaxSize = model.Millis(times)*c.retention, model.Bytes(times*retentionBytes)
+		r.Caps.Age, r.Caps.Size = model.Millis(times)*c.Retention, model.Bytes(times*retentionBytes)
 		if c.IntN(8) == 0 {
-			r.MaxSize = retentionBytes / 2
+			r.Caps.Size = retentionBytes / 2
 		}
-		r.MaxDuration, r.Page, r.ReleaseAfter = pick(c, minute, 2*minute, 5*minute), c.IntN(5) > 0, pick(c, c.poll, 10*second)
+		r.MaxDuration, r.Page, r.ReleaseAfter = pick(c, minute, 2*minute, 5*minute), c.IntN(5) > 0, pick(c, c.Poll, 10*second)
 	}
 	c.setRules(rules...)
 }
 
 // fallBehind makes a group stop, stall or slow down again and again, with at most a pause in between.
-func (c *chance) fallBehind(g *group, pause model.Millis) {
-	c.after(c.between(0, pause), func() {
+func (c *chance) fallBehind(g *sim.Consumer, pause model.Millis) {
+	c.After(c.between(0, pause), func() {
 		if c.calm {
 			return
 		}
-		pick(c, func() { c.stop(g) }, func() { c.stop(g) }, func() { c.read(g, 0) }, func() { c.read(g, 0.3) })()
-		c.after(pick(c, c.between(70*second, 130*second), c.between(70*second, 130*second), c.between(30*second, 5*minute)), func() {
-			c.read(g, 10)
-			c.after(30*second, func() { c.fallBehind(g, pause) })
+		pick(c, func() { c.Stop(g) }, func() { c.Stop(g) }, func() { c.Read(g, 0) }, func() { c.Read(g, 0.3) })()
+		c.After(pick(c, c.between(70*second, 130*second), c.between(70*second, 130*second), c.between(30*second, 5*minute)), func() {
+			c.Read(g, 10)
+			c.After(30*second, func() { c.fallBehind(g, pause) })
 		})
 	})
 }
 
 func (c *chance) disturbClients() {
-	for _, g := range c.groups {
+	for _, g := range c.Consumers {
 		c.fallBehind(g, pick(c, 20*second, minute, 5*minute))
 	}
 	c.maybeOften(4*minute, func() {
-		g := c.addGroup(fmt.Sprint(pick(c, "audit-", "guest-"), len(c.groups)), pick(c, c.topics...))
-		c.read(g, 3)
+		g := c.AddConsumer(fmt.Sprint(pick(c, "audit-", "guest-"), len(c.Consumers)), pick(c, c.Topics...))
+		c.Read(g, 3)
 	})
 	c.maybeOften(2*minute, func() {
-		if t := pick(c, c.topics...); t.rate == c.rate {
-			c.logf("%s surges", t.name)
-			t.rate *= 3
-			c.after(20*second, func() { t.rate = c.rate })
+		if t := pick(c, c.Topics...); t.Rate == c.Rate {
+			c.Logf("%s surges", t.Name)
+			t.Rate *= 3
+			c.After(20*second, func() { t.Rate = c.Rate })
 		}
 	})
 }
 
 // meddle makes a foreign change. Its values are round, unlike those of protect.
-func (c *chance) meddle(t *topic) {
+func (c *chance) meddle(t *sim.Topic) {
 	switch c.IntN(6) {
 	case 0, 1:
-		c.revert(t)
+		c.Revert(t)
 	case 2:
-		c.set(t, ms, pick(c, override(60_000), override(200_000), override(200_000), override(900_000), override(-1), protect.Setting{}))
+		c.Set(t, ms, pick(c, sim.Override(60_000), sim.Override(200_000), sim.Override(200_000), sim.Override(900_000), sim.Override(-1), topicconfig.Setting{}))
 	case 3:
-		c.set(t, size, pick(c, override(700_000), override(2_000_000), override(-1), protect.Setting{}))
+		c.Set(t, size, pick(c, sim.Override(700_000), sim.Override(2_000_000), sim.Override(-1), topicconfig.Setting{}))
 	case 4:
-		c.create(t, c.drawOverrides())
+		c.Create(t, c.drawOverrides())
 	default:
-		c.create(t, t.config().overrides)
+		c.Create(t, t.Config().Overrides)
 	}
 }
 
 func (c *chance) disturbConfigs() {
-	c.maybeOften(2*minute, func() { c.meddle(pick(c, c.topics...)) })
+	c.maybeOften(2*minute, func() { c.meddle(pick(c, c.Topics...)) })
 	c.maybeOften(minute, func() {
-		c.setDefault(ms, pick[int64](c, 110_000, 400_000, 400_000, -1))
-		c.after(c.between(5*second, 20*second), func() { c.setDefault(ms, pick[int64](c, 70_000, 90_000)) })
+		c.SetDefault(ms, pick[int64](c, 110_000, 400_000, 400_000, -1))
+		c.After(c.between(5*second, 20*second), func() { c.SetDefault(ms, pick[int64](c, 70_000, 90_000)) })
 	})
 }
 
 func (c *chance) disturbBrokers() {
 	c.maybeOften(3*minute, func() {
-		if b := pick(c, c.brokers...); !slices.ContainsFunc(c.brokers, func(b *broker) bool { return b.down }) {
-			c.logf("broker %d goes down", b.id)
-			b.down = true
-			c.after(c.between(second, 30*second), func() { b.down = false })
+		if b := pick(c, c.Brokers...); !slices.ContainsFunc(c.Brokers, func(b *sim.Broker) bool { return b.Down }) {
+			c.Logf("broker %d goes down", b.ID)
+			b.Down = true
+			c.After(c.between(second, 30*second), func() { b.Down = false })
 		}
 	})
 	c.maybeOften(minute, func() {
-		b := pick(c, c.brokers...)
-		c.leaveFree(b, pick(c, 0.05, 0.09, 0.22))
-		c.after(c.between(5*second, 40*second), func() { b.other = 0 })
+		b := pick(c, c.Brokers...)
+		c.LeaveFree(b, pick(c, 0.05, 0.09, 0.22))
+		c.After(c.between(5*second, 40*second), func() { b.Other = 0 })
 	})
 	c.maybeOften(minute, func() {
-		b := pick(c, c.brokers...)
-		b.lag = pick[model.Millis](c, 20, 115, 115, 4*second)
-		c.logf("broker %d lags by %d ms", b.id, b.lag)
+		b := pick(c, c.Brokers...)
+		b.Lag = pick[model.Millis](c, 20, 115, 115, 4*second)
+		c.Logf("broker %d lags by %d ms", b.ID, b.Lag)
 	})
 }
 
@@ -255,9 +257,9 @@ func (c *chance) disturbCalls() {
 	}
 	c.faults.boundary = func(p *process, made call, after bool) {
 		switch weight := weight(p, made); {
-		case made == alter && !after && p.changing() != nil && p.changing().config().extended() && c.happens(c.holds):
+		case made == alter && !after && p.changing() != nil && p.changing().Config().Extended() && c.happens(c.holds):
 			p.stopping = true // so that it is replaced
-			for t, end := p.changing(), c.now.Add(4*minute); t.config().extended() && c.now < end; {
+			for t, end := p.changing(), c.Now.Add(4*minute); t.Config().Extended() && c.Now < end; {
 				p.pause(10 * second)
 			}
 		case c.happens(weight * c.crashes):
@@ -275,13 +277,13 @@ func (c *chance) disturbCalls() {
 		}
 		return pick(c, refused, unheard, delayed), pick(c, c.between(1, 5*second), c.between(5*second, 2*minute))
 	}
-	var missing gaps
-	c.faults.gaps = func() gaps { return missing }
+	var missing sim.Gaps
+	c.faults.gaps = func() sim.Gaps { return missing }
 	c.maybeOften(40*second, func() {
-		t, g := pick(c, c.topics...), pick(c, c.groups...)
-		missing = pick(c, gaps{topic: t}, gaps{group: g}, gaps{group: g, unlisted: true})
-		c.logf("polls lack the topic %s: %t, the group %s: %t, the list: %t", t.name, missing.topic != nil, g.name, missing.group != nil, missing.unlisted)
-		c.after(c.between(second, 40*second), func() { missing = gaps{} })
+		t, g := pick(c, c.Topics...), pick(c, c.Consumers...)
+		missing = pick(c, sim.Gaps{Topic: t}, sim.Gaps{Group: g.Group}, sim.Gaps{Group: g.Group, Unlisted: true})
+		c.Logf("polls lack the topic %s: %t, the group %s: %t, the list: %t", t.Name, missing.Topic != nil, g.Group, missing.Group != "", missing.Unlisted)
+		c.After(c.between(second, 40*second), func() { missing = sim.Gaps{} })
 	})
 }
 
@@ -292,7 +294,7 @@ func (c *chance) runProcesses() {
 		p.skew = c.between(-maxSkew, maxSkew)
 		return p
 	}
-	c.every(c.poll+137, func() {
+	c.Every(c.Poll+137, func() {
 		for i, p := range instances {
 			if (p == nil || p.ended || p.stopping) && c.happens(0.6) {
 				instances[i] = skewed(c.start())
@@ -319,25 +321,25 @@ func (c *chance) runProcesses() {
 	c.maybeOften(minute, func() { release() })
 	c.often(2*minute, func() {
 		p := pick(c, c.inspect, func() *process { return dryRun(c.start) }, func() *process { return dryRun(release) })()
-		c.after(10*second, func() { p.stopping = true })
+		c.After(10*second, func() { p.stopping = true })
 	})
 }
 
 // settle ends the faults, and expects every topic to get its original back.
 func (c *chance) settle() {
 	c.calm = true
-	c.logf("the faults end")
+	c.Logf("the faults end")
 	for _, p := range c.processes {
 		p.stopping = true
 	}
-	for _, g := range c.groups {
-		c.read(g, 30)
+	for _, g := range c.Consumers {
+		c.Read(g, 30)
 	}
-	c.until(troubled + 5*second)
+	c.Until(troubled + 5*second)
 	c.setRules(c.rule(".*", ".*"))
 	p := c.start()
-	for c.until(troubled + 20*second); c.unsettled(p) != ""; c.until(c.elapsed() + c.poll) {
-		if c.elapsed() > settled {
+	for c.Until(troubled + 20*second); c.unsettled(p) != ""; c.Until(c.Elapsed() + c.Poll) {
+		if c.Elapsed() > settled {
 			c.checker.fail(0, "at the end %s", c.unsettled(p))
 			return
 		}
@@ -346,9 +348,9 @@ func (c *chance) settle() {
 
 // unsettled says what the last instance has yet to end, or returns "".
 func (c *chance) unsettled(p *process) string {
-	for _, t := range c.topics {
-		if t.config().extended() && !c.checker.topics[t].overwritten {
-			return fmt.Sprintf("%s is extended: %+v", t.name, p.status.Topics)
+	for _, t := range c.Topics {
+		if t.Config().Extended() && !c.checker.topics[t].overwritten {
+			return fmt.Sprintf("%s is extended: %+v", t.Name, p.status.Topics)
 		}
 	}
 	for _, problem := range p.status.Problems {

@@ -14,7 +14,7 @@ import (
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/internal/app"
-	"kafka-retention-exporter/internal/poll"
+	"kafka-retention-exporter/internal/engine"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -64,7 +64,7 @@ func watchRelease(t *testing.T, client *kgo.Client, core app.Core) {
 	now := func() model.Instant { return model.InstantOf(time.Now()) }
 	source, pred := core.Collector, core.Predictor
 	var report *predictor.Report
-	step := poll.Step{Predictor: pred, Lookup: source.RecordTimes, Now: now}
+	e := engine.New(engine.Config{Predictor: pred, Lookup: source.RecordTimes, Now: now})
 	for i := range int64(20) {
 		for _, name := range []string{"timed", "sized"} {
 			for range 10 {
@@ -78,10 +78,11 @@ func watchRelease(t *testing.T, client *kgo.Client, core app.Core) {
 		if len(s.Problems) > 0 {
 			t.Fatalf("problems: %+v", s.Problems)
 		}
-		var problems []model.Problem
-		if report, problems = step.Run(ctx, s, poll.Forecasts(pred, 20)); len(problems) > 0 {
-			t.Fatalf("problems: %+v", problems)
+		result := e.Step(ctx, engine.Input{Snapshot: s, Searches: []engine.Search{e.Forecasts(20)}})
+		if len(result.Problems) > 0 {
+			t.Fatalf("problems: %+v", result.Problems)
 		}
+		report = result.Report
 		source.Attend(report.Attention)
 		time.Sleep(30 * time.Second)
 	}

@@ -3,13 +3,14 @@
 package watch
 
 import (
+	"cmp"
 	"context"
 	"testing"
 	"time"
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/internal/app"
-	"kafka-retention-exporter/internal/poll"
+	"kafka-retention-exporter/internal/engine"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -17,7 +18,7 @@ import (
 // Watch polls one cluster. It is not safe for concurrent use.
 type Watch struct {
 	source *collector.Collector
-	pred   *predictor.Predictor
+	engine *engine.Engine
 	ahead  model.Millis
 }
 
@@ -48,7 +49,9 @@ func NewAs(t testing.TB, brokers []string, interval time.Duration, change func(*
 		t.Fatalf("watch the cluster: %v", err)
 	}
 	t.Cleanup(core.Close)
-	return &Watch{source: core.Collector, pred: core.Predictor}
+	w := &Watch{source: core.Collector}
+	w.engine = engine.New(engine.Config{Predictor: core.Predictor, Lookup: w.source.RecordTimes, Now: w.now, Interval: model.MillisOf(interval)})
+	return w
 }
 
 // Now returns the wall clock, which local brokers share.
@@ -65,9 +68,8 @@ const rounds = 60
 // Poll reads the cluster, runs the timestamp lookups and returns the report.
 func (w *Watch) Poll(ctx context.Context) Sight {
 	s := w.source.Poll(ctx, w.now)
-	step := poll.Step{Predictor: w.pred, Lookup: w.source.RecordTimes, Now: w.now}
-	report, _ := step.Run(ctx, s, poll.Forecasts(w.pred, rounds))
-	return Sight{Snapshot: s, Report: report}
+	result := w.engine.Step(ctx, engine.Input{Snapshot: s, Searches: []engine.Search{w.engine.Forecasts(rounds)}})
+	return Sight{Snapshot: s, Report: cmp.Or(result.Report, &predictor.Report{At: w.now()})}
 }
 
 // Pair returns a group's forecast on partition 0 of a topic; ok is false if there is none.

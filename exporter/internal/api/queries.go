@@ -14,7 +14,6 @@ import (
 	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/internal/jsonstream"
 	"kafka-retention-exporter/internal/query"
-	"kafka-retention-exporter/predictor"
 )
 
 // ServeCheck reports the verdicts that need attention, the pairs at risk and the topic findings.
@@ -72,10 +71,7 @@ func (s *Server) check(req *http.Request) (none answers.CheckStream, err error) 
 	if err != nil {
 		return none, err
 	}
-	v := s.View()
-	state := s.queryState(v, v.JudgedReport())
-	state.Raises, state.Extensions = v.Raises, v.Protection.Extensions()
-	return state.Check(within, filter), nil
+	return query.Check(s.View().Judged(), s.Now(), within, filter), nil
 }
 
 func (s *Server) whatIf(ctx context.Context, v *view.View, params url.Values) (any, error) {
@@ -91,12 +87,8 @@ func (s *Server) whatIf(ctx context.Context, v *view.View, params url.Values) (a
 	if err != nil {
 		return nil, err
 	}
-	outcome := s.queryState(v, v.FreshReport()).WhatIf(ctx, s.Logs, topic, changes, factor)
+	outcome := query.WhatIf(ctx, v.Fresh(), s.Now(), s.Logs, topic, changes, factor)
 	return answers.NewWhatIf([]advice.Outcome{outcome}, factor), nil
-}
-
-func (s *Server) queryState(v *view.View, report *predictor.Report) query.State {
-	return query.State{Now: s.Now(), Snapshot: v.Snapshot, Report: report, Verdicts: v.Verdicts, Findings: v.Findings, Lags: v.Lags}
 }
 
 func (s *Server) plan(_ context.Context, v *view.View, params url.Values) (any, error) {
@@ -112,5 +104,5 @@ func (s *Server) plan(_ context.Context, v *view.View, params url.Values) (any, 
 	if err != nil {
 		return nil, err
 	}
-	return s.queryState(v, v.FreshReport()).Plan(params.Get("topic"), rate, changes, within), nil
+	return query.Plan(v.Fresh(), s.Now(), params.Get("topic"), rate, changes, within), nil
 }

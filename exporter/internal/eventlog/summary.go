@@ -7,7 +7,6 @@ import (
 
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/connection/acl"
-	"kafka-retention-exporter/internal/coverage"
 	"kafka-retention-exporter/model"
 )
 
@@ -34,7 +33,7 @@ func (l *summaryLog) update(logger *slog.Logger, s *view.State) {
 }
 
 func summaryAttributes(s *view.State) []any {
-	c, missing := coverage.Of(s.Snapshot, s.Report), acl.Denied(s.Problems)
+	c, missing := s.Coverage(), acl.Denied(s.Problems)
 	missing.AddHidden(s.Snapshot)
 	args := []any{
 		"platform", c.Platform, "brokers", c.Brokers, "brokers_up", c.BrokersUp, "topics", c.Topics, "groups", c.Groups,

@@ -14,6 +14,7 @@ import (
 	"kafka-retention-exporter/exporter/internal/exportertest"
 	"kafka-retention-exporter/exporter/internal/httpcache"
 	"kafka-retention-exporter/exporter/internal/view"
+	"kafka-retention-exporter/internal/engine"
 	"kafka-retention-exporter/model"
 )
 
@@ -28,7 +29,7 @@ func serve(c *httpcache.Cache, v *view.View, encoding string, render httpcache.R
 func TestBodyIsRenderedOncePerView(t *testing.T) {
 	var cache httpcache.Cache
 	var views view.Cache
-	state, renderings := view.NewState(), 0
+	state, renderings := view.NewState(0), 0
 	count := func(io.Writer, *view.View) error { renderings++; return nil }
 	for _, step := range []struct {
 		when   string
@@ -47,7 +48,7 @@ func TestBodyIsRenderedOncePerView(t *testing.T) {
 		fresh := view.Freshness{Now: 1e12 + step.second*1000, MaxAge: 90_000, SizesEvery: 600_000}
 		if step.poll {
 			s := exportertest.HealthyCluster(fresh.Now)
-			state = state.Next(view.Poll{Snapshot: s, Report: exportertest.SimpleReport(s, fresh.Now), End: fresh.Now}, 0)
+			state = state.After(exportertest.Result(engine.Input{Snapshot: s}, exportertest.SimpleReport(s, fresh.Now)), nil)
 			cache.Prerender(views.At(state, fresh))
 		}
 		for range 3 {

@@ -4,8 +4,6 @@ import (
 	"cmp"
 
 	"kafka-retention-exporter/exporter/internal/view"
-	"kafka-retention-exporter/internal/engine/verdict/threshold"
-	"kafka-retention-exporter/internal/fold"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -64,17 +62,17 @@ func topicRow(pairs []predictor.Forecast, now model.Instant) (all predictor.Fore
 		found.withhold(&pairs[i], status, now)
 	}
 	// The urgency is left out, because the rules have their own thresholds. The state is that of the first loss.
-	folded := fold.Partitions(pairs, func(f *predictor.Forecast) fold.Measures {
-		return fold.Measures{Deadline: f.Loss.Or(model.Forever), Unread: f.Lag, Used: f.Used}
+	folded := view.FoldPartitions(pairs, func(f *predictor.Forecast) view.Measures {
+		return view.Measures{Deadline: f.Loss.Or(model.Forever), Unread: f.Lag, Used: f.Used}
 	})
 	all = predictor.Forecast{Key: pairs[0].Key, Status: status, State: pairs[folded.Worst].State, Lag: folded.Unread, Used: folded.Used}
 	for i := range pairs {
 		f := &pairs[i]
 		all.State = cmp.Or(all.State, f.State)
-		all.Loss, all.Earliest, all.Latest = fold.Min(all.Loss, f.Loss), fold.Min(all.Earliest, f.Earliest), fold.Min(all.Latest, f.Latest)
-		all.Stopped, all.Floor, all.Closest = fold.Min(all.Stopped, f.Stopped), fold.Min(all.Floor, f.Floor), fold.Min(all.Closest, f.Closest)
-		all.NextStamp, all.LastLost, all.StaleAge = fold.Min(all.NextStamp, f.NextStamp), fold.Max(all.LastLost, f.LastLost), fold.Max(all.StaleAge, f.StaleAge)
-		all.FailoverExposed, all.ExpiredUnread = fold.Sum(all.FailoverExposed, f.FailoverExposed), fold.Sum(all.ExpiredUnread, f.ExpiredUnread)
+		all.Loss, all.Earliest, all.Latest = view.Min(all.Loss, f.Loss), view.Min(all.Earliest, f.Earliest), view.Min(all.Latest, f.Latest)
+		all.Stopped, all.Floor, all.Closest = view.Min(all.Stopped, f.Stopped), view.Min(all.Floor, f.Floor), view.Min(all.Closest, f.Closest)
+		all.NextStamp, all.LastLost, all.StaleAge = view.Min(all.NextStamp, f.NextStamp), view.Max(all.LastLost, f.LastLost), view.Max(all.StaleAge, f.StaleAge)
+		all.FailoverExposed, all.ExpiredUnread = view.Sum(all.FailoverExposed, f.FailoverExposed), view.Sum(all.ExpiredUnread, f.ExpiredUnread)
 		all.Unsubscribed = all.Unsubscribed || f.Unsubscribed // subscriptions cover whole topics
 	}
 	if found.noFloor { // the minimum of the others is no lower bound
@@ -87,39 +85,6 @@ func topicRow(pairs []predictor.Forecast, now model.Instant) (all predictor.Fore
 		}
 	}
 	return all, !found.canPage && lossAhead(&all) && status.Expected()
-}
-
-// kinds says which kinds of pair a row has.
-type kinds struct{ noFloor, noForecast, canPage, critical, lagging bool }
-
-func survey(pairs []predictor.Forecast, status predictor.Status, now model.Instant) (k kinds) {
-	for i := range pairs {
-		f := &pairs[i]
-		k.noFloor = k.noFloor || !f.Floor.IsKnown() && !setAside(f, status) && f.Status != predictor.StatusNeverCommitted
-		if f.Status.Expected() {
-			_, missing := f.Missing(now)
-			k.noForecast = k.noForecast || missing
-			k.canPage = k.canPage || canPage(f)
-			k.critical = k.critical || canPage(f) && f.Assess(now).Urgency == predictor.UrgencyCritical
-			k.lagging = k.lagging || f.Used.Or(0) > 0 && !batchOnSchedule(f)
-		}
-	}
-	return k
-}
-
-// withhold clears the values of a pair that the rules exempt from an alert. The row would extend the exemption to the
-// other pairs, or lose it.
-func (k kinds) withhold(f *predictor.Forecast, status predictor.Status, now model.Instant) {
-	switch {
-	case setAside(f, status):
-		*f = predictor.Forecast{Key: f.Key, Lag: f.Lag, ExpiredUnread: f.ExpiredUnread, Unsubscribed: f.Unsubscribed}
-	case k.critical && lostLongAgo(f, now): // the state lost would silence the coming loss
-		f.State, f.Loss, f.Earliest, f.Latest, f.Stopped = unknown.State, unknown.Loss, unknown.Earliest, unknown.Latest, unknown.Stopped
-	case k.canPage && lossAhead(f) && !canPage(f):
-		f.Loss, f.Earliest, f.Latest = unknown.Loss, unknown.Earliest, unknown.Latest
-	case k.lagging && batchOnSchedule(f): // KafkaRetentionHalfUsed must judge only the others
-		f.State, f.Used = unknown.State, unknown.Used
-	}
 }
 
 // setAside reports whether a pair is retired while its row is in use. It then adds only its counts.
@@ -150,15 +115,4 @@ func finite(t model.Maybe[model.Instant]) model.Maybe[model.Instant] {
 
 func lossAhead(f *predictor.Forecast) bool {
 	return finite(f.Loss).IsKnown() && f.State != model.Known(predictor.Lost)
-}
-
-// canPage is false for a lag of 1, which may be a transaction marker.
-func canPage(f *predictor.Forecast) bool { return lossAhead(f) && f.Lag.Or(0) != 1 }
-
-func lostLongAgo(f *predictor.Forecast, now model.Instant) bool {
-	return f.State == model.Known(predictor.Lost) && now.Sub(f.LastLost.Or(0)) >= model.MillisOf(threshold.UnresolvedLoss)
-}
-
-func batchOnSchedule(f *predictor.Forecast) bool {
-	return f.State == model.Known(predictor.Batch) && !lossAhead(f)
 }

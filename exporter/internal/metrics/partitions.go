@@ -6,7 +6,6 @@ import (
 	"strconv"
 
 	"kafka-retention-exporter/exporter/internal/view"
-	"kafka-retention-exporter/internal/fold"
 	"kafka-retention-exporter/model"
 )
 
@@ -56,9 +55,9 @@ func topicStorage(v *view.View, keys []model.PartitionKey) (all view.Partition) 
 	noForecast := false
 	for _, key := range keys {
 		p := v.Partition(v.Snapshot.Partitions[key])
-		all.Size, all.NextDeletionBytes = fold.Sum(all.Size, p.Size), fold.Sum(all.NextDeletionBytes, p.NextDeletionBytes)
-		all.Oldest, all.NextDeletion = fold.Min(all.Oldest, p.Oldest), fold.Min(all.NextDeletion, p.NextDeletion)
-		all.EffectiveRetention = fold.Max(all.EffectiveRetention, p.EffectiveRetention)
+		all.Size, all.NextDeletionBytes = view.Sum(all.Size, p.Size), view.Sum(all.NextDeletionBytes, p.NextDeletionBytes)
+		all.Oldest, all.NextDeletion = view.Min(all.Oldest, p.Oldest), view.Min(all.NextDeletion, p.NextDeletion)
+		all.EffectiveRetention = view.Max(all.EffectiveRetention, p.EffectiveRetention)
 		noForecast = noForecast || !p.NextDeletion.IsKnown()
 	}
 	if noForecast {

@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/model"
 )
@@ -70,17 +71,17 @@ func addExtension(out sampleSet, t *protect.TopicStatus) {
 	out.addTime(extensionStart, model.Known(t.Start), topic)
 	out.addTime(extensionEnd, model.Known(t.End), topic)
 	addInt(out, extensionExtra, t.ExtraBytes, topic)
-	original := map[protect.Key]float64{}
+	original := map[topicconfig.Key]float64{}
 	for _, l := range t.Limits {
 		original[l.Key] = float64(l.Original.Value)
 		if l.Original.Value < 0 {
 			original[l.Key] = math.Inf(1)
 		}
 	}
-	if ms, raised := original[protect.RetentionMs]; raised {
+	if ms, raised := original[topicconfig.RetentionMs]; raised {
 		out.add(originalRetention, ms/1000, topic)
 	}
-	if bytes, raised := original[protect.RetentionBytes]; raised {
+	if bytes, raised := original[topicconfig.RetentionBytes]; raised {
 		out.add(originalRetentionBytes, bytes, topic)
 	}
 }
@@ -95,7 +96,7 @@ func addProtectProblems(out sampleSet, problems []protect.Problem, settings aler
 				continue
 			}
 			seen[id] = true
-			severity, owner := view.Routing(p, settings)
+			severity, owner := p.Routing(settings)
 			topicAlert{"ProtectFailing", p.Topic, p.Group, severity, owner, string(p.Reason), p.Message}.addTo(out)
 		}
 	}

@@ -13,8 +13,10 @@ import (
 	"kafka-retention-exporter/exporter/internal/exportertest"
 	"kafka-retention-exporter/exporter/internal/metrics"
 	"kafka-retention-exporter/exporter/internal/view"
+	"kafka-retention-exporter/internal/engine"
 	"kafka-retention-exporter/internal/engine/protect"
 	"kafka-retention-exporter/internal/engine/rollback"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/model"
 )
@@ -34,9 +36,8 @@ func protectedView(t *testing.T, status *protect.Status, age model.Millis) *view
 		t.Fatal(err)
 	}
 	snap := exportertest.VariedCluster(polledAt)
-	state := view.NewState().Next(view.Poll{
-		Snapshot: snap, Report: exportertest.VariedReport(snap, polledAt), End: polledAt, Protection: status, Alerting: view.Alerting{Settings: settings},
-	}, 1)
+	in := engine.Input{Snapshot: snap, Settings: settings, Protect: func(rollback.Poll) *protect.Status { return status }}
+	state := view.NewState(1).After(exportertest.Result(in, exportertest.VariedReport(snap, polledAt)), nil)
 	return new(view.Cache).At(state, view.Freshness{Now: polledAt.Add(age), MaxAge: minute})
 }
 
@@ -60,17 +61,17 @@ func encode(t *testing.T, v *view.View, opts metrics.Options) string {
 }
 
 func twoExtensions() *protect.Status {
-	limit := func(key protect.Key, original, value int64) protect.LimitStatus {
-		return protect.LimitStatus{Key: key, Original: protect.Setting{Value: original, Source: model.SourceTopic}, Value: value}
+	limit := func(key topicconfig.Key, original, value int64) protect.LimitStatus {
+		return protect.LimitStatus{Key: key, Original: topicconfig.Setting{Value: original, Source: model.SourceTopic}, Value: value}
 	}
 	return &protect.Status{
 		StateKnown: true, Named: 3, Changes: map[protect.Reason]int64{protect.AtRisk: 4},
 		Topics: []protect.TopicStatus{
 			{Topic: "audit", Note: "It is compacted."},
-			{Topic: "clicks", Extended: true, Start: 1_000, End: 2_000, Limits: []protect.LimitStatus{limit(protect.RetentionMs, -1, 5_999)}},
+			{Topic: "clicks", Extended: true, Start: 1_000, End: 2_000, Limits: []protect.LimitStatus{limit(topicconfig.RetentionMs, -1, 5_999)}},
 			{
 				Topic: "orders", Extended: true, Start: 3_000, End: 4_500, ExtraBytes: model.Known(model.Bytes(700)),
-				Limits: []protect.LimitStatus{limit(protect.RetentionMs, 90_000, 134_999), limit(protect.RetentionBytes, 1_000, 1_499)},
+				Limits: []protect.LimitStatus{limit(topicconfig.RetentionMs, 90_000, 134_999), limit(topicconfig.RetentionBytes, 1_000, 1_499)},
 			},
 		},
 		Problems: []protect.Problem{

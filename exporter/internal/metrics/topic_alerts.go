@@ -5,11 +5,9 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/exporter/internal/view"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 )
-
-// maxMessage is in bytes, as for a verdict's message.
-const maxMessage = 1000
 
 // topicAlert is a series of verdictAlert that belongs to no verdict.
 type topicAlert struct {
@@ -39,12 +37,12 @@ func addRaises(out sampleSet, v *view.View) {
 	}
 }
 
-// messageLabel joins a text and its command into valid UTF-8 of at most maxMessage bytes. It never cuts the command.
+// messageLabel joins a text and its command into valid UTF-8 of at most verdict.MaxMessage bytes. It never cuts the command.
 func messageLabel(text, command string) string {
-	if whole := strings.ToValidUTF8(strings.TrimSpace(text+" "+command), "?"); len(whole) <= maxMessage {
+	if whole := strings.ToValidUTF8(strings.TrimSpace(text+" "+command), "?"); len(whole) <= verdict.MaxMessage {
 		return whole
 	}
 	const ending = " ... The rest is on the status page."
 	text = strings.ToValidUTF8(text, "?")
-	return strings.ToValidUTF8(text[:min(len(text), maxMessage-len(ending))], "") + ending
+	return strings.ToValidUTF8(text[:min(len(text), verdict.MaxMessage-len(ending))], "") + ending
 }

@@ -5,6 +5,7 @@ package statefile
 import (
 	"log/slog"
 
+	"kafka-retention-exporter/internal/engine"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -33,7 +34,7 @@ type File struct {
 	restored bool      // the file has been restored or rejected
 	savedAt  model.Instant
 	losses   lossTotals // at the last write
-	changed  bool       // see MarkChanged
+	changed  bool       // a result since then had SaveNow
 }
 
 // New returns the File at path without reading it. With an empty path, it saves nothing.
@@ -46,16 +47,6 @@ func New(path string, logger *slog.Logger) *File {
 type lossTotals struct {
 	offsets int64
 	pairs   int // pairs now in state lost
-}
-
-func lossTotalsOf(r *predictor.Report) (l lossTotals) {
-	for _, f := range r.All() {
-		l.offsets += f.LostOffsets + f.SkippedOffsets
-		if state, ok := f.State.Get(); ok && state == predictor.Lost {
-			l.pairs++
-		}
-	}
-	return l
 }
 
 // Load reads the file. Call it before the first poll: a large file takes seconds, which must not
@@ -88,25 +79,22 @@ func (f *File) LoadedGroups() (names []string) {
 }
 
 // Restore passes the loaded state to p if it belongs to the cluster. Call it before p observes its
-// first snapshot. It returns that state, for the exporter's own records. Later calls do nothing.
-func (f *File) Restore(p Predictor, cluster string) (saved predictor.Memory) {
+// first snapshot. Later calls do nothing.
+func (f *File) Restore(p Predictor, cluster string) {
 	if f.store.accept(f.loaded, cluster) {
 		p.Recall(f.loaded.Memory)
-		saved = f.loaded.Memory
 	}
 	f.restored, f.loaded = true, nil
-	return saved
 }
 
-// MarkChanged makes a write due.
-func (f *File) MarkChanged() { f.changed = true }
-
 // SaveIfDue starts a background write if one is due. It never waits for the disk.
-func (f *File) SaveIfDue(p Predictor, report *predictor.Report) {
+func (f *File) SaveIfDue(p Predictor, result *engine.Result) {
+	report := result.Report
 	if report == nil || !f.active() {
 		return
 	}
-	lost := lossTotalsOf(report)
+	f.changed = f.changed || result.SaveNow
+	lost := lossTotals{result.Missed, result.BelowStart}
 	interval := saveInterval
 	if len(report.Sample) > 0 {
 		interval = saveIntervalNearLoss

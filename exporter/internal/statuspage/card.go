@@ -20,6 +20,8 @@ type card struct {
 	Text           explanation // with a line of Command for each topic that needs its own
 	Alerts         []link      // to their runbooks
 	OtherSentences []string    // what the other alerts add
+
+	commands []string // the lines of Text.Command
 }
 
 type link struct{ Text, URL string }
@@ -62,8 +64,9 @@ func (s scene) newCard(r *row, text verdict.Text) card {
 
 func (c *card) add(v *verdict.Verdict, s scene) {
 	c.Topics = append(c.Topics, link{topicName(v.Topic), listURL(filter{Group: v.Group, Topic: v.Topic})})
-	if command := v.Text.Command; command != "" && !slices.Contains(strings.Split(c.Text.Command, "\n"), command) {
-		c.Text.Command = strings.TrimPrefix(c.Text.Command+"\n"+command, "\n")
+	if command := v.Text.Command; command != "" && !slices.Contains(c.commands, command) {
+		c.commands = append(c.commands, command)
+		c.Text.Command = strings.Join(c.commands, "\n")
 		c.Text.Change.join(s.verdictChange("card", v))
 	}
 	for _, a := range v.Alerts {

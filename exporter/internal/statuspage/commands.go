@@ -2,10 +2,8 @@ package statuspage
 
 import (
 	"slices"
-	"strings"
 
-	"kafka-retention-exporter/advice"
-	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/engine/verdict"
 )
 
@@ -17,15 +15,13 @@ type configChange struct {
 	EndsExtension bool
 }
 
-// changeOf returns the zero value unless a command changes a topic config.
-func (s scene) changeOf(id, topic string, commands ...string) (c configChange) {
-	for _, command := range commands {
-		if patch := advice.StrimziPatch(command); patch != "" {
-			limit := slices.ContainsFunc(protect.Keys(), func(key protect.Key) bool { return strings.Contains(patch, `"`+string(key)+`":`) })
-			c.join(configChange{id, []string{patch}, limit && s.extensions[topic] != nil})
-		}
+// changeOf returns the zero value unless there is a patch. Those that are empty stand for other commands.
+func (s scene) changeOf(id, topic string, changesLimit bool, patches ...string) configChange {
+	patches = slices.DeleteFunc(slices.Clone(patches), func(patch string) bool { return patch == "" })
+	if len(patches) == 0 {
+		return configChange{}
 	}
-	return c
+	return configChange{id, patches, changesLimit && s.extensions[topic] != nil}
 }
 
 func (c *configChange) join(other configChange) {
@@ -43,5 +39,5 @@ type explanation struct {
 
 // verdictChange returns the change that a verdict suggests. place tells the card from the table.
 func (s scene) verdictChange(place string, v *verdict.Verdict) configChange {
-	return s.changeOf(place+"-"+topicID(v.Group, v.Topic).String(), v.Topic, v.Text.Command)
+	return s.changeOf(place+"-"+topicID(v.Group, v.Topic).String(), v.Topic, v.Text.Raise != topicconfig.Limits{}, v.Text.Strimzi)
 }

@@ -42,11 +42,11 @@ func (s scene) extensionText(t *protect.TopicStatus) *extensionText {
 		e.EndsIn = "in " + human.Duration(t.End.Sub(s.now))
 	}
 	for _, l := range t.Limits {
-		original := protect.Format(l.Key, l.Original.Value)
+		original := l.Key.Format(l.Original.Value)
 		if l.Original.Inherited() {
 			original += ", inherited"
 		}
-		e.Limits = append(e.Limits, limitChange{string(l.Key), original, protect.Format(l.Key, l.Value)})
+		e.Limits = append(e.Limits, limitChange{string(l.Key), original, l.Key.Format(l.Value)})
 	}
 	for _, group := range t.Groups[:len(t.Groups)-e.MoreGroups] {
 		e.Groups = append(e.Groups, link{nameText(group), groupURL(group)})

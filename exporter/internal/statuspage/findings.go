@@ -63,7 +63,7 @@ func (s scene) findingList(wanted func(topic string) bool, showHarmless bool, to
 		}
 		var shown []findingText
 		for i, f := range found[:min(len(found), shownFindings)] {
-			shown = append(shown, findingText{f, s.changeOf(kind.String()+"-"+strconv.Itoa(i), f.Topic, f.Cure...)})
+			shown = append(shown, findingText{f, s.changeOf(kind.String()+"-"+strconv.Itoa(i), f.Topic, f.ChangesLimit, f.Strimzi...)})
 		}
 		list.Kinds = append(list.Kinds, findingKind{kind, len(found), human.List(topics, namedFindings), shown, len(found) - len(shown)})
 	}

@@ -59,7 +59,7 @@ func (p *Pages) ServeList(w http.ResponseWriter, req *http.Request) {
 		Findings:        s.findingList(q.findingTopics(inUse, abandoned), q.harmless, otherFindings.url()),
 	}
 	if s.Snapshot != nil {
-		page.Problems = problemRows(s.State)
+		page.Problems = problemRows(&s.State)
 	}
 	p.render(w, req, http.StatusOK, "list.html", page)
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/engine/protect"
 	"kafka-retention-exporter/internal/engine/rollback"
 	"kafka-retention-exporter/internal/engine/verdict"
@@ -158,7 +157,6 @@ func (s scene) topicFacts(group string) map[string]*topicFacts {
 	}
 	for _, p := range s.status.Problems {
 		t := of(p.Topic)
-		t.Note = strings.TrimSpace(strings.Replace(t.Note, p.Message, "", 1)) // a note repeats the problems
 		if p.Group == "" || matches(group, p.Group) {
 			t.problems, t.severity = append(t.problems, p), s.higher(t.severity, p)
 		}
@@ -168,7 +166,7 @@ func (s scene) topicFacts(group string) map[string]*topicFacts {
 
 // higher returns the severity of a problem's alert if that is above the given one.
 func (s scene) higher(severity verdict.Severity, p protect.Problem) verdict.Severity {
-	if own, _ := view.Routing(p, s.Settings); own.Rank() > severity.Rank() {
+	if own, _ := p.Routing(s.Settings); own.Rank() > severity.Rank() {
 		return own
 	}
 	return severity

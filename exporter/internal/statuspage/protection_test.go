@@ -14,8 +14,10 @@ import (
 	"kafka-retention-exporter/exporter/internal/exportertest"
 	"kafka-retention-exporter/exporter/internal/statuspage"
 	"kafka-retention-exporter/exporter/internal/view"
+	"kafka-retention-exporter/internal/engine"
 	"kafka-retention-exporter/internal/engine/protect"
 	"kafka-retention-exporter/internal/engine/rollback"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -31,14 +33,16 @@ const (
 
 // pagesAfter returns a function that fetches a page, some time after a poll. In that poll, billing loses records of
 // orders in an hour, and not before half an hour.
-func pagesAfter(t *testing.T, poll view.Poll, age model.Millis) (get func(url string) string) {
+func pagesAfter(t *testing.T, poll engine.Result, age model.Millis) (get func(url string) string) {
 	t.Helper()
-	poll.Snapshot, poll.End = exportertest.HealthyCluster(polledAt), polledAt
-	poll.Report = exportertest.SimpleReport(poll.Snapshot, polledAt)
-	f := &poll.Report.Pairs[0]
+	snapshot := exportertest.HealthyCluster(polledAt)
+	report := exportertest.SimpleReport(snapshot, polledAt)
+	f := &report.Pairs[0]
 	f.Loss, f.Stopped, f.Floor = model.Known(polledAt.Add(hour)), model.Known(polledAt.Add(hour)), model.Known(polledAt.Add(hour/2))
 	f.Inputs.RetentionMs, f.Rule = model.Known(36*hour-1), model.Known(predictor.ByTime)
-	v := new(view.Cache).At(view.NewState().Next(poll, 0), view.Freshness{Now: polledAt.Add(age), MaxAge: 90_000})
+	result := *exportertest.Result(engine.Input{Snapshot: snapshot}, report)
+	result.Protection, result.Raises = poll.Protection, poll.Raises
+	v := new(view.Cache).At(view.NewState(0).After(&result, nil), view.Freshness{Now: polledAt.Add(age), MaxAge: 90_000})
 	pages, err := statuspage.New(statuspage.Config{
 		View: func() *view.View { return v }, Now: func() model.Instant { return polledAt.Add(age) },
 		Logs: func(string, model.Instant) []predictor.Log { return nil },
@@ -80,16 +84,16 @@ func says(t *testing.T, page string, times int, texts ...string) {
 func extension(topic string, groups ...string) protect.TopicStatus {
 	return protect.TopicStatus{
 		Topic: topic, Extended: true, Groups: groups, Start: polledAt, End: polledAt.Add(72 * hour),
-		Limits: []protect.LimitStatus{{Key: protect.RetentionMs, Original: protect.Setting{Value: int64(24 * hour)}, Value: int64(36*hour - 1)}},
+		Limits: []protect.LimitStatus{{Key: topicconfig.RetentionMs, Original: topicconfig.Setting{Value: int64(24 * hour)}, Value: int64(36*hour - 1)}},
 	}
 }
 
-func protecting(problems []protect.Problem, topics ...protect.TopicStatus) view.Poll {
-	return view.Poll{Protection: &protect.Status{StateKnown: true, Named: len(topics), Topics: topics, Problems: problems}}
+func protecting(problems []protect.Problem, topics ...protect.TopicStatus) engine.Result {
+	return engine.Result{Protection: &protect.Status{StateKnown: true, Named: len(topics), Topics: topics, Problems: problems}}
 }
 
 func TestPlainExporterOffersTheStrimziPatchAndNothingOfProtect(t *testing.T) {
-	get := pagesAfter(t, view.Poll{}, 0)
+	get := pagesAfter(t, engine.Result{}, 0)
 	for url, places := range map[string]int{"/": 2, billingPage: 1, billingPair: 1} { // the list also opens its only row
 		if url == "/" {
 			url += "?open=" + captures(get(url), `id="row-([^"]*)"`)[0]
@@ -104,7 +108,7 @@ func TestPlainExporterOffersTheStrimziPatchAndNothingOfProtect(t *testing.T) {
 func TestExtensionIsOnEveryPageOfItsTopic(t *testing.T) {
 	const capped = "It is at the cap."
 	orders, clicks := extension("orders", "billing", "audit"), extension("clicks", "search")
-	orders.Note, clicks.ExtraBytes = capped+" The restore waits.", model.Known[model.Bytes](3<<30)
+	orders.Note, clicks.ExtraBytes = "The restore waits.", model.Known[model.Bytes](3<<30)
 	get := pagesAfter(t, protecting([]protect.Problem{
 		{Topic: "orders", Group: "audit", Reason: protect.Cap, Message: capped},
 		{Topic: "orders", Group: "billing", Reason: protect.Cap, Critical: true, Message: capped},
@@ -146,8 +150,8 @@ func TestPairIsNotSafeBeyondTheExtension(t *testing.T) {
 
 func TestUnknownStateIsNotShownAsNoExtension(t *testing.T) {
 	const unknown, cause = "Which are extended is unknown.", "the topic does not exist"
-	dry := view.Poll{Protection: &protect.Status{DryRun: true, StateErr: cause}}
-	live := view.Poll{Protection: &protect.Status{StateErr: cause, Problems: []protect.Problem{{Reason: protect.StateTopic, Critical: true, Message: "It stops: " + cause}}}}
+	dry := engine.Result{Protection: &protect.Status{DryRun: true, StateErr: cause}}
+	live := engine.Result{Protection: &protect.Status{StateErr: cause, Problems: []protect.Problem{{Reason: protect.StateTopic, Critical: true, Message: "It stops: " + cause}}}}
 	for _, url := range []string{"/", billingPage, billingPair} {
 		says(t, pagesAfter(t, dry, 0)(url), 1, "Dry run: protect changes nothing.", unknown, cause)
 		says(t, pagesAfter(t, live, 0)(url), 1, unknown, cause, "critical It stops")
@@ -160,7 +164,7 @@ func TestUnknownStateIsNotShownAsNoExtension(t *testing.T) {
 }
 
 func TestRaisesShowTheirCommandOnceItIsSafe(t *testing.T) {
-	get := pagesAfter(t, view.Poll{Raises: []rollback.Raise{
+	get := pagesAfter(t, engine.Result{Raises: []rollback.Raise{
 		{Topic: "clicks", Message: "It would lose records."},
 		{Topic: "orders", Safe: true, Message: "Restore it:", Command: "restore orders", Strimzi: "patch orders"},
 	}}, 0)

@@ -12,7 +12,6 @@ import (
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
-	"kafka-retention-exporter/internal/fold"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -33,8 +32,8 @@ func amountsOf(f predictor.Forecast) amounts {
 
 func (a *amounts) add(b amounts) {
 	a.partitions += b.partitions
-	a.unread, a.unreadPartial = fold.Sum(a.unread, b.unread), a.unreadPartial || b.unreadPartial
-	a.used, a.usedPartial = fold.Max(a.used, b.used), a.usedPartial || b.usedPartial
+	a.unread, a.unreadPartial = view.Sum(a.unread, b.unread), a.unreadPartial || b.unreadPartial
+	a.used, a.usedPartial = view.Max(a.used, b.used), a.usedPartial || b.usedPartial
 }
 
 // row is a group, one of its topics or a partition. Only the rows that a page shows are formatted. Requests share

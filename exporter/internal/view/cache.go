@@ -25,5 +25,5 @@ func (c *Cache) At(s *State, fresh Freshness) *View {
 
 // valid reports whether v equals a new view of s at now.
 func (v *View) valid(s *State, now model.Instant) bool {
-	return v.State == s && !now.Before(v.fresh.Now) && !v.until.Before(now)
+	return v.published == s && !now.Before(v.fresh.Now) && !v.until.Before(now)
 }

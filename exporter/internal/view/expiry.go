@@ -40,10 +40,11 @@ func (h *expiryScan) addSize(r model.Read[model.SizeRead], lastResponse model.Re
 }
 
 // unchangedUntil returns the last time at which no further reading in s has gone stale. With
-// scanReport, it must cover every reading whose freshness a view checks.
+// countDropped, it must cover every reading whose freshness a view checks.
 func (s *State) unchangedUntil(fresh Freshness) model.Instant {
 	h := expiryScan{fresh: fresh, until: model.Forever}
 	addRead(&h, s.LastSuccess)
+	h.add(s.OldestInput)
 	if s.Snapshot != nil {
 		h.addSnapshot(s.Snapshot)
 	}

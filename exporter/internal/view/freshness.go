@@ -2,7 +2,6 @@ package view
 
 import (
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
 )
 
 // Freshness decides at request time which values are stale. Each value is judged by the age of its
@@ -16,11 +15,14 @@ type Freshness struct {
 
 func (f Freshness) expiry(at model.Instant) model.Instant { return at.Add(f.MaxAge) }
 
+// since returns the time of the oldest reading that is fresh.
+func (f Freshness) since() model.Instant { return f.Now.Add(-f.MaxAge) }
+
 func (f Freshness) isFresh(at model.Instant) bool { return !f.expiry(at).Before(f.Now) }
 
 // offset returns an offset and whether it is fresh.
 func (f Freshness) offset(r model.Read[model.Offset]) (model.Offset, bool) {
-	return r.FreshSince(f.Now.Add(-f.MaxAge))
+	return r.FreshSince(f.since())
 }
 
 // logStart returns the log start offset and whether it is fresh. A read that the collector defers
@@ -51,56 +53,4 @@ func (f Freshness) settings(r model.Read[model.Settings], unreadable bool, lastR
 		at = max(at, responded)
 	}
 	return s, ok && f.isFresh(at)
-}
-
-// cleared returns fc itself if nothing in it is stale, and otherwise the result of forecast, stored in into.
-func (f Freshness) cleared(into, fc *predictor.Forecast, reported model.Instant) *predictor.Forecast {
-	if f.isFresh(fc.PositionAt.Or(f.Now)) && f.isFresh(fc.InputsAt.Or(reported)) {
-		return fc
-	}
-	*into = f.forecast(*fc, reported)
-	return into
-}
-
-// forecast clears the fields of a forecast whose inputs are stale. Past losses, with their times
-// and counts, stay as long as the pair exists.
-func (f Freshness) forecast(fc predictor.Forecast, reported model.Instant) predictor.Forecast {
-	if at, ok := fc.PositionAt.Get(); ok && !f.isFresh(at) {
-		fc.Position = model.Maybe[model.Offset]{}
-	}
-	if f.isFresh(inputsAt(fc, reported)) {
-		return fc
-	}
-	fc.Lag, fc.NextStamp, fc.Used = model.Maybe[model.Offset]{}, model.Maybe[model.Instant]{}, model.Maybe[float64]{}
-	fc.FailoverExposed, fc.ExpiredUnread = model.Maybe[model.Offset]{}, model.Maybe[model.Offset]{}
-	fc.ExpiredOffset, fc.ExpiredDeadline = model.Maybe[model.Offset]{}, model.Maybe[model.Instant]{}
-	fc.OffsetExpires, fc.TombstonesExpire = model.Maybe[model.Instant]{}, model.Maybe[model.Instant]{}
-	fc.Incomplete, fc.OpenTransaction = true, false
-	if IsLost(fc) { // keep Unsubscribed too, or the alerts would page for an old loss
-		return fc
-	}
-	fc.Unsubscribed, fc.Unconsumed = false, predictor.Unconsumed{}
-	unknown := model.Maybe[model.Instant]{}
-	fc.State = model.Maybe[predictor.State]{}
-	fc.Loss, fc.Earliest, fc.Latest, fc.Stopped, fc.Floor = unknown, unknown, unknown, unknown, unknown
-	fc.StaleAge = model.Maybe[model.Millis]{}
-	fc.Rule, fc.Closest = model.Maybe[predictor.Rule]{}, model.Maybe[model.Millis]{}
-	if !lacksCommit(fc.Reason) {
-		fc.Reason = model.Known(predictor.Stale)
-	}
-	return fc
-}
-
-// lacksCommit reports whether the reason is a missing committed offset. Such a pair keeps its
-// reason when its inputs go stale.
-func lacksCommit(r model.Maybe[predictor.Reason]) bool {
-	reason, ok := r.Get()
-	return ok && (reason == predictor.NoCommit || reason == predictor.ExpiredPosition)
-}
-
-func inputsAt(f predictor.Forecast, reported model.Instant) model.Instant {
-	if at, ok := f.InputsAt.Get(); ok {
-		return at
-	}
-	return reported
 }

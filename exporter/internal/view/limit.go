@@ -61,7 +61,12 @@ func (v *View) Forecasts() iter.Seq2[*predictor.Forecast, bool] {
 		}
 		var cleared predictor.Forecast
 		for i, f := range v.Report.All() {
-			if !yield(v.fresh.cleared(&cleared, f, v.Report.At), !v.isOverLimit(i)) {
+			if v.anyStale {
+				cleared = *f
+				f = &cleared
+				v.clearStale(f)
+			}
+			if !yield(f, !v.isOverLimit(i)) {
 				return
 			}
 		}

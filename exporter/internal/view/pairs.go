@@ -3,6 +3,7 @@ package view
 import (
 	"math"
 
+	"kafka-retention-exporter/internal/engine"
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -10,17 +11,33 @@ import (
 
 // Pair returns Report.Pair(i) with stale fields cleared.
 func (v *View) Pair(i int) predictor.Forecast {
-	return v.fresh.forecast(v.Report.Pair(i), v.Report.At)
+	f := v.Report.Pair(i)
+	v.clearStale(&f)
+	return f
 }
+
+func (v *View) clearStale(f *predictor.Forecast) { verdict.ClearStale(f, v.Report.At, v.fresh.since()) }
 
 // InputsFresh reports whether f.Inputs, which Pair never clears, are fresh.
 func (v *View) InputsFresh(f predictor.Forecast) bool {
-	return v.fresh.isFresh(inputsAt(f, v.Report.At))
+	return v.fresh.isFresh(verdict.InputsAt(&f, v.Report.At))
 }
 
-// FreshReport returns the report with stale fields cleared, or nil if no poll succeeded
-// recently.
-func (v *View) FreshReport() *predictor.Report {
+// Fresh returns the result without any stale value. Its Report is nil if no poll succeeded recently.
+func (v *View) Fresh() *engine.Result {
+	r := v.Result
+	r.Report = v.freshReport()
+	return &r
+}
+
+// Judged is Fresh with the forecasts that the verdicts rest on; see [verdict.Judged].
+func (v *View) Judged() *engine.Result {
+	r := v.Result
+	r.Report = v.judgedReport()
+	return &r
+}
+
+func (v *View) freshReport() *predictor.Report {
 	if v.Report == nil || !v.Current() {
 		return nil
 	}
@@ -28,19 +45,19 @@ func (v *View) FreshReport() *predictor.Report {
 		return v.Report
 	}
 	return v.Report.Derive(func(f *predictor.Forecast) bool {
-		*f = v.fresh.forecast(*f, v.Report.At)
+		v.clearStale(f)
 		return true
 	})
 }
 
-// JudgedReport is FreshReport with the forecasts that the verdicts rest on; see [verdict.Judged].
-func (v *View) JudgedReport() *predictor.Report {
+func (v *View) judgedReport() *predictor.Report {
 	extensions := v.Protection.Extensions()
 	if len(extensions) == 0 || !v.Current() {
-		return v.FreshReport()
+		return v.freshReport()
 	}
 	return v.Report.Derive(func(f *predictor.Forecast) bool {
-		*f = v.fresh.forecast(verdict.Judged(*f, extensions), v.Report.At)
+		*f = verdict.Judged(*f, extensions)
+		v.clearStale(f)
 		return true
 	})
 }

@@ -89,5 +89,5 @@ func (v *View) VolumeFresh(vol advice.Volume) bool {
 
 // LocalBroker returns what was read from --log.dirs, and whether it is fresh.
 func (v *View) LocalBroker() (model.LocalBroker, bool) {
-	return v.Snapshot.Local.FreshSince(v.fresh.Now.Add(-v.fresh.MaxAge))
+	return v.Snapshot.Local.FreshSince(v.fresh.since())
 }

@@ -1,75 +1,70 @@
-// Package view holds what the poll loop publishes, and decides which of it is too old to serve.
-// The loop derives each [State] from the previous one. Handlers read it through a [View].
+// Package view drops from the engine's result what has become too old to serve, and formats the values that the
+// metrics, the JSON API, the status page and the log must all show in the same way. It judges nothing.
 package view
 
 import (
-	"kafka-retention-exporter/advice"
-	"kafka-retention-exporter/internal/engine/rollback"
-	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
 
-// View is a State at one point in time. Its methods leave out stale values, whereas the embedded
-// Snapshot and Report are unfiltered. The metrics, the JSON API and the status page all render
-// views, so they agree. A view is immutable.
+// View is a State at one point in time. Its verdicts, raises, findings and volumes are nil once they are too old. Its
+// methods leave out the stale values of Snapshot and Report, which are unfiltered. A view is immutable.
 type View struct {
-	*State
+	State
+	published   *State
 	fresh       Freshness
 	sizesFailed map[model.BrokerID]bool
 	anyStale    bool // some forecast has stale inputs
 	// until is the last time at which the view is still accurate.
 	until model.Instant
-	// Findings and Volumes are nil once the last successful poll is stale.
-	Findings []advice.Finding
-	Volumes  []advice.Volume
-	// Verdicts are sorted by group and topic. They outlast the forecasts, so that an outage mutes no page.
-	Verdicts []verdict.Verdict
-	// Raises are sorted by topic, and served as long as the verdicts.
-	Raises []rollback.Raise
 	// Unknown counts pairs and groups without a loss time. Every reason has an entry.
 	Unknown map[predictor.Reason]int
 }
 
 func newView(s *State, fresh Freshness) *View {
-	v := &View{State: s, fresh: fresh, Unknown: map[predictor.Reason]int{}}
-	for _, r := range predictor.Reasons() {
-		v.Unknown[r] = 0
-	}
+	v := &View{State: *s, published: s, fresh: fresh, Unknown: map[predictor.Reason]int{}, until: s.unchangedUntil(fresh)}
 	v.sizesFailed = v.logDirFailures()
-	v.until = s.unchangedUntil(v.fresh)
-	v.addVerdicts()
-	if v.Current() {
-		v.Findings, v.Volumes = s.findings, s.volumes
+	v.dropStaleVerdicts()
+	if !v.Current() {
+		v.Findings, v.Volumes = nil, nil
 	}
-	if s.Report != nil {
-		v.scanReport()
+	for _, r := range predictor.Reasons() {
+		v.Unknown[r] = s.Reasons[r]
+	}
+	if s.Report == nil {
+		return v
+	}
+	for _, reason := range s.Report.UnknownGroups {
+		v.Unknown[reason]++
+	}
+	v.anyStale = !fresh.isFresh(s.OldestInput)
+	if v.anyStale || s.overLimit != nil {
+		v.countDropped()
 	}
 	return v
 }
 
-// scanReport sets Unknown and anyStale, and ends the view when the next forecast goes stale.
-func (v *View) scanReport() {
+// countDropped corrects Unknown for the pairs that are stale or over the limit, and ends the view when the next
+// forecast goes stale.
+func (v *View) countDropped() {
 	h := expiryScan{fresh: v.fresh, until: v.until}
 	h.add(v.Report.At)
-	var cleared predictor.Forecast
-	for i, f := range v.Report.All() {
+	for i := range v.Report.Len() {
+		f := v.Report.Pair(i)
 		h.addMaybe(f.PositionAt)
 		h.addMaybe(f.InputsAt)
-		current := v.fresh.cleared(&cleared, f, v.Report.At)
-		v.anyStale = v.anyStale || current != f
-		reason := current.Reason
-		if v.isOverLimit(i) {
-			reason = model.Known(predictor.Limit)
+		if reason, unknown := f.Reason.Get(); unknown {
+			v.Unknown[reason]--
 		}
-		if r, unknown := reason.Get(); unknown {
-			v.Unknown[r]++
+		v.clearStale(&f)
+		if v.isOverLimit(i) {
+			f.Reason = model.Known(predictor.Limit)
+		}
+		if reason, unknown := f.Reason.Get(); unknown {
+			v.Unknown[reason]++
 		}
 	}
 	v.until = h.until
-	for _, reason := range v.Report.UnknownGroups {
-		v.Unknown[reason]++
-	}
 }
 
 // Up reports whether the last poll reached a broker. It turns false if the poll loop hangs.

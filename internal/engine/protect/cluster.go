@@ -4,38 +4,13 @@ import (
 	"context"
 	"errors"
 
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
 )
 
-// Key is a topic config that protect may write.
-type Key string
-
-// The only two.
-const (
-	RetentionMs    Key = "retention.ms"
-	RetentionBytes Key = "retention.bytes"
-)
-
-// Keys lists them.
-func Keys() []Key { return []Key{RetentionMs, RetentionBytes} }
-
-// Setting is the value of a Key and where it comes from.
-type Setting struct {
-	Value  int64              `json:"value"`
-	Source model.ConfigSource `json:"source"`
-}
-
-// Inherited reports whether the topic has no override.
-func (s Setting) Inherited() bool { return s.Source != model.SourceTopic }
-
-// same reports whether both are inherited, or are equal overrides.
-func (s Setting) same(other Setting) bool {
-	return s.Inherited() && other.Inherited() || s == other
-}
-
 // Config is a Key of a topic as one broker resolves it.
 type Config struct {
-	Setting
+	topicconfig.Setting
 	// Default is the value that applies without an override.
 	Default int64
 }
@@ -44,7 +19,7 @@ type Config struct {
 type Description struct {
 	ID model.TopicID
 	// Replicas has both keys from each broker with a replica that responded.
-	Replicas map[model.BrokerID]map[Key]Config
+	Replicas map[model.BrokerID]map[topicconfig.Key]Config
 	// Err is set if the ID is unknown or no replica responded. It is ErrNoTopic if the topic does not exist.
 	Err error
 }
@@ -66,7 +41,7 @@ type Cluster interface {
 	LogDirs(ctx context.Context, topics []string) ([]LogDir, error)
 	// Alter changes each topic's keys together, and returns the errors by topic. An inherited setting deletes the
 	// override. It sends nothing after ctx has ended.
-	Alter(ctx context.Context, changes map[string]map[Key]Setting) map[string]error
+	Alter(ctx context.Context, changes map[string]map[topicconfig.Key]topicconfig.Setting) map[string]error
 }
 
 // Store is the state topic: the last committed value of each key.

@@ -5,12 +5,12 @@ import (
 	"maps"
 	"slices"
 
-	"kafka-retention-exporter/internal/engine/rollback"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
 )
 
 // configs are both keys of a topic.
-type configs map[Key]Config
+type configs map[topicconfig.Key]Config
 
 var errDisagree = errors.New("its replicas have different limits")
 
@@ -26,45 +26,19 @@ func (d Description) agreed() (out configs, mixed bool, err error) {
 		}
 		for key, c := range d.Replicas[broker] {
 			first := out[key]
-			if !first.same(c.Setting) {
+			if !first.Same(c.Setting) {
 				return nil, false, errDisagree
 			}
 			mixed = mixed || first.Value != c.Value
-			if keepsLess(c.Default, first.Default) {
+			if key.KeepsLess(c.Default, first.Default) {
 				out[key] = c
 			}
 		}
 	}
-	if len(out) != len(Keys()) {
+	if len(out) != len(topicconfig.Keys()) {
 		return nil, false, errors.New("no replica returned its limits")
 	}
 	return out, mixed, nil
-}
-
-// keepsLess compares limits, of which a negative one is unlimited.
-func keepsLess(a, b int64) bool { return a >= 0 && (b < 0 || a < b) }
-
-// values are the numbers of both keys.
-type values map[Key]int64
-
-func valuesOf(s model.Settings) values {
-	return values{RetentionMs: int64(s.RetentionMs), RetentionBytes: int64(s.RetentionBytes)}
-}
-
-func (v values) limits() rollback.Limits {
-	return rollback.Limits{Age: model.Millis(v[RetentionMs]), Size: model.Bytes(v[RetentionBytes])}
-}
-
-// apply returns the settings with these limits.
-func (v values) apply(s model.Settings) model.Settings {
-	s.RetentionMs, s.RetentionBytes = v.limits().Age, v.limits().Size
-	return s.Normalized()
-}
-
-// limited reports whether a key deletes records.
-func (v values) limited(key Key) bool {
-	s := v.apply(model.Settings{})
-	return key == RetentionMs && s.RetentionMs >= 0 || key == RetentionBytes && s.RetentionBytes >= 0
 }
 
 // reconcile makes a record agree with the config. Any value that protect has sent is ours, whenever it shows up.
@@ -79,8 +53,8 @@ func (r *Record) reconcile(now model.Instant, actual configs) (late bool) {
 			l.Original.Value = c.Default
 		}
 		switch {
-		case c.same(l.Next):
-		case r.Pending && c.same(l.Previous):
+		case c.Same(l.Next):
+		case r.Pending && c.Same(l.Previous):
 			waiting = true
 		case l.ours(c.Setting):
 			l.Next, late = c.Setting, !wasExtended

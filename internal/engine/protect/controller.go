@@ -14,6 +14,7 @@ import (
 
 	"kafka-retention-exporter/internal/engine/protect/policy"
 	"kafka-retention-exporter/internal/engine/rollback"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
 )
 
@@ -158,7 +159,7 @@ func (s *step) act(ctx context.Context) {
 	if !s.commit(ctx, true) {
 		return
 	}
-	changes := map[string]map[Key]Setting{}
+	changes := map[string]map[topicconfig.Key]topicconfig.Setting{}
 	for _, d := range s.decisions {
 		if d.Intent != nil {
 			changes[d.Status.Topic] = d.Changes
@@ -178,7 +179,7 @@ func (s *step) act(ctx context.Context) {
 }
 
 // send removes from changes those that it does not make. Kafka has no compare-and-set, so it reads each topic last thing.
-func (s *step) send(ctx context.Context, changes map[string]map[Key]Setting) {
+func (s *step) send(ctx context.Context, changes map[string]map[topicconfig.Key]topicconfig.Setting) {
 	s.failures = map[string]error{}
 	latest := s.Cluster.Describe(ctx, slices.Sorted(maps.Keys(changes)))
 	left := writeWindow - s.now().Sub(s.in.Now).Duration()
@@ -223,7 +224,7 @@ func (c *Controller) count(reason Reason) {
 }
 
 // confirm reads changed topics until their replicas show the changes.
-func (s *step) confirm(ctx context.Context, changes map[string]map[Key]Setting) {
+func (s *step) confirm(ctx context.Context, changes map[string]map[topicconfig.Key]topicconfig.Setting) {
 	waiting, sleep := slices.Sorted(maps.Keys(changes)), s.Sleep
 	if sleep == nil {
 		sleep = time.Sleep
@@ -234,7 +235,7 @@ func (s *step) confirm(ctx context.Context, changes map[string]map[Key]Setting) 
 		waiting = slices.DeleteFunc(waiting, func(topic string) bool {
 			actual, _, err := latest[topic].agreed()
 			for key, want := range changes[topic] {
-				if err != nil || !actual[key].same(want) {
+				if err != nil || !actual[key].Same(want) {
 					return false
 				}
 			}

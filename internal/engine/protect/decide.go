@@ -6,8 +6,8 @@ import (
 
 	"kafka-retention-exporter/internal/engine/protect/policy"
 	"kafka-retention-exporter/internal/engine/rollback"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/engine/verdict"
-	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
 )
 
@@ -54,7 +54,7 @@ type Decision struct {
 	// Intent is set if the config is to change. It must be committed first.
 	Intent *Record
 	// Changes are the settings of Intent to send.
-	Changes map[Key]Setting
+	Changes map[topicconfig.Key]topicconfig.Setting
 	// Why explains them.
 	Why string
 
@@ -73,7 +73,7 @@ func TopicsToRead(p *rollback.Poll, rules *policy.Policy, state State) []string 
 		topics[topic] = true
 	}
 	for _, f := range p.Report.All() {
-		if topic := f.Key.Topic; f.Used.Or(0) >= threshold.WarnUsed && !topics[topic] && rollback.Reads(f) {
+		if topic := f.Key.Topic; rollback.HalfUsed(f).Or(false) && !topics[topic] && verdict.Reads(f) {
 			topics[topic] = rules.Names(topic) && rules.For(f.Key.Group, topic) != nil
 		}
 	}

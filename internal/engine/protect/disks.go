@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 )
@@ -107,11 +108,11 @@ func (d *disks) checkInterval(broker model.BrokerID) model.Millis {
 }
 
 // growth returns how much a topic's logs on a file system grow until the end, at their peak rates.
-func (d *disks) growth(fs *fileSystem, t *topic, limits values, end model.Instant) (sum model.Bytes) {
+func (d *disks) growth(fs *fileSystem, t *topic, limits topicconfig.Limits, end model.Instant) (sum model.Bytes) {
 	for _, r := range fs.logs[t.name] {
 		rate, check := t.out.Memory.peak[r.Partition], d.checkInterval(r.broker)
 		most := model.Saturate[model.Bytes](rate * (max(0, end.Sub(d.in.Now)) + check + t.settings.FileDeleteDelay).Duration().Seconds())
-		if steady, limited := advice.SteadyState(limits.apply(t.settings), rate, check); limited {
+		if steady, limited := advice.SteadyState(limits.Apply(t.settings), rate, check); limited {
 			most = min(most, max(0, steady.OnDisk-r.size))
 		}
 		sum = model.Sum(sum, most)
@@ -122,7 +123,7 @@ func (d *disks) growth(fs *fileSystem, t *topic, limits values, end model.Instan
 // extra estimates what a restore frees on a file system.
 func (d *disks) extra(fs *fileSystem, t *topic) (sum model.Bytes) {
 	for _, r := range fs.logs[t.name] {
-		if steady, limited := advice.SteadyState(t.restored.apply(t.settings), d.meanRate(r), d.checkInterval(r.broker)); limited {
+		if steady, limited := advice.SteadyState(t.restored.Apply(t.settings), d.meanRate(r), d.checkInterval(r.broker)); limited {
 			sum += max(0, r.size-steady.Mean)
 		}
 	}
@@ -137,7 +138,7 @@ func (d *disks) extraBytes(t *topic) model.Maybe[model.Bytes] {
 	return model.MaybeOf(sum, t.settings.Policy != 0 && d.unmeasured(t) == "")
 }
 
-func (d *disks) reserve(t *topic, limits values, end model.Instant) {
+func (d *disks) reserve(t *topic, limits topicconfig.Limits, end model.Instant) {
 	for _, fs := range d.systems {
 		fs.reserved[t.name] = d.growth(fs, t, limits, end)
 	}
@@ -179,7 +180,7 @@ func (d *disks) unknown(t *topic) string {
 }
 
 // lacksSpace names a file system that cannot hold a topic with these limits, or returns "".
-func (d *disks) lacksSpace(t *topic, limits values, end model.Instant) string {
+func (d *disks) lacksSpace(t *topic, limits topicconfig.Limits, end model.Instant) string {
 	for _, fs := range d.systems {
 		if len(fs.logs[t.name]) == 0 {
 			continue

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
 )
 
@@ -46,7 +47,7 @@ func TestVersionOneKeepsItsMeaning(t *testing.T) {
 	for _, r := range versionOneLog(t)[:versionOneIntent+1] {
 		values[r[0]] = []byte(r[1])
 	}
-	inherited, overridden := Setting{604_800_000, model.SourceDefault}, Setting{1_000_000, model.SourceTopic}
+	inherited, overridden := topicconfig.Setting{Value: 604_800_000, Source: model.SourceDefault}, topicconfig.Setting{Value: 1_000_000, Source: model.SourceTopic}
 	want := State{
 		Heartbeat: Heartbeat{Version: 1, Instance: "vm-bwt4ttv5", At: 1798271070373, Lasts: 5000},
 		Invalid:   map[string]error{},
@@ -54,8 +55,8 @@ func TestVersionOneKeepsItsMeaning(t *testing.T) {
 			Version: 1, TopicID: model.TopicID{0x44, 0xd9, 0x4b, 0x10, 0xc2, 0x20, 0x43, 0xf0, 0x8c, 0xee, 0x4d, 0xa6, 0xcc, 0x0c, 0x37, 0xea},
 			Start: 1798271070354, End: 1798357470354, At: 1798271070354, Reason: AtRisk, Pending: true,
 			Limits: []Limit{
-				{Key: RetentionMs, Original: inherited, Previous: inherited, Next: Setting{907_199_999, model.SourceTopic}, Written: []int64{907_199_999}},
-				{Key: RetentionBytes, Original: overridden, Previous: overridden, Next: Setting{1_499_999, model.SourceTopic}, Written: []int64{1_499_999}},
+				{Key: topicconfig.RetentionMs, Original: inherited, Previous: inherited, Next: topicconfig.Setting{Value: 907_199_999, Source: model.SourceTopic}, Written: []int64{907_199_999}},
+				{Key: topicconfig.RetentionBytes, Original: overridden, Previous: overridden, Next: topicconfig.Setting{Value: 1_499_999, Source: model.SourceTopic}, Written: []int64{1_499_999}},
 			},
 			Groups: []Group{{Name: "billing", Offsets: map[int32]model.Offset{0: 0}}},
 		}},

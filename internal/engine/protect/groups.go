@@ -2,11 +2,10 @@ package protect
 
 import (
 	"iter"
-	"maps"
 	"slices"
 	"strings"
 
-	"kafka-retention-exporter/internal/engine/rollback"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -72,9 +71,9 @@ func (t *topic) watchGroups() {
 
 // staysSuspended reports whether a suspended group has yet to recover, by the retention that it had at first.
 func (t *topic) staysSuspended(g Group) bool {
-	original := maps.Clone(t.present)
+	original := t.present
 	for _, l := range t.record.Limits {
-		original[l.Key] = l.Original.Value
+		original = original.With(l.Key, l.Original.Value)
 	}
 	return t.unread(g.Name) || !t.recovered(pairsOf(t.under(original), g.Name))
 }
@@ -100,7 +99,7 @@ func hasOffset(f predictor.Forecast) bool { return f.Position.IsKnown() || f.Exp
 // recovered takes a group's pairs under the original retention.
 func (t *topic) recovered(pairs []predictor.Forecast) bool {
 	return !slices.ContainsFunc(pairs, func(f predictor.Forecast) bool {
-		return rollback.Reads(&f) && (!t.in.Fresh(&f) || f.Used.Or(1) >= recoveredUsed && f.ExpiredUnread != model.Known[model.Offset](0))
+		return verdict.Reads(&f) && (!t.in.Fresh(&f) || f.Used.Or(1) >= recoveredUsed && f.ExpiredUnread != model.Known[model.Offset](0))
 	})
 }
 

@@ -3,7 +3,8 @@ package protect
 import (
 	"kafka-retention-exporter/internal/engine/protect/policy"
 	"kafka-retention-exporter/internal/engine/rollback"
-	"kafka-retention-exporter/internal/engine/verdict/threshold"
+	"kafka-retention-exporter/internal/engine/topicconfig"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -58,7 +59,7 @@ func (t *topic) addNeed(from int, pairs []predictor.Forecast) {
 	for i := range pairs {
 		f, now, n := &pairs[i], &present.Pairs[from+i], &sure
 		expired := f.ExpiredUnread.Or(0) > 0 && t.extended && t.record.group(n.group) != nil
-		if !rollback.Reads(f) || f.Used.Or(0) < threshold.WarnUsed && !expired {
+		if !verdict.Reads(f) || !rollback.HalfUsed(f).Or(false) && !expired {
 			continue
 		}
 		floor, known := rollback.Floor(present, now).Get()
@@ -89,7 +90,7 @@ func (t *topic) canWait(pair int, lead model.Millis, rule *policy.Rule) bool {
 	if min(outlook.NextDeletion.Or(0), f.Earliest.Or(model.Forever), f.Stopped.Or(0)) <= t.in.Now.Add(max(lead, rule.MaxDuration/4)) {
 		return false
 	}
-	bySize := t.under(values{RetentionMs: -1, RetentionBytes: t.present[RetentionBytes]})
+	bySize := t.under(t.present.With(topicconfig.RetentionMs, topicconfig.Unlimited))
 	return min(bySize.Pairs[pair].Floor.Or(0), f.OffsetExpires.Or(0)) > t.in.Now.Add(lead)
 }
 
@@ -110,7 +111,7 @@ func (t *topic) addNeedWithoutOffsets(group string) {
 }
 
 // floorUnder returns a need's floor under other limits.
-func (t *topic) floorUnder(v values, n *need) model.Instant {
+func (t *topic) floorUnder(v topicconfig.Limits, n *need) model.Instant {
 	report, floor := t.under(v), model.Forever
 	for _, i := range n.pairs {
 		f := &report.Pairs[i]

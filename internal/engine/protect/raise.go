@@ -2,12 +2,12 @@ package protect
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"sort"
 	"strings"
 
 	"kafka-retention-exporter/internal/engine/protect/policy"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
@@ -44,7 +44,7 @@ func (r *raise) decide() (obstacle Problem) {
 	if obstacle = r.choose(); len(r.served) == 0 {
 		return obstacle
 	}
-	wanted := 1 + sort.Search(maxSteps-1, func(i int) bool { return r.suffices(r.after(i+1)) || maps.Equal(r.after(i+1), r.after(i+2)) })
+	wanted := 1 + sort.Search(maxSteps-1, func(i int) bool { return r.suffices(r.after(i+1)) || r.after(i+1) == r.after(i+2) })
 	if !r.helps(r.after(wanted)) {
 		return problem(Cap, "Its retention is at the policy's cap. Raise "+capNames(r.present)+" and restart protect.")
 	}
@@ -106,28 +106,29 @@ func unsuited(s *model.Snapshot, topic string) string {
 	return ""
 }
 
-func capOf(rule *policy.Rule, key Key) (limit int64, name string) {
-	if key == RetentionMs {
-		return int64(rule.MaxAge), "max_retention_ms"
+// capName returns the policy's key for the cap on a limit.
+func capName(key topicconfig.Key) string {
+	if key == topicconfig.RetentionMs {
+		return "max_retention_ms"
 	}
-	return int64(rule.MaxSize), "max_retention_bytes"
+	return "max_retention_bytes"
 }
 
 // capNames returns the policy's keys for the limits that a topic has.
-func capNames(present values) string {
+func capNames(present topicconfig.Limits) string {
 	var names []string
-	for _, key := range Keys() {
-		if _, name := capOf(&policy.Rule{}, key); present.limited(key) {
-			names = append(names, name)
+	for _, key := range topicconfig.Keys() {
+		if present.Has(key) {
+			names = append(names, capName(key))
 		}
 	}
 	return strings.Join(names, " and ")
 }
 
-func missingCap(present values, rule *policy.Rule) string {
-	for _, key := range Keys() {
-		if limit, name := capOf(rule, key); present.limited(key) && limit == 0 {
-			return "It is not raised, because it has " + string(key) + " and its rule has no " + name + ". Add that and restart protect."
+func missingCap(present topicconfig.Limits, rule *policy.Rule) string {
+	for _, key := range topicconfig.Keys() {
+		if present.Has(key) && rule.Caps.Get(key) == 0 {
+			return "It is not raised, because it has " + string(key) + " and its rule has no " + capName(key) + ". Add that and restart protect."
 		}
 	}
 	return ""
@@ -135,12 +136,12 @@ func missingCap(present values, rule *policy.Rule) string {
 
 // capped returns the highest limits that some rules allow. Our values are one less than a round number, so that a
 // person's differ.
-func capped(present values, rules ...*policy.Rule) values {
-	out := maps.Clone(present)
+func capped(present topicconfig.Limits, rules ...*policy.Rule) topicconfig.Limits {
+	out := present
 	for _, rule := range rules {
-		for _, key := range Keys() {
-			if limit, _ := capOf(rule, key); present.limited(key) && (values{key: limit}).limited(key) {
-				out[key] = max(out[key], limit-1)
+		for _, key := range topicconfig.Keys() {
+			if present.Has(key) && rule.Caps.Has(key) {
+				out = out.With(key, max(out.Get(key), rule.Caps.Get(key)-1))
 			}
 		}
 	}
@@ -148,37 +149,38 @@ func capped(present values, rules ...*policy.Rule) values {
 }
 
 // after returns the limits after some steps of half the original.
-func (r *raise) after(steps int) values {
+func (r *raise) after(steps int) topicconfig.Limits {
 	rules := make([]*policy.Rule, len(r.served))
 	for i, n := range r.served {
 		rules[i] = n.rule
 	}
 	out := capped(r.present, rules...)
-	for key, from := range r.present {
-		if !r.present.limited(key) {
+	for _, key := range topicconfig.Keys() {
+		if !r.present.Has(key) {
 			continue
 		}
+		from := r.present.Get(key)
 		if !r.holds(key) {
 			from--
 		}
-		step := max(2, r.restored[key]/2)
-		out[key] = min(out[key], model.Sum(from, model.Saturate[int64](float64(step)*float64(steps))))
+		step := max(2, r.restored.Get(key)/2)
+		out = out.With(key, min(out.Get(key), model.Sum(from, model.Saturate[int64](float64(step)*float64(steps)))))
 	}
 	return out
 }
 
 // suffices reports whether each group has its floor beyond its lead time, or all that its own rule allows.
-func (r *raise) suffices(v values) bool {
+func (r *raise) suffices(v topicconfig.Limits) bool {
 	return !slices.ContainsFunc(r.served, func(n need) bool {
 		return r.floorUnder(v, &n) < min(r.in.Now.Add(n.lead+1), r.floorUnder(capped(r.present, n.rule), &n))
 	})
 }
 
 // helps reports whether the limits postpone a floor. They do not if the limit that deletes is at its cap.
-func (r *raise) helps(v values) bool {
+func (r *raise) helps(v topicconfig.Limits) bool {
 	return slices.ContainsFunc(r.served, func(n need) bool {
 		return r.floorUnder(capped(r.present, n.rule), &n) > n.floor
-	}) && !maps.Equal(v, r.present)
+	}) && v != r.present
 }
 
 // end returns when the extension ends.
@@ -194,7 +196,7 @@ func (r *raise) end() model.Instant {
 }
 
 // set decides to write the limits.
-func (r *raise) set(next values, end model.Instant) {
+func (r *raise) set(next topicconfig.Limits, end model.Instant) {
 	first := r.served[0]
 	intent := r.intend(AtRisk, "group "+human.Escape(first.group)+" could lose records from "+verdict.Timestamp(first.floor))
 	if id := r.in.Topics[r.name].ID; id != intent.TopicID {
@@ -205,9 +207,9 @@ func (r *raise) set(next values, end model.Instant) {
 		intent.Groups = slices.DeleteFunc(intent.Groups, func(g Group) bool { return !g.Suspended })
 		r.noteGroups(intent)
 	}
-	for _, key := range Keys() {
+	for _, key := range topicconfig.Keys() {
 		actual := r.actual[key].Setting
-		if next[key] == actual.Value {
+		if next.Get(key) == actual.Value {
 			continue
 		}
 		if intent.limit(key) == nil {
@@ -217,9 +219,9 @@ func (r *raise) set(next values, end model.Instant) {
 		if !r.holds(key) {
 			l.Original = actual
 		}
-		l.Previous, l.Next = actual, Setting{next[key], model.SourceTopic}
+		l.Previous, l.Next = actual, topicconfig.Setting{Value: next.Get(key), Source: model.SourceTopic}
 		if !l.ours(l.Next) {
-			l.Written = slices.Concat(l.Written[max(0, len(l.Written)-maxWritten+1):], []int64{next[key]})
+			l.Written = slices.Concat(l.Written[max(0, len(l.Written)-maxWritten+1):], []int64{next.Get(key)})
 		}
 		r.out.Changes[key] = l.Next
 	}
@@ -230,7 +232,7 @@ func Obstacle(s *model.Snapshot, rules *policy.Policy, topic string) string {
 	why, settings := unsuited(s, topic), settingsOf(s, topic)
 	for i := range rules.Rules {
 		if rule := &rules.Rules[i]; why == "" && settings.Limited() && rule.Topic.MatchString(topic) {
-			why = missingCap(valuesOf(settings), rule)
+			why = missingCap(topicconfig.LimitsOf(settings), rule)
 		}
 	}
 	return why

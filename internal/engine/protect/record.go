@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
 )
@@ -44,15 +45,17 @@ type Record struct {
 
 // Limit is one Key of a Record.
 type Limit struct {
-	Key      Key     `json:"key"`
-	Original Setting `json:"original"`
-	Previous Setting `json:"previous"`
-	Next     Setting `json:"next"`
+	Key      topicconfig.Key     `json:"key"`
+	Original topicconfig.Setting `json:"original"`
+	Previous topicconfig.Setting `json:"previous"`
+	Next     topicconfig.Setting `json:"next"`
 	// Written are the values that protect may have sent, which tells them from those of others.
 	Written []int64 `json:"written"`
 }
 
-func (l *Limit) ours(s Setting) bool { return !s.Inherited() && slices.Contains(l.Written, s.Value) }
+func (l *Limit) ours(s topicconfig.Setting) bool {
+	return !s.Inherited() && slices.Contains(l.Written, s.Value)
+}
 
 // Group is one for which the topic was extended.
 type Group struct {
@@ -79,7 +82,7 @@ const (
 // suspends reports whether the groups must recover before the next raise.
 func (r Reason) suspends() bool { return r == MaxDuration || r == LowDiskSpace || r == Released }
 
-func (r *Record) limit(key Key) *Limit {
+func (r *Record) limit(key topicconfig.Key) *Limit {
 	if i := slices.IndexFunc(r.Limits, func(l Limit) bool { return l.Key == key }); i >= 0 {
 		return &r.Limits[i]
 	}
@@ -158,7 +161,7 @@ func decodeRecord(value []byte) (r Record, err error) {
 	}
 	for i := range r.Limits {
 		l := &r.Limits[i]
-		if !slices.Contains(Keys(), l.Key) || r.limit(l.Key) != l || l.Original.Source == 0 || !l.Original.Inherited() && l.Original.Value < 0 {
+		if !l.Key.IsLimit() || r.limit(l.Key) != l || l.Original.Source == 0 || !l.Original.Inherited() && l.Original.Value < 0 {
 			return r, errors.New("it has an unknown or repeated key, or no original value")
 		}
 	}

@@ -64,7 +64,7 @@ func (s *step) outcome(d *Decision) Outcome {
 	case d.Intent == nil && o.Unsafe && !s.in.Release.Force:
 		o.Message = "It is not restored, because " + d.Safety.Why() + ". Add --force to restore it anyway."
 	case d.Intent == nil:
-		o.Message = d.Status.Note
+		o.Message = d.Status.NoteWith(d.Problems)
 	case s.Policy.DryRun:
 		o.Message = "Dry run: it would " + describeChange(d) + ". Set dry_run: false in the policy."
 	default:

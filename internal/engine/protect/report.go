@@ -2,11 +2,10 @@ package protect
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 
-	"kafka-retention-exporter/internal/engine/rollback"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/internal/human"
@@ -50,13 +49,10 @@ func (r report) add(p Problem, groups ...string) {
 		p.Topic, p.Group = r.name, group
 		r.out.Problems = append(r.out.Problems, p)
 	}
-	r.note(p.Message)
 }
 
 func (r report) note(sentence string) {
-	if s := &r.out.Status; !strings.Contains(s.Note, sentence) {
-		s.Note = strings.TrimSpace(s.Note + " " + sentence)
-	}
+	r.out.Status.Note = strings.TrimSpace(r.out.Status.Note + " " + sentence)
 }
 
 func (r report) groups() (names []string) {
@@ -80,16 +76,20 @@ func (r report) addObstacle() {
 	if r.obstacle.Reason == "" {
 		return
 	}
+	reported := false
 	for _, n := range r.needs {
 		p, divisor := r.obstacle, model.Millis(1)
 		if p.Reason == UnknownInput { // leave time for a broker to restart
 			divisor = 2
 		}
-		if p.Critical = n.loss <= r.in.Now.Add(n.lead/divisor); p.Critical || p.Reason != Cap {
+		p.Critical = n.loss <= r.in.Now.Add(n.lead/divisor)
+		if p.Critical || p.Reason != Cap { // a surge brings the floor under retention.bytes near at any limit
 			r.add(p, n.group)
-		} else { // a surge brings the floor under retention.bytes near at any limit
-			r.note(p.Message)
+			reported = true
 		}
+	}
+	if !reported && len(r.needs) > 0 {
+		r.note(r.obstacle.Message)
 	}
 }
 
@@ -102,7 +102,7 @@ func (r report) addForeignChange() {
 	var changed []string
 	for _, l := range r.record.Limits {
 		if !l.ours(l.Next) {
-			changed = append(changed, string(l.Key)+" to "+Format(l.Key, l.Next.Value))
+			changed = append(changed, string(l.Key)+" to "+l.Key.Format(l.Next.Value))
 		}
 	}
 	p := problem(ForeignChange, "Someone else has changed "+cmp.Or(strings.Join(changed, " and "), "its retention")+
@@ -186,7 +186,7 @@ func (r report) setStatus() {
 
 // setExtension gives the verdicts the original retention, also while the snapshot still shows a value of ours.
 func (r report) setExtension() {
-	if !r.extended && (r.actual == nil || maps.Equal(valuesOf(r.settings), r.present) || len(r.record.Limits) == 0) || r.settings.Policy == 0 {
+	if !r.extended && (r.actual == nil || topicconfig.LimitsOf(r.settings) == r.present || len(r.record.Limits) == 0) || r.settings.Policy == 0 {
 		return
 	}
 	e := verdict.Extension{Original: r.under(r.restored), Groups: map[string]verdict.Protection{}}
@@ -212,7 +212,7 @@ func (r report) protectedUntil(group string) model.Maybe[model.Instant] {
 	last, hasLast := r.in.Memory[r.name].until[group]
 	until, under := r.record.End, r.under(limits)
 	for _, f := range pairsOf(under, group) {
-		if !rollback.Reads(&f) || f.State == model.Known(predictor.Lost) {
+		if !verdict.Reads(&f) || f.State == model.Known(predictor.Lost) {
 			continue
 		}
 		loss, known := lossTime(under, &f).Get()
@@ -233,15 +233,4 @@ func (r report) protectedUntil(group string) model.Maybe[model.Instant] {
 		until = until.Add(-left / 20)
 	}
 	return model.Known(until)
-}
-
-// Format writes the value of a key for people.
-func Format(key Key, value int64) string {
-	switch {
-	case !(values{key: value}).limited(key):
-		return "unlimited"
-	case key == RetentionMs:
-		return human.Retention(model.Millis(value))
-	}
-	return human.Bytes(value)
 }

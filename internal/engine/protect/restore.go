@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/internal/engine/protect/policy"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 )
@@ -82,14 +83,15 @@ func (t *topic) stillBehind() (behind string, wait model.Millis) {
 }
 
 // overtaken returns our overrides that keep no more than the default would.
-func (t *topic) overtaken() []Key {
-	return slices.DeleteFunc(t.held(), func(key Key) bool {
-		return !t.record.limit(key).Original.Inherited() || keepsLess(t.actual[key].Default, t.actual[key].Value)
+func (t *topic) overtaken() []topicconfig.Key {
+	return slices.DeleteFunc(t.held(), func(key topicconfig.Key) bool {
+		return !t.record.limit(key).Original.Inherited() || key.KeepsLess(t.actual[key].Default, t.actual[key].Value)
 	})
 }
 
-func (t *topic) held() []Key {
-	return slices.DeleteFunc(Keys(), func(key Key) bool { return !t.holds(key) })
+func (t *topic) held() []topicconfig.Key {
+	keys := topicconfig.Keys()
+	return slices.DeleteFunc(keys[:], func(key topicconfig.Key) bool { return !t.holds(key) })
 }
 
 // restore decides to end the extension, safe or not.
@@ -98,7 +100,7 @@ func (t *topic) restore(reason Reason, why string) {
 	t.restoreKeys(t.held())
 }
 
-func (t *topic) restoreKeys(keys []Key) {
+func (t *topic) restoreKeys(keys []topicconfig.Key) {
 	for _, key := range keys {
 		l := t.out.Intent.limit(key)
 		l.Next, t.out.Changes[key] = l.Original, l.Original

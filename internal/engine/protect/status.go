@@ -1,7 +1,13 @@
 package protect
 
 import (
+	"slices"
+	"strings"
+
+	"kafka-retention-exporter/internal/engine/rollback"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/model"
 )
 
@@ -14,7 +20,7 @@ type Status struct {
 	StateKnown bool
 	// Named counts the watched topics that the policy names.
 	Named int
-	// Topics are those that are extended or have a Note, by name.
+	// Topics are those that are extended or have a Note or a problem, by name.
 	Topics []TopicStatus
 	// Problems raise alerts. No two have the same topic, group and reason.
 	Problems []Problem
@@ -32,10 +38,29 @@ func (s *Status) Extensions() map[string]verdict.Extension {
 	return s.extensions
 }
 
+// Originals returns the settings to restore on each topic whose snapshot may show a value of protect.
+func (s *Status) Originals() map[string]rollback.Originals {
+	topics := map[string]rollback.Originals{}
+	for topic := range s.extensions { // also just after a restore
+		topics[topic] = nil
+	}
+	for _, t := range s.Topics {
+		if !t.Extended {
+			continue
+		}
+		topics[t.Topic] = rollback.Originals{}
+		for _, l := range t.Limits {
+			topics[t.Topic][l.Key] = l.Original
+		}
+	}
+	return topics
+}
+
 // TopicStatus describes one topic.
 type TopicStatus struct {
 	Topic string
-	// Note is whole sentences: why it is not raised or not restored yet, or what a dry run would do.
+	// Note is whole sentences: why it is not raised or not restored yet, or what a dry run would do. It
+	// does not repeat the problems.
 	Note string
 	// Extended is set while the topic has a value of protect. The fields below apply only then.
 	Extended   bool
@@ -46,10 +71,21 @@ type TopicStatus struct {
 	ExtraBytes model.Maybe[model.Bytes]
 }
 
+// NoteWith returns the note followed by the message of each of the topic's problems, once.
+func (t *TopicStatus) NoteWith(problems []Problem) string {
+	sentences := []string{t.Note}
+	for _, p := range problems {
+		if p.Topic == t.Topic && !slices.Contains(sentences, p.Message) {
+			sentences = append(sentences, p.Message)
+		}
+	}
+	return strings.TrimSpace(strings.Join(sentences, " "))
+}
+
 // LimitStatus is a raised limit.
 type LimitStatus struct {
-	Key      Key
-	Original Setting
+	Key      topicconfig.Key
+	Original topicconfig.Setting
 	Value    int64
 }
 
@@ -64,6 +100,19 @@ type Problem struct {
 	Message string
 	// Command is the whole command that Message ends with or refers to, or empty.
 	Command string
+}
+
+// Routing returns the severity and owner of the problem's alert. Overrides apply only to a problem with a group.
+func (p Problem) Routing(settings alertconfig.Settings) (severity alertconfig.Severity, owner string) {
+	severity = alertconfig.Warning
+	if p.Critical {
+		severity = alertconfig.Critical
+	}
+	if p.Group == "" {
+		return severity, ""
+	}
+	match := settings.For(p.Group, p.Topic)
+	return severity.AtMost(match.Highest), match.Owner
 }
 
 // ProblemReason is the kind of a Problem. Its values are those of the label.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/human"
 )
@@ -48,13 +49,15 @@ func (s *Status) addDecision(d *Decision) {
 	if d.Extension.Original != nil {
 		s.extensions[status.Topic] = d.Extension
 	}
-	switch {
-	case !s.DryRun:
+	if s.DryRun { // it raises no alert
+		status.Note = status.NoteWith(d.Problems)
+	} else {
 		s.Problems = append(s.Problems, d.Problems...)
-	case d.Intent != nil:
+	}
+	if s.DryRun && d.Intent != nil {
 		status.Note = strings.TrimSpace("Dry run: it would " + describeChange(d) + ", because " + d.Why + ". " + status.Note)
 	}
-	if status.Extended || status.Note != "" {
+	if status.Extended || status.Note != "" || len(d.Problems) > 0 {
 		s.Topics = append(s.Topics, status)
 	}
 }
@@ -72,8 +75,9 @@ func (s *Status) addUnraised(in *Input) {
 		}
 	}
 	for _, topic := range slices.Sorted(maps.Keys(in.State.Invalid)) {
-		notes[topic] = "It is left alone, because its record in the state topic cannot be used: " + in.State.Invalid[topic].Error() + "."
-		s.Problems = append(s.Problems, Problem{Topic: topic, Reason: StateTopic, Critical: true, Message: notes[topic]})
+		message := "It is left alone, because its record in the state topic cannot be used: " + in.State.Invalid[topic].Error() + "."
+		s.Problems = append(s.Problems, Problem{Topic: topic, Reason: StateTopic, Critical: true, Message: message})
+		s.Topics = append(s.Topics, TopicStatus{Topic: topic})
 	}
 	for _, t := range s.Topics {
 		delete(notes, t.Topic)
@@ -88,12 +92,12 @@ func (s *Status) addUnraised(in *Input) {
 // describeChange continues "it would".
 func describeChange(d *Decision) string {
 	var parts []string
-	for _, key := range Keys() {
+	for _, key := range topicconfig.Keys() {
 		switch next, changes := d.Changes[key]; {
 		case changes && next.Inherited():
 			parts = append(parts, "delete the override of "+string(key))
 		case changes:
-			parts = append(parts, "set "+string(key)+" to "+Format(key, next.Value))
+			parts = append(parts, "set "+string(key)+" to "+key.Format(next.Value))
 		}
 	}
 	return strings.Join(parts, " and ")

@@ -2,10 +2,9 @@ package protect
 
 import (
 	"errors"
-	"maps"
 	"slices"
 
-	"kafka-retention-exporter/internal/engine/rollback"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -26,9 +25,9 @@ type topic struct {
 	late       bool // see Record.reconcile
 	extended   bool
 	// present are the limits now, and restored those after a restore.
-	present, restored values
+	present, restored topicconfig.Limits
 
-	reports map[rollback.Limits]*predictor.Report
+	reports map[topicconfig.Limits]*predictor.Report
 	needs   []need
 	// obstacle is why the groups cannot count on more raises, if they cannot.
 	obstacle Problem
@@ -36,7 +35,7 @@ type topic struct {
 
 func newTopic(in *Input, name string) *topic {
 	stored := in.State.Records[name]
-	t := &topic{in: in, name: name, record: stored.clone(), reports: map[rollback.Limits]*predictor.Report{}}
+	t := &topic{in: in, name: name, record: stored.clone(), reports: map[topicconfig.Limits]*predictor.Report{}}
 	t.settings = settingsOf(in.Snapshot, name)
 	d := in.Topics[name]
 	t.actual, t.mixed, t.unreadable = d.agreed()
@@ -49,14 +48,14 @@ func newTopic(in *Input, name string) *topic {
 		t.late = t.record.reconcile(in.Now, t.actual)
 	}
 	t.extended = t.record.extended() && t.actual == nil
-	t.present = valuesOf(t.settings)
+	t.present = topicconfig.LimitsOf(t.settings)
 	for key, c := range t.actual {
-		t.present[key] = c.Value
+		t.present = t.present.With(key, c.Value)
 	}
-	t.restored = maps.Clone(t.present)
+	t.restored = t.present
 	for _, l := range t.record.Limits {
 		if t.holds(l.Key) || t.extended && t.actual == nil && (l.ours(l.Next) || l.ours(l.Previous)) {
-			t.extended, t.restored[l.Key] = true, l.Original.Value
+			t.extended, t.restored = true, t.restored.With(l.Key, l.Original.Value)
 		}
 	}
 	if t.actual != nil && (d.ID != in.Snapshot.Topics[name].ID || d.ID == model.TopicID{}) {
@@ -78,14 +77,13 @@ func (t *topic) setAside() {
 }
 
 // holds reports whether a key was just seen with our value, on the topic of the record.
-func (t *topic) holds(key Key) bool {
+func (t *topic) holds(key topicconfig.Key) bool {
 	l := t.record.limit(key)
 	return l != nil && t.in.Topics[t.name].ID == t.record.TopicID && l.ours(t.actual[key].Setting)
 }
 
 // under returns the forecasts under some limits. All have the same pairs in the same order.
-func (t *topic) under(v values) *predictor.Report {
-	limits := v.limits()
+func (t *topic) under(limits topicconfig.Limits) *predictor.Report {
 	if t.reports[limits] == nil {
 		t.reports[limits] = t.in.Under(t.name, limits)
 		for _, g := range t.in.State.Records[t.name].Groups {
@@ -129,6 +127,6 @@ func (t *topic) intend(reason Reason, why string) *Record {
 		l := &r.Limits[i]
 		l.Previous, l.Next = t.actual[l.Key].Setting, t.actual[l.Key].Setting
 	}
-	t.out.Intent, t.out.Changes, t.out.Why = &r, map[Key]Setting{}, why
+	t.out.Intent, t.out.Changes, t.out.Why = &r, map[topicconfig.Key]topicconfig.Setting{}, why
 	return &r
 }

@@ -136,11 +136,11 @@ func (c *cluster) poll() {
 	in := c.input
 	in.Poll = rollback.Poll{Snapshot: s, Report: c.predictor.Report(c.now), Predictor: c.predictor, Interval: c.interval}
 	var changed bool
+	c.verdicts = c.judge.Evaluate(verdict.Input{Snapshot: s, Report: in.Report})
+	in.Verdicts = c.verdicts
 	if c.raises, changed = c.tracker.Update(&in); changed {
 		c.changes++
 	}
-	c.verdicts = c.judge.Evaluate(verdict.Input{Snapshot: s, Report: in.Report})
-	c.tracker.Watch(&in.Poll, c.verdicts)
 }
 
 func (c *cluster) run(d model.Millis) {

@@ -3,6 +3,8 @@
 package rollback
 
 import (
+	"kafka-retention-exporter/internal/engine/topicconfig"
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -20,14 +22,8 @@ type Poll struct {
 	Interval  model.Millis
 }
 
-// Limits are a topic's retention.ms and retention.bytes; -1 is no limit.
-type Limits struct {
-	Age  model.Millis
-	Size model.Bytes
-}
-
 // Under forecasts a topic under other limits. The result is empty if the predictor cannot.
-func (p *Poll) Under(topic string, limits Limits) *predictor.Report {
+func (p *Poll) Under(topic string, limits topicconfig.Limits) *predictor.Report {
 	if r := p.Predictor.ReportUnder(topic, limits.Age, limits.Size, p.Report.At); r != nil {
 		return r
 	}
@@ -74,7 +70,9 @@ func Floor(r *predictor.Report, f *predictor.Forecast) model.Maybe[model.Instant
 	return f.Floor
 }
 
-// Reads reports whether a pair has a committed offset, or an expired one, from which its group is expected to read.
-func Reads(f *predictor.Forecast) bool {
-	return f.Status.Expected() && f.Reason != model.Known(predictor.SingleOffsetGap)
+// HalfUsed reports whether a pair has used half of its retention. Below that it is not close to a loss, although after
+// a surge the floor under retention.bytes is near for any lag. The operator's thresholds do not apply.
+func HalfUsed(f *predictor.Forecast) model.Maybe[bool] {
+	used, known := f.Used.Get()
+	return model.MaybeOf(used >= threshold.WarnUsed, known)
 }

@@ -2,10 +2,10 @@ package rollback
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
@@ -104,9 +104,9 @@ func (r *record) safe(raise Raise, plan plan) Raise {
 	if len(r.Behind) > 0 {
 		text = append(text, "That leaves out the unread records of "+groupNames(r.Behind)+", whose offsets have expired or were deleted.")
 	}
-	text = append(text, "To keep the raise, do nothing: this notice ends after "+human.Duration(safeFor)+".", "The rollback deletes "+plan.deletes+":")
+	text = append(text, "To keep the raise, do nothing: this notice ends after "+human.Duration(safeFor)+".", "The rollback deletes "+advice.RecordsBeyond(plan.limits.Age, plan.limits.Size)+":")
 	raise.Safe, raise.Message = true, strings.Join(text, " ")
-	raise.Command, raise.Strimzi = plan.command, advice.StrimziPatch(plan.command)
+	raise.Command, raise.Strimzi = plan.command.Shell, plan.command.Strimzi
 	return raise
 }
 
@@ -138,49 +138,49 @@ func groupNames(names []string) string {
 
 func (r *record) change() string {
 	var parts []string
-	for k := range keys {
-		l := r.Limits[k]
+	for i, k := range topicconfig.Keys() {
+		l := r.Limits[i]
 		if !l.Raised {
 			continue
 		}
-		old := k.format(l.Old.Value)
-		if l.Old.Inherited {
+		old := k.Format(l.Old.Value)
+		if l.Old.Inherited() {
 			old += " (the broker default)"
 		}
-		parts = append(parts, k.String()+" was raised from "+old+" to "+k.format(l.Value))
+		parts = append(parts, string(k)+" was raised from "+old+" to "+k.Format(l.Value))
 	}
 	return "Its " + strings.Join(parts, " and its ") + " while a group was at risk."
 }
 
 // plan is a rollback.
 type plan struct {
-	limits           Limits // afterwards
-	command, deletes string
-	notes            []string // on the broker defaults
+	limits  topicconfig.Limits // afterwards
+	command topicconfig.Command
+	notes   []string // on the broker defaults
 }
 
 func (r *record) plan(topic model.Topic, spans [keys]span, brokerDefaults func() defaults) (p plan) {
-	var after [keys]int64
-	var set, deleted []string
-	for k := range keys {
-		switch l := r.Limits[k]; {
+	change := topicconfig.Change{Topic: r.Topic, UntieLocal: topicconfig.TiesLocal(topic)}
+	for i, k := range topicconfig.Keys() {
+		l, after := r.Limits[i], spans[i].shortest.Value
+		switch {
 		case !l.Raised:
-			after[k] = spans[k].shortest.Value
-		case l.Old.Inherited:
-			value, seen := brokerDefaults().shortest(topic, k, l.Old.Value)
-			after[k], deleted = value, append(deleted, k.String())
+		case l.Old.Inherited():
+			var seen bool
+			after, seen = brokerDefaults().shortest(topic, k, l.Old.Value)
+			change.Delete = append(change.Delete, string(k))
 			if !seen {
-				p.notes = append(p.notes, "Check that the default of "+k.String()+" is still "+k.format(value)+": no watched topic shows it.")
-			} else if k.limit(value) != k.limit(l.Old.Value) {
-				p.notes = append(p.notes, "The default of "+k.String()+" is now "+k.format(value)+".")
+				p.notes = append(p.notes, "Check that the default of "+string(k)+" is still "+k.Format(after)+": no watched topic shows it.")
+			} else if k.Normalize(after) != k.Normalize(l.Old.Value) {
+				p.notes = append(p.notes, "The default of "+string(k)+" is now "+k.Format(after)+".")
 			}
 		default:
-			after[k], set = l.Old.Value, append(set, k.String()+"="+strconv.FormatInt(l.Old.Value, 10))
+			after = l.Old.Value
+			change.Set = append(change.Set, k.Entry(after))
 		}
+		p.limits = p.limits.With(k, k.Normalize(after))
 	}
-	p.limits = Limits{model.Millis(retentionMs.limit(after[retentionMs])), model.Bytes(retentionBytes.limit(after[retentionBytes]))}
-	keeps, _ := advice.KeepsOf(topic)
-	p.command, p.deletes = keeps.Rollback(r.Topic, set, deleted), advice.RecordsBeyond(p.limits.Age, p.limits.Size)
+	p.command = change.Command()
 	return p
 }
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/advice"
-	"kafka-retention-exporter/internal/engine/verdict/threshold"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/predictor"
 )
@@ -37,7 +37,8 @@ func (s Safety) Why() string {
 	return human.Escape(human.List(s.Unknown, namesShown))
 }
 
-// Judge takes the forecasts of a topic under lower limits. It does not rely on consumption rates.
+// Judge takes the forecasts of a topic under lower limits. It shares the verdict's exemptions, but judges by the floor:
+// neither consumption rates nor the alert settings can make a rollback safe.
 func (p *Poll) Judge(topic string, lower *predictor.Report) Safety {
 	s := Safety{Unknown: slices.Concat(advice.LeftToOthers(p.Snapshot, topic), advice.Unlisted(p.Snapshot))}
 	if len(lower.Partitions) == 0 {
@@ -69,12 +70,12 @@ func (p *Poll) judgePair(s *Safety, lower *predictor.Report, f *predictor.Foreca
 	switch {
 	case f.Status == predictor.StatusNeverCommitted && p.Snapshot.Groups[group].HasMembers():
 		s.Joining = append(s.Joining, group)
-	case !Reads(f):
+	case !verdict.Reads(f):
 	case f.ExpiredUnread.Or(0) > 0:
 		s.Unknown = append(s.Unknown, "the offsets of group "+group+" have expired")
 	case !p.Fresh(f):
 		s.Unknown = append(s.Unknown, "the lag of group "+group+" is unknown")
-	case f.Used.Or(1) < threshold.WarnUsed: // after a surge, the floor under retention.bytes is near for any lag
+	case !HalfUsed(f).Or(true):
 	case !known:
 		s.Unknown = append(s.Unknown, "group "+group+" has no forecast")
 	case floor <= lower.At.Add(p.Lead(f, 0)):

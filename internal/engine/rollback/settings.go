@@ -4,62 +4,20 @@ import (
 	"maps"
 	"slices"
 
-	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
 )
 
-// key is one of the two limits.
-type key int
-
-const (
-	retentionMs key = iota
-	retentionBytes
-	keys
-)
-
-func (k key) String() string { return [keys]string{"retention.ms", "retention.bytes"}[k] }
-
-func (k key) format(value int64) string {
-	switch {
-	case k.limit(value) < 0:
-		return "unlimited"
-	case k == retentionMs:
-		return human.Retention(model.Millis(value))
-	}
-	return human.Bytes(value)
-}
-
-// limit returns -1 for any value that deletes nothing.
-func (k key) limit(value int64) int64 {
-	return k.of(model.Settings{RetentionMs: model.Millis(value), RetentionBytes: model.Bytes(value)}.Normalized()).Value
-}
-
-// keepsLess compares two values.
-func (k key) keepsLess(a, b int64) bool {
-	a, b = k.limit(a), k.limit(b)
-	return a >= 0 && (b < 0 || a < b)
-}
+// keys is the number of limits. Arrays of that length are in the order of topicconfig.Keys.
+const keys = 2
 
 // raises reports whether a change to the topic keeps more records. A change of the broker default is none.
-func (k key) raises(from, to Setting) bool {
-	return k.keepsLess(from.Value, to.Value) && (!from.Inherited || !to.Inherited)
-}
-
-// Setting is the value of a limit, and whether it is the broker's default. The JSON tags are those of the state file.
-type Setting struct {
-	Value     int64 `json:"v"`
-	Inherited bool  `json:"i,omitempty"`
-}
-
-func (k key) of(s model.Settings) Setting {
-	if k == retentionMs {
-		return Setting{int64(s.RetentionMs), s.RetentionMsSource != model.SourceTopic}
-	}
-	return Setting{int64(s.RetentionBytes), s.RetentionBytesSource != model.SourceTopic}
+func raises(k topicconfig.Key, from, to topicconfig.Setting) bool {
+	return k.KeepsLess(from.Value, to.Value) && (!from.Inherited() || !to.Inherited())
 }
 
 // span is the range of a limit over a topic's brokers, which do not all show a change at the same time.
-type span struct{ shortest, longest Setting }
+type span struct{ shortest, longest topicconfig.Setting }
 
 // spansOf takes the settings that were read in the same poll as the newest. ok is false if there are none.
 func spansOf(t model.Topic, interval model.Millis) (spans [keys]span, ok bool) {
@@ -73,13 +31,13 @@ func spansOf(t model.Topic, interval model.Millis) (spans [keys]span, ok bool) {
 		if !recent || t.Unreadable {
 			continue
 		}
-		for k := range keys {
-			s := k.of(settings)
-			if !ok || k.keepsLess(s.Value, spans[k].shortest.Value) {
-				spans[k].shortest = s
+		for i, k := range topicconfig.Keys() {
+			s := k.Of(settings)
+			if !ok || k.KeepsLess(s.Value, spans[i].shortest.Value) {
+				spans[i].shortest = s
 			}
-			if !ok || k.keepsLess(spans[k].longest.Value, s.Value) {
-				spans[k].longest = s
+			if !ok || k.KeepsLess(spans[i].longest.Value, s.Value) {
+				spans[i].longest = s
 			}
 		}
 		ok = true
@@ -95,8 +53,8 @@ func wasLowered(before, after model.Topic, since model.Instant) bool {
 			continue
 		}
 		old, known := before.Settings[id].Get()
-		for k := range keys {
-			if known && k.of(old) != k.of(now) && k.raises(k.of(now), k.of(old)) {
+		for _, k := range topicconfig.Keys() {
+			if known && k.Of(old) != k.Of(now) && raises(k, k.Of(now), k.Of(old)) {
 				return before.ID == after.ID
 			}
 		}
@@ -105,7 +63,12 @@ func wasLowered(before, after model.Topic, since model.Instant) bool {
 }
 
 // defaults are the brokers' defaults, as far as a topic without an override shows them.
-type defaults map[model.BrokerID][keys]model.Read[int64]
+type defaults map[brokerKey]model.Read[int64]
+
+type brokerKey struct {
+	broker model.BrokerID
+	key    topicconfig.Key
+}
 
 func defaultsOf(s *model.Snapshot) defaults {
 	out := defaults{}
@@ -113,30 +76,28 @@ func defaultsOf(s *model.Snapshot) defaults {
 		for id, read := range t.Settings {
 			settings, known := read.Get()
 			at, _ := read.At()
-			values := out[id]
-			for k := range keys {
-				if last, _ := values[k].At(); known && k.of(settings).Inherited && at > last {
-					values[k] = model.ReadAt(k.of(settings).Value, at)
+			for _, k := range topicconfig.Keys() {
+				if last, _ := out[brokerKey{id, k}].At(); known && k.Of(settings).Inherited() && at > last {
+					out[brokerKey{id, k}] = model.ReadAt(k.Of(settings).Value, at)
 				}
 			}
-			out[id] = values
 		}
 	}
 	return out
 }
 
 // shortest returns the shortest default of a topic's brokers. seen is false if old had to stand in for one.
-func (d defaults) shortest(t model.Topic, k key, old int64) (value int64, seen bool) {
+func (d defaults) shortest(t model.Topic, k topicconfig.Key, old int64) (value int64, seen bool) {
 	if len(t.Settings) == 0 {
 		return old, false
 	}
 	value, seen = -1, true
 	for id := range t.Settings {
-		one, known := d[id][k].Get()
+		one, known := d[brokerKey{id, k}].Get()
 		if !known {
 			one, seen = old, false
 		}
-		if k.keepsLess(one, value) {
+		if k.KeepsLess(one, value) {
 			value = one
 		}
 	}

@@ -1,11 +1,11 @@
 package rollback
 
 import (
-	"encoding/json"
 	"maps"
 	"slices"
 	"sync"
 
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/model"
@@ -25,7 +25,7 @@ const (
 )
 
 // Tracker finds the topics whose retention is raised while a group is at risk. The zero value is ready. After each
-// poll that reached a broker, call Update, and then Watch with that poll's verdicts. Save may run beside them.
+// poll that reached a broker, call Update. Save may run beside it.
 type Tracker struct {
 	mu sync.Mutex
 	// records has only the topics that are raised, or were lately at risk, lowered or extended.
@@ -54,32 +54,33 @@ type record struct {
 }
 
 type limit struct {
-	Old    Setting `json:"o"`
-	Raised bool    `json:"r,omitempty"`
-	Value  int64   `json:"v,omitempty"` // while Raised
+	Old    topicconfig.Setting
+	Raised bool
+	Value  int64 // while Raised
 	// Lowered is since when the value is below Old.
-	Lowered model.Instant `json:"d,omitempty"`
+	Lowered model.Instant
 }
 
 func (r *record) raised() bool {
-	return r.Limits[retentionMs].Raised || r.Limits[retentionBytes].Raised
+	return slices.ContainsFunc(r.Limits[:], func(l limit) bool { return l.Raised })
 }
 
 // Input is what Update needs of a poll.
 type Input struct {
 	Poll
 	Settings alertconfig.Settings
+	Verdicts []verdict.Verdict
 	// Extended has the topics on which the snapshot shows, or may show, a value of protect.
 	Extended map[string]Originals
 	// ExtendedUnknown is set while protect cannot read its state.
 	ExtendedUnknown bool
 }
 
-// Originals are the settings that protect will restore. A limit that it has not raised is unknown.
-type Originals struct{ Age, Size model.Maybe[Setting] }
+// Originals are the settings that protect will restore, for the limits that it has raised.
+type Originals = map[topicconfig.Key]topicconfig.Setting
 
 // Update returns the raises, sorted by topic. changed is set if one has begun, ended or has another value.
-func (t *Tracker) Update(in *Input) (raises []Raise, changed bool) {
+func (t *Tracker) Update(in *Input) (raised []Raise, changed bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.addLowered(in)
@@ -95,7 +96,7 @@ func (t *Tracker) Update(in *Input) (raises []Raise, changed bool) {
 		if keep && r.raised() && !r.Extended && r.missing == 0 {
 			raise := r.judge(in, brokerDefaults)
 			if keep = !r.permanent(raise, in.Report.At); keep {
-				raises = append(raises, raise)
+				raised = append(raised, raise)
 			}
 		}
 		if !keep {
@@ -103,17 +104,16 @@ func (t *Tracker) Update(in *Input) (raises []Raise, changed bool) {
 		}
 		changed = changed || (before.raised() || r.raised()) && (!keep || before.Limits != r.Limits)
 	}
-	return raises, changed
+	t.watch(in)
+	return raised, changed
 }
 
-// Watch notes the settings of the topics on which a group is at risk.
-func (t *Tracker) Watch(p *Poll, verdicts []verdict.Verdict) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	for i := range verdicts {
-		if v := &verdicts[i]; v.RetentionAlerts() {
-			if r := t.add(v.Topic, p.Snapshot.Topics[v.Topic], p.Interval); r != nil {
-				r.AtRisk = p.Report.At
+// watch notes the settings of the topics on which a group is at risk.
+func (t *Tracker) watch(in *Input) {
+	for i := range in.Verdicts {
+		if v := &in.Verdicts[i]; v.RetentionAlerts() {
+			if r := t.add(v.Topic, in.Snapshot.Topics[v.Topic], in.Interval); r != nil {
+				r.AtRisk = in.Report.At
 			}
 		}
 	}
@@ -129,8 +129,8 @@ func (t *Tracker) add(name string, topic model.Topic, interval model.Millis) *re
 		return nil
 	}
 	r := &record{Topic: name, ID: topic.ID}
-	for k := range keys {
-		r.Limits[k].Old = spans[k].shortest
+	for i := range keys {
+		r.Limits[i].Old = spans[i].shortest
 	}
 	t.put(r)
 	return r
@@ -154,9 +154,9 @@ func (t *Tracker) addLowered(in *Input) {
 // addExtended keeps protect's originals, for the case that a person overwrites its values.
 func (t *Tracker) addExtended(name string, originals Originals, in *Input) {
 	r := t.add(name, in.Snapshot.Topics[name], in.Interval)
-	for k, original := range [keys]model.Maybe[Setting]{originals.Age, originals.Size} {
-		if old, known := original.Get(); known && r != nil && !r.Limits[k].Raised {
-			r.Limits[k] = limit{Old: old}
+	for i, k := range topicconfig.Keys() {
+		if old, known := originals[k]; known && r != nil && !r.Limits[i].Raised {
+			r.Limits[i] = limit{Old: old}
 		}
 	}
 }
@@ -190,10 +190,10 @@ func (r *record) follow(in *Input) (keep bool) {
 	if now.Sub(r.AtRisk) >= max(recently, 3*in.Interval) {
 		r.AtRisk = 0
 	}
-	for k := range keys {
-		l := &r.Limits[k]
+	for i, k := range topicconfig.Keys() {
+		l := &r.Limits[i]
 		before := *l
-		l.follow(k, spans[k], wasAtRisk, now)
+		l.follow(k, spans[i], wasAtRisk, now)
 		if l.Raised && *l != before {
 			r.RaisedAt = now
 		}
@@ -206,11 +206,11 @@ func (r *record) follow(in *Input) (keep bool) {
 }
 
 // follow starts a raise when all brokers show it, and ends it when none does.
-func (l *limit) follow(k key, s span, atRisk bool, now model.Instant) {
+func (l *limit) follow(k topicconfig.Key, s span, atRisk bool, now model.Instant) {
 	switch {
-	case l.Raised && k.raises(l.Old, s.longest), atRisk && k.raises(l.Old, s.shortest):
+	case l.Raised && raises(k, l.Old, s.longest), atRisk && raises(k, l.Old, s.shortest):
 		*l = limit{Old: l.Old, Raised: true, Value: s.longest.Value}
-	case !k.raises(s.shortest, l.Old), l.Lowered != 0 && now.Sub(l.Lowered) >= loweredFor:
+	case !raises(k, s.shortest, l.Old), l.Lowered != 0 && now.Sub(l.Lowered) >= loweredFor:
 		*l = limit{Old: s.shortest}
 	case l.Lowered == 0:
 		*l = limit{Old: l.Old, Lowered: now}
@@ -219,31 +219,4 @@ func (l *limit) follow(k key, s span, atRisk bool, now model.Instant) {
 
 func (r *record) permanent(raise Raise, now model.Instant) bool {
 	return raise.Safe && now.Sub(r.Announced) >= safeFor || now.Sub(r.RaisedAt) >= raisedFor
-}
-
-// Save returns the records for the state file, sorted by topic.
-func (t *Tracker) Save() (saved []json.RawMessage) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	for _, name := range slices.Sorted(maps.Keys(t.records)) {
-		line, _ := json.Marshal(t.records[name]) // it has no field that can fail
-		saved = append(saved, line)
-	}
-	return saved
-}
-
-// Restore takes what Save returned, before the first Update. It skips what it cannot read.
-func (t *Tracker) Restore(saved []json.RawMessage) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	for _, line := range saved {
-		var whole struct {
-			record
-			Limits []limit `json:"l"` // a missing limit must not become an old value of 0
-		}
-		if json.Unmarshal(line, &whole) == nil && len(whole.Limits) == int(keys) {
-			whole.record.Limits = [keys]limit(whole.Limits)
-			t.put(&whole.record)
-		}
-	}
 }

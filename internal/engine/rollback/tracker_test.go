@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/internal/engine/rollback"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
 )
 
@@ -306,8 +307,8 @@ func TestUnreadableRecordsAreSkipped(t *testing.T) {
 func TestAValueOfProtect(t *testing.T) {
 	extend := func(c *cluster) {
 		c.setAge(15*hour - 1)
-		original := rollback.Setting{Value: int64(10 * hour), Inherited: true}
-		c.input.Extended = map[string]rollback.Originals{"orders": {Age: model.Known(original)}}
+		original := topicconfig.Setting{Value: int64(10 * hour), Source: model.SourceDefault}
+		c.input.Extended = map[string]rollback.Originals{"orders": {topicconfig.RetentionMs: original}}
 	}
 	t.Run("is no raise", func(t *testing.T) {
 		c := atRisk(t)
@@ -335,7 +336,7 @@ func TestAValueOfProtect(t *testing.T) {
 		c := atRisk(t)
 		c.setAge(11 * hour)
 		c.want("")
-		c.input.Extended = map[string]rollback.Originals{"orders": {Age: model.Known(rollback.Setting{Value: int64(11 * hour)})}}
+		c.input.Extended = map[string]rollback.Originals{"orders": {topicconfig.RetentionMs: topicconfig.Setting{Value: int64(11 * hour), Source: model.SourceTopic}}}
 		c.setAge(16 * hour)
 		c.wantNone()
 		c.input.Extended = nil

@@ -26,12 +26,12 @@ type state struct {
 	Absent model.Instant `json:"-"`
 	// PageAt is when a warning becomes critical if nothing changes; 0 if never.
 	PageAt model.Instant `json:"pa,omitempty"`
-	Limits limits        `json:"l"`
+	Basis  basis         `json:"l"`
 	Rates  rates         `json:"ra,omitzero"`
 }
 
-// limits are what an operator can change to end an alert. A limit that the topic does not have is 0.
-type limits struct {
+// basis is what an operator can change to end an alert, as the state file has it. A limit that the topic does not have is 0.
+type basis struct {
 	Age  model.Millis `json:"ms,omitempty"`
 	Size model.Bytes  `json:"b,omitempty"`
 	Warn model.Millis `json:"w"`
@@ -169,13 +169,13 @@ func (s *subject) cannotTell(a *Alert) bool {
 		switch a.state.Risk {
 		case OffsetsExpire, OffsetsExpired:
 			if f.Reason == model.Known(predictor.ExpiredPosition) {
-				return !f.ExpiredUnread.IsKnown() && !statusOf(f).Retired()
+				return !f.ExpiredUnread.IsKnown() && !StatusOf(f).Retired()
 			}
 			if !f.OffsetExpires.IsKnown() && !f.OffsetRenewed && f.Inputs.GroupState == emptyState && f.Position.IsKnown() && a.state.Risk == OffsetsExpire {
 				return true
 			}
 		case RetentionUsed:
-			if !f.Used.IsKnown() && f.Lag.Or(0) > 0 && f.State != model.Known(predictor.CaughtUp) && statusOf(f).Expected() {
+			if !f.Used.IsKnown() && f.Lag.Or(0) > 0 && f.State != model.Known(predictor.CaughtUp) && StatusOf(f).Expected() {
 				return true
 			}
 		default:
@@ -201,11 +201,11 @@ func (s *subject) ended(a *Alert) bool {
 	}
 	return !s.anyRaising(a, func(f *predictor.Forecast) bool {
 		caughtUp := f.State == model.Known(predictor.CaughtUp) || f.Lag == model.Known[model.Offset](0)
-		applies := statusOf(f).Expected() && f.Loss.IsKnown() || a.Status == statusOf(f).String()
+		applies := StatusOf(f).Expected() && f.Loss.IsKnown() || a.Status == StatusOf(f).String()
 		if a.state.Risk == OffsetsExpire || a.state.Risk == Tombstones || a.state.Risk == RetentionUsed {
 			caughtUp, applies = false, true // the margin is all that keeps these
 		}
-		return applies && !caughtUp && s.limitsOf(f) == a.state.Limits
+		return applies && !caughtUp && s.basisOf(f) == a.state.Basis
 	})
 }
 
@@ -232,8 +232,8 @@ func (s *subject) lasted(a state, wait model.Millis) bool {
 	return float64(a.Confirmed.Sub(a.Since)) >= scale*float64(wait)
 }
 
-func (s *subject) limitsOf(f *predictor.Forecast) limits {
-	l := limits{Warn: model.MillisOf(s.match.Warn), Page: model.MillisOf(s.match.Page), Used: s.match.Used}
+func (s *subject) basisOf(f *predictor.Forecast) basis {
+	l := basis{Warn: model.MillisOf(s.match.Warn), Page: model.MillisOf(s.match.Page), Used: s.match.Used}
 	if f != nil {
 		l.Age, l.Size = f.Inputs.RetentionMs.Or(0), f.Inputs.RetentionBytes.Or(0)
 	}
@@ -242,7 +242,7 @@ func (s *subject) limitsOf(f *predictor.Forecast) limits {
 
 // describe completes an alert from its leading condition.
 func (s *subject) describe(c *condition, next state) Alert {
-	next.Risk, next.Limits, next.PageAt = c.risk, s.limitsOf(c.pair), 0
+	next.Risk, next.Basis, next.PageAt = c.risk, s.basisOf(c.pair), 0
 	for i := range s.conditions {
 		other := &s.conditions[i]
 		if at := other.deadline.Or(model.Forever); other.id == c.id && other.pageWithin > 0 && at != model.Forever {

@@ -16,7 +16,7 @@ const emptyState = "Empty"
 // causeOf returns why the condition's partition is at risk.
 func (s *subject) causeOf(c *condition) Cause {
 	f := c.pair
-	status, state := statusOf(f), f.State.Or(0)
+	status, state := StatusOf(f), f.State.Or(0)
 	switch {
 	case c.risk == Unknown:
 		return NoCause
@@ -72,7 +72,7 @@ func (s *subject) why(c *condition, a state) string {
 	case Behind:
 		return "It lags, and its consumption rate is not known."
 	case Abandoned, Left, NeverCommitted, Remainder:
-		return noteOn(c.pair).Text
+		return NoteOn(c.pair).Text
 	case Reset, NoCause:
 	}
 	return ""

@@ -98,7 +98,7 @@ func (c *cluster) configure(overrides string) {
 func (c *cluster) after(d model.Millis) verdict.Verdict {
 	c.now = c.now.Add(d)
 	c.report.At = c.now
-	c.last = c.judge.Evaluate(verdict.Input{Snapshot: &c.snapshot, Report: &c.report, Settings: c.settings, Grace: 90_000})
+	c.last = c.judge.Evaluate(verdict.Input{Snapshot: &c.snapshot, Report: &c.report, Settings: c.settings, MaxAge: 90_000})
 	if len(c.last) == 0 {
 		return verdict.Verdict{}
 	}

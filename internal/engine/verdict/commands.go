@@ -9,61 +9,10 @@ import (
 	"strings"
 	"unicode"
 
-	"kafka-retention-exporter/advice"
-	"kafka-retention-exporter/internal/engine/verdict/threshold"
-	"kafka-retention-exporter/internal/fold"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
-
-// retentionRaises suggests one retention for each topic, so that one alert's command does not undo another's.
-type retentionRaises struct {
-	*evaluation
-	byTopic  map[string]topicNeed // built at the first use
-	commands map[string]string
-}
-
-// topicNeed is a topic's shortest limits, and the used ratio to cover, in terms of the default threshold.
-type topicNeed struct {
-	age  model.Maybe[model.Millis]
-	size model.Maybe[model.Bytes]
-	used float64
-}
-
-// command returns "" if the topic has no known limit.
-func (r *retentionRaises) command(topic string) string {
-	if r.byTopic == nil {
-		r.collect()
-	}
-	command, done := r.commands[topic]
-	if !done {
-		need := r.byTopic[topic]
-		keeps, _ := advice.KeepsOf(r.snapshot.Topics[topic])
-		room, _ := advice.MoreTime(topic, need.age, need.size, model.Known(need.used), keeps)
-		command, r.commands[topic] = room.Command, room.Command
-	}
-	return command
-}
-
-func (r *retentionRaises) collect() {
-	r.byTopic, r.commands = map[string]topicNeed{}, map[string]string{}
-	lowest := r.settings.LowestUsed()
-	for _, f := range r.report.All() {
-		need, seen := r.byTopic[f.Key.Topic]
-		if !seen {
-			need.used = 1
-		}
-		need.age, need.size = fold.Min(need.age, f.Inputs.RetentionMs), fold.Min(need.size, f.Inputs.RetentionBytes)
-		if used := f.Used.Or(0); statusOf(f).Expected() {
-			need.used = max(need.used, used)
-			if lowest < threshold.WarnUsed && used > usedMargin*lowest {
-				need.used = max(need.used, used*threshold.WarnUsed/r.settings.For(f.Key.Group, f.Key.Topic).Used)
-			}
-		}
-		r.byTopic[f.Key.Topic] = need
-	}
-}
 
 // canRewind reports whether a group can still read records that it skipped.
 func canRewind(r predictor.LossRecord) bool { return r.Readable.Len() > 0 && !r.Rewound }
@@ -91,7 +40,7 @@ func (s *subject) restoreCommand() string {
 	r := s.report
 	for i := sort.Search(r.Len(), func(i int) bool { return r.Key(i).Group >= s.group }); i < r.Len() && r.Key(i).Group == s.group; i++ {
 		f := r.Pair(i)
-		if offset, ok := f.ExpiredOffset.Get(); ok && !statusOf(&f).Retired() {
+		if offset, ok := f.ExpiredOffset.Get(); ok && !StatusOf(&f).Retired() {
 			offsets[f.Key.PartitionKey] = offset
 		}
 	}

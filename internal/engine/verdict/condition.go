@@ -67,14 +67,6 @@ func (c *condition) pageHorizon(t alertconfig.Thresholds) model.Millis {
 	return min(c.pageWithin, model.MillisOf(t.Page))
 }
 
-// statusOf also covers a forecast that was built outside the predictor, without a Status.
-func statusOf(f *predictor.Forecast) predictor.Status {
-	if f.Unsubscribed && f.Status.Expected() {
-		return predictor.StatusLeft
-	}
-	return f.Status
-}
-
 // addConditions adds the risks of one partition.
 func (s *subject) addConditions(f *predictor.Forecast) {
 	a := f.Assess(s.now)
@@ -84,7 +76,7 @@ func (s *subject) addConditions(f *predictor.Forecast) {
 	if reason, ok := f.Missing(s.now); ok {
 		s.addMissing(f, reason.String())
 	}
-	status := statusOf(f)
+	status := StatusOf(f)
 	if f.FailoverExposed.Or(0) > 0 && !status.Retired() {
 		s.add(condition{id: alertID{name: FailoverExposed}, risk: Failover, pair: f, least: alertconfig.Warning})
 	}
@@ -97,8 +89,7 @@ func (s *subject) addConditions(f *predictor.Forecast) {
 			warnWithin: max(1, f.Inputs.DeleteRetention.Or(0)/tombstoneDivisor),
 		})
 	}
-	onSchedule := f.State == model.Known(predictor.Batch) && a.Deadline == never()
-	if used := f.Used.Or(0); used > usedMargin*s.settings.LowestUsed() && f.Lag.Or(1) > 0 && !onSchedule {
+	if used := f.Used.Or(0); used > usedMargin*s.settings.LowestUsed() && f.Lag.Or(1) > 0 && !OnSchedule(f) {
 		s.add(condition{id: alertID{name: HalfUsed}, risk: RetentionUsed, deadline: s.lossTime(f, a), pair: f, used: used})
 	}
 }
@@ -109,13 +100,13 @@ func (s *subject) addMissing(f *predictor.Forecast, reason string) {
 
 // addLoss adds the records that the group has lost or skipped.
 func (s *subject) addLoss(f *predictor.Forecast, a predictor.Assessment) {
-	if statusOf(f).Retired() {
+	if StatusOf(f).Retired() {
 		return
 	}
 	last, counted := f.LastLost.Get()
 	age := s.now.Sub(last).Duration()
-	stillBelow := a.Deleted && statusOf(f).Expected() && (counted && age < threshold.UnresolvedLoss || s.previous.has(RecordsLost))
-	if stillBelow || counted && age < threshold.RecentLoss {
+	stillBelow := a.Deleted && StatusOf(f).Expected() && (counted && age < threshold.UnresolvedLoss || s.previous.has(RecordsLost))
+	if stillBelow || LostRecently(f, s.now) {
 		s.add(condition{id: alertID{name: RecordsLost}, risk: Lost, deadline: never(), pair: f, least: alertconfig.Critical, secondary: true})
 	}
 	for _, r := range s.losses {
@@ -127,7 +118,7 @@ func (s *subject) addLoss(f *predictor.Forecast, a predictor.Assessment) {
 
 // addRetention adds the next deletion of unread records.
 func (s *subject) addRetention(f *predictor.Forecast, a predictor.Assessment) {
-	status := statusOf(f)
+	status := StatusOf(f)
 	c := condition{id: alertID{name: LossPredicted}, risk: Retention, deadline: s.lossTime(f, a), pair: f}
 	if !status.Expected() {
 		c.id = alertID{name: NotConsumed, status: status.String()}
@@ -149,8 +140,7 @@ func (s *subject) addRetention(f *predictor.Forecast, a predictor.Assessment) {
 		s.unknown = s.unknown || a.SizeUnknown
 		return
 	}
-	oneOffset := f.Lag.Or(0) == 1 // it may be a transaction marker
-	s.add(c.within(f.Inputs.Lifetime, status.Expected() && !a.IfStopped && !oneOffset))
+	s.add(c.within(f.Inputs.Lifetime, status.Expected() && !a.IfStopped && !MayBeMarker(f.Lag)))
 }
 
 // lossTime returns when the pair next loses records to retention.
@@ -168,13 +158,13 @@ func (s *subject) lossTime(f *predictor.Forecast, a predictor.Assessment) model.
 // addExpiry adds the expiry of the committed offset. It pages only for a stopped group that was seen reading.
 func (s *subject) addExpiry(f *predictor.Forecast) {
 	at, known := f.OffsetExpires.Get()
-	status := statusOf(f)
+	status := StatusOf(f)
 	if unread, expired := f.ExpiredUnread.Get(); expired {
 		if status.Retired() || known && s.now.Sub(at).Duration() >= threshold.UnresolvedLoss {
 			return
 		}
 		c := condition{id: alertID{name: LossPredicted}, risk: OffsetsExpired, deadline: f.ExpiredDeadline, pair: f, least: alertconfig.Warning, secondary: unread == 0}
-		pages := unread > 1 && f.SeenReading
+		pages := expiryPages(f, unread)
 		if pages {
 			s.noteExpiry(f.OffsetExpires.Or(s.now))
 			if s.previous.paged(LossPredicted) || s.previous.paged(RecordsLost) { // the expiry must not look like a recovery
@@ -195,7 +185,7 @@ func (s *subject) addExpiry(f *predictor.Forecast) {
 	if status == predictor.StatusActive && f.State == model.Known(predictor.Rewound) && s.membersLeft(f) {
 		status = predictor.StatusStopped
 	}
-	pages := status == predictor.StatusStopped && f.SeenReading && unread > 1
+	pages := status == predictor.StatusStopped && expiryPages(f, unread)
 	if pages {
 		s.noteExpiry(at)
 	}

@@ -6,6 +6,7 @@ import (
 	"sort"
 	"strings"
 
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
@@ -20,13 +21,11 @@ type Input struct {
 	Snapshot *model.Snapshot
 	Report   *predictor.Report
 	Settings alertconfig.Settings
-	// Grace is how long a restored alert waits for its committed offsets. A coordinator that is loading may omit them
-	// without an error, and after a start the collector has no earlier ones to keep.
-	Grace model.Millis
+	// MaxAge is the age from which the inputs of a forecast are stale; with 0 none is. A restored alert waits that long
+	// for its committed offsets, because a coordinator that is loading may omit them without an error.
+	MaxAge model.Millis
 	// Extensions are the topics whose retention protect has raised.
 	Extensions map[string]Extension
-	// ClearStale, if set, is applied to a copy of each forecast.
-	ClearStale func(*predictor.Forecast)
 }
 
 // key names a verdict.
@@ -63,7 +62,7 @@ type evaluation struct {
 	groupLosses map[string][]predictor.LossRecord // those of the last day
 	raises      retentionRaises
 	shared      shared
-	limitNames  map[deletingLimits]string
+	limitNames  map[topicconfig.Limits]string
 }
 
 // Judge makes the verdicts of successive reports, each of which depends on the alerts before it. The zero value is ready.
@@ -81,8 +80,8 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 	}
 	e := &evaluation{
 		snapshot: cmp.Or(in.Snapshot, &model.Snapshot{}), report: in.Report, settings: in.Settings, now: in.Report.At,
-		grace: in.Grace, groupLosses: map[string][]predictor.LossRecord{},
-		shared: newShared(), limitNames: map[deletingLimits]string{},
+		grace: in.MaxAge, groupLosses: map[string][]predictor.LossRecord{},
+		shared: newShared(), limitNames: map[topicconfig.Limits]string{},
 	}
 	for _, r := range in.Report.Losses {
 		if e.unresolved(&r) {
@@ -90,7 +89,7 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 		}
 	}
 	e.raises = retentionRaises{evaluation: e}
-	j.forgetAbsent(e.now.Add(-absentFactor * in.Grace))
+	j.forgetAbsent(e.now.Add(-absentFactor * in.MaxAge))
 	out := e.subjects(j.last)
 	var s subject
 	var forecasts []predictor.Forecast
@@ -105,8 +104,8 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 		forecasts = slices.Grow(forecasts[:0], v.To-v.From)[:v.To-v.From]
 		for n := range forecasts {
 			forecasts[n] = extension.original(in.Report.Pair(v.From + n))
-			if in.ClearStale != nil {
-				in.ClearStale(&forecasts[n])
+			if in.MaxAge != 0 {
+				ClearStale(&forecasts[n], e.now, e.now.Add(-in.MaxAge))
 			}
 			s.pairs = append(s.pairs, &forecasts[n])
 		}

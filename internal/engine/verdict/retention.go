@@ -9,16 +9,20 @@ import (
 // postpone.
 func (v *Verdict) RetentionAlerts() bool {
 	for i := range v.Alerts {
-		a := &v.Alerts[i]
-		switch a.state.Risk {
-		case Retention, RetentionUsed, Losing, Skipped, OffsetsExpired:
-			if a.Name != NotConsumed && a.Severity.Rank() >= alertconfig.Warning.Rank() {
-				return true
-			}
-		default:
+		if a := &v.Alerts[i]; a.concernsRetention() && a.Severity.Rank() >= alertconfig.Warning.Rank() {
+			return true
 		}
 	}
 	return false
+}
+
+func (a *Alert) concernsRetention() bool {
+	switch a.state.Risk {
+	case Retention, RetentionUsed, Losing, Skipped, OffsetsExpired:
+		return a.Name != NotConsumed
+	default:
+		return false
+	}
 }
 
 // Judged returns the forecast by which a pair is judged: during an extension, that under the original retention.

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"slices"
 
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
 )
 
@@ -20,7 +21,9 @@ type savedAlert struct {
 	Reason   string         `json:"re,omitempty"`
 	Deadline *model.Instant `json:"d,omitempty"`
 	// Text is what the alert says until there is a forecast again.
-	Text [4]string `json:"x"`
+	Text    [4]string          `json:"x"`
+	Strimzi string             `json:"xs,omitempty"`
+	Raise   topicconfig.Limits `json:"xr,omitzero"`
 }
 
 // Save returns a record for each verdict with an alert. NotConsumed is left out: there can be very many, and the
@@ -33,7 +36,11 @@ func Save(verdicts []Verdict) (records []json.RawMessage) {
 			if a.Name == NotConsumed {
 				continue
 			}
-			one := savedAlert{state: a.state, Name: a.Name, Reason: a.Reason, Text: [4]string{a.Text.Why, a.Text.What, a.Text.Advice, a.Text.Command}}
+			t := a.Text
+			one := savedAlert{
+				state: a.state, Name: a.Name, Reason: a.Reason,
+				Text: [4]string{t.Why, t.What, t.Advice, t.Command}, Strimzi: t.Strimzi, Raise: t.Raise,
+			}
 			if at, ok := a.Deadline.Get(); ok {
 				one.Deadline = &at
 			}
@@ -59,7 +66,7 @@ func (j *Judge) Restore(records []json.RawMessage) (verdicts []Verdict) {
 		}
 		v := Verdict{Group: saved.Group, Topic: saved.Topic}
 		for _, one := range saved.Alerts {
-			a := Alert{Name: one.Name, Reason: one.Reason, Text: &Text{one.Text[0], one.Text[1], one.Text[2], one.Text[3]}, state: one.state}
+			a := Alert{Name: one.Name, Reason: one.Reason, Text: &Text{one.Text[0], one.Text[1], one.Text[2], one.Text[3], one.Strimzi, one.Raise}, state: one.state}
 			a.state.Restored = true
 			if one.Deadline != nil {
 				a.Deadline = model.Known(*one.Deadline)

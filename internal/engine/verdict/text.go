@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
@@ -14,7 +14,7 @@ import (
 // Message joins the text, with the command last. A command that would make it too long for a label is left out.
 func (t *Text) Message() string {
 	whole := sentences(t.Why, t.What, t.Advice, t.Command)
-	if len(whole) <= maxMessage {
+	if len(whole) <= MaxMessage {
 		return whole
 	}
 	return sentences(t.Why, t.What, t.Advice, "The command is on the group's page.")
@@ -58,7 +58,8 @@ func (s *subject) text(c *condition, a state) Text {
 		s.explainExpiry(t, c)
 	case Tombstones:
 		t.What = "Compaction may remove tombstones that it has not read (delete.retention.ms is " + human.Duration(f.Inputs.DeleteRetention.Or(0)) + "), and it would then keep deleted keys."
-		t.Advice, t.Command = cure(a.Cause)+" To buy time:", advice.KeepTombstones(s.topic, f.Inputs.DeleteRetention.Or(0))
+		t.Advice = cure(a.Cause) + " To buy time:"
+		t.suggest(raise{Command: topicconfig.KeepTombstones(s.topic, f.Inputs.DeleteRetention.Or(0))}, "")
 	case Failover:
 		t.What = "An in-sync replica has deleted records that it has not read, and a leader change would lose them."
 		t.Advice = "Do not move leaders or restart the leader until it has read past them."
@@ -88,9 +89,9 @@ func (s *subject) retentionText(c *condition) string {
 	}
 	text := "Its unread records " + deleted
 	switch {
-	case f.Lag.Or(0) == 1:
+	case MayBeMarker(f.Lag):
 		text = "Its only unread offset, which may be a transaction marker, " + deleted
-	case statusOf(f).Expected() && f.Assess(s.now).IfStopped:
+	case StatusOf(f).Expected() && f.Assess(s.now).IfStopped:
 		text = "If it reads no more, its unread records " + deleted
 	}
 	if fault, faulty := model.TimestampFaultOf(f.NextStamp.Or(s.now), s.now); faulty {
@@ -105,37 +106,22 @@ func (s *subject) retentionText(c *condition) string {
 	return text
 }
 
-// deletingLimits are the limits of a pair, and the one that deletes its next record if that is known.
-type deletingLimits struct {
-	age  model.Maybe[model.Millis]
-	size model.Maybe[model.Bytes]
-	rule predictor.Rule
-}
-
 // limitsText names the limit that deletes a pair's next record, or all that may.
 func (s *subject) limitsText(f *predictor.Forecast) string {
-	l := deletingLimits{f.Inputs.RetentionMs, f.Inputs.RetentionBytes, f.Rule.Or(0)}
+	l := limitsOf(f)
+	switch f.Rule.Or(0) {
+	case predictor.ByTime:
+		l.Size = topicconfig.Unlimited
+	case predictor.BySize:
+		l.Age = topicconfig.Unlimited
+	}
 	if s.limitNames[l] == "" {
-		s.limitNames[l] = l.String()
+		s.limitNames[l] = l.Names()
 	}
 	if s.extended && f.State != model.Known(predictor.Lost) {
 		return "the original " + s.limitNames[l]
 	}
 	return s.limitNames[l]
-}
-
-func (l deletingLimits) String() string {
-	var limits []string
-	if age, ok := l.age.Get(); ok && l.rule != predictor.BySize {
-		limits = append(limits, "retention.ms ("+human.Retention(age)+")")
-	}
-	if size, ok := l.size.Get(); ok && l.rule != predictor.ByTime {
-		limits = append(limits, "retention.bytes ("+human.Bytes(size)+" per partition)")
-	}
-	if len(limits) == 0 {
-		return "retention"
-	}
-	return strings.Join(limits, " or ")
 }
 
 func percent(share float64) string { return roundRate(100*share, 3) + "%" }
@@ -165,7 +151,8 @@ func (s *subject) adviseMoreTime(t *Text, c *condition, cause Cause) {
 	if s.hasTime(c) {
 		return
 	}
-	switch t.Command = s.raises.command(s.topic); {
+	t.suggest(s.raises.of(s.topic), "")
+	switch {
 	case t.Command == "":
 	case s.extended:
 		t.Advice += " To buy time without protect, which will then leave the topic alone:"
@@ -174,16 +161,10 @@ func (s *subject) adviseMoreTime(t *Text, c *condition, cause Cause) {
 	}
 }
 
-func noteOn(f *predictor.Forecast) advice.StatusNote {
-	pair := *f
-	pair.Status = statusOf(f)
-	return advice.NoteOn(pair)
-}
-
 // adviseUnconsumed gives only the read-only command, because deleting offsets has no dry run.
 func adviseUnconsumed(t *Text, f *predictor.Forecast) {
-	t.Advice, t.Command = "", ""
-	switch note := noteOn(f); {
+	*t = Text{Why: t.Why, What: t.What}
+	switch note := NoteOn(f); {
 	case note.Command != "":
 		t.Advice, t.Command = note.Condition+", delete its offsets with the command on the group's page. List them first:", note.Preview
 	case f.Status == predictor.StatusNeverCommitted:
@@ -230,11 +211,11 @@ func (s *subject) explainLosing(t *Text, c *condition) {
 			below = append(below, f.Key.Partition)
 		}
 	}
-	raise, resume := s.raises.command(s.topic), ""
+	resume := ""
 	if kind := c.pair.Inputs.GroupKind; kind != model.KindExternal && kind != model.KindShare && kind != model.KindStreams && len(below) > 0 {
 		t.Advice, resume = "With auto.offset.reset=latest it will also skip the rest.", resumeCommand(s.group, s.topic, below)
 	}
-	adviseReset(t, raise, resume, "resume from the log start")
+	adviseReset(t, s.raises.of(s.topic), resume, "resume from the log start")
 }
 
 func (s *subject) explainSkipped(t *Text, c *condition) {
@@ -258,47 +239,50 @@ func (s *subject) explainSkipped(t *Text, c *condition) {
 		some = "of which some"
 	}
 	t.What = "It " + verb + human.Count(skipped, "record") + ", " + some + " can still be read until retention deletes them."
-	raise := ""
+	var more raise
 	if horizon := (condition{deadline: c.deadline}).within(c.pair.Inputs.Lifetime, false); horizon.severity(s.match.Thresholds, s.now, true) != "" {
-		raise = s.raises.command(s.topic)
+		more = s.raises.of(s.topic)
 	}
-	adviseReset(t, raise, RewindCommand(s.group, s.losses), "read them")
+	adviseReset(t, more, RewindCommand(s.group, s.losses), "read them")
 }
 
 // adviseReset adds the commands that raise the retention and move the group. Either may be empty.
-func adviseReset(t *Text, raise, reset, purpose string) {
+func adviseReset(t *Text, more raise, reset, purpose string) {
 	const execute = "repeat the reset with --execute in place of --dry-run while the group is stopped:"
+	t.suggest(more, reset)
 	switch {
-	case raise != "" && reset != "":
-		t.Advice, t.Command = sentences(t.Advice, "This raises the retention and previews a reset. To "+purpose+", "+execute), raise+" && "+reset
+	case more.Shell != "" && reset != "":
+		t.Advice = sentences(t.Advice, "This raises the retention and previews a reset. To "+purpose+", "+execute)
 	case reset != "":
-		t.Advice, t.Command = sentences(t.Advice, "To "+purpose+", "+execute), reset
-	case raise != "":
-		t.Advice, t.Command = sentences(t.Advice, "To buy time:"), raise
+		t.Advice = sentences(t.Advice, "To "+purpose+", "+execute)
+	case more.Shell != "":
+		t.Advice = sentences(t.Advice, "To buy time:")
 	}
 }
 
 func (s *subject) explainExpiry(t *Text, c *condition) {
-	effect := "With auto.offset.reset=latest it will then skip its unread records; with earliest it reads the whole log again."
+	skipped := "its unread records"
 	if c.pair.Lag.Or(0) == 0 && c.pair.ExpiredUnread.Or(0) == 0 {
-		effect = "With auto.offset.reset=latest it will then skip what is written until it starts; with earliest it reads the whole log again."
+		skipped = "what is written until it starts"
 	}
-	raise := ""
+	effect := "skip " + skipped + "; with earliest it reads the whole log again."
+	var more raise
 	if s.retentionIsNear(c) {
 		effect += " Its unread records will also be deleted soon by " + s.limitsText(c.pair) + "."
-		raise = s.raises.command(s.topic)
+		more = s.raises.of(s.topic)
 	}
 	if c.risk == OffsetsExpire {
-		t.What = "Its committed offsets will expire (offsets.retention.minutes). " + effect
-		t.Advice, t.Command = "Raising the topic's retention does not help. Start a consumer, or save the offsets:", saveOffsetsCommand(s.group)
-		if raise != "" {
-			t.Advice, t.Command = "Raising the retention does not prevent the expiry. Start a consumer, or both raise it and save the offsets:", raise+" && "+t.Command
+		t.What = "Its committed offsets will expire (offsets.retention.minutes). With auto.offset.reset=latest it will then " + effect
+		t.Advice = "Raising the topic's retention does not help. Start a consumer, or save the offsets:"
+		if more.Shell != "" {
+			t.Advice = "Raising the retention does not prevent the expiry. Start a consumer, or both raise it and save the offsets:"
 		}
+		t.suggest(more, saveOffsetsCommand(s.group))
 		return
 	}
-	t.What = "Its committed offsets have expired. " + strings.Replace(effect, " then", "", 1)
+	t.What = "Its committed offsets have expired. With auto.offset.reset=latest it will " + effect
 	t.Advice = "Restore its offsets before it starts."
-	adviseReset(t, raise, s.restoreCommand(), "restore them")
+	adviseReset(t, more, s.restoreCommand(), "restore them")
 }
 
 // retentionIsNear reports whether retention, too, would raise an alert for the group of an expiry.

@@ -14,7 +14,7 @@ const (
 // keeps up swings between a loss and none. With a short retention it is a quarter of the warning threshold.
 const holdFor = 15 * minute
 
-// absentFactor times Input.Grace is how long an alert is remembered while its committed offsets are missing. That
+// absentFactor times Input.MaxAge is how long an alert is remembered while its committed offsets are missing. That
 // outlasts the ten polls for which the predictor remembers the pair.
 const absentFactor = 4
 
@@ -33,5 +33,5 @@ const tombstoneDivisor = 5
 // rateTolerance is how far a rate may be from the one in a text before the text changes.
 const rateTolerance = 0.2
 
-// maxMessage is in bytes. Some Prometheus services reject label values over 1,024.
-const maxMessage = 1000
+// MaxMessage is the length limit of a message in bytes. Some Prometheus services reject label values over 1,024.
+const MaxMessage = 1000

@@ -1,10 +1,15 @@
 // Package verdict decides, for each group and topic, how urgent it is, how much time is left, what will happen and
-// why. The metrics, the status page, the API and check all show its result. It has no clock and does no I/O.
+// why. The metrics, the status page, the API and check all show its result, and judge nothing themselves. It has no
+// clock and does no I/O.
+//
+// condition.go finds the risks of a pair and applies the thresholds, exemptions.go says which pairs do not alert,
+// alert.go decides when an alert starts and ends, and text.go writes its message.
 package verdict
 
 import (
 	"cmp"
 
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/model"
 )
@@ -46,6 +51,10 @@ type Text struct {
 	Advice string // ends with a colon if there is a Command
 	// Command is a shell command, or empty. It may cover other topics of the group.
 	Command string
+	// Strimzi is Command for a KafkaTopic, or empty if it changes no topic config.
+	Strimzi string
+	// Raise has the retention limits that Command sets, and 0 for one that it leaves alone.
+	Raise topicconfig.Limits
 }
 
 // Alert is a condition that raises the alert of that name in the compact rules.

@@ -6,8 +6,8 @@
 // Episodes take turns at rolling segments by size, by time, and less than once per retention.
 //
 // [Play] runs the plan as a discrete event simulation. After 1 to 1.3 retentions of history the
-// exporter starts to poll. It reads in the collector's order while time advances, and uses the
-// production poll step. After the last poll the simulation continues until each forecast can be
+// exporter starts to poll. It reads in the collector's order while time advances, and runs the
+// exporter's engine. After the last poll the simulation continues until each forecast can be
 // labelled with its outcome.
 //
 // Forecasts depend only on snapshots and timestamp lookups, and each component has its own random

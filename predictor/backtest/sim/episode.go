@@ -7,7 +7,8 @@ import (
 
 // Play simulates an episode and returns its polls, labelled with the true outcomes.
 func Play(p *Plan) *track.Track {
-	w, e := newWorld(p), newExporter(p)
+	w := newWorld(p)
+	e := newExporter(p, w)
 	w.advance(p.Start)
 	w.fallBehind()
 	w.polling = true

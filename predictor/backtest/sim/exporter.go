@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"kafka-retention-exporter/internal/poll"
+	"kafka-retention-exporter/internal/engine"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/predictor/backtest/track"
@@ -39,7 +39,7 @@ type exporter struct {
 	plan           *Plan
 	random         *rand.Rand
 	pred           *predictor.Predictor
-	polls          int64 // since the last start
+	engine         *engine.Engine
 	restarts       []model.Instant
 	restored       bool  // the last start used a state file
 	lostBefore     int64 // offsets counted lost before restarts without a state file
@@ -71,28 +71,32 @@ const (
 	clockTolerance = second // --clock.tolerance
 )
 
-func newExporter(p *Plan) *exporter {
+func newExporter(p *Plan, w *world) *exporter {
 	e := &exporter{Exporter: p.Exporter, plan: p, random: rand.New(rand.NewSource(p.seed(8))), restarts: p.Exporter.Restarts}
-	e.start()
+	e.start(w)
 	return e
 }
 
 // start resets the exporter to an empty state.
-func (e *exporter) start() {
+func (e *exporter) start(w *world) {
 	e.pred = predictor.New(predictor.Config{Poll: e.Poll, ClockTolerance: clockTolerance})
-	e.polls, e.last, e.lastPartitions, e.groups = 0, model.Partition{}, nil, nil
+	e.engine = engine.New(engine.Config{
+		Predictor: timedPredictor{e.pred, &e.took}, Lookup: w.lookup, Now: func() model.Instant { return e.clock(w) },
+		Interval: e.Poll, MaxAge: engine.MaxAge(e.Poll),
+	})
+	e.last, e.lastPartitions, e.groups = model.Partition{}, nil, nil
 	e.settings = map[model.BrokerID]model.Read[model.Settings]{}
 	e.sizedAt, e.followerReadAt, e.configAt, e.metaAt, e.oldestOf = 0, 0, 0, 0, -1
 	e.readSchedule, e.rereadStart = model.Attention{}, false
 }
 
 // restart simulates a process restart, with the state file if there is one.
-func (e *exporter) restart() {
-	before := e.pred.Memory()
-	e.start()
+func (e *exporter) restart(w *world) {
+	before := e.engine.Memory()
+	e.start(w)
 	e.restored = e.Remember
 	if e.Remember {
-		e.pred.Recall(before)
+		e.engine.Recall(before)
 		return
 	}
 	e.lostBefore, e.counter = e.lostBefore+e.counter, 0
@@ -109,7 +113,7 @@ func (e *exporter) spent() time.Duration {
 }
 
 // coldStart reports whether this is the first poll after a start without a state file.
-func (e *exporter) coldStart() bool { return e.polls == 1 && !e.restored }
+func (e *exporter) coldStart() bool { return e.engine.Last().Polls == 1 && !e.restored }
 
 // schedule adds jitter to the time of a poll.
 func (e *exporter) schedule(due model.Instant) model.Instant {
@@ -131,17 +135,14 @@ func (e *exporter) misses(at model.Instant) bool {
 func (e *exporter) poll(w *world) (p track.Poll, ok bool) {
 	if len(e.restarts) > 0 && w.now >= e.restarts[0] {
 		e.restarts = e.restarts[1:]
-		e.restart()
+		e.restart(w)
 	}
 	started := w.now
 	wait := e.random.Float64()
 	if w.down() {
 		return p, false
 	}
-	snap := e.read(w, wait)
-	step := poll.Step{Predictor: timedPredictor{e.pred, &e.took}, Lookup: w.lookup, Now: func() model.Instant { return e.clock(w) }}
-	report, _ := step.Run(context.Background(), snap, poll.Forecasts(e.pred, poll.Budget(e.polls, len(snap.Partitions))))
-	e.polls++
+	report := e.engine.Step(context.Background(), engine.Input{Snapshot: e.read(w, wait)}).Report
 	e.readSchedule = report.Attention
 	p = track.Poll{At: started, Fresh: e.coldStart(), Seen: e.baselineInputs(w)}
 	for _, f := range report.Pairs {
@@ -169,7 +170,7 @@ func (p timedPredictor) Report(now model.Instant) *predictor.Report {
 	return report
 }
 
-// lookup is a [poll.LookupFunc] that never fails.
+// lookup is a [engine.LookupFunc] that never fails.
 func (w *world) lookup(_ context.Context, now func() model.Instant, batch []model.TimeQuestion) ([]model.TimeAnswer, []model.Problem) {
 	results := make([]model.TimeAnswer, 0, len(batch))
 	for _, q := range batch {

@@ -19,7 +19,8 @@ func TestCheckTimingIsLearnedFromNeighbours(t *testing.T) {
 		}
 		p.Exporter = Exporter{Poll: p.Exporter.Poll, Jitter: p.Exporter.Jitter, Takes: p.Exporter.Takes}
 		p.Incidents = nil
-		w, e := newWorld(p), newExporter(p)
+		w := newWorld(p)
+		e := newExporter(p, w)
 		w.advance(p.Start)
 		e.onOffsetFetch = func(bool) {}
 		polls := func(until model.Instant) {
@@ -55,14 +56,15 @@ func TestClockSkewIsLearned(t *testing.T) {
 		p := Draw(family(t, "healthy"), Options{Seed: 3}, 0)
 		p.Exporter = Exporter{Poll: p.Exporter.Poll, Jitter: p.Exporter.Jitter, Takes: p.Exporter.Takes, Skew: off, Remember: true}
 		p.Incidents = nil
-		w, e := newWorld(p), newExporter(p)
+		w := newWorld(p)
+		e := newExporter(p, w)
 		w.advance(p.Start)
 		e.onOffsetFetch = func(bool) {}
 		for _, until := range []model.Millis{200, 220} {
 			for ; w.now < p.Start.Add(until*p.Check); w.advance(e.schedule(w.now.Add(e.Poll))) {
 				e.poll(w)
 			}
-			e.restart()
+			e.restart(w)
 		}
 		e.poll(w)
 		votes := votesOf(e)

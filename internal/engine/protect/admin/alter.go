@@ -17,19 +17,20 @@ import (
 	"kafka-retention-exporter/internal/connection/acl"
 	"kafka-retention-exporter/internal/connection/kafkaconn"
 	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 )
 
 // alterFunc sends an IncrementalAlterConfigs request.
 type alterFunc func(*kadm.Client, context.Context, []kadm.AlterConfig, ...string) (kadm.AlterConfigsResponses, error)
 
 // Alter implements protect.Cluster.
-func (c *Client) Alter(ctx context.Context, changes map[string]map[protect.Key]protect.Setting) map[string]error {
+func (c *Client) Alter(ctx context.Context, changes map[string]map[topicconfig.Key]topicconfig.Setting) map[string]error {
 	return c.alter(ctx, changes, (*kadm.Client).AlterTopicConfigs)
 }
 
 // alter uses a client of its own, which never retries and is closed on return, so no request stays queued. It knows
 // only a broker that has just responded, because a frozen one would make the change on waking.
-func (c *Client) alter(ctx context.Context, changes map[string]map[protect.Key]protect.Setting, request alterFunc) map[string]error {
+func (c *Client) alter(ctx context.Context, changes map[string]map[topicconfig.Key]topicconfig.Setting, request alterFunc) map[string]error {
 	options := []kgo.Opt{kgo.RequestRetries(0)}
 	if c.responsive != "" {
 		options = append(options, kgo.SeedBrokers(c.responsive))
@@ -62,10 +63,10 @@ func (c *Client) alter(ctx context.Context, changes map[string]map[protect.Key]p
 	return errs
 }
 
-func operations(settings map[protect.Key]protect.Setting) (configs []kadm.AlterConfig, err error) {
+func operations(settings map[topicconfig.Key]topicconfig.Setting) (configs []kadm.AlterConfig, err error) {
 	for _, key := range slices.Sorted(maps.Keys(settings)) {
 		switch setting := settings[key]; {
-		case !slices.Contains(protect.Keys(), key):
+		case !key.IsLimit():
 			return nil, fmt.Errorf("protect does not write %s", key)
 		case setting.Inherited():
 			configs = append(configs, kadm.AlterConfig{Op: kadm.DeleteConfig, Name: string(key)})

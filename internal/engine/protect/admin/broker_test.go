@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 
 	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
 	kafkatest "kafka-retention-exporter/test/kafka"
 	"kafka-retention-exporter/test/tier"
@@ -43,7 +44,7 @@ func TestOnRealBrokers(t *testing.T) {
 
 func testDefaults(t *testing.T, k *cluster) {
 	c, ctx := k.client(t, "state"), within(t, time.Minute)
-	type replicas = map[model.BrokerID]map[protect.Key]protect.Config
+	type replicas = map[model.BrokerID]map[topicconfig.Key]protect.Config
 	var got replicas
 	defer func() { t.Logf("last read: %+v", got) }()
 	await := func(what string, ages, sizes [3]int64, overridden bool) {
@@ -51,7 +52,7 @@ func testDefaults(t *testing.T, k *cluster) {
 		eventually(t, what, func() bool {
 			got = c.Describe(ctx, orders)["orders"].Replicas
 			for i := range 3 {
-				for key, inherited := range map[protect.Key]int64{protect.RetentionMs: ages[i], protect.RetentionBytes: sizes[i]} {
+				for key, inherited := range map[topicconfig.Key]int64{topicconfig.RetentionMs: ages[i], topicconfig.RetentionBytes: sizes[i]} {
 					config := got[model.BrokerID(i+1)][key]
 					if config.Default != inherited || overridden && config.Setting != override(9e9) || !overridden && (!config.Inherited() || config.Value != inherited) {
 						return false
@@ -61,8 +62,8 @@ func testDefaults(t *testing.T, k *cluster) {
 			return true
 		})
 	}
-	both := func(to protect.Setting) map[string]map[protect.Key]protect.Setting {
-		return map[string]map[protect.Key]protect.Setting{"orders": {protect.RetentionMs: to, protect.RetentionBytes: to}}
+	both := func(to topicconfig.Setting) map[string]map[topicconfig.Key]topicconfig.Setting {
+		return map[string]map[topicconfig.Key]topicconfig.Setting{"orders": {topicconfig.RetentionMs: to, topicconfig.RetentionBytes: to}}
 	}
 	setDefault := func(op kadm.IncrementalOp) {
 		altered, err := k.Admin().AlterBrokerConfigs(ctx, []kadm.AlterConfig{{Op: op, Name: "log.retention.ms", Value: new("12345678")}})
@@ -74,7 +75,7 @@ func testDefaults(t *testing.T, k *cluster) {
 	original := got
 	must(t, c.Alter(ctx, both(override(9e9)))["orders"])
 	await("the same defaults under an override", ages, sizes, true)
-	must(t, c.Alter(ctx, both(original[1][protect.RetentionMs].Setting))["orders"])
+	must(t, c.Alter(ctx, both(original[1][topicconfig.RetentionMs].Setting))["orders"])
 	await("inheritance", ages, sizes, false)
 	if !reflect.DeepEqual(got, original) {
 		t.Errorf("the sources were %+v", original)

@@ -15,12 +15,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/internal/connection/acl"
-	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/human"
 )
 
 // Validate returns the errors that Alter would, and changes nothing.
-func (c *Client) Validate(ctx context.Context, changes map[string]map[protect.Key]protect.Setting) map[string]error {
+func (c *Client) Validate(ctx context.Context, changes map[string]map[topicconfig.Key]topicconfig.Setting) map[string]error {
 	return c.alter(ctx, changes, (*kadm.Client).ValidateAlterTopicConfigs)
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
 )
 
@@ -22,18 +23,18 @@ func TestAlterSetsAndDeletesOnlyItsKeys(t *testing.T) {
 	k, ctx := newFake(t, kfake.SeedTopics(1, "orders"), kfake.AllowAutoTopicCreation()), within(t, time.Minute)
 	must(t, k.AlterTopic(ctx, "orders", map[string]string{"retention.bytes": "7", "cleanup.policy": "delete"}))
 	c := k.client(t, "state")
-	age := func() protect.Setting {
-		return c.Describe(ctx, orders)["orders"].Replicas[0][protect.RetentionMs].Setting
+	age := func() topicconfig.Setting {
+		return c.Describe(ctx, orders)["orders"].Replicas[0][topicconfig.RetentionMs].Setting
 	}
 	inherited := age()
-	must(t, c.Validate(ctx, change("orders", protect.RetentionMs, override(5)))["orders"])
-	errs := c.Alter(ctx, map[string]map[protect.Key]protect.Setting{"orders": {protect.RetentionMs: override(5), "segment.ms": override(5)}})
+	must(t, c.Validate(ctx, change("orders", topicconfig.RetentionMs, override(5)))["orders"])
+	errs := c.Alter(ctx, map[string]map[topicconfig.Key]topicconfig.Setting{"orders": {topicconfig.RetentionMs: override(5), "segment.ms": override(5)}})
 	wantError(t, errs["orders"], "protect does not write segment.ms")
 	if got := age(); got != inherited || !got.Inherited() {
 		t.Errorf("%+v after a validation and a refused change", got)
 	}
-	for _, want := range []protect.Setting{override(5), inherited} {
-		must(t, c.Alter(ctx, change("orders", protect.RetentionMs, want))["orders"])
+	for _, want := range []topicconfig.Setting{override(5), inherited} {
+		must(t, c.Alter(ctx, change("orders", topicconfig.RetentionMs, want))["orders"])
 		if got := age(); got != want {
 			t.Errorf("%+v, want %+v", got, want)
 		}
@@ -41,7 +42,7 @@ func TestAlterSetsAndDeletesOnlyItsKeys(t *testing.T) {
 	if configs := k.fake.TopicInfo("orders").Configs; len(configs) != 2 || *configs["retention.bytes"] != "7" {
 		t.Errorf("the overrides are %v", configs)
 	}
-	for _, err := range []error{c.Describe(ctx, []string{"absent"})["absent"].Err, c.Alter(ctx, change("absent", protect.RetentionMs, override(5)))["absent"]} {
+	for _, err := range []error{c.Describe(ctx, []string{"absent"})["absent"].Err, c.Alter(ctx, change("absent", topicconfig.RetentionMs, override(5)))["absent"]} {
 		if !errors.Is(err, protect.ErrNoTopic) || k.fake.TopicInfo("absent") != nil {
 			t.Errorf("got %v, or the topic was created", err)
 		}
@@ -79,7 +80,7 @@ func TestInheritedValue(t *testing.T) {
 		for key, value := range c.broker {
 			broker[key] = kmsg.DescribeConfigsResponseResourceConfig{Value: &value}
 		}
-		if got, err := inheritedValue(protect.RetentionMs, c.synonyms, broker); got != c.want || err != nil {
+		if got, err := inheritedValue(topicconfig.RetentionMs, c.synonyms, broker); got != c.want || err != nil {
 			t.Errorf("%s: %d, %v; want %d", name, got, err, c.want)
 		}
 	}
@@ -92,7 +93,7 @@ func TestRefusedAlterNamesTheCause(t *testing.T) {
 	} {
 		k := newFake(t, kfake.NumBrokers(1))
 		refuseAlter(k, code, "At most\na week.")
-		if err := k.client(t, "state").Alter(t.Context(), change("orders", protect.RetentionMs, override(5)))["orders"]; err == nil || err.Error() != want {
+		if err := k.client(t, "state").Alter(t.Context(), change("orders", topicconfig.RetentionMs, override(5)))["orders"]; err == nil || err.Error() != want {
 			t.Errorf("got %v, want %s", err, want)
 		}
 	}
@@ -108,16 +109,16 @@ func TestEqualChangesShareARequest(t *testing.T) {
 		}
 	})
 	want := map[string]int64{"a": 5, "absent": 5, "b": 6, "c": 5, "d": 6}
-	changes := map[string]map[protect.Key]protect.Setting{}
+	changes := map[string]map[topicconfig.Key]topicconfig.Setting{}
 	for topic, value := range want {
-		changes[topic] = map[protect.Key]protect.Setting{protect.RetentionMs: override(value)}
+		changes[topic] = map[topicconfig.Key]topicconfig.Setting{topicconfig.RetentionMs: override(value)}
 	}
 	c := k.client(t, "state")
 	if errs := c.Alter(ctx, changes); len(errs) != 1 || !errors.Is(errs["absent"], protect.ErrNoTopic) || requests.Load() != 2 {
 		t.Errorf("%d requests, want 2; %v", requests.Load(), errs)
 	}
 	for topic, d := range c.Describe(ctx, []string{"a", "b", "c", "d"}) {
-		if got := d.Replicas[0][protect.RetentionMs].Setting; got != override(want[topic]) {
+		if got := d.Replicas[0][topicconfig.RetentionMs].Setting; got != override(want[topic]) {
 			t.Errorf("%s has %+v, want %d", topic, got, want[topic])
 		}
 	}
@@ -136,9 +137,9 @@ func TestAlterIsNotSentAgainOrLate(t *testing.T) {
 		}
 		return nil, errors.New("closes the connection"), true
 	})
-	wantError(t, c.Alter(ctx, change("a", protect.RetentionMs, override(5)))["a"], "the request failed")
-	changes := change("a", protect.RetentionMs, override(5))
-	changes["b"] = change("b", protect.RetentionMs, override(6))["b"]
+	wantError(t, c.Alter(ctx, change("a", topicconfig.RetentionMs, override(5)))["a"], "the request failed")
+	changes := change("a", topicconfig.RetentionMs, override(5))
+	changes["b"] = change("b", topicconfig.RetentionMs, override(6))["b"]
 	if errs := c.Alter(ctx, changes); len(errs) != 2 || requests.Load() != 2 {
 		t.Errorf("%d requests, want one per call; %v", requests.Load(), errs)
 	}
@@ -162,7 +163,7 @@ func TestFrozenBrokerIsLeftOut(t *testing.T) {
 		t.Errorf("%+v", d)
 	}
 	for range 4 { // kgo would take each broker in turn
-		must(t, c.Alter(ctx, change("orders", protect.RetentionMs, override(5)))["orders"])
+		must(t, c.Alter(ctx, change("orders", topicconfig.RetentionMs, override(5)))["orders"])
 	}
 	_, err := c.LogDirs(ctx, orders)
 	wantError(t, err, "broker 0: no response in time")

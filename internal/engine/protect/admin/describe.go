@@ -15,6 +15,7 @@ import (
 
 	"kafka-retention-exporter/internal/connection/acl"
 	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
 )
 
@@ -25,17 +26,17 @@ type brokerDefault struct {
 }
 
 // brokerDefaults are in order of precedence.
-var brokerDefaults = map[protect.Key][]brokerDefault{
-	protect.RetentionMs: {
+var brokerDefaults = map[topicconfig.Key][]brokerDefault{
+	topicconfig.RetentionMs: {
 		{"log.retention.ms", 1},
 		{"log.retention.minutes", time.Minute.Milliseconds()},
 		{"log.retention.hours", time.Hour.Milliseconds()},
 	},
-	protect.RetentionBytes: {{"log.retention.bytes", 1}},
+	topicconfig.RetentionBytes: {{"log.retention.bytes", 1}},
 }
 
 // builtInDefaults apply if a broker has none of brokerDefaults.
-var builtInDefaults = map[protect.Key]int64{protect.RetentionMs: (7 * 24 * time.Hour).Milliseconds(), protect.RetentionBytes: -1}
+var builtInDefaults = map[topicconfig.Key]int64{topicconfig.RetentionMs: (7 * 24 * time.Hour).Milliseconds(), topicconfig.RetentionBytes: -1}
 
 // Describe implements protect.Cluster.
 func (c *Client) Describe(ctx context.Context, topics []string) map[string]protect.Description {
@@ -47,7 +48,7 @@ func (c *Client) Describe(ctx context.Context, topics []string) map[string]prote
 			out[topic] = protect.Description{Err: err}
 			continue
 		}
-		d := protect.Description{ID: m.topics[topic].TopicID, Replicas: map[model.BrokerID]map[protect.Key]protect.Config{}}
+		d := protect.Description{ID: m.topics[topic].TopicID, Replicas: map[model.BrokerID]map[topicconfig.Key]protect.Config{}}
 		var first error
 		for _, broker := range slices.Sorted(maps.Keys(replies)) {
 			if hosted[broker][topic] == nil {
@@ -87,7 +88,7 @@ func (m metadata) identified(name string) error {
 func configsRequest(broker int32, partitions map[string][]int32) kmsg.Request {
 	own := kmsg.DescribeConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: strconv.Itoa(int(broker))}
 	var keys []string
-	for _, key := range protect.Keys() {
+	for _, key := range topicconfig.Keys() {
 		keys = append(keys, string(key))
 		for _, d := range brokerDefaults[key] {
 			own.ConfigNames = append(own.ConfigNames, d.name)
@@ -122,7 +123,7 @@ func configsOf(response *kmsg.DescribeConfigsResponse, topic string, needs acl.A
 
 // limitsOf fails without the broker's configs even where the topic inherits, so that no raise is made whose restore
 // could not be judged.
-func limitsOf(r *reply[*kmsg.DescribeConfigsResponse], topic string) (map[protect.Key]protect.Config, error) {
+func limitsOf(r *reply[*kmsg.DescribeConfigsResponse], topic string) (map[topicconfig.Key]protect.Config, error) {
 	if r.err != nil {
 		return nil, r.err
 	}
@@ -131,13 +132,13 @@ func limitsOf(r *reply[*kmsg.DescribeConfigsResponse], topic string) (map[protec
 	if err := cmp.Or(err, brokerErr); err != nil {
 		return nil, err
 	}
-	out := map[protect.Key]protect.Config{}
-	for _, key := range protect.Keys() {
+	out := map[topicconfig.Key]protect.Config{}
+	for _, key := range topicconfig.Keys() {
 		config, present := own[string(key)]
 		if !present || config.Source == kmsg.ConfigSourceUnknown {
 			return nil, fmt.Errorf("the broker does not report %s with its source", key)
 		}
-		limit := protect.Config{Setting: protect.Setting{Source: model.ConfigSource(config.Source)}}
+		limit := protect.Config{Setting: topicconfig.Setting{Source: model.ConfigSource(config.Source)}}
 		limit.Value, err = strconv.ParseInt(*config.Value, 10, 64)
 		if limit.Default = limit.Value; err == nil && !limit.Inherited() {
 			limit.Default, err = inheritedValue(key, config.ConfigSynonyms, broker)
@@ -151,7 +152,7 @@ func limitsOf(r *reply[*kmsg.DescribeConfigsResponse], topic string) (map[protec
 }
 
 // inheritedValue returns what a key would be without its override.
-func inheritedValue(key protect.Key, synonyms []kmsg.DescribeConfigsResponseResourceConfigConfigSynonym, broker configs) (int64, error) {
+func inheritedValue(key topicconfig.Key, synonyms []kmsg.DescribeConfigsResponseResourceConfigConfigSynonym, broker configs) (int64, error) {
 	for _, d := range brokerDefaults[key] {
 		text := broker[d.name].Value
 		for _, s := range slices.Backward(synonyms) { // the first takes precedence

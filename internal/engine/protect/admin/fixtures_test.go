@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/internal/connection/kafkaconn"
-	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
 	kafkatest "kafka-retention-exporter/test/kafka"
 )
@@ -129,10 +129,10 @@ func awaitLoad(t *testing.T, c *Client, want map[string]string) {
 
 func one(key, value string) map[string][]byte { return map[string][]byte{key: []byte(value)} }
 
-func override(value int64) protect.Setting {
-	return protect.Setting{Value: value, Source: model.SourceTopic}
+func override(value int64) topicconfig.Setting {
+	return topicconfig.Setting{Value: value, Source: model.SourceTopic}
 }
 
-func change(topic string, key protect.Key, to protect.Setting) map[string]map[protect.Key]protect.Setting {
-	return map[string]map[protect.Key]protect.Setting{topic: {key: to}}
+func change(topic string, key topicconfig.Key, to topicconfig.Setting) map[string]map[topicconfig.Key]topicconfig.Setting {
+	return map[string]map[topicconfig.Key]topicconfig.Setting{topic: {key: to}}
 }

@@ -16,6 +16,7 @@ import (
 
 	"kafka-retention-exporter/internal/connection/acl"
 	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	kafkatest "kafka-retention-exporter/test/kafka"
 )
 
@@ -262,7 +263,7 @@ func TestErrorsHaveNoAddress(t *testing.T) {
 	c, ctx := k.client(t, "state"), within(t, time.Minute)
 	_, loadErr := c.Load(ctx)
 	_, dirsErr := c.LogDirs(ctx, []string{"orders"})
-	alterErr := c.Alter(ctx, change("orders", protect.RetentionMs, override(1)))["orders"]
+	alterErr := c.Alter(ctx, change("orders", topicconfig.RetentionMs, override(1)))["orders"]
 	for _, err := range []error{loadErr, dirsErr, alterErr, c.Describe(ctx, []string{"orders"})["orders"].Err} {
 		if err == nil || err.Error() != "the request failed (refused)" {
 			t.Errorf("got %v", err)

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/internal/engine/protect/policy"
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
 )
 
@@ -31,7 +32,7 @@ func with(old, replacement string) string { return strings.Replace(minimal, old,
 func TestDefaults(t *testing.T) {
 	p := decode(t, minimal)
 	want := &policy.Policy{StateTopic: "_retention_protect", DryRun: true, MinFree: 0.2, Rules: []policy.Rule{{
-		Topic: p.Rules[0].Topic, Group: p.Rules[0].Group, MaxAge: 72 * hour, MaxDuration: 24 * hour, Page: true, ReleaseAfter: hour / 4,
+		Topic: p.Rules[0].Topic, Group: p.Rules[0].Group, Caps: topicconfig.Limits{Age: 72 * hour}, MaxDuration: 24 * hour, Page: true, ReleaseAfter: hour / 4,
 	}}}
 	if !reflect.DeepEqual(p, want) {
 		t.Errorf("got %+v, want %+v", p, want)
@@ -47,7 +48,7 @@ func TestExample(t *testing.T) {
 	if got == nil || !p.DryRun {
 		t.Fatalf("rule %v, dry run %v", got, p.DryRun)
 	}
-	want := policy.Rule{Topic: got.Topic, Group: got.Group, MaxAge: 72 * hour, MaxSize: 50e9, MaxDuration: 36 * hour, Lead: 2 * hour, ReleaseAfter: hour / 2}
+	want := policy.Rule{Topic: got.Topic, Group: got.Group, Caps: topicconfig.Limits{Age: 72 * hour, Size: 50e9}, MaxDuration: 36 * hour, Lead: 2 * hour, ReleaseAfter: hour / 2}
 	if *got != want {
 		t.Errorf("got %+v, want %+v", *got, want)
 	}
@@ -172,8 +173,8 @@ func FuzzPolicy(f *testing.F) {
 			t.Errorf("accepted %+v", p)
 		}
 		for _, r := range p.Rules {
-			caps := model.Settings{RetentionMs: r.MaxAge, RetentionBytes: r.MaxSize}.Normalized()
-			bounded := caps.RetentionMs >= 0 && caps.RetentionBytes >= 0 && (r.MaxAge > 0 || r.MaxSize > 0) && r.MaxDuration > 0
+			caps := model.Settings{RetentionMs: r.Caps.Age, RetentionBytes: r.Caps.Size}.Normalized()
+			bounded := caps.RetentionMs >= 0 && caps.RetentionBytes >= 0 && (r.Caps.Age > 0 || r.Caps.Size > 0) && r.MaxDuration > 0
 			if !bounded || r.Topic == nil || r.Group == nil || r.Lead < 0 || r.ReleaseAfter <= 0 {
 				t.Errorf("accepted %+v", r)
 			}

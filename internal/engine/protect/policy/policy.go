@@ -4,6 +4,7 @@ package policy
 import (
 	"regexp"
 
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
 )
 
@@ -20,9 +21,8 @@ type Policy struct {
 type Rule struct {
 	// Topic and Group match whole names.
 	Topic, Group *regexp.Regexp
-	// MaxAge and MaxSize cap retention.ms and retention.bytes. They are 0 if not set.
-	MaxAge      model.Millis
-	MaxSize     model.Bytes
+	// Caps are the highest limits to write. One that is not set is 0.
+	Caps        topicconfig.Limits
 	MaxDuration model.Millis
 	// Page is false if a protected group pages only when its protection is about to end.
 	Page bool

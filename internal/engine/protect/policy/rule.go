@@ -42,9 +42,9 @@ func readRule(entry *yaml.Node) (Rule, error) {
 		case "group":
 			r.Group, err = readNames(f.Value)
 		case "max_retention_ms":
-			r.MaxAge, err = read(f.Value, ageCap)
+			r.Caps.Age, err = read(f.Value, ageCap)
 		case "max_retention_bytes":
-			r.MaxSize, err = read(f.Value, sizeCap)
+			r.Caps.Size, err = read(f.Value, sizeCap)
 		case "max_duration":
 			r.MaxDuration, err = read(f.Value, duration)
 		case "page":
@@ -73,7 +73,7 @@ func (r *Rule) missing() string {
 		return "topic; add one, or topic: '.*' for all"
 	case r.Group == nil:
 		return "group; add one, or group: '.*' for all"
-	case r.MaxAge == 0 && r.MaxSize == 0:
+	case r.Caps.Age == 0 && r.Caps.Size == 0:
 		return "cap; add max_retention_ms, max_retention_bytes or both"
 	case r.MaxDuration == 0:
 		return "max_duration; add how long an extension may last, such as max_duration: 3d"

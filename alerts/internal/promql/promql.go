@@ -1,0 +1,28 @@
+// Package promql holds what the compact and the full rule set share: durations, and the labels of exporter replicas.
+package promql
+
+import (
+	"strings"
+	"time"
+)
+
+// ScrapeGap bridges one failed scrape, which would restart an alert's pending period.
+const ScrapeGap = 2 * time.Minute
+
+// Replica lists the labels that differ between exporter replicas, or between a pod and its
+// replacement. It includes Kubernetes pod labels that are commonly mapped onto targets.
+const Replica = "instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, " +
+	"statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart"
+
+// Merged aggregates expr across exporter replicas and any further labels.
+func Merged(operator, expr string, labels ...string) string {
+	return operator + " without (" + strings.Join(append([]string{Replica}, labels...), ", ") + ") (" + expr + ")"
+}
+
+// LastExtended matches for a day after the last report of any instance of protect, if that counted an extension.
+// The last count of each instance would not do: one that is replaced during an extension ends above 0.
+func (s Scale) LastExtended() string {
+	step := Duration(max(time.Second, s.Scaled(time.Minute).Truncate(time.Second)))
+	counts := Merged("max", "last_over_time(kafka_retention_protect_extensions["+step+"])")
+	return "last_over_time(" + counts + "[" + Duration(s.Window(24*time.Hour)) + ":" + step + "]) > 0"
+}

@@ -1,0 +1,88 @@
+package verdict
+
+import (
+	"kafka-retention-exporter/internal/engine/topicconfig"
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
+	"kafka-retention-exporter/predictor"
+)
+
+// raise is a suggestion to keep a topic's records for longer. The zero value is none.
+type raise struct {
+	topicconfig.Command
+	limits topicconfig.Limits
+}
+
+// suggest sets the command of t to a raise and what follows it. Either may be empty.
+func (t *Text) suggest(r raise, then string) {
+	command := r.Then(then)
+	t.Command, t.Strimzi, t.Raise = command.Shell, command.Strimzi, r.limits
+}
+
+// SuggestedLimits has an entry for each topic with an alert that a higher retention would postpone: the limits that
+// the alerts' commands set, or 0.
+func SuggestedLimits(verdicts []Verdict) map[string]topicconfig.Limits {
+	byTopic := map[string]topicconfig.Limits{}
+	for i := range verdicts {
+		v := &verdicts[i]
+		for j := range v.Alerts {
+			if a := &v.Alerts[j]; a.concernsRetention() || a.Text.Raise != (topicconfig.Limits{}) {
+				byTopic[v.Topic] = a.Text.Raise.Longest(byTopic[v.Topic])
+			}
+		}
+	}
+	return byTopic
+}
+
+// retentionRaises suggests one retention for each topic, so that one alert's command does not undo another's.
+type retentionRaises struct {
+	*evaluation
+	needs     map[string]topicNeed // built at the first use
+	suggested map[string]raise
+}
+
+// topicNeed is a topic's shortest limits, and the used ratio to cover, in terms of the default threshold.
+type topicNeed struct {
+	limits topicconfig.Limits
+	used   float64
+}
+
+// of returns the zero value if the topic has no known limit.
+func (r *retentionRaises) of(name string) raise {
+	if r.needs == nil {
+		r.collect()
+	}
+	suggestion, done := r.suggested[name]
+	if need, watched := r.needs[name]; watched && !done {
+		topic := r.snapshot.Topics[name]
+		longest, _ := topicconfig.LongestOf(topic)
+		if limits := need.limits.Raised(need.used, longest); limits != (topicconfig.Limits{}) {
+			suggestion = raise{topicconfig.SetLimits(name, topic, limits.Entries()...), limits}
+		}
+		r.suggested[name] = suggestion
+	}
+	return suggestion
+}
+
+func (r *retentionRaises) collect() {
+	r.needs, r.suggested = map[string]topicNeed{}, map[string]raise{}
+	lowest := r.settings.LowestUsed()
+	for _, f := range r.report.All() {
+		need, seen := r.needs[f.Key.Topic]
+		if !seen {
+			need = topicNeed{limitsOf(f), 1}
+		}
+		need.limits = need.limits.Shortest(limitsOf(f))
+		if used := f.Used.Or(0); StatusOf(f).Expected() {
+			need.used = max(need.used, used)
+			if lowest < threshold.WarnUsed && used > usedMargin*lowest {
+				need.used = max(need.used, used*threshold.WarnUsed/r.settings.For(f.Key.Group, f.Key.Topic).Used)
+			}
+		}
+		r.needs[f.Key.Topic] = need
+	}
+}
+
+// limitsOf returns the limits that delete a pair's records.
+func limitsOf(f *predictor.Forecast) topicconfig.Limits {
+	return topicconfig.Limits{Age: f.Inputs.RetentionMs.Or(topicconfig.Unlimited), Size: f.Inputs.RetentionBytes.Or(topicconfig.Unlimited)}
+}

@@ -1,0 +1,63 @@
+package verdict
+
+import (
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+// StatusNote explains why a group is not expected to read a partition.
+type StatusNote struct {
+	Text string
+	// Command removes the obsolete offsets, and Condition says when to run it. Both may be empty.
+	Condition, Command string
+	// Preview is a read-only command that shows the offsets. Kafka has no dry run for Command.
+	Preview string
+}
+
+// NoteOn returns the note on a pair's status. It is empty for active and stopped pairs, unless their
+// offsets are stale.
+func NoteOn(f *predictor.Forecast) StatusNote {
+	tool, topicOption := "kafka-consumer-groups.sh", "--topic "
+	switch f.Inputs.GroupKind {
+	case model.KindShare:
+		tool = "kafka-share-groups.sh"
+	case model.KindStreams:
+		tool, topicOption = "kafka-streams-groups.sh", "--input-topic "
+	default:
+	}
+	command := func(action string) string {
+		return tool + ` --bootstrap-server "$BOOTSTRAP" ` + action + " --group " + human.ShellQuote(f.Key.Group)
+	}
+	switch StatusOf(f) {
+	case predictor.StatusAbandoned:
+		return StatusNote{
+			Text: "The group is probably abandoned: it was below a log start when first seen or a new group id has replaced it, and it has had no member and no new offset since. " +
+				"A consumer that crashes at every start looks the same, so delete the group only if it is retired.",
+			Condition: "If the group is retired", Command: command("--delete"), Preview: command("--describe"),
+		}
+	case predictor.StatusLeft:
+		return StatusNote{
+			Text:      "The group goes on without this topic: its consumer has died or was removed.",
+			Condition: "Find that consumer, and only if it is retired", Command: command("--delete-offsets " + topicOption + human.ShellWord(f.Key.Topic)), Preview: command("--describe"),
+		}
+	case predictor.StatusNeverCommitted:
+		return StatusNote{Text: "The group has never committed an offset on this partition."}
+	case predictor.StatusRemainder:
+		return StatusNote{Text: "Only a few offsets at the end of an idle log are unread, probably transaction markers or aborted records."}
+	}
+	return StatusNote{Text: staleNote(f)}
+}
+
+// staleNote is empty unless the pair's offset is from a stale external source.
+func staleNote(f *predictor.Forecast) string {
+	age, stale := f.StaleAge.Get()
+	if !stale {
+		return ""
+	}
+	text := "Its offsets are " + human.Duration(age) + " old: the consumer has stopped, or the source of the offsets is itself broken."
+	if f.Lag.Or(0) > f.Inputs.End.Or(0)-f.Inputs.LogStart.Or(0) {
+		text += " The log start has passed them. That counts as a loss only once the source confirms them."
+	}
+	return text
+}

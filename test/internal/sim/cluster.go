@@ -1,0 +1,220 @@
+package sim
+
+import (
+	"slices"
+	"sort"
+
+	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/topicconfig"
+	"kafka-retention-exporter/model"
+)
+
+const (
+	recordBytes = 500
+	brokerCount = 3
+)
+
+// Scale is the timing of a run.
+type Scale struct {
+	Retention model.Millis // the default of retention.ms
+	Poll      model.Millis
+	Tick      model.Millis // between two batches, and between two commits
+	Check     model.Millis // between two retention checks; also file.delete.delay.ms
+	Segment   model.Millis // the default of segment.ms
+	Configs   model.Millis // between two reads of the configs by the collector
+	Rate      float64      // records per second and partition of a new topic
+}
+
+// Cluster is three brokers with their topics and clients.
+type Cluster struct {
+	Scale
+	Clock
+
+	Brokers          []*Broker
+	Topics           []*Topic
+	Consumers        []*Consumer
+	OffsetsRetention model.Millis
+	// Configured, if set, is called after each config change of a topic.
+	Configured func(*Topic)
+
+	defaults Overrides
+	created  byte // topics so far
+}
+
+// Broker is one with a single log dir.
+type Broker struct {
+	ID   model.BrokerID
+	Down bool
+	// Other is the disk space that something other than the topics takes.
+	Total, Other model.Bytes
+	// Lag is how long it takes to show a config change.
+	Lag model.Millis
+
+	deleting model.Bytes // awaits file.delete.delay.ms
+}
+
+// Topic has the configs that it has had, the latest last.
+type Topic struct {
+	Name       string
+	Rate       float64 // records per second and partition
+	Segment    model.Millis
+	Partitions []*Partition
+	Versions   []*Version
+}
+
+// Partition has one log, which all its replicas share.
+type Partition struct {
+	Key      model.PartitionKey
+	Replicas []model.BrokerID
+	// Plain is the log as it would be without protect.
+	Log, Plain *model.Log
+
+	batches []model.Stamped
+	owed    float64 // a fraction of a record
+	leader  model.BrokerID
+	epoch   int32
+}
+
+// New returns a cluster without topics, one and a half retentions before Epoch.
+func New(s Scale) *Cluster {
+	c := &Cluster{
+		Scale: s, Clock: Clock{Now: Epoch.Add(-s.Retention * 3 / 2)}, OffsetsRetention: 100 * Day,
+		defaults: Overrides{topicconfig.RetentionMs: int64(s.Retention), topicconfig.RetentionBytes: topicconfig.Unlimited},
+	}
+	for id := range model.BrokerID(brokerCount) {
+		c.Brokers = append(c.Brokers, &Broker{ID: id, Total: 100 << 30, Lag: 20 * model.Millis(id+1)})
+	}
+	c.Every(c.Tick, c.work)
+	c.After(c.Tick/3, func() { c.Every(c.Check, c.deleteSegments) })
+	return c
+}
+
+// Topic returns the topic of that name, or nil.
+func (c *Cluster) Topic(name string) *Topic {
+	if i := slices.IndexFunc(c.Topics, func(t *Topic) bool { return t.Name == name }); i >= 0 {
+		return c.Topics[i]
+	}
+	return nil
+}
+
+// AddTopic creates a topic with two replicas of each partition, and the Rate and Segment of the cluster.
+func (c *Cluster) AddTopic(name string, partitions int, overrides Overrides) *Topic {
+	t := &Topic{Name: name, Rate: c.Rate, Segment: c.Segment}
+	for i := range partitions {
+		first := len(c.Topics) + i
+		t.Partitions = append(t.Partitions, &Partition{
+			Key:      model.PartitionKey{Topic: name, Partition: int32(i)},
+			Replicas: []model.BrokerID{model.BrokerID(first % brokerCount), model.BrokerID((first + 1) % brokerCount)},
+		})
+	}
+	c.Topics = append(c.Topics, t)
+	c.Create(t, overrides)
+	return t
+}
+
+// Create gives a topic a new ID and empty logs, and removes its committed offsets.
+func (c *Cluster) Create(t *Topic, overrides Overrides) {
+	c.created++
+	c.Logf("%s is created with %v", t.Name, overrides)
+	for _, p := range t.Partitions {
+		p.Log, p.Plain, p.batches = model.NewLog(model.Settings{}, c.Now), model.NewLog(model.Settings{}, c.Now), nil
+	}
+	for _, consumer := range c.Consumers {
+		if consumer.Topic == t {
+			consumer.Offsets = nil
+		}
+	}
+	c.configure(t, Version{ID: model.TopicID{1, c.created}, Overrides: overrides, Original: overrides, Foreign: true})
+}
+
+// work produces and consumes for one tick.
+func (c *Cluster) work() {
+	seconds := c.Tick.Duration().Seconds()
+	for _, t := range c.Topics {
+		for _, p := range t.Partitions {
+			c.elect(p)
+			p.owed += t.Rate * seconds
+			if n := model.Offset(p.owed); n > 0 {
+				p.owed -= float64(n)
+				c.produce(p, n)
+			}
+		}
+	}
+	for _, consumer := range c.Consumers {
+		if consumer.Running {
+			consumer.consume(seconds)
+		} else {
+			c.expire(consumer)
+		}
+	}
+}
+
+func (c *Cluster) elect(p *Partition) {
+	first := p.Replicas[slices.IndexFunc(p.Replicas, func(id model.BrokerID) bool { return !c.Brokers[id].Down })]
+	if p.leader != first {
+		p.leader = first
+		p.epoch++
+	}
+}
+
+func (c *Cluster) produce(p *Partition, n model.Offset) {
+	base := p.Log.End()
+	p.batches = append(p.batches, model.Stamped{Offset: base, Stamp: c.Now, Found: true})
+	for _, log := range []*model.Log{p.Log, p.Plain} {
+		err := log.Append(c.Now, model.Batch{Base: base, Last: base + n - 1, Size: model.Bytes(n) * recordBytes, MaxStamp: c.Now, Stamped: true})
+		if err != nil {
+			panic(err) // the batch follows the log end
+		}
+		log.SetHighWatermark(log.End())
+	}
+}
+
+// firstSince is a timestamp lookup.
+func (p *Partition) firstSince(log *model.Log, at model.Instant) model.Stamped {
+	i := sort.Search(len(p.batches), func(i int) bool { return p.batches[i].Offset >= log.Start() && p.batches[i].Stamp >= at })
+	if i == len(p.batches) {
+		return model.Stamped{}
+	}
+	return p.batches[i]
+}
+
+// deleteSegments is a retention check of all brokers.
+func (c *Cluster) deleteSegments() {
+	for _, b := range c.Brokers {
+		b.deleting = 0
+	}
+	for _, t := range c.Topics {
+		for _, p := range t.Partitions {
+			p.Plain.Pass(c.Now)
+			freed := p.Log.Pass(c.Now).Freed
+			for _, id := range p.Replicas {
+				c.Brokers[id].deleting += freed
+			}
+		}
+	}
+}
+
+// LogDir describes a broker's log dir, with the sizes of all its replicas.
+func (c *Cluster) LogDir(b *Broker) protect.LogDir {
+	dir := protect.LogDir{
+		Broker: b.ID, Host: string(rune('a' + b.ID)), Path: "/data", Total: b.Total, Usable: b.Total - b.Other - b.deleting,
+		Sizes: map[model.PartitionKey]model.Bytes{},
+	}
+	for _, t := range c.Topics {
+		for _, p := range t.Partitions {
+			if slices.Contains(p.Replicas, b.ID) {
+				dir.Sizes[p.Key] = p.Log.Size()
+				dir.Usable -= p.Log.Size()
+			}
+		}
+	}
+	dir.Usable = max(0, dir.Usable)
+	return dir
+}
+
+// LeaveFree fills or empties a broker's disk.
+func (c *Cluster) LeaveFree(b *Broker, share float64) {
+	c.Logf("broker %d has %.0f %% free", b.ID, 100*share)
+	b.Other = 0
+	b.Other = max(0, c.LogDir(b).Usable-model.Bytes(share*float64(b.Total)))
+}

@@ -1,0 +1,167 @@
+package sim
+
+import (
+	"context"
+	"slices"
+
+	"kafka-retention-exporter/internal/engine"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+// Gaps are what a poll fails to read.
+type Gaps struct {
+	Topic *Topic // its offsets and sizes
+	Group string // its committed offsets
+	// Unlisted is set if that group is not listed either.
+	Unlisted bool
+}
+
+// Collector stands in for package collector.
+type Collector struct {
+	Cluster *Cluster
+	// Now is the exporter's clock.
+	Now func() model.Instant
+	// Plain is set if it watches the cluster as it would be without protect.
+	Plain bool
+
+	last model.Snapshot
+}
+
+// NewEngine returns an engine that is set up as that of a running exporter.
+func (c *Collector) NewEngine() *engine.Engine {
+	poll := c.Cluster.Poll
+	forecasts := predictor.New(predictor.Config{Poll: poll, ClockTolerance: Second, PackReports: true, BackgroundLookups: engine.BackgroundLookups})
+	return engine.New(engine.Config{Predictor: forecasts, Lookup: c.lookUp, Now: c.Now, Interval: poll, MaxAge: engine.MaxAge(poll)})
+}
+
+func (c *Collector) logOf(p *Partition) *model.Log {
+	if c.Plain {
+		return p.Plain
+	}
+	return p.Log
+}
+
+func (c *Collector) lookUp(_ context.Context, now func() model.Instant, batch []model.TimeQuestion) (out []model.TimeAnswer, _ []model.Problem) {
+	for _, q := range batch {
+		p := c.Cluster.Topic(q.Key.Topic).Partitions[q.Key.Partition]
+		out = append(out, model.TimeAnswer{TimeQuestion: q, Stamped: p.firstSince(c.logOf(p), q.At), Asked: now()})
+	}
+	return out, nil
+}
+
+// Sample reads the offsets of some pairs between two polls.
+func (c *Collector) Sample(pairs []model.PairKey) (samples []model.OffsetSample) {
+	for _, consumer := range c.Cluster.Consumers {
+		for i, offset := range consumer.Offsets {
+			p := consumer.Topic.Partitions[i]
+			if key := (model.PairKey{Group: consumer.Group, PartitionKey: p.Key}); !consumer.Expired && slices.Contains(pairs, key) {
+				samples = append(samples, model.OffsetSample{Key: key, At: c.Now(), LogStart: p.Log.Start(), Committed: offset, End: p.Log.End()})
+			}
+		}
+	}
+	return samples
+}
+
+// Poll reads the cluster. What is missing keeps its last reading.
+func (c *Collector) Poll(missing Gaps) *model.Snapshot {
+	cluster, now := c.Cluster, c.Now()
+	s := &model.Snapshot{
+		Started: now, At: now, Reached: true, Brokers: map[model.BrokerID]model.Broker{}, Topics: map[string]model.Topic{},
+		Partitions: map[model.PartitionKey]model.Partition{}, Groups: map[string]model.Group{},
+	}
+	settings := model.BrokerSettings{CheckInterval: cluster.Check, OffsetsRetention: cluster.OffsetsRetention, OffsetsCheck: cluster.Tick}
+	dirs := map[string]model.Volume{"/data": {}}
+	for _, b := range cluster.Brokers {
+		if !b.Down {
+			s.Brokers[b.ID] = model.Broker{ID: b.ID, Up: true, LastAnswer: model.ReadAt(struct{}{}, now), Settings: model.ReadAt(settings, now), Dirs: dirs}
+		}
+	}
+	for _, t := range cluster.Topics {
+		s.Topics[t.Name] = c.readTopic(t)
+		for _, p := range t.Partitions {
+			s.Partitions[p.Key] = c.readPartition(t, p, missing.Topic != t)
+		}
+	}
+	for _, consumer := range cluster.Consumers {
+		readConsumer(s, consumer)
+	}
+	if missing.Group != "" {
+		c.failGroup(s, missing)
+	}
+	s.GroupsSeen = len(s.Groups)
+	c.last = *s
+	return s
+}
+
+func (c *Collector) readTopic(t *Topic) model.Topic {
+	v, last := t.Config(), c.last.Topics[t.Name]
+	out := model.Topic{Name: t.Name, ID: v.ID, Partitions: int32(len(t.Partitions)), Settings: map[model.BrokerID]model.Read[model.Settings]{}}
+	for _, p := range t.Partitions {
+		read := last.Settings[p.leader]
+		if _, fresh := read.FreshSince(c.Now().Add(-c.Cluster.Configs)); !fresh || c.Plain || last.ID != v.ID {
+			read = model.ReadAt(c.logOf(p).Settings(), c.Now())
+		}
+		out.Settings[p.leader] = read
+	}
+	return out
+}
+
+func (c *Collector) readPartition(t *Topic, p *Partition, readable bool) model.Partition {
+	out, log, now := c.last.Partitions[p.Key], c.logOf(p), c.Now()
+	if out.TopicID != t.Config().ID {
+		out = model.Partition{Key: p.Key, TopicID: t.Config().ID, Replicas: p.Replicas, LeaderKnown: true}
+	}
+	out.Leader, out.LeaderEpoch = p.leader, p.epoch
+	out.ISR = slices.DeleteFunc(slices.Clone(p.Replicas), func(id model.BrokerID) bool { return c.Cluster.Brokers[id].Down })
+	if readable {
+		out.LogStart, out.End = model.ReadAt(log.Start(), now), model.ReadAt(log.End(), now)
+		out.Size = model.ReadAt(model.SizeRead{Bytes: log.Size(), EndBefore: log.End(), EndAfter: log.End(), LogStart: log.Start(), Still: true}, now)
+		out.Oldest = model.ReadAt(p.firstSince(log, 0), now)
+	}
+	return out
+}
+
+// readConsumer adds a consumer's membership and committed offsets to its group.
+func readConsumer(s *model.Snapshot, consumer *Consumer) {
+	if !consumer.Running && !consumer.Committed() {
+		return
+	}
+	g, listed := s.Groups[consumer.Group]
+	if !listed {
+		g = model.Group{
+			Name: consumer.Group, Kind: model.KindClassic, State: "Empty", ProtocolType: "consumer",
+			Offsets: map[model.PartitionKey]model.Read[model.Commit]{}, OffsetsRead: model.ReadAt(struct{}{}, s.At),
+		}
+	}
+	if consumer.Running {
+		if g.Subscribed == nil {
+			g.Subscribed = map[string]bool{}
+		}
+		g.State, g.Subscribed[consumer.Topic.Name] = "Stable", true
+	}
+	for i, offset := range consumer.Offsets {
+		if !consumer.Expired {
+			g.Offsets[consumer.Topic.Partitions[i].Key] = model.ReadAt(model.Commit{Offset: offset}, s.At)
+		}
+	}
+	s.Groups[g.Name] = g
+}
+
+// failGroup replaces what was read of a group with its last reading.
+func (c *Collector) failGroup(s *model.Snapshot, missing Gaps) {
+	name := missing.Group
+	last, known := c.last.Groups[name]
+	switch g, listed := s.Groups[name]; {
+	case missing.Unlisted:
+		s.Problems = append(s.Problems, model.Problem{Stage: model.StageGroups, Cause: "COORDINATOR_LOAD_IN_PROGRESS"})
+		delete(s.Groups, name)
+		if known {
+			s.Groups[name] = last
+		}
+	case listed:
+		s.Problems = append(s.Problems, model.Problem{Stage: model.StageOffsets, Cause: "deadline", Group: name})
+		g.Offsets, g.OffsetsRead = last.Offsets, last.OffsetsRead
+		s.Groups[name] = g
+	}
+}

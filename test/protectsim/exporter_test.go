@@ -1,0 +1,37 @@
+package protectsim
+
+import (
+	"context"
+
+	"kafka-retention-exporter/internal/engine"
+	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/rollback"
+	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/test/internal/sim"
+)
+
+// exporter is the engine of a process, and the collector that feeds it.
+type exporter struct {
+	*engine.Engine
+	collector *sim.Collector
+}
+
+// newExporter returns one that watches the cluster, or with plain the cluster as it would be without protect.
+func newExporter(p *process, plain bool) exporter {
+	collector := &sim.Collector{Cluster: p.w.Cluster, Now: p.clock, Plain: plain}
+	return exporter{collector.NewEngine(), collector}
+}
+
+// poll reads the cluster and runs the engine. step may be nil.
+func (e exporter) poll(missing sim.Gaps, step func(rollback.Poll) *protect.Status) *engine.Result {
+	return e.Step(context.Background(), engine.Input{Snapshot: e.collector.Poll(missing), Protect: step})
+}
+
+func (e exporter) verdictOf(g *sim.Consumer) verdict.Verdict {
+	for _, v := range e.Last().Verdicts {
+		if v.Group == g.Group && v.Topic == g.Topic.Name {
+			return v
+		}
+	}
+	return verdict.Verdict{}
+}
