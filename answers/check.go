@@ -21,6 +21,8 @@ type Check struct {
 	Exit          int     `json:"exit"`
 	At            When    `json:"at"`
 	WithinSeconds float64 `json:"within_seconds"`
+	// CriticalCounts is set if no horizon was given. A critical verdict then counts as a risk, whatever its time left.
+	CriticalCounts bool `json:"critical_counts,omitempty"`
 	// Verdicts are those with an alert or a loss within the horizon, most urgent first. Older exporters send none: nil.
 	Verdicts []Verdict `json:"verdicts"`
 	Risks    []Risk    `json:"risks"`

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -20,7 +21,8 @@ type entry struct {
 	cause, risk        string
 	owner              string
 	explanation
-	atRisk bool // it counts for the exit code
+	// An entry counts for the exit code if it is at risk within the horizon, or if it counts as critical.
+	inHorizon, countsAsCritical bool
 }
 
 // explanation adds the commands that delete unused offsets.
@@ -40,7 +42,8 @@ func (c Check) entries(now model.Instant) (out []entry) {
 	risks := c.risksByName()
 	for _, v := range c.Verdicts {
 		e := entryOfVerdict(v, risks[names{v.Group, v.Topic}], now)
-		e.atRisk = e.atRisk || isWithin(v.Expiry.Maybe, now.Add(c.within()))
+		e.inHorizon = e.inHorizon || isWithin(v.Expiry.Maybe, now.Add(c.within()))
+		e.countsAsCritical = c.CriticalCounts && v.Severity == string(alertconfig.Critical)
 		out = append(out, e)
 	}
 	return out
@@ -53,7 +56,7 @@ func entryOfVerdict(v Verdict, risks []Risk, now model.Instant) entry {
 		timeLeft:   verdict.TimeLeftWords(verdict.Risk(orEmpty(v.Risk)), v.Deadline.Maybe, now),
 		partitions: v.Partitions, unread: total{v.Unread.Or(0), !v.Unread.IsKnown()},
 		cause: verdict.Cause(orEmpty(v.Cause)).Words(), risk: verdict.Risk(orEmpty(v.Risk)).Words(),
-		owner: v.Owner, explanation: explanation{Explanation: v.Explanation}, atRisk: len(risks) > 0,
+		owner: v.Owner, explanation: explanation{Explanation: v.Explanation}, inHorizon: len(risks) > 0,
 	}
 	if len(risks) == 0 {
 		return e
@@ -83,7 +86,7 @@ func entryOfRisks(risks []Risk, now model.Instant) entry {
 	first := risks[0]
 	e := entry{
 		names: first.names(), severity: cmp.Or(first.Urgency, spaced(first.State)), timeLeft: first.timeLeft(now),
-		partitions: len(risks), cause: spaced(first.Status), risk: first.rule(), atRisk: true,
+		partitions: len(risks), cause: spaced(first.Status), risk: first.rule(), inHorizon: true,
 	}
 	for _, r := range risks {
 		e.unread.add(r.Records.Get())

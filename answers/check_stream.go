@@ -9,6 +9,7 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/internal/engine/rollback"
 	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/internal/jsonstream"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -49,6 +50,12 @@ func NewCheckStream(s *model.Snapshot, report *predictor.Report, findings []advi
 	return out
 }
 
+// CountingCritical makes a later WithVerdicts count each critical verdict as a risk.
+func (c CheckStream) CountingCritical() CheckStream {
+	c.rest.CriticalCounts = true
+	return c
+}
+
 // WithVerdicts adds the verdicts that need attention at now. pair is as in NewVerdict. An expiry of offsets within
 // the horizon sets the exit code to ExitRisk.
 func (c CheckStream) WithVerdicts(verdicts []verdict.Verdict, pair func(int) predictor.Forecast, now model.Instant) CheckStream {
@@ -57,7 +64,7 @@ func (c CheckStream) WithVerdicts(verdicts []verdict.Verdict, pair func(int) pre
 	for i := range verdicts {
 		v := &verdicts[i]
 		expires := isWithin(v.Expiry, horizon)
-		if expires {
+		if expires || c.rest.CriticalCounts && v.Severity == alertconfig.Critical {
 			c.rest.Exit = ExitRisk
 		}
 		if expires || v.Severity != "" || isWithin(v.Deadline, horizon) || c.atRisk[names{v.Group, v.Topic}] {

@@ -1,7 +1,6 @@
 package answers
 
 import (
-	"fmt"
 	"io"
 	"slices"
 	"strings"
@@ -112,7 +111,7 @@ func (f Finding) writeAdvice(p *printer) {
 // conclusion returns the last line. It counts each group once, at its highest severity.
 func (c Check) conclusion(entries []entry) string {
 	group := func(e entry) string { return e.group }
-	atRisk := groupBy(slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return !e.atRisk }), group)
+	atRisk := groupBy(slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return !e.inHorizon && !e.countsAsCritical }), group)
 	others := len(distinct(entries, group)) - len(atRisk)
 	text := "No group is at risk."
 	switch {
@@ -121,7 +120,11 @@ func (c Check) conclusion(entries []entry) string {
 		if c.Groups >= len(atRisk) {
 			text = human.Int(len(atRisk)) + " of " + human.Count(c.Groups, "group")
 		}
-		text += fmt.Sprintf(" at risk within %s: %s.", human.Duration(c.within()), severityCounts(atRisk))
+		text += " at risk within " + human.Duration(c.within())
+		if slices.ContainsFunc(entries, func(e entry) bool { return e.countsAsCritical && !e.inHorizon }) {
+			text += " or critical"
+		}
+		text += ": " + severityCounts(atRisk) + "."
 	case c.Exit == ExitUnsure:
 		text = "Cannot tell whether a group is at risk."
 	case others > 0:

@@ -124,6 +124,9 @@ type AlertSettings = alertconfig.Settings
 // SetAlerts sets what later calls of Check use.
 func (c *Cluster) SetAlerts(settings AlertSettings) { c.alerts = &settings }
 
+// NoHorizon, as the horizon of a check, means 24 hours. A critical verdict then counts as a risk even beyond them.
+const NoHorizon = query.NoHorizon
+
 // Check returns what is at risk within a horizon.
 func (c *Cluster) Check(_ context.Context, within time.Duration) (answers.Check, error) {
 	return query.Check(c.engine.Last().Under(*c.alerts), now(), within, Filter{}).Collect(), nil

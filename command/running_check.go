@@ -112,7 +112,9 @@ func (r Running) filteredCheck(ctx context.Context, within time.Duration, into c
 
 func (r Running) check(ctx context.Context, within time.Duration, filter Filter, into checkTarget) (out answers.Check, err error) {
 	params := filter.Params()
-	params.Set("within", within.String())
+	if within != NoHorizon {
+		params.Set("within", within.String())
+	}
 	err = r.get(ctx, "check", params, &out.Exit, into(&out))
 	return out, err
 }

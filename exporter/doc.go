@@ -11,15 +11,14 @@
 // # Routes
 //
 //	/metrics           Prometheus text, OpenMetrics or protobuf; plain or gzip
-//	/api/v1/forecasts  every pair's forecast and its inputs
+//	/api/v1/forecasts  the verdicts, and every pair's forecast: ?severity=critical
 //	/api/v1/losses     recent losses: ?group=G&topic=T
 //	/api/v1/check      pairs at risk and topic findings: ?within=24h
 //	/api/v1/whatif     what a config change would delete: ?topic=T&set=retention.ms=1000&factor=2
 //	/api/v1/plan       steady-state disk usage: ?topic=T&rate=BYTES_PER_SECOND&set=...&within=720h
 //	/-/healthy         200 while the poll loop makes progress
 //	/-/ready           200 once a poll has reached a broker
-//	/                  the status page: ?q=TEXT&group=G&topic=T&state=S&risk=R&sort=COLUMN&page=N
-//	                   and ?risk=lost|now|soon|later|unknown|safe
+//	/                  the status page: ?q=TEXT&group=G&topic=T&severity=S&cause=C&sort=COLUMN&page=N
 //	/pair              the page of one pair: ?group=G&topic=T&partition=P
 //
 // Only whatif sends requests to Kafka. At most 8 queries (check, whatif, plan) and 64 other requests

@@ -43,7 +43,7 @@ func (c *commandLine) subcommands() {
 	c.app.Command(serveCommand, "Poll the cluster and serve metrics, the API and the status page.").Default()
 
 	check := c.app.Command(checkCommand, "Show the verdict on each group at risk, and the findings that change how retention behaves. The topic and group filters apply, also with --from. Exits with 0 if nothing is at risk, 1 if something is, and 2 on an error or an unknown result.")
-	check.Flag("within", "Count as a risk a loss within this time: by retention, or by the expiry of a stopped group's offsets.").Default("24h").SetValue(parseInto(&q.within, input.NonNegativeDuration))
+	check.Flag("within", "Count as a risk a loss within this time: by retention, or by the expiry of a stopped group's offsets. Without this flag, a loss within 24h counts, and so does any critical verdict.").SetValue(parseInto(&q.within, input.NonNegativeDuration))
 
 	whatIf := c.app.Command(whatIfCommand, "Show what a topic config change would delete, and which groups would lose records at the next retention check, later or through compaction. Changes nothing. Exits with 0 if no group would, 1 if one would, and 2 on an error or an unknown result.")
 	whatIf.Flag("topic", "Topic whose config would change.").StringVar(&q.topic)
@@ -103,6 +103,9 @@ func (s *settings) evaluate(ctx context.Context, env login.Lookup, trials []comm
 	defer done()
 	switch q := s.query; s.command {
 	case checkCommand:
+		if s.origin["within"] == fromDefault {
+			q.within = command.NoHorizon
+		}
 		return q.check(ctx, b)
 	case whatIfCommand:
 		out, err := b.WhatIf(ctx, trials, q.factor)

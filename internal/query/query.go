@@ -18,6 +18,8 @@ import (
 const (
 	// DefaultHorizon is how soon a loss must be for check to count it as a risk.
 	DefaultHorizon = 24 * time.Hour
+	// NoHorizon is a horizon that was not given. Check then uses DefaultHorizon, and also counts every critical verdict.
+	NoHorizon time.Duration = -1
 	// DefaultFactor is the multiple of the largest lag that whatif considers safe.
 	DefaultFactor = 2.0
 )
@@ -30,7 +32,14 @@ func Check(r *engine.Result, now model.Instant, within time.Duration, filter Fil
 		_, extended := extensions[f.Topic]
 		return !extended || f.Kind != advice.RetentionShort // its fix would end the extension
 	})
-	c := answers.NewCheckStream(filter.snapshot(r.Snapshot), filter.report(r.Report), findings, model.MillisOf(within))
+	horizon := within
+	if within == NoHorizon {
+		horizon = DefaultHorizon
+	}
+	c := answers.NewCheckStream(filter.snapshot(r.Snapshot), filter.report(r.Report), findings, model.MillisOf(horizon))
+	if within == NoHorizon {
+		c = c.CountingCritical()
+	}
 	c = c.WithRaises(filter.Raises(r.Raises)).WithExtensions(extensions)
 	verdicts := r.Verdicts
 	if !filter.IsZero() {

@@ -138,7 +138,7 @@ func reportJSON(v *view.View, only selection) jsonReport {
 	}
 	if v.Report != nil {
 		for _, group := range slices.Sorted(maps.Keys(v.Report.UnknownGroups)) {
-			if reason := v.Report.UnknownGroups[group]; only.unknownGroup(group, reason) {
+			if reason := v.Report.UnknownGroups[group]; only.unknownGroup(v, group, reason) {
 				out.UnknownGroups = append(out.UnknownGroups, jsonUnknown{view.LabelValue(group), reason.String()})
 			}
 		}
@@ -170,7 +170,7 @@ func pairsJSON(v *view.View, only selection) iter.Seq[jsonPair] {
 		var named bool
 		for i := range v.Report.Len() {
 			if key := v.Report.Key(i); i == 0 || key.Group != last.Group || key.Topic != last.Topic {
-				last, named = key, only.names(key.Group, key.Topic)
+				last, named = key, only.subject(v, key.Group, key.Topic)
 			}
 			if named && only.urgency(v, i) && !yield(pairJSON(v.Pair(i), v.Report.At)) {
 				return

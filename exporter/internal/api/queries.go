@@ -63,7 +63,7 @@ func (s *Server) check(req *http.Request) (none answers.CheckStream, err error) 
 	if err != nil {
 		return none, err
 	}
-	within, err := param(params, "within", query.DefaultHorizon, input.NonNegativeDuration)
+	within, err := param(params, "within", query.NoHorizon, input.NonNegativeDuration)
 	if err != nil {
 		return none, err
 	}

@@ -148,8 +148,11 @@ func TestStaleFindingsAreDropped(t *testing.T) {
 		time.Sleep(3 * time.Minute)
 		synctest.Wait()
 		exportertest.HasNot(t, r.Scrape(), "kafka_retention_topic_finding{", "kafka_retention_volume_")
-		if c := getJSON[answers.Check](r, "/api/v1/check"); c.Exit != answers.ExitUnsure || len(c.Findings) > 0 {
+		if c := getJSON[answers.Check](r, "/api/v1/check?within=24h"); c.Exit != answers.ExitUnsure || len(c.Findings) > 0 {
 			t.Errorf("%+v", c)
+		}
+		if c := getJSON[answers.Check](r, "/api/v1/check"); c.Exit != answers.ExitRisk {
+			t.Errorf("an outage mutes the critical verdict: %+v", c)
 		}
 	})
 }

@@ -1,48 +1,76 @@
 package api
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
+	"net/url"
 	"slices"
 
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/internal/query"
 	"kafka-retention-exporter/predictor"
 )
 
+// noSeverity is the severity of a verdict without an alert.
+const noSeverity = "none"
+
 // selection is what the parameters of /api/v1/forecasts select.
 type selection struct {
 	query.Filter
-	urgencies []predictor.Urgency // empty selects all
+	// An empty list selects all.
+	severities, urgencies []string
 }
 
 func readSelection(req *http.Request) (s selection, err error) {
-	params, err := readParams(req, nil, append(query.FilterParams(), "urgency"))
+	params, err := readParams(req, nil, append(query.FilterParams(), "severity", "urgency"))
 	if err != nil {
 		return s, err
 	}
-	var labels []string
-	for _, u := range predictor.Urgencies() {
-		labels = append(labels, u.String())
+	s.severities, err = choices(params, "severity", string(alertconfig.Critical), string(alertconfig.Warning), string(alertconfig.Info), noSeverity)
+	if err != nil {
+		return s, err
 	}
-	for _, list := range params["urgency"] {
-		for _, text := range input.List(list) {
-			label, err := input.Choice(text, labels...)
-			if err != nil {
-				return s, fmt.Errorf("urgency: %w", err)
-			}
-			s.urgencies = append(s.urgencies, predictor.Urgencies()[slices.Index(labels, label)])
-		}
+	var urgencies []string
+	for _, u := range predictor.Urgencies() {
+		urgencies = append(urgencies, u.String())
+	}
+	s.urgencies, err = choices(params, "urgency", urgencies...)
+	if err != nil {
+		return s, err
 	}
 	s.Filter, err = query.ParseFilter(params)
 	return s, err
 }
 
-// names matches the names as the response has them. An empty topic is unknown, and may be any.
-func (s selection) names(group, topic string) bool {
-	return s.SelectsGroup(view.LabelValue(group)) && s.Selects("", view.LabelValue(topic))
+// choices returns the options that a parameter names. It may be repeated, and each value may be a list.
+func choices(params url.Values, name string, options ...string) (chosen []string, err error) {
+	for _, list := range params[name] {
+		for _, text := range input.List(list) {
+			option, err := input.Choice(text, options...)
+			if err != nil {
+				return nil, fmt.Errorf("%s: %w", name, err)
+			}
+			chosen = append(chosen, option)
+		}
+	}
+	return chosen, nil
+}
+
+func among(selected []string, value string) bool {
+	return len(selected) == 0 || slices.Contains(selected, value)
+}
+
+// subject reports whether a group and topic are selected by their names and by the severity of their verdict. Names
+// are matched as the response has them. An empty topic is unknown, and may be any.
+func (s selection) subject(v *view.View, group, topic string) bool {
+	if !s.SelectsGroup(view.LabelValue(group)) || !s.Selects("", view.LabelValue(topic)) {
+		return false
+	}
+	return len(s.severities) == 0 || slices.Contains(s.severities, cmp.Or(string(verdict.SeverityOf(v.Verdicts, group, topic)), noSeverity))
 }
 
 // urgency reports whether the urgency of the pair with this index is selected.
@@ -51,16 +79,12 @@ func (s selection) urgency(v *view.View, index int) bool {
 		return true
 	}
 	f := v.Pair(index)
-	return slices.Contains(s.urgencies, f.Assess(v.Report.At).Urgency)
-}
-
-func (s selection) unknownUrgency() bool {
-	return len(s.urgencies) == 0 || slices.Contains(s.urgencies, predictor.UrgencyUnknown)
+	return slices.Contains(s.urgencies, f.Assess(v.Report.At).Urgency.String())
 }
 
 // verdict reports whether one of a verdict's pairs is selected. Without pairs, its urgency is unknown.
 func (s selection) verdict(v *view.View, of *verdict.Verdict) bool {
-	if !s.names(of.Group, of.Topic) {
+	if !s.subject(v, of.Group, of.Topic) {
 		return false
 	}
 	for i := of.From; i < of.To; i++ {
@@ -68,10 +92,10 @@ func (s selection) verdict(v *view.View, of *verdict.Verdict) bool {
 			return true
 		}
 	}
-	return of.From == of.To && s.unknownUrgency()
+	return of.From == of.To && among(s.urgencies, predictor.UrgencyUnknown.String())
 }
 
 // unknownGroup reports whether a group without pairs is selected. It may read any topic, unless it has no committed offset.
-func (s selection) unknownGroup(group string, reason predictor.Reason) bool {
-	return s.names(group, "") && s.unknownUrgency() && (reason != predictor.NoCommit || s.Topics.Include == nil)
+func (s selection) unknownGroup(v *view.View, group string, reason predictor.Reason) bool {
+	return s.subject(v, group, "") && among(s.urgencies, predictor.UrgencyUnknown.String()) && (reason != predictor.NoCommit || s.Topics.Include == nil)
 }

@@ -7,7 +7,7 @@ import (
 
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/engine/verdict"
-	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/predictor"
 )
 
@@ -19,7 +19,7 @@ type filter struct {
 	Severity     string // of the group; a result of severityName
 	// These select partitions. The page offers neither, but links and bookmarks have them.
 	State string // a value of the state label
-	Risk  string // a result of urgencyName
+	Risk  string // see hasRisk
 }
 
 // Any reports whether any condition is set.
@@ -41,7 +41,10 @@ func (f filter) topics(v *view.View, all []*row) (out []*row) {
 			continue
 		}
 		if f.State != "" || f.Risk != "" {
-			selected := f.selectedAmounts(v, r)
+			var selected amounts
+			for _, partition := range partitionRows(v, r, f) {
+				selected.add(partition.amounts)
+			}
 			if selected.partitions == 0 {
 				continue
 			}
@@ -66,32 +69,31 @@ func (f filter) search() func(text string) bool {
 	}
 }
 
-func (f filter) selectedAmounts(v *view.View, topic *row) (total amounts) {
-	for i := topic.From; i < topic.To; i++ {
-		if pair := v.Pair(i); f.selectsPair(pair, v.Report.At) {
-			total.add(amountsOf(pair))
-		}
-	}
-	return total
+// selectsPartition takes a partition's forecast, the verdict on its topic, and its own first risk.
+func (f filter) selectsPartition(pair *predictor.Forecast, topic *verdict.Verdict, risk verdict.Risk) bool {
+	state, known := pair.State.Get()
+	return (f.State == "" || known && f.State == state.String()) && (f.Risk == "" || hasRisk(f.Risk, topic, risk))
 }
 
-func (f filter) selectsPair(pair predictor.Forecast, now model.Instant) bool {
-	state, known := pair.State.Get()
-	return (f.State == "" || known && f.State == state.String()) && (f.Risk == "" || f.Risk == urgencyName(pair.Assess(now).Urgency))
+// hasRisk gives the released values of the risk parameter their meaning: a partition that is at risk counts by the
+// severity of its topic's verdict.
+func hasRisk(wanted string, topic *verdict.Verdict, risk verdict.Risk) bool {
+	switch {
+	case risk == verdict.Unknown:
+		return wanted == "unknown"
+	case risk == verdict.NoRisk:
+		return wanted == "safe"
+	case wanted == "lost":
+		return risk == verdict.Lost || risk == verdict.Losing || risk == verdict.Skipped
+	case topic.Severity == alertconfig.Critical:
+		return wanted == "now"
+	case topic.Severity == alertconfig.Warning:
+		return wanted == "soon"
+	}
+	return wanted == "later"
 }
 
 func matches(wanted, value string) bool { return wanted == "" || wanted == value }
 
 // severityName names a severity in URLs and CSS classes.
 func severityName(s verdict.Severity) string { return cmp.Or(string(s), "none") }
-
-// urgencyName returns the value of the risk parameter.
-func urgencyName(u predictor.Urgency) string {
-	switch u {
-	case predictor.UrgencyCritical:
-		return "now"
-	case predictor.UrgencyWarning:
-		return "soon"
-	}
-	return u.String()
-}

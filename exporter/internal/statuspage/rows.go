@@ -91,15 +91,17 @@ func groupRows(topics []*row) (groups []*row) {
 
 // partitionRows returns the partitions of a topic row that the filter selects.
 func partitionRows(v *view.View, topic *row, only filter) (rows []*row) {
-	var pairs []predictor.Forecast
-	for i := topic.From; i < topic.To; i++ {
-		if f := v.Pair(i); only.selectsPair(f, v.Report.At) {
-			pairs, rows = append(pairs, f), append(rows, &row{amounts: amountsOf(f), pair: i})
-		}
+	pairs := make([]predictor.Forecast, topic.To-topic.From)
+	for i := range pairs {
+		pairs[i] = v.Pair(topic.From + i)
 	}
 	for i, deadlines := range topic.Deadlines(v.Report, pairs...) {
 		first := deadlines[0]
-		rows[i].Verdict = &verdict.Verdict{Group: topic.Group, Topic: topic.Topic, Partition: pairs[i].Key.Partition, Risk: first.Risk, Deadline: first.At}
+		if !only.selectsPartition(&pairs[i], topic.Verdict, first.Risk) {
+			continue
+		}
+		own := &verdict.Verdict{Group: topic.Group, Topic: topic.Topic, Partition: pairs[i].Key.Partition, Risk: first.Risk, Deadline: first.At}
+		rows = append(rows, &row{Verdict: own, amounts: amountsOf(pairs[i]), pair: topic.From + i})
 	}
 	return rows
 }

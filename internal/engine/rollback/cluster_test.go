@@ -33,7 +33,7 @@ type cluster struct {
 	settings [2]model.Settings // by broker; the first leads
 	stopped  map[string]model.Offset
 	edit     func(*model.Snapshot)
-	input    rollback.Input // the fields about protect
+	input    rollback.Input // the settings, and the fields about protect
 
 	predictor *predictor.Predictor
 	tracker   rollback.Tracker

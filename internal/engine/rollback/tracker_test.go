@@ -4,9 +4,11 @@ import (
 	"encoding/json"
 	"strings"
 	"testing"
+	"time"
 
 	"kafka-retention-exporter/internal/engine/rollback"
 	"kafka-retention-exporter/internal/engine/topicconfig"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/model"
 )
 
@@ -159,6 +161,19 @@ func TestNotSafeWhileTheAlertWouldReturn(t *testing.T) {
 	c.setAge(2 * day)
 	c.run(30 * minute)
 	c.want("", "After a rollback, group billing would still be at risk")
+}
+
+func TestNoAlertSettingMakesARollbackSafe(t *testing.T) {
+	c := atRisk(t)
+	c.setAge(2 * day)
+	settings, err := alertconfig.NewSettings(alertconfig.Thresholds{Warn: time.Minute, Page: time.Minute, Used: 1},
+		[]alertconfig.Override{{Group: "billing", Severity: alertconfig.Info}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.input.Settings = settings
+	c.run(30 * minute)
+	c.want("", wouldLose)
 }
 
 func TestSafeIsWithdrawnAtOnceAndReturnsLate(t *testing.T) {

@@ -51,6 +51,14 @@ func find(verdicts []Verdict, k key) *Verdict {
 	return &verdicts[i]
 }
 
+// SeverityOf returns that of a group on a topic among sorted verdicts. It is empty if there is no such verdict.
+func SeverityOf(verdicts []Verdict, group, topic string) Severity {
+	if v := find(verdicts, key{group, topic}); v != nil {
+		return v.Severity
+	}
+	return ""
+}
+
 // evaluation is what all verdicts of one report share.
 type evaluation struct {
 	snapshot *model.Snapshot
