@@ -1,76 +1,58 @@
 package score
 
 import (
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/backtest/internal/scaled"
 )
 
-// Parameters of the KafkaRetentionLossPredicted alert. Durations are for a retention of one day and
-// scale with R.
+// The waits of KafkaRetentionLossPredicted in the compact rules, for a retention of one day.
 const (
-	day = model.Millis(86_400_000)
-
-	pageDivisor = 6 // critical: the loss is within R/6
-	warnDivisor = 2 // warning: within R/2
-
 	pageWait   = model.Millis(2 * 60_000) // for
 	warnWait   = model.Millis(10 * 60_000)
-	keepFiring = model.Millis(15 * 60_000) // keep_firing_for
-
-	margin = 1.3 // factor on the horizon while the alert fires
+	keepFiring = model.Millis(10 * 60_000) // keep_firing_for
 )
 
-// pager simulates Prometheus' evaluation of the alert at each poll.
+// pager stands in for Prometheus. It adds the waits of a rule to the verdicts, and judges nothing itself.
 type pager struct {
-	horizon, wait, keepFiring model.Millis
+	wait, keepFiring model.Millis
 
 	firing bool
 	since  model.Maybe[model.Instant] // when the alert became pending
-	ended  model.Maybe[model.Instant] // when the expression of a firing alert became false
+	ended  model.Maybe[model.Instant] // when the verdict of a firing alert ended
 }
 
-func newPager(retention, divisor, wait model.Millis) *pager {
-	scaled := func(d model.Millis) model.Millis { return model.Millis(float64(d) / float64(day) * float64(retention)) }
-	return &pager{horizon: retention / divisor, wait: scaled(wait), keepFiring: scaled(keepFiring)}
+func newPager(retention, wait model.Millis) *pager {
+	return &pager{wait: scaled.Duration(wait, retention), keepFiring: scaled.Duration(keepFiring, retention)}
 }
 
-// at evaluates the alert and reports whether it fires.
-func (p *pager) at(now model.Instant, f *predictor.Forecast) bool {
-	inside := p.inside(now, f)
+// at takes whether the verdict has the rule's severity, and reports whether the alert fires.
+func (p *pager) at(now model.Instant, raised bool) bool {
 	switch {
-	case p.firing && inside:
+	case p.firing && raised:
 		p.ended = model.Maybe[model.Instant]{}
 	case p.firing:
-		ended, ok := p.ended.Get()
-		if !ok {
-			ended = now
-			p.ended = model.Known(now)
+		p.ended = model.Known(p.ended.Or(now))
+		if now.Sub(p.ended.Or(now)) >= p.keepFiring {
+			*p = pager{wait: p.wait, keepFiring: p.keepFiring}
 		}
-		if now.Sub(ended) >= p.keepFiring {
-			*p = pager{horizon: p.horizon, wait: p.wait, keepFiring: p.keepFiring}
-		}
-	case inside:
-		since, ok := p.since.Get()
-		if !ok {
-			since = now
-			p.since = model.Known(now)
-		}
-		p.firing = now.Sub(since) >= p.wait
+	case raised:
+		p.since = model.Known(p.since.Or(now))
+		p.firing = now.Sub(p.since.Or(now)) >= p.wait
 	default:
 		p.since = model.Maybe[model.Instant]{}
 	}
 	return p.firing
 }
 
-// inside is the alert's expression. It excludes pairs that are already lost.
-func (p *pager) inside(now model.Instant, f *predictor.Forecast) bool {
-	loss, known := f.Loss.Get()
-	if state, ok := f.State.Get(); !known || ok && state == predictor.Lost {
-		return false
+// judgeAlone returns a function that makes the verdicts on the successive forecasts of one pair. It serves the oracle,
+// whose forecasts the engine never sees.
+func judgeAlone(retention model.Millis) func(model.Instant, predictor.Forecast) verdict.Severity {
+	var judge verdict.Judge
+	settings := scaled.Settings(retention)
+	return func(now model.Instant, f predictor.Forecast) verdict.Severity {
+		report := &predictor.Report{At: now, Pairs: []predictor.Forecast{f}}
+		return judge.Evaluate(verdict.Input{Report: report, Settings: settings})[0].Severity
 	}
-	horizon := float64(p.horizon)
-	if p.firing {
-		horizon *= margin
-	}
-	return float64(max(loss.Sub(now), 0)) < horizon
 }

@@ -2,64 +2,81 @@ package score
 
 import (
 	"testing"
+	"time"
 
+	"gopkg.in/yaml.v3"
+
+	"kafka-retention-exporter/alerts"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/backtest/track"
 )
 
-// With a retention of a day, the horizon is 4 h, for is 2 min and keep_firing_for is 15 min.
+const (
+	minute = model.Millis(60_000)
+	day    = 24 * 60 * minute
+)
+
 func TestPager(t *testing.T) {
-	const minute = model.Millis(60_000)
 	type step struct {
-		at   int // minutes
-		left int // minutes to the loss; below 0: unknown
-		want bool
+		minute       model.Millis
+		raised, want bool
 	}
-	lost := model.Known(predictor.Lost)
-	for _, c := range []struct {
-		what  string
-		state model.Maybe[predictor.State]
-		steps []step
-	}{
-		{"waits", model.Maybe[predictor.State]{}, []step{{0, 239, false}, {1, 239, false}, {2, 239, true}}},
-		{"not at the horizon", model.Maybe[predictor.State]{}, []step{{0, 240, false}, {5, 240, false}}},
-		{"waits again after a gap", model.Maybe[predictor.State]{}, []step{{0, 100, false}, {1, 300, false}, {2, 100, false}, {3, 100, false}, {4, 100, true}}},
-		{"holds on within the margin", model.Maybe[predictor.State]{}, []step{{0, 100, false}, {2, 100, true}, {60, 311, true}, {120, 311, true}}},
-		{"keeps firing beyond the margin", model.Maybe[predictor.State]{}, []step{{0, 100, false}, {2, 100, true}, {10, 312, true}, {24, 312, true}, {25, 312, false}}},
-		{"keep_firing_for restarts", model.Maybe[predictor.State]{}, []step{{0, 100, false}, {2, 100, true}, {10, 400, true}, {24, 100, true}, {26, 400, true}, {40, 400, true}, {41, 400, false}}},
-		{"after the end it waits again", model.Maybe[predictor.State]{}, []step{{0, 100, false}, {2, 100, true}, {3, 400, true}, {18, 400, false}, {19, 300, false}, {25, 300, false}, {26, 100, false}, {28, 100, true}}},
-		{"unknown is not near", model.Maybe[predictor.State]{}, []step{{0, -1, false}, {5, -1, false}}},
-		{"overdue is near", model.Maybe[predictor.State]{}, []step{{0, 0, false}, {5, 0, true}}},
-		{"lost has no time left", lost, []step{{0, 100, false}, {5, 100, false}}},
+	for name, steps := range map[string][]step{
+		"waits":                        {{0, true, false}, {1, true, false}, {2, true, true}},
+		"waits again after a gap":      {{0, true, false}, {1, false, false}, {2, true, false}, {3, true, false}, {4, true, true}},
+		"keeps firing":                 {{0, true, false}, {2, true, true}, {10, false, true}, {19, false, true}, {20, false, false}},
+		"keep_firing_for restarts":     {{0, true, false}, {2, true, true}, {10, false, true}, {19, true, true}, {21, false, true}, {30, false, true}, {31, false, false}},
+		"after the end it waits again": {{0, true, false}, {2, true, true}, {3, false, true}, {13, false, false}, {14, true, false}, {16, true, true}},
 	} {
-		t.Run(c.what, func(t *testing.T) {
-			p := newPager(day, pageDivisor, pageWait)
-			for _, s := range c.steps {
-				now := model.Instant(0).Add(model.Millis(s.at) * minute)
-				f := predictor.Forecast{State: c.state}
-				if s.left >= 0 {
-					f.Loss = model.Known(now.Add(model.Millis(s.left) * minute))
-				}
-				if got := p.at(now, &f); got != s.want {
-					t.Errorf("after %d min: %t", s.at, got)
+		for _, scale := range []model.Millis{1, 3} {
+			p := newPager(scale*day, pageWait)
+			for _, s := range steps {
+				if got := p.at(model.Instant(scale*s.minute*minute), s.raised); got != s.want {
+					t.Errorf("%s, with %d days: after %d minutes it is %t", name, scale, s.minute, got)
 				}
 			}
-		})
+		}
 	}
 }
 
-func TestPagerScales(t *testing.T) {
-	for _, c := range []struct {
-		part         model.Millis
-		wait         model.Millis
-		horizon, its model.Millis
-	}{
-		{pageDivisor, pageWait, 400_000, 3_333},
-		{warnDivisor, warnWait, 1_200_000, 16_666},
-	} {
-		p := newPager(2_400_000, c.part, c.wait)
-		if p.horizon != c.horizon || p.wait != c.its || p.keepFiring != 25_000 {
-			t.Errorf("got %+v", p)
+// The forecast alone would decide otherwise in both cases.
+func TestPagesFollowTheRecordedVerdict(t *testing.T) {
+	for severity, loss := range map[string]model.Instant{"critical": model.Forever, "warning": model.Instant(10 * minute)} {
+		estimate := exporter(&track.Track{Retention: day})
+		var last prediction
+		for _, at := range []model.Millis{0, 5 * minute} {
+			last = estimate(&track.Poll{At: model.Instant(at), Said: predictor.Forecast{Loss: model.Known(loss)}, Severity: model.Known(severity)})
+		}
+		if last.page != (severity == "critical") {
+			t.Errorf("with a %s verdict, it pages: %t", severity, last.page)
 		}
 	}
+}
+
+func TestPagerHasTheWaitsOfTheCompactRule(t *testing.T) {
+	options := alerts.Default()
+	options.Compact = true
+	text, err := alerts.Render(options)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var file struct {
+		Groups []struct {
+			Rules []struct {
+				Alert         string
+				For           time.Duration
+				KeepFiringFor time.Duration `yaml:"keep_firing_for"`
+			}
+		}
+	}
+	if err := yaml.Unmarshal(text, &file); err != nil {
+		t.Fatal(err)
+	}
+	for _, r := range file.Groups[0].Rules {
+		if r.Alert == "KafkaRetentionLossPredicted" && r.For == pageWait.Duration() && r.KeepFiringFor == keepFiring.Duration() {
+			return
+		}
+	}
+	t.Errorf("no KafkaRetentionLossPredicted has the pager's waits: %+v", file)
 }

@@ -3,6 +3,7 @@ package score
 import (
 	"slices"
 
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/predictor/backtest/track"
@@ -93,7 +94,7 @@ func (tr *trackScorer) pages() []pageTally {
 	return all
 }
 
-func (tr *trackScorer) horizon() model.Millis { return tr.t.Retention / pageDivisor }
+func (tr *trackScorer) horizon() model.Millis { return tr.t.Retention / threshold.PageDivisor }
 
 // precision classifies each new page as right or wrong.
 func (tr *trackScorer) precision(tally *pageTally, f outcome, player int) {

@@ -229,8 +229,9 @@ func TestBatches(t *testing.T) {
 	// The warning counts too. It fires ten minutes after the loss comes within R/2, at hour 8.
 	for i := range silent.Polls {
 		silent.Polls[i].Said.Loss = in(20 * hour)
+		silent.Polls[i].Said.Inputs.Lifetime = model.Known(day)
 	}
-	is(t, "slack by a warning", sheetOf(silent).Pages[ours].SlackLeft, (12-15.0/60)/16)
+	is(t, "slack by a warning", sheetOf(silent).Pages[ours].SlackLeft, (12-10.0/60)/16)
 }
 
 // The forecast pages by the shipped rule: after two minutes within the horizon.
@@ -238,11 +239,12 @@ func TestOwnPages(t *testing.T) {
 	one := pagedTrack(20, 20, noPages)
 	for i := range one.Polls {
 		one.Polls[i].Said.Loss = in(20 * hour)
+		one.Polls[i].Said.Inputs.Lifetime = model.Known(day)
 	}
 	p := sheetOf(one).Pages[ours]
 	is(t, "recall", p.Recall, 1)
-	// Less than 4 h is first left at 16 h 5 min; at the next poll it fires.
-	is(t, "lead", p.Lead50, (4-10.0/60)/24)
+	// The verdict is critical at hour 16, and the alert fires at the next poll.
+	is(t, "lead", p.Lead50, (4-5.0/60)/24)
 }
 
 func TestPagesAreNotScoredWithoutForecasts(t *testing.T) {

@@ -1,6 +1,8 @@
 package score
 
 import (
+	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/predictor/backtest/baseline"
@@ -59,10 +61,7 @@ type estimator func(*track.Poll) prediction
 
 // estimators returns a new estimator for each player.
 func estimators(t *track.Track) []estimator {
-	all := []estimator{
-		forecaster(t, true, func(p *track.Poll) *predictor.Forecast { return &p.Said }),
-		forecaster(t, false, func(p *track.Poll) *predictor.Forecast { return &p.Knowing }),
-	}
+	all := []estimator{exporter(t), oracle(t)}
 	terms := baseline.TermsOf(*t)
 	for _, r := range baseline.Rules() {
 		all = append(all, baselineEstimator(r, r.Start(terms)))
@@ -70,14 +69,36 @@ func estimators(t *track.Track) []estimator {
 	return all
 }
 
-func forecaster(t *track.Track, hasInterval bool, of func(*track.Poll) *predictor.Forecast) estimator {
-	page, warn := newPager(t.Retention, pageDivisor, pageWait), newPager(t.Retention, warnDivisor, warnWait)
+func exporter(t *track.Track) estimator {
+	predict, judge := newForecaster(t), judgeAlone(t.Retention)
 	return func(p *track.Poll) prediction {
-		f := of(p)
+		severity, recorded := p.Severity.Get()
+		if !recorded {
+			severity = string(judge(p.At, p.Said))
+		}
+		out := predict(p.At, &p.Said, verdict.Severity(severity))
+		out.hasInterval = true
+		return out
+	}
+}
+
+// oracle is judged by the exporter's forecast with its own times.
+func oracle(t *track.Track) estimator {
+	predict, judge := newForecaster(t), judgeAlone(t.Retention)
+	return func(p *track.Poll) prediction {
+		f := p.Said
+		f.Loss, f.Stopped = p.Knowing.Loss, p.Knowing.Stopped
+		return predict(p.At, &p.Knowing, judge(p.At, f))
+	}
+}
+
+// newForecaster returns a function that turns each forecast and its verdict into a prediction.
+func newForecaster(t *track.Track) func(model.Instant, *predictor.Forecast, verdict.Severity) prediction {
+	page, warn := newPager(t.Retention, pageWait), newPager(t.Retention, warnWait)
+	return func(now model.Instant, f *predictor.Forecast, severity verdict.Severity) prediction {
 		return prediction{
-			loss: f.Loss, earliest: f.Earliest, latest: f.Latest, hasInterval: hasInterval,
-			stopped: f.Stopped, floor: f.Floor,
-			page: page.at(p.At, f), warn: warn.at(p.At, f),
+			loss: f.Loss, earliest: f.Earliest, latest: f.Latest, stopped: f.Stopped, floor: f.Floor,
+			page: page.at(now, severity == alertconfig.Critical), warn: warn.at(now, severity != ""),
 		}
 	}
 }

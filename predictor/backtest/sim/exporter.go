@@ -7,8 +7,10 @@ import (
 	"time"
 
 	"kafka-retention-exporter/internal/engine"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/predictor/backtest/internal/scaled"
 	"kafka-retention-exporter/predictor/backtest/track"
 )
 
@@ -33,7 +35,7 @@ const (
 
 var key = model.PartitionKey{Topic: topicName}
 
-// exporter stands in for the collector and feeds the real predictor.
+// exporter stands in for the collector and feeds the real engine.
 type exporter struct {
 	Exporter
 	plan           *Plan
@@ -142,9 +144,11 @@ func (e *exporter) poll(w *world) (p track.Poll, ok bool) {
 	if w.down() {
 		return p, false
 	}
-	report := e.engine.Step(context.Background(), engine.Input{Snapshot: e.read(w, wait)}).Report
+	result := e.engine.Step(context.Background(), engine.Input{Snapshot: e.read(w, wait), Settings: scaled.Settings(e.plan.Retention)})
+	report := result.Report
 	e.readSchedule = report.Attention
 	p = track.Poll{At: started, Fresh: e.coldStart(), Seen: e.baselineInputs(w)}
+	p.Severity = model.Known(string(verdict.SeverityOf(result.Verdicts, groupName, topicName)))
 	for _, f := range report.Pairs {
 		if f.Key == (model.PairKey{Group: groupName, PartitionKey: key}) {
 			p.Said = f

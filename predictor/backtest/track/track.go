@@ -47,6 +47,9 @@ type Poll struct {
 	// Said is the exporter's forecast. Knowing is that of an oracle that knows the segment bases and
 	// the times of retention checks, but not the future.
 	Said, Knowing predictor.Forecast
+	// Severity is that of the exporter's verdict: "critical", "warning" or "". If it is unknown, the scorer makes a
+	// verdict from Said alone.
+	Severity model.Maybe[string]
 	// Gone is when the log start passed the offset committed at this poll. It is unknown if the
 	// episode ended first.
 	Gone model.Maybe[model.Instant]

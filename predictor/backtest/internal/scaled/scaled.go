@@ -1,0 +1,24 @@
+// Package scaled fits the default alert settings to an episode. The backtest reports every episode as if its retention
+// were one day, so each threshold and wait is scaled by the retention over a day.
+package scaled
+
+import (
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/model"
+)
+
+const day = model.Millis(86_400_000)
+
+// Duration scales a duration that is meant for a retention of one day.
+func Duration(d, retention model.Millis) model.Millis {
+	return model.Millis(float64(d) / float64(day) * float64(retention))
+}
+
+// Settings returns the default thresholds for a retention.
+func Settings(retention model.Millis) alertconfig.Settings {
+	t := alertconfig.Default()
+	t.Warn = Duration(model.MillisOf(t.Warn), retention).Duration()
+	t.Page = Duration(model.MillisOf(t.Page), retention).Duration()
+	settings, _ := alertconfig.NewSettings(t, nil) // without a retention, the defaults apply
+	return settings
+}
