@@ -184,30 +184,3 @@ func TestCheckCountsAnExtendedTopicByItsOriginalRetention(t *testing.T) {
 		b.check("", answers.ExitSafe, 1, "raised from 1h to 1d")
 	})
 }
-
-func TestARestoreByProtectLeavesNoRaise(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		b := newBacklog(t)
-		rules, err := policy.Decode([]byte(`{state_topic: state, dry_run: false, rules: [{topic: orders, max_retention_ms: 12h, max_duration: 1d, group: billing, release_after: 2m}]}`))
-		harness.Must(t, err)
-		harness.Must(t, b.cluster.CreateTopic(t.Context(), "state", 1, map[string]string{"cleanup.policy": "compact"}))
-		b.start("", rules)
-		b.fallBehind(50)
-		b.reading = true
-		var extended []bool
-		for range 20 {
-			var forecasts struct {
-				Protect query.ProtectStatus
-				Raises  []answers.Raise
-			}
-			if b.get("forecasts", &forecasts); len(forecasts.Raises) > 0 {
-				t.Fatalf("the raises are %+v", forecasts.Raises)
-			}
-			extended = append(extended, len(forecasts.Protect.Extensions) > 0)
-			b.run(1)
-		}
-		if !extended[0] || extended[len(extended)-1] {
-			t.Errorf("extended, by minute: %v", extended)
-		}
-	})
-}

@@ -1,0 +1,66 @@
+package stories
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/topicconfig"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/internal/sim"
+)
+
+// admin is the protect.Cluster and the protect.Store of a story. No request fails; test/protectsim has those that do.
+type admin struct {
+	cluster    *sim.Cluster
+	out        *transcript
+	stateTopic map[string][]byte
+}
+
+func (a *admin) Describe(_ context.Context, topics []string) map[string]protect.Description {
+	out := map[string]protect.Description{}
+	for _, name := range topics {
+		out[name] = protect.Description{Err: protect.ErrNoTopic}
+		if t := a.cluster.Topic(name); t != nil {
+			out[name], _ = a.cluster.Describe(t, false)
+		}
+	}
+	return out
+}
+
+func (a *admin) LogDirs(_ context.Context, topics []string) (dirs []protect.LogDir, _ error) {
+	for _, b := range a.cluster.Brokers {
+		dir := a.cluster.LogDir(b)
+		maps.DeleteFunc(dir.Sizes, func(key model.PartitionKey, _ model.Bytes) bool { return !slices.Contains(topics, key.Topic) })
+		dirs = append(dirs, dir)
+	}
+	return dirs, nil
+}
+
+func (a *admin) Alter(_ context.Context, changes map[string]map[topicconfig.Key]topicconfig.Setting) map[string]error {
+	for _, name := range slices.Sorted(maps.Keys(changes)) {
+		a.cluster.Write(a.cluster.Topic(name), changes[name])
+		for _, key := range slices.Sorted(maps.Keys(changes[name])) {
+			if s := changes[name][key]; s.Inherited() {
+				a.out.addf("protect deletes %s of %s", key, name)
+			} else {
+				a.out.addf("protect sets %s of %s to %s", key, name, key.Format(s.Value))
+			}
+		}
+	}
+	return nil
+}
+
+func (a *admin) Load(context.Context) (map[string][]byte, error) { return a.stateTopic, nil }
+
+func (a *admin) Acquire(ctx context.Context) (map[string][]byte, error) { return a.Load(ctx) }
+
+func (a *admin) Commit(_ context.Context, values map[string][]byte) error {
+	next := map[string][]byte{}
+	maps.Copy(next, a.stateTopic)
+	maps.Copy(next, values)
+	maps.DeleteFunc(next, func(_ string, value []byte) bool { return value == nil })
+	a.stateTopic = next
+	return nil
+}

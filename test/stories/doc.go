@@ -1,0 +1,29 @@
+// Package stories plays text files through the engine in virtual time, at the default timings: a poll every 30 s, a
+// retention check every 5 minutes, and retentions of days. The cluster is that of test/internal/sim.
+//
+//	go test ./test/stories                      # all stories
+//	go test ./test/stories -run Stories/expiry  # testdata/expiry.txt
+//	go test ./test/stories -update              # rewrites the expected lines; read the diff
+//
+// A line that starts with # is a comment, and one that starts with > is expected output. Every other line is a command.
+// Commands without a time describe the cluster, which then runs for ten days before time 0. The others begin with
+// their time, such as 2d6h, and must be in order. The exporter starts at time 0 unless a command starts it later.
+//
+//	topic NAME [KEY=VALUE...]     creates or changes a topic: partitions, rate (records a second on each partition,
+//	                              1 by default), retention.ms (7d), retention.bytes and segment.ms (7d)
+//	offsets.retention DURATION    sets offsets.retention.minutes (7d)
+//	group NAME TOPIC [latest]     adds a consumer that keeps up, with auto.offset.reset=earliest or latest
+//	read GROUP[/TOPIC] RATE       makes it read that many records a second; with 0 it stays a member without committing
+//	stop GROUP[/TOPIC]            makes it leave the group
+//	batch GROUP[/TOPIC] EVERY     starts it now and at that interval; each run ends when it has caught up
+//	delete GROUP[/TOPIC]          deletes its committed offsets
+//	overrides YAML                sets the content of the overrides file
+//	policy YAML                   makes the exporter run protect from its next start, with this list of rules
+//	exporter start|stop|restart   with its state file, unless "without state" follows
+//	check                         prints the exit code and the last line of check
+//	end                           ends the story
+//
+// Each expected line has the time of a poll and what changed: an alert with its time left and message, a problem or a
+// config change of protect, or the notice of a raise. Lines with "Kafka:" are what truly happened in the cluster.
+// Whatever the file expects, a story fails if a floor is late.
+package stories

@@ -1,0 +1,156 @@
+package stories
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"strings"
+	"time"
+
+	"kafka-retention-exporter/internal/engine"
+	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/protect/policy"
+	"kafka-retention-exporter/internal/engine/rollback"
+	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/internal/query"
+	"kafka-retention-exporter/memory"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/internal/sim"
+)
+
+// firstPoll is how long after time 0 the polls begin, so that none coincides with a commit.
+const firstPoll = sim.Second
+
+// exporter is the timer of a running exporter, with its files.
+type exporter struct {
+	cluster *sim.Cluster
+	out     *transcript
+	admin   *admin
+
+	settings  alertconfig.Settings
+	policy    *policy.Policy // nil unless it runs protect
+	stateFile bytes.Buffer
+
+	startsLater bool
+	starts      int
+	// These are nil while it is stopped.
+	collector  *sim.Collector
+	engine     *engine.Engine
+	controller *protect.Controller
+}
+
+func newExporter(c *sim.Cluster, out *transcript) *exporter {
+	e := &exporter{cluster: c, out: out, admin: &admin{cluster: c, out: out}}
+	for _, b := range c.Brokers {
+		b.Lag = 0 // protect cannot wait for a change to show, because the clock stands still during a poll
+	}
+	c.After(firstPoll-c.Elapsed(), func() {
+		if e.starts == 0 && !e.startsLater {
+			e.start()
+		}
+		e.poll()
+		c.Every(c.Poll, e.poll)
+	})
+	return e
+}
+
+func (e *exporter) now() model.Instant { return e.cluster.Now }
+
+func (e *exporter) control(action string) error {
+	action, forgets := strings.CutSuffix(action, " without state")
+	if action != "start" && action != "stop" && action != "restart" {
+		return fmt.Errorf("the exporter cannot %q", action)
+	}
+	if action != "start" {
+		e.stop()
+	}
+	if forgets {
+		e.stateFile.Reset()
+	}
+	if action != "stop" {
+		e.start()
+	}
+	return nil
+}
+
+func (e *exporter) start() {
+	e.starts++
+	e.collector = &sim.Collector{Cluster: e.cluster, Now: e.now}
+	e.engine = e.collector.NewEngine()
+	if e.stateFile.Len() > 0 {
+		saved, _, err := memory.Decode(bytes.NewReader(e.stateFile.Bytes()))
+		e.out.fail(err)
+		e.engine.Recall(saved)
+	}
+	if e.policy != nil {
+		e.controller = &protect.Controller{
+			Policy: e.policy, Cluster: e.admin, Store: e.admin, Instance: fmt.Sprint("instance-", e.starts), Logger: slog.New(slog.DiscardHandler),
+			Clock: func() time.Time { return time.UnixMilli(int64(e.now())) }, Sleep: func(time.Duration) {},
+		}
+	}
+}
+
+func (e *exporter) stop() {
+	if e.engine == nil {
+		return
+	}
+	if e.controller != nil {
+		e.controller.Stop(context.Background())
+	}
+	e.stateFile.Reset()
+	e.out.fail(memory.Encode(&e.stateFile, e.engine.Memory()))
+	e.collector, e.engine, e.controller = nil, nil, nil
+}
+
+func (e *exporter) poll() {
+	e.out.addTruth()
+	if e.engine == nil {
+		return
+	}
+	in := engine.Input{Snapshot: e.collector.Poll(sim.Gaps{}), Settings: e.settings}
+	if e.controller != nil {
+		in.Protect = func(p rollback.Poll) *protect.Status { return e.controller.Step(context.Background(), p) }
+	}
+	result := e.engine.Step(context.Background(), in)
+	e.out.addResult(result)
+	if len(result.Report.Sample) > 0 {
+		interval, running := model.SampleInterval(e.cluster.Poll), e.engine
+		for wait := interval; wait < e.cluster.Poll; wait += interval {
+			e.cluster.After(wait, func() { e.sample(running) })
+		}
+	}
+}
+
+// sample reads the offsets of the pairs near a deletion, unless the engine that asked for them has stopped.
+func (e *exporter) sample(asked *engine.Engine) {
+	if e.engine != asked {
+		return
+	}
+	if result := e.engine.ObserveSamples(e.collector.Sample(e.engine.Last().Report.Sample)); result != nil {
+		e.out.addTruth()
+		e.out.addResult(result)
+	}
+}
+
+// check does what check --from does.
+func (e *exporter) check() error {
+	if e.engine == nil || e.engine.Last().Report == nil {
+		return errors.New("the exporter has not polled")
+	}
+	result := *e.engine.Last()
+	result.Report = result.Report.Derive(func(f *predictor.Forecast) bool {
+		*f = verdict.Judged(*f, result.Protection.Extensions())
+		return true
+	})
+	result.Findings = nil
+	check := query.Check(&result, e.now(), query.NoHorizon, query.Filter{}).Collect()
+	var text strings.Builder
+	err := check.Summary(&text, e.now())
+	lines := strings.Split(strings.TrimSpace(text.String()), "\n")
+	e.out.addf("check exits with %d: %s", check.Exit, lines[len(lines)-1])
+	return err
+}

@@ -1,0 +1,230 @@
+package stories
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"kafka-retention-exporter/internal/engine/protect/policy"
+	"kafka-retention-exporter/internal/engine/topicconfig"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/internal/sim"
+)
+
+// defaults are those of Kafka and of the exporter. Consumers commit every 10 s.
+var defaults = sim.Scale{
+	Retention: 7 * sim.Day, Poll: 30 * sim.Second, Tick: 10 * sim.Second, Check: 5 * sim.Minute, Segment: 7 * sim.Day, Configs: sim.Minute, Rate: 1,
+}
+
+// story is a cluster, its exporter, and the text that is written as they run.
+type story struct {
+	*sim.Cluster
+	exporter *exporter
+	out      *transcript
+	// batches counts the commands that have replaced a consumer's schedule.
+	batches map[*sim.Consumer]int
+	ended   bool
+}
+
+// play runs the commands of a story, and returns its text with new expected lines.
+func play(text string) (string, error) {
+	s := &story{Cluster: sim.New(defaults), batches: map[*sim.Consumer]int{}}
+	s.OffsetsRetention = 7 * sim.Day
+	s.out = newTranscript(s.Cluster)
+	s.exporter = newExporter(s.Cluster, s.out)
+	var comments []string // they stay with the next command
+	for i, line := range strings.Split(strings.TrimSuffix(text, "\n"), "\n") {
+		switch {
+		case strings.HasPrefix(line, ">"):
+		case line == "" || line[0] == '#':
+			comments = append(comments, line)
+		default:
+			if err := s.runLine(line, comments); err != nil {
+				return "", fmt.Errorf("line %d: %w", i+1, err)
+			}
+			comments = nil
+		}
+	}
+	if !s.ended {
+		return "", errors.New("its last command is not end")
+	}
+	return strings.Join(slices.Concat(s.out.lines, comments), "\n") + "\n", s.out.err
+}
+
+// runLine advances to the time of a command and runs it.
+func (s *story) runLine(line string, comments []string) error {
+	words := strings.Fields(line)
+	if at, err := input.NonNegativeDuration(words[0]); err == nil && len(words) > 1 {
+		if model.MillisOf(at) < s.Elapsed() {
+			return errors.New("its time is before that of the previous line")
+		}
+		words = words[1:]
+		if words[0] == "exporter" && s.exporter.starts == 0 && slices.Contains(words, "start") {
+			s.exporter.startsLater = true
+		}
+		s.Until(model.MillisOf(at))
+	}
+	s.out.lines = append(append(s.out.lines, comments...), line)
+	command, known := commands[words[0]]
+	switch {
+	case !known:
+		return fmt.Errorf("unknown command %q", words[0])
+	case len(words)-1 < command.arguments:
+		return fmt.Errorf("%s needs %d arguments", words[0], command.arguments)
+	}
+	s.ended = words[0] == "end"
+	return command.run(s, words[1:])
+}
+
+// commands has the least number of arguments of each command, and what it does. The package comment describes them.
+var commands = map[string]struct {
+	arguments int
+	run       func(s *story, args []string) error
+}{
+	"topic":             {1, (*story).topic},
+	"offsets.retention": {1, (*story).offsetsRetention},
+	"group":             {2, (*story).group},
+	"read":              {2, onConsumers((*story).read)},
+	"stop":              {1, onConsumers((*story).stop)},
+	"batch":             {2, onConsumers((*story).batch)},
+	"delete":            {1, onConsumers((*story).delete)},
+	"overrides":         {1, (*story).overrides},
+	"policy":            {1, (*story).policy},
+	"exporter":          {1, func(s *story, args []string) error { return s.exporter.control(strings.Join(args, " ")) }},
+	"check":             {0, func(s *story, _ []string) error { return s.exporter.check() }},
+	"end":               {0, func(*story, []string) error { return nil }},
+}
+
+func (s *story) topic(args []string) error {
+	partitions, rate, segment, limits := 1, model.Maybe[float64]{}, s.Segment, sim.Overrides{}
+	for _, setting := range args[1:] {
+		var err error
+		switch key, value, _ := strings.Cut(setting, "="); key {
+		case "partitions":
+			partitions, err = input.Count(value)
+		case "rate":
+			var n float64
+			n, err = strconv.ParseFloat(value, 64)
+			rate = model.Known(n)
+		case "segment.ms":
+			segment, err = duration(value)
+		case string(topicconfig.RetentionMs):
+			limits[topicconfig.RetentionMs], err = input.Millis(value)
+		case string(topicconfig.RetentionBytes):
+			limits[topicconfig.RetentionBytes], err = input.Size(value)
+		default:
+			err = fmt.Errorf("unknown key %q", key)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	t := s.Topic(args[0])
+	if t == nil {
+		s.Segment = segment
+		t, s.Segment, limits = s.AddTopic(args[0], partitions, limits), defaults.Segment, nil
+	}
+	t.Rate = rate.Or(t.Rate)
+	for key, value := range limits {
+		s.Set(t, key, sim.Override(value))
+	}
+	return nil
+}
+
+func duration(text string) (model.Millis, error) {
+	d, err := input.PositiveDuration(text)
+	return model.MillisOf(d), err
+}
+
+func (s *story) offsetsRetention(args []string) (err error) {
+	s.OffsetsRetention, err = duration(args[0])
+	return err
+}
+
+func (s *story) group(args []string) error {
+	t := s.Topic(args[1])
+	if t == nil {
+		return fmt.Errorf("there is no topic %q", args[1])
+	}
+	s.AddConsumer(args[0], t).Latest = slices.Contains(args[2:], "latest")
+	return nil
+}
+
+// onConsumers runs a command on each consumer that its first argument names. That ends their batch schedules.
+func onConsumers(run func(s *story, c *sim.Consumer, args []string) error) func(*story, []string) error {
+	return func(s *story, args []string) error {
+		err := fmt.Errorf("there is no consumer %q", args[0])
+		for _, c := range s.Consumers {
+			if args[0] == c.Group || args[0] == c.Group+"/"+c.Topic.Name {
+				s.batches[c]++
+				err = run(s, c, args[1:])
+			}
+		}
+		return err
+	}
+}
+
+func (s *story) read(c *sim.Consumer, args []string) error {
+	rate, err := strconv.ParseFloat(args[0], 64)
+	s.Read(c, rate)
+	return err
+}
+
+func (s *story) stop(c *sim.Consumer, _ []string) error {
+	s.Stop(c)
+	return nil
+}
+
+func (s *story) delete(c *sim.Consumer, _ []string) error {
+	s.Stop(c)
+	c.Offsets = nil
+	return nil
+}
+
+// batchRate is how many records a batch job reads each second.
+const batchRate = 50
+
+func (s *story) batch(c *sim.Consumer, args []string) error {
+	every, err := duration(args[0])
+	if err != nil {
+		return err
+	}
+	schedule := s.batches[c]
+	var run, stopIfDone func()
+	run = func() {
+		if s.batches[c] == schedule {
+			s.Read(c, batchRate)
+			s.After(s.Tick, stopIfDone)
+			s.After(every, run)
+		}
+	}
+	stopIfDone = func() {
+		switch unread, _ := c.Unread(); {
+		case s.batches[c] != schedule:
+		case unread == 0:
+			s.Stop(c)
+		default:
+			s.After(s.Tick, stopIfDone)
+		}
+	}
+	run()
+	return nil
+}
+
+func (s *story) overrides(args []string) error {
+	file, err := alertconfig.Decode([]byte(strings.Join(args, " ")))
+	if err != nil {
+		return err
+	}
+	s.exporter.settings, err = alertconfig.NewSettings(alertconfig.Default(), file.Overrides)
+	return err
+}
+
+func (s *story) policy(args []string) (err error) {
+	s.exporter.policy, err = policy.Decode([]byte("dry_run: false\nrules: " + strings.Join(args, " ")))
+	return err
+}

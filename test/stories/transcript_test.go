@@ -1,0 +1,144 @@
+package stories
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"kafka-retention-exporter/internal/engine"
+	"kafka-retention-exporter/internal/engine/topicconfig"
+	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/internal/sim"
+)
+
+// transcript is the text of a story. It gets a line for each change in what the exporter says and in what is true.
+type transcript struct {
+	cluster *sim.Cluster
+	lines   []string
+	err     error // the first
+
+	said   map[string]statement // by subject
+	truth  map[*sim.Consumer]truth
+	floors map[model.PairKey]floor
+}
+
+// statement is what the exporter says about one subject. The time left is not part of it, because it always changes.
+type statement struct{ headline, message string }
+
+// truth is what has happened to a consumer.
+type truth struct {
+	expired, overtaken bool
+	missed             model.Offset
+}
+
+// floor promises that an offset is not deleted before an instant, under one config.
+type floor struct {
+	offset model.Offset
+	at     model.Instant
+	config *sim.Version
+}
+
+func newTranscript(c *sim.Cluster) *transcript {
+	return &transcript{cluster: c, truth: map[*sim.Consumer]truth{}, floors: map[model.PairKey]floor{}}
+}
+
+func (t *transcript) fail(err error) { t.err = cmp.Or(t.err, err) }
+
+// addf adds an expected line with the present time.
+func (t *transcript) addf(format string, args ...any) {
+	seconds := int(t.cluster.Elapsed() / sim.Second)
+	at := fmt.Sprintf("%dd%02dh%02dm%02ds", seconds/86_400, seconds/3600%24, seconds/60%60, seconds%60)
+	t.lines = append(t.lines, "> "+at+" "+fmt.Sprintf(format, args...))
+}
+
+// shorten drops from a message the parts of its commands that never change.
+var shorten = strings.NewReplacer(topicconfig.AlterTopic, "kafka-configs.sh ... ", `--bootstrap-server "$BOOTSTRAP"`, "...")
+
+// addResult adds what has changed since the last result.
+func (t *transcript) addResult(r *engine.Result) {
+	said := map[string]statement{}
+	say := func(subject string, s statement, timeLeft func() string) {
+		last := t.said[subject]
+		said[subject] = s
+		if s == last {
+			return
+		}
+		t.addf("%s: %s%s", subject, s.headline, timeLeft())
+		if s.message != last.message {
+			t.lines = append(t.lines, ">     "+shorten.Replace(s.message))
+		}
+	}
+	untimed := func() string { return "" }
+	for _, v := range r.Verdicts {
+		for _, a := range v.Alerts {
+			subject := strings.Join(strings.Fields(fmt.Sprint(v.Group, " on ", v.Topic, ", ", a.Name, " ", a.Status, " ", a.Reason)), " ")
+			say(subject, statement{string(a.Severity), a.Text.Message()}, func() string { return timeLeft(a, r.Report.At) })
+		}
+	}
+	for _, raise := range r.Raises {
+		say(raise.Topic+", Raised", statement{"info", strings.TrimSpace(raise.Message + " " + raise.Command)}, untimed)
+	}
+	if r.Protection != nil {
+		for _, p := range r.Protection.Problems {
+			severity, _ := p.Routing(r.Settings)
+			say(fmt.Sprint(p.Group, " on ", p.Topic, ", ProtectFailing ", p.Reason), statement{string(severity), p.Message}, untimed)
+		}
+	}
+	for _, subject := range slices.Sorted(maps.Keys(t.said)) {
+		if _, still := said[subject]; !still {
+			t.addf("%s: ends", subject)
+		}
+	}
+	t.said = said
+	t.noteFloors(r)
+}
+
+func timeLeft(a verdict.Alert, now model.Instant) string {
+	at := a.Deadline.Or(model.Forever)
+	if at == model.Forever {
+		return ""
+	}
+	return ", " + human.Duration(max(0, at.Sub(now))) + " left"
+}
+
+// addTruth adds what has happened to the consumers since the last call, and checks the floors against it.
+func (t *transcript) addTruth() {
+	for _, c := range t.cluster.Consumers {
+		_, deleted := c.Unread()
+		last, now := t.truth[c], truth{c.Expired, deleted > 0, c.Missed}
+		if now.expired && !last.expired {
+			t.addf("Kafka: the offsets of %s on %s expire", c.Group, c.Topic.Name)
+		}
+		if now.overtaken && !last.overtaken {
+			t.addf("Kafka: retention deletes %s of %s that %s has not read", human.Count(deleted, "record"), c.Topic.Name, c.Group)
+		}
+		if now.missed > last.missed {
+			t.addf("Kafka: %s misses %s of %s", c.Group, human.Count(now.missed-last.missed, "record"), c.Topic.Name)
+		}
+		t.truth[c] = now
+	}
+	for key, f := range t.floors {
+		topic := t.cluster.Topic(key.Topic)
+		if topic.Partitions[key.Partition].Log.Start() > f.offset && t.cluster.Now < f.at && topic.Config() == f.config {
+			t.fail(fmt.Errorf("the floor of %v was %v, but offset %d was deleted by %v", key, f.at, f.offset, t.cluster.Now))
+		}
+	}
+}
+
+func (t *transcript) noteFloors(r *engine.Result) {
+	clear(t.floors)
+	for _, f := range r.Report.All() {
+		topic := t.cluster.Topic(f.Key.Topic)
+		offset, committed := f.Position.Get()
+		log := topic.Partitions[f.Key.Partition].Log
+		// The collector reads a changed config up to a minute later.
+		current := f.Inputs.RetentionMs.Or(topicconfig.Unlimited) == log.Settings().RetentionMs && f.Inputs.RetentionBytes.Or(topicconfig.Unlimited) == log.Settings().RetentionBytes
+		if at, known := f.Floor.Get(); known && committed && current && offset >= log.Start() {
+			t.floors[f.Key] = floor{offset, at, topic.Config()}
+		}
+	}
+}
