@@ -15,18 +15,20 @@ import (
 // of each kind, which names one partition or group as evidence. lags must already include report
 // (see Lags.With). The result is nil before the first report.
 func Findings(s *model.Snapshot, report *predictor.Report, lags Lags, now model.Instant) []Finding {
-	return FindingsBeside(new(verdict.Judge).Evaluate(verdict.Input{Snapshot: s, Report: report}), s, report, lags, now)
+	findings, _ := Review(new(verdict.Judge).Evaluate(verdict.Input{Snapshot: s, Report: report}), s, report, lags, now)
+	return findings
 }
 
-// FindingsBeside is Findings for a report whose verdicts are made already. No fix undoes the command of one of their
-// alerts. It is not a stable API.
-func FindingsBeside(verdicts []verdict.Verdict, s *model.Snapshot, report *predictor.Report, lags Lags, now model.Instant) []Finding {
+// Review returns Findings and Volumes from one pass over the partitions. No fix undoes the command of an alert among
+// the verdicts. It is not a stable API.
+func Review(verdicts []verdict.Verdict, s *model.Snapshot, report *predictor.Report, lags Lags, now model.Instant) ([]Finding, []Volume) {
 	if s == nil || report == nil {
-		return nil
+		return nil, nil
 	}
 	var out []Finding
-	w := clusterView{s, lags, now, consumedTopics(s), verdict.SuggestedLimits(verdicts)}
+	w, dirs := clusterView{s, lags, now, consumedTopics(s), verdict.SuggestedLimits(verdicts)}, logDirsOf(s)
 	for t := range topicsOf(s, report) {
+		dirs.add(t, overrides{})
 		for _, find := range []func(*topic, clusterView) (Finding, bool){
 			inertRetention, outlivesRetention, futureTimestamp, brokersDisagree, brokerDefault, retentionShort,
 			bytesExceedVolume, activeExceedsCap, oldTimestamps, replicaAhead, notApplied, uncovered, brokerUnverified, filesDisagree,
@@ -37,7 +39,7 @@ func FindingsBeside(verdicts []verdict.Verdict, s *model.Snapshot, report *predi
 			}
 		}
 	}
-	return out
+	return out, dirs.volumes(now)
 }
 
 // clusterView is the input of a finding besides the topic.

@@ -65,8 +65,9 @@ func Plan(s *model.Snapshot, report *predictor.Report, topic string, rate model.
 	if s == nil || report == nil {
 		return out
 	}
-	assumed := overrides{topic, rate, changes}
+	assumed, dirs := overrides{topic, rate, changes}, logDirsOf(s)
 	for t := range topicsOf(s, report) {
+		dirs.add(t, assumed)
 		if topic != "" && t.name != topic {
 			continue
 		}
@@ -78,7 +79,7 @@ func Plan(s *model.Snapshot, report *predictor.Report, topic string, rate model.
 		out.Unsure = append(out.Unsure, "topic "+topic+" is not known")
 	}
 	out.Unsure = append(out.Unsure, LeftToOthers(s, topic)...)
-	out.Volumes, out.Unread = assumed.volumes(s, report, now), unreadDirs(s, topic)
+	out.Volumes, out.Unread = dirs.volumes(now), unreadDirs(s, topic)
 	return out
 }
 

@@ -26,7 +26,14 @@ type Volume struct {
 // Volumes returns the forecast for every known log dir, sorted by broker and path. Logs of
 // unwatched topics are assumed not to grow.
 func Volumes(s *model.Snapshot, report *predictor.Report, now model.Instant) []Volume {
-	return overrides{}.volumes(s, report, now)
+	if s == nil || report == nil {
+		return nil
+	}
+	dirs := logDirsOf(s)
+	for t := range topicsOf(s, report) {
+		dirs.add(t, overrides{})
+	}
+	return dirs.volumes(now)
 }
 
 // overrides holds a plan's assumed rate and config changes for one topic, or for all if topic is
@@ -48,14 +55,67 @@ func (o overrides) apply(topic string, s model.Settings, rate model.Maybe[float6
 	return applyChanges(s, o.changes), rate
 }
 
-func (o overrides) volumes(s *model.Snapshot, report *predictor.Report, now model.Instant) []Volume {
-	if s == nil || report == nil {
-		return nil
+// logDirs collects the growing logs of each broker's log dirs, one topic at a time.
+type logDirs map[model.BrokerID][]*logDir
+
+type logDir struct {
+	model.Volume
+	broker model.Broker
+	path   string
+	logs   []growingLog
+	// known is false if a log's rate or config is unknown, as in a shard. It is also false for a vendor's own
+	// storage, which moves most of a log to remote storage long before it expires.
+	known bool
+}
+
+func logDirsOf(s *model.Snapshot) logDirs {
+	dirs := logDirs{}
+	for id, b := range s.Brokers {
+		for path, v := range b.Dirs {
+			known := v.Replicas != nil && s.Portion.Whole() && b.Unverified == "" && !s.Platform.Lacks.Has(model.LocalStorage)
+			dirs[id] = append(dirs[id], &logDir{v, b, path, make([]growingLog, 0, len(v.Replicas)), known})
+		}
 	}
-	var out []Volume
-	for _, b := range s.Brokers {
-		for dir, v := range b.Dirs {
-			out = append(out, o.volume(s, report, b, dir, v, now))
+	return dirs
+}
+
+func (dirs logDirs) add(t *topic, assumed overrides) {
+	for _, p := range t.partitions {
+		for _, id := range p.Replicas {
+			for _, dir := range dirs[id] {
+				if size, hosted := dir.Replicas[p.Key]; hosted && dir.known {
+					dir.known = dir.add(t, p, size, assumed)
+				}
+			}
+		}
+	}
+}
+
+// add adds a replica under its own broker's config. It returns false if the replica's growth is unknown.
+func (d *logDir) add(t *topic, p *partition, size model.Bytes, assumed overrides) bool {
+	set, known := t.Settings[d.broker.ID].Get()
+	if !known {
+		set, known = t.Settings[p.Leader].Get()
+	}
+	if !known || set.Nominal {
+		return false
+	}
+	set, seen := assumed.apply(t.name, set, p.ByteRate)
+	rate, known := seen.Get()
+	if known && rate > 0 {
+		room := math.Inf(1)
+		if steady, bounded := SteadyState(set, rate, d.broker.CheckInterval(set.Policy)); bounded {
+			room = max(0, float64(steady.OnDisk-size))
+		}
+		d.logs = append(d.logs, growingLog{room, rate})
+	}
+	return known
+}
+
+func (dirs logDirs) volumes(now model.Instant) (out []Volume) {
+	for _, own := range dirs {
+		for _, dir := range own {
+			out = append(out, dir.volume(now))
 		}
 	}
 	slices.SortFunc(out, func(a, b Volume) int {
@@ -64,23 +124,19 @@ func (o overrides) volumes(s *model.Snapshot, report *predictor.Report, now mode
 	return out
 }
 
-func (o overrides) volume(s *model.Snapshot, report *predictor.Report, b model.Broker, dir string, v model.Volume, now model.Instant) Volume {
-	out := Volume{Broker: b.ID, Dir: dir}
-	if n, ok := v.Total.Get(); ok {
-		out.Total = model.Known(n)
-	}
-	free, ok := v.Usable.Get()
+func (d *logDir) volume(now model.Instant) Volume {
+	out := Volume{Broker: d.broker.ID, Dir: d.path, Total: model.MaybeOf(d.Total.Get())}
+	free, ok := d.Usable.Get()
 	if !ok {
 		return out
 	}
 	out.Free = model.Known(free)
-	out.Read, _ = v.Usable.At()
-	logs, ok := o.growing(s, report, b, v)
-	if !ok {
+	out.Read, _ = d.Usable.At()
+	if !d.known {
 		return out
 	}
 	growth := 0.0
-	for _, g := range logs {
+	for _, g := range d.logs {
 		growth += g.room
 	}
 	if growth < float64(model.UnlimitedSize) {
@@ -88,7 +144,7 @@ func (o overrides) volume(s *model.Snapshot, report *predictor.Report, b model.B
 	}
 	out.Full = model.Known(model.Forever)
 	if growth >= float64(free) {
-		out.Full = model.Known(fullAt(float64(free), logs, now))
+		out.Full = model.Known(fullAt(float64(free), d.logs, now))
 	}
 	return out
 }
@@ -96,46 +152,6 @@ func (o overrides) volume(s *model.Snapshot, report *predictor.Report, b model.B
 // growingLog has room bytes left until its steady state (+Inf without a limit) and grows by rate
 // bytes per second.
 type growingLog struct{ room, rate float64 }
-
-// growing returns the growing logs on a volume, each under its own broker's config. ok is false if
-// a log's rate or config is unknown, as in a shard. It is also false for a vendor's own storage,
-// which moves most of a log to remote storage long before it expires.
-func (o overrides) growing(s *model.Snapshot, report *predictor.Report, b model.Broker, v model.Volume) (out []growingLog, ok bool) {
-	if v.Replicas == nil || !s.Portion.Whole() || b.Unverified != "" || s.Platform.Lacks.Has(model.LocalStorage) {
-		return nil, false
-	}
-	out = make([]growingLog, 0, len(v.Replicas))
-	for key, size := range v.Replicas {
-		outlook, watched := report.Outlook(key)
-		if !watched {
-			_, watched = s.Partitions[key]
-		}
-		if !watched {
-			continue
-		}
-		set, known := s.Topics[key.Topic].Settings[b.ID].Get()
-		if !known {
-			set, known = s.Topics[key.Topic].Settings[s.Partitions[key].Leader].Get()
-		}
-		if !known || set.Nominal {
-			return nil, false
-		}
-		set, seen := o.apply(key.Topic, set, outlook.ByteRate)
-		rate, known := seen.Get()
-		if !known {
-			return nil, false
-		}
-		if rate <= 0 {
-			continue
-		}
-		room := math.Inf(1)
-		if steady, bounded := SteadyState(set, rate, b.CheckInterval(set.Policy)); bounded {
-			room = max(0, float64(steady.OnDisk-size))
-		}
-		out = append(out, growingLog{room, rate})
-	}
-	return out, true
-}
 
 // fullAt returns when the logs use up the free space, or Forever if all reach their steady state
 // first.

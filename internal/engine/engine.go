@@ -133,8 +133,7 @@ func (e *Engine) followRaises(r *Result) {
 }
 
 func (r *Result) addFindings() {
-	r.Findings = advice.FindingsBeside(r.Verdicts, r.Snapshot, r.Report, r.Lags, r.Report.At)
-	r.Volumes = advice.Volumes(r.Snapshot, r.Report, r.Report.At)
+	r.Findings, r.Volumes = advice.Review(r.Verdicts, r.Snapshot, r.Report, r.Lags, r.Report.At)
 }
 
 func (e *Engine) publish(last, next *Result) *Result {

@@ -1,7 +1,6 @@
 package topicconfig
 
 import (
-	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -87,18 +86,9 @@ func (c Change) Command() Command {
 	if c.UntieLocal {
 		c.Set = append(slices.Clip(c.Set), Number("local.retention.ms", int64(model.SameAsTotal)), Number("local.retention.bytes", int64(model.SameAsTotal)))
 	}
-	// Values are strings, which no tool on the way rounds or writes with an exponent. Null removes a key.
-	values := map[string]string{}
-	for _, e := range c.Set {
-		values[e.Name] = strconv.Quote(e.Value)
-	}
-	for _, name := range c.Delete {
-		values[name] = "null"
-	}
-	return Command{
-		Shell: c.shell(), Strimzi: strimziPatch(c.Topic, values),
-		ChangesLimit: values[string(RetentionMs)] != "" || values[string(RetentionBytes)] != "",
-	}
+	changesLimit := slices.ContainsFunc(c.Set, func(e Entry) bool { return Key(e.Name).IsLimit() }) ||
+		slices.ContainsFunc(c.Delete, func(name string) bool { return Key(name).IsLimit() })
+	return Command{Shell: c.shell(), Strimzi: c.strimziPatch(), ChangesLimit: changesLimit}
 }
 
 func (c Change) shell() string {
@@ -121,16 +111,21 @@ func (c Change) shell() string {
 
 var validTopic = regexp.MustCompile(`^[\w.-]+$`)
 
-// strimziPatch takes the JSON value of each config. It returns "" for a topic name that it would have to quote.
-func strimziPatch(topic string, values map[string]string) string {
-	if len(values) == 0 || !validTopic.MatchString(topic) {
+// strimziPatch returns "" for a topic name that it would have to quote.
+func (c Change) strimziPatch() string {
+	// Values are strings, which no tool on the way rounds or writes with an exponent. Null removes a key.
+	fields := make([]string, 0, len(c.Set)+len(c.Delete))
+	for _, e := range c.Set {
+		fields = append(fields, `"`+e.Name+`":`+strconv.Quote(e.Value))
+	}
+	for _, name := range c.Delete {
+		fields = append(fields, `"`+name+`":null`)
+	}
+	if len(fields) == 0 || !validTopic.MatchString(c.Topic) {
 		return ""
 	}
-	var fields []string
-	for _, name := range slices.Sorted(maps.Keys(values)) {
-		fields = append(fields, strconv.Quote(name)+":"+values[name])
-	}
+	slices.Sort(fields)
 	// The resource's name need not be the topic's, and cannot be if that has capitals or underscores.
-	return `kubectl patch kafkatopic "$(kubectl get kafkatopic -o jsonpath='{.items[?(@.status.topicName=="` + topic + `")].metadata.name}')"` +
+	return `kubectl patch kafkatopic "$(kubectl get kafkatopic -o jsonpath='{.items[?(@.status.topicName=="` + c.Topic + `")].metadata.name}')"` +
 		` --type merge -p '{"spec":{"config":{` + strings.Join(fields, ",") + `}}}'`
 }

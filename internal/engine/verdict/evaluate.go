@@ -111,7 +111,8 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 		}
 		forecasts = slices.Grow(forecasts[:0], v.To-v.From)[:v.To-v.From]
 		for n := range forecasts {
-			forecasts[n] = extension.original(in.Report.Pair(v.From + n))
+			forecasts[n] = in.Report.Pair(v.From + n)
+			extension.useOriginal(&forecasts[n])
 			if in.MaxAge != 0 {
 				ClearStale(&forecasts[n], e.now, e.now.Add(-in.MaxAge))
 			}

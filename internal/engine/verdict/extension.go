@@ -27,18 +27,17 @@ type Protection struct {
 	Quiet bool
 }
 
-// original returns a pair's forecast under the original retention. A real loss is reported as it is.
-func (e Extension) original(f predictor.Forecast) predictor.Forecast {
+// useOriginal replaces a pair's forecast by that under the original retention. A real loss is reported as it is.
+func (e Extension) useOriginal(f *predictor.Forecast) {
 	if e.Original == nil || f.State == model.Known(predictor.Lost) {
-		return f
+		return
 	}
 	i, found := slices.BinarySearchFunc(e.Original.Pairs, f.Key, func(other predictor.Forecast, key model.PairKey) int {
 		return cmp.Or(strings.Compare(other.Key.Group, key.Group), other.Key.PartitionKey.Compare(key.PartitionKey))
 	})
-	if !found || e.Original.Pairs[i].LastLost != f.LastLost {
-		return f
+	if found && e.Original.Pairs[i].LastLost == f.LastLost {
+		*f = e.Original.Pairs[i]
 	}
-	return e.Original.Pairs[i]
 }
 
 // deadlineOf returns when a condition takes records, which protection postpones.

@@ -27,5 +27,6 @@ func (a *Alert) concernsRetention() bool {
 
 // Judged returns the forecast by which a pair is judged: during an extension, that under the original retention.
 func Judged(f predictor.Forecast, extensions map[string]Extension) predictor.Forecast {
-	return extensions[f.Key.Topic].original(f)
+	extensions[f.Key.Topic].useOriginal(&f)
+	return f
 }
