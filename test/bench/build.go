@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-const releaseCommit = "df1c88b"
+const releaseCommit = "f55f81c"
 
 // version is a built exporter and the directory of the rule files that ship with it.
 type version struct{ binary, alerts string }

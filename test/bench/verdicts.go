@@ -1,8 +1,7 @@
 package main
 
 // firstVerdicts holds, by the labels of a group and topic in the summary, the poll of the incident
-// after which it first had a used ratio above one half and a loss time. The release serves no
-// verdict series.
+// after which it first had a used ratio above one half and a loss time.
 type firstVerdicts map[string]int
 
 func (f firstVerdicts) observe(s scrape, poll int) {
