@@ -31,6 +31,9 @@ type Verdict struct {
 	Partitions int    `json:"partitions"`
 	Unread     Number `json:"unread_records"` // on the partitions for which it is known
 	Owner      string `json:"owner"`
+	// Required is whether the group must read the topic, and RequiredBy who says so: overrides, policy, name or evidence.
+	Required   bool   `json:"required"`
+	RequiredBy string `json:"required_by"`
 	Explanation
 	Alerts []Alert `json:"alerts"` // the one that decides Severity first
 }
@@ -57,7 +60,7 @@ type Alert struct {
 // NewVerdict converts a verdict. pair returns a forecast of its report without stale values, by index.
 func NewVerdict(v *verdict.Verdict, pair func(int) predictor.Forecast, now model.Instant) Verdict {
 	out := Verdict{
-		Group: v.Group, Topic: v.Topic, Owner: v.Owner,
+		Group: v.Group, Topic: v.Topic, Owner: v.Owner, RequiredBy: v.Requirement.Source(),
 		Severity: cmp.Or(string(v.Severity), none), Risk: cmp.Or(string(v.Risk), none), Cause: cmp.Or(string(v.Cause), none),
 		Deadline: When{v.Deadline}, TimeLeft: secondsUntil(v.Deadline, now), Expiry: When{v.Expiry},
 		Partitions: v.To - v.From, Explanation: explanationOf(v.Text), Alerts: []Alert{},
@@ -65,12 +68,16 @@ func NewVerdict(v *verdict.Verdict, pair func(int) predictor.Forecast, now model
 	if v.Risk != verdict.NoRisk && out.Partitions > 0 {
 		out.Partition = Number{model.Known(int64(v.Partition))}
 	}
+	anyExpected := v.From == v.To
 	for i := v.From; i < v.To; i++ {
-		unread, known := advice.Unread(pair(i)).Get()
+		f := pair(i)
+		anyExpected = anyExpected || verdict.StatusOf(&f).Expected()
+		unread, known := advice.Unread(f).Get()
 		if known {
 			out.Unread = Number{model.Known(model.Sum(out.Unread.Or(0), int64(unread)))}
 		}
 	}
+	out.Required = v.Requirement.MustRead(anyExpected)
 	for _, a := range v.Alerts {
 		out.Alerts = append(out.Alerts, Alert{string(a.Name), string(a.Severity), a.Status, a.Reason, When{a.Deadline}, explanationOf(a.Text)})
 	}

@@ -24,11 +24,12 @@ type groupReader struct {
 
 	groups      map[string]*group
 	restored    map[string]bool // from RestoreGroups, and their offsets are neither read nor ruled out yet
+	excluded    []string        // from RestoreGroups, and hidden by the filters
 	listsDenied bool            // ListGroups includes groups without the Describe ACL
 
 	// Of the current poll.
 	seen      int
-	unwatched []string // listed groups that the filters exclude, sorted
+	unwatched []string // see model.Snapshot.GroupsUnwatched
 }
 
 // group is the working copy of a watched group. Snapshots share its slices and maps: replace them, never
@@ -95,7 +96,9 @@ func (gr *groupReader) read(p *poll, listed map[string]listedGroup, complete map
 			gr.unwatched = append(gr.unwatched, name)
 		}
 	}
+	gr.unwatched = append(gr.unwatched, gr.excluded...)
 	slices.Sort(gr.unwatched)
+	gr.unwatched = slices.Compact(gr.unwatched)
 	gr.applyGroups(listed)
 	gr.resolveUnlistedGroups(p, listed, complete)
 	gr.readCommits(p, listed)

@@ -28,7 +28,11 @@ const (
 
 func (gr *groupReader) restore(names []string) {
 	for _, name := range names {
-		gr.restored[name] = true
+		if gr.config.watchesGroup(name) {
+			gr.restored[name] = true
+		} else {
+			gr.excluded = append(gr.excluded, name)
+		}
 	}
 }
 

@@ -17,4 +17,8 @@ func (c *Cluster) Result() (*model.Snapshot, *predictor.Report) {
 func (c *Cluster) Coverage() engine.Coverage { return c.engine.Last().Coverage() }
 
 // LastPoll returns what protect status and protect release decide on. It is not a stable API.
-func (c *Cluster) LastPoll() (rollback.Poll, error) { return c.engine.LastPoll(), c.connectionError() }
+func (c *Cluster) LastPoll() (rollback.Poll, error) {
+	poll := c.engine.LastPoll()
+	poll.Readers.Settings = *c.alerts
+	return poll, c.connectionError()
+}

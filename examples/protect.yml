@@ -16,3 +16,4 @@ rules:
     page: false
     lead: 2h
     release_after: 30m
+    restore_offsets: true

@@ -154,3 +154,27 @@ func TestAPageOutlastsACrash(t *testing.T) {
 		exportertest.Has(t, scrapeAfter(second, time.Minute), severityOf("", "3"))
 	})
 }
+
+func TestAGroupThatIsNotRequiredKeepsItsSeriesAndIsListedApart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		path := filepath.Join(t.TempDir(), "overrides.yml")
+		if err := os.WriteFile(path, []byte("[{group: billing, required: false}]"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		r := alertingRig(t, exporter.Config{Alerts: exporter.Alerts{OverridesFile: path}})
+		r.Start()
+		page := scrapeAfter(r, time.Minute)
+		exportertest.HasNot(t, page, "kafka_retention_verdict_severity{")
+		for text, want := range map[string]string{
+			page:                     `kafka_retention_group_loss_timestamp_seconds{consumergroup="billing"`,
+			r.Get("/").Body.String(): `<section id="abandoned"`,
+			r.Get("/group?name=billing").Body.String(): "Not required, says the overrides file.",
+			r.Get("/api/v1/forecasts").Body.String():   `"required":false,"required_by":"overrides"`,
+			r.Get("/api/v1/check").Body.String():       `"exit":0`,
+		} {
+			if !strings.Contains(text, want) {
+				t.Errorf("no %s in:\n%s", want, text)
+			}
+		}
+	})
+}

@@ -86,7 +86,7 @@ type Snapshot struct {
 	Partitions map[PartitionKey]Partition
 	Groups     map[string]Group // watched groups that exist
 	GroupsSeen int              // groups listed, watched or not
-	// GroupsUnwatched are the listed groups that the filters exclude, sorted.
+	// GroupsUnwatched are the groups that the filters exclude, sorted. They are listed, or known from an earlier run.
 	GroupsUnwatched []string
 	// TopicsHidden lists topics that match the filters and appear in log dirs but not in metadata.
 	// GroupsHidden lists watched groups whose offsets the broker refuses to return. Both are sorted.

@@ -10,7 +10,7 @@ import (
 
 // holdUrgency sets f.MinUrgency and f.Incomplete, and returns what the pair keeps. Only a forecast from inputs read
 // since polled can lower an urgency, and none from a commit that may yet turn out to be a reset.
-func (f *Forecast) holdUrgency(q *pairstate.Pair, polled, now model.Instant) pairstate.Held {
+func (f *Forecast) holdUrgency(q *pairstate.Pair, retired bool, polled, now model.Instant) pairstate.Held {
 	v, own := q.Held(), f.urgencyOfDeadline(now)
 	urgency := cmp.Or(Urgency(v.Urgency), UrgencySafe)
 	reason, _ := f.Reason.Get()
@@ -19,7 +19,7 @@ func (f *Forecast) holdUrgency(q *pairstate.Pair, polled, now model.Instant) pai
 		v.Losing = f.Loss.Or(model.Forever) != model.Forever
 	}
 	switch {
-	case reason != 0 && !reason.isGap() || f.Status.Retired(), fresh && (f.State == model.Known(CaughtUp) || !f.Status.Expected()):
+	case reason != 0 && !reason.isGap() || retired, fresh && (f.State == model.Known(CaughtUp) || !f.Status.Expected()):
 		urgency, v.HalfUsed = own, false
 	case fresh && reason == 0:
 		if used, known := f.Used.Get(); known {

@@ -132,11 +132,12 @@ func (p *Predictor) removedOffsets() map[string][]*partition {
 	for key, q := range p.pairs.all {
 		o := q.Offset()
 		expired := o.Removed && !o.Deleted
-		if !expired && !lostWithTopic(q, p.snapshot.At) || q.Activity().Abandoned || q.Activity().Left || p.groups.Deleted(key.Group) {
+		if !expired && !lostWithTopic(q, p.snapshot.At) || p.retired(key, q) || p.groups.Deleted(key.Group) {
 			continue
 		}
 		g, part := p.snapshot.Groups[key.Group], p.partitions.Get(key.PartitionKey)
-		if part != nil && part.state.ID() == o.Topic && (!o.Removed || g.Kind != model.KindShare) && !pairstate.Unsubscribed(&g, key.Topic) {
+		left := pairstate.Unsubscribed(&g, key.Topic) && !p.required.holds(key)
+		if part != nil && part.state.ID() == o.Topic && (!o.Removed || g.Kind != model.KindShare) && !left {
 			out[key.Group] = append(out[key.Group], part)
 		}
 	}

@@ -83,7 +83,7 @@ func (p *Predictor) planLookups() {
 		l, planner := part.state.Log(), part.state.Lookups()
 		planner.ClearTargets()
 		for _, g := range p.pairs.on(part.key) {
-			if o := g.pair.Offset(); g.pair.HasOffset() || g.pair.Expired() {
+			if o := g.pair.Offset(); g.pair.HasOffset() || g.pair.Expired() && !p.retired(model.PairKey{Group: g.name, PartitionKey: part.key}, g.pair) {
 				planner.AddCommitted(max(l.Start(), g.pair.Slowest(l)))
 				if record := g.pair.Remainder().FirstRecord(o.Value); record > max(l.Start(), o.Value) {
 					planner.AddCommitted(record)

@@ -40,6 +40,7 @@ type Predictor struct {
 	groups     *expiry.Groups
 	saved      savedState
 	losses     lossRecords
+	required   requiredPairs
 
 	// Shared by all partitions.
 	timings  checktime.Brokers
@@ -108,6 +109,9 @@ func (p *Predictor) Observe(s *model.Snapshot) {
 	}
 	p.restoreWithoutOffsets(s)
 	p.retireReplacedGroups(s)
+	for _, m := range p.required.offsets {
+		p.recallExpired(m, s)
+	}
 	p.losses.renumberFrom(earlier)
 	p.losses.markRewound(&p.pairs)
 	if p.pairs.anyWithoutOffset() {
@@ -122,7 +126,7 @@ func (p *Predictor) dropWithGroup(key model.PairKey, q *pairstate.Pair) bool {
 	if p.groups.Get(key.Group) != nil {
 		return false
 	}
-	if q.Expired() && q.Consumer().SeenReading() && p.groups.Gone(key.Group) {
+	if q.Expired() && !p.retired(key, q) && q.Consumer().SeenReading() && p.groups.Gone(key.Group) {
 		p.saved.pairs[key] = savePair(key, q, p.saved.at)
 	}
 	return true
@@ -220,7 +224,7 @@ func (p *Predictor) observePairs(s *model.Snapshot) {
 			if part := p.partitions.Get(poll.Key); part != nil {
 				key := model.PairKey{Group: name, PartitionKey: poll.Key}
 				q := p.pair(key)
-				poll.Partition, poll.Commit = &part.state, g.Offsets[poll.Key]
+				poll.Partition, poll.Commit, poll.Retired = &part.state, g.Offsets[poll.Key], p.retired(key, q)
 				part.state.DateAppends()
 				p.losses.record(key, g, q.Observe(&poll))
 				activity.Add(q, &poll)

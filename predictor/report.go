@@ -156,7 +156,7 @@ func (p *Predictor) Report(now model.Instant) *Report {
 			fc.forecast(&f, e.group, e.pair)
 			unconsumed = unconsumed || f.Unconsumed.Deadline.Or(model.Forever) != model.Forever
 			if e.pair != nil {
-				e.pair.ObserveReport(fc.log, f.holdUrgency(e.pair, p.snapshot.Started, now))
+				e.pair.ObserveReport(fc.log, f.holdUrgency(e.pair, p.retired(f.Key, e.pair), p.snapshot.Started, now))
 			}
 			e.complete(&f)
 			samples.add(i, e, &f, now)

@@ -42,7 +42,7 @@ func (p *Predictor) reportPartitionUnder(r *Report, part *partition, age model.M
 		var f Forecast
 		fc.forecast(&f, e.group, e.pair)
 		if e.pair != nil {
-			f.holdUrgency(e.pair, p.snapshot.Started, r.At)
+			f.holdUrgency(e.pair, p.retired(f.Key, e.pair), p.snapshot.Started, r.At)
 		}
 		e.complete(&f)
 		r.Pairs = append(r.Pairs, f)

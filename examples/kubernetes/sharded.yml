@@ -24,8 +24,6 @@ data:
       detail: summary # full adds series and alerts per partition
     poll:
       interval: 30s
-    group:
-      exclude: ^console-consumer-
 ---
 apiVersion: apps/v1
 kind: Deployment

@@ -126,7 +126,6 @@ spec:
             - supervise
             - --kafka.brokers=localhost:9092
             - --log.dirs=/run/kafka/log-dir # with your own brokers, give each of their log.dirs
-            - --group.exclude=^console-consumer-
             - --state.file=/var/lib/kafka-retention-exporter/state
           env:
             - name: GOMEMLIMIT # supervise restarts an exporter that uses twice as much

@@ -5,5 +5,3 @@ metrics:
   detail: summary # full adds series and alerts per partition
 poll:
   interval: 30s
-group:
-  exclude: ^console-consumer-

@@ -38,7 +38,7 @@ type protectSettings struct {
 func (c *commandLine) protectFlags() {
 	p := &c.protect
 	run := c.app.Command(protectCommand, "Like serve, and raise a topic's retention before a group that the policy names loses records, then restore it. A dry run unless the policy says otherwise.")
-	status := c.app.Command(statusCommand, "Show the topics that protect has extended, and its problems. Changes nothing. Exits with 0 if there are none, 1 if there are, and 2 on an error or an unknown result.")
+	status := c.app.Command(statusCommand, "Show what the policy covers, the topics that protect has extended, and its problems. Changes nothing. Exits with 1 if there is an extension, a problem or a name that is not covered, and 2 on an error or an unknown result.")
 	release := c.app.Command(releaseCommand, "Restore the original retention of extended topics. Exits with 0 if all are restored, 1 if one is not, and 2 on an error.")
 	for _, cmd := range []*kingpin.CmdClause{run, status, release} {
 		cmd.Flag("policy", "YAML file that names the topics and groups to protect, and the caps.").StringVar(&p.policyFile)
@@ -81,6 +81,10 @@ func (s *settings) withController(ctx context.Context, env login.Lookup, stdout,
 	if err != nil {
 		return err
 	}
+	alerts, err := s.readAlerts(config)
+	if err != nil {
+		return err
+	}
 	if s.configCheck {
 		_, err := fmt.Fprintln(stdout, configIsValid)
 		return err
@@ -100,6 +104,7 @@ func (s *settings) withController(ctx context.Context, env login.Lookup, stdout,
 		return err
 	}
 	defer cluster.Close()
+	cluster.SetAlerts(alerts)
 	poll, err := cluster.LastPoll()
 	if err != nil {
 		return err

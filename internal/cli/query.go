@@ -142,13 +142,8 @@ func (s *settings) openBackend(ctx context.Context, env login.Lookup, trials []c
 	}
 	var alerts command.AlertSettings
 	if s.command == checkCommand {
-		var warnings []string
-		alerts, warnings, err = config.ReadAlerts()
-		if err != nil {
+		if alerts, err = s.readAlerts(config); err != nil {
 			return nil, nil, err
-		}
-		for _, warning := range warnings {
-			s.warn("alerts.%s", warning)
 		}
 	}
 	var topics []string

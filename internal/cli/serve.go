@@ -35,12 +35,8 @@ func serve(ctx context.Context, s *settings, env login.Lookup, stdout, stderr io
 		if err := s.checkPaths(); err != nil {
 			return err
 		}
-		_, warnings, err := config.ReadAlerts()
-		if err != nil {
+		if _, err := s.readAlerts(config); err != nil {
 			return err
-		}
-		for _, w := range warnings {
-			s.warn("alerts.%s", w)
 		}
 		s.printWarnings(stderr)
 		fmt.Fprintln(stdout, configIsValid)

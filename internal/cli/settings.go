@@ -17,6 +17,7 @@ import (
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/internal/app"
 	"kafka-retention-exporter/internal/connection/clientconfig"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/internal/input"
 )
 
@@ -105,4 +106,13 @@ func withFlagName(err error) error {
 		return input.Invalid(cmp.Or(flag, string(invalid.Field)), invalid.Err)
 	}
 	return err
+}
+
+// readAlerts reads the thresholds and the overrides file, and keeps the warnings about it.
+func (s *settings) readAlerts(config app.Config) (alertconfig.Settings, error) {
+	settings, warnings, err := config.ReadAlerts()
+	for _, warning := range warnings {
+		s.warn("alerts.%s", warning)
+	}
+	return settings, err
 }

@@ -27,10 +27,11 @@ const safeReplicas = 3
 // protectCheck tests what protect needs beyond the exporter.
 type protectCheck struct {
 	Config
-	client   *admin.Client
-	to       grantee
-	snap     *model.Snapshot
-	extended map[string]bool
+	client *admin.Client
+	to     grantee
+	snap   *model.Snapshot
+	// extended has the settings that protect will restore, by topic.
+	extended map[string]rollback.Originals
 	results  []diagnosis.Result
 }
 
@@ -40,7 +41,7 @@ func checkProtect(ctx context.Context, c Config, to grantee, snap *model.Snapsho
 	if err != nil {
 		return nil, err
 	}
-	p := &protectCheck{Config: c, client: admin.New(connector, c.Policy.StateTopic), to: to, snap: snap, extended: map[string]bool{}}
+	p := &protectCheck{Config: c, client: admin.New(connector, c.Policy.StateTopic), to: to, snap: snap}
 	defer p.client.Close()
 	p.add(diagnosis.Result{
 		Step: diagnosis.Protect, Status: diagnosis.Skipped, Subject: "alert rules", Message: "not tested; those of an earlier release do not alert when protect fails",
@@ -56,6 +57,7 @@ func checkProtect(ctx context.Context, c Config, to grantee, snap *model.Snapsho
 	p.checkStore(ctx, report)
 	p.checkRules(ctx)
 	p.checkTopics(ctx)
+	p.checkOffsets(ctx)
 	return slices.DeleteFunc(p.results, func(r diagnosis.Result) bool {
 		return r.Cause == diagnosis.MissingACL && slices.ContainsFunc(earlier, func(e diagnosis.Result) bool {
 			return e.Subject == r.Subject && e.Status == diagnosis.Failed
@@ -125,10 +127,10 @@ func (noForecasts) ReportUnder(string, model.Millis, model.Bytes, model.Instant)
 }
 
 func (p *protectCheck) addExtensions(status *protect.Status) {
+	p.extended = status.Originals()
 	var extensions []string
 	for _, t := range status.Topics {
 		if t.Extended {
-			p.extended[t.Topic] = true
 			extensions = append(extensions, t.Topic+" until "+verdict.Timestamp(t.End))
 		}
 	}
@@ -143,6 +145,8 @@ func (p *protectCheck) addExtensions(status *protect.Status) {
 		switch {
 		case problem.Reason == protect.NoController:
 			p.add(r)
+		case problem.Reason == protect.StateTopic && problem.Topic == "" && status.StateErr == "":
+			p.add(warning(diagnosis.Protect, diagnosis.StateTopic, problem.Message, ""))
 		case problem.Reason == protect.StateTopic && problem.Topic != "":
 			r.Cause, r.Fix = diagnosis.InvalidRecord, "Use the release that wrote it, or set the topic's retention yourself and write a tombstone for the key topic/"+problem.Topic+"."
 			p.add(r)

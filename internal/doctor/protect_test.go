@@ -124,9 +124,20 @@ func TestPolicy(t *testing.T) {
 			func(s *protectSetup) { s.refuseWrite(kerr.TransactionalIDAuthorizationFailed) },
 			"failed missing_acl", "--operation Write --transactional-id state\n",
 		},
-		"compacted":     {func(s *protectSetup) { s.create("orders2", "cleanup.policy", "compact") }, "warning not_raised", "orders2: It is not raised, because it is compacted"},
-		"no cap":        {func(s *protectSetup) { s.create("orders2", "retention.bytes", "5000000") }, "warning not_raised", "no max_retention_bytes"},
-		"above its cap": {func(s *protectSetup) { s.create("orders2", "retention.ms", "9000000000") }, "warning not_raised", "already at its caps or above: retention.ms is 104d 4h"},
+		"compacted":     {func(s *protectSetup) { s.create("orders2", "cleanup.policy", "compact") }, "warning not_raised, warning offsets_expire", "orders2: It is not raised, because it is compacted"},
+		"no cap":        {func(s *protectSetup) { s.create("orders2", "retention.bytes", "5000000") }, "warning not_raised, warning offsets_expire", "no max_retention_bytes"},
+		"above its cap": {func(s *protectSetup) { s.create("orders2", "retention.ms", "9000000000") }, "warning not_raised, warning offsets_expire", "already at its caps or above: retention.ms is 104d 4h"},
+		"Kafka's defaults": {
+			func(s *protectSetup) { s.create("orders2", "segment.ms", "3600000") },
+			"warning offsets_expire", "offsets.retention.minutes is 7d, and the records of a stopped group are kept for up to 8d",
+		},
+		"restore_offsets": {
+			func(s *protectSetup) {
+				s.create("orders2", "segment.ms", "3600000")
+				s.Policy.Rules[0].RestoreOffsets = true
+			},
+			"", "orders2: not fully tested: the restore",
+		},
 		"full disk":     {func(s *protectSetup) { s.Policy.MinFree = 1 - 1e-12 }, "warning not_raised", "has 99% of free space, and min_free is 100%"},
 		"unlimited":     {func(s *protectSetup) { s.create("orders2", "retention.ms", "-1") }, "", "orders2: no retention limit"},
 		"no such topic": {func(s *protectSetup) { s.Policy.Rules[0].Topic = regexp.MustCompile("^order$") }, "warning no_match", "rule 1: matches no watched topic"},

@@ -12,6 +12,7 @@ import (
 	"kafka-retention-exporter/internal/connection/diagnosis"
 	"kafka-retention-exporter/internal/engine/protect"
 	"kafka-retention-exporter/internal/engine/protect/admin"
+	"kafka-retention-exporter/internal/engine/rollback"
 	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
@@ -78,7 +79,7 @@ func (p *protectCheck) checkBatch(ctx context.Context, topics []string, faults *
 			faults.addError(d.Err, failure(diagnosis.Protect, diagnosis.NotRaised, "its config cannot be read: ", ""), topic)
 		}
 		switch caps, room := p.caps(topic, d); {
-		case room || p.extended[topic]:
+		case room || p.extended[topic] != nil:
 			changes[topic] = caps
 		case len(caps) == 0:
 			faults.add(passed(diagnosis.Protect, "no retention limit, so nothing to raise"), topic)
@@ -95,7 +96,49 @@ func (p *protectCheck) checkBatch(ctx context.Context, topics []string, faults *
 			faults.add(passed(diagnosis.Protect, "the brokers would accept a raise to the caps"), topic)
 		}
 	}
+	maps.DeleteFunc(changes, func(topic string, _ map[topicconfig.Key]topicconfig.Setting) bool { return refusals[topic] != nil })
+	p.checkRestores(ctx, changes, descriptions, faults)
 	p.checkDisks(ctx, topics, faults)
+}
+
+// checkRestores asks the brokers whether they would undo some raises.
+func (p *protectCheck) checkRestores(ctx context.Context, raises map[string]rollback.Originals, descriptions map[string]protect.Description, faults *topicFaults) {
+	restores, untested := map[string]rollback.Originals{}, map[string]bool{}
+	for topic, caps := range raises {
+		restores[topic] = rollback.Originals{}
+		for key := range caps {
+			present := firstReplica(descriptions[topic])[key].Setting
+			original, raised := p.extended[topic][key]
+			if !raised {
+				original = present
+			}
+			restores[topic][key], untested[topic] = original, untested[topic] || present.Inherited()
+		}
+	}
+	refusals := p.client.Validate(ctx, restores)
+	for _, topic := range slices.Sorted(maps.Keys(restores)) {
+		switch err := refusals[topic]; {
+		case err != nil:
+			faults.addError(err, failure(diagnosis.Protect, diagnosis.ChangeRefused, "the restore fails: ",
+				"The brokers' alter.config.policy.class.name must accept the original value, and a null value for a deleted override."), topic)
+		case untested[topic]:
+			faults.add(diagnosis.Result{
+				Step: diagnosis.Protect, Status: diagnosis.Skipped,
+				Message: "not fully tested: the restore, because brokers show the deletion of an override to their policy only if it exists",
+				Fix:     "If the brokers have an alter.config.policy.class.name, set the present limits on the topic.",
+			}, topic)
+		default:
+			faults.add(passed(diagnosis.Protect, "the brokers would accept the restore"), topic)
+		}
+	}
+}
+
+// firstReplica returns nil if no replica responded.
+func firstReplica(d protect.Description) map[topicconfig.Key]protect.Config {
+	if len(d.Replicas) == 0 {
+		return nil
+	}
+	return d.Replicas[slices.Min(slices.Collect(maps.Keys(d.Replicas)))]
 }
 
 func limitsText(limits map[topicconfig.Key]topicconfig.Setting) string {
@@ -133,10 +176,7 @@ func (p *protectCheck) checkDisks(ctx context.Context, topics []string, faults *
 // caps returns the highest values that protect would write, and whether one is above the present value. Without a
 // description, every cap counts.
 func (p *protectCheck) caps(topic string, d protect.Description) (caps map[topicconfig.Key]topicconfig.Setting, room bool) {
-	var present map[topicconfig.Key]protect.Config
-	if len(d.Replicas) > 0 {
-		present = d.Replicas[slices.Min(slices.Collect(maps.Keys(d.Replicas)))]
-	}
+	present := firstReplica(d)
 	caps = map[topicconfig.Key]topicconfig.Setting{}
 	for _, rule := range p.Policy.Rules {
 		for key, limit := range map[topicconfig.Key]int64{topicconfig.RetentionMs: int64(rule.Caps.Age), topicconfig.RetentionBytes: int64(rule.Caps.Size)} {

@@ -97,13 +97,15 @@ func (e *Engine) Last() *Result { return e.last.Load() }
 func (e *Engine) LastPoll() rollback.Poll { return e.pollOf(e.Last()) }
 
 func (e *Engine) pollOf(r *Result) rollback.Poll {
-	return rollback.Poll{Snapshot: r.Snapshot, Report: r.Report, Predictor: e.predictor, Interval: e.config.Interval}
+	return rollback.Poll{Snapshot: r.Snapshot, Report: r.Report, Predictor: e.predictor, Interval: e.config.Interval, Readers: r.Readers()}
 }
 
 func (e *Engine) forecast(ctx context.Context, r *Result, searches []Search) {
 	if len(searches) == 0 {
 		searches = e.Running(r.Polls-1, len(r.Snapshot.Partitions))
 	}
+	readers := r.Readers()
+	e.predictor.Require(func(group, topic string) bool { return readers.Of(nil, group, topic).Required() }, r.Protection.LastOffsets(r.Snapshot.At))
 	e.predictor.Observe(r.Snapshot)
 	for _, search := range searches {
 		r.Problems = append(r.Problems, e.Resolve(ctx, e.config.Lookup, search)...)
@@ -120,12 +122,13 @@ func (e *Engine) protect(r *Result, step func(rollback.Poll) *protect.Status) {
 
 func (e *Engine) makeVerdicts(r *Result) {
 	r.Verdicts = e.judge.Evaluate(verdict.Input{
-		Snapshot: r.Snapshot, Report: r.Report, Settings: r.Settings, Extensions: r.Protection.Extensions(), MaxAge: e.config.MaxAge,
+		Snapshot: r.Snapshot, Report: r.Report, Settings: r.Settings, MaxAge: e.config.MaxAge,
+		Protected: r.Protection.Protects, Covered: r.Protection.Covers, Extensions: r.Protection.Extensions(),
 	})
 }
 
 func (e *Engine) followRaises(r *Result) {
-	in := rollback.Input{Poll: e.pollOf(r), Settings: r.Settings, Verdicts: r.Verdicts}
+	in := rollback.Input{Poll: e.pollOf(r), Verdicts: r.Verdicts}
 	if r.Protection != nil {
 		in.Extended, in.ExtendedUnknown = r.Protection.Originals(), !r.Protection.StateKnown
 	}

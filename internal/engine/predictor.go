@@ -29,6 +29,9 @@ type (
 	sampleObserver interface {
 		ObserveSamples([]model.OffsetSample) (lost bool)
 	}
+	requiring interface {
+		Require(isRequired func(group, topic string) bool, offsets []predictor.PairMemory)
+	}
 	logsWithoutReaders interface {
 		LogsWithoutReaders(topic string, now model.Instant) []predictor.Log
 	}
@@ -124,4 +127,13 @@ func (l *lockedPredictor) ObserveSamples(samples []model.OffsetSample) (lost boo
 	defer l.mu.Unlock()
 	observer, ok := l.p.(sampleObserver)
 	return ok && observer.ObserveSamples(samples)
+}
+
+// Require forwards to the predictor if it takes what the operator says.
+func (l *lockedPredictor) Require(isRequired func(group, topic string) bool, offsets []predictor.PairMemory) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if p, ok := l.p.(requiring); ok {
+		p.Require(isRequired, offsets)
+	}
 }

@@ -42,6 +42,11 @@ func (r *Result) next(in Input) *Result {
 	return &next
 }
 
+// Readers says who must read what.
+func (r *Result) Readers() verdict.Readers {
+	return verdict.Readers{Settings: r.Settings, Protected: r.Protection.Protects}
+}
+
 // problemsOf returns a snapshot's problems. If no broker was reached, they always include a metadata failure.
 func problemsOf(s *model.Snapshot) []model.Problem {
 	problems := slices.Clip(s.Problems)
@@ -58,6 +63,7 @@ func (r *Result) Under(settings alertconfig.Settings) *Result {
 	other.Settings = settings
 	if r.Report != nil {
 		new(Engine).makeVerdicts(&other)
+		other.addTotals()
 		other.addFindings()
 	}
 	return &other

@@ -1,6 +1,8 @@
 package engine
 
 import (
+	"maps"
+
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
@@ -24,10 +26,17 @@ type Totals struct {
 
 // addTotals replaces the totals of the previous report, some of which carry over.
 func (r *Result) addTotals() {
-	last, at := r.Totals, r.Report.At
+	last, at, readers := r.Totals, r.Report.At, r.Readers()
 	t := Totals{Lags: last.Lags.With(r.Snapshot, nil), Reasons: map[predictor.Reason]int{}, OldestInput: at, counters: lossCounters{}}
+	exempt := func(group, topic string) bool { return group != "" && readers.Of(r.Snapshot, group, topic).Exempt() }
+	// No finding rests on the lag of an exempt group, not even on one from before it became so.
+	maps.DeleteFunc(t.Lags, func(topic string, lag advice.Lag) bool {
+		return exempt(lag.Group, topic) || exempt(lag.BytesGroup, topic)
+	})
 	for _, f := range r.Report.All() {
-		t.Lags.Add(f, at)
+		if !exempt(f.Key.Group, f.Key.Topic) {
+			t.Lags.Add(f, at)
+		}
 		t.counters.add(f, last.counters)
 		t.OldestInput = min(t.OldestInput, verdict.InputsAt(f, at), f.PositionAt.Or(at))
 		t.Missed += f.LostOffsets + f.SkippedOffsets

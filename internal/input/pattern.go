@@ -100,3 +100,27 @@ func Patterns(n *yaml.Node) (string, error) {
 	}
 	return strings.Join(patterns, "|"), nil
 }
+
+// Literals returns the plain names among the alternatives of a pattern. A dot counts as itself.
+func Literals(pattern string) (names []string) {
+	depth, from := 0, 0
+	for i := 0; i <= len(pattern); i++ {
+		switch {
+		case i == len(pattern) || pattern[i] == '|' && depth == 0:
+			name := unescapeName.Replace(strings.TrimSuffix(strings.TrimPrefix(pattern[from:i], "^"), "$"))
+			if name != "" && !strings.ContainsAny(name, `\+*?()|[]{}^$`) {
+				names = append(names, name)
+			}
+			from = i + 1
+		case pattern[i] == '\\' && i+1 < len(pattern):
+			i++
+		case pattern[i] == '(' || pattern[i] == '[':
+			depth++
+		case pattern[i] == ')' || pattern[i] == ']':
+			depth--
+		}
+	}
+	return names
+}
+
+var unescapeName = strings.NewReplacer(`\.`, ".", `\-`, "-")

@@ -16,8 +16,27 @@ type ProtectStatus struct {
 	NamedTopics int         `json:"named_topics"`
 	Extensions  []Extension `json:"extensions"`
 	// Notes are about topics that are not extended.
-	Notes    []Note    `json:"notes"`
-	Problems []Problem `json:"problems"`
+	Notes    []Note     `json:"notes"`
+	Problems []Problem  `json:"problems"`
+	Coverage []Coverage `json:"coverage"`
+}
+
+// Coverage is a [protect.Coverage].
+type Coverage struct {
+	Rule    int    `json:"rule"`
+	Group   string `json:"consumergroup"`
+	Topic   string `json:"topic"`
+	Covered bool   `json:"covered"`
+	Detail  string `json:"detail"`
+}
+
+func (o ProtectStatus) uncovered() (lines int) {
+	for _, c := range o.Coverage {
+		if !c.Covered {
+			lines++
+		}
+	}
+	return lines
 }
 
 // Extension is a topic whose retention is raised.
@@ -60,7 +79,10 @@ type Problem struct {
 
 // NewProtectStatus converts the result of [protect.Controller.Inspect].
 func NewProtectStatus(s *protect.Status) ProtectStatus {
-	o := ProtectStatus{DryRun: s.DryRun, StateError: s.StateErr, NamedTopics: s.Named, Extensions: []Extension{}, Notes: []Note{}, Problems: []Problem{}}
+	o := ProtectStatus{DryRun: s.DryRun, StateError: s.StateErr, NamedTopics: s.Named, Extensions: []Extension{}, Notes: []Note{}, Problems: []Problem{}, Coverage: []Coverage{}}
+	for _, c := range s.Coverage {
+		o.Coverage = append(o.Coverage, Coverage(c))
+	}
 	for _, t := range s.Topics {
 		if t.Extended {
 			o.Extensions = append(o.Extensions, newExtension(t, t.NoteWith(s.Problems)))
@@ -78,7 +100,7 @@ func NewProtectStatus(s *protect.Status) ProtectStatus {
 	switch {
 	case !s.StateKnown:
 		o.Exit = answers.ExitUnsure
-	case len(o.Extensions)+len(o.Problems) > 0:
+	case len(o.Extensions)+len(o.Problems)+o.uncovered() > 0:
 		o.Exit = answers.ExitRisk
 	}
 	return o

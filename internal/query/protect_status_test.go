@@ -56,7 +56,7 @@ func TestJSON(t *testing.T) {
 		`"limits":[{"key":"retention.ms","value":7199999,"original":3600000,"original_inherited":true}],"extra_bytes":null,` +
 		`"start":{"time":"1970-01-01T00:00:00.000Z","unix":0},"end":{"time":"1970-01-02T00:00:00.000Z","unix":86400},"note":"The restore waits. It is at the cap."}],` +
 		`"notes":[{"topic":"keys","note":"It is compacted."}],` +
-		`"problems":[{"topic":"orders","consumergroup":"bill\ning","reason":"cap","severity":"critical","message":"It is at the cap."}]}`
+		`"problems":[{"topic":"orders","consumergroup":"bill\ning","reason":"cap","severity":"critical","message":"It is at the cap."}],"coverage":[]}`
 	if got, err := json.Marshal(query.NewProtectStatus(extended())); err != nil || string(got) != want {
 		t.Errorf("got %s, %v", got, err)
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"kafka-retention-exporter/internal/engine/protect"
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/human"
 )
@@ -15,9 +16,21 @@ const groupsShown = 3
 
 // Table writes the overview for people.
 func (o ProtectStatus) Table(w io.Writer) error {
-	sections := slices.DeleteFunc([]string{o.extensions(), o.remarks(), o.summary()}, func(s string) bool { return s == "" })
+	sections := slices.DeleteFunc([]string{o.coverage(), o.extensions(), o.remarks(), o.summary()}, func(s string) bool { return s == "" })
 	_, err := io.WriteString(w, strings.Join(sections, "\n"))
 	return err
+}
+
+func (o ProtectStatus) coverage() string {
+	var out strings.Builder
+	for _, c := range o.Coverage {
+		answer := "covered"
+		if !c.Covered {
+			answer = "NOT COVERED"
+		}
+		fmt.Fprintf(&out, "%s: %s. %s\n", protect.Coverage(c).Subject(), answer, c.Detail)
+	}
+	return out.String()
 }
 
 func (o ProtectStatus) extensions() string {
@@ -53,8 +66,10 @@ func (o ProtectStatus) remarks() string {
 	for _, p := range o.Problems {
 		subject := p.Topic
 		switch {
-		case p.Topic == "": // the summary has it
+		case p.Topic == "" && o.StateError != "": // the summary has it
 			continue
+		case p.Topic == "":
+			subject = "state topic"
 		case p.Group != "":
 			subject += ", group " + p.Group
 		}
@@ -82,5 +97,9 @@ func (o ProtectStatus) summary() string {
 	if o.StateError != "" {
 		return text + ". Extensions are unknown, because the state topic cannot be read: " + o.StateError + "\n"
 	}
-	return text + ". " + human.Count(len(o.Extensions), "extension") + ", " + human.Count(len(o.Problems), "problem") + ".\n"
+	text += ". " + human.Count(len(o.Extensions), "extension") + ", " + human.Count(len(o.Problems), "problem") + "."
+	if o.uncovered() > 0 {
+		text += " Not all that it names is covered."
+	}
+	return text + "\n"
 }

@@ -4,6 +4,8 @@ package query
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"time"
 
 	"kafka-retention-exporter/advice"
@@ -36,7 +38,7 @@ func Check(r *engine.Result, now model.Instant, within time.Duration, filter Fil
 	if within == NoHorizon {
 		horizon = DefaultHorizon
 	}
-	c := answers.NewCheckStream(filter.snapshot(r.Snapshot), filter.report(r.Report), findings, model.MillisOf(horizon))
+	c := answers.NewCheckStream(filter.snapshot(r.Snapshot), filter.report(asRequired(r)), findings, model.MillisOf(horizon))
 	if within == NoHorizon {
 		c = c.CountingCritical()
 	}
@@ -49,6 +51,23 @@ func Check(r *engine.Result, now model.Instant, within time.Duration, filter Fil
 		return c.WithVerdicts(verdicts, func(int) predictor.Forecast { return predictor.Forecast{} }, now)
 	}
 	return c.WithVerdicts(verdicts, r.Report.Pair, r.Report.At)
+}
+
+// asRequired returns the report with the answers of [verdict.Readers] applied.
+func asRequired(r *engine.Result) *predictor.Report {
+	if r.Report == nil {
+		return nil
+	}
+	readers, out := r.Readers(), new(*r.Report)
+	if slices.ContainsFunc(r.Verdicts, func(v verdict.Verdict) bool { return v.Requirement != verdict.ByEvidence }) {
+		out = r.Report.Derive(func(f *predictor.Forecast) bool {
+			readers.Apply(r.Snapshot, f)
+			return true
+		})
+	}
+	out.UnknownGroups = maps.Clone(out.UnknownGroups)
+	maps.DeleteFunc(out.UnknownGroups, func(group string, _ predictor.Reason) bool { return readers.Of(r.Snapshot, group, "").Exempt() })
+	return out
 }
 
 // WhatIf returns what changes to a topic's config would delete. It is the only query that waits for brokers.

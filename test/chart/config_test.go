@@ -87,10 +87,20 @@ func TestFormOfAKeyChangesNoObject(t *testing.T) {
 }
 
 func TestNullRemovesASetting(t *testing.T) {
-	for _, config := range []string{"{group.exclude: null}", "{group: {exclude: null}}", "{group: null}"} {
+	for _, config := range []string{"{clock.tolerance: null}", "{clock: {tolerance: null}}", "{clock: null}"} {
 		text, _ := rendered(t, withConfig(map[string]any{}, inline(t, config))).config(t, "a")
-		if strings.Contains(text, "console-consumer") || strings.Contains(text, "null") || !strings.Contains(text, "interval: 30s") {
+		if strings.Contains(text, "tolerance") || strings.Contains(text, "null") || !strings.Contains(text, "interval: 30s") {
 			t.Errorf("%s gives\n%s", config, text)
+		}
+	}
+}
+
+func TestConsoleConsumersAreExcludedOnlyForTheFullRuleSet(t *testing.T) {
+	for rules, excluded := range map[string]bool{"{enabled: false}": false, "{enabled: true, compact: true}": false, "{enabled: true}": true} {
+		v := withConfig(map[string]any{}, map[string]any{})
+		v["prometheusRule"] = inline(t, rules)
+		if text, _ := rendered(t, v).config(t, "a"); strings.Contains(text, "console-consumer") != excluded {
+			t.Errorf("%s gives\n%s", rules, text)
 		}
 	}
 }

@@ -139,3 +139,14 @@ func (p *Program) Fetch(path string) (body []byte, status int) {
 
 // Log returns the exporter's output so far.
 func (p *Program) Log() string { return p.log.String() }
+
+// BuildRelease compiles a released commit from the git history, and returns the path of the binary.
+func BuildRelease(t testing.TB, commit string) string {
+	t.Helper()
+	dir := t.TempDir()
+	const script = `git -C "$(git rev-parse --show-toplevel)" archive "$1" | tar -x -C "$2" && go build -C "$2" -buildvcs=false -o release .`
+	if out, err := exec.Command("bash", "-o", "pipefail", "-c", script, "bash", commit, dir).CombinedOutput(); err != nil {
+		t.Fatalf("build %s, which needs a clone with its history: %v\n%s", commit, err, out)
+	}
+	return filepath.Join(dir, "release")
+}

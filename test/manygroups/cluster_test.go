@@ -26,7 +26,7 @@ type cluster struct {
 	started model.Instant
 }
 
-func groupName(i int) string { return fmt.Sprintf("console-consumer-%05d", i) }
+func groupName(i int) string { return fmt.Sprintf("console-reader-%05d", i) }
 
 func (c cluster) stamped(offset model.Offset) model.Stamped {
 	return model.Stamped{Offset: offset, Stamp: c.started.Add(model.Millis(offset-logEnd) * 1000), Found: true}

@@ -104,7 +104,7 @@ func (l *topic) wantRestoredOnce() {
 // or to a value up to the cap.
 func (s *stage) checkChanges() {
 	for _, c := range s.changes() {
-		i := slices.IndexFunc(s.topics, func(l *topic) bool { return l.name == c.ResourceName })
+		i := slices.IndexFunc(s.topics, func(l *topic) bool { return l.name == c.ResourceName && !l.unnamed })
 		if i < 0 || c.ResourceType != kmsg.ConfigResourceTypeTopic || len(c.Configs) != 1 || c.Configs[0].Name != s.topics[i].limit.key {
 			s.t.Errorf("%v: that is not the limit of a named topic", c)
 			continue

@@ -25,6 +25,7 @@ type fault func(in *instance, w write, done bool) bool
 // writes is what a proxy has seen.
 type writes struct {
 	requests []string // the names of all that can change something
+	groups   []string // for which it has committed offsets
 	// open and committed are the kinds of the present and of the last transaction, or 0 for a heartbeat.
 	open, committed write
 	commits         int
@@ -82,6 +83,10 @@ func (in *instance) admit(request kmsg.Request) bool {
 		}
 	case *kmsg.InitProducerIDRequest:
 		in.writes.open = 0
+	case *kmsg.OffsetCommitRequest:
+		if in.writes.groups = append(in.writes.groups, r.Group); !s.policy.restoreOffsets {
+			s.t.Errorf("%s committed offsets for %s", in.name, r.Group)
+		}
 	case *kmsg.EndTxnRequest:
 	default:
 		s.t.Errorf("%s sent %s", in.name, kmsg.NameForKey(request.Key()))

@@ -34,6 +34,7 @@ type stage struct {
 	dir       string   // of the policy and the logs
 	policy    policy
 	disk      disk
+	binary    string // of the instances that start from now on
 	topics    []*topic
 	consumers []*consumer
 	zero      time.Time
@@ -46,15 +47,17 @@ type stage struct {
 
 // policy has a rule for the groups billing and reports on each topic of the stage.
 type policy struct {
-	defaultDryRun bool // dry_run is left out
-	noStateTopic  bool // it is not created
-	capFactor     int64
-	maxDuration   second
+	defaultDryRun  bool // dry_run is left out
+	noStateTopic   bool // it is not created
+	literal        bool // it names billing literally, and no other group
+	restoreOffsets bool
+	capFactor      int64
+	maxDuration    second
 }
 
 func newStage(t *testing.T, all *suite, kind clusterKind, id string, addresses []string) *stage {
 	s := &stage{
-		suite: all, t: t, kafka: all.clusters[kind].For(t), id: id, addresses: addresses, dir: t.ArtifactDir(),
+		suite: all, binary: all.binary, t: t, kafka: all.clusters[kind].For(t), id: id, addresses: addresses, dir: t.ArtifactDir(),
 		policy: policy{capFactor: 4, maxDuration: 600}, disk: disk{empty: diskSize * 9 / 10, sizes: map[string]int64{}}, zero: time.Now(),
 	}
 	t.Cleanup(s.report)
@@ -75,9 +78,18 @@ func (s *stage) prepare() {
 		text += "dry_run: false\n"
 	}
 	text += "rules:\n"
+	groups, more := s.name("(billing|reports)"), ""
+	if s.policy.literal {
+		groups = s.name("billing")
+	}
+	if s.policy.restoreOffsets {
+		more = ", restore_offsets: true"
+	}
 	for _, l := range s.topics {
-		text += fmt.Sprintf("  - {topic: %s, group: %q, %s, max_duration: %gs, release_after: %gs}\n",
-			l.name, s.name("(billing|reports)"), l.limit.capSetting(s.policy.capFactor), s.policy.maxDuration, releaseAfter)
+		if !l.unnamed {
+			text += fmt.Sprintf("  - {topic: %s, group: %q, %s, max_duration: %gs, release_after: %gs%s}\n",
+				l.name, groups, l.limit.capSetting(s.policy.capFactor), s.policy.maxDuration, releaseAfter, more)
+		}
 	}
 	harness.Must(s.t, os.WriteFile(filepath.Join(s.dir, "policy.yml"), []byte(text), 0o600))
 	if !s.policy.noStateTopic {

@@ -63,6 +63,18 @@ var shortScenarios = []scenario{
 	{"18 no instance is active", shared, noInstanceIsActive},
 }
 
+var readerScenarios = []scenario{
+	{"19 group loses records on another topic", shared, losesOnAnotherTopic},
+	{"20 group is already losing records", shared, alreadyLosing},
+	{"22 group returns at latest", shortOffsets, returnsAtLatest},
+	{"22 offsets are committed again", shortOffsets, offsetsAreCommittedAgain},
+	{"22 nothing is committed for others", shortOffsets, nothingIsCommittedForOthers},
+	{"24 topic is idle until the offsets expire", shortOffsets, idleUntilExpiry},
+	{"29 state topic has another cluster's records", shared, foreignRecords},
+	{"31 doctor tests the ACLs and the restore", restricted, doctorTestsOffsetsAndRestore},
+	{"34 extension of the last release is ended", shared, extensionOfTheRelease},
+}
+
 func TestMain(m *testing.M) {
 	if err := flag.Set("test.parallel", strconv.Itoa(len(longScenarios)+len(shortScenarios))); err != nil {
 		panic(err)
@@ -73,25 +85,38 @@ func TestMain(m *testing.M) {
 // suite is what the scenarios share.
 type suite struct {
 	binary, tools string
+	released      string // the binary of f55f81c
 	clusters      map[clusterKind]*kafkatest.Cluster
 	alerts        *alertLog
 	// starting lets one scenario at a time create its topics and start its controller.
 	starting sync.Mutex
 }
 
-// TestScenarios starts the servers that the selected scenarios need before it runs any, because a starting broker
-// delays the polls of the others.
-func TestScenarios(t *testing.T) {
+func TestScenarios(t *testing.T) { runScenarios(t, newSuite(t), longScenarios, shortScenarios) }
+
+// TestProtectedReaders has the scenarios on who is protected, and on expired offsets.
+func TestProtectedReaders(t *testing.T) {
+	all := newSuite(t)
+	all.released = endtoend.BuildRelease(t, "f55f81c")
+	runScenarios(t, all, readerScenarios, nil)
+}
+
+func newSuite(t *testing.T) *suite {
 	tier.Full(t)
 	kafkatest.Require(t)
-	all := &suite{binary: endtoend.Build(t), tools: kafkatest.Tools(t), clusters: map[clusterKind]*kafkatest.Cluster{}}
+	return &suite{binary: endtoend.Build(t), tools: kafkatest.Tools(t), clusters: map[clusterKind]*kafkatest.Cluster{}}
+}
+
+// runScenarios starts the servers that the selected scenarios need before it runs any, because a starting broker
+// delays the polls of the others.
+func runScenarios(t *testing.T, all *suite, first, second []scenario) {
 	targets := map[string][]string{}
-	var delay time.Duration // of the short scenarios
-	for i, sc := range slices.Concat(longScenarios, shortScenarios) {
+	var delay time.Duration // of the second ones
+	for i, sc := range slices.Concat(first, second) {
 		t.Run(sc.name, func(t *testing.T) {
 			id := fmt.Sprintf("s%s%c", sc.name[:2], 'a'+i%26)
 			targets[id], all.clusters[sc.cluster] = []string{freeAddress(t), freeAddress(t)}, nil
-			long := i < len(longScenarios)
+			long := i < len(first)
 			if long {
 				delay = secondHalf
 			}

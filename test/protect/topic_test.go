@@ -47,6 +47,7 @@ type topic struct {
 	name    string
 	limit   limit
 	configs map[string]string
+	unnamed bool         // by the policy
 	rate    atomic.Int64 // records per second
 	// stopProducing returns when no batch is in flight.
 	stopProducing func()

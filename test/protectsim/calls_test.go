@@ -22,6 +22,9 @@ const (
 	load     call = "Load"
 	acquire  call = "Acquire"
 	commit   call = "Commit"
+
+	fetchOffsets  call = "FetchOffsets"
+	commitOffsets call = "CommitOffsets"
 )
 
 // failure is how a call goes wrong.
@@ -139,6 +142,30 @@ func (w *world) apply(wr *write) {
 	w.Logf("%s writes %v to %s: %s", wr.by.name, wr.settings, wr.topic.Name, wr.reason)
 	w.checker.applied(wr)
 	w.Write(wr.topic, wr.settings)
+}
+
+func (p *process) FetchOffsets(_ context.Context, group, topic string) (offsets map[int32]protect.Commit, err error) {
+	p.do(fetchOffsets, func(f failure, _ model.Millis) {
+		if offsets = p.w.FetchOffsets(group, topic); f != none {
+			offsets, err = nil, errInjected
+		}
+	})
+	return offsets, err
+}
+
+// CommitOffsets has no effect if the group has committed since the fetch. In Kafka that is a race, which the manual names.
+func (p *process) CommitOffsets(_ context.Context, group, topic string, offsets map[int32]protect.Commit) (err error) {
+	g := p.w.Consumer(group, topic)
+	p.w.checker.commits(p, g, offsets)
+	p.do(commitOffsets, func(f failure, _ model.Millis) {
+		if g.Expired && (f == none || f == unheard) {
+			err = p.w.CommitOffsets(group, topic, offsets)
+		}
+		if f != none {
+			err = errInjected
+		}
+	})
+	return err
 }
 
 // store is the state topic.

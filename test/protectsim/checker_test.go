@@ -27,6 +27,9 @@ const (
 	lateRaises      = "raises after a restore"
 	lossyRestores   = "restores that lose records"
 	comparedPages   = "pages compared with the plain exporter"
+	recommits       = "expired offsets committed again"
+	pagedLosses     = "losses of a protected group after a page"
+	seenSkips       = "skips during an extension"
 	overwrittenRisk = "exception: a foreign change is overwritten"
 	oldValueRisk    = "exception: an old value is written"
 )
@@ -40,6 +43,7 @@ type checker struct {
 	// unpaged is since when a group has paged only without protect.
 	unpaged  map[*sim.Consumer]model.Instant
 	reported map[string]bool
+	watches  map[*sim.Consumer]*watch
 }
 
 // history is what a checker remembers of a topic.
@@ -57,6 +61,8 @@ type history struct {
 	unpaged int // steps since then
 	// plainStart are the log starts without protect at the last foreign change.
 	plainStart []model.Offset
+	// surprisedAt is when something last happened that no forecast could know.
+	surprisedAt model.Instant
 }
 
 // write is a config change of one topic.
@@ -92,7 +98,7 @@ func recordOf(values map[string][]byte, t *sim.Topic) (r record, found bool) {
 }
 
 func newChecker(w *world) checker {
-	return checker{w: w, counts: map[string]int{}, topics: map[*sim.Topic]*history{}, unpaged: map[*sim.Consumer]model.Instant{}, reported: map[string]bool{}}
+	return checker{w: w, counts: map[string]int{}, topics: map[*sim.Topic]*history{}, unpaged: map[*sim.Consumer]model.Instant{}, reported: map[string]bool{}, watches: map[*sim.Consumer]*watch{}}
 }
 
 // fail reports the first failure of each kind. Invariant 0 is any other property. INVARIANT selects one.
@@ -173,7 +179,7 @@ func (c *checker) sent(p *process, t *sim.Topic, settings map[topicconfig.Key]to
 		c.checkRestore(wr, intent)
 		c.checkLoss(wr, intent)
 	}
-	c.checkInput(wr)
+	c.checkInput(wr, intent)
 	return wr
 }
 
@@ -242,6 +248,9 @@ func (c *checker) checkLoss(wr *write, intent record) {
 	case wr.reason == protect.Released && p.force:
 	default:
 		c.fail(5, "%s loses records by a restore for the reason %s", loser.Group, wr.reason)
+		if c.isProtected(loser, p.policy, intent) {
+			c.fail(10, "the protection of %s ends for the reason %s", loser.Group, wr.reason)
+		}
 	}
 }
 
@@ -265,8 +274,8 @@ func (c *checker) loserOf(wr *write, intent record) *sim.Consumer {
 	}
 	for _, g := range c.w.Consumers {
 		seen := wr.by.step.groups[g]
-		protected := slices.ContainsFunc(intent.Groups, func(other struct{ Name string }) bool { return other.Name == g.Group })
-		if g.Topic != wr.topic || !seen && !protected || v.ID != wr.topic.Config().ID {
+		protected := c.isProtected(g, wr.by.policy, intent)
+		if g.Topic != wr.topic || !protected && (!seen || c.mayLookRetired(g)) || !seen && !c.isRecorded(g, intent) || v.ID != wr.topic.Config().ID {
 			continue
 		}
 		for i, offset := range g.Offsets {
@@ -274,8 +283,10 @@ func (c *checker) loserOf(wr *write, intent record) *sim.Consumer {
 			start := func(overrides sim.Overrides) model.Offset {
 				return model.Decide(log.Segments(), log.Marks(), c.w.Settings(g.Topic, v, overrides), c.w.Now, model.Release{}).Start
 			}
-			abandoned := offset < log.Start() && !protected // as the exporter judges a group that it finds there
-			if !abandoned && start(restored) > max(offset, start(v.Overrides)) {
+			if c.watchOf(g).skipped {
+				offset = g.FirstUnread(i)
+			}
+			if start(restored) > max(offset, start(v.Overrides)) {
 				return g
 			}
 		}
@@ -284,7 +295,7 @@ func (c *checker) loserOf(wr *write, intent record) *sim.Consumer {
 }
 
 // checkInput checks what a raise or an ordinary release rests on.
-func (c *checker) checkInput(wr *write) {
+func (c *checker) checkInput(wr *write, intent record) {
 	p, t := wr.by, wr.topic
 	raises, missing := wr.reason == protect.AtRisk, p.step.missing
 	if !raises && wr.reason != protect.Recovered && (wr.reason != protect.Released || p.force) {
@@ -297,8 +308,12 @@ func (c *checker) checkInput(wr *write) {
 	named, read, unread := false, false, false
 	for g, committed := range p.step.groups {
 		read = read || g.Topic == t && committed
-		unread = unread || g.Topic == t && committed && missing.Group == g.Group
+		unread = unread || g.Topic == t && committed && missing.Group == g.Group && (c.isProtected(g, p.policy, intent) || !c.mayLookRetired(g))
 		named = named || g.Topic == t && ruleOf(p.policy, g) != nil && (missing.Group != g.Group || !committed)
+	}
+	for _, g := range c.w.Consumers { // a deletion that no instance has seen looks like an expiry
+		_, existed := p.step.groups[g]
+		named = named || g.Topic == t && !existed && c.isRecorded(g, intent)
 	}
 	switch {
 	case missing.Topic == t && (raises || read):
@@ -337,6 +352,9 @@ func (c *checker) applied(wr *write) {
 		c.counts[lossyRestores]++
 		h.lostAt, h.unpaged = c.w.Now, 0
 	}
+	if wr.reason == protect.LowDiskSpace || wr.by.force || len(since) > 0 || c.w.Now.Sub(wr.sentAt) > latency {
+		h.surprisedAt = c.w.Now
+	}
 }
 
 func (c *checker) configured(t *sim.Topic) {
@@ -346,13 +364,18 @@ func (c *checker) configured(t *sim.Topic) {
 		return
 	}
 	if v.Foreign {
-		h.meddled, h.lostAt = true, 0
+		h.meddled, h.lostAt, h.surprisedAt = true, 0, c.w.Now
 		for i, p := range t.Partitions {
 			h.plainStart[i] = p.Plain.Start()
 		}
 	}
 	if v.Extended() && !t.Versions[len(t.Versions)-2].Extended() {
 		h.start, h.longest, h.overdue, h.lostAt = c.w.Now, 0, 0, 0
+	}
+	for g, w := range c.watches {
+		if g.Topic == t && (!v.Extended() || v.Foreign && !v.OfDefault) {
+			w.recorded, w.skipped = false, false
+		}
 	}
 }
 
@@ -378,6 +401,7 @@ func (c *checker) published(p *process, before *protect.Status) {
 	}
 	for _, g := range c.w.Consumers {
 		c.checkPage(p, g)
+		c.checkProtection(p, g, active)
 	}
 }
 

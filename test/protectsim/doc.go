@@ -2,7 +2,8 @@
 // real; brokers, clients and the state topic are simulated. A checker that knows the simulation's truth holds every run
 // to these invariants, and names them by number:
 //
-//  1. Writes go only to the two retention limits, on topics that the policy or the state topic has.
+//  1. Writes go only to the two retention limits, on topics that the policy or the state topic has, and with
+//     restore_offsets to offsets that have expired.
 //  2. A raise lies between the original and the cap, and adds or removes no limit.
 //  3. The original is committed before a config changes.
 //  4. A restore brings back the original source, on the same topic, over a value of protect.
@@ -11,6 +12,8 @@
 //  7. No raise or ordinary release rests on stale or unknown input.
 //  8. Whoever would be paged without protect is paged with it, and told until when the group is protected.
 //  9. Neither a dry run nor protect status writes.
+//  10. While an instance is active, a protected group loses no record without a page before it. Its protection ends
+//     only by the operator or with a page.
 //
 // Kafka cannot make a config change conditional, which leaves two exceptions. They are counted: a write replaces a
 // change made since the last read, and a delayed write sets an old value.

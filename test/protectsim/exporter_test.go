@@ -7,6 +7,7 @@ import (
 	"kafka-retention-exporter/internal/engine/protect"
 	"kafka-retention-exporter/internal/engine/rollback"
 	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/test/internal/sim"
 )
 
@@ -14,17 +15,18 @@ import (
 type exporter struct {
 	*engine.Engine
 	collector *sim.Collector
+	settings  alertconfig.Settings
 }
 
 // newExporter returns one that watches the cluster, or with plain the cluster as it would be without protect.
 func newExporter(p *process, plain bool) exporter {
 	collector := &sim.Collector{Cluster: p.w.Cluster, Now: p.clock, Plain: plain}
-	return exporter{collector.NewEngine(), collector}
+	return exporter{collector.NewEngine(), collector, p.w.settings}
 }
 
 // poll reads the cluster and runs the engine. step may be nil.
 func (e exporter) poll(missing sim.Gaps, step func(rollback.Poll) *protect.Status) *engine.Result {
-	return e.Step(context.Background(), engine.Input{Snapshot: e.collector.Poll(missing), Protect: step})
+	return e.Step(context.Background(), engine.Input{Snapshot: e.collector.Poll(missing), Settings: e.settings, Protect: step})
 }
 
 func (e exporter) verdictOf(g *sim.Consumer) verdict.Verdict {

@@ -351,7 +351,7 @@ func TestGroupIsDeleted(t *testing.T) {
 	s.policy.Rules[0].MaxDuration = hour
 	s.begin()
 	s.Until(100 * second)
-	s.billing.Offsets = nil
+	s.Delete(s.billing)
 	s.Until(2*minute + policy.DefaultReleaseAfter) // no rule applies any more
 	s.expectExtension(1, 1, protect.Recovered)
 	s.expectProblems()

@@ -25,9 +25,10 @@ type edit struct{ file, old, new string }
 
 var mutants = []mutant{
 	{1, "any topic is raised", []edit{
-		{"decide.go", "rules.Names(topic) && rules.For(f.Key.Group, topic) != nil", "true"},
+		{"readers.go", "if rules.Names(key.Topic) {\n\t\t\t\tr.rule = rules.For(key.Group, key.Topic)", "if len(rules.Rules) > 0 {\nr.rule = &rules.Rules[0]"},
 		{"need.go", "if t.in.Policy.Names(t.name) {", "if n.rule = &t.in.Policy.Rules[0]; false {"},
 	}},
+	{1, "offsets are committed without restore_offsets", []edit{{"recommit.go", "r.rule.RestoreOffsets && ", ""}}},
 	{2, "no cap", []edit{{"raise.go", "rule.Caps.Get(key)-1", "100*rule.Caps.Get(key)-1"}}},
 	{2, "a cap below the original lowers it", []edit{{"raise.go", "max(out.Get(key), rule.Caps.Get(key)-1)", "rule.Caps.Get(key)-1"}}},
 	{2, "a limit is added", []edit{{"raise.go", "present.Has(key) && rule.Caps.Has(key)", "rule.Caps.Has(key)"}}},
@@ -49,11 +50,14 @@ var mutants = []mutant{
 	{7, "an old poll counts as current", []edit{{"decide.go", "<= max(3*in.Interval, minPollAge)", "<= 1000*minPollAge"}}},
 	{7, "an old decision is sent", []edit{{"controller.go", "case left <= 0:", "case false:"}}},
 	{7, "unknown disk space counts as enough", []edit{{"raise.go", `r.disks.unknown(r.topic); err != ""`, "r.disks.unknown(r.topic); false"}}},
-	{8, "the verdict judges by the raised retention", []edit{{"../verdict/extension.go", "return e.Original.Pairs[i]", "return f"}}},
+	{8, "the verdict judges by the raised retention", []edit{{"../verdict/extension.go", "*f = e.Original.Pairs[i]", "return"}}},
 	{8, "every rule is quiet", []edit{{"report.go", "rule != nil && !rule.Page", "rule != nil"}}},
 	{8, "the message has no end", []edit{{"report.go", "Until: model.Known(until), ", ""}}},
 	{9, "a dry run acts", []edit{{"controller.go", "if !c.Policy.DryRun && c.journal", "if c.journal"}}},
 	{9, "a dry run releases", []edit{{"release.go", "if !c.Policy.DryRun && slices", "if slices"}}},
+	{10, "a guess ends an extension", []edit{{"state.go", "recorded && r.extended() && r.group(group) != nil ||", "recorded && r.extended() && false ||"}}},
+	{10, "a guess overrules the policy", []edit{{"state.go", " || rules.NamesLiterally(group, topic)", ""}}},
+	{10, "a skip counts as a recovery", []edit{{"groups.go", "case len(g.Skipped) > 0:", "case false:"}}},
 }
 
 // sources returns the changed files by absolute path.
@@ -105,7 +109,7 @@ func TestEveryInvariantHasAMutantThatApplies(t *testing.T) {
 		m.sources(t)
 		covered[m.invariant] = true
 	}
-	for invariant := 1; invariant <= 9; invariant++ {
+	for invariant := 1; invariant <= 10; invariant++ {
 		if !covered[invariant] {
 			t.Errorf("invariant %d has no mutant", invariant)
 		}

@@ -39,6 +39,7 @@ type step struct {
 	missing sim.Gaps
 	// groups are those that had committed by the poll. The value is false if the offsets had expired.
 	groups map[*sim.Consumer]bool
+	truth  map[*sim.Consumer]truth
 	// disturbed is set if a call was delayed, failed or returned old data.
 	disturbed bool
 	// read has the oldest version that the last call returned of each topic, if that was Describe.
@@ -106,13 +107,13 @@ func (p *process) pause(d model.Millis) {
 
 // poll runs both engines, and with the exporter's a method of the controller.
 func (p *process) poll(control func(context.Context, rollback.Poll) *protect.Status) {
-	p.step = step{began: p.w.Now, groups: map[*sim.Consumer]bool{}}
+	p.step = step{began: p.w.Now, groups: map[*sim.Consumer]bool{}, truth: map[*sim.Consumer]truth{}}
 	if p.w.faults.gaps != nil {
 		p.step.missing = p.w.faults.gaps()
 	}
 	for _, g := range p.w.Consumers {
 		if g.Offsets != nil {
-			p.step.groups[g] = !g.Expired
+			p.step.groups[g], p.step.truth[g] = !g.Expired, truthOf(g)
 		}
 	}
 	p.plain.poll(p.step.missing, nil)

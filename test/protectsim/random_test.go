@@ -1,6 +1,7 @@
 package protectsim
 
 import (
+	"bytes"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -61,10 +62,14 @@ func TestRandomRuns(t *testing.T) {
 	for _, name := range slices.Sorted(maps.Keys(counts)) {
 		t.Logf("%8d %s", counts[name], name)
 	}
-	for _, name := range []string{
+	wanted := []string{
 		string(protect.AtRisk), string(protect.Recovered), string(protect.DefaultRaised), string(protect.MaxDuration),
 		string(protect.LowDiskSpace), string(protect.Released), takeovers, lateRaises, lossyRestores, comparedPages, overwrittenRisk, oldValueRisk,
-	} {
+	}
+	if tier.IsFull() { // these are rare
+		wanted = append(wanted, recommits, pagedLosses, seenSkips)
+	}
+	for _, name := range wanted {
 		if counts[name] == 0 && finished == runs {
 			t.Errorf("no run had this: %s", name)
 		}
@@ -138,12 +143,12 @@ func (c *chance) drawOverrides() sim.Overrides {
 	return pick(c, byTime, bySize, byBoth, nil, nil, sim.Overrides{size: retentionBytes})
 }
 
-// populate adds two named topics and one that no rule names. Each has a named group, and two have another.
+// populate adds two named topics and one that no rule names. The group billing reads all three, and two have another.
 func (c *chance) populate() {
-	c.OffsetsRetention = pick(c, c.OffsetsRetention, 150*second)
+	c.OffsetsRetention = pick(c, c.OffsetsRetention, 100*second, 150*second)
 	for i, name := range []string{"orders", "payments", "other"} {
 		t := c.AddTopic(name, pick(c, 1, 1, 2), c.drawOverrides())
-		c.AddConsumer("billing-"+name, t).Latest = c.happens(0.5)
+		c.AddConsumer("billing", t).Latest = c.happens(0.5)
 		if i < 2 {
 			c.AddConsumer(pick(c, "audit-", "guest-")+name, t)
 		}
@@ -155,7 +160,7 @@ func (c *chance) populate() {
 }
 
 func (c *chance) drawPolicy() {
-	rules := []policy.Rule{c.rule(pick(c, "orders|payments", "orders|payments", "orders"), "billing-.*"), c.rule("orders|payments", "audit-.*")}
+	rules := []policy.Rule{c.rule(pick(c, "orders|payments", "orders|payments", "orders"), pick(c, "billing", "bill.*")), c.rule("orders|payments", "audit-.*")}
 	for i := range rules {
 		r, times := &rules[i], pick[int64](c, 2, 4, 4)
 		r.Caps.Age, r.Caps.Size = model.Millis(times)*c.Retention, model.Bytes(times*retentionBytes)
@@ -163,27 +168,46 @@ func (c *chance) drawPolicy() {
 			r.Caps.Size = retentionBytes / 2
 		}
 		r.MaxDuration, r.Page, r.ReleaseAfter = pick(c, minute, 2*minute, 5*minute), c.IntN(5) > 0, pick(c, c.Poll, 10*second)
+		r.RestoreOffsets = c.IntN(2) == 0
 	}
 	c.setRules(rules...)
 }
 
-// fallBehind makes a group stop, stall or slow down again and again, with at most a pause in between.
-func (c *chance) fallBehind(g *sim.Consumer, pause model.Millis) {
+// fallBehind makes some consumers stop, stall or slow down again and again, with at most a pause in between.
+func (c *chance) fallBehind(consumers []*sim.Consumer, pause model.Millis) {
+	each := func(do func(*sim.Consumer)) {
+		for _, g := range consumers {
+			do(g)
+		}
+	}
+	read := func(factor float64) func(*sim.Consumer) { return func(g *sim.Consumer) { c.Read(g, factor) } }
 	c.After(c.between(0, pause), func() {
 		if c.calm {
 			return
 		}
-		pick(c, func() { c.Stop(g) }, func() { c.Stop(g) }, func() { c.Read(g, 0) }, func() { c.Read(g, 0.3) })()
-		c.After(pick(c, c.between(70*second, 130*second), c.between(70*second, 130*second), c.between(30*second, 5*minute)), func() {
-			c.Read(g, 10)
-			c.After(30*second, func() { c.fallBehind(g, pause) })
+		each(pick(c, c.Stop, c.Stop, read(0), read(0.3)))
+		if c.happens(0.1) { // long before they could expire
+			c.After(c.between(second, minute), func() { each(c.Delete) })
+		}
+		c.After(pick(c, c.between(70*second, 130*second), c.between(70*second, 190*second), c.between(minute, 5*minute)), func() {
+			each(read(10))
+			c.After(30*second, func() { c.fallBehind(consumers, pause) })
 		})
 	})
 }
 
 func (c *chance) disturbClients() {
+	// Either billing stops as a whole, or it leaves its topics one by one.
+	whole, together := c.happens(0.5), map[string][]*sim.Consumer{}
 	for _, g := range c.Consumers {
-		c.fallBehind(g, pick(c, 20*second, minute, 5*minute))
+		name := g.Group
+		if !whole {
+			name += "/" + g.Topic.Name
+		}
+		together[name] = append(together[name], g)
+	}
+	for _, name := range slices.Sorted(maps.Keys(together)) {
+		c.fallBehind(together[name], pick(c, 20*second, minute, 5*minute))
 	}
 	c.maybeOften(4*minute, func() {
 		g := c.AddConsumer(fmt.Sprint(pick(c, "audit-", "guest-"), len(c.Consumers)), pick(c, c.Topics...))
@@ -192,7 +216,7 @@ func (c *chance) disturbClients() {
 	c.maybeOften(2*minute, func() {
 		if t := pick(c, c.Topics...); t.Rate == c.Rate {
 			c.Logf("%s surges", t.Name)
-			t.Rate *= 3
+			t.Rate, c.checker.topics[t].surprisedAt = 3*t.Rate, c.Now
 			c.After(20*second, func() { t.Rate = c.Rate })
 		}
 	})
@@ -333,16 +357,34 @@ func (c *chance) settle() {
 		p.stopping = true
 	}
 	for _, g := range c.Consumers {
+		g.Latest = false
 		c.Read(g, 30)
 	}
 	c.Until(troubled + 5*second)
 	c.setRules(c.rule(".*", ".*"))
 	p := c.start()
-	for c.Until(troubled + 20*second); c.unsettled(p) != ""; c.Until(c.Elapsed() + c.Poll) {
+	c.Until(troubled + 20*second)
+	c.rereadSkipped()
+	for c.Until(troubled + 30*second); c.unsettled(p) != ""; c.Until(c.Elapsed() + c.Poll) {
 		if c.Elapsed() > settled {
 			c.checker.fail(0, "at the end %s", c.unsettled(p))
 			return
 		}
+	}
+}
+
+// rereadSkipped does what an operator does to end the extensions that wait for skipped records.
+func (c *chance) rereadSkipped() {
+	for _, g := range c.Consumers {
+		if !bytes.Contains(c.store.asOf(c.Now).values["topic/"+g.Topic.Name], []byte(`"skipped"`)) {
+			continue
+		}
+		c.Logf("%s reads %s again", g.Group, g.Topic.Name)
+		c.Stop(g)
+		for i := range g.Offsets {
+			g.Offsets[i], g.Skipped = g.Topic.Partitions[i].Log.Start(), nil
+		}
+		c.After(2*c.Poll, func() { c.Read(g, 30) })
 	}
 }
 

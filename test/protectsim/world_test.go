@@ -7,6 +7,8 @@ import (
 
 	"kafka-retention-exporter/internal/engine/protect/policy"
 	"kafka-retention-exporter/internal/engine/topicconfig"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/test/internal/sim"
 )
 
@@ -27,6 +29,7 @@ type world struct {
 	store store
 
 	policy    *policy.Policy
+	settings  alertconfig.Settings
 	processes []*process
 	faults    faults
 	checker   checker
@@ -52,6 +55,7 @@ func newWorld(t *testing.T, s sim.Scale) *world {
 func (w *world) rule(topic, group string) policy.Rule {
 	return policy.Rule{
 		Topic: regexp.MustCompile("^(" + topic + ")$"), Group: regexp.MustCompile("^(" + group + ")$"),
+		Topics: input.Literals(topic), Groups: input.Literals(group),
 		Caps: topicconfig.Limits{Age: 4 * w.Retention, Size: 4 * retentionBytes}, MaxDuration: 10 * w.Retention, Page: true, ReleaseAfter: 10 * w.Poll,
 	}
 }

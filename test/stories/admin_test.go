@@ -52,6 +52,15 @@ func (a *admin) Alter(_ context.Context, changes map[string]map[topicconfig.Key]
 	return nil
 }
 
+func (a *admin) FetchOffsets(_ context.Context, group, topic string) (map[int32]protect.Commit, error) {
+	return a.cluster.FetchOffsets(group, topic), nil
+}
+
+func (a *admin) CommitOffsets(_ context.Context, group, topic string, offsets map[int32]protect.Commit) error {
+	a.out.addf("protect commits the offsets of %s on %s", group, topic)
+	return a.cluster.CommitOffsets(group, topic, offsets)
+}
+
 func (a *admin) Load(context.Context) (map[string][]byte, error) { return a.stateTopic, nil }
 
 func (a *admin) Acquire(ctx context.Context) (map[string][]byte, error) { return a.Load(ctx) }

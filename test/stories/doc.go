@@ -17,6 +17,7 @@
 //	stop GROUP[/TOPIC]            makes it leave the group
 //	batch GROUP[/TOPIC] EVERY     starts it now and at that interval; each run ends when it has caught up
 //	delete GROUP[/TOPIC]          deletes its committed offsets
+//	rewind GROUP[/TOPIC]          stops it and resets it to the records that it skipped
 //	overrides YAML                sets the content of the overrides file
 //	policy YAML                   makes the exporter run protect from its next start, with this list of rules
 //	exporter start|stop|restart   with its state file, unless "without state" follows

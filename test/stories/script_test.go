@@ -3,6 +3,7 @@ package stories
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -30,12 +31,17 @@ type story struct {
 	ended   bool
 }
 
+var firstControl = regexp.MustCompile(`(?m)^\d\w* exporter (\w+)`)
+
 // play runs the commands of a story, and returns its text with new expected lines.
 func play(text string) (string, error) {
 	s := &story{Cluster: sim.New(defaults), batches: map[*sim.Consumer]int{}}
 	s.OffsetsRetention = 7 * sim.Day
 	s.out = newTranscript(s.Cluster)
 	s.exporter = newExporter(s.Cluster, s.out)
+	if first := firstControl.FindStringSubmatch(text); first != nil {
+		s.exporter.startsLater = first[1] == "start"
+	}
 	var comments []string // they stay with the next command
 	for i, line := range strings.Split(strings.TrimSuffix(text, "\n"), "\n") {
 		switch {
@@ -63,9 +69,6 @@ func (s *story) runLine(line string, comments []string) error {
 			return errors.New("its time is before that of the previous line")
 		}
 		words = words[1:]
-		if words[0] == "exporter" && s.exporter.starts == 0 && slices.Contains(words, "start") {
-			s.exporter.startsLater = true
-		}
 		s.Until(model.MillisOf(at))
 	}
 	s.out.lines = append(append(s.out.lines, comments...), line)
@@ -92,6 +95,7 @@ var commands = map[string]struct {
 	"stop":              {1, onConsumers((*story).stop)},
 	"batch":             {2, onConsumers((*story).batch)},
 	"delete":            {1, onConsumers((*story).delete)},
+	"rewind":            {1, onConsumers((*story).rewind)},
 	"overrides":         {1, (*story).overrides},
 	"policy":            {1, (*story).policy},
 	"exporter":          {1, func(s *story, args []string) error { return s.exporter.control(strings.Join(args, " ")) }},
@@ -180,8 +184,12 @@ func (s *story) stop(c *sim.Consumer, _ []string) error {
 }
 
 func (s *story) delete(c *sim.Consumer, _ []string) error {
-	s.Stop(c)
-	c.Offsets = nil
+	s.Delete(c)
+	return nil
+}
+
+func (s *story) rewind(c *sim.Consumer, _ []string) error {
+	s.Rewind(c)
 	return nil
 }
 

@@ -9,6 +9,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -35,6 +36,7 @@ type backlog struct {
 	admin   *kadm.Client
 	handler http.Handler
 	reading bool
+	exclude *regexp.Regexp // of groups, from the next start
 }
 
 func newBacklog(t *testing.T) *backlog {
@@ -51,6 +53,7 @@ func newBacklog(t *testing.T) *backlog {
 func (b *backlog) start(stateFile string, rules *policy.Policy) (stop func()) {
 	config := app.Config{Cluster: collector.Default(), PollInterval: 30 * time.Second, StateFile: stateFile, Logger: slog.New(slog.DiscardHandler)}
 	config.Cluster.Brokers, config.Cluster.Dial = b.cluster.Addresses(), b.cluster.Dial
+	config.Cluster.GroupExclude = b.exclude
 	build := app.New
 	if rules != nil {
 		build = func(c app.Config) (*app.App, error) { return app.NewProtecting(c, rules) }

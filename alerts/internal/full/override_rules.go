@@ -54,7 +54,23 @@ func (o Options) changes(t overridable) bool {
 }
 
 func (o Options) lowers(s alertconfig.Severity) bool {
-	return slices.ContainsFunc(o.Overrides, func(v alertconfig.Override) bool { return s.AtMost(v.Severity) != s })
+	return slices.ContainsFunc(o.Overrides, func(v alertconfig.Override) bool { return s.AtMost(v.Severity) != s }) ||
+		s != alertconfig.Info && len(o.notRequired()) > 0
+}
+
+// notRequired returns, for each entry with required: false, the groups and topics for which it decides.
+func (o Options) notRequired() (exprs []string) {
+	var earlier string
+	for _, v := range o.Overrides {
+		switch {
+		case v.Required == nil:
+		case *v.Required:
+			earlier += " unless " + knownTable + matchers(v)
+		default:
+			exprs = append(exprs, "("+knownTable+matchers(v)+earlier+")")
+		}
+	}
+	return exprs
 }
 
 func (o Options) hasOwners() bool {
@@ -72,7 +88,9 @@ func (o Options) overrideRecords(rules []rule) []ruleEntry {
 		}
 	}
 	for i, v := range o.Overrides {
-		matches = append(matches, fmt.Sprintf("%d * %s%s", i+1, knownTable, matchers(v)))
+		if !v.OnlyRequired() {
+			matches = append(matches, fmt.Sprintf("%d * %s%s", i+1, knownTable, matchers(v)))
+		}
 	}
 	records := []ruleEntry{
 		record(seenTable, "Every group and topic that can alert.", "group without ("+pairLabels+") "+firstOf(inputs)),
@@ -90,7 +108,12 @@ func (o Options) overrideRecords(rules []rule) []ruleEntry {
 		records = append(records, o.table(ownerTable, func(v alertconfig.Override) string { return v.Owner }, labelSetter("owner")))
 	}
 	if o.lowers(alertconfig.Critical) {
-		records = append(records, o.table(severityTable, func(v alertconfig.Override) string { return string(alertconfig.Critical.AtMost(v.Severity)) }, labelSetter("severity")))
+		withSeverity := labelSetter("severity")
+		table := o.table(severityTable, func(v alertconfig.Override) string { return string(alertconfig.Critical.AtMost(v.Severity)) }, withSeverity)
+		if exprs := o.notRequired(); len(exprs) > 0 {
+			table.Expr = withSeverity(firstOf(exprs), string(alertconfig.Info)) + "\nor ignoring (severity) " + table.Expr
+		}
+		records = append(records, table)
 	}
 	return records
 }

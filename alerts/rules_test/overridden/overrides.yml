@@ -12,3 +12,7 @@ overrides:
   - {group: 'billing-.*', topic: '.*', page: 8h}
   - {group: 'billing-.*', warn: 4d, owner: billing}
   - {group: early, warn: 4d}
+
+  - {group: old-but-needed, required: true}
+  - {group: 'old-.*|billing-old', required: false}
+  - {group: 'old-.*', owner: archive}

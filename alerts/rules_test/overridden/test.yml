@@ -119,3 +119,18 @@ tests:
       - eval_time: 12m
         expr: count by (consumergroup) (ALERTS{alertname="KafkaRetentionLossPredicted", alertstate="firing"})
         exp_samples: [{labels: '{consumergroup="early"}', value: 1}]
+
+  - name: a group that is not required only informs, whatever entry sets its other values
+    interval: 1m
+    input_series:
+      - {series: 'kafka_retention_group_loss_timestamp_seconds{instance="a", consumergroup="old-reports", topic="t"}', values: 3600+0x15}
+      - {series: 'kafka_retention_group_loss_timestamp_seconds{instance="a", consumergroup="old-but-needed", topic="t"}', values: 3600+0x15}
+      - {series: 'kafka_retention_group_loss_timestamp_seconds{instance="a", consumergroup="billing-old", topic="orders"}', values: 3600+0x15}
+    promql_expr_test:
+      - eval_time: 15m
+        expr: count by (consumergroup, owner, severity) (ALERTS{alertname="KafkaRetentionLossPredicted", alertstate="firing"})
+        exp_samples:
+          - {labels: '{consumergroup="old-reports", owner="archive", severity="info"}', value: 1}
+          - {labels: '{consumergroup="old-but-needed", owner="archive", severity="warning"}', value: 1}
+          - {labels: '{consumergroup="old-but-needed", owner="archive", severity="critical"}', value: 1}
+          - {labels: '{consumergroup="billing-old", owner="payments", severity="info"}', value: 1}

@@ -53,7 +53,7 @@ defaults:
       internal: false
     group:
       include: ""
-      exclude: ^console-consumer-
+      # exclude: "" # without it, console consumers are excluded if the chart installs the full rule set
     metrics:
       granularity: partition # or topic
       detail: full # or standard, or summary (recommended: no series per partition)
@@ -64,6 +64,7 @@ defaults:
   # Entries of the exporter's overrides file; see docs/verdict.md. A changed entry applies without a restart.
   # These and config.alerts (warn, page, used) reach Prometheus' alerts with prometheusRule.compact.
   #   - {group: billing-.*, page: 8h, owner: payments}
+  #   - {group: tmp-.*, required: false}
   overrides: []
   # Runs `protect`, which raises retention before a loss. Read docs/protect.md first. A changed policy restarts the pod.
   protect:

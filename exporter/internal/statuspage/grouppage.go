@@ -63,7 +63,7 @@ func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
 	page.Protection, page.Notes = s.protectionOf(name, ""), s.deletionNotes(shown)
 	for _, topic := range shown {
 		text := s.topicText(topic)
-		text.URL = listURL(filter{Group: name, Topic: topic.Topic})
+		text.URL, text.Required = listURL(filter{Group: name, Topic: topic.Topic}), topic.Requirement.Words(topic.anyExpected || topic.partitions == 0)
 		page.Topics, page.Extended = append(page.Topics, text), page.Extended || text.Extended
 	}
 	groups := groupRows(topics)
@@ -98,7 +98,7 @@ func (s scene) whyMissing(name string) string {
 	case !s.Snapshot.Portion.Owns(name):
 		return "This exporter is one of several shards, and the group belongs to another. Open the same address on the other exporters."
 	case slices.ContainsFunc(s.Snapshot.GroupsUnwatched, isIt):
-		return "The group exists, but this exporter's filters exclude it."
+		return "The group is not watched: this exporter's filters exclude it."
 	}
 	return "The last poll did not find this group. It may have been deleted, its offsets may have expired, " +
 		"or another exporter may watch it: another shard, or one for another cluster."
@@ -107,7 +107,7 @@ func (s scene) whyMissing(name string) string {
 // deletionNotes returns the commands that delete offsets which the group no longer uses.
 func (s scene) deletionNotes(topics []*row) (notes []advice.StatusNote) {
 	for _, t := range topics {
-		for i := t.From; i < t.To; i++ {
+		for i := t.From; i < t.To && !t.Requirement.Required(); i++ {
 			if note := advice.NoteOn(s.Report.Pair(i)); note.Command != "" {
 				notes = appendNew(notes, note)
 				break

@@ -58,7 +58,7 @@ func topicRows(v *view.View) []*row {
 		if v.Verdicts != nil {
 			r.Verdict = &v.Verdicts[i]
 		} else {
-			r.Verdict = &verdict.Verdict{Group: r.Group, Topic: r.Topic, From: r.From, To: r.To, Risk: verdict.Unknown}
+			r.Verdict = &verdict.Verdict{Group: r.Group, Topic: r.Topic, From: r.From, To: r.To, Requirement: r.Requirement, Risk: verdict.Unknown}
 		}
 		r.searchText = strings.ToLower(nameText(r.Group) + " " + nameText(r.Topic))
 		for j := r.From; j < r.To; j++ {
@@ -116,12 +116,12 @@ func ofGroup(topics []*row, group string) []*row {
 	return topics[from:to]
 }
 
-// abandonedGroups returns the groups that are abandoned and not critical. It tolerates partitions without a commit.
+// abandonedGroups returns the groups that are abandoned or exempt, and not critical. It tolerates partitions without a commit.
 func abandonedGroups(groups []*row) map[string]bool {
 	found := map[string]bool{}
 	for _, g := range groups {
-		expected := slices.ContainsFunc(g.topics, func(t *row) bool { return t.anyExpected })
-		abandoned := slices.ContainsFunc(g.topics, func(t *row) bool { return t.anyAbandoned })
+		expected := slices.ContainsFunc(g.topics, func(t *row) bool { return t.Requirement.MustRead(t.anyExpected) })
+		abandoned := slices.ContainsFunc(g.topics, func(t *row) bool { return t.anyAbandoned || t.Requirement.Exempt() })
 		if abandoned && !expected && g.Severity != alertconfig.Critical {
 			found[g.Group] = true
 		}

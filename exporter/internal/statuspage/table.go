@@ -48,6 +48,7 @@ type groupText struct {
 type topicText struct {
 	line
 	Name, URL string
+	Required  string // on a group's page: whether it must read the topic, and why
 	Toggle    toggle
 	Text      *explanation    // set for the most urgent topic and for open ones
 	Rows      []partitionText // empty while the row is closed

@@ -171,7 +171,7 @@ func TestAbandonedGroupsAreApart(t *testing.T) {
 		if !slices.Equal(groupsOf(top), []string{"Group-0"}) || len(groupsOf(apart)) != 20 {
 			t.Errorf("in use: %v; abandoned: %v", groupsOf(top), groupsOf(apart))
 		}
-		for _, want := range []string{">Group-0</a></dd>", "</strong> 1 group<", "abandoned</strong> 25 groups"} {
+		for _, want := range []string{">Group-0</a></dd>", "</strong> 1 group<", "abandoned or not required</strong> 25 groups"} {
 			if !strings.Contains(top, want) {
 				t.Errorf("the page lacks %q", want)
 			}
@@ -179,7 +179,7 @@ func TestAbandonedGroupsAreApart(t *testing.T) {
 		if got := groupsOf(get(captures(apart, `href="([^"#]*)#abandoned" rel="next"`)[0])); len(got) != 1+5 {
 			t.Errorf("second page: %v", got)
 		}
-		if !strings.Contains(get("?q=-7"), "Only abandoned groups match.") || len(partitionsOf(get("?group=Group-7&topic=events"))) != 2 {
+		if !strings.Contains(get("?q=-7"), "Only groups that are abandoned or not required match.") || len(partitionsOf(get("?group=Group-7&topic=events"))) != 2 {
 			t.Error("an abandoned group cannot be found")
 		}
 	})

@@ -63,10 +63,15 @@ var (
 	ReadState         = ACL{"Read on the state topic", Read, Topic, "ReadData", protectStops}
 	WriteState        = ACL{"Write on the state topic", Write, Topic, "WriteData", protectStops}
 	StateConfigs      = ACL{"DescribeConfigs on the state topic", DescribeConfigs, Topic, "DescribeTopicDynamicConfiguration", protectStops}
-	WriteTransactions = ACL{"Write on the transactional ID", Write, TransactionalID, "AlterTransactionalId", protectStops}
+	WriteTransactions = ACL{"Write on the transactional ID", Write, TransactionalID, "AlterTransactionalId and kafka-cluster:DescribeTransactionalId", protectStops}
+	CommitGroups      = ACL{"Read on a group with restore_offsets", Read, Group, "AlterGroup", offsetsStayExpired}
+	CommitTopics      = ACL{"Read on a topic with restore_offsets", Read, Topic, "ReadData", offsetsStayExpired}
 )
 
-const protectStops = "protect changes nothing"
+const (
+	protectStops       = "protect changes nothing"
+	offsetsStayExpired = "expired offsets are not committed again"
+)
 
 // All returns every ACL of the exporter, in the order of reporting.
 func All() []ACL {

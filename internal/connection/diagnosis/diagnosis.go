@@ -74,6 +74,7 @@ const (
 	NoController  Cause = "no_controller"
 	ChangeRefused Cause = "change_refused"
 	NotRaised     Cause = "not_raised"
+	OffsetsExpire Cause = "offsets_expire"
 	NoMatch       Cause = "no_match"
 	Filtered      Cause = "filtered"
 	Sharded       Cause = "sharded"

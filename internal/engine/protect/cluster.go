@@ -33,7 +33,7 @@ type LogDir struct {
 	Sizes map[model.PartitionKey]model.Bytes
 }
 
-// Cluster reads and changes topics. Each call sends its requests anew.
+// Cluster reads and changes topics and committed offsets. Each call sends its requests anew.
 type Cluster interface {
 	// Describe returns an entry for each topic.
 	Describe(ctx context.Context, topics []string) map[string]Description
@@ -42,6 +42,16 @@ type Cluster interface {
 	// Alter changes each topic's keys together, and returns the errors by topic. An inherited setting deletes the
 	// override. It sends nothing after ctx has ended.
 	Alter(ctx context.Context, changes map[string]map[topicconfig.Key]topicconfig.Setting) map[string]error
+	// FetchOffsets returns a group's committed offsets on a topic, by partition. A group that does not exist has none.
+	FetchOffsets(ctx context.Context, group, topic string) (map[int32]Commit, error)
+	// CommitOffsets commits for a group without members. It sends nothing after ctx has ended.
+	CommitOffsets(ctx context.Context, group, topic string, offsets map[int32]Commit) error
+}
+
+// Commit is a committed offset. The JSON tags are those of the state topic.
+type Commit struct {
+	Offset   model.Offset `json:"offset"`
+	Metadata string       `json:"metadata,omitempty"`
 }
 
 // Store is the state topic: the last committed value of each key.

@@ -4,6 +4,7 @@
 package protect
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -28,6 +29,8 @@ const (
 	confirmPause = 100 * time.Millisecond
 )
 
+var errTooLate = fmt.Errorf("it could not be sent within %s of the decision", writeWindow)
+
 // Controller applies the decisions of Decide. It is used from one goroutine.
 type Controller struct {
 	Policy  *policy.Policy
@@ -43,7 +46,9 @@ type Controller struct {
 	journal journal
 	log     eventLog
 	memory  map[string]Memory
+	saved   savedOffsets
 	changes map[Reason]int64
+	steps   int
 }
 
 // step is one run of a Controller.
@@ -52,6 +57,7 @@ type step struct {
 	in        Input
 	decisions []Decision
 	failures  map[string]error
+	refusals  []Problem // of commits
 }
 
 func (c *Controller) now() model.Instant { return model.InstantOf(c.Clock()) }
@@ -63,7 +69,7 @@ func (c *Controller) Step(ctx context.Context, p rollback.Poll) *Status {
 	s := c.begin(ctx, p, nil, c.Policy.DryRun)
 	if !c.Policy.DryRun && c.journal.readErr == nil && !c.journal.taken(c.Instance, c.now()) {
 		// The first write shows a missing ACL long before it matters.
-		if s.hasWork() || !c.journal.writable {
+		if s.hasWork() || s.hasOffsetsToSave() || !c.journal.writable {
 			s.act(ctx)
 		} else {
 			c.journal.acquired = false
@@ -83,14 +89,16 @@ func (c *Controller) Inspect(ctx context.Context, p rollback.Poll) *Status {
 func (c *Controller) Stop(ctx context.Context) {
 	c.log.stop(c.Logger)
 	if c.journal.acquired {
-		_ = c.journal.commit(ctx, c.Store, Heartbeat{Instance: c.Instance, At: c.now()}, nil) // otherwise it waits three polls
+		_ = c.journal.commit(ctx, c.Store, Heartbeat{Instance: c.Instance, At: c.now()}, update{}) // otherwise it waits three polls
 		c.journal.acquired = false
 	}
 }
 
 func (c *Controller) begin(ctx context.Context, p rollback.Poll, release *ReleaseRequest, readOnly bool) *step {
+	c.journal.here = p.Snapshot
 	c.journal.load(ctx, c.Store, c.Instance, c.now)
-	s := &step{Controller: c, in: Input{Poll: p, Policy: c.Policy, Release: release, Memory: c.memory}}
+	s := &step{Controller: c, in: Input{Poll: p, Policy: c.Policy, Release: release, Memory: c.memory, Starting: c.steps < startingPolls}}
+	c.steps++
 	s.in.Unattended = readOnly && !c.journal.taken(c.Instance, c.now())
 	s.read(ctx)
 	return s
@@ -99,7 +107,12 @@ func (c *Controller) begin(ctx context.Context, p rollback.Poll, release *Releas
 // read reads the topics that matter, and decides.
 func (s *step) read(ctx context.Context) {
 	s.in.Topics, s.in.LogDirs, s.in.LogDirsErr = nil, nil, nil
-	if topics := TopicsToRead(&s.in.Poll, s.Policy, s.journal.state); len(topics) > 0 {
+	state := s.journal.state
+	s.in.Now, s.in.State = s.now(), state
+	s.in.Readers.Protected = func(group, topic string) bool { return state.protects(s.Policy, group, topic) }
+	s.in.readers = readersOf(&s.in.Poll, s.Policy)
+	s.in.saved = offsetsToSave(&s.in, s.saved)
+	if topics := s.in.topicsToRead(); len(topics) > 0 {
 		s.in.Topics = s.Cluster.Describe(ctx, topics)
 		s.in.LogDirs, s.in.LogDirsErr = s.Cluster.LogDirs(ctx, topics)
 	}
@@ -113,24 +126,45 @@ func (s *step) decide() {
 
 // hasWork reports whether the state topic needs a record or, during an extension, a heartbeat.
 func (s *step) hasWork() bool {
-	return len(s.updates(true)) > 0 || slices.ContainsFunc(s.decisions, func(d Decision) bool { return d.Status.Extended })
+	return len(s.updates(true).records) > 0 || slices.ContainsFunc(s.decisions, func(d Decision) bool { return d.Status.Extended })
 }
 
-// updates returns the records that differ from the stored ones; nil deletes.
-func (s *step) updates(intents bool) map[string]*Record {
-	out := map[string]*Record{}
+func (s *step) hasOffsetsToSave() bool {
+	return len(s.updates(true).offsets) > 0 || len(s.restorable(lacksMetadata)) > 0
+}
+
+// decisionOn returns nil for a topic that was not read.
+func (s *step) decisionOn(topic string) *Decision {
+	if i := slices.IndexFunc(s.decisions, func(d Decision) bool { return d.Status.Topic == topic }); i >= 0 {
+		return &s.decisions[i]
+	}
+	return nil
+}
+
+// updates returns the values that differ from the stored ones.
+func (s *step) updates(intents bool) update {
+	u, stored, cluster := update{map[string]*Record{}, map[string]*SavedOffsets{}}, &s.journal.stored, s.in.Snapshot.ClusterID
 	for i := range s.decisions {
 		d := &s.decisions[i]
 		record := d.Record
 		if intents && d.Intent != nil {
 			record = d.Intent
 		}
-		stored, exists := s.journal.state.Records[d.Status.Topic]
-		if exists != (record != nil) || exists && string(encode(stored)) != string(encode(*record)) {
-			out[d.Status.Topic] = record
+		if record != nil {
+			record.Cluster = cmp.Or(cluster, record.Cluster)
+		}
+		addIfChanged(u.records, stored.Records, d.Status.Topic, record)
+	}
+	for topic := range stored.Offsets {
+		if _, stays := s.in.saved[topic]; !stays {
+			u.offsets[topic] = nil
 		}
 	}
-	return out
+	for topic, saved := range s.in.saved {
+		saved.Cluster, saved.Groups = cluster, maps.Clone(saved.Groups)
+		addIfChanged(u.offsets, stored.Offsets, topic, &saved)
+	}
+	return u
 }
 
 func (s *step) commit(ctx context.Context, intents bool) bool {
@@ -144,7 +178,7 @@ func (s *step) commit(ctx context.Context, intents bool) bool {
 	return err == nil
 }
 
-// act makes the decided changes, and leaves the decisions as they stand afterwards.
+// act makes the decided changes, the most urgent first, and leaves the decisions as they stand afterwards.
 func (s *step) act(ctx context.Context) {
 	if !s.journal.acquired {
 		last := s.journal.state.Heartbeat
@@ -155,9 +189,20 @@ func (s *step) act(ctx context.Context) {
 			s.read(ctx)
 		}
 	}
-	recorded := len(s.updates(true)) > 0
+	if s.changeConfigs(ctx) {
+		s.restoreOffsets(ctx)
+		s.fetchMetadata(ctx)
+		if !s.updates(false).isEmpty() && s.journal.acquired && ctx.Err() == nil {
+			s.commit(ctx, false)
+		}
+	}
+}
+
+// changeConfigs reports whether this instance may still write.
+func (s *step) changeConfigs(ctx context.Context) bool {
+	recorded := len(s.updates(true).records) > 0
 	if !s.commit(ctx, true) {
-		return
+		return false
 	}
 	changes := map[string]map[topicconfig.Key]topicconfig.Setting{}
 	for _, d := range s.decisions {
@@ -166,16 +211,14 @@ func (s *step) act(ctx context.Context) {
 		}
 	}
 	if !recorded && len(changes) == 0 {
-		return
+		return true
 	}
 	if len(changes) > 0 {
 		s.send(ctx, changes)
 		s.confirm(ctx, changes)
 	}
 	s.decide()
-	if len(s.updates(false)) > 0 && ctx.Err() == nil { // otherwise the next step commits the result
-		s.commit(ctx, false)
-	}
+	return ctx.Err() == nil && (s.updates(false).isEmpty() || s.commit(ctx, false)) // otherwise the next step commits the result
 }
 
 // send removes from changes those that it does not make. Kafka has no compare-and-set, so it reads each topic last thing.
@@ -189,7 +232,7 @@ func (s *step) send(ctx context.Context, changes map[string]map[topicconfig.Key]
 		case err != nil:
 			s.failures[topic] = fmt.Errorf("read the config: %w", err)
 		case left <= 0:
-			s.failures[topic] = fmt.Errorf("it could not be sent within %s of the decision", writeWindow)
+			s.failures[topic] = errTooLate
 		case latest[topic].ID == s.in.Topics[topic].ID && maps.Equal(before, actual):
 			continue
 		default:

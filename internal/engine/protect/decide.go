@@ -17,7 +17,7 @@ type Input struct {
 	Now    model.Instant
 	Policy *policy.Policy
 	State  State
-	// Topics has those that TopicsToRead returned.
+	// Topics has those that topicsToRead returned.
 	Topics  map[string]Description
 	LogDirs []LogDir
 	// LogDirsErr explains missing log dirs.
@@ -30,7 +30,15 @@ type Input struct {
 	Unattended bool
 	// Release is set for protect release, which makes no other change.
 	Release *ReleaseRequest
+	// Starting is set while the predictor may be making its first forecasts.
+	Starting bool
+
+	readers []reader
+	saved   savedOffsets // as they should be after this step
 }
+
+// startingPolls is how long the first floor under retention.bytes may take.
+const startingPolls = 10
 
 // ReleaseRequest asks to restore Topic, or all topics if it is empty.
 type ReleaseRequest struct {
@@ -43,7 +51,8 @@ type Memory struct {
 	calmSince model.Maybe[model.Instant]
 	joining   map[string]model.Instant // since when each group has had members and no offset
 	committed map[string]bool          // the groups that had offsets
-	peak      map[int32]float64        // bytes per second, by partition
+	expired   map[string]bool          // the groups whose expired offsets the predictor knew
+	rates     map[int32]sustainedRate  // by partition
 	until     map[string]model.Instant // as last reported for each group
 }
 
@@ -64,21 +73,22 @@ type Decision struct {
 	Memory    Memory
 	// Safety is that of a restore, if the topic is extended.
 	Safety rollback.Safety
+
+	obstacle Problem
+	// waiting are the groups that need a raise.
+	waiting []string
 }
 
-// TopicsToRead lists those with a record, and those on which a named group may need a raise. A calm cluster has none.
-func TopicsToRead(p *rollback.Poll, rules *policy.Policy, state State) []string {
-	topics := map[string]bool{}
-	for topic := range state.Records {
-		topics[topic] = true
-	}
-	for _, f := range p.Report.All() {
-		if topic := f.Key.Topic; rollback.HalfUsed(f).Or(false) && !topics[topic] && verdict.Reads(f) {
-			topics[topic] = rules.Names(topic) && rules.For(f.Key.Group, topic) != nil
+// topicsToRead lists those with a record, and those on which a named group may need a raise. A calm cluster has none.
+func (in *Input) topicsToRead() []string {
+	topics := slices.Collect(maps.Keys(in.State.Records))
+	for i := range in.readers {
+		if r := &in.readers[i]; r.atRisk && in.State.Invalid[r.topic] == nil {
+			topics = append(topics, r.topic)
 		}
 	}
-	maps.DeleteFunc(topics, func(topic string, read bool) bool { return !read || state.Invalid[topic] != nil })
-	return slices.Sorted(maps.Keys(topics))
+	slices.Sort(topics)
+	return slices.Compact(topics)
 }
 
 // Decide returns a decision for each of in.Topics, by name. It has no clock and does no I/O.

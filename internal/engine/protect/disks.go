@@ -10,6 +10,7 @@ import (
 	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
 )
 
 // sameSpace is the share of a file system by which two reads of its free space may differ.
@@ -45,7 +46,7 @@ func newDisks(in *Input, topics []*topic) *disks {
 		}
 	}
 	for _, t := range topics {
-		d.notePeaks(t)
+		d.noteRates(t)
 		if t.extended {
 			d.reserve(t, t.present, t.record.End)
 			t.out.Status.ExtraBytes = d.extraBytes(t)
@@ -80,26 +81,38 @@ func (d *disks) meanRate(r replica) float64 {
 	return outlook.ByteRate.Or(0)
 }
 
-// notePeaks raises the peak rate of each partition to the highest of its known rates.
-func (d *disks) notePeaks(t *topic) {
-	peak := map[int32]float64{}
-	maps.Copy(peak, t.out.Memory.peak)
-	perOffset := map[int32]float64{}
+// sustainedRate is the highest rate of a partition over a whole period, so that one large batch does not count as a rate.
+type sustainedRate struct {
+	peak float64 // bytes per second
+	// The present period began at since, with this log end.
+	since model.Instant
+	end   model.Offset
+}
+
+// noteRates updates the rate of each partition. A period is the default lead time.
+func (d *disks) noteRates(t *topic) {
+	rates := map[int32]sustainedRate{}
+	maps.Copy(rates, t.out.Memory.rates)
 	for _, fs := range d.systems {
 		for _, r := range fs.logs[t.name] {
-			p := d.in.Snapshot.Partitions[r.PartitionKey]
+			rate, p := rates[r.Partition], d.in.Snapshot.Partitions[r.PartitionKey]
+			rate.peak = max(rate.peak, d.meanRate(r))
 			start, _ := p.LogStart.Get()
 			if end, _ := p.End.Get(); end > start {
-				perOffset[r.Partition] = max(perOffset[r.Partition], float64(r.size)/float64(end-start))
+				outlook, _ := d.in.Report.Outlook(r.PartitionKey)
+				period, elapsed := d.in.Lead(&predictor.Forecast{Inputs: predictor.Inputs{Lifetime: outlook.Lifetime}}, 0), d.in.Now.Sub(rate.since)
+				if rate.since != 0 {
+					written := float64(end-rate.end) * float64(r.size) / float64(end-start)
+					rate.peak = max(rate.peak, written/max(period, elapsed).Duration().Seconds())
+				}
+				if elapsed >= period {
+					rate.since, rate.end = d.in.Now, end
+				}
 			}
-			peak[r.Partition] = max(peak[r.Partition], d.meanRate(r))
+			rates[r.Partition] = rate
 		}
 	}
-	for _, f := range t.under(t.present).All() {
-		p := f.Key.Partition
-		peak[p] = max(peak[p], f.Inputs.ByteRate.Or(0), f.Inputs.ProduceRate.Or(0)*perOffset[p])
-	}
-	t.out.Memory.peak = peak
+	t.out.Memory.rates = rates
 }
 
 func (d *disks) checkInterval(broker model.BrokerID) model.Millis {
@@ -107,10 +120,10 @@ func (d *disks) checkInterval(broker model.BrokerID) model.Millis {
 	return settings.CheckInterval
 }
 
-// growth returns how much a topic's logs on a file system grow until the end, at their peak rates.
+// growth returns how much a topic's logs on a file system grow until the end, at their highest sustained rates.
 func (d *disks) growth(fs *fileSystem, t *topic, limits topicconfig.Limits, end model.Instant) (sum model.Bytes) {
 	for _, r := range fs.logs[t.name] {
-		rate, check := t.out.Memory.peak[r.Partition], d.checkInterval(r.broker)
+		rate, check := t.out.Memory.rates[r.Partition].peak, d.checkInterval(r.broker)
 		most := model.Saturate[model.Bytes](rate * (max(0, end.Sub(d.in.Now)) + check + t.settings.FileDeleteDelay).Duration().Seconds())
 		if steady, limited := advice.SteadyState(limits.Apply(t.settings), rate, check); limited {
 			most = min(most, max(0, steady.OnDisk-r.size))
@@ -198,7 +211,10 @@ func (d *disks) lacksSpace(t *topic, limits topicconfig.Limits, end model.Instan
 	return ""
 }
 
-// freeSpace ends the largest extension on each file system with less than half of min_free.
+// worthEnding is the share of a shortfall that a restore must free to be worth its loss.
+const worthEnding = 0.1
+
+// freeSpace ends the largest extension on each file system with less than half of min_free, if that helps.
 func (d *disks) freeSpace() {
 	for _, fs := range d.systems {
 		free := fs.Usable
@@ -214,10 +230,18 @@ func (d *disks) freeSpace() {
 				free += t.record.Freed // not deleted yet
 			}
 		}
-		if len(candidates) > 0 && float64(free) < d.in.Policy.MinFree/2*float64(fs.Total) {
-			largest := slices.MaxFunc(candidates, func(a, b *topic) int { return cmp.Compare(d.extra(fs, a), d.extra(fs, b)) })
+		shortfall := d.in.Policy.MinFree/2*float64(fs.Total) - float64(free)
+		if len(candidates) == 0 || shortfall <= 0 {
+			continue
+		}
+		largest := slices.MaxFunc(candidates, func(a, b *topic) int { return cmp.Compare(d.extra(fs, a), d.extra(fs, b)) })
+		if float64(d.extra(fs, largest)) >= worthEnding*shortfall {
 			largest.restore(LowDiskSpace, fs.String()+" has less than half of min_free")
 			largest.out.Intent.Freed = d.extra(fs, largest)
+			continue
+		}
+		for _, t := range candidates {
+			t.shortOf = fs.String()
 		}
 	}
 }

@@ -51,6 +51,7 @@ func TestVersionOneKeepsItsMeaning(t *testing.T) {
 	want := State{
 		Heartbeat: Heartbeat{Version: 1, Instance: "vm-bwt4ttv5", At: 1798271070373, Lasts: 5000},
 		Invalid:   map[string]error{},
+		Offsets:   map[string]SavedOffsets{},
 		Records: map[string]Record{"orders": {
 			Version: 1, TopicID: model.TopicID{0x44, 0xd9, 0x4b, 0x10, 0xc2, 0x20, 0x43, 0xf0, 0x8c, 0xee, 0x4d, 0xa6, 0xcc, 0x0c, 0x37, 0xea},
 			Start: 1798271070354, End: 1798357470354, At: 1798271070354, Reason: AtRisk, Pending: true,
@@ -90,6 +91,26 @@ func TestNewerAndDamagedRecordsAreInvalid(t *testing.T) {
 		state := Decode(map[string][]byte{"topic/damaged": []byte(value), "topic/orders": []byte(valid), heartbeatKey: []byte("\xff")})
 		if err := state.Invalid["damaged"]; err == nil || !strings.Contains(err.Error(), want) || len(state.Records) != 1 {
 			t.Errorf("%q: %v with %d records, want %q and the other record", value, err, len(state.Records), want)
+		}
+	}
+}
+
+func TestOffsetsOfVersionOneAreMoved(t *testing.T) {
+	values := map[string][]byte{}
+	for _, r := range versionOneLog(t)[:versionOneIntent+1] {
+		values[r[0]] = []byte(r[1])
+	}
+	id := Decode(values).Records["orders"].TopicID
+	for _, c := range []struct {
+		here model.TopicID
+		ours bool
+	}{{id, true}, {model.TopicID{7}, false}} {
+		j := journal{here: &model.Snapshot{ClusterID: "here", Topics: map[string]model.Topic{"orders": {ID: c.here}}}}
+		j.adopt(Decode(values))
+		g, saved := savedOffsets(j.state.Offsets).of("billing", "orders")
+		_, recorded := j.state.Records["orders"]
+		if saved != c.ours || recorded != c.ours || (j.state.Heartbeat != Heartbeat{}) != c.ours || (j.foreignAt == 0) != c.ours || c.ours && len(g.Offsets) != 1 {
+			t.Errorf("with the topic ID %v: %+v", c.here, j.state)
 		}
 	}
 }

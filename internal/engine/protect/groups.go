@@ -2,6 +2,7 @@ package protect
 
 import (
 	"iter"
+	"maps"
 	"slices"
 	"strings"
 
@@ -12,9 +13,6 @@ import (
 
 // recoveredUsed is the used ratio of the original retention below which a group has recovered.
 const recoveredUsed = 0.25
-
-// maxSavedOffsets keeps a record far below the default max.message.bytes.
-const maxSavedOffsets = 10_000
 
 // byGroup yields each group's pairs, and the index of the first.
 func byGroup(r *predictor.Report) iter.Seq2[int, []predictor.Forecast] {
@@ -62,9 +60,13 @@ func (t *topic) watchGroups() {
 	*s = t.in.Judge(t.name, t.under(t.restored))
 	t.noteGroups(r)
 	for _, g := range r.Groups {
-		if !slices.ContainsFunc(pairsOf(t.under(t.restored), g.Name), hasOffset) {
+		switch {
+		case !slices.ContainsFunc(pairsOf(t.under(t.restored), g.Name), hasOffset):
 			s.Unknown = append(s.Unknown, "group "+g.Name+" has no committed offsets")
-			t.addNeedWithoutOffsets(g.Name)
+			t.addNeedOfWholeLog(g.Name)
+		case len(g.Skipped) > 0:
+			s.Unknown = append(s.Unknown, "group "+g.Name+" seems to have skipped records that it can still read")
+			t.addNeedOfWholeLog(g.Name)
 		}
 	}
 }
@@ -75,7 +77,7 @@ func (t *topic) staysSuspended(g Group) bool {
 	for _, l := range t.record.Limits {
 		original = original.With(l.Key, l.Original.Value)
 	}
-	return t.unread(g.Name) || !t.recovered(pairsOf(t.under(original), g.Name))
+	return unread(&t.in.Poll, g.Name) || !t.recovered(pairsOf(t.under(original), g.Name))
 }
 
 // isDone reports whether a group can leave the record. It stays during the page for the end, which is addressed to it.
@@ -83,15 +85,14 @@ func (t *topic) isDone(g Group) bool {
 	if !t.extended {
 		return !g.Suspended && !t.record.endedUnsafely(t.in.Now)
 	}
+	if t.in.Readers.Of(t.in.Snapshot, g.Name, t.name).Exempt() {
+		return true
+	}
 	// The predictor keeps expired offsets, so those that vanish from one poll to the next were deleted.
-	return t.in.Memory[t.name].committed[g.Name] && !t.unread(g.Name) && !slices.ContainsFunc(pairsOf(t.under(t.restored), g.Name), hasOffset)
-}
-
-// unread reports whether a group may have offsets that this poll lacks.
-func (t *topic) unread(group string) bool {
-	reason, unknown := t.in.Report.UnknownGroups[group]
-	return unknown && reason != predictor.NoCommit ||
-		slices.ContainsFunc(t.in.Snapshot.Problems, func(p model.Problem) bool { return p.Stage == model.StageGroups && p.Group == "" })
+	_, wasSaved := savedOffsets(t.in.State.Offsets).of(g.Name, t.name)
+	_, isSaved := t.in.saved.of(g.Name, t.name)
+	hadOffsets := t.in.Memory[t.name].committed[g.Name] || wasSaved && !isSaved
+	return hadOffsets && t.in.canSee(g.Name, t.name)
 }
 
 func hasOffset(f predictor.Forecast) bool { return f.Position.IsKnown() || f.ExpiredUnread.IsKnown() }
@@ -103,11 +104,16 @@ func (t *topic) recovered(pairs []predictor.Forecast) bool {
 	})
 }
 
-// noteGroups adds the named groups that depend on the extension, saves their offsets and sets the end by their rules.
+// noteGroups adds the named groups that depend on the extension, notes what they have skipped and sets the end by their rules.
 func (t *topic) noteGroups(r *Record) {
 	names := slices.Clone(t.out.Safety.Losing)
 	for _, n := range t.needs {
 		names = append(names, n.group)
+	}
+	for _, loss := range t.skips() {
+		if !t.in.Readers.Of(t.in.Snapshot, loss.Group, t.name).Exempt() {
+			names = append(names, loss.Group)
+		}
 	}
 	for _, name := range names {
 		if r.group(name) == nil && t.in.Policy.For(name, t.name) != nil {
@@ -115,29 +121,49 @@ func (t *topic) noteGroups(r *Record) {
 		}
 	}
 	slices.SortFunc(r.Groups, func(a, b Group) int { return strings.Compare(a.Name, b.Name) })
-	t.out.Memory.committed = map[string]bool{}
+	m := &t.out.Memory
+	m.committed, m.expired = map[string]bool{}, map[string]bool{}
 	var duration model.Millis
-	room := maxSavedOffsets
 	for i := range r.Groups {
-		g := &r.Groups[i]
+		g, pairs := &r.Groups[i], pairsOf(t.under(t.restored), r.Groups[i].Name)
 		if rule := t.in.Policy.For(g.Name, t.name); rule != nil {
 			duration = max(duration, rule.MaxDuration)
 		}
-		offsets, stopped := map[int32]model.Offset{}, false
-		for _, f := range pairsOf(t.under(t.restored), g.Name) {
-			if offset, ok := f.Position.Get(); ok {
-				offsets[f.Key.Partition] = offset
-			}
-			stopped = stopped || f.Status == predictor.StatusStopped || f.State == model.Known(predictor.Batch)
-		}
-		t.out.Memory.committed[g.Name] = len(offsets) > 0
-		// Offsets that move cannot expire, and would change the record at each poll.
-		if stopped && !t.in.Snapshot.Groups[g.Name].HasMembers() && len(offsets) > 0 && len(offsets) <= room {
-			g.Offsets = offsets
-		}
-		room -= len(g.Offsets)
+		g.Skipped = t.stillSkipped(g, pairs)
+		m.committed[g.Name] = slices.ContainsFunc(pairs, func(f predictor.Forecast) bool { return f.Position.IsKnown() })
+		m.expired[g.Name] = slices.ContainsFunc(pairs, func(f predictor.Forecast) bool { return f.Reason == model.Known(predictor.ExpiredPosition) })
 	}
 	if duration > 0 {
 		r.End = r.Start.Add(duration)
 	}
+}
+
+// skips returns the topic's loss records with skipped records that can still be read.
+func (t *topic) skips() []predictor.LossRecord {
+	return slices.DeleteFunc(slices.Clone(t.in.Report.Losses), func(r predictor.LossRecord) bool { return r.Topic != t.name || !verdict.CanRewind(r) })
+}
+
+// stillSkipped returns the next value of g.Skipped. It takes the group's pairs under the original retention.
+func (t *topic) stillSkipped(g *Group, pairs []predictor.Forecast) map[int32]model.Offset {
+	skipped := map[int32]model.Offset{}
+	maps.Copy(skipped, g.Skipped)
+	for _, loss := range t.skips() {
+		if loss.Group == g.Name {
+			skipped[loss.Partition] = max(skipped[loss.Partition], loss.Skipped.To)
+		}
+	}
+	// A predictor that did not know the expired offsets records no loss. In doubt, a group that is back and caught up has skipped.
+	saved, _ := savedOffsets(t.in.State.Offsets).of(g.Name, t.name)
+	returnedUnseen := saved.Missing && !t.in.Memory[t.name].expired[g.Name]
+	for _, f := range pairs {
+		partition := f.Key.Partition
+		offset, committed := f.Position.Get()
+		if returnedUnseen && committed && offset > max(saved.Offsets[partition].Offset, f.Inputs.LogStart.Or(0)) && f.Used.Or(0) < recoveredUsed {
+			skipped[partition] = offset
+		}
+		if end := skipped[partition]; committed && offset < end || f.Inputs.LogStart.Or(0) >= end {
+			delete(skipped, partition)
+		}
+	}
+	return skipped
 }

@@ -24,6 +24,11 @@ func (l *eventLog) update(logger *slog.Logger, s *Status, decisions []Decision) 
 			logger.Warn("protect needs attention", "topic", p.Topic, "reason", p.Reason, "detail", p.Message)
 		}
 	}
+	for _, c := range s.Coverage {
+		if !c.Covered && isNew(Problem{Group: c.Subject(), Message: c.Detail}) {
+			logger.Warn("protect does not cover all that its policy names", "subject", c.Subject(), "detail", c.Detail)
+		}
+	}
 	if s.DryRun && s.StateErr != "" && isNew(Problem{Message: s.StateErr}) {
 		logger.Warn("protect cannot read its state topic", "err", s.StateErr)
 	}

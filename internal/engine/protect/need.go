@@ -4,7 +4,6 @@ import (
 	"kafka-retention-exporter/internal/engine/protect/policy"
 	"kafka-retention-exporter/internal/engine/rollback"
 	"kafka-retention-exporter/internal/engine/topicconfig"
-	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -13,8 +12,8 @@ import (
 type need struct {
 	group string
 	rule  *policy.Rule
-	// pairs are those that have used half of the original retention, as indexes of the reports. A group without offsets
-	// has none, and needs the whole log.
+	// pairs are those that have used half of the original retention, as indexes of the reports. A need of the whole log
+	// has none.
 	pairs []int
 	lead  model.Millis
 	floor model.Instant
@@ -58,8 +57,7 @@ func (t *topic) addNeed(from int, pairs []predictor.Forecast) {
 	unsure.unsure = true
 	for i := range pairs {
 		f, now, n := &pairs[i], &present.Pairs[from+i], &sure
-		expired := f.ExpiredUnread.Or(0) > 0 && t.extended && t.record.group(n.group) != nil
-		if !verdict.Reads(f) || !rollback.HalfUsed(f).Or(false) && !expired {
+		if !mayNeedRaise(f) {
 			continue
 		}
 		floor, known := rollback.Floor(present, now).Get()
@@ -67,6 +65,8 @@ func (t *topic) addNeed(from int, pairs []predictor.Forecast) {
 		switch {
 		case !known && now.State == model.Known(predictor.Lost):
 			continue // the next deletion is unknown for a few polls after a start
+		case !known && t.in.Starting && t.in.Fresh(f):
+			continue
 		case !known:
 			floor, n = now.Stopped.Or(model.Forever), &unsure
 		case !t.extended && floor <= t.in.Now.Add(lead) && t.canWait(from+i, lead, n.rule):
@@ -82,7 +82,7 @@ func (t *topic) addNeed(from int, pairs []predictor.Forecast) {
 
 // canWait reports whether an extension that began now would spend over a quarter of max_duration before the partition
 // deletes anything. The floor by time is a record's own expiry, but Kafka deletes whole segments, up to segment.ms later.
-// It does not wait past the floor by size, where a surge moves the deletion, nor past an expiry, which ends the forecast.
+// It does not wait past the floor by size, where a surge moves the deletion.
 func (t *topic) canWait(pair int, lead model.Millis, rule *policy.Rule) bool {
 	present := t.under(t.present)
 	f := &present.Pairs[pair]
@@ -91,16 +91,17 @@ func (t *topic) canWait(pair int, lead model.Millis, rule *policy.Rule) bool {
 		return false
 	}
 	bySize := t.under(t.present.With(topicconfig.RetentionMs, topicconfig.Unlimited))
-	return min(bySize.Pairs[pair].Floor.Or(0), f.OffsetExpires.Or(0)) > t.in.Now.Add(lead)
+	return bySize.Pairs[pair].Floor.Or(0) > t.in.Now.Add(lead)
 }
 
-// addNeedWithoutOffsets goes on protecting a group of the record whose expired offsets the predictor does not know.
-func (t *topic) addNeedWithoutOffsets(group string) {
+// addNeedOfWholeLog goes on protecting a group of the record whose unread records have no forecast: it has skipped them,
+// or its offsets are unknown.
+func (t *topic) addNeedOfWholeLog(group string) {
 	n := t.newNeed(group)
 	if n.rule == nil {
 		return
 	}
-	n.floor, n.unsure = t.floorUnder(t.present, &n), t.unread(group)
+	n.floor, n.unsure = t.floorUnder(t.present, &n), unread(&t.in.Poll, group)
 	for key, outlook := range t.under(t.present).Partitions {
 		_, fresh := t.in.Snapshot.Partitions[key].End.FreshSince(t.in.Snapshot.Started)
 		n.unsure = n.unsure || !fresh

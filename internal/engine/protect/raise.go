@@ -102,6 +102,8 @@ func unsuited(s *model.Snapshot, topic string) string {
 		return "It is not raised, because it is tiered, and the growth of its local log is unknown."
 	case settings.Nominal || s.Topics[topic].ID == model.TopicID{}:
 		return "It is not raised, because its brokers are not known to follow the rules of Apache Kafka 2.8 or later."
+	case s.Platform.Lacks.Has(model.LocalStorage):
+		return "It is not raised, because its brokers do not keep their logs on local disks, so no disk budget can be made."
 	}
 	return ""
 }

@@ -1,11 +1,7 @@
 package protect
 
 import (
-	"encoding/json"
-	"errors"
-	"fmt"
 	"slices"
-	"strings"
 
 	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/engine/verdict/threshold"
@@ -17,13 +13,16 @@ const FormatVersion = 1
 
 // The keys of the state topic. Others are ignored.
 const (
-	heartbeatKey = "heartbeat"
-	topicPrefix  = "topic/"
+	heartbeatKey  = "heartbeat"
+	topicPrefix   = "topic/"
+	offsetsPrefix = "offsets/"
 )
 
 // Record is the present or last extension of a topic. Times are Unix milliseconds.
 type Record struct {
-	Version int           `json:"version"`
+	Version int `json:"version"`
+	// Cluster is the ID of the cluster that it was written on. The first release wrote none.
+	Cluster string        `json:"cluster,omitempty"`
 	TopicID model.TopicID `json:"topic_id"`
 	Start   model.Instant `json:"start"`
 	End     model.Instant `json:"end"`
@@ -60,8 +59,10 @@ func (l *Limit) ours(s topicconfig.Setting) bool {
 // Group is one for which the topic was extended.
 type Group struct {
 	Name string `json:"name"`
-	// Offsets are its committed offsets by partition when it last had no members, in case they expire.
+	// Offsets is where the first release saved its committed offsets. They are moved to [SavedOffsets].
 	Offsets map[int32]model.Offset `json:"offsets,omitempty"`
+	// Skipped has, by partition, the end of the records that it skipped and can still read.
+	Skipped map[int32]model.Offset `json:"skipped,omitempty"`
 	// Suspended is set if it gets no raise until it has recovered.
 	Suspended bool `json:"suspended,omitempty"`
 }
@@ -105,7 +106,7 @@ func (r *Record) endedUnsafely(now model.Instant) bool {
 	return r.Unsafe != "" && now.Sub(r.At).Duration() < threshold.RecentLoss
 }
 
-// clone copies all but Written and Offsets, which are replaced rather than modified.
+// clone copies all but Written and the maps, which are replaced rather than modified.
 func (r *Record) clone() Record {
 	c := *r
 	c.Limits, c.Groups = slices.Clone(r.Limits), slices.Clone(r.Groups)
@@ -115,61 +116,33 @@ func (r *Record) clone() Record {
 // Heartbeat names the instance that committed last.
 type Heartbeat struct {
 	Version  int           `json:"version"`
+	Cluster  string        `json:"cluster,omitempty"`
 	Instance string        `json:"instance"`
 	At       model.Instant `json:"at"`
 	// Lasts is how long others wait for the next one. It is 0 after the instance has stopped.
 	Lasts model.Millis `json:"lasts_ms"`
 }
 
-// State is the content of the state topic.
-type State struct {
-	Heartbeat Heartbeat
-	Records   map[string]Record
-	// Invalid are the topics whose records cannot be used. Nothing is written for them.
-	Invalid map[string]error
+// SavedOffsets are the last known offsets of the stopped groups on a topic, in case they expire.
+type SavedOffsets struct {
+	Version int           `json:"version"`
+	Cluster string        `json:"cluster,omitempty"`
+	TopicID model.TopicID `json:"topic_id"`
+	// Groups is by name.
+	Groups map[string]SavedGroup `json:"groups"`
 }
 
-// Decode reads the values of a Store.
-func Decode(values map[string][]byte) State {
-	s := State{Records: map[string]Record{}, Invalid: map[string]error{}}
-	if json.Unmarshal(values[heartbeatKey], &s.Heartbeat) != nil {
-		s.Heartbeat = Heartbeat{}
-	}
-	for key, value := range values {
-		topic, isRecord := strings.CutPrefix(key, topicPrefix)
-		if !isRecord {
-			continue
-		}
-		if r, err := decodeRecord(value); err != nil {
-			s.Invalid[topic] = err
-		} else {
-			s.Records[topic] = r
-		}
-	}
-	return s
-}
-
-func decodeRecord(value []byte) (r Record, err error) {
-	err = json.Unmarshal(value, &r)
-	switch {
-	case r.Version > FormatVersion:
-		return r, fmt.Errorf("it has format version %d, which needs a newer release", r.Version)
-	case err != nil:
-		return r, fmt.Errorf("it is not valid JSON of format version %d", FormatVersion)
-	case r.Version != FormatVersion || r.TopicID == (model.TopicID{}) || r.End <= 0 || len(r.Limits) == 0:
-		return r, errors.New("it lacks the version, the topic ID, the end or the limits")
-	}
-	for i := range r.Limits {
-		l := &r.Limits[i]
-		if !l.Key.IsLimit() || r.limit(l.Key) != l || l.Original.Source == 0 || !l.Original.Inherited() && l.Original.Value < 0 {
-			return r, errors.New("it has an unknown or repeated key, or no original value")
-		}
-	}
-	return r, nil
-}
-
-// encode cannot fail for these types.
-func encode[T Record | Heartbeat](value T) []byte {
-	data, _ := json.Marshal(value)
-	return data
+// SavedGroup is one group of SavedOffsets. Its Offsets are replaced rather than modified.
+type SavedGroup struct {
+	Offsets map[int32]Commit `json:"offsets"`
+	// At is when they were saved, and Expires the earliest time at which they expire, or 0 if that is unknown.
+	At      model.Instant `json:"at"`
+	Expires model.Instant `json:"expires,omitempty"`
+	// Joined is set if members of the group committed them, and Fetched once they have their metadata.
+	Joined  bool `json:"joined,omitempty"`
+	Fetched bool `json:"fetched,omitempty"`
+	// Missing is set while the coordinator lacks some of them. Expired is set if they went when they were due, and no
+	// commit has been sent since.
+	Missing bool `json:"missing,omitempty"`
+	Expired bool `json:"expired,omitempty"`
 }

@@ -37,6 +37,10 @@ func (t *topic) decision() Decision {
 	}
 	r.setStatus()
 	r.setExtension()
+	t.out.obstacle = t.obstacle
+	for _, n := range t.needs {
+		t.out.waiting = append(t.out.waiting, n.group)
+	}
 	return t.out
 }
 
@@ -130,17 +134,27 @@ func (r report) addExtensionProblems() {
 		p.Critical = r.in.Now >= record.End
 		r.add(p, r.groups()...)
 	}
-	for _, g := range record.Groups {
-		// The verdict pages for an expiry only if this process has seen the group read.
-		covered := func(f predictor.Forecast) bool {
-			return f.Position.IsKnown() || f.ExpiredUnread.IsKnown() && f.SeenReading
-		}
-		if !r.forecastable() || r.unread(g.Name) || slices.ContainsFunc(pairsOf(r.under(r.restored), g.Name), covered) {
+	if r.shortOf != "" {
+		r.out.Problems = slices.DeleteFunc(r.out.Problems, func(p Problem) bool { return p.Reason == DiskSpace })
+		r.add(Problem{Reason: DiskSpace, Critical: true, Message: "The extension stays although " + r.shortOf +
+			" has less than half of min_free, because ending it would free little. Add or free disk space."}, r.groups()...)
+	}
+	r.addMissingOffsets()
+}
+
+// addMissingOffsets pages for the groups whose verdicts cannot, because the predictor does not know their offsets.
+func (r report) addMissingOffsets() {
+	hasVerdict := func(f predictor.Forecast) bool {
+		return f.Position.IsKnown() || f.ExpiredUnread.IsKnown() && f.SeenReading
+	}
+	for _, g := range r.record.Groups {
+		if !r.forecastable() || unread(&r.in.Poll, g.Name) || slices.ContainsFunc(pairsOf(r.under(r.restored), g.Name), hasVerdict) {
 			continue
 		}
 		offsets := map[model.PartitionKey]model.Offset{}
-		for partition, offset := range g.Offsets {
-			offsets[model.PartitionKey{Topic: r.name, Partition: partition}] = offset
+		saved, _ := r.in.saved.of(g.Name, r.name)
+		for partition, c := range saved.Offsets {
+			offsets[model.PartitionKey{Topic: r.name, Partition: partition}] = c.Offset
 		}
 		text := verdict.Text{
 			What:    "Its committed offsets have expired or were deleted. If it is retired, run protect release --force.",

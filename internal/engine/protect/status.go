@@ -9,6 +9,7 @@ import (
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
 )
 
 // Status is the result of one step. It is immutable.
@@ -27,7 +28,32 @@ type Status struct {
 	// Changes counts this process's config changes.
 	Changes map[Reason]int64
 
+	// Coverage has a line for each rule, followed by one for each group and topic that it names literally.
+	Coverage []Coverage
+
 	extensions map[string]verdict.Extension
+	// These are nil in a dry run, which changes no verdict.
+	protected func(group, topic string) bool
+	covered   map[[2]string]bool // by group and topic
+	saved     savedOffsets
+}
+
+// Protects reports whether a group is required on a topic by the policy or an extension. s may be nil.
+func (s *Status) Protects(group, topic string) bool {
+	return s != nil && s.protected != nil && s.protected(group, topic)
+}
+
+// Covers reports whether a group can count on a raise of a topic. s may be nil.
+func (s *Status) Covers(group, topic string) bool {
+	return s != nil && s.covered[[2]string{group, topic}]
+}
+
+// LastOffsets returns the saved offsets that may have expired by now. s may be nil.
+func (s *Status) LastOffsets(now model.Instant) []predictor.PairMemory {
+	if s == nil {
+		return nil
+	}
+	return s.saved.lastOffsets(now)
 }
 
 // Extensions returns what the verdicts need. s may be nil.
@@ -120,14 +146,14 @@ type ProblemReason string
 
 // The kinds.
 const (
-	StateTopic     ProblemReason = "state_topic"     // it cannot be read or written, or a record is invalid
+	StateTopic     ProblemReason = "state_topic"     // it cannot be read or written, or a record is invalid or of another cluster
 	NoController   ProblemReason = "no_controller"   // a topic is extended and no instance is active
 	Unsupported    ProblemReason = "unsupported"     // compacted, tiered, without a floor, or without a cap for a limit
-	Refused        ProblemReason = "refused"         // the config change failed
+	Refused        ProblemReason = "refused"         // a config change or a commit failed
 	UnknownInput   ProblemReason = "unknown"         // a config, size or forecast cannot be read
 	ForeignChange  ProblemReason = "foreign_change"  // someone else changed a raised limit
 	Cap            ProblemReason = "cap"             // the limits are at their caps
-	DiskSpace      ProblemReason = "disk_space"      // the next step does not fit
+	DiskSpace      ProblemReason = "disk_space"      // the next step does not fit, or a file system is nearly full
 	Ending         ProblemReason = "ending"          // max_duration is near and the restore would lose records
 	Ended          ProblemReason = "ended"           // a restore may have lost records
 	OffsetsExpired ProblemReason = "offsets_expired" // a protected group has no committed offsets any more

@@ -21,7 +21,7 @@ func (s *step) finish(readOnly bool) *Status {
 		s.in.Unattended = true
 		s.decide()
 	}
-	s.memory = map[string]Memory{}
+	s.memory, s.saved = map[string]Memory{}, s.in.saved
 	for i := range s.decisions {
 		d := &s.decisions[i]
 		s.memory[d.Status.Topic] = d.Memory
@@ -34,6 +34,22 @@ func (s *step) finish(readOnly bool) *Status {
 		}
 	}
 	out.addUnraised(&s.in)
+	out.Problems = append(out.Problems, s.refusals...)
+	coverage := newCoverage(s)
+	out.Coverage = coverage.lines()
+	if state, rules := j.state, s.Policy; !out.DryRun {
+		out.protected, out.saved = func(group, topic string) bool { return state.protects(rules, group, topic) }, s.saved
+	}
+	if !out.DryRun && out.StateErr == "" {
+		out.covered = coverage.covered()
+	}
+	if j.foreignAt != 0 && s.in.Now.Sub(j.foreignAt) < keptFor && out.StateErr == "" && !out.DryRun {
+		out.Problems = append(out.Problems, Problem{
+			Reason: StateTopic,
+			Message: "The state topic has records of another cluster, which are not used. If MirrorMaker 2 copies it, add it to topics.exclude. " +
+				"This ends a day after the last such record.",
+		})
+	}
 	if out.StateErr != "" && !out.DryRun {
 		out.Problems = append(out.Problems, Problem{
 			Reason: StateTopic, Critical: !j.known || s.hasWork(),

@@ -2,7 +2,6 @@ package protect
 
 import (
 	"errors"
-	"slices"
 
 	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
@@ -31,6 +30,8 @@ type topic struct {
 	needs   []need
 	// obstacle is why the groups cannot count on more raises, if they cannot.
 	obstacle Problem
+	// shortOf names a file system that lacks space which ending the extension would not free, or is empty.
+	shortOf string
 }
 
 func newTopic(in *Input, name string) *topic {
@@ -86,21 +87,8 @@ func (t *topic) holds(key topicconfig.Key) bool {
 func (t *topic) under(limits topicconfig.Limits) *predictor.Report {
 	if t.reports[limits] == nil {
 		t.reports[limits] = t.in.Under(t.name, limits)
-		for _, g := range t.in.State.Records[t.name].Groups {
-			expectBack(pairsOf(t.reports[limits], g.Name))
-		}
 	}
 	return t.reports[limits]
-}
-
-// expectBack keeps a protected group from counting as abandoned because a restart found it below the log start.
-func expectBack(pairs []predictor.Forecast) {
-	lost := slices.ContainsFunc(pairs, func(f predictor.Forecast) bool { return f.State == model.Known(predictor.Lost) })
-	for i := range pairs {
-		if lost && pairs[i].Status == predictor.StatusAbandoned {
-			pairs[i].Status = predictor.StatusStopped
-		}
-	}
 }
 
 // forecastable reports whether the poll is recent, and of the topic that was described.

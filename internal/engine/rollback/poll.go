@@ -4,6 +4,7 @@ package rollback
 
 import (
 	"kafka-retention-exporter/internal/engine/topicconfig"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -20,21 +21,29 @@ type Poll struct {
 	Report    *predictor.Report
 	Predictor Predictor
 	Interval  model.Millis
+	Readers   verdict.Readers
 }
 
-// Under forecasts a topic under other limits. The result is empty if the predictor cannot.
+// Under forecasts a topic under other limits, with the answers of Readers applied. The result is empty if the
+// predictor cannot.
 func (p *Poll) Under(topic string, limits topicconfig.Limits) *predictor.Report {
-	if r := p.Predictor.ReportUnder(topic, limits.Age, limits.Size, p.Report.At); r != nil {
-		return r
+	r := p.Predictor.ReportUnder(topic, limits.Age, limits.Size, p.Report.At)
+	if r == nil {
+		return &predictor.Report{At: p.Report.At}
 	}
-	return &predictor.Report{At: p.Report.At}
+	for i := range r.Pairs {
+		p.Readers.Apply(p.Snapshot, &r.Pairs[i])
+	}
+	return r
 }
 
 // Fresh reports whether this poll read the offsets that a forecast rests on.
 func (p *Poll) Fresh(f *predictor.Forecast) bool {
 	if f.ExpiredUnread.IsKnown() {
 		_, read := p.Snapshot.Partitions[f.Key.PartitionKey].End.FreshSince(p.Snapshot.Started)
-		return read
+		g, listed := p.Snapshot.Groups[f.Key.Group]
+		_, fetched := g.OffsetsRead.FreshSince(p.Snapshot.Started)
+		return read && (fetched || !listed)
 	}
 	at, known := f.InputsAt.Get()
 	return known && at >= p.Snapshot.Started && !f.StaleAge.IsKnown()
@@ -59,11 +68,11 @@ func (p *Poll) Lead(f *predictor.Forecast, configured model.Millis) model.Millis
 // expiry there is only an estimate.
 func Floor(r *predictor.Report, f *predictor.Forecast) model.Maybe[model.Instant] {
 	switch {
-	case f.ExpiredUnread.IsKnown():
+	case f.ExpiredUnread.IsKnown() && f.ExpiredDeadline.IsKnown():
 		return f.ExpiredDeadline
 	case f.Lag == model.Known[model.Offset](0):
 		return model.Known(model.Forever)
-	case f.State == model.Known(predictor.Lost):
+	case f.State == model.Known(predictor.Lost), f.ExpiredUnread.IsKnown():
 		outlook, _ := r.Outlook(f.Key.PartitionKey)
 		return outlook.NextDeletion
 	}

@@ -56,9 +56,9 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 	lower := in.Under(r.Topic, plan.limits)
 	safety := in.Judge(r.Topic, lower)
 	// Judge looks only as far ahead as the lead time. A rollback must not bring the alert back either.
-	r.verdicts = r.underOld.Evaluate(verdict.Input{Snapshot: in.Snapshot, Report: lower, Settings: in.Settings})
+	r.verdicts = r.underOld.Evaluate(verdict.Input{Snapshot: in.Snapshot, Report: lower, Settings: in.Readers.Settings, Protected: in.Readers.Protected})
 	alerting := r.groups((*verdict.Verdict).RetentionAlerts)
-	r.noteBehind(lower, slices.Concat(safety.Losing, alerting))
+	r.noteBehind(lower, in.Readers, slices.Concat(safety.Losing, alerting))
 	if len(safety.Losing)+len(alerting) > 0 {
 		r.AtRisk, r.Announced = now, 0
 	}
@@ -86,9 +86,9 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 const maxBehind = 100
 
 // noteBehind outlasts the predictor's memory of expired offsets.
-func (r *record) noteBehind(lower *predictor.Report, atRisk []string) {
+func (r *record) noteBehind(lower *predictor.Report, readers verdict.Readers, atRisk []string) {
 	for _, f := range lower.All() {
-		if f.Position.IsKnown() {
+		if f.Position.IsKnown() || readers.Of(nil, f.Key.Group, r.Topic).Exempt() {
 			r.Behind = slices.DeleteFunc(r.Behind, func(group string) bool { return group == f.Key.Group })
 		}
 	}

@@ -45,9 +45,11 @@ func (p *Poll) Judge(topic string, lower *predictor.Report) Safety {
 		s.Unknown = append(s.Unknown, "the topic is not watched")
 	}
 	for group, reason := range p.Report.UnknownGroups {
-		if reason == predictor.NoCommit {
+		switch {
+		case p.Readers.Of(p.Snapshot, group, topic).Exempt():
+		case reason == predictor.NoCommit:
 			s.Joining = append(s.Joining, group)
-		} else {
+		default:
 			s.Unknown = append(s.Unknown, "the offsets of group "+group+" cannot be read")
 		}
 	}

@@ -7,7 +7,6 @@ import (
 
 	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/engine/verdict"
-	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/model"
 )
 
@@ -68,7 +67,6 @@ func (r *record) raised() bool {
 // Input is what Update needs of a poll.
 type Input struct {
 	Poll
-	Settings alertconfig.Settings
 	Verdicts []verdict.Verdict
 	// Extended has the topics on which the snapshot shows, or may show, a value of protect.
 	Extended map[string]Originals

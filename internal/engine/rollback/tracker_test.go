@@ -171,7 +171,7 @@ func TestNoAlertSettingMakesARollbackSafe(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.input.Settings = settings
+	c.input.Readers.Settings = settings
 	c.run(30 * minute)
 	c.want("", wouldLose)
 }

@@ -30,6 +30,10 @@ func (s *subject) causeOf(c *condition) Cause {
 		return Batch
 	case s.membersLeft(f), c.risk == OffsetsExpired && !s.snapshot.Groups[s.group].HasMembers():
 		return NoMembers
+	case status == predictor.StatusStopped && f.Inputs.GroupState == emptyState && len(s.previous) > 0 && s.previous[0].state.Cause == NoMembers:
+		return NoMembers // a commit after an expiry has created the group anew, without a protocol type
+	case s.hasLeft():
+		return Left
 	case f.OpenTransaction:
 		return OpenTransaction
 	case status == predictor.StatusStopped, state == predictor.Stalled:
@@ -42,6 +46,12 @@ func (s *subject) causeOf(c *condition) Cause {
 		return Slow
 	}
 	return Behind
+}
+
+// hasLeft reports whether the group has members, of which none subscribes to the topic.
+func (s *subject) hasLeft() bool {
+	g := s.snapshot.Groups[s.group]
+	return g.HasMembers() && g.Subscribed != nil && !g.Subscribed[s.topic]
 }
 
 // membersLeft is false for a group that only commits, which is always listed as empty.
@@ -71,7 +81,9 @@ func (s *subject) why(c *condition, a state) string {
 		return "Its offsets are stale: the consumer has stopped, or their source is broken."
 	case Behind:
 		return "It lags, and its consumption rate is not known."
-	case Abandoned, Left, NeverCommitted, Remainder:
+	case Left:
+		return leftText
+	case Abandoned, NeverCommitted, Remainder:
 		return NoteOn(c.pair).Text
 	case Reset, NoCause:
 	}

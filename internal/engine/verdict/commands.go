@@ -14,15 +14,15 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// canRewind reports whether a group can still read records that it skipped.
-func canRewind(r predictor.LossRecord) bool { return r.Readable.Len() > 0 && !r.Rewound }
+// CanRewind reports whether a group can still read records that it skipped.
+func CanRewind(r predictor.LossRecord) bool { return r.Readable.Len() > 0 && !r.Rewound }
 
 // RewindCommand returns a dry run that moves a group back to the records that it skipped, on all topics. It is empty
 // if none can be read, or if Kafka does not store the offsets. Records of other groups are ignored.
 func RewindCommand(group string, records []predictor.LossRecord) string {
 	offsets := map[model.PartitionKey]model.Offset{}
 	for _, r := range records {
-		if r.Group != group || !canRewind(r) || r.External {
+		if r.Group != group || !CanRewind(r) || r.External {
 			continue
 		}
 		// The tool moves an offset below the log start up to it, so the command stays valid as retention goes on.

@@ -110,7 +110,7 @@ func (s *subject) addLoss(f *predictor.Forecast, a predictor.Assessment) {
 		s.add(condition{id: alertID{name: RecordsLost}, risk: Lost, deadline: never(), pair: f, least: alertconfig.Critical, secondary: true})
 	}
 	for _, r := range s.losses {
-		if r.Topic == f.Key.Topic && r.Partition == f.Key.Partition && canRewind(r) {
+		if r.Topic == f.Key.Topic && r.Partition == f.Key.Partition && CanRewind(r) {
 			s.add(condition{id: alertID{name: LossPredicted}, risk: Skipped, deadline: r.ReadableUntil, pair: f})
 		}
 	}
@@ -160,7 +160,7 @@ func (s *subject) addExpiry(f *predictor.Forecast) {
 	at, known := f.OffsetExpires.Get()
 	status := StatusOf(f)
 	if unread, expired := f.ExpiredUnread.Get(); expired {
-		if status.Retired() || known && s.now.Sub(at).Duration() >= threshold.UnresolvedLoss {
+		if status.Retired() || !s.required && known && s.now.Sub(at).Duration() >= threshold.UnresolvedLoss {
 			return
 		}
 		c := condition{id: alertID{name: LossPredicted}, risk: OffsetsExpired, deadline: f.ExpiredDeadline, pair: f, least: alertconfig.Warning, secondary: unread == 0}

@@ -21,6 +21,9 @@ type Input struct {
 	Snapshot *model.Snapshot
 	Report   *predictor.Report
 	Settings alertconfig.Settings
+	// Protected is that of [Readers]. Covered reports whether protect can be counted on to raise a topic for a group.
+	// Both may be nil.
+	Protected, Covered func(group, topic string) bool
 	// MaxAge is the age from which the inputs of a forecast are stale; with 0 none is. A restored alert waits that long
 	// for its committed offsets, because a coordinator that is loading may omit them without an error.
 	MaxAge model.Millis
@@ -64,6 +67,8 @@ type evaluation struct {
 	snapshot *model.Snapshot
 	report   *predictor.Report
 	settings alertconfig.Settings
+	readers  Readers
+	covered  func(group, topic string) bool
 	now      model.Instant
 	grace    model.Millis
 
@@ -88,7 +93,7 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 	}
 	e := &evaluation{
 		snapshot: cmp.Or(in.Snapshot, &model.Snapshot{}), report: in.Report, settings: in.Settings, now: in.Report.At,
-		grace: in.MaxAge, groupLosses: map[string][]predictor.LossRecord{},
+		readers: Readers{in.Settings, in.Protected}, covered: in.Covered, grace: in.MaxAge, groupLosses: map[string][]predictor.LossRecord{},
 		shared: newShared(), limitNames: map[topicconfig.Limits]string{},
 	}
 	for _, r := range in.Report.Losses {
@@ -103,7 +108,11 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 	var forecasts []predictor.Forecast
 	for i := range out {
 		v := &out[i]
-		s = subject{evaluation: e, key: v.key(), losses: e.groupLosses[v.Group], pairs: s.pairs[:0], conditions: s.conditions[:0], raised: s.raised[:0]}
+		if v.Requirement = e.readers.Of(in.Snapshot, v.Group, v.Topic); v.Requirement.Exempt() {
+			v.Deadline = never()
+			continue
+		}
+		s = subject{evaluation: e, key: v.key(), required: v.Requirement.Required(), losses: e.groupLosses[v.Group], pairs: s.pairs[:0], conditions: s.conditions[:0], raised: s.raised[:0]}
 		extension := in.Extensions[v.Topic]
 		s.extended, s.protection = extension.Original != nil, extension.Groups[v.Group]
 		if last := find(j.last, s.key); last != nil {
@@ -113,6 +122,7 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 		for n := range forecasts {
 			forecasts[n] = in.Report.Pair(v.From + n)
 			extension.useOriginal(&forecasts[n])
+			v.Requirement.Apply(&forecasts[n])
 			if in.MaxAge != 0 {
 				ClearStale(&forecasts[n], e.now, e.now.Add(-in.MaxAge))
 			}
@@ -153,7 +163,7 @@ func (e *evaluation) subjects(previous []Verdict) []Verdict {
 		}
 	}
 	for i := range previous {
-		if v := &previous[i]; len(v.Alerts) > 0 && v.Topic != "" && e.snapshot.Portion.Owns(v.Group) {
+		if v := &previous[i]; len(v.Alerts) > 0 && v.Topic != "" && e.snapshot.Portion.Owns(v.Group) && !e.excluded(v.Group) {
 			expect(v.key())
 		}
 	}
@@ -180,6 +190,12 @@ func (e *evaluation) pairRanges(yield func(from, to int) bool) {
 			return
 		}
 	}
+}
+
+// excluded reports whether the group filters hide a group.
+func (e *evaluation) excluded(group string) bool {
+	_, found := slices.BinarySearch(e.snapshot.GroupsUnwatched, group)
+	return found
 }
 
 // unreadable reports whether a group may have pairs that the report lacks.

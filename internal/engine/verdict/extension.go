@@ -43,7 +43,7 @@ func (e Extension) useOriginal(f *predictor.Forecast) {
 // deadlineOf returns when a condition takes records, which protection postpones.
 func (s *subject) deadlineOf(c *condition) model.Maybe[model.Instant] {
 	until, protected := s.protection.Until.Get()
-	if at, known := c.deadline.Get(); protected && known && (c.risk == Retention || c.risk == RetentionUsed) {
+	if at, known := c.deadline.Get(); protected && known && (c.risk == Retention || c.risk == RetentionUsed || c.risk == OffsetsExpired) {
 		return model.Known(max(at, until))
 	}
 	return c.deadline
@@ -63,10 +63,21 @@ func (s *subject) postponePages() {
 	}
 }
 
-// hasTime reports whether the group is protected for longer than the page threshold.
-func (s *subject) hasTime(c *condition) bool {
+// moreTime suggests no raise while protect covers the group, because it would take that for a foreign change.
+func (s *subject) moreTime(c *condition) raise {
+	if s.isCovered(c) {
+		return raise{}
+	}
+	return s.raises.of(s.topic)
+}
+
+// isCovered reports whether protect keeps the group's records for longer than the page threshold, or will.
+func (s *subject) isCovered(c *condition) bool {
+	if !s.protection.Until.IsKnown() {
+		return s.covered != nil && s.covered(s.group, s.topic)
+	}
 	end := condition{deadline: s.protection.Until}.within(c.pair.Inputs.Lifetime, true)
-	return s.protection.Until.IsKnown() && end.severity(s.match.Thresholds, s.now, true) != alertconfig.Critical
+	return end.severity(s.match.Thresholds, s.now, true) != alertconfig.Critical
 }
 
 func (s *subject) protectionText() string {

@@ -16,7 +16,7 @@ type Deadline struct {
 // Deadlines returns those of each of some partitions of v, the earliest first. Each has at least one, which may be of
 // the risk NoRisk or Unknown. report is the one that v was made from.
 func (v *Verdict) Deadlines(report *predictor.Report, pairs ...predictor.Forecast) [][]Deadline {
-	s := subject{evaluation: &evaluation{report: report, now: report.At}, key: v.key()}
+	s := subject{evaluation: &evaluation{report: report, now: report.At}, key: v.key(), required: v.Requirement.Required()}
 	for i := range report.Losses {
 		if r := &report.Losses[i]; r.Group == v.Group && s.unresolved(r) {
 			s.losses = append(s.losses, *r)
@@ -25,7 +25,9 @@ func (v *Verdict) Deadlines(report *predictor.Report, pairs ...predictor.Forecas
 	out := make([][]Deadline, len(pairs))
 	for i := range pairs {
 		s.conditions, s.unknown = s.conditions[:0], false
-		s.addConditions(&pairs[i])
+		f := pairs[i]
+		v.Requirement.Apply(&f)
+		s.addConditions(&f)
 		out[i] = s.deadlines(v.Risk)
 	}
 	return out

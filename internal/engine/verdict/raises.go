@@ -72,7 +72,8 @@ func (r *retentionRaises) collect() {
 			need = topicNeed{limitsOf(f), 1}
 		}
 		need.limits = need.limits.Shortest(limitsOf(f))
-		if used := f.Used.Or(0); StatusOf(f).Expected() {
+		answer := r.readers.Of(r.snapshot, f.Key.Group, f.Key.Topic)
+		if used := f.Used.Or(0); answer.Required() || !answer.Exempt() && StatusOf(f).Expected() {
 			need.used = max(need.used, used)
 			if lowest < threshold.WarnUsed && used > usedMargin*lowest {
 				need.used = max(need.used, used*threshold.WarnUsed/r.settings.For(f.Key.Group, f.Key.Topic).Used)

@@ -15,6 +15,8 @@ type StatusNote struct {
 	Preview string
 }
 
+const leftText = "The group goes on without this topic: its consumer has died or was removed."
+
 // NoteOn returns the note on a pair's status. It is empty for active and stopped pairs, unless their
 // offsets are stale.
 func NoteOn(f *predictor.Forecast) StatusNote {
@@ -38,7 +40,7 @@ func NoteOn(f *predictor.Forecast) StatusNote {
 		}
 	case predictor.StatusLeft:
 		return StatusNote{
-			Text:      "The group goes on without this topic: its consumer has died or was removed.",
+			Text:      leftText,
 			Condition: "Find that consumer, and only if it is retired", Command: command("--delete-offsets " + topicOption + human.ShellWord(f.Key.Topic)), Preview: command("--describe"),
 		}
 	case predictor.StatusNeverCommitted:

@@ -18,6 +18,7 @@ type subject struct {
 	losses   []predictor.LossRecord // of the group, on any topic
 	previous alerts
 	match    alertconfig.Match
+	required bool // whatever the evidence
 	// extended is set if the pairs are forecast under the original retention.
 	extended   bool
 	protection Protection

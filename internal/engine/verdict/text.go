@@ -26,10 +26,10 @@ func sentences(parts ...string) string {
 
 // Outdated returns v as it stands once its report is too old. An alert stays; any other verdict becomes unknown.
 func (v *Verdict) Outdated() Verdict {
-	if len(v.Alerts) > 0 {
+	if len(v.Alerts) > 0 || v.Requirement.Exempt() {
 		return *v
 	}
-	return Verdict{Group: v.Group, Topic: v.Topic, From: v.From, To: v.To, Partition: v.Partition, Risk: Unknown, Text: &staleText}
+	return Verdict{Group: v.Group, Topic: v.Topic, From: v.From, To: v.To, Partition: v.Partition, Requirement: v.Requirement, Risk: Unknown, Text: &staleText}
 }
 
 var staleText = unknownText(predictor.Stale.String())
@@ -37,7 +37,9 @@ var staleText = unknownText(predictor.Stale.String())
 // text explains an alert's leading condition.
 func (s *subject) text(c *condition, a state) Text {
 	if c.risk == Unknown {
-		return unknownText(c.id.reason)
+		t := unknownText(c.id.reason)
+		t.Advice = sentences(t.Advice, s.ifRetired(c.pair))
+		return t
 	}
 	f := c.pair
 	t := &Text{Why: s.why(c, a)}
@@ -65,13 +67,28 @@ func (s *subject) text(c *condition, a state) Text {
 		t.Advice = "Do not move leaders or restart the leader until it has read past them."
 	case Unknown, NoRisk:
 	}
-	if c.id.name == NotConsumed {
-		adviseUnconsumed(t, f)
+	switch {
+	case c.id.name == NotConsumed:
+		s.adviseUnconsumed(t, f)
+	case c.risk != Retention && c.risk != RetentionUsed:
+		t.Advice = sentences(s.ifRetired(f), t.Advice)
 	}
 	if c.id.name == RecordsLost {
 		t.What = sentences(s.lostText(), t.What)
 	}
 	return *t
+}
+
+// ifRetired says how to end the alerts of a group without members, which looks the same whether it crashed or was
+// retired. It is empty for any other group, and for one that reads without joining. f may be nil.
+func (s *subject) ifRetired(f *predictor.Forecast) string {
+	if f == nil || f.Inputs.GroupState != emptyState || f.Inputs.GroupKind == model.KindExternal {
+		return ""
+	}
+	if commits := StatusOf(f) == predictor.StatusActive && !f.ExpiredUnread.IsKnown(); commits && !s.membersLeft(f) {
+		return ""
+	}
+	return "If the group is retired, delete it or set required: false for it."
 }
 
 func unknownText(reason string) Text {
@@ -131,6 +148,8 @@ func cure(cause Cause) string {
 	switch cause {
 	case NoMembers:
 		return "Start its consumers."
+	case Left:
+		return "Start its consumer of this topic."
 	case Stalled:
 		return "Find out why its consumers do not commit."
 	case OpenTransaction:
@@ -147,12 +166,11 @@ func cure(cause Cause) string {
 }
 
 func (s *subject) adviseMoreTime(t *Text, c *condition, cause Cause) {
-	t.Advice = cure(cause)
-	if s.hasTime(c) {
-		return
-	}
-	t.suggest(s.raises.of(s.topic), "")
+	t.Advice = sentences(cure(cause), s.ifRetired(c.pair))
+	t.suggest(s.moreTime(c), "")
 	switch {
+	case !s.extended && s.isCovered(c):
+		t.Advice += " protect will raise the retention to buy time."
 	case t.Command == "":
 	case s.extended:
 		t.Advice += " To buy time without protect, which will then leave the topic alone:"
@@ -162,15 +180,15 @@ func (s *subject) adviseMoreTime(t *Text, c *condition, cause Cause) {
 }
 
 // adviseUnconsumed gives only the read-only command, because deleting offsets has no dry run.
-func adviseUnconsumed(t *Text, f *predictor.Forecast) {
+func (s *subject) adviseUnconsumed(t *Text, f *predictor.Forecast) {
 	*t = Text{Why: t.Why, What: t.What}
 	switch note := NoteOn(f); {
 	case note.Command != "":
 		t.Advice, t.Command = note.Condition+", delete its offsets with the command on the group's page. List them first:", note.Preview
 	case f.Status == predictor.StatusNeverCommitted:
-		t.Advice = "Check that its consumers know all partitions of the topic."
+		t.Advice = sentences("Check that its consumers know all partitions of the topic.", s.ifRetired(f))
 	default:
-		t.Advice = "If the topic has no transactions, the consumer is stuck."
+		t.Advice = sentences("If the topic has no transactions, the consumer is stuck.", s.ifRetired(f))
 	}
 }
 
@@ -215,14 +233,14 @@ func (s *subject) explainLosing(t *Text, c *condition) {
 	if kind := c.pair.Inputs.GroupKind; kind != model.KindExternal && kind != model.KindShare && kind != model.KindStreams && len(below) > 0 {
 		t.Advice, resume = "With auto.offset.reset=latest it will also skip the rest.", resumeCommand(s.group, s.topic, below)
 	}
-	adviseReset(t, s.raises.of(s.topic), resume, "resume from the log start")
+	adviseReset(t, s.moreTime(c), resume, "resume from the log start")
 }
 
 func (s *subject) explainSkipped(t *Text, c *condition) {
 	var skipped, readable int64
 	var expired, uncertain bool
 	for _, r := range s.losses {
-		if r.Topic == s.topic && canRewind(r) {
+		if r.Topic == s.topic && CanRewind(r) {
 			skipped, readable = model.Sum(skipped, r.Skipped.Len()), model.Sum(readable, r.Readable.Len())
 			expired, uncertain = expired || r.Expired, uncertain || r.MaybeRead
 		}
@@ -241,7 +259,7 @@ func (s *subject) explainSkipped(t *Text, c *condition) {
 	t.What = "It " + verb + human.Count(skipped, "record") + ", " + some + " can still be read until retention deletes them."
 	var more raise
 	if horizon := (condition{deadline: c.deadline}).within(c.pair.Inputs.Lifetime, false); horizon.severity(s.match.Thresholds, s.now, true) != "" {
-		more = s.raises.of(s.topic)
+		more = s.moreTime(c)
 	}
 	adviseReset(t, more, RewindCommand(s.group, s.losses), "read them")
 }
@@ -268,8 +286,12 @@ func (s *subject) explainExpiry(t *Text, c *condition) {
 	effect := "skip " + skipped + "; with earliest it reads the whole log again."
 	var more raise
 	if s.retentionIsNear(c) {
-		effect += " Its unread records will also be deleted soon by " + s.limitsText(c.pair) + "."
-		more = s.raises.of(s.topic)
+		verb := "will"
+		if s.extended {
+			verb = "would"
+		}
+		effect = sentences(effect, "Its unread records "+verb+" also be deleted soon by "+s.limitsText(c.pair)+".", s.protectionText())
+		more = s.moreTime(c)
 	}
 	if c.risk == OffsetsExpire {
 		t.What = "Its committed offsets will expire (offsets.retention.minutes). With auto.offset.reset=latest it will then " + effect

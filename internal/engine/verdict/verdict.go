@@ -2,8 +2,8 @@
 // why. The metrics, the status page, the API and check all show its result, and judge nothing themselves. It has no
 // clock and does no I/O.
 //
-// condition.go finds the risks of a pair and applies the thresholds, exemptions.go says which pairs do not alert,
-// alert.go decides when an alert starts and ends, and text.go writes its message.
+// required.go says who must read, condition.go finds the risks of a pair and applies the thresholds, exemptions.go says
+// which pairs do not alert, alert.go decides when an alert starts and ends, and text.go writes its message.
 package verdict
 
 import (
@@ -33,6 +33,8 @@ type Verdict struct {
 	Deadline model.Maybe[model.Instant]
 	// Partition is the one that decides Risk and Deadline.
 	Partition int32
+	// Requirement is whether the group must read the topic. An exempt group has no alert and no risk.
+	Requirement Requirement
 	// Expiry is when the offsets of a stopped group that was seen reading expire, or expired, with records unread.
 	// No other expiry can page or counts for check. It is unknown if there is none.
 	Expiry model.Maybe[model.Instant]

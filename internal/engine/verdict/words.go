@@ -59,3 +59,20 @@ func isDue(deadline, now model.Instant) bool { return deadline.Sub(now) < 1000 }
 func Causes() []Cause {
 	return []Cause{NoMembers, Stalled, OpenTransaction, Slow, Rebalancing, Batch, Reset, StaleOffsets, Behind, Abandoned, Left, NeverCommitted, Remainder}
 }
+
+// Words says on the status page whether a group must read a topic, and why. The argument is that of MustRead.
+func (q Requirement) Words(byEvidence bool) string {
+	switch {
+	case q == RequiredByOverrides:
+		return "Required by the overrides file."
+	case q == ExemptByOverrides:
+		return "Not required, says the overrides file."
+	case q == RequiredByPolicy:
+		return "Required by the policy of protect."
+	case q == ExemptByName:
+		return "Not required: it has the throw-away name of a Kafka tool, and no members."
+	case byEvidence:
+		return "Required by the evidence: its offsets look in use."
+	}
+	return "Not required by the evidence: its offsets look unused."
+}

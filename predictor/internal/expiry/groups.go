@@ -78,6 +78,9 @@ func (gs *Groups) Observe(s *model.Snapshot, poll model.Millis, commits func(sel
 		if !g.listed.HasMembers() {
 			g.idle = max(g.read, gs.listedAt, gs.restoredAt)
 		}
+		if g.expiredAt.IsKnown() { // it had no offsets in the last listing
+			g.read = max(g.read, gs.listedAt)
+		}
 		g.listed, g.previousRead = listed, g.read
 		g.expiredAt, g.deletedAt = model.Maybe[model.Instant]{}, model.Maybe[model.Instant]{}
 		if _, fresh := listed.OffsetsRead.FreshSince(s.Started); fresh {
@@ -191,8 +194,8 @@ func (gs *Groups) CannotExpire(name string, c Commit, written model.Maybe[model.
 		}
 		since = max(since, g.busy.Or(0))
 	}
-	at, dated := written.Get() // on a producer's clock, so it needs a wide margin
-	return since.Add(retention) > now.Add(clockSkew) || dated && at <= now && at.Add(retention/2) > now
+	at, dated := written.Get()
+	return since.Add(retention) > now.Add(clockSkew) || dated && at <= now && at.Add(retention-retention/producerClockDivisor) > now
 }
 
 // Lifetime returns when a group was created and when it last had members, as far as polls have seen that.
@@ -321,4 +324,12 @@ func (gs *Groups) Revive(name string, topicDeleted bool, now model.Instant) bool
 	}
 	gs.add(name, &group{listed: model.Group{Name: name, State: "Empty"}, busy: model.MaybeOf(c.Busy, c.Busy != 0), expiredAt: model.Known(cmp.Or(c.Gone, now))})
 	return true
+}
+
+// KeepExpired adds a group as expired unless it is known.
+func (gs *Groups) KeepExpired(name string, now model.Instant) {
+	if gs.all[name] == nil {
+		c := gs.saved[name]
+		gs.add(name, &group{listed: model.Group{Name: name, State: "Empty"}, busy: model.MaybeOf(c.Busy, c.Busy != 0), expiredAt: model.Known(now)})
+	}
 }

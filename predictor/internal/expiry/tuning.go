@@ -15,6 +15,10 @@ const recentPolls = 10
 // clockSkew is by how much a coordinator's clock may be ahead of ours.
 const clockSkew = model.Millis(10_000)
 
+// A producer's clock may be ahead by the offsets' retention over producerClockDivisor. With Kafka's default, that covers
+// a wrong time zone.
+const producerClockDivisor = 10
+
 // maxSpread caps LastCommit.spread at 35 years.
 const maxSpread = 40
 

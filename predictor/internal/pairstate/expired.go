@@ -6,15 +6,19 @@ import (
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
-// Expired reports whether the coordinator has expired an offset that was in use.
+// Expired reports whether the coordinator has expired the offset.
 func (q *Pair) Expired() bool {
-	return q.known && q.removed && !q.commit.Deleted() && q.share == nil && !q.activity.Abandoned && !q.activity.Left
+	return q.known && q.removed && !q.commit.Deleted() && q.share == nil
 }
 
 // countExpired returns what the first commit after an expiry has passed over. The pair has not taken the poll yet.
 func (q *Pair) countExpired(p *Poll) []Loss {
-	// The offset of a group that has had members all along was only missing from the responses.
-	if !q.Expired() || !p.Absence.Expiring || p.Absence.Idle < q.readAt {
+	// The offset of a group that has had members all along was only missing from the responses, unless they had left the topic.
+	idle := p.Absence.Idle
+	if q.activity.Left {
+		idle = max(idle, p.PreviousRead)
+	}
+	if !q.Expired() || p.Retired || !p.Absence.Expiring || idle < q.readAt {
 		return nil
 	}
 	l, old := p.Partition.Log(), q.remainder.Skip(q.offset)
@@ -28,7 +32,6 @@ func (q *Pair) countExpired(p *Poll) []Loss {
 	if loss.To-old > 1 && !q.resets.purges && !retention.PurgedByStreams(p.Key.Topic) {
 		loss.Lost = max(0, loss.To-max(old, q.counter.counted))
 	}
-	idle := p.Absence.Idle
 	backlogAt := idle
 	if !p.Absence.HadMembers { // it may have been running, and have read recent records before this commit
 		backlogAt = idle.Add(-reset.MaxCommitInterval)

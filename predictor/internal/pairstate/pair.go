@@ -76,6 +76,9 @@ func (q *Pair) Losses() Counters { return q.counter.Counters }
 // Activity returns whether the group still uses the offset.
 func (q *Pair) Activity() Activity { return q.activity }
 
+// LooksRetired reports whether the pair is abandoned or left.
+func (q *Pair) LooksRetired() bool { return q.activity.Abandoned || q.activity.Left }
+
 // Remainder returns nil for most pairs.
 func (q *Pair) Remainder() *Remainder { return q.remainder }
 
@@ -97,6 +100,8 @@ type Poll struct {
 	Commit       model.Read[model.Commit]
 	PreviousRead model.Instant // of the group's offsets; 0 if none
 	Absence      expiry.Absence
+	// Retired is set if the pair looks retired and is not required.
+	Retired bool
 }
 
 // hasEnd reports whether the partition's leader returned the high watermark in this poll.

@@ -121,7 +121,7 @@ func (c *Cluster) Create(t *Topic, overrides Overrides) {
 	}
 	for _, consumer := range c.Consumers {
 		if consumer.Topic == t {
-			consumer.Offsets = nil
+			consumer.Offsets, consumer.Skipped = nil, nil
 		}
 	}
 	c.configure(t, Version{ID: model.TopicID{1, c.created}, Overrides: overrides, Original: overrides, Foreign: true})

@@ -9,6 +9,9 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
+// ClusterID is that of every simulated cluster.
+const ClusterID = "simulated"
+
 // Gaps are what a poll fails to read.
 type Gaps struct {
 	Topic *Topic // its offsets and sizes
@@ -67,7 +70,7 @@ func (c *Collector) Sample(pairs []model.PairKey) (samples []model.OffsetSample)
 func (c *Collector) Poll(missing Gaps) *model.Snapshot {
 	cluster, now := c.Cluster, c.Now()
 	s := &model.Snapshot{
-		Started: now, At: now, Reached: true, Brokers: map[model.BrokerID]model.Broker{}, Topics: map[string]model.Topic{},
+		Started: now, At: now, Reached: true, ClusterID: ClusterID, Brokers: map[model.BrokerID]model.Broker{}, Topics: map[string]model.Topic{},
 		Partitions: map[model.PartitionKey]model.Partition{}, Groups: map[string]model.Group{},
 	}
 	settings := model.BrokerSettings{CheckInterval: cluster.Check, OffsetsRetention: cluster.OffsetsRetention, OffsetsCheck: cluster.Tick}
@@ -130,9 +133,12 @@ func readConsumer(s *model.Snapshot, consumer *Consumer) {
 	g, listed := s.Groups[consumer.Group]
 	if !listed {
 		g = model.Group{
-			Name: consumer.Group, Kind: model.KindClassic, State: "Empty", ProtocolType: "consumer",
+			Name: consumer.Group, Kind: model.KindClassic, State: "Empty",
 			Offsets: map[model.PartitionKey]model.Read[model.Commit]{}, OffsetsRead: model.ReadAt(struct{}{}, s.At),
 		}
+	}
+	if !consumer.Recommitted {
+		g.ProtocolType = "consumer"
 	}
 	if consumer.Running {
 		if g.Subscribed == nil {

@@ -11,7 +11,6 @@ topic.include: ""
 topic.exclude: ""
 topic.internal: false
 group.include: ""
-group.exclude: ^console-consumer-
 metrics.granularity: partition
 metrics.detail: full
 metrics.max-pairs: 0

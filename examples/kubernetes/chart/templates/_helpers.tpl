@@ -26,6 +26,10 @@
   {{- if and $c.state.enabled (not (hasKey $settings "state.file")) -}}
     {{- $_ = set $settings "state.file" "/var/lib/kafka-retention-exporter/state" -}}
   {{- end -}}
+  {{- /* Unlike the verdicts, the full rule set alerts on console consumers. */}}
+  {{- if and $.Values.prometheusRule.enabled (not $.Values.prometheusRule.compact) (not (hasKey $settings "group.exclude")) -}}
+    {{- $_ = set $settings "group.exclude" "^console-consumer-" -}}
+  {{- end -}}
   {{- if $c.overrides -}}
     {{- if get $settings "alerts.overrides" }}{{ fail (printf "cluster %s has both overrides and config.alerts.overrides" .name) }}{{ end -}}
     {{- $_ = set $settings "alerts.overrides" "/etc/kafka-retention-exporter/overrides.yml" -}}

@@ -28,14 +28,18 @@ func (c *Client) Alter(ctx context.Context, changes map[string]map[topicconfig.K
 	return c.alter(ctx, changes, (*kadm.Client).AlterTopicConfigs)
 }
 
-// alter uses a client of its own, which never retries and is closed on return, so no request stays queued. It knows
+// newWriter returns a client that never retries. The caller closes it at once, so that no request stays queued. It knows
 // only a broker that has just responded, because a frozen one would make the change on waking.
-func (c *Client) alter(ctx context.Context, changes map[string]map[topicconfig.Key]topicconfig.Setting, request alterFunc) map[string]error {
+func (c *Client) newWriter() (*kgo.Client, error) {
 	options := []kgo.Opt{kgo.RequestRetries(0)}
 	if c.responsive != "" {
 		options = append(options, kgo.SeedBrokers(c.responsive))
 	}
-	client, clientErr := c.connector.NewClient(options...)
+	return c.connector.NewClient(options...)
+}
+
+func (c *Client) alter(ctx context.Context, changes map[string]map[topicconfig.Key]topicconfig.Setting, request alterFunc) map[string]error {
+	client, clientErr := c.newWriter()
 	if clientErr == nil {
 		defer client.Close()
 	}

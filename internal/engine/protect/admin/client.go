@@ -59,8 +59,9 @@ func (c *Client) connect() (err error) {
 		return nil
 	}
 	// Later versions batch these requests, or select the transaction protocol of KIP-890, which older brokers lack.
+	// DescribeGroups would omit the allowed operations of all but classic groups.
 	versions := kversion.Stable()
-	for key, version := range map[kmsg.Key]int16{kmsg.FindCoordinator: 3, kmsg.AddPartitionsToTxn: 3, kmsg.Produce: 11, kmsg.EndTxn: 4} {
+	for key, version := range map[kmsg.Key]int16{kmsg.FindCoordinator: 3, kmsg.AddPartitionsToTxn: 3, kmsg.Produce: 11, kmsg.EndTxn: 4, kmsg.DescribeGroups: 5} {
 		versions.SetMaxKeyVersion(key.Int16(), version)
 	}
 	c.client, err = c.connector.NewClient(kgo.MaxVersions(versions))

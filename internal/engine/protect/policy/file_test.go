@@ -32,7 +32,8 @@ func with(old, replacement string) string { return strings.Replace(minimal, old,
 func TestDefaults(t *testing.T) {
 	p := decode(t, minimal)
 	want := &policy.Policy{StateTopic: "_retention_protect", DryRun: true, MinFree: 0.2, Rules: []policy.Rule{{
-		Topic: p.Rules[0].Topic, Group: p.Rules[0].Group, Caps: topicconfig.Limits{Age: 72 * hour}, MaxDuration: 24 * hour, Page: true, ReleaseAfter: hour / 4,
+		Topic: p.Rules[0].Topic, Group: p.Rules[0].Group, Topics: []string{"orders"}, Groups: []string{"billing"},
+		Caps: topicconfig.Limits{Age: 72 * hour}, MaxDuration: 24 * hour, Page: true, ReleaseAfter: hour / 4,
 	}}}
 	if !reflect.DeepEqual(p, want) {
 		t.Errorf("got %+v, want %+v", p, want)
@@ -49,7 +50,8 @@ func TestExample(t *testing.T) {
 		t.Fatalf("rule %v, dry run %v", got, p.DryRun)
 	}
 	want := policy.Rule{Topic: got.Topic, Group: got.Group, Caps: topicconfig.Limits{Age: 72 * hour, Size: 50e9}, MaxDuration: 36 * hour, Lead: 2 * hour, ReleaseAfter: hour / 2}
-	if *got != want {
+	want.Topics, want.Groups, want.RestoreOffsets = got.Topics, got.Groups, true
+	if !reflect.DeepEqual(*got, want) {
 		t.Errorf("got %+v, want %+v", *got, want)
 	}
 }

@@ -3,6 +3,7 @@ package policy
 
 import (
 	"regexp"
+	"slices"
 
 	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
@@ -21,6 +22,8 @@ type Policy struct {
 type Rule struct {
 	// Topic and Group match whole names.
 	Topic, Group *regexp.Regexp
+	// Topics and Groups are the names that they have literally.
+	Topics, Groups []string
 	// Caps are the highest limits to write. One that is not set is 0.
 	Caps        topicconfig.Limits
 	MaxDuration model.Millis
@@ -29,6 +32,13 @@ type Rule struct {
 	// Lead is 0 for the default.
 	Lead         model.Millis
 	ReleaseAfter model.Millis
+	// RestoreOffsets allows committing the expired offsets of its groups again.
+	RestoreOffsets bool
+}
+
+// Matches reports whether the rule has a group and topic, even if an earlier one applies.
+func (r *Rule) Matches(group, topic string) bool {
+	return r.Topic.MatchString(topic) && r.Group.MatchString(group)
 }
 
 // DefaultReleaseAfter is 15 minutes.
@@ -37,7 +47,7 @@ const DefaultReleaseAfter = model.Millis(15 * 60_000)
 // For returns the first rule that matches, or nil.
 func (p *Policy) For(group, topic string) *Rule {
 	for i := range p.Rules {
-		if r := &p.Rules[i]; r.Topic.MatchString(topic) && r.Group.MatchString(group) {
+		if r := &p.Rules[i]; r.Matches(group, topic) {
 			return r
 		}
 	}
@@ -49,6 +59,16 @@ func (p *Policy) Names(topic string) bool {
 	for i := range p.Rules {
 		if p.Rules[i].Topic.MatchString(topic) {
 			return topic != p.StateTopic
+		}
+	}
+	return false
+}
+
+// NamesLiterally reports whether a rule for the topic has the group's own name. An empty topic stands for any.
+func (p *Policy) NamesLiterally(group, topic string) bool {
+	for i := range p.Rules {
+		if r := &p.Rules[i]; slices.Contains(r.Groups, group) && (topic == "" || topic != p.StateTopic && r.Topic.MatchString(topic)) {
+			return true
 		}
 	}
 	return false

@@ -38,9 +38,9 @@ func readRule(entry *yaml.Node) (Rule, error) {
 	for _, f := range fields {
 		switch f.Key {
 		case "topic":
-			r.Topic, err = readNames(f.Value)
+			r.Topic, r.Topics, err = readNames(f.Value)
 		case "group":
-			r.Group, err = readNames(f.Value)
+			r.Group, r.Groups, err = readNames(f.Value)
 		case "max_retention_ms":
 			r.Caps.Age, err = read(f.Value, ageCap)
 		case "max_retention_bytes":
@@ -53,8 +53,10 @@ func readRule(entry *yaml.Node) (Rule, error) {
 			r.Lead, err = read(f.Value, duration)
 		case "release_after":
 			r.ReleaseAfter, err = read(f.Value, duration)
+		case "restore_offsets":
+			r.RestoreOffsets, err = read(f.Value, input.Switch)
 		default:
-			err = errors.New("unknown key; a rule has topic, group, max_retention_ms, max_retention_bytes, max_duration, page, lead and release_after")
+			err = errors.New("unknown key; a rule has topic, group, max_retention_ms, max_retention_bytes, max_duration, page, lead, release_after and restore_offsets")
 		}
 		if err != nil {
 			return r, f.Wrap(err)
@@ -81,21 +83,22 @@ func (r *Rule) missing() string {
 	return ""
 }
 
-func readNames(n *yaml.Node) (*regexp.Regexp, error) {
+func readNames(n *yaml.Node) (pattern *regexp.Regexp, literals []string, err error) {
 	text, err := input.Patterns(n)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	if strings.TrimSpace(text) == "" {
-		return nil, errors.New("is blank; give a name, or '.*' for all")
+		return nil, nil, errors.New("is blank; give a name, or '.*' for all")
 	}
 	if _, err := input.Pattern(text); err != nil { // a)|(b compiles between anchors, and escapes them
-		return nil, err
+		return nil, nil, err
 	}
 	if hint := input.PatternHint(text); hint != "" {
-		return nil, errors.New(hint)
+		return nil, nil, errors.New(hint)
 	}
-	return input.WholeName(text)
+	pattern, err = input.WholeName(text)
+	return pattern, input.Literals(text), err
 }
 
 func ageCap(text string) (model.Millis, error) {

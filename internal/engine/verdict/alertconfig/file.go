@@ -108,8 +108,10 @@ func (o *File) readEntry(entry *yaml.Node) (v Override, err error) {
 			v.Severity, err = readSeverity(f.Value)
 		case "owner":
 			v.Owner, err = input.OptionalScalar(f.Value)
+		case "required":
+			v.Required, err = readOptional(f.Value, input.Switch)
 		default:
-			err = errors.New("unknown key; use group, topic, used, warn, page, severity or owner")
+			err = errors.New("unknown key; use group, topic, used, warn, page, severity, owner or required")
 		}
 		if err != nil {
 			return v, f.Wrap(err)

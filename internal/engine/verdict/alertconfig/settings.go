@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"text/template"
 
@@ -22,6 +23,12 @@ type entry struct {
 	Override
 	group, topic *regexp.Regexp
 	owner        *template.Template // nil if Owner is plain text
+	groupNames   []string           // those that Group has literally
+}
+
+// matches is false for an empty topic if the entry has one.
+func (e *entry) matches(group, topic string) bool {
+	return (e.group == nil || e.group.MatchString(group)) && (e.topic == nil || topic != "" && e.topic.MatchString(topic))
 }
 
 // Match is what the settings say about one group and topic.
@@ -44,7 +51,7 @@ func NewSettings(t Thresholds, overrides []Override) (Settings, error) {
 		}
 		group, _ := input.WholeName(v.Group) // Validate has compiled both
 		topic, _ := input.WholeName(v.Topic)
-		s.entries = append(s.entries, entry{v, group, topic, owner})
+		s.entries = append(s.entries, entry{v, group, topic, owner, input.Literals(v.Group)})
 		s.lowestUsed = min(s.lowestUsed, t.With(v).Used)
 	}
 	return s, nil
@@ -56,10 +63,22 @@ func (s Settings) Thresholds() Thresholds { return cmp.Or(s.thresholds, Default(
 // LowestUsed returns the lowest used threshold of any group.
 func (s Settings) LowestUsed() float64 { return cmp.Or(s.lowestUsed, Default().Used) }
 
-// For applies the first matching override. One with a topic does not match an empty topic.
+// Required returns what the first matching entry that sets required says. With literally, an entry that sets it to
+// false counts only if it names the group literally.
+func (s Settings) Required(group, topic string, literally bool) (required, set bool) {
+	for i := range s.entries {
+		e := &s.entries[i]
+		if e.Required != nil && e.matches(group, topic) && (*e.Required || !literally || slices.Contains(e.groupNames, group)) {
+			return *e.Required, true
+		}
+	}
+	return false, false
+}
+
+// For applies the first matching override.
 func (s Settings) For(group, topic string) Match {
 	for _, e := range s.entries {
-		if (e.group == nil || e.group.MatchString(group)) && (e.topic == nil || topic != "" && e.topic.MatchString(topic)) {
+		if !e.OnlyRequired() && e.matches(group, topic) {
 			m := Match{s.thresholds.With(e.Override), e.Severity, e.Owner}
 			if e.owner != nil {
 				m.Owner, _ = expandOwner(e.owner, group, topic) // an alert without an owner takes the default route

@@ -1,0 +1,144 @@
+package protect
+
+import (
+	"context"
+	"encoding/base64"
+	"fmt"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+// After the restart, the evidence calls the group abandoned, because it is below the log start of clicks.
+func losesOnAnotherTopic(s *stage) {
+	orders, clicks := s.createTopic("orders", byTime), s.createTopic("clicks", byMinute)
+	clicks.unnamed = true
+	controller, billing := s.beginAndStop(orders)
+	var offsets kadm.Offsets
+	offsets.AddOffset(clicks.name, 0, clicks.end(), -1)
+	s.kafka.Must(s.kafka.Admin().CommitAllOffsets(s.t.Context(), billing.group, offsets))
+	orders.awaitRaise()
+	s.sleepUntil(100)
+	controller.kill()
+	restarted := s.startController(nil)
+	s.sleepUntil(140)
+	s.wantText("the forecasts", restarted.get("/api/v1/forecasts?topic="+orders.name), `"status":"abandoned"`, `"required_by":"policy"`)
+	refused, exit := s.run("protect", "release", "--all")
+	if s.wantText("the refusal", refused.log(), billing.group, "--force"); exit == 0 || len(orders.restores()) > 0 {
+		s.t.Errorf("the release has exit code %d after the changes %v", exit, orders.changes())
+	}
+	s.sleepUntil(returnsAt)
+	billing.join()
+	orders.awaitRestore()
+	billing.wantSaved()
+	orders.wantRestoredOnce()
+	s.wantFiring(115, returnsAt, orders.lossPage())
+}
+
+func alreadyLosing(s *stage) {
+	s.policy.literal = true
+	orders := s.createTopic("orders", byTime)
+	s.prepare()
+	plain := s.serve(s.addresses[1], nil)
+	s.startClock(plain)
+	billing := orders.consume("billing")
+	s.sleepUntil(stopsAt)
+	billing.leave()
+	plain.kill()
+	billing.awaitLoss(90)
+	s.sleep(5)
+	status, exit := s.inspect("protect", "status")
+	if s.wantText("the status", status, "NOT COVERED", "no instance of protect is active"); exit != 1 {
+		s.t.Errorf("protect status has exit code %d", exit)
+	}
+
+	s.startController(nil)
+	orders.awaitRaise()
+	s.awaitAlert(orders.lossPage())
+	start := orders.start()
+	s.sleepUntil(returnsAt)
+	if now := orders.start(); now != start {
+		s.t.Errorf("the log start has moved from %d to %d", start, now)
+	}
+	billing.join()
+	orders.awaitRestore()
+	if missed := billing.missed(); missed > start {
+		s.t.Errorf("it missed %d records, and only %d were deleted before the raise", missed, start)
+	}
+}
+
+// The records are those that MirrorMaker 2 would copy from a cluster whose topic of the same name is extended.
+func foreignRecords(s *stage) {
+	orders := s.createTopic("orders", byTime)
+	controller, billing := s.beginAndStop(orders)
+	client := s.kafka.Client()
+	stopCopying := s.everyTick(func(ctx context.Context) {
+		now := time.Now().UnixMilli()
+		heartbeat := fmt.Sprintf(`{"version":1,"cluster":"source","instance":"other","at":%d,"lasts_ms":90000}`, now)
+		record := fmt.Sprintf(`{"version":1,"cluster":"source","topic_id":"RNlLEMIgQ_CM7k2mzAw36g","start":%d,"end":%d,"at":%[1]d,"reason":"at_risk","limits":[`+
+			`{"key":"retention.ms","original":{"value":5000,"source":1},"next":{"value":7499,"source":1},"written":[7499]}]}`, now, now+600_000)
+		err := client.ProduceSync(ctx,
+			&kgo.Record{Topic: s.stateTopic(), Key: []byte("heartbeat"), Value: []byte(heartbeat)},
+			&kgo.Record{Topic: s.stateTopic(), Key: []byte("topic/" + orders.name), Value: []byte(record)}).FirstErr()
+		if err != nil && ctx.Err() == nil {
+			s.t.Error(err)
+		}
+	}, func() {})
+	orders.awaitRaise()
+	s.awaitAlert(match{name: "ProtectFailing", severity: "warning", saying: "another cluster"})
+	s.sleepUntil(120)
+	stopCopying()
+	controller.awaitPolls(3)
+	controller.kill()
+	s.startController(nil) // it has only what the first one wrote again
+	s.sleepUntil(returnsAt)
+	billing.join()
+	orders.awaitRestore()
+	billing.wantSaved()
+	orders.wantRestoredOnce()
+}
+
+func extensionOfTheRelease(s *stage) {
+	orders := s.createTopic("orders", byTime)
+	s.binary = s.released
+	old, billing := s.beginAndStop(orders)
+	orders.awaitRaise()
+	old.awaitPolls(2)
+	s.binary = s.suite.binary
+	successor := s.serve(s.addresses[1], nil, "protect", s.policyFlag())
+	successor.awaitPolls(5)
+	successor.wantNoWrites()
+	old.kill()
+	s.sleepUntil(returnsAt)
+	billing.join()
+	wantRecovery(billing)
+	if raises := orders.raises(); raises[0].by != old || raises[len(raises)-1].by != successor {
+		s.t.Errorf("the raises are %v", raises)
+	}
+}
+
+func doctorTestsOffsetsAndRestore(s *stage) {
+	s.policy.restoreOffsets, s.policy.literal = true, true
+	orders, kept := s.createTopic("orders", byTime), s.createTopic("kept", limit{"retention.ms", 134_999})
+	s.prepare()
+	s.started()
+	topics, err := s.kafka.Admin().ListTopics(s.t.Context(), kept.name)
+	s.kafka.Must(err)
+	id := topics[kept.name].ID
+	extended := fmt.Sprintf(`{"version":1,"topic_id":%q,"start":1,"end":%d,"reason":"at_risk","limits":[{"key":"retention.ms",`+
+		`"original":{"value":90000,"source":5},"next":{"value":134999,"source":1},"written":[134999]}]}`, base64.RawURLEncoding.EncodeToString(id[:]), time.Now().Add(time.Hour).UnixMilli())
+	s.kafka.Must(s.kafka.Client().ProduceSync(s.t.Context(), &kgo.Record{Topic: s.stateTopic(), Key: []byte("topic/" + kept.name), Value: []byte(extended)}).FirstErr())
+	output, _ := s.inspect("doctor")
+	s.wantText("doctor", output, "no ACL for restore_offsets is missing", "the brokers would accept the restore", "the restore fails", "retention.ms must be a number")
+
+	const anyone = "User:*"
+	for _, resource := range []*kadm.ACLBuilder{kadm.NewACLs().Groups(s.name("billing")), kadm.NewACLs().Topics(orders.name)} {
+		resource.ResourcePatternType(kadm.ACLPatternLiteral).Allow(anyone).AllowHosts("*").Operations(kadm.OpDescribe, kadm.OpDescribeConfigs, kadm.OpAlterConfigs)
+		_, err := s.kafka.Admin().CreateACLs(s.t.Context(), resource)
+		s.kafka.Must(err)
+	}
+	s.sleep(2) // for the broker to apply them
+	output, _ = s.inspect("doctor")
+	s.wantText("doctor", output, "Read on a group with restore_offsets", "Read on a topic with restore_offsets")
+}

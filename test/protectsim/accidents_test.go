@@ -1,0 +1,190 @@
+package protectsim
+
+import (
+	"encoding/json"
+	"maps"
+	"strings"
+	"testing"
+
+	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/protect/policy"
+	"kafka-retention-exporter/internal/engine/topicconfig"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/internal/query"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/internal/sim"
+)
+
+func (s *incident) lastShown() shown { return s.shown[len(s.shown)-1] }
+
+func (s *incident) stored(key string) []byte { return s.store.asOf(s.Now).values[key] }
+
+// overwrite changes the state topic as something other than protect does. nil deletes a key.
+func (s *incident) overwrite(values map[string][]byte) {
+	next := maps.Clone(s.store.asOf(s.Now).values)
+	maps.Copy(next, values)
+	maps.DeleteFunc(next, func(_ string, value []byte) bool { return value == nil })
+	s.store.history = append(s.store.history, content{at: s.Now, values: next})
+}
+
+func TestOneLargeBatchIsNoRate(t *testing.T) {
+	s := newIncident(t, sim.Scale{Retention: day, Poll: 30 * second, Tick: 30 * second, Check: 5 * minute, Segment: hour, Configs: minute, Rate: 0.1}, nil)
+	payments, ledger := s.twoTopics()
+	s.Set(payments, ms, topicconfig.Setting{})
+	s.Brokers[0].Total, s.Brokers[1].Total = 30e9, 30e9
+	s.begin()
+	s.Until(3 * hour)
+	s.Stop(ledger)
+	s.Until(20 * hour)
+	s.expect(s.orders.Config().Extended() && !payments.Config().Extended(), "only orders should be extended by now")
+	s.orders.Rate = 200_000 / 30 // 100 MB in one batch
+	s.Until(20*hour + s.Tick)
+	s.orders.Rate = s.Rate
+	s.Until(30 * hour)
+	s.expect(payments.Config().Extended(), "payments is refused its raise")
+	s.expectProblems()
+}
+
+func TestSmallExtensionOutlastsAFullDisk(t *testing.T) {
+	s := newIncident(t, seconds, byTime)
+	s.begin()
+	s.Until(110 * second)
+	s.LeaveFree(s.Brokers[0], 0.05)
+	s.Until(125 * second)
+	s.expect(s.always(113*second, never, pagesFor(s.orders, protect.DiskSpace)), "the lack of space does not page")
+	s.Brokers[0].Other = 0
+	s.comeBack()
+	s.expectExtension(2, 4, protect.Recovered)
+	s.expectNothingMissed()
+	s.expectCalm()
+}
+
+func TestStateTopicIsCreatedAgain(t *testing.T) {
+	s := newIncident(t, seconds, byTime)
+	p := s.begin()
+	s.Until(100 * second)
+	s.store.history, s.store.epoch = append(s.store.history, content{at: s.Now}), s.store.epoch+1
+	s.Until(103 * second)
+	s.expect(s.stored("topic/orders") != nil && s.stored("offsets/orders") != nil, "the state topic has %q", s.store.asOf(s.Now).values)
+	s.restart(p)
+	s.comeBack()
+	s.expectExtension(2, 4, protect.Recovered)
+	s.expectNothingMissed()
+	s.expectProblems()
+}
+
+// MirrorMaker 2 copies the state topic of a cluster whose topic of the same name is extended too.
+func TestRecordsOfAnotherCluster(t *testing.T) {
+	t.Parallel()
+	for name, cluster := range map[string]string{"with its ID": "source", "of the first release": ""} {
+		t.Run(name, func(t *testing.T) {
+			s := newIncident(t, seconds, byTime)
+			s.begin()
+			raised := topicconfig.Setting{Value: 7_499, Source: model.SourceTopic}
+			copyOver := func() {
+				beat, _ := json.Marshal(protect.Heartbeat{Version: 1, Cluster: cluster, Instance: "source", At: s.Now, Lasts: minute})
+				record, _ := json.Marshal(protect.Record{
+					Version: 1, Cluster: cluster, TopicID: model.TopicID{9}, Start: s.Now, End: s.Now.Add(hour), At: s.Now, Reason: protect.AtRisk,
+					Limits: []protect.Limit{{Key: ms, Original: sim.Override(5_000), Next: raised, Written: []int64{raised.Value}}},
+				})
+				s.overwrite(map[string][]byte{"heartbeat": beat, "topic/orders": record})
+			}
+			s.After(s.Poll/2, func() { s.Every(5*s.Poll, copyOver) })
+			s.Until(104 * second)
+			own, _ := recordOf(s.store.asOf(s.Now).values, s.orders)
+			s.expect(own.TopicID == s.orders.Config().ID, "our record is not written again: %s", s.stored("topic/orders"))
+			s.comeBack()
+			s.expectExtension(2, 4, protect.Recovered)
+			s.expect(s.orders.Config().Overrides[ms] == 90_000, "the retention is %v", s.orders.Config().Overrides)
+			s.expectNothingMissed()
+			s.expectProblems(protect.StateTopic)
+			s.expect(!s.lastShown().status.Problems[0].Critical, "it pages")
+		})
+	}
+}
+
+func TestNoProblemWhileTheFirstForecastIsMade(t *testing.T) {
+	s := newIncident(t, seconds, byBoth)
+	s.Until(10 * second)
+	s.Stop(s.billing)
+	s.Until(88 * second)
+	s.start()
+	s.comeBack()
+	s.expectProblems()
+	s.expect(len(s.writes(s.orders, protect.AtRisk)) > 0, "there was no raise")
+}
+
+func TestDeletedOffsetsAreNotCommittedAgain(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		deleteAt, downFrom, downUntil model.Millis
+		commits                       int
+		pages                         bool
+	}{
+		"before they are due":                  {deleteAt: 110 * second},
+		"just after they were committed again": {deleteAt: 131*second + 500, commits: 1},
+		"while no instance runs":               {deleteAt: 110 * second, downFrom: 105 * second, downUntil: 115 * second},
+		"and they are due before one is back":  {deleteAt: 110 * second, downFrom: 105 * second, downUntil: 140 * second, pages: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newIncident(t, seconds, byTime)
+			s.OffsetsRetention, s.policy.Rules[0].RestoreOffsets = 2*minute, true
+			p := s.begin()
+			s.After(c.deleteAt-s.Elapsed(), func() { s.Delete(s.billing) })
+			if c.downFrom > 0 {
+				s.Until(c.downFrom)
+				p.stopping = true
+				s.Until(c.downUntil)
+				s.start()
+			}
+			s.Until(300 * second)
+			s.expect(s.billing.Offsets == nil && s.checker.counts[recommits] == c.commits, "%d commits, and the offsets %v", s.checker.counts[recommits], s.billing.Offsets)
+			s.expect(pages(s.billing)(s.lastShown()) == c.pages, "the verdict is %+v", s.lastShown().of(s.billing))
+		})
+	}
+}
+
+func TestCoverage(t *testing.T) {
+	t.Parallel()
+	const caps = "max_retention_ms: 6m, max_duration: 1h"
+	for name, c := range map[string]struct {
+		rules, overrides string
+		stopped          bool
+		want             string // the line that is not covered, or empty
+	}{
+		"all is covered":       {rules: "{topic: orders, group: billing, " + caps + "}"},
+		"by a pattern":         {rules: "{topic: '.*', group: '.*', " + caps + "}"},
+		"misspelt in a list":   {rules: "{topic: orders, group: [billing, biling], " + caps + "}", want: "rule 1, group biling: No watched group"},
+		"misspelt topic":       {rules: "{topic: [orders, order], group: billing, " + caps + "}", want: "rule 1, topic order: No watched topic"},
+		"hidden rule":          {rules: "{topic: '.*', group: '.*', " + caps + "}, {topic: orders, group: billing, " + caps + "}", want: "rule 2: It never applies"},
+		"cap without its unit": {rules: "{topic: orders, group: billing, max_retention_ms: 14, max_duration: 1h}", want: "max_retention_ms is only 14ms"},
+		"no instance":          {rules: "{topic: orders, group: billing, " + caps + "}", stopped: true, want: "no instance of protect is active"},
+		"exempt by its name":   {rules: "{topic: orders, group: billing, " + caps + "}", overrides: "billing", want: "sets required: false"},
+		"exempt by a pattern":  {rules: "{topic: orders, group: billing, " + caps + "}", overrides: "bill.*"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newIncident(t, seconds, byTime)
+			var err error
+			if s.policy, err = policy.Decode([]byte("{dry_run: false, rules: [" + c.rules + "]}")); err != nil {
+				t.Fatal(err)
+			}
+			if c.overrides != "" {
+				s.settings, _ = alertconfig.NewSettings(alertconfig.Default(), []alertconfig.Override{{Group: c.overrides, Required: new(false)}})
+			}
+			if s.Until(0); c.stopped {
+				s.Stop(s.billing)
+			}
+			s.Until(80 * second)
+			p := s.inspect()
+			s.Until(82 * second)
+			var gaps string
+			for _, line := range p.status.Coverage {
+				if !line.Covered {
+					gaps += line.Subject() + ": " + line.Detail + "\n"
+				}
+			}
+			exit := query.NewProtectStatus(p.status).Exit
+			s.expect(strings.Contains(gaps, c.want) && (gaps == "") == (c.want == "") && (exit == 0) == (c.want == ""), "exit code %d with:\n%s", exit, gaps)
+		})
+	}
+}

@@ -1,0 +1,118 @@
+package protectsim
+
+import (
+	"slices"
+
+	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/protect/policy"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/internal/sim"
+)
+
+// watch is what a checker remembers of one consumer, for invariant 10. It counts the records that the consumer truly
+// misses, and takes no status from the product.
+type watch struct {
+	// recorded is set if the present extension has been for it, and skipped if an instance has seen it skip during that.
+	recorded, skipped bool
+	// named is set once an instance whose policy names it has seen its offsets. Expired ones leave no trace in Kafka.
+	named bool
+	// by is the process whose steps have been active and undisturbed from since on.
+	by    *process
+	since model.Instant
+	// At its last step, the consumer had missed this many records, and Kafka had deleted this many more.
+	missed, deleted model.Offset
+	pagedAt         model.Instant
+}
+
+// warmUp is how long an instance must have seen a group to page before its loss.
+const warmUp = 30 * second
+
+func (c *checker) watchOf(g *sim.Consumer) *watch {
+	if c.watches[g] == nil || g.Offsets == nil {
+		c.watches[g] = &watch{}
+	}
+	return c.watches[g]
+}
+
+func isNamed(g *sim.Consumer, p *policy.Policy) bool {
+	return slices.ContainsFunc(p.Rules, func(r policy.Rule) bool {
+		return r.Topic.MatchString(g.Topic.Name) && slices.Contains(r.Groups, g.Group)
+	})
+}
+
+func (c *checker) isRecorded(g *sim.Consumer, r record) bool {
+	return c.watchOf(g).recorded || slices.ContainsFunc(r.Groups, func(other struct{ Name string }) bool { return other.Name == g.Group })
+}
+
+func (c *checker) isProtected(g *sim.Consumer, p *policy.Policy, r record) bool {
+	return isNamed(g, p) || c.isRecorded(g, r)
+}
+
+// mayLookRetired reports whether a group has lost records or reads several topics. Unless it is protected, the product
+// may take it for one that was abandoned or has left a topic.
+func (c *checker) mayLookRetired(g *sim.Consumer) bool {
+	_, deleted := g.Unread()
+	return deleted > 0 || slices.ContainsFunc(c.w.Consumers, func(other *sim.Consumer) bool { return other != g && other.Group == g.Group })
+}
+
+// checkProtection runs after each step of an instance.
+func (c *checker) checkProtection(p *process, g *sim.Consumer, active bool) {
+	w, h := c.watchOf(g), c.topics[g.Topic]
+	w.named = w.named && isNamed(g, p.policy)
+	if !active && w.by != p {
+		return
+	}
+	stored, _ := recordOf(c.w.store.asOf(c.w.Now).values, g.Topic)
+	extended := g.Topic.Config().Extended()
+	w.recorded = extended && c.isRecorded(g, stored)
+	if !active || p.step.missing != (sim.Gaps{}) || h.overwritten {
+		w.by = nil
+		return
+	}
+	truth := p.step.truth[g]
+	w.named = isNamed(g, p.policy) && (w.named || p.step.groups[g] && !g.Running)
+	if w.by != p {
+		w.by, w.since = p, c.w.Now
+	} else if skips := truth.missed - w.missed; truth.skipped && skips > w.deleted && extended && w.recorded && c.w.Now.Sub(w.since) > 3*c.w.Poll {
+		w.skipped = true
+		c.counts[seenSkips]++
+	}
+	if truth.deleted > w.deleted && (w.named || isNamed(g, p.policy) && p.step.groups[g]) && c.w.Now.Sub(max(w.since, h.surprisedAt)) > warmUp {
+		c.counts[pagedLosses]++
+		if w.pagedAt < w.since {
+			c.fail(10, "%s loses records of %s without a page before", g.Group, g.Topic.Name)
+		}
+	}
+	w.missed, w.deleted = truth.missed, truth.deleted
+	critical := func(q protect.Problem) bool { return q.Critical && (q.Topic == "" || q.Topic == g.Topic.Name) }
+	if p.exporter.verdictOf(g).Severity == alertconfig.Critical || slices.ContainsFunc(p.status.Problems, critical) {
+		w.pagedAt = c.w.Now
+	}
+}
+
+// truth is a consumer at the time of a poll.
+type truth struct {
+	missed, deleted model.Offset
+	skipped         bool
+}
+
+func truthOf(g *sim.Consumer) truth {
+	_, deleted := g.Unread()
+	return truth{g.Missed, deleted, len(g.Skipped) > 0}
+}
+
+// commits checks a commit of offsets as it leaves a process.
+func (c *checker) commits(p *process, g *sim.Consumer, offsets map[int32]protect.Commit) {
+	c.writes(p, commitOffsets)
+	c.counts[recommits]++
+	rule := ruleOf(p.policy, g)
+	if committed, existed := p.step.groups[g]; rule == nil || !rule.RestoreOffsets || !existed || committed {
+		c.fail(1, "%s commits for %s on %s, whose offsets have not expired or may not be restored", p.name, g.Group, g.Topic.Name)
+	}
+	for i, offset := range g.Offsets {
+		if sent := offsets[int32(i)].Offset; sent > max(offset, g.Topic.Partitions[i].Log.Start()) {
+			c.fail(1, "%s commits %d for %s, which has read up to %d", p.name, sent, g.Group, offset)
+		}
+	}
+}
