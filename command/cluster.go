@@ -124,7 +124,7 @@ type AlertSettings = alertconfig.Settings
 // SetAlerts sets what later calls of Check use.
 func (c *Cluster) SetAlerts(settings AlertSettings) { c.alerts = &settings }
 
-// NoHorizon, as the horizon of a check, means 24 hours. A critical verdict then counts as a risk even beyond them.
+// NoHorizon makes a check look 24 hours ahead. A critical verdict then counts as a risk even beyond them.
 const NoHorizon = query.NoHorizon
 
 // Check returns what is at risk within a horizon.

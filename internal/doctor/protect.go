@@ -116,7 +116,7 @@ func (p *protectCheck) checkStore(ctx context.Context, report *predictor.Report)
 	note(diagnosis.Result{Step: diagnosis.Protect, Status: diagnosis.Skipped, Message: "not tested: " + untested})
 
 	controller := protect.Controller{Policy: p.Policy, Cluster: p.client, Store: p.client, Instance: "doctor", Clock: time.Now}
-	p.addExtensions(controller.Inspect(ctx, rollback.Poll{Snapshot: p.snap, Report: report, Predictor: noForecasts{}}))
+	p.addExtensions(controller.Inspect(ctx, rollback.Poll{Snapshot: p.snap, Report: report, Predictor: noForecasts{}, Readers: &verdict.Readers{}}))
 }
 
 // noForecasts is enough to list the extensions.

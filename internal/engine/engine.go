@@ -97,7 +97,7 @@ func (e *Engine) Last() *Result { return e.last.Load() }
 func (e *Engine) LastPoll() rollback.Poll { return e.pollOf(e.Last()) }
 
 func (e *Engine) pollOf(r *Result) rollback.Poll {
-	return rollback.Poll{Snapshot: r.Snapshot, Report: r.Report, Predictor: e.predictor, Interval: e.config.Interval, Readers: r.Readers()}
+	return rollback.Poll{Snapshot: r.Snapshot, Report: r.Report, Predictor: e.predictor, Interval: e.config.Interval, Readers: new(r.Readers())}
 }
 
 func (e *Engine) forecast(ctx context.Context, r *Result, searches []Search) {

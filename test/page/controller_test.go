@@ -2,6 +2,7 @@ package page
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"maps"
 	"testing"
@@ -84,4 +85,13 @@ func (s stateTopic) Commit(_ context.Context, values map[string][]byte) error {
 	maps.Copy(s, values)
 	maps.DeleteFunc(s, func(_ string, value []byte) bool { return value == nil })
 	return nil
+}
+
+// FetchOffsets and CommitOffsets are not reached, because no rule has restore_offsets.
+func (*cluster) FetchOffsets(context.Context, string, string) (map[int32]protect.Commit, error) {
+	return nil, errors.ErrUnsupported
+}
+
+func (*cluster) CommitOffsets(context.Context, string, string, map[int32]protect.Commit) error {
+	return errors.ErrUnsupported
 }

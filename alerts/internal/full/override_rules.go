@@ -60,14 +60,14 @@ func (o Options) lowers(s alertconfig.Severity) bool {
 
 // notRequired returns, for each entry with required: false, the groups and topics for which it decides.
 func (o Options) notRequired() (exprs []string) {
-	var earlier string
+	var required []string
 	for _, v := range o.Overrides {
 		switch {
 		case v.Required == nil:
 		case *v.Required:
-			earlier += " unless " + knownTable + matchers(v)
+			required = append(required, " unless "+knownTable+matchers(v))
 		default:
-			exprs = append(exprs, "("+knownTable+matchers(v)+earlier+")")
+			exprs = append(exprs, "("+knownTable+matchers(v)+strings.Join(required, "")+")")
 		}
 	}
 	return exprs

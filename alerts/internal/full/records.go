@@ -134,7 +134,7 @@ func (o Options) statusRecords() []ruleEntry {
 // deadlineRecord records the time left of the verdicts that have a risk and at least a severity.
 // An exporter without verdicts leaves it empty.
 func deadlineRecord(name string, risk string, least alertconfig.Severity, comment string) ruleEntry {
-	atRisk := fmt.Sprintf("%s{risk=%q} >= %d", severityMetric, risk, alertconfig.Severity(least).Rank())
+	atRisk := fmt.Sprintf("%s{risk=%q} >= %d", severityMetric, risk, least.Rank())
 	r := record(name, comment, secondsUntil("kafka_retention_verdict_deadline_timestamp_seconds")+"\n  and "+anyReplica(atRisk, "risk", "cause", "owner"))
 	r.Labels = map[string]string{"risk": risk}
 	return r

@@ -70,7 +70,7 @@ func TestProfileBesideRoleIsWarnedAbout(t *testing.T) {
 func TestIncompleteLoginNamesTheKeyOfTheFile(t *testing.T) {
 	const endpoint = "\nsasl.oauthbearer.token.endpoint.url="
 	for text, want := range map[string]string{
-		plainLogin("u", ""):               "sasl.password",
+		plainLogin("u", ""):          "sasl.password",
 		"security.protocol=SASL_SSL": "sasl.kerberos.principal",
 		oauthEntry + ";":             "sasl.oauthbearer.token.endpoint.url",
 

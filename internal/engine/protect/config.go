@@ -35,7 +35,7 @@ func (d Description) agreed() (out configs, mixed bool, err error) {
 			}
 		}
 	}
-	if len(out) != len(topicconfig.Keys()) {
+	if keys := topicconfig.Keys(); len(out) != len(keys[:]) {
 		return nil, false, errors.New("no replica returned its limits")
 	}
 	return out, mixed, nil

@@ -16,6 +16,7 @@ import (
 	"kafka-retention-exporter/internal/engine/protect/policy"
 	"kafka-retention-exporter/internal/engine/rollback"
 	"kafka-retention-exporter/internal/engine/topicconfig"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 )
 
@@ -109,7 +110,7 @@ func (s *step) read(ctx context.Context) {
 	s.in.Topics, s.in.LogDirs, s.in.LogDirsErr = nil, nil, nil
 	state := s.journal.state
 	s.in.Now, s.in.State = s.now(), state
-	s.in.Readers.Protected = func(group, topic string) bool { return state.protects(s.Policy, group, topic) }
+	s.in.Readers = &verdict.Readers{Settings: s.in.Readers.Settings, Protected: func(group, topic string) bool { return state.protects(s.Policy, group, topic) }}
 	s.in.readers = readersOf(&s.in.Poll, s.Policy)
 	s.in.saved = offsetsToSave(&s.in, s.saved)
 	if topics := s.in.topicsToRead(); len(topics) > 0 {

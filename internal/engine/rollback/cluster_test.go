@@ -34,6 +34,7 @@ type cluster struct {
 	stopped  map[string]model.Offset
 	edit     func(*model.Snapshot)
 	input    rollback.Input // the settings, and the fields about protect
+	readers  verdict.Readers
 
 	predictor *predictor.Predictor
 	tracker   rollback.Tracker
@@ -134,7 +135,7 @@ func (c *cluster) poll() {
 		c.predictor.Learn(answers)
 	}
 	in := c.input
-	in.Poll = rollback.Poll{Snapshot: s, Report: c.predictor.Report(c.now), Predictor: c.predictor, Interval: c.interval}
+	in.Poll = rollback.Poll{Snapshot: s, Report: c.predictor.Report(c.now), Predictor: c.predictor, Readers: &c.readers, Interval: c.interval}
 	var changed bool
 	c.verdicts = c.judge.Evaluate(verdict.Input{Snapshot: s, Report: in.Report})
 	in.Verdicts = c.verdicts

@@ -21,7 +21,7 @@ type Poll struct {
 	Report    *predictor.Report
 	Predictor Predictor
 	Interval  model.Millis
-	Readers   verdict.Readers
+	Readers   *verdict.Readers // not nil
 }
 
 // Under forecasts a topic under other limits, with the answers of Readers applied. The result is empty if the

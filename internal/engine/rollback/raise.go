@@ -86,7 +86,7 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 const maxBehind = 100
 
 // noteBehind outlasts the predictor's memory of expired offsets.
-func (r *record) noteBehind(lower *predictor.Report, readers verdict.Readers, atRisk []string) {
+func (r *record) noteBehind(lower *predictor.Report, readers *verdict.Readers, atRisk []string) {
 	for _, f := range lower.All() {
 		if f.Position.IsKnown() || readers.Of(nil, f.Key.Group, r.Topic).Exempt() {
 			r.Behind = slices.DeleteFunc(r.Behind, func(group string) bool { return group == f.Key.Group })

@@ -8,6 +8,7 @@ import (
 
 	"kafka-retention-exporter/internal/engine/rollback"
 	"kafka-retention-exporter/internal/engine/topicconfig"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/model"
 )
@@ -171,7 +172,7 @@ func TestNoAlertSettingMakesARollbackSafe(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.input.Readers.Settings = settings
+	c.readers.Settings = settings
 	c.run(30 * minute)
 	c.want("", wouldLose)
 }
@@ -367,7 +368,7 @@ func BenchmarkCalmCluster(b *testing.B) {
 	for i := range 1000 {
 		s.Topics[strings.Repeat("t", i%50)+string(rune('A'+i/50))] = s.Topics["orders"]
 	}
-	in := rollback.Input{Poll: rollback.Poll{Snapshot: s, Report: c.predictor.Report(c.now), Predictor: c.predictor, Interval: minute}}
+	in := rollback.Input{Poll: rollback.Poll{Snapshot: s, Report: c.predictor.Report(c.now), Predictor: c.predictor, Readers: &verdict.Readers{}, Interval: minute}}
 	b.ReportAllocs()
 	for b.Loop() {
 		c.tracker.Update(&in)
