@@ -92,7 +92,7 @@ func (t *topic) isDone(g Group) bool {
 	_, wasSaved := savedOffsets(t.in.State.Offsets).of(g.Name, t.name)
 	_, isSaved := t.in.saved.of(g.Name, t.name)
 	hadOffsets := t.in.Memory[t.name].committed[g.Name] || wasSaved && !isSaved
-	return hadOffsets && t.in.canSee(g.Name, t.name)
+	return hadOffsets && t.in.hasNoOffsets(g.Name, t.name)
 }
 
 func hasOffset(f predictor.Forecast) bool { return f.Position.IsKnown() || f.ExpiredUnread.IsKnown() }

@@ -57,9 +57,8 @@ func offsetsToSave(in *Input, earlier savedOffsets) savedOffsets {
 		for group, g := range saved.Groups {
 			// The predictor reports the offsets that it was given unless they were deleted.
 			_, given := earlier.of(group, topic)
-			deleted := given && in.canSee(group, topic)
 			named := in.Policy.For(group, topic) != nil || in.Readers.Protected(group, topic)
-			if !seen[[2]string{group, topic}] && named && !deleted {
+			if !seen[[2]string{group, topic}] && named && !(given && in.hasNoOffsets(group, topic)) {
 				out.set(group, topic, saved.TopicID, g)
 			}
 		}
@@ -67,15 +66,19 @@ func offsetsToSave(in *Input, earlier savedOffsets) savedOffsets {
 	return out
 }
 
-// canSee reports whether the poll would show a group's offsets on a topic as those of a reader.
-func (in *Input) canSee(group, topic string) bool {
-	_, excluded := slices.BinarySearch(in.Snapshot.GroupsUnwatched, group)
-	i, _ := sort.Find(in.Report.Len(), func(i int) int {
+// hasNoOffsets reports whether the poll proves that a group has no offsets on a topic, not even expired ones.
+func (in *Input) hasNoOffsets(group, topic string) bool {
+	compare := func(i int) int {
 		key := in.Report.Key(i)
 		return cmp.Or(strings.Compare(group, key.Group), strings.Compare(topic, key.Topic))
-	})
-	pending := i < in.Report.Len() && in.Report.Key(i).Group == group && in.Report.Key(i).Topic == topic && in.Report.Pair(i).Status != predictor.StatusNeverCommitted
-	return in.Snapshot.Topics[topic].ID != model.TopicID{} && in.current() && !excluded && !pending && !unread(&in.Poll, group)
+	}
+	for i, _ := sort.Find(in.Report.Len(), compare); i < in.Report.Len() && compare(i) == 0; i++ {
+		if in.Report.Pair(i).Reason != model.Known(predictor.NoCommit) {
+			return false
+		}
+	}
+	_, excluded := slices.BinarySearch(in.Snapshot.GroupsUnwatched, group)
+	return in.Snapshot.Topics[topic].ID != model.TopicID{} && in.current() && !excluded && !unread(&in.Poll, group)
 }
 
 // toSave takes what is saved of a reader, or the zero value.
