@@ -23,9 +23,11 @@ func offsetsExpire(s *stage) {
 func offsetsExpireBeforeRestart(s *stage) {
 	controller, billing := expireDuringExtension(s)
 	controller.kill()
-	s.startController(nil)
-	s.awaitAlert(billing.l.failingPage("offsets_expired", billing.resetFlags()))
+	restarted := s.startController(nil)
+	restarted.awaitPolls(3)
+	s.wantText("the critical verdicts", restarted.get("/api/v1/forecasts?severity=critical"), `"risk":"offsets_expired"`, billing.resetFlags())
 	s.sleepUntil(120)
+	s.wantFiring(pageBy, 115, billing.l.lossPage())
 	resetAsPaged(billing)
 }
 
