@@ -110,11 +110,7 @@ func (s *State) moveOffsets() {
 			if _, saved := s.Offsets[topic].Groups[g.Name]; saved || len(g.Offsets) == 0 || !r.extended() {
 				continue
 			}
-			moved := SavedGroup{At: r.At, Offsets: map[int32]Commit{}}
-			for partition, offset := range g.Offsets {
-				moved.Offsets[partition] = Commit{Offset: offset}
-			}
-			groups := map[string]SavedGroup{g.Name: moved}
+			groups := map[string]SavedGroup{g.Name: {At: r.At, Offsets: commitsOf(g.Offsets)}}
 			maps.Copy(groups, s.Offsets[topic].Groups)
 			s.Offsets[topic] = SavedOffsets{Version: FormatVersion, TopicID: r.TopicID, Groups: groups}
 		}
