@@ -28,10 +28,12 @@ route:
         # That a rollback has become safe does not wait for the next day.
         - matchers: [alertname = "KafkaRetentionRaised"]
           group_interval: 1h
-    # One page for each consumer group, whatever its topics and alert names.
+    # One page for each consumer group, whatever its topics and alert names. The rules have done the waiting, so a
+    # change, such as a loss or the end of a page, is sent at once.
     - matchers: [alertname =~ "KafkaRetention.+", severity = "critical"]
       receiver: pager
       group_by: [kafka_cluster, namespace, env, region, consumergroup]
+      group_interval: 30s
       repeat_interval: 1h
       routes:
         - matchers: [consumergroup =~ "billing-.*"]

@@ -309,6 +309,32 @@ func TestMessagesFitAChatAtAnySize(t *testing.T) {
 	}
 }
 
+func TestTheMostUrgentGroupsGetTheText(t *testing.T) {
+	var all []map[string]any
+	add := func(name, group, timeLeft string) {
+		alert := verdictAlert(name, "warning", group, "orders", strings.Repeat("Why. ", 60)+group)
+		annotations := alert["annotations"].(map[string]string)
+		annotations["description"], alert["status"] = strings.Replace(annotations["description"], " Time left: 2h.", timeLeft, 1), "firing"
+		all = append(all, alert)
+	}
+	add("HalfUsed", "a-lagging", " Time left: 5h 0m 0s.")
+	add("NotConsumed", "b-abandoned", " Time left: 2h 0m 0s.")
+	add("ForecastMissing", "c-unknown", "")
+	add("LossPredicted", "d-tomorrow", " Time left: 1d 2h 0m 0s.")
+	add("LossPredicted", "e-tonight", " Time left: 22h 10m 3s.")
+	add("LossPredicted", "f-slow", " Time left: 14h 1m 0s.")
+	add("LossPredicted", "g-soon", " Time left: 5h 0m 0s.")
+	add("LossPredicted", "h-now", " Time left: 45.7s.")
+	body, err := json.Marshal(map[string]any{"status": "firing", "alerts": all})
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := regexp.MustCompile(`(?s)^Group h-now .*Group g-soon .*Group f-slow .*Also: e-tonight, d-tomorrow, c-unknown, b-abandoned, a-lagging\.`)
+	if text := decodeNotification(t, string(body)).Text; !want.MatchString(text) {
+		t.Errorf("the order is wrong:\n%s", text)
+	}
+}
+
 // decodeNotification renders a webhook or Slack request as a person would read it.
 func decodeNotification(t *testing.T, body string) (m monitoring.Message) {
 	t.Helper()

@@ -24,40 +24,37 @@ func compactForms() map[string]alerts.Options {
 	return map[string]alerts.Options{"default": compact(alerts.Default()), "portable": portable(compact(alerts.Default()))}
 }
 
-func TestCompactRulesStayWithinTheirLimits(t *testing.T) {
+func TestCompactRulesAreReadable(t *testing.T) {
+	anchor := regexp.MustCompile(`: [&*]\w`)
 	for form, o := range compactForms() {
-		largest := 0
-		for _, o.Scale = range []float64{1, 97.0 / 7, 1.0 / 7, 1.0 / 13, 1.0 / 67, 1.0 / 97, 1.0 / 997} { // long durations
-			for _, render := range []func(alerts.Options) ([]byte, error){alerts.Render, alerts.RenderKubernetes} {
-				text, err := render(o)
-				if err != nil || len(text) > 12<<10 {
-					t.Errorf("%s at scale %v: %d bytes, %v", form, o.Scale, len(text), err)
+		for _, render := range []func(alerts.Options) ([]byte, error){alerts.Render, alerts.RenderKubernetes} {
+			text, err := render(o)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for line := range strings.SplitSeq(string(text), "\n") {
+				if len(line) > 120 || anchor.MatchString(line) {
+					t.Errorf("%s: this line is too long or has an anchor: %s", form, line)
 				}
-				largest = max(largest, len(text))
+			}
+			if n := strings.Count(string(text), "pod_template_hash"); n != 1 {
+				t.Errorf("%s: the replica labels are listed %d times", form, n)
 			}
 		}
-		t.Logf("%s: at most %d bytes", form, largest)
-		rules := rendered(t, o)
-		if len(rules) != 17 {
-			t.Errorf("%s: %d rules", form, len(rules))
-		}
-		for _, r := range rules {
+		for _, r := range alertRules(t, o) {
 			a := r.Annotations
-			if r.Alert == "" || strings.Count(r.Expr, "\n") > 10 || o.Portable && r.KeepFiringFor != "" || regexp.MustCompile(`\bquery\b`).MatchString(a["description"]) ||
-				a["summary"] == "" || a["description"] == "" || !strings.HasSuffix(runbookOf(r), "/"+r.Alert+".md") {
+			if o.Portable && r.KeepFiringFor != "" || !o.Portable && strings.Count(r.Expr, "\n") > 2 || regexp.MustCompile(`\bquery\b`).MatchString(a["description"]) ||
+				a["summary"] == "" || a["description"] == "" || !strings.HasSuffix(a["runbook_url"], "/"+r.Alert+".md") {
 				t.Errorf("%s: %+v", form, r)
 			}
 		}
 	}
 }
 
-// runbookOf returns a rule's runbook_url for the verdict alert that its expression selects.
-func runbookOf(r rule) string {
-	url := r.Annotations["runbook_url"]
-	if relayed := regexp.MustCompile(`\{alert="(\w+)"`).FindStringSubmatch(r.Expr); relayed != nil {
-		return strings.Replace(url, "{{$labels.alert}}", relayed[1], 1)
-	}
-	return url
+// alertRules leaves out the recording rules.
+func alertRules(t *testing.T, o alerts.Options) []rule {
+	t.Helper()
+	return slices.DeleteFunc(rendered(t, o), func(r rule) bool { return r.Alert == "" })
 }
 
 func TestCompactResourceHoldsTheSameRules(t *testing.T) {
@@ -80,9 +77,9 @@ func TestCompactRulesWaitAsLongAsTheOthers(t *testing.T) {
 		o := alerts.Default()
 		o.Scale = scale
 		others := rendered(t, o)
-		for _, r := range rendered(t, compact(o)) {
-			i := slices.IndexFunc(others, func(other rule) bool { return other.Alert == r.Alert }) // critical comes first
-			if i < 0 && r.Alert != "KafkaRetentionExporterTooOld" || i >= 0 && others[i].For != r.For {
+		for _, r := range alertRules(t, compact(o)) {
+			same := slices.ContainsFunc(others, func(other rule) bool { return other.Alert == r.Alert && other.For == r.For })
+			if !same && r.Alert != "KafkaRetentionExporterTooOld" {
 				t.Errorf("%s waits %q at scale %v", r.Alert, r.For, scale)
 			}
 		}
@@ -126,14 +123,14 @@ func TestPromtoolRunsCompactRuleTests(t *testing.T) {
 	}
 }
 
-// The alerts about the exporter have shorter expressions in the compact rules, and must pass the same tests.
+// The alerts about the exporter have other expressions in the compact rules, and must pass the same tests.
 func TestCompactRulesWatchTheExporterAsTheOthersDo(t *testing.T) {
 	promtool, dir := requireTool(t, "promtool", "prometheus"), t.TempDir()
 	t.Parallel()
 	rules := renderedFile(t, compact(alerts.Default()))
 	rules.Groups[0].Rules = slices.DeleteFunc(rules.Groups[0].Rules, func(r *rule) bool {
 		r.Annotations = nil
-		return r.Labels == nil || r.Alert == "KafkaRetentionExporterTooOld" // the tests have no verdicts
+		return r.Alert == "KafkaRetentionExporterTooOld" // the tests have no verdicts
 	})
 	write(t, dir, "compact.yml", marshal(t, rules))
 	for _, name := range []string{"exporter.yml", "sidecars.yml", "nothing_watched.yml", "state_file.yml"} {

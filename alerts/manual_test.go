@@ -19,7 +19,7 @@ func TestManualTables(t *testing.T) {
 	have := string(read(t, manual))
 	compact := alerts.Default()
 	compact.Compact = true
-	want, err := docs.Replace(have, "alerts", alertTable(rendered(t, compact)))
+	want, err := docs.Replace(have, "alerts", alertTable(alertRules(t, compact)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -39,9 +39,9 @@ func alertTable(rules []rule) string {
 	var rows [][]string
 	for _, r := range rules {
 		name := "[" + r.Alert + "](../alerts/runbooks/" + r.Alert + ".md)"
-		severity := cmp.Or(r.Labels["severity"], "critical, warning")
-		if strings.Contains(r.Expr, "kafka_retention_verdict_alert") {
-			severity = "the verdict's"
+		severity := cmp.Or(r.Labels["severity"], "the verdict's")
+		if strings.Contains(r.Expr, `severity!="critical"`) {
+			severity = "warning, info"
 		}
 		rows = append(rows, []string{name, severity, cmp.Or(r.For, "0s"), r.Annotations["summary"]})
 	}

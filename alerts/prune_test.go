@@ -34,7 +34,7 @@ func runPruned(t *testing.T, promtool, path string) {
 	run(t, promtool, args...)
 }
 
-var identifier = regexp.MustCompile(`[\w:]*kafka_retention_[\w:]+|KafkaRetention\w+|absent\(|exp_annotations`)
+var identifier = regexp.MustCompile(`[\w:]*kafka_retention[_:][\w:]+|KafkaRetention\w+|absent\(|exp_annotations`)
 
 // prunedFor drops rules that read no series of the test case, directly or through a record. If the
 // case checks no annotations, it also drops those and the records behind them.

@@ -80,7 +80,7 @@ func protectDown() rule {
 	return rule{
 		alert: "KafkaRetentionProtectDown", severity: alertconfig.Critical,
 		expr: func(t exprContext) string {
-			return t.LastExtended() + unless(protectReports, "on (job, kafka_cluster) "+allRestored())
+			return lastExtended(t.Scale) + unless(protectReports, "on (job, kafka_cluster) "+allRestored())
 		},
 		wait: 5 * time.Minute, keepFiring: 5 * time.Minute, waitSpansScrapes: true,
 		summary: "A topic is extended and protect is down.",
@@ -97,4 +97,12 @@ func allRestored() string {
 			"max by (job, kafka_cluster, topic) (kafka_retention_topic_retention_" + unit + ")"
 	}
 	return "min by (job, kafka_cluster) " + block(anyOf(restored("seconds"), restored("bytes"))) + " == 1"
+}
+
+// lastExtended matches for a day after the last report of any instance of protect, if that counted an extension.
+// The last count of each instance would not do: one that is replaced during an extension ends above 0.
+func lastExtended(s promql.Scale) string {
+	step := promql.Duration(max(time.Second, s.Scaled(time.Minute).Truncate(time.Second)))
+	counts := promql.Merged("max", "last_over_time(kafka_retention_protect_extensions["+step+"])")
+	return "last_over_time(" + counts + "[" + promql.Duration(s.Window(24*time.Hour)) + ":" + step + "]) > 0"
 }

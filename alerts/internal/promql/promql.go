@@ -18,11 +18,3 @@ const Replica = "instance, pod, node, pod_template_hash, controller_revision_has
 func Merged(operator, expr string, labels ...string) string {
 	return operator + " without (" + strings.Join(append([]string{Replica}, labels...), ", ") + ") (" + expr + ")"
 }
-
-// LastExtended matches for a day after the last report of any instance of protect, if that counted an extension.
-// The last count of each instance would not do: one that is replaced during an extension ends above 0.
-func (s Scale) LastExtended() string {
-	step := Duration(max(time.Second, s.Scaled(time.Minute).Truncate(time.Second)))
-	counts := Merged("max", "last_over_time(kafka_retention_protect_extensions["+step+"])")
-	return "last_over_time(" + counts + "[" + Duration(s.Window(24*time.Hour)) + ":" + step + "]) > 0"
-}

@@ -36,7 +36,7 @@ tests:
               summary: A consumer group is predicted to lose records.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
               description: |-
-                Group page on topic t. Time left: 2h.
+                Group page on topic t. Time left: 2h 0m 5s.
                 Why.
                 http://localhost:10059/group?name=page
       - eval_time: 4m
@@ -78,7 +78,7 @@ tests:
               summary: A leader change would lose unread records.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionFailoverExposed.md
               description: |-
-                Group exposed on topic t. Time left: 45s.
+                Group exposed on topic t. Time left: 45.7s.
                 Why.
                 http://localhost:10059/group?name=exposed
       - eval_time: 10m
@@ -89,7 +89,7 @@ tests:
               summary: A consumer group is predicted to lose records.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
               description: |-
-                Group page on topic t. Time left: 1h 52m.
+                Group page on topic t. Time left: 1h 52m 5s.
                 Why.
                 http://localhost:10059/group?name=page
           - exp_labels: {alert: LossPredicted, severity: warning, consumergroup: warn, topic: t}
@@ -97,7 +97,7 @@ tests:
               summary: A consumer group is predicted to lose records.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
               description: |-
-                Group warn on topic t. Time left: 1d 10h.
+                Group warn on topic t. Time left: 1d 10h 7m 36s.
                 Why.
                 http://localhost:10059/group?name=warn
       - eval_time: 14m
@@ -142,7 +142,7 @@ tests:
               summary: A consumer group is predicted to lose records.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
               description: |-
-                Group g on topic t. Time left: 2h 37m.
+                Group g on topic t. Time left: 2h 37m 0s.
                 Three.
                 http://localhost:10059/group?name=g
       - eval_time: 3m
@@ -153,7 +153,7 @@ tests:
               summary: A consumer group has lost records.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionRecordsLost.md
               description: |-
-                Group g on topic t. Time left: 5m.
+                Group g on topic t. Time left: 5m 0s.
                 Two.
                 http://localhost:10059/group?name=g
 
@@ -180,7 +180,7 @@ tests:
               summary: A consumer group is predicted to lose records.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
               description: |-
-                Group g on topic t. Time left: 1h.
+                Group g on topic t. Time left: 1h 0m 0s.
                 C.
                 http://localhost:10059/group?name=g
           - exp_labels: {alert: LossPredicted, severity: warning, consumergroup: g, topic: t, env: test}
@@ -188,7 +188,7 @@ tests:
               summary: A consumer group is predicted to lose records.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
               description: |-
-                Group g on topic t. Time left: 1h.
+                Group g on topic t. Time left: 1h 0m 0s.
                 D.
                 http://localhost:10059/group?name=g
 
@@ -224,13 +224,14 @@ tests:
     promql_expr_test:
       - {eval_time: 40m, expr: 'sum(count_over_time(group(ALERTS{alertstate="firing", consumergroup="lost"})[41m:1m]))', exp_samples: [{labels: '{}', value: 41}]}
       - {eval_time: 40m, expr: 'sum(count_over_time(group(ALERTS{alertstate="firing", consumergroup="page"})[41m:1m]))', exp_samples: [{labels: '{}', value: 39}]}
-      - {eval_time: 40m, expr: 'sum(count_over_time(group(ALERTS{alertstate="firing", consumergroup="warn"})[41m:1m]))', exp_samples: [{labels: '{}', value: 29}]}
+      - {eval_time: 40m, expr: 'sum(count_over_time(group(ALERTS{alertstate="firing", consumergroup="warn"})[41m:1m]))', exp_samples: [{labels: '{}', value: 31}]}
       - {eval_time: 40m, expr: 'sum(count_over_time(group(ALERTS{alertstate="firing", consumergroup="used"})[41m:1m]))', exp_samples: [{labels: '{}', value: 36}]}
 
   - name: a verdict that ends before its wait notifies nobody, even if the exporter then stops
     interval: 1m
     input_series:
       - {series: 'kafka_retention_up{instance="a"}', values: 1+0x3 stale}
+      - {series: 'kafka_retention_up{instance="b"}', values: 1+0x30}
       - {series: 'kafka_retention_verdict_alert{instance="a", alert="LossPredicted", consumergroup="page", topic="t", severity="critical", message="Why."}', values: 9000 9000 stale}
       - {series: 'kafka_retention_verdict_alert{instance="b", alert="LossPredicted", consumergroup="warn", topic="t", severity="warning", message="Why."}', values: 9000+0x8 stale}
       - {series: 'kafka_retention_verdict_alert{instance="b", alert="ForecastMissing", consumergroup="g", topic="t", severity="warning", message="Why."}', values: 9000+0x8 stale}
@@ -248,3 +249,35 @@ tests:
       - {series: 'kafka_retention_verdict_alert{instance="b", kafka_cluster="west", alert="LossPredicted", consumergroup="warn", topic="t", severity="warning", message="Why."}', values: _x10 9000+0x2 stale}
     promql_expr_test:
       - {eval_time: 20m, expr: 'count by (kafka_cluster) (count_over_time(ALERTS{alertstate="firing", consumergroup!=""}[20m]))', exp_samples: [{labels: '{kafka_cluster="east"}', value: 2}]}
+
+  - name: a page and its warnings end together, five minutes after their verdict
+    interval: 1m
+    input_series:
+      - {series: 'kafka_retention_up{instance="a"}', values: 1+0x30}
+      - {series: 'kafka_retention_verdict_alert{instance="a", alert="LossPredicted", consumergroup="g", topic="t", severity="critical", message="Why."}', values: 9000+0x9 stale}
+      - {series: 'kafka_retention_verdict_alert{instance="a", alert="HalfUsed", consumergroup="g", topic="t", severity="warning", message="Why."}', values: 9000+0x9 stale}
+    promql_expr_test:
+      - {eval_time: 14m, expr: 'count(ALERTS{alertstate="firing", consumergroup="g"})', exp_samples: [{labels: '{}', value: 2}]}
+      - {eval_time: 15m, expr: 'ALERTS{consumergroup="g"}', exp_samples: []}
+
+  - name: when the exporter goes down, its pages outlast the start of ExporterDown
+    interval: 1m
+    input_series:
+      - {series: 'kafka_retention_up{instance="a"}', values: 1+0x9 stale}
+      - {series: 'kafka_retention_verdict_alert{instance="a", alert="LossPredicted", consumergroup="g", topic="t", severity="critical", message="Why."}', values: 9000+0x9 stale}
+    promql_expr_test:
+      - {eval_time: 15m, expr: 'count(ALERTS{alertstate="firing", alertname="KafkaRetentionExporterDown"})', exp_samples: [{labels: '{}', value: 1}]}
+      - {eval_time: 16m, expr: 'count(ALERTS{alertstate="firing", consumergroup="g"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: every alert fires if the exporter is scraped every four minutes
+    interval: 4m
+    input_series:
+      - {series: 'kafka_retention_up{instance="a"}', values: 1+0x5}
+      - {series: 'kafka_retention_verdict_alert{instance="a", alert="LossPredicted", consumergroup="page", topic="t", severity="critical", message="Why."}', values: 9000+0x5}
+      - {series: 'kafka_retention_verdict_alert{instance="a", alert="LossPredicted", consumergroup="g", topic="t", severity="warning", message="Why."}', values: 9000+0x5}
+      - {series: 'kafka_retention_verdict_alert{instance="a", alert="HalfUsed", consumergroup="g", topic="t", severity="warning", message="Why."}', values: 9000+0x5}
+      - {series: 'kafka_retention_verdict_alert{instance="a", alert="NotConsumed", consumergroup="g", topic="t", severity="warning", message="Why."}', values: 9000+0x5}
+      - {series: 'kafka_retention_verdict_alert{instance="a", alert="FailoverExposed", consumergroup="g", topic="t", severity="warning", message="Why."}', values: 9000+0x5}
+      - {series: 'kafka_retention_verdict_alert{instance="a", alert="ForecastMissing", consumergroup="g", topic="t", severity="warning", message="Why."}', values: 9000+0x5}
+    promql_expr_test:
+      - {eval_time: 15m, expr: 'count(ALERTS{alertstate="firing", consumergroup!=""})', exp_samples: [{labels: '{}', value: 6}]}

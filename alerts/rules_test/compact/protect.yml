@@ -45,4 +45,4 @@ tests:
               summary: A topic is extended and protect is down.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionProtectDown.md
               description: |-
-                Start it or run protect release.
+                Nothing raises or restores its retention. Start protect, or run protect release.

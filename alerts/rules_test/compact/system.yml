@@ -63,12 +63,11 @@ tests:
         alertname: KafkaRetentionDiskFilling
         exp_alerts:
           - exp_labels: {severity: critical, broker: "1", dir: /d}
-            exp_annotations: &disk
+            exp_annotations:
               summary: A broker's volume will fill up.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionDiskFilling.md
               description: |-
-                Broker 1, directory /d. Time left: 2h.
-          - {exp_labels: {severity: warning, broker: "1", dir: /d}, exp_annotations: *disk}
+                Broker 1, directory /d. Time left: 2h 0m 0s.
 
   - name: a removed broker's alert ends although another cluster has that broker and directory
     interval: 5m

@@ -36,8 +36,10 @@ tests:
     interval: 1m
     input_series:
       - {series: 'kafka_retention_protect_topics{instance="a", kafka_cluster="once"}', values: 1+0x30}
+      - {series: 'kafka_retention_up{instance="a", kafka_cluster="once"}', values: 1+0x30}
       - {series: 'kafka_retention_verdict_alert{alert="ProtectFailing", instance="a", kafka_cluster="once", topic="t", severity="critical", reason="refused", message="Why."}', values: 1e99 1e99 stale _ 1e99 stale}
       - {series: 'kafka_retention_protect_topics{instance="b", kafka_cluster="lasts"}', values: 1 stale 1+0x28}
+      - {series: 'kafka_retention_up{instance="b", kafka_cluster="lasts"}', values: 1 stale 1+0x28}
       - {series: 'kafka_retention_verdict_alert{alert="ProtectFailing", instance="b", kafka_cluster="lasts", topic="t", severity="critical", reason="refused", message="Why."}', values: 1e99 stale 1e99+0x3 stale}
     promql_expr_test:
       - eval_time: 2m
@@ -124,3 +126,27 @@ tests:
       - {series: 'kafka_retention_protect_topics{kafka_cluster="c", instance="a", pod="a"}', values: 1+0x8 1+0x0 stale}
     promql_expr_test:
       - {eval_time: 15m, expr: 'count_over_time(ALERTS{alertname="KafkaRetentionProtectDown", alertstate="firing"}[16m])', exp_samples: []}
+
+  - name: ProtectDown ends when a plain exporter shows the original retention on every topic
+    interval: 1m
+    input_series:
+      - {series: 'kafka_retention_protect_extensions{kafka_cluster="all", instance="a"}', values: 2+0x4 stale}
+      - {series: 'kafka_retention_protect_original_retention_seconds{kafka_cluster="all", instance="a", topic="t"}', values: 86400+0x4 stale}
+      - {series: 'kafka_retention_topic_retention_seconds{kafka_cluster="all", instance="plain", topic="t"}', values: 129600+0x11 86400+0x8}
+      - {series: 'kafka_retention_protect_original_retention_bytes{kafka_cluster="all", instance="a", topic="u"}', values: 1000+0x4 stale}
+      - {series: 'kafka_retention_topic_retention_bytes{kafka_cluster="all", instance="plain", topic="u"}', values: 1499+0x11 1000+0x8}
+      - {series: 'kafka_retention_protect_extensions{kafka_cluster="one", instance="a"}', values: 2+0x4 stale}
+      - {series: 'kafka_retention_protect_original_retention_seconds{kafka_cluster="one", instance="a", topic="t"}', values: 86400+0x4 stale}
+      - {series: 'kafka_retention_topic_retention_seconds{kafka_cluster="one", instance="plain", topic="t"}', values: 129600+0x11 86400+0x8}
+      - {series: 'kafka_retention_protect_original_retention_bytes{kafka_cluster="one", instance="a", topic="u"}', values: 1000+0x4 stale}
+      - {series: 'kafka_retention_topic_retention_bytes{kafka_cluster="one", instance="plain", topic="u"}', values: 1499+0x20}
+    promql_expr_test:
+      - eval_time: 11m
+        expr: count by (kafka_cluster) (ALERTS{alertname="KafkaRetentionProtectDown", alertstate="firing"})
+        exp_samples:
+          - {labels: '{kafka_cluster="all"}', value: 1}
+          - {labels: '{kafka_cluster="one"}', value: 1}
+      - eval_time: 20m
+        expr: count by (kafka_cluster) (ALERTS{alertname="KafkaRetentionProtectDown", alertstate="firing"})
+        exp_samples:
+          - {labels: '{kafka_cluster="one"}', value: 1}

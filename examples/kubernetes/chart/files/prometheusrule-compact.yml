@@ -6,102 +6,386 @@ metadata:
   labels:
     app.kubernetes.io/name: kafka-retention-exporter
 spec:
- groups:
- -
-  name: kafka-retention
-  rules:
-  - alert: KafkaRetentionRecordsLost
-    expr: label_join(label_join(bottomk without(message)(1,clamp_min(min without(instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)(kafka_retention_verdict_alert{alert="RecordsLost"})-time(),0)),"__name__","","message"),"message","")
-    keep_firing_for: 10m
-    annotations:
-      summary: A consumer group has lost records.
-      runbook_url: &r "http://localhost:10059/runbooks/KafkaRetention{{$labels.alert}}.md"
-      description: &g |-
-        Group {{reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup}}{{with $labels.topic}} on topic {{.}}{{end}}{{with $labels.kafka_cluster}} (cluster {{.}}){{end}}.{{if lt $value 1e9}} Time left: {{humanizeDuration $value|reReplaceAll ` 0.*|( \w+).*|\.\d+` "$1"}}.{{end}}
-        {{$labels.__name__}}
-        http://localhost:10059/group?name={{urlquery $labels.consumergroup}}
-  - alert: KafkaRetentionLossPredicted
-    expr: label_join(label_join(bottomk without(message)(1,clamp_min(min without(instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)(kafka_retention_verdict_alert{alert="LossPredicted",severity="critical"}or last_over_time(kafka_retention_verdict_alert{alert="LossPredicted",severity="critical"}[2m])unless on(instance)kafka_retention_up==1 or ignoring(severity,message,instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)kafka_retention_verdict_alert{alert="LossPredicted"}and on(job,kafka_cluster,consumergroup,topic)kafka_retention_verdict_alert{alert="LossPredicted"}offset 8m)-time(),0)),"__name__","","message"),"message","")
-    for: 2m
-    keep_firing_for: 10m
-    annotations: {summary: A consumer group is predicted to lose records., runbook_url: *r, description: *g}
-  - alert: KafkaRetentionHalfUsed
-    expr: label_join(label_join(bottomk without(message)(1,clamp_min(min without(instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)(last_over_time(kafka_retention_verdict_alert{alert="HalfUsed"}[2m]))-time(),0)),"__name__","","message"),"message","")
-    for: 5m
-    keep_firing_for: 8m
-    annotations: {summary: Lag has used much of the retention., runbook_url: *r, description: *g}
-  - alert: KafkaRetentionNotConsumed
-    expr: label_join(label_join(bottomk without(message)(1,clamp_min(min without(instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)(last_over_time(kafka_retention_verdict_alert{alert="NotConsumed"}[2m]))-time(),0)),"__name__","","message"),"message","")
-    for: 10m
-    keep_firing_for: 8m
-    annotations: {summary: A group is not reading its records., runbook_url: *r, description: *g}
-  - alert: KafkaRetentionFailoverExposed
-    expr: label_join(label_join(bottomk without(message)(1,clamp_min(min without(instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)(last_over_time(kafka_retention_verdict_alert{alert="FailoverExposed"}[2m]))-time(),0)),"__name__","","message"),"message","")
-    for: 10m
-    keep_firing_for: 8m
-    annotations: {summary: A leader change would lose unread records., runbook_url: *r, description: *g}
-  - alert: KafkaRetentionForecastMissing
-    expr: label_join(label_join(bottomk without(message)(1,clamp_min(min without(instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)(last_over_time(kafka_retention_verdict_alert{alert="ForecastMissing"}[2m]))-time(),0)),"__name__","","message"),"message","")
-    for: 15m
-    keep_firing_for: 8m
-    annotations: {summary: A group has no forecast., runbook_url: *r, description: *g}
-  - alert: KafkaRetentionProtectFailing
-    expr: label_join(label_join(bottomk without(message)(1,min without(instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)(kafka_retention_verdict_alert{alert="ProtectFailing"}or last_over_time(kafka_retention_verdict_alert{alert="ProtectFailing"}[2m])unless on(job,kafka_cluster)kafka_retention_protect_topics)),"__name__","","message"),"message","")
-    for: 2m
-    keep_firing_for: 10m
-    annotations: {summary: Loss protection is failing., runbook_url: *r, description: &t '{{with $labels.topic}}Topic {{.}}{{with $labels.consumergroup}}, group {{printf "%q" .}}{{end}}. {{end}}{{$labels.__name__}}'}
-  - alert: KafkaRetentionRaised
-    expr: label_join(label_join(bottomk without(message)(1,min without(instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)(last_over_time(kafka_retention_verdict_alert{alert="Raised"}[5m]))),"__name__","","message"),"message","")
-    annotations: {summary: A topic's retention was raised., runbook_url: *r, description: *t}
-  - alert: KafkaRetentionProtectDown
-    expr: last_over_time(max without(instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)(last_over_time(kafka_retention_protect_extensions[1m]))[24h:1m])>0 unless on(job,kafka_cluster)kafka_retention_protect_topics
-    for: 5m
-    keep_firing_for: 5m
-    labels: &c {severity: critical}
-    annotations: {summary: A topic is extended and protect is down., runbook_url: http://localhost:10059/runbooks/KafkaRetentionProtectDown.md, description: Start it or run protect release.}
-  - alert: KafkaRetentionExporterDown
-    expr: max without(instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)(kafka_retention_up+1 or 0*last_over_time(kafka_retention_up[1d])or(kafka_retention_sidecar_up+1 or 0*last_over_time(kafka_retention_sidecar_up[1d]))and on(job,kafka_cluster,broker)kafka_retention_broker_up==1 unless on(job,kafka_cluster)(kafka_retention_up==1 unless ignoring(broker)kafka_retention_sidecar_up))==0 or absent(last_over_time(kafka_retention_up[1d]))
-    for: 5m
-    keep_firing_for: 5m
-    labels: *c
-    annotations: {summary: The Kafka retention exporter is down., runbook_url: http://localhost:10059/runbooks/KafkaRetentionExporterDown.md, description: Losses go unreported. Restart it or fix the scrape.}
-  - alert: KafkaRetentionPollStale
-    expr: max without(instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)(kafka_retention_up==1 or kafka_retention_last_poll_timestamp_seconds>=time()-300 or kafka_retention_up or kafka_retention_sidecar_up and on(job,kafka_cluster,broker)kafka_retention_broker_up==1 unless on(job,kafka_cluster)(kafka_retention_up==1 unless ignoring(broker)kafka_retention_sidecar_up))==0
-    for: 5m
-    keep_firing_for: 5m
-    labels: *c
-    annotations: {summary: The exporter cannot reach Kafka., runbook_url: http://localhost:10059/runbooks/KafkaRetentionPollStale.md, description: Losses go unreported. Its log has the cause.}
-  - alert: KafkaRetentionExporterTooOld
-    expr: max without(instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)(kafka_retention_up unless ignoring(severity)kafka_retention_verdict_threshold_seconds)
-    for: 10m
-    keep_firing_for: 5m
-    labels: *c
-    annotations: {summary: An exporter is too old for these rules., runbook_url: http://localhost:10059/runbooks/KafkaRetentionExporterTooOld.md, description: Losses go unreported. Upgrade it.}
-  - alert: KafkaRetentionNothingWatched
-    expr: max without(kind,consumergroup,topic,partition,instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)(kafka_retention_groups{kind="watched"}or kafka_retention_group_lost_records_total+1)==0
-    for: 15m
-    keep_firing_for: 15m
-    labels: &w {severity: warning}
-    annotations: {summary: The exporter monitors no groups., runbook_url: http://localhost:10059/runbooks/KafkaRetentionNothingWatched.md, description: Check its ACLs and group filters.}
-  - alert: KafkaRetentionStateFileNotWritten
-    expr: max without(instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)(kafka_retention_state_file_write_failing)==1
-    for: 15m
-    keep_firing_for: 5m
-    labels: *w
-    annotations: {summary: The exporter cannot write its state file., runbook_url: http://localhost:10059/runbooks/KafkaRetentionStateFileNotWritten.md, description: See its log before any restart.}
-  - alert: KafkaRetentionClustersMixed
-    expr: count by(job,kafka_cluster)(count by(job,kafka_cluster,cluster_id)(kafka_retention_cluster_info))>1
-    for: 10m
-    keep_firing_for: 10m
-    labels: *w
-    annotations: {summary: Several Kafka clusters have the same labels., runbook_url: http://localhost:10059/runbooks/KafkaRetentionClustersMixed.md, description: Give each its own kafka_cluster label.}
-  - alert: KafkaRetentionAuditViolated
-    expr: max without(instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)(increase(kafka_retention_audit_floor_violations_total{cause="unexplained"}[1h]))>0
-    keep_firing_for: 1h
-    labels: *w
-    annotations: {summary: Records were deleted before their floor., runbook_url: http://localhost:10059/runbooks/KafkaRetentionAuditViolated.md, description: Do not rely on floors.}
-  - alert: KafkaRetentionDiskFilling
-    expr: clamp_min(min without(alertname,alertstate,alertgroup,instance,pod,node,pod_template_hash,controller_revision_hash,pod_template_generation,statefulset_kubernetes_io_pod_name,apps_kubernetes_io_pod_index,app_kubernetes_io_version,helm_sh_chart)(kafka_retention_volume_full_timestamp_seconds-time()<ignoring(broker,dir,severity)group_left(severity)kafka_retention_verdict_threshold_seconds{severity="critical"}or max_over_time(kafka_retention_volume_full_timestamp_seconds[5m])-time()<ignoring(broker,dir,severity)group_left(severity)kafka_retention_verdict_threshold_seconds{severity="warning"}or Inf*ALERTS{alertname="KafkaRetentionDiskFilling"}and on(job,kafka_cluster,broker,dir)last_over_time(kafka_retention_volume_full_timestamp_seconds[24h])unless on(job,kafka_cluster,broker,dir)kafka_retention_volume_full_timestamp_seconds),0)
-    for: 5m
-    keep_firing_for: 15m
-    annotations: {summary: A broker's volume will fill up., runbook_url: http://localhost:10059/runbooks/KafkaRetentionDiskFilling.md, description: 'Broker {{$labels.broker}}, directory {{$labels.dir}}.{{if lt $value 1e9}} Time left: {{humanizeDuration $value|reReplaceAll ` 0.*|( \w+).*|\.\d+` "$1"}}.{{end}}'}
+  groups:
+    - name: kafka-retention
+      rules:
+        # The exporter judges consumer groups itself, and reports their alerts as kafka_retention_verdict_alert.
+        # The first rules find the alerts that it cannot raise, and record them for each exporter in the same way.
+        # An exporter that records 0 covers for the others of its cluster.
+
+        # A broker depends on its sidecar if it is up and no exporter covers the whole cluster.
+        - record: kafka_retention:sidecar_needed
+          expr: |
+            kafka_retention_broker_up == 1
+            unless on (job, kafka_cluster) (kafka_retention_up == 1 unless ignoring (broker) kafka_retention_sidecar_up)
+
+        # An exporter is down if it reported in the last day and does not now.
+        - record: kafka_retention:exporter_alert
+          expr: |
+            0 * kafka_retention_up or present_over_time(kafka_retention_up[1d])
+            or (0 * kafka_retention_sidecar_up or present_over_time(kafka_retention_sidecar_up[1d]))
+              and on (job, kafka_cluster, broker) kafka_retention:sidecar_needed
+          labels:
+            alertname: KafkaRetentionExporterDown
+
+        - record: kafka_retention:exporter_alert
+          expr: |
+            0 * (time() - kafka_retention_last_poll_timestamp_seconds <= 300) or kafka_retention_up == bool 0
+            or kafka_retention_sidecar_up == bool 0 and on (job, kafka_cluster, broker) kafka_retention:sidecar_needed
+          labels:
+            alertname: KafkaRetentionPollStale
+
+        - record: kafka_retention:exporter_alert
+          expr: kafka_retention_up unless ignoring (severity) kafka_retention_verdict_threshold_seconds
+          labels:
+            alertname: KafkaRetentionExporterTooOld
+
+        # A group with a loss counter is monitored, even if Kafka no longer lists it.
+        - record: kafka_retention:exporter_alert
+          expr: |
+            min without (kind, consumergroup, topic, partition) (
+              kafka_retention_groups{kind="watched"} == bool 0 or 0 * kafka_retention_group_lost_records_total
+            )
+          labels:
+            alertname: KafkaRetentionNothingWatched
+
+        - record: kafka_retention:exporter_alert
+          expr: kafka_retention_state_file_write_failing == 1
+          labels:
+            alertname: KafkaRetentionStateFileNotWritten
+
+        - record: kafka_retention:exporter_alert
+          expr: increase(kafka_retention_audit_floor_violations_total{cause="unexplained"}[1h]) > 0
+          labels:
+            alertname: KafkaRetentionAuditViolated
+
+        # The value is when the volume is full. A full volume goes offline and loses its series, so the last operand
+        # keeps the alert of a volume that has disappeared, for a day.
+        - record: kafka_retention:exporter_alert
+          expr: |
+            kafka_retention_volume_full_timestamp_seconds < ignoring (broker, dir, severity) group_left (severity)
+              time() + kafka_retention_verdict_threshold_seconds{severity="critical"}
+            or kafka_retention_volume_full_timestamp_seconds < ignoring (broker, dir, severity) group_left (severity)
+              time() + kafka_retention_verdict_threshold_seconds{severity="warning"}
+            or Inf * kafka_retention:alert:min{alertname="KafkaRetentionDiskFilling"}
+              and on (job, kafka_cluster, broker, dir)
+                last_over_time(kafka_retention_volume_full_timestamp_seconds[24h])
+              unless on (job, kafka_cluster, broker, dir) kafka_retention_volume_full_timestamp_seconds
+          labels:
+            alertname: KafkaRetentionDiskFilling
+
+        # The range catches a last scrape that falls between two evaluations.
+        - record: kafka_retention:protect_extensions:max
+          expr: max by (job, kafka_cluster) (last_over_time(kafka_retention_protect_extensions[1m]))
+
+        # The value is 1 if every topic that protect extended in the last day has its original retention again.
+        - record: kafka_retention:protect_restored:min
+          expr: |
+            min by (job, kafka_cluster) (
+              last_over_time(kafka_retention_protect_original_retention_seconds[1d])
+                >= bool on (job, kafka_cluster, topic) group_left ()
+                max by (job, kafka_cluster, topic) (kafka_retention_topic_retention_seconds)
+              or last_over_time(kafka_retention_protect_original_retention_bytes[1d])
+                >= bool on (job, kafka_cluster, topic) group_left ()
+                max by (job, kafka_cluster, topic) (kafka_retention_topic_retention_bytes)
+            )
+
+        # The last report of protect counted an extension, no instance reports now, and nobody has restored the topics.
+        - record: kafka_retention:exporter_alert
+          expr: |
+            present_over_time(kafka_retention_protect_extensions[24h])
+            and on (job, kafka_cluster) last_over_time(kafka_retention:protect_extensions:max[24h]) > 0
+            unless on (job, kafka_cluster) kafka_retention_protect_topics
+            unless on (job, kafka_cluster) kafka_retention:protect_restored:min == 1
+          labels:
+            alertname: KafkaRetentionProtectDown
+
+        # This records each alert once, however many exporters report it, with the message of its earliest deadline.
+        # If your replicas differ by another label, add it to this list. The range bridges a failed scrape.
+        - record: kafka_retention:alert:min
+          expr: |
+            bottomk without (message) (1,
+              min without (
+                instance, pod, node,
+                pod_template_hash, controller_revision_hash, pod_template_generation,
+                statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version,
+                helm_sh_chart
+              ) (
+                kafka_retention:exporter_alert
+                or kafka_retention_verdict_alert
+                or last_over_time(kafka_retention_verdict_alert[2m]) unless on (job, instance) kafka_retention_up
+              )
+            )
+
+        # The alerts about consumer groups take their severity from the exporter. Their value is the time left in
+        # seconds, which is infinite without a deadline.
+        # They empty the label message, so that a new text is not a new alert.
+
+        - alert: KafkaRetentionRecordsLost
+          expr: clamp_min(kafka_retention:alert:min{alert="RecordsLost"} - time(), 0)
+          keep_firing_for: 5m
+          labels:
+            message: ""
+          annotations:
+            summary: A consumer group has lost records.
+            runbook_url: http://localhost:10059/runbooks/KafkaRetentionRecordsLost.md
+            description: |-
+              Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }}
+              {{- with $labels.topic }} on topic {{ . }}{{ end }}
+              {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}.
+              {{- if lt $value 1e9 }} Time left: {{ humanizeDuration $value }}.{{ end }}
+              {{ $labels.message }}
+              http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
+
+        - alert: KafkaRetentionLossPredicted
+          expr: clamp_min(kafka_retention:alert:min{alert="LossPredicted", severity="critical"} - time(), 0)
+          for: 2m
+          keep_firing_for: 5m
+          labels:
+            severity: critical
+            message: ""
+          annotations:
+            summary: A consumer group is predicted to lose records.
+            runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
+            description: |-
+              Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }}
+              {{- with $labels.topic }} on topic {{ . }}{{ end }}
+              {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}.
+              {{- if lt $value 1e9 }} Time left: {{ humanizeDuration $value }}.{{ end }}
+              {{ $labels.message }}
+              http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
+
+        # A warning waits longer than a page, and gives way to the page of another exporter.
+        - alert: KafkaRetentionLossPredicted
+          expr: |
+            clamp_min(kafka_retention:alert:min{alert="LossPredicted", severity!="critical"} - time(), 0)
+            unless ignoring (severity, message) kafka_retention:alert:min{alert="LossPredicted", severity="critical"}
+          for: 10m
+          keep_firing_for: 5m
+          labels:
+            message: ""
+          annotations:
+            summary: A consumer group is predicted to lose records.
+            runbook_url: http://localhost:10059/runbooks/KafkaRetentionLossPredicted.md
+            description: |-
+              Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }}
+              {{- with $labels.topic }} on topic {{ . }}{{ end }}
+              {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}.
+              {{- if lt $value 1e9 }} Time left: {{ humanizeDuration $value }}.{{ end }}
+              {{ $labels.message }}
+              http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
+
+        - alert: KafkaRetentionHalfUsed
+          expr: clamp_min(kafka_retention:alert:min{alert="HalfUsed"} - time(), 0)
+          for: 5m
+          keep_firing_for: 5m
+          labels:
+            message: ""
+          annotations:
+            summary: Lag has used much of the retention.
+            runbook_url: http://localhost:10059/runbooks/KafkaRetentionHalfUsed.md
+            description: |-
+              Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }}
+              {{- with $labels.topic }} on topic {{ . }}{{ end }}
+              {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}.
+              {{- if lt $value 1e9 }} Time left: {{ humanizeDuration $value }}.{{ end }}
+              {{ $labels.message }}
+              http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
+
+        - alert: KafkaRetentionNotConsumed
+          expr: clamp_min(kafka_retention:alert:min{alert="NotConsumed"} - time(), 0)
+          for: 10m
+          keep_firing_for: 5m
+          labels:
+            message: ""
+          annotations:
+            summary: A group is not reading its records.
+            runbook_url: http://localhost:10059/runbooks/KafkaRetentionNotConsumed.md
+            description: |-
+              Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }}
+              {{- with $labels.topic }} on topic {{ . }}{{ end }}
+              {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}.
+              {{- if lt $value 1e9 }} Time left: {{ humanizeDuration $value }}.{{ end }}
+              {{ $labels.message }}
+              http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
+
+        - alert: KafkaRetentionFailoverExposed
+          expr: clamp_min(kafka_retention:alert:min{alert="FailoverExposed"} - time(), 0)
+          for: 10m
+          keep_firing_for: 5m
+          labels:
+            message: ""
+          annotations:
+            summary: A leader change would lose unread records.
+            runbook_url: http://localhost:10059/runbooks/KafkaRetentionFailoverExposed.md
+            description: |-
+              Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }}
+              {{- with $labels.topic }} on topic {{ . }}{{ end }}
+              {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}.
+              {{- if lt $value 1e9 }} Time left: {{ humanizeDuration $value }}.{{ end }}
+              {{ $labels.message }}
+              http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
+
+        - alert: KafkaRetentionForecastMissing
+          expr: clamp_min(kafka_retention:alert:min{alert="ForecastMissing"} - time(), 0)
+          for: 15m
+          keep_firing_for: 5m
+          labels:
+            message: ""
+          annotations:
+            summary: A group has no forecast.
+            runbook_url: http://localhost:10059/runbooks/KafkaRetentionForecastMissing.md
+            description: |-
+              Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }}
+              {{- with $labels.topic }} on topic {{ . }}{{ end }}
+              {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}.
+              {{- if lt $value 1e9 }} Time left: {{ humanizeDuration $value }}.{{ end }}
+              {{ $labels.message }}
+              http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
+
+        - alert: KafkaRetentionProtectFailing
+          expr: clamp_min(kafka_retention:alert:min{alert="ProtectFailing"} - time(), 0)
+          for: 2m
+          keep_firing_for: 5m
+          labels:
+            message: ""
+          annotations:
+            summary: Loss protection is failing.
+            runbook_url: http://localhost:10059/runbooks/KafkaRetentionProtectFailing.md
+            description: |-
+              {{ with $labels.topic }}Topic {{ . }}
+              {{- with $labels.consumergroup }}, group {{ printf "%q" . }}{{ end }}. {{ end -}}
+              {{ $labels.message }}
+
+        - alert: KafkaRetentionRaised
+          expr: clamp_min(kafka_retention:alert:min{alert="Raised"} - time(), 0)
+          keep_firing_for: 5m
+          labels:
+            message: ""
+          annotations:
+            summary: A topic's retention was raised.
+            runbook_url: http://localhost:10059/runbooks/KafkaRetentionRaised.md
+            description: |-
+              {{ with $labels.topic }}Topic {{ . }}
+              {{- with $labels.consumergroup }}, group {{ printf "%q" . }}{{ end }}. {{ end -}}
+              {{ $labels.message }}
+
+        # The remaining alerts are about the exporter and the brokers.
+
+        - alert: KafkaRetentionProtectDown
+          expr: kafka_retention:alert:min{alertname="KafkaRetentionProtectDown"}
+          for: 5m
+          keep_firing_for: 5m
+          labels:
+            severity: critical
+          annotations:
+            summary: A topic is extended and protect is down.
+            runbook_url: http://localhost:10059/runbooks/KafkaRetentionProtectDown.md
+            description: Nothing raises or restores its retention. Start protect, or run protect release.
+
+        - alert: KafkaRetentionExporterDown
+          expr: |
+            kafka_retention:alert:min{alertname="KafkaRetentionExporterDown"} == 1
+            or absent(last_over_time(kafka_retention_up[1d]))
+          for: 5m
+          keep_firing_for: 5m
+          labels:
+            severity: critical
+          annotations:
+            summary: The Kafka retention exporter is down.
+            runbook_url: http://localhost:10059/runbooks/KafkaRetentionExporterDown.md
+            description: Losses go unreported. Restart it or fix the scrape.
+
+        - alert: KafkaRetentionPollStale
+          expr: kafka_retention:alert:min{alertname="KafkaRetentionPollStale"} == 1
+          for: 5m
+          keep_firing_for: 5m
+          labels:
+            severity: critical
+          annotations:
+            summary: The exporter cannot reach Kafka.
+            runbook_url: http://localhost:10059/runbooks/KafkaRetentionPollStale.md
+            description: Losses go unreported. Its log has the cause.
+
+        - alert: KafkaRetentionExporterTooOld
+          expr: kafka_retention:alert:min{alertname="KafkaRetentionExporterTooOld"}
+          for: 10m
+          keep_firing_for: 5m
+          labels:
+            severity: critical
+          annotations:
+            summary: An exporter is too old for these rules.
+            runbook_url: http://localhost:10059/runbooks/KafkaRetentionExporterTooOld.md
+            description: Losses go unreported. Upgrade it.
+
+        - alert: KafkaRetentionNothingWatched
+          expr: kafka_retention:alert:min{alertname="KafkaRetentionNothingWatched"} == 1
+          for: 15m
+          keep_firing_for: 15m
+          labels:
+            severity: warning
+          annotations:
+            summary: The exporter monitors no groups.
+            runbook_url: http://localhost:10059/runbooks/KafkaRetentionNothingWatched.md
+            description: Check its ACLs and group filters.
+
+        - alert: KafkaRetentionStateFileNotWritten
+          expr: kafka_retention:alert:min{alertname="KafkaRetentionStateFileNotWritten"}
+          for: 15m
+          keep_firing_for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: The exporter cannot write its state file.
+            runbook_url: http://localhost:10059/runbooks/KafkaRetentionStateFileNotWritten.md
+            description: See its log before any restart.
+
+        - alert: KafkaRetentionClustersMixed
+          expr: |
+            count by (job, kafka_cluster) (count by (job, kafka_cluster, cluster_id) (kafka_retention_cluster_info)) > 1
+          for: 10m
+          keep_firing_for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: Several Kafka clusters have the same labels.
+            runbook_url: http://localhost:10059/runbooks/KafkaRetentionClustersMixed.md
+            description: Give each its own kafka_cluster label.
+
+        - alert: KafkaRetentionAuditViolated
+          expr: kafka_retention:alert:min{alertname="KafkaRetentionAuditViolated"}
+          keep_firing_for: 1h
+          labels:
+            severity: warning
+          annotations:
+            summary: Records were deleted before their floor.
+            runbook_url: http://localhost:10059/runbooks/KafkaRetentionAuditViolated.md
+            description: Do not rely on floors.
+
+        - alert: KafkaRetentionDiskFilling
+          expr: |
+            clamp_min(kafka_retention:alert:min{alertname="KafkaRetentionDiskFilling", severity="critical"} - time(), 0)
+          for: 5m
+          keep_firing_for: 15m
+          labels:
+            severity: critical
+          annotations:
+            summary: A broker's volume will fill up.
+            runbook_url: http://localhost:10059/runbooks/KafkaRetentionDiskFilling.md
+            description: |-
+              Broker {{ $labels.broker }}, directory {{ $labels.dir }}.
+              {{- if lt $value 1e9 }} Time left: {{ humanizeDuration $value }}.{{ end }}
+
+        - alert: KafkaRetentionDiskFilling
+          expr: |
+            clamp_min(kafka_retention:alert:min{alertname="KafkaRetentionDiskFilling", severity="warning"} - time(), 0)
+          for: 10m
+          keep_firing_for: 15m
+          labels:
+            severity: warning
+          annotations:
+            summary: A broker's volume will fill up.
+            runbook_url: http://localhost:10059/runbooks/KafkaRetentionDiskFilling.md
+            description: |-
+              Broker {{ $labels.broker }}, directory {{ $labels.dir }}.
+              {{- if lt $value 1e9 }} Time left: {{ humanizeDuration $value }}.{{ end }}

@@ -25,3 +25,13 @@ const (
 	MinSuggestedMs    = 60_000
 	MinSuggestedBytes = 1 << 20
 )
+
+// The waits and the hold of the compact rules. The exporter adds none of its own.
+const (
+	PageWait    = 2 * time.Minute
+	WarningWait = 10 * time.Minute
+	MissingWait = 15 * time.Minute // forecasts are missing for a while after each start and leader change
+	// Hold is how long an alert outlasts its verdict. It covers a restart of the exporter, and the wait of a page that
+	// replaces another alert.
+	Hold = 5 * time.Minute
+)
