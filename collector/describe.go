@@ -104,7 +104,9 @@ func (mr *memberReader) describe(p *poll, groups map[string]*group, work map[mod
 		for _, m := range o.result {
 			for id, assigned := range m.byID {
 				if name, known := names()[id]; known {
-					m.assign(name, assigned)
+					for _, a := range assigned {
+						m.assign(a, name, a.Partitions)
+					}
 				}
 			}
 			if g := groups[m.group]; g != nil {
@@ -145,9 +147,10 @@ func (mr *memberReader) applyMembers(p *poll, b *brokerClient, g *group, m membe
 	mr.noteNewSubscriptions(g, m)
 	g.filter.subscribed = filterMatch{included: m.opaque}
 	g.Assigned, g.Subscribed = map[model.PartitionKey]bool{}, map[string]bool{}
-	for key := range m.assigned {
-		if mr.topology.topics[key.Topic] != nil {
-			g.Assigned[key] = true
+	g.Assignments = slices.DeleteFunc(m.assigned, func(a model.Assignment) bool { return mr.topology.topics[a.Topic] == nil })
+	for _, a := range g.Assignments {
+		for _, partition := range a.Partitions {
+			g.Assigned[model.PartitionKey{Topic: a.Topic, Partition: partition}] = true
 		}
 	}
 	for topic := range m.subscribed {

@@ -15,10 +15,10 @@ type members struct {
 	group      string
 	code       int16
 	clients    []model.Member
-	assigned   map[model.PartitionKey]bool
+	assigned   []model.Assignment
 	subscribed map[string]bool
-	byID       map[model.TopicID][]int32 // assignments whose topic names are not resolved yet
-	patterns   []*regexp.Regexp          // subscriptions that the broker resolves
+	byID       map[model.TopicID][]model.Assignment // those whose topic names are not resolved yet
+	patterns   []*regexp.Regexp                     // subscriptions that the broker resolves
 	// After ListGroups a rebalance may have begun, or the last member may have left.
 	rebalancing, empty bool
 	opaque             bool // a member's subscription could not be decoded or is empty, so subscribed may be incomplete
@@ -27,13 +27,18 @@ type members struct {
 func newMembers(group string, code int16, state string, count int) members {
 	return members{
 		group: group, code: code, rebalancing: model.Group{State: state}.Rebalancing(), empty: count == 0,
-		assigned: map[model.PartitionKey]bool{}, subscribed: map[string]bool{}, byID: map[model.TopicID][]int32{},
+		subscribed: map[string]bool{}, byID: map[model.TopicID][]model.Assignment{},
 	}
 }
 
-// addClient adds a member. Kafka prints its address as Java does, after a slash.
-func (m *members) addClient(host, clientID string) {
-	m.clients = append(m.clients, model.Member{Host: strings.TrimPrefix(host, "/"), ClientID: clientID})
+// addClient adds a member, and returns an empty assignment of it. Kafka prints its address as Java does, after a slash.
+func (m *members) addClient(host, clientID string, instanceID *string) (a model.Assignment) {
+	a.Member = model.Member{Host: strings.TrimPrefix(host, "/"), ClientID: clientID}
+	if instanceID != nil {
+		a.InstanceID = *instanceID
+	}
+	m.clients = append(m.clients, a.Member)
+	return a
 }
 
 // addPattern adds a subscription in RE2 syntax, which must match a whole topic name.
@@ -48,11 +53,9 @@ func (m *members) addPattern(text string) {
 
 // assign adds a member's partitions. It also marks the topic as subscribed, which covers regex
 // subscriptions.
-func (m *members) assign(topic string, partitions []int32) {
-	m.subscribed[topic] = true
-	for _, partition := range partitions {
-		m.assigned[model.PartitionKey{Topic: topic, Partition: partition}] = true
-	}
+func (m *members) assign(a model.Assignment, topic string, partitions []int32) {
+	a.Topic, a.Partitions = topic, partitions
+	m.subscribed[topic], m.assigned = true, append(m.assigned, a)
 }
 
 // requestClassicMembers describes groups of the classic protocol. Brokers do not validate member
@@ -78,7 +81,7 @@ func requestClassicMembers(ctx context.Context, b *brokerClient, now func() mode
 }
 
 func (m *members) addClassic(member kmsg.DescribeGroupsResponseGroupMember) {
-	m.addClient(member.ClientHost, member.ClientID)
+	a := m.addClient(member.ClientHost, member.ClientID, member.InstanceID)
 	var subscription kmsg.ConsumerMemberMetadata
 	if subscription.ReadFrom(member.ProtocolMetadata) == nil {
 		for _, topic := range subscription.Topics {
@@ -90,7 +93,7 @@ func (m *members) addClassic(member kmsg.DescribeGroupsResponseGroupMember) {
 	var assignment kmsg.ConsumerMemberAssignment
 	if assignment.ReadFrom(member.MemberAssignment) == nil {
 		for _, t := range assignment.Topics {
-			m.assign(t.Topic, t.Partitions)
+			m.assign(a, t.Topic, t.Partitions)
 		}
 	}
 }
@@ -111,7 +114,7 @@ func requestConsumerMembers(ctx context.Context, b *brokerClient, now func() mod
 		m := newMembers(g.Group, g.ErrorCode, g.State, len(g.Members))
 		patterns := map[string]bool{}
 		for _, member := range g.Members {
-			m.addClient(member.ClientHost, member.ClientID)
+			a := m.addClient(member.ClientHost, member.ClientID, member.InstanceID)
 			if text := member.SubscribedTopicRegex; text != nil && *text != "" && !patterns[*text] {
 				patterns[*text] = true
 				m.addPattern(*text)
@@ -120,7 +123,8 @@ func requestConsumerMembers(ctx context.Context, b *brokerClient, now func() mod
 				m.subscribed[topic] = true
 			}
 			for _, t := range member.Assignment.TopicPartitions {
-				m.byID[t.TopicID] = append(m.byID[t.TopicID], t.Partitions...)
+				a.Partitions = t.Partitions
+				m.byID[t.TopicID] = append(m.byID[t.TopicID], a)
 			}
 		}
 		out = append(out, m)
@@ -151,10 +155,10 @@ func requestStreamsMembers(ctx context.Context, b *brokerClient, now func() mode
 			}
 		}
 		for _, member := range g.Members {
-			m.addClient(member.ClientHost, member.ClientID)
+			a := m.addClient(member.ClientHost, member.ClientID, member.InstanceID)
 			for _, task := range member.Assignment.ActiveTasks {
 				for _, topic := range sources[task.SubtopologyID] {
-					m.assign(topic, task.Partitions)
+					m.assign(a, topic, task.Partitions)
 				}
 			}
 		}

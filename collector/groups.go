@@ -167,7 +167,7 @@ func (gr *groupReader) applyGroups(listed map[string]listedGroup) {
 		g.Kind, g.State, g.ProtocolType = platform.GroupKind(l.GroupType, l.ProtocolType), l.GroupState, l.ProtocolType
 		g.unlisted = 0
 		if !g.HasMembers() {
-			g.Assigned, g.Subscribed, g.Members = nil, nil, nil
+			g.Assigned, g.Subscribed, g.Members, g.Assignments = nil, nil, nil, nil
 		}
 	}
 }

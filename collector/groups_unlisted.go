@@ -160,7 +160,7 @@ func (gr *groupReader) keepUnlisted(p *poll, b *brokerClient, r *groupCommits) {
 	gr.applyCommits(p, b, r)
 	if g.unlisted != 0 {
 		g.State = stateEmpty
-		g.Assigned, g.Subscribed, g.Members = nil, nil, nil
+		g.Assigned, g.Subscribed, g.Members, g.Assignments = nil, nil, nil, nil
 		gr.members.invalidate(r.name)
 		if !maps.EqualFunc(before, g.Offsets, sameOffset) {
 			g.ProtocolType = ""

@@ -210,7 +210,8 @@ type oldestLookup struct {
 	start model.Offset
 	empty bool
 	found bool
-	// dated is set if an earlier lookup found a record. at is then the first of those that have found none since.
+	// dated is set if the log may have timestamps: an earlier lookup found a record, or there was none. at is then the
+	// first of those that have found none since.
 	dated bool
 }
 
@@ -218,8 +219,8 @@ type oldestLookup struct {
 // 0, which needs only the Describe ACL. It is repeated when the log start advances or an empty log
 // gets records. If a non-empty log yields nothing, as with records without timestamps, each attempt
 // costs the broker a segment scan, so it is repeated only every SizesEvery. A log with timestamps
-// yields nothing from DeleteRecords until the next retention check (see model.TimeAnswer), so it is
-// asked at every poll, for up to SizesEvery.
+// yields nothing from DeleteRecords until the next retention check (see model.TimeAnswer), so any log
+// is first asked at every poll, for up to SizesEvery.
 //
 // Tiered partitions are skipped: their oldest record is known only if a caller of RecordTimes
 // needed it. A topic with unreadable settings may be tiered, so it uses the budget for remote
@@ -258,8 +259,8 @@ func (tr *timeReader) setOldest(part *partition, oldest model.Read[model.Stamped
 	if record.Found && record.Offset < start { // it was deleted since the lookup
 		return
 	}
-	last, _ := part.oldestLookup.Get()
-	next := oldestLookup{time.Now(), start, start == end, record.Found, last.found || last.dated}
+	last, asked := part.oldestLookup.Get()
+	next := oldestLookup{time.Now(), start, start == end, record.Found, !asked || last.found || last.dated}
 	if repeated := last.dated && !last.found && !last.empty && last.start == start; repeated && !record.Found {
 		if next.dated = !due(last.at, tr.config.SizesEvery); next.dated {
 			next.at = last.at

@@ -42,6 +42,7 @@ type Group struct {
 	Assigned     map[PartitionKey]bool // nil unless the group was described; for a share group, partitions with share state
 	Subscribed   map[string]bool       // topics; nil unless the group was described
 	Members      []Member              // sorted; nil unless the group was described
+	Assignments  []Assignment          // of the members, as of Assigned
 	// Elsewhere is true if the group has commits or subscriptions, but only on topics that the
 	// filters exclude.
 	Elsewhere bool
@@ -65,6 +66,14 @@ type Group struct {
 
 // Member is a member of a group.
 type Member struct{ Host, ClientID string }
+
+// Assignment is the partitions of a topic that one member has.
+type Assignment struct {
+	Member
+	InstanceID string // group.instance.id; empty unless the member is static
+	Topic      string
+	Partitions []int32
+}
 
 // LastRead returns one of Offsets with the time at which it was last read.
 func (g *Group) LastRead(offset Read[Commit]) Read[Commit] {

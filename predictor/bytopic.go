@@ -72,8 +72,9 @@ func tombstonesExpire(f *Forecast, e *entry) (at model.Maybe[model.Instant]) {
 	}
 	next := max(e.pair.Remainder().Skip(e.pair.Slowest(l)), l.Start())
 	pass, begun := e.pair.PassStart().Get()
-	horizon := max(f.Inputs.DeleteRetention.Or(0), minTombstonePolls*l.Poll())
-	return model.MaybeOf(max(appends.Of(next), pass).Add(horizon), begun && next < l.End())
+	since := max(appends.Of(next), pass)
+	horizon := model.MaybeOf(appends.LowestHorizon(since)).Or(f.Inputs.DeleteRetention.Or(0))
+	return model.MaybeOf(since.Add(max(horizon, minTombstonePolls*l.Poll())), begun && next < l.End())
 }
 
 // setOffsetsExpire sets the expiry of the offsets that exist, for one group and topic. The same consumers commit

@@ -80,6 +80,7 @@ type PairMemory struct {
 	Committed    model.Instant `json:"ca,omitempty"`
 	CommitSpread uint8         `json:"cs,omitempty"`
 	HasEpoch     bool          `json:"le,omitempty"` // that commit has a leader epoch
+	ReadsToEnd   bool          `json:"re,omitempty"` // each recent commit reached the log end of the poll before
 }
 
 // ShareMemory is what a share group adds to a PairMemory, whose Position it has acknowledged up to.
@@ -106,7 +107,7 @@ func savePair(key model.PairKey, q *pairstate.Pair, now model.Instant) PairMemor
 		Lost: n.Lost, Skipped: n.Skipped, LostAt: n.BelowSince, LastLost: n.Last,
 		Counted: c.Counted, NextTimestamp: c.NextTimestamp, Purges: c.Purges, Obsolete: c.Obsolete,
 		Pace: (*PaceMemory)(c.Consumer), Activity: Activity(c.Activity), Remainder: (*Remainder)(c.Remainder),
-		SeenReading: new(c.SeenReading), PassStart: c.PassStart,
+		SeenReading: new(c.SeenReading), PassStart: c.PassStart, ReadsToEnd: c.ReadsToEnd,
 		Committed: c.Commit.After, CommitSpread: c.Commit.Spread, HasEpoch: c.Commit.HasEpoch,
 	}
 	if !o.Known {
@@ -133,7 +134,7 @@ func (m PairMemory) restore(savedAt model.Instant) *pairstate.Pair {
 		Counters: pairstate.Counters{Lost: max(0, m.Lost), Skipped: max(0, m.Skipped), BelowSince: m.LostAt, Last: max(0, m.LastLost)},
 		Counted:  max(0, m.Counted), NextTimestamp: m.NextTimestamp, Purges: m.Purges, Obsolete: m.Obsolete,
 		Consumer: (*checkpoint.Consumer)(m.Pace), Activity: pairstate.Activity(m.Activity), Remainder: (*pairstate.Remainder)(m.Remainder),
-		SeenReading: m.Activity == Activity{}, PassStart: m.PassStart,
+		SeenReading: m.Activity == Activity{}, PassStart: m.PassStart, ReadsToEnd: m.ReadsToEnd,
 		Commit: expiry.SavedCommit{After: m.Committed, Spread: m.CommitSpread, HasEpoch: m.HasEpoch},
 	}
 	if m.SeenReading != nil {

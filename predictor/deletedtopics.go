@@ -6,6 +6,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/expiry"
 	"kafka-retention-exporter/predictor/internal/pairstate"
+	"kafka-retention-exporter/predictor/internal/retention"
 )
 
 // observeDeletedTopics removes the partitions that the poll lacks, and the pairs of those that no longer exist.
@@ -35,8 +36,28 @@ func (p *Predictor) saveDeleted(s *model.Snapshot, key model.PairKey, q *pairsta
 	if part == nil || part.state.ID() != o.Topic || removedEarlier(o, s.At, p.cfg.Poll) || !s.Portion.Owns(key.Group) || p.groups.Deleted(key.Group) {
 		return
 	}
+	p.excuseRecomputed(key, q, part.state.Log().End())
 	if l := part.state.Log(); q.Losses().Lost > 0 || q.Losses().Skipped > 0 || o.Known && l.Unread(o.Value).Or(0) > 0 {
 		p.saved.addDeleted(key, q, l, s.At)
+	}
+}
+
+// excuseRecomputed takes a pair whose log was deleted at end. Kafka Streams' reset tool deletes the repartition topics
+// just after it has rewound the input topics, and the application then computes those records again.
+func (p *Predictor) excuseRecomputed(key model.PairKey, q *pairstate.Pair, end model.Offset) {
+	if !retention.PurgedByStreams(key.Topic) {
+		return
+	}
+	since := q.Offset().ReadAt.Add(-removedEarlierPolls * p.cfg.Poll)
+	for partition, read := range p.snapshot.Groups[key.Group].Offsets {
+		input := p.pairs.get(model.PairKey{Group: key.Group, PartitionKey: partition})
+		if input == nil || retention.PurgedByStreams(partition.Topic) {
+			continue
+		}
+		if commit, known := read.Get(); known && commit.Offset < input.Offset().Value || input.Consumer().RewoundSince(since) {
+			q.Excuse(end)
+			return
+		}
 	}
 }
 
@@ -62,6 +83,7 @@ func (p *Predictor) countRecreation(key model.PairKey, q *pairstate.Pair) (drop 
 	if old == nil {
 		return false
 	}
+	p.excuseRecomputed(key, q, old.End)
 	p.losses.record(key, g, q.Recreate(part.state.ID(), old, p.snapshot.At))
 	return q.Losses().Last == 0
 }

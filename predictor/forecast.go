@@ -20,6 +20,10 @@ type Forecast struct {
 	SeenReading bool
 	// OpenTransaction is set if the group is stalled at the last stable offset.
 	OpenTransaction bool
+	// ProgressAt is when the group last advanced or had nothing to read. If Unmoved is set, it has done neither since
+	// it was first seen, at that time. It is unknown while the group keeps up.
+	ProgressAt model.Maybe[model.Instant]
+	Unmoved    bool
 	// Basis is not zero where the forecast uses less than the full model.
 	Basis Basis
 
@@ -96,14 +100,18 @@ type Inputs struct {
 	CheckInterval model.Maybe[model.Millis]
 	// DeleteRetention is delete.retention.ms; unknown unless the topic is compacted.
 	DeleteRetention model.Maybe[model.Millis]
-	Pace            model.Maybe[float64]      // offsets consumed per second
-	ProduceRate     model.Maybe[float64]      // offsets appended per second
-	ByteRate        model.Maybe[float64]      // bytes appended per second
-	SegmentBase     model.Maybe[model.Offset] // estimated base of the next unread offset's segment
-	SegmentEnd      model.Maybe[model.Offset] // estimated base of the following segment
-	GroupState      string
-	GroupKind       model.GroupKind
-	Leader          model.Maybe[model.BrokerID]
+	Pace            model.Maybe[float64] // offsets consumed per second
+	ProduceRate     model.Maybe[float64] // offsets appended per second
+	// RecentRead and RecentWritten are the offsets consumed and appended per second over the same recent period. Where
+	// they are known, they describe the group better than Pace and ProduceRate, as for one that pauses.
+	RecentRead, RecentWritten model.Maybe[float64]
+	RunPeriod                 model.Maybe[model.Millis] // from one run of a batch job to the next
+	ByteRate                  model.Maybe[float64]      // bytes appended per second
+	SegmentBase               model.Maybe[model.Offset] // estimated base of the next unread offset's segment
+	SegmentEnd                model.Maybe[model.Offset] // estimated base of the following segment
+	GroupState                string
+	GroupKind                 model.GroupKind
+	Leader                    model.Maybe[model.BrokerID]
 }
 
 // Outlook is what the broker is expected to do to a partition next.

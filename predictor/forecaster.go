@@ -4,6 +4,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/consumer"
 	"kafka-retention-exporter/predictor/internal/deadline"
+	"kafka-retention-exporter/predictor/internal/expiry"
 	"kafka-retention-exporter/predictor/internal/history"
 	"kafka-retention-exporter/predictor/internal/logstate"
 	"kafka-retention-exporter/predictor/internal/losstime"
@@ -14,6 +15,8 @@ import (
 // forecaster assembles the Forecasts and the Outlook of one partition at one instant. It changes no pair.
 type forecaster struct {
 	estimator     *losstime.Estimator
+	groups        *expiry.Groups
+	turns         turns
 	key           model.PartitionKey
 	part          *logstate.Partition
 	log           *history.Log
@@ -30,7 +33,7 @@ func (fc *forecaster) reset(part *partition, now model.Instant) *forecaster {
 	p := &part.state
 	fc.estimator.Reset(p, &part.errors, now)
 	*fc = forecaster{
-		estimator: fc.estimator, key: part.key, part: p, log: p.Log(), now: now,
+		estimator: fc.estimator, groups: fc.groups, turns: fc.turns, key: part.key, part: p, log: p.Log(), now: now,
 		inputs: inputsOf(p, now), basis: basisOf(p), failoverStart: part.failoverStart,
 	}
 	return fc
@@ -49,6 +52,9 @@ func (fc *forecaster) forecast(f *Forecast, g *model.Group, q *pairstate.Pair) {
 	}
 	f.Reason = model.MaybeOf(reason, reason != 0)
 	fc.classify(f, g, q)
+	if f.Position.IsKnown() && f.Lag.Or(0) > 0 && f.State != model.Known(CaughtUp) {
+		fc.measureProgress(f, q)
+	}
 	f.SeenReading = q != nil && q.Consumer().SeenReading() // setSeenReading extends it to the topic
 	f.OpenTransaction = f.stalledWhileRunning(g) && q.AtOpenTransaction(fc.part.OpenTransaction(), fc.log.Start())
 }
@@ -215,6 +221,10 @@ func (fc *forecaster) ifStopped(f *Forecast, from model.Offset) (d deadline.Dead
 // estimate chooses the model that fits f.State, and fills in the consumption rate.
 func (fc *forecaster) estimate(f *Forecast, g *model.Group, q *pairstate.Pair, from model.Offset, d deadline.Deadline) (losstime.Estimate, bool) {
 	e, c, poll, state := fc.estimator, q.Consumer(), fc.log.Poll(), f.State.Or(0)
+	if trend, waits := fc.turns.trend(q, from, fc.now, d.At); waits && state != Rebalancing && !g.Lapsed(fc.now) {
+		f.State, f.Inputs.Pace = model.Known(Progressing), perSecond(trend.PerMs, true)
+		return e.Moving(d, from, trend, q.Held().Losing), true
+	}
 	trend, known := c.CycleTrend(fc.now, poll)
 	switch {
 	case d.At <= fc.now, state == Stalled, state != Batch && pairstate.ConsumersLeft(g):

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
@@ -47,6 +48,8 @@ type LossRecord struct {
 	Skipped OffsetRange `json:"s,omitzero"`
 	// MaybeRead is true if the group may as well have read Skipped. Forecast.SkippedOffsets leaves it out then.
 	MaybeRead bool `json:"mr,omitempty"`
+	// TopicDeleted is true if Deleted went with its topic. Lost is then 0 if the group has probably read it all.
+	TopicDeleted bool `json:"td,omitempty"`
 	// Expired is true if the group's committed offset had expired.
 	Expired bool `json:"ex,omitempty"`
 	// Rewound is true once the group has moved back to or below an offset in Skipped.
@@ -62,6 +65,9 @@ type LossRecord struct {
 func (r *LossRecord) Key() model.PairKey {
 	return model.PairKey{Group: r.Group, PartitionKey: model.PartitionKey{Topic: r.Topic, Partition: r.Partition}}
 }
+
+// Uncertain reports whether the group may have lost nothing: it has probably read Deleted just before the deletion.
+func (r *LossRecord) Uncertain() bool { return r.TopicDeleted && r.Lost == 0 }
 
 // lossRecords is the list of losses.
 type lossRecords struct {
@@ -83,7 +89,7 @@ func (l *lossRecords) add(r LossRecord) {
 	}
 	old.Lost += r.Lost
 	old.Skipped, old.MaybeRead = r.Skipped, r.MaybeRead
-	old.Expired = old.Expired || r.Expired
+	old.Expired, old.TopicDeleted = old.Expired || r.Expired, r.TopicDeleted
 	old.Updated = r.Updated
 }
 
@@ -92,7 +98,7 @@ func (l *lossRecords) record(key model.PairKey, g *model.Group, losses []pairsta
 	for _, loss := range losses {
 		r := LossRecord{
 			Group: key.Group, Topic: key.Topic, Partition: key.Partition, TopicID: loss.Topic, External: g.Kind == model.KindExternal,
-			At: loss.At, Updated: loss.At, Inferred: loss.Inferred, Expired: loss.Expired,
+			At: loss.At, Updated: loss.At, Inferred: loss.Inferred, Expired: loss.Expired, TopicDeleted: loss.TopicDeleted,
 			Deleted: OffsetRange{loss.From, loss.To}, Lost: int64(loss.Lost), FromTime: loss.FromTime,
 		}
 		if loss.Skipped > 0 {
@@ -110,9 +116,38 @@ func (l *lossRecords) markRewound(all *pairs) {
 		}
 		if q := all.get(r.Key()); q != nil && q.HasOffset() {
 			o := q.Offset()
-			r.Rewound = o.Topic == r.TopicID && o.ReadAt > r.Updated && o.Value < r.Skipped.To
+			r.observeOffset(o.Topic, o.Value, o.ReadAt)
 		}
 	}
+}
+
+// observeSample sees a rewind that is over by the next poll.
+func (l *lossRecords) observeSample(s model.OffsetSample, topic model.TopicID) {
+	if l.newest[s.Key] == nil {
+		return
+	}
+	for _, r := range l.all {
+		if r.Key() == s.Key {
+			r.observeOffset(topic, s.Committed, s.At)
+		}
+	}
+}
+
+// observeOffset takes a committed offset of the record's pair.
+func (r *LossRecord) observeOffset(topic model.TopicID, offset model.Offset, readAt model.Instant) {
+	r.Rewound = r.Rewound || r.Skipped.Len() > 0 && topic == r.TopicID && readAt > r.Updated && offset < r.Skipped.To
+}
+
+// awaitingRewind returns the pairs that can still read records that they skipped in the last day.
+func awaitingRewind(reported []LossRecord, now model.Instant) map[model.PairKey]bool {
+	keys := map[model.PairKey]bool{}
+	for i := range reported {
+		r := &reported[i]
+		if recent := now.Sub(r.Updated).Duration() < threshold.UnresolvedLoss; recent && r.Readable.Len() > 0 && !r.Rewound && !r.MaybeRead && !r.External {
+			keys[r.Key()] = true
+		}
+	}
+	return keys
 }
 
 func (l *lossRecords) insert(r LossRecord) {

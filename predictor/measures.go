@@ -5,6 +5,7 @@ import (
 	"kafka-retention-exporter/predictor/internal/history"
 	"kafka-retention-exporter/predictor/internal/logstate"
 	"kafka-retention-exporter/predictor/internal/lookup"
+	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
 func perSecond(perMs float64, ok bool) model.Maybe[float64] { return model.MaybeOf(perMs*1000, ok) }
@@ -58,6 +59,29 @@ func (fc *forecaster) measure(f *Forecast, from model.Offset) {
 	read, hasRead := l.Bytes().At(from)
 	f.Inputs.BytesUnread = model.MaybeOf(max(1, total-read), hasTotal && hasRead && l.Bytes().PerOffset() > 0)
 	f.Used = fc.usedRatio(from, f.Inputs.BytesUnread)
+}
+
+// measureProgress fills in how a group that is behind has been reading.
+func (fc *forecaster) measureProgress(f *Forecast, q *pairstate.Pair) {
+	c, poll := q.Consumer(), fc.log.Poll()
+	s := c.State()
+	f.ProgressAt, f.Unmoved = model.MaybeOf(s.ActiveAt, s.ActiveAt != 0), s.Unmoved
+	read, period := 0.0, model.Millis(0)
+	switch {
+	case has(fc.turns, q):
+		read, period = c.RecentRate(poll)
+	case f.State == model.Known(Batch):
+		f.Inputs.RunPeriod = model.MaybeOf(c.RunPeriod(), c.RunPeriod() > 0)
+		if rate, over, known := c.RunRate(); known {
+			read, period = rate, over
+		}
+	case f.State == model.Known(Progressing) && !f.Inputs.Pace.IsKnown(): // its records are due, whatever its rate
+		trend, known := c.Fit(fc.now, poll)
+		f.Inputs.RecentRead = perSecond(trend.PerMs, known)
+	}
+	if period > 0 {
+		f.Inputs.RecentRead, f.Inputs.RecentWritten = perSecond(read, true), perSecond(fc.log.Ends().Rate(period))
+	}
 }
 
 // timestamp returns the largest timestamp up to o, if it is known to within tolerance.

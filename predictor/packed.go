@@ -125,7 +125,7 @@ func (w *packer) finish() {
 
 // code writes or reads all fields but those of packedGroup and the key. A test fails if one is missing.
 func (f *Forecast) code(c *rows.Coder) {
-	c.Flags(&f.Incomplete, &f.SeenReading, &f.OpenTransaction, &f.OffsetRenewed, &f.Unsubscribed, &f.Unconsumed.Deleted)
+	c.Flags(&f.Incomplete, &f.SeenReading, &f.OpenTransaction, &f.OffsetRenewed, &f.Unsubscribed, &f.Unconsumed.Deleted, &f.Unmoved)
 	rows.Int(c, &f.Status)
 	rows.Int(c, &f.MinUrgency)
 	rows.Int(c, &f.Basis)
@@ -138,11 +138,11 @@ func (f *Forecast) code(c *rows.Coder) {
 	rows.Maybe(c, &in.Leader)
 	rows.Maybe(c, &f.Position, &f.Lag, &f.FailoverExposed, &f.ExpiredUnread, &f.ExpiredOffset, &f.Unconsumed.Offsets,
 		&in.LogStart, &in.End, &in.SegmentBase, &in.SegmentEnd)
-	rows.Maybe(c, &f.Closest, &f.StaleAge, &in.RetentionMs, &in.Lifetime, &in.CheckInterval, &in.DeleteRetention)
+	rows.Maybe(c, &f.Closest, &f.StaleAge, &in.RetentionMs, &in.Lifetime, &in.CheckInterval, &in.DeleteRetention, &in.RunPeriod)
 	rows.Maybe(c, &in.Size, &in.BytesUnread, &in.RetentionBytes)
-	c.Floats(&f.Used, &in.Pace, &in.ProduceRate, &in.ByteRate)
+	c.Floats(&f.Used, &in.Pace, &in.ProduceRate, &in.ByteRate, &in.RecentRead, &in.RecentWritten)
 	c.Instants(&f.NextStamp, &f.Loss, &f.Earliest, &f.Latest, &f.Stopped, &f.Floor, &f.Unconsumed.Deadline,
-		&f.ExpiredDeadline, &f.OffsetExpires, &f.TombstonesExpire, &f.LastLost, &f.PositionAt, &f.InputsAt)
+		&f.ExpiredDeadline, &f.OffsetExpires, &f.TombstonesExpire, &f.LastLost, &f.PositionAt, &f.InputsAt, &f.ProgressAt)
 }
 
 func (o *Outlook) code(c *rows.Coder) {

@@ -41,6 +41,7 @@ type Predictor struct {
 	saved      savedState
 	losses     lossRecords
 	required   requiredPairs
+	turns      turns
 
 	// Shared by all partitions.
 	timings  checktime.Brokers
@@ -76,11 +77,11 @@ func (p *partition) subject() audit.Subject {
 // New returns an empty predictor.
 func New(cfg Config) *Predictor {
 	cfg.Poll, cfg.ClockTolerance = cmp.Or(max(0, cfg.Poll), defaultPoll), max(0, cfg.ClockTolerance)
-	s := &score{}
+	s, groups, waiting := &score{}, expiry.NewGroups(), turns{}
 	return &Predictor{
-		cfg: cfg, groups: expiry.NewGroups(), saved: newSavedState(0),
+		cfg: cfg, groups: groups, turns: waiting, saved: newSavedState(0),
 		timings: checktime.Brokers{}, settings: logstate.SettingsCache{}, errors: calibration.Pool{},
-		auditor: audit.New(s, cfg.ClockTolerance), score: s, forecaster: forecaster{estimator: losstime.New(cfg.ClockTolerance)},
+		auditor: audit.New(s, cfg.ClockTolerance), score: s, forecaster: forecaster{estimator: losstime.New(cfg.ClockTolerance), groups: groups, turns: waiting},
 	}
 }
 
@@ -214,23 +215,36 @@ func (p *Predictor) observePartition(part *partition, f *model.Partition, previo
 func (p *Predictor) observePairs(s *model.Snapshot) {
 	var activity pairstate.GroupActivity
 	var keys []model.PartitionKey
+	var backlogs []backlog
 	p.pairs.withOffset = 0
+	clear(p.turns)
 	for name, listing := range p.groups.Listed {
 		g := listing.Group
 		poll := pairstate.Poll{Snapshot: s, Group: g, PreviousRead: listing.PreviousRead, Absence: listing.Absence}
 		keys = slices.AppendSeq(keys[:0], maps.Keys(g.Offsets))
 		slices.SortFunc(keys, model.PartitionKey.Compare) // to read and allocate memory sequentially
-		for _, poll.Key = range keys {
+		for i := range keys {
+			poll.Key = keys[i]
 			if part := p.partitions.Get(poll.Key); part != nil {
 				key := model.PairKey{Group: name, PartitionKey: poll.Key}
 				q := p.pair(key)
 				poll.Partition, poll.Commit, poll.Retired = &part.state, g.Offsets[poll.Key], p.retired(key, q)
 				part.state.DateAppends()
+				if old := part.state.Replaced(q.Offset().Topic); old != nil {
+					p.excuseRecomputed(key, q, old.End)
+				}
 				p.losses.record(key, g, q.Observe(&poll))
 				activity.Add(q, &poll)
 				if q.HasOffset() {
 					p.pairs.withOffset++
 				}
+				if b, behind := backlogOf(q, part.state.Log()); behind && !pairstate.ConsumersLeft(g) {
+					backlogs = append(backlogs, b)
+				}
+			}
+			if i+1 == len(keys) || keys[i+1].Topic != poll.Key.Topic {
+				p.turns.observe(backlogs, s.Started, p.cfg.Poll)
+				backlogs = backlogs[:0]
 			}
 		}
 		activity.Apply(g)

@@ -23,7 +23,8 @@ type Report struct {
 	Audit Audit
 	// Attention lists the reads that the next polls may defer.
 	Attention model.Attention
-	// Sample lists the pairs near a deletion. Their offsets should be passed to ObserveSamples every
+	// Sample lists the pairs near a deletion, and those that await a rewind.
+	// Their offsets should be passed to ObserveSamples every
 	// model.SampleInterval until the next poll.
 	Sample []model.PairKey
 	// Losses are the recorded losses, the most recently updated first.
@@ -145,6 +146,8 @@ func (p *Predictor) Report(now model.Instant) *Report {
 	entries := p.entries(r.UnknownGroups)
 	p.describeTopics(entries)
 	out, reads := p.newReportWriter(r), p.newReadPlan()
+	r.Losses = p.reportLosses(now)
+	skipped := awaitingRewind(r.Losses, now)
 	var samples sampleCandidates
 	var f Forecast
 	for _, part := range p.index.sorted {
@@ -159,7 +162,7 @@ func (p *Predictor) Report(now model.Instant) *Report {
 				e.pair.ObserveReport(fc.log, f.holdUrgency(e.pair, p.retired(f.Key, e.pair), p.snapshot.Started, now))
 			}
 			e.complete(&f)
-			samples.add(i, e, &f, now)
+			samples.add(i, e, &f, skipped[f.Key], now)
 			reads.addPair(e, &f, now)
 			out.setPair(i, &f)
 		}
@@ -170,7 +173,6 @@ func (p *Predictor) Report(now model.Instant) *Report {
 	out.finish()
 	r.Replicas = p.replicaOutlooks(r, now)
 	r.Groups = groupOutlooks(p.groups, &p.index)
-	r.Losses = p.reportLosses(now)
 	r.Sample = samples.choose(entries)
 	r.Attention = p.readSchedule(reads, entries, now)
 	return r

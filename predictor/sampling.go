@@ -16,6 +16,7 @@ func (p *Predictor) ObserveSamples(samples []model.OffsetSample) (lost bool) {
 			losses := q.ObserveSample(&g, s)
 			p.losses.record(s.Key, &g, losses)
 			lost = lost || len(losses) > 0
+			p.losses.observeSample(s, q.Offset().Topic)
 		}
 	}
 	return lost
@@ -28,6 +29,7 @@ const (
 	sampleUndecided samplePriority = iota // passed by the log start, and still reading
 	sampleRunning
 	sampleStopped // the next poll sees these below the log start, unless they restart just then
+	sampleSkipped // after a rewind they may catch up again before the next poll
 )
 
 // sampleCandidates are the pairs whose offsets are worth reading between polls.
@@ -39,14 +41,17 @@ type sampleCandidate struct {
 	deletion model.Instant
 }
 
-// add ends the sampling of the i-th entry, and makes it a candidate if it needs more.
-func (all *sampleCandidates) add(i int32, e *entry, f *Forecast, now model.Instant) {
+// add ends the sampling of the i-th entry, and makes it a candidate if it needs more. skipped is set if it
+// awaits a rewind.
+func (all *sampleCandidates) add(i int32, e *entry, f *Forecast, skipped bool, now model.Instant) {
 	if e.pair == nil {
 		return
 	}
 	e.pair.SetSampled(e.part.state.Log(), false)
 	if priority, ok := priorityOf(f, e, now); ok {
 		*all = append(*all, sampleCandidate{i, priority, f.Stopped.Or(0)})
+	} else if skipped && e.pair.HasOffset() {
+		*all = append(*all, sampleCandidate{entry: i, priority: sampleSkipped})
 	}
 }
 
@@ -62,7 +67,7 @@ func (all *sampleCandidates) choose(entries []entry) (keys []model.PairKey) {
 			continue
 		}
 		groups[e.group] = true
-		e.pair.SetSampled(e.part.state.Log(), true)
+		e.pair.SetSampled(e.part.state.Log(), c.priority != sampleSkipped)
 		keys = append(keys, model.PairKey{Group: e.group.Name, PartitionKey: e.part.key})
 	}
 	return keys

@@ -89,10 +89,7 @@ func (fc *forecaster) classify(f *Forecast, g *model.Group, q *pairstate.Pair) {
 		if !commitsOffsets(g) {
 			f.Unconsumed = nothingUnconsumed()
 		} else if !g.Lapsed(fc.now) {
-			if !fc.wholeLog.IsKnown() {
-				fc.wholeLog = model.Known(fc.unreadFrom(0))
-			}
-			f.setUnconsumed(g, fc.wholeLog.Or(unread{}))
+			f.setUnconsumed(g, fc.neverRead(g))
 		}
 	case StatusRemainder:
 		f.setUnconsumed(g, fc.unreadFrom(q.Remainder().NoRecordsBelow))
@@ -120,6 +117,23 @@ type unread struct {
 	Unconsumed
 	recent   bool // no more than a healthy consumer has between two commits
 	inputsAt model.Maybe[model.Instant]
+}
+
+// neverRead describes what a group without a committed offset has left unread. A group may start at the log end, so
+// the records from before it appeared do not count, if polls saw that.
+func (fc *forecaster) neverRead(g *model.Group) unread {
+	began, _ := fc.groups.Lifetime(g.Name)
+	first, _, _ := fc.log.Ends().First()
+	if at, seen := began.Get(); seen && first <= at.Add(fc.log.Poll()) {
+		if rose, grew := fc.log.Ends().Rose(); !grew || rose <= at {
+			return fc.unreadFrom(fc.log.End())
+		}
+		return fc.unreadFrom(model.Offset(fc.log.Ends().At(at)))
+	}
+	if !fc.wholeLog.IsKnown() {
+		fc.wholeLog = model.Known(fc.unreadFrom(0))
+	}
+	return fc.wholeLog.Or(unread{})
 }
 
 func (fc *forecaster) unreadFrom(o model.Offset) unread {

@@ -53,3 +53,6 @@ const (
 	minTombstonePolls = 5                        // a shorter delete.retention.ms counts as this long: polls need it to show that a group keeps up
 	currentRatePolls  = 4                        // window of the present produce rate: short, but more than one batch
 )
+
+// maxTurnPolls is the longest that a group is taken to read one partition before the next: 15 minutes at the default poll.
+const maxTurnPolls = 30

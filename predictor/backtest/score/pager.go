@@ -1,7 +1,10 @@
 package score
 
 import (
+	"time"
+
 	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/predictor/backtest/internal/scaled"
@@ -9,9 +12,9 @@ import (
 
 // The waits of KafkaRetentionLossPredicted in the compact rules, for a retention of one day.
 const (
-	pageWait   = model.Millis(2 * 60_000) // for
-	warnWait   = model.Millis(10 * 60_000)
-	keepFiring = model.Millis(10 * 60_000) // keep_firing_for
+	pageWait   = model.Millis(threshold.PageWait / time.Millisecond) // for
+	warnWait   = model.Millis(threshold.WarningWait / time.Millisecond)
+	keepFiring = model.Millis(threshold.Hold / time.Millisecond) // keep_firing_for
 )
 
 // pager stands in for Prometheus. It adds the waits of a rule to the verdicts, and judges nothing itself.

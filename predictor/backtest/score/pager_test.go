@@ -25,8 +25,8 @@ func TestPager(t *testing.T) {
 	for name, steps := range map[string][]step{
 		"waits":                        {{0, true, false}, {1, true, false}, {2, true, true}},
 		"waits again after a gap":      {{0, true, false}, {1, false, false}, {2, true, false}, {3, true, false}, {4, true, true}},
-		"keeps firing":                 {{0, true, false}, {2, true, true}, {10, false, true}, {19, false, true}, {20, false, false}},
-		"keep_firing_for restarts":     {{0, true, false}, {2, true, true}, {10, false, true}, {19, true, true}, {21, false, true}, {30, false, true}, {31, false, false}},
+		"keeps firing":                 {{0, true, false}, {2, true, true}, {10, false, true}, {14, false, true}, {15, false, false}},
+		"keep_firing_for restarts":     {{0, true, false}, {2, true, true}, {10, false, true}, {14, true, true}, {21, false, true}, {25, false, true}, {26, false, false}},
 		"after the end it waits again": {{0, true, false}, {2, true, true}, {3, false, true}, {13, false, false}, {14, true, false}, {16, true, true}},
 	} {
 		for _, scale := range []model.Millis{1, 3} {

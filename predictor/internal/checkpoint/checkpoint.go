@@ -61,6 +61,8 @@ type Partition struct {
 	Errors   [][]byte          `json:"w,omitempty"` // encoded forecast errors under Rule, by horizon bucket
 	// Appends is like Arrivals, for a compacted log that a group reads.
 	Appends [][2]int64 `json:"ap,omitempty"`
+	// Horizons are the values of delete.retention.ms, each with the last instant at which it applied.
+	Horizons [][2]int64 `json:"dr,omitempty"`
 	// Stable is the last stable offset, if it was below End when last read.
 	Stable *model.Offset `json:"ls,omitempty"`
 }
@@ -80,4 +82,6 @@ type Consumer struct {
 	Advances int           `json:"n,omitempty"`
 	Stalled  bool          `json:"x,omitempty"`
 	Near     bool          `json:"c,omitempty"` // keeps up
+	Unmoved  bool          `json:"u,omitempty"` // it has had the same offset, with a lag, since it was first seen
+	Left     bool          `json:"e,omitempty"` // its group was seen without members since its last advance
 }

@@ -37,6 +37,7 @@ type run struct {
 	start    model.Instant
 	length   int32 // milliseconds until its last advance, or unobserved
 	advances int32
+	from     model.Maybe[model.Offset] // the committed offset before it, if it followed a pause that polls saw
 }
 
 // unobserved marks a run from before the first poll. Its start field holds its end.
@@ -48,12 +49,24 @@ func (r *runs) addUnobserved(end model.Instant) {
 	r.add(run{start: end, length: unobserved, advances: 2})
 }
 
+// addWhole adds a run that began and ended between two polls.
+func (r *runs) addWhole(at model.Instant, from model.Offset) {
+	r.add(run{start: at, advances: 2, from: model.Known(from)})
+}
+
 func (r *runs) advance(at model.Instant, newRun bool) {
 	if len(*r) == 0 || newRun {
 		r.add(run{start: at})
 	}
 	last := &(*r)[len(*r)-1]
 	last.length, last.advances = int32(min(at.Sub(last.start), math.MaxInt32)), min(last.advances+1, math.MaxInt32-1)
+}
+
+// forgetOffsets must follow a jump of the committed offset, which is no reading.
+func (r runs) forgetOffsets() {
+	for i := range r {
+		r[i].from = model.Maybe[model.Offset]{}
+	}
 }
 
 // gap returns the time from the start of run i-1 to that of run i. An unobserved run is as long as the next.
@@ -68,28 +81,37 @@ func (r runs) gap(i int) model.Millis {
 // schedule requires regular runs that take less than half of the time. Most must have several advances: one
 // advance per run is just a long commit interval.
 func (r runs) schedule() (BatchSchedule, bool) {
-	if len(r) < minRuns {
+	period, longest, regular := r.period()
+	if !regular {
 		return BatchSchedule{}, false
 	}
-	gaps, newest := make([]model.Millis, 0, maxRuns), r[len(r)-1]
+	newest := r[len(r)-1]
 	var busy, observed model.Millis
 	several, complete := 0, len(r)
 	if newest.advances == 1 { // it has just begun
 		complete--
 	}
-	for i, run := range r {
+	for _, run := range r {
 		if run.length != unobserved {
 			busy, observed = busy+model.Millis(run.length), observed+1
 		}
 		if run.advances > 1 {
 			several++
 		}
-		if i > 0 {
-			gaps = append(gaps, r.gap(i))
-		}
 	}
-	period, longest, ok := findPeriod(gaps)
-	return BatchSchedule{newest.start, period, longest}, ok && 2*several > complete && 2*busy < observed*period
+	return BatchSchedule{newest.start, period, longest}, 2*several > complete && 2*busy < observed*period
+}
+
+// period is findPeriod for the gaps between the runs.
+func (r runs) period() (period, longest model.Millis, ok bool) {
+	if len(r) < minRuns {
+		return 0, 0, false
+	}
+	gaps := make([]model.Millis, 0, maxRuns)
+	for i := 1; i < len(r); i++ {
+		gaps = append(gaps, r.gap(i))
+	}
+	return findPeriod(gaps)
 }
 
 // tentativeSchedule derives a period from only two short runs. That may be chance, so it needs other evidence of a job.

@@ -36,7 +36,7 @@ func TestOneStallIsNoBatchSchedule(t *testing.T) {
 func TestTentativeScheduleFromTwoRuns(t *testing.T) {
 	const hour, minute = model.Millis(3_600_000), int32(60_000)
 	one := func(at model.Millis, length int32, advances int32) run {
-		return run{model.Instant(0).Add(at), length, advances}
+		return run{start: model.Instant(0).Add(at), length: length, advances: advances}
 	}
 	for _, c := range []struct {
 		name   string
@@ -83,7 +83,7 @@ func TestShortRunsAreSeparated(t *testing.T) {
 		if into := (at + period/2) % period; into < 2*poll {
 			offset += 100
 		}
-		p.observe(model.Instant(0).Add(at), offset, poll, 4*poll)
+		p.observe(Reading{At: model.Instant(0).Add(at), Offset: offset}, poll, 4*poll)
 	}
 	if r, ok := p.runs.schedule(); !ok || r.period != period || len(p.runs) != 5 {
 		t.Errorf("%d runs, schedule %v (known %v)", len(p.runs), r, ok)

@@ -16,7 +16,7 @@ func (t *Tracker) Save() *checkpoint.Consumer {
 	ago := func(at model.Instant) model.Millis { return max(0, t.seenAt.Sub(at)) }
 	c := &checkpoint.Consumer{
 		Lively: ago(t.activeAt), Regime: ago(t.rateSince), Behind: ago(t.keptUpAt),
-		Advances: int(min(t.advances, maxPoints)), Stalled: t.stalled, Near: t.keepsUp,
+		Advances: int(min(t.advances, maxPoints)), Stalled: t.stalled, Near: t.keepsUp, Unmoved: t.unmoved, Left: t.left,
 	}
 	if t.rewoundAt != 0 {
 		c.Rewound = new(ago(t.rewoundAt))
@@ -46,7 +46,7 @@ func (t *Tracker) Save() *checkpoint.Consumer {
 // Restore loads a checkpoint whose last poll saw offset last at seenAt.
 func (t *Tracker) Restore(c *checkpoint.Consumer, seenAt model.Instant, last model.Offset) {
 	*t = Tracker{
-		polls: 2, advances: int32(min(max(0, c.Advances), maxPoints)), stalled: c.Stalled, keepsUp: c.Near, missedPolls: true,
+		polls: 2, advances: int32(min(max(0, c.Advances), maxPoints)), stalled: c.Stalled, keepsUp: c.Near, unmoved: c.Unmoved, left: c.Left, missedPolls: true,
 		seenAt: seenAt, activeAt: seenAt.Add(-c.Lively), rateSince: seenAt.Add(-c.Regime), keptUpAt: seenAt.Add(-c.Behind),
 	}
 	if c.Rewound != nil {
@@ -65,7 +65,7 @@ func (t *Tracker) Restore(c *checkpoint.Consumer, seenAt model.Instant, last mod
 		t.intervals = t.intervals.add(model.Millis(max(0, wait)))
 	}
 	for _, r := range c.Runs {
-		t.runs.add(run{before(max(0, r[0])), int32(min(max(unobserved, r[1]), math.MaxInt32)), int32(min(max(0, r[2]), math.MaxInt32-1))})
+		t.runs.add(run{start: before(max(0, r[0])), length: int32(min(max(unobserved, r[1]), math.MaxInt32)), advances: int32(min(max(0, r[2]), math.MaxInt32-1))})
 	}
 	var previous resumption
 	for i, s := range c.Spells {

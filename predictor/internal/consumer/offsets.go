@@ -12,6 +12,7 @@ import (
 type offsetHistory struct {
 	n          int32
 	shift      uint8 // low bits dropped from deltas
+	rewound    bool  // the first point is below an earlier committed offset
 	begin      model.Instant
 	base       model.Offset
 	last       model.Offset // exact
@@ -77,6 +78,7 @@ func (h *offsetHistory) drop(i int) {
 	if h.n--; i > 0 || h.n == 0 {
 		return
 	}
+	h.rewound = false
 	ms, delta := h.millis[0], h.deltas[0]
 	h.begin, h.base = h.begin.Add(model.Millis(ms)), h.base+model.Offset(delta)<<h.shift
 	for k := range h.n {

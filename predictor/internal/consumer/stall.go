@@ -62,8 +62,11 @@ func (t *Tracker) stallTimeout(l *history.Log, b *segments.Bases, r Reading) mod
 		return max(minStallPolls*poll, min(timeout, lifetime/2))
 	}
 	timeout = lifetime / coldStallDivisor
-	if left := timeLeft(l, b, t.offsets.last, t.activeAt); left < lifetime/nearLossDivisor {
-		timeout = min(lifetime/nearStallDivisor, left/2, maxNearStall)
+	nearTimeout := min(lifetime/nearStallDivisor, maxNearStall)
+	if r.Undated { // the time left is unknown, as in the first poll after a restart
+		timeout = nearTimeout
+	} else if left := timeLeft(l, b, t.offsets.last, t.activeAt); left < lifetime/nearLossDivisor {
+		timeout = min(nearTimeout, left/2)
 		// The time for which the log was idle before the first poll counts: the group could have caught up in it.
 		_, newest := l.Times().Newest(l.End() - 1)
 		if written, _ := l.Ends().Rose(); r.Inactive && written <= t.activeAt {

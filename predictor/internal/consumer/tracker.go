@@ -21,9 +21,12 @@ type Tracker struct {
 	polls       uint8 // counted up to 2
 	stalled     bool  // until it has advanced twice
 	keepsUp     bool
-	missedPolls bool // since seenAt
-	finished    bool // it caught up, lost its members and has not advanced since
-	reads       bool // see SeenReading
+	missedPolls bool  // since seenAt
+	finished    bool  // it caught up, lost its members and has not advanced since
+	reads       bool  // see SeenReading
+	unmoved     bool  // see State
+	left        bool  // its group was seen without members since its last advance
+	reachedEnd  uint8 // see ReadsToEnd
 	outage      outage
 
 	seenAt    model.Instant
@@ -39,6 +42,8 @@ type Reading struct {
 	Offset, Lag model.Offset
 	AfterLoss   bool // the consumer jumped to Offset over deleted records
 	Inactive    bool // the group has shown no member or commit so far
+	Undated     bool // lookups have yet to find the timestamp at Offset
+	NoMembers   bool // the group had members and has none
 }
 
 // State is the verdict of the last poll.
@@ -49,16 +54,19 @@ type State struct {
 	Advancing bool // often enough for a trend
 	SeenTwice bool
 	ActiveAt  model.Instant // when it last advanced or had no lag
+	Unmoved   bool          // it has done neither, and ActiveAt is when it was first seen
 }
 
 // State returns the verdict of the last poll.
 func (t *Tracker) State() State {
-	return State{t.rewoundAt != 0 && !t.stalled, t.keepsUp, t.stalled, t.advances >= 2, t.polls > 1, t.activeAt}
+	return State{t.rewoundAt != 0 && !t.stalled, t.keepsUp, t.stalled, t.advances >= 2, t.polls > 1, t.activeAt, t.unmoved}
 }
 
 // Observe takes one poll.
 func (t *Tracker) Observe(l *history.Log, b *segments.Bases, r Reading) {
 	t.noteMissedPolls(r.At, l.Poll())
+	advanced := t.polls > 0 && r.Offset > t.offsets.last
+	t.unmoved = r.Lag > 0 && (t.polls == 0 || t.unmoved && r.Offset == t.offsets.last)
 	if r.AfterLoss && t.wasRunning(l.Poll()) || t.slowedByOutage(r, l.Poll()) {
 		t.skipGap(r.At, r.Offset)
 	} else {
@@ -67,11 +75,13 @@ func (t *Tracker) Observe(l *history.Log, b *segments.Bases, r Reading) {
 		if r.Offset == t.offsets.last { // otherwise it cannot stall
 			timeout = t.stallTimeout(l, b, r)
 		}
-		t.observe(r.At, r.Offset, l.Poll(), timeout)
+		t.observe(r, l.Poll(), timeout)
 	}
 	if r.Lag <= 0 {
 		t.activeAt, t.stalled, t.rewoundAt = t.seenAt, false, 0
 	}
+	t.left = r.NoMembers || t.left && !advanced
+	t.noteLogEnd(l, r, advanced)
 	if t.keepsUp = r.Lag <= 0 || t.lagIsNormal(l, r.Lag); t.keepsUp {
 		t.keptUpAt = t.offsets.lastAt()
 		t.variance.restart(t.keptUpAt, t.offsets.last)
@@ -136,11 +146,12 @@ func (t *Tracker) Steps(yield func(model.Offset, model.Millis) bool) {
 	}
 }
 
-func (t *Tracker) observe(at model.Instant, o model.Offset, poll, stallTimeout model.Millis) {
+func (t *Tracker) observe(r Reading, poll, stallTimeout model.Millis) {
+	at, o := r.At, r.Offset
 	if t.polls > 0 && at <= t.seenAt {
 		return
 	}
-	if t.missedPolls {
+	if t.missedPolls && (!t.stalled || o != t.offsets.last) { // a stall that outlasts a gap keeps its start
 		t.activeAt = t.activeAt.Add(max(0, at.Sub(t.seenAt)-poll))
 	}
 	t.seenAt, t.missedPolls, t.polls = at, false, min(t.polls+1, 2)
@@ -149,7 +160,9 @@ func (t *Tracker) observe(at model.Instant, o model.Offset, poll, stallTimeout m
 		t.restart(at, o)
 	case o < t.offsets.last:
 		t.restart(at, o)
-		t.rewoundAt, t.stalled = at, false
+		t.rewoundAt, t.stalled, t.offsets.rewound = at, false, true
+	case o > t.offsets.last && t.left && r.NoMembers && float64(at.Sub(t.activeAt)) > missedPollFactor*float64(poll):
+		t.runBetweenPolls(at, o)
 	case o > t.offsets.last:
 		t.advance(at, o, poll)
 	case at.Sub(t.activeAt) > stallTimeout:
@@ -161,6 +174,7 @@ func (t *Tracker) observe(at model.Instant, o model.Offset, poll, stallTimeout m
 }
 
 func (t *Tracker) restart(at model.Instant, o model.Offset) {
+	t.runs.forgetOffsets()
 	t.offsets = offsetHistory{}
 	t.offsets.add(at, o)
 	t.variance.restart(at, o)
@@ -171,6 +185,9 @@ func (t *Tracker) advance(at model.Instant, o model.Offset, poll model.Millis) {
 	wait := at.Sub(t.activeAt)
 	newRun := t.endsRun(wait, poll)
 	t.runs.advance(at, newRun)
+	if newRun {
+		t.runs[len(t.runs)-1].from = model.Known(t.offsets.last)
+	}
 	if t.advances > 0 || t.stalled && t.intervals != nil {
 		t.intervals = t.intervals.add(wait)
 	} else if t.stalled { // the wait began before the first poll, which on average halved it
@@ -186,9 +203,18 @@ func (t *Tracker) advance(at model.Instant, o model.Offset, poll model.Millis) {
 	t.stalled = t.stalled && t.advances < 2
 }
 
+// runBetweenPolls takes the advance of a job that came and went unseen. The wait for it is no commit interval.
+func (t *Tracker) runBetweenPolls(at model.Instant, o model.Offset) {
+	t.runs.addWhole(at, t.offsets.last)
+	t.variance.restart(at, o)
+	t.offsets.add(at, o)
+	t.activeAt, t.rateSince, t.advances, t.finished = at, at, 1, false
+}
+
 // skipGap shifts the history to end at o, so that the rate from before a loss or an outage carries on.
 func (t *Tracker) skipGap(at model.Instant, o model.Offset) {
 	gap := at.Sub(t.offsets.lastAt())
+	t.runs.forgetOffsets()
 	t.offsets.move(gap, o-t.offsets.last)
 	t.variance.restart(at, o)
 	t.rateSince, t.keptUpAt = t.rateSince.Add(gap), t.keptUpAt.Add(gap)

@@ -59,6 +59,12 @@ const (
 	sawtoothPolls      = 1.5 // commit interval from which polls see the lag rise between commits
 )
 
+// recentRatePolls is the period of RecentRate: 10 minutes at the default poll.
+const recentRatePolls = 20
+
+// reachedEndCommits is how many commits in a row show that a consumer reads up to the log end.
+const reachedEndCommits = 2
+
 // Trend fitting.
 const (
 	minFitPoints, minFitIntervals = 3, 3      // the least that gives a slope and its error

@@ -188,6 +188,14 @@ func (s *Schedule) undated(o model.Offset) (Deadline, bool) {
 	return d, true
 }
 
+// UntilRoll returns for how long the active segment will go on getting records; 0 if that is unknown.
+func (s *Schedule) UntilRoll() model.Millis {
+	if roll := s.loc.locate(s.loc.log.End()).roll; roll != model.Forever {
+		return max(0, roll.Sub(s.loc.now))
+	}
+	return 0
+}
+
 // Lifetime returns how long the newest record will be kept, at most retention.ms.
 func (s *Schedule) Lifetime() (model.Millis, bool) {
 	l := s.loc.log

@@ -12,11 +12,19 @@ import (
 // not do: a producer may backdate them, and compaction keeps a tombstone for delete.retention.ms after it first sees it.
 type Appends struct {
 	ranges []arrivalRange // ascending; the last one begins at the high watermark and is dated by its last read
+	// horizons are the present delete.retention.ms, last, and the lower values before it. They ascend in both fields.
+	horizons []horizon
+}
+
+// horizon is a value of delete.retention.ms, and the last instant at which it may have applied.
+type horizon struct {
+	length model.Millis
+	until  model.Instant
 }
 
 // Update returns the appends after a poll: nil unless the log is compacted. a may be nil.
 func (a *Appends) Update(l *Log) *Appends {
-	horizon, compacted := l.Settings().DeleteRetentionMs.Get()
+	length, compacted := l.Settings().DeleteRetentionMs.Get()
 	at := l.endAt
 	switch {
 	case !l.HasSettings() || !l.HasEnd():
@@ -24,10 +32,11 @@ func (a *Appends) Update(l *Log) *Appends {
 	case !compacted:
 		return nil
 	case a == nil || at < a.ranges[len(a.ranges)-1].after: // or the clock was set back
-		return &Appends{ranges: []arrivalRange{{0, at}, {l.End(), at}}}
+		return &Appends{ranges: []arrivalRange{{0, at}, {l.End(), at}}, horizons: []horizon{{length, at}}}
 	}
+	a.observeHorizon(length, at)
 	n := len(a.ranges) - 1
-	last, end, resolution := a.ranges[n], l.End(), max(horizon/appendsPerHorizon, l.poll)
+	last, end, resolution := a.ranges[n], l.End(), max(length/appendsPerHorizon, l.poll)
 	a.ranges = a.ranges[:n]
 	if end < last.from { // truncated
 		a.ranges = a.ranges[:max(1, a.search(end-1))]
@@ -47,6 +56,28 @@ func (a *Appends) Update(l *Log) *Appends {
 		a.mergeNarrowest(at)
 	}
 	return a
+}
+
+func (a *Appends) observeHorizon(length model.Millis, at model.Instant) {
+	if n := len(a.horizons); n > 0 && a.horizons[n-1].length < length && a.horizons[n-1].until == a.ranges[len(a.ranges)-1].after {
+		a.horizons[n-1].until = at // it was raised at some time since the last poll
+	}
+	a.horizons = append(slices.DeleteFunc(a.horizons, func(h horizon) bool { return h.length >= length }), horizon{length, at})
+	if len(a.horizons) > maxHorizons {
+		a.horizons[0].until = a.horizons[1].until
+		a.horizons = slices.Delete(a.horizons, 1, 2)
+	}
+}
+
+// LowestHorizon returns the lowest delete.retention.ms since an instant. The first compaction of a tombstone fixes
+// when it is removed (KIP-534), so a later raise does not keep it.
+func (a *Appends) LowestHorizon(since model.Instant) (length model.Millis, ok bool) {
+	for _, h := range a.horizons {
+		if h.until >= since {
+			return h.length, true
+		}
+	}
+	return 0, false
 }
 
 // mergeNarrowest joins the two ranges that span the least time for their age.
@@ -76,6 +107,9 @@ func (a *Appends) Save(c *checkpoint.Partition) {
 	for _, r := range a.ranges {
 		c.Appends = append(c.Appends, [2]int64{int64(r.from), int64(r.after)})
 	}
+	for _, h := range a.horizons {
+		c.Horizons = append(c.Horizons, [2]int64{int64(h.length), int64(h.until)})
+	}
 }
 
 // RestoreAppends is the inverse of Save. It returns nil if there is nothing to restore.
@@ -86,6 +120,9 @@ func RestoreAppends(c *checkpoint.Partition) *Appends {
 	a := &Appends{}
 	for _, r := range c.Appends {
 		a.ranges = append(a.ranges, arrivalRange{model.Offset(r[0]), model.Instant(r[1])})
+	}
+	for _, h := range c.Horizons[:min(len(c.Horizons), maxHorizons)] {
+		a.horizons = append(a.horizons, horizon{model.Millis(max(0, h[0])), model.Instant(h[1])})
 	}
 	return a
 }

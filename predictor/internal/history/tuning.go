@@ -18,3 +18,6 @@ const (
 	appendsPerHorizon = 24
 	maxAppends        = 64
 )
+
+// maxHorizons is how many values of delete.retention.ms are kept for a log.
+const maxHorizons = 4

@@ -52,7 +52,9 @@ func (r *race) crossingBeyondEnd(trend consumer.Trend) model.Instant {
 		return model.Forever
 	}
 	lag := (float64(r.end) - trend.Mean(r.now)) / produce
-	d := (float64(r.stretched(fresh).Sub(r.now)) - lag) / (1 - trend.PerMs/produce)
+	// The active segment is deleted whole, with the records that it has yet to get.
+	kept := float64(r.stretched(fresh).Sub(r.now))
+	d := max(kept, (kept-float64(r.schedule.UntilRoll())-lag)/(1-trend.PerMs/produce))
 	if d >= float64(model.UnlimitedAge) {
 		return model.Forever
 	}

@@ -15,6 +15,7 @@ type Checkpoint struct {
 	Purges        bool
 	Obsolete      bool
 	SeenReading   bool
+	ReadsToEnd    bool
 	PassStart     uint32
 	Commit        expiry.SavedCommit
 	Activity      Activity
@@ -29,7 +30,7 @@ func (q *Pair) Save() Checkpoint {
 	c := Checkpoint{
 		Offset: q.Offset(), Counters: q.counter.Counters, Counted: q.counter.counted, NextTimestamp: q.resets.nextTimestamp,
 		Purges: q.resets.purges, Obsolete: q.resets.obsolete, Activity: q.activity, Held: q.counter.held, Remainder: q.remainder.clone(), Consumer: q.consumer.Save(),
-		SeenReading: q.consumer.SeenReading(), PassStart: q.counter.pass, Commit: q.commit.Save(),
+		SeenReading: q.consumer.SeenReading(), ReadsToEnd: q.consumer.ReadsToEnd(), PassStart: q.counter.pass, Commit: q.commit.Save(),
 	}
 	// A reset that was counted since the last poll must not be found again after a restart.
 	if t := q.resets.tracker; t != nil && t.JumpedSince(q.readAt) && q.offset < c.Counted {
@@ -76,6 +77,9 @@ func Restore(c Checkpoint) *Pair {
 	}
 	if c.SeenReading {
 		q.consumer.MarkReading()
+	}
+	if c.ReadsToEnd {
+		q.consumer.MarkReadsToEnd()
 	}
 	return q
 }

@@ -17,6 +17,7 @@ type Loss struct {
 	Inferred                bool          // the committed offset was never seen below the log start
 	MaybeRead               bool          // the Skipped offsets may have been read, and are not counted
 	Expired                 bool          // the committed offset had expired
+	TopicDeleted            bool          // the offsets went with their topic
 }
 
 // Counters sums up a pair's losses. An instant is 0 if there is none.
@@ -113,6 +114,17 @@ func (q *Pair) countDeleted(p *Poll) []Loss {
 	case p.hasEnd():
 		loss.Lost = q.share.lost(&q.counter, l, offset, q.commit.Unfinished(), loss.At)
 		loss.From = max(q.share.start, q.share.finished, q.counter.counted) // unacknowledged offsets may be anywhere above
+	}
+	return q.count(loss)
+}
+
+// countDeletedLog takes the offsets that were unread at the last poll before their topic was deleted. If the group
+// has probably read them since, they are recorded but not counted.
+func (q *Pair) countDeletedLog(from, end model.Offset, now model.Instant) []Loss {
+	loss := Loss{At: now, From: from, To: end, Lost: end - from, TopicDeleted: true}
+	if loss.Lost > 0 && q.consumer.ReadsToEnd() && q.share == nil {
+		loss.Lost, loss.Topic = 0, q.topic
+		return []Loss{loss}
 	}
 	return q.count(loss)
 }

@@ -10,6 +10,8 @@ import (
 	"kafka-retention-exporter/predictor/internal/expiry"
 	"kafka-retention-exporter/predictor/internal/history"
 	"kafka-retention-exporter/predictor/internal/logstate"
+	"kafka-retention-exporter/predictor/internal/lookup"
+	"kafka-retention-exporter/predictor/internal/retention"
 )
 
 // Pair is the state of one pair. The zero value has no committed offset. There may be 100,000, so rare parts are
@@ -110,6 +112,12 @@ func (p *Poll) hasEnd() bool {
 	return fresh
 }
 
+// awaitsTimestamp reports whether lookups are due that will date an unread offset.
+func (p *Poll) awaitsTimestamp(o model.Offset) bool {
+	l := p.Partition.Log()
+	return o < l.End() && retention.Timed(l.Settings()) && !lookup.Skipped(l, o) && p.Partition.AwaitsLookups(o, p.Snapshot.At)
+}
+
 // Observe takes a poll that has an offset for the pair, and returns what it has lost since the last one.
 // It brings the read time of p.Commit up to date.
 func (q *Pair) Observe(p *Poll) (losses []Loss) {
@@ -199,7 +207,8 @@ func (q *Pair) observeCommit(p *Poll, commit model.Commit) {
 	} else if !q.counter.Below() || slowest >= l.Start() {
 		q.consumer.Observe(l, p.Partition.Bases(), consumer.Reading{
 			At: max(at, p.Snapshot.Started), Offset: slowest, Lag: l.End() - max(q.remainder.Skip(slowest), l.Start()),
-			AfterLoss: q.counter.Below() || q.resets.jumped, Inactive: q.activity.Inactive,
+			AfterLoss: q.counter.Below() || q.resets.jumped, Inactive: q.activity.Inactive, NoMembers: ConsumersLeft(p.Group),
+			Undated: !moved && p.awaitsTimestamp(slowest),
 		})
 	}
 	q.resets.jumped = false
@@ -218,6 +227,9 @@ func (q *Pair) Recreate(id model.TopicID, old *logstate.DeletedLog, now model.In
 	return losses
 }
 
+// Excuse records that the group does not need the offsets below end, so that their deletion is no loss.
+func (q *Pair) Excuse(end model.Offset) { q.counter.counted = max(q.counter.counted, end) }
+
 // changeTopic counts what was unread of the old log, if that is known. Share group offsets are stored by topic id,
 // so they never carry over to the new one.
 func (q *Pair) changeTopic(id model.TopicID, old *logstate.DeletedLog, now model.Instant) (losses []Loss) {
@@ -228,7 +240,7 @@ func (q *Pair) changeTopic(id model.TopicID, old *logstate.DeletedLog, now model
 			from = max(from, old.End-n)
 		}
 		from = max(q.remainder.Skip(from), old.Start, q.counter.counted)
-		losses = q.count(Loss{At: now, From: from, To: old.End, Lost: old.End - from})
+		losses = q.countDeletedLog(from, old.End, now)
 		q.counter.counted, q.counter.started, q.counter.BelowSince = 0, false, 0
 		q.counter.pass = 0
 	}
