@@ -48,9 +48,10 @@ func MoreTime(topic string, age model.Maybe[model.Millis], size model.Maybe[mode
 	return Room{change.Command().Shell, model.MaybeOf(raised.Age, raised.Age != 0), model.MaybeOf(raised.Size, raised.Size != 0)}, true
 }
 
-// KeepTombstones returns the command that gives a group more time to read a compacted topic's tombstones.
+// KeepTombstones returns the command that keeps a compacted topic's future tombstones for longer. It does nothing for
+// those that compaction has already seen.
 func KeepTombstones(topic string, deleteRetention model.Millis) string {
-	return topicconfig.KeepTombstones(topic, deleteRetention).Shell
+	return topicconfig.Set(topic, topicconfig.Number("delete.retention.ms", topicconfig.AgeFor(deleteRetention))).Shell
 }
 
 // StrimziNote introduces the Strimzi form of a command.

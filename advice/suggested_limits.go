@@ -52,5 +52,15 @@ func (t *topic) setLimits(l topicconfig.Limits, keys ...topicconfig.Key) topicco
 // setSuggested returns the command that sets some of the topic's limits to the suggested values.
 func (t *topic) setSuggested(w clusterView, keys ...topicconfig.Key) topicconfig.Command {
 	limits, _ := t.suggestedLimits(w)
-	return t.setLimits(limits, keys...)
+	var raised topicconfig.Limits
+	for _, key := range keys {
+		raised = raised.With(key, limits.Get(key))
+	}
+	var extra model.Bytes
+	for _, p := range t.partitions {
+		extra = model.Sum(extra, raised.ExtraDisk(&p.Partition, p.settings, p.ByteRate))
+	}
+	command := t.setLimits(limits, keys...)
+	command.Shell += " # keeps " + raised.Words(extra)
+	return command
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/internal/engine/topicconfig"
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 )
@@ -82,13 +83,34 @@ func oldTimestamps(t *topic, w clusterView) (Finding, bool) {
 	}
 	b, ok := t.backdated(w.now)
 	if !ok {
-		return Finding{}, false
+		return oldOnArrival(t)
 	}
 	return Finding{
 		Kind:        OldStamps,
 		Evidence:    fmt.Sprintf("partition %d: %s, but no record is younger than %s, and retention.ms is %s", b.partition, b.evidence, human.Duration(b.age), human.Duration(b.limit)),
 		Consequence: fmt.Sprintf("The next retention check deletes all %d offsets, even those just written.", b.offsets),
 	}.curedBy(t.setSuggested(w, topicconfig.RetentionMs), useAppendTime(t.name).Commented("for new records")), true
+}
+
+// oldOnArrival finds records that have used much of retention.ms when they arrive. A group that keeps up raises no
+// alert for that, but has so much less time once it stops.
+func oldOnArrival(t *topic) (Finding, bool) {
+	for _, p := range t.partitions {
+		limit, timed := p.settings.TimeLimit()
+		newest, bounded := p.Newest.Get()
+		arrived, seen := p.Rose.Get()
+		age := arrived.Sub(newest)
+		if !p.configKnown || !timed || !bounded || !seen || p.settings.TimestampType != model.CreateTime ||
+			float64(age) <= threshold.WarnUsed*float64(limit) || age <= p.checkInterval {
+			continue
+		}
+		return Finding{
+			Kind:        OldStamps,
+			Evidence:    fmt.Sprintf("partition %d: records are %s old when they arrive, and retention.ms is %s", p.Key.Partition, human.Duration(age), human.Duration(limit)),
+			Consequence: fmt.Sprintf("A group that stops has only %s to come back.", human.Duration(limit-age)),
+		}.curedBy(useAppendTime(t.name).Commented("for new records")), true
+	}
+	return Finding{}, false
 }
 
 // backdatedLog is a partition whose records had all expired when they arrived.

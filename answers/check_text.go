@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
@@ -15,10 +16,11 @@ import (
 // maxExplanations is how many verdicts a summary explains.
 const maxExplanations = 10
 
-// Summary writes one row per group and topic, most urgent first, explains the first, and folds findings by
-// kind. The time left counts from c.At, or from now if that is unknown.
+// Summary writes one row per group and topic, most urgent first, explains the first, and folds the findings that
+// concern them by kind. The time left counts from c.At, or from now if that is unknown.
 func (c Check) Summary(w io.Writer, now model.Instant) error {
 	p, entries := newPrinter(w), c.entries(c.At.Or(now))
+	p.brief = true
 	writeEntries(p, entries)
 	omitted := writeExplanations(p, entries, maxExplanations)
 	if c.Verdicts == nil {
@@ -27,7 +29,7 @@ func (c Check) Summary(w io.Writer, now model.Instant) error {
 		}
 	}
 	writeRaises(p, c.Raises)
-	for _, kind := range groupBy(c.Findings, func(f Finding) string { return f.Finding }) {
+	for _, kind := range groupBy(findingsThatConcern(entries, c.Findings), func(f Finding) string { return f.Finding }) {
 		topics := distinct(kind, func(f Finding) string { return f.Topic })
 		p.section()
 		p.linef("%s on %s: %s", kind[0].Finding, human.Count(len(topics), "topic"), human.List(topics, maxNames))
@@ -40,10 +42,23 @@ func (c Check) Summary(w io.Writer, now model.Instant) error {
 		who := distinct(kind, func(u Unsure) string { return names{u.Group, u.Topic}.String() })
 		p.linef("cannot tell: %s: %s", human.List(who, maxNames), spaced(kind[0].Reason))
 	}
-	if omitted || len(c.Risks) > len(entries) || len(c.Findings)+len(c.Unsure) > 1 {
+	if omitted || len(c.Risks) > len(entries) || len(c.Findings) > 0 || len(c.Unsure) > 1 {
 		return p.finish(c.conclusion(entries) + " Use --detail to list everything.")
 	}
 	return p.finish(c.conclusion(entries))
+}
+
+// findingsThatConcern returns the findings on the topics of some entries. It leaves out those that healthy topics have,
+// and outlives_retention, which Kafka's default segment.ms causes and which loses no record.
+func findingsThatConcern(entries []entry, all []Finding) []Finding {
+	topics, harmless := map[string]bool{}, map[string]bool{}
+	for _, e := range entries {
+		topics[e.topic] = true
+	}
+	for _, kind := range advice.Kinds() {
+		harmless[kind.String()] = kind.Harmless() || kind == advice.OutlivesRetention
+	}
+	return slices.DeleteFunc(slices.Clone(all), func(f Finding) bool { return !topics[f.Topic] || harmless[f.Finding] })
 }
 
 // Table writes a row for each partition at risk, with exact times and sizes, and every explanation and finding.

@@ -20,11 +20,14 @@ func (p Plan) Summary(w io.Writer, now model.Instant) error {
 		topics = append(topics, t.row())
 	}
 	for _, v := range sortedBy(p.Volumes, func(a, b Volume) int { return cmp.Compare(a.Full.sortKey(), b.Full.sortKey()) }) {
-		volumes = append(volumes, []string{fmt.Sprint(v.Broker), v.Dir, v.Total.bytes(), v.Free.bytes(), v.Growth.bytes(), v.Full.timeLeft(now)})
+		volumes = append(volumes, []string{fmt.Sprint(v.Broker), v.Dir, v.Total.bytes(), v.Free.bytes(), v.growth(Number.bytes), v.Full.timeLeft(now)})
 	}
 	out.table([]string{"TOPIC", "WRITTEN PER SECOND", "RULE", "DISK NOW", "DISK NEEDED"}, topics)
 	out.section()
 	out.table([]string{"BROKER", "DIR", "TOTAL", "FREE", "GROWTH", "FULL IN"}, volumes)
+	if slices.ContainsFunc(p.Volumes, Volume.growsWithoutLimit) {
+		out.linef("A volume with a compacted or unlimited topic grows without limit. FULL IN assumes the present write rates.")
+	}
 	out.section()
 	out.lines("cannot tell: ", foldMessages(p.Unsure))
 	return out.finish(p.verdict())
@@ -49,7 +52,7 @@ func (p Plan) Table(w io.Writer) error {
 	}
 	logs = append(logs, []string{"all topics", "", "", "", "", "", "", p.needed().exact(), "all"})
 	for _, v := range p.Volumes {
-		volumes = append(volumes, []string{fmt.Sprint(v.Broker), v.Dir, v.Total.String(), v.Free.String(), v.Growth.String(), v.Full.String()})
+		volumes = append(volumes, []string{fmt.Sprint(v.Broker), v.Dir, v.Total.String(), v.Free.String(), v.growth(Number.String), v.Full.String()})
 	}
 	out.table([]string{"LOG", "BYTES/S", "RULE", "NOW", "LEAST", "MEAN", "MOST", "ON DISK", "REPLICAS"}, logs)
 	out.section()
@@ -57,6 +60,16 @@ func (p Plan) Table(w io.Writer) error {
 	out.section()
 	out.lines("cannot tell: ", p.Unsure)
 	return out.finish(p.verdict())
+}
+
+// growsWithoutLimit tells a growth that has no end from one that is unknown.
+func (v Volume) growsWithoutLimit() bool { return !v.Growth.IsKnown() && v.Full.IsKnown() }
+
+func (v Volume) growth(format func(Number) string) string {
+	if v.growsWithoutLimit() {
+		return "no limit"
+	}
+	return format(v.Growth)
 }
 
 func (t TopicNeed) row() []string {

@@ -21,6 +21,7 @@ const maxNames = 3
 type printer struct {
 	out          *bufio.Writer // keeps the first error until Flush
 	started, gap bool
+	brief        bool            // it leaves out the Strimzi patches
 	patches      map[string]bool // the Strimzi patches written so far
 }
 
@@ -51,6 +52,9 @@ func (p *printer) lines(prefix string, lines []string) {
 
 // strimzi writes the Strimzi form of alternative commands, each only once. Only the first gives the reason.
 func (p *printer) strimzi(patches ...string) {
+	if p.brief {
+		return
+	}
 	intro := "With Strimzi:"
 	if len(p.patches) == 0 {
 		intro = advice.StrimziNote

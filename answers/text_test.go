@@ -54,6 +54,29 @@ func TestCheckSummaryPutsUrgencyBeforeTime(t *testing.T) {
 		"3 of 9 groups at risk within 1d: 1 critical, 2 warning.")
 }
 
+func TestCheckSummaryHasOnlyWhatConcernsAListedGroup(t *testing.T) {
+	c := answers.Check{Exit: answers.ExitRisk}
+	for i := range 6 {
+		topic := fmt.Sprint("t", i)
+		for _, kind := range []string{"broker_default", "outlives_retention", "retention_short"} {
+			c.Findings = append(c.Findings, answers.Finding{Topic: topic, Finding: kind, Cure: []string{"alter " + topic}, Strimzi: []string{"kubectl " + topic}})
+		}
+		if i > 0 {
+			c.Risks = append(c.Risks, answers.Risk{Group: "g", Topic: topic, State: "at_risk", Urgency: "critical", Deadline: inMinutes(90)})
+		}
+	}
+	wantSummary(t, c, "retention_short on 5 topics: t1, t2, t3 and 2 more", "fix: alter t1", "18 findings.", "--detail")
+	var summary, detail strings.Builder
+	if err := errors.Join(c.Summary(&summary, 0), c.Table(&detail)); err != nil {
+		t.Fatal(err)
+	}
+	for _, rest := range []string{"broker_default", "outlives_retention", "alter t0", "kubectl"} {
+		if strings.Contains(summary.String(), rest) || !strings.Contains(detail.String(), rest) {
+			t.Errorf("%q must be only in the detail:\n%s\n%s", rest, &summary, &detail)
+		}
+	}
+}
+
 func TestCheckSummaryFoldsByKind(t *testing.T) {
 	c := answers.Check{Exit: answers.ExitUnsure}
 	for i := range 330 {
@@ -63,7 +86,7 @@ func TestCheckSummaryFoldsByKind(t *testing.T) {
 		c.Problems = append(c.Problems, fmt.Sprintf("offsets: orders/%d has no leader", i))
 	}
 	c.Problems = append(c.Problems, "groups: timeout")
-	if lines := wantSummary(t, c, "broker_default on 330 topics: t0, t1, t2 and 327 more", "fix: alter t0", "(and 329 more like it)", "groups: timeout",
+	if lines := wantSummary(t, c, "(and 329 more like it)", "groups: timeout",
 		"g2 on t2 and 327 more: config unreadable", "Cannot tell whether", "330 findings.", "--detail"); lines > 10 {
 		t.Errorf("%d lines", lines)
 	}
@@ -106,7 +129,7 @@ func TestPlanSummary(t *testing.T) {
 		Topics:  []answers.TopicNeed{{Topic: "a", Incomplete: true}, {Topic: "b", OnDisk: 1 << 30, Partitions: []answers.PartitionNeed{partition, partition}}},
 		Volumes: []answers.Volume{{Dir: "/a"}, {Dir: "/b", Free: known(2048), Full: inMinutes(61)}},
 		Unsure:  []string{"a/0: no limit", "a/1: no limit"},
-	}, "b 2 KiB time 6 MiB 1 GiB", "a unknown - unknown unknown", "/b unknown 2 KiB unknown 1h 1m", "/a", "a/0: no limit (and 1 more like it)",
+	}, "b 2 KiB time 6 MiB 1 GiB", "a unknown - unknown unknown", "/b unknown 2 KiB no limit 1h 1m", "/a", "a/0: no limit (and 1 more like it)",
 		"A volume fills up within 2h.", "at least 1 GiB.")
 }
 

@@ -34,7 +34,9 @@ func (a WhatIf) Summary(w io.Writer, now model.Instant) error {
 		if len(deadlines) > 0 {
 			p.linef("Must keep reading: %s", human.List(deadlines, maxNames))
 		}
-		o.Smallest.write(p, human.Duration(model.Millis(o.Smallest.LargestLagMs)))
+		if len(o.Losing) > 0 {
+			o.Smallest.write(p, human.Duration(model.Millis(o.Smallest.LargestLagMs)))
+		}
 	}
 	return p.finish(a.verdict())
 }
@@ -161,6 +163,7 @@ func (s Smallest) write(p *printer, lag string) {
 		return
 	}
 	p.linef("Smallest safe retention for groups that keep consuming, at %g x the largest lag (%s): retention.ms=%s, retention.bytes=%s", s.Factor, lag, s.RetentionMs, s.RetentionBytes)
+	p.linef("That leaves no time for an outage. Add as long as a stopped consumer may take to come back.")
 }
 
 // verdict returns the summary line.

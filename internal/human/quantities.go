@@ -2,6 +2,7 @@ package human
 
 import (
 	"fmt"
+	"math"
 	"strconv"
 	"strings"
 
@@ -40,6 +41,26 @@ func Retention(limit model.Millis) string {
 		limit = model.Sum(limit, 1)
 	}
 	return Duration(limit)
+}
+
+// Words writes d in the largest unit that divides it, such as "13 days" or "90 minutes", or else as Duration does.
+func Words(d model.Millis) string {
+	for _, unit := range []struct {
+		name string
+		size model.Millis
+	}{{"day", 86_400_000}, {"hour", 3_600_000}, {"minute", 60_000}} {
+		if d >= unit.size && d%unit.size == 0 {
+			return Count(d/unit.size, unit.name)
+		}
+	}
+	return Duration(d)
+}
+
+// RoughBytes is Bytes with two significant digits.
+func RoughBytes[T ~int64](size T) string {
+	unit := math.Pow(1024, math.Floor(math.Log(max(1, float64(size)))/math.Log(1024)))
+	rounded, _ := strconv.ParseFloat(strconv.FormatFloat(float64(size)/unit, 'g', 2, 64), 64)
+	return Bytes(rounded * unit)
 }
 
 // Bytes formats a size in binary units, with three significant digits.

@@ -33,7 +33,7 @@ func TestEachKindOfDeadlineLeadsThePage(t *testing.T) {
 		"expiry":     {expiring, 42, []string{"critical", "until its committed offsets expire", "no members", "--to-current"}},
 		"losing":     {shopWith(overtaken, "orders"), 14, []string{"critical", "until retention deletes more unread records", "--to-earliest"}},
 		"skipped":    {shopWith(reset, "orders", "payments"), 16, []string{"critical", "until retention deletes the records that it skipped", "--from-file"}},
-		"tombstones": {compacted, 42, []string{"warning", "until compaction may remove unread tombstones", "stalled", "delete.retention.ms="}},
+		"tombstones": {compacted, 42, []string{"warning", "until compaction may remove unread tombstones", "stalled", "A higher delete.retention.ms does not keep"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, b := serve(t, c.cluster, c.polls), openTab(t)

@@ -10,12 +10,20 @@
 // their time, such as 2d6h, and must be in order. The exporter starts at time 0 unless a command starts it later.
 //
 //	topic NAME [KEY=VALUE...]     creates or changes a topic: partitions, rate (records a second on each partition,
-//	                              1 by default), retention.ms (7d), retention.bytes and segment.ms (7d)
+//	                              1 by default), retention.ms (7d), retention.bytes, segment.ms (7d), delete.retention.ms
+//	                              (which makes it compacted), delay (the age of a timestamp on arrival) and quiet (the
+//	                              partition that gets no records)
+//	recreate TOPIC                deletes a topic and creates it again
 //	offsets.retention DURATION    sets offsets.retention.minutes (7d)
-//	group NAME TOPIC [latest]     adds a consumer that keeps up, with auto.offset.reset=earliest or latest
+//	group NAME TOPIC [OPTION...]  adds a consumer that keeps up. With latest, that is its auto.offset.reset; with assign,
+//	                              it does not join its group; with lazy, it commits only where it has read a record
 //	read GROUP[/TOPIC] RATE       makes it read that many records a second; with 0 it stays a member without committing
 //	stop GROUP[/TOPIC]            makes it leave the group
-//	batch GROUP[/TOPIC] EVERY     starts it now and at that interval; each run ends when it has caught up
+//	commit GROUP[/TOPIC] EVERY    sets the time between its commits (10s)
+//	turns GROUP[/TOPIC] DURATION  makes it read one partition at a time, each for that long
+//	pause GROUP[/TOPIC] PARTITION makes it stop reading a partition
+//	batch GROUP[/TOPIC] EVERY [N] starts it now and at that interval; a run reads all there is, or N records in 10 s
+//	replay GROUP[/TOPIC]          stops it and resets it to the log start
 //	delete GROUP[/TOPIC]          deletes its committed offsets
 //	rewind GROUP[/TOPIC]          stops it and resets it to the records that it skipped
 //	overrides YAML                sets the content of the overrides file

@@ -1,6 +1,7 @@
 package stories
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
@@ -94,6 +95,11 @@ var commands = map[string]struct {
 	"read":              {2, onConsumers((*story).read)},
 	"stop":              {1, onConsumers((*story).stop)},
 	"batch":             {2, onConsumers((*story).batch)},
+	"commit":            {2, onConsumers((*story).commit)},
+	"turns":             {2, onConsumers((*story).turns)},
+	"pause":             {2, onConsumers((*story).pause)},
+	"replay":            {1, onConsumers((*story).replay)},
+	"recreate":          {1, (*story).recreate},
 	"delete":            {1, onConsumers((*story).delete)},
 	"rewind":            {1, onConsumers((*story).rewind)},
 	"overrides":         {1, (*story).overrides},
@@ -103,19 +109,36 @@ var commands = map[string]struct {
 	"end":               {0, func(*story, []string) error { return nil }},
 }
 
-func (s *story) topic(args []string) error {
-	partitions, rate, segment, limits := 1, model.Maybe[float64]{}, s.Segment, sim.Overrides{}
+func (s *story) topic(args []string) (err error) {
+	settings := map[string]string{}
 	for _, setting := range args[1:] {
-		var err error
-		switch key, value, _ := strings.Cut(setting, "="); key {
+		key, value, _ := strings.Cut(setting, "=")
+		settings[key] = value
+	}
+	t := s.Topic(args[0])
+	if t == nil {
+		partitions, err := input.Count(cmp.Or(settings["partitions"], "1"))
+		if err != nil {
+			return err
+		}
+		t = s.AddTopic(args[0], partitions, sim.Overrides{})
+	}
+	limits := sim.Overrides{}
+	for key, value := range settings {
+		switch key {
 		case "partitions":
-			partitions, err = input.Count(value)
 		case "rate":
-			var n float64
-			n, err = strconv.ParseFloat(value, 64)
-			rate = model.Known(n)
+			t.Rate, err = strconv.ParseFloat(value, 64)
 		case "segment.ms":
-			segment, err = duration(value)
+			t.Segment, err = duration(value)
+		case "delay":
+			t.Delay, err = duration(value)
+		case "delete.retention.ms":
+			t.DeleteRetention, err = duration(value)
+		case "quiet":
+			for i, p := range t.Partitions {
+				p.Quiet = strconv.Itoa(i) == value
+			}
 		case string(topicconfig.RetentionMs):
 			limits[topicconfig.RetentionMs], err = input.Millis(value)
 		case string(topicconfig.RetentionBytes):
@@ -127,15 +150,19 @@ func (s *story) topic(args []string) error {
 			return err
 		}
 	}
-	t := s.Topic(args[0])
-	if t == nil {
-		s.Segment = segment
-		t, s.Segment, limits = s.AddTopic(args[0], partitions, limits), defaults.Segment, nil
-	}
-	t.Rate = rate.Or(t.Rate)
 	for key, value := range limits {
 		s.Set(t, key, sim.Override(value))
 	}
+	s.Reload(t)
+	return nil
+}
+
+func (s *story) recreate(args []string) error {
+	t := s.Topic(args[0])
+	if t == nil {
+		return fmt.Errorf("there is no topic %q", args[0])
+	}
+	s.Create(t, t.Config().Overrides)
 	return nil
 }
 
@@ -154,7 +181,11 @@ func (s *story) group(args []string) error {
 	if t == nil {
 		return fmt.Errorf("there is no topic %q", args[1])
 	}
-	s.AddConsumer(args[0], t).Latest = slices.Contains(args[2:], "latest")
+	c := s.AddConsumer(args[0], t)
+	c.Latest, c.Assigns = slices.Contains(args[2:], "latest"), slices.Contains(args[2:], "assign")
+	for i := range t.Partitions {
+		c.Uncommitted[i] = slices.Contains(args[2:], "lazy")
+	}
 	return nil
 }
 
@@ -193,6 +224,30 @@ func (s *story) rewind(c *sim.Consumer, _ []string) error {
 	return nil
 }
 
+func (s *story) commit(c *sim.Consumer, args []string) (err error) {
+	c.CommitEvery, err = duration(args[0])
+	return err
+}
+
+func (s *story) turns(c *sim.Consumer, args []string) (err error) {
+	c.Turn, err = duration(args[0])
+	return err
+}
+
+func (s *story) pause(c *sim.Consumer, args []string) error {
+	partition, err := strconv.Atoi(args[0])
+	c.Paused[partition] = true
+	return err
+}
+
+func (s *story) replay(c *sim.Consumer, _ []string) error {
+	s.Stop(c)
+	for i, p := range c.Topic.Partitions {
+		c.Offsets[i] = p.Log.Start()
+	}
+	return nil
+}
+
 // batchRate is how many records a batch job reads each second.
 const batchRate = 50
 
@@ -201,11 +256,18 @@ func (s *story) batch(c *sim.Consumer, args []string) error {
 	if err != nil {
 		return err
 	}
-	schedule := s.batches[c]
+	schedule, rate := s.batches[c], float64(batchRate)
+	if len(args) > 1 { // all in one tick
+		records, err := input.Count(args[1])
+		if err != nil {
+			return err
+		}
+		rate = float64(records) / s.Tick.Duration().Seconds()
+	}
 	var run, stopIfDone func()
 	run = func() {
 		if s.batches[c] == schedule {
-			s.Read(c, batchRate)
+			s.Read(c, rate)
 			s.After(s.Tick, stopIfDone)
 			s.After(every, run)
 		}
@@ -213,7 +275,7 @@ func (s *story) batch(c *sim.Consumer, args []string) error {
 	stopIfDone = func() {
 		switch unread, _ := c.Unread(); {
 		case s.batches[c] != schedule:
-		case unread == 0:
+		case unread == 0 || len(args) > 1:
 			s.Stop(c)
 		default:
 			s.After(s.Tick, stopIfDone)

@@ -56,7 +56,7 @@ func TestMistakesInAStoryAreNamed(t *testing.T) {
 		"topic orders retention=1d\n":           `line 1: unknown key "retention"`,
 		"group billing orders\n":                `line 1: there is no topic "orders"`,
 		cluster + "1m stop biling\n":            `line 3: there is no consumer "biling"`,
-		cluster + "1m pause billing\n":          `line 3: unknown command "pause"`,
+		cluster + "1m halt billing\n":           `line 3: unknown command "halt"`,
 		cluster + "1m read billing\n":           "line 3: read needs 2 arguments",
 		cluster + "2m check\n1m check\n":        "line 4: its time is before that of the previous line",
 		cluster + "overrides [{severity: x}]\n": "line 3: ",

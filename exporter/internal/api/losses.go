@@ -41,8 +41,10 @@ type jsonRange struct {
 
 type jsonDeleted struct {
 	jsonRange
-	FromTime any `json:"from_time"`
-	ToTime   any `json:"to_time"`
+	FromTime  any  `json:"from_time"`
+	ToTime    any  `json:"to_time"`
+	WithTopic bool `json:"with_topic"` // the topic was deleted
+	Uncertain bool `json:"uncertain"`  // the group has probably read them just before that
 }
 
 type jsonSkipped struct {
@@ -84,6 +86,7 @@ func lossJSON(r predictor.LossRecord) jsonLoss {
 		Deleted: jsonDeleted{
 			jsonRange: jsonRange{r.Deleted.From, r.Deleted.To, r.Lost},
 			FromTime:  maybeInstantJSON(view.RecordTime(r.FromTime)), ToTime: maybeInstantJSON(view.RecordTime(r.ToTime)),
+			WithTopic: r.TopicDeleted, Uncertain: r.Uncertain(),
 		},
 	}
 	if skipped := rangeJSON(r.Skipped); skipped != nil {

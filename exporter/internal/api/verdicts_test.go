@@ -38,7 +38,7 @@ func TestCheckAndForecastsHaveTheSameVerdicts(t *testing.T) {
 		for _, v := range verdicts {
 			got = append(got, fmt.Sprintln(v.Group, v.Severity, v.Risk, v.Cause, v.TimeLeft.Or(-1), v.Unread, len(v.Alerts)))
 		}
-		want := "skipped critical skipped_records reset 3600 40 1\n" +
+		want := "skipped critical skipped_records reset 3600 40 2\n" +
 			"expiring critical offsets_expire no_members 7200 40 1\n" +
 			"unseen warning offsets_expire no_members 1800 40 1\n" +
 			"tombstones warning tombstones no_members 10800 40 1\n" +
@@ -63,7 +63,7 @@ func TestOnlyTheExpiryOfAGroupSeenReadingCountsForCheck(t *testing.T) {
 			"group=expiring&within=2h":  {answers.ExitRisk, 1, "1 of 1 group at risk within 2h: 1 critical."},
 			"group=expiring&within=1h":  {answers.ExitSafe, 1, "No group is at risk within 1h. 1 listed group without effect on the exit code."},
 			"group=unseen":              {answers.ExitSafe, 1, "warning 30m unseen"},
-			"group=tombstones":          {answers.ExitSafe, 1, "delete.retention.ms="},
+			"group=tombstones":          {answers.ExitSafe, 1, "A higher delete.retention.ms does not keep"},
 			"group=retention":           {answers.ExitSafe, 0, "No group is at risk. 1 group checked."},
 			"group=retention&within=3d": {answers.ExitRisk, 1, "no alert 3d retention orders"},
 		} {

@@ -28,6 +28,8 @@ type lossID struct {
 func (l *Losses) Update(records []predictor.LossRecord) {
 	for _, r := range slices.Backward(records) {
 		switch withSkipped, logged := l.logged[lossID{r.ID, r.At}]; {
+		case !logged && r.Uncertain():
+			l.logger.Info("Consumer group has probably read the last records of a deleted topic", lossAttributes(r)...)
 		case !logged:
 			l.logger.Warn("Consumer group lost records", lossAttributes(r)...)
 		case !withSkipped && r.MaybeRead:
@@ -60,6 +62,9 @@ func lossAttributes(r predictor.LossRecord) []any {
 	}
 	if r.Skipped.Len() > 0 {
 		out = append(out, "skipped_from", int64(r.Skipped.From), "skipped_to", int64(r.Skipped.To))
+	}
+	if r.TopicDeleted {
+		out = append(out, "topic_deleted", true)
 	}
 	if r.MaybeRead {
 		out = append(out, "skipped_uncertain", true)

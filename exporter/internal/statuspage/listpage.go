@@ -79,6 +79,7 @@ func splitGroups(groups []*row, apart map[string]bool) (inUse, abandoned []*row)
 type topCard struct {
 	Card            *card // the most urgent verdict; nil if none has an alert or a deadline
 	OtherTopics     int   // of that group, with an alert that Card does not describe
+	FreshLoss       bool  // of that group
 	Groups, Unknown int   // Unknown counts the groups that lack a forecast
 }
 
@@ -98,7 +99,7 @@ func (s scene) topCard(groups []*row) topCard {
 	first := slices.MinFunc(groups, ordering{column: byTime}.compare)
 	cards := s.cards(first.topics, topTopics)
 	if len(cards) > 0 && (first.Severity != "" || first.Risk != verdict.Unknown) {
-		top.Card = &cards[0]
+		top.Card, top.FreshLoss = &cards[0], first.FreshLoss
 		alerting := slices.DeleteFunc(slices.Clone(first.topics), func(t *row) bool { return t.Severity == "" })
 		top.OtherTopics = max(0, len(alerting)-len(top.Card.Topics)-top.Card.More)
 	}

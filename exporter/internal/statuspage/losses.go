@@ -38,6 +38,7 @@ type lossRow struct {
 	FromTime, ToTime            displayTime
 	Skipped, SkippedRange       string
 	MaybeRead, Expired, Rewound bool
+	TopicDeleted, Uncertain     bool
 	Readable                    string
 	ReadableUntil               displayTime
 }
@@ -54,7 +55,7 @@ func (s scene) lossTable(records []predictor.LossRecord, limit int, cards []card
 			Evidence: view.Evidence(r), Lost: human.Count(r.Lost, "record"), Deleted: rangeText(r.Deleted),
 			FromTime: formatMaybeTime(view.RecordTime(r.FromTime)), ToTime: formatMaybeTime(view.RecordTime(r.ToTime)),
 			Skipped: human.Count(r.Skipped.Len(), "record"), SkippedRange: rangeText(r.Skipped), MaybeRead: r.MaybeRead, Expired: r.Expired, Rewound: r.Rewound,
-			Readable: rangeText(r.Readable), ReadableUntil: formatMaybeTime(r.ReadableUntil),
+			TopicDeleted: r.TopicDeleted, Uncertain: r.Uncertain(), Readable: rangeText(r.Readable), ReadableUntil: formatMaybeTime(r.ReadableUntil),
 		})
 	}
 	for _, group := range groups {

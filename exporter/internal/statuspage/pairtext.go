@@ -22,6 +22,7 @@ type pairText struct {
 	Rule             string // the retention limit that deletes its next record
 	Why              string
 	Lag, Used        string
+	OverLimit        bool        // as in amounts
 	OriginalUsed     string      // empty unless the topic is extended
 	Earliest, Latest displayTime // of that deletion; zero if none is forecast
 	SafeUntil        displayTime
@@ -41,7 +42,7 @@ func (s scene) pairText(f predictor.Forecast, topic *row) pairText {
 		GroupURL: groupURL(f.Key.Group), TopicURL: listURL(filter{Topic: f.Key.Topic}),
 		RowURL: listURL(filter{Group: f.Key.Group, Topic: f.Key.Topic}),
 		Note:   advice.NoteOn(f), Rule: ruleText(f), Why: explain(f, s.Report.At),
-		Lag: orUnknown(advice.Unread(f), human.Int), Used: orUnknown(f.Used, percentText),
+		Lag: orUnknown(advice.Unread(f), human.Int), Used: orUnknown(f.Used, percentText), OverLimit: amountsOf(f).overLimit,
 		ExpiryUnknown: !f.OffsetExpires.IsKnown() && f.Inputs.GroupState == "Empty",
 	}
 	if s.extensions[f.Key.Topic] != nil {

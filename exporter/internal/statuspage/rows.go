@@ -23,15 +23,20 @@ type amounts struct {
 	used       model.Maybe[float64]
 	// If a partition's value is unknown, the total is only a lower bound.
 	unreadPartial, usedPartial bool
+	// overLimit is set if unread records have outlived the retention and are still in the log.
+	overLimit bool
 }
 
 func amountsOf(f predictor.Forecast) amounts {
 	unread := advice.Unread(f)
-	return amounts{partitions: 1, unread: unread, used: f.Used, unreadPartial: !unread.IsKnown(), usedPartial: !f.Used.IsKnown()}
+	return amounts{
+		partitions: 1, unread: unread, used: f.Used, unreadPartial: !unread.IsKnown(), usedPartial: !f.Used.IsKnown(),
+		overLimit: f.Used.Or(0) > 1 && !view.IsLost(f),
+	}
 }
 
 func (a *amounts) add(b amounts) {
-	a.partitions += b.partitions
+	a.partitions, a.overLimit = a.partitions+b.partitions, a.overLimit || b.overLimit
 	a.unread, a.unreadPartial = view.Sum(a.unread, b.unread), a.unreadPartial || b.unreadPartial
 	a.used, a.usedPartial = view.Max(a.used, b.used), a.usedPartial || b.usedPartial
 }

@@ -25,6 +25,7 @@ type line struct {
 	Risk, Cause  string
 	Partitions   string
 	Unread, Used string
+	OverLimit    bool // as in amounts
 	Extended     bool // the topic of the verdict is
 }
 
@@ -163,6 +164,7 @@ func (s scene) line(r *row) line {
 		Risk: r.Risk.Words(), Cause: r.Cause.Words(), Partitions: human.Count(r.partitions, "partition"),
 		Unread: orUnknown(r.unread, human.Int), Used: orUnknown(r.used, percentText), Extended: s.extensions[r.Topic] != nil,
 	}
+	l.OverLimit = r.overLimit
 	if r.unread.IsKnown() && r.unreadPartial {
 		l.Unread = "≥ " + l.Unread
 	}

@@ -30,7 +30,7 @@ func TestEveryPageShowsTheEarliestDeadline(t *testing.T) {
 			"skipped":    {"level-critical 1h", "orders,0,10 payments,0,10", time.Hour},
 			"expiring":   {"level-critical 2h", "--to-current", 2 * time.Hour},
 			"unseen":     {"level-warning 30m", "--to-current", 30 * time.Minute},
-			"tombstones": {"level-warning 3h", "delete.retention.ms=", 3 * time.Hour},
+			"tombstones": {"level-warning 3h", "A higher delete.retention.ms does not keep", 3 * time.Hour},
 			"retention":  {"level-none 3d", "'retention.ms=", 71 * time.Hour},
 		} {
 			pair := "/pair?topic=orders&partition=0&group=" + group

@@ -1,9 +1,12 @@
 package topicconfig
 
 import (
+	"cmp"
 	"math"
+	"strings"
 
 	"kafka-retention-exporter/internal/engine/verdict/threshold"
+	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 )
 
@@ -40,9 +43,48 @@ func (l Limits) Entries() (entries []Entry) {
 	return entries
 }
 
-// KeepTombstones returns the command that gives a group more time to read a compacted topic's tombstones.
-func KeepTombstones(topic string, deleteRetention model.Millis) Command {
-	return Set(topic, Number("delete.retention.ms", AgeFor(deleteRetention)))
+// Words describes the result of Raised, with the disk space that it adds unless that is 0.
+func (l Limits) Words(extraDisk model.Bytes) string {
+	var limits []string
+	if l.Age > 0 {
+		limits = append(limits, human.Words(l.Age))
+	}
+	if l.Size > 0 {
+		limits = append(limits, human.Bytes(l.Size)+" per partition")
+	}
+	if len(limits) == 0 {
+		return "all records"
+	}
+	text := strings.Join(limits, " or ")
+	if extraDisk > 0 {
+		text += " (about " + human.RoughBytes(extraDisk) + " more disk)"
+	}
+	return text
+}
+
+// ExtraDisk estimates how much more a partition's replicas hold under the result of Raised than under its present
+// settings. byteRate is per second. The result is 0 if that is unknown, unlimited or in remote storage.
+func (l Limits) ExtraDisk(p *model.Partition, present model.Settings, byteRate model.Maybe[float64]) model.Bytes {
+	old := LimitsOf(present)
+	size, _ := p.Size.Get()
+	if !byteRate.IsKnown() && old.Age > 0 {
+		byteRate = model.Known(float64(size.Bytes) / old.Age.Duration().Seconds())
+	}
+	holds := func(limits Limits) float64 {
+		most := math.Inf(1)
+		if perSecond, known := byteRate.Get(); known && limits.Age >= 0 {
+			most = perSecond * float64(limits.Age) / 1000
+		}
+		if limits.Size >= 0 {
+			most = min(most, float64(limits.Size))
+		}
+		return most
+	}
+	extra := holds(Limits{cmp.Or(l.Age, old.Age), cmp.Or(l.Size, old.Size)}) - holds(old)
+	if !(extra > 0) || math.IsInf(extra, 0) || present.Tiered {
+		return 0
+	}
+	return model.Saturate[model.Bytes](extra * float64(len(p.Replicas)))
 }
 
 // AgeFor suggests a limit by time for a lag.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -56,7 +57,7 @@ func (as alerts) paged(name AlertName) bool {
 	return slices.ContainsFunc(as, func(a Alert) bool { return a.Name == name && a.state.Severity == alertconfig.Critical })
 }
 
-// alert returns the alert with that id, if its conditions raise it or it is held.
+// alert returns the alert with that id, if its conditions raise it or keep it.
 func (s *subject) alert(id alertID) (a Alert, raised bool) {
 	var old Alert
 	if i := s.previous.index(id); i >= 0 {
@@ -75,20 +76,14 @@ func (s *subject) alert(id alertID) (a Alert, raised bool) {
 		case s.ended(&old):
 		case lenient.Rank() >= was.Severity.Rank():
 			next.Severity, next.Partitions = was.Severity, near
-		case s.held(&old):
-			next = was
-			next.Restored = false
 		}
 	}
-	if next.Severity == "" {
+	lead := s.leading(id)
+	if next.Severity == "" || lead == nil {
 		return a, false
 	}
 	if next.Severity.Rank() <= old.state.Severity.Rank() {
 		next.Since = min(old.state.Since, s.now)
-	}
-	lead := s.leading(id)
-	if lead == nil {
-		return s.recovering(old, next), true
 	}
 	// A later deadline on another partition must not replace one that cannot be read.
 	if deciding := old; next.Severity == old.state.Severity && id.name == LossPredicted && compareDeadlines(old.Deadline, lead.deadline) < 0 {
@@ -138,8 +133,8 @@ func (s *subject) leading(id alertID) *condition {
 	if s.earliest(func(c *condition) bool { return raised(c) && primary(c) }) == nil {
 		return cmp.Or(s.earliest(raised), s.earliest(primary))
 	}
-	// Skipped records raise nothing by themselves, and would hide the cure of what does.
-	return s.earliest(func(c *condition) bool { return primary(c) && c.risk != Skipped })
+	// Skipped records that raise nothing would hide the cure of what does.
+	return s.earliest(func(c *condition) bool { return primary(c) && (c.risk != Skipped || raised(c)) })
 }
 
 // anyRaising reports whether a partition that raised an alert passes the test.
@@ -162,7 +157,7 @@ func (s *subject) cannotTell(a *Alert) bool {
 		return false
 	case len(s.pairs) == 0:
 		return s.unreadable(s.group)
-	case a.Name == RecordsLost && a.state.Risk != Losing: // it ends by the clock
+	case a.Name == RecordsLost && a.state.Risk != Losing, a.Reason == skippedReason && a.Name == LossPredicted: // the loss records end these
 		return false
 	}
 	return s.anyRaising(a, func(f *predictor.Forecast) bool {
@@ -209,27 +204,10 @@ func (s *subject) ended(a *Alert) bool {
 	})
 }
 
-// held reports whether an alert stays although its forecast is beyond the margin.
-func (s *subject) held(a *Alert) bool {
-	wait := warningWait
-	if a.state.Severity == alertconfig.Critical {
-		wait = pageWait
-	}
-	estimated := a.state.Risk == Retention || a.state.Risk == Losing || a.state.Risk == Failover
-	if !estimated || !s.lasted(a.state, wait) {
-		return false
-	}
-	return s.anyRaising(a, func(f *predictor.Forecast) bool {
-		horizon := condition{}.within(f.Inputs.Lifetime, false)
-		since := s.now.Sub(a.state.Confirmed)
-		return since >= 0 && since < min(holdFor, horizon.warnHorizon(s.match.Thresholds)/4)
-	})
-}
-
-// lasted reports whether forecasts have supported an alert for as long as its rule waits.
-func (s *subject) lasted(a state, wait model.Millis) bool {
+// hasWaited reports whether ForecastMissing has lasted for as long as its rule waits.
+func (s *subject) hasWaited(a state) bool {
 	scale := min(1, float64(model.MillisOf(s.match.Warn))/float64(fullWaitsFrom))
-	return float64(a.Confirmed.Sub(a.Since)) >= scale*float64(wait)
+	return float64(a.Confirmed.Sub(a.Since)) >= scale*float64(model.MillisOf(threshold.MissingWait))
 }
 
 func (s *subject) basisOf(f *predictor.Forecast) basis {
@@ -251,7 +229,8 @@ func (s *subject) describe(c *condition, next state) Alert {
 		}
 	}
 	if c.pair != nil {
-		next.Partition, next.Rates = c.pair.Key.Partition, next.Rates.update(ratesOf(s.pairs))
+		current, _ := ratesOf(s.pairs)
+		next.Partition, next.Rates = c.pair.Key.Partition, next.Rates.update(current)
 		next.Cause = s.causeOf(c)
 		// No rate is measured below the log start.
 		if next.Cause == Behind && c.risk == Losing && len(s.previous) > 0 && s.previous[0].state.Cause == Slow {
@@ -259,12 +238,4 @@ func (s *subject) describe(c *condition, next state) Alert {
 		}
 	}
 	return Alert{Name: c.id.name, Status: c.id.status, Reason: c.id.reason, Deadline: s.deadlineOf(c), Text: s.shared.text(s.text(c, next)), state: next}
-}
-
-// recovering returns a held alert whose partitions have no loss forecast.
-func (s *subject) recovering(old Alert, next state) Alert {
-	next.Cause, next.PageAt = NoCause, 0
-	old.state, old.Deadline = next, never()
-	old.Text = s.shared.text(Text{What: "It was at risk minutes ago and is not now. The alert ends if that lasts."})
-	return old
 }

@@ -34,34 +34,19 @@ func TestNoiseAroundAThresholdChangesNothing(t *testing.T) {
 	})
 }
 
-func TestAPageOutlastsAForecastThatSwingsBack(t *testing.T) {
+// The rules hold an alert for a few minutes, and the verdict adds no hold to that.
+func TestAPageFollowsItsForecast(t *testing.T) {
 	eachWay(t, func(c *cluster, pause func()) {
 		c.lag(c.in(hour))
 		c.expect(0, critical)
-		c.expect(2*minute, critical)
+		c.expect(20*minute, critical)
+		pause()
+		c.lag(c.in(10 * hour))
+		c.expect(minute/2, warning)
 		pause()
 		c.lag(never())
-		if v := c.expect(14*minute, critical); v.Deadline != never() || v.Text.Command != "" {
-			c.t.Errorf("the held page says %+v", v.Text)
-		}
-		pause()
-		c.lag(c.in(hour))
-		c.expect(minute/2, critical)
-		c.lag(c.in(10 * hour))
-		c.expect(14*minute, critical)
-		pause()
-		c.expect(minute, warning)
+		c.expect(minute/2, none)
 	})
-}
-
-// Holding it would satisfy the rule's wait, and page for nothing.
-func TestABriefForecastIsNotHeld(t *testing.T) {
-	c := newCluster(t)
-	c.lag(c.in(hour))
-	c.expect(0, critical)
-	c.expect(minute, critical)
-	c.lag(never())
-	c.expect(minute/2, none)
 }
 
 func TestARemedyEndsAPageAtOnce(t *testing.T) {
@@ -254,14 +239,16 @@ func TestASlowGroupKeepsItsCauseBelowTheLogStart(t *testing.T) {
 	}
 }
 
-func TestSkippedRecordsStayOnViewAfterThePage(t *testing.T) {
+func TestSkippedRecordsWarnAfterThePageUntilTheyAreReadAgain(t *testing.T) {
 	c := newCluster(t)
 	c.skip(c.pair(), 707, 3*day)
 	c.expect(14*minute, critical)
-	if v := c.expect(minute, none); v.Risk != verdict.Skipped || v.Text.Command == "" {
+	if v := c.expect(minute, warning); v.Risk != verdict.Skipped || v.Text.Command == "" {
 		t.Errorf("%+v", v)
 	}
-	if v := c.expect(day, none); v.Risk != verdict.NoRisk {
+	c.expect(2*day, warning)
+	c.report.Losses[0].Rewound = true
+	if v := c.expect(minute, none); v.Risk != verdict.NoRisk {
 		t.Errorf("%+v", v)
 	}
 }

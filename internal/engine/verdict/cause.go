@@ -1,11 +1,12 @@
 package verdict
 
 import (
+	"cmp"
 	"fmt"
-	"math"
 	"slices"
-	"strconv"
+	"time"
 
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -36,16 +37,31 @@ func (s *subject) causeOf(c *condition) Cause {
 		return Left
 	case f.OpenTransaction:
 		return OpenTransaction
-	case status == predictor.StatusStopped, state == predictor.Stalled:
+	case s.hasJustResumed(f):
+		return Behind
+	case status == predictor.StatusStopped, state == predictor.Stalled, s.commitIsOverdue(f) && s.isNear(c):
 		return Stalled
 	case state == predictor.Rebalancing:
 		return Rebalancing
 	case f.Lag == model.Known[model.Offset](0):
 		return NoCause
-	case f.Inputs.Pace.IsKnown() && f.Inputs.ProduceRate.IsKnown():
+	}
+	if _, measured := ratesOf(s.pairs); measured && (state == predictor.Progressing || state == predictor.Lost) || f.Inputs.Pace.IsKnown() && f.Inputs.ProduceRate.IsKnown() {
 		return Slow
 	}
 	return Behind
+}
+
+// hasJustResumed reports whether a stalled pair has advanced in this poll, or its group's members have returned in it.
+func (s *subject) hasJustResumed(f *predictor.Forecast) bool {
+	returned := len(s.previous) > 0 && s.previous[0].state.Cause == NoMembers && s.snapshot.Groups[s.group].HasMembers()
+	return returned || f.State == model.Known(predictor.Stalled) && s.hasJustAdvanced(f)
+}
+
+// isNear reports whether a condition's deadline is within the page threshold.
+func (s *subject) isNear(c *condition) bool {
+	near := condition{deadline: c.deadline}.within(c.pair.Inputs.Lifetime, true)
+	return near.severity(s.match.Thresholds, s.now, true) == alertconfig.Critical
 }
 
 // hasLeft reports whether the group has members, of which none subscribes to the topic.
@@ -63,77 +79,128 @@ func (s *subject) membersLeft(f *predictor.Forecast) bool {
 func (s *subject) why(c *condition, a state) string {
 	switch a.Cause {
 	case NoMembers:
-		return "It has stopped: it has no members."
+		return sentences("It has stopped: it has no members.", s.sinceText(s.pairs))
 	case Stalled:
-		if slices.ContainsFunc(s.pairs, func(f *predictor.Forecast) bool { return f.Status == predictor.StatusActive && f.Inputs.Pace.Or(0) > 0 }) {
-			return "It has stalled on some partitions: their committed offsets do not advance."
-		}
-		return "It has stalled: its committed offsets do not advance."
+		return s.stalledText()
 	case OpenTransaction:
 		return "It is blocked by an open transaction at the last stable offset."
 	case Slow:
-		return a.Rates.sentence()
+		return "It " + a.Rates.clause()
 	case Rebalancing:
 		return "It is rebalancing."
 	case Batch:
-		return "It reads in batches."
+		return batchText(c.pair, a.Rates)
 	case StaleOffsets:
 		return "Its offsets are stale: the consumer has stopped, or their source is broken."
 	case Behind:
-		return "It lags, and its consumption rate is not known."
+		return sentences("It lags, and its consumption rate is not known.", s.noCommitText(c.pair))
 	case Left:
 		return leftText
-	case Abandoned, NeverCommitted, Remainder:
+	case NeverCommitted:
+		return "The group has never committed an offset on " + partitionsText(a.Partitions, c.pair) + "."
+	case Abandoned, Remainder:
 		return NoteOn(c.pair).Text
 	case Reset, NoCause:
 	}
 	return ""
 }
 
-// rates are records per second, over all partitions of a topic.
-type rates struct {
-	Read    float64 `json:"r"`
-	Written float64 `json:"w"`
+// stalledText names the partitions and their members, unless the group has stalled on all.
+func (s *subject) stalledText() string {
+	stalled := slices.DeleteFunc(slices.Clone(s.pairs), func(f *predictor.Forecast) bool { return !s.hasStopped(f) })
+	reading := slices.ContainsFunc(s.pairs, func(f *predictor.Forecast) bool { return f.Position.IsKnown() && !s.hasStopped(f) })
+	if !reading || len(stalled) == 0 {
+		return sentences("It has stalled: its committed offsets do not advance.", s.sinceText(stalled))
+	}
+	numbers := make([]int32, len(stalled))
+	for i, f := range stalled {
+		numbers[i] = f.Key.Partition
+	}
+	return sentences("It has stalled on "+partitionsText(numbers, nil)+s.ownersText(numbers)+".", s.sinceText(stalled))
 }
 
-func ratesOf(pairs []*predictor.Forecast) (r rates) {
-	for _, f := range pairs {
-		written := f.Inputs.ProduceRate.Or(0)
-		read := f.Inputs.Pace.Or(0)
-		if f.State == model.Known(predictor.CaughtUp) {
-			read = written
+// partitionsText names some partitions, or else that of a pair.
+func partitionsText(partitions []int32, otherwise *predictor.Forecast) string {
+	if len(partitions) == 0 {
+		partitions = []int32{otherwise.Key.Partition}
+	}
+	if len(partitions) == 1 {
+		return fmt.Sprint("partition ", partitions[0])
+	}
+	return "partitions " + human.List(decimals(partitions), maxNamedPartitions)
+}
+
+// ownersText returns a clause with the members that have some partitions, or "" if they are unknown.
+func (s *subject) ownersText(partitions []int32) string {
+	var names []string
+	for _, a := range s.snapshot.Groups[s.group].Assignments {
+		if a.Topic == s.topic && slices.ContainsFunc(a.Partitions, func(p int32) bool { return slices.Contains(partitions, p) }) {
+			// Any client chooses its own name.
+			names = append(names, fmt.Sprintf("%.60s at %.45s", human.Escape(cmp.Or(a.InstanceID, a.ClientID)), human.Escape(a.Host)))
 		}
-		r.Read += max(0, read)
-		r.Written += max(0, written)
 	}
-	return r
+	if len(names) == 0 {
+		return ""
+	}
+	slices.Sort(names)
+	return ", assigned to " + human.List(slices.Compact(names), maxNamedMembers)
 }
 
-// update returns r while it is still a fair description of current.
-func (r rates) update(current rates) rates {
-	similar := func(a, b float64) bool { return math.Abs(a-b) <= rateTolerance*max(a, b) }
-	if similar(r.Read, current.Read) && similar(r.Written, current.Written) && (r.Read < r.Written) == (current.Read < current.Written) {
-		return r
+// sinceText says for how long some pairs have left records unread. It is empty if none does.
+func (s *subject) sinceText(pairs []*predictor.Forecast) string {
+	since, unmoved := model.Forever, false
+	for _, f := range pairs {
+		if at, known := f.ProgressAt.Get(); known && at < since {
+			since, unmoved = at, f.Unmoved
+		}
 	}
-	return current
+	switch {
+	case since == model.Forever:
+		return ""
+	case unmoved:
+		return "It has made no progress since the exporter first saw it, at " + minuteOf(since) + "."
+	}
+	return "It has made no progress since " + minuteOf(since) + "."
 }
 
-func (r rates) sentence() string {
-	read, written := roundRate(r.Read, 2), roundRate(r.Written, 2)
-	if read == written {
-		read, written = roundRate(r.Read, 3), roundRate(r.Written, 3)
+// noCommitText is empty unless a pair has not committed since it was first seen.
+func (s *subject) noCommitText(f *predictor.Forecast) string {
+	waited := s.now.Sub(f.ProgressAt.Or(s.now))
+	switch {
+	case !f.Unmoved:
+		return ""
+	case waited >= commitPatience || f.ProgressAt.Or(0) > s.started:
+		return s.sinceText([]*predictor.Forecast{f})
 	}
-	if r.Read < r.Written {
-		return fmt.Sprintf("It reads %s of the %s records written each second.", read, written)
+	for _, minutes := range []model.Millis{10, 5, 2} { // each new text is a new series
+		if waited >= minutes*minute {
+			return fmt.Sprintf("It has made no commit in the %d minutes since the exporter started.", minutes)
+		}
 	}
-	return fmt.Sprintf("It reads %s records each second while %s are written, and has a backlog.", read, written)
+	return ""
 }
 
-// roundRate writes a rate with that many significant digits, and no exponent.
-func roundRate(rate float64, digits int) string {
-	rounded, _ := strconv.ParseFloat(strconv.FormatFloat(rate, 'g', digits, 64), 64)
-	if rounded >= 1000 {
-		return human.Int(model.Saturate[int64](rounded))
+func minuteOf(at model.Instant) string {
+	return time.UnixMilli(int64(at)).UTC().Format("2006-01-02 15:04 UTC")
+}
+
+func batchText(f *predictor.Forecast, r rates) string {
+	text := "It reads in batches"
+	if period, known := f.Inputs.RunPeriod.Get(); known {
+		text = "It runs every " + human.Words(roundPeriod(period))
 	}
-	return strconv.FormatFloat(math.Round(rounded*1e4)/1e4, 'f', -1, 64)
+	if r.fallsBehind() {
+		return text + ", and " + r.clause()
+	}
+	return text + "."
+}
+
+// roundPeriod hides the error of a poll, which would change the text.
+func roundPeriod(period model.Millis) model.Millis {
+	for _, unit := range []model.Millis{60 * minute, 5 * minute, minute} {
+		if period >= 6*unit {
+			return (period + unit/2) / unit * unit
+		}
+	}
+	return period
 }

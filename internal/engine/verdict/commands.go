@@ -70,15 +70,49 @@ func ResetCommand(group string, offsets map[model.PartitionKey]model.Offset) str
 
 // resumeCommand returns a dry run that moves some partitions to the log start. It would rewind any other.
 func resumeCommand(group, topic string, partitions []int32) string {
+	return groupsTool(group) + " --topic " + human.ShellWord(topic) + ":" + strings.Join(decimals(partitions), ",") + " --reset-offsets --to-earliest --dry-run"
+}
+
+func decimals(partitions []int32) []string {
 	numbers := make([]string, len(partitions))
 	for i, p := range partitions {
 		numbers[i] = strconv.Itoa(int(p))
 	}
-	return groupsTool(group) + " --topic " + human.ShellWord(topic) + ":" + strings.Join(numbers, ",") + " --reset-offsets --to-earliest --dry-run"
+	return numbers
 }
 
-func saveOffsetsCommand(group string) string {
-	return groupsTool(group) + " --all-topics --reset-offsets --to-current --dry-run --export >" + human.ShellQuote(fileName(group)+"-offsets.csv")
+// canReset reports whether kafka-consumer-groups.sh can reset a pair's offset.
+func canReset(f *predictor.Forecast) bool {
+	kind := f.Inputs.GroupKind
+	return kind != model.KindExternal && kind != model.KindShare && kind != model.KindStreams
+}
+
+// startCommand returns a dry run that moves the group to what it has left unread on partitions without a committed offset.
+func (s *subject) startCommand(partitions []int32) string {
+	offsets, allAtStart := map[model.PartitionKey]model.Offset{}, true
+	for _, f := range s.pairs {
+		unread, known := f.Unconsumed.Offsets.Get()
+		if known && canReset(f) && slices.Contains(partitions, f.Key.Partition) {
+			from := f.Inputs.End.Or(0) - unread
+			offsets[f.Key.PartitionKey], allAtStart = from, allAtStart && from <= f.Inputs.LogStart.Or(0)
+		}
+	}
+	if allAtStart && len(offsets) > 0 { // this form does not change with each deletion
+		return resumeCommand(s.group, s.topic, partitions)
+	}
+	return ResetCommand(s.group, offsets)
+}
+
+// saveOffsetsCommand writes a file for --reset-offsets --from-file. The tool refuses to export the offsets of a group
+// with members, so those are taken from its description.
+func saveOffsetsCommand(group string, hasMembers bool) string {
+	file := human.ShellQuote(fileName(group) + "-offsets.csv")
+	if !hasMembers {
+		return groupsTool(group) + " --all-topics --reset-offsets --to-current --dry-run --export >" + file
+	}
+	topic := len(strings.Fields(group)) + 1 // the column after the group's name
+	columns := fmt.Sprintf(`awk -v OFS=, '$%[3]d ~ /^[0-9]+$/ {print $%[1]d, $%[2]d, $%[3]d; n++} END {exit !n}'`, topic, topic+1, topic+2)
+	return groupsTool(group) + " --describe | " + columns + " >" + file
 }
 
 // fileName replaces what a group's name may hold and a file's should not.

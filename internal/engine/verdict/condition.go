@@ -89,7 +89,7 @@ func (s *subject) addConditions(f *predictor.Forecast) {
 			warnWithin: max(1, f.Inputs.DeleteRetention.Or(0)/tombstoneDivisor),
 		})
 	}
-	if used := f.Used.Or(0); used > usedMargin*s.settings.LowestUsed() && f.Lag.Or(1) > 0 && !OnSchedule(f) {
+	if used := usedByLag(f); used > usedMargin*s.settings.LowestUsed() && f.Lag.Or(1) > 0 && !OnSchedule(f) {
 		s.add(condition{id: alertID{name: HalfUsed}, risk: RetentionUsed, deadline: s.lossTime(f, a), pair: f, used: used})
 	}
 }
@@ -140,7 +140,7 @@ func (s *subject) addRetention(f *predictor.Forecast, a predictor.Assessment) {
 		s.unknown = s.unknown || a.SizeUnknown
 		return
 	}
-	s.add(c.within(f.Inputs.Lifetime, status.Expected() && !a.IfStopped && !MayBeMarker(f.Lag)))
+	s.add(c.within(f.Inputs.Lifetime, status.Expected() && (!a.IfStopped || s.commitIsOverdue(f)) && !MayBeMarker(f.Lag)))
 }
 
 // lossTime returns when the pair next loses records to retention.

@@ -70,9 +70,10 @@ type evaluation struct {
 	readers  Readers
 	covered  func(group, topic string) bool
 	now      model.Instant
+	started  model.Instant // of the first report
 	grace    model.Millis
 
-	groupLosses map[string][]predictor.LossRecord // those of the last day
+	groupLosses map[string][]predictor.LossRecord // the unresolved ones
 	raises      retentionRaises
 	shared      shared
 	limitNames  map[topicconfig.Limits]string
@@ -82,7 +83,10 @@ type evaluation struct {
 type Judge struct {
 	last []Verdict
 	// absent has the alerts that ended because their committed offsets were missing from the responses.
-	absent map[key]alerts
+	absent  map[key]alerts
+	started model.Instant
+	// extraDisk has the disk space that the last messages gave for each raise.
+	extraDisk map[topicLimits]model.Bytes
 }
 
 // Evaluate returns a verdict for each group and topic, sorted by both, and remembers them. The caller must not modify
@@ -101,7 +105,8 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 			e.groupLosses[r.Group] = append(e.groupLosses[r.Group], r)
 		}
 	}
-	e.raises = retentionRaises{evaluation: e}
+	j.started = cmp.Or(j.started, e.now)
+	e.started, e.raises = j.started, retentionRaises{evaluation: e, saidBefore: j.extraDisk}
 	j.forgetAbsent(e.now.Add(-absentFactor * in.MaxAge))
 	out := e.subjects(j.last)
 	var s subject
@@ -132,6 +137,7 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 		s.decide(v)
 		j.noteAbsent(&s)
 	}
+	j.extraDisk = e.raises.said
 	j.last = slices.DeleteFunc(out, func(v Verdict) bool { return v.From == v.To && len(v.Alerts) == 0 })
 	return j.last
 }
@@ -211,7 +217,7 @@ func (e *evaluation) unreadable(group string) bool {
 	})
 }
 
-// unresolved reports whether a loss is recent enough to count.
+// unresolved reports whether a loss is recent enough to count, or has left records that can still be saved.
 func (e *evaluation) unresolved(r *predictor.LossRecord) bool {
-	return e.now.Sub(r.Updated).Duration() < threshold.UnresolvedLoss
+	return e.now.Sub(r.Updated).Duration() < threshold.UnresolvedLoss || surelySkipped(r)
 }

@@ -1,8 +1,11 @@
 package verdict
 
 import (
+	"math"
+
 	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/engine/verdict/threshold"
+	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
 
@@ -10,6 +13,7 @@ import (
 type raise struct {
 	topicconfig.Command
 	limits topicconfig.Limits
+	words  string // such as "13 days (about 40 GiB more disk)"
 }
 
 // suggest sets the command of t to a raise and what follows it. Either may be empty.
@@ -38,6 +42,13 @@ type retentionRaises struct {
 	*evaluation
 	needs     map[string]topicNeed // built at the first use
 	suggested map[string]raise
+	// said has the disk space in the suggestions, and saidBefore that of the report before.
+	said, saidBefore map[topicLimits]model.Bytes
+}
+
+type topicLimits struct {
+	topic  string
+	limits topicconfig.Limits
 }
 
 // topicNeed is a topic's shortest limits, and the used ratio to cover, in terms of the default threshold.
@@ -56,15 +67,38 @@ func (r *retentionRaises) of(name string) raise {
 		topic := r.snapshot.Topics[name]
 		longest, _ := topicconfig.LongestOf(topic)
 		if limits := need.limits.Raised(need.used, longest); limits != (topicconfig.Limits{}) {
-			suggestion = raise{topicconfig.SetLimits(name, topic, limits.Entries()...), limits}
+			suggestion = raise{topicconfig.SetLimits(name, topic, limits.Entries()...), limits, r.describe(name, limits)}
 		}
 		r.suggested[name] = suggestion
 	}
 	return suggestion
 }
 
+// describe puts a raise into words. The disk space keeps its last figure while that is close, so that the text is stable.
+func (r *retentionRaises) describe(topic string, raised topicconfig.Limits) string {
+	extra := r.extraDisk(topic, raised)
+	if last := r.saidBefore[topicLimits{topic, raised}]; math.Abs(float64(extra-last)) <= diskTolerance*float64(last) {
+		extra = last
+	}
+	r.said[topicLimits{topic, raised}] = extra
+	return raised.Words(extra)
+}
+
+// extraDisk estimates how much more all replicas of a topic hold once a raise has taken its full effect; 0 if unknown.
+func (r *retentionRaises) extraDisk(topic string, raised topicconfig.Limits) (extra model.Bytes) {
+	for n := range r.snapshot.Topics[topic].Partitions {
+		key := model.PartitionKey{Topic: topic, Partition: n}
+		p := r.snapshot.Partitions[key]
+		outlook, _ := r.report.Outlook(key)
+		if settings, known := r.snapshot.Topics[topic].Settings[p.Leader].Get(); known {
+			extra = model.Sum(extra, raised.ExtraDisk(&p, settings, outlook.ByteRate))
+		}
+	}
+	return extra
+}
+
 func (r *retentionRaises) collect() {
-	r.needs, r.suggested = map[string]topicNeed{}, map[string]raise{}
+	r.needs, r.suggested, r.said = map[string]topicNeed{}, map[string]raise{}, map[topicLimits]model.Bytes{}
 	lowest := r.settings.LowestUsed()
 	for _, f := range r.report.All() {
 		need, seen := r.needs[f.Key.Topic]

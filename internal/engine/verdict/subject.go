@@ -54,10 +54,11 @@ func (s *subject) decide(v *Verdict) {
 	s.raiseAlerts()
 	slices.SortStableFunc(s.raised, compareAlerts)
 	v.Owner, v.Alerts = s.match.Owner, s.shared.copyOf(s.raised)
+	v.FreshLoss = slices.ContainsFunc(s.pairs, func(f *predictor.Forecast) bool { return LostRecently(f, s.now) })
 	s.lead(v)
 }
 
-// raiseAlerts sets s.raised to the alerts that the conditions raise, and the previous ones that are held.
+// raiseAlerts sets s.raised to the alerts that the conditions raise, and the previous ones that stay.
 func (s *subject) raiseAlerts() {
 	// One loss is one alert, so it takes in the predictions.
 	lost := slices.ContainsFunc(s.conditions, func(c condition) bool { return c.id.name == RecordsLost })
@@ -65,10 +66,11 @@ func (s *subject) raiseAlerts() {
 	if lost && s.hasSkipped() {
 		lossID.reason = skippedReason
 	}
+	s.warnOfSkipped(lossID)
 	ids := make([]alertID, 0, 8) // on the stack
 	for i := range s.conditions {
 		c := &s.conditions[i]
-		if lost && c.id.name.concernsLoss() {
+		if lost && c.id.joinsLoss() {
 			c.id = lossID
 		}
 		if !slices.Contains(ids, c.id) {
@@ -76,7 +78,7 @@ func (s *subject) raiseAlerts() {
 		}
 	}
 	for _, a := range s.previous {
-		if !slices.Contains(ids, a.id()) && (!lost || !a.Name.concernsLoss()) {
+		if !slices.Contains(ids, a.id()) && (!lost || !a.id().joinsLoss()) {
 			ids = append(ids, a.id())
 		}
 	}
@@ -88,15 +90,44 @@ func (s *subject) raiseAlerts() {
 	}
 }
 
-func (n AlertName) concernsLoss() bool { return n == RecordsLost || n == LossPredicted }
+// joinsLoss reports whether RecordsLost replaces an alert.
+func (id alertID) joinsLoss() bool {
+	return id.name == RecordsLost || id == alertID{name: LossPredicted}
+}
+
+// skippedWarning is the alert for skipped records that can still be read.
+func skippedWarning() alertID { return alertID{name: LossPredicted, reason: skippedReason} }
+
+// warnOfSkipped raises skippedWarning together with the page for a skip, and keeps it until the records are read again
+// or deleted. It starts that early so that it fires before the page ends.
+func (s *subject) warnOfSkipped(loss alertID) {
+	if loss.reason != skippedReason && s.previous.index(skippedWarning()) < 0 {
+		return
+	}
+	for _, f := range s.pairs {
+		for i := range s.losses {
+			if r := &s.losses[i]; r.Key() == f.Key && surelySkipped(r) && !StatusOf(f).Retired() {
+				s.add(condition{id: skippedWarning(), risk: Skipped, deadline: r.ReadableUntil, pair: f, least: alertconfig.Warning})
+			}
+		}
+	}
+}
+
+// surelySkipped reports whether a group can still read records that it is known not to have read.
+func surelySkipped(r *predictor.LossRecord) bool { return CanRewind(*r) && !r.MaybeRead }
 
 // skippedReason makes RecordsLost a new alert when the group skips records. A new message alone notifies nobody.
 const skippedReason = "skipped"
 
+// isRecent reports whether a loss still pages.
+func (s *subject) isRecent(r predictor.LossRecord) bool {
+	return s.now.Sub(r.Updated).Duration() < threshold.RecentLoss
+}
+
 // hasSkipped reports whether the group has skipped records during the present loss.
 func (s *subject) hasSkipped() bool {
 	recent := func(r predictor.LossRecord) bool {
-		return r.Topic == s.topic && r.Skipped.Len() > 0 && s.now.Sub(r.Updated).Duration() < threshold.RecentLoss
+		return r.Topic == s.topic && r.Skipped.Len() > 0 && s.isRecent(r)
 	}
 	reported := func(a Alert) bool { return a.Name == RecordsLost && a.Reason == skippedReason }
 	return slices.ContainsFunc(s.losses, recent) || slices.ContainsFunc(s.previous, reported)
@@ -123,7 +154,7 @@ func (s *subject) lead(v *Verdict) {
 	if len(v.Alerts) > 0 {
 		first = &v.Alerts[0]
 		// Forecasts are missing for a while after each start and leader change.
-		if first.Name != ForecastMissing || s.lasted(first.state, missingWait) {
+		if first.Name != ForecastMissing || s.hasWaited(first.state) {
 			v.Severity = first.Severity
 		}
 	}

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/internal/engine/topicconfig"
-	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -46,22 +45,24 @@ func (s *subject) text(c *condition, a state) Text {
 	switch c.risk {
 	case Retention:
 		t.What = sentences(s.retentionText(c), s.protectionText())
-		s.adviseMoreTime(t, c, a.Cause)
+		s.adviseMoreTime(t, c, a)
 	case RetentionUsed:
 		t.What = sentences("Its lag has used over "+percent(s.match.Used)+" of "+s.limitsText(f)+".", s.protectionText())
-		s.adviseMoreTime(t, c, a.Cause)
+		s.adviseMoreTime(t, c, a)
 	case Losing:
 		s.explainLosing(t, c)
 	case Skipped:
 		s.explainSkipped(t, c)
 	case Lost:
 		t.What, t.Advice = "It has moved past the gap.", "The group's page lists the offsets to backfill."
+		if slices.ContainsFunc(s.losses, func(r predictor.LossRecord) bool { return r.Topic == s.topic && r.TopicDeleted && s.isRecent(r) }) {
+			t.Why, t.What = "The topic was deleted and created again.", ""
+		}
 	case OffsetsExpire, OffsetsExpired:
 		s.explainExpiry(t, c)
 	case Tombstones:
-		t.What = "Compaction may remove tombstones that it has not read (delete.retention.ms is " + human.Duration(f.Inputs.DeleteRetention.Or(0)) + "), and it would then keep deleted keys."
-		t.Advice = cure(a.Cause) + " To buy time:"
-		t.suggest(raise{Command: topicconfig.KeepTombstones(s.topic, f.Inputs.DeleteRetention.Or(0))}, "")
+		t.What = "Compaction may remove tombstones that it has not read (delete.retention.ms), and it would then keep deleted keys."
+		t.Advice = sentences(cure(a), "A higher delete.retention.ms does not keep the tombstones that are already compacted.")
 	case Failover:
 		t.What = "An in-sync replica has deleted records that it has not read, and a leader change would lose them."
 		t.Advice = "Do not move leaders or restart the leader until it has read past them."
@@ -69,7 +70,7 @@ func (s *subject) text(c *condition, a state) Text {
 	}
 	switch {
 	case c.id.name == NotConsumed:
-		s.adviseUnconsumed(t, f)
+		s.adviseUnconsumed(t, f, a.Partitions)
 	case c.risk != Retention && c.risk != RetentionUsed:
 		t.Advice = sentences(s.ifRetired(f), t.Advice)
 	}
@@ -144,8 +145,8 @@ func (s *subject) limitsText(f *predictor.Forecast) string {
 func percent(share float64) string { return roundRate(100*share, 3) + "%" }
 
 // cure says what removes a cause.
-func cure(cause Cause) string {
-	switch cause {
+func cure(a state) string {
+	switch a.Cause {
 	case NoMembers:
 		return "Start its consumers."
 	case Left:
@@ -157,7 +158,12 @@ func cure(cause Cause) string {
 	case Rebalancing:
 		return "Find out why its members keep joining or leaving."
 	case Batch:
+		if a.Rates.fallsBehind() {
+			return "Let each run read more, or run it more often."
+		}
 		return "Run it sooner."
+	case Behind:
+		return "Check that its consumers run and keep up."
 	case StaleOffsets:
 		return "Check the consumer and the source of its offsets."
 	default:
@@ -165,28 +171,36 @@ func cure(cause Cause) string {
 	}
 }
 
-func (s *subject) adviseMoreTime(t *Text, c *condition, cause Cause) {
-	t.Advice = sentences(cure(cause), s.ifRetired(c.pair))
-	t.suggest(s.moreTime(c), "")
+func (s *subject) adviseMoreTime(t *Text, c *condition, a state) {
+	if c.risk == RetentionUsed && a.Cause == Slow && c.deadline == never() && a.Rates.Read > a.Rates.Written {
+		t.Advice = "It is catching up, and needs nothing if that lasts."
+		return
+	}
+	more := s.moreTime(c)
+	t.Advice = sentences(cure(a), s.ifRetired(c.pair))
+	t.suggest(more, "")
 	switch {
 	case !s.extended && s.isCovered(c):
 		t.Advice += " protect will raise the retention to buy time."
 	case t.Command == "":
 	case s.extended:
-		t.Advice += " To buy time without protect, which will then leave the topic alone:"
+		t.Advice += " To buy time without protect, which will then leave the topic alone, keep " + more.words + ":"
 	default:
-		t.Advice += " To buy time:"
+		t.Advice += " To buy time, keep " + more.words + ":"
 	}
 }
 
-// adviseUnconsumed gives only the read-only command, because deleting offsets has no dry run.
-func (s *subject) adviseUnconsumed(t *Text, f *predictor.Forecast) {
+// adviseUnconsumed gives only read-only commands, because deleting offsets has no dry run.
+func (s *subject) adviseUnconsumed(t *Text, f *predictor.Forecast, partitions []int32) {
 	*t = Text{Why: t.Why, What: t.What}
 	switch note := NoteOn(f); {
 	case note.Command != "":
 		t.Advice, t.Command = note.Condition+", delete its offsets with the command on the group's page. List them first:", note.Preview
 	case f.Status == predictor.StatusNeverCommitted:
 		t.Advice = sentences("Check that its consumers know all partitions of the topic.", s.ifRetired(f))
+		if t.Command = s.startCommand(partitions); t.Command != "" {
+			t.Advice += " To read them, " + executeReset
+		}
 	default:
 		t.Advice = sentences("If the topic has no transactions, the consumer is stuck.", s.ifRetired(f))
 	}
@@ -196,7 +210,7 @@ func (s *subject) adviseUnconsumed(t *Text, f *predictor.Forecast) {
 func (s *subject) lostText() string {
 	var lost int64
 	for _, r := range s.losses {
-		if r.Topic == s.topic && (s.now.Sub(r.Updated).Duration() < threshold.RecentLoss || s.stillBelow(r)) {
+		if r.Topic == s.topic && (s.isRecent(r) || s.stillBelow(r)) {
 			lost = model.Sum(lost, r.Lost)
 		}
 	}
@@ -230,7 +244,7 @@ func (s *subject) explainLosing(t *Text, c *condition) {
 		}
 	}
 	resume := ""
-	if kind := c.pair.Inputs.GroupKind; kind != model.KindExternal && kind != model.KindShare && kind != model.KindStreams && len(below) > 0 {
+	if canReset(c.pair) && len(below) > 0 {
 		t.Advice, resume = "With auto.offset.reset=latest it will also skip the rest.", resumeCommand(s.group, s.topic, below)
 	}
 	adviseReset(t, s.moreTime(c), resume, "resume from the log start")
@@ -257,6 +271,9 @@ func (s *subject) explainSkipped(t *Text, c *condition) {
 		some = "of which some"
 	}
 	t.What = "It " + verb + human.Count(skipped, "record") + ", " + some + " can still be read until retention deletes them."
+	if c.id.name == RecordsLost && !uncertain {
+		t.What += " This page turns into a warning after 15 minutes."
+	}
 	var more raise
 	if horizon := (condition{deadline: c.deadline}).within(c.pair.Inputs.Lifetime, false); horizon.severity(s.match.Thresholds, s.now, true) != "" {
 		more = s.moreTime(c)
@@ -264,17 +281,18 @@ func (s *subject) explainSkipped(t *Text, c *condition) {
 	adviseReset(t, more, RewindCommand(s.group, s.losses), "read them")
 }
 
+const executeReset = "repeat the reset with --execute in place of --dry-run while the group is stopped:"
+
 // adviseReset adds the commands that raise the retention and move the group. Either may be empty.
 func adviseReset(t *Text, more raise, reset, purpose string) {
-	const execute = "repeat the reset with --execute in place of --dry-run while the group is stopped:"
 	t.suggest(more, reset)
 	switch {
 	case more.Shell != "" && reset != "":
-		t.Advice = sentences(t.Advice, "This raises the retention and previews a reset. To "+purpose+", "+execute)
+		t.Advice = sentences(t.Advice, "This raises the retention to "+more.words+" and previews a reset. To "+purpose+", "+executeReset)
 	case reset != "":
-		t.Advice = sentences(t.Advice, "To "+purpose+", "+execute)
+		t.Advice = sentences(t.Advice, "To "+purpose+", "+executeReset)
 	case more.Shell != "":
-		t.Advice = sentences(t.Advice, "To buy time:")
+		t.Advice = sentences(t.Advice, "To buy time, keep "+more.words+":")
 	}
 }
 
@@ -297,9 +315,9 @@ func (s *subject) explainExpiry(t *Text, c *condition) {
 		t.What = "Its committed offsets will expire (offsets.retention.minutes). With auto.offset.reset=latest it will then " + effect
 		t.Advice = "Raising the topic's retention does not help. Start a consumer, or save the offsets:"
 		if more.Shell != "" {
-			t.Advice = "Raising the retention does not prevent the expiry. Start a consumer, or both raise it and save the offsets:"
+			t.Advice = "Raising the retention does not prevent the expiry. Start a consumer, or both raise it to " + more.words + " and save the offsets:"
 		}
-		t.suggest(more, saveOffsetsCommand(s.group))
+		t.suggest(more, saveOffsetsCommand(s.group, s.snapshot.Groups[s.group].HasMembers()))
 		return
 	}
 	t.What = "Its committed offsets have expired. With auto.offset.reset=latest it will " + effect

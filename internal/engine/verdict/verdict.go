@@ -3,7 +3,8 @@
 // clock and does no I/O.
 //
 // required.go says who must read, condition.go finds the risks of a pair and applies the thresholds, exemptions.go says
-// which pairs do not alert, alert.go decides when an alert starts and ends, and text.go writes its message.
+// which pairs do not alert, progress.go measures how a group reads, alert.go decides when an alert starts
+// and ends, and text.go writes its message.
 package verdict
 
 import (
@@ -33,6 +34,8 @@ type Verdict struct {
 	Deadline model.Maybe[model.Instant]
 	// Partition is the one that decides Risk and Deadline.
 	Partition int32
+	// FreshLoss is set while a loss is recent enough to page by itself.
+	FreshLoss bool
 	// Requirement is whether the group must read the topic. An exempt group has no alert and no risk.
 	Requirement Requirement
 	// Expiry is when the offsets of a stopped group that was seen reading expire, or expired, with records unread.
@@ -63,7 +66,7 @@ type Text struct {
 type Alert struct {
 	Name     AlertName
 	Severity Severity
-	// Status is set for NotConsumed and Reason for ForecastMissing, and for RecordsLost after a skip. They are labels.
+	// Status is set for NotConsumed and Reason for ForecastMissing, and for both alerts after a skip. They are labels.
 	Status, Reason string
 	Deadline       model.Maybe[model.Instant] // as in Verdict
 	Text           *Text
@@ -122,10 +125,18 @@ const (
 	Remainder       Cause = "remainder"
 )
 
-// Compare orders the most urgent first: by severity, then by deadline. An unknown deadline comes after every loss
-// and before none.
+// Compare orders the most urgent first: by severity, then a fresh loss, then by deadline. An unknown deadline comes
+// after every loss and before none.
 func Compare(a, b *Verdict) int {
-	return cmp.Or(cmp.Compare(b.Severity.Rank(), a.Severity.Rank()), compareDeadlines(a.Deadline, b.Deadline))
+	switch {
+	case a.Severity != b.Severity:
+		return cmp.Compare(b.Severity.Rank(), a.Severity.Rank())
+	case a.FreshLoss && !b.FreshLoss:
+		return -1
+	case b.FreshLoss && !a.FreshLoss:
+		return 1
+	}
+	return compareDeadlines(a.Deadline, b.Deadline)
 }
 
 func compareDeadlines(a, b model.Maybe[model.Instant]) int {

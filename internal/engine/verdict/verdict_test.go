@@ -142,7 +142,7 @@ func TestVerdicts(t *testing.T) {
 				f := c.lag(never())
 				f.TombstonesExpire, f.Inputs.DeleteRetention = c.in(minute), model.Known(day)
 			},
-			want: "warning tombstones slow 1m LossPredicted", says: []string{"'delete.retention.ms=259200000'"},
+			want: "warning tombstones slow 1m LossPredicted", says: []string{"A higher delete.retention.ms does not keep"},
 		},
 		"tombstones with time to spare": {
 			arrange: func(c *cluster) {
@@ -158,11 +158,11 @@ func TestVerdicts(t *testing.T) {
 			want: "critical retention no_members 1h0m LossPredicted",
 		},
 		"a reset to latest": {
-			arrange: func(c *cluster) { c.skip(c.pair(), 707, 5*minute) }, want: "critical skipped_records reset 5m RecordsLost",
+			arrange: func(c *cluster) { c.skip(c.pair(), 707, 5*minute) }, want: "critical skipped_records reset 5m RecordsLost LossPredicted",
 			says: []string{"707 offsets were deleted", "skipped 64,851 records", "retention.ms=1814400000' && ", "--topic orders:0 --reset-offsets --to-offset 2000 --dry-run"},
 		},
 		"a jump after an expiry": {
-			arrange: func(c *cluster) { c.skip(c.pair(), 0, 3*day).Expired = true }, want: "critical skipped_records reset 72h0m RecordsLost",
+			arrange: func(c *cluster) { c.skip(c.pair(), 0, 3*day).Expired = true }, want: "critical skipped_records reset 72h0m RecordsLost LossPredicted",
 			says: []string{"had expired, and it restarted at the log end. It skipped 64,851 records", "is stopped: kafka-consumer-groups.sh"},
 		},
 		"a rewound group": {

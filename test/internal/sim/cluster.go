@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"math"
 	"slices"
 	"sort"
 
@@ -55,11 +56,15 @@ type Broker struct {
 
 // Topic has the configs that it has had, the latest last.
 type Topic struct {
-	Name       string
-	Rate       float64 // records per second and partition
-	Segment    model.Millis
-	Partitions []*Partition
-	Versions   []*Version
+	Name    string
+	Rate    float64 // records per second and partition
+	Segment model.Millis
+	// Delay is how old a record's timestamp is on arrival.
+	Delay model.Millis
+	// DeleteRetention, if positive, is delete.retention.ms of a compacted topic. Nothing is ever compacted.
+	DeleteRetention model.Millis
+	Partitions      []*Partition
+	Versions        []*Version
 }
 
 // Partition has one log, which all its replicas share.
@@ -68,6 +73,8 @@ type Partition struct {
 	Replicas []model.BrokerID
 	// Plain is the log as it would be without protect.
 	Log, Plain *model.Log
+	// Quiet is set while it gets no records.
+	Quiet bool
 
 	batches []model.Stamped
 	owed    float64 // a fraction of a record
@@ -134,15 +141,15 @@ func (c *Cluster) work() {
 		for _, p := range t.Partitions {
 			c.elect(p)
 			p.owed += t.Rate * seconds
-			if n := model.Offset(p.owed); n > 0 {
-				p.owed -= float64(n)
-				c.produce(p, n)
+			if n := model.Offset(p.owed); n > 0 && !p.Quiet {
+				c.produce(p, n, c.Now.Add(-t.Delay))
 			}
+			p.owed -= math.Floor(p.owed)
 		}
 	}
 	for _, consumer := range c.Consumers {
 		if consumer.Running {
-			consumer.consume(seconds)
+			consumer.consume(c.Now, c.Tick)
 		} else {
 			c.expire(consumer)
 		}
@@ -157,11 +164,11 @@ func (c *Cluster) elect(p *Partition) {
 	}
 }
 
-func (c *Cluster) produce(p *Partition, n model.Offset) {
+func (c *Cluster) produce(p *Partition, n model.Offset, timestamp model.Instant) {
 	base := p.Log.End()
-	p.batches = append(p.batches, model.Stamped{Offset: base, Stamp: c.Now, Found: true})
+	p.batches = append(p.batches, model.Stamped{Offset: base, Stamp: timestamp, Found: true})
 	for _, log := range []*model.Log{p.Log, p.Plain} {
-		err := log.Append(c.Now, model.Batch{Base: base, Last: base + n - 1, Size: model.Bytes(n) * recordBytes, MaxStamp: c.Now, Stamped: true})
+		err := log.Append(c.Now, model.Batch{Base: base, Last: base + n - 1, Size: model.Bytes(n) * recordBytes, MaxStamp: timestamp, Stamped: true})
 		if err != nil {
 			panic(err) // the batch follows the log end
 		}

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"kafka-retention-exporter/internal/engine"
@@ -137,17 +138,22 @@ func readConsumer(s *model.Snapshot, consumer *Consumer) {
 			Offsets: map[model.PartitionKey]model.Read[model.Commit]{}, OffsetsRead: model.ReadAt(struct{}{}, s.At),
 		}
 	}
-	if !consumer.Recommitted {
+	if !consumer.Recommitted && !consumer.Assigns {
 		g.ProtocolType = "consumer"
 	}
-	if consumer.Running {
+	if consumer.Running && !consumer.Assigns {
 		if g.Subscribed == nil {
 			g.Subscribed = map[string]bool{}
 		}
 		g.State, g.Subscribed[consumer.Topic.Name] = "Stable", true
+		for i := range consumer.Topic.Partitions { // each has a static member of its own
+			g.Assignments = append(g.Assignments, model.Assignment{
+				Member: model.Member{Host: fmt.Sprint("10.0.0.", i)}, InstanceID: fmt.Sprint(consumer.Group, "-", i), Topic: consumer.Topic.Name, Partitions: []int32{int32(i)},
+			})
+		}
 	}
 	for i, offset := range consumer.Offsets {
-		if !consumer.Expired {
+		if !consumer.Expired && !consumer.Uncommitted[i] {
 			g.Offsets[consumer.Topic.Partitions[i].Key] = model.ReadAt(model.Commit{Offset: offset}, s.At)
 		}
 	}

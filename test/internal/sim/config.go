@@ -69,6 +69,9 @@ func (c *Cluster) Settings(t *Topic, v *Version, overrides Overrides) model.Sett
 	s.RetentionMs, s.RetentionMsSource = model.Millis(age.Value), age.Source
 	s.RetentionBytes, s.RetentionBytesSource = model.Bytes(size.Value), size.Source
 	s.SegmentMs, s.FileDeleteDelay = t.Segment, c.Check
+	if t.DeleteRetention > 0 {
+		s.Policy, s.DeleteRetentionMs = model.PolicyCompact, model.Known(t.DeleteRetention)
+	}
 	return s
 }
 
@@ -78,12 +81,18 @@ func (c *Cluster) configure(t *Topic, v Version) {
 		v.shownAt[i] = c.Now.Add(b.Lag)
 	}
 	t.Versions = append(t.Versions, &v)
-	for _, p := range t.Partitions {
-		p.Log.Configure(c.Settings(t, &v, v.Overrides))
-		p.Plain.Configure(c.Settings(t, &v, v.Original))
-	}
+	c.Reload(t)
 	if c.Configured != nil {
 		c.Configured(t)
+	}
+}
+
+// Reload applies a topic's config to its logs. Call it after a change to a field of the topic.
+func (c *Cluster) Reload(t *Topic) {
+	v := t.Config()
+	for _, p := range t.Partitions {
+		p.Log.Configure(c.Settings(t, v, v.Overrides))
+		p.Plain.Configure(c.Settings(t, v, v.Original))
 	}
 }
 

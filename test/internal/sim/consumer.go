@@ -18,6 +18,14 @@ type Consumer struct {
 	// Running is set while it is a member of its group.
 	Running bool
 	Speed   float64 // records per second and partition
+	// Assigns is set if it reads without joining its group.
+	Assigns bool
+	// Turn, if positive, makes it read one partition at a time for that long, at the speed of all together.
+	Turn model.Millis
+	// CommitEvery, if positive, is the time between its commits. It then reads all at once.
+	CommitEvery model.Millis
+	// Paused has the partitions that it does not read, and Uncommitted those on which it has yet to commit.
+	Paused, Uncommitted map[int]bool
 
 	// Offsets are nil before its first commit and after a deletion. They stay when they expire, to count what it misses.
 	Offsets []model.Offset
@@ -47,7 +55,7 @@ func (c *Consumer) Unread() (unread, deleted model.Offset) {
 
 // AddConsumer adds one that starts at the log start and keeps up.
 func (c *Cluster) AddConsumer(group string, t *Topic) *Consumer {
-	consumer := &Consumer{Group: group, Topic: t}
+	consumer := &Consumer{Group: group, Topic: t, Paused: map[int]bool{}, Uncommitted: map[int]bool{}}
 	c.Consumers = append(c.Consumers, consumer)
 	c.Read(consumer, 10)
 	return consumer
@@ -67,8 +75,25 @@ func (c *Cluster) Stop(consumer *Consumer) {
 	}
 }
 
-func (c *Consumer) consume(seconds float64) {
-	c.owed += c.Speed * seconds
+// share returns how many times its speed it reads a partition at.
+func (c *Consumer) share(partition int, now model.Instant) model.Offset {
+	n := len(c.Topic.Partitions)
+	switch {
+	case c.Paused[partition]:
+		return 0
+	case c.Turn <= 0:
+		return 1
+	case int(model.Millis(now)/c.Turn)%n == partition:
+		return model.Offset(n)
+	}
+	return 0
+}
+
+func (c *Consumer) consume(now model.Instant, tick model.Millis) {
+	c.owed += c.Speed * tick.Duration().Seconds()
+	if c.CommitEvery > 0 && model.Millis(now)%c.CommitEvery >= tick {
+		return
+	}
 	n, joins := model.Offset(c.owed), c.Offsets == nil
 	c.owed -= float64(n)
 	for i, p := range c.Topic.Partitions {
@@ -83,9 +108,12 @@ func (c *Consumer) consume(seconds float64) {
 		if c.Expired || from < p.Log.Start() {
 			from = reset
 		}
-		if n > 0 || c.Expired {
+		if read := n * c.share(i, now); read > 0 || c.Expired {
 			c.pass(i, from)
-			c.Offsets[i] = min(from+n, p.Log.End())
+			c.Offsets[i] = min(from+read, p.Log.End())
+			if c.Offsets[i] > from {
+				delete(c.Uncommitted, i)
+			}
 		}
 	}
 	c.Expired = false
