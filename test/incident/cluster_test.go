@@ -36,8 +36,12 @@ func newIncident(t *testing.T, kafka *kafkatest.Cluster, p programs, prefix stri
 	return &incident{t: t, kafka: kafka.For(t), programs: p, prefix: prefix, workDir: t.TempDir()}
 }
 
+// monitor watches the groups and topics of the incident, with shortened waits.
 func (in *incident) monitor() *monitor {
-	return startMonitor(in.t, in.programs.exporter, in.kafka.Addresses(), in.prefix)
+	m := startMonitor(in.t, in.programs.exporter, in.kafka.Addresses(), timing{scale, time.Second},
+		"--poll.interval=1s", "--group.include=^"+in.prefix, "--topic.include=^"+in.prefix)
+	harness.Await(in.t, "Prometheus has scraped a poll", func() bool { return len(m.query("kafka_retention_polls_total > 3")) > 0 })
+	return m
 }
 
 // run runs a command as a person would paste it.

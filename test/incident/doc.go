@@ -1,6 +1,7 @@
 // Package incident follows incidents from real brokers and consumers to the notifications that a person gets, and runs
 // their commands with Kafka's tools. Each has its own exporter, a Prometheus with the compact rules, and an Alertmanager
-// with the example configuration. Only the waits and the URLs are changed. Records are backdated.
+// with the example configuration. Records are backdated. Both tests log every notification.
 //
-//	KRE_BROKER=1 KRE_FULL=1 go test -v ./test/incident  # about 5 minutes; logs every notification
+//	test/full incident  # TestIncidents, with shortened waits: about 5 minutes
+//	test/full day       # TestFirstDay, with every timing at its default: about 45 minutes
 package incident

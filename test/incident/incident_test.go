@@ -16,6 +16,8 @@ import (
 	"kafka-retention-exporter/test/endtoend"
 	"kafka-retention-exporter/test/internal/harness"
 	kafkatest "kafka-retention-exporter/test/kafka"
+	"kafka-retention-exporter/test/monitoring"
+	"kafka-retention-exporter/test/stack"
 	"kafka-retention-exporter/test/tier"
 )
 
@@ -36,6 +38,7 @@ func TestIncidents(t *testing.T) {
 		"a group is reset":      func(t *testing.T) { groupIsReset(newIncident(t, kafka, p, "reset")) },
 		"a transaction is open": func(t *testing.T) { transactionIsOpen(newIncident(t, kafka, p, "blocked")) },
 		"offsets expire":        func(t *testing.T) { offsetsExpire(newIncident(t, expiring, p, "expiry")) },
+		"a topic is left":       func(t *testing.T) { topicIsLeft(newIncident(t, expiring, p, "left")) },
 	}.Run(t)
 }
 
@@ -232,6 +235,34 @@ func offsetsExpire(in *incident) {
 		t.Errorf("after the rewind the group reads from %v, want %v", got, stoppedAt)
 	}
 	m.wantOneIncident()
+}
+
+// Kafka's tool cannot export the offsets of a group with members.
+func topicIsLeft(in *incident) {
+	t, group := in.t, "left behind"
+	kept, left := in.createTopic("kept", 1), in.createTopic("orders", 2)
+	m := in.monitor()
+	both := in.consume(group, earliest(), kept, left)
+	for _, l := range []topic{kept, left} {
+		l.write(10, time.Now())
+		l.awaitRead(group)
+	}
+	harness.Await(t, "the exporter has seen the commits", func() bool { return len(m.query(`count(kafka_retention_group_committed_offset == 10) == 3`)) > 0 })
+	both.stop()
+	in.consume(group, earliest(), kept)
+	left.write(100, time.Now())
+
+	var alerts []stack.Series
+	harness.Await(t, "an alert has a command for a group with members", func() bool {
+		alerts = m.query(`kafka_retention_verdict_alert{message=~".*save the offsets.*--describe.*"}`)
+		return len(alerts) > 0
+	})
+	in.run(onlyCommand(t, notification{Message: monitoring.Message{Text: alerts[0].Labels["message"]}}))
+	saved, err := os.ReadFile(filepath.Join(in.workDir, "left_behind-offsets.csv"))
+	harness.Must(t, err)
+	if rows := slices.Sorted(slices.Values(strings.Fields(string(saved)))); !slices.Equal(rows, []string{kept.name + ",0,10", left.name + ",0,10", left.name + ",1,10"}) {
+		t.Errorf("the command saved %q", saved)
+	}
 }
 
 func onlyCommand(t *testing.T, n notification) string {

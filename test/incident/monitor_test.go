@@ -53,27 +53,33 @@ type notification struct {
 	at       time.Time
 }
 
-// startMonitor watches the groups and topics whose names begin with prefix.
-func startMonitor(t *testing.T, binary string, brokers []string, prefix string) *monitor {
+// timing is the speed of a monitor.
+type timing struct {
+	scale    float64       // of the waits of the rules and of Alertmanager
+	interval time.Duration // of scrapes and rule evaluations
+}
+
+// startMonitor takes the exporter's flags.
+func startMonitor(t *testing.T, binary string, brokers []string, speed timing, flags ...string) *monitor {
 	m := &monitor{t: t, began: time.Now()}
 	receiver := httptest.NewServer(http.HandlerFunc(m.receive))
 	t.Cleanup(receiver.Close)
 	t.Cleanup(m.logNotifications)
 
-	config, err := monitoring.AlertmanagerConfig(receiver.Listener.Addr().String(), scale)
+	config, err := monitoring.AlertmanagerConfig(receiver.Listener.Addr().String(), speed.scale)
 	harness.Must(t, err)
 	alertmanager, exporter := freeAddress(t), freeAddress(t)
 	server, err := monitoring.StartAlertmanager(t.Context(), t.TempDir(), alertmanager, config)
 	harness.Must(t, err)
 	t.Cleanup(server.Stop)
 
-	m.exporter = endtoend.RunAt(t, binary, exporter, brokers, nil, "--poll.interval=1s", "--group.include=^"+prefix, "--topic.include=^"+prefix)
+	m.exporter = endtoend.RunAt(t, binary, exporter, brokers, nil, flags...)
+	t.Logf("the exporter listens on http://%s", exporter)
 	options := alerts.Default()
-	options.Compact, options.Scale = true, scale
+	options.Compact, options.Scale = true, speed.scale
 	rules, err := alerts.Render(options)
 	harness.Must(t, err)
-	m.prometheus = stack.Start(t, exporter, rules, alertmanager)
-	harness.Await(t, "Prometheus has scraped a poll", func() bool { return len(m.query("kafka_retention_polls_total > 3")) > 0 })
+	m.prometheus = stack.StartEvery(t, speed.interval, exporter, rules, alertmanager)
 	return m
 }
 
@@ -180,7 +186,7 @@ func (n notification) find(t *testing.T, pattern string) string {
 // deadline returns the time at which the first "Time left" ends.
 func (n notification) deadline(t *testing.T) time.Time {
 	t.Helper()
-	left, err := time.ParseDuration(strings.ReplaceAll(n.find(t, `Time left: ([^.]+)\.`), " ", ""))
+	left, err := time.ParseDuration(strings.ReplaceAll(n.find(t, `Time left: (.+)\.\n`), " ", ""))
 	harness.Must(t, err)
 	return n.at.Add(left)
 }

@@ -1,0 +1,187 @@
+package incident
+
+import (
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"kafka-retention-exporter/test/endtoend"
+	"kafka-retention-exporter/test/internal/harness"
+	kafkatest "kafka-retention-exporter/test/kafka"
+	"kafka-retention-exporter/test/tier"
+)
+
+// The groups of the first day that have a problem. The last one is retired, which the exporter cannot know.
+const (
+	stopped = "stopped-service"
+	stalled = "stalled-service"
+	slow    = "slow-service"
+	losing  = "losing-service"
+	retired = "retired-service"
+)
+
+// firstDay is an ordinary cluster on which an exporter has just been installed.
+type firstDay struct {
+	*incident
+	*monitor
+	t      *testing.T
+	losses *steadyTopic // that of losing
+}
+
+func TestFirstDay(t *testing.T) {
+	tier.Full(t)
+	kafkatest.Require(t)
+	p := programs{exporter: endtoend.Build(t), tools: kafkatest.Tools(t)}
+	d := &firstDay{t: t, incident: newIncident(t, kafkatest.Start(t, kafkaDefaults()), p, "")}
+	d.fillCluster(time.Now())
+	d.monitor = startMonitor(t, p.exporter, d.kafka.Addresses(), timing{1, 30 * time.Second}, "--state.file="+filepath.Join(t.TempDir(), "state"))
+
+	stoppedPage := d.expect(pager, d.began, 5*time.Minute, stopped, "it has no members", "Time left: 3h")
+	d.expect(pager, d.began, 5*time.Minute, retired, "If the group is retired, delete it")
+	d.expect(pager, d.began, 5*time.Minute, losing, "predicted to lose records")
+	d.expect(pager, d.logged("Consumer group lost records"), 2*time.Minute, losing, "offsets were deleted before it read them")
+	d.wantTimestampsAfterTheCheck()
+
+	resumed := time.Now()
+	leave := d.losses.join(losing, latest(), 0)
+	d.expect(pager, resumed, 3*time.Minute, losing, "It skipped", "turns into a warning")
+	slowWarning := d.expect(chat, d.began, 14*time.Minute, slow, "records written each second")
+	stalledPage := d.expect(pager, d.began, 20*time.Minute, stalled, "It has stalled", "Time left: 2h")
+
+	for topic, n := range map[string]notification{"orders": stoppedPage, "payments": stalledPage, "clicks": slowWarning} {
+		d.run(n.commandFor(t, "--entity-name "+topic))
+	}
+	d.run(`kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --delete --group ` + retired)
+	cured := time.Now()
+	for _, group := range []string{stopped, stalled, retired} {
+		d.expect(pager, cured, 8*time.Minute, group, "resolved: ")
+	}
+
+	lossResolved := d.expect(pager, resumed, 23*time.Minute, losing, "resolved: ")
+	skipped := d.expect(chat, lossResolved.at, 11*time.Minute, losing, "can still be read")
+	leave()
+	d.run(strings.Replace(skipped.commandFor(t, "--reset-offsets"), "--dry-run", "--execute", 1))
+	d.losses.join(losing, latest(), 0)
+	d.expect(chat, time.Now(), 11*time.Minute, losing, "resolved: ")
+	d.wantQuiet(cured.Add(8 * time.Minute))
+}
+
+// fillCluster creates 40 topics and their groups, on a broker that has just started.
+func (d *firstDay) fillCluster(started time.Time) {
+	var joining sync.WaitGroup
+	stop := func(l *steadyTopic, group string, behind time.Duration) func() {
+		joining.Go(func() { l.join(group, latest(), -1)() })
+		return func() { l.commitBehind(group, behind) }
+	}
+	var commits []func()
+	for i := range 34 {
+		l := d.createSteady(fmt.Sprintf("topic-%02d", i), 0, day, 30*time.Second, started.Add(-7*day+2*time.Hour))
+		switch {
+		case i < 25:
+			l.commitBehind(fmt.Sprintf("healthy-%02d", i), 0)
+			joining.Go(func() { l.join(fmt.Sprintf("healthy-%02d", i), latest(), 0) })
+		case i == 25:
+			commits = append(commits, stop(l, "nightly-job", 10*time.Hour))
+		default:
+			commits = append(commits, stop(l, fmt.Sprint("console-consumer-", 66100+i), 7*day))
+		}
+	}
+	twoDays := func(name string) *steadyTopic {
+		return d.createSteady(name, 2*day, 30*time.Minute, time.Second, started.Add(-2*day))
+	}
+	commits = append(commits, stop(twoDays("orders"), stopped, 45*time.Hour), stop(twoDays("legacy"), retired, 45*time.Hour))
+	payments, clicks := twoDays("payments"), twoDays("clicks")
+	payments.commitBehind(stalled, 45*time.Hour+10*time.Minute)
+	clicks.commitBehind(slow, 41*time.Hour)
+	joining.Go(func() { payments.join(stalled, latest(), -1) })
+	joining.Go(func() { clicks.join(slow, latest(), 2*time.Second) })
+
+	// The oldest segment is due four minutes after the start, so the second retention check deletes it.
+	d.losses = d.createSteady("shipments", 6*time.Hour, 30*time.Minute, time.Second, started.Add(-6*time.Hour-26*time.Minute))
+	commits = append(commits, stop(d.losses, losing, day))
+	trimmed := twoDays("trimmed")
+	commits = append(commits, stop(trimmed, "trimmed-reader", time.Hour))
+	joining.Wait()
+	for _, commit := range commits {
+		commit()
+	}
+	harness.SleepUntil(started.Add(40 * time.Second)) // after the first retention check
+	d.kafka.Must(d.kafka.DeleteRecords(d.t.Context(), trimmed.name, 0, trimmed.offsetAt(trimmed.first.Add(2*time.Hour))))
+}
+
+// expect returns the first notification since an instant that names a group and has all the texts. It must come within a limit.
+func (d *firstDay) expect(receiver string, since time.Time, limit time.Duration, group string, texts ...string) notification {
+	d.t.Helper()
+	matches := func(n notification) bool {
+		whole := n.Title + "\n" + n.Text
+		return !n.at.Before(since) && strings.Contains(whole, group) && !slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(whole, text) })
+	}
+	for ; ; time.Sleep(time.Second) {
+		all := d.sent(receiver)
+		i := slices.IndexFunc(all, matches)
+		switch {
+		case i >= 0 && all[i].at.Sub(since) <= limit:
+			d.t.Logf("%s got %q about %s after %.0f s, of at most %v", receiver, texts, group, all[i].at.Sub(since).Seconds(), limit)
+			return all[i]
+		case time.Since(since) > limit:
+			d.t.Fatalf("%s did not get %q about %s within %v", receiver, texts, group, limit)
+		}
+	}
+}
+
+// logged returns when the exporter logs a text.
+func (d *firstDay) logged(text string) time.Time {
+	for ; !strings.Contains(d.exporter.Log(), text); time.Sleep(time.Second) {
+		if time.Since(d.began) > 10*time.Minute {
+			d.t.Fatalf("the exporter did not log %q", text)
+		}
+	}
+	return time.Now()
+}
+
+// wantTimestampsAfterTheCheck must follow the second retention check. Until then the broker returns no timestamps for the
+// topic that DeleteRecords has trimmed.
+func (d *firstDay) wantTimestampsAfterTheCheck() {
+	d.exporter.Await(d.t, "a forecast on the trimmed topic", time.Minute, func(page endtoend.Page) bool {
+		return page.Has(endtoend.Of("group_loss_timestamp_seconds", "trimmed-reader", "trimmed", 0))
+	})
+}
+
+// commandFor returns the command that contains a text.
+func (n notification) commandFor(t *testing.T, text string) string {
+	t.Helper()
+	commands := n.commands()
+	i := slices.IndexFunc(commands, func(command string) bool { return strings.Contains(command, text) })
+	if i < 0 {
+		t.Fatalf("no command with %q in:\n%s", text, n.Text)
+	}
+	return commands[i]
+}
+
+var (
+	healthyGroup = regexp.MustCompile(`healthy-|nightly-job|console-consumer|trimmed`)
+	curedGroup   = regexp.MustCompile(`(?m)^Group (` + strings.Join([]string{stopped, stalled, slow, retired}, "|") + `) `)
+)
+
+// wantQuiet checks that no alert is left, that nobody heard of a healthy group, and that from an instant on nobody
+// heard of a cured one.
+func (d *firstDay) wantQuiet(settled time.Time) {
+	if active := d.query(`ALERTS{severity!="info"}`); len(active) > 0 {
+		d.t.Errorf("after the commands there are still %v", active)
+	}
+	for _, n := range slices.Concat(d.sent(pager), d.sent(chat)) {
+		if healthyGroup.MatchString(n.Text) || n.at.After(settled) && curedGroup.MatchString(n.Text) {
+			d.t.Errorf("%s got:\n%s\n%s", n.Path, n.Title, n.Text)
+		}
+		for _, a := range n.Alerts {
+			if !slices.Contains([]string{stopped, stalled, losing, retired}, a.Labels["consumergroup"]) {
+				d.t.Errorf("%v paged", a.Labels)
+			}
+		}
+	}
+}
