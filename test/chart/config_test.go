@@ -95,8 +95,8 @@ func TestNullRemovesASetting(t *testing.T) {
 	}
 }
 
-func TestConsoleConsumersAreExcludedOnlyForTheFullRuleSet(t *testing.T) {
-	for rules, excluded := range map[string]bool{"{enabled: false}": false, "{enabled: true, compact: true}": false, "{enabled: true}": true} {
+func TestConsoleConsumersAreExcludedUnlessTheRulesAreCompact(t *testing.T) {
+	for rules, excluded := range map[string]bool{"{enabled: false}": true, "{enabled: true, compact: true}": false, "{enabled: true}": true} {
 		v := withConfig(map[string]any{}, map[string]any{})
 		v["prometheusRule"] = inline(t, rules)
 		if text, _ := rendered(t, v).config(t, "a"); strings.Contains(text, "console-consumer") != excluded {

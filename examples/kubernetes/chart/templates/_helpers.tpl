@@ -26,8 +26,8 @@
   {{- if and $c.state.enabled (not (hasKey $settings "state.file")) -}}
     {{- $_ = set $settings "state.file" "/var/lib/kafka-retention-exporter/state" -}}
   {{- end -}}
-  {{- /* Unlike the verdicts, the full rule set alerts on console consumers. */}}
-  {{- if and $.Values.prometheusRule.enabled (not $.Values.prometheusRule.compact) (not (hasKey $settings "group.exclude")) -}}
+  {{- /* Unlike the verdicts, the full rule set alerts on console consumers, and it may be loaded by other means. */}}
+  {{- if and (not $.Values.prometheusRule.compact) (not (hasKey $settings "group.exclude")) -}}
     {{- $_ = set $settings "group.exclude" "^console-consumer-" -}}
   {{- end -}}
   {{- if $c.overrides -}}
