@@ -18,7 +18,7 @@
 //	retention_short      retention is less than twice the largest lag seen
 //	bytes_exceed_volume  the size limit of all replicas on a broker exceeds its disks
 //	active_exceeds_cap   the active segment is or will be larger than retention.bytes
-//	old_stamps           records arrive with timestamps older than retention.ms
+//	old_stamps           records arrive with timestamps older than half of retention.ms
 //	replica_ahead        a follower has deleted records that its leader still serves
 //	not_applied          a broker ignores the topic's config or has stopped deleting
 //	uncovered            no known group reads the topic
