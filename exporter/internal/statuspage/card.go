@@ -71,7 +71,7 @@ func (c *card) add(v *verdict.Verdict, s scene) {
 	}
 	for _, a := range v.Alerts {
 		c.Alerts = appendNew(c.Alerts, link{string(a.Name), "runbooks/KafkaRetention" + string(a.Name)})
-		if a.Name != verdict.HalfUsed && a.Text != nil && a.Text.What != v.Text.What { // every table has the used ratio
+		if a.Name != verdict.HalfUsed && a.Text != nil && !strings.Contains(v.Text.What, a.Text.What) { // every table has the used ratio
 			c.OtherSentences = appendNew(c.OtherSentences, a.Text.What)
 		}
 	}

@@ -43,13 +43,14 @@ func (p *Pages) ServeList(w http.ResponseWriter, req *http.Request) {
 	inUse, abandoned = q.withSeverity(inUse), q.withSeverity(abandoned)
 	otherFindings := q
 	otherFindings.harmless = !q.harmless
+	top := s.topCard(named)
 	page := listPage{
 		frame:           p.frame(s.View, "Kafka retention"),
 		Query:           q,
 		Causes:          verdict.Causes(),
 		HasGroups:       len(s.topics) > 0,
-		Top:             s.topCard(named),
-		Losses:          s.lossTable(losses, listLosses, nil),
+		Top:             top,
+		Losses:          s.lossTable(losses, listLosses, top.cards()),
 		Protection:      s.protection(q.Group, q.Topic),
 		Tiles:           tiles,
 		Main:            s.mainTable(q, inUse),
@@ -81,6 +82,13 @@ type topCard struct {
 	OtherTopics     int   // of that group, with an alert that Card does not describe
 	FreshLoss       bool  // of that group
 	Groups, Unknown int   // Unknown counts the groups that lack a forecast
+}
+
+func (t topCard) cards() []card {
+	if t.Card == nil {
+		return nil
+	}
+	return []card{*t.Card}
 }
 
 // topTopics is how many topics the top card covers. The group's page has all.

@@ -272,7 +272,7 @@ func (s *subject) explainSkipped(t *Text, c *condition) {
 	}
 	t.What = "It " + verb + human.Count(skipped, "record") + ", " + some + " can still be read until retention deletes them."
 	if c.id.name == RecordsLost && !uncertain {
-		t.What += " This page turns into a warning after 15 minutes."
+		t.What += " This alert turns into a warning after 15 minutes."
 	}
 	var more raise
 	if horizon := (condition{deadline: c.deadline}).within(c.pair.Inputs.Lifetime, false); horizon.severity(s.match.Thresholds, s.now, true) != "" {
