@@ -117,10 +117,12 @@ func (r *remoteLookups) nextBatch(q *remoteQueue) []*remoteLookup {
 	r.mu.Lock()
 	size, delay := q.reserve()
 	r.mu.Unlock()
-	select {
-	case <-r.ctx.Done():
-		return nil
-	case <-time.After(delay):
+	if delay > 0 {
+		select {
+		case <-r.ctx.Done():
+			return nil
+		case <-time.After(delay):
+		}
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
