@@ -28,9 +28,8 @@ func compare(ctx context.Context, s scenario, w workspace, r *comparison) error 
 	summarized := func(name string, v version, c *costs, sets ...ruleSet) *contender {
 		return &contender{name: name, version: v, flags: []string{summaryFlag}, forecasts: s.groupTopics(), ruleSets: sets, verdicts: firstVerdicts{}, costs: c}
 	}
-	release := summarized("release", v.release, &r.Release, fullRules)
+	release := summarized("release", v.release, &r.Release, fullRules, compactRules)
 	summary := summarized("summary", v.current, &r.Summary, fullRules, compactRules)
-	release.extraScrape = true // as many scrapes as summary has
 	defaults := &contender{name: "default", version: v.current, forecasts: s.pairs(), ruleSets: []ruleSet{fullRules}, costs: &r.Default}
 	contenders := []*contender{release, summary, defaults}
 

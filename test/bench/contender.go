@@ -12,13 +12,12 @@ import (
 
 // contender is one exporter configuration with its own Prometheus for each rule set.
 type contender struct {
-	name        string
-	version     version
-	flags       []string
-	forecasts   int  // series per forecast metric, and alerts in the incident
-	extraScrape bool // the benchmark scrapes it after each poll
-	ruleSets    []ruleSet
-	files       string // path prefix of its logs and saved scrapes
+	name      string
+	version   version
+	flags     []string
+	forecasts int // series per forecast metric, and alerts in the incident
+	ruleSets  []ruleSet
+	files     string // path prefix of its logs and saved scrapes
 
 	exporter   *server
 	monitors   []*monitor

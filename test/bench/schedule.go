@@ -69,11 +69,6 @@ func (s *schedule) next(ctx context.Context, p phase) (cost pollCost, err error)
 	if err != nil {
 		return cost, err
 	}
-	if c.extraScrape {
-		if _, err := scrapeOf(ctx, c.exporter); err != nil {
-			return cost, err
-		}
-	}
 	if p == incident {
 		if err := c.watchVerdicts(ctx, s.incidentSlots/len(s.contenders)+1); err != nil {
 			return cost, err
