@@ -122,7 +122,7 @@ var javaShapes = []shape{
 	{"JKS keystore", "tls", keystore + "<dir>/erin.jks", same("CN=erin")},
 	{"JKS with a key password", "tls", keystore + "<dir>/key-password.jks\nssl.key.password=key-secret", same("CN=frank")},
 	{"JKS with keys from two CAs", "tls", keystore + "<dir>/mallory-frank.jks", same("CN=frank")},
-	{"JKS with two keys from one CA", "tls", keystore + "<dir>/erin-frank.jks", refused("CN=frank", "ssl.keystore.location")},
+	{"JKS with two keys from one CA", "tls", keystore + "<dir>/erin-frank.jks", other("CN=frank", "CN=erin")},
 	{"PKCS12 keystore of the default type", "tls", keystore + "<dir>/erin.p12", same("CN=erin")},
 	{"PKCS12 with an intermediate CA", "tls", keystore + "<dir>/grace.p12\nssl.keystore.type=PKCS12", same("CN=grace")},
 	{"PKCS12 with keys from two CAs", "tls", keystore + "<dir>/mallory-frank.p12", refused("CN=frank", "ssl.keystore.location")},

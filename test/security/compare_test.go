@@ -28,17 +28,21 @@ type shape struct {
 	want     outcome
 }
 
-// outcome is made by same, refused, rejected or fails.
+// outcome is made by same, other, refused, rejected or fails.
 type outcome struct {
 	identity string          // the real client's principal; empty if it fails
 	key      string          // the exporter does not log in, and names this key
 	starts   bool            // it names the key in a warning
+	own      string          // the exporter's principal, if that differs; a warning names it
 	reason   string          // part of the real client's error
 	cause    diagnosis.Cause // the exporter's failure
 }
 
 // same expects that the broker sees this principal from both clients.
 func same(identity string) outcome { return outcome{identity: identity} }
+
+// other expects that the exporter logs in as another principal, and says so.
+func other(identity, own string) outcome { return outcome{identity: identity, own: own} }
 
 // refused expects that the real client logs in, and that the exporter names the key and does not start.
 func refused(identity, key string) outcome { return outcome{identity: identity, key: key} }
@@ -94,7 +98,7 @@ func TestSameIdentityAsRealClients(t *testing.T) {
 			a.checkExporter(t, seen[a.clientID])
 		})
 		switch {
-		case a.want.key != "":
+		case a.want.key != "" || a.want.own != "":
 			refusedCount++
 		case a.want.identity != "":
 			sameCount++
@@ -102,7 +106,7 @@ func TestSameIdentityAsRealClients(t *testing.T) {
 			failedCount++
 		}
 	}
-	fmt.Printf("%d shapes (%d Java, %d librdkafka): %d expect the same identity, %d a refusal by key, %d a failure of both clients\n",
+	fmt.Printf("%d shapes (%d Java, %d librdkafka): %d expect the same identity, %d a refusal or a warning, %d a failure of both clients\n",
 		len(all), len(java), len(librdkafka), sameCount, refusedCount, failedCount)
 }
 
@@ -162,6 +166,8 @@ func (a *attempt) checkExporter(t *testing.T, principals []string) {
 	var ok bool
 	var want string
 	switch w := a.want; {
+	case w.own != "":
+		ok, want = got == w.own && strings.Contains(a.stderr.String(), w.own), fmt.Sprintf("%q, in a warning too", w.own)
 	case w.starts:
 		ok, want = got == "" && len(failures) == 1 && strings.Contains(a.stderr.String(), w.key), "a failed login and a warning that names "+w.key
 	case w.key != "":

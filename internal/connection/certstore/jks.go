@@ -83,12 +83,39 @@ func parseJKSCertificates(entries []keystore.Certificate) (certs []*x509.Certifi
 	return certs
 }
 
-var errSeveralIdentities = errors.New("holds keys for different subjects from one CA, so the identity is ambiguous; " +
-	"keep one with: keytool -delete -keystore FILE -alias OTHER")
+// jksKeyCertificates returns the certificate of each key in a JKS store, in the order in which they are offered.
+func (s Store) jksKeyCertificates() (certs []*x509.Certificate, entries int) {
+	if s.format() != formatJKS {
+		return nil, 0
+	}
+	store, _ := loadJKS(s)
+	for _, alias := range store.Aliases() {
+		if chain, _ := store.GetPrivateKeyEntryCertificateChain(alias); len(chain) > 0 {
+			certs = append(certs, parseJKSCertificates(chain[:1])...)
+		}
+	}
+	return certs, len(store.Aliases())
+}
 
-// competes reports whether a broker's list of CAs cannot decide between two identities.
-func competes(a, b *x509.Certificate) bool {
-	return bytes.Equal(a.RawIssuer, b.RawIssuer) && a.Subject.String() != b.Subject.String()
+// HasOnlyJKSKeys reports whether s is a JKS keystore without a trusted certificate entry, and with a key that a CA issued.
+func (s Store) HasOnlyJKSKeys() bool {
+	certs, entries := s.jksKeyCertificates()
+	return len(certs) == entries && slices.ContainsFunc(certs, func(c *x509.Certificate) bool { return !bytes.Equal(c.RawIssuer, c.RawSubject) })
+}
+
+// AmbiguousIdentity returns the subject that is offered first among several from one CA, or "". A broker's list of CAs
+// cannot decide between those.
+func (s Store) AmbiguousIdentity() string {
+	certs, _ := s.jksKeyCertificates()
+	for i, a := range certs {
+		competes := func(b *x509.Certificate) bool {
+			return bytes.Equal(a.RawIssuer, b.RawIssuer) && a.Subject.String() != b.Subject.String()
+		}
+		if slices.ContainsFunc(certs[i+1:], competes) {
+			return a.Subject.String()
+		}
+	}
+	return ""
 }
 
 func jksKeyPairs(s Store, keyPassword string) (pairs []tls.Certificate, err error) {
@@ -111,9 +138,6 @@ func jksKeyPairs(s Store, keyPassword string) (pairs []tls.Certificate, err erro
 		pair, err := keyPair(key, parseJKSCertificates(entry.CertificateChain))
 		if err != nil {
 			return nil, err
-		}
-		if slices.ContainsFunc(pairs, func(other tls.Certificate) bool { return competes(pair.Leaf, other.Leaf) }) {
-			return nil, errSeveralIdentities
 		}
 		pairs = append(pairs, pair)
 	}

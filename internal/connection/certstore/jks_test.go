@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"crypto/x509"
 	"crypto/x509/pkix"
-	"errors"
 	"strconv"
 	"strings"
 	"testing"
@@ -39,11 +38,11 @@ func jksWith(t *testing.T, identities string) Store {
 	return Store{Name: "keys.jks", Data: data.String(), Password: storePassword}
 }
 
-func TestJKSKeysMustLeaveOneIdentityPerCA(t *testing.T) {
-	for identities, want := range map[string]error{"a/ca a/ca": nil, "a/ca b/other": nil, "a/ca b/ca": errSeveralIdentities} {
+func TestJKSKeysFromOneCAAreAmbiguous(t *testing.T) {
+	for identities, want := range map[string]string{"a/ca a/ca": "", "a/ca b/other": "", "a/ca b/ca": "CN=a"} {
 		store := jksWith(t, identities)
-		if pairs, err := KeyPairs(store, store); !errors.Is(err, want) || err == nil && len(pairs) != 2 {
-			t.Errorf("%s: %d pairs, %v", identities, len(pairs), err)
+		if pairs, err := KeyPairs(store, store); err != nil || len(pairs) != 2 || store.AmbiguousIdentity() != want {
+			t.Errorf("%s: %d pairs, %v, first is %q", identities, len(pairs), err, store.AmbiguousIdentity())
 		}
 	}
 }

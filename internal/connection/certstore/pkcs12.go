@@ -47,6 +47,16 @@ func (s Store) OwnCertificate() string {
 	return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: pairs[0].Leaf.Raw}))
 }
 
+// MixesKeyAndTrusted reports whether s is a PKCS12 store with a key, its issuers and a trusted certificate entry. The
+// library cannot tell those apart, so all are trusted.
+func (s Store) MixesKeyAndTrusted() bool {
+	if s.format() != formatPKCS12 {
+		return false
+	}
+	_, _, others, err := pkcs12.DecodeChain([]byte(s.Data), s.Password)
+	return err == nil && len(others) > 1 && s.OwnCertificate() == ""
+}
+
 func pkcs12Key(s Store) (crypto.PrivateKey, error) {
 	key, _, _, err := pkcs12.DecodeChain([]byte(s.Data), s.Password)
 	if err != nil {

@@ -57,7 +57,7 @@ func Parse(text string, env login.Lookup) (Config, error) {
 	if strings.HasPrefix(protocol, "SASL") {
 		c.SASL, jaasUnused = readSASL(file, env)
 	}
-	c.Warnings = append(mskWarnings(c.SASL.AWS), encodingWarnings(text, file)...)
+	c.Warnings = slices.Concat(mskWarnings(c.SASL.AWS), encodingWarnings(text, file), file.warnings)
 	for _, key := range file.unread() {
 		if reason := whyRefused(key, values, protocol); reason != "" {
 			file.fail(displayKey(key), reason)
@@ -73,7 +73,7 @@ var errNotProperties = errors.New("want client properties with lines such as sec
 // whyRefused returns why a key that was not read cannot be skipped, or "" if it can.
 func whyRefused(key string, values map[string]string, protocol string) string {
 	if strings.HasPrefix(key, "config.providers") {
-		return whyProviderRefused(key)
+		return ""
 	}
 	row := clientoptions.Find(clientoptions.Property, key)
 	if protocol == "" && protocolRepeat.MatchString(key) {
@@ -101,16 +101,6 @@ func whyRefused(key string, values map[string]string, protocol string) string {
 		return `unknown key; if it continues sasl.jaas.config, end the line before it with \`
 	}
 	return "this security setting is unknown; correct or remove it"
-}
-
-func whyProviderRefused(key string) string {
-	switch row := clientoptions.Find(clientoptions.Provider, key); row.Handling {
-	case clientoptions.Honoured, clientoptions.Ignored:
-		return ""
-	case clientoptions.Refused:
-		return row.Reason
-	}
-	return "this setting of a config provider is unknown; correct or remove it"
 }
 
 var knownKeyShape = regexp.MustCompile(`^([a-zA-Z][a-zA-Z0-9_-]{0,20}(\.[a-zA-Z0-9_-]{1,30})+|acks|retries|debug|username|password|(?i:kafka|ssl|sasl|security)[_-][\w-]+)$`)

@@ -61,6 +61,7 @@ func (f Flags) Apply(c *collector.Config, env login.Lookup) (r Result, err error
 	c.ReloadTLS = f.tlsReader(reread)
 	files, err := c.ReloadTLS()
 	c.TLS = &files
+	r.Warnings = append(r.Warnings, f.storeWarnings(file.TLS, files)...)
 	return r, err
 }
 

@@ -49,16 +49,37 @@ func (f Flags) tlsReader(properties propertiesReader) func() (collector.TLSFiles
 
 // withoutKeystoreCAs follows Java if the truststore is a keystore: the issuers of its key are not trusted.
 func withoutKeystoreCAs(t collector.TLSFiles) collector.TLSFiles {
-	info, err := os.Stat(t.CA)
-	if err != nil || !info.Mode().IsRegular() || t.CAPEM != "" { // a pipe can be read only once
-		return t
-	}
-	store, _ := certstore.Read(t.CA, t.CAPassword) // loading t reports the error
-	own := store.OwnCertificate()
-	if own != "" {
+	if own := peekStore(t.CA, t.CAPassword).OwnCertificate(); own != "" && t.CAPEM == "" {
 		t.CA, t.CAPEM = "", own
 	}
 	return t
+}
+
+// peekStore returns an empty store for a pipe, which can be read only once, and after an error, which the
+// connection reports.
+func peekStore(path, password string) (store certstore.Store) {
+	if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() {
+		store, _ = certstore.Read(path, password)
+	}
+	return store
+}
+
+// storeWarnings says where a store may not mean what its owner thinks. inFile are the settings of the properties
+// file, and used those that apply.
+func (f Flags) storeWarnings(inFile, used collector.TLSFiles) (all []string) {
+	path := cmp.Or(f.TLS.CA, inFile.CA)
+	switch trust := peekStore(path, used.CAPassword); {
+	case used.CA == "" && trust.OwnCertificate() != "", trust.HasOnlyJKSKeys():
+		all = append(all, path+" is a keystore without a trusted certificate entry. As in Java, the issuer of its key is not trusted, "+
+			"so the handshake will fail; add the brokers' CA with keytool -importcert")
+	case trust.MixesKeyAndTrusted():
+		all = append(all, path+" holds a key and trusted certificates. The issuers of that key are trusted too, unlike in Java; use a separate truststore")
+	}
+	if subject := peekStore(used.Cert, used.CertPassword).AmbiguousIdentity(); subject != "" {
+		all = append(all, used.Cert+" holds keys for several subjects from one CA. The exporter logs in as "+subject+
+			"; remove the others with keytool -delete")
+	}
+	return all
 }
 
 func (f Flags) overrideTLS(t collector.TLSFiles) collector.TLSFiles {

@@ -12,10 +12,11 @@ import (
 // options holds properties or JAAS options. It records which keys were read, so that no other one
 // goes unnoticed, and keeps the first error.
 type options struct {
-	values map[string]string
-	read   map[string]bool
-	expand func(value string) (string, error) // nil: no placeholders
-	err    error
+	values   map[string]string
+	read     map[string]bool
+	expand   func(value string) (string, error) // nil: no placeholders
+	err      error
+	warnings []string
 }
 
 func newOptions(values map[string]string) *options {
@@ -25,6 +26,12 @@ func newOptions(values map[string]string) *options {
 func (o *options) fail(key, reason string) {
 	if o.err == nil {
 		o.err = fmt.Errorf("%s: %s", key, reason)
+	}
+}
+
+func (o *options) warn(key, text string) {
+	if warning := key + " " + text; !slices.Contains(o.warnings, warning) {
+		o.warnings = append(o.warnings, warning)
 	}
 }
 

@@ -21,6 +21,8 @@ var (
 	otherFormat   = regexp.MustCompile(`(?m)^(kafka:\s*$|kafka\.brokers:|apiVersion:|\s*(KafkaClient\s*)?\{)|\A\s*-----BEGIN`)
 	// nonASCIICredential matches a logical line with a name or a secret, and captures its key.
 	nonASCIICredential = regexp.MustCompile(`(?m)^(sasl\.jaas\.config|[a-z.]+\.(?:password|secret|credentials\.client\.id))\b.*[^[:ascii:]]`)
+	// edgeSpace matches the spaces outside ASCII around a value, as a copy from a web page leaves them.
+	edgeSpace = regexp.MustCompile(`(?m)(?:(^[^=\n]*=)[ \t]*[^\P{Zs} ][\p{Zs}\t]*|[^\P{Zs} ][\p{Zs}\t]*$)`)
 	// escape matches a surrogate pair, or else the start of any other escape.
 	escape = regexp.MustCompile(`\\u(?i:d[89ab][0-9a-f]{2})\\u(?i:d[c-f][0-9a-f]{2})|\\.`)
 )
@@ -72,12 +74,13 @@ func parseProperties(text string) (map[string]string, error) {
 	return values, err
 }
 
-// trim is Java's String.trim. strings.TrimSpace would also remove U+0085 and U+00A0 from a secret.
+// trim is Java's String.trim. It keeps a no-break space that is written as \u00a0.
 func trim(value string) string { return strings.TrimFunc(value, func(r rune) bool { return r <= ' ' }) }
 
 // loadProperties follows java.util.Properties. The library joins neither surrogate pairs nor continued keys.
 func loadProperties(text string) (map[string]string, error) {
-	text = escape.ReplaceAllStringFunc(logicalLines(text), func(match string) string {
+	text = edgeSpace.ReplaceAllString(logicalLines(text), "$1 ")
+	text = escape.ReplaceAllStringFunc(text, func(match string) string {
 		if len(match) == len(`\ud800\udc00`) {
 			_ = json.Unmarshal([]byte(`"`+match+`"`), &match) // JSON has the same escape
 		}

@@ -11,7 +11,6 @@ import (
 
 	"kafka-retention-exporter/collector/login"
 	"kafka-retention-exporter/internal/connection/clientoptions"
-	"kafka-retention-exporter/internal/input"
 )
 
 const kafkaProviders = "org.apache.kafka.common.config.provider."
@@ -35,10 +34,11 @@ type provider struct {
 type providers struct {
 	byName map[string]provider
 	env    login.Lookup
+	warn   func(key, text string)
 }
 
 func newProviders(file *options, env login.Lookup) providers {
-	all := providers{map[string]provider{}, env}
+	all := providers{map[string]provider{}, env, file.warn}
 	for _, name := range splitList(file.get("config.providers")) {
 		p := provider{prefix: "config.providers." + name + ".", allowedVariables: ".*"}
 		p.class = file.get(p.prefix + "class")
@@ -88,25 +88,37 @@ func (all providers) resolve(name, path, key string) (string, error) {
 		return p.property(path, key)
 	case kafkaProviders + "DirectoryConfigProvider":
 		return p.fileContent(path, key)
-	case kafkaProviders + "EnvVarConfigProvider": // Strimzi's ignores a path
+	case kafkaProviders + "EnvVarConfigProvider": // Strimzi's ignores a path too
 		if path != "" {
-			return "", fmt.Errorf("EnvVarConfigProvider takes no path or default; write ${%s:NAME}", name)
+			all.warn(p.prefix+"class", "takes no path, so the one in a placeholder is ignored; write ${"+name+":NAME}")
 		}
 	}
 	return p.variable(key, all.env)
 }
 
-// nestedClass matches Java's unions and intersections of character classes, which Go reads differently.
-var nestedClass = regexp.MustCompile(`\[[^\]]*(\[|&&)`)
+// classUnion matches a character class with another inside it, such as [A-Z[0-9]]. Java reads that as their union.
+var classUnion = regexp.MustCompile(`(\[[^\[\]&]*)\[([^\[\]^:][^\[\]]*)\]([^\]&]*\])`)
+
+// allows reports whether a variable matches allowlist.pattern, as Go or as Java reads it.
+func (p provider) allows(name string) (bool, error) {
+	flat := p.allowedVariables
+	for classUnion.MatchString(flat) {
+		flat = classUnion.ReplaceAllString(flat, "$1$2$3")
+	}
+	if _, err := regexp.Compile(flat); err != nil { // by itself, because a stray ) would end the group below
+		return false, err
+	}
+	return regexp.MatchString("^(?:"+p.allowedVariables+"|"+flat+")$", name)
+}
 
 func (p provider) variable(name string, env login.Lookup) (string, error) {
 	key := p.prefix + "param.allowlist.pattern"
-	pattern, err := regexp.Compile(p.allowedVariables)
-	if err != nil || nestedClass.MatchString(p.allowedVariables) {
+	switch allowed, err := p.allows(name); {
+	case err != nil, strings.Contains(p.allowedVariables, "&&"): // Go would allow more than Java's intersection does
 		return "", fmt.Errorf("%s is invalid or has syntax of Java's own, such as a lookahead; write a pattern such as KAFKA_.*", key)
-	}
-	pattern.Longest()
-	if pattern.FindString(name) != name {
+	case p.allowedVariables == "":
+		return "", fmt.Errorf("environment variable %s does not match %s, which is empty and so allows nothing; remove it to allow all", name, key)
+	case !allowed:
 		return "", fmt.Errorf("environment variable %s does not match %s", name, key)
 	}
 	value, ok := env(name)
@@ -136,15 +148,21 @@ func (p provider) property(path, key string) (string, error) {
 	return value, nil
 }
 
-// fileContent returns the text of a file directly in dir, without trailing newlines.
+// fileContent returns the text of a file in or below dir, without trailing newlines.
 func (p provider) fileContent(dir, name string) (string, error) {
-	if err := p.checkPath(dir); err != nil {
+	path := name
+	if dir != "" {
+		path = dir + string(filepath.Separator) + name // Join would resolve ".." before symbolic links
+	}
+	// As in Kafka, a file directly in an allowed directory may be a link to anywhere.
+	checked := path
+	if name == filepath.Base(name) {
+		checked = dir
+	}
+	if err := p.checkPath(checked); err != nil {
 		return "", err
 	}
-	if name != filepath.Base(name) {
-		return "", errors.New("DirectoryConfigProvider reads only files directly in the directory; write ${PROVIDER:DIRECTORY:FILE}")
-	}
-	text, err := ReadFile(dir + string(filepath.Separator) + name) // Join would resolve ".." before symbolic links
+	text, err := ReadFile(path)
 	return strings.TrimRight(text, "\r\n"), err
 }
 
@@ -161,20 +179,29 @@ func (p provider) checkPath(path string) error {
 	if err != nil {
 		return fmt.Errorf("has a placeholder whose path does not exist or is outside %s", key)
 	}
-	allowed := false
-	for entry := range strings.SplitSeq(strings.TrimRight(p.allowedPaths, ","), ",") {
-		entry = strings.TrimSpace(entry)
-		dir, err := realPath(entry)
-		if err != nil || !filepath.IsAbs(entry) {
-			return fmt.Errorf("%s: %s is not an absolute path that exists", key, input.Quote(entry))
+	for _, dir := range p.allowedDirectories() {
+		if relative, err := filepath.Rel(dir, target); err == nil && filepath.IsLocal(relative) {
+			return nil
 		}
-		relative, err := filepath.Rel(dir, target)
-		allowed = allowed || err == nil && filepath.IsLocal(relative)
 	}
-	if !allowed {
-		return fmt.Errorf("%s is outside %s", path, key)
+	return fmt.Errorf("%s is outside %s", path, key)
+}
+
+// allowedDirectories returns the real paths of the entries of allowed.paths that exist. Commas separate the entries,
+// and so do spaces unless they are part of a path that exists.
+func (p provider) allowedDirectories() (dirs []string) {
+	for entry := range strings.SplitSeq(p.allowedPaths, ",") {
+		paths := []string{strings.TrimSpace(entry)}
+		if _, err := os.Stat(paths[0]); err != nil {
+			paths = strings.Fields(entry)
+		}
+		for _, path := range paths {
+			if dir, err := realPath(path); err == nil {
+				dirs = append(dirs, dir)
+			}
+		}
 	}
-	return nil
+	return dirs
 }
 
 func realPath(path string) (string, error) {

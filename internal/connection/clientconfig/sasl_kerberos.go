@@ -20,7 +20,7 @@ func readKerberos(file, jaas *options) (s login.Settings) {
 	const serviceKey = "sasl.kerberos.service.name"
 	s.Kerberos.Service = first(setting{jaas, "serviceName"}, setting{file, serviceKey})
 	if service := file.get(serviceKey); service != "" && service != s.Kerberos.Service {
-		jaas.fail("serviceName", "differs from "+serviceKey+"; keep one of them")
+		file.warn(serviceKey, "differs from serviceName in "+jaasKey+", which is used; keep one of them")
 	}
 	// For the Java client it is the path of kinit. For librdkafka it is the command that logs in.
 	const commandKey = "sasl.kerberos.kinit.cmd"

@@ -3,6 +3,7 @@ package clientconfig
 import (
 	"cmp"
 	"net/url"
+	"strconv"
 	"strings"
 
 	"kafka-retention-exporter/collector/login"
@@ -48,7 +49,7 @@ func readOAuth(file, jaas *options, env login.Lookup) login.Settings {
 		TokenURL:       either("oauth.token.endpoint.uri", property("token.endpoint.url")),
 		TokenScope:     either("oauth.scope", property("scope"), setting{jaas, "scope"}),
 		TokenAudience:  jaas.get("oauth.audience"),
-		TokenURLEncode: file.boolean(oauthPrefix+"header.urlencode", false),
+		TokenURLEncode: readURLEncode(file),
 		Token:          jaas.get("oauth.access.token"),
 		TokenFile:      jaas.get("oauth.access.token.location"),
 		Extensions:     readExtensions(file, jaas),
@@ -66,7 +67,8 @@ func readOAuth(file, jaas *options, env login.Lookup) login.Settings {
 		}
 	}
 	if s.TokenCA != "" && s.TokenCAPEM != "" {
-		file.fail("the token endpoint's CAs", "keep one of ssl.truststore.location and ssl.truststore.certificates, or of https.ca.location and https.ca.pem")
+		s.TokenCAPEM = ""
+		file.warn("the token endpoint's CAs", "are given as a file, which is used, and as text; keep one of them")
 	}
 	jaas.oneOf("ssl.truststore.type", storeTypes...)
 	jaas.oneOf("oauth.ssl.truststore.type", storeTypes...)
@@ -76,6 +78,17 @@ func readOAuth(file, jaas *options, env login.Lookup) login.Settings {
 		s.TokenURL, s.TokenFile = "", cmp.Or(endpoint.Path, endpoint.Opaque)
 	}
 	return s
+}
+
+// readURLEncode need not refuse a value, because the encoded form is also tried if the endpoint refuses the plain one.
+func readURLEncode(file *options) bool {
+	const key = oauthPrefix + "header.urlencode"
+	value := cmp.Or(file.get(key), "false")
+	on, err := strconv.ParseBool(strings.ToLower(value))
+	if err != nil {
+		file.warn(key, "is neither true nor false, and counts as false")
+	}
+	return on
 }
 
 // checkGrant refuses what selects another way to get the token.

@@ -119,14 +119,21 @@ func TestDefaultsThatAreSpelledOutChangeNothing(t *testing.T) {
 	}
 }
 
+func TestAFileForTheJavaClientCannotTurnVerificationOff(t *testing.T) {
+	for _, base := range []string{ssl + "ssl.truststore.location=f", plain + "username=a;"} {
+		got := mustParse(t, base+"\nenable.ssl.certificate.verification=false")
+		if got.TLS.InsecureSkipVerify || len(got.Warnings) != 1 || !strings.Contains(got.Warnings[0], "--kafka.tls.insecure-skip-verify") {
+			t.Errorf("%s: have %+v", base, got)
+		}
+	}
+}
+
 func TestOptionsThatTheRealClientWouldNotUseAreListed(t *testing.T) {
 	for _, c := range []struct{ base, key, value string }{
 		{plain + "username=a;", "sasl.username", "b"},
 		{plain + ";", "sasl.oauthbearer.token.endpoint.url", "https://idp.test"},
 		{strimzi + "oauth.client.id=a;", "sasl.oauthbearer.client.credentials.client.id", "b"},
 		{oauth + "clientId=a;", "sasl.oauthbearer.client.id", "b"},
-		{ssl + "ssl.truststore.location=f", "enable.ssl.certificate.verification", "false"},
-		{plain + "username=a;", "enable.ssl.certificate.verification", "false"},
 		{ssl, "ssl.cipher.suites", "ECDHE-RSA-AES256-GCM-SHA384:!aNULL"},
 	} {
 		got := mustParse(t, c.base+"\n"+c.key+"="+c.value)
@@ -181,7 +188,6 @@ func TestValuesThatSelectAnotherLoginAreRefusedByName(t *testing.T) {
 		oauth + ";\n" + loginHandlerKey + google:                               "token.endpoint.url=http://localhost:14293",
 		oauth + ";\nenable.sasl.oauthbearer.unsecure.jwt=true":                 "unsecure.jwt: unsecured tokens",
 		oauth + ";\nsasl.oauthbearer.metadata.authentication.type=azure_imds":  "authentication.type: only the client credentials",
-		oauth + ";\nhttps.ca.pem=hush\nhttps.ca.location=f":                    "https.ca.location and https.ca.pem",
 		oauth + ";\nhttps.ca.file=f":                                           "https.ca.file: this security setting",
 		strimzi + `oauth.client.secrets="hush";`:                               "oauth.client.secrets: this option is unknown",
 		plain + ";\nsasl.client.callback.handler.class=a.B":                    "sasl.client.callback.handler.class",
@@ -191,7 +197,6 @@ func TestValuesThatSelectAnotherLoginAreRefusedByName(t *testing.T) {
 		ssl + "ssl.cipher.suites=TLS_RSA_WITH_NULL_SHA":                        "ssl.cipher.suites",
 		msk + "awsAddDefaultProviders=false;":                                  "awsAddDefaultProviders: false leaves no credentials",
 		msk + "awsRoleAccessKeyId=k awsRoleSecretAccessKey=hush;":              "add awsRoleArn",
-		krb5 + "serviceName=a;\nsasl.kerberos.service.name=b":                  "serviceName: differs",
 		rdKerberos + "sasl.kerberos.kinit.cmd=echo hush | kinit another@REALM": "sasl.kerberos.kinit.cmd",
 	} {
 		if _, err := Parse(text, env); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "hush") {

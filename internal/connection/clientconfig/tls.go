@@ -28,7 +28,9 @@ func readTLS(file *options) collector.TLSFiles {
 	const verification = "enable.ssl.certificate.verification"
 	t.InsecureSkipVerify = !file.boolean(verification, true)
 	if t.InsecureSkipVerify && file.get("ssl.truststore.location")+file.get("ssl.truststore.certificates")+file.values[jaasKey] != "" {
-		t.InsecureSkipVerify, file.read[verification] = false, false
+		t.InsecureSkipVerify = false
+		file.warn(verification, "has no effect in a file for the Java client, so the handshake fails unless the brokers' CA is trusted; "+
+			"add that CA, or use --kafka.tls.insecure-skip-verify")
 	}
 	const identification = "ssl.endpoint.identification.algorithm"
 	if file.has(identification) && file.oneOf(identification, "https", "none") != "https" {

@@ -10,8 +10,6 @@ var krb5 = []Row{
 		libdefaults.noaddresses libdefaults.extra_addresses libdefaults.kdc_default_options libdefaults.clockskew`, "Tickets"},
 	{Krb5, Honoured, "realms.disable_encrypted_timestamp plugins.clpreauth.disable plugins.clpreauth.enable_only", "Preauthentication"},
 
-	{Krb5, Refused, "plugins.hostrealm.*", "plugins cannot choose a broker's realm; list the brokers under [domain_realm]"},
-
 	{Krb5, Ignored, "capaths.* libdefaults.dns_lookup_realm libdefaults.realm_try_domains", "the KDCs' referrals lead to a broker's realm"},
 	{Krb5, Ignored, "libdefaults.dns_uri_lookup realms.sitename realms.primary_kdc realms.master_kdc realms.http_anchors", "KDCs come from kdc or SRV records"},
 	{Krb5, Ignored, "libdefaults.allow_weak_crypto", "weak encryption types are never used"},

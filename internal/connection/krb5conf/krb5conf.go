@@ -54,6 +54,9 @@ func Load(path, realm string) (*Config, error) {
 	if len(p.missing) > 0 {
 		c.Warnings = append(c.Warnings, "these includes do not exist and are skipped: "+strings.Join(p.missing, ", "))
 	}
+	if len(p.skipped) > 0 {
+		c.Warnings = append(c.Warnings, "these lines are malformed and are skipped: "+strings.Join(p.skipped, ", "))
+	}
 	if len(unused) > 0 {
 		c.Warnings = append(c.Warnings, "these settings have no effect: "+strings.Join(unused, ", "))
 	}
@@ -197,15 +200,11 @@ func (r *reader) checkPreauthentication() {
 	}
 }
 
-// unusedOptions returns the ignored and unknown options, and fails on a refused one. It skips other realms.
+// unusedOptions returns the ignored and unknown options. It skips other realms.
 func (r *reader) unusedOptions() (unused []string) {
 	var visit func(name string, n *node)
 	visit = func(name string, n *node) {
-		switch row := clientoptions.Find(clientoptions.Krb5, name); {
-		case len(n.values) == 0 || row.Handling == clientoptions.Honoured:
-		case row.Handling == clientoptions.Refused:
-			r.fail(n.values[0], name, row.Reason)
-		default:
+		if len(n.values) > 0 && clientoptions.Find(clientoptions.Krb5, name).Handling != clientoptions.Honoured {
 			unused = append(unused, name)
 		}
 		for _, tag := range slices.Sorted(maps.Keys(n.children)) {

@@ -167,13 +167,12 @@ func TestRefusalsNameTheLine(t *testing.T) {
 		"[libdefaults]|default_realm A":                          "krb5.conf:2: want name = value",
 		"[libdefaults|":                                          "krb5.conf:1: want a section header",
 		"[realms]|}":                                             "krb5.conf:2: } closes nothing",
-		"[realms]|A = { kdc = a }":                               "krb5.conf:2: A: write each relation",
+		"[realms]|A = { kdc = a":                                 "krb5.conf:2: A: write each relation",
 		realm + "[domain_realm]":                                 "krb5.conf:5: a section starts inside braces",
 		realm + "kdc = https://proxy/KdcProxy|}":                 "krb5.conf:5: kdc: an HTTPS proxy",
 		realm + "disable_encrypted_timestamp = true|}":           "krb5.conf:5: disable_encrypted_timestamp: ",
 		"[plugins]|clpreauth = {|disable = encrypted_timestamp|": "plugins.clpreauth.disable: ",
 		"[plugins]|clpreauth = {|enable_only = pkinit|}":         "plugins.clpreauth.enable_only: ",
-		"[plugins]|hostrealm = {|module = a:/lib/a.so|}":         "krb5.conf:3: plugins.hostrealm.module: ",
 	} {
 		if _, err := load(t, text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: have %v, want %q", text, err, want)

@@ -52,6 +52,7 @@ func (n *node) open(name string, final bool) *node {
 type profile struct {
 	node
 	missing []string // include directives whose target does not exist
+	skipped []string // the places of malformed lines in sections that no login depends on
 	files   int
 }
 
@@ -59,12 +60,13 @@ type profile struct {
 const maxFiles = 256
 
 var (
-	directive     = regexp.MustCompile(`^(include|includedir|module)\s+([^=\s].*)$`)
-	sectionHeader = regexp.MustCompile(`^\[([^\]]*)\](\*?)\s*([#;].*)?$`)
-	relation      = regexp.MustCompile(`^([^\s=*]+)(\*?)\s*=\s*(.*)$`)
-	includedName  = regexp.MustCompile(`^([\w-]+|[^.].*\.conf)$`)
-	quoted        = regexp.MustCompile(`^"((?:[^"\\]|\\.)*)`)
-	escape        = regexp.MustCompile(`\\.`)
+	directive      = regexp.MustCompile(`^(include|includedir|module)\s+([^=\s].*)$`)
+	sectionHeader  = regexp.MustCompile(`^\[([^\]]*)\](\*?)\s*([#;].*)?$`)
+	relation       = regexp.MustCompile(`^([^\s=*]+)(\*?)\s*=\s*(.*)$`)
+	inlineRelation = regexp.MustCompile(`([^\s=]+)\s*=\s*(\S+)`)
+	includedName   = regexp.MustCompile(`^([\w-]+|[^.].*\.conf)$`)
+	quoted         = regexp.MustCompile(`^"((?:[^"\\]|\\.)*)`)
+	escape         = regexp.MustCompile(`\\.`)
 )
 
 // readProfile reads a file, a directory, or those in a colon-separated list that exist.
@@ -168,6 +170,20 @@ func (p *parser) parseLine(line string) error {
 		}
 		return p.include(parts[1], parts[2])
 	}
+	isRead := p.section == "libdefaults" || p.section == "realms" || p.section == "domain_realm"
+	if !isRead && sectionHeader.MatchString(line) {
+		p.stack = nil // its braces need not match
+	}
+	err := p.parseEntry(line)
+	if err != nil && !isRead && line[0] != '[' {
+		p.skipped = append(p.skipped, p.where)
+		return nil
+	}
+	return err
+}
+
+// parseEntry takes a section header, a relation or a brace.
+func (p *parser) parseEntry(line string) error {
 	pending := p.pending
 	p.pending = nil
 	switch header := sectionHeader.FindStringSubmatch(line); {
@@ -206,8 +222,14 @@ func (p *parser) parseRelation(line string) error {
 		p.pending = parent.open(name, final)
 	case text == "{":
 		p.stack = append(p.stack, parent.open(name, final))
-	case strings.TrimSpace(text[1:]) != "}" && p.section != "appdefaults": // nothing is read from there
+	case !strings.HasSuffix(text, "}"):
 		return fmt.Errorf("%s: write each relation and the closing brace on a line of its own", input.Name(name))
+	default: // a subsection on one line, which MIT Kerberos refuses
+		section := parent.open(name, final)
+		for _, inner := range inlineRelation.FindAllStringSubmatch(text[1:len(text)-1], -1) {
+			tag := section.open(strings.ToLower(inner[1]), false)
+			tag.values = append(tag.values, value{inner[2], p.where})
+		}
 	}
 	return nil
 }
