@@ -144,23 +144,24 @@ func TestInvalidQueriesExitWithTwo(t *testing.T) {
 	if err := os.WriteFile(empty, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for name, args := range map[string][]string{
-		"unknown flag":          {"check", unreachable, "--bogus"},
-		"no cluster":            {"check"},
-		"no topic":              {"whatif", unreachable, "--set=retention.ms=1"},
-		"no setting":            {"whatif", unreachable, "--topic=t"},
-		"unknown setting":       {"whatif", unreachable, "--topic=t", "--set=compression.type=zstd"},
-		"topic and file":        {"whatif", unreachable, "--topic=t", "--from-file=x.yml"},
-		"empty file":            {"whatif", unreachable, "--from-file=" + empty},
-		"zero factor":           {"whatif", unreachable, "--topic=t", "--set=retention.ms=1", "--factor=0"},
-		"negative horizon":      {"plan", unreachable, "--within=-1h"},
-		"negative rate":         {"plan", unreachable, "--rate=-1"},
-		"not a URL":             {"plan", "--from=http://"},
-		"unreachable exporter":  {"plan", "--from=http://" + freeAddress(t)},
-		"unknown output format": {"check", unreachable, "--output=xml"},
+	// Each key is part of the error. An unreachable cluster exits with 2 as well, so the exit code alone shows nothing.
+	for want, args := range map[string][]string{
+		"unknown flag --bogus":          {"check", unreachable, "--bogus"},
+		"kafka.brokers: want":           {"check"},
+		"topic: want":                   {"whatif", unreachable, "--set=retention.ms=1"},
+		"set: want":                     {"whatif", unreachable, "--topic=t"},
+		"set: unsupported config":       {"whatif", unreachable, "--topic=t", "--set=compression.type=zstd"},
+		"from-file: cannot be combined": {"whatif", unreachable, "--topic=t", "--from-file=x.yml"},
+		"the file lists no topic":       {"whatif", unreachable, "--from-file=" + empty},
+		`factor: "0" is not`:            {"whatif", unreachable, "--topic=t", "--set=retention.ms=1", "--factor=0"},
+		`within: "-1h" is less`:         {"plan", unreachable, "--within=-1h"},
+		`rate: "-1" is not`:             {"plan", unreachable, "--rate=-1"},
+		"from: the URL has no host":     {"plan", "--from=http://"},
+		"connection refused":            {"plan", "--from=http://" + freeAddress(t)},
+		`output: "xml" is not`:          {"check", unreachable, "--output=xml"},
 	} {
-		t.Run(name, func(t *testing.T) {
-			if exit, out, errOut := runCLI(t, args...); exit != answers.ExitUnsure || out != "" || errOut == "" {
+		t.Run(want, func(t *testing.T) {
+			if exit, out, errOut := runCLI(t, args...); exit != answers.ExitUnsure || out != "" || !strings.Contains(errOut, want) {
 				t.Errorf("exit %d, %q, %q", exit, out, errOut)
 			}
 		})
