@@ -1,4 +1,4 @@
-# What test/run and test/full share: the preparation, which is timed apart, and the steps with
+# What test/run, test/full and test/measure share: the preparation, which is timed apart, and the steps with
 # their table. To be sourced with the root of the repository as working directory.
 
 export PATH="$PATH:/usr/local/go/bin"

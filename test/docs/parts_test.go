@@ -21,8 +21,10 @@ func TestEveryPackageIsInAPart(t *testing.T) {
 	}
 	manual := textOf(t, "../../docs/testing.md")
 	for line := range strings.Lines(string(list)) {
-		if part := strings.Fields(line)[0]; !strings.Contains(manual, "`"+part+"`") {
-			t.Errorf("docs/testing.md does not name the part %s", part)
+		for _, name := range strings.Fields(line)[:2] {
+			if !strings.Contains(manual, "`"+name+"`") {
+				t.Errorf("docs/testing.md does not name the part or step %s", name)
+			}
 		}
 	}
 	words := strings.Fields(string(list))
@@ -45,16 +47,16 @@ func TestEveryPackageIsInAPart(t *testing.T) {
 	}
 }
 
-// TestLongFormsAreRun checks that test/full sets every variable without which a test is skipped.
+// TestLongFormsAreRun checks that test/full or test/measure sets every variable without which a test is skipped.
 func TestLongFormsAreRun(t *testing.T) {
 	variables := testSwitches(t, "../..")
 	if len(variables) < 3 {
 		t.Fatalf("found only the variables %v", variables)
 	}
-	full := textOf(t, "../full")
+	scripts := textOf(t, "../full") + textOf(t, "../measure")
 	for _, name := range variables {
-		if !strings.Contains(full, name+"=1") {
-			t.Errorf("test/full never sets %s", name)
+		if !strings.Contains(scripts, name+"=1") {
+			t.Errorf("no script sets %s", name)
 		}
 	}
 }
