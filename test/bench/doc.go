@@ -1,5 +1,5 @@
 // Command bench measures what the exporter costs a broker, a Prometheus server and its own host, and
-// prints the ratios to the latest release. docs/performance.md describes the method.
+// prints the ratios to the latest release. README.md describes the method.
 //
 //	go run ./test/bench              # all trials
 //	go run ./test/bench -list        # their names

@@ -35,11 +35,13 @@ func (r *results) sections() (all []section) {
 	return all
 }
 
+// headline gives the cost of the recommended setup, summary and the compact rules, in the incident.
 func (r *comparison) headline() string {
-	value := func(f figure) string { return f.format(f.of(&r.Summary)) }
-	return fmt.Sprintf("On a [busy cluster](docs/performance.md) with %s pairs, `summary` serves %s series and peaks at %s. A poll takes %s of its CPU\n"+
-		"and %s of the broker's. With every group alerting, Prometheus evaluates the full rule set in %s.\n",
-		number(float64(r.Size.pairs())), value(scrapedSeries), value(exporterPeak), value(calmCPU), value(calmBroker), value(incidentRules))
+	p := &r.Summary.Incident
+	return fmt.Sprintf("On a [cluster](docs/performance.md) with %s pairs of a group and a partition, all of them alerting, the setup above serves %s series and needs %s MB.\n"+
+		"A poll then takes %s ms of the exporter's CPU and %s ms of the broker's, and Prometheus evaluates the rules in %s ms.\n",
+		number(float64(r.Size.pairs())), number(float64(p.Prometheus.ScrapedSeries)), number(p.PeakMB),
+		number(p.cpuPerPoll()), number(p.brokerPerPoll()), number(p.Compact.RuleMs))
 }
 
 func (r *comparison) measurements() string {
