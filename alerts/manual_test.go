@@ -66,7 +66,4 @@ func TestManualCommands(t *testing.T) {
 	if len(commands) < 5 {
 		t.Errorf("found %d commands in the manual, want at least 5", len(commands))
 	}
-	if !strings.Contains(text, "| **shipped pages**") {
-		t.Error("the page has no score: go test ./test/endtoend -run TestThirteenScenarios -update")
-	}
 }

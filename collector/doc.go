@@ -132,8 +132,8 @@
 // ListOffsets is named with its timestamp: -2 log start offset, -1 high watermark, -4 local log start
 // offset (Kafka 3.5), 0 oldest record. "As debugger" means replica ID -2, which followers serve too.
 //
-// The last stable offset is not read: retention deletes up to the high watermark regardless of open
-// transactions, and lag is measured to the high watermark as well.
+// The last stable offset is read only to explain why a group is stalled. Retention deletes up to the high
+// watermark regardless of open transactions, and lag is measured to the high watermark as well.
 //
 // # Sizes
 //

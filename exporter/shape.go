@@ -31,7 +31,7 @@ const (
 // Detail selects which metric families are served.
 type Detail uint8
 
-// Detail levels. Standard omits series that no shipped alert or recording rule uses. Summary
+// Detail levels. Standard omits series that no alert or recording rule uses. Summary
 // implies ByTopic, and serves little more than the alerts need.
 const (
 	Full Detail = iota + 1

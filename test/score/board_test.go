@@ -108,7 +108,7 @@ func TestBoardChoosesTheBestSetting(t *testing.T) {
 	text := b.Text()
 	for _, want := range []string{
 		"40 pairs, of which 20 lost records in 2 runs at a retention of 1m0s, 1m0s; together that is 120 pair-days",
-		"| **shipped pages**: `KafkaRetentionLossPredicted` (critical), `KafkaRetentionLossCertain` | 100 % (20 of 20) | 100 % (20 of 20) | 20 / 0 / 0 | 3.2 / 3.2 / 3.2 h | 0.00 | 0 |",
+		"| **full set, pages**: `KafkaRetentionLossPredicted` (critical), `KafkaRetentionLossCertain` | 100 % (20 of 20) | 100 % (20 of 20) | 20 / 0 / 0 | 3.2 / 3.2 / 3.2 h | 0.00 | 0 |",
 		"| lag > 30 (the best setting) | 90 % (18 of 20) | 75 % (18 of 24) | 18 / 0 / 6 |",
 		"| lag > 40 (the most precise that recalls 95 %) | 100 % (20 of 20) | 53 % (20 of 38) | 20 / 0 / 18 |",
 	} {

@@ -37,11 +37,11 @@ func warning() Terms { return Terms{Horizon: 12 * time.Hour, Notice: notice} }
 func shipped() []Set {
 	critical, warn := map[string]string{"severity": "critical"}, map[string]string{"severity": "warning"}
 	return []Set{
-		{"**shipped pages**: `KafkaRetentionLossPredicted` (critical), `KafkaRetentionLossCertain`", paging(), []string{"KafkaRetentionLossPredicted", "KafkaRetentionLossCertain"}, critical},
-		{"shipped warning `KafkaRetentionLossPredicted`", warning(), []string{"KafkaRetentionLossPredicted"}, warn},
-		{"shipped warning `KafkaRetentionHalfUsed`", warning(), []string{"KafkaRetentionHalfUsed"}, warn},
-		{"shipped page `KafkaRetentionLossCertain` alone", paging(), []string{"KafkaRetentionLossCertain"}, critical},
-		{"shipped warning `KafkaRetentionGroupStopped` (groups that stand still)", warning(), []string{"KafkaRetentionGroupStopped"}, warn},
+		{"**full set, pages**: `KafkaRetentionLossPredicted` (critical), `KafkaRetentionLossCertain`", paging(), []string{"KafkaRetentionLossPredicted", "KafkaRetentionLossCertain"}, critical},
+		{"full set, warning `KafkaRetentionLossPredicted`", warning(), []string{"KafkaRetentionLossPredicted"}, warn},
+		{"full set, warning `KafkaRetentionHalfUsed`", warning(), []string{"KafkaRetentionHalfUsed"}, warn},
+		{"full set, page `KafkaRetentionLossCertain` alone", paging(), []string{"KafkaRetentionLossCertain"}, critical},
+		{"full set, warning `KafkaRetentionGroupStopped` (groups that stand still)", warning(), []string{"KafkaRetentionGroupStopped"}, warn},
 	}
 }
 
