@@ -10,17 +10,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/collector"
+	"kafka-retention-exporter/test/kfaketest"
 )
 
 func TestRefreshIntervals(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var network kfake.VirtualNetwork
-		cluster, err := kfake.NewCluster(kfake.NumBrokers(2), kfake.Ports(1, 2), kfake.ListenFn(network.Listen), kfake.SeedTopics(1, "orders"),
-			kfake.BrokerConfigs(map[string]string{"log.cleaner.backoff.ms": "315360000000", "log.retention.check.interval.ms": "1000"}))
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer cluster.Close()
+		cluster := kfaketest.Start(t, kfake.NumBrokers(2), kfake.Ports(1, 2), kfake.ListenFn(network.Listen), kfake.SeedTopics(1, "orders"), kfaketest.CheckInterval(time.Second))
 		var followers atomic.Int64
 		cluster.ControlKey(int16(kmsg.ListOffsets), func(r kmsg.Request) (kmsg.Response, error, bool) {
 			cluster.KeepControl()

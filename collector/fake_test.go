@@ -16,6 +16,7 @@ import (
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/kfaketest"
 )
 
 // fake is an in-process cluster with a setup client and a request recorder.
@@ -39,16 +40,8 @@ type request struct {
 
 func newFake(t *testing.T, options ...kfake.Opt) *fake {
 	t.Helper()
-	defaults := []kfake.Opt{
-		kfake.NumBrokers(3),
-		// kfake's own retention is not Kafka's; it must never run.
-		kfake.BrokerConfigs(map[string]string{"log.cleaner.backoff.ms": "315360000000", "log.retention.check.interval.ms": "1000"}),
-	}
-	cluster, err := kfake.NewCluster(append(defaults, options...)...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(cluster.Close)
+	defaults := []kfake.Opt{kfake.NumBrokers(3), kfaketest.CheckInterval(time.Second)}
+	cluster := kfaketest.Start(t, append(defaults, options...)...)
 	f := &fake{Cluster: cluster, t: t}
 	client, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.DisableClientMetrics())
 	if err != nil {

@@ -16,6 +16,7 @@ import (
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/kfaketest"
 )
 
 const tieredPartitions = 100
@@ -37,12 +38,8 @@ type remoteRequest struct {
 func withSlowRemote(t *testing.T, latency time.Duration, test func(*testing.T, *slowRemote)) {
 	synctest.Test(t, func(t *testing.T) {
 		var network kfake.VirtualNetwork
-		cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.Ports(1), kfake.ListenFn(network.Listen),
-			kfake.BrokerConfigs(map[string]string{"log.cleaner.backoff.ms": "315360000000", "log.retention.check.interval.ms": "1000"}))
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() { time.Sleep(latency); cluster.Close() })
+		cluster := kfaketest.Start(t, kfake.Ports(1), kfake.ListenFn(network.Listen), kfaketest.CheckInterval(time.Second))
+		t.Cleanup(func() { time.Sleep(latency) })
 		client, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.Dialer(network.DialContext), kgo.RecordPartitioner(kgo.ManualPartitioner()))
 		if err != nil {
 			t.Fatal(err)

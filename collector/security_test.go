@@ -26,6 +26,7 @@ import (
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/collector/login"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/kfaketest"
 )
 
 // identity is a self-signed certificate for 127.0.0.1, in memory and in files.
@@ -73,12 +74,7 @@ func writePEM(t *testing.T, path, kind string, der []byte) {
 // bareCluster starts a cluster without fake's setup client, which only speaks plaintext.
 func bareCluster(t *testing.T, options ...kfake.Opt) collector.Config {
 	t.Helper()
-	cluster, err := kfake.NewCluster(append(options, kfake.NumBrokers(1), kfake.SeedTopics(1, "orders"),
-		kfake.BrokerConfigs(map[string]string{"log.cleaner.backoff.ms": "315360000000", "log.retention.check.interval.ms": "1000"}))...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(cluster.Close)
+	cluster := kfaketest.Start(t, append(options, kfake.SeedTopics(1, "orders"), kfaketest.CheckInterval(time.Second))...)
 	config := collector.Default()
 	config.Brokers = cluster.ListenAddrs()
 	return config

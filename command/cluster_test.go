@@ -16,6 +16,7 @@ import (
 	"kafka-retention-exporter/answers"
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/command"
+	"kafka-retention-exporter/test/kfaketest"
 )
 
 // staleCluster has two brokers. Until caughtUp is set, the second reports the default retention.ms,
@@ -28,14 +29,9 @@ type staleCluster struct {
 
 func newStaleCluster(t *testing.T) *staleCluster {
 	t.Helper()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(2), kfake.BrokerConfigs(map[string]string{
-		"log.cleaner.backoff.ms": "315360000000", "log.retention.check.interval.ms": "1000", // kfake's own retention must not run
-	}))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(cluster.Close)
+	cluster := kfaketest.Start(t, kfake.NumBrokers(2), kfaketest.CheckInterval(time.Second))
 	b := &staleCluster{Cluster: cluster}
+	var err error
 	if b.client, err = kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...)); err != nil {
 		t.Fatal(err)
 	}

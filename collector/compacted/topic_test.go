@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/collector/compacted"
+	"kafka-retention-exporter/test/kfaketest"
 )
 
 // fixture is a fake cluster with the three-partition topic "kept", and the records read from it.
@@ -29,11 +30,7 @@ type fixture struct {
 }
 
 func newFixture(t *testing.T) *fixture {
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(2), kfake.BrokerConfigs(map[string]string{"log.cleaner.backoff.ms": "315360000000"}))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(cluster.Close)
+	cluster := kfaketest.Start(t, kfake.NumBrokers(2))
 	s := &fixture{Cluster: cluster, t: t, have: map[string]string{}, from: map[string]int32{}}
 	s.client = s.connect()
 	s.admin, s.topic = kadm.NewClient(s.client), compacted.NewTopic(s.connect(), "kept")

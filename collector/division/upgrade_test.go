@@ -6,15 +6,13 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"kafka-retention-exporter/test/kfaketest"
 )
 
 // Version 0.1.0 offers only the cooperative-sticky protocol.
 func TestRollingUpgradeFromTheStickyAssignor(t *testing.T) {
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(6, Topic))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer cluster.Close()
+	cluster := kfaketest.Start(t, kfake.SeedTopics(6, Topic))
 	seeds := kgo.SeedBrokers(cluster.ListenAddrs()...)
 	old, err := kgo.NewClient(seeds, kgo.ConsumerGroup("exporters"), kgo.ConsumeTopics(Topic),
 		kgo.Balancers(kgo.CooperativeStickyBalancer()), kgo.HeartbeatInterval(100*time.Millisecond))

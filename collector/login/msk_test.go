@@ -16,11 +16,11 @@ import (
 	"github.com/aws/aws-sdk-go-v2/aws"
 	signer "github.com/aws/aws-sdk-go-v2/aws/signer/v4"
 	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/collector/login"
+	"kafka-retention-exporter/test/kfaketest"
 )
 
 // The fake broker verifies the signature with AWS' own signer, as Amazon MSK does. The credentials
@@ -106,11 +106,7 @@ func TestMSKProfileWithoutCredentialsFallsBackOnlyWithDefaultProviders(t *testin
 // mskBroker starts a broker that accepts one identity.
 func mskBroker(t *testing.T, identity aws.Credentials) (address string) {
 	t.Helper()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(cluster.Close)
+	cluster := kfaketest.Start(t)
 	cluster.ControlKey(kmsg.SASLHandshake.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
 		cluster.KeepControl()
 		response := r.ResponseKind().(*kmsg.SASLHandshakeResponse)

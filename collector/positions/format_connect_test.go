@@ -15,6 +15,7 @@ import (
 
 	"kafka-retention-exporter/collector/positions"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/kfaketest"
 )
 
 // connect is a fake cluster with a Connect offsets topic and its reader.
@@ -27,11 +28,7 @@ type connect struct {
 
 func newConnect(t *testing.T, change func(*positions.Connect)) *connect {
 	t.Helper()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.BrokerConfigs(map[string]string{"log.cleaner.backoff.ms": "315360000000"}))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(cluster.Close)
+	cluster := kfaketest.Start(t)
 	client := func() *kgo.Client {
 		c, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.DisableClientMetrics())
 		if err != nil {

@@ -7,14 +7,12 @@ import (
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kfake"
+
+	"kafka-retention-exporter/test/kfaketest"
 )
 
 func TestDoctorCommand(t *testing.T) {
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.EnableSASL(), kfake.EnableACLs(), kfake.User("PLAIN", "monitor", "sesame"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer cluster.Close()
+	cluster := kfaketest.Start(t, kfake.EnableSASL(), kfake.EnableACLs(), kfake.User("PLAIN", "monitor", "sesame"))
 	env := func(name string) (string, bool) {
 		value, ok := map[string]string{"KAFKA_SASL_PASSWORD": "sesame"}[name]
 		return value, ok

@@ -21,6 +21,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kafka-retention-exporter/collector"
+	"kafka-retention-exporter/test/kfaketest"
 )
 
 const password, wrongPassword = "right-secret", "wrong-secret"
@@ -58,10 +59,7 @@ func configFor(addresses ...string) Config {
 
 func newCluster(t *testing.T, options ...kfake.Opt) (*kfake.Cluster, Config) {
 	t.Helper()
-	cluster, err := kfake.NewCluster(append(options, kfake.NumBrokers(1),
-		kfake.BrokerConfigs(map[string]string{"log.cleaner.backoff.ms": "315360000000", "log.retention.check.interval.ms": "1000"}))...)
-	must(t, err)
-	t.Cleanup(cluster.Close)
+	cluster := kfaketest.Start(t, append(options, kfaketest.CheckInterval(time.Second))...)
 	return cluster, configFor(cluster.ListenAddrs()...)
 }
 

@@ -5,8 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kfake"
-
+	"kafka-retention-exporter/test/kfaketest"
 	"kafka-retention-exporter/test/tier"
 )
 
@@ -46,11 +45,7 @@ func TestSmallClusterPollCost(t *testing.T) {
 
 // laggingCluster starts kfake with a day of hourly records and 200 pairs that do not move.
 func laggingCluster(t *testing.T) (address string) {
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.BrokerConfigs(map[string]string{
-		"log.cleaner.backoff.ms": "315360000000", "log.retention.check.interval.ms": "300000",
-	}))
-	must(t, err)
-	t.Cleanup(cluster.Close)
+	cluster := kfaketest.Start(t, kfaketest.CheckInterval(5*time.Minute))
 	l, err := newLoad(cluster.ListenAddrs()[0], size{10, 10, 2})
 	must(t, err)
 	defer l.close()

@@ -13,6 +13,7 @@ import (
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/kfaketest"
 )
 
 const (
@@ -83,12 +84,7 @@ func quietCluster(t *testing.T, brokers int) collector.Config {
 	for i := range ports {
 		ports[i] = 9092 + i
 	}
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(brokers), kfake.Ports(ports...), kfake.ListenFn(network.Listen),
-		kfake.BrokerConfigs(map[string]string{"log.cleaner.backoff.ms": "315360000000", "log.retention.check.interval.ms": "300000"}))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(cluster.Close)
+	cluster := kfaketest.Start(t, kfake.NumBrokers(brokers), kfake.Ports(ports...), kfake.ListenFn(network.Listen), kfaketest.CheckInterval(5*time.Minute))
 	client, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.Dialer(network.DialContext),
 		kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.DisableClientMetrics())
 	if err != nil {

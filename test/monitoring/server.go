@@ -40,7 +40,12 @@ func Missing() (packages []string) {
 // StartPrometheus starts Prometheus and waits until it is ready. Its files go in dir, which is also
 // the base of relative paths in config.
 func StartPrometheus(ctx context.Context, dir, listen, config string) (*Server, error) {
-	return start(ctx, "prometheus", dir, listen, config, "--storage.tsdb.path="+filepath.Join(dir, "prometheus"))
+	return StartPrometheusAs(ctx, "prometheus", dir, listen, config)
+}
+
+// StartPrometheusAs is StartPrometheus with another binary, or with more flags.
+func StartPrometheusAs(ctx context.Context, binary, dir, listen, config string, flags ...string) (*Server, error) {
+	return start(ctx, binary, dir, listen, config, append(flags, "--storage.tsdb.path="+filepath.Join(dir, "prometheus"))...)
 }
 
 // StartAlertmanager is like StartPrometheus. It also writes the example message template to dir.
@@ -52,8 +57,9 @@ func StartAlertmanager(ctx context.Context, dir, listen, config string) (*Server
 		"--storage.path="+filepath.Join(dir, "prometheus-alertmanager"), "--cluster.listen-address=")
 }
 
-func start(ctx context.Context, name, dir, listen, config string, flags ...string) (*Server, error) {
-	binary, err := exec.LookPath(name)
+func start(ctx context.Context, program, dir, listen, config string, flags ...string) (*Server, error) {
+	name := filepath.Base(program)
+	binary, err := exec.LookPath(program)
 	if err != nil {
 		return nil, fmt.Errorf("%s is missing: apt-get install --no-install-recommends %[1]s (%w)", name, err)
 	}

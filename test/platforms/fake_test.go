@@ -17,15 +17,14 @@ import (
 	"kafka-retention-exporter/internal/app"
 	"kafka-retention-exporter/model"
 	kafkatest "kafka-retention-exporter/test/kafka"
+	"kafka-retention-exporter/test/kfaketest"
 )
 
 // fakeCluster has a replicated topic with a day of retention and a record per hour. Without members, the
 // group "stopped" is 22 hours behind and "healthy" has read everything.
 func fakeCluster(t *testing.T, platform imitation) (config app.Config, nextUnread time.Time) {
 	t.Helper()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(2), kfake.BrokerConfigs(map[string]string{"log.retention.check.interval.ms": "300000"}))
-	must(t, err)
-	t.Cleanup(cluster.Close)
+	cluster := kfaketest.Start(t, kfake.NumBrokers(2), kfaketest.CheckInterval(5*time.Minute))
 	ops, err := kafkatest.NewOps(cluster.ListenAddrs())
 	must(t, err)
 	defer ops.Close()

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	kafkatest "kafka-retention-exporter/test/kafka"
+	"kafka-retention-exporter/test/monitoring"
 	"kafka-retention-exporter/test/process"
 	"kafka-retention-exporter/test/stack"
 )
@@ -67,7 +68,14 @@ func prometheus(binary string) startFunc {
 	return func(t *testing.T, scrapes, rules string) ruler {
 		config := fmt.Sprintf("global: {evaluation_interval: 2s}\nrule_files: [%q]\n%s", tempFile(t, rules), scrapes)
 		address := loopback(t)
-		serve(t, binary, "--web.listen-address="+address, "--config.file="+tempFile(t, config), "--storage.tsdb.path="+t.TempDir(), "--log.level=warn")
+		server, err := monitoring.StartPrometheusAs(t.Context(), binary, t.TempDir(), address, config)
+		must(t, err)
+		t.Cleanup(func() {
+			server.Stop()
+			if t.Failed() {
+				t.Logf("log of %s:\n%.3000s", binary, server.Console())
+			}
+		})
 		return ruler(address)
 	}
 }

@@ -4,19 +4,15 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http/httptest"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kfake"
-
 	"kafka-retention-exporter/dashboards"
 	"kafka-retention-exporter/internal/app"
 	kafkatest "kafka-retention-exporter/test/kafka"
-	"kafka-retention-exporter/test/process"
+	"kafka-retention-exporter/test/kfaketest"
+	"kafka-retention-exporter/test/monitoring"
 )
 
 // With native histograms, Prometheus stores no _bucket, _sum or _count series of the poll duration.
@@ -50,9 +46,7 @@ func TestPollDurationsShowWithAndWithoutNativeHistograms(t *testing.T) {
 // scrapeIdleExporter runs an exporter on an empty in-process cluster, and Prometheus with the given flags.
 func scrapeIdleExporter(t *testing.T, flags []string) *Prometheus {
 	t.Helper()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
-	must(t, err)
-	t.Cleanup(cluster.Close)
+	cluster := kfaketest.Start(t)
 	config := app.Default()
 	config.Cluster.Brokers, config.PollInterval, config.Logger = cluster.ListenAddrs(), time.Second, slog.New(slog.DiscardHandler)
 	exporter, err := app.New(config)
@@ -64,14 +58,11 @@ func scrapeIdleExporter(t *testing.T, flags []string) *Prometheus {
 	target := httptest.NewServer(handler)
 	t.Cleanup(target.Close)
 
-	dir, listen := t.TempDir(), loopback(t)
-	file := filepath.Join(dir, "prometheus.yml")
-	must(t, os.WriteFile(file, fmt.Appendf(nil, "scrape_configs: [{job_name: exporter, scrape_interval: 1s, static_configs: [{targets: [%q]}]}]", target.Listener.Addr()), 0o644))
-	flags = append(flags, "--config.file="+file, "--storage.tsdb.path="+dir, "--web.listen-address="+listen)
-	server, err := process.Start(exec.Command("prometheus", flags...), filepath.Join(dir, "console"))
+	scrape := fmt.Sprintf("scrape_configs: [{job_name: exporter, scrape_interval: 1s, static_configs: [{targets: [%q]}]}]", target.Listener.Addr())
+	server, err := monitoring.StartPrometheusAs(t.Context(), "prometheus", t.TempDir(), loopback(t), scrape, flags...)
 	must(t, err)
-	t.Cleanup(func() { server.Stop(10 * time.Second) })
-	return &Prometheus{"http://" + listen}
+	t.Cleanup(server.Stop)
+	return &Prometheus{server.URL}
 }
 
 func awaitPositive(t *testing.T, p *Prometheus, panel dashboards.Panel, q dashboards.Query) {

@@ -20,6 +20,7 @@ import (
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/command"
 	"kafka-retention-exporter/internal/app"
+	"kafka-retention-exporter/test/kfaketest"
 )
 
 const fakePartitions = 20
@@ -35,10 +36,8 @@ func must(t *testing.T, err error) {
 // exceed the budget. Its tiered topic keeps 24 hours and has retention.bytes. A group is 20 hours behind.
 func fakeTiered(t *testing.T, latency time.Duration) collector.Config {
 	var network kfake.VirtualNetwork
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.Ports(1), kfake.ListenFn(network.Listen),
-		kfake.BrokerConfigs(map[string]string{"log.cleaner.backoff.ms": "315360000000", "log.retention.check.interval.ms": "300000"}))
-	must(t, err)
-	t.Cleanup(func() { time.Sleep(latency); cluster.Close() })
+	cluster := kfaketest.Start(t, kfake.Ports(1), kfake.ListenFn(network.Listen), kfaketest.CheckInterval(5*time.Minute))
+	t.Cleanup(func() { time.Sleep(latency) })
 	client, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.Dialer(network.DialContext), kgo.RecordPartitioner(kgo.ManualPartitioner()))
 	must(t, err)
 	defer client.Close()

@@ -17,6 +17,7 @@ import (
 	"kafka-retention-exporter/internal/engine"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/kfaketest"
 )
 
 // With each release's API versions, every pair must get complete forecasts and no poll may report a
@@ -26,13 +27,8 @@ func TestForecastsAreCompleteOnEveryRelease(t *testing.T) {
 		t.Run(version, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				var network kfake.VirtualNetwork
-				cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.Ports(1), kfake.ListenFn(network.Listen),
-					kfake.MaxVersions(kversion.FromString(version)),
-					kfake.BrokerConfigs(map[string]string{"log.cleaner.backoff.ms": "315360000000", "log.retention.check.interval.ms": "300000"}))
-				if err != nil {
-					t.Fatal(err)
-				}
-				defer cluster.Close()
+				cluster := kfaketest.Start(t, kfake.Ports(1), kfake.ListenFn(network.Listen),
+					kfake.MaxVersions(kversion.FromString(version)), kfaketest.CheckInterval(5*time.Minute))
 				client, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.Dialer(network.DialContext), kgo.DisableClientMetrics(), kgo.RecordPartitioner(kgo.ManualPartitioner()))
 				if err != nil {
 					t.Fatal(err)

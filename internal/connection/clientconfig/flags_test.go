@@ -15,6 +15,7 @@ import (
 	"kafka-retention-exporter/collector/login"
 	"kafka-retention-exporter/internal/connection/certstore"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/kfaketest"
 )
 
 const stores = "../certstore/testdata/"
@@ -156,9 +157,7 @@ func tlsBroker(t *testing.T) string {
 	must(t, err)
 	pool, err := ca.Pool()
 	must(t, err)
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.TLS(&tls.Config{Certificates: []tls.Certificate{pair}, ClientAuth: tls.RequireAndVerifyClientCert, ClientCAs: pool}))
-	must(t, err)
-	t.Cleanup(cluster.Close)
+	cluster := kfaketest.Start(t, kfake.TLS(&tls.Config{Certificates: []tls.Certificate{pair}, ClientAuth: tls.RequireAndVerifyClientCert, ClientCAs: pool}))
 	return "bootstrap.servers=" + cluster.ListenAddrs()[0] + "\nsecurity.protocol=SSL\nssl.keystore.location=" + stores + "keytool.p12\nssl.keystore.password=store-secret\n"
 }
 

@@ -14,6 +14,7 @@ import (
 
 	"kafka-retention-exporter/collector"
 	"kafka-retention-exporter/test/budget"
+	"kafka-retention-exporter/test/kfaketest"
 )
 
 // With 10,000 partitions and 200 stopped groups, most polls after the timestamp lookups send only
@@ -58,12 +59,7 @@ func TestLargeClusterRequestBudget(t *testing.T) {
 func largeCluster(t *testing.T) collector.Config {
 	t.Helper()
 	var network kfake.VirtualNetwork
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.Ports(9092), kfake.ListenFn(network.Listen),
-		kfake.BrokerConfigs(map[string]string{"log.cleaner.backoff.ms": "315360000000", "log.retention.check.interval.ms": "300000"}))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(cluster.Close)
+	cluster := kfaketest.Start(t, kfake.Ports(9092), kfake.ListenFn(network.Listen), kfaketest.CheckInterval(5*time.Minute))
 	client, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.Dialer(network.DialContext),
 		kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.DisableClientMetrics())
 	if err != nil {

@@ -15,6 +15,7 @@ import (
 	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/model"
 	kafkatest "kafka-retention-exporter/test/kafka"
+	"kafka-retention-exporter/test/kfaketest"
 )
 
 // cluster is a fake or a real one. Each test names its own state topic.
@@ -26,9 +27,7 @@ type cluster struct {
 
 func newFake(t *testing.T, options ...kfake.Opt) *cluster {
 	t.Helper()
-	fake, err := kfake.NewCluster(options...)
-	must(t, err)
-	t.Cleanup(fake.Close)
+	fake := kfaketest.Start(t, append([]kfake.Opt{kfake.NumBrokers(3)}, options...)...)
 	ops, err := kafkatest.NewOps(fake.ListenAddrs())
 	must(t, err)
 	t.Cleanup(ops.Close)
