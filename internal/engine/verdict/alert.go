@@ -175,8 +175,21 @@ func (s *subject) cannotTell(a *Alert) bool {
 			}
 		default:
 		}
-		return f.Incomplete
+		return f.Incomplete && !s.curedAtAnyRate(a, f)
 	})
+}
+
+// curedAtAnyRate reports whether a changed limit or threshold lowers an alert even if the group reads no more. The
+// consumption rate, which a new exporter may not know for an hour, is then not needed.
+func (s *subject) curedAtAnyRate(a *Alert, f *predictor.Forecast) bool {
+	if f.Reason != model.Known(predictor.NotEnoughHistory) || !f.Stopped.IsKnown() || s.basisOf(f) == a.state.Basis {
+		return false
+	}
+	worst := condition{deadline: f.Stopped}.within(f.Inputs.Lifetime, true)
+	if a.Name == HalfUsed {
+		worst = condition{used: f.Used.Or(1)}
+	}
+	return worst.severity(s.match.Thresholds, s.now, true).Rank() < a.state.Severity.Rank()
 }
 
 // unchanged returns an alert whose forecast is missing. Its last known deadline draws nearer, unless the group is
