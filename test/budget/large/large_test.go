@@ -23,13 +23,19 @@ func TestLargeClusterRequestBudget(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes about 15 s of CPU")
 	}
-	const interval, warmupPolls = 10 * time.Second, 10
+	// After the first ten polls, the logs of lagging groups are studied 200 at a time. That takes a few more lookups.
+	const interval, startPolls, studyPolls = 10 * time.Second, 10, 12
 	synctest.Test(t, func(t *testing.T) {
 		m, stop := budget.Start(t, largeCluster(t), interval)
-		time.Sleep(15 * time.Minute)
+		time.Sleep(17 * time.Minute)
 		synctest.Wait()
 		stop()
-		polls := m.PerPoll(warmupPolls)
+		for _, p := range m.PerPoll(startPolls)[:studyPolls] {
+			if budget.Requests(p) > 8 {
+				t.Errorf("a poll that studies logs sent more than 8 requests: %v", p)
+			}
+		}
+		polls := m.PerPoll(startPolls + studyPolls)
 		others := map[string]int64{}
 		fast := 0
 		for _, p := range polls {
