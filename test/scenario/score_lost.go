@@ -77,13 +77,15 @@ func (s *Score) recentlyRecreated(m time.Time) bool {
 // offset is optional.
 func (s *Score) lostUntil(end time.Time) (least, most int64) {
 	r := s.Record
+	// A group that was reading may still be processing fetched records, so its loss counts once a commit is overdue.
+	due := end.Add(-2*r.PollEvery - r.Group.Every*3/2)
 	counted := r.Start
 	for _, c := range r.Moves {
 		low, high, ok := r.Positions(c.After, c.Before.Add(2*r.PollEvery))
 		if ok && !c.After.After(end) {
 			most += max(0, c.To-max(low, counted))
 		}
-		if ok && c.To-high > 1 && c.Before.Before(end.Add(-2*r.PollEvery)) {
+		if ok && c.To-high > 1 && c.Before.Before(due) {
 			least += r.missed(max(high, counted), c.To, end)
 		}
 		counted = max(counted, c.To)
