@@ -208,12 +208,23 @@ func inline(t *testing.T, text string) (v map[string]any) {
 
 func TestCompactRulesLinkToTheExporter(t *testing.T) {
 	groups := rendered(t, inline(t, "prometheusRule: {enabled: true, compact: true, exporterUrl: 'https://ops.example/{{ $labels.kafka_cluster }}/'}")).rules[0].Spec.Groups
-	if len(groups) != 1 || len(groups[0].Rules) != strings.Count(read(t, folder+"/files/prometheusrule-compact.yml"), "- alert:") {
+	file := read(t, folder+"/files/prometheusrule-compact.yml")
+	if len(groups) != 1 || len(groups[0].Rules) != strings.Count(file, "- alert:")+strings.Count(file, "- record:") {
 		t.Fatalf("not the compact rules: %+v", groups)
 	}
-	if text := groups[0].Rules[1].Annotations["description"]; !strings.Contains(text, "\nhttps://ops.example/{{ $labels.kafka_cluster }}/group?name=") {
+	if text := lossDescription(t, groups[0]); !strings.Contains(text, "\nhttps://ops.example/{{ $labels.kafka_cluster }}/group?name=") {
 		t.Errorf("description %q", text)
 	}
+}
+
+// lossDescription returns the message template of KafkaRetentionLossPredicted.
+func lossDescription(t *testing.T, group monitoring.RuleGroup) string {
+	t.Helper()
+	i := slices.IndexFunc(group.Rules, func(r monitoring.Rule) bool { return r.Alert == "KafkaRetentionLossPredicted" })
+	if i < 0 {
+		t.Fatal("no rule KafkaRetentionLossPredicted")
+	}
+	return group.Rules[i].Annotations["description"]
 }
 
 func TestChangedOverridesRestartNoPod(t *testing.T) {

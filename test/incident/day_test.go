@@ -65,6 +65,7 @@ func TestFirstDay(t *testing.T) {
 	lossResolved := d.expect(pager, resumed, 23*time.Minute, losing, "resolved: ")
 	skipped := d.expect(chat, lossResolved.at, 11*time.Minute, losing, "can still be read")
 	leave()
+	d.run(skipped.commandFor(t, "--entity-name shipments"))
 	d.run(strings.Replace(skipped.commandFor(t, "--reset-offsets"), "--dry-run", "--execute", 1))
 	d.losses.join(losing, latest(), 0)
 	d.expect(chat, time.Now(), 11*time.Minute, losing, "resolved: ")
@@ -155,7 +156,7 @@ func (d *firstDay) wantTimestampsAfterTheCheck() {
 // commandFor returns the command that contains a text.
 func (n notification) commandFor(t *testing.T, text string) string {
 	t.Helper()
-	commands := n.commands()
+	commands := kafkaTool.FindAllString(n.Text, -1)
 	i := slices.IndexFunc(commands, func(command string) bool { return strings.Contains(command, text) })
 	if i < 0 {
 		t.Fatalf("no command with %q in:\n%s", text, n.Text)
@@ -164,6 +165,7 @@ func (n notification) commandFor(t *testing.T, text string) string {
 }
 
 var (
+	kafkaTool    = regexp.MustCompile(`kafka-[a-z-]+\.sh --.*`)
 	healthyGroup = regexp.MustCompile(`healthy-|nightly-job|console-consumer|trimmed`)
 	curedGroup   = regexp.MustCompile(`(?m)^Group (` + strings.Join([]string{stopped, stalled, slow, retired}, "|") + `) `)
 )
