@@ -184,7 +184,8 @@ func (e expected) addCompact(group, owner, name, severity, text string) {
 
 // compactIncident has the groups and highest severities of incident.
 func compactIncident(used string) expected {
-	const twoHours, fix = ` Time left: (1h 5\dm|2h( \dm)?)\.\nIt has st.* `, `.* To buy time: kafka-configs.sh .* orders --add-config 'retention.ms=\d+'`
+	const twoHours = ` Time left: (1h 5\dm|2h \dm) \d+s\.\nIt has st.* `
+	const fix = `.* To buy time, keep .*: kafka-configs.sh .* orders --add-config 'retention.ms=\d+'`
 	e := expected{}
 	for _, g := range []struct{ name, owner, highest string }{{"stopped", "", "critical"}, {"muted", "team-orders", "warning"}} {
 		e.addCompact(g.name, g.owner, "HalfUsed", "warning", twoHours+"Its lag has used over "+used+fix)
