@@ -28,6 +28,8 @@ func tracks(r *scenario.Record, polls []track.Poll, seed int64, number int) []*t
 	polls = slices.Clone(polls)
 	for i := range polls {
 		truth.labelDeletion(&polls[i])
+		// A past loss pages for longer than the run lasts, and would count as a forecast in the next episode.
+		polls[i].Said.LastLost = model.Maybe[model.Instant]{}
 	}
 	truth.labelSurges(polls)
 	var all []*track.Track
