@@ -59,10 +59,12 @@ func TestEveryRulerRaisesTheSameAlerts(t *testing.T) {
 
 	// Another threshold changes the messages of HalfUsed, which must stay the same alerts.
 	compact := slices.DeleteFunc(slices.Clone(subjects), func(s subject) bool { return !s.compact })
-	before := activeSince(t, compact)
+	// This vmalert has no keep_firing_for, so only the portable rules have a hold there.
+	held := slices.DeleteFunc(slices.Clone(compact), func(s subject) bool { return strings.HasPrefix(s.name, "vmalert") && !s.portable })
+	before := activeSince(t, held)
 	must(t, os.WriteFile(overrides, []byte(exporterOverrides("0.6")), 0o644))
 	await(t, compact, func(form) expected { return compactIncident("60%") })
-	if after := activeSince(t, compact); !maps.Equal(before, after) {
+	if after := activeSince(t, held); !maps.Equal(before, after) {
 		t.Errorf("a new message restarted alerts:\n%v\n%v", before, after)
 	}
 
@@ -73,6 +75,7 @@ func TestEveryRulerRaisesTheSameAlerts(t *testing.T) {
 		if f.compact { // to the exporter, the commit of lost is a reset that skips records
 			e := expected{}
 			e.addCompact("lost", "", "RecordsLost", "critical", ` Time left: .*\n.*4 offsets were deleted before it read them.* 88 records.* --from-file .*`)
+			e.addCompact("lost", "", "LossPredicted", "warning", ` Time left: .*\n.*It skipped 88 records.* --from-file .*`)
 			return e
 		}
 		return findings()
