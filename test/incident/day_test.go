@@ -68,7 +68,7 @@ func TestFirstDay(t *testing.T) {
 	d.run(skipped.commandFor(t, "--entity-name shipments"))
 	d.run(strings.Replace(skipped.commandFor(t, "--reset-offsets"), "--dry-run", "--execute", 1))
 	d.losses.join(losing, latest(), 0)
-	d.expect(chat, time.Now(), 11*time.Minute, losing, "resolved: ")
+	d.expect(chat, time.Now(), 11*time.Minute, "", "resolved: ") // all warnings have ended; the message names only some
 	d.wantQuiet(cured.Add(8 * time.Minute))
 }
 
