@@ -54,6 +54,9 @@ type raceCheck struct {
 
 const raceTick = 10 * second
 
+// alertMargin is how far beyond its threshold the time left must be for an alert to end.
+const alertMargin = 1.3
+
 func (r *race) run(t *testing.T, seed int64) {
 	r.random = rand.New(rand.NewSource(seed))
 	if r.commit == 0 {
@@ -194,7 +197,7 @@ type score struct {
 func (r *race) score() score {
 	sc := score{states: map[predictor.State]int{}, unknown: map[predictor.Reason]int{}}
 	var before predictor.State
-	finite, paging := false, false
+	appeared, paging := false, false
 	until := r.now
 	for _, l := range r.forecasts {
 		if first, ever := r.loss(epoch); ever && l.at > first {
@@ -207,7 +210,7 @@ func (r *race) score() score {
 		}
 		before = state
 		if state == predictor.Lost {
-			finite, paging = false, false
+			appeared, paging = false, false
 			continue
 		}
 		predicted, ok := l.Loss.Get()
@@ -217,10 +220,11 @@ func (r *race) score() score {
 			continue
 		}
 		near := predicted != model.Forever && predicted.Sub(l.at) < 2*r.retention
-		if near && !finite {
+		if near && !appeared {
 			sc.flaps++
 		}
-		finite = near
+		// As for an alert, an estimate that wavers around the limit has not gone away.
+		appeared = near || appeared && predicted != model.Forever && float64(predicted.Sub(l.at)) < alertMargin*float64(2*r.retention)
 		actual, lost := r.loss(l.at)
 		page := predicted != model.Forever && predicted.Sub(l.at) < r.retention/6
 		if page && !paging {
@@ -312,20 +316,20 @@ func TestConsumersRacingRetention(t *testing.T) {
 		{"healthy", false, race{produce: daily(10, 0.7), read: full, length: 3 * day}, limits{flaps: 0}},
 		{"healthy, commits every 10 min", false, race{produce: daily(10, 0.7), read: full, length: 3 * day, commit: 10 * minute}, limits{flaps: 1}},
 		{"stops", false, race{produce: daily(10, 0.7), read: switchAt(2*day, full, constant(0)), length: 4 * day}, limits{far: 0.12, flaps: 1}},
-		{"reads 95 percent", true, race{produce: constant(10), read: switchAt(2*day, full, constant(9.5)), length: 12 * day}, limits{flaps: 20}},
-		{"reads 80 percent", true, race{produce: constant(10), read: switchAt(2*day, full, constant(8)), length: 8 * day}, limits{far: 0.6, flaps: 35}},
-		{"reads 80 percent, day and night", true, race{produce: daily(10, 0.7), read: switchAt(2*day, full, constant(8)), length: 8 * day}, limits{far: 0.05, flaps: 25}},
+		{"reads 95 percent", true, race{produce: constant(10), read: switchAt(2*day, full, constant(9.5)), length: 12 * day}, limits{flaps: 23}},
+		{"reads 80 percent", true, race{produce: constant(10), read: switchAt(2*day, full, constant(8)), length: 8 * day}, limits{far: 0.6, flaps: 20}},
+		{"reads 80 percent, day and night", true, race{produce: daily(10, 0.7), read: switchAt(2*day, full, constant(8)), length: 8 * day}, limits{far: 0.05, flaps: 20}},
 		// Half an hour of reading in a day decides which deletion overtakes the group, and deletions
 		// are 2 h apart.
-		{"reads half", false, race{produce: daily(10, 0.7), read: switchAt(2*day, full, constant(5)), length: 4 * day}, limits{far: 0.25, flaps: 9}},
-		{"reads half, commits every 10 min", true, race{produce: daily(10, 0.7), read: switchAt(2*day, full, constant(5)), length: 4 * day, commit: 10 * minute}, limits{far: 0.25, flaps: 5}},
-		{"reads half, commits every hour", true, race{produce: daily(10, 0.7), read: switchAt(2*day, full, constant(5)), length: 4 * day, commit: hour}, limits{far: 0.3, flaps: 5}},
-		{"barely keeps up", false, race{produce: daily(10, 0.7), read: constant(10.5), length: 4 * day}, limits{flaps: 6}},
-		{"barely keeps up, retention of 6 h", true, race{retention: 6 * hour, produce: daily(10, 0.7), read: constant(10.5), length: 5 * day}, limits{flaps: 16}},
-		{"stops for 16 h, then catches up", true, race{produce: daily(10, 0.7), read: switchAt(3*day, full, switchAt(3*day+16*hour, constant(0), constant(25))), length: 8 * day}, limits{flaps: 2}},
+		{"reads half", false, race{produce: daily(10, 0.7), read: switchAt(2*day, full, constant(5)), length: 4 * day}, limits{far: 0.25, flaps: 3}},
+		{"reads half, commits every 10 min", true, race{produce: daily(10, 0.7), read: switchAt(2*day, full, constant(5)), length: 4 * day, commit: 10 * minute}, limits{far: 0.25, flaps: 2}},
+		{"reads half, commits every hour", true, race{produce: daily(10, 0.7), read: switchAt(2*day, full, constant(5)), length: 4 * day, commit: hour}, limits{far: 0.3, flaps: 2}},
+		{"barely keeps up", false, race{produce: daily(10, 0.7), read: constant(10.5), length: 4 * day}, limits{flaps: 1}},
+		{"barely keeps up, retention of 6 h", true, race{retention: 6 * hour, produce: daily(10, 0.7), read: constant(10.5), length: 5 * day}, limits{flaps: 14}},
+		{"stops for 16 h, then catches up", true, race{produce: daily(10, 0.7), read: switchAt(3*day, full, switchAt(3*day+16*hour, constant(0), constant(25))), length: 8 * day}, limits{flaps: 1}},
 		{"stops for 22 h, then catches up slowly", true, race{produce: daily(10, 0.3), read: switchAt(3*day, full, switchAt(3*day+22*hour, constant(0), constant(13))), length: 8 * day}, limits{flaps: 4, falsePages: 1}},
-		{"reads 80 percent, by size", true, race{size: 1000 * 864_000, produce: daily(10, 0.7), read: switchAt(2*day, full, constant(8)), length: 8 * day}, limits{far: 1, flaps: 25, falsePages: 8}},
-		{"first polled after five days", false, race{produce: constant(10), read: switchAt(2*day, full, constant(8)), length: 6 * day, firstPoll: 5 * day}, limits{far: 0.5, flaps: 15}},
+		{"reads 80 percent, by size", true, race{size: 1000 * 864_000, produce: daily(10, 0.7), read: switchAt(2*day, full, constant(8)), length: 8 * day}, limits{far: 1, flaps: 20, falsePages: 8}},
+		{"first polled after five days", false, race{produce: constant(10), read: switchAt(2*day, full, constant(8)), length: 6 * day, firstPoll: 5 * day}, limits{far: 0.5, flaps: 8}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if c.long && os.Getenv("KRE_FULL") == "" {
