@@ -1,6 +1,7 @@
 package score_test
 
 import (
+	"os"
 	"strings"
 	"testing"
 
@@ -131,6 +132,18 @@ func TestRuleFile(t *testing.T) {
 	} {
 		if !strings.Contains(string(text), want) {
 			t.Errorf("no %q in\n%.2000s", want, text)
+		}
+	}
+}
+
+func TestTheManualPublishesAScore(t *testing.T) {
+	page, err := os.ReadFile("../../docs/accuracy.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, row := range []string{"| **compact pages**", "| **full set, pages**"} {
+		if !strings.Contains(string(page), row) {
+			t.Errorf("docs/accuracy.md has no row %s; run TestThirteenScenarios with -update", row)
 		}
 	}
 }
