@@ -62,7 +62,7 @@ func (p Plan) Table(w io.Writer) error {
 	return out.finish(p.verdict())
 }
 
-// growsWithoutLimit tells a growth that has no end from one that is unknown.
+// growsWithoutLimit distinguishes a growth that has no end from one that is unknown.
 func (v Volume) growsWithoutLimit() bool { return !v.Growth.IsKnown() && v.Full.IsKnown() }
 
 func (v Volume) growth(format func(Number) string) string {

@@ -185,11 +185,10 @@ func (s *subject) curedAtAnyRate(a *Alert, f *predictor.Forecast) bool {
 	if f.Reason != model.Known(predictor.NotEnoughHistory) || !f.Stopped.IsKnown() || s.basisOf(f) == a.state.Basis {
 		return false
 	}
-	worst := condition{deadline: f.Stopped}.within(f.Inputs.Lifetime, true)
 	if a.Name == HalfUsed {
-		worst = condition{used: f.Used.Or(1)}
+		return f.Used.Or(1) <= usedMargin*s.match.Used
 	}
-	return worst.severity(s.match.Thresholds, s.now, true).Rank() < a.state.Severity.Rank()
+	return s.severityOf(f.Stopped, f).Rank() < a.state.Severity.Rank()
 }
 
 // unchanged returns an alert whose forecast is missing. Its last known deadline draws nearer, unless the group is

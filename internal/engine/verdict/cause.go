@@ -39,7 +39,7 @@ func (s *subject) causeOf(c *condition) Cause {
 		return OpenTransaction
 	case s.hasJustResumed(f):
 		return Behind
-	case status == predictor.StatusStopped, state == predictor.Stalled, s.commitIsOverdue(f) && s.isNear(c):
+	case status == predictor.StatusStopped, state == predictor.Stalled, s.commitIsOverdue(f) && s.severityOf(c.deadline, f) == alertconfig.Critical:
 		return Stalled
 	case state == predictor.Rebalancing:
 		return Rebalancing
@@ -56,12 +56,6 @@ func (s *subject) causeOf(c *condition) Cause {
 func (s *subject) hasJustResumed(f *predictor.Forecast) bool {
 	returned := len(s.previous) > 0 && s.previous[0].state.Cause == NoMembers && s.snapshot.Groups[s.group].HasMembers()
 	return returned || f.State == model.Known(predictor.Stalled) && s.hasJustAdvanced(f)
-}
-
-// isNear reports whether a condition's deadline is within the page threshold.
-func (s *subject) isNear(c *condition) bool {
-	near := condition{deadline: c.deadline}.within(c.pair.Inputs.Lifetime, true)
-	return near.severity(s.match.Thresholds, s.now, true) == alertconfig.Critical
 }
 
 // hasLeft reports whether the group has members, of which none subscribes to the topic.

@@ -24,7 +24,7 @@ type condition struct {
 	secondary bool
 }
 
-// alertID tells the alerts of one verdict apart.
+// alertID distinguishes the alerts of one verdict.
 type alertID struct {
 	name           AlertName
 	status, reason string
@@ -57,6 +57,12 @@ func (c *condition) severity(t alertconfig.Thresholds, now model.Instant, lenien
 		return alertconfig.Warning
 	}
 	return c.least
+}
+
+// severityOf returns what a deadline on a partition would raise or keep.
+func (s *subject) severityOf(deadline model.Maybe[model.Instant], f *predictor.Forecast) Severity {
+	c := condition{deadline: deadline}.within(f.Inputs.Lifetime, true)
+	return c.severity(s.match.Thresholds, s.now, true)
 }
 
 func (c *condition) warnHorizon(t alertconfig.Thresholds) model.Millis {

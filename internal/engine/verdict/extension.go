@@ -76,8 +76,7 @@ func (s *subject) isCovered(c *condition) bool {
 	if !s.protection.Until.IsKnown() {
 		return s.covered != nil && s.covered(s.group, s.topic)
 	}
-	end := condition{deadline: s.protection.Until}.within(c.pair.Inputs.Lifetime, true)
-	return end.severity(s.match.Thresholds, s.now, true) != alertconfig.Critical
+	return s.severityOf(s.protection.Until, c.pair) != alertconfig.Critical
 }
 
 func (s *subject) protectionText() string {

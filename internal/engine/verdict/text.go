@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/internal/engine/topicconfig"
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -272,10 +273,10 @@ func (s *subject) explainSkipped(t *Text, c *condition) {
 	}
 	t.What = "It " + verb + human.Count(skipped, "record") + ", " + some + " can still be read until retention deletes them."
 	if c.id.name == RecordsLost && !uncertain {
-		t.What += " This alert turns into a warning after 15 minutes."
+		t.What += " This alert turns into a warning after " + human.Words(model.MillisOf(threshold.RecentLoss)) + "."
 	}
 	var more raise
-	if horizon := (condition{deadline: c.deadline}).within(c.pair.Inputs.Lifetime, false); horizon.severity(s.match.Thresholds, s.now, true) != "" {
+	if s.severityOf(c.deadline, c.pair) != "" {
 		more = s.moreTime(c)
 	}
 	adviseReset(t, more, RewindCommand(s.group, s.losses), "read them")
