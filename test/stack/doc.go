@@ -1,7 +1,6 @@
-// Package stack runs a real Kafka broker, the exporter, Prometheus and Alertmanager with the
-// shipped example configurations. Its tests run every dashboard query and follow an alert to its
-// receiver.
+// Package stack runs a real Kafka broker, the exporter and Prometheus with the example configuration. Its tests
+// run every dashboard query.
 //
-// test/run installs both servers from Debian. Grafana does not run; grafana.go imitates its
+// test/run installs Prometheus from Debian. Grafana does not run; grafana.go imitates its
 // variable interpolation.
 package stack
