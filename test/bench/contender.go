@@ -34,8 +34,7 @@ func (c *contender) prepare(ctx context.Context, dir string, interval time.Durat
 		return err
 	}
 	for _, set := range c.ruleSets {
-		logFile := fmt.Sprintf("%s-%s.log", c.files, set)
-		p, err := startPrometheus(ctx, dir, logFile, filepath.Join(c.version.alerts, string(set)), c.exporter.address, interval)
+		p, err := startPrometheus(ctx, dir, filepath.Join(c.version.alerts, string(set)), c.exporter.address, interval)
 		if err != nil {
 			c.stop()
 			return err

@@ -6,10 +6,11 @@ import (
 	"fmt"
 	"net/url"
 	"os"
-	"path/filepath"
 	"slices"
 	"syscall"
 	"time"
+
+	"kafka-retention-exporter/test/monitoring"
 )
 
 const prometheusConfig = `global: {scrape_interval: %[1]v, scrape_timeout: %[1]v, evaluation_interval: %[1]v}
@@ -45,28 +46,22 @@ type prometheus struct {
 	evaluations map[string][]span // by rule group
 }
 
-func startPrometheus(ctx context.Context, dir, logFile, rules, target string, interval time.Duration) (*prometheus, error) {
+func startPrometheus(ctx context.Context, dir, rules, target string, interval time.Duration) (*prometheus, error) {
 	dir, err := os.MkdirTemp(dir, "prometheus-")
 	if err != nil {
 		return nil, err
 	}
-	config := filepath.Join(dir, "prometheus.yml")
-	if err := os.WriteFile(config, fmt.Appendf(nil, prometheusConfig, interval, rules, target), 0o644); err != nil {
-		return nil, err
-	}
-	s, err := newServer(logFile)
+	s, err := newServer("")
 	if err != nil {
 		return nil, err
 	}
 	// A query must outlast the longest pause.
-	err = s.start("prometheus", "--config.file="+config, "--storage.tsdb.path="+filepath.Join(dir, "data"), "--query.timeout=30m", "--log.level=warn")
-	if err == nil {
-		err = s.awaitReady(ctx)
-	}
+	started, err := monitoring.StartPrometheusAs(ctx, "prometheus", dir, s.address, fmt.Sprintf(prometheusConfig, interval, rules, target), "--query.timeout=30m")
 	if err != nil {
 		s.stop()
 		return nil, err
 	}
+	s.Process = started.Process()
 	return &prometheus{server: s, evaluations: map[string][]span{}}, nil
 }
 

@@ -109,6 +109,9 @@ func (s *Server) ready(ctx context.Context) bool {
 	return res.StatusCode == http.StatusOK
 }
 
+// Process returns the server's process, for a caller that pauses or measures it.
+func (s *Server) Process() *process.Process { return s.proc }
+
 // Done returns a channel that is closed when the server exits.
 func (s *Server) Done() <-chan struct{} { return s.proc.Done() }
 
