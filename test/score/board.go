@@ -11,13 +11,19 @@ const (
 	minPrecision = 0.80
 )
 
+// evaluationInterval is that of the Prometheus in the runs. Each rule group has its own offset in it, so two rules with
+// the same condition fire up to that far apart.
+const evaluationInterval = time.Second
+
 // Board is the score of all rule sets over several runs.
 type Board struct {
 	retentions []time.Duration
 	pairs      int
 	shipped    []entry
 	compact    []entry
-	baselines  [][]entry // by family, then by candidate
+	// delayed is compact with every alert one evaluation later. Only what is early even then counts against it.
+	delayed   []entry
+	baselines [][]entry // by family, then by candidate
 }
 
 type entry struct {
@@ -33,7 +39,7 @@ func Families(scale float64) []Family {
 // Add scores a run. fired returns the firings of a rule set.
 func (b *Board) Add(r Run, fired func(Set) Alarms) {
 	if len(b.retentions) == 0 {
-		b.shipped, b.compact = entries(shipped()), entries(compact())
+		b.shipped, b.compact, b.delayed = entries(shipped()), entries(compact()), entries(compact())
 		for _, f := range Families(r.Scale) {
 			b.baselines = append(b.baselines, entries(f.sets()))
 		}
@@ -44,6 +50,9 @@ func (b *Board) Add(r Run, fired func(Set) Alarms) {
 		for i := range group {
 			group[i].sum = Pool(group[i].sum, Of(r, fired(group[i].set), group[i].set.Terms))
 		}
+	}
+	for i, e := range b.delayed {
+		b.delayed[i].sum = Pool(e.sum, Of(r, fired(e.set).after(evaluationInterval), e.set.Terms))
 	}
 }
 
@@ -76,7 +85,8 @@ func (b *Board) Broken() []string {
 	for i, e := range b.compact {
 		have, want := e.sum, b.shipped[i].sum
 		broken(have.Recalled < want.Recalled, "%s recalls %d episodes, not %d", e.set.Name, have.Recalled, want.Recalled)
-		broken(have.Early+have.False > want.Early+want.False, "%s is early or false %d times, not %d", e.set.Name, have.Early+have.False, want.Early+want.False)
+		wrong := b.delayed[i].sum.Early + have.False
+		broken(wrong > want.Early+want.False, "%s is early or false %d times, not %d", e.set.Name, wrong, want.Early+want.False)
 		broken(have.Flaps > want.Flaps, "%s flaps %d times, not %d", e.set.Name, have.Flaps, want.Flaps)
 	}
 	return all

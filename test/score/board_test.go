@@ -83,6 +83,26 @@ func TestBoardFailsIfTheCompactRulesDoWorse(t *testing.T) {
 	}
 }
 
+// A warning is early if it starts more than 60 s before the loss at 100 s.
+func TestCompactRulesMayFireOneEvaluationSooner(t *testing.T) {
+	for start, wantEarly := range map[float64]bool{39.5: false, 38.5: true} {
+		var b score.Board
+		b.Add(losing(), func(s score.Set) score.Alarms {
+			all := alarms(10, 0)
+			switch s.Alerts[0] {
+			case "KafkaRetentionHalfUsed":
+				all["a"] = spans(40.25, 101)
+			case score.CompactPrefix + "HalfUsed":
+				all["a"] = spans(start, 101)
+			}
+			return all
+		})
+		if broken := strings.Join(b.Broken(), "\n"); strings.Contains(broken, "is early") != wantEarly {
+			t.Errorf("from %g s: broken targets are %q", start, broken)
+		}
+	}
+}
+
 func TestEmptyBoardFails(t *testing.T) {
 	var b score.Board
 	if broken := b.Broken(); len(broken) != 1 || !strings.Contains(b.Text(), "Nothing") {
