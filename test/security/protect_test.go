@@ -35,7 +35,7 @@ func TestProtectACLs(t *testing.T) {
 	tier.Full(t)
 	kafkatest.Require(t)
 	s := newSecured(t)
-	s.Must(s.CreateTopic(s.ctx, kafkatest.Topic{Name: "orders", Configs: map[string]string{"retention.bytes": "1000000"}}))
+	s.Must(s.CreateTopic(s.ctx, kafkatest.Topic{Name: "orders", Configs: map[string]string{"retention.bytes": "1000000", "segment.ms": "3600000"}}))
 	s.addUsers(protectUser)
 	_, section, _ := strings.Cut(endtoend.ManualPage(t, "permissions.md"), protectSection)
 	for _, command := range endtoend.Commands(section) {
