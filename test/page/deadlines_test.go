@@ -29,6 +29,7 @@ func TestEachKindOfDeadlineLeadsThePage(t *testing.T) {
 		"healthy": {shop(), 12, []string{"No loss expected"}},
 		"retention": {shopWith(stopped, "orders", "payments", "refunds", "shipments"), 20, []string{
 			"critical", "until retention deletes unread records", "no members", "--entity-name orders --add-config", "--entity-name shipments --add-config",
+			"more disk) on orders, 3 days (about",
 		}},
 		"expiry":     {expiring, 42, []string{"critical", "until its committed offsets expire", "no members", "--to-current"}},
 		"losing":     {shopWith(overtaken, "orders"), 14, []string{"critical", "until retention deletes more unread records", "--to-earliest"}},
@@ -47,7 +48,8 @@ func TestEachKindOfDeadlineLeadsThePage(t *testing.T) {
 				b.open(s.url + path)
 				screen := eval[string](b, visibleTextJS)
 				for _, want := range c.want {
-					if !strings.Contains(screen, want) && (page != "pair" || !strings.Contains(want, "shipments")) {
+					aboutOtherTopics := strings.Contains(want, "shipments") || strings.Contains(want, "on orders, ")
+					if !strings.Contains(screen, want) && (page != "pair" || !aboutOtherTopics) {
 						t.Errorf("the first screen of %s lacks %q; it has:\n%s", path, want, screen)
 					}
 				}

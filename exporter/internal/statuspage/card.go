@@ -5,10 +5,11 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 )
 
-// card explains the verdicts of one group that differ only in topic, deadline and command.
+// card explains the verdicts of one group that differ only in topic, deadline, command and the size of a raise.
 type card struct {
 	line                  // of the most urgent
 	Caption        string // continues TimeLeft
@@ -22,6 +23,7 @@ type card struct {
 	OtherSentences []string    // what the other alerts add
 
 	commands []string // the lines of Text.Command
+	raises   []string // the words for each topic's raise, with its name
 }
 
 type link struct{ Text, URL string }
@@ -39,10 +41,10 @@ func (s scene) cards(topics []*row, maxTopics int) (out []card) {
 		if r.Text == nil {
 			continue
 		}
-		key := likeness{r.Severity, r.Risk, r.Owner, verdict.Text{Why: r.Text.Why, What: r.Text.What, Advice: r.Text.Advice}}
+		key := likeness{r.Severity, r.Risk, r.Owner, verdict.Text{Why: r.Text.Why, What: r.Text.What, Advice: adviceWith(r.Text, "")}}
 		if _, seen := index[key]; !seen {
 			index[key] = len(out)
-			out = append(out, s.newCard(r, key.text))
+			out = append(out, s.newCard(r))
 		}
 		c := &out[index[key]]
 		if len(c.Topics) < maxTopics {
@@ -54,7 +56,8 @@ func (s scene) cards(topics []*row, maxTopics int) (out []card) {
 	return out
 }
 
-func (s scene) newCard(r *row, text verdict.Text) card {
+func (s scene) newCard(r *row) card {
+	text := verdict.Text{Why: r.Text.Why, What: r.Text.What, Advice: r.Text.Advice}
 	c := card{line: s.line(r), Group: nameText(r.Group), URL: groupURL(r.Group), Owner: nameText(r.Owner), Text: explanation{Text: text}}
 	if at := r.Deadline.Or(model.Forever); at != model.Forever {
 		c.Deadline, c.Caption = formatTime(at), r.Risk.Caption(at, s.now)
@@ -69,12 +72,26 @@ func (c *card) add(v *verdict.Verdict, s scene) {
 		c.Text.Command = strings.Join(c.commands, "\n")
 		c.Text.Change.join(s.verdictChange("card", v))
 	}
+	if v.Text.RaiseWords != "" {
+		c.raises = append(c.raises, v.Text.RaiseWords+" on "+topicName(v.Topic))
+	}
+	if v.Text.Advice != c.Text.Advice {
+		c.Text.Advice = adviceWith(v.Text, human.List(c.raises, topTopics))
+	}
 	for _, a := range v.Alerts {
 		c.Alerts = appendNew(c.Alerts, link{string(a.Name), "runbooks/KafkaRetention" + string(a.Name)})
 		if a.Name != verdict.HalfUsed && a.Text != nil && !strings.Contains(v.Text.What, a.Text.What) { // every table has the used ratio
 			c.OtherSentences = appendNew(c.OtherSentences, a.Text.What)
 		}
 	}
+}
+
+// adviceWith returns the advice with other words for its raise, if it has one.
+func adviceWith(t *verdict.Text, raise string) string {
+	if t.RaiseWords == "" {
+		return t.Advice
+	}
+	return strings.Replace(t.Advice, t.RaiseWords, raise, 1)
 }
 
 func appendNew[T comparable](list []T, item T) []T {

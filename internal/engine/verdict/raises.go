@@ -19,7 +19,7 @@ type raise struct {
 // suggest sets the command of t to a raise and what follows it. Either may be empty.
 func (t *Text) suggest(r raise, then string) {
 	command := r.Then(then)
-	t.Command, t.Strimzi, t.Raise = command.Shell, command.Strimzi, r.limits
+	t.Command, t.Strimzi, t.Raise, t.RaiseWords = command.Shell, command.Strimzi, r.limits, r.words
 }
 
 // SuggestedLimits has an entry for each topic with an alert that a higher retention would postpone: the limits that

@@ -21,9 +21,10 @@ type savedAlert struct {
 	Reason   string         `json:"re,omitempty"`
 	Deadline *model.Instant `json:"d,omitempty"`
 	// Text is what the alert says until there is a forecast again.
-	Text    [4]string          `json:"x"`
-	Strimzi string             `json:"xs,omitempty"`
-	Raise   topicconfig.Limits `json:"xr,omitzero"`
+	Text       [4]string          `json:"x"`
+	Strimzi    string             `json:"xs,omitempty"`
+	Raise      topicconfig.Limits `json:"xr,omitzero"`
+	RaiseWords string             `json:"xw,omitempty"`
 }
 
 // Save returns a record for each verdict with an alert. NotConsumed is left out: there can be very many, and the
@@ -39,7 +40,7 @@ func Save(verdicts []Verdict) (records []json.RawMessage) {
 			t := a.Text
 			one := savedAlert{
 				state: a.state, Name: a.Name, Reason: a.Reason,
-				Text: [4]string{t.Why, t.What, t.Advice, t.Command}, Strimzi: t.Strimzi, Raise: t.Raise,
+				Text: [4]string{t.Why, t.What, t.Advice, t.Command}, Strimzi: t.Strimzi, Raise: t.Raise, RaiseWords: t.RaiseWords,
 			}
 			if at, ok := a.Deadline.Get(); ok {
 				one.Deadline = &at
@@ -66,7 +67,11 @@ func (j *Judge) Restore(records []json.RawMessage) (verdicts []Verdict) {
 		}
 		v := Verdict{Group: saved.Group, Topic: saved.Topic}
 		for _, one := range saved.Alerts {
-			a := Alert{Name: one.Name, Reason: one.Reason, Text: &Text{one.Text[0], one.Text[1], one.Text[2], one.Text[3], one.Strimzi, one.Raise}, state: one.state}
+			text := &Text{
+				Why: one.Text[0], What: one.Text[1], Advice: one.Text[2], Command: one.Text[3],
+				Strimzi: one.Strimzi, Raise: one.Raise, RaiseWords: one.RaiseWords,
+			}
+			a := Alert{Name: one.Name, Reason: one.Reason, Text: text, state: one.state}
 			a.state.Restored = true
 			if one.Deadline != nil {
 				a.Deadline = model.Known(*one.Deadline)

@@ -60,6 +60,8 @@ type Text struct {
 	Strimzi string
 	// Raise has the retention limits that Command sets, and 0 for one that it leaves alone.
 	Raise topicconfig.Limits
+	// RaiseWords is how Advice gives Raise and its disk space. It is empty if there is no raise.
+	RaiseWords string
 }
 
 // Alert is a condition that raises the alert of that name in the compact rules.
