@@ -35,7 +35,7 @@ func NoteOn(f *predictor.Forecast) StatusNote {
 	case predictor.StatusAbandoned:
 		return StatusNote{
 			Text: "The group is probably abandoned: it was below a log start when first seen or a new group id has replaced it, and it has had no member and no new offset since. " +
-				"A consumer that crashes at every start looks the same. If the group must read, set required: true for it.",
+				"A consumer that crashes at every start looks the same, so delete the group only if it is retired. If it must read, set required: true for it.",
 			Condition: "If the group is retired", Command: command("--delete"), Preview: command("--describe"),
 		}
 	case predictor.StatusLeft:
