@@ -186,7 +186,8 @@ func (s *subject) curedAtAnyRate(a *Alert, f *predictor.Forecast) bool {
 		return false
 	}
 	if a.Name == HalfUsed {
-		return f.Used.Or(1) <= usedMargin*s.match.Used
+		used := condition{used: f.Used.Or(1)}
+		return used.severity(s.match.Thresholds, s.now, true).Rank() < a.state.Severity.Rank()
 	}
 	return s.severityOf(f.Stopped, f).Rank() < a.state.Severity.Rank()
 }
