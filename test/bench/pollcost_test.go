@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"path/filepath"
 	"testing"
 	"time"
@@ -76,4 +77,11 @@ func settledScrapes(t *testing.T, v version, address, detail string, n int) (scr
 		return len(scrapes) == n, err
 	}))
 	return scrapes
+}
+
+func (s *server) awaitReady(ctx context.Context) error {
+	return await(ctx, s.address, 100*time.Millisecond, func() (bool, error) {
+		_, err := s.get(ctx, "/-/ready", nil)
+		return err == nil, s.exited()
+	})
 }

@@ -49,13 +49,6 @@ func (s *server) exited() error {
 	return fmt.Errorf("the server exited: %w\n%s", s.Err(), text)
 }
 
-func (s *server) awaitReady(ctx context.Context) error {
-	return await(ctx, s.address, 100*time.Millisecond, func() (bool, error) {
-		_, err := s.get(ctx, "/-/ready", nil)
-		return err == nil, s.exited()
-	})
-}
-
 func (s *server) get(ctx context.Context, path string, header http.Header) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, 3*time.Minute) // the rules API waits for a running evaluation
 	defer cancel()
