@@ -30,28 +30,39 @@ func (f filter) groupsOf(s scene) []*row {
 	if f == (filter{Severity: f.Severity}) {
 		return s.groups
 	}
-	return groupRows(f.topics(s.View, s.topics))
+	topics := f.topics(s.topics)
+	if len(topics) > 0 && (f.State != "" || f.Risk != "") {
+		topics = f.withPartitions(s.View, topics)
+	}
+	return groupRows(topics)
 }
 
-// topics returns the matching topic rows, with the amounts of their matching partitions. It ignores Severity.
-func (f filter) topics(v *view.View, all []*row) (out []*row) {
+// topics returns the topic rows whose names and cause match.
+func (f filter) topics(all []*row) (out []*row) {
 	found := f.search()
 	for _, r := range all {
-		if !matches(f.Group, r.Group) || !matches(f.Topic, r.Topic) || !matches(f.Cause, string(r.Cause)) || !found(r.searchText) {
-			continue
+		if matches(f.Group, r.Group) && matches(f.Topic, r.Topic) && matches(f.Cause, string(r.Cause)) && found(r.searchText) {
+			out = append(out, r)
 		}
-		if f.State != "" || f.Risk != "" {
-			var selected amounts
-			for _, partition := range partitionRows(v, r, f) {
-				selected.add(partition.amounts)
+	}
+	return out
+}
+
+// withPartitions returns the topic rows that have a matching partition, with the amounts of those partitions alone.
+func (f filter) withPartitions(v *view.View, topics []*row) (out []*row) {
+	partitions := verdict.PartitionsOf(v.Report)
+	for _, r := range topics {
+		var selected amounts
+		for i := r.From; i < r.To; i++ {
+			if pair := v.Pair(i); f.selectsPartition(&pair, r.Verdict, partitions.Deadlines(r.Verdict, pair)[0].Risk) {
+				selected.add(amountsOf(pair))
 			}
-			if selected.partitions == 0 {
-				continue
-			}
+		}
+		if selected.partitions > 0 {
 			r = new(*r)
 			r.amounts = selected
+			out = append(out, r)
 		}
-		out = append(out, r)
 	}
 	return out
 }

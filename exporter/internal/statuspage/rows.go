@@ -96,17 +96,13 @@ func groupRows(topics []*row) (groups []*row) {
 
 // partitionRows returns the partitions of a topic row that the filter selects.
 func partitionRows(v *view.View, topic *row, only filter) (rows []*row) {
-	pairs := make([]predictor.Forecast, topic.To-topic.From)
-	for i := range pairs {
-		pairs[i] = v.Pair(topic.From + i)
-	}
-	for i, deadlines := range topic.Deadlines(v.Report, pairs...) {
-		first := deadlines[0]
-		if !only.selectsPartition(&pairs[i], topic.Verdict, first.Risk) {
-			continue
+	partitions := verdict.PartitionsOf(v.Report)
+	for i := topic.From; i < topic.To; i++ {
+		f := v.Pair(i)
+		if first := partitions.Deadlines(topic.Verdict, f)[0]; only.selectsPartition(&f, topic.Verdict, first.Risk) {
+			own := &verdict.Verdict{Group: topic.Group, Topic: topic.Topic, Partition: f.Key.Partition, Risk: first.Risk, Deadline: first.At}
+			rows = append(rows, &row{Verdict: own, amounts: amountsOf(f), pair: i})
 		}
-		own := &verdict.Verdict{Group: topic.Group, Topic: topic.Topic, Partition: pairs[i].Key.Partition, Risk: first.Risk, Deadline: first.At}
-		rows = append(rows, &row{Verdict: own, amounts: amountsOf(pairs[i]), pair: topic.From + i})
 	}
 	return rows
 }

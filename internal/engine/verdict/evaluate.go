@@ -79,6 +79,16 @@ type evaluation struct {
 	limitNames  map[topicconfig.Limits]string
 }
 
+// indexLosses sets e.groupLosses.
+func (e *evaluation) indexLosses() {
+	e.groupLosses = map[string][]predictor.LossRecord{}
+	for _, r := range e.report.Losses {
+		if e.unresolved(&r) {
+			e.groupLosses[r.Group] = append(e.groupLosses[r.Group], r)
+		}
+	}
+}
+
 // Judge makes the verdicts of successive reports, each of which depends on the alerts before it. The zero value is ready.
 type Judge struct {
 	last []Verdict
@@ -97,14 +107,10 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 	}
 	e := &evaluation{
 		snapshot: cmp.Or(in.Snapshot, &model.Snapshot{}), report: in.Report, settings: in.Settings, now: in.Report.At,
-		readers: Readers{in.Settings, in.Protected}, covered: in.Covered, grace: in.MaxAge, groupLosses: map[string][]predictor.LossRecord{},
+		readers: Readers{in.Settings, in.Protected}, covered: in.Covered, grace: in.MaxAge,
 		shared: newShared(), limitNames: map[topicconfig.Limits]string{},
 	}
-	for _, r := range in.Report.Losses {
-		if e.unresolved(&r) {
-			e.groupLosses[r.Group] = append(e.groupLosses[r.Group], r)
-		}
-	}
+	e.indexLosses()
 	j.started = cmp.Or(j.started, e.now)
 	e.started, e.raises = j.started, retentionRaises{evaluation: e, saidBefore: j.extraDisk}
 	j.forgetAbsent(e.now.Add(-absentFactor * in.MaxAge))

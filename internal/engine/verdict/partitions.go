@@ -13,28 +13,38 @@ type Deadline struct {
 	At   model.Maybe[model.Instant]
 }
 
-// Deadlines returns those of each of some partitions of v, the earliest first. Each has at least one, which may be of
-// the risk NoRisk or Unknown. report is the one that v was made from.
-func (v *Verdict) Deadlines(report *predictor.Report, pairs ...predictor.Forecast) [][]Deadline {
-	s := subject{evaluation: &evaluation{report: report, now: report.At}, key: v.key(), required: v.Requirement.Required()}
-	for i := range report.Losses {
-		if r := &report.Losses[i]; r.Group == v.Group && s.unresolved(r) {
-			s.losses = append(s.losses, *r)
-		}
-	}
-	out := make([][]Deadline, len(pairs))
-	for i := range pairs {
-		s.conditions, s.unknown = s.conditions[:0], false
-		f := pairs[i]
-		v.Requirement.Apply(&f)
-		s.addConditions(&f)
-		out[i] = s.deadlines(v.Risk)
-	}
-	return out
+// Partitions finds the deadlines of the single partitions in a report. It reuses its memory, because one request may
+// ask for all of them. It is not safe for concurrent use.
+type Partitions struct {
+	evaluation evaluation
+	subject    subject
+	pair       predictor.Forecast
+	deadlines  []Deadline
 }
 
-// deadlines lists the conditions that lose unread records, and those of the verdict's own risk.
-func (s *subject) deadlines(own Risk) (out []Deadline) {
+// PartitionsOf takes the report that the verdicts were made from.
+func PartitionsOf(report *predictor.Report) *Partitions {
+	p := &Partitions{evaluation: evaluation{report: report, now: report.At}}
+	p.evaluation.indexLosses()
+	return p
+}
+
+// Deadlines returns those of one partition of v, the earliest first. There is at least one, which may be of the risk
+// NoRisk or Unknown. The next call overwrites the result.
+func (p *Partitions) Deadlines(v *Verdict, f predictor.Forecast) []Deadline {
+	p.subject = subject{
+		evaluation: &p.evaluation, key: v.key(), required: v.Requirement.Required(),
+		losses: p.evaluation.groupLosses[v.Group], conditions: p.subject.conditions[:0],
+	}
+	p.pair = f
+	v.Requirement.Apply(&p.pair)
+	p.subject.addConditions(&p.pair)
+	p.deadlines = p.subject.deadlines(p.deadlines[:0], v.Risk)
+	return p.deadlines
+}
+
+// deadlines fills the empty list out with the conditions that lose unread records, and those of the verdict's own risk.
+func (s *subject) deadlines(out []Deadline, own Risk) []Deadline {
 	for _, c := range s.conditions {
 		ifStopped := c.risk == Retention && c.pair.Reason == model.Known(predictor.NotEnoughHistory)
 		switch {

@@ -77,7 +77,7 @@ func TestDeadlinesIgnoreTheLossesOfOtherGroups(t *testing.T) {
 	for group, want := range map[string]verdict.Risk{"billing": verdict.Skipped, "shipping": verdict.NoRisk} {
 		record.Group = group
 		v.Risk = want
-		if got := v.Deadlines(&c.report, *c.pair())[0]; len(got) != 1 || got[0].Risk != want {
+		if got := verdict.PartitionsOf(&c.report).Deadlines(&v, *c.pair()); len(got) != 1 || got[0].Risk != want {
 			t.Errorf("with a loss of %s: %+v, want the risk %q", group, got, want)
 		}
 	}
