@@ -74,6 +74,9 @@ func parseCheckpoint(text string) (offsets, error) {
 		if !ok {
 			return nil, fmt.Errorf("want topic, partition and offset, have %q", line)
 		}
+		if _, repeated := entries[key]; repeated {
+			return nil, fmt.Errorf("partition %d of topic %q is listed twice", key.Partition, key.Topic)
+		}
 		entries[key] = offset
 	}
 	if len(entries) != count {

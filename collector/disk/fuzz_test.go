@@ -153,6 +153,7 @@ func FuzzCheckpoint(f *testing.F) {
 	for _, text := range []string{
 		"0\n1\nor-ders 3 1\n", "0\n0\n", "1\n", "", "0\n2\nor-ders 3 7\nor-ders 3 9\n", "0\n1\nor-ders 3 -1\n", "0\n1\nor-ders 3 99999999999999999999\n",
 		"0\r\n1\r\nor-ders 3 5\r\n", "0\n1\nor-ders\t3\t5", "0\n2\nor-ders 3 5\nor-ders 4 6", "0\n1\n\n",
+		"0\n2\nor-ders 3 5\nor-ders 3 5\nor 4 6", "0\n1\nor-ders 3 7\nor-ders 3 9\n",
 	} {
 		f.Add([]byte(text))
 	}
