@@ -48,7 +48,7 @@ func (s scene) pairText(f predictor.Forecast, topic *row) pairText {
 	if s.extensions[f.Key.Topic] != nil {
 		t.OriginalUsed = orUnknown(s.original(f).Used, percentText)
 	}
-	deadlines := verdict.PartitionsOf(s.Report).Deadlines(topic.Verdict, f)
+	deadlines := topic.Deadlines(s.Report, f)[0]
 	for _, d := range deadlines {
 		text := deadlineText{Risk: d.Risk.Words(), TimeLeft: verdict.TimeLeftWords(d.Risk, d.At, s.now)}
 		if at := d.At.Or(model.Forever); at != model.Forever {

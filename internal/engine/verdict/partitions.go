@@ -13,6 +13,16 @@ type Deadline struct {
 	At   model.Maybe[model.Instant]
 }
 
+// Deadlines returns [Partitions.Deadlines] for each of some partitions of v, in lists that the caller may keep.
+func (v *Verdict) Deadlines(report *predictor.Report, pairs ...predictor.Forecast) [][]Deadline {
+	partitions := PartitionsOf(report)
+	out := make([][]Deadline, len(pairs))
+	for i := range pairs {
+		out[i] = slices.Clone(partitions.Deadlines(v, pairs[i]))
+	}
+	return out
+}
+
 // Partitions finds the deadlines of the single partitions in a report. It reuses its memory, because one request may
 // ask for all of them. It is not safe for concurrent use.
 type Partitions struct {
