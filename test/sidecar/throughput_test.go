@@ -32,7 +32,7 @@ const (
 //	KRE_BROKER=1 KRE_THROUGHPUT=1 go test -run TestThroughput -v ./test/sidecar
 func TestThroughput(t *testing.T) {
 	if os.Getenv("KRE_THROUGHPUT") == "" {
-		t.Skip("needs an idle machine: runs in test/full, or with KRE_THROUGHPUT=1")
+		t.Skip("needs an idle machine: runs in test/measure, or with KRE_THROUGHPUT=1")
 	}
 	kafkatest.Require(t)
 	c := kafkatest.Start(t, kafkatest.Options{JVM: []string{"-Xmx1g"}})
