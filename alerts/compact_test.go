@@ -72,6 +72,33 @@ func TestCompactResourceHoldsTheSameRules(t *testing.T) {
 	}
 }
 
+func TestCompactGroupsFitMimir(t *testing.T) {
+	for form, o := range compactForms() {
+		for _, g := range renderedFile(t, o).Groups {
+			if len(g.Rules) > 20 {
+				t.Errorf("%s: %s has %d rules, want at most 20", form, g.Name, len(g.Rules))
+			}
+		}
+	}
+}
+
+// An alert in another group than its series would come an evaluation later. One that moves loses its state at a reload.
+func TestCompactAlertsStayInTheGroupOfTheirSeries(t *testing.T) {
+	for form, o := range compactForms() {
+		for _, g := range renderedFile(t, o).Groups {
+			for i, r := range g.Rules {
+				isMerge := r.Record == "kafka_retention:alert:min"
+				if isMerge && i > 0 {
+					t.Errorf("%s: %s is not the first rule of its group", form, r.Record)
+				}
+				if (isMerge || r.Alert != "") && g.Name != "kafka-retention" {
+					t.Errorf("%s: %s%s is in the group %s", form, r.Record, r.Alert, g.Name)
+				}
+			}
+		}
+	}
+}
+
 func TestCompactRulesWaitAsLongAsTheOthers(t *testing.T) {
 	for _, scale := range []float64{1, 1.0 / 60} {
 		o := alerts.Default()
@@ -128,10 +155,12 @@ func TestCompactRulesWatchTheExporterAsTheOthersDo(t *testing.T) {
 	promtool, dir := requireTool(t, "promtool", "prometheus"), t.TempDir()
 	t.Parallel()
 	rules := renderedFile(t, compact(alerts.Default()))
-	rules.Groups[0].Rules = slices.DeleteFunc(rules.Groups[0].Rules, func(r *rule) bool {
-		r.Annotations = nil
-		return r.Alert == "KafkaRetentionExporterTooOld" // the tests have no verdicts
-	})
+	for i, g := range rules.Groups {
+		rules.Groups[i].Rules = slices.DeleteFunc(g.Rules, func(r *rule) bool {
+			r.Annotations = nil
+			return r.Alert == "KafkaRetentionExporterTooOld" // the tests have no verdicts
+		})
+	}
 	write(t, dir, "compact.yml", marshal(t, rules))
 	for _, name := range []string{"exporter.yml", "sidecars.yml", "nothing_watched.yml", "state_file.yml"} {
 		var file map[string]yaml.Node
@@ -141,6 +170,7 @@ func TestCompactRulesWatchTheExporterAsTheOthersDo(t *testing.T) {
 		if !slices.Equal(slices.Sorted(maps.Keys(file)), slices.Sorted(maps.Keys(adapted))) {
 			t.Fatalf("%s has other settings", name)
 		}
+		adapted["group_eval_order"] = rules.groupNames()
 		run(t, promtool, "test", "rules", write(t, dir, name, marshal(t, adapted)))
 	}
 }

@@ -36,10 +36,6 @@ func TestProtectInEveryForm(t *testing.T) {
 func runProtectTest(t *testing.T, promtool string, rules ruleFile, name string) {
 	t.Helper()
 	test, dir := read(t, "rules_test/protect/"+name), t.TempDir()
-	var order []string
-	for _, g := range rules.Groups {
-		order = append(order, g.Name)
-	}
 	write(t, dir, "rules.yml", marshal(t, rules.prunedFor(test)))
-	run(t, promtool, "test", "rules", write(t, dir, name, slices.Concat(test, marshal(t, map[string]any{"group_eval_order": order}))))
+	run(t, promtool, "test", "rules", write(t, dir, name, slices.Concat(test, marshal(t, map[string]any{"group_eval_order": rules.groupNames()}))))
 }

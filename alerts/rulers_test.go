@@ -18,6 +18,13 @@ type ruleFile struct {
 	}
 }
 
+func (f ruleFile) groupNames() (names []string) {
+	for _, g := range f.Groups {
+		names = append(names, g.Name)
+	}
+	return names
+}
+
 func renderedFile(t *testing.T, o alerts.Options) (file ruleFile) {
 	t.Helper()
 	text, err := alerts.Render(o)

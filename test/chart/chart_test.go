@@ -209,22 +209,44 @@ func inline(t *testing.T, text string) (v map[string]any) {
 func TestCompactRulesLinkToTheExporter(t *testing.T) {
 	groups := rendered(t, inline(t, "prometheusRule: {enabled: true, compact: true, exporterUrl: 'https://ops.example/{{ $labels.kafka_cluster }}/'}")).rules[0].Spec.Groups
 	file := read(t, folder+"/files/prometheusrule-compact.yml")
-	if len(groups) != 1 || len(groups[0].Rules) != strings.Count(file, "- alert:")+strings.Count(file, "- record:") {
+	rules := 0
+	for _, group := range groups {
+		rules += len(group.Rules)
+	}
+	if rules != strings.Count(file, "- alert:")+strings.Count(file, "- record:") {
 		t.Fatalf("not the compact rules: %+v", groups)
 	}
-	if text := lossDescription(t, groups[0]); !strings.Contains(text, "\nhttps://ops.example/{{ $labels.kafka_cluster }}/group?name=") {
+	if text := lossDescription(t, groups); !strings.Contains(text, "\nhttps://ops.example/{{ $labels.kafka_cluster }}/group?name=") {
 		t.Errorf("description %q", text)
 	}
 }
 
-// lossDescription returns the message template of KafkaRetentionLossPredicted.
-func lossDescription(t *testing.T, group monitoring.RuleGroup) string {
-	t.Helper()
-	i := slices.IndexFunc(group.Rules, func(r monitoring.Rule) bool { return r.Alert == "KafkaRetentionLossPredicted" })
-	if i < 0 {
-		t.Fatal("no rule KafkaRetentionLossPredicted")
+func TestRuleGroupsFitMimir(t *testing.T) {
+	for _, compact := range []string{"true", "false"} {
+		groups := rendered(t, inline(t, "prometheusRule: {enabled: true, compact: "+compact+"}")).rules[0].Spec.Groups
+		if len(groups) == 0 {
+			t.Errorf("compact %s: no rule groups", compact)
+		}
+		for _, group := range groups {
+			if len(group.Rules) > 20 {
+				t.Errorf("compact %s: %s has %d rules, want at most 20", compact, group.Name, len(group.Rules))
+			}
+		}
 	}
-	return group.Rules[i].Annotations["description"]
+}
+
+// lossDescription returns the message template of KafkaRetentionLossPredicted.
+func lossDescription(t *testing.T, groups []monitoring.RuleGroup) string {
+	t.Helper()
+	for _, group := range groups {
+		for _, rule := range group.Rules {
+			if rule.Alert == "KafkaRetentionLossPredicted" {
+				return rule.Annotations["description"]
+			}
+		}
+	}
+	t.Fatal("no rule KafkaRetentionLossPredicted")
+	return ""
 }
 
 func TestChangedOverridesRestartNoPod(t *testing.T) {

@@ -121,7 +121,7 @@ func TestStringsThatLookLikeOtherTypesStayStrings(t *testing.T) {
 func TestExporterURLMayHoldAnyCharacter(t *testing.T) {
 	const url = `https://ops.example/{{ index $labels "kafka_cluster" }}/it's: #a\b`
 	o := rendered(t, map[string]any{"prometheusRule": map[string]any{"enabled": true, "compact": true, "exporterUrl": url}})
-	if text := lossDescription(t, o.rules[0].Spec.Groups[0]); !strings.Contains(text, url+"/group") {
+	if text := lossDescription(t, o.rules[0].Spec.Groups); !strings.Contains(text, url+"/group") {
 		t.Errorf("description %q", text)
 	}
 }

@@ -1,6 +1,7 @@
 # Holds with and without --portable.
 rule_files: [compact.yml]
 evaluation_interval: 1m
+group_eval_order: [kafka-retention-exporter-health, kafka-retention]
 tests:
   - name: each alert fires after its wait, with its labels and text, and resolves
     interval: 1m

@@ -1,6 +1,7 @@
 # The texts. ../protect has the behavior.
 rule_files: [compact.yml]
 evaluation_interval: 1m
+group_eval_order: [kafka-retention-exporter-health, kafka-retention]
 tests:
   - name: each alert about protect has its labels and text
     interval: 1m

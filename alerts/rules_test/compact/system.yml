@@ -1,6 +1,7 @@
 # Holds with and without --portable.
 rule_files: [compact.yml]
 evaluation_interval: 1m
+group_eval_order: [kafka-retention-exporter-health, kafka-retention]
 tests:
   - name: an exporter without verdicts pages; a rolling upgrade does not
     interval: 1m

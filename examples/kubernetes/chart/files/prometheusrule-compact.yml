@@ -7,12 +7,11 @@ metadata:
     app.kubernetes.io/name: kafka-retention-exporter
 spec:
   groups:
-    - name: kafka-retention
+    # The exporter judges consumer groups itself, and reports their alerts as kafka_retention_verdict_alert.
+    # This group finds the alerts that it cannot raise, and records them for each exporter in the same way.
+    # An exporter that records 0 covers for the others of its cluster.
+    - name: kafka-retention-exporter-health
       rules:
-        # The exporter judges consumer groups itself, and reports their alerts as kafka_retention_verdict_alert.
-        # The first rules find the alerts that it cannot raise, and record them for each exporter in the same way.
-        # An exporter that records 0 covers for the others of its cluster.
-
         # A broker depends on its sidecar if it is up and no exporter covers the whole cluster.
         - record: kafka_retention:sidecar_needed
           expr: |
@@ -100,6 +99,10 @@ spec:
           labels:
             alertname: KafkaRetentionProtectDown
 
+    # The alerts share a group with the series that they read, so they see it in the same evaluation.
+    # Mimir allows 20 rules in a group by default.
+    - name: kafka-retention
+      rules:
         # This records each alert once, however many exporters report it, with the message of its earliest deadline.
         # If your replicas differ by another label, add it to this list. The range bridges a failed scrape.
         - record: kafka_retention:alert:min
