@@ -71,17 +71,6 @@ type Unsure struct {
 	Reason    string `json:"reason"`
 }
 
-// Finding is the JSON form of advice.Finding.
-type Finding struct {
-	Topic       string   `json:"topic"`
-	Finding     string   `json:"finding"`
-	Evidence    string   `json:"evidence"`
-	Consequence string   `json:"consequence"`
-	Cure        []string `json:"cure"` // alternative fixes
-	// Strimzi has each Cure for a KafkaTopic, or "" if it changes no topic config. It is nil if none does.
-	Strimzi []string `json:"strimzi,omitempty"`
-}
-
 // NewCheck builds the result for the given horizon. A nil report means that the cluster was not
 // reached.
 func NewCheck(s *model.Snapshot, report *predictor.Report, findings []advice.Finding, within model.Millis) Check {
@@ -130,15 +119,6 @@ func riskOf(r advice.Risk, now model.Instant) Risk {
 		out.State = stateLost
 	case !r.Paced:
 		out.State = stateAtRiskIfStopped
-	}
-	return out
-}
-
-// Findings converts findings to their JSON form. The result is never nil.
-func Findings(findings []advice.Finding) []Finding {
-	out := []Finding{}
-	for _, f := range findings {
-		out = append(out, Finding{f.Topic, f.Kind.String(), f.Evidence, f.Consequence, f.Cure, f.Strimzi})
 	}
 	return out
 }

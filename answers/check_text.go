@@ -116,11 +116,11 @@ func writeDeletion(p *printer, review, deletion string) {
 func (f Finding) writeAdvice(p *printer) {
 	p.linef("  %s", f.Consequence)
 	label := "fix:"
-	for _, fix := range f.Cure {
+	for _, fix := range f.withNotes(f.Cure) {
 		p.linef("  %-4s %s", label, fix)
 		label = "or:"
 	}
-	p.strimzi(f.Strimzi...)
+	p.strimzi(f.withNotes(f.Strimzi)...)
 }
 
 // conclusion returns the last line. It counts each group once, at its highest severity.

@@ -168,6 +168,9 @@ func (s served) walk(where, name string, value any) {
 			if command, ok := field.(string); ok && name == "command" {
 				field = fmt.Sprint(command, " # ", v["note"])
 			}
+			if notes, ok := v["notes"].([]any); ok && name == "cure" {
+				field = withNotes(field.([]any), notes)
+			}
 			s.walk(where, name, field)
 		}
 	case []any:
@@ -183,6 +186,14 @@ func (s served) walk(where, name string, value any) {
 		s.checkText(where, v)
 		s.checkCommand(v, v)
 	}
+}
+
+// withNotes returns the fixes of a finding, each with its note as a shell comment.
+func withNotes(fixes, notes []any) (lines []any) {
+	for i, fix := range fixes {
+		lines = append(lines, fmt.Sprint(fix, " # ", notes[i]))
+	}
+	return lines
 }
 
 // absurd matches a negative quantity, a number in a notation that no one reads, a failed format, and

@@ -71,7 +71,7 @@ func TestSuggestedFixesClearFindings(t *testing.T) {
 			continue
 		}
 		t.Logf("%s: %s: %s %s\n%s", f.Topic, f.Finding, f.Evidence, f.Consequence, f.Cure[0])
-		applyFix(t, c, f.Cure[0])
+		applyFix(t, c, firstFix(f))
 		if p.after {
 			_, err := c.Produce(c.Context(waitTimeout), name, 0, 100, time.Now())
 			c.Must(err)
@@ -120,7 +120,7 @@ func TestSuggestedFixesClearReplicaFindings(t *testing.T) {
 			t.Fatalf("%s is not found in %+v", finding, before.Findings)
 		}
 		t.Logf("%s: %s %s\n%s", f.Finding, f.Evidence, f.Consequence, f.Cure[0])
-		applyFix(t, c, f.Cure[0])
+		applyFix(t, c, firstFix(f))
 	}
 	time.Sleep(time.Until(written.Add(longest))) // until the leader's log start reaches the follower's
 	after := check(t, c)

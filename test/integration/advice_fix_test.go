@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"kafka-retention-exporter/answers"
 	kafkatest "kafka-retention-exporter/test/kafka"
 )
 
@@ -49,6 +50,14 @@ func applyFix(t *testing.T, c *kafkatest.Cluster, line string) {
 	for _, p := range file.Partitions {
 		c.Must(c.DeleteRecords(ctx, p.Topic, p.Partition, p.Offset))
 	}
+}
+
+// firstFix returns a finding's first fix as check prints it, with its note as a shell comment.
+func firstFix(f answers.Finding) string {
+	if f.Notes == nil || f.Notes[0] == "" {
+		return f.Cure[0]
+	}
+	return f.Cure[0] + " # " + f.Notes[0]
 }
 
 // settingsOf parses name=value,name=value, where a value in brackets may hold commas.
