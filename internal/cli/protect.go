@@ -17,6 +17,7 @@ import (
 	"kafka-retention-exporter/internal/engine/protect"
 	"kafka-retention-exporter/internal/engine/protect/policy"
 	"kafka-retention-exporter/internal/engine/rollback"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/model"
 )
 
@@ -81,7 +82,7 @@ func (s *settings) withController(ctx context.Context, env login.Lookup, stdout,
 	if err != nil {
 		return err
 	}
-	alerts, err := s.readAlerts(config)
+	alerts, err := s.readAlertsOrThresholds(config)
 	if err != nil {
 		return err
 	}
@@ -113,6 +114,18 @@ func (s *settings) withController(ctx context.Context, env login.Lookup, stdout,
 	ctx, cancel := context.WithTimeout(ctx, controllerTimeout)
 	defer cancel()
 	return use(ctx, controller.Controller, poll)
+}
+
+// readAlertsOrThresholds is like readAlerts, but only warns if the overrides file cannot be used. An operator must be
+// able to inspect and end an extension from a host that has only the configuration file and the policy.
+func (s *settings) readAlertsOrThresholds(config app.Config) (alertconfig.Settings, error) {
+	alerts, err := s.readAlerts(config)
+	if err == nil {
+		return alerts, nil
+	}
+	s.warn("%v; going on without the file, so it neither exempts nor requires a group", err)
+	config.Alerts.OverridesFile = ""
+	return s.readAlerts(config)
 }
 
 const (

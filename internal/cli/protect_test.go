@@ -5,6 +5,7 @@ import (
 	"io"
 	"maps"
 	"math"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -123,6 +124,40 @@ func TestReleaseSeesGroupsThatTheFiltersHide(t *testing.T) {
 	if c.config(t, "retention.ms") == sevenHours {
 		t.Error("a refused release restored the topic")
 	}
+}
+
+func TestStatusAndReleaseGoOnWithoutTheOverridesFile(t *testing.T) {
+	t.Parallel()
+	const (
+		warning = "going on without the file, so it neither exempts nor requires a group"
+		refusal = "It is not restored, because group audit would lose records"
+	)
+	c, policy := extend(t, "retention.ms", sevenHours)
+	must(t, c.Commit(t.Context(), "billing", "orders", 0, riskyRecords))
+	must(t, c.Commit(t.Context(), "audit", "orders", 0, 0))
+	run := func(command, overrides string, wantExit int, want string) {
+		config := "--config.file=" + savedFile(t, "alerts.overrides: "+overrides)
+		exit, out, errOut := runCLI(t, append(strings.Fields(command), config, policy, c.brokers)...)
+		warned := strings.Count(errOut, warning) == 1 && strings.Contains(errOut, overrides)
+		if exit != wantExit || !strings.Contains(out, want) || !warned {
+			t.Errorf("%s with %s: exit %d, want %d, %q and a warning in:\n%s%s", command, overrides, exit, wantExit, want, out, errOut)
+		}
+	}
+
+	missing := filepath.Join(t.TempDir(), "overrides.yml")
+	invalid := savedFile(t, "overrides: [{group: audit, required: false}, {misspelt: 1}]")
+	var commands sync.WaitGroup
+	for _, overrides := range []string{missing, invalid, t.TempDir()} {
+		commands.Go(func() { run("protect status", overrides, 1, "retention.ms 10h 30m  7h") })
+		commands.Go(func() { run("protect status --config.check", overrides, 0, configIsValid) })
+	}
+	commands.Wait()
+	run("protect release --all", invalid, 1, refusal)
+	run("protect release --all", missing, 1, refusal)
+	must(t, c.Commit(t.Context(), "audit", "orders", 0, riskyRecords))
+	run("protect release --all", missing, 0, "The original retention is restored.")
+
+	expect(t, 1, missing, "protect", "--config.check", "--alerts.overrides="+missing, policy, c.brokers)
 }
 
 func TestRelease(t *testing.T) {
