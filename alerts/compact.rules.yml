@@ -114,11 +114,15 @@ groups:
           )
 
       # The alerts about consumer groups take their severity from the exporter. Their value is the time left in
-      # seconds, which is infinite without a deadline.
+      # seconds, which is infinite without a deadline. They choose one message again, because the series of an old
+      # message gets no stale marker if Prometheus restarts.
       # They empty the label message, so that a new text is not a new alert.
 
       - alert: KafkaRetentionRecordsLost
-        expr: clamp_min(kafka_retention:alert:min{alert="RecordsLost"} - time(), 0)
+        expr: |
+          clamp_min(bottomk without (message) (1,
+            kafka_retention:alert:min{alert="RecordsLost"}
+          ) - time(), 0)
         keep_firing_for: 5m
         labels:
           message: ""
@@ -134,7 +138,10 @@ groups:
             http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
 
       - alert: KafkaRetentionLossPredicted
-        expr: clamp_min(kafka_retention:alert:min{alert="LossPredicted", severity="critical"} - time(), 0)
+        expr: |
+          clamp_min(bottomk without (message) (1,
+            kafka_retention:alert:min{alert="LossPredicted", severity="critical"}
+          ) - time(), 0)
         for: 2m
         keep_firing_for: 5m
         labels:
@@ -154,7 +161,9 @@ groups:
       # A warning waits longer than a page, and gives way to the page of another exporter.
       - alert: KafkaRetentionLossPredicted
         expr: |
-          clamp_min(kafka_retention:alert:min{alert="LossPredicted", severity!="critical"} - time(), 0)
+          clamp_min(bottomk without (message) (1,
+            kafka_retention:alert:min{alert="LossPredicted", severity!="critical"}
+          ) - time(), 0)
           unless ignoring (severity, message) kafka_retention:alert:min{alert="LossPredicted", severity="critical"}
         for: 10m
         keep_firing_for: 5m
@@ -172,7 +181,10 @@ groups:
             http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
 
       - alert: KafkaRetentionHalfUsed
-        expr: clamp_min(kafka_retention:alert:min{alert="HalfUsed"} - time(), 0)
+        expr: |
+          clamp_min(bottomk without (message) (1,
+            kafka_retention:alert:min{alert="HalfUsed"}
+          ) - time(), 0)
         for: 5m
         keep_firing_for: 5m
         labels:
@@ -189,7 +201,10 @@ groups:
             http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
 
       - alert: KafkaRetentionNotConsumed
-        expr: clamp_min(kafka_retention:alert:min{alert="NotConsumed"} - time(), 0)
+        expr: |
+          clamp_min(bottomk without (message) (1,
+            kafka_retention:alert:min{alert="NotConsumed"}
+          ) - time(), 0)
         for: 10m
         keep_firing_for: 5m
         labels:
@@ -206,7 +221,10 @@ groups:
             http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
 
       - alert: KafkaRetentionFailoverExposed
-        expr: clamp_min(kafka_retention:alert:min{alert="FailoverExposed"} - time(), 0)
+        expr: |
+          clamp_min(bottomk without (message) (1,
+            kafka_retention:alert:min{alert="FailoverExposed"}
+          ) - time(), 0)
         for: 10m
         keep_firing_for: 5m
         labels:
@@ -223,7 +241,10 @@ groups:
             http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
 
       - alert: KafkaRetentionForecastMissing
-        expr: clamp_min(kafka_retention:alert:min{alert="ForecastMissing"} - time(), 0)
+        expr: |
+          clamp_min(bottomk without (message) (1,
+            kafka_retention:alert:min{alert="ForecastMissing"}
+          ) - time(), 0)
         for: 15m
         keep_firing_for: 5m
         labels:
@@ -240,7 +261,10 @@ groups:
             http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
 
       - alert: KafkaRetentionProtectFailing
-        expr: clamp_min(kafka_retention:alert:min{alert="ProtectFailing"} - time(), 0)
+        expr: |
+          clamp_min(bottomk without (message) (1,
+            kafka_retention:alert:min{alert="ProtectFailing"}
+          ) - time(), 0)
         for: 2m
         keep_firing_for: 5m
         labels:
@@ -254,7 +278,10 @@ groups:
             {{ $labels.message }}
 
       - alert: KafkaRetentionRaised
-        expr: clamp_min(kafka_retention:alert:min{alert="Raised"} - time(), 0)
+        expr: |
+          clamp_min(bottomk without (message) (1,
+            kafka_retention:alert:min{alert="Raised"}
+          ) - time(), 0)
         keep_firing_for: 5m
         labels:
           message: ""

@@ -43,7 +43,7 @@ func TestCompactRulesAreReadable(t *testing.T) {
 		}
 		for _, r := range alertRules(t, o) {
 			a := r.Annotations
-			if o.Portable && r.KeepFiringFor != "" || !o.Portable && strings.Count(r.Expr, "\n") > 2 || regexp.MustCompile(`\bquery\b`).MatchString(a["description"]) ||
+			if o.Portable && r.KeepFiringFor != "" || !o.Portable && strings.Count(r.Expr, "\n") > 4 || regexp.MustCompile(`\bquery\b`).MatchString(a["description"]) ||
 				a["summary"] == "" || a["description"] == "" || !strings.HasSuffix(a["runbook_url"], "/"+r.Alert+".md") {
 				t.Errorf("%s: %+v", form, r)
 			}

@@ -158,6 +158,20 @@ tests:
                 Two.
                 http://localhost:10059/group?name=g
 
+  # The recorded series are those of a Prometheus that stopped after the first evaluation, and so have no stale marker.
+  - name: a message from before a restart of Prometheus is no second alert
+    interval: 1m
+    input_series:
+      - {series: 'kafka_retention:alert:min{alert="RecordsLost", consumergroup="g", topic="t", severity="critical", message="Old."}', values: 9600}
+      - {series: 'kafka_retention_verdict_alert{alert="RecordsLost", consumergroup="g", topic="t", severity="critical", message="New."}', values: _ 9000+0x20}
+      - {series: 'kafka_retention:alert:min{alert="LossPredicted", consumergroup="g", topic="t", severity="critical", message="Old."}', values: 9600}
+      - {series: 'kafka_retention_verdict_alert{alert="LossPredicted", consumergroup="g", topic="t", severity="critical", message="New."}', values: _ 9000+0x20}
+      - {series: 'kafka_retention:alert:min{alert="HalfUsed", consumergroup="g", topic="t", severity="warning", message="Old."}', values: 9600}
+      - {series: 'kafka_retention_verdict_alert{alert="HalfUsed", consumergroup="g", topic="t", severity="warning", message="New."}', values: _ 9000+0x20}
+    promql_expr_test:
+      - {eval_time: 2m, expr: 'count(ALERTS{alertstate="firing", consumergroup="g"})', exp_samples: [{labels: '{}', value: 2}]}
+      - {eval_time: 5m, expr: 'count(ALERTS{alertstate="firing", consumergroup="g"})', exp_samples: [{labels: '{}', value: 3}]}
+
   - name: exporters of one cluster give one alert, with the highest severity and its earliest deadline
     interval: 1m
     input_series:

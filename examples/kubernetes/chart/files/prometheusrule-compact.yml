@@ -121,11 +121,15 @@ spec:
             )
 
         # The alerts about consumer groups take their severity from the exporter. Their value is the time left in
-        # seconds, which is infinite without a deadline.
+        # seconds, which is infinite without a deadline. They choose one message again, because the series of an old
+        # message gets no stale marker if Prometheus restarts.
         # They empty the label message, so that a new text is not a new alert.
 
         - alert: KafkaRetentionRecordsLost
-          expr: clamp_min(kafka_retention:alert:min{alert="RecordsLost"} - time(), 0)
+          expr: |
+            clamp_min(bottomk without (message) (1,
+              kafka_retention:alert:min{alert="RecordsLost"}
+            ) - time(), 0)
           keep_firing_for: 5m
           labels:
             message: ""
@@ -141,7 +145,10 @@ spec:
               http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
 
         - alert: KafkaRetentionLossPredicted
-          expr: clamp_min(kafka_retention:alert:min{alert="LossPredicted", severity="critical"} - time(), 0)
+          expr: |
+            clamp_min(bottomk without (message) (1,
+              kafka_retention:alert:min{alert="LossPredicted", severity="critical"}
+            ) - time(), 0)
           for: 2m
           keep_firing_for: 5m
           labels:
@@ -161,7 +168,9 @@ spec:
         # A warning waits longer than a page, and gives way to the page of another exporter.
         - alert: KafkaRetentionLossPredicted
           expr: |
-            clamp_min(kafka_retention:alert:min{alert="LossPredicted", severity!="critical"} - time(), 0)
+            clamp_min(bottomk without (message) (1,
+              kafka_retention:alert:min{alert="LossPredicted", severity!="critical"}
+            ) - time(), 0)
             unless ignoring (severity, message) kafka_retention:alert:min{alert="LossPredicted", severity="critical"}
           for: 10m
           keep_firing_for: 5m
@@ -179,7 +188,10 @@ spec:
               http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
 
         - alert: KafkaRetentionHalfUsed
-          expr: clamp_min(kafka_retention:alert:min{alert="HalfUsed"} - time(), 0)
+          expr: |
+            clamp_min(bottomk without (message) (1,
+              kafka_retention:alert:min{alert="HalfUsed"}
+            ) - time(), 0)
           for: 5m
           keep_firing_for: 5m
           labels:
@@ -196,7 +208,10 @@ spec:
               http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
 
         - alert: KafkaRetentionNotConsumed
-          expr: clamp_min(kafka_retention:alert:min{alert="NotConsumed"} - time(), 0)
+          expr: |
+            clamp_min(bottomk without (message) (1,
+              kafka_retention:alert:min{alert="NotConsumed"}
+            ) - time(), 0)
           for: 10m
           keep_firing_for: 5m
           labels:
@@ -213,7 +228,10 @@ spec:
               http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
 
         - alert: KafkaRetentionFailoverExposed
-          expr: clamp_min(kafka_retention:alert:min{alert="FailoverExposed"} - time(), 0)
+          expr: |
+            clamp_min(bottomk without (message) (1,
+              kafka_retention:alert:min{alert="FailoverExposed"}
+            ) - time(), 0)
           for: 10m
           keep_firing_for: 5m
           labels:
@@ -230,7 +248,10 @@ spec:
               http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
 
         - alert: KafkaRetentionForecastMissing
-          expr: clamp_min(kafka_retention:alert:min{alert="ForecastMissing"} - time(), 0)
+          expr: |
+            clamp_min(bottomk without (message) (1,
+              kafka_retention:alert:min{alert="ForecastMissing"}
+            ) - time(), 0)
           for: 15m
           keep_firing_for: 5m
           labels:
@@ -247,7 +268,10 @@ spec:
               http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
 
         - alert: KafkaRetentionProtectFailing
-          expr: clamp_min(kafka_retention:alert:min{alert="ProtectFailing"} - time(), 0)
+          expr: |
+            clamp_min(bottomk without (message) (1,
+              kafka_retention:alert:min{alert="ProtectFailing"}
+            ) - time(), 0)
           for: 2m
           keep_firing_for: 5m
           labels:
@@ -261,7 +285,10 @@ spec:
               {{ $labels.message }}
 
         - alert: KafkaRetentionRaised
-          expr: clamp_min(kafka_retention:alert:min{alert="Raised"} - time(), 0)
+          expr: |
+            clamp_min(bottomk without (message) (1,
+              kafka_retention:alert:min{alert="Raised"}
+            ) - time(), 0)
           keep_firing_for: 5m
           labels:
             message: ""
