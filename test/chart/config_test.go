@@ -105,6 +105,40 @@ func TestConsoleConsumersAreExcludedUnlessTheRulesAreCompact(t *testing.T) {
 	}
 }
 
+func TestNullRemovesTheFilterOfConsoleConsumers(t *testing.T) {
+	for _, null := range []string{"{group.exclude: null}", "{group: {exclude: null}}", "{group: null}"} {
+		for where, v := range map[string]map[string]any{
+			"the defaults": withConfig(inline(t, null), map[string]any{}),
+			"the cluster":  withConfig(map[string]any{}, inline(t, null)),
+		} {
+			text, config := rendered(t, v).config(t, "a")
+			if len(valuesOf(config, "group.exclude")) > 0 || !strings.Contains(text, "interval: 30s") {
+				t.Errorf("%s in %s gives\n%s", null, where, text)
+			}
+		}
+	}
+}
+
+// TestDottedKeyReplacesAReleasedDefault adds one dotted key at a time to a copy of the values.yaml of each release.
+func TestDottedKeyReplacesAReleasedDefault(t *testing.T) {
+	keys := []string{
+		"poll.interval", "clock.tolerance", "topic.include", "topic.exclude", "topic.internal", "group.include", "group.exclude",
+		"metrics.granularity", "metrics.detail", "metrics.max-pairs", "log.level", "log.format",
+	}
+	for _, release := range []string{"f55f81c", "40f5f17"} {
+		for _, key := range keys {
+			for value, want := range map[any][]any{"own": {"own"}, nil: nil} {
+				v := values(t, "testdata/values-"+release+".yaml")
+				v["defaults"].(map[string]any)["config"].(map[string]any)[key] = value
+				text, config := rendered(t, v).config(t, "main")
+				if !slices.Equal(valuesOf(config, key), want) {
+					t.Errorf("the values of %s with %s: %v give\n%s", release, key, value, text)
+				}
+			}
+		}
+	}
+}
+
 func TestFlagThatIsAlsoASection(t *testing.T) {
 	text, config := rendered(t, withConfig(inline(t, "log: {dirs: {all-leaders: true}}"), inline(t, "log.dirs: /data"))).config(t, "a")
 	if !slices.Equal(valuesOf(config, "log.dirs"), []any{"/data"}) || !slices.Equal(valuesOf(config, "log.dirs.all-leaders"), []any{true}) {

@@ -53,7 +53,7 @@ defaults:
       internal: false
     group:
       include: ""
-      # exclude: "" # without it, console consumers are excluded if the chart installs the full rule set
+      # exclude: "" # console consumers by default, unless prometheusRule.compact is set; "" or null excludes no group
     metrics:
       granularity: partition # or topic
       detail: full # or standard, or summary (recommended: no series per partition)

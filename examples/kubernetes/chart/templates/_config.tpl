@@ -3,7 +3,10 @@ The exporter's configuration. Its keys may be nested, dotted or both, so the cha
 "settings": a dict by flag name.
 */}}
 
-{{- /* defaults.config of values.yaml. Helm merges it into the user's, where a dotted key must replace it. */}}
+{{- /*
+The presets are defaults.config of values.yaml. Helm merges them into the user's values, where a dotted key must replace them.
+group.exclude is not in values.yaml, but users have it in their copies of an earlier one.
+*/}}
 {{- define "kafkaRetention.presets" -}}
 poll.interval: 30s
 clock.tolerance: 1s
@@ -11,6 +14,7 @@ topic.include: ""
 topic.exclude: ""
 topic.internal: false
 group.include: ""
+group.exclude: ^console-consumer-
 metrics.granularity: partition
 metrics.detail: full
 metrics.max-pairs: 0

@@ -18,6 +18,14 @@
   {{- if and $c.state.enabled $c.state.claim.enabled (gt (int $c.replicas) 1) }}{{ fail (printf "cluster %s: %d replicas cannot share one state claim" .name (int $c.replicas)) }}{{ end -}}
 
   {{- $settings := dict -}}
+  {{- /*
+  Unlike the verdicts, the full rule set alerts on console consumers, and it may be loaded by other means.
+  The filter is set first, so that null removes it. Helm itself drops a group section of the defaults that is null.
+  */}}
+  {{- $hasGroupSection := hasKey ($.Values.defaults.config | default dict) "group" -}}
+  {{- if and $hasGroupSection (not $.Values.prometheusRule.compact) -}}
+    {{- $_ := set $settings "group.exclude" (get $presets "group.exclude") -}}
+  {{- end -}}
   {{- include "kafkaRetention.apply" (dict "settings" $settings "config" $.Values.defaults.config "presets" $presets "where" "defaults.config") -}}
   {{- include "kafkaRetention.apply" (dict "settings" $settings "config" .config "presets" (dict) "where" (print "cluster " .name)) -}}
   {{- if not (or (get $settings "kafka.brokers") (get $settings "command-config") $c.env $c.envFrom) }}{{ fail (printf "cluster %s has no config.kafka.brokers" .name) }}{{ end -}}
@@ -25,10 +33,6 @@
   {{- $_ := set $settings "web.listen-address" (printf ":%d" (int $c.port)) -}}
   {{- if and $c.state.enabled (not (hasKey $settings "state.file")) -}}
     {{- $_ = set $settings "state.file" "/var/lib/kafka-retention-exporter/state" -}}
-  {{- end -}}
-  {{- /* Unlike the verdicts, the full rule set alerts on console consumers, and it may be loaded by other means. */}}
-  {{- if and (not $.Values.prometheusRule.compact) (not (hasKey $settings "group.exclude")) -}}
-    {{- $_ = set $settings "group.exclude" "^console-consumer-" -}}
   {{- end -}}
   {{- if $c.overrides -}}
     {{- if get $settings "alerts.overrides" }}{{ fail (printf "cluster %s has both overrides and config.alerts.overrides" .name) }}{{ end -}}

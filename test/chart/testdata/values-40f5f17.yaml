@@ -1,0 +1,134 @@
+# All supported values. values.schema.json rejects unknown keys.
+
+enabled: true # false installs nothing; for the condition of a parent chart
+
+image:
+  repository: registry.example.com/kafka-retention-exporter # placeholder: build it from the Dockerfile
+  tag: "" # the chart's appVersion if empty
+  digest: "" # sha256:...; takes precedence over the tag
+  pullPolicy: IfNotPresent
+imagePullSecrets: [] # - name: registry
+
+nameOverride: "" # value of the app.kubernetes.io/name label
+fullnameOverride: "" # prefix of object names; the release name if empty
+# true gives names that no other release or parent chart has. false cuts the prefix to 22 characters.
+uniqueNames: false
+labels: {} # for every object
+
+serviceAccount:
+  create: true # shared by all clusters; no token is mounted
+  name: "" # name of the account to create or use
+  annotations: {} # like eks.amazonaws.com/role-arn, for AWS_MSK_IAM
+
+# These four can also be set under defaults and for one cluster.
+env: [] # - {name: GOMEMLIMIT, value: 200MiB}
+envFrom: [] # - secretRef: {name: kafka-login}
+podSecurityContext: # on OpenShift, set the three IDs to null
+  runAsNonRoot: true
+  runAsUser: 65532
+  runAsGroup: 65532
+  fsGroup: 65532 # grants access to the secrets and the state volume
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault
+securityContext: # of the container
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities:
+    drop: [ALL]
+
+# Defaults for every entry in clusters, which can override any of them.
+# Maps are merged and lists are replaced.
+defaults:
+  # Exporter configuration; see docs/configuration.md. Keys may be nested or dotted.
+  # Use port instead of web.listen-address.
+  config:
+    poll:
+      interval: 30s
+    clock:
+      tolerance: 1s
+    topic: # regular expressions, matched anywhere in the name
+      include: ""
+      exclude: ""
+      internal: false
+    group:
+      include: ""
+      # exclude: "" # without it, console consumers are excluded if the chart installs the full rule set
+    metrics:
+      granularity: partition # or topic
+      detail: full # or standard, or summary (recommended: no series per partition)
+      max-pairs: 0
+    log:
+      level: info
+      format: logfmt
+  # Entries of the exporter's overrides file; see docs/verdict.md. A changed entry applies without a restart.
+  # These and config.alerts (warn, page, used) reach Prometheus' alerts with prometheusRule.compact.
+  #   - {group: billing-.*, page: 8h, owner: payments}
+  #   - {group: tmp-.*, required: false}
+  overrides: []
+  # Runs `protect`, which raises retention before a loss. Read docs/protect.md first. A changed policy restarts the pod.
+  protect:
+    enabled: false
+    # The policy file. It is a dry run unless it has dry_run: false.
+    #   rules: [{topic: orders, group: billing, max_retention_ms: 14d, max_duration: 3d}]
+    policy: {}
+  # Secrets to mount as files. Refer to them in config with kafka.tls.ca-file,
+  # kafka.sasl.password-file, web.config.file and so on.
+  #   - name: kafka-user         # the Secret
+  #     mountPath: /etc/kafka-user
+  #     items: [{key: password, path: password}]   # all keys if omitted
+  secrets: []
+  volumes: [] # extra volumes, such as krb5.conf from a ConfigMap
+  volumeMounts: []
+  # The state file keeps loss counts and history across restarts.
+  state:
+    enabled: true
+    sizeLimit: 256Mi # for the emptyDir, which survives container restarts but not pod deletion
+    claim: # use a PersistentVolumeClaim instead; needs replicas: 1
+      enabled: false
+      existing: "" # name of an existing claim; one is created if empty
+      size: 256Mi
+      storageClass: "" # the cluster's default if empty
+      accessModes: [ReadWriteOnce]
+  # Replicas shard the work if config.cluster.group is set, and duplicate it otherwise.
+  replicas: 1
+  port: 10059
+  scheme: HTTP # HTTPS if web.config.file enables TLS
+  resources: # the limit suits about 10,000 partitions; see docs/performance.md
+    requests:
+      cpu: 50m
+      memory: 64Mi
+    limits:
+      memory: 512Mi
+  podLabels: {}
+  podAnnotations: {}
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}
+  topologySpreadConstraints: []
+  priorityClassName: ""
+  terminationGracePeriodSeconds: 30
+  serviceAnnotations: {}
+
+# Each cluster gets a Deployment, a Service and, if enabled, a ServiceMonitor.
+clusters:
+  - name: main # used in object names and as the kafka_cluster label
+    config:
+      kafka:
+        brokers: [kafka-bootstrap.kafka.svc:9092]
+
+serviceMonitor:
+  enabled: false # needs the Prometheus operator
+  labels: {} # labels that your Prometheus selects, such as release: prometheus
+  interval: 30s
+  scrapeTimeout: 10s
+  endpoint: {} # extra endpoint fields, such as tlsConfig, basicAuth and metricRelabelings
+  relabelings: [] # after the one that sets kafka_cluster
+
+prometheusRule:
+  enabled: false # needs the Prometheus operator
+  labels: {}
+  compact: false # recommended: the rules that relay the exporter's verdicts
+  exporterUrl: "" # for the links in alerts; may contain {{ $labels.kafka_cluster }}. http://localhost:10059 if empty
+  # Replaces the default alerts. Paste the groups that `kafka-retention-exporter rules` prints.
+  groups: []
