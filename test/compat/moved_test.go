@@ -25,13 +25,21 @@ type internalTypes struct {
 
 var reachable = []internalTypes{
 	{
-		"internal/connection/kafkaconn", map[release]string{"7998167": "collector", "df1c88b": "collector", "f55f81c": "internal/kafkaconn"},
+		"internal/connection/kafkaconn",
+		map[release]string{"7998167": "collector", "df1c88b": "collector", "f55f81c": "internal/kafkaconn", "40f5f17": "internal/connection/kafkaconn"},
 		"ConfigError|TLSFiles|HostCheck|HostInSAN|HostInSANOrCommonName|HostUnchecked",
 	},
-	{"internal/engine/verdict/alertconfig", map[release]string{"f55f81c": "internal/alertconfig"}, "Settings|Thresholds|Match"},
-	{"internal/query", map[release]string{"f55f81c": "internal/query"}, "Filter|Patterns"},
-	{"internal/engine/rollback", map[release]string{"f55f81c": "internal/rollback"}, "Poll|Raise"},
-	{"internal/engine/verdict", map[release]string{"f55f81c": "internal/verdict"}, "Verdict|Extension"},
+	{"internal/connection/kafkaconn", map[release]string{"40f5f17": "internal/connection/kafkaconn"}, "Connector"},
+	{"collector/internal/probe", map[release]string{"40f5f17": "collector/internal/probe"}, "Prober"},
+	{
+		"internal/engine/verdict/alertconfig",
+		map[release]string{"f55f81c": "internal/alertconfig", "40f5f17": "internal/engine/verdict/alertconfig"},
+		"Settings|Thresholds|Match",
+	},
+	{"internal/query", map[release]string{"f55f81c": "internal/query", "40f5f17": "internal/query"}, "Filter|Patterns"},
+	{"internal/engine", map[release]string{"40f5f17": "internal/engine"}, "Coverage"},
+	{"internal/engine/rollback", map[release]string{"f55f81c": "internal/rollback", "40f5f17": "internal/engine/rollback"}, "Poll|Raise"},
+	{"internal/engine/verdict", map[release]string{"f55f81c": "internal/verdict", "40f5f17": "internal/engine/verdict"}, "Verdict|Extension"},
 }
 
 var (

@@ -16,7 +16,9 @@ func TestProgram(t *testing.T) {
 		output(t, ".", binary, "rules", "--overrides="+r.file("overrides.yml"))
 	})
 	t.Run("policy", func(t *testing.T) {
-		output(t, ".", binary, "protect", "--config.check", "--kafka.brokers=one:9092", "--policy="+release("f55f81c").file("protect.yml"))
+		for _, r := range []release{"f55f81c", "40f5f17"} {
+			output(t, ".", binary, "protect", "--config.check", "--kafka.brokers=one:9092", "--policy="+r.file("protect.yml"))
+		}
 	})
 	t.Run("password variable", func(t *testing.T) {
 		t.Setenv("KAFKA_SASL_PASSWORD", "secret")

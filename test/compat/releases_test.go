@@ -17,7 +17,8 @@ const (
 // release is a released commit, and the name of its directory in testdata.
 type release string
 
-var releases = []release{"7998167", "df1c88b", "f55f81c"}
+// releases are in order, with the latest last.
+var releases = []release{"7998167", "df1c88b", "f55f81c", "40f5f17"}
 
 var recording = flag.String("record", "", "record the API and the names of this tree as those of the given release")
 

@@ -54,7 +54,10 @@ func TestAllOutputsAgreeOnEveryKindOfPair(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) { simulate(t, shape, scraped) })
 			})
 			t.Run("alerts", func(t *testing.T) { scraped.compareAlerts(t, "../../alerts/rules.yml") })
-			t.Run("released compact alerts", func(t *testing.T) { scraped.compareAlerts(t, unpack(t, "testdata/compact-f55f81c.yml.gz")) })
+			for _, release := range []string{"f55f81c", "40f5f17"} {
+				rules := unpack(t, "testdata/compact-"+release+".yml.gz")
+				t.Run("compact alerts of "+release, func(t *testing.T) { scraped.compareAlerts(t, rules) })
+			}
 			t.Run("released alerts", scraped.compareReleasedAlerts)
 		})
 	}

@@ -3,6 +3,7 @@ package protect
 import (
 	"os"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -10,11 +11,11 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// versionOneLog returns the keys and values that protect wrote to a real broker during a raise and a release. The
-// file is never regenerated: later releases must read it.
-func versionOneLog(t *testing.T) (records [][2]string) {
+// releasedLog returns the keys and values that a release wrote to its state topic. The files are never regenerated:
+// later releases must read them.
+func releasedLog(t *testing.T, release string) (records [][2]string) {
 	t.Helper()
-	text, err := os.ReadFile("../../../test/compat/testdata/f55f81c/state-topic.tsv")
+	text, err := os.ReadFile("../../../test/compat/testdata/" + release + "/state-topic.tsv")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -25,17 +26,28 @@ func versionOneLog(t *testing.T) (records [][2]string) {
 	return records
 }
 
+// versionOneLog returns what the first release with protect wrote to a real broker during a raise and a release.
+func versionOneLog(t *testing.T) [][2]string { return releasedLog(t, "f55f81c") }
+
+// savedOffsetsLog returns what protect wrote to a fake broker while a stopped group's topic was raised three times,
+// and its offsets expired and were committed again.
+func savedOffsetsLog(t *testing.T) [][2]string { return releasedLog(t, "40f5f17") }
+
+// savedOffsetsExpired is the position in savedOffsetsLog of the record which says that the offsets have expired.
+const savedOffsetsExpired = 42
+
 // versionOneIntent is the position of the first raise's intent in versionOneLog.
 const versionOneIntent = 2
 
 func TestVersionOneIsEncodedAsItWasRead(t *testing.T) {
-	for _, r := range versionOneLog(t) {
+	for _, r := range slices.Concat(versionOneLog(t), savedOffsetsLog(t)) {
 		key, value := r[0], r[1]
 		state := Decode(map[string][]byte{key: []byte(value)})
-		again := encode(state.Records["orders"])
-		if key == heartbeatKey {
-			again = encode(state.Heartbeat)
-		}
+		again := map[string][]byte{
+			heartbeatKey:     encode(state.Heartbeat),
+			"topic/orders":   encode(state.Records["orders"]),
+			"offsets/orders": encode(state.Offsets["orders"]),
+		}[key]
 		if string(again) != value || len(state.Invalid) > 0 {
 			t.Errorf("%s\nbecame\n%s\n%v", value, again, state.Invalid)
 		}
@@ -68,6 +80,37 @@ func TestVersionOneKeepsItsMeaning(t *testing.T) {
 	values["topic/orders"] = append([]byte(`{"added_later":[1],`), values["topic/orders"][1:]...)
 	if got := Decode(values); !reflect.DeepEqual(got, want) {
 		t.Errorf("with an unknown field: %+v", got)
+	}
+}
+
+func TestSavedOffsetsKeepTheirMeaning(t *testing.T) {
+	values := map[string][]byte{}
+	for _, r := range savedOffsetsLog(t)[:savedOffsetsExpired+1] {
+		values[r[0]] = []byte(r[1])
+	}
+	id := model.TopicID{0xe8, 0x8a, 0x45, 0xab, 0x8f, 0x4f, 0xed, 0x54, 0xf0, 0x40, 0xfc, 0xe8, 0x06, 0x87, 0x09, 0xcd}
+	original := topicconfig.Setting{Value: 3_600_000, Source: model.SourceTopic}
+	raised := topicconfig.Setting{Value: 5_399_999, Source: model.SourceTopic}
+	want := State{
+		Heartbeat: Heartbeat{Version: 1, Cluster: "kfake", Instance: "vm-myprq3oy", At: 946689090000, Lasts: 90000},
+		Invalid:   map[string]error{},
+		Records: map[string]Record{"orders": {
+			Version: 1, Cluster: "kfake", TopicID: id, Start: 946688100000, End: 946947300000, At: 946688100000, Reason: AtRisk,
+			Limits: []Limit{{Key: topicconfig.RetentionMs, Original: original, Previous: original, Next: raised, Written: []int64{5_399_999}}},
+			Groups: []Group{{Name: "billing"}},
+		}},
+		Offsets: map[string]SavedOffsets{"orders": {
+			Version: 1, Cluster: "kfake", TopicID: id,
+			Groups: map[string]SavedGroup{"billing": {
+				Offsets: map[int32]Commit{0: {Offset: 30, Metadata: "kgo-8e817fdd6220151855cda4ac3e98ef63"}},
+				At:      946685430000, Expires: 946689000000, Joined: true, Fetched: true, Missing: true, Expired: true,
+			}},
+		}},
+	}
+	j := journal{here: &model.Snapshot{ClusterID: "kfake", Topics: map[string]model.Topic{"orders": {ID: id}}}}
+	j.adopt(Decode(values))
+	if !reflect.DeepEqual(j.state, want) {
+		t.Errorf("got  %+v\nwant %+v", j.state, want)
 	}
 }
 
