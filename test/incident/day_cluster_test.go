@@ -68,7 +68,7 @@ func (l *steadyTopic) commitBehind(group string, age time.Duration) {
 
 // join adds a member with the client's default timings, and returns once it has the partition. It pauses after each
 // record, and reads none if pause is negative. leave returns when it has left the group.
-func (l *steadyTopic) join(group string, reset kgo.Offset, pause time.Duration) (leave func()) {
+func (l topic) join(group string, reset kgo.Offset, pause time.Duration) (leave func()) {
 	assigned := make(chan struct{})
 	signal := sync.OnceFunc(func() { close(assigned) })
 	client, err := kgo.NewClient(kgo.SeedBrokers(l.in.kafka.Addresses()...), kgo.ConsumerGroup(group), kgo.ConsumeTopics(l.name),

@@ -33,10 +33,18 @@ type firstDay struct {
 	losses *steadyTopic // that of losing
 }
 
+// Each scene has its own broker and monitor, so that neither changes the other's notifications.
 func TestFirstDay(t *testing.T) {
 	tier.Full(t)
 	kafkatest.Require(t)
 	p := programs{exporter: endtoend.Build(t), tools: kafkatest.Tools(t)}
+	harness.Scenarios{
+		"ordinary": func(t *testing.T) { ordinaryDay(t, p) },
+		"surge":    func(t *testing.T) { surgeAfterABurst(t, p) },
+	}.Run(t)
+}
+
+func ordinaryDay(t *testing.T, p programs) {
 	d := &firstDay{t: t, incident: newIncident(t, kafkatest.Start(t, kafkaDefaults()), p, "")}
 	d.fillCluster(time.Now())
 	d.monitor = startMonitor(t, p.exporter, d.kafka.Addresses(), timing{1, 30 * time.Second}, "--state.file="+filepath.Join(t.TempDir(), "state"))
