@@ -24,6 +24,8 @@ type relay struct {
 	// Series selects the alerts of the rule. Those that Unless selects replace them; it may be empty.
 	Series, Unless string
 	Severity       string // empty if it is that of the series
+	// WaitsUnlessUrgent is set if the expression holds the wait of a page, which it skips when little time is left.
+	WaitsUnlessUrgent bool
 }
 
 func newRelay(name, wait, summary string) relay {
@@ -33,6 +35,7 @@ func newRelay(name, wait, summary string) relay {
 // Pages returns the rule for the critical alerts only.
 func (r relay) Pages() relay {
 	r.Series, r.Severity = mergedAlerts(r.Name, `, severity="critical"`), "critical"
+	r.WaitsUnlessUrgent = true
 	return r
 }
 
@@ -57,22 +60,25 @@ func (o Options) compactGroups() (string, error) {
 		}
 	}
 	rules, err := template.New("compact").Delims("[[", "]]").Funcs(template.FuncMap{
-		"scaled":        duration(scale.Scaled, promql.Duration),
-		"window":        duration(scale.Window, promql.Duration),
-		"windowSeconds": duration(scale.Window, promql.Seconds),
-		"over":          duration(scale.Window, promql.Range),
-		"keep":          duration(scale.Scaled, o.keepFiringFor),
-		"gap":           promql.ScrapeGap.String,
-		"hold":          threshold.Hold.String,
-		"pageWait":      threshold.PageWait.String,
-		"warningWait":   threshold.WarningWait.String,
-		"missingWait":   threshold.MissingWait.String,
-		"portable":      func() bool { return o.Portable },
-		"message":       o.messageLabel,
-		"relay":         newRelay,
-		"replicaLines":  replicaLines,
-		"runbook":       o.runbookValue,
-		"statusPage":    func() string { return strings.TrimSuffix(cmp.Or(o.ExternalURL, localExporter), "/") },
+		"scaled":          duration(scale.Scaled, promql.Duration),
+		"scaledSeconds":   duration(scale.Scaled, promql.Seconds),
+		"window":          duration(scale.Window, promql.Duration),
+		"windowSeconds":   duration(scale.Window, promql.Seconds),
+		"over":            duration(scale.Window, promql.Range),
+		"keep":            duration(scale.Scaled, o.keepFiringFor),
+		"gap":             promql.ScrapeGap.String,
+		"hold":            threshold.Hold.String,
+		"pageWait":        threshold.PageWait.String,
+		"pageWaitOffsets": func() []string { return pageWaitOffsets(scale) },
+		"urgentWithin":    threshold.UrgentWithin.String,
+		"warningWait":     threshold.WarningWait.String,
+		"missingWait":     threshold.MissingWait.String,
+		"portable":        func() bool { return o.Portable },
+		"message":         o.messageLabel,
+		"relay":           newRelay,
+		"replicaLines":    replicaLines,
+		"runbook":         o.runbookValue,
+		"statusPage":      func() string { return strings.TrimSuffix(cmp.Or(o.ExternalURL, localExporter), "/") },
 	}).Parse(compactSource)
 	if err != nil {
 		return "", err
@@ -80,6 +86,16 @@ func (o Options) compactGroups() (string, error) {
 	var out strings.Builder
 	err = rules.Execute(&out, nil)
 	return out.String(), err
+}
+
+// pageWaitOffsets returns how long ago a verdict must have been critical to have lasted the wait of a page.
+func pageWaitOffsets(scale promql.Scale) (offsets []string) {
+	const step = 30 * time.Second // This is the default poll interval, so no poll falls between two offsets.
+	for ago := step; ago <= threshold.PageWait; ago += step {
+		offset := max(time.Millisecond, scale.Scaled(ago)) // Prometheus 2 refuses an offset of 0.
+		offsets = append(offsets, promql.Duration(offset))
+	}
+	return offsets
 }
 
 // keepFiringFor returns that line of a rule, or nothing in portable rules.

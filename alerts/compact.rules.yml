@@ -137,12 +137,26 @@ groups:
             {{ $labels.message }}
             http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
 
+      # A page fires if under 10m are left, if its verdict has lasted 2m, or if it fires already.
+      # The wait is in the expression because "for" cannot depend on the time left.
       - alert: KafkaRetentionLossPredicted
         expr: |
           clamp_min(bottomk without (message) (1,
             kafka_retention:alert:min{alert="LossPredicted", severity="critical"}
           ) - time(), 0)
-        for: 2m
+          and ignoring (message, alertname, alertstate, alertgroup) (
+            kafka_retention:alert:min{alert="LossPredicted", severity="critical"} < time() + 600
+            or (
+              kafka_retention:alert:min{alert="LossPredicted", severity="critical"} offset 30s
+              and ignoring (message)
+              kafka_retention:alert:min{alert="LossPredicted", severity="critical"} offset 1m
+              and ignoring (message)
+              kafka_retention:alert:min{alert="LossPredicted", severity="critical"} offset 1m30s
+              and ignoring (message)
+              kafka_retention:alert:min{alert="LossPredicted", severity="critical"} offset 2m
+            )
+            or ALERTS{alertname="KafkaRetentionLossPredicted", alertstate="firing", severity="critical"}
+          )
         keep_firing_for: 5m
         labels:
           severity: critical

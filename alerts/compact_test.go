@@ -43,12 +43,27 @@ func TestCompactRulesAreReadable(t *testing.T) {
 		}
 		for _, r := range alertRules(t, o) {
 			a := r.Annotations
-			if o.Portable && r.KeepFiringFor != "" || !o.Portable && strings.Count(r.Expr, "\n") > 4 || regexp.MustCompile(`\bquery\b`).MatchString(a["description"]) ||
+			tooLong := !o.Portable && !r.waitsUnlessUrgent() && strings.Count(r.Expr, "\n") > 4
+			if o.Portable && r.KeepFiringFor != "" || tooLong || regexp.MustCompile(`\bquery\b`).MatchString(a["description"]) ||
 				a["summary"] == "" || a["description"] == "" || !strings.HasSuffix(a["runbook_url"], "/"+r.Alert+".md") {
 				t.Errorf("%s: %+v", form, r)
 			}
 		}
 	}
+}
+
+// waitsUnlessUrgent reports whether a compact rule is the page that has its wait in its expression.
+func (r rule) waitsUnlessUrgent() bool {
+	return r.Alert == "KafkaRetentionLossPredicted" && r.Labels["severity"] == "critical"
+}
+
+// wait returns how long a compact rule waits if nothing is urgent.
+func (r rule) wait() string {
+	offsets := regexp.MustCompile(`offset (\w+)`).FindAllStringSubmatch(r.Expr, -1)
+	if len(offsets) == 0 {
+		return r.For
+	}
+	return offsets[len(offsets)-1][1]
 }
 
 // alertRules leaves out the recording rules.
@@ -105,10 +120,21 @@ func TestCompactRulesWaitAsLongAsTheOthers(t *testing.T) {
 		o.Scale = scale
 		others := rendered(t, o)
 		for _, r := range alertRules(t, compact(o)) {
-			same := slices.ContainsFunc(others, func(other rule) bool { return other.Alert == r.Alert && other.For == r.For })
+			same := slices.ContainsFunc(others, func(other rule) bool { return other.Alert == r.Alert && other.For == r.wait() })
 			if !same && r.Alert != "KafkaRetentionExporterTooOld" {
-				t.Errorf("%s waits %q at scale %v", r.Alert, r.For, scale)
+				t.Errorf("%s waits %q at scale %v", r.Alert, r.wait(), scale)
 			}
+		}
+	}
+}
+
+func TestScaleAppliesToTheTimeLeftThatSkipsTheWait(t *testing.T) {
+	for form, o := range compactForms() {
+		o.Scale = 1.0 / 60
+		rules := alertRules(t, o)
+		page := rules[slices.IndexFunc(rules, rule.waitsUnlessUrgent)]
+		if !strings.Contains(page.Expr, "< time() + 10\n") {
+			t.Errorf("%s: the page is not urgent with under 10 s left:\n%s", form, page.Expr)
 		}
 	}
 }

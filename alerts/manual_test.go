@@ -2,12 +2,14 @@ package alerts_test
 
 import (
 	"cmp"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"kafka-retention-exporter/alerts"
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/test/docs"
 	"kafka-retention-exporter/test/endtoend"
 )
@@ -43,9 +45,13 @@ func alertTable(rules []rule) string {
 		if strings.Contains(r.Expr, `severity!="critical"`) {
 			severity = "warning, info"
 		}
-		rows = append(rows, []string{name, severity, cmp.Or(r.For, "0s"), r.Annotations["summary"]})
+		wait := cmp.Or(r.wait(), "0s")
+		if r.waitsUnlessUrgent() {
+			wait += fmt.Sprintf(", or 0s with under %.0fm left", threshold.UrgentWithin.Minutes())
+		}
+		rows = append(rows, []string{name, severity, wait, r.Annotations["summary"]})
 	}
-	return docs.Table([]string{"alert and runbook", "severity", "for", "meaning"}, rows)
+	return docs.Table([]string{"alert and runbook", "severity", "wait", "meaning"}, rows)
 }
 
 // TestManualCommands runs the manual's commands.

@@ -27,7 +27,7 @@ type Options struct {
 	Portable bool
 
 	// Compact selects the rules that only relay the exporter's verdicts. The exporter then holds the
-	// thresholds and overrides, and Scale applies only to waits.
+	// thresholds and overrides, and Scale applies only to waits and to the time left that skips one.
 	Compact bool
 	// ExternalURL is where people reach the exporter, for the links of the compact rules. Empty means localhost.
 	ExternalURL string

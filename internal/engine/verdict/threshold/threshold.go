@@ -28,7 +28,10 @@ const (
 
 // The waits and the hold of the compact rules. The exporter adds none of its own.
 const (
-	PageWait    = 2 * time.Minute
+	PageWait = 2 * time.Minute
+	// UrgentWithin is the time left below which a page skips PageWait, because the wait would use up too much of it.
+	UrgentWithin = 10 * time.Minute
+
 	WarningWait = 10 * time.Minute
 	MissingWait = 15 * time.Minute // forecasts are missing for a while after each start and leader change
 	// Hold is how long an alert outlasts its verdict. It covers a restart of the exporter, and the wait of a page that
