@@ -14,14 +14,13 @@ import (
 	kafkatest "kafka-retention-exporter/test/kafka"
 	"kafka-retention-exporter/test/monitoring"
 	"kafka-retention-exporter/test/process"
-	"kafka-retention-exporter/test/stack"
 )
 
 // ruler is the address of a server with Prometheus' rules API.
 type ruler string
 
-// startFunc starts a ruler with the given scrape_configs and rule file.
-type startFunc func(t *testing.T, scrapes, rules string) ruler
+// startFunc starts a ruler with the given scrape_configs, rule file and address of an Alertmanager.
+type startFunc func(t *testing.T, scrapes, rules, alertmanager string) ruler
 
 type ruleState struct {
 	Name, LastError string
@@ -33,19 +32,22 @@ type alert struct {
 	Labels, Annotations map[string]string
 }
 
-func (r ruler) rules(t *testing.T) (rules []ruleState, err error) {
-	req, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+string(r)+"/api/v1/rules", nil)
+// get decodes the data of an API response.
+func (r ruler) get(t *testing.T, path string, data any) error {
+	req, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+string(r)+"/api/v1/"+path, nil)
 	must(t, err)
 	res, err := (&http.Client{Timeout: time.Minute}).Do(req)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer func() { _ = res.Body.Close() }()
-	var response struct {
-		Data struct{ Groups []struct{ Rules []ruleState } }
-	}
-	err = json.NewDecoder(res.Body).Decode(&response)
-	for _, g := range response.Data.Groups {
+	return json.NewDecoder(res.Body).Decode(&struct{ Data any }{data})
+}
+
+func (r ruler) rules(t *testing.T) (rules []ruleState, err error) {
+	var data struct{ Groups []struct{ Rules []ruleState } }
+	err = r.get(t, "rules", &data)
+	for _, g := range data.Groups {
 		rules = append(rules, g.Rules...)
 	}
 	return rules, err
@@ -65,23 +67,37 @@ func buildPrometheus3(t *testing.T) string {
 }
 
 func prometheus(binary string) startFunc {
-	return func(t *testing.T, scrapes, rules string) ruler {
-		config := fmt.Sprintf("global: {evaluation_interval: 2s}\nrule_files: [%q]\n%s", tempFile(t, rules), scrapes)
+	return func(t *testing.T, scrapes, rules, alertmanager string) ruler {
 		address := loopback(t)
-		server, err := monitoring.StartPrometheusAs(t.Context(), binary, t.TempDir(), address, config)
-		must(t, err)
-		t.Cleanup(func() {
-			server.Stop()
-			if t.Failed() {
-				t.Logf("log of %s:\n%.3000s", binary, server.Console())
-			}
-		})
+		runPrometheus(t, binary, t.TempDir(), address, prometheusConfig(t, scrapes, rules, alertmanager))
 		return ruler(address)
 	}
 }
 
+func prometheusConfig(t *testing.T, scrapes, rules, alertmanager string) string {
+	const config = `global: {evaluation_interval: 2s}
+rule_files: [%q]
+alerting: {alertmanagers: [{static_configs: [{targets: [%q]}]}]}
+%s`
+	return fmt.Sprintf(config, tempFile(t, rules), alertmanager, scrapes)
+}
+
+// runPrometheus runs a server with its data in dir, until it is stopped or the test ends.
+func runPrometheus(t *testing.T, binary, dir, address, config string, flags ...string) *monitoring.Server {
+	t.Helper()
+	server, err := monitoring.StartPrometheusAs(t.Context(), binary, dir, address, config, flags...)
+	must(t, err)
+	t.Cleanup(func() {
+		server.Stop()
+		if t.Failed() {
+			t.Logf("log of %s:\n%.3000s", binary, server.Console())
+		}
+	})
+	return server
+}
+
 // vmalert also starts its VictoriaMetrics. Their delays are shortened to suit the scaled rules.
-func vmalert(t *testing.T, scrapes, rules string) ruler {
+func vmalert(t *testing.T, scrapes, rules, alertmanager string) ruler {
 	rules = regexp.MustCompile(`(?m)^ *keep_firing_for: .*\n`).ReplaceAllString(rules, "") // needs 1.92; Debian 12 has 1.79
 	// VictoriaMetrics takes up to 10 s to show a new series, first the scraped and then the recorded one. That delay
 	// cannot be scaled, so the hold of the portable rules must still cover it.
@@ -89,9 +105,10 @@ func vmalert(t *testing.T, scrapes, rules string) ruler {
 	storage, address := loopback(t), loopback(t)
 	serve(t, "victoria-metrics", "-httpListenAddr="+storage, "-promscrape.config="+tempFile(t, scrapes), "-storageDataPath="+t.TempDir(),
 		"-search.latencyOffset=2s", "-loggerLevel=WARN")
-	serve(t, "vmalert", "-httpListenAddr="+address, "-rule="+tempFile(t, rules), "-notifier.url=http://"+stack.DiscardAlerts(t),
+	serve(t, "vmalert", "-httpListenAddr="+address, "-rule="+tempFile(t, rules), "-notifier.url=http://"+alertmanager,
 		"-datasource.url=http://"+storage, "-remoteWrite.url=http://"+storage, "-external.url=http://"+address, "-external.label=ruler=a",
-		"-evaluationInterval=2s", "-remoteWrite.flushInterval=500ms", "-datasource.queryStep=10s", "-loggerLevel=WARN")
+		"-evaluationInterval=2s", "-remoteWrite.flushInterval=500ms", "-datasource.queryStep=10s", "-loggerLevel=WARN",
+		"-rule.resendDelay=1m") // Without this delay, Alertmanager ends an alert that it has not heard of for four evaluations.
 	return ruler(address)
 }
 

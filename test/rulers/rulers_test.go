@@ -14,6 +14,7 @@ import (
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/endtoend"
 	"kafka-retention-exporter/test/fakebroker"
+	"kafka-retention-exporter/test/stack"
 	"kafka-retention-exporter/test/tier"
 )
 
@@ -43,7 +44,7 @@ func TestEveryRulerRaisesTheSameAlerts(t *testing.T) {
 	var subjects []subject
 	for name, start := range programs {
 		for _, f := range []form{{}, {portable: true}, {compact: true}, {compact: true, portable: true}} {
-			subjects = append(subjects, subject{start(t, scrapes, render(t, f)), fmt.Sprintf("%s, %+v", name, f), f})
+			subjects = append(subjects, subject{start(t, scrapes, render(t, f), stack.DiscardAlerts(t)), fmt.Sprintf("%s, %+v", name, f), f})
 		}
 	}
 

@@ -1,0 +1,148 @@
+package rulers
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"kafka-retention-exporter/alerts"
+	"kafka-retention-exporter/test/monitoring"
+)
+
+// verdict is one series of kafka_retention_verdict_alert.
+type verdict struct {
+	alert, group, severity, message string
+	left                            time.Duration // The deadline moves with the clock, so this stays the time left.
+}
+
+// stubExporter serves the verdicts that a test sets.
+type stubExporter struct {
+	address string
+
+	mu       sync.Mutex
+	verdicts []verdict
+}
+
+func startStubExporter(t *testing.T) *stubExporter {
+	e := &stubExporter{}
+	server := httptest.NewServer(e)
+	t.Cleanup(server.Close)
+	e.address = server.Listener.Addr().String()
+	return e
+}
+
+func (e *stubExporter) set(verdicts ...verdict) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.verdicts = slices.Clone(verdicts)
+}
+
+func (e *stubExporter) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	page := fmt.Appendf(nil, `kafka_retention_up 1
+kafka_retention_last_poll_timestamp_seconds %d
+kafka_retention_verdict_threshold_seconds{severity="critical"} 14400
+`, time.Now().Unix())
+	for _, v := range e.verdicts {
+		page = fmt.Appendf(page, "kafka_retention_verdict_alert{alert=%q,consumergroup=%q,topic=\"orders\",severity=%q,message=%q} %d\n",
+			v.alert, v.group, v.severity, v.message, time.Now().Add(v.left).Unix())
+	}
+	w.Header().Set("Content-Type", "text/plain; version=0.0.4")
+	_, _ = w.Write(page)
+}
+
+// scrapes returns the scrape_configs for the exporter.
+func (e *stubExporter) scrapes() string {
+	return fmt.Sprintf("scrape_configs: [{job_name: kafka-retention, scrape_interval: 1s, static_configs: [{targets: [%q]}]}]\n", e.address)
+}
+
+// pager records what an Alertmanager with the example configuration sends to its receiver of pages.
+type pager struct {
+	alertmanager string
+
+	mu    sync.Mutex
+	pages []page
+}
+
+// page is one alert in one notification.
+type page struct {
+	monitoring.Alert
+	at time.Time
+}
+
+// startPager starts an Alertmanager that reports each change within a second, so that it hides no short interruption.
+func startPager(t *testing.T) *pager {
+	p := &pager{alertmanager: loopback(t)}
+	handler, err := monitoring.Receiver(p.receive)
+	must(t, err)
+	receiver := httptest.NewServer(handler)
+	t.Cleanup(receiver.Close)
+	config, err := monitoring.AlertmanagerConfig(receiver.Listener.Addr().String(), 1.0/30)
+	must(t, err)
+	server, err := monitoring.StartAlertmanager(t.Context(), t.TempDir(), p.alertmanager, config)
+	must(t, err)
+	t.Cleanup(server.Stop)
+	return p
+}
+
+func (p *pager) receive(m monitoring.Message) {
+	if m.Path != "/page" {
+		return
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, a := range m.Alerts {
+		p.pages = append(p.pages, page{a, time.Now()})
+	}
+}
+
+// about returns the pages about a consumer group, oldest first.
+func (p *pager) about(group string) []page {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return slices.DeleteFunc(slices.Clone(p.pages), func(one page) bool { return one.Labels["consumergroup"] != group })
+}
+
+// await returns when the pager first heard that an alert about a group has a status.
+func (p *pager) await(t *testing.T, group, status string) (at time.Time) {
+	t.Helper()
+	eventually(t, func() error {
+		for _, one := range p.about(group) {
+			if one.Status == status {
+				at = one.at
+				return nil
+			}
+		}
+		return fmt.Errorf("the pager has not heard %q about %s", status, group)
+	})
+	return at
+}
+
+// eventually waits until check returns nil, and otherwise ends the test with its last error.
+func eventually(t *testing.T, check func() error) {
+	t.Helper()
+	for end := time.Now().Add(3 * time.Minute); ; time.Sleep(250 * time.Millisecond) {
+		err := check()
+		if err == nil {
+			return
+		}
+		if time.Now().After(end) {
+			t.Fatal(err)
+		}
+	}
+}
+
+// renderAt returns one form of the rules at a scale.
+func renderAt(t *testing.T, f form, scale float64) string {
+	t.Helper()
+	o := alerts.Default()
+	o.Scale, o.Compact, o.Portable = scale, f.compact, f.portable
+	text, err := alerts.Render(o)
+	must(t, err)
+	return string(text)
+}
