@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -12,14 +13,16 @@ import (
 
 // The waits of KafkaRetentionLossPredicted in the compact rules, for a retention of one day.
 const (
-	pageWait   = model.Millis(threshold.PageWait / time.Millisecond) // for
-	warnWait   = model.Millis(threshold.WarningWait / time.Millisecond)
-	keepFiring = model.Millis(threshold.Hold / time.Millisecond) // keep_firing_for
+	pageWait     = model.Millis(threshold.PageWait / time.Millisecond)
+	warnWait     = model.Millis(threshold.WarningWait / time.Millisecond)
+	keepFiring   = model.Millis(threshold.Hold / time.Millisecond) // keep_firing_for
+	urgentWithin = model.Millis(threshold.UrgentWithin / time.Millisecond)
 )
 
 // pager stands in for Prometheus. It adds the waits of a rule to the verdicts, and judges nothing itself.
 type pager struct {
 	wait, keepFiring model.Millis
+	urgentWithin     model.Millis
 
 	firing bool
 	since  model.Maybe[model.Instant] // when the alert became pending
@@ -27,7 +30,11 @@ type pager struct {
 }
 
 func newPager(retention, wait model.Millis) *pager {
-	return &pager{wait: scaled.Duration(wait, retention), keepFiring: scaled.Duration(keepFiring, retention)}
+	return &pager{
+		wait:         scaled.Duration(wait, retention),
+		keepFiring:   scaled.Duration(keepFiring, retention),
+		urgentWithin: scaled.Duration(urgentWithin, retention),
+	}
 }
 
 // at takes whether the verdict has the rule's severity, and reports whether the alert fires.
@@ -38,7 +45,7 @@ func (p *pager) at(now model.Instant, raised bool) bool {
 	case p.firing:
 		p.ended = model.Known(p.ended.Or(now))
 		if now.Sub(p.ended.Or(now)) >= p.keepFiring {
-			*p = pager{wait: p.wait, keepFiring: p.keepFiring}
+			*p = pager{wait: p.wait, keepFiring: p.keepFiring, urgentWithin: p.urgentWithin}
 		}
 	case raised:
 		p.since = model.Known(p.since.Or(now))
@@ -49,13 +56,30 @@ func (p *pager) at(now model.Instant, raised bool) bool {
 	return p.firing
 }
 
+// pageAt is like at for the critical rule, which skips its wait if the deadline is near.
+func (p *pager) pageAt(now model.Instant, j judgement) bool {
+	critical := j.severity == alertconfig.Critical
+	urgent := j.deadline.Or(model.Forever) < now.Add(p.urgentWithin)
+	if critical && urgent {
+		p.firing = true
+	}
+	return p.at(now, critical)
+}
+
+// judgement is the part of a verdict that the rules read.
+type judgement struct {
+	severity verdict.Severity
+	deadline instant
+}
+
 // judgeAlone returns a function that makes the verdicts on the successive forecasts of one pair. It serves the oracle,
 // whose forecasts the engine never sees.
-func judgeAlone(retention model.Millis) func(model.Instant, predictor.Forecast) verdict.Severity {
+func judgeAlone(retention model.Millis) func(model.Instant, predictor.Forecast) judgement {
 	var judge verdict.Judge
 	settings := scaled.Settings(retention)
-	return func(now model.Instant, f predictor.Forecast) verdict.Severity {
+	return func(now model.Instant, f predictor.Forecast) judgement {
 		report := &predictor.Report{At: now, Pairs: []predictor.Forecast{f}}
-		return judge.Evaluate(verdict.Input{Report: report, Settings: settings})[0].Severity
+		v := judge.Evaluate(verdict.Input{Report: report, Settings: settings})[0]
+		return judgement{v.Severity, v.Deadline}
 	}
 }

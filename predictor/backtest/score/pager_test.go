@@ -1,6 +1,8 @@
 package score
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -40,6 +42,33 @@ func TestPager(t *testing.T) {
 	}
 }
 
+func TestAnUrgentPageDoesNotWait(t *testing.T) {
+	left := func(minutes model.Millis) instant { return model.Known(model.Instant(minutes * minute)) }
+	for name, c := range map[string]struct {
+		retention model.Millis
+		severity  string
+		deadline  instant
+		want      bool
+	}{
+		"9 minutes left":                {day, "critical", left(9), true},
+		"10 minutes left":               {day, "critical", left(10), false},
+		"29 minutes left of three days": {3 * day, "critical", left(29), true},
+		"9 minutes left of half a day":  {day / 2, "critical", left(9), false},
+		"no deadline":                   {day, "critical", instant{}, false},
+		"a warning":                     {day, "warning", left(9), false},
+	} {
+		estimate := exporter(&track.Track{Retention: c.retention})
+		first := estimate(&track.Poll{Severity: model.Known(c.severity), Deadline: c.deadline})
+		if first.page != c.want {
+			t.Errorf("%s: the first poll pages: %t", name, first.page)
+		}
+		second := estimate(&track.Poll{At: 1, Severity: model.Known(c.severity), Deadline: left(60)})
+		if second.page != c.want {
+			t.Errorf("%s: once the deadline has receded, it pages: %t", name, second.page)
+		}
+	}
+}
+
 // The forecast alone would decide otherwise in both cases.
 func TestPagesFollowTheRecordedVerdict(t *testing.T) {
 	for severity, loss := range map[string]model.Instant{"critical": model.Forever, "warning": model.Instant(10 * minute)} {
@@ -64,8 +93,7 @@ func TestPagerHasTheWaitsOfTheCompactRule(t *testing.T) {
 	var file struct {
 		Groups []struct {
 			Rules []struct {
-				Alert         string
-				For           time.Duration
+				Alert, Expr   string
 				KeepFiringFor time.Duration `yaml:"keep_firing_for"`
 			}
 		}
@@ -73,9 +101,12 @@ func TestPagerHasTheWaitsOfTheCompactRule(t *testing.T) {
 	if err := yaml.Unmarshal(text, &file); err != nil {
 		t.Fatal(err)
 	}
-	for _, r := range file.Groups[0].Rules {
-		if r.Alert == "KafkaRetentionLossPredicted" && r.For == pageWait.Duration() && r.KeepFiringFor == keepFiring.Duration() {
-			return
+	for _, g := range file.Groups {
+		for _, r := range g.Rules {
+			waits := strings.Contains(r.Expr, fmt.Sprintf("offset %.0fm\n", pageWait.Duration().Minutes()))
+			if r.Alert == "KafkaRetentionLossPredicted" && waits && r.KeepFiringFor == keepFiring.Duration() {
+				return
+			}
 		}
 	}
 	t.Errorf("no KafkaRetentionLossPredicted has the pager's waits: %+v", file)

@@ -2,7 +2,6 @@ package score
 
 import (
 	"kafka-retention-exporter/internal/engine/verdict"
-	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/predictor/backtest/baseline"
@@ -73,10 +72,11 @@ func exporter(t *track.Track) estimator {
 	predict, judge := newForecaster(t), judgeAlone(t.Retention)
 	return func(p *track.Poll) prediction {
 		severity, recorded := p.Severity.Get()
+		j := judgement{verdict.Severity(severity), p.Deadline}
 		if !recorded {
-			severity = string(judge(p.At, p.Said))
+			j = judge(p.At, p.Said)
 		}
-		out := predict(p.At, &p.Said, verdict.Severity(severity))
+		out := predict(p.At, &p.Said, j)
 		out.hasInterval = true
 		return out
 	}
@@ -93,12 +93,12 @@ func oracle(t *track.Track) estimator {
 }
 
 // newForecaster returns a function that turns each forecast and its verdict into a prediction.
-func newForecaster(t *track.Track) func(model.Instant, *predictor.Forecast, verdict.Severity) prediction {
+func newForecaster(t *track.Track) func(model.Instant, *predictor.Forecast, judgement) prediction {
 	page, warn := newPager(t.Retention, pageWait), newPager(t.Retention, warnWait)
-	return func(now model.Instant, f *predictor.Forecast, severity verdict.Severity) prediction {
+	return func(now model.Instant, f *predictor.Forecast, j judgement) prediction {
 		return prediction{
 			loss: f.Loss, earliest: f.Earliest, latest: f.Latest, stopped: f.Stopped, floor: f.Floor,
-			page: page.at(now, severity == alertconfig.Critical), warn: warn.at(now, severity != ""),
+			page: page.pageAt(now, j), warn: warn.at(now, j.severity != ""),
 		}
 	}
 }

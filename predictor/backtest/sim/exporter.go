@@ -149,6 +149,7 @@ func (e *exporter) poll(w *world) (p track.Poll, ok bool) {
 	e.readSchedule = report.Attention
 	p = track.Poll{At: started, Fresh: e.coldStart(), Seen: e.baselineInputs(w)}
 	p.Severity = model.Known(string(verdict.SeverityOf(result.Verdicts, groupName, topicName)))
+	p.Deadline = deadlineOf(result.Verdicts)
 	for _, f := range report.Pairs {
 		if f.Key == (model.PairKey{Group: groupName, PartitionKey: key}) {
 			p.Said = f
@@ -156,6 +157,16 @@ func (e *exporter) poll(w *world) (p track.Poll, ok bool) {
 		}
 	}
 	return p, true
+}
+
+// deadlineOf returns the deadline of the verdict on the simulated group and topic.
+func deadlineOf(verdicts []verdict.Verdict) model.Maybe[model.Instant] {
+	for i := range verdicts {
+		if v := &verdicts[i]; v.Group == groupName && v.Topic == topicName {
+			return v.Deadline
+		}
+	}
+	return model.Maybe[model.Instant]{}
 }
 
 // clock returns the exporter's skewed time.

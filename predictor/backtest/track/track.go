@@ -50,6 +50,8 @@ type Poll struct {
 	// Severity is that of the exporter's verdict: "critical", "warning" or "". If it is unknown, the scorer makes a
 	// verdict from Said alone.
 	Severity model.Maybe[string]
+	// Deadline is that of the verdict that gave Severity.
+	Deadline model.Maybe[model.Instant]
 	// Gone is when the log start passed the offset committed at this poll. It is unknown if the
 	// episode ended first.
 	Gone model.Maybe[model.Instant]
