@@ -65,7 +65,8 @@ func scoresOf(result score.Result) scores {
 	all := scores{}
 	all.add("ALL held out", &result.Held.All)
 	all.add("ALL tuned on", &result.Tuned.All)
-	for _, f := range slices.Concat(result.Held.Families, result.Tuned.Families) {
+	all.add("ALL surges", &result.Surges.All)
+	for _, f := range slices.Concat(result.Held.Families, result.Tuned.Families, result.Surges.Families) {
 		all.add(f.Name, &f.All)
 	}
 	return all

@@ -7,7 +7,7 @@ func (p *document) introduction(run Run) {
 	p.paragraph("Written by `%s` (seed %d).", run.Command, run.Seed)
 	p.paragraph("%d simulated episodes of %d scenario families; %d episodes are from held-out families. "+
 		"predictor/BACKTEST.md defines the method and the measures.",
-		p.Episodes, len(p.Held.Families)+len(p.Tuned.Families), p.Held.Episodes)
+		p.Episodes, len(p.Held.Families)+len(p.Tuned.Families)+len(p.Surges.Families), p.Held.Episodes)
 	p.paragraph("Times are scaled to a retention R of one day and a check interval of 300 s. Brackets hold 95 %% confidence limits. " +
 		"An error of \"never\" means that no loss was forecast, or one wrong by at least ten times the time left. " +
 		"The exporter is cold in its first two polls, and warm once a record written after its start has been deleted. " +
@@ -19,6 +19,9 @@ func (p *document) introduction(run Run) {
 	p.table([]string{"estimator", "description"}, rows)
 	p.summary("Held-out families", &p.Held)
 	p.summary("Development families", &p.Tuned)
+	if p.Surges.Episodes > 0 {
+		p.summary("Surges", &p.Surges)
+	}
 }
 
 func (p *document) summary(name string, h *score.Half) {

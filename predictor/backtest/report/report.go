@@ -46,6 +46,9 @@ func Text(r score.Result, run Run) string {
 	p.events()
 	p.goals("Development families against the targets", &p.Tuned, &p.Held)
 	p.details("Development families", &p.Tuned)
+	if p.Surges.Episodes > 0 {
+		p.details("Surges", &p.Surges)
+	}
 	return p.String()
 }
 
@@ -55,7 +58,7 @@ func Brief(r score.Result) string {
 	for _, half := range []struct {
 		name string
 		of   *score.Half
-	}{{"Held-out families", &p.Held}, {"Development families", &p.Tuned}} {
+	}{{"Held-out families", &p.Held}, {"Development families", &p.Tuned}, {"Surges", &p.Surges}} {
 		if half.of.Episodes > 0 {
 			p.title(half.name)
 			p.families(half.of)

@@ -17,7 +17,7 @@ func (p *document) behind() {
 	for _, h := range []struct {
 		name string
 		set  *score.Half
-	}{{"held out", &p.Held}, {"development", &p.Tuned}} {
+	}{{"held out", &p.Held}, {"development", &p.Tuned}, {"surges", &p.Surges}} {
 		for i := range h.set.Families {
 			f := &h.set.Families[i]
 			some := f.All.Behind(p.Players)

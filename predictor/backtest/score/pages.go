@@ -34,6 +34,9 @@ type pageTally struct {
 // A page counts for recall if it fires at least R/minLeadDivisor before the loss.
 const minLeadDivisor = 48
 
+// A surge may be too short for that lead. Its page needs at most the surge's duration over surgeLeadDivisor.
+const surgeLeadDivisor = 3
+
 // outcome summarizes what happens to the group in an episode.
 type outcome struct {
 	polls   int           // number of polls before the first loss
@@ -148,6 +151,28 @@ func (tr *trackScorer) pageRight(i int) (right, scored bool) {
 	return at <= until, true
 }
 
+// usefulPages returns the period in which a page counts for recall.
+func (tr *trackScorer) usefulPages(f outcome) (first, last model.Instant) {
+	first = f.loss.Add(-2 * tr.horizon())
+	lead := tr.t.Retention / minLeadDivisor
+	if tr.t.LastingSurge {
+		first = max(first, f.onset)
+		lead = min(lead, f.loss.Sub(f.onset)/surgeLeadDivisor)
+	}
+	return first, f.loss.Add(-lead)
+}
+
+// pageDue reports whether the episode has a loss that should have been paged by the time last.
+func (tr *trackScorer) pageDue(f outcome, last model.Instant) bool {
+	if !f.lost || f.polls == 0 {
+		return false
+	}
+	h := tr.horizon()
+	foreseeable := tr.t.LastingSurge || f.loss.Sub(max(f.onset, f.seen)) > h
+	polledLongEnough := tr.t.Polls[f.polls-1].At >= last.Add(-tr.t.Poll)
+	return foreseeable && polledLongEnough && !tr.t.Disturbed(f.loss.Add(-2*h), f.loss)
+}
+
 // recall records whether and when the loss was paged, and how often the page flapped.
 func (tr *trackScorer) recall(tally *pageTally, f outcome, player int) {
 	begin := f.onset
@@ -161,11 +186,8 @@ func (tr *trackScorer) recall(tally *pageTally, f outcome, player int) {
 		}
 	}
 	h := tr.horizon()
-	last := f.loss.Add(-tr.t.Retention / minLeadDivisor) // latest useful page
-	// A page is due if the fault and the first commit precede the loss by a horizon, polling went on
-	// long enough, and no event intervened.
-	due := f.lost && f.polls > 0 && f.loss.Sub(max(f.onset, f.seen)) > h && tr.t.Polls[f.polls-1].At >= last-model.Instant(tr.t.Poll) &&
-		!tr.t.Disturbed(f.loss.Add(-2*h), f.loss)
+	first, last := tr.usefulPages(f)
+	due := tr.pageDue(f, last)
 	tally.loss = due
 	tally.fault = due || f.faulty && !f.lost && !tr.t.Disturbed(f.onset, model.Forever)
 	edges, on := 0, false
@@ -178,7 +200,7 @@ func (tr *trackScorer) recall(tally *pageTally, f outcome, player int) {
 			}
 		}
 		on = page
-		if due && page && p.At >= f.loss.Add(-2*h) && p.At <= last {
+		if due && page && p.At >= first && p.At <= last {
 			tally.recalled = true
 		}
 	}

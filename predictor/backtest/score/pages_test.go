@@ -257,3 +257,25 @@ func TestPagesAreNotScoredWithoutForecasts(t *testing.T) {
 		}
 	}
 }
+
+func TestALatePageOfASurgeIsMissed(t *testing.T) {
+	const loss = 10
+	for name, c := range map[string]struct {
+		begins float64
+		pages  func(float64) bool
+		recall float64
+	}{
+		"a long surge, paged 45 minutes ahead": {4, from(9.25), 1},
+		"a long surge, paged 15 minutes ahead": {4, from(9.75), 0},
+		"a short surge, paged in its middle":   {9.5, from(9.75), 1},
+		"a short surge, paged 5 minutes ahead": {9.5, from(9.9), 0},
+		"a page that ended before the surge":   {9.5, between(8, 9), 0},
+	} {
+		surge := onset(c.begins, pagedTrack(12, loss, c.pages))
+		surge.LastingSurge = true
+		pages := result(surge).Surges.All.Pages[rule("lag ratio > 80 %")]
+		if pages.Losses != 1 || pages.Recall.Value != c.recall {
+			t.Errorf("%s: %d losses are due, with a recall of %v", name, pages.Losses, pages.Recall.Value)
+		}
+	}
+}

@@ -8,15 +8,17 @@ import (
 	"kafka-retention-exporter/predictor/backtest/track"
 )
 
-// Result holds the scores of all tracks, split into held-out and development (Tuned) families.
+// Result holds the scores of all tracks, split into held-out families, development (Tuned) families and surges.
 type Result struct {
 	Episodes    int
 	Players     []Player
 	Held, Tuned Half
-	Events      []Event // over all families, by cause
+	// Surges holds the development families with a lasting surge. Their pages are due by another rule, so Tuned omits them.
+	Surges Half
+	Events []Event // over all families, by cause
 }
 
-// Half holds the scores of the held-out or of the development families.
+// Half holds the scores of the held-out families, the development families or the surges.
 type Half struct {
 	Episodes int
 	All      Sheet // all families and rules
@@ -45,10 +47,10 @@ func (s *Scorer) Result() Result {
 	r := Result{Players: s.tracks.players}
 	var jobs []job
 	for _, half := range []struct {
-		tuned bool
-		into  *Half
-	}{{false, &r.Held}, {true, &r.Tuned}} {
-		jobs = append(jobs, half.into.plan(s.ordered(half.tuned))...)
+		pool pool
+		into *Half
+	}{{heldOut, &r.Held}, {development, &r.Tuned}, {surges, &r.Surges}} {
+		jobs = append(jobs, half.into.plan(s.ordered(half.pool))...)
 		r.Episodes += half.into.Episodes
 	}
 	s.work(jobs)

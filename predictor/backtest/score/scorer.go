@@ -18,8 +18,27 @@ type Scorer struct {
 	strata map[stratumKey]*stratum
 }
 
+// pool is a set of families whose scores are combined.
+type pool uint8
+
+const (
+	heldOut pool = iota
+	development
+	surges
+)
+
+func poolOf(t *track.Track) pool {
+	switch {
+	case t.LastingSurge:
+		return surges
+	case t.Tuned:
+		return development
+	}
+	return heldOut
+}
+
 type stratumKey struct {
-	tuned  bool
+	pool   pool
 	axis   track.Axis
 	family string
 	rule   track.Rule
@@ -63,7 +82,7 @@ func (s *Scorer) Add(t *track.Track) {
 	if len(t.Polls) == 0 {
 		return
 	}
-	key := stratumKey{t.Tuned, t.Axis, t.Family, t.Rule}
+	key := stratumKey{poolOf(t), t.Axis, t.Family, t.Rule}
 	b := s.strata[key]
 	if b == nil {
 		b = &stratum{stratumKey: key, rng: rand.New(rand.NewPCG(uint64(s.seed), uint64(t.Rule))), floors: make([]floorTally, len(s.tracks.players))}
@@ -93,11 +112,11 @@ func (b *stratum) add(e *episode, t *track.Track) {
 	}
 }
 
-// ordered returns the development or the held-out strata, sorted by axis, family and rule.
-func (s *Scorer) ordered(tuned bool) []*stratum {
+// ordered returns the strata of a pool, sorted by axis, family and rule.
+func (s *Scorer) ordered(p pool) []*stratum {
 	var all []*stratum
 	for _, b := range s.strata {
-		if b.tuned == tuned {
+		if b.pool == p {
 			all = append(all, b)
 		}
 	}

@@ -23,8 +23,8 @@ type Event struct {
 func (s *Scorer) events() []Event {
 	var kept []*episode
 	var excused [causes]int64
-	for _, tuned := range []bool{false, true} {
-		for _, b := range s.ordered(tuned) {
+	for _, p := range [...]pool{heldOut, development, surges} {
+		for _, b := range s.ordered(p) {
 			for i, n := range b.floors[0].excused {
 				excused[i] += n
 			}

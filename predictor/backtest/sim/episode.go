@@ -18,7 +18,7 @@ func Play(p *Plan) *track.Track {
 	t := &track.Track{
 		Family: p.Family, Axis: p.Axis, Tuned: p.Tuned, Episode: p.Episode, Seed: p.Seed,
 		Rule: p.Rule, Retention: p.Retention, Check: p.Check, Poll: p.Exporter.Poll, Skew: p.Exporter.Skew, Settings: p.Settings,
-		Compacts: p.Settings.Policy.Compacts(), Onset: p.Onset, OnTime: p.OnTime, Events: p.Events,
+		Compacts: p.Settings.Policy.Compacts(), Onset: p.Onset, LastingSurge: p.LastingSurge, OnTime: p.OnTime, Events: p.Events,
 		Polls: polls, LostTrue: lost, LostSaid: e.lostBefore + e.counter, Spent: model.MillisOf(e.spent()),
 	}
 	var peak observedPeak

@@ -6,8 +6,8 @@ import (
 	"kafka-retention-exporter/predictor/backtest/track"
 )
 
-// Family is a class of scenarios. It fixes one axis of a plan: the retention rule, the producer,
-// the group or the infrastructure.
+// Family is a class of scenarios. It fixes at least one axis of a plan: the retention rule, the
+// producer, the group or the infrastructure.
 type Family struct {
 	Name string
 	Axis track.Axis
@@ -17,10 +17,24 @@ type Family struct {
 	// weight is the relative probability that episodes of other axes draw this family; 0 is never.
 	weight int
 	set    func(*draw)
+	// with fixes further axes.
+	with []Family
 }
 
 // Families returns all families.
-func Families() []Family { return slices.Concat(rules(), producers(), consumers(), infrastructure()) }
+func Families() []Family {
+	return slices.Concat(rules(), producers(), consumers(), infrastructure(), surges())
+}
+
+// fixed returns what the family puts on an axis, unless it leaves that axis to chance.
+func (f Family) fixed(axis track.Axis) (Family, bool) {
+	for _, other := range f.with {
+		if other.Axis == axis {
+			return other, true
+		}
+	}
+	return f, f.Axis == axis
+}
 
 // pick draws a family of an axis by weight. Two thirds of the episodes have no infrastructure
 // fault.

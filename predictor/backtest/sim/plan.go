@@ -43,6 +43,7 @@ type Plan struct {
 	Watch        model.Millis
 	Onset        model.Maybe[model.Instant]
 	OnTime       bool
+	LastingSurge bool
 	Events       []track.Event
 }
 
@@ -89,14 +90,14 @@ type Options struct {
 	Traces []Trace
 }
 
-// Draw plans an episode. The family fixes its own axis, and the other axes are drawn at random.
+// Draw plans an episode. The family fixes its own axes, and the other axes are drawn at random.
 func Draw(f Family, o Options, episode int) *Plan {
 	p := &Plan{Family: f.Name, Axis: f.Axis, Tuned: f.Tuned, Episode: episode, Seed: o.Seed}
 	d := &draw{Plan: p, Rand: rand.New(rand.NewSource(p.seed(0))), traces: o.Traces}
 	d.scale(o.Short)
 	for i, axis := range [...]track.Axis{track.RuleAxis, track.ProducerAxis, track.GroupAxis, track.InfraAxis} {
-		entry := f
-		if f.Axis != axis {
+		entry, fixed := f.fixed(axis)
+		if !fixed {
 			entry = d.pick(axis)
 		}
 		p.Draws[i] = entry.Name

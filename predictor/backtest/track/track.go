@@ -27,6 +27,8 @@ type Track struct {
 
 	// Onset is when the group's fault began; unknown for one that stays healthy.
 	Onset model.Maybe[model.Instant]
+	// LastingSurge is set if the fault is a surge of traffic that lasts from Onset until the loss.
+	LastingSurge bool
 	// OnTime is set for nightly batches whose runs are all on time.
 	OnTime bool
 	// Events are the unpredictable events, in time order.
