@@ -55,6 +55,7 @@ func (g *Growth) recordPeak() {
 }
 
 // TimeInSurge is like TimeFor, but expects a current surge to continue in proportion to its age.
+// The predictor has its own rule for that; this method stays for other programs.
 func (g *Growth) TimeInSurge(amount int64, earlier Maybe[float64]) (d Millis, ok bool) {
 	rate, ok := g.Surge()
 	if !ok {

@@ -40,6 +40,9 @@ type Forecast struct {
 	Latest   model.Maybe[model.Instant] // upper edge
 	Stopped  model.Maybe[model.Instant] // best estimate if the group stopped now
 	Floor    model.Maybe[model.Instant] // lower bound, with the clock tolerance subtracted
+	// LossIfSurgeLasts is the loss time if producers keep their present rate. It is unknown unless retention.bytes
+	// applies, that rate is faster than the history predicts, and it overtakes the group.
+	LossIfSurgeLasts model.Maybe[model.Instant]
 	// Closest is the least time to spare for a lagging group with no loss forecast: the minimum time
 	// from leaving a segment to its deadline. For a group that keeps up it is the time from now to
 	// Stopped, and for a batch job from its next run.
@@ -96,7 +99,9 @@ type Inputs struct {
 	RetentionBytes model.Maybe[model.Bytes]  // likewise
 	// Lifetime is how long a record is kept: retention.ms, or the time to append retention.bytes if
 	// that is shorter.
-	Lifetime      model.Maybe[model.Millis]
+	Lifetime model.Maybe[model.Millis]
+	// UsualLifetime is Lifetime without the surges of the last day. It is unknown unless that is longer.
+	UsualLifetime model.Maybe[model.Millis]
 	CheckInterval model.Maybe[model.Millis]
 	// DeleteRetention is delete.retention.ms; unknown unless the topic is compacted.
 	DeleteRetention model.Maybe[model.Millis]
@@ -137,7 +142,9 @@ type Outlook struct {
 	Active   model.Maybe[model.Bytes]  // in the active segment
 	ByteRate model.Maybe[float64]      // bytes appended per second
 	Lifetime model.Maybe[model.Millis] // as in Inputs
-	Basis    Basis                     // of the forecasts on this partition
+	// Surge is unknown unless one is going on.
+	Surge model.Maybe[Surge]
+	Basis Basis // of the forecasts on this partition
 }
 
 // GroupOutlook is the forecast for a group as a whole.

@@ -15,6 +15,7 @@ import (
 // forecaster assembles the Forecasts and the Outlook of one partition at one instant. It changes no pair.
 type forecaster struct {
 	estimator     *losstime.Estimator
+	lastingSurge  *losstime.Estimator // in use only while the present rate is faster than the history predicts
 	groups        *expiry.Groups
 	turns         turns
 	key           model.PartitionKey
@@ -32,8 +33,11 @@ type forecaster struct {
 func (fc *forecaster) reset(part *partition, now model.Instant) *forecaster {
 	p := &part.state
 	fc.estimator.Reset(p, &part.errors, now)
+	if p.Traffic().Faster() {
+		fc.lastingSurge.Reset(p, &part.errors, now)
+	}
 	*fc = forecaster{
-		estimator: fc.estimator, groups: fc.groups, turns: fc.turns, key: part.key, part: p, log: p.Log(), now: now,
+		estimator: fc.estimator, lastingSurge: fc.lastingSurge, groups: fc.groups, turns: fc.turns, key: part.key, part: p, log: p.Log(), now: now,
 		inputs: inputsOf(p, now), basis: basisOf(p), failoverStart: part.failoverStart,
 	}
 	return fc
@@ -146,7 +150,8 @@ func (fc *forecaster) predict(f *Forecast, g *model.Group, q *pairstate.Pair) Re
 	if reason != 0 || f.Loss.IsKnown() {
 		return reason
 	}
-	e, ok := fc.estimate(f, g, q, from, d)
+	f.LossIfSurgeLasts = fc.lossIfSurgeLasts(f, g, q, from)
+	e, ok := fc.estimate(fc.estimator, f, g, q, from, d)
 	if !ok {
 		return NotEnoughHistory
 	}
@@ -219,8 +224,8 @@ func (fc *forecaster) ifStopped(f *Forecast, from model.Offset) (d deadline.Dead
 }
 
 // estimate chooses the model that fits f.State, and fills in the consumption rate.
-func (fc *forecaster) estimate(f *Forecast, g *model.Group, q *pairstate.Pair, from model.Offset, d deadline.Deadline) (losstime.Estimate, bool) {
-	e, c, poll, state := fc.estimator, q.Consumer(), fc.log.Poll(), f.State.Or(0)
+func (fc *forecaster) estimate(e *losstime.Estimator, f *Forecast, g *model.Group, q *pairstate.Pair, from model.Offset, d deadline.Deadline) (losstime.Estimate, bool) {
+	c, poll, state := q.Consumer(), fc.log.Poll(), f.State.Or(0)
 	if trend, waits := fc.turns.trend(q, from, fc.now, d.At); waits && state != Rebalancing && !g.Lapsed(fc.now) {
 		f.State, f.Inputs.Pace = model.Known(Progressing), perSecond(trend.PerMs, true)
 		return e.Moving(d, from, trend, q.Held().Losing), true
@@ -231,9 +236,9 @@ func (fc *forecaster) estimate(f *Forecast, g *model.Group, q *pairstate.Pair, f
 		return e.Stopped(d), true
 	case state == 0, state == Rewound:
 		return losstime.Estimate{}, false
-	case !known && state == Batch && fc.now.Sub(c.State().ActiveAt) > c.RunGap(poll):
+	case !known && state == Batch && fc.runIsOver(g, c):
 		runs, _ := c.BatchSchedule(fc.now, poll)
-		return e.BetweenRuns(d, runs), true
+		return e.BetweenRuns(d, runs, q.Held().Losing), true
 	case !known:
 		trend, known = c.Fit(fc.now, poll)
 	}
@@ -247,6 +252,11 @@ func (fc *forecaster) estimate(f *Forecast, g *model.Group, q *pairstate.Pair, f
 		return e.Safe(d, model.Maybe[model.Instant]{}), true
 	}
 	return e.Stopped(d), c.State().Stalled
+}
+
+// runIsOver reports whether a batch job is between two runs.
+func (fc *forecaster) runIsOver(g *model.Group, c *consumer.Tracker) bool {
+	return pairstate.ConsumersLeft(g) || fc.now.Sub(c.State().ActiveAt) > c.RunGap(fc.log.Poll())
 }
 
 // stoppedAt forecasts a consumer without history at an offset, or at the log start if that is higher.

@@ -13,14 +13,15 @@ func perSecond(perMs float64, ok bool) model.Maybe[float64] { return model.Maybe
 func inputsOf(p *logstate.Partition, now model.Instant) Inputs {
 	l := p.Log()
 	size, sized := l.Bytes().Size()
-	return Inputs{
+	in := Inputs{
 		LogStart: model.MaybeOf(l.StartRead().Get()), End: model.MaybeOf(l.EndRead().Get()), Size: model.MaybeOf(size.Bytes, sized),
 		RetentionMs: model.MaybeOf(l.Settings().TimeLimit()), RetentionBytes: model.MaybeOf(l.Settings().SizeLimit()),
 		Lifetime: history.Lifetime(l, now), CheckInterval: model.MaybeOf(p.Checks().Interval, !l.Settings().Nominal), Leader: p.Leader().ID,
 		DeleteRetention: l.Settings().DeleteRetentionMs,
-		ProduceRate:     perSecond(history.Rate(l.Ends(), history.RateWindow(l))),
-		ByteRate:        perSecond(history.Rate(l.Volume(), history.RateWindow(l))),
 	}
+	in.ProduceRate, in.ByteRate = produceRates(p)
+	in.UsualLifetime = usualLifetime(p, in.Lifetime)
+	return in
 }
 
 // failoverStart returns the highest log start among the in-sync replicas. Each replica applies retention to its own

@@ -5,6 +5,7 @@ import (
 	"kafka-retention-exporter/predictor/internal/expiry"
 	"kafka-retention-exporter/predictor/internal/history"
 	"kafka-retention-exporter/predictor/internal/retention"
+	"kafka-retention-exporter/predictor/internal/traffic"
 )
 
 func (fc *forecaster) outlook() Outlook {
@@ -13,6 +14,7 @@ func (fc *forecaster) outlook() Outlook {
 		Lifetime: fc.inputs.Lifetime, Basis: fc.basis, FailoverLogStart: fc.failoverStart,
 		Rose: model.MaybeOf(l.Ends().Rose()), ByteRate: perSecond(history.LongRunByteRate(l)),
 	}
+	out.Surge = surgeOf(fc.part)
 	if lo, hi := l.Times().Newest(l.End() - 1); lo.IsKnown() && hi.IsKnown() {
 		out.Newest = model.Known(hi.Or(0) - 1)
 	} else if lo.Or(0) >= fc.now {
@@ -59,7 +61,7 @@ func (p *Predictor) Comes(key model.PartitionKey, amount model.Bytes, now model.
 	if part := p.partitions.Get(key); part != nil {
 		l := part.state.Log()
 		if _, _, ok = l.Volume().Last(); ok {
-			at = part.state.Traffic().When(l, float64(amount), history.PriorByteRate(l, now))
+			at = part.state.Traffic().When(l, float64(amount), history.PriorByteRate(l, now), traffic.AsLongAgain)
 		}
 	}
 	return at, ok

@@ -138,11 +138,11 @@ func (f *Forecast) code(c *rows.Coder) {
 	rows.Maybe(c, &in.Leader)
 	rows.Maybe(c, &f.Position, &f.Lag, &f.FailoverExposed, &f.ExpiredUnread, &f.ExpiredOffset, &f.Unconsumed.Offsets,
 		&in.LogStart, &in.End, &in.SegmentBase, &in.SegmentEnd)
-	rows.Maybe(c, &f.Closest, &f.StaleAge, &in.RetentionMs, &in.Lifetime, &in.CheckInterval, &in.DeleteRetention, &in.RunPeriod)
+	rows.Maybe(c, &f.Closest, &f.StaleAge, &in.RetentionMs, &in.Lifetime, &in.UsualLifetime, &in.CheckInterval, &in.DeleteRetention, &in.RunPeriod)
 	rows.Maybe(c, &in.Size, &in.BytesUnread, &in.RetentionBytes)
 	c.Floats(&f.Used, &in.Pace, &in.ProduceRate, &in.ByteRate, &in.RecentRead, &in.RecentWritten)
 	c.Instants(&f.NextStamp, &f.Loss, &f.Earliest, &f.Latest, &f.Stopped, &f.Floor, &f.Unconsumed.Deadline,
-		&f.ExpiredDeadline, &f.OffsetExpires, &f.TombstonesExpire, &f.LastLost, &f.PositionAt, &f.InputsAt, &f.ProgressAt)
+		&f.ExpiredDeadline, &f.OffsetExpires, &f.TombstonesExpire, &f.LastLost, &f.PositionAt, &f.InputsAt, &f.ProgressAt, &f.LossIfSurgeLasts)
 }
 
 func (o *Outlook) code(c *rows.Coder) {
@@ -159,4 +159,13 @@ func (o *Outlook) code(c *rows.Coder) {
 		rows.Int(c, &blocker.Stamp)
 	}
 	o.Blocker = model.MaybeOf(blocker, blocked)
+	surge, surges := o.Surge.Get()
+	c.Flags(&surges)
+	if surges {
+		rate := model.Known(surge.ByteRate)
+		rows.Int(c, &surge.Since)
+		c.Floats(&rate)
+		surge.ByteRate = rate.Or(0)
+	}
+	o.Surge = model.MaybeOf(surge, surges)
 }

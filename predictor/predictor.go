@@ -81,7 +81,10 @@ func New(cfg Config) *Predictor {
 	return &Predictor{
 		cfg: cfg, groups: groups, turns: waiting, saved: newSavedState(0),
 		timings: checktime.Brokers{}, settings: logstate.SettingsCache{}, errors: calibration.Pool{},
-		auditor: audit.New(s, cfg.ClockTolerance), score: s, forecaster: forecaster{estimator: losstime.New(cfg.ClockTolerance), groups: groups, turns: waiting},
+		auditor: audit.New(s, cfg.ClockTolerance), score: s,
+		forecaster: forecaster{
+			estimator: losstime.New(cfg.ClockTolerance), lastingSurge: losstime.NewForLastingSurge(cfg.ClockTolerance), groups: groups, turns: waiting,
+		},
 	}
 }
 

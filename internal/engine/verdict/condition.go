@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"cmp"
 	"math"
 
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
@@ -40,6 +41,11 @@ func (c condition) within(period model.Maybe[model.Millis], pages bool) conditio
 	return c
 }
 
+// usualRetention returns the retention by which a pair's thresholds go. A surge does not shorten it.
+func usualRetention(f *predictor.Forecast) model.Maybe[model.Millis] {
+	return cmp.Or(f.Inputs.UsualLifetime, f.Inputs.Lifetime)
+}
+
 // severity applies the thresholds. With lenient, they include the margin that keeps an alert from flapping.
 func (c *condition) severity(t alertconfig.Thresholds, now model.Instant, lenient bool) Severity {
 	stretch, shrink := 1.0, 1.0
@@ -61,7 +67,7 @@ func (c *condition) severity(t alertconfig.Thresholds, now model.Instant, lenien
 
 // severityOf returns what a deadline on a partition would raise or keep.
 func (s *subject) severityOf(deadline model.Maybe[model.Instant], f *predictor.Forecast) Severity {
-	c := condition{deadline: deadline}.within(f.Inputs.Lifetime, true)
+	c := condition{deadline: deadline}.within(usualRetention(f), true)
 	return c.severity(s.match.Thresholds, s.now, true)
 }
 
@@ -146,7 +152,7 @@ func (s *subject) addRetention(f *predictor.Forecast, a predictor.Assessment) {
 		s.unknown = s.unknown || a.SizeUnknown
 		return
 	}
-	s.add(c.within(f.Inputs.Lifetime, status.Expected() && (!a.IfStopped || s.commitIsOverdue(f)) && !MayBeMarker(f.Lag)))
+	s.add(c.within(usualRetention(f), status.Expected() && (!a.IfStopped || s.commitIsOverdue(f)) && !MayBeMarker(f.Lag)))
 }
 
 // lossTime returns when the pair next loses records to retention.
@@ -177,7 +183,7 @@ func (s *subject) addExpiry(f *predictor.Forecast) {
 				c.least = alertconfig.Critical
 			}
 		}
-		s.add(c.within(f.Inputs.Lifetime, pages))
+		s.add(c.within(usualRetention(f), pages))
 		return
 	}
 	unread := f.Lag.Or(0)

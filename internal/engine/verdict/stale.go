@@ -29,6 +29,7 @@ func ClearStale(f *predictor.Forecast, reported, since model.Instant) {
 	}
 	f.Unsubscribed, f.Unconsumed = false, predictor.Unconsumed{}
 	f.Loss, f.Earliest, f.Latest, f.Stopped, f.Floor = noTime, noTime, noTime, noTime, noTime
+	f.LossIfSurgeLasts = noTime
 	f.State, f.Rule = model.Maybe[predictor.State]{}, model.Maybe[predictor.Rule]{}
 	f.StaleAge, f.Closest = model.Maybe[model.Millis]{}, model.Maybe[model.Millis]{}
 	if reason := f.Reason.Or(0); reason != predictor.NoCommit && reason != predictor.ExpiredPosition {

@@ -31,12 +31,21 @@ type subject struct {
 
 func (s *subject) add(c condition) { s.conditions = append(s.conditions, c) }
 
-// decide fills in v.
-func (s *subject) decide(v *Verdict) {
+// findConditions sets s.conditions to the risks of all partitions.
+func (s *subject) findConditions() {
+	s.conditions = s.conditions[:0]
 	for _, f := range s.pairs {
 		s.addConditions(f)
 	}
 	s.postponePages()
+}
+
+// decide fills in v.
+func (s *subject) decide(v *Verdict) {
+	s.findConditions()
+	if s.followSurge() {
+		s.findConditions()
+	}
 	if reason, unknown := s.report.UnknownGroups[s.group]; unknown && s.topic == "" {
 		s.addMissing(nil, reason.String())
 	}

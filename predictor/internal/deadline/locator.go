@@ -7,6 +7,7 @@ import (
 	"kafka-retention-exporter/predictor/internal/history"
 	"kafka-retention-exporter/predictor/internal/logstate"
 	"kafka-retention-exporter/predictor/internal/segments"
+	"kafka-retention-exporter/predictor/internal/traffic"
 )
 
 // locator finds the segment of an offset and the timestamp by which it will expire.
@@ -17,6 +18,7 @@ type locator struct {
 	bases     []model.Offset
 	files     segments.Files
 	priorRate model.Maybe[float64]
+	surge     traffic.Duration
 	newest    model.Instant              // the log's largest timestamp, if dated
 	roll      model.Maybe[model.Instant] // of the active segment, once computed
 	dated     bool
@@ -33,11 +35,11 @@ type segment struct {
 	dated         bool
 }
 
-func (c *locator) reset(p *logstate.Partition, now model.Instant) {
+func (c *locator) reset(p *logstate.Partition, now model.Instant, surge traffic.Duration) {
 	l := p.Log()
 	*c = locator{
 		part: p, log: l, now: now, files: c.files.Load(p.Leader().Files), priorRate: history.PriorByteRate(l, now),
-		byArrival: p.Missing().Timestamps,
+		byArrival: p.Missing().Timestamps, surge: surge,
 	}
 	if !c.byArrival && !l.Settings().Nominal {
 		c.bases, c.complete = p.Bases().All(), p.Bases().Complete(l)
@@ -152,7 +154,7 @@ func (c *locator) timeToFill(base model.Offset) (model.Millis, bool) {
 	if !known || l.Settings().SegmentBytes <= 0 {
 		return 0, false
 	}
-	return c.part.Traffic().TimeFor(l, int64(l.Settings().SegmentBytes-size), c.priorRate)
+	return c.part.Traffic().TimeFor(l, int64(l.Settings().SegmentBytes-size), c.priorRate, c.surge)
 }
 
 // timestampAfter returns the timestamp a share of a full segment after o; model.Forever if that is not in the log.

@@ -8,6 +8,7 @@ import (
 	"kafka-retention-exporter/predictor/internal/logstate"
 	"kafka-retention-exporter/predictor/internal/lookup"
 	"kafka-retention-exporter/predictor/internal/retention"
+	"kafka-retention-exporter/predictor/internal/traffic"
 )
 
 // Due is when a segment becomes deletable. The next retention check deletes it.
@@ -40,9 +41,10 @@ type row struct {
 }
 
 // Reset starts over on a partition, reusing memory. If its size is unknown, retention.ms alone is applied.
-func (s *Schedule) Reset(p *logstate.Partition, now model.Instant) {
+// surge says for how long a surge is taken to go on.
+func (s *Schedule) Reset(p *logstate.Partition, now model.Instant, surge traffic.Duration) {
 	l := p.Log()
-	s.loc.reset(p, now)
+	s.loc.reset(p, now, surge)
 	s.size, s.rows, s.fresh = sizeRule{}, s.rows[:0], row{}
 	if !p.Missing().Size || !retention.Timed(l.Settings()) {
 		s.size.limit, s.size.applies = l.Settings().SizeLimit()

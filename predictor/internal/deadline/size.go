@@ -39,7 +39,7 @@ func (r *sizeRule) reached(c *locator, bytes float64) model.Instant {
 	if r.limit == 0 { // deletes the active segment too
 		bytes = 0
 	}
-	return c.part.Traffic().When(c.log, float64(r.limit)-bytes, c.priorRate)
+	return c.part.Traffic().When(c.log, float64(r.limit)-bytes, c.priorRate, c.surge)
 }
 
 // unblocks returns when o is due if an earlier segment holds a future timestamp. The check that deletes that

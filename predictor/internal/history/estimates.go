@@ -1,6 +1,8 @@
 package history
 
 import (
+	"iter"
+
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/retention"
 )
@@ -89,6 +91,20 @@ func Lookback(l *Log) model.Millis {
 	head, _ := l.times.Head()
 	began, _, _ := l.ends.First()
 	return max(head.Stamp, began).Sub(first.Stamp)
+}
+
+// BeforeFirstPoll yields instants before the first size read at doubling distances, as far back as the log is dated.
+func BeforeFirstPoll(l *Log) iter.Seq[model.Instant] {
+	return func(yield func(model.Instant) bool) {
+		began, _, polled := l.volume.First()
+		oldest, dated := OldestDated(l, began)
+		for distance := l.poll; polled && dated && distance <= retention.Day; distance *= 2 {
+			at := max(began.Add(-distance), oldest.Stamp)
+			if !yield(at) || at == oldest.Stamp {
+				return
+			}
+		}
+	}
 }
 
 // RateWindow returns the window over which usual rates are measured.

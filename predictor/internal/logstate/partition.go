@@ -162,6 +162,7 @@ func (p *Partition) Save(key model.PartitionKey) checkpoint.Partition {
 	p.segments.Save(&c)
 	p.bounds.Save(&c, &p.segments)
 	p.peak.Save(&c)
+	p.traffic.Save(&c)
 	if p.arrivals != nil {
 		p.arrivals.Save(&c)
 	}
@@ -194,6 +195,9 @@ func (p *Partition) Restore(c *checkpoint.Partition, f *model.Partition) bool {
 	}
 	p.appends = history.RestoreAppends(c)
 	p.log.Restore(c)
+	if now, read := f.End.At(); read {
+		p.traffic = traffic.Restore(c, p.log.Poll(), now)
+	}
 	p.restored = c.At != 0
 	if !f.LeaderKnown || f.Leader != c.Leader || f.LeaderEpoch != c.Epoch {
 		p.forgetReplica()

@@ -14,6 +14,24 @@ func (p *Planner) Coverage(l *history.Log) (sparse, warmingUp bool) {
 		width > gridStep(l) && (l.Volume().Span() < warmupPolls*l.Poll() || p.Deferred())
 }
 
+// nextSurgePoint returns a lookup that dates the beginning of a surge during which the exporter has started.
+func nextSurgePoint(l *history.Log, now model.Instant) (model.Instant, bool) {
+	if !retention.Sized(l.Settings()) || l.Volume().Span() > warmupPolls*l.Poll() {
+		return 0, false
+	}
+	polled, measured := l.Volume().Rate(l.Volume().Span())
+	prior, dated := history.PriorByteRate(l, now).Get()
+	if !measured || !dated || polled <= surgeFactor*prior {
+		return 0, false
+	}
+	for at := range history.BeforeFirstPoll(l) {
+		if lo, hi := l.Times().First(at); lo < hi.Or(l.End()) {
+			return at, true
+		}
+	}
+	return 0, false
+}
+
 func nextGridPoint(l *history.Log) (model.Instant, bool) {
 	from, width := widestGap(l)
 	return from.Add(width / 2), width > gridStep(l)

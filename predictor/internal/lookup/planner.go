@@ -77,6 +77,9 @@ func (p *Planner) Next(l *history.Log, b *segments.Bases, now model.Instant, rou
 		t, ok := p.nextTiered(l, b, now)
 		return t, ok && retention.Timed(l.Settings())
 	}
+	if t, ok := nextSurgePoint(l, now); ok && round%2 == 1 {
+		return t, true
+	}
 	useful := p.candidates(l, b, now)
 	switch {
 	case len(useful) == 0:

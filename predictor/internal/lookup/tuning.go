@@ -21,6 +21,8 @@ const (
 	sparseDivisor = 12 // a gap above the lookback over this can hide a daily peak
 	minGapPolls   = 2  // polls; shorter gaps add nothing to what polling shows
 	warmupPolls   = 6  // polls that the floor waits for the grid
+
+	surgeFactor = 1.25 // times the mean rate of the log from which the first polls may have fallen in a surge
 )
 
 // Deferred lookups.

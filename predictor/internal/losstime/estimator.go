@@ -9,8 +9,9 @@ import (
 	"kafka-retention-exporter/predictor/internal/consumer"
 	"kafka-retention-exporter/predictor/internal/deadline"
 	"kafka-retention-exporter/predictor/internal/floor"
-	"kafka-retention-exporter/predictor/internal/history"
 	"kafka-retention-exporter/predictor/internal/logstate"
+	"kafka-retention-exporter/predictor/internal/retention"
+	"kafka-retention-exporter/predictor/internal/traffic"
 )
 
 // Estimate is a loss time with its prediction interval. model.Forever means no loss.
@@ -30,24 +31,30 @@ func (e Estimate) NotBefore(floor model.Maybe[model.Instant]) Estimate {
 // Estimator serves all groups on one partition at one instant.
 type Estimator struct {
 	clockTolerance model.Millis
+	surge          traffic.Duration
 	part           *logstate.Partition
 	now            model.Instant
 	schedule       deadline.Schedule
 	floors         floor.Calculator
 	intervals      intervals
-	produceRate    float64 // offsets per millisecond; 0 if unknown
+	produce        produceRates
 }
 
 // New returns an estimator that subtracts clockTolerance from every floor.
 func New(clockTolerance model.Millis) *Estimator { return &Estimator{clockTolerance: clockTolerance} }
 
+// NewForLastingSurge is New for an estimator that takes every surge to last.
+func NewForLastingSurge(clockTolerance model.Millis) *Estimator {
+	return &Estimator{clockTolerance: clockTolerance, surge: traffic.Indefinitely}
+}
+
 // Reset starts over on a partition, reusing memory.
 func (e *Estimator) Reset(p *logstate.Partition, errors *calibration.Errors, now model.Instant) {
 	e.part, e.now = p, now
-	e.schedule.Reset(p, now)
+	e.schedule.Reset(p, now, e.surge)
 	e.floors.Reset(p.FloorInputs(), now)
 	e.intervals = intervals{part: p, schedule: &e.schedule, errors: errors, now: now, checkError: CheckError(p)}
-	e.produceRate = model.MaybeOf(history.Rate(p.Log().Ends(), history.TimeScale(p.Log(), now))).Or(0)
+	e.produce = produceRatesOf(p, now, e.surge)
 }
 
 // Schedule returns the partition's deadlines.
@@ -82,11 +89,16 @@ func (e *Estimator) Safe(d deadline.Deadline, movesAt model.Maybe[model.Instant]
 }
 
 // BetweenRuns returns the estimate for a batch job: no loss if its next run precedes the deletion and is not too late.
-func (e *Estimator) BetweenRuns(d deadline.Deadline, runs consumer.BatchSchedule) Estimate {
+// wasLosing says that its previous forecast had a loss.
+func (e *Estimator) BetweenRuns(d deadline.Deadline, runs consumer.BatchSchedule, wasLosing bool) Estimate {
 	earliest := e.intervals.cautiousEarliest(d)
 	next, latest := runs.NextRun(e.part.Log().Poll())
 	grace := min(max(0, earliest.Sub(next)), model.UnlimitedAge) * lateRunPercent / 100
-	if latest >= e.schedule.CheckAfter(d.At) || e.now > max(latest, next.Add(grace)) {
+	deletion := e.schedule.CheckAfter(d.At)
+	if wasLosing && d.Rule == retention.BySize { // That estimate moves with the traffic, so a loss stays unless it is clearly averted.
+		deletion = e.schedule.CheckAfter(d.Lo)
+	}
+	if latest >= deletion || e.now > max(latest, next.Add(grace)) {
 		return e.Stopped(d)
 	}
 	out := e.Safe(d, model.Known(max(next, e.now)))
@@ -98,7 +110,7 @@ func (e *Estimator) BetweenRuns(d deadline.Deadline, runs consumer.BatchSchedule
 // forecast had a loss.
 func (e *Estimator) Moving(d deadline.Deadline, from model.Offset, trend consumer.Trend, wasLosing bool) Estimate {
 	s := &e.schedule
-	r := race{schedule: s, now: e.now, from: from, end: e.part.Log().End(), produceRate: e.produceRate, stretch: 1, wasLosing: wasLosing}
+	r := race{schedule: s, now: e.now, from: from, end: e.part.Log().End(), produce: e.produce, stretch: 1, wasLosing: wasLosing}
 	r.nominal = e.part.Missing().Rules
 	margin := rateSigmas*trend.StdErr + minRateError*trend.PerMs
 	due := max(r.crossing(trend), d.At) // later offsets are deleted no earlier

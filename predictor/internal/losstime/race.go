@@ -9,13 +9,13 @@ import (
 
 // race compares a consumer's trend with the deadlines ahead of it.
 type race struct {
-	schedule    *deadline.Schedule
-	now         model.Instant
-	from, end   model.Offset // the unread range
-	produceRate float64
-	stretch     float64 // future records take this many times as long to arrive as expected
-	wasLosing   bool
-	nominal     bool
+	schedule  *deadline.Schedule
+	now       model.Instant
+	from, end model.Offset // the unread range
+	produce   produceRates
+	stretch   float64 // future records take this many times as long to arrive as expected
+	wasLosing bool
+	nominal   bool
 }
 
 // crossing returns the first instant at which the consumer is in a segment that is due. If it has left a segment
@@ -43,11 +43,21 @@ func (r *race) crossing(trend consumer.Trend) model.Instant {
 	return t
 }
 
-// crossingBeyondEnd extrapolates to records that have not arrived. A new loss needs a rate that is too low by more
-// than its own error; one that was forecast stays until the consumer keeps up.
+// crossingBeyondEnd extrapolates to records that have not arrived.
 func (r *race) crossingBeyondEnd(trend consumer.Trend) model.Instant {
+	if r.produce.presentUntil > r.now {
+		if at := r.crossingAtRate(trend, r.produce.present); at <= r.produce.presentUntil {
+			return at
+		}
+	}
+	return r.crossingAtRate(trend, r.produce.usual)
+}
+
+// crossingAtRate is crossingBeyondEnd for one produce rate. A new loss needs a rate that is too low by more
+// than its own error; one that was forecast stays until the consumer keeps up.
+func (r *race) crossingAtRate(trend consumer.Trend, produceRate float64) model.Instant {
 	fresh, ok := r.schedule.Due(r.end)
-	produce := r.produceRate / r.stretch
+	produce := produceRate / r.stretch
 	if !ok || fresh.At == model.Forever || produce <= trend.PerMs || !r.wasLosing && produce <= trend.PerMs+rateSigmas*trend.StdErr {
 		return model.Forever
 	}

@@ -12,13 +12,31 @@ import (
 
 const day = retention.Day
 
-// Forecast predicts from the byte history: the mean rate for bursty traffic, yesterday's traffic once a day is
-// known, and otherwise that the next bytes take as long as the last ones did. A nil Forecast does the last.
+// Forecast predicts how long the next bytes take. A nil Forecast expects them to take as long as the last ones did.
+//
+// It predicts from the byte history: the mean rate for bursty traffic, yesterday's traffic once a day is known, and
+// otherwise the recent traffic. A present rate that is faster than that counts for as far ahead as it has lasted.
 type Forecast struct {
 	series
-	bursty bool
-	errors trialErrors
+	errors  trialErrors
+	usual   usualRate
+	present Present
+	// reach is for how long after the last size read the present rate counts. It is 0 unless that rate is faster
+	// than the history predicts.
+	reach model.Millis
+
+	bursty        bool
+	usualRestored bool // The usual rate is from the state file, which knows more than the log does.
 }
+
+// Duration says for how long a present rate that is faster than the history is taken to go on.
+type Duration uint8
+
+// The durations.
+const (
+	AsLongAgain Duration = iota // for about as long as it has lasted
+	Indefinitely
+)
 
 // Update returns the forecast after a size read: nil unless retention.bytes applies.
 func (f *Forecast) Update(l *history.Log) *Forecast {
@@ -27,34 +45,127 @@ func (f *Forecast) Update(l *history.Log) *Forecast {
 	if !sized || !seen {
 		return nil
 	}
-	if f == nil || l.Volume().Span() <= warmupPolls*l.Poll() || float64(total) < f.latest {
-		f = &Forecast{series: newSeries(l)}
+	if f == nil {
+		f = &Forecast{}
 	}
+	warmingUp := l.Volume().Span() <= warmupPolls*l.Poll()
+	startsOver := warmingUp || len(f.totals) == 0 || float64(total) < f.latest
+	if startsOver {
+		f.series, f.bursty, f.errors = newSeries(l), false, trialErrors{}
+	}
+	appended, elapsed := float64(total)-f.latest, at.Sub(f.until)
 	f.add(at, float64(total), f.errors.limit)
 	f.evaluate(float64(limit))
+
+	f.present = measurePresent(l, f.usual.perMs, f.present)
+	if startsOver && !f.usualRestored {
+		f.usual = usualRateOf(&f.series, f.present)
+	}
+	f.reach = f.reachOfPresent(l)
+	if !startsOver {
+		f.updateUsual(appended, elapsed)
+	}
 	return f
 }
 
-// TimeFor returns how long the next amount bytes are expected to take. prior is history.PriorByteRate.
-func (f *Forecast) TimeFor(l *history.Log, amount int64, prior model.Maybe[float64]) (model.Millis, bool) {
-	// In bursty traffic a surge is just another burst, even if the polls have not seen one before.
-	if _, surges := l.Volume().Surge(); surges && (f == nil || !f.bursty) {
-		return l.Volume().TimeInSurge(amount, prior)
+// reachOfPresent returns the value of f.reach.
+func (f *Forecast) reachOfPresent(l *history.Log) model.Millis {
+	if f.present.PerMs <= 0 {
+		return 0
 	}
-	if f != nil && (f.bursty || f.coversDay(f.until)) {
+	age := f.until.Sub(f.present.Since)
+	written := model.Saturate[int64](f.present.PerMs * float64(age))
+	expected, ok := f.timeByHistory(l, written, history.PriorByteRate(l, f.until))
+	if ok && float64(expected) <= fasterFactor*float64(age) {
+		return 0
+	}
+	if _, unprecedented := l.Volume().Surge(); unprecedented {
+		return unprecedentedReach * age
+	}
+	return age
+}
+
+// updateUsual takes the bytes of one poll. A surge is left out until it has lasted for a day.
+func (f *Forecast) updateUsual(appended float64, elapsed model.Millis) {
+	switch {
+	case !f.Surges():
+		f.usual.add(appended, elapsed)
+	case f.until.Sub(f.present.Since) >= day:
+		f.usual = usualRate{f.present.PerMs, day}
+	}
+}
+
+// Present returns the present rate. ok is false if it is unknown.
+func (f *Forecast) Present() (p Present, ok bool) {
+	if f == nil {
+		return Present{}, false
+	}
+	return f.present, f.present.Window > 0
+}
+
+// Usual returns the bytes per millisecond apart from surges. ok is false if that is unknown.
+func (f *Forecast) Usual() (perMs float64, ok bool) {
+	if f == nil {
+		return 0, false
+	}
+	return f.usual.perMs, f.usual.covers > 0
+}
+
+// Faster reports whether the present rate is faster than the history predicts.
+func (f *Forecast) Faster() bool { return f != nil && f.reach > 0 }
+
+// Surges reports whether the present rate is also far above the usual one.
+func (f *Forecast) Surges() bool { return f.Faster() && f.present.PerMs > surgeFactor*f.usual.perMs }
+
+// PresentUntil returns until when the present rate counts, or 0 unless it is faster than the history predicts.
+func (f *Forecast) PresentUntil(lasts Duration) model.Instant {
+	switch {
+	case !f.Faster():
+		return 0
+	case lasts == Indefinitely:
+		return model.Forever
+	}
+	return f.until.Add(f.reach)
+}
+
+// TimeFor returns how long the next amount bytes are expected to take. prior is history.PriorByteRate.
+func (f *Forecast) TimeFor(l *history.Log, amount int64, prior model.Maybe[float64], lasts Duration) (model.Millis, bool) {
+	byHistory, ok := f.timeByHistory(l, amount, prior)
+	if !f.Faster() {
+		return byHistory, ok
+	}
+	atPresentRate := model.Saturate[model.Millis](float64(max(0, amount)) / f.present.PerMs)
+	counts := atPresentRate < model.UnlimitedAge && f.until.Add(atPresentRate) <= f.PresentUntil(lasts)
+	if counts && (!ok || atPresentRate < byHistory) {
+		return atPresentRate, true
+	}
+	return byHistory, ok
+}
+
+// timeByHistory is TimeFor without the present rate.
+func (f *Forecast) timeByHistory(l *history.Log, amount int64, prior model.Maybe[float64]) (model.Millis, bool) {
+	if f == nil || len(f.totals) == 0 {
+		return l.Volume().TimeFor(amount, prior)
+	}
+	if f.bursty || f.coversDay(f.until) {
 		d, ok := f.predict(f.until, float64(amount))
 		return model.Saturate[model.Millis](d), ok && d < float64(model.UnlimitedAge)
 	}
-	return l.Volume().TimeFor(amount, prior)
+	d, ok := l.Volume().TimeFor(amount, prior)
+	// The recent traffic may hold a burst, which is not expected to repeat.
+	if fastest := maxLevel * f.usual.perMs; fastest > 0 {
+		d = max(d, model.Saturate[model.Millis](float64(amount)/fastest))
+	}
+	return d, ok && d < model.UnlimitedAge
 }
 
 // When returns when amount bytes will have been appended since the last size read, or model.Forever.
-func (f *Forecast) When(l *history.Log, amount float64, prior model.Maybe[float64]) model.Instant {
+func (f *Forecast) When(l *history.Log, amount float64, prior model.Maybe[float64], lasts Duration) model.Instant {
 	_, at, _ := l.Volume().Last()
 	if amount <= 0 {
 		return at
 	}
-	if d, ok := f.TimeFor(l, model.Saturate[int64](math.Ceil(amount)), prior); ok {
+	if d, ok := f.TimeFor(l, model.Saturate[int64](math.Ceil(amount)), prior, lasts); ok {
 		return at.Add(d)
 	}
 	return model.Forever

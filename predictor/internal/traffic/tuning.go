@@ -51,3 +51,29 @@ const (
 
 // trialShares are the amounts tried, as shares of retention.bytes.
 var trialShares = [...]float64{1. / 24, 1. / 8, 1. / 4, 1. / 2, 1}
+
+// Measuring the present rate.
+const (
+	minIntervals  = 3   // poll intervals over which a higher rate is measured at least
+	minChange     = 0.1 // share of the rate by which it must differ to be a new one
+	changeSigmas  = 6   // deviations of the noise by which it must differ: many places are tried, and the noise is trimmed
+	noiseReadings = 24  // recent readings that show the noise; older ones are thinned out
+	burstEdges    = 4   // differences between intervals that one burst causes, since it begins and ends within intervals
+	maxReadings   = 64  // readings for which there is room without an allocation
+
+	// A surge goes on while its rate has fallen by less than this share of the way to the usual rate, or has fallen
+	// further only for so long that it is short of maxDip of its bytes.
+	maxFall, maxDip = 1. / 3, 0.1
+
+	maxSavedRateAge = model.Millis(900_000) // for which a saved rate stands in for the first polls; it covers a restart
+)
+
+// When the present rate counts.
+const (
+	fasterFactor = 1.05 // times what the history predicts from which the rate is faster
+	surgeFactor  = 2    // times the usual rate from which it is a surge; a daily peak is rarely that high
+
+	// unprecedentedReach is how many times its age a surge counts for if the log has never had such traffic, so that
+	// nothing suggests an end. A group then pages when the surge has taken a third of its room, and otherwise at half.
+	unprecedentedReach = 2
+)

@@ -1,0 +1,31 @@
+package traffic
+
+import (
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/internal/checkpoint"
+)
+
+// Save fills in what the log may no longer show after a surge: the usual rate, and when the surge began.
+func (f *Forecast) Save(c *checkpoint.Partition) {
+	if f == nil {
+		return
+	}
+	c.UsualRate, c.UsualRateOver = f.usual.perMs, f.usual.covers
+	if f.Faster() {
+		c.PresentRate, c.PresentSince = f.present.PerMs, f.present.Since
+	}
+}
+
+// Restore is the inverse of Save. It returns nil if there is nothing to restore. The present rate is left out unless
+// the checkpoint is recent.
+func Restore(c *checkpoint.Partition, poll model.Millis, now model.Instant) *Forecast {
+	age := now.Sub(c.At)
+	if c.UsualRateOver <= 0 || c.UsualRate < 0 || age > day {
+		return nil
+	}
+	f := &Forecast{usual: usualRate{c.UsualRate, min(c.UsualRateOver, day)}, usualRestored: true}
+	if c.PresentRate > 0 && 0 < c.PresentSince && c.PresentSince < c.At && age <= maxSavedRateAge {
+		f.present = Present{PerMs: c.PresentRate, Window: minIntervals * poll, Since: c.PresentSince}
+	}
+	return f
+}
