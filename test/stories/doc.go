@@ -10,9 +10,9 @@
 // their time, such as 2d6h, and must be in order. The exporter starts at time 0 unless a command starts it later.
 //
 //	topic NAME [KEY=VALUE...]     creates or changes a topic: partitions, rate (records a second on each partition,
-//	                              1 by default), retention.ms (7d), retention.bytes, segment.ms (7d), delete.retention.ms
-//	                              (which makes it compacted), delay (the age of a timestamp on arrival) and quiet (the
-//	                              partition that gets no records)
+//	                              1 by default), retention.ms (7d), retention.bytes, segment.ms (7d), segment.bytes (1GiB),
+//	                              delete.retention.ms (which makes it compacted), delay (the age of a timestamp on
+//	                              arrival) and quiet (the partition that gets no records). A record has 500 bytes
 //	recreate TOPIC                deletes a topic and creates it again
 //	offsets.retention DURATION    sets offsets.retention.minutes (7d)
 //	group NAME TOPIC [OPTION...]  adds a consumer that keeps up. With latest, that is its auto.offset.reset; with assign,
@@ -35,4 +35,7 @@
 // Each expected line has the time of a poll and what changed: an alert with its time left and message, a problem or a
 // config change of protect, or the notice of a raise. Lines with "Kafka:" are what truly happened in the cluster.
 // Whatever the file expects, a story fails if a floor is late.
+//
+// TestRandomSurges writes its own stories, and judges them by what the consumer missed. It prints a failing one as a
+// story file. SEED=123 go test -run RandomSurges ./test/stories repeats one.
 package stories

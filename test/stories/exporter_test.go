@@ -34,6 +34,8 @@ type exporter struct {
 	settings  alertconfig.Settings
 	policy    *policy.Policy // nil unless it runs protect
 	stateFile bytes.Buffer
+	// polled, if set, is called with the result of each poll.
+	polled func(*engine.Result)
 
 	startsLater bool
 	starts      int
@@ -117,6 +119,9 @@ func (e *exporter) poll() {
 	}
 	result := e.engine.Step(context.Background(), in)
 	e.out.addResult(result)
+	if e.polled != nil {
+		e.polled(result)
+	}
 	if len(result.Report.Sample) > 0 {
 		interval, running := model.SampleInterval(e.cluster.Poll), e.engine
 		for wait := interval; wait < e.cluster.Poll; wait += interval {

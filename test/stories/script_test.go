@@ -32,14 +32,18 @@ type story struct {
 	ended   bool
 }
 
-var firstControl = regexp.MustCompile(`(?m)^\d\w* exporter (\w+)`)
-
-// play runs the commands of a story, and returns its text with new expected lines.
-func play(text string) (string, error) {
+func newStory() *story {
 	s := &story{Cluster: sim.New(defaults), batches: map[*sim.Consumer]int{}}
 	s.OffsetsRetention = 7 * sim.Day
 	s.out = newTranscript(s.Cluster)
 	s.exporter = newExporter(s.Cluster, s.out)
+	return s
+}
+
+var firstControl = regexp.MustCompile(`(?m)^\d\w* exporter (\w+)`)
+
+// play runs the commands of a story, and returns its text with new expected lines.
+func (s *story) play(text string) (string, error) {
 	if first := firstControl.FindStringSubmatch(text); first != nil {
 		s.exporter.startsLater = first[1] == "start"
 	}
@@ -131,6 +135,10 @@ func (s *story) topic(args []string) (err error) {
 			t.Rate, err = strconv.ParseFloat(value, 64)
 		case "segment.ms":
 			t.Segment, err = duration(value)
+		case "segment.bytes":
+			var size int64
+			size, err = input.Size(value)
+			t.SegmentBytes = model.Bytes(size)
 		case "delay":
 			t.Delay, err = duration(value)
 		case "delete.retention.ms":

@@ -25,7 +25,7 @@ func TestStories(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			got, err := play(string(text))
+			got, err := newStory().play(string(text))
 			switch {
 			case err != nil:
 				t.Errorf("%s: %v", file, err)
@@ -62,7 +62,7 @@ func TestMistakesInAStoryAreNamed(t *testing.T) {
 		cluster + "overrides [{severity: x}]\n": "line 3: ",
 		cluster + "1m check\n":                  "its last command is not end",
 	} {
-		if _, err := play(text); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := newStory().play(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %s", text, err, want)
 		}
 	}

@@ -10,10 +10,10 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-const (
-	recordBytes = 500
-	brokerCount = 3
-)
+// RecordBytes is the size of every record.
+const RecordBytes = 500
+
+const brokerCount = 3
 
 // Scale is the timing of a run.
 type Scale struct {
@@ -59,6 +59,8 @@ type Topic struct {
 	Name    string
 	Rate    float64 // records per second and partition
 	Segment model.Millis
+	// SegmentBytes, if positive, replaces Kafka's default segment.bytes.
+	SegmentBytes model.Bytes
 	// Delay is how old a record's timestamp is on arrival.
 	Delay model.Millis
 	// DeleteRetention, if positive, is delete.retention.ms of a compacted topic. Nothing is ever compacted.
@@ -168,7 +170,7 @@ func (c *Cluster) produce(p *Partition, n model.Offset, timestamp model.Instant)
 	base := p.Log.End()
 	p.batches = append(p.batches, model.Stamped{Offset: base, Stamp: timestamp, Found: true})
 	for _, log := range []*model.Log{p.Log, p.Plain} {
-		err := log.Append(c.Now, model.Batch{Base: base, Last: base + n - 1, Size: model.Bytes(n) * recordBytes, MaxStamp: timestamp, Stamped: true})
+		err := log.Append(c.Now, model.Batch{Base: base, Last: base + n - 1, Size: model.Bytes(n) * RecordBytes, MaxStamp: timestamp, Stamped: true})
 		if err != nil {
 			panic(err) // the batch follows the log end
 		}

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -69,6 +70,7 @@ func (c *Cluster) Settings(t *Topic, v *Version, overrides Overrides) model.Sett
 	s.RetentionMs, s.RetentionMsSource = model.Millis(age.Value), age.Source
 	s.RetentionBytes, s.RetentionBytesSource = model.Bytes(size.Value), size.Source
 	s.SegmentMs, s.FileDeleteDelay = t.Segment, c.Check
+	s.SegmentBytes = cmp.Or(t.SegmentBytes, s.SegmentBytes)
 	if t.DeleteRetention > 0 {
 		s.Policy, s.DeleteRetentionMs = model.PolicyCompact, model.Known(t.DeleteRetention)
 	}

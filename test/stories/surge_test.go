@@ -1,0 +1,195 @@
+package stories
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strconv"
+	"sync/atomic"
+	"testing"
+
+	"kafka-retention-exporter/internal/engine"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
+	"kafka-retention-exporter/model"
+	backtest "kafka-retention-exporter/predictor/backtest/sim"
+	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/test/tier"
+)
+
+// The number of random stories in test/run and in test/full.
+const quickSurges, fullSurges = 100, 600
+
+// tracesFolder has recorded traffic, if it lies beside the repository.
+const tracesFolder = "../../../shared/traces"
+
+// TestRandomSurges holds random stories to two promises:
+//
+//   - If the rates stay the same until a loss, the verdict is critical without a break for the last third of that time,
+//     or for three quarters of the page threshold if that is less. While it is critical, the time left is at most twice
+//     the truth plus 10 minutes.
+//   - A burst that takes under 30 % of the room that a group had left does not page, unless the usual rates would.
+func TestRandomSurges(t *testing.T) {
+	tier.Run(t)
+	first, count := uint64(1), uint64(quickSurges)
+	var traces []backtest.Trace
+	if tier.IsFull() {
+		var err error
+		if traces, err = backtest.Traces(tracesFolder); err != nil {
+			t.Fatal(err)
+		}
+		count = fullSurges
+	}
+	if seed, err := strconv.ParseUint(os.Getenv("SEED"), 10, 64); err == nil {
+		first, count = seed, 1
+	}
+	var losses, bursts atomic.Uint64
+	t.Run("seed", func(t *testing.T) {
+		for seed := first; seed < first+count; seed++ {
+			t.Run(fmt.Sprint(seed), func(t *testing.T) {
+				t.Parallel()
+				run := &surgeRun{surgeScript: newSurgeScript(seed, traces)}
+				story, err := run.play()
+				switch {
+				case err != nil:
+				case run.lasting && run.overtakenBySurge():
+					losses.Add(1)
+					err = run.checkPageInTime()
+				case !run.lasting && run.burstIsShort():
+					bursts.Add(1)
+					err = run.checkNoPage()
+				}
+				if err != nil {
+					t.Errorf("seed %d: %v\n%s", seed, err, story)
+				}
+			})
+		}
+	})
+	t.Logf("%d stories: %d losses to a lasting surge and %d short bursts were judged", count, losses.Load(), bursts.Load())
+	if judged := losses.Load() + bursts.Load(); count > 1 && 6*judged < 5*count {
+		t.Errorf("only %d of %d stories fall under a promise", judged, count)
+	}
+}
+
+// surgeRun is what happened in a random story.
+type surgeRun struct {
+	*surgeScript
+	polls []surgePoll // from the beginning of the surge until the loss
+	// lostAt is when retention first deleted a record that the group had not read, or 0.
+	lostAt model.Millis
+	// unreadBefore is the group's backlog when the surge began, and mostUnread the largest during the surge.
+	unreadBefore, mostUnread float64
+}
+
+// surgePoll is a verdict, with the true backlog at its time.
+type surgePoll struct {
+	at       model.Millis
+	critical bool
+	timeLeft model.Maybe[model.Millis]
+	unread   float64
+}
+
+// play runs the story, and returns its text with what the exporter said.
+func (r *surgeRun) play() (string, error) {
+	s := newStory()
+	// The watch falls after the retention check in each tick.
+	s.After(s.Tick/2-s.Elapsed(), func() { s.Every(s.Tick, func() { r.watchConsumer(s) }) })
+	s.exporter.polled = func(result *engine.Result) {
+		if s.Elapsed() < r.surge.from || r.lostAt != 0 || len(result.Verdicts) == 0 {
+			return
+		}
+		v := result.Verdicts[0]
+		deadline, known := v.Deadline.Get()
+		unread, _ := s.Consumers[0].Unread()
+		r.polls = append(r.polls, surgePoll{s.Elapsed(), v.Severity == alertconfig.Critical, model.MaybeOf(deadline.Sub(s.Now), known), float64(unread)})
+	}
+	return s.play(r.text())
+}
+
+func (r *surgeRun) watchConsumer(s *story) {
+	consumer := s.Consumers[0]
+	unread, deleted := consumer.Unread()
+	if deleted > 0 || consumer.Missed > 0 {
+		r.lostAt = cmp.Or(r.lostAt, s.Elapsed())
+	}
+	switch {
+	case s.Elapsed() <= r.surge.from:
+		r.unreadBefore = float64(unread)
+	case s.Elapsed() <= r.surge.to+s.Tick:
+		r.mostUnread = max(r.mostUnread, float64(unread))
+	}
+}
+
+// overtakenBySurge reports whether the group first lost records after five minutes or more of the surge.
+func (r *surgeRun) overtakenBySurge() bool { return r.lostAt >= r.surge.from+5*sim.Minute }
+
+// burstIsShort reports whether the burst took under 30 % of the room that the group had left.
+func (r *surgeRun) burstIsShort() bool {
+	lostBefore := r.lostAt != 0 && r.lostAt <= r.surge.to
+	return !lostBefore && r.mostUnread-r.unreadBefore < 0.3*(r.limit-r.unreadBefore)
+}
+
+// pageThreshold returns the group's page threshold under the usual traffic. An exporter without a state file that
+// starts after the surge has replaced the whole log finds no trace of any other traffic.
+func (r *surgeRun) pageThreshold() model.Millis {
+	retention := r.lifetime
+	turnover := model.Millis(r.limit / r.surge.rate * float64(sim.Second))
+	if r.lasting && slices.ContainsFunc(r.starts, func(start model.Millis) bool { return start >= r.surge.from+turnover }) {
+		retention = turnover
+	}
+	return min(model.MillisOf(threshold.PageHorizon), retention/threshold.PageDivisor)
+}
+
+// measuringTime is how long the exporter needs to measure a new rate: three whole poll intervals.
+var measuringTime = 4 * defaults.Poll
+
+// isMeasuring reports whether the surge has just begun, or an exporter without a state file has just started.
+func (r *surgeRun) isMeasuring(at model.Millis) bool {
+	return slices.ContainsFunc(append(r.starts, r.surge.from), func(start model.Millis) bool { return start <= at && at < start+measuringTime })
+}
+
+func (r *surgeRun) checkPageInTime() error {
+	lead := min((r.lostAt-r.surge.from)/3, r.pageThreshold()*3/4)
+	paged := false
+	for i, p := range r.polls {
+		truth := r.lostAt - p.at
+		// A verdict stands until the next poll.
+		due := truth-defaults.Poll < lead || i == len(r.polls)-1
+		gained := i > 0 && p.unread < r.polls[i-1].unread
+		switch {
+		case r.isMeasuring(p.at):
+			paged = false
+		case !p.critical && due:
+			return fmt.Errorf("at %s the verdict is not critical, %s before the loss; it must be for the last %s", clock(p.at), clock(truth), clock(lead))
+		case !p.critical && paged && !gained:
+			return fmt.Errorf("at %s the page ends, %s before the loss", clock(p.at), clock(truth))
+		case p.critical && p.timeLeft.Or(model.UnlimitedAge) > 2*truth+10*sim.Minute:
+			return fmt.Errorf("at %s the page gives %s, but %s are left", clock(p.at), clock(p.timeLeft.Or(model.UnlimitedAge)), clock(truth))
+		default:
+			paged = p.critical
+		}
+	}
+	return nil
+}
+
+func (r *surgeRun) checkNoPage() error {
+	if len(r.polls) == 0 {
+		return errors.New("the exporter has not polled")
+	}
+	for _, p := range r.polls {
+		if r.usualRatesPage(p) {
+			return nil
+		}
+		if p.critical {
+			return fmt.Errorf("at %s a short burst pages, with %.0f %% of the limit unread", clock(p.at), 100*p.unread/r.limit)
+		}
+	}
+	return nil
+}
+
+// usualRatesPage reports whether the usual traffic would fill the group's room within the page threshold.
+func (r *surgeRun) usualRatesPage(p surgePoll) bool {
+	return p.unread+(r.peakRate()-r.readRate)*seconds(r.pageThreshold()) >= r.limit
+}
