@@ -65,9 +65,8 @@ type Partition struct {
 	Horizons [][2]int64 `json:"dr,omitempty"`
 	// Stable is the last stable offset, if it was below End when last read.
 	Stable *model.Offset `json:"ls,omitempty"`
-	// UsualRate is the bytes per millisecond apart from surges, as a mean over UsualRateOver.
-	UsualRate     float64      `json:"ur,omitempty"`
-	UsualRateOver model.Millis `json:"uo,omitempty"`
+	// UsualRate is the bytes per millisecond apart from surges, if retention.bytes applies.
+	UsualRate *float64 `json:"ur,omitempty"`
 	// PresentRate is the bytes per millisecond since PresentSince, if that is faster than the history predicts.
 	PresentRate  float64       `json:"pr,omitempty"`
 	PresentSince model.Instant `json:"ps,omitempty"`

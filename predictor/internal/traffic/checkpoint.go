@@ -7,10 +7,10 @@ import (
 
 // Save fills in what the log may no longer show after a surge: the usual rate, and when the surge began.
 func (f *Forecast) Save(c *checkpoint.Partition) {
-	if f == nil {
+	if f == nil || !f.usual.known {
 		return
 	}
-	c.UsualRate, c.UsualRateOver = f.usual.perMs, f.usual.covers
+	c.UsualRate = new(f.usual.perMs)
 	if f.Faster() {
 		c.PresentRate, c.PresentSince = f.present.PerMs, f.present.Since
 	}
@@ -20,10 +20,10 @@ func (f *Forecast) Save(c *checkpoint.Partition) {
 // the checkpoint is recent.
 func Restore(c *checkpoint.Partition, poll model.Millis, now model.Instant) *Forecast {
 	age := now.Sub(c.At)
-	if c.UsualRateOver <= 0 || c.UsualRate < 0 || age > day {
+	if c.UsualRate == nil || *c.UsualRate < 0 || age > day {
 		return nil
 	}
-	f := &Forecast{usual: usualRate{c.UsualRate, min(c.UsualRateOver, day)}, usualRestored: true}
+	f := &Forecast{usual: usualRate{perMs: *c.UsualRate, known: true, restored: true}}
 	if c.PresentRate > 0 && 0 < c.PresentSince && c.PresentSince < c.At && age <= maxSavedRateAge {
 		f.present = Present{PerMs: c.PresentRate, Window: minIntervals * poll, Since: c.PresentSince}
 	}

@@ -23,10 +23,9 @@ type Forecast struct {
 	present Present
 	// reach is for how long after the last size read the present rate counts. It is 0 unless that rate is faster
 	// than the history predicts.
-	reach model.Millis
-
-	bursty        bool
-	usualRestored bool // The usual rate is from the state file, which knows more than the log does.
+	reach      model.Millis
+	unmeasured uint8 // polls since the present rate was measured
+	bursty     bool
 }
 
 // Duration says for how long a present rate that is faster than the history is taken to go on.
@@ -57,15 +56,32 @@ func (f *Forecast) Update(l *history.Log) *Forecast {
 	f.add(at, float64(total), f.errors.limit)
 	f.evaluate(float64(limit))
 
-	f.present = measurePresent(l, f.usual.perMs, f.present)
-	if startsOver && !f.usualRestored {
+	measures := startsOver || !f.presentStands(l)
+	if measures {
+		f.present, f.unmeasured = measurePresent(l, f.usual.perMs, f.present), 0
+	}
+	f.unmeasured++
+	refined := startsOver && !f.usual.restored
+	if refined || !f.usual.known {
 		f.usual = usualRateOf(&f.series, f.present)
 	}
-	f.reach = f.reachOfPresent(l)
+	if measures || f.Faster() {
+		f.reach = f.reachOfPresent(l)
+	}
 	if !startsOver {
 		f.updateUsual(appended, elapsed)
 	}
 	return f
+}
+
+// presentStands reports whether the present rate need not be measured in this poll, which saves most of the cost: it
+// rests on many polls, and the last ones agree with it.
+func (f *Forecast) presentStands(l *history.Log) bool {
+	if f.present.Window < remeasurePolls*l.Poll() || f.unmeasured >= remeasurePolls {
+		return false
+	}
+	recent, _ := l.Volume().Rate(minIntervals * l.Poll())
+	return math.Abs(recent-f.present.PerMs) <= minChange*f.present.PerMs
 }
 
 // reachOfPresent returns the value of f.reach.
@@ -88,10 +104,10 @@ func (f *Forecast) reachOfPresent(l *history.Log) model.Millis {
 // updateUsual takes the bytes of one poll. A surge is left out until it has lasted for a day.
 func (f *Forecast) updateUsual(appended float64, elapsed model.Millis) {
 	switch {
+	case f.usual.isSurge(f.present) && f.until.Sub(f.present.Since) >= day:
+		f.usual.perMs = f.present.PerMs
 	case !f.Surges():
 		f.usual.add(appended, elapsed)
-	case f.until.Sub(f.present.Since) >= day:
-		f.usual = usualRate{f.present.PerMs, day}
 	}
 }
 
@@ -108,14 +124,14 @@ func (f *Forecast) Usual() (perMs float64, ok bool) {
 	if f == nil {
 		return 0, false
 	}
-	return f.usual.perMs, f.usual.covers > 0
+	return f.usual.perMs, f.usual.known
 }
 
 // Faster reports whether the present rate is faster than the history predicts.
 func (f *Forecast) Faster() bool { return f != nil && f.reach > 0 }
 
 // Surges reports whether the present rate is also far above the usual one.
-func (f *Forecast) Surges() bool { return f.Faster() && f.present.PerMs > surgeFactor*f.usual.perMs }
+func (f *Forecast) Surges() bool { return f.Faster() && f.usual.isSurge(f.present) }
 
 // PresentUntil returns until when the present rate counts, or 0 unless it is faster than the history predicts.
 func (f *Forecast) PresentUntil(lasts Duration) model.Instant {

@@ -36,22 +36,22 @@ func measurePresent(l *history.Log, usual float64, last Present) Present {
 	}
 	steady := polled.sinceLastChange()
 	// The change happened somewhere in the oldest intervals, so the rate is taken from the newer half.
-	measured := polled[max(min(steady, minIntervals), polled.within(polled[steady].ago/2))]
-	rate := polled[0].rateSince(measured)
+	from := max(min(steady, minIntervals), polled.within(polled[steady].ago/2))
+	rate := polled[0].rateSince(polled[from])
 	high := rate - max(maxFall*(rate-usual), minChange*rate)
 
 	_, now, _ := l.Volume().Last()
-	rose, age := polled.rise(steady, high, rate)
-	if rose < len(polled)-1 {
-		return Present{rate, model.Millis(measured.ago), now.Add(-model.Millis(age))}
-	}
-	// The traffic has been high since the first poll. Only the record timestamps or an earlier run show when it rose.
-	_, age = appendDatedReadings(polled, l).rise(rose, high, rate)
+	rose, age := polled.rise(from, high, rate)
 	since := now.Add(-model.Millis(age))
-	if last.Window > 0 && last.PerMs >= high {
-		since = min(since, last.Since)
+	// If the traffic has been high since the first poll, only the timestamps or an earlier run show when it rose.
+	if rose == len(polled)-1 {
+		_, age = appendDatedReadings(polled, l).rise(rose, high, rate)
+		since = now.Add(-model.Millis(age))
+		if last.Window > 0 && last.PerMs >= high {
+			since = min(since, last.Since)
+		}
 	}
-	return Present{rate, model.Millis(measured.ago), since}
+	return Present{PerMs: rate, Window: model.Millis(polled[from].ago), Since: since}
 }
 
 // polledReadings appends a reading for each sample of the appended bytes.
@@ -140,8 +140,13 @@ func (r readings) noise() float64 {
 // such reading, and for how many milliseconds the traffic has been high.
 func (r readings) rise(i int, high, present float64) (rose int, age float64) {
 	surplus := func(i int) float64 { return r[i].bytes - high*r[i].ago }
-	for rose = i; i < len(r) && surplus(rose)-surplus(i) <= maxDip*r[rose].bytes; i++ {
-		if surplus(i) >= surplus(rose) {
+	shortPause := high * minIntervals * r[1].ago
+	for rose = i; i < len(r); i++ {
+		shortfall := surplus(rose) - surplus(i)
+		if shortfall > max(shortPause, maxDip*r[rose].bytes) {
+			break
+		}
+		if shortfall <= 0 {
 			rose = i
 		}
 	}

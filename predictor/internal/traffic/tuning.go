@@ -54,12 +54,13 @@ var trialShares = [...]float64{1. / 24, 1. / 8, 1. / 4, 1. / 2, 1}
 
 // Measuring the present rate.
 const (
-	minIntervals  = 3   // poll intervals over which a higher rate is measured at least
-	minChange     = 0.1 // share of the rate by which it must differ to be a new one
-	changeSigmas  = 6   // deviations of the noise by which it must differ: many places are tried, and the noise is trimmed
-	noiseReadings = 24  // recent readings that show the noise; older ones are thinned out
-	burstEdges    = 4   // differences between intervals that one burst causes, since it begins and ends within intervals
-	maxReadings   = 64  // readings for which there is room without an allocation
+	minIntervals   = 3   // poll intervals over which a higher rate is measured at least
+	minChange      = 0.1 // share of the rate by which it must differ to be a new one
+	changeSigmas   = 6   // deviations of the noise by which it must differ: many places are tried, and the noise is trimmed
+	noiseReadings  = 24  // recent readings that show the noise; older ones are thinned out
+	burstEdges     = 4   // differences between intervals that one burst causes, since it begins and ends within intervals
+	remeasurePolls = 16  // polls after which a rate is measured again although it seems unchanged
+	maxReadings    = 64  // readings for which there is room without an allocation
 
 	// A surge goes on while its rate has fallen by less than this share of the way to the usual rate, or has fallen
 	// further only for so long that it is short of maxDip of its bytes.
