@@ -55,6 +55,8 @@ type PartitionNeed struct {
 	Steady
 	Unlimited   bool // no limit applies
 	RateUnknown bool // Rate is 0 for lack of a measurement
+	// Surge is the present traffic, if that is far above the usual rate. Rate is the mean of a longer time.
+	Surge model.Maybe[predictor.Surge]
 }
 
 // Plan computes the steady-state disk usage of one topic, or of all watched topics if topic is "",
@@ -147,7 +149,7 @@ func (p *partition) need(s *model.Snapshot, assumed overrides) (need PartitionNe
 	size, sized := p.Size.Get()
 	need = PartitionNeed{
 		Key: p.Key, Rate: seen.Or(0), RateUnknown: !seen.IsKnown(), Now: model.MaybeOf(size.Bytes, sized), Replicas: max(1, len(p.Replicas)),
-		Steady: Steady{Least: size.Bytes, Mean: size.Bytes, Most: size.Bytes, OnDisk: size.Bytes},
+		Steady: Steady{Least: size.Bytes, Mean: size.Bytes, Most: size.Bytes, OnDisk: size.Bytes}, Surge: p.Surge,
 	}
 	steady, bounded := SteadyState(set, need.Rate, s.Brokers[p.Leader].CheckInterval(set.Policy))
 	need.Unlimited = p.configKnown && !bounded

@@ -4,6 +4,7 @@ import (
 	"math"
 
 	"kafka-retention-exporter/advice"
+	"kafka-retention-exporter/model"
 )
 
 // Plan is the result of the plan command: steady-state disk usage.
@@ -38,6 +39,9 @@ type PartitionNeed struct {
 	OnDisk      int64   `json:"bytes_on_disk"`
 	Replicas    int     `json:"replicas"`
 	RateUnknown bool    `json:"rate_unknown,omitempty"` // Rate is 0 for lack of a measurement
+	// SurgeRate is the present bytes per second during a surge, which began at SurgeSince.
+	SurgeRate  float64 `json:"surge_bytes_per_second,omitempty"`
+	SurgeSince When    `json:"surge_since,omitzero"`
 }
 
 // Volume is a log dir's file system.
@@ -80,9 +84,11 @@ func NewPlan(need advice.Need, singleTopic bool) Plan {
 func topicNeed(t advice.TopicNeed) TopicNeed {
 	out := TopicNeed{Topic: t.Topic, OnDisk: int64(t.OnDisk), Partitions: []PartitionNeed{}, Incomplete: t.Incomplete, Now: number(t.Now)}
 	for _, p := range t.Partitions {
+		surge, surges := p.Surge.Get()
 		out.Partitions = append(out.Partitions, PartitionNeed{
 			Partition: p.Key.Partition, Rate: math.Round(p.Rate*1000) / 1000, Rule: ruleOf(p), Now: number(p.Now),
 			Least: int64(p.Least), Mean: int64(p.Mean), Most: int64(p.Most), OnDisk: int64(p.OnDisk), Replicas: p.Replicas, RateUnknown: p.RateUnknown,
+			SurgeRate: math.Round(surge.ByteRate), SurgeSince: When{model.MaybeOf(surge.Since, surges)},
 		})
 	}
 	return out

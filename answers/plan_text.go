@@ -29,6 +29,7 @@ func (p Plan) Summary(w io.Writer, now model.Instant) error {
 		out.linef("A volume with a compacted or unlimited topic grows without limit. FULL IN assumes the present write rates.")
 	}
 	out.section()
+	out.lines("surge: ", p.surges())
 	out.lines("cannot tell: ", foldMessages(p.Unsure))
 	return out.finish(p.verdict())
 }
@@ -58,8 +59,24 @@ func (p Plan) Table(w io.Writer) error {
 	out.section()
 	out.table([]string{"BROKER", "DIR", "TOTAL", "FREE", "GROWTH", "FULL"}, volumes)
 	out.section()
+	out.lines("surge: ", p.surges())
 	out.lines("cannot tell: ", p.Unsure)
 	return out.finish(p.verdict())
+}
+
+// surges returns a line for each topic whose traffic is far above its usual rate.
+func (p Plan) surges() (lines []string) {
+	for _, t := range p.Topics {
+		present, since := 0.0, model.Forever
+		for _, n := range t.Partitions {
+			present += cmp.Or(n.SurgeRate, n.Rate)
+			since = min(since, n.SurgeSince.Or(model.Forever))
+		}
+		if since != model.Forever {
+			lines = append(lines, fmt.Sprintf("%s has been getting %s each second since %s. The table has its mean rate.", t.Topic, human.Bytes(present), When{model.Known(since)}))
+		}
+	}
+	return lines
 }
 
 // growsWithoutLimit distinguishes a growth that has no end from one that is unknown.

@@ -30,6 +30,7 @@
 //	policy YAML                   makes the exporter run protect from its next start, with this list of rules
 //	exporter start|stop|restart   with its state file, unless "without state" follows
 //	check                         prints the exit code and the last line of check
+//	plan                          prints the lines of plan that follow its tables
 //	end                           ends the story
 //
 // Each expected line has the time of a poll and what changed: an alert with its time left and message, a problem or a

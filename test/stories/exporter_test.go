@@ -159,3 +159,17 @@ func (e *exporter) check() error {
 	e.out.addf("check exits with %d: %s", check.Exit, lines[len(lines)-1])
 	return err
 }
+
+// plan does what plan --from does.
+func (e *exporter) plan() error {
+	if e.engine == nil || e.engine.Last().Report == nil {
+		return errors.New("the exporter has not polled")
+	}
+	var text strings.Builder
+	err := query.Plan(e.engine.Last(), e.now(), "", 0, nil, 0).Summary(&text, e.now())
+	sections := strings.Split(strings.TrimSpace(text.String()), "\n\n")
+	for line := range strings.Lines(strings.Join(sections[2:], "\n")) {
+		e.out.addf("plan: %s", strings.TrimSpace(line))
+	}
+	return err
+}

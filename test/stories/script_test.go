@@ -110,6 +110,7 @@ var commands = map[string]struct {
 	"policy":            {1, (*story).policy},
 	"exporter":          {1, func(s *story, args []string) error { return s.exporter.control(strings.Join(args, " ")) }},
 	"check":             {0, func(s *story, _ []string) error { return s.exporter.check() }},
+	"plan":              {0, func(s *story, _ []string) error { return s.exporter.plan() }},
 	"end":               {0, func(*story, []string) error { return nil }},
 }
 

@@ -33,6 +33,26 @@ func (l Limits) Raised(used float64, atLeast Limits) (raised Limits) {
 	return raised
 }
 
+// OnlyNear returns the result of Raised without a limit that is far from deleting anything while byteRate bytes are
+// written each second. oldestUnread is the age of the oldest unread record.
+func (l Limits) OnlyNear(raised Limits, byteRate float64, oldestUnread model.Millis) Limits {
+	if l.Age < 0 || l.Size < 0 {
+		return raised
+	}
+	timeToWrite := func(size model.Bytes) model.Millis {
+		return model.Saturate[model.Millis](1000 * float64(size) / byteRate)
+	}
+	sizeStaysNearer := raised.Size > 0 && timeToWrite(raised.Size) <= l.Age && oldestUnread <= l.Age/lagFactor
+	ageStaysNearer := raised.Age > 0 && raised.Age <= timeToWrite(l.Size)
+	switch {
+	case sizeStaysNearer:
+		raised.Age = 0
+	case ageStaysNearer:
+		raised.Size = 0
+	}
+	return raised
+}
+
 // Entries returns the config entries of the limits that are not 0.
 func (l Limits) Entries() (entries []Entry) {
 	for _, k := range Keys() {

@@ -29,6 +29,7 @@ type state struct {
 	PageAt model.Instant `json:"pa,omitempty"`
 	Basis  basis         `json:"l"`
 	Rates  rates         `json:"ra,omitzero"`
+	Surge  surge         `json:"su,omitzero"`
 }
 
 // basis is what an operator can change to end an alert, as the state file has it. A limit that the topic does not have is 0.
@@ -64,7 +65,7 @@ func (s *subject) alert(id alertID) (a Alert, raised bool) {
 		old = s.previous[i]
 	}
 	severity, partitions := s.highest(id, false)
-	next := state{Severity: severity, Partitions: partitions, Since: s.now, Confirmed: s.now, Rates: old.state.Rates}
+	next := state{Severity: severity, Partitions: partitions, Since: s.now, Confirmed: s.now, Rates: old.state.Rates, Surge: old.state.Surge}
 	if was := old.state; severity.Rank() < was.Severity.Rank() {
 		lenient, near := s.highest(id, true)
 		switch {
@@ -244,7 +245,7 @@ func (s *subject) describe(c *condition, next state) Alert {
 	if c.pair != nil {
 		current, _ := ratesOf(s.pairs)
 		next.Partition, next.Rates = c.pair.Key.Partition, next.Rates.update(current)
-		next.Cause = s.causeOf(c)
+		next.Cause, next.Surge = s.causeOf(c), next.Surge.update(s.surgeOf(c))
 		// No rate is measured below the log start.
 		if next.Cause == Behind && c.risk == Losing && len(s.previous) > 0 && s.previous[0].state.Cause == Slow {
 			next.Cause, next.Rates = Slow, s.previous[0].state.Rates

@@ -191,7 +191,7 @@ func batchText(f *predictor.Forecast, r rates) string {
 
 // roundPeriod hides the error of a poll, which would change the text.
 func roundPeriod(period model.Millis) model.Millis {
-	for _, unit := range []model.Millis{60 * minute, 5 * minute, minute} {
+	for _, unit := range []model.Millis{24 * 60 * minute, 60 * minute, 5 * minute, minute} {
 		if period >= 6*unit {
 			return (period + unit/2) / unit * unit
 		}

@@ -59,12 +59,14 @@ func ratesOf(pairs []*predictor.Forecast) (r rates, measured bool) {
 
 // update returns r while it is still a fair description of current.
 func (r rates) update(current rates) rates {
-	similar := func(a, b float64) bool { return math.Abs(a-b) <= rateTolerance*max(a, b) }
-	if similar(r.Read, current.Read) && similar(r.Written, current.Written) && (r.Read < r.Written) == (current.Read < current.Written) {
+	if similarRates(r.Read, current.Read) && similarRates(r.Written, current.Written) && (r.Read < r.Written) == (current.Read < current.Written) {
 		return r
 	}
 	return current
 }
+
+// similarRates reports whether a message that gives one rate may go on standing for the other.
+func similarRates(a, b float64) bool { return math.Abs(a-b) <= rateTolerance*max(a, b) }
 
 // fallsBehind reports whether clearly less is read than written.
 func (r rates) fallsBehind() bool { return r.Read > 0 && r.Read < behindShare*r.Written }

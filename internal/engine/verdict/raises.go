@@ -14,6 +14,8 @@ type raise struct {
 	topicconfig.Command
 	limits topicconfig.Limits
 	words  string // such as "13 days (about 40 GiB more disk)"
+	// addedBytes is by how much it raises retention.bytes.
+	addedBytes model.Bytes
 }
 
 // suggest sets the command of t to a raise and what follows it. Either may be empty.
@@ -55,6 +57,8 @@ type topicLimits struct {
 type topicNeed struct {
 	limits topicconfig.Limits
 	used   float64
+	// oldestUnread is the age of the oldest record that a group has yet to read.
+	oldestUnread model.Millis
 }
 
 // of returns the zero value if the topic has no known limit.
@@ -66,12 +70,28 @@ func (r *retentionRaises) of(name string) raise {
 	if need, watched := r.needs[name]; watched && !done {
 		topic := r.snapshot.Topics[name]
 		longest, _ := topicconfig.LongestOf(topic)
-		if limits := need.limits.Raised(need.used, longest); limits != (topicconfig.Limits{}) {
-			suggestion = raise{topicconfig.SetLimits(name, topic, limits.Entries()...), limits, r.describe(name, limits)}
+		limits := need.limits.Raised(need.used, longest)
+		if byteRate := r.surgeRate(name); byteRate > 0 {
+			limits = need.limits.OnlyNear(limits, byteRate, need.oldestUnread)
+		}
+		if limits != (topicconfig.Limits{}) {
+			suggestion = raise{
+				Command: topicconfig.SetLimits(name, topic, limits.Entries()...), limits: limits, words: r.describe(name, limits),
+				addedBytes: max(0, limits.Size-max(0, need.limits.Size)),
+			}
 		}
 		r.suggested[name] = suggestion
 	}
 	return suggestion
+}
+
+// surgeRate returns the bytes per second on the partition of a topic that surges most, or 0 if none does.
+func (r *retentionRaises) surgeRate(topic string) (highest float64) {
+	for n := range r.snapshot.Topics[topic].Partitions {
+		outlook, _ := r.report.Outlook(model.PartitionKey{Topic: topic, Partition: n})
+		highest = max(highest, outlook.Surge.Or(predictor.Surge{}).ByteRate)
+	}
+	return highest
 }
 
 // describe puts a raise into words. The disk space keeps its last figure while that is close, so that the text is stable.
@@ -90,8 +110,12 @@ func (r *retentionRaises) extraDisk(topic string, raised topicconfig.Limits) (ex
 		key := model.PartitionKey{Topic: topic, Partition: n}
 		p := r.snapshot.Partitions[key]
 		outlook, _ := r.report.Outlook(key)
+		byteRate := outlook.ByteRate
+		if surge, surges := outlook.Surge.Get(); surges {
+			byteRate = model.Known(surge.ByteRate)
+		}
 		if settings, known := r.snapshot.Topics[topic].Settings[p.Leader].Get(); known {
-			extra = model.Sum(extra, raised.ExtraDisk(&p, settings, outlook.ByteRate))
+			extra = model.Sum(extra, raised.ExtraDisk(&p, settings, byteRate))
 		}
 	}
 	return extra
@@ -103,12 +127,13 @@ func (r *retentionRaises) collect() {
 	for _, f := range r.report.All() {
 		need, seen := r.needs[f.Key.Topic]
 		if !seen {
-			need = topicNeed{limitsOf(f), 1}
+			need = topicNeed{limits: limitsOf(f), used: 1}
 		}
 		need.limits = need.limits.Shortest(limitsOf(f))
 		answer := r.readers.Of(r.snapshot, f.Key.Group, f.Key.Topic)
 		if used := f.Used.Or(0); answer.Required() || !answer.Exempt() && StatusOf(f).Expected() {
 			need.used = max(need.used, used)
+			need.oldestUnread = max(need.oldestUnread, r.now.Sub(f.NextStamp.Or(r.now)))
 			if lowest < threshold.WarnUsed && used > usedMargin*lowest {
 				need.used = max(need.used, used*threshold.WarnUsed/r.settings.For(f.Key.Group, f.Key.Topic).Used)
 			}

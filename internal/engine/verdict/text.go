@@ -42,7 +42,7 @@ func (s *subject) text(c *condition, a state) Text {
 		return t
 	}
 	f := c.pair
-	t := &Text{Why: s.why(c, a)}
+	t := &Text{Why: sentences(s.why(c, a), a.Surge.why())}
 	switch c.risk {
 	case Retention:
 		t.What = sentences(s.retentionText(c), s.protectionText())
@@ -178,16 +178,17 @@ func (s *subject) adviseMoreTime(t *Text, c *condition, a state) {
 		return
 	}
 	more := s.moreTime(c)
-	t.Advice = sentences(cure(a), s.ifRetired(c.pair))
+	bought := a.Surge.timeBoughtBy(more.addedBytes)
+	t.Advice = sentences(cure(a), a.Surge.cure(), s.ifRetired(c.pair))
 	t.suggest(more, "")
 	switch {
 	case !s.extended && s.isCovered(c):
 		t.Advice += " protect will raise the retention to buy time."
 	case t.Command == "":
 	case s.extended:
-		t.Advice += " To buy time without protect, which will then leave the topic alone, keep " + more.words + ":"
+		t.Advice += " To buy " + bought + " without protect, which will then leave the topic alone, keep " + more.words + ":"
 	default:
-		t.Advice += " To buy time, keep " + more.words + ":"
+		t.Advice += " To buy " + bought + ", keep " + more.words + ":"
 	}
 }
 

@@ -4,7 +4,7 @@
 //
 // required.go says who must read, condition.go finds the risks of a pair and applies the thresholds, exemptions.go says
 // which pairs do not alert, progress.go measures how a group reads, alert.go decides when an alert starts
-// and ends, and text.go writes its message.
+// and ends, surge.go says which produce rate a page goes by, and text.go writes its message.
 package verdict
 
 import (
