@@ -35,8 +35,8 @@ type surgeScript struct {
 	unread   float64      // records that it has not read when the surge begins, roughly
 	period   model.Millis // between its runs, if it runs on a schedule
 	end      model.Millis
-	// starts are the times at which the exporter starts without a state file.
-	starts []model.Millis
+	// coldStart is when the exporter starts without a state file, or 0 if it does so only at the beginning.
+	coldStart model.Millis
 }
 
 type timedCommand struct {
@@ -176,10 +176,10 @@ func (s *surgeScript) drawRestarts() {
 	switch s.random.IntN(6) {
 	case 0:
 		s.add(at, "exporter start")
-		s.starts = append(s.starts, at)
+		s.coldStart = at
 	case 1:
 		s.add(at, "exporter restart without state")
-		s.starts = append(s.starts, at)
+		s.coldStart = at
 	case 2, 3:
 		s.add(at, "exporter restart")
 	}
@@ -187,6 +187,9 @@ func (s *surgeScript) drawRestarts() {
 
 // rateAt returns the traffic at a time.
 func (s *surgeScript) rateAt(at model.Millis) float64 {
+	if at < 0 {
+		return usualRate
+	}
 	for _, b := range append([]burst{s.surge}, s.bursts...) {
 		if b.from <= at && at < b.to {
 			return b.rate
@@ -197,6 +200,16 @@ func (s *surgeScript) rateAt(at model.Millis) float64 {
 		i--
 	}
 	return s.pattern[i].rate
+}
+
+// timeToWriteLimit returns how long the last retention.bytes before a time took to write.
+func (s *surgeScript) timeToWriteLimit(end model.Millis) model.Millis {
+	at, records := end, 0.0
+	for records < s.limit {
+		at -= defaults.Tick
+		records += s.rateAt(at) * seconds(defaults.Tick)
+	}
+	return end - at
 }
 
 // text returns the story file.

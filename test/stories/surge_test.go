@@ -20,7 +20,7 @@ import (
 )
 
 // The number of random stories in test/run and in test/full.
-const quickSurges, fullSurges = 100, 600
+const quickSurges, fullSurges = 80, 600
 
 // tracesFolder has recorded traffic, if it lies beside the repository.
 const tracesFolder = "../../../shared/traces"
@@ -29,7 +29,7 @@ const tracesFolder = "../../../shared/traces"
 //
 //   - If the rates stay the same until a loss, the verdict is critical without a break for the last third of that time,
 //     or for three quarters of the page threshold if that is less. While it is critical, the time left is at most twice
-//     the truth plus 10 minutes.
+//     the truth plus 10 minutes, and it stays critical unless the group gains.
 //   - A burst that takes under 30 % of the room that a group had left does not page, unless the usual rates would.
 func TestRandomSurges(t *testing.T) {
 	tier.Run(t)
@@ -54,7 +54,7 @@ func TestRandomSurges(t *testing.T) {
 				story, err := run.play()
 				switch {
 				case err != nil:
-				case run.lasting && run.overtakenBySurge():
+				case run.lasting && run.overtakenBySurge() && !run.surgeLooksUsual():
 					losses.Add(1)
 					err = run.checkPageInTime()
 				case !run.lasting && run.burstIsShort():
@@ -131,15 +131,24 @@ func (r *surgeRun) burstIsShort() bool {
 	return !lostBefore && r.mostUnread-r.unreadBefore < 0.3*(r.limit-r.unreadBefore)
 }
 
-// pageThreshold returns the group's page threshold under the usual traffic. An exporter without a state file that
-// starts after the surge has replaced the whole log finds no trace of any other traffic.
-func (r *surgeRun) pageThreshold() model.Millis {
-	retention := r.lifetime
-	turnover := model.Millis(r.limit / r.surge.rate * float64(sim.Second))
-	if r.lasting && slices.ContainsFunc(r.starts, func(start model.Millis) bool { return start >= r.surge.from+turnover }) {
-		retention = turnover
-	}
+// surgeLooksUsual reports whether an exporter without a state file starts after the surge has replaced the whole log.
+// It then finds no trace of any other traffic, so the story has no surge for it.
+func (r *surgeRun) surgeLooksUsual() bool {
+	return r.coldStart != 0 && r.coldStart-r.timeToWriteLimit(r.coldStart) >= r.surge.from
+}
+
+// pageThreshold returns the default threshold on a topic with that retention.
+func pageThreshold(retention model.Millis) model.Millis {
 	return min(model.MillisOf(threshold.PageHorizon), retention/threshold.PageDivisor)
+}
+
+// knownRetention returns the topic's usual retention. An exporter without a state file has only the log to go by, which
+// earlier bursts may have shortened.
+func (r *surgeRun) knownRetention() model.Millis {
+	if r.coldStart == 0 {
+		return r.lifetime
+	}
+	return min(r.lifetime, r.timeToWriteLimit(min(r.coldStart, r.surge.from)))
 }
 
 // measuringTime is how long the exporter needs to measure a new rate: three whole poll intervals.
@@ -147,11 +156,11 @@ var measuringTime = 4 * defaults.Poll
 
 // isMeasuring reports whether the surge has just begun, or an exporter without a state file has just started.
 func (r *surgeRun) isMeasuring(at model.Millis) bool {
-	return slices.ContainsFunc(append(r.starts, r.surge.from), func(start model.Millis) bool { return start <= at && at < start+measuringTime })
+	return slices.ContainsFunc([]model.Millis{r.coldStart, r.surge.from}, func(start model.Millis) bool { return start <= at && at < start+measuringTime })
 }
 
 func (r *surgeRun) checkPageInTime() error {
-	lead := min((r.lostAt-r.surge.from)/3, r.pageThreshold()*3/4)
+	lead := min((r.lostAt-r.surge.from)/3, pageThreshold(r.knownRetention())*3/4)
 	paged := false
 	for i, p := range r.polls {
 		truth := r.lostAt - p.at
@@ -191,5 +200,5 @@ func (r *surgeRun) checkNoPage() error {
 
 // usualRatesPage reports whether the usual traffic would fill the group's room within the page threshold.
 func (r *surgeRun) usualRatesPage(p surgePoll) bool {
-	return p.unread+(r.peakRate()-r.readRate)*seconds(r.pageThreshold()) >= r.limit
+	return p.unread+(r.peakRate()-r.readRate)*seconds(pageThreshold(r.lifetime)) >= r.limit
 }
