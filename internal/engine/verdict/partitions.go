@@ -48,6 +48,9 @@ func (p *Partitions) Deadlines(v *Verdict, f predictor.Forecast) []Deadline {
 	}
 	p.pair = f
 	v.Requirement.Apply(&p.pair)
+	if alerts(v.Alerts).paged(LossPredicted) {
+		assumeSurgeLasts(&p.pair)
+	}
 	p.subject.addConditions(&p.pair)
 	p.deadlines = p.subject.deadlines(p.deadlines[:0], v.Risk)
 	return p.deadlines

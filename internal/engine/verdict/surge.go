@@ -15,11 +15,16 @@ func (s *subject) followSurge() (changed bool) {
 		return false
 	}
 	for _, f := range s.pairs {
-		if surgeHastensLoss(f) {
-			f.Loss = f.LossIfSurgeLasts
-		}
+		assumeSurgeLasts(f)
 	}
 	return true
+}
+
+// assumeSurgeLasts gives a pair the loss time at the present produce rate, if that is earlier.
+func assumeSurgeLasts(f *predictor.Forecast) {
+	if surgeHastensLoss(f) {
+		f.Loss = f.LossIfSurgeLasts
+	}
 }
 
 func surgeHastensLoss(f *predictor.Forecast) bool {

@@ -1,6 +1,8 @@
 package traffic
 
 import (
+	"math"
+
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/checkpoint"
 )
@@ -20,12 +22,16 @@ func (f *Forecast) Save(c *checkpoint.Partition) {
 // the checkpoint is recent.
 func Restore(c *checkpoint.Partition, poll model.Millis, now model.Instant) *Forecast {
 	age := now.Sub(c.At)
-	if c.UsualRate == nil || *c.UsualRate < 0 || age > day {
+	if c.UsualRate == nil || !isRate(*c.UsualRate) || age > day {
 		return nil
 	}
 	f := &Forecast{usual: usualRate{perMs: *c.UsualRate, known: true, restored: true}}
-	if c.PresentRate > 0 && 0 < c.PresentSince && c.PresentSince < c.At && age <= maxSavedRateAge {
+	hasPresent := isRate(c.PresentRate) && 0 < c.PresentSince && c.PresentSince < c.At
+	if hasPresent && age <= maxSavedRateAge {
 		f.present = Present{PerMs: c.PresentRate, Window: minIntervals * poll, Since: c.PresentSince}
 	}
 	return f
 }
+
+// isRate reports whether a number from the state file can be the bytes of one millisecond.
+func isRate(perMs float64) bool { return 0 <= perMs && perMs <= math.MaxInt32 }
