@@ -15,7 +15,7 @@ const day = retention.Day
 // Forecast predicts how long the next bytes take. A nil Forecast expects them to take as long as the last ones did.
 //
 // It predicts from the byte history: the mean rate for bursty traffic, yesterday's traffic once a day is known, and
-// otherwise the recent traffic. A present rate that is faster than that counts for as far ahead as it has lasted.
+// otherwise the recent traffic. A present rate that is faster than that counts for about as far ahead as it has lasted.
 type Forecast struct {
 	series
 	errors  trialErrors
@@ -95,10 +95,13 @@ func (f *Forecast) reachOfPresent(l *history.Log) model.Millis {
 	if ok && float64(expected) <= fasterFactor*float64(age) {
 		return 0
 	}
+	share := riseReach
 	if _, unprecedented := l.Volume().Surge(); unprecedented {
-		return unprecedentedReach * age
+		share = unprecedentedReach
+	} else if f.usual.isSurge(f.present) {
+		share = surgeReach
 	}
-	return age
+	return model.Millis(share * float64(age))
 }
 
 // updateUsual takes the bytes of one poll. A surge is left out until it has lasted for a day.

@@ -74,7 +74,9 @@ const (
 	fasterFactor = 1.05 // times what the history predicts from which the rate is faster
 	surgeFactor  = 2    // times the usual rate from which it is a surge; a daily peak is rarely that high
 
-	// unprecedentedReach is how many times its age a surge counts for if the log has never had such traffic, so that
-	// nothing suggests an end. A group then pages when the surge has taken a third of its room, and otherwise at half.
-	unprecedentedReach = 2
+	// A faster rate counts for this many times as far ahead as it has lasted. From 0.5 on, a page comes in the last
+	// third before a loss. Up to 2.3, a burst that takes 30 % of a group's room does not page.
+	riseReach          = 0.6 // less than a surge, which is often a daily peak that is about to pass
+	surgeReach         = 1.0
+	unprecedentedReach = 2.0 // a surge far above all earlier traffic, so that nothing suggests an end
 )
