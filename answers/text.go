@@ -60,10 +60,11 @@ func (p *printer) strimzi(patches ...string) {
 		intro = advice.StrimziNote
 	}
 	for _, patch := range patches {
-		if patch != "" && !p.patches[patch] {
+		command, _ := human.CutShellComment(patch)
+		if patch != "" && !p.patches[command] {
 			p.linef("  %s", intro)
 			p.linef("    %s", patch)
-			p.patches[patch], intro = true, "or:"
+			p.patches[command], intro = true, "or:"
 		}
 	}
 }
