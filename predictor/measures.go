@@ -19,7 +19,7 @@ func inputsOf(p *logstate.Partition, now model.Instant) Inputs {
 		Lifetime: history.Lifetime(l, now), CheckInterval: model.MaybeOf(p.Checks().Interval, !l.Settings().Nominal), Leader: p.Leader().ID,
 		DeleteRetention: l.Settings().DeleteRetentionMs,
 	}
-	in.ProduceRate, in.ByteRate = produceRates(p)
+	in.ProduceRate, in.ByteRate = reportedRates(p)
 	in.UsualLifetime = usualLifetime(p, in.Lifetime)
 	return in
 }

@@ -18,8 +18,8 @@ func surgeOf(p *logstate.Partition) model.Maybe[Surge] {
 	return model.MaybeOf(Surge{present.Since, present.PerMs * 1000}, p.Traffic().Surges())
 }
 
-// produceRates returns the offsets and the bytes appended per second. Under retention.bytes they are the present rates.
-func produceRates(p *logstate.Partition) (offsets, bytes model.Maybe[float64]) {
+// reportedRates returns the offsets and the bytes appended per second. Under retention.bytes they are the present rates.
+func reportedRates(p *logstate.Partition) (offsets, bytes model.Maybe[float64]) {
 	l := p.Log()
 	if present, known := p.Traffic().Present(); known {
 		return perSecond(l.Ends().Rate(present.Window)), perSecond(present.PerMs, true)

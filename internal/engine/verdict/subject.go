@@ -31,35 +31,40 @@ type subject struct {
 
 func (s *subject) add(c condition) { s.conditions = append(s.conditions, c) }
 
-// findConditions sets s.conditions to the risks of all partitions.
+// findConditions sets s.conditions to the risks of all partitions, and to what is unknown about the group.
 func (s *subject) findConditions() {
 	s.conditions = s.conditions[:0]
 	for _, f := range s.pairs {
 		s.addConditions(f)
 	}
 	s.postponePages()
-}
-
-// decide fills in v.
-func (s *subject) decide(v *Verdict) {
-	s.findConditions()
-	if s.followSurge() {
-		s.findConditions()
-	}
 	if reason, unknown := s.report.UnknownGroups[s.group]; unknown && s.topic == "" {
 		s.addMissing(nil, reason.String())
 	}
 	if slices.ContainsFunc(s.snapshot.Groups[s.group].UnknownPartitions, func(p model.PartitionKey) bool { return p.Topic == s.topic }) {
 		s.addMissing(nil, UnknownPartition)
 	}
-	v.Deadline, v.Expiry = never(), s.expiry
+}
+
+// decide fills in v.
+func (s *subject) decide(v *Verdict) {
+	s.findConditions()
+	v.Deadline = never()
 	if len(s.pairs) > 0 {
 		v.Partition = s.pairs[0].Key.Partition
 	}
-	if len(s.conditions) == 0 && len(s.previous) == 0 && !s.unknown {
-		return
+	if len(s.conditions) > 0 || len(s.previous) > 0 || s.unknown {
+		s.decideAlerts(v)
 	}
+	v.Expiry = s.expiry
+}
+
+// decideAlerts fills in the alerts of v, their owner and the risk that leads them.
+func (s *subject) decideAlerts(v *Verdict) {
 	s.match = s.settings.For(s.group, s.topic)
+	if s.followSurge() {
+		s.findConditions()
+	}
 	s.raiseAlerts()
 	slices.SortStableFunc(s.raised, compareAlerts)
 	v.Owner, v.Alerts = s.match.Owner, s.shared.copyOf(s.raised)

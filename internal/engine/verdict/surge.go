@@ -33,7 +33,6 @@ func surgeHastensLoss(f *predictor.Forecast) bool {
 
 // pages reports whether a predicted loss paged in the last verdict, or does by the present conditions.
 func (s *subject) pages() bool {
-	s.match = s.settings.For(s.group, s.topic)
 	severity, _ := s.highest(alertID{name: LossPredicted}, false)
 	return severity == alertconfig.Critical || s.previous.paged(LossPredicted)
 }

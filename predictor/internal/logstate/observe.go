@@ -53,7 +53,7 @@ func (p *Partition) Observe(s *model.Snapshot, f *model.Partition, timings check
 	}
 	p.startAsOf = model.MaybeOf(f.LogStartAsOf()).Or(p.startAsOf)
 	p.observeSize(f, s.Started)
-	if p.restored && s.At.Sub(restoredAt) < maxSavedSizeAge {
+	if p.restored && s.At.Sub(restoredAt) < retention.MaxSavedAge {
 		l.KeepSavedSize(restoredAt)
 	}
 	p.restored = false

@@ -21,7 +21,7 @@ func nextSurgePoint(l *history.Log, now model.Instant) (model.Instant, bool) {
 	}
 	polled, measured := l.Volume().Rate(l.Volume().Span())
 	prior, dated := history.PriorByteRate(l, now).Get()
-	if !measured || !dated || polled <= surgeFactor*prior {
+	if !measured || !dated || polled <= suspectedSurge*prior {
 		return 0, false
 	}
 	for at := range history.BeforeFirstPoll(l) {

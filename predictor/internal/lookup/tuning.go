@@ -22,7 +22,7 @@ const (
 	minGapPolls   = 2  // polls; shorter gaps add nothing to what polling shows
 	warmupPolls   = 6  // polls that the floor waits for the grid
 
-	surgeFactor = 1.25 // times the mean rate of the log from which the first polls may have fallen in a surge
+	suspectedSurge = 1.25 // times the mean rate of the log from which the first polls may have fallen in a surge
 )
 
 // Deferred lookups.

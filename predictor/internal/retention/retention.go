@@ -21,6 +21,9 @@ const (
 	Day = 86_400_000 // ms
 	// MaxSpan caps the windows and timeouts that scale with retention, at 35 years.
 	MaxSpan = model.Millis(1 << 40)
+	// MaxSavedAge is the age up to which a saved size or rate stands in for a measured one. It covers a restart, but
+	// not an ACL that was revoked long ago.
+	MaxSavedAge = model.Millis(900_000)
 )
 
 // defaultMaxAhead is Kafka's default of message.timestamp.after.max.ms.

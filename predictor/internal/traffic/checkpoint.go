@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/checkpoint"
+	"kafka-retention-exporter/predictor/internal/retention"
 )
 
 // Save fills in what the log may no longer show after a surge: the usual rate, and when the surge began.
@@ -27,7 +28,7 @@ func Restore(c *checkpoint.Partition, poll model.Millis, now model.Instant) *For
 	}
 	f := &Forecast{usual: usualRate{perMs: *c.UsualRate, known: true, restored: true}}
 	hasPresent := isRate(c.PresentRate) && 0 < c.PresentSince && c.PresentSince < c.At
-	if hasPresent && age <= maxSavedRateAge {
+	if hasPresent && age <= retention.MaxSavedAge {
 		f.present = Present{PerMs: c.PresentRate, Window: minIntervals * poll, Since: c.PresentSince}
 	}
 	return f

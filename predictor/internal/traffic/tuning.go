@@ -65,8 +65,6 @@ const (
 	// A surge goes on while its rate has fallen by less than this share of the way to the usual rate, or has fallen
 	// further only for so long that it is short of maxDip of its bytes.
 	maxFall, maxDip = 1. / 3, 0.1
-
-	maxSavedRateAge = model.Millis(900_000) // for which a saved rate stands in for the first polls; it covers a restart
 )
 
 // When the present rate counts.
