@@ -129,7 +129,7 @@ const NoHorizon = query.NoHorizon
 
 // Check returns what is at risk within a horizon.
 func (c *Cluster) Check(_ context.Context, within time.Duration) (answers.Check, error) {
-	return query.Check(c.engine.Last().Under(*c.alerts), now(), within, Filter{}).Collect(), nil
+	return query.Check(c.engine.Under(*c.alerts), now(), within, Filter{}).Collect(), nil
 }
 
 // WhatIf returns what the trials would delete. It looks up the first surviving record of each

@@ -63,6 +63,17 @@ func (e *entry) complete(f *Forecast) {
 	}
 }
 
+// rememberExpiry tells the pair of an expiry that may come before the next poll, even after an outage.
+func (e *entry) rememberExpiry(now model.Instant) {
+	switch {
+	case !e.hasOffset():
+	case e.offsetExpiresKnown && e.offsetExpires <= now.Add(expiryHorizon):
+		e.pair.SetExpiry(e.offsetExpires)
+	case e.offsetExpiresKnown, e.offsetRenewed:
+		e.pair.SetExpiry(0)
+	}
+}
+
 // tombstonesExpire counts delete.retention.ms from the arrival of the first unread record, or from the start of the
 // group's pass if that is later. Compaction starts counting when it first sees a tombstone, which is no earlier.
 func tombstonesExpire(f *Forecast, e *entry) (at model.Maybe[model.Instant]) {

@@ -81,6 +81,10 @@ type PairMemory struct {
 	CommitSpread uint8         `json:"cs,omitempty"`
 	HasEpoch     bool          `json:"le,omitempty"` // that commit has a leader epoch
 	ReadsToEnd   bool          `json:"re,omitempty"` // each recent commit reached the log end of the poll before
+	// Assumed is set, with NoOffset, if Position is where a required group without an offset should begin to read.
+	Assumed  bool          `json:"as,omitempty"`
+	Expires  model.Instant `json:"xp,omitempty"` // the earliest expiry of Position; 0 if it is not noted
+	Restored model.Instant `json:"rs,omitempty"` // when protect committed Position again
 }
 
 // ShareMemory is what a share group adds to a PairMemory, whose Position it has acknowledged up to.
@@ -109,8 +113,9 @@ func savePair(key model.PairKey, q *pairstate.Pair, now model.Instant) PairMemor
 		Pace: (*PaceMemory)(c.Consumer), Activity: Activity(c.Activity), Remainder: (*Remainder)(c.Remainder),
 		SeenReading: new(c.SeenReading), PassStart: c.PassStart, ReadsToEnd: c.ReadsToEnd,
 		Committed: c.Commit.After, CommitSpread: c.Commit.Spread, HasEpoch: c.Commit.HasEpoch,
+		Assumed: c.Assumed, Expires: c.Expires, Restored: c.Restored,
 	}
-	if !o.Known {
+	if !o.Known && !c.Assumed {
 		m.Ago = now.Sub(n.Last)
 	}
 	if episode, ok := c.ShareEpisode.Get(); ok {
@@ -135,7 +140,8 @@ func (m PairMemory) restore(savedAt model.Instant) *pairstate.Pair {
 		Counted:  max(0, m.Counted), NextTimestamp: m.NextTimestamp, Purges: m.Purges, Obsolete: m.Obsolete,
 		Consumer: (*checkpoint.Consumer)(m.Pace), Activity: pairstate.Activity(m.Activity), Remainder: (*pairstate.Remainder)(m.Remainder),
 		SeenReading: m.Activity == Activity{}, PassStart: m.PassStart, ReadsToEnd: m.ReadsToEnd,
-		Commit: expiry.SavedCommit{After: m.Committed, Spread: m.CommitSpread, HasEpoch: m.HasEpoch},
+		Commit:  expiry.SavedCommit{After: m.Committed, Spread: m.CommitSpread, HasEpoch: m.HasEpoch},
+		Assumed: m.Assumed, Expires: max(0, m.Expires), Restored: max(0, m.Restored),
 	}
 	if m.SeenReading != nil {
 		c.SeenReading = *m.SeenReading
@@ -229,7 +235,7 @@ func (p *Predictor) savePairs(now model.Instant) (out []PairMemory) {
 		}
 	}
 	for key, q := range p.pairs.all {
-		if part, o := p.partitions.Get(key.PartitionKey), q.Offset(); o.Known && (!o.Removed || part != nil) || lostWithTopic(q, now) {
+		if part, o := p.partitions.Get(key.PartitionKey), q.Offset(); o.Known && (!o.Removed || part != nil) || q.Assumed() || lostWithTopic(q, now) {
 			m := p.savePair(key, q, now)
 			if part != nil && part.state.ID() == m.ID {
 				m.ID = model.TopicID{}

@@ -30,6 +30,9 @@ type Forecast struct {
 	Position  model.Maybe[model.Offset]  // the committed offset
 	Lag       model.Maybe[model.Offset]  // unread offsets still in the log
 	NextStamp model.Maybe[model.Instant] // largest timestamp up to and including the next unread record
+	// FirstUnread is the position of a required group: the first offset that it has yet to read, which may be below the
+	// log start. If it never committed here, Lag, Used, Floor and Stopped count from it. It is unknown for other groups.
+	FirstUnread model.Maybe[model.Offset]
 	// FailoverExposed counts the unread offsets that would be lost if the in-sync replica with the
 	// highest log start became leader.
 	FailoverExposed model.Maybe[model.Offset]

@@ -43,19 +43,27 @@ func (fc *forecaster) reset(part *partition, now model.Instant) *forecaster {
 	return fc
 }
 
-// forecast fills in f. q is nil before the group's first commit.
-func (fc *forecaster) forecast(f *Forecast, g *model.Group, q *pairstate.Pair) {
+// forecast fills in f.
+func (fc *forecaster) forecast(f *Forecast, e *entry) {
+	g, q := e.group, e.pair
 	f.Key, f.Inputs, f.Basis = model.PairKey{Group: g.Name, PartitionKey: fc.key}, fc.inputs, fc.basis
 	f.Inputs.GroupState, f.Inputs.GroupKind, f.Unsubscribed = g.State, g.Kind, pairstate.Unsubscribed(g, fc.key.Topic)
 	if g.Lapsed(fc.now) {
 		f.StaleAge = fc.offsetsAge(g)
 	}
+	position, hasPosition := q.Position(fc.part)
+	f.FirstUnread = model.MaybeOf(position, hasPosition && q.Required())
 	reason := fc.checkOffset(f, g, q)
-	if reason == 0 {
-		reason = fc.predict(f, g, q)
+	switch {
+	case reason == 0:
+		reason = fc.predict(f, g, q, position)
+	case reason == ExpiredPosition && g.Kind != model.KindExternal:
+		fc.expired(f, q, position)
+	case reason == NoCommit && hasPosition && q.Assumed() && fc.log.HasOffsets():
+		fc.measureUncommitted(f, q, position)
 	}
 	f.Reason = model.MaybeOf(reason, reason != 0)
-	fc.classify(f, g, q)
+	fc.classify(f, e, position)
 	if f.Position.IsKnown() && f.Lag.Or(0) > 0 && f.State != model.Known(CaughtUp) {
 		fc.measureProgress(f, q)
 	}
@@ -82,9 +90,6 @@ func (fc *forecaster) checkOffset(f *Forecast, g *model.Group, q *pairstate.Pair
 	case f.StaleAge.IsKnown() && !losses.Below() && !fc.forecastsStale(q): // a loss does not go stale
 		return Stale
 	case o.Removed && !o.Deleted && g.Kind != model.KindShare:
-		if g.Kind != model.KindExternal {
-			fc.expired(f, q)
-		}
 		return ExpiredPosition
 	case o.Removed || !o.Known:
 		return NoCommit
@@ -102,9 +107,8 @@ func (fc *forecaster) checkOffset(f *Forecast, g *model.Group, q *pairstate.Pair
 }
 
 // expired describes an expired offset and what it has left unread.
-func (fc *forecaster) expired(f *Forecast, q *pairstate.Pair) {
+func (fc *forecaster) expired(f *Forecast, q *pairstate.Pair, next model.Offset) {
 	o := q.Offset()
-	next := q.Remainder().Skip(o.Value)
 	f.OffsetExpires, f.ExpiredUnread = model.Known(o.ReadAt), fc.log.Unread(next)
 	if f.ExpiredUnread.IsKnown() {
 		stopped := fc.stoppedAt(next)
@@ -128,8 +132,7 @@ func (fc *forecaster) forecastsStale(q *pairstate.Pair) bool {
 var doubtReasons = [...]Reason{pairstate.MaybeMarker: SingleOffsetGap, pairstate.NoShareCount: UnsupportedGroup, pairstate.OldOffset: Unreadable}
 
 // predict fills in the rest for a usable offset, and returns why there is no loss time, or 0.
-func (fc *forecaster) predict(f *Forecast, g *model.Group, q *pairstate.Pair) Reason {
-	next := q.Remainder().Skip(q.Slowest(fc.log))
+func (fc *forecaster) predict(f *Forecast, g *model.Group, q *pairstate.Pair, next model.Offset) Reason {
 	from := max(next, fc.log.Start())
 	fc.measure(f, from)
 	if losses := q.Losses(); losses.Below() {

@@ -50,7 +50,8 @@ type entry struct {
 	pair  *pairstate.Pair // nil before the first commit
 	next  int32           // the next entry on the same partition; -1 if none
 
-	hasPosition bool // as in its Forecast
+	hasPosition   bool // as in its Forecast
+	readBySibling bool // see siblings
 	// Set by describeTopics, for the fields of Forecast with these names.
 	seenReading, offsetRenewed, offsetExpiresKnown bool
 	offsetExpires                                  model.Instant
@@ -117,13 +118,25 @@ func (p *Predictor) entries(unknown map[string]Reason) []entry {
 			unknown[g.Name] = reason
 		}
 		slices.SortFunc(x.entries[from:], func(a, b entry) int { return a.part.rank - b.part.rank })
+		p.markReadBySiblings(g, x.entries[from:])
 	}
 	x.link()
 	return x.entries
 }
 
-// removedOffsets lists, by group, the partitions where an offset that was in use expired, or where records were
-// lost with a re-created topic. Share group offsets are only ever removed on purpose.
+// markReadBySiblings takes the entries of one group.
+func (p *Predictor) markReadBySiblings(g *model.Group, entries []entry) {
+	if len(entries) == len(g.Offsets) || !p.groups.NeverJoined(g.Name) {
+		return
+	}
+	for i := range entries {
+		e := &entries[i]
+		e.readBySibling = !e.hasOffset() && p.siblingReads(model.PairKey{Group: g.Name, PartitionKey: e.part.key})
+	}
+}
+
+// removedOffsets lists, by group, the partitions where an offset that was in use expired or is assumed, or where records
+// were lost with a re-created topic. Share group offsets are only ever removed on purpose.
 func (p *Predictor) removedOffsets() map[string][]*partition {
 	if !p.pairs.anyWithoutOffset() {
 		return nil
@@ -131,12 +144,12 @@ func (p *Predictor) removedOffsets() map[string][]*partition {
 	out := map[string][]*partition{}
 	for key, q := range p.pairs.all {
 		o := q.Offset()
-		expired := o.Removed && !o.Deleted
-		if !expired && !lostWithTopic(q, p.snapshot.At) || p.retired(key, q) || p.groups.Deleted(key.Group) {
+		hasPosition := o.Removed && !o.Deleted || q.Assumed() && q.Required()
+		if !hasPosition && !lostWithTopic(q, p.snapshot.At) || retired(q) || p.groups.Deleted(key.Group) {
 			continue
 		}
 		g, part := p.snapshot.Groups[key.Group], p.partitions.Get(key.PartitionKey)
-		left := pairstate.Unsubscribed(&g, key.Topic) && !p.required.holds(key)
+		left := pairstate.Unsubscribed(&g, key.Topic) && !q.Required()
 		if part != nil && part.state.ID() == o.Topic && (!o.Removed || g.Kind != model.KindShare) && !left {
 			out[key.Group] = append(out[key.Group], part)
 		}

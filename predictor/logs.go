@@ -7,7 +7,6 @@ import (
 	"kafka-retention-exporter/predictor/internal/deadline"
 	"kafka-retention-exporter/predictor/internal/history"
 	"kafka-retention-exporter/predictor/internal/logstate"
-	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
 // Log is the estimated layout of a partition on its leader. model.Decide can apply other settings to it.
@@ -61,7 +60,7 @@ func (p *Predictor) Logs(topic string, now model.Instant) []Log {
 	return p.logs(topic, now, func(part *partition, fc *forecaster, log *Log) {
 		readers = readers[:0]
 		for i := p.index.first[part.rank]; i >= 0; i = entries[i].next {
-			if r, ok := fc.reader(entries[i].group, entries[i].pair, log.Segments[0].Base); ok {
+			if r, ok := fc.reader(&entries[i], log.Segments[0].Base); ok {
 				readers = append(readers, r)
 			}
 		}
@@ -152,11 +151,11 @@ func deletionTimes(s *deadline.Schedule, l *Log, at model.Instant) (out []model.
 	return out
 }
 
-func (fc *forecaster) reader(g *model.Group, q *pairstate.Pair, firstBase model.Offset) (r Reader, ok bool) {
-	l := fc.log
-	r = Reader{Group: g.Name, Position: l.Start(), Progress: fc.progress(g, q)}
-	ok = r.Status == StatusNeverCommitted && commitsOffsets(g)
-	if q != nil && !q.Offset().Removed && !q.Offset().Recreated {
+func (fc *forecaster) reader(e *entry, firstBase model.Offset) (r Reader, ok bool) {
+	l, g, q := fc.log, e.group, e.pair
+	r = Reader{Group: g.Name, Position: l.Start(), Progress: fc.progress(e)}
+	ok = r.Status == StatusNeverCommitted && commitsOffsets(g) && !e.readBySibling
+	if q != nil && !q.Assumed() && !q.Offset().Removed && !q.Offset().Recreated {
 		r.Position, ok = q.Remainder().FirstRecord(q.Slowest(l)), q.Offset().Known
 	}
 	from := min(max(r.Position, l.Start()), l.End())
@@ -167,9 +166,10 @@ func (fc *forecaster) reader(g *model.Group, q *pairstate.Pair, firstBase model.
 	return r, ok
 }
 
-func (fc *forecaster) progress(g *model.Group, q *pairstate.Pair) Progress {
+func (fc *forecaster) progress(e *entry) Progress {
 	var f Forecast
-	fc.forecast(&f, g, q)
+	fc.forecast(&f, e)
+	g, q := e.group, e.pair
 	out := Progress{Status: f.Status}
 	switch state := f.State.Or(0); {
 	case f.Status == StatusStopped, f.Status.Retired(), f.Unconsumed.Deadline.Or(model.Forever) != model.Forever:
@@ -181,7 +181,7 @@ func (fc *forecaster) progress(g *model.Group, q *pairstate.Pair) Progress {
 			rate := f.Inputs.Pace.Or(trend.PerMs * 1000) // a forecast has none while retention is unlimited
 			out.Rate, out.FallsBehind = model.Known(rate), rate < fallsBehindRatio*f.Inputs.ProduceRate.Or(0)
 		}
-	case state == Batch, q == nil:
+	case state == Batch, q == nil, q.Assumed():
 	case !f.barelyBehind(fc.now):
 		out.Rate = model.Known(0.0)
 	default:

@@ -6,6 +6,7 @@ import (
 	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/lookup"
+	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
 // Questions returns the timestamp lookups that narrow the forecasts most: at most max, the most urgent first, and one
@@ -83,7 +84,7 @@ func (p *Predictor) planLookups() {
 		l, planner := part.state.Log(), part.state.Lookups()
 		planner.ClearTargets()
 		for _, g := range p.pairs.on(part.key) {
-			if o := g.pair.Offset(); g.pair.HasOffset() || g.pair.Expired() && !p.retired(model.PairKey{Group: g.name, PartitionKey: part.key}, g.pair) {
+			if o := g.pair.Offset(); needsTimestamps(g.pair) {
 				planner.AddCommitted(max(l.Start(), g.pair.Slowest(l)))
 				if record := g.pair.Remainder().FirstRecord(o.Value); record > max(l.Start(), o.Value) {
 					planner.AddCommitted(record)
@@ -96,6 +97,11 @@ func (p *Predictor) planLookups() {
 		part.state.PlanFloorLookups(&p.lookups.scratch)
 		p.lookups.plan(part)
 	}
+}
+
+// needsTimestamps reports whether a pair is forecast from its offset.
+func needsTimestamps(q *pairstate.Pair) bool {
+	return q.HasOffset() || q.Expired() && !retired(q) || q.Assumed() && q.Required()
 }
 
 // skippedOffsets returns, by partition, the first offset that a group has skipped lately and can still read.

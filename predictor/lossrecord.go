@@ -108,6 +108,20 @@ func (l *lossRecords) record(key model.PairKey, g *model.Group, losses []pairsta
 	}
 }
 
+// hasSkip reports whether a pair has a record of skipped offsets that ends at or after end.
+func (l *lossRecords) hasSkip(key model.PairKey, topic model.TopicID, end model.Offset) bool {
+	return slices.ContainsFunc(l.all, func(r *LossRecord) bool {
+		return r.Key() == key && r.TopicID == topic && r.Skipped.Len() > 0 && r.Skipped.To >= end
+	})
+}
+
+// addSkipOnce adds a record of skipped offsets, unless one covers them already.
+func (l *lossRecords) addSkipOnce(r LossRecord) {
+	if !l.hasSkip(r.Key(), r.TopicID, r.Skipped.To) {
+		l.adopt(r)
+	}
+}
+
 // markRewound marks the records whose group has moved back since it skipped.
 func (l *lossRecords) markRewound(all *pairs) {
 	for _, r := range l.all {
@@ -138,12 +152,17 @@ func (r *LossRecord) observeOffset(topic model.TopicID, offset model.Offset, rea
 	r.Rewound = r.Rewound || r.Skipped.Len() > 0 && topic == r.TopicID && readAt > r.Updated && offset < r.Skipped.To
 }
 
-// awaitingRewind returns the pairs that can still read records that they skipped in the last day.
-func awaitingRewind(reported []LossRecord, now model.Instant) map[model.PairKey]bool {
+// awaitingRewind returns the pairs that can still read records that they skipped in the last day. For a required
+// group, older and uncertain records count too, because they keep an extension from ending.
+func (p *Predictor) awaitingRewind(reported []LossRecord, now model.Instant) map[model.PairKey]bool {
 	keys := map[model.PairKey]bool{}
 	for i := range reported {
 		r := &reported[i]
-		if recent := now.Sub(r.Updated).Duration() < threshold.UnresolvedLoss; recent && r.Readable.Len() > 0 && !r.Rewound && !r.MaybeRead && !r.External {
+		if r.Readable.Len() == 0 || r.Rewound || r.External {
+			continue
+		}
+		recent := now.Sub(r.Updated).Duration() < threshold.UnresolvedLoss
+		if recent && !r.MaybeRead || p.required.holds(groupTopicOf(r.Key())) {
 			keys[r.Key()] = true
 		}
 	}

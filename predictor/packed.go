@@ -137,7 +137,7 @@ func (f *Forecast) code(c *rows.Coder) {
 	in := &f.Inputs
 	rows.Maybe(c, &in.Leader)
 	rows.Maybe(c, &f.Position, &f.Lag, &f.FailoverExposed, &f.ExpiredUnread, &f.ExpiredOffset, &f.Unconsumed.Offsets,
-		&in.LogStart, &in.End, &in.SegmentBase, &in.SegmentEnd)
+		&in.LogStart, &in.End, &in.SegmentBase, &in.SegmentEnd, &f.FirstUnread)
 	rows.Maybe(c, &f.Closest, &f.StaleAge, &in.RetentionMs, &in.Lifetime, &in.UsualLifetime, &in.CheckInterval, &in.DeleteRetention, &in.RunPeriod)
 	rows.Maybe(c, &in.Size, &in.BytesUnread, &in.RetentionBytes)
 	c.Floats(&f.Used, &in.Pace, &in.ProduceRate, &in.ByteRate, &in.RecentRead, &in.RecentWritten)

@@ -40,8 +40,16 @@ type Predictor struct {
 	groups     *expiry.Groups
 	saved      savedState
 	losses     lossRecords
-	required   requiredPairs
 	turns      turns
+
+	required  requirements
+	firstPoll model.Instant          // when it began
+	compared  map[model.PairKey]bool // see compareOnce
+
+	// These describe the last poll.
+	partlyCommitted []groupTopic        // where a group has offsets on only some partitions
+	deletedNow      map[groupTopic]bool // where an offset has just been deleted
+	siblings        map[string]siblings // by topic; filled on demand
 
 	// Shared by all partitions.
 	timings  checktime.Brokers
@@ -80,6 +88,7 @@ func New(cfg Config) *Predictor {
 	s, groups, waiting := &score{}, expiry.NewGroups(), turns{}
 	return &Predictor{
 		cfg: cfg, groups: groups, turns: waiting, saved: newSavedState(0),
+		compared: map[model.PairKey]bool{}, deletedNow: map[groupTopic]bool{}, siblings: map[string]siblings{},
 		timings: checktime.Brokers{}, settings: logstate.SettingsCache{}, errors: calibration.Pool{},
 		auditor: audit.New(s, cfg.ClockTolerance), score: s,
 		forecaster: forecaster{
@@ -98,6 +107,10 @@ func (p *Predictor) Observe(s *model.Snapshot) {
 		p.forgetTimes()
 	}
 	previous := p.snapshot
+	if previous == nil {
+		p.firstPoll = s.Started
+	}
+	clear(p.siblings)
 	s = p.withUnreadableSources(s)
 	p.snapshot, p.lookups.planned, p.index.described = s, false, false
 	p.settings.Trim(len(s.Topics))
@@ -105,17 +118,18 @@ func (p *Predictor) Observe(s *model.Snapshot) {
 	p.observePartitions(s, previous)
 	p.auditor.Explain(s, func(key model.PartitionKey) audit.Subject { return p.partitions.Get(key).subject() })
 	p.observeDeletedTopics(s)
-	p.groups.Observe(s, p.cfg.Poll, p.pairs.commits)
 	earlier := len(p.losses.all)
+	for _, m := range p.required.offsets {
+		p.recallCommit(m)
+	}
+	p.groups.Observe(s, p.cfg.Poll, p.pairs.commits)
 	p.observePairs(s)
 	if gone := p.groups.ForgetGone(s.At); len(gone) > 0 {
 		maps.DeleteFunc(p.saved.pairs, func(key model.PairKey, _ PairMemory) bool { return gone[key.Group] })
 	}
 	p.restoreWithoutOffsets(s)
 	p.retireReplacedGroups(s)
-	for _, m := range p.required.offsets {
-		p.recallExpired(m, s)
-	}
+	p.completePositions()
 	p.losses.renumberFrom(earlier)
 	p.losses.markRewound(&p.pairs)
 	if p.pairs.anyWithoutOffset() {
@@ -130,7 +144,7 @@ func (p *Predictor) dropWithGroup(key model.PairKey, q *pairstate.Pair) bool {
 	if p.groups.Get(key.Group) != nil {
 		return false
 	}
-	if q.Expired() && !p.retired(key, q) && q.Consumer().SeenReading() && p.groups.Gone(key.Group) {
+	if q.Expired() && !retired(q) && q.Consumer().SeenReading() && p.groups.Gone(key.Group) {
 		p.saved.pairs[key] = savePair(key, q, p.saved.at)
 	}
 	return true
@@ -219,42 +233,58 @@ func (p *Predictor) observePairs(s *model.Snapshot) {
 	var activity pairstate.GroupActivity
 	var keys []model.PartitionKey
 	var backlogs []backlog
-	p.pairs.withOffset = 0
+	p.pairs.withOffset, p.partlyCommitted = 0, p.partlyCommitted[:0]
 	clear(p.turns)
-	for name, listing := range p.groups.Listed {
+	for _, listing := range p.groups.Listed {
 		g := listing.Group
 		poll := pairstate.Poll{Snapshot: s, Group: g, PreviousRead: listing.PreviousRead, Absence: listing.Absence}
 		keys = slices.AppendSeq(keys[:0], maps.Keys(g.Offsets))
 		slices.SortFunc(keys, model.PartitionKey.Compare) // to read and allocate memory sequentially
-		for i := range keys {
-			poll.Key = keys[i]
-			if part := p.partitions.Get(poll.Key); part != nil {
-				key := model.PairKey{Group: name, PartitionKey: poll.Key}
-				q := p.pair(key)
-				poll.Partition, poll.Commit, poll.Retired = &part.state, g.Offsets[poll.Key], p.retired(key, q)
-				part.state.DateAppends()
-				if old := part.state.Replaced(q.Offset().Topic); old != nil {
-					p.excuseRecomputed(key, q, old.End)
-				}
-				p.losses.record(key, g, q.Observe(&poll))
-				activity.Add(q, &poll)
-				if q.HasOffset() {
-					p.pairs.withOffset++
-				}
-				if b, behind := backlogOf(q, part.state.Log()); behind && !pairstate.ConsumersLeft(g) {
-					backlogs = append(backlogs, b)
-				}
+		for from, to := 0, 0; from < len(keys); from = to {
+			for to < len(keys) && keys[to].Topic == keys[from].Topic {
+				to++
 			}
-			if i+1 == len(keys) || keys[i+1].Topic != poll.Key.Topic {
-				p.turns.observe(backlogs, s.Started, p.cfg.Poll)
-				backlogs = backlogs[:0]
-			}
+			backlogs = p.observeTopicOfGroup(&poll, keys[from:to], &activity, backlogs[:0])
+			p.turns.observe(backlogs, s.Started, p.cfg.Poll)
 		}
 		activity.Apply(g)
 	}
 	if p.pairs.anyWithoutOffset() {
 		p.pairs.deleteFunc(p.observeMissingOffset)
 	}
+}
+
+// observeTopicOfGroup takes a group's offsets on some partitions of one topic. It appends their backlogs to a list.
+func (p *Predictor) observeTopicOfGroup(poll *pairstate.Poll, keys []model.PartitionKey, activity *pairstate.GroupActivity, backlogs []backlog) []backlog {
+	g := poll.Group
+	on := groupTopic{g.Name, keys[0].Topic}
+	required := p.required.holds(on)
+	if len(keys) < int(p.snapshot.Topics[on.topic].Partitions) {
+		p.partlyCommitted = append(p.partlyCommitted, on)
+	}
+	for _, poll.Key = range keys {
+		part := p.partitions.Get(poll.Key)
+		if part == nil {
+			continue
+		}
+		key := on.on(part)
+		q := p.pair(key)
+		q.SetRequired(required)
+		poll.Partition, poll.Commit, poll.Retired = &part.state, g.Offsets[poll.Key], retired(q)
+		part.state.DateAppends()
+		if old := part.state.Replaced(q.Offset().Topic); old != nil {
+			p.excuseRecomputed(key, q, old.End)
+		}
+		p.losses.record(key, g, q.Observe(poll))
+		activity.Add(q, poll)
+		if q.HasOffset() {
+			p.pairs.withOffset++
+		}
+		if b, behind := backlogOf(q, part.state.Log()); behind && !pairstate.ConsumersLeft(g) {
+			backlogs = append(backlogs, b)
+		}
+	}
+	return backlogs
 }
 
 // observeMissingOffset updates a pair if the poll has no offset for it, and reports whether to drop it.
@@ -269,14 +299,18 @@ func (p *Predictor) observeMissingOffset(key model.PairKey, q *pairstate.Pair) (
 
 // observeNoOffset also decides, when an offset is first missing, whether it expired or was deleted.
 func (p *Predictor) observeNoOffset(key model.PairKey, q *pairstate.Pair) {
+	q.SetRequired(p.required.holds(groupTopicOf(key)))
 	if o := q.Offset(); o.Known && !o.Removed {
 		var written model.Maybe[model.Instant] // weak evidence, so it counts only if polls saw the offset go
 		removedUnseen := p.snapshot.At.Sub(o.ReadAt) > 2*removedEarlierPolls*p.cfg.Poll
-		if part := p.partitions.Get(key.PartitionKey); part != nil && part.state.ID() == o.Topic && !removedUnseen {
+		// An operator can move an offset past recent records without postponing its expiry.
+		inDoubt := q.Required() && !q.LastCommit().HasEpoch()
+		if part := p.partitions.Get(key.PartitionKey); part != nil && part.state.ID() == o.Topic && !removedUnseen && !inDoubt {
 			written = part.state.Log().WrittenBefore(o.Value)
 		}
 		if p.groups.CannotExpire(key.Group, q.LastCommit().On(key.Topic), written, p.snapshot.At) {
 			q.LastCommit().MarkDeleted()
+			p.deletedNow[groupTopicOf(key)] = true
 		}
 	}
 	q.ObserveNoOffset()

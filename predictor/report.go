@@ -147,7 +147,7 @@ func (p *Predictor) Report(now model.Instant) *Report {
 	p.describeTopics(entries)
 	out, reads := p.newReportWriter(r), p.newReadPlan()
 	r.Losses = p.reportLosses(now)
-	skipped := awaitingRewind(r.Losses, now)
+	skipped := p.awaitingRewind(r.Losses, now)
 	var samples sampleCandidates
 	var f Forecast
 	for _, part := range p.index.sorted {
@@ -156,10 +156,11 @@ func (p *Predictor) Report(now model.Instant) *Report {
 		for i := p.index.first[part.rank]; i >= 0; i = entries[i].next {
 			e := &entries[i]
 			f = Forecast{}
-			fc.forecast(&f, e.group, e.pair)
+			fc.forecast(&f, e)
 			unconsumed = unconsumed || f.Unconsumed.Deadline.Or(model.Forever) != model.Forever
 			if e.pair != nil {
-				e.pair.ObserveReport(fc.log, f.holdUrgency(e.pair, p.retired(f.Key, e.pair), p.snapshot.Started, now))
+				e.pair.ObserveReport(fc.log, f.holdUrgency(e.pair, retired(e.pair), p.snapshot.Started, now))
+				e.rememberExpiry(now)
 			}
 			e.complete(&f)
 			samples.add(i, e, &f, skipped[f.Key], now)

@@ -5,49 +5,64 @@ import (
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
-// requiredPairs is what the caller knows beyond the polls; see [Predictor.Require].
-type requiredPairs struct {
+// groupTopic names a group on a topic.
+type groupTopic struct{ group, topic string }
+
+func groupTopicOf(key model.PairKey) groupTopic { return groupTopic{key.Group, key.Topic} }
+
+func (k groupTopic) on(part *partition) model.PairKey {
+	return model.PairKey{Group: k.group, PartitionKey: part.key}
+}
+
+// requirements is what the caller knows beyond the polls; see [Predictor.Require].
+type requirements struct {
 	isRequired func(group, topic string) bool
 	offsets    []PairMemory
 }
 
-// Require sets what later polls take for granted. A pair for which isRequired holds is still reported after its offset
-// has expired, although it is abandoned or left. offsets are the last known ones of some pairs, with their key, ID and
-// Position set and Ago counting back from the next poll. They are reported as expired for as long as the coordinator has
-// none, unless polls saw their deletion. It is not a stable API.
+// Require sets what later polls take for granted. A pair for which isRequired holds has a position even where it has
+// no offset, and is still reported after its offset has expired. offsets are the last known ones of some pairs, with
+// their key, ID and Position set and Ago counting back from the next poll. They are reported as expired for as long as
+// the coordinator has none, unless they were deleted. It is not a stable API.
 func (p *Predictor) Require(isRequired func(group, topic string) bool, offsets []PairMemory) {
-	p.required = requiredPairs{isRequired, offsets}
+	p.required = requirements{isRequired, offsets}
 }
 
-func (r *requiredPairs) holds(key model.PairKey) bool {
-	return r.isRequired != nil && r.isRequired(key.Group, key.Topic)
+// RequireNow is like Require, but also applies to the last poll, from which Ago counts back. skips are records of
+// skipped offsets that the predictor may lack. It is not a stable API.
+func (p *Predictor) RequireNow(isRequired func(group, topic string) bool, offsets []PairMemory, skips []LossRecord) {
+	p.Require(isRequired, offsets)
+	if p.snapshot == nil {
+		return
+	}
+	answers := map[groupTopic]bool{}
+	for key, q := range p.pairs.all {
+		on := groupTopicOf(key)
+		if !has(answers, on) {
+			answers[on] = p.required.holds(on)
+		}
+		q.SetRequired(answers[on])
+	}
+	for _, r := range skips {
+		p.losses.addSkipOnce(r)
+	}
+	p.completePositions()
+	p.losses.markRewound(&p.pairs)
+	p.index.described = false
+}
+
+func (r *requirements) holds(on groupTopic) bool {
+	return r.isRequired != nil && r.isRequired(on.group, on.topic)
+}
+
+// completePositions gives a position to the pairs for which the last poll has no offset.
+func (p *Predictor) completePositions() {
+	for _, m := range p.required.offsets {
+		p.recallOffset(m)
+	}
+	p.markDeletedTogether()
+	p.assumeOffsets()
 }
 
 // retired reports whether a pair looks abandoned or left, and is not required.
-func (p *Predictor) retired(key model.PairKey, q *pairstate.Pair) bool {
-	return q.LooksRetired() && !p.required.holds(key)
-}
-
-// recallExpired adds a pair with its last known offset if the coordinator has none.
-func (p *Predictor) recallExpired(m PairMemory, s *model.Snapshot) {
-	key := m.key()
-	part := p.partitions.Get(key.PartitionKey)
-	if part == nil || part.state.ID() != m.ID || !offsetsAreKnown(s, m.Group) || p.groups.Deleted(m.Group) {
-		return
-	}
-	p.groups.KeepExpired(m.Group, s.At)
-	if p.pairs.get(key) != nil {
-		return
-	}
-	if saved, known := p.saved.pairs[key]; !known || saved.ID != m.ID {
-		m.Expired, m.Counted, m.SeenReading = true, m.Position, new(true)
-		g := s.Groups[m.Group]
-		m.Activity.Left = pairstate.Unsubscribed(&g, m.Topic)
-		m.Ago -= s.At.Sub(p.saved.at)
-		p.saved.pairs[key] = m
-	}
-	q := p.saved.takePair(key)
-	q.LastCommit().MarkSeen()
-	q.ObserveNoOffset()
-	p.pairs.add(key, q)
-}
+func retired(q *pairstate.Pair) bool { return q.LooksRetired() && !q.Required() }

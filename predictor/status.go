@@ -57,6 +57,8 @@ func statusOf(g *model.Group, q *pairstate.Pair) Status {
 		return StatusNeverCommitted
 	case q == nil:
 		return StatusActive
+	case q.Assumed():
+		return StatusNeverCommitted
 	case q.Activity().Abandoned:
 		return StatusAbandoned
 	case q.Activity().Left:
@@ -72,9 +74,11 @@ func statusOf(g *model.Group, q *pairstate.Pair) Status {
 }
 
 // classify sets Status and Unconsumed of an otherwise complete forecast.
-func (fc *forecaster) classify(f *Forecast, g *model.Group, q *pairstate.Pair) {
+func (fc *forecaster) classify(f *Forecast, e *entry, position model.Offset) {
+	g, q := e.group, e.pair
 	f.Status = statusOf(g, q)
-	if q != nil && q.Remainder() != nil && f.Lag.IsKnown() && !q.Losses().Below() {
+	hasRemainder := q != nil && (q.Remainder() != nil || position > q.Offset().Value)
+	if hasRemainder && f.Lag.IsKnown() && !q.Losses().Below() {
 		// The estimates skip a remainder. Lag and floor do not depend on that assumption.
 		exact := fc.stoppedAt(q.Offset().Value)
 		f.Lag = model.Known(max(f.Lag.Or(0), exact.Lag.Or(0)))
@@ -86,7 +90,7 @@ func (fc *forecaster) classify(f *Forecast, g *model.Group, q *pairstate.Pair) {
 	case StatusAbandoned, StatusLeft:
 		f.Unconsumed = f.unconsumed()
 	case StatusNeverCommitted:
-		if !commitsOffsets(g) {
+		if !commitsOffsets(g) || e.readBySibling {
 			f.Unconsumed = nothingUnconsumed()
 		} else if !g.Lapsed(fc.now) {
 			f.setUnconsumed(g, fc.neverRead(g))
@@ -123,12 +127,8 @@ type unread struct {
 // the records from before it appeared do not count, if polls saw that.
 func (fc *forecaster) neverRead(g *model.Group) unread {
 	began, _ := fc.groups.Lifetime(g.Name)
-	first, _, _ := fc.log.Ends().First()
-	if at, seen := began.Get(); seen && first <= at.Add(fc.log.Poll()) {
-		if rose, grew := fc.log.Ends().Rose(); !grew || rose <= at {
-			return fc.unreadFrom(fc.log.End())
-		}
-		return fc.unreadFrom(model.Offset(fc.log.Ends().At(at)))
+	if end, known := logEndAt(fc.log, began); known {
+		return fc.unreadFrom(end)
 	}
 	if !fc.wholeLog.IsKnown() {
 		fc.wholeLog = model.Known(fc.unreadFrom(0))

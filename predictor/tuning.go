@@ -33,6 +33,7 @@ const (
 	maxSavedAge         = model.Millis(7 * retention.Day)  // if not seen again: the default of offsets.retention.minutes
 	maxLossRecordAge    = model.Millis(30 * retention.Day) // leaves time for a backfill
 	remainderDeletedFor = model.Millis(3_600_000)          // a deleted remainder is reported long enough for a warning
+	expiryHorizon       = model.Millis(retention.Day)      // a later expiry is not noted, which saves memory on most pairs
 	maxRecent           = 1000                             // scored forecasts in Audit.Recent
 
 	// Pairs of a deleted topic wait this long for it to be re-created. Their number is limited, except during the

@@ -40,9 +40,9 @@ func (p *Predictor) reportPartitionUnder(r *Report, part *partition, age model.M
 	for i := p.index.first[part.rank]; i >= 0; i = p.index.entries[i].next {
 		e := &p.index.entries[i]
 		var f Forecast
-		fc.forecast(&f, e.group, e.pair)
+		fc.forecast(&f, e)
 		if e.pair != nil {
-			f.holdUrgency(e.pair, p.retired(f.Key, e.pair), p.snapshot.Started, r.At)
+			f.holdUrgency(e.pair, retired(e.pair), p.snapshot.Started, r.At)
 		}
 		e.complete(&f)
 		r.Pairs = append(r.Pairs, f)

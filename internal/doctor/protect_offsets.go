@@ -17,7 +17,7 @@ import (
 
 // checkOffsets finds the rules whose groups can lose their offsets before their records, and tests the ACLs of restore_offsets.
 func (p *protectCheck) checkOffsets(ctx context.Context) {
-	retention, _ := protect.OffsetsRetention(p.snap)
+	retention := protect.OffsetsRetention(p.snap)
 	var groups, topics []string
 	for i := range p.Policy.Rules {
 		rule := &p.Policy.Rules[i]

@@ -6,6 +6,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"sync/atomic"
 
@@ -94,18 +95,38 @@ func (e *Engine) ObserveSamples(samples []model.OffsetSample) *Result {
 func (e *Engine) Last() *Result { return e.last.Load() }
 
 // LastPoll returns what a command of protect decides on. Its Report is nil if no poll has reached a broker.
-func (e *Engine) LastPoll() rollback.Poll { return e.pollOf(e.Last()) }
+func (e *Engine) LastPoll() rollback.Poll { return e.pollOf(new(*e.Last())) }
 
+// pollOf returns the poll of a result that is not published, because its Require replaces the result's report.
 func (e *Engine) pollOf(r *Result) rollback.Poll {
-	return rollback.Poll{Snapshot: r.Snapshot, Report: r.Report, Predictor: e.predictor, Interval: e.config.Interval, Readers: new(r.Readers())}
+	return rollback.Poll{
+		Snapshot: r.Snapshot, Report: r.Report, Predictor: e.predictor, Interval: e.config.Interval, Readers: new(r.Readers()),
+		Require: func(known rollback.Requirements) *predictor.Report {
+			r.Report = cmp.Or(e.predictor.RequireNow(known, r.Report.At), r.Report)
+			return r.Report
+		},
+	}
+}
+
+// Under returns the last result with the verdicts and findings that other settings give, regardless of earlier alerts.
+// It is for a command that learns its settings after it has polled.
+func (e *Engine) Under(settings alertconfig.Settings) *Result {
+	r := new(*e.Last())
+	r.Settings = settings
+	if r.Report != nil {
+		e.pollOf(r).Require(rollback.Requirements{Readers: r.Readers()})
+		new(Engine).makeVerdicts(r)
+		r.addTotals()
+		r.addFindings()
+	}
+	return r
 }
 
 func (e *Engine) forecast(ctx context.Context, r *Result, searches []Search) {
 	if len(searches) == 0 {
 		searches = e.Running(r.Polls-1, len(r.Snapshot.Partitions))
 	}
-	readers := r.Readers()
-	e.predictor.Require(func(group, topic string) bool { return readers.Of(nil, group, topic).Required() }, r.Protection.LastOffsets(r.Snapshot.At))
+	e.predictor.Require(r.Readers().IsRequired, r.Protection.LastOffsets(r.Snapshot.At))
 	e.predictor.Observe(r.Snapshot)
 	for _, search := range searches {
 		r.Problems = append(r.Problems, e.Resolve(ctx, e.config.Lookup, search)...)
@@ -123,7 +144,7 @@ func (e *Engine) protect(r *Result, step func(rollback.Poll) *protect.Status) {
 func (e *Engine) makeVerdicts(r *Result) {
 	r.Verdicts = e.judge.Evaluate(verdict.Input{
 		Snapshot: r.Snapshot, Report: r.Report, Settings: r.Settings, MaxAge: e.config.MaxAge,
-		Protected: r.Protection.Protects, Covered: r.Protection.Covers, Extensions: r.Protection.Extensions(),
+		Protected: r.Protection.Protects, Cover: r.Protection.CoverOf, Extensions: r.Protection.Extensions(),
 	})
 }
 

@@ -31,6 +31,7 @@ type (
 	}
 	requiring interface {
 		Require(isRequired func(group, topic string) bool, offsets []predictor.PairMemory)
+		RequireNow(isRequired func(group, topic string) bool, offsets []predictor.PairMemory, skips []predictor.LossRecord)
 	}
 	logsWithoutReaders interface {
 		LogsWithoutReaders(topic string, now model.Instant) []predictor.Log
@@ -136,4 +137,16 @@ func (l *lockedPredictor) Require(isRequired func(group, topic string) bool, off
 	if p, ok := l.p.(requiring); ok {
 		p.Require(isRequired, offsets)
 	}
+}
+
+// RequireNow is Require for the last poll too. It returns a new report as of at, or nil if the predictor cannot.
+func (l *lockedPredictor) RequireNow(known rollback.Requirements, at model.Instant) *predictor.Report {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	p, ok := l.p.(requiring)
+	if !ok {
+		return nil
+	}
+	p.RequireNow(known.Readers.IsRequired, known.Offsets, known.Skips)
+	return l.p.Report(at)
 }

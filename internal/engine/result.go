@@ -56,19 +56,6 @@ func problemsOf(s *model.Snapshot) []model.Problem {
 	return append(problems, model.Problem{Stage: model.StageMetadata, Cause: "unreachable", Count: 1})
 }
 
-// Under returns the result with the verdicts and findings that other settings give, regardless of earlier alerts.
-// It is for a command that learns its settings after it has polled.
-func (r *Result) Under(settings alertconfig.Settings) *Result {
-	other := *r
-	other.Settings = settings
-	if r.Report != nil {
-		new(Engine).makeVerdicts(&other)
-		other.addTotals()
-		other.addFindings()
-	}
-	return &other
-}
-
 // pagesAs reports whether the same groups and topics are critical in both results.
 func (r *Result) pagesAs(other *Result) bool { return slices.Equal(r.critical(), other.critical()) }
 

@@ -57,7 +57,7 @@ func ordinaryDay(t *testing.T, p programs) {
 
 	resumed := time.Now()
 	leave := d.losses.join(losing, latest(), 0)
-	d.expect(pager, resumed, 3*time.Minute, losing, "It skipped", "turns into a warning")
+	d.expect(pager, resumed, 3*time.Minute, losing, "It has either read or skipped", "turns into a warning")
 	slowWarning := d.expect(chat, d.began, 14*time.Minute, slow, "records written each second")
 	stalledPage := d.expect(pager, d.began, 20*time.Minute, stalled, "It has stalled", "Time left: 2h")
 

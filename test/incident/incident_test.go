@@ -157,8 +157,8 @@ func wantSkipped(t *testing.T, m *monitor, from, to offsets, readableUntil time.
 	for p := range from {
 		skipped += to[p] - from[p]
 	}
-	page := m.await(pager, "a page about skipped records", saying("It skipped"))
-	reported, err := strconv.ParseInt(strings.ReplaceAll(page.find(t, `It skipped ([\d,]+) records`), ",", ""), 10, 64)
+	page := m.await(pager, "a page about skipped records", saying("It has either read or skipped"))
+	reported, err := strconv.ParseInt(strings.ReplaceAll(page.find(t, `It has either read or skipped ([\d,]+) records`), ",", ""), 10, 64)
 	harness.Must(t, err)
 	if reported < skipped*99/100 || reported > skipped*102/100 {
 		t.Errorf("the page reports %d skipped records, and the consumer missed %d", reported, skipped)

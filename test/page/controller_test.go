@@ -92,6 +92,10 @@ func (*cluster) FetchOffsets(context.Context, string, string) (map[int32]protect
 	return nil, errors.ErrUnsupported
 }
 
+func (*cluster) DeniedCommits(context.Context, []string, []string) (groups, topics []string, _ error) {
+	return nil, nil, nil
+}
+
 func (*cluster) CommitOffsets(context.Context, string, string, map[int32]protect.Commit) error {
 	return errors.ErrUnsupported
 }

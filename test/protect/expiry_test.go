@@ -106,7 +106,7 @@ func returnsAtLatest(s *stage) {
 	s.startController(nil)
 	s.sleep(2*releaseAfter + 5)
 	status, _ := s.inspect("protect", "status")
-	s.wantText("the status", status, "skipped records that it can still read")
+	s.wantText("the status", status, "read or skipped records that it can still read")
 	if len(orders.restores()) > 0 || orders.start() > stoppedAt {
 		s.t.Fatalf("the log starts at %d after the changes %v; the group stopped at %d", orders.start(), orders.changes(), stoppedAt)
 	}

@@ -9,6 +9,7 @@ import (
 	"kafka-retention-exporter/internal/engine/protect"
 	"kafka-retention-exporter/internal/engine/protect/policy"
 	"kafka-retention-exporter/internal/engine/topicconfig"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/internal/query"
 	"kafka-retention-exporter/model"
@@ -114,23 +115,27 @@ func TestNoProblemWhileTheFirstForecastIsMade(t *testing.T) {
 	s.expect(len(s.writes(s.orders, protect.AtRisk)) > 0, "there was no raise")
 }
 
-func TestDeletedOffsetsAreNotCommittedAgain(t *testing.T) {
+func TestDeletedOffsetsStayAway(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		deleteAt, downFrom, downUntil model.Millis
-		commits                       int
-		pages                         bool
+		deleteAt            []model.Millis
+		downFrom, downUntil model.Millis
+		commits             int
 	}{
-		"before they are due":                  {deleteAt: 110 * second},
-		"just after they were committed again": {deleteAt: 131*second + 500, commits: 1},
-		"while no instance runs":               {deleteAt: 110 * second, downFrom: 105 * second, downUntil: 115 * second},
-		"and they are due before one is back":  {deleteAt: 110 * second, downFrom: 105 * second, downUntil: 140 * second, pages: true},
+		"before they are due":                  {deleteAt: []model.Millis{110 * second}},
+		"just after they were committed again": {deleteAt: []model.Millis{131*second + 500}, commits: 1},
+		"while no instance runs":               {deleteAt: []model.Millis{110 * second}, downFrom: 105 * second, downUntil: 115 * second},
+		"the second time, if the first may have been an expiry": {
+			deleteAt: []model.Millis{110 * second, 150 * second}, downFrom: 105 * second, downUntil: 140 * second, commits: 1,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newIncident(t, seconds, byTime)
 			s.OffsetsRetention, s.policy.Rules[0].RestoreOffsets = 2*minute, true
 			p := s.begin()
-			s.After(c.deleteAt-s.Elapsed(), func() { s.Delete(s.billing) })
+			for _, at := range c.deleteAt {
+				s.After(at-s.Elapsed(), func() { s.Delete(s.billing) })
+			}
 			if c.downFrom > 0 {
 				s.Until(c.downFrom)
 				p.stopping = true
@@ -139,7 +144,59 @@ func TestDeletedOffsetsAreNotCommittedAgain(t *testing.T) {
 			}
 			s.Until(300 * second)
 			s.expect(s.billing.Offsets == nil && s.checker.counts[recommits] == c.commits, "%d commits, and the offsets %v", s.checker.counts[recommits], s.billing.Offsets)
-			s.expect(pages(s.billing)(s.lastShown()) == c.pages, "the verdict is %+v", s.lastShown().of(s.billing))
+			s.expectExtension(1, 3, protect.Recovered)
+			s.expectCalm()
+		})
+	}
+}
+
+func TestNothingIsCommittedBesideAMember(t *testing.T) {
+	s := newIncident(t, seconds, byTime)
+	s.OffsetsRetention, s.policy.Rules[0].RestoreOffsets = 2*minute, true
+	other := s.AddConsumer("billing", s.AddTopic("refunds", 1, byTime))
+	s.begin()
+	s.Until(150 * second)
+	s.expect(s.billing.HasExpired(0) && s.checker.counts[recommits] == 0, "%d commits", s.checker.counts[recommits])
+	s.expectProblems()
+
+	s.Stop(other)
+	s.Until(153 * second)
+	s.expect(s.billing.HasOffset(0), "the offset is not back after the member has left")
+}
+
+func TestACommitSinceThePollStays(t *testing.T) {
+	s := newIncident(t, seconds, byTime)
+	s.OffsetsRetention, s.policy.Rules[0].RestoreOffsets = 2*minute, true
+	var resetTo model.Offset
+	s.faults.boundary = func(_ *process, c call, after bool) {
+		if c == fetchOffsets && !after && s.billing.HasExpired(0) {
+			resetTo = s.billing.Offsets[0] + 100
+			s.Reset(s.billing, 0, resetTo)
+		}
+	}
+	s.begin()
+	s.Until(150 * second)
+	s.expect(resetTo > 0 && s.billing.Offsets[0] == resetTo, "it is at %d after a reset to %d", s.billing.Offsets[0], resetTo)
+	s.expect(s.checker.counts[recommits] == 0, "%d commits", s.checker.counts[recommits])
+}
+
+// A consumer with assign() that starts between the expiry and protect's commit goes on from the log end.
+func TestDoubtAfterOurCommit(t *testing.T) {
+	t.Parallel()
+	for name, assigns := range map[string]bool{"none for a member": false, "for a consumer without members": true} {
+		t.Run(name, func(t *testing.T) {
+			s := newIncident(t, seconds, byTime)
+			s.OffsetsRetention, s.policy.Rules[0].RestoreOffsets = 2*minute, true
+			s.billing.Assigns = assigns
+			s.faults.boundary = func(_ *process, c call, after bool) {
+				if c == commitOffsets && after {
+					s.Read(s.billing, 1000)
+				}
+			}
+			s.begin()
+			s.Until(170 * second)
+			inDoubt := s.first(alerts(s.billing, verdict.RecordsLost)) != never
+			s.expect(s.billing.Running && inDoubt == assigns && s.orders.Config().Extended() == assigns, "in doubt: %t, extended: %t", inDoubt, s.orders.Config().Extended())
 		})
 	}
 }

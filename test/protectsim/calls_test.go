@@ -149,6 +149,7 @@ func (p *process) FetchOffsets(_ context.Context, group, topic string) (offsets 
 		if offsets = p.w.FetchOffsets(group, topic); f != none {
 			offsets, err = nil, errInjected
 		}
+		p.step.fetched = offsets
 	})
 	return offsets, err
 }
@@ -158,14 +159,20 @@ func (p *process) CommitOffsets(_ context.Context, group, topic string, offsets 
 	g := p.w.Consumer(group, topic)
 	p.w.checker.commits(p, g, offsets)
 	p.do(commitOffsets, func(f failure, _ model.Millis) {
-		if g.Expired && (f == none || f == unheard) {
-			err = p.w.CommitOffsets(group, topic, offsets)
+		missing := maps.Clone(offsets)
+		maps.DeleteFunc(missing, func(partition int32, _ protect.Commit) bool { return g.HasOffset(int(partition)) })
+		if len(missing) > 0 && (f == none || f == unheard) {
+			err = p.w.CommitOffsets(group, topic, missing)
 		}
 		if f != none {
 			err = errInjected
 		}
 	})
 	return err
+}
+
+func (*process) DeniedCommits(context.Context, []string, []string) (groups, topics []string, _ error) {
+	return nil, nil, nil
 }
 
 // store is the state topic.

@@ -22,16 +22,18 @@ const maxSkew = second
 
 // What a checker counts, besides the writes by reason.
 const (
-	steps           = "steps"
-	takeovers       = "takeovers"
-	lateRaises      = "raises after a restore"
-	lossyRestores   = "restores that lose records"
-	comparedPages   = "pages compared with the plain exporter"
-	recommits       = "expired offsets committed again"
-	pagedLosses     = "losses of a protected group after a page"
-	seenSkips       = "skips during an extension"
-	overwrittenRisk = "exception: a foreign change is overwritten"
-	oldValueRisk    = "exception: an old value is written"
+	steps            = "steps"
+	takeovers        = "takeovers"
+	lateRaises       = "raises after a restore"
+	lossyRestores    = "restores that lose records"
+	comparedPages    = "pages compared with the plain exporter"
+	recommits        = "expired offsets committed again"
+	partialRecommits = "commits of only some partitions"
+	revivals         = "exception: a deleted group is committed again"
+	pagedLosses      = "losses of a protected group after a page"
+	seenSkips        = "skips during an extension"
+	overwrittenRisk  = "exception: a foreign change is overwritten"
+	oldValueRisk     = "exception: an old value is written"
 )
 
 // checker holds a run to the invariants. It uses no logic of package protect.
@@ -56,6 +58,8 @@ type history struct {
 	start   model.Instant
 	longest model.Millis
 	overdue int // steps since its end
+	// promised is the latest end that the record has had, by the start in that record.
+	promised map[model.Instant]model.Instant
 	// lostAt is when a restore lost records, until that has paged.
 	lostAt  model.Instant
 	unpaged int // steps since then
@@ -82,6 +86,7 @@ type write struct {
 type record struct {
 	TopicID model.TopicID `json:"topic_id"`
 	Start   model.Instant
+	End     model.Instant
 	Reason  protect.Reason
 	Pending bool
 	Groups  []struct{ Name string }
@@ -243,7 +248,7 @@ func (c *checker) checkLoss(wr *write, intent record) {
 	}
 	full := slices.ContainsFunc(p.step.dirs, func(d protect.LogDir) bool { return float64(d.Usable) < p.policy.MinFree/2*float64(d.Total) })
 	switch {
-	case wr.reason == protect.MaxDuration && p.clock() >= intent.Start.Add(shortest):
+	case wr.reason == protect.MaxDuration && p.clock() >= max(intent.Start.Add(shortest), c.topics[wr.topic].promised[intent.Start]):
 	case wr.reason == protect.LowDiskSpace && full:
 	case wr.reason == protect.Released && p.force:
 	default:
@@ -360,7 +365,7 @@ func (c *checker) applied(wr *write) {
 func (c *checker) configured(t *sim.Topic) {
 	v, h := t.Config(), c.topics[t]
 	if h == nil {
-		c.topics[t] = &history{plainStart: make([]model.Offset, len(t.Partitions))}
+		c.topics[t] = &history{plainStart: make([]model.Offset, len(t.Partitions)), promised: map[model.Instant]model.Instant{}}
 		return
 	}
 	if v.Foreign {
@@ -410,6 +415,8 @@ func (c *checker) checkDuration(p *process, t *sim.Topic, active bool) {
 	if !t.Config().Extended() {
 		return
 	}
+	stored, _ := recordOf(c.w.store.asOf(c.w.Now).values, t)
+	h.promised[stored.Start] = max(h.promised[stored.Start], stored.End)
 	// The end is stored, so it may be that of any policy so far.
 	for _, other := range c.w.processes {
 		for _, rule := range c.rulesOf(other.policy, t) {

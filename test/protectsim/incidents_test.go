@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/internal/engine/protect"
-	"kafka-retention-exporter/internal/engine/protect/policy"
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/internal/sim"
@@ -352,7 +351,7 @@ func TestGroupIsDeleted(t *testing.T) {
 	s.begin()
 	s.Until(100 * second)
 	s.Delete(s.billing)
-	s.Until(2*minute + policy.DefaultReleaseAfter) // no rule applies any more
+	s.Until(115 * second) // the rule's release_after applies, although its group is gone
 	s.expectExtension(1, 1, protect.Recovered)
 	s.expectProblems()
 	s.expectCalm()
@@ -461,7 +460,7 @@ func TestTwoCapsOnOneTopic(t *testing.T) {
 func TestPolicyChangesAcrossARestart(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ duration, want model.Millis }{
-		"rule removed": {0, 2 * minute}, "shorter": {minute, minute}, "longer": {3 * minute, 3 * minute},
+		"rule removed": {0, 2 * minute}, "shorter": {minute, 2 * minute}, "longer": {3 * minute, 3 * minute},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newIncident(t, seconds, byTime)

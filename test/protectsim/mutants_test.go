@@ -25,7 +25,7 @@ type edit struct{ file, old, new string }
 
 var mutants = []mutant{
 	{1, "any topic is raised", []edit{
-		{"readers.go", "if rules.Names(key.Topic) {\n\t\t\t\tr.rule = rules.For(key.Group, key.Topic)", "if len(rules.Rules) > 0 {\nr.rule = &rules.Rules[0]"},
+		{"readers.go", "if rules.Names(topic) {\n\t\tr.rule = rules.For(group, topic)", "if len(rules.Rules) > 0 {\nr.rule = &rules.Rules[0]"},
 		{"need.go", "if t.in.Policy.Names(t.name) {", "if n.rule = &t.in.Policy.Rules[0]; false {"},
 	}},
 	{1, "offsets are committed without restore_offsets", []edit{{"recommit.go", "r.rule.RestoreOffsets && ", ""}}},

@@ -37,13 +37,15 @@ type process struct {
 type step struct {
 	began   model.Instant
 	missing sim.Gaps
-	// groups are those that had committed by the poll. The value is false if the offsets had expired.
+	// groups are those that had committed by the poll. The value is false if an offset had expired.
 	groups map[*sim.Consumer]bool
 	truth  map[*sim.Consumer]truth
 	// disturbed is set if a call was delayed, failed or returned old data.
 	disturbed bool
 	// read has the oldest version that the last call returned of each topic, if that was Describe.
 	read map[*sim.Topic]int
+	// fetched are the offsets as last returned.
+	fetched map[int32]protect.Commit
 	// dirs are the log dirs as last returned.
 	dirs []protect.LogDir
 	// committed are the values of the last Commit, and committedAt is when that was called.
@@ -112,8 +114,8 @@ func (p *process) poll(control func(context.Context, rollback.Poll) *protect.Sta
 		p.step.missing = p.w.faults.gaps()
 	}
 	for _, g := range p.w.Consumers {
-		if g.Offsets != nil {
-			p.step.groups[g], p.step.truth[g] = !g.Expired, truthOf(g)
+		if g.Committed() || len(g.ExpiredPartitions()) > 0 {
+			p.step.groups[g], p.step.truth[g] = len(g.ExpiredPartitions()) == 0, truthOf(p.w, g)
 		}
 	}
 	p.plain.poll(p.step.missing, nil)

@@ -23,6 +23,9 @@ type watch struct {
 	// At its last step, the consumer had missed this many records, and Kafka had deleted this many more.
 	missed, deleted model.Offset
 	pagedAt         model.Instant
+	// seen has the last offsets that an active instance has read, and unrestored counts its steps since one expired.
+	seen       map[int32]protect.Commit
+	unrestored int
 }
 
 // warmUp is how long an instance must have seen a group to page before its loss.
@@ -30,7 +33,7 @@ const warmUp = 30 * second
 
 func (c *checker) watchOf(g *sim.Consumer) *watch {
 	if c.watches[g] == nil || g.Offsets == nil {
-		c.watches[g] = &watch{}
+		c.watches[g] = &watch{seen: map[int32]protect.Commit{}}
 	}
 	return c.watches[g]
 }
@@ -85,6 +88,7 @@ func (c *checker) checkProtection(p *process, g *sim.Consumer, active bool) {
 		}
 	}
 	w.missed, w.deleted = truth.missed, truth.deleted
+	c.checkRestored(p, g, truth)
 	critical := func(q protect.Problem) bool { return q.Critical && (q.Topic == "" || q.Topic == g.Topic.Name) }
 	if p.exporter.verdictOf(g).Severity == alertconfig.Critical || slices.ContainsFunc(p.status.Problems, critical) {
 		w.pagedAt = c.w.Now
@@ -95,24 +99,13 @@ func (c *checker) checkProtection(p *process, g *sim.Consumer, active bool) {
 type truth struct {
 	missed, deleted model.Offset
 	skipped         bool
+	hasMembers      bool
+	// committed has the offsets that the coordinator had, and expired the partitions on which they had expired.
+	committed map[int32]protect.Commit
+	expired   []int
 }
 
-func truthOf(g *sim.Consumer) truth {
+func truthOf(w *world, g *sim.Consumer) truth {
 	_, deleted := g.Unread()
-	return truth{g.Missed, deleted, len(g.Skipped) > 0}
-}
-
-// commits checks a commit of offsets as it leaves a process.
-func (c *checker) commits(p *process, g *sim.Consumer, offsets map[int32]protect.Commit) {
-	c.writes(p, commitOffsets)
-	c.counts[recommits]++
-	rule := ruleOf(p.policy, g)
-	if committed, existed := p.step.groups[g]; rule == nil || !rule.RestoreOffsets || !existed || committed {
-		c.fail(1, "%s commits for %s on %s, whose offsets have not expired or may not be restored", p.name, g.Group, g.Topic.Name)
-	}
-	for i, offset := range g.Offsets {
-		if sent := offsets[int32(i)].Offset; sent > max(offset, g.Topic.Partitions[i].Log.Start()) {
-			c.fail(1, "%s commits %d for %s, which has read up to %d", p.name, sent, g.Group, offset)
-		}
-	}
+	return truth{g.Missed, deleted, len(g.Skipped) > 0, w.HasMembers(g.Group), w.FetchOffsets(g.Group, g.Topic.Name), g.ExpiredPartitions()}
 }

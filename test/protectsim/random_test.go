@@ -380,9 +380,8 @@ func (c *chance) rereadSkipped() {
 			continue
 		}
 		c.Logf("%s reads %s again", g.Group, g.Topic.Name)
-		c.Stop(g)
 		for i := range g.Offsets {
-			g.Offsets[i], g.Skipped = g.Topic.Partitions[i].Log.Start(), nil
+			c.Reset(g, i, g.Topic.Partitions[i].Log.Start())
 		}
 		c.After(2*c.Poll, func() { c.Read(g, 30) })
 	}

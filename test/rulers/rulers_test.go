@@ -76,7 +76,7 @@ func TestEveryRulerRaisesTheSameAlerts(t *testing.T) {
 		if f.compact { // to the exporter, the commit of lost is a reset that skips records
 			e := expected{}
 			e.addCompact("lost", "", "RecordsLost", "critical", ` Time left: .*\n.*4 offsets were deleted before it read them.* 88 records.* --from-file .*`)
-			e.addCompact("lost", "", "LossPredicted", "warning", ` Time left: .*\n.*It skipped 88 records.* --from-file .*`)
+			e.addCompact("lost", "", "LossPredicted", "warning", ` Time left: .*\n.*It has either read or skipped 88 records.* --from-file .*`)
 			return e
 		}
 		return findings()

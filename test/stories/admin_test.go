@@ -2,6 +2,7 @@ package stories
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
 
@@ -11,11 +12,13 @@ import (
 	"kafka-retention-exporter/test/internal/sim"
 )
 
-// admin is the protect.Cluster and the protect.Store of a story. No request fails; test/protectsim has those that do.
+// admin is the protect.Cluster and the protect.Store of a story. Only a denied commit fails; test/protectsim has
+// other faults.
 type admin struct {
 	cluster    *sim.Cluster
 	out        *transcript
 	stateTopic map[string][]byte
+	denied     []string // the groups for which it may not commit
 }
 
 func (a *admin) Describe(_ context.Context, topics []string) map[string]protect.Description {
@@ -57,8 +60,15 @@ func (a *admin) FetchOffsets(_ context.Context, group, topic string) (map[int32]
 }
 
 func (a *admin) CommitOffsets(_ context.Context, group, topic string, offsets map[int32]protect.Commit) error {
-	a.out.addf("protect commits the offsets of %s on %s", group, topic)
+	if slices.Contains(a.denied, group) {
+		return errors.New("an ACL is missing")
+	}
+	a.out.addf("protect commits the offsets of %s on %s%s", group, topic, a.out.somePartitions(topic, slices.Sorted(maps.Keys(offsets))))
 	return a.cluster.CommitOffsets(group, topic, offsets)
+}
+
+func (a *admin) DeniedCommits(context.Context, []string, []string) (groups, topics []string, _ error) {
+	return a.denied, nil, nil
 }
 
 func (a *admin) Load(context.Context) (map[string][]byte, error) { return a.stateTopic, nil }

@@ -16,7 +16,9 @@
 //	recreate TOPIC                deletes a topic and creates it again
 //	offsets.retention DURATION    sets offsets.retention.minutes (7d)
 //	group NAME TOPIC [OPTION...]  adds a consumer that keeps up. With latest, that is its auto.offset.reset; with assign,
-//	                              it does not join its group; with lazy, it commits only where it has read a record
+//	                              it does not join its group; with lazy, it commits only where it has read a record; with
+//	                              kip848, its offsets expire one by one; with only=N, it reads just that partition
+//	produce TOPIC PARTITION N     appends N records
 //	read GROUP[/TOPIC] RATE       makes it read that many records a second; with 0 it stays a member without committing
 //	stop GROUP[/TOPIC]            makes it leave the group
 //	commit GROUP[/TOPIC] EVERY    sets the time between its commits (10s)
@@ -24,10 +26,13 @@
 //	pause GROUP[/TOPIC] PARTITION makes it stop reading a partition
 //	batch GROUP[/TOPIC] EVERY [N] starts it now and at that interval; a run reads all there is, or N records in 10 s
 //	replay GROUP[/TOPIC]          stops it and resets it to the log start
+//	shift GROUP[/TOPIC] N         stops it and moves its offsets by N, as an operator does
 //	delete GROUP[/TOPIC]          deletes its committed offsets
 //	rewind GROUP[/TOPIC]          stops it and resets it to the records that it skipped
 //	overrides YAML                sets the content of the overrides file
 //	policy YAML                   makes the exporter run protect from its next start, with this list of rules
+//	deny GROUP...                 takes from protect the ACL to commit for these groups
+//	status                        prints whether protect covers the groups that it names
 //	exporter start|stop|restart   with its state file, unless "without state" follows
 //	check                         prints the exit code and the last line of check
 //	plan                          prints the lines of plan that follow its tables

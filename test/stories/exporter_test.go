@@ -160,6 +160,19 @@ func (e *exporter) check() error {
 	return err
 }
 
+// status prints whether protect covers each group that its policy names.
+func (e *exporter) status() error {
+	if e.engine == nil || e.engine.Last().Protection == nil {
+		return errors.New("protect has not polled")
+	}
+	for _, line := range e.engine.Last().Protection.Coverage {
+		if line.Group != "" {
+			e.out.addf("status: %s: %s", line.Subject(), line.Detail)
+		}
+	}
+	return nil
+}
+
 // plan does what plan --from does.
 func (e *exporter) plan() error {
 	if e.engine == nil || e.engine.Last().Report == nil {

@@ -103,6 +103,10 @@ var commands = map[string]struct {
 	"turns":             {2, onConsumers((*story).turns)},
 	"pause":             {2, onConsumers((*story).pause)},
 	"replay":            {1, onConsumers((*story).replay)},
+	"shift":             {2, onConsumers((*story).shift)},
+	"produce":           {3, (*story).produce},
+	"deny":              {1, func(s *story, args []string) error { s.exporter.admin.denied = args; return nil }},
+	"status":            {0, func(s *story, _ []string) error { return s.exporter.status() }},
 	"recreate":          {1, (*story).recreate},
 	"delete":            {1, onConsumers((*story).delete)},
 	"rewind":            {1, onConsumers((*story).rewind)},
@@ -192,10 +196,28 @@ func (s *story) group(args []string) error {
 	}
 	c := s.AddConsumer(args[0], t)
 	c.Latest, c.Assigns = slices.Contains(args[2:], "latest"), slices.Contains(args[2:], "assign")
-	for i := range t.Partitions {
-		c.Uncommitted[i] = slices.Contains(args[2:], "lazy")
+	c.Lazy, c.ByCommit = slices.Contains(args[2:], "lazy"), slices.Contains(args[2:], "kip848")
+	for _, option := range args[2:] {
+		if own, limited := strings.CutPrefix(option, "only="); limited {
+			for i := range t.Partitions {
+				c.Ignored[i] = strconv.Itoa(i) != own
+			}
+		}
 	}
 	return nil
+}
+
+func (s *story) produce(args []string) error {
+	t := s.Topic(args[0])
+	partition, err := strconv.Atoi(args[1])
+	if t == nil || err != nil || partition < 0 || partition >= len(t.Partitions) {
+		return fmt.Errorf("there is no partition %s of %q", args[1], args[0])
+	}
+	records, err := input.Count(args[2])
+	if err == nil {
+		s.Produce(t.Partitions[partition], model.Offset(records))
+	}
+	return err
 }
 
 // onConsumers runs a command on each consumer that its first argument names. That ends their batch schedules.
@@ -250,11 +272,18 @@ func (s *story) pause(c *sim.Consumer, args []string) error {
 }
 
 func (s *story) replay(c *sim.Consumer, _ []string) error {
-	s.Stop(c)
 	for i, p := range c.Topic.Partitions {
-		c.Offsets[i] = p.Log.Start()
+		s.Reset(c, i, p.Log.Start())
 	}
 	return nil
+}
+
+func (s *story) shift(c *sim.Consumer, args []string) error {
+	by, err := strconv.Atoi(args[0])
+	for i, offset := range c.Offsets {
+		s.Reset(c, i, offset+model.Offset(by))
+	}
+	return err
 }
 
 // batchRate is how many records a batch job reads each second.

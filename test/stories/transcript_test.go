@@ -31,8 +31,9 @@ type statement struct{ headline, message string }
 
 // truth is what has happened to a consumer.
 type truth struct {
-	expired, overtaken bool
-	missed             model.Offset
+	expired          []int // partitions
+	overtaken        bool
+	missed, repeated model.Offset
 }
 
 // floor promises that an offset is not deleted before an instant, under one config.
@@ -109,9 +110,18 @@ func timeLeft(a verdict.Alert, now model.Instant) string {
 func (t *transcript) addTruth() {
 	for _, c := range t.cluster.Consumers {
 		_, deleted := c.Unread()
-		last, now := t.truth[c], truth{c.Expired, deleted > 0, c.Missed}
-		if now.expired && !last.expired {
-			t.addf("Kafka: the offsets of %s on %s expire", c.Group, c.Topic.Name)
+		last, now := t.truth[c], truth{c.ExpiredPartitions(), deleted > 0, c.Missed, c.Repeated}
+		var expired []int32
+		for _, partition := range now.expired {
+			if !slices.Contains(last.expired, partition) {
+				expired = append(expired, int32(partition))
+			}
+		}
+		if len(expired) > 0 {
+			t.addf("Kafka: the offsets of %s on %s%s expire", c.Group, c.Topic.Name, t.somePartitions(c.Topic.Name, expired))
+		}
+		if now.repeated > last.repeated {
+			t.addf("Kafka: %s must read %s of %s again", c.Group, human.Count(now.repeated-last.repeated, "record"), c.Topic.Name)
 		}
 		if now.overtaken && !last.overtaken {
 			t.addf("Kafka: retention deletes %s of %s that %s has not read", human.Count(deleted, "record"), c.Topic.Name, c.Group)
@@ -129,11 +139,19 @@ func (t *transcript) addTruth() {
 	}
 }
 
+// somePartitions continues the name of a topic with a list of partitions, unless those are all of them.
+func (t *transcript) somePartitions(topic string, partitions []int32) string {
+	if len(partitions) == len(t.cluster.Topic(topic).Partitions) {
+		return ""
+	}
+	return fmt.Sprint(" ", partitions)
+}
+
 func (t *transcript) noteFloors(r *engine.Result) {
 	clear(t.floors)
 	for _, f := range r.Report.All() {
 		topic := t.cluster.Topic(f.Key.Topic)
-		offset, committed := f.Position.Get()
+		offset, committed := cmp.Or(f.Position, f.FirstUnread).Get()
 		log := topic.Partitions[f.Key.Partition].Log
 		// The collector reads a changed config up to a minute later.
 		current := f.Inputs.RetentionMs.Or(topicconfig.Unlimited) == log.Settings().RetentionMs && f.Inputs.RetentionBytes.Or(topicconfig.Unlimited) == log.Settings().RetentionBytes

@@ -46,6 +46,8 @@ type Cluster interface {
 	FetchOffsets(ctx context.Context, group, topic string) (map[int32]Commit, error)
 	// CommitOffsets commits for a group without members. It sends nothing after ctx has ended.
 	CommitOffsets(ctx context.Context, group, topic string, offsets map[int32]Commit) error
+	// DeniedCommits returns those of some groups and topics on which an ACL for CommitOffsets is missing.
+	DeniedCommits(ctx context.Context, groups, topics []string) (deniedGroups, deniedTopics []string, err error)
 }
 
 // Commit is a committed offset. The JSON tags are those of the state topic.

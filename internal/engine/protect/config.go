@@ -41,8 +41,8 @@ func (d Description) agreed() (out configs, mixed bool, err error) {
 	return out, mixed, nil
 }
 
-// reconcile makes a record agree with the config. Any value that protect has sent is ours, whenever it shows up.
-// late is set if one arrived after the restore.
+// reconcile makes a record agree with the config. Any value that protect has sent is ours, whenever it shows up, until
+// someone else changes that limit. late is set if one arrived after the restore.
 func (r *Record) reconcile(now model.Instant, actual configs) (late bool) {
 	wasExtended := r.extended()
 	waiting, foreign := false, false
@@ -58,8 +58,9 @@ func (r *Record) reconcile(now model.Instant, actual configs) (late bool) {
 			waiting = true
 		case l.ours(c.Setting):
 			l.Next, late = c.Setting, !wasExtended
+		case l.ours(l.Next) || r.Pending && l.ours(l.Previous):
+			l.Next, l.Written, foreign = c.Setting, []int64{}, true
 		default:
-			foreign = foreign || l.ours(l.Next) || r.Pending && l.ours(l.Previous)
 			l.Next = c.Setting
 		}
 	}

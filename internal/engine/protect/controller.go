@@ -47,7 +47,8 @@ type Controller struct {
 	journal journal
 	log     eventLog
 	memory  map[string]Memory
-	saved   savedOffsets
+	saved   savedOffsets // as the predictor was last told; nil before it was
+	acls    commitACLs
 	changes map[Reason]int64
 	steps   int
 }
@@ -67,6 +68,9 @@ func (c *Controller) now() model.Instant { return model.InstantOf(c.Clock()) }
 func (c *Controller) Step(ctx context.Context, p rollback.Poll) *Status {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
+	if c.Policy.DryRun {
+		p.Require = nil // a dry run changes no verdict
+	}
 	s := c.begin(ctx, p, nil, c.Policy.DryRun)
 	if !c.Policy.DryRun && c.journal.readErr == nil && !c.journal.taken(c.Instance, c.now()) {
 		// The first write shows a missing ACL long before it matters.
@@ -76,6 +80,7 @@ func (c *Controller) Step(ctx context.Context, p rollback.Poll) *Status {
 			c.journal.acquired = false
 		}
 	}
+	s.testACLs(ctx)
 	status := s.finish(c.Policy.DryRun)
 	c.log.update(c.Logger, status, s.decisions)
 	return status
@@ -83,7 +88,9 @@ func (c *Controller) Step(ctx context.Context, p rollback.Poll) *Status {
 
 // Inspect returns the status and writes nothing.
 func (c *Controller) Inspect(ctx context.Context, p rollback.Poll) *Status {
-	return c.begin(ctx, p, nil, true).finish(true)
+	s := c.begin(ctx, p, nil, true)
+	s.testACLs(ctx)
+	return s.finish(true)
 }
 
 // Stop lets another instance take over at once.
@@ -99,6 +106,7 @@ func (c *Controller) begin(ctx context.Context, p rollback.Poll, release *Releas
 	c.journal.here = p.Snapshot
 	c.journal.load(ctx, c.Store, c.Instance, c.now)
 	s := &step{Controller: c, in: Input{Poll: p, Policy: c.Policy, Release: release, Memory: c.memory, Starting: c.steps < startingPolls}}
+	s.in.offsetsRetention = OffsetsRetention(p.Snapshot)
 	c.steps++
 	s.in.Unattended = readOnly && !c.journal.taken(c.Instance, c.now())
 	s.read(ctx)
@@ -111,13 +119,25 @@ func (s *step) read(ctx context.Context) {
 	state := s.journal.state
 	s.in.Now, s.in.State = s.now(), state
 	s.in.Readers = &verdict.Readers{Settings: s.in.Readers.Settings, Protected: func(group, topic string) bool { return state.protects(s.Policy, group, topic) }}
+	stored := s.in.storedOffsets()
+	s.tellPredictor(stored)
 	s.in.readers = readersOf(&s.in.Poll, s.Policy)
-	s.in.saved = offsetsToSave(&s.in, s.saved)
+	s.in.saved = s.in.offsetsToSave(stored)
 	if topics := s.in.topicsToRead(); len(topics) > 0 {
 		s.in.Topics = s.Cluster.Describe(ctx, topics)
 		s.in.LogDirs, s.in.LogDirsErr = s.Cluster.LogDirs(ctx, topics)
 	}
 	s.decide()
+}
+
+// tellPredictor passes on what the state topic knows and the predictor does not, as after a start. The forecasts that
+// this step decides on then give each required group its position.
+func (s *step) tellPredictor(stored savedOffsets) {
+	if s.in.Require == nil || s.saved != nil && !stored.hasNewsFor(s.saved) {
+		return
+	}
+	s.in.Report = s.in.Require(rollback.Requirements{Readers: *s.in.Readers, Offsets: stored.lastOffsets(s.in.Snapshot.At), Skips: s.in.State.skips()})
+	s.saved = stored
 }
 
 func (s *step) decide() {
@@ -131,7 +151,7 @@ func (s *step) hasWork() bool {
 }
 
 func (s *step) hasOffsetsToSave() bool {
-	return len(s.updates(true).offsets) > 0 || len(s.restorable(lacksMetadata)) > 0
+	return len(s.updates(true).offsets) > 0 || len(s.restorable(lacksMetadata)) > 0 || len(s.restorable(needsCommit)) > 0
 }
 
 // decisionOn returns nil for a topic that was not read.

@@ -45,6 +45,7 @@ type coveredReader struct {
 	group, topic string
 	rule         *policy.Rule // the one that applies
 	whyNot       string       // a sentence, or empty if it is covered
+	cover        verdict.Cover
 }
 
 func newCoverage(s *step) coverage {
@@ -55,23 +56,27 @@ func newCoverage(s *step) coverage {
 		seen[[2]string{r.group, r.topic}] = true
 		switch {
 		case r.answer == verdict.ExemptByOverrides:
-			c.matched = append(c.matched, coveredReader{r.group, r.topic, r.rule, "The overrides file sets required: false for the group."})
+			c.matched = append(c.matched, coveredReader{group: r.group, topic: r.topic, rule: r.rule, whyNot: "The overrides file sets required: false for the group."})
 		case r.reads:
-			c.add(r.group, r.topic, r.rule)
+			one := c.judge(r.group, r.topic, r.rule)
+			one.whyNot, one.cover.RestoresOffsets = cmp.Or(one.whyNot, s.whyNotRestored(r)), s.willRestore(r)
+			c.matched = append(c.matched, one)
 		}
 	}
-	for _, topic := range slices.Sorted(maps.Keys(s.in.saved)) { // a new predictor does not know the expired offsets
+	for _, topic := range slices.Sorted(maps.Keys(s.in.saved)) { // a dry run's predictor does not know the expired offsets
 		for _, group := range slices.Sorted(maps.Keys(s.in.saved[topic].Groups)) {
 			if rule := s.Policy.For(group, topic); rule != nil && !seen[[2]string{group, topic}] {
-				c.add(group, topic, rule)
+				c.matched = append(c.matched, c.judge(group, topic, rule))
 			}
 		}
 	}
 	return c
 }
 
-func (c *coverage) add(group, topic string, rule *policy.Rule) {
-	c.matched = append(c.matched, coveredReader{group, topic, rule, c.whyNot(group, topic, rule)})
+// judge says whether a topic would be raised for a group.
+func (c *coverage) judge(group, topic string, rule *policy.Rule) coveredReader {
+	whyNot := c.whyNot(group, topic, rule)
+	return coveredReader{group, topic, rule, whyNot, verdict.Cover{Raises: whyNot == "", Quiet: !rule.Page}}
 }
 
 func (c *coverage) whyNot(group, topic string, rule *policy.Rule) string {
@@ -110,10 +115,10 @@ func obstacleUnder(s *model.Snapshot, rule *policy.Rule, topic string, limits to
 	return ""
 }
 
-func (c *coverage) covered() map[[2]string]bool {
-	out := map[[2]string]bool{}
+func (c *coverage) covers() map[[2]string]verdict.Cover {
+	out := map[[2]string]verdict.Cover{}
 	for _, r := range c.matched {
-		out[[2]string{r.group, r.topic}] = r.whyNot == ""
+		out[[2]string{r.group, r.topic}] = r.cover
 	}
 	return out
 }

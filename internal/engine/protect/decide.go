@@ -33,8 +33,9 @@ type Input struct {
 	// Starting is set while the predictor may be making its first forecasts.
 	Starting bool
 
-	readers []reader
-	saved   savedOffsets // as they should be after this step
+	readers          []reader
+	saved            savedOffsets // as they should be after this step
+	offsetsRetention model.Millis // 0 if unknown
 }
 
 // startingPolls is how long the first floor under retention.bytes may take.
@@ -51,7 +52,6 @@ type Memory struct {
 	calmSince model.Maybe[model.Instant]
 	joining   map[string]model.Instant // since when each group has had members and no offset
 	committed map[string]bool          // the groups that had offsets
-	expired   map[string]bool          // the groups whose expired offsets the predictor knew
 	rates     map[int32]sustainedRate  // by partition
 	until     map[string]model.Instant // as last reported for each group
 }

@@ -1,6 +1,7 @@
 package protect
 
 import (
+	"encoding/json"
 	"os"
 	"reflect"
 	"slices"
@@ -43,14 +44,40 @@ func TestVersionOneIsEncodedAsItWasRead(t *testing.T) {
 	for _, r := range slices.Concat(versionOneLog(t), savedOffsetsLog(t)) {
 		key, value := r[0], r[1]
 		state := Decode(map[string][]byte{key: []byte(value)})
-		again := map[string][]byte{
-			heartbeatKey:     encode(state.Heartbeat),
-			"topic/orders":   encode(state.Records["orders"]),
-			"offsets/orders": encode(state.Offsets["orders"]),
-		}[key]
+		if key == "offsets/orders" {
+			checkOffsetsAreMigrated(t, value, state.Offsets["orders"])
+			continue
+		}
+		again := map[string][]byte{heartbeatKey: encode(state.Heartbeat), "topic/orders": encode(state.Records["orders"])}[key]
 		if string(again) != value || len(state.Invalid) > 0 {
 			t.Errorf("%s\nbecame\n%s\n%v", value, again, state.Invalid)
 		}
+	}
+}
+
+// checkOffsetsAreMigrated compares what was decoded with the value of 40f5f17, which had one expiry for each group.
+func checkOffsetsAreMigrated(t *testing.T, value string, got SavedOffsets) {
+	t.Helper()
+	var released struct {
+		Groups map[string]struct {
+			Offsets     map[int32]Commit
+			At, Expires model.Instant
+			Fetched     bool
+		}
+	}
+	if err := json.Unmarshal([]byte(value), &released); err != nil || len(released.Groups) == 0 {
+		t.Fatalf("%s: %v", value, err)
+	}
+	want := map[string]SavedGroup{}
+	for name, g := range released.Groups {
+		want[name] = SavedGroup{At: g.At, Offsets: map[int32]SavedOffset{}}
+		for partition, commit := range g.Offsets {
+			want[name].Offsets[partition] = SavedOffset{Commit: commit, Expires: g.Expires, Fetched: g.Fetched}
+		}
+	}
+	again := Decode(map[string][]byte{"offsets/orders": encode(got)}).Offsets["orders"]
+	if !reflect.DeepEqual(got.Groups, want) || !reflect.DeepEqual(again, got) {
+		t.Errorf("%s\nbecame\n%+v\nand then\n%+v", value, got, again)
 	}
 }
 
@@ -102,8 +129,8 @@ func TestSavedOffsetsKeepTheirMeaning(t *testing.T) {
 		Offsets: map[string]SavedOffsets{"orders": {
 			Version: 1, Cluster: "kfake", TopicID: id,
 			Groups: map[string]SavedGroup{"billing": {
-				Offsets: map[int32]Commit{0: {Offset: 30, Metadata: "kgo-8e817fdd6220151855cda4ac3e98ef63"}},
-				At:      946685430000, Expires: 946689000000, Joined: true, Fetched: true, Missing: true, Expired: true,
+				Offsets: map[int32]SavedOffset{0: {Commit: Commit{Offset: 30, Metadata: "kgo-8e817fdd6220151855cda4ac3e98ef63"}, Expires: 946689000000, Fetched: true}},
+				At:      946685430000,
 			}},
 		}},
 	}

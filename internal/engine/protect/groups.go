@@ -65,7 +65,7 @@ func (t *topic) watchGroups() {
 			s.Unknown = append(s.Unknown, "group "+g.Name+" has no committed offsets")
 			t.addNeedOfWholeLog(g.Name)
 		case len(g.Skipped) > 0:
-			s.Unknown = append(s.Unknown, "group "+g.Name+" seems to have skipped records that it can still read")
+			s.Unknown = append(s.Unknown, "group "+g.Name+" has either read or skipped records that it can still read")
 			t.addNeedOfWholeLog(g.Name)
 		}
 	}
@@ -97,14 +97,25 @@ func (t *topic) isDone(g Group) bool {
 
 func hasOffset(f predictor.Forecast) bool { return f.Position.IsKnown() || f.ExpiredUnread.IsKnown() }
 
-// recovered takes a group's pairs under the original retention.
+// recovered reports whether a group could do without the extension. pairs are its forecasts under the topic's original
+// retention. Those of a required group count from its position, so none with unread records is left out.
 func (t *topic) recovered(pairs []predictor.Forecast) bool {
-	return !slices.ContainsFunc(pairs, func(f predictor.Forecast) bool {
-		return verdict.Reads(&f) && (!t.in.Fresh(&f) || f.Used.Or(1) >= recoveredUsed && f.ExpiredUnread != model.Known[model.Offset](0))
-	})
+	for i := range pairs {
+		f := &pairs[i]
+		if !verdict.Reads(f) {
+			continue
+		}
+		nothingUnread := f.ExpiredUnread == model.Known[model.Offset](0)
+		isBehind := !nothingUnread && f.Used.Or(1) >= recoveredUsed
+		if isBehind || !t.in.Fresh(f) {
+			return false
+		}
+	}
+	return true
 }
 
-// noteGroups adds the named groups that depend on the extension, notes what they have skipped and sets the end by their rules.
+// noteGroups adds the named groups that depend on the extension, and notes what they have skipped. It moves the end to
+// the longest max_duration of their rules, but never earlier.
 func (t *topic) noteGroups(r *Record) {
 	names := slices.Clone(t.out.Safety.Losing)
 	for _, n := range t.needs {
@@ -122,19 +133,15 @@ func (t *topic) noteGroups(r *Record) {
 	}
 	slices.SortFunc(r.Groups, func(a, b Group) int { return strings.Compare(a.Name, b.Name) })
 	m := &t.out.Memory
-	m.committed, m.expired = map[string]bool{}, map[string]bool{}
-	var duration model.Millis
+	m.committed = map[string]bool{}
 	for i := range r.Groups {
-		g, pairs := &r.Groups[i], pairsOf(t.under(t.restored), r.Groups[i].Name)
+		g := &r.Groups[i]
+		pairs := pairsOf(t.under(t.restored), g.Name)
 		if rule := t.in.Policy.For(g.Name, t.name); rule != nil {
-			duration = max(duration, rule.MaxDuration)
+			r.End = max(r.End, r.Start.Add(rule.MaxDuration))
 		}
-		g.Skipped = t.stillSkipped(g, pairs)
-		m.committed[g.Name] = slices.ContainsFunc(pairs, func(f predictor.Forecast) bool { return f.Position.IsKnown() })
-		m.expired[g.Name] = slices.ContainsFunc(pairs, func(f predictor.Forecast) bool { return f.Reason == model.Known(predictor.ExpiredPosition) })
-	}
-	if duration > 0 {
-		r.End = r.Start.Add(duration)
+		t.noteSkipped(g, pairs)
+		m.committed[g.Name] = slices.ContainsFunc(pairs, hasOffset)
 	}
 }
 
@@ -143,27 +150,35 @@ func (t *topic) skips() []predictor.LossRecord {
 	return slices.DeleteFunc(slices.Clone(t.in.Report.Losses), func(r predictor.LossRecord) bool { return r.Topic != t.name || !verdict.CanRewind(r) })
 }
 
-// stillSkipped returns the next value of g.Skipped. It takes the group's pairs under the original retention.
-func (t *topic) stillSkipped(g *Group, pairs []predictor.Forecast) map[int32]model.Offset {
-	skipped := map[int32]model.Offset{}
-	maps.Copy(skipped, g.Skipped)
+// noteSkipped copies a group's skips from the loss records, so that they outlast a restart. It removes those that the
+// group has moved back to, and those that are deleted. pairs are the group's forecasts.
+func (t *topic) noteSkipped(g *Group, pairs []predictor.Forecast) {
+	from, to := map[int32]model.Offset{}, map[int32]model.Offset{}
+	maps.Copy(from, g.SkippedFrom)
+	maps.Copy(to, g.Skipped)
+	remove := func(partition int32) {
+		delete(from, partition)
+		delete(to, partition)
+	}
+	for _, loss := range t.in.Report.Losses {
+		if loss.Group == g.Name && loss.Topic == t.name && loss.Rewound && loss.Skipped.To >= to[loss.Partition] {
+			remove(loss.Partition)
+		}
+	}
 	for _, loss := range t.skips() {
-		if loss.Group == g.Name {
-			skipped[loss.Partition] = max(skipped[loss.Partition], loss.Skipped.To)
+		if loss.Group != g.Name {
+			continue
 		}
+		if _, noted := to[loss.Partition]; !noted || loss.Skipped.From < from[loss.Partition] {
+			from[loss.Partition] = loss.Skipped.From
+		}
+		to[loss.Partition] = max(to[loss.Partition], loss.Skipped.To)
 	}
-	// A predictor that did not know the expired offsets records no loss. In doubt, a group that is back and caught up has skipped.
-	saved, _ := savedOffsets(t.in.State.Offsets).of(g.Name, t.name)
-	returnedUnseen := saved.Missing && !t.in.Memory[t.name].expired[g.Name]
 	for _, f := range pairs {
-		partition := f.Key.Partition
-		offset, committed := f.Position.Get()
-		if returnedUnseen && committed && offset > max(saved.Offsets[partition].Offset, f.Inputs.LogStart.Or(0)) && f.Used.Or(0) < recoveredUsed {
-			skipped[partition] = offset
-		}
-		if end := skipped[partition]; committed && offset < end || f.Inputs.LogStart.Or(0) >= end {
-			delete(skipped, partition)
+		end := to[f.Key.Partition]
+		if f.Position.Or(end) < end || f.Inputs.LogStart.Or(0) >= end {
+			remove(f.Key.Partition)
 		}
 	}
-	return skipped
+	g.SkippedFrom, g.Skipped = from, to
 }

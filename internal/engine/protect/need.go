@@ -69,6 +69,8 @@ func (t *topic) addNeed(from int, pairs []predictor.Forecast) {
 			continue
 		case !known:
 			floor, n = now.Stopped.Or(model.Forever), &unsure
+		case !t.extended && t.awaitsStudy(now, floor):
+			continue
 		case !t.extended && floor <= t.in.Now.Add(lead) && t.canWait(from+i, lead, n.rule):
 			continue
 		case !t.in.Fresh(f):
@@ -78,6 +80,13 @@ func (t *topic) addNeed(from int, pairs []predictor.Forecast) {
 		n.loss = min(n.loss, lossTime(present, now).Or(floor))
 	}
 	t.addIfDue(sure, unsure)
+}
+
+// awaitsStudy reports whether the first raise waits for the estimate that canWait needs, which takes a new process a
+// few polls. It does not wait if a deletion could come first.
+func (t *topic) awaitsStudy(f *predictor.Forecast, floor model.Instant) bool {
+	outlook, _ := t.under(t.present).Outlook(f.Key.PartitionKey)
+	return t.in.Starting && !outlook.NextDeletion.IsKnown() && floor > t.in.Now.Add(t.in.ShortestLead())
 }
 
 // canWait reports whether an extension that began now would spend over a quarter of max_duration before the partition

@@ -11,54 +11,61 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// maxSavedOffsets keeps a record far below the default max.message.bytes.
-const maxSavedOffsets = 10_000
+// This file decides which offsets are saved; see [SavedOffset].
 
-// movedPolls is how often the offsets of a group that commits without members are saved at most.
-const movedPolls = 10
+const (
+	// maxSavedBytes keeps a topic's record below the default max.message.bytes, also once its offsets are restored.
+	// It holds about 10,000 offsets.
+	maxSavedBytes = 700_000
+	// An offset that no member keeps is saved after idlePolls without a commit, or sooner if that is more than
+	// offsets.retention.minutes over idleDivisor. A restart or a consumer with assign() then causes no write.
+	idlePolls   = 10
+	idleDivisor = 4
+)
 
-// savedOffsets is by topic. It has no empty entry.
-type savedOffsets map[string]SavedOffsets
-
-func (s savedOffsets) of(group, topic string) (g SavedGroup, saved bool) {
-	g, saved = s[topic].Groups[group]
-	return g, saved
-}
-
-func (s savedOffsets) set(group, topic string, id model.TopicID, g SavedGroup) {
-	if s[topic].Groups == nil {
-		s[topic] = SavedOffsets{Version: FormatVersion, TopicID: id, Groups: map[string]SavedGroup{}}
-	}
-	s[topic].Groups[group] = g
-}
-
-// offsetsToSave returns the offsets that the state topic should have. earlier is the result of the previous step.
-func offsetsToSave(in *Input, earlier savedOffsets) savedOffsets {
-	out, seen := savedOffsets{}, map[[2]string]bool{}
-	stored := savedOffsets(maps.Clone(in.State.Offsets))
-	maps.DeleteFunc(stored, func(topic string, saved SavedOffsets) bool {
-		id := in.Snapshot.Topics[topic].ID
-		return id != model.TopicID{} && id != saved.TopicID
-	})
-	room := map[string]int{}
-	for i := range in.readers {
-		r, id := &in.readers[i], in.Snapshot.Topics[in.readers[i].topic].ID
-		seen[[2]string{r.group, r.topic}] = true
-		g, keep := stored.of(r.group, r.topic)
-		if r.fresh && in.current() {
-			g, keep = r.toSave(in, g)
+// storedOffsets returns the offsets of the state topic, without those of deleted topics and of groups that are no
+// longer protected.
+func (in *Input) storedOffsets() savedOffsets {
+	out := savedOffsets{}
+	for topic, saved := range in.State.Offsets {
+		if id := in.Snapshot.Topics[topic].ID; id != (model.TopicID{}) && id != saved.TopicID {
+			continue
 		}
-		if keep && id != (model.TopicID{}) && room[r.topic]+len(g.Offsets) <= maxSavedOffsets {
-			room[r.topic] += len(g.Offsets)
+		for group, g := range saved.Groups {
+			if in.Policy.For(group, topic) != nil || in.Readers.Protected(group, topic) {
+				out.set(group, topic, saved.TopicID, g)
+			}
+		}
+	}
+	return out
+}
+
+// offsetsToSave returns the offsets that the state topic should have, and marks the readers for which it has no room.
+func (in *Input) offsetsToSave(stored savedOffsets) savedOffsets {
+	out, seen, size := savedOffsets{}, map[[2]string]bool{}, map[string]int{}
+	for i := range in.readers {
+		r := &in.readers[i]
+		seen[[2]string{r.group, r.topic}] = true
+		g, _ := stored.of(r.group, r.topic)
+		if r.fresh && in.current() {
+			g = r.toSave(in, g)
+		}
+		id := in.Snapshot.Topics[r.topic].ID
+		if g.isEmpty() || id == (model.TopicID{}) {
+			continue
+		}
+		total := size[r.topic] + len(r.group) + len(encode(g))
+		r.unsaved = total > maxSavedBytes
+		if !r.unsaved {
+			size[r.topic] = total
 			out.set(r.group, r.topic, id, g)
 		}
 	}
 	for topic, saved := range stored {
 		for group, g := range saved.Groups {
-			// The predictor reports the offsets that it was given unless they were deleted.
-			_, given := earlier.of(group, topic)
-			named := in.Policy.For(group, topic) != nil || in.Readers.Protected(group, topic)
-			if !seen[[2]string{group, topic}] && named && !(given && in.hasNoOffsets(group, topic)) {
+			// A predictor that was told of the offsets reports them, unless they were deleted.
+			deleted := in.Require != nil && in.hasNoOffsets(group, topic)
+			if !seen[[2]string{group, topic}] && !deleted {
 				out.set(group, topic, saved.TopicID, g)
 			}
 		}
@@ -78,85 +85,103 @@ func (in *Input) hasNoOffsets(group, topic string) bool {
 		}
 	}
 	_, excluded := slices.BinarySearch(in.Snapshot.GroupsUnwatched, group)
-	return in.Snapshot.Topics[topic].ID != model.TopicID{} && in.current() && !excluded && !unread(&in.Poll, group)
+	return in.hasLogOffsets(topic) && in.current() && !excluded && !unread(&in.Poll, group)
 }
 
-// toSave takes what is saved of a reader, or the zero value.
-func (r *reader) toSave(in *Input, g SavedGroup) (_ SavedGroup, keep bool) {
-	group, isNew := in.Snapshot.Groups[r.group], g.Offsets == nil
-	subscribed := group.HasMembers() && (group.Subscribed == nil || group.Subscribed[r.topic])
+// hasLogOffsets reports whether the log start and end of all partitions of a topic are known. Until then the predictor
+// cannot report an expired offset.
+func (in *Input) hasLogOffsets(topic string) bool {
+	t := in.Snapshot.Topics[topic]
+	for partition := range t.Partitions {
+		p := in.Snapshot.Partitions[model.PartitionKey{Topic: topic, Partition: partition}]
+		_, hasStart := p.LogStart.Get()
+		if _, hasEnd := p.End.Get(); !hasStart || !hasEnd {
+			return false
+		}
+	}
+	return t.ID != model.TopicID{}
+}
+
+// toSave returns what should be saved of a reader, given what is. The result is empty if nothing should.
+func (r *reader) toSave(in *Input, old SavedGroup) SavedGroup {
+	if !r.isWorthSaving(in, old) {
+		return SavedGroup{}
+	}
+	next := SavedGroup{Offsets: map[int32]SavedOffset{}, Assumed: map[int32]model.Offset{}, At: old.At}
+	for _, p := range r.positions {
+		if p.source == assumed {
+			next.Assumed[p.partition] = p.offset
+			continue
+		}
+		saved, wasSaved := old.Offsets[p.partition]
+		unchanged := wasSaved && p.isAt(saved.Offset)
+		if !unchanged {
+			saved = SavedOffset{Commit: Commit{Offset: p.offset}}
+		}
+		if unchanged && !r.subscribed || r.standsStill(in, p) {
+			next.Offsets[p.partition] = p.refresh(saved)
+		}
+	}
+	if !maps.Equal(next.Offsets, old.Offsets) || !maps.Equal(next.Assumed, old.Assumed) {
+		next.At = max(in.Now, old.At+1)
+	}
+	return next
+}
+
+// isWorthSaving reports whether a group's offsets can expire and someone will miss them. A group that is not required
+// is given up once it has lost records, so that a retired one is not kept for ever.
+func (r *reader) isWorthSaving(in *Input, old SavedGroup) bool {
+	switch kind := in.Snapshot.Groups[r.group].Kind; {
+	case !r.reads, kind == model.KindExternal, kind == model.KindShare:
+		return false
+	case r.answer.Required():
+		return true
+	}
+	hasLost := slices.ContainsFunc(r.positions, func(p position) bool {
+		saved, wasSaved := old.Offsets[p.partition]
+		return p.offset < p.logStart || p.source == expired && wasSaved && saved.Offset < p.logStart
+	})
+	return !hasLost && (r.seenReading || !old.isEmpty())
+}
+
+// standsStill reports whether an offset should be saved now.
+func (r *reader) standsStill(in *Input, p position) bool {
 	switch {
-	case !r.reads, group.Kind == model.KindExternal, group.Kind == model.KindShare:
-		return g, false
-	case len(r.expired) > 0:
-		return r.afterExpiry(in, g)
-	case subscribed, isNew && !(r.stopped && r.seenReading):
-		return g, false
-	case isNew:
-		return SavedGroup{Offsets: commitsOf(r.committed), At: in.Now, Expires: r.expires, Joined: group.ProtocolType != "" || group.Kind != model.KindClassic}, true
+	case p.source == expired, p.stopped && p.unread:
+		return true
+	case r.subscribed || in.offsetsRetention == 0:
+		return false
 	}
-	g.Expires, g.Missing, g.Expired = max(g.Expires, r.expires), false, false
-	if maps.EqualFunc(g.Offsets, r.committed, func(c Commit, offset model.Offset) bool { return c.Offset == offset }) {
-		return g, true
-	}
-	// They have moved without members, so a tool or a consumer with assign() commits them.
-	if g.Joined || in.Now.Sub(g.At) >= movedPolls*in.Interval {
-		g = SavedGroup{Offsets: commitsOf(r.committed), At: in.Now, Expires: r.expires}
-	}
-	return g, r.stopped
+	// An offset of unknown age may expire at any time.
+	idleSince := p.expires.Or(0).Add(-in.offsetsRetention)
+	return in.Now.Sub(idleSince) >= min(idlePolls*in.Interval, in.offsetsRetention/idleDivisor)
 }
 
-// afterExpiry gives up a group that is not required once it has lost records.
-func (r *reader) afterExpiry(in *Input, g SavedGroup) (_ SavedGroup, keep bool) {
-	if g.Offsets == nil {
-		g = SavedGroup{Offsets: commitsOf(r.committed), At: r.lastRead, Missing: true}
-		maps.Copy(g.Offsets, commitsOf(r.expired))
-		return g, r.answer.Required()
-	}
-	if !g.Missing {
-		retention, check := OffsetsRetention(in.Snapshot)
-		late := 2*(check+in.Interval) + min(longestLinger, retention/10)
-		g.Missing, g.Expired = true, g.Expires != 0 && r.lastRead >= g.Expires.Add(-2*in.Interval) && r.lastRead <= g.Expires.Add(late)
-	}
-	lost := false
-	for partition, offset := range r.expired {
-		lost = lost || offset > g.Offsets[partition].Offset
-	}
-	return g, r.answer.Required() || !lost
+// isAt reports whether the position is still a saved offset. An expired one is reported as at least the log start.
+func (p position) isAt(saved model.Offset) bool {
+	return p.offset == saved || p.source == expired && p.offset == max(saved, p.logStart)
 }
 
-// longestLinger is how long a member may stay after its last commit, by which SavedGroup.Expires may be early.
-const longestLinger = model.Millis(10 * 60_000)
-
-func commitsOf(offsets map[int32]model.Offset) map[int32]Commit {
-	out := map[int32]Commit{}
-	for partition, offset := range offsets {
-		out[partition] = Commit{Offset: offset}
+// refresh returns a saved offset with what the poll knows of it.
+func (p position) refresh(saved SavedOffset) SavedOffset {
+	saved.Markers = max(0, p.firstUnread.Or(0)-saved.Offset)
+	switch at, known := p.expires.Get(); {
+	case p.source == expired:
+		saved.Expires = min(at, cmp.Or(saved.Expires, at))
+	case at == model.Forever, !known && p.renewed:
+		saved.Expires = 0
+	case known:
+		saved.Expires = at
 	}
-	return out
+	return saved
 }
 
-// OffsetsRetention returns the brokers' shortest offsets.retention.minutes, or 0, and their longest interval between checks.
-func OffsetsRetention(s *model.Snapshot) (retention, check model.Millis) {
+// OffsetsRetention returns the brokers' shortest offsets.retention.minutes, or 0 if none shows it.
+func OffsetsRetention(s *model.Snapshot) (retention model.Millis) {
 	for _, b := range s.Brokers {
 		if settings, _ := b.Settings.Get(); settings.OffsetsRetention > 0 {
-			retention, check = min(settings.OffsetsRetention, cmp.Or(retention, settings.OffsetsRetention)), max(check, settings.OffsetsCheck)
+			retention = min(settings.OffsetsRetention, cmp.Or(retention, settings.OffsetsRetention))
 		}
 	}
-	return retention, check
-}
-
-// lastOffsets returns the offsets that may have expired by now, for [predictor.Predictor.Require].
-func (s savedOffsets) lastOffsets(now model.Instant) (out []predictor.PairMemory) {
-	for topic, saved := range s {
-		for group, g := range saved.Groups {
-			if !g.Missing && g.Expires > now {
-				continue
-			}
-			for partition, c := range g.Offsets {
-				out = append(out, predictor.PairMemory{Group: group, Topic: topic, Partition: partition, ID: saved.TopicID, Position: c.Offset, Ago: now.Sub(g.At)})
-			}
-		}
-	}
-	return out
+	return retention
 }

@@ -2,40 +2,54 @@ package protect
 
 import (
 	"context"
-	"maps"
+	"errors"
+	"slices"
 
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 )
 
+// This file implements restore_offsets; see [SavedOffset].
+
 const (
 	// fetchesPerStep spreads the requests for many stopped groups over several polls.
 	fetchesPerStep = 20
-	// maxMetadata is the most bytes of metadata that are saved for one topic.
-	maxMetadata = 400_000
+	// maxBytesWithMetadata is the size of a topic's record from which no more metadata is saved.
+	maxBytesWithMetadata = 400_000
 )
 
-// savedReader is a reader whose rule has restore_offsets, and whose members committed the saved offsets.
-type savedReader struct {
-	group, topic string
-	SavedGroup
-}
-
-// restorable returns those that pass a test.
-func (s *step) restorable(test func(savedReader) bool) (out []savedReader) {
+// restorable returns the readers whose rule has restore_offsets, and that have a saved offset which passes a test.
+func (s *step) restorable(test func(*reader, position, SavedOffset) bool) (out []*reader) {
 	for i := range s.in.readers {
 		r := &s.in.readers[i]
-		g, _ := s.in.saved.of(r.group, r.topic)
-		if one := (savedReader{r.group, r.topic, g}); r.rule.RestoreOffsets && r.fresh && g.Joined && test(one) {
-			out = append(out, one)
+		if r.rule.RestoreOffsets && r.fresh && len(s.savedWhere(r, test)) > 0 {
+			out = append(out, r)
 		}
 	}
 	return out
 }
 
-func lacksMetadata(r savedReader) bool { return !r.Fetched && !r.Missing }
+// savedWhere returns those saved offsets of a reader that pass a test.
+func (s *step) savedWhere(r *reader, test func(*reader, position, SavedOffset) bool) map[int32]SavedOffset {
+	g, _ := s.in.saved.of(r.group, r.topic)
+	out := map[int32]SavedOffset{}
+	for _, p := range r.positions {
+		if saved, isSaved := g.Offsets[p.partition]; isSaved && test(r, p, saved) {
+			out[p.partition] = saved
+		}
+	}
+	return out
+}
 
-func (s *step) save(r savedReader) { s.in.saved[r.topic].Groups[r.group] = r.SavedGroup }
+func lacksMetadata(_ *reader, p position, saved SavedOffset) bool {
+	return p.source == committed && !saved.Fetched
+}
+
+// needsCommit reports whether an offset should be committed again now. Kafka refuses that while the group has members.
+// A group that is not required may be retired, so it comes back only for unread records.
+func needsCommit(r *reader, p position, _ SavedOffset) bool {
+	return p.source == expired && !r.hasMembers && (r.answer.Required() || p.unread)
+}
 
 // fetchMetadata completes the saved offsets, since the collector does not keep their metadata. The next step repeats a
 // request that fails.
@@ -43,41 +57,46 @@ func (s *step) fetchMetadata(ctx context.Context) {
 	due := s.restorable(lacksMetadata)
 	for _, r := range due[:min(len(due), fetchesPerStep)] {
 		fetched, err := s.Cluster.FetchOffsets(ctx, r.group, r.topic)
-		switch {
-		case err != nil || !maps.EqualFunc(fetched, r.Offsets, func(a, b Commit) bool { return a.Offset == b.Offset }):
+		if err != nil {
 			continue
-		case len(encode(s.in.saved[r.topic]))+len(encode(SavedOffsets{Groups: map[string]SavedGroup{"": {Offsets: fetched}}})) > maxMetadata:
-			r.Joined = false // their expiry pages
-		default:
-			r.Offsets, r.Fetched = fetched, true
 		}
-		s.save(r)
+		room := maxBytesWithMetadata - len(encode(s.in.saved[r.topic]))
+		offsets := s.savedWhere(r, lacksMetadata)
+		for partition, saved := range offsets {
+			commit, exists := fetched[partition]
+			saved.Fetched = exists && commit.Offset == saved.Offset
+			if size := len(encode(commit)); saved.Fetched && size <= room {
+				saved.Metadata, room = commit.Metadata, room-size
+			}
+			offsets[partition] = saved
+		}
+		s.in.saved.update(r.group, r.topic, offsets, s.now())
 	}
 }
 
-// restoreOffsets commits the expired offsets on extended topics again. It first records that they are no longer known to
-// have expired, so that a group that is deleted just after the commit stays deleted.
+// restoreOffsets commits the expired offsets again. A commit to the state topic comes first, and shows that no other
+// instance has taken over.
 func (s *step) restoreOffsets(ctx context.Context) {
-	due := s.restorable(func(r savedReader) bool {
-		d := s.decisionOn(r.topic)
-		extended := d != nil && d.Status.Extended && s.in.Topics[r.topic].ID == s.in.saved[r.topic].TopicID
-		return r.Expired && r.Fetched && extended && !s.in.Snapshot.Groups[r.group].HasMembers()
-	})
+	due := s.restorable(needsCommit)
 	if len(due) == 0 || !s.in.current() || s.in.Release != nil {
 		return
-	}
-	retention, _ := OffsetsRetention(s.in.Snapshot)
-	for _, r := range due {
-		r.Expired, r.Expires, r.Offsets = false, s.now().Add(retention), s.atLeastLogStart(r)
-		s.save(r)
 	}
 	deadline := s.now().Add(model.MillisOf(writeWindow))
 	if !s.commit(ctx, false) {
 		return
 	}
+	var topics []string
 	for _, r := range due {
-		if err := s.recommit(ctx, r, deadline); err != nil {
-			s.save(r)
+		topics = append(topics, r.topic)
+	}
+	described := s.Cluster.Describe(ctx, slices.Compact(slices.Sorted(slices.Values(topics))))
+	for _, r := range due {
+		d := described[r.topic]
+		err := d.Err
+		if err == nil && d.ID == s.in.saved[r.topic].TopicID {
+			err = s.recommit(ctx, r, deadline)
+		}
+		if err != nil && !errors.Is(err, ErrNoTopic) {
 			s.refusals = append(s.refusals, Problem{
 				Topic: r.topic, Group: r.group, Reason: Refused, Critical: true,
 				Message: "Its expired offsets could not be committed again: " + human.Escape(err.Error()) + ". Run doctor --policy.",
@@ -86,38 +105,49 @@ func (s *step) restoreOffsets(ctx context.Context) {
 	}
 }
 
-// atLeastLogStart moves the offsets whose records are deleted, because a consumer would reset from them.
-func (s *step) atLeastLogStart(r savedReader) map[int32]Commit {
-	out := map[int32]Commit{}
-	for partition, c := range r.Offsets {
-		start, _ := s.in.Snapshot.Partitions[model.PartitionKey{Topic: r.topic, Partition: partition}].LogStart.Get()
-		out[partition] = Commit{max(c.Offset, start), c.Metadata}
-	}
-	return out
-}
-
-// recommit leaves the offsets that exist. Kafka has no conditional commit, so it fetches them last thing.
-func (s *step) recommit(ctx context.Context, r savedReader, deadline model.Instant) error {
+// recommit commits those expired offsets of a reader that are still missing. Kafka has no conditional commit, so it
+// fetches them last thing.
+func (s *step) recommit(ctx context.Context, r *reader, deadline model.Instant) error {
 	present, err := s.Cluster.FetchOffsets(ctx, r.group, r.topic)
 	if err != nil {
 		return err
 	}
-	offsets := s.atLeastLogStart(r)
-	for partition := range present {
-		delete(offsets, partition)
+	now := s.now()
+	restored, commits := map[int32]SavedOffset{}, map[int32]Commit{}
+	for partition, saved := range s.savedWhere(r, needsCommit) {
+		if _, exists := present[partition]; !exists {
+			restored[partition] = s.asRestored(r, partition, saved, now)
+			commits[partition] = restored[partition].Commit
+		}
 	}
-	left := deadline.Sub(s.now()).Duration()
+	left := deadline.Sub(now).Duration()
 	switch {
-	case len(offsets) == 0:
+	case len(commits) == 0:
 		return nil
 	case left <= 0:
 		return errTooLate
 	}
 	ctx, cancel := context.WithTimeout(ctx, left)
 	defer cancel()
-	if err := s.Cluster.CommitOffsets(ctx, r.group, r.topic, offsets); err != nil {
+	if err := s.Cluster.CommitOffsets(ctx, r.group, r.topic, commits); err != nil {
 		return err
 	}
-	s.Logger.Info("Committed the expired offsets again", "topic", r.topic, "group", r.group, "partitions", len(offsets))
+	s.in.saved.update(r.group, r.topic, restored, s.now())
+	s.Logger.Info("Committed the expired offsets again", "topic", r.topic, "group", r.group, "partitions", len(commits))
 	return nil
+}
+
+// asRestored returns a saved offset as it stands after a commit at now. It is at least the log start, because a
+// consumer would reset from a lower one.
+func (s *step) asRestored(r *reader, partition int32, saved SavedOffset, now model.Instant) SavedOffset {
+	start, _ := s.in.Snapshot.Partitions[model.PartitionKey{Topic: r.topic, Partition: partition}].LogStart.Get()
+	if saved.Offset < start {
+		saved.Offset, saved.Markers = start, 0
+	}
+	saved.Restored, saved.Fetched, saved.Expires = now, true, now.Add(s.in.offsetsRetention)
+	// The offsets of an empty classic group all expire together, whenever they were committed.
+	if g := s.in.Snapshot.Groups[r.group]; g.Kind == model.KindClassic && g.ProtocolType != "" {
+		saved.Expires = min(saved.Expires, s.in.Report.Groups[r.group].OffsetsExpire.Or(0))
+	}
+	return saved
 }

@@ -48,7 +48,8 @@ type Limit struct {
 	Original topicconfig.Setting `json:"original"`
 	Previous topicconfig.Setting `json:"previous"`
 	Next     topicconfig.Setting `json:"next"`
-	// Written are the values that protect may have sent, which tells them from those of others.
+	// Written are the values that protect may have sent, which tells them from those of others. It is emptied when
+	// someone else changes the limit, which is theirs from then on, whatever value they give it.
 	Written []int64 `json:"written"`
 }
 
@@ -61,8 +62,10 @@ type Group struct {
 	Name string `json:"name"`
 	// Offsets is where the first release saved its committed offsets. They are moved to [SavedOffsets].
 	Offsets map[int32]model.Offset `json:"offsets,omitempty"`
-	// Skipped has, by partition, the end of the records that it skipped and can still read.
-	Skipped map[int32]model.Offset `json:"skipped,omitempty"`
+	// Skipped has, by partition, the end of the records that it may have skipped and can still read. SkippedFrom has
+	// their beginning, which earlier releases did not write.
+	Skipped     map[int32]model.Offset `json:"skipped,omitempty"`
+	SkippedFrom map[int32]model.Offset `json:"skipped_from,omitempty"`
 	// Suspended is set if it gets no raise until it has recovered.
 	Suspended bool `json:"suspended,omitempty"`
 }
@@ -121,28 +124,4 @@ type Heartbeat struct {
 	At       model.Instant `json:"at"`
 	// Lasts is how long others wait for the next one. It is 0 after the instance has stopped.
 	Lasts model.Millis `json:"lasts_ms"`
-}
-
-// SavedOffsets are the last known offsets of the stopped groups on a topic, in case they expire.
-type SavedOffsets struct {
-	Version int           `json:"version"`
-	Cluster string        `json:"cluster,omitempty"`
-	TopicID model.TopicID `json:"topic_id"`
-	// Groups is by name.
-	Groups map[string]SavedGroup `json:"groups"`
-}
-
-// SavedGroup is one group of SavedOffsets. Its Offsets are replaced rather than modified.
-type SavedGroup struct {
-	Offsets map[int32]Commit `json:"offsets"`
-	// At is when they were saved, and Expires the earliest time at which they expire, or 0 if that is unknown.
-	At      model.Instant `json:"at"`
-	Expires model.Instant `json:"expires,omitempty"`
-	// Joined is set if members of the group committed them, and Fetched once they have their metadata.
-	Joined  bool `json:"joined,omitempty"`
-	Fetched bool `json:"fetched,omitempty"`
-	// Missing is set while the coordinator lacks some of them. Expired is set if they went when they were due, and no
-	// commit has been sent since.
-	Missing bool `json:"missing,omitempty"`
-	Expired bool `json:"expired,omitempty"`
 }

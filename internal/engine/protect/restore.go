@@ -77,9 +77,20 @@ func (t *topic) stillBehind() (behind string, wait model.Millis) {
 		}
 	}
 	if !named {
-		wait = policy.DefaultReleaseAfter
+		wait = t.releaseAfterOfTopic()
 	}
 	return behind, wait
+}
+
+// releaseAfterOfTopic returns the longest release_after of the topic's rules, for when their groups have been deleted.
+func (t *topic) releaseAfterOfTopic() model.Millis {
+	var longest model.Maybe[model.Millis]
+	for i := range t.in.Policy.Rules {
+		if rule := &t.in.Policy.Rules[i]; rule.Topic.MatchString(t.name) {
+			longest = model.Known(max(longest.Or(0), rule.ReleaseAfter))
+		}
+	}
+	return longest.Or(policy.DefaultReleaseAfter)
 }
 
 // overtaken returns our overrides that keep no more than the default would.

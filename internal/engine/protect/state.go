@@ -5,10 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 
 	"kafka-retention-exporter/internal/engine/protect/policy"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
 )
 
 // State is the content of the state topic.
@@ -67,7 +69,7 @@ func decodeRecord(value []byte) (r Record, err error) {
 }
 
 // encode cannot fail for these types.
-func encode[T Record | SavedOffsets | Heartbeat](value T) []byte {
+func encode[T Record | SavedOffsets | SavedGroup | Commit | Heartbeat](value T) []byte {
 	data, _ := json.Marshal(value)
 	return data
 }
@@ -110,7 +112,11 @@ func (s *State) moveOffsets() {
 			if _, saved := s.Offsets[topic].Groups[g.Name]; saved || len(g.Offsets) == 0 || !r.extended() {
 				continue
 			}
-			groups := map[string]SavedGroup{g.Name: {At: r.At, Offsets: commitsOf(g.Offsets)}}
+			moved := SavedGroup{At: r.At, Offsets: map[int32]SavedOffset{}}
+			for partition, offset := range g.Offsets {
+				moved.Offsets[partition] = SavedOffset{Commit: Commit{Offset: offset}}
+			}
+			groups := map[string]SavedGroup{g.Name: moved}
 			maps.Copy(groups, s.Offsets[topic].Groups)
 			s.Offsets[topic] = SavedOffsets{Version: FormatVersion, TopicID: r.TopicID, Groups: groups}
 		}
@@ -122,4 +128,24 @@ func (s *State) moveOffsets() {
 func (s *State) protects(rules *policy.Policy, group, topic string) bool {
 	r, recorded := s.Records[topic]
 	return recorded && r.extended() && r.group(group) != nil || rules.NamesLiterally(group, topic)
+}
+
+// skips returns the records that the groups of the extensions may have skipped, as the predictor records them.
+func (s *State) skips() (out []predictor.LossRecord) {
+	for _, topic := range slices.Sorted(maps.Keys(s.Records)) {
+		r := s.Records[topic]
+		if !r.extended() {
+			continue
+		}
+		for _, g := range r.Groups {
+			for _, partition := range slices.Sorted(maps.Keys(g.Skipped)) {
+				from := g.SkippedFrom[partition]
+				out = append(out, predictor.LossRecord{
+					Group: g.Name, Topic: topic, Partition: partition, TopicID: r.TopicID, At: r.At, Updated: r.At, Inferred: true, MaybeRead: true,
+					Deleted: predictor.OffsetRange{From: from, To: from}, Skipped: predictor.OffsetRange{From: from, To: g.Skipped[partition]},
+				})
+			}
+		}
+	}
+	return out
 }

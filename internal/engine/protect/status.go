@@ -34,7 +34,7 @@ type Status struct {
 	extensions map[string]verdict.Extension
 	// These are nil in a dry run, which changes no verdict.
 	protected func(group, topic string) bool
-	covered   map[[2]string]bool // by group and topic
+	covers    map[[2]string]verdict.Cover // by group and topic
 	saved     savedOffsets
 }
 
@@ -43,12 +43,15 @@ func (s *Status) Protects(group, topic string) bool {
 	return s != nil && s.protected != nil && s.protected(group, topic)
 }
 
-// Covers reports whether a group can count on a raise of a topic. s may be nil.
-func (s *Status) Covers(group, topic string) bool {
-	return s != nil && s.covered[[2]string{group, topic}]
+// CoverOf returns what a group can count on for a topic. s may be nil.
+func (s *Status) CoverOf(group, topic string) verdict.Cover {
+	if s == nil {
+		return verdict.Cover{}
+	}
+	return s.covers[[2]string{group, topic}]
 }
 
-// LastOffsets returns the saved offsets that may have expired by now. s may be nil.
+// LastOffsets returns the saved offsets, for a poll at now. s may be nil.
 func (s *Status) LastOffsets(now model.Instant) []predictor.PairMemory {
 	if s == nil {
 		return nil

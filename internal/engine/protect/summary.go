@@ -22,6 +22,9 @@ func (s *step) finish(readOnly bool) *Status {
 		s.decide()
 	}
 	s.memory, s.saved = map[string]Memory{}, s.in.saved
+	if !j.known { // the predictor has yet to learn what the state topic has
+		s.saved = nil
+	}
 	for i := range s.decisions {
 		d := &s.decisions[i]
 		s.memory[d.Status.Topic] = d.Memory
@@ -41,7 +44,7 @@ func (s *step) finish(readOnly bool) *Status {
 		out.protected, out.saved = func(group, topic string) bool { return state.protects(rules, group, topic) }, s.saved
 	}
 	if !out.DryRun && out.StateErr == "" {
-		out.covered = coverage.covered()
+		out.covers = coverage.covers()
 	}
 	if j.foreignAt != 0 && s.in.Now.Sub(j.foreignAt) < keptFor && out.StateErr == "" && !out.DryRun {
 		out.Problems = append(out.Problems, Problem{

@@ -22,6 +22,15 @@ type Poll struct {
 	Predictor Predictor
 	Interval  model.Millis
 	Readers   *verdict.Readers // not nil
+	// Require, if set, tells the predictor what it did not know at the poll, and returns the report that follows.
+	Require func(Requirements) *predictor.Report
+}
+
+// Requirements are the arguments of [predictor.Predictor.RequireNow].
+type Requirements struct {
+	Readers verdict.Readers
+	Offsets []predictor.PairMemory
+	Skips   []predictor.LossRecord
 }
 
 // Under forecasts a topic under other limits, with the answers of Readers applied. The result is empty if the
@@ -61,8 +70,11 @@ func (p *Poll) Lead(f *predictor.Forecast, configured model.Millis) model.Millis
 	if configured == 0 {
 		configured = min(longestLead, f.Inputs.Lifetime.Or(model.UnlimitedAge)/leadDivisor)
 	}
-	return max(configured, minLeadPolls*p.Interval)
+	return max(configured, p.ShortestLead())
 }
+
+// ShortestLead returns the time that a raise needs before a floor.
+func (p *Poll) ShortestLead() model.Millis { return minLeadPolls * p.Interval }
 
 // Floor returns the earliest time at which a pair of r next loses records. Below the log start and after an
 // expiry there is only an estimate.

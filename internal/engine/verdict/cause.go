@@ -35,6 +35,8 @@ func (s *subject) causeOf(c *condition) Cause {
 		return NoMembers // a commit after an expiry has created the group anew, without a protocol type
 	case s.hasLeft():
 		return Left
+	case hasUncommittedBacklog(f) && !slices.ContainsFunc(s.pairs, s.hasStoppedAtItsOffset):
+		return NeverCommitted
 	case f.OpenTransaction:
 		return OpenTransaction
 	case s.hasJustResumed(f):
@@ -50,6 +52,10 @@ func (s *subject) causeOf(c *condition) Cause {
 		return Slow
 	}
 	return Behind
+}
+
+func (s *subject) hasStoppedAtItsOffset(f *predictor.Forecast) bool {
+	return f.Position.IsKnown() && s.hasStopped(f)
 }
 
 // hasJustResumed reports whether a stalled pair has advanced in this poll, or its group's members have returned in it.

@@ -103,6 +103,19 @@ func (s *subject) startCommand(partitions []int32) string {
 	return ResetCommand(s.group, offsets)
 }
 
+// uncommittedBacklog returns the partitions on which a required group has unread records and no offset, and a dry run
+// that moves it to those records.
+func (s *subject) uncommittedBacklog() (partitions []int32, reset string) {
+	offsets := map[model.PartitionKey]model.Offset{}
+	for _, f := range s.pairs {
+		if hasUncommittedBacklog(f) && canReset(f) {
+			partitions = append(partitions, f.Key.Partition)
+			offsets[f.Key.PartitionKey] = f.FirstUnread.Or(0)
+		}
+	}
+	return partitions, ResetCommand(s.group, offsets)
+}
+
 // saveOffsetsCommand writes a file for --reset-offsets --from-file. The tool refuses to export the offsets of a group
 // with members, so those are taken from its description.
 func saveOffsetsCommand(group string, hasMembers bool) string {

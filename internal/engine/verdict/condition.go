@@ -117,7 +117,8 @@ func (s *subject) addLoss(f *predictor.Forecast, a predictor.Assessment) {
 	}
 	last, counted := f.LastLost.Get()
 	age := s.now.Sub(last).Duration()
-	stillBelow := a.Deleted && StatusOf(f).Expected() && (counted && age < threshold.UnresolvedLoss || s.previous.has(RecordsLost))
+	below := a.Deleted || hasUncommittedBacklog(f) && f.FirstUnread.Or(0) < f.Inputs.LogStart.Or(0)
+	stillBelow := below && StatusOf(f).Expected() && (counted && age < threshold.UnresolvedLoss || s.previous.has(RecordsLost))
 	if stillBelow || LostRecently(f, s.now) {
 		s.add(condition{id: alertID{name: RecordsLost}, risk: Lost, deadline: never(), pair: f, least: alertconfig.Critical, secondary: true})
 	}
@@ -152,7 +153,7 @@ func (s *subject) addRetention(f *predictor.Forecast, a predictor.Assessment) {
 		s.unknown = s.unknown || a.SizeUnknown
 		return
 	}
-	s.add(c.within(usualRetention(f), status.Expected() && (!a.IfStopped || s.commitIsOverdue(f)) && !MayBeMarker(f.Lag)))
+	s.add(c.within(usualRetention(f), status.Expected() && (!a.IfStopped || s.commitIsOverdue(f)) && !s.mayBeMarker(f.Lag)))
 }
 
 // lossTime returns when the pair next loses records to retention.
@@ -169,25 +170,13 @@ func (s *subject) lossTime(f *predictor.Forecast, a predictor.Assessment) model.
 
 // addExpiry adds the expiry of the committed offset. It pages only for a stopped group that was seen reading.
 func (s *subject) addExpiry(f *predictor.Forecast) {
-	at, known := f.OffsetExpires.Get()
-	status := StatusOf(f)
-	if unread, expired := f.ExpiredUnread.Get(); expired {
-		if status.Retired() || !s.required && known && s.now.Sub(at).Duration() >= threshold.UnresolvedLoss {
-			return
-		}
-		c := condition{id: alertID{name: LossPredicted}, risk: OffsetsExpired, deadline: f.ExpiredDeadline, pair: f, least: alertconfig.Warning, secondary: unread == 0}
-		pages := expiryPages(f, unread)
-		if pages {
-			s.noteExpiry(f.OffsetExpires.Or(s.now))
-			if s.previous.paged(LossPredicted) || s.previous.paged(RecordsLost) { // the expiry must not look like a recovery
-				c.least = alertconfig.Critical
-			}
-		}
-		s.add(c.within(usualRetention(f), pages))
+	if f.ExpiredUnread.IsKnown() {
+		s.addExpired(f)
 		return
 	}
-	unread := f.Lag.Or(0)
-	if status == predictor.StatusRemainder {
+	at, known := f.OffsetExpires.Get()
+	status, unread := StatusOf(f), f.Lag.Or(0)
+	if status == predictor.StatusRemainder || f.FirstUnread.IsKnown() && f.FirstUnread == f.Inputs.End {
 		unread = 0
 	}
 	if !known || at == model.Forever || unread == 0 && f.Unsubscribed {
@@ -197,13 +186,34 @@ func (s *subject) addExpiry(f *predictor.Forecast) {
 	if status == predictor.StatusActive && f.State == model.Known(predictor.Rewound) && s.membersLeft(f) {
 		status = predictor.StatusStopped
 	}
-	pages := status == predictor.StatusStopped && expiryPages(f, unread)
+	pages := status == predictor.StatusStopped && s.expiryPages(f, unread) && !s.cover.mutesExpiry()
 	if pages {
 		s.noteExpiry(at)
 	}
 	period := s.report.Groups[f.Key.Group].OffsetsRetention
 	c := condition{id: alertID{name: LossPredicted}, risk: OffsetsExpire, deadline: f.OffsetExpires, pair: f, secondary: unread == 0 || status == predictor.StatusActive}
 	s.add(c.within(model.MaybeOf(period, period > 0), pages))
+}
+
+// addExpired adds an offset that has expired.
+func (s *subject) addExpired(f *predictor.Forecast) {
+	unread, g := f.ExpiredUnread.Or(0), s.snapshot.Groups[s.group]
+	longAgo := s.now.Sub(f.OffsetExpires.Or(s.now)).Duration() >= threshold.UnresolvedLoss
+	// A consumer that is back does not commit on a partition until it reads a record there.
+	isBack := unread == 0 && g.HasMembers() && g.Subscribed[s.topic]
+	if StatusOf(f).Retired() || longAgo && !s.required || isBack {
+		return
+	}
+	c := condition{id: alertID{name: LossPredicted}, risk: OffsetsExpired, deadline: f.ExpiredDeadline, pair: f, least: alertconfig.Warning, secondary: unread == 0}
+	canPage := s.expiryPages(f, unread)
+	if canPage && (s.previous.paged(LossPredicted) || s.previous.paged(RecordsLost)) { // the expiry must not look like a recovery
+		c.least = alertconfig.Critical
+	}
+	pages := canPage && !s.cover.mutesExpiry()
+	if pages {
+		s.noteExpiry(f.OffsetExpires.Or(s.now))
+	}
+	s.add(c.within(usualRetention(f), pages))
 }
 
 func (s *subject) noteExpiry(at model.Instant) {

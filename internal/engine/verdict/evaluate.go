@@ -21,9 +21,9 @@ type Input struct {
 	Snapshot *model.Snapshot
 	Report   *predictor.Report
 	Settings alertconfig.Settings
-	// Protected is that of [Readers]. Covered reports whether protect can be counted on to raise a topic for a group.
-	// Both may be nil.
-	Protected, Covered func(group, topic string) bool
+	// Protected is that of [Readers]. Cover says what protect will do for a group on a topic. Both may be nil.
+	Protected func(group, topic string) bool
+	Cover     func(group, topic string) Cover
 	// MaxAge is the age from which the inputs of a forecast are stale; with 0 none is. A restored alert waits that long
 	// for its committed offsets, because a coordinator that is loading may omit them without an error.
 	MaxAge model.Millis
@@ -68,7 +68,6 @@ type evaluation struct {
 	report   *predictor.Report
 	settings alertconfig.Settings
 	readers  Readers
-	covered  func(group, topic string) bool
 	now      model.Instant
 	started  model.Instant // of the first report
 	grace    model.Millis
@@ -107,7 +106,7 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 	}
 	e := &evaluation{
 		snapshot: cmp.Or(in.Snapshot, &model.Snapshot{}), report: in.Report, settings: in.Settings, now: in.Report.At,
-		readers: Readers{in.Settings, in.Protected}, covered: in.Covered, grace: in.MaxAge,
+		readers: Readers{in.Settings, in.Protected}, grace: in.MaxAge,
 		shared: newShared(), limitNames: map[topicconfig.Limits]string{},
 	}
 	e.indexLosses()
@@ -126,6 +125,9 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 		s = subject{evaluation: e, key: v.key(), required: v.Requirement.Required(), losses: e.groupLosses[v.Group], pairs: s.pairs[:0], conditions: s.conditions[:0], raised: s.raised[:0]}
 		extension := in.Extensions[v.Topic]
 		s.extended, s.protection = extension.Original != nil, extension.Groups[v.Group]
+		if in.Cover != nil {
+			s.cover = in.Cover(v.Group, v.Topic)
+		}
 		if last := find(j.last, s.key); last != nil {
 			s.previous = last.Alerts
 		}
@@ -225,5 +227,11 @@ func (e *evaluation) unreadable(group string) bool {
 
 // unresolved reports whether a loss is recent enough to count, or has left records that can still be saved.
 func (e *evaluation) unresolved(r *predictor.LossRecord) bool {
-	return e.now.Sub(r.Updated).Duration() < threshold.UnresolvedLoss || surelySkipped(r)
+	return e.now.Sub(r.Updated).Duration() < threshold.UnresolvedLoss || e.warnsOfSkip(r)
+}
+
+// warnsOfSkip reports whether a group can still read records that it has probably skipped. For a required group, the
+// possibility is enough.
+func (e *evaluation) warnsOfSkip(r *predictor.LossRecord) bool {
+	return CanRewind(*r) && (!r.MaybeRead || e.readers.IsRequired(r.Group, r.Topic))
 }

@@ -25,10 +25,15 @@ func Reads(f *predictor.Forecast) bool {
 // MayBeMarker reports whether so few offsets are unread that they may be a transaction marker. They warn, but do not page.
 func MayBeMarker(unread model.Maybe[model.Offset]) bool { return unread.Or(0) == 1 }
 
+// mayBeMarker is MayBeMarker for any group. The position of a required one leaves the markers out already.
+func (s *subject) mayBeMarker(unread model.Maybe[model.Offset]) bool {
+	return !s.required && MayBeMarker(unread)
+}
+
 // expiryPages reports whether the expiry of a stopped pair's offset can page. A group that was never seen reading may
 // have been retired long ago.
-func expiryPages(f *predictor.Forecast, unread model.Offset) bool {
-	return f.SeenReading && unread > 0 && !MayBeMarker(model.Known(unread))
+func (s *subject) expiryPages(f *predictor.Forecast, unread model.Offset) bool {
+	return f.SeenReading && unread > 0 && !s.mayBeMarker(model.Known(unread))
 }
 
 // OnSchedule reports whether a pair belongs to a batch job that will run in time. Its used ratio does not warn.

@@ -27,6 +27,16 @@ type Protection struct {
 	Quiet bool
 }
 
+// Cover is what protect can be counted on to do for a group on a topic, whether or not that is extended.
+type Cover struct {
+	Raises          bool // It will raise the retention in time.
+	RestoresOffsets bool // It will commit the offsets again when they have expired.
+	Quiet           bool // Its rule has page: false.
+}
+
+// mutesExpiry reports whether the expiry of the group's offsets only warns.
+func (c Cover) mutesExpiry() bool { return c.RestoresOffsets && c.Quiet }
+
 // useOriginal replaces a pair's forecast by that under the original retention. A real loss is reported as it is.
 func (e Extension) useOriginal(f *predictor.Forecast) {
 	if e.Original == nil || f.State == model.Known(predictor.Lost) {
@@ -74,7 +84,7 @@ func (s *subject) moreTime(c *condition) raise {
 // isCovered reports whether protect keeps the group's records for longer than the page threshold, or will.
 func (s *subject) isCovered(c *condition) bool {
 	if !s.protection.Until.IsKnown() {
-		return s.covered != nil && s.covered(s.group, s.topic)
+		return s.cover.Raises
 	}
 	return s.severityOf(s.protection.Until, c.pair) != alertconfig.Critical
 }

@@ -34,7 +34,7 @@ type Partitions struct {
 
 // PartitionsOf takes the report that the verdicts were made from.
 func PartitionsOf(report *predictor.Report) *Partitions {
-	p := &Partitions{evaluation: evaluation{report: report, now: report.At}}
+	p := &Partitions{evaluation: evaluation{snapshot: &model.Snapshot{}, report: report, now: report.At}}
 	p.evaluation.indexLosses()
 	return p
 }

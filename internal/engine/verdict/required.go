@@ -46,6 +46,9 @@ func (r Readers) Of(s *model.Snapshot, group, topic string) Requirement {
 	return ByEvidence
 }
 
+// IsRequired reports whether a group must read a topic whatever the evidence.
+func (r Readers) IsRequired(group, topic string) bool { return r.Of(nil, group, topic).Required() }
+
 // Apply changes a forecast as the answer for its group and topic demands; see [Requirement.Apply].
 func (r Readers) Apply(s *model.Snapshot, f *predictor.Forecast) {
 	r.Of(s, f.Key.Group, f.Key.Topic).Apply(f)
@@ -75,8 +78,9 @@ func (q Requirement) Source() string {
 	return [...]string{ByEvidence: "evidence", RequiredByOverrides: "overrides", ExemptByOverrides: "overrides", RequiredByPolicy: "policy", ExemptByName: "name"}[q]
 }
 
-// Apply replaces the predictor's guess in a forecast by the answer. A required pair that looks retired counts as
-// stopped. An exempt pair counts as abandoned with nothing at stake, so that no decision waits for it.
+// Apply replaces the predictor's guess in a forecast by the answer. A required pair with records beyond its position
+// is always expected to read them. An exempt pair counts as abandoned with nothing at stake, so that no decision waits
+// for it.
 func (q Requirement) Apply(f *predictor.Forecast) {
 	switch {
 	case q.Exempt():
@@ -86,5 +90,21 @@ func (q Requirement) Apply(f *predictor.Forecast) {
 		if StatusOf(f).Retired() {
 			f.Status, f.Unsubscribed, f.Unconsumed = predictor.StatusStopped, false, predictor.Unconsumed{}
 		}
+		if hasUncommittedBacklog(f) {
+			countAsStopped(f)
+		}
 	}
+}
+
+// hasUncommittedBacklog reports whether a required group has unread records on a partition where it never committed.
+func hasUncommittedBacklog(f *predictor.Forecast) bool {
+	return f.FirstUnread.IsKnown() && !f.Position.IsKnown() && f.Lag.Or(0) > 0
+}
+
+// countAsStopped gives a pair without an offset the forecast of a consumer that has stopped at its position.
+func countAsStopped(f *predictor.Forecast) {
+	f.Status, f.State = predictor.StatusStopped, model.Known(predictor.Stalled)
+	f.Unsubscribed, f.Unconsumed = false, predictor.Unconsumed{}
+	f.Loss, f.Incomplete = f.Stopped, !f.Stopped.IsKnown()
+	f.Reason = model.MaybeOf(predictor.NotEnoughHistory, f.Incomplete)
 }

@@ -22,6 +22,7 @@ type subject struct {
 	// extended is set if the pairs are forecast under the original retention.
 	extended   bool
 	protection Protection
+	cover      Cover
 
 	conditions []condition
 	raised     alerts
@@ -113,22 +114,21 @@ func (id alertID) joinsLoss() bool {
 func skippedWarning() alertID { return alertID{name: LossPredicted, reason: skippedReason} }
 
 // warnOfSkipped raises skippedWarning together with the page for a skip, and keeps it until the records are read again
-// or deleted. It starts that early so that it fires before the page ends.
+// or deleted. It starts that early so that it fires before the page ends. A skip that keeps an extension from ending
+// warns even without a page.
 func (s *subject) warnOfSkipped(loss alertID) {
-	if loss.reason != skippedReason && s.previous.index(skippedWarning()) < 0 {
+	keepsExtension := s.extended && s.required
+	if loss.reason != skippedReason && s.previous.index(skippedWarning()) < 0 && !keepsExtension {
 		return
 	}
 	for _, f := range s.pairs {
 		for i := range s.losses {
-			if r := &s.losses[i]; r.Key() == f.Key && surelySkipped(r) && !StatusOf(f).Retired() {
+			if r := &s.losses[i]; r.Key() == f.Key && s.warnsOfSkip(r) && !StatusOf(f).Retired() {
 				s.add(condition{id: skippedWarning(), risk: Skipped, deadline: r.ReadableUntil, pair: f, least: alertconfig.Warning})
 			}
 		}
 	}
 }
-
-// surelySkipped reports whether a group can still read records that it is known not to have read.
-func surelySkipped(r *predictor.LossRecord) bool { return CanRewind(*r) && !r.MaybeRead }
 
 // skippedReason makes RecordsLost a new alert when the group skips records. A new message alone notifies nobody.
 const skippedReason = "skipped"

@@ -56,6 +56,9 @@ func (s *subject) text(c *condition, a state) Text {
 		s.explainSkipped(t, c)
 	case Lost:
 		t.What, t.Advice = "It has moved past the gap.", "The group's page lists the offsets to backfill."
+		if f.FirstUnread.IsKnown() && !f.Position.IsKnown() {
+			t.What = "It has no committed offset on " + partitionsText(nil, f) + "."
+		}
 		if slices.ContainsFunc(s.losses, func(r predictor.LossRecord) bool { return r.Topic == s.topic && r.TopicDeleted && s.isRecent(r) }) {
 			t.Why, t.What = "The topic was deleted and created again.", ""
 		}
@@ -108,7 +111,7 @@ func (s *subject) retentionText(c *condition) string {
 	}
 	text := "Its unread records " + deleted
 	switch {
-	case MayBeMarker(f.Lag):
+	case s.mayBeMarker(f.Lag):
 		text = "Its only unread offset, which may be a transaction marker, " + deleted
 	case StatusOf(f).Expected() && f.Assess(s.now).IfStopped:
 		text = "If it reads no more, its unread records " + deleted
@@ -145,6 +148,8 @@ func (s *subject) limitsText(f *predictor.Forecast) string {
 
 func percent(share float64) string { return roundRate(100*share, 3) + "%" }
 
+const checkPartitions = "Check that its consumers know all partitions of the topic."
+
 // cure says what removes a cause.
 func cure(a state) string {
 	switch a.Cause {
@@ -163,6 +168,8 @@ func cure(a state) string {
 			return "Let each run read more, or run it more often."
 		}
 		return "Run it sooner."
+	case NeverCommitted:
+		return checkPartitions
 	case Behind:
 		return "Check that its consumers run and keep up."
 	case StaleOffsets:
@@ -180,6 +187,11 @@ func (s *subject) adviseMoreTime(t *Text, c *condition, a state) {
 	more := s.moreTime(c)
 	bought := a.Surge.timeBoughtBy(more.addedBytes)
 	t.Advice = sentences(cure(a), a.Surge.cure(), s.ifRetired(c.pair))
+	if partitions, reset := s.uncommittedBacklog(); reset != "" {
+		t.What += " With auto.offset.reset=latest it will skip those on " + partitionsText(partitions, nil) + ", where it has no offset."
+		adviseReset(t, more, reset, "read them")
+		return
+	}
 	t.suggest(more, "")
 	switch {
 	case !s.extended && s.isCovered(c):
@@ -199,7 +211,7 @@ func (s *subject) adviseUnconsumed(t *Text, f *predictor.Forecast, partitions []
 	case note.Command != "":
 		t.Advice, t.Command = note.Condition+", delete its offsets with the command on the group's page. List them first:", note.Preview
 	case f.Status == predictor.StatusNeverCommitted:
-		t.Advice = sentences("Check that its consumers know all partitions of the topic.", s.ifRetired(f))
+		t.Advice = sentences(checkPartitions, s.ifRetired(f))
 		if t.Command = s.startCommand(partitions); t.Command != "" {
 			t.Advice += " To read them, " + executeReset
 		}
@@ -230,7 +242,8 @@ func (s *subject) lostText() string {
 // stillBelow reports whether the group is still at the gap that r records.
 func (s *subject) stillBelow(r predictor.LossRecord) bool {
 	return slices.ContainsFunc(s.pairs, func(f *predictor.Forecast) bool {
-		return f.Key == r.Key() && f.State == model.Known(predictor.Lost) && f.Position.Or(0) < r.Deleted.To
+		atGap := f.State == model.Known(predictor.Lost) && f.Position.Or(0) < r.Deleted.To
+		return f.Key == r.Key() && (atGap || hasUncommittedBacklog(f))
 	})
 }
 
@@ -252,29 +265,32 @@ func (s *subject) explainLosing(t *Text, c *condition) {
 	adviseReset(t, s.moreTime(c), resume, "resume from the log start")
 }
 
+// explainSkipped names both possibilities, because a jump of the committed offset does not show which it was.
 func (s *subject) explainSkipped(t *Text, c *condition) {
 	var skipped, readable int64
-	var expired, uncertain bool
+	var expired bool
 	for _, r := range s.losses {
 		if r.Topic == s.topic && CanRewind(r) {
 			skipped, readable = model.Sum(skipped, r.Skipped.Len()), model.Sum(readable, r.Readable.Len())
-			expired, uncertain = expired || r.Expired, uncertain || r.MaybeRead
+			expired = expired || r.Expired
 		}
 	}
-	t.Why = "It was reset to the log end."
+	t.Why = "It has jumped to the log end."
 	if expired {
-		t.Why = "Its committed offsets had expired, and it restarted at the log end."
+		t.Why = "Its committed offsets had reached their expiry, and it has jumped to the log end."
 	}
-	verb, some := "skipped ", "which"
-	if uncertain {
-		t.Why, verb = "It has moved to the log end.", "read or skipped "
-	}
+	some := "which"
 	if readable < skipped {
 		some = "of which some"
 	}
-	t.What = "It " + verb + human.Count(skipped, "record") + ", " + some + " can still be read until retention deletes them."
-	if c.id.name == RecordsLost && !uncertain {
+	t.What = "It has either read or skipped " + human.Count(skipped, "record") + ", " + some + " can still be read until retention deletes them. " +
+		"With auto.offset.reset=latest it has skipped them."
+	if c.id.name == RecordsLost {
 		t.What += " This alert turns into a warning after " + human.Words(model.MillisOf(threshold.RecentLoss)) + "."
+	}
+	t.Advice = "If it has read them, silence this alert."
+	if s.extended && s.required {
+		t.Advice = "If it has read them, run protect release --force --topic=" + human.ShellWord(s.topic) + " and silence this alert."
 	}
 	var more raise
 	if s.severityOf(c.deadline, c.pair) != "" {
@@ -303,15 +319,22 @@ func (s *subject) explainExpiry(t *Text, c *condition) {
 	if c.pair.Lag.Or(0) == 0 && c.pair.ExpiredUnread.Or(0) == 0 {
 		skipped = "what is written until it starts"
 	}
-	effect := "skip " + skipped + "; with earliest it reads the whole log again."
+	var deletion string
 	var more raise
 	if s.retentionIsNear(c) {
 		verb := "will"
 		if s.extended {
 			verb = "would"
 		}
-		effect = sentences(effect, "Its unread records "+verb+" also be deleted soon by "+s.limitsText(c.pair)+".", s.protectionText())
+		deletion = sentences("Its unread records "+verb+" also be deleted soon by "+s.limitsText(c.pair)+".", s.protectionText())
 		more = s.moreTime(c)
+	}
+	effect := sentences("skip "+skipped+"; with earliest it reads the whole log again.", deletion)
+	if s.cover.RestoresOffsets {
+		t.What = sentences("Its committed offsets expire (offsets.retention.minutes), and protect then commits them again.", deletion)
+		t.Advice = "Start its consumers."
+		adviseReset(t, more, "", "")
+		return
 	}
 	if c.risk == OffsetsExpire {
 		t.What = "Its committed offsets will expire (offsets.retention.minutes). With auto.offset.reset=latest it will then " + effect

@@ -163,7 +163,7 @@ func TestVerdicts(t *testing.T) {
 		},
 		"a jump after an expiry": {
 			arrange: func(c *cluster) { c.skip(c.pair(), 0, 3*day).Expired = true }, want: "critical skipped_records reset 72h0m RecordsLost LossPredicted",
-			says: []string{"had expired, and it restarted at the log end. It skipped 64,851 records", "is stopped: kafka-consumer-groups.sh"},
+			says: []string{"had reached their expiry, and it has jumped to the log end. It has either read or skipped 64,851 records", "is stopped: kafka-consumer-groups.sh"},
 		},
 		"a rewound group": {
 			arrange: func(c *cluster) { c.skip(c.pair(), 707, 5*minute).Rewound = true }, want: "critical lost reset never RecordsLost",

@@ -146,12 +146,39 @@ func (gs *Groups) observeUnlisted(s *model.Snapshot, poll model.Millis, commits 
 	last := commits(func(name string) bool { return vanished[name] != nil })
 	for name, g := range vanished {
 		g.listed.Name = name
-		if gs.policy.retention == 0 || g.listed.HasMembers() || g.listed.Kind == model.KindShare || gs.policy.expires(&g.listed, g.busy, last[name]).Or(s.At) > s.At {
-			g.deletedAt = model.Known(s.At)
+		if gs.mayHaveExpired(g, last[name], s.At) {
+			g.expiredAt, g.listed.State = model.Known(s.At), "Empty"
 		} else {
-			g.expiredAt = model.Known(s.At)
+			g.deletedAt = model.Known(s.At)
 		}
 	}
+}
+
+// mayHaveExpired reports whether a group that has vanished may have done so with the expiry of its offsets. Old commits
+// of a consumer or streams group expire as soon as its last member has left.
+func (gs *Groups) mayHaveExpired(g *group, commits []Commit, now model.Instant) bool {
+	if gs.policy.retention == 0 || g.listed.Kind == model.KindShare {
+		return false
+	}
+	emptied := g.listed
+	emptied.State = "Empty"
+	at, known := gs.policy.expires(&emptied, g.busy, commits).Get()
+	if !known {
+		return !g.listed.HasMembers() || g.listed.Kind != model.KindClassic
+	}
+	return at <= now
+}
+
+// NotDueYet reports whether an offset cannot have expired by now. expires is its earliest expiry as of savedAt, which
+// does not count if offsets.retention.minutes has been lowered since.
+func (gs *Groups) NotDueYet(expires, savedAt, now model.Instant) bool {
+	return expires > now.Add(clockSkew) && expires <= savedAt.Add(gs.policy.retention+clockSkew)
+}
+
+// NeverJoined reports whether a group commits to Kafka, and nothing shows that it ever had a member.
+func (gs *Groups) NeverJoined(name string) bool {
+	g := gs.all[name]
+	return g != nil && g.listed.Kind == model.KindClassic && g.listed.ProtocolType == "" && !g.listed.HasMembers() && !g.busy.IsKnown()
 }
 
 // Deleted reports whether a group vanished before its offsets could expire.
@@ -191,6 +218,9 @@ func (gs *Groups) CannotExpire(name string, c Commit, written model.Maybe[model.
 	if g.listed.Kind == model.KindClassic && !g.listed.HasMembers() && !gs.policy.byCommit {
 		if busy, ok := g.busy.Get(); ok && g.listed.ProtocolType != "" { // an operator's commit postpones nothing
 			return busy.Add(retention) > now.Add(clockSkew)
+		}
+		if g.listed.ProtocolType != "" && !c.hasEpoch { // the commit may be an operator's
+			since = 0
 		}
 		since = max(since, g.busy.Or(0))
 	}

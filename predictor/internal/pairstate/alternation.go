@@ -14,6 +14,20 @@ type alternation struct {
 	many      bool // more than two consumers: a backward move need not end at the slowest
 }
 
+// observeAlternation takes an offset that the pair has not taken yet, and reports whether a faster consumer committed it.
+func (q *Pair) observeAlternation(offset model.Offset, at model.Instant) (faster bool) {
+	if a := q.rare().alternation; a != nil {
+		return a.observe(q.offset, offset, at)
+	}
+	if back := q.offset - offset; q.known && back > 0 && q.share == nil {
+		q.editRare().alternation = &alternation{lowest: offset, lead: back, widest: back, returned: at}
+	}
+	return false
+}
+
+// isConfirmed is false for nil.
+func (a *alternation) isConfirmed() bool { return a != nil && a.confirmed }
+
 func (a *alternation) ended(now model.Instant, poll model.Millis) bool {
 	return a != nil && (now < a.returned || now.Sub(a.returned) > max(alternationPolls*poll, alternationTime))
 }

@@ -23,6 +23,9 @@ type Checkpoint struct {
 	Remainder     *Remainder
 	Consumer      *checkpoint.Consumer
 	ShareEpisode  model.Maybe[int64] // known for share groups
+	Assumed       bool
+	Expires       model.Instant
+	Restored      model.Instant
 }
 
 // Save returns the pair's checkpoint.
@@ -31,6 +34,7 @@ func (q *Pair) Save() Checkpoint {
 		Offset: q.Offset(), Counters: q.counter.Counters, Counted: q.counter.counted, NextTimestamp: q.resets.nextTimestamp,
 		Purges: q.resets.purges, Obsolete: q.resets.obsolete, Activity: q.activity, Held: q.counter.held, Remainder: q.remainder.clone(), Consumer: q.consumer.Save(),
 		SeenReading: q.consumer.SeenReading(), ReadsToEnd: q.consumer.ReadsToEnd(), PassStart: q.counter.pass, Commit: q.commit.Save(),
+		Assumed: q.Assumed(), Expires: q.Expiry(), Restored: q.rare().restoredAt,
 	}
 	// A reset that was counted since the last poll must not be found again after a restart.
 	if t := q.resets.tracker; t != nil && t.JumpedSince(q.readAt) && q.offset < c.Counted {
@@ -62,6 +66,13 @@ func Restore(c Checkpoint) *Pair {
 	if o.Known {
 		q.offset, q.readAt, q.known, q.removed = o.Value, o.ReadAt, true, o.Removed
 		q.commit = expiry.RestoreCommit(c.Commit, o.Value)
+	}
+	assumed := c.Assumed && !o.Known
+	if assumed {
+		q.offset, q.readAt = o.Value, o.ReadAt
+	}
+	if rare := (uncommonState{assumed: assumed, expires: c.Expires, restoredAt: c.Restored}); rare != (uncommonState{}) {
+		*q.editRare() = rare
 	}
 	if o.Deleted {
 		q.commit.MarkDeleted()

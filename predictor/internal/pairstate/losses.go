@@ -92,7 +92,7 @@ func (q *Pair) Doubt(p *logstate.Partition, next model.Offset) Doubt {
 		return q.share.doubt
 	case gap > 1, gap == 1 && q.share != nil:
 		return OldOffset
-	case gap == 1 && !markerBelowStart(p).Or(false):
+	case gap == 1 && !markerBelowStart(p).Or(false) && !q.Required(): // the records that follow still need a forecast
 		return MaybeMarker
 	}
 	return NoDoubt
@@ -109,7 +109,11 @@ func (q *Pair) countDeleted(p *Poll) []Loss {
 	case q.resets.tracker != nil && q.resets.tracker.Waiting() && start-offset > 1:
 		q.counter.markBelow(loss.At)
 	case q.share == nil:
-		loss.Lost = q.counter.observe(offset, start, markerBelowStart(p.Partition), loss.At)
+		marker := markerBelowStart(p.Partition)
+		if q.Required() && q.remainder != nil { // its position has left the markers out
+			marker = model.Known(marker.Or(false))
+		}
+		loss.Lost = q.counter.observe(offset, start, marker, loss.At)
 		loss.From = start - loss.Lost
 	case p.hasEnd():
 		loss.Lost = q.share.lost(&q.counter, l, offset, q.commit.Unfinished(), loss.At)
@@ -138,7 +142,7 @@ func (q *Pair) countGaps(g *model.Group, gaps []reset.Gap) (losses []Loss) {
 		if counted := q.count(loss); counted != nil {
 			losses, q.counter.counted = append(losses, counted...), max(q.counter.counted, gap.Start)
 		}
-		if loss.Skipped > 0 && !loss.MaybeRead && g.HasMembers() { // an operator who moves a stopped group is not paged for it
+		if q.skipPages(loss) && g.HasMembers() { // an operator who moves a stopped group is not paged for it
 			q.counter.Last = gap.At
 		}
 	}

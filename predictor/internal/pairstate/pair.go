@@ -24,13 +24,39 @@ type Pair struct {
 	beyondEnd                 uint8 // consecutive polls
 	activity                  Activity
 
-	commit      expiry.LastCommit
-	counter     lossCounter
-	consumer    consumer.Tracker
-	resets      resetDetector
-	share       *shareState
-	remainder   *Remainder
+	commit    expiry.LastCommit
+	counter   lossCounter
+	consumer  consumer.Tracker
+	resets    resetDetector
+	share     *shareState
+	remainder *Remainder
+	uncommon  *uncommonState
+}
+
+// uncommonState is the part of a Pair that most pairs do without.
+type uncommonState struct {
 	alternation *alternation
+	required    bool // The group must read the topic, whatever its status.
+	assumed     bool // The group has no offset here, and Pair.offset is where it should begin to read.
+	// expires is the earliest expiry of the committed offset, and restoredAt when protect last committed it again.
+	// Each is 0 if it is not known.
+	expires, restoredAt model.Instant
+}
+
+// rare returns the uncommon state for reading.
+func (q *Pair) rare() uncommonState {
+	if q.uncommon == nil {
+		return uncommonState{}
+	}
+	return *q.uncommon
+}
+
+// editRare returns the uncommon state for writing, and allocates it if necessary.
+func (q *Pair) editRare() *uncommonState {
+	if q.uncommon == nil {
+		q.uncommon = &uncommonState{}
+	}
+	return q.uncommon
 }
 
 // Offset describes a pair's last committed offset.
@@ -66,10 +92,11 @@ func (q *Pair) HasOffset() bool { return q.known && !q.removed }
 // Slowest returns the offset of the slowest consumer that commits to this pair. Only a committed offset proves a
 // loss, so a remembered one is not taken below the log start.
 func (q *Pair) Slowest(l *history.Log) model.Offset {
-	if q.alternation == nil {
+	alternation := q.rare().alternation
+	if alternation == nil {
 		return q.offset
 	}
-	return min(q.offset, max(q.alternation.lowest, l.Start()))
+	return min(q.offset, max(alternation.lowest, l.Start()))
 }
 
 // Losses returns the loss counters.
@@ -123,14 +150,14 @@ func (p *Poll) awaitsTimestamp(o model.Offset) bool {
 func (q *Pair) Observe(p *Poll) (losses []Loss) {
 	p.Commit = p.Group.LastRead(p.Commit)
 	l := p.Partition.Log()
-	if q.alternation.ended(p.Snapshot.At, l.Poll()) {
-		q.alternation = nil
+	if q.rare().alternation.ended(p.Snapshot.At, l.Poll()) {
+		q.uncommon.alternation = nil
 	}
 	if id := p.Partition.ID(); q.topic != id {
 		losses = q.changeTopic(id, p.Partition.Replaced(q.topic), p.Snapshot.At)
 	}
 	q.consumer.Seed(p.Group.Earlier[p.Key], p.Snapshot.Started, l.Poll())
-	passed := q.countExpired(p)
+	passed := q.countReturn(p)
 	if passed == nil {
 		passed = q.countGaps(p.Group, q.resets.observe(q, p))
 	}
@@ -184,12 +211,13 @@ func (q *Pair) observeCommit(p *Poll, commit model.Commit) {
 	moved := q.known && q.offset != offset
 	if moved {
 		q.activity, q.remainder = Activity{}, nil
+		q.SetExpiry(0)
 	} else if !q.known { // an external offset source was configured by the operator, so it is in use
 		q.activity.Inactive = !p.Group.HasMembers() && p.Group.Kind != model.KindExternal
 	}
-	faster := q.alternation != nil && q.alternation.observe(q.offset, offset, at)
-	if back := q.offset - offset; q.alternation == nil && q.known && back > 0 && q.share == nil {
-		q.alternation = &alternation{lowest: offset, lead: back, widest: back, returned: at}
+	faster := q.observeAlternation(offset, at)
+	if q.uncommon != nil {
+		q.uncommon.assumed = false
 	}
 	q.offset, q.readAt, q.known = offset, at, true
 	if !p.hasEnd() { // the lag is unknown, and the consumer may have no leader either
@@ -247,7 +275,10 @@ func (q *Pair) changeTopic(id model.TopicID, old *logstate.DeletedLog, now model
 	if q.removed && q.topic != (model.TopicID{}) { // the offset says nothing about the new log
 		q.commit.MarkDeleted()
 	}
-	q.topic, q.beyondEnd, q.share, q.remainder, q.alternation = id, 0, nil, nil, nil
+	q.topic, q.beyondEnd, q.share, q.remainder = id, 0, nil, nil
+	if q.uncommon != nil {
+		*q.uncommon = uncommonState{required: q.uncommon.required}
+	}
 	q.consumer, q.resets = consumer.Tracker{}, resetDetector{}
 	return losses
 }

@@ -39,7 +39,8 @@ func (q *Pair) observePass(p *Poll, offset model.Offset) {
 	}
 	previous, _, advanced := q.consumer.Recent(1)
 	repeats := p.Group.HasMembers() && advanced && offset >= previous && offset > l.Start()
-	alternates := q.alternation != nil && q.alternation.confirmed && offset >= q.alternation.lowest
+	alternation := q.rare().alternation
+	alternates := alternation.isConfirmed() && offset >= alternation.lowest
 	now := uint32(min(max(1, p.Snapshot.Started/1000), math.MaxUint32))
 	if q.counter.pass == 0 || q.counter.pass > now || offset < q.offset && !repeats && !alternates {
 		q.counter.pass = now

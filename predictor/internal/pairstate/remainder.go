@@ -67,14 +67,20 @@ func (r *Remainder) update(q *Pair, p *Poll, moved bool) *Remainder {
 			r.NoRecordsBelow = max(q.offset, min(r.NoRecordsBelow, start))
 		}
 	}
+	fewUnread := end-q.offset <= maxMarkers
 	switch last, exact := recordsEnd(p.Partition.Leader().Files, end); {
 	case exact && r.FirstRecord(q.offset) >= last:
 		r = &Remainder{End: end, NoRecordsBelow: end}
-	case exact, moved, !assigned, q.offset == 0, end-q.offset > maxRemainder, r.Current():
+	case q.Required() && r == nil && fewUnread && !q.mayBeAtMarkers(p.Partition):
+		r = noMarkersAt(q.offset) // after a restart it would be unknown when they arrived
+	case exact, moved, !assigned && !q.Required(), q.offset == 0, end-q.offset > maxRemainder, r.Current():
 	case start == end && (!q.counter.started || q.counter.Below() && q.counter.Lost == 0): // deleted before the first poll
 		r = &Remainder{End: end, NoRecordsBelow: end}
 	case !q.counter.Below():
 		r = r.infer(l, &q.consumer, q.offset, now)
+	}
+	if q.Required() {
+		r.keepOnlyMarkers()
 	}
 	if r.Current() && start > r.NoRecordsBelow {
 		r.NoRecordsBelow, r.DeletedAt = min(start, r.End), now
@@ -86,8 +92,8 @@ func (r *Remainder) update(q *Pair, p *Poll, moved bool) *Remainder {
 // offset has moved for longer than usual.
 func (r *Remainder) infer(l *history.Log, c *consumer.Tracker, offset model.Offset, now model.Instant) *Remainder {
 	_, committedAt, seen := c.Recent(0)
-	writtenAt, written := l.Ends().Rose()
-	keptUp := r == nil && (!written || writtenAt.Sub(committedAt) <= markerDelay+l.Poll())
+	writtenAt, _ := l.Ends().Rose()
+	keptUp := r == nil && endFollowedCommit(l, c)
 	usual, firstRecord := c.CommitInterval(), l.End()
 	if !keptUp || l.End()-offset > maxMarkers {
 		gap, _ := l.Ends().Every()
@@ -98,6 +104,26 @@ func (r *Remainder) infer(l *history.Log, c *consumer.Tracker, offset model.Offs
 		return r
 	}
 	return &Remainder{End: l.End(), NoRecordsBelow: firstRecord}
+}
+
+// endFollowedCommit reports whether the log last grew soon enough after the last commit for a transaction marker, or
+// was never seen to grow.
+func endFollowedCommit(l *history.Log, c *consumer.Tracker) bool {
+	_, committedAt, _ := c.Recent(0)
+	writtenAt, written := l.Ends().Rose()
+	return !written || writtenAt.Sub(committedAt) <= markerDelay+l.Poll()
+}
+
+// noMarkersAt returns a Remainder which says that the offsets from o on are records.
+func noMarkersAt(o model.Offset) *Remainder {
+	return &Remainder{End: o, NoRecordsBelow: o, Followed: true}
+}
+
+// keepOnlyMarkers ends the remainder where records may begin. r may be nil.
+func (r *Remainder) keepOnlyMarkers() {
+	if r != nil && r.NoRecordsBelow < r.End {
+		*r = *noMarkersAt(r.NoRecordsBelow)
+	}
 }
 
 // recordsEnd returns the offset from which the log holds only markers and aborted records. ok is false unless the

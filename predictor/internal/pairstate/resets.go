@@ -64,7 +64,7 @@ func (d *resetDetector) observe(q *Pair, p *Poll) (gaps []reset.Gap) {
 // isObsolete reports whether a commit moves a reading group back to an offset that was deleted before the previous
 // poll. That undoes no reading, unless the group stays there. The slower of several consumers may really be there.
 func (q *Pair) isObsolete(committed, start model.Offset, now model.Instant) bool {
-	if !q.known || q.share != nil || committed >= min(q.offset, q.counter.counted, start) || q.alternation != nil && q.alternation.confirmed {
+	if !q.known || q.share != nil || committed >= min(q.offset, q.counter.counted, start) || q.rare().alternation.isConfirmed() {
 		return false
 	}
 	s := q.consumer.State()
@@ -97,7 +97,7 @@ func (d *resetDetector) resume(q *Pair, l *history.Log) reset.Tracker {
 func track(t *reset.Tracker, q *Pair, g *model.Group, r reset.Reading) []reset.Gap {
 	r.Obsolete, r.CommitInterval = q.isObsolete(r.Committed, r.Start, r.At), q.consumer.CommitInterval()
 	r.Committed, r.Counted, r.NoMembers = q.remainder.Skip(r.Committed), q.counter.counted, ConsumersLeft(g)
-	r.External = g.Kind == model.KindExternal
+	r.External, r.Required = g.Kind == model.KindExternal, q.Required()
 	if q.share != nil {
 		r.Share, r.Counted = true, max(r.Counted, q.share.counted)
 	}

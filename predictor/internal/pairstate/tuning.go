@@ -11,6 +11,9 @@ const missingPolls = 5
 // maxObsoleteAge is how long a group with unread records may stay at a long deleted offset by mistake. After that it is a replay.
 const maxObsoleteAge = model.Millis(600_000)
 
+// restoreDoubt is how long after protect's commit a consumer with assign() may make its first: 15 minutes.
+const restoreDoubt = model.Millis(900_000)
+
 // minResetTime is the least time from a deletion to the commit that shows a consumer's reset.
 const minResetTime = model.Millis(200)
 

@@ -2,6 +2,8 @@ package replacement
 
 import (
 	"cmp"
+	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -21,6 +23,7 @@ func cohortsByTopic(groups []Group) map[string][]*cohort {
 	type identity struct {
 		began                 model.Maybe[model.Instant]
 		committed, subscribed string
+		partitions            string // only of a group that chooses them itself
 	}
 	all, byTopic := map[identity]*cohort{}, map[string][]*cohort{}
 	for _, g := range groups {
@@ -28,7 +31,10 @@ func cohortsByTopic(groups []Group) map[string][]*cohort {
 			continue
 		}
 		committed := committedTopics(g.Group)
-		id := identity{g.Began, strings.Join(committed, ","), strings.Join(subscribedTopics(g.Group), ",")}
+		id := identity{began: g.Began, committed: strings.Join(committed, ","), subscribed: strings.Join(subscribedTopics(g.Group), ",")}
+		if assignsItself(g.Group) {
+			id.partitions = fmt.Sprint(slices.SortedFunc(maps.Keys(g.Offsets), model.PartitionKey.Compare))
+		}
 		c := all[id]
 		if c == nil {
 			c = &cohort{}

@@ -79,7 +79,20 @@ func replaces(next, old Group) bool {
 	if oldBegan, known := old.Began.Get(); known && (began <= oldBegan || began.Sub(oldBegan) < old.Active.Sub(began)) {
 		return false
 	}
-	return readsTopicsOf(next.Group, old.Group)
+	return readsTopicsOf(next.Group, old.Group) && !readsOtherPartitions(next.Group, old.Group)
+}
+
+// assignsItself reports whether a group's consumers choose their partitions with assign().
+func assignsItself(g *model.Group) bool { return g.Kind == model.KindClassic && g.ProtocolType == "" }
+
+// readsOtherPartitions reports whether two groups divide the partitions between them, so that both are needed.
+func readsOtherPartitions(next, old *model.Group) bool {
+	for key := range old.Offsets {
+		if _, shared := next.Offsets[key]; shared {
+			return false
+		}
+	}
+	return assignsItself(next) && assignsItself(old)
 }
 
 // readsTopicsOf needs a commit on one of old's topics. On the others a subscription will do, since they may be idle.

@@ -75,14 +75,21 @@ func (a *advance) landing() landing {
 		endAtReset = a.before.End - model.Offset(a.produceRate()*float64(a.before.At.Sub(a.since)))
 	}
 	endAtReset -= max(0, endAtReset-a.after.Start) / nearEndDivisor
+	passedBacklog := !a.after.Share && a.after.Committed >= endAtReset && (a.reading || a.before.End > a.after.Start)
+	// A required group that was stopped below the log start is in doubt, however small its backlog was.
+	inDoubt := a.after.Required && a.observed && !a.reading
 	switch {
-	case !a.exceeds(a.after.Committed-a.after.Start, inferredJumpFactor):
-		return earliest
-	case a.after.Share:
-	case a.after.Committed >= endAtReset && (a.reading || a.before.End > a.after.Start):
+	case passedBacklog && (inDoubt || !a.mayHaveReadAll()):
 		return latest
+	case a.mayHaveReadAll():
+		return earliest
 	}
 	return elsewhere
+}
+
+// mayHaveReadAll reports whether the group is fast enough to have read from the log start up to its new offset.
+func (a *advance) mayHaveReadAll() bool {
+	return !a.exceeds(a.after.Committed-a.after.Start, inferredJumpFactor)
 }
 
 func (a *advance) earliestReset() model.Instant {
@@ -123,7 +130,8 @@ func (a *advance) gap() Gap {
 	case latest:
 		ago, readAfter := a.sinceResetToLatest()
 		g.Resumed = max(start, a.after.Committed-readAfter)
-		g.MaybeRead = a.uncommitted > promptCommit && a.after.Committed-start <= maxReadPerMs*model.Offset(a.uncommitted)
+		hadTime := a.uncommitted > promptCommit && a.after.Committed-start <= maxReadPerMs*model.Offset(a.uncommitted)
+		g.MaybeRead = hadTime || a.mayHaveReadAll()
 		readBefore = a.rate.expected(a.after.At.Sub(a.since) - ago)
 	case elsewhere:
 		readBefore = a.rate.expected(a.before.At.Sub(a.since))

@@ -2,7 +2,7 @@ package reset
 
 import "kafka-retention-exporter/model"
 
-// Restart is the first commit of a group whose offset had expired, so that auto.offset.reset placed it.
+// Restart is the first commit of a group that may have had no offset, so that auto.offset.reset placed it.
 type Restart struct {
 	Start     model.Offset // the log start
 	Unread    model.Offset // the first unread offset that is still in the log
@@ -11,6 +11,7 @@ type Restart struct {
 	// HadEpoch and HasEpoch are true if the expired and the new commit have a leader epoch. A consumer that sends
 	// epochs has none until it has read a record.
 	HadEpoch, HasEpoch bool
+	NoMarker           bool         // Unread is known to be a record
 	Running            model.Millis // for how long the group may have been reading
 	Unseen             model.Millis // since the previous poll
 
@@ -23,7 +24,8 @@ func (r *Restart) AddStep(s Step) { r.rate.add(s) }
 // AtEnd reports whether the group had a backlog and is now beyond it. One offset may be a transaction marker.
 func (r *Restart) AtEnd() bool {
 	backlog := r.End - r.Unread
-	return backlog > 1 && r.Committed >= r.End-backlog/nearEndDivisor
+	hadBacklog := backlog > 1 || backlog == 1 && r.NoMarker
+	return hadBacklog && r.Committed >= r.End-backlog/nearEndDivisor
 }
 
 // MaybeRead reports whether a group that is AtEnd may as well have read its backlog.

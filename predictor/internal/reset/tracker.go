@@ -12,6 +12,8 @@ type Reading struct {
 	OldStart, OldEnd bool
 	// External is true for offsets that are stored outside Kafka, where no member shows a restart.
 	External bool
+	// Required is true for a group that must read the topic.
+	Required bool
 	// EarlyStart is true if a deletion and a reset may lie between the reads of Start and Committed.
 	EarlyStart bool
 	// Sampled is true for a reading between two polls.

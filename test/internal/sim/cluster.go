@@ -130,7 +130,7 @@ func (c *Cluster) Create(t *Topic, overrides Overrides) {
 	}
 	for _, consumer := range c.Consumers {
 		if consumer.Topic == t {
-			consumer.Offsets, consumer.Skipped = nil, nil
+			consumer.forget()
 		}
 	}
 	c.configure(t, Version{ID: model.TopicID{1, c.created}, Overrides: overrides, Original: overrides, Foreign: true})
@@ -152,9 +152,8 @@ func (c *Cluster) work() {
 	for _, consumer := range c.Consumers {
 		if consumer.Running {
 			consumer.consume(c.Now, c.Tick)
-		} else {
-			c.expire(consumer)
 		}
+		c.expire(consumer)
 	}
 }
 
@@ -164,6 +163,12 @@ func (c *Cluster) elect(p *Partition) {
 		p.leader = first
 		p.epoch++
 	}
+}
+
+// Produce appends one batch of records to a partition, even a quiet one.
+func (c *Cluster) Produce(p *Partition, records model.Offset) {
+	c.Logf("%d records arrive on %v", records, p.Key)
+	c.produce(p, records, c.Now)
 }
 
 func (c *Cluster) produce(p *Partition, n model.Offset, timestamp model.Instant) {

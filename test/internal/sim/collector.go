@@ -59,7 +59,7 @@ func (c *Collector) Sample(pairs []model.PairKey) (samples []model.OffsetSample)
 	for _, consumer := range c.Cluster.Consumers {
 		for i, offset := range consumer.Offsets {
 			p := consumer.Topic.Partitions[i]
-			if key := (model.PairKey{Group: consumer.Group, PartitionKey: p.Key}); !consumer.Expired && slices.Contains(pairs, key) {
+			if key := (model.PairKey{Group: consumer.Group, PartitionKey: p.Key}); consumer.HasOffset(i) && slices.Contains(pairs, key) {
 				samples = append(samples, model.OffsetSample{Key: key, At: c.Now(), LogStart: p.Log.Start(), Committed: offset, End: p.Log.End()})
 			}
 		}
@@ -128,7 +128,7 @@ func (c *Collector) readPartition(t *Topic, p *Partition, readable bool) model.P
 
 // readConsumer adds a consumer's membership and committed offsets to its group.
 func readConsumer(s *model.Snapshot, consumer *Consumer) {
-	if !consumer.Running && !consumer.Committed() {
+	if !consumer.isMember() && !consumer.Committed() {
 		return
 	}
 	g, listed := s.Groups[consumer.Group]
@@ -138,23 +138,31 @@ func readConsumer(s *model.Snapshot, consumer *Consumer) {
 			Offsets: map[model.PartitionKey]model.Read[model.Commit]{}, OffsetsRead: model.ReadAt(struct{}{}, s.At),
 		}
 	}
-	if !consumer.Recommitted && !consumer.Assigns {
+	if !consumer.recommitted && !consumer.Assigns {
 		g.ProtocolType = "consumer"
+		if consumer.ByCommit {
+			g.Kind = model.KindConsumer
+		}
 	}
-	if consumer.Running && !consumer.Assigns {
+	if consumer.isMember() {
 		if g.Subscribed == nil {
-			g.Subscribed = map[string]bool{}
+			g.Subscribed, g.Assigned = map[string]bool{}, map[model.PartitionKey]bool{}
 		}
 		g.State, g.Subscribed[consumer.Topic.Name] = "Stable", true
-		for i := range consumer.Topic.Partitions { // each has a static member of its own
+		for i, p := range consumer.Topic.Partitions { // each has a static member of its own
+			g.Assigned[p.Key] = true
 			g.Assignments = append(g.Assignments, model.Assignment{
 				Member: model.Member{Host: fmt.Sprint("10.0.0.", i)}, InstanceID: fmt.Sprint(consumer.Group, "-", i), Topic: consumer.Topic.Name, Partitions: []int32{int32(i)},
 			})
 		}
 	}
 	for i, offset := range consumer.Offsets {
-		if !consumer.Expired && !consumer.Uncommitted[i] {
-			g.Offsets[consumer.Topic.Partitions[i].Key] = model.ReadAt(model.Commit{Offset: offset}, s.At)
+		if consumer.HasOffset(i) {
+			commit := model.Commit{Offset: offset}
+			if consumer.partitions[i].byTool {
+				commit.LeaderEpoch = -1
+			}
+			g.Offsets[consumer.Topic.Partitions[i].Key] = model.ReadAt(commit, s.At)
 		}
 	}
 	s.Groups[g.Name] = g

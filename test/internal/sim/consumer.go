@@ -1,10 +1,8 @@
 package sim
 
 import (
-	"errors"
 	"slices"
 
-	"kafka-retention-exporter/internal/engine/protect"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -24,38 +22,52 @@ type Consumer struct {
 	Turn model.Millis
 	// CommitEvery, if positive, is the time between its commits. It then reads all at once.
 	CommitEvery model.Millis
-	// Paused has the partitions that it does not read, and Uncommitted those on which it has yet to commit.
-	Paused, Uncommitted map[int]bool
+	// Lazy is set if it commits only where it has read a record.
+	Lazy bool
+	// ByCommit is set for the group protocol of KIP-848, under which each offset expires by the time of its own commit.
+	ByCommit bool
+	// Paused has the partitions that it does not read for now, and Ignored those that are not its own.
+	Paused, Ignored map[int]bool
 
-	// Offsets are nil before its first commit and after a deletion. They stay when they expire, to count what it misses.
+	// Offsets are where it stands. They are nil before it first runs and after a deletion, and stay when they expire.
 	Offsets []model.Offset
-	Expired bool
 	// Missed counts the records that it has passed without reading them.
 	Missed model.Offset
 	// Skipped has, by partition, the records among those that were still in the log, until it is rewound.
 	Skipped map[int]predictor.OffsetRange
-	// Recommitted is set from a commit by a tool until it runs again. Its group then has no protocol type.
-	Recommitted bool
+	// Repeated counts the records that it had read, and to which CommitOffsets has moved it back.
+	Repeated model.Offset
 
-	stoppedAt model.Instant
-	owed      float64 // a fraction of a record
+	partitions []partitionState // as many as Offsets
+	// recommitted is set while its group has no protocol type, because a tool has created it.
+	recommitted bool
+	stoppedAt   model.Instant
+	owed        float64 // a fraction of a record
 }
 
-// Committed reports whether the coordinator has its offsets.
-func (c *Consumer) Committed() bool { return c.Offsets != nil && !c.Expired }
+// partitionState is what a consumer and its coordinator know of one partition.
+type partitionState struct {
+	committed, expired bool // at most one is set
+	committedAt        model.Instant
+	byTool             bool         // that commit has no leader epoch
+	readTo             model.Offset // after the last record that it has read
+	// resets is set if it has started without an offset, and has yet to apply auto.offset.reset.
+	resets bool
+}
 
 // Unread returns how many records it has yet to read, and how many of those Kafka has deleted.
 func (c *Consumer) Unread() (unread, deleted model.Offset) {
 	for i, offset := range c.Offsets {
-		log := c.Topic.Partitions[i].Log
-		unread, deleted = unread+log.End()-offset, deleted+max(0, log.Start()-offset)
+		if log := c.Topic.Partitions[i].Log; !c.Ignored[i] {
+			unread, deleted = unread+log.End()-offset, deleted+max(0, log.Start()-offset)
+		}
 	}
 	return unread, deleted
 }
 
 // AddConsumer adds one that starts at the log start and keeps up.
 func (c *Cluster) AddConsumer(group string, t *Topic) *Consumer {
-	consumer := &Consumer{Group: group, Topic: t, Paused: map[int]bool{}, Uncommitted: map[int]bool{}}
+	consumer := &Consumer{Group: group, Topic: t, Paused: map[int]bool{}, Ignored: map[int]bool{}}
 	c.Consumers = append(c.Consumers, consumer)
 	c.Read(consumer, 10)
 	return consumer
@@ -64,7 +76,15 @@ func (c *Cluster) AddConsumer(group string, t *Topic) *Consumer {
 // Read makes a consumer read at a multiple of the cluster's Rate. With 0 it stays a member and commits nothing.
 func (c *Cluster) Read(consumer *Consumer, factor float64) {
 	c.Logf("%s reads %s at %g times the rate", consumer.Group, consumer.Topic.Name, factor)
-	consumer.Running, consumer.Speed, consumer.Recommitted = true, factor*c.Rate, false
+	if !consumer.Running {
+		for i := range consumer.partitions {
+			consumer.partitions[i].resets = !consumer.partitions[i].committed
+		}
+	}
+	consumer.Running, consumer.Speed = true, factor*c.Rate
+	if !consumer.Assigns {
+		c.setRecommitted(consumer.Group, false)
+	}
 }
 
 // Stop makes a consumer leave its group.
@@ -72,6 +92,11 @@ func (c *Cluster) Stop(consumer *Consumer) {
 	if consumer.Running {
 		c.Logf("%s stops reading %s", consumer.Group, consumer.Topic.Name)
 		consumer.Running, consumer.stoppedAt = false, c.Now
+		for i := range consumer.partitions {
+			if p := &consumer.partitions[i]; p.committed && !consumer.Lazy {
+				p.committedAt = c.Now
+			}
+		}
 	}
 }
 
@@ -79,7 +104,7 @@ func (c *Cluster) Stop(consumer *Consumer) {
 func (c *Consumer) share(partition int, now model.Instant) model.Offset {
 	n := len(c.Topic.Partitions)
 	switch {
-	case c.Paused[partition]:
+	case c.Paused[partition], c.Ignored[partition]:
 		return 0
 	case c.Turn <= 0:
 		return 1
@@ -96,27 +121,52 @@ func (c *Consumer) consume(now model.Instant, tick model.Millis) {
 	}
 	n, joins := model.Offset(c.owed), c.Offsets == nil
 	c.owed -= float64(n)
-	for i, p := range c.Topic.Partitions {
-		reset := p.Log.Start()
-		if c.Latest {
-			reset = p.Log.End()
-		}
+	if joins {
+		c.Offsets, c.partitions = make([]model.Offset, len(c.Topic.Partitions)), make([]partitionState, len(c.Topic.Partitions))
+	}
+	for i := range c.Topic.Partitions {
 		if joins {
-			c.Offsets = append(c.Offsets, reset)
+			c.Offsets[i] = c.resetOffset(i)
 		}
-		from := c.Offsets[i]
-		if c.Expired || from < p.Log.Start() {
-			from = reset
-		}
-		if read := n * c.share(i, now); read > 0 || c.Expired {
-			c.pass(i, from)
-			c.Offsets[i] = min(from+read, p.Log.End())
-			if c.Offsets[i] > from {
-				delete(c.Uncommitted, i)
-			}
+		if !c.Ignored[i] {
+			c.consumePartition(i, n*c.share(i, now), now)
 		}
 	}
-	c.Expired = false
+}
+
+// resetOffset returns where auto.offset.reset puts it.
+func (c *Consumer) resetOffset(partition int) model.Offset {
+	if c.Latest {
+		return c.Topic.Partitions[partition].Log.End()
+	}
+	return c.Topic.Partitions[partition].Log.Start()
+}
+
+// consumePartition reads up to n records, and commits.
+func (c *Consumer) consumePartition(i int, n model.Offset, now model.Instant) {
+	log, state := c.Topic.Partitions[i].Log, &c.partitions[i]
+	if state.resets && !state.committed || n > 0 && c.Offsets[i] < log.Start() {
+		c.moveTo(i, c.resetOffset(i))
+	}
+	state.resets = false
+	read := min(n, log.End()-c.Offsets[i])
+	if read > 0 {
+		c.Offsets[i] += read
+		state.readTo, state.byTool = c.Offsets[i], false
+	}
+	if read > 0 || !c.Lazy {
+		state.committed, state.expired, state.committedAt = true, false, now
+	}
+}
+
+// moveTo puts it at an offset. The records up to there count as missed, and skipped ones from there on no longer do.
+func (c *Consumer) moveTo(partition int, to model.Offset) {
+	c.pass(partition, to)
+	if skipped := c.Skipped[partition]; to < skipped.To {
+		c.Missed -= skipped.To - max(to, skipped.From)
+		delete(c.Skipped, partition)
+	}
+	c.Offsets[partition] = to
 }
 
 // pass counts the records up to an offset as missed.
@@ -144,85 +194,10 @@ func (c *Consumer) FirstUnread(partition int) model.Offset {
 	return max(start, c.Offsets[partition])
 }
 
-// Rewind stops a consumer and resets it to the records that it skipped.
-func (c *Cluster) Rewind(consumer *Consumer) {
-	c.Stop(consumer)
-	for i := range consumer.Offsets {
-		if skipped, to := consumer.Skipped[i], consumer.FirstUnread(i); to < skipped.To {
-			c.Logf("%s is reset to %d of %s", consumer.Group, to, consumer.Topic.Name)
-			consumer.Offsets[i], consumer.Missed = to, consumer.Missed-(skipped.To-to)
-		}
-	}
-	consumer.Skipped = nil
-}
-
-// Delete stops a consumer and deletes its committed offsets.
-func (c *Cluster) Delete(consumer *Consumer) {
-	c.Stop(consumer)
-	c.Logf("the offsets of %s on %s are deleted", consumer.Group, consumer.Topic.Name)
-	consumer.Offsets, consumer.Skipped, consumer.Expired = nil, nil, false
-}
-
 // Consumer returns that of a group on a topic, or nil.
 func (c *Cluster) Consumer(group, topic string) *Consumer {
 	if i := slices.IndexFunc(c.Consumers, func(one *Consumer) bool { return one.Group == group && one.Topic.Name == topic }); i >= 0 {
 		return c.Consumers[i]
 	}
 	return nil
-}
-
-// FetchOffsets returns what the coordinator has for a group on a topic.
-func (c *Cluster) FetchOffsets(group, topic string) map[int32]protect.Commit {
-	out := map[int32]protect.Commit{}
-	if consumer := c.Consumer(group, topic); consumer != nil && consumer.Committed() {
-		for i, offset := range consumer.Offsets {
-			out[int32(i)] = protect.Commit{Offset: offset}
-		}
-	}
-	return out
-}
-
-// CommitOffsets is a commit of all partitions by a tool, which fails while the group has members.
-func (c *Cluster) CommitOffsets(group, topic string, offsets map[int32]protect.Commit) error {
-	consumer := c.Consumer(group, topic)
-	if c.HasMembers(group) {
-		return errors.New("the group has members")
-	}
-	c.Logf("%v is committed for %s on %s", offsets, group, topic)
-	if consumer.Offsets == nil {
-		consumer.Offsets = make([]model.Offset, len(offsets))
-	}
-	for i := range consumer.Offsets {
-		consumer.pass(i, offsets[int32(i)].Offset)
-		consumer.Offsets[i] = offsets[int32(i)].Offset
-	}
-	consumer.Expired, consumer.Recommitted, consumer.stoppedAt = false, true, c.Now
-	return nil
-}
-
-// expire removes the offsets of a stopped consumer when they are due. While its group has members, the time counts
-// from its last commit, and otherwise from when the last member left.
-func (c *Cluster) expire(consumer *Consumer) {
-	since := consumer.stoppedAt
-	if !c.HasMembers(consumer.Group) {
-		for _, other := range c.Consumers {
-			if other.Group == consumer.Group && !other.Recommitted {
-				since = max(since, other.stoppedAt)
-			}
-		}
-	}
-	if consumer.Committed() && c.Now.Sub(since) >= c.OffsetsRetention {
-		c.Logf("the offsets of %s on %s expire", consumer.Group, consumer.Topic.Name)
-		consumer.Expired = true
-	}
-}
-
-// HasMembers reports whether any consumer of a group is running.
-func (c *Cluster) HasMembers(group string) bool {
-	for _, consumer := range c.Consumers {
-		if consumer.Group == group && consumer.Running {
-			return true
-		}
-	}
-	return false
 }
