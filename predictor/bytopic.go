@@ -106,7 +106,7 @@ func setOffsetsExpire(schedule *expiry.Schedule, entries []entry) {
 	for i := range entries {
 		if e := &entries[i]; e.hasOffset() {
 			if at, ok := schedule.Renewed(e.pair.Offset().ReadAt).Get(); ok && (!e.offsetExpiresKnown || at > e.offsetExpires) {
-				e.offsetExpires, e.offsetExpiresKnown = at, true
+				e.offsetExpires, e.offsetExpiresKnown, e.offsetRenewed = at, true, true
 			}
 		}
 	}

@@ -85,6 +85,8 @@ type PairMemory struct {
 	Assumed  bool          `json:"as,omitempty"`
 	Expires  model.Instant `json:"xp,omitempty"` // the earliest expiry of Position; 0 if it is not noted
 	Restored model.Instant `json:"rs,omitempty"` // when protect committed Position again
+	// HadMembers is for Require. The state file has it in the group's record.
+	HadMembers bool `json:"-"`
 }
 
 // ShareMemory is what a share group adds to a PairMemory, whose Position it has acknowledged up to.

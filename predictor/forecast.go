@@ -63,8 +63,8 @@ type Forecast struct {
 	// OffsetExpires is the earliest time at which the coordinator may expire the committed offset: model.Forever
 	// while it cannot. If ExpiredUnread is known, it is when the offset was last seen.
 	OffsetExpires model.Maybe[model.Instant]
-	// OffsetRenewed is set if the offset has outlasted its earliest expiry, so the group commits it unchanged.
-	// OffsetExpires is then a later time, or unknown although no input is missing.
+	// OffsetRenewed is set if the offset, or another on the topic, has outlasted its earliest expiry, so the group
+	// commits it unchanged. OffsetExpires is then a later estimate, or unknown although no input is missing.
 	OffsetRenewed bool
 	// TombstonesExpire is when compaction may remove a tombstone that the group has not read. It is unknown
 	// unless the topic is compacted, the group was seen reading, and it does not keep up.

@@ -41,6 +41,9 @@ func (p *Predictor) recallOffset(m PairMemory) {
 	if !committed {
 		p.groups.KeepExpired(m.Group, p.snapshot.At)
 	}
+	if m.HadMembers {
+		p.groups.MarkJoined(m.Group)
+	}
 	switch {
 	case m.Assumed && !committed:
 		p.recallAssumed(m, part)

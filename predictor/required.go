@@ -17,6 +17,7 @@ func (k groupTopic) on(part *partition) model.PairKey {
 // requirements is what the caller knows beyond the polls; see [Predictor.Require].
 type requirements struct {
 	isRequired func(group, topic string) bool
+	isExempt   func(group, topic string) bool
 	offsets    []PairMemory
 }
 
@@ -25,8 +26,11 @@ type requirements struct {
 // their key, ID and Position set and Ago counting back from the next poll. They are reported as expired for as long as
 // the coordinator has none, unless they were deleted. It is not a stable API.
 func (p *Predictor) Require(isRequired func(group, topic string) bool, offsets []PairMemory) {
-	p.required = requirements{isRequired, offsets}
+	p.required.isRequired, p.required.offsets = isRequired, offsets
 }
+
+// Exempt says which groups need not read a topic. No partition is left to such a group. It is not a stable API.
+func (p *Predictor) Exempt(isExempt func(group, topic string) bool) { p.required.isExempt = isExempt }
 
 // RequireNow is like Require, but also applies to the last poll, from which Ago counts back. skips are records of
 // skipped offsets that the predictor may lack. It is not a stable API.
@@ -35,6 +39,7 @@ func (p *Predictor) RequireNow(isRequired func(group, topic string) bool, offset
 	if p.snapshot == nil {
 		return
 	}
+	clear(p.siblings)
 	answers := map[groupTopic]bool{}
 	for key, q := range p.pairs.all {
 		on := groupTopicOf(key)
@@ -53,6 +58,10 @@ func (p *Predictor) RequireNow(isRequired func(group, topic string) bool, offset
 
 func (r *requirements) holds(on groupTopic) bool {
 	return r.isRequired != nil && r.isRequired(on.group, on.topic)
+}
+
+func (r *requirements) exempts(on groupTopic) bool {
+	return r.isExempt != nil && r.isExempt(on.group, on.topic)
 }
 
 // completePositions gives a position to the pairs for which the last poll has no offset.

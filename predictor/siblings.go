@@ -9,7 +9,7 @@ import (
 
 // Some services let each replica assign itself a few partitions and commit under a group ID of its own. Such groups are
 // siblings: none was ever seen with members, and their sets of partitions are disjoint. A group is not expected to read
-// a partition that a sibling reads.
+// a partition that a sibling reads. A sibling that stops pages by itself, so one that cannot page does not count.
 
 // siblings has, by group, the partitions of one topic that the group's siblings read.
 type siblings map[string]*partitionSet
@@ -17,7 +17,8 @@ type siblings map[string]*partitionSet
 // partitionSet is the partitions on which one or more groups have or had offsets.
 type partitionSet struct {
 	list []int32 // sorted
-	// others marks the partitions of all sets that are disjoint from this one.
+	read bool    // one of its groups is expected to read
+	// others marks the partitions of all sets that are read, and disjoint from this one.
 	others []bool
 }
 
@@ -42,17 +43,23 @@ func (p *Predictor) findSiblings(topic string) siblings {
 			if byGroup[g.name] != nil || !p.groups.NeverJoined(g.name) {
 				continue
 			}
-			list := p.partitionsOf(groupTopic{g.name, topic}, partitions)
+			on := groupTopic{g.name, topic}
+			list := p.partitionsOf(on, partitions)
 			id := fmt.Sprint(list)
 			if distinct[id] == nil {
 				distinct[id] = &partitionSet{list: list, others: make([]bool, partitions)}
 			}
 			byGroup[g.name] = distinct[id]
+			if !retired(g.pair) && !p.required.exempts(on) {
+				distinct[id].read = true
+			}
 		}
 	}
 	for _, set := range distinct {
 		for _, other := range distinct {
-			set.addIfDisjoint(other)
+			if other.read {
+				set.addIfDisjoint(other)
+			}
 		}
 	}
 	return byGroup

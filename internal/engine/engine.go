@@ -126,7 +126,7 @@ func (e *Engine) forecast(ctx context.Context, r *Result, searches []Search) {
 	if len(searches) == 0 {
 		searches = e.Running(r.Polls-1, len(r.Snapshot.Partitions))
 	}
-	e.predictor.Require(r.Readers().IsRequired, r.Protection.LastOffsets(r.Snapshot.At))
+	e.predictor.Require(r.Readers(), r.Protection.LastOffsets(r.Snapshot.At))
 	e.predictor.Observe(r.Snapshot)
 	for _, search := range searches {
 		r.Problems = append(r.Problems, e.Resolve(ctx, e.config.Lookup, search)...)

@@ -4,6 +4,7 @@ import (
 	"sync"
 
 	"kafka-retention-exporter/internal/engine/rollback"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -31,6 +32,7 @@ type (
 	}
 	requiring interface {
 		Require(isRequired func(group, topic string) bool, offsets []predictor.PairMemory)
+		Exempt(isExempt func(group, topic string) bool)
 		RequireNow(isRequired func(group, topic string) bool, offsets []predictor.PairMemory, skips []predictor.LossRecord)
 	}
 	logsWithoutReaders interface {
@@ -131,11 +133,12 @@ func (l *lockedPredictor) ObserveSamples(samples []model.OffsetSample) (lost boo
 }
 
 // Require forwards to the predictor if it takes what the operator says.
-func (l *lockedPredictor) Require(isRequired func(group, topic string) bool, offsets []predictor.PairMemory) {
+func (l *lockedPredictor) Require(readers verdict.Readers, offsets []predictor.PairMemory) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if p, ok := l.p.(requiring); ok {
-		p.Require(isRequired, offsets)
+		p.Exempt(readers.IsExempt)
+		p.Require(readers.IsRequired, offsets)
 	}
 }
 
@@ -147,6 +150,7 @@ func (l *lockedPredictor) RequireNow(known rollback.Requirements, at model.Insta
 	if !ok {
 		return nil
 	}
+	p.Exempt(known.Readers.IsExempt)
 	p.RequireNow(known.Readers.IsRequired, known.Offsets, known.Skips)
 	return l.p.Report(at)
 }

@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"kafka-retention-exporter/test/internal/harness"
@@ -87,6 +88,13 @@ func (s *stage) inspect(args ...string) (output string, exit int) {
 func (in *instance) kill() {
 	in.killed.Store(true)
 	in.process.Kill()
+}
+
+// pauseDuring keeps the process from polling until do has returned.
+func (in *instance) pauseDuring(do func()) {
+	harness.Must(in.s.t, in.process.Signal(syscall.SIGSTOP))
+	defer func() { harness.Must(in.s.t, in.process.Signal(syscall.SIGCONT)) }()
+	do()
 }
 
 func (in *instance) logFile() string { return filepath.Join(in.s.dir, in.name+".log") }

@@ -61,11 +61,96 @@ func alreadyLosing(s *stage) {
 	if now := orders.start(); now != start {
 		s.t.Errorf("the log start has moved from %d to %d", start, now)
 	}
+	billing.rate.Store(overSeveralPolls)
 	billing.join()
 	orders.awaitRestore()
 	if missed := billing.missed(); missed > start {
 		s.t.Errorf("it missed %d records, and only %d were deleted before the raise", missed, start)
 	}
+}
+
+// quietReturnsAt is 30 s after the original retention would have deleted the records of stopsAt.
+const quietReturnsAt second = 130
+
+// The group has read all of partition 0, so only the records on partition 1 can cause a raise.
+func noOffsetOnOnePartition(s *stage) {
+	s.policy.literal = true
+	orders := s.createQuietTopic("orders", byTime, 2)
+	s.begin()
+	billing := orders.consume("billing")
+	orders.write(0, 5)
+	billing.catchUp()
+	s.sleepUntil(stopsAt - 3)
+	billing.leave()
+	s.sleepUntil(stopsAt)
+	orders.write(1, 10)
+	orders.awaitRaise()
+	s.sleepUntil(quietReturnsAt)
+	if offsets := billing.committed(); len(offsets) != 1 || offsets[0].At != 5 {
+		s.t.Fatalf("the offsets are %+v, want one on partition 0", offsets)
+	}
+	s.wantAlertBy(pageBy, match{name: "LossPredicted", severity: "critical", saying: "on partition 1, where it has no offset"})
+	billing.join()
+	wantQuietRecovery(billing)
+}
+
+// The consumer stays a member, and no record follows the ten that it does not read.
+func hangsOnFewRecords(s *stage) {
+	s.policy.literal = true
+	orders := s.createQuietTopic("orders", byTime, 1)
+	s.begin()
+	billing := orders.consume("billing")
+	orders.write(0, 5)
+	billing.catchUp()
+	billing.rate.Store(0)
+	s.sleepUntil(stopsAt)
+	orders.write(0, 10)
+	orders.awaitRaise()
+	s.sleepUntil(quietReturnsAt)
+	s.wantAlertBy(pageBy, match{name: "LossPredicted", severity: "critical", saying: "It has stalled"})
+	billing.rate.Store(fullSpeed)
+	wantQuietRecovery(billing)
+}
+
+// wantQuietRecovery checks the end of an extension whose group has begun to read again at quietReturnsAt.
+func wantQuietRecovery(billing *consumer) {
+	orders, s := billing.l, billing.l.s
+	s.t.Helper()
+	s.wantFiring(pageBy, quietReturnsAt, orders.lossPage())
+	billing.wantSaved()
+	billing.wantReadTwice(0)
+	if restore := orders.awaitRestore(); restore.at() < quietReturnsAt+releaseAfter {
+		s.t.Errorf("%v: release_after has not passed", restore)
+	}
+	orders.wantRestoredOnce()
+	s.wantNoAlert(match{name: "RecordsLost"})
+	s.awaitNoPage()
+}
+
+// The timestamps are those of a week in which the group was stopped. Its first unread record is a week old at 30 s,
+// which is 20 polls after the controller starts. The last one is new and in the same segment, so Kafka deletes nothing
+// for another week, and a raise would only spend max_duration.
+func segmentStaysOpen(s *stage) {
+	const floor second = 30
+	s.policy.literal, s.policy.maxDuration = true, 3*24*60*60
+	orders := s.createQuietTopic("orders", byWeek, 1, "segment.ms", fmt.Sprint(2*week.Milliseconds()))
+	s.beginWithoutController()
+	stopped := s.zero.Add(floor.duration() - week)
+	orders.writeDated(0, stopped)
+	billing := orders.consume("billing")
+	billing.catchUp()
+	billing.leave()
+	for at := stopped; at.Before(s.zero); at = at.Add(time.Hour) {
+		orders.writeDated(0, at)
+	}
+	orders.write(0, 1)
+	s.sleepUntil(floor - 20)
+	s.startController(nil)
+	s.awaitAlert(match{name: "HalfUsed", topic: orders.name, saying: "protect will raise the retention"})
+	s.sleepUntil(floor + afterwards)
+	orders.wantChanges(0, 0)
+	billing.join()
+	billing.wantNothingMissed()
 }
 
 // The records are those that MirrorMaker 2 would copy from a cluster whose topic of the same name is extended.
@@ -99,9 +184,9 @@ func foreignRecords(s *stage) {
 	orders.wantRestoredOnce()
 }
 
-func extensionOfTheRelease(s *stage) {
+func extensionOfF55f81c(s *stage) {
 	orders := s.createTopic("orders", byTime)
-	s.binary = s.released
+	s.binary = s.released["f55f81c"]
 	old, billing := s.beginAndStop(orders)
 	orders.awaitRaise()
 	old.awaitPolls(2)
@@ -116,6 +201,31 @@ func extensionOfTheRelease(s *stage) {
 	if raises := orders.raises(); raises[0].by != old || raises[len(raises)-1].by != successor {
 		s.t.Errorf("the raises are %v", raises)
 	}
+}
+
+// The offsets expire at about 70 s, while no instance runs. The successor has only what the old release has saved.
+func extensionOf40f5f17(s *stage) {
+	s.policy.restoreOffsets = true
+	orders := s.createTopic("orders", byMinute)
+	s.binary = s.released["40f5f17"]
+	old, billing := s.beginAndStop(orders)
+	before := billing.committed()[0]
+	s.sleepUntil(65)
+	old.kill()
+	orders.wantChanges(1, 0)
+	s.await("the offsets expire", billing.expired)
+	s.binary = s.suite.binary
+	successor := s.startController(nil)
+	successor.awaitCommits(billing, 1)
+	billing.wantCommitted(before)
+	s.sleepUntil(115) // the first raise alone would have deleted at 100 s
+	billing.joinOr(kgo.NewOffset().AtEnd())
+	orders.awaitRestore()
+	billing.wantSaved()
+	billing.wantReadTwice(0)
+	orders.wantRestoredOnce()
+	s.wantNoAlert(match{name: "RecordsLost"})
+	s.awaitNoPage()
 }
 
 func doctorTestsOffsetsAndRestore(s *stage) {

@@ -112,9 +112,22 @@ func (s *stage) begin() *instance {
 func (s *stage) startClock(controller *instance) {
 	s.started()
 	controller.awaitPolls(2)
+	s.startProducers()
+}
+
+// beginWithoutController starts the clock and the producers, and leaves the controller to the scenario.
+func (s *stage) beginWithoutController() {
+	s.prepare()
+	s.started()
+	s.startProducers()
+}
+
+func (s *stage) startProducers() {
 	s.zero = time.Now()
 	for _, l := range s.topics {
-		l.produce()
+		if !l.quiet {
+			l.produce()
+		}
 	}
 }
 

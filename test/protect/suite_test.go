@@ -63,16 +63,28 @@ var shortScenarios = []scenario{
 	{"18 no instance is active", shared, noInstanceIsActive},
 }
 
+// The scenarios of an upgrade have no number of their own.
 var readerScenarios = []scenario{
+	{"00 extension of f55f81c is ended", shared, extensionOfF55f81c},
+	{"00 extension of 40f5f17 is ended", shortOffsets, extensionOf40f5f17},
 	{"19 group loses records on another topic", shared, losesOnAnotherTopic},
 	{"20 group is already losing records", shared, alreadyLosing},
 	{"22 group returns at latest", shortOffsets, returnsAtLatest},
 	{"22 offsets are committed again", shortOffsets, offsetsAreCommittedAgain},
-	{"22 nothing is committed for others", shortOffsets, nothingIsCommittedForOthers},
+	{"22 expired group comes back and deleted one stays away", shortOffsets, onlyExpiredGroupComesBack},
 	{"24 topic is idle until the offsets expire", shortOffsets, idleUntilExpiry},
 	{"29 state topic has another cluster's records", shared, foreignRecords},
 	{"31 doctor tests the ACLs and the restore", restricted, doctorTestsOffsetsAndRestore},
-	{"34 extension of the last release is ended", shared, extensionOfTheRelease},
+	{"34 group has no offset on one partition", shared, noOffsetOnOnePartition},
+	{"35 member hangs on ten records", shared, hangsOnFewRecords},
+	{"38 group returns at latest between two polls", shortOffsets, returnsUnseen},
+	{"40 offsets of a KIP-848 group expire one by one", shortOffsets, offsetsExpireOneByOne},
+}
+
+var shortReaderScenarios = []scenario{
+	{"39 group is reset before the controller starts", shortOffsets, resetGroupExpires(true)},
+	{"39 group is reset after the controller starts", shortOffsets, resetGroupExpires(false)},
+	{"47 only segment stays open", shared, segmentStaysOpen},
 }
 
 func TestMain(m *testing.M) {
@@ -85,7 +97,7 @@ func TestMain(m *testing.M) {
 // suite is what the scenarios share.
 type suite struct {
 	binary, tools string
-	released      string // the binary of f55f81c
+	released      map[string]string // binaries, by commit
 	clusters      map[clusterKind]*kafkatest.Cluster
 	alerts        *alertLog
 	// starting lets one scenario at a time create its topics and start its controller.
@@ -97,8 +109,8 @@ func TestScenarios(t *testing.T) { runScenarios(t, newSuite(t), longScenarios, s
 // TestProtectedReaders has the scenarios on who is protected, and on expired offsets.
 func TestProtectedReaders(t *testing.T) {
 	all := newSuite(t)
-	all.released = endtoend.BuildRelease(t, "f55f81c")
-	runScenarios(t, all, readerScenarios, nil)
+	all.released = map[string]string{"f55f81c": endtoend.BuildRelease(t, "f55f81c"), "40f5f17": endtoend.BuildRelease(t, "40f5f17")}
+	runScenarios(t, all, readerScenarios, shortReaderScenarios)
 }
 
 func newSuite(t *testing.T) *suite {

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	kafkatest "kafka-retention-exporter/test/kafka"
@@ -21,6 +22,7 @@ const (
 	recordSize = 510
 	// tick is the interval of batches and of commits.
 	tick = 500 * time.Millisecond
+	week = 7 * 24 * time.Hour
 )
 
 // limit is the config by which a topic deletes.
@@ -32,6 +34,10 @@ type limit struct {
 var (
 	byTime = limit{"retention.ms", 90_000}
 	bySize = limit{"retention.bytes", 950_000}
+	// byMinute keeps records for as long as the cluster shortOffsets keeps offsets.
+	byMinute = limit{"retention.ms", 60_000}
+	// byWeek is Kafka's default, under which no scenario needs a raise.
+	byWeek = limit{"retention.ms", week.Milliseconds()}
 )
 
 func (l limit) capSetting(factor int64) string {
@@ -41,22 +47,32 @@ func (l limit) capSetting(factor int64) string {
 	return fmt.Sprintf("max_retention_ms: %ds", factor*l.original/1000)
 }
 
-// topic has one partition, with a replica on every broker.
+// topic has a replica on every broker. Unless it is quiet, it has one partition.
 type topic struct {
-	s       *stage
-	name    string
-	limit   limit
-	configs map[string]string
-	unnamed bool         // by the policy
-	rate    atomic.Int64 // records per second
+	s          *stage
+	name       string
+	limit      limit
+	configs    map[string]string
+	partitions int32
+	quiet      bool         // it gets records only from write
+	unnamed    bool         // by the policy
+	rate       atomic.Int64 // records per second
 	// stopProducing returns when no batch is in flight.
 	stopProducing func()
 }
 
 // createTopic takes further configs as pairs of a key and a value. An empty value leaves the key out.
 func (s *stage) createTopic(name string, by limit, configs ...string) *topic {
-	l := &topic{s: s, name: s.name(name), limit: by, configs: map[string]string{"retention.ms": "-1", "segment.ms": "3000"}}
-	l.configs[by.key] = fmt.Sprint(by.original)
+	return s.addTopic(&topic{name: s.name(name), limit: by, partitions: 1}, configs)
+}
+
+func (s *stage) createQuietTopic(name string, by limit, partitions int32, configs ...string) *topic {
+	return s.addTopic(&topic{name: s.name(name), limit: by, partitions: partitions, quiet: true}, configs)
+}
+
+func (s *stage) addTopic(l *topic, configs []string) *topic {
+	l.s, l.configs = s, map[string]string{"retention.ms": "-1", "segment.ms": "3000"}
+	l.configs[l.limit.key] = fmt.Sprint(l.limit.original)
 	for pair := range slices.Chunk(configs, 2) {
 		l.configs[pair[0]] = pair[1]
 	}
@@ -68,7 +84,7 @@ func (s *stage) createTopic(name string, by limit, configs ...string) *topic {
 }
 
 func (l *topic) create() {
-	l.s.kafka.Must(l.s.kafka.CreateTopic(l.s.t.Context(), kafkatest.Topic{Name: l.name, Replicas: l.s.replicas(), Configs: l.configs}))
+	l.s.kafka.Must(l.s.kafka.CreateTopic(l.s.t.Context(), kafkatest.Topic{Name: l.name, Partitions: l.partitions, Replicas: l.s.replicas(), Configs: l.configs}))
 }
 
 // produce writes in the background. Its client is its own, so that other topics do not delay it.
@@ -81,6 +97,18 @@ func (l *topic) produce() {
 			l.s.t.Error(err)
 		}
 	}, ops.Close)
+}
+
+// write adds records to a partition. Each is a batch of its own, so that a consumer buffers at most one.
+func (l *topic) write(partition int32, records int) {
+	for range records {
+		l.writeDated(partition, time.Now())
+	}
+}
+
+func (l *topic) writeDated(partition int32, timestamp time.Time) {
+	_, err := l.s.kafka.Produce(l.s.t.Context(), l.name, partition, recordSize, timestamp)
+	l.s.kafka.Must(err)
 }
 
 func perTick(rate int64) int { return int(float64(rate) * tick.Seconds()) }
@@ -103,6 +131,7 @@ func (s *stage) everyTick(do func(context.Context), after func()) (stop func()) 
 	return stop
 }
 
+// start and end are those of partition 0.
 func (l *topic) start() int64 {
 	listed, err := l.s.kafka.Admin().ListStartOffsets(l.s.t.Context(), l.name)
 	l.s.kafka.Must(err)
@@ -110,11 +139,13 @@ func (l *topic) start() int64 {
 	return listed[l.name][0].Offset
 }
 
-func (l *topic) end() int64 {
+func (l *topic) end() int64 { return l.ends()[0].Offset }
+
+func (l *topic) ends() map[int32]kadm.ListedOffset {
 	listed, err := l.s.kafka.Admin().ListEndOffsets(l.s.t.Context(), l.name)
 	l.s.kafka.Must(err)
 	l.s.kafka.Must(listed.Error())
-	return listed[l.name][0].Offset
+	return listed[l.name]
 }
 
 // setting is the value of a limit as a broker reports it.

@@ -31,7 +31,7 @@ const (
 	partialRecommits = "commits of only some partitions"
 	revivals         = "exception: a deleted group is committed again"
 	pagedLosses      = "losses of a protected group after a page"
-	seenSkips        = "skips during an extension"
+	seenSkips        = "skips that an instance has seen"
 	overwrittenRisk  = "exception: a foreign change is overwritten"
 	oldValueRisk     = "exception: an old value is written"
 )
@@ -457,7 +457,9 @@ func (c *checker) checkPage(p *process, g *sim.Consumer) {
 		// An alert keeps its message while its forecast is incomplete.
 		complete := !p.step.disturbed && p.step.missing == (sim.Gaps{})
 		for i := got.From; i < got.To; i++ {
-			complete = complete && !p.exporter.Last().Report.Pair(i).Incomplete
+			f := p.exporter.Last().Report.Pair(i)
+			undated := f.ExpiredUnread.IsKnown() && !f.ExpiredDeadline.IsKnown()
+			complete = complete && !f.Incomplete && !undated
 		}
 		if knows && complete && got.Risk == verdict.Retention && got.Deadline != model.Known(model.Forever) && !strings.Contains(got.Text.Message(), "protected until") {
 			c.w.Logf("%s says of %s: %s", p.name, g.Group, got.Text.Message())

@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -60,6 +61,23 @@ var mutants = []mutant{
 	{10, "a skip counts as a recovery", []edit{{"groups.go", "case len(g.Skipped) > 0:", "case false:"}}},
 }
 
+const pairState = "../../../predictor/internal/pairstate/"
+
+// readerMutants are for TestRandomReaders.
+var readerMutants = []mutant{
+	{10, "a partition without an offset is left out", []edit{{"../verdict/required.go", "if hasUncommittedBacklog(f) {", "if false {"}}},
+	{10, "a few unread records are a remainder", []edit{{pairState + "remainder.go", "r != nil && r.NoRecordsBelow < r.End", "false"}}},
+	{5, "the end follows the groups that are left", []edit{
+		{"groups.go", "m.committed = map[string]bool{}", "m.committed = map[string]bool{}\nif len(r.Groups) > 0 {\nr.End = r.Start + 1\n}"},
+	}},
+	{5, "an expiry between two polls is no doubt", []edit{{pairState + "expired.go", "return wasDue || ", "return wasDue && false || "}}},
+	{1, "the first saved offset stays", []edit{
+		{"offsets.go", "wasSaved && p.isAt(saved.Offset)", "wasSaved"},
+		{"offsets.go", "unchanged && !r.subscribed", "unchanged"},
+	}},
+	{10, "only the first partition is restored", []edit{{"recommit.go", "return p.source == expired && ", "return p.partition == 0 && p.source == expired && "}}},
+}
+
 // sources returns the changed files by absolute path.
 func (m mutant) sources(t *testing.T) map[string]string {
 	out := map[string]string{}
@@ -105,7 +123,7 @@ func (m mutant) overlay(t *testing.T) string {
 
 func TestEveryInvariantHasAMutantThatApplies(t *testing.T) {
 	covered := map[int]bool{}
-	for _, m := range mutants {
+	for _, m := range slices.Concat(mutants, readerMutants) {
 		m.sources(t)
 		covered[m.invariant] = true
 	}
@@ -116,20 +134,28 @@ func TestEveryInvariantHasAMutantThatApplies(t *testing.T) {
 	}
 }
 
-// TestRandomRuns is the control: it passes with the same seeds on the product.
+// The two tests are the controls: they pass with the same seeds on the product.
 func TestMutantsAreCaught(t *testing.T) {
 	tier.Full(t)
 	for _, m := range mutants {
-		t.Run(fmt.Sprint(m.invariant, " ", m.name), func(t *testing.T) {
-			t.Parallel()
-			run := exec.CommandContext(t.Context(), "go", "test", "-overlay", m.overlay(t), "-vet=off", "-count=1", "-failfast", "-run", "^TestRandomRuns$", ".")
-			run.Env = append(os.Environ(), "SEED=1", fmt.Sprint("INVARIANT=", m.invariant))
-			out, _ := run.CombinedOutput() // it must fail, and the output says why
-			caught := regexp.MustCompile(fmt.Sprintf(`FAIL: TestRandomRuns/seed/(\d+) .*\n.* (invariant %d: .*)`, m.invariant)).FindSubmatch(out)
-			if caught == nil {
-				t.Fatalf("no run failed for invariant %d:\n%s", m.invariant, out)
-			}
-			t.Logf("seed %s: %s", caught[1], caught[2])
-		})
+		m.expectCaught(t, "TestRandomRuns")
 	}
+	for _, m := range readerMutants {
+		m.expectCaught(t, "TestRandomReaders")
+	}
+}
+
+// expectCaught runs a test on the mutant, and expects it to fail for the mutant's invariant.
+func (m mutant) expectCaught(t *testing.T, test string) {
+	t.Run(fmt.Sprint(m.invariant, " ", m.name), func(t *testing.T) {
+		t.Parallel()
+		run := exec.CommandContext(t.Context(), "go", "test", "-overlay", m.overlay(t), "-vet=off", "-count=1", "-failfast", "-run", "^"+test+"$", ".")
+		run.Env = append(os.Environ(), "SEED=1", fmt.Sprint("INVARIANT=", m.invariant))
+		out, _ := run.CombinedOutput() // it must fail, and the output says why
+		caught := regexp.MustCompile(fmt.Sprintf(`FAIL: %s/seed/(\d+) .*\n.* (invariant %d: .*)`, test, m.invariant)).FindSubmatch(out)
+		if caught == nil {
+			t.Fatalf("no run failed for invariant %d:\n%s", m.invariant, out)
+		}
+		t.Logf("seed %s: %s", caught[1], caught[2])
+	})
 }

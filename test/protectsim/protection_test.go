@@ -23,6 +23,8 @@ type watch struct {
 	// At its last step, the consumer had missed this many records, and Kafka had deleted this many more.
 	missed, deleted model.Offset
 	pagedAt         model.Instant
+	// skippedAt is when that process last saw it skip, or 0.
+	skippedAt model.Instant
 	// seen has the last offsets that an active instance has read, and unrestored counts its steps since one expired.
 	seen       map[int32]protect.Commit
 	unrestored int
@@ -76,14 +78,15 @@ func (c *checker) checkProtection(p *process, g *sim.Consumer, active bool) {
 	truth := p.step.truth[g]
 	w.named = isNamed(g, p.policy) && (w.named || p.step.groups[g] && !g.Running)
 	if w.by != p {
-		w.by, w.since = p, c.w.Now
-	} else if skips := truth.missed - w.missed; truth.skipped && skips > w.deleted && extended && w.recorded && c.w.Now.Sub(w.since) > 3*c.w.Poll {
-		w.skipped = true
+		w.by, w.since, w.skippedAt = p, c.w.Now, 0
+	} else if skips := truth.missed - w.missed; truth.skipped && skips > w.deleted && c.w.Now.Sub(w.since) > 3*c.w.Poll {
+		w.skippedAt = c.w.Now
+		w.skipped = w.skipped || extended && w.recorded
 		c.counts[seenSkips]++
 	}
 	if truth.deleted > w.deleted && (w.named || isNamed(g, p.policy) && p.step.groups[g]) && c.w.Now.Sub(max(w.since, h.surprisedAt)) > warmUp {
 		c.counts[pagedLosses]++
-		if w.pagedAt < w.since {
+		if w.pagedAt < max(w.since, c.w.Now.Add(-warmUp)) {
 			c.fail(10, "%s loses records of %s without a page before", g.Group, g.Topic.Name)
 		}
 	}
@@ -92,6 +95,20 @@ func (c *checker) checkProtection(p *process, g *sim.Consumer, active bool) {
 	critical := func(q protect.Problem) bool { return q.Critical && (q.Topic == "" || q.Topic == g.Topic.Name) }
 	if p.exporter.verdictOf(g).Severity == alertconfig.Critical || slices.ContainsFunc(p.status.Problems, critical) {
 		w.pagedAt = c.w.Now
+	}
+	c.checkSkipPaged(g)
+}
+
+// checkSkipPaged expects a page between a named group's skip and the deletion of the last of those records.
+func (c *checker) checkSkipPaged(g *sim.Consumer) {
+	w := c.watchOf(g)
+	if w.skippedAt == 0 || !w.named || w.pagedAt >= w.skippedAt || c.w.Now.Sub(max(w.skippedAt, c.topics[g.Topic].surprisedAt)) < warmUp {
+		return
+	}
+	for i, skipped := range g.Skipped {
+		if skipped.To <= g.Topic.Partitions[i].Log.Start() && skipped.At >= w.since {
+			c.fail(10, "%s has skipped records of %s, which are deleted without a page", g.Group, g.Topic.Name)
+		}
 	}
 }
 

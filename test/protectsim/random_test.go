@@ -27,8 +27,19 @@ const (
 	settled  = troubled + 8*minute
 )
 
-// TestRandomRuns begins at the seed SEED, or 1. Each subtest is named after its seed.
 func TestRandomRuns(t *testing.T) {
+	wanted := []string{
+		string(protect.AtRisk), string(protect.Recovered), string(protect.DefaultRaised), string(protect.MaxDuration),
+		string(protect.LowDiskSpace), string(protect.Released), takeovers, lateRaises, lossyRestores, comparedPages, overwrittenRisk, oldValueRisk,
+	}
+	if tier.IsFull() { // these are rare
+		wanted = append(wanted, recommits, pagedLosses, seenSkips)
+	}
+	playSeeds(t, playRandom, wanted)
+}
+
+// playSeeds begins at the seed SEED, or 1. Each subtest is named after its seed. Some run must count each of wanted.
+func playSeeds(t *testing.T, play func(*testing.T, uint64) *world, wanted []string) {
 	tier.Run(t)
 	first, runs := uint64(1), uint64(quickRuns)
 	if tier.IsFull() {
@@ -49,7 +60,7 @@ func TestRandomRuns(t *testing.T) {
 				if os.Getenv("INVARIANT") == "" { // -failfast does not stop parallel tests
 					t.Parallel()
 				}
-				w := playRandom(t, seed)
+				w := play(t, seed)
 				mu.Lock()
 				defer mu.Unlock()
 				finished++
@@ -61,13 +72,6 @@ func TestRandomRuns(t *testing.T) {
 	})
 	for _, name := range slices.Sorted(maps.Keys(counts)) {
 		t.Logf("%8d %s", counts[name], name)
-	}
-	wanted := []string{
-		string(protect.AtRisk), string(protect.Recovered), string(protect.DefaultRaised), string(protect.MaxDuration),
-		string(protect.LowDiskSpace), string(protect.Released), takeovers, lateRaises, lossyRestores, comparedPages, overwrittenRisk, oldValueRisk,
-	}
-	if tier.IsFull() { // these are rare
-		wanted = append(wanted, recommits, pagedLosses, seenSkips)
 	}
 	for _, name := range wanted {
 		if counts[name] == 0 && finished == runs {

@@ -60,9 +60,9 @@ func checkOffsetsAreMigrated(t *testing.T, value string, got SavedOffsets) {
 	t.Helper()
 	var released struct {
 		Groups map[string]struct {
-			Offsets     map[int32]Commit
-			At, Expires model.Instant
-			Fetched     bool
+			Offsets         map[int32]Commit
+			At, Expires     model.Instant
+			Fetched, Joined bool
 		}
 	}
 	if err := json.Unmarshal([]byte(value), &released); err != nil || len(released.Groups) == 0 {
@@ -70,7 +70,7 @@ func checkOffsetsAreMigrated(t *testing.T, value string, got SavedOffsets) {
 	}
 	want := map[string]SavedGroup{}
 	for name, g := range released.Groups {
-		want[name] = SavedGroup{At: g.At, Offsets: map[int32]SavedOffset{}}
+		want[name] = SavedGroup{At: g.At, HadMembers: g.Joined, Offsets: map[int32]SavedOffset{}}
 		for partition, commit := range g.Offsets {
 			want[name].Offsets[partition] = SavedOffset{Commit: commit, Expires: g.Expires, Fetched: g.Fetched}
 		}
@@ -130,7 +130,7 @@ func TestSavedOffsetsKeepTheirMeaning(t *testing.T) {
 			Version: 1, Cluster: "kfake", TopicID: id,
 			Groups: map[string]SavedGroup{"billing": {
 				Offsets: map[int32]SavedOffset{0: {Commit: Commit{Offset: 30, Metadata: "kgo-8e817fdd6220151855cda4ac3e98ef63"}, Expires: 946689000000, Fetched: true}},
-				At:      946685430000,
+				At:      946685430000, HadMembers: true,
 			}},
 		}},
 	}

@@ -108,6 +108,7 @@ func (r *reader) toSave(in *Input, old SavedGroup) SavedGroup {
 		return SavedGroup{}
 	}
 	next := SavedGroup{Offsets: map[int32]SavedOffset{}, Assumed: map[int32]model.Offset{}, At: old.At}
+	next.HadMembers = old.HadMembers || in.Snapshot.Groups[r.group].ProtocolType != ""
 	for _, p := range r.positions {
 		if p.source == assumed {
 			next.Assumed[p.partition] = p.offset
@@ -168,7 +169,7 @@ func (p position) refresh(saved SavedOffset) SavedOffset {
 	switch at, known := p.expires.Get(); {
 	case p.source == expired:
 		saved.Expires = min(at, cmp.Or(saved.Expires, at))
-	case at == model.Forever, !known && p.renewed:
+	case at == model.Forever, p.renewed:
 		saved.Expires = 0
 	case known:
 		saved.Expires = at

@@ -36,7 +36,7 @@ type position struct {
 	firstUnread model.Maybe[model.Offset]
 	// expires is the earliest expiry of a committed offset, and when an expired one was last seen.
 	expires model.Maybe[model.Instant]
-	renewed bool // The offset has outlasted its earliest expiry.
+	renewed bool // expires is only an estimate.
 	unread  bool // Records follow the position.
 	stopped bool // The group does not advance here.
 }
@@ -125,7 +125,13 @@ func mayNeedRaise(f *predictor.Forecast) bool {
 
 // unread reports whether a group may have offsets that a poll lacks.
 func unread(p *rollback.Poll, group string) bool {
-	reason, unknown := p.Report.UnknownGroups[group]
-	return unknown && reason != predictor.NoCommit ||
-		slices.ContainsFunc(p.Snapshot.Problems, func(p model.Problem) bool { return p.Stage == model.StageGroups && p.Group == "" })
+	if reason, unknown := p.Report.UnknownGroups[group]; unknown && reason != predictor.NoCommit {
+		return true
+	}
+	// A group whose offsets were never read still has pairs on the partitions that its members are assigned.
+	g, listed := p.Snapshot.Groups[group]
+	if _, read := g.OffsetsRead.Get(); listed && !read {
+		return true
+	}
+	return slices.ContainsFunc(p.Snapshot.Problems, func(p model.Problem) bool { return p.Stage == model.StageGroups && p.Group == "" })
 }

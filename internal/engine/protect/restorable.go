@@ -10,19 +10,19 @@ import (
 
 // This file says ahead of an expiry whether restore_offsets will work.
 
-// whyNotRestored says in a sentence why a reader's offsets would not be committed again, although its rule asks for
-// that. Otherwise it returns "".
+// whyNotRestored says in a sentence why a reader's offsets are not saved, or would not be committed again although
+// its rule asks for that. Otherwise it returns "".
 func (s *step) whyNotRestored(r *reader) string {
 	hasExpiredBacklog := slices.ContainsFunc(r.positions, func(p position) bool { return p.source == expired && p.unread })
 	switch {
+	case r.unsaved:
+		return "Its offsets are not saved, because the state topic has too many for this topic."
 	case !r.rule.RestoreOffsets:
 		return ""
 	case s.acls.denied[[2]string{r.group, r.topic}]:
 		return "An ACL is missing to commit its offsets again. Run doctor --policy."
 	case r.hasMembers && (!r.subscribed || hasExpiredBacklog):
 		return "Its offsets cannot be committed again after their expiry while the group has members."
-	case r.unsaved:
-		return "Its offsets cannot be committed again, because too many are saved for this topic."
 	}
 	return ""
 }

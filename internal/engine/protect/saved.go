@@ -22,6 +22,9 @@ type SavedGroup struct {
 	Offsets map[int32]SavedOffset `json:"offsets"`
 	// Assumed has the first offset to read on the partitions where a required group never committed.
 	Assumed map[int32]model.Offset `json:"assumed,omitempty"`
+	// HadMembers is set once the group was seen with a protocol type. It has none after protect has committed for it,
+	// and a new process would then take it for a sibling.
+	HadMembers bool `json:"had_members,omitempty"`
 	// At is when the maps last changed.
 	At model.Instant `json:"at"`
 }
@@ -58,11 +61,13 @@ func (g *SavedGroup) UnmarshalJSON(text []byte) error {
 		Expires model.Instant `json:"expires"`
 		Fetched bool          `json:"fetched"`
 		Missing bool          `json:"missing"`
+		Joined  bool          `json:"joined"`
 	}
 	if err := json.Unmarshal(text, &whole); err != nil {
 		return err
 	}
 	*g = SavedGroup(whole.plain)
+	g.HadMembers = g.HadMembers || whole.Joined
 	if whole.Missing && !whole.Fetched && whole.Expires == 0 { // it was saved after its expiry
 		whole.Expires = g.At
 	}
@@ -115,7 +120,9 @@ func (s savedOffsets) lastOffsets(polled model.Instant) (out []predictor.PairMem
 	for topic, saved := range s {
 		for group, g := range saved.Groups {
 			at := func(partition int32, offset model.Offset) predictor.PairMemory {
-				return predictor.PairMemory{Group: group, Topic: topic, Partition: partition, ID: saved.TopicID, Position: offset, Ago: polled.Sub(g.At)}
+				return predictor.PairMemory{
+					Group: group, Topic: topic, Partition: partition, ID: saved.TopicID, Position: offset, Ago: polled.Sub(g.At), HadMembers: g.HadMembers,
+				}
 			}
 			for partition, o := range g.Offsets {
 				m := at(partition, o.Offset)

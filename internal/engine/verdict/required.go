@@ -49,6 +49,9 @@ func (r Readers) Of(s *model.Snapshot, group, topic string) Requirement {
 // IsRequired reports whether a group must read a topic whatever the evidence.
 func (r Readers) IsRequired(group, topic string) bool { return r.Of(nil, group, topic).Required() }
 
+// IsExempt reports whether the overrides say that a group need not read a topic.
+func (r Readers) IsExempt(group, topic string) bool { return r.Of(nil, group, topic).Exempt() }
+
 // Apply changes a forecast as the answer for its group and topic demands; see [Requirement.Apply].
 func (r Readers) Apply(s *model.Snapshot, f *predictor.Forecast) {
 	r.Of(s, f.Key.Group, f.Key.Topic).Apply(f)

@@ -113,7 +113,7 @@ func (c *LastCommit) Unfinished() (n model.Maybe[model.Offset]) {
 
 // On returns the commit as one of its group's.
 func (c *LastCommit) On(topic string) Commit {
-	out := Commit{topic: topic, after: model.MaybeOf(c.after, c.after != 0), spread: 1 << c.spread, hasEpoch: c.HasEpoch(), inferred: c.inferred}
+	out := Commit{topic: topic, after: model.MaybeOf(c.after, c.after != 0), spread: 1 << c.spread, hasEpoch: c.HasEpoch(), inferred: c.inferred, deleted: c.deleted}
 	if c.full != nil {
 		out.expires = c.full.Expires
 	}
@@ -134,5 +134,6 @@ type Commit struct {
 	after, expires model.Maybe[model.Instant]
 	spread         model.Millis // it was made within this time of after, and perhaps again later
 	hasEpoch       bool
+	deleted        bool
 	inferred       bool // after is from a checkpoint or a listing, not from a read of the offsets
 }

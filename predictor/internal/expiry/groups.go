@@ -31,6 +31,7 @@ type group struct {
 	idle               model.Instant              // the last poll before this one in which it was absent or had no members; 0 if none
 	read, previousRead model.Instant              // of its offsets, as of this poll and the one before; 0 if never
 	began              model.Instant              // when it was first listed, if it did not exist shortly before; else 0
+	joined             bool                       // another process has seen it with members
 	// One of these is known once it is no longer listed.
 	expiredAt, deletedAt model.Maybe[model.Instant]
 }
@@ -160,6 +161,10 @@ func (gs *Groups) mayHaveExpired(g *group, commits []Commit, now model.Instant) 
 	if gs.policy.retention == 0 || g.listed.Kind == model.KindShare {
 		return false
 	}
+	// A consumer has come and gone without a commit, and the coordinator has removed the group for having no offsets.
+	if len(g.listed.Offsets) == 0 && slices.ContainsFunc(commits, func(c Commit) bool { return !c.deleted }) {
+		return true
+	}
 	emptied := g.listed
 	emptied.State = "Empty"
 	at, known := gs.policy.expires(&emptied, g.busy, commits).Get()
@@ -178,8 +183,14 @@ func (gs *Groups) NotDueYet(expires, savedAt, now model.Instant) bool {
 // NeverJoined reports whether a group commits to Kafka, and nothing shows that it ever had a member.
 func (gs *Groups) NeverJoined(name string) bool {
 	g := gs.all[name]
-	return g != nil && g.listed.Kind == model.KindClassic && g.listed.ProtocolType == "" && !g.listed.HasMembers() && !g.busy.IsKnown()
+	if g == nil || g.joined || g.busy.IsKnown() {
+		return false
+	}
+	return g.listed.Kind == model.KindClassic && g.listed.ProtocolType == "" && !g.listed.HasMembers()
 }
+
+// MarkJoined records that a known group has had members.
+func (gs *Groups) MarkJoined(name string) { gs.all[name].joined = true }
 
 // Deleted reports whether a group vanished before its offsets could expire.
 func (gs *Groups) Deleted(name string) bool {

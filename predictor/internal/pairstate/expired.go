@@ -125,7 +125,7 @@ func (q *Pair) restartAt(p *Poll, unread model.Offset, commit model.Commit) rese
 	l, now, idle := p.Partition.Log(), p.Snapshot.At, q.idleAt(p)
 	backlogAt := idle
 	if !p.Absence.HadMembers { // it may have been running, and have read recent records before this commit
-		backlogAt = idle.Add(-reset.MaxCommitInterval)
+		backlogAt = idle.Add(-q.longestCommitInterval(l, now))
 	}
 	restart := reset.Restart{
 		Start: l.Start(), Unread: unread, End: model.Offset(l.Ends().At(backlogAt)), Committed: commit.Offset,
@@ -136,6 +136,15 @@ func (q *Pair) restartAt(p *Poll, unread model.Offset, commit model.Commit) rese
 		restart.AddStep(reset.Step{Offsets: offsets, Took: took})
 	}
 	return restart
+}
+
+// longestCommitInterval returns for how long a consumer that runs may leave records uncommitted. For a required group
+// it is too short for those records to be at risk.
+func (q *Pair) longestCommitInterval(l *history.Log, now model.Instant) model.Millis {
+	if !q.Required() {
+		return reset.MaxCommitInterval
+	}
+	return min(reset.MaxCommitInterval, history.TimeScale(l, now)/commitLagDivisor)
 }
 
 // CountUnseenReturn is for a group that may have had no usable offset while no poll watched it. It was at from before,

@@ -14,6 +14,9 @@ const maxObsoleteAge = model.Millis(600_000)
 // restoreDoubt is how long after protect's commit a consumer with assign() may make its first: 15 minutes.
 const restoreDoubt = model.Millis(900_000)
 
+// A healthy consumer's lag between two commits is at most a record's lifetime over commitLagDivisor.
+const commitLagDivisor = 10
+
 // minResetTime is the least time from a deletion to the commit that shows a consumer's reset.
 const minResetTime = model.Millis(200)
 

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
 )
 
 // Consumer reads all partitions of one topic for a group, and commits what it has read. A group may have several.
@@ -34,7 +33,7 @@ type Consumer struct {
 	// Missed counts the records that it has passed without reading them.
 	Missed model.Offset
 	// Skipped has, by partition, the records among those that were still in the log, until it is rewound.
-	Skipped map[int]predictor.OffsetRange
+	Skipped map[int]Skip
 	// Repeated counts the records that it had read, and to which CommitOffsets has moved it back.
 	Repeated model.Offset
 
@@ -43,6 +42,12 @@ type Consumer struct {
 	recommitted bool
 	stoppedAt   model.Instant
 	owed        float64 // a fraction of a record
+}
+
+// Skip is the offsets [From, To), of which a consumer skipped the last at an instant.
+type Skip struct {
+	From, To model.Offset
+	At       model.Instant
 }
 
 // partitionState is what a consumer and its coordinator know of one partition.
@@ -145,8 +150,9 @@ func (c *Consumer) resetOffset(partition int) model.Offset {
 // consumePartition reads up to n records, and commits.
 func (c *Consumer) consumePartition(i int, n model.Offset, now model.Instant) {
 	log, state := c.Topic.Partitions[i].Log, &c.partitions[i]
-	if state.resets && !state.committed || n > 0 && c.Offsets[i] < log.Start() {
-		c.moveTo(i, c.resetOffset(i))
+	outOfRange := n > 0 && c.Offsets[i] < log.Start()
+	if state.resets && !state.committed || outOfRange {
+		c.moveTo(i, c.resetOffset(i), now)
 	}
 	state.resets = false
 	read := min(n, log.End()-c.Offsets[i])
@@ -154,14 +160,14 @@ func (c *Consumer) consumePartition(i int, n model.Offset, now model.Instant) {
 		c.Offsets[i] += read
 		state.readTo, state.byTool = c.Offsets[i], false
 	}
-	if read > 0 || !c.Lazy {
+	if read > 0 || !c.Lazy || outOfRange && state.committed {
 		state.committed, state.expired, state.committedAt = true, false, now
 	}
 }
 
 // moveTo puts it at an offset. The records up to there count as missed, and skipped ones from there on no longer do.
-func (c *Consumer) moveTo(partition int, to model.Offset) {
-	c.pass(partition, to)
+func (c *Consumer) moveTo(partition int, to model.Offset, now model.Instant) {
+	c.pass(partition, to, now)
 	if skipped := c.Skipped[partition]; to < skipped.To {
 		c.Missed -= skipped.To - max(to, skipped.From)
 		delete(c.Skipped, partition)
@@ -170,19 +176,19 @@ func (c *Consumer) moveTo(partition int, to model.Offset) {
 }
 
 // pass counts the records up to an offset as missed.
-func (c *Consumer) pass(partition int, to model.Offset) {
+func (c *Consumer) pass(partition int, to model.Offset, now model.Instant) {
 	c.Missed += max(0, to-c.Offsets[partition])
 	from := max(c.Offsets[partition], c.Topic.Partitions[partition].Log.Start())
 	if from >= to {
 		return
 	}
 	if c.Skipped == nil {
-		c.Skipped = map[int]predictor.OffsetRange{}
+		c.Skipped = map[int]Skip{}
 	}
 	if earlier, skipped := c.Skipped[partition]; skipped && earlier.To > c.Topic.Partitions[partition].Log.Start() {
 		from = earlier.From
 	}
-	c.Skipped[partition] = predictor.OffsetRange{From: from, To: to}
+	c.Skipped[partition] = Skip{From: from, To: to, At: now}
 }
 
 // FirstUnread returns the first offset of a partition that it has not read and that Kafka still has.

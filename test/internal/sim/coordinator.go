@@ -120,7 +120,7 @@ func (c *Cluster) commitAsTool(consumer *Consumer, partition int, to model.Offse
 		c.setRecommitted(consumer.Group, true)
 	}
 	if !consumer.Running {
-		consumer.moveTo(partition, to)
+		consumer.moveTo(partition, to, c.Now)
 	}
 	state := &consumer.partitions[partition]
 	state.committed, state.expired, state.committedAt, state.byTool = true, false, c.Now, true

@@ -1,0 +1,121 @@
+package protectsim
+
+import (
+	"math/rand/v2"
+	"testing"
+
+	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/protect/policy"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/internal/sim"
+)
+
+// TestRandomReaders varies the consumers of one topic, where TestRandomRuns varies the faults.
+func TestRandomReaders(t *testing.T) {
+	playSeeds(t, playReaders, []string{
+		string(protect.AtRisk), string(protect.Recovered), string(protect.MaxDuration), recommits, partialRecommits, seenSkips, pagedLosses,
+	})
+}
+
+func playReaders(t *testing.T, seed uint64) *world {
+	c := &chance{Rand: rand.New(rand.NewPCG(seed, 1))}
+	s := seconds
+	s.Poll, s.Tick = 3*second, second
+	c.world = newWorld(t, s)
+	c.OffsetsRetention = pick(c, 50*second, 100*second, 100*second, 150*second, c.OffsetsRetention)
+	orders := c.AddTopic("orders", pick(c, 2, 3), byTime)
+	c.setRules(c.addReader("billing", orders), c.addReader("reports", orders))
+	c.drawTraffic(orders)
+	c.Until(0)
+	for _, g := range c.Consumers {
+		c.After(c.between(10*second, minute), func() { c.outage(g) })
+	}
+	c.restartOften()
+	c.Until(troubled)
+	c.settle()
+	return c.world
+}
+
+// addReader adds a group of a random kind, and returns its rule.
+func (c *chance) addReader(group string, t *sim.Topic) policy.Rule {
+	g := c.AddConsumer(group, t)
+	g.Lazy, g.Latest = c.happens(0.6), c.happens(0.6)
+	g.ByCommit = c.happens(0.4)
+	g.Assigns = !g.ByCommit && c.happens(0.25)
+	c.Logf("%s is lazy: %t, latest: %t, KIP-848: %t, assigns: %t", group, g.Lazy, g.Latest, g.ByCommit, g.Assigns)
+	rule := c.rule(t.Name, group)
+	rule.MaxDuration, rule.Page, rule.RestoreOffsets = pick(c, minute, 3*minute, 8*minute), c.happens(0.5), c.happens(0.6)
+	return rule
+}
+
+// drawTraffic makes the partitions busy or quiet. A quiet one gets a few records now and then, but none before time 0.
+// They are more than two, which may count as transaction markers.
+func (c *chance) drawTraffic(t *sim.Topic) {
+	for i, p := range t.Partitions {
+		if p.Quiet = c.happens(0.6); !p.Quiet {
+			continue
+		}
+		produce := func() { c.Produce(p, model.Offset(3+c.IntN(10))) }
+		if i == 0 { // a group is protected only where it has or had an offset
+			c.After(5*second-c.Elapsed(), produce)
+		}
+		c.After(10*second-c.Elapsed(), func() { c.often(pick(c, 40*second, 2*minute), produce) })
+	}
+}
+
+// outage stops or stalls a consumer, and lets it return. Another outage follows, perhaps at once.
+func (c *chance) outage(g *sim.Consumer) {
+	length := pick(c, c.between(20*second, 2*minute), c.between(2*minute, 4*minute))
+	if c.happens(0.25) {
+		c.Read(g, 0)
+	} else {
+		c.Stop(g)
+		length = c.duringStop(g, length)
+	}
+	c.unlessCalm(length, func() {
+		c.Read(g, pick[float64](c, 10, 1000))
+		c.unlessCalm(pick(c, c.between(5*second, 20*second), c.between(minute, 2*minute)), func() { c.outage(g) })
+	})
+}
+
+// unlessCalm does something after a wait, if the faults still go on.
+func (c *chance) unlessCalm(wait model.Millis, do func()) {
+	c.After(wait, func() {
+		if !c.calm {
+			do()
+		}
+	})
+}
+
+// duringStop lets an operator reset or delete a stopped group, or ends the stop just after the expiry. It returns how
+// long the stop lasts.
+func (c *chance) duringStop(g *sim.Consumer, length model.Millis) model.Millis {
+	sometime := c.between(second, length)
+	switch {
+	case c.happens(0.2):
+		c.unlessCalm(sometime, func() { c.shift(g) })
+	case c.happens(0.25):
+		c.unlessCalm(sometime, func() { c.Delete(g) })
+	case g.HasOffset(0) && c.OffsetsRetention < troubled && c.happens(0.4):
+		return max(0, c.ExpiryOf(g, 0).Sub(c.Now)) + c.between(c.Tick, 2*c.Poll)
+	}
+	return length
+}
+
+// shift moves a stopped group's offsets back by a few records, as an operator does.
+func (c *chance) shift(g *sim.Consumer) {
+	for i, offset := range g.Offsets {
+		if to := offset - 3; g.HasOffset(i) && !g.Running && to >= g.Topic.Partitions[i].Log.Start() && len(g.Skipped) == 0 {
+			c.Reset(g, i, to)
+		}
+	}
+}
+
+// restartOften keeps one instance running. Its successor knows only the state topic.
+func (c *chance) restartOften() {
+	p := c.start()
+	c.maybeOften(3*minute, func() {
+		p.stopping = true
+		p = c.start()
+	})
+}
