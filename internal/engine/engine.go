@@ -6,7 +6,6 @@
 package engine
 
 import (
-	"cmp"
 	"context"
 	"sync/atomic"
 
@@ -97,15 +96,25 @@ func (e *Engine) Last() *Result { return e.last.Load() }
 // LastPoll returns what a command of protect decides on. Its Report is nil if no poll has reached a broker.
 func (e *Engine) LastPoll() rollback.Poll { return e.pollOf(new(*e.Last())) }
 
-// pollOf returns the poll of a result that is not published, because its Require replaces the result's report.
+// pollOf returns the poll of a result that is not published, because its Reviser replaces the result's report.
 func (e *Engine) pollOf(r *Result) rollback.Poll {
 	return rollback.Poll{
 		Snapshot: r.Snapshot, Report: r.Report, Predictor: e.predictor, Interval: e.config.Interval, Readers: new(r.Readers()),
-		Require: func(known rollback.Requirements) *predictor.Report {
-			r.Report = cmp.Or(e.predictor.RequireNow(known, r.Report.At), r.Report)
-			return r.Report
-		},
+		Reviser: reviser{e.predictor, r},
 	}
+}
+
+// reviser replaces the report of a result.
+type reviser struct {
+	predictor *lockedPredictor
+	result    *Result
+}
+
+func (v reviser) Revise(known rollback.Requirements) *predictor.Report {
+	if report := v.predictor.RequireNow(known, v.result.Report.At); report != nil {
+		v.result.Report = report
+	}
+	return v.result.Report
 }
 
 // Under returns the last result with the verdicts and findings that other settings give, regardless of earlier alerts.
@@ -114,7 +123,7 @@ func (e *Engine) Under(settings alertconfig.Settings) *Result {
 	r := new(*e.Last())
 	r.Settings = settings
 	if r.Report != nil {
-		e.pollOf(r).Require(rollback.Requirements{Readers: r.Readers()})
+		reviser{e.predictor, r}.Revise(rollback.Requirements{Readers: r.Readers()})
 		new(Engine).makeVerdicts(r)
 		r.addTotals()
 		r.addFindings()

@@ -47,7 +47,7 @@ type workload string
 const (
 	calm     workload = "calm"     // each reads topicsPerGroup topics and is seconds behind
 	incident workload = "incident" // they move past half of the retention and read at half the produce rate
-	idle     workload = "idle"     // each has one old offset on the first topic, and never commits
+	idle     workload = "idle"     // each has one old offset on the same partition, and never commits
 )
 
 func (c cluster) groups() int {
@@ -138,7 +138,7 @@ func (c cluster) committed(group int, now int64) (topics []kmsg.OffsetFetchRespo
 	}
 	if c.workload == idle {
 		t := kmsg.OffsetFetchResponseGroupTopic{Topic: topicName(0)}
-		t.Partitions = append(t.Partitions, offsetAt(t.Topic, int32(group%partitionsPerTopic), epoch-day-int64(group)))
+		t.Partitions = append(t.Partitions, offsetAt(t.Topic, 0, epoch-day-int64(group)))
 		return append(topics, t)
 	}
 	for i := range topicsPerGroup {

@@ -69,7 +69,7 @@ func (c *Controller) Step(ctx context.Context, p rollback.Poll) *Status {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	if c.Policy.DryRun {
-		p.Require = nil // a dry run changes no verdict
+		p.Reviser = nil // a dry run changes no verdict
 	}
 	s := c.begin(ctx, p, nil, c.Policy.DryRun)
 	if !c.Policy.DryRun && c.journal.readErr == nil && !c.journal.taken(c.Instance, c.now()) {
@@ -133,10 +133,10 @@ func (s *step) read(ctx context.Context) {
 // tellPredictor passes on what the state topic knows and the predictor does not, as after a start. The forecasts that
 // this step decides on then give each required group its position.
 func (s *step) tellPredictor(stored savedOffsets) {
-	if s.in.Require == nil || s.saved != nil && !stored.hasNewsFor(s.saved) {
+	if s.in.Reviser == nil || s.saved != nil && !stored.hasNewsFor(s.saved) {
 		return
 	}
-	s.in.Report = s.in.Require(rollback.Requirements{Readers: *s.in.Readers, Offsets: stored.lastOffsets(s.in.Snapshot.At), Skips: s.in.State.skips()})
+	s.in.Report = s.in.Reviser.Revise(rollback.Requirements{Readers: *s.in.Readers, Offsets: stored.lastOffsets(s.in.Snapshot.At), Skips: s.in.State.skips()})
 	s.saved = stored
 }
 

@@ -64,7 +64,7 @@ func (in *Input) offsetsToSave(stored savedOffsets) savedOffsets {
 	for topic, saved := range stored {
 		for group, g := range saved.Groups {
 			// A predictor that was told of the offsets reports them, unless they were deleted.
-			deleted := in.Require != nil && in.hasNoOffsets(group, topic)
+			deleted := in.Reviser != nil && in.hasNoOffsets(group, topic)
 			if !seen[[2]string{group, topic}] && !deleted {
 				out.set(group, topic, saved.TopicID, g)
 			}

@@ -22,8 +22,12 @@ type Poll struct {
 	Predictor Predictor
 	Interval  model.Millis
 	Readers   *verdict.Readers // not nil
-	// Require, if set, tells the predictor what it did not know at the poll, and returns the report that follows.
-	Require func(Requirements) *predictor.Report
+	Reviser   Reviser          // nil if the report cannot be revised
+}
+
+// Reviser tells the predictor what it did not know at a poll, and returns the report that follows.
+type Reviser interface {
+	Revise(Requirements) *predictor.Report
 }
 
 // Requirements are the arguments of [predictor.Predictor.RequireNow].
