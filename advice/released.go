@@ -59,7 +59,7 @@ const StrimziNote = "Strimzi and Terraform undo a direct change, so make it wher
 
 var (
 	configCommand = regexp.MustCompile(`^` + regexp.QuoteMeta(topicconfig.AlterTopic) +
-		`'?([\w.-]+)'?(?: --add-config '([^']+)')?(?: --delete-config ([\w.,]+))?( (?:#|&&) .*)?$`)
+		`'?([\w.-]+)'?(?: --add-config '([^']+)')?(?: --delete-config ([\w.,]+))?( (?:#|&&) .*|(?:\n.*)+)?$`)
 	configEntry = regexp.MustCompile(`([\w.]+)=(?:\[([^\]]*)\]|([^,]*))`)
 )
 

@@ -21,6 +21,7 @@ func TestStrimziPatch(t *testing.T) {
 		setConfigCommand(topic, "retention.ms=9223372036854775807,retention.bytes=-1"):   `'{"spec":{"config":{"retention.bytes":"-1","retention.ms":"9223372036854775807"}}}'`,
 		setConfigCommand(topic, "cleanup.policy=[compact,delete]") + " # deletes some":   `'{"spec":{"config":{"cleanup.policy":"compact,delete"}}}' # deletes some`,
 		setConfigCommand(topic, "retention.ms=1") + " && reset --dry-run":                `'{"spec":{"config":{"retention.ms":"1"}}}' && reset --dry-run`,
+		setConfigCommand(topic, "retention.ms=1") + "\nreset --dry-run":                  `'{"spec":{"config":{"retention.ms":"1"}}}'` + "\nreset --dry-run",
 		alterTopic + topic + " --delete-config retention.ms,retention.bytes":             `'{"spec":{"config":{"retention.bytes":null,"retention.ms":null}}}'`,
 		Keeps{}.Rollback(topic, []string{"retention.ms=5"}, []string{"retention.bytes"}): `'{"spec":{"config":{"retention.bytes":null,"retention.ms":"5"}}}'`,
 		Keeps{localTied: true}.Rollback(topic, nil, []string{"retention.ms"}):            `'{"spec":{"config":{"local.retention.bytes":"-2","local.retention.ms":"-2","retention.ms":null}}}'`,

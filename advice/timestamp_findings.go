@@ -53,7 +53,7 @@ func unblockCommand(topic string, p *partition, w clusterView) topicconfig.Comma
 	offsets := fmt.Sprintf(`{"version":1,"partitions":[{"topic":%q,"partition":%d,"offset":%d}]}`, topic, p.Key.Partition, base)
 	return topicconfig.Command{Shell: `kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --all-groups | grep -wFe ` + human.ShellWord(topic) +
 		" # read-only. The deletion has no dry run: echo " + human.ShellQuote(offsets) +
-		` >offsets.json && kafka-delete-records.sh --bootstrap-server "$BOOTSTRAP" --offset-json-file offsets.json` +
+		` | kafka-delete-records.sh --bootstrap-server "$BOOTSTRAP" --offset-json-file /dev/stdin` +
 		" # deletes everything up to the end of its segment" + w.unreadBelow(p.Key, base)}
 }
 

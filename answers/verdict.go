@@ -43,8 +43,10 @@ type Explanation struct {
 	Why     string `json:"why"`
 	What    string `json:"what"`
 	Advice  string `json:"advice"`
-	Command string `json:"command"`
+	Command string `json:"command"`           // one command on each line
 	Strimzi string `json:"strimzi,omitempty"` // Command for a KafkaTopic, if it changes a topic config
+	// Notes explains each line of Command. It is empty if Advice explains the only command.
+	Notes string `json:"command_notes,omitempty"`
 }
 
 // Alert is a condition that raises an alert of the compact rules.
@@ -88,7 +90,13 @@ func explanationOf(t *verdict.Text) Explanation {
 	if t == nil {
 		return Explanation{}
 	}
-	return Explanation{Why: t.Why, What: t.What, Advice: t.Advice, Command: t.Command, Strimzi: t.Strimzi}
+	e := Explanation{Why: t.Why, What: t.What, Advice: t.Advice, Command: t.Command, Notes: t.Notes}
+	if t.Strimzi != "" {
+		steps := t.Steps()
+		steps[0].Command = t.Strimzi
+		e.Strimzi = steps.Commands()
+	}
+	return e
 }
 
 // Seconds is an optional duration. Its JSON form is a number, null if unknown, or "+Inf".

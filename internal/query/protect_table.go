@@ -73,7 +73,14 @@ func (o ProtectStatus) remarks() string {
 		case p.Group != "":
 			subject += ", group " + p.Group
 		}
-		fmt.Fprintln(&out, human.Escape(p.Severity+": "+subject+": "+p.Message))
+		lines := []string{p.Message}
+		if p.Reason == protect.OffsetsExpired { // Its message may end with numbered steps.
+			lines = strings.Split(p.Message, "\n")
+		}
+		fmt.Fprintln(&out, human.Escape(p.Severity+": "+subject+": "+lines[0]))
+		for _, step := range lines[1:] {
+			fmt.Fprintln(&out, "  "+human.Escape(step))
+		}
 	}
 	note := func(topic, text string) {
 		if text != "" {

@@ -13,7 +13,7 @@ import (
 var (
 	setting   = regexp.MustCompile(`^kafka-configs\.sh --bootstrap-server "\$BOOTSTRAP" --alter --entity-type topics --entity-name (\S+) --add-config '([^']*)'`)
 	unsetting = regexp.MustCompile(`^kafka-configs\.sh --bootstrap-server "\$BOOTSTRAP" --alter --entity-type topics --entity-name (\S+) --delete-config (\S+)$`)
-	deletion  = regexp.MustCompile(`^kafka-consumer-groups\.sh [^#]* --describe [^#]*# read-only\. The deletion has no dry run: echo '([^']*)' >offsets\.json && kafka-delete-records\.sh --bootstrap-server "\$BOOTSTRAP" --offset-json-file offsets\.json`)
+	deletion  = regexp.MustCompile(`^kafka-consumer-groups\.sh [^#]* --describe [^#]*# read-only\. The deletion has no dry run: echo '([^']*)' \| kafka-delete-records\.sh --bootstrap-server "\$BOOTSTRAP" --offset-json-file /dev/stdin`)
 	resetting = regexp.MustCompile(`^kafka-consumer-groups\.sh --bootstrap-server "\$BOOTSTRAP" --group GROUP --topic (\S+) --reset-offsets --to-earliest --dry-run$`)
 )
 

@@ -56,8 +56,8 @@ func (t *transcript) addf(format string, args ...any) {
 	t.lines = append(t.lines, "> "+at+" "+fmt.Sprintf(format, args...))
 }
 
-// shorten drops from a message the parts of its commands that never change.
-var shorten = strings.NewReplacer(topicconfig.AlterTopic, "kafka-configs.sh ... ", `--bootstrap-server "$BOOTSTRAP"`, "...")
+// shorten drops from a message the parts of its commands that never change, and indents its numbered steps.
+var shorten = strings.NewReplacer(topicconfig.AlterTopic, "kafka-configs.sh ... ", `--bootstrap-server "$BOOTSTRAP"`, "...", "\n", "\n>     ")
 
 // addResult adds what has changed since the last result.
 func (t *transcript) addResult(r *engine.Result) {

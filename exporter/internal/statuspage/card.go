@@ -24,6 +24,10 @@ type card struct {
 
 	commands []string // the lines of Text.Command
 	raises   []string // the words for each topic's raise, with its name
+
+	// The steps of all topics are the raises, and then each distinct sequence of the other steps.
+	raiseSteps verdict.Steps
+	otherSteps []verdict.Steps
 }
 
 type link struct{ Text, URL string }
@@ -71,6 +75,7 @@ func (c *card) add(v *verdict.Verdict, s scene) {
 		c.commands = append(c.commands, command)
 		c.Text.Command = strings.Join(c.commands, "\n")
 		c.Text.Change.join(s.verdictChange("card", v))
+		c.addSteps(v.Text)
 	}
 	if v.Text.RaiseWords != "" {
 		c.raises = append(c.raises, v.Text.RaiseWords+" on "+topicName(v.Topic))
@@ -84,6 +89,23 @@ func (c *card) add(v *verdict.Verdict, s scene) {
 			c.OtherSentences = appendNew(c.OtherSentences, a.Text.What)
 		}
 	}
+}
+
+// addSteps adds the steps of one more topic. A rewind covers all topics of the group, so it is listed once.
+func (c *card) addSteps(t *verdict.Text) {
+	steps := explainedSteps(t)
+	if len(steps) == 0 {
+		return
+	}
+	if t.RaiseWords != "" {
+		c.raiseSteps = append(c.raiseSteps, steps[0])
+		steps = steps[1:]
+	}
+	listed := slices.ContainsFunc(c.otherSteps, func(other verdict.Steps) bool { return slices.Equal(other, steps) })
+	if !listed {
+		c.otherSteps = append(c.otherSteps, steps)
+	}
+	c.Text.Explained = slices.Concat(c.raiseSteps, slices.Concat(c.otherSteps...))
 }
 
 // adviceWith returns the advice with other words for its raise, if it has one.

@@ -34,7 +34,17 @@ func (c *configChange) join(other configChange) {
 // explanation is the data of the template "text".
 type explanation struct {
 	verdict.Text
-	Change configChange
+	// Explained has the commands that have a note. The template shows them in place of Command.
+	Explained verdict.Steps
+	Change    configChange
+}
+
+// explainedSteps returns the steps of a text if they have notes, and nil if its advice explains the only command.
+func explainedSteps(t *verdict.Text) verdict.Steps {
+	if t.Notes == "" {
+		return nil
+	}
+	return t.Steps()
 }
 
 // verdictChange returns the change that a verdict suggests. place tells the card from the table.

@@ -26,7 +26,10 @@ type lossTable struct {
 }
 
 // rewind is the command that moves a group back on all its topics.
-type rewind struct{ Group, Command string }
+type rewind struct {
+	Group string
+	Steps verdict.Steps
+}
 
 type lossRow struct {
 	At                          displayTime
@@ -59,9 +62,10 @@ func (s scene) lossTable(records []predictor.LossRecord, limit int, cards []card
 		})
 	}
 	for _, group := range groups {
-		command := verdict.RewindCommand(group, s.Report.Losses)
+		steps := verdict.RewindSteps(group, s.Report.Losses)
+		command := steps.Commands()
 		if command != "" && !slices.ContainsFunc(cards, func(c card) bool { return strings.Contains(c.Text.Command, command) }) {
-			table.Rewinds = append(table.Rewinds, rewind{nameText(group), command})
+			table.Rewinds = append(table.Rewinds, rewind{nameText(group), steps})
 		}
 	}
 	return table

@@ -53,7 +53,8 @@ type raisedTopic struct {
 // protectProblem folds the problems that differ only in their group.
 type protectProblem struct {
 	line
-	Groups, Message, Command string
+	Groups, Message string
+	Steps           verdict.Steps
 }
 
 type raiseText struct {
@@ -214,9 +215,10 @@ func (s scene) protectProblems(problems []protect.Problem) (out []protectProblem
 	}
 	slices.SortStableFunc(all, func(a, b *folded) int { return b.severity.Rank() - a.severity.Rank() })
 	for _, f := range all {
+		steps := verdict.StepsOf(f.Command, f.Notes)
 		out = append(out, protectProblem{
 			line:   line{Level: "level-" + severityName(f.severity), Severity: verdict.SeverityWords(f.severity)},
-			Groups: human.List(f.groups, shownNames), Message: strings.TrimSuffix(f.Message, f.Command), Command: f.Command,
+			Groups: human.List(f.groups, shownNames), Message: strings.TrimSuffix(f.Message, steps.Ending()), Steps: steps,
 		})
 	}
 	return out

@@ -132,7 +132,7 @@ func (s scene) openedTopic(q query, group, topic *row) topicText {
 		text.Toggle = toggle{ID: id, URL: q.toggled(id).url(), Open: q.isOpen(id)}
 	}
 	if topic.Text != nil && (text.Toggle.Open || topic.Verdict == group.Verdict) {
-		text.Text = &explanation{*topic.Text, s.verdictChange("row", topic.Verdict)}
+		text.Text = &explanation{*topic.Text, explainedSteps(topic.Text), s.verdictChange("row", topic.Verdict)}
 	}
 	if !text.Toggle.Open {
 		return text

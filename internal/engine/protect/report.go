@@ -156,12 +156,16 @@ func (r report) addMissingOffsets() {
 		for partition, c := range saved.Offsets {
 			offsets[model.PartitionKey{Topic: r.name, Partition: partition}] = c.Offset
 		}
+		steps := verdict.ResetSteps(g.Name, offsets)
+		if len(steps) == 0 {
+			steps = verdict.Steps{{Command: "kafka-consumer-groups.sh --reset-offsets"}}
+		}
 		text := verdict.Text{
 			What:    "Its committed offsets have expired or were deleted. If it is retired, run protect release --force.",
-			Advice:  "Otherwise restore them before it starts, with --execute in place of --dry-run:",
-			Command: cmp.Or(verdict.ResetCommand(g.Name, offsets), "kafka-consumer-groups.sh --reset-offsets"),
+			Advice:  "Otherwise restore them before it starts:",
+			Command: steps.Commands(), Notes: steps.Notes(),
 		}
-		r.add(Problem{Reason: OffsetsExpired, Critical: true, Message: text.Message(), Command: text.Command}, g.Name)
+		r.add(Problem{Reason: OffsetsExpired, Critical: true, Message: text.Message(), Command: text.Command, Notes: text.Notes}, g.Name)
 	}
 }
 

@@ -104,8 +104,15 @@ type TopicStatus struct {
 func (t *TopicStatus) NoteWith(problems []Problem) string {
 	sentences := []string{t.Note}
 	for _, p := range problems {
-		if p.Topic == t.Topic && !slices.Contains(sentences, p.Message) {
-			sentences = append(sentences, p.Message)
+		if p.Topic != t.Topic {
+			continue
+		}
+		message := p.Message
+		if prose, _, hasSteps := strings.Cut(message, "\n1. "); hasSteps { // A note is one line, and each step needs its own.
+			message = prose + " The steps are on the group's page."
+		}
+		if !slices.Contains(sentences, message) {
+			sentences = append(sentences, message)
 		}
 	}
 	return strings.TrimSpace(strings.Join(sentences, " "))
@@ -127,8 +134,8 @@ type Problem struct {
 	Critical bool
 	// Message is whole sentences with the cause and the cure. It changes only when the facts do.
 	Message string
-	// Command is the whole command that Message ends with or refers to, or empty.
-	Command string
+	// Command and Notes are the steps that Message ends with or refers to, as in [verdict.Text]. Both may be empty.
+	Command, Notes string
 }
 
 // Routing returns the severity and owner of the problem's alert. Overrides apply only to a problem with a group.

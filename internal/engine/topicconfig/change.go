@@ -57,23 +57,10 @@ type Command struct {
 }
 
 // Commented returns the command with a shell comment after it.
-func (c Command) Commented(comment string) Command { return c.followedBy(" # " + comment) }
-
-// Then returns a command that runs next after c has succeeded. Either may be empty.
-func (c Command) Then(next string) Command {
-	switch {
-	case c.Shell == "":
-		return Command{Shell: next}
-	case next == "":
-		return c
-	}
-	return c.followedBy(" && " + next)
-}
-
-func (c Command) followedBy(text string) Command {
-	c.Shell += text
+func (c Command) Commented(comment string) Command {
+	c.Shell += " # " + comment
 	if c.Strimzi != "" {
-		c.Strimzi += text
+		c.Strimzi += " # " + comment
 	}
 	return c
 }

@@ -20,8 +20,8 @@ func TestCommandHasBothForms(t *testing.T) {
 			"--add-config 'cleanup.policy=[compact,delete]' # deletes some", `{"cleanup.policy":"compact,delete"}}}' # deletes some`, false,
 		},
 		{
-			topicconfig.Set("orders", topicconfig.Limits{Age: 5}.Entries()...).Then("reset"),
-			"--add-config 'retention.ms=5' && reset", `{"retention.ms":"5"}}}' && reset`, true,
+			topicconfig.Set("orders", topicconfig.Limits{Age: 5}.Entries()...),
+			"--add-config 'retention.ms=5'", `{"retention.ms":"5"}}}'`, true,
 		},
 		{
 			topicconfig.Change{Topic: "orders", Delete: []string{"retention.bytes"}, UntieLocal: true}.Command(),
@@ -32,9 +32,6 @@ func TestCommandHasBothForms(t *testing.T) {
 		if got := c.command; got.Shell != topicconfig.AlterTopic+"orders "+c.shell || !strings.HasSuffix(got.Strimzi, c.patch) || got.ChangesLimit != c.changesLimit {
 			t.Errorf("got %+v, want %s and %s", got, c.shell, c.patch)
 		}
-	}
-	if got := (topicconfig.Command{}).Then("reset"); got != (topicconfig.Command{Shell: "reset"}) {
-		t.Errorf("a command that changes no config is %+v", got)
 	}
 }
 

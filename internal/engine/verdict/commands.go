@@ -17,9 +17,9 @@ import (
 // CanRewind reports whether a group can still read records that it skipped.
 func CanRewind(r predictor.LossRecord) bool { return r.Readable.Len() > 0 && !r.Rewound }
 
-// RewindCommand returns a dry run that moves a group back to the records that it skipped, on all topics. It is empty
+// RewindSteps returns a dry run that moves a group back to the records that it skipped, on all topics. It is empty
 // if none can be read, or if Kafka does not store the offsets. Records of other groups are ignored.
-func RewindCommand(group string, records []predictor.LossRecord) string {
+func RewindSteps(group string, records []predictor.LossRecord) Steps {
 	offsets := map[model.PartitionKey]model.Offset{}
 	for _, r := range records {
 		if r.Group != group || !CanRewind(r) || r.External {
@@ -31,11 +31,11 @@ func RewindCommand(group string, records []predictor.LossRecord) string {
 			offsets[partition] = r.Skipped.From
 		}
 	}
-	return ResetCommand(group, offsets)
+	return ResetSteps(group, offsets)
 }
 
-// restoreCommand returns a dry run that commits all expired offsets of the group again.
-func (s *subject) restoreCommand() string {
+// restoreSteps returns a dry run that commits all expired offsets of the group again.
+func (s *subject) restoreSteps() Steps {
 	offsets := map[model.PartitionKey]model.Offset{}
 	r := s.report
 	for i := sort.Search(r.Len(), func(i int) bool { return r.Key(i).Group >= s.group }); i < r.Len() && r.Key(i).Group == s.group; i++ {
@@ -44,33 +44,40 @@ func (s *subject) restoreCommand() string {
 			offsets[f.Key.PartitionKey] = offset
 		}
 	}
-	return ResetCommand(s.group, offsets)
+	return ResetSteps(s.group, offsets)
 }
 
 func groupsTool(group string) string {
 	return `kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group ` + human.ShellQuote(group)
 }
 
-// ResetCommand returns a dry run that sets a group's offsets, or "" for none.
-func ResetCommand(group string, offsets map[model.PartitionKey]model.Offset) string {
+const previewNote = "This previews the reset. Stop the group, and repeat it with --execute in place of --dry-run."
+
+// ResetSteps returns a dry run that sets a group's offsets, or nil for none.
+func ResetSteps(group string, offsets map[model.PartitionKey]model.Offset) Steps {
 	partitions := slices.SortedFunc(maps.Keys(offsets), model.PartitionKey.Compare)
 	switch len(partitions) {
 	case 0:
-		return ""
+		return nil
 	case 1:
 		p := partitions[0]
-		return fmt.Sprintf("%s --topic %s:%d --reset-offsets --to-offset %d --dry-run", groupsTool(group), human.ShellWord(p.Topic), p.Partition, offsets[p])
+		preview := fmt.Sprintf("%s --topic %s:%d --reset-offsets --to-offset %d --dry-run", groupsTool(group), human.ShellWord(p.Topic), p.Partition, offsets[p])
+		return Steps{{preview, previewNote}}
 	}
 	rows := make([]string, len(partitions))
 	for i, p := range partitions {
 		rows[i] = fmt.Sprintf("%s,%d,%d", human.ShellWord(p.Topic), p.Partition, offsets[p])
 	}
-	return `printf '%s\n' ` + strings.Join(rows, " ") + " >reset.csv && " + groupsTool(group) + " --reset-offsets --from-file reset.csv --dry-run"
+	return Steps{
+		{`printf '%s\n' ` + strings.Join(rows, " ") + " >reset.csv", "This writes the offsets to a file."},
+		{groupsTool(group) + " --reset-offsets --from-file reset.csv --dry-run", previewNote},
+	}
 }
 
-// resumeCommand returns a dry run that moves some partitions to the log start. It would rewind any other.
-func resumeCommand(group, topic string, partitions []int32) string {
-	return groupsTool(group) + " --topic " + human.ShellWord(topic) + ":" + strings.Join(decimals(partitions), ",") + " --reset-offsets --to-earliest --dry-run"
+// resumeSteps returns a dry run that moves some partitions to the log start. It would rewind any other.
+func resumeSteps(group, topic string, partitions []int32) Steps {
+	preview := groupsTool(group) + " --topic " + human.ShellWord(topic) + ":" + strings.Join(decimals(partitions), ",") + " --reset-offsets --to-earliest --dry-run"
+	return Steps{{preview, previewNote}}
 }
 
 func decimals(partitions []int32) []string {
@@ -87,8 +94,8 @@ func canReset(f *predictor.Forecast) bool {
 	return kind != model.KindExternal && kind != model.KindShare && kind != model.KindStreams
 }
 
-// startCommand returns a dry run that moves the group to what it has left unread on partitions without a committed offset.
-func (s *subject) startCommand(partitions []int32) string {
+// startSteps returns a dry run that moves the group to what it has left unread on partitions without a committed offset.
+func (s *subject) startSteps(partitions []int32) Steps {
 	offsets, allAtStart := map[model.PartitionKey]model.Offset{}, true
 	for _, f := range s.pairs {
 		unread, known := f.Unconsumed.Offsets.Get()
@@ -98,14 +105,14 @@ func (s *subject) startCommand(partitions []int32) string {
 		}
 	}
 	if allAtStart && len(offsets) > 0 { // this form does not change with each deletion
-		return resumeCommand(s.group, s.topic, partitions)
+		return resumeSteps(s.group, s.topic, partitions)
 	}
-	return ResetCommand(s.group, offsets)
+	return ResetSteps(s.group, offsets)
 }
 
 // uncommittedBacklog returns the partitions on which a required group has unread records and no offset, and a dry run
 // that moves it to those records.
-func (s *subject) uncommittedBacklog() (partitions []int32, reset string) {
+func (s *subject) uncommittedBacklog() (partitions []int32, reset Steps) {
 	offsets := map[model.PartitionKey]model.Offset{}
 	for _, f := range s.pairs {
 		if hasUncommittedBacklog(f) && canReset(f) {
@@ -113,7 +120,7 @@ func (s *subject) uncommittedBacklog() (partitions []int32, reset string) {
 			offsets[f.Key.PartitionKey] = f.FirstUnread.Or(0)
 		}
 	}
-	return partitions, ResetCommand(s.group, offsets)
+	return partitions, ResetSteps(s.group, offsets)
 }
 
 // saveOffsetsCommand writes a file for --reset-offsets --from-file. The tool refuses to export the offsets of a group

@@ -18,10 +18,18 @@ type raise struct {
 	addedBytes model.Bytes
 }
 
-// suggest sets the command of t to a raise and what follows it. Either may be empty.
-func (t *Text) suggest(r raise, then string) {
-	command := r.Then(then)
-	t.Command, t.Strimzi, t.Raise, t.RaiseWords = command.Shell, command.Strimzi, r.limits, r.words
+// suggest sets the command of t to a raise, which may be empty, and the steps that follow it.
+func (t *Text) suggest(r raise, then Steps) {
+	t.Command, t.Strimzi, t.Raise, t.RaiseWords = r.Shell, r.Strimzi, r.limits, r.words
+	if len(then) == 0 {
+		return
+	}
+	var steps Steps
+	if r.Shell != "" {
+		steps = Steps{{r.Shell, "This raises the retention to " + r.words + "."}}
+	}
+	steps = append(steps, then...)
+	t.Command, t.Notes = steps.Commands(), steps.Notes()
 }
 
 // SuggestedLimits has an entry for each topic with an alert that a higher retention would postpone: the limits that

@@ -22,6 +22,7 @@ type savedAlert struct {
 	Deadline *model.Instant `json:"d,omitempty"`
 	// Text is what the alert says until there is a forecast again.
 	Text       [4]string          `json:"x"`
+	Notes      string             `json:"xn,omitempty"`
 	Strimzi    string             `json:"xs,omitempty"`
 	Raise      topicconfig.Limits `json:"xr,omitzero"`
 	RaiseWords string             `json:"xw,omitempty"`
@@ -40,7 +41,7 @@ func Save(verdicts []Verdict) (records []json.RawMessage) {
 			t := a.Text
 			one := savedAlert{
 				state: a.state, Name: a.Name, Reason: a.Reason,
-				Text: [4]string{t.Why, t.What, t.Advice, t.Command}, Strimzi: t.Strimzi, Raise: t.Raise, RaiseWords: t.RaiseWords,
+				Text: [4]string{t.Why, t.What, t.Advice, t.Command}, Notes: t.Notes, Strimzi: t.Strimzi, Raise: t.Raise, RaiseWords: t.RaiseWords,
 			}
 			if at, ok := a.Deadline.Get(); ok {
 				one.Deadline = &at
@@ -68,7 +69,7 @@ func (j *Judge) Restore(records []json.RawMessage) (verdicts []Verdict) {
 		v := Verdict{Group: saved.Group, Topic: saved.Topic}
 		for _, one := range saved.Alerts {
 			text := &Text{
-				Why: one.Text[0], What: one.Text[1], Advice: one.Text[2], Command: one.Text[3],
+				Why: one.Text[0], What: one.Text[1], Advice: one.Text[2], Command: one.Text[3], Notes: one.Notes,
 				Strimzi: one.Strimzi, Raise: one.Raise, RaiseWords: one.RaiseWords,
 			}
 			a := Alert{Name: one.Name, Reason: one.Reason, Text: text, state: one.state}

@@ -11,13 +11,17 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// Message joins the text, with the command last. A command that would make it too long for a label is left out.
+// Message joins the text, with the commands last. Commands that would make it too long for a label are left out.
 func (t *Text) Message() string {
-	whole := sentences(t.Why, t.What, t.Advice, t.Command)
+	prose := sentences(t.Why, t.What, t.Advice)
+	whole := prose + t.Steps().Ending()
 	if len(whole) <= MaxMessage {
 		return whole
 	}
-	return sentences(t.Why, t.What, t.Advice, "The command is on the group's page.")
+	if strings.Contains(t.Command, "\n") {
+		return sentences(prose, "The steps are on the group's page.")
+	}
+	return sentences(prose, "The command is on the group's page.")
 }
 
 func sentences(parts ...string) string {
@@ -187,12 +191,12 @@ func (s *subject) adviseMoreTime(t *Text, c *condition, a state) {
 	more := s.moreTime(c)
 	bought := a.Surge.timeBoughtBy(more.addedBytes)
 	t.Advice = sentences(cure(a), a.Surge.cure(), s.ifRetired(c.pair))
-	if partitions, reset := s.uncommittedBacklog(); reset != "" {
+	if partitions, reset := s.uncommittedBacklog(); len(reset) > 0 {
 		t.What += " With auto.offset.reset=latest it will skip those on " + partitionsText(partitions, nil) + ", where it has no offset."
 		adviseReset(t, more, reset, "read them")
 		return
 	}
-	t.suggest(more, "")
+	t.suggest(more, nil)
 	switch {
 	case !s.extended && s.isCovered(c):
 		t.Advice += " protect will raise the retention to buy time."
@@ -212,9 +216,7 @@ func (s *subject) adviseUnconsumed(t *Text, f *predictor.Forecast, partitions []
 		t.Advice, t.Command = note.Condition+", delete its offsets with the command on the group's page. List them first:", note.Preview
 	case f.Status == predictor.StatusNeverCommitted:
 		t.Advice = sentences(checkPartitions, s.ifRetired(f))
-		if t.Command = s.startCommand(partitions); t.Command != "" {
-			t.Advice += " To read them, " + executeReset
-		}
+		adviseReset(t, raise{}, s.startSteps(partitions), "read them")
 	default:
 		t.Advice = sentences("If the topic has no transactions, the consumer is stuck.", s.ifRetired(f))
 	}
@@ -258,9 +260,9 @@ func (s *subject) explainLosing(t *Text, c *condition) {
 			below = append(below, f.Key.Partition)
 		}
 	}
-	resume := ""
+	var resume Steps
 	if canReset(c.pair) && len(below) > 0 {
-		t.Advice, resume = "With auto.offset.reset=latest it will also skip the rest.", resumeCommand(s.group, s.topic, below)
+		t.Advice, resume = "With auto.offset.reset=latest it will also skip the rest.", resumeSteps(s.group, s.topic, below)
 	}
 	adviseReset(t, s.moreTime(c), resume, "resume from the log start")
 }
@@ -296,19 +298,15 @@ func (s *subject) explainSkipped(t *Text, c *condition) {
 	if s.severityOf(c.deadline, c.pair) != "" {
 		more = s.moreTime(c)
 	}
-	adviseReset(t, more, RewindCommand(s.group, s.losses), "read them")
+	adviseReset(t, more, RewindSteps(s.group, s.losses), "read them")
 }
 
-const executeReset = "repeat the reset with --execute in place of --dry-run while the group is stopped:"
-
 // adviseReset adds the commands that raise the retention and move the group. Either may be empty.
-func adviseReset(t *Text, more raise, reset, purpose string) {
+func adviseReset(t *Text, more raise, reset Steps, purpose string) {
 	t.suggest(more, reset)
 	switch {
-	case more.Shell != "" && reset != "":
-		t.Advice = sentences(t.Advice, "This raises the retention to "+more.words+" and previews a reset. To "+purpose+", "+executeReset)
-	case reset != "":
-		t.Advice = sentences(t.Advice, "To "+purpose+", "+executeReset)
+	case len(reset) > 0:
+		t.Advice = sentences(t.Advice, "To "+purpose+":")
 	case more.Shell != "":
 		t.Advice = sentences(t.Advice, "To buy time, keep "+more.words+":")
 	}
@@ -333,21 +331,22 @@ func (s *subject) explainExpiry(t *Text, c *condition) {
 	if s.cover.RestoresOffsets {
 		t.What = sentences("Its committed offsets expire (offsets.retention.minutes), and protect then commits them again.", deletion)
 		t.Advice = "Start its consumers."
-		adviseReset(t, more, "", "")
+		adviseReset(t, more, nil, "")
 		return
 	}
 	if c.risk == OffsetsExpire {
 		t.What = "Its committed offsets will expire (offsets.retention.minutes). With auto.offset.reset=latest it will then " + effect
 		t.Advice = "Raising the topic's retention does not help. Start a consumer, or save the offsets:"
+		t.Command = saveOffsetsCommand(s.group, s.snapshot.Groups[s.group].HasMembers())
 		if more.Shell != "" {
-			t.Advice = "Raising the retention does not prevent the expiry. Start a consumer, or both raise it to " + more.words + " and save the offsets:"
+			t.Advice = "Raising the retention does not prevent the expiry. Start a consumer, or both raise it and save the offsets:"
+			t.suggest(more, Steps{{t.Command, "This saves the offsets to a file."}})
 		}
-		t.suggest(more, saveOffsetsCommand(s.group, s.snapshot.Groups[s.group].HasMembers()))
 		return
 	}
 	t.What = "Its committed offsets have expired. With auto.offset.reset=latest it will " + effect
 	t.Advice = "Restore its offsets before it starts."
-	adviseReset(t, more, s.restoreCommand(), "restore them")
+	adviseReset(t, more, s.restoreSteps(), "restore them")
 }
 
 // retentionIsNear reports whether retention, too, would raise an alert for the group of an expiry.

@@ -54,13 +54,15 @@ type Text struct {
 	Why    string // "It has stopped: it has no members."
 	What   string // "Its unread records will be deleted by retention.ms (6h)."
 	Advice string // ends with a colon if there is a Command
-	// Command is a shell command, or empty. It may cover other topics of the group.
+	// Command has a shell command on each line, or is empty. It may cover other topics of the group.
 	Command string
-	// Strimzi is Command for a KafkaTopic, or empty if it changes no topic config.
+	// Notes explains each line of Command. It is empty if Advice explains the only command.
+	Notes string
+	// Strimzi is the first line of Command for a KafkaTopic, or empty if that changes no topic config.
 	Strimzi string
 	// Raise has the retention limits that Command sets, and 0 for one that it leaves alone.
 	Raise topicconfig.Limits
-	// RaiseWords is how Advice gives Raise and its disk space. It is empty if there is no raise.
+	// RaiseWords is how Advice or Notes gives Raise and its disk space. It is empty if there is no raise.
 	RaiseWords string
 }
 

@@ -1,0 +1,63 @@
+package verdict
+
+import (
+	"fmt"
+	"strings"
+)
+
+// Step is one shell command, and the sentences that explain it. Both are on one line.
+type Step struct {
+	Command string
+	Note    string // Note is empty if the advice before the command says what it does.
+}
+
+// Steps are commands that a person runs one after the other. They are never joined into one command, because one may
+// change a config at once while the next is a dry run.
+type Steps []Step
+
+// StepsOf returns the steps whose [Steps.Commands] and [Steps.Notes] are given.
+func StepsOf(commands, notes string) Steps {
+	if commands == "" {
+		return nil
+	}
+	var steps Steps
+	for command := range strings.SplitSeq(commands, "\n") {
+		step := Step{Command: command}
+		step.Note, notes, _ = strings.Cut(notes, "\n")
+		steps = append(steps, step)
+	}
+	return steps
+}
+
+// Commands returns the commands, one on each line.
+func (s Steps) Commands() string { return s.lines(func(step Step) string { return step.Command }) }
+
+// Notes returns the notes, one on each line.
+func (s Steps) Notes() string { return s.lines(func(step Step) string { return step.Note }) }
+
+func (s Steps) lines(of func(Step) string) string {
+	lines := make([]string, len(s))
+	for i, step := range s {
+		lines[i] = of(step)
+	}
+	return strings.Join(lines, "\n")
+}
+
+// Ending returns the steps as the end of a message. A single step continues the line, and several are numbered lines.
+// A note is a shell comment, so that a person can paste the rest of the line.
+func (s Steps) Ending() string {
+	var out strings.Builder
+	for i, step := range s {
+		if len(s) > 1 {
+			fmt.Fprintf(&out, "\n%d.", i+1)
+		}
+		out.WriteString(" " + step.Command)
+		if step.Note != "" {
+			out.WriteString(" # " + step.Note)
+		}
+	}
+	return out.String()
+}
+
+// Steps returns each line of Command with its note.
+func (t *Text) Steps() Steps { return StepsOf(t.Command, t.Notes) }

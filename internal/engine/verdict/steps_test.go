@@ -1,0 +1,65 @@
+package verdict_test
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"kafka-retention-exporter/internal/engine/verdict"
+)
+
+func TestAdviceWithSeveralCommandsIsNumberedSteps(t *testing.T) {
+	const (
+		raise   = `kafka-configs\.sh [^#]* --add-config 'retention.ms=1814400000' # This raises the retention to 21 days[^#]*\.`
+		preview = ` --dry-run # This previews the reset\. Stop the group, and repeat it with --execute in place of --dry-run\.`
+	)
+	for name, test := range map[string]struct {
+		arrange func(*cluster)
+		steps   []string
+	}{
+		"a reset": {
+			func(c *cluster) { c.skip(c.pair(), 707, 5*minute) },
+			[]string{`1\. ` + raise, `2\. kafka-consumer-groups\.sh [^#]* --to-offset 2000` + preview},
+		},
+		"a reset on two partitions": {
+			func(c *cluster) {
+				c.report.Pairs = append(c.report.Pairs, caughtUp("orders", 1))
+				for i := range c.report.Pairs {
+					c.skip(&c.report.Pairs[i], 707, 5*minute)
+				}
+			},
+			[]string{
+				`1\. ` + raise,
+				`2\. printf '%s\\n' orders,0,2000 orders,1,2000 >reset\.csv # This writes the offsets to a file\.`,
+				`3\. kafka-consumer-groups\.sh [^#]* --from-file reset\.csv` + preview,
+			},
+		},
+		"offsets expire just before the records": {
+			func(c *cluster) { c.stop(4 * hour).OffsetExpires = c.in(3 * hour) },
+			[]string{`1\. ` + raise, `2\. kafka-consumer-groups\.sh [^#]* --export >'billing-offsets\.csv' # This saves the offsets to a file\.`},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newCluster(t)
+			test.arrange(c)
+			v := c.after(0)
+			message := v.Text.Message()
+			lines := strings.Split(message, "\n")
+			if len(lines) != 1+len(test.steps) || strings.Contains(message, "&&") || strings.Contains(lines[0], "This raises") {
+				t.Fatalf("want the advice and %d steps:\n%s", len(test.steps), message)
+			}
+			for i, step := range test.steps {
+				if !regexp.MustCompile(`^` + step + `$`).MatchString(lines[i+1]) {
+					t.Errorf("got  %s\nwant %s", lines[i+1], step)
+				}
+			}
+			if strings.Contains(v.Text.Strimzi, "--dry-run") {
+				t.Errorf("the patch is joined to a dry run: %s", v.Text.Strimzi)
+			}
+			restored := new(verdict.Judge).Restore(verdict.Save(c.last))
+			if got, want := restored[0].Alerts[0].Text.Message(), v.Alerts[0].Text.Message(); got != want {
+				t.Errorf("the state file turns the message\n%s\ninto\n%s", want, got)
+			}
+		})
+	}
+}
