@@ -57,14 +57,17 @@ func (r Readers) Apply(s *model.Snapshot, f *predictor.Forecast) {
 	r.Of(s, f.Key.Group, f.Key.Topic).Apply(f)
 }
 
-var toolGroup = regexp.MustCompile(`^(console|perf)-consumer-\d+$`)
+// toolGroup matches the default groups of Kafka's console and performance consumers, and the group of its end-to-end
+// latency tool. That one ends in a Unix time in milliseconds, unlike a name such as test-group-1 that a person chose.
+var toolGroup = regexp.MustCompile(`^((console|perf)-(consumer-\d+|share-consumer)|test-group-\d{13})$`)
 
-// isThrowAway reports whether one of Kafka's tools has made up a group's name for a single run.
+// isThrowAway reports whether one of Kafka's tools has chosen a group's name, because its user gave none.
 func isThrowAway(group string) bool {
 	if rest, ksql := strings.CutPrefix(group, "_confluent-ksql-"); ksql {
 		return strings.Contains(rest, "transient_") && !strings.Contains(rest, "query_")
 	}
-	return strings.Contains(group, "-consumer-") && toolGroup.MatchString(group)
+	mayMatch := strings.Contains(group, "-consumer") || strings.HasPrefix(group, "test-group-") // This is faster than the pattern.
+	return mayMatch && toolGroup.MatchString(group)
 }
 
 // Required reports whether the group must read the topic whatever the evidence.

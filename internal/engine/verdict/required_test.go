@@ -25,7 +25,7 @@ func TestWhoMustRead(t *testing.T) {
 		t.Fatal(err, warnings)
 	}
 	readers := verdict.Readers{Settings: settings, Protected: func(group, _ string) bool { return group == "billing" || group == "perf-consumer-2" }}
-	s := &model.Snapshot{Groups: map[string]model.Group{"console-consumer-3": {State: "Stable"}}}
+	s := &model.Snapshot{Groups: map[string]model.Group{"console-consumer-3": {State: "Stable"}, "test-group-1798400000003": {State: "Stable"}}}
 	for _, c := range []struct {
 		group, topic string
 		want         verdict.Requirement
@@ -40,6 +40,14 @@ func TestWhoMustRead(t *testing.T) {
 		{"console-consumer-3", "orders", verdict.ByEvidence},
 		{"console-consumer-4", "orders", verdict.ExemptByName},
 		{"perf-consumer-4", "orders", verdict.ExemptByName},
+		{"console-share-consumer", "orders", verdict.ExemptByName},
+		{"perf-share-consumer", "orders", verdict.ExemptByName},
+		{"test-group-1798400000000", "orders", verdict.ExemptByName},
+		{"test-group-1798400000003", "orders", verdict.ByEvidence},
+		{"test-group-1", "orders", verdict.ByEvidence},
+		{"test-group-20261227", "orders", verdict.ByEvidence},
+		{"console-share-consumer-prod", "orders", verdict.ByEvidence},
+		{"orders-share-consumer", "orders", verdict.ByEvidence},
 		{"console-consumer-prod", "orders", verdict.ByEvidence},
 		{"my-console-consumer-4", "orders", verdict.ByEvidence},
 		{"_confluent-ksql-default_transient_ORDERS_8861_1700000000000", "orders", verdict.ExemptByName},

@@ -116,11 +116,22 @@ func (o *File) readEntry(entry *yaml.Node) (v Override, err error) {
 		if err != nil {
 			return v, f.Wrap(err)
 		}
-		if f.Key == "group" && v.Group == "" || f.Key == "topic" && v.Topic == "" {
-			o.Warnings = append(o.Warnings, fmt.Sprintf("overrides: line %d: %s is blank, so the entry matches every %[2]s", f.Line, f.Key))
+		if effect, blank := blankEffect(f, v); blank {
+			o.Warnings = append(o.Warnings, fmt.Sprintf("overrides: line %d: %s is blank, so %s", f.Line, f.Key, effect))
 		}
 	}
 	return v, nil
+}
+
+// blankEffect reports whether a field that was read into v is blank, and what follows from that.
+func blankEffect(f input.Field, v Override) (effect string, blank bool) {
+	switch f.Key {
+	case "group":
+		return "the entry matches every group", v.Group == ""
+	case "topic":
+		return "the entry matches every topic", v.Topic == ""
+	}
+	return "the entry does not set it", input.IsNull(f.Value) || f.Value.Value == ""
 }
 
 // readOptional returns nil for a blank value.
