@@ -8,12 +8,12 @@ import (
 
 // examples holds the arguments of each command's examples.
 var examples = map[string][]string{
-	serveCommand:     {"--kafka.brokers=localhost:9092 --state.file=kre.state"},
+	serveCommand:     {"--kafka.brokers=localhost:9092 --state.file=kre.state --metrics.detail=summary"},
 	superviseCommand: {"supervise --kafka.brokers=localhost:9092 --log.dirs=/var/lib/kafka/data"},
 	checkCommand:     {"check --kafka.brokers=localhost:9092", "check --from=http://localhost:10059 --within=3d --detail"},
 	whatIfCommand:    {"whatif --kafka.brokers=localhost:9092 --topic=orders --set=retention.ms=1d"},
 	planCommand:      {"plan --from=http://localhost:10059 --topic=orders --set=retention.ms=14d"},
-	rulesCommand:     {"rules --warn=2d --page=6h"},
+	rulesCommand:     {"rules --compact", "rules --compact --format=kubernetes"},
 	protectCommand:   {"protect --kafka.brokers=localhost:9092 --policy=protect.yml"},
 	statusCommand:    {"protect status --kafka.brokers=localhost:9092 --policy=protect.yml"},
 	releaseCommand:   {"protect release --kafka.brokers=localhost:9092 --policy=protect.yml --topic=orders"},

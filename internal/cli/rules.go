@@ -13,7 +13,8 @@ const rulesCommand = "rules"
 func (c *commandLine) rulesFlags() {
 	r, defaults := &c.rules, alerts.Default()
 	r.Options = defaults
-	rules := c.app.Command(rulesCommand, "Print the Prometheus alert rules.")
+	rules := c.app.Command(rulesCommand, "Print the Prometheus alert rules. Use --compact, which is recommended. Without it, this prints the older full set, "+
+		"which is kept for compatibility and alone takes --warn, --page, --used and --overrides.")
 	rules.Flag("compact", "Print the rules that relay the exporter's verdicts. Thresholds and overrides are then the exporter's --alerts.* flags.").BoolVar(&r.Compact)
 	rules.Flag("warn", "Warn about a loss forecast within this time, or within half the retention if that is shorter.").Default("24h").SetValue(parseInto(&r.Warn, input.PositiveDuration))
 	rules.Flag("page", "Page (severity critical) for a loss forecast within this time, or within a sixth of the retention if that is shorter.").Default("4h").SetValue(parseInto(&r.Page, input.PositiveDuration))
