@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/dashboards"
+	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/test/names"
 )
 
@@ -98,6 +99,17 @@ func TestEveryMetricExists(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestPanelsBeyondTheSummaryAreInACollapsedRowThatNamesTheFlag(t *testing.T) {
+	forEachPanel(t, func(t *testing.T, _ dashboards.Dashboard, p dashboards.Panel) {
+		for _, f := range exporter.Families() {
+			uses := slices.ContainsFunc(p.Targets, func(q dashboards.Query) bool { return slices.Contains(metricsIn(q.Expr), f.Name) })
+			if uses && !f.ServedAt(exporter.Summary) && !strings.Contains(p.CollapsedIn, "--metrics.detail=full") {
+				t.Errorf("it uses %s, and its collapsed row is %q", f.Name, p.CollapsedIn)
+			}
+		}
+	})
 }
 
 // metricsIn returns the metric names in expr. It relies on every selector having matchers.

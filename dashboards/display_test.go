@@ -45,13 +45,20 @@ func fieldConfigOf(t *testing.T, d dashboards.Dashboard, p dashboards.Panel) fie
 	if err != nil {
 		t.Fatal(err)
 	}
-	var file struct {
-		Panels []struct{ FieldConfig fieldConfig }
+	type panel struct {
+		ID          uint32
+		FieldConfig fieldConfig
+		Panels      []panel
 	}
+	var file panel
 	if err := json.Unmarshal(text, &file); err != nil {
 		t.Fatal(err)
 	}
-	return file.Panels[slices.IndexFunc(d.Panels, func(other dashboards.Panel) bool { return other.ID == p.ID })].FieldConfig
+	panels := slices.Clone(file.Panels)
+	for _, row := range file.Panels {
+		panels = append(panels, row.Panels...)
+	}
+	return panels[slices.IndexFunc(panels, func(other panel) bool { return other.ID == p.ID })].FieldConfig
 }
 
 // fieldName returns the name under which Grafana shows a query's values, if every label has the given value.

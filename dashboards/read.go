@@ -18,7 +18,7 @@ type Dashboard struct {
 	Description string
 	Editable    bool
 	Time        struct{ From, To string }
-	Panels      []Panel
+	Panels      []Panel // those of a collapsed row follow that row
 	Templating  struct{ List []Variable }
 }
 
@@ -38,6 +38,8 @@ type Panel struct {
 		ID      string
 		Options json.RawMessage
 	}
+	// CollapsedIn is the title of the collapsed row that holds the panel. It is empty for a panel that shows at first.
+	CollapsedIn string `json:"-"`
 }
 
 // Query is PromQL with Grafana variables. An instant query is evaluated at the end of the range.
@@ -68,11 +70,34 @@ func All() ([]Dashboard, error) {
 		if err != nil {
 			return nil, fmt.Errorf("read dashboard: %w", err)
 		}
-		d := Dashboard{File: path}
-		if err := json.Unmarshal(text, &d); err != nil {
+		d, err := decode(text)
+		if err != nil {
 			return nil, fmt.Errorf("decode %s: %w", path, err)
 		}
+		d.File = path
 		all = append(all, d)
 	}
 	return all, nil
+}
+
+func decode(text []byte) (Dashboard, error) {
+	var file struct {
+		Dashboard
+		Panels []struct {
+			Panel
+			Panels []Panel // Grafana nests only the panels of a collapsed row.
+		}
+	}
+	if err := json.Unmarshal(text, &file); err != nil {
+		return Dashboard{}, err
+	}
+	d := file.Dashboard
+	for _, outer := range file.Panels {
+		d.Panels = append(d.Panels, outer.Panel)
+		for _, inner := range outer.Panels {
+			inner.CollapsedIn = outer.Title
+			d.Panels = append(d.Panels, inner)
+		}
+	}
+	return d, nil
 }

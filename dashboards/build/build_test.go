@@ -100,21 +100,32 @@ func decodeStrict(text []byte) error {
 	if err := nilIfEmpty(d.UnmarshalJSONStrict(text)); err != nil {
 		return err
 	}
-	var raw struct {
-		Panels []struct{ Targets []json.RawMessage }
-	}
+	var raw rawPanel
 	if err := json.Unmarshal(text, &raw); err != nil {
 		return err
 	}
 	if len(raw.Panels) == 0 {
 		return errors.New("no panels")
 	}
-	for _, p := range raw.Panels {
-		for _, target := range p.Targets {
-			var q prometheus.Dataquery
-			if err := nilIfEmpty(q.UnmarshalJSONStrict(target)); err != nil {
-				return err
-			}
+	return raw.decodeTargets()
+}
+
+// rawPanel is a dashboard, a row or a panel.
+type rawPanel struct {
+	Panels  []rawPanel
+	Targets []json.RawMessage
+}
+
+func (p rawPanel) decodeTargets() error {
+	for _, target := range p.Targets {
+		var q prometheus.Dataquery
+		if err := nilIfEmpty(q.UnmarshalJSONStrict(target)); err != nil {
+			return err
+		}
+	}
+	for _, inner := range p.Panels {
+		if err := inner.decodeTargets(); err != nil {
+			return err
 		}
 	}
 	return nil

@@ -1,8 +1,6 @@
 package main
 
 import (
-	"fmt"
-
 	"github.com/grafana/grafana-foundation-sdk/go/common"
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
 	"github.com/grafana/grafana-foundation-sdk/go/units"
@@ -23,16 +21,20 @@ func groupAndPartition() (classic, error) {
 		singleSelect("partition", "Partition", "One of its partitions. Empty with --metrics.detail=summary, where the panels show the worst partition.", known(oneGroupTopic), "partition"))
 	return page{
 		uid: detailUID, title: "Kafka retention / Group and partition",
-		text: "Offsets and loss forecast for one group on one partition. The time range extends into the future to show the forecast.",
+		text: "Lag and loss forecast for one group on one partition, or on one topic with --metrics.detail=summary. The time range extends into the future to show the forecast.",
 		from: "now-12h", to: "now+12h", variables: variables,
 		statusQuery: "?group=${group:percentencode}&topic=${topic:percentencode}",
 		sections: []section{
 			{"$group on $topic $partition, now", panels(
-				stateNow(), timeLeftNow(), lossNow(), floorNow(), usedNow(), unreadNow(), lostSoFar(), exposedNow(), expiryNow(), nextDeletion())},
-			{"Offsets and forecast", panels(offsetsChart())},
-			{"Time and bytes", panels(forecastHistory(), bytesAgainstCap(), ageAgainstRetention(), stateOverTime())},
+				stateNow(), timeLeftNow(), lossNow(), floorNow(), usedNow(), unreadNow(), lostSoFar(), expiryNow())},
+			{"Forecast", panels(timeLeftChart())},
+			{"Lag and state", panels(lagChart(), ageAgainstRetention(), stateOverTime())},
 			{"All partitions of $group on $topic", panels(partitions())},
 			{"Forecast accuracy", audit()},
+		},
+		collapsed: []section{
+			{"Offsets, log size and deletions" + needsFull, panels(
+				offsetsChart(), nextDeletion(), oldestRecord(), exposedNow(), earliestLoss(), bytesAgainstCap(), intervalChart())},
 		},
 	}.build()
 }
@@ -51,11 +53,16 @@ func timeLeftNow() panel {
 
 func lossNow() panel {
 	at := func(name string) string { return milliseconds(minBy(byCluster, onePair.of(name))) }
-	return atPresent(statPanel(panelInfo{"Loss time", "Estimated loss time, with the bounds of its 90% prediction interval.", units.DatetimeISO, 9, 4},
-		query{at("group_loss_earliest_timestamp_seconds"), "earliest"},
+	return atPresent(statPanel(panelInfo{"Loss time", "Estimated loss time, and the upper end of its 90% prediction interval.", units.DatetimeISO, 9, 4},
 		query{at("group_loss_timestamp_seconds"), "estimate"},
 		query{at("group_loss_latest_timestamp_seconds"), "latest"}).
 		Mappings(infAs(noLoss)))
+}
+
+func earliestLoss() panel {
+	return atPresent(statPanel(panelInfo{"Earliest loss time", "Lower end of the 90% prediction interval of the loss time.", units.DatetimeISO, 6, 4},
+		query{milliseconds(minBy(byCluster, onePair.of("group_loss_earliest_timestamp_seconds"))), "earliest"}).
+		Mappings(infAs(noLoss)).NoValue(seeStatusPage))
 }
 
 func floorNow() panel {
@@ -65,45 +72,56 @@ func floorNow() panel {
 }
 
 func usedNow() panel {
-	return atPresent(statPanel(panelInfo{"Retention used", "Lag as a share of the retention, by time or size, whichever is higher. Above 100%, the next retention check can delete unread records.", units.PercentUnit, 4, 4},
+	return atPresent(statPanel(panelInfo{"Retention used", "Lag as a share of the retention, by time or size, whichever is higher. Above 100%, the next retention check can delete unread records.", units.PercentUnit, 6, 4},
 		query{maxBy(byCluster, onePair.of("group_retention_used_ratio")), "used"}).Thresholds(usedSteps()))
 }
 
 func unreadNow() panel {
-	return atPresent(statPanel(panelInfo{"Lag", "Offsets from the committed offset, or the log start if higher, to the high watermark.", units.Short, 4, 4},
+	return atPresent(statPanel(panelInfo{"Lag", "Offsets from the committed offset, or the log start if higher, to the high watermark.", units.Short, 6, 4},
 		query{maxBy(byCluster, onePair.of("group_lag_records")), "lag"}))
 }
 
 func lostSoFar() panel {
-	return atPresent(statPanel(panelInfo{"Lost so far", "Offsets deleted before the group read them, since the exporter started. Estimated for a running consumer.", units.Short, 4, 4},
+	return atPresent(statPanel(panelInfo{"Lost so far", "Offsets deleted before the group read them, since the exporter started. Estimated for a running consumer.", units.Short, 6, 4},
 		query{maxBy(byCluster, onePair.of("group_lost_records_total")), "lost"}).Thresholds(steps(good, from(1, bad))))
 }
 
 func exposedNow() panel {
-	return atPresent(statPanel(panelInfo{"Exposed to failover", "Unread offsets that would be lost if the in-sync replica with the highest log start became leader. Absent if followers cannot be queried, and while 0 with --metrics.detail=summary.", units.Short, 4, 4},
+	return atPresent(statPanel(panelInfo{"Exposed to failover", "Unread offsets that would be lost if the in-sync replica with the highest log start became leader. Absent if followers cannot be queried, and while 0 with --metrics.detail=summary.", units.Short, 6, 4},
 		query{maxBy(byCluster, onePair.of("group_failover_exposed_records")), "exposed"}).NoValue("none known").Thresholds(steps(good, from(1, warning))))
 }
 
 func expiryNow() panel {
-	return atPresent(statPanel(panelInfo{"Offsets expire in", "Time until the broker may delete the group's committed offsets (offsets.retention.minutes). The group then falls back on auto.offset.reset.", units.DurationSeconds, 4, 4},
+	return atPresent(statPanel(panelInfo{"Offsets expire in", "Time until the broker may delete the group's committed offsets (offsets.retention.minutes). The group then falls back on auto.offset.reset.", units.DurationSeconds, 6, 4},
 		query{timeUntil(minBy(byCluster, oneGroup.of("group_offsets_expire_timestamp_seconds"))), "expiry"}).
 		Mappings(infAs("not while active")).Thresholds(timeLeftSteps()))
 }
 
 func nextDeletion() panel {
-	return atPresent(statPanel(panelInfo{"Next deletion", "Estimated time until the broker next deletes a segment of this partition, read or not.", units.DurationSeconds, 4, 4},
+	return atPresent(statPanel(panelInfo{"Next deletion", "Estimated time until the broker next deletes a segment of this partition, read or not.", units.DurationSeconds, 6, 4},
 		query{timeUntil(minBy(byCluster, onePartition.of("partition_next_deletion_timestamp_seconds"))), "next deletion"}).
 		Mappings(infAs("nothing to delete")).NoValue(seeStatusPage))
 }
 
-// forecastLine is the legend prefix of the dashed lines in offsetsChart.
+func oldestRecord() panel {
+	return atPresent(statPanel(panelInfo{"Oldest record", "Age of the record at the log start of this partition.", units.DurationSeconds, 6, 4},
+		query{age(onePartition.of("partition_oldest_record_timestamp_seconds")), "age"}).NoValue(seeStatusPage))
+}
+
+func age(timestamp string) string { return "time() - " + minBy(byCluster, timestamp) }
+
+// forecastLine is the legend prefix of the lines that extend into the future.
 const forecastLine = "forecast: "
+
+// dashed is the style of those lines.
+func dashed() []dashboard.DynamicConfigValue {
+	return []dashboard.DynamicConfigValue{
+		property("custom.lineStyle", map[string]any{"fill": "dash", "dash": []int{6, 6}}), property("custom.lineWidth", 2),
+	}
+}
 
 func offsetsChart() panel {
 	line := func(s scope, metric string) string { return maxBy(byCluster, s.of(metric)) }
-	dashed := []dashboard.DynamicConfigValue{
-		property("custom.lineStyle", map[string]any{"fill": "dash", "dash": []int{6, 6}}), property("custom.lineWidth", 2),
-	}
 	return chart(panelInfo{"Log start, committed offset and end", "Records between the committed offset and the end are unread. Dashed lines extend both at their recent rates. The dashed log start meets the committed offset at the predicted loss time, and is absent if that is infinite or unknown. Only its ends are a forecast: the log start moves by whole segments. Failover start is the highest log start among the in-sync replicas.", units.LocaleFormat, 24, 14},
 		query{line(onePartition, "partition_log_start_offset"), "log start {{kafka_cluster}}"},
 		query{line(onePair, "group_committed_offset"), "committed {{kafka_cluster}}"},
@@ -113,29 +131,45 @@ func offsetsChart() panel {
 		query{projectedCommit(), forecastLine + "committed {{kafka_cluster}}"},
 		query{projectedEnd(), forecastLine + "end {{kafka_cluster}}"},
 	).LineWidth(2).NoValue(seeStatusPage).
-		OverrideByRegexp("/^"+forecastLine+"/", dashed).
+		OverrideByRegexp("/^"+forecastLine+"/", dashed()).
 		OverrideByRegexp(linesOf("log start"), fixedColor(bad)).OverrideByRegexp(linesOf("committed"), fixedColor("blue")).
 		OverrideByRegexp(linesOf("end"), fixedColor(good)).OverrideByRegexp(linesOf("failover start"), fixedColor(warning))
 }
 
-// linesOf matches an offset's line and its forecast. It is anchored, because a legend ends with the cluster's name.
-func linesOf(offset string) string { return "/^(" + forecastLine + ")?" + offset + ".*/" }
+// linesOf matches a line and its forecast. It is anchored, because a legend ends with the cluster's name.
+func linesOf(name string) string { return "/^(" + forecastLine + ")?" + name + ".*/" }
 
 func fixedColor(name string) []dashboard.DynamicConfigValue {
 	return []dashboard.DynamicConfigValue{property("color", map[string]any{"mode": "fixed", "fixedColor": name})}
 }
 
-func forecastHistory() panel {
-	until := func(name string) string { return finite(timeUntil(minBy(byCluster, onePair.of(name)))) }
+// untilLoss is the time left by one of the pair's loss times, while that is finite.
+func untilLoss(metric string) string { return finite(timeUntil(minBy(byCluster, onePair.of(metric)))) }
+
+func timeLeftChart() panel {
+	return chart(panelInfo{"Time until a loss", "Time until retention deletes the first unread record: the estimate at the current consumption rate, the estimate if the group stops, and the floor (lower bound). An accurate forecast falls by one second per second, and the dashed line reaches zero at the predicted loss time. Lines end when no loss is predicted.", units.DurationSeconds, 24, 12},
+		query{untilLoss("group_loss_timestamp_seconds"), "estimate {{kafka_cluster}}"},
+		query{untilLoss("group_stopped_loss_timestamp_seconds"), "if stopped {{kafka_cluster}}"},
+		query{untilLoss("group_stopped_loss_floor_timestamp_seconds"), "floor {{kafka_cluster}}"},
+		query{projectedTimeLeft(), forecastLine + "estimate {{kafka_cluster}}"},
+	).Min(0).LineWidth(2).
+		OverrideByRegexp("/^"+forecastLine+"/", dashed()).OverrideByRegexp(linesOf("estimate"), fixedColor(bad))
+}
+
+func intervalChart() panel {
 	// Grafana finds the other edge of a band by its exact name, so these legends cannot name a cluster.
 	bound := func(name string) string { return finite(timeUntil("min(" + onePair.of(name) + ")")) }
-	return chart(panelInfo{"Forecast history", "Time to loss: the estimate, its 90% prediction interval, the estimate if the group stops, and the floor (lower bound). An accurate forecast falls by one second per second. Lines end when no loss is predicted. With several clusters, the interval is that of the first loss.", units.DurationSeconds, 12, 9},
-		query{until("group_loss_timestamp_seconds"), "estimate {{kafka_cluster}}"},
+	return chart(panelInfo{"Prediction interval", "Estimated time until a loss, with its 90% prediction interval. With several clusters, the interval is that of the first loss.", units.DurationSeconds, 12, 9},
+		query{untilLoss("group_loss_timestamp_seconds"), "estimate {{kafka_cluster}}"},
 		query{bound("group_loss_earliest_timestamp_seconds"), "earliest"},
 		query{bound("group_loss_latest_timestamp_seconds"), "latest"},
-		query{until("group_stopped_loss_timestamp_seconds"), "if stopped {{kafka_cluster}}"},
-		query{until("group_stopped_loss_floor_timestamp_seconds"), "floor {{kafka_cluster}}"},
 	).Min(0).OverrideByName("latest", []dashboard.DynamicConfigValue{property("custom.fillBelowTo", "earliest")})
+}
+
+func lagChart() panel {
+	return chart(panelInfo{"Lag over time", "Offsets from the committed offset, or the log start if higher, to the high watermark. With --metrics.detail=summary, it is the sum over the topic's partitions.", units.Short, 8, 8},
+		query{maxBy(byCluster, onePair.of("group_lag_records")), "lag {{kafka_cluster}}"},
+	).Min(0)
 }
 
 func bytesAgainstCap() panel {
@@ -147,16 +181,14 @@ func bytesAgainstCap() panel {
 }
 
 func ageAgainstRetention() panel {
-	age := func(timestamp string) string { return fmt.Sprintf("time() - %s", minBy(byCluster, timestamp)) }
-	return chart(panelInfo{"Record age and retention.ms", "Age of the oldest record, age of the group's next unread record (its time lag), and retention.ms if set.", units.DurationSeconds, 12, 8},
-		query{age(onePartition.of("partition_oldest_record_timestamp_seconds")), "oldest record {{kafka_cluster}}"},
+	return chart(panelInfo{"Time lag and retention", "Age of the group's next unread record, and how long the topic keeps a record: retention.ms, or the time that producers take to write retention.bytes if that is shorter.", units.DurationSeconds, 8, 8},
 		query{age(onePair.of("group_next_record_timestamp_seconds")), "next unread record {{kafka_cluster}}"},
-		query{finite(minBy(byCluster, oneTopic.of("topic_retention_seconds"))), "retention {{kafka_cluster}}"},
+		query{finite(effectiveRetention(oneTopic, onePartition)), "retention {{kafka_cluster}}"},
 	).Min(0)
 }
 
 func stateOverTime() panel {
-	return timeline(panelInfo{"State over time", "The states the group was in; each row is one state.", units.NoUnit, 12, 8},
+	return timeline(panelInfo{"State over time", "The states the group was in; each row is one state.", units.NoUnit, 8, 8},
 		query{maxBy("state", onePair.of("group_state")), "{{state}}"}).
 		ShowValue(common.VisibilityModeNever)
 }

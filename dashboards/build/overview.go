@@ -21,7 +21,11 @@ func overview() (classic, error) {
 			{"Now", panels(nextLoss(), lostNow(), withinADay(), halfUsed(), recordsLost(), unknownNow())},
 			{"Predicted losses", panels(forecastTable())},
 			{"Groups over time", panels(timeLeftByGroup(), usedOverTime(), timeLeftIfStopped(), lostOverTime(), states())},
-			{"Topics and volumes", panels(findings(), settings(), volumes(), extensions())},
+			{"Topics and volumes", panels(findings(), settings(), volumes())},
+		},
+		collapsed: []section{
+			{"Raised retention (needs the command protect)", panels(extensions())},
+			{"Prediction intervals and topic configs" + needsFull, panels(intervalTable(), topicConfigs())},
 		},
 	}.build()
 }
@@ -32,8 +36,12 @@ const perTopic = " With --metrics.detail=summary, a group counts once per topic.
 func loss() string { return minBy(byPair, inUse(pairs.of("group_loss_timestamp_seconds"))) }
 
 func nextLoss() panel {
-	return statPanel(panelInfo{"Next loss", "Estimated time until any group loses a record. Zero means already lost, or due at the next retention check. Unknown means that no group has a forecast. This dashboard excludes abandoned groups and topics that a group has left.", units.DurationSeconds, 4, 4},
-		query{timeUntil("min(" + inUse(pairs.of("group_loss_timestamp_seconds")) + ")"), "next loss"}).
+	isLost := pairs.where(`state="lost"`).of("group_state")
+	// The loss time of a lost pair is in the past. Its verdict says when the group next loses records on that topic.
+	first := fmt.Sprintf("%s unless on (%s) %s", inUse(pairs.of("group_loss_timestamp_seconds")), byPair, isLost)
+	further := fmt.Sprintf("%s > time() and on (%s, topic) (%s)", pairs.of("verdict_deadline_timestamp_seconds"), byGroup, inUse(isLost))
+	return statPanel(panelInfo{"Next loss", "Estimated time until the next loss that is still to come. Lost counts the groups that are already below the log start. Zero means due at the next retention check. Unknown means that no group has a forecast. This dashboard excludes abandoned groups and topics that a group has left.", units.DurationSeconds, 4, 4},
+		query{timeUntil(fmt.Sprintf("min((%s) or (%s))", first, further)), "next loss"}).
 		Mappings(infAs(noLoss)).Thresholds(timeLeftSteps())
 }
 
@@ -85,17 +93,18 @@ func verdictTable() panel {
 	).NoValue("none")
 }
 
+// soonest keeps the pairs with the earliest losses.
+func soonest(expr string) string { return firstN(maxRows, "bottomk", byPair, loss(), expr) }
+
 func forecastTable() panel {
-	soonest := func(expr string) string { return firstN(maxRows, "bottomk", byPair, loss(), expr) }
 	detail := link("Group and partition", "/d/"+detailUID+"?${datasource:queryparam}&${kafka_cluster:queryparam}&${job:queryparam}"+
 		"&var-group=${__data.fields.Group:percentencode}&var-topic=${__data.fields.Topic:percentencode}&var-partition=${__data.fields.Partition:percentencode}")
 	status := link("Partitions on the status page", statusPage+"?group=${__data.fields.Group:percentencode}&topic=${__data.fields.Topic:percentencode}")
-	return tablePanel(panelInfo{"Forecasts", fmt.Sprintf("Up to %d group-partition pairs, earliest loss first. Time left and Loss assume the current consumption rate. Earliest and Latest bound the 90%% prediction interval. If stopped is the time left if the group stopped now, and Floor is the lower bound on that loss time. Click a group for details, or a topic for its partitions on the status page.", maxRows), units.NoUnit, 24, 11},
+	return tablePanel(panelInfo{"Forecasts", fmt.Sprintf("Up to %d group-partition pairs, earliest loss first. Time left and Loss assume the current consumption rate. Latest is the upper end of the 90%% prediction interval. If stopped is the time left if the group stopped now, and Floor is the lower bound on that loss time. Click a group for details, or a topic for its partitions on the status page.", maxRows) + perTopic, units.NoUnit, 24, 11},
 		"Time left",
 		label("Cluster", "kafka_cluster"), label("Group", "consumergroup", detail), label("Topic", "topic", status), label("Partition", "partition"), label("State", "state"),
 		timeLeft("Time left", soonest(timeUntil(loss())), noLoss),
 		timeColumn("Loss", soonest(loss()), "none"),
-		timeColumn("Earliest", soonest(minBy(byPair, pairs.of("group_loss_earliest_timestamp_seconds"))), "none"),
 		timeColumn("Latest", soonest(minBy(byPair, pairs.of("group_loss_latest_timestamp_seconds"))), "none"),
 		timeLeft("If stopped", soonest(timeUntil(minBy(byPair, pairs.of("group_stopped_loss_timestamp_seconds")))), "unlimited"),
 		timeColumn("Floor", soonest(minBy(byPair, pairs.of("group_stopped_loss_floor_timestamp_seconds"))), "forever"),
@@ -105,13 +114,23 @@ func forecastTable() panel {
 	)
 }
 
+func intervalTable() panel {
+	return tablePanel(panelInfo{"Prediction intervals", fmt.Sprintf("The loss time of up to %d group-partition pairs, with the ends of its 90%% prediction interval.", maxRows), units.NoUnit, 16, 9},
+		"Loss",
+		label("Cluster", "kafka_cluster"), label("Group", "consumergroup"), label("Topic", "topic"), label("Partition", "partition"),
+		timeColumn("Earliest", soonest(minBy(byPair, pairs.of("group_loss_earliest_timestamp_seconds"))), "none"),
+		timeColumn("Loss", soonest(loss()), "none"),
+		timeColumn("Latest", soonest(minBy(byPair, pairs.of("group_loss_latest_timestamp_seconds"))), "none"),
+	)
+}
+
 // maxSeries limits the groups in one chart.
 const maxSeries = 30
 
 func timeLeftByGroup() panel {
-	soonest := minBy(byGroup, inUseAtEnd("group_loss_timestamp_seconds"))
+	lossAtEnd := minBy(byGroup, inUseAtEnd("group_loss_timestamp_seconds"))
 	return statusHistory(panelInfo{"Time left by group", fmt.Sprintf("Time until the first loss, for the %d groups with the least. Red: lost or within four hours. Orange: within a day. Green: later or never. Gaps are unknown.", maxSeries), units.DurationSeconds, 24, 10},
-		query{firstN(maxSeries, "bottomk", byGroup, soonest, timeUntil(minBy(byGroup, inUse(pairs.of("group_loss_timestamp_seconds"))))), "{{consumergroup}} {{kafka_cluster}}"}).
+		query{firstN(maxSeries, "bottomk", byGroup, lossAtEnd, timeUntil(minBy(byGroup, inUse(pairs.of("group_loss_timestamp_seconds"))))), "{{consumergroup}} {{kafka_cluster}}"}).
 		Mappings(infAs(noLoss)).Thresholds(timeLeftSteps())
 }
 
@@ -154,11 +173,19 @@ func findings() panel {
 }
 
 func settings() panel {
-	return tablePanel(panelInfo{"Effective retention", "The lowest retention.ms and retention.bytes (per partition) that the topic's leaders apply. Off means unlimited, or disabled by the cleanup policy.", units.NoUnit, 8, 9},
-		"Time",
+	return tablePanel(panelInfo{"Effective retention", "Retention is how long the topic keeps a record: retention.ms, or the time that producers take to write retention.bytes to a partition if that is shorter. It is that of the busiest partition. With --metrics.detail=summary it is the longest among the partitions with a loss ahead, or among all if there are none. Off means unlimited, or disabled by the cleanup policy.", units.NoUnit, 8, 9},
+		"Retention",
 		label("Cluster", "kafka_cluster"), label("Topic", "topic"),
-		value("Time", units.DurationSeconds, minBy(byTopic, topics.of("topic_retention_seconds")), mapped("off")),
-		value("Bytes", units.BytesIEC, minBy(byTopic, topics.of("topic_retention_bytes")), mapped("off")),
+		value("Retention", units.DurationSeconds, effectiveRetention(topics, topics), mapped("unlimited")),
+		value("retention.ms", units.DurationSeconds, minBy(byTopic, topics.of("topic_retention_seconds")), mapped("off")),
+		value("retention.bytes", units.BytesIEC, minBy(byTopic, topics.of("topic_retention_bytes")), mapped("off")),
+	)
+}
+
+func topicConfigs() panel {
+	return tablePanel(panelInfo{"Topic configs", "The cleanup policy and timestamp type of each topic, and whether it uses tiered storage.", units.NoUnit, 8, 9},
+		"Topic",
+		label("Cluster", "kafka_cluster"), label("Topic", "topic"),
 		label("Policy", "cleanup_policy"), label("Timestamp type", "timestamp_type"), label("Tiered", "tiered"),
 		labelSource(maxBy(byTopic+", cleanup_policy, timestamp_type, tiered", topics.of("topic_info"))),
 	)

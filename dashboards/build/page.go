@@ -16,13 +16,17 @@ const statusPage = "${exporter_url:raw}/"
 // tag is on every dashboard, so that each links to the others.
 const tag = "kafka-retention"
 
+// needsFull ends the title of a row whose series the summary lacks.
+const needsFull = " (needs --metrics.detail=full)"
+
 // page defines one dashboard.
 type page struct {
 	uid, title, text string
 	from, to         string
 	statusQuery      string // filters the status page
 	variables        []cog.Builder[dashboard.VariableModel]
-	sections         []section
+	sections         []section // open at first; each of their queries has data with --metrics.detail=summary
+	collapsed        []section // follow the others; their titles say what they need
 }
 
 // section is a row with a title and the panels below it.
@@ -56,19 +60,33 @@ func (p page) build() (classic, error) {
 			d.WithPanel(one)
 		}
 	}
+	for _, s := range p.collapsed {
+		row := dashboard.NewRowBuilder(s.title).Collapsed(true)
+		for _, one := range s.panels {
+			row.WithPanel(one)
+		}
+		d.WithRow(row)
+	}
 	built, err := d.Build()
 	assignIDs(built.Panels)
 	return built, err
 }
 
 func assignIDs(panels []dashboard.PanelOrRowPanel) {
-	for i := range panels {
-		id := uint32(i + 1)
-		if row := panels[i].RowPanel; row != nil {
-			row.Id = id
+	var last uint32
+	next := func() uint32 {
+		last++
+		return last
+	}
+	for _, p := range panels {
+		if p.RowPanel == nil {
+			p.Panel.Id = new(next())
 			continue
 		}
-		panels[i].Panel.Id = &id
+		p.RowPanel.Id = next()
+		for i := range p.RowPanel.Panels {
+			p.RowPanel.Panels[i].Id = new(next())
+		}
 	}
 }
 

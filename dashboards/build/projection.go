@@ -31,6 +31,9 @@ func crossing() string {
 	return fmt.Sprintf("(%s < Inf)", minBy(byCluster, fmt.Sprintf("%s and (%s)", latest(loss), fresh)))
 }
 
+// projectedTimeLeft falls from the present time left to zero at the crossing.
+func projectedTimeLeft() string { return futureOnly(crossing() + " - time() >= 0") }
+
 // offsetRate is an offset's recent growth per second. The last step with a value is up to five
 // minutes (Prometheus' lookback) after the newest sample, so the window covers about five minutes
 // of data.

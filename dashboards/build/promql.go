@@ -92,6 +92,15 @@ func withoutRetired(series string, when func(string) string) string {
 	return series
 }
 
+// effectiveRetention is how long a topic keeps a record, under whichever limit applies first. retention.ms stands in
+// only for a topic without retention.bytes. partitions selects the partitions of the topics in all.
+func effectiveRetention(all, partitions scope) string {
+	sized := minBy(byTopic, partitions.of("partition_effective_retention_seconds"))
+	timed := minBy(byTopic, all.of("topic_retention_seconds"))
+	unsized := minBy(byTopic, all.of("topic_retention_bytes")) + " == Inf"
+	return fmt.Sprintf("(%s or (%s and %s))", sized, timed, unsized)
+}
+
 // atEnd evaluates a selector at the end of the range for every step.
 func atEnd(metric string) string { return metric + " @ end()" }
 

@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"net/url"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -54,9 +55,28 @@ scrape_configs: [{job_name: kafka-retention, static_configs: [%s]}]
 // ruleFile is relative to the configuration file.
 const ruleFile = "rules.yml"
 
-func start(t testing.TB, config string, rules []byte) *Prometheus {
+// Load runs Prometheus on recorded samples, which are in the OpenMetrics format. It scrapes nothing.
+func Load(t testing.TB, samples []byte) *Prometheus {
 	t.Helper()
 	dir := t.TempDir()
+	file := filepath.Join(dir, "samples.txt")
+	if err := os.WriteFile(file, samples, 0o644); err != nil {
+		t.Fatal(err)
+	}
+	storage := filepath.Join(dir, "prometheus") // Package monitoring starts the server on this directory.
+	if out, err := exec.CommandContext(t.Context(), "promtool", "tsdb", "create-blocks-from", "openmetrics", file, storage).CombinedOutput(); err != nil {
+		t.Fatalf("promtool: %v\n%s", err, out)
+	}
+	return startIn(t, dir, "", nil)
+}
+
+func start(t testing.TB, config string, rules []byte) *Prometheus {
+	t.Helper()
+	return startIn(t, t.TempDir(), config, rules)
+}
+
+func startIn(t testing.TB, dir, config string, rules []byte) *Prometheus {
+	t.Helper()
 	if err := os.WriteFile(filepath.Join(dir, ruleFile), rules, 0o644); err != nil {
 		t.Fatal(err)
 	}

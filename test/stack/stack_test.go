@@ -12,7 +12,6 @@ import (
 
 	"kafka-retention-exporter/alerts"
 	"kafka-retention-exporter/dashboards"
-	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/test/endtoend"
 	kafkatest "kafka-retention-exporter/test/kafka"
 	"kafka-retention-exporter/test/names"
@@ -83,24 +82,14 @@ func TestEveryPanelShowsData(t *testing.T) {
 	t.Run("every metric is declared", func(t *testing.T) { checkNames(t, prometheus) })
 }
 
-// checkSummary expects data from every query whose metrics the summary serves. A panel without such a
-// query must refer to the status page.
+// checkSummary expects data from every query of the panels that show at first.
 func checkSummary(t *testing.T, p *stack.Prometheus, v stack.View, d dashboards.Dashboard) {
 	v.Variables["partition"] = ""
-	omitted := func(q dashboards.Query) bool {
-		return slices.ContainsFunc(exporter.Families(), func(f exporter.Family) bool {
-			return !f.ServedAt(exporter.Summary) && strings.Contains(q.Expr, f.Name+"{")
-		})
-	}
 	for _, panel := range d.Panels {
-		if panel.Type == "row" || panel.Title == "Exposed to failover" || panel.Title == extensionsPanel { // absent while 0, and without protect
+		if panel.CollapsedIn != "" {
 			continue
 		}
-		served := slices.DeleteFunc(slices.Clone(panel.Targets), omitted)
-		if len(served) == 0 && !strings.Contains(panel.FieldConfig.Defaults.NoValue, "status page") {
-			t.Errorf("%s is empty and does not refer to the status page", panel.Title)
-		}
-		for _, q := range served {
+		for _, q := range panel.Targets {
 			checkHasData(t, p, v, panel, q)
 		}
 	}

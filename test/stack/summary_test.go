@@ -1,0 +1,254 @@
+package stack_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"math"
+	"os"
+	"os/exec"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"gopkg.in/yaml.v3"
+
+	"kafka-retention-exporter/dashboards"
+	"kafka-retention-exporter/test/stack"
+	"kafka-retention-exporter/test/tier"
+)
+
+const (
+	overviewUID = "kafka-retention-overview"
+	groupUID    = "kafka-retention-group-partition"
+)
+
+// requirePrometheus skips the test if Prometheus is missing, or fails it with KRE_BROKER=1.
+func requirePrometheus(t *testing.T) {
+	t.Helper()
+	tier.Run(t)
+	_, err := exec.LookPath("promtool")
+	if err != nil && os.Getenv("KRE_BROKER") != "1" {
+		t.Skip("needs the Debian package prometheus")
+	}
+	noError(t, err)
+}
+
+// board asks the dashboards' queries about an incident.
+type board struct {
+	*incident
+	prometheus *stack.Prometheus
+	dashboards map[string]dashboards.Dashboard // by uid
+}
+
+// TestIncident runs the dashboards' queries and the example rule on a real Prometheus, while two groups have lost
+// records and another is about to.
+func TestIncident(t *testing.T) {
+	requirePrometheus(t)
+	b := board{incident: recordIncident(t), dashboards: map[string]dashboards.Dashboard{}}
+	b.prometheus = stack.Load(t, b.samples.Bytes())
+	all, err := dashboards.All()
+	noError(t, err)
+	for _, d := range all {
+		b.dashboards[d.UID] = d
+		t.Run(d.UID+" opens with data on the summary", func(t *testing.T) { b.checkOpenPanels(t, d) })
+		t.Run(d.UID+" has data in the rows that need more", func(t *testing.T) { b.checkFullRows(t, d) })
+	}
+	for _, job := range []string{"summary", "full"} {
+		t.Run(job+"/the retention is the limit that applies", func(t *testing.T) { b.checkRetention(t, job) })
+		t.Run(job+"/the next loss is still to come", func(t *testing.T) { b.checkNextLoss(t, job) })
+		t.Run(job+"/the time left falls to zero at the loss", func(t *testing.T) { b.checkTimeLeft(t, job) })
+		t.Run(job+"/the example rule finds the stopped groups", func(t *testing.T) { b.checkExampleRule(t, job) })
+	}
+}
+
+// view opens a dashboard on one of the jobs. The group dashboard shows analytics.
+func (b board) view(uid, job string) stack.View {
+	v := stack.View{
+		From: b.now.Add(-12 * time.Hour), To: b.now, Now: b.now, Step: time.Minute, Scrape: incidentScrape,
+		Variables: map[string]string{"job": job, "kafka_cluster": ".*", "group": ".*", "topic": ".*", "instance": ".*"},
+	}
+	if uid == groupUID {
+		v.To = b.now.Add(12 * time.Hour)
+		v.Variables["group"], v.Variables["topic"] = "analytics", "orders"
+		v.Variables["partition"] = map[string]string{"summary": "", "full": "0"}[job]
+	}
+	return v
+}
+
+func (b board) checkOpenPanels(t *testing.T, d dashboards.Dashboard) {
+	v, queries := b.view(d.UID, "summary"), 0
+	for _, panel := range d.Panels {
+		if panel.CollapsedIn != "" {
+			continue
+		}
+		for _, q := range panel.Targets {
+			checkHasData(t, b.prometheus, v, panel, q)
+			queries++
+		}
+		if panel.Type == "table" {
+			b.checkLabelColumns(t, v, panel)
+		}
+	}
+	b.checkVariables(t, v, d)
+	if queries == 0 {
+		t.Error("no panel is open")
+	}
+	t.Logf("%d queries", queries)
+}
+
+// checkLabelColumns expects a value for each column that shows a label. Without a partition, Grafana omits that column.
+func (b board) checkLabelColumns(t *testing.T, v stack.View, panel dashboards.Panel) {
+	var organize struct{ RenameByName map[string]string }
+	noError(t, json.Unmarshal(panel.Transformations[1].Options, &organize))
+	missing := organize.RenameByName
+	maps.DeleteFunc(missing, func(field, _ string) bool { return field == "partition" || strings.HasPrefix(field, "Value") })
+	for _, q := range panel.Targets {
+		got, err := v.Ask(t.Context(), b.prometheus, panel, q)
+		noError(t, err)
+		for _, s := range got {
+			maps.DeleteFunc(missing, func(field, _ string) bool { return s.Labels[field] != "" })
+		}
+	}
+	if len(missing) > 0 {
+		t.Errorf("%s has the empty columns %v", panel.Title, missing)
+	}
+}
+
+var labelValues = regexp.MustCompile(`^label_values\((.+), (\w+)\)$`)
+
+// checkVariables expects a choice in each variable but the partition.
+func (b board) checkVariables(t *testing.T, v stack.View, d dashboards.Dashboard) {
+	for _, variable := range d.Templating.List {
+		if variable.Type != "query" || variable.Name == "partition" {
+			continue
+		}
+		var definition struct{ Query string }
+		noError(t, json.Unmarshal(variable.Query, &definition))
+		parts := labelValues.FindStringSubmatch(definition.Query)
+		got, err := v.Ask(t.Context(), b.prometheus, dashboards.Panel{}, dashboards.Query{Expr: parts[1], Range: true})
+		if err != nil || len(got) == 0 || got[0].Labels[parts[2]] == "" {
+			t.Errorf("the variable %s has no choice (%v)", variable.Name, err)
+		}
+	}
+}
+
+func (b board) checkFullRows(t *testing.T, d dashboards.Dashboard) {
+	for _, panel := range d.Panels {
+		if strings.Contains(panel.CollapsedIn, "--metrics.detail=full") {
+			for _, q := range panel.Targets {
+				checkHasData(t, b.prometheus, b.view(d.UID, "full"), panel, q)
+			}
+		}
+	}
+}
+
+// ask runs the query of a panel that has the given ID.
+func (b board) ask(t *testing.T, v stack.View, uid, title, refID string) []stack.Series {
+	t.Helper()
+	for _, panel := range b.dashboards[uid].Panels {
+		for _, q := range panel.Targets {
+			if panel.Title == title && q.RefID == refID {
+				got, err := v.Ask(t.Context(), b.prometheus, panel, q)
+				noError(t, err)
+				return got
+			}
+		}
+	}
+	t.Fatalf("%s has no query %s in %q", uid, refID, title)
+	return nil
+}
+
+// lastOf returns the last point of a result that must have one series.
+func lastOf(t *testing.T, got []stack.Series) stack.Point {
+	t.Helper()
+	if len(got) != 1 {
+		t.Fatalf("%d series: %v", len(got), got)
+	}
+	return got[0].Points[len(got[0].Points)-1]
+}
+
+func (b board) checkRetention(t *testing.T, job string) {
+	for topic, want := range map[string]float64{"orders": 6, "clicks": 23, "metrics": 48, "mails": 168, "ledger": math.Inf(1)} {
+		v := b.view(overviewUID, job)
+		v.Variables["topic"] = topic
+		hours := lastOf(t, b.ask(t, v, overviewUID, "Effective retention", "A")).Value / 3600
+		if hours < 0.97*want || hours > 1.03*want {
+			t.Errorf("%s keeps records for %.1f hours, want %v", topic, hours, want)
+		}
+		t.Logf("%s: %.2f hours", topic, hours)
+	}
+	v := b.view(groupUID, job)
+	v.Variables["group"], v.Variables["topic"] = "search", "clicks"
+	if hours := lastOf(t, b.ask(t, v, groupUID, "Time lag and retention", "B")).Value / 3600; math.Abs(hours-23) > 0.7 {
+		t.Errorf("the group's chart has a retention of %.1f hours, want 23", hours)
+	}
+}
+
+// forecastError allows for a poll and a step of a chart.
+const forecastError = 90 * time.Second
+
+func (b board) checkNextLoss(t *testing.T, job string) {
+	value := func(title, groups string) float64 {
+		v := b.view(overviewUID, job)
+		v.Variables["group"] = groups
+		return lastOf(t, b.ask(t, v, overviewUID, title, "A")).Value
+	}
+	if lost := value("Lost", ".*"); lost != 2 {
+		t.Errorf("%v pairs are below the log start, want 2", lost)
+	}
+	for groups, at := range map[string]time.Time{
+		"analytics":         b.analyticsLoses,
+		"analytics|reports": b.analyticsLoses, // A loss in the past does not hide it.
+		".*":                b.exportsLoses,   // That group is below the log start, and loses more.
+	} {
+		left, want := value("Next loss", groups), at.Sub(b.now).Seconds()
+		if math.Abs(left-want) > incidentScrape.Seconds() {
+			t.Errorf("%s: the next loss is in %.0f s, want %.0f", groups, left, want)
+		}
+		t.Logf("%s: in %.0f s; it came after %.0f s", groups, left, want)
+	}
+	if left := value("Next loss", "billing"); !math.IsInf(left, 1) {
+		t.Errorf("a group that keeps up loses records in %v s", left)
+	}
+}
+
+func (b board) checkTimeLeft(t *testing.T, job string) {
+	v := b.view(groupUID, job)
+	end := lastOf(t, b.ask(t, v, groupUID, "Time until a loss", "D"))
+	if end.Value > v.Step.Seconds() || end.At.Sub(b.analyticsLoses).Abs() > forecastError {
+		t.Errorf("the line ends at %v with %v s, and the loss came at %v", end.At, end.Value, b.analyticsLoses)
+	}
+}
+
+func (b board) checkExampleRule(t *testing.T, job string) {
+	text, err := os.ReadFile("../../examples/prometheus/stopped-groups.rules.yml")
+	noError(t, err)
+	var file struct {
+		Groups []struct{ Rules []struct{ Expr string } }
+	}
+	noError(t, yaml.Unmarshal(text, &file))
+	expr := fmt.Sprintf("(%s) and on (job) up{job=%q}", file.Groups[0].Rules[0].Expr, job)
+	// The groups stop five minutes after the start.
+	for _, after := range []time.Duration{25 * time.Minute, incidentLength} {
+		got, err := b.prometheus.Instant(t.Context(), expr, b.began.Add(after))
+		noError(t, err)
+		var groups []string
+		for _, s := range got {
+			groups = append(groups, s.Labels["consumergroup"])
+		}
+		slices.Sort(groups)
+		if want := []string{"analytics", "auditor", "exports", "mailer", "reports"}; !slices.Equal(groups, want) {
+			t.Errorf("after %v it finds %v, want %v", after, groups, want)
+		}
+	}
+}
+
+func TestExampleRuleForStoppedGroups(t *testing.T) {
+	requirePrometheus(t)
+	if out, err := exec.CommandContext(t.Context(), "promtool", "test", "rules", "testdata/stopped-groups.test.yml").CombinedOutput(); err != nil {
+		t.Errorf("%v\n%s", err, out)
+	}
+}
