@@ -1,0 +1,67 @@
+package incident
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"kafka-retention-exporter/test/endtoend"
+	"kafka-retention-exporter/test/internal/harness"
+)
+
+const (
+	firstDayPage  = "first-day.md"
+	serveCommand  = "kafka-retention-exporter --kafka.brokers=localhost:9092 "
+	overridesFlag = "--alerts.overrides="
+)
+
+// firstDayFlags writes the overrides file of the manual's first day, and returns the flags with which that page starts
+// the exporter. Each call has its own directory for the overrides and the state file.
+func firstDayFlags(t *testing.T) (flags []string) {
+	t.Helper()
+	page, dir := endtoend.ManualPage(t, firstDayPage), t.TempDir()
+	commands := endtoend.Commands(page)
+	i := slices.IndexFunc(commands, func(command string) bool { return strings.HasPrefix(command, serveCommand) })
+	if i < 0 {
+		t.Fatalf("%s does not start the exporter", firstDayPage)
+	}
+	for flag := range strings.FieldsSeq(strings.TrimPrefix(commands[i], serveCommand)) {
+		if file, found := strings.CutPrefix(flag, "--state.file="); found {
+			flag = "--state.file=" + filepath.Join(dir, file)
+		}
+		if file, found := strings.CutPrefix(flag, overridesFlag); found {
+			path := filepath.Join(dir, file)
+			harness.Must(t, os.WriteFile(path, []byte(endtoend.YAMLExample(t, page, "overrides")), 0o600))
+			flag = overridesFlag + path
+		}
+		flags = append(flags, flag)
+	}
+	return flags
+}
+
+// followFirstDay starts the exporter, and then a Prometheus with the compact rules. All timings are the defaults.
+func (in *incident) followFirstDay(flags []string) *monitor {
+	return startMonitor(in.t, in.programs.exporter, in.kafka.Addresses(), timing{1, 30 * time.Second}, flags...)
+}
+
+// An owner is a label, so one that is added after the rules are loaded resolves the group's alerts.
+func TestOwnersAreSetBeforeTheRulesAreLoaded(t *testing.T) {
+	page := endtoend.ManualPage(t, firstDayPage)
+	rest := page
+	for _, step := range []string{"\n    owner: ", "\n$ " + serveCommand, "\n$ kafka-retention-exporter rules --compact "} {
+		var found bool
+		if _, rest, found = strings.Cut(rest, step); !found || strings.Count(page, step) != 1 {
+			t.Fatalf("%s must have %q once, after the step before it", firstDayPage, step)
+		}
+	}
+	if strings.Contains(rest, "owner") || strings.Contains(rest, overridesFlag) {
+		t.Errorf("%s turns to owners or overrides after it has loaded the rules", firstDayPage)
+	}
+	flags := firstDayFlags(t)
+	if !slices.ContainsFunc(flags, func(flag string) bool { return strings.HasPrefix(flag, overridesFlag) }) {
+		t.Errorf("the exporter starts without the overrides: %v", flags)
+	}
+}
