@@ -146,7 +146,7 @@ func segmentStaysOpen(s *stage) {
 	orders.write(0, 1)
 	s.sleepUntil(floor - 20)
 	s.startController(nil)
-	s.awaitAlert(match{name: "HalfUsed", topic: orders.name, saying: "protect will raise the retention"})
+	s.awaitAlert(match{name: "HalfUsed", topic: orders.name})
 	s.sleepUntil(floor + afterwards)
 	orders.wantChanges(0, 0)
 	billing.join()

@@ -97,7 +97,8 @@ func (c *chance) duringStop(g *sim.Consumer, length model.Millis) model.Millis {
 	case c.happens(0.25):
 		c.unlessCalm(sometime, func() { c.Delete(g) })
 	case g.HasOffset(0) && c.OffsetsRetention < troubled && c.happens(0.4):
-		return max(0, c.ExpiryOf(g, 0).Sub(c.Now)) + c.between(c.Tick, 2*c.Poll)
+		// After one tick, usually no poll sees the offsets missing.
+		return max(0, c.ExpiryOf(g, 0).Sub(c.Now)) + pick(c, c.Tick, c.Tick, c.between(c.Tick, 2*c.Poll))
 	}
 	return length
 }

@@ -128,9 +128,9 @@ func unread(p *rollback.Poll, group string) bool {
 	if reason, unknown := p.Report.UnknownGroups[group]; unknown && reason != predictor.NoCommit {
 		return true
 	}
-	// A group whose offsets were never read still has pairs on the partitions that its members are assigned.
+	// A group whose offsets were not read still has pairs: from earlier polls, and where its members are assigned.
 	g, listed := p.Snapshot.Groups[group]
-	if _, read := g.OffsetsRead.Get(); listed && !read {
+	if _, read := g.OffsetsRead.FreshSince(p.Snapshot.Started); listed && !read {
 		return true
 	}
 	return slices.ContainsFunc(p.Snapshot.Problems, func(p model.Problem) bool { return p.Stage == model.StageGroups && p.Group == "" })
