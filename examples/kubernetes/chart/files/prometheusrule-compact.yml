@@ -99,6 +99,38 @@ spec:
           labels:
             alertname: KafkaRetentionProtectDown
 
+        # The next three rules keep the alerts of an exporter that is down or cannot reach Kafka.
+        # An exporter is missed if it worked in the last day, and neither it nor a replica works now.
+        - record: kafka_retention:exporter_missed
+          expr: |
+            (max_over_time(kafka_retention_up[1d]) == 1 unless on (job, kafka_cluster) kafka_retention_up == 1)
+            or (
+              max_over_time(kafka_retention_sidecar_up[1d]) == 1
+              and on (job, kafka_cluster, broker) last_over_time(kafka_retention:sidecar_needed[5m])
+              unless on (job, kafka_cluster, broker) kafka_retention_sidecar_up == 1
+            )
+
+        # These are the pages and warnings in each exporter's last report. The rule repeats its own result while the
+        # exporter is missed, so an alert that had ended does not come back.
+        - record: kafka_retention:last_alert
+          expr: |
+            kafka_retention_verdict_alert{severity!="info"}
+            or kafka_retention:exporter_alert{alertname=~".+(ExporterTooOld|NothingWatched|StateFileNotWritten)"}
+            or on (job, kafka_cluster, instance, alertname, alert, consumergroup, topic)
+              (kafka_retention:last_alert and on (job, kafka_cluster, instance) kafka_retention:exporter_missed)
+
+        # Those of a missed exporter stay if they already fire, and their message says that it is old.
+        - record: kafka_retention:kept_alert
+          expr: |
+            label_replace(
+              kafka_retention:last_alert
+              and on (job, kafka_cluster, instance) kafka_retention:exporter_missed
+              and on (job, kafka_cluster, alert, consumergroup, topic)
+                ALERTS{alertname=~"KafkaRetention.+", alertstate="firing"},
+              "message", "The exporter is down or cannot reach Kafka, so this is its last report. $1",
+              "message", "(?s)(.+)"
+            )
+
     # The alerts share a group with the series that they read, so they see it in the same evaluation.
     # Mimir allows 20 rules in a group by default.
     - name: kafka-retention
@@ -117,6 +149,7 @@ spec:
                 kafka_retention:exporter_alert
                 or kafka_retention_verdict_alert
                 or last_over_time(kafka_retention_verdict_alert[2m]) unless on (job, instance) kafka_retention_up
+                or on (job, kafka_cluster, alertname, alert, consumergroup, topic, severity) kafka_retention:kept_alert
               )
             )
 
