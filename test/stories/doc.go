@@ -39,7 +39,8 @@
 //	end                           ends the story
 //
 // Each expected line has the time of a poll and what changed: an alert with its time left and message, a problem or a
-// config change of protect, or the notice of a raise. Lines with "Kafka:" are what truly happened in the cluster.
+// config change of protect, or the notice of a raise. When a message changes, "-" marks the start of the sentences that
+// are gone and "+" the new ones. Lines with "Kafka:" are what truly happened in the cluster.
 // Whatever the file expects, a story fails if a floor is late.
 //
 // TestRandomSurges writes its own stories, and judges them by what the consumer missed. It prints a failing one as a

@@ -69,8 +69,8 @@ func (t *transcript) addResult(r *engine.Result) {
 			return
 		}
 		t.addf("%s: %s%s", subject, s.headline, timeLeft())
-		if s.message != last.message {
-			t.lines = append(t.lines, ">     "+shorten.Replace(s.message))
+		for _, line := range messageChange(shorten.Replace(last.message), shorten.Replace(s.message)) {
+			t.lines = append(t.lines, ">   "+line)
 		}
 	}
 	untimed := func() string { return "" }
