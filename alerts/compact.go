@@ -26,6 +26,8 @@ type relay struct {
 	Severity       string // empty if it is that of the series
 	// WaitsUnlessUrgent is set if the expression holds the wait of a page, which it skips when little time is left.
 	WaitsUnlessUrgent bool
+	// neverPages is set if no alert of the rule is critical.
+	neverPages bool
 }
 
 func newRelay(name, wait, summary string) relay {
@@ -42,7 +44,23 @@ func (r relay) Pages() relay {
 // Warnings returns the rule for the alerts that Pages leaves out.
 func (r relay) Warnings() relay {
 	r.Series, r.Unless = mergedAlerts(r.Name, `, severity!="critical"`), r.Pages().Series
+	return r.NeverPages()
+}
+
+// NeverPages returns the rule for an alert that is at most a warning.
+func (r relay) NeverPages() relay {
+	r.neverPages = true
 	return r
+}
+
+// hold returns how long the rule's alerts outlast their series. The series of a warning lasts one evaluation longer
+// than its verdict, so its hold is a fifth shorter. Otherwise it would outlast the page that inhibits it.
+func (r relay) hold(scale promql.Scale) time.Duration {
+	hold := scale.Window(threshold.Hold)
+	if r.neverPages {
+		return hold - hold/5
+	}
+	return hold
 }
 
 func mergedAlerts(name, matchers string) string {
@@ -67,7 +85,8 @@ func (o Options) compactGroups() (string, error) {
 		"over":            duration(scale.Window, promql.Range),
 		"keep":            duration(scale.Scaled, o.keepFiringFor),
 		"gap":             promql.ScrapeGap.String,
-		"hold":            threshold.Hold.String,
+		"holdOf":          func(r relay) string { return promql.Duration(r.hold(scale)) },
+		"holdRange":       func(r relay) string { return promql.Range(r.hold(scale)) },
 		"pageWait":        threshold.PageWait.String,
 		"pageWaitOffsets": func() []string { return pageWaitOffsets(scale) },
 		"urgentWithin":    threshold.UrgentWithin.String,

@@ -9,7 +9,7 @@ tests:
       - {series: 'kafka_retention_verdict_alert{alert="ProtectFailing", instance="a", topic="t", consumergroup="g", severity="critical", reason="cap", message="It is at its cap."}', values: Inf Inf Inf}
       - {series: 'kafka_retention_verdict_alert{alert="ProtectFailing", instance="a", severity="warning", reason="state_topic", message="No state topic."}', values: Inf Inf Inf}
       - {series: 'kafka_retention_verdict_alert{alert="Raised", instance="a", topic="t", severity="info", reason="safe", message="The old retention is safe again: restore"}', values: Inf}
-      - {series: 'kafka_retention_protect_extensions{instance="b", kafka_cluster="east"}', values: 1 stale}
+      - {series: 'kafka_retention_protect_extensions{job="kre", instance="b", kafka_cluster="east"}', values: 1 stale}
     alert_rule_test:
       - {eval_time: 1m, alertname: KafkaRetentionProtectFailing, exp_alerts: []}
       - eval_time: 2m
@@ -41,9 +41,9 @@ tests:
       - eval_time: 5m
         alertname: KafkaRetentionProtectDown
         exp_alerts:
-          - exp_labels: {kafka_cluster: east, severity: critical}
+          - exp_labels: {job: kre, kafka_cluster: east, severity: critical}
             exp_annotations:
               summary: A topic is extended and protect is down.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionProtectDown.md
               description: |-
-                Nothing raises or restores its retention. Start protect, or run protect release.
+                No instance of protect reports in job kre (cluster east), so nothing raises or restores the retention of an extended topic. Start protect, or run protect release.

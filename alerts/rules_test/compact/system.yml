@@ -26,7 +26,7 @@ tests:
               summary: An exporter is too old for these rules.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionExporterTooOld.md
               description: |-
-                Losses go unreported. Upgrade it.
+                An exporter in job old is too old for these rules, so its losses go unreported. Upgrade the exporter.
 
   - name: a volume warns and pages by the exporter's thresholds, and stays while it is offline
     interval: 1m

@@ -137,6 +137,8 @@ spec:
       rules:
         # This records each alert once, however many exporters report it, with the message of its earliest deadline.
         # If your replicas differ by another label, add it to this list. The range bridges a failed scrape.
+        # When the verdict of a warning ends and no page replaces it, the last operand repeats it once without its
+        # message. The alert then gives no advice for the minutes in which it still fires.
         - record: kafka_retention:alert:min
           expr: |
             bottomk without (message) (1,
@@ -151,6 +153,10 @@ spec:
                 or last_over_time(kafka_retention_verdict_alert[2m]) unless on (job, instance) kafka_retention_up
                 or on (job, kafka_cluster, alertname, alert, consumergroup, topic, severity) kafka_retention:kept_alert
               )
+            )
+            or on (job, kafka_cluster, alert, consumergroup, topic, status, reason) (
+              group without (message) (kafka_retention:alert:min{severity!="critical", message!=""})
+              and ignoring (message, alertname, alertstate, alertgroup) ALERTS{alert!="", alertstate="firing"}
             )
 
         # The alerts about consumer groups take their severity from the exporter. Their value is the time left in
@@ -173,8 +179,8 @@ spec:
               Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }}
               {{- with $labels.topic }} on topic {{ . }}{{ end }}
               {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}.
-              {{- if lt $value 1e9 }} Time left: {{ humanizeDuration $value }}.{{ end }}
-              {{ $labels.message }}
+              {{- if and $labels.message (lt $value 1e9) }} Time left: {{ humanizeDuration $value }}.{{ end }}
+              {{ or $labels.message "The exporter no longer reports this." }}
               http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
 
         # A page fires if under 10m are left, if its verdict has lasted 2m, or if it fires already.
@@ -208,8 +214,8 @@ spec:
               Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }}
               {{- with $labels.topic }} on topic {{ . }}{{ end }}
               {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}.
-              {{- if lt $value 1e9 }} Time left: {{ humanizeDuration $value }}.{{ end }}
-              {{ $labels.message }}
+              {{- if and $labels.message (lt $value 1e9) }} Time left: {{ humanizeDuration $value }}.{{ end }}
+              {{ or $labels.message "The exporter no longer reports this." }}
               http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
 
         # A warning waits longer than a page, and gives way to the page of another exporter.
@@ -220,7 +226,7 @@ spec:
             ) - time(), 0)
             unless ignoring (severity, message) kafka_retention:alert:min{alert="LossPredicted", severity="critical"}
           for: 10m
-          keep_firing_for: 5m
+          keep_firing_for: 4m
           labels:
             message: ""
           annotations:
@@ -230,8 +236,8 @@ spec:
               Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }}
               {{- with $labels.topic }} on topic {{ . }}{{ end }}
               {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}.
-              {{- if lt $value 1e9 }} Time left: {{ humanizeDuration $value }}.{{ end }}
-              {{ $labels.message }}
+              {{- if and $labels.message (lt $value 1e9) }} Time left: {{ humanizeDuration $value }}.{{ end }}
+              {{ or $labels.message "The exporter no longer reports this." }}
               http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
 
         - alert: KafkaRetentionHalfUsed
@@ -240,7 +246,7 @@ spec:
               kafka_retention:alert:min{alert="HalfUsed"}
             ) - time(), 0)
           for: 5m
-          keep_firing_for: 5m
+          keep_firing_for: 4m
           labels:
             message: ""
           annotations:
@@ -250,8 +256,8 @@ spec:
               Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }}
               {{- with $labels.topic }} on topic {{ . }}{{ end }}
               {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}.
-              {{- if lt $value 1e9 }} Time left: {{ humanizeDuration $value }}.{{ end }}
-              {{ $labels.message }}
+              {{- if and $labels.message (lt $value 1e9) }} Time left: {{ humanizeDuration $value }}.{{ end }}
+              {{ or $labels.message "The exporter no longer reports this." }}
               http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
 
         - alert: KafkaRetentionNotConsumed
@@ -260,7 +266,7 @@ spec:
               kafka_retention:alert:min{alert="NotConsumed"}
             ) - time(), 0)
           for: 10m
-          keep_firing_for: 5m
+          keep_firing_for: 4m
           labels:
             message: ""
           annotations:
@@ -270,8 +276,8 @@ spec:
               Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }}
               {{- with $labels.topic }} on topic {{ . }}{{ end }}
               {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}.
-              {{- if lt $value 1e9 }} Time left: {{ humanizeDuration $value }}.{{ end }}
-              {{ $labels.message }}
+              {{- if and $labels.message (lt $value 1e9) }} Time left: {{ humanizeDuration $value }}.{{ end }}
+              {{ or $labels.message "The exporter no longer reports this." }}
               http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
 
         - alert: KafkaRetentionFailoverExposed
@@ -280,7 +286,7 @@ spec:
               kafka_retention:alert:min{alert="FailoverExposed"}
             ) - time(), 0)
           for: 10m
-          keep_firing_for: 5m
+          keep_firing_for: 4m
           labels:
             message: ""
           annotations:
@@ -290,8 +296,8 @@ spec:
               Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }}
               {{- with $labels.topic }} on topic {{ . }}{{ end }}
               {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}.
-              {{- if lt $value 1e9 }} Time left: {{ humanizeDuration $value }}.{{ end }}
-              {{ $labels.message }}
+              {{- if and $labels.message (lt $value 1e9) }} Time left: {{ humanizeDuration $value }}.{{ end }}
+              {{ or $labels.message "The exporter no longer reports this." }}
               http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
 
         - alert: KafkaRetentionForecastMissing
@@ -300,7 +306,7 @@ spec:
               kafka_retention:alert:min{alert="ForecastMissing"}
             ) - time(), 0)
           for: 15m
-          keep_firing_for: 5m
+          keep_firing_for: 4m
           labels:
             message: ""
           annotations:
@@ -310,8 +316,8 @@ spec:
               Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }}
               {{- with $labels.topic }} on topic {{ . }}{{ end }}
               {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}.
-              {{- if lt $value 1e9 }} Time left: {{ humanizeDuration $value }}.{{ end }}
-              {{ $labels.message }}
+              {{- if and $labels.message (lt $value 1e9) }} Time left: {{ humanizeDuration $value }}.{{ end }}
+              {{ or $labels.message "The exporter no longer reports this." }}
               http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
 
         - alert: KafkaRetentionProtectFailing
@@ -329,14 +335,14 @@ spec:
             description: |-
               {{ with $labels.topic }}Topic {{ . }}
               {{- with $labels.consumergroup }}, group {{ printf "%q" . }}{{ end }}. {{ end -}}
-              {{ $labels.message }}
+              {{ or $labels.message "The exporter no longer reports this." }}
 
         - alert: KafkaRetentionRaised
           expr: |
             clamp_min(bottomk without (message) (1,
               kafka_retention:alert:min{alert="Raised"}
             ) - time(), 0)
-          keep_firing_for: 5m
+          keep_firing_for: 4m
           labels:
             message: ""
           annotations:
@@ -345,7 +351,7 @@ spec:
             description: |-
               {{ with $labels.topic }}Topic {{ . }}
               {{- with $labels.consumergroup }}, group {{ printf "%q" . }}{{ end }}. {{ end -}}
-              {{ $labels.message }}
+              {{ or $labels.message "The exporter no longer reports this." }}
 
         # The remaining alerts are about the exporter and the brokers.
 
@@ -358,7 +364,10 @@ spec:
           annotations:
             summary: A topic is extended and protect is down.
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionProtectDown.md
-            description: Nothing raises or restores its retention. Start protect, or run protect release.
+            description: >-
+              No instance of protect reports
+              in job {{ $labels.job }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }},
+              so nothing raises or restores the retention of an extended topic. Start protect, or run protect release.
 
         - alert: KafkaRetentionExporterDown
           expr: |
@@ -371,7 +380,11 @@ spec:
           annotations:
             summary: The Kafka retention exporter is down.
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionExporterDown.md
-            description: Losses go unreported. Restart it or fix the scrape.
+            description: >-
+              Prometheus cannot scrape the {{ with $labels.broker }}sidecar of broker {{ . }}{{ else }}exporter{{ end }}
+              {{- if $labels.job }}
+              in job {{ $labels.job }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}{{ end }}.
+              New losses go unreported. Restart the exporter, or fix the scrape.
 
         - alert: KafkaRetentionPollStale
           expr: kafka_retention:alert:min{alertname="KafkaRetentionPollStale"} == 1
@@ -382,7 +395,10 @@ spec:
           annotations:
             summary: The exporter cannot reach Kafka.
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionPollStale.md
-            description: Losses go unreported. Its log has the cause.
+            description: >-
+              The {{ with $labels.broker }}sidecar of broker {{ . }}{{ else }}exporter{{ end }}
+              in job {{ $labels.job }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }} cannot reach Kafka.
+              New losses go unreported. The exporter's log names the cause.
 
         - alert: KafkaRetentionExporterTooOld
           expr: kafka_retention:alert:min{alertname="KafkaRetentionExporterTooOld"}
@@ -393,7 +409,9 @@ spec:
           annotations:
             summary: An exporter is too old for these rules.
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionExporterTooOld.md
-            description: Losses go unreported. Upgrade it.
+            description: >-
+              An exporter in job {{ $labels.job }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}
+              is too old for these rules, so its losses go unreported. Upgrade the exporter.
 
         - alert: KafkaRetentionNothingWatched
           expr: kafka_retention:alert:min{alertname="KafkaRetentionNothingWatched"} == 1
@@ -404,7 +422,9 @@ spec:
           annotations:
             summary: The exporter monitors no groups.
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionNothingWatched.md
-            description: Check its ACLs and group filters.
+            description: >-
+              The exporter in job {{ $labels.job }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}
+              monitors no consumer groups. Check the exporter's ACLs and group filters.
 
         - alert: KafkaRetentionStateFileNotWritten
           expr: kafka_retention:alert:min{alertname="KafkaRetentionStateFileNotWritten"}
@@ -415,7 +435,9 @@ spec:
           annotations:
             summary: The exporter cannot write its state file.
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionStateFileNotWritten.md
-            description: See its log before any restart.
+            description: >-
+              An exporter in job {{ $labels.job }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}
+              cannot write its state file. The exporter's log names the cause. Fix that before a restart.
 
         - alert: KafkaRetentionClustersMixed
           expr: |
@@ -427,7 +449,9 @@ spec:
           annotations:
             summary: Several Kafka clusters have the same labels.
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionClustersMixed.md
-            description: Give each its own kafka_cluster label.
+            description: >-
+              The exporters in job {{ $labels.job }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}
+              monitor {{ $value }} Kafka clusters. Give each cluster its own kafka_cluster label.
 
         - alert: KafkaRetentionAuditViolated
           expr: kafka_retention:alert:min{alertname="KafkaRetentionAuditViolated"}
@@ -437,7 +461,9 @@ spec:
           annotations:
             summary: Records were deleted before their floor.
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionAuditViolated.md
-            description: Do not rely on floors.
+            description: >-
+              The exporter in job {{ $labels.job }}{{ with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}
+              saw records deleted before their floor. Do not rely on floors until you know why.
 
         - alert: KafkaRetentionDiskFilling
           expr: |
@@ -450,7 +476,8 @@ spec:
             summary: A broker's volume will fill up.
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionDiskFilling.md
             description: |-
-              Broker {{ $labels.broker }}, directory {{ $labels.dir }}.
+              Broker {{ $labels.broker }}, directory {{ $labels.dir }}
+              {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}.
               {{- if lt $value 1e9 }} Time left: {{ humanizeDuration $value }}.{{ end }}
 
         - alert: KafkaRetentionDiskFilling
@@ -464,5 +491,6 @@ spec:
             summary: A broker's volume will fill up.
             runbook_url: http://localhost:10059/runbooks/KafkaRetentionDiskFilling.md
             description: |-
-              Broker {{ $labels.broker }}, directory {{ $labels.dir }}.
+              Broker {{ $labels.broker }}, directory {{ $labels.dir }}
+              {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}.
               {{- if lt $value 1e9 }} Time left: {{ humanizeDuration $value }}.{{ end }}
