@@ -143,7 +143,7 @@ func TestOneIncidentIsOneNotification(t *testing.T) {
 	t.Parallel()
 	const (
 		raise  = "It has no members. retention.ms (6h) will delete its unread records. To buy time: kafka-configs.sh --entity-name "
-		rewind = "printf a,0,1 b,0,2 >reset.csv && kafka-consumer-groups.sh --group shop --from-file"
+		rewind = "\n2. printf a,0,1 b,0,2 >reset.csv # Why.\n3. kafka-consumer-groups.sh --group shop --from-file # Why."
 	)
 	box := newMailbox(t)
 	am := startAlertmanager(t, box.port())
@@ -171,14 +171,14 @@ func TestOneIncidentIsOneNotification(t *testing.T) {
 	}
 
 	am.alerts = []map[string]any{
-		verdictAlert("RecordsLost", "critical", "shop", "a", "It skipped 5 records. To read them: kafka-configs.sh a --add-config 'retention.ms=1' && "+rewind),
-		verdictAlert("RecordsLost", "critical", "shop", "b", "It skipped 7 records. To read them: kafka-configs.sh b --add-config 'retention.ms=1' && "+rewind),
+		verdictAlert("RecordsLost", "critical", "shop", "a", "It skipped 5 records. To read them:\n1. kafka-configs.sh a --add-config 'retention.ms=1' # Why."+rewind),
+		verdictAlert("RecordsLost", "critical", "shop", "b", "It skipped 7 records. To read them:\n1. kafka-configs.sh b --add-config 'retention.ms=1' # Why."+rewind),
 	}
 	am.postAll()
 	body := box.await(t, "/page", "RecordsLost")
 	second := decodeNotification(t, body)
 	if strings.Count(second.Text, rewind) != 1 || !strings.Contains(second.Text, "It skipped 7 records.") || strings.Count(second.Text, "/group?name=shop") != 1 {
-		t.Errorf("want both counts, one rewind command and one link:\n%s", second.Text)
+		t.Errorf("want both counts, the steps of the rewind once and one link:\n%s", second.Text)
 	}
 	if groupKey := regexp.MustCompile(`"groupKey":"(\\.|[^"])*"`); groupKey.FindString(body) != groupKey.FindString(box.await(t, "/page", "shop")) {
 		t.Errorf("the loss opened another incident: %s", groupKey.FindString(body))
@@ -332,6 +332,96 @@ func TestTheMostUrgentGroupsGetTheText(t *testing.T) {
 	want := regexp.MustCompile(`(?s)^Group h-now .*Group g-soon .*Group f-slow .*Also: e-tonight, d-tomorrow, c-unknown, b-abandoned, a-lagging\.`)
 	if text := decodeNotification(t, string(body)).Text; !want.MatchString(text) {
 		t.Errorf("the order is wrong:\n%s", text)
+	}
+}
+
+// warningWith returns a firing warning about the topic orders. Its message is long, so a chat message has room for only a few.
+func warningWith(name, group, timeLeft string) map[string]any {
+	alert := verdictAlert(name, "warning", group, "orders", strings.Repeat("Why. ", 60)+group+" has stopped. Start its consumers.")
+	annotations := alert["annotations"].(map[string]string)
+	annotations["description"] = strings.Replace(annotations["description"], "Time left: 2h.", "Time left: "+timeLeft+".", 1)
+	return alert
+}
+
+// chatAbout returns the message that a real Alertmanager sends to chat for some warnings.
+func chatAbout(t *testing.T, warnings ...map[string]any) monitoring.Message {
+	t.Helper()
+	requireTool(t, "prometheus-alertmanager", "prometheus-alertmanager")
+	box := newMailbox(t)
+	am := startAlertmanager(t, box.port())
+	am.alerts = warnings
+	am.postAll()
+	return decodeNotification(t, box.await(t, "/chat", "orders"))
+}
+
+func TestTheLeastTimeLeftComesFirst(t *testing.T) {
+	rising := []string{"500ms", "9.5s", "45.7s", "4m 50s", "59m 0s", "2h 0m 0s", "2h 0m 1s", "3h 5m 0s", "22h 10m 3s", "2d 1h 0m 0s", "10d 0h 0m 0s"}
+	for _, name := range []string{"HalfUsed", "NotConsumed", "LossPredicted"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			var warnings []map[string]any
+			var want []string
+			for i, timeLeft := range rising {
+				group := fmt.Sprint("g", 99-i) // Alertmanager's own order is the opposite.
+				warnings, want = append(warnings, warningWith(name, group, timeLeft)), append(want, group)
+			}
+			text := chatAbout(t, warnings...).Text
+			if have := slices.Compact(regexp.MustCompile(`g\d\d`).FindAllString(text, -1)); !slices.Equal(have, want) {
+				t.Errorf("the order is %v, want %v:\n%s", have, want, text)
+			}
+		})
+	}
+}
+
+func TestTheLeastTimeLeftComesFirstAmongManyGroups(t *testing.T) {
+	t.Parallel()
+	const groups = 100
+	var warnings []map[string]any
+	for i := range groups {
+		warnings = append(warnings, warningWith("HalfUsed", fmt.Sprintf("g%02d", i), fmt.Sprintf("%dd 0h 0m 0s", groups-i)))
+	}
+	text := chatAbout(t, warnings...).Text
+	named := slices.Compact(regexp.MustCompile(`g\d\d`).FindAllString(text, -1))
+	if len(named) != groups || !slices.Equal(named[:4], []string{"g99", "g98", "g97", "g96"}) {
+		t.Errorf("want each of %d groups once, beginning with g99:\n%s", groups, text)
+	}
+}
+
+// endedWarning returns a warning that still fires although its verdict has ended.
+func endedWarning(t *testing.T, name, group string) map[string]any {
+	t.Helper()
+	sentence := regexp.MustCompile(`\$labels.message "(.+)"`).FindSubmatch(read(t, "compact.rules.yml"))
+	if sentence == nil {
+		t.Fatal("the rules have no text for a verdict that has ended")
+	}
+	alert := verdictAlert(name, "warning", group, "orders", string(sentence[1]))
+	annotations := alert["annotations"].(map[string]string)
+	annotations["description"] = strings.Replace(annotations["description"], " Time left: 2h.", "", 1)
+	return alert
+}
+
+func TestAGroupThatStillWarnsIsNotListedAsEnded(t *testing.T) {
+	t.Parallel()
+	var warnings []map[string]any
+	for i := range 60 { // The template sorts only the first 40.
+		group := fmt.Sprintf("g%02d", i)
+		warnings = append(warnings, endedWarning(t, "FailoverExposed", group), warningWith("HalfUsed", group, "2h 0m 0s"))
+	}
+	if text := chatAbout(t, warnings...).Text; strings.Contains(text, "No longer reported") || !strings.Contains(text, "g59") {
+		t.Errorf("want every group among those that warn:\n%s", text)
+	}
+}
+
+func TestChatDescribesTheGroupThatWarnsAndNamesThoseThatRecovered(t *testing.T) {
+	t.Parallel()
+	warnings := []map[string]any{warningWith("HalfUsed", "ninth", "22h 0m 0s")}
+	for group := range strings.FieldsSeq("a b c d e f g h") {
+		warnings = append(warnings, endedWarning(t, "LossPredicted", group))
+	}
+	m := chatAbout(t, warnings...)
+	want := regexp.MustCompile(`^Group ninth .*\n.*Start its consumers.\n.*\nNo longer reported: a, b, c, d, e, f, g, h.\nRunbook: \S+HalfUsed$`)
+	if m.Title != "warning: Summary of HalfUsed. Group ninth, topic orders." || !want.MatchString(m.Text) {
+		t.Errorf("want the ninth group in full, and only the names of the others:\n%s\n%s", m.Title, m.Text)
 	}
 }
 
