@@ -24,7 +24,7 @@ type Program struct {
 	check *invariants.Checker
 	log   *locked.Buffer
 	cmd   *exec.Cmd
-	dead  bool // by Kill
+	dead  bool // by Kill or Stop
 }
 
 // Start builds the exporter and runs it with a one-second poll interval until the test ends.
@@ -61,6 +61,12 @@ func RunAt(t testing.TB, binary, listen string, brokers, environment []string, f
 func (p *Program) Kill() {
 	_ = p.cmd.Process.Kill()
 	_ = p.cmd.Wait() // only reports the signal
+	p.dead = true
+}
+
+// Stop sends SIGTERM and requires a clean exit.
+func (p *Program) Stop() {
+	p.stop()
 	p.dead = true
 }
 

@@ -3,7 +3,6 @@ package incident
 import (
 	"context"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"testing"
 	"time"
@@ -47,7 +46,8 @@ func surgeAfterABurst(t *testing.T, p programs) {
 	in := newIncident(t, kafkatest.Start(t, kafkaDefaults()), p, "")
 	events := in.createSurging("events", time.Now())
 	events.join(overtaken, latest(), readPause)
-	m := startMonitor(t, p.exporter, in.kafka.Addresses(), timing{1, 30 * time.Second}, "--state.file="+filepath.Join(t.TempDir(), "state"))
+	m := in.followFirstDay(firstDayFlags(t))
+	defer m.wantTrueResolutions(endings{}) // The surge does not end.
 
 	harness.SleepUntil(events.started.Add(burstEnds))
 	taken := events.lagShare(overtaken)
@@ -73,11 +73,6 @@ func surgeAfterABurst(t *testing.T, p programs) {
 	t.Logf("the page of the surge had a lead of %.0f s", lead.Seconds())
 	if lead < leastLead {
 		t.Errorf("the page came %v before the loss, want at least %v", lead, leastLead)
-	}
-	for _, n := range pages {
-		if len(n.Alerts.Resolved()) > 0 {
-			t.Errorf("%v before the loss, the pager got:\n%s\n%s", lost.Sub(n.at), n.Title, n.Text)
-		}
 	}
 }
 

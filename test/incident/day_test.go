@@ -2,7 +2,6 @@ package incident
 
 import (
 	"fmt"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -33,7 +32,7 @@ type firstDay struct {
 	losses *steadyTopic // that of losing
 }
 
-// Each scene has its own broker and monitor, so that neither changes the other's notifications.
+// Each scene has its own broker and monitor, so that none changes another's notifications.
 func TestFirstDay(t *testing.T) {
 	tier.Full(t)
 	kafkatest.Require(t)
@@ -41,13 +40,16 @@ func TestFirstDay(t *testing.T) {
 	harness.Scenarios{
 		"ordinary": func(t *testing.T) { ordinaryDay(t, p) },
 		"surge":    func(t *testing.T) { surgeAfterABurst(t, p) },
+		"restart":  func(t *testing.T) { exportersRestart(t, p) },
 	}.Run(t)
 }
 
 func ordinaryDay(t *testing.T, p programs) {
 	d := &firstDay{t: t, incident: newIncident(t, kafkatest.Start(t, kafkaDefaults()), p, "")}
 	d.fillCluster(time.Now())
-	d.monitor = startMonitor(t, p.exporter, d.kafka.Addresses(), timing{1, 30 * time.Second}, "--state.file="+filepath.Join(t.TempDir(), "state"))
+	d.monitor = d.followFirstDay(firstDayFlags(t))
+	ended := endings{}
+	defer d.wantTrueResolutions(ended)
 
 	stoppedPage := d.expect(pager, d.began, 5*time.Minute, stopped, "it has no members", "Time left: 3h")
 	d.expect(pager, d.began, 5*time.Minute, retired, "If the group is retired, delete it")
@@ -56,14 +58,21 @@ func ordinaryDay(t *testing.T, p programs) {
 	d.wantTimestampsAfterTheCheck()
 
 	resumed := time.Now()
+	// The group moves past its loss now. What it skips is a problem until it is rewound.
+	ended[problem{group: losing}] = resumed
 	leave := d.losses.join(losing, latest(), 0)
 	d.expect(pager, resumed, 3*time.Minute, losing, "It has either read or skipped", "turns into a warning")
 	slowWarning := d.expect(chat, d.began, 14*time.Minute, slow, "records written each second")
 	stalledPage := d.expect(pager, d.began, 20*time.Minute, stalled, "It has stalled", "Time left: 2h")
 
-	for topic, n := range map[string]notification{"orders": stoppedPage, "payments": stalledPage, "clicks": slowWarning} {
+	raise := func(group, topic string, n notification) {
+		ended[problem{group: group}] = time.Now()
 		d.run(n.commandFor(t, "--entity-name "+topic))
 	}
+	raise(stopped, "orders", stoppedPage)
+	raise(stalled, "payments", stalledPage)
+	raise(slow, "clicks", slowWarning)
+	ended[problem{group: retired}] = time.Now()
 	d.run(`kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --delete --group ` + retired)
 	cured := time.Now()
 	for _, group := range []string{stopped, stalled, retired} {
@@ -74,6 +83,7 @@ func ordinaryDay(t *testing.T, p programs) {
 	skipped := d.expect(chat, lossResolved.at, 11*time.Minute, losing, "can still be read")
 	leave()
 	d.run(skipped.commandFor(t, "--entity-name shipments"))
+	ended[problem{group: losing, skipped: true}] = time.Now()
 	d.run(strings.Replace(skipped.commandFor(t, "--reset-offsets"), "--dry-run", "--execute", 1))
 	d.losses.join(losing, latest(), 0)
 	d.expect(chat, time.Now(), 11*time.Minute, "", "resolved: ") // all warnings have ended; the message names only some
@@ -157,7 +167,7 @@ func (d *firstDay) logged(text string) time.Time {
 // topic that DeleteRecords has trimmed.
 func (d *firstDay) wantTimestampsAfterTheCheck() {
 	d.exporter.Await(d.t, "a forecast on the trimmed topic", time.Minute, func(page endtoend.Page) bool {
-		return page.Has(endtoend.Of("group_loss_timestamp_seconds", "trimmed-reader", "trimmed", 0))
+		return page.Has(`group_loss_timestamp_seconds{consumergroup="trimmed-reader",topic="trimmed"}`)
 	})
 }
 

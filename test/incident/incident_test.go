@@ -225,8 +225,14 @@ func offsetsExpire(in *incident) {
 		t.Error("the skipped records are not counted")
 	}
 
-	rewind := onlyCommand(t, page)
-	in.run(rewind)
+	steps := page.commands()
+	if len(steps) < 2 {
+		t.Fatalf("want a step that writes the offsets to a file, and the dry run, in:\n%s", page.Text)
+	}
+	for _, step := range steps {
+		in.run(step)
+	}
+	rewind := steps[len(steps)-1]
 	if got := l.committed(group); !maps.Equal(got, l.ends()) {
 		t.Errorf("the dry run moved the group to %v", got)
 	}

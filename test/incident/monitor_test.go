@@ -34,12 +34,17 @@ const (
 const (
 	pager = "/page"
 	chat  = "/chat"
+
+	paymentsPager = "/payments"
+	// A chat message has no labels, so each chat receiver also sends its alerts to a webhook with this suffix.
+	asWebhook = "/webhook"
 )
 
 // monitor is an exporter with its Prometheus and Alertmanager, and the notifications so far.
 type monitor struct {
 	t          *testing.T
 	exporter   *endtoend.Program
+	address    string // Prometheus scrapes the exporter here.
 	prometheus *stack.Prometheus
 	began      time.Time
 
@@ -69,10 +74,11 @@ func startMonitor(t *testing.T, binary string, brokers []string, speed timing, f
 	config, err := monitoring.AlertmanagerConfig(receiver.Listener.Addr().String(), speed.scale)
 	harness.Must(t, err)
 	alertmanager, exporter := freeAddress(t), freeAddress(t)
-	server, err := monitoring.StartAlertmanager(t.Context(), t.TempDir(), alertmanager, config)
+	server, err := monitoring.StartAlertmanager(t.Context(), t.TempDir(), alertmanager, withChatWebhooks(t, config))
 	harness.Must(t, err)
 	t.Cleanup(server.Stop)
 
+	m.address = exporter
 	m.exporter = endtoend.RunAt(t, binary, exporter, brokers, nil, flags...)
 	t.Logf("the exporter listens on http://%s", exporter)
 	options := alerts.Default()
@@ -81,6 +87,16 @@ func startMonitor(t *testing.T, binary string, brokers []string, speed timing, f
 	harness.Must(t, err)
 	m.prometheus = stack.StartEvery(t, speed.interval, exporter, rules, alertmanager)
 	return m
+}
+
+var chatReceiver = regexp.MustCompile(`(?m)^    slack_configs:\n      - api_url: (\S+chat)$`)
+
+// withChatWebhooks adds a webhook to each chat receiver of an Alertmanager configuration.
+func withChatWebhooks(t *testing.T, config string) string {
+	if !chatReceiver.MatchString(config) {
+		t.Fatalf("no chat receiver in:\n%s", config)
+	}
+	return chatReceiver.ReplaceAllString(config, "    webhook_configs:\n      - url: ${1}"+asWebhook+"\n        send_resolved: true\n${0}")
 }
 
 func freeAddress(t *testing.T) string { return fmt.Sprintf("127.0.0.1:%d", kafkatest.FreePort(t)) }
@@ -112,15 +128,23 @@ func (m *monitor) logNotifications() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for _, n := range m.received {
+		if strings.HasSuffix(n.Path, asWebhook) {
+			continue
+		}
 		m.t.Logf("%.0f s, %s: %s\n%s", n.at.Sub(m.began).Seconds(), n.Path, n.Title, n.Text)
 	}
 }
 
-// sent returns the notifications to one receiver.
-func (m *monitor) sent(receiver string) []notification {
+// all returns the notifications to every receiver.
+func (m *monitor) all() []notification {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return slices.DeleteFunc(slices.Clone(m.received), func(n notification) bool { return n.Path != receiver })
+	return slices.Clone(m.received)
+}
+
+// sent returns the notifications to one receiver.
+func (m *monitor) sent(receiver string) []notification {
+	return slices.DeleteFunc(m.all(), func(n notification) bool { return n.Path != receiver })
 }
 
 // await returns the first notification to a receiver that matches.
@@ -191,9 +215,9 @@ func (n notification) deadline(t *testing.T) time.Time {
 	return n.at.Add(left)
 }
 
-var commandAtLineEnd = regexp.MustCompile(`(?m): ((?:kafka-[a-z-]+\.sh --|printf ).*)$`)
+var commandAtLineEnd = regexp.MustCompile(`(?m)(?::|^\d\.) ((?:kafka-[a-z-]+\.sh --|printf ).*)$`)
 
-// commands returns the shell commands in the text.
+// commands returns the shell commands in the text, each with its comment.
 func (n notification) commands() (all []string) {
 	for _, match := range commandAtLineEnd.FindAllStringSubmatch(n.Text, -1) {
 		all = append(all, match[1])
