@@ -133,7 +133,7 @@ func tempFile(t *testing.T, text string) string {
 	return path
 }
 
-func loopback(t *testing.T) string { return fmt.Sprintf("127.0.0.1:%d", kafkatest.FreePort(t)) }
+func loopback(t testing.TB) string { return fmt.Sprintf("127.0.0.1:%d", kafkatest.FreePort(t)) }
 
 func must(t *testing.T, err error) {
 	t.Helper()

@@ -75,8 +75,8 @@ func TestEveryRulerRaisesTheSameAlerts(t *testing.T) {
 	await(t, subjects, func(f form) expected {
 		if f.compact { // to the exporter, the commit of lost is a reset that skips records
 			e := expected{}
-			e.addCompact("lost", "", "RecordsLost", "critical", ` Time left: .*\n.*4 offsets were deleted before it read them.* 88 records.* --from-file .*`)
-			e.addCompact("lost", "", "LossPredicted", "warning", ` Time left: .*\n.*It has either read or skipped 88 records.* --from-file .*`)
+			e.addCompact("lost", "", "RecordsLost", "critical", ` Time left: .*\n.*4 offsets were deleted before it read them.* 88 records.*`+rewindSteps)
+			e.addCompact("lost", "", "LossPredicted", "warning", ` Time left: .*\n.*It has either read or skipped 88 records.*`+rewindSteps)
 			return e
 		}
 		return findings()
@@ -167,6 +167,9 @@ func (a alert) identity() identity {
 	return identity{strings.TrimPrefix(l["alertname"], "KafkaRetention"), l["severity"], l["owner"], l["kafka_cluster"], l["consumergroup"], l["topic"], l["partition"]}
 }
 
+// rewindSteps matches the end of a message with numbered steps, of which the last previews a reset.
+const rewindSteps = `(\n\d\. .*)+ --from-file .*`
+
 // expected maps all alerts that must fire to a regular expression for the description.
 type expected map[identity]string
 
@@ -196,7 +199,7 @@ func compactIncident(used string) expected {
 		e.addCompact(g.name, g.owner, "LossPredicted", g.highest, twoHours+`Its unread records will be deleted by retention.ms \(1d\)`+fix)
 	}
 	e.addCompact("lost", "", "HalfUsed", "warning", ".*\n.*Its lag has used over "+used+fix)
-	e.addCompact("lost", "", "RecordsLost", "critical", ".*\n.*4 offsets were deleted before it read them.*--to-earliest --dry-run")
+	e.addCompact("lost", "", "RecordsLost", "critical", ".*\n.*4 offsets were deleted before it read them.*--to-earliest --dry-run # .*")
 	return e
 }
 
