@@ -56,6 +56,8 @@ type Group struct {
 	Told, Lapses Maybe[Instant]
 	// Written is when a worker last wrote to the source, if that is a Kafka Connect offsets topic.
 	Written Maybe[Instant]
+	// Progressed is when an external consumer last stored offsets, if its source records that. None has moved since.
+	Progressed Maybe[Instant]
 	// UnknownPartitions are listed by an external source but not by the cluster's metadata. They are
 	// sorted, and a long list is truncated.
 	UnknownPartitions []PartitionKey

@@ -24,6 +24,8 @@ type Forecast struct {
 	// it was first seen, at that time. It is unknown while the group keeps up.
 	ProgressAt model.Maybe[model.Instant]
 	Unmoved    bool
+	// Backdated is set with Unmoved if ProgressAt is earlier, because the source of an external offset has a time.
+	Backdated bool
 	// Basis is not zero where the forecast uses less than the full model.
 	Basis Basis
 

@@ -259,7 +259,7 @@ func (fc *forecaster) estimate(e *losstime.Estimator, f *Forecast, g *model.Grou
 
 // runIsOver reports whether a batch job is between two runs.
 func (fc *forecaster) runIsOver(g *model.Group, c *consumer.Tracker) bool {
-	return pairstate.ConsumersLeft(g) || fc.now.Sub(c.State().ActiveAt) > c.RunGap(fc.log.Poll())
+	return pairstate.ConsumersLeft(g) || fc.now.Sub(c.State().ActiveAt) > c.RunGap(consumer.WaitUnit(fc.log, fc.now))
 }
 
 // stoppedAt forecasts a consumer without history at an offset, or at the log start if that is higher.

@@ -8,8 +8,8 @@ import (
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
-// holdUrgency sets f.MinUrgency and f.Incomplete, and returns what the pair keeps. Only a forecast from inputs read
-// since polled can lower an urgency, and none from a commit that may yet turn out to be a reset.
+// holdUrgency sets f.Incomplete and f.MinUrgency, and returns what the pair keeps. Only a complete forecast can lower
+// an urgency. A forecast is fresh if its inputs were read since polled, and its commit cannot turn out to be a reset.
 func (f *Forecast) holdUrgency(q *pairstate.Pair, retired bool, polled, now model.Instant) pairstate.Held {
 	v, own := q.Held(), f.urgencyOfDeadline(now)
 	urgency := cmp.Or(Urgency(v.Urgency), UrgencySafe)
@@ -18,10 +18,14 @@ func (f *Forecast) holdUrgency(q *pairstate.Pair, retired bool, polled, now mode
 	if fresh {
 		v.Losing = f.Loss.Or(model.Forever) != model.Forever
 	}
+	needsNoForecast := reason != 0 && !reason.isGap() || retired
+	nothingToRead := fresh && (f.State == model.Known(CaughtUp) || !f.Status.Expected())
+	hasForecast := fresh && reason == 0
+	f.Incomplete = !needsNoForecast && !nothingToRead && !hasForecast
 	switch {
-	case reason != 0 && !reason.isGap() || retired, fresh && (f.State == model.Known(CaughtUp) || !f.Status.Expected()):
+	case needsNoForecast, nothingToRead:
 		urgency, v.HalfUsed = own, false
-	case fresh && reason == 0:
+	case hasForecast:
 		if used, known := f.Used.Get(); known {
 			v.HalfUsed = used > threshold.WarnUsed && own <= UrgencyWarning
 		}
@@ -30,9 +34,7 @@ func (f *Forecast) holdUrgency(q *pairstate.Pair, retired bool, polled, now mode
 			urgency = min(own, UrgencyWarning)
 		}
 	case v.Losing && reason == 0: // the last known deadline draws nearer
-		urgency, f.Incomplete = min(urgency, own), true
-	default:
-		f.Incomplete = true
+		urgency = min(urgency, own)
 	}
 	if urgency <= UrgencyWarning {
 		f.MinUrgency = urgency

@@ -2,6 +2,7 @@ package predictor
 
 import (
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/internal/consumer"
 	"kafka-retention-exporter/predictor/internal/history"
 	"kafka-retention-exporter/predictor/internal/logstate"
 	"kafka-retention-exporter/predictor/internal/lookup"
@@ -67,10 +68,11 @@ func (fc *forecaster) measureProgress(f *Forecast, q *pairstate.Pair) {
 	c, poll := q.Consumer(), fc.log.Poll()
 	s := c.State()
 	f.ProgressAt, f.Unmoved = model.MaybeOf(s.ActiveAt, s.ActiveAt != 0), s.Unmoved
+	f.Backdated = c.Backdated()
 	read, period := 0.0, model.Millis(0)
 	switch {
 	case has(fc.turns, q):
-		read, period = c.RecentRate(poll)
+		read, period = c.RecentRate(consumer.WaitUnit(fc.log, fc.now))
 	case f.State == model.Known(Batch):
 		f.Inputs.RunPeriod = model.MaybeOf(c.RunPeriod(), c.RunPeriod() > 0)
 		if rate, over, known := c.RunRate(); known {

@@ -125,7 +125,7 @@ func (w *packer) finish() {
 
 // code writes or reads all fields but those of packedGroup and the key. A test fails if one is missing.
 func (f *Forecast) code(c *rows.Coder) {
-	c.Flags(&f.Incomplete, &f.SeenReading, &f.OpenTransaction, &f.OffsetRenewed, &f.Unsubscribed, &f.Unconsumed.Deleted, &f.Unmoved)
+	c.Flags(&f.Incomplete, &f.SeenReading, &f.OpenTransaction, &f.OffsetRenewed, &f.Unsubscribed, &f.Unconsumed.Deleted, &f.Unmoved, &f.Backdated)
 	rows.Int(c, &f.Status)
 	rows.Int(c, &f.MinUrgency)
 	rows.Int(c, &f.Basis)

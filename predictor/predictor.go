@@ -245,7 +245,7 @@ func (p *Predictor) observePairs(s *model.Snapshot) {
 				to++
 			}
 			backlogs = p.observeTopicOfGroup(&poll, keys[from:to], &activity, backlogs[:0])
-			p.turns.observe(backlogs, s.Started, p.cfg.Poll)
+			p.turns.observe(backlogs, s.Started)
 		}
 		activity.Apply(g)
 	}

@@ -55,5 +55,6 @@ const (
 	currentRatePolls  = 4                        // window of the present produce rate: short, but more than one batch
 )
 
-// maxTurnPolls is the longest that a group is taken to read one partition before the next: 15 minutes at the default poll.
-const maxTurnPolls = 30
+// maxTurnUnits is the longest that a group is taken to read one partition before the next, in units of
+// consumer.WaitUnit: 15 minutes by default.
+const maxTurnUnits = 30

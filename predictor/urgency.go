@@ -107,23 +107,34 @@ func (f *Forecast) barelyBehind(now model.Instant) bool {
 	return f.Used.Or(1) < commitLagRatio && now.Sub(f.NextStamp.Or(now)) <= commitLagAge
 }
 
-// Missing returns why a pair that may have unread records has no forecast. ok is false if it has one or needs none.
-// A pair needs none while it would raise no warning even if it had stopped.
-// Expired offsets are reported through ExpiredUnread instead. The forecast of a stale source is only a worst case, and
-// does not count.
+// Missing is WhyNoForecast without the pairs that would raise no warning by the default thresholds even if they had
+// stopped.
 func (f *Forecast) Missing(now model.Instant) (reason Reason, ok bool) {
-	if f.StaleAge.IsKnown() && f.Status.Expected() && f.State == model.Known(Stalled) {
+	a := f.Assess(now)
+	if a.IfStopped && a.Urgency > UrgencyWarning && !f.assumesStaleSourceStopped() {
+		return 0, false
+	}
+	return f.WhyNoForecast(a)
+}
+
+// WhyNoForecast returns why a pair that may have unread records has no forecast. a is its assessment, whose Urgency
+// is not read. ok is false if the pair has a forecast or needs none. Expired offsets are reported through ExpiredUnread
+// instead. The forecast of a stale source is only a worst case, and does not count.
+func (f *Forecast) WhyNoForecast(a Assessment) (reason Reason, ok bool) {
+	if f.assumesStaleSourceStopped() {
 		return Stale, true
 	}
 	reason, ok = f.Reason.Get()
-	if !ok || f.ExpiredUnread.IsKnown() {
-		return 0, false
-	}
-	if a := f.Assess(now); a.Deadline.IsKnown() && (!a.IfStopped || a.Urgency > UrgencyWarning) {
+	hasDeadline := a.Deadline.IsKnown() && !a.IfStopped
+	if !ok || hasDeadline || f.ExpiredUnread.IsKnown() {
 		return 0, false
 	}
 	emptyLog := f.Inputs.End.IsKnown() && f.Inputs.End == f.Inputs.LogStart
 	return reason, reason == SingleOffsetGap || !emptyLog && f.Lag.Or(1) > 0
+}
+
+func (f *Forecast) assumesStaleSourceStopped() bool {
+	return f.StaleAge.IsKnown() && f.Status.Expected() && f.State == model.Known(Stalled)
 }
 
 // UnreadableGroups returns the sorted names of the UnknownGroups that may have unread records. A group that commits

@@ -19,6 +19,8 @@ type Told struct {
 	Offsets map[model.PartitionKey]model.Offset
 	// Written is the time of the newest record in a Kafka Connect offsets topic, of any connector.
 	Written model.Maybe[model.Instant]
+	// Progressed is when Spark completed its last batch, or when a Kafka Connect connector last stored an offset.
+	Progressed model.Maybe[model.Instant]
 }
 
 // maxDocument is enough for over 250,000 offsets.

@@ -57,6 +57,7 @@ type connectLog struct {
 	*Connect
 	offsets map[string]connectOffset
 	written model.Instant // the newest record of any connector
+	stored  model.Instant // the newest offset of this connector
 }
 
 type connectOffset struct {
@@ -77,6 +78,7 @@ func (l *connectLog) take(r compacted.Record) {
 	case len(l.offsets) < maxConnectOffsets || l.offsets[id].key == key:
 		next, err := l.parseValue(r.Value)
 		l.offsets[id] = connectOffset{r.Partition, key, next, err}
+		l.stored = max(l.stored, r.Stamp)
 	}
 }
 
@@ -144,6 +146,7 @@ func (l *connectLog) snapshot() (t Told, err error) {
 		return t, fmt.Errorf("%s has more than %d offsets", l.Connector, maxConnectOffsets)
 	}
 	t = Told{Offsets: map[model.PartitionKey]model.Offset{}, Written: model.Known(l.written)}
+	t.Progressed = model.MaybeOf(l.stored, l.stored > 0)
 	for _, o := range l.offsets {
 		if o.err != nil {
 			return Told{}, fmt.Errorf("partition %d of %s: %w", o.key.Partition, o.key.Topic, o.err)

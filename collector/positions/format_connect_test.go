@@ -117,8 +117,12 @@ func TestAnyConnectorShowsThatTheWorkerWrites(t *testing.T) {
 	c := newConnect(t, asIs)
 	c.write(0, readAt-900_000, mirrored("0"), `{"offset":41}`)
 	c.write(1, readAt-2000, `["MirrorHeartbeatConnector",{"sourceClusterAlias":"eu","targetClusterAlias":"us"}]`, `{"offset":0}`)
-	if got, err := c.reader.Read(t.Context(), now); err != nil || got.Written != model.Known[model.Instant](readAt-2000) {
+	got, err := c.reader.Read(t.Context(), now)
+	if err != nil || got.Written != model.Known[model.Instant](readAt-2000) {
 		t.Errorf("written at %v, error %v", got.Written, err)
+	}
+	if got.Progressed != model.Known[model.Instant](readAt-900_000) {
+		t.Errorf("progressed at %v, want the time of the connector's own record", got.Progressed)
 	}
 }
 

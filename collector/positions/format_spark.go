@@ -14,6 +14,7 @@ import (
 	"strconv"
 
 	"kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/model"
 )
 
 var sparkVersion = regexp.MustCompile(`^(v\d{1,3})[ \t]*(?:\n|$)`)
@@ -104,4 +105,16 @@ func lastSparkBatch(dir string) (path string, err error) {
 		return "", fmt.Errorf("%w: the Spark checkpoint %s has no completed batch yet", errNoOffsets, dir)
 	}
 	return filepath.Join(checkpoint, "offsets", strconv.Itoa(last)), nil
+}
+
+// sparkBatchCompleted returns when Spark wrote the commit of a batch, given its offsets file. Some mounts of object
+// stores give every file the time 0.
+func sparkBatchCompleted(offsetsFile string) model.Maybe[model.Instant] {
+	checkpoint := filepath.Dir(filepath.Dir(offsetsFile))
+	info, err := os.Stat(filepath.Join(checkpoint, "commits", filepath.Base(offsetsFile)))
+	if err != nil {
+		return model.Maybe[model.Instant]{}
+	}
+	at := model.InstantOf(info.ModTime())
+	return model.MaybeOf(at, at > 0)
 }

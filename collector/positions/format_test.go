@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 	"unicode/utf16"
 
 	"kafka-retention-exporter/collector/positions"
@@ -148,6 +149,28 @@ func TestSparkCheckpointYieldsTheLastCompletedBatch(t *testing.T) {
 	for _, path := range []string{dir, dir + "/offsets/"} {
 		if got, err := read(t, positions.Source{File: path}); err != nil || got.At != readAt || !maps.Equal(got.Offsets, want()) {
 			t.Errorf("%s: have %+v, %v", path, got, err)
+		}
+	}
+}
+
+func TestSparkCheckpointHasTheTimeOfItsLastCommit(t *testing.T) {
+	dir := t.TempDir()
+	write := func(name, text string, at model.Instant) {
+		path, modified := filepath.Join(dir, name), time.UnixMilli(int64(at))
+		os.MkdirAll(filepath.Dir(path), 0o700)
+		os.WriteFile(path, []byte(text), 0o600)
+		if err := os.Chtimes(path, modified, modified); err != nil {
+			t.Fatal(err)
+		}
+	}
+	write("offsets/10", formats["Spark"], readAt-900_000)
+	write("offsets/11", formats["Spark"], readAt-1000)
+	for committed, want := range map[model.Instant]model.Maybe[model.Instant]{readAt - 600_000: model.Known[model.Instant](readAt - 600_000), 0: {}} {
+		write("commits/10", "v1\n{}", committed)
+		for _, path := range []string{dir, dir + "/offsets/"} {
+			if got, err := read(t, positions.Source{File: path}); err != nil || got.Progressed != want {
+				t.Errorf("%s: have %v, %v; want %v", path, got.Progressed, err, want)
+			}
 		}
 	}
 }

@@ -102,7 +102,7 @@ func readPath(path string, readAt model.Instant) (Told, error) {
 		return Told{}, fmt.Errorf("read positions: %w", err)
 	}
 	content, err := readFile(batch)
-	content.At = readAt
+	content.At, content.Progressed = readAt, sparkBatchCompleted(batch)
 	return content, err
 }
 

@@ -17,14 +17,18 @@
 //	offsets.retention DURATION    sets offsets.retention.minutes (7d)
 //	group NAME TOPIC [OPTION...]  adds a consumer that keeps up. With latest, that is its auto.offset.reset; with assign,
 //	                              it does not join its group; with lazy, it commits only where it has read a record; with
-//	                              kip848, its offsets expire one by one; with only=N, it reads just that partition
+//	                              kip848, its offsets expire one by one; with only=N, it reads just that partition;
+//	                              with members=N, that many members share the partitions (by default each has its own)
+//	external GROUP spark|file     makes it store its offsets in a Spark checkpoint, or in a file that becomes stale
 //	produce TOPIC PARTITION N     appends N records
+//	hot TOPIC PARTITION RATE      gives a partition that many more records a second
 //	read GROUP[/TOPIC] RATE       makes it read that many records a second; with 0 it stays a member without committing
 //	stop GROUP[/TOPIC]            makes it leave the group
 //	commit GROUP[/TOPIC] EVERY    sets the time between its commits (10s)
 //	turns GROUP[/TOPIC] DURATION  makes it read one partition at a time, each for that long
 //	pause GROUP[/TOPIC] PARTITION makes it stop reading a partition
 //	batch GROUP[/TOPIC] EVERY [N] starts it now and at that interval; a run reads all there is, or N records in 10 s
+//	crash GROUP[/TOPIC] EVERY     makes it join, read a little and die, at irregular times with that mean
 //	replay GROUP[/TOPIC]          stops it and resets it to the log start
 //	shift GROUP[/TOPIC] N         stops it and moves its offsets by N, as an operator does
 //	delete GROUP[/TOPIC]          deletes its committed offsets
@@ -34,6 +38,8 @@
 //	deny GROUP...                 takes from protect the ACL to commit for these groups
 //	status                        prints whether protect covers the groups that it names
 //	exporter start|stop|restart   with its state file, unless "without state" follows
+//	poll DURATION                 sets the poll interval, before time 0
+//	unreadable WHAT               makes the polls fail to read: cluster, topic NAME, group NAME, or nothing
 //	check                         prints the exit code and the last line of check
 //	plan                          prints the lines of plan that follow its tables
 //	end                           ends the story

@@ -34,6 +34,8 @@ type exporter struct {
 	settings  alertconfig.Settings
 	policy    *policy.Policy // nil unless it runs protect
 	stateFile bytes.Buffer
+	gaps      sim.Gaps
+	sources   []*source
 	// polled, if set, is called with the result of each poll.
 	polled func(*engine.Result)
 
@@ -113,7 +115,10 @@ func (e *exporter) poll() {
 	if e.engine == nil {
 		return
 	}
-	in := engine.Input{Snapshot: e.collector.Poll(sim.Gaps{}), Settings: e.settings}
+	in := engine.Input{Snapshot: e.collector.Poll(e.gaps), Settings: e.settings}
+	for _, src := range e.sources {
+		src.replaceGroup(in.Snapshot)
+	}
 	if e.controller != nil {
 		in.Protect = func(p rollback.Poll) *protect.Status { return e.controller.Step(context.Background(), p) }
 	}
@@ -122,7 +127,7 @@ func (e *exporter) poll() {
 	if e.polled != nil {
 		e.polled(result)
 	}
-	if len(result.Report.Sample) > 0 {
+	if result.Report != nil && len(result.Report.Sample) > 0 {
 		interval, running := model.SampleInterval(e.cluster.Poll), e.engine
 		for wait := interval; wait < e.cluster.Poll; wait += interval {
 			e.cluster.After(wait, func() { e.sample(running) })

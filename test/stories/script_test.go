@@ -104,7 +104,12 @@ var commands = map[string]struct {
 	"pause":             {2, onConsumers((*story).pause)},
 	"replay":            {1, onConsumers((*story).replay)},
 	"shift":             {2, onConsumers((*story).shift)},
+	"external":          {2, onConsumers((*story).external)},
 	"produce":           {3, (*story).produce},
+	"hot":               {3, (*story).hot},
+	"crash":             {2, onConsumers((*story).crash)},
+	"poll":              {1, (*story).pollInterval},
+	"unreadable":        {1, (*story).unreadable},
 	"deny":              {1, func(s *story, args []string) error { s.exporter.admin.denied = args; return nil }},
 	"status":            {0, func(s *story, _ []string) error { return s.exporter.status() }},
 	"recreate":          {1, (*story).recreate},
@@ -198,6 +203,12 @@ func (s *story) group(args []string) error {
 	c.Latest, c.Assigns = slices.Contains(args[2:], "latest"), slices.Contains(args[2:], "assign")
 	c.Lazy, c.ByCommit = slices.Contains(args[2:], "lazy"), slices.Contains(args[2:], "kip848")
 	for _, option := range args[2:] {
+		if count, given := strings.CutPrefix(option, "members="); given {
+			var err error
+			if c.Members, err = input.Count(count); err != nil {
+				return err
+			}
+		}
 		if own, limited := strings.CutPrefix(option, "only="); limited {
 			for i := range t.Partitions {
 				c.Ignored[i] = strconv.Itoa(i) != own
@@ -207,15 +218,31 @@ func (s *story) group(args []string) error {
 	return nil
 }
 
+func (s *story) partition(topic, number string) (*sim.Partition, error) {
+	t := s.Topic(topic)
+	i, err := strconv.Atoi(number)
+	if t == nil || err != nil || i < 0 || i >= len(t.Partitions) {
+		return nil, fmt.Errorf("there is no partition %s of %q", number, topic)
+	}
+	return t.Partitions[i], nil
+}
+
 func (s *story) produce(args []string) error {
-	t := s.Topic(args[0])
-	partition, err := strconv.Atoi(args[1])
-	if t == nil || err != nil || partition < 0 || partition >= len(t.Partitions) {
-		return fmt.Errorf("there is no partition %s of %q", args[1], args[0])
+	p, err := s.partition(args[0], args[1])
+	if err != nil {
+		return err
 	}
 	records, err := input.Count(args[2])
 	if err == nil {
-		s.Produce(t.Partitions[partition], model.Offset(records))
+		s.Produce(p, model.Offset(records))
+	}
+	return err
+}
+
+func (s *story) hot(args []string) error {
+	p, err := s.partition(args[0], args[1])
+	if err == nil {
+		p.ExtraRate, err = strconv.ParseFloat(args[2], 64)
 	}
 	return err
 }

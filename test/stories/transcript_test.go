@@ -77,7 +77,7 @@ func (t *transcript) addResult(r *engine.Result) {
 	for _, v := range r.Verdicts {
 		for _, a := range v.Alerts {
 			subject := strings.Join(strings.Fields(fmt.Sprint(v.Group, " on ", v.Topic, ", ", a.Name, " ", a.Status, " ", a.Reason)), " ")
-			say(subject, statement{string(a.Severity), a.Text.Message()}, func() string { return timeLeft(a, r.Report.At) })
+			say(subject, statement{string(a.Severity), a.Text.Message()}, func() string { return timeLeft(a, t.cluster.Now) })
 		}
 	}
 	for _, raise := range r.Raises {
@@ -149,6 +149,9 @@ func (t *transcript) somePartitions(topic string, partitions []int32) string {
 
 func (t *transcript) noteFloors(r *engine.Result) {
 	clear(t.floors)
+	if r.Report == nil { // it has not reached the cluster since its start
+		return
+	}
 	for _, f := range r.Report.All() {
 		topic := t.cluster.Topic(f.Key.Topic)
 		offset, committed := cmp.Or(f.Position, f.FirstUnread).Get()

@@ -30,6 +30,10 @@ func (l *Losses) Update(records []predictor.LossRecord) {
 		switch withSkipped, logged := l.logged[lossID{r.ID, r.At}]; {
 		case !logged && r.Uncertain():
 			l.logger.Info("Consumer group has probably read the last records of a deleted topic", lossAttributes(r)...)
+		case !logged && r.Lost == 0 && r.MaybeRead:
+			l.logger.Warn("Consumer group may have skipped records", lossAttributes(r)...)
+		case !logged && r.Lost == 0:
+			l.logger.Warn("Consumer group skipped records", lossAttributes(r)...)
 		case !logged:
 			l.logger.Warn("Consumer group lost records", lossAttributes(r)...)
 		case !withSkipped && r.MaybeRead:
@@ -50,9 +54,12 @@ func (l *Losses) MarkLogged(records []predictor.LossRecord) {
 }
 
 func lossAttributes(r predictor.LossRecord) []any {
-	out := []any{
-		"id", r.ID, "group", r.Group, "topic", r.Topic, "partition", r.Partition, "evidence", view.Evidence(r),
-		"lost", r.Lost, "deleted_from", int64(r.Deleted.From), "deleted_to", int64(r.Deleted.To),
+	out := []any{"id", r.ID, "group", r.Group, "topic", r.Topic, "partition", r.Partition, "evidence", view.Evidence(r)}
+	if r.Lost > 0 {
+		out = append(out, "lost", r.Lost)
+	}
+	if r.Deleted.Len() > 0 {
+		out = append(out, "deleted_from", int64(r.Deleted.From), "deleted_to", int64(r.Deleted.To))
 	}
 	if r.FromTime != 0 {
 		out = append(out, "deleted_from_time", r.FromTime.String())

@@ -30,6 +30,8 @@ type state struct {
 	Basis  basis         `json:"l"`
 	Rates  rates         `json:"ra,omitzero"`
 	Surge  surge         `json:"su,omitzero"`
+	// Told is the time of an external source's offsets when they became stale; 0 unless they are.
+	Told model.Instant `json:"to,omitempty"`
 }
 
 // basis is what an operator can change to end an alert, as the state file has it. A limit that the topic does not have is 0.
@@ -86,14 +88,21 @@ func (s *subject) alert(id alertID) (a Alert, raised bool) {
 	if next.Severity.Rank() <= old.state.Severity.Rank() {
 		next.Since = min(old.state.Since, s.now)
 	}
-	// A later deadline on another partition must not replace one that cannot be read.
-	if deciding := old; next.Severity == old.state.Severity && id.name == LossPredicted && compareDeadlines(old.Deadline, lead.deadline) < 0 {
-		deciding.state.Partitions = []int32{old.state.Partition}
-		if s.cannotTell(&deciding) {
-			return s.unchanged(old), true
-		}
+	if next.Severity == old.state.Severity && s.hidesEarlierDeadline(lead, old) {
+		return s.unchanged(old), true
 	}
 	return s.describe(lead, next), true
+}
+
+// hidesEarlierDeadline reports whether lead would replace the earlier deadline of a partition that cannot be read.
+func (s *subject) hidesEarlierDeadline(lead *condition, old Alert) bool {
+	if lead.id.name != LossPredicted || compareDeadlines(old.Deadline, lead.deadline) >= 0 {
+		return false
+	}
+	// The deadline of a pair that has never moved needs no consumption rate.
+	isUpdate := lead.pair.Key.Partition == old.state.Partition && lead.pair.Unmoved && lead.risk == Retention
+	old.state.Partitions = []int32{old.state.Partition}
+	return !isUpdate && s.cannotTell(&old)
 }
 
 // highest returns the highest severity among an alert's conditions, and the partitions that have it.
@@ -209,7 +218,7 @@ func (s *subject) ended(a *Alert) bool {
 		return true
 	}
 	return !s.anyRaising(a, func(f *predictor.Forecast) bool {
-		caughtUp := f.State == model.Known(predictor.CaughtUp) || f.Lag == model.Known[model.Offset](0)
+		caughtUp := keepsUp(f)
 		applies := StatusOf(f).Expected() && f.Loss.IsKnown() || a.Status == StatusOf(f).String()
 		if a.state.Risk == OffsetsExpire || a.state.Risk == Tombstones || a.state.Risk == RetentionUsed {
 			caughtUp, applies = false, true // the margin is all that keeps these
@@ -243,9 +252,14 @@ func (s *subject) describe(c *condition, next state) Alert {
 		}
 	}
 	if c.pair != nil {
-		current, _ := ratesOf(s.pairs)
-		next.Partition, next.Rates = c.pair.Key.Partition, next.Rates.update(current)
 		next.Cause, next.Surge = s.causeOf(c), next.Surge.update(s.surgeOf(c))
+		described := s.pairs
+		if next.Cause == Slow {
+			described = s.laggingWith(c.pair)
+		}
+		current, _ := ratesOf(described)
+		next.Partition, next.Rates = c.pair.Key.Partition, next.Rates.update(current)
+		next.Told = s.staleTold(c.pair)
 		// No rate is measured below the log start.
 		if next.Cause == Behind && c.risk == Losing && len(s.previous) > 0 && s.previous[0].state.Cause == Slow {
 			next.Cause, next.Rates = Slow, s.previous[0].state.Rates

@@ -27,6 +27,8 @@ func (s *subject) causeOf(c *condition) Cause {
 		return Cause(status.String())
 	case f.StaleAge.IsKnown():
 		return StaleOffsets
+	case s.departures.recur(s.now) && !OnSchedule(f):
+		return Rebalancing
 	case state == predictor.Batch:
 		return Batch
 	case s.membersLeft(f), c.risk == OffsetsExpired && !s.snapshot.Groups[s.group].HasMembers():
@@ -85,15 +87,18 @@ func (s *subject) why(c *condition, a state) string {
 	case OpenTransaction:
 		return "It is blocked by an open transaction at the last stable offset."
 	case Slow:
-		return "It " + a.Rates.clause()
+		return s.slowText(c.pair, a.Rates)
 	case Rebalancing:
+		if s.departures.recur(s.now) {
+			return s.departures.text()
+		}
 		return "It is rebalancing."
 	case Batch:
 		return batchText(c.pair, a.Rates)
 	case StaleOffsets:
-		return "Its offsets are stale: the consumer has stopped, or their source is broken."
+		return staleOffsetsText(a.Told)
 	case Behind:
-		return sentences("It lags, and its consumption rate is not known.", s.noCommitText(c.pair))
+		return s.behindText(c.pair)
 	case Left:
 		return leftText
 	case NeverCommitted:
@@ -108,15 +113,30 @@ func (s *subject) why(c *condition, a state) string {
 // stalledText names the partitions and their members, unless the group has stalled on all.
 func (s *subject) stalledText() string {
 	stalled := slices.DeleteFunc(slices.Clone(s.pairs), func(f *predictor.Forecast) bool { return !s.hasStopped(f) })
-	reading := slices.ContainsFunc(s.pairs, func(f *predictor.Forecast) bool { return f.Position.IsKnown() && !s.hasStopped(f) })
-	if !reading || len(stalled) == 0 {
-		return sentences("It has stalled: its committed offsets do not advance.", s.sinceText(stalled))
+	if where := s.whereText(stalled); where != "" {
+		return sentences("It has stalled"+where+".", s.sinceText(stalled))
 	}
-	numbers := make([]int32, len(stalled))
-	for i, f := range stalled {
-		numbers[i] = f.Key.Partition
+	return sentences("It has stalled: its committed offsets do not advance.", s.sinceText(stalled))
+}
+
+// slowText names the partitions to which the rates apply, unless they are all.
+func (s *subject) slowText(lead *predictor.Forecast, r rates) string {
+	if where := s.whereText(s.laggingWith(lead)); where != "" {
+		return "It lags" + where + ". There it " + r.clause()
 	}
-	return sentences("It has stalled on "+partitionsText(numbers, nil)+s.ownersText(numbers)+".", s.sinceText(stalled))
+	return "It " + r.clause()
+}
+
+// behindText names the partitions that lag, unless all do.
+func (s *subject) behindText(lead *predictor.Forecast) string {
+	lagging := s.laggingWith(lead)
+	where := s.whereText(lagging)
+	unmoved := slices.DeleteFunc(lagging, func(f *predictor.Forecast) bool { return !f.Unmoved })
+	commit := "commit"
+	if s.whereText(unmoved) != "" {
+		commit = "commit on " + partitionsText(partitionsOf(unmoved), lead)
+	}
+	return sentences("It lags"+where+", and its consumption rate is not known.", s.noCommitText(lead, commit))
 }
 
 // partitionsText names some partitions, or else that of a pair.
@@ -133,11 +153,9 @@ func partitionsText(partitions []int32, otherwise *predictor.Forecast) string {
 // ownersText returns a clause with the members that have some partitions, or "" if they are unknown.
 func (s *subject) ownersText(partitions []int32) string {
 	var names []string
-	for _, a := range s.snapshot.Groups[s.group].Assignments {
-		if a.Topic == s.topic && slices.ContainsFunc(a.Partitions, func(p int32) bool { return slices.Contains(partitions, p) }) {
-			// Any client chooses its own name.
-			names = append(names, fmt.Sprintf("%.60s at %.45s", human.Escape(cmp.Or(a.InstanceID, a.ClientID)), human.Escape(a.Host)))
-		}
+	for _, a := range s.assignmentsOf(partitions) {
+		// Any client chooses its own name.
+		names = append(names, fmt.Sprintf("%.60s at %.45s", human.Escape(cmp.Or(a.InstanceID, a.ClientID)), human.Escape(a.Host)))
 	}
 	if len(names) == 0 {
 		return ""
@@ -151,7 +169,7 @@ func (s *subject) sinceText(pairs []*predictor.Forecast) string {
 	since, unmoved := model.Forever, false
 	for _, f := range pairs {
 		if at, known := f.ProgressAt.Get(); known && at < since {
-			since, unmoved = at, f.Unmoved
+			since, unmoved = s.lastProgress(f), f.Unmoved && !f.Backdated
 		}
 	}
 	switch {
@@ -163,8 +181,8 @@ func (s *subject) sinceText(pairs []*predictor.Forecast) string {
 	return "It has made no progress since " + minuteOf(since) + "."
 }
 
-// noCommitText is empty unless a pair has not committed since it was first seen.
-func (s *subject) noCommitText(f *predictor.Forecast) string {
+// noCommitText is empty unless a pair has not committed since it was first seen. commit is the phrase for what is missing.
+func (s *subject) noCommitText(f *predictor.Forecast, commit string) string {
 	waited := s.now.Sub(f.ProgressAt.Or(s.now))
 	switch {
 	case !f.Unmoved:
@@ -174,7 +192,7 @@ func (s *subject) noCommitText(f *predictor.Forecast) string {
 	}
 	for _, minutes := range []model.Millis{10, 5, 2} { // each new text is a new series
 		if waited >= minutes*minute {
-			return fmt.Sprintf("It has made no commit in the %d minutes since the exporter started.", minutes)
+			return fmt.Sprintf("It has made no %s in the %d minutes since the exporter started.", commit, minutes)
 		}
 	}
 	return ""

@@ -85,7 +85,7 @@ func (s *subject) addConditions(f *predictor.Forecast) {
 	s.addLoss(f, a)
 	s.addRetention(f, a)
 	s.addExpiry(f)
-	if reason, ok := f.Missing(s.now); ok {
+	if reason, missing := f.WhyNoForecast(a); missing && !a.IfStopped { // addMissingRates decides on the others
 		s.addMissing(f, reason.String())
 	}
 	status := StatusOf(f)
@@ -104,10 +104,6 @@ func (s *subject) addConditions(f *predictor.Forecast) {
 	if used := usedByLag(f); used > usedMargin*s.settings.LowestUsed() && f.Lag.Or(1) > 0 && !OnSchedule(f) {
 		s.add(condition{id: alertID{name: HalfUsed}, risk: RetentionUsed, deadline: s.lossTime(f, a), pair: f, used: used})
 	}
-}
-
-func (s *subject) addMissing(f *predictor.Forecast, reason string) {
-	s.add(condition{id: alertID{name: ForecastMissing, reason: reason}, risk: Unknown, pair: f, least: alertconfig.Warning})
 }
 
 // addLoss adds the records that the group has lost or skipped.

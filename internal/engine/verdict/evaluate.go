@@ -128,9 +128,11 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 		if in.Cover != nil {
 			s.cover = in.Cover(v.Group, v.Topic)
 		}
-		if last := find(j.last, s.key); last != nil {
+		last := find(j.last, s.key)
+		if last != nil {
 			s.previous = last.Alerts
 		}
+		s.followMembers(v, last)
 		forecasts = slices.Grow(forecasts[:0], v.To-v.From)[:v.To-v.From]
 		for n := range forecasts {
 			forecasts[n] = in.Report.Pair(v.From + n)

@@ -35,7 +35,7 @@ func usedByLag(f *predictor.Forecast) float64 {
 	return min(used, float64(f.Lag.Or(0))/rate/lifetime.Duration().Seconds())
 }
 
-// rates are records per second, over all partitions of a topic and the same period.
+// rates are records per second, over some partitions of a topic and the same period.
 type rates struct {
 	Read    float64 `json:"r"`
 	Written float64 `json:"w"`
@@ -46,7 +46,7 @@ func ratesOf(pairs []*predictor.Forecast) (r rates, measured bool) {
 	for _, f := range pairs {
 		written := f.Inputs.RecentWritten.Or(f.Inputs.ProduceRate.Or(0))
 		read := f.Inputs.RecentRead.Or(f.Inputs.Pace.Or(0))
-		if f.State == model.Known(predictor.CaughtUp) || f.Lag == model.Known[model.Offset](0) {
+		if keepsUp(f) {
 			read = written
 		} else if read > 0 {
 			measured = true

@@ -10,9 +10,10 @@ import (
 
 // savedVerdict is a verdict with alerts, as a record of the state file.
 type savedVerdict struct {
-	Group  string       `json:"g"`
-	Topic  string       `json:"t,omitempty"`
-	Alerts []savedAlert `json:"as"`
+	Group      string       `json:"g"`
+	Topic      string       `json:"t,omitempty"`
+	Alerts     []savedAlert `json:"as"`
+	Departures *departures  `json:"dp,omitempty"`
 }
 
 type savedAlert struct {
@@ -33,7 +34,7 @@ type savedAlert struct {
 func Save(verdicts []Verdict) (records []json.RawMessage) {
 	for i := range verdicts {
 		v := &verdicts[i]
-		saved := savedVerdict{Group: v.Group, Topic: v.Topic}
+		saved := savedVerdict{Group: v.Group, Topic: v.Topic, Departures: v.departures}
 		for _, a := range v.Alerts {
 			if a.Name == NotConsumed {
 				continue
@@ -66,7 +67,7 @@ func (j *Judge) Restore(records []json.RawMessage) (verdicts []Verdict) {
 		if json.Unmarshal(record, &saved) != nil {
 			continue
 		}
-		v := Verdict{Group: saved.Group, Topic: saved.Topic}
+		v := Verdict{Group: saved.Group, Topic: saved.Topic, departures: saved.Departures}
 		for _, one := range saved.Alerts {
 			text := &Text{
 				Why: one.Text[0], What: one.Text[1], Advice: one.Text[2], Command: one.Text[3], Notes: one.Notes,

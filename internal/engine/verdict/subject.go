@@ -23,6 +23,7 @@ type subject struct {
 	extended   bool
 	protection Protection
 	cover      Cover
+	departures *departures
 
 	conditions []condition
 	raised     alerts
@@ -66,7 +67,9 @@ func (s *subject) decideAlerts(v *Verdict) {
 	if s.followSurge() {
 		s.findConditions()
 	}
+	s.addMissingRates()
 	s.raiseAlerts()
+	s.reconcileMissingWithPage()
 	slices.SortStableFunc(s.raised, compareAlerts)
 	v.Owner, v.Alerts = s.match.Owner, s.shared.copyOf(s.raised)
 	v.FreshLoss = slices.ContainsFunc(s.pairs, func(f *predictor.Forecast) bool { return LostRecently(f, s.now) })

@@ -70,7 +70,7 @@ func (s *subject) text(c *condition, a state) Text {
 		s.explainExpiry(t, c)
 	case Tombstones:
 		t.What = "Compaction may remove tombstones that it has not read (delete.retention.ms), and it would then keep deleted keys."
-		t.Advice = sentences(cure(a), "A higher delete.retention.ms does not keep the tombstones that are already compacted.")
+		t.Advice = sentences(s.cure(c, a), "A higher delete.retention.ms does not keep the tombstones that are already compacted.")
 	case Failover:
 		t.What = "An in-sync replica has deleted records that it has not read, and a leader change would lose them."
 		t.Advice = "Do not move leaders or restart the leader until it has read past them."
@@ -89,22 +89,18 @@ func (s *subject) text(c *condition, a state) Text {
 }
 
 // ifRetired says how to end the alerts of a group without members, which looks the same whether it crashed or was
-// retired. It is empty for any other group, and for one that reads without joining. f may be nil.
+// retired. It is empty for any other group, and for one that keeps joining or reads without joining. f may be nil.
 func (s *subject) ifRetired(f *predictor.Forecast) string {
 	if f == nil || f.Inputs.GroupState != emptyState || f.Inputs.GroupKind == model.KindExternal {
+		return ""
+	}
+	if s.departures.recur(s.now) {
 		return ""
 	}
 	if commits := StatusOf(f) == predictor.StatusActive && !f.ExpiredUnread.IsKnown(); commits && !s.membersLeft(f) {
 		return ""
 	}
 	return "If the group is retired, delete it or set required: false for it."
-}
-
-func unknownText(reason string) Text {
-	return Text{
-		What:   "It has no forecast (reason " + reason + "), so retention could delete unread records without a page beforehand.",
-		Advice: "The runbook of KafkaRetentionForecastMissing has the fix for each reason.",
-	}
 }
 
 func (s *subject) retentionText(c *condition) string {
@@ -155,7 +151,7 @@ func percent(share float64) string { return roundRate(100*share, 3) + "%" }
 const checkPartitions = "Check that its consumers know all partitions of the topic."
 
 // cure says what removes a cause.
-func cure(a state) string {
+func (s *subject) cure(c *condition, a state) string {
 	switch a.Cause {
 	case NoMembers:
 		return "Start its consumers."
@@ -166,6 +162,9 @@ func cure(a state) string {
 	case OpenTransaction:
 		return "Find the transaction with kafka-transactions.sh describe-producers, and end it."
 	case Rebalancing:
+		if s.departures.recur(s.now) {
+			return "Find out why its members keep leaving. If it runs on a schedule, let each run read more."
+		}
 		return "Find out why its members keep joining or leaving."
 	case Batch:
 		if a.Rates.fallsBehind() {
@@ -179,7 +178,10 @@ func cure(a state) string {
 	case StaleOffsets:
 		return "Check the consumer and the source of its offsets."
 	default:
-		return "Speed up or add consumers."
+		if s.anotherConsumerHelps(s.laggingWith(c.pair)) {
+			return "Speed up or add consumers."
+		}
+		return "Speed up its consumers. Adding one does not help, because they cannot share a partition."
 	}
 }
 
@@ -190,7 +192,7 @@ func (s *subject) adviseMoreTime(t *Text, c *condition, a state) {
 	}
 	more := s.moreTime(c)
 	bought := a.Surge.timeBoughtBy(more.addedBytes)
-	t.Advice = sentences(cure(a), a.Surge.cure(), s.ifRetired(c.pair))
+	t.Advice = sentences(s.cure(c, a), a.Surge.cure(), s.ifRetired(c.pair))
 	if partitions, reset := s.uncommittedBacklog(); len(reset) > 0 {
 		t.What += " With auto.offset.reset=latest it will skip those on " + partitionsText(partitions, nil) + ", where it has no offset."
 		adviseReset(t, more, reset, "read them")

@@ -13,6 +13,13 @@ const (
 // commitPatience is how long a partition may go without a commit while nothing shows how often it gets one.
 const commitPatience = 15 * minute
 
+// A group keeps joining and leaving once it has lost its members minDepartures times, each within maxDepartureGap of
+// the last. The gap covers the longest restart delay of Kubernetes, which is 5 minutes.
+const (
+	minDepartures   = 3
+	maxDepartureGap = 10 * minute
+)
+
 // absentFactor times Input.MaxAge is how long an alert is remembered while its committed offsets are missing. That
 // outlasts the ten polls for which the predictor remembers the pair.
 const absentFactor = 4
@@ -29,8 +36,14 @@ const rateTolerance = 0.2
 // diskTolerance is the same for the disk space that a raise takes.
 const diskTolerance = 0.3
 
+// periodTolerance is the same for the time between two departures.
+const periodTolerance = 0.3
+
 // behindShare of the produce rate is the least that a batch job reads if it keeps up, given the error of the rates.
 const behindShare = 0.9
+
+// comparableLag is the least share of another partition's used ratio with which a partition lags like it.
+const comparableLag = 0.5
 
 // The most names in a message.
 const maxNamedPartitions, maxNamedMembers = 8, 2

@@ -46,6 +46,9 @@ type Verdict struct {
 	Alerts []Alert
 	// Text is nil if Risk is NoRisk.
 	Text *Text
+
+	hasMembers bool // some member subscribes to the topic
+	departures *departures
 }
 
 // Text explains a verdict in whole sentences, without the group, the topic or the time left. It changes only when

@@ -49,11 +49,11 @@ func TestVerdicts(t *testing.T) {
 		},
 		"a slow group": {
 			arrange: func(c *cluster) { c.lag(c.in(hour)) }, want: "critical retention slow 1h0m LossPredicted",
-			says: []string{"It reads 60 of the 100 records written each second."},
+			says: []string{"It lags on partition 0. There it reads 10 of the 50 records written each second."},
 		},
 		"a fast group with a backlog": {
 			arrange: func(c *cluster) { c.lag(c.in(hour)).Inputs.Pace = model.Known(1234.0) }, want: "critical retention slow 1h0m LossPredicted",
-			says: []string{"It reads 1,300 records each second while 100 are written"},
+			says: []string{"There it reads 1,200 records each second while 50 are written"},
 		},
 		"a stalled group": {
 			arrange: func(c *cluster) {

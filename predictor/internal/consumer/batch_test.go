@@ -83,7 +83,7 @@ func TestShortRunsAreSeparated(t *testing.T) {
 		if into := (at + period/2) % period; into < 2*poll {
 			offset += 100
 		}
-		p.observe(Reading{At: model.Instant(0).Add(at), Offset: offset}, poll, 4*poll)
+		p.observe(Reading{At: model.Instant(0).Add(at), Offset: offset}, poll, poll, 4*poll)
 	}
 	if r, ok := p.runs.schedule(); !ok || r.period != period || len(p.runs) != 5 {
 		t.Errorf("%d runs, schedule %v (known %v)", len(p.runs), r, ok)

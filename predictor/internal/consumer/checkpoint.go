@@ -46,7 +46,7 @@ func (t *Tracker) Save() *checkpoint.Consumer {
 // Restore loads a checkpoint whose last poll saw offset last at seenAt.
 func (t *Tracker) Restore(c *checkpoint.Consumer, seenAt model.Instant, last model.Offset) {
 	*t = Tracker{
-		polls: 2, advances: int32(min(max(0, c.Advances), maxPoints)), stalled: c.Stalled, keepsUp: c.Near, unmoved: c.Unmoved, left: c.Left, missedPolls: true,
+		polls: 2, advances: int32(min(max(0, c.Advances), maxPoints)), stalled: c.Stalled, keepsUp: c.Near, unmoved: c.Unmoved, left: c.Left, missedPolls: true, restored: true,
 		seenAt: seenAt, activeAt: seenAt.Add(-c.Lively), rateSince: seenAt.Add(-c.Regime), keptUpAt: seenAt.Add(-c.Behind),
 	}
 	if c.Rewound != nil {

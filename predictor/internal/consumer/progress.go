@@ -26,12 +26,12 @@ func (t *Tracker) RunRate() (perMs float64, period model.Millis, ok bool) {
 }
 
 // RecentRate returns the offsets consumed per millisecond in the last polls, pauses included, and that period.
-func (t *Tracker) RecentRate(poll model.Millis) (perMs float64, period model.Millis) {
+func (t *Tracker) RecentRate(waitUnit model.Millis) (perMs float64, period model.Millis) {
 	h := &t.offsets
 	if h.len() == 0 {
 		return 0, 0
 	}
-	period = min(recentRatePolls*poll, t.seenAt.Sub(h.begin))
+	period = min(recentRateUnits*waitUnit, t.seenAt.Sub(h.begin))
 	if back := h.lastAt().Sub(t.seenAt.Add(-period)); back > 0 {
 		perMs = (float64(h.last) - h.offsetBefore(back)) / float64(period)
 	}
@@ -39,8 +39,8 @@ func (t *Tracker) RecentRate(poll model.Millis) (perMs float64, period model.Mil
 }
 
 // Pauses reports whether the consumer has gone without a commit for several of its usual intervals.
-func (t *Tracker) Pauses(poll model.Millis) bool {
-	return t.stalled || t.seenAt.Sub(t.activeAt) > pauseIntervals*max(poll, t.CommitInterval())
+func (t *Tracker) Pauses(waitUnit model.Millis) bool {
+	return t.stalled || t.seenAt.Sub(t.activeAt) > pauseIntervals*max(waitUnit, t.CommitInterval())
 }
 
 // SteadyTrend returns the trend of a consumer that goes on from an offset at a mean rate.

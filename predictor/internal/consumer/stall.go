@@ -45,35 +45,57 @@ func (v *intervals) quantile(q float64) model.Millis {
 	return model.Millis(sorted[max(0, int(math.Ceil(q*float64(n)))-1)])
 }
 
+// WaitUnit returns the unit of the waits for a consumer. It is the poll interval, but polling more often than by
+// default shortens the waits only where the retention is short.
+func WaitUnit(l *history.Log, now model.Instant) model.Millis {
+	if l.Poll() >= defaultWaitUnit {
+		return l.Poll()
+	}
+	return max(l.Poll(), min(defaultWaitUnit, history.TimeScale(l, now)/waitUnitDivisor))
+}
+
 // stallTimeout returns how long the consumer may stand still. It is at most half of a record's lifetime: a consumer
 // that returns less often loses records in between.
 func (t *Tracker) stallTimeout(l *history.Log, b *segments.Bases, r Reading) model.Millis {
-	poll, known := l.Poll(), t.intervals != nil
-	timeout := commitTimeout(t.intervals.quantile(stallQuantile), poll)
-	if t.cycles.fallsBehind(t.activeAt, r.At, poll) {
-		_, pause := t.cycles.longest()
-		timeout = max(timeout, cycleTimeout(pause, poll))
+	unit := WaitUnit(l, r.At)
+	if t.intervals == nil {
+		return max(minStallPolls*l.Poll(), t.firstCommitTimeout(l, b, r, minStallPolls*unit))
 	}
-	if known && timeout <= shortStallPolls*poll {
+	timeout := commitTimeout(t.intervals.quantile(stallQuantile), unit)
+	if t.cycles.fallsBehind(t.activeAt, r.At, l.Poll()) {
+		_, pause := t.cycles.longest()
+		timeout = max(timeout, cycleTimeout(pause, unit))
+	}
+	if timeout <= shortStallPolls*unit {
 		return timeout
 	}
-	lifetime := min(history.TimeScale(l, r.At), retention.MaxSpan)
-	if known {
-		return max(minStallPolls*poll, min(timeout, lifetime/2))
-	}
-	timeout = lifetime / coldStallDivisor
+	return max(minStallPolls*unit, min(timeout, boundedLifetime(l, r.At)/2))
+}
+
+func boundedLifetime(l *history.Log, now model.Instant) model.Millis {
+	return min(history.TimeScale(l, now), retention.MaxSpan)
+}
+
+// firstCommitTimeout returns how long a consumer may stand still while its commit interval is unknown. The result
+// is below shortest only if part of that time had passed before the first poll.
+func (t *Tracker) firstCommitTimeout(l *history.Log, b *segments.Bases, r Reading, shortest model.Millis) model.Millis {
+	lifetime := boundedLifetime(l, r.At)
 	nearTimeout := min(lifetime/nearStallDivisor, maxNearStall)
-	if r.Undated { // the time left is unknown, as in the first poll after a restart
-		timeout = nearTimeout
-	} else if left := timeLeft(l, b, t.offsets.last, t.activeAt); left < lifetime/nearLossDivisor {
-		timeout = min(nearTimeout, left/2)
-		// The time for which the log was idle before the first poll counts: the group could have caught up in it.
-		_, newest := l.Times().Newest(l.End() - 1)
-		if written, _ := l.Ends().Rose(); r.Inactive && written <= t.activeAt {
-			timeout -= max(0, t.activeAt.Sub(newest.Or(t.activeAt)))
-		}
+	// The time left is unknown until lookups have found the timestamps, which a checkpoint does not hold.
+	if r.Undated || t.restored {
+		return max(shortest, nearTimeout, lifetime/coldStallDivisor)
 	}
-	return max(minStallPolls*poll, timeout)
+	left := timeLeft(l, b, t.offsets.last, t.activeAt)
+	if left >= lifetime/nearLossDivisor {
+		return max(shortest, lifetime/coldStallDivisor)
+	}
+	timeout := max(shortest, min(nearTimeout, left/2))
+	// The time for which the log was idle before the first poll counts: the group could have caught up in it.
+	_, newest := l.Times().Newest(l.End() - 1)
+	if written, _ := l.Ends().Rose(); r.Inactive && written <= t.activeAt {
+		timeout -= max(0, t.activeAt.Sub(newest.Or(t.activeAt)))
+	}
+	return timeout
 }
 
 // timeLeft roughly estimates the time from at until o's segment is due.

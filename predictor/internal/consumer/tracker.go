@@ -22,6 +22,7 @@ type Tracker struct {
 	stalled     bool  // until it has advanced twice
 	keepsUp     bool
 	missedPolls bool  // since seenAt
+	restored    bool  // from a checkpoint, and not polled since
 	finished    bool  // it caught up, lost its members and has not advanced since
 	reads       bool  // see SeenReading
 	unmoved     bool  // see State
@@ -65,21 +66,23 @@ func (t *Tracker) State() State {
 // Observe takes one poll.
 func (t *Tracker) Observe(l *history.Log, b *segments.Bases, r Reading) {
 	t.noteMissedPolls(r.At, l.Poll())
+	waitUnit := WaitUnit(l, r.At)
 	advanced := t.polls > 0 && r.Offset > t.offsets.last
 	t.unmoved = r.Lag > 0 && (t.polls == 0 || t.unmoved && r.Offset == t.offsets.last)
-	if r.AfterLoss && t.wasRunning(l.Poll()) || t.slowedByOutage(r, l.Poll()) {
+	if r.AfterLoss && t.wasRunning(waitUnit) || t.slowedByOutage(r, l.Poll()) {
 		t.skipGap(r.At, r.Offset)
 	} else {
-		t.observeResumption(l, r)
+		t.observeResumption(l, r, waitUnit)
 		var timeout model.Millis
 		if r.Offset == t.offsets.last { // otherwise it cannot stall
 			timeout = t.stallTimeout(l, b, r)
 		}
-		t.observe(r, l.Poll(), timeout)
+		t.observe(r, l.Poll(), waitUnit, timeout)
 	}
 	if r.Lag <= 0 {
 		t.activeAt, t.stalled, t.rewoundAt = t.seenAt, false, 0
 	}
+	t.restored = false
 	t.left = r.NoMembers || t.left && !advanced
 	t.noteLogEnd(l, r, advanced)
 	if t.keepsUp = r.Lag <= 0 || t.lagIsNormal(l, r.Lag); t.keepsUp {
@@ -89,8 +92,8 @@ func (t *Tracker) Observe(l *history.Log, b *segments.Bases, r Reading) {
 }
 
 // wasRunning reports whether the consumer was reading at the last poll.
-func (t *Tracker) wasRunning(poll model.Millis) bool {
-	return t.offsets.len() > 0 && !t.stalled && !t.endsRun(t.seenAt.Sub(t.activeAt), poll)
+func (t *Tracker) wasRunning(waitUnit model.Millis) bool {
+	return t.offsets.len() > 0 && !t.stalled && !t.endsRun(t.seenAt.Sub(t.activeAt), waitUnit)
 }
 
 // SkipPoll records that a poll showed nothing of this consumer. That time is no pause.
@@ -119,13 +122,13 @@ func (t *Tracker) CommitInterval() model.Millis {
 }
 
 // RunGap returns the pause after which the consumer is no longer running.
-func (t *Tracker) RunGap(poll model.Millis) model.Millis {
-	return runGap(t.intervals.quantile(runQuantile), poll)
+func (t *Tracker) RunGap(waitUnit model.Millis) model.Millis {
+	return runGap(t.intervals.quantile(runQuantile), waitUnit)
 }
 
 // endsRun reports whether a pause exceeds RunGap. Most are too short to need the quantile.
-func (t *Tracker) endsRun(pause, poll model.Millis) bool {
-	return pause > runGap(0, poll) && pause > t.RunGap(poll)
+func (t *Tracker) endsRun(pause, waitUnit model.Millis) bool {
+	return pause > runGap(0, waitUnit) && pause > t.RunGap(waitUnit)
 }
 
 // Recent returns the committed offset n changes ago, and when it was first seen.
@@ -146,7 +149,7 @@ func (t *Tracker) Steps(yield func(model.Offset, model.Millis) bool) {
 	}
 }
 
-func (t *Tracker) observe(r Reading, poll, stallTimeout model.Millis) {
+func (t *Tracker) observe(r Reading, poll, waitUnit, stallTimeout model.Millis) {
 	at, o := r.At, r.Offset
 	if t.polls > 0 && at <= t.seenAt {
 		return
@@ -164,7 +167,7 @@ func (t *Tracker) observe(r Reading, poll, stallTimeout model.Millis) {
 	case o > t.offsets.last && t.left && r.NoMembers && float64(at.Sub(t.activeAt)) > missedPollFactor*float64(poll):
 		t.runBetweenPolls(at, o)
 	case o > t.offsets.last:
-		t.advance(at, o, poll)
+		t.advance(at, o, poll, waitUnit)
 	case at.Sub(t.activeAt) > stallTimeout:
 		t.stalled, t.advances = true, 0
 	}
@@ -181,9 +184,9 @@ func (t *Tracker) restart(at model.Instant, o model.Offset) {
 	t.activeAt, t.rateSince, t.keptUpAt, t.advances, t.finished = at, at, at, 0, false
 }
 
-func (t *Tracker) advance(at model.Instant, o model.Offset, poll model.Millis) {
+func (t *Tracker) advance(at model.Instant, o model.Offset, poll, waitUnit model.Millis) {
 	wait := at.Sub(t.activeAt)
-	newRun := t.endsRun(wait, poll)
+	newRun := t.endsRun(wait, waitUnit)
 	t.runs.advance(at, newRun)
 	if newRun {
 		t.runs[len(t.runs)-1].from = model.Known(t.offsets.last)
@@ -223,18 +226,18 @@ func (t *Tracker) skipGap(at model.Instant, o model.Offset) {
 }
 
 // observeResumption feeds an advance after a pause to the batch and cycle detectors.
-func (t *Tracker) observeResumption(l *history.Log, r Reading) {
+func (t *Tracker) observeResumption(l *history.Log, r Reading, waitUnit model.Millis) {
 	last := t.offsets.last
 	advanced := t.polls > 0 && r.Offset > last
 	// A run before the first poll that read everything ended when the next unread record was written.
-	if advanced && len(t.runs) == 0 && last >= l.Start() && t.endsRun(r.At.Sub(t.activeAt), l.Poll()) {
+	if advanced && len(t.runs) == 0 && last >= l.Start() && t.endsRun(r.At.Sub(t.activeAt), waitUnit) {
 		if written, _ := l.Times().Newest(last); written.IsKnown() {
 			t.runs.addUnobserved(min(written.Or(0), t.activeAt))
 		}
 	}
 	if t.keepsUp || r.Offset < last {
 		t.cycles = nil
-	} else if advanced && t.seenAt.Sub(t.activeAt) >= pauseIntervals*max(l.Poll(), t.CommitInterval()) { // missed polls are no pause
+	} else if advanced && t.seenAt.Sub(t.activeAt) >= pauseIntervals*max(waitUnit, t.CommitInterval()) { // missed polls are no pause
 		t.cycles = t.cycles.observe(l, resumption{stopped: t.activeAt, at: r.At, offset: last})
 	}
 }

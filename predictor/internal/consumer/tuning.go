@@ -10,6 +10,12 @@ const (
 	maxCycles                            = 7
 )
 
+// WaitUnit is the default poll interval for a retention of 6 hours or more.
+const (
+	defaultWaitUnit = model.Millis(30_000)
+	waitUnitDivisor = 720
+)
+
 // Timeouts. interval is a commit interval; the multiples of poll allow for seeing each commit up to a poll late.
 const (
 	stallQuantile   = 0.85   // of the commit intervals: nearly all, but no earlier stall
@@ -59,8 +65,8 @@ const (
 	sawtoothPolls      = 1.5 // commit interval from which polls see the lag rise between commits
 )
 
-// recentRatePolls is the period of RecentRate: 10 minutes at the default poll.
-const recentRatePolls = 20
+// recentRateUnits is the period of RecentRate: 10 minutes by default.
+const recentRateUnits = 20
 
 // reachedEndCommits is how many commits in a row show that a consumer reads up to the log end.
 const reachedEndCommits = 2

@@ -32,8 +32,8 @@ type group struct {
 	read, previousRead model.Instant              // of its offsets, as of this poll and the one before; 0 if never
 	began              model.Instant              // when it was first listed, if it did not exist shortly before; else 0
 	joined             bool                       // another process has seen it with members
-	// One of these is known once it is no longer listed.
-	expiredAt, deletedAt model.Maybe[model.Instant]
+	// Both are 0 while it is listed, and one is set once it is not.
+	expiredAt, deletedAt model.Instant
 }
 
 type namedGroup struct {
@@ -41,7 +41,7 @@ type namedGroup struct {
 	*group
 }
 
-func (g *group) isListed() bool { return !g.expiredAt.IsKnown() && !g.deletedAt.IsKnown() }
+func (g *group) isListed() bool { return g.expiredAt == 0 && g.deletedAt == 0 }
 
 // canExpire is false for share groups, whose coordinator keeps their offsets, and for offsets outside Kafka.
 func (g *group) canExpire() bool {
@@ -79,11 +79,11 @@ func (gs *Groups) Observe(s *model.Snapshot, poll model.Millis, commits func(sel
 		if !g.listed.HasMembers() {
 			g.idle = max(g.read, gs.listedAt, gs.restoredAt)
 		}
-		if g.expiredAt.IsKnown() { // it had no offsets in the last listing
+		if g.expiredAt != 0 { // it had no offsets in the last listing
 			g.read = max(g.read, gs.listedAt)
 		}
 		g.listed, g.previousRead = listed, g.read
-		g.expiredAt, g.deletedAt = model.Maybe[model.Instant]{}, model.Maybe[model.Instant]{}
+		g.expiredAt, g.deletedAt = 0, 0
 		if _, fresh := listed.OffsetsRead.FreshSince(s.Started); fresh {
 			g.read, _ = listed.OffsetsRead.At()
 			if listed.HasMembers() {
@@ -126,14 +126,14 @@ func (gs *Groups) observeUnlisted(s *model.Snapshot, poll model.Millis, commits 
 			return false
 		case !s.Portion.Owns(name):
 			return true
-		case g.expiredAt.IsKnown():
-			over := s.At.Sub(g.expiredAt.Or(0)) > reportFor
+		case g.expiredAt != 0:
+			over := s.At.Sub(g.expiredAt) > reportFor
 			if over {
-				gs.saved[name] = checkpoint.Group{Group: name, Busy: g.busy.Or(0), Gone: g.expiredAt.Or(0)}
+				gs.saved[name] = checkpoint.Group{Group: name, Busy: g.busy.Or(0), Gone: g.expiredAt}
 			}
 			return over
-		case g.deletedAt.IsKnown():
-			return s.At.Sub(g.deletedAt.Or(0)) > recentPolls*poll
+		case g.deletedAt != 0:
+			return s.At.Sub(g.deletedAt) > recentPolls*poll
 		}
 		vanished[name] = g
 		return false
@@ -148,9 +148,9 @@ func (gs *Groups) observeUnlisted(s *model.Snapshot, poll model.Millis, commits 
 	for name, g := range vanished {
 		g.listed.Name = name
 		if gs.mayHaveExpired(g, last[name], s.At) {
-			g.expiredAt, g.listed.State = model.Known(s.At), "Empty"
+			g.expiredAt, g.listed.State = s.At, "Empty"
 		} else {
-			g.deletedAt = model.Known(s.At)
+			g.deletedAt = s.At
 		}
 	}
 }
@@ -195,7 +195,7 @@ func (gs *Groups) MarkJoined(name string) { gs.all[name].joined = true }
 // Deleted reports whether a group vanished before its offsets could expire.
 func (gs *Groups) Deleted(name string) bool {
 	g := gs.all[name]
-	return g != nil && g.deletedAt.IsKnown()
+	return g != nil && g.deletedAt != 0
 }
 
 // Gone reports whether a group expired so long ago that it is no longer reported.
@@ -218,7 +218,7 @@ func (gs *Groups) ForgetGone(now model.Instant) (names map[string]bool) {
 func (gs *Groups) CannotExpire(name string, c Commit, written model.Maybe[model.Instant], now model.Instant) bool {
 	g, retention := gs.all[name], gs.policy.retention
 	switch {
-	case g == nil || g.deletedAt.IsKnown():
+	case g == nil || g.deletedAt != 0:
 		return g != nil
 	case retention == 0 || !g.canExpire():
 		return false
@@ -311,14 +311,14 @@ func (gs *Groups) Retention() model.Millis { return gs.policy.retention }
 // broker shows offsets.retention.minutes.
 func (gs *Groups) Expires(name string, commits []Commit) (at model.Maybe[model.Instant], ok bool) {
 	g := gs.all[name]
-	return gs.policy.expires(&g.listed, g.busy, commits), gs.policy.retention > 0 && len(commits) > 0 && g.canExpire() && !g.expiredAt.IsKnown()
+	return gs.policy.expires(&g.listed, g.busy, commits), gs.policy.retention > 0 && len(commits) > 0 && g.canExpire() && g.expiredAt == 0
 }
 
 // Save returns the checkpoints of the groups of which anything is known.
 func (gs *Groups) Save(commits map[string][]Commit) []checkpoint.Group {
 	out := slices.Collect(maps.Values(gs.saved))
 	for name, g := range gs.all {
-		c := checkpoint.Group{Group: name, Busy: g.busy.Or(0), Emptied: g.emptied, Began: g.began, Gone: g.expiredAt.Or(0)}
+		c := checkpoint.Group{Group: name, Busy: g.busy.Or(0), Emptied: g.emptied, Began: g.began, Gone: g.expiredAt}
 		if !g.canExpire() {
 			c.Expires = model.Forever
 		} else if gs.policy.retention > 0 && len(commits[name]) > 0 {
@@ -363,7 +363,7 @@ func (gs *Groups) Revive(name string, topicDeleted bool, now model.Instant) bool
 		gs.saved[name] = c
 		return false
 	}
-	gs.add(name, &group{listed: model.Group{Name: name, State: "Empty"}, busy: model.MaybeOf(c.Busy, c.Busy != 0), expiredAt: model.Known(cmp.Or(c.Gone, now))})
+	gs.add(name, &group{listed: model.Group{Name: name, State: "Empty"}, busy: model.MaybeOf(c.Busy, c.Busy != 0), expiredAt: cmp.Or(c.Gone, now)})
 	return true
 }
 
@@ -371,6 +371,6 @@ func (gs *Groups) Revive(name string, topicDeleted bool, now model.Instant) bool
 func (gs *Groups) KeepExpired(name string, now model.Instant) {
 	if gs.all[name] == nil {
 		c := gs.saved[name]
-		gs.add(name, &group{listed: model.Group{Name: name, State: "Empty"}, busy: model.MaybeOf(c.Busy, c.Busy != 0), expiredAt: model.Known(now)})
+		gs.add(name, &group{listed: model.Group{Name: name, State: "Empty"}, busy: model.MaybeOf(c.Busy, c.Busy != 0), expiredAt: now})
 	}
 }

@@ -39,3 +39,28 @@ func (q *Pair) sourceMayHaveRemainder(p *Poll) bool {
 	}
 	return l.End()-q.offset <= maxMarkers || seen && p.Group.Written.Or(0) > since
 }
+
+// backdate counts the time for which an external consumer had left records unread before it was first seen. That time
+// begins no earlier than the first unread record, because the source of a job on an idle topic is old too.
+func (q *Pair) backdate(p *Poll) {
+	progressed, dated := p.Group.Progressed.Get()
+	if !dated || !q.consumer.State().Unmoved {
+		return
+	}
+	l := p.Partition.Log()
+	if l.End()-q.offset <= sourceRemainderLimit(p.Group) { // they may all be transaction markers
+		return
+	}
+	_, writtenBy := l.Times().Newest(max(q.offset, l.Start()))
+	if written, known := writtenBy.Get(); known {
+		q.consumer.Backdate(max(progressed, written))
+	}
+}
+
+// sourceRemainderLimit returns the most unread offsets that may turn out to be the remainder of an external source.
+func sourceRemainderLimit(g *model.Group) model.Offset {
+	if g.Written.IsKnown() {
+		return maxRemainder
+	}
+	return maxMarkers
+}

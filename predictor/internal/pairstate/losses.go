@@ -122,6 +122,18 @@ func (q *Pair) countDeleted(p *Poll) []Loss {
 	return q.count(loss)
 }
 
+// lostBeforeFirstSeen returns the gap of a pair that is below the log start in its first poll. It gets a loss record,
+// but the counters leave it out: they would rise again with each start without a state file.
+func (q *Pair) lostBeforeFirstSeen(p *Poll) []Loss {
+	l, from := p.Partition.Log(), q.remainder.Skip(q.offset)
+	mayBeRemainder := l.End()-from <= maxRemainder
+	hasExactGap := q.share == nil && !q.recreated
+	if !q.counter.Below() || mayBeRemainder || !hasExactGap {
+		return nil
+	}
+	return []Loss{{Topic: q.topic, At: p.Snapshot.At, From: from, To: l.Start(), Lost: l.Start() - from}}
+}
+
 // countDeletedLog takes the offsets that were unread at the last poll before their topic was deleted. If the group
 // has probably read them since, they are recorded but not counted.
 func (q *Pair) countDeletedLog(from, end model.Offset, now model.Instant) []Loss {

@@ -168,10 +168,12 @@ func (q *Pair) Observe(p *Poll) (losses []Loss) {
 		losses = append(losses, q.countDeleted(p)...)
 		if first {
 			q.activity.FoundLost = q.activity.Inactive && q.counter.Below()
+			losses = append(losses, q.lostBeforeFirstSeen(p)...)
 		}
 	} else if p.Group.Kind == model.KindExternal {
 		q.observeStale(p)
 	}
+	q.backdate(p)
 	if p.Group.State == "Empty" {
 		q.consumer.ObserveEmptyGroup()
 	}

@@ -77,6 +77,8 @@ type Partition struct {
 	Log, Plain *model.Log
 	// Quiet is set while it gets no records.
 	Quiet bool
+	// ExtraRate is the records per second that it gets on top of the topic's rate.
+	ExtraRate float64
 
 	batches []model.Stamped
 	owed    float64 // a fraction of a record
@@ -142,7 +144,7 @@ func (c *Cluster) work() {
 	for _, t := range c.Topics {
 		for _, p := range t.Partitions {
 			c.elect(p)
-			p.owed += t.Rate * seconds
+			p.owed += (t.Rate + p.ExtraRate) * seconds
 			if n := model.Offset(p.owed); n > 0 && !p.Quiet {
 				c.produce(p, n, c.Now.Add(-t.Delay))
 			}

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -15,8 +16,10 @@ const ClusterID = "simulated"
 
 // Gaps are what a poll fails to read.
 type Gaps struct {
-	Topic *Topic // its offsets and sizes
-	Group string // its committed offsets
+	// Cluster is set if no broker responds.
+	Cluster bool
+	Topic   *Topic // its offsets and sizes
+	Group   string // its committed offsets
 	// Unlisted is set if that group is not listed either.
 	Unlisted bool
 }
@@ -30,6 +33,8 @@ type Collector struct {
 	Plain bool
 
 	last model.Snapshot
+	// unreachable is set if no broker responded to the last poll.
+	unreachable bool
 }
 
 // NewEngine returns an engine that is set up as that of a running exporter.
@@ -47,6 +52,9 @@ func (c *Collector) logOf(p *Partition) *model.Log {
 }
 
 func (c *Collector) lookUp(_ context.Context, now func() model.Instant, batch []model.TimeQuestion) (out []model.TimeAnswer, _ []model.Problem) {
+	if c.unreachable {
+		return nil, nil
+	}
 	for _, q := range batch {
 		p := c.Cluster.Topic(q.Key.Topic).Partitions[q.Key.Partition]
 		out = append(out, model.TimeAnswer{TimeQuestion: q, Stamped: p.firstSince(c.logOf(p), q.At), Asked: now()})
@@ -56,6 +64,9 @@ func (c *Collector) lookUp(_ context.Context, now func() model.Instant, batch []
 
 // Sample reads the offsets of some pairs between two polls.
 func (c *Collector) Sample(pairs []model.PairKey) (samples []model.OffsetSample) {
+	if c.unreachable {
+		return nil
+	}
 	for _, consumer := range c.Cluster.Consumers {
 		for i, offset := range consumer.Offsets {
 			p := consumer.Topic.Partitions[i]
@@ -70,6 +81,12 @@ func (c *Collector) Sample(pairs []model.PairKey) (samples []model.OffsetSample)
 // Poll reads the cluster. What is missing keeps its last reading.
 func (c *Collector) Poll(missing Gaps) *model.Snapshot {
 	cluster, now := c.Cluster, c.Now()
+	if c.unreachable = missing.Cluster; c.unreachable {
+		s := c.last
+		s.Started, s.At, s.Reached = now, now, false
+		s.Problems = []model.Problem{{Stage: model.StageMetadata, Cause: "deadline"}}
+		return &s
+	}
 	s := &model.Snapshot{
 		Started: now, At: now, Reached: true, ClusterID: ClusterID, Brokers: map[model.BrokerID]model.Broker{}, Topics: map[string]model.Topic{},
 		Partitions: map[model.PartitionKey]model.Partition{}, Groups: map[string]model.Group{},
@@ -149,12 +166,10 @@ func readConsumer(s *model.Snapshot, consumer *Consumer) {
 			g.Subscribed, g.Assigned = map[string]bool{}, map[model.PartitionKey]bool{}
 		}
 		g.State, g.Subscribed[consumer.Topic.Name] = "Stable", true
-		for i, p := range consumer.Topic.Partitions { // each has a static member of its own
+		for _, p := range consumer.Topic.Partitions {
 			g.Assigned[p.Key] = true
-			g.Assignments = append(g.Assignments, model.Assignment{
-				Member: model.Member{Host: fmt.Sprint("10.0.0.", i)}, InstanceID: fmt.Sprint(consumer.Group, "-", i), Topic: consumer.Topic.Name, Partitions: []int32{int32(i)},
-			})
 		}
+		g.Assignments = append(g.Assignments, consumer.assignments()...)
 	}
 	for i, offset := range consumer.Offsets {
 		if consumer.HasOffset(i) {
@@ -166,6 +181,20 @@ func readConsumer(s *model.Snapshot, consumer *Consumer) {
 		}
 	}
 	s.Groups[g.Name] = g
+}
+
+// assignments divides the topic's partitions among the consumer's static members, in turn.
+func (c *Consumer) assignments() []model.Assignment {
+	partitions := len(c.Topic.Partitions)
+	all := make([]model.Assignment, min(partitions, cmp.Or(c.Members, partitions)))
+	for i := range all {
+		all[i] = model.Assignment{Member: model.Member{Host: fmt.Sprint("10.0.0.", i)}, InstanceID: fmt.Sprint(c.Group, "-", i), Topic: c.Topic.Name}
+	}
+	for partition := range partitions {
+		member := &all[partition%len(all)]
+		member.Partitions = append(member.Partitions, int32(partition))
+	}
+	return all
 }
 
 // failGroup replaces what was read of a group with its last reading.

@@ -15,6 +15,8 @@ type Consumer struct {
 	// Running is set while it is a member of its group.
 	Running bool
 	Speed   float64 // records per second and partition
+	// Members is how many members it has while it runs. With 0, each partition has its own.
+	Members int
 	// Assigns is set if it reads without joining its group.
 	Assigns bool
 	// Turn, if positive, makes it read one partition at a time for that long, at the speed of all together.

@@ -1,0 +1,56 @@
+package stories
+
+import (
+	"fmt"
+	"math/rand/v2"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/internal/sim"
+)
+
+// unreadable sets what the polls fail to read from now on.
+func (s *story) unreadable(args []string) error {
+	switch name := args[len(args)-1]; {
+	case args[0] == "nothing":
+		s.exporter.gaps = sim.Gaps{}
+	case args[0] == "cluster":
+		s.exporter.gaps = sim.Gaps{Cluster: true}
+	case args[0] == "group":
+		s.exporter.gaps = sim.Gaps{Group: name}
+	case args[0] == "topic" && s.Topic(name) != nil:
+		s.exporter.gaps = sim.Gaps{Topic: s.Topic(name)}
+	default:
+		return fmt.Errorf("%q cannot be unreadable", args)
+	}
+	return nil
+}
+
+func (s *story) pollInterval(args []string) (err error) {
+	s.Poll, err = duration(args[0])
+	return err
+}
+
+// crash makes a consumer join, read and die again and again. Each period is 0.5 to 1.5 times the given one.
+func (s *story) crash(c *sim.Consumer, args []string) error {
+	const life, speed = 70 * sim.Second, 0.3
+	every, err := duration(args[0])
+	if err != nil {
+		return err
+	}
+	schedule, random := s.batches[c], rand.New(rand.NewPCG(1, 2))
+	var join func()
+	die := func() {
+		if s.batches[c] == schedule {
+			s.Stop(c)
+		}
+	}
+	join = func() {
+		if s.batches[c] == schedule {
+			s.Read(c, speed)
+			s.After(life, die)
+			s.After(every/2+model.Millis(random.Int64N(int64(every))), join)
+		}
+	}
+	join()
+	return nil
+}
