@@ -257,9 +257,9 @@ func (fc *forecaster) estimate(e *losstime.Estimator, f *Forecast, g *model.Grou
 	return e.Stopped(d), c.State().Stalled
 }
 
-// runIsOver reports whether a batch job is between two runs.
+// runIsOver reports whether a batch job is between two runs: its members have left, or its commits have ceased.
 func (fc *forecaster) runIsOver(g *model.Group, c *consumer.Tracker) bool {
-	return pairstate.ConsumersLeft(g) || fc.now.Sub(c.State().ActiveAt) > c.RunGap(consumer.WaitUnit(fc.log, fc.now))
+	return pairstate.ConsumersLeft(g) || c.RunEnded(fc.now, consumer.WaitUnit(fc.log, fc.now))
 }
 
 // stoppedAt forecasts a consumer without history at an offset, or at the log start if that is higher.

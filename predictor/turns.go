@@ -38,11 +38,8 @@ func (ts turns) observe(all []backlog, polled model.Instant) {
 	for _, b := range all {
 		waitUnit = max(waitUnit, consumer.WaitUnit(b.log, polled))
 	}
-	beingRead := func(b backlog) bool {
-		s := b.pair.Consumer().State()
-		return !s.Unmoved && s.ActiveAt >= polled || s.Advancing && !b.pair.Consumer().Pauses(waitUnit)
-	}
-	pauses := func(b backlog) bool { return b.pair.Consumer().Pauses(waitUnit) && b.activeAt() < polled }
+	beingRead := func(b backlog) bool { return b.pair.Consumer().ReadingInPoll(polled, waitUnit) }
+	pauses := func(b backlog) bool { return b.pair.Consumer().PausedInPoll(polled, waitUnit) }
 	if !slices.ContainsFunc(all, pauses) || !slices.ContainsFunc(all, beingRead) {
 		return
 	}
@@ -62,7 +59,7 @@ func (ts turns) observe(all []backlog, polled model.Instant) {
 		if known = known && period <= model.Millis(len(rotating))*maxTurnUnits*waitUnit; !known {
 			rate = read * float64(b.lag) / float64(lag)
 		}
-		ts[b.pair] = model.MaybeOf(rate, known || b.pair.Consumer().Pauses(waitUnit) || !b.pair.Consumer().State().Advancing)
+		ts[b.pair] = model.MaybeOf(rate, known || b.pair.Consumer().Paused(waitUnit) || !b.pair.Consumer().State().Advancing)
 	}
 }
 

@@ -16,14 +16,23 @@ func (s *subject) hasJustAdvanced(f *predictor.Forecast) bool {
 	return behind && !f.Unmoved && at >= s.snapshot.Started
 }
 
-// commitIsOverdue reports whether a pair whose commit interval is unknown has gone so long without one that it pages.
+// commitIsOverdue reports whether a pair has not advanced since it was first seen, and has waited for so long that it
+// pages. The predictor may not call such a pair stalled yet, because it does not know the pair's commit interval.
 func (s *subject) commitIsOverdue(f *predictor.Forecast) bool {
-	return f.Unmoved && f.State != model.Known(predictor.Progressing) && s.now.Sub(f.ProgressAt.Or(s.now)) >= commitPatience
+	if !f.Unmoved || f.State == model.Known(predictor.Progressing) {
+		return false
+	}
+	return s.now.Sub(f.ProgressAt.Or(s.now)) >= commitPatience
 }
 
-// hasStopped reports whether a pair does not read, although it has unread records.
+// hasStopped reports whether a pair does not read, although it has unread records. It accepts the predictor's answer,
+// which predictor/internal/consumer/stopped.go explains, and adds the pairs whose first commit is overdue.
 func (s *subject) hasStopped(f *predictor.Forecast) bool {
-	return f.Lag.Or(0) > 0 && (StatusOf(f) == predictor.StatusStopped || f.State == model.Known(predictor.Stalled) || s.commitIsOverdue(f))
+	if f.Lag.Or(0) <= 0 {
+		return false
+	}
+	predictorSaysStopped := StatusOf(f) == predictor.StatusStopped || f.State == model.Known(predictor.Stalled)
+	return predictorSaysStopped || s.commitIsOverdue(f)
 }
 
 // usedByLag returns a pair's used ratio. For a group that keeps up, it leaves out the age that the records had on arrival.

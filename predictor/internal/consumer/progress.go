@@ -38,11 +38,6 @@ func (t *Tracker) RecentRate(waitUnit model.Millis) (perMs float64, period model
 	return perMs, period
 }
 
-// Pauses reports whether the consumer has gone without a commit for several of its usual intervals.
-func (t *Tracker) Pauses(waitUnit model.Millis) bool {
-	return t.stalled || t.seenAt.Sub(t.activeAt) > pauseIntervals*max(waitUnit, t.CommitInterval())
-}
-
 // SteadyTrend returns the trend of a consumer that goes on from an offset at a mean rate.
 func SteadyTrend(now model.Instant, from model.Offset, perMs float64) Trend {
 	return Trend{PerMs: perMs, StdErr: defaultDeviation * perMs, at: now, offset: float64(from)}
@@ -59,7 +54,7 @@ func (t *Tracker) noteLogEnd(l *history.Log, r Reading, advanced bool) {
 	default:
 		t.reachedEnd = 0
 	}
-	if t.seenAt.Sub(t.activeAt) > max(t.CommitInterval(), l.Poll()/2) || r.NoMembers {
+	if t.inactiveFor() > max(t.CommitInterval(), l.Poll()/2) || r.NoMembers {
 		t.reachedEnd = 0
 	}
 }

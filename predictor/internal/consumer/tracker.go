@@ -60,7 +60,7 @@ type State struct {
 
 // State returns the verdict of the last poll.
 func (t *Tracker) State() State {
-	return State{t.rewoundAt != 0 && !t.stalled, t.keepsUp, t.stalled, t.advances >= 2, t.polls > 1, t.activeAt, t.unmoved}
+	return State{t.rewoundAt != 0 && !t.stalled, t.keepsUp, t.stalled, t.advancing(), t.polls > 1, t.activeAt, t.unmoved}
 }
 
 // Observe takes one poll.
@@ -91,11 +91,6 @@ func (t *Tracker) Observe(l *history.Log, b *segments.Bases, r Reading) {
 	}
 }
 
-// wasRunning reports whether the consumer was reading at the last poll.
-func (t *Tracker) wasRunning(waitUnit model.Millis) bool {
-	return t.offsets.len() > 0 && !t.stalled && !t.endsRun(t.seenAt.Sub(t.activeAt), waitUnit)
-}
-
 // SkipPoll records that a poll showed nothing of this consumer. That time is no pause.
 func (t *Tracker) SkipPoll() { t.missedPolls = true }
 
@@ -119,16 +114,6 @@ func (t *Tracker) CommitInterval() model.Millis {
 		return 0
 	}
 	return t.intervals.median
-}
-
-// RunGap returns the pause after which the consumer is no longer running.
-func (t *Tracker) RunGap(waitUnit model.Millis) model.Millis {
-	return runGap(t.intervals.quantile(runQuantile), waitUnit)
-}
-
-// endsRun reports whether a pause exceeds RunGap. Most are too short to need the quantile.
-func (t *Tracker) endsRun(pause, waitUnit model.Millis) bool {
-	return pause > runGap(0, waitUnit) && pause > t.RunGap(waitUnit)
 }
 
 // Recent returns the committed offset n changes ago, and when it was first seen.
@@ -186,7 +171,7 @@ func (t *Tracker) restart(at model.Instant, o model.Offset) {
 
 func (t *Tracker) advance(at model.Instant, o model.Offset, poll, waitUnit model.Millis) {
 	wait := at.Sub(t.activeAt)
-	newRun := t.endsRun(wait, waitUnit)
+	newRun := t.RunEnded(at, waitUnit)
 	t.runs.advance(at, newRun)
 	if newRun {
 		t.runs[len(t.runs)-1].from = model.Known(t.offsets.last)
@@ -230,14 +215,14 @@ func (t *Tracker) observeResumption(l *history.Log, r Reading, waitUnit model.Mi
 	last := t.offsets.last
 	advanced := t.polls > 0 && r.Offset > last
 	// A run before the first poll that read everything ended when the next unread record was written.
-	if advanced && len(t.runs) == 0 && last >= l.Start() && t.endsRun(r.At.Sub(t.activeAt), waitUnit) {
+	if advanced && len(t.runs) == 0 && last >= l.Start() && t.RunEnded(r.At, waitUnit) {
 		if written, _ := l.Times().Newest(last); written.IsKnown() {
 			t.runs.addUnobserved(min(written.Or(0), t.activeAt))
 		}
 	}
 	if t.keepsUp || r.Offset < last {
 		t.cycles = nil
-	} else if advanced && t.seenAt.Sub(t.activeAt) >= pauseIntervals*max(waitUnit, t.CommitInterval()) { // missed polls are no pause
+	} else if advanced && t.inactiveFor() >= t.pauseLimit(waitUnit) { // missed polls are no pause
 		t.cycles = t.cycles.observe(l, resumption{stopped: t.activeAt, at: r.At, offset: last})
 	}
 }

@@ -1,0 +1,71 @@
+package consumer
+
+import "kafka-retention-exporter/model"
+
+// This file answers "has the consumer stopped?". Every answer compares one duration, the time since the consumer
+// last advanced or had no lag, with a limit. The limits differ because a wrong answer has different costs.
+//
+//	Answer    Limit                                Ends with     Decides
+//	Paused    3 median commit intervals, or as     one advance,  whether a partition waits for its turn while
+//	          soon as the consumer is stalled      if no stall   the group reads other partitions
+//	RunEnded  3 short commit intervals, and at     one advance   where one batch run ends and the next begins
+//	          least 8 wait units (see RunGap)
+//	Stalled   somewhat above the longest usual     two advances  whether the forecast assumes that the consumer
+//	          commit intervals (see stallTimeout)                reads nothing more
+//
+// A poll without a lag also ends all three. Only Stalled is stored between polls; State reports it.
+//
+// Other packages add what a Tracker cannot see. The predictor gives a pair StatusStopped if it is stalled or its group
+// has no members. Package verdict also counts as stopped a pair whose first commit is overdue by a fixed time.
+
+// Paused reports whether, at the last poll, the consumer was stalled or had gone without a commit for several of its
+// usual commit intervals.
+func (t *Tracker) Paused(waitUnit model.Millis) bool {
+	return t.stalled || t.inactiveFor() > t.pauseLimit(waitUnit)
+}
+
+// PausedInPoll reports whether the consumer is paused and did not advance in the poll that began at polled. A stalled
+// consumer still counts as Paused after its first advance, which this method excludes.
+func (t *Tracker) PausedInPoll(polled model.Instant, waitUnit model.Millis) bool {
+	return t.Paused(waitUnit) && t.activeAt < polled
+}
+
+// ReadingInPoll reports whether the consumer advanced or had no lag in the poll that began at polled, or else advances
+// regularly and is merely between two commits.
+func (t *Tracker) ReadingInPoll(polled model.Instant, waitUnit model.Millis) bool {
+	if !t.unmoved && t.activeAt >= polled {
+		return true
+	}
+	return t.advancing() && !t.Paused(waitUnit)
+}
+
+// RunEnded reports whether, by the given time, the consumer has been inactive for longer than RunGap. Its next advance
+// then begins a new batch run.
+func (t *Tracker) RunEnded(at model.Instant, waitUnit model.Millis) bool {
+	pause := at.Sub(t.activeAt)
+	if pause <= runGap(0, waitUnit) {
+		return false // Most pauses are this short, which saves sorting the commit intervals.
+	}
+	return pause > t.RunGap(waitUnit)
+}
+
+// RunGap returns the length of a pause that separates two batch runs of this consumer.
+func (t *Tracker) RunGap(waitUnit model.Millis) model.Millis {
+	return runGap(t.intervals.quantile(runQuantile), waitUnit)
+}
+
+// wasRunning reports whether the consumer has been seen, and at the last poll had neither stalled nor ended its run.
+func (t *Tracker) wasRunning(waitUnit model.Millis) bool {
+	return t.offsets.len() > 0 && !t.stalled && !t.RunEnded(t.seenAt, waitUnit)
+}
+
+// advancing reports whether the consumer has advanced often enough for a trend since it last started or stalled.
+func (t *Tracker) advancing() bool { return t.advances >= 2 }
+
+// inactiveFor returns how long, at the last poll, the consumer had had a lag without advancing.
+func (t *Tracker) inactiveFor() model.Millis { return t.seenAt.Sub(t.activeAt) }
+
+// pauseLimit returns the time without a commit that makes a pause, as opposed to an ordinary wait for the next commit.
+func (t *Tracker) pauseLimit(waitUnit model.Millis) model.Millis {
+	return pauseIntervals * max(waitUnit, t.CommitInterval())
+}
