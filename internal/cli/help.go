@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"path"
 	"text/template"
 
 	"github.com/alecthomas/kingpin/v2"
@@ -25,8 +26,10 @@ const helpTemplate = `{{define "examples"}}{{with Examples .}}Example:
 {{range .}}  ` + program + ` {{.}}
 {{end}}{{end}}{{end -}}
 
-{{define "global"}}Global flags:
-{{.App.Flags | FlagsToTwoColumns | FormatTwoColumns}}{{end -}}
+{{define "global"}}The following global flags can be given with any command.
+{{range FlagSections .App.Flags}}
+{{.Heading}}:
+{{.Flags | FlagsToTwoColumns | FormatTwoColumns}}{{end}}{{end -}}
 
 {{with .Context.SelectedCommand -}}
 usage: {{$.App.Name}} {{.Name}} [<flags>]
@@ -49,5 +52,52 @@ Commands:
 
 func configureHelp(app *kingpin.Application) {
 	app.HelpFlag.Short('h')
-	app.UsageTemplate(helpTemplate).UsageFuncs(template.FuncMap{"Examples": func(command string) []string { return examples[command] }})
+	app.UsageTemplate(helpTemplate).UsageFuncs(template.FuncMap{
+		"Examples":     func(command string) []string { return examples[command] },
+		"FlagSections": flagSections,
+	})
+}
+
+// flagHeadings lists the headings of the global flags, in the order of the help. A flag stands under the first
+// heading that has a matching pattern, and the order of the patterns is the order of the flags. The patterns have
+// the syntax of [path.Match]. The last pattern matches every flag, so that a new flag is never missing from the help.
+var flagHeadings = []struct {
+	heading  string
+	patterns []string
+}{
+	{"Usual flags", []string{
+		"kafka.brokers", "command-config", "state.file", "metrics.detail", "web.listen-address", "config.*",
+	}},
+	{"Alerts", []string{"alerts.*"}},
+	{"What to watch", []string{"topic.*", "group.*", "cluster.group", "log.dirs*"}},
+	{"Polls and forecasts", []string{"poll.*", "offsets.*", "clock.*", "assume.*"}},
+	{"Metrics and web server", []string{"metrics.*", "web.*"}},
+	{"TLS and SASL for Kafka", []string{"kafka.*"}},
+	{"Other flags", []string{"log.*", "*"}},
+}
+
+// flagSection is a heading of the help with the flags under it.
+type flagSection struct {
+	Heading string
+	Flags   []*kingpin.FlagModel
+}
+
+// flagSections puts each flag under exactly one of the flagHeadings.
+func flagSections(flags []*kingpin.FlagModel) []flagSection {
+	var sections []flagSection
+	placed := map[string]bool{}
+	for _, h := range flagHeadings {
+		section := flagSection{Heading: h.heading}
+		for _, pattern := range h.patterns {
+			for _, flag := range flags {
+				matches, _ := path.Match(pattern, flag.Name) // Only a malformed pattern is an error.
+				if matches && !placed[flag.Name] {
+					placed[flag.Name] = true
+					section.Flags = append(section.Flags, flag)
+				}
+			}
+		}
+		sections = append(sections, section)
+	}
+	return sections
 }
