@@ -31,8 +31,8 @@ const (
 // Detail selects which metric families are served.
 type Detail uint8
 
-// Detail levels. Standard omits series that no alert or recording rule uses. Summary
-// implies ByTopic, and serves little more than the alerts need.
+// Detail levels. Standard omits some of the series that no alert or recording rule uses, among them the floor.
+// Summary implies ByTopic, and serves little more than the alerts need.
 const (
 	Full Detail = iota + 1
 	Standard

@@ -130,6 +130,8 @@ func (s protectScenario) alternate(ctx context.Context, slots *schedule, r *prot
 	if r.Plain.Polls < s.calmPolls*4/5 {
 		return fmt.Errorf("only %d of %d rounds were on time; the machine is too busy", r.Plain.Polls, s.calmPolls)
 	}
+	ratio, margin := r.ratio()
+	fmt.Fprintf(out, "ratio of broker CPU: %.2f ± %.2f, limit %v: %s\n", ratio, margin, protectLimit, outcome(ratio <= protectLimit))
 	return nil
 }
 
@@ -179,5 +181,5 @@ func (r *protectComparison) text() string {
 			row("Requests per poll", "", (*phaseCost).requestsPerPoll),
 			row("Exporter CPU per poll", "ms", (*phaseCost).cpuPerPoll),
 		}) +
-		fmt.Sprintf("\nThe ratio of broker CPU is %.2f ± %.2f (two standard errors). It should not exceed %v.\n", ratio, margin, protectLimit)
+		fmt.Sprintf("\nThe ratio of broker CPU is %.2f ± %.2f (two standard errors).\n", ratio, margin)
 }
