@@ -18,8 +18,9 @@ type Coverage struct {
 	Topics    int      `json:"topics"`
 	Groups    int      `json:"groups"`
 
-	// Every pair counts in one of Full, Reduced and None. A pair that only needs more polls counts by
-	// the forecast that it will get, and also in WarmingUp.
+	// A pair is a group and a partition. Each pair counts in exactly one of Full (its forecast uses the full model),
+	// Reduced (its forecast uses less than the full model) and None (it has no forecast). A pair that only needs more
+	// polls counts under the forecast that it will get, and also in WarmingUp.
 	Full      int    `json:"pairs_full"`
 	Reduced   int    `json:"pairs_reduced"`
 	None      int    `json:"pairs_none"`
@@ -27,16 +28,16 @@ type Coverage struct {
 	ByBasis   Counts `json:"reduced_by_basis"`
 	ByReason  Counts `json:"none_by_reason"`
 
-	// UnknownGroups counts by reason the groups whose pairs cannot be determined.
+	// UnknownGroups counts, by reason, the groups whose partitions cannot be determined.
 	UnknownGroups Counts `json:"unknown_groups"`
 	// NamedNotFound lists the groups of --group.name that have no committed offsets.
 	NamedNotFound []string `json:"named_groups_not_found,omitempty"`
 }
 
-// Counts maps label values to numbers.
+// Counts holds a count for each label, such as the number of pairs for each reason.
 type Counts map[string]int
 
-// String returns, for example, "2 no_commit, 1 stale".
+// String lists the counts in the order of their labels, for example "2 no_commit, 1 stale".
 func (c Counts) String() string {
 	var parts []string
 	for _, label := range slices.Sorted(maps.Keys(c)) {
@@ -45,46 +46,48 @@ func (c Counts) String() string {
 	return strings.Join(parts, ", ")
 }
 
-// Coverage summarises a result that has a report.
+// Coverage counts the brokers, topics, groups and forecasts of the result. r.Report must not be nil.
 func (r *Result) Coverage() Coverage {
 	snap, report := r.Snapshot, r.Report
-	s := Coverage{
+	coverage := Coverage{
 		Platform: snap.Platform.String(), Lacks: snap.Platform.Lacks.Names(),
 		Brokers: len(snap.Brokers), Topics: len(snap.Topics), Groups: len(snap.Groups),
 		ByBasis: Counts{}, ByReason: Counts{}, UnknownGroups: Counts{},
 	}
 	for _, b := range snap.Brokers {
 		if b.Up {
-			s.BrokersUp++
+			coverage.BrokersUp++
 		}
 	}
 	for _, f := range report.All() {
-		s.addPair(f)
+		coverage.addPair(f)
 	}
 	for _, reason := range report.UnknownGroups {
-		s.UnknownGroups[reason.String()]++
+		coverage.UnknownGroups[reason.String()]++
 	}
 	for _, name := range snap.GroupsNamed {
 		if _, found := snap.Groups[name]; !found && snap.Portion.Owns(name) {
-			s.NamedNotFound = append(s.NamedNotFound, name)
+			coverage.NamedNotFound = append(coverage.NamedNotFound, name)
 		}
 	}
-	return s
+	return coverage
 }
 
-func (s *Coverage) addPair(f *predictor.Forecast) {
-	switch reason, unknown := f.Reason.Get(); {
-	case reason == predictor.NotEnoughHistory:
-		s.WarmingUp++
-	case unknown:
-		s.None++
-		s.ByReason[reason.String()]++
+// addPair counts the forecast of one group and partition as full, reduced or none.
+func (c *Coverage) addPair(f *predictor.Forecast) {
+	reason, lossUnknown := f.Reason.Get()
+	if reason == predictor.NotEnoughHistory {
+		c.WarmingUp++ // The pair also counts below, under the forecast that it will get.
+	} else if lossUnknown {
+		c.None++
+		c.ByReason[reason.String()]++
 		return
 	}
-	if f.Basis == 0 {
-		s.Full++
+	usesFullModel := f.Basis == 0
+	if usesFullModel {
+		c.Full++
 		return
 	}
-	s.Reduced++
-	s.ByBasis[strings.Join(f.Basis.Names(), "+")]++
+	c.Reduced++
+	c.ByBasis[strings.Join(f.Basis.Names(), "+")]++
 }

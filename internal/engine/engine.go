@@ -25,15 +25,24 @@ type Config struct {
 	Now       func() model.Instant
 	// Interval is the time between two polls.
 	Interval model.Millis
-	// MaxAge is the age from which the inputs of a forecast are stale; see [MaxAge]. With 0, none is.
+	// MaxAge is the age at which the inputs of a forecast become stale; see [MaxAge]. 0 means that they never do.
 	MaxAge model.Millis
 }
 
 // MaxAge returns how long a running exporter trusts a value after it was read: three polls, and at least 10 s.
 func MaxAge(interval model.Millis) model.Millis { return max(3*interval, 10_000) }
 
-// Engine makes the results of one cluster. Step, ObserveSamples and LastPoll must be called from one goroutine. The
-// other methods are safe for concurrent use.
+// Engine turns the polls of one cluster into results, and holds the state that lasts between polls: the predictor's
+// history, the active alerts and the retentions that people have raised.
+//
+// The latest result is in one of three states:
+//   - Before the first Step, it is empty.
+//   - While no poll has reached a broker, it has a snapshot and problems, but no report.
+//   - From the first poll that reaches a broker on, it has a report and verdicts. A later poll that fails keeps them.
+//
+// A published result is never modified: Step and ObserveSamples publish a changed copy in its place.
+//
+// Step, ObserveSamples and LastPoll must be called from one goroutine. The other methods are safe for concurrent use.
 type Engine struct {
 	config    Config
 	predictor *lockedPredictor
@@ -53,17 +62,18 @@ func New(config Config) *Engine {
 type Input struct {
 	Snapshot *model.Snapshot
 	Settings alertconfig.Settings
-	// Searches are the timestamp lookups to make. Without any, those of a running exporter are made.
+	// Searches are the timestamp lookups to make. If the list is empty, Step uses [Engine.Running].
 	Searches []Search
 	// Protect, if set, runs a step of a [protect.Controller].
 	Protect func(rollback.Poll) *protect.Status
 }
 
-// Step returns the result after one more poll. If ctx ends first, it forecasts from the lookups that it has. A poll
-// that reached no broker keeps the previous forecasts and verdicts, because it does not show that anything is gone.
+// Step processes one poll, and publishes and returns the new result. If ctx ends during the timestamp lookups, Step
+// forecasts from the lookups made so far. A poll that reached no broker keeps the previous forecasts and verdicts,
+// because such a poll does not show that any group or risk is gone.
 func (e *Engine) Step(ctx context.Context, in Input) *Result {
 	last := e.Last()
-	r := last.next(in)
+	r := last.copyForPoll(in)
 	if in.Snapshot.Reached {
 		e.forecast(ctx, r, in.Searches)
 		e.protect(r, in.Protect)
@@ -76,40 +86,48 @@ func (e *Engine) Step(ctx context.Context, in Input) *Result {
 	return e.publish(last, r)
 }
 
-// ObserveSamples takes offsets that were read between two polls. If they show a loss, it returns the last result with
-// new forecasts and verdicts, and otherwise nil.
+// ObserveSamples gives the predictor offsets that were read between two polls. If they show a loss, it publishes and
+// returns a copy of the last result with new forecasts and verdicts. Otherwise it returns nil.
 func (e *Engine) ObserveSamples(samples []model.OffsetSample) *Result {
 	if !e.predictor.ObserveSamples(samples) {
 		return nil
 	}
 	last := e.Last()
 	r := *last
-	r.Report, r.SaveNow = e.predictor.Report(last.Report.At), false
+	r.Report = e.predictor.Report(last.Report.At)
+	r.SaveNow = false
 	e.makeVerdicts(&r)
 	r.addTotals()
 	return e.publish(last, &r)
 }
 
-// Last returns the latest result. It is never nil.
+// Last returns the latest result, which is never nil.
 func (e *Engine) Last() *Result { return e.last.Load() }
 
-// LastPoll returns what a command of protect decides on. Its Report is nil if no poll has reached a broker.
-func (e *Engine) LastPoll() rollback.Poll { return e.pollOf(new(*e.Last())) }
+// LastPoll returns the snapshot and forecasts of the latest result, as input for "protect status" and "protect release".
+// The poll's Report is nil if no poll has reached a broker.
+func (e *Engine) LastPoll() rollback.Poll {
+	unpublished := *e.Last()
+	return e.pollOf(&unpublished)
+}
 
-// pollOf returns the poll of a result that is not published, because its Reviser replaces the result's report.
+// pollOf returns r in the form that the packages protect and rollback use. r must not be a published result, because
+// the poll's Reviser overwrites r.Report.
 func (e *Engine) pollOf(r *Result) rollback.Poll {
 	return rollback.Poll{
-		Snapshot: r.Snapshot, Report: r.Report, Predictor: e.predictor, Interval: e.config.Interval, Readers: new(r.Readers()),
-		Reviser: reviser{e.predictor, r},
+		Snapshot: r.Snapshot, Report: r.Report, Predictor: e.predictor, Interval: e.config.Interval,
+		Readers: new(r.Readers()), Reviser: reviser{e.predictor, r},
 	}
 }
 
-// reviser replaces the report of a result.
+// reviser implements [rollback.Reviser] by replacing the report of an unpublished result.
 type reviser struct {
 	predictor *lockedPredictor
 	result    *Result
 }
 
+// Revise forecasts the same poll again with the given requirements, stores the new report in the result and returns it.
+// If the predictor does not support requirements, Revise returns the old report.
 func (v reviser) Revise(known rollback.Requirements) *predictor.Report {
 	if report := v.predictor.RequireNow(known, v.result.Report.At); report != nil {
 		v.result.Report = report
@@ -117,23 +135,26 @@ func (v reviser) Revise(known rollback.Requirements) *predictor.Report {
 	return v.result.Report
 }
 
-// Under returns the last result with the verdicts and findings that other settings give, regardless of earlier alerts.
-// It is for a command that learns its settings after it has polled.
+// Under returns a copy of the last result with the verdicts and findings that other alert settings would give, ignoring
+// earlier alerts. It serves commands that learn their settings only after they have polled.
 func (e *Engine) Under(settings alertconfig.Settings) *Result {
 	r := new(*e.Last())
 	r.Settings = settings
 	if r.Report != nil {
 		reviser{e.predictor, r}.Revise(rollback.Requirements{Readers: r.Readers()})
-		new(Engine).makeVerdicts(r)
+		new(Engine).makeVerdicts(r) // A new engine remembers no alerts.
 		r.addTotals()
 		r.addFindings()
 	}
 	return r
 }
 
+// forecast gives r's snapshot to the predictor, makes the timestamp lookups, and sets r.Report. It adds the failures of
+// lookups to r.Problems.
 func (e *Engine) forecast(ctx context.Context, r *Result, searches []Search) {
 	if len(searches) == 0 {
-		searches = e.Running(r.Polls-1, len(r.Snapshot.Partitions))
+		earlierPolls := r.Polls - 1
+		searches = e.Running(earlierPolls, len(r.Snapshot.Partitions))
 	}
 	e.predictor.Require(r.Readers(), r.Protection.LastOffsets(r.Snapshot.At))
 	e.predictor.Observe(r.Snapshot)
@@ -143,13 +164,15 @@ func (e *Engine) forecast(ctx context.Context, r *Result, searches []Search) {
 	r.Report = e.predictor.Report(e.config.Now())
 }
 
-// protect comes before the verdicts, because they judge an extended topic by its original retention.
+// protect runs one step of the protect controller, if there is one, and stores its status in r. It must run before
+// makeVerdicts, which needs that status to judge an extended topic by its original retention.
 func (e *Engine) protect(r *Result, step func(rollback.Poll) *protect.Status) {
 	if step != nil {
 		r.Protection = step(e.pollOf(r))
 	}
 }
 
+// makeVerdicts sets r.Verdicts, the severity and message for each group and topic, from the forecasts in r.Report.
 func (e *Engine) makeVerdicts(r *Result) {
 	r.Verdicts = e.judge.Evaluate(verdict.Input{
 		Snapshot: r.Snapshot, Report: r.Report, Settings: r.Settings, MaxAge: e.config.MaxAge,
@@ -157,32 +180,38 @@ func (e *Engine) makeVerdicts(r *Result) {
 	})
 }
 
+// followRaises sets r.Raises to the topics whose retention a person has raised while a group was at risk. It sets
+// r.SaveNow if such a raise has begun, changed or ended.
 func (e *Engine) followRaises(r *Result) {
 	in := rollback.Input{Poll: e.pollOf(r), Verdicts: r.Verdicts}
 	if r.Protection != nil {
-		in.Extended, in.ExtendedUnknown = r.Protection.Originals(), !r.Protection.StateKnown
+		in.Extended = r.Protection.Originals()
+		in.ExtendedUnknown = !r.Protection.StateKnown
 	}
 	r.Raises, r.SaveNow = e.raises.Update(&in)
 }
 
+// addFindings sets the findings on topic configs and the disk forecasts. It needs r's verdicts and totals.
 func (r *Result) addFindings() {
 	r.Findings, r.Volumes = advice.Review(r.Verdicts, r.Snapshot, r.Report, r.Lags, r.Report.At)
 }
 
+// publish makes next the latest result and returns it. It sets next.SaveNow if a page has begun or ended since last.
 func (e *Engine) publish(last, next *Result) *Result {
-	next.SaveNow = next.SaveNow || !next.pagesAs(last)
+	next.SaveNow = next.SaveNow || !next.hasSamePages(last)
 	e.last.Store(next)
 	return next
 }
 
-// Memory returns the content of the state file.
+// Memory returns what the state file keeps across a restart: the predictor's memory, the verdicts and the raises.
 func (e *Engine) Memory() predictor.Memory {
 	m := e.predictor.Memory()
 	m.Verdicts, m.Raises = verdict.Save(e.Last().Verdicts), e.raises.Save()
 	return m
 }
 
-// Recall restores the content of a state file. After the first report, the engine's own verdicts and raises stay.
+// Recall restores the content of a state file. If the engine has already made a report, only the predictor's part is
+// restored, and the engine keeps its own verdicts and raises.
 func (e *Engine) Recall(m predictor.Memory) {
 	e.predictor.Recall(m)
 	if e.Last().Report == nil {
@@ -191,12 +220,12 @@ func (e *Engine) Recall(m predictor.Memory) {
 	}
 }
 
-// Logs returns what whatif and the page of a pair need to know about a topic's logs.
+// Logs returns the predictor's picture of each partition log of a topic, for whatif and the status page.
 func (e *Engine) Logs(topic string, now model.Instant) []predictor.Log {
 	return e.predictor.Logs(topic, now)
 }
 
-// LogsWithoutReaders is Logs for callers that do not need the readers, which are costly to compute.
+// LogsWithoutReaders is like Logs, but may leave out the groups that read each log, which are costly to compute.
 func (e *Engine) LogsWithoutReaders(topic string, now model.Instant) []predictor.Log {
 	return e.predictor.LogsWithoutReaders(topic, now)
 }

@@ -8,9 +8,13 @@ import (
 
 type groupTopic struct{ group, topic string }
 
-// monotonic accumulates a counter across its resets.
-type monotonic struct{ beforeReset, last int64 }
+// monotonic accumulates a counter across its resets. Its total, beforeReset + last, never falls.
+type monotonic struct {
+	beforeReset int64 // beforeReset is the sum of the values that the counter had just before each reset.
+	last        int64 // last is the counter's latest value.
+}
 
+// observe returns m updated with the counter's present value n. A value below the previous one counts as a reset.
 func (m monotonic) observe(n int64) monotonic {
 	if n < m.last {
 		m.beforeReset += m.last
@@ -19,14 +23,16 @@ func (m monotonic) observe(n int64) monotonic {
 	return m
 }
 
+// partitionCounters count the offsets that one group has lost and skipped on one partition.
 type partitionCounters struct{ lost, skipped monotonic }
 
-// lossCounters holds the counters of each partition on which a group has lost records. A partition
-// stays for as long as the group has any pair on the topic, because Prometheus would read a falling
-// sum as a reset followed by new losses.
+// lossCounters holds the counters by partition for each group and topic with lost or skipped offsets. It is rebuilt for
+// each report. A partition keeps its counters for as long as the group has a forecast on any partition of the topic,
+// because Prometheus would read a falling sum as a reset followed by new losses.
 type lossCounters map[groupTopic]map[int32]partitionCounters
 
-// add takes a pair of a new report. last holds the counters of the report before.
+// add updates c with the lost and skipped offsets in one forecast of a new report. last holds the counters of the
+// previous report, from which c continues.
 func (c lossCounters) add(f *predictor.Forecast, last lossCounters) {
 	key := groupTopic{f.Key.Group, f.Key.Topic}
 	if f.LostOffsets == 0 && f.SkippedOffsets == 0 && last[key] == nil {
@@ -36,12 +42,14 @@ func (c lossCounters) add(f *predictor.Forecast, last lossCounters) {
 		c[key] = map[int32]partitionCounters{}
 		maps.Copy(c[key], last[key])
 	}
-	p := c[key][f.Key.Partition]
-	c[key][f.Key.Partition] = partitionCounters{p.lost.observe(f.LostOffsets), p.skipped.observe(f.SkippedOffsets)}
+	counters := c[key][f.Key.Partition]
+	counters.lost = counters.lost.observe(f.LostOffsets)
+	counters.skipped = counters.skipped.observe(f.SkippedOffsets)
+	c[key][f.Key.Partition] = counters
 }
 
-// LossTotals returns the offsets that a group has lost and skipped on a topic. Neither falls when a
-// pair disappears.
+// LossTotals returns how many offsets a group has lost and skipped on a topic. Neither total falls when one of the
+// group's partitions disappears from the report.
 func (t *Totals) LossTotals(group, topic string) (lost, skipped int64) {
 	for _, c := range t.counters[groupTopic{group, topic}] {
 		lost += c.lost.beforeReset + c.lost.last

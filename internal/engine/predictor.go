@@ -9,8 +9,8 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// Predictor turns snapshots into forecasts. *predictor.Predictor implements it, and the further methods that
-// lockedPredictor looks for. An Engine never calls it concurrently.
+// Predictor turns snapshots into forecasts. *predictor.Predictor implements this interface, and also the optional
+// methods that lockedPredictor detects by type assertion. An Engine never calls a Predictor concurrently.
 type Predictor interface {
 	Observe(*model.Snapshot)
 	Questions(limit int) []model.TimeQuestion
@@ -22,7 +22,8 @@ type Predictor interface {
 	Recall(predictor.Memory)
 }
 
-// A Predictor may lack these methods, because the released interface exporter.Predictor cannot gain any.
+// These interfaces hold the optional methods of a Predictor. They are separate because exporter.Predictor is a released
+// interface, which cannot gain methods.
 type (
 	deferring interface {
 		CatchUp(limit int) []model.TimeQuestion
@@ -53,13 +54,15 @@ func (l *lockedPredictor) Observe(s *model.Snapshot) {
 	l.p.Observe(s)
 }
 
+// Questions returns up to limit timestamp lookups, choosing the ones that narrow the forecasts most.
 func (l *lockedPredictor) Questions(limit int) []model.TimeQuestion {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.p.Questions(limit)
 }
 
-// CatchUp forwards to the predictor if it defers lookups.
+// CatchUp returns up to limit timestamp lookups that the predictor had deferred and that forecasts are waiting for. It
+// returns nil if the predictor does not defer lookups.
 func (l *lockedPredictor) CatchUp(limit int) []model.TimeQuestion {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -69,6 +72,7 @@ func (l *lockedPredictor) CatchUp(limit int) []model.TimeQuestion {
 	return nil
 }
 
+// Learn gives the predictor the results of timestamp lookups.
 func (l *lockedPredictor) Learn(answers []model.TimeAnswer) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -81,6 +85,7 @@ func (l *lockedPredictor) Report(now model.Instant) *predictor.Report {
 	return l.p.Report(now)
 }
 
+// Study returns the next timestamp lookups for locating all segments of a topic.
 func (l *lockedPredictor) Study(topic string) []model.TimeQuestion {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -93,6 +98,8 @@ func (l *lockedPredictor) Logs(topic string, now model.Instant) []predictor.Log 
 	return l.p.Logs(topic, now)
 }
 
+// LogsWithoutReaders returns a topic's logs without the groups that read them. If the predictor lacks that method, it
+// falls back to the slower Logs.
 func (l *lockedPredictor) LogsWithoutReaders(topic string, now model.Instant) []predictor.Log {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -102,7 +109,8 @@ func (l *lockedPredictor) LogsWithoutReaders(topic string, now model.Instant) []
 	return l.p.Logs(topic, now)
 }
 
-// ReportUnder forwards to the predictor if it can forecast under other limits. Otherwise it returns nil.
+// ReportUnder forecasts a topic as if its retention.ms were age and its retention.bytes were size. It returns nil if
+// the predictor lacks that method.
 func (l *lockedPredictor) ReportUnder(topic string, age model.Millis, size model.Bytes, now model.Instant) *predictor.Report {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -124,7 +132,8 @@ func (l *lockedPredictor) Recall(m predictor.Memory) {
 	l.p.Recall(m)
 }
 
-// ObserveSamples forwards to the predictor if it takes samples.
+// ObserveSamples gives the predictor offsets that were read between two polls, and reports whether they show a loss. It
+// returns false if the predictor lacks that method.
 func (l *lockedPredictor) ObserveSamples(samples []model.OffsetSample) (lost bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -132,7 +141,8 @@ func (l *lockedPredictor) ObserveSamples(samples []model.OffsetSample) (lost boo
 	return ok && observer.ObserveSamples(samples)
 }
 
-// Require forwards to the predictor if it takes what the operator says.
+// Require tells the predictor, for the following polls, which groups must read a topic and which need not. offsets are
+// the last known committed offsets that protect has saved. Require does nothing if the predictor lacks these methods.
 func (l *lockedPredictor) Require(readers verdict.Readers, offsets []predictor.PairMemory) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -142,7 +152,8 @@ func (l *lockedPredictor) Require(readers verdict.Readers, offsets []predictor.P
 	}
 }
 
-// RequireNow is Require for the last poll too. It returns a new report as of at, or nil if the predictor cannot.
+// RequireNow tells the predictor which groups must read a topic and which need not, and applies that to the last poll
+// as well as later ones. It returns a new report for the time at, or nil if the predictor lacks these methods.
 func (l *lockedPredictor) RequireNow(known rollback.Requirements, at model.Instant) *predictor.Report {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -14,51 +14,69 @@ import (
 
 // Result is what is known after a poll. It is never modified, so any number of readers may share it.
 type Result struct {
-	// These describe the last poll, even a failed one. Snapshot is nil before the first.
-	Polls    int64
+	// The fields from Polls to SaveNow describe the last poll, even if that poll failed.
+
+	// Polls is the number of polls so far.
+	Polls int64
+	// Snapshot is nil before the first poll.
 	Snapshot *model.Snapshot
-	Problems []model.Problem // those of the snapshot and of the timestamp lookups
+	// Problems lists the failures of the poll and of its timestamp lookups.
+	Problems []model.Problem
 	Settings alertconfig.Settings
-	// SaveNow is set if a page or a raise began or ended. Neither can be read from Kafka again after a crash.
+	// SaveNow asks for the state file to be written soon, because a page or a raise of retention has begun or ended.
+	// Neither can be read from Kafka again after a crash.
 	SaveNow bool
 
-	// The rest is from the last poll that reached a broker, which ended at LastSuccess. Report is nil before the first.
+	// The fields from LastSuccess on come from the last poll that reached a broker.
+
+	// LastSuccess holds the time at which the engine finished the last poll that reached a broker.
 	LastSuccess model.Read[struct{}]
-	Report      *predictor.Report
-	Protection  *protect.Status   // nil unless protect runs
-	Verdicts    []verdict.Verdict // sorted by group and topic
-	Raises      []rollback.Raise  // by people, sorted by topic
-	Findings    []advice.Finding
-	Volumes     []advice.Volume
+	// Report is nil until a poll has reached a broker.
+	Report *predictor.Report
+	// Protection is nil unless the command is protect.
+	Protection *protect.Status
+	// Verdicts are sorted by group and topic.
+	Verdicts []verdict.Verdict
+	// Raises lists the retentions that people have raised while a group was at risk, sorted by topic.
+	Raises   []rollback.Raise
+	Findings []advice.Finding
+	Volumes  []advice.Volume
 	Totals
 }
 
-// next returns a copy of r for one more poll.
-func (r *Result) next(in Input) *Result {
+// copyForPoll returns the starting point for the next result: a copy of r with the snapshot, problems and settings of
+// the new poll. The copy still has r's forecasts and verdicts.
+func (r *Result) copyForPoll(in Input) *Result {
 	next := *r
 	next.Polls++
-	next.Snapshot, next.Problems = in.Snapshot, problemsOf(in.Snapshot)
-	next.Settings, next.SaveNow = in.Settings, false
+	next.Snapshot = in.Snapshot
+	next.Problems = problemsOf(in.Snapshot)
+	next.Settings = in.Settings
+	next.SaveNow = false
 	return &next
 }
 
-// Readers says who must read what.
+// Readers returns the rules for which group must read which topic, from the alert settings and protect's status.
 func (r *Result) Readers() verdict.Readers {
 	return verdict.Readers{Settings: r.Settings, Protected: r.Protection.Protects}
 }
 
 // problemsOf returns a snapshot's problems. If no broker was reached, they always include a metadata failure.
 func problemsOf(s *model.Snapshot) []model.Problem {
-	problems := slices.Clip(s.Problems)
-	if s.Reached || slices.ContainsFunc(problems, func(p model.Problem) bool { return p.Stage == model.StageMetadata }) {
+	problems := slices.Clip(s.Problems) // An append must not write into the snapshot's array.
+	isMetadataFailure := func(p model.Problem) bool { return p.Stage == model.StageMetadata }
+	if s.Reached || slices.ContainsFunc(problems, isMetadataFailure) {
 		return problems
 	}
 	return append(problems, model.Problem{Stage: model.StageMetadata, Cause: "unreachable", Count: 1})
 }
 
-// pagesAs reports whether the same groups and topics are critical in both results.
-func (r *Result) pagesAs(other *Result) bool { return slices.Equal(r.critical(), other.critical()) }
+// hasSamePages reports whether the same groups and topics are critical in both results.
+func (r *Result) hasSamePages(other *Result) bool {
+	return slices.Equal(r.critical(), other.critical())
+}
 
+// critical returns the group and topic of each verdict with the severity critical, in the order of the verdicts.
 func (r *Result) critical() (names []groupTopic) {
 	for i := range r.Verdicts {
 		if v := &r.Verdicts[i]; v.Severity == alertconfig.Critical {

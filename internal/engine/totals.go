@@ -9,27 +9,38 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// Totals sum up the pairs of a report. Each pass over a packed report decodes every pair, so they are made in one.
+// Totals sum up the forecasts of a report, of which there is one for each pair of a group and a partition. All totals
+// are computed in a single pass, because each pass over a packed report decodes every forecast.
 type Totals struct {
-	// Lags are the largest since the start.
+	// Lags holds the largest lag seen on each topic since the engine started.
 	Lags advice.Lags
-	// Reasons counts the pairs without a loss time.
+	// Reasons counts, by reason, the forecasts whose loss time is unknown.
 	Reasons map[predictor.Reason]int
-	// OldestInput is the earliest time at which an offset was read that some forecast rests on.
+	// OldestInput is the time of the oldest offset reading that any forecast depends on.
 	OldestInput model.Instant
-	// Missed counts the offsets that the present pairs have lost or skipped, and BelowStart the pairs in state lost.
-	Missed     int64
+	// Missed is the sum of the lost and the skipped offsets over all forecasts in the report.
+	Missed int64
+	// BelowStart counts the forecasts in the state Lost, whose group is below the log start offset.
 	BelowStart int
 
 	counters lossCounters
 }
 
-// addTotals replaces the totals of the previous report, some of which carry over.
+// addTotals computes r.Totals from r.Report. On entry, r.Totals belongs to the previous report; its largest lags and
+// its loss counters carry over.
 func (r *Result) addTotals() {
-	last, at, readers := r.Totals, r.Report.At, r.Readers()
-	t := Totals{Lags: last.Lags.With(r.Snapshot, nil), Reasons: map[predictor.Reason]int{}, OldestInput: at, counters: lossCounters{}}
+	last := r.Totals
+	at := r.Report.At
+	readers := r.Readers()
+	t := Totals{
+		Lags:        last.Lags.With(r.Snapshot, nil), // With copies the lags and drops deleted topics.
+		Reasons:     map[predictor.Reason]int{},
+		OldestInput: at,
+		counters:    lossCounters{},
+	}
 	exempt := func(group, topic string) bool { return group != "" && readers.Of(r.Snapshot, group, topic).Exempt() }
-	// No finding rests on the lag of an exempt group, not even on one from before it became so.
+	// No finding may depend on the lag of a group that need not read the topic, so drop the lags that were recorded
+	// before their group became exempt.
 	maps.DeleteFunc(t.Lags, func(topic string, lag advice.Lag) bool {
 		return exempt(lag.Group, topic) || exempt(lag.BytesGroup, topic)
 	})
