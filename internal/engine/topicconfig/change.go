@@ -10,10 +10,10 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// Entry is one topic config. The items of a list value are separated by commas.
+// Entry is the name and value of one topic config. If the value is a list, its items are separated by commas.
 type Entry struct{ Name, Value string }
 
-// Number returns an entry with an integer value.
+// Number returns a config entry with an integer value.
 func Number[T ~int64](name string, value T) Entry {
 	return Entry{name, strconv.FormatInt(int64(value), 10)}
 }
@@ -23,34 +23,39 @@ type Change struct {
 	Topic  string
 	Set    []Entry
 	Delete []string
-	// UntieLocal also makes local.retention.* follow retention.*; see [TiesLocal].
+	// UntieLocal also sets local.retention.ms and local.retention.bytes to -2, so that they follow retention.ms and
+	// retention.bytes. Some tiered topics reject a new retention otherwise; see [TiesLocal].
 	UntieLocal bool
 }
 
 // Set returns the command that sets some configs of a topic.
 func Set(topic string, entries ...Entry) Command { return Change{Topic: topic, Set: entries}.Command() }
 
-// SetLimits is Set for retention limits. It adds what the topic's brokers require along with them.
+// SetLimits returns the command that sets retention limits of a topic. If the brokers would reject the new limits
+// because of local.retention.*, the command also makes local.retention.* follow retention.*.
 func SetLimits(name string, topic model.Topic, entries ...Entry) Command {
 	return Change{Topic: name, Set: entries, UntieLocal: TiesLocal(topic)}.Command()
 }
 
-// TiesLocal reports whether local.retention.* has a value while remote.log.copy.disable is on. Brokers then reject a
-// retention.* that differs from it (LogConfig.validateRetentionConfigsWhenRemoteCopyDisabled).
+// TiesLocal reports whether a tiered topic has its own value for local.retention.* while remote.log.copy.disable is on.
+// Brokers then reject a retention.* that differs from local.retention.*, in Kafka's
+// LogConfig.validateRetentionConfigsWhenRemoteCopyDisabled.
 func TiesLocal(t model.Topic) bool {
 	for _, read := range t.Settings {
-		s, _ := read.Get()
-		if s.Tiered && s.RemoteCopyDisabled && (s.LocalRetentionMs != model.SameAsTotal || s.LocalRetentionBytes != model.SameAsTotal) {
+		settings, _ := read.Get()
+		hasLocalLimit := settings.LocalRetentionMs != model.SameAsTotal || settings.LocalRetentionBytes != model.SameAsTotal
+		if settings.Tiered && settings.RemoteCopyDisabled && hasLocalLimit {
 			return true
 		}
 	}
 	return false
 }
 
-// Command is a shell command for an operator. The zero value is none.
+// Command is a shell command for an operator. The zero value means that there is no command.
 type Command struct {
 	Shell string
-	// Strimzi does the same through the topic's KafkaTopic resource. It is empty unless a topic config changes.
+	// Strimzi is a kubectl command that makes the same change as Shell through the topic's KafkaTopic resource. It is
+	// empty unless the command changes a topic config.
 	Strimzi string
 	// ChangesLimit is set if the command sets or deletes retention.ms or retention.bytes.
 	ChangesLimit bool
@@ -65,26 +70,29 @@ func (c Command) Commented(comment string) Command {
 	return c
 }
 
-// AlterTopic begins the shell command of a Change. The topic's name follows it.
+// AlterTopic is the start of every kafka-configs.sh command that changes a topic. The topic's name comes next.
 const AlterTopic = `kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name `
 
-// Command writes the change for kafka-configs.sh and for Strimzi.
+// Command returns the change as a kafka-configs.sh command and as a kubectl command for Strimzi.
 func (c Change) Command() Command {
 	if c.UntieLocal {
-		c.Set = append(slices.Clip(c.Set), Number("local.retention.ms", int64(model.SameAsTotal)), Number("local.retention.bytes", int64(model.SameAsTotal)))
+		c.Set = append(slices.Clip(c.Set),
+			Number("local.retention.ms", int64(model.SameAsTotal)),
+			Number("local.retention.bytes", int64(model.SameAsTotal)))
 	}
 	changesLimit := slices.ContainsFunc(c.Set, func(e Entry) bool { return Key(e.Name).IsLimit() }) ||
 		slices.ContainsFunc(c.Delete, func(name string) bool { return Key(name).IsLimit() })
 	return Command{Shell: c.shell(), Strimzi: c.strimziPatch(), ChangesLimit: changesLimit}
 }
 
+// shell returns the kafka-configs.sh command for the change.
 func (c Change) shell() string {
 	command := AlterTopic + human.ShellWord(c.Topic)
 	if len(c.Set) > 0 {
 		settings := make([]string, len(c.Set))
 		for i, e := range c.Set {
 			if strings.Contains(e.Value, ",") {
-				e.Value = "[" + e.Value + "]"
+				e.Value = "[" + e.Value + "]" // kafka-configs.sh needs brackets around a list.
 			}
 			settings[i] = e.Name + "=" + e.Value
 		}
@@ -98,9 +106,11 @@ func (c Change) shell() string {
 
 var validTopic = regexp.MustCompile(`^[\w.-]+$`)
 
-// strimziPatch returns "" for a topic name that it would have to quote.
+// strimziPatch returns the kubectl command that makes the change in the topic's KafkaTopic resource. It returns "" if
+// the change is empty, or if the topic's name has characters that would need quoting.
 func (c Change) strimziPatch() string {
-	// Values are strings, which no tool on the way rounds or writes with an exponent. Null removes a key.
+	// Values are written as JSON strings, so that no tool rounds a large number or gives it an exponent. In a merge
+	// patch, null removes a key.
 	fields := make([]string, 0, len(c.Set)+len(c.Delete))
 	for _, e := range c.Set {
 		fields = append(fields, `"`+e.Name+`":`+strconv.Quote(e.Value))
@@ -112,7 +122,8 @@ func (c Change) strimziPatch() string {
 		return ""
 	}
 	slices.Sort(fields)
-	// The resource's name need not be the topic's, and cannot be if that has capitals or underscores.
+	// The command finds the resource by its status.topicName. The resource's own name can differ from the topic's, and
+	// must differ if the topic's name has capitals or underscores.
 	return `kubectl patch kafkatopic "$(kubectl get kafkatopic -o jsonpath='{.items[?(@.status.topicName=="` + c.Topic + `")].metadata.name}')"` +
 		` --type merge -p '{"spec":{"config":{` + strings.Join(fields, ",") + `}}}'`
 }

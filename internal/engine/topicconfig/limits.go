@@ -10,36 +10,39 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// Key is the name of a retention limit.
+// Key is the name of a retention limit: retention.ms or retention.bytes.
 type Key string
 
-// The two limits.
+// A topic has two retention limits, one by time and one by size.
 const (
 	RetentionMs    Key = "retention.ms"
 	RetentionBytes Key = "retention.bytes"
 )
 
-// Keys lists both limits.
+// Keys returns retention.ms and retention.bytes, in that order.
 func Keys() [2]Key { return [2]Key{RetentionMs, RetentionBytes} }
 
-// IsLimit reports whether k is one of them.
+// IsLimit reports whether k is retention.ms or retention.bytes.
 func (k Key) IsLimit() bool { return k == RetentionMs || k == RetentionBytes }
 
 // Unlimited is the usual value of a limit that deletes nothing.
 const Unlimited = -1
 
-// Normalize returns Unlimited for any value that deletes nothing, and otherwise the value.
+// Normalize returns Unlimited for a value that deletes nothing, because it is negative or too large ever to be reached.
+// It returns any other value unchanged.
 func (k Key) Normalize(value int64) int64 {
-	return LimitsOf(Limits{}.With(k, value).Apply(model.Settings{})).Get(k)
+	limits := Limits{}.With(k, value)
+	normalized := limits.Apply(model.Settings{})
+	return LimitsOf(normalized).Get(k)
 }
 
-// KeepsLess reports whether the value a deletes records that b keeps.
+// KeepsLess reports whether a is a lower value of the limit k than b, where unlimited is the highest value.
 func (k Key) KeepsLess(a, b int64) bool {
 	a, b = k.Normalize(a), k.Normalize(b)
 	return a != Unlimited && (b == Unlimited || a < b)
 }
 
-// Format writes a value for people.
+// Format returns a value of the limit k in readable form: a duration, a size or "unlimited".
 func (k Key) Format(value int64) string {
 	switch {
 	case k.Normalize(value) == Unlimited:
@@ -50,7 +53,7 @@ func (k Key) Format(value int64) string {
 	return human.Bytes(value)
 }
 
-// Entry returns the config entry that gives the limit a value.
+// Entry returns the config entry that sets the limit k to value.
 func (k Key) Entry(value int64) Entry { return Entry{string(k), strconv.FormatInt(value, 10)} }
 
 // Limits are a topic's retention.ms and retention.bytes. A negative value is unlimited.
@@ -59,10 +62,10 @@ type Limits struct {
 	Size model.Bytes
 }
 
-// LimitsOf returns those of a topic's settings, whatever its cleanup policy.
+// LimitsOf returns retention.ms and retention.bytes from a topic's settings, whatever the topic's cleanup policy.
 func LimitsOf(s model.Settings) Limits { return Limits{s.RetentionMs, s.RetentionBytes} }
 
-// Get returns one of the limits.
+// Get returns the value of the limit k, in milliseconds or bytes.
 func (l Limits) Get(k Key) int64 {
 	if k == RetentionMs {
 		return int64(l.Age)
@@ -70,7 +73,7 @@ func (l Limits) Get(k Key) int64 {
 	return int64(l.Size)
 }
 
-// With returns l with one limit replaced.
+// With returns a copy of l in which the limit k has the given value.
 func (l Limits) With(k Key, value int64) Limits {
 	if k == RetentionMs {
 		l.Age = model.Millis(value)
@@ -80,26 +83,26 @@ func (l Limits) With(k Key, value int64) Limits {
 	return l
 }
 
-// Has reports whether a limit deletes records.
+// Has reports whether the limit k can delete records, that is, whether it is not unlimited.
 func (l Limits) Has(k Key) bool { return k.Normalize(l.Get(k)) != Unlimited }
 
-// Apply returns the normalized settings with these limits.
+// Apply returns a normalized copy of the settings s in which retention.ms and retention.bytes come from l.
 func (l Limits) Apply(s model.Settings) model.Settings {
 	s.RetentionMs, s.RetentionBytes = l.Age, l.Size
 	return s.Normalized()
 }
 
-// Longest returns, for each limit, the one that keeps more.
+// Longest compares each limit in l and other, and returns the values that keep more records.
 func (l Limits) Longest(other Limits) Limits {
 	return Limits{Longest(l.Age, other.Age), Longest(l.Size, other.Size)}
 }
 
-// Shortest returns, for each limit, the one that keeps less.
+// Shortest compares each limit in l and other, and returns the values that keep fewer records.
 func (l Limits) Shortest(other Limits) Limits {
 	return Limits{shortest(l.Age, other.Age), shortest(l.Size, other.Size)}
 }
 
-// Longest returns the value of a limit that keeps more.
+// Longest returns whichever of two values of a limit keeps more records. A negative value is unlimited.
 func Longest[T ~int64](a, b T) T {
 	if a < 0 || b < 0 {
 		return Unlimited
@@ -107,6 +110,7 @@ func Longest[T ~int64](a, b T) T {
 	return max(a, b)
 }
 
+// shortest returns whichever of two values of a limit keeps fewer records. A negative value is unlimited.
 func shortest[T ~int64](a, b T) T {
 	if a < 0 || b < 0 {
 		return max(a, b)
@@ -114,18 +118,21 @@ func shortest[T ~int64](a, b T) T {
 	return min(a, b)
 }
 
-// LongestOf returns the longest limits that any broker applies to a topic. Broker defaults can differ, and a lower
-// topic config would delete records on some broker. ok is false if no broker returned the config.
+// LongestOf returns the highest limits that any broker applies to a topic. The brokers' defaults can differ, so a topic
+// override below these limits would delete records on some broker. ok is false if no broker returned the topic's
+// config.
 func LongestOf(t model.Topic) (l Limits, ok bool) {
 	for _, read := range t.Settings {
 		if s, known := read.Get(); known {
-			l, ok = l.Longest(LimitsOf(s.Normalized())), true
+			l = l.Longest(LimitsOf(s.Normalized()))
+			ok = true
 		}
 	}
 	return l, ok
 }
 
-// Names returns, for example, "retention.ms (6h) or retention.bytes (1 GiB per partition)".
+// Names lists the limits that are not unlimited, for example "retention.ms (6h) or retention.bytes (1 GiB per
+// partition)". It returns "retention" if both are unlimited.
 func (l Limits) Names() string {
 	var names []string
 	if l.Age >= 0 {
@@ -146,7 +153,7 @@ type Setting struct {
 	Source model.ConfigSource `json:"source"`
 }
 
-// Of returns the limit's setting among a topic's settings.
+// Of returns the value and the source of the limit k in a topic's settings.
 func (k Key) Of(s model.Settings) Setting {
 	if k == RetentionMs {
 		return Setting{int64(s.RetentionMs), s.RetentionMsSource}
@@ -154,8 +161,11 @@ func (k Key) Of(s model.Settings) Setting {
 	return Setting{int64(s.RetentionBytes), s.RetentionBytesSource}
 }
 
-// Inherited reports whether the topic has no override.
+// Inherited reports whether the value comes from a broker default, and not from an override on the topic.
 func (s Setting) Inherited() bool { return s.Source != model.SourceTopic }
 
-// Same reports whether both settings are inherited, or are equal overrides.
-func (s Setting) Same(other Setting) bool { return s.Inherited() && other.Inherited() || s == other }
+// Same reports whether both settings are inherited, whatever their values, or both are overrides with equal values.
+func (s Setting) Same(other Setting) bool {
+	bothInherited := s.Inherited() && other.Inherited()
+	return bothInherited || s == other
+}

@@ -10,31 +10,36 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// lagFactor is how many times the lag a suggested limit is. The lag is then a third of the retention, which raises no
-// alert although that of a stopped group keeps growing.
+// lagFactor is the ratio of a suggested limit to the lag. The lag then uses a third of the retention, which leaves room
+// below the alert threshold for the lag of a stopped group to keep growing.
 const lagFactor = 3
 
-// sinceEpoch is a record age that only timestamps near 0 explain: 50 years.
+// sinceEpoch is 50 years. A record can seem that old only if its timestamp is near 0, the Unix epoch.
 const sinceEpoch = model.Millis(50 * 365 * 24 * 3_600_000)
 
-// Raised suggests limits that postpone a loss. used is the ratio of the lag to the limit. It raises both limits, since
-// one left unchanged would delete the records instead, and neither is lower than atLeast. The result has 0 for a limit
-// that l does not have.
+// Raised suggests higher limits that postpone a loss under the present limits l. used is the ratio of the lag to the
+// present retention. Both limits are raised, because a limit left unchanged would delete the records instead. Neither
+// suggestion is below atLeast. In the result, 0 means "leave unchanged", and stands for a limit that is unlimited in l.
 func (l Limits) Raised(used float64, atLeast Limits) (raised Limits) {
 	if l.Age >= 0 {
-		raised.Age = Longest(RoundAge(multiple(l.Age, used)), atLeast.Age)
-		if used*float64(l.Age) > float64(sinceEpoch) {
-			raised.Age, used = Unlimited, 1 // the used ratio says nothing about retention.bytes
+		raised.Age = Longest(RoundAge(withHeadroom(l.Age, used)), atLeast.Age)
+		timeLag := used * float64(l.Age)
+		if timeLag > float64(sinceEpoch) {
+			// The timestamps are near 0, so only an unlimited retention.ms helps, and the ratio says nothing about
+			// the lag in bytes.
+			raised.Age = Unlimited
+			used = 1
 		}
 	}
 	if l.Size >= 0 {
-		raised.Size = Longest(roundSize(multiple(l.Size, used)), atLeast.Size)
+		raised.Size = Longest(roundSize(withHeadroom(l.Size, used)), atLeast.Size)
 	}
 	return raised
 }
 
-// OnlyNear returns the result of Raised without a limit that is far from deleting anything while byteRate bytes are
-// written each second. oldestUnread is the age of the oldest unread record.
+// OnlyNear drops an unnecessary part of raised, the limits that [Limits.Raised] suggested in place of l. If one limit
+// would still delete records first after its raise, raising the other gains nothing, so the other is set to 0 ("leave
+// unchanged"). byteRate is the produce rate in bytes per second. oldestUnread is the age of the oldest unread record.
 func (l Limits) OnlyNear(raised Limits, byteRate float64, oldestUnread model.Millis) Limits {
 	if l.Age < 0 || l.Size < 0 {
 		return raised
@@ -42,18 +47,20 @@ func (l Limits) OnlyNear(raised Limits, byteRate float64, oldestUnread model.Mil
 	timeToWrite := func(size model.Bytes) model.Millis {
 		return model.Saturate[model.Millis](1000 * float64(size) / byteRate)
 	}
-	sizeStaysNearer := raised.Size > 0 && timeToWrite(raised.Size) <= l.Age && oldestUnread <= l.Age/lagFactor
-	ageStaysNearer := raised.Age > 0 && raised.Age <= timeToWrite(l.Size)
+	sizeStillDeletesFirst := raised.Size > 0 && timeToWrite(raised.Size) <= l.Age
+	ageHasHeadroom := oldestUnread <= l.Age/lagFactor
+	ageStillDeletesFirst := raised.Age > 0 && raised.Age <= timeToWrite(l.Size)
 	switch {
-	case sizeStaysNearer:
+	case sizeStillDeletesFirst && ageHasHeadroom:
 		raised.Age = 0
-	case ageStaysNearer:
+	case ageStillDeletesFirst:
 		raised.Size = 0
 	}
 	return raised
 }
 
-// Entries returns the config entries of the limits that are not 0.
+// Entries returns the config entries that set the suggested limits l. It omits a limit of 0, which means "leave
+// unchanged".
 func (l Limits) Entries() (entries []Entry) {
 	for _, k := range Keys() {
 		if value := l.Get(k); value != 0 {
@@ -63,7 +70,8 @@ func (l Limits) Entries() (entries []Entry) {
 	return entries
 }
 
-// Words describes the result of Raised, with the disk space that it adds unless that is 0.
+// Words says how much a topic keeps under the suggested limits l: a duration, a size per partition, both, or "all
+// records" if neither limit is positive. A positive extraDisk is added in brackets after a duration or size.
 func (l Limits) Words(extraDisk model.Bytes) string {
 	var limits []string
 	if l.Age > 0 {
@@ -82,15 +90,17 @@ func (l Limits) Words(extraDisk model.Bytes) string {
 	return text
 }
 
-// ExtraDisk estimates how much more a partition's replicas hold under the result of Raised than under its present
-// settings. byteRate is per second. The result is 0 if that is unknown, unlimited or in remote storage.
+// ExtraDisk estimates how many more bytes all replicas of a partition would hold under the suggested limits l than under
+// the present settings. A limit of 0 in l stays unchanged. byteRate is the produce rate in bytes per second. The result
+// is 0 if the growth is unknown or unlimited, or if it goes to remote storage.
 func (l Limits) ExtraDisk(p *model.Partition, present model.Settings, byteRate model.Maybe[float64]) model.Bytes {
 	old := LimitsOf(present)
 	size, _ := p.Size.Get()
 	if !byteRate.IsKnown() && old.Age > 0 {
+		// Assume that the present log was written during one retention.ms.
 		byteRate = model.Known(float64(size.Bytes) / old.Age.Duration().Seconds())
 	}
-	holds := func(limits Limits) float64 {
+	bytesKept := func(limits Limits) float64 {
 		most := math.Inf(1)
 		if perSecond, known := byteRate.Get(); known && limits.Age >= 0 {
 			most = perSecond * float64(limits.Age) / 1000
@@ -100,36 +110,40 @@ func (l Limits) ExtraDisk(p *model.Partition, present model.Settings, byteRate m
 		}
 		return most
 	}
-	extra := holds(Limits{cmp.Or(l.Age, old.Age), cmp.Or(l.Size, old.Size)}) - holds(old)
-	if !(extra > 0) || math.IsInf(extra, 0) || present.Tiered {
+	raised := Limits{cmp.Or(l.Age, old.Age), cmp.Or(l.Size, old.Size)}
+	extra := bytesKept(raised) - bytesKept(old)
+	grows := extra > 0 // If both sizes are infinite, extra is NaN and grows is false.
+	if !grows || math.IsInf(extra, 0) || present.Tiered {
 		return 0
 	}
 	return model.Saturate[model.Bytes](extra * float64(len(p.Replicas)))
 }
 
-// AgeFor suggests a limit by time for a lag.
-func AgeFor(lag model.Millis) model.Millis { return RoundAge(multiple(lag, 1)) }
+// AgeFor suggests a retention.ms for a lag in time: lagFactor times the lag, rounded up.
+func AgeFor(lag model.Millis) model.Millis { return RoundAge(withHeadroom(lag, 1)) }
 
-// SizeFor suggests a limit by size for a lag.
-func SizeFor(lag model.Bytes) model.Bytes { return roundSize(multiple(lag, 1)) }
+// SizeFor suggests a retention.bytes for a lag in bytes: lagFactor times the lag, rounded up.
+func SizeFor(lag model.Bytes) model.Bytes { return roundSize(withHeadroom(lag, 1)) }
 
-// multiple saturates at 2^63-1, which is a legal retention.ms.
-func multiple[T ~int64](limit T, used float64) T {
+// withHeadroom returns lagFactor times the limit, or lagFactor times the lag if the lag is larger. used is the ratio of
+// the lag to the limit. The result saturates at 2^63-1, which is a legal retention.ms.
+func withHeadroom[T ~int64](limit T, used float64) T {
 	return model.Saturate[T](math.Ceil(float64(limit) * lagFactor * max(1, used)))
 }
 
-// RoundAge rounds up to whole minutes, hours or days.
+// RoundAge rounds a duration up to whole minutes, hours or days, using the largest unit that fits into it twice.
 func RoundAge(age model.Millis) model.Millis {
 	return roundUp(age, threshold.MinSuggestedMs, 3_600_000, 86_400_000)
 }
 
-// roundSize rounds up to whole MiB or GiB.
+// roundSize rounds a size up to whole MiB or, from 2 GiB on, to whole GiB.
 func roundSize(size model.Bytes) model.Bytes {
 	return roundUp(size, threshold.MinSuggestedBytes, 1<<30)
 }
 
-// roundUp returns at least one of the first unit. It uses the largest unit of which there are two or more, so it adds
-// less than half.
+// roundUp rounds n up to a multiple of one of the units, which must be in ascending order. It uses the largest unit
+// that fits into n twice, so that rounding adds less than half of n. If no unit does, it uses the first. The result is
+// at least one unit.
 func roundUp[T ~int64](n T, units ...T) T {
 	unit := units[0]
 	for _, larger := range units[1:] {
@@ -137,5 +151,6 @@ func roundUp[T ~int64](n T, units ...T) T {
 			unit = larger
 		}
 	}
-	return max(unit, model.Sum(n, (unit-n%unit)%unit))
+	toNextMultiple := (unit - n%unit) % unit
+	return max(unit, model.Sum(n, toNextMultiple))
 }
