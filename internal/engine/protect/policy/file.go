@@ -20,7 +20,7 @@ var (
 	topicName  = regexp.MustCompile(`^[\w.-]{1,249}$`)
 )
 
-// ReadFile reads and decodes a policy file. Errors name the path.
+// ReadFile reads and decodes a policy file. Its errors include the path.
 func ReadFile(path string) (*Policy, error) {
 	text, err := input.ReadFile(path, input.MaxSettings)
 	if err != nil {
@@ -33,7 +33,8 @@ func ReadFile(path string) (*Policy, error) {
 	return p, nil
 }
 
-// Decode reads a policy. The file grants writes, so whatever the overrides file only warns of is an error here.
+// Decode parses the YAML text of a policy. A policy permits writes to Kafka, so Decode is strict: a mistake that causes
+// only a warning in the alert overrides file is an error here.
 func Decode(text []byte) (*Policy, error) {
 	if err := input.MaxSettings.Check(int64(len(text))); err != nil {
 		return nil, err
@@ -52,6 +53,7 @@ func Decode(text []byte) (*Policy, error) {
 	return readPolicy(documents[0])
 }
 
+// readPolicy reads the top-level keys of a policy document, and applies the defaults. A policy needs at least one rule.
 func readPolicy(document *yaml.Node) (*Policy, error) {
 	fields, err := input.Fields(document)
 	if err != nil {
@@ -62,11 +64,11 @@ func readPolicy(document *yaml.Node) (*Policy, error) {
 	for _, f := range fields {
 		switch f.Key {
 		case "state_topic":
-			p.StateTopic, err = read(f.Value, stateTopic)
+			p.StateTopic, err = readScalar(f.Value, parseStateTopic)
 		case "dry_run":
-			p.DryRun, err = read(f.Value, input.Switch)
+			p.DryRun, err = readScalar(f.Value, input.Switch)
 		case "min_free":
-			p.MinFree, err = read(f.Value, minFree)
+			p.MinFree, err = readScalar(f.Value, parseMinFree)
 		case "rules":
 			rules = f
 		default:
@@ -85,8 +87,8 @@ func readPolicy(document *yaml.Node) (*Policy, error) {
 	return p, nil
 }
 
-// read parses a value that must not be blank.
-func read[T any](n *yaml.Node, parse func(string) (T, error)) (value T, err error) {
+// readScalar converts the text of a YAML scalar with parse. It fails if the node is blank or not a scalar.
+func readScalar[T any](n *yaml.Node, parse func(string) (T, error)) (value T, err error) {
 	text, err := input.Scalar(n)
 	if err != nil {
 		return value, err
@@ -94,14 +96,16 @@ func read[T any](n *yaml.Node, parse func(string) (T, error)) (value T, err erro
 	return parse(text)
 }
 
-func stateTopic(text string) (string, error) {
+// parseStateTopic returns text if Kafka accepts it as a topic name.
+func parseStateTopic(text string) (string, error) {
 	if !topicName.MatchString(text) || text == "." || text == ".." {
 		return "", fmt.Errorf("%s is not a topic name; want up to 249 letters, digits, dots, underscores and hyphens", input.Quote(text))
 	}
 	return text, nil
 }
 
-func minFree(text string) (float64, error) {
+// parseMinFree parses a percentage or a fraction, which must be above 0 and below 1.
+func parseMinFree(text string) (float64, error) {
 	share, err := input.Share(text)
 	if err != nil || share == 0 || share == 1 {
 		return 0, fmt.Errorf("%s is not a share above 0 and below 1; want a percentage such as 20%% or a fraction such as 0.2", input.Quote(text))

@@ -1,4 +1,5 @@
-// Package policy reads the file that says which topics protect may extend, for whom and how far.
+// Package policy reads the policy file of the protect command. The file says on which topics protect may raise the
+// retention, for which consumer groups, and by how much.
 package policy
 
 import (
@@ -13,38 +14,40 @@ import (
 type Policy struct {
 	StateTopic string
 	DryRun     bool
-	// MinFree is the share of each file system that extensions must leave free.
+	// MinFree is the share of each broker file system, between 0 and 1, that a raised retention must leave free.
 	MinFree float64
 	Rules   []Rule
 }
 
-// Rule protects some groups on some topics.
+// Rule lets protect raise the retention of the matching topics when a matching group is about to lose records.
 type Rule struct {
-	// Topic and Group match whole names.
+	// Topic and Group are patterns that must match a whole name.
 	Topic, Group *regexp.Regexp
-	// Topics and Groups are the names that they have literally.
+	// Topics and Groups list the plain names among the alternatives of the patterns Topic and Group.
 	Topics, Groups []string
-	// Caps are the highest limits to write. One that is not set is 0.
-	Caps        topicconfig.Limits
+	// Caps are the highest retention.ms and retention.bytes that protect may write. A cap that the rule omits is 0.
+	Caps topicconfig.Limits
+	// MaxDuration is how long the retention may stay raised.
 	MaxDuration model.Millis
-	// Page is false if a protected group pages only when its protection is about to end.
+	// Page is false if a protected group should page only when its protection is about to end.
 	Page bool
-	// Lead is 0 for the default.
-	Lead         model.Millis
+	// Lead is how long before the earliest possible loss protect raises the retention. 0 selects the default.
+	Lead model.Millis
+	// ReleaseAfter is how long the groups must stay recovered before protect restores the original retention.
 	ReleaseAfter model.Millis
-	// RestoreOffsets allows committing the expired offsets of its groups again.
+	// RestoreOffsets lets protect commit the offsets of the rule's groups again after they have expired.
 	RestoreOffsets bool
 }
 
-// Matches reports whether the rule has a group and topic, even if an earlier one applies.
+// Matches reports whether the rule's patterns match the group and the topic. An earlier rule may still take precedence.
 func (r *Rule) Matches(group, topic string) bool {
 	return r.Topic.MatchString(topic) && r.Group.MatchString(group)
 }
 
-// DefaultReleaseAfter is 15 minutes.
+// DefaultReleaseAfter, 15 minutes, is the ReleaseAfter of a rule that does not set release_after.
 const DefaultReleaseAfter = model.Millis(15 * 60_000)
 
-// For returns the first rule that matches, or nil.
+// For returns the first rule that matches the group and the topic, or nil if no rule does.
 func (p *Policy) For(group, topic string) *Rule {
 	for i := range p.Rules {
 		if r := &p.Rules[i]; r.Matches(group, topic) {
@@ -54,7 +57,7 @@ func (p *Policy) For(group, topic string) *Rule {
 	return nil
 }
 
-// Names reports whether a rule matches the topic. None matches the state topic.
+// Names reports whether any rule matches the topic. It is always false for protect's own state topic.
 func (p *Policy) Names(topic string) bool {
 	for i := range p.Rules {
 		if p.Rules[i].Topic.MatchString(topic) {
@@ -64,10 +67,18 @@ func (p *Policy) Names(topic string) bool {
 	return false
 }
 
-// NamesLiterally reports whether a rule for the topic has the group's own name. An empty topic stands for any.
+// NamesLiterally reports whether a rule that matches the topic lists the group by its plain name, and not just through
+// a pattern. If topic is empty, a rule for any topic counts. No rule matches protect's own state topic.
 func (p *Policy) NamesLiterally(group, topic string) bool {
 	for i := range p.Rules {
-		if r := &p.Rules[i]; slices.Contains(r.Groups, group) && (topic == "" || topic != p.StateTopic && r.Topic.MatchString(topic)) {
+		rule := &p.Rules[i]
+		if !slices.Contains(rule.Groups, group) {
+			continue
+		}
+		if topic == "" {
+			return true
+		}
+		if topic != p.StateTopic && rule.Topic.MatchString(topic) {
 			return true
 		}
 	}

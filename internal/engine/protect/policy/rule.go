@@ -8,12 +8,15 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/model"
 )
 
+// readRules reads the entries under "rules:". It rejects a rule with the same topic and group patterns as an earlier
+// rule, because only the first matching rule applies.
 func readRules(entries []*yaml.Node) (rules []Rule, err error) {
-	lines := map[[2]string]int{} // by topic and group
+	lines := map[[2]string]int{} // lines maps a topic pattern and a group pattern to the line of their rule.
 	for _, entry := range entries {
 		rule, err := readRule(entry)
 		if err != nil {
@@ -29,6 +32,7 @@ func readRules(entries []*yaml.Node) (rules []Rule, err error) {
 	return rules, nil
 }
 
+// readRule reads one rule and applies its defaults. An unknown key or a missing required key is an error.
 func readRule(entry *yaml.Node) (Rule, error) {
 	r := Rule{Page: true, ReleaseAfter: DefaultReleaseAfter}
 	fields, err := input.Fields(entry)
@@ -38,23 +42,23 @@ func readRule(entry *yaml.Node) (Rule, error) {
 	for _, f := range fields {
 		switch f.Key {
 		case "topic":
-			r.Topic, r.Topics, err = readNames(f.Value)
+			r.Topic, r.Topics, err = readPattern(f.Value)
 		case "group":
-			r.Group, r.Groups, err = readNames(f.Value)
+			r.Group, r.Groups, err = readPattern(f.Value)
 		case "max_retention_ms":
-			r.Caps.Age, err = read(f.Value, ageCap)
+			r.Caps.Age, err = readScalar(f.Value, parseAgeCap)
 		case "max_retention_bytes":
-			r.Caps.Size, err = read(f.Value, sizeCap)
+			r.Caps.Size, err = readScalar(f.Value, parseSizeCap)
 		case "max_duration":
-			r.MaxDuration, err = read(f.Value, duration)
+			r.MaxDuration, err = readScalar(f.Value, parseDuration)
 		case "page":
-			r.Page, err = read(f.Value, input.Switch)
+			r.Page, err = readScalar(f.Value, input.Switch)
 		case "lead":
-			r.Lead, err = read(f.Value, duration)
+			r.Lead, err = readScalar(f.Value, parseDuration)
 		case "release_after":
-			r.ReleaseAfter, err = read(f.Value, duration)
+			r.ReleaseAfter, err = readScalar(f.Value, parseDuration)
 		case "restore_offsets":
-			r.RestoreOffsets, err = read(f.Value, input.Switch)
+			r.RestoreOffsets, err = readScalar(f.Value, input.Switch)
 		default:
 			err = errors.New("unknown key; a rule has topic, group, max_retention_ms, max_retention_bytes, max_duration, page, lead, release_after and restore_offsets")
 		}
@@ -62,14 +66,15 @@ func readRule(entry *yaml.Node) (Rule, error) {
 			return r, f.Wrap(err)
 		}
 	}
-	if missing := r.missing(); missing != "" {
+	if missing := r.missingKey(); missing != "" {
 		return r, fmt.Errorf("line %d: the rule has no %s", entry.Line, missing)
 	}
 	return r, nil
 }
 
-// missing names a required key that is not set, with the fix.
-func (r *Rule) missing() string {
+// missingKey returns the first required key that the rule lacks, followed by advice on how to add it. It returns "" if
+// the rule is complete.
+func (r *Rule) missingKey() string {
 	switch {
 	case r.Topic == nil:
 		return "topic; add one, or topic: '.*' for all"
@@ -83,7 +88,9 @@ func (r *Rule) missing() string {
 	return ""
 }
 
-func readNames(n *yaml.Node) (pattern *regexp.Regexp, literals []string, err error) {
+// readPattern reads the "topic" or "group" of a rule, which is a regular expression or a list of them. pattern matches
+// whole names. literals are the alternatives in it that are plain names.
+func readPattern(n *yaml.Node) (pattern *regexp.Regexp, literals []string, err error) {
 	text, err := input.Patterns(n)
 	if err != nil {
 		return nil, nil, err
@@ -91,27 +98,31 @@ func readNames(n *yaml.Node) (pattern *regexp.Regexp, literals []string, err err
 	if strings.TrimSpace(text) == "" {
 		return nil, nil, errors.New("is blank; give a name, or '.*' for all")
 	}
-	if _, err := input.Pattern(text); err != nil { // a)|(b compiles between anchors, and escapes them
+	// The text must compile on its own. Otherwise "a)|(b" would close the brackets that WholeName puts around it, and
+	// match a part of a name.
+	if _, err := input.Pattern(text); err != nil {
 		return nil, nil, err
 	}
-	if hint := input.PatternHint(text); hint != "" {
+	if hint := input.PatternHint(text); hint != "" { // The text looks like a glob or a comma-separated list.
 		return nil, nil, errors.New(hint)
 	}
 	pattern, err = input.WholeName(text)
 	return pattern, input.Literals(text), err
 }
 
-func ageCap(text string) (model.Millis, error) {
+// parseAgeCap parses max_retention_ms. It rejects 0 and any value that counts as unlimited.
+func parseAgeCap(text string) (model.Millis, error) {
 	n, err := input.Millis(text)
-	if err == nil && (model.Settings{RetentionMs: model.Millis(n)}).Normalized().RetentionMs <= 0 {
+	if err == nil && topicconfig.RetentionMs.Normalize(n) <= 0 {
 		err = notACap(text, "3d")
 	}
 	return model.Millis(n), err
 }
 
-func sizeCap(text string) (model.Bytes, error) {
+// parseSizeCap parses max_retention_bytes. It rejects 0 and any value that counts as unlimited.
+func parseSizeCap(text string) (model.Bytes, error) {
 	n, err := input.Size(text)
-	if err == nil && (model.Settings{RetentionBytes: model.Bytes(n)}).Normalized().RetentionBytes <= 0 {
+	if err == nil && topicconfig.RetentionBytes.Normalize(n) <= 0 {
 		err = notACap(text, "50GB")
 	}
 	return model.Bytes(n), err
@@ -121,7 +132,7 @@ func notACap(text, example string) error {
 	return fmt.Errorf("%s is zero or counts as unlimited; want a positive, finite cap such as %s", input.Quote(text), example)
 }
 
-func duration(text string) (model.Millis, error) {
+func parseDuration(text string) (model.Millis, error) {
 	d, err := input.PositiveDuration(text)
 	return model.MillisOf(d), err
 }
