@@ -8,19 +8,19 @@ import (
 )
 
 // Audit compares sampled forecasts with the deletions that followed. After an unforeseeable event, such as a config
-// change, a forecast is not scored, but a late floor is still counted with its cause.
+// change, a forecast is not scored. A late floor, which is a deletion before Forecast.Floor, is counted even then.
 type Audit struct {
-	Deadlines  int64 // scored forecasts
-	BandHits   int64 // those whose deletion fell within the 90 % prediction interval
+	Deadlines  int64 // Deadlines counts the scored forecasts.
+	BandHits   int64 // BandHits counts the scored forecasts whose deletion fell within the 90 % prediction interval.
 	Errors     Errors
-	Violations map[Cause]int64 // late floors; every cause has an entry
+	Violations map[Cause]int64 // Violations counts the late floors by cause. Every cause has an entry.
 	Recent     Recent
 }
 
 // Errors is a cumulative histogram of absolute forecast errors.
 type Errors struct {
-	Bounds []model.Millis // upper bounds, ascending
-	Counts []int64        // at or below each bound
+	Bounds []model.Millis // Bounds holds the upper bounds of the buckets, in ascending order.
+	Counts []int64        // Counts[i] is the number of errors at or below Bounds[i].
 	All    int64
 	Sum    model.Millis
 }
@@ -28,15 +28,15 @@ type Errors struct {
 // Recent sums up the most recently scored forecasts.
 type Recent struct {
 	Scored int
-	Late   int                       // those whose floor was after the deletion
-	Median model.Maybe[model.Millis] // absolute error
+	Late   int                       // Late counts the forecasts whose floor was later than the deletion.
+	Median model.Maybe[model.Millis] // Median is the median absolute error of the forecasts.
 }
 
-// Cause is why a floor was late, as in the metric audit_floor_violations_total. All but Unexplained break a
-// condition of the floor.
+// Cause is why records were deleted before their Forecast.Floor, as in the metric audit_floor_violations_total. Each
+// cause but Unexplained breaks one of the floor's assumptions, which docs/forecast.md lists.
 type Cause int
 
-// The causes.
+// These are the causes of a deletion before its floor. docs/forecast.md explains each.
 const (
 	UncleanElection = Cause(audit.UncleanElection)
 	Failover        = Cause(audit.Failover)
@@ -61,49 +61,64 @@ func (c Cause) String() string { return label(causeLabels[:], int(c)) }
 // Causes lists every cause.
 func Causes() []Cause { return enumerate[Cause](len(causeLabels)) }
 
-// errorBounds cover retentions from minutes to weeks.
+// errorBounds are the upper bounds of the buckets of the forecast error histogram. They suit retentions from minutes to
+// weeks.
 var errorBounds = [...]model.Millis{
 	100, 250, 500, 1000, 2500, 5000, 10_000, 30_000, 60_000, 120_000, 300_000, 600_000, 1_800_000, 3_600_000, 10_800_000, 43_200_000,
 }
 
-// score is the audit.Recorder that accumulates the Audit.
+// score accumulates the results of the audit. It implements audit.Recorder. Its counters only grow, and each new result
+// discards the cached summary.
 type score struct {
 	scored, hits int64
 	violations   [len(causeLabels)]int64
 	counts       [len(errorBounds)]int64
 	sum          model.Millis
-	// Rings of the last maxRecent results.
+	// misses and late are ring buffers of the last maxRecent forecasts: the absolute error, and whether the deletion came
+	// before the floor.
 	misses []model.Millis
 	late   []bool
 	cached *Audit
 }
 
+// Violated counts a deletion that came before its floor.
 func (s *score) Violated(c audit.Cause) {
 	s.violations[c]++
 	s.cached = nil
 }
 
+// Scored adds the result of one forecast. miss is its absolute error.
 func (s *score) Scored(miss model.Millis, inInterval, floorLate bool) {
 	if s.scored < maxRecent {
-		s.misses, s.late = append(s.misses, 0), append(s.late, false)
+		s.misses = append(s.misses, 0)
+		s.late = append(s.late, false)
 	}
-	s.misses[s.scored%maxRecent], s.late[s.scored%maxRecent] = miss, floorLate
-	s.scored, s.sum, s.cached = s.scored+1, s.sum+miss, nil
+	slot := s.scored % maxRecent
+	s.misses[slot] = miss
+	s.late[slot] = floorLate
+	s.scored++
+	s.sum += miss
+	s.cached = nil
 	if inInterval {
 		s.hits++
 	}
-	for i, _ := slices.BinarySearch(errorBounds[:], miss); i < len(s.counts); i++ {
+	firstBucket, _ := slices.BinarySearch(errorBounds[:], miss)
+	for i := firstBucket; i < len(s.counts); i++ {
 		s.counts[i]++
 	}
 }
 
+// summary returns the results so far as an Audit. It is cached until the next result arrives.
 func (s *score) summary() Audit {
 	if s.cached != nil {
 		return *s.cached
 	}
 	a := Audit{
-		Deadlines: s.scored, BandHits: s.hits, Violations: make(map[Cause]int64, len(s.violations)), Recent: Recent{Scored: len(s.misses)},
-		Errors: Errors{Bounds: slices.Clone(errorBounds[:]), Counts: slices.Clone(s.counts[:]), All: s.scored, Sum: s.sum},
+		Deadlines:  s.scored,
+		BandHits:   s.hits,
+		Violations: make(map[Cause]int64, len(s.violations)),
+		Recent:     Recent{Scored: len(s.misses)},
+		Errors:     Errors{Bounds: slices.Clone(errorBounds[:]), Counts: slices.Clone(s.counts[:]), All: s.scored, Sum: s.sum},
 	}
 	for _, c := range Causes() {
 		a.Violations[c] = s.violations[c]

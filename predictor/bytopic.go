@@ -6,16 +6,18 @@ import (
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
-// describeTopics sets the fields of the entries that depend on a group's other partitions.
+// describeTopics sets the fields of the entries that depend on a group's other partitions: whether the group was seen
+// reading the topic, and when its offsets expire. entries must be ordered by group and topic.
 func (p *Predictor) describeTopics(entries []entry) {
 	p.index.described = true
 	var schedule expiry.Schedule
 	for from, to := 0, 0; from < len(entries); from = to {
-		first := entries[from]
-		if from == 0 || entries[from-1].group != first.group {
+		group, topic := entries[from].group, entries[from].part.key.Topic
+		startsGroup := from == 0 || entries[from-1].group != group
+		if startsGroup {
 			schedule = p.expirySchedule(entries[from:])
 		}
-		for to < len(entries) && entries[to].group == first.group && entries[to].part.key.Topic == first.part.key.Topic {
+		for to < len(entries) && entries[to].group == group && entries[to].part.key.Topic == topic {
 			to++
 		}
 		setSeenReading(entries[from:to])
@@ -23,7 +25,8 @@ func (p *Predictor) describeTopics(entries []entry) {
 	}
 }
 
-// expirySchedule returns the schedule of the first entry's group.
+// expirySchedule returns the offset expiry schedule of the first entry's group, built from the commits of that group.
+// The group's entries must come first in the list.
 func (p *Predictor) expirySchedule(entries []entry) expiry.Schedule {
 	schedule := p.groups.Schedule(entries[0].group.Name)
 	for _, e := range entries {
@@ -37,77 +40,103 @@ func (p *Predictor) expirySchedule(entries []entry) expiry.Schedule {
 	return schedule
 }
 
+// hasOffset reports whether the coordinator has a committed offset for the entry.
 func (e *entry) hasOffset() bool { return e.pair != nil && e.pair.HasOffset() }
 
+// commit returns the entry's last commit. e.pair must not be nil.
 func (e *entry) commit() expiry.Commit { return e.pair.LastCommit().On(e.part.key.Topic) }
 
-// setSeenReading takes the entries of one group and topic.
+// setSeenReading marks all entries of one group on one topic as seen reading, if a member subscribes to the topic or the
+// group was seen reading any of its partitions.
 func setSeenReading(entries []entry) {
 	seen := pairstate.Subscribed(entries[0].group, entries[0].part.key.Topic)
 	for _, e := range entries {
-		seen = seen || e.pair != nil && e.pair.Consumer().SeenReading()
+		if e.pair != nil && e.pair.Consumer().SeenReading() {
+			seen = true
+			break
+		}
 	}
 	for i := range entries {
 		entries[i].seenReading = seen
 	}
 }
 
-// complete adds the results of describeTopics to the entry's forecast, and what requires them.
+// complete fills in the fields of the entry's forecast that depend on the group's other partitions: SeenReading,
+// TombstonesExpire, OffsetExpires and OffsetRenewed. describeTopics must have run.
 func (e *entry) complete(f *Forecast) {
 	f.SeenReading = e.seenReading
-	if e.seenReading && f.Inputs.DeleteRetention.IsKnown() {
+	compacted := f.Inputs.DeleteRetention.IsKnown()
+	if e.seenReading && compacted {
 		f.TombstonesExpire = tombstonesExpire(f, e)
 	}
 	if e.hasOffset() {
-		f.OffsetExpires, f.OffsetRenewed = model.MaybeOf(e.offsetExpires, e.offsetExpiresKnown), e.offsetRenewed
+		f.OffsetExpires = model.MaybeOf(e.offsetExpires, e.offsetExpiresKnown)
+		f.OffsetRenewed = e.offsetRenewed
 	}
 }
 
-// rememberExpiry tells the pair of an expiry that may come before the next poll, even after an outage.
+// rememberExpiry stores in the pair when its offset expires, if that is within expiryHorizon. A later poll, even after
+// an outage, can then tell that the offset may have expired in between.
 func (e *entry) rememberExpiry(now model.Instant) {
+	if !e.hasOffset() {
+		return
+	}
 	switch {
-	case !e.hasOffset():
 	case e.offsetExpiresKnown && e.offsetExpires <= now.Add(expiryHorizon):
 		e.pair.SetExpiry(e.offsetExpires)
 	case e.offsetExpiresKnown, e.offsetRenewed:
-		e.pair.SetExpiry(0)
+		e.pair.SetExpiry(0) // No expiry is near, so clear any that was stored.
 	}
 }
 
-// tombstonesExpire counts delete.retention.ms from the arrival of the first unread record, or from the start of the
-// group's pass if that is later. Compaction starts counting when it first sees a tombstone, which is no earlier.
-func tombstonesExpire(f *Forecast, e *entry) (at model.Maybe[model.Instant]) {
-	l, appends := e.part.state.Log(), e.part.state.Appends()
+// tombstonesExpire returns the earliest time at which compaction may remove a tombstone that the group has not read.
+//
+// It counts delete.retention.ms from the arrival of the first unread record, or from when the group began its pass over
+// the log if that is later. Compaction counts from when it first sees a tombstone, which cannot precede the arrival.
+func tombstonesExpire(f *Forecast, e *entry) model.Maybe[model.Instant] {
+	log, appends := e.part.state.Log(), e.part.state.Appends()
 	if !f.Lag.IsKnown() || appends == nil || f.State == model.Known(CaughtUp) {
-		return at
+		return model.Maybe[model.Instant]{}
 	}
-	next := max(e.pair.Remainder().Skip(e.pair.Slowest(l)), l.Start())
-	pass, begun := e.pair.PassStart().Get()
-	since := max(appends.Of(next), pass)
-	horizon := model.MaybeOf(appends.LowestHorizon(since)).Or(f.Inputs.DeleteRetention.Or(0))
-	return model.MaybeOf(since.Add(max(horizon, minTombstonePolls*l.Poll())), begun && next < l.End())
+	firstUnread := max(e.pair.Remainder().Skip(e.pair.Slowest(log)), log.Start())
+	passStart, passBegun := e.pair.PassStart().Get()
+	since := max(appends.Of(firstUnread), passStart)
+	deleteRetention := model.MaybeOf(appends.LowestHorizon(since)).Or(f.Inputs.DeleteRetention.Or(0))
+	keptFor := max(deleteRetention, minTombstonePolls*log.Poll())
+	return model.MaybeOf(since.Add(keptFor), passBegun && firstUnread < log.End())
 }
 
-// setOffsetsExpire sets the expiry of the offsets that exist, for one group and topic. The same consumers commit
-// them all, so one that was renewed unseen shows that they all are.
+// setOffsetsExpire sets when each committed offset of one group on one topic expires.
+//
+// An offset that still exists after it should have expired was renewed: a consumer committed it again unchanged. The
+// same consumers commit all offsets on the topic, so one renewed offset shows that the others are renewed too.
 func setOffsetsExpire(schedule *expiry.Schedule, entries []entry) {
 	anyRenewed := false
 	for i := range entries {
-		if e := &entries[i]; e.hasOffset() {
-			at, renewed := schedule.Earliest(e.commit(), e.pair.Offset().ReadAt)
-			e.offsetExpires, e.offsetExpiresKnown = at.Get()
-			e.offsetRenewed = renewed
-			anyRenewed = anyRenewed || renewed && !e.pair.Activity().Left
+		e := &entries[i]
+		if !e.hasOffset() {
+			continue
+		}
+		at, renewed := schedule.Earliest(e.commit(), e.pair.Offset().ReadAt)
+		e.offsetExpires, e.offsetExpiresKnown = at.Get()
+		e.offsetRenewed = renewed
+		if renewed && !e.pair.Activity().Left {
+			anyRenewed = true
 		}
 	}
 	if !anyRenewed {
 		return
 	}
 	for i := range entries {
-		if e := &entries[i]; e.hasOffset() {
-			if at, ok := schedule.Renewed(e.pair.Offset().ReadAt).Get(); ok && (!e.offsetExpiresKnown || at > e.offsetExpires) {
-				e.offsetExpires, e.offsetExpiresKnown, e.offsetRenewed = at, true, true
-			}
+		e := &entries[i]
+		if !e.hasOffset() {
+			continue
+		}
+		at, known := schedule.Renewed(e.pair.Offset().ReadAt).Get()
+		postpones := !e.offsetExpiresKnown || at > e.offsetExpires
+		if known && postpones {
+			e.offsetExpires, e.offsetExpiresKnown = at, true
+			e.offsetRenewed = true
 		}
 	}
 }

@@ -17,7 +17,7 @@ import (
 // writes it to the state file.
 type Memory struct {
 	Cluster    string
-	At         model.Instant // of the last poll
+	At         model.Instant // At is the time of the last poll.
 	Phases     []PhaseMemory
 	Widths     []WidthMemory
 	Groups     []GroupMemory
@@ -32,11 +32,11 @@ type Memory struct {
 type (
 	// PhaseMemory is the timing of a broker's retention checks.
 	PhaseMemory checkpoint.Timing
-	// WidthMemory holds the forecast errors of one class of partitions.
+	// WidthMemory holds the forecast errors of one class of partitions. They set the width of the prediction intervals.
 	WidthMemory checkpoint.Errors
-	// GroupMemory is what decides when a group's offsets expire.
+	// GroupMemory holds the times that decide when a group's offsets expire, such as when it last had members.
 	GroupMemory checkpoint.Group
-	// PartitionMemory is what was learned about one log.
+	// PartitionMemory is the checkpoint of one partition's log.
 	PartitionMemory checkpoint.Partition
 	// PaceMemory is a pair's consumption history.
 	PaceMemory checkpoint.Consumer
@@ -48,51 +48,77 @@ type (
 
 // PairMemory is the checkpoint of one group on one partition.
 type PairMemory struct {
-	Group         string        `json:"g"`
-	Topic         string        `json:"t"`
-	Partition     int32         `json:"p,omitempty"`
-	ID            model.TopicID `json:"i,omitzero"`   // zero if it is that of the partition
-	Ago           model.Millis  `json:"a"`            // since Position was read
-	Position      model.Offset  `json:"o"`            // the committed offset
-	Lost          int64         `json:"l,omitempty"`  // offsets deleted unread
-	Counted       model.Offset  `json:"c"`            // the highest log start that Lost accounts for
-	LostAt        model.Instant `json:"d,omitempty"`  // since when Position is below the log start; 0 if it is not
-	LastLost      model.Instant `json:"e,omitempty"`  // when a loss was last counted
-	Skipped       int64         `json:"sk,omitempty"` // offsets that resets jumped over
-	NextTimestamp uint32        `json:"ts,omitempty"` // Unix seconds at or before the first unread record
-	Purges        bool          `json:"pu,omitempty"` // the group deletes what it has read
-	Obsolete      bool          `json:"ob,omitempty"` // the coordinator has a long deleted offset in place of Position
-	Expired       bool          `json:"ex,omitempty"` // the coordinator no longer has Position
-	Deleted       bool          `json:"de,omitempty"` // with Expired: it was removed before it could expire
-	Urgency       Urgency       `json:"ur,omitempty"` // Forecast.MinUrgency
-	HalfUsed      bool          `json:"hu,omitempty"` // the last known used ratio was above the warning threshold
-	NoOffset      bool          `json:"no,omitempty"` // Position is void because the topic was re-created
-	TopicDeleted  model.Instant `json:"td,omitempty"` // when the partition was found deleted; 0 while it exists
-	SourceAt      model.Instant `json:"xa,omitempty"` // when an external source's offsets were current; 0 for a group
-	Pace          *PaceMemory   `json:"m,omitempty"`
-	Share         *ShareMemory  `json:"h,omitempty"`
-	Activity      Activity      `json:"y,omitzero"`
-	Remainder     *Remainder    `json:"z,omitempty"`
-	// SeenReading is nil in older files, where Activity stands in for it.
-	SeenReading *bool  `json:"sr,omitempty"`
-	PassStart   uint32 `json:"ps,omitempty"` // Unix seconds at which the group began its pass over a compacted log
-	// Position was first committed within 2^CommitSpread ms after Committed, which is 0 if unknown.
+	Group     string `json:"g"`
+	Topic     string `json:"t"`
+	Partition int32  `json:"p,omitempty"`
+	// ID is the topic ID. In a Memory it is zero if it equals the ID in the partition's PartitionMemory.
+	ID model.TopicID `json:"i,omitzero"`
+	// Ago is how long before the checkpoint Position was read.
+	Ago model.Millis `json:"a"`
+	// Position is the committed offset.
+	Position model.Offset `json:"o"`
+	// Lost counts the offsets that were deleted unread.
+	Lost int64 `json:"l,omitempty"`
+	// Counted is the highest log start offset that Lost accounts for.
+	Counted model.Offset `json:"c"`
+	// LostAt is when Position was found below the log start offset, or 0 if it is not below.
+	LostAt model.Instant `json:"d,omitempty"`
+	// LastLost is when a loss was last counted.
+	LastLost model.Instant `json:"e,omitempty"`
+	// Skipped counts the offsets that offset resets jumped over.
+	Skipped int64 `json:"sk,omitempty"`
+	// NextTimestamp is a time at or before the timestamp of the first unread record, in Unix seconds.
+	NextTimestamp uint32 `json:"ts,omitempty"`
+	// Purges is set if the group deletes the records that it has read.
+	Purges bool `json:"pu,omitempty"`
+	// Obsolete is set if the coordinator holds, in place of Position, an offset whose record was deleted long ago.
+	Obsolete bool `json:"ob,omitempty"`
+	// Expired is set if the coordinator no longer has the committed offset.
+	Expired bool `json:"ex,omitempty"`
+	// Deleted is set, together with Expired, if the committed offset was removed before it could expire.
+	Deleted bool `json:"de,omitempty"`
+	// Urgency is the last Forecast.MinUrgency.
+	Urgency Urgency `json:"ur,omitempty"`
+	// HalfUsed is set if the last known Forecast.Used was above the warning threshold.
+	HalfUsed bool `json:"hu,omitempty"`
+	// NoOffset is set if Position is not a committed offset, because the topic was re-created or Assumed is set.
+	NoOffset bool `json:"no,omitempty"`
+	// TopicDeleted is when the partition was found deleted, or 0 while the partition exists.
+	TopicDeleted model.Instant `json:"td,omitempty"`
+	// SourceAt is when the offsets of an external source were current. It is 0 for a group that commits to Kafka.
+	SourceAt  model.Instant `json:"xa,omitempty"`
+	Pace      *PaceMemory   `json:"m,omitempty"`
+	Share     *ShareMemory  `json:"h,omitempty"`
+	Activity  Activity      `json:"y,omitzero"`
+	Remainder *Remainder    `json:"z,omitempty"`
+	// SeenReading says whether the group was seen reading. It is nil in older files, where a zero Activity means true.
+	SeenReading *bool `json:"sr,omitempty"`
+	// PassStart is when the group began its pass over a compacted log, in Unix seconds.
+	PassStart uint32 `json:"ps,omitempty"`
+	// Position was first committed within 2^CommitSpread ms after Committed. Committed is 0 if that time is unknown.
 	Committed    model.Instant `json:"ca,omitempty"`
 	CommitSpread uint8         `json:"cs,omitempty"`
-	HasEpoch     bool          `json:"le,omitempty"` // that commit has a leader epoch
-	ReadsToEnd   bool          `json:"re,omitempty"` // each recent commit reached the log end of the poll before
+	// HasEpoch is set if the commit of Position has a leader epoch.
+	HasEpoch bool `json:"le,omitempty"`
+	// ReadsToEnd is set if each recent commit reached the high watermark of the poll before it.
+	ReadsToEnd bool `json:"re,omitempty"`
 	// Assumed is set, with NoOffset, if Position is where a required group without an offset should begin to read.
-	Assumed  bool          `json:"as,omitempty"`
-	Expires  model.Instant `json:"xp,omitempty"` // the earliest expiry of Position; 0 if it is not noted
-	Restored model.Instant `json:"rs,omitempty"` // when protect committed Position again
-	// HadMembers is for Require. The state file has it in the group's record.
+	Assumed bool `json:"as,omitempty"`
+	// Expires is the earliest time at which the committed offset may expire, or 0 if that time was not stored.
+	Expires model.Instant `json:"xp,omitempty"`
+	// Restored is when the protect command committed Position again after the offset had expired.
+	Restored model.Instant `json:"rs,omitempty"`
+	// HadMembers tells Predictor.Require that the group has had members. The state file stores that with the group.
 	HadMembers bool `json:"-"`
 }
 
-// ShareMemory is what a share group adds to a PairMemory, whose Position it has acknowledged up to.
+// ShareMemory is the part of a PairMemory that only share groups have. For them, PairMemory.Position is the offset up to
+// which the group has acknowledged all records.
 type ShareMemory struct {
-	Start   model.Offset `json:"s"`           // the start offset that the coordinator returned
-	Episode int64        `json:"e,omitempty"` // offsets counted as lost since the group was last within the log
+	// Start is the share-partition start offset that the coordinator returned.
+	Start model.Offset `json:"s"`
+	// Episode is the number of offsets that were counted as lost since the group was last within the log.
+	Episode int64 `json:"e,omitempty"`
 }
 
 func (m PartitionMemory) key() model.PartitionKey {
@@ -103,89 +129,150 @@ func (m PairMemory) key() model.PairKey {
 	return model.PairKey{Group: m.Group, PartitionKey: model.PartitionKey{Topic: m.Topic, Partition: m.Partition}}
 }
 
-func savePair(key model.PairKey, q *pairstate.Pair, now model.Instant) PairMemory {
-	c := q.Save()
-	o, n := c.Offset, c.Counters
+// savePair converts a pair to its form in the state file. The result's Ago counts back from now.
+func savePair(key model.PairKey, pair *pairstate.Pair, now model.Instant) PairMemory {
+	c := pair.Save()
 	m := PairMemory{
-		Group: key.Group, Topic: key.Topic, Partition: key.Partition, ID: o.Topic,
-		Ago: now.Sub(o.ReadAt), Position: o.Value, Expired: o.Removed, Deleted: o.Deleted, NoOffset: !o.Known,
-		Urgency: Urgency(c.Held.Urgency), HalfUsed: c.Held.HalfUsed,
-		Lost: n.Lost, Skipped: n.Skipped, LostAt: n.BelowSince, LastLost: n.Last,
-		Counted: c.Counted, NextTimestamp: c.NextTimestamp, Purges: c.Purges, Obsolete: c.Obsolete,
-		Pace: (*PaceMemory)(c.Consumer), Activity: Activity(c.Activity), Remainder: (*Remainder)(c.Remainder),
-		SeenReading: new(c.SeenReading), PassStart: c.PassStart, ReadsToEnd: c.ReadsToEnd,
-		Committed: c.Commit.After, CommitSpread: c.Commit.Spread, HasEpoch: c.Commit.HasEpoch,
-		Assumed: c.Assumed, Expires: c.Expires, Restored: c.Restored,
+		Group:     key.Group,
+		Topic:     key.Topic,
+		Partition: key.Partition,
+
+		ID:       c.Offset.Topic,
+		Ago:      now.Sub(c.Offset.ReadAt),
+		Position: c.Offset.Value,
+		Expired:  c.Offset.Removed,
+		Deleted:  c.Offset.Deleted,
+		NoOffset: !c.Offset.Known,
+
+		Lost:     c.Counters.Lost,
+		Skipped:  c.Counters.Skipped,
+		LostAt:   c.Counters.BelowSince,
+		LastLost: c.Counters.Last,
+		Counted:  c.Counted,
+
+		Urgency:       Urgency(c.Held.Urgency),
+		HalfUsed:      c.Held.HalfUsed,
+		NextTimestamp: c.NextTimestamp,
+		Purges:        c.Purges,
+		Obsolete:      c.Obsolete,
+		Pace:          (*PaceMemory)(c.Consumer),
+		Activity:      Activity(c.Activity),
+		Remainder:     (*Remainder)(c.Remainder),
+		SeenReading:   new(c.SeenReading),
+		PassStart:     c.PassStart,
+		ReadsToEnd:    c.ReadsToEnd,
+		Committed:     c.Commit.After,
+		CommitSpread:  c.Commit.Spread,
+		HasEpoch:      c.Commit.HasEpoch,
+		Assumed:       c.Assumed,
+		Expires:       c.Expires,
+		Restored:      c.Restored,
 	}
-	if !o.Known && !c.Assumed {
-		m.Ago = now.Sub(n.Last)
+	if !c.Offset.Known && !c.Assumed {
+		m.Ago = now.Sub(c.Counters.Last) // Without an offset, the checkpoint ages from the pair's last loss.
 	}
 	if episode, ok := c.ShareEpisode.Get(); ok {
-		m.Share = &ShareMemory{o.Reported, episode}
+		m.Share = &ShareMemory{Start: c.Offset.Reported, Episode: episode}
 	}
 	return m
 }
 
-// savePair adds what the last poll knows of the pair's group.
+// savePair converts a pair to its form in the state file. For an external source, it adds when the offsets were current.
 func (p *Predictor) savePair(key model.PairKey, q *pairstate.Pair, now model.Instant) PairMemory {
 	m := savePair(key, q, now)
 	m.SourceAt = p.snapshot.Groups[key.Group].Told.Or(0)
 	return m
 }
 
+// restore rebuilds a pair from its form in the state file. savedAt is the time from which m.Ago counts back. Negative
+// counters, which only a damaged file has, become 0.
 func (m PairMemory) restore(savedAt model.Instant) *pairstate.Pair {
 	c := pairstate.Checkpoint{
 		Offset: pairstate.Offset{
-			Topic: m.ID, Value: m.Position, ReadAt: savedAt.Add(-m.Ago), Known: !m.NoOffset, Removed: m.Expired || m.TopicDeleted != 0, Deleted: m.Deleted,
+			Topic:   m.ID,
+			Value:   m.Position,
+			ReadAt:  savedAt.Add(-m.Ago),
+			Known:   !m.NoOffset,
+			Removed: m.Expired || m.TopicDeleted != 0,
+			Deleted: m.Deleted,
 		},
-		Counters: pairstate.Counters{Lost: max(0, m.Lost), Skipped: max(0, m.Skipped), BelowSince: m.LostAt, Last: max(0, m.LastLost)},
-		Counted:  max(0, m.Counted), NextTimestamp: m.NextTimestamp, Purges: m.Purges, Obsolete: m.Obsolete,
-		Consumer: (*checkpoint.Consumer)(m.Pace), Activity: pairstate.Activity(m.Activity), Remainder: (*pairstate.Remainder)(m.Remainder),
-		SeenReading: m.Activity == Activity{}, PassStart: m.PassStart, ReadsToEnd: m.ReadsToEnd,
-		Commit:  expiry.SavedCommit{After: m.Committed, Spread: m.CommitSpread, HasEpoch: m.HasEpoch},
-		Assumed: m.Assumed, Expires: max(0, m.Expires), Restored: max(0, m.Restored),
+		Counters: pairstate.Counters{
+			Lost:       max(0, m.Lost),
+			Skipped:    max(0, m.Skipped),
+			BelowSince: m.LostAt,
+			Last:       max(0, m.LastLost),
+		},
+		Counted:       max(0, m.Counted),
+		NextTimestamp: m.NextTimestamp,
+		Purges:        m.Purges,
+		Obsolete:      m.Obsolete,
+		Consumer:      (*checkpoint.Consumer)(m.Pace),
+		Activity:      pairstate.Activity(m.Activity),
+		Remainder:     (*pairstate.Remainder)(m.Remainder),
+		PassStart:     m.PassStart,
+		ReadsToEnd:    m.ReadsToEnd,
+		Commit:        expiry.SavedCommit{After: m.Committed, Spread: m.CommitSpread, HasEpoch: m.HasEpoch},
+		Assumed:       m.Assumed,
+		Expires:       max(0, m.Expires),
+		Restored:      max(0, m.Restored),
 	}
 	if m.SeenReading != nil {
 		c.SeenReading = *m.SeenReading
+	} else {
+		c.SeenReading = m.Activity == Activity{} // Older files lack the field. A zero Activity is an offset in use.
 	}
 	if m.Urgency == UrgencyCritical || m.Urgency == UrgencyWarning {
 		c.Held = pairstate.Held{Urgency: uint8(m.Urgency), HalfUsed: m.HalfUsed}
 	}
 	if m.Share != nil {
-		c.Offset.Reported, c.ShareEpisode = m.Share.Start, model.Known(max(0, m.Share.Episode))
+		c.Offset.Reported = m.Share.Start
+		c.ShareEpisode = model.Known(max(0, m.Share.Episode))
 	}
 	return pairstate.Restore(c)
 }
 
-// Recall restores a checkpoint before the first poll. Each part is used when a poll finds its subject, and only as
-// far as that is unchanged. After the first poll it only merges the loss records, which another exporter may have saved.
+// worthRestoring reports whether a pair in a state file is recent enough to load. Expired offsets and the offsets of
+// external sources are loaded at any age.
+func (m PairMemory) worthRestoring() bool {
+	if m.Ago < 0 {
+		return false
+	}
+	expired := m.Expired && !m.Deleted
+	external := m.SourceAt != 0
+	return m.Ago < maxSavedAge || expired || external
+}
+
+// Recall loads a checkpoint before the first poll. A saved partition, pair or group takes effect when a poll finds it,
+// and only as far as the saved data still matches the cluster. After the first poll, Recall only merges the loss
+// records, which another exporter may have saved.
 func (p *Predictor) Recall(m Memory) {
 	if p.snapshot != nil {
 		p.losses.merge(m.Losses)
 		return
 	}
 	p.saved = newSavedState(m.At)
-	for _, t := range m.Phases {
-		p.timings[t.Broker] = checktime.Restore(checkpoint.Timing(t))
+	for _, timing := range m.Phases {
+		p.timings[timing.Broker] = checktime.Restore(checkpoint.Timing(timing))
 	}
-	for _, w := range m.Widths {
-		p.errors.Restore(checkpoint.Errors(w))
+	for _, errors := range m.Widths {
+		p.errors.Restore(checkpoint.Errors(errors))
 	}
-	for _, r := range m.Losses {
-		p.losses.insert(r)
+	for _, record := range m.Losses {
+		p.losses.insert(record)
 	}
-	ids := map[model.PartitionKey]model.TopicID{}
+	topicIDs := map[model.PartitionKey]model.TopicID{}
 	for _, part := range m.Partitions {
-		ids[part.key()] = part.ID
+		topicIDs[part.key()] = part.ID
 		if m.At.Sub(part.At) < maxSavedAge {
 			p.saved.partitions[part.key()] = checkpoint.Partition(part)
 		}
 	}
 	hasPairs := map[string]bool{}
-	for _, q := range m.Pairs {
-		q.ID = cmp.Or(q.ID, ids[q.key().PartitionKey])
-		if q.Ago >= 0 && (q.Ago < maxSavedAge || q.Expired && !q.Deleted || q.SourceAt != 0) {
-			p.saved.pairs[q.key()], hasPairs[q.Group] = q, true
+	for _, pair := range m.Pairs {
+		pair.ID = cmp.Or(pair.ID, topicIDs[pair.key().PartitionKey])
+		if pair.worthRestoring() {
+			p.saved.pairs[pair.key()] = pair
+			hasPairs[pair.Group] = true
 		}
 	}
 	p.groups.RestoreListing(m.At, hasPairs)
@@ -196,54 +283,71 @@ func (p *Predictor) Recall(m Memory) {
 	}
 }
 
-// Memory returns a checkpoint, in a fixed order.
+// Memory returns a checkpoint of the predictor, with its lists in a fixed order. It is empty before the first poll.
 func (p *Predictor) Memory() Memory {
 	if p.snapshot == nil {
 		return Memory{}
 	}
-	m := Memory{Cluster: p.snapshot.ClusterID, At: p.snapshot.At, Pairs: p.savePairs(p.snapshot.At), Losses: p.losses.list()}
-	m.Losses = m.Losses[:min(len(m.Losses), MaxLossRecords)]
+	m := Memory{Cluster: p.snapshot.ClusterID, At: p.snapshot.At}
+	m.Pairs = p.savePairs(p.snapshot.At)
+	losses := p.losses.list()
+	m.Losses = losses[:min(len(losses), MaxLossRecords)]
 	for _, id := range slices.Sorted(maps.Keys(p.timings)) {
 		m.Phases = append(m.Phases, PhaseMemory(p.timings[id].Save(id)))
 	}
-	for _, c := range p.errors.Save() {
-		m.Widths = append(m.Widths, WidthMemory(c))
+	for _, errors := range p.errors.Save() {
+		m.Widths = append(m.Widths, WidthMemory(errors))
 	}
-	groups := p.groups.Save(p.pairs.commits(func(string) bool { return true }))
+	everyGroup := func(string) bool { return true }
+	groups := p.groups.Save(p.pairs.commits(everyGroup))
 	m.Groups = slices.Grow(m.Groups, len(groups))
-	for _, c := range groups {
-		m.Groups = append(m.Groups, GroupMemory(c))
+	for _, g := range groups {
+		m.Groups = append(m.Groups, GroupMemory(g))
 	}
-	m.Partitions = slices.Grow(m.Partitions, len(p.snapshot.Partitions))
-	for _, c := range p.saved.partitions {
-		m.Partitions = append(m.Partitions, PartitionMemory(c))
-	}
-	for _, part := range p.partitions.All() {
-		if _, ok := part.state.Log().StartRead().Get(); ok && !has(p.saved.partitions, part.key) {
-			c := part.state.Save(part.key)
-			part.errors.Save(&c)
-			m.Partitions = append(m.Partitions, PartitionMemory(c))
-		}
-	}
-	slices.SortFunc(m.Partitions, func(a, b PartitionMemory) int { return a.key().Compare(b.key()) })
+	m.Partitions = p.savePartitions()
 	return m
 }
 
+// savePartitions returns the checkpoints of the partitions, in key order. A loaded checkpoint that no poll has validated
+// yet is passed on unchanged. A partition whose log start offset was never read is left out.
+func (p *Predictor) savePartitions() (out []PartitionMemory) {
+	out = slices.Grow(out, len(p.snapshot.Partitions))
+	for _, saved := range p.saved.partitions {
+		out = append(out, PartitionMemory(saved))
+	}
+	for _, part := range p.partitions.All() {
+		if _, read := part.state.Log().StartRead().Get(); read && !has(p.saved.partitions, part.key) {
+			saved := part.state.Save(part.key)
+			part.errors.Save(&saved)
+			out = append(out, PartitionMemory(saved))
+		}
+	}
+	slices.SortFunc(out, func(a, b PartitionMemory) int { return a.key().Compare(b.key()) })
+	return out
+}
+
+// savePairs returns the checkpoints of the pairs, ordered by group and partition. They include the saved pairs that no
+// poll has matched yet, until those reach maxSavedAge.
 func (p *Predictor) savePairs(now model.Instant) (out []PairMemory) {
 	out = slices.Grow(out, len(p.saved.pairs)+p.pairs.count)
 	for _, m := range p.saved.pairs {
-		if m.Ago += now.Sub(p.saved.at); m.Ago < maxSavedAge {
+		m.Ago += now.Sub(p.saved.at)
+		if m.Ago < maxSavedAge {
 			out = append(out, m)
 		}
 	}
-	for key, q := range p.pairs.all {
-		if part, o := p.partitions.Get(key.PartitionKey), q.Offset(); o.Known && (!o.Removed || part != nil) || q.Assumed() || lostWithTopic(q, now) {
-			m := p.savePair(key, q, now)
-			if part != nil && part.state.ID() == m.ID {
-				m.ID = model.TopicID{}
-			}
-			out = append(out, m)
+	for key, pair := range p.pairs.all {
+		part, offset := p.partitions.Get(key.PartitionKey), pair.Offset()
+		// A removed offset is saved only while its partition is polled.
+		offsetMatters := offset.Known && (!offset.Removed || part != nil)
+		if !offsetMatters && !pair.Assumed() && !lostWithTopic(pair, now) {
+			continue
 		}
+		m := p.savePair(key, pair, now)
+		if part != nil && part.state.ID() == m.ID {
+			m.ID = model.TopicID{} // Recall copies the topic ID from the partition's checkpoint.
+		}
+		out = append(out, m)
 	}
 	slices.SortFunc(out, func(a, b PairMemory) int {
 		return cmp.Or(cmp.Compare(a.Group, b.Group), a.key().Compare(b.key().PartitionKey))

@@ -9,115 +9,144 @@ import (
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
-// observeDeletedTopics removes the partitions that the poll lacks, and the pairs of those that no longer exist.
-// Deleting a topic is no loss unless it is re-created, so pairs with unread records or a counter wait in p.saved.
+// observeDeletedTopics removes the partitions that the poll lacks, and the pairs of partitions that no longer exist.
+// Deleting a topic counts as a loss only if the topic is re-created, so pairs with unread records or past losses are
+// kept in p.saved for that case.
 func (p *Predictor) observeDeletedTopics(s *model.Snapshot) {
-	lacksAny := len(p.partitions.All()) > len(s.Partitions)
-	p.pairs.deletePartitions(func(on *partitionPairs) bool {
-		polled := p.partitions.Get(on.key) != nil && (!lacksAny || has(s.Partitions, on.key))
-		// A sidecar does not poll the partitions that other brokers lead.
-		if polled || on.key.Partition < s.Topics[on.key.Topic].Partitions {
+	pollLacksSome := len(p.partitions.All()) > len(s.Partitions)
+	p.pairs.deletePartitions(func(list *partitionPairs) bool {
+		polled := p.partitions.Get(list.key) != nil && (!pollLacksSome || has(s.Partitions, list.key))
+		// A partition can exist without being polled: a sidecar skips the partitions that other brokers lead.
+		exists := polled || list.key.Partition < s.Topics[list.key.Topic].Partitions
+		if exists {
 			return false
 		}
-		for _, g := range on.groups {
-			p.saveDeleted(s, model.PairKey{Group: g.name, PartitionKey: on.key}, g.pair)
+		for _, g := range list.groups {
+			p.saveDeleted(s, model.PairKey{Group: g.name, PartitionKey: list.key}, g.pair)
 		}
 		return true
 	})
-	if lacksAny {
+	if pollLacksSome {
 		p.partitions.DeleteFunc(func(part *partition) bool { return !has(s.Partitions, part.key) })
 		p.index.stale = true
 	}
 	p.saved.trimDeleted(s.At, p.cfg.Poll)
 }
 
-func (p *Predictor) saveDeleted(s *model.Snapshot, key model.PairKey, q *pairstate.Pair) {
-	part, o := p.partitions.Get(key.PartitionKey), q.Offset()
-	if part == nil || part.state.ID() != o.Topic || removedEarlier(o, s.At, p.cfg.Poll) || !s.Portion.Owns(key.Group) || p.groups.Deleted(key.Group) {
-		return
+// saveDeleted keeps a pair of a just deleted topic in p.saved, if the pair has unread records or past losses to report
+// should the topic be re-created.
+func (p *Predictor) saveDeleted(s *model.Snapshot, key model.PairKey, pair *pairstate.Pair) {
+	part, offset := p.partitions.Get(key.PartitionKey), pair.Offset()
+	if part == nil || part.state.ID() != offset.Topic || removedEarlier(offset, s.At, p.cfg.Poll) {
+		return // The pair had no offset on the log that was deleted.
 	}
-	p.excuseRecomputed(key, q, part.state.Log().End())
-	if l := part.state.Log(); q.Losses().Lost > 0 || q.Losses().Skipped > 0 || o.Known && l.Unread(o.Value).Or(0) > 0 {
-		p.saved.addDeleted(key, q, l, s.At)
+	if !s.Portion.Owns(key.Group) || p.groups.Deleted(key.Group) {
+		return // The group belongs to another shard, or was deleted too.
+	}
+	log := part.state.Log()
+	p.excuseRecomputed(key, pair, log.End())
+	hasLosses := pair.Losses().Lost > 0 || pair.Losses().Skipped > 0
+	hasUnread := offset.Known && log.Unread(offset.Value).Or(0) > 0
+	if hasLosses || hasUnread {
+		p.saved.addDeleted(key, pair, log, s.At)
 	}
 }
 
-// excuseRecomputed takes a pair whose log was deleted at end. Kafka Streams' reset tool deletes the repartition topics
-// just after it has rewound the input topics, and the application then computes those records again.
-func (p *Predictor) excuseRecomputed(key model.PairKey, q *pairstate.Pair, end model.Offset) {
+// excuseRecomputed keeps the unread records of a deleted Kafka Streams repartition topic from counting as lost, if the
+// group has just been rewound on an input topic. The Streams reset tool does both, and the application then computes
+// those records again. end is the high watermark of the deleted log.
+func (p *Predictor) excuseRecomputed(key model.PairKey, pair *pairstate.Pair, end model.Offset) {
 	if !retention.PurgedByStreams(key.Topic) {
 		return
 	}
-	since := q.Offset().ReadAt.Add(-removedEarlierPolls * p.cfg.Poll)
+	since := pair.Offset().ReadAt.Add(-removedEarlierPolls * p.cfg.Poll)
 	for partition, read := range p.snapshot.Groups[key.Group].Offsets {
 		input := p.pairs.get(model.PairKey{Group: key.Group, PartitionKey: partition})
 		if input == nil || retention.PurgedByStreams(partition.Topic) {
 			continue
 		}
-		if commit, known := read.Get(); known && commit.Offset < input.Offset().Value || input.Consumer().RewoundSince(since) {
-			q.Excuse(end)
+		commit, known := read.Get()
+		rewoundInThisPoll := known && commit.Offset < input.Offset().Value
+		if rewoundInThisPoll || input.Consumer().RewoundSince(since) {
+			pair.Excuse(end)
 			return
 		}
 	}
 }
 
-// removedEarlier reports whether an offset expired or was deleted before its topic was.
+// removedEarlier reports whether an offset expired or was deleted too long ago to have gone with a topic whose deletion
+// is noticed now.
 func removedEarlier(o pairstate.Offset, now model.Instant, poll model.Millis) bool {
 	return o.Removed && now.Sub(o.ReadAt) > removedEarlierPolls*poll
 }
 
-// lostWithTopic reports whether a pair without a committed offset is still listed for a recent loss.
-func lostWithTopic(q *pairstate.Pair, now model.Instant) bool {
-	last := q.Losses().Last
-	return last != 0 && !q.Offset().Known && now.Sub(last) <= deletedTopicAge
+// lostWithTopic reports whether a pair has no committed offset but has lost records recently, as after the re-creation
+// of its topic. Such a pair stays in reports and checkpoints for deletedTopicAge.
+func lostWithTopic(pair *pairstate.Pair, now model.Instant) bool {
+	lastLoss := pair.Losses().Last
+	return lastLoss != 0 && !pair.Offset().Known && now.Sub(lastLoss) <= deletedTopicAge
 }
 
-// countRecreation counts what a pair without an offset had not read, if its topic was re-created. drop is true if
-// that leaves nothing to report.
-func (p *Predictor) countRecreation(key model.PairKey, q *pairstate.Pair) (drop bool) {
+// countRecreation checks whether the topic of a pair without an offset was re-created. If so, it records what the pair
+// had not read of the old log as lost. drop is true if the topic was re-created and the pair has no loss to report.
+func (p *Predictor) countRecreation(key model.PairKey, pair *pairstate.Pair) (drop bool) {
 	part, g := p.partitions.Get(key.PartitionKey), p.groups.Get(key.Group)
 	if part == nil || g == nil || p.groups.Deleted(key.Group) {
 		return false
 	}
-	old := part.state.Replaced(q.Offset().Topic)
-	if old == nil {
+	deletedLog := part.state.Replaced(pair.Offset().Topic)
+	if deletedLog == nil {
 		return false
 	}
-	p.excuseRecomputed(key, q, old.End)
-	p.losses.record(key, g, q.Recreate(part.state.ID(), old, p.snapshot.At))
-	return q.Losses().Last == 0
+	p.excuseRecomputed(key, pair, deletedLog.End)
+	losses := pair.Recreate(part.state.ID(), deletedLog, p.snapshot.At)
+	p.losses.record(key, g, losses)
+	return pair.Losses().Last == 0
 }
 
-// restoreWithoutOffsets restores the saved pairs whose committed offset is known to be gone. observePairs has
-// restored those that still have one.
+// restoreWithoutOffsets restores the saved pairs whose committed offset the poll shows to be gone. It runs after
+// observePairs, which restores the saved pairs that still have an offset.
 func (p *Predictor) restoreWithoutOffsets(s *model.Snapshot) {
-	for key, m := range p.saved.pairs {
+	for key, saved := range p.saved.pairs {
 		part := p.partitions.Get(key.PartitionKey)
 		if part == nil {
 			g := s.Groups[key.Group]
 			p.losses.record(key, &g, p.saved.lostWithPartition(key, s))
 			continue
 		}
-		recreated := part.state.Replaced(m.ID) != nil && !m.Expired
-		if !recreated && part.state.ID() != m.ID || !offsetsAreKnown(s, key.Group) {
+		sameTopic := part.state.ID() == saved.ID
+		recreated := part.state.Replaced(saved.ID) != nil && !saved.Expired
+		if !sameTopic && !recreated {
 			continue
 		}
-		gone := p.groups.Get(key.Group) == nil || p.groups.Deleted(key.Group)
-		if gone && (m.Share != nil || m.Deleted || !p.groups.Revive(key.Group, recreated, s.At)) {
+		if !offsetsAreKnown(s, key.Group) {
 			continue
 		}
-		q := p.saved.takePair(key)
-		if q.Offset().Known {
-			q.LastCommit().MarkSeen()
+		groupGone := p.groups.Get(key.Group) == nil || p.groups.Deleted(key.Group)
+		if groupGone {
+			// The group is tracked again only if the coordinator may have removed it for having no offsets left.
+			removedOnPurpose := saved.Share != nil || saved.Deleted
+			if removedOnPurpose {
+				continue
+			}
+			revived := p.groups.Revive(key.Group, recreated, s.At)
+			if !revived {
+				continue
+			}
 		}
-		p.observeNoOffset(key, q)
-		if !p.countRecreation(key, q) {
-			p.pairs.add(key, q)
+		pair := p.saved.takePair(key)
+		if pair.Offset().Known {
+			pair.LastCommit().MarkSeen()
+		}
+		p.observeNoOffset(key, pair)
+		drop := p.countRecreation(key, pair)
+		if !drop {
+			p.pairs.add(key, pair)
 		}
 	}
 }
 
-// offsetsAreKnown reports whether the poll has read all offsets of a group, or shows that it does not exist.
+// offsetsAreKnown reports whether the poll has read all offsets of a group, or shows that the group does not exist.
 func offsetsAreKnown(s *model.Snapshot, group string) bool {
 	if g, listed := s.Groups[group]; listed {
 		_, fresh := g.OffsetsRead.FreshSince(s.Started)

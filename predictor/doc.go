@@ -4,11 +4,12 @@
 //
 // A pair is one group on one partition. Its Forecast has three instants:
 //
-//   - Floor, a lower bound on when its next unread offset is deleted;
+//   - Floor, a lower bound on when retention deletes the next unread offset, if the group stops now;
 //   - Stopped, the best estimate of that time;
-//   - Loss, the best estimate at the group's consumption rate, within a 90 % prediction interval.
+//   - Loss, the best estimate of the first loss at the group's consumption rate, with a 90 % prediction interval.
 //
-// What cannot be known is absent, and Reason says why. Whether a forecast is urgent is for the verdict to decide.
+// A value that cannot be computed is an unknown model.Maybe, and Forecast.Reason says why. The predictor raises no
+// alerts: package verdict decides them from the forecasts.
 //
 // This package holds the API, routes each poll and assembles the Report. docs/architecture.md lists the internal
 // packages, each of which keeps its tuned constants in tuning.go. docs/forecast.md has the conditions of the floor.

@@ -7,8 +7,9 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// withUnreadableSources returns s, or a copy in which the external sources that the poll could not read are
-// complete: they have their last known offsets, also from before a restart, and the time at which those become stale.
+// withUnreadableSources fills in the external offset sources that the poll could not read. Each gets its last known
+// offsets, from the checkpoint if necessary, and the time at which they become stale. It never modifies s: the result
+// is a copy if a source was filled in, and otherwise s itself.
 func (p *Predictor) withUnreadableSources(s *model.Snapshot) *model.Snapshot {
 	out := s
 	for name, g := range s.Groups {
@@ -22,8 +23,8 @@ func (p *Predictor) withUnreadableSources(s *model.Snapshot) *model.Snapshot {
 		if !read {
 			continue
 		}
-		stale := readAt.Add(max(unreadablePolls*p.cfg.Poll, minUnreadable))
-		g.Lapses = model.Known(min(g.Lapses.Or(stale), stale))
+		staleAt := readAt.Add(max(unreadablePolls*p.cfg.Poll, minUnreadable))
+		g.Lapses = model.Known(min(g.Lapses.Or(staleAt), staleAt))
 		if out == s {
 			out = new(*s)
 			out.Groups = maps.Clone(s.Groups)
@@ -33,28 +34,34 @@ func (p *Predictor) withUnreadableSources(s *model.Snapshot) *model.Snapshot {
 	return out
 }
 
-// recallSource adds the offsets of the checkpoint to a source that was not read since the start.
+// recallSource returns an external offset source with the offsets from the checkpoint. It is for a source that has not
+// been read since the exporter started.
 func (p *Predictor) recallSource(g model.Group, s *model.Snapshot) model.Group {
 	g.Offsets = map[model.PartitionKey]model.Read[model.Commit]{}
-	add := func(m PairMemory, savedAt model.Instant) {
-		part, polled := s.Partitions[m.key().PartitionKey]
-		if !polled || part.TopicID != m.ID || m.Expired || m.NoOffset || m.TopicDeleted != 0 {
+	add := func(saved PairMemory, savedAt model.Instant) {
+		key := saved.key().PartitionKey
+		part, polled := s.Partitions[key]
+		sameLog := polled && part.TopicID == saved.ID
+		offsetGone := saved.Expired || saved.NoOffset || saved.TopicDeleted != 0
+		if !sameLog || offsetGone {
 			return
 		}
-		readAt := min(savedAt.Add(-m.Ago), s.Started-1)
-		g.Offsets[m.key().PartitionKey] = model.ReadAt(model.Commit{Offset: m.Position, LeaderEpoch: -1}, readAt)
-		if last, ok := g.OffsetsRead.At(); !ok || readAt > last {
-			g.OffsetsRead, g.Told = model.ReadAt(struct{}{}, readAt), model.Known(cmp.Or(m.SourceAt, readAt))
+		readAt := min(savedAt.Add(-saved.Ago), s.Started-1) // The offset must not look as if this poll had read it.
+		g.Offsets[key] = model.ReadAt(model.Commit{Offset: saved.Position, LeaderEpoch: -1}, readAt)
+		if newest, ok := g.OffsetsRead.At(); !ok || readAt > newest {
+			g.OffsetsRead = model.ReadAt(struct{}{}, readAt)
+			g.Told = model.Known(cmp.Or(saved.SourceAt, readAt))
 		}
 	}
-	for key, m := range p.saved.pairs {
+	for key, saved := range p.saved.pairs {
 		if key.Group == g.Name {
-			add(m, p.saved.at)
+			add(saved, p.saved.at)
 		}
 	}
-	for key, q := range p.pairs.all { // restored by an earlier poll
+	// An earlier poll may already have moved the source's pairs from p.saved to p.pairs.
+	for key, pair := range p.pairs.all {
 		if key.Group == g.Name {
-			add(p.savePair(key, q, s.At), s.At)
+			add(p.savePair(key, pair, s.At), s.At)
 		}
 	}
 	return g

@@ -2,161 +2,187 @@ package predictor
 
 import "kafka-retention-exporter/model"
 
-// Forecast describes one pair at one instant. A time of model.Forever means that no loss is
-// forecast or that retention is unlimited.
+// Forecast describes one pair, which is one group on one partition, at one instant. A time of model.Forever means that
+// no loss is forecast or that retention is unlimited.
 type Forecast struct {
 	Key   model.PairKey
 	State model.Maybe[State]
-	// Status is the kind of pair; Assess gives its urgency. Unconsumed is set unless Status.Expected().
+	// Status says whether the group is expected to read the partition. If it is not (see Status.Expected), Unconsumed
+	// describes the offsets that the group leaves unread.
 	Status     Status
 	Unconsumed Unconsumed
-	// Reason says why Loss is unknown. Exactly one of the two is known.
+	// Reason says why Loss is unknown. Exactly one of Reason and Loss is known.
 	Reason model.Maybe[Reason]
-	// MinUrgency is the least that Assess returns, or 0. It keeps the last known urgency while inputs are missing.
+	// MinUrgency, unless it is 0, makes Assess rate the pair at least this urgent. It keeps the last known urgency while
+	// inputs are missing.
 	MinUrgency Urgency
 	// Incomplete is set if an input is missing or older than this poll. Such a forecast does not show that a risk is over.
 	Incomplete bool
-	// SeenReading is set if the exporter has seen the group read this topic, also before a restart.
+	// SeenReading is set if the exporter has seen the group read this topic, even if that was before a restart.
 	SeenReading bool
-	// OpenTransaction is set if the group is stalled at the last stable offset.
+	// OpenTransaction is set if the group is stalled at the last stable offset, so that it waits for a transaction to end.
 	OpenTransaction bool
-	// ProgressAt is when the group last advanced or had nothing to read. If Unmoved is set, it has done neither since
-	// it was first seen, at that time. It is unknown while the group keeps up.
+	// ProgressAt is when the group last advanced or had nothing to read. It is unknown while the group keeps up.
 	ProgressAt model.Maybe[model.Instant]
-	Unmoved    bool
-	// Backdated is set with Unmoved if ProgressAt is earlier, because the source of an external offset has a time.
+	// Unmoved is set if the group has neither advanced nor caught up since the exporter first saw it. ProgressAt is then
+	// the time when the group was first seen, unless Backdated is set.
+	Unmoved bool
+	// Backdated is set, together with Unmoved, if ProgressAt lies before the first poll of the pair. That happens for
+	// offsets stored outside Kafka, if their source records when they were last stored.
 	Backdated bool
-	// Basis is not zero where the forecast uses less than the full model.
+	// Basis lists the ways in which missing inputs simplify the forecast. It is 0 for the full model.
 	Basis Basis
 
-	Position  model.Maybe[model.Offset]  // the committed offset
-	Lag       model.Maybe[model.Offset]  // unread offsets still in the log
-	NextStamp model.Maybe[model.Instant] // largest timestamp up to and including the next unread record
-	// FirstUnread is the position of a required group: the first offset that it has yet to read, which may be below the
-	// log start. If it never committed here, Lag, Used, Floor and Stopped count from it. It is unknown for other groups.
+	Position model.Maybe[model.Offset] // Position is the committed offset.
+	Lag      model.Maybe[model.Offset] // Lag counts the unread offsets that are still in the log.
+	// NextStamp is the largest timestamp up to and including the next unread record.
+	NextStamp model.Maybe[model.Instant]
+	// FirstUnread is the first offset that a required group (see Predictor.Require) has yet to read. It may be below the
+	// log start offset, and is unknown for other groups. If the group never committed on this partition, Lag, Used, Floor
+	// and Stopped count from FirstUnread.
 	FirstUnread model.Maybe[model.Offset]
 	// FailoverExposed counts the unread offsets that would be lost if the in-sync replica with the
 	// highest log start became leader.
 	FailoverExposed model.Maybe[model.Offset]
-	Used            model.Maybe[float64] // share of retention used, 0 with nothing unread
+	// Used is the share of retention that the lag takes up: the larger of the next unread record's age over retention.ms
+	// and the unread bytes over retention.bytes. It is 0 if nothing is unread.
+	Used model.Maybe[float64]
 
-	Loss     model.Maybe[model.Instant] // best estimate at the current consumption rate
-	Earliest model.Maybe[model.Instant] // lower edge of the 90 % prediction interval
-	Latest   model.Maybe[model.Instant] // upper edge
-	Stopped  model.Maybe[model.Instant] // best estimate if the group stopped now
-	Floor    model.Maybe[model.Instant] // lower bound, with the clock tolerance subtracted
-	// LossIfSurgeLasts is the loss time if producers keep their present rate. It is unknown unless retention.bytes
-	// applies, that rate is faster than the history predicts, and it overtakes the group.
+	// Loss is the best estimate of when retention first deletes an unread record, at the current consumption rate.
+	Loss model.Maybe[model.Instant]
+	// Earliest is the lower edge of the 90 % prediction interval of Loss.
+	Earliest model.Maybe[model.Instant]
+	// Latest is the upper edge of the 90 % prediction interval of Loss.
+	Latest model.Maybe[model.Instant]
+	// Stopped is the best estimate of the loss time if the group stopped reading now.
+	Stopped model.Maybe[model.Instant]
+	// Floor is a lower bound on the loss time if the group stopped reading now. The clock tolerance is subtracted.
+	Floor model.Maybe[model.Instant]
+	// LossIfSurgeLasts is the loss time if producers keep their present rate. It is known only if retention.bytes
+	// applies, the present rate is faster than the history predicts, and the group would lose records at that rate.
 	LossIfSurgeLasts model.Maybe[model.Instant]
-	// Closest is the least time to spare for a lagging group with no loss forecast: the minimum time
-	// from leaving a segment to its deadline. For a group that keeps up it is the time from now to
-	// Stopped, and for a batch job from its next run.
+	// Closest is the least time to spare for a group with no loss forecast. For a lagging group, it is the shortest time
+	// between finishing a segment and that segment's deletion. For a group that keeps up, it is the time from now to
+	// Stopped. For a batch job, it is the time from the next run to Stopped.
 	Closest model.Maybe[model.Millis]
-	Rule    model.Maybe[Rule] // the limit that deletes the next unread offset; unknown if none does
+	// Rule is the retention limit that deletes the next unread offset. It is unknown if no limit does.
+	Rule model.Maybe[Rule]
 
 	// ExpiredUnread counts the offsets in the log after an expired committed offset. A reset to
 	// latest skips them.
 	ExpiredUnread model.Maybe[model.Offset]
-	// ExpiredOffset is that committed offset, or the log start if that is higher. It is known if ExpiredUnread is.
+	// ExpiredOffset is the committed offset that has expired, or the log start offset if that is higher. It is known
+	// whenever ExpiredUnread is known.
 	ExpiredOffset model.Maybe[model.Offset]
-	// ExpiredDeadline is when retention deletes the first of the ExpiredUnread offsets: model.Forever if there are
-	// none or it never does.
+	// ExpiredDeadline is when retention deletes the first of the ExpiredUnread offsets. It is model.Forever if there are
+	// no such offsets or retention never deletes them.
 	ExpiredDeadline model.Maybe[model.Instant]
-	// OffsetExpires is the earliest time at which the coordinator may expire the committed offset: model.Forever
-	// while it cannot. If ExpiredUnread is known, it is when the offset was last seen.
+	// OffsetExpires is the earliest time at which the coordinator may expire the committed offset, or model.Forever
+	// while the offset cannot expire. Once the offset has expired, OffsetExpires is when a poll last saw the offset.
 	OffsetExpires model.Maybe[model.Instant]
-	// OffsetRenewed is set if the offset, or another on the topic, has outlasted its earliest expiry, so the group
-	// commits it unchanged. OffsetExpires is then a later estimate, or unknown although no input is missing.
+	// OffsetRenewed is set if this offset, or another of the group on the topic, still exists after it should have
+	// expired. That shows that the group keeps committing unchanged offsets. OffsetExpires is then a later estimate, or
+	// is unknown although no input is missing.
 	OffsetRenewed bool
-	// TombstonesExpire is when compaction may remove a tombstone that the group has not read. It is unknown
-	// unless the topic is compacted, the group was seen reading, and it does not keep up.
+	// TombstonesExpire is when compaction may remove a tombstone that the group has not read. It is known only if the
+	// topic is compacted, and the group was seen reading and does not keep up.
 	TombstonesExpire model.Maybe[model.Instant]
 
 	// Unsubscribed is set if the group has members and none subscribes to the topic. Unlike
 	// StatusLeft, it ends when the group has no members.
 	Unsubscribed bool
 
-	// StaleAge is the age of an external source's offsets, if they are stale. The forecast then assumes
-	// that the consumer stopped there. Once the log start has passed them, Loss is now and Lag includes
-	// the deleted offsets.
+	// StaleAge is the age of offsets that are stored outside Kafka, and is known only if they are stale. The forecast
+	// then assumes that the consumer stopped at the stale offset. Once the log start has passed that offset, Loss is now
+	// and Lag includes the deleted offsets.
 	StaleAge model.Maybe[model.Millis]
 
-	// LostOffsets counts the offsets deleted unread. A state file carries it across restarts.
+	// LostOffsets counts the offsets that were deleted unread. A state file carries the count across restarts.
 	LostOffsets int64
-	// SkippedOffsets counts what was still in the log when the group jumped over it after a loss.
+	// SkippedOffsets counts the offsets that were still in the log when the group jumped over them after a loss.
 	SkippedOffsets int64
-	LastLost       model.Maybe[model.Instant] // when the last loss was counted
+	LastLost       model.Maybe[model.Instant] // LastLost is when the last loss was counted.
 
-	// PositionAt is when the committed offset was read. InputsAt is the oldest read among the log
-	// start, the log end and, unless it is external, that offset. Callers use them to detect stale forecasts.
+	// PositionAt is when the committed offset was read.
 	PositionAt model.Maybe[model.Instant]
-	InputsAt   model.Maybe[model.Instant]
-	Inputs     Inputs
+	// InputsAt is the oldest read time of the log start offset, the high watermark and the committed offset. Callers use
+	// it to detect a stale forecast. An offset that is stored outside Kafka does not count here; see StaleAge.
+	InputsAt model.Maybe[model.Instant]
+	Inputs   Inputs
 }
 
-// Inputs holds what a forecast was computed from, for the JSON API and the status page.
+// Inputs holds the values that a forecast was computed from, for the JSON API and the status page.
 type Inputs struct {
 	LogStart       model.Maybe[model.Offset]
 	End            model.Maybe[model.Offset]
 	Size           model.Maybe[model.Bytes]
 	BytesUnread    model.Maybe[model.Bytes]
-	RetentionMs    model.Maybe[model.Millis] // unknown if the limit does not apply
-	RetentionBytes model.Maybe[model.Bytes]  // likewise
+	RetentionMs    model.Maybe[model.Millis] // RetentionMs is unknown if retention.ms does not apply.
+	RetentionBytes model.Maybe[model.Bytes]  // RetentionBytes is unknown if retention.bytes does not apply.
 	// Lifetime is how long a record is kept: retention.ms, or the time to append retention.bytes if
 	// that is shorter.
 	Lifetime model.Maybe[model.Millis]
-	// UsualLifetime is Lifetime without the surges of the last day. It is unknown unless that is longer.
+	// UsualLifetime is how long a record would be kept without the traffic surges of the last day. It is known only if
+	// it is longer than Lifetime.
 	UsualLifetime model.Maybe[model.Millis]
 	CheckInterval model.Maybe[model.Millis]
-	// DeleteRetention is delete.retention.ms; unknown unless the topic is compacted.
+	// DeleteRetention is delete.retention.ms. It is known only if the topic is compacted.
 	DeleteRetention model.Maybe[model.Millis]
-	Pace            model.Maybe[float64] // offsets consumed per second
-	ProduceRate     model.Maybe[float64] // offsets appended per second
+	Pace            model.Maybe[float64] // Pace is the consumption rate, in offsets per second.
+	ProduceRate     model.Maybe[float64] // ProduceRate is in offsets per second.
 	// RecentRead and RecentWritten are the offsets consumed and appended per second over the same recent period. Where
-	// they are known, they describe the group better than Pace and ProduceRate, as for one that pauses.
+	// they are known, they describe the group better than Pace and ProduceRate, for example if it reads with pauses.
 	RecentRead, RecentWritten model.Maybe[float64]
-	RunPeriod                 model.Maybe[model.Millis] // from one run of a batch job to the next
-	ByteRate                  model.Maybe[float64]      // bytes appended per second
-	SegmentBase               model.Maybe[model.Offset] // estimated base of the next unread offset's segment
-	SegmentEnd                model.Maybe[model.Offset] // estimated base of the following segment
-	GroupState                string
-	GroupKind                 model.GroupKind
-	Leader                    model.Maybe[model.BrokerID]
+	// RunPeriod is the time from one run of a batch job to the next.
+	RunPeriod model.Maybe[model.Millis]
+	// ByteRate is the produce rate, in bytes per second.
+	ByteRate model.Maybe[float64]
+	// SegmentBase is the estimated base offset of the segment that holds the next unread offset.
+	SegmentBase model.Maybe[model.Offset]
+	// SegmentEnd is the estimated base offset of the segment that follows the segment at SegmentBase.
+	SegmentEnd model.Maybe[model.Offset]
+	GroupState string
+	GroupKind  model.GroupKind
+	Leader     model.Maybe[model.BrokerID]
 }
 
-// Outlook is what the broker is expected to do to a partition next.
+// Outlook is the forecast for a partition regardless of who reads it: what the broker is expected to delete next, and
+// how the log grows.
 type Outlook struct {
-	// NextDeletion is the next retention check expected to delete a segment, and NextBytes how much
-	// it deletes. If nothing can be deleted, they are model.Forever and unknown.
+	// NextDeletion is the time of the next retention check that is expected to delete a segment. It is model.Forever if
+	// nothing can be deleted.
 	NextDeletion model.Maybe[model.Instant]
-	NextBytes    model.Maybe[model.Bytes]
+	// NextBytes is how much the retention check at NextDeletion deletes. It is unknown if nothing can be deleted.
+	NextBytes model.Maybe[model.Bytes]
 	// Overdue is the latest time by which the oldest segment should have been deleted. It is known
 	// only once several retention checks have kept the segment.
 	Overdue model.Maybe[model.Instant]
-	// FailoverLogStart is the highest log start among the in-sync replicas, including the leader. It
-	// is unknown if a follower's could not be read.
+	// FailoverLogStart is the highest log start offset among the in-sync replicas, including the leader. It
+	// is unknown if the log start offset of a follower could not be read.
 	FailoverLogStart model.Maybe[model.Offset]
-	// Newest is an upper bound on the log's timestamps. Blocker is the first record whose timestamp
-	// is so far in the future that it blocks retention.ms. Behind is the base of the segment after
-	// Blocker's, which can only be deleted whole; it is unknown if Blocker is in the active segment.
-	Newest  model.Maybe[model.Instant]
+	// Newest is an upper bound on the log's timestamps. If lookups have found a future timestamp but no upper bound yet,
+	// Newest is that timestamp.
+	Newest model.Maybe[model.Instant]
+	// Blocker is the first record whose timestamp is so far in the future that it blocks deletion by retention.ms.
 	Blocker model.Maybe[model.Stamped]
-	Behind  model.Maybe[model.Offset]
-	// Rose is when the high watermark was last seen to rise; unknown if never.
+	// Behind is the base offset of the first segment after the Blocker record, whose own segment can only be deleted
+	// whole. Behind is unknown if the Blocker record is in the active segment.
+	Behind model.Maybe[model.Offset]
+	// Rose is when the high watermark was last seen to rise. It is unknown if no poll has seen a rise.
 	Rose     model.Maybe[model.Instant]
-	Active   model.Maybe[model.Bytes]  // in the active segment
-	ByteRate model.Maybe[float64]      // bytes appended per second
-	Lifetime model.Maybe[model.Millis] // as in Inputs
-	// Surge is unknown unless one is going on.
+	Active   model.Maybe[model.Bytes]  // Active is the size of the active segment.
+	ByteRate model.Maybe[float64]      // ByteRate is the long-run produce rate, in bytes per second.
+	Lifetime model.Maybe[model.Millis] // Lifetime is how long a record is kept, as in Inputs.Lifetime.
+	// Surge is known only while traffic is far above its usual rate.
 	Surge model.Maybe[Surge]
-	Basis Basis // of the forecasts on this partition
+	Basis Basis // Basis is the Forecast.Basis of every pair on this partition.
 }
 
 // GroupOutlook is the forecast for a group as a whole.
 type GroupOutlook struct {
 	// OffsetsExpire is the earliest time at which a committed offset of the group may expire. It is
-	// model.Forever while none can, and unknown if the start of the retention period was not
-	// observed.
+	// model.Forever while no offset can expire, and unknown if polls did not see when the
+	// offsets.retention.minutes period began.
 	OffsetsExpire model.Maybe[model.Instant]
 	// OffsetsRetention is the shortest offsets.retention.minutes of the brokers.
 	OffsetsRetention model.Millis

@@ -7,124 +7,165 @@ import (
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
-// index orders partitions and pairs for reports. It reuses its memory from one report to the next.
+// index orders the partitions and pairs for reports. It reuses its memory from one report to the next.
+//
+// Adding or removing a partition makes the index stale, and update then renumbers the partitions. Predictor.entries
+// rebuilds the entries for each report, and describeTopics completes them.
+//
+// Invariant: unless the index is stale, sorted[part.rank] is part for every partition.
 type index struct {
-	sorted []*partition
-	stale  bool // a partition came or went
-	// described is set while the entries are those of the last poll, with the results of describeTopics.
+	sorted []*partition // sorted holds the partitions in key order. A partition's position here is its rank.
+	stale  bool         // stale is set if a partition was added or removed since the last update.
+	// described is set while the entries belong to the last poll and describeTopics has completed them.
 	described bool
 
 	groups  []*model.Group
-	entries []entry
-	first   []int32        // by rank, the partition's first entry; -1 if none
-	owner   []*model.Group // by rank, the last group that got an entry
+	entries []entry // entries is ordered by group, topic and partition.
+	// firstEntry holds, by partition rank, the position in entries of the partition's first pair, or -1 if it has none.
+	firstEntry []int32
+	// lastGroup holds, by partition rank, the last group that got an entry on the partition. It prevents duplicates.
+	lastGroup []*model.Group
 
 	logStarts deferredLogStarts
 
-	// For packed reports.
-	keys                        *partitionOrder // nil until needed
-	forecastBytes, outlookBytes int             // of the last one
+	// Only packed reports use the following fields.
+	keys                        *partitionOrder // keys caches the result of order, and is nil until that is called.
+	forecastBytes, outlookBytes int             // These are the sizes of the last packed report's rows.
 }
 
-// partitionOrder numbers the partitions as index.sorted does. Reports share it, so it is immutable.
+// partitionOrder maps between partition keys and their positions in index.sorted. Reports share it, so it is immutable.
 type partitionOrder struct {
 	keys  []model.PartitionKey
 	ranks map[model.PartitionKey]int32
 }
 
+// order returns the mapping between partition keys and ranks. It is built once for each set of partitions.
 func (x *index) order() *partitionOrder {
-	if x.keys == nil {
-		x.keys = &partitionOrder{make([]model.PartitionKey, len(x.sorted)), make(map[model.PartitionKey]int32, len(x.sorted))}
-		for rank, part := range x.sorted {
-			x.keys.keys[rank] = part.key
-			x.keys.ranks[part.key] = int32(rank)
-		}
+	if x.keys != nil {
+		return x.keys
 	}
-	return x.keys
+	order := &partitionOrder{
+		keys:  make([]model.PartitionKey, len(x.sorted)),
+		ranks: make(map[model.PartitionKey]int32, len(x.sorted)),
+	}
+	for rank, part := range x.sorted {
+		order.keys[rank] = part.key
+		order.ranks[part.key] = int32(rank)
+	}
+	x.keys = order
+	return order
 }
 
-// entry is one pair of a report.
+// entry is one pair of a report: one group on one partition.
 type entry struct {
 	group *model.Group
 	part  *partition
-	pair  *pairstate.Pair // nil before the first commit
-	next  int32           // the next entry on the same partition; -1 if none
+	pair  *pairstate.Pair // pair is nil if no state is kept, as before the group's first commit on the partition.
+	next  int32           // next is the position in index.entries of the partition's next entry, or -1 after the last.
 
-	hasPosition   bool // as in its Forecast
-	readBySibling bool // see siblings
-	// Set by describeTopics, for the fields of Forecast with these names.
+	hasPosition bool // hasPosition is set if the entry's forecast has a known Position.
+	// readBySibling is set if the group has no offset here, and another replica of the same service reads the partition
+	// under its own group ID.
+	readBySibling bool
+	// describeTopics sets the following fields, and complete copies them to the Forecast fields of the same names.
 	seenReading, offsetRenewed, offsetExpiresKnown bool
 	offsetExpires                                  model.Instant
 }
 
+// update renumbers the partitions if one was added or removed, and discards everything that is stored by rank.
 func (x *index) update(sorted []*partition) {
 	if !x.stale {
 		return
 	}
-	x.sorted, x.stale = sorted, false
-	x.keys, x.logStarts = nil, deferredLogStarts{}
-	x.first, x.owner = make([]int32, len(sorted)), make([]*model.Group, len(sorted))
-	for i, part := range sorted {
-		part.rank = i
+	x.stale = false
+	x.sorted = sorted
+	x.keys = nil
+	x.logStarts = deferredLogStarts{}
+	x.firstEntry = make([]int32, len(sorted))
+	x.lastGroup = make([]*model.Group, len(sorted))
+	for rank, part := range sorted {
+		part.rank = rank
 	}
 }
 
-// add adds the entries that a group does not have yet.
+// add appends an entry for the group on each of the partitions, unless the group has one there. It skips nil partitions.
 func (x *index) add(g *model.Group, all *pairs, parts ...*partition) {
 	for _, part := range parts {
-		if part != nil && x.owner[part.rank] != g {
-			x.owner[part.rank] = g
-			x.entries = append(x.entries, entry{group: g, part: part, pair: all.get(model.PairKey{Group: g.Name, PartitionKey: part.key})})
+		if part == nil || x.lastGroup[part.rank] == g {
+			continue
 		}
+		x.lastGroup[part.rank] = g
+		pair := all.get(model.PairKey{Group: g.Name, PartitionKey: part.key})
+		x.entries = append(x.entries, entry{group: g, part: part, pair: pair})
 	}
 }
 
-// link chains the entries of each partition.
+// link chains the entries of each partition into a list that begins at firstEntry and follows entry.next. It also
+// clears lastGroup for the next report.
 func (x *index) link() {
-	for i := range x.first {
-		x.first[i], x.owner[i] = -1, nil
+	for rank := range x.firstEntry {
+		x.firstEntry[rank] = -1
+		x.lastGroup[rank] = nil
 	}
 	for i, e := range slices.Backward(x.entries) {
-		x.entries[i].next, x.first[e.part.rank] = x.first[e.part.rank], int32(i)
+		x.entries[i].next = x.firstEntry[e.part.rank]
+		x.firstEntry[e.part.rank] = int32(i)
 	}
 }
 
-// entries lists the pairs by group, topic and partition, and adds to unknown the groups whose pairs cannot be known.
-// A group is paired with the topics on which it has an offset, its assigned partitions, and those where it had one.
+// entries rebuilds and returns the pairs of a report, ordered by group, topic and partition. A group is paired with all
+// partitions of the topics on which it has an offset, with its assigned partitions, and with the partitions that
+// partitionsWithoutOffsets lists. Groups whose partitions cannot be determined are added to unknown, with the reason.
 func (p *Predictor) entries(unknown map[string]Reason) []entry {
-	x, removed := &p.index, p.removedOffsets()
+	withoutOffsets := p.partitionsWithoutOffsets()
+	x := &p.index
 	x.update(p.partitions.All())
 	x.described = false
 	clear(x.groups)
 	clear(x.entries)
-	x.groups, x.entries = slices.AppendSeq(x.groups[:0], p.groups.All), slices.Grow(x.entries[:0], p.pairs.count)
+	x.groups = slices.AppendSeq(x.groups[:0], p.groups.All)
+	x.entries = slices.Grow(x.entries[:0], p.pairs.count)
 	for _, g := range x.groups {
-		from, listed := len(x.entries), has(p.snapshot.Groups, g.Name)
-		readable := len(g.Offsets) > 0 || !g.Unsupported && g.Refused == ""
+		from := len(x.entries)
+		listed := has(p.snapshot.Groups, g.Name)
+		fetchRejected := g.Unsupported || g.Refused != ""
+		readable := len(g.Offsets) > 0 || !fetchRejected
 		if listed && readable {
-			for key := range g.Offsets {
-				if topic := p.partitions.Topic(key.Topic); len(topic) > 0 && x.owner[topic[0].rank] != g {
-					x.add(g, &p.pairs, topic...)
-				}
-			}
-			for key := range g.Assigned {
-				x.add(g, &p.pairs, p.partitions.Get(key))
-			}
+			p.addPolledEntries(g)
 		}
 		if !listed || readable {
-			x.add(g, &p.pairs, removed[g.Name]...)
+			x.add(g, &p.pairs, withoutOffsets[g.Name]...)
 		}
-		if reason := whyNoPairs(g); listed && len(x.entries) == from && reason != 0 {
-			unknown[g.Name] = reason
+		added := x.entries[from:]
+		if listed && len(added) == 0 {
+			if reason := whyNoPairs(g); reason != 0 {
+				unknown[g.Name] = reason
+			}
 		}
-		slices.SortFunc(x.entries[from:], func(a, b entry) int { return a.part.rank - b.part.rank })
-		p.markReadBySiblings(g, x.entries[from:])
+		slices.SortFunc(added, func(a, b entry) int { return a.part.rank - b.part.rank })
+		p.markReadBySiblings(g, added)
 	}
 	x.link()
 	return x.entries
 }
 
-// markReadBySiblings takes the entries of one group.
+// addPolledEntries adds a group's entries on all partitions of the topics where it has an offset, and on the partitions
+// that are assigned to its members.
+func (p *Predictor) addPolledEntries(g *model.Group) {
+	for key := range g.Offsets {
+		parts := p.partitions.Topic(key.Topic)
+		needsTopic := len(parts) > 0 && p.index.lastGroup[parts[0].rank] != g
+		if needsTopic {
+			p.index.add(g, &p.pairs, parts...)
+		}
+	}
+	for key := range g.Assigned {
+		p.index.add(g, &p.pairs, p.partitions.Get(key))
+	}
+}
+
+// markReadBySiblings marks those entries of group g where g has no offset and a sibling group reads the partition.
+// Siblings are replicas of one service that commit under separate group IDs, and that never have members.
 func (p *Predictor) markReadBySiblings(g *model.Group, entries []entry) {
 	if len(entries) == len(g.Offsets) || !p.groups.NeverJoined(g.Name) {
 		return
@@ -135,39 +176,53 @@ func (p *Predictor) markReadBySiblings(g *model.Group, entries []entry) {
 	}
 }
 
-// removedOffsets lists, by group, the partitions where an offset that was in use expired or is assumed, or where records
-// were lost with a re-created topic. Share group offsets are only ever removed on purpose.
-func (p *Predictor) removedOffsets() map[string][]*partition {
+// partitionsWithoutOffsets lists, by group, the partitions that are reported although the group has no committed offset
+// there. On each, an offset that was in use has expired, a required group has an assumed offset, or the group lost
+// records when the topic was re-created.
+func (p *Predictor) partitionsWithoutOffsets() map[string][]*partition {
 	if !p.pairs.anyWithoutOffset() {
 		return nil
 	}
-	out := map[string][]*partition{}
-	for key, q := range p.pairs.all {
-		o := q.Offset()
-		hasPosition := o.Removed && !o.Deleted || q.Assumed() && q.Required()
-		if !hasPosition && !lostWithTopic(q, p.snapshot.At) || retired(q) || p.groups.Deleted(key.Group) {
+	byGroup := map[string][]*partition{}
+	for key, pair := range p.pairs.all {
+		offset := pair.Offset()
+		expired := offset.Removed && !offset.Deleted
+		assumed := pair.Assumed() && pair.Required()
+		needsReport := expired || assumed || lostWithTopic(pair, p.snapshot.At)
+		if !needsReport || retired(pair) || p.groups.Deleted(key.Group) {
 			continue
 		}
-		g, part := p.snapshot.Groups[key.Group], p.partitions.Get(key.PartitionKey)
-		left := pairstate.Unsubscribed(&g, key.Topic) && !q.Required()
-		if part != nil && part.state.ID() == o.Topic && (!o.Removed || g.Kind != model.KindShare) && !left {
-			out[key.Group] = append(out[key.Group], part)
+		part := p.partitions.Get(key.PartitionKey)
+		if part == nil || part.state.ID() != offset.Topic {
+			continue
 		}
+		g := p.snapshot.Groups[key.Group]
+		if offset.Removed && g.Kind == model.KindShare {
+			continue // Share group offsets never expire, so someone removed this one on purpose.
+		}
+		if pairstate.Unsubscribed(&g, key.Topic) && !pair.Required() {
+			continue
+		}
+		byGroup[key.Group] = append(byGroup[key.Group], part)
 	}
-	return out
+	return byGroup
 }
 
-// whyNoPairs returns 0 if a group without pairs needs no forecast: it is empty, reads only unmonitored topics, or
-// does not consume at all, like the workers of Kafka Connect.
+// whyNoPairs returns the reason to report for a group that has no pairs. It returns 0 if the group needs no forecast,
+// because it is empty, reads only unmonitored topics, or does not consume at all, like the workers of Kafka Connect.
 func whyNoPairs(g *model.Group) Reason {
-	_, read := g.OffsetsRead.Get()
-	consumes := g.Kind != model.KindClassic || g.ProtocolType == "" || g.ProtocolType == "consumer"
-	switch none := len(g.Offsets) == 0; {
-	case none && g.Unsupported:
+	noOffsets := len(g.Offsets) == 0
+	if noOffsets && g.Unsupported {
 		return UnsupportedGroup
-	case none && g.Refused != "", !read:
+	}
+	_, everRead := g.OffsetsRead.Get()
+	refused := noOffsets && g.Refused != ""
+	if refused || !everRead {
 		return Unreadable
-	case none && g.HasMembers() && consumes && !g.Elsewhere:
+	}
+	consumes := g.Kind != model.KindClassic || g.ProtocolType == "" || g.ProtocolType == "consumer"
+	shouldCommit := g.HasMembers() && consumes && !g.Elsewhere
+	if noOffsets && shouldCommit {
 		return NoCommit
 	}
 	return 0

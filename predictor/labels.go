@@ -10,7 +10,7 @@ import (
 // State is how a group is consuming a partition, as in the metric group_state.
 type State int
 
-// The states in order of precedence: the first that applies is reported.
+// These are the states of a pair, in order of precedence: the first that applies is reported.
 const (
 	Lost State = iota + 1
 	Rewound
@@ -33,7 +33,7 @@ func (s State) String() string { return label(stateLabels[:], int(s)) }
 // Reason is why a pair has no loss time, as in the metric forecasts_unknown.
 type Reason int
 
-// The reasons.
+// These are the reasons why a pair has no loss time.
 const (
 	NoCommit Reason = iota + 1
 	ExpiredPosition
@@ -47,7 +47,7 @@ const (
 	Recreated
 	SingleOffsetGap
 	UnsupportedGroup
-	BrokerUnverified // no longer reported: such brokers get Nominal forecasts
+	BrokerUnverified // BrokerUnverified is never reported. Brokers with other retention code get Nominal forecasts.
 	Limit
 )
 
@@ -71,7 +71,7 @@ func States() []State { return enumerate[State](len(stateLabels)) }
 // Rule is the retention limit that deletes an offset first.
 type Rule int
 
-// The rules: retention.ms and retention.bytes.
+// ByTime stands for retention.ms, and BySize for retention.bytes.
 const (
 	ByTime = Rule(retention.ByTime)
 	BySize = Rule(retention.BySize)
@@ -97,7 +97,7 @@ const (
 	Nominal
 )
 
-// Has reports whether the set contains one.
+// Has reports whether the set contains the given member.
 func (b Basis) Has(one Basis) bool { return b&one != 0 }
 
 // Names returns the label values of the set's members, sorted.
@@ -114,19 +114,22 @@ func (b Basis) Names() (names []string) {
 	return names
 }
 
-func basisOf(p *logstate.Partition) (b Basis) {
-	if p.Missing().Size && retention.Timed(p.Log().Settings()) {
+// basisOf returns the ways in which a partition's missing inputs simplify its forecasts.
+func basisOf(part *logstate.Partition) (b Basis) {
+	missing := part.Missing()
+	if missing.Size && retention.Timed(part.Log().Settings()) {
 		b |= TimeOnly
 	}
-	if p.Missing().Timestamps {
+	if missing.Timestamps {
 		b |= Arrival
 	}
-	if p.Missing().Rules {
+	if missing.Rules {
 		b |= Nominal
 	}
 	return b
 }
 
+// label returns the label of value i of an enumeration that starts at 1, or "invalid(i)" if there is no such value.
 func label(labels []string, i int) string {
 	if i <= 0 || i >= len(labels) {
 		return "invalid(" + strconv.Itoa(i) + ")"
@@ -134,6 +137,7 @@ func label(labels []string, i int) string {
 	return labels[i]
 }
 
+// enumerate returns the values 1 to n-1 of an enumeration.
 func enumerate[T ~int](n int) []T {
 	out := make([]T, 0, n-1)
 	for i := 1; i < n; i++ {

@@ -9,33 +9,39 @@ import (
 	"kafka-retention-exporter/predictor/internal/logstate"
 )
 
-// Log is the estimated layout of a partition on its leader. model.Decide can apply other settings to it.
+// Log is the estimated layout of a partition on its leader. Callers can pass it to model.Decide to see what other
+// retention settings would delete.
 type Log struct {
 	Key      model.PartitionKey
 	Leader   model.Maybe[model.BrokerID]
 	Settings model.Settings
 	Marks    model.Marks
-	Segments []model.Segment // the active one last; with Settings.Nominal, the ranges between known timestamps
-	Sized    bool            // segment sizes are known; otherwise they are 0
-	// Goes holds the retention check expected to delete each segment, or model.Forever. It is nil if unknown.
-	Goes     []model.Instant
-	Laid     bool                 // all segment bases are estimated; otherwise the last segment stands for several
-	Check    model.Millis         // retention check interval
-	NextPass model.Instant        // the next retention check
-	ByteRate model.Maybe[float64] // bytes per second in the long run
-	Arriving float64              // bytes per second at present
-	Gap      model.Millis         // between two records at present; 0 if none arrive
-	Readers  []Reader             // sorted by group
-	// ActiveSince is the first timestamp of the active segment; unknown while no records arrive.
+	// Segments ends with the active segment. If Settings.Nominal is set, the broker's segments are unknown, and each
+	// element is instead the range between two offsets with known timestamps.
+	Segments []model.Segment
+	Sized    bool // Sized is set if the segment sizes are known. Otherwise they are 0.
+	// Goes holds, for each segment, the time of the retention check that is expected to delete it, or model.Forever.
+	// Goes is nil if those times are unknown.
+	Goes []model.Instant
+	// Laid is set if the base offsets of all segments are estimated. Otherwise the last segment stands for several.
+	Laid     bool
+	Check    model.Millis         // Check is the interval between retention checks.
+	NextPass model.Instant        // NextPass is the time of the next retention check.
+	ByteRate model.Maybe[float64] // ByteRate is the long-run produce rate, in bytes per second.
+	Arriving float64              // Arriving is the present produce rate, in bytes per second.
+	Gap      model.Millis         // Gap is the present time between two records, or 0 if no records arrive.
+	Readers  []Reader             // Readers is sorted by group.
+	// ActiveSince is the first timestamp of the active segment. It is unknown while no records arrive.
 	ActiveSince model.Maybe[model.Instant]
 }
 
-// Reader is a group that can lose records on a partition. One that never committed there is at the log start.
+// Reader is a group that can lose records on a partition. If the group never committed there, its Position is the log
+// start offset.
 type Reader struct {
 	Group    string
 	Position model.Offset
-	Before   model.Bytes // in the log before the next unread record
-	// Lag is the age of the largest timestamp up to the next unread record; unknown if nothing is unread.
+	Before   model.Bytes // Before counts the bytes in the log that precede the next unread record.
+	// Lag is the age of the largest timestamp up to the next unread record. It is unknown if nothing is unread.
 	Lag model.Maybe[model.Millis]
 	Progress
 }
@@ -44,8 +50,8 @@ type Reader struct {
 // value is a group whose consumption rate is unknown.
 type Progress struct {
 	Status Status
-	// Rate is the consumption rate in offsets per second. As in check, it is 0 for a group that is behind
-	// and was not seen to read.
+	// Rate is the consumption rate in offsets per second. It is 0 for a group that is behind and was not seen to
+	// read, as the check command also assumes.
 	Rate model.Maybe[float64]
 	// KeepsUp is set if the lag is no more than a healthy consumer has between two commits.
 	KeepsUp bool
@@ -53,139 +59,179 @@ type Progress struct {
 	FallsBehind bool
 }
 
-// Logs returns the partitions of a topic in order, without those whose offsets or settings are unknown.
+// Logs returns the layout and the readers of each partition of a topic, in partition order. It leaves out partitions
+// whose offsets or settings are unknown.
 func (p *Predictor) Logs(topic string, now model.Instant) []Log {
 	entries := p.entries(map[string]Reason{})
-	var readers []Reader // reused, so that each log gets a slice of the exact size
-	return p.logs(topic, now, func(part *partition, fc *forecaster, log *Log) {
+	var readers []Reader // This buffer is reused and copied, so that each Log gets a slice of the exact size.
+	return p.logs(topic, now, func(part *partition, fc *forecaster, layout *Log) {
 		readers = readers[:0]
-		for i := p.index.first[part.rank]; i >= 0; i = entries[i].next {
-			if r, ok := fc.reader(&entries[i], log.Segments[0].Base); ok {
+		for i := p.index.firstEntry[part.rank]; i >= 0; i = entries[i].next {
+			if r, ok := fc.reader(&entries[i], layout.Segments[0].Base); ok {
 				readers = append(readers, r)
 			}
 		}
-		log.Readers = append(log.Readers, readers...)
+		layout.Readers = append(layout.Readers, readers...)
 	})
 }
 
-// LogsWithoutReaders is Logs at a cost that does not grow with the groups.
+// LogsWithoutReaders is like Logs, but leaves Log.Readers empty, so its cost does not grow with the number of groups.
 func (p *Predictor) LogsWithoutReaders(topic string, now model.Instant) []Log {
 	return p.logs(topic, now, func(*partition, *forecaster, *Log) {})
 }
 
-func (p *Predictor) logs(topic string, now model.Instant, complete func(*partition, *forecaster, *Log)) (out []Log) {
+// logs returns the layout of each partition of a topic whose offsets and settings are known. It calls addReaders on
+// each layout, with a forecaster that is set to the partition.
+func (p *Predictor) logs(topic string, now model.Instant, addReaders func(*partition, *forecaster, *Log)) (out []Log) {
 	for _, part := range p.partitions.Topic(topic) {
-		if l := part.state.Log(); !l.HasSettings() || !l.HasOffsets() {
+		if log := part.state.Log(); !log.HasSettings() || !log.HasOffsets() {
 			continue
 		}
 		fc := p.forecaster.reset(part, now)
-		log := describeLog(part.key, fc.part, now)
-		log.Goes = deletionTimes(fc.estimator.Schedule(), &log, now)
-		complete(part, fc, &log)
-		out = append(out, log)
+		layout := describeLog(part.key, fc.part, now)
+		layout.Goes = deletionTimes(fc.estimator.Schedule(), &layout, now)
+		addReaders(part, fc, &layout)
+		out = append(out, layout)
 	}
 	return out
 }
 
-func describeLog(key model.PartitionKey, p *logstate.Partition, now model.Instant) Log {
-	l, bases := p.Log(), p.Bases().All()
-	_, sized := l.Bytes().Total()
+// describeLog returns the estimated layout of a partition, with all fields but Goes and Readers.
+func describeLog(key model.PartitionKey, part *logstate.Partition, now model.Instant) Log {
+	log := part.Log()
+	_, hasSize := log.Bytes().Total()
+	empty := log.Start() >= log.End()
+	rateWindow := currentRatePolls * log.Poll()
 	out := Log{
-		Key: key, Leader: p.Leader().ID, Settings: *l.Settings(), Marks: model.Marks{Start: l.Start(), HighWatermark: l.End(), End: l.End()},
-		Sized: sized && (l.Start() >= l.End() || l.Bytes().PerOffset() > 0), Laid: p.Bases().Complete(l),
-		Check: p.Checks().Interval, NextPass: p.Checks().Next(now),
-		ByteRate: perSecond(history.LongRunByteRate(l)), Arriving: perSecond(l.Volume().Rate(currentRatePolls * l.Poll())).Or(0),
+		Key:      key,
+		Leader:   part.Leader().ID,
+		Settings: *log.Settings(),
+		Marks:    model.Marks{Start: log.Start(), HighWatermark: log.End(), End: log.End()},
+		Sized:    hasSize && (empty || log.Bytes().PerOffset() > 0),
+		Laid:     part.Bases().Complete(log),
+		Check:    part.Checks().Interval,
+		NextPass: part.Checks().Next(now),
+		ByteRate: perSecond(history.LongRunByteRate(log)),
+		Arriving: perSecond(log.Volume().Rate(rateWindow)).Or(0),
 	}
-	if rate, ok := l.Ends().Rate(currentRatePolls * l.Poll()); ok && rate > 0 {
-		out.Gap = model.Millis(1 / rate)
+	if offsetsPerMs, ok := log.Ends().Rate(rateWindow); ok && offsetsPerMs > 0 {
+		out.Gap = model.Millis(1 / offsetsPerMs)
 	}
+	bases := part.Bases().All()
 	switch {
-	case l.Settings().Nominal:
-		bases = datedOffsets(l)
+	case log.Settings().Nominal:
+		bases = datedOffsets(log)
 	case len(bases) == 0:
-		bases = []model.Offset{l.Start()}
-	case !history.Idle(l, now):
-		out.ActiveSince = model.MaybeOf(p.Bases().FirstTimestamp(l.Times(), bases[len(bases)-1]))
+		bases = []model.Offset{log.Start()}
+	case !history.Idle(log, now):
+		activeBase := bases[len(bases)-1]
+		out.ActiveSince = model.MaybeOf(part.Bases().FirstTimestamp(log.Times(), activeBase))
 	}
-	newest, _ := history.Newest(l, now)
-	for i, end := range append(slices.Clone(bases[1:]), l.End()) {
-		seg := model.Segment{Base: bases[i], Size: bytesBetween(l, bases[i], end)}
-		if p.AwaitsLookups(end-1, now) { // the segment counts as expired only if a lookup shows it
-			seg.ModTime = history.TimestampAtMost(l, end-1, now)
-		} else if end > l.Start() {
-			seg.Largest, seg.Stamped = l.Times().Estimate(end-1, l.End(), newest)
-		}
-		out.Segments = append(out.Segments, seg)
-	}
+	out.Segments = estimateSegments(part, bases, now)
 	return out
 }
 
-// datedOffsets returns the log start and the later offsets whose timestamps were looked up. Lookups cluster at
-// committed offsets and what-if cutoffs, so the ranges between them are short where that matters.
-func datedOffsets(l *history.Log) []model.Offset {
-	offsets := []model.Offset{l.Start()}
-	for r, ok := l.Times().FirstPoint(); ok && r.Offset < l.End() && r.Stamp < model.Forever; r, ok = l.Times().FirstSince(r.Stamp + 1) {
-		if r.Offset > l.Start() {
-			offsets = append(offsets, r.Offset)
+// estimateSegments returns a segment for each base offset, with its estimated size and largest timestamp. bases must be
+// ascending and not empty.
+func estimateSegments(part *logstate.Partition, bases []model.Offset, now model.Instant) (segments []model.Segment) {
+	log := part.Log()
+	newest, _ := history.Newest(log, now)
+	ends := append(slices.Clone(bases[1:]), log.End())
+	for i, end := range ends {
+		segment := model.Segment{Base: bases[i], Size: bytesBetween(log, bases[i], end)}
+		if part.AwaitsLookups(end-1, now) {
+			// Use an upper bound on the timestamps, so that the segment counts as expired only if a lookup proves it.
+			segment.ModTime = history.TimestampAtMost(log, end-1, now)
+		} else if end > log.Start() {
+			segment.Largest, segment.Stamped = log.Times().Estimate(end-1, log.End(), newest)
 		}
+		segments = append(segments, segment)
+	}
+	return segments
+}
+
+// datedOffsets returns the log start offset and the later offsets whose timestamps were looked up. Lookups cluster at
+// committed offsets and at the cutoffs of the whatif command, so the ranges between the offsets are shortest there.
+func datedOffsets(log *history.Log) []model.Offset {
+	offsets := []model.Offset{log.Start()}
+	record, ok := log.Times().FirstPoint()
+	for ok && record.Offset < log.End() && record.Stamp < model.Forever {
+		if record.Offset > log.Start() {
+			offsets = append(offsets, record.Offset)
+		}
+		record, ok = log.Times().FirstSince(record.Stamp + 1)
 	}
 	return offsets
 }
 
-func bytesBetween(l *history.Log, from, to model.Offset) model.Bytes {
-	a, _ := l.Bytes().At(from)
-	b, _ := l.Bytes().At(to)
-	return max(0, b-a)
+// bytesBetween estimates the size of the offsets [from, to).
+func bytesBetween(log *history.Log, from, to model.Offset) model.Bytes {
+	beforeFrom, _ := log.Bytes().At(from)
+	beforeTo, _ := log.Bytes().At(to)
+	return max(0, beforeTo-beforeFrom)
 }
 
-// deletionTimes never decrease: a check stops at the first segment that it keeps (UnifiedLog.deleteOldSegments).
-func deletionTimes(s *deadline.Schedule, l *Log, at model.Instant) (out []model.Instant) {
-	for _, seg := range l.Segments {
-		d, ok := s.Due(max(l.Marks.Start, seg.Base))
+// deletionTimes returns the time of the retention check that deletes each segment, or nil if any is unknown. The times
+// never decrease, because a check stops at the first segment that it keeps (UnifiedLog.deleteOldSegments).
+func deletionTimes(schedule *deadline.Schedule, layout *Log, now model.Instant) (times []model.Instant) {
+	at := now
+	for _, segment := range layout.Segments {
+		due, ok := schedule.Due(max(layout.Marks.Start, segment.Base))
 		if !ok {
 			return nil
 		}
-		at = max(at, s.CheckAfter(d.At))
-		out = append(out, at)
+		at = max(at, schedule.CheckAfter(due.At))
+		times = append(times, at)
 	}
-	return out
+	return times
 }
 
+// reader describes an entry's group as a reader of the partition. firstBase is the base offset of the oldest segment.
+// ok is false if the group has no records to lose there.
 func (fc *forecaster) reader(e *entry, firstBase model.Offset) (r Reader, ok bool) {
-	l, g, q := fc.log, e.group, e.pair
-	r = Reader{Group: g.Name, Position: l.Start(), Progress: fc.progress(e)}
-	ok = r.Status == StatusNeverCommitted && commitsOffsets(g) && !e.readBySibling
-	if q != nil && !q.Assumed() && !q.Offset().Removed && !q.Offset().Recreated {
-		r.Position, ok = q.Remainder().FirstRecord(q.Slowest(l)), q.Offset().Known
+	log, pair := fc.log, e.pair
+	r = Reader{Group: e.group.Name, Position: log.Start(), Progress: fc.progress(e)}
+	startsAtLogStart := pair == nil || pair.Assumed()
+	if !startsAtLogStart {
+		startsAtLogStart = pair.Offset().Removed || pair.Offset().Recreated
 	}
-	from := min(max(r.Position, l.Start()), l.End())
-	timestamp, _ := l.Times().Newest(from)
+	if startsAtLogStart {
+		ok = r.Status == StatusNeverCommitted && commitsOffsets(e.group) && !e.readBySibling
+	} else {
+		r.Position = pair.Remainder().FirstRecord(pair.Slowest(log))
+		ok = pair.Offset().Known
+	}
+	from := min(max(r.Position, log.Start()), log.End())
+	timestamp, _ := log.Times().Newest(from)
 	age, dated := model.RecordAge(timestamp.Or(0), fc.now)
-	r.Before = bytesBetween(l, min(firstBase, l.Start()), from)
-	r.Lag = model.MaybeOf(max(0, age), from < l.End() && timestamp.IsKnown() && dated)
+	r.Before = bytesBetween(log, min(firstBase, log.Start()), from)
+	r.Lag = model.MaybeOf(max(0, age), from < log.End() && timestamp.IsKnown() && dated)
 	return r, ok
 }
 
+// progress forecasts an entry, and returns the part of the result that does not depend on the retention settings.
 func (fc *forecaster) progress(e *entry) Progress {
 	var f Forecast
 	fc.forecast(&f, e)
-	g, q := e.group, e.pair
 	out := Progress{Status: f.Status}
-	switch state := f.State.Or(0); {
-	case f.Status == StatusStopped, f.Status.Retired(), f.Unconsumed.Deadline.Or(model.Forever) != model.Forever:
+	state := f.State.Or(0)
+	switch {
+	case f.Status == StatusStopped, f.Status.Retired(), f.Unconsumed.atRisk():
 		out.Rate = model.Known(0.0)
 	case state == CaughtUp:
 		out.KeepsUp = true
 	case state == Progressing:
-		if trend, ok := q.Consumer().Fit(fc.now, fc.log.Poll()); ok {
-			rate := f.Inputs.Pace.Or(trend.PerMs * 1000) // a forecast has none while retention is unlimited
-			out.Rate, out.FallsBehind = model.Known(rate), rate < fallsBehindRatio*f.Inputs.ProduceRate.Or(0)
+		if trend, ok := e.pair.Consumer().Fit(fc.now, fc.log.Poll()); ok {
+			rate := f.Inputs.Pace.Or(trend.PerMs * 1000) // A forecast has no Pace while retention is unlimited.
+			out.Rate = model.Known(rate)
+			out.FallsBehind = rate < fallsBehindRatio*f.Inputs.ProduceRate.Or(0)
 		}
-	case state == Batch, q == nil, q.Assumed():
+	case state == Batch, e.pair == nil, e.pair.Assumed():
+		// The rate stays unknown: a batch job has no steady rate, and a group without commits shows none.
 	case !f.barelyBehind(fc.now):
 		out.Rate = model.Known(0.0)
 	default:
-		out.KeepsUp = g.HasMembers() && !history.Idle(fc.log, fc.now) && f.NextStamp.IsKnown()
+		out.KeepsUp = e.group.HasMembers() && !history.Idle(fc.log, fc.now) && f.NextStamp.IsKnown()
 	}
 	return out
 }

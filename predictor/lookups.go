@@ -9,9 +9,9 @@ import (
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
-// Questions returns the timestamp lookups that narrow the forecasts most: at most max, the most urgent first, and one
-// per partition, because a broker rejects duplicates in a request. Pass the results to Learn and repeat until there
-// are none.
+// Questions returns at most max timestamp lookups that narrow the forecasts. It prefers the most urgent partitions, and
+// returns at most one lookup for each, because a broker rejects duplicates in a request. Pass the results to Learn, and
+// repeat until Questions returns nothing.
 func (p *Predictor) Questions(max int) []model.TimeQuestion {
 	if p.snapshot == nil {
 		return nil
@@ -21,13 +21,14 @@ func (p *Predictor) Questions(max int) []model.TimeQuestion {
 	return byPartition(p.lookups.appendDeferred(needed, max))
 }
 
-// CatchUp is like Questions, but only for partitions whose forecasts now wait for lookups that
-// were deferred (Config.BackgroundLookups). A caller that limits its rounds of Questions should allow more of these.
+// CatchUp is like Questions, but covers only the partitions whose forecasts are waiting for lookups that were deferred
+// (see Config.BackgroundLookups). A caller that limits its rounds of Questions should allow extra rounds of CatchUp.
 func (p *Predictor) CatchUp(max int) []model.TimeQuestion {
 	if p.snapshot == nil {
 		return nil
 	}
-	if p.planLookups(); !p.lookups.deferring {
+	p.planLookups()
+	if !p.lookups.deferring {
 		return nil
 	}
 	return byPartition(p.lookups.take(max, func(part *partition) bool {
@@ -35,12 +36,14 @@ func (p *Predictor) CatchUp(max int) []model.TimeQuestion {
 	}))
 }
 
+// byPartition sorts lookups by topic and partition, in place, and returns them.
 func byPartition(lookups []model.TimeQuestion) []model.TimeQuestion {
 	slices.SortFunc(lookups, func(a, b model.TimeQuestion) int { return a.Key.Compare(b.Key) })
 	return lookups
 }
 
-// Study is like Questions, but maps all logs of one topic whichever limits apply now. It prepares Logs.
+// Study is like Questions, but returns the lookups that find the segments and past traffic of all logs of one topic,
+// even if its present retention limits do not need them. Use it before Logs.
 func (p *Predictor) Study(topic string) (out []model.TimeQuestion) {
 	p.planLookups()
 	for _, part := range p.partitions.Topic(topic) {
@@ -52,7 +55,7 @@ func (p *Predictor) Study(topic string) (out []model.TimeQuestion) {
 }
 
 // Scan returns the lookups that find records with future timestamps, at most one per partition. It is for callers
-// that poll only once: over time, Questions finds them too.
+// that poll only once. Over several polls, the lookups from Questions find such records too.
 func (p *Predictor) Scan() (out []model.TimeQuestion) {
 	for _, part := range p.partitions.All() {
 		if at, ok := lookup.Future(part.state.Log(), p.snapshot.Started); ok {
@@ -62,7 +65,7 @@ func (p *Predictor) Scan() (out []model.TimeQuestion) {
 	return out
 }
 
-// Learn takes the results of timestamp lookups.
+// Learn adds the results of timestamp lookups to their partitions, and lets those partitions ask for further lookups.
 func (p *Predictor) Learn(answers []model.TimeAnswer) {
 	for _, a := range answers {
 		if part := p.partitions.Get(a.Key); part != nil {
@@ -72,7 +75,8 @@ func (p *Predictor) Learn(answers []model.TimeAnswer) {
 	}
 }
 
-// planLookups passes the committed offsets to their partitions, once per poll.
+// planLookups tells each partition's lookup planner which offsets need a timestamp, and fills the lookup queue. It does
+// so once per poll.
 func (p *Predictor) planLookups() {
 	if p.lookups.planned || p.snapshot == nil {
 		return
@@ -81,55 +85,74 @@ func (p *Predictor) planLookups() {
 	p.lookups.startPoll(p.index.sorted, p.snapshot.Started, p.cfg.BackgroundLookups)
 	skipped := p.skippedOffsets()
 	for _, part := range p.index.sorted {
-		l, planner := part.state.Log(), part.state.Lookups()
+		log, planner := part.state.Log(), part.state.Lookups()
 		planner.ClearTargets()
 		for _, g := range p.pairs.on(part.key) {
-			if o := g.pair.Offset(); needsTimestamps(g.pair) {
-				planner.AddCommitted(max(l.Start(), g.pair.Slowest(l)))
-				if record := g.pair.Remainder().FirstRecord(o.Value); record > max(l.Start(), o.Value) {
-					planner.AddCommitted(record)
-				}
+			if !needsTimestamps(g.pair) {
+				continue
+			}
+			planner.AddCommitted(max(log.Start(), g.pair.Slowest(log)))
+			// If transaction markers follow the committed offset, the first record after them needs a timestamp too.
+			committed := g.pair.Offset().Value
+			if firstRecord := g.pair.Remainder().FirstRecord(committed); firstRecord > max(log.Start(), committed) {
+				planner.AddCommitted(firstRecord)
 			}
 		}
-		if o, ok := skipped[part]; ok {
-			planner.AddCommitted(o)
+		if offset, ok := skipped[part]; ok {
+			planner.AddCommitted(offset)
 		}
 		part.state.PlanFloorLookups(&p.lookups.scratch)
 		p.lookups.plan(part)
 	}
 }
 
-// needsTimestamps reports whether a pair is forecast from its offset.
-func needsTimestamps(q *pairstate.Pair) bool {
-	return q.HasOffset() || q.Expired() && !retired(q) || q.Assumed() && q.Required()
+// needsTimestamps reports whether a forecast is made from the pair's offset, which then needs timestamp lookups.
+func needsTimestamps(pair *pairstate.Pair) bool {
+	if pair.HasOffset() {
+		return true
+	}
+	expiredInUse := pair.Expired() && !retired(pair)
+	assumed := pair.Assumed() && pair.Required()
+	return expiredInUse || assumed
 }
 
-// skippedOffsets returns, by partition, the first offset that a group has skipped lately and can still read.
-// Its deadline is reported like that of a committed offset.
+// skippedOffsets returns, by partition, the lowest offset that a group has skipped lately and that is still in the log.
+// Reports say when such an offset will be deleted, so it needs timestamp lookups like a committed offset.
 func (p *Predictor) skippedOffsets() map[*partition]model.Offset {
-	first := map[*partition]model.Offset{}
+	lowest := map[*partition]model.Offset{}
 	for _, r := range p.losses.all {
 		part := p.partitions.Get(r.Key().PartitionKey)
-		if part == nil || part.state.ID() != r.TopicID || r.Rewound || p.snapshot.At.Sub(r.Updated).Duration() >= threshold.UnresolvedLoss {
+		if part == nil || part.state.ID() != r.TopicID {
 			continue
 		}
-		o := max(r.Skipped.From, part.state.Log().Start())
-		if lowest, seen := first[part]; o < r.Skipped.To && (!seen || o < lowest) {
-			first[part] = o
+		recent := p.snapshot.At.Sub(r.Updated).Duration() < threshold.UnresolvedLoss
+		if r.Rewound || !recent {
+			continue
+		}
+		firstReadable := max(r.Skipped.From, part.state.Log().Start())
+		if firstReadable >= r.Skipped.To {
+			continue
+		}
+		if other, seen := lowest[part]; !seen || firstReadable < other {
+			lowest[part] = firstReadable
 		}
 	}
-	return first
+	return lowest
 }
 
-// reviewDeferred marks the partitions on which the report shows a risk that no committed offset does. Where lookups
-// were deferred, it withholds the estimates that could raise a false topic finding.
-func reviewDeferred(part *partition, o Outlook, unconsumed bool) Outlook {
-	part.lookups.atRisk = unconsumed || o.Overdue.IsKnown()
-	if part.state.Lookups().Deferred() {
-		o.Overdue = model.Maybe[model.Instant]{}
-		if part.state.Bases().Pending().IsKnown() {
-			o.Active = model.Maybe[model.Bytes]{}
-		}
+// reviewDeferred reconciles a partition's outlook with the deferral of its timestamp lookups, and returns the outlook.
+//
+// It marks the partition as at risk if unconsumed records will be deleted or a deletion is overdue, because the lookup
+// planner cannot see those risks from the committed offsets. If lookups were deferred, it removes the estimates that are
+// too rough and could raise a false finding about the topic.
+func reviewDeferred(part *partition, o Outlook, unconsumedAtRisk bool) Outlook {
+	part.lookups.atRisk = unconsumedAtRisk || o.Overdue.IsKnown()
+	if !part.state.Lookups().Deferred() {
+		return o
+	}
+	o.Overdue = model.Maybe[model.Instant]{}
+	if part.state.Bases().Pending().IsKnown() {
+		o.Active = model.Maybe[model.Bytes]{}
 	}
 	return o
 }

@@ -9,10 +9,10 @@ import (
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
-// MaxLossRecords limits the list of losses. The records that changed longest ago are dropped first.
+// MaxLossRecords is the most loss records that are kept. The records that changed longest ago are dropped first.
 const MaxLossRecords = 2000
 
-// OffsetRange is the offsets [From, To).
+// OffsetRange is the half-open range of offsets [From, To).
 type OffsetRange struct {
 	From model.Offset `json:"f"`
 	To   model.Offset `json:"t"`
@@ -32,31 +32,35 @@ type LossRecord struct {
 	TopicID   model.TopicID `json:"i,omitzero"`
 	// External is true if the offsets are stored outside Kafka, where Kafka's tools cannot reset them.
 	External bool `json:"x,omitempty"`
-	// At is when the loss was detected, Updated when it last grew.
+	// At is when the loss was detected, and Updated is when the loss last grew.
 	At      model.Instant `json:"a"`
 	Updated model.Instant `json:"u"`
 	// Inferred is true if the committed offset was never seen below the log start.
 	Inferred bool `json:"e,omitempty"`
-	// Deleted begins at the last committed offset, so it covers all that must be backfilled. Lost
-	// leaves out what the group probably read of it without committing.
+	// Deleted is the range of deleted offsets. It begins at the last committed offset, so it covers all that must be
+	// backfilled.
 	Deleted OffsetRange `json:"d"`
-	Lost    int64       `json:"l"`
-	// FromTime is the record timestamp at or before Deleted.From, ToTime that at or after Deleted.To; 0 if unknown.
+	// Lost counts the offsets in Deleted, except for offsets that the group probably read without committing.
+	Lost int64 `json:"l"`
+	// FromTime and ToTime are record timestamps that enclose the deleted range: FromTime is at or before Deleted.From,
+	// and ToTime at or after Deleted.To. Each is 0 if it is unknown.
 	FromTime model.Instant `json:"df,omitempty"`
 	ToTime   model.Instant `json:"dt,omitempty"`
-	// Skipped was still in the log when the group jumped over it.
+	// Skipped is the range of offsets that were still in the log when the group jumped over them.
 	Skipped OffsetRange `json:"s,omitzero"`
-	// MaybeRead is true if the group may as well have read Skipped. Forecast.SkippedOffsets leaves it out then.
+	// MaybeRead is true if the group may have read the Skipped range rather than jumped over it.
+	// Forecast.SkippedOffsets does not count such a range.
 	MaybeRead bool `json:"mr,omitempty"`
-	// TopicDeleted is true if Deleted went with its topic. Lost is then 0 if the group has probably read it all.
+	// TopicDeleted is true if the offsets were deleted together with their topic. Lost is then 0 if the group has
+	// probably read them all.
 	TopicDeleted bool `json:"td,omitempty"`
 	// Expired is true if the group's committed offset had expired.
 	Expired bool `json:"ex,omitempty"`
 	// Rewound is true once the group has moved back to or below an offset in Skipped.
 	Rewound bool `json:"rw,omitempty"`
 
-	// Readable is the part of Skipped that is in the log now, and ReadableUntil when retention is
-	// expected to delete its first offset. Both are set in a Report only.
+	// Readable is the part of Skipped that is still in the log. ReadableUntil is when retention is expected to delete
+	// the first offset of Readable. Both are set only in a Report.
 	Readable      OffsetRange                `json:"-"`
 	ReadableUntil model.Maybe[model.Instant] `json:"-"`
 }
@@ -66,43 +70,70 @@ func (r *LossRecord) Key() model.PairKey {
 	return model.PairKey{Group: r.Group, PartitionKey: model.PartitionKey{Topic: r.Topic, Partition: r.Partition}}
 }
 
-// Uncertain reports whether the group may have lost nothing: it has probably read Deleted just before the deletion.
+// Uncertain reports whether the group may have lost nothing, because it probably read the deleted offsets just before
+// their topic was deleted.
 func (r *LossRecord) Uncertain() bool { return r.TopicDeleted && r.Lost == 0 }
 
-// lossRecords is the list of losses.
+// lossRecords is the list of recorded losses. The zero value is empty.
+//
+// A loss starts a new record, or extends the newest record of its pair. A record stops growing once the group has
+// skipped offsets, and is marked as rewound if the group later moves back to them. trim drops the oldest records.
+//
+// Invariant: every record in newest is also in all, and no record has an ID above lastID.
 type lossRecords struct {
 	all    []*LossRecord
-	newest map[model.PairKey]*LossRecord
+	newest map[model.PairKey]*LossRecord // newest holds, for each pair, the record that a further loss may extend.
 	lastID int64
 }
 
-// add starts a record, or extends the pair's newest one if r continues its deleted range.
+// add extends the pair's newest record with r if r continues it, and otherwise inserts r under a new ID.
 func (l *lossRecords) add(r LossRecord) {
 	old := l.newest[r.Key()]
-	if old == nil || old.TopicID != r.TopicID || old.Deleted.To < r.Deleted.From || old.Deleted.To > r.Deleted.To || old.Skipped.Len() > 0 {
+	if old == nil || !old.continuedBy(&r) {
 		r.ID = l.lastID + 1
 		l.insert(r)
 		return
 	}
 	if r.Deleted.Len() > 0 {
-		old.Deleted.To, old.ToTime = r.Deleted.To, 0
+		old.Deleted.To = r.Deleted.To
+		old.ToTime = 0 // reportLosses finds the timestamp for the new end.
 	}
 	old.Lost += r.Lost
-	old.Skipped, old.MaybeRead = r.Skipped, r.MaybeRead
-	old.Expired, old.TopicDeleted = old.Expired || r.Expired, r.TopicDeleted
+	old.Skipped = r.Skipped
+	old.MaybeRead = r.MaybeRead
+	old.Expired = old.Expired || r.Expired
+	old.TopicDeleted = r.TopicDeleted
 	old.Updated = r.Updated
 }
 
-// record adds the losses of a pair.
+// continuedBy reports whether a later loss of the same pair belongs to the same gap as r. The later deleted range must
+// reach from within or right after r's range to at least its end, and the group must not have skipped in between.
+func (r *LossRecord) continuedBy(later *LossRecord) bool {
+	adjoins := later.Deleted.From <= r.Deleted.To && r.Deleted.To <= later.Deleted.To
+	return r.TopicID == later.TopicID && adjoins && r.Skipped.Len() == 0
+}
+
+// record converts the losses that a pair has just counted to loss records, and adds them to the list.
 func (l *lossRecords) record(key model.PairKey, g *model.Group, losses []pairstate.Loss) {
 	for _, loss := range losses {
 		r := LossRecord{
-			Group: key.Group, Topic: key.Topic, Partition: key.Partition, TopicID: loss.Topic, External: g.Kind == model.KindExternal,
-			At: loss.At, Updated: loss.At, Inferred: loss.Inferred, Expired: loss.Expired, TopicDeleted: loss.TopicDeleted,
-			Deleted: OffsetRange{loss.From, loss.To}, Lost: int64(loss.Lost), FromTime: loss.FromTime,
+			Group:        key.Group,
+			Topic:        key.Topic,
+			Partition:    key.Partition,
+			TopicID:      loss.Topic,
+			External:     g.Kind == model.KindExternal,
+			At:           loss.At,
+			Updated:      loss.At,
+			Inferred:     loss.Inferred,
+			Expired:      loss.Expired,
+			TopicDeleted: loss.TopicDeleted,
+			Deleted:      OffsetRange{loss.From, loss.To},
+			Lost:         int64(loss.Lost),
+			FromTime:     loss.FromTime,
 		}
 		if loss.Skipped > 0 {
-			r.Skipped, r.MaybeRead = OffsetRange{loss.To, loss.To + loss.Skipped}, loss.MaybeRead
+			r.Skipped = OffsetRange{loss.To, loss.To + loss.Skipped}
+			r.MaybeRead = loss.MaybeRead
 		}
 		l.add(r)
 	}
@@ -111,18 +142,19 @@ func (l *lossRecords) record(key model.PairKey, g *model.Group, losses []pairsta
 // hasSkip reports whether a pair has a record of skipped offsets that ends at or after end.
 func (l *lossRecords) hasSkip(key model.PairKey, topic model.TopicID, end model.Offset) bool {
 	return slices.ContainsFunc(l.all, func(r *LossRecord) bool {
-		return r.Key() == key && r.TopicID == topic && r.Skipped.Len() > 0 && r.Skipped.To >= end
+		samePair := r.Key() == key && r.TopicID == topic
+		return samePair && r.Skipped.Len() > 0 && r.Skipped.To >= end
 	})
 }
 
-// addSkipOnce adds a record of skipped offsets, unless one covers them already.
+// addSkipOnce adds a record of skipped offsets, unless the pair already has a skipped range that ends no earlier.
 func (l *lossRecords) addSkipOnce(r LossRecord) {
 	if !l.hasSkip(r.Key(), r.TopicID, r.Skipped.To) {
 		l.adopt(r)
 	}
 }
 
-// markRewound marks the records whose group has moved back since it skipped.
+// markRewound marks the records whose group has moved its committed offset back to offsets that it had skipped.
 func (l *lossRecords) markRewound(all *pairs) {
 	for _, r := range l.all {
 		if r.Rewound || r.Skipped.Len() == 0 {
@@ -135,7 +167,8 @@ func (l *lossRecords) markRewound(all *pairs) {
 	}
 }
 
-// observeSample sees a rewind that is over by the next poll.
+// observeSample marks the records of a pair as rewound if an offset that was read between polls shows a rewind. The
+// next poll could miss that rewind, because the group may have caught up again by then.
 func (l *lossRecords) observeSample(s model.OffsetSample, topic model.TopicID) {
 	if l.newest[s.Key] == nil {
 		return
@@ -147,13 +180,19 @@ func (l *lossRecords) observeSample(s model.OffsetSample, topic model.TopicID) {
 	}
 }
 
-// observeOffset takes a committed offset of the record's pair.
+// observeOffset marks the record as rewound if a committed offset of its pair, read after the skip, is below the end of
+// the skipped range.
 func (r *LossRecord) observeOffset(topic model.TopicID, offset model.Offset, readAt model.Instant) {
-	r.Rewound = r.Rewound || r.Skipped.Len() > 0 && topic == r.TopicID && readAt > r.Updated && offset < r.Skipped.To
+	if r.Skipped.Len() == 0 || topic != r.TopicID {
+		return
+	}
+	if readAt > r.Updated && offset < r.Skipped.To {
+		r.Rewound = true
+	}
 }
 
-// awaitingRewind returns the pairs that can still read records that they skipped in the last day. For a required
-// group, older and uncertain records count too, because they keep an extension from ending.
+// awaitingRewind returns the pairs that skipped records in the last day and could still rewind to read them. For a
+// required group, older and uncertain skips count too, because they keep protect from ending a retention extension.
 func (p *Predictor) awaitingRewind(reported []LossRecord, now model.Instant) map[model.PairKey]bool {
 	keys := map[model.PairKey]bool{}
 	for i := range reported {
@@ -162,13 +201,16 @@ func (p *Predictor) awaitingRewind(reported []LossRecord, now model.Instant) map
 			continue
 		}
 		recent := now.Sub(r.Updated).Duration() < threshold.UnresolvedLoss
-		if recent && !r.MaybeRead || p.required.holds(groupTopicOf(r.Key())) {
+		recentAndCertain := recent && !r.MaybeRead
+		if recentAndCertain || p.required.holds(groupTopicOf(r.Key())) {
 			keys[r.Key()] = true
 		}
 	}
 	return keys
 }
 
+// insert appends a record that already has its ID. The record becomes its pair's newest, unless that has an ID at least
+// as high.
 func (l *lossRecords) insert(r LossRecord) {
 	if l.newest == nil {
 		l.newest = map[model.PairKey]*LossRecord{}
@@ -176,11 +218,12 @@ func (l *lossRecords) insert(r LossRecord) {
 	if old := l.newest[r.Key()]; old == nil || old.ID < r.ID {
 		l.newest[r.Key()] = &r
 	}
-	l.all, l.lastID = append(l.all, &r), max(l.lastID, r.ID)
+	l.all = append(l.all, &r)
+	l.lastID = max(l.lastID, r.ID)
 }
 
-// renumberFrom orders the IDs of the records just added, all[first:], by group and partition. A poll finds
-// them in map order.
+// renumberFrom sorts the records just added, l.all[first:], by group and partition, and reassigns their IDs in that
+// order. A poll finds some losses in map order, which would make the IDs differ from run to run.
 func (l *lossRecords) renumberFrom(first int) {
 	added := l.all[first:]
 	slices.SortStableFunc(added, func(a, b *LossRecord) int {
@@ -191,17 +234,24 @@ func (l *lossRecords) renumberFrom(first int) {
 	}
 }
 
-// trim applies the limits. It runs before a poll is observed, so that every record is in at least one Report.
+// trim drops the records beyond MaxLossRecords and the records older than maxLossRecordAge. It runs before a poll is
+// observed, so that every record is in at least one Report.
 func (l *lossRecords) trim(now model.Instant) {
 	l.sort()
-	for n := len(l.all); n > MaxLossRecords || n > 0 && now.Sub(l.all[n-1].Updated) > maxLossRecordAge; n-- {
-		if r := l.all[n-1]; l.newest[r.Key()] == r {
-			delete(l.newest, r.Key())
+	for len(l.all) > 0 {
+		last := len(l.all) - 1
+		oldest := l.all[last]
+		if len(l.all) <= MaxLossRecords && now.Sub(oldest.Updated) <= maxLossRecordAge {
+			return
 		}
-		l.all = slices.Delete(l.all, n-1, n)
+		if l.newest[oldest.Key()] == oldest {
+			delete(l.newest, oldest.Key())
+		}
+		l.all = slices.Delete(l.all, last, last+1)
 	}
 }
 
+// sort orders the records by their last update, and then by ID, with the newest first.
 func (l *lossRecords) sort() {
 	slices.SortFunc(l.all, func(a, b *LossRecord) int {
 		return cmp.Or(cmp.Compare(b.Updated, a.Updated), cmp.Compare(b.ID, a.ID))
@@ -218,7 +268,8 @@ func (l *lossRecords) list() []LossRecord {
 	return out
 }
 
-// reportLosses lists the records with what the logs still hold of them.
+// reportLosses returns copies of the loss records for a Report. Each copy says which skipped offsets are still in the
+// log, and until when. If lookups have narrowed a record's ToTime, the stored record is updated too.
 func (p *Predictor) reportLosses(now model.Instant) []LossRecord {
 	out := p.losses.list()
 	for i, stored := range p.losses.all {
@@ -227,18 +278,19 @@ func (p *Predictor) reportLosses(now model.Instant) []LossRecord {
 		if part == nil || part.state.ID() != r.TopicID {
 			continue
 		}
-		start := part.state.Log().Start()
-		_, bound := part.state.Log().Times().Newest(r.Deleted.To)
-		if below, ok := bound.Get(); ok && (r.ToTime == 0 || below <= r.ToTime) {
-			stored.ToTime, r.ToTime = below-1, below-1
+		log := part.state.Log()
+		_, upperBound := log.Times().Newest(r.Deleted.To)
+		if below, ok := upperBound.Get(); ok && (r.ToTime == 0 || below <= r.ToTime) {
+			r.ToTime = below - 1 // The upper bound is exclusive.
+			stored.ToTime = r.ToTime
 		}
-		if r.Skipped.To <= start {
+		if r.Skipped.To <= log.Start() {
 			continue
 		}
-		r.Readable = OffsetRange{max(start, r.Skipped.From), r.Skipped.To}
-		s := p.forecaster.reset(part, now).estimator.Schedule()
-		if d, ok := s.Due(r.Readable.From); ok {
-			r.ReadableUntil = model.Known(s.CheckAfter(d.At))
+		r.Readable = OffsetRange{max(log.Start(), r.Skipped.From), r.Skipped.To}
+		schedule := p.forecaster.reset(part, now).estimator.Schedule()
+		if due, ok := schedule.Due(r.Readable.From); ok {
+			r.ReadableUntil = model.Known(schedule.CheckAfter(due.At))
 		}
 	}
 	return out

@@ -8,36 +8,44 @@ import (
 	"kafka-retention-exporter/predictor/internal/traffic"
 )
 
+// outlook returns the Outlook of the forecaster's partition.
 func (fc *forecaster) outlook() Outlook {
-	l, s := fc.log, fc.estimator.Schedule()
+	log, schedule := fc.log, fc.estimator.Schedule()
 	out := Outlook{
-		Lifetime: fc.inputs.Lifetime, Basis: fc.basis, FailoverLogStart: fc.failoverStart,
-		Rose: model.MaybeOf(l.Ends().Rose()), ByteRate: perSecond(history.LongRunByteRate(l)),
+		Lifetime:         fc.inputs.Lifetime,
+		Basis:            fc.basis,
+		FailoverLogStart: fc.failoverStart,
+		Rose:             model.MaybeOf(log.Ends().Rose()),
+		ByteRate:         perSecond(history.LongRunByteRate(log)),
+		Surge:            surgeOf(fc.part),
 	}
-	out.Surge = surgeOf(fc.part)
-	if lo, hi := l.Times().Newest(l.End() - 1); lo.IsKnown() && hi.IsKnown() {
-		out.Newest = model.Known(hi.Or(0) - 1)
-	} else if lo.Or(0) >= fc.now {
-		out.Newest = lo
+	// The log's largest timestamp lies in [atLeast, below).
+	atLeast, below := log.Times().Newest(log.End() - 1)
+	if atLeast.IsKnown() && below.IsKnown() {
+		out.Newest = model.Known(below.Or(0) - 1)
+	} else if atLeast.Or(0) >= fc.now {
+		out.Newest = atLeast
 	}
-	if r, ok := l.Times().FirstSince(fc.now); ok && retention.Timed(l.Settings()) && retention.Blocks(r.Stamp, l.Settings().RetentionMs, fc.now) {
-		out.Blocker = model.Known(r)
-		_, out.Behind = fc.part.Bases().Around(r.Offset)
+	future, hasFuture := log.Times().FirstSince(fc.now)
+	if hasFuture && retention.Timed(log.Settings()) && retention.Blocks(future.Stamp, log.Settings().RetentionMs, fc.now) {
+		out.Blocker = model.Known(future)
+		_, out.Behind = fc.part.Bases().Around(future.Offset)
 	}
-	if bases := fc.part.Bases().All(); len(bases) > 0 && fc.part.Bases().Complete(l) {
-		n, ok := l.BytesFrom(bases[len(bases)-1])
-		out.Active = model.MaybeOf(max(0, n), ok)
+	if bases := fc.part.Bases().All(); len(bases) > 0 && fc.part.Bases().Complete(log) {
+		activeBytes, known := log.BytesFrom(bases[len(bases)-1])
+		out.Active = model.MaybeOf(max(0, activeBytes), known)
 	}
-	if check, ok := s.NextDeletion(); ok {
-		out.NextDeletion, out.Overdue = model.Known(check), model.MaybeOf(s.Overdue())
+	if check, ok := schedule.NextDeletion(); ok {
+		out.NextDeletion = model.Known(check)
+		out.Overdue = model.MaybeOf(schedule.Overdue())
 		if check != model.Forever {
-			out.NextBytes = model.MaybeOf(s.BytesDeleted(check))
+			out.NextBytes = model.MaybeOf(schedule.BytesDeleted(check))
 		}
 	}
 	return out
 }
 
-// groupOutlooks covers the groups that have offsets that can expire.
+// groupOutlooks returns, by group name, when the group's offsets expire. It leaves out groups whose offsets cannot expire.
 func groupOutlooks(groups *expiry.Groups, x *index) map[string]GroupOutlook {
 	entries := x.entries
 	out := make(map[string]GroupOutlook, len(x.groups))
@@ -46,7 +54,8 @@ func groupOutlooks(groups *expiry.Groups, x *index) map[string]GroupOutlook {
 		if e.pair != nil && e.pair.LastCommit().Seen() && !e.pair.Offset().Removed {
 			commits = append(commits, e.pair.LastCommit().On(e.part.key.Topic))
 		}
-		if i+1 == len(entries) || entries[i+1].group != e.group {
+		lastOfGroup := i+1 == len(entries) || entries[i+1].group != e.group
+		if lastOfGroup {
 			if at, ok := groups.Expires(e.group.Name, commits); ok {
 				out[e.group.Name] = GroupOutlook{OffsetsExpire: at, OffsetsRetention: groups.Retention()}
 			}
@@ -58,11 +67,13 @@ func groupOutlooks(groups *expiry.Groups, x *index) map[string]GroupOutlook {
 
 // Comes estimates when a partition will have received amount more bytes. ok is false if its size is unknown.
 func (p *Predictor) Comes(key model.PartitionKey, amount model.Bytes, now model.Instant) (at model.Instant, ok bool) {
-	if part := p.partitions.Get(key); part != nil {
-		l := part.state.Log()
-		if _, _, ok = l.Volume().Last(); ok {
-			at = part.state.Traffic().When(l, float64(amount), history.PriorByteRate(l, now), traffic.AsLongAgain)
-		}
+	part := p.partitions.Get(key)
+	if part == nil {
+		return 0, false
 	}
-	return at, ok
+	log := part.state.Log()
+	if _, _, sized := log.Volume().Last(); !sized {
+		return 0, false
+	}
+	return part.state.Traffic().When(log, float64(amount), history.PriorByteRate(log, now), traffic.AsLongAgain), true
 }

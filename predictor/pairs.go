@@ -10,74 +10,84 @@ import (
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
-// pairs holds the pairs by partition and group. It is separate from partitions, because a sidecar keeps the pairs of
-// those that it no longer polls. The zero value is empty.
+// pairs holds the state of every pair, by partition and group. The zero value is empty. It is separate from
+// Predictor.partitions, because a sidecar stops polling a partition whose leader has moved, but keeps its pairs.
+//
+// Invariant: each pair is either in its partition's sorted list or in unsorted, and count is the total of both.
 type pairs struct {
 	byPartition partmap.Map[partitionPairs]
 	// unsorted holds new pairs that do not belong at the end of their partition's list, until the lists are next read.
-	// Inserting each by itself would take quadratic time.
+	// Inserting each pair by itself would take quadratic time.
 	unsorted   map[model.PairKey]*pairstate.Pair
 	count      int
-	withOffset int // pairs with a committed offset in the last poll
+	withOffset int // withOffset counts the pairs that had a committed offset in the last poll.
 }
 
-// anyWithoutOffset is usually false, which saves several passes over all pairs.
+// anyWithoutOffset reports whether some pair had no committed offset in the last poll. Usually all pairs have one, and
+// callers can then skip several passes over them.
 func (ps *pairs) anyWithoutOffset() bool { return ps.withOffset < ps.count }
 
+// partitionPairs holds the pairs of one partition.
 type partitionPairs struct {
 	key    model.PartitionKey
-	groups []groupPair // sorted by name
+	groups []groupPair // groups is sorted by name.
 }
 
+// groupPair is a pair with the name of its group.
 type groupPair struct {
 	name string
 	pair *pairstate.Pair
 }
 
-func (on *partitionPairs) find(group string) (int, bool) {
-	return slices.BinarySearchFunc(on.groups, group, func(g groupPair, name string) int { return strings.Compare(g.name, name) })
+// find returns the position of a group in the sorted list, or the position at which it would be inserted.
+func (list *partitionPairs) find(group string) (i int, found bool) {
+	return slices.BinarySearchFunc(list.groups, group, func(g groupPair, name string) int {
+		return strings.Compare(g.name, name)
+	})
 }
 
-// on returns the pairs of one partition.
+// on returns the pairs of one partition, sorted by group.
 func (ps *pairs) on(key model.PartitionKey) []groupPair {
 	ps.sort()
-	if on := ps.byPartition.Get(key); on != nil {
-		return on.groups
+	if list := ps.byPartition.Get(key); list != nil {
+		return list.groups
 	}
 	return nil
 }
 
-// get returns nil if the pair is absent.
+// get returns the state of a pair, or nil if the pair is not tracked.
 func (ps *pairs) get(key model.PairKey) *pairstate.Pair {
-	if on := ps.byPartition.Get(key.PartitionKey); on != nil {
-		if i, found := on.find(key.Group); found {
-			return on.groups[i].pair
+	if list := ps.byPartition.Get(key.PartitionKey); list != nil {
+		if i, found := list.find(key.Group); found {
+			return list.groups[i].pair
 		}
 	}
 	return ps.unsorted[key]
 }
 
-// add inserts a pair unless it exists.
-func (ps *pairs) add(key model.PairKey, q *pairstate.Pair) {
-	on := ps.byPartition.Get(key.PartitionKey)
-	if on == nil {
-		on = &partitionPairs{key: key.PartitionKey}
-		ps.byPartition.Put(on.key, on)
+// add inserts a pair, unless a pair with that key exists.
+func (ps *pairs) add(key model.PairKey, pair *pairstate.Pair) {
+	list := ps.byPartition.Get(key.PartitionKey)
+	if list == nil {
+		list = &partitionPairs{key: key.PartitionKey}
+		ps.byPartition.Put(list.key, list)
 	}
-	switch i, found := on.find(key.Group); {
-	case found || ps.unsorted[key] != nil:
+	i, found := list.find(key.Group)
+	if found || ps.unsorted[key] != nil {
 		return
-	case i == len(on.groups):
-		on.groups = append(on.groups, groupPair{key.Group, q})
-	case ps.unsorted == nil:
-		ps.unsorted = map[model.PairKey]*pairstate.Pair{key: q}
-	default:
-		ps.unsorted[key] = q
 	}
 	ps.count++
+	if i == len(list.groups) {
+		list.groups = append(list.groups, groupPair{key.Group, pair})
+		return
+	}
+	if ps.unsorted == nil {
+		ps.unsorted = map[model.PairKey]*pairstate.Pair{}
+	}
+	ps.unsorted[key] = pair
 }
 
-// sort merges the unsorted pairs into the lists.
+// sort merges the unsorted pairs into the sorted lists of their partitions.
 func (ps *pairs) sort() {
 	if ps.unsorted == nil {
 		return
@@ -92,57 +102,63 @@ func (ps *pairs) sort() {
 	ps.unsorted = nil
 }
 
-// merge inserts new groups, moving each existing one at most once.
-func (on *partitionPairs) merge(added []groupPair) {
+// merge inserts new groups into the sorted list. It fills the list from the end, so each old group moves at most once.
+func (list *partitionPairs) merge(added []groupPair) {
 	slices.SortFunc(added, func(a, b groupPair) int { return strings.Compare(a.name, b.name) })
-	all := append(on.groups, added...)
-	for k, g := range slices.Backward(added) {
-		i, _ := on.find(g.name)
-		copy(all[i+k+1:], on.groups[i:])
-		all[i+k], on.groups = g, on.groups[:i]
+	merged := append(list.groups, added...)
+	// During the loop, list.groups holds only the old groups that have not been moved yet.
+	for addedBefore, g := range slices.Backward(added) {
+		oldBefore, _ := list.find(g.name)
+		position := oldBefore + addedBefore
+		copy(merged[position+1:], list.groups[oldBefore:])
+		merged[position] = g
+		list.groups = list.groups[:oldBefore]
 	}
-	on.groups = all
+	list.groups = merged
 }
 
-// all yields the pairs by partition and group.
+// all yields the pairs, ordered by partition and group.
 func (ps *pairs) all(yield func(model.PairKey, *pairstate.Pair) bool) {
 	ps.sort()
-	for _, on := range ps.byPartition.All() {
-		for _, g := range on.groups {
-			if !yield(model.PairKey{Group: g.name, PartitionKey: on.key}, g.pair) {
+	for _, list := range ps.byPartition.All() {
+		for _, g := range list.groups {
+			if !yield(model.PairKey{Group: g.name, PartitionKey: list.key}, g.pair) {
 				return
 			}
 		}
 	}
 }
 
-// deleteFunc calls del once for each pair, and removes those for which it returns true.
+// deleteFunc calls del once for each pair, and removes the pair if del returns true.
 func (ps *pairs) deleteFunc(del func(model.PairKey, *pairstate.Pair) bool) {
 	ps.sort()
 	before := ps.count
 	ps.count = 0
-	for _, on := range ps.byPartition.All() {
-		on.groups = slices.DeleteFunc(on.groups, func(g groupPair) bool { return del(model.PairKey{Group: g.name, PartitionKey: on.key}, g.pair) })
-		ps.count += len(on.groups)
+	for _, list := range ps.byPartition.All() {
+		list.groups = slices.DeleteFunc(list.groups, func(g groupPair) bool {
+			return del(model.PairKey{Group: g.name, PartitionKey: list.key}, g.pair)
+		})
+		ps.count += len(list.groups)
 	}
 	if ps.count < before {
-		ps.byPartition.DeleteFunc(func(on *partitionPairs) bool { return len(on.groups) == 0 })
+		ps.byPartition.DeleteFunc(func(list *partitionPairs) bool { return len(list.groups) == 0 })
 	}
 }
 
 // deletePartitions removes the pairs of the partitions for which del returns true.
 func (ps *pairs) deletePartitions(del func(*partitionPairs) bool) {
 	ps.sort()
-	ps.byPartition.DeleteFunc(func(on *partitionPairs) bool {
-		deleted := del(on)
+	ps.byPartition.DeleteFunc(func(list *partitionPairs) bool {
+		deleted := del(list)
 		if deleted {
-			ps.count -= len(on.groups)
+			ps.count -= len(list.groups)
 		}
 		return deleted
 	})
 }
 
-// commits returns the last commits of the selected groups, including those whose offset was removed.
+// commits returns, for each selected group, the last commit of each of its pairs. A commit is included even if the
+// coordinator has removed the offset since.
 func (ps *pairs) commits(selected func(group string) bool) map[string][]expiry.Commit {
 	out := map[string][]expiry.Commit{}
 	for key, q := range ps.all {

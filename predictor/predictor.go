@@ -1,7 +1,6 @@
 package predictor
 
 import (
-	"cmp"
 	"maps"
 	"math/rand/v2"
 	"slices"
@@ -19,22 +18,37 @@ import (
 
 // Config configures a Predictor.
 type Config struct {
-	Poll           model.Millis // poll interval; 30 s unless positive
-	ClockTolerance model.Millis // subtracted from every floor; 0 if negative
-	// BackgroundLookups, if positive, limits the mean number of timestamp lookups per poll that map logs on which no
-	// record is at risk. Beyond that, this many logs on which a group lags are mapped at a time. It has no effect on a
-	// cluster with at most that many partitions.
+	Poll           model.Millis // Poll is the poll interval. A value of 0 or less means 30 s.
+	ClockTolerance model.Millis // ClockTolerance is subtracted from every Forecast.Floor. A negative value means 0.
+	// BackgroundLookups, if positive, limits the timestamp lookups that map logs on which no record is at risk. To map
+	// a log is to find its segment boundaries and past traffic. Such logs share this many lookups per poll on average.
+	// In addition, this many logs on which a group lags are mapped at a time. The limit has no effect on a cluster with
+	// at most this many partitions.
 	BackgroundLookups int
 	// PackReports saves most of a Report's memory. Its forecasts and outlooks can then be read only through its methods.
 	PackReports bool
 }
 
+// defaultPoll is the poll interval, in milliseconds, if Config.Poll is not positive.
 const defaultPoll = 30_000
 
 // Predictor turns polls into forecasts. It has no clock, does no I/O and is used from one goroutine.
+//
+// A new Predictor has no snapshot. In that state Recall can load a checkpoint, and Report returns no forecasts. Each
+// call of Observe then begins a cycle:
+//
+//  1. Observe updates every partition and pair from the snapshot, and counts losses.
+//  2. Questions and Learn add the results of timestamp lookups to the partitions.
+//  3. Report computes the forecasts, and chooses what to read before and during the next poll.
+//  4. ObserveSamples counts the losses that reads between two polls reveal.
+//
+// Observe returns to the new state if the cluster ID changes, and drops the histories that are dated by polls if the
+// clock was set back.
+//
+// Invariant: after Observe, partitions holds exactly the partitions of snapshot.
 type Predictor struct {
 	cfg        Config
-	snapshot   *model.Snapshot
+	snapshot   *model.Snapshot // snapshot is the last poll, or nil before the first.
 	partitions partmap.Map[partition]
 	pairs      pairs
 	groups     *expiry.Groups
@@ -43,15 +57,15 @@ type Predictor struct {
 	turns      turns
 
 	required  requirements
-	firstPoll model.Instant          // when it began
-	compared  map[model.PairKey]bool // see compareOnce
+	firstPoll model.Instant          // firstPoll is when the first poll began.
+	compared  map[model.PairKey]bool // compared holds the pairs that compareOnce has checked.
 
-	// These describe the last poll.
-	partlyCommitted []groupTopic        // where a group has offsets on only some partitions
-	deletedNow      map[groupTopic]bool // where an offset has just been deleted
-	siblings        map[string]siblings // by topic; filled on demand
+	// The following fields describe only the last poll.
+	partlyCommitted []groupTopic        // Each of these groups has offsets on only some partitions of the topic.
+	deletedNow      map[groupTopic]bool // Each of these groups has just had an offset on the topic deleted.
+	siblings        map[string]siblings // siblings caches the results of findSiblings, by topic.
 
-	// Shared by all partitions.
+	// All partitions share the following fields.
 	timings  checktime.Brokers
 	settings logstate.SettingsCache
 	errors   calibration.Pool
@@ -63,18 +77,21 @@ type Predictor struct {
 	forecaster forecaster
 }
 
-// partition joins the model of a log with the record of its forecasts.
+// partition holds what the predictor knows about one partition: the model of its log, and how accurate its past
+// forecasts were. It is created when a poll first lists the partition, and removed by the first poll that lacks it.
+// If the topic is re-created, state, samples and errors start over.
 type partition struct {
-	key           model.PartitionKey
-	state         logstate.Partition
-	samples       audit.Samples
-	errors        calibration.Errors
-	lookups       lookupStatus
-	rank          int                       // in index.sorted
-	failoverStart model.Maybe[model.Offset] // as of the last poll
+	key     model.PartitionKey
+	state   logstate.Partition
+	samples audit.Samples
+	errors  calibration.Errors
+	lookups lookupStatus
+	rank    int // rank is the partition's position in index.sorted.
+	// failoverStart is the highest log start offset among the in-sync replicas, as of the last poll.
+	failoverStart model.Maybe[model.Offset]
 }
 
-// subject returns the zero Subject for nil.
+// subject returns the parts of the partition that the auditor works on. A nil partition gives the zero Subject.
 func (p *partition) subject() audit.Subject {
 	if p == nil {
 		return audit.Subject{}
@@ -84,43 +101,58 @@ func (p *partition) subject() audit.Subject {
 
 // New returns an empty predictor.
 func New(cfg Config) *Predictor {
-	cfg.Poll, cfg.ClockTolerance = cmp.Or(max(0, cfg.Poll), defaultPoll), max(0, cfg.ClockTolerance)
-	s, groups, waiting := &score{}, expiry.NewGroups(), turns{}
-	return &Predictor{
-		cfg: cfg, groups: groups, turns: waiting, saved: newSavedState(0),
-		compared: map[model.PairKey]bool{}, deletedNow: map[groupTopic]bool{}, siblings: map[string]siblings{},
-		timings: checktime.Brokers{}, settings: logstate.SettingsCache{}, errors: calibration.Pool{},
-		auditor: audit.New(s, cfg.ClockTolerance), score: s,
-		forecaster: forecaster{
-			estimator: losstime.New(cfg.ClockTolerance), lastingSurge: losstime.NewForLastingSurge(cfg.ClockTolerance), groups: groups, turns: waiting,
-		},
+	if cfg.Poll <= 0 {
+		cfg.Poll = defaultPoll
 	}
+	cfg.ClockTolerance = max(0, cfg.ClockTolerance)
+	p := &Predictor{
+		cfg:        cfg,
+		groups:     expiry.NewGroups(),
+		saved:      newSavedState(0),
+		turns:      turns{},
+		compared:   map[model.PairKey]bool{},
+		deletedNow: map[groupTopic]bool{},
+		siblings:   map[string]siblings{},
+		timings:    checktime.Brokers{},
+		settings:   logstate.SettingsCache{},
+		errors:     calibration.Pool{},
+		score:      &score{},
+	}
+	p.auditor = audit.New(p.score, cfg.ClockTolerance)
+	p.forecaster = forecaster{
+		estimator:    losstime.New(cfg.ClockTolerance),
+		lastingSurge: losstime.NewForLastingSurge(cfg.ClockTolerance),
+		groups:       p.groups,
+		turns:        p.turns,
+	}
+	return p
 }
 
-// Observe takes one poll. Logs come first, so that each committed offset is compared with a log start read before it.
+// Observe updates the predictor with one poll. It updates the logs before the pairs, so that each committed offset is
+// compared with a log start offset that was read before it.
 func (p *Predictor) Observe(s *model.Snapshot) {
-	switch old := p.snapshot; {
-	case old == nil:
-	case old.ClusterID != "" && s.ClusterID != "" && s.ClusterID != old.ClusterID:
-		*p = *New(p.cfg) // a standby cluster took over; its different offsets are no loss
-	case s.Started < old.Started:
-		p.forgetTimes()
-	}
+	p.forgetIfDiscontinuous(s)
 	previous := p.snapshot
 	if previous == nil {
 		p.firstPoll = s.Started
 	}
 	clear(p.siblings)
 	s = p.withUnreadableSources(s)
-	p.snapshot, p.lookups.planned, p.index.described = s, false, false
+	p.snapshot = s
+	p.lookups.planned = false
+	p.index.described = false
 	p.settings.Trim(len(s.Topics))
 	p.losses.trim(s.At)
+
+	// Update the logs.
 	p.observePartitions(s, previous)
 	p.auditor.Explain(s, func(key model.PartitionKey) audit.Subject { return p.partitions.Get(key).subject() })
 	p.observeDeletedTopics(s)
-	earlier := len(p.losses.all)
-	for _, m := range p.required.offsets {
-		p.recallCommit(m)
+
+	// Update the groups and their pairs.
+	firstNewLoss := len(p.losses.all)
+	for _, lastKnown := range p.required.offsets {
+		p.recallCommit(lastKnown)
 	}
 	p.groups.Observe(s, p.cfg.Poll, p.pairs.commits)
 	p.observePairs(s)
@@ -130,27 +162,47 @@ func (p *Predictor) Observe(s *model.Snapshot) {
 	p.restoreWithoutOffsets(s)
 	p.retireReplacedGroups(s)
 	p.completePositions()
-	p.losses.renumberFrom(earlier)
+	p.losses.renumberFrom(firstNewLoss)
 	p.losses.markRewound(&p.pairs)
+
+	// Drop the state of groups and brokers that no longer exist.
 	if p.pairs.anyWithoutOffset() {
 		p.pairs.deleteFunc(p.dropWithGroup)
 	}
 	maps.DeleteFunc(p.timings, func(id model.BrokerID, _ *checktime.Timing) bool { return !has(s.Brokers, id) })
 }
 
-// dropWithGroup reports whether to drop a pair. It outlives its committed offset, so that its counters do not restart,
-// but not its group. An expired offset waits in p.saved, to show what the group skips if it returns.
-func (p *Predictor) dropWithGroup(key model.PairKey, q *pairstate.Pair) bool {
+// forgetIfDiscontinuous drops the state that a new poll cannot be compared with, because the poll comes from another
+// cluster or the clock was set back.
+func (p *Predictor) forgetIfDiscontinuous(s *model.Snapshot) {
+	old := p.snapshot
+	if old == nil {
+		return
+	}
+	otherCluster := old.ClusterID != "" && s.ClusterID != "" && s.ClusterID != old.ClusterID
+	if otherCluster {
+		// A standby cluster took over. Its offsets differ, and that must not count as a loss.
+		*p = *New(p.cfg)
+	} else if s.Started < old.Started {
+		p.forgetTimes()
+	}
+}
+
+// dropWithGroup reports whether to drop a pair because its group is no longer tracked. Until then a pair is kept even
+// without a committed offset, so that its loss counters do not restart. If a dropped pair's offset was in use and has
+// expired, the pair is copied to p.saved, to show what the group skips if it returns.
+func (p *Predictor) dropWithGroup(key model.PairKey, pair *pairstate.Pair) bool {
 	if p.groups.Get(key.Group) != nil {
 		return false
 	}
-	if q.Expired() && !retired(q) && q.Consumer().SeenReading() && p.groups.Gone(key.Group) {
-		p.saved.pairs[key] = savePair(key, q, p.saved.at)
+	expiredInUse := pair.Expired() && !retired(pair) && pair.Consumer().SeenReading()
+	if expiredInUse && p.groups.Gone(key.Group) {
+		p.saved.pairs[key] = savePair(key, pair, p.saved.at)
 	}
 	return true
 }
 
-// forgetTimes drops all that was dated by a clock that has since been set back.
+// forgetTimes drops the histories that are dated by the exporter's clock, after that clock was set back.
 func (p *Predictor) forgetTimes() {
 	for _, part := range p.partitions.All() {
 		part.state.Log().ForgetTimes()
@@ -162,33 +214,44 @@ func (p *Predictor) forgetTimes() {
 	clear(p.timings)
 }
 
-// observePartitions goes by key, and so reads memory sequentially. Partitions with a deletion follow, shuffled
-// with the poll time as the seed, because the pool keeps only the last of their forecast errors.
+// observePartitions updates every polled partition, and adds the new ones. It visits them in key order, which reads
+// memory sequentially.
+//
+// Partitions whose log start offset has advanced are updated later, in a random order that is seeded with the poll time.
+// Each of them adds forecast errors to a shared pool that keeps only the newest, so a fixed order would bias the pool.
 func (p *Predictor) observePartitions(s, previous *model.Snapshot) {
 	var advanced []*partition
 	known := 0
 	for _, part := range p.partitions.All() {
-		f, polled := s.Partitions[part.key]
-		if !polled {
+		polled, ok := s.Partitions[part.key]
+		if !ok {
 			continue
 		}
 		known++
-		if start, _ := f.LogStart.Get(); start > part.state.Log().Start() {
+		if start, _ := polled.LogStart.Get(); start > part.state.Log().Start() {
 			advanced = append(advanced, part)
 		} else {
-			p.observePartition(part, &f, previous)
+			p.observePartition(part, &polled, previous)
 		}
 	}
-	for _, i := range rand.New(rand.NewPCG(uint64(s.At), 0)).Perm(len(advanced)) {
-		p.observePartition(advanced[i], new(s.Partitions[advanced[i].key]), previous)
+	random := rand.New(rand.NewPCG(uint64(s.At), 0))
+	for _, i := range random.Perm(len(advanced)) {
+		polled := s.Partitions[advanced[i].key]
+		p.observePartition(advanced[i], &polled, previous)
 	}
 	if known < len(s.Partitions) {
-		added := slices.DeleteFunc(slices.Collect(maps.Keys(s.Partitions)), func(key model.PartitionKey) bool { return p.partitions.Get(key) != nil })
-		slices.SortFunc(added, model.PartitionKey.Compare)
-		for _, key := range added {
-			f := s.Partitions[key]
-			p.observePartition(p.addPartition(key), &f, previous)
-		}
+		p.observeNewPartitions(s, previous)
+	}
+}
+
+// observeNewPartitions adds and updates, in key order, the polled partitions that the predictor does not have yet.
+func (p *Predictor) observeNewPartitions(s, previous *model.Snapshot) {
+	isKnown := func(key model.PartitionKey) bool { return p.partitions.Get(key) != nil }
+	added := slices.DeleteFunc(slices.Collect(maps.Keys(s.Partitions)), isKnown)
+	slices.SortFunc(added, model.PartitionKey.Compare)
+	for _, key := range added {
+		polled := s.Partitions[key]
+		p.observePartition(p.addPartition(key), &polled, previous)
 	}
 }
 
@@ -199,47 +262,56 @@ func (p *Predictor) addPartition(key model.PartitionKey) *partition {
 	return part
 }
 
-// restorePartition starts a partition from its checkpoint, if it has one. That can only be checked against a
-// high watermark, so it is repeated until a poll has one.
-func (p *Predictor) restorePartition(part *partition, f *model.Partition) {
-	c, saved := p.saved.partitions[part.key]
-	if !saved {
+// restorePartition starts a partition from its checkpoint, if it has one. A checkpoint can only be validated against a
+// high watermark, so it is kept, and restored again at each poll, until a poll has read the high watermark.
+func (p *Predictor) restorePartition(part *partition, polled *model.Partition) {
+	saved, ok := p.saved.partitions[part.key]
+	if !ok {
 		return
 	}
-	part.state, part.errors = logstate.New(p.cfg.Poll), p.errors.NewErrors()
-	sameTopic := part.state.Restore(&c, f)
+	part.state = logstate.New(p.cfg.Poll)
+	part.errors = p.errors.NewErrors()
+	sameTopic := part.state.Restore(&saved, polled)
 	if sameTopic {
-		part.errors.Restore(&c)
+		part.errors.Restore(&saved)
 	}
-	if _, hasEnd := f.End.Get(); hasEnd || !sameTopic {
+	if _, hasEnd := polled.End.Get(); hasEnd || !sameTopic {
 		delete(p.saved.partitions, part.key)
 	}
 }
 
-func (p *Predictor) observePartition(part *partition, f *model.Partition, previous *model.Snapshot) {
-	p.restorePartition(part, f)
-	if part.state.ObserveTopic(f.TopicID) {
-		part.samples, part.errors = audit.Samples{}, p.errors.NewErrors()
+// observePartition updates one partition with what the poll read of it, and lets the auditor compare earlier forecasts
+// with any deletion. previous is the poll before, or nil at the first poll.
+func (p *Predictor) observePartition(part *partition, polled *model.Partition, previous *model.Snapshot) {
+	p.restorePartition(part, polled)
+	recreated := part.state.ObserveTopic(polled.TopicID)
+	if recreated {
+		part.samples = audit.Samples{}
+		part.errors = p.errors.NewErrors()
 	}
 	if previous != nil {
-		p.auditor.BeforePoll(part.subject(), f, previous.At, p.snapshot.At)
+		p.auditor.BeforePoll(part.subject(), polled, previous.At, p.snapshot.At)
 	}
-	advance := part.state.Observe(p.snapshot, f, p.timings, p.settings)
-	p.auditor.AfterPoll(part.subject(), p.snapshot, previous, f, advance)
-	part.failoverStart = failoverStart(p.snapshot, f, p.cfg.Poll)
+	advance := part.state.Observe(p.snapshot, polled, p.timings, p.settings)
+	p.auditor.AfterPoll(part.subject(), p.snapshot, previous, polled, advance)
+	part.failoverStart = failoverStart(p.snapshot, polled, p.cfg.Poll)
 }
 
+// observePairs updates the pairs with the committed offsets of the poll, one group and topic at a time. It then updates
+// or drops the pairs for which the poll has no offset.
 func (p *Predictor) observePairs(s *model.Snapshot) {
 	var activity pairstate.GroupActivity
 	var keys []model.PartitionKey
 	var backlogs []backlog
-	p.pairs.withOffset, p.partlyCommitted = 0, p.partlyCommitted[:0]
+	p.pairs.withOffset = 0
+	p.partlyCommitted = p.partlyCommitted[:0]
 	clear(p.turns)
 	for _, listing := range p.groups.Listed {
 		g := listing.Group
 		poll := pairstate.Poll{Snapshot: s, Group: g, PreviousRead: listing.PreviousRead, Absence: listing.Absence}
 		keys = slices.AppendSeq(keys[:0], maps.Keys(g.Offsets))
-		slices.SortFunc(keys, model.PartitionKey.Compare) // to read and allocate memory sequentially
+		// Sorting puts the keys of a topic together, and makes the loop read and allocate memory sequentially.
+		slices.SortFunc(keys, model.PartitionKey.Compare)
 		for from, to := 0, 0; from < len(keys); from = to {
 			for to < len(keys) && keys[to].Topic == keys[from].Topic {
 				to++
@@ -254,69 +326,94 @@ func (p *Predictor) observePairs(s *model.Snapshot) {
 	}
 }
 
-// observeTopicOfGroup takes a group's offsets on some partitions of one topic. It appends their backlogs to a list.
-func (p *Predictor) observeTopicOfGroup(poll *pairstate.Poll, keys []model.PartitionKey, activity *pairstate.GroupActivity, backlogs []backlog) []backlog {
+// observeTopicOfGroup updates the pairs of poll.Group on one topic, and records their losses. keys are the partitions of
+// that topic on which the group has an offset. Each pair is added to activity. Unless the group's consumers have left,
+// the pairs that do not keep up are appended to backlogs, which is returned.
+func (p *Predictor) observeTopicOfGroup(
+	poll *pairstate.Poll, keys []model.PartitionKey, activity *pairstate.GroupActivity, backlogs []backlog,
+) []backlog {
 	g := poll.Group
-	on := groupTopic{g.Name, keys[0].Topic}
-	required := p.required.holds(on)
-	if len(keys) < int(p.snapshot.Topics[on.topic].Partitions) {
-		p.partlyCommitted = append(p.partlyCommitted, on)
+	gt := groupTopic{g.Name, keys[0].Topic}
+	required := p.required.holds(gt)
+	if len(keys) < int(p.snapshot.Topics[gt.topic].Partitions) {
+		p.partlyCommitted = append(p.partlyCommitted, gt)
 	}
-	for _, poll.Key = range keys {
-		part := p.partitions.Get(poll.Key)
+	for _, partitionKey := range keys {
+		part := p.partitions.Get(partitionKey)
 		if part == nil {
 			continue
 		}
-		key := on.on(part)
-		q := p.pair(key)
-		q.SetRequired(required)
-		poll.Partition, poll.Commit, poll.Retired = &part.state, g.Offsets[poll.Key], retired(q)
+		key := gt.pairKey(part)
+		pair := p.pair(key)
+		pair.SetRequired(required)
+		poll.Key = partitionKey
+		poll.Partition = &part.state
+		poll.Commit = g.Offsets[partitionKey]
+		poll.Retired = retired(pair)
 		part.state.DateAppends()
-		if old := part.state.Replaced(q.Offset().Topic); old != nil {
-			p.excuseRecomputed(key, q, old.End)
+		if deletedLog := part.state.Replaced(pair.Offset().Topic); deletedLog != nil {
+			p.excuseRecomputed(key, pair, deletedLog.End)
 		}
-		p.losses.record(key, g, q.Observe(poll))
-		activity.Add(q, poll)
-		if q.HasOffset() {
+		losses := pair.Observe(poll)
+		p.losses.record(key, g, losses)
+		activity.Add(pair, poll)
+		if pair.HasOffset() {
 			p.pairs.withOffset++
 		}
-		if b, behind := backlogOf(q, part.state.Log()); behind && !pairstate.ConsumersLeft(g) {
+		if b, behind := backlogOf(pair, part.state.Log()); behind && !pairstate.ConsumersLeft(g) {
 			backlogs = append(backlogs, b)
 		}
 	}
 	return backlogs
 }
 
-// observeMissingOffset updates a pair if the poll has no offset for it, and reports whether to drop it.
-func (p *Predictor) observeMissingOffset(key model.PairKey, q *pairstate.Pair) (drop bool) {
+// observeMissingOffset updates a pair if the poll has no offset for it. drop is true if the pair's topic was re-created
+// and the pair has no loss to report.
+func (p *Predictor) observeMissingOffset(key model.PairKey, pair *pairstate.Pair) (drop bool) {
 	if has(p.snapshot.Groups[key.Group].Offsets, key.PartitionKey) {
 		return false
 	}
-	drop = !removedEarlier(q.Offset(), p.snapshot.At, p.cfg.Poll) && p.countRecreation(key, q)
-	p.observeNoOffset(key, q)
+	if !removedEarlier(pair.Offset(), p.snapshot.At, p.cfg.Poll) {
+		drop = p.countRecreation(key, pair)
+	}
+	p.observeNoOffset(key, pair)
 	return drop
 }
 
-// observeNoOffset also decides, when an offset is first missing, whether it expired or was deleted.
-func (p *Predictor) observeNoOffset(key model.PairKey, q *pairstate.Pair) {
-	q.SetRequired(p.required.holds(groupTopicOf(key)))
-	if o := q.Offset(); o.Known && !o.Removed {
-		var written model.Maybe[model.Instant] // weak evidence, so it counts only if polls saw the offset go
-		removedUnseen := p.snapshot.At.Sub(o.ReadAt) > 2*removedEarlierPolls*p.cfg.Poll
-		// An operator can move an offset past recent records without postponing its expiry.
-		inDoubt := q.Required() && !q.LastCommit().HasEpoch()
-		if part := p.partitions.Get(key.PartitionKey); part != nil && part.state.ID() == o.Topic && !removedUnseen && !inDoubt {
-			written = part.state.Log().WrittenBefore(o.Value)
-		}
-		if p.groups.CannotExpire(key.Group, q.LastCommit().On(key.Topic), written, p.snapshot.At) {
-			q.LastCommit().MarkDeleted()
+// observeNoOffset records that the coordinator has no offset for a pair. When the offset is first missing, it also
+// decides whether the offset has expired or was deleted.
+func (p *Predictor) observeNoOffset(key model.PairKey, pair *pairstate.Pair) {
+	pair.SetRequired(p.required.holds(groupTopicOf(key)))
+	justRemoved := pair.HasOffset()
+	if justRemoved {
+		written := p.writtenBeforeCommit(key, pair)
+		if p.groups.CannotExpire(key.Group, pair.LastCommit().On(key.Topic), written, p.snapshot.At) {
+			pair.LastCommit().MarkDeleted()
 			p.deletedNow[groupTopicOf(key)] = true
 		}
 	}
-	q.ObserveNoOffset()
+	pair.ObserveNoOffset()
 }
 
-// pair returns a pair, restoring or creating it if necessary.
+// writtenBeforeCommit returns the timestamp of a record below a pair's removed offset. The commit came after that
+// record, so a recent timestamp suggests that the offset was deleted rather than expired. This evidence is weak, so the
+// result is unknown unless polls saw the offset disappear.
+func (p *Predictor) writtenBeforeCommit(key model.PairKey, pair *pairstate.Pair) model.Maybe[model.Instant] {
+	offset := pair.Offset()
+	removedUnseen := p.snapshot.At.Sub(offset.ReadAt) > 2*removedEarlierPolls*p.cfg.Poll
+	// An operator can move an offset past recent records without postponing its expiry.
+	mayBeOperatorCommit := pair.Required() && !pair.LastCommit().HasEpoch()
+	if removedUnseen || mayBeOperatorCommit {
+		return model.Maybe[model.Instant]{}
+	}
+	part := p.partitions.Get(key.PartitionKey)
+	if part == nil || part.state.ID() != offset.Topic {
+		return model.Maybe[model.Instant]{}
+	}
+	return part.state.Log().WrittenBefore(offset.Value)
+}
+
+// pair returns the state of a pair. A pair that is not tracked yet is restored from its checkpoint, or else created.
 func (p *Predictor) pair(key model.PairKey) *pairstate.Pair {
 	q := p.pairs.get(key)
 	if q == nil {

@@ -59,7 +59,7 @@ func (p *Predictor) readSchedule(plan readPlan, entries []entry, now model.Insta
 		}
 		reads := plan.partitions[part.rank]
 		near := reads.near || l.Settings().Nominal // a vendor may delete at any time
-		for i := p.index.first[part.rank]; i >= 0 && !near; i = entries[i].next {
+		for i := p.index.firstEntry[part.rank]; i >= 0 && !near; i = entries[i].next {
 			near = entries[i].hasPosition && entries[i].pair.NeedsLogStart()
 		}
 		if at, read := l.StartRead().At(); read && !near {

@@ -125,7 +125,7 @@ func (p *Predictor) compareOnce(m PairMemory, part *partition) {
 func (p *Predictor) markDeletedTogether() {
 	for on := range p.deletedNow {
 		for _, part := range p.partitions.Topic(on.topic) {
-			if q := p.pairs.get(on.on(part)); q != nil && q.Expired() {
+			if q := p.pairs.get(on.pairKey(part)); q != nil && q.Expired() {
 				q.LastCommit().MarkDeleted()
 			}
 		}

@@ -153,13 +153,13 @@ func (p *Predictor) Report(now model.Instant) *Report {
 	for _, part := range p.index.sorted {
 		fc := p.forecaster.reset(part, now)
 		unconsumed := false
-		for i := p.index.first[part.rank]; i >= 0; i = entries[i].next {
+		for i := p.index.firstEntry[part.rank]; i >= 0; i = entries[i].next {
 			e := &entries[i]
 			f = Forecast{}
 			fc.forecast(&f, e)
 			unconsumed = unconsumed || f.Unconsumed.Deadline.Or(model.Forever) != model.Forever
 			if e.pair != nil {
-				e.pair.ObserveReport(fc.log, f.holdUrgency(e.pair, retired(e.pair), p.snapshot.Started, now))
+				e.pair.ObserveReport(fc.log, f.holdUrgency(e.pair, p.snapshot.Started, now))
 				e.rememberExpiry(now)
 			}
 			e.complete(&f)

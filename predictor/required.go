@@ -10,7 +10,7 @@ type groupTopic struct{ group, topic string }
 
 func groupTopicOf(key model.PairKey) groupTopic { return groupTopic{key.Group, key.Topic} }
 
-func (k groupTopic) on(part *partition) model.PairKey {
+func (k groupTopic) pairKey(part *partition) model.PairKey {
 	return model.PairKey{Group: k.group, PartitionKey: part.key}
 }
 

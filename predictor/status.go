@@ -8,14 +8,22 @@ import (
 // Status classifies a pair by whether its group is expected to read the partition. docs/verdict.md has the rules.
 type Status uint8
 
-// The statuses. Only active and stopped pairs can page before a loss.
+// These are the statuses of a pair. Only active and stopped pairs can page before a loss.
 const (
-	StatusActive         Status = iota // reading, or not known to have stopped
-	StatusStopped                      // stalled, or without members
-	StatusAbandoned                    // the group was found below the log start, or replaced, and has shown no activity since
-	StatusLeft                         // the group went on without this topic
-	StatusNeverCommitted               // the group has no committed offset on this partition
-	StatusRemainder                    // only a few offsets at the end of an idle log are unread, probably not records
+	// StatusActive means that the group is reading, or is not known to have stopped.
+	StatusActive Status = iota
+	// StatusStopped means that the group is stalled or has no members.
+	StatusStopped
+	// StatusAbandoned means that the group was below the log start when it was first seen, or was replaced by a group
+	// with a new ID, and has shown no activity since.
+	StatusAbandoned
+	// StatusLeft means that the group has gone on without this topic.
+	StatusLeft
+	// StatusNeverCommitted means that the group has no committed offset on this partition.
+	StatusNeverCommitted
+	// StatusRemainder means that only a few offsets at the end of an idle log are unread. They are probably transaction
+	// markers or aborted records.
+	StatusRemainder
 )
 
 var statusLabels = [...]string{"active", "stopped", "abandoned", "left", "never_committed", "remainder"}
@@ -38,53 +46,54 @@ func (s Status) Retired() bool { return s == StatusAbandoned || s == StatusLeft 
 
 // Unconsumed describes offsets that may hold records and that the group is not expected to read.
 type Unconsumed struct {
-	Offsets model.Maybe[model.Offset] // how many are still in the log
-	// Deadline is when retention deletes the first of them: model.Forever if nothing is at stake.
+	Offsets model.Maybe[model.Offset] // Offsets counts the unconsumed offsets that are still in the log.
+	// Deadline is when retention deletes the first unconsumed offset, or model.Forever if no record is at risk.
 	Deadline model.Maybe[model.Instant]
-	Deleted  bool // some are gone already, and Deadline is when that was seen
+	// Deleted is set if some unconsumed offsets are already deleted. Deadline is then the time when that was seen.
+	Deleted bool
 }
+
+// atRisk reports whether retention is known to delete, or to have deleted, some of the unconsumed offsets.
+func (u *Unconsumed) atRisk() bool { return u.Deadline.Or(model.Forever) != model.Forever }
 
 func nothingUnconsumed() Unconsumed {
 	return Unconsumed{Offsets: model.Known[model.Offset](0), Deadline: never()}
 }
 
-// statusOf classifies a pair, which is nil before its first commit. It returns StatusActive for stopped pairs too:
-// classify separates the two once the state is known.
-func statusOf(g *model.Group, q *pairstate.Pair) Status {
-	_, answered := g.OffsetsRead.Get()
+// statusOf returns the status of a pair. pair is nil before the group's first commit on the partition. A stopped pair
+// gets StatusActive too: classify tells the two apart once the forecast has a State.
+func statusOf(g *model.Group, pair *pairstate.Pair) Status {
+	if pair == nil {
+		if _, read := g.OffsetsRead.Get(); read && g.Refused == "" {
+			return StatusNeverCommitted
+		}
+		return StatusActive // The group may have an offset that could not be read.
+	}
 	switch {
-	case q == nil && answered && g.Refused == "":
+	case pair.Assumed():
 		return StatusNeverCommitted
-	case q == nil:
-		return StatusActive
-	case q.Assumed():
-		return StatusNeverCommitted
-	case q.Activity().Abandoned:
+	case pair.Activity().Abandoned:
 		return StatusAbandoned
-	case q.Activity().Left:
+	case pair.Activity().Left:
 		return StatusLeft
-	case !q.Offset().Known && q.Losses().Last != 0: // its topic was re-created
+	case !pair.Offset().Known && pair.Losses().Last != 0: // The pair lost its offset when the topic was re-created.
 		return StatusNeverCommitted
-	case q.Offset().Deleted:
+	case pair.Offset().Deleted:
 		return StatusNeverCommitted
-	case q.Remainder().Current() && !q.Offset().Removed && !q.Losses().Below():
+	case pair.Remainder().Current() && !pair.Offset().Removed && !pair.Losses().Below():
 		return StatusRemainder
 	}
 	return StatusActive
 }
 
-// classify sets Status and Unconsumed of an otherwise complete forecast.
+// classify sets Status and Unconsumed of a forecast whose State and loss times are set. position is the first offset
+// that the group is expected to read.
 func (fc *forecaster) classify(f *Forecast, e *entry, position model.Offset) {
-	g, q := e.group, e.pair
-	f.Status = statusOf(g, q)
-	hasRemainder := q != nil && (q.Remainder() != nil || position > q.Offset().Value)
-	if hasRemainder && f.Lag.IsKnown() && !q.Losses().Below() {
-		// The estimates skip a remainder. Lag and floor do not depend on that assumption.
-		exact := fc.stoppedAt(q.Offset().Value)
-		f.Lag = model.Known(max(f.Lag.Or(0), exact.Lag.Or(0)))
-		if floor, ok := exact.Floor.Get(); !ok || f.Floor.Or(floor) > floor {
-			f.Floor = exact.Floor
-		}
+	g, pair := e.group, e.pair
+	f.Status = statusOf(g, pair)
+	hasRemainder := pair != nil && (pair.Remainder() != nil || position > pair.Offset().Value)
+	if hasRemainder && f.Lag.IsKnown() && !pair.Losses().Below() {
+		fc.includeRemainder(f, pair.Offset().Value)
 	}
 	switch f.Status {
 	case StatusAbandoned, StatusLeft:
@@ -96,35 +105,57 @@ func (fc *forecaster) classify(f *Forecast, e *entry, position model.Offset) {
 			f.setUnconsumed(g, fc.neverRead(g))
 		}
 	case StatusRemainder:
-		f.setUnconsumed(g, fc.unreadFrom(q.Remainder().NoRecordsBelow))
-		if at := q.Remainder().DeletedAt; at != 0 && fc.now.Sub(at) < remainderDeletedFor {
-			f.Unconsumed.Deadline, f.Unconsumed.Deleted = model.Known(at), true
+		f.setUnconsumed(g, fc.unreadFrom(pair.Remainder().NoRecordsBelow))
+		if at := pair.Remainder().DeletedAt; at != 0 && fc.now.Sub(at) < remainderDeletedFor {
+			f.Unconsumed.Deadline = model.Known(at)
+			f.Unconsumed.Deleted = true
 		}
 	default:
-		state, _ := f.State.Get()
-		if state == Stalled || state == Empty || state == Lost && (pairstate.ConsumersLeft(g) || !committedLately(q, fc.now, fc.log.Poll())) {
+		if fc.hasStopped(f.State.Or(0), g, pair) {
 			f.Status = StatusStopped
 		}
 	}
 }
 
-// committedLately works below the log start too, where the consumption history is not updated.
-func committedLately(q *pairstate.Pair, now model.Instant, poll model.Millis) bool {
-	return now.Sub(max(q.LastCommit().After(), q.Consumer().State().ActiveAt)) <= q.Consumer().RunGap(poll)
+// includeRemainder makes a forecast's Lag and Floor count from the committed offset. The other estimates skip a
+// remainder, which is a few unread offsets that are probably transaction markers. Lag and Floor must hold even if those
+// offsets are records.
+func (fc *forecaster) includeRemainder(f *Forecast, committed model.Offset) {
+	exact := fc.stoppedAt(committed)
+	f.Lag = model.Known(max(f.Lag.Or(0), exact.Lag.Or(0)))
+	if floor, ok := exact.Floor.Get(); !ok || f.Floor.Or(floor) > floor {
+		f.Floor = exact.Floor
+	}
 }
 
-// commitsOffsets is false for groups that use Kafka only to assign partitions.
+// hasStopped reports whether a pair in the given state gets StatusStopped. The state Lost does not say whether the
+// group still runs, so the group's members and recent commits decide.
+func (fc *forecaster) hasStopped(state State, g *model.Group, pair *pairstate.Pair) bool {
+	if state == Lost {
+		return pairstate.ConsumersLeft(g) || !committedLately(pair, fc.now, fc.log.Poll())
+	}
+	return state == Stalled || state == Empty
+}
+
+// committedLately reports whether a pair has committed so recently that its consumer counts as running. It also looks at
+// the time of the last commit, because the consumption history is not updated while the pair is below the log start.
+func committedLately(pair *pairstate.Pair, now model.Instant, poll model.Millis) bool {
+	lastActive := max(pair.LastCommit().After(), pair.Consumer().State().ActiveAt)
+	return now.Sub(lastActive) <= pair.Consumer().RunGap(poll)
+}
+
+// commitsOffsets reports whether a group has any committed offset. Some groups use Kafka only to assign partitions.
 func commitsOffsets(g *model.Group) bool { return len(g.Offsets) > 0 }
 
-// unread describes the offsets from one on, whatever the group.
+// unread describes the part of a log from some offset to the end, independently of any group.
 type unread struct {
 	Unconsumed
-	recent   bool // no more than a healthy consumer has between two commits
+	recent   bool // recent is set if the part is no larger than the lag of a healthy consumer between two commits.
 	inputsAt model.Maybe[model.Instant]
 }
 
-// neverRead describes what a group without a committed offset has left unread. A group may start at the log end, so
-// the records from before it appeared do not count, if polls saw that.
+// neverRead describes what a group without a committed offset has left unread. A new group may start at the log end,
+// so if polls saw the group appear, older records do not count. Otherwise the whole log counts.
 func (fc *forecaster) neverRead(g *model.Group) unread {
 	began, _ := fc.groups.Lifetime(g.Name)
 	if end, known := logEndAt(fc.log, began); known {
@@ -136,12 +167,14 @@ func (fc *forecaster) neverRead(g *model.Group) unread {
 	return fc.wholeLog.Or(unread{})
 }
 
-func (fc *forecaster) unreadFrom(o model.Offset) unread {
-	stopped := fc.stoppedAt(o)
-	return unread{stopped.unconsumed(), stopped.barelyBehind(fc.now), stopped.InputsAt}
+// unreadFrom describes the part of the log from an offset to the end, assuming that nobody reads it.
+func (fc *forecaster) unreadFrom(from model.Offset) unread {
+	stopped := fc.stoppedAt(from)
+	return unread{Unconsumed: stopped.unconsumed(), recent: stopped.barelyBehind(fc.now), inputsAt: stopped.InputsAt}
 }
 
-// setUnconsumed leaves out the deadline if a commit is probably on its way.
+// setUnconsumed sets f.Unconsumed from u, and f.InputsAt too if that is unknown. If the group has members and the unread
+// records are recent, a commit is probably on its way, so the deadline is model.Forever.
 func (f *Forecast) setUnconsumed(g *model.Group, u unread) {
 	f.Unconsumed = u.Unconsumed
 	if g.HasMembers() && u.recent {
@@ -152,7 +185,7 @@ func (f *Forecast) setUnconsumed(g *model.Group, u unread) {
 	}
 }
 
-// unconsumed returns what the pair loses if it never reads again.
+// unconsumed returns what the pair loses if its group never reads again.
 func (f *Forecast) unconsumed() Unconsumed {
 	lost := f.State == model.Known(Lost)
 	if lag, ok := f.Lag.Get(); ok && lag == 0 && !lost {

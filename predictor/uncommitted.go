@@ -29,7 +29,7 @@ func usesConsumerOffsets(g *model.Group) bool {
 
 func (p *Predictor) assumeOffsetsOn(on groupTopic, g *model.Group) {
 	for _, part := range p.partitions.Topic(on.topic) {
-		key, l := on.on(part), part.state.Log()
+		key, l := on.pairKey(part), part.state.Log()
 		if has(g.Offsets, part.key) || !l.HasOffsets() || p.siblingReads(key) {
 			continue
 		}

@@ -37,12 +37,12 @@ func (p *Predictor) reportPartitionUnder(r *Report, part *partition, age model.M
 	}
 	fc := p.forecaster.reset(part, r.At)
 	fc.minTolerance = lookup.CoarseTolerance(actual)
-	for i := p.index.first[part.rank]; i >= 0; i = p.index.entries[i].next {
+	for i := p.index.firstEntry[part.rank]; i >= 0; i = p.index.entries[i].next {
 		e := &p.index.entries[i]
 		var f Forecast
 		fc.forecast(&f, e)
 		if e.pair != nil {
-			f.holdUrgency(e.pair, retired(e.pair), p.snapshot.Started, r.At)
+			f.holdUrgency(e.pair, p.snapshot.Started, r.At)
 		}
 		e.complete(&f)
 		r.Pairs = append(r.Pairs, f)
