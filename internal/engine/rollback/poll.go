@@ -1,5 +1,5 @@
-// Package rollback decides whether a topic's retention can be lowered again without a loss. It has no clock and does
-// no I/O.
+// Package rollback remembers the topics whose retention a person has raised, and decides whether a raised retention can
+// be lowered again without a loss. It has no clock and does no I/O.
 package rollback
 
 import (
@@ -10,35 +10,45 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// Predictor forecasts a topic under other limits, as [predictor.Predictor.ReportUnder] does. It may return nil.
+// Predictor forecasts a topic as if it had other retention limits, as [predictor.Predictor.ReportUnder] does.
+// ReportUnder returns nil if the implementation cannot make such a forecast.
 type Predictor interface {
 	ReportUnder(topic string, age model.Millis, size model.Bytes, now model.Instant) *predictor.Report
 }
 
-// Poll is the result of a poll that reached a broker. Predictor must not have observed a later one.
+// Poll holds the snapshot and the forecasts of a poll that reached a broker.
 type Poll struct {
-	Snapshot  *model.Snapshot
-	Report    *predictor.Report
+	Snapshot *model.Snapshot
+	Report   *predictor.Report
+	// Predictor must not have observed a later poll than Snapshot.
 	Predictor Predictor
-	Interval  model.Millis
-	Readers   *verdict.Readers // not nil
-	Reviser   Reviser          // nil if the report cannot be revised
+	// Interval is the time between two polls.
+	Interval model.Millis
+	// Readers says which group must read which topic. It is never nil.
+	Readers *verdict.Readers
+	// Reviser is nil if Report must stay as it is, as in a dry run of protect.
+	Reviser Reviser
 }
 
-// Reviser tells the predictor what it did not know at a poll, and returns the report that follows.
+// Reviser repeats the forecasts of a poll with requirements that were learned only after that poll, such as the offsets
+// in protect's state topic. Revise returns the new report.
 type Reviser interface {
 	Revise(Requirements) *predictor.Report
 }
 
-// Requirements are the arguments of [predictor.Predictor.RequireNow].
+// Requirements are facts that the predictor cannot read from a snapshot. They are passed on to
+// [predictor.Predictor.RequireNow].
 type Requirements struct {
+	// Readers says which group must read which topic.
 	Readers verdict.Readers
+	// Offsets are the last known committed offsets, which may since have expired in Kafka.
 	Offsets []predictor.PairMemory
-	Skips   []predictor.LossRecord
+	// Skips record the offsets that groups may have skipped.
+	Skips []predictor.LossRecord
 }
 
-// Under forecasts a topic under other limits, with the answers of Readers applied. The result is empty if the
-// predictor cannot.
+// Under forecasts a topic as if it had the given retention limits, and adjusts each forecast to whether its group must
+// read the topic. It returns an empty report if the predictor cannot forecast under other limits.
 func (p *Poll) Under(topic string, limits topicconfig.Limits) *predictor.Report {
 	r := p.Predictor.ReportUnder(topic, limits.Age, limits.Size, p.Report.At)
 	if r == nil {
@@ -50,38 +60,46 @@ func (p *Poll) Under(topic string, limits topicconfig.Limits) *predictor.Report 
 	return r
 }
 
-// Fresh reports whether this poll read the offsets that a forecast rests on.
+// Fresh reports whether all offsets that the forecast depends on were read in this poll, and not in an earlier one.
 func (p *Poll) Fresh(f *predictor.Forecast) bool {
 	if f.ExpiredUnread.IsKnown() {
-		_, read := p.Snapshot.Partitions[f.Key.PartitionKey].End.FreshSince(p.Snapshot.Started)
-		g, listed := p.Snapshot.Groups[f.Key.Group]
-		_, fetched := g.OffsetsRead.FreshSince(p.Snapshot.Started)
-		return read && (fetched || !listed)
+		// The committed offset has expired. This poll must have read the log end offset, and confirmed that the offset
+		// is still missing: either it fetched the group's offsets, or the group is gone.
+		_, endRead := p.Snapshot.Partitions[f.Key.PartitionKey].End.FreshSince(p.Snapshot.Started)
+		group, listed := p.Snapshot.Groups[f.Key.Group]
+		_, offsetsFetched := group.OffsetsRead.FreshSince(p.Snapshot.Started)
+		return endRead && (offsetsFetched || !listed)
 	}
 	at, known := f.InputsAt.Get()
-	return known && at >= p.Snapshot.Started && !f.StaleAge.IsKnown()
+	sourceIsStale := f.StaleAge.IsKnown() // The offset comes from an external source that is out of date.
+	return known && at >= p.Snapshot.Started && !sourceIsStale
 }
 
-// The lead time precedes the default page, so that a raise that fails or is reverted shows while there is time.
+// The lead time is how long before its earliest possible loss a group counts as close to that loss. By default it starts
+// before the default page would fire, so that there is time to react to a raise that fails or is reverted.
 const (
-	longestLead  = model.Millis(6 * 3_600_000)
-	leadDivisor  = 4
-	minLeadPolls = 5
+	longestLead  = model.Millis(6 * 3_600_000) // The default lead time is at most 6 hours.
+	leadDivisor  = 4                           // The default lead time is at most a quarter of the retention.
+	minLeadPolls = 5                           // Every lead time is at least this many poll intervals.
 )
 
-// Lead returns from how long before its floor a pair counts as close to a loss. configured is 0 for the default.
+// Lead returns the lead time for a forecast: how long before its earliest possible loss the group counts as close to
+// that loss. configured is the operator's value, or 0 for the default. The result is never below ShortestLead.
 func (p *Poll) Lead(f *predictor.Forecast, configured model.Millis) model.Millis {
-	if configured == 0 {
-		configured = min(longestLead, f.Inputs.Lifetime.Or(model.UnlimitedAge)/leadDivisor)
+	lead := configured
+	if lead == 0 {
+		retention := f.Inputs.Lifetime.Or(model.UnlimitedAge)
+		lead = min(longestLead, retention/leadDivisor)
 	}
-	return max(configured, p.ShortestLead())
+	return max(lead, p.ShortestLead())
 }
 
-// ShortestLead returns the time that a raise needs before a floor.
+// ShortestLead returns the least time that is needed to raise a retention before a loss: a few poll intervals.
 func (p *Poll) ShortestLead() model.Millis { return minLeadPolls * p.Interval }
 
-// Floor returns the earliest time at which a pair of r next loses records. Below the log start and after an
-// expiry there is only an estimate.
+// Floor returns the earliest time at which retention can next delete records that the group of forecast f has not read.
+// f must belong to the report r. If the group is below the log start offset or its committed offset has expired, the
+// result is only an estimate, not a lower bound.
 func Floor(r *predictor.Report, f *predictor.Forecast) model.Maybe[model.Instant] {
 	switch {
 	case f.ExpiredUnread.IsKnown() && f.ExpiredDeadline.IsKnown():
@@ -95,8 +113,9 @@ func Floor(r *predictor.Report, f *predictor.Forecast) model.Maybe[model.Instant
 	return f.Floor
 }
 
-// HalfUsed reports whether a pair has used half of its retention. Below that it is not close to a loss, although after
-// a surge the floor under retention.bytes is near for any lag. The operator's thresholds do not apply.
+// HalfUsed reports whether the group's lag has reached half of the retention. The result is unknown if that ratio is. A
+// group with less lag is not considered close to a loss, even though after a traffic surge the earliest possible
+// deletion by retention.bytes is near for any lag. The operator's alert thresholds do not change the ratio of one half.
 func HalfUsed(f *predictor.Forecast) model.Maybe[bool] {
 	used, known := f.Used.Get()
 	return model.MaybeOf(used >= threshold.WarnUsed, known)

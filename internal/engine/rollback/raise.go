@@ -12,55 +12,72 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// Raise is a topic whose retention someone raised while a group was at risk.
+// Raise describes a topic whose retention someone raised while a group was at risk of losing records.
 type Raise struct {
 	Topic string
-	// Safe is whether the old retention can be restored without a loss. It is false while that is unknown.
+	// Safe is set if the old retention can be restored without a loss. It is false while that is unknown.
 	Safe bool
-	// Message is whole sentences that change only when the facts do. It ends with a colon if there is a Command.
+	// Message describes the raise in whole sentences, and changes only when the facts do. It ends with a colon if there
+	// is a Command.
 	Message string
-	// Command restores the old retention, and Strimzi does so through the KafkaTopic. Both are empty unless Safe.
+	// Command is a shell command that restores the old retention. Strimzi makes the same change through the topic's
+	// KafkaTopic resource. Both are empty unless Safe is set.
 	Command, Strimzi string
 
-	change string // the first sentence
+	change string // change is the first sentence of Message, which says what was raised.
 }
 
-// Outdated returns r as it stands without a current poll.
+// Outdated returns the raise as it is shown when the last poll failed or is too old: not safe, without a command, and
+// with a message that the cluster cannot be read.
 func (r Raise) Outdated() Raise { return r.unknown("the cluster cannot be read") }
 
+// unknown returns a copy of r that is not safe, and whose message says why the effect of a rollback is unknown.
 func (r Raise) unknown(why string) Raise {
 	return r.unsafe("Whether a rollback would lose records is unknown: " + why + ".")
 }
 
+// unsafe returns a copy of r that is not safe and has no command. Its message says what was raised, followed by
+// sentence.
 func (r Raise) unsafe(sentence string) Raise {
 	return Raise{Topic: r.Topic, Message: strings.TrimSpace(r.change + " " + sentence), change: r.change}
 }
 
-// A rollback must look safe for a tenth of the old retention.ms, within these bounds, before that is said.
+// Before a rollback is reported as safe, it must have looked safe for a settling time. That time is a tenth of the old
+// retention.ms, but at most longestSettle and at least minSettlePolls poll intervals.
 const (
 	settleDivisor  = 10
 	minSettlePolls = 5
 	longestSettle  = 15 * minute
 )
 
-// judge describes a raised topic, and notes how long it has been safe.
+// judge decides whether the raised topic can be rolled back, and returns the message for the operator. A rollback is safe
+// once it would neither lose records nor cause an alert, and that has lasted for a settling time. judge also updates the
+// record's notes on when a group was last at risk and since when a rollback has been safe.
 func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
-	now, raise := in.Report.At, Raise{Topic: r.Topic, change: r.change()}
-	safeSince := r.SafeSince
-	r.SafeSince = 0
-	spans, known := spansOf(in.Snapshot.Topics[r.Topic], in.Interval)
+	now := in.Report.At
+	raise := Raise{Topic: r.Topic, change: r.describeChange()}
+	previousSafeSince := r.SafeSince
+	r.SafeSince = 0 // SafeSince is set again below if this poll also finds the rollback safe.
+
+	topic := in.Snapshot.Topics[r.Topic]
+	spans, known := spansOf(topic, in.Interval)
 	if !known {
 		return raise.unknown("its config cannot be read")
 	}
-	plan := r.plan(in.Snapshot.Topics[r.Topic], spans, brokerDefaults)
+	plan := r.plan(topic, spans, brokerDefaults)
 	lower := in.Under(r.Topic, plan.limits)
 	safety := in.Judge(r.Topic, lower)
-	// Judge looks only as far ahead as the lead time. A rollback must not bring the alert back either.
-	r.verdicts = r.underOld.Evaluate(verdict.Input{Snapshot: in.Snapshot, Report: lower, Settings: in.Readers.Settings, Protected: in.Readers.Protected})
-	alerting := r.groups((*verdict.Verdict).RetentionAlerts)
-	r.noteBehind(lower, in.Readers, slices.Concat(safety.Losing, alerting))
-	if len(safety.Losing)+len(alerting) > 0 {
-		r.AtRisk, r.Announced = now, 0
+	// in.Judge finds only the losses that are imminent. A rollback must not bring back an alert either, so also work out
+	// the alerts under the old retention.
+	r.oldVerdicts = r.oldJudge.Evaluate(verdict.Input{
+		Snapshot: in.Snapshot, Report: lower, Settings: in.Readers.Settings, Protected: in.Readers.Protected,
+	})
+	alerting := r.groupsWhere((*verdict.Verdict).RetentionAlerts)
+	atRisk := slices.Concat(safety.Losing, alerting)
+	r.noteBehind(lower, in.Readers, atRisk)
+	if len(atRisk) > 0 {
+		r.AtRisk = now
+		r.Announced = 0
 	}
 	switch {
 	case len(safety.Losing) > 0:
@@ -70,46 +87,60 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 	case !safety.Safe():
 		return raise.unknown(safety.Why())
 	}
-	if r.SafeSince = now; safeSince != 0 {
-		r.SafeSince = min(safeSince, now)
+
+	r.SafeSince = now
+	if previousSafeSince != 0 {
+		r.SafeSince = min(previousSafeSince, now)
 	}
-	if now.Sub(r.SafeSince) < plan.settle(in.Interval) {
+	if now.Sub(r.SafeSince) < plan.settlingTime(in.Interval) {
 		return raise.unsafe("A rollback would lose no records now. The command follows if that lasts.")
 	}
 	if r.Announced == 0 {
 		r.Announced = now
 	}
-	return r.safe(raise, plan)
+	return r.withRollback(raise, plan)
 }
 
-// maxBehind bounds a record whose groups keep changing their names.
+// maxBehind is the most group names that record.Behind holds. Without a limit, consumers that keep changing their group
+// ID would make that list grow forever.
 const maxBehind = 100
 
-// noteBehind outlasts the predictor's memory of expired offsets.
+// noteBehind updates r.Behind, the groups that are at risk under the old retention or were so when their committed
+// offsets vanished. The list lets the message name such a group even after the predictor has forgotten its offsets.
+// lower holds the forecasts under the old retention, and atRisk lists the groups that are at risk in this poll.
 func (r *record) noteBehind(lower *predictor.Report, readers *verdict.Readers, atRisk []string) {
+	// Remove each group that has a committed offset or need not read the topic. If it is still at risk, it is added again.
 	for _, f := range lower.All() {
-		if f.Position.IsKnown() || readers.Of(nil, f.Key.Group, r.Topic).Exempt() {
+		if f.Position.IsKnown() || readers.IsExempt(f.Key.Group, r.Topic) {
 			r.Behind = slices.DeleteFunc(r.Behind, func(group string) bool { return group == f.Key.Group })
 		}
 	}
-	r.Behind = slices.Compact(slices.Sorted(slices.Values(append(r.Behind, atRisk...))))
+	r.Behind = append(r.Behind, atRisk...)
+	r.Behind = slices.Compact(slices.Sorted(slices.Values(r.Behind)))
 	r.Behind = r.Behind[:min(len(r.Behind), maxBehind)]
 }
 
-func (r *record) safe(raise Raise, plan plan) Raise {
+// withRollback returns raise marked as safe, with the rollback command. Its message names the groups whose unread
+// records were left out of that decision, and says which records the rollback deletes.
+func (r *record) withRollback(raise Raise, plan plan) Raise {
 	text := append([]string{raise.change, "The old retention is safe again."}, plan.notes...)
-	if unconsumed := r.groups(isUnconsumed); len(unconsumed) > 0 {
+	if unconsumed := r.groupsWhere(isUnconsumed); len(unconsumed) > 0 {
 		text = append(text, "That leaves out the unread records of "+groupNames(unconsumed)+", which nobody is expected to read.")
 	}
 	if len(r.Behind) > 0 {
 		text = append(text, "That leaves out the unread records of "+groupNames(r.Behind)+", whose offsets have expired or were deleted.")
 	}
-	text = append(text, "To keep the raise, do nothing: this notice ends after "+human.Duration(safeFor)+".", "The rollback deletes "+advice.RecordsBeyond(plan.limits.Age, plan.limits.Size)+":")
-	raise.Safe, raise.Message = true, strings.Join(text, " ")
+	text = append(text,
+		"To keep the raise, do nothing: this notice ends after "+human.Duration(safeFor)+".",
+		"The rollback deletes "+advice.RecordsBeyond(plan.limits.Age, plan.limits.Size)+":")
+	raise.Safe = true
+	raise.Message = strings.Join(text, " ")
 	raise.Command, raise.Strimzi = plan.command.Shell, plan.command.Strimzi
 	return raise
 }
 
+// isUnconsumed reports whether the verdict has the alert NotConsumed, for unread records that nobody is expected to
+// read.
 func isUnconsumed(v *verdict.Verdict) bool {
 	for i := range v.Alerts {
 		if v.Alerts[i].Name == verdict.NotConsumed {
@@ -119,16 +150,17 @@ func isUnconsumed(v *verdict.Verdict) bool {
 	return false
 }
 
-// groups returns those whose verdict under the old retention passes a test.
-func (r *record) groups(test func(*verdict.Verdict) bool) (names []string) {
-	for i := range r.verdicts {
-		if v := &r.verdicts[i]; v.Topic == r.Topic && test(v) {
+// groupsWhere returns the groups on the topic whose verdict under the old retention satisfies test.
+func (r *record) groupsWhere(test func(*verdict.Verdict) bool) (names []string) {
+	for i := range r.oldVerdicts {
+		if v := &r.oldVerdicts[i]; v.Topic == r.Topic && test(v) {
 			names = append(names, v.Group)
 		}
 	}
 	return names
 }
 
+// groupNames returns "group" and one name, or "groups" and a shortened list of names, escaped for use in a message.
 func groupNames(names []string) string {
 	if len(names) == 1 {
 		return "group " + human.Escape(names[0])
@@ -136,7 +168,8 @@ func groupNames(names []string) string {
 	return "groups " + human.Escape(human.List(names, namesShown))
 }
 
-func (r *record) change() string {
+// describeChange returns a sentence that says which limits of the topic were raised, from what and to what.
+func (r *record) describeChange() string {
 	var parts []string
 	for i, k := range topicconfig.Keys() {
 		l := r.Limits[i]
@@ -152,24 +185,28 @@ func (r *record) change() string {
 	return "Its " + strings.Join(parts, " and its ") + " while a group was at risk."
 }
 
-// plan is a rollback.
+// plan describes how to roll back a raise.
 type plan struct {
-	limits  topicconfig.Limits // afterwards
-	command topicconfig.Command
-	notes   []string // on the broker defaults
+	limits  topicconfig.Limits  // limits are the topic's retention limits after the rollback.
+	command topicconfig.Command // command carries out the rollback.
+	notes   []string            // notes are sentences that warn of a broker default that has changed or is unknown.
 }
 
-func (r *record) plan(topic model.Topic, spans [keys]span, brokerDefaults func() defaults) (p plan) {
+// plan works out how to return each raised limit to its old setting. An old override is set again. If the old value was
+// inherited, the override is deleted instead, and the limit becomes the brokers' present default.
+func (r *record) plan(topic model.Topic, spans [numLimits]span, brokerDefaults func() defaults) (p plan) {
 	change := topicconfig.Change{Topic: r.Topic, UntieLocal: topicconfig.TiesLocal(topic)}
 	for i, k := range topicconfig.Keys() {
-		l, after := r.Limits[i], spans[i].shortest.Value
+		l := r.Limits[i]
+		var after int64 // after is the limit's value after the rollback.
 		switch {
 		case !l.Raised:
+			after = spans[i].shortest.Value
 		case l.Old.Inherited():
-			var seen bool
-			after, seen = brokerDefaults().shortest(topic, k, l.Old.Value)
+			var defaultKnown bool
+			after, defaultKnown = brokerDefaults().shortest(topic, k, l.Old.Value)
 			change.Delete = append(change.Delete, string(k))
-			if !seen {
+			if !defaultKnown {
 				p.notes = append(p.notes, "Check that the default of "+string(k)+" is still "+k.Format(after)+": no watched topic shows it.")
 			} else if k.Normalize(after) != k.Normalize(l.Old.Value) {
 				p.notes = append(p.notes, "The default of "+string(k)+" is now "+k.Format(after)+".")
@@ -184,7 +221,9 @@ func (r *record) plan(topic model.Topic, spans [keys]span, brokerDefaults func()
 	return p
 }
 
-func (p plan) settle(interval model.Millis) model.Millis {
+// settlingTime returns how long the rollback must look safe before it is reported as safe. interval is the time between
+// two polls.
+func (p plan) settlingTime(interval model.Millis) model.Millis {
 	wait := longestSettle
 	if p.limits.Age >= 0 {
 		wait = min(wait, p.limits.Age/settleDivisor)

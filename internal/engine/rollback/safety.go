@@ -9,24 +9,25 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// Safety is what lower limits would do to the groups of a topic. All lists are sorted.
+// Safety describes what lower retention limits would do to the groups of a topic. All its lists are sorted.
 type Safety struct {
-	// Losing are the groups that would lose records, at once or within the lead time.
+	// Losing lists the groups that would lose records, at once or within the lead time; see [Poll.Lead].
 	Losing []string
-	// Unknown says what cannot be seen.
+	// Unknown lists the reasons why a loss cannot be ruled out, such as "the lag of group billing is unknown".
 	Unknown []string
-	// Joining are the groups with members that may read the topic and have not committed there. Some never do, so
-	// they do not count against Safe.
+	// Joining lists the groups that have members and may read the topic, but have not committed an offset there. Some
+	// groups never commit, so these groups do not make the lower limits unsafe.
 	Joining []string
 }
 
-// Safe reports whether no group would lose records.
+// Safe reports whether it is known that no group would lose records.
 func (s Safety) Safe() bool { return len(s.Losing) == 0 && len(s.Unknown) == 0 }
 
-// namesShown is how many groups or reasons Why names.
+// namesShown is the most groups or reasons that one message lists.
 const namesShown = 3
 
-// Why completes "The old retention is not safe: ". It is empty if it is.
+// Why returns the reason why the lower limits are not safe, as a clause that can follow "The old retention is not safe:
+// ". It returns "" if they are safe.
 func (s Safety) Why() string {
 	switch {
 	case len(s.Losing) == 1:
@@ -37,19 +38,23 @@ func (s Safety) Why() string {
 	return human.Escape(human.List(s.Unknown, namesShown))
 }
 
-// Judge takes the forecasts of a topic under lower limits. It shares the verdict's exemptions, but judges by the floor:
-// neither consumption rates nor the alert settings can make a rollback safe.
+// Judge decides whether a topic's retention can be lowered without a loss. lower holds the topic's forecasts under the
+// lower limits. Judge ignores the groups that need not read the topic, as the alerts do. It goes by the earliest possible
+// deletion, so neither a group's consumption rate nor the alert thresholds can make a rollback safe.
 func (p *Poll) Judge(topic string, lower *predictor.Report) Safety {
+	// Groups may be invisible here, because another exporter covers them or because they could not be listed.
 	s := Safety{Unknown: slices.Concat(advice.LeftToOthers(p.Snapshot, topic), advice.Unlisted(p.Snapshot))}
 	if len(lower.Partitions) == 0 {
 		s.Unknown = append(s.Unknown, "the topic is not watched")
 	}
+	// A group whose partitions are unknown might read this topic.
 	for group, reason := range p.Report.UnknownGroups {
-		switch {
-		case p.Readers.Of(p.Snapshot, group, topic).Exempt():
-		case reason == predictor.NoCommit:
+		if p.Readers.Of(p.Snapshot, group, topic).Exempt() {
+			continue
+		}
+		if reason == predictor.NoCommit {
 			s.Joining = append(s.Joining, group)
-		default:
+		} else {
 			s.Unknown = append(s.Unknown, "the offsets of group "+group+" cannot be read")
 		}
 	}
@@ -63,22 +68,26 @@ func (p *Poll) Judge(topic string, lower *predictor.Report) Safety {
 	return s
 }
 
+// judgePair adds the group of forecast f to s.Joining or s.Losing, or a reason to s.Unknown. It adds nothing if the
+// group is safe on f's partition. f belongs to lower, the report under the lower retention limits.
 func (p *Poll) judgePair(s *Safety, lower *predictor.Report, f *predictor.Forecast) {
 	group := f.Key.Group
-	floor, known := Floor(lower, f).Get()
-	if !known {
-		floor, known = f.Stopped.Get()
+	floor, floorKnown := Floor(lower, f).Get()
+	if !floorKnown {
+		floor, floorKnown = f.Stopped.Get() // Use the estimated loss time for a group that stops at once.
 	}
 	switch {
 	case f.Status == predictor.StatusNeverCommitted && p.Snapshot.Groups[group].HasMembers():
 		s.Joining = append(s.Joining, group)
 	case !verdict.Reads(f):
+		// The group is not expected to read this partition, so it has nothing to lose.
 	case f.ExpiredUnread.Or(0) > 0:
 		s.Unknown = append(s.Unknown, "the offsets of group "+group+" have expired")
 	case !p.Fresh(f):
 		s.Unknown = append(s.Unknown, "the lag of group "+group+" is unknown")
 	case !HalfUsed(f).Or(true):
-	case !known:
+		// The lag is known to be less than half of the lower retention, which is safe.
+	case !floorKnown:
 		s.Unknown = append(s.Unknown, "group "+group+" has no forecast")
 	case floor <= lower.At.Add(p.Lead(f, 0)):
 		s.Losing = append(s.Losing, group)

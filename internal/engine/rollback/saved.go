@@ -9,34 +9,39 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// Save returns the records for the state file, sorted by topic.
+// Save returns one JSON record for each tracked topic, sorted by topic, for the state file.
 func (t *Tracker) Save() (saved []json.RawMessage) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, name := range slices.Sorted(maps.Keys(t.records)) {
-		line, _ := json.Marshal(t.records[name]) // it has no field that can fail
+		line, _ := json.Marshal(t.records[name]) // No field of a record can fail to encode.
 		saved = append(saved, line)
 	}
 	return saved
 }
 
-// Restore takes what Save returned, before the first Update. It skips what it cannot read.
+// Restore loads the records that Save returned, and skips any record that it cannot decode. It must be called before the
+// first Update.
 func (t *Tracker) Restore(saved []json.RawMessage) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, line := range saved {
-		var whole struct {
+		var decoded struct {
 			record
-			Limits []limit `json:"l"` // a missing limit must not become an old value of 0
+			// This slice hides the array record.Limits, so that a missing limit is noticed. In the array, a missing
+			// limit would look like an old value of 0.
+			Limits []limit `json:"l"`
 		}
-		if json.Unmarshal(line, &whole) == nil && len(whole.Limits) == keys {
-			whole.record.Limits = [keys]limit(whole.Limits)
-			t.put(&whole.record)
+		if json.Unmarshal(line, &decoded) != nil || len(decoded.Limits) != numLimits {
+			continue
 		}
+		decoded.record.Limits = [numLimits]limit(decoded.Limits)
+		t.put(&decoded.record)
 	}
 }
 
-// savedLimit is a limit as the state file has it. The file does not say which of the broker's defaults is inherited.
+// savedLimit is the JSON form of a limit in the state file. For the old value, it stores only whether that value was
+// inherited, and not from which kind of broker default.
 type savedLimit struct {
 	Old struct {
 		Value     int64 `json:"v"`
@@ -50,7 +55,8 @@ type savedLimit struct {
 // MarshalJSON implements json.Marshaler.
 func (l limit) MarshalJSON() ([]byte, error) {
 	saved := savedLimit{Raised: l.Raised, Value: l.Value, Lowered: l.Lowered}
-	saved.Old.Value, saved.Old.Inherited = l.Old.Value, l.Old.Inherited()
+	saved.Old.Value = l.Old.Value
+	saved.Old.Inherited = l.Old.Inherited()
 	return json.Marshal(saved)
 }
 

@@ -8,36 +8,43 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// keys is the number of limits. Arrays of that length are in the order of topicconfig.Keys.
-const keys = 2
+// numLimits is the number of retention limits. An array of this length holds retention.ms and then retention.bytes, in
+// the order of topicconfig.Keys.
+const numLimits = 2
 
-// raises reports whether a change to the topic keeps more records. A change of the broker default is none.
-func raises(k topicconfig.Key, from, to topicconfig.Setting) bool {
-	return k.KeepsLess(from.Value, to.Value) && (!from.Inherited() || !to.Inherited())
+// isRaise reports whether changing the limit k of a topic from one setting to another keeps more records. If both
+// settings are inherited, only the broker default has changed, which does not count as a raise of the topic.
+func isRaise(k topicconfig.Key, from, to topicconfig.Setting) bool {
+	bothInherited := from.Inherited() && to.Inherited()
+	return k.KeepsLess(from.Value, to.Value) && !bothInherited
 }
 
-// span is the range of a limit over a topic's brokers, which do not all show a change at the same time.
+// span holds the lowest and the highest setting that a topic's brokers report for one retention limit. They can differ,
+// because the brokers do not all show a config change at the same time.
 type span struct{ shortest, longest topicconfig.Setting }
 
-// spansOf takes the settings that were read in the same poll as the newest. ok is false if there are none.
-func spansOf(t model.Topic, interval model.Millis) (spans [keys]span, ok bool) {
+// spansOf returns, for each retention limit, the lowest and the highest setting among a topic's brokers. It uses only
+// the settings that were read in the same poll as the newest, that is, at most half a poll interval earlier. ok is false
+// if the topic's config is unreadable or has never been read.
+func spansOf(t model.Topic, interval model.Millis) (spans [numLimits]span, ok bool) {
 	var newest model.Instant
 	for _, read := range t.Settings {
 		at, _ := read.At()
 		newest = max(newest, at)
 	}
-	for _, id := range slices.Sorted(maps.Keys(t.Settings)) {
-		settings, recent := t.Settings[id].FreshSince(newest.Add(-interval / 2))
+	for _, broker := range slices.Sorted(maps.Keys(t.Settings)) {
+		settings, recent := t.Settings[broker].FreshSince(newest.Add(-interval / 2))
 		if !recent || t.Unreadable {
 			continue
 		}
+		isFirstBroker := !ok
 		for i, k := range topicconfig.Keys() {
-			s := k.Of(settings)
-			if !ok || k.KeepsLess(s.Value, spans[i].shortest.Value) {
-				spans[i].shortest = s
+			setting := k.Of(settings)
+			if isFirstBroker || k.KeepsLess(setting.Value, spans[i].shortest.Value) {
+				spans[i].shortest = setting
 			}
-			if !ok || k.KeepsLess(spans[i].longest.Value, s.Value) {
-				spans[i].longest = s
+			if isFirstBroker || k.KeepsLess(spans[i].longest.Value, setting.Value) {
+				spans[i].longest = setting
 			}
 		}
 		ok = true
@@ -45,16 +52,23 @@ func spansOf(t model.Topic, interval model.Millis) (spans [keys]span, ok bool) {
 	return spans, ok
 }
 
-// wasLowered reports whether a broker shows a lower limit of the topic's own since an instant.
+// wasLowered reports whether any broker shows a lower retention limit in after than in before, which are the same topic
+// in two polls. Only the settings in after that were read at or after since count. A lower broker default does not
+// count, nor does a topic that was deleted and created again.
 func wasLowered(before, after model.Topic, since model.Instant) bool {
-	for id, read := range after.Settings {
-		now, fresh := read.FreshSince(since)
+	for broker, read := range after.Settings {
+		newSettings, fresh := read.FreshSince(since)
 		if !fresh {
 			continue
 		}
-		old, known := before.Settings[id].Get()
+		oldSettings, known := before.Settings[broker].Get()
+		if !known {
+			continue
+		}
 		for _, k := range topicconfig.Keys() {
-			if known && k.Of(old) != k.Of(now) && raises(k, k.Of(now), k.Of(old)) {
+			old, present := k.Of(oldSettings), k.Of(newSettings)
+			// The limit was lowered if going back to the old setting would be a raise.
+			if old != present && isRaise(k, present, old) {
 				return before.ID == after.ID
 			}
 		}
@@ -62,7 +76,7 @@ func wasLowered(before, after model.Topic, since model.Instant) bool {
 	return false
 }
 
-// defaults are the brokers' defaults, as far as a topic without an override shows them.
+// defaults holds each broker's default for each retention limit. A default is known only if some topic inherits it.
 type defaults map[brokerKey]model.Read[int64]
 
 type brokerKey struct {
@@ -70,15 +84,22 @@ type brokerKey struct {
 	key    topicconfig.Key
 }
 
+// defaultsOf learns the brokers' default retention limits from the topics that inherit them. If several topics show the
+// same default, the newest reading wins.
 func defaultsOf(s *model.Snapshot) defaults {
 	out := defaults{}
-	for _, t := range s.Topics {
-		for id, read := range t.Settings {
+	for _, topic := range s.Topics {
+		for broker, read := range topic.Settings {
 			settings, known := read.Get()
-			at, _ := read.At()
+			if !known {
+				continue
+			}
+			readAt, _ := read.At()
 			for _, k := range topicconfig.Keys() {
-				if last, _ := out[brokerKey{id, k}].At(); known && k.Of(settings).Inherited() && at > last {
-					out[brokerKey{id, k}] = model.ReadAt(k.Of(settings).Value, at)
+				setting := k.Of(settings)
+				newestSoFar, _ := out[brokerKey{broker, k}].At()
+				if setting.Inherited() && readAt > newestSoFar {
+					out[brokerKey{broker, k}] = model.ReadAt(setting.Value, readAt)
 				}
 			}
 		}
@@ -86,20 +107,23 @@ func defaultsOf(s *model.Snapshot) defaults {
 	return out
 }
 
-// shortest returns the shortest default of a topic's brokers. seen is false if old had to stand in for one.
-func (d defaults) shortest(t model.Topic, k topicconfig.Key, old int64) (value int64, seen bool) {
+// shortest returns the lowest default of the limit k among a topic's brokers. It assumes fallback for a broker whose
+// default is unknown, or if the topic has no known brokers; allKnown is then false.
+func (d defaults) shortest(t model.Topic, k topicconfig.Key, fallback int64) (lowest int64, allKnown bool) {
 	if len(t.Settings) == 0 {
-		return old, false
+		return fallback, false
 	}
-	value, seen = -1, true
-	for id := range t.Settings {
-		one, known := d[brokerKey{id, k}].Get()
+	lowest = topicconfig.Unlimited
+	allKnown = true
+	for broker := range t.Settings {
+		value, known := d[brokerKey{broker, k}].Get()
 		if !known {
-			one, seen = old, false
+			value = fallback
+			allKnown = false
 		}
-		if k.KeepsLess(one, value) {
-			value = one
+		if k.KeepsLess(value, lowest) {
+			lowest = value
 		}
 	}
-	return value, seen
+	return lowest, allKnown
 }

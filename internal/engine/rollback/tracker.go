@@ -14,71 +14,109 @@ const (
 	minute = model.Millis(60_000)
 	day    = 24 * 60 * minute
 
-	// recently is how long after a risk a raise still counts, and how long a topic may be missing from the metadata.
-	recently = 15 * minute
-	// loweredFor is how long a lowered value is no rollback target. It may be a mistake, or have emptied the topic.
+	// gracePeriod is how long after a group was last at risk a higher retention still counts as a response to that
+	// risk, unless three poll intervals are longer. It is also how long a topic may be missing from the metadata before
+	// its record is dropped.
+	gracePeriod = 15 * minute
+	// loweredFor is how long a lowered limit must last before a rollback would return to it. Until then, the low value
+	// may be a mistake, or may have been set only to empty the topic.
 	loweredFor = day
-	// A raise is taken as permanent once it has been safe for safeFor, and in any case after raisedFor.
-	safeFor   = 3 * day
+	// safeFor is how long after a safe rollback was announced the raise is considered permanent and is forgotten.
+	safeFor = 3 * day
+	// raisedFor is how long after its last change a raise is forgotten, even if a rollback is not safe.
 	raisedFor = 30 * day
 )
 
-// Tracker finds the topics whose retention is raised while a group is at risk. The zero value is ready. After each
-// poll that reached a broker, call Update. Save may run beside it.
+// Tracker finds the topics whose retention a person raises while a group is at risk of losing records, and follows each
+// such raise until it is rolled back or has become permanent. It keeps a record only for the topics that need one; the
+// type record describes their states.
+//
+// The zero value is ready to use. Call Update after each poll that reached a broker. Save may run concurrently.
 type Tracker struct {
 	mu sync.Mutex
-	// records has only the topics that are raised, or were lately at risk, lowered or extended.
+	// records holds, by name, the topics that are raised, or were recently at risk, lowered or extended by protect.
 	records map[string]*record
-	topics  map[string]model.Topic // of the last poll
+	// topics holds the topics of the previous poll, so that Update can notice a lowered limit.
+	topics map[string]model.Topic
 }
 
-// record is what is remembered of a topic. The JSON tags are those of the state file. An instant of 0 is never.
+// record is what a Tracker remembers about one topic: above all the old retention, which Kafka does not keep. A record
+// is created when a group is at risk on the topic, when a limit is lowered, or when protect extends the topic.
+//
+// A record is in one of these states:
+//   - Watched: no limit is raised. If all brokers show a higher limit while AtRisk is set, the record becomes raised. It
+//     is dropped when neither a recent risk nor a lowered limit remains.
+//   - Raised: a limit is above its old value, and each poll checks whether a rollback is safe. The record becomes watched
+//     again when no broker shows the raise. It is dropped when the raise has become permanent.
+//   - Extended: protect controls the retention, so config changes are not followed. When the extension ends, the record
+//     is watched or raised, depending on the config that the topic is left with.
+//   - Missing: the topic is not in the metadata. The record resumes if the topic returns with the same ID within
+//     gracePeriod, and is dropped otherwise. Without a topic ID, it is dropped at once.
+//
+// Only a raised record that is neither extended nor missing is reported. The old value of a limit never changes while
+// that limit is raised.
+//
+// The JSON tags define the format in the state file. An instant of 0 means "not set".
 type record struct {
-	Topic    string        `json:"t"`
-	ID       model.TopicID `json:"i,omitzero"`
-	Limits   [keys]limit   `json:"l"`
-	Extended bool          `json:"e,omitempty"`
-	// AtRisk is when a group last was, under the old retention.
-	AtRisk   model.Instant `json:"r,omitempty"`
+	Topic  string           `json:"t"`
+	ID     model.TopicID    `json:"i,omitzero"`
+	Limits [numLimits]limit `json:"l"`
+	// Extended is set while protect has raised the topic's retention.
+	Extended bool `json:"e,omitempty"`
+	// AtRisk is when a group was last at risk of losing records under the old retention.
+	AtRisk model.Instant `json:"r,omitempty"`
+	// RaisedAt is when a limit was last raised, or when a raised limit last changed its value.
 	RaisedAt model.Instant `json:"a,omitempty"`
-	// Behind are the groups that are at risk under the old retention, or were when their offsets vanished. It is sorted.
+	// Behind lists the groups that are at risk under the old retention, or were at risk when their committed offsets
+	// vanished. It is sorted.
 	Behind []string `json:"g,omitempty"`
-	// SafeSince starts the polls that all found a rollback safe. Announced is when that was first said since a risk.
+	// SafeSince is the start of the present unbroken series of polls that found a rollback safe.
 	SafeSince model.Instant `json:"s,omitempty"`
+	// Announced is when the rollback was first reported as safe. It is reset whenever a group is at risk again.
 	Announced model.Instant `json:"n,omitempty"`
 
-	missing  model.Instant     // since when the topic is not listed
-	underOld verdict.Judge     // judges the forecasts under the old retention
-	verdicts []verdict.Verdict // its last result
+	missingSince model.Instant     // missingSince is when the topic disappeared from the metadata.
+	oldJudge     verdict.Judge     // oldJudge keeps the alerts that the groups would have under the old retention.
+	oldVerdicts  []verdict.Verdict // oldVerdicts are the latest verdicts of oldJudge.
 }
 
+// limit follows one retention limit of a topic between polls. It is in one of three states:
+//   - Steady: Old follows the lowest setting that the brokers show.
+//   - Raised: all brokers showed a value above Old while a group was at risk, and at least one broker still does.
+//   - Lowered: a broker shows a value below Old. If that lasts for loweredFor, the low value becomes Old.
+//
+// The method follow makes the transitions. A limit is never both raised and lowered.
 type limit struct {
+	// Old is the setting that a rollback would restore.
 	Old    topicconfig.Setting
 	Raised bool
-	Value  int64 // while Raised
-	// Lowered is since when the value is below Old.
+	// Value is the highest value that any broker shows. It is set only while Raised is.
+	Value int64
+	// Lowered is when a broker first showed a value below Old, or 0 if the limit is not lowered.
 	Lowered model.Instant
 }
 
+// raised reports whether at least one of the topic's retention limits is raised.
 func (r *record) raised() bool {
 	return slices.ContainsFunc(r.Limits[:], func(l limit) bool { return l.Raised })
 }
 
-// Input is what Update needs of a poll.
+// Input is what [Tracker.Update] needs to know about one poll.
 type Input struct {
 	Poll
 	Verdicts []verdict.Verdict
-	// Extended has the topics on which the snapshot shows, or may show, a value of protect.
+	// Extended holds the topics on which the snapshot shows, or may still show, a retention that protect has written.
 	Extended map[string]Originals
-	// ExtendedUnknown is set while protect cannot read its state.
+	// ExtendedUnknown is set while protect cannot read its state topic, so that Extended may be incomplete.
 	ExtendedUnknown bool
 }
 
 // Originals are the settings that protect will restore, for the limits that it has raised.
 type Originals = map[topicconfig.Key]topicconfig.Setting
 
-// Update returns the raises, sorted by topic. changed is set if one has begun, ended or has another value.
-func (t *Tracker) Update(in *Input) (raised []Raise, changed bool) {
+// Update processes one poll and returns the present raises, sorted by topic. changed reports whether any raise has
+// begun, ended or changed its value.
+func (t *Tracker) Update(in *Input) (raises []Raise, changed bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.addLowered(in)
@@ -86,39 +124,56 @@ func (t *Tracker) Update(in *Input) (raised []Raise, changed bool) {
 		t.addExtended(name, originals, in)
 	}
 	t.topics = in.Snapshot.Topics
+	// Finding the defaults reads every topic, so it is done only if a rollback needs them.
 	brokerDefaults := sync.OnceValue(func() defaults { return defaultsOf(in.Snapshot) })
 	for _, name := range slices.Sorted(maps.Keys(t.records)) {
 		r := t.records[name]
 		before := *r
 		keep := r.follow(in)
-		if keep && r.raised() && !r.Extended && r.missing == 0 {
+		if keep && r.isReported() {
 			raise := r.judge(in, brokerDefaults)
-			if keep = !r.permanent(raise, in.Report.At); keep {
-				raised = append(raised, raise)
+			if r.isPermanent(raise, in.Report.At) {
+				keep = false
+			} else {
+				raises = append(raises, raise)
 			}
 		}
 		if !keep {
 			delete(t.records, name)
 		}
-		changed = changed || (before.raised() || r.raised()) && (!keep || before.Limits != r.Limits)
+		isOrWasRaised := before.raised() || r.raised()
+		recordChanged := !keep || before.Limits != r.Limits
+		if isOrWasRaised && recordChanged {
+			changed = true
+		}
 	}
-	t.watch(in)
-	return raised, changed
+	t.addAtRisk(in)
+	return raises, changed
 }
 
-// watch notes the settings of the topics on which a group is at risk.
-func (t *Tracker) watch(in *Input) {
+// isReported reports whether the operator should be told about the topic: a person has raised its retention, protect is
+// not extending it, and it is in the metadata.
+func (r *record) isReported() bool {
+	return r.raised() && !r.Extended && r.missingSince == 0
+}
+
+// addAtRisk tracks each topic on which a group has a retention alert, and notes the time of that risk. The settings from
+// before a raise are then known when the raise comes.
+func (t *Tracker) addAtRisk(in *Input) {
 	for i := range in.Verdicts {
-		if v := &in.Verdicts[i]; v.RetentionAlerts() {
-			if r := t.add(v.Topic, in.Snapshot.Topics[v.Topic], in.Interval); r != nil {
-				r.AtRisk = in.Report.At
-			}
+		v := &in.Verdicts[i]
+		if !v.RetentionAlerts() {
+			continue
+		}
+		if r := t.findOrAdd(v.Topic, in.Snapshot.Topics[v.Topic], in.Interval); r != nil {
+			r.AtRisk = in.Report.At
 		}
 	}
 }
 
-// add returns a topic's record. A new one takes the topic's settings as the old ones; without any it is nil.
-func (t *Tracker) add(name string, topic model.Topic, interval model.Millis) *record {
+// findOrAdd returns the record of a topic. If there is none, it creates a record with the limits in topic as the old
+// values. It returns nil if there is no record and the topic's config is unknown.
+func (t *Tracker) findOrAdd(name string, topic model.Topic, interval model.Millis) *record {
 	if r := t.records[name]; r != nil {
 		return r
 	}
@@ -127,7 +182,7 @@ func (t *Tracker) add(name string, topic model.Topic, interval model.Millis) *re
 		return nil
 	}
 	r := &record{Topic: name, ID: topic.ID}
-	for i := range keys {
+	for i := range numLimits {
 		r.Limits[i].Old = spans[i].shortest
 	}
 	t.put(r)
@@ -141,51 +196,64 @@ func (t *Tracker) put(r *record) {
 	t.records[r.Topic] = r
 }
 
+// addLowered tracks each topic whose retention was lowered since the previous poll. A new record gets the settings of
+// the previous poll as its old values, so that undoing the change is not mistaken for a raise.
 func (t *Tracker) addLowered(in *Input) {
 	for name, topic := range in.Snapshot.Topics {
 		if wasLowered(t.topics[name], topic, in.Snapshot.Started) {
-			t.add(name, t.topics[name], in.Interval)
+			t.findOrAdd(name, t.topics[name], in.Interval)
 		}
 	}
 }
 
-// addExtended keeps protect's originals, for the case that a person overwrites its values.
+// addExtended tracks a topic that protect has extended, with protect's original settings as the old values. If a person
+// later overwrites protect's values, a rollback then returns to the originals. A limit that a person had already raised
+// keeps its old value.
 func (t *Tracker) addExtended(name string, originals Originals, in *Input) {
-	r := t.add(name, in.Snapshot.Topics[name], in.Interval)
+	r := t.findOrAdd(name, in.Snapshot.Topics[name], in.Interval)
+	if r == nil {
+		return
+	}
 	for i, k := range topicconfig.Keys() {
-		if old, known := originals[k]; known && r != nil && !r.Limits[i].Raised {
-			r.Limits[i] = limit{Old: old}
+		if original, known := originals[k]; known && !r.Limits[i].Raised {
+			r.Limits[i] = limit{Old: original}
 		}
 	}
 }
 
-// follow brings a record up to date with the topic's config, and reports whether it is still needed.
+// follow updates the record from the topic's state in a new poll, and reports whether the record is still needed.
 func (r *record) follow(in *Input) (keep bool) {
 	now := in.Report.At
 	topic, listed := in.Snapshot.Topics[r.Topic]
 	if !listed {
-		if r.missing == 0 {
-			r.missing = now
+		if r.missingSince == 0 {
+			r.missingSince = now
 		}
-		return r.ID != model.TopicID{} && now.Sub(r.missing) < recently
+		// Without an ID, a topic that returns cannot be told from a new topic of the same name.
+		hasID := r.ID != model.TopicID{}
+		return hasID && now.Sub(r.missingSince) < gracePeriod
 	}
-	if r.missing = 0; topic.ID != r.ID {
-		return false
+	r.missingSince = 0
+	if topic.ID != r.ID {
+		return false // The topic was deleted and created again.
 	}
 	if !in.ExtendedUnknown {
 		_, r.Extended = in.Extended[r.Topic]
 	}
 	if r.Extended {
-		r.AtRisk, r.SafeSince, r.Announced = now, 0, 0
+		// While protect extends the topic, a group counts as at risk and no rollback counts as safe.
+		r.AtRisk = now
+		r.SafeSince, r.Announced = 0, 0
 		return true
 	}
 	spans, known := spansOf(topic, in.Interval)
 	if !known {
-		return true
+		return true // Keep the record until the config can be read again.
 	}
-	// A change dates from some time after the last poll, however long ago that was.
+	// A config change may have been made right after the previous poll, however long ago that was. So a risk that
+	// times out in this poll still counts for the changes that this poll shows.
 	wasAtRisk := r.AtRisk != 0
-	if now.Sub(r.AtRisk) >= max(recently, 3*in.Interval) {
+	if now.Sub(r.AtRisk) >= max(gracePeriod, 3*in.Interval) {
 		r.AtRisk = 0
 	}
 	for i, k := range topicconfig.Keys() {
@@ -198,23 +266,36 @@ func (r *record) follow(in *Input) (keep bool) {
 		if l.Raised && !before.Raised {
 			r.SafeSince, r.Announced = 0, 0
 		}
-		keep = keep || l.Raised || l.Lowered != 0
+		if l.Raised || l.Lowered != 0 {
+			keep = true
+		}
 	}
 	return keep || r.AtRisk != 0
 }
 
-// follow starts a raise when all brokers show it, and ends it when none does.
-func (l *limit) follow(k topicconfig.Key, s span, atRisk bool, now model.Instant) {
-	switch {
-	case l.Raised && raises(k, l.Old, s.longest), atRisk && raises(k, l.Old, s.shortest):
-		*l = limit{Old: l.Old, Raised: true, Value: s.longest.Value}
-	case !raises(k, s.shortest, l.Old), l.Lowered != 0 && now.Sub(l.Lowered) >= loweredFor:
-		*l = limit{Old: s.shortest}
-	case l.Lowered == 0:
+// follow updates the state of the limit k from the settings that the brokers show. A raise begins when all brokers show
+// a higher value while a group is at risk, and ends when no broker shows a higher value.
+func (l *limit) follow(k topicconfig.Key, shown span, atRisk bool, now model.Instant) {
+	raiseContinues := l.Raised && isRaise(k, l.Old, shown.longest)
+	raiseBegins := atRisk && isRaise(k, l.Old, shown.shortest)
+	if raiseContinues || raiseBegins {
+		*l = limit{Old: l.Old, Raised: true, Value: shown.longest.Value}
+		return
+	}
+	belowOld := isRaise(k, shown.shortest, l.Old) // Going back to the old value would be a raise.
+	loweredLongAgo := l.Lowered != 0 && now.Sub(l.Lowered) >= loweredFor
+	if !belowOld || loweredLongAgo {
+		*l = limit{Old: shown.shortest} // The present setting becomes the one to roll back to.
+		return
+	}
+	if l.Lowered == 0 {
 		*l = limit{Old: l.Old, Lowered: now}
 	}
 }
 
-func (r *record) permanent(raise Raise, now model.Instant) bool {
-	return raise.Safe && now.Sub(r.Announced) >= safeFor || now.Sub(r.RaisedAt) >= raisedFor
+// isPermanent reports whether the raise is assumed to be meant to stay, so that the record can be dropped. That is so
+// if the operator has ignored a safe rollback for long enough, or if the raise is very old.
+func (r *record) isPermanent(raise Raise, now model.Instant) bool {
+	rollbackIgnored := raise.Safe && now.Sub(r.Announced) >= safeFor
+	return rollbackIgnored || now.Sub(r.RaisedAt) >= raisedFor
 }
