@@ -20,16 +20,19 @@ import (
 	"kafka-retention-exporter/internal/engine/topicconfig"
 )
 
-// alterFunc sends an IncrementalAlterConfigs request.
+// alterFunc is a kadm method that sends an IncrementalAlterConfigs request, either to apply or only to validate it.
 type alterFunc func(*kadm.Client, context.Context, []kadm.AlterConfig, ...string) (kadm.AlterConfigsResponses, error)
 
-// Alter implements protect.Cluster.
+// Alter changes the retention limits of topics, and returns the errors by topic. An inherited setting deletes the
+// topic's override. Alter implements [protect.Cluster].
 func (c *Client) Alter(ctx context.Context, changes map[string]map[topicconfig.Key]topicconfig.Setting) map[string]error {
 	return c.alter(ctx, changes, (*kadm.Client).AlterTopicConfigs)
 }
 
-// newWriter returns a client that never retries. The caller closes it at once, so that no request stays queued. It knows
-// only a broker that has just responded, because a frozen one would make the change on waking.
+// newWriter returns a Kafka client for a single write, made so that the write is not applied long after it was decided.
+// The client never retries, and the caller must close it right after use, so that no request stays queued. If a broker
+// is known to have just responded, that broker is the only seed, because a frozen broker would apply the change
+// whenever it wakes up.
 func (c *Client) newWriter() (*kgo.Client, error) {
 	options := []kgo.Opt{kgo.RequestRetries(0)}
 	if c.responsive != "" {
@@ -38,28 +41,30 @@ func (c *Client) newWriter() (*kgo.Client, error) {
 	return c.connector.NewClient(options...)
 }
 
+// alter applies or validates the changes, depending on request, and returns an error for each topic that failed.
 func (c *Client) alter(ctx context.Context, changes map[string]map[topicconfig.Key]topicconfig.Setting, request alterFunc) map[string]error {
 	client, clientErr := c.newWriter()
 	if clientErr == nil {
 		defer client.Close()
 	}
-	// kadm sends one change to any number of topics in a request.
-	alike := map[string][]string{}
+	// A kadm request applies the same change to all of its topics, so group the topics by the text of their change.
+	topicsByChange := map[string][]string{}
 	for _, topic := range slices.Sorted(maps.Keys(changes)) {
 		change := fmt.Sprint(changes[topic])
-		alike[change] = append(alike[change], topic)
+		topicsByChange[change] = append(topicsByChange[change], topic)
 	}
 	errs := map[string]error{}
-	for _, change := range slices.Sorted(maps.Keys(alike)) {
-		topics := alike[change]
+	for _, change := range slices.Sorted(maps.Keys(topicsByChange)) {
+		topics := topicsByChange[change]
+		configs, invalidErr := alterOperations(changes[topics[0]])
+		requestErr := cmp.Or(clientErr, invalidErr) // An error of the whole request applies to each of its topics.
 		var responses kadm.AlterConfigsResponses
-		configs, err := operations(changes[topics[0]])
-		if err = cmp.Or(clientErr, err); err == nil {
-			responses, err = request(kadm.NewClient(client), ctx, configs, topics...)
-			err = alterFailure(err)
+		if requestErr == nil {
+			responses, requestErr = request(kadm.NewClient(client), ctx, configs, topics...)
+			requestErr = alterFailure(requestErr)
 		}
 		for _, topic := range topics {
-			if err := cmp.Or(err, refusal(responses, topic)); err != nil {
+			if err := cmp.Or(requestErr, refusal(responses, topic)); err != nil {
 				errs[topic] = err
 			}
 		}
@@ -67,7 +72,9 @@ func (c *Client) alter(ctx context.Context, changes map[string]map[topicconfig.K
 	return errs
 }
 
-func operations(settings map[topicconfig.Key]topicconfig.Setting) (configs []kadm.AlterConfig, err error) {
+// alterOperations converts settings into IncrementalAlterConfigs operations. An inherited setting deletes the topic's
+// override, and any other sets it. Keys other than retention.ms and retention.bytes are refused.
+func alterOperations(settings map[topicconfig.Key]topicconfig.Setting) (configs []kadm.AlterConfig, err error) {
 	for _, key := range slices.Sorted(maps.Keys(settings)) {
 		switch setting := settings[key]; {
 		case !key.IsLimit():
@@ -81,7 +88,8 @@ func operations(settings map[topicconfig.Key]topicconfig.Setting) (configs []kad
 	return configs, nil
 }
 
-// alterFailure keeps nil.
+// alterFailure wraps the error of a whole IncrementalAlterConfigs request, and returns nil for nil. If kadm reports
+// errors from several brokers, only the first is used.
 func alterFailure(err error) error {
 	if shards, ok := errors.AsType[*kadm.ShardErrors](err); ok {
 		err = shards.Errs[0].Err
@@ -89,20 +97,24 @@ func alterFailure(err error) error {
 	if err == nil {
 		return nil
 	}
-	return failure(err)
+	return requestFailed(err)
 }
 
-// refusal returns why a topic was not changed, or nil.
+// refusal returns the reason why the broker did not accept the config change of a topic, or nil if it did.
 func refusal(responses kadm.AlterConfigsResponses, topic string) error {
-	switch r, missing := responses.On(topic, nil); {
-	case missing != nil:
-		return errIncomplete
-	case errors.Is(r.Err, kerr.UnknownTopicOrPartition):
+	response, err := responses.On(topic, nil)
+	if err != nil {
+		return errIncomplete // The broker's response does not mention the topic.
+	}
+	switch {
+	case errors.Is(response.Err, kerr.UnknownTopicOrPartition):
 		return protect.ErrNoTopic
-	case errors.Is(r.Err, kerr.PolicyViolation), errors.Is(r.Err, kerr.InvalidConfig), errors.Is(r.Err, kerr.InvalidRequest):
-		err := fmt.Errorf("the broker refuses it with %s: %s", kafkaconn.CauseOf(r.Err), r.ErrMessage)
-		return errors.New(strings.TrimRight(kafkaconn.DetailOf(err), ".:"))
+	case errors.Is(response.Err, kerr.PolicyViolation),
+		errors.Is(response.Err, kerr.InvalidConfig),
+		errors.Is(response.Err, kerr.InvalidRequest):
+		refused := fmt.Errorf("the broker refuses it with %s: %s", kafkaconn.CauseOf(response.Err), response.ErrMessage)
+		return errors.New(strings.TrimRight(kafkaconn.DetailOf(refused), ".:"))
 	default:
-		return explain(r.Err, acl.AlterTopics, topic)
+		return explain(response.Err, acl.AlterTopics, topic)
 	}
 }

@@ -19,7 +19,8 @@ import (
 	"kafka-retention-exporter/internal/human"
 )
 
-// Validate returns the errors that Alter would, and changes nothing.
+// Validate asks the brokers to check the config changes without applying them. It returns, by topic, the errors that
+// Alter would return.
 func (c *Client) Validate(ctx context.Context, changes map[string]map[topicconfig.Key]topicconfig.Setting) map[string]error {
 	return c.alter(ctx, changes, (*kadm.Client).ValidateAlterTopicConfigs)
 }
@@ -30,58 +31,74 @@ func (c *Client) Topics(ctx context.Context) ([]string, error) {
 	return slices.Sorted(maps.Keys(m.topics)), err
 }
 
-// CheckStore returns the state topic's replication factor, or 0, and the errors that Load, Acquire and Commit would
-// have. It writes nothing and fences nobody.
+// CheckStore tests whether the state topic is usable, without writing anything or fencing another instance. It returns
+// the topic's replication factor, or 0 if that is unknown, and the errors that Load, Acquire and Commit would return.
 func (c *Client) CheckStore(ctx context.Context) (replicas int, errs []error) {
-	m, err := c.metadata(ctx, []string{})
+	m, err := c.metadata(ctx, []string{}) // The empty list asks only for the brokers.
 	if err != nil || len(m.brokers) == 0 {
 		return 0, []error{cmp.Or(err, errIncomplete)}
 	}
+	// The checks go to the state topic's leader or, if Load does not find the topic, to the broker with the lowest ID.
 	broker := slices.Min(slices.Collect(maps.Keys(m.brokers)))
 	_, loadErr := c.Load(ctx)
-	if c.state.id != [16]byte{} {
+	topicFound := c.state.id != [16]byte{}
+	if topicFound {
 		broker = c.state.partition.Leader
 	}
 	configErr := c.checkCompacted(ctx, broker)
 	if errors.Is(configErr, kerr.UnknownTopicOrPartition) && loadErr != nil {
-		configErr = nil
+		configErr = nil // The error of Load already covers a missing topic.
 	}
 	errs = []error{loadErr, configErr, c.checkWrite(ctx, broker), c.checkTransactionLog(ctx, broker)}
 	return len(c.state.partition.Replicas), slices.DeleteFunc(errs, func(err error) bool { return err == nil })
 }
 
-// checkWrite adds the state topic to the transaction of a producer that does not exist. A broker checks Write on the
+// checkWrite returns an error if a Write ACL for the state topic is missing, or if the request fails. To test that
+// without writing, it adds the topic to the transaction of a producer that does not exist. A broker checks Write on the
 // transactional ID, then Write on the topic, and only then rejects the producer.
 func (c *Client) checkWrite(ctx context.Context, broker int32) error {
-	response, err := send[*kmsg.AddPartitionsToTxnResponse](ctx, c, broker, c.addPartition(&producer{id: math.MaxInt64}))
+	nonexistent := &producer{id: math.MaxInt64}
+	response, err := send[*kmsg.AddPartitionsToTxnResponse](ctx, c, broker, c.addPartitionRequest(nonexistent))
 	if err != nil {
-		return failure(err)
+		return requestFailed(err)
 	}
-	if denied, ok := errors.AsType[*DeniedError](explain(addPartitionError(response), acl.WriteState, c.stateTopic)); ok {
+	rejection := explain(addPartitionError(response), acl.WriteState, c.stateTopic)
+	if denied, ok := errors.AsType[*DeniedError](rejection); ok {
 		return denied
 	}
 	return nil
 }
 
-// checkTransactionLog returns an error only if the brokers are known to be too few to create their transaction log,
-// as one or two are with Kafka's defaults.
+// checkTransactionLog returns an error if __transaction_state does not exist and the cluster has too few brokers to
+// create it. With Kafka's defaults, that happens on one or two brokers. It returns nil whenever it cannot tell.
 func (c *Client) checkTransactionLog(ctx context.Context, broker int32) error {
-	const topic, key = "__transaction_state", "transaction.state.log.replication.factor"
+	const (
+		topic = "__transaction_state"
+		key   = "transaction.state.log.replication.factor"
+	)
 	m, _ := c.metadata(ctx, []string{topic})
 	if m.topics[topic].ErrorCode != kerr.UnknownTopicOrPartition.Code {
 		return nil
 	}
-	var own configs
-	if response, err := send[*kmsg.DescribeConfigsResponse](ctx, c, broker, &kmsg.DescribeConfigsRequest{Resources: []kmsg.DescribeConfigsRequestResource{
+	request := &kmsg.DescribeConfigsRequest{Resources: []kmsg.DescribeConfigsRequestResource{
 		{ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: strconv.Itoa(int(broker)), ConfigNames: []string{key}},
-	}}); err == nil {
-		own, _ = configsOf(response, "", acl.ClusterConfigs)
+	}}
+	response, err := send[*kmsg.DescribeConfigsResponse](ctx, c, broker, request)
+	if err != nil {
+		return nil
 	}
-	if replicas, _ := strconv.Atoi(*cmp.Or(own[key].Value, new(""))); replicas > len(m.brokers) {
-		return &StateTopicError{
-			Problem: fmt.Sprintf("transactions are not possible, because %s is %d and the cluster has %s", key, replicas, human.Count(len(m.brokers), "broker")),
-			Advice:  "lower it and transaction.state.log.min.isr in server.properties, then restart the brokers",
-		}
+	brokerConfigs, _ := configsOf(response, "", acl.ClusterConfigs)
+	value := brokerConfigs[key].Value
+	if value == nil {
+		return nil
 	}
-	return nil
+	replicationFactor, _ := strconv.Atoi(*value)
+	if replicationFactor <= len(m.brokers) {
+		return nil
+	}
+	return &StateTopicError{
+		Problem: fmt.Sprintf("transactions are not possible, because %s is %d and the cluster has %s",
+			key, replicationFactor, human.Count(len(m.brokers), "broker")),
+		Advice: "lower it and transaction.state.log.min.isr in server.properties, then restart the brokers",
+	}
 }

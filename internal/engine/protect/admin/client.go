@@ -1,4 +1,5 @@
-// Package admin implements protect's Cluster and Store. It is the only package that writes to Kafka.
+// Package admin sends the Kafka requests of the protect command: it implements [protect.Cluster] and [protect.Store].
+// It is the only package that writes to Kafka.
 package admin
 
 import (
@@ -19,22 +20,36 @@ import (
 )
 
 const (
-	// nextBrokerAfter is how long one broker gets to return metadata before another is asked too.
+	// nextBrokerAfter is how long a Metadata request may go unanswered before it is also sent to another broker.
 	nextBrokerAfter = 250 * time.Millisecond
-	// slowBrokerWait is how long the other brokers get after the first has responded.
+	// slowBrokerWait is how long askReplicas waits for the remaining brokers after the first successful response.
 	slowBrokerWait = time.Second
 )
 
-// Client is used from one goroutine. The text of its errors stays the same for as long as their cause does.
+// Client changes topic configs, commits offsets, and reads and writes the state topic, in which protect keeps the
+// original retention of each topic.
+//
+// With respect to the state topic, a Client is in one of two states:
+//   - Reader: producer is nil. Load works, and Commit fails. A new Client starts here.
+//   - Writer: Acquire has obtained a new producer epoch, which fences all other instances, and has read everything that
+//     they committed. A failed Commit, a failed Acquire or a new ID of the state topic makes the Client a reader again.
+//
+// Only Acquire obtains an epoch, so a fenced instance never takes the state topic back by accident.
+//
+// A Client must be used from one goroutine. The text of an error stays the same for as long as its cause does.
 type Client struct {
-	connector  *kafkaconn.Connector
-	stateTopic string // also the transactional ID
+	connector *kafkaconn.Connector
+	// stateTopic is the name of the state topic, and also the transactional ID.
+	stateTopic string
 
-	client *kgo.Client // nil before the first request
-	// responsive is the address of the broker that last responded first, or empty.
+	// client is nil before the first request.
+	client *kgo.Client
+	// responsive is the address of the broker that responded first when askReplicas last got a response. It is empty
+	// until then.
 	responsive string
 	state      stateCopy
-	producer   *producer // nil unless acquired
+	// producer is nil unless this instance has acquired the state topic for writing.
+	producer *producer
 }
 
 var (
@@ -42,7 +57,7 @@ var (
 	_ protect.Store   = (*Client)(nil)
 )
 
-// New opens no connection.
+// New returns a Client for the given state topic. The Client connects at its first request.
 func New(connector *kafkaconn.Connector, stateTopic string) *Client {
 	return &Client{connector: connector, stateTopic: stateTopic}
 }
@@ -54,27 +69,38 @@ func (c *Client) Close() {
 	}
 }
 
+// connect creates the long-lived Kafka client, unless it already exists.
 func (c *Client) connect() (err error) {
 	if c.client != nil {
 		return nil
 	}
-	// Later versions batch these requests, or select the transaction protocol of KIP-890, which older brokers lack.
-	// DescribeGroups would omit the allowed operations of all but classic groups.
+	maxVersions := map[kmsg.Key]int16{
+		// Later versions of these two requests use a batched format.
+		kmsg.FindCoordinator:    3,
+		kmsg.AddPartitionsToTxn: 3,
+		// Later versions of these two requests select the transaction protocol of KIP-890, which older brokers lack.
+		kmsg.Produce: 11,
+		kmsg.EndTxn:  4,
+		// With a later version, brokers report the authorized operations only for classic groups.
+		kmsg.DescribeGroups: 5,
+	}
 	versions := kversion.Stable()
-	for key, version := range map[kmsg.Key]int16{kmsg.FindCoordinator: 3, kmsg.AddPartitionsToTxn: 3, kmsg.Produce: 11, kmsg.EndTxn: 4, kmsg.DescribeGroups: 5} {
+	for key, version := range maxVersions {
 		versions.SetMaxKeyVersion(key.Int16(), version)
 	}
 	c.client, err = c.connector.NewClient(kgo.MaxVersions(versions))
 	return err
 }
 
-// metadata is a Metadata response by broker ID and topic name.
+// metadata holds the brokers of a Metadata response by ID, and its topics by name.
 type metadata struct {
 	brokers map[int32]kmsg.MetadataResponseBroker
 	topics  map[string]kmsg.MetadataResponseTopic
 }
 
-// metadata returns all topics for nil, and creates none. Raw request: kadm would answer from kgo's cache.
+// metadata requests fresh metadata for the topics: for all topics if the list is nil, and for none if it is empty. While
+// there is no response, it repeats the request every nextBrokerAfter, and the first response or error decides. It sends
+// a raw request, because kadm would answer from kgo's cache.
 func (c *Client) metadata(ctx context.Context, topics []string) (metadata, error) {
 	if err := c.connect(); err != nil {
 		return metadata{}, err
@@ -87,15 +113,9 @@ func (c *Client) metadata(ctx context.Context, topics []string) (metadata, error
 	}
 	results := make(chan result)
 	for {
-		go func() { // kgo takes the brokers in turn
-			request := kmsg.NewPtrMetadataRequest()
-			if topics != nil {
-				request.Topics = []kmsg.MetadataRequestTopic{}
-			}
-			for _, topic := range topics {
-				request.Topics = append(request.Topics, kmsg.MetadataRequestTopic{Topic: &topic})
-			}
-			response, err := request.RequestWith(ctx, c.client)
+		go func() {
+			// kgo sends each new request to the next broker in turn.
+			response, err := metadataRequest(topics).RequestWith(ctx, c.client)
 			select {
 			case results <- result{response, err}:
 			case <-ctx.Done():
@@ -103,27 +123,46 @@ func (c *Client) metadata(ctx context.Context, topics []string) (metadata, error
 		}()
 		select {
 		case <-time.After(nextBrokerAfter):
+			// Ask another broker too. The earlier requests stay in flight.
 		case <-ctx.Done():
-			return metadata{}, failure(ctx.Err())
+			return metadata{}, requestFailed(ctx.Err())
 		case r := <-results:
 			if r.err != nil {
-				return metadata{}, failure(r.err)
+				return metadata{}, requestFailed(r.err)
 			}
-			m := metadata{map[int32]kmsg.MetadataResponseBroker{}, map[string]kmsg.MetadataResponseTopic{}}
-			for _, broker := range r.response.Brokers {
-				m.brokers[broker.NodeID] = broker
-			}
-			for _, topic := range r.response.Topics {
-				if topic.Topic != nil {
-					m.topics[*topic.Topic] = topic
-				}
-			}
-			return m, nil
+			return indexMetadata(r.response), nil
 		}
 	}
 }
 
-// replicas returns the partitions by broker and topic.
+// metadataRequest returns a Metadata request that never creates a topic. A nil list asks for all topics, and an empty
+// list for none.
+func metadataRequest(topics []string) *kmsg.MetadataRequest {
+	request := kmsg.NewPtrMetadataRequest()
+	if topics != nil {
+		request.Topics = []kmsg.MetadataRequestTopic{}
+	}
+	for _, topic := range topics {
+		request.Topics = append(request.Topics, kmsg.MetadataRequestTopic{Topic: &topic})
+	}
+	return request
+}
+
+// indexMetadata indexes the brokers of a response by ID, and its topics by name.
+func indexMetadata(response *kmsg.MetadataResponse) metadata {
+	m := metadata{brokers: map[int32]kmsg.MetadataResponseBroker{}, topics: map[string]kmsg.MetadataResponseTopic{}}
+	for _, broker := range response.Brokers {
+		m.brokers[broker.NodeID] = broker
+	}
+	for _, topic := range response.Topics {
+		if topic.Topic != nil {
+			m.topics[*topic.Topic] = topic
+		}
+	}
+	return m
+}
+
+// replicas returns, by broker ID and topic name, the partitions of which that broker has a replica.
 func (m metadata) replicas() map[int32]map[string][]int32 {
 	out := map[int32]map[string][]int32{}
 	for name, topic := range m.topics {
@@ -139,19 +178,21 @@ func (m metadata) replicas() map[int32]map[string][]int32 {
 	return out
 }
 
-// reply is a broker's response, or why there is none.
+// reply holds a broker's response, or the error that explains why there is no response.
 type reply[R kmsg.Response] struct {
 	response R
 	err      error
 }
 
-// askReplicas sends each broker with a replica the request for its partitions.
+// askReplicas sends one request to each broker that has a replica of the topics in m, in parallel, and returns the
+// replies by broker ID. The function request builds the request from the broker's partitions by topic. After the first
+// successful response, the other brokers get only slowBrokerWait, and c.responsive is set to the broker that sent it.
 func askReplicas[R kmsg.Response](ctx context.Context, c *Client, m metadata, request func(broker int32, partitions map[string][]int32) kmsg.Request) map[int32]*reply[R] {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var (
-		running sync.WaitGroup
-		first   sync.Once
+		running         sync.WaitGroup
+		onFirstResponse sync.Once
 	)
 	replies := map[int32]*reply[R]{}
 	for id, partitions := range m.replicas() {
@@ -164,11 +205,12 @@ func askReplicas[R kmsg.Response](ctx context.Context, c *Client, m metadata, re
 		}
 		running.Go(func() {
 			var err error
-			if r.response, err = send[R](ctx, c, id, request(id, partitions)); err != nil {
-				r.err = fmt.Errorf("broker %d: %w", id, failure(err))
+			r.response, err = send[R](ctx, c, id, request(id, partitions))
+			if err != nil {
+				r.err = fmt.Errorf("broker %d: %w", id, requestFailed(err))
 				return
 			}
-			first.Do(func() {
+			onFirstResponse.Do(func() {
 				c.responsive = net.JoinHostPort(broker.Host, strconv.Itoa(int(broker.Port)))
 				time.AfterFunc(slowBrokerWait, cancel)
 			})
@@ -178,7 +220,7 @@ func askReplicas[R kmsg.Response](ctx context.Context, c *Client, m metadata, re
 	return replies
 }
 
-// send repeats the request if the connection is lost.
+// send sends a request to one broker and returns the response as type R. It retries if the connection is lost.
 func send[R kmsg.Response](ctx context.Context, c *Client, broker int32, request kmsg.Request) (R, error) {
 	response, err := c.client.Broker(int(broker)).RetriableRequest(ctx, request)
 	typed, _ := response.(R)

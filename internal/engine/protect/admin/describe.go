@@ -19,13 +19,15 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// brokerDefault is a broker config that a topic can inherit.
+// brokerDefault is a broker config from which a topic can inherit a retention limit.
 type brokerDefault struct {
 	name string
+	// unit is the factor that converts the config's value to milliseconds or bytes.
 	unit int64
 }
 
-// brokerDefaults are in order of precedence.
+// brokerDefaults lists, for each retention limit, the broker configs that can supply its default. The first config that
+// is set takes precedence.
 var brokerDefaults = map[topicconfig.Key][]brokerDefault{
 	topicconfig.RetentionMs: {
 		{"log.retention.ms", 1},
@@ -35,41 +37,50 @@ var brokerDefaults = map[topicconfig.Key][]brokerDefault{
 	topicconfig.RetentionBytes: {{"log.retention.bytes", 1}},
 }
 
-// builtInDefaults apply if a broker has none of brokerDefaults.
-var builtInDefaults = map[topicconfig.Key]int64{topicconfig.RetentionMs: (7 * 24 * time.Hour).Milliseconds(), topicconfig.RetentionBytes: -1}
+// builtInDefaults are Kafka's own retention limits. They apply if a broker has none of the configs in brokerDefaults.
+var builtInDefaults = map[topicconfig.Key]int64{
+	topicconfig.RetentionMs:    (7 * 24 * time.Hour).Milliseconds(),
+	topicconfig.RetentionBytes: topicconfig.Unlimited,
+}
 
-// Describe implements protect.Cluster.
+// Describe returns each topic's ID, and its retention limits as reported by each broker that has a replica. Brokers that
+// fail are left out, and their first error is returned only if no broker is left. Describe implements [protect.Cluster].
 func (c *Client) Describe(ctx context.Context, topics []string) map[string]protect.Description {
 	m, metadataErr := c.metadata(ctx, topics)
-	replies, hosted := askReplicas[*kmsg.DescribeConfigsResponse](ctx, c, m, configsRequest), m.replicas()
+	replies := askReplicas[*kmsg.DescribeConfigsResponse](ctx, c, m, configsRequest)
+	replicas := m.replicas()
 	out := map[string]protect.Description{}
 	for _, topic := range topics {
-		if err := cmp.Or(metadataErr, m.identified(topic)); err != nil {
+		if err := cmp.Or(metadataErr, m.checkTopicID(topic)); err != nil {
 			out[topic] = protect.Description{Err: err}
 			continue
 		}
-		d := protect.Description{ID: m.topics[topic].TopicID, Replicas: map[model.BrokerID]map[topicconfig.Key]protect.Config{}}
-		var first error
+		description := protect.Description{
+			ID:       m.topics[topic].TopicID,
+			Replicas: map[model.BrokerID]map[topicconfig.Key]protect.Config{},
+		}
+		var firstErr error
 		for _, broker := range slices.Sorted(maps.Keys(replies)) {
-			if hosted[broker][topic] == nil {
+			if replicas[broker][topic] == nil {
 				continue
 			}
-			if configs, err := limitsOf(replies[broker], topic); err != nil {
-				first = cmp.Or(first, err)
-			} else {
-				d.Replicas[model.BrokerID(broker)] = configs
+			limits, err := limitsOf(replies[broker], topic)
+			if err != nil {
+				firstErr = cmp.Or(firstErr, err)
+				continue
 			}
+			description.Replicas[model.BrokerID(broker)] = limits
 		}
-		if len(d.Replicas) == 0 {
-			d.Err = cmp.Or(first, errIncomplete)
+		if len(description.Replicas) == 0 {
+			description.Err = cmp.Or(firstErr, errIncomplete)
 		}
-		out[topic] = d
+		out[topic] = description
 	}
 	return out
 }
 
-// identified returns an error unless the topic's ID is known.
-func (m metadata) identified(name string) error {
+// checkTopicID returns nil if the metadata has the ID of the named topic, and otherwise the reason why it does not.
+func (m metadata) checkTopicID(name string) error {
 	switch topic, listed := m.topics[name]; {
 	case !listed:
 		return errIncomplete
@@ -83,31 +94,43 @@ func (m metadata) identified(name string) error {
 	return nil
 }
 
-// configsRequest includes the broker's own configs: Kafka lists no synonym of retention.ms unless log.retention.ms
-// is set. Raw request: kadm cannot ask a given broker for a topic's configs.
+// configsRequest returns a DescribeConfigs request for the retention limits of the topics in partitions, and for the
+// broker's own retention configs. The latter are needed to learn the default, because Kafka lists no synonym of
+// retention.ms unless log.retention.ms is set. It is a raw request, because kadm cannot ask a given broker for a
+// topic's configs.
 func configsRequest(broker int32, partitions map[string][]int32) kmsg.Request {
-	own := kmsg.DescribeConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: strconv.Itoa(int(broker))}
+	brokerResource := kmsg.DescribeConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: strconv.Itoa(int(broker))}
 	var keys []string
 	for _, key := range topicconfig.Keys() {
 		keys = append(keys, string(key))
 		for _, d := range brokerDefaults[key] {
-			own.ConfigNames = append(own.ConfigNames, d.name)
+			brokerResource.ConfigNames = append(brokerResource.ConfigNames, d.name)
 		}
 	}
-	request := &kmsg.DescribeConfigsRequest{IncludeSynonyms: true, Resources: []kmsg.DescribeConfigsRequestResource{own}}
+	request := &kmsg.DescribeConfigsRequest{IncludeSynonyms: true, Resources: []kmsg.DescribeConfigsRequestResource{brokerResource}}
 	for topic := range partitions {
-		request.Resources = append(request.Resources, kmsg.DescribeConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: topic, ConfigNames: keys})
+		request.Resources = append(request.Resources, kmsg.DescribeConfigsRequestResource{
+			ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: topic, ConfigNames: keys,
+		})
 	}
 	return request
 }
 
-// configs are those of one topic or broker that have a value.
+// configs holds the configs of one topic or broker by name. A config without a value is left out.
 type configs map[string]kmsg.DescribeConfigsResponseResourceConfig
 
-// configsOf returns the configs of the named topic, or the broker's if the name is empty.
+// configsOf extracts the configs of the named topic from a response, or the broker's own configs if topic is empty.
+// needs is the ACL that the error names if the broker denied access.
 func configsOf(response *kmsg.DescribeConfigsResponse, topic string, needs acl.ACL) (configs, error) {
+	isWanted := func(resource kmsg.DescribeConfigsResponseResource) bool {
+		isBroker := resource.ResourceType == kmsg.ConfigResourceTypeBroker
+		if topic == "" {
+			return isBroker
+		}
+		return !isBroker && resource.ResourceName == topic
+	}
 	for _, r := range response.Resources {
-		if isBroker := r.ResourceType == kmsg.ConfigResourceTypeBroker; isBroker != (topic == "") || !isBroker && r.ResourceName != topic {
+		if !isWanted(r) {
 			continue
 		}
 		out := configs{}
@@ -121,43 +144,48 @@ func configsOf(response *kmsg.DescribeConfigsResponse, topic string, needs acl.A
 	return nil, errIncomplete
 }
 
-// limitsOf fails without the broker's configs even where the topic inherits, so that no raise is made whose restore
-// could not be judged.
+// limitsOf extracts a topic's retention limits from one broker's reply, each with the default that would apply without
+// an override. It fails if the broker's own configs are unreadable, even if the topic inherits its limits. Otherwise
+// protect could raise a limit, and then be unable to tell which value a restore would bring back.
 func limitsOf(r *reply[*kmsg.DescribeConfigsResponse], topic string) (map[topicconfig.Key]protect.Config, error) {
 	if r.err != nil {
 		return nil, r.err
 	}
-	own, err := configsOf(r.response, topic, acl.TopicConfigs)
-	broker, brokerErr := configsOf(r.response, "", acl.ClusterConfigs)
-	if err := cmp.Or(err, brokerErr); err != nil {
+	topicConfigs, topicErr := configsOf(r.response, topic, acl.TopicConfigs)
+	brokerConfigs, brokerErr := configsOf(r.response, "", acl.ClusterConfigs)
+	if err := cmp.Or(topicErr, brokerErr); err != nil {
 		return nil, err
 	}
 	out := map[topicconfig.Key]protect.Config{}
 	for _, key := range topicconfig.Keys() {
-		config, present := own[string(key)]
+		config, present := topicConfigs[string(key)]
 		if !present || config.Source == kmsg.ConfigSourceUnknown {
 			return nil, fmt.Errorf("the broker does not report %s with its source", key)
 		}
-		limit := protect.Config{Setting: topicconfig.Setting{Source: model.ConfigSource(config.Source)}}
-		limit.Value, err = strconv.ParseInt(*config.Value, 10, 64)
-		if limit.Default = limit.Value; err == nil && !limit.Inherited() {
-			limit.Default, err = inheritedValue(key, config.ConfigSynonyms, broker)
+		value, err := strconv.ParseInt(*config.Value, 10, 64)
+		setting := topicconfig.Setting{Value: value, Source: model.ConfigSource(config.Source)}
+		defaultValue := value // An inherited value is itself the default.
+		if err == nil && !setting.Inherited() {
+			defaultValue, err = inheritedValue(key, config.ConfigSynonyms, brokerConfigs)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("the broker reports a %s that is not a number", key)
 		}
-		out[key] = limit
+		out[key] = protect.Config{Setting: setting, Default: defaultValue}
 	}
 	return out, nil
 }
 
-// inheritedValue returns what a key would be without its override.
+// inheritedValue returns the value, in milliseconds or bytes, that a topic's retention limit would have without the
+// topic's override. It looks for each broker config first among the limit's synonyms, then among the broker's own
+// configs. Any negative value is returned as -1, which is unlimited.
 func inheritedValue(key topicconfig.Key, synonyms []kmsg.DescribeConfigsResponseResourceConfigConfigSynonym, broker configs) (int64, error) {
 	for _, d := range brokerDefaults[key] {
 		text := broker[d.name].Value
-		for _, s := range slices.Backward(synonyms) { // the first takes precedence
-			if s.Name == d.name && s.Value != nil {
-				text = s.Value
+		for _, synonym := range synonyms { // Kafka lists the synonyms in order of precedence.
+			if synonym.Name == d.name && synonym.Value != nil {
+				text = synonym.Value
+				break
 			}
 		}
 		if text != nil {

@@ -11,10 +11,11 @@ import (
 	"kafka-retention-exporter/internal/engine/protect"
 )
 
-// DeniedError says that an ACL is missing.
+// DeniedError reports that the brokers denied a request because an ACL is missing.
 type DeniedError struct {
-	ACL  acl.ACL
-	Name string // of the resource; empty for the cluster
+	ACL acl.ACL
+	// Name is the name of the topic, group or transactional ID. It is empty for an ACL on the cluster.
+	Name string
 }
 
 func (e *DeniedError) Error() string {
@@ -24,15 +25,17 @@ func (e *DeniedError) Error() string {
 	return fmt.Sprintf("the ACL %s on %s %s is missing", e.ACL.Operation, e.ACL.Resource, e.Name)
 }
 
-// StateTopicError says that the state topic is missing or unsuitable.
+// StateTopicError reports that protect cannot use its state topic, and says how to fix that.
 type StateTopicError struct {
 	Problem string
 	Advice  string
-	// Tool with these Arguments carries out the advice. Both are empty if no command does.
+	// Tool is the Kafka script that carries out the advice, and Arguments are its arguments without the connection
+	// options. Both are empty if no command can fix the problem.
 	Tool, Arguments string
 }
 
-// Command returns the command for a tool's connection options, or "".
+// Command returns the shell command that fixes the problem, or "" if there is none. connection holds the options with
+// which the command reaches the cluster, such as --bootstrap-server.
 func (e *StateTopicError) Command(connection string) string {
 	if e.Tool == "" {
 		return ""
@@ -47,10 +50,12 @@ func (e *StateTopicError) Error() string {
 	return e.Problem + "; " + e.Advice + ": " + e.Command(`--bootstrap-server "$BOOTSTRAP"`)
 }
 
-// requestError keeps addresses and durations out of an error's text.
+// requestError wraps the error of a failed request. Its text names only the kind of failure, without addresses or
+// durations, so that the text stays the same from poll to poll.
 type requestError struct{ cause error }
 
-func failure(err error) error { return requestError{err} }
+// requestFailed wraps err, which must not be nil, in a requestError.
+func requestFailed(err error) error { return requestError{err} }
 
 func (e requestError) Unwrap() error { return e.cause }
 
@@ -63,7 +68,9 @@ func (e requestError) Error() string {
 	}
 }
 
-// explain words the error of a request that needs an ACL on the named resource. It keeps nil.
+// explain converts the error of a request into an error for the operator, and returns nil for nil. A denial on a topic
+// or the cluster is reported as the lack of the ACL needs on the resource called name. A denial on the transactional ID
+// is reported as the lack of Write on that ID, and a fenced producer as protect.ErrFenced.
 func explain(err error, needs acl.ACL, name string) error {
 	switch {
 	case err == nil:
@@ -75,5 +82,5 @@ func explain(err error, needs acl.ACL, name string) error {
 	case errors.Is(err, kerr.ProducerFenced), errors.Is(err, kerr.InvalidProducerEpoch):
 		return protect.ErrFenced
 	}
-	return failure(err)
+	return requestFailed(err)
 }

@@ -17,136 +17,193 @@ import (
 )
 
 const (
+	// fetchBytes is the maximum size that a Fetch request asks for.
 	fetchBytes = 1 << 20
-	// fetchByID is the first version of Fetch that names a topic by its ID, and so fails on a re-created one.
-	fetchByID     = 13
-	readCommitted = 1 // the isolation level
-	// The timestamps of ListOffsets.
+	// fetchByID is the first version of the Fetch request that names a topic by its ID. From this version on, a Fetch
+	// fails if the topic has been deleted and created again.
+	fetchByID = 13
+	// readCommitted is the protocol's value for the isolation level read_committed.
+	readCommitted = 1
+	// As the timestamp in a ListOffsets request, latest asks for the end offset and earliest for the log start offset.
 	latest, earliest = -1, -2
-	retryPause       = 20 * time.Millisecond
+	// retryPause is the time between two attempts of a request.
+	retryPause = 20 * time.Millisecond
 )
 
-// stateCopy is the state topic up to the offset next.
+// stateCopy is the Client's copy of the state topic in memory. It saves reading the whole topic in every poll.
+//
+// If values is not nil, it holds the last committed value of each key below the offset next, and a read continues at
+// next. If values is nil, a read begins at the log start offset. That is so at first, for a new topic ID, after an
+// offset out of range, and in every Acquire.
+//
+// A successful Metadata request sets located. A failed read clears it, and so does every Fetch of a version that cannot
+// detect a re-created topic.
 type stateCopy struct {
+	// id is the topic ID, or zero if the topic has never been found.
 	id        [16]byte
 	partition kmsg.MetadataResponseTopicPartition
-	located   bool              // id and partition need no Metadata request
-	values    map[string][]byte // nil to read from the log start
-	next      int64
+	// located is set while id and partition can be used without a new Metadata request.
+	located bool
+	values  map[string][]byte
+	next    int64
 }
 
-// Load implements protect.Store. If nothing has changed, it sends one Fetch, which does not wait.
+// Load returns the last committed value of each key in the state topic. If nothing has changed since the last call, it
+// usually sends a single Fetch request, which returns at once. Load implements [protect.Store].
 func (c *Client) Load(ctx context.Context) (map[string][]byte, error) {
-	wasLocated := c.state.located
+	usedOldMetadata := c.state.located
 	err := c.read(ctx, 0)
-	if err != nil && wasLocated && ctx.Err() == nil { // the leader or the topic may be another one
+	if err != nil && usedOldMetadata && ctx.Err() == nil {
+		// The leader may have moved, or the topic may have been created anew. The second read requests new metadata.
 		err = c.read(ctx, 0)
 	}
-	return c.values(err)
-}
-
-// values returns a copy unless there is an error.
-func (c *Client) values(err error) (map[string][]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	out := make(map[string][]byte, len(c.state.values))
-	for key, value := range c.state.values {
-		out[key] = bytes.Clone(value)
-	}
-	return out, nil
+	return c.state.cloneValues(), nil
 }
 
-// locate finds the state topic's leader. A new topic ID discards the copy and the right to write.
+// cloneValues returns a deep copy of the state topic's values, which the caller may keep and modify.
+func (s *stateCopy) cloneValues() map[string][]byte {
+	out := make(map[string][]byte, len(s.values))
+	for key, value := range s.values {
+		out[key] = bytes.Clone(value)
+	}
+	return out
+}
+
+// locate finds the state topic's ID and leader, and checks that the topic has exactly one partition. If the ID has
+// changed, the topic is a new one: locate then discards the copy of the old topic, and the producer that wrote to it.
 func (c *Client) locate(ctx context.Context) error {
-	m, err := c.metadata(ctx, []string{c.stateTopic})
+	m, metadataErr := c.metadata(ctx, []string{c.stateTopic})
+	err := cmp.Or(metadataErr, m.checkTopicID(c.stateTopic))
 	topic := m.topics[c.stateTopic]
-	switch err = cmp.Or(err, m.identified(c.stateTopic)); {
+	switch {
 	case errors.Is(err, protect.ErrNoTopic):
-		return &StateTopicError{"topic " + c.stateTopic + " does not exist", "create it", "kafka-topics.sh", fmt.Sprintf(
-			`--create --topic %s --partitions 1 --replication-factor %d --config cleanup.policy=compact`,
-			c.stateTopic, min(3, len(m.brokers)))}
-	case errors.As(err, new(*DeniedError)): // Read implies Describe
+		return &StateTopicError{
+			Problem: "topic " + c.stateTopic + " does not exist",
+			Advice:  "create it",
+			Tool:    "kafka-topics.sh",
+			Arguments: fmt.Sprintf(`--create --topic %s --partitions 1 --replication-factor %d --config cleanup.policy=compact`,
+				c.stateTopic, min(3, len(m.brokers))),
+		}
+	case errors.As(err, new(*DeniedError)):
+		// Describe was denied. The error asks for Read, which is needed anyway and implies Describe.
 		return &DeniedError{acl.ReadState, c.stateTopic}
 	case err != nil:
 		return err
 	case len(topic.Partitions) != 1:
-		return &StateTopicError{Problem: fmt.Sprintf("topic %s has %d partitions", c.stateTopic, len(topic.Partitions)), Advice: "set state_topic to a topic with one"}
+		return &StateTopicError{
+			Problem: fmt.Sprintf("topic %s has %d partitions", c.stateTopic, len(topic.Partitions)),
+			Advice:  "set state_topic to a topic with one",
+		}
 	case topic.Partitions[0].Leader < 0:
 		return fmt.Errorf("topic %s has no leader", c.stateTopic)
 	}
 	if topic.TopicID != c.state.id {
-		c.state, c.producer = stateCopy{id: topic.TopicID}, nil
+		c.state = stateCopy{id: topic.TopicID}
+		c.producer = nil
 	}
-	c.state.partition, c.state.located = topic.Partitions[0], true
+	c.state.partition = topic.Partitions[0]
+	c.state.located = true
 	return nil
 }
 
-// read fetches up to the last stable offset, and waits until that has reached end.
-func (c *Client) read(ctx context.Context, end int64) (err error) {
-	s := &c.state
-	defer func() { s.located = s.located && err == nil }()
-	if !s.located {
+// read brings the copy of the state topic up to the last stable offset. If that offset is below minEnd, because a
+// transaction is open, read waits for it to get there. With a minEnd of 0, read waits for no transaction.
+func (c *Client) read(ctx context.Context, minEnd int64) (err error) {
+	state := &c.state
+	defer func() {
+		if err != nil {
+			state.located = false // The next read requests new metadata.
+		}
+	}()
+	if !state.located {
 		if err := c.locate(ctx); err != nil {
 			return err
 		}
 	}
-	if s.values == nil {
-		if s.next, err = c.listOffset(ctx, earliest); err != nil {
+	if state.values == nil {
+		state.next, err = c.listOffset(ctx, earliest)
+		if err != nil {
 			return explain(err, acl.ReadState, c.stateTopic)
 		}
-		s.values = map[string][]byte{}
+		state.values = map[string][]byte{}
 	}
 	for {
-		before := s.next
-		stable, err := c.fetch(ctx)
-		switch {
-		case err != nil:
+		before := state.next
+		lastStable, err := c.fetch(ctx)
+		if err != nil {
 			return explain(err, acl.ReadState, c.stateTopic)
-		case s.next >= max(stable, end):
-			return nil
-		case s.next > before || pause(ctx):
-		case s.next < stable: // a quota empties the responses
-			return failure(context.DeadlineExceeded)
-		default:
-			return fmt.Errorf("topic %s has an open transaction of another producer; kafka-transactions.sh finds and aborts it", c.stateTopic)
 		}
+		if state.next >= max(lastStable, minEnd) {
+			return nil
+		}
+		if state.next > before {
+			continue // The fetch made progress, so the next one needs no pause.
+		}
+		if pauseBeforeRetry(ctx) {
+			continue
+		}
+		// The time is up.
+		if state.next < lastStable {
+			// There are records to read, but the responses are empty, as happens when a quota throttles the client.
+			return requestFailed(context.DeadlineExceeded)
+		}
+		return fmt.Errorf("topic %s has an open transaction of another producer; kafka-transactions.sh finds and aborts it", c.stateTopic)
 	}
 }
 
-// fetch applies one response, and returns the last stable offset. Raw request: kgo's consumer fetches continuously.
-func (c *Client) fetch(ctx context.Context) (stable int64, err error) {
-	s := &c.state
-	partition := kmsg.NewFetchRequestTopicPartition()
-	partition.FetchOffset, partition.PartitionMaxBytes, partition.CurrentLeaderEpoch = s.next, fetchBytes, s.partition.LeaderEpoch
-	request := kmsg.NewPtrFetchRequest()
-	request.ReplicaID, request.SessionEpoch, request.MaxBytes, request.IsolationLevel = -1, -1, fetchBytes, readCommitted
-	request.Topics = []kmsg.FetchRequestTopic{{Topic: c.stateTopic, TopicID: s.id, Partitions: []kmsg.FetchRequestTopicPartition{partition}}}
-	response, err := send[*kmsg.FetchResponse](ctx, c, s.partition.Leader, request)
+// fetch sends one Fetch request for the state topic, applies the committed records to the copy in memory, and returns
+// the last stable offset. It sends a raw request, because kgo's consumer would keep fetching between polls.
+func (c *Client) fetch(ctx context.Context) (lastStable int64, err error) {
+	state := &c.state
+	response, err := send[*kmsg.FetchResponse](ctx, c, state.partition.Leader, c.fetchRequest())
 	if err != nil {
 		return 0, err
 	}
 	if len(response.Topics) != 1 || len(response.Topics[0].Partitions) != 1 {
 		return 0, cmp.Or(kerr.ErrorForCode(response.ErrorCode), errIncomplete)
 	}
-	s.located = response.Version >= fetchByID
-	options := kgo.ProcessFetchPartitionOpts{Offset: s.next, IsolationLevel: kgo.ReadCommitted(), Topic: c.stateTopic}
-	read, next := kgo.ProcessFetchPartition(options, &response.Topics[0].Partitions[0], kgo.DefaultDecompressor(), nil)
-	for _, r := range read.Records {
-		if r.Value == nil {
-			delete(s.values, string(r.Key))
+	// An older version of Fetch does not notice a re-created topic, so the next read must check the topic ID itself.
+	state.located = response.Version >= fetchByID
+	options := kgo.ProcessFetchPartitionOpts{Offset: state.next, IsolationLevel: kgo.ReadCommitted(), Topic: c.stateTopic}
+	fetched, next := kgo.ProcessFetchPartition(options, &response.Topics[0].Partitions[0], kgo.DefaultDecompressor(), nil)
+	for _, record := range fetched.Records {
+		if record.Value == nil {
+			delete(state.values, string(record.Key))
 		} else {
-			s.values[string(r.Key)] = bytes.Clone(r.Value)
+			state.values[string(record.Key)] = bytes.Clone(record.Value)
 		}
 	}
-	s.next = max(s.next, next)
-	if errors.Is(read.Err, kerr.OffsetOutOfRange) {
-		s.values = nil
+	state.next = max(state.next, next)
+	if errors.Is(fetched.Err, kerr.OffsetOutOfRange) {
+		state.values = nil // The next read begins at the log start offset.
 	}
-	return read.LastStableOffset, read.Err
+	return fetched.LastStableOffset, fetched.Err
 }
 
-// listOffset asks the leader. Unlike Fetch, it fails while a new leader's high watermark lags behind (KIP-207).
+// fetchRequest returns a read_committed Fetch request for the state topic, from the first offset that the copy lacks.
+func (c *Client) fetchRequest() *kmsg.FetchRequest {
+	partition := kmsg.NewFetchRequestTopicPartition()
+	partition.FetchOffset = c.state.next
+	partition.PartitionMaxBytes = fetchBytes
+	partition.CurrentLeaderEpoch = c.state.partition.LeaderEpoch
+
+	request := kmsg.NewPtrFetchRequest()
+	request.ReplicaID = -1    // The request comes from a consumer, not from a follower.
+	request.SessionEpoch = -1 // The request opens no fetch session.
+	request.MaxBytes = fetchBytes
+	request.IsolationLevel = readCommitted
+	request.Topics = []kmsg.FetchRequestTopic{
+		{Topic: c.stateTopic, TopicID: c.state.id, Partitions: []kmsg.FetchRequestTopicPartition{partition}},
+	}
+	return request
+}
+
+// listOffset asks the state topic's leader for the offset at a timestamp, which is latest or earliest. The end offset
+// is reliable after a leader change: unlike Fetch, ListOffsets fails while the new leader's high watermark still lags
+// behind (KIP-207).
 func (c *Client) listOffset(ctx context.Context, timestamp int64) (int64, error) {
 	request := kmsg.NewPtrListOffsetsRequest()
 	request.Topics = []kmsg.ListOffsetsRequestTopic{{Topic: c.stateTopic, Partitions: []kmsg.ListOffsetsRequestTopicPartition{
@@ -163,8 +220,9 @@ func (c *Client) listOffset(ctx context.Context, timestamp int64) (int64, error)
 	return p.Offset, kerr.ErrorForCode(p.ErrorCode)
 }
 
-// pause reports whether ctx leaves time for another request afterwards.
-func pause(ctx context.Context) bool {
+// pauseBeforeRetry waits for retryPause and returns true. It returns false instead if ctx ends during the wait, or if
+// the deadline of ctx is too near to leave time for another request.
+func pauseBeforeRetry(ctx context.Context) bool {
 	if deadline, ok := ctx.Deadline(); ok && time.Until(deadline) < 5*retryPause {
 		return false
 	}

@@ -109,7 +109,7 @@ func testDeadWriter(t *testing.T, k *cluster, state string) {
 	ctx, dead := within(t, time.Minute), k.acquired(t, state, nil)
 	must(t, dead.Commit(ctx, one("a", "committed")))
 	p := dead.producer
-	must(t, coordinate(ctx, dead, p, dead.addPartition(p), addPartitionError))
+	must(t, askCoordinator(ctx, dead, p, dead.addPartitionRequest(p), addPartitionError))
 	must(t, dead.produce(ctx, p, one("a", "open")))
 	want := map[string]string{"a": "committed"}
 	reader := k.client(t, state)
