@@ -5,71 +5,108 @@ import (
 	"slices"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/internal/history"
 )
 
 // BatchSchedule describes a consumer that runs at regular times, such as a nightly job.
 type BatchSchedule struct {
-	last            model.Instant // start of the newest run
-	period, longest model.Millis  // from one start to the next
+	last    model.Instant // last is when the newest run started.
+	period  model.Millis  // period is the median time from the start of one run to the start of the next.
+	longest model.Millis  // longest is the longest time between two starts that still counted as regular.
 }
 
-// NextRun returns when the next run is expected, and when at the latest by the gaps so far.
+// NextRun returns when the next run is expected to start, and when it starts at the latest, judging by the longest
+// regular gap between runs so far.
 func (s BatchSchedule) NextRun(poll model.Millis) (expected, latest model.Instant) {
 	return s.last.Add(s.period), s.last.Add(s.longest + latePolls*poll)
 }
 
+// onTime reports whether the next run is not yet overdue. A run may be late by a share of the period and a few polls.
 func (s BatchSchedule) onTime(now model.Instant, poll model.Millis) bool {
-	return now <= s.last.Add(s.period+s.period*overduePercent/100+latePolls*poll)
+	grace := s.period*overduePercent/100 + latePolls*poll
+	return now <= s.last.Add(s.period+grace)
 }
 
 // BatchSchedule returns the schedule of the consumer's runs. ok is false if it has none or a run is overdue.
 func (t *Tracker) BatchSchedule(now model.Instant, poll model.Millis) (s BatchSchedule, ok bool) {
-	if s, ok = t.runs.schedule(); !ok && t.finished {
+	s, ok = t.runs.schedule()
+	if !ok && t.finished { // A consumer that caught up and then left looks like a job, so two runs are enough.
 		s, ok = t.runs.tentativeSchedule()
 	}
 	return s, ok && s.onTime(now, poll)
 }
 
-// runs lists the latest periods of reading, oldest first. Most consumers never pause and have one.
-type runs []run
-
-type run struct {
-	start    model.Instant
-	length   int32 // milliseconds until its last advance, or unobserved
-	advances int32
-	from     model.Maybe[model.Offset] // the committed offset before it, if it followed a pause that polls saw
+// inferRunBeforeFirstPoll adds a batch run that ended before the first poll, if the consumer's first advance, at the
+// given time, follows a long pause. That run presumably read everything, so it ended no later than when the first
+// record that it left unread was written.
+func (t *Tracker) inferRunBeforeFirstPoll(log *history.Log, at model.Instant, waitUnit model.Millis) {
+	firstUnread := t.offsets.last
+	if len(t.runs) > 0 || firstUnread < log.Start() || !t.RunEnded(at, waitUnit) {
+		return
+	}
+	if written, _ := log.Times().Newest(firstUnread); written.IsKnown() {
+		t.runs.addUnobserved(min(written.Or(0), t.activeAt))
+	}
 }
 
-// unobserved marks a run from before the first poll. Its start field holds its end.
+// runs lists a consumer's latest periods of reading, oldest first and at most maxRuns. An advance after a pause longer
+// than Tracker.RunGap begins a new run; any other advance extends the newest. Most consumers never pause, and so have a
+// single run.
+type runs []run
+
+// run is one period of reading without a long pause.
+type run struct {
+	start    model.Instant // start is the time of the run's first advance.
+	length   int32         // length is the milliseconds from start to the last advance, or the constant unobserved.
+	advances int32         // advances counts the run's advances. It is 2 for a run that no poll saw in progress.
+	// from is the committed offset before the run. It is known only if polls saw the pause before the run.
+	from model.Maybe[model.Offset]
+}
+
+// unobserved is the length of a run that ended before the first poll. The start field of such a run holds its end.
 const unobserved = -1
 
-func (r *runs) add(one run) { *r = append(slices.Delete(*r, 0, max(0, len(*r)+1-maxRuns)), one) }
+// add appends a run, and drops the oldest if the list is full.
+func (r *runs) add(newest run) {
+	excess := max(0, len(*r)+1-maxRuns)
+	*r = append(slices.Delete(*r, 0, excess), newest)
+}
 
+// addUnobserved adds a run from before the first poll, of which only the end is known.
 func (r *runs) addUnobserved(end model.Instant) {
 	r.add(run{start: end, length: unobserved, advances: 2})
 }
 
-// addWhole adds a run that began and ended between two polls.
+// addWhole adds a run that began at the offset from, and both began and ended between two polls.
 func (r *runs) addWhole(at model.Instant, from model.Offset) {
 	r.add(run{start: at, advances: 2, from: model.Known(from)})
 }
 
-func (r *runs) advance(at model.Instant, newRun bool) {
-	if len(*r) == 0 || newRun {
-		r.add(run{start: at})
-	}
-	last := &(*r)[len(*r)-1]
-	last.length, last.advances = int32(min(at.Sub(last.start), math.MaxInt32)), min(last.advances+1, math.MaxInt32-1)
+// begin adds a run without any advance yet. from is the committed offset before the run, if that is known.
+func (r *runs) begin(at model.Instant, from model.Maybe[model.Offset]) {
+	r.add(run{start: at, from: from})
 }
 
-// forgetOffsets must follow a jump of the committed offset, which is no reading.
+// advance extends the newest run by an advance at the given time. If there is no run yet, it begins the first.
+func (r *runs) advance(at model.Instant) {
+	if len(*r) == 0 {
+		r.add(run{start: at})
+	}
+	newest := &(*r)[len(*r)-1]
+	newest.length = int32(min(at.Sub(newest.start), math.MaxInt32))
+	newest.advances = min(newest.advances+1, math.MaxInt32-1)
+}
+
+// forgetOffsets drops the offsets at which the runs began. It must follow any jump of the committed offset, or RunRate
+// would count that jump as records read.
 func (r runs) forgetOffsets() {
 	for i := range r {
 		r[i].from = model.Maybe[model.Offset]{}
 	}
 }
 
-// gap returns the time from the start of run i-1 to that of run i. An unobserved run is as long as the next.
+// gap returns the time from the start of run i-1 to the start of run i. If only the end of run i-1 is known, that run
+// is assumed to have been as long as run i.
 func (r runs) gap(i int) model.Millis {
 	gap := r[i].start.Sub(r[i-1].start)
 	if r[i-1].length == unobserved && r[i].length != unobserved {
@@ -78,31 +115,36 @@ func (r runs) gap(i int) model.Millis {
 	return gap
 }
 
-// schedule requires regular runs that take less than half of the time. Most must have several advances: one
-// advance per run is just a long commit interval.
+// schedule returns the schedule of the runs, and whether they are those of a batch job: they are regular, take less
+// than half of the time, and most have several advances. One advance per run is just a long commit interval.
 func (r runs) schedule() (BatchSchedule, bool) {
 	period, longest, regular := r.period()
 	if !regular {
 		return BatchSchedule{}, false
 	}
-	newest := r[len(r)-1]
-	var busy, observed model.Millis
-	several, complete := 0, len(r)
-	if newest.advances == 1 { // it has just begun
-		complete--
-	}
+	var totalLength model.Millis
+	var observed, withSeveralAdvances int
 	for _, run := range r {
 		if run.length != unobserved {
-			busy, observed = busy+model.Millis(run.length), observed+1
+			totalLength += model.Millis(run.length)
+			observed++
 		}
 		if run.advances > 1 {
-			several++
+			withSeveralAdvances++
 		}
 	}
-	return BatchSchedule{newest.start, period, longest}, 2*several > complete && 2*busy < observed*period
+	newest := r[len(r)-1]
+	complete := len(r)
+	if newest.advances == 1 { // The newest run has just begun, and may yet get more advances.
+		complete--
+	}
+	mostHaveSeveralAdvances := 2*withSeveralAdvances > complete
+	mostlyIdle := 2*totalLength < model.Millis(observed)*period
+	return BatchSchedule{last: newest.start, period: period, longest: longest}, mostHaveSeveralAdvances && mostlyIdle
 }
 
-// period is findPeriod for the gaps between the runs.
+// period returns the median and the longest regular time from the start of one run to the start of the next. ok is
+// false if the runs are too few or too irregular.
 func (r runs) period() (period, longest model.Millis, ok bool) {
 	if len(r) < minRuns {
 		return 0, 0, false
@@ -114,37 +156,49 @@ func (r runs) period() (period, longest model.Millis, ok bool) {
 	return findPeriod(gaps)
 }
 
-// tentativeSchedule derives a period from only two short runs. That may be chance, so it needs other evidence of a job.
+// tentativeSchedule derives a schedule from only two runs, if both are short and have several advances. An unobserved
+// run may precede them. Two such runs may be chance, so the caller needs other evidence of a batch job.
 func (r runs) tentativeSchedule() (BatchSchedule, bool) {
-	n := len(r)
-	if n != 2 && (n != 3 || r[0].length != unobserved) {
+	if len(r) == 3 && r[0].length == unobserved {
+		r = r[1:]
+	}
+	if len(r) != 2 {
 		return BatchSchedule{}, false
 	}
-	period := r.gap(n - 1)
-	if slices.ContainsFunc(r[n-2:], func(one run) bool { return one.advances < 2 || shortRunDivisor*model.Millis(one.length) > period }) {
-		return BatchSchedule{}, false
+	period := r.gap(1)
+	for _, run := range r {
+		tooLong := shortRunDivisor*model.Millis(run.length) > period
+		if tooLong || run.advances < 2 {
+			return BatchSchedule{}, false
+		}
 	}
-	return BatchSchedule{r[n-1].start, period, period}, true
+	return BatchSchedule{last: r[1].start, period: period, longest: period}, true
 }
 
-// findPeriod returns the median and the longest regular gap, after dividing those that span skipped runs.
+// findPeriod returns the median of the gaps between runs, and the longest regular gap. A gap that spans skipped runs is
+// first divided by the number of periods in it. A gap is regular if it is then close to the median. ok is false if too
+// few gaps are regular. findPeriod overwrites gaps.
 func findPeriod(gaps []model.Millis) (period, longest model.Millis, ok bool) {
 	slices.Sort(gaps)
 	median := gaps[(len(gaps)-1)/2]
 	if median <= 0 {
 		return 0, 0, false
 	}
-	regular, single := 0, 0
+	var regular, regularWithoutSkip int
 	for i := range gaps {
-		periods := max(1, (gaps[i]+median/2)/median)
+		periods := max(1, (gaps[i]+median/2)/median) // The quotient is rounded to the nearest whole number.
 		gaps[i] /= periods
-		if miss := gaps[i] - median; max(miss, -miss) <= median/periodSlackDivisor && periods <= maxSkipped {
-			regular, longest = regular+1, max(longest, gaps[i])
-			if periods == 1 {
-				single++
-			}
+		deviation := max(gaps[i]-median, median-gaps[i])
+		if deviation > median/periodSlackDivisor || periods > maxPeriodsInGap {
+			continue
+		}
+		regular++
+		longest = max(longest, gaps[i])
+		if periods == 1 {
+			regularWithoutSkip++
 		}
 	}
 	slices.Sort(gaps)
-	return gaps[(len(gaps)-1)/2], longest, single >= minRuns-1 && 3*regular >= regularThirds*len(gaps)
+	mostAreRegular := 3*regular >= regularThirds*len(gaps)
+	return gaps[(len(gaps)-1)/2], longest, regularWithoutSkip >= minRuns-1 && mostAreRegular
 }

@@ -22,9 +22,10 @@ func TestOneStallIsNoBatchSchedule(t *testing.T) {
 		var r runs
 		for _, hour := range c.starts {
 			at := model.Instant(0).Add(hour * 3_600_000)
-			r.advance(at, true)
+			r.begin(at, model.Maybe[model.Offset]{})
+			r.advance(at)
 			for i := range model.Millis(3) {
-				r.advance(at.Add(i*60_000), false)
+				r.advance(at.Add(i * 60_000))
 			}
 		}
 		if _, batch := r.schedule(); batch != c.batch {
@@ -66,8 +67,9 @@ func TestScheduleWithUnobservedRun(t *testing.T) {
 	var r runs
 	r.addUnobserved(model.Instant(0).Add(-18 * hour))
 	for _, start := range []model.Millis{0, 24 * hour} {
-		r.advance(model.Instant(0).Add(start), true)
-		r.advance(model.Instant(0).Add(start+6*hour), false)
+		r.begin(model.Instant(0).Add(start), model.Maybe[model.Offset]{})
+		r.advance(model.Instant(0).Add(start))
+		r.advance(model.Instant(0).Add(start + 6*hour))
 	}
 	if got, ok := r.schedule(); !ok || got.period != 24*hour || got.longest != 24*hour {
 		t.Errorf("schedule %+v (known %v), want one of 24 h", got, ok)
@@ -83,7 +85,7 @@ func TestShortRunsAreSeparated(t *testing.T) {
 		if into := (at + period/2) % period; into < 2*poll {
 			offset += 100
 		}
-		p.observe(Reading{At: model.Instant(0).Add(at), Offset: offset}, poll, poll, 4*poll)
+		p.observeOffset(Reading{At: model.Instant(0).Add(at), Offset: offset}, poll, poll, 4*poll)
 	}
 	if r, ok := p.runs.schedule(); !ok || r.period != period || len(p.runs) != 5 {
 		t.Errorf("%d runs, schedule %v (known %v)", len(p.runs), r, ok)

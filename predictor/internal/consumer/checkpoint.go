@@ -7,80 +7,151 @@ import (
 	"kafka-retention-exporter/predictor/internal/checkpoint"
 )
 
-// Save returns the tracker's checkpoint; nil before the first poll.
+// Save returns the Tracker's checkpoint, or nil before the first poll. The checkpoint gives times as milliseconds before
+// the last poll, and offsets as distances below the last committed offset.
 func (t *Tracker) Save() *checkpoint.Consumer {
-	h := &t.offsets
-	if h.len() == 0 {
+	if t.offsets.len() == 0 {
 		return nil
 	}
-	ago := func(at model.Instant) model.Millis { return max(0, t.seenAt.Sub(at)) }
 	c := &checkpoint.Consumer{
-		Lively: ago(t.activeAt), Regime: ago(t.rateSince), Behind: ago(t.keptUpAt),
-		Advances: int(min(t.advances, maxPoints)), Stalled: t.stalled, Near: t.keepsUp, Unmoved: t.unmoved, Left: t.left,
+		Trail:    t.saveOffsets(),
+		Lively:   t.ageOf(t.activeAt),
+		Regime:   t.ageOf(t.rateSince),
+		Behind:   t.ageOf(t.keptUpAt),
+		Advances: int(min(t.advances, maxPoints)),
+		Stalled:  t.stalled,
+		Near:     t.keepsUp,
+		Unmoved:  t.unmoved,
+		Left:     t.membersLeft,
 	}
 	if t.rewoundAt != 0 {
-		c.Rewound = new(ago(t.rewoundAt))
-	}
-	for i := range h.len() - 1 { // the first point, and those 2^k-1 before the last
-		if back := h.len() - 1 - i; (back&(back+1) == 0 || i == 0) && len(c.Trail) < savedPoints {
-			c.Trail = append(c.Trail, [2]int64{int64(ago(h.at(i))), int64(h.last - h.offset(i))})
-		}
+		c.Rewound = new(t.ageOf(t.rewoundAt))
 	}
 	for i := max(t.intervals.count()-savedIntervals, 0); i < t.intervals.count(); i++ {
 		c.Waits = append(c.Waits, t.intervals.ring[i%maxIntervals])
 	}
 	for _, r := range t.runs {
-		c.Runs = append(c.Runs, [3]int64{int64(ago(r.start)), int64(r.length), int64(r.advances)})
+		c.Runs = append(c.Runs, [3]int64{int64(t.ageOf(r.start)), int64(r.length), int64(r.advances)})
 	}
 	for _, r := range t.cycles.list() {
-		c.Spells = append(c.Spells, [4]int64{int64(ago(r.stopped)), int64(ago(r.at)), int64(h.last - r.offset), int64(r.lag)})
+		c.Spells = append(c.Spells, [4]int64{
+			int64(t.ageOf(r.stoppedAt)), int64(t.ageOf(r.at)), int64(t.offsets.last - r.offset), int64(r.timeLag),
+		})
 	}
 	for k := range windows {
-		if n := t.variance.samples(k); n > 0 {
-			c.Swings = append(c.Swings, [2]float32{t.variance.all.windows[k].variance, float32(n)})
+		if samples := t.variance.samples(k); samples > 0 {
+			c.Swings = append(c.Swings, [2]float32{t.variance.all.windows[k].variance, float32(samples)})
 		}
 	}
 	return c
 }
 
-// Restore loads a checkpoint whose last poll saw offset last at seenAt.
+// ageOf returns how long before the last poll an instant lies, or 0 if it lies after that poll.
+func (t *Tracker) ageOf(at model.Instant) model.Millis { return max(0, t.seenAt.Sub(at)) }
+
+// saveOffsets returns up to savedPoints points of the offset history, oldest first, each as its age and its distance
+// below the last offset. It picks the oldest point, and the points 1, 3, 7, 15 and 31 places before the last.
+func (t *Tracker) saveOffsets() (points [][2]int64) {
+	h := &t.offsets
+	for i := range h.len() - 1 {
+		placesBack := h.len() - 1 - i
+		belowPowerOfTwo := placesBack&(placesBack+1) == 0
+		if (i == 0 || belowPowerOfTwo) && len(points) < savedPoints {
+			points = append(points, [2]int64{int64(t.ageOf(h.at(i))), int64(h.last - h.offset(i))})
+		}
+	}
+	return points
+}
+
+// Restore replaces the Tracker by a checkpoint whose last poll saw the committed offset last at seenAt. The time from
+// then until the next poll counts as missed polls. Values that cannot be right are clamped or dropped.
 func (t *Tracker) Restore(c *checkpoint.Consumer, seenAt model.Instant, last model.Offset) {
 	*t = Tracker{
-		polls: 2, advances: int32(min(max(0, c.Advances), maxPoints)), stalled: c.Stalled, keepsUp: c.Near, unmoved: c.Unmoved, left: c.Left, missedPolls: true, restored: true,
-		seenAt: seenAt, activeAt: seenAt.Add(-c.Lively), rateSince: seenAt.Add(-c.Regime), keptUpAt: seenAt.Add(-c.Behind),
+		polls:       2,
+		advances:    int32(min(max(0, c.Advances), maxPoints)),
+		stalled:     c.Stalled,
+		keepsUp:     c.Near,
+		unmoved:     c.Unmoved,
+		membersLeft: c.Left,
+		missedPolls: true,
+		restored:    true,
+		seenAt:      seenAt,
+		activeAt:    seenAt.Add(-c.Lively),
+		rateSince:   seenAt.Add(-c.Regime),
+		keptUpAt:    seenAt.Add(-c.Behind),
 	}
 	if c.Rewound != nil {
 		t.rewoundAt = seenAt.Add(-*c.Rewound)
 	}
-	before := func(ms int64) model.Instant { return seenAt.Add(-model.Millis(ms)) }
-	age := int64(math.MaxInt32)
-	for _, point := range c.Trail {
-		if point[0] > 0 && point[0] < age && point[1] >= 0 {
-			age = point[0]
-			t.offsets.add(before(age), last-model.Offset(point[1]))
-		}
-	}
-	t.offsets.add(seenAt, last)
+	t.offsets.restore(c.Trail, seenAt, last)
 	for _, wait := range c.Waits {
 		t.intervals = t.intervals.add(model.Millis(max(0, wait)))
 	}
-	for _, r := range c.Runs {
-		t.runs.add(run{start: before(max(0, r[0])), length: int32(min(max(unobserved, r[1]), math.MaxInt32)), advances: int32(min(max(0, r[2]), math.MaxInt32-1))})
-	}
-	var previous resumption
-	for i, s := range c.Spells {
-		r := resumption{before(s[0]), before(s[1]), last - model.Offset(s[2]), model.Millis(s[3])}
-		if r.stopped > r.at || r.at > seenAt || r.offset > last || i > 0 && (r.at <= previous.at || r.offset < previous.offset) {
-			t.cycles = nil
-			break
-		}
-		t.cycles, previous = t.cycles.add(r), r
-	}
+	t.runs = restoreRuns(c.Runs, seenAt)
+	t.cycles = restoreCycles(c.Spells, seenAt, last)
 	t.variance.restart(seenAt, last)
-	for k, s := range c.Swings {
-		if k < windows && s[0] >= 0 && s[1] >= 1 && s[1] <= maxWindowSamples {
-			all := t.variance.allocate()
-			all.windows[k].variance, all.samples[k] = s[0], uint8(s[1])
+	t.variance.restore(c.Swings)
+}
+
+// restore fills an empty history with saved points, and ends it with the offset last at seenAt. It drops points that
+// are out of order in time, too old to store, or above last.
+func (h *offsetHistory) restore(points [][2]int64, seenAt model.Instant, last model.Offset) {
+	previousAge := model.Millis(math.MaxInt32)
+	for _, point := range points {
+		age, distance := model.Millis(point[0]), model.Offset(point[1])
+		if age > 0 && age < previousAge && distance >= 0 {
+			h.add(seenAt.Add(-age), last-distance)
+			previousAge = age
+		}
+	}
+	h.add(seenAt, last)
+}
+
+// restoreRuns decodes batch runs that were saved as their age at seenAt, their length and their number of advances.
+func restoreRuns(saved [][3]int64, seenAt model.Instant) (all runs) {
+	for _, fields := range saved {
+		age := model.Millis(max(0, fields[0]))
+		all.add(run{
+			start:    seenAt.Add(-age),
+			length:   int32(min(max(unobserved, fields[1]), math.MaxInt32)),
+			advances: int32(min(max(0, fields[2]), math.MaxInt32-1)),
+		})
+	}
+	return all
+}
+
+// restoreCycles decodes stop-start cycles that were saved relative to the offset last at seenAt. It returns nil if any
+// of them is impossible or out of order.
+func restoreCycles(saved [][4]int64, seenAt model.Instant, last model.Offset) *cycles {
+	var all *cycles
+	var previous resumption
+	for i, fields := range saved {
+		r := resumption{
+			stoppedAt: seenAt.Add(-model.Millis(fields[0])),
+			at:        seenAt.Add(-model.Millis(fields[1])),
+			offset:    last - model.Offset(fields[2]),
+			timeLag:   model.Millis(fields[3]),
+		}
+		possible := r.stoppedAt <= r.at && r.at <= seenAt && r.offset <= last
+		followsPrevious := r.at > previous.at && r.offset >= previous.offset
+		inOrder := i == 0 || followsPrevious
+		if !possible || !inOrder {
+			return nil
+		}
+		all = all.add(r)
+		previous = r
+	}
+	return all
+}
+
+// restore loads the saved variance and sample count of each window length. It ignores values that are out of range.
+func (v *rateVariance) restore(saved [][2]float32) {
+	for k, fields := range saved[:min(len(saved), windows)] {
+		variance, samples := fields[0], fields[1]
+		if variance >= 0 && samples >= 1 && samples <= maxWindowSamples {
+			all := v.allocate()
+			all.windows[k].variance = variance
+			all.samples[k] = uint8(samples)
 		}
 	}
 }

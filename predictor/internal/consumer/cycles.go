@@ -5,22 +5,27 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/history"
-	"kafka-retention-exporter/predictor/internal/retention"
 )
 
 // cycles follows a consumer that keeps stopping and never catches up, such as one in a crash loop or a job that is
-// too short. Only its progress over whole cycles is meaningful. Methods that return it accept nil.
+// too short. Only its progress over whole cycles is meaningful. A cycle lasts from one resumption to the next.
+//
+// A nil pointer holds no resumption, and every method accepts it. An advance after a pause adds a resumption, and the
+// Tracker drops them all when the consumer keeps up or rewinds. A value that is not nil holds at least one.
 type cycles struct {
-	n   int
-	all [maxCycles]resumption // oldest first
+	n   int                   // n is the number of resumptions in all.
+	all [maxCycles]resumption // The resumptions are in order of time, oldest first.
 }
 
+// resumption is the end of one pause of a consumer.
 type resumption struct {
-	stopped, at model.Instant
-	offset      model.Offset // during the pause
-	lag         model.Millis // age of that offset on resuming
+	stoppedAt model.Instant // stoppedAt is when the pause began.
+	at        model.Instant // at is when the consumer advanced again.
+	offset    model.Offset  // offset is the committed offset during the pause.
+	timeLag   model.Millis  // timeLag is the age of the record at offset when the pause ended.
 }
 
+// list returns the resumptions, oldest first.
 func (c *cycles) list() []resumption {
 	if c == nil {
 		return nil
@@ -28,6 +33,7 @@ func (c *cycles) list() []resumption {
 	return c.all[:c.n]
 }
 
+// add appends a resumption, and drops the oldest if there is no room. It returns the cycles, which are new if c is nil.
 func (c *cycles) add(r resumption) *cycles {
 	if c == nil {
 		c = &cycles{}
@@ -35,54 +41,90 @@ func (c *cycles) add(r resumption) *cycles {
 	if c.n == maxCycles {
 		c.n = copy(c.all[:], c.all[1:])
 	}
-	c.all[c.n], c.n = r, c.n+1
+	c.all[c.n] = r
+	c.n++
 	return c
 }
 
-// observe dates a resumption's offset and adds it, unless it follows the last one too closely.
-func (c *cycles) observe(l *history.Log, r resumption) *cycles {
-	written, ok := l.Ends().Reached(int64(r.offset))
-	if !ok {
-		newest, _ := history.Newest(l, 0)
-		written, ok = l.Times().Estimate(r.offset, l.End(), newest)
+// updateCycles adds a resumption if a reading is an advance after a pause. It forgets all cycles if the consumer kept up
+// at the last poll or has rewound. It must be called before the reading enters the offset history.
+func (t *Tracker) updateCycles(log *history.Log, r Reading, waitUnit model.Millis) {
+	last := t.offsets.last
+	if t.keepsUp || r.Offset < last {
+		t.cycles = nil
+		return
 	}
-	if !ok || c != nil && r.at.Sub(c.all[c.n-1].at) < min(history.TimeScale(l, r.at), retention.MaxSpan)/minCycleDivisor {
+	advanced := t.polls > 0 && r.Offset > last
+	// The pause is measured up to the previous poll, because missed polls are no pause.
+	if advanced && t.inactiveFor() >= t.pauseLimit(waitUnit) {
+		t.cycles = t.cycles.observe(log, resumption{stoppedAt: t.activeAt, at: r.At, offset: last})
+	}
+}
+
+// observe fills in a resumption's time lag and adds the resumption. It adds nothing if the log cannot date the offset,
+// or if the previous resumption is so recent that the cycle would be too short to show a trend.
+func (c *cycles) observe(log *history.Log, r resumption) *cycles {
+	written, dated := log.Ends().Reached(int64(r.offset))
+	if !dated { // No poll saw the offset arrive, so the timestamps of the records must date it.
+		newest, _ := history.Newest(log, 0)
+		written, dated = log.Times().Estimate(r.offset, log.End(), newest)
+	}
+	if !dated {
 		return c
 	}
-	r.lag = r.at.Sub(written)
+	if c != nil && r.at.Sub(c.all[c.n-1].at) < boundedLifetime(log, r.at)/minCycleDivisor {
+		return c
+	}
+	r.timeLag = r.at.Sub(written)
 	return c.add(r)
 }
 
+// longest returns the longest time from one resumption to the next, and the longest pause before a resumption.
 func (c *cycles) longest() (cycle, pause model.Millis) {
 	for i, r := range c.list() {
-		cycle, pause = max(cycle, r.at.Sub(c.all[max(0, i-1)].at)), max(pause, r.at.Sub(r.stopped))
+		if i > 0 {
+			cycle = max(cycle, r.at.Sub(c.all[i-1].at))
+		}
+		pause = max(pause, r.at.Sub(r.stoppedAt))
 	}
 	return cycle, pause
 }
 
-// fallsBehind reports whether the cycles go on and the time lag grows with them.
+// fallsBehind reports whether the consumer's time lag has grown over several cycles, and the cycles still go on: neither
+// the current cycle nor the current pause, which began at activeAt, is much longer than the longest so far.
 func (c *cycles) fallsBehind(activeAt, now model.Instant, poll model.Millis) bool {
 	if len(c.list()) < minResumptions {
 		return false
 	}
 	first, last := c.all[0], c.all[c.n-1]
+	minGrowth := last.at.Sub(first.at)/lagGrowthDivisor + lagErrorPolls*poll
+	if last.timeLag-first.timeLag <= minGrowth {
+		return false
+	}
 	cycle, pause := c.longest()
-	return last.lag-first.lag > last.at.Sub(first.at)/lagGrowthDivisor+lagErrorPolls*poll &&
-		now.Sub(last.at) <= cycleTimeout(cycle, poll) && now.Sub(activeAt) <= cycleTimeout(pause, poll)
+	return now.Sub(last.at) <= cycleTimeout(cycle, poll) && now.Sub(activeAt) <= cycleTimeout(pause, poll)
 }
 
-// CycleTrend returns the trend of a consumer that falls behind from cycle to cycle. It runs through the ends of
-// the pauses, where retention overtakes it.
+// CycleTrend returns the trend of a consumer that falls behind from one stop-start cycle to the next, or false for any
+// other consumer. The line runs through the ends of the pauses, because that is where retention overtakes the consumer.
 func (t *Tracker) CycleTrend(now model.Instant, poll model.Millis) (Trend, bool) {
 	if !t.cycles.fallsBehind(t.activeAt, now, poll) {
 		return Trend{}, false
 	}
-	all, n := t.cycles.list(), t.cycles.n-1
-	rate := func(a, b resumption) float64 { return float64(b.offset-a.offset) / float64(b.at.Sub(a.at)) }
-	mean, squares := rate(all[0], all[n]), 0.0
-	for i := range n {
-		d := rate(all[i], all[i+1]) - mean
-		squares += d * d
+	resumptions := t.cycles.list()
+	wholeCycles := len(resumptions) - 1
+	newest := resumptions[wholeCycles]
+	mean := rateBetween(resumptions[0], newest)
+	var squares float64
+	for i := range wholeCycles {
+		deviation := rateBetween(resumptions[i], resumptions[i+1]) - mean
+		squares += deviation * deviation
 	}
-	return Trend{PerMs: mean, StdErr: math.Sqrt(squares / float64(n-1) / float64(n)), at: all[n].at, offset: float64(all[n].offset)}, true
+	stdErr := math.Sqrt(squares / float64(wholeCycles-1) / float64(wholeCycles))
+	return Trend{PerMs: mean, StdErr: stdErr, at: newest.at, offset: float64(newest.offset)}, true
+}
+
+// rateBetween returns the offsets consumed per millisecond from one resumption to a later one.
+func rateBetween(from, to resumption) float64 {
+	return float64(to.offset-from.offset) / float64(to.at.Sub(from.at))
 }

@@ -7,25 +7,31 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// offsetHistory holds ascending committed offsets with the polls that first saw them; older ones are thinned out.
-// Points are 32-bit distances from the first, so it spans at most 24 days, and offsets lose low bits beyond 2^32.
+// offsetHistory holds up to maxPoints points, oldest first. A point is a committed offset with the time of the poll
+// that first saw it. Neither times nor offsets decrease. When the history is full, an older point makes room for each
+// new one, so that the points grow sparser with age.
+//
+// To save memory, points are stored as 32-bit distances from the first. The history therefore spans at most 24 days,
+// and if it spans more than 2^32 offsets, all but the last lose their low bits.
 type offsetHistory struct {
-	n          int32
-	shift      uint8 // low bits dropped from deltas
-	rewound    bool  // the first point is below an earlier committed offset
-	begin      model.Instant
-	base       model.Offset
-	last       model.Offset // exact
-	*distances              // nil until there is a second point
+	n          int32         // n is the number of points.
+	shift      uint8         // shift is the number of low bits that were dropped from each of the deltas.
+	rewound    bool          // The committed offset moved back to reach the first point.
+	begin      model.Instant // begin is the time of the first point.
+	base       model.Offset  // base is the offset of the first point.
+	last       model.Offset  // last is the offset of the last point, and is always exact.
+	*distances               // distances is nil until there is a second point.
 }
 
+// distances holds how far each point of an offsetHistory is from the first.
 type distances struct {
-	millis [maxPoints]int32
-	deltas [maxPoints]uint32
+	millis [maxPoints]int32  // millis[i] is the time of point i minus offsetHistory.begin.
+	deltas [maxPoints]uint32 // deltas[i] is the offset of point i minus offsetHistory.base, without its low bits.
 }
 
 func (h *offsetHistory) len() int { return int(h.n) }
 
+// at returns the time of point i.
 func (h *offsetHistory) at(i int) model.Instant {
 	if i == 0 {
 		return h.begin
@@ -33,11 +39,13 @@ func (h *offsetHistory) at(i int) model.Instant {
 	return h.begin.Add(model.Millis(h.millis[i]))
 }
 
+// lastAt returns the time of the last point. The history must not be empty.
 func (h *offsetHistory) lastAt() model.Instant { return h.at(h.len() - 1) }
 
-// age returns the milliseconds from point i to the last one.
+// age returns the milliseconds from point i to the last point.
 func (h *offsetHistory) age(i int) float64 { return float64(h.millis[h.n-1] - h.millis[i]) }
 
+// offset returns the committed offset of point i.
 func (h *offsetHistory) offset(i int) model.Offset {
 	if i == h.len()-1 {
 		return h.last
@@ -45,11 +53,15 @@ func (h *offsetHistory) offset(i int) model.Offset {
 	return h.base + model.Offset(h.deltas[i])<<h.shift
 }
 
-func (h *offsetHistory) move(d model.Millis, n model.Offset) {
-	h.begin, h.base, h.last = h.begin.Add(d), h.base+n, h.last+n
+// move shifts every point by the same time and the same number of offsets.
+func (h *offsetHistory) move(by model.Millis, offsets model.Offset) {
+	h.begin = h.begin.Add(by)
+	h.base += offsets
+	h.last += offsets
 }
 
-func (h *offsetHistory) add(at model.Instant, o model.Offset) {
+// add appends a point. It first drops the points that are too old for a 32-bit distance, and another if it needs room.
+func (h *offsetHistory) add(at model.Instant, offset model.Offset) {
 	if h.n > 0 && h.distances == nil {
 		h.distances = &distances{}
 	}
@@ -57,51 +69,62 @@ func (h *offsetHistory) add(at model.Instant, o model.Offset) {
 		h.drop(0)
 	}
 	if h.n == maxPoints {
-		h.drop(h.densest())
+		h.drop(h.mostRedundant())
 	}
 	if h.n == 0 {
-		*h = offsetHistory{n: 1, begin: at, base: o, last: o}
+		*h = offsetHistory{n: 1, begin: at, base: offset, last: offset}
 		return
 	}
-	for ; (o-h.base)>>h.shift > math.MaxUint32; h.shift++ {
+	for (offset-h.base)>>h.shift > math.MaxUint32 { // Drop low bits until the new delta fits.
 		for i := range h.n {
 			h.deltas[i] >>= 1
 		}
+		h.shift++
 	}
-	h.millis[h.n], h.deltas[h.n] = int32(at.Sub(h.begin)), uint32(max(0, o-h.base)>>h.shift)
-	h.last, h.n = o, h.n+1
+	h.millis[h.n] = int32(at.Sub(h.begin))
+	h.deltas[h.n] = uint32(max(0, offset-h.base) >> h.shift)
+	h.last = offset
+	h.n++
 }
 
+// drop removes point i.
 func (h *offsetHistory) drop(i int) {
 	copy(h.millis[i:], h.millis[i+1:h.n])
 	copy(h.deltas[i:], h.deltas[i+1:h.n])
-	if h.n--; i > 0 || h.n == 0 {
+	h.n--
+	if i > 0 || h.n == 0 {
 		return
 	}
+	// The second point has become the first, so all distances must be measured from there.
 	h.rewound = false
-	ms, delta := h.millis[0], h.deltas[0]
-	h.begin, h.base = h.begin.Add(model.Millis(ms)), h.base+model.Offset(delta)<<h.shift
+	millis, delta := h.millis[0], h.deltas[0]
+	h.begin = h.begin.Add(model.Millis(millis))
+	h.base += model.Offset(delta) << h.shift
 	for k := range h.n {
-		h.millis[k] -= ms
+		h.millis[k] -= millis
 		h.deltas[k] -= delta
 	}
 }
 
-// densest returns the older point whose neighbours are closest together, relative to its age.
-func (h *offsetHistory) densest() int {
-	best, least := 1, math.Inf(1)
+// mostRedundant returns the index of the point whose neighbours are closest together in time, relative to its age. It
+// never picks the first point, nor one of the recentPoints newest.
+func (h *offsetHistory) mostRedundant() int {
+	best, smallestGap := 1, math.Inf(1)
 	for i := 1; i < h.len()-recentPoints; i++ {
-		if gap := float64(h.millis[i+1]-h.millis[i-1]) / h.age(i); gap < least {
-			best, least = i, gap
+		gap := float64(h.millis[i+1]-h.millis[i-1]) / h.age(i)
+		if gap < smallestGap {
+			best, smallestGap = i, gap
 		}
 	}
 	return best
 }
 
-// offsetBefore interpolates the offset d before the last point. d must be positive and within the history.
-func (h *offsetHistory) offsetBefore(d model.Millis) float64 {
-	x := h.millis[h.n-1] - int32(d)
-	i, _ := slices.BinarySearch(h.millis[:h.n], x+1)
-	share := float64(x-h.millis[i-1]) / float64(h.millis[i]-h.millis[i-1])
-	return float64(h.offset(i-1)) + share*float64(h.offset(i)-h.offset(i-1))
+// offsetBefore interpolates the committed offset at a time that lies ago before the last point. ago must be positive,
+// and must not reach back beyond the first point.
+func (h *offsetHistory) offsetBefore(ago model.Millis) float64 {
+	target := h.millis[h.n-1] - int32(ago)
+	next, _ := slices.BinarySearch(h.millis[:h.n], target+1) // next is the first point after target.
+	previous := next - 1
+	share := float64(target-h.millis[previous]) / float64(h.millis[next]-h.millis[previous])
+	return float64(h.offset(previous)) + share*float64(h.offset(next)-h.offset(previous))
 }

@@ -2,39 +2,54 @@ package consumer
 
 import "kafka-retention-exporter/model"
 
-// outage keeps time without a cluster out of the consumption rate. Polls that fail cannot tell whether the consumer
-// had a cluster, so the first advances after them count only if they are as fast as before.
+// outage keeps an outage of the cluster out of the consumption rate. When polls fail, it is unknown whether the
+// consumer could reach the cluster, so its first advances after them count only if they are as fast as before.
+//
+// The zero value means that no outage is suspected. Missed polls set toCheck to outageAdvances. Each slow advance is
+// then left out of the rate, and moves one from toCheck to ignored. An advance at the earlier rate, or one that catches
+// up, restores the zero value. Both counts stay within 0 and outageAdvances.
 type outage struct {
-	doubtful uint8 // advances still to be checked
-	ignored  uint8 // slow ones in a row; bounded, or a consumer that slows down while polls keep failing would go unnoticed
+	toCheck uint8 // toCheck is how many more advances may be left out of the rate if they are slow.
+	// ignored counts the slow advances that were left out since the last normal one. It is bounded, or a consumer that
+	// slows down while polls keep failing would go unnoticed.
+	ignored uint8
 }
 
-// noteMissedPolls looks for a gap before the poll at the given time.
+// noteMissedPolls suspects an outage if polls were missed before the poll at the given time, while the consumer was
+// reading at a known rate.
 func (t *Tracker) noteMissedPolls(at model.Instant, poll model.Millis) {
 	gap := at.Sub(t.seenAt)
-	if float64(gap) <= missedPollFactor*float64(poll) || t.advances < 2 || !t.wasRunning(poll) || gap <= t.CommitInterval() {
+	if float64(gap) <= missedPollFactor*float64(poll) {
 		return
 	}
-	t.missedPolls, t.outage.doubtful = true, outageAdvances
+	if !t.advancing() || !t.wasRunning(poll) {
+		return
+	}
+	if gap <= t.CommitInterval() { // The consumer often goes this long without a commit anyway.
+		return
+	}
+	t.missedPolls = true
+	t.outage.toCheck = outageAdvances
 }
 
-// slowedByOutage reports whether to leave a reading out of the rate. It must be called once for each.
+// slowedByOutage reports whether a reading is a slow advance just after missed polls, which is to be left out of the
+// rate. It counts such advances, so it must be called only once for each reading.
 func (t *Tracker) slowedByOutage(r Reading, poll model.Millis) bool {
-	o := &t.outage
-	if *o == (outage{}) || r.Offset <= t.offsets.last {
+	if t.outage == (outage{}) || r.Offset <= t.offsets.last {
 		return false
 	}
-	trend, known := t.Fit(r.At, poll)
+	trend, rateKnown := t.Fit(r.At, poll)
 	expected := trend.PerMs * float64(r.At.Sub(t.offsets.lastAt()))
-	switch {
-	case !known || r.Lag <= 0 || float64(r.Offset-t.offsets.last) >= slowShare*expected:
-		*o = outage{}
-	case o.doubtful > 0 && o.ignored < outageAdvances:
-		o.doubtful--
-		o.ignored++
-		return true
-	default:
-		o.doubtful = 0
+	asFastAsBefore := float64(r.Offset-t.offsets.last) >= slowShare*expected
+	if !rateKnown || r.Lag <= 0 || asFastAsBefore {
+		t.outage = outage{}
+		return false
 	}
-	return false
+	if t.outage.toCheck == 0 || t.outage.ignored >= outageAdvances { // The consumer has really slowed down.
+		t.outage.toCheck = 0
+		return false
+	}
+	t.outage.toCheck--
+	t.outage.ignored++
+	return true
 }

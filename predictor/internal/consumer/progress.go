@@ -5,7 +5,7 @@ import (
 	"kafka-retention-exporter/predictor/internal/history"
 )
 
-// RunPeriod returns the time from one of the consumer's runs to the next, or 0 if they are not regular.
+// RunPeriod returns the time from one of the consumer's runs to the next, or 0 if the runs are not regular.
 func (t *Tracker) RunPeriod() model.Millis {
 	if period, _, regular := t.runs.period(); regular {
 		return period
@@ -13,60 +13,75 @@ func (t *Tracker) RunPeriod() model.Millis {
 	return 0
 }
 
-// RunRate returns the offsets consumed per millisecond from the start of the last run but one to that of the last, and
-// that period. ok is false unless polls saw both begin.
+// RunRate returns the mean offsets consumed per millisecond between the starts of the last two runs, and the time
+// between those starts. ok is false unless polls saw both runs begin and the offset rose in between.
 func (t *Tracker) RunRate() (perMs float64, period model.Millis, ok bool) {
-	n := len(t.runs)
-	if n < 2 || !t.runs[n-2].from.IsKnown() || !t.runs[n-1].from.IsKnown() {
+	last := len(t.runs) - 1
+	if last < 1 {
 		return 0, 0, false
 	}
-	period = t.runs.gap(n - 1)
-	read := t.runs[n-1].from.Or(0) - t.runs[n-2].from.Or(0)
-	return float64(read) / float64(max(1, period)), period, read > 0 && period > 0
+	from, fromKnown := t.runs[last-1].from.Get()
+	to, toKnown := t.runs[last].from.Get()
+	if !fromKnown || !toKnown {
+		return 0, 0, false
+	}
+	period = t.runs.gap(last)
+	consumed := to - from
+	return float64(consumed) / float64(max(1, period)), period, consumed > 0 && period > 0
 }
 
-// RecentRate returns the offsets consumed per millisecond in the last polls, pauses included, and that period.
+// RecentRate returns the mean offsets consumed per millisecond, pauses included, over a period that ends at the last
+// poll. That period is recentRateUnits wait units long, or as long as the offset history if that is shorter.
 func (t *Tracker) RecentRate(waitUnit model.Millis) (perMs float64, period model.Millis) {
 	h := &t.offsets
 	if h.len() == 0 {
 		return 0, 0
 	}
 	period = min(recentRateUnits*waitUnit, t.seenAt.Sub(h.begin))
-	if back := h.lastAt().Sub(t.seenAt.Add(-period)); back > 0 {
-		perMs = (float64(h.last) - h.offsetBefore(back)) / float64(period)
+	periodStart := t.seenAt.Add(-period)
+	if h.lastAt() <= periodStart { // The offset has not moved in the period.
+		return 0, period
 	}
-	return perMs, period
+	consumed := float64(h.last) - h.offsetBefore(h.lastAt().Sub(periodStart))
+	return consumed / float64(period), period
 }
 
-// SteadyTrend returns the trend of a consumer that goes on from an offset at a mean rate.
+// SteadyTrend returns the trend of a consumer that is at offset from now, and reads perMs offsets per millisecond.
 func SteadyTrend(now model.Instant, from model.Offset, perMs float64) Trend {
 	return Trend{PerMs: perMs, StdErr: defaultDeviation * perMs, at: now, offset: float64(from)}
 }
 
-// noteLogEnd counts the consecutive commits that reached the log end of the poll before.
-func (t *Tracker) noteLogEnd(l *history.Log, r Reading, advanced bool) {
-	switch {
-	case r.Lag <= 0:
+// countCommitsAtLogEnd counts the consecutive advances that each reached the log end of one poll earlier. A poll
+// without a lag fills the count at once. The count restarts if the next commit is overdue or the members have left.
+func (t *Tracker) countCommitsAtLogEnd(log *history.Log, r Reading, advanced bool) {
+	if r.Lag <= 0 {
 		t.reachedEnd = reachedEndCommits
-	case !advanced:
-	case float64(r.Offset) >= l.Ends().At(r.At.Add(-l.Poll())):
-		t.reachedEnd = min(t.reachedEnd+1, reachedEndCommits)
-	default:
-		t.reachedEnd = 0
+	} else if advanced {
+		previousEnd := log.Ends().At(r.At.Add(-log.Poll()))
+		if float64(r.Offset) >= previousEnd {
+			t.reachedEnd = min(t.reachedEnd+1, reachedEndCommits)
+		} else {
+			t.reachedEnd = 0
+		}
 	}
-	if t.inactiveFor() > max(t.CommitInterval(), l.Poll()/2) || r.NoMembers {
+	overdue := t.inactiveFor() > max(t.CommitInterval(), log.Poll()/2)
+	if overdue || r.NoMembers {
 		t.reachedEnd = 0
 	}
 }
 
-// ReadsToEnd reports whether each recent commit reached the log end of the poll before, and the next one is not
+// ReadsToEnd reports whether each recent commit reached the log end of the poll before, and the next commit is not
 // overdue. What the last poll found unread has then probably been read since.
 func (t *Tracker) ReadsToEnd() bool { return t.reachedEnd == reachedEndCommits }
 
-// MarkReadsToEnd restores ReadsToEnd from a checkpoint.
+// MarkReadsToEnd makes ReadsToEnd true, for a Tracker that is restored from a checkpoint.
 func (t *Tracker) MarkReadsToEnd() { t.reachedEnd = reachedEndCommits }
 
-// RewoundSince reports whether the committed offset has moved back at or after a time.
+// RewoundSince reports whether the committed offset has moved back at or after the given time.
 func (t *Tracker) RewoundSince(at model.Instant) bool {
-	return t.rewoundAt >= at && t.rewoundAt != 0 || t.offsets.rewound && t.offsets.begin >= at
+	if t.rewoundAt != 0 && t.rewoundAt >= at {
+		return true
+	}
+	// rewoundAt is cleared once the new rate is trusted, but the offset history still begins with the rewind.
+	return t.offsets.rewound && t.offsets.begin >= at
 }

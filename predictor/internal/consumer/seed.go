@@ -7,31 +7,46 @@ import (
 	"kafka-retention-exporter/predictor/internal/checkpoint"
 )
 
-// Seed starts from earlier commits out of the offsets topic, oldest first, unless the rate is known already. They
-// count only if the next commit or batch run is not overdue: a longer silence may be a stall or an idle topic.
+// Seed replaces the Tracker by what earlier commits from __consumer_offsets show; they must be oldest first. It does
+// nothing if the rate is known already or the consumer has just rewound. The commits count only if the next commit or
+// batch run is not overdue, because a longer silence may be either a stall or an idle topic.
 func (t *Tracker) Seed(commits []model.Passed, now model.Instant, poll model.Millis) {
-	if t.advances >= 2 || t.rewoundAt != 0 {
+	if t.advancing() || t.rewoundAt != 0 {
 		return
 	}
-	commits = sinceLast(commits, func(a, b model.Passed) bool { return b.Offset <= a.Offset || b.At <= a.At })
-	if len(commits) < minFitPoints || commits[len(commits)-1].At > now {
+	commits = afterLastBreak(commits, func(earlier, later model.Passed) bool {
+		return later.Offset <= earlier.Offset || later.At <= earlier.At
+	})
+	if len(commits) < minFitPoints {
 		return
 	}
 	last := commits[len(commits)-1]
+	if last.At > now {
+		return
+	}
 	var seeded Tracker
-	seeded.Restore(lastRun(commits, poll), last.At, last.Offset)
-	runs, within := findRuns(commits, poll)
-	if s, ok := runs.schedule(); ok && s.onTime(now, poll) {
+	seeded.Restore(checkpointOfLastRun(commits, poll), last.At, last.Offset)
+
+	batchRuns, intervalsInRuns := findRuns(commits, poll)
+	if schedule, ok := batchRuns.schedule(); ok && schedule.onTime(now, poll) {
 		*t = seeded
-		t.runs, t.intervals = runs, within
-		t.seenAt, t.missedPolls = max(last.At, now.Add(-poll)), false // it is known not to have moved since
-	} else if !t.stalled && seeded.advances >= 2 && now.Sub(last.At) <= commitTimeout(seeded.intervals.quantile(stallQuantile), poll) {
+		t.runs = batchRuns
+		t.intervals = intervalsInRuns
+		// The offset is known not to have moved since the last commit, so that time is a pause and not missed polls.
+		t.seenAt = max(last.At, now.Add(-poll))
+		t.missedPolls = false
+		return
+	}
+	if t.stalled || !seeded.advancing() {
+		return
+	}
+	if now.Sub(last.At) <= commitTimeout(seeded.intervals.quantile(stallQuantile), poll) {
 		*t = seeded
 	}
 }
 
-// sinceLast returns the commits after the last break between two neighbours.
-func sinceLast(commits []model.Passed, isBreak func(a, b model.Passed) bool) []model.Passed {
+// afterLastBreak returns the longest suffix of commits in which isBreak is false for every two neighbours.
+func afterLastBreak(commits []model.Passed, isBreak func(earlier, later model.Passed) bool) []model.Passed {
 	for i := len(commits) - 1; i > 0; i-- {
 		if isBreak(commits[i-1], commits[i]) {
 			return commits[i:]
@@ -40,48 +55,59 @@ func sinceLast(commits []model.Passed, isBreak func(a, b model.Passed) bool) []m
 	return commits
 }
 
+// runGapOf returns the pause that separates two batch runs. It uses the given quantile of the waits before the commits
+// as the commit interval within a run.
 func runGapOf(commits []model.Passed, quantile float64, poll model.Millis) model.Millis {
-	var all *intervals
-	for _, c := range commits {
-		if wait, ok := c.Wait.Get(); ok {
-			all = all.add(wait)
+	var waits *intervals
+	for _, commit := range commits {
+		if wait, ok := commit.Wait.Get(); ok {
+			waits = waits.add(wait)
 		}
 	}
-	return runGap(all.quantile(quantile), poll)
+	return runGap(waits.quantile(quantile), poll)
 }
 
-// lastRun returns the commits since the last pause as if polls had observed them.
-func lastRun(commits []model.Passed, poll model.Millis) *checkpoint.Consumer {
+// checkpointOfLastRun returns the checkpoint that a Tracker would have saved if its polls had observed the commits since
+// the last pause. A commit whose wait is unknown counts as following a pause.
+func checkpointOfLastRun(commits []model.Passed, poll model.Millis) *checkpoint.Consumer {
 	gap := runGapOf(commits[1:], runQuantile, poll)
-	commits = sinceLast(commits, func(_, b model.Passed) bool { return b.Wait.Or(gap+1) > gap })
-	n := len(commits) - 1
-	span := commits[n].At.Sub(commits[0].At)
-	out := &checkpoint.Consumer{Advances: n, Regime: span, Behind: span}
-	for i, c := range commits[:n] {
-		out.Trail = append(out.Trail, [2]int64{int64(commits[n].At.Sub(c.At)), int64(commits[n].Offset - c.Offset)})
-		out.Waits = append(out.Waits, int32(min(max(commits[i+1].Wait.Or(0), poll), math.MaxInt32)))
+	commits = afterLastBreak(commits, func(_, later model.Passed) bool {
+		wait, known := later.Wait.Get()
+		return !known || wait > gap
+	})
+	advances := len(commits) - 1
+	last := commits[advances]
+	span := last.At.Sub(commits[0].At)
+	saved := &checkpoint.Consumer{Advances: advances, Regime: span, Behind: span}
+	for i, commit := range commits[:advances] {
+		saved.Trail = append(saved.Trail, [2]int64{int64(last.At.Sub(commit.At)), int64(last.Offset - commit.Offset)})
+		wait := max(commits[i+1].Wait.Or(0), poll) // Polls cannot see an interval shorter than their own.
+		saved.Waits = append(saved.Waits, int32(min(wait, math.MaxInt32)))
 	}
-	return out
+	return saved
 }
 
-// findRuns returns the batch runs and the commit intervals within them. The commits are thinned out, so a run's
-// end is derived from how long the next one waited.
-func findRuns(commits []model.Passed, poll model.Millis) (r runs, within *intervals) {
+// findRuns returns the batch runs in a commit history, and the commit intervals within those runs. The history omits
+// some commits, so the end of a run is derived from how long the first commit of the next run waited.
+func findRuns(commits []model.Passed, poll model.Millis) (found runs, intervalsInRuns *intervals) {
 	gap := runGapOf(commits, seedRunQuantile, poll)
-	for _, c := range commits {
-		wait, known := c.Wait.Get()
-		switch end := c.At.Add(-wait); {
-		case !known:
-		case wait <= gap:
-			within = within.add(max(wait, poll))
-		case len(r) == 0:
-			r.addUnobserved(end)
-		case end > r[len(r)-1].start:
-			r.advance(end, false)
+	for _, commit := range commits {
+		wait, known := commit.Wait.Get()
+		if known && wait <= gap {
+			intervalsInRuns = intervalsInRuns.add(max(wait, poll))
 		}
-		if len(r) > 0 {
-			r.advance(c.At, wait > gap)
+		if known && wait > gap {
+			previousRunEnd := commit.At.Add(-wait)
+			if len(found) == 0 {
+				found.addUnobserved(previousRunEnd)
+			} else if previousRunEnd > found[len(found)-1].start {
+				found.advance(previousRunEnd)
+			}
+			found.begin(commit.At, model.Maybe[model.Offset]{})
+		}
+		if len(found) > 0 { // The commits before the first pause belong to a run whose start is unknown.
+			found.advance(commit.At)
 		}
 	}
-	return r, within
+	return found, intervalsInRuns
 }

@@ -5,15 +5,14 @@ import "kafka-retention-exporter/model"
 // This file answers "has the consumer stopped?". Every answer compares one duration, the time since the consumer
 // last advanced or had no lag, with a limit. The limits differ because a wrong answer has different costs.
 //
-//	Answer    Limit                                Ends with     Decides
-//	Paused    3 median commit intervals, or as     one advance,  whether a partition waits for its turn while
-//	          soon as the consumer is stalled      if no stall   the group reads other partitions
-//	RunEnded  3 short commit intervals, and at     one advance   where one batch run ends and the next begins
-//	          least 8 wait units (see RunGap)
-//	Stalled   somewhat above the longest usual     two advances  whether the forecast assumes that the consumer
-//	          commit intervals (see stallTimeout)                reads nothing more
+//   - Stalled decides whether the forecast assumes that the consumer reads nothing more. Its limit is somewhat above
+//     the longest usual commit intervals (see stallTimeout), and only a second advance ends it.
+//   - Paused decides whether a partition waits for its turn while the group reads other partitions. Its limit is three
+//     median commit intervals, and one advance ends it. A stalled consumer is always paused too.
+//   - RunEnded decides where one batch run ends and the next begins. Its limit is three of the shorter commit intervals
+//     and at least eight wait units (see RunGap), and one advance ends it.
 //
-// A poll without a lag also ends all three. Only Stalled is stored between polls; State reports it.
+// A rewind or a poll without a lag also ends all three. Only Stalled is stored between polls; State reports it.
 //
 // Other packages add what a Tracker cannot see. The predictor gives a pair StatusStopped if it is stalled or its group
 // has no members. Package verdict also counts as stopped a pair whose first commit is overdue by a fixed time.

@@ -1,5 +1,8 @@
 // Package consumer recognises how a group reads one partition from its committed offsets: at a steady rate
-// (trend.go), in scheduled runs (batch.go), in stop-start cycles (cycles.go), or not at all (stall.go).
+// (trend.go), in scheduled runs (batch.go), in stop-start cycles (cycles.go), or not at all (stopped.go).
+//
+// A pair is one group on one partition, and "the consumer" is whatever commits that pair's offset. An advance is an
+// increase of the committed offset from one poll to the next. Parameters named poll are the poll interval.
 package consumer
 
 import (
@@ -8,107 +11,161 @@ import (
 	"kafka-retention-exporter/predictor/internal/segments"
 )
 
-// Tracker follows one pair. The zero value has seen nothing. It allocates only once the offset moves, so that idle
-// groups cost little.
+// Tracker learns from the polls of one pair (a group on a partition) whether and how fast its consumer reads. Observe
+// feeds it one poll at a time, and State returns its conclusion. The zero value has seen nothing. A Tracker allocates
+// only once the offset moves, so that idle groups cost little.
+//
+// After its first poll a Tracker is in one of four states:
+//
+//	starting   It has seen fewer than two advances at the current rate, so the rate is unknown.
+//	advancing  It has seen two or more advances at the current rate, so Fit can return a trend.
+//	stalled    The consumer has a lag, and its offset stood still for longer than stallTimeout.
+//	rewound    The offset moved back, and the rate since then is not trusted yet.
+//
+// These events move it between them:
+//
+//	first poll                           -> starting
+//	second advance                       starting, stalled -> advancing
+//	advance that begins a new batch run  advancing -> starting
+//	lag and no advance for stallTimeout  any state -> stalled
+//	poll without a lag                   stalled -> starting; rewound -> starting or advancing
+//	lower offset                         any state -> rewound, and the offset history begins again
+//	two advances, and rewindSettling     rewound -> advancing
+//
+// Apart from these states, a consumer keeps up while its commit interval explains its lag; see lagIsNormal. Time in
+// which polls were missed counts as neither reading nor pausing. A running consumer that jumps over deleted records, or
+// is slowed by an outage of the cluster, keeps its state and its earlier rate; see skipGap.
+//
+// Invariants: the offsets in the history never decrease. activeAt <= seenAt. A stalled consumer has a lag, does not
+// keep up, and has fewer than two advances at the current rate.
 type Tracker struct {
 	offsets   offsetHistory
 	variance  rateVariance
 	runs      runs
-	cycles    *cycles // nil until it resumes with a lag
-	intervals *intervals
-	advances  int32 // since rateSince
+	cycles    *cycles    // cycles is nil until a consumer that does not keep up resumes after a pause.
+	intervals *intervals // intervals is nil until a commit interval has been measured.
+	advances  int32      // advances counts the advances since rateSince. A stall sets it to 0.
 
-	polls       uint8 // counted up to 2
-	stalled     bool  // until it has advanced twice
-	keepsUp     bool
-	missedPolls bool  // since seenAt
-	restored    bool  // from a checkpoint, and not polled since
-	finished    bool  // it caught up, lost its members and has not advanced since
-	reads       bool  // see SeenReading
-	unmoved     bool  // see State
-	left        bool  // its group was seen without members since its last advance
-	reachedEnd  uint8 // see ReadsToEnd
+	polls       uint8 // polls counts the observed polls, up to 2.
+	stalled     bool  // The consumer stalled, and has not caught up, rewound or advanced twice in one run since.
+	keepsUp     bool  // The lag at the last poll was 0, or no more than the commit interval explains.
+	missedPolls bool  // At least one poll since seenAt did not show this consumer.
+	restored    bool  // The state comes from a checkpoint, and no poll has followed.
+	finished    bool  // The consumer kept up, then its group was seen empty, and it has not advanced since.
+	seenReading bool  // MarkReading was called.
+	unmoved     bool  // Every poll so far has shown the same offset, with a lag.
+	membersLeft bool  // The group was seen without its members at or after the last advance.
+	reachedEnd  uint8 // reachedEnd counts the latest commits that reached the log end, up to reachedEndCommits.
 	outage      outage
 
-	seenAt    model.Instant
-	activeAt  model.Instant // the last poll in which it advanced or had no lag
-	rateSince model.Instant // when it was first seen, rewound or resumed
-	rewoundAt model.Instant // 0 once the new rate is known
-	keptUpAt  model.Instant // until then the producers limited its rate
+	seenAt    model.Instant // seenAt is the time of the last poll.
+	activeAt  model.Instant // activeAt is when the consumer last advanced or had no lag, plus any time missed since.
+	rateSince model.Instant // rateSince is when the current rate began: the first poll, a rewind or a resumption.
+	rewoundAt model.Instant // rewoundAt is when the offset moved back. It is 0 once the new rate is trusted.
+	keptUpAt  model.Instant // keptUpAt is when the consumer last kept up. Until then, the producers limited its rate.
 }
 
-// Reading is one poll of a pair.
+// Reading is what one poll shows of a group on a partition.
 type Reading struct {
-	At          model.Instant
-	Offset, Lag model.Offset
-	AfterLoss   bool // the consumer jumped to Offset over deleted records
-	Inactive    bool // the group has shown no member or commit so far
-	Undated     bool // lookups have yet to find the timestamp at Offset
-	NoMembers   bool // the group had members and has none
+	At        model.Instant // At is when the offset was read.
+	Offset    model.Offset  // Offset is the committed offset.
+	Lag       model.Offset  // Lag is the number of unread offsets that are still in the log.
+	AfterLoss bool          // The consumer jumped to Offset over deleted records.
+	Inactive  bool          // The group has shown no member or commit so far.
+	Undated   bool          // Lookups have yet to find the timestamp of the record at Offset.
+	NoMembers bool          // The group had members and has none.
 }
 
-// State is the verdict of the last poll.
+// State is what a Tracker concludes about its consumer from the polls so far.
 type State struct {
-	Rewound   bool // it moved back, and its new rate is unknown
-	KeepsUp   bool // its lag is what its commit interval explains
-	Stalled   bool
-	Advancing bool // often enough for a trend
-	SeenTwice bool
-	ActiveAt  model.Instant // when it last advanced or had no lag
-	Unmoved   bool          // it has done neither, and ActiveAt is when it was first seen
+	Rewound   bool          // The offset moved back, the new rate is unknown, and the consumer has not stalled.
+	KeepsUp   bool          // The lag is 0, or no more than the commit interval explains.
+	Stalled   bool          // The consumer stood still with a lag for too long, and has not resumed reading since.
+	Advancing bool          // The consumer has advanced often enough for a trend.
+	SeenTwice bool          // At least two polls have shown the consumer.
+	ActiveAt  model.Instant // ActiveAt is when the consumer last advanced or had no lag.
+	// Unmoved is set if every poll has shown the same offset, with a lag. ActiveAt is then the time of the first poll,
+	// or the earlier time given to Backdate.
+	Unmoved bool
 }
 
-// State returns the verdict of the last poll.
+// State returns what the Tracker concludes as of the last poll.
 func (t *Tracker) State() State {
-	return State{t.rewoundAt != 0 && !t.stalled, t.keepsUp, t.stalled, t.advancing(), t.polls > 1, t.activeAt, t.unmoved}
+	return State{
+		Rewound:   t.rewoundAt != 0 && !t.stalled,
+		KeepsUp:   t.keepsUp,
+		Stalled:   t.stalled,
+		Advancing: t.advancing(),
+		SeenTwice: t.polls > 1,
+		ActiveAt:  t.activeAt,
+		Unmoved:   t.unmoved,
+	}
 }
 
-// Observe takes one poll.
-func (t *Tracker) Observe(l *history.Log, b *segments.Bases, r Reading) {
-	t.noteMissedPolls(r.At, l.Poll())
-	waitUnit := WaitUnit(l, r.At)
-	advanced := t.polls > 0 && r.Offset > t.offsets.last
-	t.unmoved = r.Lag > 0 && (t.polls == 0 || t.unmoved && r.Offset == t.offsets.last)
-	if r.AfterLoss && t.wasRunning(waitUnit) || t.slowedByOutage(r, l.Poll()) {
+// Observe updates the Tracker with one poll. log and bases must have observed that poll already.
+func (t *Tracker) Observe(log *history.Log, bases *segments.Bases, r Reading) {
+	t.noteMissedPolls(r.At, log.Poll())
+	waitUnit := WaitUnit(log, r.At)
+	firstPoll := t.polls == 0
+	sameOffset := r.Offset == t.offsets.last
+	advanced := !firstPoll && r.Offset > t.offsets.last
+	stillUnmoved := t.unmoved && sameOffset
+	t.unmoved = r.Lag > 0 && (firstPoll || stillUnmoved)
+
+	jumpedWhileRunning := r.AfterLoss && t.wasRunning(waitUnit)
+	if jumpedWhileRunning || t.slowedByOutage(r, log.Poll()) {
 		t.skipGap(r.At, r.Offset)
 	} else {
-		t.observeResumption(l, r, waitUnit)
-		var timeout model.Millis
-		if r.Offset == t.offsets.last { // otherwise it cannot stall
-			timeout = t.stallTimeout(l, b, r)
+		if advanced {
+			t.inferRunBeforeFirstPoll(log, r.At, waitUnit)
 		}
-		t.observe(r, l.Poll(), waitUnit, timeout)
+		t.updateCycles(log, r, waitUnit)
+		var stallTimeout model.Millis
+		if sameOffset { // Only an offset that stands still can stall, and the timeout is costly to compute.
+			stallTimeout = t.stallTimeout(log, bases, r)
+		}
+		t.observeOffset(r, log.Poll(), waitUnit, stallTimeout)
 	}
-	if r.Lag <= 0 {
-		t.activeAt, t.stalled, t.rewoundAt = t.seenAt, false, 0
+
+	if r.Lag <= 0 { // A consumer with nothing to read is neither stalled nor replaying.
+		t.activeAt = t.seenAt
+		t.stalled = false
+		t.rewoundAt = 0
 	}
 	t.restored = false
-	t.left = r.NoMembers || t.left && !advanced
-	t.noteLogEnd(l, r, advanced)
-	if t.keepsUp = r.Lag <= 0 || t.lagIsNormal(l, r.Lag); t.keepsUp {
+	if advanced || r.NoMembers {
+		t.membersLeft = r.NoMembers
+	}
+	t.countCommitsAtLogEnd(log, r, advanced)
+	t.keepsUp = r.Lag <= 0 || t.lagIsNormal(log, r.Lag)
+	if t.keepsUp { // The rate so far is the producers', and says nothing about how fast the consumer can read.
 		t.keptUpAt = t.offsets.lastAt()
 		t.variance.restart(t.keptUpAt, t.offsets.last)
 	}
 }
 
-// SkipPoll records that a poll showed nothing of this consumer. That time is no pause.
+// SkipPoll records that a poll showed nothing of this consumer, so that the time until its next reading does not count
+// as a pause.
 func (t *Tracker) SkipPoll() { t.missedPolls = true }
 
-// ObserveEmptyGroup records that the group has no members. If it had caught up, it finished rather than crashed.
+// ObserveEmptyGroup records that the group has no members. A consumer that kept up when it was last active has then
+// finished rather than crashed, which is evidence of a batch job.
 func (t *Tracker) ObserveEmptyGroup() {
-	t.finished = t.finished || t.polls > 0 && t.keptUpAt >= t.activeAt
+	if t.polls > 0 && t.keptUpAt >= t.activeAt {
+		t.finished = true
+	}
 }
 
 // MarkReading records that a consumer of the group reads the partition.
-func (t *Tracker) MarkReading() { t.reads = true }
+func (t *Tracker) MarkReading() { t.seenReading = true }
 
-// SeenReading reports whether MarkReading was called.
-func (t *Tracker) SeenReading() bool { return t.reads }
+// SeenReading reports whether a consumer of the group is known to have read the partition; see MarkReading.
+func (t *Tracker) SeenReading() bool { return t.seenReading }
 
-// ForgetTimes drops all that is dated by polls.
-func (t *Tracker) ForgetTimes() { *t = Tracker{reads: t.reads} }
+// ForgetTimes drops everything that the Tracker has dated by polls. Only SeenReading keeps its value.
+func (t *Tracker) ForgetTimes() { *t = Tracker{seenReading: t.seenReading} }
 
-// CommitInterval returns the median time between commits; 0 if unknown.
+// CommitInterval returns the median time between the consumer's commits, or 0 if that is unknown.
 func (t *Tracker) CommitInterval() model.Millis {
 	if t.intervals == nil {
 		return 0
@@ -116,129 +173,183 @@ func (t *Tracker) CommitInterval() model.Millis {
 	return t.intervals.median
 }
 
-// Recent returns the committed offset n changes ago, and when it was first seen.
-func (t *Tracker) Recent(n int) (o model.Offset, at model.Instant, ok bool) {
+// Recent returns the committed offset of n changes ago, and when a poll first saw it. Recent(0) is the current offset.
+// ok is false if the history does not reach back that far.
+func (t *Tracker) Recent(n int) (offset model.Offset, at model.Instant, ok bool) {
 	if i := t.offsets.len() - 1 - n; i >= 0 {
 		return t.offsets.offset(i), t.offsets.at(i), true
 	}
 	return 0, 0, false
 }
 
-// Steps yields the size and duration of the advances at the current rate, oldest first.
+// Steps yields the size and duration of each advance at the current rate, oldest first.
 func (t *Tracker) Steps(yield func(model.Offset, model.Millis) bool) {
-	for h, i := &t.offsets, 1; i < h.len(); i++ {
-		// The first point is when the offset was first seen, not when it was committed.
-		if h.at(i) > t.rateSince && (i > 1 || h.len() == 2) && !yield(h.offset(i)-h.offset(i-1), min(h.at(i), t.activeAt).Sub(h.at(i-1))) {
+	h := &t.offsets
+	for i := 1; i < h.len(); i++ {
+		if h.at(i) <= t.rateSince {
+			continue
+		}
+		// The first point is dated by the poll that first saw it, not by its commit. The step from it therefore seems
+		// too fast, and is used only if there is no other.
+		if i == 1 && h.len() > 2 {
+			continue
+		}
+		size := h.offset(i) - h.offset(i-1)
+		took := min(h.at(i), t.activeAt).Sub(h.at(i - 1))
+		if !yield(size, took) {
 			return
 		}
 	}
 }
 
-func (t *Tracker) observe(r Reading, poll, waitUnit, stallTimeout model.Millis) {
-	at, o := r.At, r.Offset
-	if t.polls > 0 && at <= t.seenAt {
+// observeOffset compares a reading with the last offset, and makes the transition that follows: a start, a rewind, an
+// advance or a stall. It ignores a reading that is no newer than the last one.
+func (t *Tracker) observeOffset(r Reading, poll, waitUnit, stallTimeout model.Millis) {
+	if t.polls > 0 && r.At <= t.seenAt {
 		return
 	}
-	if t.missedPolls && (!t.stalled || o != t.offsets.last) { // a stall that outlasts a gap keeps its start
-		t.activeAt = t.activeAt.Add(max(0, at.Sub(t.seenAt)-poll))
+	// The time of missed polls is no pause. But a stall that outlasts them keeps its start.
+	stillStalled := t.stalled && r.Offset == t.offsets.last
+	if t.missedPolls && !stillStalled {
+		missed := max(0, r.At.Sub(t.seenAt)-poll)
+		t.activeAt = t.activeAt.Add(missed)
 	}
-	t.seenAt, t.missedPolls, t.polls = at, false, min(t.polls+1, 2)
+	t.seenAt = r.At
+	t.missedPolls = false
+	t.polls = min(t.polls+1, 2)
+
 	switch {
 	case t.polls == 1:
-		t.restart(at, o)
-	case o < t.offsets.last:
-		t.restart(at, o)
-		t.rewoundAt, t.stalled, t.offsets.rewound = at, false, true
-	case o > t.offsets.last && t.left && r.NoMembers && float64(at.Sub(t.activeAt)) > missedPollFactor*float64(poll):
-		t.runBetweenPolls(at, o)
-	case o > t.offsets.last:
-		t.advance(at, o, poll, waitUnit)
-	case at.Sub(t.activeAt) > stallTimeout:
-		t.stalled, t.advances = true, 0
+		t.restart(r.At, r.Offset)
+	case r.Offset < t.offsets.last:
+		t.rewind(r.At, r.Offset)
+	case r.Offset > t.offsets.last && t.ranBetweenPolls(r, poll):
+		t.addRunBetweenPolls(r.At, r.Offset)
+	case r.Offset > t.offsets.last:
+		t.advance(r.At, r.Offset, poll, waitUnit)
+	case t.inactiveFor() > stallTimeout:
+		t.stalled = true
+		t.advances = 0
 	}
-	if t.advances >= 2 && t.rewoundAt != 0 && at.Sub(t.rewoundAt) >= rewindSettling(t.CommitInterval(), poll) {
+
+	if t.rewoundAt != 0 && t.advancing() && r.At.Sub(t.rewoundAt) >= rewindSettling(t.CommitInterval(), poll) {
 		t.rewoundAt = 0
 	}
 }
 
-func (t *Tracker) restart(at model.Instant, o model.Offset) {
+// restart begins a new offset history and a new rate at the given offset. The commit intervals and the times of
+// earlier runs are kept.
+func (t *Tracker) restart(at model.Instant, offset model.Offset) {
 	t.runs.forgetOffsets()
 	t.offsets = offsetHistory{}
-	t.offsets.add(at, o)
-	t.variance.restart(at, o)
-	t.activeAt, t.rateSince, t.keptUpAt, t.advances, t.finished = at, at, at, 0, false
+	t.offsets.add(at, offset)
+	t.variance.restart(at, offset)
+	t.activeAt = at
+	t.rateSince = at
+	t.keptUpAt = at
+	t.advances = 0
+	t.finished = false
 }
 
-func (t *Tracker) advance(at model.Instant, o model.Offset, poll, waitUnit model.Millis) {
-	wait := at.Sub(t.activeAt)
+// rewind records that the committed offset has moved back to the given offset. That ends a stall.
+func (t *Tracker) rewind(at model.Instant, offset model.Offset) {
+	t.restart(at, offset)
+	t.offsets.rewound = true
+	t.rewoundAt = at
+	t.stalled = false
+}
+
+// advance records that the committed offset has risen to the given offset. The first advance after a stall, or after a
+// pause between two batch runs, begins a new rate. The second advance ends a stall.
+func (t *Tracker) advance(at model.Instant, offset model.Offset, poll, waitUnit model.Millis) {
 	newRun := t.RunEnded(at, waitUnit)
-	t.runs.advance(at, newRun)
 	if newRun {
-		t.runs[len(t.runs)-1].from = model.Known(t.offsets.last)
+		t.runs.begin(at, model.Known(t.offsets.last))
 	}
-	if t.advances > 0 || t.stalled && t.intervals != nil {
+	t.runs.advance(at)
+	t.addCommitInterval(at.Sub(t.activeAt))
+
+	firstAfterStall := t.stalled && t.advances == 0
+	if newRun || firstAfterStall {
+		t.rateSince = at
+		t.advances = 0
+		t.variance.restart(at, offset)
+	}
+	t.variance.add(at, offset, poll)
+	t.offsets.add(at, offset)
+	t.activeAt = at
+	t.finished = false
+	t.advances++
+	if t.advancing() {
+		t.stalled = false
+	}
+}
+
+// addCommitInterval records how long the consumer waited before the advance that is being observed. The wait from the
+// first poll, or from a rewind, to the first advance is only part of an interval. It counts only if it became a stall.
+func (t *Tracker) addCommitInterval(wait model.Millis) {
+	switch {
+	case t.advances > 0:
 		t.intervals = t.intervals.add(wait)
-	} else if t.stalled { // the wait began before the first poll, which on average halved it
+	case t.stalled && t.intervals != nil:
+		t.intervals = t.intervals.add(wait)
+	case t.stalled: // The wait began before the first poll, which on average saw half of it.
 		t.intervals = t.intervals.add(2 * wait)
 	}
-	if newRun || t.stalled && t.advances == 0 {
-		t.rateSince, t.advances = at, 0
-		t.variance.restart(at, o)
-	}
-	t.variance.add(at, o, poll)
-	t.offsets.add(at, o)
-	t.activeAt, t.finished, t.advances = at, false, t.advances+1
-	t.stalled = t.stalled && t.advances < 2
 }
 
-// runBetweenPolls takes the advance of a job that came and went unseen. The wait for it is no commit interval.
-func (t *Tracker) runBetweenPolls(at model.Instant, o model.Offset) {
+// ranBetweenPolls reports whether an advance is the work of a job that joined, read and left between two polls: the
+// group had no members before and has none now, and the consumer was not active at the previous poll.
+func (t *Tracker) ranBetweenPolls(r Reading, poll model.Millis) bool {
+	return t.membersLeft && r.NoMembers && float64(r.At.Sub(t.activeAt)) > missedPollFactor*float64(poll)
+}
+
+// addRunBetweenPolls records an advance as a whole batch run that no poll saw in progress. The wait before that run is
+// not recorded as a commit interval.
+func (t *Tracker) addRunBetweenPolls(at model.Instant, offset model.Offset) {
 	t.runs.addWhole(at, t.offsets.last)
-	t.variance.restart(at, o)
-	t.offsets.add(at, o)
-	t.activeAt, t.rateSince, t.advances, t.finished = at, at, 1, false
+	t.variance.restart(at, offset)
+	t.offsets.add(at, offset)
+	t.activeAt = at
+	t.rateSince = at
+	t.advances = 1
+	t.finished = false
 }
 
-// skipGap shifts the history to end at o, so that the rate from before a loss or an outage carries on.
-func (t *Tracker) skipGap(at model.Instant, o model.Offset) {
+// skipGap shifts the whole offset history so that it ends at the given time and offset. The jump over a loss, or the
+// slow advance across an outage, then leaves no trace, and the rate from before it carries on.
+func (t *Tracker) skipGap(at model.Instant, offset model.Offset) {
 	gap := at.Sub(t.offsets.lastAt())
 	t.runs.forgetOffsets()
-	t.offsets.move(gap, o-t.offsets.last)
-	t.variance.restart(at, o)
-	t.rateSince, t.keptUpAt = t.rateSince.Add(gap), t.keptUpAt.Add(gap)
-	t.activeAt, t.seenAt, t.rewoundAt = at, at, 0
+	t.offsets.move(gap, offset-t.offsets.last)
+	t.variance.restart(at, offset)
+	t.rateSince = t.rateSince.Add(gap)
+	t.keptUpAt = t.keptUpAt.Add(gap)
+	t.activeAt = at
+	t.seenAt = at
+	t.rewoundAt = 0
 	t.missedPolls = false
 }
 
-// observeResumption feeds an advance after a pause to the batch and cycle detectors.
-func (t *Tracker) observeResumption(l *history.Log, r Reading, waitUnit model.Millis) {
-	last := t.offsets.last
-	advanced := t.polls > 0 && r.Offset > last
-	// A run before the first poll that read everything ended when the next unread record was written.
-	if advanced && len(t.runs) == 0 && last >= l.Start() && t.RunEnded(r.At, waitUnit) {
-		if written, _ := l.Times().Newest(last); written.IsKnown() {
-			t.runs.addUnobserved(min(written.Or(0), t.activeAt))
-		}
+// lagIsNormal reports whether a lag is no more than the producers write during a few of the consumer's commit
+// intervals. A consumer that keeps up already is allowed a little more, so that the answer does not flap.
+func (t *Tracker) lagIsNormal(log *history.Log, lag model.Offset) bool {
+	if t.intervals == nil || t.stalled {
+		return false
 	}
-	if t.keepsUp || r.Offset < last {
-		t.cycles = nil
-	} else if advanced && t.inactiveFor() >= t.pauseLimit(waitUnit) { // missed polls are no pause
-		t.cycles = t.cycles.observe(l, resumption{stopped: t.activeAt, at: r.At, offset: last})
-	}
-}
-
-func (t *Tracker) lagIsNormal(l *history.Log, lag model.Offset) bool {
-	if t.intervals == nil || t.stalled || t.advances < 2 && !t.keepsUp {
+	if !t.advancing() && !t.keepsUp {
 		return false
 	}
 	interval := t.CommitInterval()
-	allowed := keepUpIntervals * max(interval, l.Poll())
+	allowed := keepUpIntervals * max(interval, log.Poll())
 	if t.keepsUp {
 		allowed += allowed / keepUpSlackDivisor
-	} else if float64(interval) > sawtoothPolls*float64(l.Poll()) { // it must hold just before the next commit too
-		allowed -= max(0, interval-t.seenAt.Sub(t.activeAt))
+	} else if float64(interval) > sawtoothPolls*float64(log.Poll()) {
+		// The lag grows until the next commit, and must still be normal just before that commit.
+		untilNextCommit := max(0, interval-t.inactiveFor())
+		allowed -= untilNextCommit
 	}
-	usual, _ := l.Ends().Rate(history.RateWindow(l))
-	recent, _ := l.Ends().Rate(keepUpIntervals * interval)
-	return float64(lag) <= max(usual, recent)*float64(allowed)
+	usualRate, _ := log.Ends().Rate(history.RateWindow(log))
+	recentRate, _ := log.Ends().Rate(keepUpIntervals * interval)
+	return float64(lag) <= max(usualRate, recentRate)*float64(allowed)
 }

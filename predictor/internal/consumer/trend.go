@@ -6,21 +6,24 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// Trend extrapolates a committed offset.
+// Trend extrapolates a committed offset along a straight line. For a consumer that commits rarely, it also models the
+// steps in which the committed offset rises.
 type Trend struct {
-	PerMs, StdErr float64       // offsets per millisecond
-	at            model.Instant // with offset, a point on the line
-	offset        float64
-	// If interval is positive, the offset stays at committed until nextCommit and then rises in steps.
+	PerMs  float64 // PerMs is the consumption rate, in offsets per millisecond.
+	StdErr float64 // StdErr is the standard error of PerMs.
+	// The line passes through offset at the time at.
+	at     model.Instant
+	offset float64
+	// If interval is positive, the offset stays at committed until nextCommit, and then rises once per interval.
 	interval   model.Millis
 	committed  float64
 	nextCommit model.Instant
 }
 
-// Mean returns the offset on the straight line.
+// Mean returns the offset on the straight line at the given time, ignoring the steps between commits.
 func (t Trend) Mean(at model.Instant) float64 { return t.offset + t.PerMs*float64(at.Sub(t.at)) }
 
-// At returns the expected committed offset.
+// At returns the committed offset that is expected at the given time.
 func (t Trend) At(at model.Instant) float64 {
 	switch {
 	case t.interval <= 0:
@@ -28,132 +31,192 @@ func (t Trend) At(at model.Instant) float64 {
 	case at < t.nextCommit:
 		return t.committed
 	}
-	return t.committed + t.PerMs*float64(t.interval)*float64(1+at.Sub(t.nextCommit)/t.interval)
+	commits := 1 + at.Sub(t.nextCommit)/t.interval
+	return t.committed + t.PerMs*float64(t.interval)*float64(commits)
 }
 
-// Faster returns the trend with perMs, which may be negative, added to its rate.
+// Faster returns the trend with perMs added to its rate. perMs may be negative, but the rate does not fall below 0.
 func (t Trend) Faster(perMs float64) Trend {
 	t.PerMs = max(0, t.PerMs+perMs)
 	return t
 }
 
-// Reaches returns when o will be committed. ok is false if it never is.
-func (t Trend) Reaches(o model.Offset, now model.Instant) (at model.Instant, ok bool) {
-	left := float64(o) - t.Mean(now)
-	if left <= 0 || t.PerMs <= 0 || left/t.PerMs > 1e15 {
-		return now, left <= 0
+// Reaches returns when the consumer will have committed offset, or now if the line has passed it. ok is false if the
+// consumer never gets there.
+func (t Trend) Reaches(offset model.Offset, now model.Instant) (at model.Instant, ok bool) {
+	const never = 1e15 // This many milliseconds are over 30,000 years. The limit keeps an Instant from overflowing.
+	remaining := float64(offset) - t.Mean(now)
+	if remaining <= 0 {
+		return now, true
 	}
-	return now.Add(model.Millis(left/t.PerMs) + t.interval), true
+	if t.PerMs <= 0 || remaining/t.PerMs > never {
+		return now, false
+	}
+	return now.Add(model.Millis(remaining/t.PerMs) + t.interval), true
 }
 
-// Fit returns the trend over the longest recent period with one rate. ok is false before two advances.
+// Fit returns the trend over the longest recent period in which the consumer read at one rate. ok is false until the
+// consumer has advanced twice at its current rate.
 func (t *Tracker) Fit(now model.Instant, poll model.Millis) (trend Trend, ok bool) {
-	h, first := &t.offsets, 0
-	for first < h.len() && (h.at(first) < t.rateSince || h.at(first) < t.keptUpAt && first < h.len()-minFitPoints) {
-		first++
-	}
-	if t.advances < 2 || h.len()-first < 2 {
+	h := &t.offsets
+	first := t.firstPointToFit()
+	if !t.advancing() || h.len()-first < 2 {
 		return Trend{}, false
 	}
 	interval := t.CommitInterval()
 	f := fitter{offsets: h, variance: &t.variance, poll: poll, interval: float64(max(interval, poll)), n: h.len()}
 	for i := first; i < f.n; i++ {
-		f.x[i], f.y[i] = -h.age(i), float64(h.offset(i))
+		f.x[i] = -h.age(i)
+		f.y[i] = float64(h.offset(i))
 	}
 	trend = f.trend(f.steadyFrom(first, minFitIntervals*interval))
 	if float64(interval) > stepPolls*float64(poll) {
-		trend.interval, trend.committed, trend.nextCommit = interval, float64(h.last), max(h.lastAt().Add(interval-poll/2), now)
-	} else if interval > poll { // the points are those just after a commit
+		trend.interval = interval
+		trend.committed = float64(h.last)
+		// On average, the last commit was made half a poll before it was seen.
+		trend.nextCommit = max(h.lastAt().Add(interval-poll/2), now)
+	} else if interval > poll {
+		// Each point was seen just after a commit. Until the next commit, the committed offset trails the line.
 		trend.offset -= trend.PerMs * float64(interval-poll) / 2
 	}
 	return trend, true
 }
 
-// fitter fits lines to the points from some index on. x and y are converted once, since many lines are tried.
+// firstPointToFit returns the index of the oldest point of the offset history that belongs to the current rate. Points
+// from when the consumer kept up show only the producers' rate, so they are used only to make up minFitPoints.
+func (t *Tracker) firstPointToFit() int {
+	h := &t.offsets
+	for i := range h.len() {
+		at := h.at(i)
+		needed := i >= h.len()-minFitPoints
+		if at >= t.rateSince && (at >= t.keptUpAt || needed) {
+			return i
+		}
+	}
+	return h.len()
+}
+
+// fitter fits straight lines to the newest points of an offset history. Each method with a parameter named first uses
+// the points from that index on.
 type fitter struct {
 	offsets  *offsetHistory
 	variance *rateVariance
 	poll     model.Millis
-	interval float64 // between commits, at least a poll
-	n        int
-	x, y     [maxPoints]float64
+	interval float64 // interval is the commit interval in milliseconds, and at least the poll interval.
+	n        int     // n is the number of points in the history.
+	// x holds the time of each point in milliseconds after the last point, so it is at most 0, and y holds the offset.
+	// They are converted to floats once, because many lines are tried.
+	x, y [maxPoints]float64
 }
 
-// steadyFrom returns where the longest steady period begins. It covers minSpan if the points from first on do.
+// steadyFrom returns the index of the point at which the longest recent period with one rate begins. The index is at
+// least first. The period lasts at least minSpan, unless the points from first on cover less.
 func (f *fitter) steadyFrom(first int, minSpan model.Millis) int {
 	best := max(first, f.n-minFitPoints)
 	for best > first && f.offsets.age(best) < float64(minSpan) {
 		best--
 	}
-	for _, n := range fitLengths {
-		if from := max(first, f.n-n); from < best {
-			if !f.isSteady(from) {
-				break
-			}
-			best = from
+	for _, length := range fitLengths {
+		from := max(first, f.n-length)
+		if from >= best {
+			continue
 		}
+		if !f.isSteady(from) {
+			break
+		}
+		best = from
 	}
 	return best
 }
 
-// isSteady reports whether timing errors explain all residuals, or the usual variance explains all recent rates.
+// isSteady reports whether the points from index first on show a single rate. They do if errors in the timing of commits
+// and polls explain how far each is from the fitted line. A long series also does if its rate varies no more than usual.
 func (f *fitter) isSteady(first int) bool {
-	line, jitter := f.leastSquares(first), commitJitter*f.interval+pollJitter*float64(f.poll)
-	outlier := false
-	for i := first; i < f.n && !outlier; i++ {
-		outlier = math.Abs(f.residual(line, i)) > line.PerMs*jitter
-	}
-	if !outlier {
+	timingError := commitJitter*f.interval + pollJitter*float64(f.poll)
+	if !f.hasOutlier(first, timingError) {
 		return true
 	}
+	return f.n-first >= longFitPoints && !f.rateHasChanged(first, timingError)
+}
+
+// hasOutlier reports whether a point from index first on is further from the fitted line than an error of timingError
+// milliseconds in its time can explain.
+func (f *fitter) hasOutlier(first int, timingError float64) bool {
+	line := f.leastSquares(first)
+	for i := first; i < f.n; i++ {
+		if math.Abs(f.residual(line, i)) > line.PerMs*timingError {
+			return true
+		}
+	}
+	return false
+}
+
+// rateHasChanged reports whether the rate in a recent window differs from the mean rate since the point at index first,
+// by more than the rate's usual variance and an error of timingError milliseconds explain.
+func (f *fitter) rateHasChanged(first int, timingError float64) bool {
 	h := f.offsets
-	overall := float64(h.last-h.offset(first)) / h.age(first)
+	meanRate := float64(h.last-h.offset(first)) / h.age(first)
 	for k := range windows {
 		span := float64(windowLength(k, f.poll))
+		// A window must cover several commits, and at most half of the period that it is compared with.
 		if span < minFitIntervals*f.interval || 2*span > h.age(first) {
 			continue
 		}
-		recent := (float64(h.last) - h.offsetBefore(model.Millis(span))) / span
-		if math.Abs(recent-overall) > changeSigmas*f.variance.deviation(span, f.poll)*overall+overall*jitter/span {
-			return false
+		recentRate := (float64(h.last) - h.offsetBefore(model.Millis(span))) / span
+		tolerance := changeSigmas*f.variance.deviation(span, f.poll)*meanRate + meanRate*timingError/span
+		if math.Abs(recentRate-meanRate) > tolerance {
+			return true
 		}
 	}
-	return f.n-first >= longFitPoints
+	return false
 }
 
-// trend adds the rate's error to the fit: the scatter of the points combined with the variance of the rate itself.
+// trend fits a line to the points from index first on, and adds the standard error of its rate. That error combines the
+// scatter of the points with the usual variance of the rate itself.
 func (f *fitter) trend(first int) Trend {
-	line, span := f.leastSquares(first), max(f.offsets.age(first), 1)
-	var squares, sx, sxx, recent float64
+	line := f.leastSquares(first)
+	var squaredResiduals, newestResiduals, sumX, sumXX float64
 	for i := first; i < f.n; i++ {
-		e, x := f.residual(line, i), f.x[i]
-		squares, sx, sxx = squares+e*e, sx+x, sxx+x*x
+		residual, x := f.residual(line, i), f.x[i]
+		squaredResiduals += residual * residual
+		sumX += x
+		sumXX += x * x
 		if i >= f.n-anchorPoints {
-			recent += e
+			newestResiduals += residual
 		}
 	}
-	n, scatter := float64(f.n-first), line.PerMs
-	if n >= minFitPoints {
-		scatter = math.Sqrt(squares / (n - 2) / (sxx - sx*sx/n))
+	points := float64(f.n - first)
+	slopeError := line.PerMs // Two points have no scatter to measure, so the error is as large as the rate.
+	if points >= minFitPoints {
+		slopeError = math.Sqrt(squaredResiduals / (points - 2) / (sumXX - sumX*sumX/points))
 	}
-	if n >= longFitPoints {
-		line.offset += recent / anchorPoints
+	if points >= longFitPoints { // Move the line onto the newest points: the consumer goes on from where it is.
+		line.offset += newestResiduals / anchorPoints
 	}
-	line.StdErr = math.Hypot(max(scatter, minSlopeError*line.PerMs*f.interval/span), line.PerMs*f.variance.deviation(span, f.poll))
+	span := max(f.offsets.age(first), 1)
+	slopeError = max(slopeError, minSlopeError*line.PerMs*f.interval/span)
+	line.StdErr = math.Hypot(slopeError, line.PerMs*f.variance.deviation(span, f.poll))
 	return line
 }
 
+// residual returns by how many offsets point i lies above a line that leastSquares returned.
 func (f *fitter) residual(line Trend, i int) float64 {
 	return f.y[i] - (line.offset + line.PerMs*f.x[i])
 }
 
+// leastSquares returns the line that best fits the points from index first on. Its slope is never negative, and it is
+// anchored at the time of the last point.
 func (f *fitter) leastSquares(first int) Trend {
-	last, n := f.y[f.n-1], float64(f.n-first)
-	var sx, sy, sxx, sxy float64
+	lastOffset := f.y[f.n-1] // Subtracting it keeps the sums small, and so precise.
+	points := float64(f.n - first)
+	var sumX, sumY, sumXX, sumXY float64
 	for i := first; i < f.n; i++ {
-		x, y := f.x[i], f.y[i]-last
-		sx, sy, sxx, sxy = sx+x, sy+y, sxx+x*x, sxy+x*y
+		x, y := f.x[i], f.y[i]-lastOffset
+		sumX += x
+		sumY += y
+		sumXX += x * x
+		sumXY += x * y
 	}
-	slope := max(0, (sxy-sx*sy/n)/(sxx-sx*sx/n))
-	return Trend{at: f.offsets.lastAt(), offset: last + (sy-slope*sx)/n, PerMs: slope}
+	slope := max(0, (sumXY-sumX*sumY/points)/(sumXX-sumX*sumX/points))
+	return Trend{at: f.offsets.lastAt(), offset: lastOffset + (sumY-slope*sumX)/points, PerMs: slope}
 }

@@ -6,43 +6,52 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// rateVariance measures how much the consumption rate fluctuates over windows of several lengths. It separates a
-// lasting change from noise.
+// rateVariance measures how much the consumption rate fluctuates, so that a lasting change can be told from noise. For
+// each of several window lengths, it cuts time into consecutive windows and compares the rate in each with the rate in
+// the one before.
+//
+// Until the shortest window is first complete, only the common start of the windows is stored. A consumer that keeps up
+// restarts the windows at every poll, and so never allocates more. A restart keeps the variances measured so far.
 type rateVariance struct {
-	// All windows begin here until one is complete, which never happens to a consumer that keeps up.
-	at     model.Instant
-	offset model.Offset
-	all    *windowSet // nil until then
+	at     model.Instant // at is the time of the last restart.
+	offset model.Offset  // offset is the committed offset at the last restart.
+	all    *windowSet    // all is nil until the shortest window is first complete.
 }
 
+// windowSet holds one window for each window length, shortest first.
 type windowSet struct {
 	windows [windows]window
-	samples [windows]uint8 // apart, to avoid padding
+	// samples counts the comparisons behind each window's variance. It is not a field of window, to avoid padding.
+	samples [windows]uint8
 }
 
+// window is the running measurement of the consumption rate for one window length.
 type window struct {
-	at       model.Instant // start of the current window
-	offset   model.Offset
-	rate     float32 // in the previous window, in offsets per millisecond; 0 if there is none
-	variance float32 // relative to the rate
+	at       model.Instant // at is when the current window began.
+	offset   model.Offset  // offset is the committed offset when the current window began.
+	rate     float32       // rate is the offsets per millisecond in the previous window, or 0 if there is none.
+	variance float32       // variance is a moving average of the rate's variance, divided by the squared rate.
 }
 
+// windowLength returns the length of the window at index k. Each window is four times as long as the one before.
 func windowLength(k int, poll model.Millis) model.Millis {
 	return shortestWindowPolls * poll << (2 * k)
 }
 
-// restart begins new windows that are not compared with the previous ones.
-func (v *rateVariance) restart(at model.Instant, o model.Offset) {
-	v.at, v.offset = at, o
+// restart begins new windows at the given time and offset. Their rates are not compared with any earlier rate.
+func (v *rateVariance) restart(at model.Instant, offset model.Offset) {
+	v.at, v.offset = at, offset
 	if v.all == nil {
 		return
 	}
 	for k := range windows {
 		w := &v.all.windows[k]
-		w.at, w.offset, w.rate = at, o, 0
+		w.at, w.offset = at, offset
+		w.rate = 0
 	}
 }
 
+// allocate returns the windows. If they do not exist yet, it creates them to begin at the last restart.
 func (v *rateVariance) allocate() *windowSet {
 	if v.all == nil {
 		v.all = &windowSet{}
@@ -51,6 +60,7 @@ func (v *rateVariance) allocate() *windowSet {
 	return v.all
 }
 
+// samples returns how many comparisons the variance of window k rests on, up to maxWindowSamples.
 func (v *rateVariance) samples(k int) uint8 {
 	if v.all == nil {
 		return 0
@@ -58,7 +68,8 @@ func (v *rateVariance) samples(k int) uint8 {
 	return v.all.samples[k]
 }
 
-func (v *rateVariance) add(at model.Instant, o model.Offset, poll model.Millis) {
+// add records an advance of the committed offset. Each window that has reached its length ends there, and the next begins.
+func (v *rateVariance) add(at model.Instant, offset model.Offset, poll model.Millis) {
 	if v.all == nil && at.Sub(v.at) < windowLength(0, poll) {
 		return
 	}
@@ -68,20 +79,30 @@ func (v *rateVariance) add(at model.Instant, o model.Offset, poll model.Millis) 
 		if at.Sub(w.at) < windowLength(k, poll) {
 			continue
 		}
-		rate := float32(float64(o-w.offset) / float64(at.Sub(w.at)))
+		rate := float32(float64(offset-w.offset) / float64(at.Sub(w.at)))
 		if w.rate > 0 {
-			if all.samples[k] == 0 {
-				w.variance = defaultDeviation * defaultDeviation
-			}
-			change := (rate - w.rate) * 2 / (rate + w.rate)
-			all.samples[k] = min(all.samples[k]+1, maxWindowSamples)
-			w.variance += (min(change*change/2, maxVarianceJump*w.variance) - w.variance) / float32(all.samples[k]+1)
+			all.addSample(k, rate)
 		}
-		w.at, w.offset, w.rate = at, o, rate
+		w.at, w.offset = at, offset
+		w.rate = rate
 	}
 }
 
-// deviation returns the relative standard deviation of the mean rate over span milliseconds.
+// addSample updates the variance of window k with the change from the previous window's rate to the given rate.
+func (s *windowSet) addSample(k int, rate float32) {
+	w := &s.windows[k]
+	if s.samples[k] == 0 {
+		w.variance = defaultDeviation * defaultDeviation
+	}
+	s.samples[k] = min(s.samples[k]+1, maxWindowSamples)
+	relativeChange := (rate - w.rate) * 2 / (rate + w.rate)
+	// Half of the squared difference of two values estimates their variance. A far larger value is a rate change.
+	sample := min(relativeChange*relativeChange/2, maxVarianceJump*w.variance)
+	w.variance += (sample - w.variance) / float32(s.samples[k]+1)
+}
+
+// deviation returns the standard deviation of the mean rate over span milliseconds, as a share of that rate. It uses the
+// longest window that fits in span and has enough samples, and assumes that noise averages out over a longer span.
 func (v *rateVariance) deviation(span float64, poll model.Millis) float64 {
 	k := 0
 	for k+1 < windows && v.samples(k+1) >= minWindowSamples && float64(windowLength(k+1, poll)) <= span {
