@@ -12,7 +12,7 @@ import (
 // File is a decoded overrides file.
 type File struct {
 	Overrides []Override
-	// Warnings are about blanks that a template may have left.
+	// Warnings name blank values, and a file without entries. A templating tool may have left either by mistake.
 	Warnings []string
 }
 
@@ -29,8 +29,8 @@ func ReadFile(path string) (File, error) {
 	return file, nil
 }
 
-// Decode joins the lists of an overrides file's YAML documents. It rejects unknown keys, because a misspelled
-// threshold could suppress a page.
+// Decode parses an overrides file, and joins the entries of all its YAML documents. It rejects unknown keys, because a
+// misspelled threshold could suppress a page.
 func Decode(text []byte) (File, error) {
 	var file File
 	if err := file.read(text); err != nil {
@@ -39,6 +39,7 @@ func Decode(text []byte) (File, error) {
 	return file, nil
 }
 
+// read appends the entries of a YAML text to o.Overrides, and the warnings about them to o.Warnings.
 func (o *File) read(text []byte) error {
 	if err := input.MaxSettings.Check(int64(len(text))); err != nil {
 		return err
@@ -87,6 +88,7 @@ func overrideEntries(document *yaml.Node) (entries []*yaml.Node, err error) {
 	return entries, nil
 }
 
+// readEntry decodes one entry of the list. It adds a warning to o.Warnings for each key with a blank value.
 func (o *File) readEntry(entry *yaml.Node) (v Override, err error) {
 	fields, err := input.Fields(entry)
 	if err != nil {
@@ -123,7 +125,7 @@ func (o *File) readEntry(entry *yaml.Node) (v Override, err error) {
 	return v, nil
 }
 
-// blankEffect reports whether a field that was read into v is blank, and what follows from that.
+// blankEffect reports whether the field f of the entry v is blank. effect tells the operator what a blank there means.
 func blankEffect(f input.Field, v Override) (effect string, blank bool) {
 	switch f.Key {
 	case "group":
@@ -134,14 +136,14 @@ func blankEffect(f input.Field, v Override) (effect string, blank bool) {
 	return "the entry does not set it", input.IsNull(f.Value) || f.Value.Value == ""
 }
 
-// readOptional returns nil for a blank value.
+// readOptional parses a YAML scalar. It returns nil if the scalar is blank.
 func readOptional[T any](n *yaml.Node, parse func(string) (T, error)) (value *T, err error) {
 	text, err := input.OptionalScalar(n)
-	if err == nil && text != "" {
-		value = new(T)
-		*value, err = parse(text)
+	if err != nil || text == "" {
+		return nil, err
 	}
-	return value, err
+	parsed, err := parse(text)
+	return &parsed, err
 }
 
 func readSeverity(n *yaml.Node) (Severity, error) {

@@ -11,14 +11,15 @@ import (
 
 // Override changes the alerts of matching groups and topics. Unset thresholds are inherited.
 type Override struct {
-	Group string // regular expression for the whole name; empty matches all
+	// Group and Topic are regular expressions that must match the whole name. An empty one matches every name.
+	Group string
 	Topic string
 
 	Used     *float64
 	Warn     *time.Duration
 	Page     *time.Duration
-	Severity Severity // maximum severity
-	Owner    string   // value of the owner label
+	Severity Severity // Severity is the highest severity that the alerts can have, or empty for no limit.
+	Owner    string   // Owner is the value of the owner label, and may be a template.
 	// Required says whether the groups must read the topics. The first matching entry that sets it decides.
 	Required *bool
 }
@@ -42,11 +43,14 @@ func validatePattern(key, pattern string) error {
 	return nil
 }
 
-// Warnings describes valid entries that probably do not match what was meant.
+// Warnings describes the entries that are valid but probably mistakes: a suspicious pattern, or an entry that an
+// earlier entry hides.
 func Warnings(overrides []Override) (warnings []string) {
-	settings, required := firstEntries{}, firstEntries{}
+	// The key "required" is looked up apart from the other keys, so an entry can be hidden for either or both.
+	settingsEntries, requiredEntries := firstEntries{}, firstEntries{}
 	for i, v := range overrides {
-		warn := func(text string) { warnings = append(warnings, fmt.Sprintf("overrides: entry %d: %s", i+1, text)) }
+		number := i + 1
+		warn := func(text string) { warnings = append(warnings, fmt.Sprintf("overrides: entry %d: %s", number, text)) }
 		if hint := input.PatternHint(v.Group); hint != "" {
 			warn("group: " + hint)
 		}
@@ -54,29 +58,37 @@ func Warnings(overrides []Override) (warnings []string) {
 			warn("topic: " + hint)
 		}
 		if !v.OnlyRequired() {
-			if earlier := settings.add(v, i+1); earlier > 0 && v.Required == nil {
-				warn(fmt.Sprintf("never applies, because entry %d matches first; merge or reorder them", earlier))
-			} else if earlier > 0 {
-				warn(fmt.Sprintf("only required applies, because entry %d matches first; merge or reorder them", earlier))
+			hiddenBy := settingsEntries.add(v, number)
+			switch {
+			case hiddenBy > 0 && v.Required == nil:
+				warn(fmt.Sprintf("never applies, because entry %d matches first; merge or reorder them", hiddenBy))
+			case hiddenBy > 0:
+				warn(fmt.Sprintf("only required applies, because entry %d matches first; merge or reorder them", hiddenBy))
 			}
 		}
 		if v.Required != nil {
-			if earlier := required.add(v, i+1); earlier > 0 {
-				warn(fmt.Sprintf("required never applies, because entry %d sets it first; merge or reorder them", earlier))
+			hiddenBy := requiredEntries.add(v, number)
+			if hiddenBy > 0 {
+				warn(fmt.Sprintf("required never applies, because entry %d sets it first; merge or reorder them", hiddenBy))
 			}
 		}
 	}
 	return warnings
 }
 
-// firstEntries has the number of the first entry with each group and topic.
-type firstEntries map[[2]string]int
+// patterns are the group pattern and the topic pattern of an entry, as the file has them.
+type patterns struct{ group, topic string }
 
-// add returns the number of an earlier entry that hides v, or 0.
-func (f firstEntries) add(v Override, number int) (earlier int) {
-	key := [2]string{v.Group, v.Topic}
-	if earlier = cmp.Or(f[key], f[[2]string{v.Group, ""}], f[[2]string{"", v.Topic}]); earlier == 0 {
-		f[key] = number
+// firstEntries maps a pair of patterns to the number of the first entry that has them. Entries count from 1.
+type firstEntries map[patterns]int
+
+// add returns the number of an earlier entry that matches everything that v matches, and so hides v. If there is no
+// such entry, add records v under its own number and returns 0.
+func (f firstEntries) add(v Override, number int) (hiddenBy int) {
+	both := patterns{v.Group, v.Topic}
+	hiddenBy = cmp.Or(f[both], f[patterns{group: v.Group}], f[patterns{topic: v.Topic}])
+	if hiddenBy == 0 {
+		f[both] = number
 	}
-	return earlier
+	return hiddenBy
 }

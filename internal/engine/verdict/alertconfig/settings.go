@@ -18,23 +18,30 @@ type Settings struct {
 	lowestUsed float64
 }
 
-// entry is a compiled Override. A nil pattern matches all.
+// entry is an Override with its patterns and its owner template compiled. A nil pattern matches every name.
 type entry struct {
 	Override
 	group, topic *regexp.Regexp
-	owner        *template.Template // nil if Owner is plain text
-	groupNames   []string           // those that Group has literally
+	owner        *template.Template // owner is nil if Override.Owner is plain text.
+	groupNames   []string           // groupNames are the alternatives of the group pattern that are plain names.
 }
 
-// matches is false for an empty topic if the entry has one.
+// matches reports whether the entry applies to a group and a topic. An empty topic means that the group's topics are
+// unknown, and matches only an entry without a topic pattern.
 func (e *entry) matches(group, topic string) bool {
-	return (e.group == nil || e.group.MatchString(group)) && (e.topic == nil || topic != "" && e.topic.MatchString(topic))
+	if e.group != nil && !e.group.MatchString(group) {
+		return false
+	}
+	if e.topic == nil {
+		return true
+	}
+	return topic != "" && e.topic.MatchString(topic)
 }
 
 // Match is what the settings say about one group and topic.
 type Match struct {
 	Thresholds
-	Highest Severity // empty if there is no limit
+	Highest Severity // Highest is the highest severity that an alert can have, or empty for no limit.
 	Owner   string
 }
 
@@ -49,9 +56,10 @@ func NewSettings(t Thresholds, overrides []Override) (Settings, error) {
 		if err != nil {
 			return Settings{}, fmt.Errorf("overrides: entry %d: owner: %w; it may use $labels.consumergroup and $labels.topic", i+1, err)
 		}
-		group, _ := input.WholeName(v.Group) // Validate has compiled both
+		// Validate has already compiled both patterns, so neither can fail here.
+		group, _ := input.WholeName(v.Group)
 		topic, _ := input.WholeName(v.Topic)
-		s.entries = append(s.entries, entry{v, group, topic, owner, input.Literals(v.Group)})
+		s.entries = append(s.entries, entry{Override: v, group: group, topic: topic, owner: owner, groupNames: input.Literals(v.Group)})
 		s.lowestUsed = min(s.lowestUsed, t.With(v).Used)
 	}
 	return s, nil
@@ -63,33 +71,42 @@ func (s Settings) Thresholds() Thresholds { return cmp.Or(s.thresholds, Default(
 // LowestUsed returns the lowest used threshold of any group.
 func (s Settings) LowestUsed() float64 { return cmp.Or(s.lowestUsed, Default().Used) }
 
-// Required returns what the first matching entry that sets required says. With literally, an entry that sets it to
-// false counts only if it names the group literally.
-func (s Settings) Required(group, topic string, literally bool) (required, set bool) {
+// Required returns the value of "required" in the first matching entry that sets it; set is false if no entry does.
+// If exemptOnlyByName is set, "required: false" counts only in an entry that lists the group by its plain name.
+func (s Settings) Required(group, topic string, exemptOnlyByName bool) (required, set bool) {
 	for i := range s.entries {
 		e := &s.entries[i]
-		if e.Required != nil && e.matches(group, topic) && (*e.Required || !literally || slices.Contains(e.groupNames, group)) {
-			return *e.Required, true
+		if e.Required == nil || !e.matches(group, topic) {
+			continue
 		}
+		exempts := !*e.Required
+		if exempts && exemptOnlyByName && !slices.Contains(e.groupNames, group) {
+			continue
+		}
+		return *e.Required, true
 	}
 	return false, false
 }
 
-// For applies the first matching override.
+// For returns the thresholds, the severity limit and the owner of a group on a topic. They come from the first
+// matching entry that sets more than "required". Without such an entry, only the general thresholds apply.
 func (s Settings) For(group, topic string) Match {
 	for _, e := range s.entries {
-		if !e.OnlyRequired() && e.matches(group, topic) {
-			m := Match{s.thresholds.With(e.Override), e.Severity, e.Owner}
-			if e.owner != nil {
-				m.Owner, _ = expandOwner(e.owner, group, topic) // an alert without an owner takes the default route
-			}
-			return m
+		if e.OnlyRequired() || !e.matches(group, topic) {
+			continue
 		}
+		match := Match{Thresholds: s.thresholds.With(e.Override), Highest: e.Severity, Owner: e.Owner}
+		if e.owner != nil {
+			// A template that fails leaves the owner empty, so the alert takes Alertmanager's default route.
+			match.Owner, _ = expandOwner(e.owner, group, topic)
+		}
+		return match
 	}
 	return Match{Thresholds: s.Thresholds()}
 }
 
-// parseOwner accepts the text functions of Prometheus' templates, so that one file serves the rules and the exporter.
+// parseOwner compiles an owner template and tries it on sample labels. It returns nil for plain text. The template can
+// use $labels and the text functions of Prometheus, so that one overrides file serves both the rules and the exporter.
 func parseOwner(text string) (owner *template.Template, err error) {
 	if !strings.Contains(text, "{{") {
 		return owner, nil

@@ -6,7 +6,7 @@ import "fmt"
 // and info needs no action.
 type Severity string
 
-// Severities. In an Override, the empty value keeps each rule's severity.
+// These are the severities, from the lowest to the highest. In an Override, the empty value sets no limit.
 const (
 	Info     Severity = "info"
 	Warning  Severity = "warning"

@@ -10,26 +10,35 @@ import (
 	"kafka-retention-exporter/internal/input"
 )
 
-// Source holds the settings in force and rereads the overrides file. It is used from one goroutine.
+// Source holds the alert settings in force, and keeps them up to date with the overrides file.
+//
+// A Source is either current or failing. Open returns a current Source. A Refresh that finds the file unreadable or
+// invalid makes it failing, and a Refresh that finds a valid file makes it current again. In both states, settings
+// and warnings come from the last valid content of the file, so a bad edit never removes the overrides.
+//
+// A Source is not safe for concurrent use.
 type Source struct {
 	thresholds Thresholds
 	path       string
-	reread     bool // false for a pipe, which can be read only once
-	text       []byte
+	reread     bool   // reread is false without a file, and for a pipe, which can be read only once.
+	text       []byte // text is the last valid content of the file.
 	settings   Settings
 	warnings   []string
-	failure    string // of the last read
+	failure    string // failure is the error of the last Refresh, or empty if that succeeded.
 }
 
-// Open reads the settings. A threshold of 0 is the default, and path may be empty. Errors begin with the name of the
-// setting.
+// Open returns a Source with the thresholds t and the overrides file at path, which may be empty for no file. A
+// threshold of 0 stands for its default. Errors begin with the name of the setting.
 func Open(t Thresholds, path string) (*Source, error) {
-	d := Default()
-	s := &Source{thresholds: Thresholds{cmp.Or(t.Warn, d.Warn), cmp.Or(t.Page, d.Page), cmp.Or(t.Used, d.Used)}, path: path}
-	var err error
-	if s.settings, err = NewSettings(s.thresholds, nil); err != nil {
+	defaults := Default()
+	t.Warn = cmp.Or(t.Warn, defaults.Warn)
+	t.Page = cmp.Or(t.Page, defaults.Page)
+	t.Used = cmp.Or(t.Used, defaults.Used)
+	settings, err := NewSettings(t, nil)
+	if err != nil {
 		return nil, err
 	}
+	s := &Source{thresholds: t, path: path, settings: settings}
 	if path == "" {
 		return s, nil
 	}
@@ -44,13 +53,13 @@ func Open(t Thresholds, path string) (*Source, error) {
 // Settings returns the last valid settings.
 func (s *Source) Settings() Settings { return s.settings }
 
-// Warnings describes entries of those settings that are probably mistakes.
+// Warnings describes the entries of the last valid overrides file that are probably mistakes.
 func (s *Source) Warnings() []string { return s.warnings }
 
 // Failing reports whether the file was invalid or unreadable at the last Refresh.
 func (s *Source) Failing() bool { return s.failure != "" }
 
-// Refresh rereads the file. If that fails, the settings stay, and the error is logged once.
+// Refresh rereads the overrides file. If that fails, the previous settings stay, and the error is logged once.
 func (s *Source) Refresh(logger *slog.Logger) {
 	if !s.reread {
 		return
@@ -70,13 +79,14 @@ func (s *Source) Refresh(logger *slog.Logger) {
 	s.failure = ""
 }
 
-// LogWarnings logs each of Warnings.
+// LogWarnings logs the probable mistakes in the overrides file, one on each line.
 func (s *Source) LogWarnings(logger *slog.Logger) {
 	for _, w := range s.warnings {
 		logger.Warn("Overrides file may have a mistake", "file", s.path, "warning", w)
 	}
 }
 
+// read loads the overrides file, and reports whether its content has changed. After an error, s is unchanged.
 func (s *Source) read() (changed bool, err error) {
 	text, err := input.ReadFile(s.path, input.MaxSettings)
 	if err != nil {
@@ -85,7 +95,8 @@ func (s *Source) read() (changed bool, err error) {
 	if s.text != nil && bytes.Equal(text, s.text) {
 		return false, nil
 	}
-	if len(text) == 0 && len(s.settings.entries) > 0 { // an editor has truncated it and not written it yet
+	// A file that has become empty was probably truncated by an editor that has not written the new content yet.
+	if len(text) == 0 && len(s.settings.entries) > 0 {
 		return false, fmt.Errorf("overrides: %s is empty; to remove all entries, write \"overrides: []\"", s.path)
 	}
 	file, err := Decode(text)
@@ -96,7 +107,8 @@ func (s *Source) read() (changed bool, err error) {
 	if err != nil {
 		return false, fmt.Errorf("%w (in %s)", err, s.path)
 	}
-	s.text, s.settings = text, settings
+	s.text = text
+	s.settings = settings
 	s.warnings = append(file.Warnings, Warnings(file.Overrides)...)
 	return true, nil
 }

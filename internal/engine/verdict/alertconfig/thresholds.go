@@ -11,9 +11,9 @@ import (
 
 // Thresholds decide when a risk warns or pages.
 type Thresholds struct {
-	Warn time.Duration // warn about a loss within min(Warn, retention/2)
-	Page time.Duration // page for a loss within min(Page, retention/6)
-	Used float64       // warn when lag exceeds this fraction of the retention; in (0, 1]
+	Warn time.Duration // A loss within min(Warn, retention/2) warns.
+	Page time.Duration // A loss within min(Page, retention/6) pages.
+	Used float64       // Lag that exceeds this fraction of the retention warns. Used is in (0, 1].
 }
 
 // Default returns the default thresholds.
@@ -21,7 +21,8 @@ func Default() Thresholds {
 	return Thresholds{Warn: threshold.WarnHorizon, Page: threshold.PageHorizon, Used: threshold.WarnUsed}
 }
 
-// Validate checks t, and t with each override. Errors begin with the name of the setting.
+// Validate checks the thresholds, each override, and the thresholds that result from each override.
+// Errors begin with the name of the setting.
 func (t Thresholds) Validate(overrides []Override) error {
 	switch {
 	case t.Page <= 0:

@@ -3,7 +3,8 @@ package threshold
 
 import "time"
 
-// A loss warns or pages within its horizon, or within the retention over the divisor if that is shorter.
+// A predicted loss warns when the time left is at most min(WarnHorizon, retention/WarnDivisor), and pages when it is
+// at most min(PageHorizon, retention/PageDivisor).
 const (
 	WarnHorizon = 24 * time.Hour
 	WarnDivisor = 2
@@ -14,27 +15,34 @@ const (
 // WarnUsed is the fraction of the retention that lag may use without a warning.
 const WarnUsed = 0.5
 
-// How long after a loss a page can start.
+// These limits say for how long after a loss the page for that loss can start.
 const (
-	RecentLoss     = 15 * time.Minute // the group has moved on
-	UnresolvedLoss = 24 * time.Hour   // the committed offset is still below the log start
+	RecentLoss     = 15 * time.Minute // RecentLoss applies even if the group has moved past the deleted records.
+	UnresolvedLoss = 24 * time.Hour   // UnresolvedLoss applies while the committed offset is below the log start.
 )
 
-// The lowest limits that are suggested to postpone a loss. Doubling a tiny limit would not help.
+// A suggested retention.ms or retention.bytes is never below these values, because doubling a tiny limit would
+// hardly postpone a loss.
 const (
 	MinSuggestedMs    = 60_000
 	MinSuggestedBytes = 1 << 20
 )
 
-// The waits and the hold of the compact rules. The exporter adds none of its own.
+// These durations delay the start and the end of an alert in the compact Prometheus rules. The exporter reports its
+// alerts to those rules without a delay.
 const (
+	// PageWait is how long a critical verdict must last before its page fires.
 	PageWait = 2 * time.Minute
-	// UrgentWithin is the time left below which a page skips PageWait, because the wait would use up too much of it.
+	// UrgentWithin is the time left below which a page skips PageWait, because the wait would use up too much
+	// of that time.
 	UrgentWithin = 10 * time.Minute
 
+	// WarningWait is how long a warning must last before it fires.
 	WarningWait = 10 * time.Minute
-	MissingWait = 15 * time.Minute // forecasts are missing for a while after each start and leader change
-	// Hold is how long an alert outlasts its verdict. It covers a restart of the exporter, and the wait of a page that
-	// replaces another alert.
+	// MissingWait is how long a forecast must be missing before ForecastMissing fires. Forecasts are missing for a
+	// while after each start of the exporter and each leader change.
+	MissingWait = 15 * time.Minute
+	// Hold is how long an alert keeps firing after its verdict has ended. It covers a restart of the exporter, and
+	// the wait of a page that replaces another alert.
 	Hold = 5 * time.Minute
 )
