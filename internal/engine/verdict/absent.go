@@ -7,54 +7,67 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// A broker that is starting may omit a group or topic without an error, which looks like a deletion and ends the alerts.
-// The first forecasts after it returns are often incomplete and cannot raise them again, so the Judge remembers them.
+// A broker that is starting may omit a group or topic without an error. That looks like a deletion, so the alerts end.
+// When the offsets return, the first forecasts are often incomplete and could not raise those alerts again. The Judge
+// therefore remembers the ended alerts for a while, and treats them as previous alerts once their offsets are back.
 
-// offsetsMissing reports whether a partition that raised an alert has no committed offset.
-func (s *subject) offsetsMissing(a *Alert) bool {
-	return a.Name != ForecastMissing && slices.ContainsFunc(a.state.Partitions, func(partition int32) bool {
-		return !slices.ContainsFunc(s.pairs, func(f *predictor.Forecast) bool {
+// offsetsAbsent reports whether any partition that raised an alert has no committed offset in the present report. It
+// is always false for ForecastMissing.
+func (s *subject) offsetsAbsent(a *Alert) bool {
+	if a.Name == ForecastMissing {
+		return false
+	}
+	for _, partition := range a.state.Partitions {
+		hasOffset := slices.ContainsFunc(s.pairs, func(f *predictor.Forecast) bool {
 			return f.Key.Partition == partition && f.Reason != model.Known(predictor.NoCommit)
 		})
-	})
+		if !hasOffset {
+			return true
+		}
+	}
+	return false
 }
 
-// noteAbsent remembers the alerts of s that have just ended without their committed offsets.
-func (j *Judge) noteAbsent(s *subject) {
+// rememberAbsent stores in j.absent each alert of s that has ended in this report while its committed
+// offsets are absent.
+func (j *Judge) rememberAbsent(s *subject) {
 	for _, a := range s.previous {
-		if s.raised.index(a.id()) >= 0 || !s.offsetsMissing(&a) {
+		stillRaised := s.raised.hasID(a.id())
+		if stillRaised || !s.offsetsAbsent(&a) {
 			continue
 		}
 		if j.absent == nil {
 			j.absent = map[key]alerts{}
 		}
-		a.state.Absent = s.now
+		a.state.AbsentSince = s.now
 		j.absent[s.key] = append(j.absent[s.key], a)
 	}
 }
 
-// resumeAbsent adds to s.previous the remembered alerts whose committed offsets are back.
+// resumeAbsent moves the remembered alerts whose committed offsets are back from j.absent to s.previous. It drops such
+// an alert if s.previous already has a newer alert with the same id.
 func (j *Judge) resumeAbsent(s *subject) {
 	if len(j.absent[s.key]) == 0 {
 		return
 	}
-	var still alerts
+	var stillAbsent alerts
 	for _, a := range j.absent[s.key] {
 		switch {
-		case s.offsetsMissing(&a):
-			still = append(still, a)
-		case s.previous.index(a.id()) < 0:
-			a.state.Absent = 0
+		case s.offsetsAbsent(&a):
+			stillAbsent = append(stillAbsent, a)
+		case !s.previous.hasID(a.id()):
+			a.state.AbsentSince = 0
+			// Clip makes append copy the slice, which belongs to a published verdict.
 			s.previous = append(slices.Clip(s.previous), a)
 		}
 	}
-	j.absent[s.key] = still
+	j.absent[s.key] = stillAbsent
 }
 
-// forgetAbsent drops the alerts whose committed offsets have been missing since before an instant.
-func (j *Judge) forgetAbsent(before model.Instant) {
+// forgetAbsent drops the remembered alerts whose committed offsets went missing before the cutoff.
+func (j *Judge) forgetAbsent(cutoff model.Instant) {
 	for k, remembered := range j.absent {
-		j.absent[k] = slices.DeleteFunc(remembered, func(a Alert) bool { return a.state.Absent < before })
+		j.absent[k] = slices.DeleteFunc(remembered, func(a Alert) bool { return a.state.AbsentSince < cutoff })
 		if len(j.absent[k]) == 0 {
 			delete(j.absent, k)
 		}

@@ -10,39 +10,48 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// state is what an alert carries from one report to the next. The JSON tags are those of the state file.
+// state is what an alert carries from one report to the next. [subject.alert] describes how it changes. The JSON tags
+// define its format in the state file.
 type state struct {
-	Severity  Severity `json:"s"` // before an override limits it
-	Risk      Risk     `json:"r"`
-	Cause     Cause    `json:"c,omitempty"`
-	Partition int32    `json:"p,omitempty"`
-	// Partitions are those that raised Severity.
+	// Severity is warning or critical. The severity limit of an override is not applied to it.
+	Severity Severity `json:"s"`
+	// Risk, Cause and Partition describe the condition that the alert's message is about.
+	Risk      Risk  `json:"r"`
+	Cause     Cause `json:"c,omitempty"`
+	Partition int32 `json:"p,omitempty"`
+	// Partitions lists, in ascending order, the partitions whose conditions reached Severity.
 	Partitions []int32 `json:"ps,omitempty"`
-	// Since is when Severity was raised, and Confirmed when a forecast last supported it.
-	Since     model.Instant `json:"a"`
+	// Since is when the alert began or last rose in severity.
+	Since model.Instant `json:"a"`
+	// Confirmed is the time of the last report from which the alert was updated, rather than only kept.
 	Confirmed model.Instant `json:"u"`
-	// Restored is set until a forecast has been made since the start.
+	// Restored is set if the alert was read from the state file and no report has updated it since.
 	Restored bool `json:"-"`
-	// Absent is since when a partition of those has had no committed offset; 0 if all have one.
-	Absent model.Instant `json:"-"`
-	// PageAt is when a warning becomes critical if nothing changes; 0 if never.
+	// AbsentSince is when one of Partitions was found without a committed offset. It is set only for a restored
+	// alert that waits for the offset, and for an alert in Judge.absent.
+	AbsentSince model.Instant `json:"-"`
+	// PageAt is when a warning becomes critical if its deadlines do not move. It is 0 if the alert cannot page.
 	PageAt model.Instant `json:"pa,omitempty"`
-	Basis  basis         `json:"l"`
-	Rates  rates         `json:"ra,omitzero"`
-	Surge  surge         `json:"su,omitzero"`
-	// Told is the time of an external source's offsets when they became stale; 0 unless they are.
-	Told model.Instant `json:"to,omitempty"`
+	// Settings are the retention limits and the thresholds under which the alert was last updated.
+	Settings operatorSettings `json:"l"`
+	// Rates and Surge are the figures in the alert's message. They follow only large changes, to keep the text stable.
+	Rates rates `json:"ra,omitzero"`
+	Surge surge `json:"su,omitzero"`
+	// StaleSince is when the offsets from an external source were last current. It is 0 unless they are stale.
+	StaleSince model.Instant `json:"to,omitempty"`
 }
 
-// basis is what an operator can change to end an alert, as the state file has it. A limit that the topic does not have is 0.
-type basis struct {
-	Age  model.Millis `json:"ms,omitempty"`
-	Size model.Bytes  `json:"b,omitempty"`
-	Warn model.Millis `json:"w"`
-	Page model.Millis `json:"p"`
-	Used float64      `json:"u"`
+// operatorSettings are the values that an operator can change to end an alert: the topic's retention limits and the
+// alert thresholds. A limit that the topic does not have is 0. The JSON tags define the format in the state file.
+type operatorSettings struct {
+	RetentionMs    model.Millis `json:"ms,omitempty"`
+	RetentionBytes model.Bytes  `json:"b,omitempty"`
+	Warn           model.Millis `json:"w"`
+	Page           model.Millis `json:"p"`
+	Used           float64      `json:"u"`
 }
 
+// alerts are the alerts of one group on one topic.
 type alerts []Alert
 
 func (a *Alert) id() alertID { return alertID{a.Name, a.Status, a.Reason} }
@@ -52,218 +61,238 @@ func (as alerts) index(id alertID) int {
 	return slices.IndexFunc(as, func(a Alert) bool { return a.id() == id })
 }
 
-func (as alerts) has(name AlertName) bool {
+func (as alerts) hasID(id alertID) bool { return as.index(id) >= 0 }
+
+func (as alerts) hasName(name AlertName) bool {
 	return slices.ContainsFunc(as, func(a Alert) bool { return a.Name == name })
 }
 
-func (as alerts) paged(name AlertName) bool {
+// hasPage reports whether an alert with that name is critical, before any override limits its severity.
+func (as alerts) hasPage(name AlertName) bool {
 	return slices.ContainsFunc(as, func(a Alert) bool { return a.Name == name && a.state.Severity == alertconfig.Critical })
 }
 
-// alert returns the alert with that id, if its conditions raise it or keep it.
+// hasPageForLoss reports whether an alert for a predicted or an actual loss is critical.
+func (as alerts) hasPageForLoss() bool { return as.hasPage(LossPredicted) || as.hasPage(RecordsLost) }
+
+// alert advances the alert with that id by one report, and returns its new value. raised is false if the alert is off.
+// It compares the alert in the previous verdict with the conditions that the present report shows.
+//
+// After each report, an alert is in one of four states:
+//
+//   - Off: no condition reaches a threshold, and nothing holds the alert.
+//   - Raised: the alert has the highest severity that its conditions reach. Its message and deadline are current.
+//   - Within the margin: the conditions have fallen below the threshold of the previous severity, but only slightly.
+//     The severity stays, so that a noisy forecast does not make it flap. The message and deadline are current.
+//   - Kept: an input is missing, so the report cannot show whether the risk has fallen. The alert keeps its last
+//     severity, message and deadline, except that a warning becomes critical when that deadline comes near.
+//
+// A severity rises at once, from any state. When the conditions reach less than the previous severity, the first of
+// these rules that applies decides:
+//
+//  1. If an input is missing, the alert is kept; see keepIfInputIsMissing.
+//  2. If the improvement is only an estimate and is within the margin, the severity stays; see marginApplies.
+//  3. Otherwise the alert falls to the severity that its conditions reach, which may be off.
+//
+// An alert whose severity stays is also kept if an update would hide the earlier deadline of an unreadable partition.
+//
+// The invariant is that missing data never looks like a recovery: a severity falls only if the report shows a lower
+// risk on all partitions that raised it, or shows that their committed offsets are gone.
 func (s *subject) alert(id alertID) (a Alert, raised bool) {
-	var old Alert
+	var old Alert // The zero value has no severity, and stands for an alert that was off.
 	if i := s.previous.index(id); i >= 0 {
 		old = s.previous[i]
 	}
-	severity, partitions := s.highest(id, false)
-	next := state{Severity: severity, Partitions: partitions, Since: s.now, Confirmed: s.now, Rates: old.state.Rates, Surge: old.state.Surge}
-	if was := old.state; severity.Rank() < was.Severity.Rank() {
-		lenient, near := s.highest(id, true)
-		switch {
-		case s.justVanished(&old):
-			old.state.Absent = cmp.Or(was.Absent, s.now)
-			return s.unchanged(old), true
-		case s.cannotTell(&old):
-			return s.unchanged(old), true
-		case s.ended(&old):
-		case lenient.Rank() >= was.Severity.Rank():
-			next.Severity, next.Partitions = was.Severity, near
+	oldSeverity := old.state.Severity
+
+	severity, partitions := s.highestSeverity(id, toRaise)
+	if severity.Rank() < oldSeverity.Rank() {
+		if kept, ok := s.keepIfInputIsMissing(old); ok {
+			return kept, true
+		}
+		withMargin, partitionsWithMargin := s.highestSeverity(id, toKeep)
+		if withMargin.Rank() >= oldSeverity.Rank() && s.marginApplies(&old) {
+			severity, partitions = oldSeverity, partitionsWithMargin
 		}
 	}
-	lead := s.leading(id)
-	if next.Severity == "" || lead == nil {
-		return a, false
+
+	lead := s.leadingCondition(id)
+	if severity == "" || lead == nil {
+		return Alert{}, false
 	}
-	if next.Severity.Rank() <= old.state.Severity.Rank() {
+	if severity == oldSeverity && s.hidesEarlierDeadline(lead, old) {
+		return s.keep(old), true
+	}
+	next := state{
+		Severity: severity, Partitions: partitions, Since: s.now, Confirmed: s.now,
+		Rates: old.state.Rates, Surge: old.state.Surge,
+	}
+	if severity.Rank() <= oldSeverity.Rank() {
 		next.Since = min(old.state.Since, s.now)
-	}
-	if next.Severity == old.state.Severity && s.hidesEarlierDeadline(lead, old) {
-		return s.unchanged(old), true
 	}
 	return s.describe(lead, next), true
 }
 
-// hidesEarlierDeadline reports whether lead would replace the earlier deadline of a partition that cannot be read.
-func (s *subject) hidesEarlierDeadline(lead *condition, old Alert) bool {
-	if lead.id.name != LossPredicted || compareDeadlines(old.Deadline, lead.deadline) >= 0 {
-		return false
-	}
-	// The deadline of a pair that has never moved needs no consumption rate.
-	isUpdate := lead.pair.Key.Partition == old.state.Partition && lead.pair.Unmoved && lead.risk == Retention
-	old.state.Partitions = []int32{old.state.Partition}
-	return !isUpdate && s.cannotTell(&old)
-}
-
-// highest returns the highest severity among an alert's conditions, and the partitions that have it.
-func (s *subject) highest(id alertID, lenient bool) (highest Severity, partitions []int32) {
+// highestSeverity returns the highest severity among the conditions of an alert, and the partitions that reach it.
+func (s *subject) highestSeverity(id alertID, mode thresholdMode) (highest Severity, partitions []int32) {
 	for i := range s.conditions {
 		c := &s.conditions[i]
 		if c.id != id {
 			continue
 		}
-		severity := c.severity(s.match.Thresholds, s.now, lenient)
+		severity := s.severity(c, mode)
+		if severity == "" {
+			continue
+		}
 		if severity.Rank() > highest.Rank() {
 			highest, partitions = severity, nil
 		}
-		if severity == highest && severity != "" && c.pair != nil {
+		if severity == highest && c.pair != nil {
 			partitions = append(partitions, c.pair.Key.Partition)
 		}
 	}
 	return highest, slices.Compact(partitions)
 }
 
-// leading returns the condition that an alert describes: the earliest way to lose records.
-func (s *subject) leading(id alertID) *condition {
-	raised := func(c *condition) bool { return c.id == id && c.severity(s.match.Thresholds, s.now, true) != "" }
-	primary := func(c *condition) bool { return c.id == id && !c.secondary }
-	losing := s.earliest(func(c *condition) bool { return c.id == id && (c.risk == Skipped || c.risk == Losing) })
-	if id.name == RecordsLost && losing != nil {
-		first := s.earliest(primary)
-		if !losing.deadline.IsKnown() && !raised(first) { // a distant deadline must not stand in for an unknown one
-			return losing
+// leadingCondition returns the condition that an alert's message describes, or nil if there is none. As a rule, that is
+// the earliest way to lose unread records. A secondary condition leads only if no other one supports the alert.
+func (s *subject) leadingCondition(id alertID) *condition {
+	if id.name == RecordsLost {
+		if lead := s.leadingFurtherLoss(id); lead != nil {
+			return lead
 		}
-		if first.risk == OffsetsExpire {
-			return first
+	}
+	supports := func(c *condition) bool { return c.id == id && s.supportsAlert(c) }
+	isPrimary := func(c *condition) bool { return c.id == id && !c.secondary }
+	firstSupportingPrimary := s.earliest(func(c *condition) bool { return supports(c) && isPrimary(c) })
+	if firstSupportingPrimary == nil {
+		return cmp.Or(s.earliest(supports), s.earliest(isPrimary))
+	}
+	return s.earliest(func(c *condition) bool {
+		if c.risk == Skipped && !supports(c) {
+			return false // Advice on these skipped records would displace the advice on what raises the alert.
 		}
-		lead := *losing // its cure also covers retention on other partitions
-		lead.deadline = first.deadline
-		return &lead
-	}
-	if s.earliest(func(c *condition) bool { return raised(c) && primary(c) }) == nil {
-		return cmp.Or(s.earliest(raised), s.earliest(primary))
-	}
-	// Skipped records that raise nothing would hide the cure of what does.
-	return s.earliest(func(c *condition) bool { return primary(c) && (c.risk != Skipped || raised(c)) })
+		return isPrimary(c)
+	})
 }
 
-// anyRaising reports whether a partition that raised an alert passes the test.
-func (s *subject) anyRaising(a *Alert, test func(*predictor.Forecast) bool) bool {
+// leadingFurtherLoss returns the condition that a RecordsLost alert describes while the same loss can still grow,
+// because the group is below the log start or has skipped readable records. It returns nil if neither is the case.
+func (s *subject) leadingFurtherLoss(id alertID) *condition {
+	furtherLoss := s.earliest(func(c *condition) bool { return c.id == id && (c.risk == Skipped || c.risk == Losing) })
+	if furtherLoss == nil {
+		return nil
+	}
+	first := s.earliest(func(c *condition) bool { return c.id == id && !c.secondary })
+	if !furtherLoss.deadline.IsKnown() && !s.supportsAlert(first) {
+		return furtherLoss // A distant deadline must not stand in for an unknown deadline.
+	}
+	if first.risk == OffsetsExpire {
+		return first
+	}
+	// The advice on the further loss also helps against retention on other partitions, so the alert keeps that advice
+	// and gives the earliest deadline of all.
+	lead := *furtherLoss
+	lead.deadline = first.deadline
+	return &lead
+}
+
+// anyAlertingPair reports whether test is true for the forecast of any partition that raised the alert.
+func (s *subject) anyAlertingPair(a *Alert, test func(*predictor.Forecast) bool) bool {
 	return slices.ContainsFunc(s.pairs, func(f *predictor.Forecast) bool {
-		_, raised := slices.BinarySearch(a.state.Partitions, f.Key.Partition)
-		return raised && test(f)
+		_, raisedAlert := slices.BinarySearch(a.state.Partitions, f.Key.Partition)
+		return raisedAlert && test(f)
 	})
 }
 
-// justVanished reports whether a partition of a restored alert has had no committed offset for less than the grace.
-func (s *subject) justVanished(a *Alert) bool {
-	return a.state.Restored && s.now.Sub(cmp.Or(a.state.Absent, s.now)) < s.grace && s.offsetsMissing(a)
-}
-
-// cannotTell reports whether an input is missing that would show the end of an alert.
-func (s *subject) cannotTell(a *Alert) bool {
-	switch {
-	case a.Name == ForecastMissing:
-		return false
-	case len(s.pairs) == 0:
-		return s.unreadable(s.group)
-	case a.Name == RecordsLost && a.state.Risk != Losing, a.Reason == skippedReason && a.Name == LossPredicted: // the loss records end these
-		return false
-	}
-	return s.anyRaising(a, func(f *predictor.Forecast) bool {
-		switch a.state.Risk {
-		case OffsetsExpire, OffsetsExpired:
-			if f.Reason == model.Known(predictor.ExpiredPosition) {
-				return !f.ExpiredUnread.IsKnown() && !StatusOf(f).Retired()
-			}
-			if !f.OffsetExpires.IsKnown() && !f.OffsetRenewed && f.Inputs.GroupState == emptyState && f.Position.IsKnown() && a.state.Risk == OffsetsExpire {
-				return true
-			}
-		case RetentionUsed:
-			if !f.Used.IsKnown() && f.Lag.Or(0) > 0 && f.State != model.Known(predictor.CaughtUp) && StatusOf(f).Expected() {
-				return true
-			}
-		default:
-		}
-		return f.Incomplete && !s.curedAtAnyRate(a, f)
-	})
-}
-
-// curedAtAnyRate reports whether a changed limit or threshold lowers an alert even if the group reads no more. The
-// consumption rate, which a new exporter may not know for an hour, is then not needed.
-func (s *subject) curedAtAnyRate(a *Alert, f *predictor.Forecast) bool {
-	if f.Reason != model.Known(predictor.NotEnoughHistory) || !f.Stopped.IsKnown() || s.basisOf(f) == a.state.Basis {
-		return false
-	}
-	if a.Name == HalfUsed {
-		used := condition{used: f.Used.Or(1)}
-		return used.severity(s.match.Thresholds, s.now, true).Rank() < a.state.Severity.Rank()
-	}
-	return s.severityOf(f.Stopped, f).Rank() < a.state.Severity.Rank()
-}
-
-// unchanged returns an alert whose forecast is missing. Its last known deadline draws nearer, unless the group is
-// being read and only its rate is not known yet.
-func (s *subject) unchanged(a Alert) Alert {
-	starting := s.anyRaising(&a, func(f *predictor.Forecast) bool { return f.Reason == model.Known(predictor.NotEnoughHistory) })
-	if at := a.state.PageAt; at != 0 && at <= s.now && a.state.Severity == alertconfig.Warning && !starting {
-		a.state.Severity, a.state.Since = alertconfig.Critical, s.now
-	}
-	return a
-}
-
-// ended reports whether an alert is over for a reason that is no estimate.
-func (s *subject) ended(a *Alert) bool {
+// marginApplies reports whether an alert may have improved only by the noise of an estimate, so that the margin against
+// flapping should hold it. A definite change, such as a group that has caught up or a raised retention, needs no margin.
+func (s *subject) marginApplies(a *Alert) bool {
 	if a.Name == RecordsLost || a.Name == ForecastMissing {
-		return true
+		return false // These alerts report facts, not estimates.
 	}
-	return !s.anyRaising(a, func(f *predictor.Forecast) bool {
-		caughtUp := keepsUp(f)
-		applies := StatusOf(f).Expected() && f.Loss.IsKnown() || a.Status == StatusOf(f).String()
-		if a.state.Risk == OffsetsExpire || a.state.Risk == Tombstones || a.state.Risk == RetentionUsed {
-			caughtUp, applies = false, true // the margin is all that keeps these
+	return s.anyAlertingPair(a, func(f *predictor.Forecast) bool {
+		if s.operatorSettingsOf(f) != a.state.Settings {
+			return false
 		}
-		return applies && !caughtUp && s.basisOf(f) == a.state.Basis
+		risk := a.state.Risk
+		if risk == OffsetsExpire || risk == Tombstones || risk == RetentionUsed {
+			return true // These risks need no loss forecast, and can apply to a group that keeps up.
+		}
+		if keepsUp(f) {
+			return false
+		}
+		hasLossForecast := StatusOf(f).Expected() && f.Loss.IsKnown()
+		stillNotConsumed := a.Status == StatusOf(f).String() // Only a NotConsumed alert has a status.
+		return hasLossForecast || stillNotConsumed
 	})
 }
 
-// hasWaited reports whether ForecastMissing has lasted for as long as its rule waits.
-func (s *subject) hasWaited(a state) bool {
+// missingWaitIsOver reports whether a ForecastMissing alert has lasted for as long as its Prometheus rule waits before
+// it fires. A warning threshold below fullWaitsFrom shortens that wait in proportion.
+func (s *subject) missingWaitIsOver(a state) bool {
 	scale := min(1, float64(model.MillisOf(s.match.Warn))/float64(fullWaitsFrom))
-	return float64(a.Confirmed.Sub(a.Since)) >= scale*float64(model.MillisOf(threshold.MissingWait))
+	lasted := a.Confirmed.Sub(a.Since)
+	return float64(lasted) >= scale*float64(model.MillisOf(threshold.MissingWait))
 }
 
-func (s *subject) basisOf(f *predictor.Forecast) basis {
-	l := basis{Warn: model.MillisOf(s.match.Warn), Page: model.MillisOf(s.match.Page), Used: s.match.Used}
+// operatorSettingsOf returns the thresholds of the group and the retention limits of a pair. f may be nil.
+func (s *subject) operatorSettingsOf(f *predictor.Forecast) operatorSettings {
+	settings := operatorSettings{Warn: model.MillisOf(s.match.Warn), Page: model.MillisOf(s.match.Page), Used: s.match.Used}
 	if f != nil {
-		l.Age, l.Size = f.Inputs.RetentionMs.Or(0), f.Inputs.RetentionBytes.Or(0)
+		settings.RetentionMs = f.Inputs.RetentionMs.Or(0)
+		settings.RetentionBytes = f.Inputs.RetentionBytes.Or(0)
 	}
-	return l
+	return settings
 }
 
-// describe completes an alert from its leading condition.
-func (s *subject) describe(c *condition, next state) Alert {
-	next.Risk, next.Basis, next.PageAt = c.risk, s.basisOf(c.pair), 0
+// describe returns the alert whose message is about the condition lead. next has the alert's severity and times, and the
+// figures of its previous message; describe fills in the rest.
+func (s *subject) describe(lead *condition, next state) Alert {
+	next.Risk = lead.risk
+	next.Settings = s.operatorSettingsOf(lead.pair)
+	next.PageAt = s.earliestPageTime(lead.id)
+	if lead.pair != nil {
+		next.Partition = lead.pair.Key.Partition
+		next.Surge = next.Surge.update(s.surgeOf(lead))
+		next.StaleSince = s.staleSince(lead.pair)
+		next.Cause, next.Rates = s.causeAndRates(lead, next.Rates)
+	}
+	return Alert{
+		Name: lead.id.name, Status: lead.id.status, Reason: lead.id.reason,
+		Deadline: s.protectedDeadline(lead), Text: s.shared.text(s.text(lead, next)), state: next,
+	}
+}
+
+// earliestPageTime returns when the first deadline of an alert comes within the page threshold, or 0 if none can page.
+func (s *subject) earliestPageTime(id alertID) (earliest model.Instant) {
 	for i := range s.conditions {
-		other := &s.conditions[i]
-		if at := other.deadline.Or(model.Forever); other.id == c.id && other.pageWithin > 0 && at != model.Forever {
-			pageAt := at.Add(-other.pageHorizon(s.match.Thresholds))
-			next.PageAt = min(pageAt, cmp.Or(next.PageAt, pageAt))
+		c := &s.conditions[i]
+		deadline := c.deadline.Or(model.Forever)
+		canPage := c.pageWithin > 0 && deadline != model.Forever
+		if c.id != id || !canPage {
+			continue
+		}
+		pageAt := deadline.Add(-c.pageHorizon(s.match.Thresholds))
+		if earliest == 0 || pageAt < earliest {
+			earliest = pageAt
 		}
 	}
-	if c.pair != nil {
-		next.Cause, next.Surge = s.causeOf(c), next.Surge.update(s.surgeOf(c))
-		described := s.pairs
-		if next.Cause == Slow {
-			described = s.laggingWith(c.pair)
-		}
-		current, _ := ratesOf(described)
-		next.Partition, next.Rates = c.pair.Key.Partition, next.Rates.update(current)
-		next.Told = s.staleTold(c.pair)
-		// No rate is measured below the log start.
-		if next.Cause == Behind && c.risk == Losing && len(s.previous) > 0 && s.previous[0].state.Cause == Slow {
-			next.Cause, next.Rates = Slow, s.previous[0].state.Rates
-		}
+	return earliest
+}
+
+// causeAndRates returns the cause of a condition, and the read and write rates for its message. stated are the rates in
+// the previous message, which stay while they are close to the present rates.
+func (s *subject) causeAndRates(lead *condition, stated rates) (Cause, rates) {
+	cause := s.causeOf(lead)
+	if cause == Behind && lead.risk == Losing && s.previousCause() == Slow {
+		// No consumption rate is measured below the log start, so a slow group keeps its last cause and rates.
+		return Slow, s.previous[0].state.Rates
 	}
-	return Alert{Name: c.id.name, Status: c.id.status, Reason: c.id.reason, Deadline: s.deadlineOf(c), Text: s.shared.text(s.text(c, next)), state: next}
+	described := s.pairs
+	if cause == Slow {
+		described = s.laggingWith(lead.pair)
+	}
+	current, _ := ratesOf(described)
+	return cause, stated.update(current)
 }

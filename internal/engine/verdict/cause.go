@@ -12,12 +12,14 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
+// emptyState is Kafka's state of a group without members.
 const emptyState = "Empty"
 
-// causeOf returns why the condition's partition is at risk.
+// causeOf returns why the condition's partition is at risk. If several causes apply, the first in the list below wins.
 func (s *subject) causeOf(c *condition) Cause {
 	f := c.pair
-	status, state := StatusOf(f), f.State.Or(0)
+	status := StatusOf(f)
+	pairState := f.State.Or(0)
 	switch {
 	case c.risk == Unknown:
 		return NoCause
@@ -29,12 +31,10 @@ func (s *subject) causeOf(c *condition) Cause {
 		return StaleOffsets
 	case s.departures.recur(s.now) && !OnSchedule(f):
 		return Rebalancing
-	case state == predictor.Batch:
+	case pairState == predictor.Batch:
 		return Batch
-	case s.membersLeft(f), c.risk == OffsetsExpired && !s.snapshot.Groups[s.group].HasMembers():
+	case s.stoppedWithoutMembers(c):
 		return NoMembers
-	case status == predictor.StatusStopped && f.Inputs.GroupState == emptyState && len(s.previous) > 0 && s.previous[0].state.Cause == NoMembers:
-		return NoMembers // a commit after an expiry has created the group anew, without a protocol type
 	case s.hasLeft():
 		return Left
 	case hasUncommittedBacklog(f) && !slices.ContainsFunc(s.pairs, s.hasStoppedAtItsOffset):
@@ -43,41 +43,81 @@ func (s *subject) causeOf(c *condition) Cause {
 		return OpenTransaction
 	case s.hasJustResumed(f):
 		return Behind
-	case status == predictor.StatusStopped, state == predictor.Stalled, s.commitIsOverdue(f) && s.severityOf(c.deadline, f) == alertconfig.Critical:
+	case status == predictor.StatusStopped, pairState == predictor.Stalled, s.pagesForOverdueCommit(c):
 		return Stalled
-	case state == predictor.Rebalancing:
+	case pairState == predictor.Rebalancing:
 		return Rebalancing
 	case f.Lag == model.Known[model.Offset](0):
 		return NoCause
-	}
-	if _, measured := ratesOf(s.pairs); measured && (state == predictor.Progressing || state == predictor.Lost) || f.Inputs.Pace.IsKnown() && f.Inputs.ProduceRate.IsKnown() {
+	case s.ratesAreKnown(f):
 		return Slow
 	}
 	return Behind
 }
 
+// stoppedWithoutMembers reports whether the condition's partition is not being read because the group has no members.
+func (s *subject) stoppedWithoutMembers(c *condition) bool {
+	f := c.pair
+	if s.membersLeft(f) {
+		return true
+	}
+	if c.risk == OffsetsExpired && !s.snapshot.Groups[s.group].HasMembers() {
+		return true
+	}
+	// A commit after an expiry creates the group anew without a protocol type, so that it looks like a group that never
+	// had members. Only the previous cause shows that it had some.
+	isStoppedAndEmpty := StatusOf(f) == predictor.StatusStopped && f.Inputs.GroupState == emptyState
+	return isStoppedAndEmpty && s.previousCause() == NoMembers
+}
+
+// pagesForOverdueCommit reports whether a pair has gone too long without its first commit, and its deadline is near
+// enough to page.
+func (s *subject) pagesForOverdueCommit(c *condition) bool {
+	return s.commitIsOverdue(c.pair) && s.severityOfDeadline(c.deadline, c.pair) == alertconfig.Critical
+}
+
+// ratesAreKnown reports whether a message about the pair f can say how fast records are read and written. If f is
+// advancing or below the log start, a rate from any lagging partition of the topic is enough.
+func (s *subject) ratesAreKnown(f *predictor.Forecast) bool {
+	if f.Inputs.Pace.IsKnown() && f.Inputs.ProduceRate.IsKnown() {
+		return true
+	}
+	_, measured := ratesOf(s.pairs)
+	pairState := f.State.Or(0)
+	return measured && (pairState == predictor.Progressing || pairState == predictor.Lost)
+}
+
+// hasStoppedAtItsOffset reports whether a pair has a committed offset, and does not read the records after it.
 func (s *subject) hasStoppedAtItsOffset(f *predictor.Forecast) bool {
 	return f.Position.IsKnown() && s.hasStopped(f)
 }
 
-// hasJustResumed reports whether a stalled pair has advanced in this poll, or its group's members have returned in it.
+// hasJustResumed reports whether the group's members have returned since the last verdict, or a pair that still counts
+// as stalled has advanced in this poll.
 func (s *subject) hasJustResumed(f *predictor.Forecast) bool {
-	returned := len(s.previous) > 0 && s.previous[0].state.Cause == NoMembers && s.snapshot.Groups[s.group].HasMembers()
-	return returned || f.State == model.Known(predictor.Stalled) && s.hasJustAdvanced(f)
+	if s.previousCause() == NoMembers && s.snapshot.Groups[s.group].HasMembers() {
+		return true
+	}
+	return f.State == model.Known(predictor.Stalled) && s.hasJustAdvanced(f)
 }
 
-// hasLeft reports whether the group has members, of which none subscribes to the topic.
+// hasLeft reports whether the group has members, and it is known that none of them subscribes to the topic.
 func (s *subject) hasLeft() bool {
-	g := s.snapshot.Groups[s.group]
-	return g.HasMembers() && g.Subscribed != nil && !g.Subscribed[s.topic]
+	group := s.snapshot.Groups[s.group]
+	return group.HasMembers() && group.Subscribed != nil && !group.Subscribed[s.topic]
 }
 
-// membersLeft is false for a group that only commits, which is always listed as empty.
+// membersLeft reports whether the group had members and has none at present. A group that commits offsets without ever
+// joining does not count: Kafka always lists it as Empty, and without a protocol type.
 func (s *subject) membersLeft(f *predictor.Forecast) bool {
-	return f.State == model.Known(predictor.Empty) || f.Inputs.GroupState == emptyState && s.snapshot.Groups[s.group].ProtocolType != ""
+	if f.State == model.Known(predictor.Empty) {
+		return true
+	}
+	return f.Inputs.GroupState == emptyState && s.snapshot.Groups[s.group].ProtocolType != ""
 }
 
-// why returns the sentence for a cause.
+// why returns the sentences that explain an alert's cause, or "" if the cause needs none. c is the alert's leading
+// condition, and a is its state.
 func (s *subject) why(c *condition, a state) string {
 	switch a.Cause {
 	case NoMembers:
@@ -96,7 +136,7 @@ func (s *subject) why(c *condition, a state) string {
 	case Batch:
 		return batchText(c.pair, a.Rates)
 	case StaleOffsets:
-		return staleOffsetsText(a.Told)
+		return staleOffsetsText(a.StaleSince)
 	case Behind:
 		return s.behindText(c.pair)
 	case Left:
@@ -105,12 +145,13 @@ func (s *subject) why(c *condition, a state) string {
 		return "The group has never committed an offset on " + partitionsText(a.Partitions, c.pair) + "."
 	case Abandoned, Remainder:
 		return NoteOn(c.pair).Text
-	case Reset, NoCause:
+	case Reset, NoCause: // The text for the risk says all that is known.
 	}
 	return ""
 }
 
-// stalledText names the partitions and their members, unless the group has stalled on all.
+// stalledText says that the group has stalled, and since when. If only some partitions have stalled, it names them and
+// their members.
 func (s *subject) stalledText() string {
 	stalled := slices.DeleteFunc(slices.Clone(s.pairs), func(f *predictor.Forecast) bool { return !s.hasStopped(f) })
 	if where := s.whereText(stalled); where != "" {
@@ -119,7 +160,8 @@ func (s *subject) stalledText() string {
 	return sentences("It has stalled: its committed offsets do not advance.", s.sinceText(stalled))
 }
 
-// slowText names the partitions to which the rates apply, unless they are all.
+// slowText says how fast the group reads and how fast records are written. If only some partitions lag as much as the
+// pair lead, it names them, because the rates are theirs.
 func (s *subject) slowText(lead *predictor.Forecast, r rates) string {
 	if where := s.whereText(s.laggingWith(lead)); where != "" {
 		return "It lags" + where + ". There it " + r.clause()
@@ -127,19 +169,22 @@ func (s *subject) slowText(lead *predictor.Forecast, r rates) string {
 	return "It " + r.clause()
 }
 
-// behindText names the partitions that lag, unless all do.
+// behindText says that the group lags at an unknown rate, and for how long the pair lead has not committed. If only
+// some partitions lag or lack a commit, it names them.
 func (s *subject) behindText(lead *predictor.Forecast) string {
 	lagging := s.laggingWith(lead)
 	where := s.whereText(lagging)
 	unmoved := slices.DeleteFunc(lagging, func(f *predictor.Forecast) bool { return !f.Unmoved })
 	commit := "commit"
-	if s.whereText(unmoved) != "" {
+	onlyOnSomePartitions := s.whereText(unmoved) != ""
+	if onlyOnSomePartitions {
 		commit = "commit on " + partitionsText(partitionsOf(unmoved), lead)
 	}
 	return sentences("It lags"+where+", and its consumption rate is not known.", s.noCommitText(lead, commit))
 }
 
-// partitionsText names some partitions, or else that of a pair.
+// partitionsText returns a phrase such as "partition 2". If the list is empty, it names the partition of the pair
+// otherwise.
 func partitionsText(partitions []int32, otherwise *predictor.Forecast) string {
 	if len(partitions) == 0 {
 		partitions = []int32{otherwise.Key.Partition}
@@ -150,11 +195,12 @@ func partitionsText(partitions []int32, otherwise *predictor.Forecast) string {
 	return "partitions " + human.List(decimals(partitions), maxNamedPartitions)
 }
 
-// ownersText returns a clause with the members that have some partitions, or "" if they are unknown.
+// ownersText returns a clause such as ", assigned to app-2 at 10.0.0.2" that names the members to which the partitions
+// are assigned. It returns "" if the assignments are unknown.
 func (s *subject) ownersText(partitions []int32) string {
 	var names []string
 	for _, a := range s.assignmentsOf(partitions) {
-		// Any client chooses its own name.
+		// A client can choose any name, so the name and the host are escaped and cut short.
 		names = append(names, fmt.Sprintf("%.60s at %.45s", human.Escape(cmp.Or(a.InstanceID, a.ClientID)), human.Escape(a.Host)))
 	}
 	if len(names) == 0 {
@@ -164,33 +210,39 @@ func (s *subject) ownersText(partitions []int32) string {
 	return ", assigned to " + human.List(slices.Compact(names), maxNamedMembers)
 }
 
-// sinceText says for how long some pairs have left records unread. It is empty if none does.
+// sinceText returns a sentence that says since when the group has made no progress, on the pair that has waited
+// longest. It returns "" if all the pairs keep up.
 func (s *subject) sinceText(pairs []*predictor.Forecast) string {
-	since, unmoved := model.Forever, false
+	since := model.Forever
+	sinceFirstSeen := false
 	for _, f := range pairs {
 		if at, known := f.ProgressAt.Get(); known && at < since {
-			since, unmoved = s.lastProgress(f), f.Unmoved && !f.Backdated
+			since = s.lastProgress(f)
+			sinceFirstSeen = f.Unmoved && !f.Backdated
 		}
 	}
 	switch {
 	case since == model.Forever:
 		return ""
-	case unmoved:
+	case sinceFirstSeen:
 		return "It has made no progress since the exporter first saw it, at " + minuteOf(since) + "."
 	}
 	return "It has made no progress since " + minuteOf(since) + "."
 }
 
-// noCommitText is empty unless a pair has not committed since it was first seen. commit is the phrase for what is missing.
+// noCommitText returns a sentence that says for how long a pair has not committed since it was first seen. It returns ""
+// if the pair has moved, or if the exporter has only just started. commit is a phrase such as "commit on partition 2".
 func (s *subject) noCommitText(f *predictor.Forecast, commit string) string {
-	waited := s.now.Sub(f.ProgressAt.Or(s.now))
-	switch {
-	case !f.Unmoved:
+	if !f.Unmoved {
 		return ""
-	case waited >= commitPatience || f.ProgressAt.Or(0) > s.started:
+	}
+	waited := s.now.Sub(f.ProgressAt.Or(s.now))
+	appearedAfterStart := f.ProgressAt.Or(0) > s.started
+	if waited >= commitPatience || appearedAfterStart {
 		return s.sinceText([]*predictor.Forecast{f})
 	}
-	for _, minutes := range []model.Millis{10, 5, 2} { // each new text is a new series
+	// The wait is given in a few steps only, because the text is a label value, and each new value is a new series.
+	for _, minutes := range []model.Millis{10, 5, 2} {
 		if waited >= minutes*minute {
 			return fmt.Sprintf("It has made no %s in the %d minutes since the exporter started.", commit, minutes)
 		}
@@ -198,10 +250,13 @@ func (s *subject) noCommitText(f *predictor.Forecast, commit string) string {
 	return ""
 }
 
+// minuteOf formats an instant for a message, in UTC and without seconds.
 func minuteOf(at model.Instant) string {
 	return time.UnixMilli(int64(at)).UTC().Format("2006-01-02 15:04 UTC")
 }
 
+// batchText says that the group runs on a schedule, and how often if that is known. It adds the rates if the group
+// reads less than is written.
 func batchText(f *predictor.Forecast, r rates) string {
 	text := "It reads in batches"
 	if period, known := f.Inputs.RunPeriod.Get(); known {
@@ -213,12 +268,16 @@ func batchText(f *predictor.Forecast, r rates) string {
 	return text + "."
 }
 
-// roundPeriod hides the error of a poll, which would change the text.
+// roundPeriod rounds a duration to the largest unit of which it has at least six. A measured duration varies with the
+// timing of the polls, and without rounding the message would keep changing.
 func roundPeriod(period model.Millis) model.Millis {
 	for _, unit := range []model.Millis{24 * 60 * minute, 60 * minute, 5 * minute, minute} {
 		if period >= 6*unit {
-			return (period + unit/2) / unit * unit
+			return roundTo(period, unit)
 		}
 	}
 	return period
 }
+
+// roundTo rounds a positive duration to the nearest multiple of unit.
+func roundTo(duration, unit model.Millis) model.Millis { return (duration + unit/2) / unit * unit }

@@ -17,15 +17,17 @@ import (
 // CanRewind reports whether a group can still read records that it skipped.
 func CanRewind(r predictor.LossRecord) bool { return r.Readable.Len() > 0 && !r.Rewound }
 
-// RewindSteps returns a dry run that moves a group back to the records that it skipped, on all topics. It is empty
-// if none can be read, or if Kafka does not store the offsets. Records of other groups are ignored.
+// RewindSteps returns a dry run that moves a group back to the first record that it skipped on each partition, on all
+// topics. It ignores the losses of other groups, skipped records that cannot be read any more, and offsets that are
+// stored outside Kafka. It returns nil if no loss is left.
 func RewindSteps(group string, records []predictor.LossRecord) Steps {
 	offsets := map[model.PartitionKey]model.Offset{}
 	for _, r := range records {
 		if r.Group != group || !CanRewind(r) || r.External {
 			continue
 		}
-		// The tool moves an offset below the log start up to it, so the command stays valid as retention goes on.
+		// kafka-consumer-groups.sh treats an offset below the log start as the log start, so the command stays valid
+		// while retention deletes more.
 		partition := r.Key().PartitionKey
 		if old, seen := offsets[partition]; !seen || r.Skipped.From < old {
 			offsets[partition] = r.Skipped.From
@@ -37,9 +39,11 @@ func RewindSteps(group string, records []predictor.LossRecord) Steps {
 // restoreSteps returns a dry run that commits all expired offsets of the group again.
 func (s *subject) restoreSteps() Steps {
 	offsets := map[model.PartitionKey]model.Offset{}
-	r := s.report
-	for i := sort.Search(r.Len(), func(i int) bool { return r.Key(i).Group >= s.group }); i < r.Len() && r.Key(i).Group == s.group; i++ {
-		f := r.Pair(i)
+	report := s.report
+	// The report is sorted by group, so the group's pairs on all topics follow each other.
+	first := sort.Search(report.Len(), func(i int) bool { return report.Key(i).Group >= s.group })
+	for i := first; i < report.Len() && report.Key(i).Group == s.group; i++ {
+		f := report.Pair(i)
 		if offset, ok := f.ExpiredOffset.Get(); ok && !StatusOf(&f).Retired() {
 			offsets[f.Key.PartitionKey] = offset
 		}
@@ -47,13 +51,15 @@ func (s *subject) restoreSteps() Steps {
 	return ResetSteps(s.group, offsets)
 }
 
+// groupsTool returns the start of a kafka-consumer-groups.sh command for a group.
 func groupsTool(group string) string {
 	return `kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group ` + human.ShellQuote(group)
 }
 
 const previewNote = "This previews the reset. Stop the group, and repeat it with --execute in place of --dry-run."
 
-// ResetSteps returns a dry run that sets a group's offsets, or nil for none.
+// ResetSteps returns a dry run that sets a group's committed offsets, or nil if offsets is empty. For several
+// partitions, a first step writes the offsets to a file.
 func ResetSteps(group string, offsets map[model.PartitionKey]model.Offset) Steps {
 	partitions := slices.SortedFunc(maps.Keys(offsets), model.PartitionKey.Compare)
 	switch len(partitions) {
@@ -74,8 +80,9 @@ func ResetSteps(group string, offsets map[model.PartitionKey]model.Offset) Steps
 	}
 }
 
-// resumeSteps returns a dry run that moves some partitions to the log start. It would rewind any other.
-func resumeSteps(group, topic string, partitions []int32) Steps {
+// logStartSteps returns a dry run that moves a group to the log start on the given partitions. The command lists them,
+// because a reset of the whole topic would also rewind the group on its other partitions.
+func logStartSteps(group, topic string, partitions []int32) Steps {
 	preview := groupsTool(group) + " --topic " + human.ShellWord(topic) + ":" + strings.Join(decimals(partitions), ",") + " --reset-offsets --to-earliest --dry-run"
 	return Steps{{preview, previewNote}}
 }
@@ -94,18 +101,25 @@ func canReset(f *predictor.Forecast) bool {
 	return kind != model.KindExternal && kind != model.KindShare && kind != model.KindStreams
 }
 
-// startSteps returns a dry run that moves the group to what it has left unread on partitions without a committed offset.
-func (s *subject) startSteps(partitions []int32) Steps {
-	offsets, allAtStart := map[model.PartitionKey]model.Offset{}, true
+// neverCommittedSteps returns a dry run that moves the group to its first unread record on each of the given
+// partitions, on which it has no committed offset.
+func (s *subject) neverCommittedSteps(partitions []int32) Steps {
+	offsets := map[model.PartitionKey]model.Offset{}
+	allAtLogStart := true
 	for _, f := range s.pairs {
 		unread, known := f.Unconsumed.Offsets.Get()
-		if known && canReset(f) && slices.Contains(partitions, f.Key.Partition) {
-			from := f.Inputs.End.Or(0) - unread
-			offsets[f.Key.PartitionKey], allAtStart = from, allAtStart && from <= f.Inputs.LogStart.Or(0)
+		if !known || !canReset(f) || !slices.Contains(partitions, f.Key.Partition) {
+			continue
+		}
+		firstUnread := f.Inputs.End.Or(0) - unread
+		offsets[f.Key.PartitionKey] = firstUnread
+		if firstUnread > f.Inputs.LogStart.Or(0) {
+			allAtLogStart = false
 		}
 	}
-	if allAtStart && len(offsets) > 0 { // this form does not change with each deletion
-		return resumeSteps(s.group, s.topic, partitions)
+	if allAtLogStart && len(offsets) > 0 {
+		// A command with --to-earliest stays the same after each deletion, unlike a command with offsets.
+		return logStartSteps(s.group, s.topic, partitions)
 	}
 	return ResetSteps(s.group, offsets)
 }
@@ -123,22 +137,27 @@ func (s *subject) uncommittedBacklog() (partitions []int32, reset Steps) {
 	return partitions, ResetSteps(s.group, offsets)
 }
 
-// saveOffsetsCommand writes a file for --reset-offsets --from-file. The tool refuses to export the offsets of a group
-// with members, so those are taken from its description.
-func saveOffsetsCommand(group string, hasMembers bool) string {
-	file := human.ShellQuote(fileName(group) + "-offsets.csv")
-	if !hasMembers {
-		return groupsTool(group) + " --all-topics --reset-offsets --to-current --dry-run --export >" + file
+// saveOffsetsCommand returns a command that saves the group's committed offsets in a file for --reset-offsets
+// --from-file. kafka-consumer-groups.sh refuses to export the offsets of a group with members, so for such a group the
+// command takes them from the output of --describe.
+func (s *subject) saveOffsetsCommand() string {
+	file := human.ShellQuote(fileName(s.group) + "-offsets.csv")
+	if !s.snapshot.Groups[s.group].HasMembers() {
+		return groupsTool(s.group) + " --all-topics --reset-offsets --to-current --dry-run --export >" + file
 	}
-	topic := len(strings.Fields(group)) + 1 // the column after the group's name
-	columns := fmt.Sprintf(`awk -v OFS=, '$%[3]d ~ /^[0-9]+$/ {print $%[1]d, $%[2]d, $%[3]d; n++} END {exit !n}'`, topic, topic+1, topic+2)
-	return groupsTool(group) + " --describe | " + columns + " >" + file
+	// A row begins with the group's name, which may have spaces, and goes on with the topic, partition and offset.
+	topicColumn := len(strings.Fields(s.group)) + 1
+	filter := fmt.Sprintf(`awk -v OFS=, '$%[3]d ~ /^[0-9]+$/ {print $%[1]d, $%[2]d, $%[3]d; n++} END {exit !n}'`,
+		topicColumn, topicColumn+1, topicColumn+2)
+	return groupsTool(s.group) + " --describe | " + filter + " >" + file
 }
 
-// fileName replaces what a group's name may hold and a file's should not.
+// fileName turns the first 100 bytes of a group's name into a safe file name. Every character other than an ASCII
+// letter, a digit, '-' or '.' becomes '_'.
 func fileName(group string) string {
 	return strings.Map(func(r rune) rune {
-		if r < unicode.MaxASCII && (unicode.IsLetter(r) || unicode.IsDigit(r)) || r == '-' || r == '.' {
+		isAlphanumeric := r < unicode.MaxASCII && (unicode.IsLetter(r) || unicode.IsDigit(r))
+		if isAlphanumeric || r == '-' || r == '.' {
 			return r
 		}
 		return '_'

@@ -7,18 +7,26 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// departures is a series of times at which a group lost its last member on a topic, each within maxDepartureGap of
-// the one before. A value never changes, and nil is no series. The JSON tags are those of the state file.
+// departures recognizes a group that keeps joining and leaving, such as a consumer in a crash loop. A departure is a
+// poll in which the group has lost its last member on a topic, and the struct sums up a series of departures.
+//
+// A nil pointer means that there is no series. The first departure starts a series, and each departure within
+// maxDepartureGap of the last one extends it. From minDepartures on, the series counts as recurring. A longer gap ends
+// the series. Published verdicts point to these values, so a value is replaced and never modified.
+//
+// The JSON tags define the format in the state file.
 type departures struct {
 	Count int           `json:"n"`
 	First model.Instant `json:"f"`
 	Last  model.Instant `json:"l"`
-	// Period is the mean time between two of them, as the message gives it.
+	// Period is the mean time between two departures, in whole minutes. It follows only large changes of the mean, so
+	// that the message stays the same.
 	Period model.Millis `json:"p"`
 }
 
-// followMembers carries the departures of the last verdict, which may be nil, over to v and adds that of this poll.
-func (s *subject) followMembers(v, last *Verdict) {
+// trackDepartures carries the series of departures from the last verdict over to s and v, and extends it if the group
+// has lost its last member on the topic since then. last is nil if there is no earlier verdict.
+func (s *subject) trackDepartures(v, last *Verdict) {
 	v.hasMembers = s.snapshot.Groups[s.group].HasMembers() && !s.hasLeft()
 	if last == nil {
 		return
@@ -37,20 +45,21 @@ func (d *departures) continues(at model.Instant) bool {
 	return d != nil && at.Sub(d.Last) <= maxDepartureGap
 }
 
-// recur reports whether the group keeps joining and leaving.
+// recur reports whether the group keeps joining and leaving: the series is long enough, and has not ended.
 func (d *departures) recur(now model.Instant) bool {
 	return d.continues(now) && d.Count >= minDepartures
 }
 
-// with returns the series with one more departure.
+// with returns a new series that has one more departure, at the given time. d may be nil.
 func (d *departures) with(at model.Instant) *departures {
 	if d == nil {
 		return &departures{Count: 1, First: at, Last: at}
 	}
 	next := departures{Count: d.Count + 1, First: d.First, Last: at, Period: d.Period}
 	mean := at.Sub(d.First) / model.Millis(max(1, d.Count))
-	if math.Abs(float64(mean-d.Period)) > periodTolerance*float64(mean) {
-		next.Period = max(minute, (mean+minute/2)/minute*minute)
+	periodIsOutdated := math.Abs(float64(mean-d.Period)) > periodTolerance*float64(mean)
+	if periodIsOutdated {
+		next.Period = max(minute, roundTo(mean, minute))
 	}
 	return &next
 }

@@ -13,7 +13,8 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// UnknownPartition is the reason for a partition that an external offset source lists and the cluster does not.
+// UnknownPartition is the reason label of ForecastMissing for a partition that an external offset source lists and the
+// cluster does not have.
 const UnknownPartition = "unknown_partition"
 
 // Input is what verdicts are made from.
@@ -21,17 +22,19 @@ type Input struct {
 	Snapshot *model.Snapshot
 	Report   *predictor.Report
 	Settings alertconfig.Settings
-	// Protected is that of [Readers]. Cover says what protect will do for a group on a topic. Both may be nil.
+	// Protected reports whether the policy of protect requires a group on a topic. It may be nil.
 	Protected func(group, topic string) bool
-	Cover     func(group, topic string) Cover
-	// MaxAge is the age from which the inputs of a forecast are stale; with 0 none is. A restored alert waits that long
-	// for its committed offsets, because a coordinator that is loading may omit them without an error.
+	// Cover returns what protect will do for a group on a topic. It may be nil.
+	Cover func(group, topic string) Cover
+	// MaxAge is the age beyond which the inputs of a forecast are stale; with 0, they never are. An alert from the state
+	// file waits as long for its committed offsets, because a coordinator that is loading may omit them without
+	// an error.
 	MaxAge model.Millis
 	// Extensions are the topics whose retention protect has raised.
 	Extensions map[string]Extension
 }
 
-// key names a verdict.
+// key identifies a verdict by its group and topic.
 type key struct{ group, topic string }
 
 func (v *Verdict) key() key { return key{v.Group, v.Topic} }
@@ -40,12 +43,12 @@ func (k key) compare(other key) int {
 	return cmp.Or(strings.Compare(k.group, other.group), strings.Compare(k.topic, other.topic))
 }
 
-// sortByKey is quick for verdicts that are sorted already.
+// sortByKey sorts verdicts by group and then by topic. It is quick if they are sorted already.
 func sortByKey(verdicts []Verdict) {
 	slices.SortFunc(verdicts, func(a, b Verdict) int { return a.key().compare(b.key()) })
 }
 
-// find returns the verdict with that key among sorted ones, or nil.
+// find returns the verdict with the key k, or nil. The verdicts must be sorted by key.
 func find(verdicts []Verdict, k key) *Verdict {
 	i, found := sort.Find(len(verdicts), func(i int) int { return k.compare(verdicts[i].key()) })
 	if !found {
@@ -54,7 +57,8 @@ func find(verdicts []Verdict, k key) *Verdict {
 	return &verdicts[i]
 }
 
-// SeverityOf returns that of a group on a topic among sorted verdicts. It is empty if there is no such verdict.
+// SeverityOf returns the severity of a group on a topic, or "" if there is no such verdict. The verdicts must be sorted
+// as Evaluate returns them.
 func SeverityOf(verdicts []Verdict, group, topic string) Severity {
 	if v := find(verdicts, key{group, topic}); v != nil {
 		return v.Severity
@@ -62,39 +66,57 @@ func SeverityOf(verdicts []Verdict, group, topic string) Severity {
 	return ""
 }
 
-// evaluation is what all verdicts of one report share.
+// evaluation holds the inputs and the caches that all verdicts of one report share.
 type evaluation struct {
 	snapshot *model.Snapshot
 	report   *predictor.Report
 	settings alertconfig.Settings
 	readers  Readers
-	now      model.Instant
-	started  model.Instant // of the first report
-	grace    model.Millis
+	now      model.Instant // now is the time of the report.
+	started  model.Instant // started is the time of the first report since the exporter started.
+	maxAge   model.Millis  // maxAge is a copy of Input.MaxAge.
 
-	groupLosses map[string][]predictor.LossRecord // the unresolved ones
+	groupLosses map[string][]predictor.LossRecord // groupLosses has the unresolved losses of each group.
 	raises      retentionRaises
 	shared      shared
-	limitNames  map[topicconfig.Limits]string
+	limitNames  map[topicconfig.Limits]string // limitNames caches the results of Limits.Names.
 }
 
-// indexLosses sets e.groupLosses.
+// indexLosses fills e.groupLosses with the report's unresolved losses, by group.
 func (e *evaluation) indexLosses() {
 	e.groupLosses = map[string][]predictor.LossRecord{}
-	for _, r := range e.report.Losses {
-		if e.unresolved(&r) {
-			e.groupLosses[r.Group] = append(e.groupLosses[r.Group], r)
+	for _, loss := range e.report.Losses {
+		if e.unresolved(&loss) {
+			e.groupLosses[loss.Group] = append(e.groupLosses[loss.Group], loss)
 		}
 	}
 }
 
-// Judge makes the verdicts of successive reports, each of which depends on the alerts before it. The zero value is ready.
+// Judge turns successive reports into verdicts. It holds all that this package remembers between polls: whether an
+// alert stays depends on the alert before it, and a message repeats its figures while they are close.
+//
+// For the Judge, each alert of a group on a topic is in one of four states:
+//
+//   - Off: the Judge holds nothing about the alert.
+//   - Active: the alert is part of a verdict in last. Each Evaluate updates, keeps or ends it; see [subject.alert].
+//   - Restored: Restore has put the alert into last from the state file. It is treated like an active alert, but
+//     also outlasts missing committed offsets for Input.MaxAge. The first report that updates it makes it active.
+//   - Absent: the alert has ended while committed offsets of its partitions were missing. It is in absent, and is not
+//     shown. If the offsets return within absentFactor times Input.MaxAge, the alert is judged as if it had never
+//     ended. Otherwise it is forgotten. Absent alerts are not saved in the state file.
+//
+// The invariant is that last is sorted by group and topic, and that Evaluate never modifies verdicts that it has
+// returned. Other goroutines can therefore read them while the next report is judged.
+//
+// The zero value is ready for use. A Judge is not safe for concurrent use.
 type Judge struct {
+	// last has the verdicts that the latest call of Evaluate or Restore returned.
 	last []Verdict
-	// absent has the alerts that ended because their committed offsets were missing from the responses.
-	absent  map[key]alerts
+	// absent has the alerts that ended while their committed offsets were missing from the brokers' responses.
+	absent map[key]alerts
+	// started is the time of the first report, or 0 before it.
 	started model.Instant
-	// extraDisk has the disk space that the last messages gave for each raise.
+	// extraDisk has the disk space that the last messages gave for each suggested raise of a retention.
 	extraDisk map[topicLimits]model.Bytes
 }
 
@@ -104,27 +126,26 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 	if in.Report == nil {
 		return nil
 	}
-	e := &evaluation{
-		snapshot: cmp.Or(in.Snapshot, &model.Snapshot{}), report: in.Report, settings: in.Settings, now: in.Report.At,
-		readers: Readers{in.Settings, in.Protected}, grace: in.MaxAge,
-		shared: newShared(), limitNames: map[topicconfig.Limits]string{},
-	}
-	e.indexLosses()
-	j.started = cmp.Or(j.started, e.now)
-	e.started, e.raises = j.started, retentionRaises{evaluation: e, saidBefore: j.extraDisk}
+	e := j.beginEvaluation(&in)
 	j.forgetAbsent(e.now.Add(-absentFactor * in.MaxAge))
-	out := e.subjects(j.last)
+	verdicts := e.blankVerdicts(j.last)
+
+	// All verdicts reuse the memory of one subject and one list of forecasts.
 	var s subject
 	var forecasts []predictor.Forecast
-	for i := range out {
-		v := &out[i]
-		if v.Requirement = e.readers.Of(in.Snapshot, v.Group, v.Topic); v.Requirement.Exempt() {
+	for i := range verdicts {
+		v := &verdicts[i]
+		v.Requirement = e.readers.Of(in.Snapshot, v.Group, v.Topic)
+		if v.Requirement.Exempt() {
 			v.Deadline = never()
 			continue
 		}
-		s = subject{evaluation: e, key: v.key(), required: v.Requirement.Required(), losses: e.groupLosses[v.Group], pairs: s.pairs[:0], conditions: s.conditions[:0], raised: s.raised[:0]}
 		extension := in.Extensions[v.Topic]
-		s.extended, s.protection = extension.Original != nil, extension.Groups[v.Group]
+		s = subject{
+			evaluation: e, key: v.key(), required: v.Requirement.Required(), losses: e.groupLosses[v.Group],
+			extended: extension.Original != nil, protection: extension.Groups[v.Group],
+			pairs: s.pairs[:0], conditions: s.conditions[:0], raised: s.raised[:0],
+		}
 		if in.Cover != nil {
 			s.cover = in.Cover(v.Group, v.Topic)
 		}
@@ -132,65 +153,102 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 		if last != nil {
 			s.previous = last.Alerts
 		}
-		s.followMembers(v, last)
-		forecasts = slices.Grow(forecasts[:0], v.To-v.From)[:v.To-v.From]
+		s.trackDepartures(v, last)
+		forecasts = e.forecastsToJudge(v, extension, forecasts)
 		for n := range forecasts {
-			forecasts[n] = in.Report.Pair(v.From + n)
-			extension.useOriginal(&forecasts[n])
-			v.Requirement.Apply(&forecasts[n])
-			if in.MaxAge != 0 {
-				ClearStale(&forecasts[n], e.now, e.now.Add(-in.MaxAge))
-			}
 			s.pairs = append(s.pairs, &forecasts[n])
 		}
 		j.resumeAbsent(&s)
 		s.decide(v)
-		j.noteAbsent(&s)
+		j.rememberAbsent(&s)
 	}
-	j.extraDisk = e.raises.said
-	j.last = slices.DeleteFunc(out, func(v Verdict) bool { return v.From == v.To && len(v.Alerts) == 0 })
+
+	j.extraDisk = e.raises.statedDisk
+	hasNothingToShow := func(v Verdict) bool { return v.From == v.To && len(v.Alerts) == 0 }
+	j.last = slices.DeleteFunc(verdicts, hasNothingToShow)
 	return j.last
 }
 
-// subjects returns a blank verdict for each group and topic that has pairs, or may have some that were not read.
-func (e *evaluation) subjects(previous []Verdict) []Verdict {
-	n := 0
-	for range e.pairRanges {
-		n++
+// beginEvaluation returns the shared state for judging one report. The first call also sets j.started.
+func (j *Judge) beginEvaluation(in *Input) *evaluation {
+	j.started = cmp.Or(j.started, in.Report.At)
+	e := &evaluation{
+		snapshot:   cmp.Or(in.Snapshot, &model.Snapshot{}),
+		report:     in.Report,
+		settings:   in.Settings,
+		readers:    Readers{Settings: in.Settings, Protected: in.Protected},
+		now:        in.Report.At,
+		started:    j.started,
+		maxAge:     in.MaxAge,
+		shared:     newShared(),
+		limitNames: map[topicconfig.Limits]string{},
 	}
-	out := make([]Verdict, 0, n)
+	e.raises = retentionRaises{evaluation: e, previousStatedDisk: j.extraDisk}
+	e.indexLosses()
+	return e
+}
+
+// forecastsToJudge returns copies of the forecasts for the partitions of v: under the original retention if the topic
+// is extended, with the group's requirement applied, and without stale values. It reuses the memory of buffer.
+func (e *evaluation) forecastsToJudge(v *Verdict, extension Extension, buffer []predictor.Forecast) []predictor.Forecast {
+	count := v.To - v.From
+	forecasts := slices.Grow(buffer[:0], count)[:count]
+	for n := range forecasts {
+		f := &forecasts[n]
+		*f = e.report.Pair(v.From + n)
+		extension.useOriginal(f)
+		v.Requirement.Apply(f)
+		if e.maxAge != 0 {
+			ClearStale(f, e.now, e.now.Add(-e.maxAge))
+		}
+	}
+	return forecasts
+}
+
+// blankVerdicts returns an undecided verdict for each group and topic that has pairs in the report, or may have pairs
+// that could not be read. The result is sorted by key. previous are the verdicts of the last report.
+func (e *evaluation) blankVerdicts(previous []Verdict) []Verdict {
+	count := 0
+	for range e.pairRanges {
+		count++
+	}
+	verdicts := make([]Verdict, 0, count)
 	for from, to := range e.pairRanges {
 		first := e.report.Key(from)
-		out = append(out, Verdict{Group: first.Group, Topic: first.Topic, From: from, To: to})
+		verdicts = append(verdicts, Verdict{Group: first.Group, Topic: first.Topic, From: from, To: to})
 	}
-	sortByKey(out)
-	unread := map[key]bool{}
-	expect := func(k key) {
-		if find(out, k) == nil {
-			unread[k] = true
+	sortByKey(verdicts)
+
+	withoutPairs := map[key]bool{}
+	include := func(k key) {
+		if find(verdicts, k) == nil {
+			withoutPairs[k] = true
 		}
 	}
 	for _, group := range e.report.UnreadableGroups() {
-		expect(key{group: group})
+		include(key{group: group})
 	}
-	for name, g := range e.snapshot.Groups {
-		for _, p := range g.UnknownPartitions {
-			expect(key{name, p.Topic})
+	for name, group := range e.snapshot.Groups {
+		for _, partition := range group.UnknownPartitions {
+			include(key{name, partition.Topic})
 		}
 	}
+	// A previous alert may have to be kept without its pairs, as long as this exporter still watches the group.
 	for i := range previous {
-		if v := &previous[i]; len(v.Alerts) > 0 && v.Topic != "" && e.snapshot.Portion.Owns(v.Group) && !e.excluded(v.Group) {
-			expect(v.key())
+		v := &previous[i]
+		alertedOnTopic := len(v.Alerts) > 0 && v.Topic != ""
+		if alertedOnTopic && e.snapshot.Portion.Owns(v.Group) && !e.excluded(v.Group) {
+			include(v.key())
 		}
 	}
-	if len(unread) == 0 {
-		return out
+	if len(withoutPairs) == 0 {
+		return verdicts
 	}
-	for k := range unread {
-		out = append(out, Verdict{Group: k.group, Topic: k.topic})
+	for k := range withoutPairs {
+		verdicts = append(verdicts, Verdict{Group: k.group, Topic: k.topic})
 	}
-	sortByKey(out)
-	return out
+	sortByKey(verdicts)
+	return verdicts
 }
 
 // pairRanges yields the indexes [from, to) of the pairs of each group and topic.
@@ -214,8 +272,9 @@ func (e *evaluation) excluded(group string) bool {
 	return found
 }
 
-// unreadable reports whether a group may have pairs that the report lacks.
-func (e *evaluation) unreadable(group string) bool {
+// groupIsUnreadable reports whether a group may have pairs that the report lacks: either its offsets are unknown, or
+// the group is missing from the snapshot after a request for the groups has failed.
+func (e *evaluation) groupIsUnreadable(group string) bool {
 	if reason, unknown := e.report.UnknownGroups[group]; unknown {
 		return reason != predictor.NoCommit
 	}
@@ -227,13 +286,17 @@ func (e *evaluation) unreadable(group string) bool {
 	})
 }
 
-// unresolved reports whether a loss is recent enough to count, or has left records that can still be saved.
-func (e *evaluation) unresolved(r *predictor.LossRecord) bool {
-	return e.now.Sub(r.Updated).Duration() < threshold.UnresolvedLoss || e.warnsOfSkip(r)
+// unresolved reports whether a loss still matters to a verdict: it has grown within threshold.UnresolvedLoss, or the
+// group has skipped records that it can still read.
+func (e *evaluation) unresolved(loss *predictor.LossRecord) bool {
+	return e.now.Sub(loss.Updated).Duration() < threshold.UnresolvedLoss || e.warnsOfSkip(loss)
 }
 
-// warnsOfSkip reports whether a group can still read records that it has probably skipped. For a required group, the
-// possibility is enough.
-func (e *evaluation) warnsOfSkip(r *predictor.LossRecord) bool {
-	return CanRewind(*r) && (!r.MaybeRead || e.readers.IsRequired(r.Group, r.Topic))
+// warnsOfSkip reports whether a loss deserves the warning for skipped records that can still be read. If the group may
+// just as well have read those records, the loss warns only for a required group.
+func (e *evaluation) warnsOfSkip(loss *predictor.LossRecord) bool {
+	if !CanRewind(*loss) {
+		return false
+	}
+	return !loss.MaybeRead || e.readers.IsRequired(loss.Group, loss.Topic)
 }

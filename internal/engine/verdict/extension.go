@@ -14,30 +14,31 @@ import (
 // Extension is a topic whose retention protect has raised. The original retention decides the severity of its
 // verdicts, because a raise removes no cause and can be undone at any time.
 type Extension struct {
-	// Original forecasts the topic under that retention.
+	// Original has the forecasts for the topic under the retention that it had before the raise.
 	Original *predictor.Report
 	Groups   map[string]Protection
 }
 
 // Protection is what an extension does for one group.
 type Protection struct {
-	// Until is when the extension ends or the group loses records despite it.
+	// Until is when the extension ends, or when the group loses records despite the extension.
 	Until model.Maybe[model.Instant]
-	// Quiet postpones the page for retention until Until is near.
+	// Quiet is set if the group should only warn about retention until its protection is about to end.
 	Quiet bool
 }
 
-// Cover is what protect can be counted on to do for a group on a topic, whether or not that is extended.
+// Cover is what protect can be counted on to do for a group on a topic, whether or not it has raised the retention yet.
 type Cover struct {
-	Raises          bool // It will raise the retention in time.
-	RestoresOffsets bool // It will commit the offsets again when they have expired.
-	Quiet           bool // Its rule has page: false.
+	Raises          bool // Raises is set if protect will raise the retention in time.
+	RestoresOffsets bool // RestoresOffsets is set if protect will commit the offsets again when they have expired.
+	Quiet           bool // Quiet is set if the group's rule in the policy says "page: false".
 }
 
 // mutesExpiry reports whether the expiry of the group's offsets only warns.
 func (c Cover) mutesExpiry() bool { return c.RestoresOffsets && c.Quiet }
 
-// useOriginal replaces a pair's forecast by that under the original retention. A real loss is reported as it is.
+// useOriginal replaces the forecast f by the pair's forecast under the original retention. It leaves f alone if the
+// pair is really below the log start, or if the two forecasts differ in their last loss, so that no real loss is hidden.
 func (e Extension) useOriginal(f *predictor.Forecast) {
 	if e.Original == nil || f.State == model.Known(predictor.Lost) {
 		return
@@ -50,45 +51,53 @@ func (e Extension) useOriginal(f *predictor.Forecast) {
 	}
 }
 
-// deadlineOf returns when a condition takes records, which protection postpones.
-func (s *subject) deadlineOf(c *condition) model.Maybe[model.Instant] {
+// protectedDeadline returns when a condition really loses records. While protect has raised the retention, a deletion
+// comes no earlier than the end of the group's protection.
+func (s *subject) protectedDeadline(c *condition) model.Maybe[model.Instant] {
 	until, protected := s.protection.Until.Get()
-	if at, known := c.deadline.Get(); protected && known && (c.risk == Retention || c.risk == RetentionUsed || c.risk == OffsetsExpired) {
-		return model.Known(max(at, until))
+	deadline, known := c.deadline.Get()
+	raisePostponesIt := c.risk == Retention || c.risk == RetentionUsed || c.risk == OffsetsExpired
+	if protected && known && raisePostponesIt {
+		return model.Known(max(deadline, until))
 	}
 	return c.deadline
 }
 
-// postponePages leaves the warnings of a quiet group to the original retention, and its pages to the protected deadline.
+// postponePages delays the retention pages of a protected group whose policy says "page: false". It splits each such
+// condition in two: the deadline under the original retention only warns, and the protected deadline can page.
 func (s *subject) postponePages() {
 	if !s.protection.Quiet {
 		return
 	}
-	for i, c := range s.conditions {
+	for i, c := range s.conditions { // The loop does not visit the conditions that it adds.
 		if c.risk == Retention && c.pageWithin > 0 {
 			s.conditions[i].pageWithin = 0
-			c.deadline = s.deadlineOf(&c)
-			s.add(c)
+			postponed := c
+			postponed.deadline = s.protectedDeadline(&c)
+			s.add(postponed)
 		}
 	}
 }
 
-// moreTime suggests no raise while protect covers the group, because it would take that for a foreign change.
-func (s *subject) moreTime(c *condition) raise {
+// suggestedRaise returns the higher retention that a message suggests for the topic. It suggests none while protect
+// covers the group, because protect would take a raise by hand for someone else's change and leave the topic alone.
+func (s *subject) suggestedRaise(c *condition) raise {
 	if s.isCovered(c) {
 		return raise{}
 	}
-	return s.raises.of(s.topic)
+	return s.raises.forTopic(s.topic)
 }
 
-// isCovered reports whether protect keeps the group's records for longer than the page threshold, or will.
+// isCovered reports whether protect takes care of the group's records: either the end of its protection is too far off
+// to page, or the group is not protected yet and protect will raise the retention in time.
 func (s *subject) isCovered(c *condition) bool {
 	if !s.protection.Until.IsKnown() {
 		return s.cover.Raises
 	}
-	return s.severityOf(s.protection.Until, c.pair) != alertconfig.Critical
+	return s.severityOfDeadline(s.protection.Until, c.pair) != alertconfig.Critical
 }
 
+// protectionText says until when a raised retention protects the group, or returns "" if none does.
 func (s *subject) protectionText() string {
 	until, protected := s.protection.Until.Get()
 	if !protected {
@@ -97,7 +106,7 @@ func (s *subject) protectionText() string {
 	return "It is protected until " + Timestamp(until) + " by a raised retention."
 }
 
-// Timestamp writes an instant for a message.
+// Timestamp formats an instant for a message, in UTC and to the second.
 func Timestamp(at model.Instant) string {
 	return time.UnixMilli(int64(at)).UTC().Format("2006-01-02 15:04:05 UTC")
 }

@@ -5,8 +5,9 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// lastProgress returns the time that a message names for a pair that stands still. That of an external source comes
-// first, because ProgressAt may be that of the first unread record, which lookups refine.
+// lastProgress returns the time since which a pair has made no progress, for a message. For offsets from an external
+// source, it prefers the source's own time of progress if that is earlier. ProgressAt may then be the timestamp of the
+// first unread record, which changes as timestamp lookups refine it.
 func (s *subject) lastProgress(f *predictor.Forecast) model.Instant {
 	at := f.ProgressAt.Or(s.now)
 	if !f.Backdated {
@@ -15,25 +16,25 @@ func (s *subject) lastProgress(f *predictor.Forecast) model.Instant {
 	return min(at, s.snapshot.Groups[s.group].Progressed.Or(at))
 }
 
-// staleTold returns the time that a source's offsets had when they became stale, or 0. It does not follow a source that
-// is always late, because each new text is a new series.
-func (s *subject) staleTold(f *predictor.Forecast) model.Instant {
+// staleSince returns when a pair's offsets from an external source were last current, or 0 if they are not stale. The
+// time in a previous alert stays, even if the source advances and is always late, because each new text is a new series.
+func (s *subject) staleSince(f *predictor.Forecast) model.Instant {
 	age, stale := f.StaleAge.Get()
 	if !stale {
 		return 0
 	}
 	for _, a := range s.previous {
-		if a.state.Told != 0 {
-			return a.state.Told
+		if a.state.StaleSince != 0 {
+			return a.state.StaleSince
 		}
 	}
 	return s.now.Add(-age)
 }
 
-func staleOffsetsText(told model.Instant) string {
+func staleOffsetsText(lastCurrent model.Instant) string {
 	const text = "Its offsets are stale: the consumer has stopped, or their source is broken."
-	if told <= 0 {
+	if lastCurrent <= 0 {
 		return text
 	}
-	return sentences(text, "They were last current at "+minuteOf(told)+".")
+	return sentences(text, "They were last current at "+minuteOf(lastCurrent)+".")
 }

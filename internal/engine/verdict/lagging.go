@@ -7,7 +7,7 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// laggingWith returns lead and the pairs whose lag is comparable to its own.
+// laggingWith returns the pair lead and the other pairs that lag about as much or more, in a new slice.
 func (s *subject) laggingWith(lead *predictor.Forecast) []*predictor.Forecast {
 	return slices.DeleteFunc(slices.Clone(s.pairs), func(f *predictor.Forecast) bool {
 		lagsFarLess := f.Used.Or(0) < comparableLag*lead.Used.Or(0)
@@ -15,12 +15,13 @@ func (s *subject) laggingWith(lead *predictor.Forecast) []*predictor.Forecast {
 	})
 }
 
+// keepsUp reports whether a pair counts as caught up, or has no lag at all.
 func keepsUp(f *predictor.Forecast) bool {
 	return f.State == model.Known(predictor.CaughtUp) || f.Lag == model.Known[model.Offset](0)
 }
 
-// whereText returns a clause such as " on partition 2, assigned to app-2 at 10.0.0.2". It is empty if the group has no
-// committed offset on any other partition.
+// whereText returns a clause such as " on partition 2, assigned to app-2 at 10.0.0.2" that names the given pairs. It
+// returns "" if there are none, or if they include every partition on which the group has a committed offset.
 func (s *subject) whereText(pairs []*predictor.Forecast) string {
 	hasOthers := slices.ContainsFunc(s.pairs, func(f *predictor.Forecast) bool {
 		return f.Position.IsKnown() && !slices.Contains(pairs, f)
@@ -40,11 +41,11 @@ func partitionsOf(pairs []*predictor.Forecast) []int32 {
 	return numbers
 }
 
-// anotherConsumerHelps reports whether a new member could take over some of the work on these pairs. Where the
-// assignments are unknown, it could unless the topic has one partition.
+// anotherConsumerHelps reports whether a new member could take over some of the work on these pairs. That is so in a
+// share group, and if one of their members has several partitions. If the assignments are unknown, the answer is yes
+// unless the topic has a single partition.
 func (s *subject) anotherConsumerHelps(pairs []*predictor.Forecast) bool {
-	g := s.snapshot.Groups[s.group]
-	if g.Kind == model.KindShare {
+	if s.snapshot.Groups[s.group].Kind == model.KindShare {
 		return true
 	}
 	owners := s.assignmentsOf(partitionsOf(pairs))
@@ -54,7 +55,7 @@ func (s *subject) anotherConsumerHelps(pairs []*predictor.Forecast) bool {
 	return slices.ContainsFunc(owners, func(a model.Assignment) bool { return len(a.Partitions) > 1 })
 }
 
-// assignmentsOf returns the assignments that include any of some partitions of the topic.
+// assignmentsOf returns the assignments of the members that have at least one of the given partitions of the topic.
 func (s *subject) assignmentsOf(partitions []int32) (found []model.Assignment) {
 	isWanted := func(partition int32) bool { return slices.Contains(partitions, partition) }
 	for _, a := range s.snapshot.Groups[s.group].Assignments {

@@ -7,9 +7,10 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// addMissing adds the condition of ForecastMissing. f is nil if the report has no pair to which the reason applies.
+// addMissing adds a condition that raises ForecastMissing. f is nil if the report has no pair to which the
+// reason applies.
 func (s *subject) addMissing(f *predictor.Forecast, reason string) {
-	s.add(condition{id: alertID{name: ForecastMissing, reason: reason}, risk: Unknown, pair: f, least: alertconfig.Warning})
+	s.add(condition{id: alertID{name: ForecastMissing, reason: reason}, risk: Unknown, pair: f, minSeverity: alertconfig.Warning})
 }
 
 // addMissingRates adds ForecastMissing for the pairs that lack only a consumption rate, if they would warn had they
@@ -19,25 +20,31 @@ func (s *subject) addMissingRates() {
 		if !f.Reason.IsKnown() || f.Unmoved {
 			continue
 		}
-		a := f.Assess(s.now)
-		reason, missing := f.WhyNoForecast(a)
-		ifStopped := condition{deadline: a.Deadline, used: f.Used.Or(0)}.within(usualRetention(f), false)
-		if missing && a.IfStopped && ifStopped.severity(s.match.Thresholds, s.now, false) != "" {
+		assessment := f.Assess(s.now)
+		reason, missing := f.WhyNoForecast(assessment)
+		if !missing || !assessment.IfStopped {
+			continue
+		}
+		ifStopped := condition{deadline: assessment.Deadline, used: f.Used.Or(0)}
+		ifStopped.allowWarning(usualRetention(f))
+		if s.severity(&ifStopped, toRaise) != "" {
 			s.addMissing(f, reason.String())
 		}
 	}
 }
 
-// reconcileMissingWithPage keeps ForecastMissing from saying that there may be no page beside a page. It ends the
-// alert if the page already assumes that the group has stopped. If an input cannot be read, the alert says that instead.
+// reconcileMissingWithPage adjusts the ForecastMissing alerts of a group that pages, because their usual text, that
+// records could be lost without a page, would be false. Such an alert is dropped if the page already covers it by
+// assuming that the group has stopped. Any other says instead that the time left in the page may be wrong.
 func (s *subject) reconcileMissingWithPage() {
-	if !s.raised.paged(LossPredicted) && !s.raised.paged(RecordsLost) {
+	if !s.raised.hasPageForLoss() {
 		return
 	}
 	hasStaleSource := slices.ContainsFunc(s.pairs, func(f *predictor.Forecast) bool { return f.StaleAge.IsKnown() })
 	s.raised = slices.DeleteFunc(s.raised, func(a Alert) bool {
-		assumesStopped := a.Reason == predictor.NotEnoughHistory.String() || a.Reason == predictor.Stale.String() && hasStaleSource
-		return a.Name == ForecastMissing && assumesStopped
+		lacksRate := a.Reason == predictor.NotEnoughHistory.String()
+		sourceIsStale := a.Reason == predictor.Stale.String() && hasStaleSource
+		return a.Name == ForecastMissing && (lacksRate || sourceIsStale)
 	})
 	for i := range s.raised {
 		if a := &s.raised[i]; a.Name == ForecastMissing {
@@ -48,6 +55,7 @@ func (s *subject) reconcileMissingWithPage() {
 	}
 }
 
+// unknownText returns the message for a group that has no forecast for that reason.
 func unknownText(reason string) Text {
 	return Text{
 		What:   "It has no forecast (reason " + reason + "), so retention could delete unread records without a page beforehand.",

@@ -7,13 +7,14 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// Deadline is when one risk takes records from a partition.
+// Deadline is the time at which one risk makes a group lose records on a partition.
 type Deadline struct {
 	Risk Risk
 	At   model.Maybe[model.Instant]
 }
 
-// Deadlines returns [Partitions.Deadlines] for each of some partitions of v, in lists that the caller may keep.
+// Deadlines returns a list of deadlines for each of the given pairs, which must belong to the verdict v. Unlike the
+// result of [Partitions.Deadlines], the lists are the caller's to keep.
 func (v *Verdict) Deadlines(report *predictor.Report, pairs ...predictor.Forecast) [][]Deadline {
 	partitions := PartitionsOf(report)
 	out := make([][]Deadline, len(pairs))
@@ -23,8 +24,8 @@ func (v *Verdict) Deadlines(report *predictor.Report, pairs ...predictor.Forecas
 	return out
 }
 
-// Partitions finds the deadlines of the single partitions in a report. It reuses its memory, because one request may
-// ask for all of them. It is not safe for concurrent use.
+// Partitions finds the deadlines of individual partitions, where a Verdict has only the deadline of a whole topic. It
+// reuses its memory, because one request may ask for every partition in a report. It is not safe for concurrent use.
 type Partitions struct {
 	evaluation evaluation
 	subject    subject
@@ -32,15 +33,15 @@ type Partitions struct {
 	deadlines  []Deadline
 }
 
-// PartitionsOf takes the report that the verdicts were made from.
+// PartitionsOf returns a Partitions for the verdicts that were made from that report.
 func PartitionsOf(report *predictor.Report) *Partitions {
 	p := &Partitions{evaluation: evaluation{snapshot: &model.Snapshot{}, report: report, now: report.At}}
 	p.evaluation.indexLosses()
 	return p
 }
 
-// Deadlines returns those of one partition of v, the earliest first. There is at least one, which may be of the risk
-// NoRisk or Unknown. The next call overwrites the result.
+// Deadlines returns the deadlines of the pair f, which must belong to the verdict v, with the earliest first. The list
+// has at least one entry, whose risk may be NoRisk or Unknown. The next call overwrites the list.
 func (p *Partitions) Deadlines(v *Verdict, f predictor.Forecast) []Deadline {
 	p.subject = subject{
 		evaluation: &p.evaluation, key: v.key(), required: v.Requirement.Required(),
@@ -48,7 +49,7 @@ func (p *Partitions) Deadlines(v *Verdict, f predictor.Forecast) []Deadline {
 	}
 	p.pair = f
 	v.Requirement.Apply(&p.pair)
-	if alerts(v.Alerts).paged(LossPredicted) {
+	if alerts(v.Alerts).hasPage(LossPredicted) {
 		assumeSurgeLasts(&p.pair)
 	}
 	p.subject.addConditions(&p.pair)
@@ -56,14 +57,17 @@ func (p *Partitions) Deadlines(v *Verdict, f predictor.Forecast) []Deadline {
 	return p.deadlines
 }
 
-// deadlines fills the empty list out with the conditions that lose unread records, and those of the verdict's own risk.
-func (s *subject) deadlines(out []Deadline, own Risk) []Deadline {
+// deadlines returns the sorted deadlines of the conditions that lose unread records or have the risk verdictRisk. It
+// appends them to out, which must be empty. A missing forecast adds an entry with the risk Unknown.
+func (s *subject) deadlines(out []Deadline, verdictRisk Risk) []Deadline {
 	for _, c := range s.conditions {
-		ifStopped := c.risk == Retention && c.pair.Reason == model.Known(predictor.NotEnoughHistory)
+		// A deadline that only assumes that the group stops is shown only if the verdict is about retention too.
+		onlyAssumed := c.risk == Retention && lacksHistory(c.pair)
+		losesRecords := !c.secondary && c.risk != RetentionUsed
 		switch {
-		case c.risk == Unknown, ifStopped && own != Retention:
+		case c.risk == Unknown, onlyAssumed && verdictRisk != Retention:
 			s.unknown = true
-		case c.risk == own, !c.secondary && c.risk != RetentionUsed:
+		case c.risk == verdictRisk, losesRecords:
 			out = append(out, Deadline{c.risk, c.deadline})
 		}
 	}

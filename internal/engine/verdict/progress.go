@@ -12,8 +12,8 @@ import (
 
 // hasJustAdvanced reports whether a pair with a backlog has advanced in this poll.
 func (s *subject) hasJustAdvanced(f *predictor.Forecast) bool {
-	at, behind := f.ProgressAt.Get()
-	return behind && !f.Unmoved && at >= s.snapshot.Started
+	advancedAt, hasBacklog := f.ProgressAt.Get() // ProgressAt is unknown while the group keeps up.
+	return hasBacklog && !f.Unmoved && advancedAt >= s.snapshot.Started
 }
 
 // commitIsOverdue reports whether a pair has not advanced since it was first seen, and has waited for so long that it
@@ -35,22 +35,28 @@ func (s *subject) hasStopped(f *predictor.Forecast) bool {
 	return predictorSaysStopped || s.commitIsOverdue(f)
 }
 
-// usedByLag returns a pair's used ratio. For a group that keeps up, it leaves out the age that the records had on arrival.
+// usedByLag returns the share of the retention that a pair's lag has used. Records with old timestamps have used some
+// of it before they arrive. For a group that keeps up, only the time that it took to write the unread records counts.
 func usedByLag(f *predictor.Forecast) float64 {
-	used, rate, lifetime := f.Used.Or(0), f.Inputs.ProduceRate.Or(0), f.Inputs.Lifetime.Or(0)
-	if f.State != model.Known(predictor.CaughtUp) || rate <= 0 || lifetime <= 0 {
+	used := f.Used.Or(0)
+	produceRate := f.Inputs.ProduceRate.Or(0)
+	lifetime := f.Inputs.Lifetime.Or(0)
+	if f.State != model.Known(predictor.CaughtUp) || produceRate <= 0 || lifetime <= 0 {
 		return used
 	}
-	return min(used, float64(f.Lag.Or(0))/rate/lifetime.Duration().Seconds())
+	lagSeconds := float64(f.Lag.Or(0)) / produceRate
+	return min(used, lagSeconds/lifetime.Duration().Seconds())
 }
 
-// rates are records per second, over some partitions of a topic and the same period.
+// rates are the records that are read and written each second, summed over some partitions of a topic. Both cover the
+// same period. The JSON tags define the format in the state file.
 type rates struct {
 	Read    float64 `json:"r"`
 	Written float64 `json:"w"`
 }
 
-// ratesOf returns false if no partition with a backlog has a rate.
+// ratesOf sums the rates of the pairs. A pair that keeps up counts as reading all that is written. measured is false
+// unless some pair with a backlog has a consumption rate above 0.
 func ratesOf(pairs []*predictor.Forecast) (r rates, measured bool) {
 	for _, f := range pairs {
 		written := f.Inputs.RecentWritten.Or(f.Inputs.ProduceRate.Or(0))
@@ -66,24 +72,29 @@ func ratesOf(pairs []*predictor.Forecast) (r rates, measured bool) {
 	return r, measured
 }
 
-// update returns r while it is still a fair description of current.
+// update returns the rates for the next message. The rates r from the last message stay while they are close to the
+// current rates, and agree with them on whether the backlog grows.
 func (r rates) update(current rates) rates {
-	if similarRates(r.Read, current.Read) && similarRates(r.Written, current.Written) && (r.Read < r.Written) == (current.Read < current.Written) {
+	areClose := similarRates(r.Read, current.Read) && similarRates(r.Written, current.Written)
+	backlogGrew := r.Read < r.Written
+	backlogGrows := current.Read < current.Written
+	if areClose && backlogGrew == backlogGrows {
 		return r
 	}
 	return current
 }
 
-// similarRates reports whether a message that gives one rate may go on standing for the other.
+// similarRates reports whether two rates differ by at most rateTolerance, so that a message need not change
+// between them.
 func similarRates(a, b float64) bool { return math.Abs(a-b) <= rateTolerance*max(a, b) }
 
-// fallsBehind reports whether clearly less is read than written.
+// fallsBehind reports whether the group reads, but clearly less than is written.
 func (r rates) fallsBehind() bool { return r.Read > 0 && r.Read < behindShare*r.Written }
 
-// clause continues a sentence whose subject is the group.
+// clause returns the end of a sentence about the group, such as "reads 80 of the 100 records written each second."
 func (r rates) clause() string {
 	read, written := roundRate(r.Read, 2), roundRate(r.Written, 2)
-	if read == written {
+	if read == written { // One more digit may show the difference.
 		read, written = roundRate(r.Read, 3), roundRate(r.Written, 3)
 	}
 	if r.Read < r.Written {
@@ -92,7 +103,7 @@ func (r rates) clause() string {
 	return fmt.Sprintf("reads %s records each second while %s are written, and has a backlog.", read, written)
 }
 
-// roundRate writes a rate with that many significant digits, and no exponent.
+// roundRate formats a rate with that many significant digits, at most four decimals, and no exponent.
 func roundRate(rate float64, digits int) string {
 	rounded, _ := strconv.ParseFloat(strconv.FormatFloat(rate, 'g', digits, 64), 64)
 	if rounded >= 1000 {

@@ -9,37 +9,44 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// raise is a suggestion to keep a topic's records for longer. The zero value is none.
+// raise is a suggestion to keep a topic's records for longer. The zero value suggests nothing.
 type raise struct {
 	topicconfig.Command
 	limits topicconfig.Limits
-	words  string // such as "13 days (about 40 GiB more disk)"
-	// addedBytes is by how much it raises retention.bytes.
+	words  string // words describes the new limits, such as "13 days (about 40 GiB more disk)".
+	// addedBytes is the amount by which the suggestion raises retention.bytes.
 	addedBytes model.Bytes
 }
 
-// suggest sets the command of t to a raise, which may be empty, and the steps that follow it.
-func (t *Text) suggest(r raise, then Steps) {
-	t.Command, t.Strimzi, t.Raise, t.RaiseWords = r.Shell, r.Strimzi, r.limits, r.words
-	if len(then) == 0 {
+// setCommands sets the commands of t: first the command that raises the retention, and then the further steps. Either
+// may be empty.
+func (t *Text) setCommands(suggestion raise, further Steps) {
+	t.Command = suggestion.Shell
+	t.Strimzi = suggestion.Strimzi
+	t.Raise = suggestion.limits
+	t.RaiseWords = suggestion.words
+	if len(further) == 0 {
 		return
 	}
 	var steps Steps
-	if r.Shell != "" {
-		steps = Steps{{r.Shell, "This raises the retention to " + r.words + "."}}
+	if suggestion.Shell != "" {
+		steps = Steps{{suggestion.Shell, "This raises the retention to " + suggestion.words + "."}}
 	}
-	steps = append(steps, then...)
-	t.Command, t.Notes = steps.Commands(), steps.Notes()
+	steps = append(steps, further...)
+	t.Command = steps.Commands()
+	t.Notes = steps.Notes()
 }
 
-// SuggestedLimits has an entry for each topic with an alert that a higher retention would postpone: the limits that
-// the alerts' commands set, or 0.
+// SuggestedLimits returns, for each topic with an alert that a higher retention would postpone, the highest limits that
+// the commands in its alerts set. A limit that no command sets is 0.
 func SuggestedLimits(verdicts []Verdict) map[string]topicconfig.Limits {
 	byTopic := map[string]topicconfig.Limits{}
 	for i := range verdicts {
 		v := &verdicts[i]
 		for j := range v.Alerts {
-			if a := &v.Alerts[j]; a.concernsRetention() || a.Text.Raise != (topicconfig.Limits{}) {
+			a := &v.Alerts[j]
+			suggestsRaise := a.Text.Raise != topicconfig.Limits{}
+			if a.concernsRetention() || suggestsRaise {
 				byTopic[v.Topic] = a.Text.Raise.Longest(byTopic[v.Topic])
 			}
 		}
@@ -47,50 +54,70 @@ func SuggestedLimits(verdicts []Verdict) map[string]topicconfig.Limits {
 	return byTopic
 }
 
-// retentionRaises suggests one retention for each topic, so that one alert's command does not undo another's.
+// retentionRaises suggests a single higher retention for each topic in one report, so that the command in one group's
+// alert does not undo the command in another's. Its maps are nil until an alert first asks for a suggestion.
 type retentionRaises struct {
 	*evaluation
-	needs     map[string]topicNeed // built at the first use
-	suggested map[string]raise
-	// said has the disk space in the suggestions, and saidBefore that of the report before.
-	said, saidBefore map[topicLimits]model.Bytes
+	needs     map[string]topicNeed // needs has an entry for each topic in the report.
+	suggested map[string]raise     // suggested caches the results of forTopic.
+	// statedDisk has the extra disk space that each suggestion gives in this report, and previousStatedDisk has the
+	// figures from the report before.
+	statedDisk, previousStatedDisk map[topicLimits]model.Bytes
 }
 
+// topicLimits identifies a suggestion by its topic and its new limits.
 type topicLimits struct {
 	topic  string
 	limits topicconfig.Limits
 }
 
-// topicNeed is a topic's shortest limits, and the used ratio to cover, in terms of the default threshold.
+// topicNeed sums up how much retention the groups that must read a topic need.
 type topicNeed struct {
+	// limits are the shortest present limits of any partition of the topic.
 	limits topicconfig.Limits
-	used   float64
-	// oldestUnread is the age of the oldest record that a group has yet to read.
+	// used is the highest used ratio of those groups, and at least 1. The ratio of a group whose used threshold is
+	// below the default is scaled up, so that the raise also ends that group's warning.
+	used float64
+	// oldestUnread is the age of the oldest record that one of those groups has yet to read.
 	oldestUnread model.Millis
 }
 
-// of returns the zero value if the topic has no known limit.
-func (r *retentionRaises) of(name string) raise {
+// forTopic returns the suggested raise for a topic. It returns the zero value if the topic has no known limit.
+func (r *retentionRaises) forTopic(name string) raise {
 	if r.needs == nil {
-		r.collect()
+		r.collectNeeds()
 	}
-	suggestion, done := r.suggested[name]
-	if need, watched := r.needs[name]; watched && !done {
-		topic := r.snapshot.Topics[name]
-		longest, _ := topicconfig.LongestOf(topic)
-		limits := need.limits.Raised(need.used, longest)
-		if byteRate := r.surgeRate(name); byteRate > 0 {
-			limits = need.limits.OnlyNear(limits, byteRate, need.oldestUnread)
-		}
-		if limits != (topicconfig.Limits{}) {
-			suggestion = raise{
-				Command: topicconfig.SetLimits(name, topic, limits.Entries()...), limits: limits, words: r.describe(name, limits),
-				addedBytes: max(0, limits.Size-max(0, need.limits.Size)),
-			}
-		}
-		r.suggested[name] = suggestion
+	if suggestion, cached := r.suggested[name]; cached {
+		return suggestion
 	}
+	need, inReport := r.needs[name]
+	if !inReport {
+		return raise{}
+	}
+	suggestion := r.raiseToMeet(name, need)
+	r.suggested[name] = suggestion
 	return suggestion
+}
+
+// raiseToMeet returns the raise that meets a topic's need, or the zero value if there is no limit to raise. During a
+// surge, it leaves alone a limit that is far from deleting anything.
+func (r *retentionRaises) raiseToMeet(name string, need topicNeed) raise {
+	topic := r.snapshot.Topics[name]
+	longest, _ := topicconfig.LongestOf(topic)
+	limits := need.limits.Raised(need.used, longest)
+	if byteRate := r.surgeRate(name); byteRate > 0 {
+		limits = need.limits.OnlyNear(limits, byteRate, need.oldestUnread)
+	}
+	if limits == (topicconfig.Limits{}) {
+		return raise{}
+	}
+	presentSize := max(0, need.limits.Size) // An unlimited size is negative.
+	return raise{
+		Command:    topicconfig.SetLimits(name, topic, limits.Entries()...),
+		limits:     limits,
+		words:      r.describe(name, limits),
+		addedBytes: max(0, limits.Size-presentSize),
+	}
 }
 
 // surgeRate returns the bytes per second on the partition of a topic that surges most, or 0 if none does.
@@ -102,17 +129,21 @@ func (r *retentionRaises) surgeRate(topic string) (highest float64) {
 	return highest
 }
 
-// describe puts a raise into words. The disk space keeps its last figure while that is close, so that the text is stable.
+// describe puts a raise and its extra disk space into words, and records that figure for the next report. The figure
+// from the last report stays while the estimate is close to it, so that the message does not change.
 func (r *retentionRaises) describe(topic string, raised topicconfig.Limits) string {
+	suggestion := topicLimits{topic, raised}
 	extra := r.extraDisk(topic, raised)
-	if last := r.saidBefore[topicLimits{topic, raised}]; math.Abs(float64(extra-last)) <= diskTolerance*float64(last) {
-		extra = last
+	previous := r.previousStatedDisk[suggestion]
+	if math.Abs(float64(extra-previous)) <= diskTolerance*float64(previous) {
+		extra = previous
 	}
-	r.said[topicLimits{topic, raised}] = extra
+	r.statedDisk[suggestion] = extra
 	return raised.Words(extra)
 }
 
-// extraDisk estimates how much more all replicas of a topic hold once a raise has taken its full effect; 0 if unknown.
+// extraDisk estimates how many more bytes all replicas of a topic hold once a raise has taken its full effect. It
+// returns 0 if that is unknown.
 func (r *retentionRaises) extraDisk(topic string, raised topicconfig.Limits) (extra model.Bytes) {
 	for n := range r.snapshot.Topics[topic].Partitions {
 		key := model.PartitionKey{Topic: topic, Partition: n}
@@ -129,28 +160,35 @@ func (r *retentionRaises) extraDisk(topic string, raised topicconfig.Limits) (ex
 	return extra
 }
 
-func (r *retentionRaises) collect() {
-	r.needs, r.suggested, r.said = map[string]topicNeed{}, map[string]raise{}, map[topicLimits]model.Bytes{}
-	lowest := r.settings.LowestUsed()
+// collectNeeds creates the maps of r, and fills r.needs in one pass over all pairs of the report.
+func (r *retentionRaises) collectNeeds() {
+	r.needs = map[string]topicNeed{}
+	r.suggested = map[string]raise{}
+	r.statedDisk = map[topicLimits]model.Bytes{}
+	lowestThreshold := r.settings.LowestUsed()
 	for _, f := range r.report.All() {
 		need, seen := r.needs[f.Key.Topic]
 		if !seen {
 			need = topicNeed{limits: limitsOf(f), used: 1}
 		}
 		need.limits = need.limits.Shortest(limitsOf(f))
-		answer := r.readers.Of(r.snapshot, f.Key.Group, f.Key.Topic)
-		if used := f.Used.Or(0); answer.Required() || !answer.Exempt() && StatusOf(f).Expected() {
+		requirement := r.readers.Of(r.snapshot, f.Key.Group, f.Key.Topic)
+		if requirement.MustRead(StatusOf(f).Expected()) {
+			used := f.Used.Or(0)
 			need.used = max(need.used, used)
 			need.oldestUnread = max(need.oldestUnread, r.now.Sub(f.NextStamp.Or(r.now)))
-			if lowest < threshold.WarnUsed && used > usedMargin*lowest {
-				need.used = max(need.used, used*threshold.WarnUsed/r.settings.For(f.Key.Group, f.Key.Topic).Used)
+			// A group that warns at a lower used ratio than the default needs a larger raise to end its warning.
+			mayWarnEarlier := lowestThreshold < threshold.WarnUsed && used > usedMargin*lowestThreshold
+			if mayWarnEarlier {
+				groupThreshold := r.settings.For(f.Key.Group, f.Key.Topic).Used
+				need.used = max(need.used, used*threshold.WarnUsed/groupThreshold)
 			}
 		}
 		r.needs[f.Key.Topic] = need
 	}
 }
 
-// limitsOf returns the limits that delete a pair's records.
+// limitsOf returns the retention.ms and retention.bytes of a pair. A limit that does not apply is unlimited.
 func limitsOf(f *predictor.Forecast) topicconfig.Limits {
 	return topicconfig.Limits{Age: f.Inputs.RetentionMs.Or(topicconfig.Unlimited), Size: f.Inputs.RetentionBytes.Or(topicconfig.Unlimited)}
 }

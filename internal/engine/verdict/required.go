@@ -9,92 +9,115 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// Readers answers whether a group must read a topic. The zero value goes by the built-in names and the evidence.
+// Readers answers whether a group must read a topic. The zero value has no overrides and no policy: it exempts only the
+// groups of Kafka's own tools, and leaves all others to the status that the predictor infers.
 type Readers struct {
 	Settings alertconfig.Settings
 	// Protected reports whether the policy of protect requires a group on a topic. It may be nil.
 	Protected func(group, topic string) bool
 }
 
-// Requirement is whether a group must read a topic, and who says so. By the evidence, the status of each pair decides.
+// Requirement is whether a group must read a topic, and which source says so.
 type Requirement uint8
 
-// The answers. The sources are asked in this order, and the evidence last.
+// These are the requirements. The overrides take precedence over the policy, and the policy over the group's name.
 const (
-	ByEvidence Requirement = iota
-	RequiredByOverrides
-	ExemptByOverrides
-	RequiredByPolicy
-	ExemptByName
+	ByEvidence          Requirement = iota // No source has an answer, so the inferred status of each pair decides.
+	RequiredByOverrides                    // The overrides file says "required: true".
+	ExemptByOverrides                      // The overrides file says "required: false".
+	RequiredByPolicy                       // The policy of protect covers the group.
+	ExemptByName                           // The group has the default name of a Kafka tool, and no members.
 )
 
-// Of returns the answer for a group and topic. The topic is empty if the group's partitions are unknown. A pattern in
-// the overrides cannot end the protection of a group, because it may not have been meant for that group. Without a
-// snapshot the members are unknown, so no name is exempt.
+// Of returns the requirement of a group on a topic. topic is empty if the group's partitions are unknown.
+//
+// The overrides can exempt a protected group only by its plain name, because a pattern may not have been meant for that
+// group. If s is nil, the group's members are unknown, so the result is never ExemptByName.
 func (r Readers) Of(s *model.Snapshot, group, topic string) Requirement {
 	protected := r.Protected != nil && r.Protected(group, topic)
-	switch required, set := r.Settings.Required(group, topic, protected); {
+	required, set := r.Settings.Required(group, topic, protected)
+	switch {
 	case set && required:
 		return RequiredByOverrides
 	case set:
 		return ExemptByOverrides
 	case protected:
 		return RequiredByPolicy
-	case s != nil && isThrowAway(group) && !s.Groups[group].HasMembers():
+	case s != nil && isToolGroup(group) && !s.Groups[group].HasMembers():
 		return ExemptByName
 	}
 	return ByEvidence
 }
 
-// IsRequired reports whether a group must read a topic whatever the evidence.
+// IsRequired reports whether the overrides or the policy of protect say that a group must read a topic.
 func (r Readers) IsRequired(group, topic string) bool { return r.Of(nil, group, topic).Required() }
 
 // IsExempt reports whether the overrides say that a group need not read a topic.
 func (r Readers) IsExempt(group, topic string) bool { return r.Of(nil, group, topic).Exempt() }
 
-// Apply changes a forecast as the answer for its group and topic demands; see [Requirement.Apply].
+// Apply looks up the requirement of a forecast's group and topic, and adjusts the forecast with [Requirement.Apply].
 func (r Readers) Apply(s *model.Snapshot, f *predictor.Forecast) {
 	r.Of(s, f.Key.Group, f.Key.Topic).Apply(f)
 }
 
 // toolGroup matches the default groups of Kafka's console and performance consumers, and the group of its end-to-end
-// latency tool. That one ends in a Unix time in milliseconds, unlike a name such as test-group-1 that a person chose.
+// latency tool. The latter ends in a Unix time in milliseconds, unlike a name such as test-group-1 that a person chose.
 var toolGroup = regexp.MustCompile(`^((console|perf)-(consumer-\d+|share-consumer)|test-group-\d{13})$`)
 
-// isThrowAway reports whether one of Kafka's tools has chosen a group's name, because its user gave none.
-func isThrowAway(group string) bool {
+// isToolGroup reports whether a group has a name that one of Kafka's tools, or a transient query of ksqlDB, generates
+// when its user gives none.
+func isToolGroup(group string) bool {
 	if rest, ksql := strings.CutPrefix(group, "_confluent-ksql-"); ksql {
 		return strings.Contains(rest, "transient_") && !strings.Contains(rest, "query_")
 	}
-	mayMatch := strings.Contains(group, "-consumer") || strings.HasPrefix(group, "test-group-") // This is faster than the pattern.
+	// These two tests rule out most names, and are faster than the regular expression.
+	mayMatch := strings.Contains(group, "-consumer") || strings.HasPrefix(group, "test-group-")
 	return mayMatch && toolGroup.MatchString(group)
 }
 
-// Required reports whether the group must read the topic whatever the evidence.
+// Required reports whether the group must read the topic, whatever status the predictor infers.
 func (q Requirement) Required() bool { return q == RequiredByOverrides || q == RequiredByPolicy }
 
-// Exempt reports whether the group need not read the topic whatever the evidence.
+// Exempt reports whether the group need not read the topic, whatever status the predictor infers.
 func (q Requirement) Exempt() bool { return q == ExemptByOverrides || q == ExemptByName }
 
-// MustRead returns the answer, given whether the evidence expects the group to read any partition of the topic.
-func (q Requirement) MustRead(byEvidence bool) bool { return q.Required() || !q.Exempt() && byEvidence }
-
-// Source names who gave the answer. Its values are those of the JSON field.
-func (q Requirement) Source() string {
-	return [...]string{ByEvidence: "evidence", RequiredByOverrides: "overrides", ExemptByOverrides: "overrides", RequiredByPolicy: "policy", ExemptByName: "name"}[q]
+// MustRead reports whether the group must read the topic. byEvidence is whether the status of any of its pairs expects
+// the group to read; it decides only if the group is neither required nor exempt.
+func (q Requirement) MustRead(byEvidence bool) bool {
+	switch {
+	case q.Required():
+		return true
+	case q.Exempt():
+		return false
+	}
+	return byEvidence
 }
 
-// Apply replaces the predictor's guess in a forecast by the answer. A required pair with records beyond its position
-// is always expected to read them. An exempt pair counts as abandoned with nothing at stake, so that no decision waits
-// for it.
+// Source returns the name of the source that decided the requirement, as the JSON API gives it.
+func (q Requirement) Source() string {
+	return [...]string{
+		ByEvidence:          "evidence",
+		RequiredByOverrides: "overrides",
+		ExemptByOverrides:   "overrides",
+		RequiredByPolicy:    "policy",
+		ExemptByName:        "name",
+	}[q]
+}
+
+// Apply overrides the status that the predictor has inferred in a forecast. A required pair with records beyond its
+// position is always expected to read them. An exempt pair counts as abandoned with nothing at stake, so that no
+// decision waits for it.
 func (q Requirement) Apply(f *predictor.Forecast) {
 	switch {
 	case q.Exempt():
-		*f = predictor.Forecast{Key: f.Key, Status: predictor.StatusAbandoned, Unconsumed: predictor.Unconsumed{Offsets: f.Lag, Deadline: never()}}
+		*f = predictor.Forecast{
+			Key: f.Key, Status: predictor.StatusAbandoned,
+			Unconsumed: predictor.Unconsumed{Offsets: f.Lag, Deadline: never()},
+		}
 	case q.Required():
 		f.SeenReading = true
 		if StatusOf(f).Retired() {
-			f.Status, f.Unsubscribed, f.Unconsumed = predictor.StatusStopped, false, predictor.Unconsumed{}
+			setStatusStopped(f)
 		}
 		if hasUncommittedBacklog(f) {
 			countAsStopped(f)
@@ -107,10 +130,19 @@ func hasUncommittedBacklog(f *predictor.Forecast) bool {
 	return f.FirstUnread.IsKnown() && !f.Position.IsKnown() && f.Lag.Or(0) > 0
 }
 
-// countAsStopped gives a pair without an offset the forecast of a consumer that has stopped at its position.
+// setStatusStopped marks a pair as stopped, and clears the fields that describe a pair that is not expected to read.
+func setStatusStopped(f *predictor.Forecast) {
+	f.Status = predictor.StatusStopped
+	f.Unsubscribed = false
+	f.Unconsumed = predictor.Unconsumed{}
+}
+
+// countAsStopped gives a pair without a committed offset the forecast of a consumer that has stopped at its first
+// unread record.
 func countAsStopped(f *predictor.Forecast) {
-	f.Status, f.State = predictor.StatusStopped, model.Known(predictor.Stalled)
-	f.Unsubscribed, f.Unconsumed = false, predictor.Unconsumed{}
-	f.Loss, f.Incomplete = f.Stopped, !f.Stopped.IsKnown()
+	setStatusStopped(f)
+	f.State = model.Known(predictor.Stalled)
+	f.Loss = f.Stopped
+	f.Incomplete = !f.Stopped.IsKnown()
 	f.Reason = model.MaybeOf(predictor.NotEnoughHistory, f.Incomplete)
 }

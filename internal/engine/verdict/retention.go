@@ -16,6 +16,8 @@ func (v *Verdict) RetentionAlerts() bool {
 	return false
 }
 
+// concernsRetention reports whether a higher retention would postpone the alert's risk, for a group that is
+// expected to read.
 func (a *Alert) concernsRetention() bool {
 	switch a.state.Risk {
 	case Retention, RetentionUsed, Losing, Skipped, OffsetsExpired:
@@ -25,7 +27,8 @@ func (a *Alert) concernsRetention() bool {
 	}
 }
 
-// Judged returns the forecast by which a pair is judged: during an extension, that under the original retention.
+// Judged returns the forecast on which a pair's verdict is based. While protect has raised the topic's retention, that
+// is the forecast under the original retention. Otherwise it is f.
 func Judged(f predictor.Forecast, extensions map[string]Extension) predictor.Forecast {
 	extensions[f.Key.Topic].useOriginal(&f)
 	return f

@@ -16,12 +16,14 @@ type savedVerdict struct {
 	Departures *departures  `json:"dp,omitempty"`
 }
 
+// savedAlert is an alert in the format of the state file.
 type savedAlert struct {
 	state
 	Name     AlertName      `json:"n"`
 	Reason   string         `json:"re,omitempty"`
 	Deadline *model.Instant `json:"d,omitempty"`
-	// Text is what the alert says until there is a forecast again.
+	// Text has the Why, What, Advice and Command of the message. The restored alert shows them until a report
+	// updates it.
 	Text       [4]string          `json:"x"`
 	Notes      string             `json:"xn,omitempty"`
 	Strimzi    string             `json:"xs,omitempty"`
@@ -29,57 +31,56 @@ type savedAlert struct {
 	RaiseWords string             `json:"xw,omitempty"`
 }
 
-// Save returns a record for each verdict with an alert. NotConsumed is left out: there can be very many, and the
-// first poll raises them again.
+// Save returns a record of the state file for each verdict with an alert. NotConsumed alerts are left out: there can
+// be very many, and the first poll raises them again.
 func Save(verdicts []Verdict) (records []json.RawMessage) {
 	for i := range verdicts {
 		v := &verdicts[i]
 		saved := savedVerdict{Group: v.Group, Topic: v.Topic, Departures: v.departures}
-		for _, a := range v.Alerts {
-			if a.Name == NotConsumed {
-				continue
+		for j := range v.Alerts {
+			if a := &v.Alerts[j]; a.Name != NotConsumed {
+				saved.Alerts = append(saved.Alerts, a.toSaved())
 			}
-			t := a.Text
-			one := savedAlert{
-				state: a.state, Name: a.Name, Reason: a.Reason,
-				Text: [4]string{t.Why, t.What, t.Advice, t.Command}, Notes: t.Notes, Strimzi: t.Strimzi, Raise: t.Raise, RaiseWords: t.RaiseWords,
-			}
-			if at, ok := a.Deadline.Get(); ok {
-				one.Deadline = &at
-			}
-			saved.Alerts = append(saved.Alerts, one)
 		}
 		if len(saved.Alerts) == 0 {
 			continue
 		}
-		if record, err := json.Marshal(saved); err == nil { // fails only for a rate that is not finite
+		if record, err := json.Marshal(saved); err == nil { // Marshal fails only for a rate that is not finite.
 			records = append(records, record)
 		}
 	}
 	return records
 }
 
-// Restore takes what Save returned, before the first Evaluate, and returns those verdicts. It skips what it cannot
-// read: the next forecast replaces it.
+// toSaved converts an alert to the format of the state file.
+func (a *Alert) toSaved() savedAlert {
+	t := a.Text
+	saved := savedAlert{
+		state: a.state, Name: a.Name, Reason: a.Reason,
+		Text:  [4]string{t.Why, t.What, t.Advice, t.Command},
+		Notes: t.Notes, Strimzi: t.Strimzi, Raise: t.Raise, RaiseWords: t.RaiseWords,
+	}
+	if at, known := a.Deadline.Get(); known {
+		saved.Deadline = &at
+	}
+	return saved
+}
+
+// Restore loads the records that Save returned before a restart, and returns their verdicts. It must be called before
+// the first Evaluate. It skips a record or an alert that it cannot understand, because the next forecast replaces it.
 func (j *Judge) Restore(records []json.RawMessage) (verdicts []Verdict) {
+	savedNames := []AlertName{RecordsLost, LossPredicted, FailoverExposed, ForecastMissing, HalfUsed}
 	for _, record := range records {
 		var saved savedVerdict
 		if json.Unmarshal(record, &saved) != nil {
 			continue
 		}
 		v := Verdict{Group: saved.Group, Topic: saved.Topic, departures: saved.Departures}
-		for _, one := range saved.Alerts {
-			text := &Text{
-				Why: one.Text[0], What: one.Text[1], Advice: one.Text[2], Command: one.Text[3], Notes: one.Notes,
-				Strimzi: one.Strimzi, Raise: one.Raise, RaiseWords: one.RaiseWords,
-			}
-			a := Alert{Name: one.Name, Reason: one.Reason, Text: text, state: one.state}
-			a.state.Restored = true
-			if one.Deadline != nil {
-				a.Deadline = model.Known(*one.Deadline)
-			}
-			known := slices.Contains([]AlertName{RecordsLost, LossPredicted, FailoverExposed, ForecastMissing, HalfUsed}, a.Name)
-			if known && a.state.Severity.Rank() > 0 && alerts(v.Alerts).index(a.id()) < 0 {
+		for i := range saved.Alerts {
+			a := saved.Alerts[i].toAlert()
+			isValid := slices.Contains(savedNames, a.Name) && a.state.Severity.Rank() > 0
+			isDuplicate := alerts(v.Alerts).hasID(a.id())
+			if isValid && !isDuplicate {
 				v.Alerts = append(v.Alerts, a)
 			}
 		}
@@ -88,4 +89,18 @@ func (j *Judge) Restore(records []json.RawMessage) (verdicts []Verdict) {
 	sortByKey(verdicts)
 	j.last = verdicts
 	return verdicts
+}
+
+// toAlert converts an alert from the format of the state file, and marks it as restored.
+func (saved *savedAlert) toAlert() Alert {
+	text := &Text{
+		Why: saved.Text[0], What: saved.Text[1], Advice: saved.Text[2], Command: saved.Text[3],
+		Notes: saved.Notes, Strimzi: saved.Strimzi, Raise: saved.Raise, RaiseWords: saved.RaiseWords,
+	}
+	a := Alert{Name: saved.Name, Reason: saved.Reason, Text: text, state: saved.state}
+	a.state.Restored = true
+	if saved.Deadline != nil {
+		a.Deadline = model.Known(*saved.Deadline)
+	}
+	return a
 }

@@ -7,14 +7,15 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// shared stores equal parts of the verdicts of one report once. Thousands of idle groups have the same text, and the
-// same alerts until their first forecast.
+// shared saves memory by letting the verdicts of one report point to a single copy of equal texts and equal lists of
+// alerts. Thousands of idle groups have the same text, and the same alerts until their first forecast.
 type shared struct {
 	texts  map[Text]*Text
-	alerts map[alertsKey][]Alert // the last with that key
+	alerts map[alertsKey][]Alert // alerts has the list that was stored last under each key.
 }
 
-// alertsKey is taken from the first alert. It is equal for equal alerts.
+// alertsKey is a map key for a list of alerts, made from the first alert. Equal lists have equal keys, but different
+// lists can have the same key too.
 type alertsKey struct {
 	text      *Text
 	deadline  model.Instant
@@ -23,7 +24,7 @@ type alertsKey struct {
 
 func newShared() shared { return shared{map[Text]*Text{}, map[alertsKey][]Alert{}} }
 
-// text returns a copy of t that must not be modified.
+// text returns a pointer to the shared copy of t. The caller must not modify that copy.
 func (s shared) text(t Text) *Text {
 	stored := s.texts[t]
 	if stored == nil {
@@ -33,7 +34,7 @@ func (s shared) text(t Text) *Text {
 	return stored
 }
 
-// copyOf returns a copy of the alerts that must not be modified, or nil for none.
+// copyOf returns a shared copy of a list of alerts, or nil for an empty list. The caller must not modify that copy.
 func (s shared) copyOf(alerts []Alert) []Alert {
 	if len(alerts) == 0 {
 		return nil

@@ -5,33 +5,51 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// InputsAt returns when the offsets that a forecast rests on were read. reported is the time of its report.
+// InputsAt returns when the offsets behind a forecast were read. If the forecast does not say, the result is reported,
+// the time of the forecast's report.
 func InputsAt(f *predictor.Forecast, reported model.Instant) model.Instant {
 	return f.InputsAt.Or(reported)
 }
 
-// ClearStale makes the values of a forecast unknown whose inputs were read before since. Past losses, with their
-// times and counts, stay as long as the pair exists. reported is the time of the forecast's report.
-func ClearStale(f *predictor.Forecast, reported, since model.Instant) {
-	if f.PositionAt.Or(since) < since {
-		f.Position = model.Maybe[model.Offset]{}
+// ClearStale makes the values of a forecast unknown if their inputs were read before cutoff, and then marks the
+// forecast as incomplete. The times and counts of past losses stay. reported is the time of the forecast's report.
+func ClearStale(f *predictor.Forecast, reported, cutoff model.Instant) {
+	var unknownOffset model.Maybe[model.Offset]
+	var unknownTime model.Maybe[model.Instant]
+	if f.PositionAt.Or(cutoff) < cutoff {
+		f.Position = unknownOffset
 	}
-	if InputsAt(f, reported) >= since {
+	if InputsAt(f, reported) >= cutoff {
 		return
 	}
-	noOffset, noTime := model.Maybe[model.Offset]{}, model.Maybe[model.Instant]{}
-	f.Lag, f.FailoverExposed, f.ExpiredUnread, f.ExpiredOffset = noOffset, noOffset, noOffset, noOffset
-	f.NextStamp, f.ExpiredDeadline, f.OffsetExpires, f.TombstonesExpire = noTime, noTime, noTime, noTime
+	f.Incomplete = true
+	f.Lag = unknownOffset
+	f.FailoverExposed = unknownOffset
+	f.ExpiredUnread = unknownOffset
+	f.ExpiredOffset = unknownOffset
+	f.NextStamp = unknownTime
+	f.ExpiredDeadline = unknownTime
+	f.OffsetExpires = unknownTime
+	f.TombstonesExpire = unknownTime
 	f.Used = model.Maybe[float64]{}
-	f.Incomplete, f.OpenTransaction = true, false
-	if f.State == model.Known(predictor.Lost) { // keep Unsubscribed too, or the alerts would page for an old loss
+	f.OpenTransaction = false
+	if f.State == model.Known(predictor.Lost) {
+		// A pair below the log start keeps its state and its loss time. It keeps Unsubscribed too, or else a group that
+		// has left the topic would page for an old loss.
 		return
 	}
-	f.Unsubscribed, f.Unconsumed = false, predictor.Unconsumed{}
-	f.Loss, f.Earliest, f.Latest, f.Stopped, f.Floor = noTime, noTime, noTime, noTime, noTime
-	f.LossIfSurgeLasts = noTime
-	f.State, f.Rule = model.Maybe[predictor.State]{}, model.Maybe[predictor.Rule]{}
-	f.StaleAge, f.Closest = model.Maybe[model.Millis]{}, model.Maybe[model.Millis]{}
+	f.Unsubscribed = false
+	f.Unconsumed = predictor.Unconsumed{}
+	f.Loss = unknownTime
+	f.Earliest = unknownTime
+	f.Latest = unknownTime
+	f.Stopped = unknownTime
+	f.Floor = unknownTime
+	f.LossIfSurgeLasts = unknownTime
+	f.State = model.Maybe[predictor.State]{}
+	f.Rule = model.Maybe[predictor.Rule]{}
+	f.StaleAge = model.Maybe[model.Millis]{}
+	f.Closest = model.Maybe[model.Millis]{}
 	if reason := f.Reason.Or(0); reason != predictor.NoCommit && reason != predictor.ExpiredPosition {
 		f.Reason = model.Known(predictor.Stale)
 	}

@@ -17,8 +17,8 @@ type StatusNote struct {
 
 const leftText = "The group goes on without this topic: its consumer has died or was removed."
 
-// NoteOn returns the note on a pair's status. It is empty for active and stopped pairs, unless their
-// offsets are stale.
+// NoteOn returns the note that explains a pair's status. The note is empty for an active or stopped pair, unless its
+// offsets come from a stale external source.
 func NoteOn(f *predictor.Forecast) StatusNote {
 	tool, topicOption := "kafka-consumer-groups.sh", "--topic "
 	switch f.Inputs.GroupKind {
@@ -26,7 +26,7 @@ func NoteOn(f *predictor.Forecast) StatusNote {
 		tool = "kafka-share-groups.sh"
 	case model.KindStreams:
 		tool, topicOption = "kafka-streams-groups.sh", "--input-topic "
-	default:
+	default: // Every other kind of group uses the consumer groups tool.
 	}
 	command := func(action string) string {
 		return tool + ` --bootstrap-server "$BOOTSTRAP" ` + action + " --group " + human.ShellQuote(f.Key.Group)
@@ -36,12 +36,16 @@ func NoteOn(f *predictor.Forecast) StatusNote {
 		return StatusNote{
 			Text: "The group is probably abandoned: it was below a log start when first seen or a new group id has replaced it, and it has had no member and no new offset since. " +
 				"A consumer that crashes at every start looks the same, so delete the group only if it is retired. If it must read, set required: true for it.",
-			Condition: "If the group is retired", Command: command("--delete"), Preview: command("--describe"),
+			Condition: "If the group is retired",
+			Command:   command("--delete"),
+			Preview:   command("--describe"),
 		}
 	case predictor.StatusLeft:
 		return StatusNote{
 			Text:      leftText,
-			Condition: "Find that consumer, and only if it is retired", Command: command("--delete-offsets " + topicOption + human.ShellWord(f.Key.Topic)), Preview: command("--describe"),
+			Condition: "Find that consumer, and only if it is retired",
+			Command:   command("--delete-offsets " + topicOption + human.ShellWord(f.Key.Topic)),
+			Preview:   command("--describe"),
 		}
 	case predictor.StatusNeverCommitted:
 		return StatusNote{Text: "The group has never committed an offset on this partition."}
@@ -51,14 +55,15 @@ func NoteOn(f *predictor.Forecast) StatusNote {
 	return StatusNote{Text: staleNote(f)}
 }
 
-// staleNote is empty unless the pair's offset is from a stale external source.
+// staleNote says how old a pair's offset is, if it comes from a stale external source. Otherwise it returns "".
 func staleNote(f *predictor.Forecast) string {
 	age, stale := f.StaleAge.Get()
 	if !stale {
 		return ""
 	}
 	text := "Its offsets are " + human.Duration(age) + " old: the consumer has stopped, or the source of the offsets is itself broken."
-	if f.Lag.Or(0) > f.Inputs.End.Or(0)-f.Inputs.LogStart.Or(0) {
+	offsetsInLog := f.Inputs.End.Or(0) - f.Inputs.LogStart.Or(0)
+	if f.Lag.Or(0) > offsetsInLog { // The lag of a stale source includes the offsets that were deleted.
 		text += " The log start has passed them. That counts as a loss only once the source confirms them."
 	}
 	return text

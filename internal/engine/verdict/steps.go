@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// Step is one shell command, and the sentences that explain it. Both are on one line.
+// Step is one shell command, and the sentences that explain it. Neither contains a line break.
 type Step struct {
 	Command string
 	Note    string // Note is empty if the advice before the command says what it does.
@@ -15,7 +15,7 @@ type Step struct {
 // change a config at once while the next is a dry run.
 type Steps []Step
 
-// StepsOf returns the steps whose [Steps.Commands] and [Steps.Notes] are given.
+// StepsOf pairs each line of commands with the same line of notes. It reverses [Steps.Commands] and [Steps.Notes].
 func StepsOf(commands, notes string) Steps {
 	if commands == "" {
 		return nil
@@ -35,10 +35,11 @@ func (s Steps) Commands() string { return s.lines(func(step Step) string { retur
 // Notes returns the notes, one on each line.
 func (s Steps) Notes() string { return s.lines(func(step Step) string { return step.Note }) }
 
-func (s Steps) lines(of func(Step) string) string {
+// lines returns one field of each step, with a line for each step.
+func (s Steps) lines(field func(Step) string) string {
 	lines := make([]string, len(s))
 	for i, step := range s {
-		lines[i] = of(step)
+		lines[i] = field(step)
 	}
 	return strings.Join(lines, "\n")
 }

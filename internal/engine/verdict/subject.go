@@ -10,30 +10,43 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// subject is one group and topic while its verdict is made.
+// subject is the working memory for the verdict on one group and topic. It lasts for one report only: what the next
+// report needs goes into the Verdict, and comes back as previous and departures.
+//
+// The method decide works in three steps. It lists the risks of all partitions as conditions, turns the conditions and
+// the previous alerts into the present alerts, and sums up those alerts in the verdict.
 type subject struct {
 	*evaluation
 	key
-	pairs    []*predictor.Forecast
-	losses   []predictor.LossRecord // of the group, on any topic
-	previous alerts
-	match    alertconfig.Match
-	required bool // whatever the evidence
-	// extended is set if the pairs are forecast under the original retention.
+	pairs    []*predictor.Forecast  // pairs has a forecast for each partition, in ascending order.
+	losses   []predictor.LossRecord // losses are the group's unresolved losses on all its topics.
+	previous alerts                 // previous are the alerts of the last verdict, the most urgent first.
+	match    alertconfig.Match      // match has the group's thresholds. It is unset until decideAlerts runs.
+	required bool                   // required is set if the overrides or protect require the group to read.
+	// extended is set if protect has raised the topic's retention. The pairs are then forecast under the original one.
 	extended   bool
 	protection Protection
 	cover      Cover
 	departures *departures
 
 	conditions []condition
-	raised     alerts
-	unknown    bool // some partition has no forecast
-	expiry     model.Maybe[model.Instant]
+	raised     alerts                     // raised are the alerts of the present report.
+	unknown    bool                       // unknown is set if some partition has no forecast.
+	expiry     model.Maybe[model.Instant] // expiry is the earliest offset expiry that can page.
 }
 
 func (s *subject) add(c condition) { s.conditions = append(s.conditions, c) }
 
-// findConditions sets s.conditions to the risks of all partitions, and to what is unknown about the group.
+// previousCause returns the cause of the most urgent alert in the last verdict, or NoCause if there was no alert.
+func (s *subject) previousCause() Cause {
+	if len(s.previous) == 0 {
+		return NoCause
+	}
+	return s.previous[0].state.Cause
+}
+
+// findConditions sets s.conditions to the risks of all partitions. It adds a ForecastMissing condition if the group's
+// partitions are unknown, or if an external offset source lists a partition that the cluster does not have.
 func (s *subject) findConditions() {
 	s.conditions = s.conditions[:0]
 	for _, f := range s.pairs {
@@ -43,63 +56,71 @@ func (s *subject) findConditions() {
 	if reason, unknown := s.report.UnknownGroups[s.group]; unknown && s.topic == "" {
 		s.addMissing(nil, reason.String())
 	}
-	if slices.ContainsFunc(s.snapshot.Groups[s.group].UnknownPartitions, func(p model.PartitionKey) bool { return p.Topic == s.topic }) {
+	onThisTopic := func(p model.PartitionKey) bool { return p.Topic == s.topic }
+	if slices.ContainsFunc(s.snapshot.Groups[s.group].UnknownPartitions, onThisTopic) {
 		s.addMissing(nil, UnknownPartition)
 	}
 }
 
-// decide fills in v.
+// decide fills in the verdict v: its alerts, severity, risk, deadline and text.
 func (s *subject) decide(v *Verdict) {
 	s.findConditions()
 	v.Deadline = never()
 	if len(s.pairs) > 0 {
 		v.Partition = s.pairs[0].Key.Partition
 	}
-	if len(s.conditions) > 0 || len(s.previous) > 0 || s.unknown {
+	needsAttention := len(s.conditions) > 0 || len(s.previous) > 0 || s.unknown
+	if needsAttention {
 		s.decideAlerts(v)
 	}
 	v.Expiry = s.expiry
 }
 
-// decideAlerts fills in the alerts of v, their owner and the risk that leads them.
+// decideAlerts applies the group's thresholds to s.conditions, and fills in the verdict v from the alerts that result.
 func (s *subject) decideAlerts(v *Verdict) {
 	s.match = s.settings.For(s.group, s.topic)
-	if s.followSurge() {
+	lossTimesChanged := s.assumeSurgeLastsIfPaging()
+	if lossTimesChanged {
 		s.findConditions()
 	}
 	s.addMissingRates()
 	s.raiseAlerts()
 	s.reconcileMissingWithPage()
 	slices.SortStableFunc(s.raised, compareAlerts)
-	v.Owner, v.Alerts = s.match.Owner, s.shared.copyOf(s.raised)
+	v.Owner = s.match.Owner
+	v.Alerts = s.shared.copyOf(s.raised)
 	v.FreshLoss = slices.ContainsFunc(s.pairs, func(f *predictor.Forecast) bool { return LostRecently(f, s.now) })
-	s.lead(v)
+	s.summarize(v)
 }
 
-// raiseAlerts sets s.raised to the alerts that the conditions raise, and the previous ones that stay.
+// raiseAlerts sets s.raised to the alerts that the conditions raise, and the previous alerts that stay. Once records
+// are lost, a single RecordsLost alert replaces LossPredicted, so that one incident is one alert.
 func (s *subject) raiseAlerts() {
-	// One loss is one alert, so it takes in the predictions.
-	lost := slices.ContainsFunc(s.conditions, func(c condition) bool { return c.id.name == RecordsLost })
+	hasLoss := slices.ContainsFunc(s.conditions, func(c condition) bool { return c.id.name == RecordsLost })
 	lossID := alertID{name: RecordsLost}
-	if lost && s.hasSkipped() {
+	if hasLoss && s.hasSkipped() {
 		lossID.reason = skippedReason
 	}
-	s.warnOfSkipped(lossID)
-	ids := make([]alertID, 0, 8) // on the stack
+	s.addSkippedWarning(lossID)
+
+	ids := make([]alertID, 0, 8) // The constant capacity keeps the slice on the stack.
 	for i := range s.conditions {
 		c := &s.conditions[i]
-		if lost && c.id.joinsLoss() {
+		if hasLoss && c.id.mergesIntoLoss() {
 			c.id = lossID
 		}
 		if !slices.Contains(ids, c.id) {
 			ids = append(ids, c.id)
 		}
 	}
+	// A previous alert without a condition may still be kept because an input is missing.
 	for _, a := range s.previous {
-		if !slices.Contains(ids, a.id()) && (!lost || !a.id().joinsLoss()) {
+		replaced := hasLoss && a.id().mergesIntoLoss()
+		if !replaced && !slices.Contains(ids, a.id()) {
 			ids = append(ids, a.id())
 		}
 	}
+
 	for _, id := range ids {
 		if a, raised := s.alert(id); raised {
 			a.Severity = a.state.Severity.AtMost(s.match.Highest)
@@ -108,107 +129,158 @@ func (s *subject) raiseAlerts() {
 	}
 }
 
-// joinsLoss reports whether RecordsLost replaces an alert.
-func (id alertID) joinsLoss() bool {
+// mergesIntoLoss reports whether an alert becomes part of the single RecordsLost alert once records are lost. The
+// warning for skipped records does not, although its name is LossPredicted too.
+func (id alertID) mergesIntoLoss() bool {
 	return id.name == RecordsLost || id == alertID{name: LossPredicted}
 }
 
-// skippedWarning is the alert for skipped records that can still be read.
+// skippedWarning returns the id of the warning for skipped records that can still be read.
 func skippedWarning() alertID { return alertID{name: LossPredicted, reason: skippedReason} }
 
-// warnOfSkipped raises skippedWarning together with the page for a skip, and keeps it until the records are read again
-// or deleted. It starts that early so that it fires before the page ends. A skip that keeps an extension from ending
-// warns even without a page.
-func (s *subject) warnOfSkipped(loss alertID) {
-	keepsExtension := s.extended && s.required
-	if loss.reason != skippedReason && s.previous.index(skippedWarning()) < 0 && !keepsExtension {
+// addSkippedWarning adds the conditions of the warning for skipped records that can still be read. lossID is the id
+// that a RecordsLost alert has in this report.
+//
+// The warning starts together with the page for the skip, so that it is firing before that page ends. It stays until
+// the records are read again or deleted. A skip that keeps an extension of protect from ending warns even
+// without a page.
+func (s *subject) addSkippedWarning(lossID alertID) {
+	pagesForSkip := lossID.reason == skippedReason
+	alreadyWarns := s.previous.hasID(skippedWarning())
+	holdsExtension := s.extended && s.required
+	if !pagesForSkip && !alreadyWarns && !holdsExtension {
 		return
 	}
 	for _, f := range s.pairs {
+		if StatusOf(f).Retired() {
+			continue
+		}
 		for i := range s.losses {
-			if r := &s.losses[i]; r.Key() == f.Key && s.warnsOfSkip(r) && !StatusOf(f).Retired() {
-				s.add(condition{id: skippedWarning(), risk: Skipped, deadline: r.ReadableUntil, pair: f, least: alertconfig.Warning})
+			loss := &s.losses[i]
+			if loss.Key() == f.Key && s.warnsOfSkip(loss) {
+				s.add(condition{
+					id: skippedWarning(), risk: Skipped, deadline: loss.ReadableUntil, pair: f, minSeverity: alertconfig.Warning,
+				})
 			}
 		}
 	}
 }
 
-// skippedReason makes RecordsLost a new alert when the group skips records. A new message alone notifies nobody.
+// skippedReason is the reason label of the alerts about skipped records. The label turns a RecordsLost alert that is
+// already firing into a new alert, because a changed message alone would notify nobody.
 const skippedReason = "skipped"
 
-// isRecent reports whether a loss still pages.
-func (s *subject) isRecent(r predictor.LossRecord) bool {
-	return s.now.Sub(r.Updated).Duration() < threshold.RecentLoss
+// isRecent reports whether a loss has grown so recently that it still pages.
+func (s *subject) isRecent(loss predictor.LossRecord) bool {
+	return s.now.Sub(loss.Updated).Duration() < threshold.RecentLoss
 }
 
-// hasSkipped reports whether the group has skipped records during the present loss.
+// hasSkipped reports whether the group has skipped records of the topic recently, or earlier during the RecordsLost
+// alert that is still firing.
 func (s *subject) hasSkipped() bool {
-	recent := func(r predictor.LossRecord) bool {
-		return r.Topic == s.topic && r.Skipped.Len() > 0 && s.isRecent(r)
+	isRecentSkip := func(loss predictor.LossRecord) bool {
+		return loss.Topic == s.topic && loss.Skipped.Len() > 0 && s.isRecent(loss)
 	}
-	reported := func(a Alert) bool { return a.Name == RecordsLost && a.Reason == skippedReason }
-	return slices.ContainsFunc(s.losses, recent) || slices.ContainsFunc(s.previous, reported)
+	reportsSkip := func(a Alert) bool { return a.Name == RecordsLost && a.Reason == skippedReason }
+	return slices.ContainsFunc(s.losses, isRecentSkip) || slices.ContainsFunc(s.previous, reportsSkip)
 }
 
-// compareAlerts orders by severity, then those with a loss first, by deadline.
+// compareAlerts orders the most urgent alert first: by severity, then by kind of alert, then by deadline. The labels
+// break a tie, so that the order is the same in every report.
 func compareAlerts(a, b Alert) int {
 	return cmp.Or(
-		cmp.Compare(b.state.Severity.Rank(), a.state.Severity.Rank()), cmp.Compare(a.Name.order(), b.Name.order()),
-		compareDeadlines(a.Deadline, b.Deadline), cmp.Compare(a.Status+a.Reason, b.Status+b.Reason),
+		cmp.Compare(b.state.Severity.Rank(), a.state.Severity.Rank()),
+		cmp.Compare(a.Name.order(), b.Name.order()),
+		compareDeadlines(a.Deadline, b.Deadline),
+		cmp.Compare(a.Status+a.Reason, b.Status+b.Reason),
 	)
 }
 
+// order returns the place of an alert among alerts of the same severity, with 0 for the most urgent.
 func (n AlertName) order() int {
 	if n == NotConsumed {
-		n = LossPredicted
+		n = LossPredicted // Both alerts predict a deletion, so their deadlines decide.
 	}
 	return slices.Index([]AlertName{RecordsLost, LossPredicted, FailoverExposed, HalfUsed, ForecastMissing}, n)
 }
 
-// lead sets v from its first alert or, if that predicts no loss, from a loss that is too far off to raise one.
-func (s *subject) lead(v *Verdict) {
-	var first *Alert
+// summarize sets the severity, risk, cause, partition, deadline and text of the verdict v from its sorted alerts.
+func (s *subject) summarize(v *Verdict) {
 	if len(v.Alerts) > 0 {
-		first = &v.Alerts[0]
-		// Forecasts are missing for a while after each start and leader change.
-		if first.Name != ForecastMissing || s.hasWaited(first.state) {
+		first := &v.Alerts[0]
+		// Forecasts are missing for a while after each start and leader change, so ForecastMissing counts only later.
+		if first.Name != ForecastMissing || s.missingWaitIsOver(first.state) {
 			v.Severity = first.Severity
 		}
 	}
-	if first == nil || first.Name == HalfUsed || first.Name == ForecastMissing {
-		later := s.earliest(func(c *condition) bool {
-			return (c.id.name == LossPredicted || c.id.name == NotConsumed) && !c.secondary && c.pair.Reason != model.Known(predictor.NotEnoughHistory)
-		})
-		if later != nil {
-			first = new(s.describe(later, state{}))
-		}
-	}
+	isRetention := func(c condition) bool { return c.risk == Retention }
+	shown, found := s.alertToShow(v.Alerts)
 	switch {
-	case first != nil:
-		v.Risk, v.Cause, v.Partition = first.state.Risk, first.state.Cause, first.state.Partition
-		v.Deadline, v.Text = first.Deadline, first.Text
-	case s.unknown || slices.ContainsFunc(s.conditions, func(c condition) bool { return c.risk == Retention }):
-		f := s.withoutForecast()
-		v.Risk, v.Partition, v.Deadline = Unknown, f.Key.Partition, model.Maybe[model.Instant]{}
+	case found:
+		v.Risk = shown.state.Risk
+		v.Cause = shown.state.Cause
+		v.Partition = shown.state.Partition
+		v.Deadline = shown.Deadline
+		v.Text = shown.Text
+	case s.unknown || slices.ContainsFunc(s.conditions, isRetention):
+		// A retention condition that alertToShow has passed over only assumes that the group stops, and is no forecast.
+		f := s.pairWithoutForecast()
+		v.Risk = Unknown
+		v.Partition = f.Key.Partition
+		v.Deadline = model.Maybe[model.Instant]{}
 		v.Text = s.shared.text(unknownText(f.Reason.Or(predictor.SizeUnreadable).String()))
 	}
 	if s.unknown && v.Deadline == never() {
-		v.Deadline = model.Maybe[model.Instant]{}
+		v.Deadline = model.Maybe[model.Instant]{} // The partition without a forecast may still lose records.
 	}
 }
 
-// withoutForecast returns the first pair with a reason, or else the first.
-func (s *subject) withoutForecast() *predictor.Forecast {
-	return s.pairs[max(0, slices.IndexFunc(s.pairs, func(f *predictor.Forecast) bool { return f.Reason.IsKnown() }))]
+// alertToShow returns the alert whose risk, deadline and text the verdict shows. As a rule, that is the first of the
+// sorted alerts. If there is none, or it is HalfUsed or ForecastMissing, a loss that is too far off to raise an alert
+// says more, and the result describes that loss.
+func (s *subject) alertToShow(sorted []Alert) (shown Alert, found bool) {
+	if len(sorted) > 0 {
+		shown, found = sorted[0], true
+		if shown.Name != HalfUsed && shown.Name != ForecastMissing {
+			return shown, true
+		}
+	}
+	distantLoss := s.earliest(func(c *condition) bool {
+		predictsLoss := c.id.name == LossPredicted || c.id.name == NotConsumed
+		return predictsLoss && !c.secondary && !lacksHistory(c.pair)
+	})
+	if distantLoss != nil {
+		return s.describe(distantLoss, state{}), true
+	}
+	return shown, found
 }
 
-// earliest returns the accepted condition with the first deadline, or nil. The highest used ratio breaks a tie.
+// pairWithoutForecast returns the first pair that gives a reason for having no loss time, or else the first pair.
+func (s *subject) pairWithoutForecast() *predictor.Forecast {
+	for _, f := range s.pairs {
+		if f.Reason.IsKnown() {
+			return f
+		}
+	}
+	return s.pairs[0]
+}
+
+// earliest returns the condition with the earliest deadline among the conditions that accept is true for, or nil if
+// there is none. The highest used ratio breaks a tie.
 func (s *subject) earliest(accept func(*condition) bool) (first *condition) {
 	for i := range s.conditions {
 		c := &s.conditions[i]
-		if accept(c) && (first == nil || cmp.Or(compareDeadlines(c.deadline, first.deadline), cmp.Compare(first.used, c.used)) < 0) {
+		if !accept(c) {
+			continue
+		}
+		if first == nil || compareConditions(c, first) < 0 {
 			first = c
 		}
 	}
 	return first
+}
+
+// compareConditions orders the earlier deadline first, and then the higher used ratio.
+func compareConditions(a, b *condition) int {
+	return cmp.Or(compareDeadlines(a.deadline, b.deadline), cmp.Compare(b.used, a.used))
 }

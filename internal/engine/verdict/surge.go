@@ -8,10 +8,11 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// followSurge makes a group that pages go by the present produce rate, however short a time that has lasted. Its page
-// then gives the true time left, and stays while the surge overtakes it. It reports whether a loss time has changed.
-func (s *subject) followSurge() (changed bool) {
-	if !slices.ContainsFunc(s.pairs, surgeHastensLoss) || !s.pages() {
+// assumeSurgeLastsIfPaging bases the loss times of a group that pages on the present produce rate, however briefly that
+// rate has lasted. The page then gives the true time left, and stays for as long as the surge outruns the group. The
+// result reports whether any loss time has changed.
+func (s *subject) assumeSurgeLastsIfPaging() (changed bool) {
+	if !slices.ContainsFunc(s.pairs, surgeHastensLoss) || !s.pagesForPredictedLoss() {
 		return false
 	}
 	for _, f := range s.pairs {
@@ -27,12 +28,13 @@ func assumeSurgeLasts(f *predictor.Forecast) {
 	}
 }
 
+// surgeHastensLoss reports whether a pair would lose records earlier than forecast if the present produce rate lasted.
 func surgeHastensLoss(f *predictor.Forecast) bool {
 	return f.Loss.IsKnown() && f.LossIfSurgeLasts.Or(model.Forever) < f.Loss.Or(0)
 }
 
-// pages reports whether a predicted loss paged in the last verdict, or does by the present conditions.
-func (s *subject) pages() bool {
-	severity, _ := s.highest(alertID{name: LossPredicted}, false)
-	return severity == alertconfig.Critical || s.previous.paged(LossPredicted)
+// pagesForPredictedLoss reports whether LossPredicted is critical by the present conditions, or was in the last verdict.
+func (s *subject) pagesForPredictedLoss() bool {
+	severity, _ := s.highestSeverity(alertID{name: LossPredicted}, toRaise)
+	return severity == alertconfig.Critical || s.previous.hasPage(LossPredicted)
 }

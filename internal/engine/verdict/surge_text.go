@@ -6,18 +6,19 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// surge is what a message says about traffic far above the usual rate. The zero value is none. The rates are per
-// second, and the JSON tags are those of the state file.
+// surge holds the figures that a message gives about traffic far above the usual rate. The zero value means that there
+// is no surge. The JSON tags define the format in the state file.
 type surge struct {
 	Since model.Instant `json:"a"`
-	// Records and Bytes are written to the group's partitions of the topic.
+	// Records and Bytes are the amounts that are written each second to the group's partitions of the topic.
 	Records float64 `json:"r"`
 	Bytes   float64 `json:"b"`
-	// LagGrowth is the bytes by which the backlog grows on the partition that decides the alert.
+	// LagGrowth is how fast the backlog grows on the partition that decides the alert, in bytes per second.
 	LagGrowth float64 `json:"g,omitempty"`
 }
 
-// surgeOf returns the surge that brings a condition's loss nearer, if there is one.
+// surgeOf returns the surge on a condition's partition. It returns the zero value if there is none, or if the surge
+// does not matter because retention.bytes is not what threatens the group.
 func (s *subject) surgeOf(c *condition) surge {
 	f := c.pair
 	outlook, _ := s.report.Outlook(f.Key.PartitionKey)
@@ -32,14 +33,16 @@ func (s *subject) surgeOf(c *condition) surge {
 		out.Records += pair.Inputs.ProduceRate.Or(0)
 		out.Bytes += pair.Inputs.ByteRate.Or(0)
 	}
-	if own, _ := ratesOf([]*predictor.Forecast{f}); own.Read < own.Written {
-		out.LagGrowth = onPartition.ByteRate * (1 - own.Read/own.Written)
+	partitionRates, _ := ratesOf([]*predictor.Forecast{f})
+	if partitionRates.Read < partitionRates.Written {
+		unreadShare := 1 - partitionRates.Read/partitionRates.Written
+		out.LagGrowth = onPartition.ByteRate * unreadShare
 	}
 	return out
 }
 
-// update returns u while it is still a fair description of current. A surge keeps the beginning that it was first given,
-// because that is known less precisely as it recedes.
+// update returns the figures for the next message. The figures in u, from the last message, stay while they are close
+// to the current ones. The start time stays with them, because its estimate gets less precise as time passes.
 func (u surge) update(current surge) surge {
 	sameTraffic := similarRates(u.Records, current.Records) && similarRates(u.Bytes, current.Bytes)
 	if u.Since == 0 || current.Since == 0 || !sameTraffic {
@@ -51,7 +54,7 @@ func (u surge) update(current surge) surge {
 	return u
 }
 
-// why returns the sentence that describes the surge, or "" for none.
+// why returns the sentence that describes the surge, or "" if there is no surge.
 func (u surge) why() string {
 	if u.Since == 0 {
 		return ""
@@ -60,19 +63,20 @@ func (u surge) why() string {
 	return "The traffic has surged to " + rate + " each second since " + minuteOf(u.Since) + "."
 }
 
-// cure returns the sentence that points to the producer, or "" for no surge.
-func (u surge) cure() string {
+// remedy returns the advice to look for the producer behind the surge, or "" if there is no surge.
+func (u surge) remedy() string {
 	if u.Since == 0 {
 		return ""
 	}
 	return "Find out which producer writes so much."
 }
 
-// timeBoughtBy continues "To buy" for a raise of retention.bytes by that much. It gives a figure only in a surge.
-func (u surge) timeBoughtBy(bytes model.Bytes) string {
-	if u.LagGrowth <= 0 || bytes <= 0 {
+// timeBoughtBy returns the words that follow "To buy" in the advice to raise retention.bytes by addedBytes. They give a
+// duration if the backlog grows in a surge, and are otherwise just "time".
+func (u surge) timeBoughtBy(addedBytes model.Bytes) string {
+	if u.LagGrowth <= 0 || addedBytes <= 0 {
 		return "time"
 	}
-	d := model.Saturate[model.Millis](1000 * float64(bytes) / u.LagGrowth)
-	return "about " + human.Words(roundPeriod(d)) + " at the present rates"
+	bought := model.Saturate[model.Millis](1000 * float64(addedBytes) / u.LagGrowth)
+	return "about " + human.Words(roundPeriod(bought)) + " at the present rates"
 }

@@ -11,7 +11,8 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// Message joins the text, with the commands last. Commands that would make it too long for a label are left out.
+// Message returns the whole text as one string, with the commands last. If the commands would make it longer than
+// MaxMessage, the message refers to the group's page instead.
 func (t *Text) Message() string {
 	prose := sentences(t.Why, t.What, t.Advice)
 	whole := prose + t.Steps().Ending()
@@ -24,21 +25,26 @@ func (t *Text) Message() string {
 	return sentences(prose, "The command is on the group's page.")
 }
 
+// sentences joins the parts that are not empty with spaces.
 func sentences(parts ...string) string {
 	return strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), " ")
 }
 
-// Outdated returns v as it stands once its report is too old. An alert stays; any other verdict becomes unknown.
+// Outdated returns the verdict to show once its report is too old. A verdict with an alert stays as it is, so that an
+// outage ends no page, and so does the verdict of an exempt group. Any other verdict gets the risk Unknown.
 func (v *Verdict) Outdated() Verdict {
 	if len(v.Alerts) > 0 || v.Requirement.Exempt() {
 		return *v
 	}
-	return Verdict{Group: v.Group, Topic: v.Topic, From: v.From, To: v.To, Partition: v.Partition, Requirement: v.Requirement, Risk: Unknown, Text: &staleText}
+	return Verdict{
+		Group: v.Group, Topic: v.Topic, From: v.From, To: v.To, Partition: v.Partition, Requirement: v.Requirement,
+		Risk: Unknown, Text: &staleText,
+	}
 }
 
 var staleText = unknownText(predictor.Stale.String())
 
-// text explains an alert's leading condition.
+// text returns the message of an alert. c is the alert's leading condition, and a is its state.
 func (s *subject) text(c *condition, a state) Text {
 	if c.risk == Unknown {
 		t := unknownText(c.id.reason)
@@ -59,27 +65,21 @@ func (s *subject) text(c *condition, a state) Text {
 	case Skipped:
 		s.explainSkipped(t, c)
 	case Lost:
-		t.What, t.Advice = "It has moved past the gap.", "The group's page lists the offsets to backfill."
-		if f.FirstUnread.IsKnown() && !f.Position.IsKnown() {
-			t.What = "It has no committed offset on " + partitionsText(nil, f) + "."
-		}
-		if slices.ContainsFunc(s.losses, func(r predictor.LossRecord) bool { return r.Topic == s.topic && r.TopicDeleted && s.isRecent(r) }) {
-			t.Why, t.What = "The topic was deleted and created again.", ""
-		}
+		s.explainLost(t, f)
 	case OffsetsExpire, OffsetsExpired:
 		s.explainExpiry(t, c)
 	case Tombstones:
 		t.What = "Compaction may remove tombstones that it has not read (delete.retention.ms), and it would then keep deleted keys."
-		t.Advice = sentences(s.cure(c, a), "A higher delete.retention.ms does not keep the tombstones that are already compacted.")
+		t.Advice = sentences(s.remedy(c, a), "A higher delete.retention.ms does not keep the tombstones that are already compacted.")
 	case Failover:
 		t.What = "An in-sync replica has deleted records that it has not read, and a leader change would lose them."
 		t.Advice = "Do not move leaders or restart the leader until it has read past them."
-	case Unknown, NoRisk:
+	case Unknown, NoRisk: // Unknown is handled above, and no condition has NoRisk.
 	}
 	switch {
 	case c.id.name == NotConsumed:
 		s.adviseUnconsumed(t, f, a.Partitions)
-	case c.risk != Retention && c.risk != RetentionUsed:
+	case c.risk != Retention && c.risk != RetentionUsed: // For these two risks, adviseMoreTime has added the sentence.
 		t.Advice = sentences(s.ifRetired(f), t.Advice)
 	}
 	if c.id.name == RecordsLost {
@@ -88,8 +88,9 @@ func (s *subject) text(c *condition, a state) Text {
 	return *t
 }
 
-// ifRetired says how to end the alerts of a group without members, which looks the same whether it crashed or was
-// retired. It is empty for any other group, and for one that keeps joining or reads without joining. f may be nil.
+// ifRetired returns a sentence on how to end the alerts of a group without members, which looks the same whether it has
+// crashed or was retired. It returns "" if the group has members, keeps joining, commits without joining, or stores its
+// offsets outside Kafka. f may be nil.
 func (s *subject) ifRetired(f *predictor.Forecast) string {
 	if f == nil || f.Inputs.GroupState != emptyState || f.Inputs.GroupKind == model.KindExternal {
 		return ""
@@ -97,12 +98,15 @@ func (s *subject) ifRetired(f *predictor.Forecast) string {
 	if s.departures.recur(s.now) {
 		return ""
 	}
-	if commits := StatusOf(f) == predictor.StatusActive && !f.ExpiredUnread.IsKnown(); commits && !s.membersLeft(f) {
+	stillCommits := StatusOf(f) == predictor.StatusActive && !f.ExpiredUnread.IsKnown()
+	if stillCommits && !s.membersLeft(f) {
 		return ""
 	}
 	return "If the group is retired, delete it or set required: false for it."
 }
 
+// retentionText says which limit will delete the group's unread records. It also mentions faulty producer timestamps,
+// and committed offsets that expire soon.
 func (s *subject) retentionText(c *condition) string {
 	f := c.pair
 	deleted := "will be deleted by " + s.limitsText(f) + "."
@@ -119,39 +123,39 @@ func (s *subject) retentionText(c *condition) string {
 	if fault, faulty := model.TimestampFaultOf(f.NextStamp.Or(s.now), s.now); faulty {
 		text += " The producer's timestamps are " + string(fault) + "."
 	}
-	expires := s.earliest(func(other *condition) bool {
-		return other.risk == OffsetsExpire && other.severity(s.match.Thresholds, s.now, true) != ""
-	})
-	if expires != nil && c.id.name != NotConsumed {
+	nearExpiry := s.earliest(func(other *condition) bool { return other.risk == OffsetsExpire && s.supportsAlert(other) })
+	if nearExpiry != nil && c.id.name != NotConsumed {
 		text += " Its committed offsets also expire soon, and a higher retention does not prevent that."
 	}
 	return text
 }
 
-// limitsText names the limit that deletes a pair's next record, or all that may.
+// limitsText names the retention limit that will delete a pair's next unread record, such as "retention.ms (6h)". If it
+// is unknown which limit that is, it names all limits of the topic.
 func (s *subject) limitsText(f *predictor.Forecast) string {
-	l := limitsOf(f)
+	limits := limitsOf(f)
 	switch f.Rule.Or(0) {
 	case predictor.ByTime:
-		l.Size = topicconfig.Unlimited
+		limits.Size = topicconfig.Unlimited
 	case predictor.BySize:
-		l.Age = topicconfig.Unlimited
+		limits.Age = topicconfig.Unlimited
 	}
-	if s.limitNames[l] == "" {
-		s.limitNames[l] = l.Names()
+	if s.limitNames[limits] == "" {
+		s.limitNames[limits] = limits.Names()
 	}
+	// On an extended topic, only a pair below the log start is forecast under the raised retention.
 	if s.extended && f.State != model.Known(predictor.Lost) {
-		return "the original " + s.limitNames[l]
+		return "the original " + s.limitNames[limits]
 	}
-	return s.limitNames[l]
+	return s.limitNames[limits]
 }
 
 func percent(share float64) string { return roundRate(100*share, 3) + "%" }
 
 const checkPartitions = "Check that its consumers know all partitions of the topic."
 
-// cure says what removes a cause.
-func (s *subject) cure(c *condition, a state) string {
+// remedy returns the advice that removes an alert's cause. c is the alert's leading condition, and a is its state.
+func (s *subject) remedy(c *condition, a state) string {
 	switch a.Cause {
 	case NoMembers:
 		return "Start its consumers."
@@ -185,72 +189,102 @@ func (s *subject) cure(c *condition, a state) string {
 	}
 }
 
+// adviseMoreTime sets the advice and the commands of t for a group whose unread records are nearing deletion: first the
+// remedy for the cause, and then how to buy time with a higher retention.
 func (s *subject) adviseMoreTime(t *Text, c *condition, a state) {
-	if c.risk == RetentionUsed && a.Cause == Slow && c.deadline == never() && a.Rates.Read > a.Rates.Written {
+	onlyLags := c.risk == RetentionUsed && c.deadline == never()
+	catchesUp := a.Cause == Slow && a.Rates.Read > a.Rates.Written
+	if onlyLags && catchesUp {
 		t.Advice = "It is catching up, and needs nothing if that lasts."
 		return
 	}
-	more := s.moreTime(c)
-	bought := a.Surge.timeBoughtBy(more.addedBytes)
-	t.Advice = sentences(s.cure(c, a), a.Surge.cure(), s.ifRetired(c.pair))
+	suggestion := s.suggestedRaise(c)
+	timeBought := a.Surge.timeBoughtBy(suggestion.addedBytes)
+	t.Advice = sentences(s.remedy(c, a), a.Surge.remedy(), s.ifRetired(c.pair))
 	if partitions, reset := s.uncommittedBacklog(); len(reset) > 0 {
 		t.What += " With auto.offset.reset=latest it will skip those on " + partitionsText(partitions, nil) + ", where it has no offset."
-		adviseReset(t, more, reset, "read them")
+		adviseRaiseAndReset(t, suggestion, reset, "read them")
 		return
 	}
-	t.suggest(more, nil)
-	switch {
-	case !s.extended && s.isCovered(c):
+	t.setCommands(suggestion, nil)
+	if !s.extended && s.isCovered(c) {
 		t.Advice += " protect will raise the retention to buy time."
-	case t.Command == "":
-	case s.extended:
-		t.Advice += " To buy " + bought + " without protect, which will then leave the topic alone, keep " + more.words + ":"
-	default:
-		t.Advice += " To buy " + bought + ", keep " + more.words + ":"
+		return
 	}
+	if t.Command == "" {
+		return
+	}
+	if s.extended {
+		t.Advice += " To buy " + timeBought + " without protect, which will then leave the topic alone, keep " + suggestion.words + ":"
+		return
+	}
+	t.Advice += " To buy " + timeBought + ", keep " + suggestion.words + ":"
 }
 
-// adviseUnconsumed gives only read-only commands, because deleting offsets has no dry run.
+// adviseUnconsumed replaces the advice and the commands of t for a NotConsumed alert. It gives only read-only commands,
+// because Kafka has no dry run for deleting offsets.
 func (s *subject) adviseUnconsumed(t *Text, f *predictor.Forecast, partitions []int32) {
 	*t = Text{Why: t.Why, What: t.What}
 	switch note := NoteOn(f); {
 	case note.Command != "":
-		t.Advice, t.Command = note.Condition+", delete its offsets with the command on the group's page. List them first:", note.Preview
+		t.Advice = note.Condition + ", delete its offsets with the command on the group's page. List them first:"
+		t.Command = note.Preview
 	case f.Status == predictor.StatusNeverCommitted:
 		t.Advice = sentences(checkPartitions, s.ifRetired(f))
-		adviseReset(t, raise{}, s.startSteps(partitions), "read them")
+		adviseRaiseAndReset(t, raise{}, s.neverCommittedSteps(partitions), "read them")
 	default:
 		t.Advice = sentences("If the topic has no transactions, the consumer is stuck.", s.ifRetired(f))
 	}
 }
 
-// lostText counts the offsets of the losses that raise the alert.
+// lostText returns the sentence that says how many offsets of the topic were deleted unread. It counts the losses that
+// are recent, or that the group has not moved past. It returns "" if the group has only skipped records.
 func (s *subject) lostText() string {
 	var lost int64
-	for _, r := range s.losses {
-		if r.Topic == s.topic && (s.isRecent(r) || s.stillBelow(r)) {
-			lost = model.Sum(lost, r.Lost)
+	for _, loss := range s.losses {
+		if loss.Topic == s.topic && (s.isRecent(loss) || s.hasNotMovedPast(loss)) {
+			lost = model.Sum(lost, loss.Lost)
 		}
 	}
+	isSkip := func(loss predictor.LossRecord) bool { return loss.Topic == s.topic && loss.Skipped.Len() > 0 }
 	switch {
 	case lost == 1:
 		return "1 offset was deleted before it read it."
 	case lost > 0:
 		return human.Int(lost) + " offsets were deleted before it read them."
-	case slices.ContainsFunc(s.losses, func(r predictor.LossRecord) bool { return r.Topic == s.topic && r.Skipped.Len() > 0 }):
+	case slices.ContainsFunc(s.losses, isSkip):
 		return ""
 	}
 	return "Records were deleted before it read them."
 }
 
-// stillBelow reports whether the group is still at the gap that r records.
-func (s *subject) stillBelow(r predictor.LossRecord) bool {
+// hasNotMovedPast reports whether the group's committed offset is still below the end of a loss's deleted records, or
+// the group has a backlog on that partition and has never committed there.
+func (s *subject) hasNotMovedPast(loss predictor.LossRecord) bool {
 	return slices.ContainsFunc(s.pairs, func(f *predictor.Forecast) bool {
-		atGap := f.State == model.Known(predictor.Lost) && f.Position.Or(0) < r.Deleted.To
-		return f.Key == r.Key() && (atGap || hasUncommittedBacklog(f))
+		atGap := f.State == model.Known(predictor.Lost) && f.Position.Or(0) < loss.Deleted.To
+		return f.Key == loss.Key() && (atGap || hasUncommittedBacklog(f))
 	})
 }
 
+// explainLost fills in t for a group that has lost records on the pair f, and has no more at stake.
+func (s *subject) explainLost(t *Text, f *predictor.Forecast) {
+	t.What = "It has moved past the gap."
+	t.Advice = "The group's page lists the offsets to backfill."
+	if f.FirstUnread.IsKnown() && !f.Position.IsKnown() {
+		t.What = "It has no committed offset on " + partitionsText(nil, f) + "."
+	}
+	topicWasRecreated := slices.ContainsFunc(s.losses, func(loss predictor.LossRecord) bool {
+		return loss.Topic == s.topic && loss.TopicDeleted && s.isRecent(loss)
+	})
+	if topicWasRecreated {
+		t.Why = "The topic was deleted and created again."
+		t.What = ""
+	}
+}
+
+// explainLosing fills in t for a group whose committed offset is below the log start. The commands raise the retention
+// and move the group to the log start.
 func (s *subject) explainLosing(t *Text, c *condition) {
 	t.What = "Its committed offset is below the log start."
 	if c.deadline != never() {
@@ -264,19 +298,22 @@ func (s *subject) explainLosing(t *Text, c *condition) {
 	}
 	var resume Steps
 	if canReset(c.pair) && len(below) > 0 {
-		t.Advice, resume = "With auto.offset.reset=latest it will also skip the rest.", resumeSteps(s.group, s.topic, below)
+		t.Advice = "With auto.offset.reset=latest it will also skip the rest."
+		resume = logStartSteps(s.group, s.topic, below)
 	}
-	adviseReset(t, s.moreTime(c), resume, "resume from the log start")
+	adviseRaiseAndReset(t, s.suggestedRaise(c), resume, "resume from the log start")
 }
 
-// explainSkipped names both possibilities, because a jump of the committed offset does not show which it was.
+// explainSkipped fills in t for a group whose committed offset has jumped to the log end. The text says that the group
+// has either read or skipped the records in between, because the jump does not show which.
 func (s *subject) explainSkipped(t *Text, c *condition) {
 	var skipped, readable int64
 	var expired bool
-	for _, r := range s.losses {
-		if r.Topic == s.topic && CanRewind(r) {
-			skipped, readable = model.Sum(skipped, r.Skipped.Len()), model.Sum(readable, r.Readable.Len())
-			expired = expired || r.Expired
+	for _, loss := range s.losses {
+		if loss.Topic == s.topic && CanRewind(loss) {
+			skipped = model.Sum(skipped, loss.Skipped.Len())
+			readable = model.Sum(readable, loss.Readable.Len())
+			expired = expired || loss.Expired
 		}
 	}
 	t.Why = "It has jumped to the log end."
@@ -296,66 +333,71 @@ func (s *subject) explainSkipped(t *Text, c *condition) {
 	if s.extended && s.required {
 		t.Advice = "If it has read them, run protect release --force --topic=" + human.ShellWord(s.topic) + " and silence this alert."
 	}
-	var more raise
-	if s.severityOf(c.deadline, c.pair) != "" {
-		more = s.moreTime(c)
+	var suggestion raise
+	deletionIsNear := s.severityOfDeadline(c.deadline, c.pair) != ""
+	if deletionIsNear {
+		suggestion = s.suggestedRaise(c)
 	}
-	adviseReset(t, more, RewindSteps(s.group, s.losses), "read them")
+	adviseRaiseAndReset(t, suggestion, RewindSteps(s.group, s.losses), "read them")
 }
 
-// adviseReset adds the commands that raise the retention and move the group. Either may be empty.
-func adviseReset(t *Text, more raise, reset Steps, purpose string) {
-	t.suggest(more, reset)
+// adviseRaiseAndReset sets the commands of t to a raise of the retention and a reset of the group's offsets, and
+// introduces them in the advice. Either may be empty. purpose says what the reset is for, such as "read them".
+func adviseRaiseAndReset(t *Text, suggestion raise, reset Steps, purpose string) {
+	t.setCommands(suggestion, reset)
 	switch {
 	case len(reset) > 0:
 		t.Advice = sentences(t.Advice, "To "+purpose+":")
-	case more.Shell != "":
-		t.Advice = sentences(t.Advice, "To buy time, keep "+more.words+":")
+	case suggestion.Shell != "":
+		t.Advice = sentences(t.Advice, "To buy time, keep "+suggestion.words+":")
 	}
 }
 
+// explainExpiry fills in t for committed offsets that will expire or have expired. If retention will soon delete the
+// unread records as well, the text says so and suggests a raise.
 func (s *subject) explainExpiry(t *Text, c *condition) {
 	skipped := "its unread records"
 	if c.pair.Lag.Or(0) == 0 && c.pair.ExpiredUnread.Or(0) == 0 {
 		skipped = "what is written until it starts"
 	}
 	var deletion string
-	var more raise
+	var suggestion raise
 	if s.retentionIsNear(c) {
 		verb := "will"
 		if s.extended {
 			verb = "would"
 		}
 		deletion = sentences("Its unread records "+verb+" also be deleted soon by "+s.limitsText(c.pair)+".", s.protectionText())
-		more = s.moreTime(c)
+		suggestion = s.suggestedRaise(c)
 	}
 	effect := sentences("skip "+skipped+"; with earliest it reads the whole log again.", deletion)
 	if s.cover.RestoresOffsets {
 		t.What = sentences("Its committed offsets expire (offsets.retention.minutes), and protect then commits them again.", deletion)
 		t.Advice = "Start its consumers."
-		adviseReset(t, more, nil, "")
+		adviseRaiseAndReset(t, suggestion, nil, "")
 		return
 	}
 	if c.risk == OffsetsExpire {
 		t.What = "Its committed offsets will expire (offsets.retention.minutes). With auto.offset.reset=latest it will then " + effect
 		t.Advice = "Raising the topic's retention does not help. Start a consumer, or save the offsets:"
-		t.Command = saveOffsetsCommand(s.group, s.snapshot.Groups[s.group].HasMembers())
-		if more.Shell != "" {
+		t.Command = s.saveOffsetsCommand()
+		if suggestion.Shell != "" {
 			t.Advice = "Raising the retention does not prevent the expiry. Start a consumer, or both raise it and save the offsets:"
-			t.suggest(more, Steps{{t.Command, "This saves the offsets to a file."}})
+			t.setCommands(suggestion, Steps{{t.Command, "This saves the offsets to a file."}})
 		}
 		return
 	}
 	t.What = "Its committed offsets have expired. With auto.offset.reset=latest it will " + effect
 	t.Advice = "Restore its offsets before it starts."
-	adviseReset(t, more, s.restoreSteps(), "restore them")
+	adviseRaiseAndReset(t, suggestion, s.restoreSteps(), "restore them")
 }
 
-// retentionIsNear reports whether retention, too, would raise an alert for the group of an expiry.
+// retentionIsNear reports whether, besides an offset expiry, a deletion by retention is near enough to
+// raise the same alert.
 func (s *subject) retentionIsNear(expiry *condition) bool {
 	return slices.ContainsFunc(s.conditions, func(c condition) bool {
-		c.least = ""
+		c.minSeverity = "" // Only the time left counts here. c is a copy.
 		deletes := c.risk == Retention || c.risk == Losing || c.risk == OffsetsExpired
-		return c.id.name == expiry.id.name && deletes && c.severity(s.match.Thresholds, s.now, false) != ""
+		return c.id.name == expiry.id.name && deletes && s.severity(&c, toRaise) != ""
 	})
 }

@@ -4,7 +4,8 @@ import "kafka-retention-exporter/model"
 
 const minute = model.Millis(60_000)
 
-// An alert stays until the time left exceeds timeMargin times its threshold, or the used ratio falls to usedMargin times its own.
+// These margins keep an alert from flapping. An alert stays until the time left exceeds timeMargin times the time
+// threshold, or until the used ratio has fallen to usedMargin times the used threshold.
 const (
 	timeMargin = 1.3
 	usedMargin = 0.9
@@ -13,8 +14,8 @@ const (
 // commitPatience is how long a partition may go without a commit while nothing shows how often it gets one.
 const commitPatience = 15 * minute
 
-// A group keeps joining and leaving once it has lost its members minDepartures times, each within maxDepartureGap of
-// the last. The gap covers the longest restart delay of Kubernetes, which is 5 minutes.
+// A group counts as joining and leaving repeatedly once it has lost all its members minDepartures times, with at most
+// maxDepartureGap from one time to the next. The gap covers the longest restart delay of Kubernetes, which is 5 minutes.
 const (
 	minDepartures   = 3
 	maxDepartureGap = 10 * minute
@@ -24,29 +25,34 @@ const (
 // outlasts the ten polls for which the predictor remembers the pair.
 const absentFactor = 4
 
-// fullWaitsFrom is the warning threshold below which ForecastMissing counts sooner, in proportion, as with --scale in the rules.
+// fullWaitsFrom is the lowest warning threshold at which ForecastMissing waits for all of threshold.MissingWait. A lower
+// threshold shortens the wait in proportion, as --scale does in the Prometheus rules.
 const fullWaitsFrom = 60 * minute
 
-// tombstoneDivisor makes the warning start in the last fifth of delete.retention.ms.
+// tombstoneDivisor makes the warning about unread tombstones start in the last fifth of delete.retention.ms.
 const tombstoneDivisor = 5
 
-// rateTolerance is how far a rate may be from the one in a text before the text changes.
-const rateTolerance = 0.2
+// A message is a label value, so each new text is a new series. A figure in a message therefore stays until the
+// measured value differs from it by more than one of these fractions.
+const (
+	rateTolerance   = 0.2 // rateTolerance applies to the rates at which records are read and written.
+	diskTolerance   = 0.3 // diskTolerance applies to the disk space that a higher retention needs.
+	periodTolerance = 0.3 // periodTolerance applies to the mean time between two departures of a group's members.
+)
 
-// diskTolerance is the same for the disk space that a raise takes.
-const diskTolerance = 0.3
-
-// periodTolerance is the same for the time between two departures.
-const periodTolerance = 0.3
-
-// behindShare of the produce rate is the least that a batch job reads if it keeps up, given the error of the rates.
+// behindShare is the fraction of the produce rate below which a batch job is said to fall behind. It is less than 1 to
+// allow for the error of both rates.
 const behindShare = 0.9
 
-// comparableLag is the least share of another partition's used ratio with which a partition lags like it.
+// comparableLag decides which partitions a message names as lagging: their used ratio must be at least this fraction of
+// the used ratio of the partition that the alert is about.
 const comparableLag = 0.5
 
-// The most names in a message.
-const maxNamedPartitions, maxNamedMembers = 8, 2
+// A message names at most this many partitions and group members.
+const (
+	maxNamedPartitions = 8
+	maxNamedMembers    = 2
+)
 
 // MaxMessage is the length limit of a message in bytes. Some Prometheus services reject label values over 1,024.
 const MaxMessage = 1000

@@ -2,9 +2,14 @@
 // why. The metrics, the status page, the API and check all show its result, and judge nothing themselves. It has no
 // clock and does no I/O.
 //
-// required.go says who must read, condition.go finds the risks of a pair and applies the thresholds, exemptions.go says
-// which pairs do not alert, progress.go measures how a group reads, alert.go decides when an alert starts
-// and ends, surge.go says which produce rate a page goes by, and text.go writes its message.
+// A pair is one group on one partition. An alert pages if its severity is critical. [Judge.Evaluate] is the entry
+// point, and these files have the rules:
+//
+//   - required.go says whether a group must read a topic, and exemptions.go which pairs do not alert.
+//   - condition.go finds the risks of a pair, and applies the thresholds.
+//   - alert.go decides when an alert starts and ends, and keep.go whether it stays while an input is missing.
+//   - surge.go says which produce rate a page is based on.
+//   - progress.go measures how a group reads, cause.go says why it is at risk, and text.go writes the message.
 package verdict
 
 import (
@@ -18,64 +23,68 @@ import (
 // Severity is empty, info, warning or critical. Only an override makes it info.
 type Severity = alertconfig.Severity
 
-// Verdict is the state of one group on one topic. It may share Alerts and Text with others, so they are read-only.
+// Verdict is the state of one group on one topic. Several verdicts may share Alerts and Text, so both are read-only.
 type Verdict struct {
 	// Topic is empty for a group whose partitions are unknown.
 	Group, Topic string
-	// The pairs of the report from From to before To are its partitions. There are none while the group cannot be read.
+	// The report's pairs with the indexes [From, To) are the verdict's partitions. The range is empty while the group
+	// cannot be read.
 	From, To int
-	Owner    string // from the overrides; empty for a healthy group
+	Owner    string // Owner comes from the overrides file. It is empty for a healthy group.
 
-	// Severity is the highest of the alerts, and empty if there are none. ForecastMissing counts after 15 minutes.
+	// Severity is the highest severity of the alerts, or empty if there are none. A ForecastMissing alert counts only
+	// after 15 minutes.
 	Severity Severity
 	Risk     Risk
 	Cause    Cause
 	// Deadline is when the group next loses records by Risk. It is model.Forever if nothing more is at stake.
 	Deadline model.Maybe[model.Instant]
-	// Partition is the one that decides Risk and Deadline.
+	// Partition is the number of the partition that decides Risk and Deadline.
 	Partition int32
 	// FreshLoss is set while a loss is recent enough to page by itself.
 	FreshLoss bool
 	// Requirement is whether the group must read the topic. An exempt group has no alert and no risk.
 	Requirement Requirement
-	// Expiry is when the offsets of a stopped group that was seen reading expire, or expired, with records unread.
-	// No other expiry can page or counts for check. It is unknown if there is none.
+	// Expiry is when the committed offsets expire, or have expired, if the group has stopped with unread records and
+	// was seen reading. Only such an expiry can page or counts for the check command. Otherwise Expiry is unknown.
 	Expiry model.Maybe[model.Instant]
 
-	// Alerts has the one that decides Severity first.
+	// Alerts is sorted with the most urgent alert first. That alert decides Severity.
 	Alerts []Alert
 	// Text is nil if Risk is NoRisk.
 	Text *Text
 
-	hasMembers bool // some member subscribes to the topic
-	departures *departures
+	hasMembers bool        // hasMembers is set if the group has a member that may read the topic.
+	departures *departures // departures counts how often the group has lost its last such member.
 }
 
 // Text explains a verdict in whole sentences, without the group, the topic or the time left. It changes only when
 // the facts do, so that it can be a label value.
 type Text struct {
-	Why    string // "It has stopped: it has no members."
-	What   string // "Its unread records will be deleted by retention.ms (6h)."
-	Advice string // ends with a colon if there is a Command
+	Why    string // Why gives the cause, such as "It has stopped: it has no members."
+	What   string // What gives the risk, such as "Its unread records will be deleted by retention.ms (6h)."
+	Advice string // Advice says what to do. It ends with a colon if there is a Command.
 	// Command has a shell command on each line, or is empty. It may cover other topics of the group.
 	Command string
-	// Notes explains each line of Command. It is empty if Advice explains the only command.
+	// Notes has a line that explains each line of Command. It is empty if Advice explains the only command.
 	Notes string
-	// Strimzi is the first line of Command for a KafkaTopic, or empty if that changes no topic config.
+	// Strimzi makes the same config change as the first line of Command, on a Strimzi KafkaTopic resource. It is
+	// empty if that line changes no topic config.
 	Strimzi string
-	// Raise has the retention limits that Command sets, and 0 for one that it leaves alone.
+	// Raise has the retention limits that Command sets, and 0 for a limit that Command leaves alone.
 	Raise topicconfig.Limits
-	// RaiseWords is how Advice or Notes gives Raise and its disk space. It is empty if there is no raise.
+	// RaiseWords is the phrase in Advice or Notes that gives Raise and its disk space. It is empty if there is no raise.
 	RaiseWords string
 }
 
-// Alert is a condition that raises the alert of that name in the compact rules.
+// Alert is one alert about a group and topic. It makes the compact Prometheus rule of the same name fire.
 type Alert struct {
 	Name     AlertName
 	Severity Severity
-	// Status is set for NotConsumed and Reason for ForecastMissing, and for both alerts after a skip. They are labels.
+	// Status and Reason are label values. Status is set only for NotConsumed. Reason is set for ForecastMissing, and
+	// for a RecordsLost or LossPredicted alert about skipped records.
 	Status, Reason string
-	Deadline       model.Maybe[model.Instant] // as in Verdict
+	Deadline       model.Maybe[model.Instant] // Deadline is when records are next lost, or model.Forever for never.
 	Text           *Text
 	state          state
 }
@@ -83,7 +92,7 @@ type Alert struct {
 // AlertName is the name of an alert without the prefix KafkaRetention.
 type AlertName string
 
-// The alerts about a group.
+// These are the names of the alerts about a group.
 const (
 	RecordsLost     AlertName = "RecordsLost"
 	LossPredicted   AlertName = "LossPredicted"
@@ -93,47 +102,47 @@ const (
 	HalfUsed        AlertName = "HalfUsed"
 )
 
-// Risk is what will happen. Its values are those of the label and JSON field.
+// Risk is what will happen to a group's records. Its values appear in the label and the JSON field "risk".
 type Risk string
 
-// The risks.
+// These are the risks that a verdict can have.
 const (
 	NoRisk         Risk = ""
-	Retention      Risk = "retention"       // retention deletes unread records
-	Losing         Risk = "next_deletion"   // the group is below the log start, and the next deletion takes more
-	Skipped        Risk = "skipped_records" // retention deletes records that the group skipped and can still read
-	Lost           Risk = "lost"            // records were lost recently, and no more are at stake
-	OffsetsExpire  Risk = "offsets_expire"  // the committed offsets expire
-	OffsetsExpired Risk = "offsets_expired" // they have expired, and retention deletes the unread records at the deadline
-	Tombstones     Risk = "tombstones"      // compaction removes tombstones that the group has not read
-	Failover       Risk = "failover"        // a leader change would lose unread records
-	RetentionUsed  Risk = "retention_used"  // lag is above the used threshold, with no loss forecast
-	Unknown        Risk = "unknown"         // there is no forecast
+	Retention      Risk = "retention"       // Retention will delete unread records.
+	Losing         Risk = "next_deletion"   // The group is below the log start, and the next deletion loses more.
+	Skipped        Risk = "skipped_records" // Retention will delete records that the group skipped and can still read.
+	Lost           Risk = "lost"            // Records were lost recently, and no more are at stake.
+	OffsetsExpire  Risk = "offsets_expire"  // The committed offsets will expire.
+	OffsetsExpired Risk = "offsets_expired" // The offsets have expired, and retention will delete the unread records.
+	Tombstones     Risk = "tombstones"      // Compaction may remove tombstones that the group has not read.
+	Failover       Risk = "failover"        // A leader change would lose unread records.
+	RetentionUsed  Risk = "retention_used"  // The lag has used too much of the retention, but no loss is forecast.
+	Unknown        Risk = "unknown"         // There is no forecast.
 )
 
-// Cause is why the group is at risk. Its values are those of the label and JSON field.
+// Cause is why a group is at risk. Its values appear in the label and the JSON field "cause".
 type Cause string
 
-// The causes.
+// These are the causes that a verdict can have. The last four are named after the predictor.Status of the pair.
 const (
 	NoCause         Cause = ""
 	NoMembers       Cause = "no_members"
 	Stalled         Cause = "stalled"
-	OpenTransaction Cause = "open_transaction" // stalled at the last stable offset
+	OpenTransaction Cause = "open_transaction" // The group has stalled at the last stable offset.
 	Slow            Cause = "slow"
 	Rebalancing     Cause = "rebalancing"
-	Batch           Cause = "batch"         // it runs on a schedule
-	Reset           Cause = "reset"         // it has moved past what it lost
-	StaleOffsets    Cause = "stale_offsets" // of an external source
-	Behind          Cause = "behind"        // its consumption rate is unknown
+	Batch           Cause = "batch"         // The group runs on a schedule.
+	Reset           Cause = "reset"         // The group has moved past the records that it lost.
+	StaleOffsets    Cause = "stale_offsets" // The group's offsets come from an external source, and are out of date.
+	Behind          Cause = "behind"        // The group lags, and its consumption rate is unknown.
 	Abandoned       Cause = "abandoned"
 	Left            Cause = "left"
 	NeverCommitted  Cause = "never_committed"
 	Remainder       Cause = "remainder"
 )
 
-// Compare orders the most urgent first: by severity, then a fresh loss, then by deadline. An unknown deadline comes
-// after every loss and before none.
+// Compare orders the most urgent verdict first: by severity, then verdicts with a fresh loss, then by deadline. An
+// unknown deadline comes after every deadline that is a time, and before "no loss expected".
 func Compare(a, b *Verdict) int {
 	switch {
 	case a.Severity != b.Severity:
@@ -146,6 +155,7 @@ func Compare(a, b *Verdict) int {
 	return compareDeadlines(a.Deadline, b.Deadline)
 }
 
+// compareDeadlines orders the earlier deadline first. An unknown deadline comes just before model.Forever.
 func compareDeadlines(a, b model.Maybe[model.Instant]) int {
 	return cmp.Compare(a.Or(model.Forever-1), b.Or(model.Forever-1))
 }

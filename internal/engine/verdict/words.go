@@ -8,16 +8,17 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// SeverityWords names a severity on the status page and in check.
+// SeverityWords returns the name of a severity for the status page and the check command.
 func SeverityWords(s Severity) string { return cmp.Or(string(s), "no alert") }
 
-// Words names the cause on the status page and in check. It is empty for NoCause.
+// Words returns the name of the cause for the status page and the check command. It is empty for NoCause.
 func (c Cause) Words() string { return strings.ReplaceAll(string(c), "_", " ") }
 
-// Words names the risk on the status page and in check. It is empty for NoRisk.
+// Words returns the name of the risk for the status page and the check command. It is empty for NoRisk.
 func (r Risk) Words() string { return strings.ReplaceAll(string(r), "_", " ") }
 
-// TimeLeftWords returns the time until the deadline of a risk, or what stands for it.
+// TimeLeftWords returns the time until the deadline of a risk. If there is no such time, it returns words such as
+// "lost" or "unknown".
 func TimeLeftWords(r Risk, deadline model.Maybe[model.Instant], now model.Instant) string {
 	at, known := deadline.Get()
 	switch {
@@ -33,7 +34,8 @@ func TimeLeftWords(r Risk, deadline model.Maybe[model.Instant], now model.Instan
 	return human.Duration(at.Sub(now))
 }
 
-// Caption continues TimeLeftWords for a deadline that is a time.
+// Caption returns the words that follow the time left, such as "until retention deletes unread records". The deadline
+// must be a time, not model.Forever.
 func (r Risk) Caption(deadline, now model.Instant) string {
 	event := "retention deletes unread records"
 	switch r {
@@ -45,7 +47,7 @@ func (r Risk) Caption(deadline, now model.Instant) string {
 		event = "its committed offsets expire"
 	case Tombstones:
 		event = "compaction may remove unread tombstones"
-	default:
+	default: // All other risks are described as a deletion by retention.
 	}
 	if isDue(deadline, now) {
 		return "at any moment, " + event
@@ -53,6 +55,7 @@ func (r Risk) Caption(deadline, now model.Instant) string {
 	return "until " + event
 }
 
+// isDue reports whether a deadline has passed, or is less than a second away.
 func isDue(deadline, now model.Instant) bool { return deadline.Sub(now) < 1000 }
 
 // Causes lists every cause.
@@ -60,7 +63,8 @@ func Causes() []Cause {
 	return []Cause{NoMembers, Stalled, OpenTransaction, Slow, Rebalancing, Batch, Reset, StaleOffsets, Behind, Abandoned, Left, NeverCommitted, Remainder}
 }
 
-// Words says on the status page whether a group must read a topic, and why. The argument is that of MustRead.
+// Words returns the sentence for the status page that says whether a group must read a topic, and why. byEvidence is
+// whether the status of any of its pairs expects the group to read; it matters only if q is ByEvidence.
 func (q Requirement) Words(byEvidence bool) string {
 	switch {
 	case q == RequiredByOverrides:
