@@ -64,7 +64,8 @@ func Causes() []Cause { return enumerate[Cause](len(causeLabels)) }
 // errorBounds are the upper bounds of the buckets of the forecast error histogram. They suit retentions from minutes to
 // weeks.
 var errorBounds = [...]model.Millis{
-	100, 250, 500, 1000, 2500, 5000, 10_000, 30_000, 60_000, 120_000, 300_000, 600_000, 1_800_000, 3_600_000, 10_800_000, 43_200_000,
+	100, 250, 500, 1000, 2500, 5000, 10_000, 30_000, 60_000,
+	120_000, 300_000, 600_000, 1_800_000, 3_600_000, 10_800_000, 43_200_000,
 }
 
 // score accumulates the results of the audit. It implements audit.Recorder. Its counters only grow, and each new result
@@ -118,7 +119,9 @@ func (s *score) summary() Audit {
 		BandHits:   s.hits,
 		Violations: make(map[Cause]int64, len(s.violations)),
 		Recent:     Recent{Scored: len(s.misses)},
-		Errors:     Errors{Bounds: slices.Clone(errorBounds[:]), Counts: slices.Clone(s.counts[:]), All: s.scored, Sum: s.sum},
+		Errors: Errors{
+			Bounds: slices.Clone(errorBounds[:]), Counts: slices.Clone(s.counts[:]), All: s.scored, Sum: s.sum,
+		},
 	}
 	for _, c := range Causes() {
 		a.Violations[c] = s.violations[c]

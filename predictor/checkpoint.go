@@ -178,8 +178,8 @@ func savePair(key model.PairKey, pair *pairstate.Pair, now model.Instant) PairMe
 }
 
 // savePair converts a pair to its form in the state file. For an external source, it adds when the offsets were current.
-func (p *Predictor) savePair(key model.PairKey, q *pairstate.Pair, now model.Instant) PairMemory {
-	m := savePair(key, q, now)
+func (p *Predictor) savePair(key model.PairKey, pair *pairstate.Pair, now model.Instant) PairMemory {
+	m := savePair(key, pair, now)
 	m.SourceAt = p.snapshot.Groups[key.Group].Told.Or(0)
 	return m
 }

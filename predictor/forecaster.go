@@ -12,268 +12,365 @@ import (
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
-// forecaster assembles the Forecasts and the Outlook of one partition at one instant. It changes no pair.
+// forecaster assembles the Forecasts and the Outlook of one partition at one instant. It changes no pair. One forecaster
+// is reused for all partitions: reset points it at the next, and keeps only the first four fields.
 type forecaster struct {
-	estimator     *losstime.Estimator
-	lastingSurge  *losstime.Estimator // in use only while the present rate is faster than the history predicts
-	groups        *expiry.Groups
-	turns         turns
+	estimator *losstime.Estimator
+	// lastingSurge estimates losses if the present produce rate continues. It is valid only while that rate is faster
+	// than the history predicts.
+	lastingSurge *losstime.Estimator
+	groups       *expiry.Groups
+	turns        turns
+
 	key           model.PartitionKey
 	part          *logstate.Partition
 	log           *history.Log
 	now           model.Instant
-	inputs        Inputs // the partition's share
+	inputs        Inputs // inputs holds the fields of Inputs that are the same for all groups on the partition.
 	basis         Basis
 	failoverStart model.Maybe[model.Offset]
-	wholeLog      model.Maybe[unread] // cached for the never-committed pairs
-	// minTolerance is set under other limits, because the lookups were only as precise as the actual ones need.
+	wholeLog      model.Maybe[unread] // wholeLog caches what a group that never committed has left unread.
+	// minTolerance is the uncertainty that is always accepted in a timestamp. It is set for forecasts under hypothetical
+	// retention limits, because the lookups were only as precise as the actual limits need.
 	minTolerance model.Millis
 }
 
+// reset prepares the forecaster for one partition at one instant, and returns the forecaster.
 func (fc *forecaster) reset(part *partition, now model.Instant) *forecaster {
-	p := &part.state
-	fc.estimator.Reset(p, &part.errors, now)
-	if p.Traffic().Faster() {
-		fc.lastingSurge.Reset(p, &part.errors, now)
+	state := &part.state
+	fc.estimator.Reset(state, &part.errors, now)
+	if state.Traffic().Faster() {
+		fc.lastingSurge.Reset(state, &part.errors, now)
 	}
 	*fc = forecaster{
-		estimator: fc.estimator, lastingSurge: fc.lastingSurge, groups: fc.groups, turns: fc.turns, key: part.key, part: p, log: p.Log(), now: now,
-		inputs: inputsOf(p, now), basis: basisOf(p), failoverStart: part.failoverStart,
+		estimator:    fc.estimator,
+		lastingSurge: fc.lastingSurge,
+		groups:       fc.groups,
+		turns:        fc.turns,
+
+		key:           part.key,
+		part:          state,
+		log:           state.Log(),
+		now:           now,
+		inputs:        inputsOf(state, now),
+		basis:         basisOf(state),
+		failoverStart: part.failoverStart,
 	}
 	return fc
 }
 
-// forecast fills in f.
+// forecast fills in f, which must be zero, with the forecast of one entry on the forecaster's partition. It leaves the
+// fields that depend on earlier reports or on the group's other partitions to holdUrgency and entry.complete.
 func (fc *forecaster) forecast(f *Forecast, e *entry) {
-	g, q := e.group, e.pair
-	f.Key, f.Inputs, f.Basis = model.PairKey{Group: g.Name, PartitionKey: fc.key}, fc.inputs, fc.basis
-	f.Inputs.GroupState, f.Inputs.GroupKind, f.Unsubscribed = g.State, g.Kind, pairstate.Unsubscribed(g, fc.key.Topic)
+	g, pair := e.group, e.pair
+	f.Key = model.PairKey{Group: g.Name, PartitionKey: fc.key}
+	f.Basis = fc.basis
+	f.Inputs = fc.inputs
+	f.Inputs.GroupState = g.State
+	f.Inputs.GroupKind = g.Kind
+	f.Unsubscribed = pairstate.Unsubscribed(g, fc.key.Topic)
 	if g.Lapsed(fc.now) {
 		f.StaleAge = fc.offsetsAge(g)
 	}
-	position, hasPosition := q.Position(fc.part)
-	f.FirstUnread = model.MaybeOf(position, hasPosition && q.Required())
-	reason := fc.checkOffset(f, g, q)
+	position, hasPosition := pair.Position(fc.part)
+	f.FirstUnread = model.MaybeOf(position, hasPosition && pair.Required())
+	reason := fc.checkOffset(f, g, pair)
+	hasAssumedOffset := hasPosition && pair.Assumed()
 	switch {
 	case reason == 0:
-		reason = fc.predict(f, g, q, position)
+		reason = fc.predict(f, g, pair, position)
 	case reason == ExpiredPosition && g.Kind != model.KindExternal:
-		fc.expired(f, q, position)
-	case reason == NoCommit && hasPosition && q.Assumed() && fc.log.HasOffsets():
-		fc.measureUncommitted(f, q, position)
+		fc.describeExpired(f, pair, position)
+	case reason == NoCommit && hasAssumedOffset && fc.log.HasOffsets():
+		fc.measureUncommitted(f, pair, position)
 	}
 	f.Reason = model.MaybeOf(reason, reason != 0)
 	fc.classify(f, e, position)
 	if f.Position.IsKnown() && f.Lag.Or(0) > 0 && f.State != model.Known(CaughtUp) {
-		fc.measureProgress(f, q)
+		fc.measureProgress(f, pair)
 	}
-	f.SeenReading = q != nil && q.Consumer().SeenReading() // setSeenReading extends it to the topic
-	f.OpenTransaction = f.stalledWhileRunning(g) && q.AtOpenTransaction(fc.part.OpenTransaction(), fc.log.Start())
+	// SeenReading covers one partition here. entry.complete later replaces it with the value for the whole topic.
+	f.SeenReading = pair != nil && pair.Consumer().SeenReading()
+	f.OpenTransaction = f.stalledWhileRunning(g) && pair.AtOpenTransaction(fc.part.OpenTransaction(), fc.log.Start())
 }
 
-// stalledWhileRunning reports whether consumers that may be running leave records unread. A group that only commits
-// counts if it was seen reading. Share groups have no single offset to wait at.
+// stalledWhileRunning reports whether a stopped pair has unread records although its consumers may be running. Such a
+// pair may be waiting for an open transaction.
 func (f *Forecast) stalledWhileRunning(g *model.Group) bool {
-	running := g.HasMembers() || f.SeenReading && !pairstate.ConsumersLeft(g) && !f.StaleAge.IsKnown()
-	return f.Status == StatusStopped && running && g.Kind != model.KindShare && f.Lag.Or(0) > 0
+	if f.Status != StatusStopped || f.Lag.Or(0) <= 0 {
+		return false
+	}
+	if g.Kind == model.KindShare {
+		return false // A share group has no single offset to wait at.
+	}
+	// Consumers that use assign() commit without joining the group, so they count if they were seen reading.
+	runsWithoutMembers := f.SeenReading && !pairstate.ConsumersLeft(g) && !f.StaleAge.IsKnown()
+	return g.HasMembers() || runsWithoutMembers
 }
 
-// checkOffset fills in the counters and the committed offset, and returns why that is unusable, or 0.
-func (fc *forecaster) checkOffset(f *Forecast, g *model.Group, q *pairstate.Pair) Reason {
-	var o pairstate.Offset
+// checkOffset fills in the loss counters and the committed offset. It returns why no loss time can be forecast from that
+// offset, or 0 if the offset is usable. pair may be nil.
+func (fc *forecaster) checkOffset(f *Forecast, g *model.Group, pair *pairstate.Pair) Reason {
+	var offset pairstate.Offset
 	var losses pairstate.Counters
-	if q != nil {
-		o, losses = q.Offset(), q.Losses()
+	if pair != nil {
+		offset, losses = pair.Offset(), pair.Losses()
 	}
-	f.LostOffsets, f.SkippedOffsets, f.LastLost = losses.Lost, losses.Skipped, model.MaybeOf(losses.Last, losses.Last != 0)
+	f.LostOffsets = losses.Lost
+	f.SkippedOffsets = losses.Skipped
+	f.LastLost = model.MaybeOf(losses.Last, losses.Last != 0)
 	switch {
-	case f.StaleAge.IsKnown() && !losses.Below() && !fc.forecastsStale(q): // a loss does not go stale
+	case f.StaleAge.IsKnown() && !losses.Below() && !fc.canForecastStale(pair): // A counted loss does not go stale.
 		return Stale
-	case o.Removed && !o.Deleted && g.Kind != model.KindShare:
+	case offset.Removed && !offset.Deleted && g.Kind != model.KindShare:
 		return ExpiredPosition
-	case o.Removed || !o.Known:
+	case offset.Removed || !offset.Known:
 		return NoCommit
 	}
-	f.Position, f.PositionAt = model.Known(o.Reported), model.Known(o.ReadAt)
+	f.Position = model.Known(offset.Reported)
+	f.PositionAt = model.Known(offset.ReadAt)
 	switch {
 	case !fc.log.HasOffsets():
 		return Unreadable
-	case o.Recreated:
+	case offset.Recreated:
 		return Recreated
-	case o.BeyondEnd:
+	case offset.BeyondEnd:
 		return BeyondEnd
 	}
 	return 0
 }
 
-// expired describes an expired offset and what it has left unread.
-func (fc *forecaster) expired(f *Forecast, q *pairstate.Pair, next model.Offset) {
-	o := q.Offset()
-	f.OffsetExpires, f.ExpiredUnread = model.Known(o.ReadAt), fc.log.Unread(next)
+// describeExpired fills in when a pair's expired offset was last seen, how many offsets from next on are unread, and when
+// retention deletes the first of them.
+func (fc *forecaster) describeExpired(f *Forecast, pair *pairstate.Pair, next model.Offset) {
+	offset := pair.Offset()
+	f.OffsetExpires = model.Known(offset.ReadAt)
+	f.ExpiredUnread = fc.log.Unread(next)
 	if f.ExpiredUnread.IsKnown() {
 		stopped := fc.stoppedAt(next)
-		f.ExpiredOffset, f.ExpiredDeadline = model.Known(max(o.Value, fc.log.Start())), stopped.unconsumed().Deadline
+		f.ExpiredOffset = model.Known(max(offset.Value, fc.log.Start()))
+		f.ExpiredDeadline = stopped.unconsumed().Deadline
 	}
 }
 
+// offsetsAge returns how long ago the offsets of an external source were current, or 0 if that time is unknown.
 func (fc *forecaster) offsetsAge(g *model.Group) model.Maybe[model.Millis] {
 	return model.Known(max(0, fc.now.Sub(g.Told.Or(fc.now))))
 }
 
-// forecastsStale reports whether a stale offset is forecast. If it never had a lag or moved, nothing shows that a
-// consumer is expected to read the records that followed. q may be nil.
-func (fc *forecaster) forecastsStale(q *pairstate.Pair) bool {
-	if q == nil || !q.Offset().Known || q.Offset().Removed {
+// canForecastStale reports whether a forecast is made from a stale external offset. No forecast is made if the offset
+// never lagged or moved and records have arrived since, because nothing shows that a consumer is expected to read those
+// records. pair may be nil.
+func (fc *forecaster) canForecastStale(pair *pairstate.Pair) bool {
+	if pair == nil || !pair.HasOffset() {
 		return false
 	}
-	return !q.NeverActive() || q.Remainder().Skip(q.Offset().Value) >= fc.log.End()
+	nothingUnread := pair.Remainder().Skip(pair.Offset().Value) >= fc.log.End()
+	return !pair.NeverActive() || nothingUnread
 }
 
-var doubtReasons = [...]Reason{pairstate.MaybeMarker: SingleOffsetGap, pairstate.NoShareCount: UnsupportedGroup, pairstate.OldOffset: Unreadable}
+// doubtReasons gives the Reason for each case in which an offset below the log start is not certainly a loss.
+var doubtReasons = [...]Reason{
+	pairstate.MaybeMarker:  SingleOffsetGap,
+	pairstate.NoShareCount: UnsupportedGroup,
+	pairstate.OldOffset:    Unreadable,
+}
 
-// predict fills in the rest for a usable offset, and returns why there is no loss time, or 0.
-func (fc *forecaster) predict(f *Forecast, g *model.Group, q *pairstate.Pair, next model.Offset) Reason {
+// predict fills in the lag, the state and the loss times of a pair with a usable committed offset. next is the first
+// offset that the group has yet to read. predict returns why there is no loss time, or 0 if f.Loss is set.
+func (fc *forecaster) predict(f *Forecast, g *model.Group, pair *pairstate.Pair, next model.Offset) Reason {
 	from := max(next, fc.log.Start())
 	fc.measure(f, from)
-	if losses := q.Losses(); losses.Below() {
-		f.State, f.Used = model.Known(Lost), model.MaybeOf(max(1, f.Used.Or(0)), f.Used.IsKnown())
-		f.setAll(losses.BelowSince)
+	if losses := pair.Losses(); losses.Below() {
+		f.State = model.Known(Lost)
+		f.Used = model.MaybeOf(max(1, f.Used.Or(0)), f.Used.IsKnown())
+		f.setLossTimes(losses.BelowSince)
 		return 0
 	}
-	if g.Kind == model.KindExternal && q.Doubt(fc.part, next) == pairstate.OldOffset {
-		fc.passedStale(f, g, next)
+	doubt := pair.Doubt(fc.part, next)
+	if g.Kind == model.KindExternal && doubt == pairstate.OldOffset {
+		fc.describeStaleBelowStart(f, g, next)
 		return 0
 	}
-	state := fc.state(g, q.Consumer(), from)
-	f.State = model.MaybeOf(state, state != 0 && from-next <= 1)
-	if doubt := q.Doubt(fc.part, next); doubt != pairstate.NoDoubt {
+	state := fc.state(g, pair.Consumer(), from)
+	// One deleted offset may be a transaction marker. After more, it is unknown where the group is, and so is its state.
+	deletedUnread := from - next
+	f.State = model.MaybeOf(state, state != 0 && deletedUnread <= 1)
+	if doubt != pairstate.NoDoubt {
 		return doubtReasons[doubt]
 	}
-	d, reason := fc.ifStopped(f, from)
+	due, reason := fc.predictIfStopped(f, from)
 	if reason != 0 || f.Loss.IsKnown() {
 		return reason
 	}
-	f.LossIfSurgeLasts = fc.lossIfSurgeLasts(f, g, q, from)
-	e, ok := fc.estimate(fc.estimator, f, g, q, from, d)
+	f.LossIfSurgeLasts = fc.lossIfSurgeLasts(f, g, pair, from)
+	estimate, ok := fc.estimate(fc.estimator, f, g, pair, from, due)
 	if !ok {
 		return NotEnoughHistory
 	}
-	if fc.basis.Has(Nominal) { // a vendor that reports segment.ms may delete whole segments only
-		e.Latest = e.Latest.Add(max(0, fc.log.Settings().SegmentMs))
+	if fc.basis.Has(Nominal) {
+		// A broker with its own retention code may delete only whole segments, which is up to segment.ms later.
+		estimate.Latest = estimate.Latest.Add(max(0, fc.log.Settings().SegmentMs))
 	}
-	e = e.NotBefore(f.Floor)
-	f.Loss, f.Earliest, f.Latest, f.Closest = model.Known(e.Loss), model.Known(e.Earliest), model.Known(e.Latest), e.Closest
+	estimate = estimate.NotBefore(f.Floor)
+	f.Loss = model.Known(estimate.Loss)
+	f.Earliest = model.Known(estimate.Earliest)
+	f.Latest = model.Known(estimate.Latest)
+	f.Closest = estimate.Closest
 	return 0
 }
 
-// passedStale fills in f for an old external offset below the log start. That proves no loss, so the loss stays due
-// until the source is current again. The lag includes the deleted offsets, because a lag below 2 would not page.
-func (fc *forecaster) passedStale(f *Forecast, g *model.Group, next model.Offset) {
-	f.State, f.StaleAge, f.Used = model.Known(Stalled), fc.offsetsAge(g), model.Known(max(1, f.Used.Or(0)))
-	f.setAll(fc.now)
-	f.Floor, f.Lag = model.Maybe[model.Instant]{}, model.Known(fc.log.End()-next)
+// describeStaleBelowStart fills in f for a stale external offset that the log start has passed. The consumer may have
+// moved on since, so no loss is counted. Instead the loss is forecast for now, until the source is current again.
+func (fc *forecaster) describeStaleBelowStart(f *Forecast, g *model.Group, next model.Offset) {
+	f.State = model.Known(Stalled)
+	f.StaleAge = fc.offsetsAge(g)
+	f.Used = model.Known(max(1, f.Used.Or(0)))
+	f.setLossTimes(fc.now)
+	f.Floor = model.Maybe[model.Instant]{}
+	// The lag includes the deleted offsets, because a lag below 2 would not page.
+	f.Lag = model.Known(fc.log.End() - next)
 }
 
-// state returns the first State that applies to a pair without a loss, or 0.
-func (fc *forecaster) state(g *model.Group, c *consumer.Tracker, from model.Offset) State {
-	_, cycling := c.CycleTrend(fc.now, fc.log.Poll())
-	_, scheduled := c.BatchSchedule(fc.now, fc.log.Poll())
-	switch s, empty := c.State(), pairstate.ConsumersLeft(g); {
-	case g.Lapsed(fc.now) && from < fc.log.End():
+// state returns the first State that applies to a pair without a loss, or 0 if too little is known. from is the pair's
+// first unread offset in the log.
+func (fc *forecaster) state(g *model.Group, tracker *consumer.Tracker, from model.Offset) State {
+	// A cycling consumer stops and starts, and falls behind from cycle to cycle. A scheduled one runs at regular times.
+	_, cycling := tracker.CycleTrend(fc.now, fc.log.Poll())
+	_, scheduled := tracker.BatchSchedule(fc.now, fc.log.Poll())
+	observed := tracker.State()
+	consumersLeft := pairstate.ConsumersLeft(g)
+	staleSource := g.Lapsed(fc.now)
+	switch {
+	case staleSource && from < fc.log.End():
 		return Stalled
-	case s.Rewound:
+	case observed.Rewound:
 		return Rewound
-	case g.Rebalancing() && s.SeenTwice:
+	case g.Rebalancing() && observed.SeenTwice:
 		return Rebalancing
-	case cycling && empty, !cycling && scheduled:
+	case cycling && consumersLeft, !cycling && scheduled:
 		return Batch
-	case empty:
+	case consumersLeft:
 		return Empty
-	case from >= fc.log.End() || s.KeepsUp:
+	case from >= fc.log.End() || observed.KeepsUp:
 		return CaughtUp
-	case s.Stalled && !cycling:
+	case observed.Stalled && !cycling:
 		return Stalled
-	case s.Advancing || cycling:
+	case observed.Advancing || cycling:
 		return Progressing
 	}
 	return 0
 }
 
-// ifStopped fills in what does not depend on the consumer: Floor, Stopped, Rule, and Loss if there can be none.
-func (fc *forecaster) ifStopped(f *Forecast, from model.Offset) (d deadline.Deadline, unknown Reason) {
+// predictIfStopped fills in Floor, Stopped and Rule for a consumer that stays at offset from. If nothing is unread or
+// retention deletes nothing, it also sets Loss to model.Forever. It returns when the offset's segment becomes deletable,
+// or else the reason why that is unknown.
+func (fc *forecaster) predictIfStopped(f *Forecast, from model.Offset) (due deadline.Deadline, unknown Reason) {
 	switch {
 	case !fc.log.HasSettings():
-		return d, ConfigUnreadable
+		return due, ConfigUnreadable
 	case fc.part.Missing().Size && !fc.basis.Has(TimeOnly):
-		return d, SizeUnreadable
+		return due, SizeUnreadable
 	case !retention.Deletes(fc.log.Settings()):
-		f.setAll(model.Forever)
-		return d, 0
+		f.setLossTimes(model.Forever)
+		return due, 0
 	}
-	d, ok := fc.estimator.Schedule().Committed(from)
-	stopped := fc.estimator.Schedule().CheckAfter(d.At)
-	f.Floor, f.Stopped, f.Rule = fc.estimator.Floor(from), model.MaybeOf(stopped, ok), model.MaybeOf(Rule(d.Rule), ok && d.Rule != 0)
-	switch {
-	case from >= fc.log.End():
-		f.Loss, f.Earliest, f.Latest = never(), never(), never()
-	case ok:
-		f.Stopped = model.Known(max(stopped, f.Floor.Or(stopped)))
-	case fc.part.Arrivals() != nil && fc.log.Ends().Span() > 0 && retention.Timed(fc.log.Settings()):
-		return d, NoTimestamps
-	default:
-		return d, NotEnoughHistory
+	due, known := fc.estimator.Schedule().Committed(from)
+	deletion := fc.estimator.Schedule().CheckAfter(due.At)
+	f.Floor = fc.estimator.Floor(from)
+	f.Stopped = model.MaybeOf(deletion, known)
+	f.Rule = model.MaybeOf(Rule(due.Rule), known && due.Rule != 0)
+	if from >= fc.log.End() {
+		f.Loss = never()
+		f.Earliest = never()
+		f.Latest = never()
+		return due, 0
 	}
-	return d, 0
+	if known {
+		f.Stopped = model.Known(max(deletion, f.Floor.Or(deletion)))
+		return due, 0
+	}
+	lacksTimestamps := fc.part.Arrivals() != nil
+	polledTwice := fc.log.Ends().Span() > 0
+	if lacksTimestamps && polledTwice && retention.Timed(fc.log.Settings()) {
+		return due, NoTimestamps
+	}
+	return due, NotEnoughHistory
 }
 
-// estimate chooses the model that fits f.State, and fills in the consumption rate.
-func (fc *forecaster) estimate(e *losstime.Estimator, f *Forecast, g *model.Group, q *pairstate.Pair, from model.Offset, d deadline.Deadline) (losstime.Estimate, bool) {
-	c, poll, state := q.Consumer(), fc.log.Poll(), f.State.Or(0)
-	if trend, waits := fc.turns.trend(q, from, fc.now, d.At); waits && state != Rebalancing && !g.Lapsed(fc.now) {
-		f.State, f.Inputs.Pace = model.Known(Progressing), perSecond(trend.PerMs, true)
-		return e.Moving(d, from, trend, q.Held().Losing), true
+// estimate returns the loss time of a pair at offset from, whose segment becomes deletable at due. It chooses the model
+// of the consumer that fits f.State, and returns false if the consumption history is too short for any model.
+//
+// It fills in f.Inputs.Pace if it uses a consumption rate. It changes f.State to Progressing if the pair only waits for
+// its turn while the group reads other partitions.
+func (fc *forecaster) estimate(
+	estimator *losstime.Estimator, f *Forecast, g *model.Group, pair *pairstate.Pair,
+	from model.Offset, due deadline.Deadline,
+) (losstime.Estimate, bool) {
+	tracker, poll := pair.Consumer(), fc.log.Poll()
+	state := f.State.Or(0)
+	wasLosing := pair.Held().Losing
+	turnTrend, inTurns := fc.turns.trend(pair, from, fc.now, due.At)
+	if inTurns && state != Rebalancing && !g.Lapsed(fc.now) {
+		f.State = model.Known(Progressing)
+		f.Inputs.Pace = model.Known(turnTrend.PerMs * 1000)
+		return estimator.Moving(due, from, turnTrend, wasLosing), true
 	}
-	trend, known := c.CycleTrend(fc.now, poll)
-	switch {
-	case d.At <= fc.now, state == Stalled, state != Batch && pairstate.ConsumersLeft(g):
-		return e.Stopped(d), true
-	case state == 0, state == Rewound:
+
+	alreadyDue := due.At <= fc.now
+	shutDown := state != Batch && pairstate.ConsumersLeft(g)
+	if alreadyDue || state == Stalled || shutDown {
+		return estimator.Stopped(due), true
+	}
+	if state == 0 || state == Rewound {
 		return losstime.Estimate{}, false
-	case !known && state == Batch && fc.runIsOver(g, c):
-		runs, _ := c.BatchSchedule(fc.now, poll)
-		return e.BetweenRuns(d, runs, q.Held().Losing), true
-	case !known:
-		trend, known = c.Fit(fc.now, poll)
 	}
-	f.Inputs.Pace = perSecond(trend.PerMs, known)
+
+	// A trend over stop-start cycles takes precedence over both a batch schedule and the trend of the recent commits.
+	trend, hasTrend := tracker.CycleTrend(fc.now, poll)
+	if !hasTrend {
+		if state == Batch && fc.runIsOver(g, tracker) {
+			runs, _ := tracker.BatchSchedule(fc.now, poll)
+			return estimator.BetweenRuns(due, runs, wasLosing), true
+		}
+		trend, hasTrend = tracker.Fit(fc.now, poll)
+	}
+	f.Inputs.Pace = perSecond(trend.PerMs, hasTrend)
 	switch {
 	case state == CaughtUp:
-		return e.Safe(d, model.Known(fc.now)), true
-	case known:
-		return e.Moving(d, from, trend, q.Held().Losing), true
-	case state == Batch: // a run has just begun
-		return e.Safe(d, model.Maybe[model.Instant]{}), true
+		return estimator.Safe(due, model.Known(fc.now)), true
+	case hasTrend:
+		return estimator.Moving(due, from, trend, wasLosing), true
+	case state == Batch: // A run has just begun, and has no rate yet.
+		return estimator.Safe(due, model.Maybe[model.Instant]{}), true
 	}
-	return e.Stopped(d), c.State().Stalled
+	return estimator.Stopped(due), tracker.State().Stalled
 }
 
 // runIsOver reports whether a batch job is between two runs: its members have left, or its commits have ceased.
-func (fc *forecaster) runIsOver(g *model.Group, c *consumer.Tracker) bool {
-	return pairstate.ConsumersLeft(g) || c.RunEnded(fc.now, consumer.WaitUnit(fc.log, fc.now))
+func (fc *forecaster) runIsOver(g *model.Group, tracker *consumer.Tracker) bool {
+	return pairstate.ConsumersLeft(g) || tracker.RunEnded(fc.now, consumer.WaitUnit(fc.log, fc.now))
 }
 
-// stoppedAt forecasts a consumer without history at an offset, or at the log start if that is higher.
-func (fc *forecaster) stoppedAt(o model.Offset) (f Forecast) {
-	if from := max(o, fc.log.Start()); fc.log.HasOffsets() {
+// stoppedAt returns the lag and the deletion times for a consumer that stays at an offset, or at the log start offset if
+// that is higher. The result is empty if the log's offsets are unknown.
+func (fc *forecaster) stoppedAt(offset model.Offset) (f Forecast) {
+	if from := max(offset, fc.log.Start()); fc.log.HasOffsets() {
 		fc.measure(&f, from)
-		fc.ifStopped(&f, from)
+		fc.predictIfStopped(&f, from)
 	}
 	return f
 }
 
-func (f *Forecast) setAll(t model.Instant) {
+// setLossTimes sets every estimate and bound of the loss time to t.
+func (f *Forecast) setLossTimes(t model.Instant) {
 	at := model.Known(t)
-	f.Loss, f.Earliest, f.Latest, f.Stopped, f.Floor = at, at, at, at, at
+	f.Loss = at
+	f.Earliest = at
+	f.Latest = at
+	f.Stopped = at
+	f.Floor = at
 }
 
+// never returns the known time model.Forever, which says that an event will not happen.
 func never() model.Maybe[model.Instant] { return model.Known(model.Forever) }

@@ -191,11 +191,8 @@ func deletionTimes(schedule *deadline.Schedule, layout *Log, now model.Instant) 
 func (fc *forecaster) reader(e *entry, firstBase model.Offset) (r Reader, ok bool) {
 	log, pair := fc.log, e.pair
 	r = Reader{Group: e.group.Name, Position: log.Start(), Progress: fc.progress(e)}
-	startsAtLogStart := pair == nil || pair.Assumed()
-	if !startsAtLogStart {
-		startsAtLogStart = pair.Offset().Removed || pair.Offset().Recreated
-	}
-	if startsAtLogStart {
+	uncommitted := pair == nil || pair.Assumed()
+	if uncommitted || pair.Offset().Removed || pair.Offset().Recreated {
 		ok = r.Status == StatusNeverCommitted && commitsOffsets(e.group) && !e.readBySibling
 	} else {
 		r.Position = pair.Remainder().FirstRecord(pair.Slowest(log))

@@ -160,8 +160,8 @@ func (l *lossRecords) markRewound(all *pairs) {
 		if r.Rewound || r.Skipped.Len() == 0 {
 			continue
 		}
-		if q := all.get(r.Key()); q != nil && q.HasOffset() {
-			o := q.Offset()
+		if pair := all.get(r.Key()); pair != nil && pair.HasOffset() {
+			o := pair.Offset()
 			r.observeOffset(o.Topic, o.Value, o.ReadAt)
 		}
 	}

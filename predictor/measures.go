@@ -9,125 +9,163 @@ import (
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
+// perSecond converts a rate per millisecond to a rate per second. The result is unknown if ok is false.
 func perSecond(perMs float64, ok bool) model.Maybe[float64] { return model.MaybeOf(perMs*1000, ok) }
 
-func inputsOf(p *logstate.Partition, now model.Instant) Inputs {
-	l := p.Log()
-	size, sized := l.Bytes().Size()
+// inputsOf returns the fields of Inputs that are the same for all groups on a partition.
+func inputsOf(part *logstate.Partition, now model.Instant) Inputs {
+	log := part.Log()
+	settings := log.Settings()
+	size, sized := log.Bytes().Size()
 	in := Inputs{
-		LogStart: model.MaybeOf(l.StartRead().Get()), End: model.MaybeOf(l.EndRead().Get()), Size: model.MaybeOf(size.Bytes, sized),
-		RetentionMs: model.MaybeOf(l.Settings().TimeLimit()), RetentionBytes: model.MaybeOf(l.Settings().SizeLimit()),
-		Lifetime: history.Lifetime(l, now), CheckInterval: model.MaybeOf(p.Checks().Interval, !l.Settings().Nominal), Leader: p.Leader().ID,
-		DeleteRetention: l.Settings().DeleteRetentionMs,
+		LogStart:        model.MaybeOf(log.StartRead().Get()),
+		End:             model.MaybeOf(log.EndRead().Get()),
+		Size:            model.MaybeOf(size.Bytes, sized),
+		RetentionMs:     model.MaybeOf(settings.TimeLimit()),
+		RetentionBytes:  model.MaybeOf(settings.SizeLimit()),
+		Lifetime:        history.Lifetime(log, now),
+		CheckInterval:   model.MaybeOf(part.Checks().Interval, !settings.Nominal),
+		Leader:          part.Leader().ID,
+		DeleteRetention: settings.DeleteRetentionMs,
 	}
-	in.ProduceRate, in.ByteRate = reportedRates(p)
-	in.UsualLifetime = usualLifetime(p, in.Lifetime)
+	in.ProduceRate, in.ByteRate = reportedRates(part)
+	in.UsualLifetime = usualLifetime(part, in.Lifetime)
 	return in
 }
 
-// failoverStart returns the highest log start among the in-sync replicas. Each replica applies retention to its own
-// segments, and a new leader keeps its own log start. It is unknown unless all of them responded recently.
-func failoverStart(s *model.Snapshot, f *model.Partition, poll model.Millis) model.Maybe[model.Offset] {
-	highest, ok := f.LogStart.Get()
-	for _, id := range f.ISR {
-		if id != f.Leader {
-			start, read := f.FollowerLogStart[id].Get()
-			_, responds := s.Brokers[id].LastAnswer.FreshSince(s.Started.Add(-silentPolls * poll))
-			highest, ok = max(highest, start), ok && read && responds
-		}
+// failoverStart returns the highest log start offset among the in-sync replicas. Each replica applies retention to its
+// own segments, and a new leader keeps its own log start offset, so a failover can raise that offset to this value. The
+// result is unknown unless all in-sync followers have responded recently.
+func failoverStart(s *model.Snapshot, polled *model.Partition, poll model.Millis) model.Maybe[model.Offset] {
+	highest, known := polled.LogStart.Get()
+	if !known || !polled.LeaderKnown || len(polled.ISR) == 0 {
+		return model.Maybe[model.Offset]{}
 	}
-	return model.MaybeOf(highest, ok && f.LeaderKnown && len(f.ISR) > 0)
+	for _, id := range polled.ISR {
+		if id == polled.Leader {
+			continue
+		}
+		start, read := polled.FollowerLogStart[id].Get()
+		_, responds := s.Brokers[id].LastAnswer.FreshSince(s.Started.Add(-silentPolls * poll))
+		if !read || !responds {
+			return model.Maybe[model.Offset]{}
+		}
+		highest = max(highest, start)
+	}
+	return model.Known(highest)
 }
 
-// measure fills in what needs no prediction. from is the first unread offset that is still in the log.
+// measure fills in the fields of f that need no prediction, such as the lag, the unread bytes and the share of retention
+// used. from is the first unread offset that is still in the log.
 func (fc *forecaster) measure(f *Forecast, from model.Offset) {
-	l := fc.log
+	log := fc.log
 	_, startAt := fc.part.StartUnchanged()
-	endAt, _ := l.EndRead().At()
-	f.InputsAt = model.Known(min(f.PositionAt.Or(fc.now), startAt, endAt))
-	if f.Inputs.GroupKind == model.KindExternal { // old offsets are forecast too; see StaleAge
-		f.InputsAt = model.Known(min(fc.now, startAt, endAt))
+	endAt, _ := log.EndRead().At()
+	offsetAt := f.PositionAt.Or(fc.now)
+	if f.Inputs.GroupKind == model.KindExternal {
+		offsetAt = fc.now // An old external offset is still forecast, and StaleAge reports its age.
 	}
-	f.Lag, f.Used = l.Unread(from), model.Known(0.0)
-	f.FailoverExposed = model.MaybeOf(max(0, min(fc.failoverStart.Or(0), l.End())-from), fc.failoverStart.IsKnown())
-	if !l.Settings().Nominal {
+	f.InputsAt = model.Known(min(offsetAt, startAt, endAt))
+	f.Lag = log.Unread(from)
+	f.Used = model.Known(0.0)
+	startAfterFailover := min(fc.failoverStart.Or(0), log.End())
+	f.FailoverExposed = model.MaybeOf(max(0, startAfterFailover-from), fc.failoverStart.IsKnown())
+	if !log.Settings().Nominal {
 		f.Inputs.SegmentBase, f.Inputs.SegmentEnd = fc.part.Bases().Around(from)
 	}
-	if from >= l.End() {
+	if from >= log.End() {
 		return
 	}
-	f.NextStamp = model.MaybeOf(fc.timestamp(from, fc.part.Lookups().Tolerance(l, from, fc.now)))
-	total, hasTotal := l.Bytes().At(l.End()) // records since the last size read count at the mean size
-	read, hasRead := l.Bytes().At(from)
-	f.Inputs.BytesUnread = model.MaybeOf(max(1, total-read), hasTotal && hasRead && l.Bytes().PerOffset() > 0)
+	tolerance := fc.part.Lookups().Tolerance(log, from, fc.now)
+	f.NextStamp = model.MaybeOf(fc.timestamp(from, tolerance))
+	// Records that arrived since the last size read count at the mean record size.
+	total, hasTotal := log.Bytes().At(log.End())
+	read, hasRead := log.Bytes().At(from)
+	f.Inputs.BytesUnread = model.MaybeOf(max(1, total-read), hasTotal && hasRead && log.Bytes().PerOffset() > 0)
 	f.Used = fc.usedRatio(from, f.Inputs.BytesUnread)
 }
 
-// measureProgress fills in how a group that is behind has been reading.
-func (fc *forecaster) measureProgress(f *Forecast, q *pairstate.Pair) {
-	c, poll := q.Consumer(), fc.log.Poll()
-	s := c.State()
-	f.ProgressAt, f.Unmoved = model.MaybeOf(s.ActiveAt, s.ActiveAt != 0), s.Unmoved
-	f.Backdated = c.Backdated()
-	read, period := 0.0, model.Millis(0)
+// measureProgress fills in when a group that is behind last made progress. It also fills in the recent read rate where
+// Inputs.Pace does not describe the group: it reads its partitions in turns, runs as a batch job, or has no Pace.
+func (fc *forecaster) measureProgress(f *Forecast, pair *pairstate.Pair) {
+	tracker := pair.Consumer()
+	observed := tracker.State()
+	f.ProgressAt = model.MaybeOf(observed.ActiveAt, observed.ActiveAt != 0)
+	f.Unmoved = observed.Unmoved
+	f.Backdated = tracker.Backdated()
+	var readPerMs float64
+	var period model.Millis
 	switch {
-	case has(fc.turns, q):
-		read, period = c.RecentRate(consumer.WaitUnit(fc.log, fc.now))
+	case has(fc.turns, pair):
+		readPerMs, period = tracker.RecentRate(consumer.WaitUnit(fc.log, fc.now))
 	case f.State == model.Known(Batch):
-		f.Inputs.RunPeriod = model.MaybeOf(c.RunPeriod(), c.RunPeriod() > 0)
-		if rate, over, known := c.RunRate(); known {
-			read, period = rate, over
+		f.Inputs.RunPeriod = model.MaybeOf(tracker.RunPeriod(), tracker.RunPeriod() > 0)
+		if runRate, runPeriod, known := tracker.RunRate(); known {
+			readPerMs, period = runRate, runPeriod
 		}
-	case f.State == model.Known(Progressing) && !f.Inputs.Pace.IsKnown(): // its records are due, whatever its rate
-		trend, known := c.Fit(fc.now, poll)
+	case f.State == model.Known(Progressing) && !f.Inputs.Pace.IsKnown():
+		// The forecast used no consumption rate, for example because the group's next records are already deletable.
+		trend, known := tracker.Fit(fc.now, fc.log.Poll())
 		f.Inputs.RecentRead = perSecond(trend.PerMs, known)
 	}
 	if period > 0 {
-		f.Inputs.RecentRead, f.Inputs.RecentWritten = perSecond(read, true), perSecond(fc.log.Ends().Rate(period))
+		f.Inputs.RecentRead = model.Known(readPerMs * 1000)
+		f.Inputs.RecentWritten = perSecond(fc.log.Ends().Rate(period))
 	}
 }
 
-// timestamp returns the largest timestamp up to o, if it is known to within tolerance.
-func (fc *forecaster) timestamp(o model.Offset, tolerance model.Millis) (model.Instant, bool) {
-	if first, ok := fc.part.Compacted().Survivor(fc.log, o); ok {
+// timestamp returns the largest timestamp up to an offset, and whether lookups have found it to within tolerance. If
+// compaction has removed the offset and all before it, the timestamp of the first remaining record is returned.
+func (fc *forecaster) timestamp(offset model.Offset, tolerance model.Millis) (model.Instant, bool) {
+	if first, ok := fc.part.Compacted().Survivor(fc.log, offset); ok {
 		return first, true
 	}
-	lo, hi := fc.log.Times().Newest(o)
-	return lo.Or(0), lo.IsKnown() && hi.Or(fc.now).Sub(lo.Or(0)) <= max(tolerance, fc.minTolerance)+1
+	// The timestamp lies in [atLeast, below). The upper bound is exclusive, so an exact timestamp has a width of 1.
+	atLeast, below := fc.log.Times().Newest(offset)
+	width := below.Or(fc.now).Sub(atLeast.Or(0))
+	return atLeast.Or(0), atLeast.IsKnown() && width <= max(tolerance, fc.minTolerance)+1
 }
 
-// roughTimestamp also dates an offset where lookups are impossible or deferred.
-func (fc *forecaster) roughTimestamp(o model.Offset) (model.Instant, bool) {
-	l := fc.log
-	switch at, ok := fc.timestamp(o, lookup.CoarseTolerance(l.Settings())); {
-	case ok:
+// roughTimestamp returns an approximate timestamp for an offset. Where timestamp lookups are impossible or were not made,
+// it uses the time at which the offset arrived, or interpolates between known timestamps.
+func (fc *forecaster) roughTimestamp(offset model.Offset) (model.Instant, bool) {
+	log := fc.log
+	if at, ok := fc.timestamp(offset, lookup.CoarseTolerance(log.Settings())); ok {
 		return at, true
-	case fc.part.Arrivals() != nil:
-		return fc.part.Arrivals().Of(o)
-	case lookup.Skipped(l, o):
-		return l.Ends().Before(int64(o) + 1)
-	case l.Settings().Tiered && !fc.part.AwaitsLookups(o, fc.now):
-		newest, _ := history.Newest(l, fc.now)
-		return l.Times().Estimate(o, l.End(), newest)
+	}
+	switch {
+	case fc.part.Arrivals() != nil: // The records have no timestamps.
+		return fc.part.Arrivals().Of(offset)
+	case lookup.Skipped(log, offset): // A recent offset on a tiered topic gets no lookup.
+		return log.Ends().Before(int64(offset) + 1)
+	case log.Settings().Tiered && !fc.part.AwaitsLookups(offset, fc.now):
+		newest, _ := history.Newest(log, fc.now)
+		return log.Times().Estimate(offset, log.End(), newest)
 	}
 	return 0, false
 }
 
-// usedRatio returns the larger share of the limits that the forecast applies. A limit of 0 is always used up.
-func (fc *forecaster) usedRatio(from model.Offset, unread model.Maybe[model.Bytes]) model.Maybe[float64] {
-	ratio, known := 0.0, fc.log.HasSettings()
-	apply := func(used, limit float64, ok bool) {
-		if limit <= 0 {
-			used, limit = 1, 1
-		}
-		ratio, known = max(ratio, used/limit), known && ok
+// usedRatio returns the share of retention that the records from an offset on take up: their age over retention.ms, or
+// their size over retention.bytes, whichever is larger. It is unknown if a limit applies whose input is missing.
+func (fc *forecaster) usedRatio(from model.Offset, unreadBytes model.Maybe[model.Bytes]) model.Maybe[float64] {
+	ratio := 0.0
+	known := fc.log.HasSettings()
+	if ageLimit, applies := fc.log.Settings().TimeLimit(); applies {
+		timestamp, dated := fc.roughTimestamp(from)
+		ratio = max(ratio, shareOfLimit(float64(fc.now.Sub(timestamp)), float64(ageLimit)))
+		known = known && dated
 	}
-	if age, timed := fc.log.Settings().TimeLimit(); timed {
-		at, ok := fc.roughTimestamp(from)
-		apply(float64(fc.now.Sub(at)), float64(age), ok)
-	}
-	if limit, sized := fc.estimator.Schedule().SizeLimit(); sized {
-		apply(float64(unread.Or(0)), float64(limit), unread.IsKnown() && !fc.part.SizeIsLocal())
+	if sizeLimit, applies := fc.estimator.Schedule().SizeLimit(); applies {
+		ratio = max(ratio, shareOfLimit(float64(unreadBytes.Or(0)), float64(sizeLimit)))
+		known = known && unreadBytes.IsKnown() && !fc.part.SizeIsLocal()
 	}
 	return model.MaybeOf(ratio, known)
+}
+
+// shareOfLimit returns used over limit. A limit of 0 is always used up.
+func shareOfLimit(used, limit float64) float64 {
+	if limit <= 0 {
+		return 1
+	}
+	return used / limit
 }

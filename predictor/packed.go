@@ -16,7 +16,7 @@ type packedReport struct {
 	pairs     []packedPair
 	forecasts []byte
 
-	outlookRows []uint32 // by rank
+	outlookRows []uint32 // outlookRows holds, by partition rank, where the partition's row starts in outlooks.
 	outlooks    []byte
 }
 
@@ -26,62 +26,72 @@ type packedGroup struct {
 	kind        model.GroupKind
 }
 
+// packedPair locates the parts of one forecast in a packedReport.
 type packedPair struct {
-	group, partition int32
-	row              uint32 // where its forecast starts
+	group, partition int32  // These are positions in packedReport.groups and packedReport.partitions.keys.
+	row              uint32 // row is where the forecast starts in packedReport.forecasts.
 }
 
+// key returns the key of the i-th pair.
 func (p *packedReport) key(i int) model.PairKey {
 	pair := p.pairs[i]
 	return model.PairKey{Group: p.groups[pair.group].name, PartitionKey: p.partitions.keys[pair.partition]}
 }
 
+// load unpacks the forecast of the i-th pair into f.
 func (p *packedReport) load(i int, f *Forecast) {
-	c := rows.Reader(p.forecasts[p.pairs[i].row:], p.at)
-	f.code(&c)
-	g := &p.groups[p.pairs[i].group]
+	pair := p.pairs[i]
+	reader := rows.Reader(p.forecasts[pair.row:], p.at)
+	f.code(&reader)
+	group := &p.groups[pair.group]
 	f.Key = p.key(i)
-	f.Inputs.GroupState, f.Inputs.GroupKind = g.state, g.kind
+	f.Inputs.GroupState = group.state
+	f.Inputs.GroupKind = group.kind
 }
 
+// outlook unpacks the outlook of the partition at a position in p.partitions.keys.
 func (p *packedReport) outlook(rank int32) (o Outlook) {
-	c := rows.Reader(p.outlooks[p.outlookRows[rank]:], p.at)
-	o.code(&c)
+	reader := rows.Reader(p.outlooks[p.outlookRows[rank]:], p.at)
+	o.code(&reader)
 	return o
 }
 
-// forecastRows writes forecasts. That of a never-committed pair follows from its partition, so the groups on one
-// share a row.
+// forecastRows packs forecasts into rows of bytes. Groups that never committed on a partition usually have equal
+// forecasts there, so they share one row.
 type forecastRows struct {
-	coder          rows.Coder
-	neverCommitted []span // the last such row, by rank
+	coder rows.Coder
+	// neverCommitted holds, by partition rank, the last row that was written for a pair with StatusNeverCommitted.
+	neverCommitted []span
 }
 
+// span is the byte range [from, to) of one row.
 type span struct{ from, to uint32 }
 
 func newForecastRows(at model.Instant, partitions, capacity int) *forecastRows {
 	return &forecastRows{rows.Writer(capacity, at), make([]span, partitions)}
 }
 
-// add returns where the row of f starts.
+// add packs a forecast on the partition with the given rank, and returns where its row starts. A never-committed pair
+// reuses the partition's last never-committed row if the two rows are equal.
 func (w *forecastRows) add(rank int32, f *Forecast) uint32 {
 	from := w.coder.Len()
 	f.code(&w.coder)
 	if f.Status != StatusNeverCommitted {
 		return from
 	}
-	last, data := &w.neverCommitted[rank], w.coder.Bytes()
+	last := &w.neverCommitted[rank]
+	data := w.coder.Bytes()
 	if bytes.Equal(data[last.from:last.to], data[from:]) {
 		w.coder.Truncate(from)
-	} else {
-		*last = span{from, w.coder.Len()}
+		return last.from
 	}
-	return last.from
+	*last = span{from, w.coder.Len()}
+	return from
 }
 
 func (w *forecastRows) finish() []byte { return w.coder.Finish() }
 
-// packer is the reportWriter of a packed report.
+// packer is the reportWriter that stores forecasts and outlooks as rows of bytes.
 type packer struct {
 	report    *packedReport
 	index     *index
@@ -89,22 +99,32 @@ type packer struct {
 	outlooks  rows.Coder
 }
 
+// newPacker attaches a packed report for the index's entries to r, and returns the writer that fills in its rows.
 func newPacker(r *Report, x *index) *packer {
-	p := &packedReport{
-		at: r.At, partitions: x.order(), groups: make([]packedGroup, 0, len(x.groups)),
-		pairs: make([]packedPair, len(x.entries)), outlookRows: make([]uint32, len(x.sorted)),
+	packed := &packedReport{
+		at:          r.At,
+		partitions:  x.order(),
+		groups:      make([]packedGroup, 0, len(x.groups)),
+		pairs:       make([]packedPair, len(x.entries)),
+		outlookRows: make([]uint32, len(x.sorted)),
 	}
 	for i, e := range x.entries {
-		if i == 0 || e.group != x.entries[i-1].group {
-			p.groups = append(p.groups, packedGroup{e.group.Name, e.group.State, e.group.Kind})
+		startsGroup := i == 0 || e.group != x.entries[i-1].group
+		if startsGroup {
+			packed.groups = append(packed.groups, packedGroup{e.group.Name, e.group.State, e.group.Kind})
 		}
-		p.pairs[i] = packedPair{group: int32(len(p.groups) - 1), partition: int32(e.part.rank)}
+		packed.pairs[i] = packedPair{group: int32(len(packed.groups) - 1), partition: int32(e.part.rank)}
 	}
-	r.packed = p
-	return &packer{p, x, newForecastRows(r.At, len(x.sorted), withRoom(x.forecastBytes)), rows.Writer(withRoom(x.outlookBytes), r.At)}
+	r.packed = packed
+	return &packer{
+		report:    packed,
+		index:     x,
+		forecasts: newForecastRows(r.At, len(x.sorted), withRoom(x.forecastBytes)),
+		outlooks:  rows.Writer(withRoom(x.outlookBytes), r.At),
+	}
 }
 
-// withRoom returns a capacity for rows that took size bytes in the last report.
+// withRoom returns the buffer capacity for rows that took size bytes in the last report. It leaves some room to grow.
 func withRoom(size int) int { return size + size/16 }
 
 func (w *packer) setPair(i int32, f *Forecast) {
@@ -117,15 +137,18 @@ func (w *packer) setOutlook(part *partition, o Outlook) {
 	o.code(&w.outlooks)
 }
 
+// finish moves the rows into the report, and stores their sizes so that the next report can allocate its buffers once.
 func (w *packer) finish() {
 	w.report.forecasts = w.forecasts.finish()
 	w.report.outlooks = w.outlooks.Finish()
 	w.index.forecastBytes, w.index.outlookBytes = len(w.report.forecasts), len(w.report.outlooks)
 }
 
-// code writes or reads all fields but those of packedGroup and the key. A test fails if one is missing.
+// code writes the forecast to c, or reads the forecast from c if that is a reader. It covers all fields but Key and the
+// group's state and kind, which packedReport stores separately. A test fails if a field is missing here.
 func (f *Forecast) code(c *rows.Coder) {
-	c.Flags(&f.Incomplete, &f.SeenReading, &f.OpenTransaction, &f.OffsetRenewed, &f.Unsubscribed, &f.Unconsumed.Deleted, &f.Unmoved, &f.Backdated)
+	c.Flags(&f.Incomplete, &f.SeenReading, &f.OpenTransaction, &f.OffsetRenewed, &f.Unsubscribed,
+		&f.Unconsumed.Deleted, &f.Unmoved, &f.Backdated)
 	rows.Int(c, &f.Status)
 	rows.Int(c, &f.MinUrgency)
 	rows.Int(c, &f.Basis)
@@ -138,13 +161,17 @@ func (f *Forecast) code(c *rows.Coder) {
 	rows.Maybe(c, &in.Leader)
 	rows.Maybe(c, &f.Position, &f.Lag, &f.FailoverExposed, &f.ExpiredUnread, &f.ExpiredOffset, &f.Unconsumed.Offsets,
 		&in.LogStart, &in.End, &in.SegmentBase, &in.SegmentEnd, &f.FirstUnread)
-	rows.Maybe(c, &f.Closest, &f.StaleAge, &in.RetentionMs, &in.Lifetime, &in.UsualLifetime, &in.CheckInterval, &in.DeleteRetention, &in.RunPeriod)
+	rows.Maybe(c, &f.Closest, &f.StaleAge, &in.RetentionMs, &in.Lifetime, &in.UsualLifetime,
+		&in.CheckInterval, &in.DeleteRetention, &in.RunPeriod)
 	rows.Maybe(c, &in.Size, &in.BytesUnread, &in.RetentionBytes)
 	c.Floats(&f.Used, &in.Pace, &in.ProduceRate, &in.ByteRate, &in.RecentRead, &in.RecentWritten)
 	c.Instants(&f.NextStamp, &f.Loss, &f.Earliest, &f.Latest, &f.Stopped, &f.Floor, &f.Unconsumed.Deadline,
-		&f.ExpiredDeadline, &f.OffsetExpires, &f.TombstonesExpire, &f.LastLost, &f.PositionAt, &f.InputsAt, &f.ProgressAt, &f.LossIfSurgeLasts)
+		&f.ExpiredDeadline, &f.OffsetExpires, &f.TombstonesExpire, &f.LastLost, &f.PositionAt, &f.InputsAt,
+		&f.ProgressAt, &f.LossIfSurgeLasts)
 }
 
+// code writes the outlook to c, or reads the outlook from c if that is a reader. Blocker and Surge are copied to local
+// variables and back, so that the same statements serve both directions.
 func (o *Outlook) code(c *rows.Coder) {
 	rows.Int(c, &o.Basis)
 	rows.Maybe(c, &o.NextBytes, &o.Active)

@@ -93,8 +93,8 @@ func (ps *pairs) sort() {
 		return
 	}
 	added := map[model.PartitionKey][]groupPair{}
-	for key, q := range ps.unsorted {
-		added[key.PartitionKey] = append(added[key.PartitionKey], groupPair{key.Group, q})
+	for key, pair := range ps.unsorted {
+		added[key.PartitionKey] = append(added[key.PartitionKey], groupPair{key.Group, pair})
 	}
 	for key, groups := range added {
 		ps.byPartition.Get(key).merge(groups)
@@ -161,8 +161,8 @@ func (ps *pairs) deletePartitions(del func(*partitionPairs) bool) {
 // coordinator has removed the offset since.
 func (ps *pairs) commits(selected func(group string) bool) map[string][]expiry.Commit {
 	out := map[string][]expiry.Commit{}
-	for key, q := range ps.all {
-		if c := q.LastCommit(); selected(key.Group) && c.Seen() {
+	for key, pair := range ps.all {
+		if c := pair.LastCommit(); selected(key.Group) && c.Seen() {
 			out[key.Group] = append(out[key.Group], c.On(key.Topic))
 		}
 	}

@@ -208,8 +208,8 @@ func (p *Predictor) forgetTimes() {
 		part.state.Log().ForgetTimes()
 		part.samples = audit.Samples{}
 	}
-	for _, q := range p.pairs.all {
-		q.Consumer().ForgetTimes()
+	for _, pair := range p.pairs.all {
+		pair.Consumer().ForgetTimes()
 	}
 	clear(p.timings)
 }
@@ -415,12 +415,12 @@ func (p *Predictor) writtenBeforeCommit(key model.PairKey, pair *pairstate.Pair)
 
 // pair returns the state of a pair. A pair that is not tracked yet is restored from its checkpoint, or else created.
 func (p *Predictor) pair(key model.PairKey) *pairstate.Pair {
-	q := p.pairs.get(key)
-	if q == nil {
-		q = p.saved.takePair(key)
-		p.pairs.add(key, q)
+	pair := p.pairs.get(key)
+	if pair == nil {
+		pair = p.saved.takePair(key)
+		p.pairs.add(key, pair)
 	}
-	return q
+	return pair
 }
 
 func has[K comparable, V any](m map[K]V, key K) bool {

@@ -12,80 +12,112 @@ import (
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
-// readPlan is what the forecasts of one report require of the read schedule.
+// readPlan collects, while a report is built, which reads the forecasts need. readSchedule turns it into the schedule
+// for the collector.
 type readPlan struct {
-	partitions []partitionReads // by rank
+	partitions []partitionReads // partitions is indexed by partition rank.
+	// lastStable holds the partitions whose last stable offset must be read, because a running group is stalled there.
 	lastStable map[model.PartitionKey]bool
 	probes     probes
 }
 
+// partitionReads is what the forecasts on one partition need to have read.
 type partitionReads struct {
-	near      bool // a group may be near the log start, or has stopped reading
+	// needsLogStart is set if the log start offset must be read at every poll, because a group may be near that offset or
+	// has stopped reading.
+	needsLogStart bool
+	// firstLoss is the earliest time at which a group would lose records if it stopped now. Groups that are already below
+	// the log start do not count.
 	firstLoss model.Instant
 }
 
+// newReadPlan returns a plan in which no partition needs a read yet.
 func (p *Predictor) newReadPlan() readPlan {
-	return readPlan{slices.Repeat([]partitionReads{{firstLoss: model.Forever}}, len(p.index.sorted)), map[model.PartitionKey]bool{}, probes{}}
+	return readPlan{
+		partitions: slices.Repeat([]partitionReads{{firstLoss: model.Forever}}, len(p.index.sorted)),
+		lastStable: map[model.PartitionKey]bool{},
+		probes:     probes{},
+	}
 }
 
-// addPair also sets e.hasPosition.
+// addPair adds the reads that one pair's forecast needs to the plan. It also sets e.hasPosition, for readSchedule.
 func (plan readPlan) addPair(e *entry, f *Forecast, now model.Instant) {
 	if f.stalledWhileRunning(e.group) {
 		plan.lastStable[e.part.key] = true
 	}
 	e.hasPosition = f.Position.IsKnown()
 	reads := &plan.partitions[e.part.rank]
-	reads.near = reads.near || e.hasPosition && (mayLoseSoon(f, e.part.state.Log(), now) || standsStill(f, e, now))
+	if e.hasPosition && !reads.needsLogStart {
+		reads.needsLogStart = mayLoseSoon(f, e.part.state.Log(), now) || mayHaveStopped(f, e, now)
+	}
 	if f.State != model.Known(Lost) {
 		reads.firstLoss = min(reads.firstLoss, f.Stopped.Or(model.Forever))
 	}
 }
 
-// readSchedule returns which reads the collector may defer. A log start moves only at retention checks, so it is
-// read once after each, unless a group may be near it or has stopped reading. The samples must have been chosen.
+// readSchedule returns which reads the collector may defer, and until when. Retention moves a log start offset only at
+// a retention check, so that offset is read once after each check, unless a group may be near it or has stopped reading.
+// Call readSchedule after sampleCandidates.choose, because sampling affects which pairs need the log start offset.
 func (p *Predictor) readSchedule(plan readPlan, entries []entry, now model.Instant) model.Attention {
-	a := model.Attention{
+	schedule := model.Attention{
 		Sizes:         map[model.PartitionKey]model.Instant{},
 		SizesNow:      p.auditor.SizesWanted(p.snapshot.At),
 		LastStable:    plan.lastStable,
 		SettingsPolls: settingsPolls,
 	}
-	logStarts := make([]model.Instant, len(p.index.sorted))
+	// deferUntil is indexed by partition rank. Where it is 0, the log start offset is read at every poll.
+	deferUntil := make([]model.Instant, len(p.index.sorted))
 	for _, part := range p.index.sorted {
-		l, leader := part.state.Log(), part.state.Leader().ID.Or(0)
-		checks := checktime.Checks{Interval: retention.CheckInterval(p.snapshot.Brokers[leader], &model.Settings{}), Timing: p.timings[leader]}
+		log, leader := part.state.Log(), part.state.Leader().ID.Or(0)
+		checks := checktime.Checks{
+			Interval: retention.CheckInterval(p.snapshot.Brokers[leader], &model.Settings{}),
+			Timing:   p.timings[leader],
+		}
 		if checks.Interval <= minDeferPolls*p.cfg.Poll {
 			continue
 		}
 		reads := plan.partitions[part.rank]
-		near := reads.near || l.Settings().Nominal // a vendor may delete at any time
-		for i := p.index.firstEntry[part.rank]; i >= 0 && !near; i = entries[i].next {
-			near = entries[i].hasPosition && entries[i].pair.NeedsLogStart()
+		deletesAnyTime := log.Settings().Nominal // The broker does not run Apache Kafka's retention checks.
+		everyPoll := reads.needsLogStart || deletesAnyTime || p.lossCountNeedsLogStart(part, entries)
+		if readAt, read := log.StartRead().At(); read && !everyPoll {
+			deferUntil[part.rank] = checks.NextFinished(readAt)
 		}
-		if at, read := l.StartRead().At(); read && !near {
-			logStarts[part.rank] = checks.NextFinished(at)
-		}
-		if at, ok := nextSizeRead(l, min(checks.Interval, reads.firstLoss.Sub(now)/sizeReads)); ok {
-			a.Sizes[part.key] = at
+		longestSizeWait := min(checks.Interval, reads.firstLoss.Sub(now)/sizeReads)
+		if at, ok := nextSizeRead(log, longestSizeWait); ok {
+			schedule.Sizes[part.key] = at
 		}
 	}
+	// On each broker, the partitions with the nearest deletions are read at every poll, to time its retention checks.
 	for _, onBroker := range plan.probes {
 		slices.SortStableFunc(onBroker, func(a, b probe) int { return cmp.Compare(a.deletion, b.deletion) })
 		for _, probe := range onBroker[:min(maxProbes, len(onBroker))] {
-			logStarts[probe.rank] = 0
+			deferUntil[probe.rank] = 0
 		}
 	}
-	a.LogStarts = p.index.logStarts.update(logStarts, p.index.sorted)
-	return a
+	schedule.LogStarts = p.index.logStarts.update(deferUntil, p.index.sorted)
+	return schedule
 }
 
-// deferredLogStarts keeps Attention.LogStarts, which between two retention checks is the same in most reports.
+// lossCountNeedsLogStart reports whether any pair on a partition needs the log start offset at every poll to count its
+// losses.
+func (p *Predictor) lossCountNeedsLogStart(part *partition, entries []entry) bool {
+	for i := p.index.firstEntry[part.rank]; i >= 0; i = entries[i].next {
+		if entries[i].hasPosition && entries[i].pair.NeedsLogStart() {
+			return true
+		}
+	}
+	return false
+}
+
+// deferredLogStarts caches the map in Attention.LogStarts, which says until when the read of each log start offset is
+// deferred. Between two retention checks, most reports have the same map.
 type deferredLogStarts struct {
-	byRank []model.Instant // 0 where the read is not deferred
+	byRank []model.Instant // byRank has the same times as byKey, by partition rank, with 0 where no read is deferred.
 	byKey  map[model.PartitionKey]model.Instant
 }
 
-// update returns byRank as a map that must not be modified.
+// update returns the nonzero times of byRank as a map by partition. It returns the cached map if the times are
+// unchanged, so callers must not modify the result.
 func (d *deferredLogStarts) update(byRank []model.Instant, sorted []*partition) map[model.PartitionKey]model.Instant {
 	if d.byKey == nil || !slices.Equal(byRank, d.byRank) {
 		*d = deferredLogStarts{byRank, make(map[model.PartitionKey]model.Instant, len(d.byKey))}
@@ -98,59 +130,74 @@ func (d *deferredLogStarts) update(byRank []model.Instant, sorted []*partition) 
 	return d.byKey
 }
 
-// mayLoseSoon is also true if the time left is unknown.
-func mayLoseSoon(f *Forecast, l *history.Log, now model.Instant) bool {
+// mayLoseSoon reports whether retention may delete an unread record of the pair within nearPolls polls. It is also true
+// if the time left is unknown.
+func mayLoseSoon(f *Forecast, log *history.Log, now model.Instant) bool {
 	if !f.Lag.IsKnown() || f.Reason == model.Known(SingleOffsetGap) {
 		return true
 	}
-	floor := f.Floor
-	if f.Basis == 0 && lookup.Skipped(l, f.Position.Or(0)) { // without lookups there is no useful floor
-		floor = f.Stopped
+	earliestLoss := f.Floor
+	if f.Basis == 0 && lookup.Skipped(log, f.Position.Or(0)) {
+		earliestLoss = f.Stopped // This offset gets no timestamp lookups, so it has no useful floor.
 	}
-	return f.Lag.Or(0) > 0 && floor.Or(now) <= now.Add(nearPolls*l.Poll())
+	return f.Lag.Or(0) > 0 && earliestLoss.Or(now) <= now.Add(nearPolls*log.Poll())
 }
 
-// standsStill reports whether a group with unread records has no consumers or has missed a commit. DeleteRecords
-// must be seen before such a group resumes, because its reset then looks like catching up.
-func standsStill(f *Forecast, e *entry, now model.Instant) bool {
+// mayHaveStopped reports whether a group with unread records has no consumers or has missed a commit. That is an earlier
+// sign than StatusStopped. A DeleteRecords call must be seen before such a group resumes, because the group's offset
+// reset would afterwards look like catching up.
+func mayHaveStopped(f *Forecast, e *entry, now model.Instant) bool {
 	if f.Lag.Or(0) == 0 || !f.Status.Expected() {
 		return false
 	}
-	c, poll := e.pair.Consumer(), e.part.state.Log().Poll()
-	pause := now.Sub(c.State().ActiveAt) - poll/2 // allows for jitter
-	return pairstate.ConsumersLeft(e.group) || pause > poll && pause > min(c.CommitInterval(), commitLagAge)
+	if pairstate.ConsumersLeft(e.group) {
+		return true
+	}
+	tracker, poll := e.pair.Consumer(), e.part.state.Log().Poll()
+	pause := now.Sub(tracker.State().ActiveAt) - poll/2 // Half a poll allows for jitter.
+	return pause > poll && pause > min(tracker.CommitInterval(), commitLagAge)
 }
 
-// nextSizeRead defers a size read under retention.bytes by at most longest. Intervals are a power of two of polls,
-// so that the reads of many partitions coincide.
-func nextSizeRead(l *history.Log, longest model.Millis) (model.Instant, bool) {
-	if _, known := l.Bytes().Size(); !known || !retention.Sized(l.Settings()) { // a new leader's is read at once
+// nextSizeRead returns until when the next size read of a log under retention.bytes may be deferred, by at most longest
+// after the last read. It returns false if the size should be read at the next poll. Each interval is a power of two
+// times the poll interval, and is aligned to the clock, so that the reads of many partitions coincide.
+func nextSizeRead(log *history.Log, longest model.Millis) (model.Instant, bool) {
+	_, sizeKnown := log.Bytes().Size() // After a leader change the size is unknown, and so is read at once.
+	if !sizeKnown || !retention.Sized(log.Settings()) {
 		return 0, false
 	}
-	every := l.Poll()
-	for every*2 <= longest {
-		every *= 2
+	interval := log.Poll()
+	for interval*2 <= longest {
+		interval *= 2
 	}
-	_, at, _ := l.Volume().Last()
-	return at.Add(every - model.Millis(at)%every), every > l.Poll() && l.Volume().Span() > 0
+	_, lastRead, _ := log.Volume().Last()
+	nextMultiple := lastRead.Add(interval - model.Millis(lastRead)%interval)
+	hasByteRate := log.Volume().Span() > 0
+	return nextMultiple, interval > log.Poll() && hasByteRate
 }
 
-// probe is a partition whose next deletion can reveal its broker's check timing.
+// probe is a partition whose next deletion can reveal when its broker runs retention checks.
 type probe struct {
 	rank     int
 	deletion model.Instant
 }
 
-// probes holds the candidates by broker.
+// probes holds the candidates for probes by broker. A broker is identified by the timing of its retention checks.
 type probes map[*checktime.Timing][]probe
 
-// add adds a partition if its next deletion is near.
+// add makes a partition a candidate for a probe if its next deletion is expected within the next few polls.
 func (ps probes) add(part *partition, deletion model.Maybe[model.Instant], now model.Instant) {
-	checks, ahead := part.state.Checks(), nearPolls*part.state.Log().Poll()
-	if _, known := checks.Window(); !known {
-		ahead += checks.Interval / 2 // the mean wait that the forecast includes
+	checks := part.state.Checks()
+	at, known := deletion.Get()
+	if !known || checks.Timing == nil {
+		return
 	}
-	if at, ok := deletion.Get(); ok && checks.Timing != nil && at <= checks.BrokerTime(now).Add(ahead) {
+	ahead := nearPolls * part.state.Log().Poll()
+	if _, timed := checks.Window(); !timed {
+		// While the check timing is unknown, the expected deletion includes a mean wait of half an interval.
+		ahead += checks.Interval / 2
+	}
+	if at <= checks.BrokerTime(now).Add(ahead) {
 		ps[checks.Timing] = append(ps[checks.Timing], probe{part.rank, at})
 	}
 }

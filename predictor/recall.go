@@ -5,128 +5,150 @@ import (
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
-// This file compares the last known offsets that were given to Require with what the polls show.
+// The protect command saves the offsets of required groups, and passes them to Predictor.Require as "last known
+// offsets". This file compares those offsets with what the polls show.
 
-// partitionFor returns the partition of a last known offset, or nil if the last poll cannot be compared with it.
-func (p *Predictor) partitionFor(m PairMemory) *partition {
-	part := p.partitions.Get(m.key().PartitionKey)
-	if part == nil || part.state.ID() != m.ID || !offsetsAreKnown(p.snapshot, m.Group) {
+// partitionFor returns the partition of a last known offset. It returns nil if the last poll cannot be compared with the
+// offset, because the partition was not polled, its topic was re-created, or the group's offsets were not read.
+func (p *Predictor) partitionFor(lastKnown PairMemory) *partition {
+	part := p.partitions.Get(lastKnown.key().PartitionKey)
+	if part == nil || part.state.ID() != lastKnown.ID || !offsetsAreKnown(p.snapshot, lastKnown.Group) {
 		return nil
 	}
 	return part
 }
 
 // savedAt returns when a last known offset was saved.
-func (p *Predictor) savedAt(m PairMemory) model.Instant { return p.snapshot.At.Add(-m.Ago) }
+func (p *Predictor) savedAt(lastKnown PairMemory) model.Instant {
+	return p.snapshot.At.Add(-lastKnown.Ago)
+}
 
-// recallCommit tells a pair, before it takes the poll, when protect has committed its offset and when that is due.
-func (p *Predictor) recallCommit(m PairMemory) {
-	q, g := p.pairs.get(m.key()), p.groups.Get(m.Group)
-	if q == nil || g == nil || m.Assumed || p.partitionFor(m) == nil {
+// recallCommit tells a pair what a last known offset adds to the polls: when protect committed the offset again after it
+// had expired, and when the offset will expire. It must run before the pair observes the poll.
+func (p *Predictor) recallCommit(lastKnown PairMemory) {
+	key := lastKnown.key()
+	pair, g := p.pairs.get(key), p.groups.Get(key.Group)
+	if pair == nil || g == nil {
 		return
 	}
-	p.losses.record(m.key(), g, q.ObserveRestore(m.Position, m.Restored))
-	if q.HasOffset() && q.Offset().Value == m.Position && q.Expiry() == 0 {
-		q.SetExpiry(m.Expires)
+	if lastKnown.Assumed || p.partitionFor(lastKnown) == nil {
+		return
+	}
+	losses := pair.ObserveRestore(lastKnown.Position, lastKnown.Restored)
+	p.losses.record(key, g, losses)
+	sameOffset := pair.HasOffset() && pair.Offset().Value == lastKnown.Position
+	if sameOffset && pair.Expiry() == 0 {
+		pair.SetExpiry(lastKnown.Expires)
 	}
 }
 
-// recallOffset completes a pair with its last known offset, after it has taken the poll.
-func (p *Predictor) recallOffset(m PairMemory) {
-	part := p.partitionFor(m)
-	if part == nil || !part.state.Log().HasOffsets() || p.groups.Deleted(m.Group) {
+// recallOffset gives a pair its last known offset if the coordinator has none, and looks for losses from before the
+// first poll. It must run after the pair has observed the poll.
+func (p *Predictor) recallOffset(lastKnown PairMemory) {
+	part := p.partitionFor(lastKnown)
+	if part == nil || !part.state.Log().HasOffsets() || p.groups.Deleted(lastKnown.Group) {
 		return
 	}
-	committed := has(p.snapshot.Groups[m.Group].Offsets, part.key)
+	committed := has(p.snapshot.Groups[lastKnown.Group].Offsets, part.key)
 	if !committed {
-		p.groups.KeepExpired(m.Group, p.snapshot.At)
+		p.groups.KeepExpired(lastKnown.Group, p.snapshot.At)
 	}
-	if m.HadMembers {
-		p.groups.MarkJoined(m.Group)
+	if lastKnown.HadMembers {
+		p.groups.MarkJoined(lastKnown.Group)
 	}
-	switch {
-	case m.Assumed && !committed:
-		p.recallAssumed(m, part)
-	case m.Assumed:
-	case !committed:
-		p.recallMissing(m, part)
-		fallthrough
-	default:
-		p.compareOnce(m, part)
+	if lastKnown.Assumed {
+		if !committed {
+			p.recallAssumed(lastKnown, part)
+		}
+		return
+	}
+	if !committed {
+		p.recallMissing(lastKnown, part)
+	}
+	p.compareOnce(lastKnown, part)
+}
+
+// recallAssumed restores the offset from which a group without a commit should begin to read. That offset was chosen
+// when the group was first seen, possibly by an earlier process. A pair with an expired offset keeps the expired offset.
+func (p *Predictor) recallAssumed(lastKnown PairMemory, part *partition) {
+	if pair := p.pairWithoutOffset(lastKnown.key(), part); !pair.Expired() {
+		pair.Assume(&part.state, lastKnown.Position)
 	}
 }
 
-// recallAssumed takes the offset that was assumed when the group was first seen, which may be before this process began.
-func (p *Predictor) recallAssumed(m PairMemory, part *partition) {
-	if q := p.pairWithoutOffset(m.key(), part); !q.Expired() {
-		q.Assume(&part.state, m.Position)
+// recallMissing handles a last known offset that the coordinator no longer has. The pair gets it as an expired offset,
+// unless the pair's own offset is the same or was read later. An offset that disappeared before it could expire is noted
+// as deleted.
+func (p *Predictor) recallMissing(lastKnown PairMemory, part *partition) {
+	s, savedAt := p.snapshot, p.savedAt(lastKnown)
+	pair := p.pairWithoutOffset(lastKnown.key(), part)
+	own, logStart := pair.Offset(), part.state.Log().Start()
+	// protect saves and commits the log start offset in place of a lower offset, so all lower offsets count as equal.
+	differs := max(own.Value, logStart) != max(lastKnown.Position, logStart)
+	ownIsOutdated := differs && own.ReadAt < savedAt
+	if !own.Known || ownIsOutdated {
+		g := s.Groups[lastKnown.Group]
+		pair.RecallExpired(lastKnown.ID, lastKnown.Position, savedAt, pairstate.Unsubscribed(&g, lastKnown.Topic))
 	}
-}
-
-// recallMissing takes an offset that the coordinator no longer has. If it went before it was due, it was deleted.
-func (p *Predictor) recallMissing(m PairMemory, part *partition) {
-	s, savedAt := p.snapshot, p.savedAt(m)
-	q, start := p.pairWithoutOffset(m.key(), part), part.state.Log().Start()
-	own := q.Offset()
-	// protect saves and commits the log start in place of a lower offset.
-	differs := max(own.Value, start) != max(m.Position, start)
-	if !own.Known || differs && own.ReadAt < savedAt {
-		g := s.Groups[m.Group]
-		q.RecallExpired(m.ID, m.Position, savedAt, pairstate.Unsubscribed(&g, m.Topic))
-	}
-	// An offset that was saved after the poll began may have been committed after it, too.
-	if savedAt < s.Started && p.groups.NotDueYet(m.Expires, savedAt, s.At) {
-		p.deletedNow[groupTopicOf(m.key())] = true
+	// An offset that was saved after the poll began may also have been committed after it, so its absence proves nothing.
+	if savedAt < s.Started && p.groups.NotDueYet(lastKnown.Expires, savedAt, s.At) {
+		p.deletedNow[groupTopicOf(lastKnown.key())] = true
 	}
 }
 
 // pairWithoutOffset returns a pair for which the last poll has no offset, restoring or creating it if necessary.
 func (p *Predictor) pairWithoutOffset(key model.PairKey, part *partition) *pairstate.Pair {
-	if q := p.pairs.get(key); q != nil {
-		return q
+	if pair := p.pairs.get(key); pair != nil {
+		return pair
 	}
 	if p.saved.pairs[key].ID != part.state.ID() {
-		delete(p.saved.pairs, key)
+		delete(p.saved.pairs, key) // A checkpoint from an earlier topic of this name must not be restored.
 	}
-	q := p.pair(key)
-	if q.Offset().Known {
-		q.LastCommit().MarkSeen()
+	pair := p.pair(key)
+	if pair.Offset().Known {
+		pair.LastCommit().MarkSeen()
 	}
-	q.ObserveNoOffset()
-	q.SetRequired(p.required.holds(groupTopicOf(key)))
-	return q
+	pair.ObserveNoOffset()
+	pair.SetRequired(p.required.holds(groupTopicOf(key)))
+	return pair
 }
 
-// compareOnce finds what has happened to an offset between its saving and the first poll, unless the state file covers
-// that time.
-func (p *Predictor) compareOnce(m PairMemory, part *partition) {
-	key, savedAt := m.key(), p.savedAt(m)
-	if savedAt >= p.firstPoll || savedAt <= p.saved.at || p.compared[key] {
+// compareOnce records what a group may have skipped between the saving of its last known offset and the first poll, when
+// no exporter was watching. It checks each pair once, and only if the state file does not cover that time.
+func (p *Predictor) compareOnce(lastKnown PairMemory, part *partition) {
+	key, savedAt := lastKnown.key(), p.savedAt(lastKnown)
+	unwatched := savedAt < p.firstPoll && savedAt > p.saved.at
+	if !unwatched || p.compared[key] {
 		return
 	}
 	p.compared[key] = true
-	q, l := p.pairs.get(key), part.state.Log()
-	firstRecord := (*pairstate.Remainder)(m.Remainder).FirstRecord(m.Position)
-	if q.Offset().Value == m.Position {
-		q.RecallMarkers(firstRecord, l)
+	pair, log := p.pairs.get(key), part.state.Log()
+	firstRecord := (*pairstate.Remainder)(lastKnown.Remainder).FirstRecord(lastKnown.Position)
+	if pair.Offset().Value == lastKnown.Position {
+		// The group has not moved, so the saved knowledge of transaction markers after its offset still holds.
+		pair.RecallMarkers(firstRecord, log)
 		return
 	}
-	due := m.Expires
-	if due == 0 {
-		due = savedAt.Add(p.groups.Retention())
+	expires := lastKnown.Expires
+	if expires == 0 {
+		expires = savedAt.Add(p.groups.Retention())
 	}
-	wasDue, wasDeleted := due <= p.firstPoll, firstRecord < l.Start()
-	if q.HasOffset() && (wasDue || wasDeleted) && !p.losses.hasSkip(key, m.ID, firstRecord+1) {
-		p.losses.record(key, p.groups.Get(m.Group), q.CountUnseenReturn(l, firstRecord, wasDue, p.snapshot.At))
+	mayHaveExpired := expires <= p.firstPoll
+	recordsDeleted := firstRecord < log.Start()
+	mayHaveReset := pair.HasOffset() && (mayHaveExpired || recordsDeleted)
+	if mayHaveReset && !p.losses.hasSkip(key, lastKnown.ID, firstRecord+1) {
+		losses := pair.CountUnseenReturn(log, firstRecord, mayHaveExpired, p.snapshot.At)
+		p.losses.record(key, p.groups.Get(key.Group), losses)
 	}
 }
 
-// markDeletedTogether marks all missing offsets of a group on a topic as deleted, if one of them has just been.
+// markDeletedTogether marks all missing offsets of a group on a topic as deleted rather than expired, if one of those
+// offsets was just found to be deleted.
 func (p *Predictor) markDeletedTogether() {
-	for on := range p.deletedNow {
-		for _, part := range p.partitions.Topic(on.topic) {
-			if q := p.pairs.get(on.pairKey(part)); q != nil && q.Expired() {
-				q.LastCommit().MarkDeleted()
+	for gt := range p.deletedNow {
+		for _, part := range p.partitions.Topic(gt.topic) {
+			if pair := p.pairs.get(gt.pairKey(part)); pair != nil && pair.Expired() {
+				pair.LastCommit().MarkDeleted()
 			}
 		}
 	}

@@ -6,52 +6,53 @@ import (
 	"kafka-retention-exporter/predictor/internal/replacement"
 )
 
-// retireReplacedGroups marks as abandoned the stopped groups from which a new one has taken over.
+// retireReplacedGroups marks the pairs of a stopped group as abandoned if a new group has taken over from it. That
+// happens when a service generates a new group ID at each start.
 func (p *Predictor) retireReplacedGroups(s *model.Snapshot) {
 	for _, groups := range p.recentGroupsByPattern(s) {
 		for _, name := range replacement.Replaced(groups) {
 			for key := range s.Groups[name].Offsets {
-				if q := p.pairs.get(model.PairKey{Group: name, PartitionKey: key}); q != nil {
-					q.Retire()
+				if pair := p.pairs.get(model.PairKey{Group: name, PartitionKey: key}); pair != nil {
+					pair.Retire()
 				}
 			}
 		}
 	}
 }
 
-// recentGroupsByPattern returns the groups that began or stopped lately, if a name of their pattern is new.
+// recentGroupsByPattern returns the groups that were created or have stopped lately, by name pattern. A pattern is a
+// group ID without its generated parts. Only patterns with a newly created group are included.
 func (p *Predictor) recentGroupsByPattern(s *model.Snapshot) map[string][]replacement.Group {
 	const horizon = 2 * replacement.Window
-	isNew := func(name string) bool {
-		began, _ := p.groups.Lifetime(name)
-		return began.IsKnown() && s.At.Sub(began.Or(0)) <= horizon
-	}
-	recent := map[string][]replacement.Group{}
+	byPattern := map[string][]replacement.Group{}
 	for _, name := range p.groups.BeganSince(s.At.Add(-horizon)) {
 		if pattern, ok := replacement.Pattern(name); ok {
-			recent[pattern] = nil
+			byPattern[pattern] = nil // The key marks the pattern as wanted. The next loop adds its groups.
 		}
 	}
-	if len(recent) == 0 {
+	if len(byPattern) == 0 {
 		return nil
 	}
 	for name := range s.Groups {
 		g := p.lifetimeOf(p.groups.Get(name), s)
-		if !isNew(name) && (!g.Stopped || s.At.Sub(g.Active) > horizon) {
+		createdLately := g.Began.IsKnown() && s.At.Sub(g.Began.Or(0)) <= horizon
+		stoppedLately := g.Stopped && s.At.Sub(g.Active) <= horizon
+		if !createdLately && !stoppedLately {
 			continue
 		}
-		if pattern, _ := replacement.Pattern(name); has(recent, pattern) {
-			recent[pattern] = append(recent[pattern], g)
+		if pattern, _ := replacement.Pattern(name); has(byPattern, pattern) {
+			byPattern[pattern] = append(byPattern[pattern], g)
 		}
 	}
-	return recent
+	return byPattern
 }
 
-// lifetimeOf dates a listed group. One that only commits has stopped once it has missed its commits.
+// lifetimeOf returns when a listed group was created, when it was last active, and whether it has stopped. A group that
+// commits without having members counts as stopped once it has not been active for silentPolls polls.
 func (p *Predictor) lifetimeOf(g *model.Group, s *model.Snapshot) replacement.Group {
-	began, busy := p.groups.Lifetime(g.Name)
-	out := replacement.Group{Group: g, Began: began, Active: max(began.Or(0), busy.Or(0))}
-	if !busy.IsKnown() {
+	began, lastHadMembers := p.groups.Lifetime(g.Name)
+	out := replacement.Group{Group: g, Began: began, Active: max(began.Or(0), lastHadMembers.Or(0))}
+	if !lastHadMembers.IsKnown() {
 		out.Active = max(out.Active, p.lastAdvance(g))
 	}
 	_, fresh := g.OffsetsRead.FreshSince(s.Started)
@@ -60,15 +61,16 @@ func (p *Predictor) lifetimeOf(g *model.Group, s *model.Snapshot) replacement.Gr
 	return out
 }
 
-// lastAdvance returns when a poll last saw one of a group's offsets rise; 0 if none did.
+// lastAdvance returns when a poll last saw one of a group's committed offsets rise, or 0 if no poll has seen that.
 func (p *Predictor) lastAdvance(g *model.Group) (last model.Instant) {
 	for key := range g.Offsets {
-		q := p.pairs.get(model.PairKey{Group: g.Name, PartitionKey: key})
-		if q == nil {
+		pair := p.pairs.get(model.PairKey{Group: g.Name, PartitionKey: key})
+		if pair == nil {
 			continue
 		}
-		if _, _, advanced := q.Consumer().Recent(1); advanced {
-			_, at, _ := q.Consumer().Recent(0)
+		// Recent(0) is the current offset, and Recent(1) exists only if the pair had another offset before it.
+		if _, _, advanced := pair.Consumer().Recent(1); advanced {
+			_, at, _ := pair.Consumer().Recent(0)
 			last = max(last, at)
 		}
 	}

@@ -9,46 +9,58 @@ import (
 	"kafka-retention-exporter/predictor/internal/segments"
 )
 
-// ReplicaOutlook is what retention will do next to a replica whose segment files are read.
+// ReplicaOutlook is what retention will do next to a replica whose segment files the exporter reads.
 type ReplicaOutlook struct {
-	Next     model.Maybe[model.Instant] // the next check that deletes; model.Forever if none will
-	Segments int                        // how many it deletes; Bytes and Offsets are their content
+	// Next is the time of the next retention check that deletes a segment, or model.Forever if no check will.
+	Next model.Maybe[model.Instant]
+	// Segments, Bytes and Offsets say how much the retention check at Next deletes.
+	Segments int
 	Bytes    model.Bytes
 	Offsets  model.Offset
-	// Blocker is the base of the first unexpired segment, if the one after it has expired.
+	// Blocker is the base offset of the first unexpired segment. It is known only if the following segment has expired,
+	// so that the unexpired segment blocks its deletion.
 	Blocker model.Maybe[model.Offset]
-	Newest  model.Maybe[model.Instant] // the largest timestamp
+	Newest  model.Maybe[model.Instant] // Newest is the largest timestamp in the replica.
 }
 
-// replicaOutlooks covers the replicas whose files the last poll read.
+// replicaOutlooks returns the outlook of each replica whose segment files the last poll read. Compacted and tiered
+// replicas get no next deletion. report must already hold the outlooks of the partitions.
 func (p *Predictor) replicaOutlooks(report *Report, now model.Instant) map[model.PartitionKey]ReplicaOutlook {
 	local, ok := p.snapshot.Local.FreshSince(p.snapshot.Started)
 	if !ok {
 		return nil
 	}
-	all, broker := make(map[model.PartitionKey]ReplicaOutlook, len(local.Replicas)), p.snapshot.Brokers[local.ID]
+	all := make(map[model.PartitionKey]ReplicaOutlook, len(local.Replicas))
+	broker := p.snapshot.Brokers[local.ID]
 	var files segments.Files
-	for key, r := range local.Replicas {
-		set, ok := p.snapshot.Topics[key.Topic].Settings[local.ID].Get()
-		if files = files.Load(r); !ok || len(files) == 0 {
+	for key, replica := range local.Replicas {
+		settings, hasSettings := p.snapshot.Topics[key.Topic].Settings[local.ID].Get()
+		files = files.Load(replica)
+		if !hasSettings || len(files) == 0 {
 			continue
 		}
-		out := ReplicaOutlook{Newest: model.Known(files[len(files)-1].Newest), Blocker: blockingSegment(r.Segments, &set, now)}
-		if !set.Policy.Compacts() && !set.Tiered {
-			checks := checktime.Checks{Interval: retention.CheckInterval(broker, &set), Timing: p.timings[local.ID]}
-			next := checks.Next(fileDue(files[0], &set, now))
-			if part := p.partitions.Get(key); part != nil && part.state.Leader().Files == r { // only leaders have a traffic forecast
+		out := ReplicaOutlook{
+			Newest:  model.Known(files[len(files)-1].Newest),
+			Blocker: blockingSegment(replica.Segments, &settings, now),
+		}
+		if !settings.Policy.Compacts() && !settings.Tiered {
+			checks := checktime.Checks{Interval: retention.CheckInterval(broker, &settings), Timing: p.timings[local.ID]}
+			next := checks.Next(fileDue(files[0], &settings, now))
+			part := p.partitions.Get(key)
+			isLeader := part != nil && part.state.Leader().Files == replica
+			if isLeader {
+				// Only a leader has a traffic forecast, which also accounts for the records that are yet to arrive.
 				outlook, _ := report.Outlook(key)
 				next = outlook.NextDeletion.Or(next)
 			}
-			out.runCheck(r, set, next, broker.Release())
+			out.runCheck(replica, settings, next, broker.Release())
 		}
 		all[key] = out
 	}
 	return all
 }
 
-// fileDue returns when a segment is due if nothing more is appended, and now at the earliest.
+// fileDue returns when retention may delete a segment if nothing more is appended. The result is never before now.
 func fileDue(f segments.File, set *model.Settings, now model.Instant) model.Instant {
 	switch {
 	case retention.Sized(set) && f.After >= set.RetentionBytes:
@@ -59,19 +71,31 @@ func fileDue(f segments.File, set *model.Settings, now model.Instant) model.Inst
 	return model.Forever
 }
 
-// runCheck fills in what a retention check at the given time deletes.
+// runCheck sets Next to at, and fills in what a retention check at that time deletes from the replica.
 func (o *ReplicaOutlook) runCheck(r *model.LocalReplica, set model.Settings, at model.Instant, release model.Release) {
-	if o.Next = model.Known(at); at != model.Forever {
-		end := max(r.HighWatermark.Or(0), r.Segments[len(r.Segments)-1].Base)
-		v := model.Decide(r.Segments, model.Marks{Start: r.Start, HighWatermark: end, End: end}, set, at, release)
-		o.Segments, o.Bytes, o.Offsets = v.Deleted, model.TotalSize(r.Segments[:v.Deleted]), v.Start-r.Start
+	o.Next = model.Known(at)
+	if at == model.Forever {
+		return
 	}
+	activeBase := r.Segments[len(r.Segments)-1].Base
+	end := max(r.HighWatermark.Or(0), activeBase)
+	result := model.Decide(r.Segments, model.Marks{Start: r.Start, HighWatermark: end, End: end}, set, at, release)
+	o.Segments = result.Deleted
+	o.Bytes = model.TotalSize(r.Segments[:result.Deleted])
+	o.Offsets = result.Start - r.Start
 }
 
-func blockingSegment(all []model.Segment, set *model.Settings, now model.Instant) (base model.Maybe[model.Offset]) {
-	kept := func(s model.Segment) bool { return retention.Expiry(s.Stamp(), set.RetentionMs) > now }
-	if i := slices.IndexFunc(all, kept); retention.Timed(set) && i >= 0 && i+1 < len(all) && !kept(all[i+1]) {
-		base = model.Known(all[i].Base)
+// blockingSegment returns the base offset of the first segment that retention.ms keeps, if the segment after it has
+// expired. A retention check stops at the first segment that it keeps, so the expired segment cannot be deleted.
+func blockingSegment(all []model.Segment, set *model.Settings, now model.Instant) model.Maybe[model.Offset] {
+	if !retention.Timed(set) {
+		return model.Maybe[model.Offset]{}
 	}
-	return base
+	kept := func(s model.Segment) bool { return retention.Expiry(s.Stamp(), set.RetentionMs) > now }
+	firstKept := slices.IndexFunc(all, kept)
+	hasNext := firstKept >= 0 && firstKept+1 < len(all)
+	if !hasNext || kept(all[firstKept+1]) {
+		return model.Maybe[model.Offset]{}
+	}
+	return model.Known(all[firstKept].Base)
 }

@@ -10,12 +10,12 @@ import (
 // either form.
 type Report struct {
 	At    model.Instant
-	Pairs []Forecast // ordered by group, topic, partition
-	// Partitions covers every polled partition, with or without groups.
+	Pairs []Forecast // Pairs is ordered by group, topic and partition.
+	// Partitions holds an outlook for every polled partition, whether or not a group reads it.
 	Partitions map[model.PartitionKey]Outlook
-	// Replicas covers the replicas whose segment files are read.
+	// Replicas holds an outlook for each replica whose segment files the exporter reads.
 	Replicas map[model.PartitionKey]ReplicaOutlook
-	// Groups covers the groups whose offsets can expire.
+	// Groups holds an outlook for each group whose offsets can expire, by group name.
 	Groups map[string]GroupOutlook
 	// UnknownGroups holds the groups whose partitions cannot be determined.
 	UnknownGroups map[string]Reason
@@ -23,9 +23,8 @@ type Report struct {
 	Audit Audit
 	// Attention lists the reads that the next polls may defer.
 	Attention model.Attention
-	// Sample lists the pairs near a deletion, and those that await a rewind.
-	// Their offsets should be passed to ObserveSamples every
-	// model.SampleInterval until the next poll.
+	// Sample lists the pairs that are near a deletion, or that may rewind to records they have skipped. Until the next
+	// poll, the caller should read their offsets every model.SampleInterval and pass them to ObserveSamples.
 	Sample []model.PairKey
 	// Losses are the recorded losses, the most recently updated first.
 	Losses []LossRecord
@@ -58,7 +57,7 @@ func (r *Report) Pair(i int) (f Forecast) {
 	return f
 }
 
-// All yields the forecasts in order. Callers must not modify or keep one.
+// All yields the forecasts in order. Callers must not modify a yielded forecast, or keep it beyond its iteration.
 func (r *Report) All() iter.Seq2[int, *Forecast] {
 	return func(yield func(int, *Forecast) bool) {
 		var loaded Forecast
@@ -76,14 +75,15 @@ func (r *Report) All() iter.Seq2[int, *Forecast] {
 	}
 }
 
-// Derive returns a report with the forecasts that keep accepts. keep may change them, except for the key and the
-// group's state and kind.
+// Derive returns a copy of the report with only the forecasts that keep accepts. keep gets a copy of each forecast and
+// may change it, except for the key and the group's state and kind.
 func (r *Report) Derive(keep func(*Forecast) bool) *Report {
 	out := *r
 	var f Forecast
 	if r.packed == nil {
 		out.Pairs = []Forecast{}
-		for _, f = range r.Pairs {
+		for i := range r.Pairs {
+			f = r.Pairs[i]
 			if keep(&f) {
 				out.Pairs = append(out.Pairs, f)
 			}
@@ -105,7 +105,7 @@ func (r *Report) Derive(keep func(*Forecast) bool) *Report {
 	return &out
 }
 
-// Outlook returns that of a partition. ok is false if it was not polled.
+// Outlook returns the outlook of a partition. ok is false if the partition was not polled.
 func (r *Report) Outlook(key model.PartitionKey) (o Outlook, ok bool) {
 	if r.packed == nil {
 		o, ok = r.Partitions[key]
@@ -118,7 +118,7 @@ func (r *Report) Outlook(key model.PartitionKey) (o Outlook, ok bool) {
 	return o, ok
 }
 
-// Outlooks yields those of all polled partitions, in no particular order.
+// Outlooks yields the outlook of every polled partition, in no particular order.
 func (r *Report) Outlooks() iter.Seq2[model.PartitionKey, Outlook] {
 	return func(yield func(model.PartitionKey, Outlook) bool) {
 		for key, o := range r.Partitions {
@@ -137,7 +137,10 @@ func (r *Report) Outlooks() iter.Seq2[model.PartitionKey, Outlook] {
 	}
 }
 
-// Report forecasts every pair as of now. It goes by partition, so that the groups on one share its deadlines.
+// Report forecasts every pair as of now, and chooses what to read before and during the next poll. It works through one
+// partition at a time, so that all groups on a partition share one calculation of the segments' deletion times.
+//
+// Report also stores in each pair what later polls need from this forecast, such as its urgency and its offset's expiry.
 func (p *Predictor) Report(now model.Instant) *Report {
 	r := &Report{At: now, Audit: p.score.summary(), UnknownGroups: map[string]Reason{}}
 	if p.snapshot == nil {
@@ -145,29 +148,31 @@ func (p *Predictor) Report(now model.Instant) *Report {
 	}
 	entries := p.entries(r.UnknownGroups)
 	p.describeTopics(entries)
-	out, reads := p.newReportWriter(r), p.newReadPlan()
+	out := p.newReportWriter(r)
+	reads := p.newReadPlan()
 	r.Losses = p.reportLosses(now)
-	skipped := p.awaitingRewind(r.Losses, now)
+	awaitsRewind := p.awaitingRewind(r.Losses, now)
 	var samples sampleCandidates
 	var f Forecast
 	for _, part := range p.index.sorted {
 		fc := p.forecaster.reset(part, now)
-		unconsumed := false
+		unconsumedAtRisk := false
 		for i := p.index.firstEntry[part.rank]; i >= 0; i = entries[i].next {
 			e := &entries[i]
 			f = Forecast{}
 			fc.forecast(&f, e)
-			unconsumed = unconsumed || f.Unconsumed.Deadline.Or(model.Forever) != model.Forever
+			unconsumedAtRisk = unconsumedAtRisk || f.Unconsumed.atRisk()
 			if e.pair != nil {
-				e.pair.ObserveReport(fc.log, f.holdUrgency(e.pair, p.snapshot.Started, now))
+				held := f.holdUrgency(e.pair, p.snapshot.Started, now)
+				e.pair.ObserveReport(fc.log, held)
 				e.rememberExpiry(now)
 			}
 			e.complete(&f)
-			samples.add(i, e, &f, skipped[f.Key], now)
+			samples.add(i, e, &f, awaitsRewind[f.Key], now)
 			reads.addPair(e, &f, now)
 			out.setPair(i, &f)
 		}
-		outlook := reviewDeferred(part, fc.outlook(), unconsumed)
+		outlook := reviewDeferred(part, fc.outlook(), unconsumedAtRisk)
 		reads.probes.add(part, outlook.NextDeletion, now)
 		out.setOutlook(part, outlook)
 	}
@@ -182,10 +187,11 @@ func (p *Predictor) Report(now model.Instant) *Report {
 // reportWriter stores the forecasts and outlooks of one report.
 type reportWriter interface {
 	setPair(i int32, f *Forecast)
-	setOutlook(part *partition, o Outlook) // in the order of index.sorted
+	setOutlook(part *partition, o Outlook) // setOutlook is called in the order of index.sorted.
 	finish()
 }
 
+// newReportWriter allocates r's storage for forecasts and outlooks, packed or plain, and returns the writer for it.
 func (p *Predictor) newReportWriter(r *Report) reportWriter {
 	if p.cfg.PackReports {
 		return newPacker(r, &p.index)
@@ -195,6 +201,7 @@ func (p *Predictor) newReportWriter(r *Report) reportWriter {
 	return plainWriter{r}
 }
 
+// plainWriter is the reportWriter that stores structs in Report.Pairs and Report.Partitions.
 type plainWriter struct{ *Report }
 
 func (w plainWriter) setPair(i int32, f *Forecast)          { w.Pairs[i] = *f }

@@ -10,18 +10,24 @@ import (
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
-// savedState holds checkpoints that no poll has matched yet: from the state file, of deleted topics and of expired groups.
+// savedState holds the checkpoints of partitions and pairs that wait for a poll to find them again.
+//
+// A checkpoint comes from the state file, from a topic that was deleted, or from a group whose offsets expired. It is
+// removed when a poll finds its partition or pair and restores it. The checkpoints of deleted topics and expired groups
+// are also dropped after a while.
+//
+// Invariant: the Ago of every pair counts back from at, whenever that pair was added.
 type savedState struct {
 	partitions map[model.PartitionKey]checkpoint.Partition
 	pairs      map[model.PairKey]PairMemory
-	at         model.Instant // what PairMemory.Ago counts back from
+	at         model.Instant // at is the time of the state file's last poll, or 0 without a state file.
 }
 
 func newSavedState(at model.Instant) savedState {
 	return savedState{map[model.PartitionKey]checkpoint.Partition{}, map[model.PairKey]PairMemory{}, at}
 }
 
-// takePair removes and restores a saved pair, or returns a new one.
+// takePair removes a pair's checkpoint and returns the restored pair. Without a checkpoint it returns an empty pair.
 func (s *savedState) takePair(key model.PairKey) *pairstate.Pair {
 	m, ok := s.pairs[key]
 	if !ok {
@@ -31,17 +37,22 @@ func (s *savedState) takePair(key model.PairKey) *pairstate.Pair {
 	return m.restore(s.at)
 }
 
-func (s *savedState) addDeleted(key model.PairKey, q *pairstate.Pair, l *history.Log, now model.Instant) {
-	m := savePair(key, q, s.at)
+// addDeleted saves a pair whose topic was deleted, with the offset range of the deleted log. If the topic is re-created,
+// the two show what the group had not read.
+func (s *savedState) addDeleted(key model.PairKey, pair *pairstate.Pair, log *history.Log, now model.Instant) {
+	m := savePair(key, pair, s.at)
+	m.TopicDeleted = now
+	// The offset went with its topic, so it counts as neither expired nor deleted by an operator.
 	m.Expired, m.Deleted = false, false
-	m.Pace, m.TopicDeleted = nil, now
+	m.Pace = nil
 	s.pairs[key] = m
 	s.partitions[key.PartitionKey] = checkpoint.Partition{
-		Topic: key.Topic, Partition: key.Partition, ID: m.ID, At: now, Leader: -1, Start: l.Start(), End: l.End(),
+		Topic: key.Topic, Partition: key.Partition, ID: m.ID, At: now, Leader: -1, Start: log.Start(), End: log.End(),
 	}
 }
 
-// trimDeleted applies the limits, dropping the topics that were deleted first.
+// trimDeleted drops the checkpoints of topics that were deleted at least deletedTopicAge ago. If more than
+// maxDeletedPairs remain, it also drops the oldest, but none that was deleted in the last deletedTopicPolls polls.
 func (s *savedState) trimDeleted(now model.Instant, poll model.Millis) {
 	var times []model.Instant
 	for _, m := range s.pairs {
@@ -62,17 +73,24 @@ func (s *savedState) trimDeleted(now model.Instant, poll model.Millis) {
 	}
 }
 
-// lostWithPartition returns, once, the loss of a saved pair whose topic was re-created with too few partitions to
-// include it. There is no series to count it in.
+// lostWithPartition returns the loss of a saved pair whose topic was re-created with too few partitions to include the
+// pair. It returns that loss only once. The loss gets a record but no counter, because the partition has no metrics.
 func (s *savedState) lostWithPartition(key model.PairKey, poll *model.Snapshot) []pairstate.Loss {
-	m := s.pairs[key]
-	topic, listed := poll.Topics[key.Topic]
-	old, saved := s.partitions[key.PartitionKey]
-	if !listed || !saved || topic.ID == m.ID || old.ID != m.ID || key.Partition < topic.Partitions || m.Expired || m.NoOffset {
+	saved := s.pairs[key]
+	if saved.Expired || saved.NoOffset {
 		return nil
 	}
-	q := m.restore(s.at)
-	m.NoOffset = true
-	s.pairs[key] = m
-	return q.Recreate(topic.ID, &logstate.DeletedLog{ID: old.ID, Start: old.Start, End: old.End}, poll.At)
+	topic, listed := poll.Topics[key.Topic]
+	recreatedSmaller := listed && topic.ID != saved.ID && key.Partition >= topic.Partitions
+	if !recreatedSmaller {
+		return nil
+	}
+	oldLog, hasOldLog := s.partitions[key.PartitionKey]
+	if !hasOldLog || oldLog.ID != saved.ID {
+		return nil
+	}
+	pair := saved.restore(s.at)
+	saved.NoOffset = true // This keeps the next poll from returning the loss again.
+	s.pairs[key] = saved
+	return pair.Recreate(topic.ID, &logstate.DeletedLog{ID: oldLog.ID, Start: oldLog.Start, End: oldLog.End}, poll.At)
 }

@@ -9,20 +9,25 @@ import (
 
 // Some services let each replica assign itself a few partitions and commit under a group ID of its own. Such groups are
 // siblings: none was ever seen with members, and their sets of partitions are disjoint. A group is not expected to read
-// a partition that a sibling reads. A sibling that stops pages by itself, so one that cannot page does not count.
+// a partition that a sibling reads, because the sibling raises its own alert if it stops. A retired or exempt group
+// raises no such alert, and so does not count as a sibling.
 
-// siblings has, by group, the partitions of one topic that the group's siblings read.
+// siblings maps each group on one topic to its partitionSet, which says what the group's siblings read. Siblings are
+// replicas of one service that commit under separate group IDs.
 type siblings map[string]*partitionSet
 
-// partitionSet is the partitions on which one or more groups have or had offsets.
+// partitionSet is a set of partitions of one topic. It is shared by all groups that have or had offsets on exactly those
+// partitions.
 type partitionSet struct {
-	list []int32 // sorted
-	read bool    // one of its groups is expected to read
-	// others marks the partitions of all sets that are read, and disjoint from this one.
-	others []bool
+	list []int32 // list holds the partition numbers in ascending order.
+	read bool    // read is set if at least one of the set's groups is expected to read the topic.
+	// readByOthers is indexed by partition number. It marks the partitions of every other set that is read and has no
+	// partition in common with this set.
+	readByOthers []bool
 }
 
-// siblingReads reports whether a sibling of the group reads a partition.
+// siblingReads reports whether a sibling of the pair's group reads the pair's partition. A sibling is another replica of
+// the same service, which commits under its own group ID. Only groups that never had members can have siblings.
 func (p *Predictor) siblingReads(key model.PairKey) bool {
 	if !p.groups.NeverJoined(key.Group) {
 		return false
@@ -31,26 +36,28 @@ func (p *Predictor) siblingReads(key model.PairKey) bool {
 		p.siblings[key.Topic] = p.findSiblings(key.Topic)
 	}
 	set := p.siblings[key.Topic][key.Group]
-	return set != nil && int(key.Partition) < len(set.others) && set.others[key.Partition]
+	return set != nil && int(key.Partition) < len(set.readByOthers) && set.readByOthers[key.Partition]
 }
 
-// findSiblings compares the distinct sets of partitions, since many groups may have the same one.
+// findSiblings works out, for each group on a topic that never had members, which partitions are read by such groups
+// that share no partition with it. Many groups may have the same partitions, so it compares only the distinct sets.
 func (p *Predictor) findSiblings(topic string) siblings {
-	partitions := p.snapshot.Topics[topic].Partitions
-	byGroup, distinct := siblings{}, map[string]*partitionSet{}
+	partitionCount := p.snapshot.Topics[topic].Partitions
+	byGroup := siblings{}
+	distinct := map[string]*partitionSet{} // The key is the printed list of partitions.
 	for _, part := range p.partitions.Topic(topic) {
 		for _, g := range p.pairs.on(part.key) {
 			if byGroup[g.name] != nil || !p.groups.NeverJoined(g.name) {
 				continue
 			}
-			on := groupTopic{g.name, topic}
-			list := p.partitionsOf(on, partitions)
+			gt := groupTopic{g.name, topic}
+			list := p.partitionsOf(gt, partitionCount)
 			id := fmt.Sprint(list)
 			if distinct[id] == nil {
-				distinct[id] = &partitionSet{list: list, others: make([]bool, partitions)}
+				distinct[id] = &partitionSet{list: list, readByOthers: make([]bool, partitionCount)}
 			}
 			byGroup[g.name] = distinct[id]
-			if !retired(g.pair) && !p.required.exempts(on) {
+			if !retired(g.pair) && !p.required.exempts(gt) {
 				distinct[id].read = true
 			}
 		}
@@ -66,15 +73,16 @@ func (p *Predictor) findSiblings(topic string) siblings {
 }
 
 // partitionsOf lists the partitions on which a group has or had offsets.
-func (p *Predictor) partitionsOf(on groupTopic, partitions int32) (list []int32) {
-	for partition := range partitions {
-		if p.hasOrHadOffset(on, partition) {
+func (p *Predictor) partitionsOf(gt groupTopic, partitionCount int32) (list []int32) {
+	for partition := range partitionCount {
+		if p.hasOrHadOffset(gt, partition) {
 			list = append(list, partition)
 		}
 	}
 	return list
 }
 
+// addIfDisjoint marks the partitions of other as read by others, unless the two sets have a partition in common.
 func (s *partitionSet) addIfDisjoint(other *partitionSet) {
 	for _, partition := range other.list {
 		if _, shared := slices.BinarySearch(s.list, partition); shared {
@@ -82,6 +90,6 @@ func (s *partitionSet) addIfDisjoint(other *partitionSet) {
 		}
 	}
 	for _, partition := range other.list {
-		s.others[partition] = true
+		s.readByOthers[partition] = true
 	}
 }

@@ -10,46 +10,58 @@ import (
 // Surge is traffic far above the usual rate of a log to which retention.bytes applies.
 type Surge struct {
 	Since    model.Instant
-	ByteRate float64 // bytes appended per second
+	ByteRate float64 // ByteRate is the produce rate during the surge, in bytes per second.
 }
 
-func surgeOf(p *logstate.Partition) model.Maybe[Surge] {
-	present, _ := p.Traffic().Present()
-	return model.MaybeOf(Surge{present.Since, present.PerMs * 1000}, p.Traffic().Surges())
+// surgeOf returns the surge on a partition. The result is unknown if the traffic is not surging.
+func surgeOf(part *logstate.Partition) model.Maybe[Surge] {
+	present, _ := part.Traffic().Present()
+	return model.MaybeOf(Surge{present.Since, present.PerMs * 1000}, part.Traffic().Surges())
 }
 
-// reportedRates returns the offsets and the bytes appended per second. Under retention.bytes they are the present rates.
-func reportedRates(p *logstate.Partition) (offsets, bytes model.Maybe[float64]) {
-	l := p.Log()
-	if present, known := p.Traffic().Present(); known {
-		return perSecond(l.Ends().Rate(present.Window)), perSecond(present.PerMs, true)
+// reportedRates returns the offsets and the bytes appended per second. Under retention.bytes, they are the rates since
+// the traffic last changed, if those are known. Otherwise they are measured over the log's usual rate window.
+func reportedRates(part *logstate.Partition) (offsets, bytes model.Maybe[float64]) {
+	log := part.Log()
+	if present, known := part.Traffic().Present(); known {
+		return perSecond(log.Ends().Rate(present.Window)), model.Known(present.PerMs * 1000)
 	}
-	return perSecond(history.Rate(l.Ends(), history.RateWindow(l))), perSecond(history.Rate(l.Volume(), history.RateWindow(l)))
+	window := history.RateWindow(log)
+	return perSecond(history.Rate(log.Ends(), window)), perSecond(history.Rate(log.Volume(), window))
 }
 
-// usualLifetime returns how long the usual traffic lets a record stay, if that is longer than its present lifetime.
-func usualLifetime(p *logstate.Partition, lifetime model.Maybe[model.Millis]) model.Maybe[model.Millis] {
-	settings := p.Log().Settings()
-	limit, sized := settings.SizeLimit()
-	rate, known := p.Traffic().Usual()
-	if !sized || !known || limit == 0 || !lifetime.IsKnown() {
+// usualLifetime returns how long a record would be kept at the partition's usual traffic, without surges. The result is
+// unknown unless it is longer than lifetime, which is how long a record is kept at present.
+func usualLifetime(part *logstate.Partition, lifetime model.Maybe[model.Millis]) model.Maybe[model.Millis] {
+	settings := part.Log().Settings()
+	sizeLimit, limited := settings.SizeLimit()
+	if !limited || sizeLimit == 0 {
 		return model.Maybe[model.Millis]{}
 	}
-	longest := model.MaybeOf(settings.TimeLimit()).Or(model.UnlimitedAge)
-	usual := min(longest, model.Saturate[model.Millis](float64(limit)/rate))
+	bytesPerMs, known := part.Traffic().Usual()
+	if !known || !lifetime.IsKnown() {
+		return model.Maybe[model.Millis]{}
+	}
+	byTime := model.MaybeOf(settings.TimeLimit()).Or(model.UnlimitedAge)
+	bySize := model.Saturate[model.Millis](float64(sizeLimit) / bytesPerMs)
+	usual := min(byTime, bySize)
 	return model.MaybeOf(usual, usual > lifetime.Or(0))
 }
 
-// lossIfSurgeLasts returns the value of that field for a pair whose State is set.
-func (fc *forecaster) lossIfSurgeLasts(f *Forecast, g *model.Group, q *pairstate.Pair, from model.Offset) model.Maybe[model.Instant] {
+// lossIfSurgeLasts returns when a group that reads on from offset from would lose records if producers kept their present
+// rate. The result is unknown unless that rate is faster than the history predicts, and leads to a loss. f.State and
+// f.Floor must be set.
+func (fc *forecaster) lossIfSurgeLasts(
+	f *Forecast, g *model.Group, pair *pairstate.Pair, from model.Offset,
+) model.Maybe[model.Instant] {
 	if !fc.part.Traffic().Faster() || f.State == model.Known(CaughtUp) {
 		return model.Maybe[model.Instant]{}
 	}
-	d, known := fc.lastingSurge.Schedule().Committed(from)
+	due, known := fc.lastingSurge.Schedule().Committed(from)
 	if !known {
 		return model.Maybe[model.Instant]{}
 	}
-	scratch := Forecast{State: f.State}
-	e, known := fc.estimate(fc.lastingSurge, &scratch, g, q, from, d)
-	return model.MaybeOf(e.NotBefore(f.Floor).Loss, known && e.Loss != model.Forever)
+	scratch := Forecast{State: f.State} // fc.estimate writes to its forecast, and f must not change.
+	estimate, known := fc.estimate(fc.lastingSurge, &scratch, g, pair, from, due)
+	return model.MaybeOf(estimate.NotBefore(f.Floor).Loss, known && estimate.Loss != model.Forever)
 }

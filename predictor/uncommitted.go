@@ -6,15 +6,17 @@ import (
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
-// This file finds where a group stands on a partition on which it has no offset. Many clients commit only where they
-// have read a record.
+// This file finds where a group should begin to read a partition on which it has no committed offset. That case is
+// common, because many clients commit only on partitions from which they have read a record.
 
-// assumeOffsets gives each required group an offset on the partitions where it has none, if it has or had offsets on
-// the topic. That offset stays until the group commits.
+// assumeOffsets gives each required group an assumed offset on the partitions where it has no committed offset, if it has
+// offsets elsewhere on the topic. It then counts the losses from all assumed offsets. An assumed offset stays until the
+// group commits there, or neither has nor had offsets on the topic.
 func (p *Predictor) assumeOffsets() {
-	for _, on := range p.partlyCommitted {
-		if g := p.groups.Get(on.group); usesConsumerOffsets(g) && p.required.holds(on) && offsetsAreKnown(p.snapshot, on.group) {
-			p.assumeOffsetsOn(on, g)
+	for _, gt := range p.partlyCommitted {
+		g := p.groups.Get(gt.group)
+		if usesConsumerOffsets(g) && p.required.holds(gt) && offsetsAreKnown(p.snapshot, gt.group) {
+			p.assumeOffsetsOn(gt, g)
 		}
 	}
 	if p.pairs.anyWithoutOffset() {
@@ -22,104 +24,124 @@ func (p *Predictor) assumeOffsets() {
 	}
 }
 
-// usesConsumerOffsets is false for share groups, and for offsets that are stored outside Kafka.
+// usesConsumerOffsets reports whether a group commits to __consumer_offsets. Share groups and external sources do not.
 func usesConsumerOffsets(g *model.Group) bool {
 	return g.Kind != model.KindShare && g.Kind != model.KindExternal
 }
 
-func (p *Predictor) assumeOffsetsOn(on groupTopic, g *model.Group) {
-	for _, part := range p.partitions.Topic(on.topic) {
-		key, l := on.pairKey(part), part.state.Log()
-		if has(g.Offsets, part.key) || !l.HasOffsets() || p.siblingReads(key) {
+// assumeOffsetsOn gives a group an assumed offset on each partition of a topic where it has no position yet, unless a
+// sibling group reads that partition.
+func (p *Predictor) assumeOffsetsOn(gt groupTopic, g *model.Group) {
+	for _, part := range p.partitions.Topic(gt.topic) {
+		key, log := gt.pairKey(part), part.state.Log()
+		if has(g.Offsets, part.key) || !log.HasOffsets() || p.siblingReads(key) {
 			continue
 		}
-		switch q := p.pairWithoutOffset(key, part); {
-		case q.Assumed(), q.Expired():
-		case q.Offset().Deleted: // the operator has given up its records
-			q.Assume(&part.state, l.End())
-		default:
-			q.Assume(&part.state, p.firstOffsetToRead(g, part))
+		pair := p.pairWithoutOffset(key, part)
+		if pair.Assumed() || pair.Expired() {
+			continue
+		}
+		if pair.Offset().Deleted {
+			// By deleting the offset, an operator has given up the records that are in the log.
+			pair.Assume(&part.state, log.End())
+		} else {
+			pair.Assume(&part.state, p.firstOffsetToRead(g, part))
 		}
 	}
 }
 
-// firstOffsetToRead returns where a group should begin to read a partition. It may have started at the log end, so
-// older records do not count if polls saw it appear, or first saw it with a member on the partition.
+// firstOffsetToRead returns where a group without a committed offset should begin to read a partition.
+//
+// A consumer may start at the log end. So if polls saw the group appear, the result is the log end at that time. Failing
+// that, it is the log end at the first poll if the group has a member on the partition, and otherwise the log start.
 func (p *Predictor) firstOffsetToRead(g *model.Group, part *partition) model.Offset {
-	l := part.state.Log()
+	log := part.state.Log()
 	began, _ := p.groups.Lifetime(g.Name)
-	if end, known := logEndAt(l, began); known {
+	if end, known := logEndAt(log, began); known {
 		return end
 	}
 	hasMember := g.HasMembers() && (g.Assigned == nil || g.Assigned[part.key])
-	if end, known := logEndAt(l, model.Known(p.firstPoll)); known && hasMember {
+	if end, known := logEndAt(log, model.Known(p.firstPoll)); known && hasMember {
 		return end
 	}
-	return l.Start()
+	return log.Start()
 }
 
-// logEndAt returns the log end at a time, if that is known and polls watched the log by then.
-func logEndAt(l *history.Log, t model.Maybe[model.Instant]) (_ model.Offset, known bool) {
+// logEndAt returns the high watermark at time t. known is false if t is unknown, or if polls of the log began more than
+// one poll interval after t.
+func logEndAt(log *history.Log, t model.Maybe[model.Instant]) (_ model.Offset, known bool) {
 	at, known := t.Get()
-	if first, _, _ := l.Ends().First(); !known || first > at.Add(l.Poll()) {
+	firstRead, _, _ := log.Ends().First()
+	if !known || firstRead > at.Add(log.Poll()) {
 		return 0, false
 	}
-	if rose, grew := l.Ends().Rose(); !grew || rose <= at {
-		return l.End(), true
+	if lastRise, grew := log.Ends().Rose(); !grew || lastRise <= at {
+		return log.End(), true
 	}
-	return model.Offset(l.Ends().At(at)), true
+	return model.Offset(log.Ends().At(at)), true
 }
 
-// observeAssumed counts what the pairs with an assumed offset have lost, and forgets the offsets that no longer apply.
+// observeAssumed records what the pairs with an assumed offset have lost. It forgets an assumed offset if the group no
+// longer uses the topic, the topic was re-created, or a sibling group reads the partition. The pair is then dropped too,
+// unless it has had a loss.
 func (p *Predictor) observeAssumed() {
-	inUse, forgotten := map[groupTopic]bool{}, map[*pairstate.Pair]bool{}
-	for key, q := range p.pairs.all {
-		if !q.Assumed() {
+	usesTopic := map[groupTopic]bool{} // This map caches the results of hasOrHadOffsets.
+	forgotten := map[*pairstate.Pair]bool{}
+	for key, pair := range p.pairs.all {
+		if !pair.Assumed() {
 			continue
 		}
-		part, g, on := p.partitions.Get(key.PartitionKey), p.groups.Get(key.Group), groupTopicOf(key)
+		part, g := p.partitions.Get(key.PartitionKey), p.groups.Get(key.Group)
 		if part == nil || g == nil || !offsetsAreKnown(p.snapshot, key.Group) {
 			continue
 		}
-		if !has(inUse, on) {
-			inUse[on] = p.hasOrHadOffsets(on)
+		gt := groupTopicOf(key)
+		if !has(usesTopic, gt) {
+			usesTopic[gt] = p.hasOrHadOffsets(gt)
 		}
-		if inUse[on] && part.state.ID() == q.Offset().Topic && !p.siblingReads(key) {
-			p.losses.record(key, g, q.ObserveStillUncommitted(part.state.Log(), p.snapshot.At))
+		stillApplies := usesTopic[gt] && part.state.ID() == pair.Offset().Topic && !p.siblingReads(key)
+		if stillApplies {
+			losses := pair.ObserveStillUncommitted(part.state.Log(), p.snapshot.At)
+			p.losses.record(key, g, losses)
 			continue
 		}
-		q.ForgetAssumed()
-		forgotten[q] = true
+		pair.ForgetAssumed()
+		forgotten[pair] = true
 	}
 	if len(forgotten) > 0 {
-		p.pairs.deleteFunc(func(_ model.PairKey, q *pairstate.Pair) bool { return forgotten[q] && q.Losses().Last == 0 })
+		p.pairs.deleteFunc(func(_ model.PairKey, pair *pairstate.Pair) bool {
+			return forgotten[pair] && pair.Losses().Last == 0
+		})
 	}
 }
 
 // hasOrHadOffsets reports whether a group has a committed or an expired offset on any partition of a topic.
-func (p *Predictor) hasOrHadOffsets(on groupTopic) bool {
-	for partition := range p.snapshot.Topics[on.topic].Partitions {
-		if p.hasOrHadOffset(on, partition) {
+func (p *Predictor) hasOrHadOffsets(gt groupTopic) bool {
+	for partition := range p.snapshot.Topics[gt.topic].Partitions {
+		if p.hasOrHadOffset(gt, partition) {
 			return true
 		}
 	}
 	return false
 }
 
-func (p *Predictor) hasOrHadOffset(on groupTopic, partition int32) bool {
-	key := model.PartitionKey{Topic: on.topic, Partition: partition}
-	if has(p.snapshot.Groups[on.group].Offsets, key) {
+// hasOrHadOffset reports whether a group has a committed or an expired offset on one partition of a topic.
+func (p *Predictor) hasOrHadOffset(gt groupTopic, partition int32) bool {
+	key := model.PartitionKey{Topic: gt.topic, Partition: partition}
+	if has(p.snapshot.Groups[gt.group].Offsets, key) {
 		return true
 	}
-	q := p.pairs.get(model.PairKey{Group: on.group, PartitionKey: key})
-	return q != nil && q.Expired() && !p.groups.Deleted(on.group)
+	pair := p.pairs.get(model.PairKey{Group: gt.group, PartitionKey: key})
+	return pair != nil && pair.Expired() && !p.groups.Deleted(gt.group)
 }
 
 // measureUncommitted fills in what a required group stands to lose on a partition where it has no offset.
-func (fc *forecaster) measureUncommitted(f *Forecast, q *pairstate.Pair, position model.Offset) {
+func (fc *forecaster) measureUncommitted(f *Forecast, pair *pairstate.Pair, position model.Offset) {
 	from := max(position, fc.log.Start())
 	fc.measure(f, from)
-	f.InputsAt = model.Known(min(f.InputsAt.Or(fc.now), q.Offset().ReadAt))
+	f.InputsAt = model.Known(min(f.InputsAt.Or(fc.now), pair.Offset().ReadAt))
 	stopped := fc.stoppedAt(from)
-	f.Floor, f.Stopped, f.Rule = stopped.Floor, stopped.Stopped, stopped.Rule
+	f.Floor = stopped.Floor
+	f.Stopped = stopped.Stopped
+	f.Rule = stopped.Rule
 }

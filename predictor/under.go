@@ -8,8 +8,8 @@ import (
 	"kafka-retention-exporter/predictor/internal/lookup"
 )
 
-// ReportUnder forecasts one topic as if its retention.ms were age and its retention.bytes size; -1 is no limit. It
-// changes no later forecast. The result is not packed, and has only At, Pairs and Partitions. Until the next
+// ReportUnder forecasts one topic as if its retention.ms were age and its retention.bytes were size. -1 means no limit.
+// The call changes no later forecast. The result is not packed, and has only At, Pairs and Partitions. Until the next
 // Observe, all results for a topic list the same pairs in the same order.
 func (p *Predictor) ReportUnder(topic string, age model.Millis, size model.Bytes, now model.Instant) *Report {
 	r := &Report{At: now, Partitions: map[model.PartitionKey]Outlook{}}
@@ -26,14 +26,16 @@ func (p *Predictor) ReportUnder(topic string, age model.Millis, size model.Bytes
 	return r
 }
 
+// reportPartitionUnder adds the forecasts and the outlook of one partition to r, as if its retention.ms were age and its
+// retention.bytes were size. It swaps the log's settings for the duration of the call.
 func (p *Predictor) reportPartitionUnder(r *Report, part *partition, age model.Millis, size model.Bytes) {
-	l := part.state.Log()
-	actual := l.Settings()
-	if l.HasSettings() {
+	log := part.state.Log()
+	actual := log.Settings()
+	if log.HasSettings() {
 		other := *actual
 		other.RetentionMs, other.RetentionBytes = age, size
-		l.Configure(new(other.Normalized()))
-		defer l.Configure(actual)
+		log.Configure(new(other.Normalized()))
+		defer log.Configure(actual)
 	}
 	fc := p.forecaster.reset(part, r.At)
 	fc.minTolerance = lookup.CoarseTolerance(actual)
@@ -42,6 +44,7 @@ func (p *Predictor) reportPartitionUnder(r *Report, part *partition, age model.M
 		var f Forecast
 		fc.forecast(&f, e)
 		if e.pair != nil {
+			// Only the effect on f is wanted. The pair must not hold an urgency from hypothetical settings.
 			f.holdUrgency(e.pair, p.snapshot.Started, r.At)
 		}
 		e.complete(&f)

@@ -8,18 +8,20 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// Urgency rates a pair by retention alone and by the default thresholds. It is released, and is kept for compatibility:
-// its rules do not change. The verdict decides what is urgent, and also knows of expiries and the operator's settings.
+// Urgency rates a pair by retention alone and by the default thresholds. A smaller value is more urgent.
+//
+// Urgency is a released API that is kept for compatibility, so its rules do not change. Package verdict decides alerts
+// without it, and also considers the expiry of offsets and the operator's settings.
 type Urgency int
 
-// The urgencies, the highest first.
+// These are the urgencies of a pair, with the most urgent first.
 const (
-	UrgencyLost     Urgency = iota + 1 // records were lost: a page
-	UrgencyCritical                    // a loss is near: a page
-	UrgencyWarning                     // a warning
-	UrgencyLater                       // a loss is forecast, beyond the warning horizon
-	UrgencyUnknown                     // there is no forecast
-	UrgencySafe                        // no loss is in sight
+	UrgencyLost     Urgency = iota + 1 // Records were lost, which warrants a page.
+	UrgencyCritical                    // A loss is forecast within the page horizon.
+	UrgencyWarning                     // A loss may come within the warning horizon, or Forecast.Used is high.
+	UrgencyLater                       // A loss is forecast, but beyond the warning horizon.
+	UrgencyUnknown                     // The pair has no usable forecast.
+	UrgencySafe                        // No loss is forecast.
 )
 
 var urgencyLabels = [...]string{
@@ -36,9 +38,9 @@ func Urgencies() []Urgency { return enumerate[Urgency](len(urgencyLabels)) }
 // Assessment rates a pair by the default thresholds.
 type Assessment struct {
 	Urgency Urgency
-	// Deadline is when unread offsets are or were deleted; model.Forever if no loss is in sight.
+	// Deadline is when unread offsets will be or were deleted. It is model.Forever if no loss is forecast.
 	Deadline model.Maybe[model.Instant]
-	// Deleted is set if the log start has passed the pair, at Deadline.
+	// Deleted is set if unread offsets are already deleted. Deadline is then the time when that was seen.
 	Deleted bool
 	// IfStopped is set if the consumption rate is unknown and Deadline assumes that the group reads nothing.
 	IfStopped bool
@@ -46,25 +48,33 @@ type Assessment struct {
 	SizeUnknown bool
 }
 
-// Assess rates the pair at now. It uses only exported fields, so it follows when stale values are withdrawn.
+// Assess rates the pair at now. It reads only the forecast's exported fields, so if a caller clears stale values from
+// the forecast, the assessment reflects that.
 func (f *Forecast) Assess(now model.Instant) Assessment {
-	if f.Unsubscribed && f.Status.Expected() { // a forecast built outside this package, without a Status
+	expected := f.Status.Expected()
+	if f.Unsubscribed && expected {
+		// A forecast that was built outside this package may lack a Status. Assess it as a group that left the topic.
 		left := *f
-		left.Status, left.Unconsumed = StatusLeft, f.unconsumed()
+		left.Status = StatusLeft
+		left.Unconsumed = f.unconsumed()
 		left.MinUrgency = 0
 		return left.Assess(now)
 	}
 	a := Assessment{Deadline: f.Loss, Deleted: f.State == model.Known(Lost)}
+	rateUnknown := !f.Loss.IsKnown() && f.Stopped.IsKnown()
 	switch {
-	case !f.Status.Expected():
-		a.Deadline, a.Deleted = f.Unconsumed.Deadline, f.Unconsumed.Deleted
-	case f.Loss.IsKnown() || !f.Stopped.IsKnown():
-	case f.Stopped == never() || f.barelyBehind(now):
+	case !expected:
+		a.Deadline = f.Unconsumed.Deadline
+		a.Deleted = f.Unconsumed.Deleted
+	case rateUnknown && (f.Stopped == never() || f.barelyBehind(now)):
 		a.Deadline = never()
-	default:
-		a.Deadline, a.IfStopped = f.Stopped, true
+	case rateUnknown:
+		a.Deadline = f.Stopped
+		a.IfStopped = true
 	}
-	a.SizeUnknown = f.Basis.Has(TimeOnly) && f.Status.Expected() && f.State != model.Known(CaughtUp) && !f.barelyBehind(now)
+	if expected && f.Basis.Has(TimeOnly) {
+		a.SizeUnknown = f.State != model.Known(CaughtUp) && !f.barelyBehind(now)
+	}
 	a.Urgency = f.urgency(a, now)
 	if f.MinUrgency != 0 {
 		a.Urgency = min(a.Urgency, f.MinUrgency)
@@ -72,25 +82,33 @@ func (f *Forecast) Assess(now model.Instant) Assessment {
 	return a
 }
 
+// urgency applies the default thresholds to an assessment whose other fields are set.
 func (f *Forecast) urgency(a Assessment, now model.Instant) Urgency {
+	expected := f.Status.Expected()
+	lastLost, hasLost := f.LastLost.Get()
+	belowLogStart := expected && a.Deleted
+	lostRecently := hasLost && now.Sub(lastLost) < model.MillisOf(threshold.RecentLoss) && !f.Status.Retired()
+	if belowLogStart || lostRecently {
+		return UrgencyLost
+	}
+
 	deadline, known := a.Deadline.Get()
-	within := func(longest time.Duration, divisor model.Millis) bool {
+	// dueWithin reports whether the time to the deadline is at most longest, and at most Inputs.Lifetime / divisor.
+	dueWithin := func(longest time.Duration, divisor model.Millis) bool {
 		horizon := model.MillisOf(longest)
-		if retention, limited := f.Inputs.Lifetime.Get(); limited {
-			horizon = min(horizon, retention/divisor)
+		if lifetime, limited := f.Inputs.Lifetime.Get(); limited {
+			horizon = min(horizon, lifetime/divisor)
 		}
 		return known && deadline <= now.Add(horizon)
 	}
-	lastLost, hasLost := f.LastLost.Get()
-	expected := f.Status.Expected()
-	oneOffset := f.Lag.Or(0) == 1 // it may be a transaction marker
-	onSchedule := f.State == model.Known(Batch) && deadline == model.Forever
+	mayBeMarker := f.Lag.Or(0) == 1 // A single unread offset may be a transaction marker.
+	canPage := expected && !a.IfStopped && !mayBeMarker
+	batchOnSchedule := f.State == model.Known(Batch) && deadline == model.Forever
+	usesMuchRetention := expected && !batchOnSchedule && f.Used.Or(0) > threshold.WarnUsed
 	switch {
-	case expected && a.Deleted, hasLost && now.Sub(lastLost) < model.MillisOf(threshold.RecentLoss) && !f.Status.Retired():
-		return UrgencyLost
-	case expected && !a.IfStopped && !oneOffset && within(threshold.PageHorizon, threshold.PageDivisor):
+	case canPage && dueWithin(threshold.PageHorizon, threshold.PageDivisor):
 		return UrgencyCritical
-	case within(threshold.WarnHorizon, threshold.WarnDivisor), expected && !onSchedule && f.Used.Or(0) > threshold.WarnUsed:
+	case dueWithin(threshold.WarnHorizon, threshold.WarnDivisor), usesMuchRetention:
 		return UrgencyWarning
 	case !known || a.IfStopped:
 		return UrgencyUnknown
@@ -102,13 +120,13 @@ func (f *Forecast) urgency(a Assessment, now model.Instant) Urgency {
 	return UrgencySafe
 }
 
-// barelyBehind reports whether the lag is what a healthy consumer has between two commits.
+// barelyBehind reports whether the lag is no more than a healthy consumer has between two commits.
 func (f *Forecast) barelyBehind(now model.Instant) bool {
 	return f.Used.Or(1) < commitLagRatio && now.Sub(f.NextStamp.Or(now)) <= commitLagAge
 }
 
-// Missing is WhyNoForecast without the pairs that would raise no warning by the default thresholds even if they had
-// stopped.
+// Missing returns why a pair that may have unread records has no forecast, like WhyNoForecast. Unlike that method, it
+// returns false for a pair that would raise no warning by the default thresholds even if its group had stopped.
 func (f *Forecast) Missing(now model.Instant) (reason Reason, ok bool) {
 	a := f.Assess(now)
 	if a.IfStopped && a.Urgency > UrgencyWarning && !f.assumesStaleSourceStopped() {
@@ -117,9 +135,9 @@ func (f *Forecast) Missing(now model.Instant) (reason Reason, ok bool) {
 	return f.WhyNoForecast(a)
 }
 
-// WhyNoForecast returns why a pair that may have unread records has no forecast. a is its assessment, whose Urgency
-// is not read. ok is false if the pair has a forecast or needs none. Expired offsets are reported through ExpiredUnread
-// instead. The forecast of a stale source is only a worst case, and does not count.
+// WhyNoForecast returns why a pair that may have unread records has no forecast. a is the pair's assessment, whose
+// Urgency is not read. ok is false if the pair has a forecast or needs none, and for an expired offset, which is reported
+// through ExpiredUnread instead. A forecast from stale external offsets is only a worst case, so it counts as missing.
 func (f *Forecast) WhyNoForecast(a Assessment) (reason Reason, ok bool) {
 	if f.assumesStaleSourceStopped() {
 		return Stale, true
@@ -130,9 +148,12 @@ func (f *Forecast) WhyNoForecast(a Assessment) (reason Reason, ok bool) {
 		return 0, false
 	}
 	emptyLog := f.Inputs.End.IsKnown() && f.Inputs.End == f.Inputs.LogStart
-	return reason, reason == SingleOffsetGap || !emptyLog && f.Lag.Or(1) > 0
+	mayHaveUnread := !emptyLog && f.Lag.Or(1) > 0
+	return reason, reason == SingleOffsetGap || mayHaveUnread
 }
 
+// assumesStaleSourceStopped reports whether the pair's external offsets are stale, so that the forecast assumes that the
+// consumer stopped at the last known offset.
 func (f *Forecast) assumesStaleSourceStopped() bool {
 	return f.StaleAge.IsKnown() && f.Status.Expected() && f.State == model.Known(Stalled)
 }
