@@ -6,29 +6,41 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// LastCommit is a pair's last commit in little memory: most have only an offset and an epoch.
+// LastCommit is the last known commit of one group on one partition, with bounds on the time at which it was made.
+// There is one for each such pair, so the rare fields of a commit are behind a pointer.
+//
+// The zero value knows no commit. RestoreCommit gives a commit from before a restart, which is not Seen yet.
+// Observe, Resume and Infer store a commit that a poll has read, and make it Seen. MarkDeleted marks the commit as
+// deleted until the next one is stored.
+//
+// The field after is never later than the commit, so an expiry computed from it can be early but not late.
 type LastCommit struct {
 	offset   model.Offset
-	epoch    int32
-	seen     bool
-	deleted  bool
-	inferred bool          // after is from a checkpoint or a listing, not from a read of the offsets
-	spread   uint8         // the commit was made within 2^spread ms of after
-	full     *model.Commit // nil unless it has more
-	after    model.Instant
+	epoch    int32         // The commit's leader epoch is negative if the client sent none.
+	seen     bool          // This process knows that a commit exists or has existed.
+	deleted  bool          // The offset was removed before it could expire.
+	inferred bool          // The commit was dated by a checkpoint or a list of groups, not by a read of the offsets.
+	spread   uint8         // The commit was made within 2^spread ms of the earliest possible time.
+	full     *model.Commit // The whole commit is kept only if it has an explicit expiry or a share group's lag.
+	after    model.Instant // This is the earliest time at which the commit may have been made, or 0 if unknown.
 }
 
-// Observe takes a commit read at now that, if it is new, was made after previousRead. Committing the same offset again
-// goes unnoticed, which only makes the expiry early.
+// Observe records a commit that was read at now. If isNew is set or the commit has changed, it is dated between
+// previousRead and now. Committing the same offset again goes unnoticed, which only makes the predicted expiry early.
 func (c *LastCommit) Observe(commit model.Commit, isNew bool, previousRead, now model.Instant) {
-	if isNew || commit.Offset != c.offset || commit.LeaderEpoch != c.epoch || commit.Unfinished != c.Unfinished() {
-		c.date(previousRead, now)
+	if isNew || c.differsFrom(&commit) {
+		c.setCommitTime(previousRead, now)
 		c.inferred = false
 	}
 	c.store(commit)
 }
 
-// Resume takes the first commit after a restart. The saved offset was read at savedAt.
+func (c *LastCommit) differsFrom(commit *model.Commit) bool {
+	return commit.Offset != c.offset || commit.LeaderEpoch != c.epoch || commit.Unfinished != c.Unfinished()
+}
+
+// Resume records the first commit that is read after a restart of the exporter. An unchanged offset keeps its saved
+// commit time. A changed offset was committed after savedAt, the time at which the saved offset was read.
 func (c *LastCommit) Resume(commit model.Commit, savedAt, now model.Instant) {
 	if commit.Offset != c.offset {
 		c.Infer(commit, savedAt, now)
@@ -37,34 +49,42 @@ func (c *LastCommit) Resume(commit model.Commit, savedAt, now model.Instant) {
 	c.store(commit)
 }
 
-// Infer takes a commit that was made after a time at which this process did not read the group's offsets.
+// Infer records a commit that was made between after and now, where after is the time of a checkpoint or of a list
+// of groups rather than of a read of the group's offsets.
 func (c *LastCommit) Infer(commit model.Commit, after, now model.Instant) {
-	c.date(after, now)
+	c.setCommitTime(after, now)
 	c.inferred = true
 	c.store(commit)
 }
 
-func (c *LastCommit) date(after, before model.Instant) {
-	c.after, c.spread = after, uint8(min(bits.Len64(uint64(max(0, before.Sub(after)))), maxSpread))
+// setCommitTime records that the commit was made between after and before. The width of that range is rounded up to
+// a power of two, so that it fits into a byte.
+func (c *LastCommit) setCommitTime(after, before model.Instant) {
+	width := max(0, before.Sub(after))
+	c.after = after
+	c.spread = uint8(min(bits.Len64(uint64(width)), maxSpread))
 }
 
+// store keeps a commit. Its exact time, if __consumer_offsets gave one, replaces the estimated time.
 func (c *LastCommit) store(commit model.Commit) {
 	if at, ok := commit.At.Get(); ok {
-		c.date(at, at)
+		c.setCommitTime(at, at)
 		c.inferred = false
 	}
 	c.offset, c.epoch = commit.Offset, commit.LeaderEpoch
-	c.seen, c.deleted, c.full = true, false, nil
+	c.seen = true
+	c.deleted = false
+	c.full = nil
 	if commit.Unfinished.IsKnown() || commit.Expires.IsKnown() {
 		c.full = new(commit)
 	}
 }
 
-// SavedCommit is the part of a LastCommit that outlasts a restart.
+// SavedCommit is the part of a LastCommit that is kept across a restart of the exporter.
 type SavedCommit struct {
-	After    model.Instant // 0 if unknown
-	Spread   uint8
-	HasEpoch bool
+	After    model.Instant // After is the earliest time at which the commit may have been made, or 0 if unknown.
+	Spread   uint8         // The commit was made within 2^Spread ms of After.
+	HasEpoch bool          // The commit had a leader epoch.
 }
 
 // Save returns the commit's checkpoint.
@@ -75,17 +95,17 @@ func (c *LastCommit) Save() SavedCommit {
 	return SavedCommit{After: c.after, Spread: c.spread, HasEpoch: c.HasEpoch()}
 }
 
-// RestoreCommit is the inverse of Save. The result is not Seen.
+// RestoreCommit rebuilds a LastCommit from its checkpoint. Seen reports false until a poll confirms the commit.
 func RestoreCommit(s SavedCommit, offset model.Offset) LastCommit {
 	c := LastCommit{offset: offset, epoch: -1, inferred: true, after: max(0, s.After), spread: min(s.Spread, maxSpread)}
 	if s.HasEpoch {
-		c.epoch = 0
+		c.epoch = 0 // The checkpoint does not have the epoch's value, so any valid epoch will do.
 	}
 	return c
 }
 
-// HasEpoch reports whether the commit has a leader epoch. Most consumers send that of the last record they have read.
-// Kafka's tools send none.
+// HasEpoch reports whether the commit has a leader epoch. Most consumers send the epoch of the last record that they
+// have read. Kafka's command-line tools send no epoch.
 func (c *LastCommit) HasEpoch() bool { return (c.seen || c.inferred) && c.epoch >= 0 }
 
 // Seen reports whether this process knows of a commit.
@@ -97,13 +117,13 @@ func (c *LastCommit) MarkSeen() { c.seen = true }
 // MarkDeleted records that the commit was removed before it could expire. The next Observe undoes it.
 func (c *LastCommit) MarkDeleted() { c.deleted = true }
 
-// Deleted reports whether MarkDeleted was called.
+// Deleted reports whether the committed offset was removed before it could expire.
 func (c *LastCommit) Deleted() bool { return c.deleted }
 
 // Offset returns the committed offset.
 func (c *LastCommit) Offset() model.Offset { return c.offset }
 
-// Unfinished returns the commit's count of unacknowledged offsets.
+// Unfinished returns a share group's count of unacknowledged offsets. It is unknown for other groups.
 func (c *LastCommit) Unfinished() (n model.Maybe[model.Offset]) {
 	if c.full != nil {
 		n = c.full.Unfinished
@@ -111,16 +131,26 @@ func (c *LastCommit) Unfinished() (n model.Maybe[model.Offset]) {
 	return n
 }
 
-// On returns the commit as one of its group's.
+// On returns the facts that decide when this commit expires, given the topic on which it was made.
 func (c *LastCommit) On(topic string) Commit {
-	out := Commit{topic: topic, after: model.MaybeOf(c.after, c.after != 0), spread: 1 << c.spread, hasEpoch: c.HasEpoch(), inferred: c.inferred, deleted: c.deleted}
+	out := Commit{
+		topic:    topic,
+		after:    unknownIfZero(c.after),
+		spread:   1 << c.spread,
+		hasEpoch: c.HasEpoch(),
+		inferred: c.inferred,
+		deleted:  c.deleted,
+	}
 	if c.full != nil {
 		out.expires = c.full.Expires
 	}
 	return out
 }
 
-// After returns an instant at or before the commit; 0 unless this process saw it made.
+func unknownIfZero(t model.Instant) model.Maybe[model.Instant] { return model.MaybeOf(t, t != 0) }
+
+// After returns the earliest time at which the commit may have been made. It returns 0 unless this process has dated
+// the commit by reading the group's offsets.
 func (c *LastCommit) After() model.Instant {
 	if c.inferred {
 		return 0
@@ -128,12 +158,18 @@ func (c *LastCommit) After() model.Instant {
 	return c.after
 }
 
-// Commit is what decides when one committed offset expires.
+// Commit holds the facts that decide when one committed offset expires.
 type Commit struct {
-	topic          string
-	after, expires model.Maybe[model.Instant]
-	spread         model.Millis // it was made within this time of after, and perhaps again later
-	hasEpoch       bool
-	deleted        bool
-	inferred       bool // after is from a checkpoint or a listing, not from a read of the offsets
+	topic    string
+	after    model.Maybe[model.Instant] // This is the earliest time at which the commit may have been made.
+	expires  model.Maybe[model.Instant] // Only clients before Kafka 2.1 can set this explicit expiry time.
+	spread   model.Millis               // The offset was committed within spread of after, and perhaps again later.
+	hasEpoch bool                       // The commit has a leader epoch, which Kafka's tools do not send.
+	deleted  bool                       // The offset was removed before it could expire.
+	inferred bool                       // The commit was dated by a checkpoint or a list of groups, not by a read.
+}
+
+// observedTime returns the earliest time of the commit. It is unknown unless a read of the offsets gave that time.
+func (c Commit) observedTime() model.Maybe[model.Instant] {
+	return model.MaybeOf(c.after.Or(0), c.after.IsKnown() && !c.inferred)
 }

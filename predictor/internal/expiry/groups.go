@@ -1,5 +1,6 @@
-// Package expiry predicts when the coordinator expires a group's committed offsets. The period starts at a commit
-// or when the group becomes empty. Kafka's API returns neither time, so lower bounds are kept and results err early.
+// Package expiry predicts when the coordinator expires a group's committed offsets. Their retention period starts at a
+// commit or when the group becomes empty. Kafka's API returns neither time, so the package keeps lower bounds on both,
+// and a predicted expiry may be early but not late.
 package expiry
 
 import (
@@ -11,28 +12,45 @@ import (
 	"kafka-retention-exporter/predictor/internal/checkpoint"
 )
 
-// Groups tracks the listed groups, and those that were recently removed.
+// Groups remembers the consumer groups across polls, in order to predict when their offsets expire and to tell an
+// expired group from a deleted one. A group is in one of these states:
+//
+//   - Listed: the last poll returned the group. A group in any other state becomes listed when a poll returns it.
+//   - Expired: the group vanished when its offsets may have expired. After reportFor it is gone.
+//   - Gone: the group is no longer reported. ForgetGone drops it goneFor after it vanished.
+//   - Deleted: the group vanished before its offsets could expire. It is dropped after recentPolls.
+//   - Restored: the group is known only from a checkpoint. Revive and KeepExpired can make it expired.
+//
+// Listed, expired and deleted groups are in all. Gone and restored groups are in saved. A group leaves saved when it
+// enters all.
 type Groups struct {
-	policy policy
-	all    map[string]*group
-	sorted []namedGroup                // all, by name; nil if outdated
-	saved  map[string]checkpoint.Group // restored and not seen since
-	// listedAt is when all groups of the shard were last listed; 0 if never.
-	listedAt        model.Instant
-	restoredAt      model.Instant // of the checkpoint; 0 without one
-	previousListing model.Instant // listedAt before this poll
+	policy          policy
+	all             map[string]*group
+	sorted          []namedGroup                // This caches all in the order of the names. It is nil if outdated.
+	saved           map[string]checkpoint.Group // These groups are gone, or were restored and not listed since.
+	listedAt        model.Instant               // All groups of the shard were last listed at this time; 0 if never.
+	restoredAt      model.Instant               // The restored checkpoint is from this time; 0 without a checkpoint.
+	previousListing model.Instant               // This is the value that listedAt had before the current poll.
 	shard           model.Portion
 }
 
+// group is what polls have seen of one consumer group. A time of 0 means that no poll has seen the event.
 type group struct {
-	listed             model.Group
-	busy               model.Maybe[model.Instant] // when it last had members
-	emptied            model.Instant              // when it was first seen without members after that; 0 if it was not
-	idle               model.Instant              // the last poll before this one in which it was absent or had no members; 0 if none
-	read, previousRead model.Instant              // of its offsets, as of this poll and the one before; 0 if never
-	began              model.Instant              // when it was first listed, if it did not exist shortly before; else 0
-	joined             bool                       // another process has seen it with members
-	// Both are 0 while it is listed, and one is set once it is not.
+	// listed is the group as the last poll that listed it returned it.
+	listed model.Group
+	// lastMembersAt is the last poll in which the group had members.
+	lastMembersAt model.Maybe[model.Instant]
+	// emptiedAt is when the group was first seen without members after it last had some.
+	emptiedAt model.Instant
+	// idleAt is the last poll before the current one in which the group was absent or had no members.
+	idleAt model.Instant
+	// readAt is the last read of the group's offsets, and previousReadAt the last read before the current poll.
+	readAt, previousReadAt model.Instant
+	// createdAt is when the group was first listed, provided that it did not exist shortly before.
+	createdAt model.Instant
+	// joined is true if an earlier run of the exporter has seen the group with members.
+	joined bool
+	// expiredAt and deletedAt are 0 while the group is listed. The poll that misses the group sets one of them.
 	expiredAt, deletedAt model.Instant
 }
 
@@ -43,12 +61,13 @@ type namedGroup struct {
 
 func (g *group) isListed() bool { return g.expiredAt == 0 && g.deletedAt == 0 }
 
-// canExpire is false for share groups, whose coordinator keeps their offsets, and for offsets outside Kafka.
+// canExpire reports whether the group's offsets are subject to offsets.retention.minutes. The offsets of a share
+// group and offsets that are stored outside Kafka are not.
 func (g *group) canExpire() bool {
 	return g.listed.Kind != model.KindShare && g.listed.Kind != model.KindExternal
 }
 
-// NewGroups returns an empty set.
+// NewGroups returns a Groups that knows no group yet.
 func NewGroups() *Groups {
 	return &Groups{all: map[string]*group{}, saved: map[string]checkpoint.Group{}}
 }
@@ -58,40 +77,22 @@ func ListedAll(s *model.Snapshot) bool {
 	return !slices.ContainsFunc(s.Problems, func(p model.Problem) bool { return p.Stage == model.StageGroups && p.Group == "" })
 }
 
-// Observe takes one poll, and poll is their interval. A group that vanished before it could expire was deleted, or is
-// missing from the responses for now. commits returns the last commits of the groups that it is asked for.
+// Observe updates the groups from the snapshot of one poll. poll is the poll interval. A group that vanished before
+// its offsets could expire counts as deleted, although it may only be missing from the responses for a while.
+// commits must return the last commits of each group whose name is selected.
 func (gs *Groups) Observe(s *model.Snapshot, poll model.Millis, commits func(selected func(group string) bool) map[string][]Commit) {
 	gs.policy = policyOf(s)
 	if !s.Portion.Equal(gs.shard) {
-		gs.listedAt, gs.shard = 0, s.Portion
+		gs.shard = s.Portion
+		gs.listedAt = 0 // Earlier lists say nothing about the groups of the new shard.
 	}
 	gs.previousListing = gs.listedAt
 	for name, listed := range s.Groups {
 		g := gs.all[name]
 		if g == nil {
-			c, existed := gs.saved[name]
-			g = &group{busy: model.MaybeOf(c.Busy, c.Busy != 0), emptied: c.Emptied, began: c.Began}
-			if !existed && gs.listedAt != 0 && s.Started.Sub(gs.listedAt) <= recentPolls*poll {
-				g.began = s.Started
-			}
-			gs.add(name, g)
+			g = gs.addListed(name, s.Started, poll)
 		}
-		if !g.listed.HasMembers() {
-			g.idle = max(g.read, gs.listedAt, gs.restoredAt)
-		}
-		if g.expiredAt != 0 { // it had no offsets in the last listing
-			g.read = max(g.read, gs.listedAt)
-		}
-		g.listed, g.previousRead = listed, g.read
-		g.expiredAt, g.deletedAt = 0, 0
-		if _, fresh := listed.OffsetsRead.FreshSince(s.Started); fresh {
-			g.read, _ = listed.OffsetsRead.At()
-			if listed.HasMembers() {
-				g.busy, g.emptied = model.Known(s.Started), 0
-			} else if g.busy.IsKnown() {
-				g.emptied = cmp.Or(g.emptied, g.read)
-			}
-		}
+		gs.observeListed(g, &listed, s.Started)
 	}
 	if ListedAll(s) {
 		gs.listedAt = s.Started
@@ -101,10 +102,55 @@ func (gs *Groups) Observe(s *model.Snapshot, poll model.Millis, commits func(sel
 	}
 }
 
-// add replaces the group's checkpoint.
+// addListed starts to track a group that a poll has listed, and continues from the group's checkpoint if it has one.
+func (gs *Groups) addListed(name string, polledAt model.Instant, poll model.Millis) *group {
+	saved, existed := gs.saved[name]
+	g := &group{lastMembersAt: unknownIfZero(saved.Busy), emptiedAt: saved.Emptied, createdAt: saved.Began}
+	hasRecentList := gs.listedAt != 0 && polledAt.Sub(gs.listedAt) <= recentPolls*poll
+	if !existed && hasRecentList {
+		g.createdAt = polledAt
+	}
+	gs.add(name, g)
+	return g
+}
+
+// observeListed updates g with what the poll that started at polledAt has returned for it.
+func (gs *Groups) observeListed(g *group, listed *model.Group, polledAt model.Instant) {
+	if !g.listed.HasMembers() { // The group had no members before this poll.
+		g.idleAt = max(g.readAt, gs.listedAt, gs.restoredAt)
+	}
+	if g.expiredAt != 0 { // The last complete list showed that the group had no offsets, which is as good as a read.
+		g.readAt = max(g.readAt, gs.listedAt)
+	}
+	g.listed = *listed
+	g.previousReadAt = g.readAt
+	g.expiredAt, g.deletedAt = 0, 0
+	if _, fresh := listed.OffsetsRead.FreshSince(polledAt); !fresh {
+		return
+	}
+	g.readAt, _ = listed.OffsetsRead.At()
+	if listed.HasMembers() {
+		g.lastMembersAt = model.Known(polledAt)
+		g.emptiedAt = 0
+	} else if g.lastMembersAt.IsKnown() && g.emptiedAt == 0 {
+		g.emptiedAt = g.readAt
+	}
+}
+
+// add starts to track a group, and drops its checkpoint.
 func (gs *Groups) add(name string, g *group) {
 	delete(gs.saved, name)
-	gs.all[name], gs.sorted = g, nil
+	gs.all[name] = g
+	gs.sorted = nil
+}
+
+// addExpired starts to track a group that vanished with its offsets at expiredAt.
+func (gs *Groups) addExpired(name string, expiredAt model.Instant) {
+	gs.add(name, &group{
+		listed:        model.Group{Name: name, State: "Empty"},
+		lastMembersAt: unknownIfZero(gs.saved[name].Busy),
+		expiredAt:     expiredAt,
+	})
 }
 
 func (gs *Groups) byName() []namedGroup {
@@ -118,78 +164,94 @@ func (gs *Groups) byName() []namedGroup {
 	return gs.sorted
 }
 
+// observeUnlisted marks each group that has just vanished as expired or as deleted.
 func (gs *Groups) observeUnlisted(s *model.Snapshot, poll model.Millis, commits func(func(string) bool) map[string][]Commit) {
+	gs.dropUnlisted(s, poll)
 	vanished := map[string]*group{}
-	maps.DeleteFunc(gs.all, func(name string, g *group) bool {
-		switch _, listed := s.Groups[name]; {
-		case listed:
-			return false
-		case !s.Portion.Owns(name):
-			return true
-		case g.expiredAt != 0:
-			over := s.At.Sub(g.expiredAt) > reportFor
-			if over {
-				gs.saved[name] = checkpoint.Group{Group: name, Busy: g.busy.Or(0), Gone: g.expiredAt}
-			}
-			return over
-		case g.deletedAt != 0:
-			return s.At.Sub(g.deletedAt) > recentPolls*poll
+	for name, g := range gs.all {
+		if _, listedNow := s.Groups[name]; !listedNow && g.isListed() {
+			vanished[name] = g
 		}
-		vanished[name] = g
-		return false
-	})
-	if len(gs.all) < len(gs.sorted) {
-		gs.sorted = nil
 	}
 	if len(vanished) == 0 {
 		return
 	}
-	last := commits(func(name string) bool { return vanished[name] != nil })
+	lastCommits := commits(func(name string) bool { return vanished[name] != nil })
 	for name, g := range vanished {
 		g.listed.Name = name
-		if gs.mayHaveExpired(g, last[name], s.At) {
-			g.expiredAt, g.listed.State = s.At, "Empty"
+		if gs.mayHaveExpired(g, lastCommits[name], s.At) {
+			g.expiredAt = s.At
+			g.listed.State = "Empty"
 		} else {
 			g.deletedAt = s.At
 		}
 	}
 }
 
-// mayHaveExpired reports whether a group that has vanished may have done so with the expiry of its offsets. Old commits
-// of a consumer or streams group expire as soon as its last member has left.
+// dropUnlisted stops tracking the unlisted groups that belong to another shard, or that vanished long enough ago.
+// An expired group leaves a checkpoint behind, in case it returns.
+func (gs *Groups) dropUnlisted(s *model.Snapshot, poll model.Millis) {
+	for name, g := range gs.all {
+		if _, listed := s.Groups[name]; listed {
+			continue
+		}
+		switch {
+		case !s.Portion.Owns(name):
+			delete(gs.all, name)
+		case g.expiredAt != 0 && s.At.Sub(g.expiredAt) > reportFor:
+			gs.saved[name] = checkpoint.Group{Group: name, Busy: g.lastMembersAt.Or(0), Gone: g.expiredAt}
+			delete(gs.all, name)
+		case g.deletedAt != 0 && s.At.Sub(g.deletedAt) > recentPolls*poll:
+			delete(gs.all, name)
+		}
+	}
+	if len(gs.all) < len(gs.sorted) {
+		gs.sorted = nil
+	}
+}
+
+// mayHaveExpired reports whether the expiry of its offsets can explain why a group has vanished. The group may have
+// had members at the previous poll: old commits of a consumer or streams group expire as soon as its last member leaves.
 func (gs *Groups) mayHaveExpired(g *group, commits []Commit, now model.Instant) bool {
 	if gs.policy.retention == 0 || g.listed.Kind == model.KindShare {
 		return false
 	}
-	// A consumer has come and gone without a commit, and the coordinator has removed the group for having no offsets.
+	// If the offsets had expired earlier, a consumer has come and gone without a commit, and the coordinator has
+	// removed the group for having no offsets.
 	if len(g.listed.Offsets) == 0 && slices.ContainsFunc(commits, func(c Commit) bool { return !c.deleted }) {
 		return true
 	}
-	emptied := g.listed
-	emptied.State = "Empty"
-	at, known := gs.policy.expires(&emptied, g.busy, commits).Get()
+	at, known := gs.expiresIfEmpty(g, commits).Get()
 	if !known {
 		return !g.listed.HasMembers() || g.listed.Kind != model.KindClassic
 	}
 	return at <= now
 }
 
-// NotDueYet reports whether an offset cannot have expired by now. expires is its earliest expiry as of savedAt, which
-// does not count if offsets.retention.minutes has been lowered since.
+// expiresIfEmpty returns the earliest expiry of a group's offsets, on the assumption that it has no members left.
+func (gs *Groups) expiresIfEmpty(g *group, commits []Commit) model.Maybe[model.Instant] {
+	empty := g.listed
+	empty.State = "Empty"
+	return gs.policy.expires(&empty, g.lastMembersAt, commits)
+}
+
+// NotDueYet reports whether an offset cannot have expired by now. expires is the earliest expiry that was predicted at
+// savedAt. That prediction proves nothing if offsets.retention.minutes has been lowered since.
 func (gs *Groups) NotDueYet(expires, savedAt, now model.Instant) bool {
-	return expires > now.Add(clockSkew) && expires <= savedAt.Add(gs.policy.retention+clockSkew)
+	fitsRetention := expires <= savedAt.Add(gs.policy.retention+clockSkew)
+	return fitsRetention && expires > now.Add(clockSkew)
 }
 
 // NeverJoined reports whether a group commits to Kafka, and nothing shows that it ever had a member.
 func (gs *Groups) NeverJoined(name string) bool {
 	g := gs.all[name]
-	if g == nil || g.joined || g.busy.IsKnown() {
+	if g == nil || g.joined || g.lastMembersAt.IsKnown() {
 		return false
 	}
 	return g.listed.Kind == model.KindClassic && g.listed.ProtocolType == "" && !g.listed.HasMembers()
 }
 
-// MarkJoined records that a known group has had members.
+// MarkJoined records that a group has had members. The group must already be tracked.
 func (gs *Groups) MarkJoined(name string) { gs.all[name].joined = true }
 
 // Deleted reports whether a group vanished before its offsets could expire.
@@ -213,42 +275,57 @@ func (gs *Groups) ForgetGone(now model.Instant) (names map[string]bool) {
 	return names
 }
 
-// CannotExpire reports whether an offset that was removed by now must have been deleted. written is the timestamp of
-// a record below it, which the commit followed.
+// CannotExpire reports whether a committed offset cannot have expired by now, so that its absence means that it was
+// deleted. written is the timestamp of a record below the offset; the commit was made after that record was written.
 func (gs *Groups) CannotExpire(name string, c Commit, written model.Maybe[model.Instant], now model.Instant) bool {
-	g, retention := gs.all[name], gs.policy.retention
+	g := gs.all[name]
+	retention := gs.policy.retention
+	coordinatorNow := now.Add(clockSkew) // This is the latest time that the coordinator's clock may show.
 	switch {
-	case g == nil || g.deletedAt != 0:
-		return g != nil
+	case g == nil:
+		return false
+	case g.deletedAt != 0:
+		return true
 	case retention == 0 || !g.canExpire():
 		return false
 	case c.expires.IsKnown():
-		return c.expires.Or(0) > now.Add(clockSkew)
+		return c.expires.Or(0) > coordinatorNow
 	}
-	since := c.after.Or(0)
-	if g.listed.Kind == model.KindClassic && !g.listed.HasMembers() && !gs.policy.byCommit {
-		if busy, ok := g.busy.Get(); ok && g.listed.ProtocolType != "" { // an operator's commit postpones nothing
-			return busy.Add(retention) > now.Add(clockSkew)
+	periodStart := c.after.Or(0)
+	emptyClassic := g.listed.Kind == model.KindClassic && !g.listed.HasMembers()
+	if emptyClassic && !gs.policy.byCommitTime {
+		// If the group ever had members, the period starts when the last one left, and a later commit by an
+		// operator postpones nothing.
+		hadMembers := g.listed.ProtocolType != ""
+		if lastMembersAt, ok := g.lastMembersAt.Get(); ok && hadMembers {
+			return lastMembersAt.Add(retention) > coordinatorNow
 		}
-		if g.listed.ProtocolType != "" && !c.hasEpoch { // the commit may be an operator's
-			since = 0
+		if hadMembers && !c.hasEpoch { // A commit without a leader epoch may be an operator's.
+			periodStart = 0
 		}
-		since = max(since, g.busy.Or(0))
+		periodStart = max(periodStart, g.lastMembersAt.Or(0))
 	}
-	at, dated := written.Get()
-	return since.Add(retention) > now.Add(clockSkew) || dated && at <= now && at.Add(retention-retention/producerClockDivisor) > now
+	if periodStart.Add(retention) > coordinatorNow {
+		return true
+	}
+	writtenAt, known := written.Get()
+	if !known || writtenAt > now {
+		return false
+	}
+	producerSkew := retention / producerClockDivisor
+	return writtenAt.Add(retention-producerSkew) > now
 }
 
 // Lifetime returns when a group was created and when it last had members, as far as polls have seen that.
-func (gs *Groups) Lifetime(name string) (began, busy model.Maybe[model.Instant]) {
+func (gs *Groups) Lifetime(name string) (createdAt, lastMembersAt model.Maybe[model.Instant]) {
 	g := gs.all[name]
-	return model.MaybeOf(g.began, g.began != 0), g.busy
+	return unknownIfZero(g.createdAt), g.lastMembersAt
 }
 
-// BeganSince returns the listed groups that polls saw begin at or after t.
+// BeganSince returns the names of the listed groups that polls saw being created at or after t.
 func (gs *Groups) BeganSince(t model.Instant) (names []string) {
 	for _, g := range gs.byName() {
-		if g.began != 0 && g.began >= t && g.isListed() {
+		if g.createdAt != 0 && g.createdAt >= t && g.isListed() {
 			names = append(names, g.name)
 		}
 	}
@@ -263,7 +340,7 @@ func (gs *Groups) Get(name string) *model.Group {
 	return nil
 }
 
-// All yields every group, by name.
+// All yields every listed, expired or recently deleted group, in the order of their names.
 func (gs *Groups) All(yield func(*model.Group) bool) {
 	for _, g := range gs.byName() {
 		if !yield(&g.listed) {
@@ -275,65 +352,69 @@ func (gs *Groups) All(yield func(*model.Group) bool) {
 // Listing is a group of the last poll, with what earlier polls saw of it.
 type Listing struct {
 	Group        *model.Group
-	PreviousRead model.Instant // when its offsets were last read before this poll; 0 if never
+	PreviousRead model.Instant // The group's offsets were last read at this time before this poll; 0 if never.
 	Absence      Absence
 }
 
 // Listed yields the groups of the last poll, by name.
 func (gs *Groups) Listed(yield func(string, Listing) bool) {
 	for _, g := range gs.byName() {
-		if g.isListed() && !yield(g.name, Listing{&g.listed, g.previousRead, gs.absence(g.group)}) {
+		if g.isListed() && !yield(g.name, Listing{&g.listed, g.previousReadAt, gs.absence(g.group)}) {
 			return
 		}
 	}
 }
 
-// Absence is what earlier polls saw of a group that may just have returned.
+// Absence is what earlier polls saw of a group. It helps to judge the first commit of a group that has just returned.
 type Absence struct {
-	Idle       model.Instant // the last one in which it was absent or had no members; 0 if none
-	Listed     model.Instant // the last one that listed all groups; 0 if none
-	HadMembers bool
-	Created    bool // it did not exist at Listed
-	Expiring   bool // its offsets can expire, and the brokers show when
+	Idle       model.Instant // Idle is the last earlier poll in which the group was absent or empty; 0 if none.
+	Listed     model.Instant // Listed is the last earlier poll that listed all groups; 0 if none.
+	HadMembers bool          // A poll has seen the group with members.
+	Created    bool          // The group did not exist at the time Listed.
+	Expiring   bool          // The group's offsets can expire, and offsets.retention.minutes is known.
 }
 
 func (gs *Groups) absence(g *group) Absence {
 	return Absence{
-		Idle: g.idle, Listed: gs.previousListing, HadMembers: g.busy.IsKnown(),
-		Created: g.began > gs.previousListing, Expiring: g.canExpire() && gs.policy.retention > 0,
+		Idle:       g.idleAt,
+		Listed:     gs.previousListing,
+		HadMembers: g.lastMembersAt.IsKnown(),
+		Created:    g.createdAt > gs.previousListing,
+		Expiring:   g.canExpire() && gs.policy.retention > 0,
 	}
 }
 
 // Retention returns the shortest offsets.retention.minutes of the brokers; 0 if unknown.
 func (gs *Groups) Retention() model.Millis { return gs.policy.retention }
 
-// Expires returns the earliest expiry of a group's offsets. ok is false if it has none that can expire, or if no
-// broker shows offsets.retention.minutes.
+// Expires returns the earliest expiry of a group's offsets. ok is false if the group has no offset that can expire,
+// or if no broker shows offsets.retention.minutes.
 func (gs *Groups) Expires(name string, commits []Commit) (at model.Maybe[model.Instant], ok bool) {
 	g := gs.all[name]
-	return gs.policy.expires(&g.listed, g.busy, commits), gs.policy.retention > 0 && len(commits) > 0 && g.canExpire() && g.expiredAt == 0
+	hasOffsets := len(commits) > 0 && g.expiredAt == 0
+	ok = hasOffsets && g.canExpire() && gs.policy.retention > 0
+	return gs.policy.expires(&g.listed, g.lastMembersAt, commits), ok
 }
 
 // Save returns the checkpoints of the groups of which anything is known.
 func (gs *Groups) Save(commits map[string][]Commit) []checkpoint.Group {
 	out := slices.Collect(maps.Values(gs.saved))
 	for name, g := range gs.all {
-		c := checkpoint.Group{Group: name, Busy: g.busy.Or(0), Emptied: g.emptied, Began: g.began, Gone: g.expiredAt}
+		c := checkpoint.Group{Group: name, Busy: g.lastMembersAt.Or(0), Emptied: g.emptiedAt, Began: g.createdAt, Gone: g.expiredAt}
 		if !g.canExpire() {
 			c.Expires = model.Forever
 		} else if gs.policy.retention > 0 && len(commits[name]) > 0 {
-			emptied := g.listed
-			emptied.State = "Empty"
-			c.Expires = gs.policy.expires(&emptied, g.busy, commits[name]).Or(0)
+			c.Expires = gs.expiresIfEmpty(g, commits[name]).Or(0)
 		}
 		out = append(out, c)
 	}
-	out = slices.DeleteFunc(out, func(c checkpoint.Group) bool { return c == checkpoint.Group{Group: c.Group} })
+	hasOnlyName := func(c checkpoint.Group) bool { return c == checkpoint.Group{Group: c.Group} }
+	out = slices.DeleteFunc(out, hasOnlyName)
 	slices.SortFunc(out, func(a, b checkpoint.Group) int { return cmp.Compare(a.Group, b.Group) })
 	return out
 }
 
-// Restore keeps a checkpoint until its group is listed or revived.
+// Restore keeps a group's checkpoint until a poll lists the group or it is added as expired.
 func (gs *Groups) Restore(c checkpoint.Group) { gs.saved[c.Group] = c }
 
 // RestoreListing records the time of a checkpoint and the groups that existed then. Call it before Restore.
@@ -344,33 +425,41 @@ func (gs *Groups) RestoreListing(at model.Instant, names map[string]bool) {
 	}
 }
 
-// Revive adds a saved group that is no longer listed, if the coordinator may have removed it for having no offsets:
-// they expired, or went with a deleted topic. It returns false if it was deleted or has been reported long enough.
+// Revive adds a restored group that polls do not list as an expired group, and reports whether it did so. It does so
+// if the coordinator may have removed the group for having no offsets, because they expired or their topic was deleted.
+// It returns false if the group itself must have been deleted, or if its expiry has been reported for long enough.
 func (gs *Groups) Revive(name string, topicDeleted bool, now model.Instant) bool {
-	c := gs.saved[name]
-	earliest := c.Expires
-	if earliest == 0 && c.Busy != 0 {
-		earliest = c.Busy.Add(gs.policy.retention)
-	}
-	switch {
-	case c.Expires == model.Forever, c.Gone != 0 && now.Sub(c.Gone) > reportFor:
-		return false
-	case c.Gone != 0 || topicDeleted:
-	case gs.policy.retention == 0:
-		return false
-	case earliest > now:
-		c.Group, c.Expires = name, model.Forever // or it would count as expired later
-		gs.saved[name] = c
+	saved := gs.saved[name]
+	wasExpired := saved.Gone != 0
+	reportedLongEnough := wasExpired && now.Sub(saved.Gone) > reportFor
+	if saved.Expires == model.Forever || reportedLongEnough {
 		return false
 	}
-	gs.add(name, &group{listed: model.Group{Name: name, State: "Empty"}, busy: model.MaybeOf(c.Busy, c.Busy != 0), expiredAt: cmp.Or(c.Gone, now)})
+	if wasExpired || topicDeleted {
+		gs.addExpired(name, cmp.Or(saved.Gone, now))
+		return true
+	}
+	if gs.policy.retention == 0 {
+		return false
+	}
+	earliestExpiry := saved.Expires
+	if earliestExpiry == 0 && saved.Busy != 0 {
+		earliestExpiry = saved.Busy.Add(gs.policy.retention)
+	}
+	if earliestExpiry > now {
+		// The group was deleted. Without this mark, a call after earliestExpiry would count it as expired.
+		saved.Group = name
+		saved.Expires = model.Forever
+		gs.saved[name] = saved
+		return false
+	}
+	gs.addExpired(name, now)
 	return true
 }
 
-// KeepExpired adds a group as expired unless it is known.
+// KeepExpired adds a group as having expired at now, unless the group is already tracked.
 func (gs *Groups) KeepExpired(name string, now model.Instant) {
 	if gs.all[name] == nil {
-		c := gs.saved[name]
-		gs.add(name, &group{listed: model.Group{Name: name, State: "Empty"}, busy: model.MaybeOf(c.Busy, c.Busy != 0), expiredAt: now})
+		gs.addExpired(name, now)
 	}
 }

@@ -1,63 +1,80 @@
 package expiry
 
-import (
-	"cmp"
+import "kafka-retention-exporter/model"
 
-	"kafka-retention-exporter/model"
-)
-
-// policy is how the coordinators expire offsets.
+// policy describes how the cluster's group coordinators expire committed offsets.
 type policy struct {
-	retention model.Millis // the shortest offsets.retention.minutes; 0 if unknown
-	check     model.Millis // the longest offsets.retention.check.interval.ms
-	byCommit  bool         // before Kafka 2.1, only commit times count (KIP-211)
+	retention     model.Millis // This is the brokers' shortest offsets.retention.minutes, or 0 if unknown.
+	checkInterval model.Millis // This is the brokers' longest offsets.retention.check.interval.ms.
+	byCommitTime  bool         // A broker is older than Kafka 2.1, where only commit times count (KIP-211).
 }
 
 func policyOf(s *model.Snapshot) (p policy) {
-	for _, b := range s.Brokers {
-		if set, _ := b.Settings.Get(); set.OffsetsRetention > 0 {
-			p.retention = min(set.OffsetsRetention, cmp.Or(p.retention, set.OffsetsRetention))
-			p.check = max(p.check, set.OffsetsCheck)
+	for _, broker := range s.Brokers {
+		if settings, _ := broker.Settings.Get(); settings.OffsetsRetention > 0 {
+			if p.retention == 0 || settings.OffsetsRetention < p.retention {
+				p.retention = settings.OffsetsRetention
+			}
+			p.checkInterval = max(p.checkInterval, settings.OffsetsCheck)
 		}
-		r := b.Release()
-		p.byCommit = p.byCommit || r.Known() && r.Before(2, 1)
+		if release := broker.Release(); release.Known() && release.Before(2, 1) {
+			p.byCommitTime = true
+		}
 	}
 	return p
 }
 
-// expires returns the earliest instant at which one of a group's offsets may expire: model.Forever while none can,
-// unknown if the start of its retention period was not seen. busy is when the group last had members.
-// An inferred commit time counts as unknown.
-func (p policy) expires(g *model.Group, busy model.Maybe[model.Instant], commits []Commit) model.Maybe[model.Instant] {
-	committed := func(c Commit) model.Maybe[model.Instant] {
-		return model.MaybeOf(c.after.Or(0), c.after.IsKnown() && !c.inferred)
+// expires returns the earliest time at which one of a group's offsets may expire, or model.Forever while none can.
+// The result is unknown if polls did not see the retention period start; an inferred commit time does not count.
+// lastMembersAt is when the group last had members.
+func (p policy) expires(g *model.Group, lastMembersAt model.Maybe[model.Instant], commits []Commit) model.Maybe[model.Instant] {
+	classic := g.Kind == model.KindClassic
+	neverJoined := classic && g.ProtocolType == ""
+	if p.byCommitTime || neverJoined {
+		return p.firstExpiry(commits, nil, Commit.observedTime)
 	}
-	switch classic := g.Kind == model.KindClassic; {
-	case p.byCommit, classic && g.ProtocolType == "":
-		return p.earliest(commits, nil, committed)
-	case g.HasMembers() && classic && (g.ProtocolType != "consumer" || g.State != "Stable"): // it has no subscriptions to go by
-		return model.Known(model.Forever)
-	case g.HasMembers() && g.Subscribed == nil: // not described yet
-		return model.Maybe[model.Instant]{}
-	case g.HasMembers():
-		return p.earliest(commits, g.Subscribed, committed)
-	case classic && len(commits) == 0:
-		return model.MaybeOf(busy.Or(0).Add(p.retention), busy.IsKnown())
-	case classic:
-		return p.earliest(commits, nil, func(Commit) model.Maybe[model.Instant] { return busy })
+	if g.HasMembers() {
+		return p.expiresWithMembers(g, commits)
 	}
-	// Empty consumer and streams groups expire by commit, but kept their offsets for as long as they had members.
-	at, ok := p.earliest(commits, nil, committed).Get()
-	return model.MaybeOf(max(at, busy.Or(at)), ok)
+	if classic { // The retention period of an empty classic group starts when its last member leaves.
+		if len(commits) == 0 {
+			return model.MaybeOf(lastMembersAt.Or(0).Add(p.retention), lastMembersAt.IsKnown())
+		}
+		return p.firstExpiry(commits, nil, func(Commit) model.Maybe[model.Instant] { return lastMembersAt })
+	}
+	// The offsets of an empty consumer or streams group expire by commit time, but not before its last member left.
+	at, ok := p.firstExpiry(commits, nil, Commit.observedTime).Get()
+	return model.MaybeOf(max(at, lastMembersAt.Or(at)), ok)
 }
 
-// earliest returns the first expiry on the topics that are not kept. One unknown expiry may be the first.
-func (p policy) earliest(commits []Commit, kept map[string]bool, start func(Commit) model.Maybe[model.Instant]) model.Maybe[model.Instant] {
-	first, known := model.Forever, true
-	for _, c := range commits {
-		if from, ok := start(c).Get(); !kept[c.topic] {
-			first, known = min(first, c.expires.Or(from.Add(p.retention))), known && (ok || c.expires.IsKnown())
-		}
+// expiresWithMembers returns the earliest expiry in a group that has members. Only its offsets on topics that no
+// member subscribes to can expire.
+func (p policy) expiresWithMembers(g *model.Group, commits []Commit) model.Maybe[model.Instant] {
+	stableConsumers := g.ProtocolType == "consumer" && g.State == "Stable"
+	if g.Kind == model.KindClassic && !stableConsumers {
+		return model.Known(model.Forever) // The coordinator knows no subscriptions, so it keeps all offsets.
 	}
-	return model.MaybeOf(first, known)
+	if g.Subscribed == nil {
+		return model.Maybe[model.Instant]{} // The group has not been described yet.
+	}
+	return p.firstExpiry(commits, g.Subscribed, Commit.observedTime)
+}
+
+// firstExpiry returns the earliest expiry among the commits that are not on keptTopics. periodStart returns the start
+// of a commit's retention period. The result is unknown if any of these expiries is unknown, as it may be the first.
+func (p policy) firstExpiry(
+	commits []Commit, keptTopics map[string]bool, periodStart func(Commit) model.Maybe[model.Instant],
+) model.Maybe[model.Instant] {
+	first := model.Forever
+	for _, c := range commits {
+		if keptTopics[c.topic] {
+			continue
+		}
+		start, startKnown := periodStart(c).Get()
+		if !startKnown && !c.expires.IsKnown() {
+			return model.Maybe[model.Instant]{}
+		}
+		first = min(first, c.expires.Or(start.Add(p.retention)))
+	}
+	return model.Known(first)
 }

@@ -2,11 +2,11 @@ package expiry
 
 import "kafka-retention-exporter/model"
 
-// Schedule dates the expiry of single offsets of one group.
+// Schedule predicts when each single offset of one group expires.
 type Schedule struct {
 	policy policy
 	group  *group
-	newest Commit // the group's last commit on any partition
+	newest Commit // This is the group's latest commit on any partition.
 }
 
 // Schedule returns the schedule of a group. Add all its commits before the first use.
@@ -14,15 +14,15 @@ func (gs *Groups) Schedule(name string) Schedule {
 	return Schedule{policy: gs.policy, group: gs.all[name]}
 }
 
-// Add takes one of the group's commits.
+// Add tells the schedule of one of the group's commits. Only the latest commit is kept.
 func (s *Schedule) Add(c Commit) {
 	if c.after.Or(0) > s.newest.after.Or(0) {
 		s.newest = c
 	}
 }
 
-// Earliest returns the earliest expiry of an offset that was last read at seenAt. If it should have expired by then,
-// it was renewed unseen, and at is unknown.
+// Earliest returns the earliest expiry of a committed offset that still existed at seenAt. If the offset should have
+// expired before seenAt, its retention period was restarted without a poll noticing: renewed is true and at is unknown.
 func (s *Schedule) Earliest(c Commit, seenAt model.Instant) (at model.Maybe[model.Instant], renewed bool) {
 	g := s.group
 	switch {
@@ -31,44 +31,53 @@ func (s *Schedule) Earliest(c Commit, seenAt model.Instant) (at model.Maybe[mode
 	case s.policy.retention == 0:
 		return at, false
 	}
-	c.inferred = false
-	busy, emptied := s.lastMembers()
-	at = s.policy.expires(&g.listed, busy, []Commit{c})
+	c.inferred = false // An inferred commit time is good enough as a lower bound.
+	leftAfter, leftBy := s.lastMemberLeft()
+	at = s.policy.expires(&g.listed, leftAfter, []Commit{c})
 	if !s.outlasted(at, seenAt) {
 		return at, false
 	}
+	// The offset has outlasted its earliest expiry. Only outlasting its latest possible expiry proves a renewal.
 	c.after = model.MaybeOf(c.after.Or(0).Add(c.spread), c.after.IsKnown())
-	latest := s.policy.expires(&g.listed, model.MaybeOf(emptied, busy.IsKnown()), []Commit{c})
+	latest := s.policy.expires(&g.listed, model.MaybeOf(leftBy, leftAfter.IsKnown()), []Commit{c})
 	if s.outlasted(latest, seenAt) {
 		return model.Maybe[model.Instant]{}, true
 	}
 	return at, false
 }
 
-// lastMembers returns the times between which the last member left. If no poll saw one, a consumer's commit dates it.
-func (s *Schedule) lastMembers() (busy model.Maybe[model.Instant], emptied model.Instant) {
-	g, c := s.group, s.newest
-	if !g.busy.IsKnown() && g.listed.Kind == model.KindClassic && c.hasEpoch {
-		return c.after, c.after.Or(0).Add(c.spread)
+// lastMemberLeft returns the times between which the group's last member left. If no poll saw a member of a classic
+// group, the time of the group's latest commit is used, provided that its leader epoch shows that a consumer made it.
+func (s *Schedule) lastMemberLeft() (after model.Maybe[model.Instant], by model.Instant) {
+	g, newest := s.group, s.newest
+	if !g.lastMembersAt.IsKnown() && g.listed.Kind == model.KindClassic && newest.hasEpoch {
+		return newest.after, newest.after.Or(0).Add(newest.spread)
 	}
-	return g.busy, max(g.emptied, g.busy.Or(0))
+	return g.lastMembersAt, max(g.emptiedAt, g.lastMembersAt.Or(0))
 }
 
-// Renewed returns the earliest expiry of an offset whose consumer commits unchanged offsets for as long as it runs,
-// as Kafka's own does. It is unknown if the offset has outlasted that too, or if the group still has members.
+// Renewed returns the earliest expiry of an offset on the assumption that its consumer committed it again and again
+// until it stopped, as Kafka's Java consumer does. The result is unknown if the group still has members, or if the
+// offset should have expired by seenAt even on that assumption.
 func (s *Schedule) Renewed(seenAt model.Instant) model.Maybe[model.Instant] {
 	g, retention := s.group, s.policy.retention
+	// The consumer's last commit was made between from and until.
 	from, known := s.newest.after.Get()
 	until := from.Add(s.newest.spread)
-	if busy, ok := g.busy.Get(); ok {
-		from = max(from, busy.Add(-min(maxLinger, retention/lingerDivisor)))
-		until, known = max(until, busy, g.emptied), true
+	if lastMembersAt, ok := g.lastMembersAt.Get(); ok {
+		linger := min(maxLinger, retention/lingerDivisor)
+		from = max(from, lastMembersAt.Add(-linger))
+		until = max(until, lastMembersAt, g.emptiedAt)
+		known = true
 	}
-	known = known && !g.listed.HasMembers() && !s.outlasted(model.Known(until.Add(retention)), seenAt)
-	return model.MaybeOf(from.Add(retention), known)
+	if !known || g.listed.HasMembers() || s.outlasted(model.Known(until.Add(retention)), seenAt) {
+		return model.Maybe[model.Instant]{}
+	}
+	return model.Known(from.Add(retention))
 }
 
-// outlasted reports whether the coordinator would have removed an offset that was due at the given time.
+// outlasted reports whether seenAt is so long after due that the coordinator would have removed an offset that was
+// really due then. It is false if due is unknown.
 func (s *Schedule) outlasted(due model.Maybe[model.Instant], seenAt model.Instant) bool {
-	return seenAt > due.Or(model.Forever).Add(missedChecks*s.policy.check+clockSkew)
+	return seenAt > due.Or(model.Forever).Add(missedChecks*s.policy.checkInterval+clockSkew)
 }

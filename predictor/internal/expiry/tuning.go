@@ -8,26 +8,26 @@ import (
 // reportFor is how long a group that expired with its offsets is still reported: long enough for someone to look.
 const reportFor = model.Millis(retention.Day)
 
-// recentPolls is how long a deleted group is remembered, in case it was only missing from the responses. A group that
-// appears later than that after the last complete list may be of any age.
+// recentPolls is the number of poll intervals for which a deleted group is remembered, in case it was only missing
+// from the responses. It also limits the age of a complete list of groups that can prove that a group is new.
 const recentPolls = 10
 
-// clockSkew is by how much a coordinator's clock may be ahead of ours.
+// clockSkew is by how much a coordinator's clock may be ahead of the exporter's clock.
 const clockSkew = model.Millis(10_000)
 
-// A producer's clock may be ahead by the offsets' retention over producerClockDivisor. With Kafka's default, that covers
-// a wrong time zone.
+// A producer's clock is assumed to be ahead by at most offsets.retention.minutes / producerClockDivisor. With Kafka's
+// default of seven days, that covers a wrong time zone.
 const producerClockDivisor = 10
 
-// maxSpread caps LastCommit.spread at 35 years.
+// maxSpread caps the uncertainty of a commit time at 2^40 ms, which is 35 years.
 const maxSpread = 40
 
-// missedChecks is how many of the coordinator's checks an offset must outlast to show that it was not due. A
-// coordinator that moves starts its interval again.
+// missedChecks is how many of the coordinator's expiry checks an offset must survive to prove that it was not due.
+// One is not enough, because the check interval starts again when the group moves to another coordinator.
 const missedChecks = 2
 
-// A member may stay in its group this long after its last commit: max.poll.interval.ms and session.timeout.ms by
-// default, with a margin. For short retentions it is the retention over lingerDivisor.
+// A member may stay in its group for maxLinger after its last commit, which covers the defaults of max.poll.interval.ms
+// and session.timeout.ms with a margin. If offsets.retention.minutes / lingerDivisor is shorter, that is used instead.
 const (
 	maxLinger     = model.Millis(600_000)
 	lingerDivisor = 10
