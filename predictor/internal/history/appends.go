@@ -8,111 +8,148 @@ import (
 	"kafka-retention-exporter/predictor/internal/checkpoint"
 )
 
-// Appends dates the offsets of a compacted log by the polls between which they were appended. Their timestamps would
-// not do: a producer may backdate them, and compaction keeps a tombstone for delete.retention.ms after it first sees it.
+// Appends records between which polls the offsets of a compacted log were appended, in order to predict when
+// compaction removes a tombstone. Record timestamps would not do: a producer may backdate them, and compaction keeps a
+// tombstone for delete.retention.ms from the time at which it first sees it.
+//
+// A nil *Appends stands for a log that is not compacted or not tracked. Update creates the value, extends it at each
+// poll, and starts over if the clock was set back. There are always between two and maxAppends ranges.
 type Appends struct {
-	ranges []arrivalRange // ascending; the last one begins at the high watermark and is dated by its last read
-	// horizons are the present delete.retention.ms, last, and the lower values before it. They ascend in both fields.
-	horizons []horizon
+	// ranges are in ascending order. The last range begins at the high watermark and has the time of its last read.
+	ranges []arrivalRange
+	// retentions are the earlier, lower values of delete.retention.ms, followed by the current value. Both the values
+	// and their times ascend.
+	retentions []deleteRetention
 }
 
-// horizon is a value of delete.retention.ms, and the last instant at which it may have applied.
-type horizon struct {
+// deleteRetention is a value of delete.retention.ms, with the last instant at which that value may have applied.
+type deleteRetention struct {
 	length model.Millis
 	until  model.Instant
 }
 
-// Update returns the appends after a poll: nil unless the log is compacted. a may be nil.
+// Update adds the latest poll of l and returns the Appends to keep, which is nil if the log is not compacted.
+// The receiver may be nil.
 func (a *Appends) Update(l *Log) *Appends {
-	length, compacted := l.Settings().DeleteRetentionMs.Get()
-	at := l.endAt
-	switch {
-	case !l.HasSettings() || !l.HasEnd():
+	if !l.HasSettings() || !l.HasEnd() {
 		return a
-	case !compacted:
+	}
+	deleteRetentionMs, compacted := l.Settings().DeleteRetentionMs.Get()
+	if !compacted {
 		return nil
-	case a == nil || at < a.ranges[len(a.ranges)-1].after: // or the clock was set back
-		return &Appends{ranges: []arrivalRange{{0, at}, {l.End(), at}}, horizons: []horizon{{length, at}}}
 	}
-	a.observeHorizon(length, at)
-	n := len(a.ranges) - 1
-	last, end, resolution := a.ranges[n], l.End(), max(length/appendsPerHorizon, l.poll)
-	a.ranges = a.ranges[:n]
-	if end < last.from { // truncated
-		a.ranges = a.ranges[:max(1, a.search(end-1))]
-	}
-	// After a gap in the polls the offsets are spread over it, or a group that kept up would seem that far behind.
-	gap := at.Sub(last.after)
-	steps := min(max(1, gap/resolution), maxAppends)
-	for i := model.Millis(0); i < steps && end > last.from; i++ {
-		share := float64(i) / float64(steps)
-		r := arrivalRange{last.from + model.Offset(share*float64(end-last.from)), last.after.Add(model.Millis(share * float64(gap)))}
-		if before := a.ranges[len(a.ranges)-1]; r.after.Sub(before.after) >= resolution && (i == 0 || r.from > max(before.from, last.from)) {
-			a.ranges = append(a.ranges, r)
+	end, readAt := l.End(), l.endAt
+	if a == nil || readAt < a.lastRange().after { // This is the first poll, or the clock was set back.
+		return &Appends{
+			ranges:     []arrivalRange{{0, readAt}, {end, readAt}},
+			retentions: []deleteRetention{{deleteRetentionMs, readAt}},
 		}
 	}
-	a.ranges = append(a.ranges, arrivalRange{end, at})
+	a.observeDeleteRetention(deleteRetentionMs, readAt)
+
+	previous := a.lastRange() // The last range only marks the previous high watermark, and is replaced.
+	a.ranges = a.ranges[:len(a.ranges)-1]
+	if end < previous.from { // The log was truncated.
+		a.ranges = a.ranges[:max(1, a.countRangesUpTo(end-1))]
+	}
+	if end > previous.from {
+		resolution := max(deleteRetentionMs/rangesPerDeleteRetention, l.poll)
+		a.addRanges(previous, end, readAt, resolution)
+	}
+	a.ranges = append(a.ranges, arrivalRange{end, readAt})
 	for len(a.ranges) > maxAppends {
-		a.mergeNarrowest(at)
+		a.mergeNarrowest(readAt)
 	}
 	return a
 }
 
-func (a *Appends) observeHorizon(length model.Millis, at model.Instant) {
-	if n := len(a.horizons); n > 0 && a.horizons[n-1].length < length && a.horizons[n-1].until == a.ranges[len(a.ranges)-1].after {
-		a.horizons[n-1].until = at // it was raised at some time since the last poll
-	}
-	a.horizons = append(slices.DeleteFunc(a.horizons, func(h horizon) bool { return h.length >= length }), horizon{length, at})
-	if len(a.horizons) > maxHorizons {
-		a.horizons[0].until = a.horizons[1].until
-		a.horizons = slices.Delete(a.horizons, 1, 2)
+func (a *Appends) lastRange() arrivalRange { return a.ranges[len(a.ranges)-1] }
+
+// addRanges dates the offsets between the previous high watermark and end, which was read at readAt. Ranges begin at
+// least resolution apart. After a long gap between two polls the offsets are spread evenly over the gap; otherwise a
+// group that kept up would seem to be behind by the whole gap.
+func (a *Appends) addRanges(previous arrivalRange, end model.Offset, readAt model.Instant, resolution model.Millis) {
+	gap := readAt.Sub(previous.after)
+	steps := min(max(1, gap/resolution), maxAppends)
+	for i := range steps {
+		share := float64(i) / float64(steps)
+		next := arrivalRange{
+			from:  previous.from + model.Offset(share*float64(end-previous.from)),
+			after: previous.after.Add(model.Millis(share * float64(gap))),
+		}
+		last := a.lastRange()
+		hasNewOffsets := i == 0 || next.from > max(last.from, previous.from)
+		if hasNewOffsets && next.after.Sub(last.after) >= resolution {
+			a.ranges = append(a.ranges, next)
+		}
 	}
 }
 
-// LowestHorizon returns the lowest delete.retention.ms since an instant. The first compaction of a tombstone fixes
-// when it is removed (KIP-534), so a later raise does not keep it.
+// observeDeleteRetention records the value that delete.retention.ms has at a poll. Of the earlier values, only the
+// lower ones are kept.
+func (a *Appends) observeDeleteRetention(length model.Millis, at model.Instant) {
+	if n := len(a.retentions); n > 0 {
+		previous := &a.retentions[n-1]
+		appliedAtLastPoll := previous.until == a.lastRange().after
+		if appliedAtLastPoll && previous.length < length {
+			previous.until = at // The value was raised since the last poll, perhaps only just now.
+		}
+	}
+	a.retentions = slices.DeleteFunc(a.retentions, func(r deleteRetention) bool { return r.length >= length })
+	a.retentions = append(a.retentions, deleteRetention{length, at})
+	if len(a.retentions) > maxDeleteRetentions { // The two oldest values merge into the lower one.
+		a.retentions[0].until = a.retentions[1].until
+		a.retentions = slices.Delete(a.retentions, 1, 2)
+	}
+}
+
+// LowestHorizon returns the lowest value that delete.retention.ms has had since an instant. The first compaction of a
+// tombstone fixes the time of its removal (KIP-534), so raising the setting afterwards does not keep the tombstone.
 func (a *Appends) LowestHorizon(since model.Instant) (length model.Millis, ok bool) {
-	for _, h := range a.horizons {
-		if h.until >= since {
-			return h.length, true
+	for _, r := range a.retentions {
+		if r.until >= since {
+			return r.length, true
 		}
 	}
 	return 0, false
 }
 
-// mergeNarrowest joins the two ranges that span the least time for their age.
+// mergeNarrowest joins the two adjacent ranges that together span the least time relative to their age, so that old
+// offsets are dated less precisely than recent ones.
 func (a *Appends) mergeNarrowest(now model.Instant) {
-	width := func(i int) float64 {
+	relativeSpan := func(i int) float64 {
 		return float64(a.ranges[i+1].after.Sub(a.ranges[i-1].after)) / float64(1+now.Sub(a.ranges[i].after))
 	}
 	narrowest := 1
 	for i := 2; i < len(a.ranges)-1; i++ {
-		if width(i) < width(narrowest) {
+		if relativeSpan(i) < relativeSpan(narrowest) {
 			narrowest = i
 		}
 	}
 	a.ranges = slices.Delete(a.ranges, narrowest, narrowest+1)
 }
 
-// search returns the number of ranges that begin at or below o.
-func (a *Appends) search(o model.Offset) int {
+// countRangesUpTo returns the number of ranges that begin at or below offset o.
+func (a *Appends) countRangesUpTo(o model.Offset) int {
 	return sort.Search(len(a.ranges), func(i int) bool { return a.ranges[i].from > o })
 }
 
-// Of returns an instant shortly before o was appended, or the first poll if that is later.
-func (a *Appends) Of(o model.Offset) model.Instant { return a.ranges[max(0, a.search(o)-1)].after }
+// Of returns an instant shortly before offset o was appended, or the time of the first poll if o is older.
+func (a *Appends) Of(o model.Offset) model.Instant {
+	return a.ranges[max(0, a.countRangesUpTo(o)-1)].after
+}
 
-// Save fills in the times.
+// Save writes the append times and the values of delete.retention.ms to a checkpoint.
 func (a *Appends) Save(c *checkpoint.Partition) {
 	for _, r := range a.ranges {
 		c.Appends = append(c.Appends, [2]int64{int64(r.from), int64(r.after)})
 	}
-	for _, h := range a.horizons {
-		c.Horizons = append(c.Horizons, [2]int64{int64(h.length), int64(h.until)})
+	for _, r := range a.retentions {
+		c.Horizons = append(c.Horizons, [2]int64{int64(r.length), int64(r.until)})
 	}
 }
 
-// RestoreAppends is the inverse of Save. It returns nil if there is nothing to restore.
+// RestoreAppends reads what Appends.Save wrote. It returns nil if the checkpoint has too few or too many ranges.
 func RestoreAppends(c *checkpoint.Partition) *Appends {
 	if len(c.Appends) < 2 || len(c.Appends) > maxAppends {
 		return nil
@@ -121,8 +158,8 @@ func RestoreAppends(c *checkpoint.Partition) *Appends {
 	for _, r := range c.Appends {
 		a.ranges = append(a.ranges, arrivalRange{model.Offset(r[0]), model.Instant(r[1])})
 	}
-	for _, h := range c.Horizons[:min(len(c.Horizons), maxHorizons)] {
-		a.horizons = append(a.horizons, horizon{model.Millis(max(0, h[0])), model.Instant(h[1])})
+	for _, h := range c.Horizons[:min(len(c.Horizons), maxDeleteRetentions)] {
+		a.retentions = append(a.retentions, deleteRetention{model.Millis(max(0, h[0])), model.Instant(h[1])})
 	}
 	return a
 }

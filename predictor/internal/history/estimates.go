@@ -10,24 +10,34 @@ import (
 // Delay returns how far the timestamps of new records trail their arrival, as in a backfill or a lagging mirror.
 func (l *Log) Delay() model.Millis { return l.delay }
 
-// UpdateDelay recomputes Delay if a lookup has bounded the largest timestamp.
+// UpdateDelay recomputes how far the timestamps of new records trail their arrival. It keeps the old value unless the
+// log has grown and a lookup has given an upper bound on its largest timestamp.
 func (l *Log) UpdateDelay() {
-	arrived, grew := l.ends.Rose()
-	if _, below := l.times.Newest(l.End() - 1); grew && below.IsKnown() {
-		if l.delay = arrived.Sub(below.Or(0)); l.delay <= minDelayPolls*l.poll {
-			l.delay = 0
-		}
+	arrivedAt, grew := l.ends.Rose()
+	_, below := l.times.Newest(l.End() - 1)
+	if !grew || !below.IsKnown() {
+		return
+	}
+	l.delay = arrivedAt.Sub(below.Or(0))
+	if l.delay <= minDelayPolls*l.poll {
+		l.delay = 0
 	}
 }
 
-// Idle reports whether no more records are expected. Expecting records postpones the expiry of the active segment,
-// so it needs evidence: two arrivals, or one with a current timestamp. The first poll goes by the timestamp alone.
+// Idle reports whether no more records are expected on a log. Expecting records postpones the predicted expiry of the
+// active segment, so it needs evidence: polls have seen the log grow twice, or once with a current timestamp. At the
+// first poll, the newest timestamp alone decides.
 func Idle(l *Log, now model.Instant) bool {
 	timeout := idlePolls * l.poll
-	if _, grew := l.ends.Rose(); !grew && l.ends.Span() > 0 || l.ends.Idle(now, timeout) {
+	_, grew := l.ends.Rose()
+	polledTwice := l.ends.Span() > 0
+	if polledTwice && !grew {
 		return true
 	}
-	if _, repeated := l.ends.Every(); repeated {
+	if l.ends.Idle(now, timeout) {
+		return true
+	}
+	if _, grewTwice := l.ends.Every(); grewTwice {
 		return false
 	}
 	newest, ok := newestIfLive(l, now)
@@ -36,13 +46,19 @@ func Idle(l *Log, now model.Instant) bool {
 
 // ExpiresBetweenAppends reports whether the whole log, active segment included, expires before the next record arrives.
 func ExpiresBetweenAppends(l *Log) bool {
-	age, timed := l.Settings().TimeLimit()
-	gap, _ := l.ends.Every()
-	return timed && (age == 0 || l.delay > age || gap > max(age, idlePolls*l.poll))
+	retentionMs, timed := l.Settings().TimeLimit()
+	if !timed {
+		return false
+	}
+	if retentionMs == 0 || l.delay > retentionMs {
+		return true // The records have already expired when they arrive.
+	}
+	appendInterval, _ := l.ends.Every()
+	return appendInterval > max(retentionMs, idlePolls*l.poll)
 }
 
-// Newest estimates the largest timestamp in the log. For an idle log it is the largest that a lookup returned, so
-// that an unfinished search never makes a forecast late.
+// Newest estimates the largest timestamp in the log. For an idle log it returns the largest timestamp that a lookup
+// has found, so that an unfinished search never makes a forecast late.
 func Newest(l *Log, now model.Instant) (model.Instant, bool) {
 	if found, below := l.times.Newest(l.End() - 1); below.IsKnown() && l.ends.Span() > 0 && Idle(l, now) {
 		return found.Get()
@@ -50,7 +66,8 @@ func Newest(l *Log, now model.Instant) (model.Instant, bool) {
 	return newestIfLive(l, now)
 }
 
-// newestIfLive returns the latest timestamp that lookups and arrivals allow.
+// newestIfLive estimates the largest timestamp of a log that may still be written to: the latest timestamp that fits
+// the lookup results or, if they give no upper bound, the last arrival. It returns false if no timestamp is known.
 func newestIfLive(l *Log, now model.Instant) (model.Instant, bool) {
 	at, below := l.times.Newest(l.End() - 1)
 	found, ok := at.Get()
@@ -66,40 +83,50 @@ func newestIfLive(l *Log, now model.Instant) (model.Instant, bool) {
 	return found, true
 }
 
-// TimestampAtMost bounds the largest timestamp up to o, by now if no lookup does.
+// TimestampAtMost returns an upper bound on the timestamps of the records up to offset o. If no lookup has given such
+// a bound, it returns now.
 func TimestampAtMost(l *Log, o model.Offset, now model.Instant) model.Instant {
 	_, below := l.times.Newest(o)
-	return below.Or(now+1) - 1
+	if exclusiveBound, ok := below.Get(); ok {
+		return exclusiveBound - 1
+	}
+	return now
 }
 
-// OldestDated returns the oldest known record, if its timestamp is a real time before now.
+// OldestDated returns the oldest record whose timestamp is known. It returns false unless that timestamp is a
+// plausible time before now.
 func OldestDated(l *Log, now model.Instant) (model.Stamped, bool) {
 	first, known := l.times.FirstPoint()
 	age, dated := model.RecordAge(first.Stamp, now)
 	return first, known && dated && age > 0
 }
 
-// Lookback returns how much of the past matters: retention.ms, or without it the time that the log covers.
+// Lookback returns how much of a log's past matters for forecasts. That is retention.ms or, if there is no such limit,
+// the time that the log's records cover.
 func Lookback(l *Log) model.Millis {
-	if age, timed := l.Settings().TimeLimit(); timed {
-		return min(age, retention.MaxSpan)
+	if retentionMs, timed := l.Settings().TimeLimit(); timed {
+		return min(retentionMs, retention.MaxSpan)
 	}
-	first, ok := l.times.FirstPoint()
+	oldest, ok := l.times.FirstPoint()
 	if !ok {
 		return 0
 	}
-	head, _ := l.times.Head()
-	began, _, _ := l.ends.First()
-	return max(head.Stamp, began).Sub(first.Stamp)
+	newest, _ := l.times.Head()
+	firstPollAt, _, _ := l.ends.First()
+	return max(newest.Stamp, firstPollAt).Sub(oldest.Stamp)
 }
 
-// BeforeFirstPoll yields instants before the first size read at doubling distances, as far back as the log is dated.
+// BeforeFirstPoll yields the instants 1, 2, 4, ... poll intervals before the first read of the log's size. It goes
+// back at most a day, and no further than the timestamp of the oldest known record.
 func BeforeFirstPoll(l *Log) iter.Seq[model.Instant] {
 	return func(yield func(model.Instant) bool) {
-		began, _, polled := l.volume.First()
-		oldest, dated := OldestDated(l, began)
-		for distance := l.poll; polled && dated && distance <= retention.Day; distance *= 2 {
-			at := max(began.Add(-distance), oldest.Stamp)
+		firstSizeAt, _, hasSize := l.volume.First()
+		oldest, dated := OldestDated(l, firstSizeAt)
+		if !hasSize || !dated {
+			return
+		}
+		for distance := l.poll; distance <= retention.Day; distance *= 2 {
+			at := max(firstSizeAt.Add(-distance), oldest.Stamp)
 			if !yield(at) || at == oldest.Stamp {
 				return
 			}
@@ -107,13 +134,14 @@ func BeforeFirstPoll(l *Log) iter.Seq[model.Instant] {
 	}
 }
 
-// RateWindow returns the window over which usual rates are measured.
+// RateWindow returns the window over which a log's usual produce rate is measured: a fraction of retention.ms or,
+// if there is no such limit, of the time for which the log has been polled.
 func RateWindow(l *Log) model.Millis {
-	age, ok := l.Settings().TimeLimit()
-	if !ok || age > retention.MaxSpan {
-		age = l.ends.Span()
+	span, timed := l.Settings().TimeLimit()
+	if !timed || span > retention.MaxSpan {
+		span = l.ends.Span()
 	}
-	return max(minRateWindowPolls*l.poll, age/rateWindowDivisor)
+	return max(minRateWindowPolls*l.poll, span/rateWindowDivisor)
 }
 
 // ExpectedEnd extrapolates the high watermark from its last read.
@@ -122,7 +150,7 @@ func (l *Log) ExpectedEnd(at model.Instant) model.Offset {
 	return l.End() + model.Offset(rate*float64(max(0, at.Sub(l.endAt))))
 }
 
-// Rate returns the growth per millisecond: that of an ongoing surge, or else the mean over the window.
+// Rate returns a counter's growth per millisecond: the rate of an ongoing surge, or else the mean over the window.
 func Rate(g *model.Growth, window model.Millis) (perMs float64, ok bool) {
 	if rate, ok := g.Surge(); ok {
 		return rate, true
@@ -130,51 +158,58 @@ func Rate(g *model.Growth, window model.Millis) (perMs float64, ok bool) {
 	return g.Rate(window)
 }
 
-// PriorByteRate returns the bytes per millisecond at which the log was written, by its timestamps. Nothing else
-// dates the records from before the first poll.
+// PriorByteRate estimates the bytes per millisecond at which the log was written, as its size divided by the age of
+// its oldest known record. Only timestamps can date the records from before the first poll.
 func PriorByteRate(l *Log, now model.Instant) model.Maybe[float64] {
 	size, sized := l.bytes.Size()
 	first, dated := OldestDated(l, now)
-	if !sized { // a new leader's size is not read yet
+	if !sized { // A new leader has not reported its size yet.
 		size.Bytes, sized = l.BytesFrom(first.Offset)
 	}
 	return model.MaybeOf(float64(size.Bytes)/float64(now.Sub(first.Stamp)), sized && dated && size.Bytes > 0)
 }
 
-// PriorOffsetRate is PriorByteRate in offsets.
+// PriorOffsetRate estimates the offsets per millisecond at which the log was written, as its number of offsets
+// divided by the age of its oldest known record.
 func PriorOffsetRate(l *Log, now model.Instant) model.Maybe[float64] {
-	n := l.Unread(0).Or(0)
-	first, dated := OldestDated(l, now)
-	return model.MaybeOf(float64(n)/float64(now.Sub(first.Stamp)), dated && n > 0)
+	offsets := l.Unread(0).Or(0)
+	oldest, dated := OldestDated(l, now)
+	return model.MaybeOf(float64(offsets)/float64(now.Sub(oldest.Stamp)), dated && offsets > 0)
 }
 
-// LongRunByteRate returns the bytes per millisecond over the whole log, or over the polls if they reach further back.
+// LongRunByteRate returns the mean bytes per millisecond over all records in the log. If the polls reach further back
+// than the oldest record, it returns the rate that they measured within RateWindow instead.
 func LongRunByteRate(l *Log) (perMs float64, ok bool) {
-	_, at, seen := l.volume.Last()
-	first, dated := OldestDated(l, at)
-	n, sized := l.BytesFrom(first.Offset)
-	if span := at.Sub(first.Stamp); seen && dated && sized && n > 0 && span > l.volume.Span() {
-		return float64(n) / float64(span), true
+	_, sizeReadAt, hasSize := l.volume.Last()
+	oldest, dated := OldestDated(l, sizeReadAt)
+	if hasSize && dated {
+		bytes, known := l.BytesFrom(oldest.Offset)
+		span := sizeReadAt.Sub(oldest.Stamp)
+		if known && bytes > 0 && span > l.volume.Span() {
+			return float64(bytes) / float64(span), true
+		}
 	}
 	if rate, ok := l.volume.Rate(RateWindow(l)); ok {
 		return rate, true
 	}
-	rate, ok := l.ends.Rate(RateWindow(l))
-	return 0, ok && rate == 0 // an idle log needs no size
+	offsetRate, ok := l.ends.Rate(RateWindow(l))
+	return 0, ok && offsetRate == 0 // A log that gets no records has a byte rate of 0, even if its size is unknown.
 }
 
 // Lifetime returns how long a record is kept: retention.ms, or the time to append retention.bytes if that is shorter.
 func Lifetime(l *Log, now model.Instant) model.Maybe[model.Millis] {
-	age, timed := l.Settings().TimeLimit()
-	if limit, sized := l.Settings().SizeLimit(); sized {
-		if d, ok := l.volume.TimeFor(int64(limit), PriorByteRate(l, now)); ok && (!timed || d < age) {
-			return model.Known(d)
+	retentionMs, timed := l.Settings().TimeLimit()
+	if retentionBytes, sized := l.Settings().SizeLimit(); sized {
+		timeToFill, ok := l.volume.TimeFor(int64(retentionBytes), PriorByteRate(l, now))
+		if ok && (!timed || timeToFill < retentionMs) {
+			return model.Known(timeToFill)
 		}
 	}
-	return model.MaybeOf(age, timed)
+	return model.MaybeOf(retentionMs, timed)
 }
 
-// TimeScale is the unit of timeouts that scale with retention: Lifetime, or a day without one.
+// TimeScale returns the base of the timeouts that scale with retention: how long a record is kept, or a day if that
+// is unknown or unlimited.
 func TimeScale(l *Log, now model.Instant) model.Millis { return Lifetime(l, now).Or(retention.Day) }
 
 // WrittenBefore returns the largest known timestamp of a record below o.

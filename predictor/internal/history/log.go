@@ -8,17 +8,22 @@ import (
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
-// Log is the observed history of one partition. Only package logstate and timestamp lookups modify it.
+// Log is the observed history of one partition. Only package logstate and the results of timestamp lookups modify it.
+//
+// The settings, the log start offset and the high watermark are each unknown until a poll has read them; the settings
+// can become unknown again. Polls and lookups then add points to the curves. A high watermark below the previous one
+// means that the log was truncated, and empties all curves, so that they never describe records that were replaced.
 type Log struct {
-	poll             model.Millis
-	settings         *model.Settings // shared between partitions; nil if unknown
-	start, end       model.Offset    // 0 until read
-	startAt, endAt   model.Instant
+	poll             model.Millis    // This is the poll interval.
+	settings         *model.Settings // Partitions share equal settings. The pointer is nil if they are unknown.
+	start, end       model.Offset    // The log start offset and the high watermark are 0 until they are read.
+	startAt, endAt   model.Instant   // These are the times at which start and end were read.
 	hasStart, hasEnd bool
-	times            model.TimeCurve
-	bytes            model.ByteCurve
-	ends, volume     model.Growth
-	delay            model.Millis
+	times            model.TimeCurve // times maps an offset to the largest timestamp up to that offset.
+	bytes            model.ByteCurve // bytes maps an offset to the bytes appended before that offset.
+	ends             model.Growth    // ends is the high watermark over time.
+	volume           model.Growth    // volume is the total of appended bytes over time.
+	delay            model.Millis    // The timestamps of new records trail their arrival by this time.
 }
 
 // New returns an empty history for the given poll interval.
@@ -29,7 +34,8 @@ func (l *Log) Poll() model.Millis { return l.poll }
 
 var noSettings model.Settings
 
-// Settings returns the topic's settings, read-only. Unknown settings are zero, so that no limit applies.
+// Settings returns the topic's settings, which the caller must not modify. If they are unknown, it returns zero
+// settings, under which no retention limit applies.
 func (l *Log) Settings() *model.Settings {
 	if l.settings == nil {
 		return &noSettings
@@ -65,28 +71,29 @@ func (l *Log) HasEnd() bool { return l.hasEnd }
 // HasOffsets reports whether both the log start and the high watermark are known.
 func (l *Log) HasOffsets() bool { return l.hasStart && l.hasEnd }
 
-// Times maps an offset to the largest timestamp up to it.
+// Times returns the curve that maps an offset to the largest timestamp up to that offset.
 func (l *Log) Times() *model.TimeCurve { return &l.times }
 
-// Bytes maps an offset to the bytes appended before it.
+// Bytes returns the curve that maps an offset to the bytes appended before that offset.
 func (l *Log) Bytes() *model.ByteCurve { return &l.bytes }
 
-// Ends is the high watermark over time.
+// Ends returns the high watermark over time.
 func (l *Log) Ends() *model.Growth { return &l.ends }
 
-// Volume is the total of appended bytes over time.
+// Volume returns the total of appended bytes over time.
 func (l *Log) Volume() *model.Growth { return &l.volume }
 
 // Configure replaces the settings; nil makes them unknown.
 func (l *Log) Configure(set *model.Settings) { l.settings = set }
 
-// ObserveStart records a log start.
+// ObserveStart records a read of the log start offset.
 func (l *Log) ObserveStart(r model.Read[model.Offset]) {
 	l.start, l.hasStart = r.Get()
 	l.startAt, _ = r.At()
 }
 
-// ObserveEnd records a high watermark. A lower one means truncation, which voids what is known of the records.
+// ObserveEnd records a read of the high watermark. A lower value than before means that the log was truncated, so all
+// known timestamps and sizes are dropped.
 func (l *Log) ObserveEnd(r model.Read[model.Offset]) {
 	end, _ := r.Get()
 	if end < l.End() {
@@ -99,7 +106,7 @@ func (l *Log) ObserveEnd(r model.Read[model.Offset]) {
 	l.ends.Add(l.endAt, int64(end))
 }
 
-// ForgetTimes drops the series that are dated by polls.
+// ForgetTimes drops the history of the high watermark and of the appended bytes, which are dated by poll times.
 func (l *Log) ForgetTimes() { l.ends, l.volume = model.Growth{}, model.Growth{} }
 
 // Unread returns the number of offsets in the log from o on.
@@ -114,7 +121,7 @@ func (l *Log) BytesFrom(o model.Offset) (n model.Bytes, ok bool) {
 	return total - below, sized && known
 }
 
-// Deletable reports whether the log holds records and a limit applies.
+// Deletable reports whether the log holds records and retention.ms or retention.bytes applies to it.
 func (l *Log) Deletable() bool { return retention.Deletes(l.Settings()) && l.Start() < l.End() }
 
 // SawArrive reports whether o was appended after the first poll.
@@ -123,31 +130,42 @@ func (l *Log) SawArrive(o model.Offset) bool {
 	return ok && int64(o) >= end
 }
 
-// Save fills in the offsets and their history.
+// Save writes the log's offsets, its sizes and the history of its high watermark to a checkpoint.
 func (l *Log) Save(c *checkpoint.Partition) {
 	c.At = l.startAt
-	c.Start, c.End, c.Poll, c.Bytes = l.Start(), l.End(), l.poll, l.bytes.Sketch()
-	at, ends := l.ends.Sketch()
-	for i := range at {
-		c.Ends = append(c.Ends, [2]int64{int64(c.At.Sub(at[i])), int64(c.End) - ends[i]})
+	c.Start, c.End = l.Start(), l.End()
+	c.Poll = l.poll
+	c.Bytes = l.bytes.Sketch()
+	times, ends := l.ends.Sketch()
+	for i := range times {
+		msBefore := int64(c.At.Sub(times[i]))
+		offsetsBefore := int64(c.End) - ends[i]
+		c.Ends = append(c.Ends, [2]int64{msBefore, offsetsBefore})
 	}
 }
 
-// Restore loads the history of the log end and of the sizes.
+// Restore loads the high watermark, its history and the log's sizes from a checkpoint.
 func (l *Log) Restore(c *checkpoint.Partition) {
 	for _, point := range c.Ends {
-		l.ends.Add(c.At.Add(-model.Millis(point[0])), int64(c.End)-point[1])
+		msBefore, offsetsBefore := model.Millis(point[0]), point[1]
+		l.ends.Add(c.At.Add(-msBefore), int64(c.End)-offsetsBefore)
 	}
-	l.end, l.endAt, l.hasEnd = c.End, c.At, true
+	l.end, l.endAt = c.End, c.At
+	l.hasEnd = true
 	l.bytes.Resume(c.Bytes)
 }
 
-// KeepSavedSize lets the restored sizes stand in if none was read since.
+// KeepSavedSize uses the size from the checkpoint as the latest size, if no poll has read a size since the restart.
+// That size is dated by when the log reached the offset at which it was measured, or else by savedAt.
 func (l *Log) KeepSavedSize(savedAt model.Instant) {
 	total, sized := l.bytes.Total()
 	if _, _, read := l.volume.Last(); read || !sized {
 		return
 	}
 	end, _ := l.bytes.End()
-	l.volume.Add(model.MaybeOf(l.ends.Reached(int64(end))).Or(savedAt), int64(total))
+	measuredAt, ok := l.ends.Reached(int64(end))
+	if !ok {
+		measuredAt = savedAt
+	}
+	l.volume.Add(measuredAt, int64(total))
 }

@@ -1,23 +1,31 @@
 package history
 
 const (
-	idlePolls     = 3 // polls without a new record before a log is idle; shorter gaps cannot be resolved
-	minDelayPolls = 3 // polls by which timestamps may trail the poll that sees them without being backdated
+	// idlePolls is the number of polls without a new record after which a log is idle. Polling cannot measure shorter
+	// pauses.
+	idlePolls = 3
+	// minDelayPolls is the number of poll intervals by which timestamps may trail the poll that first sees their
+	// records without counting as backdated.
+	minDelayPolls = 3
 
-	// Usual rates are means over retention.ms/rateWindowDivisor, and over at least minRateWindowPolls to smooth batches.
+	// A usual rate is the mean over retention.ms / rateWindowDivisor. The window is at least minRateWindowPolls poll
+	// intervals long, to smooth out batches.
 	rateWindowDivisor  = 4
 	minRateWindowPolls = 8
 
-	arrivalsPerRetention = 128                      // resolution of arrival times: under 1 % of retention.ms
-	maxArrivals          = 3 * arrivalsPerRetention // entries; a log can outlive its retention by a long segment
+	// Arrival times are kept to within retention.ms / arrivalsPerRetention, which is under 1 % of the retention.
+	arrivalsPerRetention = 128
+	// maxArrivals limits the number of arrival times for one log. They cover three times retention.ms, because a long
+	// segment keeps records beyond their retention.
+	maxArrivals = 3 * arrivalsPerRetention
 )
 
-// Appends to a compacted log are dated to within delete.retention.ms over appendsPerHorizon, an hour by default. Older
-// ones are dated less precisely, so that there are at most maxAppends ranges.
+// Appends to a compacted log are dated to within delete.retention.ms / rangesPerDeleteRetention, an hour by default.
+// Older appends are dated less precisely, so that a log has at most maxAppends ranges of offsets.
 const (
-	appendsPerHorizon = 24
-	maxAppends        = 64
+	rangesPerDeleteRetention = 24
+	maxAppends               = 64
 )
 
-// maxHorizons is how many values of delete.retention.ms are kept for a log.
-const maxHorizons = 4
+// maxDeleteRetentions is how many values of delete.retention.ms are kept for a log.
+const maxDeleteRetentions = 4
