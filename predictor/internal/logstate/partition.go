@@ -15,21 +15,34 @@ import (
 	"kafka-retention-exporter/predictor/internal/traffic"
 )
 
-// Partition is all that is known about one log, regardless of who reads it. There may be 100,000, so rare parts are
-// behind pointers and small fields are adjacent, here and in its components.
+// Partition is all that is known about one log, regardless of who reads it. It passes each poll to its components.
+//
+// A Partition starts empty, or from a checkpoint with Restore. Each poll then calls ObserveTopic and Observe. Three
+// events make it forget something:
+//
+//   - A new topic id means another log. Only the old log's last offsets and its peak traffic are kept.
+//   - A new leader has the same records in other segments. The estimated segments are dropped once that leader has
+//     returned its log start offset.
+//   - A lower high watermark means truncation. The segments, timestamps, sizes and traffic forecast are dropped.
+//
+// The segment estimates thus describe one replica of one topic, and never mix two.
+//
+// There may be 100,000 partitions, so rare parts are behind pointers and small fields are adjacent, here and in the
+// components.
 type Partition struct {
 	id       model.TopicID
-	previous *DeletedLog // nil unless the topic was re-created
+	previous *DeletedLog // The previous log of this name is nil unless the topic was re-created.
 	leader   Leader
-	// leaderChanged keeps the previous leader's segments as the estimate until the new one has returned its log start.
+	// leaderChanged is true from a change of leader until the new leader has returned its log start offset. Meanwhile
+	// the previous leader's segments remain the estimate.
 	leaderChanged bool
-	restored      bool // from a checkpoint, until the first Observe
-	inTransaction bool
-	stable        model.Offset // if inTransaction; see OpenTransaction
+	restored      bool         // A checkpoint was restored, and no poll has been observed since.
+	inTransaction bool         // An open transaction held back the last stable offset when that was last read.
+	stable        model.Offset // The last stable offset is meaningful only if inTransaction is set.
 	checks        checktime.Checks
-	// The log start is known to have been at its present offset from startSince to startAsOf.
+	// The log start offset has had its present value from startSince until at least startAsOf.
 	startSince, startAsOf model.Instant
-	settingsSince         model.Instant
+	settingsSince         model.Instant // The present settings were first seen at this time.
 
 	log       history.Log
 	arrivals  *history.Arrivals
@@ -40,14 +53,14 @@ type Partition struct {
 	peak      traffic.Peak
 	traffic   *traffic.Forecast
 	lookups   lookup.Planner
-	remote    *remoteSize // nil unless the log is tiered and its remote size was reported
+	remote    *remoteSize // This is nil unless the log is tiered and the broker has reported its remote size.
 }
 
 // Leader describes the last known leader.
 type Leader struct {
 	ID    model.Maybe[model.BrokerID]
 	Epoch int32
-	Files *model.LocalReplica // nil unless they were read in the last poll
+	Files *model.LocalReplica // Files is nil unless the last poll read the leader's segment files.
 }
 
 // DeletedLog is the last known extent of a log that was deleted with its topic.
@@ -62,7 +75,8 @@ func New(poll model.Millis) Partition { return Partition{log: history.New(poll)}
 // ID returns the topic id.
 func (p *Partition) ID() model.TopicID { return p.id }
 
-// Replaced returns the log of topic id if this partition has taken its name, or nil.
+// Replaced returns the deleted log of the topic with the given id, if this partition's topic was re-created in its
+// place. Otherwise it returns nil.
 func (p *Partition) Replaced(id model.TopicID) *DeletedLog {
 	if p.previous == nil || p.previous.ID != id {
 		return nil
@@ -73,10 +87,12 @@ func (p *Partition) Replaced(id model.TopicID) *DeletedLog {
 // Leader returns the last known leader.
 func (p *Partition) Leader() Leader { return p.leader }
 
-// Checks returns the retention checks that visit the partition. Under nominal settings their interval is 0.
+// Checks returns the schedule of the broker's retention checks for this partition. The interval is 0 if the broker
+// is not known to follow Apache Kafka's retention rules.
 func (p *Partition) Checks() checktime.Checks { return p.checks }
 
-// StartUnchanged returns the period for which the log start is known or, while its read is deferred, assumed to hold.
+// StartUnchanged returns the period in which the log start offset has had its present value. If polls have deferred
+// reading that offset, the period includes those polls, on the assumption that it has not moved.
 func (p *Partition) StartUnchanged() (since, asOf model.Instant) { return p.startSince, p.startAsOf }
 
 // SettingsSince returns the first poll that showed the present settings.
@@ -85,34 +101,36 @@ func (p *Partition) SettingsSince() model.Instant { return p.settingsSince }
 // Log returns the observed history.
 func (p *Partition) Log() *history.Log { return &p.log }
 
-// Arrivals returns nil unless the records lack timestamps.
+// Arrivals returns the times at which the records arrived. It returns nil unless the records lack timestamps.
 func (p *Partition) Arrivals() *history.Arrivals { return p.arrivals }
 
-// Appends returns nil unless the log is compacted and DateAppends was called.
+// Appends returns the times at which the offsets of a compacted log were appended. It returns nil for other logs, and
+// until DateAppends or Restore has started the recording.
 func (p *Partition) Appends() *history.Appends { return p.appends }
 
-// DateAppends starts Appends. Only logs that a group reads need them.
+// DateAppends starts to record when the offsets of a compacted log are appended. Only logs that a group reads need this.
 func (p *Partition) DateAppends() {
 	if p.appends == nil {
 		p.appends = p.appends.Update(&p.log)
 	}
 }
 
-// OpenTransaction returns the last stable offset if a transaction held it back when it was last read.
+// OpenTransaction returns the last stable offset, if an open transaction was holding that offset back at its last read.
 func (p *Partition) OpenTransaction() model.Maybe[model.Offset] {
 	return model.MaybeOf(p.stable, p.inTransaction)
 }
 
-// Bases returns the estimated segment bases.
+// Bases returns the estimated base offsets of the log's segments.
 func (p *Partition) Bases() *segments.Bases { return p.segments.Bases() }
 
 // StartIsBase reports whether retention, rather than DeleteRecords, may have set the log start.
 func (p *Partition) StartIsBase() bool { return p.segments.StartIsBase() }
 
-// SegmentLength is segments.Estimator.Length.
+// SegmentLength returns the learned or assumed number of offsets in a full segment. It returns false if segment
+// boundaries are estimated from sizes and segment.bytes instead.
 func (p *Partition) SegmentLength() (model.Offset, bool) { return p.segments.Length(&p.log) }
 
-// Compacted returns what is known about merged segments.
+// Compacted returns what is known about the segments that compaction has merged. The result may be nil.
 func (p *Partition) Compacted() *segments.Compacted { return p.compacted }
 
 // Traffic returns the forecast of appended bytes.
@@ -121,22 +139,26 @@ func (p *Partition) Traffic() *traffic.Forecast { return p.traffic }
 // Lookups returns the planner of timestamp lookups.
 func (p *Partition) Lookups() *lookup.Planner { return &p.lookups }
 
-// FloorInputs returns what floors are computed from.
+// FloorInputs returns the inputs for computing a floor, the earliest time at which retention can delete an offset.
 func (p *Partition) FloorInputs() floor.Inputs {
-	return floor.Inputs{Log: &p.log, Segments: &p.segments, Compacted: p.compacted, Bounds: &p.bounds, Peak: &p.peak, Lookups: &p.lookups, Files: p.leader.Files}
+	return floor.Inputs{
+		Log: &p.log, Segments: &p.segments, Compacted: p.compacted, Bounds: &p.bounds,
+		Peak: &p.peak, Lookups: &p.lookups, Files: p.leader.Files,
+	}
 }
 
 // Missing lists the inputs that a partition's forecasts lack.
 type Missing struct {
-	Size       bool // retention.bytes applies to a log of unknown size; see SizeIsLocal
-	Timestamps bool // retention.ms applies, and records can only be dated by their arrival
-	Rules      bool // a limit applies, and the broker's segments and retention checks are unknown
+	Size       bool // retention.bytes applies, but the log's size is unknown or omits its remote segments.
+	Timestamps bool // retention.ms applies, but the records can only be dated by their arrival.
+	Rules      bool // A retention limit applies, but the broker's rules for segments and retention checks are unknown.
 }
 
-// Any reports whether an input is missing. There is then no floor.
+// Any reports whether an input is missing. Without all inputs, no earliest deletion time can be guaranteed.
 func (m Missing) Any() bool { return m.Size || m.Timestamps || m.Rules }
 
-// Missing returns the missing inputs. Segment files replace timestamps with their modification times.
+// Missing returns the inputs that the partition's forecasts lack. Timestamps do not count as missing if the leader's
+// segment files were read, because their modification times serve instead.
 func (p *Partition) Missing() Missing {
 	set := p.log.Settings()
 	_, _, sized := p.log.Volume().Last()
@@ -175,8 +197,9 @@ func (p *Partition) Save(key model.PartitionKey) checkpoint.Partition {
 	return c
 }
 
-// Restore loads as much of a checkpoint as still holds at a poll, and reports whether it is of the same topic.
-// Segments hold only for the same leader epoch, and the log start is a base only if it has not moved.
+// Restore loads the parts of checkpoint c that still hold for f, the partition as a poll has just read it. It returns
+// false if the checkpoint is of an earlier topic with the same name. The saved segments hold only under the same leader
+// and leader epoch.
 func (p *Partition) Restore(c *checkpoint.Partition, f *model.Partition) bool {
 	if c.ID != f.TopicID && c.ID != (model.TopicID{}) {
 		p.previous = &DeletedLog{c.ID, c.Start, c.End}
@@ -184,7 +207,7 @@ func (p *Partition) Restore(c *checkpoint.Partition, f *model.Partition) bool {
 	}
 	p.peak.Restore(c, p.log.Poll())
 	end, hasEnd := f.End.Get()
-	if hasEnd && end < c.End {
+	if hasEnd && end < c.End { // The log was truncated, so the saved offsets describe other records.
 		return true
 	}
 	if len(c.Arrivals) > 0 {
@@ -208,7 +231,8 @@ func (p *Partition) Restore(c *checkpoint.Partition, f *model.Partition) bool {
 	p.bounds.Restore(c)
 	if start, ok := f.LogStart.Get(); ok && start == c.Start && c.Base {
 		p.log.ObserveStart(model.ReadAt(start, c.At))
-		p.segments.Restart(start, true)
+		const knownToBeBase = true // The log start was the base offset of a segment, and has not moved.
+		p.segments.Restart(start, knownToBeBase)
 	}
 	return true
 }

@@ -8,31 +8,27 @@ import (
 // SettingsCache lets partitions with equal settings share one copy.
 type SettingsCache map[model.Settings]*model.Settings
 
-// Trim clears the cache once most entries must be unused.
+// Trim empties the cache once it has far more entries than there are topics, because most of them must then be unused.
 func (c SettingsCache) Trim(topics int) {
 	if len(c) > 2*topics+spareSettings {
 		clear(c)
 	}
 }
 
-// resolve returns the leader's settings or, until a new leader's are read, those with the shortest retention.ms.
-// It returns nil if none are known or access is now denied, since they may have changed. usual is
-// returned if it is equal, which saves hashing them.
-func (c SettingsCache) resolve(topic model.Topic, leader model.BrokerID, lastLeader model.Broker, usual *model.Settings) *model.Settings {
+// resolve returns a shared copy of a topic's settings, as the broker lastLeader applies them. It returns nil if no
+// settings are known, or if access to them is denied and they may have changed unseen. If the settings equal previous,
+// it returns that pointer, which saves hashing them.
+func (c SettingsCache) resolve(topic model.Topic, leader model.BrokerID, lastLeader model.Broker, previous *model.Settings) *model.Settings {
 	set, found := topic.Settings[leader].Get()
-	if !found {
-		for _, r := range topic.Settings {
-			if other, ok := r.Get(); ok && (!found || retention.Timed(&other) && (!retention.Timed(&set) || other.RetentionMs < set.RetentionMs)) {
-				set, found = other, true
-			}
-		}
+	if !found { // A new leader's settings have not been read yet, so the most cautious ones stand in.
+		set, found = shortestRetention(topic)
 	}
 	if !found || topic.Unreadable {
 		return nil
 	}
 	set = set.On(lastLeader).Normalized()
-	if set == *usual {
-		return usual
+	if set == *previous {
+		return previous
 	}
 	shared := c[set]
 	if shared == nil {
@@ -40,4 +36,20 @@ func (c SettingsCache) resolve(topic model.Topic, leader model.BrokerID, lastLea
 		c[set] = shared
 	}
 	return shared
+}
+
+// shortestRetention returns, of the settings that brokers have reported for a topic, the ones with the shortest
+// retention.ms.
+func shortestRetention(topic model.Topic) (shortest model.Settings, found bool) {
+	for _, read := range topic.Settings {
+		set, ok := read.Get()
+		if !ok {
+			continue
+		}
+		shorter := retention.Timed(&set) && (!retention.Timed(&shortest) || set.RetentionMs < shortest.RetentionMs)
+		if !found || shorter {
+			shortest, found = set, true
+		}
+	}
+	return shortest, found
 }
