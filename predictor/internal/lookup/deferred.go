@@ -10,106 +10,140 @@ import (
 	"kafka-retention-exporter/predictor/internal/segments"
 )
 
-// Most lookups map a log's past: its segments and its traffic. Under retention.ms alone, a group far from a loss
-// needs neither. Its floor and used ratio follow from the timestamps at its offset and at the log end.
+// Most lookups map a log, which means that they find its segment boundaries and its past traffic. Under retention.ms
+// alone, a group that is far from a loss needs neither, so these lookups can be deferred. The timestamps at the group's
+// offset and at the log end are enough for its earliest loss time and for the share of retention that it has used.
 
-// NextUrgent is like Next, but defers the lookups that map the log unless records are at risk. mapNow overrides that.
+// NextUrgent returns the next timestamp to look up, like Next, but defers the lookups of segment boundaries and past
+// traffic while no unread records are at risk. Nothing is deferred if mapNow is set.
 func (p *Planner) NextUrgent(l *history.Log, b *segments.Bases, now model.Instant, round int, mapNow bool) (model.Instant, bool) {
-	if set := l.Settings(); !mapNow && !set.Tiered && !retention.Sized(set) && !p.behind(l, riskCutoff(l, now), now) {
+	if !mapNow && p.mayDefer(l, now) {
 		if !p.hasNext(l, b, now) {
 			p.catchUpLeft = 0
 			return 0, false
 		}
 		p.catchUpLeft = catchUpLookups
-		return p.essential(l, b, now, round)
+		return p.nextEssential(l, b, now, round)
 	}
 	t, ok := p.Next(l, b, now, round)
 	if !ok {
 		p.catchUpLeft = 0
 		return 0, false
 	}
-	if first, undated := p.undated(l, now); undated {
-		t = first
+	if urgent, ok := p.nextForUsedRatio(l, now); ok {
+		t = urgent
 	}
 	p.catchUpLeft = max(0, p.catchUpLeft-1)
 	return t, true
 }
 
-// Rests is a quick test that NextUrgent has no lookup and changes nothing: no group lags, and one record dates all
-// committed offsets and the log end.
+// mayDefer reports whether the lookups of segment boundaries and past traffic can wait. They cannot on a tiered log,
+// under retention.bytes, or if the slowest group's unread records are at risk.
+func (p *Planner) mayDefer(l *history.Log, now model.Instant) bool {
+	set := l.Settings()
+	return !set.Tiered && !retention.Sized(set) && !p.slowestIsBehind(l, riskCutoff(l, now), now)
+}
+
+// Rests reports whether a call of NextUrgent can be skipped, because it would return no lookup and change nothing.
+// It is a quick test for the usual case: no group lags, and the timestamps at all committed offsets and at the log end
+// are known to lie within one tolerance.
 func (p *Planner) Rests(l *history.Log, b *segments.Bases, now model.Instant) bool {
 	set := l.Settings()
 	if !retention.Timed(set) || retention.Sized(set) || set.Tiered {
 		return false
 	}
-	first := l.End() - 1
-	slowest, unread := p.slowest(l)
-	if unread {
-		first = slowest
+	lowest := l.End() - 1
+	slowest, hasUnread := p.slowest(l)
+	if hasUnread {
+		lowest = slowest
 	}
-	at, below := l.Times().Newest(first)
-	newest, endBelow := l.Times().Newest(l.End() - 1)
-	oldest, dated := at.Get()
-	if !dated || newest.Or(0) > now || max(below.Or(0), endBelow.Or(now)).Sub(oldest) > FineTolerance(set) || unread && oldest <= lagCutoff(l, now) {
+	lowestAtLeast, lowestBelow := l.Times().Newest(lowest)
+	endAtLeast, endBelow := l.Times().Newest(l.End() - 1)
+	oldest, dated := lowestAtLeast.Get()
+	if !dated || endAtLeast.Or(0) > now {
 		return false
 	}
-	_, due := secondBase(l, b, now)
-	return !due && (p.waits() || !p.Deferred() && !p.hasNext(l, b, now))
+	upperBound := max(lowestBelow.Or(0), endBelow.Or(now))
+	if upperBound.Sub(oldest) > FineTolerance(set) {
+		return false
+	}
+	if hasUnread && oldest <= lagCutoff(l, now) {
+		return false // The slowest group may lag.
+	}
+	if _, needed := nextForOldestSegment(l, b, now); needed {
+		return false
+	}
+	if p.Deferred() {
+		return p.postponed() // NextUrgent would change the state of a log that is catching up.
+	}
+	return !p.hasNext(l, b, now)
 }
 
-// hasNext reports whether Next has a lookup on a log that is not tiered. It is quick if the log is unmapped.
+// hasNext reports whether Next would return a lookup for a log that is not tiered. It tests for gaps in the log's known
+// timestamps first, which is quick and is usually true while lookups are deferred.
 func (p *Planner) hasNext(l *history.Log, b *segments.Bases, now model.Instant) bool {
 	_, gaps := nextGridPoint(l)
-	return p.plans(l) && (gaps || len(p.candidates(l, b, now)) > 0)
+	return p.needsLookups(l) && (gaps || len(p.candidates(l, b, now)) > 0)
 }
 
-// Tolerance returns how precisely the timestamp at a committed offset is looked up.
+// Tolerance returns how precisely the timestamp at the committed offset o is looked up. While lookups are deferred, a
+// lagging offset gets only the coarse tolerance, unless its timestamp may decide a warning.
 func (p *Planner) Tolerance(l *history.Log, o model.Offset, now model.Instant) model.Millis {
-	if p.Deferred() && olderThan(l, o, lagCutoff(l, now), now) && !mayWarn(l, o, now) {
+	if p.Deferred() && olderThan(l, o, lagCutoff(l, now), now) && !mayDecideWarning(l, o, now) {
 		return CoarseTolerance(l.Settings())
 	}
 	return FineTolerance(l.Settings())
 }
 
-// mayWarn reports whether the timestamp at o may lie on either side of the default threshold of the used ratio.
-func mayWarn(l *history.Log, o model.Offset, now model.Instant) bool {
-	at, below := l.Times().Newest(o)
+// mayDecideWarning reports whether the bounds on the timestamp at offset o leave it open whether a group at o has used
+// enough of retention.ms for the default warning.
+func mayDecideWarning(l *history.Log, o model.Offset, now model.Instant) bool {
+	atLeast, below := l.Times().Newest(o)
 	cutoff := now.Add(-retention.Fraction(l.Settings().RetentionMs, threshold.WarnUsed))
-	return at.Or(now) < cutoff.Add(l.Poll()) && cutoff < below.Or(now) // the report follows within a poll
+	mayBeOlder := atLeast.Or(now) < cutoff.Add(l.Poll()) // The report is made up to one poll interval later.
+	mayBeNewer := cutoff < below.Or(now)
+	return mayBeOlder && mayBeNewer
 }
 
-// Deferred reports whether the log is mapped less well than it would be without deferral.
+// Deferred reports whether lookups of the log's segment boundaries and past traffic were deferred and have not been
+// made up for yet.
 func (p *Planner) Deferred() bool { return p.catchUpLeft > 0 }
 
-// waits reports whether the log is deferred and has not begun to catch up.
-func (p *Planner) waits() bool { return p.catchUpLeft == catchUpLookups }
+// postponed reports whether lookups are deferred and the planner has not begun to make up for them.
+func (p *Planner) postponed() bool { return p.catchUpLeft == catchUpLookups }
 
-// CatchesUp reports whether a forecast now waits for lookups that were deferred: a group has jumped, or records have
-// come to be at risk.
+// CatchesUp reports whether a forecast is waiting for lookups that were deferred. That happens when a group has jumped
+// to an offset whose timestamp is unknown, or when unread records have come to be at risk.
 func (p *Planner) CatchesUp(l *history.Log, b *segments.Bases, now model.Instant) bool {
-	if !p.Deferred() || p.waits() {
-		_, undated := p.undated(l, now)
-		return undated || p.waits() && p.behind(l, riskCutoff(l, now), now)
+	if !p.Deferred() {
+		return false
 	}
+	if p.postponed() {
+		_, needsTimestamp := p.nextForUsedRatio(l, now)
+		return needsTimestamp || p.slowestIsBehind(l, riskCutoff(l, now), now)
+	}
+	// The planner has begun to make up for the deferred lookups. Forecasts wait until the log is roughly known.
 	if retention.Sized(l.Settings()) || b.Pending().IsKnown() {
 		return true
 	}
-	for w := range p.targets(l, b, p.committed) {
-		if _, useful := p.bisect(l, target{w.offset, mappedTolerance(l), w.kind}, now); useful {
+	for goal := range p.targets(l, b, p.committed) {
+		goal.tolerance = mappedTolerance(l)
+		if _, useful := p.bisect(l, goal, now); useful {
 			return true
 		}
 	}
 	return false
 }
 
-// mappedTolerance returns how precisely a mapped log dates any offset.
+// mappedTolerance returns the precision to which the timestamp at any offset is known once no lookup is deferred.
 func mappedTolerance(l *history.Log) model.Millis {
 	return max(CoarseTolerance(l.Settings()), minGapPolls*l.Poll())
 }
 
-// undated returns a lookup for the lowest committed offset that has no used ratio because the log is not mapped, or
-// else for one whose used ratio is too rough to decide a warning.
-func (p *Planner) undated(l *history.Log, now model.Instant) (t model.Instant, ok bool) {
+// nextForUsedRatio returns a lookup that a group's used share of retention.ms is waiting for while lookups are
+// deferred. It prefers the lowest committed offset whose timestamp is too uncertain to give a share at all. Next comes
+// an offset whose share is too rough to decide a warning.
+func (p *Planner) nextForUsedRatio(l *history.Log, now model.Instant) (t model.Instant, ok bool) {
 	set := l.Settings()
 	if !p.Deferred() || !retention.Timed(set) || set.Tiered {
 		return 0, false
@@ -121,19 +155,26 @@ func (p *Planner) undated(l *history.Log, now model.Instant) (t model.Instant, o
 			tolerance = CoarseTolerance(set)
 		}
 		if at, useful := p.bisect(l, target{o, tolerance, nextUnread}, now); useful && o < lowest {
-			t, ok, lowest = at, true, o
+			t, ok = at, true
+			lowest = o
 		}
+	}
+	if ok {
+		return t, true
 	}
 	for _, o := range p.committed {
-		if !ok && o < l.End() && mayWarn(l, o, now) {
-			t, ok = p.bisect(l, target{o, FineTolerance(set), nextUnread}, now)
+		if o >= l.End() || !mayDecideWarning(l, o, now) {
+			continue
+		}
+		if at, useful := p.bisect(l, target{o, FineTolerance(set), nextUnread}, now); useful {
+			return at, true
 		}
 	}
-	return t, ok
+	return 0, false
 }
 
-// Urgency estimates the share of retention that the slowest group has used, and whether that is a lag. It needs only
-// the oldest record.
+// Urgency estimates the share of retention that the slowest group has used, and reports whether that is enough to count
+// as lagging. The estimate needs no lookup other than the timestamp of the oldest record.
 func (p *Planner) Urgency(l *history.Log, now model.Instant) (used float64, lags bool) {
 	o, unread := p.slowest(l)
 	if !unread {
@@ -143,11 +184,13 @@ func (p *Planner) Urgency(l *history.Log, now model.Instant) (used float64, lags
 		used = float64(now.Sub(at)) / float64(max(1, l.Settings().RetentionMs))
 	}
 	if limit, sized := l.Settings().SizeLimit(); sized {
-		used = max(used, float64(model.MaybeOf(l.BytesFrom(o)).Or(0))/float64(max(1, limit)))
+		unreadBytes := model.MaybeOf(l.BytesFrom(o)).Or(0)
+		used = max(used, float64(unreadBytes)/float64(max(1, limit)))
 	}
 	return used, used >= lagUsed
 }
 
+// slowest returns the lowest committed offset, and whether the log has records from that offset on.
 func (p *Planner) slowest(l *history.Log) (o model.Offset, unread bool) {
 	if len(p.committed) == 0 {
 		return 0, false
@@ -156,26 +199,32 @@ func (p *Planner) slowest(l *history.Log) (o model.Offset, unread bool) {
 	return o, o < l.End()
 }
 
-// lagCutoff returns the timestamp before which an unread record lags.
+// lagCutoff returns a timestamp such that a group counts as lagging if its first unread record is older.
 func lagCutoff(l *history.Log, now model.Instant) model.Instant {
 	return now.Add(-retention.Fraction(l.Settings().RetentionMs, lagUsed))
 }
 
-// riskCutoff returns the timestamp before which an unread record is at risk: its floor is within the default warning
-// horizon or the longest page horizon, or will be by the time that the log is mapped.
+// riskCutoff returns a timestamp such that older unread records are at risk. Their group lags, and they may be deleted
+// within the default lead time of a warning or the longest lead time of a page. A margin allows for the uncertainty of
+// timestamps, and for the polls that the deferred lookups need.
 func riskCutoff(l *history.Log, now model.Instant) model.Instant {
 	set := l.Settings()
-	age := set.RetentionMs
-	horizon := max(min(model.MillisOf(threshold.WarnHorizon), age/threshold.WarnDivisor), age/threshold.PageDivisor)
-	return min(lagCutoff(l, now), now.Add(horizon+CoarseTolerance(set)+warmupPolls*l.Poll()-age))
+	retentionMs := set.RetentionMs
+	warnLead := min(model.MillisOf(threshold.WarnHorizon), retentionMs/threshold.WarnDivisor)
+	pageLead := retentionMs / threshold.PageDivisor
+	margin := CoarseTolerance(set) + warmupPolls*l.Poll()
+	return min(lagCutoff(l, now), now.Add(max(warnLead, pageLead)+margin-retentionMs))
 }
 
-// Lags reports whether the slowest group is known to be behind lagCutoff.
+// Lags reports whether the slowest group is known to have used the share lagUsed of retention.ms, or is at an offset
+// that cannot be dated.
 func (p *Planner) Lags(l *history.Log, now model.Instant) bool {
-	return p.behind(l, lagCutoff(l, now), now)
+	return p.slowestIsBehind(l, lagCutoff(l, now), now)
 }
 
-func (p *Planner) behind(l *history.Log, cutoff, now model.Instant) bool {
+// slowestIsBehind reports whether retention.ms applies and the slowest group's first unread record is older than
+// cutoff or cannot be dated.
+func (p *Planner) slowestIsBehind(l *history.Log, cutoff, now model.Instant) bool {
 	o, unread := p.slowest(l)
 	return unread && retention.Timed(l.Settings()) && olderThan(l, o, cutoff, now)
 }
@@ -186,48 +235,53 @@ func olderThan(l *history.Log, o model.Offset, cutoff, now model.Instant) bool {
 	return !at.IsKnown() || below.Or(now) <= cutoff
 }
 
-// essential returns a lookup that dates a committed offset or the log end, or else one for secondBase. The slowest
-// group goes first as long as it may lag. Once it does, the log end too needs only a rough timestamp.
-func (p *Planner) essential(l *history.Log, b *segments.Bases, now model.Instant, round int) (model.Instant, bool) {
+// nextEssential returns a lookup that cannot be deferred: one that dates a committed offset or the log end, or else one
+// that finds the end of the oldest segment. The slowest group goes first for as long as it may be lagging. Once that
+// group is known to lag, a rough timestamp is enough for the log end.
+func (p *Planner) nextEssential(l *history.Log, b *segments.Bases, now model.Instant, round int) (model.Instant, bool) {
 	if !retention.Timed(l.Settings()) {
 		return 0, false
 	}
 	lags := p.Lags(l, now)
 	if lags {
-		if t, undated := p.undated(l, now); undated {
+		if t, ok := p.nextForUsedRatio(l, now); ok {
 			return t, true
 		}
 	}
 	slowest, _ := p.slowest(l)
 	var useful []model.Instant
-	for w := range p.targets(l, b, p.committed) {
-		switch {
-		case w.kind == segmentEnd:
+	for goal := range p.targets(l, b, p.committed) {
+		switch goal.kind {
+		case segmentEnd:
 			continue
-		case w.kind == nextUnread:
-			w.tolerance = p.Tolerance(l, w.offset, now)
-		case lags:
-			w.tolerance = max(w.tolerance, CoarseTolerance(l.Settings()))
+		case nextUnread:
+			goal.tolerance = p.Tolerance(l, goal.offset, now)
+		case logEnd:
+			if lags {
+				goal.tolerance = max(goal.tolerance, CoarseTolerance(l.Settings()))
+			}
 		}
-		t, ok := p.bisect(l, w, now)
+		t, ok := p.bisect(l, goal, now)
 		if !ok {
 			continue
 		}
-		t = recent(l, w, now).Or(t)
-		if at, _ := l.Times().Newest(w.offset); w.offset == slowest && at.Or(now) < lagCutoff(l, now) {
+		t = guessRecent(l, goal, now).Or(t)
+		atLeast, _ := l.Times().Newest(goal.offset)
+		if goal.offset == slowest && atLeast.Or(now) < lagCutoff(l, now) {
 			return t, true
 		}
 		useful = append(useful, t)
 	}
 	if len(useful) == 0 {
-		return secondBase(l, b, now)
+		return nextForOldestSegment(l, b, now)
 	}
 	return useful[round%len(useful)], true
 }
 
-// secondBase returns the lookup that finds the end of the oldest segment, once its first record has expired. Without
-// it, any DeleteRecords would be taken for retention, and the new log start for a segment base.
-func secondBase(l *history.Log, b *segments.Bases, now model.Instant) (model.Instant, bool) {
+// nextForOldestSegment returns the lookup that finds the end of the oldest segment, once the segment's first record has
+// expired. Without that lookup, any DeleteRecords would be mistaken for retention, and the new log start offset for the
+// base offset of a segment.
+func nextForOldestSegment(l *history.Log, b *segments.Bases, now model.Instant) (model.Instant, bool) {
 	t, pending := b.Pending().Get()
 	if !pending || len(b.Settled()) != 1 {
 		return 0, false
@@ -236,25 +290,28 @@ func secondBase(l *history.Log, b *segments.Bases, now model.Instant) (model.Ins
 	return t, dated && retention.Expiry(oldest.Stamp, l.Settings().RetentionMs) <= now
 }
 
-// recent returns a lookup that assumes that a target has just been written, unless that is ruled out. On a busy log
-// one such record dates the log end and every group that keeps up, and the newer it is, the longer. So the first try
-// is just before the target arrived, and the second half a tolerance ago.
-func recent(l *history.Log, w target, now model.Instant) model.Maybe[model.Instant] {
-	at, below := l.Times().Newest(w.offset)
-	t := now.Add(-w.tolerance / 2)
-	if !below.IsKnown() {
-		t = max(t, min(model.MaybeOf(l.Ends().Before(int64(w.offset)+1)).Or(now), now.Add(-l.Poll()/2)))
+// guessRecent returns a timestamp to look up on the assumption that the target offset has just been written. The result
+// is unknown if the known timestamps rule that out. On a busy log, one recent record dates the log end and every group
+// that keeps up, and a newer record does so for longer. So the first try is the time just before the target arrived,
+// and the second try is half a tolerance ago.
+func guessRecent(l *history.Log, goal target, now model.Instant) model.Maybe[model.Instant] {
+	atLeast, below := l.Times().Newest(goal.offset)
+	t := now.Add(-goal.tolerance / 2)
+	if firstTry := !below.IsKnown(); firstTry {
+		beforeArrival := model.MaybeOf(l.Ends().Before(int64(goal.offset) + 1)).Or(now)
+		t = max(t, min(beforeArrival, now.Add(-l.Poll()/2)))
 	}
-	return model.MaybeOf(t, l.Delay() == 0 && at.Or(now) < t && t < below.Or(now) && !postdated(l))
+	withinBounds := atLeast.Or(now) < t && t < below.Or(now)
+	return model.MaybeOf(t, withinBounds && l.Delay() == 0 && !postdated(l))
 }
 
-// postdated reports whether the newest known record arrived before its timestamp. Such a log has a record with the
-// current time, far from its end.
+// postdated reports whether the newest known record arrived more than a poll interval before its own timestamp. In
+// such a log, a lookup of the current time finds a record that is far from the log end.
 func postdated(l *history.Log) bool {
-	head, dated := l.Times().Head()
-	arrived, seen := l.Ends().Passed(int64(head.Offset) + 1)
-	if first, end, _ := l.Ends().First(); int64(head.Offset) < end {
-		arrived, seen = first, true
+	newest, dated := l.Times().Head()
+	arrivedBy, arrivalKnown := l.Ends().Passed(int64(newest.Offset) + 1)
+	if firstPollAt, firstEnd, _ := l.Ends().First(); int64(newest.Offset) < firstEnd {
+		arrivedBy, arrivalKnown = firstPollAt, true
 	}
-	return dated && seen && head.Stamp > arrived.Add(l.Poll())
+	return dated && arrivalKnown && newest.Stamp > arrivedBy.Add(l.Poll())
 }

@@ -6,56 +6,70 @@ import (
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
-// Coverage reports how well the log's past traffic is known. sparse means that long gaps remain. warmingUp means
-// that lookups are still filling them, and the polls so far may fall in the quietest part of the day.
+// Coverage reports how well the log's past traffic is known from timestamps. sparse means that long periods without a
+// known record remain. warmingUp means that lookups are still filling such gaps, while the few polls so far may have
+// fallen in the quietest part of the day.
 func (p *Planner) Coverage(l *history.Log) (sparse, warmingUp bool) {
 	_, width := widestGap(l)
-	return width > max(history.Lookback(l)/sparseDivisor, minGapPolls*l.Poll()),
-		width > gridStep(l) && (l.Volume().Span() < warmupPolls*l.Poll() || p.Deferred())
+	sparse = width > max(history.Lookback(l)/sparseDivisor, minGapPolls*l.Poll())
+	justStarted := l.Volume().Span() < warmupPolls*l.Poll()
+	warmingUp = width > gridStep(l) && (justStarted || p.Deferred())
+	return sparse, warmingUp
 }
 
-// nextSurgePoint returns a lookup that dates the beginning of a surge during which the exporter has started.
+// nextSurgePoint returns a lookup that helps to find when a surge of traffic began, if the exporter seems to have
+// started during one. It applies only under retention.bytes, and only in the first polls.
 func nextSurgePoint(l *history.Log, now model.Instant) (model.Instant, bool) {
 	if !retention.Sized(l.Settings()) || l.Volume().Span() > warmupPolls*l.Poll() {
 		return 0, false
 	}
-	polled, measured := l.Volume().Rate(l.Volume().Span())
-	prior, dated := history.PriorByteRate(l, now).Get()
-	if !measured || !dated || polled <= suspectedSurge*prior {
+	polledRate, measured := l.Volume().Rate(l.Volume().Span())
+	priorRate, dated := history.PriorByteRate(l, now).Get()
+	if !measured || !dated || polledRate <= suspectedSurge*priorRate {
 		return 0, false
 	}
 	for at := range history.BeforeFirstPoll(l) {
-		if lo, hi := l.Times().First(at); lo < hi.Or(l.End()) {
+		if lo, hi := l.Times().First(at); lo < hi.Or(l.End()) { // The first offset at that time is not yet known.
 			return at, true
 		}
 	}
 	return 0, false
 }
 
+// nextGridPoint returns the middle of the longest period without a known record, and whether that period is long
+// enough to be worth a lookup.
 func nextGridPoint(l *history.Log) (model.Instant, bool) {
 	from, width := widestGap(l)
 	return from.Add(width / 2), width > gridStep(l)
 }
 
-// gridStep grows for a log older than its retention. Otherwise the time curve would drop one point for each new
+// gridStep returns the longest period without a known record that needs no further lookup. The step grows for a log
+// that is older than its retention. Otherwise the time curve, whose size is limited, would drop one point for each new
 // one, and the lookups would never end.
 func gridStep(l *history.Log) model.Millis {
-	first, _ := l.Times().FirstPoint()
-	head, _ := l.Times().Head()
-	return max(max(history.Lookback(l), head.Stamp.Sub(first.Stamp))/gridDivisor, minGapPolls*l.Poll())
+	oldest, _ := l.Times().FirstPoint()
+	newest, _ := l.Times().Head()
+	span := max(history.Lookback(l), newest.Stamp.Sub(oldest.Stamp))
+	return max(span/gridDivisor, minGapPolls*l.Poll())
 }
 
 // widestGap returns the longest time range without a known record.
 func widestGap(l *history.Log) (from model.Instant, width model.Millis) {
 	from, to := l.Times().Widest()
-	head, dated := l.Times().Head()
-	began, end, polled := l.Ends().First()
-	// Without retention.ms nothing else looks between the newest known record and the first poll.
-	if !retention.Timed(l.Settings()) && dated && polled && int64(head.Offset)+1 < end {
-		_, below := l.Times().Newest(model.Offset(end - 1))
-		if gap := min(began, below.Or(began)).Sub(head.Stamp); gap > to.Sub(from) {
-			return head.Stamp, gap
+	width = to.Sub(from)
+	if retention.Timed(l.Settings()) {
+		return from, width
+	}
+	// Without retention.ms, no other lookup dates the records between the newest known record and the high watermark
+	// of the first poll, so they count as a gap too.
+	newest, dated := l.Times().Head()
+	firstPollAt, firstEnd, polled := l.Ends().First()
+	if dated && polled && int64(newest.Offset)+1 < firstEnd {
+		_, below := l.Times().Newest(model.Offset(firstEnd - 1))
+		gapEnd := min(firstPollAt, below.Or(firstPollAt))
+		if gap := gapEnd.Sub(newest.Stamp); gap > width {
+			return newest.Stamp, gap
 		}
 	}
-	return from, to.Sub(from)
+	return from, width
 }

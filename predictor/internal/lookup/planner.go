@@ -13,16 +13,27 @@ import (
 	"kafka-retention-exporter/predictor/internal/segments"
 )
 
-// Planner plans the lookups of one partition.
+// Planner chooses the timestamp lookups of one partition. Each poll gives it the groups' committed offsets; it is then
+// asked for one lookup in each round, and is told the results.
+//
+// Most lookups map the log: they find its segment boundaries and its past traffic. With many partitions, NextUrgent
+// defers those lookups. The planner is then in one of three states:
+//
+//   - Not deferred (catchUpLeft is 0): no lookup is being held back.
+//   - Postponed (catchUpLeft is catchUpLookups): no records are at risk, so only the essential lookups are made.
+//   - Catching up (in between): records came to be at risk, or the caller asked for the map. Each lookup counts down.
+//
+// The planner returns to the first state when no useful lookup is left or the count reaches 0. catchUpLeft never
+// exceeds catchUpLookups.
 type Planner struct {
-	committed   []model.Offset // of the groups, in the last poll
-	segmentEnds []model.Offset // the last offsets that are certainly in their segments, for the floors
-	notFoundAt  model.Instant  // the last poll in which a lookup found no record
-	tiered      *tiered        // nil unless the topic is tiered
-	catchUpLeft int            // lookups until a log whose mapping was deferred has caught up
+	committed   []model.Offset // These are the groups' committed offsets in the last poll.
+	segmentEnds []model.Offset // Each is the last offset that is certainly in the same segment as a committed offset.
+	notFoundAt  model.Instant  // This is the last poll in which a lookup found no record.
+	tiered      *tiered        // This is nil unless the topic is tiered.
+	catchUpLeft int            // A log whose lookups were deferred counts as caught up after this many more lookups.
 }
 
-// target is an offset up to which the largest timestamp is needed.
+// target is an offset for which the largest timestamp up to that offset must be found, to within a tolerance.
 type target struct {
 	offset    model.Offset
 	tolerance model.Millis
@@ -32,12 +43,12 @@ type target struct {
 type targetKind uint8
 
 const (
-	nextUnread targetKind = iota
-	segmentEnd
-	logEnd
+	nextUnread targetKind = iota // The target is a group's committed offset.
+	segmentEnd                   // The target is the last offset of a segment.
+	logEnd                       // The target is the last offset of the log.
 )
 
-// FineTolerance returns the precision of the timestamp at a committed offset.
+// FineTolerance returns the precision to which the timestamp at a committed offset is normally looked up.
 func FineTolerance(set *model.Settings) model.Millis {
 	if !retention.Timed(set) {
 		return minTolerance
@@ -45,7 +56,7 @@ func FineTolerance(set *model.Settings) model.Millis {
 	return max(minTolerance, set.RetentionMs/fineDivisor)
 }
 
-// CoarseTolerance returns the precision from which a timestamp is useful.
+// CoarseTolerance returns the largest uncertainty of a timestamp that still gives a useful share of used retention.
 func CoarseTolerance(set *model.Settings) model.Millis {
 	return max(FineTolerance(set), set.RetentionMs/coarseDivisor)
 }
@@ -56,7 +67,7 @@ func (p *Planner) ClearTargets() { p.committed, p.segmentEnds = p.committed[:0],
 // AddCommitted adds an offset from which a group will read.
 func (p *Planner) AddCommitted(o model.Offset) { p.committed = append(p.committed, o) }
 
-// AddSegmentEnds adds the certain end of the segment of each committed offset.
+// AddSegmentEnds plans, for each committed offset, to date the last offset that is certainly in the same segment.
 func (p *Planner) AddSegmentEnds(it *bounds.Iterator) {
 	for _, o := range p.committed {
 		if end, ok := it.SegmentEnd(o); ok && end > o+1 {
@@ -65,12 +76,13 @@ func (p *Planner) AddSegmentEnds(it *bounds.Iterator) {
 	}
 }
 
-// ForgetResults must be called when the log was truncated.
+// ForgetResults drops what the planner remembers of earlier lookups. It must be called when the log was truncated.
 func (p *Planner) ForgetResults() { p.notFoundAt, p.tiered = 0, nil }
 
-// Next returns a timestamp whose lookup narrows a forecast. The candidates take turns by round, so that none starves.
+// Next returns a timestamp whose lookup makes a forecast more precise, or false if there is none. round counts the
+// rounds of lookups. The useful lookups take turns by round, so that each of them is eventually made.
 func (p *Planner) Next(l *history.Log, b *segments.Bases, now model.Instant, round int) (model.Instant, bool) {
-	if !p.plans(l) {
+	if !p.needsLookups(l) {
 		return 0, false
 	}
 	if p.tiered != nil {
@@ -83,28 +95,35 @@ func (p *Planner) Next(l *history.Log, b *segments.Bases, now model.Instant, rou
 		}
 	}
 	useful := p.candidates(l, b, now)
-	switch {
-	case len(useful) == 0:
+	if len(useful) == 0 {
 		return nextGridPoint(l)
-	case b.Pending().IsKnown() && round%2 == 0: // bases are found one after another, which takes the most rounds
+	}
+	// Segment boundaries are found one after another, which needs the most rounds. Their lookup is the first
+	// candidate, and gets every second round.
+	if b.Pending().IsKnown() && round%2 == 0 {
 		return useful[0], true
 	}
 	return useful[round%len(useful)], true
 }
 
-// plans reports whether the log is known well enough for lookups, and anything depends on them.
-func (p *Planner) plans(l *history.Log) bool {
-	return l.HasSettings() && l.HasEnd() && (len(p.committed) > 0 || l.Deletable())
+// needsLookups reports whether the log's settings and high watermark are known, and a group reads the log or retention
+// can delete from it.
+func (p *Planner) needsLookups(l *history.Log) bool {
+	if !l.HasSettings() || !l.HasEnd() {
+		return false
+	}
+	return len(p.committed) > 0 || l.Deletable()
 }
 
-// candidates returns the lookup that settles the next base, and those that narrow a target.
+// candidates returns the timestamps that are worth looking up: first the lookup that finds the next segment's base
+// offset, then one lookup for each offset whose timestamp is not yet known precisely enough.
 func (p *Planner) candidates(l *history.Log, b *segments.Bases, now model.Instant) (useful []model.Instant) {
 	if t, ok := b.Pending().Get(); ok && retention.Deletes(l.Settings()) {
 		useful = append(useful, t)
 	}
 	if retention.Timed(l.Settings()) {
-		for w := range p.targets(l, b, p.committed) {
-			if t, ok := p.bisect(l, w, now); ok && !slices.Contains(useful, t) {
+		for goal := range p.targets(l, b, p.committed) {
+			if t, ok := p.bisect(l, goal, now); ok && !slices.Contains(useful, t) {
 				useful = append(useful, t)
 			}
 		}
@@ -112,7 +131,8 @@ func (p *Planner) candidates(l *history.Log, b *segments.Bases, now model.Instan
 	return useful
 }
 
-// Study is like Next, but maps the whole log whichever limits apply now.
+// Study returns the next lookup for forecasts under other retention settings than the present ones. Unlike Next, it
+// finds segments and timestamps whichever limits apply now, and to a precision that suits a much shorter retention.
 func (p *Planner) Study(l *history.Log, b *segments.Bases, now model.Instant) (model.Instant, bool) {
 	switch {
 	case !l.HasSettings() || !l.HasEnd():
@@ -122,20 +142,22 @@ func (p *Planner) Study(l *history.Log, b *segments.Bases, now model.Instant) (m
 	case b.Pending().IsKnown():
 		return b.Pending().Get()
 	}
-	for w := range p.targets(l, b, p.committed) {
-		w.tolerance = min(w.tolerance, max(studyTolerance, l.Poll()))
-		if t, ok := p.bisect(l, w, now); ok {
+	for goal := range p.targets(l, b, p.committed) {
+		goal.tolerance = min(goal.tolerance, max(studyTolerance, l.Poll()))
+		if t, ok := p.bisect(l, goal, now); ok {
 			return t, true
 		}
 	}
 	t, ok := nextGridPoint(l)
-	return t, ok && p.Deferred()
+	return t, ok && p.Deferred() // Unless lookups were deferred, the regular ones fill the gaps in the log's past.
 }
 
-// Future returns the lookup that finds a record with a future timestamp, unless the largest timestamp is bounded.
+// Future returns the timestamp to look up in order to find a record that is dated in the future. It returns false if
+// the log's largest timestamp already has an upper bound, or the log is tiered, undated or has nothing to delete.
 func Future(l *history.Log, now model.Instant) (model.Instant, bool) {
-	at, below := l.Times().Newest(l.End() - 1)
-	return max(now, at.Or(0)+1), l.Deletable() && !l.Settings().Tiered && at.IsKnown() && !below.IsKnown()
+	atLeast, below := l.Times().Newest(l.End() - 1)
+	unbounded := atLeast.IsKnown() && !below.IsKnown()
+	return max(now, atLeast.Or(0)+1), unbounded && l.Deletable() && !l.Settings().Tiered
 }
 
 // Learn adds a lookup result to the log's time curve, and reports whether it was usable.
@@ -143,7 +165,10 @@ func (p *Planner) Learn(l *history.Log, est *segments.Estimator, a model.TimeAns
 	if p.tiered != nil && a.Found && a.Offset <= l.Start() {
 		p.tiered.startTime = model.Known(a.Stamp)
 	}
-	if !l.HasOffsets() || a.Found && (a.Offset < l.Start() || followsDeletion(l, a)) {
+	if !l.HasOffsets() {
+		return false
+	}
+	if a.Found && (a.Offset < l.Start() || followsDeletion(l, a)) {
 		return false
 	}
 	p.keepTargets(l, est.Bases())
@@ -158,30 +183,34 @@ func (p *Planner) Learn(l *history.Log, est *segments.Estimator, a model.TimeAns
 	return true
 }
 
-// shared reports whether enough groups read the partition to compete for its rounds and its time curve.
-func (p *Planner) shared() bool { return len(p.committed) >= sharedGroups }
+// hasManyGroups reports whether so many groups read the partition that they compete for its lookups, and for the
+// limited number of results that its time curve keeps.
+func (p *Planner) hasManyGroups() bool { return len(p.committed) >= manyGroups }
 
-// keepTargets protects what is known about the targets of a shared partition.
+// keepTargets tells the time curve which lookup results it must not thin out. On a partition with many groups, these
+// are the results around each offset that is being dated. On other partitions there are none.
 func (p *Planner) keepTargets(l *history.Log, b *segments.Bases) {
 	var offsets []model.Offset
-	if p.shared() {
+	if p.hasManyGroups() {
 		offsets = make([]model.Offset, 0, 2*len(p.committed)+len(p.segmentEnds)+1)
-		for w := range p.targets(l, b, p.committed) {
-			offsets = append(offsets, w.offset)
+		for goal := range p.targets(l, b, p.committed) {
+			offsets = append(offsets, goal.offset)
 		}
 	}
 	l.Times().Keep(offsets)
 }
 
-// followsDeletion reports whether a result skips a known record, which must have been deleted since the log start
-// was read. It would be mistaken for a segment roll. In a compacted log such gaps are normal.
+// followsDeletion reports whether a lookup has skipped a known record that it should have returned. That record must
+// have been deleted since the log start offset was read, and the result would be mistaken for a segment roll. In a
+// compacted log such gaps are normal, and the function returns false.
 func followsDeletion(l *history.Log, a model.TimeAnswer) bool {
 	before, ok := l.Times().Protector(a.Offset - 1)
 	return ok && before.Stamp >= a.At && !l.Settings().Policy.Compacts()
 }
 
-// targets yields each committed offset, the last of its segment, and the last of the log. Without groups the oldest
-// segment still matters, for the next deletion.
+// targets yields the offsets whose timestamps a forecast needs: each committed offset, the last offset of its segment,
+// and the last offset of the log. Without groups it yields the end of the oldest segment, which is deleted next, and
+// the last offset of the log.
 func (p *Planner) targets(l *history.Log, b *segments.Bases, committed []model.Offset) iter.Seq[target] {
 	return func(yield func(target) bool) { p.yieldTargets(yield, l, b, committed) }
 }
@@ -199,7 +228,10 @@ func (p *Planner) yieldTargets(yield func(target) bool, l *history.Log, b *segme
 		}
 	}
 	for _, o := range committed {
-		if o < l.End() && !yield(target{o, tolerance, nextUnread}) || !yieldSegmentEnd(o) {
+		if o < l.End() && !yield(target{o, tolerance, nextUnread}) {
+			return
+		}
+		if !yieldSegmentEnd(o) {
 			return
 		}
 	}
@@ -213,44 +245,70 @@ func (p *Planner) yieldTargets(yield func(target) bool, l *history.Log, b *segme
 	}
 }
 
-// bisect returns the lookup that narrows the bracket around a target's timestamp. Without an upper bound it tries
-// the timestamp that new records are expected to have.
-func (p *Planner) bisect(l *history.Log, w target, now model.Instant) (model.Instant, bool) {
-	at, below := l.Times().Newest(w.offset)
-	lo, ok := at.Get()
+// bisect returns the timestamp to look up next in order to narrow the bounds on a target's timestamp. It returns false
+// if no lookup is useful at present.
+func (p *Planner) bisect(l *history.Log, goal target, now model.Instant) (model.Instant, bool) {
+	atLeast, below := l.Times().Newest(goal.offset)
+	lo, ok := atLeast.Get()
 	if !ok {
-		return 0, false // the collector looks up the oldest record by itself
+		return 0, false // The first lower bound is the oldest record, which the collector looks up by itself.
 	}
-	age, tolerance := now.Sub(lo), w.tolerance
-	if w.kind == logEnd {
-		tolerance = max(tolerance, -age/futureDivisor)
+	tolerance := goal.tolerance
+	if goal.kind == logEnd { // The further a timestamp lies in the future, the less precision it needs.
+		tolerance = max(tolerance, lo.Sub(now)/futureDivisor)
 	}
-	if hi, bounded := below.Get(); bounded {
-		width := hi.Sub(lo)
-		guess := model.MaybeOf(l.Times().Estimate(w.offset, l.End(), hi)).Or(lo.Add(width / 2))
-		t := min(max(guess, lo.Add(width/bisectDivisor), lo+1), hi.Add(-width/bisectDivisor))
-		if w.kind == nextUnread && (p.shared() || p.waits()) {
-			// Whole multiples of the tolerance leave brackets no narrower than needed, so groups stay in them longest.
-			t = lo.Add(max(1, t.Sub(lo)/tolerance) * tolerance)
+	hi, bounded := below.Get()
+	if !bounded {
+		if p.recentlyFoundNothing(l, goal.tolerance, now) {
+			return 0, false
 		}
-		return t, width > tolerance+1
+		return guessUpperBound(l, lo, tolerance, now)
 	}
-	switch quiet, delayed := now.Sub(p.notFoundAt), now.Add(tolerance-l.Delay()); {
-	case quiet > 0 && quiet <= min(w.tolerance, maxQuietPolls*l.Poll()) && !firstArrivalAfter(l, w.tolerance):
-		return 0, false // every poll finds unbounded records; backdated ones need no lookup each time
-	case age < 0:
+	width := hi.Sub(lo)
+	guess, ok := l.Times().Estimate(goal.offset, l.End(), hi)
+	if !ok {
+		guess = lo.Add(width / 2)
+	}
+	margin := width / bisectDivisor // The lookup stays this far from both bounds, so that the range always shrinks.
+	t := max(guess, lo.Add(margin), lo+1)
+	t = min(t, hi.Add(-margin))
+	if goal.kind == nextUnread && (p.hasManyGroups() || p.postponed()) {
+		// Whole multiples of the tolerance keep the ranges as wide as is allowed. A moving group then stays within
+		// one range for longer, and needs fewer lookups.
+		steps := max(1, t.Sub(lo)/tolerance)
+		t = lo.Add(steps * tolerance)
+	}
+	return t, width > tolerance+1
+}
+
+// recentlyFoundNothing reports whether a lookup in a recent, earlier poll found no record, so that the newest records
+// need no lookup yet. Every poll sees new records whose timestamps have no upper bound; if they are backdated, looking
+// them up each time would be wasted. The first records on a log that had been idle are looked up in any case.
+func (p *Planner) recentlyFoundNothing(l *history.Log, tolerance model.Millis, now model.Instant) bool {
+	ago := now.Sub(p.notFoundAt)
+	recently := ago > 0 && ago <= min(tolerance, maxQuietPolls*l.Poll())
+	return recently && !firstArrivalAfter(l, tolerance)
+}
+
+// guessUpperBound returns a lookup for a timestamp that is known to be at least lo, but has no upper bound yet. It
+// tries the timestamp that new records are expected to have. It returns false if lo is within tolerance before now.
+func guessUpperBound(l *history.Log, lo model.Instant, tolerance model.Millis, now model.Instant) (model.Instant, bool) {
+	age := now.Sub(lo)
+	if age < 0 { // The records are dated in the future, so the search continues beyond lo.
 		return lo.Add(max(tolerance, -age/futureDivisor) + 1), true
-	case l.Delay() > 0 && delayed > lo:
-		return min(delayed, now), age > tolerance
+	}
+	if backdated := now.Add(tolerance - l.Delay()); l.Delay() > 0 && backdated > lo {
+		return min(backdated, now), age > tolerance
 	}
 	return now, age > tolerance
 }
 
-// firstArrivalAfter reports whether the log had been idle for that long at the first poll, and has grown at most
-// once since. Nothing then suggests that the new records have current timestamps.
+// firstArrivalAfter reports whether the log had had no new record for longer than idle at the first poll, and has grown
+// at most once since. Nothing then shows which timestamps its new records have.
 func firstArrivalAfter(l *history.Log, idle model.Millis) bool {
-	began, end, _ := l.Ends().First()
-	_, below := l.Times().Newest(model.Offset(end - 1))
-	_, repeated := l.Ends().Every()
-	return !repeated && began.Sub(below.Or(began)) > idle
+	firstPollAt, firstEnd, _ := l.Ends().First()
+	_, below := l.Times().Newest(model.Offset(firstEnd - 1))
+	idleAtFirstPoll := firstPollAt.Sub(below.Or(firstPollAt))
+	_, grewTwice := l.Ends().Every()
+	return !grewTwice && idleAtFirstPoll > idle
 }

@@ -9,16 +9,18 @@ import (
 	"kafka-retention-exporter/predictor/internal/segments"
 )
 
-// tiered limits the lookups on a tiered partition, which may read remote storage. They are made only for lagging
-// offsets, and a result may come several polls later.
+// tiered limits the lookups on a tiered partition, where a lookup may read remote storage and its result may come
+// several polls later. Lookups are made only while a committed offset lags. The count of their results starts again
+// from 0 at each poll in which no offset lags. The whole state is dropped if the log is truncated or tiering is
+// turned off.
 type tiered struct {
-	localStart model.Offset               // offsets below it exist in remote storage only
-	oldestAt   model.Maybe[model.Offset]  // log start at which the oldest record was last looked up
-	startTime  model.Maybe[model.Instant] // timestamp of a record at or below the log start
-	results    int                        // since a group began to lag
+	localStart model.Offset               // The offsets below the local log start exist only in remote storage.
+	oldestAt   model.Maybe[model.Offset]  // This was the log start offset when the oldest record was last looked up.
+	startTime  model.Maybe[model.Instant] // This is the timestamp of a record at or below the log start offset.
+	results    int                        // This many lookup results have arrived since a group began to lag.
 }
 
-// ObserveTiering must be called at every poll.
+// ObserveTiering records whether the log is tiered, and its local log start offset. It must be called at every poll.
 func (p *Planner) ObserveTiering(l *history.Log, localStart model.Read[model.Offset]) {
 	if !l.Settings().Tiered {
 		p.tiered = nil
@@ -33,23 +35,30 @@ func (p *Planner) ObserveTiering(l *history.Log, localStart model.Read[model.Off
 	}
 }
 
-// Skipped reports whether o is on a tiered partition and arrived so recently that a healthy consumer may not have
-// committed it yet. It gets no lookup and is forecast like the log end.
+// Skipped reports whether offset o is on a tiered partition and arrived so recently that a healthy consumer may not
+// have committed it yet. Such an offset gets no lookup, and is forecast like the log end.
 func Skipped(l *history.Log, o model.Offset) bool {
 	if !l.Settings().Tiered {
 		return false
 	}
 	now, _ := l.EndRead().At()
 	after, seen := l.Ends().Before(int64(o) + 1)
-	return seen && now.Sub(after) <= min(max(l.Settings().RetentionMs/lagDivisor, minLagPolls*l.Poll()), maxLagPolls*l.Poll())
+	grace := max(l.Settings().RetentionMs/lagDivisor, minLagPolls*l.Poll())
+	grace = min(grace, maxLagPolls*l.Poll())
+	return seen && now.Sub(after) <= grace
 }
 
-// lags reports whether o is worth lookups. In the first polls, healthy groups too are at offsets of unknown age.
+// lags reports whether the committed offset o is far enough behind to be worth lookups. In the first polls even healthy
+// groups are at offsets of unknown age, so only an offset that exists in remote storage alone counts then.
 func (t *tiered) lags(l *history.Log, o model.Offset) bool {
-	return o < l.End() && !Skipped(l, o) && (o < t.localStart || l.Ends().Span() >= minLagPolls*l.Poll())
+	if o >= l.End() || Skipped(l, o) {
+		return false
+	}
+	return o < t.localStart || l.Ends().Span() >= minLagPolls*l.Poll()
 }
 
-// nextTiered returns first what a forecast needs, then what refines it.
+// nextTiered returns the next timestamp to look up on a tiered partition. The lookups without which a lagging group has
+// no forecast come first. The lookups that only make a forecast more precise then take turns.
 func (p *Planner) nextTiered(l *history.Log, b *segments.Bases, now model.Instant) (model.Instant, bool) {
 	lagging := slices.DeleteFunc(slices.Clone(p.committed), func(o model.Offset) bool { return !p.tiered.lags(l, o) })
 	if len(lagging) == 0 {
@@ -57,22 +66,26 @@ func (p *Planner) nextTiered(l *history.Log, b *segments.Bases, now model.Instan
 	}
 	slices.Sort(lagging)
 	var useful []model.Instant
-	if first, ok := l.Times().FirstPoint(); (!ok || first.Offset > l.Start()) && p.tiered.oldestAt != model.Known(l.Start()) {
-		if !ok || first.Offset > lagging[0] {
-			return p.tiered.below(l, lagging[0], now), true
+	first, dated := l.Times().FirstPoint()
+	oldestUnknown := !dated || first.Offset > l.Start()
+	oldestLookedUp := p.tiered.oldestAt == model.Known(l.Start())
+	if oldestUnknown && !oldestLookedUp {
+		if !dated || first.Offset > lagging[0] {
+			return p.tiered.guessLowerBound(l, lagging[0], now), true
 		}
-		useful = append(useful, 0)
+		useful = append(useful, oldestRecord)
 	}
 	for _, o := range lagging {
 		if t, ok := p.bisect(l, target{offset: o, tolerance: CoarseTolerance(l.Settings())}, now); ok {
 			return t, true
 		}
 	}
+	// Segment boundaries matter only up to the end of the segment that holds the highest lagging offset.
 	if t, ok := b.Pending().Get(); ok && slices.Max(b.Settled()) <= slices.Max(lagging) {
 		useful = append(useful, t)
 	}
-	for w := range p.targets(l, b, lagging) {
-		if t, ok := p.bisect(l, w, now); ok {
+	for goal := range p.targets(l, b, lagging) {
+		if t, ok := p.bisect(l, goal, now); ok {
 			useful = append(useful, t)
 		}
 	}
@@ -82,19 +95,24 @@ func (p *Planner) nextTiered(l *history.Log, b *segments.Bases, now model.Instan
 	return useful[p.tiered.results%len(useful)], true
 }
 
-// below returns a lookup for when no record at or below o is known. 0 finds the oldest record, but on a busy log
-// that one may be deleted every time before the result arrives.
-func (t *tiered) below(l *history.Log, o model.Offset, now model.Instant) model.Instant {
-	lo, ok := t.startTime.Get()
-	if width := history.TimestampAtMost(l, o, now).Sub(lo); ok && width > CoarseTolerance(l.Settings()) {
-		return lo.Add(width / bisectDivisor)
+// oldestRecord is the timestamp whose lookup returns the oldest record of a log.
+const oldestRecord model.Instant = 0
+
+// guessLowerBound returns a timestamp whose lookup should find a record at or below offset o, for when no such record
+// is known. It prefers a time somewhat after the log start to the oldest record itself, because on a busy log the
+// oldest record may be deleted every time before the result arrives.
+func (t *tiered) guessLowerBound(l *history.Log, o model.Offset, now model.Instant) model.Instant {
+	startTime, ok := t.startTime.Get()
+	if width := history.TimestampAtMost(l, o, now).Sub(startTime); ok && width > CoarseTolerance(l.Settings()) {
+		return startTime.Add(width / bisectDivisor)
 	}
-	return 0
+	return oldestRecord
 }
 
+// learn adds a lookup result, which may be several polls old, to the log's time curve.
 func (t *tiered) learn(l *history.Log, est *segments.Estimator, a model.TimeAnswer) {
 	t.results++
-	if a.At == 0 {
+	if a.At == oldestRecord {
 		t.oldestAt = model.Known(l.Start())
 		l.Times().LearnOldest(a.Stamped)
 		est.ObserveOldest(l)
@@ -102,20 +120,29 @@ func (t *tiered) learn(l *history.Log, est *segments.Estimator, a model.TimeAnsw
 	}
 	// "No such record" holds only for the records that existed when the request was sent.
 	end := l.End()
-	if then, _, grown := l.Ends().Around(int64(l.Ends().At(a.Asked))); grown {
-		end = model.Offset(then)
+	interpolatedEnd := int64(l.Ends().At(a.Asked))
+	if endBeforeRequest, _, grown := l.Ends().Around(interpolatedEnd); grown {
+		end = model.Offset(endBeforeRequest)
 	}
 	l.Times().Learn(a, end)
 }
 
-// Awaits reports whether o is on a tiered partition and its timestamp is uncertain by more than half of the time
-// that is certainly left.
+// Awaits reports whether the forecast for offset o on a tiered partition must wait for lookups. It must if the
+// timestamp at o is unknown. Until enoughLookups results have arrived, it also must if that timestamp is uncertain by
+// more than both the coarse tolerance and half of the time that is certainly left before o expires.
 func (p *Planner) Awaits(l *history.Log, o model.Offset, now model.Instant) bool {
 	if p.tiered == nil || o >= l.End() {
 		return false
 	}
-	at, _ := l.Times().Newest(o)
-	lo, ok := at.Get()
-	allowed := max(CoarseTolerance(l.Settings()), retention.Expiry(lo, l.Settings().RetentionMs).Sub(now)/2)
-	return !ok || p.tiered.results < enoughLookups && history.TimestampAtMost(l, o, now).Sub(lo) > allowed
+	atLeast, _ := l.Times().Newest(o)
+	lo, dated := atLeast.Get()
+	if !dated {
+		return true
+	}
+	if p.tiered.results >= enoughLookups {
+		return false
+	}
+	uncertainty := history.TimestampAtMost(l, o, now).Sub(lo)
+	timeLeft := retention.Expiry(lo, l.Settings().RetentionMs).Sub(now)
+	return uncertainty > max(CoarseTolerance(l.Settings()), timeLeft/2)
 }
