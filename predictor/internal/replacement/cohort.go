@@ -10,28 +10,35 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// cohort holds the groups that began in the same poll and read the same topics. As successors they differ only in
-// when they were last active, so one check covers them all, and thousands of new groups take no quadratic time.
+// cohort holds the groups that began in the same poll and read the same topics. As possible successors of an old group
+// they differ only in when they were last active. So one check covers the whole cohort, and thousands of new groups
+// do not take quadratic time.
 type cohort struct {
-	members  []Group // ordered by lastActiveFirst
-	taken    int     // the first members, which have succeeded a group
-	doubtful int     // the first members, which may have succeeded another group as well
+	members  []Group // The most recently active member comes first.
+	taken    int     // The first taken members have each been matched with a group that they replace.
+	doubtful int     // The first doubtful members could also have replaced a group that was left without a successor.
 }
 
-// cohortsByTopic lists the cohorts that have an offset on each topic. groups must be ordered by lastActiveFirst.
+// cohortsByTopic divides the groups whose start polls have seen into cohorts, and returns for each topic the cohorts
+// that have an offset on it. groups must be sorted with the most recently active group first.
 func cohortsByTopic(groups []Group) map[string][]*cohort {
 	type identity struct {
 		began                 model.Maybe[model.Instant]
 		committed, subscribed string
-		partitions            string // only of a group that chooses them itself
+		partitions            string // The partitions are compared only for groups that use assign().
 	}
-	all, byTopic := map[identity]*cohort{}, map[string][]*cohort{}
+	all := map[identity]*cohort{}
+	byTopic := map[string][]*cohort{}
 	for _, g := range groups {
 		if !g.Began.IsKnown() {
 			continue
 		}
 		committed := committedTopics(g.Group)
-		id := identity{began: g.Began, committed: strings.Join(committed, ","), subscribed: strings.Join(subscribedTopics(g.Group), ",")}
+		id := identity{
+			began:      g.Began,
+			committed:  strings.Join(committed, ","),
+			subscribed: strings.Join(subscribedTopics(g.Group), ","),
+		}
 		if assignsItself(g.Group) {
 			id.partitions = fmt.Sprint(slices.SortedFunc(maps.Keys(g.Offsets), model.PartitionKey.Compare))
 		}
@@ -48,7 +55,8 @@ func cohortsByTopic(groups []Group) map[string][]*cohort {
 	return byTopic
 }
 
-// successors returns the cohorts with a member that may have taken over from old.
+// successors returns the cohorts that have a member which may have taken over from the group old. Testing a cohort's
+// first member is enough, because that member was active last.
 func successors(old Group, byTopic map[string][]*cohort) (out []*cohort) {
 	if !old.Stopped {
 		return nil
@@ -65,15 +73,16 @@ func successors(old Group, byTopic map[string][]*cohort) (out []*cohort) {
 	return out
 }
 
-// hasSuccessorFor reports whether a cohort from successors has a member left that outlasted old.
+// hasSuccessorFor reports whether the cohort has an unmatched member that was active at least as late as the group old.
 func (c *cohort) hasSuccessorFor(old Group) bool {
 	return c.taken < len(c.members) && c.members[c.taken].Active >= old.Active
 }
 
-// compare orders two cohorts by how likely their next members have taken over from old.
+// compare returns a negative number if the next unmatched member of c is a likelier successor of the group old than the
+// next unmatched member of other. The likelier successor is the group that started closer to the end of old.
 func (c *cohort) compare(other *cohort, old Group) int {
 	a, b := c.members[c.taken], other.members[other.taken]
-	return cmp.Or(cmp.Compare(distance(a, old), distance(b, old)), lastActiveFirst(a, b))
+	return cmp.Or(cmp.Compare(handoverGap(a, old), handoverGap(b, old)), lastActiveFirst(a, b))
 }
 
 func committedTopics(g *model.Group) (topics []string) {

@@ -1,5 +1,5 @@
-// Package replacement recognizes a service that takes a new group id at each start. Its previous group is never read
-// again, and nobody misses those records.
+// Package replacement recognizes a service that uses a new group id at each start. Its previous group never reads
+// again, and nobody misses the records that this group leaves unread.
 package replacement
 
 import (
@@ -15,69 +15,88 @@ import (
 // a rolling deployment.
 const Window = model.Millis(900_000)
 
-// Group is a group with the times that polls have seen.
+// Group is a consumer group with the times of its activity, as far as polls have seen them.
 type Group struct {
 	*model.Group
-	Began   model.Maybe[model.Instant] // unknown if it existed at the first poll
-	Active  model.Instant              // when it last had members or committed
-	Stopped bool
+	Began   model.Maybe[model.Instant] // Began is when the group was created. It is unknown if polls did not see that.
+	Active  model.Instant              // Active is when the group last had members or committed.
+	Stopped bool                       // The group's consumers are not running.
 }
 
-// Replaced returns the names of the stopped groups that have a successor, among groups with one Pattern. A group
-// succeeds at most one. If there are too few successors, none of the groups that they could have replaced counts.
+// Replaced returns the names of the stopped groups that a newer group has replaced. All groups must have the same name
+// Pattern, and the slice is reordered. A new group replaces at most one old group. If several old groups compete for
+// too few successors, it is unclear which were replaced, so none of them is returned.
 func Replaced(groups []Group) (names []string) {
 	slices.SortFunc(groups, lastActiveFirst)
 	byTopic := cohortsByTopic(groups)
-	type succession struct {
-		old    string
-		cohort *cohort
-		member int
+	type match struct {
+		oldName string
+		cohort  *cohort
+		member  int // This is the successor's index among the cohort's members.
 	}
-	var found []succession
+	var matches []match
 	for _, old := range groups {
-		var best *cohort
 		candidates := successors(old, byTopic)
-		for _, c := range candidates {
-			if c.hasSuccessorFor(old) && (best == nil || c.compare(best, old) < 0) {
-				best = c
+		best := likeliestSuccessor(candidates, old)
+		if best == nil {
+			// Any candidate that is already matched may have replaced this group instead.
+			for _, c := range candidates {
+				c.doubtful = c.taken
 			}
-		}
-		if best != nil {
-			found = append(found, succession{old.Name, best, best.taken})
-			best.taken++
 			continue
 		}
-		for _, c := range candidates {
-			c.doubtful = c.taken
-		}
+		matches = append(matches, match{old.Name, best, best.taken})
+		best.taken++
 	}
-	for _, s := range found {
-		if s.member >= s.cohort.doubtful {
-			names = append(names, s.old)
+	for _, m := range matches {
+		if m.member >= m.cohort.doubtful {
+			names = append(names, m.oldName)
 		}
 	}
 	return names
+}
+
+// likeliestSuccessor returns the cohort whose next unmatched member has most likely taken over from the group old.
+// It returns nil if no candidate has a suitable member left.
+func likeliestSuccessor(candidates []*cohort, old Group) (best *cohort) {
+	for _, c := range candidates {
+		if !c.hasSuccessorFor(old) {
+			continue
+		}
+		if best == nil || c.compare(best, old) < 0 {
+			best = c
+		}
+	}
+	return best
 }
 
 func lastActiveFirst(a, b Group) int {
 	return cmp.Or(cmp.Compare(b.Active, a.Active), cmp.Compare(a.Name, b.Name))
 }
 
-// distance is the time between the end of old and the start of next, in either order.
-func distance(next, old Group) model.Millis {
+// handoverGap returns the time between the last activity of the group old and the start of the group next, whichever
+// came first.
+func handoverGap(next, old Group) model.Millis {
 	d := next.Began.Or(0).Sub(old.Active)
 	return max(d, -d)
 }
 
-// replaces reports whether next may have taken over from old.
+// replaces reports whether the group next may have taken over from the group old.
 func replaces(next, old Group) bool {
 	began, isNew := next.Began.Get()
-	if !old.Stopped || !isNew || distance(next, old) > Window || next.Active < old.Active {
+	if !old.Stopped || !isNew {
 		return false
 	}
-	// Instances that start together and have a group each do not replace one another.
-	if oldBegan, known := old.Began.Get(); known && (began <= oldBegan || began.Sub(oldBegan) < old.Active.Sub(began)) {
+	if handoverGap(next, old) > Window || next.Active < old.Active {
 		return false
+	}
+	// Instances that start together and have a group each do not replace one another. So next must have started after
+	// old, and no closer to the start of old than to its end.
+	if oldBegan, known := old.Began.Get(); known {
+		closerToStart := began.Sub(oldBegan) < old.Active.Sub(began)
+		if began <= oldBegan || closerToStart {
+			return false
+		}
 	}
 	return readsTopicsOf(next.Group, old.Group) && !readsOtherPartitions(next.Group, old.Group)
 }
@@ -95,8 +114,9 @@ func readsOtherPartitions(next, old *model.Group) bool {
 	return assignsItself(next) && assignsItself(old)
 }
 
-// readsTopicsOf needs a commit on one of old's topics. On the others a subscription will do, since they may be idle.
-func readsTopicsOf(next, old *model.Group) (commits bool) {
+// readsTopicsOf reports whether the group next reads every topic on which the group old has an offset. next must have
+// committed on at least one of these topics. On the others a subscription is enough, because they may be idle.
+func readsTopicsOf(next, old *model.Group) (hasCommitted bool) {
 	committed := map[string]bool{}
 	for key := range next.Offsets {
 		committed[key.Topic] = true
@@ -105,32 +125,39 @@ func readsTopicsOf(next, old *model.Group) (commits bool) {
 		if !committed[key.Topic] && !next.Subscribed[key.Topic] {
 			return false
 		}
-		commits = commits || committed[key.Topic]
+		hasCommitted = hasCommitted || committed[key.Topic]
 	}
-	return commits
+	return hasCommitted
 }
 
 var (
 	uuid = regexp.MustCompile(`(?i)[0-9a-f]{8}([-_][0-9a-f]{4}){3}[-_][0-9a-f]{12}`)
-	// The pod of a Kubernetes Deployment ends in two hashes without vowels.
+	// The name of a pod of a Kubernetes Deployment ends in two hashes without vowels.
 	podName = regexp.MustCompile(`-[bcdfghjklmnpqrstvwxz2456789]{8,10}-[bcdfghjklmnpqrstvwxz2456789]{5}\b`)
 	word    = regexp.MustCompile(`[0-9A-Za-z]+`)
-	// Unix time in s, ms or ns from 2017 to 2033, a ULID, or hexadecimal.
-	unixTime, ulid, hex = regexp.MustCompile(`^1[5-9]\d{8}(\d{3}){0,3}$`), regexp.MustCompile(`^0[0-9A-HJKMNP-TV-Z]{25}$`), regexp.MustCompile(`^([0-9a-f]{8,}|[0-9A-F]{8,})$`)
+	// unixTime matches a Unix time from 2017 to 2033, in seconds, milliseconds, microseconds or nanoseconds.
+	unixTime = regexp.MustCompile(`^1[5-9]\d{8}(\d{3}){0,3}$`)
+	ulid     = regexp.MustCompile(`^0[0-9A-HJKMNP-TV-Z]{25}$`)
+	hex      = regexp.MustCompile(`^([0-9a-f]{8,}|[0-9A-F]{8,})$`)
 )
 
+// placeholder stands for a generated part in the pattern of a group's name.
 const placeholder = "\x00"
 
-// Pattern returns a group's name without its generated parts. ok is false if it has none. Counters, versions and dates
-// do not count: a person may have chosen them for groups that all matter.
+// Pattern returns a group's name with a placeholder for each generated part, such as a UUID or a hash. ok is false if
+// the name has no generated part, or nothing else. Counters, versions and dates do not count as generated: a person
+// may have chosen them for groups that all matter.
 func Pattern(name string) (pattern string, ok bool) {
-	pattern = podName.ReplaceAllString(uuid.ReplaceAllString(name, placeholder), placeholder)
+	pattern = uuid.ReplaceAllString(name, placeholder)
+	pattern = podName.ReplaceAllString(pattern, placeholder)
 	pattern = word.ReplaceAllStringFunc(pattern, func(w string) string {
-		hash := hex.MatchString(w) && strings.ContainsAny(w, "0123456789") && strings.ContainsAny(w, "abcdefABCDEF")
-		if hash || unixTime.MatchString(w) || ulid.MatchString(w) {
+		isHash := hex.MatchString(w) && strings.ContainsAny(w, "0123456789") && strings.ContainsAny(w, "abcdefABCDEF")
+		if isHash || unixTime.MatchString(w) || ulid.MatchString(w) {
 			return placeholder
 		}
 		return w
 	})
-	return pattern, pattern != name && strings.Trim(pattern, placeholder+"-_.") != ""
+	hasGeneratedPart := pattern != name
+	hasFixedPart := strings.Trim(pattern, placeholder+"-_.") != ""
+	return pattern, hasGeneratedPart && hasFixedPart
 }

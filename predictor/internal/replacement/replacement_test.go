@@ -61,7 +61,7 @@ func replacedPairwise(groups []Group) (names []string) {
 	succeeds, doubtful := map[string]string{}, map[string]bool{}
 	for _, old := range groups {
 		candidates := slices.DeleteFunc(slices.Clone(groups), func(next Group) bool { return !replaces(next, old) })
-		slices.SortStableFunc(candidates, func(a, b Group) int { return cmp.Compare(distance(a, old), distance(b, old)) })
+		slices.SortStableFunc(candidates, func(a, b Group) int { return cmp.Compare(handoverGap(a, old), handoverGap(b, old)) })
 		i := slices.IndexFunc(candidates, func(next Group) bool { return succeeds[next.Name] == "" })
 		if i >= 0 {
 			succeeds[candidates[i].Name] = old.Name
