@@ -2,8 +2,8 @@ package reset
 
 import "kafka-retention-exporter/model"
 
-// Gap is what a group missed in one reset: some of the deleted offsets [From, Start), and the
-// offsets [Start, Resumed) that were still in the log.
+// Gap is what a group missed in one offset reset: some of the deleted offsets [From, Start), and the offsets
+// [Start, Resumed) that were still in the log.
 type Gap struct {
 	At                   model.Instant
 	From, Start, Resumed model.Offset
@@ -15,76 +15,96 @@ type Gap struct {
 	MaybeRead bool
 }
 
-// landing is the value of auto.offset.reset that explains a commit.
-type landing int
+// resetTarget is the value of auto.offset.reset that explains where a group has committed after a jump.
+type resetTarget int
 
 const (
-	elsewhere landing = iota // a seek, by_duration, or faster reading
-	earliest
-	latest
+	elsewhere resetTarget = iota // Neither value fits. The cause may be a seek, by_duration, or faster reading.
+	earliest                     // The group has resumed at the log start.
+	latest                       // The group has resumed at the log end.
 )
 
-// advance is a rise of the committed offset that may have passed over deleted offsets.
+// advance is a rise of a group's committed offset that may have passed over deleted offsets.
 type advance struct {
-	rate       rate
-	from       model.Offset
-	since      model.Instant // the group may have been reading from this time on
-	before     Reading       // the last reading before the group can have reached the gap
-	after      Reading       // the first reading with the new committed offset
-	resolution model.Millis  // time between two readings
-	reading    bool          // the group was committing regularly
-	observed   bool          // from was seen below the log start
-	// uncommitted is how long a group that had stopped read, at an unknown rate, before this commit.
+	rate       rate          // This is the group's consumption rate before the advance.
+	from       model.Offset  // This is the committed offset before the advance.
+	since      model.Instant // The group may have been reading from this time on.
+	before     Reading       // This is the last reading before the group can have reached the deleted offsets.
+	after      Reading       // This is the first reading with the new committed offset.
+	resolution model.Millis  // This is the time between two readings, and so how late a commit may be seen.
+	wasRunning bool          // The group was committing regularly before the advance.
+	observed   bool          // The old committed offset was seen below the log start.
+	// uncommitted is how long a group that had stopped may have read, at an unknown rate, before this commit.
 	uncommitted model.Millis
-
+	// endBeforeDeletion is the log end offset when the group was last seen at or above the log start.
 	endBeforeDeletion model.Offset
 }
 
-// exceeds reports whether the group cannot have read this many offsets since its previous commit.
+// exceeds reports whether a number of offsets is more than factor times what the group can have read since its
+// previous commit.
 func (a *advance) exceeds(offsets model.Offset, factor float64) bool {
 	return a.rate.exceeded(Step{offsets, a.after.At.Sub(a.since)}, a.resolution, factor)
 }
 
+// isJump reports whether the committed offset has advanced further than the group can have read. Less evidence is needed
+// if the old offset was seen below the log start, and none if the group had also stopped.
 func (a *advance) isJump() bool {
 	offsets := a.after.Committed - a.from
 	if a.observed {
-		return !a.reading || a.exceeds(offsets, observedJumpFactor)
+		return !a.wasRunning || a.exceeds(offsets, observedJumpFactor)
 	}
 	return a.exceeds(offsets, inferredJumpFactor)
 }
 
-// explainedBy reports whether the reading that followed the jump, up to r, shows that the group has sped up enough.
-// One that keeps pace with the producers may be faster still.
-func (a *advance) explainedBy(since Step, r Reading) bool {
-	if !a.rate.exceeded(since, a.resolution, inferredJumpFactor) {
+// explainedBySpeedUp reports whether faster reading, rather than a reset, explains a jump of the committed offset.
+// progress is how far the group has advanced from the jump up to the reading r.
+func (a *advance) explainedBySpeedUp(progress Step, r Reading) bool {
+	spedUp := a.rate.exceeded(progress, a.resolution, inferredJumpFactor)
+	if !spedUp {
 		return false
 	}
-	reach := inferredJumpFactor * since.perMs() * float64(a.after.At.Sub(a.since)+a.resolution)
-	return since.Offsets >= (r.End-a.after.End)/2 || float64(a.after.Committed-a.from) <= reach
+	// A group that keeps pace with the producers may be able to read faster still.
+	keepsPace := progress.Offsets >= (r.End-a.after.End)/2
+	readableAtNewRate := inferredJumpFactor * progress.perMs() * float64(a.after.At.Sub(a.since)+a.resolution)
+	return keepsPace || float64(a.after.Committed-a.from) <= readableAtNewRate
 }
 
-// produceRate is in offsets per millisecond.
+// produceRate returns the offsets per millisecond that were appended between the readings before and after the advance.
 func (a *advance) produceRate() float64 {
 	return Step{a.after.End - a.before.End, max(1, a.after.At.Sub(a.before.At))}.perMs()
 }
 
-func (a *advance) landing() landing {
-	// librdkafka resets at its next fetch, long before the application has emptied its queue and commits.
-	endAtReset := a.endBeforeDeletion
-	if !a.reading { // it may have resumed before the previous reading without committing yet
-		endAtReset = a.before.End - model.Offset(a.produceRate()*float64(a.before.At.Sub(a.since)))
-	}
-	endAtReset -= max(0, endAtReset-a.after.Start) / nearEndDivisor
-	passedBacklog := !a.after.Share && a.after.Committed >= endAtReset && (a.reading || a.before.End > a.after.Start)
-	// A required group that was stopped below the log start is in doubt, however small its backlog was.
-	inDoubt := a.after.Required && a.observed && !a.reading
+// resetTarget returns the value of auto.offset.reset that best explains the new committed offset.
+func (a *advance) resetTarget() resetTarget {
+	mayHaveReadAll := a.mayHaveReadAll()
+	// If a required group was stopped below the log start, it may have skipped its backlog, however small that was.
+	inDoubt := a.after.Required && a.observed && !a.wasRunning
 	switch {
-	case passedBacklog && (inDoubt || !a.mayHaveReadAll()):
+	case a.passedBacklog() && (inDoubt || !mayHaveReadAll):
 		return latest
-	case a.mayHaveReadAll():
+	case mayHaveReadAll:
 		return earliest
 	}
 	return elsewhere
+}
+
+// passedBacklog reports whether the new committed offset is as far on as a reset to the log end would have put it.
+func (a *advance) passedBacklog() bool {
+	if a.after.Share {
+		return false // The broker always moves a share group to the log start.
+	}
+	// librdkafka resets at its next fetch, long before the application has emptied its queue and commits. So a running
+	// group may have been reset to the log end as it was at the deletion.
+	endAtReset := a.endBeforeDeletion
+	if !a.wasRunning {
+		if a.before.End <= a.after.Start {
+			return false // The whole backlog was deleted, so a reset to the log start would look the same.
+		}
+		// The group may have resumed before the previous reading, without committing yet.
+		endAtReset = a.before.End - model.Offset(a.produceRate()*float64(a.before.At.Sub(a.since)))
+	}
+	margin := max(0, endAtReset-a.after.Start) / nearEndDivisor
+	return a.after.Committed >= endAtReset-margin
 }
 
 // mayHaveReadAll reports whether the group is fast enough to have read from the log start up to its new offset.
@@ -92,8 +112,9 @@ func (a *advance) mayHaveReadAll() bool {
 	return !a.exceeds(a.after.Committed-a.after.Start, inferredJumpFactor)
 }
 
-func (a *advance) earliestReset() model.Instant {
-	if a.reading {
+// earliestResetTime returns the earliest time at which the group's offset can have been reset.
+func (a *advance) earliestResetTime() model.Instant {
+	if a.wasRunning {
 		return a.before.At
 	}
 	return a.since
@@ -104,53 +125,61 @@ func (a *advance) atEnd() bool {
 	return float64(a.after.End-a.after.Committed) <= a.produceRate()*float64(a.resolution)
 }
 
-// suggestsReset decides a jump whose order with the deletion was not observed. A stopped group that
-// appears at the log end may have caught up in time, or an operator may have moved it.
+// suggestsReset reports whether a reset is the likely cause of an advance, if the deletion and the new commit were seen
+// together and their order is unknown.
 func (a *advance) suggestsReset() bool {
-	// One deleted offset may be a transaction marker.
-	if a.after.Start-a.from <= 1 || a.after.below() {
+	// A single deleted offset may be a transaction marker.
+	if a.after.Start-a.from <= 1 || a.after.belowStart() {
 		return false
 	}
-	if !a.reading {
-		return a.landing() == earliest && a.after.Committed < a.before.End
+	if !a.wasRunning {
+		// A stopped group that appears at the log end may have caught up in time, or an operator may have moved it.
+		return a.resetTarget() == earliest && a.after.Committed < a.before.End
 	}
-	// Over a long interruption, the deletion is taken to be near its middle.
-	deletion := a.before.At.Add(max(0, a.after.At.Sub(a.before.At)/2-a.resolution))
-	return a.landing() != elsewhere && a.from+a.rate.expected(deletion.Sub(a.since)) < a.after.Start
+	// If the two readings are far apart, the deletion is assumed to lie near the middle between them.
+	deletedAt := a.before.At.Add(max(0, a.after.At.Sub(a.before.At)/2-a.resolution))
+	return a.resetTarget() != elsewhere && a.from+a.rate.expected(deletedAt.Sub(a.since)) < a.after.Start
 }
 
-// gap takes what the group read before and after its reset off the advance.
+// gap returns the offsets that the group missed: the whole advance, less what the group is estimated to have read
+// before and after its reset.
 func (a *advance) gap() Gap {
 	start := max(a.from, min(a.after.Start, a.after.Committed))
 	g := Gap{At: a.after.At, From: max(a.from, a.after.Counted), Start: start, Resumed: start, Observed: a.observed}
-	var readBefore model.Offset
-	switch a.landing() {
+	elapsed := a.after.At.Sub(a.since)
+	beyondStart := a.after.Committed - start
+	var readBefore model.Offset // The group read this many offsets between its previous commit and the reset.
+	switch a.resetTarget() {
 	case earliest:
-		readBefore = max(0, a.rate.expected(a.after.At.Sub(a.since))-(a.after.Committed-start))
+		readBefore = max(0, a.rate.expected(elapsed)-beyondStart)
 	case latest:
 		ago, readAfter := a.sinceResetToLatest()
 		g.Resumed = max(start, a.after.Committed-readAfter)
-		hadTime := a.uncommitted > promptCommit && a.after.Committed-start <= maxReadPerMs*model.Offset(a.uncommitted)
+		hadTime := a.uncommitted > promptCommit && beyondStart <= maxReadPerMs*model.Offset(a.uncommitted)
 		g.MaybeRead = hadTime || a.mayHaveReadAll()
-		readBefore = a.rate.expected(a.after.At.Sub(a.since) - ago)
+		readBefore = a.rate.expected(elapsed - ago)
 	case elsewhere:
 		readBefore = a.rate.expected(a.before.At.Sub(a.since))
 	}
-	if !a.reading {
+	if !a.wasRunning {
 		readBefore = 0
 	}
-	g.Lost = max(0, start-max(g.From, a.from+readBefore))
+	firstLost := max(g.From, a.from+readBefore)
+	g.Lost = max(0, start-firstLost)
 	return g
 }
 
-// sinceResetToLatest estimates how long ago the group was put at the log end, and what it has read
-// since. The lag of a group that is slower than the producers measures that time.
+// sinceResetToLatest estimates how long ago the group was reset to the log end, and how many offsets it has read since.
 func (a *advance) sinceResetToLatest() (ago model.Millis, read model.Offset) {
-	produce, consume := a.produceRate(), a.rate.perMs()
-	window := float64(a.after.At.Sub(a.earliestReset()))
-	if !a.rate.known() || produce <= consume {
-		return model.Millis(window / 2), min(model.Offset(produce*window/2), max(0, a.after.Committed-a.before.End))
+	produceRate, consumeRate := a.produceRate(), a.rate.perMs()
+	window := float64(a.after.At.Sub(a.earliestResetTime()))
+	if !a.rate.known() || produceRate <= consumeRate {
+		// Nothing dates the reset, so it is assumed to lie in the middle of the possible times.
+		producedSince := model.Offset(produceRate * window / 2)
+		return model.Millis(window / 2), min(producedSince, max(0, a.after.Committed-a.before.End))
 	}
-	elapsed := min(window, float64(max(0, a.after.End-a.after.Committed))/(produce-consume))
-	return model.Millis(elapsed), model.Offset(consume * elapsed)
+	// The group is slower than the producers, so its lag has grown steadily from 0 since the reset.
+	lag := max(0, a.after.End-a.after.Committed)
+	elapsed := min(window, float64(lag)/(produceRate-consumeRate))
+	return model.Millis(elapsed), model.Offset(consumeRate * elapsed)
 }

@@ -9,17 +9,19 @@ import (
 // Step is one advance of a committed offset.
 type Step struct {
 	Offsets model.Offset
-	Took    model.Millis // since the advance before it
+	Took    model.Millis // Took is the time since the previous advance.
 }
 
 func (s Step) perMs() float64 { return float64(s.Offsets) / float64(s.Took) }
 
-// rate holds the latest steps that a group made by reading, oldest first.
+// rate estimates how fast a group reads. It holds the latest advances of the committed offset that were made by
+// reading, oldest first.
 type rate struct {
 	steps [maxSteps]Step
 	n     int
 }
 
+// add appends a step, and drops the oldest step if there is no room. It ignores a step without offsets or duration.
 func (r *rate) add(s Step) {
 	if s.Offsets <= 0 || s.Took <= 0 {
 		return
@@ -33,33 +35,39 @@ func (r *rate) add(s Step) {
 
 func (r *rate) known() bool { return r.n > 0 }
 
-// median returns the lower median over the steps, 0 if there are none.
-func (r *rate) median(of func(Step) float64) float64 {
+// median returns the lower median of a value over all steps, or 0 if there are no steps.
+func (r *rate) median(valueOf func(Step) float64) float64 {
 	var values [maxSteps]float64
 	for i, s := range r.steps[:r.n] {
-		values[i] = of(s)
+		values[i] = valueOf(s)
 	}
 	slices.Sort(values[:r.n])
 	return values[max(0, r.n-1)/2]
 }
 
-// interval is the usual time between two advances.
+// interval returns the usual time between two advances of the committed offset, or 0 if it is unknown.
 func (r *rate) interval() model.Millis {
 	return model.Millis(r.median(func(s Step) float64 { return float64(s.Took) }))
 }
 
-// usual yields the steps without seeks and pauses. The newest is never taken for a seek: the group may just have sped up.
+// usual yields the steps that show the group's normal speed. It skips a step that is so fast that it must be a seek, or
+// so slow that it must include a pause. The newest step never counts as a seek: the group may just have sped up.
 func (r *rate) usual(yield func(Step) bool) {
 	median := r.median(Step.perMs)
 	for i, s := range r.steps[:r.n] {
-		seek := s.perMs() > outlierFactor*median && i < r.n-1
-		if !seek && s.perMs() >= median/pauseFactor && !yield(s) {
+		isNewest := i == r.n-1
+		isSeek := s.perMs() > outlierFactor*median && !isNewest
+		hasPause := s.perMs() < median/pauseFactor
+		if isSeek || hasPause {
+			continue
+		}
+		if !yield(s) {
 			return
 		}
 	}
 }
 
-// perMs is the mean consumption rate, 0 if it is unknown.
+// perMs returns the mean consumption rate in offsets per millisecond, or 0 if it is unknown.
 func (r *rate) perMs() float64 {
 	var total Step
 	for s := range r.usual {
@@ -72,7 +80,7 @@ func (r *rate) perMs() float64 {
 	return total.perMs()
 }
 
-// expected is how many offsets the group reads in d.
+// expected returns how many offsets the group reads in the time d at its mean rate.
 func (r *rate) expected(d model.Millis) model.Offset {
 	return model.Offset(r.perMs() * float64(max(0, d)))
 }

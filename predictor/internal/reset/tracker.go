@@ -2,58 +2,77 @@ package reset
 
 import "kafka-retention-exporter/model"
 
-// Reading is a committed offset with the log start read before it and the log end read after it.
+// Reading is one observation of a group's committed offset, together with the log start offset that was read before it
+// and the log end offset that was read after it.
 type Reading struct {
 	At                    model.Instant
 	Start, Committed, End model.Offset
 	// Counted is the offset below which the caller has counted all losses already.
 	Counted model.Offset
-	// OldStart is true if Start is from an earlier poll, and OldEnd if End is only an estimate.
+	// OldStart is true if the log start offset is from an earlier poll, and OldEnd if the log end is only an estimate.
 	OldStart, OldEnd bool
-	// External is true for offsets that are stored outside Kafka, where no member shows a restart.
+	// External is true for offsets that are stored outside Kafka, where no group membership shows a consumer's restart.
 	External bool
 	// Required is true for a group that must read the topic.
 	Required bool
-	// EarlyStart is true if a deletion and a reset may lie between the reads of Start and Committed.
+	// EarlyStart is true if the log start was read so long before the committed offset that a deletion and a reset may
+	// lie in between.
 	EarlyStart bool
-	// Sampled is true for a reading between two polls.
+	// Sampled is true for an extra reading that was taken between two polls.
 	Sampled bool
 	// NoMembers is true if the group's consumers have left.
 	NoMembers bool
 	// Share is true for a share group, which the broker always moves to the log start.
 	Share bool
-	// Obsolete is true if the group has moved back to an offset that was deleted before. It cannot read from there,
-	// so it either goes on from its previous offset or is reset.
+	// Obsolete is true if the group has moved back to an offset that had already been deleted. The group cannot read
+	// from there, so it either goes on from its previous offset or is reset.
 	Obsolete bool
 	// CommitInterval is the usual time between the group's commits, as polls see it; 0 if unknown.
 	CommitInterval model.Millis
 }
 
-func (r Reading) below() bool { return r.Committed < r.Start }
+func (r Reading) belowStart() bool { return r.Committed < r.Start }
 
-// Tracker follows the readings of one group on one partition.
+// Tracker follows the committed offset of one group on one partition, and finds its jumps over deleted offsets. A jump
+// is an advance that is larger than the group can have read. After each reading the tracker is idle, or in one or more
+// of the other states:
+//
+//   - Idle: nothing is pending, and the caller may drop the tracker.
+//   - Below the log start (last.belowStart()): retention has passed the committed offset. A running group may still be
+//     processing records that it had fetched, so only a jump proves a loss. A commit at or above the log start ends
+//     this state.
+//   - Unconfirmed (unconfirmed != nil): the group has jumped, but faster reading may explain that, or the log start at
+//     the time is not known yet. Later readings turn the jump into a Gap or drop it.
+//   - Obsolete: the group has committed an offset that had already been deleted. The next other commit ends this state.
+//
+// A rewind, or a clock that was set back, starts the tracker over. Between such restarts, last.At, last.Committed and
+// last.End never decrease. Each jump gives at most one Gap.
 type Tracker struct {
-	poll       model.Millis
-	rate       rate
-	last       Reading
-	advancedAt model.Instant // when last.Committed was first seen
-	sampledAt  model.Instant // of the newest reading between polls
-	unseen     model.Millis  // time without readings since advancedAt, in which the group may have had no broker either
-	joinedAt   model.Instant // when members were first seen again, if that was since advancedAt
-	obsolete   bool          // the newest reading was Obsolete
-	// beforeReset is the newest reading that a reset in the next commit must have followed.
+	poll       model.Millis  // This is the poll interval.
+	rate       rate          // This is the group's consumption rate.
+	last       Reading       // This is the newest reading that was not ignored.
+	advancedAt model.Instant // The present committed offset was first seen at this time.
+	sampledAt  model.Instant // This is the time of the newest reading that was taken between two polls.
+	// unseen is for how long readings have been missing since the last advance. The group may have been unable to
+	// reach a broker too, so this time does not count as a pause of the group.
+	unseen   model.Millis
+	joinedAt model.Instant // Members reappeared at this time; 0 unless that was after the last advance.
+	obsolete bool          // The group's newest commit is of an offset that had already been deleted.
+	// beforeReset is the newest reading that certainly precedes any reset that the next commit may reveal.
 	beforeReset Reading
-	// While last.below(): since when, and the first log start seen above last.Committed.
+	// belowSince is when the committed offset was first seen below the log start, and passedBy is the first log start
+	// offset that was seen above it. Both have a meaning only while the committed offset is below the log start.
 	belowSince model.Instant
 	passedBy   model.Offset
 	// endBeforeDeletion is the log end when the group was last seen at or above the log start.
 	endBeforeDeletion model.Offset
-	// unconfirmed is a jump that waits for the log start or for the group's next commits.
+	// unconfirmed is a jump that cannot be judged before the next log start offset or the group's next commits.
 	unconfirmed *advance
-	jumpedAt    model.Instant
+	jumpedAt    model.Instant // A jump over deleted offsets was last found at this time.
 }
 
-// New starts from the previous reading, whose committed offset was first seen at advancedAt.
+// New returns a tracker that continues from the reading last, whose committed offset was first seen at advancedAt.
+// poll is the poll interval.
 func New(poll model.Millis, last Reading, advancedAt model.Instant) Tracker {
 	return Tracker{
 		poll: poll, last: last, advancedAt: advancedAt, beforeReset: last,
@@ -61,27 +80,28 @@ func New(poll model.Millis, last Reading, advancedAt model.Instant) Tracker {
 	}
 }
 
-// AddStep adds an advance from before New, oldest first.
+// AddStep adds an advance of the committed offset from before the tracker was created. Add the oldest advance first.
 func (t *Tracker) AddStep(s Step) { t.rate.add(s) }
 
-// Observe takes the next reading and returns the gaps that it establishes.
+// Observe records the next reading, and returns a Gap for each offset reset that the reading establishes.
 func (t *Tracker) Observe(r Reading) (gaps []Gap) {
 	if r.Obsolete {
 		t.obsolete = true
-		if !r.NoMembers && !t.last.NoMembers { // its members may still be reading
-			return nil
+		if !r.NoMembers && !t.last.NoMembers {
+			return nil // The group's members may still be reading from their previous offset.
 		}
 		r.Committed = t.last.Committed
 	}
 	if r.At < t.last.At || r.Committed < t.last.Committed {
-		*t = New(t.poll, r, r.At) // a clock step or a rewind
+		*t = New(t.poll, r, r.At) // The clock was set back, or the group has rewound.
 		return nil
 	}
 	if r.OldEnd && r.Committed == t.last.Committed {
-		return nil // without a leader, a pause says nothing
+		return nil // The partition's leader did not respond, so a pause says nothing about the group.
 	}
-	// A sample may be newer than the poll's values, and a new leader may have deleted less.
-	if r.OldStart || t.isReading() {
+	// The log start can seem to fall: a reading between polls may be newer than the poll's value, and a new leader may
+	// have deleted less.
+	if r.OldStart || t.isRunning() {
 		r.Start = max(r.Start, t.last.Start)
 	}
 	r.End = max(r.End, t.last.End)
@@ -94,112 +114,151 @@ func (t *Tracker) Observe(r Reading) (gaps []Gap) {
 	}
 	var jump *advance
 	if r.Committed > t.last.Committed {
-		jump = t.advance(r)
+		jump = t.observeAdvance(r)
 	}
-	if a := t.confirm(r, jump); a != nil {
-		gaps = append(gaps, a.gap())
+	if earlierJump := t.confirm(r, jump); earlierJump != nil {
+		gaps = append(gaps, earlierJump.gap())
 	}
-	switch {
-	case jump == nil:
-	case t.needsConfirmation(jump):
-		t.unconfirmed = jump
-	default:
-		gaps = append(gaps, jump.gap())
+	if jump != nil {
+		if t.needsConfirmation(jump) {
+			t.unconfirmed = jump
+		} else {
+			gaps = append(gaps, jump.gap())
+		}
 	}
 	t.remember(r, jump)
 	return gaps
 }
 
-// noteUnseen adds the time for which readings were due and did not come.
+// noteUnseen adds the time by which a reading at now is overdue to the time in which a running group went unobserved.
+// A delay of up to half a poll interval is ignored.
 func (t *Tracker) noteUnseen(now model.Instant) {
-	due := t.poll
+	expectedInterval := t.poll
 	if t.last.Sampled {
-		due = model.SampleInterval(t.poll)
+		expectedInterval = model.SampleInterval(t.poll)
 	}
-	if late := now.Sub(t.last.At) - due; late > t.poll/2 && t.isReading() {
+	if late := now.Sub(t.last.At) - expectedInterval; late > t.poll/2 && t.isRunning() {
 		t.unseen += late
 	}
 }
 
-// advance takes a higher committed offset and returns it if it may be a reset.
-func (t *Tracker) advance(r Reading) *advance {
-	a := advance{
-		rate: t.rate, from: t.last.Committed, since: t.advancedAt, before: t.beforeReset, after: r,
-		resolution: t.poll, reading: t.isReading(), observed: t.last.below(), endBeforeDeletion: t.endBeforeDeletion,
-	}
-	if t.isSampled(r.At) {
-		a.resolution = min(t.poll, max(r.At.Sub(t.last.At), model.SampleInterval(t.poll)))
-	}
-	if !a.reading {
-		a.before, a.since = t.last, t.last.At.Add(-min(t.rate.interval(), 2*t.poll)/2)
-	}
-	if !a.reading && !r.NoMembers {
-		a.uncommitted = t.uncommitted(r)
-	}
-	var candidate bool
+// observeAdvance records a reading with a higher committed offset. It returns the advance if that is a jump which a
+// reset may explain, and otherwise nil.
+func (t *Tracker) observeAdvance(r Reading) *advance {
+	a := t.describeAdvance(r)
+	var mayBeReset bool
 	switch {
 	case a.observed:
-		candidate = r.Committed >= t.passedBy && (a.reading || t.last.Start-a.from > 1)
-	case t.obsolete && a.landing() == latest:
-		candidate = a.exceeds(t.last.End-a.from, inferredJumpFactor) // it had a backlog
-		a.after.OldStart = false
+		// For a stopped group, a single deleted offset is no evidence: it may be a transaction marker.
+		mayHaveLost := a.wasRunning || t.last.Start-a.from > 1
+		mayBeReset = r.Committed >= t.passedBy && mayHaveLost
+	case t.obsolete && a.resetTarget() == latest:
+		// The group went from a deleted offset to the log end. That skips records only if it had a backlog.
+		mayBeReset = a.exceeds(t.last.End-a.from, inferredJumpFactor)
+		a.after.OldStart = false // The verdict on this jump does not depend on the log start.
 	case r.OldStart:
-		candidate = a.reading && t.unconfirmed == nil
-	case r.EarlyStart && r.Start <= a.from: // the next log start decides
-		candidate = a.reading && t.unconfirmed == nil
+		// The log start may have passed the group unseen. Its next read decides.
+		mayBeReset = a.wasRunning && t.unconfirmed == nil
+	case r.EarlyStart && r.Start <= a.from:
+		// The log start may have passed the group just after it was read, so it counts as outdated too.
+		mayBeReset = a.wasRunning && t.unconfirmed == nil
 		a.after.OldStart = true
 	default:
-		candidate = a.suggestsReset()
+		mayBeReset = a.suggestsReset()
 	}
-	step := Step{r.Committed - a.from, r.At.Sub(t.advancedAt)}
-	t.advancedAt, t.beforeReset = r.At, t.last
-	t.unseen, t.joinedAt = 0, 0
-	jump := candidate && a.isJump()
-	// An advance from below the log start may include a small reset.
-	if !a.observed && (!jump || a.after.OldStart && !r.OldStart) {
-		t.rate.add(step)
+	jumped := mayBeReset && a.isJump()
+
+	// The rate learns only from ordinary reading. An advance from below the log start may include a small reset. A jump
+	// counts as reading if the only reason to suspect it is that the log start was read early.
+	onlyEarlyStart := a.after.OldStart && !r.OldStart
+	if !a.observed && (!jumped || onlyEarlyStart) {
+		t.rate.add(Step{r.Committed - a.from, r.At.Sub(t.advancedAt)})
 	}
-	if !jump {
+	t.advancedAt = r.At
+	t.beforeReset = t.last
+	t.unseen = 0
+	t.joinedAt = 0
+	if !jumped {
 		return nil
 	}
 	return new(a)
 }
 
-// uncommitted returns for how long a group that had stopped may have read before it commits.
-func (t *Tracker) uncommitted(r Reading) (d model.Millis) {
-	if r.External {
-		return MaxCommitInterval
+// describeAdvance returns the facts about the rise of the committed offset from the last reading to r.
+func (t *Tracker) describeAdvance(r Reading) advance {
+	a := advance{
+		rate:              t.rate,
+		from:              t.last.Committed,
+		since:             t.advancedAt,
+		before:            t.beforeReset,
+		after:             r,
+		resolution:        t.poll,
+		wasRunning:        t.isRunning(),
+		observed:          t.last.belowStart(),
+		endBeforeDeletion: t.endBeforeDeletion,
 	}
+	if t.isSampled(r.At) {
+		a.resolution = min(t.poll, max(r.At.Sub(t.last.At), model.SampleInterval(t.poll)))
+	}
+	if a.wasRunning {
+		return a
+	}
+	// A stopped group is assumed to have resumed half a commit interval before the last reading, or one poll interval
+	// before it if that is later.
+	a.before = t.last
+	a.since = t.last.At.Add(-min(t.rate.interval(), 2*t.poll) / 2)
+	if !r.NoMembers {
+		a.uncommitted = t.uncommittedTime(r)
+	}
+	return a
+}
+
+// uncommittedTime returns for how long a group that had stopped may have been reading again before the commit in r.
+func (t *Tracker) uncommittedTime(r Reading) (d model.Millis) {
+	if r.External {
+		return MaxCommitInterval // No group membership shows when such a consumer restarted.
+	}
+	// A commit interval counts only if it is clearly longer than the poll interval, since polls cannot measure less.
 	if usual := r.CommitInterval; usual > t.poll*3/2 && usual <= MaxCommitInterval {
 		d = usual
 	}
-	if since := t.last.At.Sub(t.joinedAt); t.joinedAt != 0 && since <= MaxCommitInterval {
-		d = max(d, since+max(0, t.poll-rarePoll))
+	if sinceJoin := t.last.At.Sub(t.joinedAt); t.joinedAt != 0 && sinceJoin <= MaxCommitInterval {
+		d = max(d, sinceJoin+max(0, t.poll-rarePoll))
 	}
 	return d
 }
 
-// needsConfirmation reports whether the group had time to speed up unseen before the deletion.
+// needsConfirmation reports whether a jump must wait for later readings before it counts as a reset. It must if the
+// log start at the time is not known yet, or if the group had time to speed up unseen before the deletion.
 func (t *Tracker) needsConfirmation(a *advance) bool {
 	if !a.observed {
-		return a.after.OldStart || a.after.At.Sub(a.since) >= t.poll/2 && a.rate.known()
+		maySpeedUp := a.after.At.Sub(a.since) >= t.poll/2 && a.rate.known()
+		return a.after.OldStart || maySpeedUp
 	}
-	if !a.reading || a.before.At.Sub(a.since) < t.poll/2 {
+	if !a.wasRunning || a.before.At.Sub(a.since) < t.poll/2 {
 		return false
 	}
-	return a.landing() == elsewhere || a.landing() == latest && a.atEnd()
+	target := a.resetTarget()
+	if target == latest {
+		return a.atEnd() // A group without lag may have caught up by reading.
+	}
+	return target == elsewhere
 }
 
-// confirm returns the unconfirmed jump once the group has gone on too slowly to explain it, or has
-// been reset again. It drops a jump that turns out to be faster reading.
-func (t *Tracker) confirm(r Reading, next *advance) *advance {
+// confirm judges the unconfirmed jump by the later reading r. nextJump is a further jump that r shows, or nil.
+// It returns the unconfirmed jump once the group has gone on too slowly to have read that far, or has been reset again.
+// It returns nil while the jump is undecided, and when it drops a jump that turns out to be no reset.
+func (t *Tracker) confirm(r Reading, nextJump *advance) *advance {
 	a := t.unconfirmed
 	if a == nil || r.OldStart {
 		return nil
 	}
-	if a.after.OldStart && !a.observed {
-		a.after.Start, a.after.OldStart = r.Start, false
-		if !a.suggestsReset() || a.after.Sampled && r.At.Sub(a.after.At) > 2*model.SampleInterval(t.poll) {
+	if a.after.OldStart && !a.observed { // The jump has been waiting for the log start offset that r brings.
+		a.after.Start = r.Start
+		a.after.OldStart = false
+		// A log start that is read too long after a sample may be from a deletion that followed the jump.
+		startTooLate := a.after.Sampled && r.At.Sub(a.after.At) > 2*model.SampleInterval(t.poll)
+		if startTooLate || !a.suggestsReset() {
 			t.unconfirmed = nil
 			return nil
 		}
@@ -207,75 +266,101 @@ func (t *Tracker) confirm(r Reading, next *advance) *advance {
 			t.jumpedAt = r.At
 		}
 	}
-	since := Step{r.Committed - a.after.Committed, r.At.Sub(a.after.At)}
-	if next == nil && (since.Took < t.poll/2 || since.Offsets == 0 && since.Took < t.commitTimeout()) {
+	progress := Step{r.Committed - a.after.Committed, r.At.Sub(a.after.At)}
+	if nextJump == nil && t.tooEarlyToJudge(progress) {
 		return nil
 	}
 	t.unconfirmed = nil
-	resetAgain := next != nil && (next.observed || next.landing() == earliest)
-	if !resetAgain && a.explainedBy(since, r) {
+	resetAgain := nextJump != nil && (nextJump.observed || nextJump.resetTarget() == earliest)
+	if !resetAgain && a.explainedBySpeedUp(progress, r) {
 		return nil
 	}
 	return a
 }
 
+// tooEarlyToJudge reports whether a group's progress since a jump does not show its new rate yet: under half a poll
+// interval has passed, or the group has not committed again and its next commit is not overdue.
+func (t *Tracker) tooEarlyToJudge(progress Step) bool {
+	if progress.Took < t.poll/2 {
+		return true
+	}
+	return progress.Offsets == 0 && progress.Took < t.commitTimeout()
+}
+
+// remember makes r the last reading, and updates the times and offsets by which later jumps are judged. jump is the
+// jump that r shows, or nil.
 func (t *Tracker) remember(r Reading, jump *advance) {
 	jumped := jump != nil
 	if jumped && (jump.observed || !jump.after.OldStart) {
 		t.jumpedAt = r.At
 	}
-	if jumped || !t.last.below() {
+	if jumped || !t.last.belowStart() {
 		t.belowSince = r.At
 	}
-	if !t.last.below() || r.Committed >= t.passedBy {
+	if !t.last.belowStart() || r.Committed >= t.passedBy {
 		t.passedBy = r.Start
 	}
-	if !r.below() && !r.OldStart {
+	if !r.belowStart() && !r.OldStart {
 		t.beforeReset, t.endBeforeDeletion = r, r.End
 	}
-	t.last, t.obsolete = r, r.Obsolete
+	t.last = r
+	t.obsolete = r.Obsolete
 }
 
-// commitTimeout is how long a reading group may go without a commit.
+// commitTimeout returns how long a group may go without a commit and still count as running.
 func (t *Tracker) commitTimeout() model.Millis {
 	return min(t.rate.interval(), MaxCommitInterval)*3/2 + t.poll/2
 }
 
-func (t *Tracker) isReading() bool {
-	return t.rate.known() && t.rate.interval() <= max(MaxCommitInterval, 2*t.poll) &&
-		!t.last.NoMembers && t.last.At.Sub(t.advancedAt)-t.unseen <= t.commitTimeout()
+// isRunning reports whether, as of the last reading, the group reads all the time: it has members, it usually commits
+// more often than a batch job would, and its next commit is not overdue.
+func (t *Tracker) isRunning() bool {
+	if !t.rate.known() || t.last.NoMembers {
+		return false
+	}
+	if t.rate.interval() > max(MaxCommitInterval, 2*t.poll) {
+		return false
+	}
+	seenWithoutCommit := t.last.At.Sub(t.advancedAt) - t.unseen
+	return seenWithoutCommit <= t.commitTimeout()
 }
 
+// isSampled reports whether an extra reading between polls was taken within the last poll interval.
 func (t *Tracker) isSampled(now model.Instant) bool {
 	return t.sampledAt != 0 && now.Sub(t.sampledAt) < t.poll
 }
 
-// Waiting reports that the committed offset is below the log start, but the group is still reading
-// and its next commits will show what it missed. Without readings between polls that would delay
-// every report, so it then holds only if the next commit is expected to reach the log start.
+// Waiting reports whether the caller should wait before it counts a loss. That is so, for up to maxWait, while the
+// committed offset is below the log start but the group is still running: its next commits will show what it missed.
+// Without readings between polls, waiting would delay the report of every loss. The caller should then wait only if
+// the group's next commit is expected to reach the log start.
 func (t *Tracker) Waiting() bool {
 	r := t.last
-	if !r.below() || !t.isReading() || r.At.Sub(t.belowSince) > maxWait {
+	if !r.belowStart() || !t.isRunning() || r.At.Sub(t.belowSince) > maxWait {
 		return false
 	}
 	return t.isSampled(r.At) || r.Committed+t.rate.expected(t.rate.interval()) >= r.Start
 }
 
-// Undecided reports whether the next commits of the group may establish a gap.
+// Undecided reports whether the group's next commits may establish a gap.
 func (t *Tracker) Undecided() bool {
-	return t.last.below() && t.isReading() || t.unconfirmed != nil && !t.unconfirmed.after.OldStart
+	if t.last.belowStart() && t.isRunning() {
+		return true
+	}
+	return t.unconfirmed != nil && !t.unconfirmed.after.OldStart
 }
 
 // Idle reports whether the tracker can be dropped without missing a gap.
-func (t *Tracker) Idle() bool { return !t.last.below() && t.unconfirmed == nil && !t.obsolete }
+func (t *Tracker) Idle() bool { return !t.last.belowStart() && t.unconfirmed == nil && !t.obsolete }
 
 // JumpedSince reports whether the committed offset has jumped over deleted offsets after at.
 func (t *Tracker) JumpedSince(at model.Instant) bool { return t.jumpedAt > at }
 
-// Committed is the committed offset of the newest reading.
+// Committed returns the committed offset of the newest reading.
 func (t *Tracker) Committed() model.Offset { return t.last.Committed }
 
-// BeforeJump returns the last reading before a jump that is not confirmed yet. ok is false if there is none.
+// BeforeJump returns the time, log start and committed offset from before a jump that is not confirmed yet. ok is false
+// if there is no such jump.
 func (t *Tracker) BeforeJump() (r Reading, ok bool) {
 	a := t.unconfirmed
 	if a == nil {

@@ -3,29 +3,33 @@ package reset
 import "kafka-retention-exporter/model"
 
 const (
-	// maxSteps is how many advances of the committed offset the consumption rate is taken from.
+	// maxSteps is the number of recent advances of the committed offset from which the consumption rate is estimated.
 	maxSteps = 8
-	// outlierFactor times the median rate marks an advance as a seek, which says nothing about the rate.
+	// An advance that is faster than outlierFactor times the median rate counts as a seek, and says nothing about
+	// the rate.
 	outlierFactor = 4
-	// The median rate over pauseFactor marks one that includes a pause, as during a failover.
+	// An advance that is slower than the median rate / pauseFactor includes a pause, as during a failover, and says
+	// nothing about the rate.
 	pauseFactor = 2
-	// An advance is a jump if it exceeds the largest usual one by this factor. Less is needed once the
-	// committed offset was seen below the log start.
+	// An advance is a jump if it is more than inferredJumpFactor times the largest advance that reading explains. The
+	// lower observedJumpFactor applies once the committed offset was seen below the log start.
 	observedJumpFactor = 1.2
 	inferredJumpFactor = 1.5
-	// A commit within the log's length over this of its end counts as at the end. That may have been read after the
-	// reset, and read_committed consumers go to the last stable offset.
+	// A commit counts as being at the log end if it is short of the end by at most 1/nearEndDivisor of the backlog. The
+	// margin is needed because the log end may have been read after the reset, and because read_committed consumers are
+	// reset to the last stable offset.
 	nearEndDivisor = 20
-	// MaxCommitInterval separates consumers that read all the time from batch jobs. It is the default
-	// of max.poll.interval.ms.
+	// MaxCommitInterval is the longest time between the commits of a consumer that reads all the time, as opposed to a
+	// batch job. It is the default of max.poll.interval.ms.
 	MaxCommitInterval = model.Millis(300_000)
 	// A consumer that restarts may be far faster than before. If it commits later than promptCommit, which is twice
 	// the default of auto.commit.interval.ms, it may have read up to maxReadPerMs offsets in each millisecond.
 	promptCommit = model.Millis(10_000)
 	maxReadPerMs = 100
-	// onePoll is how many records any consumer reads at once: the default of max.poll.records.
-	onePoll = 500
-	// Polls further apart than rarePoll hardly ever see a prompt consumer between its start and its first commit.
+	// maxPollRecords is how many records any consumer is assumed to read at once: the default of max.poll.records.
+	maxPollRecords = 500
+	// If the poll interval is longer than rarePoll, a poll hardly ever sees a consumer that commits promptly between its
+	// start and its first commit. A consumer that is seen in that state is assumed to have been reading for longer.
 	rarePoll = model.Millis(30_000)
 	// maxWait bounds how long a group may commit below the log start before the loss is counted anyway.
 	// It is shorter than keep_firing_for of the alerts that predicted the loss.
