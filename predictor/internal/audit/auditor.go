@@ -1,9 +1,9 @@
 // Package audit compares sampled forecasts with the deletions that follow. The errors calibrate the prediction
-// intervals, and each floor that proves late is reported with its cause.
+// intervals. A floor is the promised earliest time of a deletion; each deletion before its floor is a violation, and is
+// reported with its cause.
 package audit
 
 import (
-	"math"
 	"slices"
 
 	"kafka-retention-exporter/model"
@@ -12,11 +12,12 @@ import (
 	"kafka-retention-exporter/predictor/internal/losstime"
 )
 
-// Recorder receives the results.
+// Recorder receives the results of the audit.
 type Recorder interface {
-	// Scored reports a forecast's absolute error.
+	// Scored reports a forecast's absolute error, whether the deletion fell within the prediction interval, and whether
+	// it came before the forecast's earliest deletion time.
 	Scored(miss model.Millis, inInterval, floorLate bool)
-	// Violated reports a deletion that certainly preceded its floor.
+	// Violated reports a deletion that certainly came before its promised earliest time.
 	Violated(Cause)
 }
 
@@ -27,21 +28,29 @@ type Subject struct {
 	Errors  *calibration.Errors
 }
 
-// Auditor audits all partitions.
+// Auditor compares the forecasts of all partitions with their deletions. A forecast passes through these stages:
+//
+//   - BeforePoll samples the forecast, which is then open in its partition's Samples.
+//   - AfterPoll closes the sample when its offset is deleted or is long overdue, and scores it if possible.
+//   - If the deletion came before the sample's floor, AfterPoll makes it a pending violation instead. Explain reports
+//     the violation once the topic's settings have been read again.
+//
+// A sample is scored at most once. At most maxPending violations are pending; further ones are dropped.
 type Auditor struct {
 	recorder  Recorder
 	estimator *losstime.Estimator
 	pending   []violation
 }
 
-// violation is a late floor that waits for settings newer than the deletion, which may show that they changed.
+// violation is a deletion that came before its promised earliest time. Its cause is decided only after the topic's
+// settings have been read again, because they may have changed just before the deletion.
 type violation struct {
 	key       model.PartitionKey
 	id        model.TopicID
 	sample    sample
 	advance   logstate.Advance
-	purged    bool // an application purges this log regularly
-	needsSize bool // nothing else explains it
+	purged    bool // An application regularly calls DeleteRecords on this log.
+	needsSize bool // No cause is known so far, but the log's size may reveal a DeleteRecords call.
 }
 
 // New returns an auditor that reports to r.
@@ -49,68 +58,91 @@ func New(r Recorder, clockTolerance model.Millis) *Auditor {
 	return &Auditor{recorder: r, estimator: losstime.New(clockTolerance)}
 }
 
-// BeforePoll samples the forecasts of the previous poll, before the partition observes f. It also tests the floor of
-// the last offset that f shows deleted, since samples alone miss an early deletion between them.
+// BeforePoll samples the forecasts as they stood at the time previous, the previous poll. Call it before the partition
+// observes f, its entry in the new poll. If f shows a deletion, BeforePoll also tests the earliest deletion time of the
+// last deleted offset, because the regular samples would miss an early deletion of the offsets between them.
 func (a *Auditor) BeforePoll(p Subject, f *model.Partition, previous, now model.Instant) {
 	l := p.State.Log()
 	p.Samples.events.observeSize(l, f, now)
-	start, _ := f.LogStart.Get()
-	last := min(start, l.End()) - 1
-	deleted := l.HasOffsets() && last >= l.Start() && !l.Settings().Nominal
+	newStart, _ := f.LogStart.Get()
+	lastDeleted := min(newStart, l.End()) - 1
+	testDeletion := l.HasOffsets() && lastDeleted >= l.Start() && !l.Settings().Nominal
 	wanted := p.Samples.wanted(previous)
-	if !deleted && !slices.Contains(wanted[:], true) {
+	if !testDeletion && !slices.Contains(wanted[:], true) {
 		return
 	}
 	a.estimator.Reset(p.State, p.Errors, previous)
 	p.Samples.take(p.State, a.estimator, wanted[:], previous)
-	if !deleted || slices.ContainsFunc(p.Samples.open, func(m sample) bool { return m.offset < start && now < m.floor }) {
+	if !testDeletion {
 		return
 	}
-	if floor, ok := a.estimator.Floor(last).Get(); ok && floor != model.Forever && now < floor {
-		read, _ := l.StartRead().At()
-		p.Samples.add(sample{offset: last, made: read, floor: floor, floorOnly: true})
+	deletedEarly := func(m sample) bool { return m.offset < newStart && now < m.floor }
+	if slices.ContainsFunc(p.Samples.open, deletedEarly) {
+		return // A regular sample already shows the violation.
+	}
+	if floor, ok := a.estimator.Floor(lastDeleted).Get(); ok && floor != model.Forever && now < floor {
+		startReadAt, _ := l.StartRead().At()
+		p.Samples.add(sample{offset: lastDeleted, madeAt: startReadAt, floor: floor, floorOnly: true})
 	}
 }
 
-// AfterPoll scores the samples that an advance, which may be nil, has deleted, and those long overdue. previous is
-// nil at the first poll. After an unforeseeable event only the floor is judged.
+// AfterPoll closes the samples whose offsets have been deleted or are long overdue for deletion. advance is the rise of
+// the log start offset in poll s, or nil. previous is the snapshot before s, or nil at the first poll.
 func (a *Auditor) AfterPoll(p Subject, s, previous *model.Snapshot, f *model.Partition, advance *logstate.Advance) {
 	events := &p.Samples.events
 	events.observe(p.State.Log(), f, previous, s.At)
-	purged := advance != nil && events.observeAdvance(f.Key.Topic, advance)
-	score := func(m sample, at model.Instant, margin model.Millis) {
-		if events.past().lastAt <= m.made && !m.empty {
-			class := calibration.ClassOf(m.rule, horizons[m.horizon].bucket, p.State.Log().Settings())
-			p.Errors.Add(class, float64(m.loss), float64(m.since(at)-m.loss), losstime.CheckError(p.State)+margin)
-			a.record(m, at, margin, false)
-		}
+	purged := false
+	if advance != nil {
+		purged = events.observeAdvance(f.Key.Topic, advance)
 	}
-	_, fresh := f.LogStart.FreshSince(s.Started)
-	p.Samples.open = slices.DeleteFunc(p.Samples.open, func(m sample) bool {
-		switch deleted := advance != nil && m.offset < advance.To; {
+	_, freshStart := f.LogStart.FreshSince(s.Started)
+	p.Samples.open = slices.DeleteFunc(p.Samples.open, func(m sample) (closed bool) {
+		deleted := advance != nil && m.offset < advance.To
+		switch {
 		case deleted && advance.Until < m.floor:
-			if len(a.pending) < maxPending {
-				v := violation{key: f.Key, id: p.State.ID(), sample: m, advance: *advance, purged: purged}
-				v.needsSize = events.past().cause(p.State, v) == Unexplained
-				a.pending = append(a.pending, v)
-			}
+			a.addViolation(p, violation{key: f.Key, id: p.State.ID(), sample: m, advance: *advance, purged: purged})
+			return true
 		case deleted:
 			if at, margin, ok := deletionTime(p.State, advance); ok && advance.Due {
-				score(m, at, margin)
+				a.score(p, m, at, margin)
 			}
+			return true
 		case m.floorOnly:
+			return true // Such a sample is valid only for the poll in which it was added.
 		case m.empty:
-			return fresh && s.At > m.floor
-		case fresh && m.since(s.At) > overdueFactor*m.loss:
-			score(m, s.At, 0)
-		default:
-			return false
+			return freshStart && s.At > m.floor // The floor has held, and there is no forecast to score.
+		case freshStart && m.msUntil(s.At) > overdueFactor*m.loss:
+			a.score(p, m, s.At, 0)
+			return true
 		}
-		return true
+		return false
 	})
 }
 
-// SizesWanted returns the partitions on which the poll at the given time found a violation that a size may explain.
+// addViolation queues a violation until its cause can be decided, unless the queue is full.
+func (a *Auditor) addViolation(p Subject, v violation) {
+	if len(a.pending) >= maxPending {
+		return
+	}
+	v.needsSize = p.Samples.events.past().cause(p.State, v) == Unexplained
+	a.pending = append(a.pending, v)
+}
+
+// score records the error of a sampled forecast whose offset was deleted within margin of the time at. A forecast is not
+// scored if an unforeseeable event, such as a config change, has happened since it was made.
+func (a *Auditor) score(p Subject, m sample, at model.Instant, margin model.Millis) {
+	if m.empty || p.Samples.events.past().lastEventAt > m.madeAt {
+		return
+	}
+	class := calibration.ClassOf(m.rule, horizons[m.horizon].bucket, p.State.Log().Settings())
+	p.Errors.Add(class, float64(m.loss), float64(m.msUntil(at)-m.loss), losstime.CheckError(p.State)+margin)
+	miss, inInterval := m.compare(at, margin)
+	const floorLate = false
+	a.recorder.Scored(miss, inInterval, floorLate)
+}
+
+// SizesWanted returns the partitions whose size should be read at once: the poll at the given time found an unexplained
+// early deletion on them, and the size may show that DeleteRecords caused it.
 func (a *Auditor) SizesWanted(polled model.Instant) map[model.PartitionKey]bool {
 	wanted := map[model.PartitionKey]bool{}
 	for _, v := range a.pending {
@@ -121,34 +153,42 @@ func (a *Auditor) SizesWanted(polled model.Instant) map[model.PartitionKey]bool 
 	return wanted
 }
 
-// Explain reports the violations whose topic's settings have been read again. find returns the zero Subject for a
-// partition that is gone.
+// Explain reports each pending violation, with its cause, once its topic's settings have been read after the deletion.
+// It drops the violations of deleted topics. find must return the zero Subject for a partition that no longer exists.
 func (a *Auditor) Explain(s *model.Snapshot, find func(model.PartitionKey) Subject) {
-	a.pending = slices.DeleteFunc(a.pending, func(v violation) bool {
+	a.pending = slices.DeleteFunc(a.pending, func(v violation) (done bool) {
 		p := find(v.key)
 		if p.State == nil || p.State.ID() != v.id {
 			return true
 		}
-		read, ok := s.Topics[v.key.Topic].Settings[p.State.Leader().ID.Or(0)].At()
-		if !ok || !p.State.Log().HasSettings() || read <= v.advance.Until {
+		settingsReadAt, ok := s.Topics[v.key.Topic].Settings[p.State.Leader().ID.Or(0)].At()
+		if !ok || !p.State.Log().HasSettings() || settingsReadAt <= v.advance.Until {
 			return false
 		}
-		cause := p.Samples.events.past().cause(p.State, v)
-		a.recorder.Violated(cause)
-		if at, margin, ok := deletionTime(p.State, &v.advance); ok && cause.foreseeable() && !v.sample.empty && !v.sample.floorOnly {
-			a.record(v.sample, at, margin, true)
-		}
+		a.reportViolation(p, v)
 		return true
 	})
 }
 
-func (a *Auditor) record(m sample, at model.Instant, margin model.Millis, floorLate bool) {
-	actual := m.since(at)
-	inInterval := m.earliest <= actual+float32(margin) && actual-float32(margin) <= m.latest
-	a.recorder.Scored(model.Millis(math.Abs(float64(actual-m.loss))), inInterval, floorLate)
+// reportViolation reports an early deletion with its cause. If the forecast should have foreseen the deletion, the
+// forecast's error is reported too.
+func (a *Auditor) reportViolation(p Subject, v violation) {
+	cause := p.Samples.events.past().cause(p.State, v)
+	a.recorder.Violated(cause)
+	hasForecast := !v.sample.empty && !v.sample.floorOnly
+	if !hasForecast || !cause.foreseeable() {
+		return
+	}
+	if at, margin, ok := deletionTime(p.State, &v.advance); ok {
+		miss, inInterval := v.sample.compare(at, margin)
+		const floorLate = true
+		a.recorder.Scored(miss, inInterval, floorLate)
+	}
 }
 
-// deletionTime prefers the check timing, because reads of the log start are deferred between checks.
+// deletionTime returns when the log start offset rose, to within margin. It prefers the known time of the broker's
+// retention check, because polls defer reading that offset between checks. Otherwise it returns the middle between the
+// two reads; ok is false if they are too far apart to date the deletion.
 func deletionTime(p *logstate.Partition, a *logstate.Advance) (at model.Instant, margin model.Millis, ok bool) {
 	if at, ok := a.Check.Get(); ok {
 		return at, 0, true

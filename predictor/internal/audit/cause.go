@@ -9,45 +9,48 @@ import (
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
-// Cause is why a floor was late. predictor.Cause exports these values.
+// Cause is why records were deleted before their promised earliest deletion time. predictor.Cause exports these values.
 type Cause int
 
-// The causes.
+// These are the causes of an early deletion.
 const (
-	UncleanElection Cause = iota + 1
-	Failover
-	ConfigChanged
-	DamagedIndex
-	Compaction
-	BackDated
-	ProduceCeiling
-	RecordsDeleted
-	Unexplained
+	UncleanElection Cause = iota + 1 // A replica that was out of sync became the leader, or the log was truncated.
+	Failover                         // Another replica, which has other segments, became the leader.
+	ConfigChanged                    // retention.ms or retention.bytes changed, or began or ceased to apply.
+	DamagedIndex                     // Segments were deleted after a broker restart, as with a damaged time index.
+	Compaction                       // The topic is compacted.
+	BackDated                        // An empty log received records with old timestamps.
+	ProduceCeiling                   // The log reached retention.bytes faster than was thought possible.
+	RecordsDeleted                   // A client called DeleteRecords.
+	Unexplained                      // None of the other causes fits.
 )
 
-// initialCheckDelay is the default of log.initial.task.delay.ms: from a broker's start to its first retention check.
+// initialCheckDelay is the time in milliseconds from a broker's start to its first retention check. It is the default
+// of log.initial.task.delay.ms.
 const initialCheckDelay = 30_000
 
 // foreseeable reports whether the forecast is at fault, not an outside event.
 func (c Cause) foreseeable() bool { return c == Unexplained || c == ProduceCeiling || c == Compaction }
 
-// events detects, by comparing polls, what voids the earlier forecasts of a log.
+// events detects the events that invalidate a log's earlier forecasts: a change of its retention settings, a new leader
+// and a truncation. It keeps the last known leader, high watermark and settings, and compares each poll with them.
 type events struct {
 	leader   model.Maybe[model.BrokerID]
 	epoch    int32
 	end      model.Offset
 	settings *model.Settings
-	found    *findings // nil until there is one
+	found    *findings // Most logs have no findings, so this is nil until the first.
 }
 
+// findings is what polls have shown of a log that may explain an early deletion.
 type findings struct {
-	last       Cause
-	lastAt     model.Instant
-	reloadedAt model.Instant // the same leader began a new epoch, as after a restart
-	purges     purges
+	lastEvent   Cause         // This is the latest event that invalidated the log's forecasts.
+	lastEventAt model.Instant // A poll saw the latest invalidating event at this time; 0 if there was none.
+	restartedAt model.Instant // The same leader last began a new leader epoch at this time, as it does after a restart.
+	purges      purges
 }
 
-// past returns the findings so far.
+// past returns a copy of the findings so far, which is empty if there are none.
 func (e *events) past() findings {
 	if e.found == nil {
 		return findings{}
@@ -55,7 +58,7 @@ func (e *events) past() findings {
 	return *e.found
 }
 
-// update returns the findings for writing.
+// update returns the findings so that the caller can change them, and allocates them on first use.
 func (e *events) update() *findings {
 	if e.found == nil {
 		e.found = &findings{}
@@ -65,59 +68,87 @@ func (e *events) update() *findings {
 
 func (e *events) record(c Cause, now model.Instant) {
 	f := e.update()
-	f.last, f.lastAt = c, now
+	f.lastEvent, f.lastEventAt = c, now
 }
 
-// observe takes a poll that the log has observed. previous is nil at the first.
+// observe records the events that a poll shows. The log l must already have observed f, the partition's entry in that
+// poll. previous is the snapshot before, or nil at the first poll.
 func (e *events) observe(l *history.Log, f *model.Partition, previous *model.Snapshot, now model.Instant) {
-	if old, set := e.settings, l.Settings(); l.HasSettings() {
-		if old != nil && old != set && (old.RetentionMs != set.RetentionMs || old.RetentionBytes != set.RetentionBytes ||
-			retention.Timed(old) != retention.Timed(set) || retention.Sized(old) != retention.Sized(set)) {
+	if l.HasSettings() {
+		if e.settings != nil && limitsDiffer(e.settings, l.Settings()) {
 			e.record(ConfigChanged, now)
 		}
-		e.settings = set
+		e.settings = l.Settings()
 	}
-	if leader, known := e.leader.Get(); f.LeaderKnown {
-		switch {
-		case !known || f.Leader == leader && f.LeaderEpoch == e.epoch:
-		case f.Leader == leader:
-			e.update().reloadedAt = now
-		case previous != nil && wasOutOfSync(f.Leader, previous.Partitions[f.Key].ISR):
-			e.record(UncleanElection, now)
-		default:
-			e.record(Failover, now)
-		}
-		e.leader, e.epoch = model.Known(f.Leader), f.LeaderEpoch
+	if f.LeaderKnown {
+		e.observeLeader(f, previous, now)
 	}
-	if l.End() < e.end {
+	if l.End() < e.end { // The log was truncated, as after an unclean election.
 		e.record(UncleanElection, now)
 	}
 	e.end = l.End()
+}
+
+// limitsDiffer reports whether two settings differ in retention.ms or retention.bytes, or in which of these apply.
+func limitsDiffer(a, b *model.Settings) bool {
+	if a == b {
+		return false
+	}
+	if a.RetentionMs != b.RetentionMs || a.RetentionBytes != b.RetentionBytes {
+		return true
+	}
+	return retention.Timed(a) != retention.Timed(b) || retention.Sized(a) != retention.Sized(b)
+}
+
+// observeLeader records a change of the partition's leader, or a restart of the same leader.
+func (e *events) observeLeader(f *model.Partition, previous *model.Snapshot, now model.Instant) {
+	oldLeader, hadLeader := e.leader.Get()
+	oldEpoch := e.epoch
+	e.leader, e.epoch = model.Known(f.Leader), f.LeaderEpoch
+	if !hadLeader {
+		return
+	}
+	switch {
+	case f.Leader == oldLeader:
+		if f.LeaderEpoch != oldEpoch {
+			e.update().restartedAt = now
+		}
+	case previous != nil && wasOutOfSync(f.Leader, previous.Partitions[f.Key].ISR):
+		e.record(UncleanElection, now)
+	default:
+		e.record(Failover, now)
+	}
 }
 
 func wasOutOfSync(id model.BrokerID, isr []model.BrokerID) bool {
 	return len(isr) > 0 && !slices.Contains(isr, id)
 }
 
-func (e findings) cause(p *logstate.Partition, v violation) Cause {
-	m, a := v.sample, v.advance
-	followsRestart := e.reloadedAt != 0 && a.After.Sub(e.reloadedAt) <= initialCheckDelay+p.Checks().Interval
+// cause returns the likeliest reason why records were deleted before their promised earliest deletion time.
+func (f findings) cause(p *logstate.Partition, v violation) Cause {
+	sample, advance := v.sample, v.advance
+	stillOnDisk := f.purges.stillOnDiskAt >= advance.Until
+	followsRestart := f.restartedAt != 0 && advance.After.Sub(f.restartedAt) <= initialCheckDelay+p.Checks().Interval
+	wholeSegments := advance.NearBase || advance.Emptied
+	// Some DeleteRecords calls end near a segment's base offset by chance. So if no regular sample was violated, only
+	// an exact match counts as a segment boundary.
+	atBoundary := advance.NearBase && (advance.AtBase || !sample.floorOnly)
 	switch {
-	case e.lastAt > m.made:
-		return e.last
+	case f.lastEventAt > sample.madeAt:
+		return f.lastEvent
 	case p.Log().Settings().Policy.Compacts():
 		return Compaction
-	case a.Full:
+	case advance.Full:
 		return ProduceCeiling
-	case v.purged || e.purges.keptAt >= a.Until:
+	case v.purged || stillOnDisk:
 		return RecordsDeleted
-	case m.empty:
+	case sample.empty:
 		return BackDated
-	case followsRestart && (a.NearBase || a.Emptied):
+	case followsRestart && wholeSegments:
 		return DamagedIndex
-	case !a.Due && (!a.NearBase || m.floorOnly && !a.AtBase): // some DeleteRecords end near a base by chance
+	case !advance.Due && !atBoundary:
 		return RecordsDeleted
-	case e.reloadedAt > m.made:
+	case f.restartedAt > sample.madeAt:
 		return DamagedIndex
 	}
 	return Unexplained

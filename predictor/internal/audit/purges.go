@@ -8,26 +8,33 @@ import (
 	"kafka-retention-exporter/predictor/internal/segments"
 )
 
-// purges is the evidence that distinguishes DeleteRecords from retention when an advance ends at a segment base.
+// purges is the evidence that tells a DeleteRecords call (a purge) from retention when the log start offset rises to a
+// segment boundary.
 type purges struct {
-	keptAt model.Instant // when a size last showed that deleted records were still on disk
-	lead   int8          // recent advances that only DeleteRecords explains, less the others
+	// stillOnDiskAt is when the log's size last showed that deleted records were still on disk. Retention would have
+	// freed their bytes at once.
+	stillOnDiskAt model.Instant
+	// count rises with each deletion that only DeleteRecords explains, up to maxPurges, and falls with each other
+	// deletion, down to 0.
+	count int8
 }
 
-// observeSize must be called before the log observes f.
+// observeSize notes if the size in f shows that the log start offset has risen without freeing any bytes. It must be
+// called before the log l observes f.
 func (e *events) observeSize(l *history.Log, f *model.Partition, now model.Instant) {
 	if size, ok := f.Size.Get(); ok && !l.Settings().Tiered && segments.FreedNoSegment(l.Bytes(), size) {
-		e.update().purges.keptAt = now
+		e.update().purges.stillOnDiskAt = now
 	}
 }
 
-// observeAdvance reports whether an application was purging the log regularly before a.
+// observeAdvance counts a rise of the log start offset for or against DeleteRecords. It reports whether an application
+// was calling DeleteRecords regularly before this rise, as Kafka Streams always does on its repartition topics.
 func (e *events) observeAdvance(topic string, a *logstate.Advance) (regular bool) {
-	lead := e.past().purges.lead
+	count := e.past().purges.count
 	if !a.Due && !a.NearBase {
-		e.update().purges.lead = min(lead+1, maxPurges)
-	} else if lead > 0 {
-		e.update().purges.lead = lead - 1
+		e.update().purges.count = min(count+1, maxPurges)
+	} else if count > 0 {
+		e.update().purges.count = count - 1
 	}
-	return lead >= minPurges || retention.PurgedByStreams(topic)
+	return count >= minPurges || retention.PurgedByStreams(topic)
 }

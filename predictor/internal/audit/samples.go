@@ -11,40 +11,55 @@ import (
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
-// Samples holds forecasts of one partition until deletions show how good they were.
+// Samples holds forecasts of one partition until deletions show how good they were. For each horizon, which is a time
+// before the deletion, a new forecast is sampled at intervals while fewer than maxOpen are open. Auditor.AfterPoll
+// removes a sample when its offset is deleted or long overdue.
 type Samples struct {
 	events  events
 	cursors [len(horizons)]cursor
 	open    []sample
 }
 
-// cursor is the sampling state of one horizon.
+// cursor is how far the sampling of forecasts has come for one horizon, which is a time before the deletion.
 type cursor struct {
-	next model.Instant
-	end  model.Offset // the offsets below it have been within the horizon; 0 before the first
+	next model.Instant // No new sample is taken before this time.
+	end  model.Offset  // The offsets below end have had their chance to be sampled; 0 before the first attempt.
 }
 
-// sample is the forecast for a consumer stopped at an offset.
+// sample is the forecast for an imaginary consumer that has stopped at an offset.
 type sample struct {
-	offset                 model.Offset
-	made, floor            model.Instant
-	loss, earliest, latest float32 // milliseconds after made
-	horizon                uint8
+	offset model.Offset
+	// madeAt is the time of the forecast, and floor is the earliest deletion time that it promised.
+	madeAt, floor model.Instant
+	// loss is the predicted deletion time, and earliest and latest bound its prediction interval. All three are in
+	// milliseconds after madeAt.
+	loss, earliest, latest float32
+	horizon                uint8 // This is an index into horizons.
 	rule                   retention.Rule
-	empty                  bool // for the next record of an empty log, which has only a floor
-	floorOnly              bool // added for a violation
+	empty                  bool // The sample is for the next record of an empty log, and has only a floor.
+	floorOnly              bool // The sample was added for an offset that was deleted early, and has only a floor.
 }
 
-func (m *sample) since(t model.Instant) float32 {
+// msUntil returns the milliseconds from the time of the forecast until t.
+func (m *sample) msUntil(t model.Instant) float32 {
 	if t == model.Forever {
 		return float32(math.Inf(1))
 	}
-	return float32(t.Sub(m.made))
+	return float32(t.Sub(m.madeAt))
+}
+
+// compare returns the forecast's absolute error for a deletion at the time at, which is known to within margin, and
+// whether that deletion may have been within the prediction interval.
+func (m *sample) compare(at model.Instant, margin model.Millis) (miss model.Millis, inInterval bool) {
+	actual := m.msUntil(at)
+	miss = model.Millis(math.Abs(float64(actual - m.loss)))
+	inInterval = m.earliest <= actual+float32(margin) && actual-float32(margin) <= m.latest
+	return miss, inInterval
 }
 
 func (s *Samples) add(m sample) { s.open = append(s.open, m) }
 
-// wanted returns the horizons that are ready for a new sample.
+// wanted reports for each horizon whether a new sample is due and there is room for it.
 func (s *Samples) wanted(now model.Instant) (wanted [len(horizons)]bool) {
 	var open [len(horizons)]int
 	for _, m := range s.open {
@@ -56,61 +71,89 @@ func (s *Samples) wanted(now model.Instant) (wanted [len(horizons)]bool) {
 	return wanted
 }
 
-// take samples, for each wanted horizon, an offset that has just entered it.
+// take samples one forecast for each wanted horizon. It picks an offset whose time until deletion has just fallen to
+// that horizon.
 func (s *Samples) take(p *logstate.Partition, e *losstime.Estimator, wanted []bool, now model.Instant) {
 	lifetime, ok := e.Schedule().Lifetime()
-	for i, h := range horizons {
-		c, left, l := &s.cursors[i], lifetime/h.divisor, p.Log()
-		if !ok || !wanted[i] || left < l.Poll() {
+	if !ok {
+		return
+	}
+	l := p.Log()
+	for i, horizon := range horizons {
+		timeLeft := lifetime / horizon.divisor
+		if !wanted[i] || timeLeft < l.Poll() {
 			continue
 		}
-		c.next = now.Add(max(left/maxOpen, l.Poll()))
-		m, found := sample{made: now, horizon: uint8(i), empty: l.Start() >= l.End()}, false
-		if h.divisor == 1 {
-			m.offset, found = c.newest(l)
+		c := &s.cursors[i]
+		c.next = now.Add(max(timeLeft/maxOpen, l.Poll()))
+		m := sample{madeAt: now, horizon: uint8(i), empty: l.Start() >= l.End()}
+		var found bool
+		if horizon.divisor == 1 { // Only the newest record has its whole lifetime left.
+			m.offset, found = c.pickNewest(l)
 		} else {
-			m.offset, found = c.entering(l, e.Schedule(), now.Add(left))
+			m.offset, found = c.pickDueBy(l, e.Schedule(), now.Add(timeLeft))
 		}
-		// Errors on a log that is not mapped yet would widen the intervals of all others.
-		if found && !p.Missing().Any() && !p.Lookups().Deferred() && !p.AwaitsLookups(m.offset, now) && m.forecast(e) {
+		if !found || !hasAllInputs(p, m.offset, now) {
+			continue
+		}
+		if usable := m.forecast(e); usable {
 			s.add(m)
 		}
 	}
 }
 
-// newest returns the last offset, or the next one of an empty log, unless it was returned before.
-func (c *cursor) newest(l *history.Log) (model.Offset, bool) {
-	o, previous := max(l.Start(), l.End()-1), c.end-1
-	c.end = max(o, previous) + 1
-	return o, o > previous
+// hasAllInputs reports whether the forecast for offset o lacks no input and waits for no timestamp lookup. The errors of
+// forecasts that do would widen the prediction intervals of all other logs.
+func hasAllInputs(p *logstate.Partition, o model.Offset, now model.Instant) bool {
+	return !p.Missing().Any() && !p.Lookups().Deferred() && !p.AwaitsLookups(o, now)
 }
 
-// entering picks one of the offsets that have become due by t since the last call. The first call has none.
-func (c *cursor) entering(l *history.Log, s *deadline.Schedule, t model.Instant) (model.Offset, bool) {
-	last, length, ok := s.LastDueBy(t)
-	called, previous := c.end > 0, max(c.end, l.Start())-1
-	if !ok || called && last-previous < max(1, length/minNewDivisor) {
+// pickNewest returns the log's last offset, or the next offset if the log is empty. It returns false unless that offset
+// is higher than all that it has returned before.
+func (c *cursor) pickNewest(l *history.Log) (model.Offset, bool) {
+	newest := max(l.Start(), l.End()-1)
+	previous := c.end - 1
+	c.end = max(newest, previous) + 1
+	return newest, newest > previous
+}
+
+// pickDueBy picks one of the offsets that are due for deletion by t, and were not yet due at the previous pick. It
+// returns false if there are too few such offsets, and on the first call, which only sets the starting point.
+func (c *cursor) pickDueBy(l *history.Log, s *deadline.Schedule, t model.Instant) (model.Offset, bool) {
+	last, segmentLength, ok := s.LastDueBy(t)
+	if !ok {
+		return 0, false
+	}
+	if c.end <= 0 {
+		c.end = last + 1
+		return 0, false
+	}
+	first := max(c.end, l.Start())
+	count := last - first + 1
+	if count < max(1, segmentLength/minNewDivisor) {
 		return 0, false
 	}
 	c.end = last + 1
-	if !called {
-		return 0, false
-	}
-	const golden = 0x9E3779B97F4A7C15 // Fibonacci hashing favours no part of a segment
-	return previous + 1 + model.Offset((uint64(last)*golden>>11)%uint64(last-previous)), true
+	const golden = 0x9E3779B97F4A7C15 // Fibonacci hashing favours no part of a segment.
+	hash := uint64(last) * golden >> 11
+	return first + model.Offset(hash%uint64(count)), true
 }
 
-// forecast fills in the sample and reports whether it can be scored.
+// forecast fills in the sample's floor and predicted deletion time, and reports whether the sample is worth keeping.
 func (m *sample) forecast(e *losstime.Estimator) bool {
 	floor := e.Floor(m.offset)
-	if m.floor = floor.Or(0); m.empty {
+	m.floor = floor.Or(0)
+	if m.empty {
 		return floor.IsKnown()
 	}
-	d, ok := e.Schedule().Committed(m.offset)
-	if !ok || d.At <= m.made || d.At == model.Forever {
+	due, ok := e.Schedule().Committed(m.offset)
+	if !ok || due.At <= m.madeAt || due.At == model.Forever {
 		return false
 	}
-	f := e.Stopped(d).NotBefore(floor)
-	m.loss, m.earliest, m.latest, m.rule = m.since(f.Loss), m.since(f.Earliest), m.since(f.Latest), d.Rule
+	predicted := e.Stopped(due).NotBefore(floor)
+	m.loss = m.msUntil(predicted.Loss)
+	m.earliest = m.msUntil(predicted.Earliest)
+	m.latest = m.msUntil(predicted.Latest)
+	m.rule = due.Rule
 	return true
 }
