@@ -32,6 +32,7 @@ const (
 	// start and its first commit. A consumer that is seen in that state is assumed to have been reading for longer.
 	rarePoll = model.Millis(30_000)
 	// maxWait bounds how long a group may commit below the log start before the loss is counted anyway.
-	// It is shorter than keep_firing_for of the alerts that predicted the loss.
+	// The full rules keep a page about a predicted loss firing for longer than this wait (keep_firing_for is 15 minutes).
+	// The compact rules do not: they hold a page for only 5 minutes after the exporter's verdict has ended.
 	maxWait = model.Millis(600_000)
 )
