@@ -43,14 +43,10 @@ type Group struct {
 	Subscribed   map[string]bool       // topics; nil unless the group was described
 	Members      []Member              // sorted; nil unless the group was described
 	Assignments  []Assignment          // of the members, as of Assigned
-	// Elsewhere is true if the group has commits or subscriptions, but only on topics that the
-	// filters exclude.
-	Elsewhere bool
 	// Earlier is each pair's commit history from __consumer_offsets, if that topic is read. A pair's
 	// history appears in one snapshot only.
-	Earlier     map[PartitionKey][]Passed
-	Refused     string // the error name if its offsets cannot be read
-	Unsupported bool   // its coordinator supports no request that returns its offsets
+	Earlier map[PartitionKey][]Passed
+	Refused string // the error name if its offsets cannot be read
 	// For KindExternal, Told is the time at which the offsets were current, and Lapses the time
 	// after which they are stale.
 	Told, Lapses Maybe[Instant]
@@ -61,6 +57,14 @@ type Group struct {
 	// UnknownPartitions are listed by an external source but not by the cluster's metadata. They are
 	// sorted, and a long list is truncated.
 	UnknownPartitions []PartitionKey
+
+	// The flags are together to avoid padding, because the predictor keeps a copy of every group.
+
+	// Elsewhere is true if the group has commits or subscriptions, but only on topics that the
+	// filters exclude.
+	Elsewhere bool
+	// Unsupported is true if the group's coordinator supports no request that returns its offsets.
+	Unsupported bool
 	// OffsetsUnchanged is true if Offsets is the map of an earlier snapshot, with its read times, because the read at
 	// OffsetsRead returned the same offsets. Only a collector with Config.ShareOffsets sets it; see LastRead.
 	OffsetsUnchanged bool
