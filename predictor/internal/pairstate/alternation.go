@@ -2,61 +2,82 @@ package pairstate
 
 import "kafka-retention-exporter/model"
 
-// alternation follows the slowest of several consumers that commit to one partition under one
-// group id, as with assign(). One backward move of the committed offset is a rewind; a second one
-// soon after confirms an alternation.
+// alternation follows the slowest of several consumers that commit to one partition under one group id, as with
+// assign(). Their commits overwrite each other, so that the committed offset jumps back and forth.
+//
+// A backward move of the committed offset creates an unconfirmed alternation, which simply follows that offset, because
+// the move may be a rewind. A second backward move soon after confirms it. From then on, a commit that is at least lead
+// above slowest counts as a faster consumer's. The alternation ends when the offset no longer returns to the slowest
+// consumer's; see ended.
+//
+// Invariant: slowest is never above the committed offset.
 type alternation struct {
-	lowest    model.Offset  // the slowest consumer's offset; never above the committed offset
-	lead      model.Offset  // how far the next consumer is ahead of it, at least
-	widest    model.Offset  // the largest backward move
-	returned  model.Instant // when the committed offset last moved back to lowest
-	confirmed bool
-	many      bool // more than two consumers: a backward move need not end at the slowest
+	slowest     model.Offset  // slowest is the offset of the slowest consumer.
+	lead        model.Offset  // The second slowest consumer is at least lead offsets ahead of the slowest.
+	largestMove model.Offset  // largestMove is the largest backward move of the committed offset.
+	returnedAt  model.Instant // returnedAt is when the committed offset last moved back to the slowest consumer's.
+	confirmed   bool          // The committed offset has moved back at least twice.
+	moreThanTwo bool          // More than two consumers commit, so a backward move need not end at the slowest.
 }
 
-// observeAlternation takes an offset that the pair has not taken yet, and reports whether a faster consumer committed it.
-func (q *Pair) observeAlternation(offset model.Offset, at model.Instant) (faster bool) {
+// observeAlternation reports whether an offset was committed by one of the faster of several consumers. It starts an
+// alternation if the offset has moved back. It must be called while q.offset is still the previous offset.
+func (q *Pair) observeAlternation(offset model.Offset, at model.Instant) (byFasterConsumer bool) {
 	if a := q.rare().alternation; a != nil {
 		return a.observe(q.offset, offset, at)
 	}
 	if back := q.offset - offset; q.known && back > 0 && q.share == nil {
-		q.editRare().alternation = &alternation{lowest: offset, lead: back, widest: back, returned: at}
+		q.editRare().alternation = &alternation{slowest: offset, lead: back, largestMove: back, returnedAt: at}
 	}
 	return false
 }
 
-// isConfirmed is false for nil.
+// isConfirmed reports whether several consumers are known to overwrite each other's commits. a may be nil.
 func (a *alternation) isConfirmed() bool { return a != nil && a.confirmed }
 
-func (a *alternation) ended(now model.Instant, poll model.Millis) bool {
-	return a != nil && (now < a.returned || now.Sub(a.returned) > max(alternationPolls*poll, alternationTime))
+// ended reports whether the committed offset has not returned to the slowest consumer's for too long, or the clock has
+// moved back. It is false if a is nil.
+func (a *alternation) ended(now model.Instant, pollInterval model.Millis) bool {
+	if a == nil {
+		return false
+	}
+	return now < a.returnedAt || now.Sub(a.returnedAt) > max(alternationPolls*pollInterval, alternationTime)
 }
 
-// observe takes a committed offset and the one before it. hidden reports that the commit is a
-// faster consumer's and says nothing about the slowest.
-func (a *alternation) observe(previous, offset model.Offset, at model.Instant) (hidden bool) {
+// observe updates the slowest consumer's offset, given the previous and the new committed offset. It reports whether
+// the new offset is a faster consumer's and says nothing about the slowest.
+func (a *alternation) observe(previous, offset model.Offset, at model.Instant) (byFasterConsumer bool) {
 	if offset < previous {
 		a.movedBack(offset, previous-offset, at)
 	}
-	if !a.confirmed || offset < a.lowest+a.lead {
-		a.lowest = offset
+	if !a.confirmed || offset < a.slowest+a.lead {
+		a.slowest = offset
 		return false
 	}
-	bound := offset - maxLeadFactor*a.widest
-	hidden = bound <= a.lowest
-	a.lowest = max(a.lowest, bound)
-	return hidden
+	// The slowest consumer cannot trail by much more than the offset has ever moved back.
+	lowestPlausible := offset - maxLeadFactor*a.largestMove
+	if lowestPlausible > a.slowest {
+		a.slowest = lowestPlausible
+		return false
+	}
+	return true
 }
 
-func (a *alternation) movedBack(offset, by model.Offset, at model.Instant) {
-	if a.confirmed && offset < a.lowest-a.widest/slowerDivisor { // well below what was taken for the slowest
-		a.many, a.lead = true, max(1, min(a.lead, a.lowest-offset)/2)
+// movedBack records that the committed offset has moved back by distance, to offset. That confirms the alternation, and
+// shows how far apart the consumers are.
+func (a *alternation) movedBack(offset, distance model.Offset, at model.Instant) {
+	// An offset well below that of the supposedly slowest consumer belongs to yet another consumer.
+	if a.confirmed && offset < a.slowest-a.largestMove/slowerDivisor {
+		a.moreThanTwo = true
+		a.lead = max(1, min(a.lead, a.slowest-offset)/2)
 	}
-	a.confirmed, a.widest = true, max(a.widest, by)
-	if !a.many || by < a.lead {
-		a.lead = by
+	a.confirmed = true
+	a.largestMove = max(a.largestMove, distance)
+	// With two consumers, each backward move leads from the faster to the slower.
+	if !a.moreThanTwo || distance < a.lead {
+		a.lead = distance
 	}
-	if !a.many || offset < a.lowest+a.lead {
-		a.lowest, a.returned = offset, at
+	if !a.moreThanTwo || offset < a.slowest+a.lead {
+		a.slowest, a.returnedAt = offset, at
 	}
 }

@@ -2,19 +2,21 @@ package pairstate
 
 import "kafka-retention-exporter/model"
 
-// observeStale takes a poll in which an external source's offset is old. It is all that is known of the consumer, so
-// it is forecast, but it counts no loss.
-func (q *Pair) observeStale(p *Poll) {
-	commit, read := p.Commit.Get()
-	switch {
-	case !read:
-	case q.known && !q.removed && q.offset == commit.Offset:
-		q.remainder = q.remainder.update(q, p, false)
-	default:
-		q.observeCommit(p, commit)
-		// The offset pages when the log start reaches it. If the source then confirms it, the whole gap counts.
-		q.counter.begin(min(commit.Offset, p.Partition.Log().Start()))
+// observeStale updates the pair with a poll in which the offset of an external source is out of date. That offset is all
+// that is known of the consumer, so it is forecast, but it counts no loss.
+func (q *Pair) observeStale(poll *Poll) {
+	commit, read := poll.Commit.Get()
+	if !read {
+		return
 	}
+	moved := !q.HasOffset() || q.offset != commit.Offset
+	if !moved {
+		q.remainder = q.nextRemainder(poll, moved)
+		return
+	}
+	q.observeCommit(poll, commit)
+	// The offset pages when the log start reaches it. If the source then confirms the offset, the whole gap counts.
+	q.counter.begin(min(commit.Offset, poll.Partition.Log().Start()))
 }
 
 // NeverActive reports whether the offset was never seen to advance, and had no lag when it was last current.
@@ -25,39 +27,48 @@ func (q *Pair) NeverActive() bool {
 
 // sourceHadGap reports whether an external source was stale or unobserved before this poll. Its consumer may have read
 // normally all that time, so a jump of its offset is no sign of a reset.
-func (q *Pair) sourceHadGap(p *Poll) bool {
-	return p.Group.Kind == model.KindExternal && p.Snapshot.Started.Sub(q.readAt) > sourceGapPolls*p.Partition.Log().Poll()
-}
-
-// sourceMayHaveRemainder stands in for an assigned member, which an external source does not have. Beyond the usual
-// markers it takes a Connect worker that has written since the log went idle, or since the offset was first seen.
-func (q *Pair) sourceMayHaveRemainder(p *Poll) bool {
-	l := p.Partition.Log()
-	_, since, seen := q.consumer.Recent(0)
-	if rose, ok := l.Ends().Rose(); ok {
-		since = rose.Add(-l.Poll())
+func (q *Pair) sourceHadGap(poll *Poll) bool {
+	if poll.Group.Kind != model.KindExternal {
+		return false
 	}
-	return l.End()-q.offset <= maxMarkers || seen && p.Group.Written.Or(0) > since
+	return poll.Snapshot.Started.Sub(q.readAt) > sourceGapPolls*poll.Partition.Log().Poll()
 }
 
-// backdate counts the time for which an external consumer had left records unread before it was first seen. That time
-// begins no earlier than the first unread record, because the source of a job on an idle topic is old too.
-func (q *Pair) backdate(p *Poll) {
-	progressed, dated := p.Group.Progressed.Get()
+// sourceMayHaveRemainder reports whether the unread offsets of an external source may be a Remainder. Such a source has
+// no members to show that its consumer runs. So more than maxMarkers offsets qualify only if a Kafka Connect worker has
+// written to the source since the log last grew or, if it never grew, since the offset was first seen.
+func (q *Pair) sourceMayHaveRemainder(poll *Poll) bool {
+	log := poll.Partition.Log()
+	if log.End()-q.offset <= maxMarkers {
+		return true
+	}
+	_, idleSince, seen := q.consumer.Recent(0)
+	if grewAt, ok := log.Ends().Rose(); ok {
+		idleSince = grewAt.Add(-log.Poll()) // The log grew up to a poll before that was seen.
+	}
+	return seen && poll.Group.Written.Or(0) > idleSince
+}
+
+// backdate tells the consumption history since when an external consumer has left records unread, if its source records
+// when it last stored offsets. That time is no earlier than the first unread record, because a job on an idle topic
+// stores no offsets either.
+func (q *Pair) backdate(poll *Poll) {
+	progressedAt, dated := poll.Group.Progressed.Get()
 	if !dated || !q.consumer.State().Unmoved {
 		return
 	}
-	l := p.Partition.Log()
-	if l.End()-q.offset <= sourceRemainderLimit(p.Group) { // they may all be transaction markers
+	log := poll.Partition.Log()
+	if log.End()-q.offset <= sourceRemainderLimit(poll.Group) { // The unread offsets may all be transaction markers.
 		return
 	}
-	_, writtenBy := l.Times().Newest(max(q.offset, l.Start()))
+	_, writtenBy := log.Times().Newest(max(q.offset, log.Start()))
 	if written, known := writtenBy.Get(); known {
-		q.consumer.Backdate(max(progressed, written))
+		q.consumer.Backdate(max(progressedAt, written))
 	}
 }
 
-// sourceRemainderLimit returns the most unread offsets that may turn out to be the remainder of an external source.
+// sourceRemainderLimit returns the most unread offsets that may turn out to be the Remainder of an external source. The
+// limit is higher for Kafka Connect, whose writes can show that a worker still runs.
 func sourceRemainderLimit(g *model.Group) model.Offset {
 	if g.Written.IsKnown() {
 		return maxRemainder

@@ -8,169 +8,226 @@ import (
 	"kafka-retention-exporter/predictor/internal/reset"
 )
 
-// Loss is a gap in what a group read: Lost of the deleted offsets [From, To), and the Skipped offsets after To.
+// Loss is a gap in what a group read. It has up to two parts: deleted offsets, and then offsets that were still in the
+// log when the group jumped over them.
 type Loss struct {
-	Topic                   model.TopicID
-	At                      model.Instant
-	From, To, Lost, Skipped model.Offset
-	FromTime                model.Instant // record timestamp at or before From; 0 if unknown
-	Inferred                bool          // the committed offset was never seen below the log start
-	MaybeRead               bool          // the Skipped offsets may have been read, and are not counted
-	Expired                 bool          // the committed offset had expired
-	TopicDeleted            bool          // the offsets went with their topic
+	Topic        model.TopicID
+	At           model.Instant // At is when the gap was seen.
+	From, To     model.Offset  // The offsets [From, To) were deleted.
+	Lost         model.Offset  // Lost is how many of the deleted offsets count as unread.
+	Skipped      model.Offset  // Skipped is how many offsets from To on the group jumped over.
+	FromTime     model.Instant // FromTime is the timestamp of a record at or before From, or 0 if unknown.
+	Inferred     bool          // The committed offset was never seen below the log start.
+	MaybeRead    bool          // The Skipped offsets may have been read, and are not counted.
+	Expired      bool          // The committed offset had expired.
+	TopicDeleted bool          // The offsets were deleted with their topic.
 }
 
-// Counters sums up a pair's losses. An instant is 0 if there is none.
+// Counters sums up a pair's losses.
 type Counters struct {
-	Lost       int64         // deleted unread
-	Skipped    int64         // still in the log when a reset jumped over them
-	BelowSince model.Instant // since when the offset is below the log start
-	Last       model.Instant // when a loss was last counted
+	Lost       int64         // Lost counts the offsets that were deleted unread.
+	Skipped    int64         // Skipped counts the offsets that were still in the log when a reset jumped over them.
+	BelowSince model.Instant // BelowSince is since when the offset is below the log start, or 0 if it is not.
+	Last       model.Instant // Last is when offsets were last lost, or skipped in a way that pages; 0 if never.
 }
 
-// Below reports whether the offset is below the log start, and that is a loss.
+// Below reports whether the committed offset is below the log start. It is false if the gap may be a transaction marker
+// or is otherwise in doubt; see Doubt.
 func (c Counters) Below() bool { return c.BelowSince != 0 }
 
-// lossCounter makes sure that each deleted offset is counted once.
+// lossCounter makes sure that each deleted offset is counted once. It starts at the first log start that is read for
+// the pair. From then on, the pair is either within the log or below the log start, which sets BelowSince until the
+// committed offset is within the log again.
+//
+// Invariant: no offset below counted is counted again, and counted only rises until the pair starts over on a new log
+// or without an offset.
 type lossCounter struct {
 	Counters
-	counted model.Offset // the highest log start accounted for
-	started bool
-	held    Held
-	pass    uint32 // see Pair.PassStart; in Unix seconds, and here because it fits the padding
+	counted model.Offset // counted is the highest log start whose deletions are accounted for.
+	started bool         // The field counted has its first value.
+	// The last two fields have nothing to do with losses. They are here because they fit into the padding.
+	held      Held
+	passStart uint32 // passStart is Pair.PassStart as a Unix time in seconds, or 0.
 }
 
+// markBelow records that the offset is below the log start. It keeps the time at which that was first recorded.
 func (c *lossCounter) markBelow(now model.Instant) { c.BelowSince = cmp.Or(c.BelowSince, now) }
 
-// begin ignores what was deleted before the pair was first seen.
-func (c *lossCounter) begin(start model.Offset) {
+// markCounted records that the deletion of the offsets below end is accounted for.
+func (c *lossCounter) markCounted(end model.Offset) { c.counted = max(c.counted, end) }
+
+// begin starts counting at the given log start, so that what was deleted before the pair was first seen does not count.
+// Only the first call has an effect.
+func (c *lossCounter) begin(logStart model.Offset) {
 	if !c.started {
-		c.started, c.counted = true, start
+		c.started = true
+		c.counted = logStart
 	}
 }
 
-// observe returns the newly lost offsets, given a log start that was read before the offset. A gap of one offset
-// does not count unless it is known not to be a transaction marker.
-func (c *lossCounter) observe(offset, start model.Offset, marker model.Maybe[bool], now model.Instant) (lost model.Offset) {
-	c.begin(start)
-	if start-offset == 1 && !c.Below() && marker.Or(true) {
-		if marker.IsKnown() {
-			c.counted = max(c.counted, start)
+// observe compares a committed offset with a log start that was read before it, and returns how many offsets are newly
+// lost. A result of 0 or less means none. isMarker says whether the last deleted offset was a transaction marker: a gap
+// of one offset counts only if that is known to be false.
+func (c *lossCounter) observe(offset, logStart model.Offset, isMarker model.Maybe[bool], now model.Instant) (lost model.Offset) {
+	c.begin(logStart)
+	if logStart-offset == 1 && !c.Below() && isMarker.Or(true) {
+		if isMarker.IsKnown() { // Otherwise the offset may still count, once the gap has grown.
+			c.markCounted(logStart)
 		}
 		return 0
 	}
-	lost, c.counted = start-max(offset, c.counted), max(c.counted, start)
-	if c.markBelow(now); offset >= start {
+	lost = logStart - max(offset, c.counted)
+	c.markCounted(logStart)
+	if offset < logStart {
+		c.markBelow(now)
+	} else {
 		c.BelowSince = 0
 	}
 	return lost
 }
 
-// markerBelowStart returns whether the last deleted offset was a transaction marker. Only the leader's files show it.
-func markerBelowStart(p *logstate.Partition) (marker model.Maybe[bool]) {
-	if files := p.Leader().Files; files != nil && files.Below.Start == p.Log().Start() {
-		marker = files.Below.Marker
+// markerBelowStart returns whether the last deleted offset was a transaction marker. That is unknown unless the leader's
+// log files are read.
+func markerBelowStart(part *logstate.Partition) (isMarker model.Maybe[bool]) {
+	if files := part.Leader().Files; files != nil && files.Below.Start == part.Log().Start() {
+		isMarker = files.Below.Marker
 	}
-	return marker
+	return isMarker
 }
 
 // Doubt is why an offset below the log start is neither counted as a loss nor forecast.
 type Doubt uint8
 
-// The doubts.
+// These are the values of Doubt.
 const (
-	NoDoubt      Doubt = iota
-	MaybeMarker        // the gap is one offset
-	NoShareCount       // the broker does not count a share group's unacknowledged offsets
-	OldOffset          // it was not read since the deletion, and the group may have moved
+	NoDoubt      Doubt = iota // The offset can be forecast.
+	MaybeMarker               // Only one offset was deleted, and it may have been a transaction marker.
+	NoShareCount              // The broker does not count a share group's unacknowledged offsets.
+	OldOffset                 // The offset was not read since the deletion, and the group may have moved.
 )
 
-// Doubt examines the offset that a pair without a loss reads next.
-func (q *Pair) Doubt(p *logstate.Partition, next model.Offset) Doubt {
-	switch gap := p.Log().Start() - next; {
-	case q.share != nil && q.share.doubt != NoDoubt:
+// Doubt returns why the pair cannot be forecast from next, the offset that it reads next, or NoDoubt if it can. It is
+// meant for a pair whose Losses().Below is false.
+func (q *Pair) Doubt(part *logstate.Partition, next model.Offset) Doubt {
+	if q.share != nil && q.share.doubt != NoDoubt {
 		return q.share.doubt
-	case gap > 1, gap == 1 && q.share != nil:
+	}
+	gap := part.Log().Start() - next
+	if gap <= 0 {
+		return NoDoubt
+	}
+	if gap > 1 || q.share != nil { // A current offset with this gap would have been judged when it was read.
 		return OldOffset
-	case gap == 1 && !markerBelowStart(p).Or(false) && !q.Required(): // the records that follow still need a forecast
-		return MaybeMarker
 	}
-	return NoDoubt
+	// After a known marker, and for a required group, the records that follow the gap still need a forecast.
+	if markerBelowStart(part).Or(false) || q.Required() {
+		return NoDoubt
+	}
+	return MaybeMarker
 }
 
-// countDeleted compares the offset with the log start. An old log start can prove a loss, but not its absence.
-func (q *Pair) countDeleted(p *Poll) []Loss {
-	l, offset := p.Partition.Log(), q.remainder.Skip(q.offset)
-	start, known := l.StartRead().Get()
-	_, freshStart := l.StartRead().FreshSince(p.Snapshot.Started)
-	loss := Loss{At: p.Snapshot.At, To: start}
-	switch {
-	case !known || !freshStart && offset >= start:
-	case q.resets.tracker != nil && q.resets.tracker.Waiting() && start-offset > 1:
-		q.counter.markBelow(loss.At)
-	case q.share == nil:
-		marker := markerBelowStart(p.Partition)
-		if q.Required() && q.remainder != nil { // its position has left the markers out
-			marker = model.Known(marker.Or(false))
-		}
-		loss.Lost = q.counter.observe(offset, start, marker, loss.At)
-		loss.From = start - loss.Lost
-	case p.hasEnd():
-		loss.Lost = q.share.lost(&q.counter, l, offset, q.commit.Unfinished(), loss.At)
-		loss.From = max(q.share.start, q.share.finished, q.counter.counted) // unacknowledged offsets may be anywhere above
+// countDeleted compares the pair's offset with the log start, and counts and returns what was newly deleted unread.
+func (q *Pair) countDeleted(poll *Poll) []Loss {
+	log := poll.Partition.Log()
+	now := poll.Snapshot.At
+	offset := q.remainder.Skip(q.offset)
+	logStart, known := log.StartRead().Get()
+	if !known {
+		return nil
 	}
-	return q.count(loss)
+	// A log start from an earlier poll can prove a loss, but not its absence.
+	if _, fresh := log.StartRead().FreshSince(poll.Snapshot.Started); !fresh && offset >= logStart {
+		return nil
+	}
+	// A group that is still processing what it had fetched shows with its next commits how much it has really missed.
+	if q.resets.tracker != nil && q.resets.tracker.Waiting() && logStart-offset > 1 {
+		q.counter.markBelow(now)
+		return nil
+	}
+	if q.share != nil {
+		return q.countDeletedOfShareGroup(poll, offset)
+	}
+	isMarker := markerBelowStart(poll.Partition)
+	if q.hasSkippedMarkers() && !isMarker.IsKnown() {
+		isMarker = model.Known(false)
+	}
+	lost := q.counter.observe(offset, logStart, isMarker, now)
+	return q.count(Loss{At: now, From: logStart - lost, To: logStart, Lost: lost})
 }
 
-// lostBeforeFirstSeen returns the gap of a pair that is below the log start in its first poll. It gets a loss record,
-// but the counters leave it out: they would rise again with each start without a state file.
-func (q *Pair) lostBeforeFirstSeen(p *Poll) []Loss {
-	l, from := p.Partition.Log(), q.remainder.Skip(q.offset)
-	mayBeRemainder := l.End()-from <= maxRemainder
+// countDeletedOfShareGroup counts and returns what was newly deleted before a share group acknowledged it. offset is the
+// first that may be unacknowledged. Nothing is counted in a poll that did not read the log end.
+func (q *Pair) countDeletedOfShareGroup(poll *Poll, offset model.Offset) []Loss {
+	if !poll.hasFreshEnd() {
+		return nil
+	}
+	log := poll.Partition.Log()
+	lost := q.share.newlyLost(&q.counter, log, offset, q.commit.Unfinished(), poll.Snapshot.At)
+	// The unacknowledged offsets need not be adjacent, so the range covers every place where they may be.
+	from := max(q.share.start, q.share.finished, q.counter.counted)
+	return q.count(Loss{At: poll.Snapshot.At, From: from, To: log.Start(), Lost: lost})
+}
+
+// lostBeforeFirstSeen returns the gap of a pair that is below the log start in its first poll. The gap gets a loss
+// record, but the counters leave it out: they would rise again each time the exporter starts without a state file.
+func (q *Pair) lostBeforeFirstSeen(poll *Poll) []Loss {
+	log := poll.Partition.Log()
+	from := q.remainder.Skip(q.offset)
+	mayBeRemainder := log.End()-from <= maxRemainder
 	hasExactGap := q.share == nil && !q.recreated
 	if !q.counter.Below() || mayBeRemainder || !hasExactGap {
 		return nil
 	}
-	return []Loss{{Topic: q.topic, At: p.Snapshot.At, From: from, To: l.Start(), Lost: l.Start() - from}}
+	return []Loss{{Topic: q.topic, At: poll.Snapshot.At, From: from, To: log.Start(), Lost: log.Start() - from}}
 }
 
-// countDeletedLog takes the offsets that were unread at the last poll before their topic was deleted. If the group
-// has probably read them since, they are recorded but not counted.
+// countDeletedLog counts and returns the offsets [from, end), which were unread at the last poll before their topic was
+// deleted. If the group has probably read them since, they are returned but not counted.
 func (q *Pair) countDeletedLog(from, end model.Offset, now model.Instant) []Loss {
-	loss := Loss{At: now, From: from, To: end, Lost: end - from, TopicDeleted: true}
-	if loss.Lost > 0 && q.consumer.ReadsToEnd() && q.share == nil {
-		loss.Lost, loss.Topic = 0, q.topic
-		return []Loss{loss}
+	probablyRead := q.consumer.ReadsToEnd() && q.share == nil
+	if end > from && probablyRead {
+		return []Loss{{Topic: q.topic, At: now, From: from, To: end, TopicDeleted: true}}
 	}
-	return q.count(loss)
+	return q.count(Loss{At: now, From: from, To: end, Lost: end - from, TopicDeleted: true})
 }
 
+// countGaps counts and returns the losses in the gaps that resets of the group's offset have left.
 func (q *Pair) countGaps(g *model.Group, gaps []reset.Gap) (losses []Loss) {
 	for _, gap := range gaps {
 		loss := Loss{
-			At: gap.At, From: min(gap.From, gap.Start), To: gap.Start,
-			Lost: gap.Lost, Skipped: max(0, gap.Resumed-gap.Start), Inferred: !gap.Observed, MaybeRead: gap.MaybeRead,
+			At:        gap.At,
+			From:      min(gap.From, gap.Start),
+			To:        gap.Start,
+			Lost:      gap.Lost,
+			Skipped:   max(0, gap.Resumed-gap.Start),
+			Inferred:  !gap.Observed,
+			MaybeRead: gap.MaybeRead,
 		}
 		if counted := q.count(loss); counted != nil {
-			losses, q.counter.counted = append(losses, counted...), max(q.counter.counted, gap.Start)
+			losses = append(losses, counted...)
+			q.counter.markCounted(gap.Start)
 		}
-		if q.skipPages(loss) && g.HasMembers() { // an operator who moves a stopped group is not paged for it
+		if q.pagesForSkipped(loss) && g.HasMembers() { // An operator who moves a stopped group is not paged for that.
 			q.counter.Last = gap.At
 		}
 	}
 	return losses
 }
 
-// count adds a loss to the counters and returns it completed, or nil if it is empty.
+// count adds a loss to the counters, and returns it with Topic and FromTime filled in. It returns nil if the loss has
+// neither lost nor skipped offsets.
 func (q *Pair) count(loss Loss) []Loss {
-	if loss.Lost > 0 {
-		q.counter.Lost, q.counter.Last = q.counter.Lost+int64(loss.Lost), loss.At
-	} else if loss.Skipped == 0 {
+	if loss.Lost <= 0 && loss.Skipped == 0 {
 		return nil
+	}
+	if loss.Lost > 0 {
+		q.counter.Lost += int64(loss.Lost)
+		q.counter.Last = loss.At
 	}
 	if !loss.MaybeRead {
 		q.counter.Skipped += int64(loss.Skipped)
 	}
-	loss.Topic, loss.FromTime = q.topic, model.Instant(q.resets.nextTimestamp)*1000
+	loss.Topic = q.topic
+	loss.FromTime = model.Instant(q.resets.nextTimestamp) * 1000
 	return []Loss{loss}
 }

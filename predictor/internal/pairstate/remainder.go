@@ -7,22 +7,27 @@ import (
 )
 
 // Remainder describes the offsets between a committed offset and the end of a log that went idle. A client that commits
-// "last record + 1" never commits past trailing transaction markers or aborted records. A Remainder is valid until the
-// committed offset changes, and is saved in the state file.
+// "last record + 1" never commits past trailing transaction markers or aborted records, so those offsets look unread. A
+// Remainder is saved in the state file.
+//
+// A pair gets a Remainder when the leader's files show that no record is unread, or when a running consumer leaves a few
+// offsets unread on an idle log. The Remainder is current while the log ends at End, and Followed once the log has
+// grown. It is dropped when the committed offset changes or the log is truncated below End.
 //
 // Invariant: committed offset <= NoRecordsBelow <= End.
 type Remainder struct {
-	End model.Offset `json:"e"` // the high watermark of the idle log
-	// NoRecordsBelow ends the offsets whose deletion is no loss. The rest, up to End, may be records.
-	NoRecordsBelow model.Offset  `json:"n"`
-	DeletedAt      model.Instant `json:"d,omitempty"` // when some of that rest was deleted; 0 if none was
-	Followed       bool          `json:"f,omitempty"` // the log has grown beyond End
+	End model.Offset `json:"e"` // End is the high watermark of the idle log.
+	// Deleting the offsets below NoRecordsBelow is no loss. The offsets from there to End may be records.
+	NoRecordsBelow model.Offset `json:"n"`
+	// DeletedAt is when retention last deleted offsets of the remainder that may have been records, or 0.
+	DeletedAt model.Instant `json:"d,omitempty"`
+	Followed  bool          `json:"f,omitempty"` // Records follow the remainder: the log has grown beyond End.
 }
 
 // Current reports whether nothing but the remainder is unread. r may be nil.
 func (r *Remainder) Current() bool { return r != nil && !r.Followed }
 
-// Skip returns the first offset at or above a committed one that the group is expected to read. r may be nil.
+// Skip returns the first offset, at or above the committed offset, that the group is expected to read. r may be nil.
 func (r *Remainder) Skip(committed model.Offset) model.Offset {
 	switch {
 	case r == nil:
@@ -33,6 +38,7 @@ func (r *Remainder) Skip(committed model.Offset) model.Offset {
 	return max(committed, r.End)
 }
 
+// clone returns a copy of r, or nil if r is nil.
 func (r *Remainder) clone() *Remainder {
 	if r == nil {
 		return nil
@@ -40,7 +46,7 @@ func (r *Remainder) clone() *Remainder {
 	return new(*r)
 }
 
-// FirstRecord returns the first offset at or above a committed one that may hold a record. r may be nil.
+// FirstRecord returns the first offset, at or above the committed offset, that may hold a record. r may be nil.
 func (r *Remainder) FirstRecord(committed model.Offset) model.Offset {
 	if r == nil {
 		return committed
@@ -48,90 +54,143 @@ func (r *Remainder) FirstRecord(committed model.Offset) model.Offset {
 	return max(committed, r.NoRecordsBelow)
 }
 
-// update returns the remainder for q's new committed offset, which its consumer has not observed yet. r may be nil.
-func (r *Remainder) update(q *Pair, p *Poll, moved bool) *Remainder {
-	l := p.Partition.Log()
-	start, end := l.Start(), l.End()
-	if r != nil && l.HasEnd() && end < r.End {
+// nextRemainder returns the pair's Remainder after a poll, or nil if it has none. It may change q.remainder in place.
+// moved says whether the committed offset changed in this poll. The pair must have stored that offset, and its
+// consumption history must not have observed it yet.
+func (q *Pair) nextRemainder(poll *Poll, moved bool) *Remainder {
+	log := poll.Partition.Log()
+	r := q.remainder
+	if r != nil && log.HasEnd() && log.End() < r.End { // The log was truncated.
 		r = nil
 	}
-	if !l.HasOffsets() || q.offset >= end || q.share != nil || q.recreated {
+	if !log.HasOffsets() || q.offset >= log.End() {
 		return r
 	}
-	assigned := p.Group.HasMembers() && p.Group.Assigned[p.Key] || p.Group.Kind == model.KindExternal && q.sourceMayHaveRemainder(p)
-	now := max(q.readAt, p.Snapshot.Started) // a stale source is not read at every poll
+	if q.share != nil || q.recreated { // Neither offset is "last record + 1" of this log.
+		return r
+	}
+	now := max(q.readAt, poll.Snapshot.Started) // A stale external source is not read at every poll.
 	if r != nil {
-		r.Followed = end > r.End
-		if assigned && q.consumer.State().Stalled && end-r.End > maxRemainder {
-			// The member is stuck, so it is no evidence about the offsets that are still in the log.
-			r.NoRecordsBelow = max(q.offset, min(r.NoRecordsBelow, start))
+		r.Followed = log.End() > r.End
+		if log.End()-r.End > maxRemainder && q.consumer.State().Stalled && q.consumerIsRunning(poll) {
+			// The consumer ignores real records too, so it is no evidence about the offsets that are still in the log.
+			r.NoRecordsBelow = max(q.offset, min(r.NoRecordsBelow, log.Start()))
 		}
 	}
-	fewUnread := end-q.offset <= maxMarkers
-	switch last, exact := recordsEnd(p.Partition.Leader().Files, end); {
-	case exact && r.FirstRecord(q.offset) >= last:
-		r = &Remainder{End: end, NoRecordsBelow: end}
-	case q.Required() && r == nil && fewUnread && !q.mayBeAtMarkers(p.Partition):
-		r = noMarkersAt(q.offset) // after a restart it would be unknown when they arrived
-	case exact, moved, !assigned && !q.Required(), q.offset == 0, end-q.offset > maxRemainder, r.Current():
-	case start == end && (!q.counter.started || q.counter.Below() && q.counter.Lost == 0): // deleted before the first poll
-		r = &Remainder{End: end, NoRecordsBelow: end}
-	case !q.counter.Below():
-		r = r.infer(l, &q.consumer, q.offset, now)
-	}
+	r = q.detectRemainder(r, poll, moved, now)
 	if q.Required() {
 		r.keepOnlyMarkers()
 	}
-	if r.Current() && start > r.NoRecordsBelow {
-		r.NoRecordsBelow, r.DeletedAt = min(start, r.End), now
+	if r.Current() && log.Start() > r.NoRecordsBelow { // Retention has deleted offsets that may have been records.
+		r.NoRecordsBelow = min(log.Start(), r.End)
+		r.DeletedAt = now
 	}
 	return r
 }
 
-// infer takes the few offsets in front of an assigned member for a remainder, once neither the log nor the committed
-// offset has moved for longer than usual.
-func (r *Remainder) infer(l *history.Log, c *consumer.Tracker, offset model.Offset, now model.Instant) *Remainder {
-	_, committedAt, seen := c.Recent(0)
-	writtenAt, _ := l.Ends().Rose()
-	keptUp := r == nil && endFollowedCommit(l, c)
-	usual, firstRecord := c.CommitInterval(), l.End()
-	if !keptUp || l.End()-offset > maxMarkers {
-		gap, _ := l.Ends().Every()
-		usual, firstRecord = max(usual, idleGaps*gap), r.FirstRecord(offset)
+// consumerIsRunning reports whether a consumer is there to read the partition, so that it would have read any record: a
+// member is assigned the partition, or an external source gives no reason to doubt it.
+func (q *Pair) consumerIsRunning(poll *Poll) bool {
+	g := poll.Group
+	if g.HasMembers() && g.Assigned[poll.Key] {
+		return true
 	}
-	timeout := max(model.Millis(minIdlePolls*float64(l.Poll())), min(usual, history.TimeScale(l, now)/maxIdleDivisor))
-	if !seen || now.Sub(max(committedAt, writtenAt)) <= timeout {
+	return g.Kind == model.KindExternal && q.sourceMayHaveRemainder(poll)
+}
+
+// detectRemainder returns a new Remainder if the poll shows what the pair's unread offsets are, and otherwise the
+// previous Remainder r, which may be nil. moved says whether the committed offset changed in this poll.
+func (q *Pair) detectRemainder(r *Remainder, poll *Poll, moved bool, now model.Instant) *Remainder {
+	log := poll.Partition.Log()
+	unread := log.End() - q.offset
+	endOfRecords, exact := recordsEnd(poll.Partition.Leader().Files, log.End())
+	if exact && r.FirstRecord(q.offset) >= endOfRecords {
+		return noRecordsUpTo(log.End())
+	}
+	// That a required group's few unread offsets are records must be saved: after a restart, it would be unknown when
+	// they arrived, and they would pass for markers.
+	fewUnexplained := r == nil && unread <= maxMarkers
+	if q.Required() && fewUnexplained && !q.mayBeAtMarkers(poll.Partition) {
+		return recordsBeginAt(q.offset)
+	}
+
+	// The rest is inferred from a consumer that stands still just before the log end.
+	if exact || moved || r.Current() {
 		return r
 	}
-	return &Remainder{End: l.End(), NoRecordsBelow: firstRecord}
+	if q.offset == 0 || unread > maxRemainder { // A log begins with a record, and many offsets include records.
+		return r
+	}
+	if !q.Required() && !q.consumerIsRunning(poll) {
+		return r
+	}
+	foundBelow := q.counter.Below() && q.counter.Lost == 0
+	logIsEmpty := log.Start() == log.End()
+	if logIsEmpty && (!q.counter.started || foundBelow) { // The few offsets were deleted before the first poll.
+		return noRecordsUpTo(log.End())
+	}
+	if q.counter.Below() {
+		return r
+	}
+	return r.inferFromIdleLog(log, &q.consumer, q.offset, now)
 }
 
-// endFollowedCommit reports whether the log last grew soon enough after the last commit for a transaction marker, or
-// was never seen to grow.
-func endFollowedCommit(l *history.Log, c *consumer.Tracker) bool {
-	_, committedAt, _ := c.Recent(0)
-	writtenAt, written := l.Ends().Rose()
-	return !written || writtenAt.Sub(committedAt) <= markerDelay+l.Poll()
+// inferFromIdleLog returns a Remainder for the few offsets from the committed offset to the log end, once neither the log
+// nor that offset has moved for longer than usual. Until then it returns r, which may be nil.
+func (r *Remainder) inferFromIdleLog(log *history.Log, tracker *consumer.Tracker, committed model.Offset, now model.Instant) *Remainder {
+	_, committedAt, seen := tracker.Recent(0)
+	if !seen {
+		return r
+	}
+	usualWait := tracker.CommitInterval()
+	firstRecord := log.End()
+	onlyMarkers := r == nil && log.End()-committed <= maxMarkers && grewSoonAfterCommit(log, tracker)
+	if !onlyMarkers { // The offsets may be records, so the log must also be idle for longer than it usually is.
+		usualGap, _ := log.Ends().Every()
+		usualWait = max(usualWait, idleGaps*usualGap)
+		firstRecord = r.FirstRecord(committed)
+	}
+	shortest := model.Millis(minIdlePolls * float64(log.Poll()))
+	longest := history.TimeScale(log, now) / maxIdleDivisor
+	timeout := max(shortest, min(usualWait, longest))
+	grewAt, _ := log.Ends().Rose()
+	if now.Sub(max(committedAt, grewAt)) <= timeout {
+		return r
+	}
+	return &Remainder{End: log.End(), NoRecordsBelow: firstRecord}
 }
 
-// noMarkersAt returns a Remainder which says that the offsets from o on are records.
-func noMarkersAt(o model.Offset) *Remainder {
-	return &Remainder{End: o, NoRecordsBelow: o, Followed: true}
+// grewSoonAfterCommit reports whether the log last grew so soon after the last commit that the new offsets may be
+// transaction markers. It is also true if the log was never seen to grow.
+func grewSoonAfterCommit(log *history.Log, tracker *consumer.Tracker) bool {
+	_, committedAt, _ := tracker.Recent(0)
+	grewAt, grew := log.Ends().Rose()
+	return !grew || grewAt.Sub(committedAt) <= markerDelay+log.Poll()
 }
 
-// keepOnlyMarkers ends the remainder where records may begin. r may be nil.
+// noRecordsUpTo returns a Remainder which says that none of the unread offsets below the log end is a record.
+func noRecordsUpTo(logEnd model.Offset) *Remainder {
+	return &Remainder{End: logEnd, NoRecordsBelow: logEnd}
+}
+
+// recordsBeginAt returns a Remainder which says that the offsets from firstRecord on are records.
+func recordsBeginAt(firstRecord model.Offset) *Remainder {
+	return &Remainder{End: firstRecord, NoRecordsBelow: firstRecord, Followed: true}
+}
+
+// keepOnlyMarkers shortens the remainder so that every offset that may be a record counts as unread. r may be nil.
 func (r *Remainder) keepOnlyMarkers() {
 	if r != nil && r.NoRecordsBelow < r.End {
-		*r = *noMarkersAt(r.NoRecordsBelow)
+		*r = *recordsBeginAt(r.NoRecordsBelow)
 	}
 }
 
-// recordsEnd returns the offset from which the log holds only markers and aborted records. ok is false unless the
-// leader's files show it for the current high watermark.
-func recordsEnd(files *model.LocalReplica, end model.Offset) (offset model.Offset, ok bool) {
+// recordsEnd returns the offset from which the log holds only transaction markers and aborted records. ok is false
+// unless the leader's files show that offset for the given high watermark.
+func recordsEnd(files *model.LocalReplica, highWatermark model.Offset) (offset model.Offset, ok bool) {
 	if files == nil {
 		return 0, false
 	}
 	tail, ok := files.Tail.Get()
-	return tail.RecordsEnd, ok && tail.End == end
+	return tail.RecordsEnd, ok && tail.End == highWatermark
 }

@@ -7,122 +7,207 @@ import (
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
-// resetDetector runs a reset.Tracker while a deletion is near or has just happened. It only reads the Pair.
+// resetDetector finds the losses that auto.offset.reset hides. It runs a reset.Tracker, but only while a deletion is
+// near or has just happened, because most pairs never need one.
+//
+// The detector is off while tracker is nil. It turns on when the committed offset is below the log start or may have
+// jumped over deleted offsets, and when SetSampled announces reads between polls. It turns off once the tracker is idle
+// and no such reads are planned, or when two consecutive offsets cannot be compared. Its methods read the rest of the
+// Pair, but never change it.
 type resetDetector struct {
 	tracker       *reset.Tracker
-	nextTimestamp uint32 // Unix seconds at or before the first unread record; 0 if unknown
-	sampled       bool   // offsets are read between polls
-	purges        bool   // the group deletes what it has read, so the log start follows its commits
-	obsolete      bool   // the last poll's commit was; see isObsolete
-	jumped        bool   // the consumption history has not seen the offset after a reset yet
+	nextTimestamp uint32 // nextTimestamp is a Unix time in seconds at or before the first unread record, or 0.
+	sampled       bool   // The pair's offsets are also read between polls.
+	purges        bool   // The group deletes what it has read, so the log start follows its commits.
+	obsolete      bool   // The last poll's commit moved back to a long deleted offset; see Pair.isObsolete.
+	jumped        bool   // The offset has been reset, and the consumption history has not seen the new offset yet.
 }
 
-// observe takes a poll before the pair does.
-func (d *resetDetector) observe(q *Pair, p *Poll) (gaps []reset.Gap) {
-	l := p.Partition.Log()
-	removed := q.removed && p.Snapshot.Started.Sub(q.readAt) > missingPolls*l.Poll()
-	if removed || q.recreated || !q.counter.started || q.sourceHadGap(p) {
+// observe returns the gaps that resets have left in what the group read, as far as this poll establishes them. It must
+// be called before the pair stores the poll's commit.
+func (d *resetDetector) observe(q *Pair, poll *Poll) (gaps []reset.Gap) {
+	if !q.hasComparableOffset(poll) {
 		d.tracker = nil
 		return nil
 	}
-	commit, fresh := p.Commit.FreshSince(p.Snapshot.Started)
+	commit, fresh := poll.Commit.FreshSince(poll.Snapshot.Started)
 	if !fresh {
 		return nil
 	}
-	if commit.Unfinished == model.Known[model.Offset](0) { // a share group has acknowledged everything
+	if commit.Unfinished == model.Known[model.Offset](0) { // A share group has acknowledged everything.
 		d.tracker = nil
 		return nil
 	}
-	_, freshStart := l.StartRead().FreshSince(p.Snapshot.Started)
-	r := reset.Reading{Start: l.Start(), Committed: q.share.skipFinished(commit.Offset), End: l.End(), OldStart: !freshStart, OldEnd: !p.hasEnd()}
-	r.At, _ = p.Commit.At()
-	startAt, _ := l.StartRead().At()
-	r.EarlyStart = freshStart && r.At.Sub(startAt) > minResetTime // as when another broker hangs
-	if r.OldEnd {
-		r.End = max(r.Committed, l.ExpectedEnd(r.At))
-	}
-
-	// A group that keeps up jumps with every burst.
-	harmless := q.consumer.State().KeepsUp || d.purges || retention.PurgedByStreams(p.Key.Topic)
-	suspect := q.counter.Below() || r.Committed < r.Start || !harmless && r.Committed > q.offset && (r.OldStart || r.EarlyStart || r.Start > q.offset)
-	if suspect || d.tracker != nil {
-		t := d.resume(q, l) // on the stack: that of a lagging group is usually idle again at once
-		gaps = track(&t, q, p.Group, r)
-		d.jumped, d.tracker = d.jumped || t.JumpedSince(q.readAt), nil
-		if !t.Idle() || d.sampled || r.OldEnd {
-			d.tracker = new(t)
+	reading := q.resetReading(poll, commit.Offset)
+	if d.tracker != nil || q.mayBeOvertaken(poll, &reading) {
+		// The copy stays on the stack unless it is kept: the tracker of a lagging group is usually idle again at once.
+		tracker := d.resume(q, poll.Partition.Log())
+		gaps = q.feedResetTracker(&tracker, poll.Group, reading)
+		d.jumped = d.jumped || tracker.JumpedSince(q.readAt)
+		d.tracker = nil
+		if !tracker.Idle() || d.sampled || reading.OldEnd {
+			d.tracker = new(tracker)
 		}
 	}
-	// A purge is an unexpected deletion that ends just behind a group that reads normally.
-	if previous, _, ok := q.consumer.Recent(1); ok && r.Start > q.counter.counted {
-		unexpected := d.purges || !p.Partition.StartIsBase()
-		d.purges = unexpected && d.tracker == nil && !d.jumped && !q.counter.Below() && r.Start >= previous
-	}
+	d.detectPurge(q, poll, reading.Start)
 	return gaps
 }
 
-// isObsolete reports whether a commit moves a reading group back to an offset that was deleted before the previous
-// poll. That undoes no reading, unless the group stays there. The slower of several consumers may really be there.
-func (q *Pair) isObsolete(committed, start model.Offset, now model.Instant) bool {
-	if !q.known || q.share != nil || committed >= min(q.offset, q.counter.counted, start) || q.rare().alternation.isConfirmed() {
+// hasComparableOffset reports whether a jump from the pair's offset to the offset in this poll could show a reset. It
+// cannot if the pair is new, if its offset is from an earlier topic, or if it has had no current offset for a while.
+func (q *Pair) hasComparableOffset(poll *Poll) bool {
+	if !q.counter.started || q.recreated {
 		return false
 	}
-	s := q.consumer.State()
-	return (q.resets.obsolete || s.Advancing || s.KeepsUp) && now.Sub(s.ActiveAt) <= q.consumer.CommitInterval()+maxObsoleteAge
+	longRemoved := q.removed && poll.Snapshot.Started.Sub(q.readAt) > missingPolls*poll.Partition.Log().Poll()
+	return !longRemoved && !q.sourceHadGap(poll)
 }
 
-// resume returns a copy of the tracker, or starts one from the last poll that the pair has taken.
-func (d *resetDetector) resume(q *Pair, l *history.Log) reset.Tracker {
+// resetReading returns the offsets of a poll in the form that a reset.Tracker needs, with notes on how current they are.
+func (q *Pair) resetReading(poll *Poll, committed model.Offset) reset.Reading {
+	log := poll.Partition.Log()
+	committedAt, _ := poll.Commit.At()
+	startAt, _ := log.StartRead().At()
+	_, freshStart := log.StartRead().FreshSince(poll.Snapshot.Started)
+	reading := reset.Reading{
+		At:        committedAt,
+		Start:     log.Start(),
+		Committed: q.share.skipFinished(committed),
+		End:       log.End(),
+		OldStart:  !freshStart,
+		OldEnd:    !poll.hasFreshEnd(),
+		// A deletion and a reset fit between the two reads if the poll was held up, as when another broker hangs.
+		EarlyStart: freshStart && committedAt.Sub(startAt) > minResetTime,
+	}
+	if reading.OldEnd {
+		reading.End = max(reading.Committed, log.ExpectedEnd(reading.At))
+	}
+	return reading
+}
+
+// mayBeOvertaken reports whether retention may have overtaken the group: its offset is or was below the log start, or it
+// has advanced from a place that may have been deleted since the last poll.
+func (q *Pair) mayBeOvertaken(poll *Poll, reading *reset.Reading) bool {
+	if q.counter.Below() || reading.Committed < reading.Start {
+		return true
+	}
+	// A group that keeps up jumps with every burst, and a group that purges the log is always just ahead of its start.
+	if q.consumer.State().KeepsUp || q.purgesLog(poll) {
+		return false
+	}
+	advanced := reading.Committed > q.offset
+	startMayHavePassed := reading.Start > q.offset || reading.OldStart || reading.EarlyStart
+	return advanced && startMayHavePassed
+}
+
+// purgesLog reports whether the group deletes the records that it has read, as Kafka Streams does on repartition topics.
+func (q *Pair) purgesLog(poll *Poll) bool {
+	return q.resets.purges || retention.PurgedByStreams(poll.Key.Topic)
+}
+
+// detectPurge decides at each new deletion whether the group purges the log. It does if the deletion does not look like
+// retention's, which removes whole segments, and ends just behind a group that reads normally.
+func (d *resetDetector) detectPurge(q *Pair, poll *Poll, logStart model.Offset) {
+	commitBefore, _, hasAdvanced := q.consumer.Recent(1)
+	newDeletion := logStart > q.counter.counted
+	if !hasAdvanced || !newDeletion {
+		return
+	}
+	// A later purge may end on a segment boundary by chance.
+	notByRetention := d.purges || !poll.Partition.StartIsBase()
+	readsNormally := d.tracker == nil && !d.jumped && !q.counter.Below()
+	d.purges = notByRetention && readsNormally && logStart >= commitBefore
+}
+
+// isObsolete reports whether a commit moves a reading group back to an offset that was deleted before the previous
+// poll. Such a commit undoes no reading, and is ignored unless the group stays there for longer than maxObsoleteAge.
+func (q *Pair) isObsolete(committed, logStart model.Offset, now model.Instant) bool {
+	if !q.known || q.share != nil {
+		return false
+	}
+	if committed >= min(q.offset, q.counter.counted, logStart) {
+		return false
+	}
+	if q.rare().alternation.isConfirmed() { // The slower of several consumers may really be at that offset.
+		return false
+	}
+	state := q.consumer.State()
+	wasReading := q.resets.obsolete || state.Advancing || state.KeepsUp
+	return wasReading && now.Sub(state.ActiveAt) <= q.consumer.CommitInterval()+maxObsoleteAge
+}
+
+// resume returns a copy of the running tracker. If there is none, it starts one from the pair's last poll and from its
+// consumption history.
+func (d *resetDetector) resume(q *Pair, log *history.Log) reset.Tracker {
 	if d.tracker != nil {
 		return *d.tracker
 	}
 	last := reset.Reading{At: q.readAt, Start: q.counter.counted, Committed: q.remainder.Skip(q.offset), End: q.offset}
-	if first, _, ok := l.Ends().First(); ok && first.Sub(last.At) < l.Poll() {
-		last.End = model.Offset(l.Ends().At(last.At))
+	// The log end at that poll is known only if the history of the log end reaches back that far.
+	if firstSampleAt, _, ok := log.Ends().First(); ok && firstSampleAt.Sub(last.At) < log.Poll() {
+		last.End = model.Offset(log.Ends().At(last.At))
 	}
-	if q.counter.Below() && last.Start <= q.offset { // restarted before the loss was counted
-		last.Start = l.Start()
+	if q.counter.Below() && last.Start <= q.offset { // The process restarted before the loss was counted.
+		last.Start = log.Start()
 	}
 	advancedAt := last.At
-	if o, _, ok := q.consumer.Recent(0); ok && o == last.Committed {
+	if offset, _, ok := q.consumer.Recent(0); ok && offset == last.Committed {
 		advancedAt = q.consumer.State().ActiveAt
 	}
-	t := reset.New(l.Poll(), last, advancedAt)
+	tracker := reset.New(log.Poll(), last, advancedAt)
 	for offsets, took := range q.consumer.Steps {
-		t.AddStep(reset.Step{Offsets: offsets, Took: took})
+		tracker.AddStep(reset.Step{Offsets: offsets, Took: took})
 	}
-	return t
+	return tracker
 }
 
-func track(t *reset.Tracker, q *Pair, g *model.Group, r reset.Reading) []reset.Gap {
-	r.Obsolete, r.CommitInterval = q.isObsolete(r.Committed, r.Start, r.At), q.consumer.CommitInterval()
-	r.Committed, r.Counted, r.NoMembers = q.remainder.Skip(r.Committed), q.counter.counted, ConsumersLeft(g)
-	r.External, r.Required = g.Kind == model.KindExternal, q.Required()
+// feedResetTracker completes a reading with what is known of the pair and its group, passes it to the tracker, and
+// returns the gaps that the tracker finds.
+func (q *Pair) feedResetTracker(tracker *reset.Tracker, g *model.Group, reading reset.Reading) []reset.Gap {
+	reading.Obsolete = q.isObsolete(reading.Committed, reading.Start, reading.At)
+	reading.CommitInterval = q.consumer.CommitInterval()
+	reading.Committed = q.remainder.Skip(reading.Committed)
+	reading.Counted = q.counter.counted
+	reading.NoMembers = ConsumersLeft(g)
+	reading.External = g.Kind == model.KindExternal
+	reading.Required = q.Required()
 	if q.share != nil {
-		r.Share, r.Counted = true, max(r.Counted, q.share.counted)
+		reading.Share = true
+		reading.Counted = max(reading.Counted, q.share.counted)
 	}
-	return t.Observe(r)
+	return tracker.Observe(reading)
 }
 
-// SetSampled says whether ObserveSample will be called before the next poll.
-func (q *Pair) SetSampled(l *history.Log, sampled bool) {
-	if q.resets.sampled = sampled; sampled {
-		q.resets.tracker = new(q.resets.resume(q, l))
+// SetSampled records whether ObserveSample will be called before the next poll. If so, it turns the reset detector on.
+func (q *Pair) SetSampled(log *history.Log, sampled bool) {
+	q.resets.sampled = sampled
+	if sampled {
+		q.resets.tracker = new(q.resets.resume(q, log))
 	}
 }
 
-// ObserveSample takes offsets read between polls and returns the losses they show.
-func (q *Pair) ObserveSample(g *model.Group, s model.OffsetSample) []Loss {
+// ObserveSample passes offsets that were read between two polls to the reset detector, and counts and returns the losses
+// that they show.
+func (q *Pair) ObserveSample(g *model.Group, sample model.OffsetSample) []Loss {
 	if q.resets.tracker == nil {
 		return nil
 	}
-	return q.countGaps(g, track(q.resets.tracker, q, g, reset.Reading{At: s.At, Start: s.LogStart, Committed: q.share.skipFinished(s.Committed), End: s.End, EarlyStart: true, Sampled: true}))
+	gaps := q.feedResetTracker(q.resets.tracker, g, reset.Reading{
+		At:         sample.At,
+		Start:      sample.LogStart,
+		Committed:  q.share.skipFinished(sample.Committed),
+		End:        sample.End,
+		EarlyStart: true,
+		Sampled:    true,
+	})
+	return q.countGaps(g, gaps)
 }
 
-// ResetUndecided reports whether the next commits may reveal a loss.
+// ResetUndecided reports whether the group's next commits may reveal a loss that a reset has hidden.
 func (q *Pair) ResetUndecided() bool { return q.resets.tracker != nil && q.resets.tracker.Undecided() }
 
-// JumpUnconfirmed reports whether the committed offset is the result of a reset, unless the next commits disprove it.
+// JumpUnconfirmed reports whether the committed offset seems to be the result of a reset, which the next commits have
+// yet to confirm or disprove.
 func (q *Pair) JumpUnconfirmed() bool {
 	if q.resets.tracker == nil {
 		return false
@@ -131,7 +216,7 @@ func (q *Pair) JumpUnconfirmed() bool {
 	return ok
 }
 
-// NeedsLogStart reports whether counting losses needs the log start at every poll.
+// NeedsLogStart reports whether the log start must be read at every poll to count this pair's losses.
 func (q *Pair) NeedsLogStart() bool {
 	return !q.counter.started || q.counter.Below() || q.resets.tracker != nil
 }

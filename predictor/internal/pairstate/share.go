@@ -5,19 +5,25 @@ import (
 	"kafka-retention-exporter/predictor/internal/history"
 )
 
-// shareState tracks a share group. Its start offset is only a lower bound: it is written one round of
-// acknowledgements late, so a finished group without members can stay below the log start. The count of
-// unacknowledged offsets is exact (verified on Kafka 4.4.0).
+// shareState tracks how far a share group has acknowledged a partition, and what it has lost. The group's start offset
+// is only a lower bound: the broker writes it one round of acknowledgements late, so a finished group without members
+// can stay below the log start. The broker's count of unacknowledged offsets is exact (verified on Kafka 4.4.0).
+//
+// The group is within the log while the log holds at least as many offsets as are unacknowledged. Otherwise an episode
+// of loss begins, and lasts until the group is within the log again. Without the count, or with a gap of one offset, the
+// loss is in doubt and not counted.
+//
+// Invariant: every offset below max(start, finished) is acknowledged.
 type shareState struct {
-	start    model.Offset
-	finished model.Offset              // all below is acknowledged
-	end      model.Maybe[model.Offset] // the log end at the previous poll
-	episode  model.Offset              // counted as lost since the group was last within the log
-	counted  model.Offset              // the log start at the last call of lost
-	doubt    Doubt
+	start       model.Offset              // start is the start offset that the coordinator last returned.
+	finished    model.Offset              // All offsets below finished are known to be acknowledged.
+	previousEnd model.Maybe[model.Offset] // previousEnd is the log end at the previous poll.
+	episode     model.Offset              // episode counts the offsets lost since the group was last within the log.
+	counted     model.Offset              // counted is the log start at the last call of newlyLost.
+	doubt       Doubt                     // doubt is why the last call of newlyLost could not decide, or NoDoubt.
 }
 
-// skipFinished returns the first offset from start on that may be unacknowledged. s may be nil.
+// skipFinished returns the first offset from start on that may be unacknowledged. If s is nil, that is start.
 func (s *shareState) skipFinished(start model.Offset) model.Offset {
 	if s == nil {
 		return start
@@ -25,41 +31,63 @@ func (s *shareState) skipFinished(start model.Offset) model.Offset {
 	return max(start, s.finished)
 }
 
-// observe returns the first offset that may be unacknowledged. If none is, that is the log end before the request.
-func (s *shareState) observe(c model.Commit, l *history.Log) model.Offset {
-	if s.start = c.Offset; l.HasEnd() {
-		n, counted := c.Unfinished.Get()
-		if counted && n == 0 {
-			s.finished = max(s.finished, s.end.Or(l.End()))
-		}
-		if s.finished > l.End() || counted && n > l.End()-s.finished {
-			s.finished = 0 // the log was truncated or the group rewound
-		}
-		s.end = model.Known(l.End())
+// observe stores a share group's start offset, and returns the first offset that may be unacknowledged. If the broker
+// counts none, that is at least the log end of the previous poll: this poll's log end was read after the count.
+func (s *shareState) observe(commit model.Commit, log *history.Log) model.Offset {
+	s.start = commit.Offset
+	if !log.HasEnd() {
+		return s.skipFinished(s.start)
 	}
+	unacknowledged, hasCount := commit.Unfinished.Get()
+	if hasCount && unacknowledged == 0 {
+		s.finished = max(s.finished, s.previousEnd.Or(log.End()))
+	}
+	truncated := s.finished > log.End()
+	rewound := hasCount && unacknowledged > log.End()-s.finished
+	if truncated || rewound {
+		s.finished = 0
+	}
+	s.previousEnd = model.Known(log.End())
 	return s.skipFinished(s.start)
 }
 
-// lost returns the newly lost offsets. A loss is certain only if more are unacknowledged than the log holds; its
-// upper bound is then counted. The log start must have been read before the group's offsets, and the end after.
-func (s *shareState) lost(c *lossCounter, l *history.Log, offset model.Offset, unfinished model.Maybe[model.Offset], now model.Instant) (n model.Offset) {
-	start := l.Start()
-	c.begin(start)
-	s.doubt, s.counted = NoDoubt, start
-	switch gap := min(unfinished.Or(0), start-offset); {
-	case offset >= start || unfinished.IsKnown() && unfinished.Or(0) <= l.End()-start:
-		if offset >= start || c.Below() {
-			c.counted, s.episode = max(c.counted, start), 0
+// newlyLost returns how many offsets a share group has lost since the last call, and updates counter's state but not its
+// totals. offset is the first that may be unacknowledged, and unfinished is the broker's count of unacknowledged offsets.
+// A loss is certain only if that count exceeds what the log holds; its upper bound is then returned. The log start must
+// have been read before the group's offsets, and the log end after them.
+func (s *shareState) newlyLost(
+	counter *lossCounter, log *history.Log, offset model.Offset, unfinished model.Maybe[model.Offset], now model.Instant,
+) model.Offset {
+	logStart := log.Start()
+	counter.begin(logStart)
+	s.doubt = NoDoubt
+	s.counted = logStart
+
+	unacknowledged, hasCount := unfinished.Get()
+	withinLog := offset >= logStart
+	mayAllBeInLog := hasCount && unacknowledged <= log.End()-logStart
+	if withinLog || mayAllBeInLog {
+		// The deleted offsets are settled if the group is past them, or if an episode that counted them ends.
+		if withinLog || counter.Below() {
+			counter.markCounted(logStart)
+			s.episode = 0
 		}
-		c.BelowSince = 0
-	case !unfinished.IsKnown():
-		s.doubt, c.BelowSince = NoShareCount, 0
-	case gap == 1 && !c.Below():
-		s.doubt = MaybeMarker
-	default:
-		n = max(0, min(gap, start-c.counted)-s.episode)
-		s.episode += n
-		c.markBelow(now)
+		counter.BelowSince = 0
+		return 0
 	}
-	return n
+	if !hasCount {
+		s.doubt = NoShareCount
+		counter.BelowSince = 0
+		return 0
+	}
+	gap := min(unacknowledged, logStart-offset)
+	if gap == 1 && !counter.Below() {
+		s.doubt = MaybeMarker
+		return 0
+	}
+	lostInEpisode := min(gap, logStart-counter.counted)
+	lost := max(0, lostInEpisode-s.episode)
+	s.episode += lost
+	counter.markBelow(now)
+	return lost
 }
