@@ -8,17 +8,17 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// Config is a Key of a topic as one broker resolves it.
+// Config is a topic's retention.ms or retention.bytes, as one broker resolves it.
 type Config struct {
 	topicconfig.Setting
 	// Default is the value that applies without an override.
 	Default int64
 }
 
-// Description is a topic's identity and limits.
+// Description is a topic's ID and retention limits, as the brokers report them.
 type Description struct {
 	ID model.TopicID
-	// Replicas has both keys from each broker with a replica that responded.
+	// Replicas has retention.ms and retention.bytes from each broker that hosts a replica and responded.
 	Replicas map[model.BrokerID]map[topicconfig.Key]Config
 	// Err is set if the ID is unknown or no replica responded. It is ErrNoTopic if the topic does not exist.
 	Err error
@@ -29,41 +29,42 @@ type LogDir struct {
 	Broker        model.BrokerID
 	Host, Path    string
 	Total, Usable model.Bytes
-	// Sizes covers the replicas of the requested topics.
+	// Sizes has the size of each replica in this directory that belongs to a requested topic.
 	Sizes map[model.PartitionKey]model.Bytes
 }
 
-// Cluster reads and changes topics and committed offsets. Each call sends its requests anew.
+// Cluster reads and changes topics and committed offsets. It caches nothing: each call asks the brokers.
 type Cluster interface {
-	// Describe returns an entry for each topic.
+	// Describe reads the ID and limits of the topics. The result has an entry for each topic, even after an error.
 	Describe(ctx context.Context, topics []string) map[string]Description
-	// LogDirs returns those whose free space could be read. The error explains why others are missing.
+	// LogDirs returns the log directories whose free space could be read. The error explains why others are missing.
 	LogDirs(ctx context.Context, topics []string) ([]LogDir, error)
-	// Alter changes each topic's keys together, and returns the errors by topic. An inherited setting deletes the
-	// override. It sends nothing after ctx has ended.
+	// Alter changes the limits of each topic together, and returns the errors by topic. For an inherited setting, it
+	// deletes the topic's override. Alter sends nothing after ctx has ended.
 	Alter(ctx context.Context, changes map[string]map[topicconfig.Key]topicconfig.Setting) map[string]error
-	// FetchOffsets returns a group's committed offsets on a topic, by partition. A group that does not exist has none.
+	// FetchOffsets returns a group's committed offsets on a topic, by partition. The result is empty if the group does
+	// not exist.
 	FetchOffsets(ctx context.Context, group, topic string) (map[int32]Commit, error)
-	// CommitOffsets commits for a group without members. It sends nothing after ctx has ended.
+	// CommitOffsets commits offsets for a group without members. It sends nothing after ctx has ended.
 	CommitOffsets(ctx context.Context, group, topic string, offsets map[int32]Commit) error
-	// DeniedCommits returns those of some groups and topics on which an ACL for CommitOffsets is missing.
+	// DeniedCommits checks the ACLs that CommitOffsets needs, and returns the groups and topics that lack an ACL.
 	DeniedCommits(ctx context.Context, groups, topics []string) (deniedGroups, deniedTopics []string, err error)
 }
 
-// Commit is a committed offset. The JSON tags are those of the state topic.
+// Commit is a committed offset with its metadata. The JSON tags are part of the state topic's format.
 type Commit struct {
 	Offset   model.Offset `json:"offset"`
 	Metadata string       `json:"metadata,omitempty"`
 }
 
-// Store is the state topic: the last committed value of each key.
+// Store reads and writes the state topic, as a map from each key to its last committed value.
 type Store interface {
-	// Load may miss the latest commits. It writes nothing.
+	// Load returns the values by key, and writes nothing. The result may lack the latest commits.
 	Load(ctx context.Context) (map[string][]byte, error)
 	// Acquire fences all other writers, and then returns everything that was committed.
 	Acquire(ctx context.Context) (map[string][]byte, error)
-	// Commit writes all values or none; nil deletes a key. After an error it is unknown which, and Acquire must
-	// precede the next Commit.
+	// Commit writes all values or none. A nil value deletes its key. After an error, the values may or may not have
+	// been written, and Acquire must precede the next Commit.
 	Commit(ctx context.Context, values map[string][]byte) error
 }
 

@@ -9,74 +9,101 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// configs are both keys of a topic.
+// configs holds a topic's retention.ms and retention.bytes.
 type configs map[topicconfig.Key]Config
 
 var errDisagree = errors.New("its replicas have different limits")
 
-// agreed returns the configs on which the replicas agree, with the shortest default. mixed is set if they inherit
-// different values.
-func (d Description) agreed() (out configs, mixed bool, err error) {
+// agreed merges the replicas' configs into one for each limit. It fails unless all replicas have the same override, or
+// all inherit the limit. Where the brokers' defaults differ, it returns the config with the default that keeps least.
+// mixedDefaults is set if the replicas inherit different values.
+func (d Description) agreed() (merged configs, mixedDefaults bool, err error) {
 	if d.Err != nil {
 		return nil, false, d.Err
 	}
 	for _, broker := range slices.Sorted(maps.Keys(d.Replicas)) {
-		if out == nil {
-			out = maps.Clone(d.Replicas[broker])
+		if merged == nil {
+			merged = maps.Clone(d.Replicas[broker])
 		}
-		for key, c := range d.Replicas[broker] {
-			first := out[key]
-			if !first.Same(c.Setting) {
+		for key, config := range d.Replicas[broker] {
+			soFar := merged[key]
+			if !soFar.Same(config.Setting) {
 				return nil, false, errDisagree
 			}
-			mixed = mixed || first.Value != c.Value
-			if key.KeepsLess(c.Default, first.Default) {
-				out[key] = c
+			if soFar.Value != config.Value {
+				mixedDefaults = true
+			}
+			if key.KeepsLess(config.Default, soFar.Default) {
+				merged[key] = config
 			}
 		}
 	}
-	if keys := topicconfig.Keys(); len(out) != len(keys[:]) {
+	if keys := topicconfig.Keys(); len(merged) != len(keys[:]) {
 		return nil, false, errors.New("no replica returned its limits")
 	}
-	return out, mixed, nil
+	return merged, mixedDefaults, nil
 }
 
-// reconcile makes a record agree with the config. Any value that protect has sent is ours, whenever it shows up, until
-// someone else changes that limit. late is set if one arrived after the restore.
-func (r *Record) reconcile(now model.Instant, actual configs) (late bool) {
+// reconcile updates the record to match the topic's actual config. A value that protect has sent counts as its own
+// whenever it shows up, until someone else changes that limit. lateRaise is set if such a value has shown up after the
+// extension had ended.
+func (r *Record) reconcile(now model.Instant, actual configs) (lateRaise bool) {
 	wasExtended := r.extended()
-	waiting, foreign := false, false
+	stillPending := false
+	foreignChange := false
 	for i := range r.Limits {
-		l := &r.Limits[i]
-		c := actual[l.Key]
-		if l.ours(c.Setting) && l.Original.Inherited() {
-			l.Original.Value = c.Default
+		limit := &r.Limits[i]
+		config := actual[limit.Key]
+		if limit.isOurs(config.Setting) && limit.Original.Inherited() {
+			limit.Original.Value = config.Default // A restore would bring back the brokers' present default.
+		}
+		if config.Same(limit.Next) {
+			continue
+		}
+		if r.Pending && config.Same(limit.Previous) {
+			stillPending = true
+			continue
 		}
 		switch {
-		case c.Same(l.Next):
-		case r.Pending && c.Same(l.Previous):
-			waiting = true
-		case l.ours(c.Setting):
-			l.Next, late = c.Setting, !wasExtended
-		case l.ours(l.Next) || r.Pending && l.ours(l.Previous):
-			l.Next, l.Written, foreign = c.Setting, []int64{}, true
-		default:
-			l.Next = c.Setting
+		case limit.isOurs(config.Setting): // An earlier write of protect has arrived late.
+			lateRaise = !wasExtended
+		case r.mayBeRaised(limit): // Someone else has replaced the raised value.
+			limit.Written = []int64{}
+			foreignChange = true
 		}
+		limit.Next = config.Setting
 	}
-	if foreign {
-		r.Yielded, r.At, r.Unsafe = true, now, ""
+	if foreignChange {
+		r.Yielded = true
+		r.At = now
+		r.Unsafe = ""
 	}
-	if foreign || r.Pending && !waiting && r.Reason.suspends() {
+	justApplied := r.Pending && !stillPending
+	endedBeforeRecovery := justApplied && r.Reason.suspends()
+	if foreignChange || endedBeforeRecovery {
 		for i := range r.Groups {
 			r.Groups[i].Suspended = true
 		}
 	}
-	r.Pending = r.Pending && waiting
-	return late
+	r.Pending = r.Pending && stillPending
+	return lateRaise
 }
 
-// extended reports whether the topic may have a value of ours, as far as the record shows.
+// extended reports whether, according to the record, the topic may have a limit that protect has raised.
 func (r *Record) extended() bool {
-	return slices.ContainsFunc(r.Limits, func(l Limit) bool { return l.ours(l.Next) || r.Pending && l.ours(l.Previous) })
+	for i := range r.Limits {
+		if r.mayBeRaised(&r.Limits[i]) {
+			return true
+		}
+	}
+	return false
+}
+
+// mayBeRaised reports whether one of the record's limits may have a value that protect wrote. While a change is
+// pending, the topic may have the value from before or after that change.
+func (r *Record) mayBeRaised(limit *Limit) bool {
+	if limit.isOurs(limit.Next) {
+		return true
+	}
+	return r.Pending && limit.isOurs(limit.Previous)
 }

@@ -1,6 +1,8 @@
-// Package protect raises a topic's retention before a group loses records, and restores it afterwards. [Decide] makes
-// all decisions, and the [Controller] orders the writes: it commits the intent, changes the config, reads it from the
-// replicas and commits the result.
+// Package protect raises a topic's retention before a group loses records, and restores it afterwards. The time
+// between the two is an extension.
+//
+// [Decide] makes all decisions, and the [Controller] orders the writes: it commits the intended change to the state
+// topic, changes the config, reads the config back from the replicas, and commits the result.
 package protect
 
 import (
@@ -23,102 +25,154 @@ import (
 const (
 	// stepTimeout bounds how long a step delays the publication of its poll.
 	stepTimeout = 8 * time.Second
-	// writeWindow is how long after its decision a change may be sent. No successor takes over sooner.
+	// writeWindow is how long after its decision a change may still be sent. A heartbeat lasts at least this long, so
+	// no other instance takes over in that time.
 	writeWindow = 5 * time.Second
-	// Brokers show a change within about 100 ms. A slower one is confirmed by a later step.
+	// confirmReads is how often a step reads a changed config to see the change. Brokers show a change within about
+	// 100 ms, and a later step confirms a slower change.
 	confirmReads = 4
-	confirmPause = 100 * time.Millisecond
+	// firstConfirmPause is the wait before the first read of a changed config. The wait doubles with each read.
+	firstConfirmPause = 50 * time.Millisecond
 )
 
 var errTooLate = fmt.Errorf("it could not be sent within %s of the decision", writeWindow)
 
-// Controller applies the decisions of Decide. It is used from one goroutine.
+// Controller applies the decisions of Decide to the cluster. It is used from one goroutine.
+//
+// Several instances can share a state topic. At each step, an instance is in one of these states:
+//
+//   - Standby: another instance's heartbeat has not run out. This instance decides and reports, but writes nothing.
+//   - Idle: no other instance is active, and nothing needs to be written. This instance sends no heartbeat.
+//   - Active: no other instance is active, and a topic is extended or something needs to be written. This instance
+//     fences the other writers, and then commits a heartbeat at each step. It returns to standby when it is fenced.
+//
+// A dry run never writes, and neither does an instance that cannot read the state topic.
+//
+// Invariant: a config change is sent only after its intent, which has the original value, is committed to the state
+// topic, and only within writeWindow of its decision.
 type Controller struct {
 	Policy  *policy.Policy
 	Cluster Cluster
 	Store   Store
-	// Instance tells this process from others.
+	// Instance is the unique name of this process in the heartbeat.
 	Instance string
 	Logger   *slog.Logger
 	Clock    func() time.Time
-	// Sleep waits between two reads of a changed config. nil is time.Sleep.
+	// Sleep waits between two reads of a changed config. If it is nil, time.Sleep is used.
 	Sleep func(time.Duration)
 
 	journal journal
 	log     eventLog
-	memory  map[string]Memory
-	saved   savedOffsets // as the predictor was last told; nil before it was
-	acls    commitACLs
-	changes map[Reason]int64
-	steps   int
+	memory  map[string]Memory // The previous step left this memory for each topic.
+	// toldOffsets are the saved offsets that the predictor was last given. The map is nil until it is first told.
+	toldOffsets savedOffsets
+	acls        commitACLs
+	changes     map[Reason]int64 // The map counts the config changes that this process has made.
+	steps       int              // This many steps have begun.
 }
 
-// step is one run of a Controller.
+// step holds the input and the results of one run of a Controller, which follows one poll.
 type step struct {
 	*Controller
+	access    access
 	in        Input
 	decisions []Decision
-	failures  map[string]error
-	refusals  []Problem // of commits
+	failures  map[string]error // The map has, by topic, why a config change failed.
+	refusals  []Problem        // Each problem is a failed commit of expired offsets.
 }
+
+// access says whether a step may write to the cluster.
+type access uint8
+
+const (
+	readWrite access = iota
+	readOnly
+)
+
+// limitChanges has the new setting of each limit that is to change, by topic.
+type limitChanges = map[string]map[topicconfig.Key]topicconfig.Setting
 
 func (c *Controller) now() model.Instant { return model.InstantOf(c.Clock()) }
 
-// Step runs once after each poll that reached a broker.
+// otherIsActive reports whether the heartbeat of another instance has yet to run out.
+func (c *Controller) otherIsActive() bool { return c.journal.heldByOther(c.Instance, c.now()) }
+
+// Step decides on each topic, makes the changes if this instance may write, and returns the status. Call it once after
+// each poll that reached a broker.
 func (c *Controller) Step(ctx context.Context, p rollback.Poll) *Status {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
+	access := readWrite
 	if c.Policy.DryRun {
-		p.Reviser = nil // a dry run changes no verdict
+		access = readOnly
+		p.Reviser = nil // A dry run must change no verdict, so it does not revise the forecasts.
 	}
-	s := c.begin(ctx, p, nil, c.Policy.DryRun)
-	if !c.Policy.DryRun && c.journal.readErr == nil && !c.journal.taken(c.Instance, c.now()) {
-		// The first write shows a missing ACL long before it matters.
-		if s.hasWork() || s.hasOffsetsToSave() || !c.journal.writable {
+	s := c.begin(ctx, p, nil, access)
+	mayWrite := !c.Policy.DryRun && c.journal.readErr == nil && !c.otherIsActive()
+	if mayWrite {
+		// An instance writes until a write succeeds, even without work, so that a missing ACL shows before it matters.
+		if s.hasWork() || s.hasOffsetWork() || !c.journal.writable {
 			s.act(ctx)
 		} else {
-			c.journal.acquired = false
+			c.journal.acquired = false // An idle instance sends no heartbeat, so another instance may take over.
 		}
 	}
-	s.testACLs(ctx)
-	status := s.finish(c.Policy.DryRun)
+	s.checkACLs(ctx)
+	status := s.finish()
 	c.log.update(c.Logger, status, s.decisions)
 	return status
 }
 
 // Inspect returns the status and writes nothing.
 func (c *Controller) Inspect(ctx context.Context, p rollback.Poll) *Status {
-	s := c.begin(ctx, p, nil, true)
-	s.testACLs(ctx)
-	return s.finish(true)
+	s := c.begin(ctx, p, nil, readOnly)
+	s.checkACLs(ctx)
+	return s.finish()
 }
 
-// Stop lets another instance take over at once.
+// Stop warns of the topics that stay extended, and lets another instance take over at once.
 func (c *Controller) Stop(ctx context.Context) {
 	c.log.stop(c.Logger)
-	if c.journal.acquired {
-		_ = c.journal.commit(ctx, c.Store, Heartbeat{Instance: c.Instance, At: c.now()}, update{}) // otherwise it waits three polls
-		c.journal.acquired = false
+	if !c.journal.acquired {
+		return
 	}
+	// If this commit fails, the other instances wait three polls for the previous heartbeat to run out.
+	_ = c.journal.commit(ctx, c.Store, Heartbeat{Instance: c.Instance, At: c.now(), Lasts: 0}, update{})
+	c.journal.acquired = false
 }
 
-func (c *Controller) begin(ctx context.Context, p rollback.Poll, release *ReleaseRequest, readOnly bool) *step {
-	c.journal.here = p.Snapshot
+// begin loads the state topic, and returns a step that has made its decisions but has written nothing. release is nil
+// except for the command protect release.
+func (c *Controller) begin(ctx context.Context, p rollback.Poll, release *ReleaseRequest, access access) *step {
+	c.journal.snapshot = p.Snapshot
 	c.journal.load(ctx, c.Store, c.Instance, c.now)
-	s := &step{Controller: c, in: Input{Poll: p, Policy: c.Policy, Release: release, Memory: c.memory, Starting: c.steps < startingPolls}}
-	s.in.offsetsRetention = OffsetsRetention(p.Snapshot)
+	s := &step{Controller: c, access: access}
+	s.in = Input{
+		Poll:             p,
+		Policy:           c.Policy,
+		Release:          release,
+		Memory:           c.memory,
+		Starting:         c.steps < startingPolls,
+		Unattended:       access == readOnly && !c.otherIsActive(),
+		offsetsRetention: OffsetsRetention(p.Snapshot),
+	}
 	c.steps++
-	s.in.Unattended = readOnly && !c.journal.taken(c.Instance, c.now())
-	s.read(ctx)
+	s.readAndDecide(ctx)
 	return s
 }
 
-// read reads the topics that matter, and decides.
-func (s *step) read(ctx context.Context) {
-	s.in.Topics, s.in.LogDirs, s.in.LogDirsErr = nil, nil, nil
+// readAndDecide builds the step's input from the copy of the state topic, reads the configs and log dirs of the topics
+// that may need a change, and decides on those topics.
+func (s *step) readAndDecide(ctx context.Context) {
+	s.in.Topics = nil
+	s.in.LogDirs, s.in.LogDirsErr = nil, nil
 	state := s.journal.state
-	s.in.Now, s.in.State = s.now(), state
-	s.in.Readers = &verdict.Readers{Settings: s.in.Readers.Settings, Protected: func(group, topic string) bool { return state.protects(s.Policy, group, topic) }}
+	s.in.Now = s.now()
+	s.in.State = state
+	s.in.Readers = &verdict.Readers{
+		Settings:  s.in.Readers.Settings,
+		Protected: func(group, topic string) bool { return state.protects(s.Policy, group, topic) },
+	}
 	stored := s.in.storedOffsets()
 	s.tellPredictor(stored)
 	s.in.readers = readersOf(&s.in.Poll, s.Policy)
@@ -130,31 +184,47 @@ func (s *step) read(ctx context.Context) {
 	s.decide()
 }
 
-// tellPredictor passes on what the state topic knows and the predictor does not, as after a start. The forecasts that
-// this step decides on then give each required group its position.
+// tellPredictor gives the predictor the offsets and skips in the state topic if it may lack them, as after a start.
+// The step then decides on revised forecasts, in which each required group has its position.
 func (s *step) tellPredictor(stored savedOffsets) {
-	if s.in.Reviser == nil || s.saved != nil && !stored.hasNewsFor(s.saved) {
+	if s.in.Reviser == nil {
 		return
 	}
-	s.in.Report = s.in.Reviser.Revise(rollback.Requirements{Readers: *s.in.Readers, Offsets: stored.lastOffsets(s.in.Snapshot.At), Skips: s.in.State.skips()})
-	s.saved = stored
+	if s.toldOffsets != nil && !stored.hasNewerThan(s.toldOffsets) {
+		return
+	}
+	s.in.Report = s.in.Reviser.Revise(rollback.Requirements{
+		Readers: *s.in.Readers,
+		Offsets: stored.lastOffsets(s.in.Snapshot.At),
+		Skips:   s.in.State.skips(),
+	})
+	s.toldOffsets = stored
 }
 
+// decide replaces the step's decisions, using the present time, the latest state and the failed changes.
 func (s *step) decide() {
-	s.in.Now, s.in.State, s.in.Failures = s.now(), s.journal.state, s.failures
+	s.in.Now = s.now()
+	s.in.State = s.journal.state
+	s.in.Failures = s.failures
 	s.decisions = Decide(&s.in)
 }
 
-// hasWork reports whether the state topic needs a record or, during an extension, a heartbeat.
+// hasWork reports whether a topic's record must be written, or an extended topic requires a heartbeat.
 func (s *step) hasWork() bool {
-	return len(s.updates(true).records) > 0 || slices.ContainsFunc(s.decisions, func(d Decision) bool { return d.Status.Extended })
+	if len(s.uncommitted(withIntents).records) > 0 {
+		return true
+	}
+	return slices.ContainsFunc(s.decisions, func(d Decision) bool { return d.Status.Extended })
 }
 
-func (s *step) hasOffsetsToSave() bool {
-	return len(s.updates(true).offsets) > 0 || len(s.restorable(lacksMetadata)) > 0 || len(s.restorable(needsCommit)) > 0
+// hasOffsetWork reports whether the saved offsets must be written, lack their metadata, or must be committed again.
+func (s *step) hasOffsetWork() bool {
+	return len(s.uncommitted(withIntents).offsets) > 0 ||
+		len(s.restorableReaders(lacksMetadata)) > 0 ||
+		len(s.restorableReaders(needsCommit)) > 0
 }
 
-// decisionOn returns nil for a topic that was not read.
+// decisionOn returns the decision on a topic, or nil if the step did not read that topic.
 func (s *step) decisionOn(topic string) *Decision {
 	if i := slices.IndexFunc(s.decisions, func(d Decision) bool { return d.Status.Topic == topic }); i >= 0 {
 		return &s.decisions[i]
@@ -162,17 +232,28 @@ func (s *step) decisionOn(topic string) *Decision {
 	return nil
 }
 
-// updates returns the values that differ from the stored ones.
-func (s *step) updates(intents bool) update {
-	u, stored, cluster := update{map[string]*Record{}, map[string]*SavedOffsets{}}, &s.journal.stored, s.in.Snapshot.ClusterID
+// recordChoice says which record to write for a topic whose config is to change.
+type recordChoice uint8
+
+const (
+	withIntents    recordChoice = iota // Write Decision.Intent, which announces the change.
+	withoutIntents                     // Write Decision.Record, which describes the config as it is.
+)
+
+// uncommitted returns the records and saved offsets that differ from the state topic's content. It also sets the
+// cluster ID in the records that it compares.
+func (s *step) uncommitted(choice recordChoice) update {
+	u := update{records: map[string]*Record{}, offsets: map[string]*SavedOffsets{}}
+	stored := &s.journal.stored
+	clusterID := s.in.Snapshot.ClusterID
 	for i := range s.decisions {
 		d := &s.decisions[i]
 		record := d.Record
-		if intents && d.Intent != nil {
+		if choice == withIntents && d.Intent != nil {
 			record = d.Intent
 		}
 		if record != nil {
-			record.Cluster = cmp.Or(cluster, record.Cluster)
+			record.Cluster = cmp.Or(clusterID, record.Cluster)
 		}
 		addIfChanged(u.records, stored.Records, d.Status.Topic, record)
 	}
@@ -182,56 +263,67 @@ func (s *step) updates(intents bool) update {
 		}
 	}
 	for topic, saved := range s.in.saved {
-		saved.Cluster, saved.Groups = cluster, maps.Clone(saved.Groups)
+		saved.Cluster = clusterID
+		saved.Groups = maps.Clone(saved.Groups)
 		addIfChanged(u.offsets, stored.Offsets, topic, &saved)
 	}
 	return u
 }
 
-func (s *step) commit(ctx context.Context, intents bool) bool {
+// commit writes a heartbeat and all uncommitted values to the state topic, and reports whether that succeeded. If
+// another instance has taken over, commit loads what that instance wrote and decides again.
+func (s *step) commit(ctx context.Context, choice recordChoice) bool {
 	lasts := max(3*s.in.Interval, model.MillisOf(writeWindow))
-	err := s.journal.commit(ctx, s.Store, Heartbeat{Instance: s.Instance, At: s.now(), Lasts: lasts}, s.updates(intents))
+	heartbeat := Heartbeat{Instance: s.Instance, At: s.now(), Lasts: lasts}
+	err := s.journal.commit(ctx, s.Store, heartbeat, s.uncommitted(choice))
 	if errors.Is(err, ErrFenced) {
 		s.Logger.Info("Another instance of protect has taken over")
 		s.journal.load(ctx, s.Store, s.Instance, s.now)
-		s.read(ctx)
+		s.readAndDecide(ctx)
 	}
 	return err == nil
 }
 
-// act makes the decided changes, the most urgent first, and leaves the decisions as they stand afterwards.
+// act acquires the state topic and makes the step's writes, the most urgent first: config changes, commits of expired
+// offsets, and the metadata of saved offsets. Afterwards s.decisions reflects the config changes.
 func (s *step) act(ctx context.Context) {
 	if !s.journal.acquired {
-		last := s.journal.state.Heartbeat
+		heartbeatBefore := s.journal.state.Heartbeat
 		if !s.journal.acquire(ctx, s.Store) {
 			return
 		}
-		if s.journal.state.Heartbeat != last { // the records may be newer than the configs
-			s.read(ctx)
+		// If Load missed a commit, the records may be newer than the configs that this step has read.
+		if s.journal.state.Heartbeat != heartbeatBefore {
+			s.readAndDecide(ctx)
 		}
 	}
-	if s.changeConfigs(ctx) {
-		s.restoreOffsets(ctx)
-		s.fetchMetadata(ctx)
-		if !s.updates(false).isEmpty() && s.journal.acquired && ctx.Err() == nil {
-			s.commit(ctx, false)
-		}
+	if !s.changeConfigs(ctx) {
+		return
+	}
+	s.restoreOffsets(ctx)
+	s.fetchMetadata(ctx)
+	if s.uncommitted(withoutIntents).isEmpty() {
+		return
+	}
+	if s.journal.acquired && ctx.Err() == nil {
+		s.commit(ctx, withoutIntents)
 	}
 }
 
-// changeConfigs reports whether this instance may still write.
+// changeConfigs commits the intents, sends the config changes, waits for the replicas to show them, and commits the
+// result. It reports whether the step may go on writing.
 func (s *step) changeConfigs(ctx context.Context) bool {
-	recorded := len(s.updates(true).records) > 0
-	if !s.commit(ctx, true) {
+	recordsChange := len(s.uncommitted(withIntents).records) > 0
+	if !s.commit(ctx, withIntents) {
 		return false
 	}
-	changes := map[string]map[topicconfig.Key]topicconfig.Setting{}
+	changes := limitChanges{}
 	for _, d := range s.decisions {
 		if d.Intent != nil {
 			changes[d.Status.Topic] = d.Changes
 		}
 	}
-	if !recorded && len(changes) == 0 {
+	if !recordsChange && len(changes) == 0 {
 		return true
 	}
 	if len(changes) > 0 {
@@ -239,72 +331,97 @@ func (s *step) changeConfigs(ctx context.Context) bool {
 		s.confirm(ctx, changes)
 	}
 	s.decide()
-	return ctx.Err() == nil && (s.updates(false).isEmpty() || s.commit(ctx, false)) // otherwise the next step commits the result
+	if ctx.Err() != nil {
+		return false // The next step commits the result.
+	}
+	if s.uncommitted(withoutIntents).isEmpty() {
+		return true
+	}
+	return s.commit(ctx, withoutIntents)
 }
 
-// send removes from changes those that it does not make. Kafka has no compare-and-set, so it reads each topic last thing.
-func (s *step) send(ctx context.Context, changes map[string]map[topicconfig.Key]topicconfig.Setting) {
+// send alters the topics' configs, and deletes from changes each topic that it did not alter. Kafka has no
+// compare-and-set, so send first reads the topics again, and skips any topic that has changed since the decision.
+func (s *step) send(ctx context.Context, changes limitChanges) {
 	s.failures = map[string]error{}
 	latest := s.Cluster.Describe(ctx, slices.Sorted(maps.Keys(changes)))
-	left := writeWindow - s.now().Sub(s.in.Now).Duration()
+	timeLeft := writeWindow - s.now().Sub(s.in.Now).Duration()
 	for topic := range changes {
-		before, _, _ := s.in.Topics[topic].agreed()
-		switch actual, _, err := latest[topic].agreed(); {
+		decidedOn, _, _ := s.in.Topics[topic].agreed()
+		actual, _, err := latest[topic].agreed()
+		unchanged := latest[topic].ID == s.in.Topics[topic].ID && maps.Equal(decidedOn, actual)
+		switch {
 		case err != nil:
 			s.failures[topic] = fmt.Errorf("read the config: %w", err)
-		case left <= 0:
+			delete(changes, topic)
+		case timeLeft <= 0:
 			s.failures[topic] = errTooLate
-		case latest[topic].ID == s.in.Topics[topic].ID && maps.Equal(before, actual):
-			continue
-		default:
-			s.in.Topics[topic] = latest[topic]
+			delete(changes, topic)
+		case !unchanged:
+			s.in.Topics[topic] = latest[topic] // The next decision sees what has changed.
+			delete(changes, topic)
 		}
-		delete(changes, topic)
 	}
 	if len(changes) == 0 {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, left)
+	ctx, cancel := context.WithTimeout(ctx, timeLeft)
 	defer cancel()
 	errs := s.Cluster.Alter(ctx, changes)
 	for i := range s.decisions {
 		d := &s.decisions[i]
-		if topic := d.Status.Topic; errs[topic] != nil {
+		topic := d.Status.Topic
+		if errs[topic] != nil {
 			s.failures[topic] = errs[topic]
 			delete(changes, topic)
 		} else if changes[topic] != nil {
-			s.count(d.Intent.Reason)
+			s.countChange(d.Intent.Reason)
 			logChange(s.Logger, d)
 		}
 	}
 }
 
-func (c *Controller) count(reason Reason) {
-	next := map[Reason]int64{reason: 1} // a Status holds the previous map
-	for r, n := range c.changes {
-		next[r] += n
-	}
-	c.changes = next
+// countChange counts one config change. It replaces the map of counts, because an immutable Status shares the old map.
+func (c *Controller) countChange(reason Reason) {
+	counts := map[Reason]int64{}
+	maps.Copy(counts, c.changes)
+	counts[reason]++
+	c.changes = counts
 }
 
-// confirm reads changed topics until their replicas show the changes.
-func (s *step) confirm(ctx context.Context, changes map[string]map[topicconfig.Key]topicconfig.Setting) {
-	waiting, sleep := slices.Sorted(maps.Keys(changes)), s.Sleep
+// confirm reads the changed topics, at most confirmReads times, until their replicas show the changes. It stores the
+// new description of each confirmed topic in the step's input.
+func (s *step) confirm(ctx context.Context, changes limitChanges) {
+	sleep := s.Sleep
 	if sleep == nil {
 		sleep = time.Sleep
 	}
-	for i := 0; i < confirmReads && len(waiting) > 0 && ctx.Err() == nil; i++ {
-		sleep(confirmPause << i / 2)
+	waiting := slices.Sorted(maps.Keys(changes))
+	for attempt := range confirmReads {
+		if len(waiting) == 0 || ctx.Err() != nil {
+			return
+		}
+		sleep(firstConfirmPause << attempt)
 		latest := s.Cluster.Describe(ctx, waiting)
-		waiting = slices.DeleteFunc(waiting, func(topic string) bool {
-			actual, _, err := latest[topic].agreed()
-			for key, want := range changes[topic] {
-				if err != nil || !actual[key].Same(want) {
-					return false
-				}
+		var stillWaiting []string
+		for _, topic := range waiting {
+			if latest[topic].shows(changes[topic]) {
+				s.in.Topics[topic] = latest[topic]
+			} else {
+				stillWaiting = append(stillWaiting, topic)
 			}
-			s.in.Topics[topic] = latest[topic]
-			return true
-		})
+		}
+		waiting = stillWaiting
 	}
+}
+
+// shows reports whether all replicas that responded have the wanted settings.
+func (d Description) shows(wanted map[topicconfig.Key]topicconfig.Setting) bool {
+	actual, _, err := d.agreed()
+	for key, setting := range wanted {
+		if err != nil || !actual[key].Same(setting) {
+			return false
+		}
+	}
+	return true
 }

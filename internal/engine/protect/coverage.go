@@ -13,17 +13,17 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// Coverage says whether protect would prevent a loss for a rule, or for a group or topic that it names literally.
+// Coverage says whether protect would prevent a loss for a rule, or for a group or topic that the rule names literally.
 type Coverage struct {
-	Rule int // from 1
-	// Both are empty for the rule itself. Otherwise one is set.
+	Rule int // Rules are numbered from 1, in the order of the policy file.
+	// Group or Topic is set if the line is about that name. Both are empty if the line is about the whole rule.
 	Group, Topic string
 	Covered      bool
-	// Detail is whole sentences: what is covered, or why it is not.
+	// Detail says in whole sentences what is covered, or why it is not.
 	Detail string
 }
 
-// Subject names what the line is about.
+// Subject names what the line is about, such as "rule 2, group billing".
 func (c Coverage) Subject() string {
 	subject := "rule " + strconv.Itoa(c.Rule)
 	switch {
@@ -35,37 +35,45 @@ func (c Coverage) Subject() string {
 	return subject
 }
 
-// coverage judges the readers of a step.
+// coverage works out, at the end of a step, which groups protect would keep from losing records on which topics.
 type coverage struct {
 	*step
-	matched []coveredReader
+	matched []judgedReader
 }
 
-type coveredReader struct {
+// judgedReader says whether protect covers one group on one topic.
+type judgedReader struct {
 	group, topic string
-	rule         *policy.Rule // the one that applies
-	whyNot       string       // a sentence, or empty if it is covered
+	rule         *policy.Rule // This is the first rule that matches the group and topic.
+	whyNot       string       // This sentence says why the group is not covered. It is empty if the group is covered.
 	cover        verdict.Cover
 }
 
+// newCoverage judges each group and topic that a rule matches, if the group is expected to read the topic, is exempt by
+// the overrides file, or is known only by its saved offsets.
 func newCoverage(s *step) coverage {
 	c := coverage{step: s}
-	seen := map[[2]string]bool{}
+	hasReader := map[groupTopic]bool{}
 	for i := range s.in.readers {
 		r := &s.in.readers[i]
-		seen[[2]string{r.group, r.topic}] = true
+		hasReader[r.key()] = true
 		switch {
-		case r.answer == verdict.ExemptByOverrides:
-			c.matched = append(c.matched, coveredReader{group: r.group, topic: r.topic, rule: r.rule, whyNot: "The overrides file sets required: false for the group."})
+		case r.requirement == verdict.ExemptByOverrides:
+			c.matched = append(c.matched, judgedReader{
+				group: r.group, topic: r.topic, rule: r.rule,
+				whyNot: "The overrides file sets required: false for the group.",
+			})
 		case r.reads:
-			one := c.judge(r.group, r.topic, r.rule)
-			one.whyNot, one.cover.RestoresOffsets = cmp.Or(one.whyNot, s.whyNotRestored(r)), s.willRestore(r)
-			c.matched = append(c.matched, one)
+			judged := c.judge(r.group, r.topic, r.rule)
+			judged.whyNot = cmp.Or(judged.whyNot, s.whyNotRestored(r))
+			judged.cover.RestoresOffsets = s.willRestore(r)
+			c.matched = append(c.matched, judged)
 		}
 	}
-	for _, topic := range slices.Sorted(maps.Keys(s.in.saved)) { // a dry run's predictor does not know the expired offsets
+	// A dry run's predictor is not given the saved offsets, so a group whose offsets have expired may have no reader.
+	for _, topic := range slices.Sorted(maps.Keys(s.in.saved)) {
 		for _, group := range slices.Sorted(maps.Keys(s.in.saved[topic].Groups)) {
-			if rule := s.Policy.For(group, topic); rule != nil && !seen[[2]string{group, topic}] {
+			if rule := s.Policy.For(group, topic); rule != nil && !hasReader[groupTopic{group, topic}] {
 				c.matched = append(c.matched, c.judge(group, topic, rule))
 			}
 		}
@@ -73,28 +81,34 @@ func newCoverage(s *step) coverage {
 	return c
 }
 
-// judge says whether a topic would be raised for a group.
-func (c *coverage) judge(group, topic string, rule *policy.Rule) coveredReader {
-	whyNot := c.whyNot(group, topic, rule)
-	return coveredReader{group, topic, rule, whyNot, verdict.Cover{Raises: whyNot == "", Quiet: !rule.Page}}
+// judge returns whether a topic would be raised when a group needs it and, if not, the reason.
+func (c *coverage) judge(group, topic string, rule *policy.Rule) judgedReader {
+	whyNot := c.whyNotRaised(group, topic, rule)
+	return judgedReader{
+		group: group, topic: topic, rule: rule, whyNot: whyNot,
+		cover: verdict.Cover{Raises: whyNot == "", Quiet: !rule.Page},
+	}
 }
 
-func (c *coverage) whyNot(group, topic string, rule *policy.Rule) string {
-	settings, d := settingsOf(c.in.Snapshot, topic), c.decisionOn(topic)
+// whyNotRaised says in a sentence why a topic would not be raised when a group needs it. It returns "" if the topic
+// would be raised, or never needs a raise.
+func (c *coverage) whyNotRaised(group, topic string, rule *policy.Rule) string {
+	settings := settingsOf(c.in.Snapshot, topic)
+	d := c.decisionOn(topic)
 	switch {
 	case c.in.State.Invalid[topic] != nil:
 		return "The topic's record in the state topic cannot be used."
-	case settings.Policy == 0:
+	case !isKnown(settings):
 		return "The topic's config cannot be read."
 	case !settings.Limited():
-		return "" // retention deletes nothing
+		return "" // Retention deletes nothing on this topic.
 	case d == nil:
 		return obstacleUnder(c.in.Snapshot, rule, topic, topicconfig.LimitsOf(settings))
-	case d.Record != nil && (d.Record.Yielded || d.Record.group(group) != nil && d.Record.group(group).Suspended):
+	case d.Record != nil && (d.Record.Yielded || d.Record.isSuspended(group)):
 		return "The topic is not raised again until the group has recovered."
 	case d.obstacle.Reason != "":
 		return d.obstacle.Message
-	case c.in.Unattended && d.Intent != nil && slices.Contains(d.waiting, group):
+	case c.in.Unattended && d.Intent != nil && slices.Contains(d.groupsInNeed, group):
 		return "The topic needs a raise now, and no instance of protect is active."
 	case d.Status.Extended:
 		return ""
@@ -102,39 +116,49 @@ func (c *coverage) whyNot(group, topic string, rule *policy.Rule) string {
 	return obstacleUnder(c.in.Snapshot, rule, topic, topicconfig.LimitsOf(settings))
 }
 
-// obstacleUnder says in a sentence why a rule cannot raise a topic from its limits, or returns "".
+// obstacleUnder says in a sentence why a rule cannot raise a topic that has the given limits: the topic is unsupported,
+// or a cap is missing or too low. It returns "" if the rule can raise the topic.
 func obstacleUnder(s *model.Snapshot, rule *policy.Rule, topic string, limits topicconfig.Limits) string {
-	if why := cmp.Or(unsuited(s, topic), missingCap(limits, rule)); why != "" {
+	if why := cmp.Or(whyUnsupported(s, topic), missingCap(limits, rule)); why != "" {
 		return why
 	}
+	noLimitCanRise := highestAllowed(limits, rule) == limits
 	for _, key := range topicconfig.Keys() {
-		if limits.Has(key) && (rule.Caps.Get(key) < limits.Get(key) || capped(limits, rule) == limits) {
-			return "Its " + string(key) + " is " + key.Format(limits.Get(key)) + ", and " + capName(key) + " is only " + key.Format(rule.Caps.Get(key)) + "."
+		if !limits.Has(key) {
+			continue
+		}
+		value, ruleCap := limits.Get(key), rule.Caps.Get(key)
+		if ruleCap < value || noLimitCanRise {
+			return "Its " + string(key) + " is " + key.Format(value) + ", and " + capName(key) + " is only " + key.Format(ruleCap) + "."
 		}
 	}
 	return ""
 }
 
-func (c *coverage) covers() map[[2]string]verdict.Cover {
-	out := map[[2]string]verdict.Cover{}
+// covers returns, for the verdicts, what protect can be counted on to do for each group on each topic.
+func (c *coverage) covers() map[groupTopic]verdict.Cover {
+	out := map[groupTopic]verdict.Cover{}
 	for _, r := range c.matched {
-		out[[2]string{r.group, r.topic}] = r.cover
+		out[groupTopic{r.group, r.topic}] = r.cover
 	}
 	return out
 }
 
+// lines returns a line for each rule, followed by a line for each group and topic that the rule names literally.
 func (c *coverage) lines() (lines []Coverage) {
 	for i := range c.Policy.Rules {
 		rule := &c.Policy.Rules[i]
-		readers := only(c.matched, func(r coveredReader) bool { return r.rule == rule || rule.Matches(r.group, r.topic) })
-		own := []Coverage{c.ruleLine(rule, readers)}
+		readers := only(c.matched, func(r judgedReader) bool { return r.rule == rule || rule.Matches(r.group, r.topic) })
+		ruleLines := []Coverage{c.ruleLine(rule, readers)}
 		for _, group := range rule.Groups {
-			own = append(own, c.groupLine(group, only(readers, func(r coveredReader) bool { return r.group == group })))
+			ofGroup := only(readers, func(r judgedReader) bool { return r.group == group })
+			ruleLines = append(ruleLines, c.groupLine(group, ofGroup))
 		}
 		for _, topic := range rule.Topics {
-			own = append(own, c.topicLine(topic, only(readers, func(r coveredReader) bool { return r.topic == topic })))
+			ofTopic := only(readers, func(r judgedReader) bool { return r.topic == topic })
+			ruleLines = append(ruleLines, c.topicLine(topic, ofTopic))
 		}
-		for _, line := range own {
+		for _, line := range ruleLines {
 			line.Rule = i + 1
 			lines = append(lines, line)
 		}
@@ -142,7 +166,8 @@ func (c *coverage) lines() (lines []Coverage) {
 	return lines
 }
 
-func only(readers []coveredReader, keep func(coveredReader) bool) (out []coveredReader) {
+// only returns the readers for which keep is true.
+func only(readers []judgedReader, keep func(judgedReader) bool) (out []judgedReader) {
 	for _, r := range readers {
 		if keep(r) {
 			out = append(out, r)
@@ -151,15 +176,17 @@ func only(readers []coveredReader, keep func(coveredReader) bool) (out []covered
 	return out
 }
 
-func isCovered(r coveredReader) bool { return r.whyNot == "" }
+func isCovered(r judgedReader) bool { return r.whyNot == "" }
 
-func (r coveredReader) explain() string {
+// explain names the group and topic, and says why they are not covered.
+func (r judgedReader) explain() string {
 	return "Group " + human.Escape(r.group) + " on topic " + r.topic + ": " + r.whyNot
 }
 
-// ruleLine counts a rule as covered if it protects any group, because a pattern may match some that it cannot.
-func (c *coverage) ruleLine(rule *policy.Rule, readers []coveredReader) Coverage {
-	own := only(readers, func(r coveredReader) bool { return r.rule == rule })
+// ruleLine returns the line for a whole rule. readers are all that the rule matches, even where an earlier rule applies.
+// A rule counts as covered if it protects any group, because a pattern may also match groups that it cannot protect.
+func (c *coverage) ruleLine(rule *policy.Rule, readers []judgedReader) Coverage {
+	own := only(readers, func(r judgedReader) bool { return r.rule == rule })
 	switch {
 	case len(readers) == 0:
 		return Coverage{Detail: "No watched group that it matches reads a topic that it matches."}
@@ -169,22 +196,26 @@ func (c *coverage) ruleLine(rule *policy.Rule, readers []coveredReader) Coverage
 		return Coverage{Detail: own[0].explain()}
 	}
 	line := lineOf(only(own, isCovered))
-	if left := only(own, func(r coveredReader) bool { return !isCovered(r) }); len(left) > 0 {
-		line.Detail += " It leaves out " + human.Int(len(left)) + ", such as this. " + left[0].explain()
+	if uncovered := only(own, func(r judgedReader) bool { return !isCovered(r) }); len(uncovered) > 0 {
+		line.Detail += " It leaves out " + human.Int(len(uncovered)) + ", such as this. " + uncovered[0].explain()
 	}
 	return line
 }
 
-func (c *coverage) groupLine(group string, readers []coveredReader) Coverage {
+// groupLine returns the line for a group that a rule names literally. readers has the group on each of the rule's topics
+// that it reads. The group counts as covered only if it is covered on all those topics.
+func (c *coverage) groupLine(group string, readers []judgedReader) Coverage {
 	_, watched := c.in.Snapshot.Groups[group]
 	line := Coverage{Detail: "It has no committed offsets on the rule's topics."}
 	switch {
 	case len(readers) > 0:
 		line = lineOf(readers)
-		if required, set := c.in.Readers.Settings.Required(group, readers[0].topic, false); line.Covered && set && !required {
+		const onlyLiteralNames = false // The lookup must also find an override that matches the group by a pattern.
+		required, isSet := c.in.Readers.Settings.Required(group, readers[0].topic, onlyLiteralNames)
+		if line.Covered && isSet && !required {
 			line.Detail += " required: false in the overrides file has no effect, because that entry does not name the group literally."
 		}
-	case unread(&c.in.Poll, group):
+	case offsetsUnreadable(&c.in.Poll, group):
 		line.Detail = "Its committed offsets cannot be read."
 	case !watched:
 		line.Detail = "No watched group has this name. Check the spelling and the group filters."
@@ -193,10 +224,12 @@ func (c *coverage) groupLine(group string, readers []coveredReader) Coverage {
 	return line
 }
 
-func (c *coverage) topicLine(topic string, readers []coveredReader) Coverage {
+// topicLine returns the line for a topic that a rule names literally. readers are the rule's groups on that topic. The
+// topic counts as covered if any of those groups is covered.
+func (c *coverage) topicLine(topic string, readers []judgedReader) Coverage {
 	_, watched := c.in.Snapshot.Topics[topic]
 	line := Coverage{Detail: "None of the rule's groups reads it."}
-	switch why := unsuited(c.in.Snapshot, topic); {
+	switch why := whyUnsupported(c.in.Snapshot, topic); {
 	case !watched:
 		line.Detail = "No watched topic has this name. Check the spelling and the topic filters."
 	case why != "":
@@ -210,14 +243,17 @@ func (c *coverage) topicLine(topic string, readers []coveredReader) Coverage {
 	return line
 }
 
-// lineOf is covered if all of some readers are.
-func lineOf(readers []coveredReader) Coverage {
+// lineOf returns a covered line that counts the readers' groups and topics, if all readers are covered. Otherwise the
+// line explains the first reader that is not covered.
+func lineOf(readers []judgedReader) Coverage {
 	groups, topics := map[string]bool{}, map[string]bool{}
 	for _, r := range readers {
 		if !isCovered(r) {
 			return Coverage{Detail: r.explain()}
 		}
-		groups[r.group], topics[r.topic] = true, true
+		groups[r.group] = true
+		topics[r.topic] = true
 	}
-	return Coverage{Covered: true, Detail: "It covers " + human.Count(len(groups), "group") + " on " + human.Count(len(topics), "topic") + "."}
+	detail := "It covers " + human.Count(len(groups), "group") + " on " + human.Count(len(topics), "topic") + "."
+	return Coverage{Covered: true, Detail: detail}
 }

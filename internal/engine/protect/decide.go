@@ -17,69 +17,81 @@ type Input struct {
 	Now    model.Instant
 	Policy *policy.Policy
 	State  State
-	// Topics has those that topicsToRead returned.
+	// Topics describes the topics to decide on: each has a record, or a group that may need a raise.
 	Topics  map[string]Description
 	LogDirs []LogDir
-	// LogDirsErr explains missing log dirs.
+	// LogDirsErr says why some log dirs are missing from LogDirs, or is nil.
 	LogDirsErr error
-	// Memory is that of the previous decisions, by topic.
+	// Memory has the Decision.Memory of the previous step, by topic.
 	Memory map[string]Memory
-	// Failures are the errors of this step's changes, by topic.
+	// Failures has the errors of this step's config changes, by topic.
 	Failures map[string]error
-	// Unattended is set if no instance can make changes.
+	// Unattended is set if no instance of protect can make changes.
 	Unattended bool
-	// Release is set for protect release, which makes no other change.
+	// Release is nil except for the command protect release. If it is set, only the requested restores are decided.
 	Release *ReleaseRequest
-	// Starting is set while the predictor may be making its first forecasts.
+	// Starting is set during the first polls of a process, while the predictor may still lack some forecasts.
 	Starting bool
 
 	readers          []reader
-	saved            savedOffsets // as they should be after this step
-	offsetsRetention model.Millis // 0 if unknown
+	saved            savedOffsets // The state topic should hold these offsets after this step.
+	offsetsRetention model.Millis // This is the brokers' shortest offsets.retention.minutes, or 0 if unknown.
 }
 
-// startingPolls is how long the first floor under retention.bytes may take.
+// startingPolls is how many polls a new process may need before it can forecast the earliest loss by retention.bytes.
 const startingPolls = 10
 
-// ReleaseRequest asks to restore Topic, or all topics if it is empty.
+// ReleaseRequest asks to restore Topic, or all topics if Topic is empty. Force also allows a restore that is not safe.
 type ReleaseRequest struct {
 	Topic string
 	Force bool
 }
 
-// Memory is what a process has seen of an extension. Losing it only postpones a release.
+// Memory is what a process has observed of one extension, and does not write to the state topic. Each decision receives
+// the topic's Memory from the previous step and returns the next. It is reset while the topic is not extended.
+//
+// Invariant: losing the Memory, as in a restart, can postpone a restore but cannot hasten it.
 type Memory struct {
-	calmSince model.Maybe[model.Instant]
-	joining   map[string]model.Instant // since when each group has had members and no offset
-	committed map[string]bool          // the groups that had offsets
-	rates     map[int32]sustainedRate  // by partition
-	until     map[string]model.Instant // as last reported for each group
+	// recoveredSince is since when all groups have stayed recovered. It is unknown while a group is behind, and while
+	// the topic has no current forecast.
+	recoveredSince model.Maybe[model.Instant]
+	// joiningSince has, by group, since when the group has had members but no committed offset on the topic.
+	joiningSince map[string]model.Instant
+	// hadOffsets says for each group of the record whether it had a committed or expired offset on the topic.
+	hadOffsets map[string]bool
+	// rates has the highest sustained produce rate of each partition.
+	rates map[int32]sustainedRate
+	// reportedUntil has, by group, the end of its protection as it was last reported.
+	reportedUntil map[string]model.Instant
 }
 
-// Decision is the result for one topic.
+// Decision is the result of Decide for one topic.
 type Decision struct {
-	// Record agrees with the topic's config. It is nil if there is nothing to remember.
+	// Record is the topic's record, updated to match its present config. It is nil if no record needs to be kept.
 	Record *Record
-	// Intent is set if the config is to change. It must be committed first.
+	// Intent is the record that announces a config change, or nil if there is no change. It must be committed to the
+	// state topic before Changes are sent.
 	Intent *Record
-	// Changes are the settings of Intent to send.
+	// Changes has the new setting of each limit that Intent changes.
 	Changes map[topicconfig.Key]topicconfig.Setting
-	// Why explains them.
+	// Why gives the reason for Changes, as a clause that can follow "because".
 	Why string
 
 	Status    TopicStatus
 	Problems  []Problem
 	Extension verdict.Extension
 	Memory    Memory
-	// Safety is that of a restore, if the topic is extended.
+	// Safety says whether a restore would lose records. It applies only if the topic is extended.
 	Safety rollback.Safety
 
+	// obstacle is why the topic cannot be changed as its groups need. Its Reason is empty if nothing is in the way.
 	obstacle Problem
-	// waiting are the groups that need a raise.
-	waiting []string
+	// groupsInNeed are the groups that need a raise.
+	groupsInNeed []string
 }
 
-// topicsToRead lists those with a record, and those on which a named group may need a raise. A calm cluster has none.
+// topicsToRead returns the sorted names of the topics that have a record, or on which a group of the policy may need a
+// raise. It leaves out topics with an invalid record. The list is usually empty, and the step then reads no config.
 func (in *Input) topicsToRead() []string {
 	topics := slices.Collect(maps.Keys(in.State.Records))
 	for i := range in.readers {
@@ -91,19 +103,19 @@ func (in *Input) topicsToRead() []string {
 	return slices.Compact(topics)
 }
 
-// Decide returns a decision for each of in.Topics, by name. It has no clock and does no I/O.
+// Decide returns a decision for each of in.Topics, sorted by topic name. It has no clock and does no I/O.
 func Decide(in *Input) []Decision {
 	var topics []*topic
 	for _, name := range slices.Sorted(maps.Keys(in.Topics)) {
 		t := newTopic(in, name)
-		t.watchGroups()
+		t.assessGroups()
 		t.considerRestore()
 		topics = append(topics, t)
 	}
 	if in.Release == nil {
 		disks := newDisks(in, topics)
-		disks.freeSpace()
-		raiseInTurn(topics, disks)
+		disks.restoreForSpace()
+		decideRaises(topics, disks)
 	}
 	out := make([]Decision, len(topics))
 	for i, t := range topics {
@@ -112,10 +124,12 @@ func Decide(in *Input) []Decision {
 	return out
 }
 
-// A poll is too old to act on after three intervals, or this long.
+// minPollAge is the age up to which a poll always counts as recent, however short the poll interval is.
 const minPollAge = model.Millis(10_000)
 
-// current reports whether the poll is recent, which it is not after the process was paused.
-func (in *Input) current() bool {
-	return in.Snapshot.Reached && in.Now.Sub(in.Snapshot.Started) <= max(3*in.Interval, minPollAge)
+// pollIsRecent reports whether the poll reached a broker and is recent enough to act on. A poll can be too old if the
+// process was paused.
+func (in *Input) pollIsRecent() bool {
+	age := in.Now.Sub(in.Snapshot.Started)
+	return in.Snapshot.Reached && age <= max(3*in.Interval, minPollAge)
 }

@@ -10,43 +10,45 @@ import (
 	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
-	"kafka-retention-exporter/predictor"
 )
 
-// sameSpace is the share of a file system by which two reads of its free space may differ.
-const sameSpace = 1e-4
+// freeSpaceTolerance is by how much two readings of one file system's free space may differ, as a share of its size.
+const freeSpaceTolerance = 1e-4
 
-// fileSystem is the storage of one or more log dirs.
+// fileSystem is the storage that one or more log dirs share.
 type fileSystem struct {
-	LogDir                      // the first
-	logs   map[string][]replica // by topic
-	// reserved is what each topic's extension may still take.
+	LogDir                        // The first log dir supplies the file system's name, size and free space.
+	replicas map[string][]replica // The map lists the replicas on this file system, by topic.
+	// reserved has, by topic, how many more bytes the topic's logs may take here until its extension ends.
 	reserved map[string]model.Bytes
 }
 
+// replica is one broker's log of a partition.
 type replica struct {
 	model.PartitionKey
 	broker model.BrokerID
 	size   model.Bytes
 }
 
-// disks is the disk budget of all extensions.
+// disks is the disk budget that all extensions share during one call of Decide.
 type disks struct {
 	in      *Input
 	topics  []*topic
 	systems []*fileSystem
 }
 
+// newDisks groups the log dirs into file systems, and updates each topic's produce rates. For each extended topic, it
+// reserves the space for further growth, and puts the space that the extension already takes into the status.
 func newDisks(in *Input, topics []*topic) *disks {
 	d := &disks{in: in, topics: topics}
 	for _, dir := range in.LogDirs {
 		fs := d.fileSystemOf(dir)
 		for key, size := range dir.Sizes {
-			fs.logs[key.Topic] = append(fs.logs[key.Topic], replica{key, dir.Broker, size})
+			fs.replicas[key.Topic] = append(fs.replicas[key.Topic], replica{key, dir.Broker, size})
 		}
 	}
 	for _, t := range topics {
-		d.noteRates(t)
+		d.updateRates(t)
 		if t.extended {
 			d.reserve(t, t.present, t.record.End)
 			t.out.Status.ExtraBytes = d.extraBytes(t)
@@ -55,14 +57,17 @@ func newDisks(in *Input, topics []*topic) *disks {
 	return d
 }
 
-// fileSystemOf joins the log dirs of one host that report the same space, because each reports all of it.
+// fileSystemOf returns the file system of a log dir, and adds it if it is new. Kafka reports the space of the whole
+// file system for each log dir, so log dirs on one host with the same total and free space are taken to share it.
 func (d *disks) fileSystemOf(dir LogDir) *fileSystem {
 	for _, fs := range d.systems {
-		if fs.Host == dir.Host && fs.Total == dir.Total && float64(max(fs.Usable-dir.Usable, dir.Usable-fs.Usable)) <= sameSpace*float64(dir.Total) {
+		difference := max(fs.Usable-dir.Usable, dir.Usable-fs.Usable)
+		sameFreeSpace := float64(difference) <= freeSpaceTolerance*float64(dir.Total)
+		if fs.Host == dir.Host && fs.Total == dir.Total && sameFreeSpace {
 			return fs
 		}
 	}
-	fs := &fileSystem{LogDir: dir, logs: map[string][]replica{}, reserved: map[string]model.Bytes{}}
+	fs := &fileSystem{LogDir: dir, replicas: map[string][]replica{}, reserved: map[string]model.Bytes{}}
 	d.systems = append(d.systems, fs)
 	return fs
 }
@@ -71,108 +76,136 @@ func (fs *fileSystem) String() string {
 	return fmt.Sprintf("broker %d (%s)", fs.Broker, human.Escape(fs.Path))
 }
 
-// meanRate returns the bytes per second that filled a log, or 0.
+// meanRate returns a replica's size divided by the age of its oldest record, in bytes per second. If that age is
+// unknown, it returns the predictor's produce rate, or 0.
 func (d *disks) meanRate(r replica) float64 {
 	oldest, _ := d.in.Snapshot.Partitions[r.PartitionKey].Oldest.Get()
-	if age, dated := model.RecordAge(oldest.Stamp, d.in.Now); oldest.Found && dated && age > 0 {
+	age, hasAge := model.RecordAge(oldest.Stamp, d.in.Now)
+	if oldest.Found && hasAge && age > 0 {
 		return float64(r.size) / age.Duration().Seconds()
 	}
 	outlook, _ := d.in.Report.Outlook(r.PartitionKey)
 	return outlook.ByteRate.Or(0)
 }
 
-// sustainedRate is the highest rate of a partition over a whole period, so that one large batch does not count as a rate.
+// sustainedRate tracks a partition's highest produce rate during an extension. Each rate is averaged over at least a
+// whole period, so that one large batch does not count as a lasting rate. The zero value has no period yet. A period
+// begins at the first reading of a log with records, and again at the first reading after the last period has passed.
+//
+// Invariant: peak never falls.
 type sustainedRate struct {
-	peak float64 // bytes per second
-	// The present period began at since, with this log end.
-	since model.Instant
-	end   model.Offset
+	peak        float64       // The peak is in bytes per second.
+	periodStart model.Instant // The present period began at this time.
+	startLogEnd model.Offset  // The partition had this log end offset at periodStart.
 }
 
-// noteRates updates the rate of each partition. A period is the default lead time.
-func (d *disks) noteRates(t *topic) {
+// updateRates updates the sustained rate of each partition in the topic's memory.
+func (d *disks) updateRates(t *topic) {
 	rates := map[int32]sustainedRate{}
 	maps.Copy(rates, t.out.Memory.rates)
 	for _, fs := range d.systems {
-		for _, r := range fs.logs[t.name] {
-			rate, p := rates[r.Partition], d.in.Snapshot.Partitions[r.PartitionKey]
-			rate.peak = max(rate.peak, d.meanRate(r))
-			start, _ := p.LogStart.Get()
-			if end, _ := p.End.Get(); end > start {
-				outlook, _ := d.in.Report.Outlook(r.PartitionKey)
-				period, elapsed := d.in.Lead(&predictor.Forecast{Inputs: predictor.Inputs{Lifetime: outlook.Lifetime}}, 0), d.in.Now.Sub(rate.since)
-				if rate.since != 0 {
-					written := float64(end-rate.end) * float64(r.size) / float64(end-start)
-					rate.peak = max(rate.peak, written/max(period, elapsed).Duration().Seconds())
-				}
-				if elapsed >= period {
-					rate.since, rate.end = d.in.Now, end
-				}
-			}
-			rates[r.Partition] = rate
+		for _, r := range fs.replicas[t.name] {
+			rates[r.Partition] = d.nextRate(rates[r.Partition], r)
 		}
 	}
 	t.out.Memory.rates = rates
 }
 
+// nextRate returns a partition's sustained rate after one more reading of a replica. The peak is at least the log's
+// mean rate, and at least the rate in the present period, which is as long as the default lead time.
+func (d *disks) nextRate(rate sustainedRate, r replica) sustainedRate {
+	rate.peak = max(rate.peak, d.meanRate(r))
+	partition := d.in.Snapshot.Partitions[r.PartitionKey]
+	logStart, _ := partition.LogStart.Get()
+	logEnd, _ := partition.End.Get()
+	if logEnd <= logStart {
+		return rate
+	}
+	outlook, _ := d.in.Report.Outlook(r.PartitionKey)
+	period := d.in.Lead(withLifetime(outlook.Lifetime), 0)
+	elapsed := d.in.Now.Sub(rate.periodStart)
+	if rate.periodStart != 0 {
+		// The new offsets are converted to bytes by the log's mean size per offset.
+		written := float64(logEnd-rate.startLogEnd) * float64(r.size) / float64(logEnd-logStart)
+		rate.peak = max(rate.peak, written/max(period, elapsed).Duration().Seconds())
+	}
+	if elapsed >= period {
+		rate.periodStart = d.in.Now
+		rate.startLogEnd = logEnd
+	}
+	return rate
+}
+
+// checkInterval returns the time between a broker's retention checks.
 func (d *disks) checkInterval(broker model.BrokerID) model.Millis {
 	settings, _ := d.in.Snapshot.Brokers[broker].Settings.Get()
 	return settings.CheckInterval
 }
 
-// growth returns how much a topic's logs on a file system grow until the end, at their highest sustained rates.
+// growth returns how much a topic's logs on a file system can grow under the given limits, in an extension that lasts
+// until end. Each log grows at its highest sustained rate until the limits hold its size steady, or until the retention
+// check after the end has removed its files.
 func (d *disks) growth(fs *fileSystem, t *topic, limits topicconfig.Limits, end model.Instant) (sum model.Bytes) {
-	for _, r := range fs.logs[t.name] {
-		rate, check := t.out.Memory.rates[r.Partition].peak, d.checkInterval(r.broker)
-		most := model.Saturate[model.Bytes](rate * (max(0, end.Sub(d.in.Now)) + check + t.settings.FileDeleteDelay).Duration().Seconds())
-		if steady, limited := advice.SteadyState(limits.Apply(t.settings), rate, check); limited {
-			most = min(most, max(0, steady.OnDisk-r.size))
+	for _, r := range fs.replicas[t.name] {
+		rate := t.out.Memory.rates[r.Partition].peak
+		checkInterval := d.checkInterval(r.broker)
+		untilFilesRemoved := max(0, end.Sub(d.in.Now)) + checkInterval + t.settings.FileDeleteDelay
+		growth := model.Saturate[model.Bytes](rate * untilFilesRemoved.Duration().Seconds())
+		if steady, limited := advice.SteadyState(limits.Apply(t.settings), rate, checkInterval); limited {
+			growth = min(growth, max(0, steady.OnDisk-r.size))
 		}
-		sum = model.Sum(sum, most)
+		sum = model.Sum(sum, growth)
 	}
 	return sum
 }
 
-// extra estimates what a restore frees on a file system.
-func (d *disks) extra(fs *fileSystem, t *topic) (sum model.Bytes) {
-	for _, r := range fs.logs[t.name] {
-		if steady, limited := advice.SteadyState(t.restored.Apply(t.settings), d.meanRate(r), d.checkInterval(r.broker)); limited {
+// freedByRestore estimates the space that a restore of a topic would free on a file system: the bytes by which its logs
+// exceed their usual size under the original limits.
+func (d *disks) freedByRestore(fs *fileSystem, t *topic) (sum model.Bytes) {
+	for _, r := range fs.replicas[t.name] {
+		steady, limited := advice.SteadyState(t.restored.Apply(t.settings), d.meanRate(r), d.checkInterval(r.broker))
+		if limited {
 			sum += max(0, r.size-steady.Mean)
 		}
 	}
 	return sum
 }
 
+// extraBytes estimates what all replicas of a topic hold beyond its original retention. The result is unknown if the
+// topic's settings or the size of any replica is unknown.
 func (d *disks) extraBytes(t *topic) model.Maybe[model.Bytes] {
 	var sum model.Bytes
 	for _, fs := range d.systems {
-		sum += d.extra(fs, t)
+		sum += d.freedByRestore(fs, t)
 	}
-	return model.MaybeOf(sum, t.settings.Policy != 0 && d.unmeasured(t) == "")
+	return model.MaybeOf(sum, isKnown(t.settings) && d.unmeasuredBroker(t) == "")
 }
 
+// reserve sets aside, on each file system, the space by which a topic can grow under the given limits until end. It
+// replaces the topic's earlier reservation.
 func (d *disks) reserve(t *topic, limits topicconfig.Limits, end model.Instant) {
 	for _, fs := range d.systems {
 		fs.reserved[t.name] = d.growth(fs, t, limits, end)
 	}
 }
 
-// unmeasured names a broker whose replica of a topic has no size, or returns "".
-func (d *disks) unmeasured(t *topic) string {
+// unmeasuredBroker names, for a message, a broker that has not reported the size of its replica of a topic. It returns
+// "some brokers" if a partition's replicas are unknown, and "" if all sizes are known.
+func (d *disks) unmeasuredBroker(t *topic) string {
 	measured := map[replica]bool{}
 	for _, fs := range d.systems {
-		for _, r := range fs.logs[t.name] {
-			measured[replica{r.PartitionKey, r.broker, 0}] = true
+		for _, r := range fs.replicas[t.name] {
+			measured[replica{PartitionKey: r.PartitionKey, broker: r.broker}] = true
 		}
 	}
 	for i := range d.in.Snapshot.Topics[t.name].Partitions {
 		key := model.PartitionKey{Topic: t.name, Partition: i}
-		replicas := d.in.Snapshot.Partitions[key].Replicas
-		if len(replicas) == 0 {
+		brokers := d.in.Snapshot.Partitions[key].Replicas
+		if len(brokers) == 0 {
 			return "some brokers"
 		}
-		for _, broker := range replicas {
-			if !measured[replica{key, broker, 0}] {
+		for _, broker := range brokers {
+			if !measured[replica{PartitionKey: key, broker: broker}] {
 				return fmt.Sprintf("broker %d", broker)
 			}
 		}
@@ -180,68 +213,82 @@ func (d *disks) unmeasured(t *topic) string {
 	return ""
 }
 
-// unknown says why the budget for a topic cannot be made, or returns "".
-func (d *disks) unknown(t *topic) string {
-	brokers := d.unmeasured(t)
+// whyNoBudget says in a clause why a topic's disk budget cannot be calculated. It returns "" if it can be.
+func (d *disks) whyNoBudget(t *topic) string {
+	broker := d.unmeasuredBroker(t)
 	switch {
-	case brokers == "":
+	case broker == "":
 		return ""
 	case d.in.LogDirsErr != nil:
-		return "the disk space of " + brokers + " cannot be read: " + d.in.LogDirsErr.Error()
+		return "the disk space of " + broker + " cannot be read: " + d.in.LogDirsErr.Error()
 	}
-	return "the disk space of " + brokers + " cannot be read"
+	return "the disk space of " + broker + " cannot be read"
 }
 
-// lacksSpace names a file system that cannot hold a topic with these limits, or returns "".
-func (d *disks) lacksSpace(t *topic, limits topicconfig.Limits, end model.Instant) string {
+// fileSystemTooSmall names a file system that would fall below min_free if a topic had the given limits until end, and
+// the other extensions used their reserved space. It returns "" if the topic fits everywhere.
+func (d *disks) fileSystemTooSmall(t *topic, limits topicconfig.Limits, end model.Instant) string {
 	for _, fs := range d.systems {
-		if len(fs.logs[t.name]) == 0 {
+		if len(fs.replicas[t.name]) == 0 {
 			continue
 		}
-		taken := d.growth(fs, t, limits, end)
+		needed := d.growth(fs, t, limits, end)
 		for name, reserved := range fs.reserved {
 			if name != t.name {
-				taken = model.Sum(taken, reserved)
+				needed = model.Sum(needed, reserved)
 			}
 		}
-		if float64(fs.Usable-taken) < d.in.Policy.MinFree*float64(fs.Total) {
+		if float64(fs.Usable-needed) < d.in.Policy.MinFree*float64(fs.Total) {
 			return fs.String()
 		}
 	}
 	return ""
 }
 
-// worthEnding is the share of a shortfall that a restore must free to be worth its loss.
-const worthEnding = 0.1
+// minShareFreed is the share of a file system's missing space that a restore must free to justify losing records.
+const minShareFreed = 0.1
 
-// freeSpace ends the largest extension on each file system with less than half of min_free, if that helps.
-func (d *disks) freeSpace() {
+// restoreForSpace decides to end the largest extension on each file system that has less than half of min_free. If that
+// would free too little, all extensions there stay, and their topics are marked so that they report the file system.
+func (d *disks) restoreForSpace() {
 	for _, fs := range d.systems {
-		free := fs.Usable
-		var candidates []*topic
-		for _, t := range d.topics {
-			switch {
-			case len(fs.logs[t.name]) == 0:
-			case t.out.Intent != nil:
-				free += d.extra(fs, t)
-			case t.extended && t.actual != nil:
-				candidates = append(candidates, t)
-			case d.in.Now <= t.record.At.Add(d.checkInterval(fs.Broker)+t.settings.FileDeleteDelay+2*d.in.Interval):
-				free += t.record.Freed // not deleted yet
-			}
-		}
+		free, candidates := d.freeSpaceAndExtensions(fs)
 		shortfall := d.in.Policy.MinFree/2*float64(fs.Total) - float64(free)
 		if len(candidates) == 0 || shortfall <= 0 {
 			continue
 		}
-		largest := slices.MaxFunc(candidates, func(a, b *topic) int { return cmp.Compare(d.extra(fs, a), d.extra(fs, b)) })
-		if float64(d.extra(fs, largest)) >= worthEnding*shortfall {
+		largest := slices.MaxFunc(candidates, func(a, b *topic) int {
+			return cmp.Compare(d.freedByRestore(fs, a), d.freedByRestore(fs, b))
+		})
+		freed := d.freedByRestore(fs, largest)
+		if float64(freed) >= minShareFreed*shortfall {
 			largest.restore(LowDiskSpace, fs.String()+" has less than half of min_free")
-			largest.out.Intent.Freed = d.extra(fs, largest)
+			largest.out.Intent.Freed = freed
 			continue
 		}
 		for _, t := range candidates {
-			t.shortOf = fs.String()
+			t.lowFileSystem = fs.String()
 		}
 	}
+}
+
+// freeSpaceAndExtensions returns the space that a file system will have free once the restores that are already decided
+// or made have taken effect, and the extended topics there that could still be restored.
+func (d *disks) freeSpaceAndExtensions(fs *fileSystem) (free model.Bytes, extended []*topic) {
+	free = fs.Usable
+	for _, t := range d.topics {
+		if len(fs.replicas[t.name]) == 0 {
+			continue
+		}
+		timeToDelete := d.checkInterval(fs.Broker) + t.settings.FileDeleteDelay + 2*d.in.Interval
+		switch {
+		case t.out.Intent != nil: // The intent is a restore, because raises are decided later.
+			free += d.freedByRestore(fs, t)
+		case t.extended && t.actual != nil:
+			extended = append(extended, t)
+		case d.in.Now <= t.record.At.Add(timeToDelete):
+			free += t.record.Freed // The broker may not have deleted the segments yet after a recent restore.
+		}
+	}
+	return free, extended
 }

@@ -134,7 +134,7 @@ func TestSavedOffsetsKeepTheirMeaning(t *testing.T) {
 			}},
 		}},
 	}
-	j := journal{here: &model.Snapshot{ClusterID: "kfake", Topics: map[string]model.Topic{"orders": {ID: id}}}}
+	j := journal{snapshot: &model.Snapshot{ClusterID: "kfake", Topics: map[string]model.Topic{"orders": {ID: id}}}}
 	j.adopt(Decode(values))
 	if !reflect.DeepEqual(j.state, want) {
 		t.Errorf("got  %+v\nwant %+v", j.state, want)
@@ -175,7 +175,7 @@ func TestOffsetsOfVersionOneAreMoved(t *testing.T) {
 		here model.TopicID
 		ours bool
 	}{{id, true}, {model.TopicID{7}, false}} {
-		j := journal{here: &model.Snapshot{ClusterID: "here", Topics: map[string]model.Topic{"orders": {ID: c.here}}}}
+		j := journal{snapshot: &model.Snapshot{ClusterID: "here", Topics: map[string]model.Topic{"orders": {ID: c.here}}}}
 		j.adopt(Decode(values))
 		g, saved := savedOffsets(j.state.Offsets).of("billing", "orders")
 		_, recorded := j.state.Records["orders"]

@@ -11,25 +11,31 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// recoveredUsed is the used ratio of the original retention below which a group has recovered.
+// recoveredUsed is the share of the original retention that a group's lag must fall below to count as recovered.
 const recoveredUsed = 0.25
 
-// byGroup yields each group's pairs, and the index of the first.
+// byGroup iterates over a report that is sorted by group. For each group, it yields the index in r.Pairs of the group's
+// first forecast, and all the group's forecasts.
 func byGroup(r *predictor.Report) iter.Seq2[int, []predictor.Forecast] {
 	return func(yield func(int, []predictor.Forecast) bool) {
-		for from, to := 0, 0; from < len(r.Pairs); from = to {
+		for from := 0; from < len(r.Pairs); {
+			to := from
 			for to < len(r.Pairs) && r.Pairs[to].Key.Group == r.Pairs[from].Key.Group {
 				to++
 			}
 			if !yield(from, r.Pairs[from:to]) {
 				return
 			}
+			from = to
 		}
 	}
 }
 
+// pairsOf returns one group's forecasts from a report that is sorted by group.
 func pairsOf(r *predictor.Report, group string) []predictor.Forecast {
-	from, _ := slices.BinarySearchFunc(r.Pairs, group, func(f predictor.Forecast, name string) int { return strings.Compare(f.Key.Group, name) })
+	from, _ := slices.BinarySearchFunc(r.Pairs, group, func(f predictor.Forecast, name string) int {
+		return strings.Compare(f.Key.Group, name)
+	})
 	to := from
 	for to < len(r.Pairs) && r.Pairs[to].Key.Group == group {
 		to++
@@ -37,76 +43,92 @@ func pairsOf(r *predictor.Report, group string) []predictor.Forecast {
 	return r.Pairs[from:to]
 }
 
-// watchGroups finds the needs, judges a restore, and updates the groups and the end of the record.
-func (t *topic) watchGroups() {
+// assessGroups finds the groups that need a raise, and updates the record's groups. If the topic is extended, it also
+// updates the end of the extension, and judges whether a restore would be safe.
+func (t *topic) assessGroups() {
 	t.out.Memory = t.in.Memory[t.name]
-	if !t.forecastable() {
-		t.out.Safety.Unknown = []string{"the topic has no current forecast"}
+	safety := &t.out.Safety
+	if !t.hasCurrentForecast() {
+		safety.Unknown = []string{"the topic has no current forecast"}
 		return
 	}
-	for from, pairs := range byGroup(t.under(t.restored)) {
-		t.addNeed(from, pairs)
+	afterRestore := t.reportUnder(t.restored)
+	for firstIndex, pairs := range byGroup(afterRestore) {
+		t.addNeed(firstIndex, pairs)
 	}
-	r := &t.record
-	for i, g := range r.Groups {
-		r.Groups[i].Suspended = g.Suspended && t.staysSuspended(g)
+	record := &t.record
+	for i, g := range record.Groups {
+		record.Groups[i].Suspended = g.Suspended && t.staysSuspended(g)
 	}
-	r.Groups = slices.DeleteFunc(r.Groups, t.isDone)
-	r.Yielded = r.Yielded && r.suspended()
+	record.Groups = slices.DeleteFunc(record.Groups, t.canLeaveRecord)
+	record.Yielded = record.Yielded && record.hasSuspendedGroup()
 	if !t.extended {
 		return
 	}
-	s := &t.out.Safety
-	*s = t.in.Judge(t.name, t.under(t.restored))
-	t.noteGroups(r)
-	for _, g := range r.Groups {
+	*safety = t.in.Judge(t.name, afterRestore)
+	t.updateGroups(record)
+	for _, g := range record.Groups {
 		switch {
-		case !slices.ContainsFunc(pairsOf(t.under(t.restored), g.Name), hasOffset):
-			s.Unknown = append(s.Unknown, "group "+g.Name+" has no committed offsets")
+		case !slices.ContainsFunc(pairsOf(afterRestore, g.Name), hasOffset):
+			safety.Unknown = append(safety.Unknown, "group "+g.Name+" has no committed offsets")
 			t.addNeedOfWholeLog(g.Name)
 		case len(g.Skipped) > 0:
-			s.Unknown = append(s.Unknown, "group "+g.Name+" has either read or skipped records that it can still read")
+			safety.Unknown = append(safety.Unknown, "group "+g.Name+" has either read or skipped records that it can still read")
 			t.addNeedOfWholeLog(g.Name)
 		}
 	}
 }
 
-// staysSuspended reports whether a suspended group has yet to recover, by the retention that it had at first.
+// staysSuspended reports whether a suspended group has yet to recover, or its offsets cannot be read. Recovery is
+// measured against the limits from before the extension, even if someone else has changed them since.
 func (t *topic) staysSuspended(g Group) bool {
-	original := t.present
-	for _, l := range t.record.Limits {
-		original = original.With(l.Key, l.Original.Value)
+	if offsetsUnreadable(&t.in.Poll, g.Name) {
+		return true
 	}
-	return unread(&t.in.Poll, g.Name) || !t.recovered(pairsOf(t.under(original), g.Name))
+	original := t.present
+	for _, limit := range t.record.Limits {
+		original = original.With(limit.Key, limit.Original.Value)
+	}
+	return !t.recovered(pairsOf(t.reportUnder(original), g.Name))
 }
 
-// isDone reports whether a group can leave the record. It stays during the page for the end, which is addressed to it.
-func (t *topic) isDone(g Group) bool {
+// canLeaveRecord reports whether a group can be removed from the topic's record. During an extension, a group leaves
+// if it is exempt from reading the topic or its offsets were deleted. After an extension, a group stays while it is
+// suspended, and while an unsafe restore pages, because that page is addressed to the record's groups.
+func (t *topic) canLeaveRecord(g Group) bool {
 	if !t.extended {
 		return !g.Suspended && !t.record.endedUnsafely(t.in.Now)
 	}
-	if t.in.Readers.Of(t.in.Snapshot, g.Name, t.name).Exempt() {
+	if t.isExempt(g.Name) {
 		return true
 	}
-	// The predictor keeps expired offsets, so those that vanish from one poll to the next were deleted.
+	// The predictor keeps expired offsets, so offsets that vanish from one poll to the next were deleted.
 	_, wasSaved := savedOffsets(t.in.State.Offsets).of(g.Name, t.name)
-	_, isSaved := t.in.saved.of(g.Name, t.name)
-	hadOffsets := t.in.Memory[t.name].committed[g.Name] || wasSaved && !isSaved
+	_, staysSaved := t.in.saved.of(g.Name, t.name)
+	savedOffsetsDropped := wasSaved && !staysSaved
+	hadOffsets := t.in.Memory[t.name].hadOffsets[g.Name] || savedOffsetsDropped
 	return hadOffsets && t.in.hasNoOffsets(g.Name, t.name)
 }
 
+// isExempt reports whether a group need not read the topic, because of the overrides file or the group's name.
+func (t *topic) isExempt(group string) bool {
+	return t.in.Readers.Of(t.in.Snapshot, group, t.name).Exempt()
+}
+
+// hasOffset reports whether a forecast rests on a committed offset, or on an offset that has expired.
 func hasOffset(f predictor.Forecast) bool { return f.Position.IsKnown() || f.ExpiredUnread.IsKnown() }
 
 // recovered reports whether a group could do without the extension. pairs are its forecasts under the topic's original
-// retention. Those of a required group count from its position, so none with unread records is left out.
+// retention. A required group's forecasts count from its position even where it has no committed offset, so they
+// cover every partition on which it has unread records.
 func (t *topic) recovered(pairs []predictor.Forecast) bool {
 	for i := range pairs {
 		f := &pairs[i]
 		if !verdict.Reads(f) {
 			continue
 		}
-		nothingUnread := f.ExpiredUnread == model.Known[model.Offset](0)
-		isBehind := !nothingUnread && f.Used.Or(1) >= recoveredUsed
+		expiredAtLogEnd := f.ExpiredUnread == model.Known[model.Offset](0)
+		isBehind := !expiredAtLogEnd && f.Used.Or(1) >= recoveredUsed // An unknown share counts as behind.
 		if isBehind || !t.in.Fresh(f) {
 			return false
 		}
@@ -114,45 +136,56 @@ func (t *topic) recovered(pairs []predictor.Forecast) bool {
 	return true
 }
 
-// noteGroups adds the named groups that depend on the extension, and notes what they have skipped. It moves the end to
-// the longest max_duration of their rules, but never earlier.
-func (t *topic) noteGroups(r *Record) {
+// updateGroups adds to a record the groups that depend on the extension and match a rule. For each group of the record,
+// it notes what the group may have skipped and whether it has offsets. It also moves the record's end to the longest
+// max_duration of the groups' rules, but never to an earlier time.
+func (t *topic) updateGroups(record *Record) {
+	for _, name := range t.dependentGroups() {
+		if record.group(name) == nil && t.in.Policy.For(name, t.name) != nil {
+			record.Groups = append(record.Groups, Group{Name: name})
+		}
+	}
+	slices.SortFunc(record.Groups, func(a, b Group) int { return strings.Compare(a.Name, b.Name) })
+	memory := &t.out.Memory
+	memory.hadOffsets = map[string]bool{}
+	for i := range record.Groups {
+		g := &record.Groups[i]
+		pairs := pairsOf(t.reportUnder(t.restored), g.Name)
+		if rule := t.in.Policy.For(g.Name, t.name); rule != nil {
+			record.End = max(record.End, record.Start.Add(rule.MaxDuration))
+		}
+		t.updateSkipped(g, pairs)
+		memory.hadOffsets[g.Name] = slices.ContainsFunc(pairs, hasOffset)
+	}
+}
+
+// dependentGroups returns the groups that would lose records in a restore, need a raise, or may have skipped records
+// that they can still read. A name may occur more than once.
+func (t *topic) dependentGroups() []string {
 	names := slices.Clone(t.out.Safety.Losing)
 	for _, n := range t.needs {
 		names = append(names, n.group)
 	}
-	for _, loss := range t.skips() {
-		if !t.in.Readers.Of(t.in.Snapshot, loss.Group, t.name).Exempt() {
+	for _, loss := range t.readableSkips() {
+		if !t.isExempt(loss.Group) {
 			names = append(names, loss.Group)
 		}
 	}
-	for _, name := range names {
-		if r.group(name) == nil && t.in.Policy.For(name, t.name) != nil {
-			r.Groups = append(r.Groups, Group{Name: name})
-		}
-	}
-	slices.SortFunc(r.Groups, func(a, b Group) int { return strings.Compare(a.Name, b.Name) })
-	m := &t.out.Memory
-	m.committed = map[string]bool{}
-	for i := range r.Groups {
-		g := &r.Groups[i]
-		pairs := pairsOf(t.under(t.restored), g.Name)
-		if rule := t.in.Policy.For(g.Name, t.name); rule != nil {
-			r.End = max(r.End, r.Start.Add(rule.MaxDuration))
-		}
-		t.noteSkipped(g, pairs)
-		m.committed[g.Name] = slices.ContainsFunc(pairs, hasOffset)
-	}
+	return names
 }
 
-// skips returns the topic's loss records with skipped records that can still be read.
-func (t *topic) skips() []predictor.LossRecord {
-	return slices.DeleteFunc(slices.Clone(t.in.Report.Losses), func(r predictor.LossRecord) bool { return r.Topic != t.name || !verdict.CanRewind(r) })
+// readableSkips returns the predictor's loss records for this topic in which a group has skipped offsets that it can
+// still read.
+func (t *topic) readableSkips() []predictor.LossRecord {
+	return slices.DeleteFunc(slices.Clone(t.in.Report.Losses), func(loss predictor.LossRecord) bool {
+		return loss.Topic != t.name || !verdict.CanRewind(loss)
+	})
 }
 
-// noteSkipped copies a group's skips from the loss records, so that they outlast a restart. It removes those that the
-// group has moved back to, and those that are deleted. pairs are the group's forecasts.
-func (t *topic) noteSkipped(g *Group, pairs []predictor.Forecast) {
+// updateSkipped copies the offset ranges that a group may have skipped from the predictor's loss records into g, so
+// that they outlast a restart. It removes a range once the group has moved back into it, or retention has deleted all
+// of it. pairs are the group's forecasts.
+func (t *topic) updateSkipped(g *Group, pairs []predictor.Forecast) {
 	from, to := map[int32]model.Offset{}, map[int32]model.Offset{}
 	maps.Copy(from, g.SkippedFrom)
 	maps.Copy(to, g.Skipped)
@@ -161,11 +194,14 @@ func (t *topic) noteSkipped(g *Group, pairs []predictor.Forecast) {
 		delete(to, partition)
 	}
 	for _, loss := range t.in.Report.Losses {
-		if loss.Group == g.Name && loss.Topic == t.name && loss.Rewound && loss.Skipped.To >= to[loss.Partition] {
+		if loss.Group != g.Name || loss.Topic != t.name {
+			continue
+		}
+		if loss.Rewound && loss.Skipped.To >= to[loss.Partition] {
 			remove(loss.Partition)
 		}
 	}
-	for _, loss := range t.skips() {
+	for _, loss := range t.readableSkips() {
 		if loss.Group != g.Name {
 			continue
 		}
@@ -176,7 +212,9 @@ func (t *topic) noteSkipped(g *Group, pairs []predictor.Forecast) {
 	}
 	for _, f := range pairs {
 		end := to[f.Key.Partition]
-		if f.Position.Or(end) < end || f.Inputs.LogStart.Or(0) >= end {
+		movedBack := f.Position.Or(end) < end
+		allDeleted := f.Inputs.LogStart.Or(0) >= end
+		if movedBack || allDeleted {
 			remove(f.Key.Partition)
 		}
 	}

@@ -9,81 +9,112 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// loadTimeout leaves time for the rest of a step.
+// loadTimeout bounds one read of the state topic, so that half of a step's time is left for the rest.
 const loadTimeout = stepTimeout / 2
 
-// journal is an instance's copy of the state topic, and its right to write there.
+// journal holds an instance's copy of the state topic, and its right to write there.
+//
+// A journal is in one of these states:
+//
+//   - Unknown: the state topic has not been read yet. The first load that succeeds ends this state.
+//   - Following: the copy comes from Store.Load, so it may lack the latest commits.
+//   - Acquired: acquire has fenced the other writers, so the copy is complete and commit may be called. The journal
+//     goes back to following when a write fails, when load finds a heartbeat that is not this instance's, or when the
+//     Controller has nothing to write or stops.
+//
+// Invariant: the copy has no value of another cluster, and keeps the record of an extension even if the state topic
+// loses that record.
 type journal struct {
-	// stored is what the topic has of this cluster. state adds what it has lost, which the next commit writes again.
-	state, stored State
-	known         bool // it was read once
-	// here is the last poll, which identifies the cluster.
-	here *model.Snapshot
+	// stored is what the state topic holds for this cluster.
+	stored State
+	// state is stored plus the values that the state topic has lost by accident. The next commit writes those again.
+	state State
+	known bool // The state topic has been read at least once.
+	// snapshot is the last poll. Its cluster ID and topic IDs tell this cluster's values from another cluster's.
+	snapshot *model.Snapshot
 	// foreignAt is when the latest value of another cluster was written, or 0.
 	foreignAt model.Instant
-	// acquired is set from Store.Acquire until a commit fails or there is nothing to write. The copy is then complete.
-	acquired bool
-	writable bool // the last write succeeded, or was fenced
-	// heardAt is when this process first saw the heartbeat.
-	heardAt           model.Instant
+	acquired  bool // This instance has fenced the other writers, and may commit.
+	writable  bool // The last write succeeded, or failed only because another instance had taken over.
+	// heartbeatSeenAt is when load last found a new heartbeat, by this process's clock.
+	heartbeatSeenAt   model.Instant
 	readErr, writeErr error
 }
 
+// load refreshes the copy of the state topic without fencing any writer. After an error, the old copy stays and
+// readErr is set.
 func (j *journal) load(ctx context.Context, store Store, instance string, now func() model.Instant) {
 	ctx, cancel := context.WithTimeout(ctx, loadTimeout)
 	defer cancel()
 	values, err := store.Load(ctx)
-	if j.readErr = err; err != nil {
+	j.readErr = err
+	if err != nil {
 		return
 	}
-	loaded, last := Decode(values), j.state.Heartbeat
-	ours := j.acquired && loaded.Heartbeat.Instance == instance
-	if ours && loaded.Heartbeat != last { // it lacks our latest commits
-		return
+	loaded := Decode(values)
+	lastHeartbeat := j.state.Heartbeat
+	stillAcquired := j.acquired && loaded.Heartbeat.Instance == instance
+	if stillAcquired && loaded.Heartbeat != lastHeartbeat {
+		return // The loaded values lack this instance's latest commits, so the copy is newer.
 	}
 	j.adopt(loaded)
-	if j.acquired = ours; j.state.Heartbeat != last {
-		j.heardAt = now()
+	j.acquired = stillAcquired
+	if j.state.Heartbeat != lastHeartbeat {
+		j.heartbeatSeenAt = now()
 	}
 }
 
-// adopt replaces the copy. It keeps what only an accident can have removed: the topic was created anew, or another
-// cluster's value has replaced ours.
+// adopt replaces the copy with what was read from the state topic. It keeps the old values that only an accident can
+// have removed: the state topic was recreated, or another cluster's value has overwritten this cluster's. A missing
+// heartbeat shows such an accident, and so does the missing record of an extension.
 func (j *journal) adopt(loaded State) {
-	j.foreignAt = max(j.foreignAt, loaded.dropForeign(j.here))
-	next, disturbed := loaded.clone(), loaded.Heartbeat == Heartbeat{}
+	foreignAt := loaded.dropForeign(j.snapshot)
+	j.foreignAt = max(j.foreignAt, foreignAt)
+	next := loaded.clone()
+	heartbeatLost := loaded.Heartbeat == Heartbeat{}
 	for topic, r := range j.state.Records {
-		if _, has := next.Records[topic]; !has && next.Invalid[topic] == nil && (disturbed || r.extended()) {
+		if _, exists := next.Records[topic]; exists || next.Invalid[topic] != nil {
+			continue
+		}
+		if heartbeatLost || r.extended() {
 			next.Records[topic] = r
 		}
 	}
-	for topic, saved := range j.state.Offsets {
-		if _, has := next.Offsets[topic]; !has && disturbed {
-			next.Offsets[topic] = saved
+	if heartbeatLost {
+		for topic, saved := range j.state.Offsets {
+			if _, exists := next.Offsets[topic]; !exists {
+				next.Offsets[topic] = saved
+			}
 		}
-	}
-	if disturbed {
 		next.Heartbeat = j.state.Heartbeat
 	}
-	next.moveOffsets()
-	j.state, j.stored, j.known = next, loaded, true
+	next.migrateOffsets()
+	j.state = next
+	j.stored = loaded
+	j.known = true
 }
 
-// taken reports whether another instance is active. Clock skew can only hasten a takeover, which is safe.
-func (j *journal) taken(instance string, now model.Instant) bool {
-	beat := j.state.Heartbeat
-	return beat.Instance != instance && now < min(beat.At, j.heardAt).Add(beat.Lasts)
+// heldByOther reports whether another instance's heartbeat has yet to run out. A heartbeat counts from its own
+// timestamp or from when this process saw it, whichever is earlier. Clock skew can therefore only hasten a takeover,
+// which fencing makes safe.
+func (j *journal) heldByOther(instance string, now model.Instant) bool {
+	heartbeat := j.state.Heartbeat
+	runsOut := min(heartbeat.At, j.heartbeatSeenAt).Add(heartbeat.Lasts)
+	return heartbeat.Instance != instance && now < runsOut
 }
 
+// acquire fences the other writers and reads the whole state topic. It reports whether that succeeded.
 func (j *journal) acquire(ctx context.Context, store Store) bool {
 	values, err := store.Acquire(ctx)
-	if j.noteWrite(err); err == nil {
-		j.adopt(Decode(values))
+	j.noteWrite(err)
+	if err != nil {
+		return false
 	}
-	return err == nil
+	j.adopt(Decode(values))
+	return true
 }
 
-// update is a change of the state topic, by topic. nil deletes a value.
+// update holds the values to write to the state topic, by topic name. A nil value deletes the topic's entry.
 type update struct {
 	records map[string]*Record
 	offsets map[string]*SavedOffsets
@@ -91,54 +122,73 @@ type update struct {
 
 func (u update) isEmpty() bool { return len(u.records)+len(u.offsets) == 0 }
 
-// addIfChanged adds a value to a part of an update unless it is stored already.
+// addIfChanged adds a topic's value to changed, unless stored has an equal value. A nil value stands for a deletion,
+// and is added only if stored has the topic.
 func addIfChanged[T Record | SavedOffsets](changed map[string]*T, stored map[string]T, topic string, value *T) {
 	old, exists := stored[topic]
-	if exists != (value != nil) || exists && !bytes.Equal(encode(old), encode(*value)) {
+	if value == nil {
+		if exists {
+			changed[topic] = nil
+		}
+		return
+	}
+	if !exists || !bytes.Equal(encode(old), encode(*value)) {
 		changed[topic] = value
 	}
 }
 
-// commit writes a heartbeat with an update.
-func (j *journal) commit(ctx context.Context, store Store, beat Heartbeat, u update) error {
-	beat.Version, beat.Cluster = FormatVersion, j.here.ClusterID
-	values := map[string][]byte{heartbeatKey: encode(beat)}
-	addValues(values, topicPrefix, u.records)
-	addValues(values, offsetsPrefix, u.offsets)
+// commit writes a heartbeat and an update in one transaction. If that succeeds, it applies both to the copy.
+func (j *journal) commit(ctx context.Context, store Store, heartbeat Heartbeat, u update) error {
+	heartbeat.Version = FormatVersion
+	heartbeat.Cluster = j.snapshot.ClusterID
+	values := map[string][]byte{heartbeatKey: encode(heartbeat)}
+	addEncoded(values, topicPrefix, u.records)
+	addEncoded(values, offsetsPrefix, u.offsets)
 	err := store.Commit(ctx, values)
-	if j.noteWrite(err); err == nil {
-		for _, s := range []*State{&j.state, &j.stored} {
-			*s = State{Heartbeat: beat, Records: updated(s.Records, u.records), Offsets: updated(s.Offsets, u.offsets), Invalid: s.Invalid}
-		}
+	j.noteWrite(err)
+	if err != nil {
+		return err
 	}
-	return err
+	for _, s := range []*State{&j.state, &j.stored} {
+		s.Heartbeat = heartbeat
+		s.Records = withChanges(s.Records, u.records)
+		s.Offsets = withChanges(s.Offsets, u.offsets)
+	}
+	return nil
 }
 
-func addValues[T Record | SavedOffsets](values map[string][]byte, prefix string, changed map[string]*T) {
+// addEncoded adds each changed value to values as JSON, under the key prefix+topic. A nil value becomes a tombstone.
+func addEncoded[T Record | SavedOffsets](values map[string][]byte, prefix string, changed map[string]*T) {
 	for topic, value := range changed {
-		values[prefix+topic] = nil
-		if value != nil {
+		if value == nil {
+			values[prefix+topic] = nil
+		} else {
 			values[prefix+topic] = encode(*value)
 		}
 	}
 }
 
-// updated returns a copy, because decisions and statuses share the maps of a State.
-func updated[T any](old map[string]T, changed map[string]*T) map[string]T {
+// withChanges returns a copy of old with the changes applied, where a nil value deletes its entry. old is not modified,
+// because decisions and statuses share the maps of a State.
+func withChanges[T any](old map[string]T, changed map[string]*T) map[string]T {
 	out := maps.Clone(old)
 	for topic, value := range changed {
-		delete(out, topic)
-		if value != nil {
+		if value == nil {
+			delete(out, topic)
+		} else {
 			out[topic] = *value
 		}
 	}
 	return out
 }
 
+// noteWrite records the result of Store.Acquire or Store.Commit. Any error ends the right to write, but being fenced
+// by another instance is normal, and is not kept as a write error.
 func (j *journal) noteWrite(err error) {
 	j.acquired = err == nil
 	if errors.Is(err, ErrFenced) {
 		err = nil
 	}
-	j.writable, j.writeErr = err == nil, err
+	j.writable = err == nil
+	j.writeErr = err
 }

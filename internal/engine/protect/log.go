@@ -6,18 +6,21 @@ import (
 	"kafka-retention-exporter/internal/engine/verdict"
 )
 
-// eventLog logs each problem, and each change of a dry run, when it begins.
+// eventLog logs each problem, gap in the coverage and change that a dry run would make, at the step where it first
+// appears. It remembers only the events of the previous step, so an event that ends and returns is logged again.
 type eventLog struct {
-	logged map[Problem]bool
-	last   *Status
+	logged map[Problem]bool // The previous step had these events. A Problem serves as the key for every kind of event.
+	last   *Status          // The previous step returned this status.
 }
 
+// update logs the events of a step that the previous step did not have.
 func (l *eventLog) update(logger *slog.Logger, s *Status, decisions []Decision) {
 	current := map[Problem]bool{}
-	isNew := func(p Problem) bool {
-		fresh := !l.logged[p] && !current[p]
-		current[p] = true
-		return fresh
+	// isNew notes an event of this step, and reports whether that event has yet to be logged.
+	isNew := func(event Problem) bool {
+		seen := l.logged[event] || current[event]
+		current[event] = true
+		return !seen
 	}
 	for _, p := range s.Problems {
 		if isNew(Problem{Topic: p.Topic, Reason: p.Reason, Message: p.Message}) {
@@ -33,14 +36,17 @@ func (l *eventLog) update(logger *slog.Logger, s *Status, decisions []Decision) 
 		logger.Warn("protect cannot read its state topic", "err", s.StateErr)
 	}
 	for i := range decisions {
-		if d := &decisions[i]; s.DryRun && d.Intent != nil && isNew(Problem{Topic: d.Status.Topic, Message: string(d.Intent.Reason)}) {
+		d := &decisions[i]
+		wouldChange := s.DryRun && d.Intent != nil
+		if wouldChange && isNew(Problem{Topic: d.Status.Topic, Message: string(d.Intent.Reason)}) {
 			logger.Info("Dry run: protect would change a topic", changeAttributes(d)...)
 		}
 	}
-	l.logged, l.last = current, s
+	l.logged = current
+	l.last = s
 }
 
-// stop warns of the extensions that outlast this instance.
+// stop logs a warning for each topic that is still extended when this instance stops.
 func (l *eventLog) stop(logger *slog.Logger) {
 	if l.last == nil {
 		return
@@ -52,6 +58,7 @@ func (l *eventLog) stop(logger *slog.Logger) {
 	}
 }
 
+// logChange logs a raise or a restore that the brokers have accepted.
 func logChange(logger *slog.Logger, d *Decision) {
 	switch intent := d.Intent; {
 	case intent.Reason == AtRisk:
@@ -63,11 +70,13 @@ func logChange(logger *slog.Logger, d *Decision) {
 	}
 }
 
+// changeAttributes returns the log attributes of a decision's change, with the old and new value of each changed limit.
 func changeAttributes(d *Decision) []any {
 	attributes := []any{"topic", d.Status.Topic, "reason", d.Intent.Reason, "detail", d.Why}
 	for _, l := range d.Intent.Limits {
 		if _, changes := d.Changes[l.Key]; changes {
-			attributes = append(attributes, slog.Group(string(l.Key), "from", l.Previous.Value, "to", l.Next.Value, "inherited", l.Next.Inherited()))
+			change := slog.Group(string(l.Key), "from", l.Previous.Value, "to", l.Next.Value, "inherited", l.Next.Inherited())
+			attributes = append(attributes, change)
 		}
 	}
 	return attributes

@@ -11,20 +11,26 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// This file decides which offsets are saved; see [SavedOffset].
+// This file decides which committed offsets are saved in the state topic. [SavedOffset] describes their life cycle.
 
 const (
-	// maxSavedBytes keeps a topic's record below the default max.message.bytes, also once its offsets are restored.
-	// It holds about 10,000 offsets.
+	// maxSavedBytes bounds the JSON size of one topic's saved offsets, which allows about 10,000 offsets. It keeps the
+	// value below the default max.message.bytes, even after a commit by protect has added fields to each offset.
 	maxSavedBytes = 700_000
-	// An offset that no member keeps is saved after idlePolls without a commit, or sooner if that is more than
-	// offsets.retention.minutes over idleDivisor. A restart or a consumer with assign() then causes no write.
+	// An offset that no member keeps from expiring is saved once it has had no commit for idlePolls polls, or for
+	// offsets.retention.minutes divided by idleDivisor if that is shorter. Because of this wait, a consumer that restarts
+	// or uses assign() causes no write.
 	idlePolls   = 10
 	idleDivisor = 4
 )
 
-// storedOffsets returns the offsets of the state topic, without those of deleted topics and of groups that are no
-// longer protected.
+// groupTopic is a map key for one group on one topic.
+type groupTopic struct{ group, topic string }
+
+func (r *reader) key() groupTopic { return groupTopic{r.group, r.topic} }
+
+// storedOffsets returns the saved offsets in the state topic that still apply. It leaves out topics that have been
+// recreated, and groups that neither a rule nor an extension protects.
 func (in *Input) storedOffsets() savedOffsets {
 	out := savedOffsets{}
 	for topic, saved := range in.State.Offsets {
@@ -40,32 +46,36 @@ func (in *Input) storedOffsets() savedOffsets {
 	return out
 }
 
-// offsetsToSave returns the offsets that the state topic should have, and marks the readers for which it has no room.
+// offsetsToSave returns the offsets that the state topic should hold after this step, given the stored offsets. It sets
+// unsaved in each reader whose offsets do not fit.
 func (in *Input) offsetsToSave(stored savedOffsets) savedOffsets {
-	out, seen, size := savedOffsets{}, map[[2]string]bool{}, map[string]int{}
+	out := savedOffsets{}
+	hasReader := map[groupTopic]bool{}
+	bytesByTopic := map[string]int{}
 	for i := range in.readers {
 		r := &in.readers[i]
-		seen[[2]string{r.group, r.topic}] = true
+		hasReader[r.key()] = true
 		g, _ := stored.of(r.group, r.topic)
-		if r.fresh && in.current() {
+		if r.fresh && in.pollIsRecent() {
 			g = r.toSave(in, g)
 		}
 		id := in.Snapshot.Topics[r.topic].ID
 		if g.isEmpty() || id == (model.TopicID{}) {
 			continue
 		}
-		total := size[r.topic] + len(r.group) + len(encode(g))
+		total := bytesByTopic[r.topic] + len(r.group) + len(encode(g))
 		r.unsaved = total > maxSavedBytes
 		if !r.unsaved {
-			size[r.topic] = total
+			bytesByTopic[r.topic] = total
 			out.set(r.group, r.topic, id, g)
 		}
 	}
+	// A group without a reader keeps its stored offsets until it is certain that they were deleted.
 	for topic, saved := range stored {
 		for group, g := range saved.Groups {
-			// A predictor that was told of the offsets reports them, unless they were deleted.
+			// With a Reviser, the predictor knows the stored offsets, and reports them unless they were deleted.
 			deleted := in.Reviser != nil && in.hasNoOffsets(group, topic)
-			if !seen[[2]string{group, topic}] && !deleted {
+			if !hasReader[groupTopic{group, topic}] && !deleted {
 				out.set(group, topic, saved.TopicID, g)
 			}
 		}
@@ -73,36 +83,43 @@ func (in *Input) offsetsToSave(stored savedOffsets) savedOffsets {
 	return out
 }
 
-// hasNoOffsets reports whether the poll proves that a group has no offsets on a topic, not even expired ones.
+// hasNoOffsets reports whether the poll proves that a group has neither committed nor expired offsets on a topic.
 func (in *Input) hasNoOffsets(group, topic string) bool {
 	compare := func(i int) int {
 		key := in.Report.Key(i)
 		return cmp.Or(strings.Compare(group, key.Group), strings.Compare(topic, key.Topic))
 	}
-	for i, _ := sort.Find(in.Report.Len(), compare); i < in.Report.Len() && compare(i) == 0; i++ {
+	first, _ := sort.Find(in.Report.Len(), compare)
+	for i := first; i < in.Report.Len() && compare(i) == 0; i++ {
 		if in.Report.Pair(i).Reason != model.Known(predictor.NoCommit) {
 			return false
 		}
 	}
-	_, excluded := slices.BinarySearch(in.Snapshot.GroupsUnwatched, group)
-	return in.hasLogOffsets(topic) && in.current() && !excluded && !unread(&in.Poll, group)
+	// The report shows no offset, which is a proof only if the poll would have seen an offset.
+	if !in.hasLogOffsets(topic) || !in.pollIsRecent() {
+		return false
+	}
+	_, excludedByFilters := slices.BinarySearch(in.Snapshot.GroupsUnwatched, group)
+	return !excludedByFilters && !offsetsUnreadable(&in.Poll, group)
 }
 
-// hasLogOffsets reports whether the log start and end of all partitions of a topic are known. Until then the predictor
-// cannot report an expired offset.
+// hasLogOffsets reports whether the poll knows a topic's ID, and the log start and end offsets of all its partitions.
+// Without those offsets, the predictor cannot report an expired offset.
 func (in *Input) hasLogOffsets(topic string) bool {
 	t := in.Snapshot.Topics[topic]
 	for partition := range t.Partitions {
 		p := in.Snapshot.Partitions[model.PartitionKey{Topic: topic, Partition: partition}]
 		_, hasStart := p.LogStart.Get()
-		if _, hasEnd := p.End.Get(); !hasStart || !hasEnd {
+		_, hasEnd := p.End.Get()
+		if !hasStart || !hasEnd {
 			return false
 		}
 	}
 	return t.ID != model.TopicID{}
 }
 
-// toSave returns what should be saved of a reader, given what is. The result is empty if nothing should.
+// toSave returns the offsets that the state topic should hold for a reader, where old is what it holds so far. The
+// result is empty if nothing should be saved.
 func (r *reader) toSave(in *Input, old SavedGroup) SavedGroup {
 	if !r.isWorthSaving(in, old) {
 		return SavedGroup{}
@@ -119,70 +136,86 @@ func (r *reader) toSave(in *Input, old SavedGroup) SavedGroup {
 		if !unchanged {
 			saved = SavedOffset{Commit: Commit{Offset: p.offset}}
 		}
-		if unchanged && !r.subscribed || r.standsStill(in, p) {
+		staysSaved := unchanged && !r.subscribed
+		if staysSaved || r.isIdle(in, p) {
 			next.Offsets[p.partition] = p.refresh(saved)
 		}
 	}
 	if !maps.Equal(next.Offsets, old.Offsets) || !maps.Equal(next.Assumed, old.Assumed) {
-		next.At = max(in.Now, old.At+1)
+		next.At = max(in.Now, old.At+1) // At must rise with each change, even if another instance's clock was ahead.
 	}
 	return next
 }
 
-// isWorthSaving reports whether a group's offsets can expire and someone will miss them. A group that is not required
-// is given up once it has lost records, so that a retired one is not kept for ever.
+// isWorthSaving reports whether a group's offsets can expire and someone would miss them. old is what is saved so far.
+// A group that is not required is given up once it has lost records, so that a retired group is not kept for ever.
 func (r *reader) isWorthSaving(in *Input, old SavedGroup) bool {
-	switch kind := in.Snapshot.Groups[r.group].Kind; {
-	case !r.reads, kind == model.KindExternal, kind == model.KindShare:
+	kind := in.Snapshot.Groups[r.group].Kind
+	if !r.reads || kind == model.KindExternal || kind == model.KindShare {
 		return false
-	case r.answer.Required():
+	}
+	if r.requirement.Required() {
 		return true
 	}
-	hasLost := slices.ContainsFunc(r.positions, func(p position) bool {
+	hasLostRecords := slices.ContainsFunc(r.positions, func(p position) bool {
+		// The predictor reports an expired offset as at least the log start, so only the saved offset shows its loss.
 		saved, wasSaved := old.Offsets[p.partition]
-		return p.offset < p.logStart || p.source == expired && wasSaved && saved.Offset < p.logStart
+		lostAfterExpiry := p.source == expired && wasSaved && saved.Offset < p.logStart
+		return p.offset < p.logStart || lostAfterExpiry
 	})
-	return !hasLost && (r.seenReading || !old.isEmpty())
+	return !hasLostRecords && (r.seenReading || !old.isEmpty())
 }
 
-// standsStill reports whether an offset should be saved now.
-func (r *reader) standsStill(in *Input, p position) bool {
-	switch {
-	case p.source == expired, p.stopped && p.unread:
+// isIdle reports whether a position has stopped moving, so that its offset should be saved. That is so if the offset
+// has expired, if the group has stopped before unread records, or if the offset can expire and has no recent commit.
+func (r *reader) isIdle(in *Input, p position) bool {
+	stoppedWithBacklog := p.stopped && p.hasUnread
+	if p.source == expired || stoppedWithBacklog {
 		return true
-	case r.subscribed || in.offsetsRetention == 0:
+	}
+	if r.subscribed || in.offsetsRetention == 0 {
 		return false
 	}
-	// An offset of unknown age may expire at any time.
+	// An offset whose expiry is unknown may expire at any time, so the 0 makes it count as idle.
 	idleSince := p.expires.Or(0).Add(-in.offsetsRetention)
 	return in.Now.Sub(idleSince) >= min(idlePolls*in.Interval, in.offsetsRetention/idleDivisor)
 }
 
-// isAt reports whether the position is still a saved offset. An expired one is reported as at least the log start.
+// isAt reports whether the position still equals a saved offset. The predictor reports an expired offset below the log
+// start as the log start, so that also counts as equal.
 func (p position) isAt(saved model.Offset) bool {
-	return p.offset == saved || p.source == expired && p.offset == max(saved, p.logStart)
+	if p.offset == saved {
+		return true
+	}
+	return p.source == expired && p.offset == max(saved, p.logStart)
 }
 
-// refresh returns a saved offset with what the poll knows of it.
+// refresh returns a saved offset with its transaction markers and its expiry updated from the position.
 func (p position) refresh(saved SavedOffset) SavedOffset {
 	saved.Markers = max(0, p.firstUnread.Or(0)-saved.Offset)
-	switch at, known := p.expires.Get(); {
-	case p.source == expired:
-		saved.Expires = min(at, cmp.Or(saved.Expires, at))
-	case at == model.Forever, p.renewed:
-		saved.Expires = 0
+	switch expires, known := p.expires.Get(); {
+	case p.source == expired: // For an expired offset, expires is when it was last seen. The earlier time is kept.
+		if saved.Expires == 0 || expires < saved.Expires {
+			saved.Expires = expires
+		}
+	case expires == model.Forever, p.renewed:
+		saved.Expires = 0 // The offset cannot expire at present, or its expiry is only an estimate.
 	case known:
-		saved.Expires = at
+		saved.Expires = expires
 	}
 	return saved
 }
 
-// OffsetsRetention returns the brokers' shortest offsets.retention.minutes, or 0 if none shows it.
-func OffsetsRetention(s *model.Snapshot) (retention model.Millis) {
-	for _, b := range s.Brokers {
-		if settings, _ := b.Settings.Get(); settings.OffsetsRetention > 0 {
-			retention = min(settings.OffsetsRetention, cmp.Or(retention, settings.OffsetsRetention))
+// OffsetsRetention returns the brokers' shortest offsets.retention.minutes, or 0 if no broker shows that setting.
+func OffsetsRetention(s *model.Snapshot) (shortest model.Millis) {
+	for _, broker := range s.Brokers {
+		settings, _ := broker.Settings.Get()
+		if settings.OffsetsRetention <= 0 {
+			continue
+		}
+		if shortest == 0 || settings.OffsetsRetention < shortest {
+			shortest = settings.OffsetsRetention
 		}
 	}
-	return retention
+	return shortest
 }

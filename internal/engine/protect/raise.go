@@ -13,88 +13,118 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// maxWritten is how many values a Limit remembers, to recognize a late write.
+// maxWritten is how many of protect's latest values a Limit remembers, so that a write that arrives late is recognized.
 const maxWritten = 64
 
-// maxSteps bounds the steps of one change.
+// maxSteps is the most steps that one raise can have. Each step adds half of the original limit.
 const maxSteps = 1 << 10
 
-// raiseInTurn decides on the raises. The earliest floor gets disk space first.
-func raiseInTurn(topics []*topic, disks *disks) {
-	topics = slices.DeleteFunc(slices.Clone(topics), func(t *topic) bool { return len(t.needs) == 0 || t.out.Intent != nil })
+// decideRaises decides on a raise for each topic that has a group in need and is not being restored. The topic that
+// could lose records first gets disk space first.
+func decideRaises(topics []*topic, disks *disks) {
+	var inNeed []*topic
 	for _, t := range topics {
-		slices.SortStableFunc(t.needs, func(a, b need) int { return cmp.Compare(a.floor, b.floor) })
+		if len(t.needs) > 0 && t.out.Intent == nil {
+			slices.SortStableFunc(t.needs, func(a, b need) int { return cmp.Compare(a.floor, b.floor) })
+			inNeed = append(inNeed, t)
+		}
 	}
-	slices.SortStableFunc(topics, func(a, b *topic) int { return cmp.Compare(a.needs[0].floor, b.needs[0].floor) })
-	for _, t := range topics {
+	slices.SortStableFunc(inNeed, func(a, b *topic) int { return cmp.Compare(a.needs[0].floor, b.needs[0].floor) })
+	for _, t := range inNeed {
 		r := raise{topic: t, disks: disks}
 		t.obstacle = r.decide()
 	}
 }
 
-// raise is the search for a topic's next limits.
+// raise is the search for a topic's next, higher limits.
 type raise struct {
 	*topic
-	disks  *disks
-	served []need // the needs that a raise can help
+	disks    *disks
+	eligible []need // The topic may be raised for these needs, which are sorted by their earliest loss.
 }
 
-// decide sets the change, or returns the obstacle. There can be both, if the change is smaller than needed.
+// decide raises the topic by as many steps as its groups need and the disk budget allows. It returns what prevents a
+// sufficient raise, or a zero Problem. There can be both a raise and an obstacle, if the raise is smaller than needed or
+// leaves out a group.
 func (r *raise) decide() (obstacle Problem) {
-	if obstacle = r.choose(); len(r.served) == 0 {
+	obstacle = r.selectEligible()
+	if len(r.eligible) == 0 {
 		return obstacle
 	}
-	wanted := 1 + sort.Search(maxSteps-1, func(i int) bool { return r.suffices(r.after(i+1)) || r.after(i+1) == r.after(i+2) })
-	if !r.helps(r.after(wanted)) {
+	wantedSteps := r.stepsWanted()
+	wanted := r.limitsAfter(wantedSteps)
+	if !r.canPostponeLoss() || wanted == r.present {
 		return problem(Cap, "Its retention is at the policy's cap. Raise "+capNames(r.present)+" and restart protect.")
 	}
-	if err := r.disks.unknown(r.topic); err != "" {
-		return problem(UnknownInput, "It is not raised, because "+err+".")
+	if why := r.disks.whyNoBudget(r.topic); why != "" {
+		return problem(UnknownInput, "It is not raised, because "+why+".")
 	}
-	end := r.end()
-	granted := sort.Search(wanted, func(i int) bool { return r.disks.lacksSpace(r.topic, r.after(i+1), end) != "" })
-	if granted < wanted {
-		obstacle = problem(DiskSpace, "A higher retention would leave less than min_free on "+r.disks.lacksSpace(r.topic, r.after(wanted), end)+". Add or free disk space.")
+	end := r.extensionEnd()
+	grantedSteps := sort.Search(wantedSteps, func(steps int) bool {
+		oneStepMore := r.limitsAfter(steps + 1)
+		return r.disks.fileSystemTooSmall(r.topic, oneStepMore, end) != ""
+	})
+	if grantedSteps < wantedSteps {
+		fileSystem := r.disks.fileSystemTooSmall(r.topic, wanted, end)
+		obstacle = problem(DiskSpace, "A higher retention would leave less than min_free on "+fileSystem+". Add or free disk space.")
 	}
-	if granted > 0 {
-		r.set(r.after(granted), end)
-		r.disks.reserve(r.topic, r.after(granted), end)
+	if grantedSteps > 0 {
+		granted := r.limitsAfter(grantedSteps)
+		r.setIntent(granted, end)
+		r.disks.reserve(r.topic, granted, end)
 	}
 	return obstacle
 }
 
-// choose sets served, and returns why a need is left out.
-func (r *raise) choose() (obstacle Problem) {
-	if why := unsuited(r.in.Snapshot, r.name); why != "" {
+// stepsWanted returns the fewest steps, from 1 to maxSteps, after which the limits suffice or have reached their caps.
+func (r *raise) stepsWanted() int {
+	return 1 + sort.Search(maxSteps-1, func(i int) bool {
+		steps := i + 1
+		limits := r.limitsAfter(steps)
+		if r.suffices(limits) {
+			return true
+		}
+		return limits == r.limitsAfter(steps+1) // A further step changes nothing at the caps.
+	})
+}
+
+// selectEligible fills r.eligible with the needs for which the topic may be raised. It returns the problem that rules
+// out the whole topic or one of its needs, or a zero Problem if there is nothing to report.
+func (r *raise) selectEligible() (obstacle Problem) {
+	if why := whyUnsupported(r.in.Snapshot, r.name); why != "" {
 		return problem(Unsupported, why)
 	}
 	switch {
 	case r.record.Yielded:
-		return Problem{} // reported by itself
+		return Problem{} // Someone else has changed a raised limit, which addForeignChange reports.
 	case r.actual == nil:
-		return problem(UnknownInput, "It is not raised, because its config cannot be read: "+r.unreadable.Error()+".")
-	case r.mixed:
+		return problem(UnknownInput, "It is not raised, because its config cannot be read: "+r.configErr.Error()+".")
+	case r.mixedDefaults:
 		return problem(Unsupported, "It is not raised, because its replicas inherit different limits. Set them on the topic.")
 	}
 	for _, n := range r.needs {
-		g := r.record.group(n.group)
+		safeUntilEnd := r.extended && n.floor > r.record.End
+		if r.record.isSuspended(n.group) || safeUntilEnd {
+			continue
+		}
 		switch why := missingCap(r.present, n.rule); {
-		case g != nil && g.Suspended, r.extended && n.floor > r.record.End:
 		case why != "":
 			obstacle = problem(Unsupported, why)
 		case n.unsure:
 			obstacle = problem(UnknownInput, "It is not raised, because the group's offsets are stale or its forecast has no floor.")
 		default:
-			r.served = append(r.served, n)
+			r.eligible = append(r.eligible, n)
 		}
 	}
 	return obstacle
 }
 
-// unsuited says in a sentence why a topic is never raised, or returns "".
-func unsuited(s *model.Snapshot, topic string) string {
+// whyUnsupported says in a sentence why protect never raises a topic, whatever the policy. It returns "" if the topic
+// can be raised.
+func whyUnsupported(s *model.Snapshot, topic string) string {
+	isSidecar := s.Beside.IsKnown()
 	switch settings := settingsOf(s, topic); {
-	case !s.Portion.Whole() || s.Beside.IsKnown():
+	case !s.Portion.Whole() || isSidecar:
 		return "It is not raised, because this exporter does not see all groups and partitions."
 	case settings.Policy.Compacts():
 		return "It is not raised, because it is compacted, and compaction goes on whatever the retention."
@@ -108,7 +138,7 @@ func unsuited(s *model.Snapshot, topic string) string {
 	return ""
 }
 
-// capName returns the policy's key for the cap on a limit.
+// capName returns the name of the policy setting that caps a limit.
 func capName(key topicconfig.Key) string {
 	if key == topicconfig.RetentionMs {
 		return "max_retention_ms"
@@ -116,7 +146,7 @@ func capName(key topicconfig.Key) string {
 	return "max_retention_bytes"
 }
 
-// capNames returns the policy's keys for the limits that a topic has.
+// capNames returns the names of the policy settings that cap the limits which a topic has, joined by "and".
 func capNames(present topicconfig.Limits) string {
 	var names []string
 	for _, key := range topicconfig.Keys() {
@@ -127,18 +157,20 @@ func capNames(present topicconfig.Limits) string {
 	return strings.Join(names, " and ")
 }
 
+// missingCap says in a sentence which of a topic's limits has no cap in a rule. It returns "" if each limit has a cap.
 func missingCap(present topicconfig.Limits, rule *policy.Rule) string {
 	for _, key := range topicconfig.Keys() {
 		if present.Has(key) && rule.Caps.Get(key) == 0 {
-			return "It is not raised, because it has " + string(key) + " and its rule has no " + capName(key) + ". Add that and restart protect."
+			return "It is not raised, because it has " + string(key) + " and its rule has no " + capName(key) +
+				". Add that and restart protect."
 		}
 	}
 	return ""
 }
 
-// capped returns the highest limits that some rules allow. Our values are one less than a round number, so that a
-// person's differ.
-func capped(present topicconfig.Limits, rules ...*policy.Rule) topicconfig.Limits {
+// highestAllowed returns the highest limits that any of the rules allows. It never lowers a present limit, and never
+// adds a limit. A raised value is one less than the cap, so that it differs from a round value that a person would set.
+func highestAllowed(present topicconfig.Limits, rules ...*policy.Rule) topicconfig.Limits {
 	out := present
 	for _, rule := range rules {
 		for _, key := range topicconfig.Keys() {
@@ -150,92 +182,123 @@ func capped(present topicconfig.Limits, rules ...*policy.Rule) topicconfig.Limit
 	return out
 }
 
-// after returns the limits after some steps of half the original.
-func (r *raise) after(steps int) topicconfig.Limits {
-	rules := make([]*policy.Rule, len(r.served))
-	for i, n := range r.served {
+// limitsAfter returns the topic's limits after a raise by a number of steps. Each step adds half of the original value
+// to each limit that the topic has, up to the highest cap among the eligible groups' rules.
+func (r *raise) limitsAfter(steps int) topicconfig.Limits {
+	rules := make([]*policy.Rule, len(r.eligible))
+	for i, n := range r.eligible {
 		rules[i] = n.rule
 	}
-	out := capped(r.present, rules...)
+	caps := highestAllowed(r.present, rules...)
+	out := caps
 	for _, key := range topicconfig.Keys() {
 		if !r.present.Has(key) {
 			continue
 		}
 		from := r.present.Get(key)
-		if !r.holds(key) {
-			from--
+		if !r.hasOurValue(key) {
+			from-- // protect's values are one less than a round number, so that they differ from a person's.
 		}
-		step := max(2, r.restored.Get(key)/2)
-		out = out.With(key, min(out.Get(key), model.Sum(from, model.Saturate[int64](float64(step)*float64(steps)))))
+		stepSize := max(2, r.restored.Get(key)/2)
+		increase := model.Saturate[int64](float64(stepSize) * float64(steps))
+		out = out.With(key, min(caps.Get(key), model.Sum(from, increase)))
 	}
 	return out
 }
 
-// suffices reports whether each group has its floor beyond its lead time, or all that its own rule allows.
-func (r *raise) suffices(v topicconfig.Limits) bool {
-	return !slices.ContainsFunc(r.served, func(n need) bool {
-		return r.floorUnder(v, &n) < min(r.in.Now.Add(n.lead+1), r.floorUnder(capped(r.present, n.rule), &n))
+// suffices reports whether the limits move each eligible group's earliest loss beyond its lead time, or as far as the
+// caps of the group's own rule can move it.
+func (r *raise) suffices(limits topicconfig.Limits) bool {
+	for i := range r.eligible {
+		n := &r.eligible[i]
+		floor := r.floorUnder(limits, n)
+		beyondLead := r.in.Now.Add(n.lead + 1)
+		floorAtCaps := r.floorUnder(highestAllowed(r.present, n.rule), n)
+		if floor < min(beyondLead, floorAtCaps) {
+			return false
+		}
+	}
+	return true
+}
+
+// canPostponeLoss reports whether a raise up to the caps would postpone the earliest loss of any eligible group. No
+// raise does if the limit that deletes the records is at its cap already.
+func (r *raise) canPostponeLoss() bool {
+	return slices.ContainsFunc(r.eligible, func(n need) bool {
+		return r.floorUnder(highestAllowed(r.present, n.rule), &n) > n.floor
 	})
 }
 
-// helps reports whether the limits postpone a floor. They do not if the limit that deletes is at its cap.
-func (r *raise) helps(v topicconfig.Limits) bool {
-	return slices.ContainsFunc(r.served, func(n need) bool {
-		return r.floorUnder(capped(r.present, n.rule), &n) > n.floor
-	}) && v != r.present
-}
-
-// end returns when the extension ends.
-func (r *raise) end() model.Instant {
+// extensionEnd returns the end of the running extension. A new extension ends after the longest max_duration among the
+// eligible groups' rules.
+func (r *raise) extensionEnd() model.Instant {
 	if r.extended {
 		return r.record.End
 	}
 	var duration model.Millis
-	for _, n := range r.served {
+	for _, n := range r.eligible {
 		duration = max(duration, n.rule.MaxDuration)
 	}
 	return r.in.Now.Add(duration)
 }
 
-// set decides to write the limits.
-func (r *raise) set(next topicconfig.Limits, end model.Instant) {
-	first := r.served[0]
-	intent := r.intend(AtRisk, "group "+human.Escape(first.group)+" could lose records from "+verdict.Timestamp(first.floor))
-	if id := r.in.Topics[r.name].ID; id != intent.TopicID {
-		intent.Version, intent.TopicID, intent.Limits = FormatVersion, id, nil
+// setIntent records the decision to raise the topic to the limits in next. If the topic is not extended yet, the intent
+// begins an extension that lasts until end.
+func (r *raise) setIntent(next topicconfig.Limits, end model.Instant) {
+	mostUrgent := r.eligible[0]
+	why := "group " + human.Escape(mostUrgent.group) + " could lose records from " + verdict.Timestamp(mostUrgent.floor)
+	intent := r.newIntent(AtRisk, why)
+	if id := r.in.Topics[r.name].ID; id != intent.TopicID { // The topic has no record yet, or was recreated.
+		intent.Version = FormatVersion
+		intent.TopicID = id
+		intent.Limits = nil
 	}
 	if !r.extended {
 		intent.Start, intent.End = r.in.Now, end
 		intent.Groups = slices.DeleteFunc(intent.Groups, func(g Group) bool { return !g.Suspended })
-		r.noteGroups(intent)
+		r.updateGroups(intent)
 	}
 	for _, key := range topicconfig.Keys() {
 		actual := r.actual[key].Setting
-		if next.Get(key) == actual.Value {
+		value := next.Get(key)
+		if value == actual.Value {
 			continue
 		}
 		if intent.limit(key) == nil {
 			intent.Limits = append(intent.Limits, Limit{Key: key})
 		}
-		l := intent.limit(key)
-		if !r.holds(key) {
-			l.Original = actual
+		limit := intent.limit(key)
+		if !r.hasOurValue(key) {
+			limit.Original = actual
 		}
-		l.Previous, l.Next = actual, topicconfig.Setting{Value: next.Get(key), Source: model.SourceTopic}
-		if !l.ours(l.Next) {
-			l.Written = slices.Concat(l.Written[max(0, len(l.Written)-maxWritten+1):], []int64{next.Get(key)})
+		limit.Previous = actual
+		limit.Next = topicconfig.Setting{Value: value, Source: model.SourceTopic}
+		if !limit.isOurs(limit.Next) {
+			excess := max(0, len(limit.Written)-maxWritten+1) // The oldest values make room for the new value.
+			limit.Written = slices.Concat(limit.Written[excess:], []int64{value})
 		}
-		r.out.Changes[key] = l.Next
+		r.out.Changes[key] = limit.Next
 	}
 }
 
-// Obstacle says in a sentence why a named topic would not be raised under some rule, or returns "".
+// Obstacle says in a sentence why a topic of the policy would not be raised: it is unsupported, or a rule that matches
+// it lacks a cap for one of its limits. Otherwise Obstacle returns "".
 func Obstacle(s *model.Snapshot, rules *policy.Policy, topic string) string {
-	why, settings := unsuited(s, topic), settingsOf(s, topic)
+	if why := whyUnsupported(s, topic); why != "" {
+		return why
+	}
+	settings := settingsOf(s, topic)
+	if !settings.Limited() {
+		return ""
+	}
 	for i := range rules.Rules {
-		if rule := &rules.Rules[i]; why == "" && settings.Limited() && rule.Topic.MatchString(topic) {
-			why = missingCap(topicconfig.LimitsOf(settings), rule)
+		rule := &rules.Rules[i]
+		if !rule.Topic.MatchString(topic) {
+			continue
+		}
+		if why := missingCap(topicconfig.LimitsOf(settings), rule); why != "" {
+			return why
 		}
 	}
-	return why
+	return ""
 }

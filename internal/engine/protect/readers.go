@@ -10,100 +10,114 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// reader is a group with offsets on a topic, where a rule matches both.
+// reader sums up one poll's forecasts for one group on one topic, where a rule of the policy matches both.
 type reader struct {
 	group, topic string
 	rule         *policy.Rule
-	answer       verdict.Requirement
+	requirement  verdict.Requirement
 	positions    []position
 
 	reads       bool // The group is expected to read this topic.
-	seenReading bool // It was seen reading the topic, or is required.
-	atRisk      bool // It may need a raise.
-	hasMembers  bool // It has members, on this topic or another.
-	subscribed  bool // A member keeps its offsets on this topic from expiring.
-	fresh       bool // The poll has read all that its positions rest on.
-	unsaved     bool // The state topic has no room for its offsets.
+	seenReading bool // The group was seen reading this topic, or is required to read it.
+	atRisk      bool // The group may need a raise.
+	hasMembers  bool // The group has members, on this topic or another.
+	subscribed  bool // A member may subscribe to this topic, which keeps the group's offsets here from expiring.
+	fresh       bool // This poll has read all the offsets that the positions rest on.
+	unsaved     bool // The state topic has no room for the group's offsets.
 }
 
-// position is what the predictor says of a reader on one partition.
+// position is where a group stands on one partition, according to the predictor.
 type position struct {
 	partition int32
 	source    source
 	offset    model.Offset
 	logStart  model.Offset
-	// firstUnread leaves out the transaction markers that follow offset. It is known only for a required group.
+	// firstUnread is offset plus the transaction markers that directly follow it. It is known only for a required group.
 	firstUnread model.Maybe[model.Offset]
-	// expires is the earliest expiry of a committed offset, and when an expired one was last seen.
-	expires model.Maybe[model.Instant]
-	renewed bool // expires is only an estimate.
-	unread  bool // Records follow the position.
-	stopped bool // The group does not advance here.
+	// expires is the earliest time at which a committed offset may expire. For an offset that has expired, it is when
+	// the offset was last seen.
+	expires   model.Maybe[model.Instant]
+	renewed   bool // The group keeps committing the same offset, so expires is only an estimate.
+	hasUnread bool // The log has records after the position.
+	stopped   bool // The group does not advance on this partition.
 }
 
-// source says where a position comes from.
+// source says where the offset of a position comes from.
 type source uint8
 
 const (
-	committed source = iota
-	expired          // the last known offset
-	assumed          // the group never committed here
+	committed source = iota // The offset is the group's committed offset.
+	expired                 // The committed offset has expired, and the offset is its last known value.
+	assumed                 // The group never committed on the partition, and the offset is where it should begin.
 )
 
-// readersOf returns the readers of a poll, sorted by group and topic.
+// readersOf returns a reader for each group and topic that a rule matches, sorted by group and topic. It leaves out a
+// group without any position on the topic, unless the group is exempt from reading it.
 func readersOf(p *rollback.Poll, rules *policy.Policy) (readers []reader) {
-	var r reader
-	finish := func() {
-		if len(r.positions) > 0 || r.answer.Exempt() {
-			readers = append(readers, r)
+	var current reader
+	finishCurrent := func() {
+		if len(current.positions) > 0 || current.requirement.Exempt() {
+			readers = append(readers, current)
 		}
 	}
-	for i := range p.Report.Len() {
-		if key := p.Report.Key(i); key.Group != r.group || key.Topic != r.topic {
-			finish()
-			r = newReader(p, rules, key.Group, key.Topic)
+	for i := range p.Report.Len() { // The report is sorted by group and topic.
+		if key := p.Report.Key(i); key.Group != current.group || key.Topic != current.topic {
+			finishCurrent()
+			current = newReader(p, rules, key.Group, key.Topic)
 		}
-		if r.rule != nil {
+		if current.rule != nil {
 			f := p.Report.Pair(i)
-			r.answer.Apply(&f)
-			r.add(p, &f)
+			current.requirement.Apply(&f)
+			current.addForecast(p, &f)
 		}
 	}
-	finish()
+	finishCurrent()
 	return readers
 }
 
-// newReader returns a reader without a rule unless the policy matches the group and the topic.
+// newReader returns a reader without positions. Its rule is nil unless the policy matches the group and the topic.
 func newReader(p *rollback.Poll, rules *policy.Policy, group, topic string) reader {
 	r := reader{group: group, topic: topic, fresh: true}
 	if rules.Names(topic) {
 		r.rule = rules.For(group, topic)
 	}
-	if r.rule != nil {
-		g := p.Snapshot.Groups[group]
-		r.answer, r.hasMembers = p.Readers.Of(p.Snapshot, group, topic), g.HasMembers()
-		r.subscribed = r.hasMembers && (g.Subscribed == nil || g.Subscribed[topic])
+	if r.rule == nil {
+		return r
 	}
+	g := p.Snapshot.Groups[group]
+	r.requirement = p.Readers.Of(p.Snapshot, group, topic)
+	r.hasMembers = g.HasMembers()
+	subscriptionsUnknown := g.Subscribed == nil
+	r.subscribed = r.hasMembers && (subscriptionsUnknown || g.Subscribed[topic])
 	return r
 }
 
-func (r *reader) add(p *rollback.Poll, f *predictor.Forecast) {
-	at, hasPosition := positionOf(f)
+// addForecast adds the group's position on one partition, and updates the flags that sum up all its partitions.
+func (r *reader) addForecast(p *rollback.Poll, f *predictor.Forecast) {
+	position, hasPosition := positionOf(f)
 	if !hasPosition {
-		r.fresh = r.fresh && f.Reason != model.Known(predictor.ExpiredPosition)
+		if f.Reason == model.Known(predictor.ExpiredPosition) {
+			r.fresh = false // The offset has expired, and this poll cannot tell where it was.
+		}
 		return
 	}
-	r.positions = append(r.positions, at)
+	r.positions = append(r.positions, position)
 	r.reads = r.reads || !verdict.StatusOf(f).Retired()
 	r.atRisk = r.atRisk || mayNeedRaise(f)
 	r.seenReading = r.seenReading || f.SeenReading
 	r.fresh = r.fresh && p.Fresh(f)
 }
 
+// positionOf returns the position in a forecast. ok is false if it has no committed, expired or assumed offset.
 func positionOf(f *predictor.Forecast) (p position, ok bool) {
 	p = position{
-		partition: f.Key.Partition, logStart: f.Inputs.LogStart.Or(0), firstUnread: f.FirstUnread, expires: f.OffsetExpires, renewed: f.OffsetRenewed,
-		unread: f.Lag.Or(0)+f.ExpiredUnread.Or(0) > 0, stopped: f.Status == predictor.StatusStopped,
+		partition:   f.Key.Partition,
+		logStart:    f.Inputs.LogStart.Or(0),
+		firstUnread: f.FirstUnread,
+		expires:     f.OffsetExpires,
+		renewed:     f.OffsetRenewed,
+		hasUnread:   f.Lag.Or(0)+f.ExpiredUnread.Or(0) > 0,
+		stopped:     f.Status == predictor.StatusStopped,
 	}
 	switch {
 	case f.Position.IsKnown():
@@ -118,20 +132,30 @@ func positionOf(f *predictor.Forecast) (p position, ok bool) {
 	return p, true
 }
 
-// mayNeedRaise takes a pair under the original retention. An expired offset has no used ratio.
+// mayNeedRaise reports whether a group is expected to read a partition and has used half of its retention. f is the
+// forecast under the original retention. That share is unknown after an offset has expired, so any unread record then
+// counts, provided that the group was seen reading.
 func mayNeedRaise(f *predictor.Forecast) bool {
-	return verdict.Reads(f) && (rollback.HalfUsed(f).Or(false) || f.ExpiredUnread.Or(0) > 0 && f.SeenReading)
+	if !verdict.Reads(f) {
+		return false
+	}
+	hasExpiredBacklog := f.ExpiredUnread.Or(0) > 0 && f.SeenReading
+	return rollback.HalfUsed(f).Or(false) || hasExpiredBacklog
 }
 
-// unread reports whether a group may have offsets that a poll lacks.
-func unread(p *rollback.Poll, group string) bool {
+// offsetsUnreadable reports whether a group may have committed offsets that a poll could not read.
+func offsetsUnreadable(p *rollback.Poll, group string) bool {
 	if reason, unknown := p.Report.UnknownGroups[group]; unknown && reason != predictor.NoCommit {
 		return true
 	}
-	// A group whose offsets were not read still has pairs: from earlier polls, and where its members are assigned.
+	// UnknownGroups is not enough: a group whose offsets were not read can still have forecasts, from earlier polls and
+	// for the partitions that its members are assigned.
 	g, listed := p.Snapshot.Groups[group]
 	if _, read := g.OffsetsRead.FreshSince(p.Snapshot.Started); listed && !read {
 		return true
 	}
-	return slices.ContainsFunc(p.Snapshot.Problems, func(p model.Problem) bool { return p.Stage == model.StageGroups && p.Group == "" })
+	// A problem with groups that names no group, such as a failed listing, may hide any group.
+	return slices.ContainsFunc(p.Snapshot.Problems, func(problem model.Problem) bool {
+		return problem.Stage == model.StageGroups && problem.Group == ""
+	})
 }

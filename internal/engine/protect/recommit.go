@@ -9,52 +9,59 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// This file implements restore_offsets; see [SavedOffset].
+// This file implements restore_offsets, which commits expired offsets again. [SavedOffset] describes their life cycle.
 
 const (
-	// fetchesPerStep spreads the requests for many stopped groups over several polls.
+	// fetchesPerStep is the most requests for offset metadata that one step sends. It spreads the requests for many
+	// stopped groups over several polls.
 	fetchesPerStep = 20
-	// maxBytesWithMetadata is the size of a topic's record from which no more metadata is saved.
+	// maxBytesWithMetadata is the JSON size of a topic's saved offsets beyond which no more metadata is added.
 	maxBytesWithMetadata = 400_000
 )
 
-// restorable returns the readers whose rule has restore_offsets, and that have a saved offset which passes a test.
-func (s *step) restorable(test func(*reader, position, SavedOffset) bool) (out []*reader) {
+// offsetFilter selects saved offsets. It receives each offset with its reader, and that reader's present position.
+type offsetFilter func(*reader, position, SavedOffset) bool
+
+// restorableReaders returns the readers that have restore_offsets in their rule, positions from this poll, and at least
+// one saved offset that the filter selects.
+func (s *step) restorableReaders(filter offsetFilter) (out []*reader) {
 	for i := range s.in.readers {
 		r := &s.in.readers[i]
-		if r.rule.RestoreOffsets && r.fresh && len(s.savedWhere(r, test)) > 0 {
+		if r.rule.RestoreOffsets && r.fresh && len(s.savedWhere(r, filter)) > 0 {
 			out = append(out, r)
 		}
 	}
 	return out
 }
 
-// savedWhere returns those saved offsets of a reader that pass a test.
-func (s *step) savedWhere(r *reader, test func(*reader, position, SavedOffset) bool) map[int32]SavedOffset {
+// savedWhere returns the saved offsets of a reader that the filter selects, by partition.
+func (s *step) savedWhere(r *reader, filter offsetFilter) map[int32]SavedOffset {
 	g, _ := s.in.saved.of(r.group, r.topic)
 	out := map[int32]SavedOffset{}
 	for _, p := range r.positions {
-		if saved, isSaved := g.Offsets[p.partition]; isSaved && test(r, p, saved) {
+		if saved, isSaved := g.Offsets[p.partition]; isSaved && filter(r, p, saved) {
 			out[p.partition] = saved
 		}
 	}
 	return out
 }
 
+// lacksMetadata reports whether the metadata of a saved offset has yet to be fetched, and Kafka still has the offset.
 func lacksMetadata(_ *reader, p position, saved SavedOffset) bool {
 	return p.source == committed && !saved.Fetched
 }
 
-// needsCommit reports whether an offset should be committed again now. Kafka refuses that while the group has members.
-// A group that is not required may be retired, so it comes back only for unread records.
+// needsCommit reports whether an offset has expired and should be committed again. Kafka refuses such a commit while the
+// group has members. A group that is not required may be retired, so it gets its offset back only for unread records.
 func needsCommit(r *reader, p position, _ SavedOffset) bool {
-	return p.source == expired && !r.hasMembers && (r.answer.Required() || p.unread)
+	isWanted := r.requirement.Required() || p.hasUnread
+	return p.source == expired && !r.hasMembers && isWanted
 }
 
-// fetchMetadata completes the saved offsets, since the collector does not keep their metadata. The next step repeats a
-// request that fails.
+// fetchMetadata adds the commit metadata to the saved offsets, as far as there is room, since the collector does not
+// keep that metadata. If a request fails, the next step repeats it.
 func (s *step) fetchMetadata(ctx context.Context) {
-	due := s.restorable(lacksMetadata)
+	due := s.restorableReaders(lacksMetadata)
 	for _, r := range due[:min(len(due), fetchesPerStep)] {
 		fetched, err := s.Cluster.FetchOffsets(ctx, r.group, r.topic)
 		if err != nil {
@@ -66,7 +73,8 @@ func (s *step) fetchMetadata(ctx context.Context) {
 			commit, exists := fetched[partition]
 			saved.Fetched = exists && commit.Offset == saved.Offset
 			if size := len(encode(commit)); saved.Fetched && size <= room {
-				saved.Metadata, room = commit.Metadata, room-size
+				saved.Metadata = commit.Metadata
+				room -= size
 			}
 			offsets[partition] = saved
 		}
@@ -74,26 +82,27 @@ func (s *step) fetchMetadata(ctx context.Context) {
 	}
 }
 
-// restoreOffsets commits the expired offsets again. A commit to the state topic comes first, and shows that no other
-// instance has taken over.
+// restoreOffsets commits the expired offsets again, unless their topic was deleted or recreated, and reports each
+// failure as a problem. It first commits to the state topic, which proves that no other instance has taken over.
 func (s *step) restoreOffsets(ctx context.Context) {
-	due := s.restorable(needsCommit)
-	if len(due) == 0 || !s.in.current() || s.in.Release != nil {
+	due := s.restorableReaders(needsCommit)
+	if len(due) == 0 || !s.in.pollIsRecent() || s.in.Release != nil {
 		return
 	}
 	deadline := s.now().Add(model.MillisOf(writeWindow))
-	if !s.commit(ctx, false) {
+	if !s.commit(ctx, withoutIntents) {
 		return
 	}
 	var topics []string
 	for _, r := range due {
 		topics = append(topics, r.topic)
 	}
-	described := s.Cluster.Describe(ctx, slices.Compact(slices.Sorted(slices.Values(topics))))
+	slices.Sort(topics)
+	described := s.Cluster.Describe(ctx, slices.Compact(topics))
 	for _, r := range due {
-		d := described[r.topic]
-		err := d.Err
-		if err == nil && d.ID == s.in.saved[r.topic].TopicID {
+		description := described[r.topic]
+		err := description.Err
+		if err == nil && description.ID == s.in.saved[r.topic].TopicID {
 			err = s.recommit(ctx, r, deadline)
 		}
 		if err != nil && !errors.Is(err, ErrNoTopic) {
@@ -105,29 +114,30 @@ func (s *step) restoreOffsets(ctx context.Context) {
 	}
 }
 
-// recommit commits those expired offsets of a reader that are still missing. Kafka has no conditional commit, so it
-// fetches them last thing.
+// recommit commits a reader's expired offsets again, unless the deadline has passed. Kafka has no conditional commit,
+// so recommit fetches the group's offsets just before, and skips each partition that has an offset again.
 func (s *step) recommit(ctx context.Context, r *reader, deadline model.Instant) error {
 	present, err := s.Cluster.FetchOffsets(ctx, r.group, r.topic)
 	if err != nil {
 		return err
 	}
 	now := s.now()
-	restored, commits := map[int32]SavedOffset{}, map[int32]Commit{}
+	restored := map[int32]SavedOffset{}
+	commits := map[int32]Commit{}
 	for partition, saved := range s.savedWhere(r, needsCommit) {
 		if _, exists := present[partition]; !exists {
 			restored[partition] = s.asRestored(r, partition, saved, now)
 			commits[partition] = restored[partition].Commit
 		}
 	}
-	left := deadline.Sub(now).Duration()
+	timeLeft := deadline.Sub(now).Duration()
 	switch {
 	case len(commits) == 0:
 		return nil
-	case left <= 0:
+	case timeLeft <= 0:
 		return errTooLate
 	}
-	ctx, cancel := context.WithTimeout(ctx, left)
+	ctx, cancel := context.WithTimeout(ctx, timeLeft)
 	defer cancel()
 	if err := s.Cluster.CommitOffsets(ctx, r.group, r.topic, commits); err != nil {
 		return err
@@ -137,14 +147,17 @@ func (s *step) recommit(ctx context.Context, r *reader, deadline model.Instant) 
 	return nil
 }
 
-// asRestored returns a saved offset as it stands after a commit at now. It is at least the log start, because a
-// consumer would reset from a lower one.
+// asRestored returns a saved offset as it will be once protect has committed it at now. An offset below the log start
+// is moved up to the log start, because a consumer would otherwise apply auto.offset.reset.
 func (s *step) asRestored(r *reader, partition int32, saved SavedOffset, now model.Instant) SavedOffset {
-	start, _ := s.in.Snapshot.Partitions[model.PartitionKey{Topic: r.topic, Partition: partition}].LogStart.Get()
-	if saved.Offset < start {
-		saved.Offset, saved.Markers = start, 0
+	logStart, _ := s.in.Snapshot.Partitions[model.PartitionKey{Topic: r.topic, Partition: partition}].LogStart.Get()
+	if saved.Offset < logStart {
+		saved.Offset = logStart
+		saved.Markers = 0
 	}
-	saved.Restored, saved.Fetched, saved.Expires = now, true, now.Add(s.in.offsetsRetention)
+	saved.Restored = now
+	saved.Fetched = true
+	saved.Expires = now.Add(s.in.offsetsRetention)
 	// The offsets of an empty classic group all expire together, whenever they were committed.
 	if g := s.in.Snapshot.Groups[r.group]; g.Kind == model.KindClassic && g.ProtocolType != "" {
 		saved.Expires = min(saved.Expires, s.in.Report.Groups[r.group].OffsetsExpire.Or(0))

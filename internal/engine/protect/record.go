@@ -8,84 +8,98 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// FormatVersion is that of the state topic's records. New fields do not change it.
+// FormatVersion is the version of the records in the state topic. Adding a field does not change the version.
 const FormatVersion = 1
 
-// The keys of the state topic. Others are ignored.
+// The state topic has these keys, where a topic's name follows each prefix. Any other key is ignored.
 const (
 	heartbeatKey  = "heartbeat"
 	topicPrefix   = "topic/"
 	offsetsPrefix = "offsets/"
 )
 
-// Record is the present or last extension of a topic. Times are Unix milliseconds.
+// Record is the state topic's entry for the present or last extension of a topic. Times are Unix milliseconds.
+//
+// A record is in one of these states:
+//
+//   - Pending: protect has committed the intent to raise or restore, and the replicas do not show that change yet.
+//   - Extended: a limit has a value that protect wrote. A further raise or a restore makes the record pending again.
+//   - Ended: no limit has such a value, after a restore or a change by someone else. The record is kept for a day, so
+//     that a raise that arrives late is recognized, and for as long as one of its groups is suspended.
+//
+// Invariant: before protect sends a raised value, the committed record has that value in Limit.Written and the setting
+// to restore in Limit.Original.
 type Record struct {
 	Version int `json:"version"`
-	// Cluster is the ID of the cluster that it was written on. The first release wrote none.
+	// Cluster is the ID of the cluster on which the record was written. It is empty in records of the first release.
 	Cluster string        `json:"cluster,omitempty"`
 	TopicID model.TopicID `json:"topic_id"`
 	Start   model.Instant `json:"start"`
 	End     model.Instant `json:"end"`
 	Limits  []Limit       `json:"limits"`
 	Groups  []Group       `json:"groups,omitempty"`
-	// Yielded is set from a change by someone else until the groups have recovered.
+	// Yielded is set when someone else changes a raised limit, and cleared when the groups have recovered. The topic is
+	// not raised in between.
 	Yielded bool `json:"yielded,omitempty"`
 
-	// The rest describes the last change.
+	// At and the fields below describe the last config change.
 	At     model.Instant `json:"at"`
 	Reason Reason        `json:"reason"`
-	// Pending is set until the replicas show it.
+	// Pending is set until the replicas show the change.
 	Pending bool `json:"pending,omitempty"`
-	// Unsafe says why a restore may lose records.
+	// Unsafe says why a restore may lose records. It is empty for a safe restore and for a raise.
 	Unsafe string `json:"unsafe,omitempty"`
-	// Freed is the space per file system that a restore for lack of it will free.
+	// Freed is the space that a restore for LowDiskSpace will free on the file system that ran low. It is 0 otherwise.
 	Freed model.Bytes `json:"freed_bytes,omitempty"`
 }
 
-// Limit is one Key of a Record.
+// Limit records the changes to a topic's retention.ms or retention.bytes. Original is the setting to restore. Previous
+// and Next are the settings before and after the last change.
 type Limit struct {
 	Key      topicconfig.Key     `json:"key"`
 	Original topicconfig.Setting `json:"original"`
 	Previous topicconfig.Setting `json:"previous"`
 	Next     topicconfig.Setting `json:"next"`
-	// Written are the values that protect may have sent, which tells them from those of others. It is emptied when
-	// someone else changes the limit, which is theirs from then on, whatever value they give it.
+	// Written lists the values that protect may have sent, so that it can tell its own values from other people's. The
+	// list is emptied when someone else changes the limit, which is theirs from then on, whatever value they give it.
 	Written []int64 `json:"written"`
 }
 
-func (l *Limit) ours(s topicconfig.Setting) bool {
+// isOurs reports whether a setting is a topic override with a value that protect may have sent.
+func (l *Limit) isOurs(s topicconfig.Setting) bool {
 	return !s.Inherited() && slices.Contains(l.Written, s.Value)
 }
 
-// Group is one for which the topic was extended.
+// Group is a consumer group for which a topic was extended.
 type Group struct {
 	Name string `json:"name"`
-	// Offsets is where the first release saved its committed offsets. They are moved to [SavedOffsets].
+	// Offsets has the group's committed offsets in a record of the first release. Loading moves them to [SavedOffsets].
 	Offsets map[int32]model.Offset `json:"offsets,omitempty"`
-	// Skipped has, by partition, the end of the records that it may have skipped and can still read. SkippedFrom has
-	// their beginning, which earlier releases did not write.
+	// SkippedFrom and Skipped have, by partition, the start and end offsets of the records that the group may have
+	// skipped and can still read. Records of earlier releases lack SkippedFrom.
 	Skipped     map[int32]model.Offset `json:"skipped,omitempty"`
 	SkippedFrom map[int32]model.Offset `json:"skipped_from,omitempty"`
-	// Suspended is set if it gets no raise until it has recovered.
+	// Suspended is set if the group must recover before the topic is raised for it again.
 	Suspended bool `json:"suspended,omitempty"`
 }
 
 // Reason is why protect changes a config.
 type Reason string
 
-// The reasons. All but the first restore.
+// AtRisk is the reason for a raise. All other reasons are for a restore.
 const (
-	AtRisk        Reason = "at_risk"        // a group's floor is within the lead time
-	Recovered     Reason = "recovered"      // the groups have caught up
-	DefaultRaised Reason = "default_raised" // the brokers' default is at least our value
-	MaxDuration   Reason = "max_duration"
-	LowDiskSpace  Reason = "low_disk_space"
-	Released      Reason = "released" // by protect release
+	AtRisk        Reason = "at_risk"        // A group could lose records within the lead time.
+	Recovered     Reason = "recovered"      // The groups have caught up.
+	DefaultRaised Reason = "default_raised" // The brokers' default keeps at least as much as the raised value.
+	MaxDuration   Reason = "max_duration"   // The extension has reached its end.
+	LowDiskSpace  Reason = "low_disk_space" // A file system has less than half of min_free.
+	Released      Reason = "released"       // Someone has run protect release.
 )
 
-// suspends reports whether the groups must recover before the next raise.
+// suspends reports whether, after a restore for this reason, the groups must recover before the next raise.
 func (r Reason) suspends() bool { return r == MaxDuration || r == LowDiskSpace || r == Released }
 
+// limit returns the record's entry for a limit, or nil if there is none.
 func (r *Record) limit(key topicconfig.Key) *Limit {
 	if i := slices.IndexFunc(r.Limits, func(l Limit) bool { return l.Key == key }); i >= 0 {
 		return &r.Limits[i]
@@ -93,6 +107,7 @@ func (r *Record) limit(key topicconfig.Key) *Limit {
 	return nil
 }
 
+// group returns the record's entry for a group, or nil if there is none.
 func (r *Record) group(name string) *Group {
 	if i := slices.IndexFunc(r.Groups, func(g Group) bool { return g.Name == name }); i >= 0 {
 		return &r.Groups[i]
@@ -100,28 +115,36 @@ func (r *Record) group(name string) *Group {
 	return nil
 }
 
-func (r *Record) suspended() bool {
+// isSuspended reports whether a group must recover before the topic is raised for it again.
+func (r *Record) isSuspended(group string) bool {
+	g := r.group(group)
+	return g != nil && g.Suspended
+}
+
+func (r *Record) hasSuspendedGroup() bool {
 	return slices.ContainsFunc(r.Groups, func(g Group) bool { return g.Suspended })
 }
 
-// endedUnsafely reports whether the last change was a restore that still pages.
+// endedUnsafely reports whether the last change was a restore that may have lost records, and is recent enough to page.
 func (r *Record) endedUnsafely(now model.Instant) bool {
 	return r.Unsafe != "" && now.Sub(r.At).Duration() < threshold.RecentLoss
 }
 
-// clone copies all but Written and the maps, which are replaced rather than modified.
+// clone returns a copy of the record with its own Limits and Groups. The copy shares Limit.Written and the groups'
+// maps, so callers replace those rather than modify them.
 func (r *Record) clone() Record {
 	c := *r
-	c.Limits, c.Groups = slices.Clone(r.Limits), slices.Clone(r.Groups)
+	c.Limits = slices.Clone(r.Limits)
+	c.Groups = slices.Clone(r.Groups)
 	return c
 }
 
-// Heartbeat names the instance that committed last.
+// Heartbeat names the instance that last committed to the state topic.
 type Heartbeat struct {
 	Version  int           `json:"version"`
 	Cluster  string        `json:"cluster,omitempty"`
 	Instance string        `json:"instance"`
 	At       model.Instant `json:"at"`
-	// Lasts is how long others wait for the next one. It is 0 after the instance has stopped.
+	// Lasts is how long other instances wait for the next heartbeat before they take over. It is 0 after a clean stop.
 	Lasts model.Millis `json:"lasts_ms"`
 }

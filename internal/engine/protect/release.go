@@ -1,7 +1,6 @@
 package protect
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -16,21 +15,23 @@ type Outcome struct {
 	Restored bool
 	// Unsafe is set if the restore may lose records, whether it was forced or refused.
 	Unsafe bool
-	// Message is whole sentences.
+	// Message tells the operator the result in whole sentences.
 	Message string
 }
 
-// Release restores a topic or, if topic is empty, all extended ones. Unless forced, it leaves those that may lose
-// records. It returns an Outcome for each that was extended. The error is about the state topic.
+// Release restores the original retention of a topic, or of all extended topics if topic is empty. Without force, it
+// skips a topic that may lose records. It returns an Outcome for each requested topic that was extended or has an
+// invalid record. An error means that the state topic could not be read or written.
 func (c *Controller) Release(ctx context.Context, p rollback.Poll, topic string, force bool) ([]Outcome, error) {
-	s := c.begin(ctx, p, &ReleaseRequest{topic, force}, false)
+	request := &ReleaseRequest{Topic: topic, Force: force}
+	s := c.begin(ctx, p, request, readWrite)
 	if c.journal.readErr != nil {
 		return nil, c.journal.readErr
 	}
 	before := s.decisions
 	if !c.Policy.DryRun && slices.ContainsFunc(before, func(d Decision) bool { return d.Intent != nil }) {
 		s.act(ctx)
-		err := c.journal.writeErr
+		err := c.journal.writeErr // Stop commits again, which replaces writeErr.
 		c.Stop(ctx)
 		if err != nil {
 			return nil, err
@@ -38,35 +39,40 @@ func (c *Controller) Release(ctx context.Context, p rollback.Poll, topic string,
 	}
 	var out []Outcome
 	for i := range before {
-		if d := &before[i]; d.Status.Extended && cmp.Or(topic, d.Status.Topic) == d.Status.Topic {
+		if d := &before[i]; d.Status.Extended && request.includes(d.Status.Topic) {
 			out = append(out, s.outcome(d))
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(c.journal.state.Invalid)) {
-		if cmp.Or(topic, name) == name {
-			out = append(out, Outcome{Topic: name, Message: "Its record cannot be used: " + c.journal.state.Invalid[name].Error() + "."})
+	invalid := c.journal.state.Invalid
+	for _, name := range slices.Sorted(maps.Keys(invalid)) {
+		if request.includes(name) {
+			out = append(out, Outcome{Topic: name, Message: "Its record cannot be used: " + invalid[name].Error() + "."})
 		}
 	}
 	return out, nil
 }
 
-// outcome takes a topic's decision from before the release.
-func (s *step) outcome(d *Decision) Outcome {
-	o := Outcome{Topic: d.Status.Topic, Unsafe: !d.Safety.Safe()}
-	o.Restored = !slices.ContainsFunc(s.decisions, func(after Decision) bool { return after.Status.Topic == o.Topic && after.Status.Extended })
+// includes reports whether the request asks to restore a topic, by its name or by asking for all topics.
+func (r *ReleaseRequest) includes(topic string) bool { return r.Topic == "" || r.Topic == topic }
+
+// outcome says what the release has done to one topic. before is the decision on the topic from before any write.
+func (s *step) outcome(before *Decision) Outcome {
+	o := Outcome{Topic: before.Status.Topic, Unsafe: !before.Safety.Safe()}
+	after := s.decisionOn(o.Topic)
+	o.Restored = after == nil || !after.Status.Extended
 	switch failure := s.failures[o.Topic]; {
 	case o.Restored && o.Unsafe:
-		o.Message = "The original retention is restored, although " + d.Safety.Why() + "."
+		o.Message = "The original retention is restored, although " + before.Safety.Why() + "."
 	case o.Restored:
 		o.Message = "The original retention is restored."
 	case failure != nil:
 		o.Message = "The config change failed: " + human.Escape(failure.Error()) + "."
-	case d.Intent == nil && o.Unsafe && !s.in.Release.Force:
-		o.Message = "It is not restored, because " + d.Safety.Why() + ". Add --force to restore it anyway."
-	case d.Intent == nil:
-		o.Message = d.Status.NoteWith(d.Problems)
+	case before.Intent == nil && o.Unsafe && !s.in.Release.Force:
+		o.Message = "It is not restored, because " + before.Safety.Why() + ". Add --force to restore it anyway."
+	case before.Intent == nil:
+		o.Message = before.Status.NoteWith(before.Problems)
 	case s.Policy.DryRun:
-		o.Message = "Dry run: it would " + describeChange(d) + ". Set dry_run: false in the policy."
+		o.Message = "Dry run: it would " + describeChange(before) + ". Set dry_run: false in the policy."
 	default:
 		o.Message = "The replicas do not show the original retention yet. Run the command again."
 	}

@@ -13,39 +13,44 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// keptFor is how long a record outlasts its extension, so that a late write is recognized.
+// keptFor is how long a record stays after its extension has ended, so that a raise that arrives late is recognized.
 const keptFor = model.Millis(24 * 3_600_000)
 
 func problem(reason ProblemReason, message string) Problem {
 	return Problem{Reason: reason, Message: message}
 }
 
-// report tells people about a topic once its change is decided.
+// report adds the status and the problems to a topic's decision, after any change to the topic has been decided.
 type report struct{ *topic }
 
+// decision completes the topic's decision with the record to keep, the problems and the status, and returns it.
 func (t *topic) decision() Decision {
-	r := report{t}
-	if len(t.record.Limits) > 0 && (t.extended || t.record.suspended() || t.in.Now.Sub(t.record.At) < keptFor) {
+	hasRecord := len(t.record.Limits) > 0
+	changedRecently := t.in.Now.Sub(t.record.At) < keptFor
+	stillNeeded := t.extended || t.record.hasSuspendedGroup() || changedRecently
+	if hasRecord && stillNeeded {
 		t.out.Record = &t.record
 	}
+	r := report{t}
 	r.addObstacle()
 	r.addForeignChange()
 	if t.extended {
 		r.addExtensionProblems()
 	} else {
-		r.addEnd()
+		r.addEndedExtension()
 	}
 	r.setStatus()
 	r.setExtension()
 	t.out.obstacle = t.obstacle
 	for _, n := range t.needs {
-		t.out.waiting = append(t.out.waiting, n.group)
+		t.out.groupsInNeed = append(t.out.groupsInNeed, n.group)
 	}
 	return t.out
 }
 
-// add reports a problem to each of some groups, so that it joins their other alerts.
-func (r report) add(p Problem, groups ...string) {
+// addProblem reports a problem once for each of the groups, so that its alert joins their other alerts. Without groups,
+// it reports the problem once for the topic.
+func (r report) addProblem(p Problem, groups ...string) {
 	if len(groups) == 0 {
 		groups = []string{""}
 	}
@@ -55,25 +60,28 @@ func (r report) add(p Problem, groups ...string) {
 	}
 }
 
-func (r report) note(sentence string) {
+// addNote appends a sentence to the note in the topic's status. A note raises no alert.
+func (r report) addNote(sentence string) {
 	r.out.Status.Note = strings.TrimSpace(r.out.Status.Note + " " + sentence)
 }
 
-func (r report) groups() (names []string) {
+// recordedGroups returns the names of the groups in the topic's record.
+func (r report) recordedGroups() (names []string) {
 	for _, g := range r.record.Groups {
 		names = append(names, g.Name)
 	}
 	return names
 }
 
-// addObstacle reports why a needed change is not made. It pages if a loss is forecast, not for a near floor alone.
+// addObstacle reports why a needed raise or restore is not made. A missing raise is critical only if a loss is estimated
+// within the lead time, not if a loss is merely possible by then.
 func (r report) addObstacle() {
 	intent := r.out.Intent
 	if err := r.in.Failures[r.name]; err != nil && intent != nil {
 		r.obstacle = problem(Refused, "Its config change failed: "+human.Escape(err.Error())+". Run doctor --policy.")
-		if intent.Reason != AtRisk {
+		if isRestore := intent.Reason != AtRisk; isRestore {
 			r.obstacle.Critical = intent.Reason == MaxDuration || intent.Reason == LowDiskSpace
-			r.add(r.obstacle, r.groups()...)
+			r.addProblem(r.obstacle, r.recordedGroups()...)
 			return
 		}
 	}
@@ -82,31 +90,34 @@ func (r report) addObstacle() {
 	}
 	reported := false
 	for _, n := range r.needs {
-		p, divisor := r.obstacle, model.Millis(1)
-		if p.Reason == UnknownInput { // leave time for a broker to restart
-			divisor = 2
+		p := r.obstacle
+		pageWithin := n.lead
+		if p.Reason == UnknownInput {
+			pageWithin /= 2 // The later page leaves time for a broker to restart.
 		}
-		p.Critical = n.loss <= r.in.Now.Add(n.lead/divisor)
-		if p.Critical || p.Reason != Cap { // a surge brings the floor under retention.bytes near at any limit
-			r.add(p, n.group)
-			reported = true
+		p.Critical = n.loss <= r.in.Now.Add(pageWithin)
+		if p.Reason == Cap && !p.Critical {
+			continue // A surge makes an early loss by retention.bytes possible at any limit, so this gets only a note.
 		}
+		r.addProblem(p, n.group)
+		reported = true
 	}
 	if !reported && len(r.needs) > 0 {
-		r.note(r.obstacle.Message)
+		r.addNote(r.obstacle.Message)
 	}
 }
 
-// addForeignChange pages unless the other value gives the group time. It waits for the commit, since an instance with
-// an old copy of the record would take the active one's change for a foreign one.
+// addForeignChange reports to each suspended group that someone else has changed a raised limit. The problem is critical
+// if the group needs a raise and a loss is forecast. It is reported only once the state topic has recorded the change,
+// because an instance with an old copy of the record would mistake the active instance's change for someone else's.
 func (r report) addForeignChange() {
 	if !r.record.Yielded || !r.in.State.Records[r.name].Yielded {
 		return
 	}
 	var changed []string
-	for _, l := range r.record.Limits {
-		if !l.ours(l.Next) {
-			changed = append(changed, string(l.Key)+" to "+l.Key.Format(l.Next.Value))
+	for _, limit := range r.record.Limits {
+		if !limit.isOurs(limit.Next) {
+			changed = append(changed, string(limit.Key)+" to "+limit.Key.Format(limit.Next.Value))
 		}
 	}
 	p := problem(ForeignChange, "Someone else has changed "+cmp.Or(strings.Join(changed, " and "), "its retention")+
@@ -114,47 +125,62 @@ func (r report) addForeignChange() {
 	for _, g := range r.record.Groups {
 		if g.Suspended {
 			p.Critical = slices.ContainsFunc(r.needs, func(n need) bool { return n.group == g.Name && n.loss != model.Forever })
-			r.add(p, g.Name)
+			r.addProblem(p, g.Name)
 		}
 	}
 }
 
+// addExtensionProblems reports the problems of a running extension: its end is near and would lose records, the topic's
+// config cannot be read, a file system is low on space, or a group's offsets are missing.
 func (r report) addExtensionProblems() {
 	record := &r.record
-	warning := max(5*r.in.Interval, min(model.MillisOf(threshold.PageHorizon), record.End.Sub(record.Start)/4))
-	near := r.in.Now >= record.End.Add(-warning)
-	if near && !r.out.Safety.Safe() {
-		p := problem(Ending, "At "+verdict.Timestamp(record.End)+" protect restores the original retention, although "+r.out.Safety.Why()+
-			". For more time, raise max_duration and restart protect.")
+	quarterOfExtension := record.End.Sub(record.Start) / 4
+	notice := max(5*r.in.Interval, min(model.MillisOf(threshold.PageHorizon), quarterOfExtension))
+	endIsNear := r.in.Now >= record.End.Add(-notice)
+	if endIsNear && !r.out.Safety.Safe() {
+		p := problem(Ending, "At "+verdict.Timestamp(record.End)+" protect restores the original retention, although "+
+			r.out.Safety.Why()+". For more time, raise max_duration and restart protect.")
 		p.Critical = true
-		r.add(p, r.groups()...)
+		r.addProblem(p, r.recordedGroups()...)
 	}
-	if r.actual == nil && !slices.ContainsFunc(r.out.Problems, func(p Problem) bool { return p.Reason == UnknownInput }) {
-		p := problem(UnknownInput, "Its config cannot be read: "+r.unreadable.Error()+".")
+	unknownReported := slices.ContainsFunc(r.out.Problems, func(p Problem) bool { return p.Reason == UnknownInput })
+	if r.actual == nil && !unknownReported {
+		p := problem(UnknownInput, "Its config cannot be read: "+r.configErr.Error()+".")
 		p.Critical = r.in.Now >= record.End
-		r.add(p, r.groups()...)
+		r.addProblem(p, r.recordedGroups()...)
 	}
-	if r.shortOf != "" {
+	if r.lowFileSystem != "" {
+		// A group can have only one problem for each reason, so this problem replaces any other about disk space.
 		r.out.Problems = slices.DeleteFunc(r.out.Problems, func(p Problem) bool { return p.Reason == DiskSpace })
-		r.add(Problem{Reason: DiskSpace, Critical: true, Message: "The extension stays although " + r.shortOf +
-			" has less than half of min_free, because ending it would free little. Add or free disk space."}, r.groups()...)
+		p := problem(DiskSpace, "The extension stays although "+r.lowFileSystem+
+			" has less than half of min_free, because ending it would free little. Add or free disk space.")
+		p.Critical = true
+		r.addProblem(p, r.recordedGroups()...)
 	}
 	r.addMissingOffsets()
 }
 
-// addMissingOffsets pages for the groups whose verdicts cannot, because the predictor does not know their offsets.
+// addMissingOffsets reports a critical problem for each group of the record whose offsets the predictor does not know.
+// Such a group has no verdict that could page for it. The message gives the commands to reset it to its saved offsets.
 func (r report) addMissingOffsets() {
+	if !r.hasCurrentForecast() {
+		return
+	}
 	hasVerdict := func(f predictor.Forecast) bool {
-		return f.Position.IsKnown() || f.ExpiredUnread.IsKnown() && f.SeenReading
+		expiredAfterReading := f.ExpiredUnread.IsKnown() && f.SeenReading
+		return f.Position.IsKnown() || expiredAfterReading
 	}
 	for _, g := range r.record.Groups {
-		if !r.forecastable() || unread(&r.in.Poll, g.Name) || slices.ContainsFunc(pairsOf(r.under(r.restored), g.Name), hasVerdict) {
+		if offsetsUnreadable(&r.in.Poll, g.Name) {
+			continue
+		}
+		if slices.ContainsFunc(pairsOf(r.reportUnder(r.restored), g.Name), hasVerdict) {
 			continue
 		}
 		offsets := map[model.PartitionKey]model.Offset{}
 		saved, _ := r.in.saved.of(g.Name, r.name)
-		for partition, c := range saved.Offsets {
-			offsets[model.PartitionKey{Topic: r.name, Partition: partition}] = c.Offset
+		for partition, offset := range saved.Offsets {
+			offsets[model.PartitionKey{Topic: r.name, Partition: partition}] = offset.Offset
 		}
 		steps := verdict.ResetSteps(g.Name, offsets)
 		if len(steps) == 0 {
@@ -165,76 +191,87 @@ func (r report) addMissingOffsets() {
 			Advice:  "Otherwise restore them before it starts:",
 			Command: steps.Commands(), Notes: steps.Notes(),
 		}
-		r.add(Problem{Reason: OffsetsExpired, Critical: true, Message: text.Message(), Command: text.Command, Notes: text.Notes}, g.Name)
+		p := Problem{Reason: OffsetsExpired, Critical: true, Message: text.Message(), Command: text.Command, Notes: text.Notes}
+		r.addProblem(p, g.Name)
 	}
 }
 
-// addEnd pages for a while after a restore that was not safe.
-func (r report) addEnd() {
+// addEndedExtension reports on a topic that is not extended. It adds a critical problem for a while after a restore that
+// may have lost records, and a note while the groups must recover before the next raise.
+func (r report) addEndedExtension() {
 	record := &r.record
 	if record.endedUnsafely(r.in.Now) {
-		why := map[Reason]string{MaxDuration: "at max_duration", LowDiskSpace: "for lack of disk space", Released: "by force"}[record.Reason]
-		p := problem(Ended, "The original retention was restored "+why+", although "+record.Unsafe+
+		causes := map[Reason]string{MaxDuration: "at max_duration", LowDiskSpace: "for lack of disk space", Released: "by force"}
+		p := problem(Ended, "The original retention was restored "+causes[record.Reason]+", although "+record.Unsafe+
 			". To keep the records that are left, raise the retention yourself.")
 		p.Critical = true
-		r.add(p, r.groups()...)
+		r.addProblem(p, r.recordedGroups()...)
 	}
-	if record.suspended() && !record.Yielded {
-		r.note("It is not raised again until its groups have recovered.")
+	if record.hasSuspendedGroup() && !record.Yielded {
+		r.addNote("It is not raised again until its groups have recovered.")
 	}
 }
 
+// setStatus fills in the topic's status. If the config cannot be read, the raised values are taken from the record.
 func (r report) setStatus() {
-	s := &r.out.Status
-	s.Topic, s.Extended = r.name, r.extended
+	status := &r.out.Status
+	status.Topic = r.name
+	status.Extended = r.extended
 	if !r.extended {
 		return
 	}
-	s.Groups, s.Start, s.End = r.groups(), r.record.Start, r.record.End
-	for _, l := range r.record.Limits {
-		value := l.Next
+	status.Groups = r.recordedGroups()
+	status.Start, status.End = r.record.Start, r.record.End
+	for _, limit := range r.record.Limits {
+		setting := limit.Next
 		if r.actual != nil {
-			value = r.actual[l.Key].Setting
+			setting = r.actual[limit.Key].Setting
 		}
-		if l.ours(value) {
-			s.Limits = append(s.Limits, LimitStatus{l.Key, l.Original, value.Value})
+		if limit.isOurs(setting) {
+			status.Limits = append(status.Limits, LimitStatus{Key: limit.Key, Original: limit.Original, Value: setting.Value})
 		}
 	}
 }
 
-// setExtension gives the verdicts the original retention, also while the snapshot still shows a value of ours.
+// setExtension gives the verdicts the topic's forecasts under its original retention, and the time until which each
+// group is protected. Just after a restore, the snapshot may still show the raised value, so the verdicts get those
+// forecasts until the snapshot has caught up.
 func (r report) setExtension() {
-	if !r.extended && (r.actual == nil || topicconfig.LimitsOf(r.settings) == r.present || len(r.record.Limits) == 0) || r.settings.Policy == 0 {
+	if !isKnown(r.settings) {
 		return
 	}
-	e := verdict.Extension{Original: r.under(r.restored), Groups: map[string]verdict.Protection{}}
-	reported := map[string]model.Instant{}
-	for _, pairs := range byGroup(e.Original) {
+	hasRecord := len(r.record.Limits) > 0
+	snapshotLags := hasRecord && r.actual != nil && topicconfig.LimitsOf(r.settings) != r.present
+	if !r.extended && !snapshotLags {
+		return
+	}
+	extension := verdict.Extension{Original: r.reportUnder(r.restored), Groups: map[string]verdict.Protection{}}
+	reportedUntil := map[string]model.Instant{}
+	for _, pairs := range byGroup(extension.Original) {
 		group := pairs[0].Key.Group
 		rule := r.in.Policy.For(group, r.name)
 		if until, known := r.protectedUntil(group).Get(); known && r.extended {
-			reported[group] = until
-			e.Groups[group] = verdict.Protection{Until: model.Known(until), Quiet: rule != nil && !rule.Page}
+			reportedUntil[group] = until
+			extension.Groups[group] = verdict.Protection{Until: model.Known(until), Quiet: rule != nil && !rule.Page}
 		}
 	}
-	r.out.Extension, r.out.Memory.until = e, reported
+	r.out.Extension = extension
+	r.out.Memory.reportedUntil = reportedUntil
 }
 
-// protectedUntil returns the end, or the earlier loss under the limits that a group can count on.
+// protectedUntil returns when a group's protection ends: at the end of the extension, or earlier if the group loses
+// records even under the limits that it can count on. If a loss time is unknown, it repeats the last reported time, and
+// without such a time the result is unknown.
 func (r report) protectedUntil(group string) model.Maybe[model.Instant] {
-	limits, g := r.present, r.record.group(group)
-	stopped := r.in.Unattended || r.record.Yielded || r.obstacle.Reason != "" || g != nil && g.Suspended
-	if rule := r.in.Policy.For(group, r.name); rule != nil && !stopped {
-		limits = capped(r.present, rule)
-	}
-	last, hasLast := r.in.Memory[r.name].until[group]
-	until, under := r.record.End, r.under(limits)
-	for _, f := range pairsOf(under, group) {
+	last, hasLast := r.in.Memory[r.name].reportedUntil[group]
+	forecasts := r.reportUnder(r.dependableLimits(group))
+	until := r.record.End
+	for _, f := range pairsOf(forecasts, group) {
 		if !verdict.Reads(&f) || f.State == model.Known(predictor.Lost) {
 			continue
 		}
-		loss, known := lossTime(under, &f).Get()
-		if !known && !hasLast { // as while its rate is unknown
+		loss, known := lossTime(forecasts, &f).Get()
+		if !known && !hasLast { // The group's rate may not be known yet, so assume that it reads nothing.
 			loss, known = f.Stopped.Get()
 		}
 		if !known {
@@ -242,13 +279,26 @@ func (r report) protectedUntil(group string) model.Maybe[model.Instant] {
 		}
 		until = min(until, loss)
 	}
-	// An estimate moves at every poll, and a message must not.
-	switch left := max(0, until.Sub(r.in.Now)); {
-	case until == r.record.End:
-	case hasLast && last <= until && until.Sub(last) <= max(left/5, r.in.Interval):
-		until = last
-	default:
-		until = until.Add(-left / 20)
+	if until == r.record.End {
+		return model.Known(until)
 	}
-	return model.Known(until)
+	// An estimate moves at every poll, but the message that quotes it must not. So the last reported time stays while it
+	// is only a little early, and a new time is reported 5 % early, which leaves room for the estimate to move.
+	timeLeft := max(0, until.Sub(r.in.Now))
+	tolerance := max(timeLeft/5, r.in.Interval)
+	if hasLast && last <= until && until.Sub(last) <= tolerance {
+		return model.Known(last)
+	}
+	return model.Known(until.Add(-timeLeft / 20))
+}
+
+// dependableLimits returns the highest limits that a group can count on: the caps of its rule, or the present limits if
+// the topic will not be raised further for the group.
+func (r report) dependableLimits(group string) topicconfig.Limits {
+	topicBlocked := r.in.Unattended || r.record.Yielded || r.obstacle.Reason != ""
+	rule := r.in.Policy.For(group, r.name)
+	if topicBlocked || rule == nil || r.record.isSuspended(group) {
+		return r.present
+	}
+	return highestAllowed(r.present, rule)
 }

@@ -1,88 +1,110 @@
 package protect
 
 import (
-	"slices"
-
 	"kafka-retention-exporter/internal/engine/protect/policy"
 	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 )
 
-// considerRestore decides on every restore but that for lack of disk space.
+// considerRestore decides whether an extended topic gets its original retention back. It handles every reason except
+// low disk space, which disks.restoreForSpace decides for all topics together.
 func (t *topic) considerRestore() {
 	if !t.extended {
 		t.out.Memory = Memory{}
 		return
 	}
-	waitsFor := t.releaseWaitsFor()
-	switch request := t.in.Release; {
-	case t.actual == nil:
-	case request != nil:
-		if (request.Topic == "" || request.Topic == t.name) && (request.Force || t.out.Safety.Safe()) {
+	whyWait := t.trackRecovery()
+	if t.actual == nil {
+		return // Without the topic's config, it is unknown which limits still have a value of protect.
+	}
+	if request := t.in.Release; request != nil {
+		allowed := request.Force || t.out.Safety.Safe()
+		if request.includes(t.name) && allowed {
 			t.restore(Released, "protect release was run")
 		}
+		return
+	}
+	switch redundant := t.keysReachedByDefault(); {
 	case t.in.Now >= t.record.End:
 		t.restore(MaxDuration, "max_duration has passed")
-	case len(t.overtaken()) > 0:
-		t.intend(DefaultRaised, "the brokers' default is no lower")
-		t.restoreKeys(t.overtaken())
-	case waitsFor == "":
+	case len(redundant) > 0:
+		t.newIntent(DefaultRaised, "the brokers' default is no lower")
+		t.restoreKeys(redundant)
+	case whyWait == "":
 		t.restore(Recovered, "its groups have recovered")
 	default:
-		t.out.Status.Note = "The restore waits: " + waitsFor + "."
+		t.out.Status.Note = "The restore waits: " + whyWait + "."
 	}
 }
 
-// releaseWaitsFor returns what keeps an extension from its ordinary end, or "".
-func (t *topic) releaseWaitsFor() string {
-	m, now := &t.out.Memory, t.in.Now
-	behind, wait := t.stillBehind()
-	since := m.calmSince.Or(now)
-	m.calmSince = model.MaybeOf(since, behind == "" && t.forecastable())
-
-	joining, newcomer := map[string]model.Instant{}, ""
-	for _, group := range t.out.Safety.Joining {
-		seen, known := m.joining[group]
-		if joining[group] = model.MaybeOf(seen, known).Or(now); now.Sub(joining[group]) < wait && !t.late {
-			newcomer = group
-		}
-	}
-	m.joining = joining
+// trackRecovery updates the topic's memory of how long its groups have been recovered. It returns a clause that says
+// why the extension cannot end as recovered yet, or "" if it can. A raise that took effect after its extension had
+// ended is undone without the wait for release_after.
+func (t *topic) trackRecovery() (whyWait string) {
+	memory := &t.out.Memory
+	behind, releaseAfter := t.groupStillBehind()
+	recoveredSince := memory.recoveredSince.Or(t.in.Now)
+	allRecovered := behind == "" && t.hasCurrentForecast()
+	memory.recoveredSince = model.MaybeOf(recoveredSince, allRecovered)
+	newcomer := t.trackJoiningGroups(releaseAfter)
 
 	switch {
 	case !t.out.Safety.Safe():
 		return t.out.Safety.Why()
 	case behind != "":
 		return "group " + human.Escape(behind) + " has not recovered"
+	case t.lateRaise:
+		return ""
 	case newcomer != "":
 		return "group " + human.Escape(newcomer) + " has members and has not committed yet"
-	case now.Sub(since) < wait && !t.late:
-		return "its groups have not stayed recovered for release_after (" + human.Duration(wait) + ")"
+	case t.in.Now.Sub(recoveredSince) < releaseAfter:
+		return "its groups have not stayed recovered for release_after (" + human.Duration(releaseAfter) + ")"
 	}
 	return ""
 }
 
-// stillBehind returns a named or protected group that has not recovered, and the longest release_after.
-func (t *topic) stillBehind() (behind string, wait model.Millis) {
-	named := false
-	for _, pairs := range byGroup(t.under(t.restored)) {
+// trackJoiningGroups remembers since when each group has had members but no committed offset on the topic. It returns a
+// group for which that began less than wait ago, or "". The wait is bounded because some groups never commit.
+func (t *topic) trackJoiningGroups(wait model.Millis) (newcomer string) {
+	joiningSince := map[string]model.Instant{}
+	for _, group := range t.out.Safety.Joining {
+		since, known := t.out.Memory.joiningSince[group]
+		if !known {
+			since = t.in.Now
+		}
+		joiningSince[group] = since
+		if t.in.Now.Sub(since) < wait {
+			newcomer = group
+		}
+	}
+	t.out.Memory.joiningSince = joiningSince
+	return newcomer
+}
+
+// groupStillBehind returns a group that has not recovered and that a rule or the record protects, or "" if there is
+// none. It also returns the longest release_after among the rules of the topic's groups.
+func (t *topic) groupStillBehind() (behind string, releaseAfter model.Millis) {
+	anyGroupHasRule := false
+	for _, pairs := range byGroup(t.reportUnder(t.restored)) {
 		group := pairs[0].Key.Group
 		rule := t.in.Policy.For(group, t.name)
 		if rule != nil {
-			named, wait = true, max(wait, rule.ReleaseAfter)
+			anyGroupHasRule = true
+			releaseAfter = max(releaseAfter, rule.ReleaseAfter)
 		}
-		if (rule != nil || t.record.group(group) != nil) && !t.recovered(pairs) {
+		isProtected := rule != nil || t.record.group(group) != nil
+		if isProtected && !t.recovered(pairs) {
 			behind = group
 		}
 	}
-	if !named {
-		wait = t.releaseAfterOfTopic()
+	if !anyGroupHasRule { // The groups may have been deleted.
+		releaseAfter = t.releaseAfterOfTopic()
 	}
-	return behind, wait
+	return behind, releaseAfter
 }
 
-// releaseAfterOfTopic returns the longest release_after of the topic's rules, for when their groups have been deleted.
+// releaseAfterOfTopic returns the longest release_after of the rules that match the topic, or the default if none does.
 func (t *topic) releaseAfterOfTopic() model.Millis {
 	var longest model.Maybe[model.Millis]
 	for i := range t.in.Policy.Rules {
@@ -93,27 +115,40 @@ func (t *topic) releaseAfterOfTopic() model.Millis {
 	return longest.Or(policy.DefaultReleaseAfter)
 }
 
-// overtaken returns our overrides that keep no more than the default would.
-func (t *topic) overtaken() []topicconfig.Key {
-	return slices.DeleteFunc(t.held(), func(key topicconfig.Key) bool {
-		return !t.record.limit(key).Original.Inherited() || key.KeepsLess(t.actual[key].Default, t.actual[key].Value)
-	})
+// keysReachedByDefault returns the raised limits that were inherited before the raise, and for which the brokers'
+// default keeps at least as much as the raised value. Deleting their overrides loses nothing.
+func (t *topic) keysReachedByDefault() (keys []topicconfig.Key) {
+	for _, key := range t.raisedKeys() {
+		config := t.actual[key]
+		if t.record.limit(key).Original.Inherited() && !key.KeepsLess(config.Default, config.Value) {
+			keys = append(keys, key)
+		}
+	}
+	return keys
 }
 
-func (t *topic) held() []topicconfig.Key {
-	keys := topicconfig.Keys()
-	return slices.DeleteFunc(keys[:], func(key topicconfig.Key) bool { return !t.holds(key) })
+// raisedKeys returns the topic's limits that have a value which protect wrote.
+func (t *topic) raisedKeys() (keys []topicconfig.Key) {
+	for _, key := range topicconfig.Keys() {
+		if t.hasOurValue(key) {
+			keys = append(keys, key)
+		}
+	}
+	return keys
 }
 
-// restore decides to end the extension, safe or not.
+// restore decides to end the extension, even if that loses records. The intent then says why the restore is unsafe.
 func (t *topic) restore(reason Reason, why string) {
-	t.intend(reason, why).Unsafe = t.out.Safety.Why()
-	t.restoreKeys(t.held())
+	intent := t.newIntent(reason, why)
+	intent.Unsafe = t.out.Safety.Why()
+	t.restoreKeys(t.raisedKeys())
 }
 
+// restoreKeys makes the decision's intent, which must exist, set the given limits back to their original settings.
 func (t *topic) restoreKeys(keys []topicconfig.Key) {
 	for _, key := range keys {
-		l := t.out.Intent.limit(key)
-		l.Next, t.out.Changes[key] = l.Original, l.Original
+		limit := t.out.Intent.limit(key)
+		limit.Next = limit.Original
+		t.out.Changes[key] = limit.Original
 	}
 }

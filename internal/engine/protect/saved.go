@@ -8,54 +8,59 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// SavedOffsets are the last known offsets of the groups on a topic that do not move.
+// SavedOffsets is the state topic's entry for the last known offsets of a topic's idle groups. The offsets are saved so
+// that they outlast their expiry in Kafka.
 type SavedOffsets struct {
 	Version int           `json:"version"`
 	Cluster string        `json:"cluster,omitempty"`
 	TopicID model.TopicID `json:"topic_id"`
-	// Groups is by name.
+	// Groups is keyed by group name.
 	Groups map[string]SavedGroup `json:"groups"`
 }
 
-// SavedGroup is one group of SavedOffsets. Its maps are by partition, and are replaced rather than modified.
+// SavedGroup holds one group's saved offsets on a topic. Its maps are keyed by partition. Copies of a SavedGroup share
+// the maps, so callers replace them rather than modify them.
 type SavedGroup struct {
 	Offsets map[int32]SavedOffset `json:"offsets"`
 	// Assumed has the first offset to read on the partitions where a required group never committed.
 	Assumed map[int32]model.Offset `json:"assumed,omitempty"`
-	// HadMembers is set once the group was seen with a protocol type. It has none after protect has committed for it,
-	// and a new process would then take it for a sibling.
+	// HadMembers is set once the group was seen with a protocol type. A group that protect has recreated by a commit
+	// has no protocol type, so a new process would otherwise take it for a sibling: one of several groups without
+	// members that divide a topic's partitions among them.
 	HadMembers bool `json:"had_members,omitempty"`
-	// At is when the maps last changed.
+	// At is when Offsets or Assumed last changed.
 	At model.Instant `json:"at"`
 }
 
-// SavedOffset is a group's last known offset on one partition. Each has a life of its own:
+// SavedOffset is a group's last known offset on one partition. Each offset passes through these states on its own:
 //
-//   - It is saved once it stands still: the group has stopped or stalled there, or no member has kept it for a while.
-//     With restore_offsets, its metadata is fetched next.
-//   - It is dropped as soon as the group commits another offset or a member keeps it, so it is never older than what the
-//     predictor has seen.
-//   - The predictor is told of it at every poll, and decides what has become of it. If it vanishes before Expires, it was
-//     deleted, and is dropped. Otherwise it has expired, and remains the group's position.
-//   - With restore_offsets, an expired offset is committed again while the group has no members. Restored and a new
-//     Expires note that, and it stands still as before.
+//   - Saved: the offset is idle, because the group has stopped before unread records, or has had no subscribed member
+//     and no commit for a while. With restore_offsets, the offset's metadata is fetched next.
+//   - Dropped: the group has committed another offset, or has a subscribed member and is not stopped. A saved offset is
+//     therefore never older than what the predictor has seen.
+//   - Deleted or expired: Kafka has lost the offset. The predictor, which is given the saved offsets at every poll,
+//     decides which of the two applies. An offset that vanishes before Expires was deleted, and is dropped. Otherwise
+//     it has expired, and remains the group's position.
+//   - Restored: with restore_offsets, protect commits an expired offset again while the group has no members. That sets
+//     Restored and a new Expires, and the offset stays saved.
 //
-// Invariant: while an instance is active, only a deletion leaves a required group without a position.
+// Invariant: while an instance is active, a required group loses its position only if someone deletes its offsets.
 type SavedOffset struct {
 	Commit
 	// Markers counts the transaction markers that follow the offset. A new process could not tell them from records.
 	Markers model.Offset `json:"markers,omitempty"`
 	// Expires is the earliest time at which the offset expires, or 0 if that is unknown.
 	Expires model.Instant `json:"expires,omitempty"`
-	// Fetched is set once its metadata has been read.
+	// Fetched is set once the offset's metadata has been read, or protect has committed the offset itself.
 	Fetched bool `json:"fetched,omitempty"`
-	// Restored is when protect last committed it, or 0.
+	// Restored is when protect last committed the offset, or 0 if it never has.
 	Restored model.Instant `json:"restored,omitempty"`
 }
 
-// UnmarshalJSON also reads the groups of an earlier release, which had one expiry and one flag for all partitions.
+// UnmarshalJSON reads a group in the present format or in the format of an earlier release. That release stored
+// "expires" and "fetched" once for the whole group, so they are copied to each offset.
 func (g *SavedGroup) UnmarshalJSON(text []byte) error {
-	type plain SavedGroup
+	type plain SavedGroup // This type lacks UnmarshalJSON, which would call itself.
 	var whole struct {
 		plain
 		Expires model.Instant `json:"expires"`
@@ -68,11 +73,13 @@ func (g *SavedGroup) UnmarshalJSON(text []byte) error {
 	}
 	*g = SavedGroup(whole.plain)
 	g.HadMembers = g.HadMembers || whole.Joined
-	if whole.Missing && !whole.Fetched && whole.Expires == 0 { // it was saved after its expiry
+	savedAfterExpiry := whole.Missing && !whole.Fetched && whole.Expires == 0
+	if savedAfterExpiry {
 		whole.Expires = g.At
 	}
 	for partition, saved := range g.Offsets {
-		saved.Expires, saved.Fetched = max(saved.Expires, whole.Expires), saved.Fetched || whole.Fetched
+		saved.Expires = max(saved.Expires, whole.Expires)
+		saved.Fetched = saved.Fetched || whole.Fetched
 		g.Offsets[partition] = saved
 	}
 	return nil
@@ -80,14 +87,16 @@ func (g *SavedGroup) UnmarshalJSON(text []byte) error {
 
 func (g SavedGroup) isEmpty() bool { return len(g.Offsets)+len(g.Assumed) == 0 }
 
-// savedOffsets is by topic. It has no empty entry.
+// savedOffsets holds the saved offsets of all topics, by topic name. A topic without a saved group has no entry.
 type savedOffsets map[string]SavedOffsets
 
+// of returns a group's saved offsets on a topic, and whether there is an entry for them.
 func (s savedOffsets) of(group, topic string) (g SavedGroup, saved bool) {
 	g, saved = s[topic].Groups[group]
 	return g, saved
 }
 
+// set stores a group's offsets on a topic. If the topic has no entry yet, set creates it with the given topic ID.
 func (s savedOffsets) set(group, topic string, id model.TopicID, g SavedGroup) {
 	if s[topic].Groups == nil {
 		s[topic] = SavedOffsets{Version: FormatVersion, TopicID: id, Groups: map[string]SavedGroup{}}
@@ -95,16 +104,17 @@ func (s savedOffsets) set(group, topic string, id model.TopicID, g SavedGroup) {
 	s[topic].Groups[group] = g
 }
 
-// update replaces some offsets of a saved group.
+// update replaces a group's saved offsets on the partitions in changed. The group must have an entry on the topic.
 func (s savedOffsets) update(group, topic string, changed map[int32]SavedOffset, now model.Instant) {
 	g := s[topic].Groups[group]
-	g.Offsets, g.At = maps.Clone(g.Offsets), now
+	g.At = now
+	g.Offsets = maps.Clone(g.Offsets)
 	maps.Copy(g.Offsets, changed)
 	s[topic].Groups[group] = g
 }
 
-// hasNewsFor reports whether s has a group that other lacks, or has in an older form.
-func (s savedOffsets) hasNewsFor(other savedOffsets) bool {
+// hasNewerThan reports whether s has a group that is missing from other, or that has changed later than in other.
+func (s savedOffsets) hasNewerThan(other savedOffsets) bool {
 	for topic, saved := range s {
 		for group, g := range saved.Groups {
 			if known, _ := other.of(group, topic); known.At < g.At {
@@ -115,25 +125,28 @@ func (s savedOffsets) hasNewsFor(other savedOffsets) bool {
 	return false
 }
 
-// lastOffsets returns the offsets for [predictor.Predictor.Require]. polled is the time of the poll that they are for.
+// lastOffsets converts the saved and assumed offsets to the form that [predictor.Predictor.Require] accepts. Their ages
+// are counted up to polled, the time of the poll.
 func (s savedOffsets) lastOffsets(polled model.Instant) (out []predictor.PairMemory) {
 	for topic, saved := range s {
 		for group, g := range saved.Groups {
-			at := func(partition int32, offset model.Offset) predictor.PairMemory {
+			memoryOf := func(partition int32, offset model.Offset) predictor.PairMemory {
 				return predictor.PairMemory{
-					Group: group, Topic: topic, Partition: partition, ID: saved.TopicID, Position: offset, Ago: polled.Sub(g.At), HadMembers: g.HadMembers,
+					Group: group, Topic: topic, Partition: partition, ID: saved.TopicID,
+					Position: offset, Ago: polled.Sub(g.At), HadMembers: g.HadMembers,
 				}
 			}
 			for partition, o := range g.Offsets {
-				m := at(partition, o.Offset)
-				m.Expires, m.Restored = o.Expires, o.Restored
+				m := memoryOf(partition, o.Offset)
+				m.Expires = o.Expires
+				m.Restored = o.Restored
 				if o.Markers > 0 {
 					m.Remainder = &predictor.Remainder{NoRecordsBelow: o.Offset + o.Markers}
 				}
 				out = append(out, m)
 			}
 			for partition, offset := range g.Assumed {
-				m := at(partition, offset)
+				m := memoryOf(partition, offset)
 				m.Assumed = true
 				out = append(out, m)
 			}

@@ -16,14 +16,15 @@ import (
 // State is the content of the state topic.
 type State struct {
 	Heartbeat Heartbeat
-	// Records and Offsets are by topic.
+	// Records and Offsets are keyed by topic name.
 	Records map[string]Record
 	Offsets map[string]SavedOffsets
-	// Invalid are the topics whose records cannot be used. Nothing is written for them.
+	// Invalid has, by topic, why a record cannot be used. protect changes neither that topic's config nor its record.
 	Invalid map[string]error
 }
 
-// Decode reads the values of a Store.
+// Decode parses the values of a Store. It lists unusable records in State.Invalid, and ignores an unusable heartbeat
+// and unusable offsets, which the next commit replaces.
 func Decode(values map[string][]byte) State {
 	s := State{Records: map[string]Record{}, Offsets: map[string]SavedOffsets{}, Invalid: map[string]error{}}
 	if json.Unmarshal(values[heartbeatKey], &s.Heartbeat) != nil {
@@ -32,7 +33,8 @@ func Decode(values map[string][]byte) State {
 	for key, value := range values {
 		if topic, isOffsets := strings.CutPrefix(key, offsetsPrefix); isOffsets {
 			var saved SavedOffsets
-			if json.Unmarshal(value, &saved) == nil && saved.Version == FormatVersion { // otherwise they are saved anew
+			err := json.Unmarshal(value, &saved)
+			if err == nil && saved.Version == FormatVersion {
 				s.Offsets[topic] = saved
 			}
 		}
@@ -49,67 +51,89 @@ func Decode(values map[string][]byte) State {
 	return s
 }
 
+// decodeRecord parses a topic's record, and checks that it has all that a restore needs.
 func decodeRecord(value []byte) (r Record, err error) {
 	err = json.Unmarshal(value, &r)
-	switch {
-	case r.Version > FormatVersion:
+	if r.Version > FormatVersion { // A later format may not parse, so the version is checked before the error.
 		return r, fmt.Errorf("it has format version %d, which needs a newer release", r.Version)
-	case err != nil:
+	}
+	if err != nil {
 		return r, fmt.Errorf("it is not valid JSON of format version %d", FormatVersion)
-	case r.Version != FormatVersion || r.TopicID == (model.TopicID{}) || r.End <= 0 || len(r.Limits) == 0:
+	}
+	hasHeader := r.Version == FormatVersion && r.TopicID != (model.TopicID{})
+	if !hasHeader || r.End <= 0 || len(r.Limits) == 0 {
 		return r, errors.New("it lacks the version, the topic ID, the end or the limits")
 	}
 	for i := range r.Limits {
-		l := &r.Limits[i]
-		if !l.Key.IsLimit() || r.limit(l.Key) != l || l.Original.Source == 0 || !l.Original.Inherited() && l.Original.Value < 0 {
+		limit := &r.Limits[i]
+		isRepeated := r.limit(limit.Key) != limit // r.limit returns the first entry with the key.
+		isUnlimitedOverride := !limit.Original.Inherited() && limit.Original.Value < 0
+		hasOriginal := limit.Original.Source != 0 && !isUnlimitedOverride
+		if !limit.Key.IsLimit() || isRepeated || !hasOriginal {
 			return r, errors.New("it has an unknown or repeated key, or no original value")
 		}
 	}
 	return r, nil
 }
 
-// encode cannot fail for these types.
+// encode returns a value as JSON. Marshaling cannot fail for these types.
 func encode[T Record | SavedOffsets | SavedGroup | Commit | Heartbeat](value T) []byte {
 	data, _ := json.Marshal(value)
 	return data
 }
 
+// clone returns a copy of the state in which entries of Records and Offsets can be added, replaced and deleted.
 func (s State) clone() State {
-	s.Records, s.Offsets = maps.Clone(s.Records), maps.Clone(s.Offsets)
+	s.Records = maps.Clone(s.Records)
+	s.Offsets = maps.Clone(s.Offsets)
 	return s
 }
 
-// dropForeign removes what was written on another cluster, from which MirrorMaker 2 may copy the state topic. It returns
-// when the latest of that was written, or 0. A value without a cluster ID is ours if its topic ID exists here.
-func (s *State) dropForeign(here *model.Snapshot) (latest model.Instant) {
-	isForeign := func(cluster string) bool { return cluster != "" && here.ClusterID != "" && cluster != here.ClusterID }
-	anyHere := false
-	maps.DeleteFunc(s.Records, func(name string, r Record) bool {
-		id := here.Topics[name].ID
-		foreign := isForeign(r.Cluster) || r.Cluster == "" && id != model.TopicID{} && id != r.TopicID
-		if foreign && (r.Cluster != "" || r.extended()) {
+// dropForeign removes the values that were written on another cluster, from which MirrorMaker 2 may copy the state
+// topic. It returns the latest time in a foreign record or heartbeat, or 0 if there is none.
+//
+// The first release wrote no cluster ID. Its records are foreign if the local topic has another topic ID, and its
+// heartbeat is kept only if some record belongs to a local topic.
+func (s *State) dropForeign(local *model.Snapshot) (latest model.Instant) {
+	isOtherCluster := func(id string) bool { return id != "" && local.ClusterID != "" && id != local.ClusterID }
+	hasLocalRecord := false
+	for topic, r := range s.Records {
+		localID := local.Topics[topic].ID
+		hasClusterID := r.Cluster != ""
+		isForeign := isOtherCluster(r.Cluster)
+		if !hasClusterID {
+			isForeign = localID != (model.TopicID{}) && localID != r.TopicID
+		}
+		if !isForeign {
+			hasLocalRecord = hasLocalRecord || localID == r.TopicID
+			continue
+		}
+		delete(s.Records, topic)
+		// An ended record without a cluster ID is not reported, since its topic may merely have been recreated.
+		if hasClusterID || r.extended() {
 			latest = max(latest, r.At)
 		}
-		anyHere = anyHere || !foreign && id == r.TopicID
-		return foreign
-	})
-	maps.DeleteFunc(s.Offsets, func(_ string, saved SavedOffsets) bool { return isForeign(saved.Cluster) })
-	if isForeign(s.Heartbeat.Cluster) {
-		latest = max(latest, s.Heartbeat.At)
 	}
-	if isForeign(s.Heartbeat.Cluster) || s.Heartbeat.Cluster == "" && !anyHere {
+	maps.DeleteFunc(s.Offsets, func(_ string, saved SavedOffsets) bool { return isOtherCluster(saved.Cluster) })
+	switch {
+	case isOtherCluster(s.Heartbeat.Cluster):
+		latest = max(latest, s.Heartbeat.At)
+		s.Heartbeat = Heartbeat{}
+	case s.Heartbeat.Cluster == "" && !hasLocalRecord:
 		s.Heartbeat = Heartbeat{}
 	}
 	return latest
 }
 
-// moveOffsets moves the offsets that the first release kept in the records.
-func (s *State) moveOffsets() {
+// migrateOffsets moves the committed offsets that the first release kept in each Record to s.Offsets. It discards them
+// if the extension has ended, or if s.Offsets has the group already.
+func (s *State) migrateOffsets() {
 	for topic, stored := range s.Records {
 		r := stored.clone()
 		for i, g := range r.Groups {
-			r.Groups[i].Offsets = nil
-			if _, saved := s.Offsets[topic].Groups[g.Name]; saved || len(g.Offsets) == 0 || !r.extended() {
+			r.Groups[i].Offsets = nil // The loop's copy, g, still has the offsets.
+			_, alreadySaved := s.Offsets[topic].Groups[g.Name]
+			if alreadySaved || len(g.Offsets) == 0 || !r.extended() {
 				continue
 			}
 			moved := SavedGroup{At: r.At, Offsets: map[int32]SavedOffset{}}
@@ -124,13 +148,15 @@ func (s *State) moveOffsets() {
 	}
 }
 
-// protects reports whether a group is required on a topic by the policy or by an extension. An empty topic stands for any.
+// protects reports whether a group must read a topic, because the topic is extended for the group or a rule names the
+// group literally. With an empty topic, it reports whether any rule names the group literally.
 func (s *State) protects(rules *policy.Policy, group, topic string) bool {
 	r, recorded := s.Records[topic]
-	return recorded && r.extended() && r.group(group) != nil || rules.NamesLiterally(group, topic)
+	extendedForGroup := recorded && r.extended() && r.group(group) != nil
+	return extendedForGroup || rules.NamesLiterally(group, topic)
 }
 
-// skips returns the records that the groups of the extensions may have skipped, as the predictor records them.
+// skips returns the offset ranges that groups may have skipped on the extended topics, as the predictor's loss records.
 func (s *State) skips() (out []predictor.LossRecord) {
 	for _, topic := range slices.Sorted(maps.Keys(s.Records)) {
 		r := s.Records[topic]
@@ -141,8 +167,11 @@ func (s *State) skips() (out []predictor.LossRecord) {
 			for _, partition := range slices.Sorted(maps.Keys(g.Skipped)) {
 				from := g.SkippedFrom[partition]
 				out = append(out, predictor.LossRecord{
-					Group: g.Name, Topic: topic, Partition: partition, TopicID: r.TopicID, At: r.At, Updated: r.At, Inferred: true, MaybeRead: true,
-					Deleted: predictor.OffsetRange{From: from, To: from}, Skipped: predictor.OffsetRange{From: from, To: g.Skipped[partition]},
+					Group: g.Name, Topic: topic, Partition: partition, TopicID: r.TopicID,
+					At: r.At, Updated: r.At,
+					Inferred: true, MaybeRead: true,
+					Deleted: predictor.OffsetRange{From: from, To: from}, // The range is empty: nothing was deleted.
+					Skipped: predictor.OffsetRange{From: from, To: g.Skipped[partition]},
 				})
 			}
 		}

@@ -21,37 +21,38 @@ type Status struct {
 	StateKnown bool
 	// Named counts the watched topics that the policy names.
 	Named int
-	// Topics are those that are extended or have a Note or a problem, by name.
+	// Topics lists the topics that are extended, or have a note or a problem. It is sorted by name.
 	Topics []TopicStatus
-	// Problems raise alerts. No two have the same topic, group and reason.
+	// Problems become alerts. No two problems have the same topic, group and reason.
 	Problems []Problem
-	// Changes counts this process's config changes.
+	// Changes counts the config changes that this process has made, by reason.
 	Changes map[Reason]int64
 
-	// Coverage has a line for each rule, followed by one for each group and topic that it names literally.
+	// Coverage has a line for each rule, followed by a line for each group and topic that the rule names literally.
 	Coverage []Coverage
 
 	extensions map[string]verdict.Extension
-	// These are nil in a dry run, which changes no verdict.
+	// protected, covers and saved are inputs of the verdicts. They are nil in a dry run, which changes no verdict.
 	protected func(group, topic string) bool
-	covers    map[[2]string]verdict.Cover // by group and topic
+	covers    map[groupTopic]verdict.Cover
 	saved     savedOffsets
 }
 
-// Protects reports whether a group is required on a topic by the policy or an extension. s may be nil.
+// Protects reports whether a group must read a topic, because a rule names the group literally or the topic is extended
+// for it. s may be nil.
 func (s *Status) Protects(group, topic string) bool {
 	return s != nil && s.protected != nil && s.protected(group, topic)
 }
 
-// CoverOf returns what a group can count on for a topic. s may be nil.
+// CoverOf returns what protect can be counted on to do for a group on a topic. s may be nil.
 func (s *Status) CoverOf(group, topic string) verdict.Cover {
 	if s == nil {
 		return verdict.Cover{}
 	}
-	return s.covers[[2]string{group, topic}]
+	return s.covers[groupTopic{group, topic}]
 }
 
-// LastOffsets returns the saved offsets, for a poll at now. s may be nil.
+// LastOffsets returns the saved offsets for the predictor, with their ages counted up to now. s may be nil.
 func (s *Status) LastOffsets(now model.Instant) []predictor.PairMemory {
 	if s == nil {
 		return nil
@@ -59,7 +60,8 @@ func (s *Status) LastOffsets(now model.Instant) []predictor.PairMemory {
 	return s.saved.lastOffsets(now)
 }
 
-// Extensions returns what the verdicts need. s may be nil.
+// Extensions returns, for each extended topic, the forecasts under its original retention and how long its groups are
+// protected. A topic stays listed after a restore while the snapshot shows its raised value. s may be nil.
 func (s *Status) Extensions() map[string]verdict.Extension {
 	if s == nil {
 		return nil
@@ -67,10 +69,11 @@ func (s *Status) Extensions() map[string]verdict.Extension {
 	return s.extensions
 }
 
-// Originals returns the settings to restore on each topic whose snapshot may show a value of protect.
+// Originals returns the settings that protect will restore, by topic. A topic that has just been restored has a nil
+// entry while the snapshot may still show its raised value.
 func (s *Status) Originals() map[string]rollback.Originals {
 	topics := map[string]rollback.Originals{}
-	for topic := range s.extensions { // also just after a restore
+	for topic := range s.extensions {
 		topics[topic] = nil
 	}
 	for _, t := range s.Topics {
@@ -85,22 +88,22 @@ func (s *Status) Originals() map[string]rollback.Originals {
 	return topics
 }
 
-// TopicStatus describes one topic.
+// TopicStatus describes what protect is doing to one topic.
 type TopicStatus struct {
 	Topic string
-	// Note is whole sentences: why it is not raised or not restored yet, or what a dry run would do. It
-	// does not repeat the problems.
+	// Note says in whole sentences why the topic is not raised or not restored yet, or what a dry run would do. It does
+	// not repeat Status.Problems.
 	Note string
-	// Extended is set while the topic has a value of protect. The fields below apply only then.
+	// Extended is set while a limit has a value that protect wrote. The fields below apply only then.
 	Extended   bool
 	Limits     []LimitStatus
-	Groups     []string // for which it was raised
+	Groups     []string // The topic was raised for these groups.
 	Start, End model.Instant
 	// ExtraBytes estimates what all replicas hold beyond the original retention.
 	ExtraBytes model.Maybe[model.Bytes]
 }
 
-// NoteWith returns the note followed by the message of each of the topic's problems, once.
+// NoteWith returns the topic's note, followed by each distinct message of the problems that concern this topic.
 func (t *TopicStatus) NoteWith(problems []Problem) string {
 	sentences := []string{t.Note}
 	for _, p := range problems {
@@ -108,7 +111,8 @@ func (t *TopicStatus) NoteWith(problems []Problem) string {
 			continue
 		}
 		message := p.Message
-		if prose, _, hasSteps := strings.Cut(message, "\n1. "); hasSteps { // A note is one line, and each step needs its own.
+		// A note is a single line, so it cannot hold a message's numbered steps.
+		if prose, _, hasSteps := strings.Cut(message, "\n1. "); hasSteps {
 			message = prose + " The steps are on the group's page."
 		}
 		if !slices.Contains(sentences, message) {
@@ -118,7 +122,7 @@ func (t *TopicStatus) NoteWith(problems []Problem) string {
 	return strings.TrimSpace(strings.Join(sentences, " "))
 }
 
-// LimitStatus is a raised limit.
+// LimitStatus describes a raised limit: its original setting and its present value.
 type LimitStatus struct {
 	Key      topicconfig.Key
 	Original topicconfig.Setting
@@ -127,12 +131,12 @@ type LimitStatus struct {
 
 // Problem is something that keeps protect from preventing a loss.
 type Problem struct {
-	// Topic is empty for the state topic. Group is a group that it puts at risk, or empty.
+	// Topic is empty for a problem with the whole state topic. Group is a group that the problem puts at risk, or empty.
 	Topic, Group string
 	Reason       ProblemReason
-	// Critical is false while no loss is near.
+	// Critical is set if the problem should page, as when a loss is near. Otherwise the problem only warns.
 	Critical bool
-	// Message is whole sentences with the cause and the cure. It changes only when the facts do.
+	// Message gives the cause and the cure in whole sentences. It changes only when the facts do.
 	Message string
 	// Command and Notes are the steps that Message ends with or refers to, as in [verdict.Text]. Both may be empty.
 	Command, Notes string
@@ -151,20 +155,33 @@ func (p Problem) Routing(settings alertconfig.Settings) (severity alertconfig.Se
 	return severity.AtMost(match.Highest), match.Owner
 }
 
-// ProblemReason is the kind of a Problem. Its values are those of the label.
+// ProblemReason is the kind of a Problem. Its values appear as a label on the alert KafkaRetentionProtectFailing.
 type ProblemReason string
 
-// The kinds.
+// A Problem has one of these reasons.
 const (
-	StateTopic     ProblemReason = "state_topic"     // it cannot be read or written, or a record is invalid or of another cluster
-	NoController   ProblemReason = "no_controller"   // a topic is extended and no instance is active
-	Unsupported    ProblemReason = "unsupported"     // compacted, tiered, without a floor, or without a cap for a limit
-	Refused        ProblemReason = "refused"         // a config change or a commit failed
-	UnknownInput   ProblemReason = "unknown"         // a config, size or forecast cannot be read
-	ForeignChange  ProblemReason = "foreign_change"  // someone else changed a raised limit
-	Cap            ProblemReason = "cap"             // the limits are at their caps
-	DiskSpace      ProblemReason = "disk_space"      // the next step does not fit, or a file system is nearly full
-	Ending         ProblemReason = "ending"          // max_duration is near and the restore would lose records
-	Ended          ProblemReason = "ended"           // a restore may have lost records
-	OffsetsExpired ProblemReason = "offsets_expired" // a protected group has no committed offsets any more
+	// StateTopic means that the state topic cannot be read or written, or has a record that is invalid or was written
+	// on another cluster.
+	StateTopic ProblemReason = "state_topic"
+	// NoController means that a topic is extended and no instance of protect is active.
+	NoController ProblemReason = "no_controller"
+	// Unsupported means that a topic cannot be raised, for example because it is compacted or tiered, its brokers may
+	// not follow Kafka's retention rules, or its rule lacks a cap for a limit.
+	Unsupported ProblemReason = "unsupported"
+	// Refused means that a config change or a commit of expired offsets has failed.
+	Refused ProblemReason = "refused"
+	// UnknownInput means that a config, a replica's size or a forecast is missing or stale.
+	UnknownInput ProblemReason = "unknown"
+	// ForeignChange means that someone else has changed a raised limit.
+	ForeignChange ProblemReason = "foreign_change"
+	// Cap means that a topic needs a raise, but its limits have reached the policy's caps.
+	Cap ProblemReason = "cap"
+	// DiskSpace means that a needed raise does not fit on the disks, or that a file system is nearly full.
+	DiskSpace ProblemReason = "disk_space"
+	// Ending means that an extension is about to reach max_duration, and the restore may lose records.
+	Ending ProblemReason = "ending"
+	// Ended means that a recent restore may have lost records.
+	Ended ProblemReason = "ended"
+	// OffsetsExpired means that the committed offsets of a protected group have expired or were deleted.
+	OffsetsExpired ProblemReason = "offsets_expired"
 )

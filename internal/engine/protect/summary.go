@@ -11,64 +11,93 @@ import (
 	"kafka-retention-exporter/internal/human"
 )
 
-// finish keeps the decisions' memory and returns their status.
-func (s *step) finish(readOnly bool) *Status {
-	j := &s.journal
-	taken := j.taken(s.Instance, s.now())
-	out := &Status{DryRun: s.Policy.DryRun, StateKnown: j.known, Changes: s.changes, extensions: map[string]verdict.Extension{}}
-	if err := j.readErr; err != nil || j.writeErr != nil && !taken {
-		out.StateErr = human.Escape(cmp.Or(err, j.writeErr).Error())
+// finish ends a step: it stores what the next step must remember, and returns the status.
+func (s *step) finish() *Status {
+	otherIsActive := s.otherIsActive()
+	out := &Status{
+		DryRun:     s.Policy.DryRun,
+		StateKnown: s.journal.known,
+		Changes:    s.changes,
+		extensions: map[string]verdict.Extension{},
+	}
+	// A failed write does not matter while another instance does the writing.
+	cannotWrite := s.journal.writeErr != nil && !otherIsActive
+	if s.journal.readErr != nil || cannotWrite {
+		out.StateErr = human.Escape(cmp.Or(s.journal.readErr, s.journal.writeErr).Error())
 		s.in.Unattended = true
-		s.decide()
+		s.decide() // The new decisions promise no further raise.
 	}
-	s.memory, s.saved = map[string]Memory{}, s.in.saved
-	if !j.known { // the predictor has yet to learn what the state topic has
-		s.saved = nil
-	}
+	s.remember()
+
+	noActiveInstance := s.access == readOnly && !otherIsActive
 	for i := range s.decisions {
 		d := &s.decisions[i]
-		s.memory[d.Status.Topic] = d.Memory
 		out.addDecision(d)
-		if readOnly && !taken && d.Status.Extended {
+		if noActiveInstance && d.Status.Extended {
 			out.Problems = append(out.Problems, Problem{
 				Topic: d.Status.Topic, Reason: NoController, Critical: true,
 				Message: "Its retention is raised, and no instance of protect is active. Start one with dry_run: false, or run protect release.",
 			})
 		}
 	}
-	out.addUnraised(&s.in)
+	out.addUnraisableTopics(&s.in)
+	slices.SortFunc(out.Topics, func(a, b TopicStatus) int { return strings.Compare(a.Topic, b.Topic) })
 	out.Problems = append(out.Problems, s.refusals...)
 	coverage := newCoverage(s)
 	out.Coverage = coverage.lines()
-	if state, rules := j.state, s.Policy; !out.DryRun {
-		out.protected, out.saved = func(group, topic string) bool { return state.protects(rules, group, topic) }, s.saved
+	if out.DryRun {
+		return out // A dry run changes no verdict, and only logs that it cannot read the state topic.
 	}
-	if !out.DryRun && out.StateErr == "" {
+
+	state, rules := s.journal.state, s.Policy // The status is immutable, so its function must not see later states.
+	out.protected = func(group, topic string) bool { return state.protects(rules, group, topic) }
+	out.saved = s.toldOffsets
+	if out.StateErr == "" {
 		out.covers = coverage.covers()
 	}
-	if j.foreignAt != 0 && s.in.Now.Sub(j.foreignAt) < keptFor && out.StateErr == "" && !out.DryRun {
+	s.addStateTopicProblem(out)
+	return out
+}
+
+// remember keeps for the next step the memory of each decision, and the saved offsets that the predictor will be given.
+func (s *step) remember() {
+	s.memory = map[string]Memory{}
+	for i := range s.decisions {
+		d := &s.decisions[i]
+		s.memory[d.Status.Topic] = d.Memory
+	}
+	s.toldOffsets = s.in.saved
+	if !s.journal.known {
+		s.toldOffsets = nil // The state topic has never been read, so the predictor must still be told what it holds.
+	}
+}
+
+// addStateTopicProblem adds a problem to the status if the state topic cannot be used, or has recent records of another
+// cluster. An unusable state topic is critical if it has never been read, or if there is work that needs it.
+func (s *step) addStateTopicProblem(out *Status) {
+	if out.StateErr != "" {
+		out.Problems = append(out.Problems, Problem{
+			Reason: StateTopic, Critical: !s.journal.known || s.hasWork(),
+			Message: "protect changes nothing while it cannot use its state topic: " + out.StateErr,
+		})
+		return
+	}
+	if foreignAt := s.journal.foreignAt; foreignAt != 0 && s.in.Now.Sub(foreignAt) < keptFor {
 		out.Problems = append(out.Problems, Problem{
 			Reason: StateTopic,
 			Message: "The state topic has records of another cluster, which are not used. If MirrorMaker 2 copies it, add it to topics.exclude. " +
 				"This ends a day after the last such record.",
 		})
 	}
-	if out.StateErr != "" && !out.DryRun {
-		out.Problems = append(out.Problems, Problem{
-			Reason: StateTopic, Critical: !j.known || s.hasWork(),
-			Message: "protect changes nothing while it cannot use its state topic: " + out.StateErr,
-		})
-	}
-	slices.SortFunc(out.Topics, func(a, b TopicStatus) int { return strings.Compare(a.Topic, b.Topic) })
-	return out
 }
 
+// addDecision adds a topic's extension and problems to the status, and lists the topic if there is anything to show.
 func (s *Status) addDecision(d *Decision) {
 	status := d.Status
 	if d.Extension.Original != nil {
 		s.extensions[status.Topic] = d.Extension
 	}
-	if s.DryRun { // it raises no alert
+	if s.DryRun { // A dry run raises no alert for a decision's problems, so they go into the note.
 		status.Note = status.NoteWith(d.Problems)
 	} else {
 		s.Problems = append(s.Problems, d.Problems...)
@@ -81,15 +110,16 @@ func (s *Status) addDecision(d *Decision) {
 	}
 }
 
-// addUnraised counts the named topics, and adds those that will not be raised when a group needs it.
-func (s *Status) addUnraised(in *Input) {
+// addUnraisableTopics lists the topics that would not be raised when a group needs it. A topic with an invalid record
+// gets a problem, and any other topic gets a note unless it is listed already. It also counts the topics in s.Named.
+func (s *Status) addUnraisableTopics(in *Input) {
 	notes := map[string]string{}
 	for topic := range in.Snapshot.Topics {
 		if !in.Policy.Names(topic) {
 			continue
 		}
 		s.Named++
-		if settingsOf(in.Snapshot, topic).Policy != 0 {
+		if isKnown(settingsOf(in.Snapshot, topic)) {
 			notes[topic] = Obstacle(in.Snapshot, in.Policy, topic)
 		}
 	}
@@ -108,7 +138,7 @@ func (s *Status) addUnraised(in *Input) {
 	}
 }
 
-// describeChange continues "it would".
+// describeChange words a decision's config changes so that they can follow "it would", as in "set retention.ms to 3d".
 func describeChange(d *Decision) string {
 	var parts []string
 	for _, key := range topicconfig.Keys() {

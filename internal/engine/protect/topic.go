@@ -8,113 +8,156 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// topic is one topic while its decision is made.
+// topic holds the facts about one topic while Decide works on it, and collects the decision in out.
 type topic struct {
 	in   *Input
 	name string
 	out  Decision
 
-	record Record // without Limits if there is none
-	// settings are those of the snapshot, which may lag behind actual. They are zero if unknown.
+	record Record // This is a copy of the topic's record. It has no Limits if the state topic has no record.
+	// settings is the topic's config in the poll's snapshot, which may be older than actual. It is zero if unknown.
 	settings model.Settings
-	// actual is nil if unreadable says why it could not be read.
-	actual     configs
-	unreadable error
-	mixed      bool // see Description.agreed
-	late       bool // see Record.reconcile
-	extended   bool
-	// present are the limits now, and restored those after a restore.
+	// actual has the limits that this step read from the replicas. If it is nil, configErr says why.
+	actual        configs
+	configErr     error
+	mixedDefaults bool // The replicas inherit different limits from their brokers.
+	lateRaise     bool // A raise has taken effect after its extension had ended.
+	extended      bool // A limit has a value that protect wrote. If actual is nil, this is taken from the record.
+	// present has the topic's limits as they are, and restored has the limits that a restore would leave.
 	present, restored topicconfig.Limits
 
-	reports map[topicconfig.Limits]*predictor.Report
+	reports map[topicconfig.Limits]*predictor.Report // The map caches the results of reportUnder.
 	needs   []need
-	// obstacle is why the groups cannot count on more raises, if they cannot.
+	// obstacle is why the groups cannot count on further raises. Its Reason is empty if they can.
 	obstacle Problem
-	// shortOf names a file system that lacks space which ending the extension would not free, or is empty.
-	shortOf string
+	// lowFileSystem names a file system that is low on space, where ending this extension would free too little. It is
+	// empty if there is none.
+	lowFileSystem string
 }
 
+// newTopic gathers a topic's config and record, and updates its copy of the record to match the config.
 func newTopic(in *Input, name string) *topic {
 	stored := in.State.Records[name]
 	t := &topic{in: in, name: name, record: stored.clone(), reports: map[topicconfig.Limits]*predictor.Report{}}
 	t.settings = settingsOf(in.Snapshot, name)
-	d := in.Topics[name]
-	t.actual, t.mixed, t.unreadable = d.agreed()
-	// A broker that is starting may not know a topic yet.
-	gone := errors.Is(d.Err, ErrNoTopic) && in.Snapshot.Topics[name].ID != t.record.TopicID || d.Err == nil && d.ID != t.record.TopicID
+	described := in.Topics[name]
+	t.actual, t.mixedDefaults, t.configErr = described.agreed()
+
+	polledID := in.Snapshot.Topics[name].ID
+	// A broker that is starting may not know a topic yet, so the poll must confirm a deletion.
+	deleted := errors.Is(described.Err, ErrNoTopic) && polledID != t.record.TopicID
+	recreated := described.Err == nil && described.ID != t.record.TopicID
 	switch {
-	case gone:
-		t.setAside()
+	case deleted || recreated:
+		t.endRecordOfDeletedTopic()
 	case t.actual != nil:
-		t.late = t.record.reconcile(in.Now, t.actual)
+		t.lateRaise = t.record.reconcile(in.Now, t.actual)
 	}
-	t.extended = t.record.extended() && t.actual == nil
-	t.present = topicconfig.LimitsOf(t.settings)
-	for key, c := range t.actual {
-		t.present = t.present.With(key, c.Value)
-	}
-	t.restored = t.present
-	for _, l := range t.record.Limits {
-		if t.holds(l.Key) || t.extended && t.actual == nil && (l.ours(l.Next) || l.ours(l.Previous)) {
-			t.extended, t.restored = true, t.restored.With(l.Key, l.Original.Value)
-		}
-	}
-	if t.actual != nil && (d.ID != in.Snapshot.Topics[name].ID || d.ID == model.TopicID{}) {
-		t.settings = model.Settings{} // the forecasts may be of another topic
+	t.deriveLimits()
+
+	polledSameTopic := described.ID == polledID && described.ID != model.TopicID{}
+	if t.actual != nil && !polledSameTopic {
+		t.settings = model.Settings{} // The forecasts may be of another topic with this name, so they must not be used.
 	}
 	return t
 }
 
-// setAside ends the record of a deleted topic. It keeps the original, in case the brokers were wrong.
-func (t *topic) setAside() {
+// deriveLimits sets t.present, t.restored and t.extended. If the topic's config cannot be read, it takes the present
+// limits from the snapshot, and trusts the record about which limits are raised.
+func (t *topic) deriveLimits() {
+	t.present = topicconfig.LimitsOf(t.settings)
+	for key, config := range t.actual {
+		t.present = t.present.With(key, config.Value)
+	}
+	t.restored = t.present
+	presumedExtended := t.actual == nil && t.record.extended()
+	t.extended = presumedExtended
+	for _, limit := range t.record.Limits {
+		presumedRaised := presumedExtended && (limit.isOurs(limit.Next) || limit.isOurs(limit.Previous))
+		if t.hasOurValue(limit.Key) || presumedRaised {
+			t.extended = true
+			t.restored = t.restored.With(limit.Key, limit.Original.Value)
+		}
+	}
+}
+
+// endRecordOfDeletedTopic marks the record's extension as ended. It keeps the original settings, in case the brokers
+// were wrong and the topic still exists.
+func (t *topic) endRecordOfDeletedTopic() {
 	r := &t.record
 	if r.extended() {
-		r.At, r.Unsafe = t.in.Now, ""
+		r.At = t.in.Now
+		r.Unsafe = ""
 	}
-	r.Groups, r.Yielded, r.Pending = nil, false, false
+	r.Groups = nil
+	r.Yielded = false
+	r.Pending = false
 	for i := range r.Limits {
 		r.Limits[i].Next = r.Limits[i].Original
 	}
 }
 
-// holds reports whether a key was just seen with our value, on the topic of the record.
-func (t *topic) holds(key topicconfig.Key) bool {
-	l := t.record.limit(key)
-	return l != nil && t.in.Topics[t.name].ID == t.record.TopicID && l.ours(t.actual[key].Setting)
+// hasOurValue reports whether this step read a value for a limit that protect wrote, on a topic with the record's ID.
+func (t *topic) hasOurValue(key topicconfig.Key) bool {
+	limit := t.record.limit(key)
+	return limit != nil && t.in.Topics[t.name].ID == t.record.TopicID && limit.isOurs(t.actual[key].Setting)
 }
 
-// under returns the forecasts under some limits. All have the same pairs in the same order.
-func (t *topic) under(limits topicconfig.Limits) *predictor.Report {
+// reportUnder returns the topic's forecasts as they would be under the given limits. The reports for all limits list
+// the same pairs of group and partition in the same order, so an index into one report is valid in the others.
+func (t *topic) reportUnder(limits topicconfig.Limits) *predictor.Report {
 	if t.reports[limits] == nil {
 		t.reports[limits] = t.in.Under(t.name, limits)
 	}
 	return t.reports[limits]
 }
 
-// forecastable reports whether the poll is recent, and of the topic that was described.
-func (t *topic) forecastable() bool { return t.settings.Policy != 0 && t.in.current() }
+// hasCurrentForecast reports whether the topic's forecasts can be acted on: the poll is recent, and knows the config of
+// the topic that this step has described.
+func (t *topic) hasCurrentForecast() bool { return isKnown(t.settings) && t.in.pollIsRecent() }
 
-// settingsOf returns those that were read last, or zero.
+// isKnown reports whether a topic's settings have been read. Real settings always have a cleanup policy.
+func isKnown(settings model.Settings) bool { return settings.Policy != 0 }
+
+// settingsOf returns a topic's settings from the broker that was read last, or on a tie from the lowest broker ID. It
+// returns zero settings if they have not been read, or if the last request for them was refused.
 func settingsOf(s *model.Snapshot, name string) (settings model.Settings) {
-	var newest model.Instant
-	var from model.BrokerID
-	for id, read := range s.Topics[name].Settings {
-		if at, ok := read.At(); ok && !s.Topics[name].Unreadable && (at > newest || at == newest && id < from) {
+	if s.Topics[name].Unreadable {
+		return model.Settings{}
+	}
+	var newestAt model.Instant
+	var newestBroker model.BrokerID
+	for broker, read := range s.Topics[name].Settings {
+		at, wasRead := read.At()
+		if !wasRead {
+			continue
+		}
+		winsTie := at == newestAt && broker < newestBroker
+		if at > newestAt || winsTie {
 			settings, _ = read.Get()
-			settings, newest, from = settings.On(s.Brokers[id]), at, id
+			settings = settings.On(s.Brokers[broker])
+			newestAt, newestBroker = at, broker
 		}
 	}
 	return settings
 }
 
-// intend returns a copy of the record for a change, and sets it as the decision.
-func (t *topic) intend(reason Reason, why string) *Record {
-	r := t.record.clone()
-	r.At, r.Reason, r.Pending, r.Unsafe, r.Freed = t.in.Now, reason, true, "", 0
-	for i := range r.Limits {
-		l := &r.Limits[i]
-		l.Previous, l.Next = t.actual[l.Key].Setting, t.actual[l.Key].Setting
+// newIntent begins a config change: it makes a pending copy of the record the decision's intent, and returns that copy.
+// The intent changes no limit yet. The caller sets Limit.Next and t.out.Changes for each limit to change.
+func (t *topic) newIntent(reason Reason, why string) *Record {
+	intent := t.record.clone()
+	intent.At = t.in.Now
+	intent.Reason = reason
+	intent.Pending = true
+	intent.Unsafe = ""
+	intent.Freed = 0
+	for i := range intent.Limits {
+		limit := &intent.Limits[i]
+		limit.Previous = t.actual[limit.Key].Setting
+		limit.Next = limit.Previous
 	}
-	t.out.Intent, t.out.Changes, t.out.Why = &r, map[topicconfig.Key]topicconfig.Setting{}, why
-	return &r
+	t.out.Intent = &intent
+	t.out.Changes = map[topicconfig.Key]topicconfig.Setting{}
+	t.out.Why = why
+	return &intent
 }
