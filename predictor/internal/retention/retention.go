@@ -7,22 +7,23 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// Rule is the limit that deletes a segment; 0 if none does. The values are saved in the state file.
+// Rule names the retention limit that deletes a segment. It is 0 if no limit does. The values are saved in the state
+// file, so they must not change.
 type Rule uint8
 
-// The rules.
+// These are Kafka's two retention limits.
 const (
 	ByTime Rule = iota + 1 // retention.ms
 	BySize                 // retention.bytes
 )
 
 const (
-	// Day is also the period with which traffic is assumed to repeat.
-	Day = 86_400_000 // ms
+	// Day is one day in milliseconds. Traffic is assumed to repeat with this period.
+	Day = 86_400_000
 	// MaxSpan caps the windows and timeouts that scale with retention, at 35 years.
 	MaxSpan = model.Millis(1 << 40)
-	// MaxSavedAge is the age up to which a saved size or rate stands in for a measured one. It covers a restart, but
-	// not an ACL that was revoked long ago.
+	// MaxSavedAge is how old a size or rate from the state file may be and still replace a measurement. That is long
+	// enough for a restart, but too short to hide that the ACL to read sizes was revoked long ago.
 	MaxSavedAge = model.Millis(900_000)
 )
 
@@ -35,34 +36,36 @@ func Expiry(timestamp model.Instant, age model.Millis) model.Instant {
 	return timestamp.Add(age).Add(1)
 }
 
-// Timed reports whether retention.ms applies.
+// Timed reports whether retention.ms applies to a topic.
 func Timed(s *model.Settings) bool {
 	_, ok := s.TimeLimit()
 	return ok
 }
 
-// Sized reports whether retention.bytes applies.
+// Sized reports whether retention.bytes applies to a topic.
 func Sized(s *model.Settings) bool {
 	_, ok := s.SizeLimit()
 	return ok
 }
 
-// Deletes reports whether either limit applies.
+// Deletes reports whether retention.ms or retention.bytes applies to a topic.
 func Deletes(s *model.Settings) bool { return Timed(s) || Sized(s) }
 
-// Fraction returns a share of retention.ms.
+// Fraction returns the given share of age, which is a topic's retention.ms.
 func Fraction(age model.Millis, share float64) model.Millis {
 	return model.Millis(share * float64(age))
 }
 
-// Blocks reports whether a timestamp is too far ahead for clock skew: further than a broker accepts by default, or
-// than the retention (at least a second). Its segment and all later ones outlive their retention.
+// Blocks reports whether a record's timestamp is so far in the future that it blocks deletion by time: the record's
+// segment and all later segments outlive age, which is retention.ms. Clock skew explains a timestamp only up to the
+// smaller of two limits: what a broker accepts by default, and retention.ms (counted as at least a second).
 func Blocks(timestamp model.Instant, age model.Millis, now model.Instant) bool {
 	return timestamp.Sub(now) > min(defaultMaxAhead, max(age, 1000))
 }
 
-// NeverExpires reports whether a timestamp is further ahead than records are kept, as when microseconds are sent
-// for milliseconds. A wrong time zone only delays the deletion.
+// NeverExpires reports whether a record's timestamp is so far in the future that retention.ms (age) is not expected
+// to delete the record, as when a producer sends microseconds for milliseconds. The timestamp must be ahead by more
+// than both an hour and retention.ms. A smaller error, such as a wrong time zone, only delays the deletion.
 func NeverExpires(timestamp model.Instant, age model.Millis, now model.Instant) bool {
 	return timestamp.Sub(now) > max(defaultMaxAhead, age)
 }
@@ -75,5 +78,6 @@ func CheckInterval(b model.Broker, topic *model.Settings) model.Millis {
 	return b.CheckInterval(topic.Policy)
 }
 
-// PurgedByStreams reports whether Kafka Streams calls DeleteRecords on a topic, up to its own commits.
+// PurgedByStreams reports whether a topic is named like a repartition topic of Kafka Streams. Streams purges such a
+// topic with DeleteRecords, up to its own committed offsets.
 func PurgedByStreams(topic string) bool { return strings.HasSuffix(topic, "-repartition") }

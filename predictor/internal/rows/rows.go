@@ -1,5 +1,6 @@
-// Package rows stores the numbers of a struct in few bytes. One function that lists the fields both writes and
-// reads them, so the two cannot disagree. Rows stay in memory: the format is not stable.
+// Package rows packs the numeric fields of a struct into a short row of bytes. The caller lists the fields in one
+// function, which serves for both writing and reading, so the two cannot disagree. The format is not stable, so rows
+// must stay in memory.
 package rows
 
 import (
@@ -10,18 +11,19 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// Coder appends rows or reads one. A value is a byte with its length, then that many bytes.
+// Coder either appends rows to a buffer or reads one row from it. Each value is stored as a length byte, followed by
+// that many bytes of a little-endian, zigzag-encoded integer.
 type Coder struct {
 	data    []byte
 	reading bool
-	next    int           // the read position
-	base    model.Instant // instants are stored as the difference
+	next    int           // next is the index in data of the next value to read.
+	base    model.Instant // Instants are stored as their difference from base, which needs fewer bytes.
 }
 
 const (
-	unknown = 0xff // in place of a length
-	forever = 0xfe // likewise: math.MaxInt64, which is common
-	padding = 8    // bytes after the last row, so that a value is read as one word
+	unknown = 0xff // This length byte marks an unknown value. No bytes follow it.
+	forever = 0xfe // This length byte stands for math.MaxInt64, which is common. No bytes follow it.
+	padding = 8    // This many bytes follow the last row, so that any value can be loaded as one 64-bit word.
 )
 
 // Writer returns a Coder that appends the fields that it is given.
@@ -37,15 +39,16 @@ func Reader(data []byte, base model.Instant) Coder {
 // Len returns the number of bytes written.
 func (c *Coder) Len() uint32 { return uint32(len(c.data)) }
 
-// Bytes returns what was written.
+// Bytes returns the rows written so far, without the padding that Reader needs.
 func (c *Coder) Bytes() []byte { return c.data }
 
 // Truncate drops all but the first n bytes.
 func (c *Coder) Truncate(n uint32) { c.data = c.data[:n] }
 
-// Finish returns the rows in the form that Reader needs.
+// Finish returns the written rows, followed by the padding that Reader needs.
 func (c *Coder) Finish() []byte { return append(c.data, make([]byte, padding)...) }
 
+// write appends v to data as its difference from base, or appends the marker for an unknown value.
 func write(data []byte, v, base int64, known bool) []byte {
 	switch {
 	case !known:
@@ -53,43 +56,48 @@ func write(data []byte, v, base int64, known bool) []byte {
 	case v == math.MaxInt64:
 		return append(data, forever)
 	}
-	d := v - base
-	zigzag := uint64(d<<1) ^ uint64(d>>63)
-	n := (bits.Len64(zigzag) + 7) / 8
-	return binary.LittleEndian.AppendUint64(append(data, byte(n)), zigzag)[:len(data)+1+n]
+	delta := v - base
+	zigzag := uint64(delta<<1) ^ uint64(delta>>63)
+	length := (bits.Len64(zigzag) + 7) / 8
+	// All eight bytes are appended, and the high zero bytes are cut off again.
+	return binary.LittleEndian.AppendUint64(append(data, byte(length)), zigzag)[:len(data)+1+length]
 }
 
-// read returns the value at data[i], which must be known, and the position of the next.
+// read decodes the value that begins at data[i], and returns it with the index of the next value. The caller must
+// have checked that data[i] is not the marker for an unknown value.
 func read(data []byte, i int, base int64) (v int64, next int) {
-	n := data[i]
-	if n == forever {
+	length := data[i]
+	if length == forever {
 		return math.MaxInt64, i + 1
 	}
-	zigzag := binary.LittleEndian.Uint64(data[i+1:]) & (1<<(8*n) - 1)
-	return base + (int64(zigzag>>1) ^ -int64(zigzag&1)), i + 1 + int(n)
+	zigzag := binary.LittleEndian.Uint64(data[i+1:]) & (1<<(8*length) - 1)
+	delta := int64(zigzag>>1) ^ -int64(zigzag&1)
+	return base + delta, i + 1 + int(length)
 }
 
 type integer interface {
 	~int | ~int32 | ~int64 | ~uint8
 }
 
-// Int codes a number.
+// Int writes or reads an integer field.
 func Int[T integer](c *Coder, field *T) {
 	if !c.reading {
 		c.data = write(c.data, int64(*field), 0, true)
 		return
 	}
 	v, next := read(c.data, c.next, 0)
-	*field, c.next = T(v), next
+	*field = T(v)
+	c.next = next
 }
 
-// Maybe codes numbers that may be unknown.
+// Maybe writes or reads integer fields that may be unknown.
 func Maybe[T integer](c *Coder, fields ...*model.Maybe[T]) { codeFrom(c, 0, fields) }
 
-// Instants codes times that may be unknown.
+// Instants writes or reads instants that may be unknown.
 func (c *Coder) Instants(fields ...*model.Maybe[model.Instant]) { codeFrom(c, int64(c.base), fields) }
 
-// codeFrom works on local copies of the Coder's fields, which keeps them in registers.
+// codeFrom writes or reads fields as their differences from base. It works on local copies of the Coder's buffer and
+// position, so that the compiler can keep them in registers.
 func codeFrom[T integer](c *Coder, base int64, fields []*model.Maybe[T]) {
 	data, i := c.data, c.next
 	if !c.reading {
@@ -113,7 +121,7 @@ func codeFrom[T integer](c *Coder, base int64, fields []*model.Maybe[T]) {
 	c.next = i
 }
 
-// Floats codes numbers that may be unknown, without rounding.
+// Floats writes or reads floating-point fields that may be unknown. It does not round them.
 func (c *Coder) Floats(fields ...*model.Maybe[float64]) {
 	for _, field := range fields {
 		switch v, known := field.Get(); {
@@ -130,7 +138,7 @@ func (c *Coder) Floats(fields ...*model.Maybe[float64]) {
 	}
 }
 
-// Flags codes up to 63 booleans.
+// Flags writes or reads up to 63 booleans as the bits of one integer.
 func (c *Coder) Flags(fields ...*bool) {
 	var set int64
 	for i, field := range fields {
@@ -138,7 +146,7 @@ func (c *Coder) Flags(fields ...*bool) {
 			set |= 1 << i
 		}
 	}
-	Int(c, &set)
+	Int(c, &set) // A reader replaces set with the stored bits. A writer leaves it unchanged.
 	for i, field := range fields {
 		*field = set&(1<<i) != 0
 	}
