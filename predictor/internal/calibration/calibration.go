@@ -16,7 +16,7 @@ import (
 // Horizon is a bucket of how far ahead a forecast looks.
 type Horizon uint8
 
-// The buckets, and their number.
+// Near, Mid and Far are the horizon buckets. Horizons is the number of buckets.
 const (
 	Near Horizon = iota
 	Mid
@@ -24,7 +24,8 @@ const (
 	Horizons = 3
 )
 
-// HorizonOf returns the bucket for the time left on a log whose records are kept for lifetime.
+// HorizonOf returns the bucket of a forecast that predicts the given time left, on a log that keeps its records for
+// lifetime.
 func HorizonOf(left, lifetime model.Millis) Horizon {
 	switch {
 	case left*10 < nearTenths*lifetime:
@@ -39,8 +40,8 @@ func HorizonOf(left, lifetime model.Millis) Horizon {
 type Class struct {
 	rule    retention.Rule
 	horizon Horizon
-	// digits is the length of retention.ms in decimal. Short retentions yield many errors, of another size, and
-	// would otherwise dominate the pool.
+	// digits is the number of decimal digits in retention.ms, or 0 without that limit. It keeps topics with a short
+	// retention apart: they yield many errors, of a different size, and would otherwise dominate the pool.
 	digits uint8
 }
 
@@ -53,24 +54,31 @@ func ClassOf(rule retention.Rule, h Horizon, set *model.Settings) Class {
 	return c
 }
 
-// Pool holds the recent errors of all partitions.
+// Pool holds the recent forecast errors of all partitions, by class.
 type Pool map[Class]pooled
 
+// pooled holds the last maxPooled forecast errors of one class.
 type pooled struct {
-	codes []uint8 // oldest first
-	width float64
+	codes []uint8 // codes are the encoded errors, oldest first.
+	width float64 // width is the 90 % quantile of the errors.
 }
 
+// add appends encoded errors to a class, drops the oldest beyond maxPooled, and recomputes the class's width.
 func (p Pool) add(c Class, codes ...uint8) {
 	all := append(p[c].codes, codes...)
 	all = slices.Delete(all, 0, max(0, len(all)-maxPooled))
-	p[c] = pooled{all, quantile90(slices.Clone(all))}
+	p[c] = pooled{codes: all, width: quantile90(slices.Clone(all))}
 }
 
 // Save returns the pool's checkpoint, in a fixed order.
 func (p Pool) Save() (out []checkpoint.Errors) {
-	for c, e := range p {
-		out = append(out, checkpoint.Errors{Rule: uint8(c.rule), Zone: uint8(c.horizon), Kin: c.digits, Labels: slices.Clone(e.codes)})
+	for class, errors := range p {
+		out = append(out, checkpoint.Errors{
+			Rule:   uint8(class.rule),
+			Zone:   uint8(class.horizon),
+			Kin:    class.digits,
+			Labels: slices.Clone(errors.codes),
+		})
 	}
 	slices.SortFunc(out, func(a, b checkpoint.Errors) int {
 		return cmp.Or(cmp.Compare(a.Rule, b.Rule), cmp.Compare(a.Zone, b.Zone), cmp.Compare(a.Kin, b.Kin))
@@ -78,38 +86,47 @@ func (p Pool) Save() (out []checkpoint.Errors) {
 	return out
 }
 
-// Restore loads one class.
+// Restore adds the saved errors of one class to the pool. It ignores a record that is empty or has an invalid horizon.
 func (p Pool) Restore(c checkpoint.Errors) {
 	if c.Zone < Horizons && len(c.Labels) > 0 {
-		p.add(Class{retention.Rule(c.Rule), Horizon(c.Zone), c.Kin}, c.Labels...)
+		p.add(Class{rule: retention.Rule(c.Rule), horizon: Horizon(c.Zone), digits: c.Kin}, c.Labels...)
 	}
 }
 
-// Errors holds the recent errors of one partition and falls back on the pool.
+// Errors holds the recent forecast errors of one partition, and gives the width of its prediction intervals.
+//
+// For each horizon, the width comes from the first of three sources that has enough errors: the partition itself,
+// the pool of all partitions, or DefaultWidth. Add records an error in both the partition and the pool. The
+// partition's own errors are all of one retention rule, and an error under the other rule discards them.
 type Errors struct {
 	pool Pool
-	own  *ownErrors // nil before the first
+	own  *ownErrors // own is nil until the partition has an error.
 }
 
+// ownErrors holds one partition's errors under one retention rule, by horizon.
 type ownErrors struct {
 	rule  retention.Rule
 	rings [Horizons]ring
 }
 
+// ring is a ring buffer of up to maxOwn encoded errors.
 type ring struct {
-	n, next uint8
-	codes   [maxOwn]uint8
+	count uint8 // count is the number of codes in use.
+	next  uint8 // next is the index that the next error overwrites.
+	codes [maxOwn]uint8
 }
 
 func (r *ring) add(code uint8) {
 	r.codes[r.next] = code
-	r.next, r.n = (r.next+1)%maxOwn, min(r.n+1, maxOwn)
+	r.next = (r.next + 1) % maxOwn
+	r.count = min(r.count+1, maxOwn)
 }
 
-// NewErrors returns the errors of a new partition.
+// NewErrors returns an empty error history for a new partition, backed by the pool.
 func (p Pool) NewErrors() Errors { return Errors{pool: p} }
 
-// Add records that a forecast of predicted milliseconds was too early by miss. Up to tolerance is not its fault.
+// Add records the error of one forecast. predicted is the time left that was forecast, and miss is the actual minus
+// the predicted time left, both in milliseconds. The part of the miss within tolerance does not count as an error.
 func (e *Errors) Add(c Class, predicted, miss float64, tolerance model.Millis) {
 	if predicted <= 0 || c.rule == 0 {
 		return
@@ -123,11 +140,12 @@ func (e *Errors) Add(c Class, predicted, miss float64, tolerance model.Millis) {
 	e.pool.add(c, code)
 }
 
-// Width returns the error that nine in ten forecasts stay within. learned is false for DefaultWidth.
+// Width returns the log ratio of actual to predicted time left that nine in ten forecasts of a class stay within. If
+// too few errors are known, it returns DefaultWidth and false.
 func (e *Errors) Width(c Class) (ratio float64, learned bool) {
-	if e.own != nil && e.own.rule == c.rule && e.own.rings[c.horizon].n >= minOwn {
-		r := e.own.rings[c.horizon]
-		return quantile90(r.codes[:r.n]), true
+	if e.own != nil && e.own.rule == c.rule && e.own.rings[c.horizon].count >= minOwn {
+		sorted := e.own.rings[c.horizon] // This copies the ring, because quantile90 sorts its argument.
+		return quantile90(sorted.codes[:sorted.count]), true
 	}
 	if all := e.pool[c]; len(all.codes) >= minPooled {
 		return all.width, true
@@ -135,17 +153,17 @@ func (e *Errors) Width(c Class) (ratio float64, learned bool) {
 	return DefaultWidth, false
 }
 
-// Save fills in the partition's own errors.
+// Save writes the partition's own errors to its checkpoint.
 func (e *Errors) Save(c *checkpoint.Partition) {
 	if e.own != nil {
 		c.Rule = uint8(e.own.rule)
 		for _, r := range e.own.rings {
-			c.Errors = append(c.Errors, append([]byte{}, r.codes[:r.n]...))
+			c.Errors = append(c.Errors, append([]byte{}, r.codes[:r.count]...))
 		}
 	}
 }
 
-// Restore is the inverse of Save.
+// Restore loads the partition's own errors from its checkpoint.
 func (e *Errors) Restore(c *checkpoint.Partition) {
 	if c.Rule != 0 && len(c.Errors) == Horizons {
 		e.own = &ownErrors{rule: retention.Rule(c.Rule)}
@@ -163,11 +181,13 @@ const (
 	codesPerDoubling = 16
 )
 
+// encode returns the one-byte code of an error, rounded up.
 func encode(ratio float64) uint8 {
 	return uint8(min(math.Ceil(codesPerDoubling*math.Log2(max(1, ratio/minError))), math.MaxUint8))
 }
 
-// quantile90 sorts the codes and decodes their 90 % quantile, counting the next error as the largest.
+// quantile90 sorts the encoded errors in place and returns their 90 % quantile, decoded. To be cautious with few
+// errors, it ranks them as if there were one more error, larger than all the others.
 func quantile90(codes []uint8) float64 {
 	slices.Sort(codes)
 	rank := min(int(math.Ceil(0.9*float64(len(codes)+1))), len(codes))
