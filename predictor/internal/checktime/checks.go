@@ -2,7 +2,7 @@ package checktime
 
 import "kafka-retention-exporter/model"
 
-// Brokers holds the timing of each broker.
+// Brokers holds the learned timing of each broker's retention checks.
 type Brokers map[model.BrokerID]*Timing
 
 // Of returns a broker's timing, creating it if necessary.
@@ -16,28 +16,33 @@ func (b Brokers) Of(id model.BrokerID) *Timing {
 // Checks is the series of retention checks that visits one partition.
 type Checks struct {
 	Interval model.Millis
-	Timing   *Timing // nil if the checks have no fixed rate, as on compacted and tiered topics
+	Timing   *Timing // Timing is nil if the checks have no fixed rate, as on compacted and tiered topics.
 }
 
-// Observe learns from a deletion.
+// Observe uses a deletion to learn when the broker runs its retention checks.
 func (c Checks) Observe(d Deletion) {
 	if c.Timing != nil {
 		c.Timing.observe(c.Interval, d)
 	}
 }
 
-// Next returns the first check at or after t, on the broker's clock. With unknown timing it adds the mean wait.
+// Next returns the time of the first retention check at or after t, on the broker's clock. If the timing of the
+// checks is unknown, it returns t plus the mean wait, which is half an interval.
 func (c Checks) Next(t model.Instant) model.Instant {
-	if w := c.Timing.consensus(c.Interval); w.usable {
-		return t.Add(wrap(w.from+w.width/2-wrap(model.Millis(t), c.Interval), c.Interval))
+	agreed := c.Timing.consensus(c.Interval)
+	if !agreed.usable {
+		return t.Add(c.Interval / 2)
 	}
-	return t.Add(c.Interval / 2)
+	checkPhase := agreed.from + agreed.width/2
+	phase := wrap(model.Millis(t), c.Interval)
+	return t.Add(wrap(checkPhase-phase, c.Interval))
 }
 
-// Window returns the width of the window in which the checks run. ok is false until it is reliable.
+// Window returns the width of the part of the interval in which the retention checks are known to run. ok is false
+// until enough deletions agree on that part.
 func (c Checks) Window() (width model.Millis, ok bool) {
-	w := c.Timing.consensus(c.Interval)
-	return w.width, w.reliable
+	agreed := c.Timing.consensus(c.Interval)
+	return agreed.width, agreed.reliable
 }
 
 // BrokerTime converts an instant from our clock to the broker's.
@@ -49,20 +54,26 @@ func (c Checks) BrokerTime(t model.Instant) model.Instant {
 	return t.Add(-ahead)
 }
 
-// Between returns the check between two reads, if the timing is reliable and there was exactly one.
+// Between returns the time of the retention check that ran between two instants on our clock. The result is on the
+// broker's clock. It is unknown unless the timing is reliable and exactly one check ran in between.
 func (c Checks) Between(after, until model.Instant) model.Maybe[model.Instant] {
 	_, reliable := c.Window()
-	at, until := c.Next(c.BrokerTime(after)), c.BrokerTime(until)
-	return model.MaybeOf(at, reliable && at <= until && at.Add(c.Interval) > until)
+	check := c.Next(c.BrokerTime(after))
+	end := c.BrokerTime(until)
+	exactlyOne := check <= end && check.Add(c.Interval) > end
+	return model.MaybeOf(check, reliable && exactlyOne)
 }
 
-// NextFinished returns the first instant after t at which a check has finished, both on our clock. With unknown
-// timing it is the next multiple of the interval, so that all partitions of a broker are read together.
+// NextFinished returns the first instant after t at which a retention check has just finished. Both instants are on
+// our clock. Without a reliable timing it returns the next multiple of the interval, so that all partitions of a
+// broker are read together.
 func (c Checks) NextFinished(t model.Instant) model.Instant {
-	var end model.Millis
-	if w := c.Timing.consensus(c.Interval); w.reliable {
+	var finishPhase model.Millis
+	if agreed := c.Timing.consensus(c.Interval); agreed.reliable {
 		ahead, margin := c.Timing.skew.estimate()
-		end = w.from + w.width + ahead + margin + c.Interval/slackDivisor
+		finishPhase = agreed.from + agreed.width + ahead + margin + c.Interval/slackDivisor
 	}
-	return t.Add(1 + wrap(end-wrap(model.Millis(t), c.Interval)-1, c.Interval))
+	phase := wrap(model.Millis(t), c.Interval)
+	wait := 1 + wrap(finishPhase-phase-1, c.Interval) // The wait is at least 1 ms and at most one interval.
+	return t.Add(wait)
 }

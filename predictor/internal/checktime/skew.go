@@ -2,35 +2,45 @@ package checktime
 
 import "kafka-retention-exporter/model"
 
-// skew bounds how far our clock is ahead of a broker's. A check deletes what expired since the previous one on the
-// broker's clock, and we see the deletion on ours.
+// skew bounds how far our clock is ahead of a broker's. Each deletion gives such bounds: a retention check deletes
+// what has expired since the previous check on the broker's clock, and we see the deletion on our clock.
+//
+// The clocks count as equal until the bounds have excluded 0 for minSkewChecks retention checks; then the skew is
+// known. Deletions only narrow the bounds, except that a deletion which contradicts them starts over. lo <= hi holds.
 type skew struct {
 	lo, hi model.Millis
-	checks int           // retention checks since the bounds excluded 0
-	last   model.Instant // of the last one counted
+	checks int           // checks counts the retention checks since the bounds have excluded 0.
+	last   model.Instant // last is when the last counted check was seen.
 }
 
-// observe narrows the bounds and reports whether known changed. It ignores a deletion that is off by more than half
-// a period, which has another cause.
+// observe narrows the skew to the bounds lo and hi, which come from a deletion seen at the given time. It reports
+// whether the skew became known or unknown. It ignores bounds that are more than half a check interval (period) away
+// from 0, because such a deletion has another cause.
 func (s *skew) observe(lo, hi, period model.Millis, at model.Instant) (changed bool) {
 	if lo > hi || lo > period/2 || hi < -period/2 {
 		return false
 	}
-	was := s.known()
-	if s.lo == s.hi || lo > s.hi || hi < s.lo { // the first sample, or a clock was corrected
+	wasKnown := s.known()
+	isFirst := s.lo == s.hi
+	clockCorrected := lo > s.hi || hi < s.lo
+	if isFirst || clockCorrected {
 		*s = skew{lo: lo, hi: hi}
 	}
 	s.lo, s.hi = max(s.lo, lo), min(s.hi, hi)
-	if s.lo <= 0 && s.hi >= 0 {
+	if s.lo <= 0 && s.hi >= 0 { // The clocks may be equal.
 		s.checks = 0
-	} else if at.Sub(s.last) > period/2 {
-		s.checks, s.last = s.checks+1, at
+	} else if at.Sub(s.last) > period/2 { // The deletions of one retention check count only once.
+		s.checks++
+		s.last = at
 	}
-	return was != s.known()
+	return wasKnown != s.known()
 }
 
+// known reports whether enough retention checks have shown that the two clocks differ.
 func (s *skew) known() bool { return s.checks >= minSkewChecks }
 
+// estimate returns how far our clock is ahead of the broker's, and the possible error in either direction. Both are 0
+// until the skew is known.
 func (s *skew) estimate() (ahead, margin model.Millis) {
 	if !s.known() {
 		return 0, 0

@@ -9,84 +9,114 @@ import (
 	"kafka-retention-exporter/predictor/internal/checkpoint"
 )
 
-// Timing is the check timing of one broker. Each deletion votes for a window of the period.
+// Timing learns at which point of the check interval one broker runs its retention checks.
+//
+// Each deletion is a vote for the window of the interval in which the deletion happened. The window that most votes
+// share is the consensus. The timing is unknown at first. It is usable once a third of the votes agree, and reliable
+// once two thirds of at least minVotes votes agree.
+//
+// The votes are discarded, and the timing is unknown again, when the interval changes, when the clock skew becomes
+// known or unknown, or when maxMisses polls in a row contradict a reliable consensus, as after a broker restart.
+//
+// All votes are on the broker's clock, and cached is cleared whenever they change.
 type Timing struct {
-	period   model.Millis
-	votes    []window // oldest first
-	cached   model.Maybe[consensus]
-	misses   int // consecutive polls with a deletion outside the consensus
-	missedAt model.Instant
+	period   model.Millis           // period is the check interval for which the votes were collected.
+	votes    []window               // votes has at most maxVotes windows, oldest first.
+	cached   model.Maybe[consensus] // cached is the consensus of the votes, once it has been computed.
+	misses   int                    // misses counts consecutive polls with a deletion outside the consensus.
+	missedAt model.Instant          // missedAt is the time of the last poll that misses has counted.
 	skew     skew
 }
 
-// window is the range [from, from+width) modulo the period.
+// window is the range [from, from+width) of the check interval. It may wrap around the end of the interval.
 type window struct{ from, width model.Millis }
 
-// consensus is the window that most votes share.
+// consensus is the window of the check interval in which most deletions agree that the retention check runs.
 type consensus struct {
 	window
-	usable, reliable bool
+	usable   bool // Enough deletions agree to estimate the time of a check.
+	reliable bool // Enough deletions agree to skip reads and to narrow prediction intervals.
 }
 
-// Deletion is a log start advance made by a retention check.
+// Deletion is an advance of the log start offset that a retention check has made.
 type Deletion struct {
-	After, Until model.Instant // the reads before and after it, on our clock
+	After, Until model.Instant // The deletion happened between these two reads, on our clock.
 	// If Dated, the largest deleted timestamp expired between these instants, on the broker's clock.
 	MinExpiry, MaxExpiry model.Instant
 	Dated                bool
 }
 
+// observe adds a deletion's vote on when the retention check runs. period is the broker's check interval.
 func (t *Timing) observe(period model.Millis, d Deletion) {
 	if period != t.period {
 		*t = Timing{period: period}
 	}
 	after, until := t.bracket(d)
-	vote := window{wrap(model.Millis(after), period), until.Sub(after) + 1}
+	vote := window{from: wrap(model.Millis(after), period), width: until.Sub(after) + 1}
 	if vote.width <= 0 || vote.width >= period {
 		return
 	}
 	t.countMiss(vote, d.Until)
-	if vote.width*2 > period { // wide enough to contradict the timing, too wide to locate it
+	if vote.width*2 > period { // Such a vote can contradict the timing, but is too wide to locate the check.
 		return
 	}
-	t.votes, t.cached = append(t.votes, vote), model.Maybe[consensus]{}
+	t.votes = append(t.votes, vote)
+	t.cached = model.Maybe[consensus]{}
 	if len(t.votes) > maxVotes {
+		// The oldest vote narrows the second oldest before it is dropped, so that its precision is not lost.
 		t.votes[1], _ = t.votes[1].intersect(t.votes[0], period)
 		t.votes = slices.Delete(t.votes, 0, 1)
 	}
 }
 
-// bracket bounds the time of the check that made a deletion, on the broker's clock.
+// bracket returns the instants, on the broker's clock, between which the retention check that made a deletion ran.
+// It first updates the clock skew from the deletion, and discards the votes if the skew becomes known or unknown.
 func (t *Timing) bracket(d Deletion) (after, until model.Instant) {
-	latest := d.MaxExpiry.Add(t.period)
-	if d.Dated && t.skew.observe(d.After.Sub(latest), d.Until.Sub(d.MinExpiry), t.period, d.Until) {
-		t.reset()
+	latest := d.MaxExpiry.Add(t.period) // A check runs within one interval after the records have expired.
+	if d.Dated {
+		skewChanged := t.skew.observe(d.After.Sub(latest), d.Until.Sub(d.MinExpiry), t.period, d.Until)
+		if skewChanged {
+			t.reset()
+		}
 	}
 	ahead, margin := t.skew.estimate()
 	margin = max(margin, t.period/slackDivisor)
 	after, until = d.After.Add(-ahead-margin), d.Until.Add(margin-ahead)
-	if !d.Dated || d.MinExpiry >= until || latest <= after {
+	expiryFitsReads := d.Dated && d.MinExpiry < until && latest > after
+	if !expiryFitsReads {
 		return after, until
 	}
 	return max(after, d.MinExpiry), min(until, latest)
 }
 
+// countMiss counts the consecutive polls with a vote outside a reliable consensus. After maxMisses such polls it
+// discards all votes, because the broker has probably restarted. at is the time of the poll.
 func (t *Timing) countMiss(vote window, at model.Instant) {
-	c := t.consensus(t.period)
-	switch _, overlaps := vote.intersect(c.window, t.period); {
-	case !c.reliable || overlaps:
+	agreed := t.consensus(t.period)
+	_, overlaps := vote.intersect(agreed.window, t.period)
+	if !agreed.reliable || overlaps {
 		t.misses = 0
-	case t.misses == 0 || at != t.missedAt:
-		t.misses, t.missedAt = t.misses+1, at
-		if t.misses >= maxMisses {
-			t.reset()
-		}
+		return
+	}
+	if t.misses != 0 && at == t.missedAt {
+		return // This poll is already counted.
+	}
+	t.misses++
+	t.missedAt = at
+	if t.misses >= maxMisses {
+		t.reset()
 	}
 }
 
-func (t *Timing) reset() { t.votes, t.misses, t.cached = nil, 0, model.Maybe[consensus]{} }
+// reset discards the votes, and keeps the check interval and the clock skew.
+func (t *Timing) reset() {
+	t.votes = nil
+	t.misses = 0
+	t.cached = model.Maybe[consensus]{}
+}
 
-// consensus is unusable if t is nil or was learned for another period.
+// consensus returns the window of the check interval that most votes share. The result is not usable if t is nil, or
+// if its votes were collected for an interval other than period.
 func (t *Timing) consensus(period model.Millis) consensus {
 	if t == nil || period != t.period {
 		return consensus{}
@@ -95,36 +125,40 @@ func (t *Timing) consensus(period model.Millis) consensus {
 	if ok {
 		return c
 	}
-	best := 0
-	for _, v := range t.votes { // the shared window begins where some vote begins
+	// The shared window begins where some vote begins, so the beginning of each vote is tried.
+	mostVotes := 0
+	for _, candidate := range t.votes {
 		count, width := 0, period
-		for _, w := range t.votes {
-			if into := wrap(v.from-w.from, period); into < w.width {
-				count, width = count+1, min(width, w.width-into)
+		for _, vote := range t.votes {
+			if into := wrap(candidate.from-vote.from, period); into < vote.width {
+				count++
+				width = min(width, vote.width-into)
 			}
 		}
-		if count >= best {
-			best, c.window = count, window{v.from, width}
+		if count >= mostVotes {
+			mostVotes = count
+			c.window = window{from: candidate.from, width: width}
 		}
 	}
-	c.usable = best > 0 && best*3 >= len(t.votes)*usableThirds && c.width*2 <= period
-	c.reliable = c.usable && len(t.votes) >= minVotes && best*3 >= len(t.votes)*reliableThirds
+	c.usable = mostVotes > 0 && mostVotes*3 >= len(t.votes)*usableThirds && c.width*2 <= period
+	c.reliable = c.usable && len(t.votes) >= minVotes && mostVotes*3 >= len(t.votes)*reliableThirds
 	t.cached = model.Known(c)
 	return c
 }
 
-// intersect returns the overlap of two windows, or v and false if there is none.
+// intersect returns the overlap of two windows, or v and false if they do not overlap.
 func (v window) intersect(w window, period model.Millis) (window, bool) {
-	if into := wrap(v.from-w.from, period); into < w.width {
+	if into := wrap(v.from-w.from, period); into < w.width { // v begins within w.
 		return window{v.from, min(v.width, w.width-into)}, true
 	}
-	if into := wrap(w.from-v.from, period); into < v.width {
+	if into := wrap(w.from-v.from, period); into < v.width { // w begins within v.
 		return window{w.from, min(w.width, v.width-into)}, true
 	}
 	return v, false
 }
 
-// wrap returns d modulo period. It avoids the division where it can, since comparing votes calls it often.
+// wrap returns d modulo period, in the range [0, period). It avoids the division where it can, because the search for
+// a consensus calls it for every pair of votes.
 func wrap(d, period model.Millis) model.Millis {
 	if d >= period || d <= -period {
 		d %= period
@@ -147,15 +181,18 @@ func (t *Timing) Save(id model.BrokerID) checkpoint.Timing {
 	return c
 }
 
-// Restore is the inverse of Save.
+// Restore returns the timing that a checkpoint holds. It leaves out a clock skew and votes that are out of range.
 func Restore(c checkpoint.Timing) *Timing {
 	t := &Timing{period: c.Period}
 	if lo, hi := c.Ahead[0], c.Ahead[1]; lo < hi && -c.Period <= lo && hi <= c.Period {
 		t.skew = skew{lo: lo, hi: hi, checks: minSkewChecks}
 	}
-	for _, v := range c.Votes {
-		if len(t.votes) < maxVotes && v[0] >= 0 && v[0] < c.Period && v[1] > 0 && v[1] < c.Period {
-			t.votes = append(t.votes, window{v[0], v[1]})
+	for _, saved := range c.Votes {
+		vote := window{from: saved[0], width: saved[1]}
+		validFrom := 0 <= vote.from && vote.from < c.Period
+		validWidth := 0 < vote.width && vote.width < c.Period
+		if len(t.votes) < maxVotes && validFrom && validWidth {
+			t.votes = append(t.votes, vote)
 		}
 	}
 	return t

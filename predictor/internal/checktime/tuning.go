@@ -1,11 +1,21 @@
 package checktime
 
 const (
-	maxVotes       = 64  // deletions kept per broker; finding their consensus is quadratic
-	minVotes       = 3   // deletions before the timing is relied on; fewer may agree by chance
-	maxMisses      = 3   // consecutive polls that contradict the timing before a broker restart is assumed
-	usableThirds   = 1   // thirds of the votes that must agree for an estimate
-	reliableThirds = 2   // and for skipping reads or narrowing intervals
-	slackDivisor   = 100 // a period over this allows for clock drift and for the check's own duration
-	minSkewChecks  = 10  // retention checks that must rule out equal clocks; one late check proves nothing
+	// maxVotes is the number of deletions kept per broker. The cost of finding their consensus is quadratic.
+	maxVotes = 64
+	// minVotes is the number of deletions needed before a check timing is reliable. Fewer may agree by chance.
+	minVotes = 3
+	// maxMisses is the number of consecutive polls that must contradict a check timing before a broker restart is
+	// assumed.
+	maxMisses = 3
+	// usableThirds is how many thirds of the deletions must agree before the time of a retention check is estimated.
+	usableThirds = 1
+	// reliableThirds is how many thirds of the deletions must agree before the check timing is used to skip reads or to
+	// narrow prediction intervals.
+	reliableThirds = 2
+	// The check interval divided by slackDivisor is the allowance for clock drift and for the check's own duration.
+	slackDivisor = 100
+	// minSkewChecks is the number of retention checks that must rule out that our clock equals the broker's. One late
+	// check proves nothing.
+	minSkewChecks = 10
 )
