@@ -9,17 +9,21 @@ import (
 	"kafka-retention-exporter/predictor/internal/history"
 )
 
-// Bases holds the estimated segment base offsets of a log. Its exported methods only read.
+// Bases holds the estimated segment base offsets of a log. Its exported methods do not change it.
+//
+// The leading bases are settled: they are read from the leader's files, or follow from lookups and sizes that are
+// already known. The other bases are interpolated until the lookup of pendingAt has settled the next base. Unless the
+// list is empty, its first base is settled and is at or below the log start offset.
 type Bases struct {
-	offsets   []model.Offset // ascending; the first is at or below the log start
-	rolls     []roll         // ascending; kept because the time curve drops points
-	oldest    model.Stamped  // first record of the first segment, which may be deleted
-	pendingAt model.Instant  // see Pending
-	settled   int32          // how many are final; the rest are interpolated until pendingAt is looked up
+	offsets   []model.Offset // offsets are the bases, ascending.
+	rolls     []roll         // rolls are the rolls by time, ascending. The time curve would drop some of these points.
+	oldest    model.Stamped  // oldest is the first record of the first segment, even if that record has been deleted.
+	pendingAt model.Instant  // If pending, this is the timestamp whose lookup settles the next base.
+	settled   int32          // settled is the number of leading bases that wait for no lookup.
 	pending   bool
-	fromFiles bool // all were read from the leader's files
-	exact     bool // the first is certainly a base
-	undated   bool // the others were estimated without the first one's timestamp
+	fromFiles bool // All bases were read from the leader's segment files.
+	exact     bool // A segment certainly begins at the first base.
+	undated   bool // The later bases were estimated without the timestamp of the first segment's first record.
 }
 
 // roll is a lookup result that starts a segment: the first record with a timestamp at or after threshold.
@@ -32,10 +36,10 @@ type roll struct {
 // All returns the bases in ascending order.
 func (b *Bases) All() []model.Offset { return b.offsets }
 
-// Settled returns the leading bases that wait for no lookup.
+// Settled returns the leading bases, whose estimate needs no further timestamp lookup.
 func (b *Bases) Settled() []model.Offset { return b.offsets[:b.settled] }
 
-// Pending returns the timestamp whose lookup settles the next base.
+// Pending returns the timestamp that must be looked up to locate the next base, if a lookup is needed.
 func (b *Bases) Pending() model.Maybe[model.Instant] { return model.MaybeOf(b.pendingAt, b.pending) }
 
 // Exact returns the first base. ok is false unless a segment certainly begins there.
@@ -46,23 +50,24 @@ func (b *Bases) Exact() (base model.Offset, ok bool) {
 	return b.offsets[0], b.exact
 }
 
-// Complete reports whether the last base is that of the active segment.
+// Complete reports whether the bases cover the whole log, so that the last base begins the active segment.
 func (b *Bases) Complete(l *history.Log) bool {
 	return (b.fromFiles || len(b.offsets) < MaxBases) && followsRollRules(l.Settings())
 }
 
-// followsRollRules is false if the cleaner merges segments or the broker has its own storage layer.
+// followsRollRules reports whether segment.ms and segment.bytes decide where a topic's segments begin. They do not if
+// the log cleaner merges segments, or if the broker has its own storage layer.
 func followsRollRules(s *model.Settings) bool { return !s.Policy.Compacts() && !s.Nominal }
 
-// MostlyFull reports whether most segments rolled by size.
+// MostlyFull reports whether most closed segments rolled by size rather than by time.
 func (b *Bases) MostlyFull() bool { return 2*len(b.rolls) < len(b.offsets)-1 }
 
-// index returns the segment that holds o; -1 below the first base.
+// index returns the index of the segment that holds o, or -1 if o is below the first base.
 func (b *Bases) index(o model.Offset) int {
 	return sort.Search(len(b.offsets), func(i int) bool { return b.offsets[i] > o }) - 1
 }
 
-// Around returns the base of o's segment and of the next one, which is unknown for the last segment.
+// Around returns the base of o's segment and the base of the next segment. next is unknown for the last segment.
 func (b *Bases) Around(o model.Offset) (base, next model.Maybe[model.Offset]) {
 	i := b.index(o)
 	if i >= 0 {
@@ -74,17 +79,27 @@ func (b *Bases) Around(o model.Offset) (base, next model.Maybe[model.Offset]) {
 	return base, next
 }
 
-// Near reports whether o is close to a base, or too few are known to rule that out.
+// Near reports whether o is close to an estimated base. It also returns true if fewer than two bases are known,
+// because nothing then rules that out.
 func (b *Bases) Near(o model.Offset) bool {
 	all := b.offsets
-	near := func(i int) bool {
-		return i > 0 && i < len(all) && max(all[i]-o, o-all[i]) <= (all[i]-all[i-1])/nearBaseDivisor
+	nearBase := func(i int) bool {
+		if i <= 0 || i >= len(all) {
+			return false
+		}
+		distance := max(all[i]-o, o-all[i])
+		segmentLength := all[i] - all[i-1]
+		return distance <= segmentLength/nearBaseDivisor
 	}
-	i, found := slices.BinarySearch(all, o)
-	return found || len(all) < 2 || near(i-1) || near(i)
+	above, isBase := slices.BinarySearch(all, o)
+	if isBase || len(all) < 2 {
+		return true
+	}
+	return nearBase(above-1) || nearBase(above)
 }
 
-// RollAt returns the first record at or after a timestamp, if that lookup settled a base.
+// RollAt returns the first record with a timestamp at or after threshold. It returns false unless the lookup of exactly
+// that threshold has located a roll by time.
 func (b *Bases) RollAt(threshold model.Instant) (model.Stamped, bool) {
 	if i, found := b.findRoll(threshold); found {
 		return model.Stamped{Offset: b.rolls[i].offset, Stamp: b.rolls[i].timestamp, Found: true}, true
@@ -92,10 +107,14 @@ func (b *Bases) RollAt(threshold model.Instant) (model.Stamped, bool) {
 	return model.Stamped{}, false
 }
 
+// findRoll returns the index of the roll with the given threshold and true, or else where to insert it and false.
 func (b *Bases) findRoll(threshold model.Instant) (int, bool) {
-	return slices.BinarySearchFunc(b.rolls, threshold, func(r roll, t model.Instant) int { return cmp.Compare(r.threshold, t) })
+	return slices.BinarySearchFunc(b.rolls, threshold, func(r roll, t model.Instant) int {
+		return cmp.Compare(r.threshold, t)
+	})
 }
 
+// addRoll remembers a roll by time, and forgets the rolls below the first base.
 func (b *Bases) addRoll(r roll) {
 	for len(b.rolls) > 0 && b.rolls[0].offset < b.offsets[0] {
 		b.rolls = slices.Delete(b.rolls, 0, 1)
@@ -105,71 +124,108 @@ func (b *Bases) addRoll(r roll) {
 	}
 }
 
-// rollTimestamp returns the timestamp at a base that a lookup settled.
+// rollTimestamp returns the timestamp of the record at a base. It returns false unless a lookup has located that base
+// as a roll by time.
 func (b *Bases) rollTimestamp(base model.Offset) (model.Instant, bool) {
-	if i, found := slices.BinarySearchFunc(b.rolls, base, func(r roll, o model.Offset) int { return cmp.Compare(r.offset, o) }); found {
-		return b.rolls[i].timestamp, true
+	i, found := slices.BinarySearchFunc(b.rolls, base, func(r roll, o model.Offset) int {
+		return cmp.Compare(r.offset, o)
+	})
+	if !found {
+		return 0, false
 	}
-	return 0, false
+	return b.rolls[i].timestamp, true
 }
 
-// FirstTimestamp estimates the timestamp of a segment's first record, assuming ordered timestamps. If that record
-// was deleted unseen, the oldest known one stands in.
+// FirstTimestamp estimates the timestamp of the first record in the segment at base, assuming that timestamps are in
+// order. If that record was deleted before it was looked up, the timestamp of the oldest known record is returned.
 func (b *Bases) FirstTimestamp(times *model.TimeCurve, base model.Offset) (model.Instant, bool) {
-	if r := b.oldest; r.Found && r.Offset == base {
-		return r.Stamp, true
+	if b.oldest.Found && b.oldest.Offset == base {
+		return b.oldest.Stamp, true
 	}
 	if at, ok := b.rollTimestamp(base); ok {
 		return at, true
 	}
-	r, ok := times.Protector(base)
+	record, ok := times.Protector(base)
 	if !ok {
-		r, ok = times.FirstPoint()
+		record, ok = times.FirstPoint()
 	}
-	return r.Stamp, ok
+	return record.Stamp, ok
 }
 
-// restart discards all bases but the given one. Offset 0 always begins a segment.
+// restart replaces all bases with the given base.
 func (b *Bases) restart(base model.Offset) {
-	b.offsets, b.settled, b.exact, b.undated = append(b.offsets[:0], base), 1, base == 0, true
+	b.offsets = append(b.offsets[:0], base)
+	b.settled = 1
+	b.exact = base == 0 // Offset 0 always begins a segment.
+	b.undated = true
 	b.rolls = slices.DeleteFunc(b.rolls, func(r roll) bool { return r.offset != base })
 }
 
-func (b *Bases) truncate(n int) { b.offsets, b.settled = b.offsets[:n], int32(n) }
+// truncate keeps only the first n bases, and counts them as settled.
+func (b *Bases) truncate(n int) {
+	b.offsets = b.offsets[:n]
+	b.settled = int32(n)
+}
 
-// advance drops the segments below a new log start. A base that the estimate missed restarts it.
-func (b *Bases) advance(start model.Offset, isBase bool) {
-	if i := b.index(start); i >= 0 && (!isBase || b.offsets[i] == start) {
-		b.offsets, b.settled, b.exact = slices.Delete(b.offsets, 0, i), max(1, b.settled-int32(i)), b.exact && i == 0
+// advanceTo drops the segments below a new log start offset that may lie inside a segment, as after DeleteRecords.
+func (b *Bases) advanceTo(start model.Offset) {
+	if i := b.index(start); i >= 0 {
+		b.dropFirst(i)
 	} else {
 		b.restart(start)
 	}
-	b.exact = b.exact || isBase
 }
 
-// dateFirst saves the first segment's first timestamp before the time curve loses it.
+// advanceToBase drops the segments below a new log start offset that is a true segment base. If the estimate has no
+// base at that offset, the later bases are wrong too, and the estimate restarts.
+func (b *Bases) advanceToBase(start model.Offset) {
+	if i := b.index(start); i >= 0 && b.offsets[i] == start {
+		b.dropFirst(i)
+	} else {
+		b.restart(start)
+	}
+	b.exact = true
+}
+
+// dropFirst removes the first n bases. A base that thereby becomes the first counts as settled, but not as exact.
+func (b *Bases) dropFirst(n int) {
+	b.offsets = slices.Delete(b.offsets, 0, n)
+	b.settled = max(1, b.settled-int32(n))
+	b.exact = b.exact && n == 0
+}
+
+// dateFirst remembers the timestamp of the first segment's first record, which the time curve drops once the log start
+// offset has passed that record. It discards the later bases if they were estimated without that timestamp.
 func (b *Bases) dateFirst(times *model.TimeCurve) {
 	if len(b.offsets) == 0 {
 		return
 	}
-	r, ok := times.Protector(b.offsets[0])
-	if !ok || r.Offset != b.offsets[0] {
-		r = model.Stamped{Offset: b.offsets[0], Found: true}
-		if r.Stamp, ok = b.rollTimestamp(r.Offset); !ok {
+	base := b.offsets[0]
+	first, ok := times.Protector(base)
+	if !ok || first.Offset != base {
+		timestamp, found := b.rollTimestamp(base)
+		if !found {
 			return
 		}
+		first = model.Stamped{Offset: base, Stamp: timestamp, Found: true}
 	}
 	if b.undated && !b.fromFiles {
 		b.truncate(1)
 	}
-	b.oldest, b.undated = r, false
+	b.oldest = first
+	b.undated = false
 }
 
-// dropSizeRolls discards the bases from the first one that was derived from sizes.
+// dropSizeRolls discards the first settled base that was derived from sizes, and all later bases, so that they are
+// estimated again.
 func (b *Bases) dropSizeRolls() {
-	for i := 1; i < int(b.settled) && !b.fromFiles; i++ {
+	if b.fromFiles {
+		return
+	}
+	for i := 1; i < int(b.settled); i++ {
 		if _, byTime := b.rollTimestamp(b.offsets[i]); !byTime {
 			b.truncate(i)
+			return
 		}
 	}
 }

@@ -6,15 +6,18 @@ import (
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
-// Compacted replaces Bases for a compacted log. The cleaner merges adjacent segments (Cleaner.groupSegmentsBySize)
-// at boundaries that cannot be derived, so only their usual time span is learned. A nil Compacted knows nothing.
+// Compacted takes the place of Bases for a compacted log. The log cleaner merges adjacent segments
+// (Cleaner.groupSegmentsBySize) at boundaries that cannot be derived, so Compacted learns only the usual time span of a
+// merged segment, from the deletions by retention.
+//
+// A partition's Compacted is nil until WithOldest has recorded the log's first record. All methods accept nil.
 type Compacted struct {
-	span    model.Millis // moving average
-	samples int
-	oldest  model.Stamped
+	span    model.Millis  // span is a moving average of the time that a deleted segment covered.
+	samples int           // samples counts the deletions in that average, up to maxMergedSamples.
+	oldest  model.Stamped // oldest is the first record that the log cleaner has left.
 }
 
-// WithOldest records the first record that the cleaner has left.
+// WithOldest records r as the first record that the log cleaner has left. It returns c, or a new Compacted if c is nil.
 func (c *Compacted) WithOldest(r model.Stamped) *Compacted {
 	if c == nil {
 		c = &Compacted{}
@@ -23,20 +26,23 @@ func (c *Compacted) WithOldest(r model.Stamped) *Compacted {
 	return c
 }
 
-// ObserveAdvance learns from a deletion by retention, before the log drops the deleted timestamps.
+// ObserveAdvance learns the time span of a merged segment from a deletion by retention. Call it when l has the new log
+// start offset, but still has the timestamps of the deleted records.
 func (c *Compacted) ObserveAdvance(l *history.Log, now model.Instant) {
 	if c == nil || !l.Settings().Policy.Compacts() {
 		return
 	}
 	newest, _ := history.Newest(l, now)
-	first, dated := l.Times().FirstPoint()
-	if last, ok := l.Times().Estimate(l.Start()-1, l.End(), newest); ok && dated && last > first.Stamp {
+	firstDeleted, hasFirst := l.Times().FirstPoint()
+	lastDeletedAt, hasLast := l.Times().Estimate(l.Start()-1, l.End(), newest)
+	if hasFirst && hasLast && lastDeletedAt > firstDeleted.Stamp {
 		c.samples = min(c.samples+1, maxMergedSamples)
-		c.span += (last.Sub(first.Stamp) - c.span) / model.Millis(c.samples)
+		c.span += (lastDeletedAt.Sub(firstDeleted.Stamp) - c.span) / model.Millis(c.samples)
 	}
 }
 
-// Span returns the time that a merged segment covers under a retention.ms.
+// Span returns the time that a merged segment usually covers. Until a deletion has been seen, it assumes a multiple of
+// age, which is the topic's retention.ms.
 func (c *Compacted) Span(age model.Millis) model.Millis {
 	if c == nil || c.samples == 0 {
 		return retention.Fraction(age, defaultMergedSpan)
@@ -44,9 +50,14 @@ func (c *Compacted) Span(age model.Millis) model.Millis {
 	return c.span
 }
 
-// Survivor returns the timestamp of the log's first record, if the cleaner has removed o and all before it.
+// Survivor returns the timestamp of the first record that the log cleaner has left. It returns false unless the cleaner
+// has removed offset o and all earlier records.
 func (c *Compacted) Survivor(l *history.Log, o model.Offset) (model.Instant, bool) {
-	if c == nil || !l.Settings().Policy.Compacts() || c.oldest.Offset < l.Start() || o >= c.oldest.Offset {
+	if c == nil || !l.Settings().Policy.Compacts() {
+		return 0, false
+	}
+	deletedSince := c.oldest.Offset < l.Start()
+	if deletedSince || o >= c.oldest.Offset {
 		return 0, false
 	}
 	return c.oldest.Stamp, true

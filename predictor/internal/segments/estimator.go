@@ -1,5 +1,6 @@
-// Package segments estimates where a log's segments begin, which no Kafka request returns. A log start set by
-// retention is a segment base. Later bases follow from the broker's roll rules, and each deletion corrects them.
+// Package segments estimates where a log's segments begin, which no Kafka request returns. A log start offset set by
+// retention is a segment's base offset, or base for short. Later bases follow from the broker's rules for rolling a
+// segment, and each deletion corrects them.
 package segments
 
 import (
@@ -8,50 +9,73 @@ import (
 	"kafka-retention-exporter/predictor/internal/history"
 )
 
-// Estimator keeps the Bases of one partition up to date.
+// Estimator keeps the estimated segment base offsets of one partition up to date between polls.
+//
+// The estimate begins at one base, and Extend derives the later bases from it. How certain that first base is changes:
+//
+//   - There is no base at first, and none after ChangeReplica.
+//   - Restart assumes that the log start offset is a base, unless its caller knows that for certain.
+//   - A deletion by retention makes the new log start offset an exact base. The next size read may show that the
+//     deletion was DeleteRecords after all, and DetectDeleteRecords then goes back to the previous base.
+//   - After DeleteRecords, the log start offset may lie inside the first segment.
+//   - ObserveFiles replaces all bases with the true ones.
+//
+// An estimated first base is at or below the log start offset.
 type Estimator struct {
 	bases         Bases
-	change        *configChange // nil until the roll settings change
-	length        *learnedLength
-	unverified    *unverifiedAdvance // set between a log start advance and the next size read
-	confirmations int32              // consecutive advances that ended near an estimated base
+	change        *configChange      // change is nil until the settings that roll segments have changed.
+	length        *learnedLength     // length is nil until the topic config has failed to explain a deletion.
+	unverified    *unverifiedAdvance // unverified is set from a deletion by retention until the next size read.
+	confirmations int32              // confirmations counts the consecutive deletions that ended near an estimated base.
+	startIsBase   bool               // As far as is known, the log start offset is a segment base.
 
-	startIsBase bool // as far as is known
-	// What has happened since the last size read.
-	newReplica, advanced, deletedTimeRoll bool
+	// These flags say what has happened since the last usable size read.
+	newReplica      bool // The bases were forgotten, because another replica leads or the log was truncated.
+	advanced        bool // The log start offset has advanced.
+	deletedTimeRoll bool // A segment was deleted that may have rolled by time, and so may not have been full.
 }
 
-// Bases returns the current estimate.
+// Bases returns the current estimate of the segment base offsets.
 func (e *Estimator) Bases() *Bases { return &e.bases }
 
-// StartIsBase reports whether the log start is taken for a segment base.
+// StartIsBase reports whether the log start offset is believed to be a segment base.
 func (e *Estimator) StartIsBase() bool { return e.startIsBase }
 
-// ChangeReplica forgets the bases: each replica rolls its own segments.
-func (e *Estimator) ChangeReplica() { e.bases, e.unverified, e.newReplica = Bases{}, nil, true }
+// ChangeReplica forgets the bases when another replica leads, because each replica rolls its own segments.
+func (e *Estimator) ChangeReplica() {
+	e.bases = Bases{}
+	e.unverified = nil
+	e.newReplica = true
+}
 
-// ObserveSettings compares the log's settings with the previous ones and reports whether segments now roll differently.
+// ObserveSettings compares the log's settings with the old settings, and reports whether the rules for rolling a
+// segment have changed.
 func (e *Estimator) ObserveSettings(l *history.Log, old *model.Settings) (changed bool) {
 	set := l.Settings()
 	if set.Nominal && !old.Nominal {
-		e.bases = Bases{} // or a pending lookup would be repeated for ever
+		// Bases are not extended under nominal settings, so a pending lookup would be repeated for ever.
+		e.bases = Bases{}
 	}
-	changed = old.SegmentBytes != set.SegmentBytes || old.SegmentMs != set.SegmentMs || old.SegmentJitterMs != set.SegmentJitterMs ||
-		old.SegmentIndexBytes != set.SegmentIndexBytes || old.IndexIntervalBytes != set.IndexIntervalBytes
+	sizeChanged := old.SegmentBytes != set.SegmentBytes
+	timeChanged := old.SegmentMs != set.SegmentMs || old.SegmentJitterMs != set.SegmentJitterMs
+	indexChanged := old.SegmentIndexBytes != set.SegmentIndexBytes || old.IndexIntervalBytes != set.IndexIntervalBytes
+	changed = sizeChanged || timeChanged || indexChanged
 	if changed {
 		e.change = &configChange{from: l.End(), before: old, awaitsEnd: true}
 	}
 	return changed
 }
 
-// ObserveEnd takes a new high watermark.
+// ObserveEnd must be called with each new high watermark. The first high watermark after a config change becomes the
+// offset from which the new settings apply.
 func (e *Estimator) ObserveEnd(end model.Offset) {
-	if c := e.change; c != nil && c.awaitsEnd {
-		c.from, c.awaitsEnd = end, false
+	if e.change != nil && e.change.awaitsEnd {
+		e.change.from = end
+		e.change.awaitsEnd = false
 	}
 }
 
-// ConfiguredFrom returns the offset from which segments roll by the current settings.
+// ConfiguredFrom returns the offset from which segments roll by the current settings, or 0 if no change was seen.
 func (e *Estimator) ConfiguredFrom() model.Offset {
 	if e.change == nil {
 		return 0
@@ -59,23 +83,30 @@ func (e *Estimator) ConfiguredFrom() model.Offset {
 	return e.change.from
 }
 
-// Restart begins the estimate at a log start that is assumed, or if exact known, to be a base.
+// Restart discards the estimate and makes the log start offset its first base. exact says that a segment is known to
+// begin there; otherwise that is only assumed.
 func (e *Estimator) Restart(start model.Offset, exact bool) {
 	e.bases.restart(start)
-	e.startIsBase, e.bases.exact = true, e.bases.exact || exact
+	e.bases.exact = e.bases.exact || exact
+	e.startIsBase = true
 }
 
-// ObserveAdvance takes a higher log start, before the log drops the deleted timestamps. Only retention is sure to
-// stop at a base; DeleteRecords can stop anywhere.
+// ObserveAdvance corrects the estimate after the log start offset has advanced. Call it while l still has the
+// timestamps of the deleted records. Only a deletion by retention is sure to stop at a segment base; DeleteRecords can
+// stop anywhere.
 func (e *Estimator) ObserveAdvance(l *history.Log, byRetention bool, now model.Instant) {
 	start := l.Start()
-	e.startIsBase, e.advanced = byRetention, true
+	e.startIsBase = byRetention
+	e.advanced = true
 	e.deletedTimeRoll = e.deletedTimeRoll || mayHaveRolledByTime(l, &e.bases)
-	if e.confirmations++; !e.bases.Near(start) || l.HasEnd() && start >= l.End() {
+	emptied := l.HasEnd() && start >= l.End() // An emptied log says nothing about the estimated bases.
+	if e.bases.Near(start) && !emptied {
+		e.confirmations++
+	} else {
 		e.confirmations = 0
 	}
 	if !byRetention {
-		e.bases.advance(start, false)
+		e.bases.advanceTo(start)
 		return
 	}
 	_, usedLength := e.Length(l)
@@ -83,35 +114,44 @@ func (e *Estimator) ObserveAdvance(l *history.Log, byRetention bool, now model.I
 		e.length = e.length.update(r, start)
 	}
 	e.unverified = e.unverified.extend(l, &e.bases)
-	e.bases.advance(start, true)
-	if _, learned := e.length.get(); learned || usedLength { // the later bases came from an outdated length
-		e.bases.truncate(1)
+	e.bases.advanceToBase(start)
+	if _, learned := e.length.get(); learned || usedLength {
+		e.bases.truncate(1) // The later bases came from a segment length that is outdated.
 	}
 }
 
-// mayHaveRolledByTime reports whether the records below the log start can span segment.ms.
+// mayHaveRolledByTime reports whether a segment that was just deleted may have rolled by time, because the deleted
+// records span segment.ms less its jitter. It also returns true if their timestamps or the settings are unknown.
 func mayHaveRolledByTime(l *history.Log, b *Bases) bool {
 	set := l.Settings()
-	at, _ := l.StartRead().At()
+	startReadAt, _ := l.StartRead().At()
 	first, hasFirst := b.FirstTimestamp(l.Times(), b.offsets[0])
-	last, hasLast := l.Times().Estimate(l.Start()-1, l.Start(), at)
-	return !l.HasSettings() || !hasFirst || !hasLast || set.SegmentMs > 0 && last.Sub(first) >= set.SegmentMs-set.SegmentJitterMs
+	last, hasLast := l.Times().Estimate(l.Start()-1, l.Start(), startReadAt)
+	if !l.HasSettings() || !hasFirst || !hasLast {
+		return true
+	}
+	return set.SegmentMs > 0 && last.Sub(first) >= set.SegmentMs-set.SegmentJitterMs
 }
 
-// ObserveOldest must be called when the log's oldest known record changes.
+// ObserveOldest remembers the timestamp at which the first segment begins. Call it whenever the log's oldest known
+// record changes.
 func (e *Estimator) ObserveOldest(l *history.Log) { e.bases.dateFirst(l.Times()) }
 
-// ObserveFiles replaces the estimate with the leader's segment files.
+// ObserveFiles replaces the estimated bases with the base offsets of the leader's segment files.
 func (e *Estimator) ObserveFiles(files []model.Segment) {
 	b := &e.bases
 	b.offsets = b.offsets[:0]
 	for i := range files {
 		b.offsets = append(b.offsets, files[i].Base)
 	}
-	b.fromFiles, b.exact, b.settled, b.pending = true, true, int32(len(files)), false
+	b.settled = int32(len(files))
+	b.fromFiles = true
+	b.exact = true
+	b.pending = false
 }
 
-// Extend settles as many bases as the log's history allows, and interpolates the rest.
+// Extend derives as many segment bases as the known timestamps and sizes allow. If a further base needs a timestamp
+// lookup, it records that lookup as pending and interpolates the remaining bases.
 func (e *Estimator) Extend(l *history.Log, now model.Instant) {
 	r, ok := e.roller(l, now)
 	if !ok {
@@ -120,55 +160,76 @@ func (e *Estimator) Extend(l *history.Log, now model.Instant) {
 	b := &e.bases
 	b.truncate(int(b.settled))
 	r.appendBases()
-	b.settled, b.fromFiles = int32(len(b.offsets)), false
+	b.settled = int32(len(b.offsets))
+	b.fromFiles = false
 	b.pendingAt, b.pending = r.pending.Get()
-	if r.interpolate = r.pending.IsKnown(); r.interpolate {
+	if b.pending {
+		r.interpolate = true
 		r.appendBases()
 	}
 }
 
+// roller returns a roller for the log. ok is false if the settings or the high watermark are unknown, or if Kafka's
+// rules for rolling a segment do not explain the log.
 func (e *Estimator) roller(l *history.Log, now model.Instant) (r roller, ok bool) {
 	r = roller{log: l, bases: &e.bases, change: e.change, now: now}
 	r.length, _ = e.Length(l)
 	return r, l.HasSettings() && l.HasEnd() && followsRollRules(l.Settings())
 }
 
-// Length returns the offsets per full segment, learned or assumed. ok is false if sizes and segment.bytes decide.
+// Length returns the number of offsets in a full segment, for logs whose sizes do not show when a segment is full. The
+// number is learned from deletions, or assumed while sizes are unreadable. ok is false if it is neither; the log's
+// sizes and segment.bytes then decide.
 func (e *Estimator) Length(l *history.Log) (n model.Offset, ok bool) {
-	_, sized := l.Bytes().Total()
-	if n, ok = e.length.get(); ok || sized || l.Settings().SegmentBytes <= 0 {
-		return n, ok
+	if learned, ok := e.length.get(); ok {
+		return learned, true
+	}
+	if _, sized := l.Bytes().Total(); sized || l.Settings().SegmentBytes <= 0 {
+		return 0, false
 	}
 	return model.Offset(max(1, l.Settings().SegmentBytes/defaultRecordBytes)), true
 }
 
-// LikelyEnd returns an offset that o's segment very likely reaches. ok is false unless recent deletions confirmed
-// the estimate, or if o may belong to the previous segment.
+// LikelyEnd returns an offset that o's segment very likely reaches. maxBatch is the most offsets in one batch. ok is
+// false unless recent deletions have confirmed the estimate, and also if o may belong to the previous segment.
 func (e *Estimator) LikelyEnd(o, maxBatch model.Offset) (end model.Offset, ok bool) {
 	i := e.bases.index(o)
 	if i < 0 || i+1 >= int(e.bases.settled) || e.confirmations < minConfirmations {
 		return 0, false
 	}
 	base, next := e.bases.offsets[i], e.bases.offsets[i+1]
-	margin := (next-base)/unevenSizeDivisor + min(maxBatch, (next-base)/maxBatchDivisor)
+	length := next - base
+	margin := length/unevenSizeDivisor + min(maxBatch, length/maxBatchDivisor)
 	return next - margin, o >= base+margin
 }
 
-// Save fills in what was learned about segments. c.Start must be set.
+// Save writes to a checkpoint whether the log start offset is a segment base, and the learned segment length. c.Start
+// must already be set.
 func (e *Estimator) Save(c *checkpoint.Partition) {
 	base, exact := e.bases.Exact()
 	c.Base = exact && e.startIsBase && base == c.Start
-	if l := e.length; l != nil {
-		c.Strides = []int64{int64(l.offsets), int64(l.samples), int64(l.multiples), int64(l.ownError * 1000), int64(l.configError * 1000)}
+	if length := e.length; length != nil {
+		c.Strides = []int64{
+			int64(length.offsets),
+			int64(length.samples),
+			int64(length.multiples),
+			int64(length.ownError * 1000), // Both errors are saved in thousandths of a segment.
+			int64(length.configError * 1000),
+		}
 	}
 }
 
-// Restore loads the learned segment length.
+// Restore loads the learned segment length from a checkpoint, and clamps each value to its valid range.
 func (e *Estimator) Restore(c *checkpoint.Partition) {
-	if l := c.Strides; len(l) == 5 && l[0] > 0 {
-		e.length = &learnedLength{
-			offsets: float64(min(l[0], 1<<50)), samples: int(min(max(0, l[1]), maxLengthSamples)), multiples: int(min(max(0, l[2]), maxMultiples)),
-			ownError: max(0, float64(l[3])/1000), configError: max(0, float64(l[4])/1000),
-		}
+	saved := c.Strides
+	if len(saved) != 5 || saved[0] <= 0 {
+		return
+	}
+	e.length = &learnedLength{
+		offsets:     float64(min(saved[0], 1<<50)),
+		samples:     int(min(max(0, saved[1]), maxLengthSamples)),
+		multiples:   int(min(max(0, saved[2]), maxMultiples)),
+		ownError:    max(0, float64(saved[3])/1000),
+		configError: max(0, float64(saved[4])/1000),
 	}
 }

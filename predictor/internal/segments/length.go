@@ -6,74 +6,104 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// learnedLength is the length of segments that the topic config does not explain: the limit is hidden, the index
-// fills first, or sizes are unreadable. It is learned from log start advances. Floors do not use it.
+// learnedLength learns the number of offsets in a segment from deletions, for logs whose segments the topic config
+// does not explain: the size limit is hidden, the index fills first, or sizes are unreadable. Floors do not use it.
+//
+// It is nil until a deletion ends far from every base that the config predicts. From then on, deletions score both the
+// learned length and the config. The learned length replaces the config only while it predicts clearly better.
 type learnedLength struct {
-	offsets               float64
-	samples               int
-	multiples             int     // consecutive advances that spanned several segments
-	ownError, configError float64 // moving averages, in segments
+	offsets   float64 // offsets is a moving average of the offsets per segment.
+	samples   int     // samples counts the deletions in that average, up to maxLengthSamples.
+	multiples int     // multiples counts the consecutive deletions that seemed to span several segments.
+	// ownError and configError are moving averages of how far the learned length and the topic config have missed the
+	// true bases, in segments.
+	ownError, configError float64
 }
 
-// get returns the length if it predicts clearly better than the config. l may be nil.
+// get returns the learned offsets per segment, if that length predicts segment bases clearly better than the topic
+// config does. l may be nil.
 func (l *learnedLength) get() (model.Offset, bool) {
-	if l == nil || l.samples < minLengthSamples || l.configError <= maxConfigError || minLengthGain*l.ownError >= l.configError {
+	if l == nil || l.samples < minLengthSamples {
+		return 0, false
+	}
+	configFits := l.configError <= maxConfigError
+	gainsLittle := minLengthGain*l.ownError >= l.configError
+	if configFits || gainsLittle {
 		return 0, false
 	}
 	return model.Offset(math.Round(l.offsets)), true
 }
 
-// update returns the state after retention has moved the log start to a base. It stays nil while the config fits.
+// update learns from a deletion by retention that has moved the log start offset to start, a true segment base. l may
+// be nil, and the result stays nil while the topic config explains the deletions.
 func (l *learnedLength) update(r roller, start model.Offset) *learnedLength {
-	from, exact := r.bases.Exact()
-	if !exact || from >= start || r.bases.fromFiles || r.log.Settings().Tiered {
+	if r.bases.fromFiles || r.log.Settings().Tiered {
 		return l
 	}
-	configError, known := baseError(r, 0, start)
+	previousBase, exact := r.bases.Exact()
+	if !exact || previousBase >= start {
+		return l
+	}
+	configError, hasConfigError := baseError(r, lengthFromConfig, start)
 	if l != nil && l.samples > 0 {
-		ownError, ok := baseError(r, max(1, model.Offset(math.Round(l.offsets))), start)
-		if ok && (!known || math.Abs(ownError-configError) >= minErrorGap) {
+		ownError, hasOwnError := baseError(r, max(1, model.Offset(math.Round(l.offsets))), start)
+		// A deletion that both methods predict about equally well favours neither, and is not scored.
+		decisive := !hasConfigError || math.Abs(ownError-configError) >= minErrorGap
+		if hasOwnError && decisive {
 			l.ownError += (ownError - l.ownError) / float64(l.samples)
-			if known {
+			if hasConfigError {
 				l.configError += (configError - l.configError) / float64(min(l.samples+1, maxLengthSamples))
 			}
 		}
 	}
-	if known && configError > maxBaseError {
+	if hasConfigError && configError > maxBaseError {
 		if l == nil {
 			l = &learnedLength{configError: configError}
 		}
-		l.add(float64(start - from))
+		l.add(float64(start - previousBase))
 	}
 	return l
 }
 
-func (l *learnedLength) add(advance float64) {
-	n := max(1, math.Round(advance/max(1, l.offsets)))
-	if l.multiples++; n == 1 {
+// add averages a deletion of the given number of offsets into the segment length. A deletion may span several segments.
+// The average starts over if the deletion is less than half a segment, or if too many in a row span several segments.
+func (l *learnedLength) add(deleted float64) {
+	segments := max(1, math.Round(deleted/max(1, l.offsets)))
+	if segments == 1 {
 		l.multiples = 0
+	} else {
+		l.multiples++
 	}
-	if l.samples == 0 || advance < l.offsets/2 || l.multiples > maxMultiples {
-		l.offsets, l.samples, l.multiples = advance, 1, 0
+	if l.samples == 0 || deleted < l.offsets/2 || l.multiples > maxMultiples {
+		l.offsets = deleted
+		l.samples = 1
+		l.multiples = 0
 		return
 	}
 	l.samples = min(l.samples+1, maxLengthSamples)
-	l.offsets += (advance/n - l.offsets) / float64(l.samples)
+	l.offsets += (deleted/segments - l.offsets) / float64(l.samples)
 }
 
-// baseError returns the distance, in segments, from a true base to the nearest one that the given length predicts;
-// length 0 uses the config. ok is false if a lookup is missing.
+// lengthFromConfig is the segment length that makes a roller go by segment.bytes instead of a number of offsets.
+const lengthFromConfig = 0
+
+// baseError returns how far actual, a true segment base, is from the nearest base that is predicted with segments of
+// the given length. The distance is a share of one segment, and at most 1. ok is false if the prediction needs a
+// timestamp lookup that has not been made.
 func baseError(r roller, length, actual model.Offset) (share float64, ok bool) {
 	r.length = length
 	first := r.bases.offsets[0]
-	distance, segment := actual-first, actual-first
-	for base, n := first, 0; base < actual && n < MaxBases; n++ {
+	deleted := actual - first
+	distance, segmentLength := deleted, deleted
+	base := first
+	for n := 0; base < actual && n < MaxBases; n++ {
 		next, found := r.next(base)
 		if !found {
 			break
 		}
-		distance, segment = min(distance, max(next-actual, actual-next)), min(actual-first, next-base)
+		distance = min(distance, max(next-actual, actual-next))
+		segmentLength = min(deleted, next-base)
 		base = next
 	}
-	return min(1, float64(distance)/float64(segment)), !r.pending.IsKnown()
+	return min(1, float64(distance)/float64(segmentLength)), !r.pending.IsKnown()
 }

@@ -7,33 +7,36 @@ import (
 	"kafka-retention-exporter/predictor/internal/history"
 )
 
-// roller finds each base from the previous one as LogSegment.shouldRoll does: at the first record more than
-// segment.ms after the segment's first, or where segment.bytes is reached, whichever comes first.
+// roller derives each segment base from the previous base, as LogSegment.shouldRoll does: a segment rolls at the first
+// record more than segment.ms after its own first record, or where it reaches segment.bytes, whichever comes first.
 type roller struct {
 	log         *history.Log
 	bases       *Bases
 	change      *configChange
 	now         model.Instant
-	length      model.Offset               // replaces segment.bytes if positive
-	interpolate bool                       // guess where a lookup is missing
-	pending     model.Maybe[model.Instant] // the lookup that stopped the walk
+	length      model.Offset               // If positive, this number of offsets replaces segment.bytes.
+	interpolate bool                       // If set, a base that needs a missing lookup is interpolated.
+	pending     model.Maybe[model.Instant] // pending is the timestamp that must be looked up to find the next base.
 }
 
 // configChange is the last change of the settings that roll segments.
 type configChange struct {
-	from      model.Offset // the current settings apply from here on
-	before    *model.Settings
-	awaitsEnd bool // from is the next high watermark: the old settings may have applied until it is read
+	from   model.Offset    // The current settings apply from this offset on.
+	before *model.Settings // before holds the settings that applied below from.
+	// awaitsEnd says that the next high watermark becomes from, because the old settings may have applied until then.
+	awaitsEnd bool
 }
 
 // RollAge returns the mean time span of a segment that rolls by time. Each segment subtracts a random part of
-// segment.jitter.ms (LogConfig.randomSegmentJitter).
+// segment.jitter.ms from segment.ms (LogConfig.randomSegmentJitter).
 func RollAge(set *model.Settings) model.Millis {
 	return set.SegmentMs - min(max(0, set.SegmentJitterMs), set.SegmentMs)/2
 }
 
+// appendBases appends one segment base after another, until no next base is found or there are MaxBases.
 func (r *roller) appendBases() {
-	for b := r.bases; len(b.offsets) > 0 && len(b.offsets) < MaxBases; {
+	b := r.bases
+	for len(b.offsets) > 0 && len(b.offsets) < MaxBases {
 		next, ok := r.next(b.offsets[len(b.offsets)-1])
 		if !ok {
 			return
@@ -42,33 +45,44 @@ func (r *roller) appendBases() {
 	}
 }
 
-// next returns the base after the given one. A segment that was open at a config change cannot have rolled by the
-// new settings before it.
+// next returns the base of the segment after the segment at base. It returns false if that segment has not rolled, or
+// if a timestamp lookup is missing. A segment that began before a config change is first tried under the old settings.
 func (r *roller) next(base model.Offset) (model.Offset, bool) {
-	c := r.change
-	if c == nil || base >= c.from {
+	change := r.change
+	if change == nil || base >= change.from {
 		return r.nextUnder(r.log.Settings(), base, r.log.End())
 	}
-	if next, ok := r.nextUnder(c.before, base, c.from); !r.interpolate && r.pending.IsKnown() || ok && next < c.from {
+	next, ok := r.nextUnder(change.before, base, change.from)
+	awaitsLookup := !r.interpolate && r.pending.IsKnown()
+	rolledBeforeChange := ok && next < change.from
+	if awaitsLookup || rolledBeforeChange {
 		return next, ok
 	}
-	next, ok := r.nextUnder(r.log.Settings(), base, r.log.End())
-	return max(next, c.from), ok
+	// The segment was still open at the change. The new settings cannot have rolled it any earlier than that.
+	next, ok = r.nextUnder(r.log.Settings(), base, r.log.End())
+	return max(next, change.from), ok
 }
 
+// nextUnder returns the offset at which the segment at base rolls under the given settings. It returns false if the
+// segment has not rolled by offset end. It also returns false, and sets r.pending, if a timestamp lookup is missing.
 func (r *roller) nextUnder(set *model.Settings, base, end model.Offset) (model.Offset, bool) {
 	times := r.log.Times()
 	bySize, full := r.fullAt(set.SegmentBytes, base, end)
-	first, dated := r.bases.FirstTimestamp(times, base)
+	firstTimestamp, dated := r.bases.FirstTimestamp(times, base)
 	if r.interpolate {
-		if at, ok := times.Estimate(base, end, r.now); ok {
-			first = max(first, at)
+		if estimated, ok := times.Estimate(base, end, r.now); ok {
+			firstTimestamp = max(firstTimestamp, estimated)
 		}
 	}
-	threshold := first.Add(RollAge(set)).Add(1)
+	// The first record with a timestamp at or after threshold rolls the segment. Its offset is between lo and hi.
+	threshold := firstTimestamp.Add(RollAge(set)).Add(1)
 	lo, hi := times.First(threshold)
-	tooYoung := lo >= end || threshold > r.now.Add(-r.log.Delay()) && !hi.IsKnown() // a future timestamp rolls it early
-	if !dated || set.SegmentMs <= 0 || tooYoung || full && bySize <= lo {
+	// New records are not expected to have reached a future threshold, unless a lookup has found such a timestamp.
+	thresholdAhead := threshold > r.now.Add(-r.log.Delay()) && !hi.IsKnown()
+	tooYoung := lo >= end || thresholdAhead
+	mayRollByTime := dated && set.SegmentMs > 0 && !tooYoung
+	fillsFirst := full && bySize <= lo
+	if !mayRollByTime || fillsFirst {
 		return bySize, full && bySize > base
 	}
 	next := lo
@@ -78,9 +92,9 @@ func (r *roller) nextUnder(set *model.Settings, base, end model.Offset) (model.O
 	case hi != model.Known(lo):
 		r.pending = model.Known(threshold)
 		return 0, false
-	default:
+	default: // Lookups have located the roll exactly.
 		if record, ok := times.FirstSince(threshold); ok && record.Offset == next {
-			r.bases.addRoll(roll{threshold, next, record.Stamp})
+			r.bases.addRoll(roll{threshold: threshold, offset: next, timestamp: record.Stamp})
 		}
 	}
 	if full {
@@ -89,24 +103,27 @@ func (r *roller) nextUnder(set *model.Settings, base, end model.Offset) (model.O
 	return next, next > base && next <= end
 }
 
-// offsetAt interpolates the first offset with a timestamp at or after t.
+// offsetAt interpolates the first offset with a timestamp at or after t. After the newest record that was looked up,
+// it assumes that records arrived evenly until the log reached offset end at r.now.
 func (r *roller) offsetAt(t model.Instant, end model.Offset) model.Offset {
-	o, ok := r.log.Times().Reached(t)
-	if head, known := r.log.Times().Head(); !ok && known && r.now > head.Stamp {
-		o = float64(head.Offset) + float64(t.Sub(head.Stamp))/float64(r.now.Sub(head.Stamp))*float64(end-head.Offset)
+	o, interpolated := r.log.Times().Reached(t)
+	if head, known := r.log.Times().Head(); !interpolated && known && r.now > head.Stamp {
+		share := float64(t.Sub(head.Stamp)) / float64(r.now.Sub(head.Stamp))
+		o = float64(head.Offset) + share*float64(end-head.Offset)
 	}
 	return model.Offset(math.Ceil(o))
 }
 
-// fullAt returns where the segment at base reaches limit. ok is false if it has not by end.
+// fullAt returns the offset at which the segment at base is full: after r.length offsets if that is set, and otherwise
+// after limit bytes. ok is false if the segment is not known to be full by offset end.
 func (r *roller) fullAt(limit model.Bytes, base, end model.Offset) (o model.Offset, ok bool) {
 	if r.length > 0 {
 		return base + r.length, base+r.length < end
 	}
 	bytes := r.log.Bytes()
 	total, _ := bytes.Settled()
-	if all, ok := bytes.At(end); ok && all-total > limit/staleSizeDivisor {
-		total = all
+	if extrapolated, ok := bytes.At(end); ok && extrapolated-total > limit/staleSizeDivisor {
+		total = extrapolated // Too much has arrived since the last settled size read to wait for the next.
 	}
 	begin, ok := bytes.At(base)
 	if !ok || limit <= 0 || begin+limit > total {

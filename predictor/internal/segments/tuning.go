@@ -1,41 +1,67 @@
 package segments
 
 const (
-	// MaxBases limits the segments tracked per partition, and with it memory. Later ones are estimated coarsely.
+	// MaxBases limits the number of segments tracked per partition, to bound memory. Later segments are estimated
+	// coarsely.
 	MaxBases = 256
 
-	nearBaseDivisor    = 30   // an offset within a segment's length over this of an estimated base confirms it
-	staleSizeDivisor   = 4    // once segment.bytes over this has arrived since the last size read, it is extrapolated
-	fullSlackDivisor   = 256  // segment.bytes over this is the uncertainty of a full segment's size
-	defaultRecordBytes = 1000 // bytes per offset while sizes are unreadable and no segment length is learned
+	// An offset is near an estimated base if their distance is at most a segment's length divided by nearBaseDivisor.
+	nearBaseDivisor = 30
+	// A log's size is extrapolated once more than segment.bytes divided by staleSizeDivisor has arrived since it was
+	// read.
+	staleSizeDivisor = 4
+	// The size of a full segment is uncertain by segment.bytes divided by fullSlackDivisor.
+	fullSlackDivisor = 256
+	// defaultRecordBytes is the assumed bytes per offset while sizes are unreadable and no segment length is learned.
+	defaultRecordBytes = 1000
 )
 
-// DeleteRecords detection, in shares of the bytes below the new log start. Size reads are too inexact for 0 and 1.
+// These shares tell DeleteRecords from retention by how many of the deleted bytes have left the disk. Size reads are
+// too inexact to test for exactly none or all.
 const (
-	maxFreedShare = 0.25     // if no more was freed, no segment was deleted
-	maxLeftShare  = 1.0 / 32 // if no more is left, the log start is a segment base
+	// If at most maxFreedShare of the deleted bytes has left the disk, no segment was removed.
+	maxFreedShare = 0.25
+	// If the deleted bytes that are still on disk are at most maxLeftShare of the deleted and appended bytes, the log
+	// start offset is a segment base.
+	maxLeftShare = 1.0 / 32
 )
 
-// Learned segment length. Errors are in segments.
+// These constants decide when a segment length learned from deletions replaces the topic config. An error is the
+// distance from a true segment base to the nearest predicted base, in segments.
 const (
-	maxBaseError     = 0.2  // up to which the topic config explains a base
-	minErrorGap      = 0.05 // below which both methods agree, so that a deletion favours neither
-	maxConfigError   = 0.5  // above which the learned length may replace the config; unseen bytes explain less
-	minLengthGain    = 4    // times smaller that its error must be for that
-	minLengthSamples = 2    // deletions before it is used: one to learn, one to test
-	maxLengthSamples = 4    // deletions in the moving averages, so that a change shows soon
-	maxMultiples     = 3    // consecutive deletions of several segments before they count as one longer segment
+	// maxBaseError is the largest error at which the topic config still explains a true base.
+	maxBaseError = 0.2
+	// If the errors of the config and of the learned length differ by less than minErrorGap, a deletion favours neither.
+	minErrorGap = 0.05
+	// The learned length may replace the config only if the config's mean error is above maxConfigError. A smaller error
+	// can come from bytes that no size read has seen.
+	maxConfigError = 0.5
+	// The learned length replaces the config only if its mean error is more than minLengthGain times smaller.
+	minLengthGain = 4
+	// A learned length is used after minLengthSamples deletions: one to learn the length, and one to test it.
+	minLengthSamples = 2
+	// The moving averages cover only maxLengthSamples deletions, so that a change of the length shows soon.
+	maxLengthSamples = 4
+	// After more than maxMultiples consecutive deletions of several segments, such a deletion counts as one longer
+	// segment.
+	maxMultiples = 3
 )
 
-// Compacted logs.
+// These constants apply to the segments that the log cleaner has merged.
 const (
-	defaultMergedSpan = 1.3 // retentions that a merged segment spans until one is seen: it grows until it expires
-	maxMergedSamples  = 4   // deletions in the moving average
+	// Until a deletion is seen, a merged segment is assumed to span defaultMergedSpan times retention.ms. Such a segment
+	// grows until it expires.
+	defaultMergedSpan = 1.3
+	// maxMergedSamples is the number of deletions in the moving average of a merged segment's time span.
+	maxMergedSamples = 4
 )
 
-// Likely segment end.
+// These constants give the likely end of a segment, which is its estimated end less a margin.
 const (
-	minConfirmations  = 2  // consecutive deletions that ended at an estimated base
-	unevenSizeDivisor = 16 // a segment's length over this allows for uneven record sizes
-	maxBatchDivisor   = 4  // and over this is the most allowed for one batch
+	// A likely end is given only after minConfirmations consecutive deletions have ended near an estimated base.
+	minConfirmations = 2
+	// The margin includes the segment's length divided by unevenSizeDivisor, to allow for uneven record sizes.
+	unevenSizeDivisor = 16
+	// The margin also includes one batch, but at most the segment's length divided by maxBatchDivisor.
+	maxBatchDivisor = 4
 )
