@@ -8,7 +8,8 @@ import (
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
-// Save fills in what the log may no longer show after a surge: the usual rate, and when the surge began.
+// Save writes to a checkpoint what cannot be read from the log once a surge has replaced its records: the usual rate,
+// and the rate and the beginning of an ongoing rise in traffic.
 func (f *Forecast) Save(c *checkpoint.Partition) {
 	if f == nil || !f.usual.known {
 		return
@@ -19,8 +20,8 @@ func (f *Forecast) Save(c *checkpoint.Partition) {
 	}
 }
 
-// Restore is the inverse of Save. It returns nil if there is nothing to restore. The present rate is left out unless
-// the checkpoint is recent.
+// Restore returns a forecast with the rates that Save wrote. It returns nil if the checkpoint has no valid usual rate or
+// is more than a day old. It restores the present rate only from a recent checkpoint.
 func Restore(c *checkpoint.Partition, poll model.Millis, now model.Instant) *Forecast {
 	age := now.Sub(c.At)
 	if c.UsualRate == nil || !isRate(*c.UsualRate) || age > day {
@@ -34,5 +35,5 @@ func Restore(c *checkpoint.Partition, poll model.Millis, now model.Instant) *For
 	return f
 }
 
-// isRate reports whether a number from the state file can be the bytes of one millisecond.
+// isRate reports whether a number from the state file is a plausible rate in bytes per millisecond.
 func isRate(perMs float64) bool { return 0 <= perMs && perMs <= math.MaxInt32 }

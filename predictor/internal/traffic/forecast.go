@@ -1,5 +1,5 @@
 // Package traffic predicts how fast producers append bytes, which decides when retention.bytes deletes a segment.
-// Forecast gives the expected time and its error, Peak a lower bound.
+// Forecast gives the expected time for a number of bytes, and its error. Peak gives a lower bound on that time.
 package traffic
 
 import (
@@ -12,32 +12,43 @@ import (
 
 const day = retention.Day
 
-// Forecast predicts how long the next bytes take. A nil Forecast expects them to take as long as the last ones did.
+// Forecast predicts how long producers will take to append a number of bytes to one partition. It is nil unless
+// retention.bytes applies. A nil Forecast expects the next bytes to take as long as the last bytes did.
 //
-// It predicts from the byte history: the mean rate for bursty traffic, yesterday's traffic once a day is known, and
-// otherwise the recent traffic. A present rate that is faster than that counts for about as far ahead as it has lasted.
+// It predicts from the history of appended bytes, by one of three methods: the mean rate if the traffic is bursty,
+// yesterday's traffic once more than a day is known, and otherwise the recent traffic. Update adds each size read to the
+// history. It rebuilds the history during the first warmupPolls polls, and when the total of appended bytes falls.
+//
+// Update also measures the present rate, which puts the forecast in one of three states:
+//
+//   - The present rate is no faster than the history predicts. Only the history counts.
+//   - It is faster (Faster). The present rate counts for about as far ahead as it has lasted.
+//   - It is also far above the usual rate (Surges). The usual rate then stays fixed until the surge has lasted a day.
+//
+// lookahead is positive exactly in the last two states.
 type Forecast struct {
 	series
 	errors  trialErrors
 	usual   usualRate
 	present Present
-	// reach is for how long after the last size read the present rate counts. It is 0 unless that rate is faster
-	// than the history predicts.
-	reach      model.Millis
-	unmeasured uint8 // polls since the present rate was measured
-	bursty     bool
+	// lookahead is for how long after the last size read the present rate is expected to go on. It is 0 unless that rate
+	// is faster than the history predicts.
+	lookahead  model.Millis
+	unmeasured uint8 // unmeasured counts the polls since the present rate was measured.
+	bursty     bool  // The traffic comes in irregular bursts, so its mean rate predicts best.
 }
 
-// Duration says for how long a present rate that is faster than the history is taken to go on.
+// Duration says for how long a present rate that is faster than the history predicts is assumed to go on.
 type Duration uint8
 
-// The durations.
+// These are the two assumptions about a faster present rate.
 const (
-	AsLongAgain Duration = iota // for about as long as it has lasted
-	Indefinitely
+	AsLongAgain  Duration = iota // The rate goes on for about as long as it has lasted.
+	Indefinitely                 // The rate never falls.
 )
 
-// Update returns the forecast after a size read: nil unless retention.bytes applies.
+// Update adds the log's latest size read to the forecast, and returns the forecast. f may be nil. The result is nil
+// unless retention.bytes applies and a size has been read.
 func (f *Forecast) Update(l *history.Log) *Forecast {
 	limit, sized := l.Settings().SizeLimit()
 	total, at, seen := l.Volume().Last()
@@ -47,36 +58,42 @@ func (f *Forecast) Update(l *history.Log) *Forecast {
 	if f == nil {
 		f = &Forecast{}
 	}
+	// In the first polls, timestamp lookups still refine the history from before the first poll.
 	warmingUp := l.Volume().Span() <= warmupPolls*l.Poll()
-	startsOver := warmingUp || len(f.totals) == 0 || float64(total) < f.latest
-	if startsOver {
-		f.series, f.bursty, f.errors = newSeries(l), false, trialErrors{}
+	rebuild := warmingUp || len(f.totals) == 0 || float64(total) < f.latest
+	if rebuild {
+		f.series = newSeries(l)
+		f.bursty = false
+		f.errors = trialErrors{}
 	}
-	appended, elapsed := float64(total)-f.latest, at.Sub(f.until)
+	appended := float64(total) - f.latest
+	elapsed := at.Sub(f.until)
 	f.add(at, float64(total), f.errors.limit)
 	f.evaluate(float64(limit))
 
-	measures := startsOver || !f.presentStands(l)
-	if measures {
-		f.present, f.unmeasured = measurePresent(l, f.usual.perMs, f.present), 0
+	remeasure := rebuild || !f.presentStillHolds(l)
+	if remeasure {
+		f.present = measurePresent(l, f.usual.perMs, f.present)
+		f.unmeasured = 0
 	}
 	f.unmeasured++
-	refined := startsOver && !f.usual.restored
-	if refined || !f.usual.known {
+	// A rebuilt history gives a better usual rate, unless that rate came from the state file.
+	usualIsOutdated := rebuild && !f.usual.restored
+	if usualIsOutdated || !f.usual.known {
 		f.usual = usualRateOf(&f.series, f.present)
 	}
-	if measures || f.Faster() {
-		f.reach = f.reachOfPresent(l)
+	if remeasure || f.Faster() {
+		f.lookahead = f.presentLookahead(l)
 	}
-	if !startsOver {
+	if !rebuild {
 		f.updateUsual(appended, elapsed)
 	}
 	return f
 }
 
-// presentStands reports whether the present rate need not be measured in this poll, which saves most of the cost: it
-// rests on many polls, and the last ones agree with it.
-func (f *Forecast) presentStands(l *history.Log) bool {
+// presentStillHolds reports whether this poll can keep the last measurement of the present rate, which saves most of
+// the cost of an update. That measurement must be recent, must cover many polls, and must agree with the last few polls.
+func (f *Forecast) presentStillHolds(l *history.Log) bool {
 	if f.present.Window < remeasurePolls*l.Poll() || f.unmeasured >= remeasurePolls {
 		return false
 	}
@@ -84,27 +101,29 @@ func (f *Forecast) presentStands(l *history.Log) bool {
 	return math.Abs(recent-f.present.PerMs) <= minChange*f.present.PerMs
 }
 
-// reachOfPresent returns the value of f.reach.
-func (f *Forecast) reachOfPresent(l *history.Log) model.Millis {
+// presentLookahead returns for how long after the last size read the present rate is expected to go on. That is a
+// multiple of the time for which the rate has lasted, or 0 if the rate is no faster than the history predicts.
+func (f *Forecast) presentLookahead(l *history.Log) model.Millis {
 	if f.present.PerMs <= 0 {
 		return 0
 	}
-	age := f.until.Sub(f.present.Since)
-	written := model.Saturate[int64](f.present.PerMs * float64(age))
+	lasted := f.until.Sub(f.present.Since)
+	written := model.Saturate[int64](f.present.PerMs * float64(lasted))
 	expected, ok := f.timeByHistory(l, written, history.PriorByteRate(l, f.until))
-	if ok && float64(expected) <= fasterFactor*float64(age) {
-		return 0
+	if ok && float64(expected) <= fasterFactor*float64(lasted) {
+		return 0 // The history predicts that as many bytes arrive about as fast.
 	}
-	share := riseReach
+	factor := riseLookahead
 	if _, unprecedented := l.Volume().Surge(); unprecedented {
-		share = unprecedentedReach
+		factor = unprecedentedLookahead
 	} else if f.usual.isSurge(f.present) {
-		share = surgeReach
+		factor = surgeLookahead
 	}
-	return model.Millis(share * float64(age))
+	return model.Millis(factor * float64(lasted))
 }
 
-// updateUsual takes the bytes of one poll. A surge is left out until it has lasted for a day.
+// updateUsual averages the bytes appended since the previous size read into the usual rate. A surge is left out until
+// it has lasted for a day, and then its rate becomes the usual rate.
 func (f *Forecast) updateUsual(appended float64, elapsed model.Millis) {
 	switch {
 	case f.usual.isSurge(f.present) && f.until.Sub(f.present.Since) >= day:
@@ -114,7 +133,7 @@ func (f *Forecast) updateUsual(appended float64, elapsed model.Millis) {
 	}
 }
 
-// Present returns the present rate. ok is false if it is unknown.
+// Present returns the byte rate since the traffic last changed. ok is false if that rate is unknown.
 func (f *Forecast) Present() (p Present, ok bool) {
 	if f == nil {
 		return Present{}, false
@@ -122,7 +141,7 @@ func (f *Forecast) Present() (p Present, ok bool) {
 	return f.present, f.present.Window > 0
 }
 
-// Usual returns the bytes per millisecond apart from surges. ok is false if that is unknown.
+// Usual returns the bytes appended per millisecond, leaving out surges. ok is false if that rate is unknown.
 func (f *Forecast) Usual() (perMs float64, ok bool) {
 	if f == nil {
 		return 0, false
@@ -131,12 +150,13 @@ func (f *Forecast) Usual() (perMs float64, ok bool) {
 }
 
 // Faster reports whether the present rate is faster than the history predicts.
-func (f *Forecast) Faster() bool { return f != nil && f.reach > 0 }
+func (f *Forecast) Faster() bool { return f != nil && f.lookahead > 0 }
 
-// Surges reports whether the present rate is also far above the usual one.
+// Surges reports whether the present rate is both faster than the history predicts and far above the usual rate.
 func (f *Forecast) Surges() bool { return f.Faster() && f.usual.isSurge(f.present) }
 
-// PresentUntil returns until when the present rate counts, or 0 unless it is faster than the history predicts.
+// PresentUntil returns until when the present rate is expected to go on. It returns 0 unless that rate is faster than
+// the history predicts.
 func (f *Forecast) PresentUntil(lasts Duration) model.Instant {
 	switch {
 	case !f.Faster():
@@ -144,24 +164,27 @@ func (f *Forecast) PresentUntil(lasts Duration) model.Instant {
 	case lasts == Indefinitely:
 		return model.Forever
 	}
-	return f.until.Add(f.reach)
+	return f.until.Add(f.lookahead)
 }
 
-// TimeFor returns how long the next amount bytes are expected to take. prior is history.PriorByteRate.
+// TimeFor returns how long producers are expected to take for the next amount bytes, or false if that is unknown or
+// never happens. A present rate that is faster than the history counts if the bytes arrive while it is expected to last.
+// prior is the bytes per millisecond that the log's timestamps imply (history.PriorByteRate).
 func (f *Forecast) TimeFor(l *history.Log, amount int64, prior model.Maybe[float64], lasts Duration) (model.Millis, bool) {
 	byHistory, ok := f.timeByHistory(l, amount, prior)
 	if !f.Faster() {
 		return byHistory, ok
 	}
 	atPresentRate := model.Saturate[model.Millis](float64(max(0, amount)) / f.present.PerMs)
-	counts := atPresentRate < model.UnlimitedAge && f.until.Add(atPresentRate) <= f.PresentUntil(lasts)
-	if counts && (!ok || atPresentRate < byHistory) {
+	lastsLongEnough := atPresentRate < model.UnlimitedAge && f.until.Add(atPresentRate) <= f.PresentUntil(lasts)
+	if lastsLongEnough && (!ok || atPresentRate < byHistory) {
 		return atPresentRate, true
 	}
 	return byHistory, ok
 }
 
-// timeByHistory is TimeFor without the present rate.
+// timeByHistory returns how long the next amount bytes take according to the history alone, without the present rate.
+// It returns false if that is unknown or never happens. prior is the bytes per millisecond from before the first poll.
 func (f *Forecast) timeByHistory(l *history.Log, amount int64, prior model.Maybe[float64]) (model.Millis, bool) {
 	if f == nil || len(f.totals) == 0 {
 		return l.Volume().TimeFor(amount, prior)
@@ -171,82 +194,100 @@ func (f *Forecast) timeByHistory(l *history.Log, amount int64, prior model.Maybe
 		return model.Saturate[model.Millis](d), ok && d < float64(model.UnlimitedAge)
 	}
 	d, ok := l.Volume().TimeFor(amount, prior)
-	// The recent traffic may hold a burst, which is not expected to repeat.
+	// The recent traffic may hold a burst, which is not expected to repeat, so the rate is capped near the usual rate.
 	if fastest := maxLevel * f.usual.perMs; fastest > 0 {
 		d = max(d, model.Saturate[model.Millis](float64(amount)/fastest))
 	}
 	return d, ok && d < model.UnlimitedAge
 }
 
-// When returns when amount bytes will have been appended since the last size read, or model.Forever.
+// When returns the time at which amount bytes will have been appended since the last size read. It returns
+// model.Forever if that is unknown or never happens. prior and lasts are passed on to TimeFor.
 func (f *Forecast) When(l *history.Log, amount float64, prior model.Maybe[float64], lasts Duration) model.Instant {
-	_, at, _ := l.Volume().Last()
+	_, sizeReadAt, _ := l.Volume().Last()
 	if amount <= 0 {
-		return at
+		return sizeReadAt
 	}
 	if d, ok := f.TimeFor(l, model.Saturate[int64](math.Ceil(amount)), prior, lasts); ok {
-		return at.Add(d)
+		return sizeReadAt.Add(d)
 	}
 	return model.Forever
 }
 
-// predict returns the milliseconds that amount bytes take, using only the history up to now.
+// predict returns the milliseconds that amount bytes take to arrive after now. It uses only the history up to now,
+// which may be a past instant. ok is false if that history has too little traffic.
 func (f *Forecast) predict(now model.Instant, amount float64) (d float64, ok bool) {
 	switch {
-	case f.bursty:
-		appended := f.at(now) - f.total(0)
+	case f.bursty: // The bytes arrive at the mean rate of the whole history.
+		appended := f.totalAt(now) - f.total(0)
 		return amount / appended * float64(now.Sub(f.first)), appended > 0
 	case f.coversDay(now):
 		return f.replayDay(now, amount/f.level(now))
 	}
-	at, ok := f.when(f.at(now) - amount)
-	return float64(now.Sub(at)), ok
+	// The next bytes take as long as the same number of bytes took most recently.
+	began, ok := f.timeOf(f.totalAt(now) - amount)
+	return float64(now.Sub(began)), ok
 }
 
+// coversDay reports whether the history before now is long enough to replay yesterday's traffic: a day, and one
+// levelWindow more to compare the two days.
 func (f *Forecast) coversDay(now model.Instant) bool { return now.Add(-day-levelWindow) >= f.first }
 
-// level returns the damped ratio of recent traffic to that of a day earlier.
+// level returns the factor by which yesterday's traffic is scaled to predict today's. It compares the last levelWindow
+// with the same window a day earlier, and damps their ratio by a square root and by fixed bounds.
 func (f *Forecast) level(now model.Instant) float64 {
-	prior := max(1, f.within(now, day)) / levelPriorDivisor
-	recent := max(0, f.within(now, levelWindow)) // rounding can make it negative
-	then := now.Add(-day)
-	if recent == 0 { // yesterday's step may hold a burst that is still to come today
-		then = f.edgeBefore(then)
+	padding := max(1, f.bytesWithin(now, day)) / levelPriorDivisor
+	recent := max(0, f.bytesWithin(now, levelWindow)) // Rounding can make the bytes of a window negative.
+	dayAgo := now.Add(-day)
+	if recent == 0 { // Yesterday's step may hold a burst that is still to come today, so that step is left out.
+		dayAgo = f.edgeBefore(dayAgo)
 	}
-	return min(max(math.Sqrt((recent+prior)/(max(0, f.within(then, levelWindow))+prior)), minLevel), maxLevel)
+	yesterday := max(0, f.bytesWithin(dayAgo, levelWindow))
+	damped := math.Sqrt((recent + padding) / (yesterday + padding))
+	return min(max(damped, minLevel), maxLevel)
 }
 
-// replayDay returns how long amount takes if the last day repeats.
+// replayDay returns the milliseconds that amount bytes take to arrive after now, if the traffic of the last day repeats
+// every day. ok is false if that day had no traffic.
 func (f *Forecast) replayDay(now model.Instant, amount float64) (d float64, ok bool) {
-	// A daily burst is spread over its step, so only a day from edge to edge is sure to hold all of it.
-	daily := max(f.within(now, day), f.within(f.edgeBefore(now), day))
+	// The series spreads a daily burst over its step, so only a day of whole steps is sure to hold all of the burst.
+	daily := max(f.bytesWithin(now, day), f.bytesWithin(f.edgeBefore(now), day))
 	if daily < 1 {
 		return 0, false
 	}
-	days, then := math.Floor(amount/daily), now.Add(-day)
-	at, _ := f.when(min(f.at(then)+amount-days*daily, f.at(now)))
-	return days*day + float64(at.Sub(then)), true
+	wholeDays := math.Floor(amount / daily)
+	// The bytes that remain after the whole days take as long as they took from this time yesterday.
+	dayAgo := now.Add(-day)
+	restArrived, _ := f.timeOf(min(f.totalAt(dayAgo)+amount-wholeDays*daily, f.totalAt(now)))
+	return wholeDays*day + float64(restArrived.Sub(dayAgo)), true
 }
 
-// isBursty sums the drops between steps, since a rise that lasts is no burst.
+// isBursty reports whether the traffic comes in bursts that do not repeat daily. It measures bursts by how much the
+// bytes per step drop from one step to the next. Rises are not counted, because a rise that lasts is no burst.
 func (f *Forecast) isBursty() bool {
-	threshold, drops := burstyAbove, 0.0
+	threshold := burstyAbove
 	if f.bursty {
 		threshold = burstyUntil
 	}
+	drops := 0.0
 	for i := 2; i < len(f.totals); i++ {
-		drops += max(0, float64(f.totals[i-1]-f.totals[i-2])-float64(f.totals[i]-f.totals[i-1]))
+		previousStep := float64(f.totals[i-1] - f.totals[i-2])
+		thisStep := float64(f.totals[i] - f.totals[i-1])
+		drops += max(0, previousStep-thisStep)
 	}
-	return drops > threshold*(f.latest-f.total(0)) && !f.repeatsDaily()
+	allBytes := f.latest - f.total(0)
+	return drops > threshold*allBytes && !f.repeatsDaily()
 }
 
+// repeatsDaily reports whether the bytes in each step of the history are predicted much better by the same step a day
+// earlier than by the mean of all steps.
 func (f *Forecast) repeatsDaily() bool {
 	var dailyError, meanError float64
-	mean := (f.latest - f.total(0)) / float64(f.until.Sub(f.first)) * float64(f.step)
+	meanPerStep := (f.latest - f.total(0)) / float64(f.until.Sub(f.first)) * float64(f.step)
 	for t := f.until; t.Add(-day-f.step) >= f.first; t = t.Add(-f.step) {
-		appended := f.within(t, f.step)
-		dailyError += math.Abs(appended - f.within(t.Add(-day), f.step))
-		meanError += math.Abs(appended - mean)
+		appended := f.bytesWithin(t, f.step)
+		dailyError += math.Abs(appended - f.bytesWithin(t.Add(-day), f.step))
+		meanError += math.Abs(appended - meanPerStep)
 	}
 	return dailyError < meanError/dailyGain
 }

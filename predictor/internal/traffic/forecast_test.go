@@ -29,14 +29,14 @@ func TestSeriesMapsTimeToBytesAndBack(t *testing.T) {
 	}
 	for back := model.Millis(0); back < 30*3_600_000; back += 1_234_567 {
 		at := q.until.Add(-back)
-		if got, want := q.latest-q.at(at), 2*float64(back); math.Abs(got-want) > 50 {
+		if got, want := q.latest-q.totalAt(at), 2*float64(back); math.Abs(got-want) > 50 {
 			t.Fatalf("%v bytes appended in %d ms, want %v", got, back, want)
 		}
-		if got, ok := q.when(q.at(at)); !ok || max(got.Sub(at), at.Sub(got)) > 50 {
+		if got, ok := q.timeOf(q.totalAt(at)); !ok || max(got.Sub(at), at.Sub(got)) > 50 {
 			t.Fatalf("the total at %d is dated %d (%v)", at, got, ok)
 		}
 	}
-	if at, ok := q.when(q.total(0) - 1); ok {
+	if at, ok := q.timeOf(q.total(0) - 1); ok {
 		t.Errorf("a total from before the series is dated %d", at)
 	}
 }

@@ -9,19 +9,25 @@ import (
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
-// Peak bounds how fast bytes can arrive, for the floor under retention.bytes. A mean would be no bound: a producer
-// that paused returns at its full rate.
+// Peak records the fastest traffic that one partition has had. It bounds how fast bytes can arrive, which gives the
+// earliest possible deletion time under retention.bytes. A mean rate would be no bound, because a producer that has
+// paused returns at its full rate.
+//
+// Each size read, and the record timestamps from before the first poll, can raise the peaks. The peaks per poll never
+// fall. The peaks per window exist only while retention.bytes applies, and count after minWindowPolls polls.
 type Peak struct {
-	polled  int64        // most bytes seen within one poll
-	indexed int64        // the same according to record timestamps
-	windows *windowPeaks // nil unless retention.bytes applies
+	polled  int64        // polled is the most bytes that size reads have shown to arrive within one poll interval.
+	indexed int64        // indexed is the most bytes per poll interval that the record timestamps imply.
+	windows *windowPeaks // windows is nil unless retention.bytes applies.
 }
 
 // Observe updates the peaks after a size read.
 func (p *Peak) Observe(l *history.Log) {
 	poll := l.Poll()
-	if amount, covered := l.Volume().Since(poll); covered > 0 {
-		p.polled = max(p.polled, int64(math.Ceil(float64(amount)*float64(poll)/float64(max(covered, poll)))))
+	if appended, covered := l.Volume().Since(poll); covered > 0 {
+		// If the size reads are more than a poll interval apart, their bytes are scaled down to one interval.
+		perPoll := float64(appended) * float64(poll) / float64(max(covered, poll))
+		p.polled = max(p.polled, int64(math.Ceil(perPoll)))
 	}
 	if !retention.Sized(l.Settings()) {
 		p.windows = nil
@@ -37,45 +43,57 @@ func (p *Peak) Observe(l *history.Log) {
 	}
 }
 
-// ObserveTimestamps updates the peak from record timestamps, where the floor cannot wait for the next size read.
+// ObserveTimestamps raises the peak to the fastest rate that the log's known timestamps imply. Observe does this at each
+// size read. Call it directly when a floor may be computed from new timestamps or settings before the next size read.
 func (p *Peak) ObserveTimestamps(l *history.Log) {
 	if retention.Sized(l.Settings()) && history.Lookback(l) >= l.Poll() {
-		p.indexed = max(p.indexed, int64(l.Times().Fastest(peakResolution(l))*l.Bytes().PerOffset()*float64(l.Poll())))
+		bytesPerMs := l.Times().Fastest(peakResolution(l)) * l.Bytes().PerOffset()
+		p.indexed = max(p.indexed, int64(bytesPerMs*float64(l.Poll())))
 	}
 }
 
+// peakResolution returns the shortest period over which a rate is derived from record timestamps.
 func peakResolution(l *history.Log) model.Millis {
 	return max(history.Lookback(l)/indexDivisor, l.Poll())
 }
 
-// ForNewTopic returns what still holds after the topic was re-created, presumably for the same producers.
+// ForNewTopic returns the peaks for a topic that was deleted and created again. It keeps the peaks per poll, because
+// the same producers presumably write to the new topic.
 func (p *Peak) ForNewTopic() Peak { return Peak{polled: p.polled, indexed: p.indexed} }
 
-// MinTime returns a time within which amount bytes cannot arrive. rate is another known rate in bytes per
-// millisecond, or 0; sparse says that few timestamps are known. ok is false if no traffic was ever seen.
+// MinTime returns the least time that producers need to append amount bytes, if they exceed their peak rate by no more
+// than a safety factor. rate is another known rate in bytes per millisecond, or 0. sparse says that few timestamps are
+// known, which raises the safety factor. ok is false if no traffic was ever seen.
 func (p *Peak) MinTime(l *history.Log, amount model.Bytes, rate float64, sparse bool) (d model.Millis, ok bool) {
+	if amount <= 0 {
+		return 0, true
+	}
 	factor := peakFactor
 	if sparse {
 		factor *= sparseFactor
 	}
 	perPoll := factor * float64(max(p.polled, p.indexed))
-	if amount <= 0 || perPoll <= 0 && rate <= 0 {
-		return 0, amount <= 0
+	if perPoll <= 0 && rate <= 0 {
+		return 0, false
 	}
 	d = math.MaxInt64
-	if perPoll > 0 { // a poll's bytes may arrive all at once, so the last poll does not count
-		d = model.Saturate[model.Millis]((math.Ceil(float64(amount)/perPoll) - 1) * float64(l.Poll()))
+	if perPoll > 0 {
+		// The bytes of one poll interval may arrive all at once, so the last interval does not count.
+		polls := math.Ceil(float64(amount)/perPoll) - 1
+		d = model.Saturate[model.Millis](polls * float64(l.Poll()))
 	}
 	if rate > 0 {
 		d = min(d, model.Saturate[model.Millis](float64(amount)/(factor*rate)))
 	}
-	if _, surges := l.Volume().Surge(); !surges && p.windows != nil { // earlier windows do not bound a surge
-		d = max(d, p.windows.minTime(float64(amount)/(windowFactor*factor/peakFactor), rate, l.Poll()))
+	// The peaks of longer windows may give a tighter bound. Earlier windows do not bound an ongoing surge.
+	if _, surges := l.Volume().Surge(); !surges && p.windows != nil {
+		windowSafety := windowFactor * factor / peakFactor
+		d = max(d, p.windows.minTime(float64(amount)/windowSafety, rate, l.Poll()))
 	}
 	return d, true
 }
 
-// Save fills in the peaks.
+// Save writes the peak per poll and the peaks per window to a checkpoint.
 func (p *Peak) Save(c *checkpoint.Partition) {
 	c.Most = p.polled
 	if w := p.windows; w != nil {
@@ -86,11 +104,13 @@ func (p *Peak) Save(c *checkpoint.Partition) {
 	}
 }
 
-// Restore loads the peaks, scaling them up if the poll interval has grown.
+// Restore loads the peaks from a checkpoint. It scales the peak per poll up if the poll interval has grown, and loads
+// the peaks per window only if that interval is unchanged.
 func (p *Peak) Restore(c *checkpoint.Partition, poll model.Millis) {
 	p.polled = max(0, c.Most)
 	if c.Poll > 0 && poll > c.Poll {
-		p.polled = int64(min(float64(p.polled)*math.Ceil(float64(poll)/float64(c.Poll)), math.MaxInt64/2))
+		scale := math.Ceil(float64(poll) / float64(c.Poll))
+		p.polled = int64(min(float64(p.polled)*scale, math.MaxInt64/2))
 	}
 	if len(c.Brief) == len(windowPolls) && c.Poll == poll {
 		p.windows = &windowPeaks{polled: max(0, c.Watched), known: max(0, c.Watched)}

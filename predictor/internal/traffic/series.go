@@ -7,44 +7,53 @@ import (
 	"kafka-retention-exporter/predictor/internal/history"
 )
 
-// series is the total of appended bytes at evenly spaced instants, linear in between.
+// series is the history of the total bytes appended to a log. It stores the total at evenly spaced instants, called
+// edges, and at the latest size read. Between those instants the total is interpolated linearly.
+//
+// Each size read adds the edges that it has passed. A full series drops its oldest edge or doubles its step, so it never
+// has more than maxSteps edges. No edge is later than until.
 type series struct {
-	step   model.Millis
-	first  model.Instant
-	totals []float32 // relative to origin, which keeps float32 precise enough
-	origin float64
-	latest float64 // the total at until
-	until  model.Instant
+	step   model.Millis  // step is the time between two edges.
+	first  model.Instant // first is the time of the oldest edge.
+	totals []float32     // totals has the total at each edge minus origin, which keeps float32 precise enough.
+	origin float64       // origin is the total at the oldest edge.
+	latest float64       // latest is the total at until.
+	until  model.Instant // until is the time of the latest size read.
 }
 
-// newSeries reconstructs the time before the first poll from record timestamps.
+// newSeries returns a series that ends at the log's first size read. It reconstructs the totals before that read from
+// record timestamps, as far back as they are known.
 func newSeries(l *history.Log) series {
-	began, total, _ := l.Volume().First()
-	from := began
-	if oldest, ok := history.OldestDated(l, began); ok {
+	firstReadAt, firstTotal, _ := l.Volume().First()
+	from := firstReadAt
+	if oldest, ok := history.OldestDated(l, firstReadAt); ok {
 		from = oldest.Stamp
 	}
-	span := max(history.Lookback(l), began.Sub(from))
+	span := max(history.Lookback(l), firstReadAt.Sub(from))
 	s := series{step: min(max(span/minSteps, l.Poll()), baseStep), totals: make([]float32, 0, maxSteps)}
-	s.first = max(from, began.Add(-(maxSteps-warmupPolls)*s.step))
-	for t := s.first; t < began; t = t.Add(s.step) {
-		o, ok := l.Times().Reached(t)
+	s.first = max(from, firstReadAt.Add(-(maxSteps-warmupPolls)*s.step))
+	for t := s.first; t < firstReadAt; t = t.Add(s.step) {
+		offset, ok := l.Times().Reached(t)
 		if !ok {
 			break
 		}
-		bytes, _ := l.Bytes().At(model.Offset(o))
-		s.until, s.latest = t, min(float64(bytes), float64(total))
-		s.append(s.latest)
+		total, _ := l.Bytes().At(model.Offset(offset))
+		s.until = t
+		s.latest = min(float64(total), float64(firstTotal))
+		s.appendEdge(s.latest)
 	}
-	if len(s.totals) == 0 {
-		s.first, s.until, s.latest = began, began, float64(total)
-		s.append(s.latest)
+	if len(s.totals) == 0 { // The timestamps show nothing, so the series begins at the first size read.
+		s.first = firstReadAt
+		s.until = firstReadAt
+		s.latest = float64(firstTotal)
+		s.appendEdge(s.latest)
 	}
-	s.add(began, float64(total), 0)
+	s.add(firstReadAt, float64(firstTotal), 0)
 	return s
 }
 
-// add records the total at an instant. limit is retention.bytes.
+// add records the total of appended bytes at an instant, and interpolates the edges since the previous instant. limit
+// is retention.bytes, which decides how a full series makes room.
 func (s *series) add(at model.Instant, total, limit float64) {
 	if at <= s.until {
 		return
@@ -54,42 +63,51 @@ func (s *series) add(at model.Instant, total, limit float64) {
 		if len(s.totals) == maxSteps {
 			s.makeRoom(limit)
 		}
-		s.append(s.latest + rate*float64(next.Sub(s.until)))
+		s.appendEdge(s.latest + rate*float64(next.Sub(s.until)))
 	}
 	s.until, s.latest = at, total
 }
 
-func (s *series) append(total float64) {
+// appendEdge stores the total of appended bytes at the next edge.
+func (s *series) appendEdge(total float64) {
 	if len(s.totals) == 0 {
 		s.origin = total
 	}
 	s.totals = append(s.totals, float32(total-s.origin))
 }
 
-// makeRoom drops the oldest step, or halves the resolution while the series is short. maxSteps is even, so the
-// next edge stays where it is.
+// makeRoom frees space in a full series. It drops the oldest edge if the series already covers enough bytes compared
+// with limit (retention.bytes), or if its step cannot grow any further. Otherwise it doubles the step.
 func (s *series) makeRoom(limit float64) {
-	if s.step > baseStep || s.latest-s.total(0) >= minTurnovers*limit {
+	coversEnough := s.latest-s.total(0) >= minTurnovers*limit
+	if s.step > baseStep || coversEnough {
 		dropped := s.totals[1]
 		for i := range maxSteps - 1 {
 			s.totals[i] = s.totals[i+1] - dropped
 		}
-		s.totals, s.first, s.origin = s.totals[:maxSteps-1], s.first.Add(s.step), s.origin+float64(dropped)
+		s.totals = s.totals[:maxSteps-1]
+		s.first = s.first.Add(s.step)
+		s.origin += float64(dropped)
 		return
 	}
+	// Every second edge is kept. maxSteps is even, so the time of the next edge does not change.
 	for i := range maxSteps / 2 {
 		s.totals[i] = s.totals[2*i]
 	}
-	s.totals, s.step = s.totals[:maxSteps/2], 2*s.step
+	s.totals = s.totals[:maxSteps/2]
+	s.step *= 2
 }
 
+// total returns the total of appended bytes at edge i.
 func (s *series) total(i int) float64 { return s.origin + float64(s.totals[i]) }
 
+// edge returns the time of the series' i-th stored total.
 func (s *series) edge(i int) model.Instant { return s.first.Add(s.step * model.Millis(i)) }
 
+// edgeBefore rounds t down to a whole number of steps after the beginning of the series.
 func (s *series) edgeBefore(t model.Instant) model.Instant { return t.Add(-(t.Sub(s.first) % s.step)) }
 
-// point returns edge i with its total, or the latest reading if i is past the last edge.
+// point returns the time and the total of edge i, or of the latest size read if i is past the last edge.
 func (s *series) point(i int) (model.Instant, float64) {
 	if i < len(s.totals) {
 		return s.edge(i), s.total(i)
@@ -97,32 +115,35 @@ func (s *series) point(i int) (model.Instant, float64) {
 	return s.until, s.latest
 }
 
-// at returns the total at t.
-func (s *series) at(t model.Instant) float64 {
+// totalAt interpolates the total of appended bytes at t. Outside the series it returns the nearest known total.
+func (s *series) totalAt(t model.Instant) float64 {
 	if t <= s.first {
 		return s.total(0)
 	}
 	i := min(int(t.Sub(s.first)/s.step), len(s.totals)-1)
-	from, a := s.point(i)
-	to, b := s.point(i + 1)
+	from, fromTotal := s.point(i)
+	to, toTotal := s.point(i + 1)
 	if t >= to || to <= from {
-		return b
+		return toTotal
 	}
-	return a + (b-a)*float64(t.Sub(from))/float64(to.Sub(from))
+	return fromTotal + (toTotal-fromTotal)*float64(t.Sub(from))/float64(to.Sub(from))
 }
 
-// within returns the bytes appended in the span that ends at t.
-func (s *series) within(t model.Instant, span model.Millis) float64 {
-	return s.at(t) - s.at(t.Add(-span))
+// bytesWithin returns the bytes appended in the span that ends at t.
+func (s *series) bytesWithin(t model.Instant, span model.Millis) float64 {
+	return s.totalAt(t) - s.totalAt(t.Add(-span))
 }
 
-// when is the inverse of at. ok is false for a total outside the series.
-func (s *series) when(total float64) (t model.Instant, ok bool) {
+// timeOf interpolates when the appended bytes reached the given total. ok is false for a total outside the series.
+func (s *series) timeOf(total float64) (t model.Instant, ok bool) {
 	i := sort.Search(len(s.totals), func(i int) bool { return s.total(i) >= total })
-	if i == 0 || total > s.latest {
-		return s.first, i == 0 && s.total(0) == total
+	if i == 0 {
+		return s.first, s.total(0) == total
 	}
-	from, a := s.point(i - 1)
-	to, b := s.point(i)
-	return from.Add(model.Millis(float64(to.Sub(from)) * (total - a) / (b - a))), true
+	if total > s.latest {
+		return s.first, false
+	}
+	from, fromTotal := s.point(i - 1)
+	to, toTotal := s.point(i)
+	return from.Add(model.Millis(float64(to.Sub(from)) * (total - fromTotal) / (toTotal - fromTotal))), true
 }

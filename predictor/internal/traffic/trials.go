@@ -7,76 +7,97 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// trialErrors holds how wrong the forecast would have been in the past, for each of trialShares. Nine in ten log
-// ratios of actual to predicted time lie in [-early, late].
+// trialErrors holds how wrong the traffic forecast would have been in the past, for each share of retention.bytes in
+// trialShares. Nine in ten log ratios of actual to predicted time lie in [-early, late].
 type trialErrors struct {
-	limit       float64 // retention.bytes
-	at          model.Instant
+	limit       float64       // limit is the retention.bytes for which the errors were measured.
+	at          model.Instant // at is when the errors were measured.
 	early, late [len(trialShares)]float32
-	tried       int // shares that the history is long enough for
+	tried       int // tried is the number of leading shares for which the history was long enough.
 }
 
-// evaluate chooses the forecast method and measures its errors, once per step.
+// evaluate decides whether the traffic is bursty, which selects the forecast method, and measures that method's past
+// errors. It does so once per step of the series, and whenever limit (retention.bytes) has changed.
 func (f *Forecast) evaluate(limit float64) {
-	e := &f.errors
-	if e.limit == limit && f.until < e.at.Add(f.step) {
+	errors := &f.errors
+	if errors.limit == limit && f.until < errors.at.Add(f.step) {
 		return
 	}
-	*e, f.bursty = trialErrors{limit: limit, at: f.until}, f.isBursty()
+	f.bursty = f.isBursty()
+	*errors = trialErrors{limit: limit, at: f.until}
 	for i, share := range trialShares {
-		early, late, ok := f.try(share * limit)
+		early, late, ok := f.pastErrors(share * limit)
 		if !ok {
 			break
 		}
-		e.early[i], e.late[i], e.tried = float32(early), float32(late), i+1
+		errors.early[i] = float32(early)
+		errors.late[i] = float32(late)
+		errors.tried = i + 1
 	}
 }
 
-func (f *Forecast) try(amount float64) (early, late float64, ok bool) {
-	from, scale := f.first, 1.0
+// pastErrors forecasts the time for amount bytes at evenly spaced instants of the history, and compares each forecast
+// with what followed. Nine in ten log ratios of actual to predicted time lie in [-early, late]. ok is false if too few
+// of the forecasts have an outcome.
+func (f *Forecast) pastErrors(amount float64) (early, late float64, ok bool) {
+	from := f.first
+	scale := 1.0
 	if f.coversDay(f.until) && !f.bursty {
+		// Replaying yesterday can be tested only after the history's first day. While that part is too short, the whole
+		// history is tested, mostly without replay, and the errors are scaled down.
 		from = f.first.Add(day + levelWindow)
-		if d, ok := f.predict(f.until, amount); !ok || float64(f.until.Sub(from)) < minReplayCover*d {
-			from, scale = f.first, untestedDaily
+		if predicted, ok := f.predict(f.until, amount); !ok || float64(f.until.Sub(from)) < minReplayCover*predicted {
+			from = f.first
+			scale = untestedDaily
 		}
 	}
-	ratios := make([]float64, 0, trials)
+	logRatios := make([]float64, 0, trials)
 	for i := range model.Millis(trials) {
-		t := from.Add(f.until.Sub(from) * i / trials)
-		at, reached := f.when(f.at(t) + amount)
+		madeAt := from.Add(f.until.Sub(from) * i / trials)
+		reachedAt, reached := f.timeOf(f.totalAt(madeAt) + amount)
 		if !reached {
 			break
 		}
-		if d, ok := f.predict(t, amount); ok && d > 0 && at > t {
-			ratios = append(ratios, math.Log(float64(at.Sub(t))/d))
+		if predicted, ok := f.predict(madeAt, amount); ok && predicted > 0 && reachedAt > madeAt {
+			logRatios = append(logRatios, math.Log(float64(reachedAt.Sub(madeAt))/predicted))
 		}
 	}
-	n := len(ratios)
+	n := len(logRatios)
 	if n < minTrials {
 		return 0, 0, false
 	}
-	slices.Sort(ratios)
-	early, late = max(-ratios[n/tailDivisor], 0), max(ratios[n-1-n/tailDivisor], 0)
+	slices.Sort(logRatios)
+	tail := n / tailDivisor
+	early = max(-logRatios[tail], 0)
+	late = max(logRatios[n-1-tail], 0)
 	return scale * max(early, mirrorShare*late), scale * max(late, mirrorShare*early), true
 }
 
-// Spread returns the 90 % errors, as absolute log ratios, of a forecast that looks left ahead on a log whose records
-// are kept for lifetime. They are 0 if unknown.
+// Spread returns how much earlier and later than forecast retention.bytes may be reached, as absolute log ratios that
+// cover nine in ten cases. left is the forecast time left, and lifetime is how long the log keeps a record. Both results
+// are 0 if the errors are unknown.
 func (f *Forecast) Spread(left, lifetime model.Millis) (early, late float64) {
 	if f == nil || lifetime <= 0 || f.errors.tried == 0 {
 		return 0, 0
 	}
-	e, share, i := &f.errors, float64(left)/float64(lifetime), 0
-	for i+1 < e.tried && trialShares[i] < share {
+	errors := &f.errors
+	share := float64(left) / float64(lifetime)
+	// i selects the smallest tried share that is at least share, or else the largest tried share.
+	i := 0
+	for i+1 < errors.tried && trialShares[i] < share {
 		i++
 	}
-	early, late = float64(e.early[i]), float64(e.late[i])
-	switch {
-	case trialShares[i] < share && i+1 < len(trialShares):
+	early, late = float64(errors.early[i]), float64(errors.late[i])
+	beyondTried := trialShares[i] < share
+	if beyondTried && i+1 < len(trialShares) { // The history was too short to try an amount this large.
 		return early * untriedFactor, late * untriedFactor
-	case i == 0 || trialShares[i] < share:
+	}
+	if beyondTried || i == 0 {
 		return early, late
 	}
-	w := math.Log(share/trialShares[i-1]) / math.Log(trialShares[i]/trialShares[i-1])
-	return float64(e.early[i-1])*(1-w) + early*w, float64(e.late[i-1])*(1-w) + late*w
+	// The errors of the two neighbouring shares are interpolated on a logarithmic scale.
+	weight := math.Log(share/trialShares[i-1]) / math.Log(trialShares[i]/trialShares[i-1])
+	early = float64(errors.early[i-1])*(1-weight) + early*weight
+	late = float64(errors.late[i-1])*(1-weight) + late*weight
+	return early, late
 }

@@ -8,58 +8,70 @@ import (
 	"kafka-retention-exporter/predictor/internal/history"
 )
 
-// windowPeaks holds the most bytes that arrived within each of windowPolls. For the next few minutes that is a
-// tighter bound than the peak of one poll repeated at every poll.
+// windowPeaks holds the most bytes that have arrived within a window, for each window length in windowPolls. For the
+// next few minutes, that is a tighter bound on the traffic than the peak of one poll repeated at every poll.
+//
+// The peaks only rise. None of them counts until polled has reached minWindowPolls poll intervals, and a long window
+// counts only once it fits into known several times.
 type windowPeaks struct {
 	bytes  [len(windowPolls)]float32
-	polled model.Millis // longest uninterrupted observation
-	known  model.Millis // that plus the time known from record timestamps
+	polled model.Millis // polled is the longest time for which sizes were read without interruption.
+	known  model.Millis // known is polled plus the time that record timestamps cover before the first poll.
 }
 
+// observe raises each window's peak to the bytes of the window that ends at the latest size read.
 func (w *windowPeaks) observe(volume *model.Growth, poll model.Millis) {
 	total, at, _ := volume.Last()
 	w.polled = max(w.polled, volume.Span())
 	w.known = max(w.known, w.polled)
 	for i, polls := range windowPolls {
-		if polls*poll <= volume.Span() {
-			w.bytes[i] = max(w.bytes[i], float32(float64(total)-volume.At(at.Add(-polls*poll))))
+		if span := polls * poll; span <= volume.Span() {
+			appended := float64(total) - volume.At(at.Add(-span))
+			w.bytes[i] = max(w.bytes[i], float32(appended))
 		}
 	}
 }
 
-// observeTimestamps adds the peaks from before the first poll.
+// observeTimestamps raises the peaks to what the record timestamps imply, which covers the lookback before the first
+// poll. A window shorter than resolution gets the fastest rate of a period of that length.
 func (w *windowPeaks) observeTimestamps(l *history.Log, resolution, lookback model.Millis) {
 	w.known = max(w.known, w.polled+lookback)
-	measured, perMs := model.Millis(0), 0.0
+	var measuredOver model.Millis
+	var bytesPerMs float64
 	for i, polls := range windowPolls {
 		span := polls * l.Poll()
 		if span > maxWindow {
 			return
 		}
-		if measured < span {
-			measured = max(span, resolution)
-			perMs = l.Times().Fastest(measured) * l.Bytes().PerOffset()
+		if measuredOver < span {
+			measuredOver = max(span, resolution)
+			bytesPerMs = l.Times().Fastest(measuredOver) * l.Bytes().PerOffset()
 		}
-		w.bytes[i] = max(w.bytes[i], float32(perMs*float64(span)))
+		w.bytes[i] = max(w.bytes[i], float32(bytesPerMs*float64(span)))
 	}
 }
 
-// minTime fits peak windows into amount, longest first, and returns their total length.
+// minTime returns the least time that amount bytes need if no window brings more than its peak, up to maxWindow. It
+// returns 0 if the peaks give no bound. rate is another known rate in bytes per millisecond, or 0; the result is at most
+// the time at that rate.
 func (w *windowPeaks) minTime(amount, rate float64, poll model.Millis) (d model.Millis) {
 	if w.polled < minWindowPolls*poll {
 		return 0
 	}
-	left := amount
+	// Windows at their peak are laid end to end, longest first, for as long as their bytes stay below amount.
+	bytesLeft := amount
 	for i, polls := range slices.Backward(windowPolls[:]) {
-		span, peak := polls*poll, float64(w.bytes[i])
+		span := polls * poll
 		if span > min(w.known/minWindowCount, maxWindow) {
 			continue
 		}
+		peak := float64(w.bytes[i])
 		if peak <= 0 {
 			return 0
 		}
-		n := min(math.Ceil(left/peak)-1, float64(maxWindow/poll))
-		left, d = left-n*peak, d+model.Millis(n)*span
+		count := min(math.Ceil(bytesLeft/peak)-1, float64(maxWindow/poll))
+		bytesLeft -= count * peak
+		d += model.Millis(count) * span
 	}
 	if rate > 0 {
 		d = min(d, model.Saturate[model.Millis](amount/rate))
