@@ -1,5 +1,6 @@
-// Package bounds brackets segment base offsets. Package segments estimates where a base probably is; the floor needs
-// to know how far a segment certainly reaches. The bounds count only while deletions keep confirming them.
+// Package bounds finds a lower and an upper bound for the base offset of each segment. Package segments estimates
+// where a segment probably begins, but the floor (the earliest possible deletion time) needs to know how far a
+// segment certainly reaches. The bounds are used only while deletions keep confirming them.
 package bounds
 
 import (
@@ -11,74 +12,98 @@ import (
 	"kafka-retention-exporter/predictor/internal/segments"
 )
 
-// Evidence holds what the bounds of one partition rest on.
+// Evidence holds what polls have shown about one partition that the bounds on its segment base offsets depend on: how
+// large a batch can be, since when the leader has led, and whether deletions have confirmed the bounds.
+//
+// The evidence is not valid at first. Validate makes it valid once deletions have ended within the bounds too often
+// for that to be chance. A deletion outside the bounds makes it invalid again, and so does Invalidate, as after a
+// change of leader or of the segment settings. Floors use the bounds only while the evidence is valid.
 type Evidence struct {
-	// No batch is larger than the most that arrived between two reads.
+	// batchOffsets and batchBytes are the most that has arrived between two reads. No batch is larger.
 	batchOffsets model.Offset
 	batchBytes   model.Bytes
-	// ledFrom is the log end when the leader was first seen to lead. Before it, the replica may have been a
-	// follower, which appends in larger chunks and so rolls elsewhere.
-	ledFrom   model.Offset
-	chance    float64 // that the deletions since the last miss hit the bounds by luck; 0 before the first
-	valid     bool
-	awaitsEnd bool // the next high watermark becomes ledFrom
+	// ledFrom is the high watermark when the leader was first seen to lead. Below that offset the replica may have been
+	// a follower, which appends in larger chunks and so rolls its segments at other offsets.
+	ledFrom model.Offset
+	// chance is the probability that the recent deletions ended within the bounds by luck. It is 0 before the first
+	// deletion. A deletion outside the bounds raises it above 1, as a penalty.
+	chance    float64
+	valid     bool // Deletions have confirmed the bounds.
+	awaitsEnd bool // A leader was elected, and the next high watermark becomes ledFrom.
 }
 
-// MaxBatch returns an upper bound on the offsets in a batch.
+// MaxBatch returns an upper bound on the number of offsets in a batch.
 func (e *Evidence) MaxBatch() model.Offset { return e.batchOffsets }
 
-// BatchSpan bounds the timestamp range of a batch from before the first poll.
+// BatchSpan returns how far apart the timestamps in one batch are assumed to be at most, if the batch was appended
+// before the first poll.
 func BatchSpan(l *history.Log) model.Millis { return batchSpanPolls * l.Poll() }
 
 // ObserveElection records that the leader may have been a follower until now.
 func (e *Evidence) ObserveElection() { e.awaitsEnd = true }
 
-// ObserveEnd takes a new high watermark, before the log does.
+// ObserveEnd updates the bounds on a batch from a new high watermark. Call it while l still has the previous one.
 func (e *Evidence) ObserveEnd(l *history.Log, end model.Offset) {
-	if n := end - l.End(); l.HasEnd() && n > 0 {
-		e.batchOffsets = max(e.batchOffsets, n)
-		e.ObserveAppended(model.Bytes(l.Bytes().PerOffset() * float64(n))) // sizes are read less often
+	if appended := end - l.End(); l.HasEnd() && appended > 0 {
+		e.batchOffsets = max(e.batchOffsets, appended)
+		// The bytes are estimated from the offsets, because sizes are read less often than the high watermark.
+		e.ObserveAppended(model.Bytes(l.Bytes().PerOffset() * float64(appended)))
 	}
 	if e.awaitsEnd {
-		e.ledFrom, e.awaitsEnd = end, false
+		e.ledFrom = end
+		e.awaitsEnd = false
 	}
 }
 
-// ObserveAppended takes the bytes that arrived between two reads.
+// ObserveAppended records that n bytes arrived between two reads, so a batch may be that large.
 func (e *Evidence) ObserveAppended(n model.Bytes) { e.batchBytes = max(e.batchBytes, n) }
 
-// Invalidate discards the confirmations so far.
+// Invalidate discards what deletions have confirmed. The bounds are not used until new deletions confirm them.
 func (e *Evidence) Invalidate() { e.valid, e.chance = false, 0 }
 
-// Validate compares a log start set by retention with the bounds, before est takes it. Bounds that cover a third of
-// a segment are hit by chance one time in three, so several hits may be needed.
+// Validate tests the bounds against a log start offset that retention has just set, which is a true segment base.
+// Call it before est observes that deletion. Bounds that cover a third of a segment are hit by chance one time in
+// three, so several hits may be needed to make the evidence valid.
 func (e *Evidence) Validate(l *history.Log, est *segments.Estimator) {
 	base, exact := est.Bases().Exact()
 	var it Iterator
 	it.start(l, est, e, base)
-	all, start, chance := it.reach(l.Start()), l.Start(), cmp.Or(e.chance, 1)
-	if len(all) == 0 { // the previous base is gone, as after DeleteRecords
+	logStart := l.Start()
+	all := it.extendPast(logStart)
+	if len(all) == 0 { // No bounds can be derived, as when DeleteRecords has removed the record at the previous base.
 		e.Invalidate()
+		return
 	}
+	chanceSoFar := cmp.Or(e.chance, 1)
 	for i := 1; i < len(all); i++ {
-		switch b := all[i]; {
-		case start < b.lo:
-			e.valid, e.chance = false, min(max(1, chance)*missPenalty, maxPenalty)
+		previous, bounds := all[i-1], all[i]
+		if logStart < bounds.lo { // The deletion ended where the bounds allow no base.
+			e.valid = false
+			e.chance = min(max(1, chanceSoFar)*missPenalty, maxPenalty)
 			return
-		case start <= b.hi:
-			e.chance = chance * min(1, max(float64(b.hi-b.lo)/float64(max(1, b.lo-all[i-1].hi)), minChance))
-			e.valid = e.valid || e.chance <= maxChanceAssumed || exact && e.chance <= maxChanceExact
+		}
+		if logStart <= bounds.hi {
+			shareCovered := float64(bounds.hi-bounds.lo) / float64(max(1, bounds.lo-previous.hi))
+			e.chance = chanceSoFar * min(1, max(shareCovered, minChance))
+			maxChance := maxChanceAssumed
+			if exact {
+				maxChance = maxChanceExact
+			}
+			e.valid = e.valid || e.chance <= maxChance
 			return
 		}
 	}
 }
 
-// Save fills in the batch bounds and the offset from which bounds can be derived.
+// Save writes to a checkpoint the bounds on a batch, and the lowest offset from which bounds on bases can be derived.
 func (e *Evidence) Save(c *checkpoint.Partition, est *segments.Estimator) {
-	c.LedFrom, c.Burst = max(e.ledFrom, est.ConfiguredFrom()), [2]int64{int64(e.batchOffsets), int64(e.batchBytes)}
+	c.LedFrom = max(e.ledFrom, est.ConfiguredFrom())
+	c.Burst = [2]int64{int64(e.batchOffsets), int64(e.batchBytes)}
 }
 
-// Restore is the inverse of Save.
+// Restore loads what Save wrote. Confirmations are not saved, so new deletions must confirm the bounds.
 func (e *Evidence) Restore(c *checkpoint.Partition) {
-	e.ledFrom, e.batchOffsets, e.batchBytes = max(0, c.LedFrom), model.Offset(max(0, c.Burst[0])), model.Bytes(max(0, c.Burst[1]))
+	e.ledFrom = max(0, c.LedFrom)
+	e.batchOffsets = model.Offset(max(0, c.Burst[0]))
+	e.batchBytes = model.Bytes(max(0, c.Burst[1]))
 }

@@ -8,22 +8,24 @@ import (
 	"kafka-retention-exporter/predictor/internal/segments"
 )
 
-// timeIndexEntryBytes is TimeIndex.ENTRY_SIZE.
+// timeIndexEntryBytes is the size of one entry in a segment's time index (TimeIndex.ENTRY_SIZE).
 const timeIndexEntryBytes = 12
 
 // baseBounds brackets a segment base offset: lo <= base <= hi.
 type baseBounds struct{ lo, hi model.Offset }
 
-// Iterator derives the bounds of one base after another, as far as it is asked to. It applies LogSegment.shouldRoll
-// to the earliest and to the latest possible start of each segment, under the assumptions in tuning.go.
+// Iterator derives the bounds of one segment base offset after another, only as far as its caller asks. It applies
+// LogSegment.shouldRoll to the earliest and to the latest possible start of each segment, under the assumptions in
+// tuning.go.
 type Iterator struct {
 	log      *history.Log
 	bases    *segments.Bases
 	evidence *Evidence
-	all      []baseBounds
-	done     bool
+	all      []baseBounds // all holds the bounds derived so far, ascending. It is empty if none can be derived.
+	done     bool         // The last two bounds overlap, so no more are derived.
 
-	// Bounds on the last base: its offset, its place on the byte curve and its first batch's timestamp.
+	// These fields bound the last base in all: its offset, the total of bytes appended before it, and the timestamp of
+	// its first batch.
 	offset   baseBounds
 	minBytes model.Bytes
 	maxBytes model.Maybe[model.Bytes]
@@ -31,7 +33,8 @@ type Iterator struct {
 	maxTime  model.Maybe[model.Instant]
 }
 
-// Reset starts over on a partition, reusing memory. Without valid evidence the iterator finds nothing.
+// Reset prepares the iterator for a partition, reusing its memory. The iterator finds no bounds unless the log's first
+// segment base is certain and deletions have confirmed earlier bounds.
 func (it *Iterator) Reset(l *history.Log, est *segments.Estimator, e *Evidence) {
 	it.all = it.all[:0]
 	if base, exact := est.Bases().Exact(); exact && e.valid && !est.MayBeDeleteRecords() {
@@ -39,10 +42,10 @@ func (it *Iterator) Reset(l *history.Log, est *segments.Estimator, e *Evidence) 
 	}
 }
 
-// SegmentEnd returns an offset below which o's segment certainly does not end. ok is false unless o certainly lies
-// between two bases.
+// SegmentEnd returns a lower bound on the base offset of the segment that follows o's segment. ok is false unless o
+// certainly lies between two bounded bases.
 func (it *Iterator) SegmentEnd(o model.Offset) (end model.Offset, ok bool) {
-	all := it.reach(o)
+	all := it.extendPast(o)
 	i := sort.Search(len(all), func(i int) bool { return all[i].lo > o })
 	if i == 0 || i == len(all) || o < all[i-1].hi {
 		return 0, false
@@ -50,79 +53,116 @@ func (it *Iterator) SegmentEnd(o model.Offset) (end model.Offset, ok bool) {
 	return all[i].lo, true
 }
 
+// start makes base the first segment base, from which the bounds of the later ones are derived. It leaves the iterator
+// unchanged if no bounds can be derived from that base.
 func (it *Iterator) start(l *history.Log, est *segments.Estimator, e *Evidence, base model.Offset) {
-	first, dated := l.Times().Protector(base)
-	if !l.HasSettings() || !l.HasEnd() || l.Settings().Policy.Compacts() || l.Settings().Tiered || l.Settings().Nominal ||
-		base < max(e.ledFrom, est.ConfiguredFrom()) || e.batchOffsets <= 0 || !dated || first.Offset != base {
+	if !l.HasSettings() || !l.HasEnd() {
 		return
 	}
-	*it = Iterator{log: l, bases: est.Bases(), evidence: e, all: append(it.all, baseBounds{base, base}), offset: baseBounds{base, base}}
+	if set := l.Settings(); set.Policy.Compacts() || set.Tiered || set.Nominal {
+		return // The roll rules alone do not explain the segments of such a log.
+	}
+	if base < max(e.ledFrom, est.ConfiguredFrom()) {
+		return // The segment may have been written by a follower, or under other settings.
+	}
+	if e.batchOffsets <= 0 {
+		return // No append has been seen, so nothing bounds the size of a batch.
+	}
+	first, dated := l.Times().Protector(base)
+	if !dated || first.Offset != base {
+		return // The timestamp of the segment's first record is unknown.
+	}
+	exactly := baseBounds{lo: base, hi: base}
+	*it = Iterator{log: l, bases: est.Bases(), evidence: e, all: append(it.all, exactly), offset: exactly}
 	it.minBytes, it.maxBytes = l.Bytes().Least(base), model.MaybeOf(l.Bytes().Most(base))
 	it.minTime, it.maxTime = first.Stamp, it.maxBatchTimestamp(base)
 }
 
-// reach extends the bounds beyond o, if it can.
-func (it *Iterator) reach(o model.Offset) []baseBounds {
-	for len(it.all) > 0 && len(it.all) < segments.MaxBases && !it.done && it.offset.lo <= o && it.offset.hi < it.log.End() {
+// extendPast derives bounds until a segment base is certainly above o, or no more can be derived. It returns the bounds
+// of all bases so far.
+func (it *Iterator) extendPast(o model.Offset) []baseBounds {
+	for it.canExtend() && it.offset.lo <= o {
 		previous := it.offset
 		it.next()
-		it.all, it.done = append(it.all, it.offset), it.offset.lo <= previous.hi // overlapping bounds may be of one base
+		it.all = append(it.all, it.offset)
+		it.done = it.offset.lo <= previous.hi // Bounds that overlap may describe the same base.
 	}
 	return it.all
 }
 
+// canExtend reports whether the bounds of one more segment base can be derived.
+func (it *Iterator) canExtend() bool {
+	if len(it.all) == 0 || it.done {
+		return false
+	}
+	return len(it.all) < segments.MaxBases && it.offset.hi < it.log.End()
+}
+
+// next replaces the bounds on the last segment base with the bounds on the following base. A segment rolls by size or
+// by time, whichever comes first, so each bound is the lower of the bounds by the two rules.
 func (it *Iterator) next() {
 	bytes := it.log.Bytes()
 	hi, maxBytes := it.latestSizeRoll()
-	if r, ok := it.latestTimeRoll(); ok && r.Offset < hi {
-		hi = r.Offset
+	if tooNew, ok := it.latestTimeRoll(); ok && tooNew.Offset < hi {
+		hi = tooNew.Offset
 		if most, ok := bytes.Most(hi); ok {
 			maxBytes = model.Known(min(most, maxBytes.Or(most)))
 		}
 	}
-	bySize, sizeRollBytes := it.earliestSizeRoll()
-	byTime, timeRollTime := it.earliestTimeRoll()
-	before, _ := it.log.Times().Protector(bySize)
-	sizeRollTime := before.Stamp.Add(-it.log.Settings().SegmentMs / disorderDivisor)
-	lo := min(bySize, byTime)
+	loBySize, sizeRollBytes := it.earliestSizeRoll()
+	loByTime, timeRollTime := it.earliestTimeRoll()
+	beforeSizeRoll, _ := it.log.Times().Protector(loBySize)
+	// Timestamps may be out of order, so the new segment's first timestamp may be older than an earlier record's.
+	sizeRollTime := beforeSizeRoll.Stamp.Add(-it.log.Settings().SegmentMs / disorderDivisor)
+	lo := min(loBySize, loByTime)
 	switch {
-	case lo > hi: // the inputs contradict each other
+	case lo > hi: // The inputs contradict each other, so the previous lower bounds stay.
 		lo = it.offset.lo
-	case byTime > hi:
-		it.minBytes, it.minTime = sizeRollBytes, sizeRollTime
-	case bySize > hi:
-		it.minBytes, it.minTime = bytes.Least(byTime), timeRollTime
+	case loByTime > hi: // The segment certainly rolled by size.
+		it.minBytes = sizeRollBytes
+		it.minTime = sizeRollTime
+	case loBySize > hi: // The segment certainly rolled by time.
+		it.minBytes = bytes.Least(loByTime)
+		it.minTime = timeRollTime
 	default:
-		it.minBytes, it.minTime = min(sizeRollBytes, bytes.Least(byTime)), min(timeRollTime, sizeRollTime)
+		it.minBytes = min(sizeRollBytes, bytes.Least(loByTime))
+		it.minTime = min(timeRollTime, sizeRollTime)
 	}
-	it.offset = baseBounds{min(lo, it.log.End()), min(hi, it.log.End())}
-	it.maxBytes, it.maxTime = maxBytes, it.maxBatchTimestamp(hi)
+	it.offset = baseBounds{lo: min(lo, it.log.End()), hi: min(hi, it.log.End())}
+	it.maxBytes = maxBytes
+	it.maxTime = it.maxBatchTimestamp(hi)
 }
 
-// earliestSizeRoll counts into the segment all that leaves room for the largest batch, and all up to a known batch
-// boundary that fits. A full time index also rolls a segment.
+// earliestSizeRoll returns lower bounds on the offset, and on the total of appended bytes, at which the current
+// segment rolls by size. A segment cannot roll while it has room for the largest batch, nor before a known batch
+// boundary that still fits into it.
 func (it *Iterator) earliestSizeRoll() (model.Offset, model.Bytes) {
 	set, bytes := it.log.Settings(), it.log.Bytes()
 	limit := set.SegmentBytes
+	// A full time index also rolls a segment. The index gets at most one entry per index.interval.bytes.
 	if entries := set.SegmentIndexBytes/timeIndexEntryBytes - 1; entries > 0 && set.IndexIntervalBytes > 0 {
 		limit = min(limit, entries*set.IndexIntervalBytes)
 	}
-	batch := max(it.evidence.batchBytes, min(defaultMaxBatch, set.SegmentBytes/minBatchesPerSegment))
-	full := it.minBytes + max(0, limit-batch)
-	o := max(it.offset.lo, bytes.NotBefore(full))
-	if boundary, _ := it.batchBoundaries(bytes.NotBefore(it.minBytes + limit)); boundary > o {
-		return boundary, max(full, bytes.Least(boundary))
+	largestBatch := max(it.evidence.batchBytes, min(defaultMaxBatch, set.SegmentBytes/minBatchesPerSegment))
+	rollBytes := it.minBytes + max(0, limit-largestBatch)
+	rollOffset := max(it.offset.lo, bytes.NotBefore(rollBytes))
+	if boundary, _ := it.batchBoundaries(bytes.NotBefore(it.minBytes + limit)); boundary > rollOffset {
+		return boundary, max(rollBytes, bytes.Least(boundary))
 	}
-	return o, full
+	return rollOffset, rollBytes
 }
 
+// latestSizeRoll returns upper bounds on the offset, and on the total of appended bytes, at which the current segment
+// rolls by size. If the sizes give no bound on the offset, it returns the high watermark.
 func (it *Iterator) latestSizeRoll() (model.Offset, model.Maybe[model.Bytes]) {
 	begin, bounded := it.maxBytes.Get()
 	limit := it.log.Settings().SegmentBytes
 	if !bounded || limit <= 0 {
 		return it.log.End(), model.Maybe[model.Bytes]{}
 	}
-	return model.MaybeOf(it.log.Bytes().NotAfter(begin + limit)).Or(it.log.End()), model.Known(begin + limit)
+	rollBytes := begin + limit
+	rollOffset := model.MaybeOf(it.log.Bytes().NotAfter(rollBytes)).Or(it.log.End())
+	return rollOffset, model.Known(rollBytes)
 }
 
 // earliestTimeRoll returns lower bounds on the offset and timestamp of the batch that rolls the segment by time.
@@ -131,42 +171,47 @@ func (it *Iterator) earliestTimeRoll() (model.Offset, model.Instant) {
 	if set.SegmentMs <= 0 {
 		return it.log.End(), model.Forever
 	}
-	t := it.minTime.Add(max(0, set.SegmentMs-set.SegmentJitterMs)).Add(1)
-	o := it.log.Times().NotBefore(t)
-	if r, ok := it.bases.RollAt(t); ok {
-		if o = r.Offset; o >= it.offset.hi { // otherwise it may precede the segment
-			t = r.Stamp
+	rollTime := it.minTime.Add(max(0, set.SegmentMs-set.SegmentJitterMs)).Add(1)
+	firstTooNew := it.log.Times().NotBefore(rollTime)
+	if record, ok := it.bases.RollAt(rollTime); ok {
+		firstTooNew = record.Offset
+		if record.Offset >= it.offset.hi { // A record at a lower offset may precede the segment.
+			rollTime = record.Stamp
 		}
 	}
-	boundary, _ := it.batchBoundaries(o)
-	return max(it.offset.lo, o-it.evidence.batchOffsets+1, boundary), t
+	// The new segment begins with the whole batch that holds the first record that is too new.
+	boundary, _ := it.batchBoundaries(firstTooNew)
+	return max(it.offset.lo, firstTooNew-it.evidence.batchOffsets+1, boundary), rollTime
 }
 
-// latestTimeRoll returns a record that is certainly too new for the segment.
+// latestTimeRoll returns a record that is certainly too new for the current segment under segment.ms, so that the next
+// segment begins at or before that record. It returns false if no such record is known.
 func (it *Iterator) latestTimeRoll() (model.Stamped, bool) {
-	first, ok := it.maxTime.Get()
+	firstTimestamp, ok := it.maxTime.Get()
 	if !ok || it.log.Settings().SegmentMs <= 0 {
 		return model.Stamped{}, false
 	}
-	t := first.Add(it.log.Settings().SegmentMs).Add(1)
-	if r, ok := it.bases.RollAt(t); ok {
-		return r, true
+	rollTime := firstTimestamp.Add(it.log.Settings().SegmentMs).Add(1)
+	if record, ok := it.bases.RollAt(rollTime); ok {
+		return record, true
 	}
-	return it.log.Times().FirstSince(t)
+	return it.log.Times().FirstSince(rollTime)
 }
 
-// maxBatchTimestamp bounds the timestamps of all batches that begin at or before o.
+// maxBatchTimestamp returns an upper bound on the timestamps in all batches that begin at or before offset o.
 func (it *Iterator) maxBatchTimestamp(o model.Offset) model.Maybe[model.Instant] {
 	_, boundary := it.batchBoundaries(o)
-	below, bounded := it.log.Times().Below(min(o+it.evidence.batchOffsets, boundary))
-	if own, ok := it.log.Times().Below(o + 1); ok && !it.log.SawArrive(o) {
-		below = max(below, own.Add(BatchSpan(it.log)))
+	batchEnd := min(o+it.evidence.batchOffsets, boundary)
+	below, bounded := it.log.Times().Below(batchEnd)
+	// A batch from before the first poll may be longer than any that was seen, so its time span is assumed instead.
+	if belowAtOffset, ok := it.log.Times().Below(o + 1); ok && !it.log.SawArrive(o) {
+		below = max(below, belowAtOffset.Add(BatchSpan(it.log)))
 	}
 	return model.MaybeOf(below-1, bounded)
 }
 
-// batchBoundaries returns known batch boundaries with below <= o < above. Every high watermark is one, because
-// replicas fetch whole batches.
+// batchBoundaries returns known batch boundaries with below <= o < above. Every high watermark that was read is a
+// batch boundary, because replicas fetch whole batches. If none is above o, it returns 0 and the high watermark.
 func (it *Iterator) batchBoundaries(o model.Offset) (below, above model.Offset) {
 	if lo, hi, ok := it.log.Ends().Around(int64(o)); ok {
 		return model.Offset(lo), model.Offset(hi)

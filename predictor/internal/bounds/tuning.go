@@ -1,18 +1,29 @@
 package bounds
 
-// Validation, in probabilities that deletions ended within the bounds by chance.
+// These constants decide when deletions have confirmed the bounds. They apply to the probability that the deletions
+// ended within the bounds by chance.
 const (
-	maxChanceExact   = 1.0 / 4    // suffices when starting from a certain base
-	maxChanceAssumed = 1.0 / 16   // from an assumed one, which the same deletions must confirm
-	minChance        = 1.0 / 1024 // credited to one deletion, so that exact bounds do not give 0
-	missPenalty      = 4          // factor for each deletion outside the bounds
-	maxPenalty       = 16         // so that a few hits can restore validity
+	// maxChanceExact is the highest chance that confirms bounds derived from a certain segment base.
+	maxChanceExact = 1.0 / 4
+	// maxChanceAssumed is the highest chance that confirms bounds derived from an assumed segment base. It is lower than
+	// maxChanceExact, because the same deletions must also confirm that base.
+	maxChanceAssumed = 1.0 / 16
+	// minChance is the lowest chance credited to one deletion, so that a hit on exact bounds does not give 0.
+	minChance = 1.0 / 1024
+	// missPenalty multiplies the chance for each deletion that ends outside the bounds.
+	missPenalty = 4
+	// maxPenalty caps the chance after repeated misses, so that a few hits can confirm the bounds again.
+	maxPenalty = 16
 )
 
-// Assumptions of the floor about what polls cannot show.
+// The bounds, and so the floor, make these assumptions about what polls cannot show.
 const (
-	batchSpanPolls       = 2       // poll intervals that the timestamps of a batch from before the first poll span at most
-	defaultMaxBatch      = 1 << 20 // bytes of such a batch: the default of message.max.bytes
-	minBatchesPerSegment = 64      // lowers that size for small segments
-	disorderDivisor      = 2       // a timestamp trails earlier ones by at most segment.ms over this
+	// The timestamps in a batch from before the first poll span at most batchSpanPolls poll intervals.
+	batchSpanPolls = 2
+	// A batch may have defaultMaxBatch bytes even if polls have seen less. That is the default of message.max.bytes.
+	defaultMaxBatch = 1 << 20
+	// With small segments, such an unseen batch has at most segment.bytes divided by minBatchesPerSegment.
+	minBatchesPerSegment = 64
+	// A timestamp is older than those of earlier records by at most segment.ms divided by disorderDivisor.
+	disorderDivisor = 2
 )

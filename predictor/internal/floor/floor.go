@@ -1,5 +1,5 @@
 // Package floor computes the floor of an offset: a lower bound on when retention deletes it. It uses neither the
-// timing of retention checks nor any consumption rate. The documentation of package predictor lists its conditions.
+// timing of retention checks nor any consumption rate. docs/forecast.md lists the conditions under which it holds.
 package floor
 
 import (
@@ -14,7 +14,7 @@ import (
 	"kafka-retention-exporter/predictor/internal/traffic"
 )
 
-// Inputs are the components of one partition that floors rest on.
+// Inputs are the parts of one partition's state from which its floors are computed.
 type Inputs struct {
 	Log       *history.Log
 	Segments  *segments.Estimator
@@ -22,23 +22,27 @@ type Inputs struct {
 	Bounds    *bounds.Evidence
 	Peak      *traffic.Peak
 	Lookups   *lookup.Planner
-	Files     *model.LocalReplica
+	Files     *model.LocalReplica // Files is nil unless the leader's segment files were read in the last poll.
 }
 
-// Calculator computes the floors of one partition at one instant.
+// Calculator computes the floors (earliest possible deletion times) of one partition's offsets at one instant.
 type Calculator struct {
 	in     Inputs
 	now    model.Instant
 	files  segments.Files
 	bounds bounds.Iterator
-	// Set under retention.bytes only.
-	priorRate         float64
-	sparse, warmingUp bool
+
+	// The remaining fields are set only if retention.bytes applies.
+	priorRate float64 // priorRate is the bytes per millisecond that the log's timestamps imply, or 0 if unknown.
+	sparse    bool    // The known timestamps have long gaps, which may hide a peak in the traffic.
+	warmingUp bool    // Lookups are still filling the gaps between the known timestamps.
 }
 
-// Reset starts over on a partition, reusing memory.
+// Reset prepares the calculator for a partition, reusing its memory.
 func (c *Calculator) Reset(in Inputs, now model.Instant) {
-	c.in, c.now, c.files = in, now, c.files.Load(in.Files)
+	c.in = in
+	c.now = now
+	c.files = c.files.Load(in.Files)
 	c.bounds.Reset(in.Log, in.Segments, in.Bounds)
 	if retention.Sized(in.Log.Settings()) {
 		c.priorRate = history.PriorByteRate(in.Log, now).Or(0)
@@ -46,17 +50,20 @@ func (c *Calculator) Reset(in Inputs, now model.Instant) {
 	}
 }
 
-// Of returns the floor of o, which is model.Forever without a limit. ok is false if an input is missing.
+// Of returns the earliest instant at which retention can delete offset o, or model.Forever if the topic has no limit.
+// ok is false if an input is missing.
 //
-// A record keeps its segment and all later ones until it expires. retention.bytes may delete that record first and
-// so expose o to retention.ms, which is why both limits are applied to the protecting record.
+// Under retention.ms, a record keeps its own segment and all later segments until it expires, and so protects o.
+// retention.bytes may delete that record first and so expose o to retention.ms. Both limits are therefore applied to
+// the protecting record instead of o.
 func (c *Calculator) Of(o model.Offset) (floor model.Instant, ok bool) {
 	set := c.in.Log.Settings()
 	floor, ok = model.Forever, c.in.Log.HasSettings()
 	if retention.Timed(set) {
-		var r model.Stamped
-		r, ok = c.protector(o)
-		o, floor = r.Offset, retention.Expiry(r.Stamp, set.RetentionMs)
+		var protector model.Stamped
+		protector, ok = c.protector(o)
+		o = protector.Offset
+		floor = retention.Expiry(protector.Stamp, set.RetentionMs)
 	}
 	if ok && retention.Sized(set) {
 		bySize, known := c.bySize(o, set.RetentionBytes)
@@ -65,13 +72,14 @@ func (c *Calculator) Of(o model.Offset) (floor model.Instant, ok bool) {
 	return floor, ok
 }
 
-// protector returns the newest known record that is certainly in o's segment or an earlier one. In an empty log
-// that is a record that arrives now.
+// protector returns the newest known record that is certainly in o's segment or an earlier segment. retention.ms
+// cannot delete o before that record expires. For an empty log it returns a record that arrives now.
 func (c *Calculator) protector(o model.Offset) (model.Stamped, bool) {
 	l := c.in.Log
-	if !l.HasOffsets() || l.Start() >= l.End() && o >= l.End() {
-		at, _ := l.EndRead().At()
-		return model.Stamped{Offset: o, Stamp: min(at, c.now)}, l.HasOffsets()
+	atEndOfEmptyLog := l.Start() >= l.End() && o >= l.End()
+	if !l.HasOffsets() || atEndOfEmptyLog {
+		endReadAt, _ := l.EndRead().At()
+		return model.Stamped{Offset: o, Stamp: min(endReadAt, c.now)}, l.HasOffsets()
 	}
 	o = min(max(o, l.Start()), l.End()-1)
 	if i, ok := c.files.Closed(o); ok {
@@ -79,80 +87,91 @@ func (c *Calculator) protector(o model.Offset) (model.Stamped, bool) {
 	}
 	// If o was compacted away, its segment holds the log's first record or is empty. An empty segment expires by
 	// its modification time (LogSegment.largestTimestamp), which is no earlier than o's arrival.
-	if first, ok := c.in.Compacted.Survivor(l, o); ok {
+	if firstTimestamp, ok := c.in.Compacted.Survivor(l, o); ok {
 		if arrived, seen := l.Ends().Before(int64(o) + 1); seen {
-			return model.Stamped{Offset: o, Stamp: min(first, arrived.Add(-l.Poll()))}, true
+			return model.Stamped{Offset: o, Stamp: min(firstTimestamp, arrived.Add(-l.Poll()))}, true
 		}
 	}
-	own, ok := l.Times().Protector(o)
+	atOrBefore, ok := l.Times().Protector(o)
+	// A later record protects o too, if the bounds prove that it is in the same segment.
 	if end, certain := c.bounds.SegmentEnd(o); ok && certain {
 		last, _ := l.Times().Protector(max(o, end-1))
-		if !l.SawArrive(end) { // the next segment's first batch may begin earlier
+		if !l.SawArrive(end) { // No poll saw the next segment's first batch, so that batch may begin before end.
 			last.Stamp = last.Stamp.Add(-bounds.BatchSpan(l))
 		}
-		if last.Stamp > own.Stamp {
+		if last.Stamp > atOrBefore.Stamp {
 			return last, true
 		}
 	}
-	return own, ok
+	return atOrBefore, ok
 }
 
-// bySize returns the earliest instant at which the bytes after o's segment can reach limit. It assumes a peak rate
-// anyway, so it also accepts a likely segment end.
+// bySize returns the earliest instant at which the bytes after o's segment can reach limit, which is retention.bytes.
+// The result already depends on an assumed peak rate, so a likely end of the segment will do if no end is certain.
 func (c *Calculator) bySize(o model.Offset, limit model.Bytes) (model.Instant, bool) {
-	l, batch := c.in.Log, c.in.Bounds.MaxBatch()
+	l := c.in.Log
+	maxBatch := c.in.Bounds.MaxBatch()
 	if end, ok := c.bounds.SegmentEnd(o); ok {
-		o = max(o, end-batch)
-	} else if end, ok := c.in.Segments.LikelyEnd(o, batch); ok {
+		o = max(o, end-maxBatch)
+	} else if end, ok := c.in.Segments.LikelyEnd(o, maxBatch); ok {
 		o = max(o, end)
 	}
-	after, ok := l.Bytes().AtMost(o)
+	bytesAfter, ok := l.Bytes().AtMost(o)
 	if !ok || l.Volume().Span() == 0 || c.warmingUp {
 		return 0, false
 	}
-	missing := limit - min(after, assumedBytesAfter(l, o))
-	d, ok := c.in.Peak.MinTime(l, missing, c.priorRate, c.sparse)
-	_, sizedAt, _ := l.Volume().Last()
-	floor := earliestFull(l, sizedAt, d)
+	room := limit - min(bytesAfter, assumedBytesAfter(l, o))
+	timeToFill, ok := c.in.Peak.MinTime(l, room, c.priorRate, c.sparse)
+	_, sizeReadAt, _ := l.Volume().Last()
+	floor := earliestFull(l, sizeReadAt, timeToFill)
 
 	// The size may be several polls old, and the high watermark may show faster traffic since.
-	sizedTo, _ := l.Bytes().End()
-	if at, _ := l.EndRead().At(); l.End() > sizedTo && at > sizedAt {
-		appended := l.Bytes().PerOffset() * float64(l.End()-sizedTo)
-		rate := max(c.priorRate, appended/float64(max(at.Sub(sizedAt), l.Poll())))
-		if d, ok := c.in.Peak.MinTime(l, missing-model.Bytes(appended), rate, c.sparse); ok {
-			floor = min(floor, earliestFull(l, at, d))
+	endAtSizeRead, _ := l.Bytes().End()
+	if endReadAt, _ := l.EndRead().At(); l.End() > endAtSizeRead && endReadAt > sizeReadAt {
+		appended := l.Bytes().PerOffset() * float64(l.End()-endAtSizeRead)
+		rate := max(c.priorRate, appended/float64(max(endReadAt.Sub(sizeReadAt), l.Poll())))
+		if timeToFill, ok := c.in.Peak.MinTime(l, room-model.Bytes(appended), rate, c.sparse); ok {
+			floor = min(floor, earliestFull(l, endReadAt, timeToFill))
 		}
 	}
 	return floor, ok
 }
 
-// earliestFull returns the floor of a log that needs at least d after a read to reach retention.bytes. If it may have
-// reached it already, any retention check since the log start was read may have deleted records.
-func earliestFull(l *history.Log, read model.Instant, d model.Millis) model.Instant {
-	if at, ok := l.StartRead().At(); ok && d == 0 {
-		return min(read, at)
+// earliestFull returns the earliest instant at which retention.bytes can delete a segment, if the log needs at least
+// timeToFill after readAt to reach that limit. If timeToFill is 0, the log may be at the limit already, and any
+// retention check since the log start offset was read may have deleted the segment.
+func earliestFull(l *history.Log, readAt model.Instant, timeToFill model.Millis) model.Instant {
+	if startReadAt, ok := l.StartRead().At(); ok && timeToFill == 0 {
+		return min(readAt, startReadAt)
 	}
-	if d >= model.UnlimitedAge {
+	if timeToFill >= model.UnlimitedAge {
 		return model.Forever
 	}
-	return read.Add(d)
+	return readAt.Add(timeToFill)
 }
 
-// assumedBytesAfter bounds the bytes after an offset from before the first poll, by unevenFactor.
+// assumedBytesAfter returns an upper bound on the bytes after an offset that was appended before the first poll. Only
+// the total size of such old records is known, so they are assumed to be within unevenFactor of their mean size. It
+// returns math.MaxInt64 if that gives no bound.
 func assumedBytesAfter(l *history.Log, o model.Offset) model.Bytes {
 	size, sized := l.Bytes().Size()
 	_, end, polled := l.Ends().First()
-	firstSeen := model.Offset(end)
-	if !sized || !polled || firstSeen <= max(o, size.LogStart) || l.Volume().Span() < minMeanPolls*l.Poll() {
+	if !sized || !polled {
 		return math.MaxInt64
 	}
-	seen, ok := l.BytesFrom(firstSeen)
+	firstSeen := model.Offset(end) // Polls have seen the records from this offset on arrive.
+	if firstSeen <= max(o, size.LogStart) {
+		return math.MaxInt64 // No old record follows o.
+	}
+	if l.Volume().Span() < minMeanPolls*l.Poll() {
+		return math.MaxInt64
+	}
+	seenBytes, ok := l.BytesFrom(firstSeen)
 	if !ok {
 		return math.MaxInt64
 	}
-	mean := float64(size.Bytes-seen) / float64(firstSeen-size.LogStart)
-	after := unevenFactor * (float64(seen) + mean*float64(firstSeen-o))
-	before := mean / unevenFactor * float64(max(0, o-size.LogStart))
-	return model.Bytes(math.Ceil(min(after, float64(size.Bytes)-before)))
+	meanOldRecord := float64(size.Bytes-seenBytes) / float64(firstSeen-size.LogStart)
+	mostAfter := unevenFactor * (float64(seenBytes) + meanOldRecord*float64(firstSeen-o))
+	leastBefore := meanOldRecord / unevenFactor * float64(max(0, o-size.LogStart))
+	return model.Bytes(math.Ceil(min(mostAfter, float64(size.Bytes)-leastBefore)))
 }
