@@ -6,50 +6,60 @@ import (
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
-// locateMerged estimates a segment of a compacted log. The first one ends a usual span after the log's first
-// record, and any other half a span after the offset.
+// locateMerged estimates the segment of seg.offset in a compacted log, where the log cleaner merges segments. The log's
+// first segment is expected to end one usual time span after its first record, and any later segment half a span after
+// the offset. seg stays undated if no timestamp is known.
 func (c *locator) locateMerged(seg *segment) {
 	age := c.log.Settings().RetentionMs
-	first, known := c.log.Times().FirstPoint()
-	at, ok := c.timestamp(max(seg.offset, first.Offset))
-	if seg.offset >= c.log.End() {
-		at, ok = c.now, true
+	first, hasFirst := c.log.Times().FirstPoint()
+	timestamp, dated := c.timestamp(max(seg.offset, first.Offset))
+	if seg.offset >= c.log.End() { // The offset belongs to a record that arrives now.
+		timestamp, dated = c.now, true
 	}
-	if !known || !ok {
+	if !hasFirst || !dated {
 		return
 	}
 	span := c.part.Compacted().Span(age)
 	final := first.Stamp.Add(span)
-	if at > final {
-		final = at.Add(span / 2)
+	if timestamp > final {
+		final = timestamp.Add(span / 2)
 	}
-	if retention.Expiry(final, age) < c.now {
+	if retention.Expiry(final, age) < c.now { // The segment has outlived the estimate, so it is expected to expire soon.
 		final = c.now.Add(-retention.Fraction(age, 1-overdueMerged))
 	}
 	seg.final = min(final, max(c.minFinal(seg.offset), c.mergeLimit(seg.offset)))
-	seg.next, seg.newest, seg.dated = model.Known(seg.offset+1), at, true
+	seg.next = model.Known(seg.offset + 1)
+	seg.newest = timestamp
+	seg.dated = true
 }
 
-// mergeLimit estimates the largest timestamp that the cleaner can merge into o's segment before it expires. It is
-// model.Forever if future records can be merged into it.
+// mergeLimit estimates the largest timestamp that the log cleaner can merge into o's segment before that segment
+// expires. It returns model.Forever if records that have yet to arrive can be merged into the segment.
 func (c *locator) mergeLimit(o model.Offset) model.Instant {
-	l, set, limit := c.log, c.log.Settings(), model.Forever
+	l := c.log
+	set := l.Settings()
+	limit := model.Forever
 	idle := history.Idle(l, c.now) || history.ExpiresBetweenAppends(l)
 	if idle {
 		limit = c.newest
 	}
-	// A record that came more than segment.ms after all others began the active segment, which is not merged until it rolls.
-	base, found := l.Times().FirstSince(c.newest.Add(-set.SegmentMs))
-	lo, hi := l.Times().Newest(base.Offset - 1)
-	afterGap := found && lo.IsKnown() && hi.IsKnown() && base.Stamp.Sub(hi.Or(0)) > set.SegmentMs
-	if afterGap && o < base.Offset && (idle || retention.Expiry(lo.Or(0), set.RetentionMs) < base.Stamp.Add(set.SegmentMs)) {
-		limit = lo.Or(0)
+	// A record that came more than segment.ms after all earlier records began the active segment. The cleaner does not
+	// merge that segment until it rolls, which may be too late for the records before the gap.
+	active, found := l.Times().FirstSince(c.newest.Add(-set.SegmentMs))
+	lo, hi := l.Times().Newest(active.Offset - 1) // These bracket the largest timestamp before the active segment.
+	bracketed := found && lo.IsKnown() && hi.IsKnown()
+	followsGap := bracketed && active.Stamp.Sub(hi.Or(0)) > set.SegmentMs
+	if followsGap && o < active.Offset {
+		expiresBeforeRoll := retention.Expiry(lo.Or(0), set.RetentionMs) < active.Stamp.Add(set.SegmentMs)
+		if idle || expiresBeforeRoll {
+			limit = lo.Or(0)
+		}
 	}
 	// A merged segment holds at most segment.bytes.
 	if size, ok := l.Bytes().Size(); ok && set.SegmentBytes > 0 && size.Bytes > set.SegmentBytes {
-		full := o + model.Offset(float64(size.EndAfter-size.LogStart)*float64(set.SegmentBytes)/float64(size.Bytes))
-		if at, ok := c.timestamp(full); ok && full < l.End() {
-			limit = min(limit, at)
+		fullAt := o + model.Offset(float64(size.EndAfter-size.LogStart)*float64(set.SegmentBytes)/float64(size.Bytes))
+		if timestamp, ok := c.timestamp(fullAt); ok && fullAt < l.End() {
+			limit = min(limit, timestamp)
 		}
 	}
 	return limit

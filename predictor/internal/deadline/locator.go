@@ -10,127 +10,164 @@ import (
 	"kafka-retention-exporter/predictor/internal/traffic"
 )
 
-// locator finds the segment of an offset and the timestamp by which it will expire.
+// locator finds the segment that holds an offset, and the timestamp by which that segment will expire. It serves one
+// partition at one instant.
 type locator struct {
 	part      *logstate.Partition
 	log       *history.Log
 	now       model.Instant
-	bases     []model.Offset
-	files     segments.Files
-	priorRate model.Maybe[float64]
-	surge     traffic.Duration
-	newest    model.Instant              // the log's largest timestamp, if dated
-	roll      model.Maybe[model.Instant] // of the active segment, once computed
+	bases     []model.Offset             // bases are the estimated segment base offsets, ascending. There may be none.
+	files     segments.Files             // files is empty unless the leader's segment files were read.
+	priorRate model.Maybe[float64]       // priorRate is the bytes per millisecond that the log's timestamps imply.
+	surge     traffic.Duration           // surge says for how long a surge in traffic is assumed to go on.
+	newest    model.Instant              // newest is the log's largest timestamp, if dated is set.
+	roll      model.Maybe[model.Instant] // roll caches when the active segment rolls.
 	dated     bool
-	complete  bool // bases reach the active segment
-	byArrival bool
+	complete  bool // The last of the bases begins the active segment.
+	byArrival bool // The records have no timestamps, and are dated by when they arrived.
 }
 
-// segment is the estimated segment of an offset.
+// segment is the estimate of the segment that holds an offset.
 type segment struct {
-	offset        model.Offset
-	base, next    model.Maybe[model.Offset]
-	roll          model.Instant // when the active segment rolls; otherwise, or if the log is idle, model.Forever
-	newest, final model.Instant // its largest timestamp now and when it is closed, if dated
-	dated         bool
+	offset model.Offset
+	// base and next are the base offsets of this segment and of the following segment.
+	base, next model.Maybe[model.Offset]
+	// roll is when the segment rolls, if it is the active segment. It is model.Forever for a closed segment or an idle
+	// log.
+	roll   model.Instant
+	newest model.Instant // newest is the segment's largest timestamp so far.
+	final  model.Instant // final is the largest timestamp that the segment will have when it is closed.
+	dated  bool          // newest and final are known.
 }
 
+// reset prepares the locator for a partition, reusing its memory.
 func (c *locator) reset(p *logstate.Partition, now model.Instant, surge traffic.Duration) {
 	l := p.Log()
 	*c = locator{
-		part: p, log: l, now: now, files: c.files.Load(p.Leader().Files), priorRate: history.PriorByteRate(l, now),
-		byArrival: p.Missing().Timestamps, surge: surge,
+		part:      p,
+		log:       l,
+		now:       now,
+		files:     c.files.Load(p.Leader().Files),
+		priorRate: history.PriorByteRate(l, now),
+		byArrival: p.Missing().Timestamps,
+		surge:     surge,
 	}
 	if !c.byArrival && !l.Settings().Nominal {
-		c.bases, c.complete = p.Bases().All(), p.Bases().Complete(l)
+		c.bases = p.Bases().All()
+		c.complete = p.Bases().Complete(l)
 	}
-	if c.newest, c.dated = history.Newest(l, now); !c.dated && len(c.files) > 0 {
+	c.newest, c.dated = history.Newest(l, now)
+	if !c.dated && len(c.files) > 0 {
 		c.newest, c.dated = c.files[len(c.files)-1].Newest, true
 	}
 }
 
+// index returns the index in c.bases of the segment that holds o, or 0 if no base is at or below o.
 func (c *locator) index(o model.Offset) int {
 	return max(0, sort.Search(len(c.bases), func(i int) bool { return c.bases[i] > o })-1)
 }
 
+// timestamp estimates the largest timestamp among the records up to and including offset o.
 func (c *locator) timestamp(o model.Offset) (model.Instant, bool) {
 	return c.log.Times().Estimate(o, c.log.End(), c.newest)
 }
 
+// locate estimates the segment that holds o, from the best source that the log has. An offset at the high watermark
+// stands for a record that arrives now.
 func (c *locator) locate(o model.Offset) segment {
-	seg, i, exists := segment{offset: o, roll: model.Forever}, c.index(o), o < c.log.End()
+	seg := segment{offset: o, roll: model.Forever}
+	i := c.index(o)
+	inLog := o < c.log.End()
 	if i < len(c.bases) && c.bases[i] <= o {
 		seg.base = model.Known(c.bases[i])
 	}
 	switch {
 	case c.byArrival:
-		// Such a segment rolls by the time since the broker opened it (LogSegment.timeWaitedForRoll), which no
-		// request returns. Taking o for its last record errs early.
-		seg.roll, seg.final, seg.dated = c.now, c.now, true
-		if exists {
-			seg.final, seg.dated = c.part.Arrivals().Of(o)
-		}
-		seg.newest = seg.final
+		c.locateByArrival(&seg)
 	case c.log.Settings().Nominal:
 		c.locateRecord(&seg)
-	case !c.dated && exists:
+	case !c.dated && inLog: // Without any timestamp, only the segment's offsets can be estimated.
 		if i+1 < len(c.bases) {
 			seg.next = model.Known(c.bases[i+1])
 		}
 	case c.log.Settings().Policy.Compacts():
 		c.locateMerged(&seg)
-	case i+1 < len(c.files):
-		seg.next, seg.newest, seg.final, seg.dated = model.Known(c.files[i+1].Base), c.files[i].Newest, c.files[i].Newest, true
-	case i+1 < len(c.bases):
+	case i+1 < len(c.files): // The segment is closed, and its file was read.
+		seg.next = model.Known(c.files[i+1].Base)
+		seg.final, seg.dated = c.files[i].Newest, true
+		seg.newest = seg.final
+	case i+1 < len(c.bases): // The segment is closed, and its end is estimated.
+		seg.next = model.Known(c.bases[i+1])
 		seg.final, seg.dated = c.timestamp(c.bases[i+1] - 1)
-		seg.next, seg.newest = model.Known(c.bases[i+1]), seg.final
-	case !c.complete && exists: // on average, half a segment follows
+		seg.newest = seg.final
+	case !c.complete && inLog: // The offset is beyond the known bases. On average, half a segment follows it.
 		seg.newest, seg.dated = c.timestamp(o)
-		half := min(c.newest, c.timestampAfter(o, 0.5, c.newest))
-		seg.final = min(max(seg.newest, half), seg.newest.Add(segments.RollAge(c.log.Settings())/2))
+		halfBySize := min(c.newest, c.timestampAfter(o, 0.5, c.newest))
+		halfByTime := seg.newest.Add(segments.RollAge(c.log.Settings()) / 2)
+		seg.final = min(max(seg.newest, halfBySize), halfByTime)
 	default:
 		c.locateActive(&seg)
 	}
 	return seg
 }
 
-// locateRecord treats a record as a segment of its own.
+// locateByArrival dates the segment of a record without a timestamp by when that record arrived. Such a segment rolls
+// by the time since the broker opened it (LogSegment.timeWaitedForRoll), which no request returns. The record is
+// therefore assumed to be the segment's last, which makes the deadline early rather than late.
+func (c *locator) locateByArrival(seg *segment) {
+	seg.roll = c.now
+	seg.final, seg.dated = c.now, true
+	if seg.offset < c.log.End() {
+		seg.final, seg.dated = c.part.Arrivals().Of(seg.offset)
+	}
+	seg.newest = seg.final
+}
+
+// locateRecord treats the record at seg.offset as a segment of its own, for brokers whose segment rules are unknown.
 func (c *locator) locateRecord(seg *segment) {
 	o := seg.offset
 	if first, ok := c.log.Times().FirstPoint(); ok && c.log.Settings().Policy.Compacts() {
-		o = max(o, first.Offset) // the cleaner has removed all before it
+		o = max(o, first.Offset) // Compaction has removed all records before the first known record.
 	}
 	seg.final, seg.dated = c.now, true
 	if o < c.log.End() {
 		seg.final, seg.dated = c.timestamp(o)
 	}
-	seg.next, seg.newest = model.Known(min(o+1, c.log.End())), seg.final
+	seg.next = model.Known(min(o+1, c.log.End()))
+	seg.newest = seg.final
 }
 
+// locateActive estimates when the active segment rolls, and the largest timestamp that it will have by then.
 func (c *locator) locateActive(seg *segment) {
-	switch base, known := seg.base.Get(); {
-	case known && c.roll.IsKnown():
+	base, hasBase := seg.base.Get()
+	switch {
+	case hasBase && c.roll.IsKnown():
 		seg.roll = c.roll.Or(0)
-	case history.Idle(c.log, c.now): // only an append rolls a segment
-	case known:
+	case history.Idle(c.log, c.now):
+		seg.roll = model.Forever // Only an append rolls a segment.
+	case hasBase:
 		seg.roll = c.rollTime(base)
 		c.roll = model.Known(seg.roll)
-	default:
+	default: // Nothing shows how old or full the segment is, so it may roll at once.
 		seg.roll = c.now
 	}
-	seg.newest, seg.final, seg.dated = c.newest, c.newest, true
-	// A segment that is due to roll gets no more records.
-	if seg.roll != model.Forever && seg.roll > c.now && !history.ExpiresBetweenAppends(c.log) {
+	seg.newest = c.newest
+	seg.final = c.newest
+	seg.dated = true
+	// The segment gets more records only until it rolls, and only if it does not expire before the next record arrives.
+	rollsLater := seg.roll != model.Forever && seg.roll > c.now
+	if rollsLater && !history.ExpiresBetweenAppends(c.log) {
 		seg.final = max(seg.final, seg.roll.Add(-c.log.Delay()))
 	}
-	if seg.offset >= c.log.End() { // a record that arrives now
+	if seg.offset >= c.log.End() { // The offset belongs to a record that arrives now.
 		seg.final = max(seg.final, c.now)
 	}
 }
 
-// rollTime returns when the active segment reaches segment.ms or segment.bytes.
+// rollTime returns when the active segment, which begins at base, reaches segment.ms or segment.bytes.
 func (c *locator) rollTime(base model.Offset) model.Instant {
-	roll, set := model.Forever, c.log.Settings()
+	set := c.log.Settings()
+	roll := model.Forever
 	if first, ok := c.part.Bases().FirstTimestamp(c.log.Times(), base); ok && set.SegmentMs > 0 {
 		roll = max(c.now, first.Add(segments.RollAge(set)+c.log.Delay()))
 	}
@@ -140,13 +177,16 @@ func (c *locator) rollTime(base model.Offset) model.Instant {
 	return roll
 }
 
+// timeToFill returns how long the active segment, which begins at base, will take to become full. It returns false if
+// that is unknown or will never happen.
 func (c *locator) timeToFill(base model.Offset) (model.Millis, bool) {
 	l := c.log
 	if length, ok := c.part.SegmentLength(); ok {
-		return l.Ends().TimeFor(int64(max(0, base+length-l.End())), history.PriorOffsetRate(l, c.now))
+		offsetsLeft := max(0, base+length-l.End())
+		return l.Ends().TimeFor(int64(offsetsLeft), history.PriorOffsetRate(l, c.now))
 	}
 	from, known := l.Bytes().At(base)
-	to, _ := l.Bytes().At(l.End()) // the last size may be old
+	to, _ := l.Bytes().At(l.End()) // This extrapolates to the high watermark, because the last size read may be old.
 	size := to - from
 	if n := len(c.files); n > 0 {
 		size, known = c.files[n-1].Size, true
@@ -157,14 +197,16 @@ func (c *locator) timeToFill(base model.Offset) (model.Millis, bool) {
 	return c.part.Traffic().TimeFor(l, int64(l.Settings().SegmentBytes-size), c.priorRate, c.surge)
 }
 
-// timestampAfter returns the timestamp a share of a full segment after o; model.Forever if that is not in the log.
+// timestampAfter estimates the timestamp of the record that lies the given share of a full segment after offset o. It
+// returns model.Forever if that record is not in the log or cannot be dated. newest is the timestamp assumed at the
+// high watermark.
 func (c *locator) timestampAfter(o model.Offset, share float64, newest model.Instant) model.Instant {
 	l := c.log
 	length, ok := c.part.SegmentLength()
 	if ok {
 		o += model.Offset(share * float64(length))
-	} else if at, known := l.Bytes().At(o); known && l.Settings().SegmentBytes > 0 {
-		o, ok = l.Bytes().Offset(at + model.Bytes(share*float64(l.Settings().SegmentBytes)))
+	} else if bytesBefore, known := l.Bytes().At(o); known && l.Settings().SegmentBytes > 0 {
+		o, ok = l.Bytes().Offset(bytesBefore + model.Bytes(share*float64(l.Settings().SegmentBytes)))
 	}
 	if !ok || o >= l.End() {
 		return model.Forever
@@ -172,7 +214,7 @@ func (c *locator) timestampAfter(o model.Offset, share float64, newest model.Ins
 	return model.MaybeOf(l.Times().Estimate(o, l.End(), newest)).Or(model.Forever)
 }
 
-// minFinal returns a lower bound on the final timestamp of o's segment.
+// minFinal returns a lower bound on the largest timestamp that o's segment will have when it is closed.
 func (c *locator) minFinal(o model.Offset) model.Instant {
 	at, _ := c.log.Times().Newest(min(o, c.log.End()-1))
 	if o >= c.log.End() {
@@ -181,25 +223,31 @@ func (c *locator) minFinal(o model.Offset) model.Instant {
 	return at.Or(0)
 }
 
-// maxFinal returns a timestamp that a segment hardly exceeds: at most segment.ms or segment.bytes after the offset.
+// maxFinal returns a likely upper bound on the largest timestamp that a segment will have when it is closed. A segment
+// ends at most segment.ms or segment.bytes after any of its offsets.
 func (c *locator) maxFinal(seg segment) model.Instant {
 	set := c.log.Settings()
-	switch {
-	case set.Nominal, seg.roll == model.Forever && !seg.next.IsKnown():
+	neverRolls := seg.roll == model.Forever && !seg.next.IsKnown()
+	if set.Nominal || neverRolls {
 		return seg.final
-	case set.Policy.Compacts():
+	}
+	if set.Policy.Compacts() {
 		return max(seg.final, seg.newest.Add(c.part.Compacted().Span(set.RetentionMs)))
 	}
-	latest := max(seg.final, min(c.minFinal(seg.offset).Add(set.SegmentMs), c.timestampAfter(seg.offset, 1, c.now)))
-	if seg.next.IsKnown() {
+	byTime := c.minFinal(seg.offset).Add(set.SegmentMs)
+	bySize := c.timestampAfter(seg.offset, 1, c.now)
+	latest := max(seg.final, min(byTime, bySize))
+	if seg.next.IsKnown() { // The estimated end of a closed segment is rarely wrong by that much.
 		return seg.final.Add(latest.Sub(seg.final) / closedErrorDivisor)
 	}
 	return latest
 }
 
-// lastAppend is maxFinal for records without timestamps, unless an idle producer resumes.
+// lastAppend returns the latest time at which a segment of records without timestamps can get its last record. For an
+// idle log, it assumes that the producers do not resume.
 func (c *locator) lastAppend(seg segment) model.Instant {
-	last := seg.final.Add(c.log.Settings().SegmentMs).Add(c.log.Poll() + history.ArrivalResolution(c.log))
+	arrivalError := c.log.Poll() + history.ArrivalResolution(c.log)
+	last := seg.final.Add(c.log.Settings().SegmentMs).Add(arrivalError)
 	if arrived, ok := c.log.Ends().Rose(); ok && history.Idle(c.log, c.now) {
 		last = min(last, arrived)
 	}

@@ -5,7 +5,8 @@ import (
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
-// NextDeletion returns the retention check that deletes the oldest segment; model.Forever if nothing can be deleted.
+// NextDeletion returns the time of the retention check that deletes the oldest segment, or model.Forever if nothing
+// can be deleted. ok is false if that time is not known yet.
 func (s *Schedule) NextDeletion() (check model.Instant, ok bool) {
 	p, l := s.loc.part, s.loc.log
 	switch {
@@ -16,37 +17,50 @@ func (s *Schedule) NextDeletion() (check model.Instant, ok bool) {
 	case p.Missing().Any() || p.AwaitsLookups(l.Start(), s.loc.now):
 		return 0, false
 	}
-	d, ok := s.Due(l.Start())
-	_, next := p.Bases().Around(l.Start())
-	// One poll does not show whether the active segment still grows.
-	return s.CheckAfter(d.At), ok && (d.At == model.Forever || next.IsKnown() || l.Ends().Span() > 0)
+	due, ok := s.Due(l.Start())
+	_, nextBase := p.Bases().Around(l.Start())
+	// If the oldest segment is still active, a single poll does not show whether it still grows.
+	settled := due.At == model.Forever || nextBase.IsKnown() || l.Ends().Span() > 0
+	return s.CheckAfter(due.At), ok && settled
 }
 
-// Overdue returns since when retention.ms should have moved the log start. One that moved recently is not stuck:
-// the broker is deleting records that arrived late. Settings that changed recently may not have met a retention check.
+// Overdue returns since when retention.ms should have advanced the log start offset. ok is false unless that was so
+// long ago that the deletion must be stuck.
+//
+// The time counts from the last advance of the log start offset at the earliest, because a broker that keeps deleting
+// records which arrived late is not stuck. It also counts from the last config change at the earliest, because no
+// retention check may have run since.
 func (s *Schedule) Overdue() (since model.Instant, ok bool) {
 	p, l := s.loc.part, s.loc.log
 	age, timed := l.Settings().TimeLimit()
-	cutoff := s.loc.now.Add(-max(overdueChecks*p.Checks().Interval, retention.Fraction(age, overdueShare)))
-	if d, ok := s.Due(l.Start()); !timed || !ok || d.At > cutoff {
+	grace := max(overdueChecks*p.Checks().Interval, retention.Fraction(age, overdueShare))
+	cutoff := s.loc.now.Add(-grace)
+	if due, ok := s.Due(l.Start()); !timed || !ok || due.At > cutoff {
 		return 0, false
 	}
-	d, _ := s.Deadline(l.Start())
-	moved, _ := p.StartUnchanged()
-	since = max(d.Hi, moved, p.SettingsSince())
+	deadline, _ := s.Deadline(l.Start())
+	lastAdvance, _ := p.StartUnchanged()
+	since = max(deadline.Hi, lastAdvance, p.SettingsSince())
 	return since, since <= cutoff
 }
 
-// BytesDeleted returns how much a retention check deletes. ok is false without sizes or beyond the known bases.
+// BytesDeleted returns how many bytes of the present log are deleted by the time of the given retention check. ok is
+// false if sizes or deadlines are unknown, or if the deletion reaches beyond the known segment bases.
 func (s *Schedule) BytesDeleted(check model.Instant) (n model.Bytes, ok bool) {
 	l := s.loc.log
-	n, ok = l.BytesFrom(l.Start())
-	for i := s.Index(l.Start()); ok && i < max(1, len(s.loc.bases)); i++ {
-		var d Due
-		if d, ok = s.Row(i); ok && s.rows[i].from > l.Start() && d.At > check {
-			kept, ok := l.BytesFrom(s.rows[i].from)
-			return max(0, n-kept), ok
+	total, sized := l.BytesFrom(l.Start())
+	if !sized {
+		return max(0, total), false
+	}
+	for i := s.Index(l.Start()); i < max(1, len(s.loc.bases)); i++ {
+		due, known := s.Row(i)
+		if !known {
+			return max(0, total), false
+		}
+		if base := s.rows[i].from; base > l.Start() && due.At > check { // This is the first segment that stays.
+			kept, ok := l.BytesFrom(base)
+			return max(0, total-kept), ok
 		}
 	}
-	return max(0, n), ok && s.loc.complete
+	return max(0, total), s.loc.complete
 }

@@ -13,40 +13,46 @@ import (
 
 // Due is when a segment becomes deletable. The next retention check deletes it.
 type Due struct {
-	At    model.Instant
-	Rule  retention.Rule
-	Other model.Instant // by the other rule; model.Forever if none applies
+	At    model.Instant  // At is when the segment exceeds the first of its two retention limits.
+	Rule  retention.Rule // Rule names that limit.
+	Other model.Instant  // Other is when the segment exceeds the other limit, or model.Forever if it never does.
 }
 
-// Deadline is a Due with the bounds that the uncertain end of the segment puts on it.
+// Deadline says when a segment becomes deletable, with bounds that allow for the uncertain end of the segment.
 type Deadline struct {
 	Due
-	Lo, Hi model.Instant
-	Closed bool // new records cannot join the segment
+	Lo, Hi model.Instant // Lo and Hi are the earliest and the latest likely value of At.
+	Closed bool          // New records cannot join the segment.
 }
 
-// Schedule holds the deadlines of one partition at one instant. Each row is a segment, or a piece of the log where
-// bases are unknown. It is computed on first use and shared by all groups.
+// Schedule says when each part of one partition becomes deletable, as estimated at one instant. It divides the log
+// into rows. A row is a segment or, where the segment bases are unknown, one of several equal pieces of the log. The
+// due time of a row is computed on first use, and is shared by all groups that read the partition.
 type Schedule struct {
 	loc   locator
 	size  sizeRule
 	rows  []row
-	fresh row // of a record that arrives now
+	fresh row // fresh caches when a record that arrives now is due.
 }
 
+// row is a range of offsets that are due together. It ends where the next row begins.
 type row struct {
-	from            model.Offset
-	due             Due
-	computed, known bool
+	from     model.Offset
+	due      Due
+	computed bool // due and known have been computed.
+	known    bool // No input for due was missing.
 }
 
-// Reset starts over on a partition, reusing memory. If its size is unknown, retention.ms alone is applied.
-// surge says for how long a surge is taken to go on.
+// Reset prepares the schedule for a partition, reusing its memory. If both limits are set but the partition's size is
+// unknown, only retention.ms is applied. surge says for how long a surge in traffic is assumed to go on.
 func (s *Schedule) Reset(p *logstate.Partition, now model.Instant, surge traffic.Duration) {
 	l := p.Log()
 	s.loc.reset(p, now, surge)
-	s.size, s.rows, s.fresh = sizeRule{}, s.rows[:0], row{}
-	if !p.Missing().Size || !retention.Timed(l.Settings()) {
+	s.size = sizeRule{}
+	s.rows = s.rows[:0]
+	s.fresh = row{}
+	timeOnly := p.Missing().Size && retention.Timed(l.Settings())
+	if !timeOnly {
 		s.size.limit, s.size.applies = l.Settings().SizeLimit()
 	}
 	for _, base := range s.loc.bases {
@@ -55,8 +61,16 @@ func (s *Schedule) Reset(p *logstate.Partition, now model.Instant, surge traffic
 	if len(s.rows) == 0 {
 		s.rows = append(s.rows, row{from: l.Start()})
 	}
+	if s.loc.complete {
+		return
+	}
+	// The log beyond the last known base is divided into equal pieces.
 	from := s.rows[len(s.rows)-1].from
-	for i, step := model.Offset(1), (l.End()-from)/pieces; !s.loc.complete && step > 0 && i < pieces; i++ {
+	step := (l.End() - from) / pieces
+	if step <= 0 {
+		return
+	}
+	for i := model.Offset(1); i < pieces; i++ {
 		s.rows = append(s.rows, row{from: from + i*step})
 	}
 }
@@ -64,18 +78,18 @@ func (s *Schedule) Reset(p *logstate.Partition, now model.Instant, surge traffic
 // SizeLimit returns retention.bytes if the schedule applies it.
 func (s *Schedule) SizeLimit() (model.Bytes, bool) { return s.size.limit, s.size.applies }
 
-// CheckAfter returns the first future retention check at or after t.
+// CheckAfter returns the time of the first retention check that is at or after t and has not run yet.
 func (s *Schedule) CheckAfter(t model.Instant) model.Instant {
 	checks := s.loc.part.Checks()
 	return checks.Next(max(t, checks.BrokerTime(s.loc.now)))
 }
 
-// Index returns the row that holds o.
+// Index returns the index of the row that holds offset o, or 0 if o is below the first row.
 func (s *Schedule) Index(o model.Offset) int {
 	return max(0, sort.Search(len(s.rows), func(i int) bool { return s.rows[i].from > o })-1)
 }
 
-// RowEnd returns the offset after row i.
+// RowEnd returns the first offset after row i. For the last row that is the high watermark.
 func (s *Schedule) RowEnd(i int) model.Offset {
 	if i+1 < len(s.rows) {
 		return s.rows[i+1].from
@@ -83,20 +97,25 @@ func (s *Schedule) RowEnd(i int) model.Offset {
 	return s.loc.log.End()
 }
 
-// Row returns when row i is due. A piece is represented by its middle.
+// Row returns when row i becomes deletable. For a row that is not a single segment, it returns when the offset in the
+// middle of the row does. It returns false if an input is missing.
 func (s *Schedule) Row(i int) (Due, bool) {
-	r, end := &s.rows[i], s.RowEnd(i)
+	r := &s.rows[i]
+	end := s.RowEnd(i)
 	if s.isSegment(i) {
 		return s.cached(r, max(r.from, end-1))
 	}
 	return s.cached(r, r.from+(end-r.from)/2)
 }
 
+// isSegment reports whether row i is one segment, rather than a piece of the log beyond the known segment bases.
 func (s *Schedule) isSegment(i int) bool { return i+1 < len(s.loc.bases) || s.loc.complete }
 
-// Due returns when o is due. ok is false if an input is missing.
+// Due returns when offset o becomes deletable. ok is false if an input is missing.
 func (s *Schedule) Due(o model.Offset) (d Due, ok bool) {
-	switch i, end := s.Index(o), s.loc.log.End(); {
+	i := s.Index(o)
+	end := s.loc.log.End()
+	switch {
 	case o < end && s.isSegment(i):
 		return s.Row(i)
 	case o == end:
@@ -105,6 +124,7 @@ func (s *Schedule) Due(o model.Offset) (d Due, ok bool) {
 	return s.compute(o)
 }
 
+// cached returns when row r becomes deletable. The first call computes that for offset o, which represents the row.
 func (s *Schedule) cached(r *row, o model.Offset) (Due, bool) {
 	if !r.computed {
 		r.due, r.known = s.compute(o)
@@ -113,59 +133,72 @@ func (s *Schedule) cached(r *row, o model.Offset) (Due, bool) {
 	return r.due, r.known
 }
 
+// compute applies retention.ms and retention.bytes to o's segment, and returns when the segment becomes deletable. It
+// returns false if an input is missing.
 func (s *Schedule) compute(o model.Offset) (Due, bool) {
 	seg := s.loc.locate(o)
 	age, timed := s.loc.log.Settings().TimeLimit()
-	if !s.loc.log.HasSettings() || timed && !seg.dated {
+	lacksTimestamp := timed && !seg.dated
+	if !s.loc.log.HasSettings() || lacksTimestamp {
 		return Due{}, false
 	}
 	d := Due{At: model.Forever, Other: model.Forever}
+	// A future timestamp blocks deletion by time, but only until retention.bytes has deleted the segment that holds it.
 	if timed && s.size.applies && retention.Blocks(seg.newest, age, s.loc.now) {
-		if at, ok := s.size.unblocks(&s.loc, o, age); ok {
-			d.At, d.Rule = at, retention.ByTime
+		if unblocked, ok := s.size.unblocks(&s.loc, o, age); ok {
+			d.At, d.Rule = unblocked, retention.ByTime
 		}
 	}
-	if at := retention.Expiry(seg.final, age); timed && at < d.At && !retention.NeverExpires(seg.newest, age, s.loc.now) {
-		d.At, d.Rule = at, retention.ByTime
+	expiry := retention.Expiry(seg.final, age)
+	if timed && expiry < d.At && !retention.NeverExpires(seg.newest, age, s.loc.now) {
+		d.At, d.Rule = expiry, retention.ByTime
 	}
 	if !s.size.applies {
 		return d, true
 	}
-	at, ok := s.size.due(&s.loc, seg)
-	if d.Other = at; at < d.At {
-		d = Due{At: at, Rule: retention.BySize, Other: d.At}
+	bySize, ok := s.size.due(&s.loc, seg)
+	if bySize < d.At {
+		return Due{At: bySize, Rule: retention.BySize, Other: d.At}, ok
 	}
+	d.Other = bySize
 	return d, ok
 }
 
-// Deadline is Due with bounds.
+// Deadline returns when offset o becomes deletable, with the earliest and the latest likely time. It returns false if
+// an input is missing.
 func (s *Schedule) Deadline(o model.Offset) (Deadline, bool) {
 	due, ok := s.Due(o)
 	if !ok {
 		return Deadline{}, false
 	}
-	seg, set := s.loc.locate(o), s.loc.log.Settings()
+	seg := s.loc.locate(o)
+	set := s.loc.log.Settings()
+	// The log cleaner may still merge new records into the newest segment of a compacted log.
 	mergeable := set.Policy.Compacts() && seg.final >= s.loc.newest
 	d := Deadline{Due: due, Lo: due.At, Hi: due.At, Closed: seg.next.IsKnown() && !mergeable}
 	age, timed := set.TimeLimit()
-	if _, exact := s.loc.files.Closed(o); s.loc.byArrival {
+	_, fromFile := s.loc.files.Closed(o)
+	expiryIsEstimated := timed && seg.dated && !fromFile
+	if s.loc.byArrival {
 		d.Hi = max(d.Hi, retention.Expiry(s.loc.lastAppend(seg), age))
-	} else if timed && seg.dated && !exact && !retention.NeverExpires(seg.newest, age, s.loc.now) {
+	} else if expiryIsEstimated && !retention.NeverExpires(seg.newest, age, s.loc.now) {
 		d.Lo = min(d.Lo, retention.Expiry(min(s.loc.minFinal(o), seg.final), age))
 		d.Hi = max(d.Hi, retention.Expiry(s.loc.maxFinal(seg), age))
 	}
 	if s.size.applies {
 		lo, hi := s.size.bounds(&s.loc, seg)
 		if timed {
-			hi = min(hi, d.Hi)
+			hi = min(hi, d.Hi) // Whichever limit is reached first deletes the segment.
 		}
-		d.Lo, d.Hi = min(d.Lo, lo), max(d.At, hi)
+		d.Lo = min(d.Lo, lo)
+		d.Hi = max(d.At, hi)
 	}
 	return d, true
 }
 
-// Committed returns the deadline of a committed offset. ok is also false while it awaits lookups, and in the active
-// segment until a second poll shows whether records arrive.
+// Committed returns the deadline of a group's committed offset. ok is false if an input is missing, or while the
+// offset awaits timestamp lookups. For a future deadline in the active segment, ok is also false until a second poll
+// shows whether records still arrive.
 func (s *Schedule) Committed(o model.Offset) (d Deadline, ok bool) {
 	l := s.loc.log
 	switch {
@@ -174,23 +207,30 @@ func (s *Schedule) Committed(o model.Offset) (d Deadline, ok bool) {
 	case lookup.Skipped(l, o):
 		d, ok = s.undated(o)
 	}
-	return d, ok && (d.At == model.Forever || d.At <= s.loc.now || d.Closed || l.Ends().Span() > 0)
+	if !ok {
+		return d, false
+	}
+	mayMoveWithNewRecords := d.At != model.Forever && d.At > s.loc.now && !d.Closed
+	polledTwice := l.Ends().Span() > 0
+	return d, !mayMoveWithNewRecords || polledTwice
 }
 
-// undated returns the deadline of a recent offset without a timestamp: that of the log end, unless o is due
-// earlier by size.
+// undated returns the deadline of an offset that is so recent that its timestamp is not looked up. The offset gets the
+// deadline of the high watermark, unless retention.bytes deletes it earlier.
 func (s *Schedule) undated(o model.Offset) (Deadline, bool) {
 	d, ok := s.Deadline(s.loc.log.End())
 	if !ok || !s.size.applies {
 		return d, ok
 	}
-	if at, known := s.size.due(&s.loc, s.loc.locate(o)); known && at < d.At {
-		d.At, d.Rule, d.Lo = at, retention.BySize, min(d.Lo, at)
+	if bySize, known := s.size.due(&s.loc, s.loc.locate(o)); known && bySize < d.At {
+		d.At = bySize
+		d.Rule = retention.BySize
+		d.Lo = min(d.Lo, bySize)
 	}
 	return d, true
 }
 
-// UntilRoll returns for how long the active segment will go on getting records; 0 if that is unknown.
+// UntilRoll returns for how long the active segment will go on getting records, or 0 if that is unknown.
 func (s *Schedule) UntilRoll() model.Millis {
 	if roll := s.loc.locate(s.loc.log.End()).roll; roll != model.Forever {
 		return max(0, roll.Sub(s.loc.now))
@@ -198,7 +238,8 @@ func (s *Schedule) UntilRoll() model.Millis {
 	return 0
 }
 
-// Lifetime returns how long the newest record will be kept, at most retention.ms.
+// Lifetime returns how long the newest record will be kept: retention.ms, or less if retention.bytes deletes it sooner.
+// It returns false if that time is unknown, unlimited or already over.
 func (s *Schedule) Lifetime() (model.Millis, bool) {
 	l := s.loc.log
 	if !l.HasOffsets() || !retention.Deletes(l.Settings()) {
@@ -218,31 +259,39 @@ func (s *Schedule) Lifetime() (model.Millis, bool) {
 	return d.At.Sub(s.loc.now), d.At != model.Forever
 }
 
-// LastDueBy returns the last offset that is due by t, and the length of its row. ok is false if there is none.
+// LastDueBy returns the last offset that is deletable by t, and the number of offsets in its row. ok is false if no
+// offset in the log is known to be deletable by then.
 func (s *Schedule) LastDueBy(t model.Instant) (last, length model.Offset, ok bool) {
 	start := s.loc.log.Start()
-	i := sort.Search(len(s.rows), func(i int) bool {
+	firstKept := sort.Search(len(s.rows), func(i int) bool {
 		d, ok := s.Due(max(s.rows[i].from, start))
 		return !ok || d.At > t
-	}) - 1
-	if i < 0 || start >= s.loc.log.End() {
+	})
+	if firstKept == 0 || start >= s.loc.log.End() {
 		return 0, 0, false
 	}
-	return s.RowEnd(i) - 1, s.RowEnd(i) - s.rows[i].from, s.RowEnd(i) > start
+	lastDue := firstKept - 1
+	end := s.RowEnd(lastDue)
+	return end - 1, end - s.rows[lastDue].from, end > start
 }
 
-// RollError returns the assumed error of a deadline by time that comes from not knowing when its segment rolls.
+// RollError returns the error to assume for due, a deadline under retention.ms, because the time at which its segment
+// rolls is uncertain. ok is false unless retention.ms applies and the log's timestamps and segment bases are known.
 func (s *Schedule) RollError(due model.Instant) (margin model.Millis, ok bool) {
-	loc, set := &s.loc, s.loc.log.Settings()
-	first, ok := loc.log.Times().FirstPoint()
-	if !ok || !retention.Timed(set) || !loc.dated || len(loc.bases) == 0 || !loc.complete {
+	loc := &s.loc
+	set := loc.log.Settings()
+	first, hasFirst := loc.log.Times().FirstPoint()
+	hasTimestamps := hasFirst && loc.dated
+	hasAllBases := len(loc.bases) > 0 && loc.complete
+	if !retention.Timed(set) || !hasTimestamps || !hasAllBases {
 		return 0, false
 	}
-	switch span := float64(loc.newest.Sub(first.Stamp)) / float64(len(loc.bases)); {
+	meanSpan := float64(loc.newest.Sub(first.Stamp)) / float64(len(loc.bases))
+	switch {
 	case loc.part.Bases().MostlyFull():
-		margin = model.Millis(sizeRollError * span)
-	case due > retention.Expiry(loc.newest, set.RetentionMs):
-		margin = model.Millis(futureRollError * span)
+		margin = model.Millis(sizeRollError * meanSpan)
+	case due > retention.Expiry(loc.newest, set.RetentionMs): // The segment has yet to roll.
+		margin = model.Millis(futureRollError * meanSpan)
 	}
 	return margin + set.SegmentJitterMs/2, true
 }

@@ -11,12 +11,14 @@ import (
 type sizeRule struct {
 	limit   model.Bytes
 	applies bool
-	// The last result of bounds. Most groups on a partition are in the same segment.
+	// The remaining fields cache the last result of bounds, for the segment at base. Most groups on a partition are in
+	// the same segment.
 	cached bool
 	base   model.Maybe[model.Offset]
 	lo, hi model.Instant
 }
 
+// due returns when retention.bytes makes a segment deletable. It returns false if the log's size is unknown.
 func (r *sizeRule) due(c *locator, seg segment) (model.Instant, bool) {
 	_, sized := c.log.Bytes().Total()
 	if _, _, seen := c.log.Volume().Last(); !sized || !seen {
@@ -25,26 +27,33 @@ func (r *sizeRule) due(c *locator, seg segment) (model.Instant, bool) {
 	return r.reached(c, float64(bytesAfter(c, seg))), true
 }
 
-// bounds allows for half a segment of bytes more or less.
+// bounds returns the earliest and the latest likely time at which retention.bytes makes a segment deletable. It allows
+// for half a segment more or less of bytes after the segment.
 func (r *sizeRule) bounds(c *locator, seg segment) (lo, hi model.Instant) {
-	if !c.complete || !r.cached || r.base != seg.base {
-		after, half := float64(bytesAfter(c, seg)), float64(meanSegmentBytes(c))/2
-		r.cached, r.base, r.lo, r.hi = true, seg.base, r.reached(c, after+half), r.reached(c, after-half)
+	if c.complete && r.cached && r.base == seg.base {
+		return r.lo, r.hi
 	}
+	after := float64(bytesAfter(c, seg))
+	halfSegment := float64(meanSegmentBytes(c)) / 2
+	r.cached = true
+	r.base = seg.base
+	r.lo = r.reached(c, after+halfSegment)
+	r.hi = r.reached(c, after-halfSegment)
 	return r.lo, r.hi
 }
 
-// reached returns when the given bytes will have grown to the limit.
+// reached returns when the bytes after a segment will have grown from the given number to retention.bytes.
 func (r *sizeRule) reached(c *locator, bytes float64) model.Instant {
-	if r.limit == 0 { // deletes the active segment too
+	if r.limit == 0 { // A limit of 0 deletes even the active segment, without waiting for it to roll.
 		bytes = 0
 	}
 	return c.part.Traffic().When(c.log, float64(r.limit)-bytes, c.priorRate, c.surge)
 }
 
-// unblocks returns when o is due if an earlier segment holds a future timestamp. The check that deletes that
-// segment by size goes on by time (UnifiedLog.deleteOldSegments). No lookup reaches past the future timestamp, so o
-// is dated by its arrival, or taken to be old.
+// unblocks returns when retention.ms (age) can delete offset o although an earlier segment holds a future timestamp.
+// The retention check that deletes that segment by size goes on to delete by time (UnifiedLog.deleteOldSegments). No
+// lookup reaches past the future timestamp, so o is dated by its arrival, or else assumed to have expired. It returns
+// false if no earlier segment blocks o, or if the log's size is unknown.
 func (r *sizeRule) unblocks(c *locator, o model.Offset, age model.Millis) (model.Instant, bool) {
 	blocker, ok := c.log.Times().Protector(o)
 	if !ok || !retention.Blocks(blocker.Stamp, age, c.now) || c.index(o) <= c.index(blocker.Offset) {
@@ -57,16 +66,18 @@ func (r *sizeRule) unblocks(c *locator, o model.Offset, age model.Millis) (model
 	return at, ok
 }
 
-// bytesAfter returns the bytes after a segment. For the active one it is minus what will arrive before it rolls.
+// bytesAfter estimates the bytes in the log after a segment. For an active segment that is expected to roll, the result
+// is negative: it is minus the bytes that the segment itself will still get.
 func bytesAfter(c *locator, seg segment) model.Bytes {
 	if i, ok := c.files.Closed(seg.offset); ok {
 		return c.files[i].After
 	}
-	switch n, _ := c.log.BytesFrom(seg.next.Or(seg.offset)); {
+	following, _ := c.log.BytesFrom(seg.next.Or(seg.offset))
+	switch {
 	case seg.next.IsKnown():
-		return n
-	case !c.complete:
-		return max(0, n-meanSegmentBytes(c)/2)
+		return following
+	case !c.complete: // The segment's end is unknown. On average, half a segment follows the offset.
+		return max(0, following-meanSegmentBytes(c)/2)
 	case seg.roll == model.Forever:
 		return 0
 	}
@@ -74,6 +85,7 @@ func bytesAfter(c *locator, seg segment) model.Bytes {
 	return model.Saturate[model.Bytes](-rate * float64(seg.roll.Sub(c.now)))
 }
 
+// meanSegmentBytes returns the mean size of the log's closed segments, or segment.bytes if no such segment is known.
 func meanSegmentBytes(c *locator) model.Bytes {
 	bases := c.part.Bases().All()
 	if len(bases) < 2 {

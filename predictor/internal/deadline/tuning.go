@@ -1,16 +1,21 @@
 package deadline
 
 const (
-	pieces             = 16   // rows for the part of a log whose segment bases are unknown
-	closedErrorDivisor = 8    // an estimated segment end is late by at most the largest possible error over this
-	overdueMerged      = 0.15 // retentions from now at which an overdue merged segment is expected to go
+	// pieces is the number of equal rows into which a schedule divides the part of a log whose segment bases are unknown.
+	pieces = 16
+	// A closed segment is assumed to end later than estimated by at most the largest possible error divided by
+	// closedErrorDivisor.
+	closedErrorDivisor = 8
+	// A merged segment that has outlived its estimate is expected to expire overdueMerged times retention.ms from now.
+	overdueMerged = 0.15
 
-	// Error of a segment's end before any was measured, in shares of its time span. A past roll by time is exact.
-	sizeRollError   = 0.28
-	futureRollError = 0.14
+	// Until errors are measured, the end of a segment is assumed to be wrong by these shares of the mean time span of a
+	// segment. A roll by time that has already happened is known exactly.
+	sizeRollError   = 0.28 // This share applies if most segments roll by size.
+	futureRollError = 0.14 // This share applies to a roll by time that is still to come.
 
-	// Segment ends are estimates, so a deletion is overdue only after this many retention checks and this share of
-	// retention.ms. No simulated one came close.
+	// Segment ends are estimates, so a deletion is overdue only after both overdueChecks retention checks and
+	// overdueShare of retention.ms. No deletion in the simulations came close to being that late.
 	overdueChecks = 3
 	overdueShare  = 0.25
 )
