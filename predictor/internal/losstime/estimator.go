@@ -1,4 +1,5 @@
-// Package losstime estimates when the log start overtakes a consumer, with a 90 % prediction interval.
+// Package losstime estimates when the log start offset overtakes a consumer's committed offset, with a 90 %
+// prediction interval.
 package losstime
 
 import (
@@ -14,21 +15,26 @@ import (
 	"kafka-retention-exporter/predictor/internal/traffic"
 )
 
-// Estimate is a loss time with its prediction interval. model.Forever means no loss.
+// Estimate is the time at which a consumer first loses records, with its 90 % prediction interval. model.Forever means
+// that no loss is expected.
 type Estimate struct {
 	Loss, Earliest, Latest model.Instant
-	Closest                model.Maybe[model.Millis] // without a loss, the least time to spare
+	// Closest is set only if no loss is expected. It is the least time by which the consumer stays ahead of a deletion.
+	Closest model.Maybe[model.Millis]
 }
 
-// NotBefore enforces floor <= Earliest <= Loss <= Latest.
+// NotBefore returns the estimate adjusted so that floor <= Earliest <= Loss <= Latest. floor is the earliest possible
+// deletion time, if that is known.
 func (e Estimate) NotBefore(floor model.Maybe[model.Instant]) Estimate {
 	lowest := floor.Or(math.MinInt64)
 	e.Loss = max(e.Loss, lowest)
-	e.Earliest, e.Latest = min(max(e.Earliest, lowest), e.Loss), max(e.Latest, e.Loss)
+	e.Earliest = min(max(e.Earliest, lowest), e.Loss)
+	e.Latest = max(e.Latest, e.Loss)
 	return e
 }
 
-// Estimator serves all groups on one partition at one instant.
+// Estimator estimates the loss times of all groups on one partition at one instant. Reset moves it to the next
+// partition.
 type Estimator struct {
 	clockTolerance model.Millis
 	surge          traffic.Duration
@@ -40,17 +46,18 @@ type Estimator struct {
 	produce        produceRates
 }
 
-// New returns an estimator that subtracts clockTolerance from every floor.
+// New returns an estimator that subtracts clockTolerance from every floor (earliest possible deletion time).
 func New(clockTolerance model.Millis) *Estimator { return &Estimator{clockTolerance: clockTolerance} }
 
-// NewForLastingSurge is New for an estimator that takes every surge to last.
+// NewForLastingSurge is like New, but the estimator assumes that every surge in traffic goes on indefinitely.
 func NewForLastingSurge(clockTolerance model.Millis) *Estimator {
 	return &Estimator{clockTolerance: clockTolerance, surge: traffic.Indefinitely}
 }
 
-// Reset starts over on a partition, reusing memory.
+// Reset prepares the estimator for a partition, reusing its memory. errors holds that partition's past forecast errors.
 func (e *Estimator) Reset(p *logstate.Partition, errors *calibration.Errors, now model.Instant) {
-	e.part, e.now = p, now
+	e.part = p
+	e.now = now
 	e.schedule.Reset(p, now, e.surge)
 	e.floors.Reset(p.FloorInputs(), now)
 	e.intervals = intervals{part: p, schedule: &e.schedule, errors: errors, now: now, checkError: CheckError(p)}
@@ -60,7 +67,7 @@ func (e *Estimator) Reset(p *logstate.Partition, errors *calibration.Errors, now
 // Schedule returns the partition's deadlines.
 func (e *Estimator) Schedule() *deadline.Schedule { return &e.schedule }
 
-// Floor returns a lower bound on when o is deleted.
+// Floor returns a lower bound on when offset o is deleted. The bound is unknown if an input is missing.
 func (e *Estimator) Floor(o model.Offset) model.Maybe[model.Instant] {
 	if e.part.Missing().Any() {
 		return model.Maybe[model.Instant]{}
@@ -74,67 +81,90 @@ func (e *Estimator) Floor(o model.Offset) model.Maybe[model.Instant] {
 
 // Stopped returns the estimate for a consumer that stays at an offset with deadline d.
 func (e *Estimator) Stopped(d deadline.Deadline) Estimate {
-	at, latest := e.schedule.CheckAfter(d.At), e.schedule.CheckAfter(d.Hi).Add(e.part.Checks().Interval)
-	out := Estimate{Loss: at, Earliest: e.intervals.edge(at, d.Lo, d.Rule, early), Latest: e.intervals.edge(at, latest, d.Rule, late)}
+	loss := e.schedule.CheckAfter(d.At)
+	upperBound := e.schedule.CheckAfter(d.Hi).Add(e.part.Checks().Interval)
+	out := Estimate{
+		Loss:     loss,
+		Earliest: e.intervals.edge(loss, d.Lo, d.Rule, early),
+		Latest:   e.intervals.edge(loss, upperBound, d.Rule, late),
+	}
 	e.intervals.coverAdjacentChecks(&out, d.At, d.Rule)
 	e.intervals.applyOtherRule(&out, d.Due)
 	return out
 }
 
-// Safe returns the estimate for a consumer that moves on at the given time. At the earliest, it stops now.
+// Safe returns an estimate without a loss, for a consumer that leaves an offset with deadline d at movesAt. The early
+// edge of the interval is when the consumer would lose records if it stopped now.
 func (e *Estimator) Safe(d deadline.Deadline, movesAt model.Maybe[model.Instant]) Estimate {
-	stopped := e.schedule.CheckAfter(d.At)
-	spare := model.MaybeOf(max(0, stopped.Sub(movesAt.Or(0))), movesAt.IsKnown() && stopped != model.Forever)
-	return Estimate{Loss: model.Forever, Earliest: stopped, Latest: model.Forever, Closest: spare}
+	lossIfStopped := e.schedule.CheckAfter(d.At)
+	spare := max(0, lossIfStopped.Sub(movesAt.Or(0)))
+	closest := model.MaybeOf(spare, movesAt.IsKnown() && lossIfStopped != model.Forever)
+	return Estimate{Loss: model.Forever, Earliest: lossIfStopped, Latest: model.Forever, Closest: closest}
 }
 
-// BetweenRuns returns the estimate for a batch job: no loss if its next run precedes the deletion and is not too late.
-// wasLosing says that its previous forecast had a loss.
+// BetweenRuns returns the estimate for a batch job that waits for its next run at an offset with deadline d. It expects
+// no loss if that run comes before the deletion and is not long overdue. wasLosing says that the job's previous
+// forecast had a loss.
 func (e *Estimator) BetweenRuns(d deadline.Deadline, runs consumer.BatchSchedule, wasLosing bool) Estimate {
-	earliest := e.intervals.cautiousEarliest(d)
-	next, latest := runs.NextRun(e.part.Log().Poll())
-	grace := min(max(0, earliest.Sub(next)), model.UnlimitedAge) * lateRunPercent / 100
+	earliestLoss := e.intervals.cautiousEarliest(d)
+	nextRun, latestRun := runs.NextRun(e.part.Log().Poll())
+	grace := min(max(0, earliestLoss.Sub(nextRun)), model.UnlimitedAge) * lateRunPercent / 100
 	deletion := e.schedule.CheckAfter(d.At)
-	if wasLosing && d.Rule == retention.BySize { // That estimate moves with the traffic, so a loss stays unless it is clearly averted.
+	if wasLosing && d.Rule == retention.BySize {
+		// A deadline by size moves with the traffic, so a loss stays in the forecast until it is clearly averted.
 		deletion = e.schedule.CheckAfter(d.Lo)
 	}
-	if latest >= deletion || e.now > max(latest, next.Add(grace)) {
+	mayRunTooLate := latestRun >= deletion
+	runIsOverdue := e.now > max(latestRun, nextRun.Add(grace))
+	if mayRunTooLate || runIsOverdue {
 		return e.Stopped(d)
 	}
-	out := e.Safe(d, model.Known(max(next, e.now)))
-	out.Earliest = earliest
+	out := e.Safe(d, model.Known(max(nextRun, e.now)))
+	out.Earliest = earliestLoss
 	return out
 }
 
-// Moving returns the estimate for a consumer at offset from that follows a trend. wasLosing says that its previous
-// forecast had a loss.
+// Moving returns the estimate for a consumer that is at offset from, whose deadline is d, and that advances along a
+// trend. wasLosing says that the consumer's previous forecast had a loss.
 func (e *Estimator) Moving(d deadline.Deadline, from model.Offset, trend consumer.Trend, wasLosing bool) Estimate {
 	s := &e.schedule
-	r := race{schedule: s, now: e.now, from: from, end: e.part.Log().End(), produce: e.produce, stretch: 1, wasLosing: wasLosing}
-	r.nominal = e.part.Missing().Rules
-	margin := rateSigmas*trend.StdErr + minRateError*trend.PerMs
-	due := max(r.crossing(trend), d.At) // later offsets are deleted no earlier
-	out := Estimate{
-		Loss:     s.CheckAfter(due),
-		Earliest: e.intervals.edge(s.CheckAfter(r.crossing(trend.Faster(-margin))), d.Lo, d.Rule, early),
-		Latest:   s.CheckAfter(r.crossing(trend.Faster(margin))),
+	r := race{
+		schedule:  s,
+		now:       e.now,
+		from:      from,
+		end:       e.part.Log().End(),
+		produce:   e.produce,
+		stretch:   1,
+		wasLosing: wasLosing,
+		nominal:   e.part.Missing().Rules,
 	}
+	rateError := rateSigmas*trend.StdErr + minRateError*trend.PerMs
+	due := max(r.crossing(trend), d.At) // No later offset is deleted before the consumer's present offset.
+	out := Estimate{Loss: s.CheckAfter(due)}
+	lossIfSlower := s.CheckAfter(r.crossing(trend.Faster(-rateError)))
+	out.Earliest = e.intervals.edge(lossIfSlower, d.Lo, d.Rule, early)
+	out.Latest = s.CheckAfter(r.crossing(trend.Faster(rateError)))
 	if due == model.Forever {
 		out.Closest = model.MaybeOf(r.closest(trend))
 		return out
 	}
-	more, _ := e.intervals.margin(out.Loss, d.Rule, late)
-	out.Latest = out.Latest.Add(more)
+	lateMargin, _ := e.intervals.margin(out.Loss, d.Rule, late)
+	out.Latest = out.Latest.Add(lateMargin)
 	e.intervals.coverAdjacentChecks(&out, due, d.Rule)
-	if _, sized := s.SizeLimit(); sized { // producers too may be faster or slower than expected
-		lifetime, _ := s.Lifetime()
-		sooner, later := e.part.Traffic().Spread(out.Loss.Sub(e.now), lifetime)
-		if r.stretch = math.Exp(-sooner); sooner > 0 {
-			out.Earliest = e.intervals.combine(out.Loss, out.Earliest, s.CheckAfter(r.crossing(trend)))
-		}
-		if r.stretch = math.Exp(later); later > 0 {
-			out.Latest = e.intervals.combine(out.Loss, out.Latest, s.CheckAfter(r.crossing(trend)))
-		}
+	if _, sized := s.SizeLimit(); !sized {
+		return out
+	}
+
+	// Under retention.bytes, the interval also allows for producers that are faster or slower than expected.
+	lifetime, _ := s.Lifetime()
+	sooner, later := e.part.Traffic().Spread(out.Loss.Sub(e.now), lifetime)
+	if sooner > 0 {
+		r.stretch = math.Exp(-sooner)
+		out.Earliest = e.intervals.combine(out.Loss, out.Earliest, s.CheckAfter(r.crossing(trend)))
+	}
+	if later > 0 {
+		r.stretch = math.Exp(later)
+		out.Latest = e.intervals.combine(out.Loss, out.Latest, s.CheckAfter(r.crossing(trend)))
 	}
 	return out
 }

@@ -10,7 +10,8 @@ import (
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
-// side selects an edge of a prediction interval.
+// side selects the early or the late edge of a prediction interval. Its value is the sign of that edge's distance from
+// the estimate.
 type side int
 
 const early, late side = -1, 1
@@ -21,66 +22,76 @@ type intervals struct {
 	schedule   *deadline.Schedule
 	errors     *calibration.Errors
 	now        model.Instant
-	checkError model.Millis
-	widths     [retention.BySize + 1][calibration.Horizons]struct {
-		ratio   float64 // 0 until computed
+	checkError model.Millis // checkError is the uncertainty in the time of a retention check.
+	// widths caches the results of errors.Width, by retention rule and horizon.
+	widths [retention.BySize + 1][calibration.Horizons]struct {
+		ratio   float64 // ratio is 0 until the width has been computed.
 		learned bool
 	}
 }
 
-// CheckError returns the uncertainty in the time of a given retention check. Without segment files it includes the
-// poll interval if checks are more frequent than polls or segments are remote, since timestamps are no more precise.
+// CheckError returns the uncertainty in the time of a given retention check of a partition. Without segment files, it
+// includes the poll interval if checks are more frequent than polls or if segments are remote, because the timestamps
+// are then no more precise than a poll.
 func CheckError(p *logstate.Partition) model.Millis {
-	interval, poll, estimated := p.Checks().Interval, p.Log().Poll(), p.Leader().Files == nil
-	if estimated && (p.Log().Settings().Tiered || interval < poll) {
+	interval, poll := p.Checks().Interval, p.Log().Poll()
+	withoutFiles := p.Leader().Files == nil
+	if withoutFiles && (p.Log().Settings().Tiered || interval < poll) {
 		return (interval + poll) / 2
 	}
 	margin := interval / 2
 	if width, ok := p.Checks().Window(); ok {
 		margin = min(max(width*checkWindowPercent/100/2, checkDuration), margin)
 	}
-	if estimated && interval == poll {
+	if withoutFiles && interval == poll { // The deletion may come one check later.
 		margin += interval / nextCheckDivisor
 	}
 	return margin
 }
 
-// margin returns the distance from a deletion time to one edge of its interval. learned is false for a default.
+// margin returns the distance from an estimated deletion time to one edge of its prediction interval. learned is false
+// if too few forecast errors have been measured, so that the distance is a default.
 func (v *intervals) margin(at model.Instant, rule retention.Rule, s side) (d model.Millis, learned bool) {
 	left := max(at.Sub(v.now), 0)
 	lifetime := model.MaybeOf(v.schedule.Lifetime()).Or(left)
 	horizon := calibration.HorizonOf(left, lifetime)
-	w := &v.widths[rule][horizon]
-	if w.ratio == 0 {
-		w.ratio, w.learned = v.errors.Width(calibration.ClassOf(rule, horizon, v.part.Log().Settings()))
+	width := &v.widths[rule][horizon]
+	if width.ratio == 0 {
+		width.ratio, width.learned = v.errors.Width(calibration.ClassOf(rule, horizon, v.part.Log().Settings()))
 	}
-	if !w.learned && rule == retention.ByTime {
-		if d, ok := v.schedule.RollError(at); ok {
-			return min(d, left/maxRollErrorDivisor) + v.checkError, false
+	if !width.learned && rule == retention.ByTime {
+		if rollError, ok := v.schedule.RollError(at); ok {
+			return min(rollError, left/maxRollErrorDivisor) + v.checkError, false
 		}
 	}
-	ratio := w.ratio
-	if rule == retention.BySize { // the byte history's own error counts in full until errors are measured, then by half
-		spread, later := v.part.Traffic().Spread(left, lifetime)
+	logRatio := width.ratio
+	if rule == retention.BySize {
+		// The error of the traffic forecast can only widen the interval. It counts in full until forecast errors have
+		// been measured, and after that it is averaged with them.
+		trafficError, lateTrafficError := v.part.Traffic().Spread(left, lifetime)
 		if s == late {
-			spread = later
+			trafficError = lateTrafficError
 		}
-		if w.learned {
-			spread = (ratio + spread) / 2
+		if width.learned {
+			trafficError = (logRatio + trafficError) / 2
 		} else if 2*left > lifetime {
-			ratio = defaultLongWidth
+			logRatio = defaultLongWidth
 		}
-		ratio = max(ratio, spread)
+		logRatio = max(logRatio, trafficError)
 	}
-	return model.Sum(model.Saturate[model.Millis](math.Abs(float64(left)*math.Expm1(float64(s)*ratio))), v.checkError), w.learned
+	distance := math.Abs(float64(left) * math.Expm1(float64(s)*logRatio))
+	return model.Sum(model.Saturate[model.Millis](distance), v.checkError), width.learned
 }
 
-// edge returns one edge of the interval around at. A default margin by time stays within the segment's bound.
+// edge returns one edge of the prediction interval around the deletion time at. bound is the furthest that the
+// uncertain end of the segment can move the deletion to that side. Under retention.ms, the edge stays within bound until
+// forecast errors have been measured. If no deletion is expected, the edge is bound.
 func (v *intervals) edge(at, bound model.Instant, rule retention.Rule, s side) model.Instant {
 	if at == model.Forever {
 		return bound
 	}
-	switch margin, learned := v.margin(at, rule, s); {
+	margin, learned := v.margin(at, rule, s)
+	switch {
 	case learned || rule == retention.BySize:
 		return at.Add(model.Millis(s) * margin)
 	case s == early:
@@ -90,53 +101,71 @@ func (v *intervals) edge(at, bound model.Instant, rule retention.Rule, s side) m
 	}
 }
 
-// cautiousEarliest is the early edge for deciding when to page. Until errors are measured, it grows with the time left.
+// cautiousEarliest returns the early edge of a deadline's prediction interval, for deciding when to page. Until forecast
+// errors have been measured, it widens the edge of a deadline by time to a fixed share of the time left, but not beyond
+// d.Lo.
 func (v *intervals) cautiousEarliest(d deadline.Deadline) model.Instant {
 	at := v.schedule.CheckAfter(d.At)
 	edge := v.edge(at, d.Lo, d.Rule, early)
 	if _, learned := v.margin(at, d.Rule, early); learned || d.Rule != retention.ByTime || at == model.Forever {
 		return edge
 	}
-	margin := model.Millis(-math.Expm1(-calibration.DefaultWidth)*float64(at.Sub(v.now))) + v.checkError
+	share := -math.Expm1(-calibration.DefaultWidth)
+	margin := model.Millis(share*float64(at.Sub(v.now))) + v.checkError
 	return min(edge, max(d.Lo, at.Add(-margin)))
 }
 
-// coverAdjacentChecks widens a far interval to the previous or next check if a slightly different timestamp would
-// select it. With checks as frequent as polls, the margin covers that already.
+// coverAdjacentChecks widens the prediction interval of a distant deadline by time to the previous or the next
+// retention check, if a slightly different last timestamp in the segment would move the deletion to that check.
 func (v *intervals) coverAdjacentChecks(e *Estimate, due model.Instant, rule retention.Rule) {
-	poll := v.part.Log().Poll()
-	if rule != retention.ByTime || due == model.Forever || v.part.Leader().Files != nil || v.part.Checks().Interval <= poll {
+	if rule != retention.ByTime || due == model.Forever {
 		return
 	}
-	if lifetime, ok := v.schedule.Lifetime(); ok && calibration.HorizonOf(due.Sub(v.now), lifetime) == calibration.Far {
-		e.Earliest = min(e.Earliest, v.schedule.CheckAfter(due.Add(-adjacentCheckPolls*poll)).Add(-v.checkError))
-		e.Latest = max(e.Latest, v.schedule.CheckAfter(due.Add(adjacentCheckPolls*poll)).Add(v.checkError))
+	if v.part.Leader().Files != nil {
+		return // The segment files give exact timestamps.
 	}
+	poll := v.part.Log().Poll()
+	if v.part.Checks().Interval <= poll {
+		return // With checks this frequent, checkError already covers an adjacent check.
+	}
+	lifetime, ok := v.schedule.Lifetime()
+	if !ok || calibration.HorizonOf(due.Sub(v.now), lifetime) != calibration.Far {
+		return
+	}
+	timestampError := adjacentCheckPolls * poll
+	e.Earliest = min(e.Earliest, v.schedule.CheckAfter(due.Add(-timestampError)).Add(-v.checkError))
+	e.Latest = max(e.Latest, v.schedule.CheckAfter(due.Add(timestampError)).Add(v.checkError))
 }
 
-// applyOtherRule lowers each edge to that of the other limit: whichever is reached first deletes the segment.
+// applyOtherRule lowers each edge of an estimate's interval to the same edge under the topic's other retention limit,
+// because whichever limit is reached first deletes the segment.
 func (v *intervals) applyOtherRule(e *Estimate, d deadline.Due) {
 	if d.Other == model.Forever || d.At <= v.now {
 		return
 	}
-	rule, at := retention.ByTime, v.schedule.CheckAfter(d.Other)
+	otherRule := retention.ByTime
 	if d.Rule == retention.ByTime {
-		rule = retention.BySize
+		otherRule = retention.BySize
 	}
-	less, _ := v.margin(at, rule, early)
-	more, _ := v.margin(at, rule, late)
-	e.Earliest, e.Latest = min(e.Earliest, at.Add(-less)), min(e.Latest, at.Add(more))
+	at := v.schedule.CheckAfter(d.Other)
+	earlyMargin, _ := v.margin(at, otherRule, early)
+	lateMargin, _ := v.margin(at, otherRule, late)
+	e.Earliest = min(e.Earliest, at.Add(-earlyMargin))
+	e.Latest = min(e.Latest, at.Add(lateMargin))
 }
 
-// combine merges two edges on the same side of at. Their causes are independent, so their log ratios add in quadrature.
+// combine merges a and b, two edges of prediction intervals around at, into one edge. Their errors have independent
+// causes, so the log ratios of their times left add as a root sum of squares. It returns a if the two edges are not on
+// the same side of at.
 func (v *intervals) combine(at, a, b model.Instant) model.Instant {
 	if a == model.Forever || b == model.Forever {
 		return model.Forever
 	}
 	left := func(t model.Instant) float64 { return float64(max(t.Sub(v.now), 1)) }
-	x, y := math.Log(left(a)/left(at)), math.Log(left(b)/left(at))
-	if x*y <= 0 {
+	errorA, errorB := math.Log(left(a)/left(at)), math.Log(left(b)/left(at))
+	if errorA*errorB <= 0 {
 		return a
 	}
-	return v.now.Add(model.Saturate[model.Millis](left(at) * math.Exp(math.Copysign(math.Hypot(x, y), x))))
+	combined := math.Copysign(math.Hypot(errorA, errorB), errorA)
+	return v.now.Add(model.Saturate[model.Millis](left(at) * math.Exp(combined)))
 }

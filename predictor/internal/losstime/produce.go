@@ -7,23 +7,30 @@ import (
 	"kafka-retention-exporter/predictor/internal/traffic"
 )
 
-// produceRates are the offsets that producers append per millisecond, or 0 if that is unknown. The present rate counts
-// for a loss that it brings by presentUntil, and otherwise the usual rate counts.
+// produceRates holds the offsets that producers append per millisecond. A rate is 0 if it is unknown.
 type produceRates struct {
-	usual, present float64
-	presentUntil   model.Instant
+	usual   float64 // usual leaves out an ongoing rise in traffic.
+	present float64 // present is set only while the traffic is faster than its history predicts.
+	// presentUntil is when the present rate is expected to end. A forecast uses the present rate if that rate
+	// causes a loss by then, and otherwise the usual rate.
+	presentUntil model.Instant
 }
 
+// produceRatesOf returns a partition's produce rates. surge says for how long a rise in traffic is assumed to go on.
 func produceRatesOf(p *logstate.Partition, now model.Instant, surge traffic.Duration) produceRates {
 	l := p.Log()
-	recent, _ := history.Rate(l.Ends(), history.TimeScale(l, now))
+	recentOffsetRate, _ := history.Rate(l.Ends(), history.TimeScale(l, now))
 	if !p.Traffic().Faster() {
-		return produceRates{usual: recent}
+		return produceRates{usual: recentOffsetRate}
 	}
 	present, _ := p.Traffic().Present()
-	usualBytes, _ := p.Traffic().Usual()
-	offsets, _ := l.Ends().Rate(present.Window)
+	usualByteRate, _ := p.Traffic().Usual()
+	presentOffsetRate, _ := l.Ends().Rate(present.Window)
+	// The usual rate is known in bytes. The present size of a record converts it to offsets.
+	usualOffsetRate := presentOffsetRate * usualByteRate / present.PerMs
 	return produceRates{
-		usual: min(recent, offsets*usualBytes/present.PerMs), present: offsets, presentUntil: p.Traffic().PresentUntil(surge),
+		usual:        min(recentOffsetRate, usualOffsetRate),
+		present:      presentOffsetRate,
+		presentUntil: p.Traffic().PresentUntil(surge),
 	}
 }

@@ -7,43 +7,54 @@ import (
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
-// race compares a consumer's trend with the deadlines ahead of it.
+// race compares a consumer's expected progress with the deadlines of the segments ahead of it, to find when deletions
+// overtake the consumer.
 type race struct {
 	schedule  *deadline.Schedule
 	now       model.Instant
-	from, end model.Offset // the unread range
+	from, end model.Offset // The consumer has yet to read the offsets in [from, end).
 	produce   produceRates
-	stretch   float64 // future records take this many times as long to arrive as expected
-	wasLosing bool
-	nominal   bool
+	stretch   float64 // Future records take this many times as long to arrive as expected.
+	wasLosing bool    // The consumer's previous forecast had a loss.
+	nominal   bool    // The broker's segments are unknown, so each record has its own deadline.
 }
 
-// crossing returns the first instant at which the consumer is in a segment that is due. If it has left a segment
-// by that one's deletion, it is safe until then, so the search goes on from where it is at that time.
+// crossing returns the first instant at which the consumer is in a segment that is deletable, or model.Forever if that
+// never happens. A consumer that has left a segment by the time of its deletion is safe until then, so the search skips
+// ahead to the segment in which the consumer is at that time.
 func (r *race) crossing(trend consumer.Trend) model.Instant {
 	if r.nominal {
 		return r.recordCrossing(trend)
 	}
-	offsetAt := func(t model.Instant) model.Offset { return max(r.from, model.Offset(min(trend.At(t), float64(r.end)))) }
-	t := r.now
-	for row, previous := r.schedule.Index(offsetAt(t)), -1; row > previous; {
-		d, ok := r.schedule.Row(row)
+	offsetAt := func(t model.Instant) model.Offset {
+		return max(r.from, model.Offset(min(trend.At(t), float64(r.end))))
+	}
+	dueAt := r.now
+	row := r.schedule.Index(offsetAt(r.now))
+	for {
+		due, ok := r.schedule.Row(row)
 		if !ok {
 			return r.crossingBeyondEnd(trend)
 		}
-		if t = max(t, r.stretched(d)); t == model.Forever && trend.PerMs <= 0 {
-			return t
+		dueAt = max(dueAt, r.stretched(due))
+		if dueAt == model.Forever && trend.PerMs <= 0 {
+			return model.Forever // The consumer stays in a segment that is never deleted.
 		}
-		o := offsetAt(r.schedule.CheckAfter(t))
-		if t == model.Forever || o >= r.end {
+		offsetAtDeletion := offsetAt(r.schedule.CheckAfter(dueAt))
+		if dueAt == model.Forever || offsetAtDeletion >= r.end {
 			return r.crossingBeyondEnd(trend)
 		}
-		row, previous = r.schedule.Index(o), row
+		rowAtDeletion := r.schedule.Index(offsetAtDeletion)
+		if rowAtDeletion <= row {
+			return dueAt
+		}
+		row = rowAtDeletion
 	}
-	return t
 }
 
-// crossingBeyondEnd extrapolates to records that have not arrived.
+// crossingBeyondEnd returns when deletions overtake a consumer among the records that have yet to arrive, or
+// model.Forever. It uses the present produce rate if that causes a loss while it is expected to last, and otherwise
+// the usual rate.
 func (r *race) crossingBeyondEnd(trend consumer.Trend) model.Instant {
 	if r.produce.presentUntil > r.now {
 		if at := r.crossingAtRate(trend, r.produce.present); at <= r.produce.presentUntil {
@@ -53,29 +64,39 @@ func (r *race) crossingBeyondEnd(trend consumer.Trend) model.Instant {
 	return r.crossingAtRate(trend, r.produce.usual)
 }
 
-// crossingAtRate is crossingBeyondEnd for one produce rate. A new loss needs a rate that is too low by more
-// than its own error; one that was forecast stays until the consumer keeps up.
+// crossingAtRate returns when deletions overtake a consumer if producers go on appending produceRate offsets per
+// millisecond, or model.Forever. A new loss is forecast only if the consumer is slower than the producers by more than
+// the error of its rate. A loss that was already forecast stays until the consumer keeps up.
 func (r *race) crossingAtRate(trend consumer.Trend, produceRate float64) model.Instant {
-	fresh, ok := r.schedule.Due(r.end)
+	newRecord, ok := r.schedule.Due(r.end)
+	if !ok || newRecord.At == model.Forever {
+		return model.Forever
+	}
 	produce := produceRate / r.stretch
-	if !ok || fresh.At == model.Forever || produce <= trend.PerMs || !r.wasLosing && produce <= trend.PerMs+rateSigmas*trend.StdErr {
+	keepsUp := produce <= trend.PerMs
+	mayKeepUp := produce <= trend.PerMs+rateSigmas*trend.StdErr
+	if keepsUp || (mayKeepUp && !r.wasLosing) {
 		return model.Forever
 	}
+	// The consumer's lag in milliseconds grows until it reaches the time for which a segment is kept after it rolls. The
+	// loss comes no earlier than the deletion of the active segment, which includes the records that it has yet to get.
 	lag := (float64(r.end) - trend.Mean(r.now)) / produce
-	// The active segment is deleted whole, with the records that it has yet to get.
-	kept := float64(r.stretched(fresh).Sub(r.now))
-	d := max(kept, (kept-float64(r.schedule.UntilRoll())-lag)/(1-trend.PerMs/produce))
-	if d >= float64(model.UnlimitedAge) {
+	lagGrowth := 1 - trend.PerMs/produce
+	activeKept := float64(r.stretched(newRecord).Sub(r.now))
+	keptAfterRoll := activeKept - float64(r.schedule.UntilRoll())
+	untilLoss := max(activeKept, (keptAfterRoll-lag)/lagGrowth)
+	if untilLoss >= float64(model.UnlimitedAge) {
 		return model.Forever
 	}
-	return r.now.Add(model.Millis(max(0, d)))
+	return r.now.Add(model.Millis(max(0, untilLoss)))
 }
 
-// stretched applies stretch, which moves only the deadline by size.
+// stretched returns when a segment becomes deletable if future records take r.stretch times as long to arrive as
+// expected. That moves the deadline by size, but not the deadline by time.
 func (r *race) stretched(d deadline.Due) model.Instant {
 	bySize, byTime := d.Other, d.At
 	if d.Rule == retention.BySize {
-		bySize, byTime = byTime, bySize
+		bySize, byTime = d.At, d.Other
 	}
 	if bySize != model.Forever && bySize > r.now {
 		bySize = r.now.Add(model.Saturate[model.Millis](float64(bySize.Sub(r.now)) * r.stretch))
@@ -83,19 +104,22 @@ func (r *race) stretched(d deadline.Due) model.Instant {
 	return min(bySize, byTime)
 }
 
-// closest returns the least time that a segment has left when the consumer leaves it, up to the present log end.
+// closest returns the least time that any unread segment has left when the consumer leaves it. It looks only at the
+// records already in the log, and samples the segments of a long log. found is false if a deadline is unknown, if the
+// consumer never gets through the segments, or if none of them is ever deleted.
 func (r *race) closest(trend consumer.Trend) (least model.Millis, found bool) {
 	if r.nominal {
 		return r.recordClosest(trend)
 	}
 	first, last := r.schedule.Index(r.from), r.schedule.Index(r.end-1)
-	for row := first; ; row = min(last, row+1+(last-first)/maxMarginRows) {
-		d, known := r.schedule.Row(row)
-		leaves, reaches := trend.Reaches(r.schedule.RowEnd(row), r.now)
-		if !known || !reaches {
+	step := 1 + (last-first)/maxMarginRows
+	for row := first; ; row = min(last, row+step) {
+		due, known := r.schedule.Row(row)
+		leavesAt, leaves := trend.Reaches(r.schedule.RowEnd(row), r.now)
+		if !known || !leaves {
 			return 0, false
 		}
-		if left := max(0, d.At.Sub(leaves)); d.At != model.Forever && (!found || left < least) {
+		if left := max(0, due.At.Sub(leavesAt)); due.At != model.Forever && (!found || left < least) {
 			least, found = left, true
 		}
 		if row == last {

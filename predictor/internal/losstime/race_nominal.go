@@ -7,24 +7,29 @@ import (
 	"kafka-retention-exporter/predictor/internal/consumer"
 )
 
-// Under nominal retention there are no segments: each record has its own deadline.
+// This file handles brokers whose segment rules are unknown (nominal retention). Each record then has its own deadline.
 
-// recordCrossing returns the deadline of the first record that is due before the consumer has committed it.
+// recordCrossing returns the deadline of the first record that becomes deletable before the consumer has committed it.
+// It tests a sample of the unread offsets, and then searches the gap before the first sampled offset that is lost.
 func (r *race) recordCrossing(trend consumer.Trend) model.Instant {
-	lost := func(o model.Offset) bool { left, ok := r.spare(trend, o); return ok && left < 0 }
-	from := r.from
+	isLost := func(o model.Offset) bool {
+		left, ok := r.spare(trend, o)
+		return ok && left < 0
+	}
+	gapStart := r.from
 	for o := range r.sampledOffsets {
-		if lost(o) {
-			first := sort.Search(int(o-from), func(i int) bool { return lost(from + model.Offset(i)) })
-			d, _ := r.schedule.Due(from + model.Offset(first))
-			return max(r.now, r.stretched(d))
+		if isLost(o) {
+			firstLost := sort.Search(int(o-gapStart), func(i int) bool { return isLost(gapStart + model.Offset(i)) })
+			due, _ := r.schedule.Due(gapStart + model.Offset(firstLost))
+			return max(r.now, r.stretched(due))
 		}
-		from = o + 1
+		gapStart = o + 1
 	}
 	return r.crossingBeyondEnd(trend)
 }
 
-// recordClosest returns the least time that a record has left when the consumer commits it.
+// recordClosest returns the least time that a sampled unread record has left when the consumer commits it. found is
+// false if no sampled record has a deadline.
 func (r *race) recordClosest(trend consumer.Trend) (least model.Millis, found bool) {
 	for o := range r.sampledOffsets {
 		if left, ok := r.spare(trend, o); ok && (!found || left < least) {
@@ -34,17 +39,21 @@ func (r *race) recordClosest(trend consumer.Trend) (least model.Millis, found bo
 	return least, found
 }
 
-// spare returns the time from the commit of record o to its deadline. ok is false if it has none.
+// spare returns the time from the expected commit of record o to its deadline, which is negative if the record is
+// lost. ok is false if the record has no known deadline.
 func (r *race) spare(trend consumer.Trend, o model.Offset) (left model.Millis, ok bool) {
-	d, ok := r.schedule.Due(o)
-	committed := model.MaybeOf(trend.Reaches(o+1, r.now)).Or(model.Forever)
-	return r.stretched(d).Sub(committed), ok && d.At != model.Forever
+	due, ok := r.schedule.Due(o)
+	committedAt := model.MaybeOf(trend.Reaches(o+1, r.now)).Or(model.Forever)
+	return r.stretched(due).Sub(committedAt), ok && due.At != model.Forever
 }
 
 // sampledOffsets yields evenly spaced unread offsets, including the first and the last.
 func (r *race) sampledOffsets(yield func(model.Offset) bool) {
 	last := r.end - 1
-	for o := r.from; yield(o) && o < last; {
-		o = min(last, o+1+(last-r.from)/maxMarginRows)
+	step := 1 + (last-r.from)/maxMarginRows
+	for o := r.from; ; o = min(last, o+step) {
+		if !yield(o) || o >= last {
+			return
+		}
 	}
 }
