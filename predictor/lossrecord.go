@@ -116,6 +116,14 @@ func (r *LossRecord) continuedBy(later *LossRecord) bool {
 // record converts the losses that a pair has just counted to loss records, and adds them to the list.
 func (l *lossRecords) record(key model.PairKey, g *model.Group, losses []pairstate.Loss) {
 	for _, loss := range losses {
+		if loss.Preexisting {
+			// The pair's state may be gone while its records remain, as in a state file that was cut short.
+			loss.From = max(loss.From, l.recordedUpTo(key, loss.Topic))
+			loss.Lost = loss.To - loss.From
+			if loss.Lost <= 0 {
+				continue
+			}
+		}
 		r := LossRecord{
 			Group:        key.Group,
 			Topic:        key.Topic,
@@ -137,6 +145,15 @@ func (l *lossRecords) record(key model.PairKey, g *model.Group, losses []pairsta
 		}
 		l.add(r)
 	}
+}
+
+// recordedUpTo returns the end of the deleted offsets in a pair's newest record, or 0 if it has none on this topic.
+func (l *lossRecords) recordedUpTo(key model.PairKey, topic model.TopicID) model.Offset {
+	newest := l.newest[key]
+	if newest == nil || newest.TopicID != topic {
+		return 0
+	}
+	return newest.Deleted.To
 }
 
 // hasSkip reports whether a pair has a record of skipped offsets that ends at or after end.

@@ -21,6 +21,7 @@ type Loss struct {
 	MaybeRead    bool          // The Skipped offsets may have been read, and are not counted.
 	Expired      bool          // The committed offset had expired.
 	TopicDeleted bool          // The offsets were deleted with their topic.
+	Preexisting  bool          // The offsets were deleted before the pair was first seen.
 }
 
 // Counters sums up a pair's losses.
@@ -178,7 +179,7 @@ func (q *Pair) lostBeforeFirstSeen(poll *Poll) []Loss {
 	if !q.counter.Below() || mayBeRemainder || !hasExactGap {
 		return nil
 	}
-	return []Loss{{Topic: q.topic, At: poll.Snapshot.At, From: from, To: log.Start(), Lost: log.Start() - from}}
+	return []Loss{{Topic: q.topic, At: poll.Snapshot.At, From: from, To: log.Start(), Lost: log.Start() - from, Preexisting: true}}
 }
 
 // countDeletedLog counts and returns the offsets [from, end), which were unread at the last poll before their topic was
