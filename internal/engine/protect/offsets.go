@@ -46,15 +46,16 @@ func (in *Input) storedOffsets() savedOffsets {
 	return out
 }
 
-// offsetsToSave returns the offsets that the state topic should hold after this step, given the stored offsets. It sets
-// unsaved in each reader whose offsets do not fit.
+// offsetsToSave returns the offsets that the state topic should hold after this step, given the stored offsets. A
+// group whose offsets would take its topic over maxSavedBytes is left out, and is marked as unsaved in in.readers.
 func (in *Input) offsetsToSave(stored savedOffsets) savedOffsets {
-	out := savedOffsets{}
-	hasReader := map[groupTopic]bool{}
+	out := in.offsetsOfUnreportedGroups(stored)
 	bytesByTopic := map[string]int{}
+	for topic, saved := range out {
+		bytesByTopic[topic] = len(encode(saved))
+	}
 	for i := range in.readers {
 		r := &in.readers[i]
-		hasReader[r.key()] = true
 		g, _ := stored.of(r.group, r.topic)
 		if r.fresh && in.pollIsRecent() {
 			g = r.toSave(in, g)
@@ -70,12 +71,22 @@ func (in *Input) offsetsToSave(stored savedOffsets) savedOffsets {
 			out.set(r.group, r.topic, id, g)
 		}
 	}
-	// A group without a reader keeps its stored offsets until it is certain that they were deleted.
+	return out
+}
+
+// offsetsOfUnreportedGroups returns the stored offsets of the groups that this poll does not report on their topic.
+// They are kept until it is certain that they were deleted.
+func (in *Input) offsetsOfUnreportedGroups(stored savedOffsets) savedOffsets {
+	reported := map[groupTopic]bool{}
+	for i := range in.readers {
+		reported[in.readers[i].key()] = true
+	}
+	out := savedOffsets{}
 	for topic, saved := range stored {
 		for group, g := range saved.Groups {
 			// With a Reviser, the predictor knows the stored offsets, and reports them unless they were deleted.
 			deleted := in.Reviser != nil && in.hasNoOffsets(group, topic)
-			if !hasReader[groupTopic{group, topic}] && !deleted {
+			if !reported[groupTopic{group, topic}] && !deleted {
 				out.set(group, topic, saved.TopicID, g)
 			}
 		}

@@ -35,3 +35,17 @@ func TestBrokersWithoutLocalLogsAreAnObstacle(t *testing.T) {
 		t.Errorf("got %q", why)
 	}
 }
+
+func TestOffsetsOfAGroupThatIsNotReportedCountTowardsTheSizeLimit(t *testing.T) {
+	large := SavedGroup{Offsets: map[int32]SavedOffset{0: {Commit: Commit{Metadata: strings.Repeat("x", maxSavedBytes*2/3)}}}}
+	snapshot := snapshotOfOrders()
+	stored := savedOffsets{}
+	for _, group := range []string{"absent", "billing"} {
+		stored.set(group, "orders", snapshot.Topics["orders"].ID, large)
+	}
+	in := Input{Poll: rollback.Poll{Snapshot: snapshot}, readers: []reader{{group: "billing", topic: "orders"}}}
+	size := len(encode(in.offsetsToSave(stored)["orders"]))
+	if size > maxSavedBytes || !in.readers[0].unsaved {
+		t.Errorf("the value has %d bytes, and billing is reported as unsaved: %t", size, in.readers[0].unsaved)
+	}
+}
