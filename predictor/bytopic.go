@@ -44,7 +44,7 @@ func (p *Predictor) expirySchedule(entries []entry) expiry.Schedule {
 func (e *entry) hasOffset() bool { return e.pair != nil && e.pair.HasOffset() }
 
 // commit returns the entry's last commit. e.pair must not be nil.
-func (e *entry) commit() expiry.Commit { return e.pair.LastCommit().On(e.part.key.Topic) }
+func (e *entry) commit() expiry.Commit { return e.pair.LastCommit().ExpiryFacts(e.part.key.Topic) }
 
 // setSeenReading marks all entries of one group on one topic as seen reading, if a member subscribes to the topic or the
 // group was seen reading any of its partitions.
@@ -98,7 +98,7 @@ func tombstonesExpire(f *Forecast, e *entry) model.Maybe[model.Instant] {
 	if !f.Lag.IsKnown() || appends == nil || f.State == model.Known(CaughtUp) {
 		return model.Maybe[model.Instant]{}
 	}
-	firstUnread := max(e.pair.Remainder().Skip(e.pair.Slowest(log)), log.Start())
+	firstUnread := max(e.pair.Remainder().NextToRead(e.pair.SlowestOffset(log)), log.Start())
 	passStart, passBegun := e.pair.PassStart().Get()
 	since := max(appends.Of(firstUnread), passStart)
 	deleteRetention := model.MaybeOf(appends.LowestHorizon(since)).Or(f.Inputs.DeleteRetention.Or(0))
@@ -117,7 +117,7 @@ func setOffsetsExpire(schedule *expiry.Schedule, entries []entry) {
 		if !e.hasOffset() {
 			continue
 		}
-		at, renewed := schedule.Earliest(e.commit(), e.pair.Offset().ReadAt)
+		at, renewed := schedule.EarliestExpiry(e.commit(), e.pair.Offset().ReadAt)
 		e.offsetExpires, e.offsetExpiresKnown = at.Get()
 		e.offsetRenewed = renewed
 		if renewed && !e.pair.Activity().Left {
@@ -132,7 +132,7 @@ func setOffsetsExpire(schedule *expiry.Schedule, entries []entry) {
 		if !e.hasOffset() {
 			continue
 		}
-		at, known := schedule.Renewed(e.pair.Offset().ReadAt).Get()
+		at, known := schedule.ExpiryIfRenewed(e.pair.Offset().ReadAt).Get()
 		postpones := !e.offsetExpiresKnown || at > e.offsetExpires
 		if known && postpones {
 			e.offsetExpires, e.offsetExpiresKnown = at, true

@@ -68,7 +68,7 @@ func (p *Predictor) excuseRecomputed(key model.PairKey, pair *pairstate.Pair, en
 		commit, known := read.Get()
 		rewoundInThisPoll := known && commit.Offset < input.Offset().Value
 		if rewoundInThisPoll || input.Consumer().RewoundSince(since) {
-			pair.Excuse(end)
+			pair.ExcuseLossBelow(end)
 			return
 		}
 	}

@@ -120,7 +120,7 @@ func (fc *forecaster) checkOffset(f *Forecast, g *model.Group, pair *pairstate.P
 	f.SkippedOffsets = losses.Skipped
 	f.LastLost = model.MaybeOf(losses.Last, losses.Last != 0)
 	switch {
-	case f.StaleAge.IsKnown() && !losses.Below() && !fc.canForecastStale(pair): // A counted loss does not go stale.
+	case f.StaleAge.IsKnown() && !losses.BelowLogStart() && !fc.canForecastStale(pair): // A counted loss does not go stale.
 		return Stale
 	case offset.Removed && !offset.Deleted && g.Kind != model.KindShare:
 		return ExpiredPosition
@@ -165,7 +165,7 @@ func (fc *forecaster) canForecastStale(pair *pairstate.Pair) bool {
 	if pair == nil || !pair.HasOffset() {
 		return false
 	}
-	nothingUnread := pair.Remainder().Skip(pair.Offset().Value) >= fc.log.End()
+	nothingUnread := pair.Remainder().NextToRead(pair.Offset().Value) >= fc.log.End()
 	return !pair.NeverActive() || nothingUnread
 }
 
@@ -181,7 +181,7 @@ var doubtReasons = [...]Reason{
 func (fc *forecaster) predict(f *Forecast, g *model.Group, pair *pairstate.Pair, next model.Offset) Reason {
 	from := max(next, fc.log.Start())
 	fc.measure(f, from)
-	if losses := pair.Losses(); losses.Below() {
+	if losses := pair.Losses(); losses.BelowLogStart() {
 		f.State = model.Known(Lost)
 		f.Used = model.MaybeOf(max(1, f.Used.Or(0)), f.Used.IsKnown())
 		f.setLossTimes(losses.BelowSince)
@@ -333,7 +333,7 @@ func (fc *forecaster) estimate(
 			runs, _ := tracker.BatchSchedule(fc.now, poll)
 			return estimator.BetweenRuns(due, runs, wasLosing), true
 		}
-		trend, hasTrend = tracker.Fit(fc.now, poll)
+		trend, hasTrend = tracker.FitTrend(fc.now, poll)
 	}
 	f.Inputs.Pace = perSecond(trend.PerMs, hasTrend)
 	switch {

@@ -195,7 +195,7 @@ func (fc *forecaster) reader(e *entry, firstBase model.Offset) (r Reader, ok boo
 	if uncommitted || pair.Offset().Removed || pair.Offset().Recreated {
 		ok = r.Status == StatusNeverCommitted && commitsOffsets(e.group) && !e.readBySibling
 	} else {
-		r.Position = pair.Remainder().FirstRecord(pair.Slowest(log))
+		r.Position = pair.Remainder().FirstRecord(pair.SlowestOffset(log))
 		ok = pair.Offset().Known
 	}
 	from := min(max(r.Position, log.Start()), log.End())
@@ -218,7 +218,7 @@ func (fc *forecaster) progress(e *entry) Progress {
 	case state == CaughtUp:
 		out.KeepsUp = true
 	case state == Progressing:
-		if trend, ok := e.pair.Consumer().Fit(fc.now, fc.log.Poll()); ok {
+		if trend, ok := e.pair.Consumer().FitTrend(fc.now, fc.log.Poll()); ok {
 			rate := f.Inputs.Pace.Or(trend.PerMs * 1000) // A forecast has no Pace while retention is unlimited.
 			out.Rate = model.Known(rate)
 			out.FallsBehind = rate < fallsBehindRatio*f.Inputs.ProduceRate.Or(0)

@@ -91,7 +91,7 @@ func (p *Predictor) planLookups() {
 			if !needsTimestamps(g.pair) {
 				continue
 			}
-			planner.AddCommitted(max(log.Start(), g.pair.Slowest(log)))
+			planner.AddCommitted(max(log.Start(), g.pair.SlowestOffset(log)))
 			// If transaction markers follow the committed offset, the first record after them needs a timestamp too.
 			committed := g.pair.Offset().Value
 			if firstRecord := g.pair.Remainder().FirstRecord(committed); firstRecord > max(log.Start(), committed) {

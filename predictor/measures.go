@@ -105,7 +105,7 @@ func (fc *forecaster) measureProgress(f *Forecast, pair *pairstate.Pair) {
 		}
 	case f.State == model.Known(Progressing) && !f.Inputs.Pace.IsKnown():
 		// The forecast used no consumption rate, for example because the group's next records are already deletable.
-		trend, known := tracker.Fit(fc.now, fc.log.Poll())
+		trend, known := tracker.FitTrend(fc.now, fc.log.Poll())
 		f.Inputs.RecentRead = perSecond(trend.PerMs, known)
 	}
 	if period > 0 {

@@ -163,7 +163,7 @@ func (ps *pairs) commits(selected func(group string) bool) map[string][]expiry.C
 	out := map[string][]expiry.Commit{}
 	for key, pair := range ps.all {
 		if c := pair.LastCommit(); selected(key.Group) && c.Seen() {
-			out[key.Group] = append(out[key.Group], c.On(key.Topic))
+			out[key.Group] = append(out[key.Group], c.ExpiryFacts(key.Topic))
 		}
 	}
 	return out

@@ -387,7 +387,7 @@ func (p *Predictor) observeNoOffset(key model.PairKey, pair *pairstate.Pair) {
 	justRemoved := pair.HasOffset()
 	if justRemoved {
 		written := p.writtenBeforeCommit(key, pair)
-		if p.groups.CannotExpire(key.Group, pair.LastCommit().On(key.Topic), written, p.snapshot.At) {
+		if p.groups.CannotExpire(key.Group, pair.LastCommit().ExpiryFacts(key.Topic), written, p.snapshot.At) {
 			pair.LastCommit().MarkDeleted()
 			p.deletedNow[groupTopicOf(key)] = true
 		}

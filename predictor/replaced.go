@@ -68,9 +68,9 @@ func (p *Predictor) lastAdvance(g *model.Group) (last model.Instant) {
 		if pair == nil {
 			continue
 		}
-		// Recent(0) is the current offset, and Recent(1) exists only if the pair had another offset before it.
-		if _, _, advanced := pair.Consumer().Recent(1); advanced {
-			_, at, _ := pair.Consumer().Recent(0)
+		// OffsetChangesAgo(0) is the current offset, and OffsetChangesAgo(1) exists only if the pair had another offset before it.
+		if _, _, advanced := pair.Consumer().OffsetChangesAgo(1); advanced {
+			_, at, _ := pair.Consumer().OffsetChangesAgo(0)
 			last = max(last, at)
 		}
 	}

@@ -95,7 +95,7 @@ func priorityOf(f *Forecast, e *entry, now model.Instant) (samplePriority, bool)
 		return 0, false
 	case pair.ResetUndecided():
 		return sampleUndecided, true
-	case pair.Losses().Below():
+	case pair.Losses().BelowLogStart():
 		// A group below the log start that still commits may be overtaken again before the next poll.
 		return sampleRunning, f.Status == StatusActive
 	case !deletionIsNear(f, e, now):

@@ -80,7 +80,7 @@ func statusOf(g *model.Group, pair *pairstate.Pair) Status {
 		return StatusNeverCommitted
 	case pair.Offset().Deleted:
 		return StatusNeverCommitted
-	case pair.Remainder().Current() && !pair.Offset().Removed && !pair.Losses().Below():
+	case pair.Remainder().CoversAllUnread() && !pair.Offset().Removed && !pair.Losses().BelowLogStart():
 		return StatusRemainder
 	}
 	return StatusActive
@@ -92,7 +92,7 @@ func (fc *forecaster) classify(f *Forecast, e *entry, position model.Offset) {
 	g, pair := e.group, e.pair
 	f.Status = statusOf(g, pair)
 	hasRemainder := pair != nil && (pair.Remainder() != nil || position > pair.Offset().Value)
-	if hasRemainder && f.Lag.IsKnown() && !pair.Losses().Below() {
+	if hasRemainder && f.Lag.IsKnown() && !pair.Losses().BelowLogStart() {
 		fc.includeRemainder(f, pair.Offset().Value)
 	}
 	switch f.Status {
@@ -140,7 +140,7 @@ func (fc *forecaster) hasStopped(state State, g *model.Group, pair *pairstate.Pa
 // committedLately reports whether a pair has committed so recently that its consumer counts as running. It also looks at
 // the time of the last commit, because the consumption history is not updated while the pair is below the log start.
 func committedLately(pair *pairstate.Pair, now model.Instant, poll model.Millis) bool {
-	lastActive := max(pair.LastCommit().After(), pair.Consumer().State().ActiveAt)
+	lastActive := max(pair.LastCommit().MadeAfter(), pair.Consumer().State().ActiveAt)
 	return now.Sub(lastActive) <= pair.Consumer().RunGap(poll)
 }
 

@@ -30,12 +30,12 @@ func (b backlog) activeAt() model.Instant { return b.pair.Consumer().State().Act
 // backlogOf returns the backlog of a pair that has observed the poll. behind is true if the pair has unread records and
 // does not keep up, unless it was rewound, is below the log start, or probably has only transaction markers left.
 func backlogOf(pair *pairstate.Pair, log *history.Log) (b backlog, behind bool) {
-	b = backlog{pair: pair, log: log, lag: log.End() - pair.Slowest(log)}
+	b = backlog{pair: pair, log: log, lag: log.End() - pair.SlowestOffset(log)}
 	observed := pair.Consumer().State()
 	if b.lag <= 0 || !pair.HasOffset() || observed.KeepsUp {
 		return b, false
 	}
-	return b, !observed.Rewound && !pair.Losses().Below() && !pair.Remainder().Current()
+	return b, !observed.Rewound && !pair.Losses().BelowLogStart() && !pair.Remainder().CoversAllUnread()
 }
 
 // observe checks whether one group reads its backlogs on one topic in turns, which means that some are paused while

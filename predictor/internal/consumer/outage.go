@@ -38,7 +38,7 @@ func (t *Tracker) slowedByOutage(r Reading, poll model.Millis) bool {
 	if t.outage == (outage{}) || r.Offset <= t.offsets.last {
 		return false
 	}
-	trend, rateKnown := t.Fit(r.At, poll)
+	trend, rateKnown := t.FitTrend(r.At, poll)
 	expected := trend.PerMs * float64(r.At.Sub(t.offsets.lastAt()))
 	asFastAsBefore := float64(r.Offset-t.offsets.last) >= slowShare*expected
 	if !rateKnown || r.Lag <= 0 || asFastAsBefore {

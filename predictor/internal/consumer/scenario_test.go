@@ -283,7 +283,7 @@ func recordsPerPoll(perMs float64, known bool) int {
 // rateIs checks the rate of Fit, in records per poll.
 func rateIs(want int) step {
 	return check("the fitted rate", want, func(w *world) int {
-		trend, known := w.tracker.Fit(w.now, pollInterval)
+		trend, known := w.tracker.FitTrend(w.now, pollInterval)
 		return recordsPerPoll(trend.PerMs, known)
 	})
 }
@@ -291,7 +291,7 @@ func rateIs(want int) step {
 // rateIsBelow checks that the rate of Fit is known, and less than limit records per poll.
 func rateIsBelow(limit int) step {
 	return func(w *world) {
-		trend, known := w.tracker.Fit(w.now, pollInterval)
+		trend, known := w.tracker.FitTrend(w.now, pollInterval)
 		if got := recordsPerPoll(trend.PerMs, known); !known || got >= limit {
 			w.t.Fatalf("step %d: the fitted rate is %d, want less than %d", w.step, got, limit)
 		}

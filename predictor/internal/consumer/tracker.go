@@ -18,7 +18,7 @@ import (
 // After its first poll a Tracker is in one of four states:
 //
 //	starting   It has seen fewer than two advances at the current rate, so the rate is unknown.
-//	advancing  It has seen two or more advances at the current rate, so Fit can return a trend.
+//	advancing  It has seen two or more advances at the current rate, so FitTrend can return a trend.
 //	stalled    The consumer has a lag, and its offset stood still for longer than stallTimeout.
 //	rewound    The offset moved back, and the rate since then is not trusted yet.
 //
@@ -173,9 +173,9 @@ func (t *Tracker) CommitInterval() model.Millis {
 	return t.intervals.median
 }
 
-// Recent returns the committed offset of n changes ago, and when a poll first saw it. Recent(0) is the current offset.
+// OffsetChangesAgo returns the committed offset of n changes ago, and when a poll first saw it. OffsetChangesAgo(0) is the current offset.
 // ok is false if the history does not reach back that far.
-func (t *Tracker) Recent(n int) (offset model.Offset, at model.Instant, ok bool) {
+func (t *Tracker) OffsetChangesAgo(n int) (offset model.Offset, at model.Instant, ok bool) {
 	if i := t.offsets.len() - 1 - n; i >= 0 {
 		return t.offsets.offset(i), t.offsets.at(i), true
 	}

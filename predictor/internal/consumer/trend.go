@@ -20,14 +20,16 @@ type Trend struct {
 	nextCommit model.Instant
 }
 
-// Mean returns the offset on the straight line at the given time, ignoring the steps between commits.
-func (t Trend) Mean(at model.Instant) float64 { return t.offset + t.PerMs*float64(at.Sub(t.at)) }
+// OffsetOnLine returns the offset on the straight line at the given time, ignoring the steps between commits.
+func (t Trend) OffsetOnLine(at model.Instant) float64 {
+	return t.offset + t.PerMs*float64(at.Sub(t.at))
+}
 
 // At returns the committed offset that is expected at the given time.
 func (t Trend) At(at model.Instant) float64 {
 	switch {
 	case t.interval <= 0:
-		return t.Mean(at)
+		return t.OffsetOnLine(at)
 	case at < t.nextCommit:
 		return t.committed
 	}
@@ -35,8 +37,8 @@ func (t Trend) At(at model.Instant) float64 {
 	return t.committed + t.PerMs*float64(t.interval)*float64(commits)
 }
 
-// Faster returns the trend with perMs added to its rate. perMs may be negative, but the rate does not fall below 0.
-func (t Trend) Faster(perMs float64) Trend {
+// WithAddedRate returns the trend with perMs added to its rate. perMs may be negative, but the rate does not fall below 0.
+func (t Trend) WithAddedRate(perMs float64) Trend {
 	t.PerMs = max(0, t.PerMs+perMs)
 	return t
 }
@@ -45,7 +47,7 @@ func (t Trend) Faster(perMs float64) Trend {
 // consumer never gets there.
 func (t Trend) Reaches(offset model.Offset, now model.Instant) (at model.Instant, ok bool) {
 	const never = 1e15 // This many milliseconds are over 30,000 years. The limit keeps an Instant from overflowing.
-	remaining := float64(offset) - t.Mean(now)
+	remaining := float64(offset) - t.OffsetOnLine(now)
 	if remaining <= 0 {
 		return now, true
 	}
@@ -55,9 +57,9 @@ func (t Trend) Reaches(offset model.Offset, now model.Instant) (at model.Instant
 	return now.Add(model.Millis(remaining/t.PerMs) + t.interval), true
 }
 
-// Fit returns the trend over the longest recent period in which the consumer read at one rate. ok is false until the
+// FitTrend returns the trend over the longest recent period in which the consumer read at one rate. ok is false until the
 // consumer has advanced twice at its current rate.
-func (t *Tracker) Fit(now model.Instant, poll model.Millis) (trend Trend, ok bool) {
+func (t *Tracker) FitTrend(now model.Instant, poll model.Millis) (trend Trend, ok bool) {
 	h := &t.offsets
 	first := t.firstPointToFit()
 	if !t.advancing() || h.len()-first < 2 {

@@ -131,8 +131,8 @@ func (c *LastCommit) Unfinished() (n model.Maybe[model.Offset]) {
 	return n
 }
 
-// On returns the facts that decide when this commit expires, given the topic on which it was made.
-func (c *LastCommit) On(topic string) Commit {
+// ExpiryFacts returns the facts that decide when this commit expires, given the topic on which it was made.
+func (c *LastCommit) ExpiryFacts(topic string) Commit {
 	out := Commit{
 		topic:    topic,
 		after:    unknownIfZero(c.after),
@@ -149,9 +149,9 @@ func (c *LastCommit) On(topic string) Commit {
 
 func unknownIfZero(t model.Instant) model.Maybe[model.Instant] { return model.MaybeOf(t, t != 0) }
 
-// After returns the earliest time at which the commit may have been made. It returns 0 unless this process has dated
+// MadeAfter returns the earliest time at which the commit may have been made. It returns 0 unless this process has dated
 // the commit by reading the group's offsets.
-func (c *LastCommit) After() model.Instant {
+func (c *LastCommit) MadeAfter() model.Instant {
 	if c.inferred {
 		return 0
 	}

@@ -21,9 +21,9 @@ func (s *Schedule) Add(c Commit) {
 	}
 }
 
-// Earliest returns the earliest expiry of a committed offset that still existed at seenAt. If the offset should have
+// EarliestExpiry returns the earliest expiry of a committed offset that still existed at seenAt. If the offset should have
 // expired before seenAt, its retention period was restarted without a poll noticing: renewed is true and at is unknown.
-func (s *Schedule) Earliest(c Commit, seenAt model.Instant) (at model.Maybe[model.Instant], renewed bool) {
+func (s *Schedule) EarliestExpiry(c Commit, seenAt model.Instant) (at model.Maybe[model.Instant], renewed bool) {
 	g := s.group
 	switch {
 	case !g.canExpire():
@@ -56,10 +56,10 @@ func (s *Schedule) lastMemberLeft() (after model.Maybe[model.Instant], by model.
 	return g.lastMembersAt, max(g.emptiedAt, g.lastMembersAt.Or(0))
 }
 
-// Renewed returns the earliest expiry of an offset on the assumption that its consumer committed it again and again
+// ExpiryIfRenewed returns the earliest expiry of an offset on the assumption that its consumer committed it again and again
 // until it stopped, as Kafka's Java consumer does. The result is unknown if the group still has members, or if the
 // offset should have expired by seenAt even on that assumption.
-func (s *Schedule) Renewed(seenAt model.Instant) model.Maybe[model.Instant] {
+func (s *Schedule) ExpiryIfRenewed(seenAt model.Instant) model.Maybe[model.Instant] {
 	g, retention := s.group, s.policy.retention
 	// The consumer's last commit was made between from and until.
 	from, known := s.newest.after.Get()

@@ -141,9 +141,9 @@ func (e *Estimator) Moving(d deadline.Deadline, from model.Offset, trend consume
 	rateError := rateSigmas*trend.StdErr + minRateError*trend.PerMs
 	due := max(r.crossing(trend), d.At) // No later offset is deleted before the consumer's present offset.
 	out := Estimate{Loss: s.CheckAfter(due)}
-	lossIfSlower := s.CheckAfter(r.crossing(trend.Faster(-rateError)))
+	lossIfSlower := s.CheckAfter(r.crossing(trend.WithAddedRate(-rateError)))
 	out.Earliest = e.intervals.edge(lossIfSlower, d.Lo, d.Rule, early)
-	out.Latest = s.CheckAfter(r.crossing(trend.Faster(rateError)))
+	out.Latest = s.CheckAfter(r.crossing(trend.WithAddedRate(rateError)))
 	if due == model.Forever {
 		out.Closest = model.MaybeOf(r.closest(trend))
 		return out

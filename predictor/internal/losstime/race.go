@@ -80,7 +80,7 @@ func (r *race) crossingAtRate(trend consumer.Trend, produceRate float64) model.I
 	}
 	// The consumer's lag in milliseconds grows until it reaches the time for which a segment is kept after it rolls. The
 	// loss comes no earlier than the deletion of the active segment, which includes the records that it has yet to get.
-	lag := (float64(r.end) - trend.Mean(r.now)) / produce
+	lag := (float64(r.end) - trend.OffsetOnLine(r.now)) / produce
 	lagGrowth := 1 - trend.PerMs/produce
 	activeKept := float64(r.stretched(newRecord).Sub(r.now))
 	keptAfterRoll := activeKept - float64(r.schedule.UntilRoll())

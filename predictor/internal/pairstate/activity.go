@@ -34,7 +34,7 @@ type topicActivity struct {
 
 // Add adds the evidence of a pair that has observed the poll. It ignores a pair that has never had an offset.
 func (s *GroupActivity) Add(q *Pair, poll *Poll) {
-	if !q.known {
+	if !q.offsetKnown {
 		return
 	}
 	if !q.activity.Inactive {

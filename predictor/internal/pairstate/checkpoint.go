@@ -34,7 +34,7 @@ func (q *Pair) Save() Checkpoint {
 	c := Checkpoint{
 		Offset:        q.Offset(),
 		Counters:      q.counter.Counters,
-		Counted:       q.counter.counted,
+		Counted:       q.counter.countedUpTo,
 		NextTimestamp: q.resets.nextTimestamp,
 		Purges:        q.resets.purges,
 		Obsolete:      q.resets.obsolete,
@@ -87,7 +87,7 @@ func Restore(c Checkpoint) *Pair {
 		topic:     saved.Topic,
 		activity:  c.Activity,
 		remainder: c.Remainder.clone(),
-		counter:   lossCounter{Counters: c.Counters, counted: c.Counted, started: saved.Known, held: c.Held, passStart: c.PassStart},
+		counter:   lossCounter{Counters: c.Counters, countedUpTo: c.Counted, hasBaseline: saved.Known, held: c.Held, passStart: c.PassStart},
 		resets:    resetDetector{nextTimestamp: c.NextTimestamp, purges: c.Purges, obsolete: c.Obsolete},
 	}
 	assumed := c.Assumed && !saved.Known
@@ -95,8 +95,8 @@ func Restore(c Checkpoint) *Pair {
 		q.offset, q.readAt = saved.Value, saved.ReadAt
 	}
 	if saved.Known {
-		q.known = true
-		q.removed = saved.Removed
+		q.offsetKnown = true
+		q.offsetRemoved = saved.Removed
 		q.commit = expiry.RestoreCommit(c.Commit, saved.Value)
 	}
 	rare := uncommonState{assumed: assumed, expires: c.Expires, restoredAt: c.Restored}
@@ -109,7 +109,7 @@ func Restore(c Checkpoint) *Pair {
 	if episode, isShareGroup := c.ShareEpisode.Get(); isShareGroup {
 		q.share = &shareState{start: saved.Reported, finished: saved.Value, episode: model.Offset(episode)}
 		if episode > 0 {
-			q.share.counted = saved.Value + model.Offset(episode)
+			q.share.countedUpTo = saved.Value + model.Offset(episode)
 		}
 	}
 	if c.Consumer != nil {

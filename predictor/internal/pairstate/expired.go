@@ -9,7 +9,7 @@ import (
 // Expired reports whether the coordinator has expired the offset. It is false for an offset that was deleted before it
 // could expire, and for a share group.
 func (q *Pair) Expired() bool {
-	gone := q.known && q.removed
+	gone := q.offsetKnown && q.offsetRemoved
 	return gone && !q.commit.Deleted() && q.share == nil
 }
 
@@ -35,18 +35,18 @@ func (q *Pair) ObserveRestore(offset model.Offset, at model.Instant) []Loss {
 	if !q.Expired() || q.readAt >= at {
 		return nil
 	}
-	from := max(q.remainder.Skip(q.offset), q.counter.counted)
+	from := max(q.remainder.NextToRead(q.offset), q.counter.countedUpTo)
 	if offset != q.offset {
 		q.remainder = nil
 	}
 	q.offset = offset
-	q.removed = false
+	q.offsetRemoved = false
 	q.counter.BelowSince = 0
-	q.counter.markCounted(offset)
+	q.counter.markCountedUpTo(offset)
 	const isNew = true
 	q.commit.Observe(model.Commit{Offset: offset, LeaderEpoch: -1}, isNew, at, at)
 	q.SetExpiry(0)
-	return q.count(Loss{At: at, From: from, To: offset, Lost: max(0, offset-from), Expired: true})
+	return q.countLoss(Loss{At: at, From: from, To: offset, Lost: max(0, offset-from), Expired: true})
 }
 
 // lastIdleAt returns the time of the last earlier poll in which no member of the group read the topic, or 0 if there
@@ -106,7 +106,7 @@ func (q *Pair) countReturn(poll *Poll) []Loss {
 	if !fresh || !log.HasOffsets() {
 		return nil
 	}
-	previous := q.remainder.Skip(q.offset)
+	previous := q.remainder.NextToRead(q.offset)
 	if commit.Offset <= previous || commit.Offset < log.Start() {
 		return nil
 	}
@@ -121,12 +121,12 @@ func (q *Pair) countReturn(poll *Poll) []Loss {
 	} else if q.HasOffset() { // Nothing shows that the offset had really expired.
 		return nil
 	}
-	losses := q.count(loss)
+	losses := q.countLoss(loss)
 	if losses == nil {
 		return nil
 	}
 
-	q.counter.markCounted(log.Start())
+	q.counter.markCountedUpTo(log.Start())
 	q.resets.tracker = nil // The reset detector must not count the same jump again.
 	q.resets.jumped = true
 	// A tool that commits for a removed group re-creates it without a protocol type.
@@ -141,10 +141,10 @@ func (q *Pair) countReturn(poll *Poll) []Loss {
 // to the log start. It does not add that loss to the counters.
 func (q *Pair) deletedWhileAway(poll *Poll, from model.Offset) Loss {
 	to := max(from, poll.Partition.Log().Start())
-	loss := Loss{At: poll.Snapshot.At, From: from, To: to, Inferred: !q.counter.Below(), Expired: !q.Assumed()}
+	loss := Loss{At: poll.Snapshot.At, From: from, To: to, Inferred: !q.counter.BelowLogStart(), Expired: !q.Assumed()}
 	// A single deleted offset may be a transaction marker, and a group that purges the log has read what it deletes.
 	if to-from > 1 && !q.purgesLog(poll) {
-		loss.Lost = max(0, to-max(from, q.counter.counted))
+		loss.Lost = max(0, to-max(from, q.counter.countedUpTo))
 	}
 	return loss
 }
@@ -201,7 +201,7 @@ func (q *Pair) CountUnseenReturn(log *history.Log, from model.Offset, expired bo
 	if q.pagesForSkipped(loss) {
 		q.counter.Last = now
 	}
-	return q.count(loss)
+	return q.countLoss(loss)
 }
 
 // pagesForSkipped reports whether a loss has skipped records that should page. Records that the group may have read

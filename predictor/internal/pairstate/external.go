@@ -16,12 +16,12 @@ func (q *Pair) observeStale(poll *Poll) {
 	}
 	q.observeCommit(poll, commit)
 	// The offset pages when the log start reaches it. If the source then confirms the offset, the whole gap counts.
-	q.counter.begin(min(commit.Offset, poll.Partition.Log().Start()))
+	q.counter.setBaseline(min(commit.Offset, poll.Partition.Log().Start()))
 }
 
 // NeverActive reports whether the offset was never seen to advance, and had no lag when it was last current.
 func (q *Pair) NeverActive() bool {
-	_, _, advanced := q.consumer.Recent(1)
+	_, _, advanced := q.consumer.OffsetChangesAgo(1)
 	return !advanced && q.consumer.State().KeepsUp
 }
 
@@ -42,7 +42,7 @@ func (q *Pair) sourceMayHaveRemainder(poll *Poll) bool {
 	if log.End()-q.offset <= maxMarkers {
 		return true
 	}
-	_, idleSince, seen := q.consumer.Recent(0)
+	_, idleSince, seen := q.consumer.OffsetChangesAgo(0)
 	if grewAt, ok := log.Ends().Rose(); ok {
 		idleSince = grewAt.Add(-log.Poll()) // The log grew up to a poll before that was seen.
 	}

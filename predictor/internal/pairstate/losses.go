@@ -32,37 +32,37 @@ type Counters struct {
 	Last       model.Instant // Last is when offsets were last lost, or skipped in a way that pages; 0 if never.
 }
 
-// Below reports whether the committed offset is below the log start. It is false if the gap may be a transaction marker
+// BelowLogStart reports whether the committed offset is below the log start. It is false if the gap may be a transaction marker
 // or is otherwise in doubt; see Doubt.
-func (c Counters) Below() bool { return c.BelowSince != 0 }
+func (c Counters) BelowLogStart() bool { return c.BelowSince != 0 }
 
 // lossCounter makes sure that each deleted offset is counted once. It starts at the first log start that is read for
 // the pair. From then on, the pair is either within the log or below the log start, which sets BelowSince until the
 // committed offset is within the log again.
 //
-// Invariant: no offset below counted is counted again, and counted only rises until the pair starts over on a new log
+// Invariant: no offset below countedUpTo is counted again, and countedUpTo only rises until the pair starts over on a new log
 // or without an offset.
 type lossCounter struct {
 	Counters
-	counted model.Offset // counted is the highest log start whose deletions are accounted for.
-	started bool         // The field counted has its first value.
+	countedUpTo model.Offset // countedUpTo is the highest log start whose deletions are accounted for.
+	hasBaseline bool         // The field countedUpTo has its first value.
 	// The last two fields have nothing to do with losses. They are here because they fit into the padding.
 	held      Held
 	passStart uint32 // passStart is Pair.PassStart as a Unix time in seconds, or 0.
 }
 
-// markBelow records that the offset is below the log start. It keeps the time at which that was first recorded.
-func (c *lossCounter) markBelow(now model.Instant) { c.BelowSince = cmp.Or(c.BelowSince, now) }
+// markBelowLogStart records that the offset is below the log start. It keeps the time at which that was first recorded.
+func (c *lossCounter) markBelowLogStart(now model.Instant) { c.BelowSince = cmp.Or(c.BelowSince, now) }
 
-// markCounted records that the deletion of the offsets below end is accounted for.
-func (c *lossCounter) markCounted(end model.Offset) { c.counted = max(c.counted, end) }
+// markCountedUpTo records that the deletion of the offsets below end is accounted for.
+func (c *lossCounter) markCountedUpTo(end model.Offset) { c.countedUpTo = max(c.countedUpTo, end) }
 
-// begin starts counting at the given log start, so that what was deleted before the pair was first seen does not count.
+// setBaseline starts counting at the given log start, so that what was deleted before the pair was first seen does not count.
 // Only the first call has an effect.
-func (c *lossCounter) begin(logStart model.Offset) {
-	if !c.started {
-		c.started = true
-		c.counted = logStart
+func (c *lossCounter) setBaseline(logStart model.Offset) {
+	if !c.hasBaseline {
+		c.hasBaseline = true
+		c.countedUpTo = logStart
 	}
 }
 
@@ -70,17 +70,17 @@ func (c *lossCounter) begin(logStart model.Offset) {
 // lost. A result of 0 or less means none. isMarker says whether the last deleted offset was a transaction marker: a gap
 // of one offset counts only if that is known to be false.
 func (c *lossCounter) observe(offset, logStart model.Offset, isMarker model.Maybe[bool], now model.Instant) (lost model.Offset) {
-	c.begin(logStart)
-	if logStart-offset == 1 && !c.Below() && isMarker.Or(true) {
+	c.setBaseline(logStart)
+	if logStart-offset == 1 && !c.BelowLogStart() && isMarker.Or(true) {
 		if isMarker.IsKnown() { // Otherwise the offset may still count, once the gap has grown.
-			c.markCounted(logStart)
+			c.markCountedUpTo(logStart)
 		}
 		return 0
 	}
-	lost = logStart - max(offset, c.counted)
-	c.markCounted(logStart)
+	lost = logStart - max(offset, c.countedUpTo)
+	c.markCountedUpTo(logStart)
 	if offset < logStart {
-		c.markBelow(now)
+		c.markBelowLogStart(now)
 	} else {
 		c.BelowSince = 0
 	}
@@ -108,7 +108,7 @@ const (
 )
 
 // Doubt returns why the pair cannot be forecast from next, the offset that it reads next, or NoDoubt if it can. It is
-// meant for a pair whose Losses().Below is false.
+// meant for a pair whose Losses().BelowLogStart is false.
 func (q *Pair) Doubt(part *logstate.Partition, next model.Offset) Doubt {
 	if q.share != nil && q.share.doubt != NoDoubt {
 		return q.share.doubt
@@ -131,7 +131,7 @@ func (q *Pair) Doubt(part *logstate.Partition, next model.Offset) Doubt {
 func (q *Pair) countDeleted(poll *Poll) []Loss {
 	log := poll.Partition.Log()
 	now := poll.Snapshot.At
-	offset := q.remainder.Skip(q.offset)
+	offset := q.remainder.NextToRead(q.offset)
 	logStart, known := log.StartRead().Get()
 	if !known {
 		return nil
@@ -141,8 +141,8 @@ func (q *Pair) countDeleted(poll *Poll) []Loss {
 		return nil
 	}
 	// A group that is still processing what it had fetched shows with its next commits how much it has really missed.
-	if q.resets.tracker != nil && q.resets.tracker.Waiting() && logStart-offset > 1 {
-		q.counter.markBelow(now)
+	if q.resets.tracker != nil && q.resets.tracker.ShouldDelayCounting() && logStart-offset > 1 {
+		q.counter.markBelowLogStart(now)
 		return nil
 	}
 	if q.share != nil {
@@ -153,7 +153,7 @@ func (q *Pair) countDeleted(poll *Poll) []Loss {
 		isMarker = model.Known(false)
 	}
 	lost := q.counter.observe(offset, logStart, isMarker, now)
-	return q.count(Loss{At: now, From: logStart - lost, To: logStart, Lost: lost})
+	return q.countLoss(Loss{At: now, From: logStart - lost, To: logStart, Lost: lost})
 }
 
 // countDeletedOfShareGroup counts and returns what was newly deleted before a share group acknowledged it. offset is the
@@ -165,18 +165,18 @@ func (q *Pair) countDeletedOfShareGroup(poll *Poll, offset model.Offset) []Loss 
 	log := poll.Partition.Log()
 	lost := q.share.newlyLost(&q.counter, log, offset, q.commit.Unfinished(), poll.Snapshot.At)
 	// The unacknowledged offsets need not be adjacent, so the range covers every place where they may be.
-	from := max(q.share.start, q.share.finished, q.counter.counted)
-	return q.count(Loss{At: poll.Snapshot.At, From: from, To: log.Start(), Lost: lost})
+	from := max(q.share.start, q.share.finished, q.counter.countedUpTo)
+	return q.countLoss(Loss{At: poll.Snapshot.At, From: from, To: log.Start(), Lost: lost})
 }
 
 // lostBeforeFirstSeen returns the gap of a pair that is below the log start in its first poll. The gap gets a loss
 // record, but the counters leave it out: they would rise again each time the exporter starts without a state file.
 func (q *Pair) lostBeforeFirstSeen(poll *Poll) []Loss {
 	log := poll.Partition.Log()
-	from := q.remainder.Skip(q.offset)
+	from := q.remainder.NextToRead(q.offset)
 	mayBeRemainder := log.End()-from <= maxRemainder
-	hasExactGap := q.share == nil && !q.recreated
-	if !q.counter.Below() || mayBeRemainder || !hasExactGap {
+	hasExactGap := q.share == nil && !q.fromEarlierTopic
+	if !q.counter.BelowLogStart() || mayBeRemainder || !hasExactGap {
 		return nil
 	}
 	return []Loss{{Topic: q.topic, At: poll.Snapshot.At, From: from, To: log.Start(), Lost: log.Start() - from, Preexisting: true}}
@@ -189,7 +189,7 @@ func (q *Pair) countDeletedLog(from, end model.Offset, now model.Instant) []Loss
 	if end > from && probablyRead {
 		return []Loss{{Topic: q.topic, At: now, From: from, To: end, TopicDeleted: true}}
 	}
-	return q.count(Loss{At: now, From: from, To: end, Lost: end - from, TopicDeleted: true})
+	return q.countLoss(Loss{At: now, From: from, To: end, Lost: end - from, TopicDeleted: true})
 }
 
 // countGaps counts and returns the losses in the gaps that resets of the group's offset have left.
@@ -204,9 +204,9 @@ func (q *Pair) countGaps(g *model.Group, gaps []reset.Gap) (losses []Loss) {
 			Inferred:  !gap.Observed,
 			MaybeRead: gap.MaybeRead,
 		}
-		if counted := q.count(loss); counted != nil {
+		if counted := q.countLoss(loss); counted != nil {
 			losses = append(losses, counted...)
-			q.counter.markCounted(gap.Start)
+			q.counter.markCountedUpTo(gap.Start)
 		}
 		if q.pagesForSkipped(loss) && g.HasMembers() { // An operator who moves a stopped group is not paged for that.
 			q.counter.Last = gap.At
@@ -215,9 +215,9 @@ func (q *Pair) countGaps(g *model.Group, gaps []reset.Gap) (losses []Loss) {
 	return losses
 }
 
-// count adds a loss to the counters, and returns it with Topic and FromTime filled in. It returns nil if the loss has
+// countLoss adds a loss to the counters, and returns it with Topic and FromTime filled in. It returns nil if the loss has
 // neither lost nor skipped offsets.
-func (q *Pair) count(loss Loss) []Loss {
+func (q *Pair) countLoss(loss Loss) []Loss {
 	if loss.Lost <= 0 && loss.Skipped == 0 {
 		return nil
 	}

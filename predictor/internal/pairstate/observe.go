@@ -59,10 +59,10 @@ func (q *Pair) Observe(poll *Poll) (losses []Loss) {
 
 	if commit, fresh := poll.Commit.FreshSince(poll.Snapshot.Started); fresh {
 		q.observeCommit(poll, commit)
-		firstSeen := !q.counter.started
+		firstSeen := !q.counter.hasBaseline
 		losses = append(losses, q.countDeleted(poll)...)
 		if firstSeen {
-			q.activity.FoundLost = q.activity.Inactive && q.counter.Below()
+			q.activity.FoundLost = q.activity.Inactive && q.counter.BelowLogStart()
 			losses = append(losses, q.lostBeforeFirstSeen(poll)...)
 		}
 	} else if poll.Group.Kind == model.KindExternal {
@@ -86,10 +86,10 @@ func (q *Pair) observeCommit(poll *Poll, commit model.Commit) {
 	q.dateCommit(poll, commit, readAt)
 	offset := q.interpretCommit(poll, commit, readAt)
 	q.observePass(poll, offset)
-	if !q.known { // The operator has configured an external offset source, so such a source is in use.
+	if !q.offsetKnown { // The operator has configured an external offset source, so such a source is in use.
 		q.activity.Inactive = !poll.Group.HasMembers() && poll.Group.Kind != model.KindExternal
 	}
-	moved := q.known && q.offset != offset
+	moved := q.offsetKnown && q.offset != offset
 	if moved {
 		q.activity = Activity{}
 		q.remainder = nil
@@ -98,15 +98,15 @@ func (q *Pair) observeCommit(poll *Poll, commit model.Commit) {
 	byFasterConsumer := q.observeAlternation(offset, readAt)
 
 	q.offset, q.readAt = offset, readAt
-	q.known = true
-	q.removed = false
+	q.offsetKnown = true
+	q.offsetRemoved = false
 	if q.uncommon != nil {
 		q.uncommon.assumed = false
 	}
 
 	// These steps compare the new offset with the log end.
 	if !poll.hasFreshEnd() { // The lag is unknown, and the consumer may have no leader to read from either.
-		q.resets.jumped = q.resets.jumped || q.counter.Below()
+		q.resets.jumped = q.resets.jumped || q.counter.BelowLogStart()
 		return
 	}
 	q.remainder = q.nextRemainder(poll, moved)
@@ -128,7 +128,7 @@ func (q *Pair) observeCommit(poll *Poll, commit model.Commit) {
 func (q *Pair) dateCommit(poll *Poll, commit model.Commit, readAt model.Instant) {
 	isNew := !q.HasOffset()
 	switch {
-	case !q.known && poll.Absence.Created: // The group did not exist when the groups were last listed.
+	case !q.offsetKnown && poll.Absence.Created: // The group did not exist when the groups were last listed.
 		q.commit.Infer(commit, poll.Absence.Listed, readAt)
 	case isNew: // The group had no offset here when its offsets were last read.
 		q.commit.Observe(commit, isNew, poll.PreviousRead, readAt)
@@ -150,7 +150,7 @@ func (q *Pair) interpretCommit(poll *Poll, commit model.Commit, readAt model.Ins
 		offset = q.offset
 	}
 	if offset != q.offset {
-		q.recreated = false
+		q.fromEarlierTopic = false
 	}
 	if poll.Group.Kind != model.KindShare {
 		q.share = nil
@@ -166,16 +166,16 @@ func (q *Pair) interpretCommit(poll *Poll, commit model.Commit, readAt model.Ins
 // offset changed in this poll.
 func (q *Pair) observeConsumption(poll *Poll, moved bool) {
 	log := poll.Partition.Log()
-	slowest := q.Slowest(log)
+	slowest := q.SlowestOffset(log)
 	// A consumer that stays below the log start reads nothing, or only what it had fetched before.
-	if q.counter.Below() && slowest < log.Start() {
+	if q.counter.BelowLogStart() && slowest < log.Start() {
 		return
 	}
 	q.consumer.Observe(log, poll.Partition.Bases(), consumer.Reading{
 		At:        max(q.readAt, poll.Snapshot.Started),
 		Offset:    slowest,
-		Lag:       log.End() - max(q.remainder.Skip(slowest), log.Start()),
-		AfterLoss: q.counter.Below() || q.resets.jumped,
+		Lag:       log.End() - max(q.remainder.NextToRead(slowest), log.Start()),
+		AfterLoss: q.counter.BelowLogStart() || q.resets.jumped,
 		Inactive:  q.activity.Inactive,
 		NoMembers: ConsumersLeft(poll.Group),
 		Undated:   !moved && poll.awaitsTimestamp(slowest),

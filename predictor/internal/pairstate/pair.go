@@ -35,7 +35,7 @@ import (
 //	Assume                          any state -> assumed
 //	ForgetAssumed, Recreate         any state -> no offset
 //
-// Apart from these states, the offset may be below the log start (see Counters.Below), and the group may have stopped
+// Apart from these states, the offset may be below the log start (see Counters.BelowLogStart), and the group may have stopped
 // using it (see Activity).
 //
 // Invariants: a pair is never both known and assumed. The counts of lost and skipped offsets never decrease, and no
@@ -43,14 +43,14 @@ import (
 //
 // There may be 100,000 pairs, so the rare parts are behind pointers, and the small fields are adjacent.
 type Pair struct {
-	topic     model.TopicID // topic is the id of the topic that the pair was last observed on.
-	offset    model.Offset  // offset is the first offset that the group may not have read.
-	readAt    model.Instant // readAt is when the coordinator last returned the offset, or showed that there is none.
-	known     bool          // The field offset holds a committed offset.
-	removed   bool          // The coordinator no longer has the offset.
-	recreated bool          // The offset was committed on an earlier topic of this name.
-	beyondEnd uint8         // beyondEnd counts the consecutive polls that found the offset above the log end.
-	activity  Activity
+	topic            model.TopicID // topic is the id of the topic that the pair was last observed on.
+	offset           model.Offset  // offset is the first offset that the group may not have read.
+	readAt           model.Instant // readAt is when the coordinator last returned the offset, or showed that there is none.
+	offsetKnown      bool          // The field offset holds a committed offset.
+	offsetRemoved    bool          // The coordinator no longer has the offset.
+	fromEarlierTopic bool          // The offset was committed on an earlier topic of this name.
+	beyondEnd        uint8         // beyondEnd counts the consecutive polls that found the offset above the log end.
+	activity         Activity
 
 	commit    expiry.LastCommit
 	counter   lossCounter
@@ -108,10 +108,10 @@ func (q *Pair) Offset() Offset {
 		Value:     q.offset,
 		Reported:  q.offset,
 		ReadAt:    q.readAt,
-		Known:     q.known,
-		Removed:   q.removed,
-		Deleted:   q.removed && q.commit.Deleted(),
-		Recreated: q.recreated,
+		Known:     q.offsetKnown,
+		Removed:   q.offsetRemoved,
+		Deleted:   q.offsetRemoved && q.commit.Deleted(),
+		Recreated: q.fromEarlierTopic,
 		BeyondEnd: q.beyondEnd >= beyondEndPolls,
 	}
 	if q.share != nil {
@@ -123,12 +123,12 @@ func (q *Pair) Offset() Offset {
 }
 
 // HasOffset reports whether the coordinator had an offset when it was last asked.
-func (q *Pair) HasOffset() bool { return q.known && !q.removed }
+func (q *Pair) HasOffset() bool { return q.offsetKnown && !q.offsetRemoved }
 
-// Slowest returns the offset of the slowest consumer that commits to this pair, which is usually the committed offset.
+// SlowestOffset returns the offset of the slowest consumer that commits to this pair, which is usually the committed offset.
 // If several consumers overwrite each other's commits, it is the remembered offset of the slowest, but no lower than
 // the log start: only a committed offset proves a loss.
-func (q *Pair) Slowest(log *history.Log) model.Offset {
+func (q *Pair) SlowestOffset(log *history.Log) model.Offset {
 	alternation := q.rare().alternation
 	if alternation == nil {
 		return q.offset
@@ -161,8 +161,8 @@ func ConsumersLeft(g *model.Group) bool { return g.State == "Empty" && g.Protoco
 // ObserveNoOffset records that the coordinator has no offset for the pair. Any later offset is then committed on the
 // present topic, and not on an earlier topic of the same name.
 func (q *Pair) ObserveNoOffset() {
-	q.removed = q.commit.Seen()
-	q.recreated = false
+	q.offsetRemoved = q.commit.Seen()
+	q.fromEarlierTopic = false
 }
 
 // Retire marks the pair as abandoned, until a member joins or an offset of its group changes.
@@ -176,16 +176,16 @@ func (q *Pair) Recreate(id model.TopicID, old *logstate.DeletedLog, now model.In
 	return losses
 }
 
-// Excuse records that the group does not need the offsets below end, so that their deletion is no loss.
-func (q *Pair) Excuse(end model.Offset) { q.counter.markCounted(end) }
+// ExcuseLossBelow records that the group does not need the offsets below end, so that their deletion is no loss.
+func (q *Pair) ExcuseLossBelow(end model.Offset) { q.counter.markCountedUpTo(end) }
 
 // changeTopic moves the pair to the topic id, and forgets what it knew of reading the previous topic. If old, the
 // deleted log of that topic, is not nil, it counts and returns what was unread there.
 func (q *Pair) changeTopic(id model.TopicID, old *logstate.DeletedLog, now model.Instant) (losses []Loss) {
-	if q.known && old != nil {
+	if q.offsetKnown && old != nil {
 		losses = q.leaveDeletedLog(old, now)
 	}
-	if q.removed && q.topic != (model.TopicID{}) { // The remembered offset says nothing about the new log.
+	if q.offsetRemoved && q.topic != (model.TopicID{}) { // The remembered offset says nothing about the new log.
 		q.commit.MarkDeleted()
 	}
 	q.topic = id
@@ -206,16 +206,16 @@ func (q *Pair) leaveDeletedLog(old *logstate.DeletedLog, now model.Instant) []Lo
 	from := q.offset
 	// Kafka stores a consumer group's offset by topic name, so it carries over to the new topic. A share group's
 	// offset is stored by topic id, and never does.
-	carriesOver := q.share == nil && !q.removed
+	carriesOver := q.share == nil && !q.offsetRemoved
 	if carriesOver {
-		q.recreated = true
+		q.fromEarlierTopic = true
 	} else if unacknowledged, ok := q.commit.Unfinished().Get(); ok {
 		from = max(from, old.End-unacknowledged)
 	}
-	from = max(q.remainder.Skip(from), old.Start, q.counter.counted)
+	from = max(q.remainder.NextToRead(from), old.Start, q.counter.countedUpTo)
 	losses := q.countDeletedLog(from, old.End, now)
-	q.counter.counted = 0
-	q.counter.started = false
+	q.counter.countedUpTo = 0
+	q.counter.hasBaseline = false
 	q.counter.BelowSince = 0
 	q.counter.passStart = 0
 	return losses
@@ -235,13 +235,13 @@ func (q *Pair) Held() Held { return q.counter.held }
 // for a later loss record, because that timestamp cannot be looked up after the record's deletion.
 func (q *Pair) ObserveReport(log *history.Log, held Held) {
 	q.counter.held = held
-	if !q.known {
+	if !q.offsetKnown {
 		return
 	}
 	followingReset := q.resets.tracker != nil && !q.resets.tracker.Idle()
 	if followingReset && q.resets.nextTimestamp != 0 { // Keep the timestamp from before the possible loss.
 		return
 	}
-	timestamp, _ := log.Times().Newest(max(q.offset, q.counter.counted))
+	timestamp, _ := log.Times().Newest(max(q.offset, q.counter.countedUpTo))
 	q.resets.nextTimestamp = uint32(min(max(0, timestamp.Or(0)/1000), math.MaxUint32))
 }

@@ -17,21 +17,21 @@ func (q *Pair) Position(part *logstate.Partition) (_ model.Offset, ok bool) {
 	if q.Assumed() {
 		return q.offset, q.Required()
 	}
-	deleted := q.removed && q.commit.Deleted()
-	if !q.known || deleted {
+	deleted := q.offsetRemoved && q.commit.Deleted()
+	if !q.offsetKnown || deleted {
 		return 0, false
 	}
 	// A Remainder is recorded only once the log is idle. A required group's markers are left out before that too.
 	if q.Required() && q.remainder == nil && q.mayBeAtMarkers(part) {
 		return part.Log().End(), true
 	}
-	return q.remainder.Skip(q.Slowest(part.Log())), true
+	return q.remainder.NextToRead(q.SlowestOffset(part.Log())), true
 }
 
 // mayBeAtMarkers reports whether the only unread offsets are one or two that may be transaction markers.
 func (q *Pair) mayBeAtMarkers(part *logstate.Partition) bool {
 	log := part.Log()
-	unread := log.End() - q.Slowest(log)
+	unread := log.End() - q.SlowestOffset(log)
 	if unread < 1 || unread > maxMarkers {
 		return false
 	}
@@ -77,7 +77,7 @@ func (q *Pair) Assumed() bool { return q.rare().assumed }
 func (q *Pair) Assume(part *logstate.Partition, offset model.Offset) {
 	if !q.Assumed() {
 		q.startOver(part.ID())
-		q.counter.counted = part.Log().Start()
+		q.counter.countedUpTo = part.Log().Start()
 		q.editRare().assumed = true
 	}
 	q.offset = offset
@@ -89,24 +89,24 @@ func (q *Pair) ForgetAssumed() { q.startOver(q.topic) }
 // ObserveStillUncommitted records that a poll found no committed offset for a pair with an assumed offset. If the group
 // is required, it counts and returns the records from the assumed offset on that were newly deleted.
 func (q *Pair) ObserveStillUncommitted(log *history.Log, now model.Instant) []Loss {
-	from := max(q.offset, q.counter.counted)
+	from := max(q.offset, q.counter.countedUpTo)
 	q.readAt = now
-	q.counter.markCounted(log.Start())
+	q.counter.markCountedUpTo(log.Start())
 	if !q.Required() || log.Start() <= from {
 		return nil
 	}
-	return q.count(Loss{At: now, From: from, To: log.Start(), Lost: log.Start() - from})
+	return q.countLoss(Loss{At: now, From: from, To: log.Start(), Lost: log.Start() - from})
 }
 
 // RecallExpired gives the pair an offset that another process read at readAt, and that has since expired. left says
 // whether the group has gone on without this topic.
 func (q *Pair) RecallExpired(topic model.TopicID, offset model.Offset, readAt model.Instant, left bool) {
-	counted := max(q.counter.counted, offset)
+	counted := max(q.counter.countedUpTo, offset)
 	q.startOver(topic)
 	q.offset, q.readAt = offset, readAt
-	q.known = true
-	q.removed = true
-	q.counter.begin(counted)
+	q.offsetKnown = true
+	q.offsetRemoved = true
+	q.counter.setBaseline(counted)
 	q.activity.Left = left
 	q.commit.MarkSeen()
 	q.consumer.MarkReading()

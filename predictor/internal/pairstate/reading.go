@@ -16,7 +16,7 @@ func (q *Pair) showsReading(poll *Poll, commit model.Commit) bool {
 	if q.consumer.SeenReading() || Subscribed(g, poll.Key.Topic) {
 		return true
 	}
-	advanced := q.known && commit.Offset > q.Offset().Reported
+	advanced := q.offsetKnown && commit.Offset > q.Offset().Reported
 	if !advanced {
 		return false
 	}
@@ -24,13 +24,13 @@ func (q *Pair) showsReading(poll *Poll, commit model.Commit) bool {
 	if g.HasMembers() || g.Kind == model.KindExternal || commit.LeaderEpoch >= 0 {
 		return true
 	}
-	if _, _, advancedBefore := q.consumer.Recent(1); advancedBefore {
+	if _, _, advancedBefore := q.consumer.OffsetChangesAgo(1); advancedBefore {
 		return true
 	}
 	// A first advance without members and without a leader epoch is an operator's reset, unless the group may always
 	// commit like that and its offset needed no repair.
 	commitsLikeTool := !ConsumersLeft(g) && !q.commit.HasEpoch()
-	neededRepair := q.counter.Below() || q.removed
+	neededRepair := q.counter.BelowLogStart() || q.offsetRemoved
 	return commitsLikeTool && !neededRepair
 }
 
@@ -60,7 +60,7 @@ func (q *Pair) beginsNewPass(poll *Poll, offset model.Offset) bool {
 		return false
 	}
 	// Members that repeat only the records since the commit before, as after a rebalance, continue their pass.
-	commitBefore, _, hasCommitBefore := q.consumer.Recent(1)
+	commitBefore, _, hasCommitBefore := q.consumer.OffsetChangesAgo(1)
 	withinLastCommit := hasCommitBefore && offset >= commitBefore && offset > poll.Partition.Log().Start()
 	if poll.Group.HasMembers() && withinLastCommit {
 		return false
@@ -79,5 +79,5 @@ func (q *Pair) AtOpenTransaction(lastStable model.Maybe[model.Offset], logStart 
 	if !known || offset > stable {
 		return false
 	}
-	return stable-q.remainder.Skip(offset) <= maxRemainder
+	return stable-q.remainder.NextToRead(offset) <= maxRemainder
 }

@@ -24,11 +24,11 @@ type Remainder struct {
 	Followed  bool          `json:"f,omitempty"` // Records follow the remainder: the log has grown beyond End.
 }
 
-// Current reports whether nothing but the remainder is unread. r may be nil.
-func (r *Remainder) Current() bool { return r != nil && !r.Followed }
+// CoversAllUnread reports whether nothing but the remainder is unread. r may be nil.
+func (r *Remainder) CoversAllUnread() bool { return r != nil && !r.Followed }
 
-// Skip returns the first offset, at or above the committed offset, that the group is expected to read. r may be nil.
-func (r *Remainder) Skip(committed model.Offset) model.Offset {
+// NextToRead returns the first offset, at or above the committed offset, that the group is expected to read. r may be nil.
+func (r *Remainder) NextToRead(committed model.Offset) model.Offset {
 	switch {
 	case r == nil:
 		return committed
@@ -66,7 +66,7 @@ func (q *Pair) nextRemainder(poll *Poll, moved bool) *Remainder {
 	if !log.HasOffsets() || q.offset >= log.End() {
 		return r
 	}
-	if q.share != nil || q.recreated { // Neither offset is "last record + 1" of this log.
+	if q.share != nil || q.fromEarlierTopic { // Neither offset is "last record + 1" of this log.
 		return r
 	}
 	now := max(q.readAt, poll.Snapshot.Started) // A stale external source is not read at every poll.
@@ -81,7 +81,7 @@ func (q *Pair) nextRemainder(poll *Poll, moved bool) *Remainder {
 	if q.Required() {
 		r.keepOnlyMarkers()
 	}
-	if r.Current() && log.Start() > r.NoRecordsBelow { // Retention has deleted offsets that may have been records.
+	if r.CoversAllUnread() && log.Start() > r.NoRecordsBelow { // Retention has deleted offsets that may have been records.
 		r.NoRecordsBelow = min(log.Start(), r.End)
 		r.DeletedAt = now
 	}
@@ -115,7 +115,7 @@ func (q *Pair) detectRemainder(r *Remainder, poll *Poll, moved bool, now model.I
 	}
 
 	// The rest is inferred from a consumer that stands still just before the log end.
-	if exact || moved || r.Current() {
+	if exact || moved || r.CoversAllUnread() {
 		return r
 	}
 	if q.offset == 0 || unread > maxRemainder { // A log begins with a record, and many offsets include records.
@@ -124,12 +124,12 @@ func (q *Pair) detectRemainder(r *Remainder, poll *Poll, moved bool, now model.I
 	if !q.Required() && !q.consumerIsRunning(poll) {
 		return r
 	}
-	foundBelow := q.counter.Below() && q.counter.Lost == 0
+	foundBelow := q.counter.BelowLogStart() && q.counter.Lost == 0
 	logIsEmpty := log.Start() == log.End()
-	if logIsEmpty && (!q.counter.started || foundBelow) { // The few offsets were deleted before the first poll.
+	if logIsEmpty && (!q.counter.hasBaseline || foundBelow) { // The few offsets were deleted before the first poll.
 		return noRecordsUpTo(log.End())
 	}
-	if q.counter.Below() {
+	if q.counter.BelowLogStart() {
 		return r
 	}
 	return r.inferFromIdleLog(log, &q.consumer, q.offset, now)
@@ -138,7 +138,7 @@ func (q *Pair) detectRemainder(r *Remainder, poll *Poll, moved bool, now model.I
 // inferFromIdleLog returns a Remainder for the few offsets from the committed offset to the log end, once neither the log
 // nor that offset has moved for longer than usual. Until then it returns r, which may be nil.
 func (r *Remainder) inferFromIdleLog(log *history.Log, tracker *consumer.Tracker, committed model.Offset, now model.Instant) *Remainder {
-	_, committedAt, seen := tracker.Recent(0)
+	_, committedAt, seen := tracker.OffsetChangesAgo(0)
 	if !seen {
 		return r
 	}
@@ -163,7 +163,7 @@ func (r *Remainder) inferFromIdleLog(log *history.Log, tracker *consumer.Tracker
 // grewSoonAfterCommit reports whether the log last grew so soon after the last commit that the new offsets may be
 // transaction markers. It is also true if the log was never seen to grow.
 func grewSoonAfterCommit(log *history.Log, tracker *consumer.Tracker) bool {
-	_, committedAt, _ := tracker.Recent(0)
+	_, committedAt, _ := tracker.OffsetChangesAgo(0)
 	grewAt, grew := log.Ends().Rose()
 	return !grew || grewAt.Sub(committedAt) <= markerDelay+log.Poll()
 }

@@ -41,7 +41,7 @@ func (d *resetDetector) observe(q *Pair, poll *Poll) (gaps []reset.Gap) {
 	reading := q.resetReading(poll, commit.Offset)
 	if d.tracker != nil || q.mayBeOvertaken(poll, &reading) {
 		// The copy stays on the stack unless it is kept: the tracker of a lagging group is usually idle again at once.
-		tracker := d.resume(q, poll.Partition.Log())
+		tracker := d.resumeTracker(q, poll.Partition.Log())
 		gaps = q.feedResetTracker(&tracker, poll.Group, reading)
 		d.jumped = d.jumped || tracker.JumpedSince(q.readAt)
 		d.tracker = nil
@@ -56,10 +56,10 @@ func (d *resetDetector) observe(q *Pair, poll *Poll) (gaps []reset.Gap) {
 // hasComparableOffset reports whether a jump from the pair's offset to the offset in this poll could show a reset. It
 // cannot if the pair is new, if its offset is from an earlier topic, or if it has had no current offset for a while.
 func (q *Pair) hasComparableOffset(poll *Poll) bool {
-	if !q.counter.started || q.recreated {
+	if !q.counter.hasBaseline || q.fromEarlierTopic {
 		return false
 	}
-	longRemoved := q.removed && poll.Snapshot.Started.Sub(q.readAt) > missingPolls*poll.Partition.Log().Poll()
+	longRemoved := q.offsetRemoved && poll.Snapshot.Started.Sub(q.readAt) > missingPolls*poll.Partition.Log().Poll()
 	return !longRemoved && !q.sourceHadGap(poll)
 }
 
@@ -88,7 +88,7 @@ func (q *Pair) resetReading(poll *Poll, committed model.Offset) reset.Reading {
 // mayBeOvertaken reports whether retention may have overtaken the group: its offset is or was below the log start, or it
 // has advanced from a place that may have been deleted since the last poll.
 func (q *Pair) mayBeOvertaken(poll *Poll, reading *reset.Reading) bool {
-	if q.counter.Below() || reading.Committed < reading.Start {
+	if q.counter.BelowLogStart() || reading.Committed < reading.Start {
 		return true
 	}
 	// A group that keeps up jumps with every burst, and a group that purges the log is always just ahead of its start.
@@ -108,24 +108,24 @@ func (q *Pair) purgesLog(poll *Poll) bool {
 // detectPurge decides at each new deletion whether the group purges the log. It does if the deletion does not look like
 // retention's, which removes whole segments, and ends just behind a group that reads normally.
 func (d *resetDetector) detectPurge(q *Pair, poll *Poll, logStart model.Offset) {
-	commitBefore, _, hasAdvanced := q.consumer.Recent(1)
-	newDeletion := logStart > q.counter.counted
+	commitBefore, _, hasAdvanced := q.consumer.OffsetChangesAgo(1)
+	newDeletion := logStart > q.counter.countedUpTo
 	if !hasAdvanced || !newDeletion {
 		return
 	}
 	// A later purge may end on a segment boundary by chance.
 	notByRetention := d.purges || !poll.Partition.StartIsBase()
-	readsNormally := d.tracker == nil && !d.jumped && !q.counter.Below()
+	readsNormally := d.tracker == nil && !d.jumped && !q.counter.BelowLogStart()
 	d.purges = notByRetention && readsNormally && logStart >= commitBefore
 }
 
 // isObsolete reports whether a commit moves a reading group back to an offset that was deleted before the previous
 // poll. Such a commit undoes no reading, and is ignored unless the group stays there for longer than maxObsoleteAge.
 func (q *Pair) isObsolete(committed, logStart model.Offset, now model.Instant) bool {
-	if !q.known || q.share != nil {
+	if !q.offsetKnown || q.share != nil {
 		return false
 	}
-	if committed >= min(q.offset, q.counter.counted, logStart) {
+	if committed >= min(q.offset, q.counter.countedUpTo, logStart) {
 		return false
 	}
 	if q.rare().alternation.isConfirmed() { // The slower of several consumers may really be at that offset.
@@ -136,22 +136,22 @@ func (q *Pair) isObsolete(committed, logStart model.Offset, now model.Instant) b
 	return wasReading && now.Sub(state.ActiveAt) <= q.consumer.CommitInterval()+maxObsoleteAge
 }
 
-// resume returns a copy of the running tracker. If there is none, it starts one from the pair's last poll and from its
+// resumeTracker returns a copy of the running tracker. If there is none, it starts one from the pair's last poll and from its
 // consumption history.
-func (d *resetDetector) resume(q *Pair, log *history.Log) reset.Tracker {
+func (d *resetDetector) resumeTracker(q *Pair, log *history.Log) reset.Tracker {
 	if d.tracker != nil {
 		return *d.tracker
 	}
-	last := reset.Reading{At: q.readAt, Start: q.counter.counted, Committed: q.remainder.Skip(q.offset), End: q.offset}
+	last := reset.Reading{At: q.readAt, Start: q.counter.countedUpTo, Committed: q.remainder.NextToRead(q.offset), End: q.offset}
 	// The log end at that poll is known only if the history of the log end reaches back that far.
 	if firstSampleAt, _, ok := log.Ends().First(); ok && firstSampleAt.Sub(last.At) < log.Poll() {
 		last.End = model.Offset(log.Ends().At(last.At))
 	}
-	if q.counter.Below() && last.Start <= q.offset { // The process restarted before the loss was counted.
+	if q.counter.BelowLogStart() && last.Start <= q.offset { // The process restarted before the loss was counted.
 		last.Start = log.Start()
 	}
 	advancedAt := last.At
-	if offset, _, ok := q.consumer.Recent(0); ok && offset == last.Committed {
+	if offset, _, ok := q.consumer.OffsetChangesAgo(0); ok && offset == last.Committed {
 		advancedAt = q.consumer.State().ActiveAt
 	}
 	tracker := reset.New(log.Poll(), last, advancedAt)
@@ -166,14 +166,14 @@ func (d *resetDetector) resume(q *Pair, log *history.Log) reset.Tracker {
 func (q *Pair) feedResetTracker(tracker *reset.Tracker, g *model.Group, reading reset.Reading) []reset.Gap {
 	reading.Obsolete = q.isObsolete(reading.Committed, reading.Start, reading.At)
 	reading.CommitInterval = q.consumer.CommitInterval()
-	reading.Committed = q.remainder.Skip(reading.Committed)
-	reading.Counted = q.counter.counted
+	reading.Committed = q.remainder.NextToRead(reading.Committed)
+	reading.Counted = q.counter.countedUpTo
 	reading.NoMembers = ConsumersLeft(g)
 	reading.External = g.Kind == model.KindExternal
 	reading.Required = q.Required()
 	if q.share != nil {
 		reading.Share = true
-		reading.Counted = max(reading.Counted, q.share.counted)
+		reading.Counted = max(reading.Counted, q.share.countedUpTo)
 	}
 	return tracker.Observe(reading)
 }
@@ -182,7 +182,7 @@ func (q *Pair) feedResetTracker(tracker *reset.Tracker, g *model.Group, reading 
 func (q *Pair) SetSampled(log *history.Log, sampled bool) {
 	q.resets.sampled = sampled
 	if sampled {
-		q.resets.tracker = new(q.resets.resume(q, log))
+		q.resets.tracker = new(q.resets.resumeTracker(q, log))
 	}
 }
 
@@ -218,5 +218,5 @@ func (q *Pair) JumpUnconfirmed() bool {
 
 // NeedsLogStart reports whether the log start must be read at every poll to count this pair's losses.
 func (q *Pair) NeedsLogStart() bool {
-	return !q.counter.started || q.counter.Below() || q.resets.tracker != nil
+	return !q.counter.hasBaseline || q.counter.BelowLogStart() || q.resets.tracker != nil
 }

@@ -19,7 +19,7 @@ type shareState struct {
 	finished    model.Offset              // All offsets below finished are known to be acknowledged.
 	previousEnd model.Maybe[model.Offset] // previousEnd is the log end at the previous poll.
 	episode     model.Offset              // episode counts the offsets lost since the group was last within the log.
-	counted     model.Offset              // counted is the log start at the last call of newlyLost.
+	countedUpTo model.Offset              // countedUpTo is the log start at the last call of newlyLost.
 	doubt       Doubt                     // doubt is why the last call of newlyLost could not decide, or NoDoubt.
 }
 
@@ -59,17 +59,17 @@ func (s *shareState) newlyLost(
 	counter *lossCounter, log *history.Log, offset model.Offset, unfinished model.Maybe[model.Offset], now model.Instant,
 ) model.Offset {
 	logStart := log.Start()
-	counter.begin(logStart)
+	counter.setBaseline(logStart)
 	s.doubt = NoDoubt
-	s.counted = logStart
+	s.countedUpTo = logStart
 
 	unacknowledged, hasCount := unfinished.Get()
 	withinLog := offset >= logStart
 	mayAllBeInLog := hasCount && unacknowledged <= log.End()-logStart
 	if withinLog || mayAllBeInLog {
 		// The deleted offsets are settled if the group is past them, or if an episode that counted them ends.
-		if withinLog || counter.Below() {
-			counter.markCounted(logStart)
+		if withinLog || counter.BelowLogStart() {
+			counter.markCountedUpTo(logStart)
 			s.episode = 0
 		}
 		counter.BelowSince = 0
@@ -81,13 +81,13 @@ func (s *shareState) newlyLost(
 		return 0
 	}
 	gap := min(unacknowledged, logStart-offset)
-	if gap == 1 && !counter.Below() {
+	if gap == 1 && !counter.BelowLogStart() {
 		s.doubt = MaybeMarker
 		return 0
 	}
-	lostInEpisode := min(gap, logStart-counter.counted)
+	lostInEpisode := min(gap, logStart-counter.countedUpTo)
 	lost := max(0, lostInEpisode-s.episode)
 	s.episode += lost
-	counter.markBelow(now)
+	counter.markBelowLogStart(now)
 	return lost
 }

@@ -78,9 +78,9 @@ func (c *cohort) hasSuccessorFor(old Group) bool {
 	return c.taken < len(c.members) && c.members[c.taken].Active >= old.Active
 }
 
-// compare returns a negative number if the next unmatched member of c is a likelier successor of the group old than the
+// compareAsSuccessor returns a negative number if the next unmatched member of c is a likelier successor of the group old than the
 // next unmatched member of other. The likelier successor is the group that started closer to the end of old.
-func (c *cohort) compare(other *cohort, old Group) int {
+func (c *cohort) compareAsSuccessor(other *cohort, old Group) int {
 	a, b := c.members[c.taken], other.members[other.taken]
 	return cmp.Or(cmp.Compare(handoverGap(a, old), handoverGap(b, old)), lastActiveFirst(a, b))
 }

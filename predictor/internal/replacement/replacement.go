@@ -63,7 +63,7 @@ func likeliestSuccessor(candidates []*cohort, old Group) (best *cohort) {
 		if !c.hasSuccessorFor(old) {
 			continue
 		}
-		if best == nil || c.compare(best, old) < 0 {
+		if best == nil || c.compareAsSuccessor(best, old) < 0 {
 			best = c
 		}
 	}

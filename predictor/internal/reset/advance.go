@@ -26,23 +26,23 @@ const (
 
 // advance is a rise of a group's committed offset that may have passed over deleted offsets.
 type advance struct {
-	rate       rate          // This is the group's consumption rate before the advance.
-	from       model.Offset  // This is the committed offset before the advance.
-	since      model.Instant // The group may have been reading from this time on.
-	before     Reading       // This is the last reading before the group can have reached the deleted offsets.
-	after      Reading       // This is the first reading with the new committed offset.
-	resolution model.Millis  // This is the time between two readings, and so how late a commit may be seen.
-	wasRunning bool          // The group was committing regularly before the advance.
-	observed   bool          // The old committed offset was seen below the log start.
+	rate           rate          // This is the group's consumption rate before the advance.
+	from           model.Offset  // This is the committed offset before the advance.
+	since          model.Instant // The group may have been reading from this time on.
+	before         Reading       // This is the last reading before the group can have reached the deleted offsets.
+	after          Reading       // This is the first reading with the new committed offset.
+	resolution     model.Millis  // This is the time between two readings, and so how late a commit may be seen.
+	wasRunning     bool          // The group was committing regularly before the advance.
+	seenBelowStart bool          // The old committed offset was seen below the log start.
 	// uncommitted is how long a group that had stopped may have read, at an unknown rate, before this commit.
 	uncommitted model.Millis
 	// endBeforeDeletion is the log end offset when the group was last seen at or above the log start.
 	endBeforeDeletion model.Offset
 }
 
-// exceeds reports whether a number of offsets is more than factor times what the group can have read since its
+// exceedsReadable reports whether a number of offsets is more than factor times what the group can have read since its
 // previous commit.
-func (a *advance) exceeds(offsets model.Offset, factor float64) bool {
+func (a *advance) exceedsReadable(offsets model.Offset, factor float64) bool {
 	return a.rate.exceeded(Step{offsets, a.after.At.Sub(a.since)}, a.resolution, factor)
 }
 
@@ -50,10 +50,10 @@ func (a *advance) exceeds(offsets model.Offset, factor float64) bool {
 // if the old offset was seen below the log start, and none if the group had also stopped.
 func (a *advance) isJump() bool {
 	offsets := a.after.Committed - a.from
-	if a.observed {
-		return !a.wasRunning || a.exceeds(offsets, observedJumpFactor)
+	if a.seenBelowStart {
+		return !a.wasRunning || a.exceedsReadable(offsets, observedJumpFactor)
 	}
-	return a.exceeds(offsets, inferredJumpFactor)
+	return a.exceedsReadable(offsets, inferredJumpFactor)
 }
 
 // explainedBySpeedUp reports whether faster reading, rather than a reset, explains a jump of the committed offset.
@@ -78,7 +78,7 @@ func (a *advance) produceRate() float64 {
 func (a *advance) resetTarget() resetTarget {
 	mayHaveReadAll := a.mayHaveReadAll()
 	// If a required group was stopped below the log start, it may have skipped its backlog, however small that was.
-	inDoubt := a.after.Required && a.observed && !a.wasRunning
+	inDoubt := a.after.Required && a.seenBelowStart && !a.wasRunning
 	switch {
 	case a.passedBacklog() && (inDoubt || !mayHaveReadAll):
 		return latest
@@ -109,7 +109,7 @@ func (a *advance) passedBacklog() bool {
 
 // mayHaveReadAll reports whether the group is fast enough to have read from the log start up to its new offset.
 func (a *advance) mayHaveReadAll() bool {
-	return !a.exceeds(a.after.Committed-a.after.Start, inferredJumpFactor)
+	return !a.exceedsReadable(a.after.Committed-a.after.Start, inferredJumpFactor)
 }
 
 // earliestResetTime returns the earliest time at which the group's offset can have been reset.
@@ -138,28 +138,28 @@ func (a *advance) suggestsReset() bool {
 	}
 	// If the two readings are far apart, the deletion is assumed to lie near the middle between them.
 	deletedAt := a.before.At.Add(max(0, a.after.At.Sub(a.before.At)/2-a.resolution))
-	return a.resetTarget() != elsewhere && a.from+a.rate.expected(deletedAt.Sub(a.since)) < a.after.Start
+	return a.resetTarget() != elsewhere && a.from+a.rate.offsetsReadIn(deletedAt.Sub(a.since)) < a.after.Start
 }
 
 // gap returns the offsets that the group missed: the whole advance, less what the group is estimated to have read
 // before and after its reset.
 func (a *advance) gap() Gap {
 	start := max(a.from, min(a.after.Start, a.after.Committed))
-	g := Gap{At: a.after.At, From: max(a.from, a.after.Counted), Start: start, Resumed: start, Observed: a.observed}
+	g := Gap{At: a.after.At, From: max(a.from, a.after.Counted), Start: start, Resumed: start, Observed: a.seenBelowStart}
 	elapsed := a.after.At.Sub(a.since)
 	beyondStart := a.after.Committed - start
 	var readBefore model.Offset // The group read this many offsets between its previous commit and the reset.
 	switch a.resetTarget() {
 	case earliest:
-		readBefore = max(0, a.rate.expected(elapsed)-beyondStart)
+		readBefore = max(0, a.rate.offsetsReadIn(elapsed)-beyondStart)
 	case latest:
 		ago, readAfter := a.sinceResetToLatest()
 		g.Resumed = max(start, a.after.Committed-readAfter)
 		hadTime := a.uncommitted > promptCommit && beyondStart <= maxReadPerMs*model.Offset(a.uncommitted)
 		g.MaybeRead = hadTime || a.mayHaveReadAll()
-		readBefore = a.rate.expected(elapsed - ago)
+		readBefore = a.rate.offsetsReadIn(elapsed - ago)
 	case elsewhere:
-		readBefore = a.rate.expected(a.before.At.Sub(a.since))
+		readBefore = a.rate.offsetsReadIn(a.before.At.Sub(a.since))
 	}
 	if !a.wasRunning {
 		readBefore = 0

@@ -50,9 +50,9 @@ func (r *rate) interval() model.Millis {
 	return model.Millis(r.median(func(s Step) float64 { return float64(s.Took) }))
 }
 
-// usual yields the steps that show the group's normal speed. It skips a step that is so fast that it must be a seek, or
+// usualSteps yields the steps that show the group's normal speed. It skips a step that is so fast that it must be a seek, or
 // so slow that it must include a pause. The newest step never counts as a seek: the group may just have sped up.
-func (r *rate) usual(yield func(Step) bool) {
+func (r *rate) usualSteps(yield func(Step) bool) {
 	median := r.median(Step.perMs)
 	for i, s := range r.steps[:r.n] {
 		isNewest := i == r.n-1
@@ -70,7 +70,7 @@ func (r *rate) usual(yield func(Step) bool) {
 // perMs returns the mean consumption rate in offsets per millisecond, or 0 if it is unknown.
 func (r *rate) perMs() float64 {
 	var total Step
-	for s := range r.usual {
+	for s := range r.usualSteps {
 		total.Offsets += s.Offsets
 		total.Took += s.Took
 	}
@@ -80,8 +80,8 @@ func (r *rate) perMs() float64 {
 	return total.perMs()
 }
 
-// expected returns how many offsets the group reads in the time d at its mean rate.
-func (r *rate) expected(d model.Millis) model.Offset {
+// offsetsReadIn returns how many offsets the group reads in the time d at its mean rate.
+func (r *rate) offsetsReadIn(d model.Millis) model.Offset {
 	return model.Offset(r.perMs() * float64(max(0, d)))
 }
 
@@ -89,7 +89,7 @@ func (r *rate) expected(d model.Millis) model.Offset {
 // Commits are seen up to resolution late, so s may have taken that much longer than it seems.
 func (r *rate) exceeded(s Step, resolution model.Millis, factor float64) bool {
 	most := r.perMs() * float64(s.Took)
-	for usual := range r.usual {
+	for usual := range r.usualSteps {
 		most = max(most, usual.perMs()*float64(min(usual.Took, s.Took+resolution)))
 	}
 	return float64(s.Offsets) > factor*most

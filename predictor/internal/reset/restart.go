@@ -47,5 +47,5 @@ func (r *Restart) MaybeRead() bool {
 	if readOldRecord || hadTimeUnseen {
 		return passed <= maxReadPerMs*model.Offset(r.Running)
 	}
-	return float64(passed) <= inferredJumpFactor*float64(r.rate.expected(r.Running))
+	return float64(passed) <= inferredJumpFactor*float64(r.rate.offsetsReadIn(r.Running))
 }

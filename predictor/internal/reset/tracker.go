@@ -60,10 +60,10 @@ type Tracker struct {
 	obsolete bool          // The group's newest commit is of an offset that had already been deleted.
 	// beforeReset is the newest reading that certainly precedes any reset that the next commit may reveal.
 	beforeReset Reading
-	// belowSince is when the committed offset was first seen below the log start, and passedBy is the first log start
+	// belowSince is when the committed offset was first seen below the log start, and overtakingStart is the first log start
 	// offset that was seen above it. Both have a meaning only while the committed offset is below the log start.
-	belowSince model.Instant
-	passedBy   model.Offset
+	belowSince      model.Instant
+	overtakingStart model.Offset
 	// endBeforeDeletion is the log end when the group was last seen at or above the log start.
 	endBeforeDeletion model.Offset
 	// unconfirmed is a jump that cannot be judged before the next log start offset or the group's next commits.
@@ -76,7 +76,7 @@ type Tracker struct {
 func New(poll model.Millis, last Reading, advancedAt model.Instant) Tracker {
 	return Tracker{
 		poll: poll, last: last, advancedAt: advancedAt, beforeReset: last,
-		belowSince: last.At, passedBy: last.Start, endBeforeDeletion: last.End,
+		belowSince: last.At, overtakingStart: last.Start, endBeforeDeletion: last.End,
 	}
 }
 
@@ -148,13 +148,13 @@ func (t *Tracker) observeAdvance(r Reading) *advance {
 	a := t.describeAdvance(r)
 	var mayBeReset bool
 	switch {
-	case a.observed:
+	case a.seenBelowStart:
 		// For a stopped group, a single deleted offset is no evidence: it may be a transaction marker.
 		mayHaveLost := a.wasRunning || t.last.Start-a.from > 1
-		mayBeReset = r.Committed >= t.passedBy && mayHaveLost
+		mayBeReset = r.Committed >= t.overtakingStart && mayHaveLost
 	case t.obsolete && a.resetTarget() == latest:
 		// The group went from a deleted offset to the log end. That skips records only if it had a backlog.
-		mayBeReset = a.exceeds(t.last.End-a.from, inferredJumpFactor)
+		mayBeReset = a.exceedsReadable(t.last.End-a.from, inferredJumpFactor)
 		a.after.OldStart = false // The verdict on this jump does not depend on the log start.
 	case r.OldStart:
 		// The log start may have passed the group unseen. Its next read decides.
@@ -171,7 +171,7 @@ func (t *Tracker) observeAdvance(r Reading) *advance {
 	// The rate learns only from ordinary reading. An advance from below the log start may include a small reset. A jump
 	// counts as reading if the only reason to suspect it is that the log start was read early.
 	onlyEarlyStart := a.after.OldStart && !r.OldStart
-	if !a.observed && (!jumped || onlyEarlyStart) {
+	if !a.seenBelowStart && (!jumped || onlyEarlyStart) {
 		t.rate.add(Step{r.Committed - a.from, r.At.Sub(t.advancedAt)})
 	}
 	t.advancedAt = r.At
@@ -194,7 +194,7 @@ func (t *Tracker) describeAdvance(r Reading) advance {
 		after:             r,
 		resolution:        t.poll,
 		wasRunning:        t.isRunning(),
-		observed:          t.last.belowStart(),
+		seenBelowStart:    t.last.belowStart(),
 		endBeforeDeletion: t.endBeforeDeletion,
 	}
 	if t.isSampled(r.At) {
@@ -231,7 +231,7 @@ func (t *Tracker) uncommittedTime(r Reading) (d model.Millis) {
 // needsConfirmation reports whether a jump must wait for later readings before it counts as a reset. It must if the
 // log start at the time is not known yet, or if the group had time to speed up unseen before the deletion.
 func (t *Tracker) needsConfirmation(a *advance) bool {
-	if !a.observed {
+	if !a.seenBelowStart {
 		maySpeedUp := a.after.At.Sub(a.since) >= t.poll/2 && a.rate.known()
 		return a.after.OldStart || maySpeedUp
 	}
@@ -253,7 +253,7 @@ func (t *Tracker) confirm(r Reading, nextJump *advance) *advance {
 	if a == nil || r.OldStart {
 		return nil
 	}
-	if a.after.OldStart && !a.observed { // The jump has been waiting for the log start offset that r brings.
+	if a.after.OldStart && !a.seenBelowStart { // The jump has been waiting for the log start offset that r brings.
 		a.after.Start = r.Start
 		a.after.OldStart = false
 		// A log start that is read too long after a sample may be from a deletion that followed the jump.
@@ -271,7 +271,7 @@ func (t *Tracker) confirm(r Reading, nextJump *advance) *advance {
 		return nil
 	}
 	t.unconfirmed = nil
-	resetAgain := nextJump != nil && (nextJump.observed || nextJump.resetTarget() == earliest)
+	resetAgain := nextJump != nil && (nextJump.seenBelowStart || nextJump.resetTarget() == earliest)
 	if !resetAgain && a.explainedBySpeedUp(progress, r) {
 		return nil
 	}
@@ -291,14 +291,14 @@ func (t *Tracker) tooEarlyToJudge(progress Step) bool {
 // jump that r shows, or nil.
 func (t *Tracker) remember(r Reading, jump *advance) {
 	jumped := jump != nil
-	if jumped && (jump.observed || !jump.after.OldStart) {
+	if jumped && (jump.seenBelowStart || !jump.after.OldStart) {
 		t.jumpedAt = r.At
 	}
 	if jumped || !t.last.belowStart() {
 		t.belowSince = r.At
 	}
-	if !t.last.belowStart() || r.Committed >= t.passedBy {
-		t.passedBy = r.Start
+	if !t.last.belowStart() || r.Committed >= t.overtakingStart {
+		t.overtakingStart = r.Start
 	}
 	if !r.belowStart() && !r.OldStart {
 		t.beforeReset, t.endBeforeDeletion = r, r.End
@@ -330,16 +330,16 @@ func (t *Tracker) isSampled(now model.Instant) bool {
 	return t.sampledAt != 0 && now.Sub(t.sampledAt) < t.poll
 }
 
-// Waiting reports whether the caller should wait before it counts a loss. That is so, for up to maxWait, while the
+// ShouldDelayCounting reports whether the caller should wait before it counts a loss. That is so, for up to maxWait, while the
 // committed offset is below the log start but the group is still running: its next commits will show what it missed.
 // Without readings between polls, waiting would delay the report of every loss. The caller should then wait only if
 // the group's next commit is expected to reach the log start.
-func (t *Tracker) Waiting() bool {
+func (t *Tracker) ShouldDelayCounting() bool {
 	r := t.last
 	if !r.belowStart() || !t.isRunning() || r.At.Sub(t.belowSince) > maxWait {
 		return false
 	}
-	return t.isSampled(r.At) || r.Committed+t.rate.expected(t.rate.interval()) >= r.Start
+	return t.isSampled(r.At) || r.Committed+t.rate.offsetsReadIn(t.rate.interval()) >= r.Start
 }
 
 // Undecided reports whether the group's next commits may establish a gap.
