@@ -6,8 +6,8 @@ import "kafka-retention-exporter/model"
 // unique, so no record is removed. Once half of the log is dirty (LogCleanerManager), segments are
 // merged up to segment.bytes (Cleaner.groupSegmentsBySize) and then expire together.
 type cleaner struct {
-	bases []model.Offset // bases of the merged segments
-	upTo  model.Offset   // segments with a lower base are clean
+	bases []model.Offset // The base offsets of the merged segments.
+	upTo  model.Offset   // Segments with a lower base offset are clean.
 }
 
 // minDirtyRatio is min.cleanable.dirty.ratio.
@@ -22,11 +22,12 @@ func (c *cleaner) clean(log *model.Log, now model.Instant) {
 	}
 	verdict := model.Decide(c.view(segments), log.Marks(), log.Settings(), now, model.Release{})
 	if verdict.Deleted > 0 {
-		_ = log.RaiseStart(verdict.Start) // never above the high watermark
+		_ = log.RaiseStart(verdict.Start) // This cannot fail: the new start is never above the high watermark.
 	}
 	dropBelowStart(log, now)
 }
 
+// dirty reports whether the segments that were not yet cleaned hold more than minDirtyRatio of the closed bytes.
 func (c *cleaner) dirty(closed []model.Segment) bool {
 	var dirty, all model.Bytes
 	for _, s := range closed {
@@ -38,12 +39,14 @@ func (c *cleaner) dirty(closed []model.Segment) bool {
 	return all > 0 && float64(dirty) > minDirtyRatio*float64(all)
 }
 
+// merge groups consecutive closed segments into merged ones of up to limit bytes, and marks them all as clean.
 func (c *cleaner) merge(closed []model.Segment, limit model.Bytes) {
 	c.bases = c.bases[:0]
 	var size model.Bytes
 	for i, s := range closed {
 		if i == 0 || size+s.Size > limit {
-			c.bases, size = append(c.bases, s.Base), 0
+			c.bases = append(c.bases, s.Base)
+			size = 0
 		}
 		size += s.Size
 	}
@@ -52,16 +55,17 @@ func (c *cleaner) merge(closed []model.Segment, limit model.Bytes) {
 	}
 }
 
-// view returns the segments after merging.
+// view returns the segments as the broker would have them, with each merged group as one segment.
 func (c *cleaner) view(segments []model.Segment) []model.Segment {
 	var out []model.Segment
-	k := 0
+	next := 0 // This indexes the first of c.bases that is not below the present segment.
 	for _, s := range segments {
-		for k < len(c.bases) && c.bases[k] < s.Base {
-			k++
+		for next < len(c.bases) && c.bases[next] < s.Base {
+			next++
 		}
-		merged := s.Base < c.upTo && !(k < len(c.bases) && c.bases[k] == s.Base)
-		if n := len(out); merged && n > 0 {
+		beginsGroup := next < len(c.bases) && c.bases[next] == s.Base
+		joinsPrevious := s.Base < c.upTo && !beginsGroup
+		if n := len(out); joinsPrevious && n > 0 {
 			out[n-1].Size += s.Size
 			out[n-1].Largest = max(out[n-1].Largest, s.Largest)
 			continue

@@ -22,19 +22,19 @@ func Play(p *Plan) *track.Track {
 		Polls: polls, LostTrue: lost, LostSaid: e.lostBefore + e.counter, Spent: model.MillisOf(e.spent()),
 	}
 	var peak observedPeak
-	for i, m := range truths {
-		if m.restart {
-			peak = w.records.initialPeak(m.at, p.Retention)
+	for i, actual := range truths {
+		if actual.restart {
+			peak = w.records.initialPeak(actual.at, p.Retention)
 		}
-		if total, ok := m.sized.Get(); ok {
-			peak.observe(m.at, total, p.Exporter.Poll)
+		if total, ok := actual.sized.Get(); ok {
+			peak.observe(actual.at, total, p.Exporter.Poll)
 		}
-		w.label(&t.Polls[i], m, peak.rate)
+		w.label(&t.Polls[i], actual, peak.rate)
 	}
 	return t
 }
 
-// fallBehind gives the group its initial lag.
+// fallBehind gives the group its initial lag, by moving its committed offset back by Reader.Behind.
 func (w *world) fallBehind() {
 	if w.plan.Reader.Behind <= 0 {
 		return
@@ -45,34 +45,39 @@ func (w *world) fallBehind() {
 	}
 }
 
-// runPolls polls until the episode ends, or until shortly after a loss that would only repeat.
+// runPolls returns the exporter's polls, and the true state at each. It polls until the episode ends. If the group
+// cannot recover, it ends up to a fifth of the retention after the first loss, because further losses add nothing new.
 func runPolls(w *world, e *exporter) ([]track.Poll, []truth) {
 	most := w.plan.Watch/e.Poll + 1
 	polls, truths := make([]track.Poll, 0, most), make([]truth, 0, most)
-	var m truth
-	after := model.Millis(w.random.Int63n(int64(w.plan.Retention / 5)))
+	var actual truth
+	afterLoss := model.Millis(w.random.Int63n(int64(w.plan.Retention / 5)))
 	for due := w.plan.Start; due < w.plan.end(); due = due.Add(e.Poll) {
 		at := e.schedule(due)
 		w.advance(at)
-		if w.lostFor(after) {
+		if w.lostFor(afterLoss) {
 			break
 		}
 		if e.misses(at) {
 			continue
 		}
-		e.onOffsetFetch = func(read bool) { m = w.truth().asRead(m, read) }
-		if poll, ok := e.poll(w); ok {
-			poll.Knowing = w.oracle(poll.Said, w.byteForecast(e))
-			m.sized, m.restart = e.sized, e.coldStart()
-			polls, truths = append(polls, poll), append(truths, m)
+		e.onOffsetFetch = func(read bool) { actual = w.truth().asRead(actual, read) }
+		poll, ok := e.poll(w)
+		if !ok {
+			continue
 		}
+		poll.Knowing = w.oracle(poll.Said, w.byteForecast(e))
+		actual.sized = e.sized
+		actual.restart = e.coldStart()
+		polls = append(polls, poll)
+		truths = append(truths, actual)
 	}
 	return polls, truths
 }
 
-// lostFor reports whether a group that cannot recover had its first loss more than after ago.
-func (w *world) lostFor(after model.Millis) bool {
-	return len(w.losses) > 0 && !w.group.Sound && w.now.Sub(w.losses[0].from) > after
+// lostFor reports whether the group cannot recover, and its first loss began more than span ago.
+func (w *world) lostFor(span model.Millis) bool {
+	return len(w.losses) > 0 && !w.group.Sound && w.now.Sub(w.losses[0].from) > span
 }
 
 // runToOutcome continues without polls until the outcomes of the last poll are known, for at most 8
@@ -83,7 +88,9 @@ func (w *world) runToOutcome(truths []truth) {
 	}
 	last := truths[len(truths)-1]
 	for limit := w.now.Add(8 * w.plan.Retention); w.now < limit; {
-		if w.deletedAt(last).IsKnown() && (w.group.Sound || w.loss(last).IsKnown()) || w.drained() {
+		lossSettled := w.group.Sound || w.loss(last).IsKnown()
+		outcomesKnown := w.deletedAt(last).IsKnown() && lossSettled
+		if outcomesKnown || w.drained() {
 			return
 		}
 		w.advance(w.now.Add(w.plan.Retention / 8))

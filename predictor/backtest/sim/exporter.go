@@ -16,55 +16,62 @@ import (
 
 // Exporter configures the simulated exporter.
 type Exporter struct {
-	Poll     model.Millis
-	Jitter   model.Millis // maximum delay of a poll
-	Takes    model.Millis // maximum duration of a poll
-	Missed   float64      // fraction of polls that are skipped
-	Away     []interval   // outages without polls
-	Fails    float64      // fraction of reads that fail
+	Poll     model.Millis // The interval between polls.
+	Jitter   model.Millis // The longest delay of a poll.
+	Takes    model.Millis // The longest duration of a poll.
+	Missed   float64      // The fraction of polls that are skipped.
+	Away     []interval   // The outages, in which there are no polls.
+	Fails    float64      // The fraction of reads that fail.
 	Restarts []model.Instant
-	Remember bool         // use a state file
-	Skew     model.Millis // exporter clock minus broker clock
+	Remember bool         // The exporter has a state file.
+	Skew     model.Millis // The exporter's clock minus the broker's.
 }
 
-// Names in the snapshots.
+// These are the names of the simulated topic and group in the snapshots.
 const (
 	topicName = "t"
 	groupName = "g"
 )
 
+// key names the simulated partition.
 var key = model.PartitionKey{Topic: topicName}
 
 // exporter stands in for the collector and feeds the real engine.
+//
+// Like the collector, it keeps its last readings between polls, and uses them when a read fails or is not yet due. A
+// restart drops those readings and makes a new engine, which recalls the old one's memory only with a state file.
+// lostBefore plus counter is always the number of lost offsets counted in the episode.
 type exporter struct {
 	Exporter
-	plan           *Plan
-	random         *rand.Rand
-	pred           *predictor.Predictor
-	engine         *engine.Engine
-	restarts       []model.Instant
-	restored       bool  // the last start used a state file
-	lostBefore     int64 // offsets counted lost before restarts without a state file
-	counter        int64
-	took           []time.Duration                        // duration of each report
-	last           model.Partition                        // from the previous poll
-	lastPartitions map[model.PartitionKey]model.Partition // from the previous poll, neighbours included
+	plan       *Plan
+	random     *rand.Rand
+	pred       *predictor.Predictor
+	engine     *engine.Engine
+	restarts   []model.Instant // The restarts that are still to come.
+	restored   bool            // The last start used a state file.
+	lostBefore int64           // The lost offsets counted before the last restart without a state file.
+	counter    int64           // The lost offsets in the last forecast.
+	took       []time.Duration // How long each of the predictor's reports took.
+
+	last           model.Partition                        // The simulated partition in the previous poll.
+	lastPartitions map[model.PartitionKey]model.Partition // All partitions of the previous poll, with the neighbours.
 	settings       map[model.BrokerID]model.Read[model.Settings]
-	sizedAt        model.Instant
-	followerReadAt model.Instant
-	oldestOf       model.Offset // the log start whose timestamp has been looked up
-	configAt       model.Instant
-	metaAt         model.Instant
-	topicID        model.TopicID   // from the last metadata read
-	onOffsetFetch  func(read bool) // called at each attempt to read committed offsets
 	groups         map[string]model.Group
-	sized          model.Maybe[model.Bytes] // total bytes produced, if this poll read the size
-	seen           track.Seen
-	readSchedule   model.Attention // reads that may be deferred
-	rereadStart    bool            // do not defer the log start until a read succeeds
+	topicID        model.TopicID // The topic id at the last read of the metadata.
+	oldestOf       model.Offset  // The log start whose timestamp has been looked up, or -1.
+
+	// These are the times of the last reads of the size, the follower's log start, the config and the metadata. They
+	// are 0 before the first read.
+	sizedAt, followerReadAt, configAt, metaAt model.Instant
+
+	onOffsetFetch func(read bool)          // Each attempt to read the committed offsets calls this with its success.
+	sized         model.Maybe[model.Bytes] // The bytes ever produced; known only if this poll read the size.
+	seen          track.Seen               // What this poll gives the baseline rules.
+	readSchedule  model.Attention          // The reads that the predictor allows to be deferred.
+	rereadStart   bool                     // The log start must not be deferred until a read of it succeeds.
 }
 
-// Read intervals and clock tolerance of the simulated exporter.
+// These are the simulated exporter's intervals between reads, and its clock tolerance.
 const (
 	sizesEvery     = 10 * minute
 	configsEvery   = minute
@@ -86,10 +93,17 @@ func (e *exporter) start(w *world) {
 		Predictor: timedPredictor{e.pred, &e.took}, Lookup: w.lookup, Now: func() model.Instant { return e.clock(w) },
 		Interval: e.Poll, MaxAge: engine.MaxAge(e.Poll),
 	})
-	e.last, e.lastPartitions, e.groups = model.Partition{}, nil, nil
+	e.last = model.Partition{}
+	e.lastPartitions = nil
+	e.groups = nil
 	e.settings = map[model.BrokerID]model.Read[model.Settings]{}
-	e.sizedAt, e.followerReadAt, e.configAt, e.metaAt, e.oldestOf = 0, 0, 0, 0, -1
-	e.readSchedule, e.rereadStart = model.Attention{}, false
+	e.sizedAt = 0
+	e.followerReadAt = 0
+	e.configAt = 0
+	e.metaAt = 0
+	e.oldestOf = -1
+	e.readSchedule = model.Attention{}
+	e.rereadStart = false
 }
 
 // restart simulates a process restart, with the state file if there is one.
@@ -101,11 +115,12 @@ func (e *exporter) restart(w *world) {
 		e.engine.Recall(before)
 		return
 	}
-	e.lostBefore, e.counter = e.lostBefore+e.counter, 0
+	e.lostBefore += e.counter
+	e.counter = 0
 }
 
-// spent returns the median report duration times the number of reports. A sum would include other
-// load on the machine.
+// spent returns the time spent forecasting, as the median duration of a report times the number of reports. A sum
+// would include other load on the machine.
 func (e *exporter) spent() time.Duration {
 	if len(e.took) == 0 {
 		return 0
@@ -133,7 +148,8 @@ func (e *exporter) misses(at model.Instant) bool {
 	return missed || within(e.Away, at)
 }
 
-// poll reads the world, advancing its time, and forecasts. ok is false while the broker is down.
+// poll reads the world, which advances the world's time, and runs the engine on the snapshot. ok is false while the
+// leader is down.
 func (e *exporter) poll(w *world) (p track.Poll, ok bool) {
 	if len(e.restarts) > 0 && w.now >= e.restarts[0] {
 		e.restarts = e.restarts[1:]

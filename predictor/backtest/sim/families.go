@@ -12,12 +12,14 @@ type Family struct {
 	Name string
 	Axis track.Axis
 	// Tuned marks a development family. Set it as soon as a family prompts a change to the predictor
-	// or the scorer. The others are held out.
+	// or the scorer. The other families are held out, so their scores show how well the predictor generalizes.
 	Tuned bool
-	// weight is the relative probability that episodes of other axes draw this family; 0 is never.
+	// weight is the relative probability that an episode whose family leaves this axis open draws this family for it.
+	// A family with the weight 0 is never drawn.
 	weight int
-	set    func(*draw)
-	// with fixes further axes.
+	// set fills in the family's part of a plan.
+	set func(*draw)
+	// with holds the families that this one puts on further axes, instead of leaving them to chance.
 	with []Family
 }
 
@@ -26,7 +28,7 @@ func Families() []Family {
 	return slices.Concat(rules(), producers(), consumers(), infrastructure(), surges())
 }
 
-// fixed returns what the family puts on an axis, unless it leaves that axis to chance.
+// fixed returns the family that f puts on an axis. The second result is false if f leaves that axis to chance.
 func (f Family) fixed(axis track.Axis) (Family, bool) {
 	for _, other := range f.with {
 		if other.Axis == axis {
@@ -51,7 +53,8 @@ func (d *draw) pick(axis track.Axis) Family {
 	}
 	pick := d.Intn(sum)
 	for _, f := range entries {
-		if pick -= f.weight; pick < 0 {
+		pick -= f.weight
+		if pick < 0 {
 			return f
 		}
 	}

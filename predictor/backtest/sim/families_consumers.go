@@ -51,10 +51,12 @@ func healthy(d *draw) {
 	}
 }
 
-// commits sets the commit interval. Below a third of a poll it would only cost simulation time.
+// commits sets the commit interval, to at least a third of the poll interval. More frequent commits would look the
+// same to the exporter, and only cost simulation time.
 func (d *draw) commits(gap model.Millis) { d.Reader.Gap = max(gap, d.Exporter.Poll/3) }
 
-// pause stops the group during [at, until).
+// pause stops the group during [at, until), and makes that the onset of its fault. state, if not empty, is the group
+// state during the pause.
 func (d *draw) pause(at, until model.Instant, state string) {
 	if d.Reader.Protocol == "" {
 		state = ""
@@ -63,7 +65,8 @@ func (d *draw) pause(at, until model.Instant, state string) {
 	d.Onset = model.Known(at)
 }
 
-// faultTime draws a time early enough for a loss one retention later to be observed.
+// faultTime draws the start of a fault, early enough for the exporter to observe a loss one retention later. It may
+// lie before the exporter's start.
 func (d *draw) faultTime() model.Instant {
 	return d.Start.Add(model.Millis(d.between(-0.15, 0.45) * float64(d.Watch)))
 }
@@ -80,27 +83,29 @@ func emptyGroup(d *draw) {
 	d.pause(d.faultTime(), model.Forever, "Empty")
 }
 
-// slow consumes a fraction of the produce rate. Its initial lag puts the loss within the polling
-// period.
+// slow draws a group that reads at the fraction share of the produce rate. Its initial lag is chosen to put the loss
+// within the polling period.
 func slow(share float64) func(*draw) {
 	return func(d *draw) {
 		healthy(d)
 		d.Reader.Sound = false
 		d.Reader.PerMs = d.Producer.PerMs * share
-		until := d.between(0.3, 0.85) * float64(d.Watch) / float64(d.Retention)
-		d.Reader.Behind = model.Millis(max(0.02, min(0.97, 1-(1-share)*until)) * float64(d.Retention))
+		// Both values are fractions of the retention. The lag grows at the rate 1-share, and the loss comes at a lag of 1.
+		untilLoss := d.between(0.3, 0.85) * float64(d.Watch) / float64(d.Retention)
+		initialLag := max(0.02, min(0.97, 1-(1-share)*untilLoss))
+		d.Reader.Behind = model.Millis(initialLag * float64(d.Retention))
 		d.Onset = model.Known(d.Start)
 	}
 }
 
-// belowPeak keeps up with the mean produce rate but not with the daily peak.
+// belowPeak draws a group that keeps up with the mean produce rate but not with the daily peak.
 func belowPeak(d *draw) {
 	healthy(d)
 	d.Reader.PerMs = d.Producer.PerMs * d.between(1.03, 1.2)
 	d.Reader.Behind = d.duration(0, 0.6)
 }
 
-// recovers reads too slowly for a while.
+// recovers draws a group that reads too slowly for a while, and then three to six times as fast.
 func recovers(d *draw) {
 	slow(d.between(0.3, 0.6))(d)
 	d.Reader.Sound = true
@@ -108,7 +113,8 @@ func recovers(d *draw) {
 	d.Reader.Spells = []Spell{{interval: interval{from, model.Forever}, Times: d.between(3, 6)}}
 }
 
-// stall pauses the group for a fraction of a record's lifetime, then lets it catch up.
+// stall draws a group that pauses and then catches up. The pause lasts between the fractions from and to of a record's
+// mean lifetime, which is the retention plus half a segment.
 func stall(from, to float64) func(*draw) {
 	return func(d *draw) {
 		healthy(d)
@@ -142,14 +148,14 @@ func commitsEvery(every model.Millis) func(*draw) {
 	}
 }
 
-// Variants of a periodic job.
+// A periodic job either runs on time, skips one run, or drifts because its period is slightly off.
 const (
 	onTime = iota
 	skipped
 	drifting
 )
 
-// cron is a periodic job that reads to the log end in each run.
+// cron draws a periodic job that reads to the log end in each run. variant is onTime, skipped or drifting.
 func cron(variant int) func(*draw) {
 	return func(d *draw) {
 		healthy(d)
@@ -158,10 +164,12 @@ func cron(variant int) func(*draw) {
 		d.Reader.Gap = max(d.Exporter.Poll*3/2, period/300)
 		d.OnTime = variant == onTime
 		d.Watch = max(d.Watch, 6*period)
-		at, drift := d.Begin.Add(model.Millis(d.Float64()*float64(period))), model.Millis(0)
+		at := d.Begin.Add(model.Millis(d.Float64() * float64(period)))
+		var drift model.Millis
 		if variant == drifting {
 			drift = model.Millis(d.between(-0.06, 0.06) * float64(period))
 		}
+		// The exporter sees at least three runs before the skipped one, so that it can learn the schedule.
 		skip := 4 + int(d.Start.Sub(at)/period) + d.Intn(2)
 		for i := 0; at < d.end().Add(8*d.Retention); i++ {
 			if variant == skipped && i == skip {
@@ -175,6 +183,8 @@ func cron(variant int) func(*draw) {
 	}
 }
 
+// reset draws a group whose offsets an operator resets: a slow group to the log end if toLatest is set, and otherwise
+// a healthy group to the log start.
 func reset(toLatest bool) func(*draw) {
 	return func(d *draw) {
 		healthy(d)
@@ -192,20 +202,20 @@ func reset(toLatest bool) func(*draw) {
 	}
 }
 
-// noOffset has members long before it commits for the first time.
+// noOffset draws a group that has members long before it commits for the first time.
 func noOffset(d *draw) {
 	healthy(d)
 	d.Reader.Protocol = "consumer"
 	d.Reader.Born = d.Start.Add(d.duration(0.1, 1))
 }
 
-// wide is a group on many partitions, of which one is slow.
+// wide draws a group on eight partitions, which is slow or has stopped on one of them.
 func wide(d *draw) {
 	[]func(*draw){slow(0.5), slow(0.8), stop}[d.Intn(3)](d)
 	d.Reader.Width = 7
 }
 
-// expired is an empty group whose committed offset expires.
+// expired draws a group without members whose committed offset expires.
 func expired(d *draw) {
 	emptyGroup(d)
 	at, _ := d.Onset.Get()

@@ -23,9 +23,9 @@ func infrastructure() []Family {
 	}
 }
 
-// during draws a time between the fractions 0.1 and to of the polling period.
-func (d *draw) during(to float64) model.Instant {
-	return d.Start.Add(model.Millis(d.between(0.1, to) * float64(d.Watch)))
+// during draws a time in the polling period: after its first tenth, and before the fraction latest of it.
+func (d *draw) during(latest float64) model.Instant {
+	return d.Start.Add(model.Millis(d.between(0.1, latest) * float64(d.Watch)))
 }
 
 // slowPolls sometimes lengthens the polls, so that an incident can fall between two reads of one

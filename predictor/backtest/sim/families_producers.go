@@ -30,8 +30,8 @@ func flat(d *draw) {
 
 func (d *draw) timeOfDay() model.Millis { return model.Millis(d.Int63n(int64(day))) }
 
-// traceShape draws a matching trace and a starting point. It returns false half of the time, and if
-// no trace matches.
+// traceShape draws one of the recorded traces for which matches is true, and a starting point in it. The second result
+// is false if no trace matches, and otherwise half of the time, so that generated traffic is used too.
 func (d *draw) traceShape(matches func(Trace) bool) (Shape, bool) {
 	var fit []Trace
 	for _, t := range d.traces {
@@ -111,6 +111,7 @@ func backfill(d *draw) {
 	d.event(at, track.Backfill)
 }
 
+// disorder backdates a tenth of the writes, so that timestamps are out of order.
 func disorder(d *draw) {
 	flat(d)
 	if d.oneIn(2) {
@@ -119,8 +120,8 @@ func disorder(d *draw) {
 	d.Producer.Late, d.Producer.LateBy = 0.1, min(hour, d.Retention/8)
 }
 
-// futureTimestamp adds one record dated up to an hour ahead, or much further as older brokers
-// allowed.
+// futureTimestamp adds one record whose timestamp is up to an hour ahead. In half of the episodes it is up to three
+// retentions ahead, as older brokers allowed.
 func futureTimestamp(d *draw) {
 	flat(d)
 	at := d.Start.Add(model.Millis(d.between(-0.3, 0.6) * float64(d.Watch)))
@@ -132,6 +133,7 @@ func futureTimestamp(d *draw) {
 	d.event(at, track.FutureStamp)
 }
 
+// sizeStep makes the records four times larger or smaller from a random time on.
 func sizeStep(d *draw) {
 	flat(d)
 	times := 4.0

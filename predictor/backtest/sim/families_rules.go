@@ -25,7 +25,7 @@ func limited(rule track.Rule) func(*draw) {
 	}
 }
 
-// belowSegmentMs has retention.ms below segment.ms.
+// belowSegmentMs draws a topic whose retention.ms is below its segment.ms.
 func belowSegmentMs(d *draw) {
 	limited(track.ByTime)(d)
 	if d.Regime == RolledByTime {
@@ -33,7 +33,7 @@ func belowSegmentMs(d *draw) {
 	}
 }
 
-// compactDelete is a compacted topic with retention.ms, which the log cleaner enforces.
+// compactDelete draws a compacted topic with retention.ms, which the log cleaner enforces.
 func compactDelete(d *draw) {
 	limited(track.ByTime)(d)
 	d.Settings.Policy = model.PolicyCompactDelete

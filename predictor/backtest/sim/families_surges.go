@@ -20,7 +20,8 @@ type surge struct {
 	stopped     bool // The group has stopped.
 }
 
-// surgeFamily draws the surge with the group. The topic has its size by then, so R is the retention at the usual rate.
+// surgeFamily returns a family with steady traffic under retention.bytes and a lasting surge. The surge is drawn on
+// the group's axis, after the topic has been sized, so that the plan's retention holds for the usual rate.
 func surgeFamily(name string, s surge) Family {
 	return Family{Name: name, Axis: track.ProducerAxis, Tuned: true, set: flat, with: []Family{
 		{Name: "size", Axis: track.RuleAxis, set: limitedAndRolledBySize},
@@ -28,13 +29,14 @@ func surgeFamily(name string, s surge) Family {
 	}}
 }
 
-// limitedAndRolledBySize keeps segment.ms from delaying the loss.
+// limitedAndRolledBySize draws a topic with retention.bytes whose segments roll by size, so that segment.ms cannot
+// delay the loss.
 func limitedAndRolledBySize(d *draw) {
 	limited(track.BySize)(d)
 	d.Regime = RolledBySize
 }
 
-// overtake adds a group, and a surge that makes it lose records after about 2% to 40% of R.
+// overtake adds a group, and a surge that makes it lose records after about 2% to 40% of the retention.
 func (s surge) overtake(d *draw) {
 	healthy(d)
 	d.Reader.Sound = false
@@ -42,8 +44,10 @@ func (s surge) overtake(d *draw) {
 	if s.afterBursts {
 		d.addBurstsBefore(begin)
 	}
-	room := 1 + d.span/2                       // The room is in units of retention.bytes.
-	reads := d.Reader.PerMs / d.Producer.PerMs // Rates are multiples of the usual produce rate.
+	// room is how far the group may fall behind before it loses records, in units of retention.bytes.
+	room := 1 + d.span/2
+	// reads is the consumption rate, as a multiple of the usual produce rate.
+	reads := d.Reader.PerMs / d.Producer.PerMs
 	if s.stopped {
 		stoppedFor := d.duration(0, longestStop)
 		d.pause(begin.Add(-stoppedFor), model.Forever, "")
@@ -52,11 +56,11 @@ func (s surge) overtake(d *draw) {
 	}
 	untilLoss := d.logBetween(0.02, 0.4)
 	d.multiplyTraffic(reads+room/untilLoss, interval{begin, model.Forever})
-	// The surge is the fault and not an event, because no page is due across an event.
+	// The surge counts as the group's fault. As an unpredictable event, it would excuse a missing page.
 	d.Onset, d.LastingSurge = model.Known(begin), true
 }
 
-// longestStop is how long before its surge a group may stop, as a fraction of R. Bursts come earlier.
+// longestStop is how long before its surge a group may stop, as a fraction of the retention. All bursts end before that.
 const longestStop = 0.15
 
 // addBurstsBefore adds one to three bursts, each of which writes at most 9% of retention.bytes.

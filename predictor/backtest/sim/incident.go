@@ -28,8 +28,8 @@ const (
 	TopicIsRecreated
 )
 
-// cause returns the kind's event. ok is false if it moves no deletion by more than a check
-// interval.
+// cause returns the unpredictable event that an incident of this kind counts as. ok is false for a broker restart,
+// which is no such event because it moves no deletion by more than one interval of the retention check.
 func (k IncidentKind) cause() (c track.Cause, ok bool) {
 	switch k {
 	case LeaderChanges:
@@ -44,6 +44,7 @@ func (k IncidentKind) cause() (c track.Cause, ok bool) {
 	return 0, false
 }
 
+// applyIncident carries out the next incident of the plan.
 func (w *world) applyIncident() {
 	i := w.incidents[0]
 	w.incidents = w.incidents[1:]
@@ -69,7 +70,7 @@ func (w *world) applyIncident() {
 		w.configure(s)
 	case RecordsAreDeleted:
 		to := w.log.Start() + model.Offset(i.Times*float64(w.log.End()-w.log.Start()))
-		_ = w.log.DeleteRecords(to) // lies within the log
+		_ = w.log.DeleteRecords(to) // This cannot fail: the offset lies within the log.
 		w.recordAdvance()
 	case TopicIsRecreated:
 		w.recreate()
@@ -83,7 +84,7 @@ func (w *world) configure(s model.Settings) {
 	}
 }
 
-// failOver makes the follower the leader; its log start may lie ahead.
+// failOver makes the follower the leader. The new leader's log start may be higher, which can lose records at once.
 func (w *world) failOver() {
 	if w.follower == nil {
 		return
@@ -106,5 +107,7 @@ func (w *world) recreate() {
 		w.follower = w.newLog(w.plan.seed(7))
 	}
 	w.records, w.unfetched = records{}, model.Batch{}
-	w.group.committed, w.group.read, w.group.exists = 0, 0, false // the broker drops its offsets with the topic
+	// The broker drops the group's offsets with the topic.
+	w.group.committed, w.group.read = 0, 0
+	w.group.exists = false
 }

@@ -17,7 +17,8 @@ type neighbour struct {
 	random  *rand.Rand
 }
 
-// neighbourTopic has a partition for each broker.
+// neighbourTopic is the topic of the neighbours, with a partition for each broker. neighbourBatch is the size of each
+// batch in it.
 const (
 	neighbourTopic = "neighbours"
 	neighbourBatch = model.Bytes(1000)
@@ -40,7 +41,9 @@ func (w *world) addNeighbours() {
 func (w *world) neighbourSettings() model.Settings {
 	s := w.plan.Settings
 	s.RetentionBytes, s.RetentionMs = -1, 4*w.plan.Check
-	s.SegmentBytes, s.SegmentMs, s.SegmentJitterMs = neighbourBatch, 1000*w.plan.Check, 0
+	s.SegmentBytes = neighbourBatch
+	s.SegmentMs = 1000 * w.plan.Check
+	s.SegmentJitterMs = 0
 	return s
 }
 
@@ -61,8 +64,10 @@ func (w *world) checkNeighbours(broker model.BrokerID) {
 	}
 }
 
+// check appends one record, whose timestamp is up to since before now, and then runs a retention check.
 func (n *neighbour) check(now model.Instant, since model.Millis) {
-	o, timestamp := n.log.End(), now.Add(-model.Millis(n.random.Int63n(int64(since))))
+	o := n.log.End()
+	timestamp := now.Add(-model.Millis(n.random.Int63n(int64(since))))
 	write(n.log, now, model.Batch{Base: o, Last: o, Size: neighbourBatch, MaxStamp: timestamp, Stamped: true})
 	n.records.add(batch{base: o, last: o, first: timestamp, newest: timestamp, arrived: now}, neighbourBatch)
 	n.log.Pass(now)
@@ -79,9 +84,12 @@ func (e *exporter) readNeighbours(w *world, to map[model.PartitionKey]model.Part
 	e.lastPartitions = to
 }
 
-// read updates the previous poll's view of the partition.
+// read returns part, the neighbour as the previous poll saw it, with new readings. It reads the size only if sizing is
+// set, and keeps a known log start if deferred is set.
 func (n *neighbour) read(part model.Partition, now model.Instant, sizing, deferred bool) model.Partition {
-	part.Key, part.TopicID, part.Leader, part.LeaderKnown = n.key, model.TopicID{2}, n.leader, true
+	part.Key = n.key
+	part.TopicID = model.TopicID{2}
+	part.Leader, part.LeaderKnown = n.leader, true
 	part.Replicas, part.ISR = []model.BrokerID{n.leader}, []model.BrokerID{n.leader}
 	start, end := n.log.Start(), n.log.End()
 	if _, read := part.LogStart.Get(); !read || !deferred {
@@ -94,8 +102,7 @@ func (n *neighbour) read(part model.Partition, now model.Instant, sizing, deferr
 	return part
 }
 
-// recordsOf returns a partition's records and log start. All partitions of a wide group share one
-// log.
+// recordsOf returns a partition's records and log start. All partitions of the group's topic share one log.
 func (w *world) recordsOf(key model.PartitionKey) (records *records, start model.Offset) {
 	for _, n := range w.neighbours {
 		if n.key == key {

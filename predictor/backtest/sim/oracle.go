@@ -10,8 +10,8 @@ import (
 // byteForecast estimates when a number of additional bytes will have been produced.
 type byteForecast func(model.Bytes) model.Instant
 
-// byteForecast returns the exporter's traffic forecast. The oracle uses it too: with a worse one it
-// would be no upper bound on accuracy.
+// byteForecast returns the exporter's traffic forecast, in the broker's time, for use by the oracle. With a worse
+// forecast, the oracle could be less accurate than the exporter. Where the exporter has none, recent traffic decides.
 func (w *world) byteForecast(e *exporter) byteForecast {
 	return func(amount model.Bytes) model.Instant {
 		if amount <= 0 {
@@ -27,7 +27,7 @@ func (w *world) byteForecast(e *exporter) byteForecast {
 	}
 }
 
-// within returns the bytes expected during span, up to most.
+// within returns how many bytes are expected during the span after now. The result is capped at most.
 func (c byteForecast) within(now model.Instant, span model.Millis, most model.Bytes) model.Bytes {
 	return model.Bytes(sort.Search(int(most), func(n int) bool { return c(model.Bytes(n)+1).Sub(now) > span }))
 }
@@ -61,12 +61,15 @@ func (w *world) oracle(forecast predictor.Forecast, c byteForecast) predictor.Fo
 	return out
 }
 
-// floor returns the expiry of the largest timestamp up to the end of the offset's segment. ok is
-// false under retention.bytes or compaction, and without lag.
-func (w *world) floor(committed model.Offset) (model.Instant, bool) {
+// floor returns the oracle's lower bound on the deletion of the committed offset. That is when the largest timestamp
+// up to the end of the offset's segment expires, less the clock tolerance. ok is false without retention.ms or lag,
+// and under retention.bytes or compaction.
+func (w *world) floor(committed model.Offset) (at model.Instant, ok bool) {
 	s := w.log.Settings()
 	age, timed := s.TimeLimit()
-	if _, sized := s.SizeLimit(); sized || !timed || committed >= w.log.End() || s.Policy.Compacts() {
+	_, sized := s.SizeLimit()
+	onlyTimeDeletes := timed && !sized && !s.Policy.Compacts()
+	if !onlyTimeDeletes || committed >= w.log.End() {
 		return 0, false
 	}
 	newest := model.Instant(0)
@@ -82,8 +85,9 @@ func (w *world) floor(committed model.Offset) (model.Instant, bool) {
 // deletions holds the expected deletion of each segment, oldest first.
 type deletions []deletion
 
+// deletion is the expected deletion of one segment.
 type deletion struct {
-	upper model.Offset // the first offset that stays
+	upper model.Offset // The log start offset after the deletion.
 	at    model.Instant
 }
 
@@ -102,7 +106,7 @@ func (w *world) rate() float64 {
 	return float64(end-first.Offset) / float64(max(1, w.now.Sub(max(first.Stamp, w.now.Add(-span)))))
 }
 
-// deletions applies the retention rules to the true segments.
+// deletions returns when each of the leader's true segments will be deleted, given the traffic forecast c.
 func (w *world) deletions(c byteForecast) deletions {
 	segments, s := w.log.Segments(), w.log.Settings()
 	if s.Policy.Compacts() {
@@ -112,11 +116,15 @@ func (w *world) deletions(c byteForecast) deletions {
 	limit, sized := s.SizeLimit()
 	rate := w.rate()
 	out := make(deletions, 0, len(segments))
-	after, last := w.log.Size(), w.now
+	bytesAfter := w.log.Size()
+	due := w.now
 	for i := range segments {
-		after -= segments[i].Size
-		upper, newest, missing := model.Upper(segments, i, w.log.End()), segments[i].Stamp(), limit-after
+		bytesAfter -= segments[i].Size
+		upper := model.Upper(segments, i, w.log.End())
+		newest := segments[i].Stamp()
+		missing := limit - bytesAfter // retention.bytes deletes the segment once this many more bytes have arrived.
 		if i == len(segments)-1 && rate > 0 {
+			// The active segment goes on growing until it rolls.
 			rolls := w.rollTime(segments[i], c)
 			newest = max(newest, rolls)
 			upper += model.Offset(rate * float64(rolls.Sub(w.now)))
@@ -131,8 +139,8 @@ func (w *world) deletions(c byteForecast) deletions {
 		if sized {
 			at = min(at, c(missing))
 		}
-		last = max(at, last)
-		out = append(out, deletion{upper, w.checkAfter(last)})
+		due = max(at, due) // No segment is deleted before an older one.
+		out = append(out, deletion{upper, w.checkAfter(due)})
 	}
 	return out
 }
@@ -156,7 +164,8 @@ func (w *world) checkAfter(t model.Instant) model.Instant {
 	return next.Add((t.Sub(next) + every - 1) / every * every)
 }
 
-// of returns when the log start passes an offset. Offsets beyond the last segment get its time.
+// of returns when the log start passes an offset. For an offset beyond the last segment, it returns when that segment
+// is deleted.
 func (d deletions) of(o model.Offset) model.Instant {
 	for _, x := range d {
 		if x.upper > o {
@@ -169,8 +178,9 @@ func (d deletions) of(o model.Offset) model.Instant {
 	return d[len(d)-1].at
 }
 
-// overtake returns the first deletion of records that a group consuming perMs has not read. Beyond
-// the last segment, both rates are constant.
+// overtake returns the time of the first deletion of records that the group has not read, or Forever. The group reads
+// perMs records a millisecond from committed on, and the log grows by rate records a millisecond from end on. Beyond
+// the last segment, the log start is taken to advance steadily at that rate too.
 func (d deletions) overtake(now model.Instant, committed model.Offset, perMs float64, end model.Offset, rate float64) model.Instant {
 	if committed >= end && perMs >= rate {
 		return model.Forever

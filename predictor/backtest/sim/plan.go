@@ -19,9 +19,9 @@ type Plan struct {
 	// Draws names the family on each of the four axes.
 	Draws [4]string
 
-	Retention model.Millis // R
-	Check     model.Millis
-	Backoff   model.Millis // log.cleaner.backoff.ms
+	Retention model.Millis // R: retention.ms, or the time to produce retention.bytes at the mean rate.
+	Check     model.Millis // The broker's log.retention.check.interval.ms.
+	Backoff   model.Millis // The broker's log.cleaner.backoff.ms.
 	Regime    Regime
 	Rule      track.Rule
 	Settings  model.Settings
@@ -31,16 +31,18 @@ type Plan struct {
 	Incidents []Incident
 	Exporter  Exporter
 	// Replicated adds a follower that runs its own retention checks.
-	Replicated           bool
+	Replicated bool
+	// Phase and FollowerPhase are the times from Begin to the first retention check of the leader and the follower.
 	Phase, FollowerPhase model.Millis
-	// PassTakes is the duration of a retention check over all logs. It reaches this log at a random
-	// point.
+	// PassTakes is the duration of a retention check over all logs. The check reaches this log at a random point.
 	PassTakes model.Millis
 	Tiered    bool
 
-	// Begin is when the log is created, Start when the exporter starts, and Watch how long it runs.
+	// Begin is when the log is created, Start when the exporter starts, and Watch how long the exporter runs.
 	Begin, Start model.Instant
 	Watch        model.Millis
+
+	// The remaining fields are copied to the fields of the same names in track.Track.
 	Onset        model.Maybe[model.Instant]
 	OnTime       bool
 	LastingSurge bool
@@ -54,7 +56,7 @@ type Regime uint8
 const (
 	RolledBySize Regime = iota + 1
 	RolledByTime
-	Giant // a segment spans more than the retention
+	Giant // A segment spans more than the retention.
 )
 
 // String names the regime.
@@ -62,7 +64,8 @@ func (r Regime) String() string {
 	return [...]string{"", "size-rolled", "time-rolled", "giant"}[r]
 }
 
-// seed returns the seed of one of the episode's independent random sequences.
+// seed returns the seed of one of the episode's independent random sequences; part says which. It hashes the family,
+// the run's seed, the episode number and part with the mixing steps of SplitMix64.
 func (p *Plan) seed(part int) int64 {
 	h := fnv.New64a()
 	_, _ = h.Write([]byte(p.Family)) // never fails
@@ -72,21 +75,21 @@ func (p *Plan) seed(part int) int64 {
 	return int64((x ^ x>>31) >> 1)
 }
 
-// draw builds a Plan.
+// draw is a Plan under construction, with the random sequence from which the families fill it in.
 type draw struct {
 	*Plan
 	*rand.Rand
 	traces []Trace
 	// bytes is the volume produced in one retention at the mean rate.
 	bytes model.Bytes
-	// span is the approximate duration of a segment, as a fraction of R.
+	// span is the approximate duration of a segment, as a fraction of the retention.
 	span float64
 }
 
 // Options apply to all episodes of a run.
 type Options struct {
 	Seed   int64
-	Short  bool // two retentions instead of three, with fewer polls
+	Short  bool // The exporter runs for two retentions instead of three, and polls less often.
 	Traces []Trace
 }
 
@@ -118,21 +121,22 @@ func (d *draw) scale(short bool) {
 	d.PassTakes = model.Millis(d.logBetween(20, 2000))
 	d.Regime = Regime(d.Episode%3 + 1)
 	d.Watch = 3 * d.Retention
-	polls := 2880.0 // per retention: every 30 s if R is a day
-	if short {      // 288 to 2880, mostly near 288
-		d.Watch, polls = 2*d.Retention, 288*math.Pow(10, math.Pow(d.Float64(), 6))
+	pollsPerRetention := 2880.0 // That is one poll every 30 s if the retention is a day.
+	if short {
+		d.Watch = 2 * d.Retention
+		pollsPerRetention = 288 * math.Pow(10, math.Pow(d.Float64(), 6)) // This is 288 to 2880, and mostly near 288.
 	}
 	const someDay = model.Instant(1_700_000_000_000)
 	d.Start = someDay.Add(model.Millis(d.Int63n(int64(14 * day))))
 	d.Begin = d.Start.Add(-d.duration(1, 1.3))
-	d.Exporter = Exporter{Poll: model.Millis(float64(d.Retention) / polls), Takes: model.Millis(20 + d.Intn(2000))}
+	d.Exporter = Exporter{Poll: model.Millis(float64(d.Retention) / pollsPerRetention), Takes: model.Millis(20 + d.Intn(2000))}
 	d.Exporter.Jitter = d.Exporter.Poll / 20
 	if d.Intn(3) == 0 {
 		d.Exporter.Missed = 0.02 * d.Float64()
 	}
 }
 
-// duration draws a duration between two fractions of R.
+// duration draws a duration between two fractions of the retention.
 func (d *draw) duration(from, to float64) model.Millis {
 	return model.Millis(d.between(from, to) * float64(d.Retention))
 }
@@ -169,7 +173,7 @@ func (d *draw) sizeTopic() {
 	d.segments()
 }
 
-// limits turns the rule into retention.ms and retention.bytes.
+// limits sets retention.ms and retention.bytes according to the plan's Rule.
 func (d *draw) limits() {
 	s := &d.Settings
 	s.RetentionMs, s.RetentionBytes = -1, -1
@@ -184,10 +188,10 @@ func (d *draw) limits() {
 	}
 }
 
-// segments turns the regime into segment.bytes and segment.ms.
+// segments sets segment.bytes and segment.ms so that segments roll as the plan's Regime says.
 func (d *draw) segments() {
 	s := &d.Settings
-	const ample = 20
+	const ample = 20 // A limit of this many retentions never rolls a segment.
 	s.SegmentMs, s.SegmentBytes = ample*d.Retention, ample*d.bytes
 	switch d.Regime {
 	case RolledBySize:

@@ -7,8 +7,9 @@ import (
 	"kafka-retention-exporter/predictor/backtest/track"
 )
 
-// read builds one poll's snapshot in the collector's order: log start, committed offsets, the size
-// between two reads of the log end, and the log start again. The poll lasts wait*Takes.
+// read builds one poll's snapshot in the collector's order: the log start, the committed offsets, the size between two
+// reads of the log end, and the log start again. The world's time advances between the reads, by the fraction wait of
+// Exporter.Takes in all. A read of offsets or of the size may fail, and its value then stays as in the previous poll.
 func (e *exporter) read(w *world, wait float64) *model.Snapshot {
 	begin := e.clock(w)
 	pause := model.Millis(wait*float64(e.Takes)) / 4
@@ -16,32 +17,45 @@ func (e *exporter) read(w *world, wait float64) *model.Snapshot {
 
 	e.readSettings(w)
 	part := e.partition(w)
-	sizing := e.sizeDue(w)
-	start, started := w.log.Start(), e.readStart(w, &part, sizing)
+	sizeDue := e.sizeDue(w)
+	start := w.log.Start()
+	gotStart := e.readStart(w, &part, sizeDue)
 	step()
+
 	e.readGroups(w)
 	step()
-	before, size, total := w.log.End(), w.log.Size(), w.records.total()
-	sizing = (sizing || started && e.sizeAfterMove(w, start)) && e.succeeds()
+
+	endBefore := w.log.End()
+	size := w.log.Size()
+	produced := w.records.total()
+	if gotStart && e.sizeAfterMove(w, start) {
+		sizeDue = true
+	}
+	gotSize := sizeDue && e.succeeds()
 	step()
-	end, ended := w.log.End(), e.succeeds()
-	if ended {
+
+	end := w.log.End()
+	gotEnd := e.succeeds()
+	if gotEnd {
 		e.readEnd(w, &part)
 	}
 	e.readWide(end, e.clock(w))
 	step()
+
+	gotOffsets := gotStart && gotEnd
 	e.sized = model.Maybe[model.Bytes]{}
-	if sizing && started && ended {
-		e.sized = model.Known(total)
+	if gotSize && gotOffsets {
+		e.sized = model.Known(produced)
 		e.sizedAt = w.now
-		part.Size = model.ReadAt(model.SizeRead{Bytes: size, EndBefore: before, EndAfter: end, LogStart: start, Still: start == w.log.Start()}, e.clock(w))
-		if w.plan.Settings.Tiered { // local retention equals total retention
+		read := model.SizeRead{Bytes: size, EndBefore: endBefore, EndAfter: end, LogStart: start, Still: start == w.log.Start()}
+		part.Size = model.ReadAt(read, e.clock(w))
+		if w.plan.Settings.Tiered { // The simulation has no separate local retention, so both log starts are equal.
 			part.LocalLogStart = model.ReadAt(start, e.clock(w))
 		}
 	}
 	e.dropInconsistent(&part)
 	e.extendLogStart(&part, begin)
-	if started && ended && e.oldestOf != start && start < end {
+	if gotOffsets && e.oldestOf != start && start < end {
 		part.Oldest = model.ReadAt(w.records.firstSince(0, w.log.Start()), e.clock(w))
 		e.oldestOf = start
 	}
@@ -55,8 +69,8 @@ func (e *exporter) read(w *world, wait float64) *model.Snapshot {
 	}
 }
 
-// partition returns the previous poll's view with current metadata, or an empty one for a new topic
-// id. The id is not read at every poll.
+// partition returns the previous poll's partition with the current leader and replicas. If the topic id has changed,
+// the earlier readings are dropped. The id is read only every metadataEvery, and after a change of leader.
 func (e *exporter) partition(w *world) model.Partition {
 	part := e.last
 	if e.metaAt == 0 || w.now.Sub(e.metaAt) >= metadataEvery || part.Leader != w.leader {
@@ -64,9 +78,14 @@ func (e *exporter) partition(w *world) model.Partition {
 	}
 	if part.TopicID != e.topicID {
 		part = model.Partition{}
-		e.oldestOf, e.sizedAt, e.followerReadAt, e.rereadStart = -1, 0, 0, false
+		e.oldestOf = -1
+		e.sizedAt = 0
+		e.followerReadAt = 0
+		e.rereadStart = false
 	}
-	part.Key, part.TopicID, part.LeaderEpoch = key, e.topicID, w.epoch
+	part.Key = key
+	part.TopicID = e.topicID
+	part.LeaderEpoch = w.epoch
 	part.Leader, part.LeaderKnown = w.leader, true
 	part.Replicas, part.ISR = []model.BrokerID{leaderID}, []model.BrokerID{leaderID}
 	if w.follower != nil {
@@ -77,6 +96,7 @@ func (e *exporter) partition(w *world) model.Partition {
 
 func topicID(w *world) model.TopicID { return model.TopicID{1, byte(w.topic)} }
 
+// readSettings reads the topic config from each broker, at most every configsEvery.
 func (e *exporter) readSettings(w *world) {
 	if e.configAt != 0 && w.now.Sub(e.configAt) < configsEvery && len(e.settings) > 0 {
 		return
@@ -88,8 +108,10 @@ func (e *exporter) readSettings(w *world) {
 	}
 }
 
+// readFollower reads the follower's log start into part, at most every replicasEvery.
 func (e *exporter) readFollower(w *world, part *model.Partition) {
-	if w.follower == nil || e.followerReadAt != 0 && w.now.Sub(e.followerReadAt) < replicasEvery {
+	readRecently := e.followerReadAt != 0 && w.now.Sub(e.followerReadAt) < replicasEvery
+	if w.follower == nil || readRecently {
 		return
 	}
 	e.followerReadAt = w.now
@@ -137,7 +159,7 @@ func (e *exporter) readGroups(w *world) {
 	e.groups = map[string]model.Group{groupName: g}
 }
 
-// readWide adds the other partitions of a wide group, which have no lag.
+// readWide commits the group's Reader.Width further partitions at the log end, so that they have no lag.
 func (e *exporter) readWide(end model.Offset, at model.Instant) {
 	g := e.groups[groupName]
 	g.Offsets = maps.Clone(g.Offsets)
@@ -147,7 +169,8 @@ func (e *exporter) readWide(end model.Offset, at model.Instant) {
 	}
 }
 
-// partitions returns the simulated partition, its copies for a wide group, and the neighbours.
+// partitions returns all partitions of the snapshot: the simulated one, Reader.Width copies of it, and each broker's
+// neighbour.
 func (e *exporter) partitions(w *world, part model.Partition) map[model.PartitionKey]model.Partition {
 	out := map[model.PartitionKey]model.Partition{key: part}
 	for i := range e.plan.Reader.Width {

@@ -11,7 +11,7 @@ type batch struct {
 	base, last    model.Offset
 	first, newest model.Instant
 	arrived       model.Instant
-	total         model.Bytes // cumulative bytes, including this batch
+	total         model.Bytes // The bytes of all batches so far, including this one.
 }
 
 // at returns the timestamp of a record.
@@ -26,8 +26,8 @@ func (b batch) at(o model.Offset) model.Instant {
 // records holds a partition's timestamps and serves lookups like UnifiedLog.fetchOffsetByTimestamp.
 type records struct {
 	batches []batch
-	running []model.Instant // running maximum timestamp per batch, from the log start
-	from    int             // the batch that holds the log start
+	running []model.Instant // For each batch, the largest timestamp from the log start up to that batch.
+	from    int             // The index of the batch that holds the log start.
 }
 
 func (r *records) add(b batch, size model.Bytes) {
@@ -40,6 +40,7 @@ func (r *records) add(b batch, size model.Bytes) {
 	r.running = append(r.running, most)
 }
 
+// total returns the bytes ever produced, including the deleted ones.
 func (r *records) total() model.Bytes {
 	if n := len(r.batches); n > 0 {
 		return r.batches[n-1].total
@@ -56,8 +57,8 @@ func (r *records) arrivedBy(t model.Instant) model.Bytes {
 	return r.batches[i-1].total
 }
 
-// estimateArrival assumes that the next amount bytes take as long as the last amount did. If fewer
-// were ever produced, it uses the mean rate.
+// estimateArrival returns when amount more bytes will have been produced. It assumes that they take as long as the
+// last amount bytes did. If fewer bytes were ever produced, it uses the mean rate.
 func (r *records) estimateArrival(now model.Instant, amount model.Bytes) model.Instant {
 	total := r.total()
 	switch {
@@ -105,13 +106,13 @@ func (r *records) trim(start model.Offset) {
 			most = max(most, r.running[i-1])
 		}
 		if r.running[i] == most {
-			return
+			return // The maxima of all later batches are unchanged too.
 		}
 		r.running[i] = most
 	}
 }
 
-// firstSince returns the first record at or after start with a timestamp of at least t.
+// firstSince returns the first record at or after the offset start whose timestamp is at least t, as ListOffsets does.
 func (r *records) firstSince(t model.Instant, start model.Offset) model.Stamped {
 	live := r.running[r.from:]
 	i := r.from + sort.Search(len(live), func(i int) bool { return live[i] >= t })
@@ -125,6 +126,7 @@ func (r *records) firstSince(t model.Instant, start model.Offset) model.Stamped 
 	return model.Stamped{Offset: o, Stamp: b.at(o), Found: true}
 }
 
+// timestampOf returns the timestamp of the record at an offset. It is unknown if no such record was written.
 func (r *records) timestampOf(o model.Offset) model.Maybe[model.Instant] {
 	i, ok := r.batchOf(o)
 	if !ok {

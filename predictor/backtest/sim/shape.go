@@ -22,25 +22,26 @@ type Shape func(model.Instant) float64
 // Flat is a constant rate.
 func Flat(model.Instant) float64 { return 1 }
 
-// Daily is a daily cosine with relative amplitude swing and its maximum at the time of day peak.
+// Daily returns a rate that follows a cosine with a period of one day. Its mean is 1, its amplitude is swing, and it
+// is highest at the time of day peak.
 func Daily(swing float64, peak model.Millis) Shape {
 	return func(t model.Instant) float64 {
 		return 1 + swing*math.Cos(2*math.Pi*float64(model.Millis(t)-peak)/float64(day))
 	}
 }
 
-// Weekly is Daily, multiplied by weekend on Saturdays and Sundays.
+// Weekly returns the rate of [Daily], multiplied by the factor weekend on Saturdays and Sundays.
 func Weekly(swing, weekend float64, peak model.Millis) Shape {
 	daily := Daily(swing, peak)
 	return func(t model.Instant) float64 {
-		if (int64(t)/int64(day)+3)%7 >= 5 { // 1970 began on a Thursday
+		if (int64(t)/int64(day)+3)%7 >= 5 { // 1970 began on a Thursday, so adding 3 makes Monday day 0.
 			return weekend * daily(t)
 		}
 		return daily(t)
 	}
 }
 
-// NightIdle is a constant rate with a daily pause.
+// NightIdle returns a rate of 1 with a daily pause, which begins at the time of day from and lasts for idle.
 func NightIdle(idle, from model.Millis) Shape {
 	return func(t model.Instant) float64 {
 		if (model.Millis(t)-from)%day < idle {
@@ -50,7 +51,7 @@ func NightIdle(idle, from model.Millis) Shape {
 	}
 }
 
-// Growing increases by the fraction share per day, and is 1 at from.
+// Growing returns a rate that is 1 at the time from, and grows by the fraction share each day.
 func Growing(share float64, from model.Instant) Shape {
 	return func(t model.Instant) float64 {
 		return math.Pow(1+share, float64(t.Sub(from))/float64(day))
@@ -64,7 +65,7 @@ func within(all []interval, t model.Instant) bool {
 	return slices.ContainsFunc(all, func(i interval) bool { return t >= i.from && t < i.to })
 }
 
-// Bursting has the rate times during bursts, and 1 otherwise.
+// Bursting returns a rate that equals times during the bursts, and 1 otherwise.
 func Bursting(times float64, bursts []interval) Shape {
 	return func(t model.Instant) float64 {
 		if within(bursts, t) {
@@ -74,7 +75,8 @@ func Bursting(times float64, bursts []interval) Shape {
 	}
 }
 
-// burstsBetween draws four bursts per retention on average, each 0.2% to 1.2% of it long.
+// burstsBetween draws bursts that begin in [from, to). There are four per retention on average, and each lasts 0.2%
+// to 1.2% of the retention.
 func burstsBetween(r *rand.Rand, from, to model.Instant, retention model.Millis) []interval {
 	var all []interval
 	for t := from; ; {
@@ -87,6 +89,7 @@ func burstsBetween(r *rand.Rand, from, to model.Instant, retention model.Millis)
 	}
 }
 
+// mean returns the mean rate in [from, to), from evenly spaced samples.
 func (s Shape) mean(from, to model.Instant) float64 {
 	const samples = 3000
 	sum := 0.0

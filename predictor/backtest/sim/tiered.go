@@ -21,17 +21,17 @@ func expireRemote(log *model.Log, now model.Instant) {
 	local := model.LocalOnlySize(segments, uploaded)
 	verdict := model.DecideRemote(remote, local, log.Start(), log.Settings(), now, model.Release{})
 	if verdict.Deleted > 0 {
-		_ = log.RaiseStart(verdict.Start) // never above the high watermark
+		_ = log.RaiseStart(verdict.Start) // This cannot fail: the new start is never above the high watermark.
 	}
 	dropBelowStart(log, now)
 }
 
-// dropBelowStart deletes only the segments below the log start.
+// dropBelowStart deletes only the segments below the log start, by running a retention check without any limit.
 func dropBelowStart(log *model.Log, now model.Instant) {
-	s := log.Settings()
-	only := s
-	only.RetentionMs, only.RetentionBytes = -1, -1
-	log.Configure(only)
+	original := log.Settings()
+	unlimited := original
+	unlimited.RetentionMs, unlimited.RetentionBytes = -1, -1
+	log.Configure(unlimited)
 	log.Pass(now)
-	log.Configure(s)
+	log.Configure(original)
 }

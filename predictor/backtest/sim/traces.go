@@ -19,8 +19,8 @@ type Trace struct {
 	Values []float64
 }
 
-// Traces reads the CSV files of a folder in name order. A missing folder has none. The columns are
-// timestamp and value; gaps between rows are ignored.
+// Traces reads the CSV files of a folder in the order of their names. A missing folder gives no traces and no error.
+// The columns are timestamp and value. The first two rows give the step, and later gaps between rows are ignored.
 func Traces(folder string) ([]Trace, error) {
 	names, err := filepath.Glob(filepath.Join(folder, "*.csv"))
 	if err != nil {
@@ -43,14 +43,14 @@ func readTrace(path string) (Trace, error) {
 	if err != nil {
 		return Trace{}, err
 	}
-	defer func() { _ = file.Close() }() // read-only
+	defer func() { _ = file.Close() }() // The file is only read, so a failed close loses nothing.
 	rows, err := csv.NewReader(file).ReadAll()
 	if err != nil {
 		return Trace{}, err
 	}
 	trace := Trace{Name: filepath.Base(path)}
 	var timestamps []time.Time
-	for _, row := range rows[min(1, len(rows)):] {
+	for _, row := range rows[min(1, len(rows)):] { // The first row is the header.
 		at, err := time.Parse(time.DateTime, row[0])
 		if err != nil {
 			return Trace{}, err
@@ -59,7 +59,8 @@ func readTrace(path string) (Trace, error) {
 		if err != nil {
 			return Trace{}, err
 		}
-		timestamps, trace.Values = append(timestamps, at), append(trace.Values, max(0, value))
+		timestamps = append(timestamps, at)
+		trace.Values = append(trace.Values, max(0, value))
 	}
 	if len(timestamps) < 2 {
 		return Trace{}, fmt.Errorf("%d values, need at least 2", len(timestamps))

@@ -8,32 +8,37 @@ import (
 )
 
 // world is a discrete event simulation of one partition with its brokers, producer and group.
+//
+// Only advance moves its time. It runs the events in time order: the producer's writes, each broker's retention
+// checks, the group's commits and the plan's incidents. While the leader is down, writes and commits wait for it.
+// The world also records each advance of the log start and each loss, from which the polls are labelled afterwards.
+// Both lists are in time order, and only the last loss can still be open.
 type world struct {
 	plan      *Plan
 	now       model.Instant
-	log       *model.Log
-	follower  *model.Log
+	log       *model.Log // The leader's log.
+	follower  *model.Log // The follower's log, or nil if the plan has no replica.
 	records   records
 	producer  *producerState
 	group     *consumerState
-	incidents []Incident
-	random    *rand.Rand // broker-side randomness
+	incidents []Incident // The incidents that are still to come, in time order.
+	random    *rand.Rand // The random sequence of the brokers.
 	cleaner   cleaner
-	unfetched model.Batch // records that the follower lacks
+	unfetched model.Batch // The records that the follower lacks.
 
-	topic      int // number of re-creations
+	topic      int // How often the topic has been deleted and created again.
 	leader     model.BrokerID
 	epoch      int32
-	nextCheck  map[model.BrokerID]model.Instant // start of each broker's next retention check
-	checkDelay model.Millis                     // time until that check reaches this log
-	upAt       model.Instant                    // the leader is down until then
+	nextCheck  map[model.BrokerID]model.Instant // When each broker's next retention check starts.
+	checkDelay model.Millis                     // The time from the start of a check until it reaches this log.
+	upAt       model.Instant                    // The leader is down until this time.
 
 	neighbours []*neighbour
 
 	starts  []startAdvance
-	lost    int64
-	losses  []interval // periods with the committed offset below the log start
-	polling bool       // the exporter has started, so lost offsets count
+	lost    int64      // The number of offsets deleted unread since the exporter started.
+	losses  []interval // The periods in which the committed offset was below the log start.
+	polling bool       // The exporter has started, so lost offsets count.
 }
 
 // startAdvance is an advance of the log start. A topic deletion advances it to maxOffset.
@@ -90,7 +95,8 @@ func (w *world) advance(to model.Instant) {
 	}
 }
 
-// nextEvent returns the earliest event. Ties go to the one tested first.
+// nextEvent returns the time of the earliest event, and the function that runs it. Events at the same time run in
+// this order: a write, the leader's retention check, the follower's check, a commit, an incident.
 func (w *world) nextEvent() (at model.Instant, do func()) {
 	at, do = w.producer.next(), w.produce
 	if at != model.Forever {
@@ -113,21 +119,24 @@ func (w *world) nextEvent() (at model.Instant, do func()) {
 	return at, do
 }
 
+// other returns the broker that is not the leader at present.
 func (w *world) other() model.BrokerID { return leaderID + followerID - w.leader }
 
+// produce appends the records that are due now, and a transaction marker after them if the plan has markers.
 func (w *world) produce() {
-	l := w.producer.write(w.now)
-	if l.records == 0 {
+	written := w.producer.write(w.now)
+	if written.records == 0 {
 		return
 	}
-	for _, b := range w.producer.batches(l) {
+	for _, b := range w.producer.batches(written) {
 		w.append(model.Offset(b.records), b.bytes, b.first, b.newest)
 	}
 	if w.plan.Producer.Markers {
-		w.append(1, markerBytes, l.newest, l.newest)
+		w.append(1, markerBytes, written.newest, written.newest)
 	}
 }
 
+// append writes one batch, whose timestamps run from first to newest, to the leader and passes it to the follower.
 func (w *world) append(records model.Offset, bytes model.Bytes, first, newest model.Instant) {
 	base := w.log.End()
 	b := model.Batch{Base: base, Last: base + records - 1, Size: bytes, MaxStamp: newest, Stamped: true}
@@ -138,15 +147,16 @@ func (w *world) append(records model.Offset, bytes model.Bytes, first, newest mo
 	w.records.add(batch{base: b.Base, last: b.Last, first: min(first, newest), newest: newest, arrived: w.now}, bytes)
 }
 
+// write appends a batch to a log and moves the high watermark past it.
 func write(l *model.Log, now model.Instant, b model.Batch) {
 	if err := l.Append(now, b); err != nil {
-		panic(err) // offsets are taken from the log itself
+		panic(err) // The offsets come from the log itself and no batch is empty, so an error is a bug.
 	}
 	l.SetHighWatermark(l.End())
 }
 
-// fetch replicates a batch. The follower appends several batches at once, so its segment bases
-// differ from the leader's.
+// fetch adds a batch to the records that the follower lacks, and lets the follower catch up one time in three. The
+// follower thus appends several batches at once, so its segments' base offsets differ from the leader's.
 func (w *world) fetch(b model.Batch) {
 	if w.unfetched.Size > 0 {
 		b = model.Batch{
@@ -203,15 +213,18 @@ func (w *world) drawCheckDelay() {
 	}
 }
 
+// checkFollower runs a retention check on the follower and schedules the next.
 func (w *world) checkFollower() {
 	w.nextCheck[w.other()] = w.nextCheck[w.other()].Add(w.plan.Check)
 	w.follower.Pass(w.now)
 	w.checkNeighbours(w.other())
 }
 
-// recordAdvance records a log start advance, if there was one, and the resulting loss.
+// recordAdvance notes if the leader's log start has advanced. It then moves the follower's log start too, and counts
+// the unread records that were deleted.
 func (w *world) recordAdvance() {
-	start, before := w.log.Start(), model.Offset(0)
+	start := w.log.Start()
+	var before model.Offset
 	if n := len(w.starts); n > 0 && w.starts[n-1].topic == w.topic {
 		before = w.starts[n-1].start
 	}
@@ -222,12 +235,12 @@ func (w *world) recordAdvance() {
 	w.records.trim(start)
 	if w.follower != nil && w.follower.Start() < start {
 		w.catchUp()
-		_ = w.follower.RaiseStart(start) // it has all records by now
+		_ = w.follower.RaiseStart(start) // This cannot fail: the follower has all records after catchUp.
 	}
 	w.recordLoss(before, start)
 }
 
-// recordLoss counts the unread offsets in [before, start).
+// recordLoss counts the unread offsets in the deleted range [before, start), and opens a loss unless one is open.
 func (w *world) recordLoss(before, start model.Offset) {
 	if !w.group.exists || w.group.committed >= start {
 		return
@@ -240,10 +253,12 @@ func (w *world) recordLoss(before, start model.Offset) {
 	}
 }
 
+// commit lets the group read and commit. An open loss ends once the committed offset is back in the log.
 func (w *world) commit() {
 	w.group.commit(w.now, w.log.Start(), w.log.End())
 	n := len(w.losses)
-	if n > 0 && w.losses[n-1].to == model.Forever && w.group.committed >= w.log.Start() {
+	lossIsOpen := n > 0 && w.losses[n-1].to == model.Forever
+	if lossIsOpen && w.group.committed >= w.log.Start() {
 		w.losses[n-1].to = w.now
 	}
 }

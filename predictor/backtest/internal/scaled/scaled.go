@@ -9,16 +9,16 @@ import (
 
 const day = model.Millis(86_400_000)
 
-// Duration scales a duration that is meant for a retention of one day.
+// Duration returns d, which is meant for a retention of one day, in proportion to the given retention.
 func Duration(d, retention model.Millis) model.Millis {
 	return model.Millis(float64(d) / float64(day) * float64(retention))
 }
 
-// Settings returns the default thresholds for a retention.
+// Settings returns the default alert settings, with the warning and page thresholds scaled to the given retention.
 func Settings(retention model.Millis) alertconfig.Settings {
 	t := alertconfig.Default()
 	t.Warn = Duration(model.MillisOf(t.Warn), retention).Duration()
 	t.Page = Duration(model.MillisOf(t.Page), retention).Duration()
-	settings, _ := alertconfig.NewSettings(t, nil) // without a retention, the defaults apply
+	settings, _ := alertconfig.NewSettings(t, nil) // A retention of 0 is an error, and the defaults then apply.
 	return settings
 }
