@@ -10,54 +10,72 @@ import (
 	"kafka-retention-exporter/predictor/backtest/track"
 )
 
-// excessError is the part of an episode's deletion time error that the oracle avoids. It points to
-// episodes worth replaying.
+// excessError says by how much the exporter's error in the deletion time exceeds the oracle's in one episode. A large
+// excess marks an episode that is worth replaying.
 type excessError struct {
 	family  string
 	episode int
 	seed    int64
 	rule    track.Rule
-	excess  float64 // mean, as a fraction of R
-	largest float64
-	at      model.Millis // time of the largest, from the first poll
+	excess  float64      // The mean excess of the polls, as a fraction of the retention.
+	largest float64      // The largest excess of any poll, as a fraction of the retention.
+	at      model.Millis // The time from the first poll to the poll with the largest excess.
 }
 
+// maxListed is the number of episodes with the largest excess error that the command prints.
 const maxListed = 12
 
 // coldPolls is the number of initial polls that are not scored.
 const coldPolls = 5
 
+// excessErrorOf measures the excess error of an episode.
 func excessErrorOf(t *track.Track) excessError {
-	g := excessError{family: t.Family, episode: t.Episode, seed: t.Seed, rule: t.Rule}
-	n := 0
-	for i := range t.Polls {
+	result := excessError{family: t.Family, episode: t.Episode, seed: t.Seed, rule: t.Rule}
+	scored := 0
+	for i := coldPolls; i < len(t.Polls); i++ {
 		p := &t.Polls[i]
-		deleted, ok := p.Gone.Get()
-		state, _ := p.Said.State.Get()
-		if i < coldPolls || !ok || deleted <= p.At || state == predictor.Lost || t.Compacts || t.Disturbed(p.At, deleted) {
+		excess, ok := excessAt(t, p)
+		if !ok {
 			continue
 		}
-		forecast, known := p.Said.Stopped.Get()
-		oracle, _ := p.Knowing.Stopped.Get()
-		if !known || forecast == model.Forever && hasFutureTimestamp(t) { // +Inf is correct behind a future timestamp
-			continue
-		}
-		excess := distance(t, forecast, deleted) - distance(t, oracle, deleted)
-		g.excess += max(0, excess)
-		n++
-		if excess > g.largest {
-			g.largest, g.at = excess, p.At.Sub(t.Polls[0].At)
+		result.excess += max(0, excess)
+		scored++
+		if excess > result.largest {
+			result.largest = excess
+			result.at = p.At.Sub(t.Polls[0].At)
 		}
 	}
-	g.excess /= float64(max(1, n))
-	return g
+	result.excess /= float64(max(1, scored))
+	return result
+}
+
+// excessAt returns the exporter's error in the deletion time at one poll minus the oracle's, as a fraction of the
+// retention. ok is false if the poll has no forecast, or no future deletion that could have been predicted.
+func excessAt(t *track.Track, p *track.Poll) (excess float64, ok bool) {
+	deleted, known := p.Gone.Get()
+	state, _ := p.Said.State.Get()
+	if !known || deleted <= p.At || state == predictor.Lost {
+		return 0, false
+	}
+	if t.Compacts || t.Disturbed(p.At, deleted) {
+		return 0, false
+	}
+	forecast, known := p.Said.Stopped.Get()
+	if !known {
+		return 0, false
+	}
+	if forecast == model.Forever && hasFutureTimestamp(t) {
+		return 0, false // A record with a future timestamp blocks deletion, so "never" is a correct forecast.
+	}
+	oracle, _ := p.Knowing.Stopped.Get()
+	return distance(t, forecast, deleted) - distance(t, oracle, deleted), true
 }
 
 func hasFutureTimestamp(t *track.Track) bool {
 	return slices.ContainsFunc(t.Events, func(e track.Event) bool { return e.Cause == track.FutureStamp })
 }
 
-// distance returns |a-b| as a fraction of R, capped at 10.
+// distance returns |a-b| as a fraction of the episode's retention, capped at 10.
 func distance(t *track.Track, a, b model.Instant) float64 {
 	return min(10, float64(max(a.Sub(b), b.Sub(a)))/float64(t.Retention))
 }

@@ -13,6 +13,7 @@ import (
 	"kafka-retention-exporter/predictor/backtest/sim"
 )
 
+// options holds the command's flags and its two outputs.
 type options struct {
 	sim.Options
 	episodes int

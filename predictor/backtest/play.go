@@ -17,6 +17,7 @@ import (
 // workers is the number of episodes simulated concurrently.
 const workers = 2
 
+// pendingTrack delivers the track of one episode when its simulation has finished.
 type pendingTrack chan *track.Track
 
 // scoreAll plays and scores every episode of the families, and also returns the worst episodes.
@@ -47,7 +48,8 @@ func scoreAll(s options, families []sim.Family) (score.Result, []excessError) {
 		t := <-out
 		scores.Add(t)
 		outliers = worst(append(outliers, excessErrorOf(t)))
-		if done++; t.Family != family {
+		done++
+		if t.Family != family {
 			family = t.Family
 			fmt.Fprintf(s.log, "%v: %d episodes, now %s\n", time.Since(began).Round(time.Second), done, family)
 		}
@@ -70,11 +72,11 @@ func playAll(s options, families []sim.Family) error {
 	return checkTimeFloors(result)
 }
 
-// plans yields the episodes of a family that the options select.
+// plans yields s.episodes plans of a family. With -floors, it passes over the plans that have retention.bytes.
 func plans(s options, f sim.Family) iter.Seq[*sim.Plan] {
 	return func(yield func(*sim.Plan) bool) {
 		left, skipped := s.episodes, 0
-		// Give up on families that never draw time retention.
+		// Some families never draw time retention, so the search ends after 100 skipped plans in a row.
 		for i := 0; left > 0 && skipped < 100; i++ {
 			p := sim.Draw(f, s.Options, i)
 			if s.floors && p.Rule != track.ByTime {
@@ -89,8 +91,8 @@ func plans(s options, f sim.Family) iter.Seq[*sim.Plan] {
 	}
 }
 
-// checkTimeFloors returns an error if a floor under time retention was late without an excused
-// cause.
+// checkTimeFloors returns an error if a floor under time retention was later than the true deletion, and no
+// unpredictable event excuses that.
 func checkTimeFloors(result score.Result) error {
 	var late []string
 	for _, half := range []*score.Half{&result.Held, &result.Tuned} {

@@ -14,7 +14,7 @@ import (
 	"kafka-retention-exporter/predictor/backtest/track"
 )
 
-// replay plays one episode and prints it.
+// replay plays the one episode that -episode names, and prints its plan and its scores.
 func replay(s options) error {
 	name, number, _ := strings.Cut(s.episode, "/")
 	n, err := strconv.Atoi(number)
@@ -42,6 +42,7 @@ func replay(s options) error {
 	return fmt.Errorf("unknown family %q", name)
 }
 
+// describe prints the parameters of an episode, and how many offsets were lost and counted.
 func describe(w io.Writer, p *sim.Plan, t *track.Track) {
 	fmt.Fprintf(w, "%s/%d seed %d: drawn %v, %v, R %v, check %v, poll %v, takes %v, missed %.3f, skew %v\n", p.Family, p.Episode, p.Seed, p.Draws, p.Regime,
 		p.Retention.Duration(), p.Check.Duration(), p.Exporter.Poll.Duration(), p.Exporter.Takes.Duration(), p.Exporter.Missed, p.Exporter.Skew.Duration())
@@ -98,6 +99,7 @@ func offset(m model.Maybe[model.Offset]) string {
 	return o.String()
 }
 
+// consumptionRate returns the forecast's consumption rate in records per second, or 0 if it is unknown.
 func consumptionRate(f predictor.Forecast) float64 {
 	p, _ := f.Inputs.Pace.Get()
 	return p

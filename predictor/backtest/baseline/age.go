@@ -14,7 +14,7 @@ func age(s track.Seen) float64 {
 	return float64(s.At.Sub(next))
 }
 
-// ageGrows pages when the next unread record is old and its age is rising.
+// ageGrows pages when the next unread record is older than 80% of retention.ms, and its age is rising.
 func ageGrows(t Terms) Judge {
 	limit, limited := t.TimeLimit.Get()
 	w := window{span: t.Retention / 96}
@@ -40,7 +40,8 @@ func ageLimit(t Terms) estimator {
 	}
 }
 
-// ageTrend extrapolates the age of the next unread record to retention.ms.
+// ageTrend estimates the loss as the time when the age of the next unread record, at its recent slope, reaches
+// retention.ms.
 func ageTrend(t Terms) estimator {
 	w := window{span: t.Retention / 24}
 	return func(s track.Seen) model.Maybe[model.Instant] {

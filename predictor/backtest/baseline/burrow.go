@@ -32,14 +32,14 @@ func burrow(Terms) Judge {
 	}
 }
 
-// stopped reports whether the group always lagged and has been silent for longer than its commits
-// span.
+// stopped reports whether the group had lag at each of the commits, and the time since the last commit exceeds the
+// time from the first commit to the last.
 func stopped(commits []commit, now model.Instant) bool {
 	first, last := commits[0], commits[len(commits)-1]
 	return len(commits) > 1 && !everWithoutLag(commits) && now.Sub(last.at) > last.at.Sub(first.at)
 }
 
-// behind reports whether the lag was positive and never fell over a full window.
+// behind reports whether there are burrowWindow commits, and their lag was always positive and never fell.
 func behind(commits []commit) bool {
 	if len(commits) < burrowWindow || everWithoutLag(commits) {
 		return false

@@ -8,7 +8,8 @@ import (
 // headroomOffsets returns the committed offset minus the log start.
 func headroomOffsets(s track.Seen) float64 { return float64(s.Committed - s.Start) }
 
-// headroom divides the headroom by the rate at which it shrank.
+// headroom estimates the time left as the committed offset's distance from the log start, divided by the rate at
+// which that distance has recently shrunk.
 func headroom(t Terms) estimator {
 	w := window{span: t.Retention / 96}
 	return func(s track.Seen) model.Maybe[model.Instant] {
@@ -22,8 +23,8 @@ func headroom(t Terms) estimator {
 	}
 }
 
-// predictLinear estimates the loss as the zero of a least squares fit to the headroom over
-// R/divisor.
+// predictLinear estimates the loss as Prometheus' predict_linear would: as the time when a least squares line through
+// the committed offset's distance from the log start reaches 0. The window is the retention over divisor.
 func predictLinear(divisor model.Millis) func(Terms) estimator {
 	return func(t Terms) estimator {
 		w := window{span: t.Retention / divisor}
@@ -38,7 +39,8 @@ func predictLinear(divisor model.Millis) func(Terms) estimator {
 	}
 }
 
-// zeroCrossing returns when a line falls to 0, or Forever if it does not fall.
+// zeroCrossing returns when a line falls to 0, or Forever if it does not fall. The line has the value level at the
+// time at, and its slope is per millisecond.
 func zeroCrossing(at model.Instant, level, slope float64) model.Maybe[model.Instant] {
 	switch {
 	case level <= 0:

@@ -10,12 +10,13 @@ import (
 // tableSize is how many polls kafka-lag-exporter remembers.
 const tableSize = 60
 
-// lagTable interpolates when the committed offset was the log end in a table of recent polls, and
-// adds retention.ms. Below the table it extrapolates from the oldest and newest points.
+// lagTable estimates the loss as kafka-lag-exporter would. From a table of recent polls it interpolates when the log
+// end was at the committed offset, and adds retention.ms to that time. If the committed offset is below the whole
+// table, it extrapolates from the oldest and the newest poll.
 func lagTable(t Terms) estimator {
 	var table []track.Seen
 	return func(s track.Seen) model.Maybe[model.Instant] {
-		// An idle log takes only two entries.
+		// While the log end does not move, the table keeps only the first and the latest of those polls.
 		if n := len(table); n > 1 && table[n-1].End == s.End && table[n-2].End == s.End {
 			table = table[:n-1]
 		}
@@ -30,7 +31,7 @@ func lagTable(t Terms) estimator {
 		if s.Committed >= s.End {
 			return model.Known(model.Forever)
 		}
-		i := 1 // first entry at or above the committed offset
+		i := 1 // The search ends at the first later entry whose log end is at or above the committed offset.
 		for i < len(table) && table[i].End < s.Committed {
 			i++
 		}
@@ -42,7 +43,8 @@ func lagTable(t Terms) estimator {
 	}
 }
 
-// twoAnchors interpolates between (log start, its timestamp) and (log end, now).
+// twoAnchors estimates the loss as retention.ms after the committed record's timestamp. It interpolates that
+// timestamp between the timestamp at the log start and the present time at the log end.
 func twoAnchors(t Terms) estimator {
 	return func(s track.Seen) model.Maybe[model.Instant] {
 		limit, limited := t.TimeLimit.Get()
@@ -59,8 +61,8 @@ func twoAnchors(t Terms) estimator {
 	}
 }
 
-// interpolatedExpiry dates the committed offset on the line through two (time, offset) points and
-// adds limit. The result is unknown if the line is flat.
+// interpolatedExpiry returns when the record at the committed offset reaches the age limit. It reads the record's
+// timestamp off the line through the points (at, from) and (until, to). The result is unknown unless the line rises.
 func interpolatedExpiry(at model.Instant, from model.Offset, until model.Instant, to model.Offset, s track.Seen, limit model.Millis) model.Maybe[model.Instant] {
 	if to <= from {
 		return unknown()
@@ -69,7 +71,7 @@ func interpolatedExpiry(at model.Instant, from model.Offset, until model.Instant
 	return after(s.At, float64(limit)-float64(s.At.Sub(until))-lag)
 }
 
-// lagRatio pages on the share of the log that is unread.
+// lagRatio pages while more than 80% of the log's offsets are unread.
 func lagRatio(Terms) Judge {
 	return func(s track.Seen) Answer {
 		return Answer{Page: s.End > s.Start && float64(s.End-s.Committed) > 0.8*float64(s.End-s.Start)}

@@ -8,12 +8,12 @@ import (
 // Rule is one baseline.
 type Rule struct {
 	Name  string
-	Means string // description
+	Means string // A description of the rule for the report.
 	// Estimates is false for rules that only page.
 	Estimates bool
 	// Frozen is set if the estimate assumes that the group stops now.
 	Frozen bool
-	// Promises is set if the estimate is also scored as a floor.
+	// Promises is set if the estimate is also scored as a floor, a lower bound on the deletion time.
 	Promises bool
 
 	start func(Terms) Judge
@@ -21,8 +21,8 @@ type Rule struct {
 
 // Terms are the topic settings that a rule is configured with.
 type Terms struct {
-	Retention model.Millis              // R; windows and the horizon are fractions of it
-	TimeLimit model.Maybe[model.Millis] // retention.ms; unknown if unlimited
+	Retention model.Millis              // The episode's retention R. Windows and the horizon are fractions of it.
+	TimeLimit model.Maybe[model.Millis] // The topic's retention.ms; unknown if that is unlimited.
 }
 
 // TermsOf returns the settings at the start of an episode. Rules do not follow later changes.
@@ -47,7 +47,7 @@ type Answer struct {
 // Judge evaluates a rule on successive polls of one pair.
 type Judge func(track.Seen) Answer
 
-// Start returns a new evaluator. It skips polls without a committed offset.
+// Start returns a Judge for one episode. At a poll without a committed offset, the Judge gives an empty Answer.
 func (r Rule) Start(t Terms) Judge {
 	evaluate := r.start(t)
 	return func(s track.Seen) Answer {
@@ -107,7 +107,7 @@ func Rules() []Rule {
 // estimator returns the loss time at a poll.
 type estimator func(track.Seen) model.Maybe[model.Instant]
 
-// estimate turns an estimator into a rule that pages while the loss is within the horizon.
+// estimate turns an estimator into a rule that pages while the estimated loss is less than [Terms.Horizon] away.
 func estimate(begin func(Terms) estimator) func(Terms) Judge {
 	return func(t Terms) Judge {
 		loss := begin(t)
@@ -123,7 +123,7 @@ func unknown() model.Maybe[model.Instant] { return model.Maybe[model.Instant]{} 
 
 // after returns at plus left milliseconds, clamped to [at, Forever].
 func after(at model.Instant, left float64) model.Maybe[model.Instant] {
-	const far = 1e15 // 30,000 years; a slope near 0 must not overflow
+	const far = 1e15 // This is 30,000 years. A slope near 0 gives longer times, which could overflow.
 	if left >= far {
 		return model.Known(model.Forever)
 	}

@@ -2,16 +2,17 @@ package baseline
 
 import "kafka-retention-exporter/model"
 
-// window is a sliding window with running sums for a least squares fit. The sums are recomputed
-// once half of the samples have expired, which takes amortized constant time and bounds rounding
-// error.
+// window holds the samples of the last span, with running sums for a least squares fit. The sums always cover exactly
+// the unexpired samples. They are recomputed once half of the samples have expired, which takes amortized constant
+// time and bounds the rounding error.
 type window struct {
 	span model.Millis
 	kept []sample
-	old  int // number of expired samples at the front of kept
-	same int // number of equal values at the end of kept
+	old  int // The number of expired samples at the front of kept.
+	same int // The number of consecutive equal values at the end of kept.
 
-	from         sample // origin of the sums
+	// The sums are those of x, y, x*x and x*y, where x is a sample's time and y its value, both relative to from.
+	from         sample
 	x, y, xx, xy float64
 }
 
@@ -20,7 +21,7 @@ type sample struct {
 	value float64
 }
 
-// add appends a sample and expires those older than the span.
+// add appends a sample, and expires the samples that are older than the span.
 func (w *window) add(at model.Instant, value float64) {
 	if n := len(w.kept); n > w.old && w.kept[n-1].value == value {
 		w.same++
@@ -41,6 +42,7 @@ func (w *window) add(at model.Instant, value float64) {
 	}
 }
 
+// sum adds a sample to the running sums if sign is 1, and removes it if sign is -1.
 func (w *window) sum(s sample, sign float64) {
 	x, y := float64(s.at.Sub(w.from.at)), s.value-w.from.value
 	w.x += sign * x
@@ -52,17 +54,19 @@ func (w *window) sum(s sample, sign float64) {
 // compact drops expired samples and recomputes the sums.
 func (w *window) compact() {
 	w.kept = w.kept[:copy(w.kept, w.kept[w.old:])]
-	w.old, w.from = 0, w.kept[0]
+	w.old = 0
+	w.from = w.kept[0]
 	w.x, w.y, w.xx, w.xy = 0, 0, 0, 0
 	for _, s := range w.kept {
 		w.sum(s, 1)
 	}
 }
 
+// first returns the oldest sample that has not expired.
 func (w *window) first() sample { return w.kept[w.old] }
 
-// line returns the fit's value at a time and its slope per millisecond. It needs two samples. Equal
-// values have a slope of exactly 0, as in Prometheus.
+// line returns the value of the least squares line at a time, and its slope per millisecond. ok is false with fewer
+// than two samples. Equal values have a slope of exactly 0, as in Prometheus.
 func (w *window) line(at model.Instant) (level, slope float64, ok bool) {
 	n := len(w.kept) - w.old
 	if n < 2 {

@@ -13,17 +13,17 @@ func Distances() score.Ranges {
 	return score.Ranges{score.Near: {0.02, 0.1}, score.Mid: {0.1, 0.3}, score.Far: {0.3, 1}}
 }
 
-// Promise is an accuracy target for runs on a real broker in compressed time.
+// Promise is an accuracy target for runs on a real broker with a shortened retention.
 type Promise struct {
 	Name           string
-	Rule           track.Rule // 0 for all rules
-	Soon           bool       // a run of a few minutes can measure it
+	Rule           track.Rule // The retention rule to which the target applies, or 0 for all rules.
+	Soon           bool       // A run of a few minutes can measure the target.
 	bound          goal
 	higherIsBetter bool
 	unit           format
-	of             score.Of
-	best           score.Of // as in target
-	noBaseline     bool
+	of             score.Of // This selects the figure that is compared with bound.
+	best           score.Of // The baseline with the largest such figure is shown. If this is nil, of decides.
+	noBaseline     bool     // No baseline is shown.
 }
 
 // Promises returns all targets for real brokers.
@@ -55,8 +55,8 @@ func Promises() []Promise {
 	)
 }
 
-// tightByPolls weights by polls. Weighting by episodes would favour groups that lose records every
-// few seconds, as each loss starts an episode.
+// tightByPolls selects the median tightness of the floor, weighted by polls. Weighting by episodes would favour groups
+// that lose records every few seconds, because each loss starts an episode.
 func tightByPolls(s *score.Sheet, player int) score.Figure { return s.Floors[player].Polls }
 
 func present(s *score.Sheet, player int) score.Figure { return s.Floors[player].Present }
@@ -78,11 +78,14 @@ func boundedCoverage(s *score.Sheet) score.Figure {
 		sum.N = max(sum.N, b.Coverage.N)
 	}
 	if n > 0 {
-		sum.Value, sum.Low, sum.High = sum.Value/n, max(0, sum.Low/n), min(1, sum.High/n)
+		sum.Value /= n
+		sum.Low = max(0, sum.Low/n)
+		sum.High = min(1, sum.High/n)
 	}
 	return sum
 }
 
+// line returns the target with its figures from the held-out families of a result.
 func (p *Promise) line(r *score.Result) line {
 	t := target{name: p.Name, rule: p.Rule, acceptable: &p.bound, higherIsBetter: p.higherIsBetter, unit: p.unit, of: p.of, best: p.best, noBaseline: p.noBaseline}
 	s := t.sheet(&r.Held.All, &r.Held.ByRule)
@@ -110,8 +113,8 @@ type Played struct {
 	Result score.Result
 }
 
-// OnBroker returns the tables of runs on a real broker, pooled and per run. made describes the
-// setup.
+// OnBroker returns the tables of runs on a real broker. all is the result of all runs together, and made is a paragraph
+// that describes the setup.
 func OnBroker(made string, all score.Result, runs []Played) string {
 	p := &document{Result: all}
 	p.title("On a real broker, in compressed time")

@@ -38,10 +38,10 @@ func WriteFloors(path string, r score.Result, run Run) error {
 	return nil
 }
 
-// otherSeeds returns the sections of all other seeds.
+// otherSeeds returns a report's sections on floors for all seeds but the given one.
 func otherSeeds(document string, seed int64) (parts []string) {
 	for i, part := range strings.Split(docs.Part(document, floorsPart), seedHeading) {
-		if i > 0 && seedOf(seedHeading+part) != seed { // part 0 is the title
+		if i > 0 && seedOf(seedHeading+part) != seed { // Part 0 is the text before the first seed.
 			parts = append(parts, seedHeading+part)
 		}
 	}
@@ -49,7 +49,7 @@ func otherSeeds(document string, seed int64) (parts []string) {
 }
 
 func seedOf(part string) (seed int64) {
-	_, _ = fmt.Sscanf(part, seedHeading+"%d", &seed) // 0 if malformed
+	_, _ = fmt.Sscanf(part, seedHeading+"%d", &seed) // A malformed heading leaves the seed at 0.
 	return seed
 }
 
@@ -68,7 +68,7 @@ func Floors(r score.Result, run Run) string {
 		if len(sheet.Floors) == 0 {
 			continue
 		}
-		f := sheet.Floors[0]
+		f := sheet.Floors[ours]
 		excused := int64(0)
 		for _, n := range f.Excused {
 			excused += n

@@ -11,6 +11,7 @@ import (
 // none marks an unknown figure.
 const none = "-"
 
+// format writes a value with its unit.
 type format func(float64) string
 
 // percent formats a fraction, with more decimals near 0% and 100%.
@@ -33,10 +34,10 @@ func percent(v float64) string {
 	return strconv.FormatFloat(p, 'g', 2, 64) + " %"
 }
 
-// infinite is the threshold for printing "unlimited".
+// infinite is the fraction from which percent prints "unlimited".
 const infinite = 1e6
 
-// relative formats a relative error. The capped value prints as "never".
+// relative formats a relative error as a percentage. The scorer caps errors at 9.99, which prints as "never".
 func relative(v float64) string {
 	if v > 9.98 {
 		return "never"
@@ -44,10 +45,10 @@ func relative(v float64) string {
 	return percent(v)
 }
 
-// hours formats a fraction of R as hours of a one-day retention.
+// hours formats a fraction of the retention as hours, as if the retention were one day.
 func hours(v float64) string { return trim(24*v, 2) + " h" }
 
-// checks formats check intervals as seconds, at Kafka's default of 300 s.
+// checks formats a number of retention check intervals as seconds, at Kafka's default interval of 300 s.
 func checks(v float64) string { return trim(300*v, 0) + " s" }
 
 func number(v float64) string { return trim(v, 3) }
@@ -55,6 +56,7 @@ func number(v float64) string { return trim(v, 3) }
 // micros writes milliseconds as microseconds.
 func micros(v float64) string { return trim(1000*v, 1) + " µs" }
 
+// trim formats a value with at most that many decimals, and without trailing zeros.
 func trim(v float64, digits int) string {
 	s := strconv.FormatFloat(v, 'f', digits, 64)
 	if strings.Contains(s, ".") {

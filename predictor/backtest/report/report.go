@@ -18,13 +18,14 @@ type Run struct {
 	Seed    int64
 }
 
-// document builds a report.
+// document is a Markdown report under construction, with the result that it describes.
 type document struct {
 	strings.Builder
 	score.Result
 }
 
-// Write writes the report to a file, preserving the sections of other runs.
+// Write writes the report to a file. It keeps the sections that [WriteFloors] and the runs on a real broker have added
+// to that file.
 func Write(path string, r score.Result, run Run) error {
 	before, err := os.ReadFile(path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -68,7 +69,8 @@ func Brief(r score.Result) string {
 	return p.String()
 }
 
-// preservedSections returns the sections that other runs wrote, or empty placeholders.
+// preservedSections returns the sections of the previous report that WriteFloors and the runs on a real broker wrote.
+// A section that is missing becomes an empty placeholder.
 func preservedSections(before string) string {
 	var parts strings.Builder
 	for _, name := range []string{floorsPart, "real broker"} {

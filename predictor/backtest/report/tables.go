@@ -13,7 +13,9 @@ import (
 func (p *document) behind() {
 	p.title("Families where a baseline is better")
 	var rows [][]string
-	ahead, likely, all := 0, 0, 0
+	all := 0
+	unbeaten := 0      // This counts the families in which no baseline beats the exporter.
+	unbeatenLarge := 0 // This counts likewise, but ignores figures from fewer than minEpisodes episodes.
 	for _, h := range []struct {
 		name string
 		set  *score.Half
@@ -23,10 +25,10 @@ func (p *document) behind() {
 			some := f.All.Behind(p.Players)
 			all++
 			if len(some) == 0 {
-				ahead++
+				unbeaten++
 			}
 			if !slices.ContainsFunc(some, func(b score.Behind) bool { return b.Best.N >= minEpisodes }) {
-				likely++
+				unbeatenLarge++
 			}
 			for _, b := range some {
 				rows = append(rows, []string{f.Name, h.name, b.Measure, measured(b.Measure, b.Ours), measured(b.Measure, b.Best), p.Players[b.Rival].Name, strconv.Itoa(b.Best.N)})
@@ -35,12 +37,13 @@ func (p *document) behind() {
 	}
 	p.paragraph("In %d of %d families no baseline beats the exporter on mean Brier score (within %v), median loss time error, recall or late floors. "+
 		"Each measure uses the best baseline of the family; recall uses the one with the best F1 score. "+
-		"Counting only figures from at least %d episodes, it is %d of %d.", ahead, all, score.Honest, minEpisodes, likely, all)
+		"Counting only figures from at least %d episodes, it is %d of %d.", unbeaten, all, score.Honest, minEpisodes, unbeatenLarge, all)
 	if len(rows) > 0 {
 		p.table([]string{"family", "set", "measure", "this exporter", "baseline", "which", "episodes"}, rows)
 	}
 }
 
+// measured formats a figure in the unit of the measure with the given name.
 func measured(measure string, f score.Figure) string {
 	switch {
 	case measure == "Brier score":
@@ -51,7 +54,7 @@ func measured(measure string, f score.Figure) string {
 	return format(percent).value(f)
 }
 
-// goals writes the table of targets.
+// goals writes the table of targets for the families h. A target that h does not measure is measured on other.
 func (p *document) goals(title string, h, other *score.Half) {
 	p.title(title)
 	p.paragraph("The last column lists families with at least %d episodes that miss the acceptable level; \"perhaps\" marks misses within the 95 %% limits. "+
@@ -77,6 +80,7 @@ func (p *document) goals(title string, h, other *score.Half) {
 	p.table([]string{"rule", "quantity", "acceptable", "stretch", "this exporter", "best baseline", "which", "oracle", "reached", "families not acceptable"}, rows)
 }
 
+// goal formats a goal in the unit of the line.
 func (l line) goal(g *goal) string {
 	switch {
 	case g == nil:
@@ -91,7 +95,7 @@ func (l line) goal(g *goal) string {
 	return "<= " + l.unit(g.limit)
 }
 
-// families formats the families that miss a target, significant misses first.
+// families formats the families that miss a target. The misses that may be chance come last, without their figures.
 func families(all []miss) string {
 	var certain, perhaps []string
 	for _, f := range all {
@@ -111,6 +115,7 @@ func families(all []miss) string {
 	return strings.Join(certain, "; ")
 }
 
+// errors writes the tables of the errors in the deletion time and in the loss time.
 func (p *document) errors(h *score.Half) {
 	near := distances()
 	p.paragraph("Error of the deletion time (the loss time if the group stopped now): median / p90.")
@@ -126,8 +131,12 @@ func (p *document) errors(h *score.Half) {
 			for when := range near {
 				row = append(row, medianAndP90(s.Deadline[when][i]))
 			}
-			warm, begun, cold := s.Deadline[score.Warm][i], s.Deadline[score.Begun][i], s.Deadline[score.Cold][i]
-			rows = append(rows, append(row, format(checks).limits(warm.Mean), format(checks).value(warm.P99), format(checks).limits(begun.Mean), format(checks).value(begun.P99), medianAndP90(cold), format(percent).value(s.Deadline[score.Mid][i].Present)))
+			for _, bucket := range []int{score.Warm, score.Begun} {
+				e := s.Deadline[bucket][i]
+				row = append(row, format(checks).limits(e.Mean), format(checks).value(e.P99))
+			}
+			row = append(row, medianAndP90(s.Deadline[score.Cold][i]), format(percent).value(s.Deadline[score.Mid][i].Present))
+			rows = append(rows, row)
 		}
 	}
 	p.table(head, rows)

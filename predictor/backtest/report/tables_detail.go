@@ -28,7 +28,7 @@ func (p *document) intervals(h *score.Half) {
 	p.table(head, rows)
 }
 
-// intervalRow returns nil if no loss was observed.
+// intervalRow returns the table row on a sheet's prediction intervals, or nil if no loss was observed.
 func intervalRow(name string, s *score.Sheet) []string {
 	if s.Episodes == 0 {
 		return nil
@@ -132,6 +132,7 @@ func (p *document) families(h *score.Half) {
 
 func (p *document) family(f *score.Family) []string {
 	s := &f.All
+	// three formats a figure for the exporter, the best baseline and the oracle. best and largest choose that baseline.
 	three := func(unit format, of score.Of, best score.Of, largest bool) string {
 		baseline := none
 		if i, ok := s.Best(p.Players, best, largest); ok {

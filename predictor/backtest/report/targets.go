@@ -12,8 +12,8 @@ const anyRule track.Rule = 0
 
 // goal is a threshold or a range.
 type goal struct {
-	limit  float64
-	upper  float64 // valid if ranged
+	limit  float64 // The threshold, or the lower end of the range.
+	upper  float64 // The upper end of the range; valid only if ranged is set.
 	ranged bool
 }
 
@@ -24,15 +24,16 @@ func between(low, high float64) *goal { return &goal{low, high, true} }
 type target struct {
 	name                string
 	rule                track.Rule
-	acceptable, stretch *goal // nil: not set
+	acceptable, stretch *goal // The least that is acceptable, and a more ambitious goal. Either may be nil.
 	higherIsBetter      bool
 	unit                format
-	of                  score.Of
-	// best ranks the baselines for comparison. If it is nil, the target's own figure does.
+	of                  score.Of // This selects the figure that is compared with the goals.
+	// best selects the figure by which the best baseline is chosen; the largest wins. If best is nil, the baseline that
+	// does best on the target itself is chosen.
 	best       score.Of
-	always     bool // applies also to families below minEpisodes
-	noBaseline bool
-	// tied, if set, exempts a family from the target.
+	always     bool // The target also applies to a family with fewer than minEpisodes episodes.
+	noBaseline bool // No baseline is shown.
+	// tied, if set, reports whether a family is exempt from the target because it ties with the baseline.
 	tied func(*score.Sheet) bool
 }
 
@@ -62,6 +63,8 @@ func targets() []target {
 	return append(append(lines, intervalsAndBrier()...), pagesAndCost()...)
 }
 
+// losses returns the targets for the error of the loss time, at Near, Mid and Far. acceptable and stretch are the goals
+// for the median error, and p90Acceptable and p90Best those for its 90th percentile.
 func losses(rule track.Rule, acceptable, stretch [score.Far + 1]float64, p90Acceptable *goal, p90Best [score.Far + 1]float64) []target {
 	var lines []target
 	for when, name := range distances() {
@@ -104,7 +107,7 @@ func pagesAndCost() []target {
 	}
 }
 
-// distances names Near, Mid and Far.
+// distances returns the names of the buckets Near, Mid and Far: their typical time left if the retention is one day.
 func distances() [score.Far + 1]string {
 	return [...]string{score.Near: "1 h", score.Mid: "6 h", score.Far: "24 h"}
 }
@@ -133,8 +136,8 @@ func coverage(when int) score.Of {
 func width(s *score.Sheet, player int) score.Figure         { return s.Bands[score.Mid][player].Width }
 func tightOnceWarm(s *score.Sheet, player int) score.Figure { return s.Floors[player].Warm }
 
-// skill returns a target for the Brier skill over a baseline. Ties are exempt, because the ratio of
-// two scores near zero is noise.
+// skill returns a target for the exporter's Brier skill over the baseline named over. A family in which the two tie is
+// exempt, because the ratio of two scores near zero is noise.
 func skill(over string, rule track.Rule, acceptable, stretch float64) target {
 	baseline := slices.IndexFunc(score.Players(), func(p score.Player) bool { return p.Name == over })
 	return target{

@@ -7,7 +7,7 @@ import (
 	"kafka-retention-exporter/predictor/backtest/track"
 )
 
-// Players by index, as in score.Players.
+// These are the indexes of the exporter and the oracle in score.Players.
 const (
 	ours   = 0
 	oracle = 1
@@ -19,10 +19,11 @@ const oracleSlack = 1.2
 // line is a target with its measured figures.
 type line struct {
 	target
-	own, oracle, best score.Figure
-	baseline          string
+	own, oracle, best score.Figure // The figures of the exporter, the oracle and the best baseline.
+	baseline          string       // The name of the best baseline.
 }
 
+// on returns the target with its figures from a sheet.
 func (t target) on(s *score.Sheet, players []score.Player) line {
 	l := line{target: t, own: t.of(s, ours), oracle: t.of(s, oracle), baseline: none}
 	if t.noBaseline {
@@ -38,6 +39,7 @@ func (t target) on(s *score.Sheet, players []score.Player) line {
 	return l
 }
 
+// meets reports whether the exporter's figure meets a goal. A nil goal is always met.
 func (l line) meets(g *goal) bool {
 	const rounding = 1e-9
 	switch {
@@ -51,6 +53,8 @@ func (l line) meets(g *goal) bool {
 	return l.own.Value <= g.limit+rounding
 }
 
+// nearOracle reports whether the exporter is at most oracleSlack times as far from the ideal as the oracle is. The
+// ideal is the middle of the stretch goal's range if it has one, 1 if higher is better, and otherwise 0.
 func (l line) nearOracle() bool {
 	if !l.oracle.Known() {
 		return false
@@ -65,6 +69,7 @@ func (l line) nearOracle() bool {
 	return l.own.Value <= oracleSlack*l.oracle.Value
 }
 
+// verdict names the best level that the exporter's figure reaches.
 func (l line) verdict() string {
 	switch {
 	case !l.own.Known():
@@ -79,7 +84,7 @@ func (l line) verdict() string {
 	return "**no**"
 }
 
-// sheet selects the sheet of the target's rule.
+// sheet returns the sheet of the target's retention rule, or all if the target is for any rule.
 func (t target) sheet(all *score.Sheet, byRule *[track.ByBoth + 1]score.Sheet) *score.Sheet {
 	if t.rule == anyRule {
 		return all
@@ -87,7 +92,7 @@ func (t target) sheet(all *score.Sheet, byRule *[track.ByBoth + 1]score.Sheet) *
 	return &byRule[t.rule]
 }
 
-// minEpisodes is the sample size from which a family is compared with a target.
+// minEpisodes is the number of episodes that a family's figure needs to be compared with a target.
 const minEpisodes = 20
 
 // miss is a family that fails a target's acceptable goal.
@@ -96,22 +101,32 @@ type miss struct {
 	line
 }
 
+// misses returns the families whose figure fails the target's acceptable goal.
 func (t target) misses(h *score.Half, players []score.Player) []miss {
 	var all []miss
 	for i := range h.Families {
 		f := &h.Families[i]
 		s := t.sheet(&f.All, &f.ByRule)
-		if s.Episodes == 0 || t.tied != nil && t.tied(s) {
+		if s.Episodes == 0 {
 			continue
 		}
-		if l := t.on(s, players); (l.own.N >= minEpisodes || t.always && l.own.Known()) && !l.meets(l.acceptable) {
+		if t.tied != nil && t.tied(s) {
+			continue
+		}
+		l := t.on(s, players)
+		enoughEpisodes := l.own.N >= minEpisodes
+		if t.always {
+			enoughEpisodes = l.own.Known()
+		}
+		if enoughEpisodes && !l.meets(l.acceptable) {
 			all = append(all, miss{f.Name, l})
 		}
 	}
 	return all
 }
 
-// perhaps reports whether the goal is within the confidence limits, so that the miss may be chance.
+// perhaps reports whether the acceptable goal is within the confidence limits of the exporter's figure, so that a miss
+// may be chance.
 func (l line) perhaps() bool {
 	g := l.acceptable
 	switch {

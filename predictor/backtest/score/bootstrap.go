@@ -6,15 +6,16 @@ import (
 	"slices"
 )
 
+// resamples is the number of bootstrap resamples behind each confidence limit.
 const resamples = 200
 
 // sample is a set of episodes with its bootstrap resamples.
 type sample struct {
 	episodes []*episode
-	weights  [][]uint16 // [resample][episode]: times drawn
+	weights  [][]uint16 // weights[r][e] is how often resample r has drawn episode e.
 }
 
-// newSample draws the resamples deterministically.
+// newSample draws the bootstrap resamples of a set of episodes. The same seed gives the same resamples.
 func newSample(episodes []*episode, seed int64) *sample {
 	rng := rand.New(rand.NewPCG(uint64(seed), uint64(len(episodes))))
 	s := &sample{episodes: episodes}
@@ -31,7 +32,7 @@ func newSample(episodes []*episode, seed int64) *sample {
 // fraction is an episode's contribution to a ratio.
 type fraction struct{ num, den float64 }
 
-// ratio returns the sum of the numerators divided by the sum of the denominators.
+// ratio returns the sum of the episodes' numerators divided by the sum of their denominators, with confidence limits.
 func (s *sample) ratio(of func(*episode) fraction) Figure {
 	var f Figure
 	parts := make([]fraction, len(s.episodes))
@@ -63,8 +64,8 @@ func (s *sample) ratio(of func(*episode) fraction) Figure {
 	return f
 }
 
-// share is ratio for proportions. At 0 and 1 the bootstrap has no variance, so the rule of three
-// gives the limit.
+// share returns the ratio of a proportion. At 0 and 1 the bootstrap has no variance, so the confidence limit is then
+// 3/N away from the value, by the statistical rule of three.
 func (s *sample) share(of func(*episode) fraction) Figure {
 	f := s.ratio(of)
 	if !f.Known() {
@@ -92,7 +93,8 @@ func (s *sample) quantiles(of func(*episode) []float32, at ...float64) []Figure 
 	return s.weightedQuantiles(func(e *episode) ([]float32, int32) { return of(e), 1 }, at...)
 }
 
-// weightedQuantiles is quantiles with a weight per episode.
+// weightedQuantiles returns quantiles of the pooled values of all episodes. The function of returns an episode's
+// values, and how many times each of them counts. The quantiles in at must be in ascending order.
 func (s *sample) weightedQuantiles(of func(*episode) (values []float32, times int32), at ...float64) []Figure {
 	figures := make([]Figure, len(at))
 	var all []weightedValue
@@ -129,8 +131,8 @@ func (s *sample) weightedQuantiles(of func(*episode) (values []float32, times in
 	return figures
 }
 
-// weighted returns, for each ascending quantile in at, the first of the sorted values whose
-// cumulative weight reaches it. It returns nil if the total weight is 0.
+// weighted returns the quantiles at, which must ascend, of the sorted values in all. A value counts by its own weight
+// times its episode's entry in weights. The result is nil if the total weight is 0.
 func weighted(all []weightedValue, weights []uint16, at []float64) []float64 {
 	total := 0
 	for _, d := range all {

@@ -2,7 +2,7 @@ package score
 
 import "kafka-retention-exporter/model"
 
-// horizonDivisors returns d for each Brier score horizon R/d.
+// horizonDivisors returns the divisors of the retention that give the horizons of the Brier scores.
 func horizonDivisors() [horizons]model.Millis { return [horizons]model.Millis{24, 4, 1} }
 
 // probabilities adds poll i to the Brier scores.
@@ -25,8 +25,8 @@ func (tr *trackScorer) probabilities(i int) {
 	}
 }
 
-// happened returns 1 if the loss came by until, and 0 if not. It returns false if the outcome is
-// unknown or was unpredictable.
+// happened returns 1 if a loss came after poll i and by the time until, and 0 if none did. The second result is false
+// if the outcome is unknown, or if an unpredictable event or the onset of a fault came first.
 func (tr *trackScorer) happened(i int, until model.Instant) (float64, bool) {
 	p := &tr.t.Polls[i]
 	at, known := p.Loss.Get()

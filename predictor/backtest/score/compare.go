@@ -3,8 +3,10 @@ package score
 // Of selects one figure of a player from a sheet.
 type Of func(s *Sheet, player int) Figure
 
-// Best returns the baseline with the smallest or largest figure. ok is false if none has one.
+// Best returns the index of the baseline with the smallest figure, or with the largest if largest is set. ok is false
+// if no baseline has the figure.
 func (sheet *Sheet) Best(players []Player, of Of, largest bool) (best int, ok bool) {
+	var bestValue float64
 	for i, p := range players {
 		if p.Kind != Baseline {
 			continue
@@ -13,15 +15,20 @@ func (sheet *Sheet) Best(players []Player, of Of, largest bool) (best int, ok bo
 		if !f.Known() {
 			continue
 		}
-		if !ok || (largest && f.Value > of(sheet, best).Value) || (!largest && f.Value < of(sheet, best).Value) {
+		better := f.Value < bestValue
+		if largest {
+			better = f.Value > bestValue
+		}
+		if !ok || better {
 			best, ok = i, true
+			bestValue = f.Value
 		}
 	}
 	return best, ok
 }
 
-// LossError selects the median loss time error in a bucket. It is unknown for players that forecast
-// less than half of the time.
+// LossError selects the median error of the loss time in a bucket. The figure is unknown for a player that has a
+// forecast less than half of the time.
 func LossError(bucket int) Of {
 	return func(s *Sheet, player int) Figure { return s.Loss[bucket][player].medianIfAvailable() }
 }
@@ -71,18 +78,29 @@ func Paging(s *Sheet, player int) Figure {
 type Measure struct {
 	Name      string
 	of        Of
-	largest   bool
-	best      func(*Sheet, []Player) (int, bool)
-	tolerance float64 // differences up to this are ties
+	largest   bool                               // A larger figure is better.
+	best      func(*Sheet, []Player) (int, bool) // This chooses the baseline to compare with.
+	tolerance float64                            // Where smaller is better, an excess up to this is a tie.
 }
 
-// Honest is the Brier score of giving 5% to a loss that does not come. A 90% interval pays it and a
-// point estimate does not, so it is the tolerance in comparisons.
+// isWorse reports whether the exporter's figure is worse than a baseline's. An unknown figure is always worse.
+func (m Measure) isWorse(own, baseline Figure) bool {
+	if !own.Known() {
+		return true
+	}
+	if m.largest {
+		return own.Value < baseline.Value
+	}
+	return own.Value > baseline.Value+m.tolerance
+}
+
+// Honest is the tolerance in comparisons of Brier scores. It is the score for giving 5% to a loss that does not come.
+// A correct 90% prediction interval incurs that score, whereas a point estimate does not.
 const Honest = 0.05 * 0.05
 
 // Even reports whether the exporter's Brier score is at most Honest above another player's.
 func (sheet *Sheet) Even(horizon, player int) bool {
-	return sheet.Brier[horizon][0].Value <= sheet.Brier[horizon][player].Value+Honest
+	return sheet.Brier[horizon][exporterIndex].Value <= sheet.Brier[horizon][player].Value+Honest
 }
 
 // Measures returns the measures that [Sheet.Behind] compares.
@@ -118,7 +136,7 @@ func BrokenShare(s *Sheet, player int) Figure {
 // Behind is a measure on which a baseline beats the exporter.
 type Behind struct {
 	Measure    string
-	Rival      int
+	Rival      int // The index of the baseline among the players.
 	Ours, Best Figure
 }
 
@@ -130,11 +148,11 @@ func (sheet *Sheet) Behind(players []Player) []Behind {
 		if !ok {
 			continue
 		}
-		own, best := m.of(sheet, 0), m.of(sheet, rival)
+		own, best := m.of(sheet, exporterIndex), m.of(sheet, rival)
 		if !best.Known() {
 			continue
 		}
-		if !own.Known() || m.largest && own.Value < best.Value || !m.largest && own.Value > best.Value+m.tolerance {
+		if m.isWorse(own, best) {
 			all = append(all, Behind{m.Name, rival, own, best})
 		}
 	}

@@ -7,45 +7,46 @@ import (
 	"kafka-retention-exporter/predictor/backtest/track"
 )
 
-// perEpisode is the maximum number of forecasts in a cell.
+// perEpisode is the largest number of forecasts that one episode contributes to a figure.
 const perEpisode = 8
 
-// episode is the summary of a scored track.
+// episode is the summary of a scored track. The slices brier, never, pages and floors are indexed by player.
 type episode struct {
 	cells  []cell
-	brier  [horizons][]fraction // per player: squared errors over forecasts
-	never  []fraction           // per player: predicted losses that never came
-	pages  []pageTally          // per player
-	floors []floorTally         // per player
-	states fraction
+	brier  [horizons][]fraction // The sum of the squared errors, over the number of forecasts.
+	never  []fraction           // The share of forecasts that predict a loss, among those after which none came.
+	pages  []pageTally
+	floors []floorTally
+	states fraction // The share of polls at which the exporter's state was correct.
 	cold   cold
 	lost   lostTally
-	spent  fraction // milliseconds over forecasts
+	spent  fraction // The milliseconds spent forecasting, over the number of polls.
 	events []recovery
 }
 
-// metric says what a cell's series a and b hold.
+// metric says what a cell measures, and so what its two lists of values, a and b, hold.
 type metric uint8
 
 const (
-	deadline metric = iota // deletion time: relative error, and error in check intervals
-	loss                   // loss time: relative error
-	interval               // prediction interval: 1 if it covers the loss, and relative width
-	tight                  // time to the floor over time to the deletion
-	metrics
+	deadline metric = iota // For the deletion time, a has the relative errors and b the errors in check intervals.
+	loss                   // For the loss time, a has the relative errors.
+	interval               // For the prediction interval, a has 1 if it covers the loss or else 0, and b its relative width.
+	tight                  // For the floor, a has the time to the floor divided by the time to the deletion.
+	metrics                // This is the number of metrics.
 )
 
-// Buckets of forecasts. Hours are the time left if the retention is one day.
+// A bucket selects forecasts by their true time left and by how long the exporter has run. The hours below hold for a
+// retention of one day. Floors use only Warm, Begun and Anytime, and at any time left.
 const (
-	Near  = iota // 0.5 to 2 hours
-	Mid          // 4 to 8 hours
-	Far          // 16 to 30 hours
-	Warm         // up to 8 hours, after the exporter has run for a segment's lifetime
-	Drawn        // like Warm, for topics with segment.jitter.ms
-	Begun        // up to 8 hours, after two log start advances or R
-	Cold         // like Mid, in the first two polls
-	Anytime
-	buckets
+	Near    = iota // 0.5 to 2 hours are left.
+	Mid            // 4 to 8 hours are left.
+	Far            // 16 to 30 hours are left.
+	Warm           // Up to 8 hours are left, and a record written after the exporter's start has been deleted.
+	Drawn          // This replaces Warm for the deletion times of a topic with segment.jitter.ms.
+	Begun          // Up to 8 hours are left, and the exporter has seen two log start advances or run for a retention.
+	Cold           // 4 to 8 hours are left, and this is one of the first two polls.
+	Anytime        // This selects every forecast.
+	buckets        // This is the number of buckets.
 )
 
 // horizons is the number of Brier score horizons.
@@ -55,8 +56,8 @@ const horizons = 3
 type cell struct {
 	metric            metric
 	bucket, player    uint8
-	eligible, present int32 // eligible polls, and those with a forecast
-	a, b              []float32
+	eligible, present int32     // The number of polls in the bucket, and how many of them had a forecast.
+	a, b              []float32 // The values of the forecasts; the constants of metric say what they mean.
 }
 
 // cell returns the matching cell, or an empty one.
@@ -82,8 +83,11 @@ func thin(values []float32) []float32 {
 	return out
 }
 
-// lostTally is the true number of lost offsets and the counter's absolute error.
-type lostTally struct{ truth, off float64 }
+// lostTally scores the exporter's count of lost offsets in one episode.
+type lostTally struct {
+	truth float64 // The number of offsets that were deleted unread.
+	off   float64 // The absolute difference between that number and the exporter's count.
+}
 
 func tallyLost(t *track.Track) lostTally {
 	off := float64(t.LostSaid - t.LostTrue)

@@ -11,7 +11,8 @@ const maxError = 9.99
 // hours converts hours to a fraction of one day.
 func hours(h float64) float64 { return h / 24 }
 
-// Ranges are the bounds of Near, Mid and Far: time left as a fraction of R.
+// Ranges holds the lower and upper bounds of the buckets Near, Mid and Far. Each is a time left, as a fraction of the
+// retention.
 type Ranges [Far + 1][2]float64
 
 // Daily returns the ranges of the simulated backtest.
@@ -19,7 +20,8 @@ func Daily() Ranges {
 	return Ranges{Near: {hours(0.5), hours(2)}, Mid: {hours(4), hours(8)}, Far: {hours(16), hours(30)}}
 }
 
-// bucket returns the range that contains left.
+// bucket returns Near, Mid or Far for a time left, as a fraction of the retention. The second result is false if the
+// time is in none of their ranges.
 func (ranges *Ranges) bucket(left float64) (int, bool) {
 	for i, r := range ranges {
 		if left >= r[0] && left <= r[1] {
@@ -58,8 +60,8 @@ func (tr *trackScorer) deadlines(i int) {
 	}
 }
 
-// warmBucket separates topics with segment.jitter.ms. Their roll times are random
-// (LogConfig.randomSegmentJitter) and show only on deletion.
+// warmBucket returns Drawn for a topic with segment.jitter.ms whose segments roll within the retention, and otherwise
+// Warm. The roll times of such a topic are random (LogConfig.randomSegmentJitter) and show only on deletion.
 func warmBucket(t *track.Track) int {
 	if t.Settings.SegmentJitterMs > 0 && t.Settings.SegmentMs < t.Retention {
 		return Drawn
@@ -94,14 +96,15 @@ func (tr *trackScorer) losses(i int) {
 	}
 }
 
-// unpredictable reports whether an event or the onset of a fault lies between two times, looking at
-// most 2 R ahead.
+// unpredictable reports whether an event or the onset of a fault lies between two times. It looks at most two
+// retentions ahead.
 func (tr *trackScorer) unpredictable(from, until model.Instant) bool {
 	until = min(until, from.Add(2*tr.t.Retention))
 	return tr.t.Disturbed(from, until) || tr.faulted(from, until)
 }
 
-// neverLost counts forecasts of a loss within R for a group that loses nothing.
+// neverLost scores poll i of a group that loses nothing afterwards. It counts the players that forecast a loss within
+// one retention.
 func (tr *trackScorer) neverLost(i int) {
 	p := &tr.t.Polls[i]
 	for player := range tr.players {
@@ -115,6 +118,8 @@ func (tr *trackScorer) neverLost(i int) {
 	}
 }
 
+// addError adds the error of a time that was predicted at now to a player's cell. An unknown time only counts as a
+// missing forecast.
 func (tr *trackScorer) addError(w metric, bucket, player int, predicted instant, truth, now model.Instant) {
 	s := &tr.scratch[w][bucket][player]
 	s.eligible++
@@ -134,7 +139,8 @@ func (tr *trackScorer) addError(w metric, bucket, player int, predicted instant,
 	}
 }
 
-// interval scores the 90% prediction interval. A missing bound is unlimited.
+// interval scores a 90% prediction interval against the true loss time. A missing lower bound counts as now, and a
+// missing upper bound as never.
 func (tr *trackScorer) interval(bucket, player int, predicted *prediction, truth, now model.Instant) {
 	s := &tr.scratch[interval][bucket][player]
 	s.eligible++

@@ -5,19 +5,19 @@ import (
 	"kafka-retention-exporter/predictor/backtest/track"
 )
 
-// recovery scores the forecasts made within R after an event.
+// recovery scores the exporter's forecasts in the retention after an unpredictable event, or up to the next event.
 type recovery struct {
 	cause     track.Cause
-	states    fraction
-	late      int64   // late floors
-	labelled  int64   // floors with a known outcome
-	scored    bool    // some deletion time is known
-	recovered bool    // goodInRow consecutive forecasts were good
-	after     float32 // time to recover, as a fraction of R
+	states    fraction // The share of polls with a correct state.
+	late      int64    // The floors that were later than the deletion.
+	labelled  int64    // The floors whose true deletion time is known.
+	scored    bool     // The true deletion time of at least one poll could be scored.
+	recovered bool     // The deletion time was good at goodInRow polls in a row.
+	after     float32  // The time from the event to the first of those polls, as a fraction of the retention.
 }
 
-// A deletion time is good if its error is at most goodShare of the time left, plus one check and
-// one poll.
+// A deletion time is good if its error is at most goodShare of the time left, plus one interval each of the retention
+// check and of the poll. The forecast has recovered from an event after goodInRow good deletion times in a row.
 const (
 	goodShare = 0.1
 	goodInRow = 3
@@ -36,6 +36,7 @@ func (tr *trackScorer) recoveries() []recovery {
 	return all
 }
 
+// recovery scores the polls after an event, up to the time until.
 func (tr *trackScorer) recovery(e track.Event, until model.Instant) recovery {
 	r := recovery{cause: e.Cause}
 	row := 0
@@ -52,11 +53,11 @@ func (tr *trackScorer) recovery(e track.Event, until model.Instant) recovery {
 			}
 		}
 		gone, ok := p.Gone.Get()
-		if !ok || isLost(p) || tr.t.Disturbed(tr.readAt(i, 0), gone) {
+		if !ok || isLost(p) || tr.t.Disturbed(tr.readAt(i, exporterIndex), gone) {
 			continue
 		}
 		r.scored = true
-		if floor, ok := tr.predictions[i][0].floor.Get(); ok {
+		if floor, ok := tr.predictions[i][exporterIndex].floor.Get(); ok {
 			r.labelled++
 			if floor > gone {
 				r.late++
@@ -66,7 +67,8 @@ func (tr *trackScorer) recovery(e track.Event, until model.Instant) recovery {
 			row = 0
 			continue
 		}
-		if row++; row == 1 {
+		row++
+		if row == 1 {
 			first = p.At
 		}
 		if row == goodInRow && !r.recovered {
@@ -76,9 +78,11 @@ func (tr *trackScorer) recovery(e track.Event, until model.Instant) recovery {
 	return r
 }
 
+// good reports whether the exporter's deletion time at poll i is close to gone, the true time. On a compacted topic,
+// any known deletion time is good.
 func (tr *trackScorer) good(i int, gone model.Instant) bool {
 	p := &tr.t.Polls[i]
-	stopped, ok := tr.predictions[i][0].stopped.Get()
+	stopped, ok := tr.predictions[i][exporterIndex].stopped.Get()
 	if !ok || tr.t.Compacts {
 		return ok
 	}

@@ -9,10 +9,10 @@ type Figure struct {
 // Known reports whether any episode contributed.
 func (f Figure) Known() bool { return f.N > 0 }
 
-// complement is 1 - f.
+// complement returns the figure for 1 minus the value. The confidence limits change places.
 func (f Figure) complement() Figure {
-	if f.Known() {
-		f.Value, f.Low, f.High = 1-f.Value, 1-f.High, 1-f.Low
+	if !f.Known() {
+		return f
 	}
-	return f
+	return Figure{Value: 1 - f.Value, Low: 1 - f.High, High: 1 - f.Low, N: f.N}
 }

@@ -8,18 +8,18 @@ import (
 	"kafka-retention-exporter/predictor/backtest/track"
 )
 
-// causes is one more than the last cause.
+// causes is the length of an array that is indexed by track.Cause.
 const causes = int(track.Reset) + 1
 
-// floorTally counts a player's floors.
+// floorTally counts a player's floors. A floor is late if the committed offset was deleted before it.
 type floorTally struct {
-	due, present int64
-	labelled     int64         // floors with a known outcome
-	late         int64         // late without an excused cause
-	excused      [causes]int64 // late with an excused cause
-	surged       int64         // late because traffic exceeded Ceiling
-	worst        float64       // largest unexcused lateness, as a fraction of R
-	at           model.Instant // the poll with that floor
+	due, present int64         // The polls at which a floor was expected, and how many of them had one.
+	labelled     int64         // The floors whose true deletion time is known.
+	late         int64         // The late floors that nothing excuses.
+	excused      [causes]int64 // The late floors that an unpredictable event excuses, by its cause.
+	surged       int64         // The floors that were late because traffic exceeded Ceiling.
+	worst        float64       // The largest unexcused lateness, as a fraction of the retention.
+	at           model.Instant // The time of the poll with the worst floor.
 }
 
 func (f *floorTally) add(g *floorTally) {
@@ -36,11 +36,13 @@ func (f *floorTally) add(g *floorTally) {
 	}
 }
 
-// floor scores the floors of poll i. One is expected from the second poll on, while the committed
-// offset is in the log.
+// floor scores the players' floors at poll i. A floor is expected from the second poll on, while the committed offset
+// is in the log, except on a tiered topic with retention.bytes.
 func (tr *trackScorer) floor(i int) {
 	p := &tr.t.Polls[i]
 	lost := isLost(p) || slices.Contains(p.States, predictor.Lost)
+	offsetInLog := !lost && p.Seen.Committed >= 0
+	expected := i > 0 && offsetInLog && !remoteBytes(tr.t)
 	gone, labelled := p.Gone.Get()
 	for player := range tr.players {
 		if !tr.players[player].Promises {
@@ -48,7 +50,7 @@ func (tr *trackScorer) floor(i int) {
 		}
 		tally := &tr.floors[player]
 		floor, ok := tr.predictions[i][player].floor.Get()
-		if i > 0 && !lost && p.Seen.Committed >= 0 && !remoteBytes(tr.t) {
+		if expected {
 			tally.due++
 			if ok {
 				tally.present++
@@ -60,34 +62,44 @@ func (tr *trackScorer) floor(i int) {
 	}
 }
 
-// compareFloor scores a floor against the true deletion time.
+// compareFloor scores a player's floor at poll i against gone, the true deletion time.
 func (tr *trackScorer) compareFloor(tally *floorTally, i, player int, floor, gone model.Instant) {
 	p := &tr.t.Polls[i]
 	tally.labelled++
-	cause, excused := tr.excuse(tr.readAt(i, player), gone)
-	switch late := tr.share(floor.Sub(gone)); {
-	case floor <= gone && gone != model.Forever && !tr.t.Disturbed(p.At, gone):
-		share := float32(max(0, float64(floor.Sub(p.At))/float64(gone.Sub(p.At))))
-		tr.tightness(Anytime, player, share)
-		if tr.warm[i] {
-			tr.tightness(Warm, player, share)
+	if floor <= gone {
+		if gone != model.Forever && !tr.t.Disturbed(p.At, gone) {
+			tr.scoreTightness(i, player, floor, gone)
 		}
-		if i >= tr.begun {
-			tr.tightness(Begun, player, share)
-		}
-	case floor <= gone:
-	case excused:
+		return
+	}
+	if cause, excused := tr.excuse(tr.readAt(i, player), gone); excused {
 		tally.excused[cause]++
-	case tr.surged(p):
+		return
+	}
+	if tr.surged(p) {
 		tally.surged++
-	default:
-		tally.late++
-		if late > tally.worst {
-			tally.worst, tally.at = late, p.At
-		}
+		return
+	}
+	tally.late++
+	if late := tr.share(floor.Sub(gone)); late > tally.worst {
+		tally.worst, tally.at = late, p.At
 	}
 }
 
+// scoreTightness records how close a correct floor came to the deletion, in each bucket to which poll i belongs.
+func (tr *trackScorer) scoreTightness(i, player int, floor, gone model.Instant) {
+	now := tr.t.Polls[i].At
+	share := float32(max(0, float64(floor.Sub(now))/float64(gone.Sub(now))))
+	tr.tightness(Anytime, player, share)
+	if tr.warm[i] {
+		tr.tightness(Warm, player, share)
+	}
+	if i >= tr.begun {
+		tr.tightness(Begun, player, share)
+	}
+}
+
+// tightness adds one floor to a bucket. share is the time to the floor divided by the time to the deletion.
 func (tr *trackScorer) tightness(bucket, player int, share float32) {
 	s := &tr.scratch[tight][bucket][player]
 	s.eligible++
@@ -95,9 +107,8 @@ func (tr *trackScorer) tightness(bucket, player int, share float32) {
 	s.a = append(s.a, share)
 }
 
-// excuse returns the first event in the period that voids the floor. A stopped producer, a future
-// timestamp or an offset reset cannot bring a deletion forward. A backfill can, but only under
-// retention.bytes.
+// excuse returns the cause of the first event in the period that can make a correct floor late, if there is one. A
+// backfill can do so only under retention.bytes.
 func (tr *trackScorer) excuse(from, until model.Instant) (track.Cause, bool) {
 	for _, e := range tr.t.Events {
 		if !e.Between(from, until) {
@@ -111,22 +122,25 @@ func (tr *trackScorer) excuse(from, until model.Instant) (track.Cause, bool) {
 				return e.Cause, true
 			}
 		case track.ProducerStopped, track.FutureStamp, track.Reset:
+			// These cannot bring a deletion forward.
 		}
 	}
 	return 0, false
 }
 
-// Ceiling is the size floor's assumption: no poll interval brings more than this multiple of the
-// previous peak.
+// Ceiling is what the floor assumes under retention.bytes: no poll interval brings more than this multiple of the
+// previous peak of traffic.
 const Ceiling = 1.5
 
-// surged reports whether traffic exceeded Ceiling.
+// surged reports whether the topic has retention.bytes, and its traffic exceeded Ceiling between the poll and the
+// deletion.
 func (tr *trackScorer) surged(p *track.Poll) bool {
 	surge, ok := p.Surge.Get()
 	return ok && surge > Ceiling && tr.t.Rule != track.ByTime
 }
 
-// readAt returns the time of the oldest input of a floor. Later events could not be known.
+// readAt returns when the oldest input of a player's floor at poll i was read. The player could not know of any event
+// after that time.
 func (tr *trackScorer) readAt(i, player int) model.Instant {
 	p := &tr.t.Polls[i]
 	f := &p.Said

@@ -11,22 +11,26 @@ import (
 	"kafka-retention-exporter/predictor/backtest/internal/scaled"
 )
 
-// The waits of KafkaRetentionLossPredicted in the compact rules, for a retention of one day.
+// These are the durations of KafkaRetentionLossPredicted in the compact rules, for a retention of one day.
 const (
 	pageWait     = model.Millis(threshold.PageWait / time.Millisecond)
 	warnWait     = model.Millis(threshold.WarningWait / time.Millisecond)
-	keepFiring   = model.Millis(threshold.Hold / time.Millisecond) // keep_firing_for
+	keepFiring   = model.Millis(threshold.Hold / time.Millisecond) // This is the rule's keep_firing_for.
 	urgentWithin = model.Millis(threshold.UrgentWithin / time.Millisecond)
 )
 
-// pager stands in for Prometheus. It adds the waits of a rule to the verdicts, and judges nothing itself.
+// pager stands in for Prometheus. It adds the waits of one alert rule to the verdicts, and judges nothing itself.
+//
+// Its alert is inactive, pending or firing. A verdict of the rule's severity makes an inactive alert pending. A pending
+// alert fires once the verdict has lasted for wait, and becomes inactive as soon as the verdict ends. A firing alert
+// becomes inactive once the verdict has been absent for keepFiring. ended is known only while the alert fires.
 type pager struct {
 	wait, keepFiring model.Millis
-	urgentWithin     model.Millis
+	urgentWithin     model.Millis // A page whose deadline is closer than this fires without the wait.
 
 	firing bool
-	since  model.Maybe[model.Instant] // when the alert became pending
-	ended  model.Maybe[model.Instant] // when the verdict of a firing alert ended
+	since  model.Maybe[model.Instant] // When the alert became pending.
+	ended  model.Maybe[model.Instant] // When the verdict of the firing alert ended.
 }
 
 func newPager(retention, wait model.Millis) *pager {
@@ -37,7 +41,8 @@ func newPager(retention, wait model.Millis) *pager {
 	}
 }
 
-// at takes whether the verdict has the rule's severity, and reports whether the alert fires.
+// at evaluates the rule at now, and reports whether the alert fires. raised says whether the verdict has the rule's
+// severity.
 func (p *pager) at(now model.Instant, raised bool) bool {
 	switch {
 	case p.firing && raised:
@@ -56,7 +61,8 @@ func (p *pager) at(now model.Instant, raised bool) bool {
 	return p.firing
 }
 
-// pageAt is like at for the critical rule, which skips its wait if the deadline is near.
+// pageAt evaluates the critical rule at now, and reports whether the page fires. That rule skips its wait if the
+// deadline is near.
 func (p *pager) pageAt(now model.Instant, j judgement) bool {
 	critical := j.severity == alertconfig.Critical
 	urgent := j.deadline.Or(model.Forever) < now.Add(p.urgentWithin)

@@ -9,110 +9,145 @@ import (
 	"kafka-retention-exporter/predictor/backtest/track"
 )
 
-// pageTally counts a player's pages in one episode.
+// pageTally counts a player's pages in one episode. A page is right if a loss follows within twice the page threshold.
+// Times are fractions of the retention.
 type pageTally struct {
-	loss, recalled bool
-	lead           float32 // lead time of the first page, as a fraction of R; valid if recalled
-	premature      bool
+	loss      bool    // The episode has a loss for which a page was due.
+	recalled  bool    // The page fired in time for that loss.
+	lead      float32 // The time from the first page to the loss; valid only if recalled is set.
+	premature bool    // The first page came more than twice the page threshold before the loss.
 
-	right, wrong int16 // pages whose outcome is known
+	right, wrong int16 // The numbers of right and wrong pages, among those whose outcome is known.
 
-	fault bool // the episode has a consumer fault
-	flaps int16
+	fault bool  // The episode counts for flaps: a page was due, or the group had a fault and lost nothing.
+	flaps int16 // How often the page began again after the first time.
 
-	faultFree      float64 // time without a fault, as a fraction of R
-	faultFreeWrong int16   // wrong pages in that time
-	healthy        float64 // the part of that time without a near miss
-	falseAlarms    int16   // wrong pages in that part
+	faultFree      float64 // The time in which the group had no fault.
+	faultFreeWrong int16   // The wrong pages that began in the faultFree time.
+	healthy        float64 // The part of the faultFree time in which no unread record was near its deletion.
+	falseAlarms    int16   // The wrong pages that began in the healthy time.
 
-	onTime      bool // a nightly batch that is never late
-	onTimePages int16
-	skipped     bool    // a nightly batch that skipped a run
-	slackLeft   float32 // fraction of the time from the skipped run to the loss that was left at the first alert
+	onTime      bool    // The group is a batch job that is never late.
+	onTimePages int16   // The pages for that job that no loss is known to have followed.
+	skipped     bool    // The group is a batch job that skipped a run, and then lost records.
+	slackLeft   float32 // The share of the time from the skipped run to the loss that was left at the first alert.
 }
 
-// A page counts for recall if it fires at least R/minLeadDivisor before the loss.
+// minLeadDivisor sets the lead that a page needs to count as in time: the retention divided by it, or 30 minutes of
+// a day.
 const minLeadDivisor = 48
 
-// A surge may be too short for that lead. Its page needs at most the surge's duration over surgeLeadDivisor.
+// surgeLeadDivisor shortens the required lead for a loss that follows a surge quickly. The lead then need not exceed
+// the time from the start of the surge to the loss, divided by it.
 const surgeLeadDivisor = 3
 
 // outcome summarizes what happens to the group in an episode.
 type outcome struct {
-	polls   int           // number of polls before the first loss
-	loss    model.Instant // the first loss
+	polls   int           // The number of polls before the first loss, or of all polls if there is none.
+	loss    model.Instant // The time of the first loss; valid only if lost is set.
 	lost    bool
-	onset   model.Instant // start of the fault, or the first poll
-	seen    model.Instant // first poll with a committed offset in the log
-	faulty  bool
-	skipped bool
+	onset   model.Instant // The start of the fault, or the first poll if there is no fault.
+	seen    model.Instant // The first poll at which the committed offset was in the log, or else the last poll.
+	faulty  bool          // The group has a fault.
+	skipped bool          // The group is a batch job, and it lost records after the onset of its fault.
 }
 
-// outcome ignores everything after the first loss.
+// outcome summarizes the track up to its first loss, and ignores everything after that.
 func (tr *trackScorer) outcome() outcome {
 	t := tr.t
-	f := outcome{polls: len(t.Polls)}
-	if f.polls == 0 {
-		return f
+	o := outcome{polls: len(t.Polls)}
+	if o.polls == 0 {
+		return o
+	}
+	o.loss, o.lost = firstLoss(t)
+	o.onset, o.faulty = t.Onset.Get()
+	if !o.faulty {
+		o.onset = t.Polls[0].At
 	}
 	for i := range t.Polls {
 		p := &t.Polls[i]
-		if at, ok := p.Loss.Get(); ok && at != model.Forever && at > p.At && !isLost(p) {
-			f.loss, f.lost = at, true
+		o.seen = p.At
+		if p.Seen.Committed >= 0 && !isLost(p) {
 			break
 		}
 	}
-	f.onset, f.faulty = t.Onset.Get()
-	if !f.faulty {
-		f.onset = t.Polls[0].At
-	}
-	for i := 0; i < len(t.Polls) && (i == 0 || t.Polls[i-1].Seen.Committed < 0 || isLost(&t.Polls[i-1])); i++ {
-		f.seen = t.Polls[i].At
-	}
-	if f.lost {
-		f.polls = 0
-		for f.polls < len(t.Polls) && t.Polls[f.polls].At < f.loss {
-			f.polls++
+	if o.lost {
+		o.polls = 0
+		for o.polls < len(t.Polls) && t.Polls[o.polls].At < o.loss {
+			o.polls++
 		}
 	}
+	lostToFault := o.faulty && o.lost && o.loss > o.onset // A loss before the onset has another cause.
+	o.skipped = lostToFault && wasBatchBefore(t, o.onset)
+	return o
+}
+
+// firstLoss returns the first loss that still lay ahead at some poll, so that a page could have announced it.
+func firstLoss(t *track.Track) (at model.Instant, found bool) {
 	for i := range t.Polls {
-		if t.Polls[i].At < f.onset && f.faulty && slices.Contains(t.Polls[i].States, predictor.Batch) {
-			f.skipped = f.lost && f.loss > f.onset // an earlier loss has another cause
-			break
+		p := &t.Polls[i]
+		at, known := p.Loss.Get()
+		liesAhead := known && at != model.Forever && at > p.At
+		if liesAhead && !isLost(p) {
+			return at, true
 		}
 	}
-	return f
+	return 0, false
+}
+
+// wasBatchBefore reports whether the group counted as a batch job at some poll before the given time.
+func wasBatchBefore(t *track.Track, before model.Instant) bool {
+	for i := range t.Polls {
+		if p := &t.Polls[i]; p.At < before && slices.Contains(p.States, predictor.Batch) {
+			return true
+		}
+	}
+	return false
+}
+
+// faultFreeAt reports whether the group had no fault at a time. A group that loses records without a known onset
+// never counts as free of faults.
+func (o outcome) faultFreeAt(at model.Instant) bool {
+	if o.faulty {
+		return at < o.onset
+	}
+	return !o.lost
 }
 
 // pages scores the pages of all players.
 func (tr *trackScorer) pages() []pageTally {
-	f := tr.outcome()
+	o := tr.outcome()
 	all := make([]pageTally, len(tr.players))
 	for player := range all {
 		tally := &all[player]
-		tr.precision(tally, f, player)
-		tr.recall(tally, f, player)
-		tr.batch(tally, f, player)
+		tr.precision(tally, o, player)
+		tr.recall(tally, o, player)
+		tr.batch(tally, o, player)
 	}
 	return all
 }
 
+// horizon returns the page threshold for the track's retention: a loss within this time should page.
 func (tr *trackScorer) horizon() model.Millis { return tr.t.Retention / threshold.PageDivisor }
 
-// precision classifies each new page as right or wrong.
-func (tr *trackScorer) precision(tally *pageTally, f outcome, player int) {
-	last, on := model.Instant(0), false
-	for i := range tr.t.Polls[:f.polls] {
+// precision counts each page of a player as right or wrong, at the poll where it begins. It also adds up the time in
+// which the group had no fault, against which false alarms are measured.
+func (tr *trackScorer) precision(tally *pageTally, o outcome, player int) {
+	var previousPoll model.Instant
+	wasPaging := false
+	for i := range tr.t.Polls[:o.polls] {
 		p := &tr.t.Polls[i]
-		faultFree := f.faulty && p.At < f.onset || !f.faulty && !f.lost
+		faultFree := o.faultFreeAt(p.At)
 		healthy := faultFree && !tr.nearMiss(p)
 		if i > 0 {
-			tally.faultFree += count(faultFree) * tr.share(p.At.Sub(last))
-			tally.healthy += count(healthy) * tr.share(p.At.Sub(last))
+			elapsed := tr.share(p.At.Sub(previousPoll))
+			tally.faultFree += count(faultFree) * elapsed
+			tally.healthy += count(healthy) * elapsed
 		}
-		last = p.At
-		begins := tr.predictions[i][player].page && !on
-		on = tr.predictions[i][player].page
+		previousPoll = p.At
+		paging := tr.predictions[i][player].page
+		begins := paging && !wasPaging
+		wasPaging = paging
 		if !begins || isLost(p) {
 			continue
 		}
@@ -127,14 +162,15 @@ func (tr *trackScorer) precision(tally *pageTally, f outcome, player int) {
 	}
 }
 
-// nearMiss reports whether the next unread record is deleted within the horizon. If the group reads
-// it in time, a page is wrong but not a false alarm.
+// nearMiss reports whether the next unread record is deleted within the page threshold. If the group reads that record
+// in time, a page is wrong but not a false alarm.
 func (tr *trackScorer) nearMiss(p *track.Poll) bool {
 	gone, known := p.Gone.Get()
 	return known && gone.Sub(p.At) <= tr.horizon()
 }
 
-// pageRight reports whether a loss follows within two horizons.
+// pageRight reports whether a loss follows poll i within twice the page threshold. scored is false if that cannot be
+// observed, or if an unpredictable event comes first.
 func (tr *trackScorer) pageRight(i int) (right, scored bool) {
 	p := &tr.t.Polls[i]
 	until := p.At.Add(2 * tr.horizon())
@@ -151,85 +187,101 @@ func (tr *trackScorer) pageRight(i int) (right, scored bool) {
 	return at <= until, true
 }
 
-// usefulPages returns the period in which a page counts for recall.
-func (tr *trackScorer) usefulPages(f outcome) (first, last model.Instant) {
-	first = f.loss.Add(-2 * tr.horizon())
+// usefulPages returns the period in which a page must fire to count as in time for the episode's loss.
+func (tr *trackScorer) usefulPages(o outcome) (first, last model.Instant) {
+	first = o.loss.Add(-2 * tr.horizon())
 	lead := tr.t.Retention / minLeadDivisor
 	if tr.t.LastingSurge {
-		first = max(first, f.onset)
-		lead = min(lead, f.loss.Sub(f.onset)/surgeLeadDivisor)
+		first = max(first, o.onset)
+		lead = min(lead, o.loss.Sub(o.onset)/surgeLeadDivisor)
 	}
-	return first, f.loss.Add(-lead)
+	return first, o.loss.Add(-lead)
 }
 
 // pageDue reports whether the episode has a loss that should have been paged by the time last.
-func (tr *trackScorer) pageDue(f outcome, last model.Instant) bool {
-	if !f.lost || f.polls == 0 {
+func (tr *trackScorer) pageDue(o outcome, last model.Instant) bool {
+	if !o.lost || o.polls == 0 {
 		return false
 	}
-	h := tr.horizon()
-	foreseeable := tr.t.LastingSurge || f.loss.Sub(max(f.onset, f.seen)) > h
-	polledLongEnough := tr.t.Polls[f.polls-1].At >= last.Add(-tr.t.Poll)
-	return foreseeable && polledLongEnough && !tr.t.Disturbed(f.loss.Add(-2*h), f.loss)
+	horizon := tr.horizon()
+	foreseeable := tr.t.LastingSurge || o.loss.Sub(max(o.onset, o.seen)) > horizon
+	polledLongEnough := tr.t.Polls[o.polls-1].At >= last.Add(-tr.t.Poll)
+	return foreseeable && polledLongEnough && !tr.t.Disturbed(o.loss.Add(-2*horizon), o.loss)
 }
 
-// recall records whether and when the loss was paged, and how often the page flapped.
-func (tr *trackScorer) recall(tally *pageTally, f outcome, player int) {
-	begin := f.onset
+// settledFrom returns the time from which pages count for lead and flaps. That is the onset of the fault, or the last
+// unpredictable event up to the loss if that is later.
+func (tr *trackScorer) settledFrom(o outcome) model.Instant {
 	end := model.Forever
-	if f.lost {
-		end = f.loss
+	if o.lost {
+		end = o.loss
 	}
+	from := o.onset
 	for _, e := range tr.t.Events {
 		if e.At <= end {
-			begin = max(begin, e.At)
+			from = max(from, e.At)
 		}
 	}
-	h := tr.horizon()
-	first, last := tr.usefulPages(f)
-	due := tr.pageDue(f, last)
+	return from
+}
+
+// recall records whether and when a player paged for the loss, and how often its page flapped.
+func (tr *trackScorer) recall(tally *pageTally, o outcome, player int) {
+	from := tr.settledFrom(o)
+	first, last := tr.usefulPages(o)
+	due := tr.pageDue(o, last)
+	survivedFault := o.faulty && !o.lost && !tr.t.Disturbed(o.onset, model.Forever)
 	tally.loss = due
-	tally.fault = due || f.faulty && !f.lost && !tr.t.Disturbed(f.onset, model.Forever)
-	edges, on := 0, false
-	for i := range tr.t.Polls[:f.polls] {
+	tally.fault = due || survivedFault
+	starts := 0
+	wasPaging := false
+	for i := range tr.t.Polls[:o.polls] {
 		p := &tr.t.Polls[i]
-		page := tr.predictions[i][player].page
-		if page && !on && p.At >= begin || page && edges == 0 && p.At >= begin {
-			if edges++; edges == 1 {
-				tally.lead = float32(tr.share(f.loss.Sub(p.At)))
+		paging := tr.predictions[i][player].page
+		// A page that already fires at the time from counts as starting then.
+		isNew := !wasPaging || starts == 0
+		if paging && isNew && p.At >= from {
+			starts++
+			if starts == 1 {
+				tally.lead = float32(tr.share(o.loss.Sub(p.At)))
 			}
 		}
-		on = page
-		if due && page && p.At >= first && p.At <= last {
+		wasPaging = paging
+		inTime := p.At >= first && p.At <= last
+		if due && paging && inTime {
 			tally.recalled = true
 		}
 	}
-	tally.premature = tally.recalled && tally.lead > float32(tr.share(2*h))
+	tally.premature = tally.recalled && tally.lead > float32(tr.share(2*tr.horizon()))
 	if tally.fault {
-		tally.flaps = int16(max(0, edges-1))
+		tally.flaps = int16(max(0, starts-1))
 	}
 }
 
-// cameTrue reports whether a loss is known to follow. Even a punctual job loses records if
-// retention.bytes deletes them before its next run.
+// cameTrue reports whether a loss is known to follow poll i within twice the page threshold. Even a punctual batch job
+// loses records if retention.bytes deletes them before its next run.
 func (tr *trackScorer) cameTrue(i int) bool {
 	right, scored := tr.pageRight(i)
 	return right && scored
 }
 
-// batch counts wrong pages for a punctual job, and how early a skipped run raises an alert.
-func (tr *trackScorer) batch(tally *pageTally, f outcome, player int) {
+// batch counts a player's wrong pages for a punctual batch job, and records how early a skipped run raises an alert.
+func (tr *trackScorer) batch(tally *pageTally, o outcome, player int) {
 	tally.onTime = tr.t.OnTime
-	tally.skipped = f.skipped && !tr.t.Disturbed(f.onset, f.loss)
-	on := false
-	for i := range tr.t.Polls[:f.polls] {
-		p, s := &tr.t.Polls[i], &tr.predictions[i][player]
-		if tally.onTime && s.page && !on && !tr.cameTrue(i) {
+	tally.skipped = o.skipped && !tr.t.Disturbed(o.onset, o.loss)
+	wasPaging := false
+	for i := range tr.t.Polls[:o.polls] {
+		p := &tr.t.Polls[i]
+		predicted := &tr.predictions[i][player]
+		pageBegins := predicted.page && !wasPaging
+		wasPaging = predicted.page
+		if tally.onTime && pageBegins && !tr.cameTrue(i) {
 			tally.onTimePages++
 		}
-		on = s.page
-		if tally.skipped && p.At >= f.onset && (s.page || s.warn) && tally.slackLeft == 0 {
-			tally.slackLeft = float32(f.loss.Sub(p.At)) / float32(f.loss.Sub(f.onset))
+		afterSkippedRun := tally.skipped && p.At >= o.onset
+		alerts := predicted.page || predicted.warn
+		if afterSkippedRun && alerts && tally.slackLeft == 0 {
+			tally.slackLeft = float32(o.loss.Sub(p.At)) / float32(o.loss.Sub(o.onset))
 		}
 	}
 }

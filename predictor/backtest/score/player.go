@@ -11,12 +11,12 @@ import (
 // Player describes an estimator that is scored.
 type Player struct {
 	Name  string
-	Means string
+	Means string // A description of the player for the report.
 	Kind  Kind
 
-	Estimates bool // gives a loss time
-	Frozen    bool // gives the loss time if the group stopped now
-	Promises  bool // gives a floor
+	Estimates bool // The player gives a loss time.
+	Frozen    bool // The player gives the loss time if the group stopped now.
+	Promises  bool // The player gives a floor, a lower bound on the deletion time.
 }
 
 // Kind is the type of a Player.
@@ -28,6 +28,9 @@ const (
 	Oracle
 	Baseline
 )
+
+// exporterIndex is the exporter's index in Players.
+const exporterIndex = 0
 
 // Players returns the exporter, the oracle and the baselines, in the order that indexes a Sheet.
 func Players() []Player {
@@ -48,11 +51,11 @@ type instant = model.Maybe[model.Instant]
 
 // prediction is a player's output at one poll.
 type prediction struct {
-	loss, earliest, latest instant // loss time and its prediction interval
-	hasInterval            bool
-	stopped, floor         instant
-	page                   bool
-	warn                   bool // warning severity; equal to page for baselines
+	loss, earliest, latest instant // The loss time and the bounds of its prediction interval.
+	hasInterval            bool    // The player gives prediction intervals, even if this one lacks a bound.
+	stopped, floor         instant // The loss time if the group stopped now, and a lower bound on that time.
+	page                   bool    // The player's critical alert fires.
+	warn                   bool    // An alert of any severity fires. For a baseline, this equals page.
 }
 
 // estimator evaluates a player on successive polls of one episode.
@@ -68,6 +71,8 @@ func estimators(t *track.Track) []estimator {
 	return all
 }
 
+// exporter returns the estimator that replays the exporter's recorded forecasts and verdicts. For a poll without a
+// recorded verdict, it makes one from the forecast.
 func exporter(t *track.Track) estimator {
 	predict, judge := newForecaster(t), judgeAlone(t.Retention)
 	return func(p *track.Poll) prediction {
@@ -82,7 +87,8 @@ func exporter(t *track.Track) estimator {
 	}
 }
 
-// oracle is judged by the exporter's forecast with its own times.
+// oracle returns the estimator that replays the oracle's forecasts. To decide whether the oracle pages, it makes a
+// verdict on the exporter's forecast with the oracle's loss times put in.
 func oracle(t *track.Track) estimator {
 	predict, judge := newForecaster(t), judgeAlone(t.Retention)
 	return func(p *track.Poll) prediction {
@@ -103,6 +109,8 @@ func newForecaster(t *track.Track) func(model.Instant, *predictor.Forecast, judg
 	}
 }
 
+// baselineEstimator returns the estimator of a baseline rule. The rule's one loss time also serves as its deletion
+// time and its floor, if the rule claims to give those.
 func baselineEstimator(r baseline.Rule, evaluate baseline.Judge) estimator {
 	return func(p *track.Poll) prediction {
 		answer := evaluate(p.Seen)

@@ -13,15 +13,16 @@ type Result struct {
 	Episodes    int
 	Players     []Player
 	Held, Tuned Half
-	// Surges holds the development families with a lasting surge. Their pages are due by another rule, so Tuned omits them.
+	// Surges holds the development families with a lasting surge. A surge leaves less time for a page, so their pages
+	// are scored by a rule of their own, and Tuned omits them.
 	Surges Half
-	Events []Event // over all families, by cause
+	Events []Event // The scores around unpredictable events, by cause, over all families.
 }
 
 // Half holds the scores of the held-out families, the development families or the surges.
 type Half struct {
 	Episodes int
-	All      Sheet // all families and rules
+	All      Sheet // The scores of all families and rules together.
 	ByRule   [track.ByBoth + 1]Sheet
 	Families []Family
 }
@@ -34,12 +35,13 @@ type Family struct {
 	ByRule [track.ByBoth + 1]Sheet
 }
 
-// job is a Sheet to compute. settled is the error that ends a cold start: twice the warm error of
-// all families, because that of one family may be zero or unknown.
+// job is a Sheet to compute from some strata.
 type job struct {
-	into    *Sheet
-	strata  []*stratum
-	settled float64 // in check intervals
+	into   *Sheet
+	strata []*stratum
+	// settled is the error of the deletion time at which a cold start counts as over, in check intervals. It is twice
+	// the mean error in the Warm bucket over the whole pool, because that error may be zero or unknown for one family.
+	settled float64
 }
 
 // Result computes all scores. Tracks may be added afterwards.
@@ -61,7 +63,7 @@ func (s *Scorer) Result() Result {
 // plan allocates the sheets and returns the jobs that fill them.
 func (h *Half) plan(strata []*stratum) []job {
 	var jobs []job
-	settled := [track.ByBoth + 1]float64{2 * warmError(strata)}
+	settled := [track.ByBoth + 1]float64{2 * warmError(strata)} // Index 0 stands for all rules together.
 	for rule := track.ByTime; rule <= track.ByBoth; rule++ {
 		settled[rule] = 2 * warmError(ofRule(strata, rule))
 	}
@@ -74,7 +76,7 @@ func (h *Half) plan(strata []*stratum) []job {
 		}
 	}
 	of := families(strata)
-	h.Families = make([]Family, len(of)) // jobs point into this slice
+	h.Families = make([]Family, len(of)) // The jobs point into this slice, so it must not grow later.
 	for i, strata := range of {
 		h.Families[i].Name, h.Families[i].Axis = strata[0].family, strata[0].axis
 		sheets(&h.Families[i].All, &h.Families[i].ByRule, strata)
@@ -88,12 +90,12 @@ func (h *Half) plan(strata []*stratum) []job {
 	return jobs
 }
 
-// warmError returns the exporter's mean warm deletion time error, in check intervals.
+// warmError returns the exporter's mean error of the deletion time in the Warm bucket, in check intervals.
 func warmError(strata []*stratum) float64 {
 	var all fraction
 	for _, b := range strata {
 		for _, e := range b.kept {
-			p := total(e.cell(deadline, Warm, 0).b)
+			p := total(e.cell(deadline, Warm, exporterIndex).b)
 			all.num, all.den = all.num+p.num, all.den+p.den
 		}
 	}
@@ -134,7 +136,7 @@ func (s *Scorer) work(jobs []job) {
 			}
 		})
 	}
-	for _, j := range slices.Backward(jobs) { // the pooled ones, which take longest, first
+	for _, j := range slices.Backward(jobs) { // A pool's own sheets come last and take longest, so they start first.
 		queue <- j
 	}
 	close(queue)

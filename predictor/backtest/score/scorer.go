@@ -8,7 +8,7 @@ import (
 	"kafka-retention-exporter/predictor/backtest/track"
 )
 
-// reservoirSize is the number of episodes sampled per stratum.
+// reservoirSize is the largest number of episodes that are kept of one family under one retention rule.
 const reservoirSize = 400
 
 // Scorer accumulates the scores of tracks.
@@ -44,15 +44,16 @@ type stratumKey struct {
 	rule   track.Rule
 }
 
-// stratum holds the episodes of one family under one retention rule.
+// stratum holds the episodes of one family under one retention rule. kept is a uniform random sample of at most
+// reservoirSize of them, whereas the counts cover every episode.
 type stratum struct {
 	stratumKey
 	rng    *rand.Rand
-	seen   int
+	seen   int // The number of episodes added.
 	kept   []*episode
-	floors []floorTally // per player, over all episodes
-	broken int          // episodes in which the exporter had an unexcused late floor
-	breaks []Break
+	floors []floorTally // The floors of each player.
+	broken int          // The number of episodes in which the exporter had an unexcused late floor.
+	breaks []Break      // The first maxBreaks of those episodes.
 }
 
 // Break identifies an episode with an unexcused late floor, for replay.
@@ -61,12 +62,12 @@ type Break struct {
 	Rule    track.Rule
 	Episode int
 	Seed    int64
-	// By is the largest lateness, and After the time from the first poll to that floor, as fractions
-	// of R.
+	// By is the largest lateness of a floor, and After the time from the first poll to the poll with that floor. Both
+	// are fractions of the retention.
 	By, After float64
 }
 
-// maxBreaks is the number of Breaks listed per stratum.
+// maxBreaks is the largest number of Breaks that are listed for one family under one retention rule.
 const maxBreaks = 5
 
 // New returns an empty Scorer. The seed is used for sampling and the bootstrap.
@@ -91,11 +92,12 @@ func (s *Scorer) Add(t *track.Track) {
 	b.add(s.tracks.score(t), t)
 }
 
+// add counts e, the scores of the track t, and offers it to the sample by reservoir sampling.
 func (b *stratum) add(e *episode, t *track.Track) {
 	for i := range e.floors {
 		b.floors[i].add(&e.floors[i])
 	}
-	if own := e.floors[0]; own.late > 0 {
+	if own := e.floors[exporterIndex]; own.late > 0 {
 		b.broken++
 		if len(b.breaks) < maxBreaks {
 			after := float64(own.at.Sub(t.Polls[0].At)) / float64(t.Retention)

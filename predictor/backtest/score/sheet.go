@@ -3,18 +3,19 @@ package score
 // Sheet holds the scores of a set of episodes. Slices are indexed by player.
 type Sheet struct {
 	Episodes int
-	Losses   int // episodes with a loss that was due a page
+	Losses   int // The number of episodes with a loss for which a page was due.
 
-	Deadline [buckets][]Errors // deletion time of the committed offset, by bucket
-	Loss     [Far + 1][]Errors // loss time at the group's consumption rate, by bucket
-	Never    []Figure          // fraction of forecasts of a loss within R, for groups that lose nothing
-	Brier    [horizons][]Figure
+	Deadline [buckets][]Errors // The errors of the committed offset's deletion time, by bucket.
+	Loss     [Far + 1][]Errors // The errors of the loss time at the group's consumption rate, by bucket.
+	// Never is the fraction of forecasts that predict a loss within one retention, for groups that lose nothing.
+	Never []Figure
+	Brier [horizons][]Figure
 	// Skill is 1 minus the ratio of the exporter's Brier score to the player's.
 	Skill  [horizons][]Figure
 	Bands  [Far + 1][]Band
 	Floors []Floor
 	Pages  []Pages
-	States Figure // fraction of polls with a correct state
+	States Figure // The fraction of polls at which the exporter's state was correct.
 	Lost   LostCount
 	Cold   ColdStart
 	// Cost is the time per forecast in milliseconds.
@@ -23,34 +24,40 @@ type Sheet struct {
 
 // Errors summarizes forecast errors. Median and P90 are relative to the true time left.
 type Errors struct {
-	Present     Figure // fraction of polls with a forecast
+	Present     Figure // The fraction of polls with a forecast.
 	Median, P90 Figure
-	Mean, P99   Figure // in check intervals; only in Sheet.Deadline
+	Mean, P99   Figure // These are in intervals of the retention check, and are known only in Sheet.Deadline.
 }
 
 // Band scores the 90% prediction interval.
 type Band struct {
-	Coverage  Figure
-	Unlimited Figure // fraction without an upper bound
-	Width     Figure // median, relative to the time that was left
+	Coverage  Figure // The fraction of intervals that contain the true loss time.
+	Unlimited Figure // The fraction of intervals without an upper bound.
+	Width     Figure // The median width of the intervals, relative to the true time left.
 }
 
 // LostCount scores the counter of lost offsets.
 type LostCount struct {
-	Off   Figure // total absolute error over total lost offsets
-	Exact Figure // fraction of episodes without error
+	Off   Figure // The sum of the counter's absolute errors, divided by the number of lost offsets.
+	Exact Figure // The fraction of episodes in which the counter was exact.
 }
 
 // ColdStart measures how many polls the exporter needs after a start.
 type ColdStart struct {
-	Sound    Figure // p90 of polls until the first correct floor
-	Estimate Figure // median of polls until the deletion time is within twice the warm error
-	// Phaseless is like Estimate for half a check interval, twice the mean error that remains until a
-	// deletion reveals the timing of the checks.
+	// Sound is the 90th percentile of the number of polls up to the first correct floor.
+	Sound Figure
+	// Estimate is the median number of polls until the error of the deletion time is at most twice the mean error in
+	// the Warm bucket.
+	Estimate Figure
+	// Phaseless is the median number of polls until that error is at most half an interval of the retention check.
+	// That is twice the mean error that remains until a deletion reveals the timing of the checks.
 	Phaseless Figure
-	Failed    Figure // fraction of starts that miss Sound or Estimate in the first 40 polls
+	// Failed is the fraction of starts whose first 40 polls have no correct floor, or no deletion time that is good
+	// enough for Estimate.
+	Failed Figure
 }
 
+// fill computes the Sheet of a job.
 func fill(j job, players []Player, seed int64) Sheet {
 	var kept []*episode
 	for _, b := range j.strata {
@@ -74,12 +81,13 @@ func fill(j job, players []Player, seed int64) Sheet {
 	for i := range players {
 		sheet.player(s, i, &players[i])
 	}
-	sheet.Losses = sheet.Pages[0].Losses
+	sheet.Losses = sheet.Pages[exporterIndex].Losses
 	sheet.exporterOnly(s)
 	sheet.Cold = s.cold(j.settled)
 	return sheet
 }
 
+// player fills in the figures of the player p, whose index is i.
 func (sheet *Sheet) player(s *sample, i int, p *Player) {
 	if p.Frozen {
 		for w := range sheet.Deadline {
@@ -108,7 +116,7 @@ func (sheet *Sheet) exporterOnly(s *sample) {
 	sheet.Cost = s.ratio(func(e *episode) fraction { return e.spent })
 }
 
-// mean gives an episode the weight 1, whatever its number of forecasts.
+// mean divides an episode's sum by its number of forecasts, so that each episode has the same weight in a ratio.
 func mean(p fraction) fraction {
 	if p.den == 0 {
 		return fraction{}
@@ -116,6 +124,7 @@ func mean(p fraction) fraction {
 	return fraction{p.num / p.den, 1}
 }
 
+// count returns 1 for true and 0 for false.
 func count(yes bool) float64 {
 	if yes {
 		return 1
@@ -123,10 +132,10 @@ func count(yes bool) float64 {
 	return 0
 }
 
-// skill is 1 - ours / theirs.
+// skill returns 1 minus the ratio of the exporter's Brier score to a player's, at the horizon with the index h.
 func (s *sample) skill(h, player int) Figure {
 	return s.ratio(func(e *episode) fraction {
-		return fraction{mean(e.brier[h][0]).num, mean(e.brier[h][player]).num}
+		return fraction{mean(e.brier[h][exporterIndex]).num, mean(e.brier[h][player]).num}
 	}).complement()
 }
 
@@ -141,6 +150,7 @@ func (s *sample) errors(w metric, bucket, player int) Errors {
 	}
 }
 
+// total returns the sum of the values over their number.
 func total(values []float32) fraction {
 	var p fraction
 	for _, v := range values {
@@ -166,7 +176,8 @@ func (s *sample) interval(bucket, player int) Band {
 	}
 }
 
-// cold computes the cold start figures. good is the error threshold in check intervals.
+// cold computes the figures of the cold start. good is the largest error of the deletion time that ends a cold start,
+// in check intervals. If it is 0, that error is not scored.
 func (s *sample) cold(good float64) ColdStart {
 	var c ColdStart
 	c.Sound = s.quantiles(func(e *episode) []float32 { return polls(e.cold.scored, e.cold.firstFloor) }, 0.9)[0]
@@ -178,11 +189,18 @@ func (s *sample) cold(good float64) ColdStart {
 	}
 	c.Phaseless = within(0.5)
 	c.Failed = s.share(func(e *episode) fraction {
-		return fraction{count(e.cold.scored && (e.cold.firstFloor == 0 || good > 0 && e.cold.within(good) == 0)), count(e.cold.scored)}
+		if !e.cold.scored {
+			return fraction{}
+		}
+		noFloor := e.cold.firstFloor == 0
+		noEstimate := good > 0 && e.cold.within(good) == 0
+		return fraction{count(noFloor || noEstimate), 1}
 	})
 	return c
 }
 
+// polls returns an episode's value for a quantile of the cold start: n polls, or coldPolls if n is 0 for "never". An
+// episode that was not scored has no value.
 func polls(scored bool, n int) []float32 {
 	switch {
 	case !scored:

@@ -10,13 +10,13 @@ import (
 type Event struct {
 	Cause     track.Cause
 	Episodes  int
-	Excused   int64  // earlier floors that the event made late
-	Late      int64  // late floors within R after the event
-	Labelled  int64  // floors with a known outcome in that period
-	States    Figure // fraction of polls with a correct state in that period
-	Recovered Figure // fraction of events after which deletion times became good again
-	After50   Figure // median time to recover, as a fraction of R
-	After90   Figure
+	Excused   int64  // The floors from before the event that it made late.
+	Late      int64  // The late floors in the retention after the event.
+	Labelled  int64  // The floors with a known deletion time in the retention after the event.
+	States    Figure // The fraction of polls with a correct state in the retention after the event.
+	Recovered Figure // The fraction of events after which the deletion times became good again.
+	After50   Figure // The median time until they did, as a fraction of the retention.
+	After90   Figure // The 90th percentile of that time.
 }
 
 // events scores the sampled episodes by cause.
@@ -25,7 +25,7 @@ func (s *Scorer) events() []Event {
 	var excused [causes]int64
 	for _, p := range [...]pool{heldOut, development, surges} {
 		for _, b := range s.ordered(p) {
-			for i, n := range b.floors[0].excused {
+			for i, n := range b.floors[exporterIndex].excused {
 				excused[i] += n
 			}
 			for _, e := range b.kept {
@@ -45,6 +45,7 @@ func (s *Scorer) events() []Event {
 	return all
 }
 
+// newEvent scores the events of one cause in the given episodes. It leaves Excused to the caller.
 func newEvent(cause track.Cause, kept []*episode, seed int64) Event {
 	has := func(r recovery) bool { return r.cause == cause }
 	var with []*episode

@@ -6,23 +6,24 @@ import (
 	"kafka-retention-exporter/predictor/backtest/track"
 )
 
-// Floor scores a player's floors.
+// Floor scores a player's floors. A floor is late if the committed offset was deleted before it. The tightness of any
+// other floor is the time to the floor divided by the time to the deletion.
 type Floor struct {
-	Present  Figure // fraction of polls with a floor, from the second on
-	Labelled int64  // floors with a known outcome
-	Late     int64  // late without an excused cause
-	Broken   int    // episodes with such a floor; exporter only
-	Worst    float64
-	// Excused counts late floors by the event that voided them.
+	Present  Figure  // The fraction of polls with a floor, from the second poll on.
+	Labelled int64   // The floors whose true deletion time is known.
+	Late     int64   // The late floors that nothing excuses.
+	Broken   int     // The episodes with an unexcused late floor; counted only for the exporter.
+	Worst    float64 // The largest unexcused lateness, as a fraction of the retention.
+	// Excused counts the late floors that an unpredictable event excuses, by its cause.
 	Excused [causes]int64
-	Surged  int64 // late because traffic exceeded Ceiling
+	Surged  int64 // The floors that were late because traffic exceeded Ceiling.
 	// Limit is the 95% upper confidence limit of the fraction of Broken episodes.
 	Limit float64
-	Tight Figure // median tightness: time to the floor over time to the deletion
-	Polls Figure // like Tight, weighted by polls instead of episodes
-	Loose Figure // p10 of the tightness
-	Warm  Figure // like Tight, after a segment's lifetime
-	Begun Figure // like Tight, after two log start advances or R
+	Tight Figure // The median tightness.
+	Polls Figure // The median tightness, with each episode weighted by its number of polls.
+	Loose Figure // The 10th percentile of the tightness.
+	Warm  Figure // The median tightness once a record written after the exporter's start has been deleted.
+	Begun Figure // The median tightness once the exporter has seen two log start advances or run for a retention.
 	// Breaks lists some of the Broken episodes.
 	Breaks []Break
 }
@@ -35,7 +36,8 @@ func Causes() []track.Cause {
 	}
 }
 
-// floors takes counts from all episodes and quantiles from the sample.
+// floors scores the floors of each player. The counts cover all episodes of the strata, and the Figures only the
+// sample s.
 func floors(strata []*stratum, s *sample, players []Player) []Floor {
 	all := make([]Floor, len(players))
 	for i, p := range players {
@@ -48,12 +50,15 @@ func floors(strata []*stratum, s *sample, players []Player) []Floor {
 		for _, b := range strata {
 			sum.add(&b.floors[i])
 			episodes += b.seen
-			if i == 0 {
+			if i == exporterIndex {
 				f.Broken += b.broken
 				f.Breaks = append(f.Breaks, b.breaks...)
 			}
 		}
-		f.Labelled, f.Late, f.Worst, f.Excused = sum.labelled, sum.late, sum.worst, sum.excused
+		f.Labelled = sum.labelled
+		f.Late = sum.late
+		f.Worst = sum.worst
+		f.Excused = sum.excused
 		f.Surged = sum.surged
 		f.Limit = upper(f.Broken, episodes)
 		f.Present = s.share(func(e *episode) fraction {
@@ -63,7 +68,8 @@ func floors(strata []*stratum, s *sample, players []Player) []Floor {
 		f.Loose, f.Tight = tightness[0], tightness[1]
 		f.Polls = s.weightedQuantiles(func(e *episode) ([]float32, int32) {
 			c := e.cell(tight, Anytime, i)
-			return c.a, max(1, c.present/int32(max(1, len(c.a))))
+			pollsPerValue := c.present / int32(max(1, len(c.a))) // The cell has kept the values of only a few polls.
+			return c.a, max(1, pollsPerValue)
 		}, 0.5)[0]
 		f.Warm = s.quantiles(func(e *episode) []float32 { return e.cell(tight, Warm, i).a }, 0.5)[0]
 		f.Begun = s.quantiles(func(e *episode) []float32 { return e.cell(tight, Begun, i).a }, 0.5)[0]
@@ -71,8 +77,8 @@ func floors(strata []*stratum, s *sample, players []Player) []Floor {
 	return all
 }
 
-// upper returns the 95% upper confidence limit of seen/n: by the rule of three for 0, otherwise
-// Wilson's.
+// upper returns the one-sided 95% upper confidence limit of the proportion seen/n. That is 3/n if seen is 0, and
+// otherwise the limit of Wilson's score interval.
 func upper(seen, n int) float64 {
 	if n == 0 {
 		return 1

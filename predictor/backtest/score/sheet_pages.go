@@ -1,18 +1,25 @@
 package score
 
-// Pages scores a player's pages. Times are fractions of R.
+// Pages scores a player's pages. Times are fractions of the retention. A page is right if a loss follows within twice
+// the page threshold.
 type Pages struct {
-	Losses         int    // losses that were due a page
-	Recall         Figure // fraction of them paged in time
-	Precision      Figure // fraction of pages followed by a loss within two horizons
-	Lead10, Lead50 Figure
-	Lead90         Figure
-	Premature      Figure // fraction of losses first paged more than two horizons ahead
-	Flaps          Figure // repeated pages per episode with a fault
-	FalseAlarms    Figure // wrong pages per 1000 retentions of a healthy pair
-	NearMisses     Figure // like FalseAlarms, including near misses
-	OnTime         Figure // wrong pages per episode of a punctual batch job
-	SlackLeft      Figure // p10 of the fraction of time left when a skipped run raised an alert
+	Losses         int    // The number of losses for which a page was due.
+	Recall         Figure // The fraction of those losses that were paged in time.
+	Precision      Figure // The fraction of pages that were right.
+	Lead10, Lead50 Figure // The 10th and 50th percentiles of the time from the first page to the loss.
+	Lead90         Figure // The 90th percentile of the time from the first page to the loss.
+	Premature      Figure // The fraction of losses that were first paged more than twice the page threshold ahead.
+	Flaps          Figure // The repeated pages per episode with a fault.
+	// FalseAlarms is the number of wrong pages per 1000 retentions in which the group had no fault, and no unread
+	// record was near its deletion.
+	FalseAlarms Figure
+	// NearMisses is the number of wrong pages per 1000 retentions in which the group had no fault.
+	NearMisses Figure
+	// OnTime is the number of wrong pages per episode of a punctual batch job.
+	OnTime Figure
+	// SlackLeft is the 10th percentile of the share of the time from a skipped run to its loss that was left at the
+	// first alert.
+	SlackLeft Figure
 }
 
 func (s *sample) pages(player int) Pages {
@@ -36,7 +43,9 @@ func (s *sample) pages(player int) Pages {
 		}
 		return []float32{of(e).lead}
 	}, 0.1, 0.5, 0.9)
-	p.Lead10, p.Lead50, p.Lead90 = leads[0], leads[1], leads[2]
+	p.Lead10 = leads[0]
+	p.Lead50 = leads[1]
+	p.Lead90 = leads[2]
 	p.Premature = s.share(func(e *episode) fraction { return fraction{count(of(e).premature), count(of(e).loss)} })
 	p.Flaps = s.ratio(func(e *episode) fraction { return fraction{float64(of(e).flaps), count(of(e).fault)} })
 	p.FalseAlarms = s.ratio(func(e *episode) fraction {

@@ -16,6 +16,7 @@ func (tr *trackScorer) states() fraction {
 	return states
 }
 
+// stateRight reports whether the exporter's state at poll i is correct. scored is false if the true state is unknown.
 func (tr *trackScorer) stateRight(i int) (right, scored bool) {
 	p := &tr.t.Polls[i]
 	state, ok := p.Said.State.Get()

@@ -7,23 +7,27 @@ import (
 	"kafka-retention-exporter/predictor/backtest/track"
 )
 
-// trackScorer scores one track at a time and reuses its buffers.
+// trackScorer scores one track at a time. begin resets it for the next track, the scoring methods add each poll to its
+// tallies, and score moves the tallies into an episode. The buffers predictions, flat, observedUntil, scratch and warm
+// are reused for the next track, so an episode must not point into them.
 type trackScorer struct {
-	t             *track.Track
-	ranges        Ranges
-	players       []Player
-	predictions   [][]prediction  // [poll][player]
-	flat          []prediction    // backing array of predictions
-	observedUntil []model.Instant // per poll: the last poll before the committed offset disappears
+	t           *track.Track
+	ranges      Ranges
+	players     []Player
+	predictions [][]prediction // This is indexed by poll, then by player.
+	flat        []prediction   // This is the backing array of predictions.
+	// observedUntil has, for each poll, the time of the last poll before the committed offset disappears or the
+	// episode ends.
+	observedUntil []model.Instant
 	scratch       [metrics][buckets][]scratch
 	brier         [horizons][]fraction
 	never         []fraction
 	floors        []floorTally
-	warm          []bool // per poll
-	begun         int    // first poll of the Begun bucket
+	warm          []bool // This says for each poll whether it is in the Warm bucket.
+	begun         int    // This is the index of the first poll in the Begun bucket.
 }
 
-// scratch is a cell before it is thinned.
+// scratch collects all values of a cell, before thin reduces them to perEpisode.
 type scratch struct {
 	eligible, present int32
 	a, b              []float32
@@ -56,7 +60,9 @@ func (tr *trackScorer) score(t *track.Track) *episode {
 		tr.losses(i)
 		tr.probabilities(i)
 	}
-	e.floors, e.brier, e.never = tr.floors, tr.brier, tr.never
+	e.floors = tr.floors
+	e.brier = tr.brier
+	e.never = tr.never
 	e.cells = tr.cells()
 	e.events = tr.recoveries()
 	if forecastable(t) {
@@ -65,6 +71,7 @@ func (tr *trackScorer) score(t *track.Track) *episode {
 	return e
 }
 
+// begin clears the tallies of the previous track, and evaluates every player on the new track.
 func (tr *trackScorer) begin(t *track.Track) {
 	tr.t = t
 	for w := range tr.scratch {
@@ -84,8 +91,8 @@ func (tr *trackScorer) begin(t *track.Track) {
 	tr.findObservedUntil()
 }
 
-// findObservedUntil fills observedUntil. Once a committed offset expires, the outcome cannot be
-// observed.
+// findObservedUntil sets, for each poll, the time up to which its outcome can be observed. That ends with the episode,
+// or with the last poll before the committed offset disappears.
 func (tr *trackScorer) findObservedUntil() {
 	polls := tr.t.Polls
 	tr.observedUntil = slices.Grow(tr.observedUntil[:0], len(polls))[:len(polls)]
@@ -119,22 +126,24 @@ func (tr *trackScorer) faulted(from, until model.Instant) bool {
 	return ok && onset > from && onset <= until
 }
 
-// share returns a duration as a fraction of R.
+// share returns a duration as a fraction of the track's retention.
 func (tr *trackScorer) share(d model.Millis) float64 { return float64(d) / float64(tr.t.Retention) }
 
-// forecastable reports whether loss times are scored. Neither the cleaner's merges nor the size of
-// remote storage can be read from a broker.
+// forecastable reports whether the loss times of a track are scored. They are not for a compacted topic, or for a
+// tiered topic with retention.bytes: a broker shows neither the cleaner's merges nor the size of remote storage.
 func forecastable(t *track.Track) bool { return !t.Compacts && !remoteBytes(t) }
 
+// remoteBytes reports whether the topic is tiered and has retention.bytes.
 func remoteBytes(t *track.Track) bool { return t.Settings.Tiered && t.Rule != track.ByTime }
 
-// isLost reports whether the committed offset was already deleted at a poll.
+// isLost reports whether the committed offset was already deleted at a poll. It is also true without such an offset.
 func isLost(p *track.Poll) bool {
 	gone, ok := p.Gone.Get()
-	return ok && gone <= p.At || p.Seen.Committed < p.Seen.Start
+	deleted := ok && gone <= p.At
+	return deleted || p.Seen.Committed < p.Seen.Start
 }
 
-// cells returns the thinned non-empty cells.
+// cells returns a cell for each metric, bucket and player that had an eligible poll, with at most perEpisode values.
 func (tr *trackScorer) cells() []cell {
 	var cells []cell
 	for w := range tr.scratch {

@@ -5,11 +5,11 @@ import (
 	"kafka-retention-exporter/predictor/backtest/track"
 )
 
-// warm reports for each poll whether a record written after the last cold start has been deleted.
-// It reuses the polls slice.
+// warm reports for each poll of a track whether a record has been deleted that was written after the exporter's last
+// start without a state file. The result reuses the memory of polls.
 func warm(polls []bool, t *track.Track) []bool {
 	polls = polls[:0]
-	var end model.Offset // log end at the last cold start
+	var end model.Offset // This is the log end at the last start without a state file.
 	for i := range t.Polls {
 		p := &t.Polls[i]
 		if i == 0 || p.Fresh {
@@ -20,8 +20,8 @@ func warm(polls []bool, t *track.Track) []bool {
 	return polls
 }
 
-// begunAt returns the first poll after two log start advances or after R. Most of the log may still
-// predate the exporter then.
+// begunAt returns the index of the first poll by which the exporter has seen two log start advances, or has run for
+// one retention. Most of the log may still be older than the exporter then. Without such a poll it returns len(t.Polls).
 func begunAt(t *track.Track) int {
 	advances := 0
 	for i := range t.Polls {
