@@ -164,7 +164,7 @@ func (p *protectCheck) checkRules(ctx context.Context) {
 	}
 	include, exclude := p.Cluster.TopicInclude, p.Cluster.TopicExclude
 	filtered = slices.DeleteFunc(filtered, func(topic string) bool {
-		return !p.Policy.Names(topic) || (include == nil || include.MatchString(topic)) && (exclude == nil || !exclude.MatchString(topic))
+		return !p.Policy.MatchesTopic(topic) || (include == nil || include.MatchString(topic)) && (exclude == nil || !exclude.MatchString(topic))
 	})
 	unwatched := slices.DeleteFunc(slices.Clone(p.snap.GroupsUnwatched), func(group string) bool { return group == p.Cluster.DivisionGroup })
 	topics, groups := p.namedTopics(), slices.Sorted(maps.Keys(p.snap.Groups))
@@ -192,5 +192,5 @@ func (p *protectCheck) checkRules(ctx context.Context) {
 }
 
 func (p *protectCheck) namedTopics() []string {
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(p.snap.Topics)), func(topic string) bool { return !p.Policy.Names(topic) })
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(p.snap.Topics)), func(topic string) bool { return !p.Policy.MatchesTopic(topic) })
 }

@@ -83,7 +83,7 @@ func TestRecordsOfAnotherCluster(t *testing.T) {
 			s.begin()
 			raised := topicconfig.Setting{Value: 7_499, Source: model.SourceTopic}
 			copyOver := func() {
-				beat, _ := json.Marshal(protect.Heartbeat{Version: 1, Cluster: cluster, Instance: "source", At: s.Now, Lasts: minute})
+				beat, _ := json.Marshal(protect.Heartbeat{Version: 1, Cluster: cluster, Instance: "source", At: s.Now, ValidFor: minute})
 				record, _ := json.Marshal(protect.Record{
 					Version: 1, Cluster: cluster, TopicID: model.TopicID{9}, Start: s.Now, End: s.Now.Add(hour), At: s.Now, Reason: protect.AtRisk,
 					Limits: []protect.Limit{{Key: ms, Original: sim.Override(5_000), Next: raised, Written: []int64{raised.Value}}},

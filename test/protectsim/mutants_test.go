@@ -26,8 +26,8 @@ type edit struct{ file, old, new string }
 
 var mutants = []mutant{
 	{1, "any topic is raised", []edit{
-		{"readers.go", "if rules.Names(topic) {\n\t\tr.rule = rules.For(group, topic)", "if len(rules.Rules) > 0 {\nr.rule = &rules.Rules[0]"},
-		{"need.go", "if t.in.Policy.Names(t.name) {", "if n.rule = &t.in.Policy.Rules[0]; false {"},
+		{"readers.go", "if rules.MatchesTopic(topic) {\n\t\tr.rule = rules.RuleFor(group, topic)", "if len(rules.Rules) > 0 {\nr.rule = &rules.Rules[0]"},
+		{"need.go", "if t.in.Policy.MatchesTopic(t.name) {", "if n.rule = &t.in.Policy.Rules[0]; false {"},
 	}},
 	{1, "offsets are committed without restore_offsets", []edit{{"recommit.go", "r.rule.RestoreOffsets && ", ""}}},
 	{2, "no cap", []edit{{"raise.go", "rule.Caps.Get(key)-1", "100*rule.Caps.Get(key)-1"}}},
@@ -58,7 +58,7 @@ var mutants = []mutant{
 	{9, "a dry run releases", []edit{{"release.go", "if !c.Policy.DryRun && slices", "if slices"}}},
 	{10, "a guess ends an extension", []edit{{"state.go", "recorded && r.extended() && r.group(group) != nil", "recorded && r.extended() && false"}}},
 	{10, "a guess overrules the policy", []edit{{"state.go", " || rules.NamesLiterally(group, topic)", ""}}},
-	{10, "a skip counts as a recovery", []edit{{"groups.go", "case len(g.Skipped) > 0:", "case false:"}}},
+	{10, "a skip counts as a recovery", []edit{{"groups.go", "case len(g.SkippedTo) > 0:", "case false:"}}},
 }
 
 const pairState = "../../../predictor/internal/pairstate/"

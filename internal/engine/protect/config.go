@@ -14,10 +14,10 @@ type configs map[topicconfig.Key]Config
 
 var errDisagree = errors.New("its replicas have different limits")
 
-// agreed merges the replicas' configs into one for each limit. It fails unless all replicas have the same override, or
-// all inherit the limit. Where the brokers' defaults differ, it returns the config with the default that keeps least.
-// mixedDefaults is set if the replicas inherit different values.
-func (d Description) agreed() (merged configs, mixedDefaults bool, err error) {
+// agreedLimits merges the replicas' configs into one for each limit. It fails unless all replicas have the same
+// override, or all inherit the limit. Where the brokers' defaults differ, it returns the config whose default keeps the
+// fewest records. mixedDefaults is set if the replicas inherit different values.
+func (d Description) agreedLimits() (merged configs, mixedDefaults bool, err error) {
 	if d.Err != nil {
 		return nil, false, d.Err
 	}
@@ -74,12 +74,12 @@ func (r *Record) reconcile(now model.Instant, actual configs) (lateRaise bool) {
 		limit.Next = config.Setting
 	}
 	if foreignChange {
-		r.Yielded = true
+		r.ChangedByOthers = true
 		r.At = now
 		r.Unsafe = ""
 	}
 	justApplied := r.Pending && !stillPending
-	endedBeforeRecovery := justApplied && r.Reason.suspends()
+	endedBeforeRecovery := justApplied && r.Reason.suspendsGroups()
 	if foreignChange || endedBeforeRecovery {
 		for i := range r.Groups {
 			r.Groups[i].Suspended = true

@@ -64,21 +64,21 @@ type Controller struct {
 	journal journal
 	log     eventLog
 	memory  map[string]Memory // The previous step left this memory for each topic.
-	// toldOffsets are the saved offsets that the predictor was last given. The map is nil until it is first told.
-	toldOffsets savedOffsets
-	acls        commitACLs
-	changes     map[Reason]int64 // The map counts the config changes that this process has made.
-	steps       int              // This many steps have begun.
+	// predictorOffsets are the saved offsets that the predictor was last given. It is nil before the first time.
+	predictorOffsets savedOffsets
+	acls             commitACLs
+	changeCounts     map[Reason]int64 // The map counts this process's config changes.
+	steps            int              // This many steps have begun.
 }
 
 // step holds the input and the results of one run of a Controller, which follows one poll.
 type step struct {
 	*Controller
-	access    access
-	in        Input
-	decisions []Decision
-	failures  map[string]error // The map has, by topic, why a config change failed.
-	refusals  []Problem        // Each problem is a failed commit of expired offsets.
+	access           access
+	in               Input
+	decisions        []Decision
+	configFailures   map[string]error // The map has, by topic, why a config change failed.
+	recommitFailures []Problem        // Each problem is a failed commit of expired offsets.
 }
 
 // access says whether a step may write to the cluster.
@@ -137,7 +137,7 @@ func (c *Controller) Stop(ctx context.Context) {
 		return
 	}
 	// If this commit fails, the other instances wait three polls for the previous heartbeat to run out.
-	_ = c.journal.commit(ctx, c.Store, Heartbeat{Instance: c.Instance, At: c.now(), Lasts: 0}, update{})
+	_ = c.journal.commit(ctx, c.Store, Heartbeat{Instance: c.Instance, At: c.now(), ValidFor: 0}, update{})
 	c.journal.acquired = false
 }
 
@@ -184,13 +184,14 @@ func (s *step) readAndDecide(ctx context.Context) {
 	s.decide()
 }
 
-// tellPredictor gives the predictor the offsets and skips in the state topic if it may lack them, as after a start.
-// The step then decides on revised forecasts, in which each required group has its position.
+// tellPredictor gives the predictor the saved offsets and the skipped offset ranges from the state topic, if it may
+// lack them, as after a start. The step then decides on revised forecasts, in which each group that must read a
+// topic has a position there.
 func (s *step) tellPredictor(stored savedOffsets) {
 	if s.in.Reviser == nil {
 		return
 	}
-	if s.toldOffsets != nil && !stored.hasNewerThan(s.toldOffsets) {
+	if s.predictorOffsets != nil && !stored.hasNewerThan(s.predictorOffsets) {
 		return
 	}
 	s.in.Report = s.in.Reviser.Revise(rollback.Requirements{
@@ -198,14 +199,14 @@ func (s *step) tellPredictor(stored savedOffsets) {
 		Offsets: stored.lastOffsets(s.in.Snapshot.At),
 		Skips:   s.in.State.skips(),
 	})
-	s.toldOffsets = stored
+	s.predictorOffsets = stored
 }
 
 // decide replaces the step's decisions, using the present time, the latest state and the failed changes.
 func (s *step) decide() {
 	s.in.Now = s.now()
 	s.in.State = s.journal.state
-	s.in.Failures = s.failures
+	s.in.Failures = s.configFailures
 	s.decisions = Decide(&s.in)
 }
 
@@ -241,7 +242,7 @@ const (
 )
 
 // uncommitted returns the records and saved offsets that differ from the state topic's content. It also sets the
-// cluster ID in the records that it compares.
+// cluster ID in the records that it compares. choice says which record counts for a topic whose config is to change.
 func (s *step) uncommitted(choice recordChoice) update {
 	u := update{records: map[string]*Record{}, offsets: map[string]*SavedOffsets{}}
 	stored := &s.journal.stored
@@ -273,8 +274,8 @@ func (s *step) uncommitted(choice recordChoice) update {
 // commit writes a heartbeat and all uncommitted values to the state topic, and reports whether that succeeded. If
 // another instance has taken over, commit loads what that instance wrote and decides again.
 func (s *step) commit(ctx context.Context, choice recordChoice) bool {
-	lasts := max(3*s.in.Interval, model.MillisOf(writeWindow))
-	heartbeat := Heartbeat{Instance: s.Instance, At: s.now(), Lasts: lasts}
+	validFor := max(3*s.in.Interval, model.MillisOf(writeWindow))
+	heartbeat := Heartbeat{Instance: s.Instance, At: s.now(), ValidFor: validFor}
 	err := s.journal.commit(ctx, s.Store, heartbeat, s.uncommitted(choice))
 	if errors.Is(err, ErrFenced) {
 		s.Logger.Info("Another instance of protect has taken over")
@@ -292,7 +293,7 @@ func (s *step) act(ctx context.Context) {
 		if !s.journal.acquire(ctx, s.Store) {
 			return
 		}
-		// If Load missed a commit, the records may be newer than the configs that this step has read.
+		// A new heartbeat means that Load missed a commit, so the records may be newer than the configs that were read.
 		if s.journal.state.Heartbeat != heartbeatBefore {
 			s.readAndDecide(ctx)
 		}
@@ -343,19 +344,19 @@ func (s *step) changeConfigs(ctx context.Context) bool {
 // send alters the topics' configs, and deletes from changes each topic that it did not alter. Kafka has no
 // compare-and-set, so send first reads the topics again, and skips any topic that has changed since the decision.
 func (s *step) send(ctx context.Context, changes limitChanges) {
-	s.failures = map[string]error{}
+	s.configFailures = map[string]error{}
 	latest := s.Cluster.Describe(ctx, slices.Sorted(maps.Keys(changes)))
 	timeLeft := writeWindow - s.now().Sub(s.in.Now).Duration()
 	for topic := range changes {
-		decidedOn, _, _ := s.in.Topics[topic].agreed()
-		actual, _, err := latest[topic].agreed()
+		decidedOn, _, _ := s.in.Topics[topic].agreedLimits()
+		actual, _, err := latest[topic].agreedLimits()
 		unchanged := latest[topic].ID == s.in.Topics[topic].ID && maps.Equal(decidedOn, actual)
 		switch {
 		case err != nil:
-			s.failures[topic] = fmt.Errorf("read the config: %w", err)
+			s.configFailures[topic] = fmt.Errorf("read the config: %w", err)
 			delete(changes, topic)
 		case timeLeft <= 0:
-			s.failures[topic] = errTooLate
+			s.configFailures[topic] = errTooLate
 			delete(changes, topic)
 		case !unchanged:
 			s.in.Topics[topic] = latest[topic] // The next decision sees what has changed.
@@ -372,7 +373,7 @@ func (s *step) send(ctx context.Context, changes limitChanges) {
 		d := &s.decisions[i]
 		topic := d.Status.Topic
 		if errs[topic] != nil {
-			s.failures[topic] = errs[topic]
+			s.configFailures[topic] = errs[topic]
 			delete(changes, topic)
 		} else if changes[topic] != nil {
 			s.countChange(d.Intent.Reason)
@@ -384,9 +385,9 @@ func (s *step) send(ctx context.Context, changes limitChanges) {
 // countChange counts one config change. It replaces the map of counts, because an immutable Status shares the old map.
 func (c *Controller) countChange(reason Reason) {
 	counts := map[Reason]int64{}
-	maps.Copy(counts, c.changes)
+	maps.Copy(counts, c.changeCounts)
 	counts[reason]++
-	c.changes = counts
+	c.changeCounts = counts
 }
 
 // confirm reads the changed topics, at most confirmReads times, until their replicas show the changes. It stores the
@@ -417,7 +418,7 @@ func (s *step) confirm(ctx context.Context, changes limitChanges) {
 
 // shows reports whether all replicas that responded have the wanted settings.
 func (d Description) shows(wanted map[topicconfig.Key]topicconfig.Setting) bool {
-	actual, _, err := d.agreed()
+	actual, _, err := d.agreedLimits()
 	for key, setting := range wanted {
 		if err != nil || !actual[key].Same(setting) {
 			return false

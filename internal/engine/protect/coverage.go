@@ -13,10 +13,11 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// Coverage says whether protect would prevent a loss for a rule, or for a group or topic that the rule names literally.
+// Coverage is one line of the coverage report. It says whether protect would prevent a loss for a rule, or for a group
+// or topic that the rule names literally.
 type Coverage struct {
 	Rule int // Rules are numbered from 1, in the order of the policy file.
-	// Group or Topic is set if the line is about that name. Both are empty if the line is about the whole rule.
+	// Group or Topic is set if the coverage is about that name. Both are empty if it is about the whole rule.
 	Group, Topic string
 	Covered      bool
 	// Detail says in whole sentences what is covered, or why it is not.
@@ -63,7 +64,7 @@ func newCoverage(s *step) coverage {
 				group: r.group, topic: r.topic, rule: r.rule,
 				whyNot: "The overrides file sets required: false for the group.",
 			})
-		case r.reads:
+		case r.expectedToRead:
 			judged := c.judge(r.group, r.topic, r.rule)
 			judged.whyNot = cmp.Or(judged.whyNot, s.whyNotRestored(r))
 			judged.cover.RestoresOffsets = s.willRestore(r)
@@ -73,7 +74,7 @@ func newCoverage(s *step) coverage {
 	// A dry run's predictor is not given the saved offsets, so a group whose offsets have expired may have no reader.
 	for _, topic := range slices.Sorted(maps.Keys(s.in.saved)) {
 		for _, group := range slices.Sorted(maps.Keys(s.in.saved[topic].Groups)) {
-			if rule := s.Policy.For(group, topic); rule != nil && !hasReader[groupTopic{group, topic}] {
+			if rule := s.Policy.RuleFor(group, topic); rule != nil && !hasReader[groupTopic{group, topic}] {
 				c.matched = append(c.matched, c.judge(group, topic, rule))
 			}
 		}
@@ -98,13 +99,13 @@ func (c *coverage) whyNotRaised(group, topic string, rule *policy.Rule) string {
 	switch {
 	case c.in.State.Invalid[topic] != nil:
 		return "The topic's record in the state topic cannot be used."
-	case !isKnown(settings):
+	case !settingsKnown(settings):
 		return "The topic's config cannot be read."
 	case !settings.Limited():
 		return "" // Retention deletes nothing on this topic.
-	case d == nil:
+	case d == nil: // The topic has no record and no group at risk, so this step did not decide on it.
 		return obstacleUnder(c.in.Snapshot, rule, topic, topicconfig.LimitsOf(settings))
-	case d.Record != nil && (d.Record.Yielded || d.Record.isSuspended(group)):
+	case d.Record != nil && (d.Record.ChangedByOthers || d.Record.isSuspended(group)):
 		return "The topic is not raised again until the group has recovered."
 	case d.obstacle.Reason != "":
 		return d.obstacle.Message
@@ -144,18 +145,18 @@ func (c *coverage) covers() map[groupTopic]verdict.Cover {
 	return out
 }
 
-// lines returns a line for each rule, followed by a line for each group and topic that the rule names literally.
+// lines returns the coverage of each rule, followed by that of each group and topic that the rule names literally.
 func (c *coverage) lines() (lines []Coverage) {
 	for i := range c.Policy.Rules {
 		rule := &c.Policy.Rules[i]
-		readers := only(c.matched, func(r judgedReader) bool { return r.rule == rule || rule.Matches(r.group, r.topic) })
+		readers := filterReaders(c.matched, func(r judgedReader) bool { return r.rule == rule || rule.Matches(r.group, r.topic) })
 		ruleLines := []Coverage{c.ruleLine(rule, readers)}
 		for _, group := range rule.Groups {
-			ofGroup := only(readers, func(r judgedReader) bool { return r.group == group })
+			ofGroup := filterReaders(readers, func(r judgedReader) bool { return r.group == group })
 			ruleLines = append(ruleLines, c.groupLine(group, ofGroup))
 		}
 		for _, topic := range rule.Topics {
-			ofTopic := only(readers, func(r judgedReader) bool { return r.topic == topic })
+			ofTopic := filterReaders(readers, func(r judgedReader) bool { return r.topic == topic })
 			ruleLines = append(ruleLines, c.topicLine(topic, ofTopic))
 		}
 		for _, line := range ruleLines {
@@ -166,8 +167,8 @@ func (c *coverage) lines() (lines []Coverage) {
 	return lines
 }
 
-// only returns the readers for which keep is true.
-func only(readers []judgedReader, keep func(judgedReader) bool) (out []judgedReader) {
+// filterReaders returns the readers for which keep is true.
+func filterReaders(readers []judgedReader, keep func(judgedReader) bool) (out []judgedReader) {
 	for _, r := range readers {
 		if keep(r) {
 			out = append(out, r)
@@ -186,7 +187,7 @@ func (r judgedReader) explain() string {
 // ruleLine returns the line for a whole rule. readers are all that the rule matches, even where an earlier rule applies.
 // A rule counts as covered if it protects any group, because a pattern may also match groups that it cannot protect.
 func (c *coverage) ruleLine(rule *policy.Rule, readers []judgedReader) Coverage {
-	own := only(readers, func(r judgedReader) bool { return r.rule == rule })
+	own := filterReaders(readers, func(r judgedReader) bool { return r.rule == rule })
 	switch {
 	case len(readers) == 0:
 		return Coverage{Detail: "No watched group that it matches reads a topic that it matches."}
@@ -195,8 +196,8 @@ func (c *coverage) ruleLine(rule *policy.Rule, readers []judgedReader) Coverage 
 	case !slices.ContainsFunc(own, isCovered):
 		return Coverage{Detail: own[0].explain()}
 	}
-	line := lineOf(only(own, isCovered))
-	if uncovered := only(own, func(r judgedReader) bool { return !isCovered(r) }); len(uncovered) > 0 {
+	line := lineOf(filterReaders(own, isCovered))
+	if uncovered := filterReaders(own, func(r judgedReader) bool { return !isCovered(r) }); len(uncovered) > 0 {
 		line.Detail += " It leaves out " + human.Int(len(uncovered)) + ", such as this. " + uncovered[0].explain()
 	}
 	return line
@@ -235,7 +236,7 @@ func (c *coverage) topicLine(topic string, readers []judgedReader) Coverage {
 	case why != "":
 		line.Detail = why
 	case slices.ContainsFunc(readers, isCovered):
-		line = lineOf(only(readers, isCovered))
+		line = lineOf(filterReaders(readers, isCovered))
 	case len(readers) > 0:
 		line = lineOf(readers)
 	}

@@ -33,7 +33,7 @@ type Input struct {
 	// Starting is set during the first polls of a process, while the predictor may still lack some forecasts.
 	Starting bool
 
-	readers          []reader
+	readers          []reader     // There is a reader for each group and topic that a rule matches.
 	saved            savedOffsets // The state topic should hold these offsets after this step.
 	offsetsRetention model.Millis // This is the brokers' shortest offsets.retention.minutes, or 0 if unknown.
 }

@@ -50,7 +50,7 @@ func newDisks(in *Input, topics []*topic) *disks {
 	for _, t := range topics {
 		d.updateRates(t)
 		if t.extended {
-			d.reserve(t, t.present, t.record.End)
+			d.reserve(t, t.presentLimits, t.record.End)
 			t.out.Status.ExtraBytes = d.extraBytes(t)
 		}
 	}
@@ -122,7 +122,7 @@ func (d *disks) nextRate(rate sustainedRate, r replica) sustainedRate {
 		return rate
 	}
 	outlook, _ := d.in.Report.Outlook(r.PartitionKey)
-	period := d.in.Lead(withLifetime(outlook.Lifetime), 0)
+	period := d.in.LeadTime(forecastWithLifetime(outlook.Lifetime), 0)
 	elapsed := d.in.Now.Sub(rate.periodStart)
 	if rate.periodStart != 0 {
 		// The new offsets are converted to bytes by the log's mean size per offset.
@@ -163,7 +163,7 @@ func (d *disks) growth(fs *fileSystem, t *topic, limits topicconfig.Limits, end 
 // exceed their usual size under the original limits.
 func (d *disks) freedByRestore(fs *fileSystem, t *topic) (sum model.Bytes) {
 	for _, r := range fs.replicas[t.name] {
-		steady, limited := advice.SteadyState(t.restored.Apply(t.settings), d.meanRate(r), d.checkInterval(r.broker))
+		steady, limited := advice.SteadyState(t.restoredLimits.Apply(t.settings), d.meanRate(r), d.checkInterval(r.broker))
 		if limited {
 			sum += max(0, r.size-steady.Mean)
 		}
@@ -178,7 +178,7 @@ func (d *disks) extraBytes(t *topic) model.Maybe[model.Bytes] {
 	for _, fs := range d.systems {
 		sum += d.freedByRestore(fs, t)
 	}
-	return model.MaybeOf(sum, isKnown(t.settings) && d.unmeasuredBroker(t) == "")
+	return model.MaybeOf(sum, settingsKnown(t.settings) && d.unmeasuredBroker(t) == "")
 }
 
 // reserve sets aside, on each file system, the space by which a topic can grow under the given limits until end. It
@@ -245,7 +245,8 @@ func (d *disks) fileSystemTooSmall(t *topic, limits topicconfig.Limits, end mode
 	return ""
 }
 
-// minShareFreed is the share of a file system's missing space that a restore must free to justify losing records.
+// minShareFreed is how much a restore must free to justify losing records, as a share of the space by which a file
+// system is below half of min_free.
 const minShareFreed = 0.1
 
 // restoreForSpace decides to end the largest extension on each file system that has less than half of min_free. If that
@@ -284,7 +285,7 @@ func (d *disks) freeSpaceAndExtensions(fs *fileSystem) (free model.Bytes, extend
 		switch {
 		case t.out.Intent != nil: // The intent is a restore, because raises are decided later.
 			free += d.freedByRestore(fs, t)
-		case t.extended && t.actual != nil:
+		case t.extended && t.actualConfig != nil:
 			extended = append(extended, t)
 		case d.in.Now <= t.record.At.Add(timeToDelete):
 			free += t.record.Freed // The broker may not have deleted the segments yet after a recent restore.

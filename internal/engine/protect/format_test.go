@@ -88,7 +88,7 @@ func TestVersionOneKeepsItsMeaning(t *testing.T) {
 	}
 	inherited, overridden := topicconfig.Setting{Value: 604_800_000, Source: model.SourceDefault}, topicconfig.Setting{Value: 1_000_000, Source: model.SourceTopic}
 	want := State{
-		Heartbeat: Heartbeat{Version: 1, Instance: "vm-bwt4ttv5", At: 1798271070373, Lasts: 5000},
+		Heartbeat: Heartbeat{Version: 1, Instance: "vm-bwt4ttv5", At: 1798271070373, ValidFor: 5000},
 		Invalid:   map[string]error{},
 		Offsets:   map[string]SavedOffsets{},
 		Records: map[string]Record{"orders": {
@@ -119,7 +119,7 @@ func TestSavedOffsetsKeepTheirMeaning(t *testing.T) {
 	original := topicconfig.Setting{Value: 3_600_000, Source: model.SourceTopic}
 	raised := topicconfig.Setting{Value: 5_399_999, Source: model.SourceTopic}
 	want := State{
-		Heartbeat: Heartbeat{Version: 1, Cluster: "kfake", Instance: "vm-myprq3oy", At: 946689090000, Lasts: 90000},
+		Heartbeat: Heartbeat{Version: 1, Cluster: "kfake", Instance: "vm-myprq3oy", At: 946689090000, ValidFor: 90000},
 		Invalid:   map[string]error{},
 		Records: map[string]Record{"orders": {
 			Version: 1, Cluster: "kfake", TopicID: id, Start: 946688100000, End: 946947300000, At: 946688100000, Reason: AtRisk,
@@ -179,7 +179,7 @@ func TestOffsetsOfVersionOneAreMoved(t *testing.T) {
 		j.adopt(Decode(values))
 		g, saved := savedOffsets(j.state.Offsets).of("billing", "orders")
 		_, recorded := j.state.Records["orders"]
-		if saved != c.ours || recorded != c.ours || (j.state.Heartbeat != Heartbeat{}) != c.ours || (j.foreignAt == 0) != c.ours || c.ours && len(g.Offsets) != 1 {
+		if saved != c.ours || recorded != c.ours || (j.state.Heartbeat != Heartbeat{}) != c.ours || (j.otherClusterWroteAt == 0) != c.ours || c.ours && len(g.Offsets) != 1 {
 			t.Errorf("with the topic ID %v: %+v", c.here, j.state)
 		}
 	}

@@ -11,8 +11,8 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// recoveredUsed is the share of the original retention that a group's lag must fall below to count as recovered.
-const recoveredUsed = 0.25
+// recoveredBelowShare is the share of the original retention that a group's lag must fall below to count as recovered.
+const recoveredBelowShare = 0.25
 
 // byGroup iterates over a report that is sorted by group. For each group, it yields the index in r.Pairs of the group's
 // first forecast, and all the group's forecasts.
@@ -52,7 +52,7 @@ func (t *topic) assessGroups() {
 		safety.Unknown = []string{"the topic has no current forecast"}
 		return
 	}
-	afterRestore := t.reportUnder(t.restored)
+	afterRestore := t.reportUnder(t.restoredLimits)
 	for firstIndex, pairs := range byGroup(afterRestore) {
 		t.addNeed(firstIndex, pairs)
 	}
@@ -61,18 +61,18 @@ func (t *topic) assessGroups() {
 		record.Groups[i].Suspended = g.Suspended && t.staysSuspended(g)
 	}
 	record.Groups = slices.DeleteFunc(record.Groups, t.canLeaveRecord)
-	record.Yielded = record.Yielded && record.hasSuspendedGroup()
+	record.ChangedByOthers = record.ChangedByOthers && record.hasSuspendedGroup()
 	if !t.extended {
 		return
 	}
-	*safety = t.in.Judge(t.name, afterRestore)
+	*safety = t.in.JudgeLowering(t.name, afterRestore)
 	t.updateGroups(record)
 	for _, g := range record.Groups {
 		switch {
 		case !slices.ContainsFunc(pairsOf(afterRestore, g.Name), hasOffset):
 			safety.Unknown = append(safety.Unknown, "group "+g.Name+" has no committed offsets")
 			t.addNeedOfWholeLog(g.Name)
-		case len(g.Skipped) > 0:
+		case len(g.SkippedTo) > 0:
 			safety.Unknown = append(safety.Unknown, "group "+g.Name+" has either read or skipped records that it can still read")
 			t.addNeedOfWholeLog(g.Name)
 		}
@@ -85,11 +85,11 @@ func (t *topic) staysSuspended(g Group) bool {
 	if offsetsUnreadable(&t.in.Poll, g.Name) {
 		return true
 	}
-	original := t.present
+	original := t.presentLimits
 	for _, limit := range t.record.Limits {
 		original = original.With(limit.Key, limit.Original.Value)
 	}
-	return !t.recovered(pairsOf(t.reportUnder(original), g.Name))
+	return !t.groupRecovered(pairsOf(t.reportUnder(original), g.Name))
 }
 
 // canLeaveRecord reports whether a group can be removed from the topic's record. During an extension, a group leaves
@@ -118,18 +118,18 @@ func (t *topic) isExempt(group string) bool {
 // hasOffset reports whether a forecast rests on a committed offset, or on an offset that has expired.
 func hasOffset(f predictor.Forecast) bool { return f.Position.IsKnown() || f.ExpiredUnread.IsKnown() }
 
-// recovered reports whether a group could do without the extension. pairs are its forecasts under the topic's original
-// retention. A required group's forecasts count from its position even where it has no committed offset, so they
-// cover every partition on which it has unread records.
-func (t *topic) recovered(pairs []predictor.Forecast) bool {
+// groupRecovered reports whether a group could do without the extension. pairs are its forecasts under the topic's
+// original retention. For a group that is required to read the topic, they cover every partition with unread records,
+// even where the group has no committed offset.
+func (t *topic) groupRecovered(pairs []predictor.Forecast) bool {
 	for i := range pairs {
 		f := &pairs[i]
 		if !verdict.Reads(f) {
 			continue
 		}
 		expiredAtLogEnd := f.ExpiredUnread == model.Known[model.Offset](0)
-		isBehind := !expiredAtLogEnd && f.Used.Or(1) >= recoveredUsed // An unknown share counts as behind.
-		if isBehind || !t.in.Fresh(f) {
+		isBehind := !expiredAtLogEnd && f.Used.Or(1) >= recoveredBelowShare // An unknown share counts as behind.
+		if isBehind || !t.in.HasFreshOffsets(f) {
 			return false
 		}
 	}
@@ -141,7 +141,7 @@ func (t *topic) recovered(pairs []predictor.Forecast) bool {
 // max_duration of the groups' rules, but never to an earlier time.
 func (t *topic) updateGroups(record *Record) {
 	for _, name := range t.dependentGroups() {
-		if record.group(name) == nil && t.in.Policy.For(name, t.name) != nil {
+		if record.group(name) == nil && t.in.Policy.RuleFor(name, t.name) != nil {
 			record.Groups = append(record.Groups, Group{Name: name})
 		}
 	}
@@ -150,8 +150,8 @@ func (t *topic) updateGroups(record *Record) {
 	memory.hadOffsets = map[string]bool{}
 	for i := range record.Groups {
 		g := &record.Groups[i]
-		pairs := pairsOf(t.reportUnder(t.restored), g.Name)
-		if rule := t.in.Policy.For(g.Name, t.name); rule != nil {
+		pairs := pairsOf(t.reportUnder(t.restoredLimits), g.Name)
+		if rule := t.in.Policy.RuleFor(g.Name, t.name); rule != nil {
 			record.End = max(record.End, record.Start.Add(rule.MaxDuration))
 		}
 		t.updateSkipped(g, pairs)
@@ -188,7 +188,7 @@ func (t *topic) readableSkips() []predictor.LossRecord {
 func (t *topic) updateSkipped(g *Group, pairs []predictor.Forecast) {
 	from, to := map[int32]model.Offset{}, map[int32]model.Offset{}
 	maps.Copy(from, g.SkippedFrom)
-	maps.Copy(to, g.Skipped)
+	maps.Copy(to, g.SkippedTo)
 	remove := func(partition int32) {
 		delete(from, partition)
 		delete(to, partition)
@@ -218,5 +218,5 @@ func (t *topic) updateSkipped(g *Group, pairs []predictor.Forecast) {
 			remove(f.Key.Partition)
 		}
 	}
-	g.SkippedFrom, g.Skipped = from, to
+	g.SkippedFrom, g.SkippedTo = from, to
 }

@@ -28,21 +28,22 @@ type journal struct {
 	// stored is what the state topic holds for this cluster.
 	stored State
 	// state is stored plus the values that the state topic has lost by accident. The next commit writes those again.
-	state State
-	known bool // The state topic has been read at least once.
+	state    State
+	everRead bool // The state topic has been read at least once.
 	// snapshot is the last poll. Its cluster ID and topic IDs tell this cluster's values from another cluster's.
 	snapshot *model.Snapshot
-	// foreignAt is when the latest value of another cluster was written, or 0.
-	foreignAt model.Instant
-	acquired  bool // This instance has fenced the other writers, and may commit.
-	writable  bool // The last write succeeded, or failed only because another instance had taken over.
+	// otherClusterWroteAt is when the latest value of another cluster was written, or 0.
+	otherClusterWroteAt model.Instant
+	acquired            bool // This instance has fenced the other writers, and may commit.
+	writable            bool // The last write succeeded, or failed only because another instance had taken over.
 	// heartbeatSeenAt is when load last found a new heartbeat, by this process's clock.
-	heartbeatSeenAt   model.Instant
+	heartbeatSeenAt model.Instant
+	// readErr and writeErr are the errors of the last read and the last write of the state topic, or nil.
 	readErr, writeErr error
 }
 
 // load refreshes the copy of the state topic without fencing any writer. After an error, the old copy stays and
-// readErr is set.
+// readErr is set. instance is this process's name in the heartbeat.
 func (j *journal) load(ctx context.Context, store Store, instance string, now func() model.Instant) {
 	ctx, cancel := context.WithTimeout(ctx, loadTimeout)
 	defer cancel()
@@ -68,8 +69,8 @@ func (j *journal) load(ctx context.Context, store Store, instance string, now fu
 // have removed: the state topic was recreated, or another cluster's value has overwritten this cluster's. A missing
 // heartbeat shows such an accident, and so does the missing record of an extension.
 func (j *journal) adopt(loaded State) {
-	foreignAt := loaded.dropForeign(j.snapshot)
-	j.foreignAt = max(j.foreignAt, foreignAt)
+	otherClusterWroteAt := loaded.dropOtherClusters(j.snapshot)
+	j.otherClusterWroteAt = max(j.otherClusterWroteAt, otherClusterWroteAt)
 	next := loaded.clone()
 	heartbeatLost := loaded.Heartbeat == Heartbeat{}
 	for topic, r := range j.state.Records {
@@ -91,7 +92,7 @@ func (j *journal) adopt(loaded State) {
 	next.migrateOffsets()
 	j.state = next
 	j.stored = loaded
-	j.known = true
+	j.everRead = true
 }
 
 // heldByOther reports whether another instance's heartbeat has yet to run out. A heartbeat counts from its own
@@ -99,7 +100,7 @@ func (j *journal) adopt(loaded State) {
 // which fencing makes safe.
 func (j *journal) heldByOther(instance string, now model.Instant) bool {
 	heartbeat := j.state.Heartbeat
-	runsOut := min(heartbeat.At, j.heartbeatSeenAt).Add(heartbeat.Lasts)
+	runsOut := min(heartbeat.At, j.heartbeatSeenAt).Add(heartbeat.ValidFor)
 	return heartbeat.Instance != instance && now < runsOut
 }
 

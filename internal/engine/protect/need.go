@@ -15,29 +15,29 @@ type need struct {
 	// pairIndexes locates the group's endangered partitions in the Pairs of the topic's reports. It is empty if the
 	// group's position is unknown, and the whole log is protected for it.
 	pairIndexes []int
-	// lead is how long before floor the topic should be raised.
+	// lead is how long before earliestLoss the topic should be raised.
 	lead model.Millis
-	// floor is the earliest time at which the group could lose records under the present limits.
-	floor model.Instant
-	// unsure is set if floor rests on stale offsets or is only an estimate. Such a need is reported but causes no raise.
-	unsure bool
-	// loss is the estimated time of the group's next loss. It equals floor if there is no estimate.
-	loss model.Instant
+	// earliestLoss is the earliest time at which the group could lose records under the present limits.
+	earliestLoss model.Instant
+	// reportOnly is set if earliestLoss rests on stale offsets or is not a lower bound. Such a need causes no raise.
+	reportOnly bool
+	// estimatedLoss is the likely time of the group's next loss. It equals earliestLoss if there is no estimate.
+	estimatedLoss model.Instant
 }
 
 // newNeed returns a group's need with no loss in sight. Its rule is nil unless the policy matches the group and topic.
 func (t *topic) newNeed(group string) need {
-	n := need{group: group, floor: model.Forever, loss: model.Forever}
-	if t.in.Policy.Names(t.name) {
-		n.rule = t.in.Policy.For(group, t.name)
+	n := need{group: group, earliestLoss: model.Forever, estimatedLoss: model.Forever}
+	if t.in.Policy.MatchesTopic(t.name) {
+		n.rule = t.in.Policy.RuleFor(group, t.name)
 	}
 	return n
 }
 
-// addFirstDue adds to t.needs the first candidate that could lose records within its lead time, if there is any.
-func (t *topic) addFirstDue(candidates ...need) {
+// addFirstWithinLead adds to t.needs the first candidate, if any, that could lose records within its lead time.
+func (t *topic) addFirstWithinLead(candidates ...need) {
 	for _, n := range candidates {
-		if n.floor <= t.in.Now.Add(n.lead) {
+		if n.earliestLoss <= t.in.Now.Add(n.lead) {
 			t.needs = append(t.needs, n)
 			return
 		}
@@ -47,23 +47,25 @@ func (t *topic) addFirstDue(candidates ...need) {
 // leadTime returns how long before a forecast's earliest loss the topic should be raised. The rule's lead is cut to
 // half of max_duration, so that half of the extension is left for the time after that loss would have occurred.
 func (t *topic) leadTime(f *predictor.Forecast, rule *policy.Rule) model.Millis {
-	wanted := t.in.Lead(f, rule.Lead)
+	wanted := t.in.LeadTime(f, rule.Lead)
 	shortened := min(wanted, rule.MaxDuration/2)
-	return t.in.Lead(f, shortened) // The second call applies the minimum of a few polls again.
+	return t.in.LeadTime(f, shortened) // The second call applies the minimum of a few polls again.
 }
 
 // addNeed adds a need for one group if it matches a rule and could lose records within the lead time. pairs are the
 // group's forecasts under the original retention, and firstIndex is the index of pairs[0] in the topic's reports.
-// Partitions with stale or incomplete forecasts form an unsure need, which is added only if the others are not due.
+//
+// A partition with stale offsets, or without a lower bound on its loss time, cannot justify a raise. Such partitions
+// form a need that is only reported, and only if none of the group's other partitions calls for a raise.
 func (t *topic) addNeed(firstIndex int, pairs []predictor.Forecast) {
-	sure := t.newNeed(pairs[0].Key.Group)
-	rule := sure.rule
+	toRaise := t.newNeed(pairs[0].Key.Group)
+	rule := toRaise.rule
 	if rule == nil {
 		return
 	}
-	unsure := sure
-	unsure.unsure = true
-	presentReport := t.reportUnder(t.present)
+	toReport := toRaise
+	toReport.reportOnly = true
+	presentReport := t.reportUnder(t.presentLimits)
 	for i := range pairs {
 		index := firstIndex + i
 		underOriginal := &pairs[i]
@@ -71,46 +73,47 @@ func (t *topic) addNeed(firstIndex int, pairs []predictor.Forecast) {
 		if !mayNeedRaise(underOriginal) {
 			continue
 		}
-		floor, hasFloor := rollback.Floor(presentReport, underPresent).Get()
+		earliestLoss, hasEarliestLoss := rollback.EarliestLoss(presentReport, underPresent).Get()
 		lead := t.leadTime(underPresent, rule)
-		n := &sure
+		n := &toRaise
 		switch {
-		case !hasFloor && underPresent.State == model.Known(predictor.Lost):
-			continue // Below the log start, the floor is the next deletion, which a new process does not know yet.
-		case !hasFloor && t.in.Starting && t.in.Fresh(underOriginal):
-			continue // A new process needs a few polls for its first floor.
-		case !hasFloor:
-			floor = underPresent.Stopped.Or(model.Forever)
-			n = &unsure
-		case !t.extended && t.awaitsDeletionEstimate(underPresent, floor):
+		case !hasEarliestLoss && underPresent.State == model.Known(predictor.Lost):
+			continue // The group is below the log start, and the next deletion has not been estimated yet.
+		case !hasEarliestLoss && t.in.Starting && t.in.HasFreshOffsets(underOriginal):
+			continue // A new process needs a few polls before it can forecast the earliest loss.
+		case !hasEarliestLoss:
+			earliestLoss = underPresent.Stopped.Or(model.Forever)
+			n = &toReport
+		case !t.extended && t.awaitsDeletionEstimate(underPresent, earliestLoss):
 			continue
-		case !t.extended && floor <= t.in.Now.Add(lead) && t.firstRaiseCanWait(index, lead, rule):
+		case !t.extended && earliestLoss <= t.in.Now.Add(lead) && t.firstRaiseCanWait(index, lead, rule):
 			continue
-		case !t.in.Fresh(underOriginal):
-			n = &unsure
+		case !t.in.HasFreshOffsets(underOriginal):
+			n = &toReport
 		}
 		n.pairIndexes = append(n.pairIndexes, index)
-		n.floor = min(n.floor, floor)
+		n.earliestLoss = min(n.earliestLoss, earliestLoss)
 		n.lead = max(n.lead, lead)
-		n.loss = min(n.loss, lossTime(presentReport, underPresent).Or(floor))
+		n.estimatedLoss = min(n.estimatedLoss, lossTime(presentReport, underPresent).Or(earliestLoss))
 	}
-	t.addFirstDue(sure, unsure)
+	t.addFirstWithinLead(toRaise, toReport)
 }
 
 // awaitsDeletionEstimate reports whether the first raise should wait until the partition's next deletion is estimated,
-// which takes a new process a few polls. The raise does not wait if floor, the earliest loss, could come first.
-func (t *topic) awaitsDeletionEstimate(f *predictor.Forecast, floor model.Instant) bool {
-	outlook, _ := t.reportUnder(t.present).Outlook(f.Key.PartitionKey)
-	hasTime := floor > t.in.Now.Add(t.in.ShortestLead())
+// which takes a new process a few polls. The raise does not wait if the earliest loss could come first.
+func (t *topic) awaitsDeletionEstimate(f *predictor.Forecast, earliestLoss model.Instant) bool {
+	outlook, _ := t.reportUnder(t.presentLimits).Outlook(f.Key.PartitionKey)
+	hasTime := earliestLoss > t.in.Now.Add(t.in.ShortestLead())
 	return t.in.Starting && !outlook.NextDeletion.IsKnown() && hasTime
 }
 
 // firstRaiseCanWait reports whether a partition deletes nothing for longer than both the lead time and a quarter of
-// max_duration, so that an extension would waste that time. This happens because the floor by retention.ms is a record's
-// own expiry, while Kafka deletes whole segments, up to segment.ms later. The raise never waits once the floor by
-// retention.bytes is within the lead time, because a surge can bring that deletion forward.
+// max_duration, so that an extension would waste that time. This happens because the earliest loss by retention.ms is
+// a record's own expiry, while Kafka deletes whole segments, up to segment.ms later. The raise never waits once the
+// earliest loss by retention.bytes is within the lead time, because a traffic surge can bring that deletion forward.
+// pairIndex locates the group's partition in the Pairs of the topic's reports.
 func (t *topic) firstRaiseCanWait(pairIndex int, lead model.Millis, rule *policy.Rule) bool {
-	present := t.reportUnder(t.present)
+	present := t.reportUnder(t.presentLimits)
 	f := &present.Pairs[pairIndex]
 	outlook, _ := present.Outlook(f.Key.PartitionKey)
 	// If the next deletion or the loss time of a stopped group is unknown, the 0 prevents any wait.
@@ -118,7 +121,7 @@ func (t *topic) firstRaiseCanWait(pairIndex int, lead model.Millis, rule *policy
 	if firstDeletion <= t.in.Now.Add(max(lead, rule.MaxDuration/4)) {
 		return false
 	}
-	bySizeOnly := t.reportUnder(t.present.With(topicconfig.RetentionMs, topicconfig.Unlimited))
+	bySizeOnly := t.reportUnder(t.presentLimits.With(topicconfig.RetentionMs, topicconfig.Unlimited))
 	return bySizeOnly.Pairs[pairIndex].Floor.Or(0) > t.in.Now.Add(lead)
 }
 
@@ -129,40 +132,40 @@ func (t *topic) addNeedOfWholeLog(group string) {
 	if n.rule == nil {
 		return
 	}
-	n.floor = t.floorUnder(t.present, &n)
-	n.loss = n.floor
-	n.unsure = offsetsUnreadable(&t.in.Poll, group)
-	for key, outlook := range t.reportUnder(t.present).Partitions {
+	n.earliestLoss = t.earliestLossUnder(t.presentLimits, &n)
+	n.estimatedLoss = n.earliestLoss
+	n.reportOnly = offsetsUnreadable(&t.in.Poll, group)
+	for key, outlook := range t.reportUnder(t.presentLimits).Partitions {
 		if _, fresh := t.in.Snapshot.Partitions[key].End.FreshSince(t.in.Snapshot.Started); !fresh {
-			n.unsure = true
+			n.reportOnly = true
 		}
-		n.lead = max(n.lead, t.leadTime(withLifetime(outlook.Lifetime), n.rule))
+		n.lead = max(n.lead, t.leadTime(forecastWithLifetime(outlook.Lifetime), n.rule))
 	}
-	t.addFirstDue(n)
+	t.addFirstWithinLead(n)
 }
 
-// withLifetime returns a forecast that has only a partition's record lifetime, which is all that a lead time depends on.
-func withLifetime(lifetime model.Maybe[model.Millis]) *predictor.Forecast {
+// forecastWithLifetime returns a forecast with only a partition's record lifetime, which is all that LeadTime reads.
+func forecastWithLifetime(lifetime model.Maybe[model.Millis]) *predictor.Forecast {
 	return &predictor.Forecast{Inputs: predictor.Inputs{Lifetime: lifetime}}
 }
 
-// floorUnder returns the earliest time at which the group of a need could lose records under the given limits. For a
-// need that protects the whole log, that is the next deletion on any partition.
-func (t *topic) floorUnder(limits topicconfig.Limits, n *need) model.Instant {
+// earliestLossUnder returns the earliest time at which the group of a need could lose records under the given limits.
+// For a need that protects the whole log, that is the next deletion on any partition.
+func (t *topic) earliestLossUnder(limits topicconfig.Limits, n *need) model.Instant {
 	report := t.reportUnder(limits)
-	floor := model.Forever
+	earliestLoss := model.Forever
 	if len(n.pairIndexes) == 0 {
 		for _, outlook := range report.Partitions {
-			floor = min(floor, outlook.NextDeletion.Or(model.Forever))
+			earliestLoss = min(earliestLoss, outlook.NextDeletion.Or(model.Forever))
 		}
-		return floor
+		return earliestLoss
 	}
 	for _, i := range n.pairIndexes {
 		f := &report.Pairs[i]
-		fallback := f.Stopped.Or(n.floor)
-		floor = min(floor, rollback.Floor(report, f).Or(fallback))
+		fallback := f.Stopped.Or(n.earliestLoss)
+		earliestLoss = min(earliestLoss, rollback.EarliestLoss(report, f).Or(fallback))
 	}
-	return floor
+	return earliestLoss
 }
 
 // lossTime estimates when a group next loses records on a partition. If the group is below the log start already, or
@@ -170,7 +173,7 @@ func (t *topic) floorUnder(limits topicconfig.Limits, n *need) model.Instant {
 func lossTime(r *predictor.Report, f *predictor.Forecast) model.Maybe[model.Instant] {
 	assessment := f.Assess(r.At)
 	if assessment.Deleted || f.ExpiredUnread.IsKnown() {
-		return rollback.Floor(r, f)
+		return rollback.EarliestLoss(r, f)
 	}
 	return assessment.Deadline
 }

@@ -38,7 +38,7 @@ func (in *Input) storedOffsets() savedOffsets {
 			continue
 		}
 		for group, g := range saved.Groups {
-			if in.Policy.For(group, topic) != nil || in.Readers.Protected(group, topic) {
+			if in.Policy.RuleFor(group, topic) != nil || in.Readers.Protected(group, topic) {
 				out.set(group, topic, saved.TopicID, g)
 			}
 		}
@@ -136,7 +136,8 @@ func (r *reader) toSave(in *Input, old SavedGroup) SavedGroup {
 		return SavedGroup{}
 	}
 	next := SavedGroup{Offsets: map[int32]SavedOffset{}, Assumed: map[int32]model.Offset{}, At: old.At}
-	next.HadMembers = old.HadMembers || in.Snapshot.Groups[r.group].ProtocolType != ""
+	hasHadMembers := in.Snapshot.Groups[r.group].ProtocolType != "" // Kafka sets the type when a member joins.
+	next.HadMembers = old.HadMembers || hasHadMembers
 	for _, p := range r.positions {
 		if p.source == assumed {
 			next.Assumed[p.partition] = p.offset
@@ -159,10 +160,11 @@ func (r *reader) toSave(in *Input, old SavedGroup) SavedGroup {
 }
 
 // isWorthSaving reports whether a group's offsets can expire and someone would miss them. old is what is saved so far.
-// A group that is not required is given up once it has lost records, so that a retired group is not kept for ever.
+// Unless a group is required to read the topic, its offsets are no longer saved once it has lost records, so that those
+// of a retired group are not kept for ever.
 func (r *reader) isWorthSaving(in *Input, old SavedGroup) bool {
 	kind := in.Snapshot.Groups[r.group].Kind
-	if !r.reads || kind == model.KindExternal || kind == model.KindShare {
+	if !r.expectedToRead || kind == model.KindExternal || kind == model.KindShare {
 		return false
 	}
 	if r.requirement.Required() {
@@ -201,7 +203,7 @@ func (p position) isAt(saved model.Offset) bool {
 	return p.source == expired && p.offset == max(saved, p.logStart)
 }
 
-// refresh returns a saved offset with its transaction markers and its expiry updated from the position.
+// refresh returns a saved offset with its count of transaction markers and its expiry updated from the position.
 func (p position) refresh(saved SavedOffset) SavedOffset {
 	saved.Markers = max(0, p.firstUnread.Or(0)-saved.Offset)
 	switch expires, known := p.expires.Get(); {
@@ -209,7 +211,7 @@ func (p position) refresh(saved SavedOffset) SavedOffset {
 		if saved.Expires == 0 || expires < saved.Expires {
 			saved.Expires = expires
 		}
-	case expires == model.Forever, p.renewed:
+	case expires == model.Forever, p.keepsCommitting:
 		saved.Expires = 0 // The offset cannot expire at present, or its expiry is only an estimate.
 	case known:
 		saved.Expires = expires

@@ -25,11 +25,11 @@ func decideRaises(topics []*topic, disks *disks) {
 	var inNeed []*topic
 	for _, t := range topics {
 		if len(t.needs) > 0 && t.out.Intent == nil {
-			slices.SortStableFunc(t.needs, func(a, b need) int { return cmp.Compare(a.floor, b.floor) })
+			slices.SortStableFunc(t.needs, func(a, b need) int { return cmp.Compare(a.earliestLoss, b.earliestLoss) })
 			inNeed = append(inNeed, t)
 		}
 	}
-	slices.SortStableFunc(inNeed, func(a, b *topic) int { return cmp.Compare(a.needs[0].floor, b.needs[0].floor) })
+	slices.SortStableFunc(inNeed, func(a, b *topic) int { return cmp.Compare(a.needs[0].earliestLoss, b.needs[0].earliestLoss) })
 	for _, t := range inNeed {
 		r := raise{topic: t, disks: disks}
 		t.obstacle = r.decide()
@@ -53,8 +53,8 @@ func (r *raise) decide() (obstacle Problem) {
 	}
 	wantedSteps := r.stepsWanted()
 	wanted := r.limitsAfter(wantedSteps)
-	if !r.canPostponeLoss() || wanted == r.present {
-		return problem(Cap, "Its retention is at the policy's cap. Raise "+capNames(r.present)+" and restart protect.")
+	if !r.canPostponeLoss() || wanted == r.presentLimits {
+		return problem(Cap, "Its retention is at the policy's cap. Raise "+capNames(r.presentLimits)+" and restart protect.")
 	}
 	if why := r.disks.whyNoBudget(r.topic); why != "" {
 		return problem(UnknownInput, "It is not raised, because "+why+".")
@@ -76,12 +76,13 @@ func (r *raise) decide() (obstacle Problem) {
 	return obstacle
 }
 
-// stepsWanted returns the fewest steps, from 1 to maxSteps, after which the limits suffice or have reached their caps.
+// stepsWanted returns the fewest steps, from 1 to maxSteps, after which no eligible group needs a further raise, or the
+// limits have reached the policy's caps. Each step adds half of the original limit.
 func (r *raise) stepsWanted() int {
 	return 1 + sort.Search(maxSteps-1, func(i int) bool {
 		steps := i + 1
 		limits := r.limitsAfter(steps)
-		if r.suffices(limits) {
+		if r.limitsSuffice(limits) {
 			return true
 		}
 		return limits == r.limitsAfter(steps+1) // A further step changes nothing at the caps.
@@ -95,22 +96,22 @@ func (r *raise) selectEligible() (obstacle Problem) {
 		return problem(Unsupported, why)
 	}
 	switch {
-	case r.record.Yielded:
+	case r.record.ChangedByOthers:
 		return Problem{} // Someone else has changed a raised limit, which addForeignChange reports.
-	case r.actual == nil:
+	case r.actualConfig == nil:
 		return problem(UnknownInput, "It is not raised, because its config cannot be read: "+r.configErr.Error()+".")
 	case r.mixedDefaults:
 		return problem(Unsupported, "It is not raised, because its replicas inherit different limits. Set them on the topic.")
 	}
 	for _, n := range r.needs {
-		safeUntilEnd := r.extended && n.floor > r.record.End
+		safeUntilEnd := r.extended && n.earliestLoss > r.record.End
 		if r.record.isSuspended(n.group) || safeUntilEnd {
 			continue
 		}
-		switch why := missingCap(r.present, n.rule); {
+		switch why := missingCap(r.presentLimits, n.rule); {
 		case why != "":
 			obstacle = problem(Unsupported, why)
-		case n.unsure:
+		case n.reportOnly:
 			obstacle = problem(UnknownInput, "It is not raised, because the group's offsets are stale or its forecast has no floor.")
 		default:
 			r.eligible = append(r.eligible, n)
@@ -189,43 +190,43 @@ func (r *raise) limitsAfter(steps int) topicconfig.Limits {
 	for i, n := range r.eligible {
 		rules[i] = n.rule
 	}
-	caps := highestAllowed(r.present, rules...)
+	caps := highestAllowed(r.presentLimits, rules...)
 	out := caps
 	for _, key := range topicconfig.Keys() {
-		if !r.present.Has(key) {
+		if !r.presentLimits.Has(key) {
 			continue
 		}
-		from := r.present.Get(key)
+		from := r.presentLimits.Get(key)
 		if !r.hasOurValue(key) {
 			from-- // protect's values are one less than a round number, so that they differ from a person's.
 		}
-		stepSize := max(2, r.restored.Get(key)/2)
+		stepSize := max(2, r.restoredLimits.Get(key)/2)
 		increase := model.Saturate[int64](float64(stepSize) * float64(steps))
 		out = out.With(key, min(caps.Get(key), model.Sum(from, increase)))
 	}
 	return out
 }
 
-// suffices reports whether the limits move each eligible group's earliest loss beyond its lead time, or as far as the
-// caps of the group's own rule can move it.
-func (r *raise) suffices(limits topicconfig.Limits) bool {
+// limitsSuffice reports whether the limits move each eligible group's earliest loss beyond its lead time, or as far as
+// the caps of the group's own rule can move it.
+func (r *raise) limitsSuffice(limits topicconfig.Limits) bool {
 	for i := range r.eligible {
 		n := &r.eligible[i]
-		floor := r.floorUnder(limits, n)
+		earliestLoss := r.earliestLossUnder(limits, n)
 		beyondLead := r.in.Now.Add(n.lead + 1)
-		floorAtCaps := r.floorUnder(highestAllowed(r.present, n.rule), n)
-		if floor < min(beyondLead, floorAtCaps) {
+		earliestLossAtCaps := r.earliestLossUnder(highestAllowed(r.presentLimits, n.rule), n)
+		if earliestLoss < min(beyondLead, earliestLossAtCaps) {
 			return false
 		}
 	}
 	return true
 }
 
-// canPostponeLoss reports whether a raise up to the caps would postpone the earliest loss of any eligible group. No
-// raise does if the limit that deletes the records is at its cap already.
+// canPostponeLoss reports whether a raise up to the rules' caps would postpone the earliest loss of any eligible
+// group. No raise does if the limit that deletes the records is at its cap already.
 func (r *raise) canPostponeLoss() bool {
 	return slices.ContainsFunc(r.eligible, func(n need) bool {
-		return r.floorUnder(highestAllowed(r.present, n.rule), &n) > n.floor
+		return r.earliestLossUnder(highestAllowed(r.presentLimits, n.rule), &n) > n.earliestLoss
 	})
 }
 
@@ -246,7 +247,7 @@ func (r *raise) extensionEnd() model.Instant {
 // begins an extension that lasts until end.
 func (r *raise) setIntent(next topicconfig.Limits, end model.Instant) {
 	mostUrgent := r.eligible[0]
-	why := "group " + human.Escape(mostUrgent.group) + " could lose records from " + verdict.Timestamp(mostUrgent.floor)
+	why := "group " + human.Escape(mostUrgent.group) + " could lose records from " + verdict.Timestamp(mostUrgent.earliestLoss)
 	intent := r.newIntent(AtRisk, why)
 	if id := r.in.Topics[r.name].ID; id != intent.TopicID { // The topic has no record yet, or was recreated.
 		intent.Version = FormatVersion
@@ -259,7 +260,7 @@ func (r *raise) setIntent(next topicconfig.Limits, end model.Instant) {
 		r.updateGroups(intent)
 	}
 	for _, key := range topicconfig.Keys() {
-		actual := r.actual[key].Setting
+		actual := r.actualConfig[key].Setting
 		value := next.Get(key)
 		if value == actual.Value {
 			continue

@@ -17,13 +17,13 @@ type reader struct {
 	requirement  verdict.Requirement
 	positions    []position
 
-	reads       bool // The group is expected to read this topic.
-	seenReading bool // The group was seen reading this topic, or is required to read it.
-	atRisk      bool // The group may need a raise.
-	hasMembers  bool // The group has members, on this topic or another.
-	subscribed  bool // A member may subscribe to this topic, which keeps the group's offsets here from expiring.
-	fresh       bool // This poll has read all the offsets that the positions rest on.
-	unsaved     bool // The state topic has no room for the group's offsets.
+	expectedToRead bool // The group is expected to read this topic.
+	seenReading    bool // The group was seen reading this topic, or is required to read it.
+	atRisk         bool // The group may need a raise.
+	hasMembers     bool // The group has members, on this topic or another.
+	subscribed     bool // A member may subscribe to this topic, which keeps its offsets from expiring.
+	fresh          bool // This poll has read all the offsets that the positions rest on.
+	unsaved        bool // The state topic has no room for the group's offsets.
 }
 
 // position is where a group stands on one partition, according to the predictor.
@@ -36,10 +36,10 @@ type position struct {
 	firstUnread model.Maybe[model.Offset]
 	// expires is the earliest time at which a committed offset may expire. For an offset that has expired, it is when
 	// the offset was last seen.
-	expires   model.Maybe[model.Instant]
-	renewed   bool // The group keeps committing the same offset, so expires is only an estimate.
-	hasUnread bool // The log has records after the position.
-	stopped   bool // The group does not advance on this partition.
+	expires         model.Maybe[model.Instant]
+	keepsCommitting bool // The group commits the same offset again, so expires is an estimate.
+	hasUnread       bool // The log has records after the position.
+	stopped         bool // The group does not advance on this partition.
 }
 
 // source says where the offset of a position comes from.
@@ -78,8 +78,8 @@ func readersOf(p *rollback.Poll, rules *policy.Policy) (readers []reader) {
 // newReader returns a reader without positions. Its rule is nil unless the policy matches the group and the topic.
 func newReader(p *rollback.Poll, rules *policy.Policy, group, topic string) reader {
 	r := reader{group: group, topic: topic, fresh: true}
-	if rules.Names(topic) {
-		r.rule = rules.For(group, topic)
+	if rules.MatchesTopic(topic) {
+		r.rule = rules.RuleFor(group, topic)
 	}
 	if r.rule == nil {
 		return r
@@ -102,22 +102,22 @@ func (r *reader) addForecast(p *rollback.Poll, f *predictor.Forecast) {
 		return
 	}
 	r.positions = append(r.positions, position)
-	r.reads = r.reads || !verdict.StatusOf(f).Retired()
+	r.expectedToRead = r.expectedToRead || !verdict.StatusOf(f).Retired()
 	r.atRisk = r.atRisk || mayNeedRaise(f)
 	r.seenReading = r.seenReading || f.SeenReading
-	r.fresh = r.fresh && p.Fresh(f)
+	r.fresh = r.fresh && p.HasFreshOffsets(f)
 }
 
 // positionOf returns the position in a forecast. ok is false if it has no committed, expired or assumed offset.
 func positionOf(f *predictor.Forecast) (p position, ok bool) {
 	p = position{
-		partition:   f.Key.Partition,
-		logStart:    f.Inputs.LogStart.Or(0),
-		firstUnread: f.FirstUnread,
-		expires:     f.OffsetExpires,
-		renewed:     f.OffsetRenewed,
-		hasUnread:   f.Lag.Or(0)+f.ExpiredUnread.Or(0) > 0,
-		stopped:     f.Status == predictor.StatusStopped,
+		partition:       f.Key.Partition,
+		logStart:        f.Inputs.LogStart.Or(0),
+		firstUnread:     f.FirstUnread,
+		expires:         f.OffsetExpires,
+		keepsCommitting: f.OffsetRenewed,
+		hasUnread:       f.Lag.Or(0)+f.ExpiredUnread.Or(0) > 0,
+		stopped:         f.Status == predictor.StatusStopped,
 	}
 	switch {
 	case f.Position.IsKnown():
@@ -133,14 +133,14 @@ func positionOf(f *predictor.Forecast) (p position, ok bool) {
 }
 
 // mayNeedRaise reports whether a group is expected to read a partition and has used half of its retention. f is the
-// forecast under the original retention. That share is unknown after an offset has expired, so any unread record then
-// counts, provided that the group was seen reading.
+// forecast under the original retention. Once the committed offset has expired, the used share of the retention is
+// unknown, so any unread record counts, provided that the group was seen reading.
 func mayNeedRaise(f *predictor.Forecast) bool {
 	if !verdict.Reads(f) {
 		return false
 	}
 	hasExpiredBacklog := f.ExpiredUnread.Or(0) > 0 && f.SeenReading
-	return rollback.HalfUsed(f).Or(false) || hasExpiredBacklog
+	return rollback.UsedHalfOfRetention(f).Or(false) || hasExpiredBacklog
 }
 
 // offsetsUnreadable reports whether a group may have committed offsets that a poll could not read.

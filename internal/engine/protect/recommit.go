@@ -52,7 +52,8 @@ func lacksMetadata(_ *reader, p position, saved SavedOffset) bool {
 }
 
 // needsCommit reports whether an offset has expired and should be committed again. Kafka refuses such a commit while the
-// group has members. A group that is not required may be retired, so it gets its offset back only for unread records.
+// group has members. A group that is not required to read the topic may be retired, so it gets its offset back only if
+// it has unread records.
 func needsCommit(r *reader, p position, _ SavedOffset) bool {
 	isWanted := r.requirement.Required() || p.hasUnread
 	return p.source == expired && !r.hasMembers && isWanted
@@ -106,7 +107,7 @@ func (s *step) restoreOffsets(ctx context.Context) {
 			err = s.recommit(ctx, r, deadline)
 		}
 		if err != nil && !errors.Is(err, ErrNoTopic) {
-			s.refusals = append(s.refusals, Problem{
+			s.recommitFailures = append(s.recommitFailures, Problem{
 				Topic: r.topic, Group: r.group, Reason: Refused, Critical: true,
 				Message: "Its expired offsets could not be committed again: " + human.Escape(err.Error()) + ". Run doctor --policy.",
 			})
@@ -159,7 +160,9 @@ func (s *step) asRestored(r *reader, partition int32, saved SavedOffset, now mod
 	saved.Fetched = true
 	saved.Expires = now.Add(s.in.offsetsRetention)
 	// The offsets of an empty classic group all expire together, whenever they were committed.
-	if g := s.in.Snapshot.Groups[r.group]; g.Kind == model.KindClassic && g.ProtocolType != "" {
+	g := s.in.Snapshot.Groups[r.group]
+	hasHadMembers := g.ProtocolType != ""
+	if g.Kind == model.KindClassic && hasHadMembers {
 		saved.Expires = min(saved.Expires, s.in.Report.Groups[r.group].OffsetsExpire.Or(0))
 	}
 	return saved

@@ -38,9 +38,9 @@ type Record struct {
 	End     model.Instant `json:"end"`
 	Limits  []Limit       `json:"limits"`
 	Groups  []Group       `json:"groups,omitempty"`
-	// Yielded is set when someone else changes a raised limit, and cleared when the groups have recovered. The topic is
-	// not raised in between.
-	Yielded bool `json:"yielded,omitempty"`
+	// ChangedByOthers is set when someone else changes a raised limit, and cleared when the groups have recovered.
+	// The topic is not raised in between.
+	ChangedByOthers bool `json:"yielded,omitempty"`
 
 	// At and the fields below describe the last config change.
 	At     model.Instant `json:"at"`
@@ -75,9 +75,9 @@ type Group struct {
 	Name string `json:"name"`
 	// Offsets has the group's committed offsets in a record of the first release. Loading moves them to [SavedOffsets].
 	Offsets map[int32]model.Offset `json:"offsets,omitempty"`
-	// SkippedFrom and Skipped have, by partition, the start and end offsets of the records that the group may have
+	// SkippedFrom and SkippedTo have, by partition, the start and end offsets of the records that the group may have
 	// skipped and can still read. Records of earlier releases lack SkippedFrom.
-	Skipped     map[int32]model.Offset `json:"skipped,omitempty"`
+	SkippedTo   map[int32]model.Offset `json:"skipped,omitempty"`
 	SkippedFrom map[int32]model.Offset `json:"skipped_from,omitempty"`
 	// Suspended is set if the group must recover before the topic is raised for it again.
 	Suspended bool `json:"suspended,omitempty"`
@@ -96,8 +96,8 @@ const (
 	Released      Reason = "released"       // Someone has run protect release.
 )
 
-// suspends reports whether, after a restore for this reason, the groups must recover before the next raise.
-func (r Reason) suspends() bool { return r == MaxDuration || r == LowDiskSpace || r == Released }
+// suspendsGroups reports whether, after a restore for this reason, the groups must recover before the next raise.
+func (r Reason) suspendsGroups() bool { return r == MaxDuration || r == LowDiskSpace || r == Released }
 
 // limit returns the record's entry for a limit, or nil if there is none.
 func (r *Record) limit(key topicconfig.Key) *Limit {
@@ -145,6 +145,7 @@ type Heartbeat struct {
 	Cluster  string        `json:"cluster,omitempty"`
 	Instance string        `json:"instance"`
 	At       model.Instant `json:"at"`
-	// Lasts is how long other instances wait for the next heartbeat before they take over. It is 0 after a clean stop.
-	Lasts model.Millis `json:"lasts_ms"`
+	// ValidFor is how long other instances wait for the next heartbeat before they take over. It is 0 after a clean
+	// stop.
+	ValidFor model.Millis `json:"lasts_ms"`
 }

@@ -60,15 +60,15 @@ func (s *step) outcome(before *Decision) Outcome {
 	o := Outcome{Topic: before.Status.Topic, Unsafe: !before.Safety.Safe()}
 	after := s.decisionOn(o.Topic)
 	o.Restored = after == nil || !after.Status.Extended
-	switch failure := s.failures[o.Topic]; {
+	switch failure := s.configFailures[o.Topic]; {
 	case o.Restored && o.Unsafe:
-		o.Message = "The original retention is restored, although " + before.Safety.Why() + "."
+		o.Message = "The original retention is restored, although " + before.Safety.WhyUnsafe() + "."
 	case o.Restored:
 		o.Message = "The original retention is restored."
 	case failure != nil:
 		o.Message = "The config change failed: " + human.Escape(failure.Error()) + "."
 	case before.Intent == nil && o.Unsafe && !s.in.Release.Force:
-		o.Message = "It is not restored, because " + before.Safety.Why() + ". Add --force to restore it anyway."
+		o.Message = "It is not restored, because " + before.Safety.WhyUnsafe() + ". Add --force to restore it anyway."
 	case before.Intent == nil:
 		o.Message = before.Status.NoteWith(before.Problems)
 	case s.Policy.DryRun:

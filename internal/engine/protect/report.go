@@ -13,8 +13,8 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// keptFor is how long a record stays after its extension has ended, so that a raise that arrives late is recognized.
-const keptFor = model.Millis(24 * 3_600_000)
+// recordKeptFor is how long a record stays after its extension has ended, so that a late raise is recognized.
+const recordKeptFor = model.Millis(24 * 3_600_000)
 
 func problem(reason ProblemReason, message string) Problem {
 	return Problem{Reason: reason, Message: message}
@@ -26,7 +26,7 @@ type report struct{ *topic }
 // decision completes the topic's decision with the record to keep, the problems and the status, and returns it.
 func (t *topic) decision() Decision {
 	hasRecord := len(t.record.Limits) > 0
-	changedRecently := t.in.Now.Sub(t.record.At) < keptFor
+	changedRecently := t.in.Now.Sub(t.record.At) < recordKeptFor
 	stillNeeded := t.extended || t.record.hasSuspendedGroup() || changedRecently
 	if hasRecord && stillNeeded {
 		t.out.Record = &t.record
@@ -93,11 +93,11 @@ func (r report) addObstacle() {
 		p := r.obstacle
 		pageWithin := n.lead
 		if p.Reason == UnknownInput {
-			pageWithin /= 2 // The later page leaves time for a broker to restart.
+			pageWithin /= 2 // A restarting broker may be the cause, so it gets time to return before a page.
 		}
-		p.Critical = n.loss <= r.in.Now.Add(pageWithin)
+		p.Critical = n.estimatedLoss <= r.in.Now.Add(pageWithin)
 		if p.Reason == Cap && !p.Critical {
-			continue // A surge makes an early loss by retention.bytes possible at any limit, so this gets only a note.
+			continue // A traffic surge could cause an early loss at any retention.bytes, so a note is enough.
 		}
 		r.addProblem(p, n.group)
 		reported = true
@@ -111,7 +111,7 @@ func (r report) addObstacle() {
 // if the group needs a raise and a loss is forecast. It is reported only once the state topic has recorded the change,
 // because an instance with an old copy of the record would mistake the active instance's change for someone else's.
 func (r report) addForeignChange() {
-	if !r.record.Yielded || !r.in.State.Records[r.name].Yielded {
+	if !r.record.ChangedByOthers || !r.in.State.Records[r.name].ChangedByOthers {
 		return
 	}
 	var changed []string
@@ -124,7 +124,7 @@ func (r report) addForeignChange() {
 		", so protect leaves it alone until the group has recovered. If Strimzi or Terraform manages the topic, raise the retention there.")
 	for _, g := range r.record.Groups {
 		if g.Suspended {
-			p.Critical = slices.ContainsFunc(r.needs, func(n need) bool { return n.group == g.Name && n.loss != model.Forever })
+			p.Critical = slices.ContainsFunc(r.needs, func(n need) bool { return n.group == g.Name && n.estimatedLoss != model.Forever })
 			r.addProblem(p, g.Name)
 		}
 	}
@@ -135,16 +135,16 @@ func (r report) addForeignChange() {
 func (r report) addExtensionProblems() {
 	record := &r.record
 	quarterOfExtension := record.End.Sub(record.Start) / 4
-	notice := max(5*r.in.Interval, min(model.MillisOf(threshold.PageHorizon), quarterOfExtension))
-	endIsNear := r.in.Now >= record.End.Add(-notice)
+	warningTime := max(5*r.in.Interval, min(model.MillisOf(threshold.PageHorizon), quarterOfExtension))
+	endIsNear := r.in.Now >= record.End.Add(-warningTime)
 	if endIsNear && !r.out.Safety.Safe() {
 		p := problem(Ending, "At "+verdict.Timestamp(record.End)+" protect restores the original retention, although "+
-			r.out.Safety.Why()+". For more time, raise max_duration and restart protect.")
+			r.out.Safety.WhyUnsafe()+". For more time, raise max_duration and restart protect.")
 		p.Critical = true
 		r.addProblem(p, r.recordedGroups()...)
 	}
 	unknownReported := slices.ContainsFunc(r.out.Problems, func(p Problem) bool { return p.Reason == UnknownInput })
-	if r.actual == nil && !unknownReported {
+	if r.actualConfig == nil && !unknownReported {
 		p := problem(UnknownInput, "Its config cannot be read: "+r.configErr.Error()+".")
 		p.Critical = r.in.Now >= record.End
 		r.addProblem(p, r.recordedGroups()...)
@@ -174,7 +174,7 @@ func (r report) addMissingOffsets() {
 		if offsetsUnreadable(&r.in.Poll, g.Name) {
 			continue
 		}
-		if slices.ContainsFunc(pairsOf(r.reportUnder(r.restored), g.Name), hasVerdict) {
+		if slices.ContainsFunc(pairsOf(r.reportUnder(r.restoredLimits), g.Name), hasVerdict) {
 			continue
 		}
 		offsets := map[model.PartitionKey]model.Offset{}
@@ -207,7 +207,7 @@ func (r report) addEndedExtension() {
 		p.Critical = true
 		r.addProblem(p, r.recordedGroups()...)
 	}
-	if record.hasSuspendedGroup() && !record.Yielded {
+	if record.hasSuspendedGroup() && !record.ChangedByOthers {
 		r.addNote("It is not raised again until its groups have recovered.")
 	}
 }
@@ -224,8 +224,8 @@ func (r report) setStatus() {
 	status.Start, status.End = r.record.Start, r.record.End
 	for _, limit := range r.record.Limits {
 		setting := limit.Next
-		if r.actual != nil {
-			setting = r.actual[limit.Key].Setting
+		if r.actualConfig != nil {
+			setting = r.actualConfig[limit.Key].Setting
 		}
 		if limit.isOurs(setting) {
 			status.Limits = append(status.Limits, LimitStatus{Key: limit.Key, Original: limit.Original, Value: setting.Value})
@@ -237,19 +237,19 @@ func (r report) setStatus() {
 // group is protected. Just after a restore, the snapshot may still show the raised value, so the verdicts get those
 // forecasts until the snapshot has caught up.
 func (r report) setExtension() {
-	if !isKnown(r.settings) {
+	if !settingsKnown(r.settings) {
 		return
 	}
 	hasRecord := len(r.record.Limits) > 0
-	snapshotLags := hasRecord && r.actual != nil && topicconfig.LimitsOf(r.settings) != r.present
+	snapshotLags := hasRecord && r.actualConfig != nil && topicconfig.LimitsOf(r.settings) != r.presentLimits
 	if !r.extended && !snapshotLags {
 		return
 	}
-	extension := verdict.Extension{Original: r.reportUnder(r.restored), Groups: map[string]verdict.Protection{}}
+	extension := verdict.Extension{Original: r.reportUnder(r.restoredLimits), Groups: map[string]verdict.Protection{}}
 	reportedUntil := map[string]model.Instant{}
 	for _, pairs := range byGroup(extension.Original) {
 		group := pairs[0].Key.Group
-		rule := r.in.Policy.For(group, r.name)
+		rule := r.in.Policy.RuleFor(group, r.name)
 		if until, known := r.protectedUntil(group).Get(); known && r.extended {
 			reportedUntil[group] = until
 			extension.Groups[group] = verdict.Protection{Until: model.Known(until), Quiet: rule != nil && !rule.Page}
@@ -260,8 +260,8 @@ func (r report) setExtension() {
 }
 
 // protectedUntil returns when a group's protection ends: at the end of the extension, or earlier if the group loses
-// records even under the limits that it can count on. If a loss time is unknown, it repeats the last reported time, and
-// without such a time the result is unknown.
+// records even under the highest limits that protect would set for it. If a loss time is unknown, it repeats the last
+// reported time, and without such a time the result is unknown.
 func (r report) protectedUntil(group string) model.Maybe[model.Instant] {
 	last, hasLast := r.in.Memory[r.name].reportedUntil[group]
 	forecasts := r.reportUnder(r.dependableLimits(group))
@@ -295,10 +295,10 @@ func (r report) protectedUntil(group string) model.Maybe[model.Instant] {
 // dependableLimits returns the highest limits that a group can count on: the caps of its rule, or the present limits if
 // the topic will not be raised further for the group.
 func (r report) dependableLimits(group string) topicconfig.Limits {
-	topicBlocked := r.in.Unattended || r.record.Yielded || r.obstacle.Reason != ""
-	rule := r.in.Policy.For(group, r.name)
+	topicBlocked := r.in.Unattended || r.record.ChangedByOthers || r.obstacle.Reason != ""
+	rule := r.in.Policy.RuleFor(group, r.name)
 	if topicBlocked || rule == nil || r.record.isSuspended(group) {
-		return r.present
+		return r.presentLimits
 	}
-	return highestAllowed(r.present, rule)
+	return highestAllowed(r.presentLimits, rule)
 }

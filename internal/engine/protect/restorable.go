@@ -37,7 +37,7 @@ func (s *step) willRestore(r *reader) bool {
 	if !saved || !aclsChecked {
 		return false
 	}
-	commitFailed := slices.ContainsFunc(s.refusals, func(p Problem) bool { return p.Group == r.group && p.Topic == r.topic })
+	commitFailed := slices.ContainsFunc(s.recommitFailures, func(p Problem) bool { return p.Group == r.group && p.Topic == r.topic })
 	return !commitFailed && s.whyNotRestored(r) == ""
 }
 

@@ -15,7 +15,7 @@ func (t *topic) considerRestore() {
 		return
 	}
 	whyWait := t.trackRecovery()
-	if t.actual == nil {
+	if t.actualConfig == nil {
 		return // Without the topic's config, it is unknown which limits still have a value of protect.
 	}
 	if request := t.in.Release; request != nil {
@@ -25,12 +25,12 @@ func (t *topic) considerRestore() {
 		}
 		return
 	}
-	switch redundant := t.keysReachedByDefault(); {
+	switch coveredByDefault := t.keysReachedByDefault(); {
 	case t.in.Now >= t.record.End:
 		t.restore(MaxDuration, "max_duration has passed")
-	case len(redundant) > 0:
+	case len(coveredByDefault) > 0:
 		t.newIntent(DefaultRaised, "the brokers' default is no lower")
-		t.restoreKeys(redundant)
+		t.restoreKeys(coveredByDefault)
 	case whyWait == "":
 		t.restore(Recovered, "its groups have recovered")
 	default:
@@ -51,7 +51,7 @@ func (t *topic) trackRecovery() (whyWait string) {
 
 	switch {
 	case !t.out.Safety.Safe():
-		return t.out.Safety.Why()
+		return t.out.Safety.WhyUnsafe()
 	case behind != "":
 		return "group " + human.Escape(behind) + " has not recovered"
 	case t.lateRaise:
@@ -86,15 +86,15 @@ func (t *topic) trackJoiningGroups(wait model.Millis) (newcomer string) {
 // none. It also returns the longest release_after among the rules of the topic's groups.
 func (t *topic) groupStillBehind() (behind string, releaseAfter model.Millis) {
 	anyGroupHasRule := false
-	for _, pairs := range byGroup(t.reportUnder(t.restored)) {
+	for _, pairs := range byGroup(t.reportUnder(t.restoredLimits)) {
 		group := pairs[0].Key.Group
-		rule := t.in.Policy.For(group, t.name)
+		rule := t.in.Policy.RuleFor(group, t.name)
 		if rule != nil {
 			anyGroupHasRule = true
 			releaseAfter = max(releaseAfter, rule.ReleaseAfter)
 		}
 		isProtected := rule != nil || t.record.group(group) != nil
-		if isProtected && !t.recovered(pairs) {
+		if isProtected && !t.groupRecovered(pairs) {
 			behind = group
 		}
 	}
@@ -119,7 +119,7 @@ func (t *topic) releaseAfterOfTopic() model.Millis {
 // default keeps at least as much as the raised value. Deleting their overrides loses nothing.
 func (t *topic) keysReachedByDefault() (keys []topicconfig.Key) {
 	for _, key := range t.raisedKeys() {
-		config := t.actual[key]
+		config := t.actualConfig[key]
 		if t.record.limit(key).Original.Inherited() && !key.KeepsLess(config.Default, config.Value) {
 			keys = append(keys, key)
 		}
@@ -138,9 +138,10 @@ func (t *topic) raisedKeys() (keys []topicconfig.Key) {
 }
 
 // restore decides to end the extension, even if that loses records. The intent then says why the restore is unsafe.
+// why gives the reason for the restore, as a clause that can follow "because".
 func (t *topic) restore(reason Reason, why string) {
 	intent := t.newIntent(reason, why)
-	intent.Unsafe = t.out.Safety.Why()
+	intent.Unsafe = t.out.Safety.WhyUnsafe()
 	t.restoreKeys(t.raisedKeys())
 }
 

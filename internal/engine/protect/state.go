@@ -89,12 +89,12 @@ func (s State) clone() State {
 	return s
 }
 
-// dropForeign removes the values that were written on another cluster, from which MirrorMaker 2 may copy the state
-// topic. It returns the latest time in a foreign record or heartbeat, or 0 if there is none.
+// dropOtherClusters removes the foreign values: those written on another cluster, from which MirrorMaker 2 may copy the
+// state topic. local is a poll of this cluster. It returns the latest time in a foreign record or heartbeat, or 0.
 //
 // The first release wrote no cluster ID. Its records are foreign if the local topic has another topic ID, and its
 // heartbeat is kept only if some record belongs to a local topic.
-func (s *State) dropForeign(local *model.Snapshot) (latest model.Instant) {
+func (s *State) dropOtherClusters(local *model.Snapshot) (latest model.Instant) {
 	isOtherCluster := func(id string) bool { return id != "" && local.ClusterID != "" && id != local.ClusterID }
 	hasLocalRecord := false
 	for topic, r := range s.Records {
@@ -164,14 +164,14 @@ func (s *State) skips() (out []predictor.LossRecord) {
 			continue
 		}
 		for _, g := range r.Groups {
-			for _, partition := range slices.Sorted(maps.Keys(g.Skipped)) {
+			for _, partition := range slices.Sorted(maps.Keys(g.SkippedTo)) {
 				from := g.SkippedFrom[partition]
 				out = append(out, predictor.LossRecord{
 					Group: g.Name, Topic: topic, Partition: partition, TopicID: r.TopicID,
 					At: r.At, Updated: r.At,
 					Inferred: true, MaybeRead: true,
 					Deleted: predictor.OffsetRange{From: from, To: from}, // The range is empty: nothing was deleted.
-					Skipped: predictor.OffsetRange{From: from, To: g.Skipped[partition]},
+					Skipped: predictor.OffsetRange{From: from, To: g.SkippedTo[partition]},
 				})
 			}
 		}

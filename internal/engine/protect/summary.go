@@ -16,8 +16,8 @@ func (s *step) finish() *Status {
 	otherIsActive := s.otherIsActive()
 	out := &Status{
 		DryRun:     s.Policy.DryRun,
-		StateKnown: s.journal.known,
-		Changes:    s.changes,
+		StateKnown: s.journal.everRead,
+		Changes:    s.changeCounts,
 		extensions: map[string]verdict.Extension{},
 	}
 	// A failed write does not matter while another instance does the writing.
@@ -25,7 +25,7 @@ func (s *step) finish() *Status {
 	if s.journal.readErr != nil || cannotWrite {
 		out.StateErr = human.Escape(cmp.Or(s.journal.readErr, s.journal.writeErr).Error())
 		s.in.Unattended = true
-		s.decide() // The new decisions promise no further raise.
+		s.decide() // Decide again, so that the status does not count on raises that cannot be made.
 	}
 	s.remember()
 
@@ -42,7 +42,7 @@ func (s *step) finish() *Status {
 	}
 	out.addUnraisableTopics(&s.in)
 	slices.SortFunc(out.Topics, func(a, b TopicStatus) int { return strings.Compare(a.Topic, b.Topic) })
-	out.Problems = append(out.Problems, s.refusals...)
+	out.Problems = append(out.Problems, s.recommitFailures...)
 	coverage := newCoverage(s)
 	out.Coverage = coverage.lines()
 	if out.DryRun {
@@ -51,7 +51,7 @@ func (s *step) finish() *Status {
 
 	state, rules := s.journal.state, s.Policy // The status is immutable, so its function must not see later states.
 	out.protected = func(group, topic string) bool { return state.protects(rules, group, topic) }
-	out.saved = s.toldOffsets
+	out.saved = s.predictorOffsets
 	if out.StateErr == "" {
 		out.covers = coverage.covers()
 	}
@@ -66,9 +66,9 @@ func (s *step) remember() {
 		d := &s.decisions[i]
 		s.memory[d.Status.Topic] = d.Memory
 	}
-	s.toldOffsets = s.in.saved
-	if !s.journal.known {
-		s.toldOffsets = nil // The state topic has never been read, so the predictor must still be told what it holds.
+	s.predictorOffsets = s.in.saved
+	if !s.journal.everRead {
+		s.predictorOffsets = nil // The predictor must still be told what the unread state topic holds.
 	}
 }
 
@@ -77,12 +77,12 @@ func (s *step) remember() {
 func (s *step) addStateTopicProblem(out *Status) {
 	if out.StateErr != "" {
 		out.Problems = append(out.Problems, Problem{
-			Reason: StateTopic, Critical: !s.journal.known || s.hasWork(),
+			Reason: StateTopic, Critical: !s.journal.everRead || s.hasWork(),
 			Message: "protect changes nothing while it cannot use its state topic: " + out.StateErr,
 		})
 		return
 	}
-	if foreignAt := s.journal.foreignAt; foreignAt != 0 && s.in.Now.Sub(foreignAt) < keptFor {
+	if otherClusterWroteAt := s.journal.otherClusterWroteAt; otherClusterWroteAt != 0 && s.in.Now.Sub(otherClusterWroteAt) < recordKeptFor {
 		out.Problems = append(out.Problems, Problem{
 			Reason: StateTopic,
 			Message: "The state topic has records of another cluster, which are not used. If MirrorMaker 2 copies it, add it to topics.exclude. " +
@@ -115,11 +115,11 @@ func (s *Status) addDecision(d *Decision) {
 func (s *Status) addUnraisableTopics(in *Input) {
 	notes := map[string]string{}
 	for topic := range in.Snapshot.Topics {
-		if !in.Policy.Names(topic) {
+		if !in.Policy.MatchesTopic(topic) {
 			continue
 		}
 		s.Named++
-		if isKnown(settingsOf(in.Snapshot, topic)) {
+		if settingsKnown(settingsOf(in.Snapshot, topic)) {
 			notes[topic] = Obstacle(in.Snapshot, in.Policy, topic)
 		}
 	}

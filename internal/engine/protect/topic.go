@@ -15,16 +15,16 @@ type topic struct {
 	out  Decision
 
 	record Record // This is a copy of the topic's record. It has no Limits if the state topic has no record.
-	// settings is the topic's config in the poll's snapshot, which may be older than actual. It is zero if unknown.
+	// settings is the topic's config in the poll's snapshot, which may be older than actualConfig, or zero if unknown.
 	settings model.Settings
-	// actual has the limits that this step read from the replicas. If it is nil, configErr says why.
-	actual        configs
+	// actualConfig has the limits that this step read from the replicas. If it is nil, configErr says why.
+	actualConfig  configs
 	configErr     error
 	mixedDefaults bool // The replicas inherit different limits from their brokers.
 	lateRaise     bool // A raise has taken effect after its extension had ended.
-	extended      bool // A limit has a value that protect wrote. If actual is nil, this is taken from the record.
-	// present has the topic's limits as they are, and restored has the limits that a restore would leave.
-	present, restored topicconfig.Limits
+	extended      bool // A limit has a value that protect wrote. Without actualConfig, the record decides this.
+	// presentLimits are the topic's limits as they are, and restoredLimits are those that a restore would leave.
+	presentLimits, restoredLimits topicconfig.Limits
 
 	reports map[topicconfig.Limits]*predictor.Report // The map caches the results of reportUnder.
 	needs   []need
@@ -41,7 +41,7 @@ func newTopic(in *Input, name string) *topic {
 	t := &topic{in: in, name: name, record: stored.clone(), reports: map[topicconfig.Limits]*predictor.Report{}}
 	t.settings = settingsOf(in.Snapshot, name)
 	described := in.Topics[name]
-	t.actual, t.mixedDefaults, t.configErr = described.agreed()
+	t.actualConfig, t.mixedDefaults, t.configErr = described.agreedLimits()
 
 	polledID := in.Snapshot.Topics[name].ID
 	// A broker that is starting may not know a topic yet, so the poll must confirm a deletion.
@@ -50,33 +50,33 @@ func newTopic(in *Input, name string) *topic {
 	switch {
 	case deleted || recreated:
 		t.endRecordOfDeletedTopic()
-	case t.actual != nil:
-		t.lateRaise = t.record.reconcile(in.Now, t.actual)
+	case t.actualConfig != nil:
+		t.lateRaise = t.record.reconcile(in.Now, t.actualConfig)
 	}
 	t.deriveLimits()
 
 	polledSameTopic := described.ID == polledID && described.ID != model.TopicID{}
-	if t.actual != nil && !polledSameTopic {
+	if t.actualConfig != nil && !polledSameTopic {
 		t.settings = model.Settings{} // The forecasts may be of another topic with this name, so they must not be used.
 	}
 	return t
 }
 
-// deriveLimits sets t.present, t.restored and t.extended. If the topic's config cannot be read, it takes the present
-// limits from the snapshot, and trusts the record about which limits are raised.
+// deriveLimits sets t.presentLimits, t.restoredLimits and t.extended. If the topic's config cannot be read, it takes
+// the present limits from the snapshot, and trusts the record about which limits are raised.
 func (t *topic) deriveLimits() {
-	t.present = topicconfig.LimitsOf(t.settings)
-	for key, config := range t.actual {
-		t.present = t.present.With(key, config.Value)
+	t.presentLimits = topicconfig.LimitsOf(t.settings)
+	for key, config := range t.actualConfig {
+		t.presentLimits = t.presentLimits.With(key, config.Value)
 	}
-	t.restored = t.present
-	presumedExtended := t.actual == nil && t.record.extended()
+	t.restoredLimits = t.presentLimits
+	presumedExtended := t.actualConfig == nil && t.record.extended()
 	t.extended = presumedExtended
 	for _, limit := range t.record.Limits {
 		presumedRaised := presumedExtended && (limit.isOurs(limit.Next) || limit.isOurs(limit.Previous))
 		if t.hasOurValue(limit.Key) || presumedRaised {
 			t.extended = true
-			t.restored = t.restored.With(limit.Key, limit.Original.Value)
+			t.restoredLimits = t.restoredLimits.With(limit.Key, limit.Original.Value)
 		}
 	}
 }
@@ -90,7 +90,7 @@ func (t *topic) endRecordOfDeletedTopic() {
 		r.Unsafe = ""
 	}
 	r.Groups = nil
-	r.Yielded = false
+	r.ChangedByOthers = false
 	r.Pending = false
 	for i := range r.Limits {
 		r.Limits[i].Next = r.Limits[i].Original
@@ -100,24 +100,24 @@ func (t *topic) endRecordOfDeletedTopic() {
 // hasOurValue reports whether this step read a value for a limit that protect wrote, on a topic with the record's ID.
 func (t *topic) hasOurValue(key topicconfig.Key) bool {
 	limit := t.record.limit(key)
-	return limit != nil && t.in.Topics[t.name].ID == t.record.TopicID && limit.isOurs(t.actual[key].Setting)
+	return limit != nil && t.in.Topics[t.name].ID == t.record.TopicID && limit.isOurs(t.actualConfig[key].Setting)
 }
 
 // reportUnder returns the topic's forecasts as they would be under the given limits. The reports for all limits list
 // the same pairs of group and partition in the same order, so an index into one report is valid in the others.
 func (t *topic) reportUnder(limits topicconfig.Limits) *predictor.Report {
 	if t.reports[limits] == nil {
-		t.reports[limits] = t.in.Under(t.name, limits)
+		t.reports[limits] = t.in.ReportUnder(t.name, limits)
 	}
 	return t.reports[limits]
 }
 
 // hasCurrentForecast reports whether the topic's forecasts can be acted on: the poll is recent, and knows the config of
 // the topic that this step has described.
-func (t *topic) hasCurrentForecast() bool { return isKnown(t.settings) && t.in.pollIsRecent() }
+func (t *topic) hasCurrentForecast() bool { return settingsKnown(t.settings) && t.in.pollIsRecent() }
 
-// isKnown reports whether a topic's settings have been read. Real settings always have a cleanup policy.
-func isKnown(settings model.Settings) bool { return settings.Policy != 0 }
+// settingsKnown reports whether a topic's settings have been read. Real settings always have a cleanup policy.
+func settingsKnown(settings model.Settings) bool { return settings.Policy != 0 }
 
 // settingsOf returns a topic's settings from the broker that was read last, or on a tie from the lowest broker ID. It
 // returns zero settings if they have not been read, or if the last request for them was refused.
@@ -153,7 +153,7 @@ func (t *topic) newIntent(reason Reason, why string) *Record {
 	intent.Freed = 0
 	for i := range intent.Limits {
 		limit := &intent.Limits[i]
-		limit.Previous = t.actual[limit.Key].Setting
+		limit.Previous = t.actualConfig[limit.Key].Setting
 		limit.Next = limit.Previous
 	}
 	t.out.Intent = &intent

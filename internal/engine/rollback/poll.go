@@ -47,9 +47,9 @@ type Requirements struct {
 	Skips []predictor.LossRecord
 }
 
-// Under forecasts a topic as if it had the given retention limits, and adjusts each forecast to whether its group must
-// read the topic. It returns an empty report if the predictor cannot forecast under other limits.
-func (p *Poll) Under(topic string, limits topicconfig.Limits) *predictor.Report {
+// ReportUnder forecasts a topic as if it had the given retention limits, and adjusts each forecast to whether its group
+// must read the topic. It returns an empty report if the predictor cannot forecast under other limits.
+func (p *Poll) ReportUnder(topic string, limits topicconfig.Limits) *predictor.Report {
 	r := p.Predictor.ReportUnder(topic, limits.Age, limits.Size, p.Report.At)
 	if r == nil {
 		return &predictor.Report{At: p.Report.At}
@@ -60,8 +60,9 @@ func (p *Poll) Under(topic string, limits topicconfig.Limits) *predictor.Report 
 	return r
 }
 
-// Fresh reports whether all offsets that the forecast depends on were read in this poll, and not in an earlier one.
-func (p *Poll) Fresh(f *predictor.Forecast) bool {
+// HasFreshOffsets reports whether all offsets that the forecast depends on were read in this poll, and not in an
+// earlier one.
+func (p *Poll) HasFreshOffsets(f *predictor.Forecast) bool {
 	if f.ExpiredUnread.IsKnown() {
 		// The committed offset has expired. This poll must have read the log end offset, and confirmed that the offset
 		// is still missing: either it fetched the group's offsets, or the group is gone.
@@ -83,9 +84,9 @@ const (
 	minLeadPolls = 5                           // Every lead time is at least this many poll intervals.
 )
 
-// Lead returns the lead time for a forecast: how long before its earliest possible loss the group counts as close to
-// that loss. configured is the operator's value, or 0 for the default. The result is never below ShortestLead.
-func (p *Poll) Lead(f *predictor.Forecast, configured model.Millis) model.Millis {
+// LeadTime returns the lead time for a forecast: how long before its earliest possible loss the group counts as close
+// to that loss. configured is the operator's value, or 0 for the default. The result is never below ShortestLead.
+func (p *Poll) LeadTime(f *predictor.Forecast, configured model.Millis) model.Millis {
 	lead := configured
 	if lead == 0 {
 		retention := f.Inputs.Lifetime.Or(model.UnlimitedAge)
@@ -97,10 +98,10 @@ func (p *Poll) Lead(f *predictor.Forecast, configured model.Millis) model.Millis
 // ShortestLead returns the least time that is needed to raise a retention before a loss: a few poll intervals.
 func (p *Poll) ShortestLead() model.Millis { return minLeadPolls * p.Interval }
 
-// Floor returns the earliest time at which retention can next delete records that the group of forecast f has not read.
-// f must belong to the report r. If the group is below the log start offset or its committed offset has expired, the
-// result is only an estimate, not a lower bound.
-func Floor(r *predictor.Report, f *predictor.Forecast) model.Maybe[model.Instant] {
+// EarliestLoss returns the earliest time at which retention can next delete records that the group of forecast f has
+// not read. f must belong to the report r. If the group is below the log start offset or its committed offset has
+// expired, the result is only an estimate, not a lower bound.
+func EarliestLoss(r *predictor.Report, f *predictor.Forecast) model.Maybe[model.Instant] {
 	switch {
 	case f.ExpiredUnread.IsKnown() && f.ExpiredDeadline.IsKnown():
 		return f.ExpiredDeadline
@@ -113,10 +114,10 @@ func Floor(r *predictor.Report, f *predictor.Forecast) model.Maybe[model.Instant
 	return f.Floor
 }
 
-// HalfUsed reports whether the group's lag has reached half of the retention. The result is unknown if that ratio is. A
-// group with less lag is not considered close to a loss, even though after a traffic surge the earliest possible
-// deletion by retention.bytes is near for any lag. The operator's alert thresholds do not change the ratio of one half.
-func HalfUsed(f *predictor.Forecast) model.Maybe[bool] {
+// UsedHalfOfRetention reports whether the group's lag has reached half of the retention. The result is unknown if
+// f.Used is. A group with less lag is not considered close to a loss, although a traffic surge could bring a deletion
+// by retention.bytes near for any lag. The operator's alert thresholds do not change the share of one half.
+func UsedHalfOfRetention(f *predictor.Forecast) model.Maybe[bool] {
 	used, known := f.Used.Get()
 	return model.MaybeOf(used >= threshold.WarnUsed, known)
 }

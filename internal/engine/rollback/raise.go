@@ -29,16 +29,17 @@ type Raise struct {
 
 // Outdated returns the raise as it is shown when the last poll failed or is too old: not safe, without a command, and
 // with a message that the cluster cannot be read.
-func (r Raise) Outdated() Raise { return r.unknown("the cluster cannot be read") }
+func (r Raise) Outdated() Raise { return r.withUnknownSafety("the cluster cannot be read") }
 
-// unknown returns a copy of r that is not safe, and whose message says why the effect of a rollback is unknown.
-func (r Raise) unknown(why string) Raise {
-	return r.unsafe("Whether a rollback would lose records is unknown: " + why + ".")
+// withUnknownSafety returns a copy of r that is not safe, and whose message says why the effect of a rollback is
+// unknown.
+func (r Raise) withUnknownSafety(why string) Raise {
+	return r.withoutRollback("Whether a rollback would lose records is unknown: " + why + ".")
 }
 
-// unsafe returns a copy of r that is not safe and has no command. Its message says what was raised, followed by
-// sentence.
-func (r Raise) unsafe(sentence string) Raise {
+// withoutRollback returns a copy of r that is not safe and has no command. Its message says what was raised, followed
+// by sentence.
+func (r Raise) withoutRollback(sentence string) Raise {
 	return Raise{Topic: r.Topic, Message: strings.TrimSpace(r.change + " " + sentence), change: r.change}
 }
 
@@ -60,15 +61,15 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 	r.SafeSince = 0 // SafeSince is set again below if this poll also finds the rollback safe.
 
 	topic := in.Snapshot.Topics[r.Topic]
-	spans, known := spansOf(topic, in.Interval)
+	ranges, known := settingRangesOf(topic, in.Interval)
 	if !known {
-		return raise.unknown("its config cannot be read")
+		return raise.withUnknownSafety("its config cannot be read")
 	}
-	plan := r.plan(topic, spans, brokerDefaults)
-	lower := in.Under(r.Topic, plan.limits)
-	safety := in.Judge(r.Topic, lower)
-	// in.Judge finds only the losses that are imminent. A rollback must not bring back an alert either, so also work out
-	// the alerts under the old retention.
+	plan := r.plan(topic, ranges, brokerDefaults)
+	lower := in.ReportUnder(r.Topic, plan.limits)
+	safety := in.JudgeLowering(r.Topic, lower)
+	// in.JudgeLowering finds only the losses that are imminent. A rollback must not bring back an alert either, so also
+	// work out the alerts under the old retention.
 	r.oldVerdicts = r.oldJudge.Evaluate(verdict.Input{
 		Snapshot: in.Snapshot, Report: lower, Settings: in.Readers.Settings, Protected: in.Readers.Protected,
 	})
@@ -76,16 +77,16 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 	atRisk := slices.Concat(safety.Losing, alerting)
 	r.noteBehind(lower, in.Readers, atRisk)
 	if len(atRisk) > 0 {
-		r.AtRisk = now
-		r.Announced = 0
+		r.LastAtRisk = now
+		r.AnnouncedAt = 0
 	}
 	switch {
 	case len(safety.Losing) > 0:
-		return raise.unsafe("A rollback would still lose records of " + groupNames(safety.Losing) + ".")
+		return raise.withoutRollback("A rollback would still lose records of " + groupNames(safety.Losing) + ".")
 	case len(alerting) > 0:
-		return raise.unsafe("After a rollback, " + groupNames(alerting) + " would still be at risk of losing records.")
+		return raise.withoutRollback("After a rollback, " + groupNames(alerting) + " would still be at risk of losing records.")
 	case !safety.Safe():
-		return raise.unknown(safety.Why())
+		return raise.withUnknownSafety(safety.WhyUnsafe())
 	}
 
 	r.SafeSince = now
@@ -93,10 +94,10 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 		r.SafeSince = min(previousSafeSince, now)
 	}
 	if now.Sub(r.SafeSince) < plan.settlingTime(in.Interval) {
-		return raise.unsafe("A rollback would lose no records now. The command follows if that lasts.")
+		return raise.withoutRollback("A rollback would lose no records now. The command follows if that lasts.")
 	}
-	if r.Announced == 0 {
-		r.Announced = now
+	if r.AnnouncedAt == 0 {
+		r.AnnouncedAt = now
 	}
 	return r.withRollback(raise, plan)
 }
@@ -131,7 +132,7 @@ func (r *record) withRollback(raise Raise, plan plan) Raise {
 		text = append(text, "That leaves out the unread records of "+groupNames(r.Behind)+", whose offsets have expired or were deleted.")
 	}
 	text = append(text,
-		"To keep the raise, do nothing: this notice ends after "+human.Duration(safeFor)+".",
+		"To keep the raise, do nothing: this notice ends after "+human.Duration(permanentAfterSafe)+".",
 		"The rollback deletes "+advice.RecordsBeyond(plan.limits.Age, plan.limits.Size)+":")
 	raise.Safe = true
 	raise.Message = strings.Join(text, " ")
@@ -194,17 +195,17 @@ type plan struct {
 
 // plan works out how to return each raised limit to its old setting. An old override is set again. If the old value was
 // inherited, the override is deleted instead, and the limit becomes the brokers' present default.
-func (r *record) plan(topic model.Topic, spans [numLimits]span, brokerDefaults func() defaults) (p plan) {
+func (r *record) plan(topic model.Topic, ranges [numLimits]settingRange, brokerDefaults func() defaults) (p plan) {
 	change := topicconfig.Change{Topic: r.Topic, UntieLocal: topicconfig.TiesLocal(topic)}
 	for i, k := range topicconfig.Keys() {
 		l := r.Limits[i]
 		var after int64 // after is the limit's value after the rollback.
 		switch {
 		case !l.Raised:
-			after = spans[i].shortest.Value
+			after = ranges[i].lowest.Value
 		case l.Old.Inherited():
 			var defaultKnown bool
-			after, defaultKnown = brokerDefaults().shortest(topic, k, l.Old.Value)
+			after, defaultKnown = brokerDefaults().lowestDefault(topic, k, l.Old.Value)
 			change.Delete = append(change.Delete, string(k))
 			if !defaultKnown {
 				p.notes = append(p.notes, "Check that the default of "+string(k)+" is still "+k.Format(after)+": no watched topic shows it.")

@@ -11,7 +11,7 @@ import (
 
 // Safety describes what lower retention limits would do to the groups of a topic. All its lists are sorted.
 type Safety struct {
-	// Losing lists the groups that would lose records, at once or within the lead time; see [Poll.Lead].
+	// Losing lists the groups that would lose records, at once or within the lead time; see [Poll.LeadTime].
 	Losing []string
 	// Unknown lists the reasons why a loss cannot be ruled out, such as "the lag of group billing is unknown".
 	Unknown []string
@@ -26,9 +26,9 @@ func (s Safety) Safe() bool { return len(s.Losing) == 0 && len(s.Unknown) == 0 }
 // namesShown is the most groups or reasons that one message lists.
 const namesShown = 3
 
-// Why returns the reason why the lower limits are not safe, as a clause that can follow "The old retention is not safe:
-// ". It returns "" if they are safe.
-func (s Safety) Why() string {
+// WhyUnsafe returns the reason why the lower limits are not safe, as a clause that can follow "The old retention is not
+// safe: ". It returns "" if they are safe.
+func (s Safety) WhyUnsafe() string {
 	switch {
 	case len(s.Losing) == 1:
 		return "group " + human.Escape(s.Losing[0]) + " would lose records"
@@ -38,10 +38,11 @@ func (s Safety) Why() string {
 	return human.Escape(human.List(s.Unknown, namesShown))
 }
 
-// Judge decides whether a topic's retention can be lowered without a loss. lower holds the topic's forecasts under the
-// lower limits. Judge ignores the groups that need not read the topic, as the alerts do. It goes by the earliest possible
-// deletion, so neither a group's consumption rate nor the alert thresholds can make a rollback safe.
-func (p *Poll) Judge(topic string, lower *predictor.Report) Safety {
+// JudgeLowering decides whether a topic's retention can be lowered without a loss. lower holds the topic's forecasts
+// under the lower limits. JudgeLowering ignores the groups that need not read the topic, as the alerts do. It goes by
+// the earliest possible deletion, so neither a group's consumption rate nor the alert thresholds can make a rollback
+// safe.
+func (p *Poll) JudgeLowering(topic string, lower *predictor.Report) Safety {
 	// Groups may be invisible here, because another exporter covers them or because they could not be listed.
 	s := Safety{Unknown: slices.Concat(advice.LeftToOthers(p.Snapshot, topic), advice.Unlisted(p.Snapshot))}
 	if len(lower.Partitions) == 0 {
@@ -72,9 +73,9 @@ func (p *Poll) Judge(topic string, lower *predictor.Report) Safety {
 // group is safe on f's partition. f belongs to lower, the report under the lower retention limits.
 func (p *Poll) judgePair(s *Safety, lower *predictor.Report, f *predictor.Forecast) {
 	group := f.Key.Group
-	floor, floorKnown := Floor(lower, f).Get()
-	if !floorKnown {
-		floor, floorKnown = f.Stopped.Get() // Use the estimated loss time for a group that stops at once.
+	earliestLoss, earliestLossKnown := EarliestLoss(lower, f).Get()
+	if !earliestLossKnown {
+		earliestLoss, earliestLossKnown = f.Stopped.Get() // Use the estimated loss time for a group that stops at once.
 	}
 	switch {
 	case f.Status == predictor.StatusNeverCommitted && p.Snapshot.Groups[group].HasMembers():
@@ -83,13 +84,13 @@ func (p *Poll) judgePair(s *Safety, lower *predictor.Report, f *predictor.Foreca
 		// The group is not expected to read this partition, so it has nothing to lose.
 	case f.ExpiredUnread.Or(0) > 0:
 		s.Unknown = append(s.Unknown, "the offsets of group "+group+" have expired")
-	case !p.Fresh(f):
+	case !p.HasFreshOffsets(f):
 		s.Unknown = append(s.Unknown, "the lag of group "+group+" is unknown")
-	case !HalfUsed(f).Or(true):
+	case !UsedHalfOfRetention(f).Or(true):
 		// The lag is known to be less than half of the lower retention, which is safe.
-	case !floorKnown:
+	case !earliestLossKnown:
 		s.Unknown = append(s.Unknown, "group "+group+" has no forecast")
-	case floor <= lower.At.Add(p.Lead(f, 0)):
+	case earliestLoss <= lower.At.Add(p.LeadTime(f, 0)):
 		s.Losing = append(s.Losing, group)
 	}
 }

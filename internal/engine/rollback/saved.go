@@ -47,14 +47,14 @@ type savedLimit struct {
 		Value     int64 `json:"v"`
 		Inherited bool  `json:"i,omitempty"`
 	} `json:"o"`
-	Raised  bool          `json:"r,omitempty"`
-	Value   int64         `json:"v,omitempty"`
-	Lowered model.Instant `json:"d,omitempty"`
+	Raised    bool          `json:"r,omitempty"`
+	Value     int64         `json:"v,omitempty"`
+	LoweredAt model.Instant `json:"d,omitempty"`
 }
 
 // MarshalJSON implements json.Marshaler.
 func (l limit) MarshalJSON() ([]byte, error) {
-	saved := savedLimit{Raised: l.Raised, Value: l.Value, Lowered: l.Lowered}
+	saved := savedLimit{Raised: l.Raised, Value: l.Value, LoweredAt: l.LoweredAt}
 	saved.Old.Value = l.Old.Value
 	saved.Old.Inherited = l.Old.Inherited()
 	return json.Marshal(saved)
@@ -68,6 +68,6 @@ func (l *limit) UnmarshalJSON(text []byte) error {
 	if saved.Old.Inherited {
 		old.Source = model.SourceDefault
 	}
-	*l = limit{Old: old, Raised: saved.Raised, Value: saved.Value, Lowered: saved.Lowered}
+	*l = limit{Old: old, Raised: saved.Raised, Value: saved.Value, LoweredAt: saved.LoweredAt}
 	return err
 }

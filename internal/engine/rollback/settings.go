@@ -19,14 +19,14 @@ func isRaise(k topicconfig.Key, from, to topicconfig.Setting) bool {
 	return k.KeepsLess(from.Value, to.Value) && !bothInherited
 }
 
-// span holds the lowest and the highest setting that a topic's brokers report for one retention limit. They can differ,
-// because the brokers do not all show a config change at the same time.
-type span struct{ shortest, longest topicconfig.Setting }
+// settingRange holds the lowest and the highest setting that a topic's brokers report for one retention limit. They can
+// differ, because the brokers do not all show a config change at the same time.
+type settingRange struct{ lowest, highest topicconfig.Setting }
 
-// spansOf returns, for each retention limit, the lowest and the highest setting among a topic's brokers. It uses only
-// the settings that were read in the same poll as the newest, that is, at most half a poll interval earlier. ok is false
-// if the topic's config is unreadable or has never been read.
-func spansOf(t model.Topic, interval model.Millis) (spans [numLimits]span, ok bool) {
+// settingRangesOf returns, for each retention limit, the lowest and the highest setting among a topic's brokers. It
+// uses only the settings that were read in the same poll as the newest, that is, at most half a poll interval earlier.
+// ok is false if the topic's config is unreadable or has never been read.
+func settingRangesOf(t model.Topic, interval model.Millis) (ranges [numLimits]settingRange, ok bool) {
 	var newest model.Instant
 	for _, read := range t.Settings {
 		at, _ := read.At()
@@ -40,16 +40,16 @@ func spansOf(t model.Topic, interval model.Millis) (spans [numLimits]span, ok bo
 		isFirstBroker := !ok
 		for i, k := range topicconfig.Keys() {
 			setting := k.Of(settings)
-			if isFirstBroker || k.KeepsLess(setting.Value, spans[i].shortest.Value) {
-				spans[i].shortest = setting
+			if isFirstBroker || k.KeepsLess(setting.Value, ranges[i].lowest.Value) {
+				ranges[i].lowest = setting
 			}
-			if isFirstBroker || k.KeepsLess(spans[i].longest.Value, setting.Value) {
-				spans[i].longest = setting
+			if isFirstBroker || k.KeepsLess(ranges[i].highest.Value, setting.Value) {
+				ranges[i].highest = setting
 			}
 		}
 		ok = true
 	}
-	return spans, ok
+	return ranges, ok
 }
 
 // wasLowered reports whether any broker shows a lower retention limit in after than in before, which are the same topic
@@ -107,9 +107,9 @@ func defaultsOf(s *model.Snapshot) defaults {
 	return out
 }
 
-// shortest returns the lowest default of the limit k among a topic's brokers. It assumes fallback for a broker whose
-// default is unknown, or if the topic has no known brokers; allKnown is then false.
-func (d defaults) shortest(t model.Topic, k topicconfig.Key, fallback int64) (lowest int64, allKnown bool) {
+// lowestDefault returns the lowest default of the limit k among a topic's brokers. It assumes fallback for a broker
+// whose default is unknown, or if the topic has no known brokers; allKnown is then false.
+func (d defaults) lowestDefault(t model.Topic, k topicconfig.Key, fallback int64) (lowest int64, allKnown bool) {
 	if len(t.Settings) == 0 {
 		return fallback, false
 	}

@@ -18,13 +18,14 @@ const (
 	// risk, unless three poll intervals are longer. It is also how long a topic may be missing from the metadata before
 	// its record is dropped.
 	gracePeriod = 15 * minute
-	// loweredFor is how long a lowered limit must last before a rollback would return to it. Until then, the low value
-	// may be a mistake, or may have been set only to empty the topic.
-	loweredFor = day
-	// safeFor is how long after a safe rollback was announced the raise is considered permanent and is forgotten.
-	safeFor = 3 * day
-	// raisedFor is how long after its last change a raise is forgotten, even if a rollback is not safe.
-	raisedFor = 30 * day
+	// acceptLoweredAfter is how long a lowered limit must last before a rollback would return to it. Until then, the
+	// low value may be a mistake, or may have been set only to empty the topic.
+	acceptLoweredAfter = day
+	// permanentAfterSafe is how long after a safe rollback was announced the raise is considered permanent and is
+	// forgotten.
+	permanentAfterSafe = 3 * day
+	// permanentAfterRaise is how long after its last change a raise is forgotten, even if a rollback is not safe.
+	permanentAfterRaise = 30 * day
 )
 
 // Tracker finds the topics whose retention a person raises while a group is at risk of losing records, and follows each
@@ -44,8 +45,8 @@ type Tracker struct {
 // is created when a group is at risk on the topic, when a limit is lowered, or when protect extends the topic.
 //
 // A record is in one of these states:
-//   - Watched: no limit is raised. If all brokers show a higher limit while AtRisk is set, the record becomes raised. It
-//     is dropped when neither a recent risk nor a lowered limit remains.
+//   - Watched: no limit is raised. If all brokers show a higher limit while LastAtRisk is set, the record becomes
+//     raised. It is dropped when neither a recent risk nor a lowered limit remains.
 //   - Raised: a limit is above its old value, and each poll checks whether a rollback is safe. The record becomes watched
 //     again when no broker shows the raise. It is dropped when the raise has become permanent.
 //   - Extended: protect controls the retention, so config changes are not followed. When the extension ends, the record
@@ -63,8 +64,8 @@ type record struct {
 	Limits [numLimits]limit `json:"l"`
 	// Extended is set while protect has raised the topic's retention.
 	Extended bool `json:"e,omitempty"`
-	// AtRisk is when a group was last at risk of losing records under the old retention.
-	AtRisk model.Instant `json:"r,omitempty"`
+	// LastAtRisk is when a group was last at risk of losing records under the old retention.
+	LastAtRisk model.Instant `json:"r,omitempty"`
 	// RaisedAt is when a limit was last raised, or when a raised limit last changed its value.
 	RaisedAt model.Instant `json:"a,omitempty"`
 	// Behind lists the groups that are at risk under the old retention, or were at risk when their committed offsets
@@ -72,8 +73,8 @@ type record struct {
 	Behind []string `json:"g,omitempty"`
 	// SafeSince is the start of the present unbroken series of polls that found a rollback safe.
 	SafeSince model.Instant `json:"s,omitempty"`
-	// Announced is when the rollback was first reported as safe. It is reset whenever a group is at risk again.
-	Announced model.Instant `json:"n,omitempty"`
+	// AnnouncedAt is when the rollback was first reported as safe. It is reset whenever a group is at risk again.
+	AnnouncedAt model.Instant `json:"n,omitempty"`
 
 	missingSince model.Instant     // missingSince is when the topic disappeared from the metadata.
 	oldJudge     verdict.Judge     // oldJudge keeps the alerts that the groups would have under the old retention.
@@ -83,7 +84,7 @@ type record struct {
 // limit follows one retention limit of a topic between polls. It is in one of three states:
 //   - Steady: Old follows the lowest setting that the brokers show.
 //   - Raised: all brokers showed a value above Old while a group was at risk, and at least one broker still does.
-//   - Lowered: a broker shows a value below Old. If that lasts for loweredFor, the low value becomes Old.
+//   - Lowered: a broker shows a value below Old. If that lasts for acceptLoweredAfter, the low value becomes Old.
 //
 // The method follow makes the transitions. A limit is never both raised and lowered.
 type limit struct {
@@ -92,8 +93,8 @@ type limit struct {
 	Raised bool
 	// Value is the highest value that any broker shows. It is set only while Raised is.
 	Value int64
-	// Lowered is when a broker first showed a value below Old, or 0 if the limit is not lowered.
-	Lowered model.Instant
+	// LoweredAt is when a broker first showed a value below Old, or 0 if the limit is not lowered.
+	LoweredAt model.Instant
 }
 
 // raised reports whether at least one of the topic's retention limits is raised.
@@ -166,7 +167,7 @@ func (t *Tracker) addAtRisk(in *Input) {
 			continue
 		}
 		if r := t.findOrAdd(v.Topic, in.Snapshot.Topics[v.Topic], in.Interval); r != nil {
-			r.AtRisk = in.Report.At
+			r.LastAtRisk = in.Report.At
 		}
 	}
 }
@@ -177,13 +178,13 @@ func (t *Tracker) findOrAdd(name string, topic model.Topic, interval model.Milli
 	if r := t.records[name]; r != nil {
 		return r
 	}
-	spans, known := spansOf(topic, interval)
+	ranges, known := settingRangesOf(topic, interval)
 	if !known {
 		return nil
 	}
 	r := &record{Topic: name, ID: topic.ID}
 	for i := range numLimits {
-		r.Limits[i].Old = spans[i].shortest
+		r.Limits[i].Old = ranges[i].lowest
 	}
 	t.put(r)
 	return r
@@ -242,60 +243,60 @@ func (r *record) follow(in *Input) (keep bool) {
 	}
 	if r.Extended {
 		// While protect extends the topic, a group counts as at risk and no rollback counts as safe.
-		r.AtRisk = now
-		r.SafeSince, r.Announced = 0, 0
+		r.LastAtRisk = now
+		r.SafeSince, r.AnnouncedAt = 0, 0
 		return true
 	}
-	spans, known := spansOf(topic, in.Interval)
+	ranges, known := settingRangesOf(topic, in.Interval)
 	if !known {
 		return true // Keep the record until the config can be read again.
 	}
 	// A config change may have been made right after the previous poll, however long ago that was. So a risk that
 	// times out in this poll still counts for the changes that this poll shows.
-	wasAtRisk := r.AtRisk != 0
-	if now.Sub(r.AtRisk) >= max(gracePeriod, 3*in.Interval) {
-		r.AtRisk = 0
+	wasAtRisk := r.LastAtRisk != 0
+	if now.Sub(r.LastAtRisk) >= max(gracePeriod, 3*in.Interval) {
+		r.LastAtRisk = 0
 	}
 	for i, k := range topicconfig.Keys() {
 		l := &r.Limits[i]
 		before := *l
-		l.follow(k, spans[i], wasAtRisk, now)
+		l.follow(k, ranges[i], wasAtRisk, now)
 		if l.Raised && *l != before {
 			r.RaisedAt = now
 		}
 		if l.Raised && !before.Raised {
-			r.SafeSince, r.Announced = 0, 0
+			r.SafeSince, r.AnnouncedAt = 0, 0
 		}
-		if l.Raised || l.Lowered != 0 {
+		if l.Raised || l.LoweredAt != 0 {
 			keep = true
 		}
 	}
-	return keep || r.AtRisk != 0
+	return keep || r.LastAtRisk != 0
 }
 
 // follow updates the state of the limit k from the settings that the brokers show. A raise begins when all brokers show
 // a higher value while a group is at risk, and ends when no broker shows a higher value.
-func (l *limit) follow(k topicconfig.Key, shown span, atRisk bool, now model.Instant) {
-	raiseContinues := l.Raised && isRaise(k, l.Old, shown.longest)
-	raiseBegins := atRisk && isRaise(k, l.Old, shown.shortest)
+func (l *limit) follow(k topicconfig.Key, shown settingRange, atRisk bool, now model.Instant) {
+	raiseContinues := l.Raised && isRaise(k, l.Old, shown.highest)
+	raiseBegins := atRisk && isRaise(k, l.Old, shown.lowest)
 	if raiseContinues || raiseBegins {
-		*l = limit{Old: l.Old, Raised: true, Value: shown.longest.Value}
+		*l = limit{Old: l.Old, Raised: true, Value: shown.highest.Value}
 		return
 	}
-	belowOld := isRaise(k, shown.shortest, l.Old) // Going back to the old value would be a raise.
-	loweredLongAgo := l.Lowered != 0 && now.Sub(l.Lowered) >= loweredFor
+	belowOld := isRaise(k, shown.lowest, l.Old) // Going back to the old value would be a raise.
+	loweredLongAgo := l.LoweredAt != 0 && now.Sub(l.LoweredAt) >= acceptLoweredAfter
 	if !belowOld || loweredLongAgo {
-		*l = limit{Old: shown.shortest} // The present setting becomes the one to roll back to.
+		*l = limit{Old: shown.lowest} // The present setting becomes the one to roll back to.
 		return
 	}
-	if l.Lowered == 0 {
-		*l = limit{Old: l.Old, Lowered: now}
+	if l.LoweredAt == 0 {
+		*l = limit{Old: l.Old, LoweredAt: now}
 	}
 }
 
 // isPermanent reports whether the raise is assumed to be meant to stay, so that the record can be dropped. That is so
 // if the operator has ignored a safe rollback for long enough, or if the raise is very old.
 func (r *record) isPermanent(raise Raise, now model.Instant) bool {
-	rollbackIgnored := raise.Safe && now.Sub(r.Announced) >= safeFor
-	return rollbackIgnored || now.Sub(r.RaisedAt) >= raisedFor
+	rollbackIgnored := raise.Safe && now.Sub(r.AnnouncedAt) >= permanentAfterSafe
+	return rollbackIgnored || now.Sub(r.RaisedAt) >= permanentAfterRaise
 }

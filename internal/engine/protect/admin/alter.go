@@ -35,8 +35,8 @@ func (c *Client) Alter(ctx context.Context, changes map[string]map[topicconfig.K
 // whenever it wakes up.
 func (c *Client) newWriter() (*kgo.Client, error) {
 	options := []kgo.Opt{kgo.RequestRetries(0)}
-	if c.responsive != "" {
-		options = append(options, kgo.SeedBrokers(c.responsive))
+	if c.responsiveBroker != "" {
+		options = append(options, kgo.SeedBrokers(c.responsiveBroker))
 	}
 	return c.connector.NewClient(options...)
 }

@@ -44,10 +44,10 @@ type Client struct {
 
 	// client is nil before the first request.
 	client *kgo.Client
-	// responsive is the address of the broker that responded first when askReplicas last got a response. It is empty
-	// until then.
-	responsive string
-	state      stateCopy
+	// responsiveBroker is the address of the broker that responded first when askReplicas last got a response. It
+	// is empty until then.
+	responsiveBroker string
+	state            stateCopy
 	// producer is nil unless this instance has acquired the state topic for writing.
 	producer *producer
 }
@@ -186,7 +186,7 @@ type reply[R kmsg.Response] struct {
 
 // askReplicas sends one request to each broker that has a replica of the topics in m, in parallel, and returns the
 // replies by broker ID. The function request builds the request from the broker's partitions by topic. After the first
-// successful response, the other brokers get only slowBrokerWait, and c.responsive is set to the broker that sent it.
+// successful response, the other brokers get only slowBrokerWait, and its sender becomes c.responsiveBroker.
 func askReplicas[R kmsg.Response](ctx context.Context, c *Client, m metadata, request func(broker int32, partitions map[string][]int32) kmsg.Request) map[int32]*reply[R] {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -211,7 +211,7 @@ func askReplicas[R kmsg.Response](ctx context.Context, c *Client, m metadata, re
 				return
 			}
 			onFirstResponse.Do(func() {
-				c.responsive = net.JoinHostPort(broker.Host, strconv.Itoa(int(broker.Port)))
+				c.responsiveBroker = net.JoinHostPort(broker.Host, strconv.Itoa(int(broker.Port)))
 				time.AfterFunc(slowBrokerWait, cancel)
 			})
 		})

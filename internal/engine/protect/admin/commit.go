@@ -44,7 +44,7 @@ var errNotAcquired = errors.New("the state topic must be acquired before it is w
 // [protect.Store].
 func (c *Client) Acquire(ctx context.Context) (map[string][]byte, error) {
 	c.producer = nil
-	if err := c.locate(ctx); err != nil {
+	if err := c.locateStateTopic(ctx); err != nil {
 		return nil, err
 	}
 	if err := c.checkCompacted(ctx, c.state.partition.Leader); err != nil {
@@ -65,12 +65,12 @@ func (c *Client) Acquire(ctx context.Context) (map[string][]byte, error) {
 	}
 	// The coordinator grants an epoch only after it has written the markers of the previous transaction. So everything
 	// that other instances have committed is below this end offset.
-	end, err := c.listOffset(ctx, latest)
+	end, err := c.listOffset(ctx, latestTimestamp)
 	if err != nil {
 		return nil, explain(err, acl.ReadState, c.stateTopic)
 	}
 	c.state.values = nil // Read from the start, because the old copy may have missed a tombstone or a truncation.
-	if err := c.read(ctx, end); err != nil {
+	if err := c.readStateTopic(ctx, end); err != nil {
 		return nil, err
 	}
 	if c.state.id == topicID { // If the topic was created anew meanwhile, Commit must wait for another Acquire.

@@ -120,8 +120,8 @@ func configsRequest(broker int32, partitions map[string][]int32) kmsg.Request {
 type configs map[string]kmsg.DescribeConfigsResponseResourceConfig
 
 // configsOf extracts the configs of the named topic from a response, or the broker's own configs if topic is empty.
-// needs is the ACL that the error names if the broker denied access.
-func configsOf(response *kmsg.DescribeConfigsResponse, topic string, needs acl.ACL) (configs, error) {
+// neededACL is the ACL that the error names if the broker denied access.
+func configsOf(response *kmsg.DescribeConfigsResponse, topic string, neededACL acl.ACL) (configs, error) {
 	isWanted := func(resource kmsg.DescribeConfigsResponseResource) bool {
 		isBroker := resource.ResourceType == kmsg.ConfigResourceTypeBroker
 		if topic == "" {
@@ -139,7 +139,7 @@ func configsOf(response *kmsg.DescribeConfigsResponse, topic string, needs acl.A
 				out[config.Name] = config
 			}
 		}
-		return out, explain(kerr.ErrorForCode(r.ErrorCode), needs, topic)
+		return out, explain(kerr.ErrorForCode(r.ErrorCode), neededACL, topic)
 	}
 	return nil, errIncomplete
 }

@@ -69,16 +69,16 @@ func (e requestError) Error() string {
 }
 
 // explain converts the error of a request into an error for the operator, and returns nil for nil. A denial on a topic
-// or the cluster is reported as the lack of the ACL needs on the resource called name. A denial on the transactional ID
+// or the cluster is reported as the lack of neededACL on the resource called name. A denial on the transactional ID
 // is reported as the lack of Write on that ID, and a fenced producer as protect.ErrFenced.
-func explain(err error, needs acl.ACL, name string) error {
+func explain(err error, neededACL acl.ACL, name string) error {
 	switch {
 	case err == nil:
 		return nil
 	case errors.Is(err, kerr.TransactionalIDAuthorizationFailed):
 		return &DeniedError{acl.WriteTransactions, name}
 	case errors.Is(err, kerr.TopicAuthorizationFailed), errors.Is(err, kerr.ClusterAuthorizationFailed):
-		return &DeniedError{needs, name}
+		return &DeniedError{neededACL, name}
 	case errors.Is(err, kerr.ProducerFenced), errors.Is(err, kerr.InvalidProducerEpoch):
 		return protect.ErrFenced
 	}

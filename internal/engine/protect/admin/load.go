@@ -19,21 +19,21 @@ import (
 const (
 	// fetchBytes is the maximum size that a Fetch request asks for.
 	fetchBytes = 1 << 20
-	// fetchByID is the first version of the Fetch request that names a topic by its ID. From this version on, a Fetch
-	// fails if the topic has been deleted and created again.
-	fetchByID = 13
+	// firstFetchVersionByID is the first version of the Fetch request that names a topic by its ID. From this version
+	// on, a Fetch fails if the topic has been deleted and created again.
+	firstFetchVersionByID = 13
 	// readCommitted is the protocol's value for the isolation level read_committed.
 	readCommitted = 1
-	// As the timestamp in a ListOffsets request, latest asks for the end offset and earliest for the log start offset.
-	latest, earliest = -1, -2
+	// In a ListOffsets request, these timestamps ask for the end offset and the log start offset.
+	latestTimestamp, earliestTimestamp = -1, -2
 	// retryPause is the time between two attempts of a request.
 	retryPause = 20 * time.Millisecond
 )
 
 // stateCopy is the Client's copy of the state topic in memory. It saves reading the whole topic in every poll.
 //
-// If values is not nil, it holds the last committed value of each key below the offset next, and a read continues at
-// next. If values is nil, a read begins at the log start offset. That is so at first, for a new topic ID, after an
+// If values is not nil, it holds the last committed value of each key below nextOffset, and a read continues
+// there. If values is nil, a read begins at the log start offset. That is so at first, for a new topic ID, after an
 // offset out of range, and in every Acquire.
 //
 // A successful Metadata request sets located. A failed read clears it, and so does every Fetch of a version that cannot
@@ -43,19 +43,19 @@ type stateCopy struct {
 	id        [16]byte
 	partition kmsg.MetadataResponseTopicPartition
 	// located is set while id and partition can be used without a new Metadata request.
-	located bool
-	values  map[string][]byte
-	next    int64
+	located    bool
+	values     map[string][]byte
+	nextOffset int64
 }
 
 // Load returns the last committed value of each key in the state topic. If nothing has changed since the last call, it
 // usually sends a single Fetch request, which returns at once. Load implements [protect.Store].
 func (c *Client) Load(ctx context.Context) (map[string][]byte, error) {
 	usedOldMetadata := c.state.located
-	err := c.read(ctx, 0)
+	err := c.readStateTopic(ctx, 0)
 	if err != nil && usedOldMetadata && ctx.Err() == nil {
 		// The leader may have moved, or the topic may have been created anew. The second read requests new metadata.
-		err = c.read(ctx, 0)
+		err = c.readStateTopic(ctx, 0)
 	}
 	if err != nil {
 		return nil, err
@@ -72,9 +72,10 @@ func (s *stateCopy) cloneValues() map[string][]byte {
 	return out
 }
 
-// locate finds the state topic's ID and leader, and checks that the topic has exactly one partition. If the ID has
-// changed, the topic is a new one: locate then discards the copy of the old topic, and the producer that wrote to it.
-func (c *Client) locate(ctx context.Context) error {
+// locateStateTopic finds the state topic's ID and leader, and checks that the topic has exactly one partition. If the
+// ID has changed, the topic is a new one, and the copy of the old topic and the producer that wrote to it are
+// discarded.
+func (c *Client) locateStateTopic(ctx context.Context) error {
 	m, metadataErr := c.metadata(ctx, []string{c.stateTopic})
 	err := cmp.Or(metadataErr, m.checkTopicID(c.stateTopic))
 	topic := m.topics[c.stateTopic]
@@ -109,9 +110,9 @@ func (c *Client) locate(ctx context.Context) error {
 	return nil
 }
 
-// read brings the copy of the state topic up to the last stable offset. If that offset is below minEnd, because a
-// transaction is open, read waits for it to get there. With a minEnd of 0, read waits for no transaction.
-func (c *Client) read(ctx context.Context, minEnd int64) (err error) {
+// readStateTopic brings the copy of the state topic up to the last stable offset. If an open transaction keeps that
+// offset below minEnd, it waits for the transaction to end. With a minEnd of 0, it waits for no transaction.
+func (c *Client) readStateTopic(ctx context.Context, minEnd int64) (err error) {
 	state := &c.state
 	defer func() {
 		if err != nil {
@@ -119,34 +120,34 @@ func (c *Client) read(ctx context.Context, minEnd int64) (err error) {
 		}
 	}()
 	if !state.located {
-		if err := c.locate(ctx); err != nil {
+		if err := c.locateStateTopic(ctx); err != nil {
 			return err
 		}
 	}
 	if state.values == nil {
-		state.next, err = c.listOffset(ctx, earliest)
+		state.nextOffset, err = c.listOffset(ctx, earliestTimestamp)
 		if err != nil {
 			return explain(err, acl.ReadState, c.stateTopic)
 		}
 		state.values = map[string][]byte{}
 	}
 	for {
-		before := state.next
+		before := state.nextOffset
 		lastStable, err := c.fetch(ctx)
 		if err != nil {
 			return explain(err, acl.ReadState, c.stateTopic)
 		}
-		if state.next >= max(lastStable, minEnd) {
+		if state.nextOffset >= max(lastStable, minEnd) {
 			return nil
 		}
-		if state.next > before {
+		if state.nextOffset > before {
 			continue // The fetch made progress, so the next one needs no pause.
 		}
 		if pauseBeforeRetry(ctx) {
 			continue
 		}
 		// The time is up.
-		if state.next < lastStable {
+		if state.nextOffset < lastStable {
 			// There are records to read, but the responses are empty, as happens when a quota throttles the client.
 			return requestFailed(context.DeadlineExceeded)
 		}
@@ -166,8 +167,8 @@ func (c *Client) fetch(ctx context.Context) (lastStable int64, err error) {
 		return 0, cmp.Or(kerr.ErrorForCode(response.ErrorCode), errIncomplete)
 	}
 	// An older version of Fetch does not notice a re-created topic, so the next read must check the topic ID itself.
-	state.located = response.Version >= fetchByID
-	options := kgo.ProcessFetchPartitionOpts{Offset: state.next, IsolationLevel: kgo.ReadCommitted(), Topic: c.stateTopic}
+	state.located = response.Version >= firstFetchVersionByID
+	options := kgo.ProcessFetchPartitionOpts{Offset: state.nextOffset, IsolationLevel: kgo.ReadCommitted(), Topic: c.stateTopic}
 	fetched, next := kgo.ProcessFetchPartition(options, &response.Topics[0].Partitions[0], kgo.DefaultDecompressor(), nil)
 	for _, record := range fetched.Records {
 		if record.Value == nil {
@@ -176,7 +177,7 @@ func (c *Client) fetch(ctx context.Context) (lastStable int64, err error) {
 			state.values[string(record.Key)] = bytes.Clone(record.Value)
 		}
 	}
-	state.next = max(state.next, next)
+	state.nextOffset = max(state.nextOffset, next)
 	if errors.Is(fetched.Err, kerr.OffsetOutOfRange) {
 		state.values = nil // The next read begins at the log start offset.
 	}
@@ -186,7 +187,7 @@ func (c *Client) fetch(ctx context.Context) (lastStable int64, err error) {
 // fetchRequest returns a read_committed Fetch request for the state topic, from the first offset that the copy lacks.
 func (c *Client) fetchRequest() *kmsg.FetchRequest {
 	partition := kmsg.NewFetchRequestTopicPartition()
-	partition.FetchOffset = c.state.next
+	partition.FetchOffset = c.state.nextOffset
 	partition.PartitionMaxBytes = fetchBytes
 	partition.CurrentLeaderEpoch = c.state.partition.LeaderEpoch
 
@@ -201,8 +202,8 @@ func (c *Client) fetchRequest() *kmsg.FetchRequest {
 	return request
 }
 
-// listOffset asks the state topic's leader for the offset at a timestamp, which is latest or earliest. The end offset
-// is reliable after a leader change: unlike Fetch, ListOffsets fails while the new leader's high watermark still lags
+// listOffset asks the state topic's leader for the offset at latestTimestamp or earliestTimestamp. The end offset is
+// reliable after a leader change: unlike Fetch, ListOffsets fails while the new leader's high watermark still lags
 // behind (KIP-207).
 func (c *Client) listOffset(ctx context.Context, timestamp int64) (int64, error) {
 	request := kmsg.NewPtrListOffsetsRequest()

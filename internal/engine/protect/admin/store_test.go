@@ -164,7 +164,7 @@ func testCheckFencesNobody(t *testing.T, k *cluster, state string) {
 	if replicas, errs := k.client(t, state).CheckStore(ctx); replicas != 1 || len(errs) > 0 {
 		t.Errorf("%d replicas, %v", replicas, errs)
 	}
-	if end, err := writer.listOffset(ctx, latest); end != 0 || err != nil {
+	if end, err := writer.listOffset(ctx, latestTimestamp); end != 0 || err != nil {
 		t.Errorf("the log ends at %d, %v", end, err)
 	}
 	must(t, writer.Commit(ctx, one("a", "1")))

@@ -45,7 +45,7 @@ func TestExample(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got := p.For("search", "clicks.web")
+	got := p.RuleFor("search", "clicks.web")
 	if got == nil || !p.DryRun {
 		t.Fatalf("rule %v, dry run %v", got, p.DryRun)
 	}
@@ -78,11 +78,11 @@ func TestTheFirstRuleThatMatchesWholeNamesApplies(t *testing.T) {
 		{"billing", "orders"}: &p.Rules[0], {"billing", "payments"}: &p.Rules[0],
 		{"billing", "orders2"}: &p.Rules[1], {"billing2", "orders"}: &p.Rules[1], {"rebilling", "orders"}: nil,
 	} {
-		if got := p.For(pair[0], pair[1]); got != want {
+		if got := p.RuleFor(pair[0], pair[1]); got != want {
 			t.Errorf("%v: got %v, want %v", pair, got, want)
 		}
 	}
-	if !p.Names("anything") || p.Names(p.StateTopic) {
+	if !p.MatchesTopic("anything") || p.MatchesTopic(p.StateTopic) {
 		t.Error(".* must name every topic but the state topic")
 	}
 }
@@ -171,7 +171,7 @@ func FuzzPolicy(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if len(p.Rules) == 0 || p.StateTopic == "" || !(p.MinFree > 0 && p.MinFree < 1) || p.Names(p.StateTopic) {
+		if len(p.Rules) == 0 || p.StateTopic == "" || !(p.MinFree > 0 && p.MinFree < 1) || p.MatchesTopic(p.StateTopic) {
 			t.Errorf("accepted %+v", p)
 		}
 		for _, r := range p.Rules {

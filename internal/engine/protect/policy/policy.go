@@ -47,8 +47,8 @@ func (r *Rule) Matches(group, topic string) bool {
 // DefaultReleaseAfter, 15 minutes, is the ReleaseAfter of a rule that does not set release_after.
 const DefaultReleaseAfter = model.Millis(15 * 60_000)
 
-// For returns the first rule that matches the group and the topic, or nil if no rule does.
-func (p *Policy) For(group, topic string) *Rule {
+// RuleFor returns the first rule that matches the group and the topic, or nil if no rule does.
+func (p *Policy) RuleFor(group, topic string) *Rule {
 	for i := range p.Rules {
 		if r := &p.Rules[i]; r.Matches(group, topic) {
 			return r
@@ -57,8 +57,8 @@ func (p *Policy) For(group, topic string) *Rule {
 	return nil
 }
 
-// Names reports whether any rule matches the topic. It is always false for protect's own state topic.
-func (p *Policy) Names(topic string) bool {
+// MatchesTopic reports whether any rule matches the topic. It is always false for protect's own state topic.
+func (p *Policy) MatchesTopic(topic string) bool {
 	for i := range p.Rules {
 		if p.Rules[i].Topic.MatchString(topic) {
 			return topic != p.StateTopic
