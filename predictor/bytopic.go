@@ -100,8 +100,8 @@ func tombstonesExpire(f *Forecast, e *entry) model.Maybe[model.Instant] {
 	}
 	firstUnread := max(e.pair.Remainder().NextToRead(e.pair.SlowestOffset(log)), log.Start())
 	passStart, passBegun := e.pair.PassStart().Get()
-	since := max(appends.Of(firstUnread), passStart)
-	deleteRetention := model.MaybeOf(appends.LowestHorizon(since)).Or(f.Inputs.DeleteRetention.Or(0))
+	since := max(appends.AppendedAfter(firstUnread), passStart)
+	deleteRetention := model.MaybeOf(appends.LowestDeleteRetention(since)).Or(f.Inputs.DeleteRetention.Or(0))
 	keptFor := max(deleteRetention, minTombstonePolls*log.Poll())
 	return model.MaybeOf(since.Add(keptFor), passBegun && firstUnread < log.End())
 }

@@ -94,7 +94,7 @@ func (p *Predictor) countRecreation(key model.PairKey, pair *pairstate.Pair) (dr
 	if part == nil || g == nil || p.groups.Deleted(key.Group) {
 		return false
 	}
-	deletedLog := part.state.Replaced(pair.Offset().Topic)
+	deletedLog := part.state.DeletedLogOf(pair.Offset().Topic)
 	if deletedLog == nil {
 		return false
 	}
@@ -115,7 +115,7 @@ func (p *Predictor) restoreWithoutOffsets(s *model.Snapshot) {
 			continue
 		}
 		sameTopic := part.state.ID() == saved.ID
-		recreated := part.state.Replaced(saved.ID) != nil && !saved.Expired
+		recreated := part.state.DeletedLogOf(saved.ID) != nil && !saved.Expired
 		if !sameTopic && !recreated {
 			continue
 		}

@@ -291,7 +291,7 @@ func (fc *forecaster) predictIfStopped(f *Forecast, from model.Offset) (due dead
 		return due, 0
 	}
 	lacksTimestamps := fc.part.Arrivals() != nil
-	polledTwice := fc.log.Ends().Span() > 0
+	polledTwice := fc.log.HighWatermarks().Span() > 0
 	if lacksTimestamps && polledTwice && retention.Timed(fc.log.Settings()) {
 		return due, NoTimestamps
 	}

@@ -112,9 +112,9 @@ func describeLog(key model.PartitionKey, part *logstate.Partition, now model.Ins
 		Check:    part.Checks().Interval,
 		NextPass: part.Checks().Next(now),
 		ByteRate: perSecond(history.LongRunByteRate(log)),
-		Arriving: perSecond(log.Volume().Rate(rateWindow)).Or(0),
+		Arriving: perSecond(log.AppendedBytes().Rate(rateWindow)).Or(0),
 	}
-	if offsetsPerMs, ok := log.Ends().Rate(rateWindow); ok && offsetsPerMs > 0 {
+	if offsetsPerMs, ok := log.HighWatermarks().Rate(rateWindow); ok && offsetsPerMs > 0 {
 		out.Gap = model.Millis(1 / offsetsPerMs)
 	}
 	bases := part.Bases().All()
@@ -135,7 +135,7 @@ func describeLog(key model.PartitionKey, part *logstate.Partition, now model.Ins
 // ascending and not empty.
 func estimateSegments(part *logstate.Partition, bases []model.Offset, now model.Instant) (segments []model.Segment) {
 	log := part.Log()
-	newest, _ := history.Newest(log, now)
+	newest, _ := history.LargestTimestamp(log, now)
 	ends := append(slices.Clone(bases[1:]), log.End())
 	for i, end := range ends {
 		segment := model.Segment{Base: bases[i], Size: bytesBetween(log, bases[i], end)}

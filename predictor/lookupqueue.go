@@ -72,7 +72,7 @@ func (q *lookupQueue) plan(part *partition) {
 	part.lookups = lookupStatus{done: true, atRisk: part.lookups.atRisk}
 	state := &part.state
 	mayDefer := q.deferring && !part.lookups.atRisk
-	if mayDefer && state.Lookups().Rests(state.Log(), state.Bases(), q.now) {
+	if mayDefer && state.Lookups().CanSkipNextUrgent(state.Log(), state.Bases(), q.now) {
 		return
 	}
 	q.add(part)
@@ -126,7 +126,7 @@ func (q *lookupQueue) take(limit int, include func(*partition) bool) (out []mode
 func (q *lookupQueue) nextUrgent(part *partition) (model.Instant, bool) {
 	state, status := &part.state, &part.lookups
 	slotAvailable := q.deferring && q.mappingSlots > 0 && !status.hasSlot
-	takesSlot := slotAvailable && state.Lookups().Lags(state.Log(), q.now)
+	takesSlot := slotAvailable && state.Lookups().SlowestLags(state.Log(), q.now)
 	hasPriority := status.atRisk || status.hasSlot || takesSlot
 	mapNow := !q.deferring || hasPriority
 	at, ok := state.Lookups().NextUrgent(state.Log(), state.Bases(), q.now, q.round, mapNow)
@@ -146,7 +146,7 @@ func (q *lookupQueue) sort(limit int) {
 	}
 	lagging := 0
 	for i, part := range q.order {
-		if used, lags := part.state.Lookups().Urgency(part.state.Log(), q.now); lags {
+		if used, lags := part.state.Lookups().SlowestUsedRatio(part.state.Log(), q.now); lags {
 			part.lookups.urgency = float32(used)
 			q.order[i], q.order[lagging] = q.order[lagging], part
 			lagging++

@@ -32,7 +32,7 @@ func (p *Predictor) CatchUp(max int) []model.TimeQuestion {
 		return nil
 	}
 	return byPartition(p.lookups.take(max, func(part *partition) bool {
-		return part.state.Lookups().CatchesUp(part.state.Log(), part.state.Bases(), p.snapshot.Started)
+		return part.state.Lookups().AwaitsDeferred(part.state.Log(), part.state.Bases(), p.snapshot.Started)
 	}))
 }
 
@@ -47,7 +47,7 @@ func byPartition(lookups []model.TimeQuestion) []model.TimeQuestion {
 func (p *Predictor) Study(topic string) (out []model.TimeQuestion) {
 	p.planLookups()
 	for _, part := range p.partitions.Topic(topic) {
-		if at, ok := part.state.Lookups().Study(part.state.Log(), part.state.Bases(), p.snapshot.Started); ok {
+		if at, ok := part.state.Lookups().NextForWhatIf(part.state.Log(), part.state.Bases(), p.snapshot.Started); ok {
 			out = append(out, model.TimeQuestion{Key: part.key, At: at})
 		}
 	}
@@ -58,7 +58,7 @@ func (p *Predictor) Study(topic string) (out []model.TimeQuestion) {
 // that poll only once. Over several polls, the lookups from Questions find such records too.
 func (p *Predictor) Scan() (out []model.TimeQuestion) {
 	for _, part := range p.partitions.All() {
-		if at, ok := lookup.Future(part.state.Log(), p.snapshot.Started); ok {
+		if at, ok := lookup.NextForFutureRecord(part.state.Log(), p.snapshot.Started); ok {
 			out = append(out, model.TimeQuestion{Key: part.key, At: at})
 		}
 	}

@@ -110,7 +110,7 @@ func (fc *forecaster) measureProgress(f *Forecast, pair *pairstate.Pair) {
 	}
 	if period > 0 {
 		f.Inputs.RecentRead = model.Known(readPerMs * 1000)
-		f.Inputs.RecentWritten = perSecond(fc.log.Ends().Rate(period))
+		f.Inputs.RecentWritten = perSecond(fc.log.HighWatermarks().Rate(period))
 	}
 }
 
@@ -135,11 +135,11 @@ func (fc *forecaster) roughTimestamp(offset model.Offset) (model.Instant, bool) 
 	}
 	switch {
 	case fc.part.Arrivals() != nil: // The records have no timestamps.
-		return fc.part.Arrivals().Of(offset)
-	case lookup.Skipped(log, offset): // A recent offset on a tiered topic gets no lookup.
-		return log.Ends().Before(int64(offset) + 1)
+		return fc.part.Arrivals().ArrivedAfter(offset)
+	case lookup.SkippedAsRecent(log, offset): // A recent offset on a tiered topic gets no lookup.
+		return log.HighWatermarks().Before(int64(offset) + 1)
 	case log.Settings().Tiered && !fc.part.AwaitsLookups(offset, fc.now):
-		newest, _ := history.Newest(log, fc.now)
+		newest, _ := history.LargestTimestamp(log, fc.now)
 		return log.Times().Estimate(offset, log.End(), newest)
 	}
 	return 0, false

@@ -15,7 +15,7 @@ func (fc *forecaster) outlook() Outlook {
 		Lifetime:         fc.inputs.Lifetime,
 		Basis:            fc.basis,
 		FailoverLogStart: fc.failoverStart,
-		Rose:             model.MaybeOf(log.Ends().Rose()),
+		Rose:             model.MaybeOf(log.HighWatermarks().Rose()),
 		ByteRate:         perSecond(history.LongRunByteRate(log)),
 		Surge:            surgeOf(fc.part),
 	}
@@ -72,7 +72,7 @@ func (p *Predictor) Comes(key model.PartitionKey, amount model.Bytes, now model.
 		return 0, false
 	}
 	log := part.state.Log()
-	if _, _, sized := log.Volume().Last(); !sized {
+	if _, _, sized := log.AppendedBytes().Last(); !sized {
 		return 0, false
 	}
 	return part.state.Traffic().When(log, float64(amount), history.PriorByteRate(log, now), traffic.AsLongAgain), true

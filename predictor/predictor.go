@@ -146,7 +146,7 @@ func (p *Predictor) Observe(s *model.Snapshot) {
 
 	// Update the logs.
 	p.observePartitions(s, previous)
-	p.auditor.Explain(s, func(key model.PartitionKey) audit.Subject { return p.partitions.Get(key).subject() })
+	p.auditor.ExplainViolations(s, func(key model.PartitionKey) audit.Subject { return p.partitions.Get(key).subject() })
 	p.observeDeletedTopics(s)
 
 	// Update the groups and their pairs.
@@ -205,7 +205,7 @@ func (p *Predictor) dropWithGroup(key model.PairKey, pair *pairstate.Pair) bool 
 // forgetTimes drops the histories that are dated by the exporter's clock, after that clock was set back.
 func (p *Predictor) forgetTimes() {
 	for _, part := range p.partitions.All() {
-		part.state.Log().ForgetTimes()
+		part.state.Log().ForgetPollHistory()
 		part.samples = audit.Samples{}
 	}
 	for _, pair := range p.pairs.all {
@@ -350,8 +350,8 @@ func (p *Predictor) observeTopicOfGroup(
 		poll.Partition = &part.state
 		poll.Commit = g.Offsets[partitionKey]
 		poll.Retired = retired(pair)
-		part.state.DateAppends()
-		if deletedLog := part.state.Replaced(pair.Offset().Topic); deletedLog != nil {
+		part.state.TrackAppendTimes()
+		if deletedLog := part.state.DeletedLogOf(pair.Offset().Topic); deletedLog != nil {
 			p.excuseRecomputed(key, pair, deletedLog.End)
 		}
 		losses := pair.Observe(poll)

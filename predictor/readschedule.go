@@ -137,7 +137,7 @@ func mayLoseSoon(f *Forecast, log *history.Log, now model.Instant) bool {
 		return true
 	}
 	earliestLoss := f.Floor
-	if f.Basis == 0 && lookup.Skipped(log, f.Position.Or(0)) {
+	if f.Basis == 0 && lookup.SkippedAsRecent(log, f.Position.Or(0)) {
 		earliestLoss = f.Stopped // This offset gets no timestamp lookups, so it has no useful floor.
 	}
 	return f.Lag.Or(0) > 0 && earliestLoss.Or(now) <= now.Add(nearPolls*log.Poll())
@@ -170,9 +170,9 @@ func nextSizeRead(log *history.Log, longest model.Millis) (model.Instant, bool) 
 	for interval*2 <= longest {
 		interval *= 2
 	}
-	_, lastRead, _ := log.Volume().Last()
+	_, lastRead, _ := log.AppendedBytes().Last()
 	nextMultiple := lastRead.Add(interval - model.Millis(lastRead)%interval)
-	hasByteRate := log.Volume().Span() > 0
+	hasByteRate := log.AppendedBytes().Span() > 0
 	return nextMultiple, interval > log.Poll() && hasByteRate
 }
 

@@ -24,10 +24,10 @@ func surgeOf(part *logstate.Partition) model.Maybe[Surge] {
 func reportedRates(part *logstate.Partition) (offsets, bytes model.Maybe[float64]) {
 	log := part.Log()
 	if present, known := part.Traffic().Present(); known {
-		return perSecond(log.Ends().Rate(present.Window)), model.Known(present.PerMs * 1000)
+		return perSecond(log.HighWatermarks().Rate(present.Window)), model.Known(present.PerMs * 1000)
 	}
 	window := history.RateWindow(log)
-	return perSecond(history.Rate(log.Ends(), window)), perSecond(history.Rate(log.Volume(), window))
+	return perSecond(history.Rate(log.HighWatermarks(), window)), perSecond(history.Rate(log.AppendedBytes(), window))
 }
 
 // usualLifetime returns how long a record would be kept at the partition's usual traffic, without surges. The result is

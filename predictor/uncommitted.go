@@ -71,14 +71,14 @@ func (p *Predictor) firstOffsetToRead(g *model.Group, part *partition) model.Off
 // one poll interval after t.
 func logEndAt(log *history.Log, t model.Maybe[model.Instant]) (_ model.Offset, known bool) {
 	at, known := t.Get()
-	firstRead, _, _ := log.Ends().First()
+	firstRead, _, _ := log.HighWatermarks().First()
 	if !known || firstRead > at.Add(log.Poll()) {
 		return 0, false
 	}
-	if lastRise, grew := log.Ends().Rose(); !grew || lastRise <= at {
+	if lastRise, grew := log.HighWatermarks().Rose(); !grew || lastRise <= at {
 		return log.End(), true
 	}
-	return model.Offset(log.Ends().At(at)), true
+	return model.Offset(log.HighWatermarks().At(at)), true
 }
 
 // observeAssumed records what the pairs with an assumed offset have lost. It forgets an assumed offset if the group no

@@ -27,7 +27,7 @@ func TestTheQuickSeedsCatchPlantedFaults(t *testing.T) {
 			{"predictor/internal/pairstate/resets.go", "OldEnd: !p.hasEnd()", "OldEnd: false"},
 		},
 		"a new leader starts without sizes": {
-			{"predictor/internal/logstate/observe.go", "p.leaderChanged = true", "p.forgetReplica(); *p.log.Volume(), p.traffic = model.Growth{}, nil"},
+			{"predictor/internal/logstate/observe.go", "p.leaderChanged = true", "p.forgetReplica(); *p.log.AppendedBytes(), p.traffic = model.Growth{}, nil"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -32,7 +32,7 @@ type Subject struct {
 //
 //   - BeforePoll samples the forecast, which is then open in its partition's Samples.
 //   - AfterPoll closes the sample when its offset is deleted or is long overdue, and scores it if possible.
-//   - If the deletion came before the sample's floor, AfterPoll makes it a pending violation instead. Explain reports
+//   - If the deletion came before the sample's floor, AfterPoll makes it a pending violation instead. ExplainViolations reports
 //     the violation once the topic's settings have been read again.
 //
 // A sample is scored at most once. At most maxPending violations are pending; further ones are dropped.
@@ -103,7 +103,7 @@ func (a *Auditor) AfterPoll(p Subject, s, previous *model.Snapshot, f *model.Par
 			a.addViolation(p, violation{key: f.Key, id: p.State.ID(), sample: m, advance: *advance, purged: purged})
 			return true
 		case deleted:
-			if at, margin, ok := deletionTime(p.State, advance); ok && advance.Due {
+			if at, margin, ok := deletionTime(p.State, advance); ok && advance.ByRetention {
 				a.score(p, m, at, margin)
 			}
 			return true
@@ -153,9 +153,9 @@ func (a *Auditor) SizesWanted(polled model.Instant) map[model.PartitionKey]bool 
 	return wanted
 }
 
-// Explain reports each pending violation, with its cause, once its topic's settings have been read after the deletion.
+// ExplainViolations reports each pending violation, with its cause, once its topic's settings have been read after the deletion.
 // It drops the violations of deleted topics. find must return the zero Subject for a partition that no longer exists.
-func (a *Auditor) Explain(s *model.Snapshot, find func(model.PartitionKey) Subject) {
+func (a *Auditor) ExplainViolations(s *model.Snapshot, find func(model.PartitionKey) Subject) {
 	a.pending = slices.DeleteFunc(a.pending, func(v violation) (done bool) {
 		p := find(v.key)
 		if p.State == nil || p.State.ID() != v.id {

@@ -138,7 +138,7 @@ func (f findings) cause(p *logstate.Partition, v violation) Cause {
 		return f.lastEvent
 	case p.Log().Settings().Policy.Compacts():
 		return Compaction
-	case advance.Full:
+	case advance.AtSizeLimit:
 		return ProduceCeiling
 	case v.purged || stillOnDisk:
 		return RecordsDeleted
@@ -146,7 +146,7 @@ func (f findings) cause(p *logstate.Partition, v violation) Cause {
 		return BackDated
 	case followsRestart && wholeSegments:
 		return DamagedIndex
-	case !advance.Due && !atBoundary:
+	case !advance.ByRetention && !atBoundary:
 		return RecordsDeleted
 	case f.restartedAt > sample.madeAt:
 		return DamagedIndex

@@ -31,7 +31,7 @@ func (e *events) observeSize(l *history.Log, f *model.Partition, now model.Insta
 // was calling DeleteRecords regularly before this rise, as Kafka Streams always does on its repartition topics.
 func (e *events) observeAdvance(topic string, a *logstate.Advance) (regular bool) {
 	count := e.past().purges.count
-	if !a.Due && !a.NearBase {
+	if !a.ByRetention && !a.NearBase {
 		e.update().purges.count = min(count+1, maxPurges)
 	} else if count > 0 {
 		e.update().purges.count = count - 1

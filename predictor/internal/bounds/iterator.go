@@ -213,7 +213,7 @@ func (it *Iterator) maxBatchTimestamp(o model.Offset) model.Maybe[model.Instant]
 // batchBoundaries returns known batch boundaries with below <= o < above. Every high watermark that was read is a
 // batch boundary, because replicas fetch whole batches. If none is above o, it returns 0 and the high watermark.
 func (it *Iterator) batchBoundaries(o model.Offset) (below, above model.Offset) {
-	if lo, hi, ok := it.log.Ends().Around(int64(o)); ok {
+	if lo, hi, ok := it.log.HighWatermarks().Around(int64(o)); ok {
 		return model.Offset(lo), model.Offset(hi)
 	}
 	return 0, it.log.End()

@@ -64,9 +64,9 @@ func (t *Tracker) updateCycles(log *history.Log, r Reading, waitUnit model.Milli
 // observe fills in a resumption's time lag and adds the resumption. It adds nothing if the log cannot date the offset,
 // or if the previous resumption is so recent that the cycle would be too short to show a trend.
 func (c *cycles) observe(log *history.Log, r resumption) *cycles {
-	written, dated := log.Ends().Reached(int64(r.offset))
+	written, dated := log.HighWatermarks().Reached(int64(r.offset))
 	if !dated { // No poll saw the offset arrive, so the timestamps of the records must date it.
-		newest, _ := history.Newest(log, 0)
+		newest, _ := history.LargestTimestamp(log, 0)
 		written, dated = log.Times().Estimate(r.offset, log.End(), newest)
 	}
 	if !dated {

@@ -57,7 +57,7 @@ func (t *Tracker) countCommitsAtLogEnd(log *history.Log, r Reading, advanced boo
 	if r.Lag <= 0 {
 		t.reachedEnd = reachedEndCommits
 	} else if advanced {
-		previousEnd := log.Ends().At(r.At.Add(-log.Poll()))
+		previousEnd := log.HighWatermarks().At(r.At.Add(-log.Poll()))
 		if float64(r.Offset) >= previousEnd {
 			t.reachedEnd = min(t.reachedEnd+1, reachedEndCommits)
 		} else {

@@ -61,7 +61,7 @@ func (t *Tracker) firstCommitTimeout(log *history.Log, bases *segments.Bases, r 
 	// A group without any activity could have caught up while the log was idle before the first poll, so that time
 	// counts as waited.
 	_, lastWrittenBy := log.Times().Newest(log.End() - 1)
-	grewAt, _ := log.Ends().Rose()
+	grewAt, _ := log.HighWatermarks().Rose()
 	if r.Inactive && grewAt <= t.activeAt {
 		idle := max(0, t.activeAt.Sub(lastWrittenBy.Or(t.activeAt)))
 		timeout -= idle
@@ -81,7 +81,7 @@ func timeUntilDeletable(log *history.Log, bases *segments.Bases, offset model.Of
 	}
 	if bytesAfter, ok := log.BytesFrom(segmentEnd); ok && retention.Sized(settings) {
 		room := int64(settings.RetentionBytes - bytesAfter)
-		if untilFull, ok := log.Volume().TimeFor(room, history.PriorByteRate(log, at)); ok {
+		if untilFull, ok := log.AppendedBytes().TimeFor(room, history.PriorByteRate(log, at)); ok {
 			left = min(left, untilFull)
 		}
 	}

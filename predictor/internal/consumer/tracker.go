@@ -349,7 +349,7 @@ func (t *Tracker) lagIsNormal(log *history.Log, lag model.Offset) bool {
 		untilNextCommit := max(0, interval-t.inactiveFor())
 		allowed -= untilNextCommit
 	}
-	usualRate, _ := log.Ends().Rate(history.RateWindow(log))
-	recentRate, _ := log.Ends().Rate(keepUpIntervals * interval)
+	usualRate, _ := log.HighWatermarks().Rate(history.RateWindow(log))
+	recentRate, _ := log.HighWatermarks().Rate(keepUpIntervals * interval)
 	return float64(lag) <= max(usualRate, recentRate)*float64(allowed)
 }

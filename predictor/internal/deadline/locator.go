@@ -56,7 +56,7 @@ func (c *locator) reset(p *logstate.Partition, now model.Instant, surge traffic.
 		c.bases = p.Bases().All()
 		c.complete = p.Bases().Complete(l)
 	}
-	c.newest, c.dated = history.Newest(l, now)
+	c.newest, c.dated = history.LargestTimestamp(l, now)
 	if !c.dated && len(c.files) > 0 {
 		c.newest, c.dated = c.files[len(c.files)-1].Newest, true
 	}
@@ -118,7 +118,7 @@ func (c *locator) locateByArrival(seg *segment) {
 	seg.roll = c.now
 	seg.final, seg.dated = c.now, true
 	if seg.offset < c.log.End() {
-		seg.final, seg.dated = c.part.Arrivals().Of(seg.offset)
+		seg.final, seg.dated = c.part.Arrivals().ArrivedAfter(seg.offset)
 	}
 	seg.newest = seg.final
 }
@@ -157,7 +157,7 @@ func (c *locator) locateActive(seg *segment) {
 	// The segment gets more records only until it rolls, and only if it does not expire before the next record arrives.
 	rollsLater := seg.roll != model.Forever && seg.roll > c.now
 	if rollsLater && !history.ExpiresBetweenAppends(c.log) {
-		seg.final = max(seg.final, seg.roll.Add(-c.log.Delay()))
+		seg.final = max(seg.final, seg.roll.Add(-c.log.TimestampDelay()))
 	}
 	if seg.offset >= c.log.End() { // The offset belongs to a record that arrives now.
 		seg.final = max(seg.final, c.now)
@@ -169,7 +169,7 @@ func (c *locator) rollTime(base model.Offset) model.Instant {
 	set := c.log.Settings()
 	roll := model.Forever
 	if first, ok := c.part.Bases().FirstTimestamp(c.log.Times(), base); ok && set.SegmentMs > 0 {
-		roll = max(c.now, first.Add(segments.RollAge(set)+c.log.Delay()))
+		roll = max(c.now, first.Add(segments.RollAge(set)+c.log.TimestampDelay()))
 	}
 	if d, ok := c.timeToFill(base); ok {
 		roll = min(roll, c.now.Add(d))
@@ -183,7 +183,7 @@ func (c *locator) timeToFill(base model.Offset) (model.Millis, bool) {
 	l := c.log
 	if length, ok := c.part.SegmentLength(); ok {
 		offsetsLeft := max(0, base+length-l.End())
-		return l.Ends().TimeFor(int64(offsetsLeft), history.PriorOffsetRate(l, c.now))
+		return l.HighWatermarks().TimeFor(int64(offsetsLeft), history.PriorOffsetRate(l, c.now))
 	}
 	from, known := l.Bytes().At(base)
 	to, _ := l.Bytes().At(l.End()) // This extrapolates to the high watermark, because the last size read may be old.
@@ -248,7 +248,7 @@ func (c *locator) maxFinal(seg segment) model.Instant {
 func (c *locator) lastAppend(seg segment) model.Instant {
 	arrivalError := c.log.Poll() + history.ArrivalResolution(c.log)
 	last := seg.final.Add(c.log.Settings().SegmentMs).Add(arrivalError)
-	if arrived, ok := c.log.Ends().Rose(); ok && history.Idle(c.log, c.now) {
+	if arrived, ok := c.log.HighWatermarks().Rose(); ok && history.Idle(c.log, c.now) {
 		last = min(last, arrived)
 	}
 	return max(last, seg.final)

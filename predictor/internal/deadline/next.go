@@ -20,7 +20,7 @@ func (s *Schedule) NextDeletion() (check model.Instant, ok bool) {
 	due, ok := s.Due(l.Start())
 	_, nextBase := p.Bases().Around(l.Start())
 	// If the oldest segment is still active, a single poll does not show whether it still grows.
-	settled := due.At == model.Forever || nextBase.IsKnown() || l.Ends().Span() > 0
+	settled := due.At == model.Forever || nextBase.IsKnown() || l.HighWatermarks().Span() > 0
 	return s.CheckAfter(due.At), ok && settled
 }
 

@@ -204,14 +204,14 @@ func (s *Schedule) Committed(o model.Offset) (d Deadline, ok bool) {
 	switch {
 	case !retention.Timed(l.Settings()) || !s.loc.part.AwaitsLookups(o, s.loc.now):
 		d, ok = s.Deadline(o)
-	case lookup.Skipped(l, o):
+	case lookup.SkippedAsRecent(l, o):
 		d, ok = s.undated(o)
 	}
 	if !ok {
 		return d, false
 	}
 	mayMoveWithNewRecords := d.At != model.Forever && d.At > s.loc.now && !d.Closed
-	polledTwice := l.Ends().Span() > 0
+	polledTwice := l.HighWatermarks().Span() > 0
 	return d, !mayMoveWithNewRecords || polledTwice
 }
 

@@ -21,7 +21,7 @@ type sizeRule struct {
 // due returns when retention.bytes makes a segment deletable. It returns false if the log's size is unknown.
 func (r *sizeRule) due(c *locator, seg segment) (model.Instant, bool) {
 	_, sized := c.log.Bytes().Total()
-	if _, _, seen := c.log.Volume().Last(); !sized || !seen {
+	if _, _, seen := c.log.AppendedBytes().Last(); !sized || !seen {
 		return 0, false
 	}
 	return r.reached(c, float64(bytesAfter(c, seg))), true
@@ -60,7 +60,7 @@ func (r *sizeRule) unblocks(c *locator, o model.Offset, age model.Millis) (model
 		return 0, false
 	}
 	at, ok := r.due(c, c.locate(blocker.Offset))
-	if arrived, seen := c.log.Ends().Passed(int64(o) + 1); seen {
+	if arrived, seen := c.log.HighWatermarks().Passed(int64(o) + 1); seen {
 		at = max(at, retention.Expiry(arrived, age))
 	}
 	return at, ok
@@ -81,7 +81,7 @@ func bytesAfter(c *locator, seg segment) model.Bytes {
 	case seg.roll == model.Forever:
 		return 0
 	}
-	rate := model.MaybeOf(history.Rate(c.log.Volume(), history.RateWindow(c.log))).Or(c.priorRate.Or(0))
+	rate := model.MaybeOf(history.Rate(c.log.AppendedBytes(), history.RateWindow(c.log))).Or(c.priorRate.Or(0))
 	return model.Saturate[model.Bytes](-rate * float64(seg.roll.Sub(c.now)))
 }
 

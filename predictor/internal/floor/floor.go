@@ -88,7 +88,7 @@ func (c *Calculator) protector(o model.Offset) (model.Stamped, bool) {
 	// If o was compacted away, its segment holds the log's first record or is empty. An empty segment expires by
 	// its modification time (LogSegment.largestTimestamp), which is no earlier than o's arrival.
 	if firstTimestamp, ok := c.in.Compacted.Survivor(l, o); ok {
-		if arrived, seen := l.Ends().Before(int64(o) + 1); seen {
+		if arrived, seen := l.HighWatermarks().Before(int64(o) + 1); seen {
 			return model.Stamped{Offset: o, Stamp: min(firstTimestamp, arrived.Add(-l.Poll()))}, true
 		}
 	}
@@ -117,12 +117,12 @@ func (c *Calculator) bySize(o model.Offset, limit model.Bytes) (model.Instant, b
 		o = max(o, end)
 	}
 	bytesAfter, ok := l.Bytes().AtMost(o)
-	if !ok || l.Volume().Span() == 0 || c.warmingUp {
+	if !ok || l.AppendedBytes().Span() == 0 || c.warmingUp {
 		return 0, false
 	}
 	room := limit - min(bytesAfter, assumedBytesAfter(l, o))
 	timeToFill, ok := c.in.Peak.MinTime(l, room, c.priorRate, c.sparse)
-	_, sizeReadAt, _ := l.Volume().Last()
+	_, sizeReadAt, _ := l.AppendedBytes().Last()
 	floor := earliestFull(l, sizeReadAt, timeToFill)
 
 	// The size may be several polls old, and the high watermark may show faster traffic since.
@@ -155,7 +155,7 @@ func earliestFull(l *history.Log, readAt model.Instant, timeToFill model.Millis)
 // returns math.MaxInt64 if that gives no bound.
 func assumedBytesAfter(l *history.Log, o model.Offset) model.Bytes {
 	size, sized := l.Bytes().Size()
-	_, end, polled := l.Ends().First()
+	_, end, polled := l.HighWatermarks().First()
 	if !sized || !polled {
 		return math.MaxInt64
 	}
@@ -163,7 +163,7 @@ func assumedBytesAfter(l *history.Log, o model.Offset) model.Bytes {
 	if firstSeen <= max(o, size.LogStart) {
 		return math.MaxInt64 // No old record follows o.
 	}
-	if l.Volume().Span() < minMeanPolls*l.Poll() {
+	if l.AppendedBytes().Span() < minMeanPolls*l.Poll() {
 		return math.MaxInt64
 	}
 	seenBytes, ok := l.BytesFrom(firstSeen)

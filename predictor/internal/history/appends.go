@@ -103,9 +103,9 @@ func (a *Appends) observeDeleteRetention(length model.Millis, at model.Instant) 
 	}
 }
 
-// LowestHorizon returns the lowest value that delete.retention.ms has had since an instant. The first compaction of a
+// LowestDeleteRetention returns the lowest value that delete.retention.ms has had since an instant. The first compaction of a
 // tombstone fixes the time of its removal (KIP-534), so raising the setting afterwards does not keep the tombstone.
-func (a *Appends) LowestHorizon(since model.Instant) (length model.Millis, ok bool) {
+func (a *Appends) LowestDeleteRetention(since model.Instant) (length model.Millis, ok bool) {
 	for _, r := range a.retentions {
 		if r.until >= since {
 			return r.length, true
@@ -134,8 +134,8 @@ func (a *Appends) countRangesUpTo(o model.Offset) int {
 	return sort.Search(len(a.ranges), func(i int) bool { return a.ranges[i].from > o })
 }
 
-// Of returns an instant shortly before offset o was appended, or the time of the first poll if o is older.
-func (a *Appends) Of(o model.Offset) model.Instant {
+// AppendedAfter returns an instant shortly before offset o was appended, or the time of the first poll if o is older.
+func (a *Appends) AppendedAfter(o model.Offset) model.Instant {
 	return a.ranges[max(0, a.countRangesUpTo(o)-1)].after
 }
 

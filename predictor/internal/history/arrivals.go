@@ -74,8 +74,8 @@ func (a *Arrivals) index(o model.Offset) int {
 	return sort.Search(len(a.ranges), func(i int) bool { return a.ranges[i].from > o }) - 1
 }
 
-// Of returns an instant shortly before offset o arrived. ok is false if o arrived before the first poll.
-func (a *Arrivals) Of(o model.Offset) (at model.Instant, ok bool) {
+// ArrivedAfter returns an instant shortly before offset o arrived. ok is false if o arrived before the first poll.
+func (a *Arrivals) ArrivedAfter(o model.Offset) (at model.Instant, ok bool) {
 	if i := a.index(o); i >= 0 {
 		return a.ranges[i].after, true
 	}

@@ -7,12 +7,12 @@ import (
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
-// Delay returns how far the timestamps of new records trail their arrival, as in a backfill or a lagging mirror.
-func (l *Log) Delay() model.Millis { return l.delay }
+// TimestampDelay returns how far the timestamps of new records trail their arrival, as in a backfill or a lagging mirror.
+func (l *Log) TimestampDelay() model.Millis { return l.delay }
 
-// UpdateDelay recomputes how far the timestamps of new records trail their arrival. It keeps the old value unless the
+// UpdateTimestampDelay recomputes how far the timestamps of new records trail their arrival. It keeps the old value unless the
 // log has grown and a lookup has given an upper bound on its largest timestamp.
-func (l *Log) UpdateDelay() {
+func (l *Log) UpdateTimestampDelay() {
 	arrivedAt, grew := l.ends.Rose()
 	_, below := l.times.Newest(l.End() - 1)
 	if !grew || !below.IsKnown() {
@@ -57,9 +57,9 @@ func ExpiresBetweenAppends(l *Log) bool {
 	return appendInterval > max(retentionMs, idlePolls*l.poll)
 }
 
-// Newest estimates the largest timestamp in the log. For an idle log it returns the largest timestamp that a lookup
+// LargestTimestamp estimates the largest timestamp in the log. For an idle log it returns the largest timestamp that a lookup
 // has found, so that an unfinished search never makes a forecast late.
-func Newest(l *Log, now model.Instant) (model.Instant, bool) {
+func LargestTimestamp(l *Log, now model.Instant) (model.Instant, bool) {
 	if found, below := l.times.Newest(l.End() - 1); below.IsKnown() && l.ends.Span() > 0 && Idle(l, now) {
 		return found.Get()
 	}

@@ -77,11 +77,11 @@ func (l *Log) Times() *model.TimeCurve { return &l.times }
 // Bytes returns the curve that maps an offset to the bytes appended before that offset.
 func (l *Log) Bytes() *model.ByteCurve { return &l.bytes }
 
-// Ends returns the high watermark over time.
-func (l *Log) Ends() *model.Growth { return &l.ends }
+// HighWatermarks returns the high watermark over time.
+func (l *Log) HighWatermarks() *model.Growth { return &l.ends }
 
-// Volume returns the total of appended bytes over time.
-func (l *Log) Volume() *model.Growth { return &l.volume }
+// AppendedBytes returns the total of appended bytes over time.
+func (l *Log) AppendedBytes() *model.Growth { return &l.volume }
 
 // Configure replaces the settings; nil makes them unknown.
 func (l *Log) Configure(set *model.Settings) { l.settings = set }
@@ -99,15 +99,15 @@ func (l *Log) ObserveEnd(r model.Read[model.Offset]) {
 	if end < l.End() {
 		l.bytes.Reset()
 		l.times.Reset()
-		l.ForgetTimes()
+		l.ForgetPollHistory()
 	}
 	l.end, l.hasEnd = r.Get()
 	l.endAt, _ = r.At()
 	l.ends.Add(l.endAt, int64(end))
 }
 
-// ForgetTimes drops the history of the high watermark and of the appended bytes, which are dated by poll times.
-func (l *Log) ForgetTimes() { l.ends, l.volume = model.Growth{}, model.Growth{} }
+// ForgetPollHistory drops the history of the high watermark and of the appended bytes, which are dated by poll times.
+func (l *Log) ForgetPollHistory() { l.ends, l.volume = model.Growth{}, model.Growth{} }
 
 // Unread returns the number of offsets in the log from o on.
 func (l *Log) Unread(o model.Offset) model.Maybe[model.Offset] {

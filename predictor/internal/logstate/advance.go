@@ -12,8 +12,8 @@ type Advance struct {
 	To           model.Offset               // To is the new log start offset.
 	After, Until model.Instant              // The log start offset rose between these two times.
 	Check        model.Maybe[model.Instant] // Check is the retention check between those times, on the broker's clock.
-	Due          bool                       // Retention explains the rise. Otherwise it was probably DeleteRecords.
-	Full         bool                       // The log had reached retention.bytes.
+	ByRetention  bool                       // Retention explains the rise. Otherwise it was probably DeleteRecords.
+	AtSizeLimit  bool                       // The log had reached retention.bytes.
 	NearBase     bool                       // The new log start may be a segment's base offset, as far as estimates show.
 	AtBase       bool                       // The new log start is exactly the estimated base offset of a segment.
 	Emptied      bool                       // The new log start is the high watermark.

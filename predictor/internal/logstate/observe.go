@@ -56,7 +56,7 @@ func (p *Partition) Observe(s *model.Snapshot, f *model.Partition, timings check
 	if p.appends != nil {
 		p.appends = p.appends.Update(l)
 	}
-	l.UpdateDelay()
+	l.UpdateTimestampDelay()
 	p.segments.Extend(l, s.At)
 
 	p.leader.Files = nil
@@ -64,8 +64,8 @@ func (p *Partition) Observe(s *model.Snapshot, f *model.Partition, timings check
 		p.leader.Files = files
 		p.segments.ObserveFiles(files.Segments)
 	}
-	if advance != nil && !advance.Full {
-		advance.Full = isFull(l) // The size that this poll has read may show what the previous size did not.
+	if advance != nil && !advance.AtSizeLimit {
+		advance.AtSizeLimit = isFull(l) // The size that this poll has read may show what the previous size did not.
 	}
 	return advance
 }
@@ -110,7 +110,7 @@ func (p *Partition) Learn(s *model.Snapshot, a model.TimeAnswer) {
 	if !usable {
 		return
 	}
-	p.log.UpdateDelay()
+	p.log.UpdateTimestampDelay()
 	p.segments.Extend(&p.log, s.At)
 	if p.lookups.Deferred() {
 		p.peak.ObserveTimestamps(&p.log)
@@ -216,22 +216,22 @@ func (p *Partition) observeStart(r model.Read[model.Offset], now model.Instant) 
 		}
 		emptied := l.Start() >= l.End() // The start of an empty log says nothing about segment boundaries.
 		advance = &Advance{
-			To:       l.Start(),
-			After:    previousReadAt,
-			Until:    now,
-			Check:    p.checks.Between(previousReadAt, now),
-			Due:      due,
-			Full:     isFull(l),
-			NearBase: !emptied && p.Bases().Near(l.Start()),
-			AtBase:   slices.Contains(p.Bases().All(), l.Start()),
-			Emptied:  emptied,
+			To:          l.Start(),
+			After:       previousReadAt,
+			Until:       now,
+			Check:       p.checks.Between(previousReadAt, now),
+			ByRetention: due,
+			AtSizeLimit: isFull(l),
+			NearBase:    !emptied && p.Bases().Near(l.Start()),
+			AtBase:      slices.Contains(p.Bases().All(), l.Start()),
+			Emptied:     emptied,
 		}
 	}
 	if restartEstimate {
 		const knownToBeBase = false // The log start is only assumed to be the base offset of a segment.
 		p.segments.Restart(l.Start(), knownToBeBase)
 	} else if advance != nil {
-		p.segments.ObserveAdvance(l, advance.Due, now)
+		p.segments.ObserveAdvance(l, advance.ByRetention, now)
 	}
 	p.segments.ObserveOldest(l)
 	l.Times().Trim(l.Start())
@@ -270,11 +270,11 @@ func (p *Partition) observeSize(f *model.Partition, polled model.Instant) {
 	if !ok {
 		return
 	}
-	if previousTotal, _, known := l.Volume().Last(); known {
+	if previousTotal, _, known := l.AppendedBytes().Last(); known {
 		p.bounds.ObserveAppended(total - model.Bytes(previousTotal))
 	}
 	readAt, _ := f.Size.At()
-	l.Volume().Add(readAt, int64(total))
+	l.AppendedBytes().Add(readAt, int64(total))
 	p.peak.Observe(l)
 	p.traffic = p.traffic.Update(l)
 }

@@ -75,9 +75,9 @@ func New(poll model.Millis) Partition { return Partition{log: history.New(poll)}
 // ID returns the topic id.
 func (p *Partition) ID() model.TopicID { return p.id }
 
-// Replaced returns the deleted log of the topic with the given id, if this partition's topic was re-created in its
+// DeletedLogOf returns the deleted log of the topic with the given id, if this partition's topic was re-created in its
 // place. Otherwise it returns nil.
-func (p *Partition) Replaced(id model.TopicID) *DeletedLog {
+func (p *Partition) DeletedLogOf(id model.TopicID) *DeletedLog {
 	if p.previous == nil || p.previous.ID != id {
 		return nil
 	}
@@ -105,11 +105,11 @@ func (p *Partition) Log() *history.Log { return &p.log }
 func (p *Partition) Arrivals() *history.Arrivals { return p.arrivals }
 
 // Appends returns the times at which the offsets of a compacted log were appended. It returns nil for other logs, and
-// until DateAppends or Restore has started the recording.
+// until TrackAppendTimes or Restore has started the recording.
 func (p *Partition) Appends() *history.Appends { return p.appends }
 
-// DateAppends starts to record when the offsets of a compacted log are appended. Only logs that a group reads need this.
-func (p *Partition) DateAppends() {
+// TrackAppendTimes starts to record when the offsets of a compacted log are appended. Only logs that a group reads need this.
+func (p *Partition) TrackAppendTimes() {
 	if p.appends == nil {
 		p.appends = p.appends.Update(&p.log)
 	}
@@ -161,7 +161,7 @@ func (m Missing) Any() bool { return m.Size || m.Timestamps || m.Rules }
 // segment files were read, because their modification times serve instead.
 func (p *Partition) Missing() Missing {
 	set := p.log.Settings()
-	_, _, sized := p.log.Volume().Last()
+	_, _, sized := p.log.AppendedBytes().Last()
 	return Missing{
 		Size:       retention.Sized(set) && (!sized || p.SizeIsLocal()),
 		Timestamps: p.arrivals != nil && p.leader.Files == nil && retention.Timed(set),

@@ -44,10 +44,10 @@ func (p *Planner) mayDefer(l *history.Log, now model.Instant) bool {
 	return !set.Tiered && !retention.Sized(set) && !p.slowestIsBehind(l, riskCutoff(l, now), now)
 }
 
-// Rests reports whether a call of NextUrgent can be skipped, because it would return no lookup and change nothing.
+// CanSkipNextUrgent reports whether a call of NextUrgent can be skipped, because it would return no lookup and change nothing.
 // It is a quick test for the usual case: no group lags, and the timestamps at all committed offsets and at the log end
 // are known to lie within one tolerance.
-func (p *Planner) Rests(l *history.Log, b *segments.Bases, now model.Instant) bool {
+func (p *Planner) CanSkipNextUrgent(l *history.Log, b *segments.Bases, now model.Instant) bool {
 	set := l.Settings()
 	if !retention.Timed(set) || retention.Sized(set) || set.Tiered {
 		return false
@@ -112,9 +112,9 @@ func (p *Planner) Deferred() bool { return p.catchUpLeft > 0 }
 // postponed reports whether lookups are deferred and the planner has not begun to make up for them.
 func (p *Planner) postponed() bool { return p.catchUpLeft == catchUpLookups }
 
-// CatchesUp reports whether a forecast is waiting for lookups that were deferred. That happens when a group has jumped
+// AwaitsDeferred reports whether a forecast is waiting for lookups that were deferred. That happens when a group has jumped
 // to an offset whose timestamp is unknown, or when unread records have come to be at risk.
-func (p *Planner) CatchesUp(l *history.Log, b *segments.Bases, now model.Instant) bool {
+func (p *Planner) AwaitsDeferred(l *history.Log, b *segments.Bases, now model.Instant) bool {
 	if !p.Deferred() {
 		return false
 	}
@@ -173,9 +173,9 @@ func (p *Planner) nextForUsedRatio(l *history.Log, now model.Instant) (t model.I
 	return 0, false
 }
 
-// Urgency estimates the share of retention that the slowest group has used, and reports whether that is enough to count
+// SlowestUsedRatio estimates the share of retention that the slowest group has used, and reports whether that is enough to count
 // as lagging. The estimate needs no lookup other than the timestamp of the oldest record.
-func (p *Planner) Urgency(l *history.Log, now model.Instant) (used float64, lags bool) {
+func (p *Planner) SlowestUsedRatio(l *history.Log, now model.Instant) (used float64, lags bool) {
 	o, unread := p.slowest(l)
 	if !unread {
 		return 0, false
@@ -216,9 +216,9 @@ func riskCutoff(l *history.Log, now model.Instant) model.Instant {
 	return min(lagCutoff(l, now), now.Add(max(warnLead, pageLead)+margin-retentionMs))
 }
 
-// Lags reports whether the slowest group is known to have used the share lagUsed of retention.ms, or is at an offset
+// SlowestLags reports whether the slowest group is known to have used the share lagUsed of retention.ms, or is at an offset
 // that cannot be dated.
-func (p *Planner) Lags(l *history.Log, now model.Instant) bool {
+func (p *Planner) SlowestLags(l *history.Log, now model.Instant) bool {
 	return p.slowestIsBehind(l, lagCutoff(l, now), now)
 }
 
@@ -242,7 +242,7 @@ func (p *Planner) nextEssential(l *history.Log, b *segments.Bases, now model.Ins
 	if !retention.Timed(l.Settings()) {
 		return 0, false
 	}
-	lags := p.Lags(l, now)
+	lags := p.SlowestLags(l, now)
 	if lags {
 		if t, ok := p.nextForUsedRatio(l, now); ok {
 			return t, true
@@ -298,19 +298,19 @@ func guessRecent(l *history.Log, goal target, now model.Instant) model.Maybe[mod
 	atLeast, below := l.Times().Newest(goal.offset)
 	t := now.Add(-goal.tolerance / 2)
 	if firstTry := !below.IsKnown(); firstTry {
-		beforeArrival := model.MaybeOf(l.Ends().Before(int64(goal.offset) + 1)).Or(now)
+		beforeArrival := model.MaybeOf(l.HighWatermarks().Before(int64(goal.offset) + 1)).Or(now)
 		t = max(t, min(beforeArrival, now.Add(-l.Poll()/2)))
 	}
 	withinBounds := atLeast.Or(now) < t && t < below.Or(now)
-	return model.MaybeOf(t, withinBounds && l.Delay() == 0 && !postdated(l))
+	return model.MaybeOf(t, withinBounds && l.TimestampDelay() == 0 && !postdated(l))
 }
 
 // postdated reports whether the newest known record arrived more than a poll interval before its own timestamp. In
 // such a log, a lookup of the current time finds a record that is far from the log end.
 func postdated(l *history.Log) bool {
 	newest, dated := l.Times().Head()
-	arrivedBy, arrivalKnown := l.Ends().Passed(int64(newest.Offset) + 1)
-	if firstPollAt, firstEnd, _ := l.Ends().First(); int64(newest.Offset) < firstEnd {
+	arrivedBy, arrivalKnown := l.HighWatermarks().Passed(int64(newest.Offset) + 1)
+	if firstPollAt, firstEnd, _ := l.HighWatermarks().First(); int64(newest.Offset) < firstEnd {
 		arrivedBy, arrivalKnown = firstPollAt, true
 	}
 	return dated && arrivalKnown && newest.Stamp > arrivedBy.Add(l.Poll())

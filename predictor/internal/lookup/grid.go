@@ -12,7 +12,7 @@ import (
 func (p *Planner) Coverage(l *history.Log) (sparse, warmingUp bool) {
 	_, width := widestGap(l)
 	sparse = width > max(history.Lookback(l)/sparseDivisor, minGapPolls*l.Poll())
-	justStarted := l.Volume().Span() < warmupPolls*l.Poll()
+	justStarted := l.AppendedBytes().Span() < warmupPolls*l.Poll()
 	warmingUp = width > gridStep(l) && (justStarted || p.Deferred())
 	return sparse, warmingUp
 }
@@ -20,10 +20,10 @@ func (p *Planner) Coverage(l *history.Log) (sparse, warmingUp bool) {
 // nextSurgePoint returns a lookup that helps to find when a surge of traffic began, if the exporter seems to have
 // started during one. It applies only under retention.bytes, and only in the first polls.
 func nextSurgePoint(l *history.Log, now model.Instant) (model.Instant, bool) {
-	if !retention.Sized(l.Settings()) || l.Volume().Span() > warmupPolls*l.Poll() {
+	if !retention.Sized(l.Settings()) || l.AppendedBytes().Span() > warmupPolls*l.Poll() {
 		return 0, false
 	}
-	polledRate, measured := l.Volume().Rate(l.Volume().Span())
+	polledRate, measured := l.AppendedBytes().Rate(l.AppendedBytes().Span())
 	priorRate, dated := history.PriorByteRate(l, now).Get()
 	if !measured || !dated || polledRate <= suspectedSurge*priorRate {
 		return 0, false
@@ -63,7 +63,7 @@ func widestGap(l *history.Log) (from model.Instant, width model.Millis) {
 	// Without retention.ms, no other lookup dates the records between the newest known record and the high watermark
 	// of the first poll, so they count as a gap too.
 	newest, dated := l.Times().Head()
-	firstPollAt, firstEnd, polled := l.Ends().First()
+	firstPollAt, firstEnd, polled := l.HighWatermarks().First()
 	if dated && polled && int64(newest.Offset)+1 < firstEnd {
 		_, below := l.Times().Newest(model.Offset(firstEnd - 1))
 		gapEnd := min(firstPollAt, below.Or(firstPollAt))

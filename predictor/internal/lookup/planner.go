@@ -131,9 +131,9 @@ func (p *Planner) candidates(l *history.Log, b *segments.Bases, now model.Instan
 	return useful
 }
 
-// Study returns the next lookup for forecasts under other retention settings than the present ones. Unlike Next, it
+// NextForWhatIf returns the next lookup for forecasts under other retention settings than the present ones. Unlike Next, it
 // finds segments and timestamps whichever limits apply now, and to a precision that suits a much shorter retention.
-func (p *Planner) Study(l *history.Log, b *segments.Bases, now model.Instant) (model.Instant, bool) {
+func (p *Planner) NextForWhatIf(l *history.Log, b *segments.Bases, now model.Instant) (model.Instant, bool) {
 	switch {
 	case !l.HasSettings() || !l.HasEnd():
 		return 0, false
@@ -152,9 +152,9 @@ func (p *Planner) Study(l *history.Log, b *segments.Bases, now model.Instant) (m
 	return t, ok && p.Deferred() // Unless lookups were deferred, the regular ones fill the gaps in the log's past.
 }
 
-// Future returns the timestamp to look up in order to find a record that is dated in the future. It returns false if
+// NextForFutureRecord returns the timestamp to look up in order to find a record that is dated in the future. It returns false if
 // the log's largest timestamp already has an upper bound, or the log is tiered, undated or has nothing to delete.
-func Future(l *history.Log, now model.Instant) (model.Instant, bool) {
+func NextForFutureRecord(l *history.Log, now model.Instant) (model.Instant, bool) {
 	atLeast, below := l.Times().Newest(l.End() - 1)
 	unbounded := atLeast.IsKnown() && !below.IsKnown()
 	return max(now, atLeast.Or(0)+1), unbounded && l.Deletable() && !l.Settings().Tiered
@@ -297,7 +297,7 @@ func guessUpperBound(l *history.Log, lo model.Instant, tolerance model.Millis, n
 	if age < 0 { // The records are dated in the future, so the search continues beyond lo.
 		return lo.Add(max(tolerance, -age/futureDivisor) + 1), true
 	}
-	if backdated := now.Add(tolerance - l.Delay()); l.Delay() > 0 && backdated > lo {
+	if backdated := now.Add(tolerance - l.TimestampDelay()); l.TimestampDelay() > 0 && backdated > lo {
 		return min(backdated, now), age > tolerance
 	}
 	return now, age > tolerance
@@ -306,9 +306,9 @@ func guessUpperBound(l *history.Log, lo model.Instant, tolerance model.Millis, n
 // firstArrivalAfter reports whether the log had had no new record for longer than idle at the first poll, and has grown
 // at most once since. Nothing then shows which timestamps its new records have.
 func firstArrivalAfter(l *history.Log, idle model.Millis) bool {
-	firstPollAt, firstEnd, _ := l.Ends().First()
+	firstPollAt, firstEnd, _ := l.HighWatermarks().First()
 	_, below := l.Times().Newest(model.Offset(firstEnd - 1))
 	idleAtFirstPoll := firstPollAt.Sub(below.Or(firstPollAt))
-	_, grewTwice := l.Ends().Every()
+	_, grewTwice := l.HighWatermarks().Every()
 	return !grewTwice && idleAtFirstPoll > idle
 }

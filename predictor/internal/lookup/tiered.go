@@ -35,14 +35,14 @@ func (p *Planner) ObserveTiering(l *history.Log, localStart model.Read[model.Off
 	}
 }
 
-// Skipped reports whether offset o is on a tiered partition and arrived so recently that a healthy consumer may not
+// SkippedAsRecent reports whether offset o is on a tiered partition and arrived so recently that a healthy consumer may not
 // have committed it yet. Such an offset gets no lookup, and is forecast like the log end.
-func Skipped(l *history.Log, o model.Offset) bool {
+func SkippedAsRecent(l *history.Log, o model.Offset) bool {
 	if !l.Settings().Tiered {
 		return false
 	}
 	now, _ := l.EndRead().At()
-	after, seen := l.Ends().Before(int64(o) + 1)
+	after, seen := l.HighWatermarks().Before(int64(o) + 1)
 	grace := max(l.Settings().RetentionMs/lagDivisor, minLagPolls*l.Poll())
 	grace = min(grace, maxLagPolls*l.Poll())
 	return seen && now.Sub(after) <= grace
@@ -51,10 +51,10 @@ func Skipped(l *history.Log, o model.Offset) bool {
 // lags reports whether the committed offset o is far enough behind to be worth lookups. In the first polls even healthy
 // groups are at offsets of unknown age, so only an offset that exists in remote storage alone counts then.
 func (t *tiered) lags(l *history.Log, o model.Offset) bool {
-	if o >= l.End() || Skipped(l, o) {
+	if o >= l.End() || SkippedAsRecent(l, o) {
 		return false
 	}
-	return o < t.localStart || l.Ends().Span() >= minLagPolls*l.Poll()
+	return o < t.localStart || l.HighWatermarks().Span() >= minLagPolls*l.Poll()
 }
 
 // nextTiered returns the next timestamp to look up on a tiered partition. The lookups without which a lagging group has
@@ -120,8 +120,8 @@ func (t *tiered) learn(l *history.Log, est *segments.Estimator, a model.TimeAnsw
 	}
 	// "No such record" holds only for the records that existed when the request was sent.
 	end := l.End()
-	interpolatedEnd := int64(l.Ends().At(a.Asked))
-	if endBeforeRequest, _, grown := l.Ends().Around(interpolatedEnd); grown {
+	interpolatedEnd := int64(l.HighWatermarks().At(a.Asked))
+	if endBeforeRequest, _, grown := l.HighWatermarks().Around(interpolatedEnd); grown {
 		end = model.Offset(endBeforeRequest)
 	}
 	l.Times().Learn(a, end)

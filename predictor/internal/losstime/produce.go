@@ -19,13 +19,13 @@ type produceRates struct {
 // produceRatesOf returns a partition's produce rates. surge says for how long a rise in traffic is assumed to go on.
 func produceRatesOf(p *logstate.Partition, now model.Instant, surge traffic.Duration) produceRates {
 	l := p.Log()
-	recentOffsetRate, _ := history.Rate(l.Ends(), history.TimeScale(l, now))
+	recentOffsetRate, _ := history.Rate(l.HighWatermarks(), history.TimeScale(l, now))
 	if !p.Traffic().Faster() {
 		return produceRates{usual: recentOffsetRate}
 	}
 	present, _ := p.Traffic().Present()
 	usualByteRate, _ := p.Traffic().Usual()
-	presentOffsetRate, _ := l.Ends().Rate(present.Window)
+	presentOffsetRate, _ := l.HighWatermarks().Rate(present.Window)
 	// The usual rate is known in bytes. The present size of a record converts it to offsets.
 	usualOffsetRate := presentOffsetRate * usualByteRate / present.PerMs
 	return produceRates{

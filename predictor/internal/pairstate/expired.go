@@ -163,7 +163,7 @@ func (q *Pair) describeRestart(poll *Poll, unread model.Offset, commit model.Com
 	restart := reset.Restart{
 		Start:     log.Start(),
 		Unread:    unread,
-		End:       model.Offset(log.Ends().At(backlogAt)),
+		End:       model.Offset(log.HighWatermarks().At(backlogAt)),
 		Committed: commit.Offset,
 		HadEpoch:  q.commit.HasEpoch(),
 		HasEpoch:  commit.LeaderEpoch >= 0,

@@ -43,7 +43,7 @@ func (q *Pair) sourceMayHaveRemainder(poll *Poll) bool {
 		return true
 	}
 	_, idleSince, seen := q.consumer.OffsetChangesAgo(0)
-	if grewAt, ok := log.Ends().Rose(); ok {
+	if grewAt, ok := log.HighWatermarks().Rose(); ok {
 		idleSince = grewAt.Add(-log.Poll()) // The log grew up to a poll before that was seen.
 	}
 	return seen && poll.Group.Written.Or(0) > idleSince

@@ -34,7 +34,7 @@ func (p *Poll) awaitsTimestamp(offset model.Offset) bool {
 	if offset >= log.End() || !retention.Timed(log.Settings()) {
 		return false
 	}
-	return !lookup.Skipped(log, offset) && p.Partition.AwaitsLookups(offset, p.Snapshot.At)
+	return !lookup.SkippedAsRecent(log, offset) && p.Partition.AwaitsLookups(offset, p.Snapshot.At)
 }
 
 // Observe updates the pair with a poll that has an offset for it, and returns what the group has lost since the last
@@ -46,7 +46,7 @@ func (q *Pair) Observe(poll *Poll) (losses []Loss) {
 		q.uncommon.alternation = nil
 	}
 	if id := poll.Partition.ID(); q.topic != id {
-		losses = q.changeTopic(id, poll.Partition.Replaced(q.topic), poll.Snapshot.At)
+		losses = q.changeTopic(id, poll.Partition.DeletedLogOf(q.topic), poll.Snapshot.At)
 	}
 	q.consumer.Seed(poll.Group.Earlier[poll.Key], poll.Snapshot.Started, log.Poll())
 

@@ -146,14 +146,14 @@ func (r *Remainder) inferFromIdleLog(log *history.Log, tracker *consumer.Tracker
 	firstRecord := log.End()
 	onlyMarkers := r == nil && log.End()-committed <= maxMarkers && grewSoonAfterCommit(log, tracker)
 	if !onlyMarkers { // The offsets may be records, so the log must also be idle for longer than it usually is.
-		usualGap, _ := log.Ends().Every()
+		usualGap, _ := log.HighWatermarks().Every()
 		usualWait = max(usualWait, idleGaps*usualGap)
 		firstRecord = r.FirstRecord(committed)
 	}
 	shortest := model.Millis(minIdlePolls * float64(log.Poll()))
 	longest := history.TimeScale(log, now) / maxIdleDivisor
 	timeout := max(shortest, min(usualWait, longest))
-	grewAt, _ := log.Ends().Rose()
+	grewAt, _ := log.HighWatermarks().Rose()
 	if now.Sub(max(committedAt, grewAt)) <= timeout {
 		return r
 	}
@@ -164,7 +164,7 @@ func (r *Remainder) inferFromIdleLog(log *history.Log, tracker *consumer.Tracker
 // transaction markers. It is also true if the log was never seen to grow.
 func grewSoonAfterCommit(log *history.Log, tracker *consumer.Tracker) bool {
 	_, committedAt, _ := tracker.OffsetChangesAgo(0)
-	grewAt, grew := log.Ends().Rose()
+	grewAt, grew := log.HighWatermarks().Rose()
 	return !grew || grewAt.Sub(committedAt) <= markerDelay+log.Poll()
 }
 

@@ -144,8 +144,8 @@ func (d *resetDetector) resumeTracker(q *Pair, log *history.Log) reset.Tracker {
 	}
 	last := reset.Reading{At: q.readAt, Start: q.counter.countedUpTo, Committed: q.remainder.NextToRead(q.offset), End: q.offset}
 	// The log end at that poll is known only if the history of the log end reaches back that far.
-	if firstSampleAt, _, ok := log.Ends().First(); ok && firstSampleAt.Sub(last.At) < log.Poll() {
-		last.End = model.Offset(log.Ends().At(last.At))
+	if firstSampleAt, _, ok := log.HighWatermarks().First(); ok && firstSampleAt.Sub(last.At) < log.Poll() {
+		last.End = model.Offset(log.HighWatermarks().At(last.At))
 	}
 	if q.counter.BelowLogStart() && last.Start <= q.offset { // The process restarted before the loss was counted.
 		last.Start = log.Start()

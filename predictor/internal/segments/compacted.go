@@ -32,7 +32,7 @@ func (c *Compacted) ObserveAdvance(l *history.Log, now model.Instant) {
 	if c == nil || !l.Settings().Policy.Compacts() {
 		return
 	}
-	newest, _ := history.Newest(l, now)
+	newest, _ := history.LargestTimestamp(l, now)
 	firstDeleted, hasFirst := l.Times().FirstPoint()
 	lastDeletedAt, hasLast := l.Times().Estimate(l.Start()-1, l.End(), newest)
 	if hasFirst && hasLast && lastDeletedAt > firstDeleted.Stamp {

@@ -78,7 +78,7 @@ func (r *roller) nextUnder(set *model.Settings, base, end model.Offset) (model.O
 	threshold := firstTimestamp.Add(RollAge(set)).Add(1)
 	lo, hi := times.First(threshold)
 	// New records are not expected to have reached a future threshold, unless a lookup has found such a timestamp.
-	thresholdAhead := threshold > r.now.Add(-r.log.Delay()) && !hi.IsKnown()
+	thresholdAhead := threshold > r.now.Add(-r.log.TimestampDelay()) && !hi.IsKnown()
 	tooYoung := lo >= end || thresholdAhead
 	mayRollByTime := dated && set.SegmentMs > 0 && !tooYoung
 	fillsFirst := full && bySize <= lo

@@ -51,7 +51,7 @@ const (
 // unless retention.bytes applies and a size has been read.
 func (f *Forecast) Update(l *history.Log) *Forecast {
 	limit, sized := l.Settings().SizeLimit()
-	total, at, seen := l.Volume().Last()
+	total, at, seen := l.AppendedBytes().Last()
 	if !sized || !seen {
 		return nil
 	}
@@ -59,7 +59,7 @@ func (f *Forecast) Update(l *history.Log) *Forecast {
 		f = &Forecast{}
 	}
 	// In the first polls, timestamp lookups still refine the history from before the first poll.
-	warmingUp := l.Volume().Span() <= warmupPolls*l.Poll()
+	warmingUp := l.AppendedBytes().Span() <= warmupPolls*l.Poll()
 	rebuild := warmingUp || len(f.totals) == 0 || float64(total) < f.latest
 	if rebuild {
 		f.series = newSeries(l)
@@ -97,7 +97,7 @@ func (f *Forecast) presentStillHolds(l *history.Log) bool {
 	if f.present.Window < remeasurePolls*l.Poll() || f.unmeasured >= remeasurePolls {
 		return false
 	}
-	recent, _ := l.Volume().Rate(minIntervals * l.Poll())
+	recent, _ := l.AppendedBytes().Rate(minIntervals * l.Poll())
 	return math.Abs(recent-f.present.PerMs) <= minChange*f.present.PerMs
 }
 
@@ -114,7 +114,7 @@ func (f *Forecast) presentLookahead(l *history.Log) model.Millis {
 		return 0 // The history predicts that as many bytes arrive about as fast.
 	}
 	factor := riseLookahead
-	if _, unprecedented := l.Volume().Surge(); unprecedented {
+	if _, unprecedented := l.AppendedBytes().Surge(); unprecedented {
 		factor = unprecedentedLookahead
 	} else if f.usual.isSurge(f.present) {
 		factor = surgeLookahead
@@ -187,13 +187,13 @@ func (f *Forecast) TimeFor(l *history.Log, amount int64, prior model.Maybe[float
 // It returns false if that is unknown or never happens. prior is the bytes per millisecond from before the first poll.
 func (f *Forecast) timeByHistory(l *history.Log, amount int64, prior model.Maybe[float64]) (model.Millis, bool) {
 	if f == nil || len(f.totals) == 0 {
-		return l.Volume().TimeFor(amount, prior)
+		return l.AppendedBytes().TimeFor(amount, prior)
 	}
 	if f.bursty || f.coversDay(f.until) {
 		d, ok := f.predict(f.until, float64(amount))
 		return model.Saturate[model.Millis](d), ok && d < float64(model.UnlimitedAge)
 	}
-	d, ok := l.Volume().TimeFor(amount, prior)
+	d, ok := l.AppendedBytes().TimeFor(amount, prior)
 	// The recent traffic may hold a burst, which is not expected to repeat, so the rate is capped near the usual rate.
 	if fastest := maxLevel * f.usual.perMs; fastest > 0 {
 		d = max(d, model.Saturate[model.Millis](float64(amount)/fastest))
@@ -204,7 +204,7 @@ func (f *Forecast) timeByHistory(l *history.Log, amount int64, prior model.Maybe
 // When returns the time at which amount bytes will have been appended since the last size read. It returns
 // model.Forever if that is unknown or never happens. prior and lasts are passed on to TimeFor.
 func (f *Forecast) When(l *history.Log, amount float64, prior model.Maybe[float64], lasts Duration) model.Instant {
-	_, sizeReadAt, _ := l.Volume().Last()
+	_, sizeReadAt, _ := l.AppendedBytes().Last()
 	if amount <= 0 {
 		return sizeReadAt
 	}

@@ -24,7 +24,7 @@ type Peak struct {
 // Observe updates the peaks after a size read.
 func (p *Peak) Observe(l *history.Log) {
 	poll := l.Poll()
-	if appended, covered := l.Volume().Since(poll); covered > 0 {
+	if appended, covered := l.AppendedBytes().Since(poll); covered > 0 {
 		// If the size reads are more than a poll interval apart, their bytes are scaled down to one interval.
 		perPoll := float64(appended) * float64(poll) / float64(max(covered, poll))
 		p.polled = max(p.polled, int64(math.Ceil(perPoll)))
@@ -37,8 +37,8 @@ func (p *Peak) Observe(l *history.Log) {
 	if p.windows == nil {
 		p.windows = &windowPeaks{}
 	}
-	p.windows.observe(l.Volume(), poll)
-	if lookback := history.Lookback(l); lookback > 0 && l.Volume().Span() <= minWindowPolls*poll {
+	p.windows.observe(l.AppendedBytes(), poll)
+	if lookback := history.Lookback(l); lookback > 0 && l.AppendedBytes().Span() <= minWindowPolls*poll {
 		p.windows.observeTimestamps(l, peakResolution(l), lookback)
 	}
 }
@@ -86,7 +86,7 @@ func (p *Peak) MinTime(l *history.Log, amount model.Bytes, rate float64, sparse 
 		d = min(d, model.Saturate[model.Millis](float64(amount)/(factor*rate)))
 	}
 	// The peaks of longer windows may give a tighter bound. Earlier windows do not bound an ongoing surge.
-	if _, surges := l.Volume().Surge(); !surges && p.windows != nil {
+	if _, surges := l.AppendedBytes().Surge(); !surges && p.windows != nil {
 		windowSafety := windowFactor * factor / peakFactor
 		d = max(d, p.windows.minTime(float64(amount)/windowSafety, rate, l.Poll()))
 	}

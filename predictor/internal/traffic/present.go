@@ -34,7 +34,7 @@ type readings []reading
 // measurePresent returns the byte rate since the traffic last changed, and when the traffic rose to that rate. usual is
 // the usual bytes per millisecond. last is the previous result, which is returned if there are too few size reads.
 func measurePresent(l *history.Log, usual float64, last Present) Present {
-	polled := polledReadings(make(readings, 0, maxReadings), l.Volume())
+	polled := polledReadings(make(readings, 0, maxReadings), l.AppendedBytes())
 	if len(polled) <= minIntervals {
 		return last
 	}
@@ -45,7 +45,7 @@ func measurePresent(l *history.Log, usual float64, last Present) Present {
 	// Earlier traffic belongs to the same rise if it had at least this rate.
 	high := rate - max(maxFall*(rate-usual), minChange*rate)
 
-	_, now, _ := l.Volume().Last()
+	_, now, _ := l.AppendedBytes().Last()
 	rose, lasted := polled.findRise(from, high, rate)
 	since := now.Add(-model.Millis(lasted))
 	// If the traffic has been high since the first poll, only the record timestamps or the previous result show when it
@@ -74,7 +74,7 @@ func polledReadings(r readings, volume *model.Growth) readings {
 
 // appendDatedReadings appends to r readings for the time before the first poll, estimated from record timestamps.
 func appendDatedReadings(r readings, l *history.Log) readings {
-	total, now, _ := l.Volume().Last()
+	total, now, _ := l.AppendedBytes().Last()
 	for at := range history.BeforeFirstPoll(l) {
 		offset, dated := l.Times().Reached(at)
 		totalThen, sized := l.Bytes().At(model.Offset(offset))

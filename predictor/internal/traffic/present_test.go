@@ -18,7 +18,7 @@ func presentAfter(polls int, rate func(ago int) float64) (perMs, age float64) {
 	at := model.Instant(1)
 	for ago := polls; ago >= 0; ago-- {
 		at, total = at.Add(testPoll), total+rate(ago)*float64(testPoll)
-		l.Volume().Add(at, int64(total))
+		l.AppendedBytes().Add(at, int64(total))
 	}
 	p := measurePresent(&l, 1, Present{})
 	return p.PerMs, float64(at.Sub(p.Since)) / float64(testPoll)

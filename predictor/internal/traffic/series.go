@@ -24,7 +24,7 @@ type series struct {
 // newSeries returns a series that ends at the log's first size read. It reconstructs the totals before that read from
 // record timestamps, as far back as they are known.
 func newSeries(l *history.Log) series {
-	firstReadAt, firstTotal, _ := l.Volume().First()
+	firstReadAt, firstTotal, _ := l.AppendedBytes().First()
 	from := firstReadAt
 	if oldest, ok := history.OldestDated(l, firstReadAt); ok {
 		from = oldest.Stamp
