@@ -34,7 +34,8 @@ type Group struct {
 	Busy model.Instant `json:"b"`
 	// Began is when the group was created, or 0 if that was not seen.
 	Began model.Instant `json:"n,omitempty"`
-	// Expires is the earliest expiry of the group's offsets if its members left now: 0 if unknown, model.Forever if never.
+	// Expires is the earliest expiry of the group's offsets if its members left now: 0 if unknown, model.Forever if
+	// never.
 	Expires model.Instant `json:"x,omitempty"`
 	// Gone is when the group was found removed with its offsets, or 0 while it exists.
 	Gone model.Instant `json:"o,omitempty"`
@@ -67,9 +68,9 @@ type Partition struct {
 	Brief []int64 `json:"q,omitempty"`
 	// Watched is for how long the log was observed to find the peaks in Brief.
 	Watched model.Millis `json:"d,omitempty"`
-	// Strides holds five numbers on the learned segment length: the length in offsets, the number of samples, the number
-	// of consecutive deletions that spanned several segments, and the errors of the learned and of the configured length
-	// in thousandths of a segment.
+	// Strides holds five numbers on the learned segment length: the length in offsets, the number of samples, the
+	// number of consecutive deletions that spanned several segments, and the errors of the learned and of the
+	// configured length in thousandths of a segment.
 	Strides []int64 `json:"h,omitempty"`
 	// Ends holds earlier high watermarks, each as milliseconds before At and offsets before End.
 	Ends [][2]int64 `json:"g,omitempty"`
@@ -102,10 +103,12 @@ type Consumer struct {
 	Trail [][2]int64 `json:"t"`
 	// Waits are the latest commit intervals in milliseconds, oldest first.
 	Waits []int32 `json:"w,omitempty"`
-	// Runs are the latest batch runs, each as the age of its start, its length in milliseconds and its number of advances.
+	// Runs are the latest batch runs, each as the age of its start, its length in milliseconds and its number of
+	// advances.
 	Runs [][3]int64 `json:"r,omitempty"`
-	// Spells are the pauses of a consumer that keeps stopping. Each has the ages of its start and of its end, the distance
-	// of the offset during the pause, and how many milliseconds old the record at that offset was when the pause ended.
+	// Spells are the pauses of a consumer that keeps stopping. Each has the ages of its start and of its end, how far
+	// the offset during the pause is below the last committed offset, and how many milliseconds old the record at that
+	// offset was when the pause ended.
 	Spells [][4]int64 `json:"q,omitempty"`
 	// Swings holds the relative variance of the consumption rate and its number of samples, for each window length.
 	Swings [][2]float32 `json:"s,omitempty"`

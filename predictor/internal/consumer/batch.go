@@ -77,7 +77,8 @@ func (r *runs) addUnobserved(end model.Instant) {
 	r.add(run{start: end, length: unobserved, advances: 2})
 }
 
-// addWhole adds a run that began at the offset from, and both began and ended between two polls.
+// addWhole adds a run that both began and ended between two polls. from is the committed offset before the run, and at
+// is the poll that saw its result.
 func (r *runs) addWhole(at model.Instant, from model.Offset) {
 	r.add(run{start: at, advances: 2, from: model.Known(from)})
 }

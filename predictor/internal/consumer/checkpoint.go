@@ -7,8 +7,8 @@ import (
 	"kafka-retention-exporter/predictor/internal/checkpoint"
 )
 
-// Save returns the Tracker's checkpoint, or nil before the first poll. The checkpoint gives times as milliseconds before
-// the last poll, and offsets as distances below the last committed offset.
+// Save returns the Tracker's checkpoint, or nil before the first poll. The checkpoint gives times as milliseconds
+// before the last poll, and offsets as distances below the last committed offset.
 func (t *Tracker) Save() *checkpoint.Consumer {
 	if t.offsets.len() == 0 {
 		return nil
@@ -67,7 +67,7 @@ func (t *Tracker) saveOffsets() (points [][2]int64) {
 // then until the next poll counts as missed polls. Values that cannot be right are clamped or dropped.
 func (t *Tracker) Restore(c *checkpoint.Consumer, seenAt model.Instant, last model.Offset) {
 	*t = Tracker{
-		polls:       2,
+		polls:       2, // The count of polls stops at 2, and a restored consumer counts as seen twice.
 		advances:    int32(min(max(0, c.Advances), maxPoints)),
 		stalled:     c.Stalled,
 		keepsUp:     c.Near,
@@ -120,8 +120,8 @@ func restoreRuns(saved [][3]int64, seenAt model.Instant) (all runs) {
 	return all
 }
 
-// restoreCycles decodes stop-start cycles that were saved relative to the offset last at seenAt. It returns nil if any
-// of them is impossible or out of order.
+// restoreCycles decodes stop-start cycles whose times were saved as ages at seenAt, and whose offsets as distances
+// below the committed offset last. It returns nil if any of them is impossible or out of order.
 func restoreCycles(saved [][4]int64, seenAt model.Instant, last model.Offset) *cycles {
 	var all *cycles
 	var previous resumption

@@ -46,8 +46,8 @@ func (c *cycles) add(r resumption) *cycles {
 	return c
 }
 
-// updateCycles adds a resumption if a reading is an advance after a pause. It forgets all cycles if the consumer kept up
-// at the last poll or has rewound. It must be called before the reading enters the offset history.
+// updateCycles records that the consumer has resumed if a reading is an advance after a pause. It forgets all cycles if
+// the consumer kept up at the last poll or has rewound. It must be called before the reading enters the offset history.
 func (t *Tracker) updateCycles(log *history.Log, r Reading, waitUnit model.Millis) {
 	last := t.offsets.last
 	if t.keepsUp || r.Offset < last {
@@ -61,8 +61,9 @@ func (t *Tracker) updateCycles(log *history.Log, r Reading, waitUnit model.Milli
 	}
 }
 
-// observe fills in a resumption's time lag and adds the resumption. It adds nothing if the log cannot date the offset,
-// or if the previous resumption is so recent that the cycle would be too short to show a trend.
+// observe fills in a resumption's time lag, the age of the first unread record, and adds the resumption. It adds
+// nothing if the log cannot date the offset, or if the previous resumption is so recent that the cycle would be too
+// short to show a trend.
 func (c *cycles) observe(log *history.Log, r resumption) *cycles {
 	written, dated := log.HighWatermarks().Reached(int64(r.offset))
 	if !dated { // No poll saw the offset arrive, so the timestamps of the records must date it.
@@ -90,8 +91,8 @@ func (c *cycles) longest() (cycle, pause model.Millis) {
 	return cycle, pause
 }
 
-// fallsBehind reports whether the consumer's time lag has grown over several cycles, and the cycles still go on: neither
-// the current cycle nor the current pause, which began at activeAt, is much longer than the longest so far.
+// fallsBehind reports whether the consumer's time lag has grown over several cycles, and the cycles still go on:
+// neither the current cycle nor the current pause, which began at activeAt, is much longer than the longest so far.
 func (c *cycles) fallsBehind(activeAt, now model.Instant, poll model.Millis) bool {
 	if len(c.list()) < minResumptions {
 		return false

@@ -53,7 +53,7 @@ func (h *offsetHistory) offset(i int) model.Offset {
 	return h.base + model.Offset(h.deltas[i])<<h.shift
 }
 
-// move shifts every point by the same time and the same number of offsets.
+// move adds the duration by to the time of every point, and offsets to its committed offset.
 func (h *offsetHistory) move(by model.Millis, offsets model.Offset) {
 	h.begin = h.begin.Add(by)
 	h.base += offsets
@@ -75,7 +75,7 @@ func (h *offsetHistory) add(at model.Instant, offset model.Offset) {
 		*h = offsetHistory{n: 1, begin: at, base: offset, last: offset}
 		return
 	}
-	for (offset-h.base)>>h.shift > math.MaxUint32 { // Drop low bits until the new delta fits.
+	for (offset-h.base)>>h.shift > math.MaxUint32 { // Drop low bits until the new delta fits into 32 bits.
 		for i := range h.n {
 			h.deltas[i] >>= 1
 		}

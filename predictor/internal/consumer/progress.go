@@ -31,7 +31,8 @@ func (t *Tracker) RunRate() (perMs float64, period model.Millis, ok bool) {
 }
 
 // RecentRate returns the mean offsets consumed per millisecond, pauses included, over a period that ends at the last
-// poll. That period is recentRateUnits wait units long, or as long as the offset history if that is shorter.
+// poll. That period is recentRateUnits times waitUnit (see WaitUnit), or as long as the offset history if that is
+// shorter.
 func (t *Tracker) RecentRate(waitUnit model.Millis) (perMs float64, period model.Millis) {
 	h := &t.offsets
 	if h.len() == 0 {
@@ -52,7 +53,8 @@ func SteadyTrend(now model.Instant, from model.Offset, perMs float64) Trend {
 }
 
 // countCommitsAtLogEnd counts the consecutive advances that each reached the log end of one poll earlier. A poll
-// without a lag fills the count at once. The count restarts if the next commit is overdue or the members have left.
+// without a lag sets the count to its maximum, reachedEndCommits. The count restarts if the next commit is overdue or
+// the members have left.
 func (t *Tracker) countCommitsAtLogEnd(log *history.Log, r Reading, advanced bool) {
 	if r.Lag <= 0 {
 		t.reachedEnd = reachedEndCommits

@@ -67,8 +67,8 @@ func runGapOf(commits []model.Passed, quantile float64, poll model.Millis) model
 	return runGap(waits.quantile(quantile), poll)
 }
 
-// checkpointOfLastRun returns the checkpoint that a Tracker would have saved if its polls had observed the commits since
-// the last pause. A commit whose wait is unknown counts as following a pause.
+// checkpointOfLastRun returns the checkpoint that a Tracker would have saved if its polls had observed the commits
+// since the last pause. A commit whose wait is unknown counts as following a pause.
 func checkpointOfLastRun(commits []model.Passed, poll model.Millis) *checkpoint.Consumer {
 	gap := runGapOf(commits[1:], runQuantile, poll)
 	commits = afterLastBreak(commits, func(_, later model.Passed) bool {

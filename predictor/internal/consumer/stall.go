@@ -42,8 +42,8 @@ func boundedLifetime(log *history.Log, now model.Instant) model.Millis {
 }
 
 // firstCommitTimeout returns the stall timeout of a consumer whose commit interval is unknown. The timeout is longer
-// near a loss, because a stall then pages. It is below shortest only if the log was idle before the first poll, so
-// that part of the wait has passed already.
+// near a loss, because a stall then pages. It is below shortest, the usual minimum, only if the log was idle before the
+// first poll, so that part of the wait has passed already.
 func (t *Tracker) firstCommitTimeout(log *history.Log, bases *segments.Bases, r Reading, shortest model.Millis) model.Millis {
 	lifetime := boundedLifetime(log, r.At)
 	farTimeout := lifetime / farStallDivisor
@@ -69,8 +69,8 @@ func (t *Tracker) firstCommitTimeout(log *history.Log, bases *segments.Bases, r 
 	return timeout
 }
 
-// timeUntilDeletable roughly estimates how long after at retention.ms or retention.bytes allows the deletion of the
-// segment that holds offset. It returns retention.MaxSpan if neither limit gives an estimate.
+// timeUntilDeletable roughly estimates how long after the time at retention.ms or retention.bytes allows the deletion
+// of the segment that holds offset. It returns retention.MaxSpan if neither limit gives an estimate.
 func timeUntilDeletable(log *history.Log, bases *segments.Bases, offset model.Offset, at model.Instant) model.Millis {
 	_, nextBase := bases.Around(offset)
 	segmentEnd := nextBase.Or(offset)

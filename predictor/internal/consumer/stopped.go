@@ -18,7 +18,7 @@ import "kafka-retention-exporter/model"
 // has no members. Package verdict also counts as stopped a pair whose first commit is overdue by a fixed time.
 
 // Paused reports whether, at the last poll, the consumer was stalled or had gone without a commit for several of its
-// usual commit intervals.
+// usual commit intervals. An interval counts as at least waitUnit; see WaitUnit.
 func (t *Tracker) Paused(waitUnit model.Millis) bool {
 	return t.stalled || t.inactiveFor() > t.pauseLimit(waitUnit)
 }

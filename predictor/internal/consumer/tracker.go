@@ -173,8 +173,8 @@ func (t *Tracker) CommitInterval() model.Millis {
 	return t.intervals.median
 }
 
-// OffsetChangesAgo returns the committed offset of n changes ago, and when a poll first saw it. OffsetChangesAgo(0) is the current offset.
-// ok is false if the history does not reach back that far.
+// OffsetChangesAgo returns the committed offset as it was n changes ago, and when a poll first saw it. If n is 0, that
+// is the current offset. ok is false if the history does not reach back that far.
 func (t *Tracker) OffsetChangesAgo(n int) (offset model.Offset, at model.Instant, ok bool) {
 	if i := t.offsets.len() - 1 - n; i >= 0 {
 		return t.offsets.offset(i), t.offsets.at(i), true
@@ -203,12 +203,13 @@ func (t *Tracker) Steps(yield func(model.Offset, model.Millis) bool) {
 }
 
 // observeOffset compares a reading with the last offset, and makes the transition that follows: a start, a rewind, an
-// advance or a stall. It ignores a reading that is no newer than the last one.
+// advance or a stall. It ignores a reading that is no newer than the last one. poll is the poll interval, waitUnit is
+// the result of WaitUnit, and stallTimeout is how long the offset may stand still before that is a stall.
 func (t *Tracker) observeOffset(r Reading, poll, waitUnit, stallTimeout model.Millis) {
 	if t.polls > 0 && r.At <= t.seenAt {
 		return
 	}
-	// The time of missed polls is no pause. But a stall that outlasts them keeps its start.
+	// The time of missed polls does not count as a pause, unless the consumer was stalled before them and still is.
 	stillStalled := t.stalled && r.Offset == t.offsets.last
 	if t.missedPolls && !stillStalled {
 		missed := max(0, r.At.Sub(t.seenAt)-poll)
@@ -233,7 +234,7 @@ func (t *Tracker) observeOffset(r Reading, poll, waitUnit, stallTimeout model.Mi
 	}
 
 	if t.rewoundAt != 0 && t.advancing() && r.At.Sub(t.rewoundAt) >= rewindSettling(t.CommitInterval(), poll) {
-		t.rewoundAt = 0
+		t.rewoundAt = 0 // The rate since the rewind can now be trusted.
 	}
 }
 
@@ -344,7 +345,7 @@ func (t *Tracker) lagIsNormal(log *history.Log, lag model.Offset) bool {
 	allowed := keepUpIntervals * max(interval, log.Poll())
 	if t.keepsUp {
 		allowed += allowed / keepUpSlackDivisor
-	} else if float64(interval) > sawtoothPolls*float64(log.Poll()) {
+	} else if float64(interval) > sawtoothPolls*float64(log.Poll()) { // Several polls see each commit interval.
 		// The lag grows until the next commit, and must still be normal just before that commit.
 		untilNextCommit := max(0, interval-t.inactiveFor())
 		allowed -= untilNextCommit

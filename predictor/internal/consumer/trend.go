@@ -11,7 +11,7 @@ import (
 type Trend struct {
 	PerMs  float64 // PerMs is the consumption rate, in offsets per millisecond.
 	StdErr float64 // StdErr is the standard error of PerMs.
-	// The line passes through offset at the time at.
+	// The line passes through the point (at, offset).
 	at     model.Instant
 	offset float64
 	// If interval is positive, the offset stays at committed until nextCommit, and then rises once per interval.
@@ -37,7 +37,8 @@ func (t Trend) At(at model.Instant) float64 {
 	return t.committed + t.PerMs*float64(t.interval)*float64(commits)
 }
 
-// WithAddedRate returns the trend with perMs added to its rate. perMs may be negative, but the rate does not fall below 0.
+// WithAddedRate returns the trend with perMs added to its rate. perMs may be negative, but the rate does not fall below
+// 0.
 func (t Trend) WithAddedRate(perMs float64) Trend {
 	t.PerMs = max(0, t.PerMs+perMs)
 	return t
@@ -57,8 +58,8 @@ func (t Trend) Reaches(offset model.Offset, now model.Instant) (at model.Instant
 	return now.Add(model.Millis(remaining/t.PerMs) + t.interval), true
 }
 
-// FitTrend returns the trend over the longest recent period in which the consumer read at one rate. ok is false until the
-// consumer has advanced twice at its current rate.
+// FitTrend returns the trend over the longest recent period in which the consumer read at one rate. ok is false until
+// the consumer has advanced twice at its current rate.
 func (t *Tracker) FitTrend(now model.Instant, poll model.Millis) (trend Trend, ok bool) {
 	h := &t.offsets
 	first := t.firstPointToFit()
@@ -85,7 +86,8 @@ func (t *Tracker) FitTrend(now model.Instant, poll model.Millis) (trend Trend, o
 }
 
 // firstPointToFit returns the index of the oldest point of the offset history that belongs to the current rate. Points
-// from when the consumer kept up show only the producers' rate, so they are used only to make up minFitPoints.
+// from when the consumer kept up show only the producers' rate, so they are used only if there would be fewer than
+// minFitPoints without them.
 func (t *Tracker) firstPointToFit() int {
 	h := &t.offsets
 	for i := range h.len() {
@@ -131,8 +133,9 @@ func (f *fitter) steadyFrom(first int, minSpan model.Millis) int {
 	return best
 }
 
-// isSteady reports whether the points from index first on show a single rate. They do if errors in the timing of commits
-// and polls explain how far each is from the fitted line. A long series also does if its rate varies no more than usual.
+// isSteady reports whether the points from index first on show a single rate. They do if errors in the timing of
+// commits and polls explain how far each is from the fitted line. A long series also does if its rate varies no more
+// than usual.
 func (f *fitter) isSteady(first int) bool {
 	timingError := commitJitter*f.interval + pollJitter*float64(f.poll)
 	if !f.hasOutlier(first, timingError) {

@@ -14,8 +14,9 @@ const (
 	maxCycles      = 7  // This many resumptions of a consumer that keeps stopping are kept.
 )
 
-// With polls more frequent than defaultWaitUnit, WaitUnit is a record's lifetime divided by waitUnitDivisor, but between
-// the poll interval and defaultWaitUnit. So a retention of 6 hours or more gets the waits of the default poll interval.
+// With polls more frequent than defaultWaitUnit, WaitUnit is a record's lifetime divided by waitUnitDivisor, but
+// between the poll interval and defaultWaitUnit. So a retention of 6 hours or more gets the waits of the default poll
+// interval.
 const (
 	defaultWaitUnit = model.Millis(30_000)
 	waitUnitDivisor = 720
@@ -48,8 +49,8 @@ const (
 	maxNearStall     = model.Millis(80 * 60_000) // Near a loss, 80 minutes are enough to cover hourly commits.
 )
 
-// commitTimeout returns how long a consumer with the given commit interval may go without a commit. A long interval gets
-// a wider margin, because long intervals vary more.
+// commitTimeout returns how long a consumer with the given commit interval may go without a commit. A long interval
+// gets a wider margin, because long intervals vary more.
 func commitTimeout(interval, poll model.Millis) model.Millis {
 	if interval > 6*poll {
 		return interval*3/2 + 2*poll
@@ -106,7 +107,8 @@ const (
 	minSlopeError = 0.3
 )
 
-// fitLengths are the numbers of newest points to which a line is fitted in turn. They grow geometrically to bound the cost.
+// fitLengths are the numbers of newest points to which a line is fitted in turn. They grow geometrically to bound the
+// cost.
 var fitLengths = [...]int{4, 6, 8, 11, 15, 20, 26, maxPoints}
 
 // These constants control how the variance of the consumption rate is measured.

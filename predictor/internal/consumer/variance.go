@@ -68,7 +68,8 @@ func (v *rateVariance) samples(k int) uint8 {
 	return v.all.samples[k]
 }
 
-// add records an advance of the committed offset. Each window that has reached its length ends there, and the next begins.
+// add records an advance of the committed offset. Each window that has reached its length ends there, and the next
+// begins.
 func (v *rateVariance) add(at model.Instant, offset model.Offset, poll model.Millis) {
 	if v.all == nil && at.Sub(v.at) < windowLength(0, poll) {
 		return
@@ -101,8 +102,9 @@ func (s *windowSet) addSample(k int, rate float32) {
 	w.variance += (sample - w.variance) / float32(s.samples[k]+1)
 }
 
-// deviation returns the standard deviation of the mean rate over span milliseconds, as a share of that rate. It uses the
-// longest window that fits in span and has enough samples, and assumes that noise averages out over a longer span.
+// deviation returns the standard deviation of the mean rate over span milliseconds, as a share of that rate. It uses
+// the longest window that is no longer than span and has enough samples, and assumes that noise averages out over a
+// longer span.
 func (v *rateVariance) deviation(span float64, poll model.Millis) float64 {
 	k := 0
 	for k+1 < windows && v.samples(k+1) >= minWindowSamples && float64(windowLength(k+1, poll)) <= span {

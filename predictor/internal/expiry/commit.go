@@ -13,20 +13,21 @@ import (
 // Observe, Resume and Infer store a commit that a poll has read, and make it Seen. MarkDeleted marks the commit as
 // deleted until the next one is stored.
 //
-// The field after is never later than the commit, so an expiry computed from it can be early but not late.
+// The time in the field after is never later than the commit, so an expiry computed from it can be early but not late.
 type LastCommit struct {
 	offset   model.Offset
 	epoch    int32         // The commit's leader epoch is negative if the client sent none.
 	seen     bool          // This process knows that a commit exists or has existed.
 	deleted  bool          // The offset was removed before it could expire.
 	inferred bool          // The commit was dated by a checkpoint or a list of groups, not by a read of the offsets.
-	spread   uint8         // The commit was made within 2^spread ms of the earliest possible time.
+	spread   uint8         // The commit was made within 2^spread ms of the time in the field after.
 	full     *model.Commit // The whole commit is kept only if it has an explicit expiry or a share group's lag.
 	after    model.Instant // This is the earliest time at which the commit may have been made, or 0 if unknown.
 }
 
-// Observe records a commit that was read at now. If isNew is set or the commit has changed, it is dated between
-// previousRead and now. Committing the same offset again goes unnoticed, which only makes the predicted expiry early.
+// Observe records a commit that was read at now. isNew says that the group had no offset here at previousRead, the read
+// before. If the commit is new or has changed, it is dated between previousRead and now. Committing the same offset
+// again goes unnoticed, which only makes the predicted expiry early.
 func (c *LastCommit) Observe(commit model.Commit, isNew bool, previousRead, now model.Instant) {
 	if isNew || c.differsFrom(&commit) {
 		c.setCommitTime(previousRead, now)
@@ -57,8 +58,8 @@ func (c *LastCommit) Infer(commit model.Commit, after, now model.Instant) {
 	c.store(commit)
 }
 
-// setCommitTime records that the commit was made between after and before. The width of that range is rounded up to
-// a power of two, so that it fits into a byte.
+// setCommitTime records that the commit was made between after and before. The width of that range is rounded up to a
+// power of two, so that one byte can hold its exponent.
 func (c *LastCommit) setCommitTime(after, before model.Instant) {
 	width := max(0, before.Sub(after))
 	c.after = after
@@ -149,8 +150,8 @@ func (c *LastCommit) ExpiryFacts(topic string) Commit {
 
 func unknownIfZero(t model.Instant) model.Maybe[model.Instant] { return model.MaybeOf(t, t != 0) }
 
-// MadeAfter returns the earliest time at which the commit may have been made. It returns 0 unless this process has dated
-// the commit by reading the group's offsets.
+// MadeAfter returns the earliest time at which the commit may have been made. It returns 0 unless this process has
+// dated the commit by reading the group's offsets.
 func (c *LastCommit) MadeAfter() model.Instant {
 	if c.inferred {
 		return 0

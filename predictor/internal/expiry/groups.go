@@ -21,12 +21,12 @@ import (
 //   - Deleted: the group vanished before its offsets could expire. It is dropped after recentPolls.
 //   - Restored: the group is known only from a checkpoint. Revive and KeepExpired can make it expired.
 //
-// Listed, expired and deleted groups are in all. Gone and restored groups are in saved. A group leaves saved when it
-// enters all.
+// Listed, expired and deleted groups are in the map all. Gone and restored groups are in the map saved. No group moves
+// into the first map without leaving the second.
 type Groups struct {
 	policy          policy
 	all             map[string]*group
-	sorted          []namedGroup                // This caches all in the order of the names. It is nil if outdated.
+	sorted          []namedGroup                // This caches the map all, sorted by name. It is nil if outdated.
 	saved           map[string]checkpoint.Group // These groups are gone, or were restored and not listed since.
 	listedAt        model.Instant               // All groups of the shard were last listed at this time; 0 if never.
 	restoredAt      model.Instant               // The restored checkpoint is from this time; 0 without a checkpoint.
@@ -103,6 +103,7 @@ func (gs *Groups) Observe(s *model.Snapshot, poll model.Millis, commits func(sel
 }
 
 // addListed starts to track a group that a poll has listed, and continues from the group's checkpoint if it has one.
+// poll is the poll interval.
 func (gs *Groups) addListed(name string, polledAt model.Instant, poll model.Millis) *group {
 	saved, existed := gs.saved[name]
 	g := &group{lastMembersAt: unknownIfZero(saved.Busy), emptiedAt: saved.Emptied, createdAt: saved.Began}
@@ -164,7 +165,8 @@ func (gs *Groups) byName() []namedGroup {
 	return gs.sorted
 }
 
-// observeUnlisted marks each group that has just vanished as expired or as deleted.
+// observeUnlisted marks each group that has just vanished as expired or as deleted. poll is the poll interval, and
+// commits must return the last commits of each group whose name its argument selects.
 func (gs *Groups) observeUnlisted(s *model.Snapshot, poll model.Millis, commits func(func(string) bool) map[string][]Commit) {
 	gs.dropUnlisted(s, poll)
 	vanished := map[string]*group{}
@@ -211,7 +213,8 @@ func (gs *Groups) dropUnlisted(s *model.Snapshot, poll model.Millis) {
 }
 
 // mayHaveExpired reports whether the expiry of its offsets can explain why a group has vanished. The group may have
-// had members at the previous poll: old commits of a consumer or streams group expire as soon as its last member leaves.
+// had members at the previous poll: old commits of a consumer or streams group expire as soon as its last member
+// leaves.
 func (gs *Groups) mayHaveExpired(g *group, commits []Commit, now model.Instant) bool {
 	if gs.policy.retention == 0 || g.listed.Kind == model.KindShare {
 		return false
@@ -222,7 +225,7 @@ func (gs *Groups) mayHaveExpired(g *group, commits []Commit, now model.Instant) 
 		return true
 	}
 	at, known := gs.expiresIfEmpty(g, commits).Get()
-	if !known {
+	if !known { // Only a classic group that just had members cannot have expired: its period starts when they leave.
 		return !g.listed.HasMembers() || g.listed.Kind != model.KindClassic
 	}
 	return at <= now
@@ -294,8 +297,8 @@ func (gs *Groups) CannotExpire(name string, c Commit, written model.Maybe[model.
 	periodStart := c.after.Or(0)
 	emptyClassic := g.listed.Kind == model.KindClassic && !g.listed.HasMembers()
 	if emptyClassic && !gs.policy.byCommitTime {
-		// If the group ever had members, the period starts when the last one left, and a later commit by an
-		// operator postpones nothing.
+		// If the group ever had members, the retention period of its offsets starts when the last one left, and a later
+		// commit by an operator postpones nothing.
 		hadMembers := g.listed.ProtocolType != ""
 		if lastMembersAt, ok := g.lastMembersAt.Get(); ok && hadMembers {
 			return lastMembersAt.Add(retention) > coordinatorNow

@@ -9,7 +9,7 @@ type Schedule struct {
 	newest Commit // This is the group's latest commit on any partition.
 }
 
-// Schedule returns the schedule of a group. Add all its commits before the first use.
+// Schedule returns the expiry schedule of a group's offsets. Add all the group's commits before the first use.
 func (gs *Groups) Schedule(name string) Schedule {
 	return Schedule{policy: gs.policy, group: gs.all[name]}
 }
@@ -21,8 +21,9 @@ func (s *Schedule) Add(c Commit) {
 	}
 }
 
-// EarliestExpiry returns the earliest expiry of a committed offset that still existed at seenAt. If the offset should have
-// expired before seenAt, its retention period was restarted without a poll noticing: renewed is true and at is unknown.
+// EarliestExpiry returns the earliest expiry of a committed offset that still existed at seenAt. If the offset should
+// have expired before seenAt, its retention period was restarted without a poll noticing: renewed is true and at is
+// unknown.
 func (s *Schedule) EarliestExpiry(c Commit, seenAt model.Instant) (at model.Maybe[model.Instant], renewed bool) {
 	g := s.group
 	switch {
@@ -37,7 +38,8 @@ func (s *Schedule) EarliestExpiry(c Commit, seenAt model.Instant) (at model.Mayb
 	if !s.outlasted(at, seenAt) {
 		return at, false
 	}
-	// The offset has outlasted its earliest expiry. Only outlasting its latest possible expiry proves a renewal.
+	// The offset has outlasted its earliest expiry. Only outlasting its latest possible expiry proves that its
+	// retention period was restarted.
 	c.after = model.MaybeOf(c.after.Or(0).Add(c.spread), c.after.IsKnown())
 	latest := s.policy.expires(&g.listed, model.MaybeOf(leftBy, leftAfter.IsKnown()), []Commit{c})
 	if s.outlasted(latest, seenAt) {
@@ -56,9 +58,9 @@ func (s *Schedule) lastMemberLeft() (after model.Maybe[model.Instant], by model.
 	return g.lastMembersAt, max(g.emptiedAt, g.lastMembersAt.Or(0))
 }
 
-// ExpiryIfRenewed returns the earliest expiry of an offset on the assumption that its consumer committed it again and again
-// until it stopped, as Kafka's Java consumer does. The result is unknown if the group still has members, or if the
-// offset should have expired by seenAt even on that assumption.
+// ExpiryIfRenewed returns the earliest expiry of an offset on the assumption that its consumer committed it again and
+// again until it stopped, as Kafka's Java consumer does. The result is unknown if the group still has members, or if
+// the offset should have expired by seenAt even on that assumption.
 func (s *Schedule) ExpiryIfRenewed(seenAt model.Instant) model.Maybe[model.Instant] {
 	g, retention := s.group, s.policy.retention
 	// The consumer's last commit was made between from and until.

@@ -71,8 +71,9 @@ func (s *GroupActivity) Apply(g *model.Group) {
 	*s = GroupActivity{pairs: s.pairs[:0]}
 }
 
-// unusedTopics returns the topics that were left or found lost, and on which no offset has changed since. A topic is
-// left as a whole, because the command that cleans up deletes the offsets of all its partitions.
+// unusedTopics returns the topics that the group went on without, or whose offset was below the log start when first
+// seen, and on which no offset has changed since. A topic is left as a whole, because the command that cleans up
+// deletes the offsets of all its partitions.
 func (s *GroupActivity) unusedTopics() (unused map[string]bool) {
 	for _, pair := range s.pairs {
 		if pair.activity.Left || pair.activity.FoundLost {

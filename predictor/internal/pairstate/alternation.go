@@ -20,8 +20,9 @@ type alternation struct {
 	moreThanTwo bool          // More than two consumers commit, so a backward move need not end at the slowest.
 }
 
-// observeAlternation reports whether an offset was committed by one of the faster of several consumers. It starts an
-// alternation if the offset has moved back. It must be called while q.offset is still the previous offset.
+// observeAlternation reports whether an offset was committed by one of the faster of several consumers. If the offset
+// has moved back, it starts an alternation, which follows the slowest of those consumers. It must be called while
+// q.offset is still the previous offset.
 func (q *Pair) observeAlternation(offset model.Offset, at model.Instant) (byFasterConsumer bool) {
 	if a := q.rare().alternation; a != nil {
 		return a.observe(q.offset, offset, at)
@@ -63,8 +64,8 @@ func (a *alternation) observe(previous, offset model.Offset, at model.Instant) (
 	return true
 }
 
-// movedBack records that the committed offset has moved back by distance, to offset. That confirms the alternation, and
-// shows how far apart the consumers are.
+// movedBack records that the committed offset has moved back by distance, to offset. That confirms that several
+// consumers overwrite each other's commits, and shows how far apart they are.
 func (a *alternation) movedBack(offset, distance model.Offset, at model.Instant) {
 	// An offset well below that of the supposedly slowest consumer belongs to yet another consumer.
 	if a.confirmed && offset < a.slowest-a.largestMove/slowerDivisor {

@@ -57,15 +57,16 @@ func (q *Pair) Save() Checkpoint {
 	return c
 }
 
-// adjustForReset changes the offset in a checkpoint so that a recent jump of the committed offset is counted exactly
-// once, even if the process restarts now.
+// adjustForReset changes the offset in a checkpoint so that a recent jump of the committed offset over deleted records
+// is counted exactly once, even if the process restarts now.
 func (q *Pair) adjustForReset(c *Checkpoint) {
 	tracker := q.resets.tracker
 	if tracker == nil {
 		return
 	}
 	// A jump that was counted since the last poll must not be found again after a restart.
-	if tracker.JumpedSince(q.readAt) && q.offset < c.Counted {
+	jumpCountedSincePoll := tracker.JumpedSince(q.readAt) && q.offset < c.Counted
+	if jumpCountedSincePoll {
 		c.Offset.Value = tracker.Committed()
 		c.Counters.BelowSince = 0
 	}

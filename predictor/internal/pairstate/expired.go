@@ -16,8 +16,8 @@ func (q *Pair) Expired() bool {
 // Expiry returns the earliest expiry of the committed offset as noted by SetExpiry, or 0.
 func (q *Pair) Expiry() model.Instant { return q.rare().expires }
 
-// SetExpiry notes the earliest expiry of the committed offset, or 0 for none. A later poll can then tell that the offset
-// may have expired unseen.
+// SetExpiry notes the earliest expiry of the committed offset, or 0 for none. A later poll can then tell that the
+// offset may have expired unseen.
 func (q *Pair) SetExpiry(at model.Instant) {
 	if at != q.Expiry() {
 		q.editRare().expires = at
@@ -67,7 +67,7 @@ func (q *Pair) mayHaveReset(poll *Poll) bool {
 	if poll.Retired || !poll.Absence.Expiring {
 		return false
 	}
-	if q.lastIdleAt(poll) < q.readAt { // Members have kept the offset, even if it was missing from the responses.
+	if q.lastIdleAt(poll) < q.readAt { // Members have kept the offset from expiring since it was last read.
 		return false
 	}
 	if q.Expired() {
@@ -85,7 +85,8 @@ func (q *Pair) mayHaveReset(poll *Poll) bool {
 }
 
 // mayHaveStartedBeforeRestore reports whether a consumer with assign() may have started without an offset shortly
-// before protect committed the expired offset again. A member cannot have, because it would have made that commit fail.
+// before protect committed the expired offset again. A group member cannot have started then, because Kafka would have
+// rejected protect's commit.
 func (q *Pair) mayHaveStartedBeforeRestore(poll *Poll) bool {
 	restoredAt := q.rare().restoredAt
 	return restoredAt != 0 && q.readAt.Sub(restoredAt) <= maxCommitDelayAfterRestore && hasOnlyCommitted(poll.Group)
@@ -95,8 +96,9 @@ func (q *Pair) mayHaveStartedBeforeRestore(poll *Poll) bool {
 func hasOnlyCommitted(g *model.Group) bool { return !g.HasMembers() && g.ProtocolType == "" }
 
 // countReturn counts and returns what a group has passed over, if it commits again after it may have had no offset. The
-// records that were deleted meanwhile are lost. If the commit is beyond the group's backlog, the group has either read
-// or skipped that backlog. countReturn must be called before the pair stores the commit.
+// records that were deleted meanwhile are lost. If the commit is beyond the group's backlog (its unread records still
+// in the log), the group has either read or skipped that backlog. countReturn must be called before the pair stores the
+// commit.
 func (q *Pair) countReturn(poll *Poll) []Loss {
 	if !q.mayHaveReset(poll) {
 		return nil
@@ -113,7 +115,8 @@ func (q *Pair) countReturn(poll *Poll) []Loss {
 
 	loss := q.deletedWhileAway(poll, previous)
 	restart := q.describeRestart(poll, loss.To, commit)
-	// A client that commits only where it has read cannot reach the old log end by a reset.
+	// A commit with a leader epoch follows a record that was read. After a reset to the log end, that record would lie
+	// beyond the old log end, so a commit at or below it shows that the group has read its backlog.
 	hasRead := q.Assumed() && restart.HasEpoch && restart.Committed <= restart.End
 	if restart.AtEnd() && !hasRead {
 		loss.Skipped = commit.Offset - loss.To
@@ -186,15 +189,16 @@ func (q *Pair) longestCommitInterval(log *history.Log, now model.Instant) model.
 	return min(reset.MaxCommitInterval, history.TimeScale(log, now)/commitLagDivisor)
 }
 
-// CountUnseenReturn records that a group may have skipped its backlog, because it may have had no usable offset while no
-// poll watched it. from is where the group was before, and expired says whether that offset had expired. The group has
-// either read or skipped its backlog if it is now beyond half of it; half allows for the records that have arrived
+// CountUnseenReturn records that a group may have skipped its backlog, because it may have had no usable offset while
+// no poll watched it. from is where the group was before, and expired says whether that offset had expired. The group
+// has either read or skipped its backlog if it is now beyond half of it; half allows for the records that have arrived
 // since it returned. Otherwise the result is nil.
 func (q *Pair) CountUnseenReturn(log *history.Log, from model.Offset, expired bool, now model.Instant) []Loss {
 	unread := max(from, log.Start())
 	passed := q.offset - unread
 	backlog := log.End() - unread
-	if passed <= 0 || 2*passed < backlog {
+	passedHalf := passed > 0 && 2*passed >= backlog
+	if !passedHalf {
 		return nil
 	}
 	loss := Loss{At: now, From: from, To: unread, Skipped: passed, Inferred: true, MaybeRead: true, Expired: expired}

@@ -2,8 +2,8 @@ package pairstate
 
 import "kafka-retention-exporter/model"
 
-// observeStale updates the pair with a poll in which the offset of an external source is out of date. That offset is all
-// that is known of the consumer, so it is forecast, but it counts no loss.
+// observeStale updates the pair with a poll in which the offset of an external source (one that stores offsets outside
+// Kafka) is out of date. That offset is all that is known of the consumer, so it is forecast, but it counts no loss.
 func (q *Pair) observeStale(poll *Poll) {
 	commit, read := poll.Commit.Get()
 	if !read {
@@ -34,9 +34,10 @@ func (q *Pair) sourceHadGap(poll *Poll) bool {
 	return poll.Snapshot.Started.Sub(q.readAt) > sourceGapPolls*poll.Partition.Log().Poll()
 }
 
-// sourceMayHaveRemainder reports whether the unread offsets of an external source may be a Remainder. Such a source has
-// no members to show that its consumer runs. So more than maxMarkers offsets qualify only if a Kafka Connect worker has
-// written to the source since the log last grew or, if it never grew, since the offset was first seen.
+// sourceMayHaveRemainder reports whether the unread offsets of an external source may be a Remainder: only transaction
+// markers and aborted records. Such a source has no members to show that its consumer runs. So more than maxMarkers
+// offsets qualify only if a Kafka Connect worker has written to the source since the log last grew or, if it never
+// grew, since the offset was first seen.
 func (q *Pair) sourceMayHaveRemainder(poll *Poll) bool {
 	log := poll.Partition.Log()
 	if log.End()-q.offset <= maxMarkers {
@@ -50,8 +51,8 @@ func (q *Pair) sourceMayHaveRemainder(poll *Poll) bool {
 }
 
 // backdate tells the consumption history since when an external consumer has left records unread, if its source records
-// when it last stored offsets. That time is no earlier than the first unread record, because a job on an idle topic
-// stores no offsets either.
+// when it last stored offsets. The time that it passes on is no earlier than the first unread record, because a job on
+// an idle topic stores no offsets either.
 func (q *Pair) backdate(poll *Poll) {
 	progressedAt, dated := poll.Group.Progressed.Get()
 	if !dated || !q.consumer.State().Unmoved {

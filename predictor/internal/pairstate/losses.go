@@ -32,33 +32,35 @@ type Counters struct {
 	Last       model.Instant // Last is when offsets were last lost, or skipped in a way that pages; 0 if never.
 }
 
-// BelowLogStart reports whether the committed offset is below the log start. It is false if the gap may be a transaction marker
-// or is otherwise in doubt; see Doubt.
+// BelowLogStart reports whether the committed offset is below the log start. It is false if the gap may be a
+// transaction marker or is otherwise in doubt; see Doubt.
 func (c Counters) BelowLogStart() bool { return c.BelowSince != 0 }
 
 // lossCounter makes sure that each deleted offset is counted once. It starts at the first log start that is read for
 // the pair. From then on, the pair is either within the log or below the log start, which sets BelowSince until the
 // committed offset is within the log again.
 //
-// Invariant: no offset below countedUpTo is counted again, and countedUpTo only rises until the pair starts over on a new log
-// or without an offset.
+// Invariant: no offset below countedUpTo is counted again, and countedUpTo only rises until the pair starts over on a
+// new log or without an offset.
 type lossCounter struct {
 	Counters
 	countedUpTo model.Offset // countedUpTo is the highest log start whose deletions are accounted for.
-	hasBaseline bool         // The field countedUpTo has its first value.
-	// The last two fields have nothing to do with losses. They are here because they fit into the padding.
+	hasBaseline bool         // setBaseline has given countedUpTo its first value.
+	// The last two fields have nothing to do with losses. They are here because they fit into the struct's padding,
+	// which saves memory.
 	held      Held
 	passStart uint32 // passStart is Pair.PassStart as a Unix time in seconds, or 0.
 }
 
-// markBelowLogStart records that the offset is below the log start. It keeps the time at which that was first recorded.
+// markBelowLogStart records that the offset is below the log start. BelowSince keeps the time at which that was first
+// recorded.
 func (c *lossCounter) markBelowLogStart(now model.Instant) { c.BelowSince = cmp.Or(c.BelowSince, now) }
 
 // markCountedUpTo records that the deletion of the offsets below end is accounted for.
 func (c *lossCounter) markCountedUpTo(end model.Offset) { c.countedUpTo = max(c.countedUpTo, end) }
 
-// setBaseline starts counting at the given log start, so that what was deleted before the pair was first seen does not count.
-// Only the first call has an effect.
+// setBaseline starts counting at the given log start, so that what was deleted before the pair was first seen does not
+// count. Only the first call has an effect.
 func (c *lossCounter) setBaseline(logStart model.Offset) {
 	if !c.hasBaseline {
 		c.hasBaseline = true
@@ -71,7 +73,8 @@ func (c *lossCounter) setBaseline(logStart model.Offset) {
 // of one offset counts only if that is known to be false.
 func (c *lossCounter) observe(offset, logStart model.Offset, isMarker model.Maybe[bool], now model.Instant) (lost model.Offset) {
 	c.setBaseline(logStart)
-	if logStart-offset == 1 && !c.BelowLogStart() && isMarker.Or(true) {
+	mayBeOnlyMarker := logStart-offset == 1 && !c.BelowLogStart() && isMarker.Or(true)
+	if mayBeOnlyMarker {
 		if isMarker.IsKnown() { // Otherwise the offset may still count, once the gap has grown.
 			c.markCountedUpTo(logStart)
 		}
@@ -87,8 +90,8 @@ func (c *lossCounter) observe(offset, logStart model.Offset, isMarker model.Mayb
 	return lost
 }
 
-// markerBelowStart returns whether the last deleted offset was a transaction marker. That is unknown unless the leader's
-// log files are read.
+// markerBelowStart returns whether the last deleted offset was a transaction marker. That is unknown unless the
+// leader's log files are read.
 func markerBelowStart(part *logstate.Partition) (isMarker model.Maybe[bool]) {
 	if files := part.Leader().Files; files != nil && files.Below.Start == part.Log().Start() {
 		isMarker = files.Below.Marker
@@ -117,7 +120,7 @@ func (q *Pair) Doubt(part *logstate.Partition, next model.Offset) Doubt {
 	if gap <= 0 {
 		return NoDoubt
 	}
-	if gap > 1 || q.share != nil { // A current offset with this gap would have been judged when it was read.
+	if gap > 1 || q.share != nil { // Had a poll read the offset since the deletion, it would have judged the gap.
 		return OldOffset
 	}
 	// After a known marker, and for a required group, the records that follow the gap still need a forecast.
@@ -141,7 +144,8 @@ func (q *Pair) countDeleted(poll *Poll) []Loss {
 		return nil
 	}
 	// A group that is still processing what it had fetched shows with its next commits how much it has really missed.
-	if q.resets.tracker != nil && q.resets.tracker.ShouldDelayCounting() && logStart-offset > 1 {
+	moreThanMarker := logStart-offset > 1 // A single deleted offset may be a transaction marker.
+	if q.resets.tracker != nil && q.resets.tracker.ShouldDelayCounting() && moreThanMarker {
 		q.counter.markBelowLogStart(now)
 		return nil
 	}
@@ -156,8 +160,8 @@ func (q *Pair) countDeleted(poll *Poll) []Loss {
 	return q.countLoss(Loss{At: now, From: logStart - lost, To: logStart, Lost: lost})
 }
 
-// countDeletedOfShareGroup counts and returns what was newly deleted before a share group acknowledged it. offset is the
-// first that may be unacknowledged. Nothing is counted in a poll that did not read the log end.
+// countDeletedOfShareGroup counts and returns what was newly deleted before a share group acknowledged it. offset is
+// the first that may be unacknowledged. Nothing is counted in a poll that did not read the log end.
 func (q *Pair) countDeletedOfShareGroup(poll *Poll, offset model.Offset) []Loss {
 	if !poll.hasFreshEnd() {
 		return nil
@@ -174,7 +178,7 @@ func (q *Pair) countDeletedOfShareGroup(poll *Poll, offset model.Offset) []Loss 
 func (q *Pair) lostBeforeFirstSeen(poll *Poll) []Loss {
 	log := poll.Partition.Log()
 	from := q.remainder.NextToRead(q.offset)
-	mayBeRemainder := log.End()-from <= maxRemainder
+	mayBeRemainder := log.End()-from <= maxRemainder // So few offsets may be only markers and aborted records.
 	hasExactGap := q.share == nil && !q.fromEarlierTopic
 	if !q.counter.BelowLogStart() || mayBeRemainder || !hasExactGap {
 		return nil
@@ -215,8 +219,8 @@ func (q *Pair) countGaps(g *model.Group, gaps []reset.Gap) (losses []Loss) {
 	return losses
 }
 
-// countLoss adds a loss to the counters, and returns it with Topic and FromTime filled in. It returns nil if the loss has
-// neither lost nor skipped offsets.
+// countLoss adds a loss to the counters, and returns it with Topic and FromTime filled in. It returns nil if the loss
+// has neither lost nor skipped offsets.
 func (q *Pair) countLoss(loss Loss) []Loss {
 	if loss.Lost <= 0 && loss.Skipped == 0 {
 		return nil

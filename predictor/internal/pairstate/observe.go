@@ -14,11 +14,11 @@ type Poll struct {
 	Snapshot     *model.Snapshot
 	Group        *model.Group
 	Key          model.PartitionKey
-	Partition    *logstate.Partition      // The partition has observed this poll already.
+	Partition    *logstate.Partition      // Partition is already updated with this poll.
 	Commit       model.Read[model.Commit] // Commit is the pair's committed offset. An earlier poll may have read it.
 	PreviousRead model.Instant            // PreviousRead is when the group's offsets were last read before, or 0.
 	Absence      expiry.Absence           // Absence tells when earlier polls saw the group absent or without members.
-	Retired      bool                     // The pair looks retired, and its group is not required to read the topic.
+	Retired      bool                     // The group seems to have given up the topic, and need not read it.
 }
 
 // hasFreshEnd reports whether the partition's leader returned the high watermark in this poll.
@@ -115,7 +115,7 @@ func (q *Pair) observeCommit(poll *Poll, commit model.Commit) {
 	} else {
 		q.beyondEnd = 0
 	}
-	if byFasterConsumer { // The consumption history follows only the slowest consumer.
+	if byFasterConsumer { // Of several consumers that commit here, only the slowest one's rate is tracked.
 		q.consumer.SkipPoll()
 	} else {
 		q.observeConsumption(poll, moved)
@@ -132,7 +132,7 @@ func (q *Pair) dateCommit(poll *Poll, commit model.Commit, readAt model.Instant)
 		q.commit.Infer(commit, poll.Absence.Listed, readAt)
 	case isNew: // The group had no offset here when its offsets were last read.
 		q.commit.Observe(commit, isNew, poll.PreviousRead, readAt)
-	case q.commit.Seen():
+	case q.commit.Seen(): // This process read the previous offset, at q.readAt.
 		q.commit.Observe(commit, isNew, q.readAt, readAt)
 	default: // The previous offset comes from a checkpoint.
 		q.commit.Resume(commit, q.readAt, readAt)
@@ -140,8 +140,8 @@ func (q *Pair) dateCommit(poll *Poll, commit model.Commit, readAt model.Instant)
 }
 
 // interpretCommit returns the first offset that the group may not have read, given its commit. That is the committed
-// offset, unless the commit is obsolete or a share group's. It notes which of those cases applies, and whether the
-// offset is still the one from an earlier topic of this name.
+// offset, unless the commit is obsolete (it moves back to a long deleted offset) or a share group's. It notes which of
+// those cases applies, and whether the offset is still the one from an earlier topic of this name.
 func (q *Pair) interpretCommit(poll *Poll, commit model.Commit, readAt model.Instant) model.Offset {
 	log := poll.Partition.Log()
 	offset := commit.Offset
@@ -162,13 +162,15 @@ func (q *Pair) interpretCommit(poll *Poll, commit model.Commit, readAt model.Ins
 	return q.share.observe(commit, log)
 }
 
-// observeConsumption passes the slowest consumer's offset to the consumption history. moved says whether the committed
-// offset changed in this poll.
+// observeConsumption passes the committed offset to q.consumer, which learns from it how fast the group reads. If
+// several consumers overwrite each other's commits, it passes the offset of the slowest. moved says whether the
+// committed offset changed in this poll.
 func (q *Pair) observeConsumption(poll *Poll, moved bool) {
 	log := poll.Partition.Log()
 	slowest := q.SlowestOffset(log)
 	// A consumer that stays below the log start reads nothing, or only what it had fetched before.
-	if q.counter.BelowLogStart() && slowest < log.Start() {
+	staysBelowLogStart := q.counter.BelowLogStart() && slowest < log.Start()
+	if staysBelowLogStart {
 		return
 	}
 	q.consumer.Observe(log, poll.Partition.Bases(), consumer.Reading{

@@ -35,17 +35,17 @@ import (
 //	Assume                          any state -> assumed
 //	ForgetAssumed, Recreate         any state -> no offset
 //
-// Apart from these states, the offset may be below the log start (see Counters.BelowLogStart), and the group may have stopped
-// using it (see Activity).
+// Apart from these states, the offset may be below the log start (see Counters.BelowLogStart), and the group may have
+// stopped using it (see Activity).
 //
-// Invariants: a pair is never both known and assumed. The counts of lost and skipped offsets never decrease, and no
-// transition clears them. Each deleted offset counts as lost at most once; see lossCounter.
+// Invariants: a pair never has both a committed and an assumed offset. The counts of lost and skipped offsets never
+// decrease, and no transition clears them. Each deleted offset counts as lost at most once; see lossCounter.
 //
 // There may be 100,000 pairs, so the rare parts are behind pointers, and the small fields are adjacent.
 type Pair struct {
 	topic            model.TopicID // topic is the id of the topic that the pair was last observed on.
 	offset           model.Offset  // offset is the first offset that the group may not have read.
-	readAt           model.Instant // readAt is when the coordinator last returned the offset, or showed that there is none.
+	readAt           model.Instant // readAt is when the coordinator last returned the offset or showed there is none.
 	offsetKnown      bool          // The field offset holds a committed offset.
 	offsetRemoved    bool          // The coordinator no longer has the offset.
 	fromEarlierTopic bool          // The offset was committed on an earlier topic of this name.
@@ -70,7 +70,7 @@ type uncommonState struct {
 	restoredAt  model.Instant // restoredAt is when protect last committed the expired offset again, or 0.
 }
 
-// rare returns a copy of the uncommon state for reading. It is the zero value for most pairs.
+// rare returns a copy of the fields that few pairs need, for reading. It is the zero value for most pairs.
 func (q *Pair) rare() uncommonState {
 	if q.uncommon == nil {
 		return uncommonState{}
@@ -78,7 +78,7 @@ func (q *Pair) rare() uncommonState {
 	return *q.uncommon
 }
 
-// editRare returns the uncommon state for writing, and allocates it if necessary.
+// editRare returns the fields that few pairs need, for writing, and allocates them if necessary.
 func (q *Pair) editRare() *uncommonState {
 	if q.uncommon == nil {
 		q.uncommon = &uncommonState{}
@@ -125,9 +125,9 @@ func (q *Pair) Offset() Offset {
 // HasOffset reports whether the coordinator had an offset when it was last asked.
 func (q *Pair) HasOffset() bool { return q.offsetKnown && !q.offsetRemoved }
 
-// SlowestOffset returns the offset of the slowest consumer that commits to this pair, which is usually the committed offset.
-// If several consumers overwrite each other's commits, it is the remembered offset of the slowest, but no lower than
-// the log start: only a committed offset proves a loss.
+// SlowestOffset returns the offset of the slowest consumer that commits to this pair, which is usually the committed
+// offset. If several consumers overwrite each other's commits, it is the remembered offset of the slowest, but no lower
+// than the log start: only a committed offset proves a loss.
 func (q *Pair) SlowestOffset(log *history.Log) model.Offset {
 	alternation := q.rare().alternation
 	if alternation == nil {
@@ -221,7 +221,8 @@ func (q *Pair) leaveDeletedLog(old *logstate.DeletedLog, now model.Instant) []Lo
 	return losses
 }
 
-// Held is what the last reports knew of a pair. Each field keeps its value while the forecast lacks the input for it.
+// Held is what the last reports concluded about a pair. Each field keeps its value while the forecast lacks the input
+// for it.
 type Held struct {
 	Losing   bool  // A loss is forecast.
 	HalfUsed bool  // The used share of the retention is above the warning threshold.

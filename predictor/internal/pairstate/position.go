@@ -45,7 +45,8 @@ func (q *Pair) mayBeAtMarkers(part *logstate.Partition) bool {
 }
 
 // hasSkippedMarkers reports whether the pair's position has left all transaction markers behind, so that the next
-// offset is a record. That holds for a required group with a Remainder, which then covers only markers.
+// offset is a record. That holds for a required group with a Remainder, because the Remainder of such a group covers
+// only markers.
 func (q *Pair) hasSkippedMarkers() bool { return q.Required() && q.remainder != nil }
 
 // Required reports whether the group must read the topic, whatever its status.
@@ -98,8 +99,8 @@ func (q *Pair) ObserveStillUncommitted(log *history.Log, now model.Instant) []Lo
 	return q.countLoss(Loss{At: now, From: from, To: log.Start(), Lost: log.Start() - from})
 }
 
-// RecallExpired gives the pair an offset that another process read at readAt, and that has since expired. left says
-// whether the group has gone on without this topic.
+// RecallExpired gives the pair an offset that another process read at readAt, and that has since expired. The parameter
+// left says whether the group has gone on without this topic.
 func (q *Pair) RecallExpired(topic model.TopicID, offset model.Offset, readAt model.Instant, left bool) {
 	counted := max(q.counter.countedUpTo, offset)
 	q.startOver(topic)

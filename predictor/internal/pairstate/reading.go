@@ -53,8 +53,8 @@ func (q *Pair) observePass(poll *Poll, offset model.Offset) {
 	}
 }
 
-// beginsNewPass reports whether a move from the pair's offset to the given offset is a rewind that begins a new pass over
-// a compacted log.
+// beginsNewPass reports whether a move from the pair's offset to the given offset is a rewind that begins a new pass
+// over a compacted log.
 func (q *Pair) beginsNewPass(poll *Poll, offset model.Offset) bool {
 	if offset >= q.offset {
 		return false

@@ -10,9 +10,9 @@ import (
 // "last record + 1" never commits past trailing transaction markers or aborted records, so those offsets look unread. A
 // Remainder is saved in the state file.
 //
-// A pair gets a Remainder when the leader's files show that no record is unread, or when a running consumer leaves a few
-// offsets unread on an idle log. The Remainder is current while the log ends at End, and Followed once the log has
-// grown. It is dropped when the committed offset changes or the log is truncated below End.
+// A pair gets a Remainder when the leader's files show that no record is unread, or when a running consumer leaves a
+// few offsets unread on an idle log. The Remainder covers all that is unread while the log ends at End, and is Followed
+// once the log has grown. It is dropped when the committed offset changes or the log is truncated below End.
 //
 // Invariant: committed offset <= NoRecordsBelow <= End.
 type Remainder struct {
@@ -24,10 +24,12 @@ type Remainder struct {
 	Followed  bool          `json:"f,omitempty"` // Records follow the remainder: the log has grown beyond End.
 }
 
-// CoversAllUnread reports whether nothing but the remainder is unread. r may be nil.
+// CoversAllUnread reports whether nothing is unread but the remainder: offsets at the log end that are probably
+// transaction markers or aborted records. r may be nil.
 func (r *Remainder) CoversAllUnread() bool { return r != nil && !r.Followed }
 
-// NextToRead returns the first offset, at or above the committed offset, that the group is expected to read. r may be nil.
+// NextToRead returns the first offset, at or above the committed offset, that the group is expected to read. It passes
+// over the offsets that r takes for transaction markers or aborted records. r may be nil.
 func (r *Remainder) NextToRead(committed model.Offset) model.Offset {
 	switch {
 	case r == nil:
@@ -66,7 +68,7 @@ func (q *Pair) nextRemainder(poll *Poll, moved bool) *Remainder {
 	if !log.HasOffsets() || q.offset >= log.End() {
 		return r
 	}
-	if q.share != nil || q.fromEarlierTopic { // Neither offset is "last record + 1" of this log.
+	if q.share != nil || q.fromEarlierTopic { // Such an offset was not committed as "last record + 1" of this log.
 		return r
 	}
 	now := max(q.readAt, poll.Snapshot.Started) // A stale external source is not read at every poll.
@@ -81,7 +83,7 @@ func (q *Pair) nextRemainder(poll *Poll, moved bool) *Remainder {
 	if q.Required() {
 		r.keepOnlyMarkers()
 	}
-	if r.CoversAllUnread() && log.Start() > r.NoRecordsBelow { // Retention has deleted offsets that may have been records.
+	if r.CoversAllUnread() && log.Start() > r.NoRecordsBelow { // Deleted offsets may have been records.
 		r.NoRecordsBelow = min(log.Start(), r.End)
 		r.DeletedAt = now
 	}
@@ -107,14 +109,14 @@ func (q *Pair) detectRemainder(r *Remainder, poll *Poll, moved bool, now model.I
 	if exact && r.FirstRecord(q.offset) >= endOfRecords {
 		return noRecordsUpTo(log.End())
 	}
-	// That a required group's few unread offsets are records must be saved: after a restart, it would be unknown when
-	// they arrived, and they would pass for markers.
+	// If a required group's few unread offsets are records, a Remainder must save that fact. After a restart of the
+	// exporter it would be unknown when they arrived, and they would be taken for transaction markers.
 	fewUnexplained := r == nil && unread <= maxMarkers
 	if q.Required() && fewUnexplained && !q.mayBeAtMarkers(poll.Partition) {
 		return recordsBeginAt(q.offset)
 	}
 
-	// The rest is inferred from a consumer that stands still just before the log end.
+	// Without the leader's files, a Remainder is inferred from a consumer that stands still just before the log end.
 	if exact || moved || r.CoversAllUnread() {
 		return r
 	}
@@ -124,9 +126,10 @@ func (q *Pair) detectRemainder(r *Remainder, poll *Poll, moved bool, now model.I
 	if !q.Required() && !q.consumerIsRunning(poll) {
 		return r
 	}
-	foundBelow := q.counter.BelowLogStart() && q.counter.Lost == 0
+	belowSinceFirstSeen := q.counter.BelowLogStart() && q.counter.Lost == 0
 	logIsEmpty := log.Start() == log.End()
-	if logIsEmpty && (!q.counter.hasBaseline || foundBelow) { // The few offsets were deleted before the first poll.
+	// The few offsets were deleted before the first poll.
+	if logIsEmpty && (!q.counter.hasBaseline || belowSinceFirstSeen) {
 		return noRecordsUpTo(log.End())
 	}
 	if q.counter.BelowLogStart() {
@@ -135,8 +138,8 @@ func (q *Pair) detectRemainder(r *Remainder, poll *Poll, moved bool, now model.I
 	return r.inferFromIdleLog(log, &q.consumer, q.offset, now)
 }
 
-// inferFromIdleLog returns a Remainder for the few offsets from the committed offset to the log end, once neither the log
-// nor that offset has moved for longer than usual. Until then it returns r, which may be nil.
+// inferFromIdleLog returns a Remainder for the few offsets from the committed offset to the log end, once neither the
+// log nor that offset has moved for longer than usual. Until then it returns r, which may be nil.
 func (r *Remainder) inferFromIdleLog(log *history.Log, tracker *consumer.Tracker, committed model.Offset, now model.Instant) *Remainder {
 	_, committedAt, seen := tracker.OffsetChangesAgo(0)
 	if !seen {

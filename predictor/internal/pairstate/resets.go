@@ -40,7 +40,7 @@ func (d *resetDetector) observe(q *Pair, poll *Poll) (gaps []reset.Gap) {
 	}
 	reading := q.resetReading(poll, commit.Offset)
 	if d.tracker != nil || q.mayBeOvertaken(poll, &reading) {
-		// The copy stays on the stack unless it is kept: the tracker of a lagging group is usually idle again at once.
+		// Working on a copy saves an allocation: the tracker of a lagging group is usually dropped again at once.
 		tracker := d.resumeTracker(q, poll.Partition.Log())
 		gaps = q.feedResetTracker(&tracker, poll.Group, reading)
 		d.jumped = d.jumped || tracker.JumpedSince(q.readAt)
@@ -63,7 +63,8 @@ func (q *Pair) hasComparableOffset(poll *Poll) bool {
 	return !longRemoved && !q.sourceHadGap(poll)
 }
 
-// resetReading returns the offsets of a poll in the form that a reset.Tracker needs, with notes on how current they are.
+// resetReading returns the offsets of a poll in the form that a reset.Tracker needs, with notes on how current they
+// are.
 func (q *Pair) resetReading(poll *Poll, committed model.Offset) reset.Reading {
 	log := poll.Partition.Log()
 	committedAt, _ := poll.Commit.At()
@@ -76,7 +77,8 @@ func (q *Pair) resetReading(poll *Poll, committed model.Offset) reset.Reading {
 		End:       log.End(),
 		OldStart:  !freshStart,
 		OldEnd:    !poll.hasFreshEnd(),
-		// A deletion and a reset fit between the two reads if the poll was held up, as when another broker hangs.
+		// If the poll was held up, as when another broker hangs, a deletion and a reset may both have happened between
+		// the read of the log start and the read of the committed offset.
 		EarlyStart: freshStart && committedAt.Sub(startAt) > minResetTime,
 	}
 	if reading.OldEnd {
@@ -85,8 +87,8 @@ func (q *Pair) resetReading(poll *Poll, committed model.Offset) reset.Reading {
 	return reading
 }
 
-// mayBeOvertaken reports whether retention may have overtaken the group: its offset is or was below the log start, or it
-// has advanced from a place that may have been deleted since the last poll.
+// mayBeOvertaken reports whether retention may have overtaken the group: its offset is or was below the log start, or
+// it has advanced from a place that may have been deleted since the last poll.
 func (q *Pair) mayBeOvertaken(poll *Poll, reading *reset.Reading) bool {
 	if q.counter.BelowLogStart() || reading.Committed < reading.Start {
 		return true
@@ -100,7 +102,8 @@ func (q *Pair) mayBeOvertaken(poll *Poll, reading *reset.Reading) bool {
 	return advanced && startMayHavePassed
 }
 
-// purgesLog reports whether the group deletes the records that it has read, as Kafka Streams does on repartition topics.
+// purgesLog reports whether the group deletes the records that it has read, as Kafka Streams does on repartition
+// topics.
 func (q *Pair) purgesLog(poll *Poll) bool {
 	return q.resets.purges || retention.PurgedByStreams(poll.Key.Topic)
 }
@@ -136,8 +139,8 @@ func (q *Pair) isObsolete(committed, logStart model.Offset, now model.Instant) b
 	return wasReading && now.Sub(state.ActiveAt) <= q.consumer.CommitInterval()+maxObsoleteAge
 }
 
-// resumeTracker returns a copy of the running tracker. If there is none, it starts one from the pair's last poll and from its
-// consumption history.
+// resumeTracker returns a copy of the detector's reset.Tracker. If there is none, it starts one from the offsets of the
+// pair's last poll and from the recent advances of its committed offset.
 func (d *resetDetector) resumeTracker(q *Pair, log *history.Log) reset.Tracker {
 	if d.tracker != nil {
 		return *d.tracker
@@ -147,10 +150,13 @@ func (d *resetDetector) resumeTracker(q *Pair, log *history.Log) reset.Tracker {
 	if firstSampleAt, _, ok := log.HighWatermarks().First(); ok && firstSampleAt.Sub(last.At) < log.Poll() {
 		last.End = model.Offset(log.HighWatermarks().At(last.At))
 	}
-	if q.counter.BelowLogStart() && last.Start <= q.offset { // The process restarted before the loss was counted.
+	// Counting a loss raises countedUpTo above the offset. If that is still to come, as when the exporter restarted
+	// while it delayed the count, countedUpTo is not the last poll's log start, so the present one is used.
+	lossNotCountedYet := q.counter.BelowLogStart() && q.counter.countedUpTo <= q.offset
+	if lossNotCountedYet {
 		last.Start = log.Start()
 	}
-	advancedAt := last.At
+	advancedAt := last.At // This is when the committed offset last rose, or the last poll if that is unknown.
 	if offset, _, ok := q.consumer.OffsetChangesAgo(0); ok && offset == last.Committed {
 		advancedAt = q.consumer.State().ActiveAt
 	}
@@ -178,7 +184,8 @@ func (q *Pair) feedResetTracker(tracker *reset.Tracker, g *model.Group, reading 
 	return tracker.Observe(reading)
 }
 
-// SetSampled records whether ObserveSample will be called before the next poll. If so, it turns the reset detector on.
+// SetSampled records whether the pair's offsets will be read again, and passed to ObserveSample, before the next poll.
+// If so, it turns the reset detector on.
 func (q *Pair) SetSampled(log *history.Log, sampled bool) {
 	q.resets.sampled = sampled
 	if sampled {
@@ -186,8 +193,8 @@ func (q *Pair) SetSampled(log *history.Log, sampled bool) {
 	}
 }
 
-// ObserveSample passes offsets that were read between two polls to the reset detector, and counts and returns the losses
-// that they show.
+// ObserveSample passes offsets that were read between two polls to the reset detector, and counts and returns the
+// losses that they show.
 func (q *Pair) ObserveSample(g *model.Group, sample model.OffsetSample) []Loss {
 	if q.resets.tracker == nil {
 		return nil

@@ -10,8 +10,8 @@ import (
 // can stay below the log start. The broker's count of unacknowledged offsets is exact (verified on Kafka 4.4.0).
 //
 // The group is within the log while the log holds at least as many offsets as are unacknowledged. Otherwise an episode
-// of loss begins, and lasts until the group is within the log again. Without the count, or with a gap of one offset, the
-// loss is in doubt and not counted.
+// of loss begins, and lasts until the group is within the log again. Without the count, or with a gap of one offset,
+// the loss is in doubt and not counted.
 //
 // Invariant: every offset below max(start, finished) is acknowledged.
 type shareState struct {
@@ -51,10 +51,10 @@ func (s *shareState) observe(commit model.Commit, log *history.Log) model.Offset
 	return s.skipFinished(s.start)
 }
 
-// newlyLost returns how many offsets a share group has lost since the last call, and updates counter's state but not its
-// totals. offset is the first that may be unacknowledged, and unfinished is the broker's count of unacknowledged offsets.
-// A loss is certain only if that count exceeds what the log holds; its upper bound is then returned. The log start must
-// have been read before the group's offsets, and the log end after them.
+// newlyLost returns how many offsets a share group has lost since the last call, and updates counter, except for its
+// totals of lost and skipped offsets. offset is the first that may be unacknowledged, and unfinished is the broker's
+// count of unacknowledged offsets. A loss is certain only if that count exceeds what the log holds; its upper bound is
+// then returned. The log start must have been read before the group's offsets, and the log end after them.
 func (s *shareState) newlyLost(
 	counter *lossCounter, log *history.Log, offset model.Offset, unfinished model.Maybe[model.Offset], now model.Instant,
 ) model.Offset {
@@ -67,7 +67,8 @@ func (s *shareState) newlyLost(
 	withinLog := offset >= logStart
 	mayAllBeInLog := hasCount && unacknowledged <= log.End()-logStart
 	if withinLog || mayAllBeInLog {
-		// The deleted offsets are settled if the group is past them, or if an episode that counted them ends.
+		// The deleted offsets can no longer count as lost if the group is past them, or if they were counted while the
+		// group was below the log start.
 		if withinLog || counter.BelowLogStart() {
 			counter.markCountedUpTo(logStart)
 			s.episode = 0

@@ -6,8 +6,8 @@ import "kafka-retention-exporter/model"
 // poll may be a race between the reads of the two offsets.
 const beyondEndPolls = 2
 
-// missingPolls is for how many polls an offset may be absent from the coordinator's responses and still be compared with
-// the next one. After a longer absence it was really removed.
+// missingPolls is for how many polls an offset may be absent from the coordinator's responses and still be compared
+// with the next one. After a longer absence it was really removed.
 const missingPolls = 5
 
 // maxObsoleteAge is how long, beyond its commit interval, a group with unread records may stay at a long deleted offset
@@ -27,7 +27,8 @@ const minResetTime = model.Millis(200)
 // sourceGapPolls is how many polls without a current offset make a gap in an external source's history.
 const sourceGapPolls = 3
 
-// These constants decide whether the last few unread offsets of an idle log are a Remainder, and so probably no records.
+// These constants decide whether the last few unread offsets of an idle log are a Remainder, and so probably no
+// records.
 const (
 	// Up to maxMarkers trailing offsets are assumed to be transaction markers, and raise no warning.
 	maxMarkers = 2
@@ -45,8 +46,8 @@ const (
 
 // These constants describe several consumers that overwrite each other's commits; see alternation.
 const (
-	// An alternation ends when the offset has not returned to the slowest consumer's for both alternationPolls polls and
-	// alternationTime. That time covers consumers that commit once a minute.
+	// An alternation ends when the offset has not returned to the slowest consumer's for both alternationPolls polls
+	// and alternationTime. That time covers consumers that commit once a minute.
 	alternationPolls = 20
 	alternationTime  = model.Millis(180_000)
 	// The slowest consumer trails the committed offset by at most maxLeadFactor times the largest backward move. The

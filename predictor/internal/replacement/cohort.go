@@ -15,12 +15,12 @@ import (
 // do not take quadratic time.
 type cohort struct {
 	members  []Group // The most recently active member comes first.
-	taken    int     // The first taken members have each been matched with a group that they replace.
-	doubtful int     // The first doubtful members could also have replaced a group that was left without a successor.
+	taken    int     // members[:taken] have each been matched with a group that they replace.
+	doubtful int     // members[:doubtful] could also have replaced a group that was left without a successor.
 }
 
-// cohortsByTopic divides the groups whose start polls have seen into cohorts, and returns for each topic the cohorts
-// that have an offset on it. groups must be sorted with the most recently active group first.
+// cohortsByTopic divides the groups with a known creation time into cohorts (same start, same topics), and returns for
+// each topic the cohorts that have an offset on it. groups must be sorted with the most recently active group first.
 func cohortsByTopic(groups []Group) map[string][]*cohort {
 	type identity struct {
 		began                 model.Maybe[model.Instant]
@@ -78,8 +78,9 @@ func (c *cohort) hasSuccessorFor(old Group) bool {
 	return c.taken < len(c.members) && c.members[c.taken].Active >= old.Active
 }
 
-// compareAsSuccessor returns a negative number if the next unmatched member of c is a likelier successor of the group old than the
-// next unmatched member of other. The likelier successor is the group that started closer to the end of old.
+// compareAsSuccessor returns a negative number if the next unmatched member of c is a likelier successor of the group
+// old than the next unmatched member of other. The likelier successor is the group that started closer to the end of
+// old.
 func (c *cohort) compareAsSuccessor(other *cohort, old Group) int {
 	a, b := c.members[c.taken], other.members[other.taken]
 	return cmp.Or(cmp.Compare(handoverGap(a, old), handoverGap(b, old)), lastActiveFirst(a, b))

@@ -19,7 +19,7 @@ type Gap struct {
 type resetTarget int
 
 const (
-	elsewhere resetTarget = iota // Neither value fits. The cause may be a seek, by_duration, or faster reading.
+	elsewhere resetTarget = iota // Neither value explains it. The cause may be a seek, by_duration, or faster reading.
 	earliest                     // The group has resumed at the log start.
 	latest                       // The group has resumed at the log end.
 )
@@ -46,8 +46,8 @@ func (a *advance) exceedsReadable(offsets model.Offset, factor float64) bool {
 	return a.rate.exceeded(Step{offsets, a.after.At.Sub(a.since)}, a.resolution, factor)
 }
 
-// isJump reports whether the committed offset has advanced further than the group can have read. Less evidence is needed
-// if the old offset was seen below the log start, and none if the group had also stopped.
+// isJump reports whether the committed offset has advanced further than the group can have read. Less evidence is
+// needed if the old offset was seen below the log start, and none if the group had also stopped.
 func (a *advance) isJump() bool {
 	offsets := a.after.Committed - a.from
 	if a.seenBelowStart {
@@ -78,9 +78,9 @@ func (a *advance) produceRate() float64 {
 func (a *advance) resetTarget() resetTarget {
 	mayHaveReadAll := a.mayHaveReadAll()
 	// If a required group was stopped below the log start, it may have skipped its backlog, however small that was.
-	inDoubt := a.after.Required && a.seenBelowStart && !a.wasRunning
+	mayHaveSkipped := a.after.Required && a.seenBelowStart && !a.wasRunning
 	switch {
-	case a.passedBacklog() && (inDoubt || !mayHaveReadAll):
+	case a.passedBacklog() && (mayHaveSkipped || !mayHaveReadAll):
 		return latest
 	case mayHaveReadAll:
 		return earliest
@@ -138,6 +138,7 @@ func (a *advance) suggestsReset() bool {
 	}
 	// If the two readings are far apart, the deletion is assumed to lie near the middle between them.
 	deletedAt := a.before.At.Add(max(0, a.after.At.Sub(a.before.At)/2-a.resolution))
+	// The group was reset only if, at its usual rate, it had not reached the new log start by the deletion.
 	return a.resetTarget() != elsewhere && a.from+a.rate.offsetsReadIn(deletedAt.Sub(a.since)) < a.after.Start
 }
 
@@ -155,8 +156,8 @@ func (a *advance) gap() Gap {
 	case latest:
 		ago, readAfter := a.sinceResetToLatest()
 		g.Resumed = max(start, a.after.Committed-readAfter)
-		hadTime := a.uncommitted > promptCommit && beyondStart <= maxReadPerMs*model.Offset(a.uncommitted)
-		g.MaybeRead = hadTime || a.mayHaveReadAll()
+		hadTimeToRead := a.uncommitted > promptCommit && beyondStart <= maxReadPerMs*model.Offset(a.uncommitted)
+		g.MaybeRead = hadTimeToRead || a.mayHaveReadAll()
 		readBefore = a.rate.offsetsReadIn(elapsed - ago)
 	case elsewhere:
 		readBefore = a.rate.offsetsReadIn(a.before.At.Sub(a.since))

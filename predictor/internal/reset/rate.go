@@ -35,7 +35,7 @@ func (r *rate) add(s Step) {
 
 func (r *rate) known() bool { return r.n > 0 }
 
-// median returns the lower median of a value over all steps, or 0 if there are no steps.
+// median returns the lower median of valueOf over all steps, or 0 if there are no steps.
 func (r *rate) median(valueOf func(Step) float64) float64 {
 	var values [maxSteps]float64
 	for i, s := range r.steps[:r.n] {
@@ -50,8 +50,9 @@ func (r *rate) interval() model.Millis {
 	return model.Millis(r.median(func(s Step) float64 { return float64(s.Took) }))
 }
 
-// usualSteps yields the steps that show the group's normal speed. It skips a step that is so fast that it must be a seek, or
-// so slow that it must include a pause. The newest step never counts as a seek: the group may just have sped up.
+// usualSteps yields the steps that show the group's normal speed. It skips a step that is so fast that it must be a
+// seek, or so slow that it must include a pause. The newest step never counts as a seek: the group may just have sped
+// up.
 func (r *rate) usualSteps(yield func(Step) bool) {
 	median := r.median(Step.perMs)
 	for i, s := range r.steps[:r.n] {
@@ -85,7 +86,7 @@ func (r *rate) offsetsReadIn(d model.Millis) model.Offset {
 	return model.Offset(r.perMs() * float64(max(0, d)))
 }
 
-// exceeded reports whether s is more than factor times the largest advance that reading explains.
+// exceeded reports whether the advance s is more than factor times what the group can have read in the time s.Took.
 // Commits are seen up to resolution late, so s may have taken that much longer than it seems.
 func (r *rate) exceeded(s Step, resolution model.Millis, factor float64) bool {
 	most := r.perMs() * float64(s.Took)

@@ -44,7 +44,7 @@ func (r *Restart) MaybeRead() bool {
 	passed := r.Committed - r.Unread
 	readOldRecord := r.HasEpoch && r.Committed <= r.End
 	hadTimeUnseen := r.Unseen > MaxCommitInterval
-	if readOldRecord || hadTimeUnseen {
+	if readOldRecord || hadTimeUnseen { // The group's earlier rate is no guide, so the highest plausible rate applies.
 		return passed <= maxReadPerMs*model.Offset(r.Running)
 	}
 	return float64(passed) <= inferredJumpFactor*float64(r.rate.offsetsReadIn(r.Running))

@@ -60,8 +60,8 @@ type Tracker struct {
 	obsolete bool          // The group's newest commit is of an offset that had already been deleted.
 	// beforeReset is the newest reading that certainly precedes any reset that the next commit may reveal.
 	beforeReset Reading
-	// belowSince is when the committed offset was first seen below the log start, and overtakingStart is the first log start
-	// offset that was seen above it. Both have a meaning only while the committed offset is below the log start.
+	// belowSince is when the committed offset was first seen below the log start, and overtakingStart is the first log
+	// start offset that was seen above it. Both have a meaning only while the committed offset is below the log start.
 	belowSince      model.Instant
 	overtakingStart model.Offset
 	// endBeforeDeletion is the log end when the group was last seen at or above the log start.
@@ -130,7 +130,7 @@ func (t *Tracker) Observe(r Reading) (gaps []Gap) {
 	return gaps
 }
 
-// noteUnseen adds the time by which a reading at now is overdue to the time in which a running group went unobserved.
+// noteUnseen adds to t.unseen, the time in which a running group went unobserved, by how much a reading at now is late.
 // A delay of up to half a poll interval is ignored.
 func (t *Tracker) noteUnseen(now model.Instant) {
 	expectedInterval := t.poll
@@ -157,7 +157,7 @@ func (t *Tracker) observeAdvance(r Reading) *advance {
 		mayBeReset = a.exceedsReadable(t.last.End-a.from, inferredJumpFactor)
 		a.after.OldStart = false // The verdict on this jump does not depend on the log start.
 	case r.OldStart:
-		// The log start may have passed the group unseen. Its next read decides.
+		// The log start may have passed the group unseen. The next read of the log start decides.
 		mayBeReset = a.wasRunning && t.unconfirmed == nil
 	case r.EarlyStart && r.Start <= a.from:
 		// The log start may have passed the group just after it was read, so it counts as outdated too.
@@ -235,7 +235,8 @@ func (t *Tracker) needsConfirmation(a *advance) bool {
 		maySpeedUp := a.after.At.Sub(a.since) >= t.poll/2 && a.rate.known()
 		return a.after.OldStart || maySpeedUp
 	}
-	if !a.wasRunning || a.before.At.Sub(a.since) < t.poll/2 {
+	hadTimeToSpeedUp := a.wasRunning && a.before.At.Sub(a.since) >= t.poll/2
+	if !hadTimeToSpeedUp {
 		return false
 	}
 	target := a.resetTarget()
@@ -245,9 +246,10 @@ func (t *Tracker) needsConfirmation(a *advance) bool {
 	return target == elsewhere
 }
 
-// confirm judges the unconfirmed jump by the later reading r. nextJump is a further jump that r shows, or nil.
-// It returns the unconfirmed jump once the group has gone on too slowly to have read that far, or has been reset again.
-// It returns nil while the jump is undecided, and when it drops a jump that turns out to be no reset.
+// confirm judges t.unconfirmed, a jump of the committed offset that may be a reset, by the later reading r. nextJump is
+// a further jump that r shows, or nil. It returns the unconfirmed jump once the group has gone on too slowly to have
+// read that far, or has been reset again. It returns nil while the jump is undecided, and when it drops a jump that
+// turns out to be no reset.
 func (t *Tracker) confirm(r Reading, nextJump *advance) *advance {
 	a := t.unconfirmed
 	if a == nil || r.OldStart {
@@ -291,7 +293,8 @@ func (t *Tracker) tooEarlyToJudge(progress Step) bool {
 // jump that r shows, or nil.
 func (t *Tracker) remember(r Reading, jump *advance) {
 	jumped := jump != nil
-	if jumped && (jump.seenBelowStart || !jump.after.OldStart) {
+	jumpedOverDeleted := jumped && (jump.seenBelowStart || !jump.after.OldStart)
+	if jumpedOverDeleted {
 		t.jumpedAt = r.At
 	}
 	if jumped || !t.last.belowStart() {
@@ -330,10 +333,10 @@ func (t *Tracker) isSampled(now model.Instant) bool {
 	return t.sampledAt != 0 && now.Sub(t.sampledAt) < t.poll
 }
 
-// ShouldDelayCounting reports whether the caller should wait before it counts a loss. That is so, for up to maxWait, while the
-// committed offset is below the log start but the group is still running: its next commits will show what it missed.
-// Without readings between polls, waiting would delay the report of every loss. The caller should then wait only if
-// the group's next commit is expected to reach the log start.
+// ShouldDelayCounting reports whether the caller should wait before it counts a loss. That is so, for up to maxWait,
+// while the committed offset is below the log start but the group is still running: its next commits will show what it
+// missed. Without readings between polls, waiting would delay the report of every loss. The caller should then wait
+// only if the group's next commit is expected to reach the log start.
 func (t *Tracker) ShouldDelayCounting() bool {
 	r := t.last
 	if !r.belowStart() || !t.isRunning() || r.At.Sub(t.belowSince) > maxWait {
@@ -342,7 +345,7 @@ func (t *Tracker) ShouldDelayCounting() bool {
 	return t.isSampled(r.At) || r.Committed+t.rate.offsetsReadIn(t.rate.interval()) >= r.Start
 }
 
-// Undecided reports whether the group's next commits may establish a gap.
+// Undecided reports whether the group's next commits may show that a reset has made it miss offsets.
 func (t *Tracker) Undecided() bool {
 	if t.last.belowStart() && t.isRunning() {
 		return true
@@ -350,7 +353,7 @@ func (t *Tracker) Undecided() bool {
 	return t.unconfirmed != nil && !t.unconfirmed.after.OldStart
 }
 
-// Idle reports whether the tracker can be dropped without missing a gap.
+// Idle reports whether the tracker can be dropped without missing a reset.
 func (t *Tracker) Idle() bool { return !t.last.belowStart() && t.unconfirmed == nil && !t.obsolete }
 
 // JumpedSince reports whether the committed offset has jumped over deleted offsets after at.

@@ -28,11 +28,11 @@ const (
 	maxReadPerMs = 100
 	// maxPollRecords is how many records any consumer is assumed to read at once: the default of max.poll.records.
 	maxPollRecords = 500
-	// If the poll interval is longer than rarePoll, a poll hardly ever sees a consumer that commits promptly between its
-	// start and its first commit. A consumer that is seen in that state is assumed to have been reading for longer.
+	// If the poll interval is longer than rarePoll, a poll hardly ever sees a consumer that commits promptly between
+	// its start and its first commit. A consumer that is seen in that state is assumed to have been reading for longer.
 	rarePoll = model.Millis(30_000)
 	// maxWait bounds how long a group may commit below the log start before the loss is counted anyway.
-	// The full rules keep a page about a predicted loss firing for longer than this wait (keep_firing_for is 15 minutes).
-	// The compact rules do not: they hold a page for only 5 minutes after the exporter's verdict has ended.
+	// The full rules keep a page about a predicted loss firing for longer than this wait (keep_firing_for is 15
+	// minutes). The compact rules do not: they hold a page for only 5 minutes after the exporter's verdict has ended.
 	maxWait = model.Millis(600_000)
 )
