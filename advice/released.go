@@ -20,12 +20,12 @@ type Keeps struct {
 // KeepsOf returns the topic's longest retention. ok is false if no broker returned its config.
 func KeepsOf(t model.Topic) (k Keeps, ok bool) {
 	longest, ok := topicconfig.LongestOf(t)
-	return Keeps{longest.Age, longest.Size, topicconfig.TiesLocal(t)}, ok
+	return Keeps{longest.Age, longest.Size, topicconfig.LocalRetentionBlocksChange(t)}, ok
 }
 
 // Rollback returns one command that sets some of retention.ms and retention.bytes, given as name=value, and removes others.
 func (k Keeps) Rollback(topic string, set, deleted []string) string {
-	return topicconfig.Change{Topic: topic, Set: parseEntries(strings.Join(set, ",")), Delete: deleted, UntieLocal: k.localTied}.Command().Shell
+	return topicconfig.Change{Topic: topic, Set: parseEntries(strings.Join(set, ",")), Delete: deleted, ResetLocalRetention: k.localTied}.Command().Shell
 }
 
 // Room is a config change that raises a topic's retention limits.
@@ -44,7 +44,7 @@ func MoreTime(topic string, age model.Maybe[model.Millis], size model.Maybe[mode
 	if raised == (topicconfig.Limits{}) {
 		return Room{}, false
 	}
-	change := topicconfig.Change{Topic: topic, Set: raised.Entries(), UntieLocal: keeps.localTied}
+	change := topicconfig.Change{Topic: topic, Set: raised.Entries(), ResetLocalRetention: keeps.localTied}
 	return Room{change.Command().Shell, model.MaybeOf(raised.Age, raised.Age != 0), model.MaybeOf(raised.Size, raised.Size != 0)}, true
 }
 

@@ -93,9 +93,9 @@ func (c *Cluster) warmUp(ctx context.Context, topics []string, polled func(Progr
 func (c *Cluster) poll(ctx context.Context, topics []string) *engine.Result {
 	ctx, cancel := context.WithTimeout(ctx, pollTimeout)
 	defer cancel()
-	searches := []engine.Search{c.engine.Forecasts(engine.Unlimited), {Next: c.core.Predictor.Scan, MaxBatches: maxScans}}
+	searches := []engine.Search{c.engine.ForecastSearch(engine.Unlimited), {Next: c.core.Predictor.Scan, MaxBatches: maxScans}}
 	for _, topic := range topics {
-		searches = append(searches, c.engine.Segments(topic))
+		searches = append(searches, c.engine.SegmentSearch(topic))
 	}
 	return c.engine.Step(ctx, engine.Input{Snapshot: c.core.Collector.Poll(ctx, now), Searches: searches})
 }
@@ -108,11 +108,11 @@ func (c *Cluster) awaitRemote(ctx context.Context, topics []string) {
 	if !c.engine.Last().Snapshot.Reached {
 		return
 	}
-	search := c.engine.Segments(topics...)
+	search := c.engine.SegmentSearch(topics...)
 	if len(topics) == 0 {
-		search = c.engine.Forecasts(engine.Unlimited)
+		search = c.engine.ForecastSearch(engine.Unlimited)
 	}
-	c.engine.Resolve(ctx, c.core.Collector.AwaitRecordTimes, search)
+	c.engine.RunSearch(ctx, c.core.Collector.AwaitRecordTimes, search)
 }
 
 // needsHistory reports whether some pair needs more polls for a forecast.
@@ -129,7 +129,7 @@ const NoHorizon = query.NoHorizon
 
 // Check returns what is at risk within a horizon.
 func (c *Cluster) Check(_ context.Context, within time.Duration) (answers.Check, error) {
-	return query.Check(c.engine.Under(*c.alerts), now(), within, Filter{}).Collect(), nil
+	return query.Check(c.engine.ResultUnder(*c.alerts), now(), within, Filter{}).Collect(), nil
 }
 
 // WhatIf returns what the trials would delete. It looks up the first surviving record of each

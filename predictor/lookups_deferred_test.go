@@ -32,7 +32,7 @@ func (s *fixture) pollAsExporter(t model.Millis) {
 		snap.Partitions[key] = p
 	}
 	s.pred.Observe(snap)
-	for _, search := range engine.New(engine.Config{Predictor: s.pred}).Running(int64(t/s.poll), len(snap.Partitions)) {
+	for _, search := range engine.New(engine.Config{Predictor: s.pred}).SearchesForPoll(int64(t/s.poll), len(snap.Partitions)) {
 		for range search.MaxBatches {
 			for _, q := range search.Next() {
 				s.pred.Learn([]model.TimeAnswer{s.lookUp(q)})

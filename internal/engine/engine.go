@@ -62,7 +62,7 @@ func New(config Config) *Engine {
 type Input struct {
 	Snapshot *model.Snapshot
 	Settings alertconfig.Settings
-	// Searches are the timestamp lookups to make. If the list is empty, Step uses [Engine.Running].
+	// Searches are the timestamp lookups to make. If the list is empty, Step uses [Engine.SearchesForPoll].
 	Searches []Search
 	// Protect, if set, runs a step of a [protect.Controller].
 	Protect func(rollback.Poll) *protect.Status
@@ -126,8 +126,8 @@ type reviser struct {
 	result    *Result
 }
 
-// Revise forecasts the same poll again with the given requirements, stores the new report in the result and returns it.
-// If the predictor does not support requirements, Revise returns the old report.
+// Revise forecasts the same poll again, given which groups must read which topics. It stores the new report in the
+// result and returns it. If the predictor does not support such requirements, Revise returns the old report.
 func (v reviser) Revise(known rollback.Requirements) *predictor.Report {
 	if report := v.predictor.RequireNow(known, v.result.Report.At); report != nil {
 		v.result.Report = report
@@ -135,9 +135,9 @@ func (v reviser) Revise(known rollback.Requirements) *predictor.Report {
 	return v.result.Report
 }
 
-// Under returns a copy of the last result with the verdicts and findings that other alert settings would give, ignoring
-// earlier alerts. It serves commands that learn their settings only after they have polled.
-func (e *Engine) Under(settings alertconfig.Settings) *Result {
+// ResultUnder returns a copy of the last result with the verdicts and findings that other alert settings would give,
+// ignoring earlier alerts. It serves commands that learn their settings only after they have polled.
+func (e *Engine) ResultUnder(settings alertconfig.Settings) *Result {
 	r := new(*e.Last())
 	r.Settings = settings
 	if r.Report != nil {
@@ -154,12 +154,12 @@ func (e *Engine) Under(settings alertconfig.Settings) *Result {
 func (e *Engine) forecast(ctx context.Context, r *Result, searches []Search) {
 	if len(searches) == 0 {
 		earlierPolls := r.Polls - 1
-		searches = e.Running(earlierPolls, len(r.Snapshot.Partitions))
+		searches = e.SearchesForPoll(earlierPolls, len(r.Snapshot.Partitions))
 	}
 	e.predictor.Require(r.Readers(), r.Protection.LastOffsets(r.Snapshot.At))
 	e.predictor.Observe(r.Snapshot)
 	for _, search := range searches {
-		r.Problems = append(r.Problems, e.Resolve(ctx, e.config.Lookup, search)...)
+		r.Problems = append(r.Problems, e.RunSearch(ctx, e.config.Lookup, search)...)
 	}
 	r.Report = e.predictor.Report(e.config.Now())
 }
@@ -196,14 +196,16 @@ func (r *Result) addFindings() {
 	r.Findings, r.Volumes = advice.Review(r.Verdicts, r.Snapshot, r.Report, r.Lags, r.Report.At)
 }
 
-// publish makes next the latest result and returns it. It sets next.SaveNow if a page has begun or ended since last.
+// publish makes next the latest result and returns it. It sets next.SaveNow if a verdict has become critical, or has
+// stopped being critical, since the result last.
 func (e *Engine) publish(last, next *Result) *Result {
 	next.SaveNow = next.SaveNow || !next.hasSamePages(last)
 	e.last.Store(next)
 	return next
 }
 
-// Memory returns what the state file keeps across a restart: the predictor's memory, the verdicts and the raises.
+// Memory returns what the state file keeps across a restart: the predictor's memory, the verdicts, and the retentions
+// that people have raised.
 func (e *Engine) Memory() predictor.Memory {
 	m := e.predictor.Memory()
 	m.Verdicts, m.Raises = verdict.Save(e.Last().Verdicts), e.raises.Save()

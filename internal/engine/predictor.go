@@ -25,13 +25,13 @@ type Predictor interface {
 // These interfaces hold the optional methods of a Predictor. They are separate because exporter.Predictor is a released
 // interface, which cannot gain methods.
 type (
-	deferring interface {
+	lookupDeferrer interface {
 		CatchUp(limit int) []model.TimeQuestion
 	}
 	sampleObserver interface {
 		ObserveSamples([]model.OffsetSample) (lost bool)
 	}
-	requiring interface {
+	requirementSetter interface {
 		Require(isRequired func(group, topic string) bool, offsets []predictor.PairMemory)
 		Exempt(isExempt func(group, topic string) bool)
 		RequireNow(isRequired func(group, topic string) bool, offsets []predictor.PairMemory, skips []predictor.LossRecord)
@@ -66,7 +66,7 @@ func (l *lockedPredictor) Questions(limit int) []model.TimeQuestion {
 func (l *lockedPredictor) CatchUp(limit int) []model.TimeQuestion {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if p, ok := l.p.(deferring); ok {
+	if p, ok := l.p.(lookupDeferrer); ok {
 		return p.CatchUp(limit)
 	}
 	return nil
@@ -142,22 +142,24 @@ func (l *lockedPredictor) ObserveSamples(samples []model.OffsetSample) (lost boo
 }
 
 // Require tells the predictor, for the following polls, which groups must read a topic and which need not. offsets are
-// the last known committed offsets that protect has saved. Require does nothing if the predictor lacks these methods.
+// the last known committed offsets that protect has saved. Require does nothing if the predictor does not support
+// requirements.
 func (l *lockedPredictor) Require(readers verdict.Readers, offsets []predictor.PairMemory) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if p, ok := l.p.(requiring); ok {
+	if p, ok := l.p.(requirementSetter); ok {
 		p.Exempt(readers.IsExempt)
 		p.Require(readers.IsRequired, offsets)
 	}
 }
 
-// RequireNow tells the predictor which groups must read a topic and which need not, and applies that to the last poll
-// as well as later ones. It returns a new report for the time at, or nil if the predictor lacks these methods.
+// RequireNow tells the predictor which groups must read a topic and which need not, and gives it the committed offsets
+// and the skips that protect has saved. That applies to the last poll as well as later ones. RequireNow returns a new
+// report for the time at, or nil if the predictor does not support requirements.
 func (l *lockedPredictor) RequireNow(known rollback.Requirements, at model.Instant) *predictor.Report {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	p, ok := l.p.(requiring)
+	p, ok := l.p.(requirementSetter)
 	if !ok {
 		return nil
 	}

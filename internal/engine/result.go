@@ -73,11 +73,11 @@ func problemsOf(s *model.Snapshot) []model.Problem {
 
 // hasSamePages reports whether the same groups and topics are critical in both results.
 func (r *Result) hasSamePages(other *Result) bool {
-	return slices.Equal(r.critical(), other.critical())
+	return slices.Equal(r.criticalGroupTopics(), other.criticalGroupTopics())
 }
 
-// critical returns the group and topic of each verdict with the severity critical, in the order of the verdicts.
-func (r *Result) critical() (names []groupTopic) {
+// criticalGroupTopics returns the group and topic of each critical verdict, in the order of the verdicts.
+func (r *Result) criticalGroupTopics() (names []groupTopic) {
 	for i := range r.Verdicts {
 		if v := &r.Verdicts[i]; v.Severity == alertconfig.Critical {
 			names = append(names, groupTopic{v.Group, v.Topic})

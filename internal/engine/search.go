@@ -34,36 +34,36 @@ const (
 // where no record is at risk. They cost a few milliseconds of broker time. See [predictor.Config.BackgroundLookups].
 const BackgroundLookups = 200
 
-// Forecasts returns a search for the timestamp lookups that make the forecasts more precise, most urgent first.
-func (e *Engine) Forecasts(maxBatches int) Search {
+// ForecastSearch returns a search for the timestamp lookups that make the forecasts more precise, most urgent first.
+func (e *Engine) ForecastSearch(maxBatches int) Search {
 	return Search{Next: func() []model.TimeQuestion { return e.predictor.Questions(batchSize) }, MaxBatches: maxBatches}
 }
 
-// budget returns how many batches of timestamp lookups a running exporter may send in one poll. polls is the number of
-// earlier polls.
-func budget(polls int64, partitions int) int {
+// batchesPerPoll returns how many batches of timestamp lookups a running exporter may send in one poll. The first
+// polls, which are the warm-up, get more batches than later ones.
+func batchesPerPoll(earlierPolls int64, partitions int) int {
 	batchesPerRound := max(1, (partitions+batchSize-1)/batchSize)
-	if polls < warmupPolls {
+	if earlierPolls < warmupPolls {
 		return warmupRounds * batchesPerRound
 	}
 	return steadyRounds * batchesPerRound
 }
 
-// Running returns the searches that a running exporter makes in one poll. polls is the number of earlier polls.
-// The first search makes the forecasts more precise. The second serves partitions whose lookups were deferred and are
-// needed after all: it adds enough batches to give them as many rounds as during the warm-up.
-func (e *Engine) Running(polls int64, partitions int) []Search {
-	batches := budget(polls, partitions)
-	warmupBatches := budget(0, partitions)
+// SearchesForPoll returns the two series of timestamp lookups that a running exporter makes in one poll. The first
+// makes the forecasts more precise. The second serves partitions whose lookups were deferred and are needed after all:
+// it adds enough batches to give them as many lookups as in the exporter's first polls.
+func (e *Engine) SearchesForPoll(earlierPolls int64, partitions int) []Search {
+	batches := batchesPerPoll(earlierPolls, partitions)
+	warmupBatches := batchesPerPoll(0, partitions)
 	catchUp := Search{
 		Next:       func() []model.TimeQuestion { return e.predictor.CatchUp(batchSize) },
 		MaxBatches: warmupBatches - batches,
 	}
-	return []Search{e.Forecasts(batches), catchUp}
+	return []Search{e.ForecastSearch(batches), catchUp}
 }
 
-// Segments returns the search that locates every segment of the topics, whatever their retention.
-func (e *Engine) Segments(topics ...string) Search {
+// SegmentSearch returns the search that locates every segment of the topics, whatever their retention.
+func (e *Engine) SegmentSearch(topics ...string) Search {
 	return Search{MaxBatches: Unlimited, Next: func() (batch []model.TimeQuestion) {
 		for _, topic := range topics {
 			batch = append(batch, e.predictor.Study(topic)...)
@@ -72,9 +72,9 @@ func (e *Engine) Segments(topics ...string) Search {
 	}}
 }
 
-// Resolve sends the batches of a search and gives the results to the predictor. It stops when the
-// search is done or at its limit, when a batch yields nothing, or when ctx ends.
-func (e *Engine) Resolve(ctx context.Context, lookup LookupFunc, search Search) (problems []model.Problem) {
+// RunSearch sends the batches of a search and gives the results to the predictor. It stops when the search is done or
+// has sent MaxBatches, when a batch gets no answer, or when ctx ends. It returns the failures of the lookups.
+func (e *Engine) RunSearch(ctx context.Context, lookup LookupFunc, search Search) (problems []model.Problem) {
 	for sent := 0; sent < search.MaxBatches && ctx.Err() == nil; sent++ {
 		batch := search.Next()
 		if len(batch) == 0 {

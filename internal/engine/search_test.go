@@ -60,7 +60,7 @@ func TestStepReportsHoweverTheSearchEnds(t *testing.T) {
 			}
 			e := New(Config{Predictor: p, Lookup: lookup, Now: func() model.Instant { return now }})
 
-			result := e.Step(ctx, Input{Snapshot: &model.Snapshot{Reached: true}, Searches: []Search{e.Forecasts(c.limit)}})
+			result := e.Step(ctx, Input{Snapshot: &model.Snapshot{Reached: true}, Searches: []Search{e.ForecastSearch(c.limit)}})
 			report, problems := result.Report, result.Problems
 			if got := strings.Join(p.calls, " "); got != c.want || len(problems) != c.wantProblems {
 				t.Errorf("got %q and %d problems, want %q and %d", got, len(problems), c.want, c.wantProblems)
@@ -77,8 +77,8 @@ func TestBudget(t *testing.T) {
 		polls            int64
 		partitions, want int
 	}{{0, 0, 16}, {4, 10_000, 16}, {4, 10_001, 32}, {5, 1, 3}, {5, 25_000, 9}} {
-		if got := budget(c.polls, c.partitions); got != c.want {
-			t.Errorf("budget(%d, %d) = %d, want %d", c.polls, c.partitions, got, c.want)
+		if got := batchesPerPoll(c.polls, c.partitions); got != c.want {
+			t.Errorf("batchesPerPoll(%d, %d) = %d, want %d", c.polls, c.partitions, got, c.want)
 		}
 	}
 }

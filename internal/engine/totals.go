@@ -18,10 +18,10 @@ type Totals struct {
 	Reasons map[predictor.Reason]int
 	// OldestInput is the time of the oldest offset reading that any forecast depends on.
 	OldestInput model.Instant
-	// Missed is the sum of the lost and the skipped offsets over all forecasts in the report.
-	Missed int64
-	// BelowStart counts the forecasts in the state Lost, whose group is below the log start offset.
-	BelowStart int
+	// LostOrSkipped is the sum of the lost and the skipped offsets over all forecasts in the report.
+	LostOrSkipped int64
+	// PairsBelowLogStart counts the forecasts in the state Lost, whose group is below the log start offset.
+	PairsBelowLogStart int
 
 	counters lossCounters
 }
@@ -50,12 +50,12 @@ func (r *Result) addTotals() {
 		}
 		t.counters.add(f, last.counters)
 		t.OldestInput = min(t.OldestInput, verdict.InputsAt(f, at), f.PositionAt.Or(at))
-		t.Missed += f.LostOffsets + f.SkippedOffsets
+		t.LostOrSkipped += f.LostOffsets + f.SkippedOffsets
 		if reason, unknown := f.Reason.Get(); unknown {
 			t.Reasons[reason]++
 		}
 		if f.State == model.Known(predictor.Lost) {
-			t.BelowStart++
+			t.PairsBelowLogStart++
 		}
 	}
 	r.Totals = t

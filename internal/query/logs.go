@@ -35,8 +35,8 @@ func (r *LogReader) read(ctx context.Context, topic string, changes []advice.Cha
 	defer cancelSegments()
 
 	e := r.Engine
-	e.Resolve(segmentsCtx, r.Lookup, e.Segments(topic))
-	e.Resolve(ctx, r.Lookup, engine.Search{MaxBatches: 1, Next: func() []model.TimeQuestion {
+	e.RunSearch(segmentsCtx, r.Lookup, e.SegmentSearch(topic))
+	e.RunSearch(ctx, r.Lookup, engine.Search{MaxBatches: 1, Next: func() []model.TimeQuestion {
 		return advice.Cutoffs(changes, e.LogsWithoutReaders(topic, at))
 	}})
 	return e.Logs(topic, at)

@@ -68,7 +68,7 @@ func (c *scripted) elapsed() model.Millis { return c.now.Sub(firstPoll) }
 func (c *scripted) run(n int) (r *predictor.Report) {
 	e := engine.New(engine.Config{Predictor: c.predictor, Lookup: c.lookUp, Now: func() model.Instant { return c.now }})
 	for range n {
-		r = e.Step(c.t.Context(), engine.Input{Snapshot: c.snapshot(), Searches: e.Running(c.polls, c.partitions)}).Report
+		r = e.Step(c.t.Context(), engine.Input{Snapshot: c.snapshot(), Searches: e.SearchesForPoll(c.polls, c.partitions)}).Report
 		c.polls, c.now = c.polls+1, c.now.Add(pollInterval)
 	}
 	return r

@@ -74,7 +74,7 @@ func watchRelease(t *testing.T, client *kgo.Client, core app.Core) {
 		if len(s.Problems) > 0 {
 			t.Fatalf("problems: %+v", s.Problems)
 		}
-		result := e.Step(ctx, engine.Input{Snapshot: s, Searches: []engine.Search{e.Forecasts(20)}})
+		result := e.Step(ctx, engine.Input{Snapshot: s, Searches: []engine.Search{e.ForecastSearch(20)}})
 		if len(result.Problems) > 0 {
 			t.Fatalf("problems: %+v", result.Problems)
 		}

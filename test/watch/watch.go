@@ -68,7 +68,7 @@ const rounds = 60
 // Poll reads the cluster, runs the timestamp lookups and returns the report.
 func (w *Watch) Poll(ctx context.Context) Sight {
 	s := w.source.Poll(ctx, w.now)
-	result := w.engine.Step(ctx, engine.Input{Snapshot: s, Searches: []engine.Search{w.engine.Forecasts(rounds)}})
+	result := w.engine.Step(ctx, engine.Input{Snapshot: s, Searches: []engine.Search{w.engine.ForecastSearch(rounds)}})
 	return Sight{Snapshot: s, Report: cmp.Or(result.Report, &predictor.Report{At: w.now()})}
 }
 

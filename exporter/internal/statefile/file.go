@@ -94,7 +94,7 @@ func (f *File) SaveIfDue(p Predictor, result *engine.Result) {
 		return
 	}
 	f.changed = f.changed || result.SaveNow
-	lost := lossTotals{result.Missed, result.BelowStart}
+	lost := lossTotals{result.LostOrSkipped, result.PairsBelowLogStart}
 	interval := saveInterval
 	if len(report.Sample) > 0 {
 		interval = saveIntervalNearLoss

@@ -218,7 +218,7 @@ func (s scene) protectProblems(problems []protect.Problem) (out []protectProblem
 		steps := verdict.StepsOf(f.Command, f.Notes)
 		out = append(out, protectProblem{
 			line:   line{Level: "level-" + severityName(f.severity), Severity: verdict.SeverityWords(f.severity)},
-			Groups: human.List(f.groups, shownNames), Message: strings.TrimSuffix(f.Message, steps.Ending()), Steps: steps,
+			Groups: human.List(f.groups, shownNames), Message: strings.TrimSuffix(f.Message, steps.MessageSuffix()), Steps: steps,
 		})
 	}
 	return out

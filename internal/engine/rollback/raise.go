@@ -73,7 +73,7 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 	r.oldVerdicts = r.oldJudge.Evaluate(verdict.Input{
 		Snapshot: in.Snapshot, Report: lower, Settings: in.Readers.Settings, Protected: in.Readers.Protected,
 	})
-	alerting := r.groupsWhere((*verdict.Verdict).RetentionAlerts)
+	alerting := r.groupsWhere((*verdict.Verdict).HasRetentionAlert)
 	atRisk := slices.Concat(safety.Losing, alerting)
 	r.noteBehind(lower, in.Readers, atRisk)
 	if len(atRisk) > 0 {
@@ -196,7 +196,7 @@ type plan struct {
 // plan works out how to return each raised limit to its old setting. An old override is set again. If the old value was
 // inherited, the override is deleted instead, and the limit becomes the brokers' present default.
 func (r *record) plan(topic model.Topic, ranges [numLimits]settingRange, brokerDefaults func() defaults) (p plan) {
-	change := topicconfig.Change{Topic: r.Topic, UntieLocal: topicconfig.TiesLocal(topic)}
+	change := topicconfig.Change{Topic: r.Topic, ResetLocalRetention: topicconfig.LocalRetentionBlocksChange(topic)}
 	for i, k := range topicconfig.Keys() {
 		l := r.Limits[i]
 		var after int64 // after is the limit's value after the rollback.

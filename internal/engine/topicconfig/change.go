@@ -23,9 +23,10 @@ type Change struct {
 	Topic  string
 	Set    []Entry
 	Delete []string
-	// UntieLocal also sets local.retention.ms and local.retention.bytes to -2, so that they follow retention.ms and
-	// retention.bytes. Some tiered topics reject a new retention otherwise; see [TiesLocal].
-	UntieLocal bool
+	// ResetLocalRetention also sets local.retention.ms and local.retention.bytes to -2, so that they follow
+	// retention.ms and retention.bytes. Some tiered topics reject a new retention otherwise; see
+	// [LocalRetentionBlocksChange].
+	ResetLocalRetention bool
 }
 
 // Set returns the command that sets some configs of a topic.
@@ -34,13 +35,13 @@ func Set(topic string, entries ...Entry) Command { return Change{Topic: topic, S
 // SetLimits returns the command that sets retention limits of a topic. If the brokers would reject the new limits
 // because of local.retention.*, the command also makes local.retention.* follow retention.*.
 func SetLimits(name string, topic model.Topic, entries ...Entry) Command {
-	return Change{Topic: name, Set: entries, UntieLocal: TiesLocal(topic)}.Command()
+	return Change{Topic: name, Set: entries, ResetLocalRetention: LocalRetentionBlocksChange(topic)}.Command()
 }
 
-// TiesLocal reports whether a tiered topic has its own value for local.retention.* while remote.log.copy.disable is on.
-// Brokers then reject a retention.* that differs from local.retention.*, in Kafka's
+// LocalRetentionBlocksChange reports whether a tiered topic has its own value for local.retention.* while
+// remote.log.copy.disable is on. Brokers then reject a retention.* that differs from local.retention.*, in Kafka's
 // LogConfig.validateRetentionConfigsWhenRemoteCopyDisabled.
-func TiesLocal(t model.Topic) bool {
+func LocalRetentionBlocksChange(t model.Topic) bool {
 	for _, read := range t.Settings {
 		settings, _ := read.Get()
 		hasLocalLimit := settings.LocalRetentionMs != model.SameAsTotal || settings.LocalRetentionBytes != model.SameAsTotal
@@ -75,7 +76,7 @@ const AlterTopic = `kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --e
 
 // Command returns the change as a kafka-configs.sh command and as a kubectl command for Strimzi.
 func (c Change) Command() Command {
-	if c.UntieLocal {
+	if c.ResetLocalRetention {
 		c.Set = append(slices.Clip(c.Set),
 			Number("local.retention.ms", int64(model.SameAsTotal)),
 			Number("local.retention.bytes", int64(model.SameAsTotal)))

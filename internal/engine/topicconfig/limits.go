@@ -86,7 +86,8 @@ func (l Limits) With(k Key, value int64) Limits {
 // Has reports whether the limit k can delete records, that is, whether it is not unlimited.
 func (l Limits) Has(k Key) bool { return k.Normalize(l.Get(k)) != Unlimited }
 
-// Apply returns a normalized copy of the settings s in which retention.ms and retention.bytes come from l.
+// Apply returns a copy of the settings s in which retention.ms and retention.bytes come from l. The copy is normalized,
+// so a limit that deletes nothing is Unlimited.
 func (l Limits) Apply(s model.Settings) model.Settings {
 	s.RetentionMs, s.RetentionBytes = l.Age, l.Size
 	return s.Normalized()

@@ -14,8 +14,8 @@ import (
 // below the alert threshold for the lag of a stopped group to keep growing.
 const lagFactor = 3
 
-// sinceEpoch is 50 years. A record can seem that old only if its timestamp is near 0, the Unix epoch.
-const sinceEpoch = model.Millis(50 * 365 * 24 * 3_600_000)
+// epochTimestampAge is 50 years. A record can seem that old only if its timestamp is near 0, the Unix epoch.
+const epochTimestampAge = model.Millis(50 * 365 * 24 * 3_600_000)
 
 // Raised suggests higher limits that postpone a loss under the present limits l. used is the ratio of the lag to the
 // present retention. Both limits are raised, because a limit left unchanged would delete the records instead. Neither
@@ -24,9 +24,9 @@ func (l Limits) Raised(used float64, atLeast Limits) (raised Limits) {
 	if l.Age >= 0 {
 		raised.Age = Longest(RoundAge(withHeadroom(l.Age, used)), atLeast.Age)
 		timeLag := used * float64(l.Age)
-		if timeLag > float64(sinceEpoch) {
-			// The timestamps are near 0, so only an unlimited retention.ms helps, and the ratio says nothing about
-			// the lag in bytes.
+		if timeLag > float64(epochTimestampAge) {
+			// The timestamps are near 0, so only an unlimited retention.ms helps. The value of used then comes from
+			// those timestamps, and says nothing about the lag in bytes.
 			raised.Age = Unlimited
 			used = 1
 		}
@@ -37,10 +37,10 @@ func (l Limits) Raised(used float64, atLeast Limits) (raised Limits) {
 	return raised
 }
 
-// OnlyNear drops an unnecessary part of raised, the limits that [Limits.Raised] suggested in place of l. If one limit
-// would still delete records first after its raise, raising the other gains nothing, so the other is set to 0 ("leave
+// WithoutNeedlessRaise returns raised, the limits that [Limits.Raised] suggested in place of l, without a raise that
+// gains nothing. If one limit would still delete records first after its raise, the other is set to 0 ("leave
 // unchanged"). byteRate is the produce rate in bytes per second. oldestUnread is the age of the oldest unread record.
-func (l Limits) OnlyNear(raised Limits, byteRate float64, oldestUnread model.Millis) Limits {
+func (l Limits) WithoutNeedlessRaise(raised Limits, byteRate float64, oldestUnread model.Millis) Limits {
 	if l.Age < 0 || l.Size < 0 {
 		return raised
 	}
@@ -131,7 +131,7 @@ func withHeadroom[T ~int64](limit T, used float64) T {
 	return model.Saturate[T](math.Ceil(float64(limit) * lagFactor * max(1, used)))
 }
 
-// RoundAge rounds a duration up to whole minutes, hours or days, using the largest unit that fits into it twice.
+// RoundAge rounds a duration up to whole minutes, to whole hours from 2 hours on, or to whole days from 2 days on.
 func RoundAge(age model.Millis) model.Millis {
 	return roundUp(age, threshold.MinSuggestedMs, 3_600_000, 86_400_000)
 }

@@ -24,7 +24,7 @@ func TestCommandHasBothForms(t *testing.T) {
 			"--add-config 'retention.ms=5'", `{"retention.ms":"5"}}}'`, true,
 		},
 		{
-			topicconfig.Change{Topic: "orders", Delete: []string{"retention.bytes"}, UntieLocal: true}.Command(),
+			topicconfig.Change{Topic: "orders", Delete: []string{"retention.bytes"}, ResetLocalRetention: true}.Command(),
 			"--add-config 'local.retention.ms=-2,local.retention.bytes=-2' --delete-config retention.bytes",
 			`{"local.retention.bytes":"-2","local.retention.ms":"-2","retention.bytes":null}}}'`, true,
 		},
@@ -62,7 +62,7 @@ func TestOnlyTheNearLimitIsRaisedInASurge(t *testing.T) {
 		"the size is far":                 {1000 * hour, 100 * hour, topicconfig.Limits{Age: 504 * hour}},
 	} {
 		byteRate := float64(present.Size) / c.turnover.Duration().Seconds()
-		if got := present.OnlyNear(raised, byteRate, c.oldestUnread); got != c.want {
+		if got := present.WithoutNeedlessRaise(raised, byteRate, c.oldestUnread); got != c.want {
 			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
 		}
 	}

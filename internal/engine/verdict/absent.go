@@ -28,8 +28,8 @@ func (s *subject) offsetsAbsent(a *Alert) bool {
 	return false
 }
 
-// rememberAbsent stores in j.absent each alert of s that has ended in this report while its committed
-// offsets are absent.
+// rememberAbsent stores in j.absent each alert of the group and topic that has ended in this report while the group's
+// committed offsets are missing, so that the alert can resume if they return.
 func (j *Judge) rememberAbsent(s *subject) {
 	for _, a := range s.previous {
 		stillRaised := s.raised.hasID(a.id())

@@ -34,7 +34,8 @@ type state struct {
 	PageAt model.Instant `json:"pa,omitempty"`
 	// Settings are the retention limits and the thresholds under which the alert was last updated.
 	Settings operatorSettings `json:"l"`
-	// Rates and Surge are the figures in the alert's message. They follow only large changes, to keep the text stable.
+	// Rates and Surge are the read and write rates that the alert's message gives. They follow only large changes, to
+	// keep the text stable.
 	Rates rates `json:"ra,omitzero"`
 	Surge surge `json:"su,omitzero"`
 	// StaleSince is when the offsets from an external source were last current. It is 0 unless they are stale.
@@ -133,7 +134,8 @@ func (s *subject) alert(id alertID) (a Alert, raised bool) {
 	return s.describe(lead, next), true
 }
 
-// highestSeverity returns the highest severity among the conditions of an alert, and the partitions that reach it.
+// highestSeverity returns the highest severity among the conditions of an alert, and the partitions that reach it. mode
+// says whether the thresholds are widened by the margin against flapping.
 func (s *subject) highestSeverity(id alertID, mode thresholdMode) (highest Severity, partitions []int32) {
 	for i := range s.conditions {
 		c := &s.conditions[i]
@@ -155,7 +157,8 @@ func (s *subject) highestSeverity(id alertID, mode thresholdMode) (highest Sever
 }
 
 // leadingCondition returns the condition that an alert's message describes, or nil if there is none. As a rule, that is
-// the earliest way to lose unread records. A secondary condition leads only if no other one supports the alert.
+// the earliest way to lose unread records. A secondary condition, which loses no unread record at its deadline, is
+// chosen only if no other one is urgent enough for the alert.
 func (s *subject) leadingCondition(id alertID) *condition {
 	if id.name == RecordsLost {
 		if lead := s.leadingFurtherLoss(id); lead != nil {
@@ -164,11 +167,11 @@ func (s *subject) leadingCondition(id alertID) *condition {
 	}
 	supports := func(c *condition) bool { return c.id == id && s.supportsAlert(c) }
 	isPrimary := func(c *condition) bool { return c.id == id && !c.secondary }
-	firstSupportingPrimary := s.earliest(func(c *condition) bool { return supports(c) && isPrimary(c) })
+	firstSupportingPrimary := s.earliestCondition(func(c *condition) bool { return supports(c) && isPrimary(c) })
 	if firstSupportingPrimary == nil {
-		return cmp.Or(s.earliest(supports), s.earliest(isPrimary))
+		return cmp.Or(s.earliestCondition(supports), s.earliestCondition(isPrimary))
 	}
-	return s.earliest(func(c *condition) bool {
+	return s.earliestCondition(func(c *condition) bool {
 		if c.risk == Skipped && !supports(c) {
 			return false // Advice on these skipped records would displace the advice on what raises the alert.
 		}
@@ -179,11 +182,11 @@ func (s *subject) leadingCondition(id alertID) *condition {
 // leadingFurtherLoss returns the condition that a RecordsLost alert describes while the same loss can still grow,
 // because the group is below the log start or has skipped readable records. It returns nil if neither is the case.
 func (s *subject) leadingFurtherLoss(id alertID) *condition {
-	furtherLoss := s.earliest(func(c *condition) bool { return c.id == id && (c.risk == Skipped || c.risk == Losing) })
+	furtherLoss := s.earliestCondition(func(c *condition) bool { return c.id == id && (c.risk == Skipped || c.risk == Losing) })
 	if furtherLoss == nil {
 		return nil
 	}
-	first := s.earliest(func(c *condition) bool { return c.id == id && !c.secondary })
+	first := s.earliestCondition(func(c *condition) bool { return c.id == id && !c.secondary })
 	if !furtherLoss.deadline.IsKnown() && !s.supportsAlert(first) {
 		return furtherLoss // A distant deadline must not stand in for an unknown deadline.
 	}
@@ -212,7 +215,8 @@ func (s *subject) marginApplies(a *Alert) bool {
 		return false // These alerts report facts, not estimates.
 	}
 	return s.anyAlertingPair(a, func(f *predictor.Forecast) bool {
-		if s.operatorSettingsOf(f) != a.state.Settings {
+		retentionOrThresholdChanged := s.operatorSettingsOf(f) != a.state.Settings
+		if retentionOrThresholdChanged {
 			return false
 		}
 		risk := a.state.Risk
@@ -231,14 +235,14 @@ func (s *subject) marginApplies(a *Alert) bool {
 // missingWaitIsOver reports whether a ForecastMissing alert has lasted for as long as its Prometheus rule waits before
 // it fires. A warning threshold below fullWaitsFrom shortens that wait in proportion.
 func (s *subject) missingWaitIsOver(a state) bool {
-	scale := min(1, float64(model.MillisOf(s.match.Warn))/float64(fullWaitsFrom))
+	scale := min(1, float64(model.MillisOf(s.alertSettings.Warn))/float64(fullWaitsFrom))
 	lasted := a.Confirmed.Sub(a.Since)
 	return float64(lasted) >= scale*float64(model.MillisOf(threshold.MissingWait))
 }
 
 // operatorSettingsOf returns the thresholds of the group and the retention limits of a pair. f may be nil.
 func (s *subject) operatorSettingsOf(f *predictor.Forecast) operatorSettings {
-	settings := operatorSettings{Warn: model.MillisOf(s.match.Warn), Page: model.MillisOf(s.match.Page), Used: s.match.Used}
+	settings := operatorSettings{Warn: model.MillisOf(s.alertSettings.Warn), Page: model.MillisOf(s.alertSettings.Page), Used: s.alertSettings.Used}
 	if f != nil {
 		settings.RetentionMs = f.Inputs.RetentionMs.Or(0)
 		settings.RetentionBytes = f.Inputs.RetentionBytes.Or(0)
@@ -246,8 +250,8 @@ func (s *subject) operatorSettingsOf(f *predictor.Forecast) operatorSettings {
 	return settings
 }
 
-// describe returns the alert whose message is about the condition lead. next has the alert's severity and times, and the
-// figures of its previous message; describe fills in the rest.
+// describe returns the alert whose message is about the condition lead. next has the alert's severity and times, and
+// the rates that its previous message gave; describe fills in the rest.
 func (s *subject) describe(lead *condition, next state) Alert {
 	next.Risk = lead.risk
 	next.Settings = s.operatorSettingsOf(lead.pair)
@@ -273,7 +277,7 @@ func (s *subject) earliestPageTime(id alertID) (earliest model.Instant) {
 		if c.id != id || !canPage {
 			continue
 		}
-		pageAt := deadline.Add(-c.pageHorizon(s.match.Thresholds))
+		pageAt := deadline.Add(-c.pageHorizon(s.alertSettings.Thresholds))
 		if earliest == 0 || pageAt < earliest {
 			earliest = pageAt
 		}

@@ -29,13 +29,13 @@ func (s *subject) causeOf(c *condition) Cause {
 		return Cause(status.String())
 	case f.StaleAge.IsKnown():
 		return StaleOffsets
-	case s.departures.recur(s.now) && !OnSchedule(f):
+	case s.departures.areRecurring(s.now) && !OnSchedule(f):
 		return Rebalancing
 	case pairState == predictor.Batch:
 		return Batch
 	case s.stoppedWithoutMembers(c):
 		return NoMembers
-	case s.hasLeft():
+	case s.hasLeftTopic():
 		return Left
 	case hasUncommittedBacklog(f) && !slices.ContainsFunc(s.pairs, s.hasStoppedAtItsOffset):
 		return NeverCommitted
@@ -58,7 +58,7 @@ func (s *subject) causeOf(c *condition) Cause {
 // stoppedWithoutMembers reports whether the condition's partition is not being read because the group has no members.
 func (s *subject) stoppedWithoutMembers(c *condition) bool {
 	f := c.pair
-	if s.membersLeft(f) {
+	if s.hasLostAllMembers(f) {
 		return true
 	}
 	if c.risk == OffsetsExpired && !s.snapshot.Groups[s.group].HasMembers() {
@@ -101,27 +101,27 @@ func (s *subject) hasJustResumed(f *predictor.Forecast) bool {
 	return f.State == model.Known(predictor.Stalled) && s.hasJustAdvanced(f)
 }
 
-// hasLeft reports whether the group has members, and it is known that none of them subscribes to the topic.
-func (s *subject) hasLeft() bool {
+// hasLeftTopic reports whether the group has members, and it is known that none of them subscribes to the topic.
+func (s *subject) hasLeftTopic() bool {
 	group := s.snapshot.Groups[s.group]
 	return group.HasMembers() && group.Subscribed != nil && !group.Subscribed[s.topic]
 }
 
-// membersLeft reports whether the group had members and has none at present. A group that commits offsets without ever
-// joining does not count: Kafka always lists it as Empty, and without a protocol type.
-func (s *subject) membersLeft(f *predictor.Forecast) bool {
+// hasLostAllMembers reports whether the group had members and has none at present. A group that commits offsets without
+// ever joining does not count: Kafka always lists it as Empty, and without a protocol type.
+func (s *subject) hasLostAllMembers(f *predictor.Forecast) bool {
 	if f.State == model.Known(predictor.Empty) {
 		return true
 	}
 	return f.Inputs.GroupState == emptyState && s.snapshot.Groups[s.group].ProtocolType != ""
 }
 
-// why returns the sentences that explain an alert's cause, or "" if the cause needs none. c is the alert's leading
-// condition, and a is its state.
+// why returns the sentences that explain an alert's cause, or "" if the cause needs none. c is the condition that the
+// message describes, and a is the alert's state.
 func (s *subject) why(c *condition, a state) string {
 	switch a.Cause {
 	case NoMembers:
-		return sentences("It has stopped: it has no members.", s.sinceText(s.pairs))
+		return sentences("It has stopped: it has no members.", s.noProgressSinceText(s.pairs))
 	case Stalled:
 		return s.stalledText()
 	case OpenTransaction:
@@ -129,7 +129,7 @@ func (s *subject) why(c *condition, a state) string {
 	case Slow:
 		return s.slowText(c.pair, a.Rates)
 	case Rebalancing:
-		if s.departures.recur(s.now) {
+		if s.departures.areRecurring(s.now) {
 			return s.departures.text()
 		}
 		return "It is rebalancing."
@@ -155,13 +155,14 @@ func (s *subject) why(c *condition, a state) string {
 func (s *subject) stalledText() string {
 	stalled := slices.DeleteFunc(slices.Clone(s.pairs), func(f *predictor.Forecast) bool { return !s.hasStopped(f) })
 	if where := s.whereText(stalled); where != "" {
-		return sentences("It has stalled"+where+".", s.sinceText(stalled))
+		return sentences("It has stalled"+where+".", s.noProgressSinceText(stalled))
 	}
-	return sentences("It has stalled: its committed offsets do not advance.", s.sinceText(stalled))
+	return sentences("It has stalled: its committed offsets do not advance.", s.noProgressSinceText(stalled))
 }
 
-// slowText says how fast the group reads and how fast records are written. If only some partitions lag as much as the
-// pair lead, it names them, because the rates are theirs.
+// slowText says how fast the group reads and how fast records are written. lead is the forecast of the partition that
+// the alert is about. If only some partitions lag as much as that one, the text names them, because the rates are
+// theirs.
 func (s *subject) slowText(lead *predictor.Forecast, r rates) string {
 	if where := s.whereText(s.laggingWith(lead)); where != "" {
 		return "It lags" + where + ". There it " + r.clause()
@@ -169,8 +170,8 @@ func (s *subject) slowText(lead *predictor.Forecast, r rates) string {
 	return "It " + r.clause()
 }
 
-// behindText says that the group lags at an unknown rate, and for how long the pair lead has not committed. If only
-// some partitions lag or lack a commit, it names them.
+// behindText says that the group lags at an unknown rate, and for how long it has not committed on the partition of
+// lead, which the alert is about. If only some partitions lag or lack a commit, it names them.
 func (s *subject) behindText(lead *predictor.Forecast) string {
 	lagging := s.laggingWith(lead)
 	where := s.whereText(lagging)
@@ -183,21 +184,20 @@ func (s *subject) behindText(lead *predictor.Forecast) string {
 	return sentences("It lags"+where+", and its consumption rate is not known.", s.noCommitText(lead, commit))
 }
 
-// partitionsText returns a phrase such as "partition 2". If the list is empty, it names the partition of the pair
-// otherwise.
-func partitionsText(partitions []int32, otherwise *predictor.Forecast) string {
+// partitionsText returns a phrase such as "partition 2". If the list is empty, it names the partition of fallback.
+func partitionsText(partitions []int32, fallback *predictor.Forecast) string {
 	if len(partitions) == 0 {
-		partitions = []int32{otherwise.Key.Partition}
+		partitions = []int32{fallback.Key.Partition}
 	}
 	if len(partitions) == 1 {
 		return fmt.Sprint("partition ", partitions[0])
 	}
-	return "partitions " + human.List(decimals(partitions), maxNamedPartitions)
+	return "partitions " + human.List(partitionStrings(partitions), maxNamedPartitions)
 }
 
-// ownersText returns a clause such as ", assigned to app-2 at 10.0.0.2" that names the members to which the partitions
-// are assigned. It returns "" if the assignments are unknown.
-func (s *subject) ownersText(partitions []int32) string {
+// assignedToText returns a clause such as ", assigned to app-2 at 10.0.0.2" that names the members to which the
+// partitions are assigned. It returns "" if the assignments are unknown.
+func (s *subject) assignedToText(partitions []int32) string {
 	var names []string
 	for _, a := range s.assignmentsOf(partitions) {
 		// A client can choose any name, so the name and the host are escaped and cut short.
@@ -210,9 +210,9 @@ func (s *subject) ownersText(partitions []int32) string {
 	return ", assigned to " + human.List(slices.Compact(names), maxNamedMembers)
 }
 
-// sinceText returns a sentence that says since when the group has made no progress, on the pair that has waited
-// longest. It returns "" if all the pairs keep up.
-func (s *subject) sinceText(pairs []*predictor.Forecast) string {
+// noProgressSinceText returns a sentence that says since when the group has made no progress, on the pair that has
+// waited longest. It returns "" if all the pairs keep up.
+func (s *subject) noProgressSinceText(pairs []*predictor.Forecast) string {
 	since := model.Forever
 	sinceFirstSeen := false
 	for _, f := range pairs {
@@ -238,8 +238,8 @@ func (s *subject) noCommitText(f *predictor.Forecast, commit string) string {
 	}
 	waited := s.now.Sub(f.ProgressAt.Or(s.now))
 	appearedAfterStart := f.ProgressAt.Or(0) > s.started
-	if waited >= commitPatience || appearedAfterStart {
-		return s.sinceText([]*predictor.Forecast{f})
+	if waited >= maxFirstCommitWait || appearedAfterStart {
+		return s.noProgressSinceText([]*predictor.Forecast{f})
 	}
 	// The wait is given in a few steps only, because the text is a label value, and each new value is a new series.
 	for _, minutes := range []model.Millis{10, 5, 2} {
@@ -268,8 +268,9 @@ func batchText(f *predictor.Forecast, r rates) string {
 	return text + "."
 }
 
-// roundPeriod rounds a duration to the largest unit of which it has at least six. A measured duration varies with the
-// timing of the polls, and without rounding the message would keep changing.
+// roundPeriod rounds a duration to days, hours, 5 minutes or minutes, whichever is the largest unit of which it has at
+// least six. A measured duration varies with the timing of the polls, and without rounding the message would keep
+// changing.
 func roundPeriod(period model.Millis) model.Millis {
 	for _, unit := range []model.Millis{24 * 60 * minute, 60 * minute, 5 * minute, minute} {
 		if period >= 6*unit {

@@ -19,7 +19,7 @@ func CanRewind(r predictor.LossRecord) bool { return r.Readable.Len() > 0 && !r.
 
 // RewindSteps returns a dry run that moves a group back to the first record that it skipped on each partition, on all
 // topics. It ignores the losses of other groups, skipped records that cannot be read any more, and offsets that are
-// stored outside Kafka. It returns nil if no loss is left.
+// stored outside Kafka. It returns nil if that leaves nothing to rewind.
 func RewindSteps(group string, records []predictor.LossRecord) Steps {
 	offsets := map[model.PartitionKey]model.Offset{}
 	for _, r := range records {
@@ -51,8 +51,8 @@ func (s *subject) restoreSteps() Steps {
 	return ResetSteps(s.group, offsets)
 }
 
-// groupsTool returns the start of a kafka-consumer-groups.sh command for a group.
-func groupsTool(group string) string {
+// consumerGroupsCommand returns the start of a kafka-consumer-groups.sh command for a group.
+func consumerGroupsCommand(group string) string {
 	return `kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group ` + human.ShellQuote(group)
 }
 
@@ -67,7 +67,7 @@ func ResetSteps(group string, offsets map[model.PartitionKey]model.Offset) Steps
 		return nil
 	case 1:
 		p := partitions[0]
-		preview := fmt.Sprintf("%s --topic %s:%d --reset-offsets --to-offset %d --dry-run", groupsTool(group), human.ShellWord(p.Topic), p.Partition, offsets[p])
+		preview := fmt.Sprintf("%s --topic %s:%d --reset-offsets --to-offset %d --dry-run", consumerGroupsCommand(group), human.ShellWord(p.Topic), p.Partition, offsets[p])
 		return Steps{{preview, previewNote}}
 	}
 	rows := make([]string, len(partitions))
@@ -76,18 +76,18 @@ func ResetSteps(group string, offsets map[model.PartitionKey]model.Offset) Steps
 	}
 	return Steps{
 		{`printf '%s\n' ` + strings.Join(rows, " ") + " >reset.csv", "This writes the offsets to a file."},
-		{groupsTool(group) + " --reset-offsets --from-file reset.csv --dry-run", previewNote},
+		{consumerGroupsCommand(group) + " --reset-offsets --from-file reset.csv --dry-run", previewNote},
 	}
 }
 
 // logStartSteps returns a dry run that moves a group to the log start on the given partitions. The command lists them,
 // because a reset of the whole topic would also rewind the group on its other partitions.
 func logStartSteps(group, topic string, partitions []int32) Steps {
-	preview := groupsTool(group) + " --topic " + human.ShellWord(topic) + ":" + strings.Join(decimals(partitions), ",") + " --reset-offsets --to-earliest --dry-run"
+	preview := consumerGroupsCommand(group) + " --topic " + human.ShellWord(topic) + ":" + strings.Join(partitionStrings(partitions), ",") + " --reset-offsets --to-earliest --dry-run"
 	return Steps{{preview, previewNote}}
 }
 
-func decimals(partitions []int32) []string {
+func partitionStrings(partitions []int32) []string {
 	numbers := make([]string, len(partitions))
 	for i, p := range partitions {
 		numbers[i] = strconv.Itoa(int(p))
@@ -143,13 +143,13 @@ func (s *subject) uncommittedBacklog() (partitions []int32, reset Steps) {
 func (s *subject) saveOffsetsCommand() string {
 	file := human.ShellQuote(fileName(s.group) + "-offsets.csv")
 	if !s.snapshot.Groups[s.group].HasMembers() {
-		return groupsTool(s.group) + " --all-topics --reset-offsets --to-current --dry-run --export >" + file
+		return consumerGroupsCommand(s.group) + " --all-topics --reset-offsets --to-current --dry-run --export >" + file
 	}
 	// A row begins with the group's name, which may have spaces, and goes on with the topic, partition and offset.
 	topicColumn := len(strings.Fields(s.group)) + 1
 	filter := fmt.Sprintf(`awk -v OFS=, '$%[3]d ~ /^[0-9]+$/ {print $%[1]d, $%[2]d, $%[3]d; n++} END {exit !n}'`,
 		topicColumn, topicColumn+1, topicColumn+2)
-	return groupsTool(s.group) + " --describe | " + filter + " >" + file
+	return consumerGroupsCommand(s.group) + " --describe | " + filter + " >" + file
 }
 
 // fileName turns the first 100 bytes of a group's name into a safe file name. Every character other than an ASCII

@@ -34,14 +34,14 @@ type alertID struct {
 	status, reason string
 }
 
-// allowWarning lets the condition warn during the last part of a retention period. If the period is unknown, only the
-// operator's threshold applies.
+// allowWarning lets the condition warn when the time left is at most period/threshold.WarnDivisor. period is how long
+// the records or the committed offsets are kept. If it is unknown, only the operator's threshold applies.
 func (c *condition) allowWarning(period model.Maybe[model.Millis]) {
 	c.warnWithin = max(1, period.Or(math.MaxInt64)/threshold.WarnDivisor)
 }
 
-// allowPage lets the condition page during the last part of a retention period. If the period is unknown, only the
-// operator's threshold applies.
+// allowPage lets the condition page when the time left is at most period/threshold.PageDivisor. period is how long the
+// records or the committed offsets are kept. If it is unknown, only the operator's threshold applies.
 func (c *condition) allowPage(period model.Maybe[model.Millis]) {
 	c.pageWithin = max(1, period.Or(math.MaxInt64)/threshold.PageDivisor)
 }
@@ -60,7 +60,8 @@ const (
 	toKeep                       // The thresholds are widened by timeMargin and usedMargin.
 )
 
-// severity returns the severity of a condition under the group's thresholds. It is empty if the condition reaches none.
+// severity returns the severity of a condition under the group's thresholds, or "" if the condition reaches none. The
+// mode toKeep widens the thresholds by the margin against flapping.
 func (s *subject) severity(c *condition, mode thresholdMode) Severity {
 	timeFactor, usedFactor := 1.0, 1.0
 	if mode == toKeep {
@@ -73,7 +74,7 @@ func (s *subject) severity(c *condition, mode thresholdMode) Severity {
 		}
 		return float64(deadline.Sub(s.now)) <= timeFactor*float64(horizon)
 	}
-	thresholds := s.match.Thresholds
+	thresholds := s.alertSettings.Thresholds
 	switch {
 	case c.minSeverity == alertconfig.Critical, isWithin(c.pageHorizon(thresholds)):
 		return alertconfig.Critical
@@ -128,9 +129,10 @@ func (s *subject) addConditions(f *predictor.Forecast) {
 			warnWithin: max(1, f.Inputs.DeleteRetention.Or(0)/tombstoneDivisor),
 		})
 	}
-	// The group's own threshold has not been looked up yet, so the lowest threshold of any group filters the pairs.
+	// The share of the retention at which this group's lag warns has not been looked up yet, so the lowest such
+	// threshold of any group filters the pairs.
 	used := usedByLag(f)
-	mayWarn := used > usedMargin*s.settings.LowestUsed()
+	mayWarn := used > usedMargin*s.settings.LowestUsedThreshold()
 	if mayWarn && mayHaveLag(f) && !OnSchedule(f) {
 		s.add(condition{id: alertID{name: HalfUsed}, risk: RetentionUsed, deadline: s.lossTime(f, assessment), pair: f, used: used})
 	}
@@ -173,7 +175,7 @@ func (s *subject) pagesBelowLogStart(f *predictor.Forecast, assessment predictor
 }
 
 // addRetention adds a condition for the next deletion of a pair's unread records. If no deletion is forecast, it adds
-// none, and sets s.unknown if a deletion cannot be ruled out either.
+// none, and sets s.lacksForecast if a deletion cannot be ruled out either.
 func (s *subject) addRetention(f *predictor.Forecast, assessment predictor.Assessment) {
 	status := StatusOf(f)
 	c := condition{id: alertID{name: LossPredicted}, risk: Retention, deadline: s.lossTime(f, assessment), pair: f}
@@ -186,12 +188,12 @@ func (s *subject) addRetention(f *predictor.Forecast, assessment predictor.Asses
 		c.minSeverity = s.minSeverityBelowLogStart(f)
 	case !assessment.Deadline.IsKnown():
 		if !f.ExpiredUnread.IsKnown() { // An expired offset gets its deadline from addExpired.
-			s.unknown = true
+			s.lacksForecast = true
 		}
 		return
 	case assessment.Deadline == never():
 		if assessment.SizeUnknown {
-			s.unknown = true
+			s.lacksForecast = true
 		}
 		return
 	}
@@ -249,10 +251,10 @@ func (s *subject) addExpiry(f *predictor.Forecast) {
 		unread = 0 // Any lag that is left consists of transaction markers or aborted records.
 	}
 	if unread == 0 && f.Unsubscribed {
-		return
+		return // The group has read everything and left the topic, so it does not need this offset.
 	}
 	// When an operator rewinds the offsets of a group without members, the group looks active but is still stopped.
-	if status == predictor.StatusActive && f.State == model.Known(predictor.Rewound) && s.membersLeft(f) {
+	if status == predictor.StatusActive && f.State == model.Known(predictor.Rewound) && s.hasLostAllMembers(f) {
 		status = predictor.StatusStopped
 	}
 	c := condition{

@@ -24,10 +24,10 @@ type departures struct {
 	Period model.Millis `json:"p"`
 }
 
-// trackDepartures carries the series of departures from the last verdict over to s and v, and extends it if the group
-// has lost its last member on the topic since then. last is nil if there is no earlier verdict.
+// trackDepartures counts how often the group has lost its last member on the topic. It carries the count from the
+// verdict last over to s and v, and adds one if that has happened since. last is nil if there is no earlier verdict.
 func (s *subject) trackDepartures(v, last *Verdict) {
-	v.hasMembers = s.snapshot.Groups[s.group].HasMembers() && !s.hasLeft()
+	v.hasMembers = s.snapshot.Groups[s.group].HasMembers() && !s.hasLeftTopic()
 	if last == nil {
 		return
 	}
@@ -35,23 +35,26 @@ func (s *subject) trackDepartures(v, last *Verdict) {
 		s.departures = last.departures
 	}
 	if last.hasMembers && !v.hasMembers {
-		s.departures = s.departures.with(s.now)
+		s.departures = s.departures.withDeparture(s.now)
 	}
 	v.departures = s.departures
 }
 
-// continues reports whether a departure at that time would belong to the series.
+// continues reports whether the group last lost all its members at most maxDepartureGap before that time, so that
+// another such departure would belong to the same series. d may be nil.
 func (d *departures) continues(at model.Instant) bool {
 	return d != nil && at.Sub(d.Last) <= maxDepartureGap
 }
 
-// recur reports whether the group keeps joining and leaving: the series is long enough, and has not ended.
-func (d *departures) recur(now model.Instant) bool {
+// areRecurring reports whether the group keeps joining and leaving: it has lost its last member at least minDepartures
+// times in a row, most recently within maxDepartureGap.
+func (d *departures) areRecurring(now model.Instant) bool {
 	return d.continues(now) && d.Count >= minDepartures
 }
 
-// with returns a new series that has one more departure, at the given time. d may be nil.
-func (d *departures) with(at model.Instant) *departures {
+// withDeparture returns a copy of d that also counts that the group lost its last member at the given time. d may be
+// nil.
+func (d *departures) withDeparture(at model.Instant) *departures {
 	if d == nil {
 		return &departures{Count: 1, First: at, Last: at}
 	}

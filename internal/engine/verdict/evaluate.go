@@ -24,7 +24,7 @@ type Input struct {
 	Settings alertconfig.Settings
 	// Protected reports whether the policy of protect requires a group on a topic. It may be nil.
 	Protected func(group, topic string) bool
-	// Cover returns what protect will do for a group on a topic. It may be nil.
+	// Cover returns whether protect will raise the retention or restore the offsets for a group. It may be nil.
 	Cover func(group, topic string) Cover
 	// MaxAge is the age beyond which the inputs of a forecast are stale; with 0, they never are. An alert from the state
 	// file waits as long for its committed offsets, because a coordinator that is loading may omit them without
@@ -82,11 +82,11 @@ type evaluation struct {
 	limitNames  map[topicconfig.Limits]string // limitNames caches the results of Limits.Names.
 }
 
-// indexLosses fills e.groupLosses with the report's unresolved losses, by group.
+// indexLosses fills e.groupLosses with the report's losses that still matter to a verdict, by group.
 func (e *evaluation) indexLosses() {
 	e.groupLosses = map[string][]predictor.LossRecord{}
 	for _, loss := range e.report.Losses {
-		if e.unresolved(&loss) {
+		if e.lossIsUnresolved(&loss) {
 			e.groupLosses[loss.Group] = append(e.groupLosses[loss.Group], loss)
 		}
 	}
@@ -188,8 +188,9 @@ func (j *Judge) beginEvaluation(in *Input) *evaluation {
 	return e
 }
 
-// forecastsToJudge returns copies of the forecasts for the partitions of v: under the original retention if the topic
-// is extended, with the group's requirement applied, and without stale values. It reuses the memory of buffer.
+// forecastsToJudge returns copies of the forecasts for the partitions of v. They use the original retention if protect
+// has raised it, reflect whether the group must read the topic, and have no stale values. The result reuses the memory
+// of buffer.
 func (e *evaluation) forecastsToJudge(v *Verdict, extension Extension, buffer []predictor.Forecast) []predictor.Forecast {
 	count := v.To - v.From
 	forecasts := slices.Grow(buffer[:0], count)[:count]
@@ -237,7 +238,7 @@ func (e *evaluation) blankVerdicts(previous []Verdict) []Verdict {
 	for i := range previous {
 		v := &previous[i]
 		alertedOnTopic := len(v.Alerts) > 0 && v.Topic != ""
-		if alertedOnTopic && e.snapshot.Portion.Owns(v.Group) && !e.excluded(v.Group) {
+		if alertedOnTopic && e.snapshot.Portion.Owns(v.Group) && !e.groupIsExcluded(v.Group) {
 			include(v.key())
 		}
 	}
@@ -266,8 +267,8 @@ func (e *evaluation) pairRanges(yield func(from, to int) bool) {
 	}
 }
 
-// excluded reports whether the group filters hide a group.
-func (e *evaluation) excluded(group string) bool {
+// groupIsExcluded reports whether the group filters hide a group.
+func (e *evaluation) groupIsExcluded(group string) bool {
 	_, found := slices.BinarySearch(e.snapshot.GroupsUnwatched, group)
 	return found
 }
@@ -286,9 +287,9 @@ func (e *evaluation) groupIsUnreadable(group string) bool {
 	})
 }
 
-// unresolved reports whether a loss still matters to a verdict: it has grown within threshold.UnresolvedLoss, or the
-// group has skipped records that it can still read.
-func (e *evaluation) unresolved(loss *predictor.LossRecord) bool {
+// lossIsUnresolved reports whether a loss still matters to a verdict: it has grown within threshold.UnresolvedLoss, or
+// the group has skipped records that it can still read.
+func (e *evaluation) lossIsUnresolved(loss *predictor.LossRecord) bool {
 	return e.now.Sub(loss.Updated).Duration() < threshold.UnresolvedLoss || e.warnsOfSkip(loss)
 }
 

@@ -16,10 +16,11 @@ import (
 type Extension struct {
 	// Original has the forecasts for the topic under the retention that it had before the raise.
 	Original *predictor.Report
-	Groups   map[string]Protection
+	// Groups says, by group name, until when the raise protects each group.
+	Groups map[string]Protection
 }
 
-// Protection is what an extension does for one group.
+// Protection is what a retention that protect has raised does for one group.
 type Protection struct {
 	// Until is when the extension ends, or when the group loses records despite the extension.
 	Until model.Maybe[model.Instant]
@@ -34,7 +35,8 @@ type Cover struct {
 	Quiet           bool // Quiet is set if the group's rule in the policy says "page: false".
 }
 
-// mutesExpiry reports whether the expiry of the group's offsets only warns.
+// mutesExpiry reports whether the expiry of the group's offsets only warns, because protect will commit them again and
+// the policy says "page: false".
 func (c Cover) mutesExpiry() bool { return c.RestoresOffsets && c.Quiet }
 
 // useOriginal replaces the forecast f by the pair's forecast under the original retention. It leaves f alone if the

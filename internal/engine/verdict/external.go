@@ -17,7 +17,8 @@ func (s *subject) lastProgress(f *predictor.Forecast) model.Instant {
 }
 
 // staleSince returns when a pair's offsets from an external source were last current, or 0 if they are not stale. The
-// time in a previous alert stays, even if the source advances and is always late, because each new text is a new series.
+// time in a previous alert stays, even if the source advances and is always late, because each new message is a new
+// Prometheus series.
 func (s *subject) staleSince(f *predictor.Forecast) model.Instant {
 	age, stale := f.StaleAge.Get()
 	if !stale {

@@ -17,8 +17,8 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// keepIfInputIsMissing is called for an alert whose conditions no longer reach its severity. If a missing input may be
-// the reason, it returns the alert as it is kept, and true.
+// keepIfInputIsMissing is called for an alert of the last verdict whose severity the present report no longer reaches.
+// If a missing input may be the reason, it returns the alert with its last message and deadline, and true.
 func (s *subject) keepIfInputIsMissing(old Alert) (kept Alert, ok bool) {
 	if s.awaitsOffsetsAfterRestart(&old) {
 		old.state.AbsentSince = cmp.Or(old.state.AbsentSince, s.now)
@@ -31,8 +31,8 @@ func (s *subject) keepIfInputIsMissing(old Alert) (kept Alert, ok bool) {
 }
 
 // keep returns an alert that cannot be updated, with its last message and deadline. That deadline still draws nearer,
-// so a warning becomes critical at its PageAt time. It stays a warning if the group's offsets can be read and only its
-// consumption rate is not known yet.
+// so a warning becomes critical once the deadline is within the page threshold. It stays a warning if the group's
+// offsets can be read and only its consumption rate is not known yet.
 func (s *subject) keep(a Alert) Alert {
 	pageIsDue := a.state.PageAt != 0 && a.state.PageAt <= s.now
 	if a.state.Severity != alertconfig.Warning || !pageIsDue {
@@ -101,8 +101,8 @@ func lacksExpiryTime(f *predictor.Forecast) bool {
 	return mayExpire && !f.OffsetExpires.IsKnown()
 }
 
-// lacksUsedRatio reports whether a pair has a backlog to read, and it is unknown how much of the retention
-// that has used.
+// lacksUsedRatio reports whether a pair has a backlog to read, and it is unknown what share of the retention that
+// backlog has used.
 func lacksUsedRatio(f *predictor.Forecast) bool {
 	hasBacklog := f.Lag.Or(0) > 0 && f.State != model.Known(predictor.CaughtUp)
 	return hasBacklog && StatusOf(f).Expected() && !f.Used.IsKnown()
@@ -122,8 +122,8 @@ func (s *subject) loweredByNewSettings(a *Alert, f *predictor.Forecast) bool {
 	return s.severityOfDeadline(f.Stopped, f).Rank() < a.state.Severity.Rank()
 }
 
-// hidesEarlierDeadline reports whether describing the condition lead would replace an earlier deadline of the
-// LossPredicted alert old, although the partition with that deadline lacks an input and may be as urgent as before.
+// hidesEarlierDeadline reports whether updating the LossPredicted alert old from the condition lead would replace its
+// deadline by a later one, although the partition with the old deadline lacks an input and may be as urgent as before.
 func (s *subject) hidesEarlierDeadline(lead *condition, old Alert) bool {
 	if lead.id.name != LossPredicted || compareDeadlines(old.Deadline, lead.deadline) >= 0 {
 		return false

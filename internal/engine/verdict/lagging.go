@@ -7,7 +7,8 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// laggingWith returns the pair lead and the other pairs that lag about as much or more, in a new slice.
+// laggingWith returns a new slice with the pair lead and the group's other pairs on the topic that lag about as much as
+// lead, or more.
 func (s *subject) laggingWith(lead *predictor.Forecast) []*predictor.Forecast {
 	return slices.DeleteFunc(slices.Clone(s.pairs), func(f *predictor.Forecast) bool {
 		lagsFarLess := f.Used.Or(0) < comparableLag*lead.Used.Or(0)
@@ -30,7 +31,7 @@ func (s *subject) whereText(pairs []*predictor.Forecast) string {
 		return ""
 	}
 	numbers := partitionsOf(pairs)
-	return " on " + partitionsText(numbers, nil) + s.ownersText(numbers)
+	return " on " + partitionsText(numbers, nil) + s.assignedToText(numbers)
 }
 
 func partitionsOf(pairs []*predictor.Forecast) []int32 {

@@ -66,13 +66,13 @@ func (s *subject) deadlines(out []Deadline, verdictRisk Risk) []Deadline {
 		losesRecords := !c.secondary && c.risk != RetentionUsed
 		switch {
 		case c.risk == Unknown, onlyAssumed && verdictRisk != Retention:
-			s.unknown = true
+			s.lacksForecast = true
 		case c.risk == verdictRisk, losesRecords:
 			out = append(out, Deadline{c.risk, c.deadline})
 		}
 	}
 	switch {
-	case s.unknown:
+	case s.lacksForecast:
 		out = append(out, Deadline{Risk: Unknown})
 	case len(out) == 0:
 		out = append(out, Deadline{NoRisk, never()})

@@ -22,11 +22,11 @@ func (s *subject) commitIsOverdue(f *predictor.Forecast) bool {
 	if !f.Unmoved || f.State == model.Known(predictor.Progressing) {
 		return false
 	}
-	return s.now.Sub(f.ProgressAt.Or(s.now)) >= commitPatience
+	return s.now.Sub(f.ProgressAt.Or(s.now)) >= maxFirstCommitWait
 }
 
-// hasStopped reports whether a pair does not read, although it has unread records. It accepts the predictor's answer,
-// which predictor/internal/consumer/stopped.go explains, and adds the pairs whose first commit is overdue.
+// hasStopped reports whether a pair does not read, although it has unread records. That is so if the predictor calls it
+// stopped or stalled (see predictor/internal/consumer/stopped.go), or if its first commit is overdue.
 func (s *subject) hasStopped(f *predictor.Forecast) bool {
 	if f.Lag.Or(0) <= 0 {
 		return false

@@ -75,8 +75,8 @@ type topicLimits struct {
 type topicNeed struct {
 	// limits are the shortest present limits of any partition of the topic.
 	limits topicconfig.Limits
-	// used is the highest used ratio of those groups, and at least 1. The ratio of a group whose used threshold is
-	// below the default is scaled up, so that the raise also ends that group's warning.
+	// used is the highest ratio of lag to retention among those groups, and at least 1. The ratio of a group that warns
+	// at a lower ratio than the default is scaled up, so that the raise also ends that group's warning.
 	used float64
 	// oldestUnread is the age of the oldest record that one of those groups has yet to read.
 	oldestUnread model.Millis
@@ -99,14 +99,15 @@ func (r *retentionRaises) forTopic(name string) raise {
 	return suggestion
 }
 
-// raiseToMeet returns the raise that meets a topic's need, or the zero value if there is no limit to raise. During a
-// surge, it leaves alone a limit that is far from deleting anything.
+// raiseToMeet returns a higher retention that is enough for the groups that must read a topic, or the zero value if
+// there is no limit to raise. While the produce rate is far above the usual one, it leaves alone a limit that is far
+// from deleting anything.
 func (r *retentionRaises) raiseToMeet(name string, need topicNeed) raise {
 	topic := r.snapshot.Topics[name]
 	longest, _ := topicconfig.LongestOf(topic)
 	limits := need.limits.Raised(need.used, longest)
 	if byteRate := r.surgeRate(name); byteRate > 0 {
-		limits = need.limits.OnlyNear(limits, byteRate, need.oldestUnread)
+		limits = need.limits.WithoutNeedlessRaise(limits, byteRate, need.oldestUnread)
 	}
 	if limits == (topicconfig.Limits{}) {
 		return raise{}
@@ -120,7 +121,8 @@ func (r *retentionRaises) raiseToMeet(name string, need topicNeed) raise {
 	}
 }
 
-// surgeRate returns the bytes per second on the partition of a topic that surges most, or 0 if none does.
+// surgeRate returns the highest produce rate, in bytes per second, among the partitions of a topic whose traffic is far
+// above the usual. It returns 0 if there is no such partition.
 func (r *retentionRaises) surgeRate(topic string) (highest float64) {
 	for n := range r.snapshot.Topics[topic].Partitions {
 		outlook, _ := r.report.Outlook(model.PartitionKey{Topic: topic, Partition: n})
@@ -165,7 +167,7 @@ func (r *retentionRaises) collectNeeds() {
 	r.needs = map[string]topicNeed{}
 	r.suggested = map[string]raise{}
 	r.statedDisk = map[topicLimits]model.Bytes{}
-	lowestThreshold := r.settings.LowestUsed()
+	lowestThreshold := r.settings.LowestUsedThreshold()
 	for _, f := range r.report.All() {
 		need, seen := r.needs[f.Key.Topic]
 		if !seen {
@@ -177,7 +179,7 @@ func (r *retentionRaises) collectNeeds() {
 			used := f.Used.Or(0)
 			need.used = max(need.used, used)
 			need.oldestUnread = max(need.oldestUnread, r.now.Sub(f.NextStamp.Or(r.now)))
-			// A group that warns at a lower used ratio than the default needs a larger raise to end its warning.
+			// A group that warns at a lower ratio of lag to retention than the default needs a larger raise.
 			mayWarnEarlier := lowestThreshold < threshold.WarnUsed && used > usedMargin*lowestThreshold
 			if mayWarnEarlier {
 				groupThreshold := r.settings.For(f.Key.Group, f.Key.Topic).Used

@@ -5,21 +5,21 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// InputsAt returns when the offsets behind a forecast were read. If the forecast does not say, the result is reported,
+// InputsAt returns when the offsets behind a forecast were read. If the forecast does not say, it returns reportTime,
 // the time of the forecast's report.
-func InputsAt(f *predictor.Forecast, reported model.Instant) model.Instant {
-	return f.InputsAt.Or(reported)
+func InputsAt(f *predictor.Forecast, reportTime model.Instant) model.Instant {
+	return f.InputsAt.Or(reportTime)
 }
 
 // ClearStale makes the values of a forecast unknown if their inputs were read before cutoff, and then marks the
-// forecast as incomplete. The times and counts of past losses stay. reported is the time of the forecast's report.
-func ClearStale(f *predictor.Forecast, reported, cutoff model.Instant) {
+// forecast as incomplete. The times and counts of past losses stay. reportTime is the time of the forecast's report.
+func ClearStale(f *predictor.Forecast, reportTime, cutoff model.Instant) {
 	var unknownOffset model.Maybe[model.Offset]
 	var unknownTime model.Maybe[model.Instant]
 	if f.PositionAt.Or(cutoff) < cutoff {
 		f.Position = unknownOffset
 	}
-	if InputsAt(f, reported) >= cutoff {
+	if InputsAt(f, reportTime) >= cutoff {
 		return
 	}
 	f.Incomplete = true

@@ -44,9 +44,9 @@ func (s Steps) lines(field func(Step) string) string {
 	return strings.Join(lines, "\n")
 }
 
-// Ending returns the steps as the end of a message. A single step continues the line, and several are numbered lines.
-// A note is a shell comment, so that a person can paste the rest of the line.
-func (s Steps) Ending() string {
+// MessageSuffix returns the steps as the end of a message. A single step continues the line, and several are numbered
+// lines. A note is a shell comment, so that a person can paste the rest of the line.
+func (s Steps) MessageSuffix() string {
 	var out strings.Builder
 	for i, step := range s {
 		if len(s) > 1 {

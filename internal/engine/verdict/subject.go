@@ -21,18 +21,20 @@ type subject struct {
 	pairs    []*predictor.Forecast  // pairs has a forecast for each partition, in ascending order.
 	losses   []predictor.LossRecord // losses are the group's unresolved losses on all its topics.
 	previous alerts                 // previous are the alerts of the last verdict, the most urgent first.
-	match    alertconfig.Match      // match has the group's thresholds. It is unset until decideAlerts runs.
-	required bool                   // required is set if the overrides or protect require the group to read.
+	// alertSettings has the group's thresholds, severity limit and owner. It is unset until decideAlerts runs.
+	alertSettings alertconfig.Match
+	// required is set if the overrides or protect require the group to read.
+	required bool
 	// extended is set if protect has raised the topic's retention. The pairs are then forecast under the original one.
 	extended   bool
 	protection Protection
 	cover      Cover
 	departures *departures
 
-	conditions []condition
-	raised     alerts                     // raised are the alerts of the present report.
-	unknown    bool                       // unknown is set if some partition has no forecast.
-	expiry     model.Maybe[model.Instant] // expiry is the earliest offset expiry that can page.
+	conditions    []condition
+	raised        alerts                     // raised are the alerts of the present report.
+	lacksForecast bool                       // lacksForecast is set if some partition has no forecast.
+	expiry        model.Maybe[model.Instant] // expiry is the earliest offset expiry that can page.
 }
 
 func (s *subject) add(c condition) { s.conditions = append(s.conditions, c) }
@@ -69,7 +71,7 @@ func (s *subject) decide(v *Verdict) {
 	if len(s.pairs) > 0 {
 		v.Partition = s.pairs[0].Key.Partition
 	}
-	needsAttention := len(s.conditions) > 0 || len(s.previous) > 0 || s.unknown
+	needsAttention := len(s.conditions) > 0 || len(s.previous) > 0 || s.lacksForecast
 	if needsAttention {
 		s.decideAlerts(v)
 	}
@@ -78,7 +80,7 @@ func (s *subject) decide(v *Verdict) {
 
 // decideAlerts applies the group's thresholds to s.conditions, and fills in the verdict v from the alerts that result.
 func (s *subject) decideAlerts(v *Verdict) {
-	s.match = s.settings.For(s.group, s.topic)
+	s.alertSettings = s.settings.For(s.group, s.topic)
 	lossTimesChanged := s.assumeSurgeLastsIfPaging()
 	if lossTimesChanged {
 		s.findConditions()
@@ -87,7 +89,7 @@ func (s *subject) decideAlerts(v *Verdict) {
 	s.raiseAlerts()
 	s.reconcileMissingWithPage()
 	slices.SortStableFunc(s.raised, compareAlerts)
-	v.Owner = s.match.Owner
+	v.Owner = s.alertSettings.Owner
 	v.Alerts = s.shared.copyOf(s.raised)
 	v.FreshLoss = slices.ContainsFunc(s.pairs, func(f *predictor.Forecast) bool { return LostRecently(f, s.now) })
 	s.summarize(v)
@@ -123,7 +125,7 @@ func (s *subject) raiseAlerts() {
 
 	for _, id := range ids {
 		if a, raised := s.alert(id); raised {
-			a.Severity = a.state.Severity.AtMost(s.match.Highest)
+			a.Severity = a.state.Severity.AtMost(s.alertSettings.MaxSeverity)
 			s.raised = append(s.raised, a)
 		}
 	}
@@ -142,7 +144,7 @@ func skippedWarning() alertID { return alertID{name: LossPredicted, reason: skip
 // that a RecordsLost alert has in this report.
 //
 // The warning starts together with the page for the skip, so that it is firing before that page ends. It stays until
-// the records are read again or deleted. A skip that keeps an extension of protect from ending warns even
+// the records are read again or deleted. A skip that keeps protect from restoring the original retention warns even
 // without a page.
 func (s *subject) addSkippedWarning(lossID alertID) {
 	pagesForSkip := lossID.reason == skippedReason
@@ -222,7 +224,7 @@ func (s *subject) summarize(v *Verdict) {
 		v.Partition = shown.state.Partition
 		v.Deadline = shown.Deadline
 		v.Text = shown.Text
-	case s.unknown || slices.ContainsFunc(s.conditions, isRetention):
+	case s.lacksForecast || slices.ContainsFunc(s.conditions, isRetention):
 		// A retention condition that alertToShow has passed over only assumes that the group stops, and is no forecast.
 		f := s.pairWithoutForecast()
 		v.Risk = Unknown
@@ -230,7 +232,7 @@ func (s *subject) summarize(v *Verdict) {
 		v.Deadline = model.Maybe[model.Instant]{}
 		v.Text = s.shared.text(unknownText(f.Reason.Or(predictor.SizeUnreadable).String()))
 	}
-	if s.unknown && v.Deadline == never() {
+	if s.lacksForecast && v.Deadline == never() {
 		v.Deadline = model.Maybe[model.Instant]{} // The partition without a forecast may still lose records.
 	}
 }
@@ -245,7 +247,7 @@ func (s *subject) alertToShow(sorted []Alert) (shown Alert, found bool) {
 			return shown, true
 		}
 	}
-	distantLoss := s.earliest(func(c *condition) bool {
+	distantLoss := s.earliestCondition(func(c *condition) bool {
 		predictsLoss := c.id.name == LossPredicted || c.id.name == NotConsumed
 		return predictsLoss && !c.secondary && !lacksHistory(c.pair)
 	})
@@ -265,9 +267,9 @@ func (s *subject) pairWithoutForecast() *predictor.Forecast {
 	return s.pairs[0]
 }
 
-// earliest returns the condition with the earliest deadline among the conditions that accept is true for, or nil if
-// there is none. The highest used ratio breaks a tie.
-func (s *subject) earliest(accept func(*condition) bool) (first *condition) {
+// earliestCondition returns the condition with the earliest deadline among the conditions that accept is true for, or
+// nil if there is none. In a tie, the one whose lag has used more of the retention wins.
+func (s *subject) earliestCondition(accept func(*condition) bool) (first *condition) {
 	for i := range s.conditions {
 		c := &s.conditions[i]
 		if !accept(c) {
@@ -280,7 +282,7 @@ func (s *subject) earliest(accept func(*condition) bool) (first *condition) {
 	return first
 }
 
-// compareConditions orders the earlier deadline first, and then the higher used ratio.
+// compareConditions orders the earlier deadline first, and then the lag that has used more of the retention.
 func compareConditions(a, b *condition) int {
 	return cmp.Or(compareDeadlines(a.deadline, b.deadline), cmp.Compare(b.used, a.used))
 }

@@ -17,8 +17,8 @@ type surge struct {
 	LagGrowth float64 `json:"g,omitempty"`
 }
 
-// surgeOf returns the surge on a condition's partition. It returns the zero value if there is none, or if the surge
-// does not matter because retention.bytes is not what threatens the group.
+// surgeOf returns the rates of the traffic on a condition's partition, if it is far above the usual. It returns the
+// zero value if there is no such surge, or if retention.bytes is not what threatens the group.
 func (s *subject) surgeOf(c *condition) surge {
 	f := c.pair
 	outlook, _ := s.report.Outlook(f.Key.PartitionKey)

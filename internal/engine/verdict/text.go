@@ -15,7 +15,7 @@ import (
 // MaxMessage, the message refers to the group's page instead.
 func (t *Text) Message() string {
 	prose := sentences(t.Why, t.What, t.Advice)
-	whole := prose + t.Steps().Ending()
+	whole := prose + t.Steps().MessageSuffix()
 	if len(whole) <= MaxMessage {
 		return whole
 	}
@@ -44,11 +44,11 @@ func (v *Verdict) Outdated() Verdict {
 
 var staleText = unknownText(predictor.Stale.String())
 
-// text returns the message of an alert. c is the alert's leading condition, and a is its state.
+// text returns the message of an alert. c is the condition that the message describes, and a is the alert's state.
 func (s *subject) text(c *condition, a state) Text {
 	if c.risk == Unknown {
 		t := unknownText(c.id.reason)
-		t.Advice = sentences(t.Advice, s.ifRetired(c.pair))
+		t.Advice = sentences(t.Advice, s.retirementAdvice(c.pair))
 		return t
 	}
 	f := c.pair
@@ -58,7 +58,7 @@ func (s *subject) text(c *condition, a state) Text {
 		t.What = sentences(s.retentionText(c), s.protectionText())
 		s.adviseMoreTime(t, c, a)
 	case RetentionUsed:
-		t.What = sentences("Its lag has used over "+percent(s.match.Used)+" of "+s.limitsText(f)+".", s.protectionText())
+		t.What = sentences("Its lag has used over "+percent(s.alertSettings.Used)+" of "+s.limitsText(f)+".", s.protectionText())
 		s.adviseMoreTime(t, c, a)
 	case Losing:
 		s.explainLosing(t, c)
@@ -80,7 +80,7 @@ func (s *subject) text(c *condition, a state) Text {
 	case c.id.name == NotConsumed:
 		s.adviseUnconsumed(t, f, a.Partitions)
 	case c.risk != Retention && c.risk != RetentionUsed: // For these two risks, adviseMoreTime has added the sentence.
-		t.Advice = sentences(s.ifRetired(f), t.Advice)
+		t.Advice = sentences(s.retirementAdvice(f), t.Advice)
 	}
 	if c.id.name == RecordsLost {
 		t.What = sentences(s.lostText(), t.What)
@@ -88,18 +88,18 @@ func (s *subject) text(c *condition, a state) Text {
 	return *t
 }
 
-// ifRetired returns a sentence on how to end the alerts of a group without members, which looks the same whether it has
-// crashed or was retired. It returns "" if the group has members, keeps joining, commits without joining, or stores its
-// offsets outside Kafka. f may be nil.
-func (s *subject) ifRetired(f *predictor.Forecast) string {
+// retirementAdvice returns a sentence on how to end the alerts of a group without members, which looks the same whether
+// it has crashed or was retired. It returns "" if the group has members, keeps joining, commits without joining, or
+// stores its offsets outside Kafka. f may be nil.
+func (s *subject) retirementAdvice(f *predictor.Forecast) string {
 	if f == nil || f.Inputs.GroupState != emptyState || f.Inputs.GroupKind == model.KindExternal {
 		return ""
 	}
-	if s.departures.recur(s.now) {
+	if s.departures.areRecurring(s.now) {
 		return ""
 	}
 	stillCommits := StatusOf(f) == predictor.StatusActive && !f.ExpiredUnread.IsKnown()
-	if stillCommits && !s.membersLeft(f) {
+	if stillCommits && !s.hasLostAllMembers(f) {
 		return ""
 	}
 	return "If the group is retired, delete it or set required: false for it."
@@ -123,7 +123,7 @@ func (s *subject) retentionText(c *condition) string {
 	if fault, faulty := model.TimestampFaultOf(f.NextStamp.Or(s.now), s.now); faulty {
 		text += " The producer's timestamps are " + string(fault) + "."
 	}
-	nearExpiry := s.earliest(func(other *condition) bool { return other.risk == OffsetsExpire && s.supportsAlert(other) })
+	nearExpiry := s.earliestCondition(func(other *condition) bool { return other.risk == OffsetsExpire && s.supportsAlert(other) })
 	if nearExpiry != nil && c.id.name != NotConsumed {
 		text += " Its committed offsets also expire soon, and a higher retention does not prevent that."
 	}
@@ -143,7 +143,7 @@ func (s *subject) limitsText(f *predictor.Forecast) string {
 	if s.limitNames[limits] == "" {
 		s.limitNames[limits] = limits.Names()
 	}
-	// On an extended topic, only a pair below the log start is forecast under the raised retention.
+	// If protect has raised the retention, only a pair below the log start is forecast under the raised one.
 	if s.extended && f.State != model.Known(predictor.Lost) {
 		return "the original " + s.limitNames[limits]
 	}
@@ -154,7 +154,8 @@ func percent(share float64) string { return roundRate(100*share, 3) + "%" }
 
 const checkPartitions = "Check that its consumers know all partitions of the topic."
 
-// remedy returns the advice that removes an alert's cause. c is the alert's leading condition, and a is its state.
+// remedy returns the advice that removes an alert's cause. c is the condition that the message describes, and a is the
+// alert's state.
 func (s *subject) remedy(c *condition, a state) string {
 	switch a.Cause {
 	case NoMembers:
@@ -166,7 +167,7 @@ func (s *subject) remedy(c *condition, a state) string {
 	case OpenTransaction:
 		return "Find the transaction with kafka-transactions.sh describe-producers, and end it."
 	case Rebalancing:
-		if s.departures.recur(s.now) {
+		if s.departures.areRecurring(s.now) {
 			return "Find out why its members keep leaving. If it runs on a schedule, let each run read more."
 		}
 		return "Find out why its members keep joining or leaving."
@@ -200,7 +201,7 @@ func (s *subject) adviseMoreTime(t *Text, c *condition, a state) {
 	}
 	suggestion := s.suggestedRaise(c)
 	timeBought := a.Surge.timeBoughtBy(suggestion.addedBytes)
-	t.Advice = sentences(s.remedy(c, a), a.Surge.remedy(), s.ifRetired(c.pair))
+	t.Advice = sentences(s.remedy(c, a), a.Surge.remedy(), s.retirementAdvice(c.pair))
 	if partitions, reset := s.uncommittedBacklog(); len(reset) > 0 {
 		t.What += " With auto.offset.reset=latest it will skip those on " + partitionsText(partitions, nil) + ", where it has no offset."
 		adviseRaiseAndReset(t, suggestion, reset, "read them")
@@ -221,8 +222,8 @@ func (s *subject) adviseMoreTime(t *Text, c *condition, a state) {
 	t.Advice += " To buy " + timeBought + ", keep " + suggestion.words + ":"
 }
 
-// adviseUnconsumed replaces the advice and the commands of t for a NotConsumed alert. It gives only read-only commands,
-// because Kafka has no dry run for deleting offsets.
+// adviseUnconsumed replaces the advice and the commands of t for a NotConsumed alert about the pair f. partitions are
+// all that raised the alert. It gives only read-only commands, because Kafka has no dry run for deleting offsets.
 func (s *subject) adviseUnconsumed(t *Text, f *predictor.Forecast, partitions []int32) {
 	*t = Text{Why: t.Why, What: t.What}
 	switch note := NoteOn(f); {
@@ -230,10 +231,10 @@ func (s *subject) adviseUnconsumed(t *Text, f *predictor.Forecast, partitions []
 		t.Advice = note.Condition + ", delete its offsets with the command on the group's page. List them first:"
 		t.Command = note.Preview
 	case f.Status == predictor.StatusNeverCommitted:
-		t.Advice = sentences(checkPartitions, s.ifRetired(f))
+		t.Advice = sentences(checkPartitions, s.retirementAdvice(f))
 		adviseRaiseAndReset(t, raise{}, s.neverCommittedSteps(partitions), "read them")
 	default:
-		t.Advice = sentences("If the topic has no transactions, the consumer is stuck.", s.ifRetired(f))
+		t.Advice = sentences("If the topic has no transactions, the consumer is stuck.", s.retirementAdvice(f))
 	}
 }
 

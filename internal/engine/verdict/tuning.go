@@ -5,14 +5,14 @@ import "kafka-retention-exporter/model"
 const minute = model.Millis(60_000)
 
 // These margins keep an alert from flapping. An alert stays until the time left exceeds timeMargin times the time
-// threshold, or until the used ratio has fallen to usedMargin times the used threshold.
+// threshold, or until the share of the retention that the lag has used falls to usedMargin times its threshold.
 const (
 	timeMargin = 1.3
 	usedMargin = 0.9
 )
 
-// commitPatience is how long a partition may go without a commit while nothing shows how often it gets one.
-const commitPatience = 15 * minute
+// maxFirstCommitWait is how long a group may go without a commit on a partition while its commit interval is unknown.
+const maxFirstCommitWait = 15 * minute
 
 // A group counts as joining and leaving repeatedly once it has lost all its members minDepartures times, with at most
 // maxDepartureGap from one time to the next. The gap covers the longest restart delay of Kubernetes, which is 5 minutes.
@@ -32,8 +32,8 @@ const fullWaitsFrom = 60 * minute
 // tombstoneDivisor makes the warning about unread tombstones start in the last fifth of delete.retention.ms.
 const tombstoneDivisor = 5
 
-// A message is a label value, so each new text is a new series. A figure in a message therefore stays until the
-// measured value differs from it by more than one of these fractions.
+// A message is a label value, so each new text is a new Prometheus series. A number in a message therefore stays until
+// the measured value differs from it by more than one of these fractions.
 const (
 	rateTolerance   = 0.2 // rateTolerance applies to the rates at which records are read and written.
 	diskTolerance   = 0.3 // diskTolerance applies to the disk space that a higher retention needs.
@@ -44,8 +44,8 @@ const (
 // allow for the error of both rates.
 const behindShare = 0.9
 
-// comparableLag decides which partitions a message names as lagging: their used ratio must be at least this fraction of
-// the used ratio of the partition that the alert is about.
+// comparableLag decides which partitions a message names as lagging. Their ratio of lag to retention must be at least
+// this fraction of that ratio on the partition that the alert is about.
 const comparableLag = 0.5
 
 // A message names at most this many partitions and group members.

@@ -55,7 +55,7 @@ type Verdict struct {
 	Text *Text
 
 	hasMembers bool        // hasMembers is set if the group has a member that may read the topic.
-	departures *departures // departures counts how often the group has lost its last such member.
+	departures *departures // departures counts how often the group has lost its last member on the topic.
 }
 
 // Text explains a verdict in whole sentences, without the group, the topic or the time left. It changes only when

@@ -39,8 +39,8 @@ func Decode(text []byte) (File, error) {
 	return file, nil
 }
 
-// read appends the entries of a YAML text to o.Overrides, and the warnings about them to o.Warnings.
-func (o *File) read(text []byte) error {
+// read appends the entries of a YAML text to file.Overrides, and the warnings about them to file.Warnings.
+func (file *File) read(text []byte) error {
 	if err := input.MaxSettings.Check(int64(len(text))); err != nil {
 		return err
 	}
@@ -57,15 +57,15 @@ func (o *File) read(text []byte) error {
 			if input.IsNull(entry) {
 				continue
 			}
-			v, err := o.readEntry(entry)
+			v, err := file.readEntry(entry)
 			if err != nil {
 				return err
 			}
-			o.Overrides = append(o.Overrides, v)
+			file.Overrides = append(file.Overrides, v)
 		}
 	}
-	if len(o.Overrides) == 0 {
-		o.Warnings = append(o.Warnings, "overrides: the file has no entries")
+	if len(file.Overrides) == 0 {
+		file.Warnings = append(file.Warnings, "overrides: the file has no entries")
 	}
 	return nil
 }
@@ -88,8 +88,8 @@ func overrideEntries(document *yaml.Node) (entries []*yaml.Node, err error) {
 	return entries, nil
 }
 
-// readEntry decodes one entry of the list. It adds a warning to o.Warnings for each key with a blank value.
-func (o *File) readEntry(entry *yaml.Node) (v Override, err error) {
+// readEntry decodes one entry of the list. It adds a warning to file.Warnings for each key with a blank value.
+func (file *File) readEntry(entry *yaml.Node) (v Override, err error) {
 	fields, err := input.Fields(entry)
 	if err != nil {
 		return v, err
@@ -119,7 +119,7 @@ func (o *File) readEntry(entry *yaml.Node) (v Override, err error) {
 			return v, f.Wrap(err)
 		}
 		if effect, blank := blankEffect(f, v); blank {
-			o.Warnings = append(o.Warnings, fmt.Sprintf("overrides: line %d: %s is blank, so %s", f.Line, f.Key, effect))
+			file.Warnings = append(file.Warnings, fmt.Sprintf("overrides: line %d: %s is blank, so %s", f.Line, f.Key, effect))
 		}
 	}
 	return v, nil

@@ -15,6 +15,7 @@ type Override struct {
 	Group string
 	Topic string
 
+	// Used, Warn and Page replace the fields of Thresholds with the same names, unless they are nil.
 	Used     *float64
 	Warn     *time.Duration
 	Page     *time.Duration
@@ -24,8 +25,9 @@ type Override struct {
 	Required *bool
 }
 
-// OnlyRequired reports whether Required is all that v sets. Such an entry does not hide the settings of later ones.
-func (v Override) OnlyRequired() bool {
+// SetsOnlyRequired reports whether Required is all that v sets. Later entries that match the same group and topic still
+// apply after such an entry.
+func (v Override) SetsOnlyRequired() bool {
 	return v.Required != nil && v == Override{Group: v.Group, Topic: v.Topic, Required: v.Required}
 }
 
@@ -57,7 +59,7 @@ func Warnings(overrides []Override) (warnings []string) {
 		if hint := input.PatternHint(v.Topic); hint != "" {
 			warn("topic: " + hint)
 		}
-		if !v.OnlyRequired() {
+		if !v.SetsOnlyRequired() {
 			hiddenBy := settingsEntries.add(v, number)
 			switch {
 			case hiddenBy > 0 && v.Required == nil:

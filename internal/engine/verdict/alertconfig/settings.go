@@ -15,7 +15,7 @@ import (
 type Settings struct {
 	thresholds Thresholds
 	entries    []entry
-	lowestUsed float64
+	lowestUsed float64 // lowestUsed is the lowest Thresholds.Used, with or without an override.
 }
 
 // entry is an Override with its patterns and its owner template compiled. A nil pattern matches every name.
@@ -41,8 +41,8 @@ func (e *entry) matches(group, topic string) bool {
 // Match is what the settings say about one group and topic.
 type Match struct {
 	Thresholds
-	Highest Severity // Highest is the highest severity that an alert can have, or empty for no limit.
-	Owner   string
+	MaxSeverity Severity // MaxSeverity is the highest severity that an alert can have, or empty for no limit.
+	Owner       string
 }
 
 // NewSettings validates and compiles the settings. Errors begin with the name of the setting.
@@ -68,11 +68,11 @@ func NewSettings(t Thresholds, overrides []Override) (Settings, error) {
 // Thresholds returns the thresholds that apply without an override.
 func (s Settings) Thresholds() Thresholds { return cmp.Or(s.thresholds, Default()) }
 
-// LowestUsed returns the lowest used threshold of any group.
-func (s Settings) LowestUsed() float64 { return cmp.Or(s.lowestUsed, Default().Used) }
+// LowestUsedThreshold returns the lowest share of the retention at which the lag of any group warns.
+func (s Settings) LowestUsedThreshold() float64 { return cmp.Or(s.lowestUsed, Default().Used) }
 
-// Required returns the value of "required" in the first matching entry that sets it; set is false if no entry does.
-// If exemptOnlyByName is set, "required: false" counts only in an entry that lists the group by its plain name.
+// Required returns the value of "required" in the first matching entry that sets it; set is false if no entry does. If
+// exemptOnlyByName is set, "required: false" counts only in an entry that lists the group by its plain name.
 func (s Settings) Required(group, topic string, exemptOnlyByName bool) (required, set bool) {
 	for i := range s.entries {
 		e := &s.entries[i]
@@ -92,10 +92,10 @@ func (s Settings) Required(group, topic string, exemptOnlyByName bool) (required
 // matching entry that sets more than "required". Without such an entry, only the general thresholds apply.
 func (s Settings) For(group, topic string) Match {
 	for _, e := range s.entries {
-		if e.OnlyRequired() || !e.matches(group, topic) {
+		if e.SetsOnlyRequired() || !e.matches(group, topic) {
 			continue
 		}
-		match := Match{Thresholds: s.thresholds.With(e.Override), Highest: e.Severity, Owner: e.Owner}
+		match := Match{Thresholds: s.thresholds.With(e.Override), MaxSeverity: e.Severity, Owner: e.Owner}
 		if e.owner != nil {
 			// A template that fails leaves the owner empty, so the alert takes Alertmanager's default route.
 			match.Owner, _ = expandOwner(e.owner, group, topic)

@@ -46,7 +46,7 @@ func Open(t Thresholds, path string) (*Source, error) {
 		return nil, err
 	}
 	info, err := os.Stat(path)
-	s.reread = err != nil || info.Mode().IsRegular()
+	s.reread = err != nil || info.Mode().IsRegular() // A pipe can be read only once.
 	return s, nil
 }
 
