@@ -39,7 +39,7 @@ type forecaster struct {
 func (fc *forecaster) reset(part *partition, now model.Instant) *forecaster {
 	state := &part.state
 	fc.estimator.Reset(state, &part.errors, now)
-	if state.Traffic().Faster() {
+	if state.Traffic().FasterThanExpected() {
 		fc.lastingSurge.Reset(state, &part.errors, now)
 	}
 	*fc = forecaster{
@@ -275,7 +275,7 @@ func (fc *forecaster) predictIfStopped(f *Forecast, from model.Offset) (due dead
 		f.setLossTimes(model.Forever)
 		return due, 0
 	}
-	due, known := fc.estimator.Schedule().Committed(from)
+	due, known := fc.estimator.Schedule().CommittedDeadline(from)
 	deletion := fc.estimator.Schedule().CheckAfter(due.At)
 	f.Floor = fc.estimator.Floor(from)
 	f.Stopped = model.MaybeOf(deletion, known)

@@ -117,7 +117,7 @@ func (fc *forecaster) measureProgress(f *Forecast, pair *pairstate.Pair) {
 // timestamp returns the largest timestamp up to an offset, and whether lookups have found it to within tolerance. If
 // compaction has removed the offset and all before it, the timestamp of the first remaining record is returned.
 func (fc *forecaster) timestamp(offset model.Offset, tolerance model.Millis) (model.Instant, bool) {
-	if first, ok := fc.part.Compacted().Survivor(fc.log, offset); ok {
+	if first, ok := fc.part.Compacted().FirstSurvivorTimestamp(fc.log, offset); ok {
 		return first, true
 	}
 	// The timestamp lies in [atLeast, below). The upper bound is exclusive, so an exact timestamp has a width of 1.

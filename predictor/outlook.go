@@ -75,5 +75,5 @@ func (p *Predictor) Comes(key model.PartitionKey, amount model.Bytes, now model.
 	if _, _, sized := log.AppendedBytes().Last(); !sized {
 		return 0, false
 	}
-	return part.state.Traffic().When(log, float64(amount), history.PriorByteRate(log, now), traffic.AsLongAgain), true
+	return part.state.Traffic().WhenAppended(log, float64(amount), history.PriorByteRate(log, now), traffic.AsLongAgain), true
 }

@@ -193,7 +193,7 @@ func (ps probes) add(part *partition, deletion model.Maybe[model.Instant], now m
 		return
 	}
 	ahead := nearPolls * part.state.Log().Poll()
-	if _, timed := checks.Window(); !timed {
+	if _, timed := checks.KnownWithin(); !timed {
 		// While the check timing is unknown, the expected deletion includes a mean wait of half an interval.
 		ahead += checks.Interval / 2
 	}

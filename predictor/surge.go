@@ -38,7 +38,7 @@ func usualLifetime(part *logstate.Partition, lifetime model.Maybe[model.Millis])
 	if !limited || sizeLimit == 0 {
 		return model.Maybe[model.Millis]{}
 	}
-	bytesPerMs, known := part.Traffic().Usual()
+	bytesPerMs, known := part.Traffic().UsualRate()
 	if !known || !lifetime.IsKnown() {
 		return model.Maybe[model.Millis]{}
 	}
@@ -54,10 +54,10 @@ func usualLifetime(part *logstate.Partition, lifetime model.Maybe[model.Millis])
 func (fc *forecaster) lossIfSurgeLasts(
 	f *Forecast, g *model.Group, pair *pairstate.Pair, from model.Offset,
 ) model.Maybe[model.Instant] {
-	if !fc.part.Traffic().Faster() || f.State == model.Known(CaughtUp) {
+	if !fc.part.Traffic().FasterThanExpected() || f.State == model.Known(CaughtUp) {
 		return model.Maybe[model.Instant]{}
 	}
-	due, known := fc.lastingSurge.Schedule().Committed(from)
+	due, known := fc.lastingSurge.Schedule().CommittedDeadline(from)
 	if !known {
 		return model.Maybe[model.Instant]{}
 	}

@@ -146,7 +146,7 @@ func (m *sample) forecast(e *losstime.Estimator) bool {
 	if m.empty {
 		return floor.IsKnown()
 	}
-	due, ok := e.Schedule().Committed(m.offset)
+	due, ok := e.Schedule().CommittedDeadline(m.offset)
 	if !ok || due.At <= m.madeAt || due.At == model.Forever {
 		return false
 	}

@@ -19,7 +19,7 @@ import (
 // for that to be chance. A deletion outside the bounds makes it invalid again, and so does Invalidate, as after a
 // change of leader or of the segment settings. Floors use the bounds only while the evidence is valid.
 type Evidence struct {
-	// batchOffsets and batchBytes are the most that has arrived between two reads. No batch is larger.
+	// batchOffsets and batchBytes are the most offsets and bytes that arrived between two reads. No batch is larger.
 	batchOffsets model.Offset
 	batchBytes   model.Bytes
 	// ledFrom is the high watermark when the leader was first seen to lead. Below that offset the replica may have been
@@ -58,14 +58,14 @@ func (e *Evidence) ObserveEnd(l *history.Log, end model.Offset) {
 // ObserveAppended records that n bytes arrived between two reads, so a batch may be that large.
 func (e *Evidence) ObserveAppended(n model.Bytes) { e.batchBytes = max(e.batchBytes, n) }
 
-// Invalidate discards what deletions have confirmed. The bounds are not used until new deletions confirm them.
+// Invalidate stops the use of the bounds on the segment bases, until new deletions confirm them.
 func (e *Evidence) Invalidate() { e.valid, e.chance = false, 0 }
 
 // Validate tests the bounds against a log start offset that retention has just set, which is a true segment base.
 // Call it before est observes that deletion. Bounds that cover a third of a segment are hit by chance one time in
 // three, so several hits may be needed to make the evidence valid.
 func (e *Evidence) Validate(l *history.Log, est *segments.Estimator) {
-	base, exact := est.Bases().Exact()
+	base, exact := est.Bases().ExactFirstBase()
 	var it Iterator
 	it.start(l, est, e, base)
 	logStart := l.Start()
@@ -74,7 +74,7 @@ func (e *Evidence) Validate(l *history.Log, est *segments.Estimator) {
 		e.Invalidate()
 		return
 	}
-	chanceSoFar := cmp.Or(e.chance, 1)
+	chanceSoFar := cmp.Or(e.chance, 1) // This is the probability that earlier deletions hit the bounds by luck.
 	for i := 1; i < len(all); i++ {
 		previous, bounds := all[i-1], all[i]
 		if logStart < bounds.lo { // The deletion ended where the bounds allow no base.

@@ -37,7 +37,7 @@ type Iterator struct {
 // segment base is certain and deletions have confirmed earlier bounds.
 func (it *Iterator) Reset(l *history.Log, est *segments.Estimator, e *Evidence) {
 	it.all = it.all[:0]
-	if base, exact := est.Bases().Exact(); exact && e.valid && !est.MayBeDeleteRecords() {
+	if base, exact := est.Bases().ExactFirstBase(); exact && e.valid && !est.MayBeDeleteRecords() {
 		it.start(l, est, e, base)
 	}
 }
@@ -68,7 +68,7 @@ func (it *Iterator) start(l *history.Log, est *segments.Estimator, e *Evidence, 
 	if e.batchOffsets <= 0 {
 		return // No append has been seen, so nothing bounds the size of a batch.
 	}
-	first, dated := l.Times().Protector(base)
+	first, dated := l.Times().Protector(base) // This is the last known record at or before base.
 	if !dated || first.Offset != base {
 		return // The timestamp of the segment's first record is unknown.
 	}
@@ -111,7 +111,7 @@ func (it *Iterator) next() {
 	}
 	loBySize, sizeRollBytes := it.earliestSizeRoll()
 	loByTime, timeRollTime := it.earliestTimeRoll()
-	beforeSizeRoll, _ := it.log.Times().Protector(loBySize)
+	beforeSizeRoll, _ := it.log.Times().Protector(loBySize) // This is the last known record at or before loBySize.
 	// Timestamps may be out of order, so the new segment's first timestamp may be older than an earlier record's.
 	sizeRollTime := beforeSizeRoll.Stamp.Add(-it.log.Settings().SegmentMs / disorderDivisor)
 	lo := min(loBySize, loByTime)
@@ -135,7 +135,7 @@ func (it *Iterator) next() {
 
 // earliestSizeRoll returns lower bounds on the offset, and on the total of appended bytes, at which the current
 // segment rolls by size. A segment cannot roll while it has room for the largest batch, nor before a known batch
-// boundary that still fits into it.
+// boundary up to which it is still within its size limit.
 func (it *Iterator) earliestSizeRoll() (model.Offset, model.Bytes) {
 	set, bytes := it.log.Settings(), it.log.Bytes()
 	limit := set.SegmentBytes
@@ -179,7 +179,7 @@ func (it *Iterator) earliestTimeRoll() (model.Offset, model.Instant) {
 			rollTime = record.Stamp
 		}
 	}
-	// The new segment begins with the whole batch that holds the first record that is too new.
+	// The new segment begins with the whole batch that holds the first record past the segment.ms limit.
 	boundary, _ := it.batchBoundaries(firstTooNew)
 	return max(it.offset.lo, firstTooNew-it.evidence.batchOffsets+1, boundary), rollTime
 }

@@ -16,7 +16,7 @@ const (
 	maxPenalty = 16
 )
 
-// The bounds, and so the floor, make these assumptions about what polls cannot show.
+// The bounds, and so the earliest possible deletion time, make these assumptions about what polls cannot show.
 const (
 	// The timestamps in a batch from before the first poll span at most batchSpanPolls poll intervals.
 	batchSpanPolls = 2

@@ -13,7 +13,7 @@ import (
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
-// Horizon is a bucket of how far ahead a forecast looks.
+// Horizon is a bucket of how far ahead a forecast looks, relative to how long the log keeps a record.
 type Horizon uint8
 
 // Near, Mid and Far are the horizon buckets. Horizons is the number of buckets.
@@ -63,7 +63,7 @@ type pooled struct {
 	width float64 // width is the 90 % quantile of the errors.
 }
 
-// add appends encoded errors to a class, drops the oldest beyond maxPooled, and recomputes the class's width.
+// add appends encoded errors to a class, drops the oldest beyond maxPooled, and recomputes their 90 % quantile.
 func (p Pool) add(c Class, codes ...uint8) {
 	all := append(p[c].codes, codes...)
 	all = slices.Delete(all, 0, max(0, len(all)-maxPooled))
@@ -87,6 +87,7 @@ func (p Pool) Save() (out []checkpoint.Errors) {
 }
 
 // Restore adds the saved errors of one class to the pool. It ignores a record that is empty or has an invalid horizon.
+// In the state file, Zone is the horizon, Kin is the number of digits in retention.ms, and Labels are the errors.
 func (p Pool) Restore(c checkpoint.Errors) {
 	if c.Zone < Horizons && len(c.Labels) > 0 {
 		p.add(Class{rule: retention.Rule(c.Rule), horizon: Horizon(c.Zone), digits: c.Kin}, c.Labels...)
@@ -128,7 +129,8 @@ func (p Pool) NewErrors() Errors { return Errors{pool: p} }
 // Add records the error of one forecast. predicted is the time left that was forecast, and miss is the actual minus
 // the predicted time left, both in milliseconds. The part of the miss within tolerance does not count as an error.
 func (e *Errors) Add(c Class, predicted, miss float64, tolerance model.Millis) {
-	if predicted <= 0 || c.rule == 0 {
+	noRetentionLimit := c.rule == 0
+	if predicted <= 0 || noRetentionLimit {
 		return
 	}
 	actual := predicted + math.Copysign(max(math.Abs(miss)-float64(tolerance), 0), miss)
@@ -142,7 +144,7 @@ func (e *Errors) Add(c Class, predicted, miss float64, tolerance model.Millis) {
 
 // Width returns the log ratio of actual to predicted time left that nine in ten forecasts of a class stay within. If
 // too few errors are known, it returns DefaultWidth and false.
-func (e *Errors) Width(c Class) (ratio float64, learned bool) {
+func (e *Errors) Width(c Class) (logRatio float64, learned bool) {
 	if e.own != nil && e.own.rule == c.rule && e.own.rings[c.horizon].count >= minOwn {
 		sorted := e.own.rings[c.horizon] // This copies the ring, because quantile90 sorts its argument.
 		return quantile90(sorted.codes[:sorted.count]), true
@@ -181,9 +183,9 @@ const (
 	codesPerDoubling = 16
 )
 
-// encode returns the one-byte code of an error, rounded up.
-func encode(ratio float64) uint8 {
-	return uint8(min(math.Ceil(codesPerDoubling*math.Log2(max(1, ratio/minError))), math.MaxUint8))
+// encode returns the one-byte code of an error (an absolute log ratio of actual to predicted time), rounded up.
+func encode(logRatio float64) uint8 {
+	return uint8(min(math.Ceil(codesPerDoubling*math.Log2(max(1, logRatio/minError))), math.MaxUint8))
 }
 
 // quantile90 sorts the encoded errors in place and returns their 90 % quantile, decoded. To be cautious with few

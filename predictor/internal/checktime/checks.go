@@ -38,9 +38,9 @@ func (c Checks) Next(t model.Instant) model.Instant {
 	return t.Add(wrap(checkPhase-phase, c.Interval))
 }
 
-// Window returns the width of the part of the interval in which the retention checks are known to run. ok is false
+// KnownWithin returns the width of the part of the interval in which the retention checks are known to run. ok is false
 // until enough deletions agree on that part.
-func (c Checks) Window() (width model.Millis, ok bool) {
+func (c Checks) KnownWithin() (width model.Millis, ok bool) {
 	agreed := c.Timing.consensus(c.Interval)
 	return agreed.width, agreed.reliable
 }
@@ -54,10 +54,10 @@ func (c Checks) BrokerTime(t model.Instant) model.Instant {
 	return t.Add(-ahead)
 }
 
-// Between returns the time of the retention check that ran between two instants on our clock. The result is on the
-// broker's clock. It is unknown unless the timing is reliable and exactly one check ran in between.
-func (c Checks) Between(after, until model.Instant) model.Maybe[model.Instant] {
-	_, reliable := c.Window()
+// OnlyCheckBetween returns the time of the retention check that ran between two instants on our clock. The result is on
+// the broker's clock. It is unknown unless the timing is reliable and exactly one check ran in between.
+func (c Checks) OnlyCheckBetween(after, until model.Instant) model.Maybe[model.Instant] {
+	_, reliable := c.KnownWithin()
 	check := c.Next(c.BrokerTime(after))
 	end := c.BrokerTime(until)
 	exactlyOne := check <= end && check.Add(c.Interval) > end

@@ -9,7 +9,7 @@ import "kafka-retention-exporter/model"
 // known. Deletions only narrow the bounds, except that a deletion which contradicts them starts over. lo <= hi holds.
 type skew struct {
 	lo, hi model.Millis
-	checks int           // checks counts the retention checks since the bounds have excluded 0.
+	checks int           // checks counts the retention checks since lo and hi have ruled out a skew of 0.
 	last   model.Instant // last is when the last counted check was seen.
 }
 
@@ -21,7 +21,7 @@ func (s *skew) observe(lo, hi, period model.Millis, at model.Instant) (changed b
 		return false
 	}
 	wasKnown := s.known()
-	isFirst := s.lo == s.hi
+	isFirst := s.lo == s.hi // Both are 0 until a deletion has given bounds.
 	clockCorrected := lo > s.hi || hi < s.lo
 	if isFirst || clockCorrected {
 		*s = skew{lo: lo, hi: hi}

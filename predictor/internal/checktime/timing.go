@@ -46,14 +46,15 @@ type Deletion struct {
 	Dated                bool
 }
 
-// observe adds a deletion's vote on when the retention check runs. period is the broker's check interval.
+// observe adds a deletion's vote: the window of the check interval in which the deletion happened, and so in which the
+// retention check runs. period is the broker's check interval.
 func (t *Timing) observe(period model.Millis, d Deletion) {
 	if period != t.period {
 		*t = Timing{period: period}
 	}
 	after, until := t.bracket(d)
 	vote := window{from: wrap(model.Millis(after), period), width: until.Sub(after) + 1}
-	if vote.width <= 0 || vote.width >= period {
+	if vote.width <= 0 || vote.width >= period { // The window is empty or covers the whole interval, so it shows nothing.
 		return
 	}
 	t.countMiss(vote, d.Until)
@@ -89,8 +90,9 @@ func (t *Timing) bracket(d Deletion) (after, until model.Instant) {
 	return max(after, d.MinExpiry), min(until, latest)
 }
 
-// countMiss counts the consecutive polls with a vote outside a reliable consensus. After maxMisses such polls it
-// discards all votes, because the broker has probably restarted. at is the time of the poll.
+// countMiss counts the consecutive polls with a deletion outside the window in which the checks are reliably known to
+// run. After maxMisses such polls it discards all votes, because the broker has probably restarted. vote is the window
+// of the check interval in which the deletion happened, and at is the time of the poll.
 func (t *Timing) countMiss(vote window, at model.Instant) {
 	agreed := t.consensus(t.period)
 	_, overlaps := vote.intersect(agreed.window, t.period)
@@ -108,7 +110,7 @@ func (t *Timing) countMiss(vote window, at model.Instant) {
 	}
 }
 
-// reset discards the votes, and keeps the check interval and the clock skew.
+// reset discards what deletions have shown about the time of the checks. It keeps the interval and the clock skew.
 func (t *Timing) reset() {
 	t.votes = nil
 	t.misses = 0
@@ -185,7 +187,7 @@ func (t *Timing) Save(id model.BrokerID) checkpoint.Timing {
 func Restore(c checkpoint.Timing) *Timing {
 	t := &Timing{period: c.Period}
 	if lo, hi := c.Ahead[0], c.Ahead[1]; lo < hi && -c.Period <= lo && hi <= c.Period {
-		t.skew = skew{lo: lo, hi: hi, checks: minSkewChecks}
+		t.skew = skew{lo: lo, hi: hi, checks: minSkewChecks} // Only a confirmed skew is saved.
 	}
 	for _, saved := range c.Votes {
 		vote := window{from: saved[0], width: saved[1]}

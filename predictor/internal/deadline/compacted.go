@@ -27,7 +27,7 @@ func (c *locator) locateMerged(seg *segment) {
 	if retention.Expiry(final, age) < c.now { // The segment has outlived the estimate, so it is expected to expire soon.
 		final = c.now.Add(-retention.Fraction(age, 1-overdueMerged))
 	}
-	seg.final = min(final, max(c.minFinal(seg.offset), c.mergeLimit(seg.offset)))
+	seg.final = min(final, max(c.minFinalTimestamp(seg.offset), c.mergeLimit(seg.offset)))
 	seg.next = model.Known(seg.offset + 1)
 	seg.newest = timestamp
 	seg.dated = true

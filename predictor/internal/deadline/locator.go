@@ -40,7 +40,8 @@ type segment struct {
 	dated  bool          // newest and final are known.
 }
 
-// reset prepares the locator for a partition, reusing its memory.
+// reset prepares the locator for a partition, reusing its memory. surge says for how long a surge in traffic is assumed
+// to go on.
 func (c *locator) reset(p *logstate.Partition, now model.Instant, surge traffic.Duration) {
 	l := p.Log()
 	*c = locator{
@@ -84,7 +85,7 @@ func (c *locator) locate(o model.Offset) segment {
 	switch {
 	case c.byArrival:
 		c.locateByArrival(&seg)
-	case c.log.Settings().Nominal:
+	case c.log.Settings().Nominal: // The broker does not follow Kafka's segment rules.
 		c.locateRecord(&seg)
 	case !c.dated && inLog: // Without any timestamp, only the segment's offsets can be estimated.
 		if i+1 < len(c.bases) {
@@ -141,7 +142,7 @@ func (c *locator) locateRecord(seg *segment) {
 func (c *locator) locateActive(seg *segment) {
 	base, hasBase := seg.base.Get()
 	switch {
-	case hasBase && c.roll.IsKnown():
+	case hasBase && c.roll.IsKnown(): // An earlier call has computed the time of the roll.
 		seg.roll = c.roll.Or(0)
 	case history.Idle(c.log, c.now):
 		seg.roll = model.Forever // Only an append rolls a segment.
@@ -214,8 +215,8 @@ func (c *locator) timestampAfter(o model.Offset, share float64, newest model.Ins
 	return model.MaybeOf(l.Times().Estimate(o, l.End(), newest)).Or(model.Forever)
 }
 
-// minFinal returns a lower bound on the largest timestamp that o's segment will have when it is closed.
-func (c *locator) minFinal(o model.Offset) model.Instant {
+// minFinalTimestamp returns a lower bound on the largest timestamp that o's segment will have when it is closed.
+func (c *locator) minFinalTimestamp(o model.Offset) model.Instant {
 	at, _ := c.log.Times().Newest(min(o, c.log.End()-1))
 	if o >= c.log.End() {
 		return max(at.Or(0), c.now)
@@ -223,9 +224,9 @@ func (c *locator) minFinal(o model.Offset) model.Instant {
 	return at.Or(0)
 }
 
-// maxFinal returns a likely upper bound on the largest timestamp that a segment will have when it is closed. A segment
-// ends at most segment.ms or segment.bytes after any of its offsets.
-func (c *locator) maxFinal(seg segment) model.Instant {
+// maxFinalTimestamp returns a likely upper bound on the largest timestamp that a segment will have when it is closed.
+// A segment ends at most segment.ms or segment.bytes after any of its offsets.
+func (c *locator) maxFinalTimestamp(seg segment) model.Instant {
 	set := c.log.Settings()
 	neverRolls := seg.roll == model.Forever && !seg.next.IsKnown()
 	if set.Nominal || neverRolls {
@@ -234,10 +235,10 @@ func (c *locator) maxFinal(seg segment) model.Instant {
 	if set.Policy.Compacts() {
 		return max(seg.final, seg.newest.Add(c.part.Compacted().Span(set.RetentionMs)))
 	}
-	byTime := c.minFinal(seg.offset).Add(set.SegmentMs)
+	byTime := c.minFinalTimestamp(seg.offset).Add(set.SegmentMs)
 	bySize := c.timestampAfter(seg.offset, 1, c.now)
 	latest := max(seg.final, min(byTime, bySize))
-	if seg.next.IsKnown() { // The estimated end of a closed segment is rarely wrong by that much.
+	if seg.next.IsKnown() { // The estimated end of a closed segment is rarely wrong by a whole segment.
 		return seg.final.Add(latest.Sub(seg.final) / closedErrorDivisor)
 	}
 	return latest
@@ -249,7 +250,7 @@ func (c *locator) lastAppend(seg segment) model.Instant {
 	arrivalError := c.log.Poll() + history.ArrivalResolution(c.log)
 	last := seg.final.Add(c.log.Settings().SegmentMs).Add(arrivalError)
 	if arrived, ok := c.log.HighWatermarks().Rose(); ok && history.Idle(c.log, c.now) {
-		last = min(last, arrived)
+		last = min(last, arrived) // The last record had arrived when the high watermark was last seen to rise.
 	}
 	return max(last, seg.final)
 }

@@ -52,8 +52,8 @@ func (s *Schedule) BytesDeleted(check model.Instant) (n model.Bytes, ok bool) {
 	if !sized {
 		return max(0, total), false
 	}
-	for i := s.Index(l.Start()); i < max(1, len(s.loc.bases)); i++ {
-		due, known := s.Row(i)
+	for i := s.RowIndex(l.Start()); i < max(1, len(s.loc.bases)); i++ {
+		due, known := s.RowDue(i)
 		if !known {
 			return max(0, total), false
 		}

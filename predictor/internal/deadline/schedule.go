@@ -84,12 +84,14 @@ func (s *Schedule) CheckAfter(t model.Instant) model.Instant {
 	return checks.Next(max(t, checks.BrokerTime(s.loc.now)))
 }
 
-// Index returns the index of the row that holds offset o, or 0 if o is below the first row.
-func (s *Schedule) Index(o model.Offset) int {
+// RowIndex returns the index of the row (a segment, or a piece of the log) that holds offset o, or 0 if o is below the
+// first row.
+func (s *Schedule) RowIndex(o model.Offset) int {
 	return max(0, sort.Search(len(s.rows), func(i int) bool { return s.rows[i].from > o })-1)
 }
 
-// RowEnd returns the first offset after row i. For the last row that is the high watermark.
+// RowEnd returns the first offset after row i, which is a segment or a piece of the log. For the last row that is the
+// high watermark.
 func (s *Schedule) RowEnd(i int) model.Offset {
 	if i+1 < len(s.rows) {
 		return s.rows[i+1].from
@@ -97,9 +99,9 @@ func (s *Schedule) RowEnd(i int) model.Offset {
 	return s.loc.log.End()
 }
 
-// Row returns when row i becomes deletable. For a row that is not a single segment, it returns when the offset in the
-// middle of the row does. It returns false if an input is missing.
-func (s *Schedule) Row(i int) (Due, bool) {
+// RowDue returns when row i becomes deletable. A row is a segment, or a piece of the log whose segments are unknown; a
+// piece is due when the offset in its middle is. It returns false if an input is missing.
+func (s *Schedule) RowDue(i int) (Due, bool) {
 	r := &s.rows[i]
 	end := s.RowEnd(i)
 	if s.isSegment(i) {
@@ -113,11 +115,11 @@ func (s *Schedule) isSegment(i int) bool { return i+1 < len(s.loc.bases) || s.lo
 
 // Due returns when offset o becomes deletable. ok is false if an input is missing.
 func (s *Schedule) Due(o model.Offset) (d Due, ok bool) {
-	i := s.Index(o)
+	i := s.RowIndex(o)
 	end := s.loc.log.End()
 	switch {
 	case o < end && s.isSegment(i):
-		return s.Row(i)
+		return s.RowDue(i)
 	case o == end:
 		return s.cached(&s.fresh, o)
 	}
@@ -145,7 +147,7 @@ func (s *Schedule) compute(o model.Offset) (Due, bool) {
 	d := Due{At: model.Forever, Other: model.Forever}
 	// A future timestamp blocks deletion by time, but only until retention.bytes has deleted the segment that holds it.
 	if timed && s.size.applies && retention.Blocks(seg.newest, age, s.loc.now) {
-		if unblocked, ok := s.size.unblocks(&s.loc, o, age); ok {
+		if unblocked, ok := s.size.unblockedAt(&s.loc, o, age); ok {
 			d.At, d.Rule = unblocked, retention.ByTime
 		}
 	}
@@ -177,13 +179,13 @@ func (s *Schedule) Deadline(o model.Offset) (Deadline, bool) {
 	mergeable := set.Policy.Compacts() && seg.final >= s.loc.newest
 	d := Deadline{Due: due, Lo: due.At, Hi: due.At, Closed: seg.next.IsKnown() && !mergeable}
 	age, timed := set.TimeLimit()
-	_, fromFile := s.loc.files.Closed(o)
+	_, fromFile := s.loc.files.ClosedIndex(o)
 	expiryIsEstimated := timed && seg.dated && !fromFile
 	if s.loc.byArrival {
 		d.Hi = max(d.Hi, retention.Expiry(s.loc.lastAppend(seg), age))
 	} else if expiryIsEstimated && !retention.NeverExpires(seg.newest, age, s.loc.now) {
-		d.Lo = min(d.Lo, retention.Expiry(min(s.loc.minFinal(o), seg.final), age))
-		d.Hi = max(d.Hi, retention.Expiry(s.loc.maxFinal(seg), age))
+		d.Lo = min(d.Lo, retention.Expiry(min(s.loc.minFinalTimestamp(o), seg.final), age))
+		d.Hi = max(d.Hi, retention.Expiry(s.loc.maxFinalTimestamp(seg), age))
 	}
 	if s.size.applies {
 		lo, hi := s.size.bounds(&s.loc, seg)
@@ -196,16 +198,16 @@ func (s *Schedule) Deadline(o model.Offset) (Deadline, bool) {
 	return d, true
 }
 
-// Committed returns the deadline of a group's committed offset. ok is false if an input is missing, or while the
-// offset awaits timestamp lookups. For a future deadline in the active segment, ok is also false until a second poll
-// shows whether records still arrive.
-func (s *Schedule) Committed(o model.Offset) (d Deadline, ok bool) {
+// CommittedDeadline returns the deadline of a group's committed offset. ok is false if an input is missing, or while
+// the offset awaits timestamp lookups. For a future deadline in the active segment, ok is also false until a second
+// poll shows whether records still arrive.
+func (s *Schedule) CommittedDeadline(o model.Offset) (d Deadline, ok bool) {
 	l := s.loc.log
 	switch {
 	case !retention.Timed(l.Settings()) || !s.loc.part.AwaitsLookups(o, s.loc.now):
 		d, ok = s.Deadline(o)
 	case lookup.SkippedAsRecent(l, o):
-		d, ok = s.undated(o)
+		d, ok = s.deadlineWithoutLookup(o)
 	}
 	if !ok {
 		return d, false
@@ -215,9 +217,9 @@ func (s *Schedule) Committed(o model.Offset) (d Deadline, ok bool) {
 	return d, !mayMoveWithNewRecords || polledTwice
 }
 
-// undated returns the deadline of an offset that is so recent that its timestamp is not looked up. The offset gets the
-// deadline of the high watermark, unless retention.bytes deletes it earlier.
-func (s *Schedule) undated(o model.Offset) (Deadline, bool) {
+// deadlineWithoutLookup returns the deadline of an offset that is so recent that its timestamp is not looked up. The
+// offset gets the deadline of the high watermark, unless retention.bytes deletes it earlier.
+func (s *Schedule) deadlineWithoutLookup(o model.Offset) (Deadline, bool) {
 	d, ok := s.Deadline(s.loc.log.End())
 	if !ok || !s.size.applies {
 		return d, ok
@@ -259,8 +261,8 @@ func (s *Schedule) Lifetime() (model.Millis, bool) {
 	return d.At.Sub(s.loc.now), d.At != model.Forever
 }
 
-// LastDueBy returns the last offset that is deletable by t, and the number of offsets in its row. ok is false if no
-// offset in the log is known to be deletable by then.
+// LastDueBy returns the last offset that is deletable by t, and the number of offsets in its segment or, if that is
+// unknown, its piece of the log. ok is false if no offset in the log is known to be deletable by then.
 func (s *Schedule) LastDueBy(t model.Instant) (last, length model.Offset, ok bool) {
 	start := s.loc.log.Start()
 	firstKept := sort.Search(len(s.rows), func(i int) bool {

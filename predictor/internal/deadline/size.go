@@ -24,7 +24,7 @@ func (r *sizeRule) due(c *locator, seg segment) (model.Instant, bool) {
 	if _, _, seen := c.log.AppendedBytes().Last(); !sized || !seen {
 		return 0, false
 	}
-	return r.reached(c, float64(bytesAfter(c, seg))), true
+	return r.limitReachedAt(c, float64(bytesAfter(c, seg))), true
 }
 
 // bounds returns the earliest and the latest likely time at which retention.bytes makes a segment deletable. It allows
@@ -37,25 +37,25 @@ func (r *sizeRule) bounds(c *locator, seg segment) (lo, hi model.Instant) {
 	halfSegment := float64(meanSegmentBytes(c)) / 2
 	r.cached = true
 	r.base = seg.base
-	r.lo = r.reached(c, after+halfSegment)
-	r.hi = r.reached(c, after-halfSegment)
+	r.lo = r.limitReachedAt(c, after+halfSegment)
+	r.hi = r.limitReachedAt(c, after-halfSegment)
 	return r.lo, r.hi
 }
 
-// reached returns when the bytes after a segment will have grown from the given number to retention.bytes.
-func (r *sizeRule) reached(c *locator, bytes float64) model.Instant {
+// limitReachedAt returns when the bytes after a segment will have grown from the given number to retention.bytes.
+func (r *sizeRule) limitReachedAt(c *locator, bytes float64) model.Instant {
 	if r.limit == 0 { // A limit of 0 deletes even the active segment, without waiting for it to roll.
 		bytes = 0
 	}
-	return c.part.Traffic().When(c.log, float64(r.limit)-bytes, c.priorRate, c.surge)
+	return c.part.Traffic().WhenAppended(c.log, float64(r.limit)-bytes, c.priorRate, c.surge)
 }
 
-// unblocks returns when retention.ms (age) can delete offset o although an earlier segment holds a future timestamp.
+// unblockedAt returns when retention.ms (age) can delete offset o although an earlier segment holds a future timestamp.
 // The retention check that deletes that segment by size goes on to delete by time (UnifiedLog.deleteOldSegments). No
 // lookup reaches past the future timestamp, so o is dated by its arrival, or else assumed to have expired. It returns
 // false if no earlier segment blocks o, or if the log's size is unknown.
-func (r *sizeRule) unblocks(c *locator, o model.Offset, age model.Millis) (model.Instant, bool) {
-	blocker, ok := c.log.Times().Protector(o)
+func (r *sizeRule) unblockedAt(c *locator, o model.Offset, age model.Millis) (model.Instant, bool) {
+	blocker, ok := c.log.Times().Protector(o) // This record has the largest known timestamp at or before o.
 	if !ok || !retention.Blocks(blocker.Stamp, age, c.now) || c.index(o) <= c.index(blocker.Offset) {
 		return 0, false
 	}
@@ -69,7 +69,7 @@ func (r *sizeRule) unblocks(c *locator, o model.Offset, age model.Millis) (model
 // bytesAfter estimates the bytes in the log after a segment. For an active segment that is expected to roll, the result
 // is negative: it is minus the bytes that the segment itself will still get.
 func bytesAfter(c *locator, seg segment) model.Bytes {
-	if i, ok := c.files.Closed(seg.offset); ok {
+	if i, ok := c.files.ClosedIndex(seg.offset); ok {
 		return c.files[i].After
 	}
 	following, _ := c.log.BytesFrom(seg.next.Or(seg.offset))

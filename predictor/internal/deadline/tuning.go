@@ -6,11 +6,12 @@ const (
 	// A closed segment is assumed to end later than estimated by at most the largest possible error divided by
 	// closedErrorDivisor.
 	closedErrorDivisor = 8
-	// A merged segment that has outlived its estimate is expected to expire overdueMerged times retention.ms from now.
+	// A segment that the log cleaner has merged, and that has outlived its estimated deadline, is expected to expire
+	// overdueMerged times retention.ms from now.
 	overdueMerged = 0.15
 
-	// Until errors are measured, the end of a segment is assumed to be wrong by these shares of the mean time span of a
-	// segment. A roll by time that has already happened is known exactly.
+	// Until forecast errors are measured, the end of a segment is assumed to be wrong by these shares of the mean time
+	// span of a segment. A roll by time that has already happened is known exactly.
 	sizeRollError   = 0.28 // This share applies if most segments roll by size.
 	futureRollError = 0.14 // This share applies to a roll by time that is still to come.
 

@@ -61,20 +61,21 @@ func (c *Calculator) Of(o model.Offset) (floor model.Instant, ok bool) {
 	floor, ok = model.Forever, c.in.Log.HasSettings()
 	if retention.Timed(set) {
 		var protector model.Stamped
-		protector, ok = c.protector(o)
+		protector, ok = c.protectingRecord(o)
 		o = protector.Offset
 		floor = retention.Expiry(protector.Stamp, set.RetentionMs)
 	}
 	if ok && retention.Sized(set) {
 		bySize, known := c.bySize(o, set.RetentionBytes)
+		// The size of a tiered log with its remote segments is at best an estimate, so it gives no bound.
 		return min(floor, bySize), known && !set.Tiered
 	}
 	return floor, ok
 }
 
-// protector returns the newest known record that is certainly in o's segment or an earlier segment. retention.ms
+// protectingRecord returns the newest known record that is certainly in o's segment or an earlier one. retention.ms
 // cannot delete o before that record expires. For an empty log it returns a record that arrives now.
-func (c *Calculator) protector(o model.Offset) (model.Stamped, bool) {
+func (c *Calculator) protectingRecord(o model.Offset) (model.Stamped, bool) {
 	l := c.in.Log
 	atEndOfEmptyLog := l.Start() >= l.End() && o >= l.End()
 	if !l.HasOffsets() || atEndOfEmptyLog {
@@ -82,19 +83,20 @@ func (c *Calculator) protector(o model.Offset) (model.Stamped, bool) {
 		return model.Stamped{Offset: o, Stamp: min(endReadAt, c.now)}, l.HasOffsets()
 	}
 	o = min(max(o, l.Start()), l.End()-1)
-	if i, ok := c.files.Closed(o); ok {
+	if i, ok := c.files.ClosedIndex(o); ok {
 		return model.Stamped{Offset: c.files[i+1].Base - 1, Stamp: c.files[i].Newest}, true
 	}
 	// If o was compacted away, its segment holds the log's first record or is empty. An empty segment expires by
 	// its modification time (LogSegment.largestTimestamp), which is no earlier than o's arrival.
-	if firstTimestamp, ok := c.in.Compacted.Survivor(l, o); ok {
+	if firstTimestamp, ok := c.in.Compacted.FirstSurvivorTimestamp(l, o); ok {
 		if arrived, seen := l.HighWatermarks().Before(int64(o) + 1); seen {
 			return model.Stamped{Offset: o, Stamp: min(firstTimestamp, arrived.Add(-l.Poll()))}, true
 		}
 	}
-	atOrBefore, ok := l.Times().Protector(o)
-	// A later record protects o too, if the bounds prove that it is in the same segment.
+	atOrBefore, ok := l.Times().Protector(o) // This is the last known record at or before o.
+	// A later record keeps o from expiring too, if the bounds on the segment bases prove that it is in o's segment.
 	if end, certain := c.bounds.SegmentEnd(o); ok && certain {
+		// This is the last known record that is certainly in the segment.
 		last, _ := l.Times().Protector(max(o, end-1))
 		if !l.SawArrive(end) { // No poll saw the next segment's first batch, so that batch may begin before end.
 			last.Stamp = last.Stamp.Add(-bounds.BatchSpan(l))
@@ -117,7 +119,8 @@ func (c *Calculator) bySize(o model.Offset, limit model.Bytes) (model.Instant, b
 		o = max(o, end)
 	}
 	bytesAfter, ok := l.Bytes().AtMost(o)
-	if !ok || l.AppendedBytes().Span() == 0 || c.warmingUp {
+	peakRateUnknown := l.AppendedBytes().Span() == 0 || c.warmingUp // It needs two size reads and timestamp lookups.
+	if !ok || peakRateUnknown {
 		return 0, false
 	}
 	room := limit - min(bytesAfter, assumedBytesAfter(l, o))
@@ -164,7 +167,7 @@ func assumedBytesAfter(l *history.Log, o model.Offset) model.Bytes {
 		return math.MaxInt64 // No old record follows o.
 	}
 	if l.AppendedBytes().Span() < minMeanPolls*l.Poll() {
-		return math.MaxInt64
+		return math.MaxInt64 // Sizes have been read for too short a time to trust the mean record size.
 	}
 	seenBytes, ok := l.BytesFrom(firstSeen)
 	if !ok {

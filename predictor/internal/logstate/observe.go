@@ -219,10 +219,10 @@ func (p *Partition) observeStart(r model.Read[model.Offset], now model.Instant) 
 			To:          l.Start(),
 			After:       previousReadAt,
 			Until:       now,
-			Check:       p.checks.Between(previousReadAt, now),
+			Check:       p.checks.OnlyCheckBetween(previousReadAt, now),
 			ByRetention: due,
 			AtSizeLimit: isFull(l),
-			NearBase:    !emptied && p.Bases().Near(l.Start()),
+			NearBase:    !emptied && p.Bases().NearBase(l.Start()),
 			AtBase:      slices.Contains(p.Bases().All(), l.Start()),
 			Emptied:     emptied,
 		}

@@ -128,7 +128,7 @@ func (p *Partition) StartIsBase() bool { return p.segments.StartIsBase() }
 
 // SegmentLength returns the learned or assumed number of offsets in a full segment. It returns false if segment
 // boundaries are estimated from sizes and segment.bytes instead.
-func (p *Partition) SegmentLength() (model.Offset, bool) { return p.segments.Length(&p.log) }
+func (p *Partition) SegmentLength() (model.Offset, bool) { return p.segments.OffsetsPerSegment(&p.log) }
 
 // Compacted returns what is known about the segments that compaction has merged. The result may be nil.
 func (p *Partition) Compacted() *segments.Compacted { return p.compacted }

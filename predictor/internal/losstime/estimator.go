@@ -85,8 +85,8 @@ func (e *Estimator) Stopped(d deadline.Deadline) Estimate {
 	upperBound := e.schedule.CheckAfter(d.Hi).Add(e.part.Checks().Interval)
 	out := Estimate{
 		Loss:     loss,
-		Earliest: e.intervals.edge(loss, d.Lo, d.Rule, early),
-		Latest:   e.intervals.edge(loss, upperBound, d.Rule, late),
+		Earliest: e.intervals.edge(loss, d.Lo, d.Rule, earlyEdge),
+		Latest:   e.intervals.edge(loss, upperBound, d.Rule, lateEdge),
 	}
 	e.intervals.coverAdjacentChecks(&out, d.At, d.Rule)
 	e.intervals.applyOtherRule(&out, d.Due)
@@ -124,31 +124,31 @@ func (e *Estimator) BetweenRuns(d deadline.Deadline, runs consumer.BatchSchedule
 	return out
 }
 
-// Moving returns the estimate for a consumer that is at offset from, whose deadline is d, and that advances along a
-// trend. wasLosing says that the consumer's previous forecast had a loss.
+// Moving returns the estimate for a consumer that is at offset from, whose deadline is d, and that advances as trend
+// predicts. wasLosing says that the consumer's previous forecast had a loss.
 func (e *Estimator) Moving(d deadline.Deadline, from model.Offset, trend consumer.Trend, wasLosing bool) Estimate {
 	s := &e.schedule
 	r := race{
-		schedule:  s,
-		now:       e.now,
-		from:      from,
-		end:       e.part.Log().End(),
-		produce:   e.produce,
-		stretch:   1,
-		wasLosing: wasLosing,
-		nominal:   e.part.Missing().Rules,
+		schedule:        s,
+		now:             e.now,
+		from:            from,
+		end:             e.part.Log().End(),
+		produce:         e.produce,
+		stretch:         1,
+		wasLosing:       wasLosing,
+		segmentsUnknown: e.part.Missing().Rules,
 	}
 	rateError := rateSigmas*trend.StdErr + minRateError*trend.PerMs
-	due := max(r.crossing(trend), d.At) // No later offset is deleted before the consumer's present offset.
+	due := max(r.overtakenAt(trend), d.At) // No later offset is deleted before the consumer's present offset.
 	out := Estimate{Loss: s.CheckAfter(due)}
-	lossIfSlower := s.CheckAfter(r.crossing(trend.WithAddedRate(-rateError)))
-	out.Earliest = e.intervals.edge(lossIfSlower, d.Lo, d.Rule, early)
-	out.Latest = s.CheckAfter(r.crossing(trend.WithAddedRate(rateError)))
+	lossIfSlower := s.CheckAfter(r.overtakenAt(trend.WithAddedRate(-rateError)))
+	out.Earliest = e.intervals.edge(lossIfSlower, d.Lo, d.Rule, earlyEdge)
+	out.Latest = s.CheckAfter(r.overtakenAt(trend.WithAddedRate(rateError)))
 	if due == model.Forever {
-		out.Closest = model.MaybeOf(r.closest(trend))
+		out.Closest = model.MaybeOf(r.leastSpareTime(trend))
 		return out
 	}
-	lateMargin, _ := e.intervals.margin(out.Loss, d.Rule, late)
+	lateMargin, _ := e.intervals.margin(out.Loss, d.Rule, lateEdge)
 	out.Latest = out.Latest.Add(lateMargin)
 	e.intervals.coverAdjacentChecks(&out, due, d.Rule)
 	if _, sized := s.SizeLimit(); !sized {
@@ -157,14 +157,14 @@ func (e *Estimator) Moving(d deadline.Deadline, from model.Offset, trend consume
 
 	// Under retention.bytes, the interval also allows for producers that are faster or slower than expected.
 	lifetime, _ := s.Lifetime()
-	sooner, later := e.part.Traffic().Spread(out.Loss.Sub(e.now), lifetime)
+	sooner, later := e.part.Traffic().TimeErrors(out.Loss.Sub(e.now), lifetime)
 	if sooner > 0 {
-		r.stretch = math.Exp(-sooner)
-		out.Earliest = e.intervals.combine(out.Loss, out.Earliest, s.CheckAfter(r.crossing(trend)))
+		r.stretch = math.Exp(-sooner) // The factor is below 1, so future records arrive faster than expected.
+		out.Earliest = e.intervals.combineEdges(out.Loss, out.Earliest, s.CheckAfter(r.overtakenAt(trend)))
 	}
 	if later > 0 {
-		r.stretch = math.Exp(later)
-		out.Latest = e.intervals.combine(out.Loss, out.Latest, s.CheckAfter(r.crossing(trend)))
+		r.stretch = math.Exp(later) // The factor is above 1, so future records arrive more slowly than expected.
+		out.Latest = e.intervals.combineEdges(out.Loss, out.Latest, s.CheckAfter(r.overtakenAt(trend)))
 	}
 	return out
 }

@@ -10,11 +10,11 @@ import (
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
-// side selects the early or the late edge of a prediction interval. Its value is the sign of that edge's distance from
-// the estimate.
-type side int
+// edgeSign selects an edge of a prediction interval. It is -1 for the edge before the estimate and +1 for the edge
+// after it, so multiplying a distance by it gives the direction.
+type edgeSign int
 
-const early, late side = -1, 1
+const earlyEdge, lateEdge edgeSign = -1, 1
 
 // intervals computes prediction intervals on one partition at one instant.
 type intervals struct {
@@ -23,10 +23,12 @@ type intervals struct {
 	errors     *calibration.Errors
 	now        model.Instant
 	checkError model.Millis // checkError is the uncertainty in the time of a retention check.
-	// widths caches the results of errors.Width, by retention rule and horizon.
+	// widths caches the widths of prediction intervals, by retention rule and by how far ahead the forecast looks.
 	widths [retention.BySize + 1][calibration.Horizons]struct {
-		ratio   float64 // ratio is 0 until the width has been computed.
-		learned bool
+		// logRatio is the log ratio of actual to predicted time left that nine in ten forecasts stay within. It is 0
+		// until it has been cached.
+		logRatio float64
+		learned  bool // logRatio comes from measured forecast errors, and is not the default.
 	}
 }
 
@@ -40,7 +42,7 @@ func CheckError(p *logstate.Partition) model.Millis {
 		return (interval + poll) / 2
 	}
 	margin := interval / 2
-	if width, ok := p.Checks().Window(); ok {
+	if width, ok := p.Checks().KnownWithin(); ok {
 		margin = min(max(width*checkWindowPercent/100/2, checkDuration), margin)
 	}
 	if withoutFiles && interval == poll { // The deletion may come one check later.
@@ -49,52 +51,54 @@ func CheckError(p *logstate.Partition) model.Millis {
 	return margin
 }
 
-// margin returns the distance from an estimated deletion time to one edge of its prediction interval. learned is false
-// if too few forecast errors have been measured, so that the distance is a default.
-func (v *intervals) margin(at model.Instant, rule retention.Rule, s side) (d model.Millis, learned bool) {
+// margin returns the distance from an estimated deletion time to one edge of its prediction interval. rule is the
+// retention limit that causes the deletion. sign is earlyEdge (-1) or lateEdge (+1). learned is false if too few
+// forecast errors have been measured, so that the distance is a default.
+func (v *intervals) margin(at model.Instant, rule retention.Rule, sign edgeSign) (d model.Millis, learned bool) {
 	left := max(at.Sub(v.now), 0)
 	lifetime := model.MaybeOf(v.schedule.Lifetime()).Or(left)
 	horizon := calibration.HorizonOf(left, lifetime)
 	width := &v.widths[rule][horizon]
-	if width.ratio == 0 {
-		width.ratio, width.learned = v.errors.Width(calibration.ClassOf(rule, horizon, v.part.Log().Settings()))
+	if width.logRatio == 0 {
+		width.logRatio, width.learned = v.errors.Width(calibration.ClassOf(rule, horizon, v.part.Log().Settings()))
 	}
 	if !width.learned && rule == retention.ByTime {
 		if rollError, ok := v.schedule.RollError(at); ok {
 			return min(rollError, left/maxRollErrorDivisor) + v.checkError, false
 		}
 	}
-	logRatio := width.ratio
+	logRatio := width.logRatio
 	if rule == retention.BySize {
 		// The error of the traffic forecast can only widen the interval. It counts in full until forecast errors have
 		// been measured, and after that it is averaged with them.
-		trafficError, lateTrafficError := v.part.Traffic().Spread(left, lifetime)
-		if s == late {
+		trafficError, lateTrafficError := v.part.Traffic().TimeErrors(left, lifetime)
+		if sign == lateEdge {
 			trafficError = lateTrafficError
 		}
 		if width.learned {
 			trafficError = (logRatio + trafficError) / 2
-		} else if 2*left > lifetime {
+		} else if 2*left > lifetime { // A short history of sizes cannot test a forecast this far ahead.
 			logRatio = defaultLongWidth
 		}
 		logRatio = max(logRatio, trafficError)
 	}
-	distance := math.Abs(float64(left) * math.Expm1(float64(s)*logRatio))
+	distance := math.Abs(float64(left) * math.Expm1(float64(sign)*logRatio))
 	return model.Sum(model.Saturate[model.Millis](distance), v.checkError), width.learned
 }
 
-// edge returns one edge of the prediction interval around the deletion time at. bound is the furthest that the
-// uncertain end of the segment can move the deletion to that side. Under retention.ms, the edge stays within bound until
-// forecast errors have been measured. If no deletion is expected, the edge is bound.
-func (v *intervals) edge(at, bound model.Instant, rule retention.Rule, s side) model.Instant {
+// edge returns one edge of the prediction interval around the deletion time at: the earlier edge if sign is earlyEdge
+// (-1), and the later if it is lateEdge (+1). rule is the retention limit that causes the deletion. bound is the
+// furthest that the uncertain end of the segment can move the deletion in that direction. Under retention.ms, the edge
+// stays within bound until forecast errors have been measured. If no deletion is expected, the edge is bound.
+func (v *intervals) edge(at, bound model.Instant, rule retention.Rule, sign edgeSign) model.Instant {
 	if at == model.Forever {
 		return bound
 	}
-	margin, learned := v.margin(at, rule, s)
+	margin, learned := v.margin(at, rule, sign)
 	switch {
 	case learned || rule == retention.BySize:
-		return at.Add(model.Millis(s) * margin)
-	case s == early:
+		return at.Add(model.Millis(sign) * margin)
+	case sign == earlyEdge:
 		return max(bound, at.Add(-margin))
 	default:
 		return max(at, min(bound, at.Add(margin)))
@@ -103,11 +107,11 @@ func (v *intervals) edge(at, bound model.Instant, rule retention.Rule, s side) m
 
 // cautiousEarliest returns the early edge of a deadline's prediction interval, for deciding when to page. Until forecast
 // errors have been measured, it widens the edge of a deadline by time to a fixed share of the time left, but not beyond
-// d.Lo.
+// d.Lo, the earliest likely deadline.
 func (v *intervals) cautiousEarliest(d deadline.Deadline) model.Instant {
 	at := v.schedule.CheckAfter(d.At)
-	edge := v.edge(at, d.Lo, d.Rule, early)
-	if _, learned := v.margin(at, d.Rule, early); learned || d.Rule != retention.ByTime || at == model.Forever {
+	edge := v.edge(at, d.Lo, d.Rule, earlyEdge)
+	if _, learned := v.margin(at, d.Rule, earlyEdge); learned || d.Rule != retention.ByTime || at == model.Forever {
 		return edge
 	}
 	share := -math.Expm1(-calibration.DefaultWidth)
@@ -116,7 +120,8 @@ func (v *intervals) cautiousEarliest(d deadline.Deadline) model.Instant {
 }
 
 // coverAdjacentChecks widens the prediction interval of a distant deadline by time to the previous or the next
-// retention check, if a slightly different last timestamp in the segment would move the deletion to that check.
+// retention check, if a slightly different last timestamp in the segment would move the deletion to that check. due
+// is the deadline, and rule is the retention limit that sets it.
 func (v *intervals) coverAdjacentChecks(e *Estimate, due model.Instant, rule retention.Rule) {
 	if rule != retention.ByTime || due == model.Forever {
 		return
@@ -148,16 +153,16 @@ func (v *intervals) applyOtherRule(e *Estimate, d deadline.Due) {
 		otherRule = retention.BySize
 	}
 	at := v.schedule.CheckAfter(d.Other)
-	earlyMargin, _ := v.margin(at, otherRule, early)
-	lateMargin, _ := v.margin(at, otherRule, late)
+	earlyMargin, _ := v.margin(at, otherRule, earlyEdge)
+	lateMargin, _ := v.margin(at, otherRule, lateEdge)
 	e.Earliest = min(e.Earliest, at.Add(-earlyMargin))
 	e.Latest = min(e.Latest, at.Add(lateMargin))
 }
 
-// combine merges a and b, two edges of prediction intervals around at, into one edge. Their errors have independent
-// causes, so the log ratios of their times left add as a root sum of squares. It returns a if the two edges are not on
-// the same side of at.
-func (v *intervals) combine(at, a, b model.Instant) model.Instant {
+// combineEdges merges a and b, two edges of prediction intervals around the loss time at, into one edge. Their errors
+// have independent causes, so the log ratios of their times left add as a root sum of squares. It returns a if the two
+// edges are not on the same side of at.
+func (v *intervals) combineEdges(at, a, b model.Instant) model.Instant {
 	if a == model.Forever || b == model.Forever {
 		return model.Forever
 	}

@@ -20,11 +20,11 @@ type produceRates struct {
 func produceRatesOf(p *logstate.Partition, now model.Instant, surge traffic.Duration) produceRates {
 	l := p.Log()
 	recentOffsetRate, _ := history.Rate(l.HighWatermarks(), history.TimeScale(l, now))
-	if !p.Traffic().Faster() {
+	if !p.Traffic().FasterThanExpected() {
 		return produceRates{usual: recentOffsetRate}
 	}
 	present, _ := p.Traffic().Present()
-	usualByteRate, _ := p.Traffic().Usual()
+	usualByteRate, _ := p.Traffic().UsualRate()
 	presentOffsetRate, _ := l.HighWatermarks().Rate(present.Window)
 	// The usual rate is known in bytes. The present size of a record converts it to offsets.
 	usualOffsetRate := presentOffsetRate * usualByteRate / present.PerMs

@@ -10,41 +10,42 @@ import (
 // race compares a consumer's expected progress with the deadlines of the segments ahead of it, to find when deletions
 // overtake the consumer.
 type race struct {
-	schedule  *deadline.Schedule
-	now       model.Instant
-	from, end model.Offset // The consumer has yet to read the offsets in [from, end).
-	produce   produceRates
-	stretch   float64 // Future records take this many times as long to arrive as expected.
-	wasLosing bool    // The consumer's previous forecast had a loss.
-	nominal   bool    // The broker's segments are unknown, so each record has its own deadline.
+	schedule        *deadline.Schedule
+	now             model.Instant
+	from, end       model.Offset // The consumer has yet to read the offsets in [from, end).
+	produce         produceRates
+	stretch         float64 // Future records take this many times as long to arrive as expected.
+	wasLosing       bool    // The consumer's previous forecast had a loss.
+	segmentsUnknown bool    // The broker's segment rules are unknown, so each record has its own deadline.
 }
 
-// crossing returns the first instant at which the consumer is in a segment that is deletable, or model.Forever if that
-// never happens. A consumer that has left a segment by the time of its deletion is safe until then, so the search skips
-// ahead to the segment in which the consumer is at that time.
-func (r *race) crossing(trend consumer.Trend) model.Instant {
-	if r.nominal {
-		return r.recordCrossing(trend)
+// overtakenAt returns the first instant at which the consumer is in a segment that is deletable, or model.Forever if
+// that never happens. A consumer that has left a segment by the time of its deletion is safe until then, so the search
+// skips ahead to the segment in which the consumer is at that time.
+func (r *race) overtakenAt(trend consumer.Trend) model.Instant {
+	if r.segmentsUnknown {
+		return r.firstLostRecordDue(trend)
 	}
 	offsetAt := func(t model.Instant) model.Offset {
 		return max(r.from, model.Offset(min(trend.At(t), float64(r.end))))
 	}
 	dueAt := r.now
-	row := r.schedule.Index(offsetAt(r.now))
+	// A row of the schedule is a segment, or a piece of the log whose segments are unknown.
+	row := r.schedule.RowIndex(offsetAt(r.now))
 	for {
-		due, ok := r.schedule.Row(row)
+		due, ok := r.schedule.RowDue(row)
 		if !ok {
-			return r.crossingBeyondEnd(trend)
+			return r.overtakenBeyondEnd(trend)
 		}
-		dueAt = max(dueAt, r.stretched(due))
+		dueAt = max(dueAt, r.stretchedDue(due))
 		if dueAt == model.Forever && trend.PerMs <= 0 {
 			return model.Forever // The consumer stays in a segment that is never deleted.
 		}
 		offsetAtDeletion := offsetAt(r.schedule.CheckAfter(dueAt))
 		if dueAt == model.Forever || offsetAtDeletion >= r.end {
-			return r.crossingBeyondEnd(trend)
+			return r.overtakenBeyondEnd(trend)
 		}
-		rowAtDeletion := r.schedule.Index(offsetAtDeletion)
+		rowAtDeletion := r.schedule.RowIndex(offsetAtDeletion)
 		if rowAtDeletion <= row {
 			return dueAt
 		}
@@ -52,22 +53,22 @@ func (r *race) crossing(trend consumer.Trend) model.Instant {
 	}
 }
 
-// crossingBeyondEnd returns when deletions overtake a consumer among the records that have yet to arrive, or
+// overtakenBeyondEnd returns when deletions overtake a consumer among the records that have yet to arrive, or
 // model.Forever. It uses the present produce rate if that causes a loss while it is expected to last, and otherwise
 // the usual rate.
-func (r *race) crossingBeyondEnd(trend consumer.Trend) model.Instant {
+func (r *race) overtakenBeyondEnd(trend consumer.Trend) model.Instant {
 	if r.produce.presentUntil > r.now {
-		if at := r.crossingAtRate(trend, r.produce.present); at <= r.produce.presentUntil {
+		if at := r.overtakenAtRate(trend, r.produce.present); at <= r.produce.presentUntil {
 			return at
 		}
 	}
-	return r.crossingAtRate(trend, r.produce.usual)
+	return r.overtakenAtRate(trend, r.produce.usual)
 }
 
-// crossingAtRate returns when deletions overtake a consumer if producers go on appending produceRate offsets per
+// overtakenAtRate returns when deletions overtake a consumer if producers go on appending produceRate offsets per
 // millisecond, or model.Forever. A new loss is forecast only if the consumer is slower than the producers by more than
 // the error of its rate. A loss that was already forecast stays until the consumer keeps up.
-func (r *race) crossingAtRate(trend consumer.Trend, produceRate float64) model.Instant {
+func (r *race) overtakenAtRate(trend consumer.Trend, produceRate float64) model.Instant {
 	newRecord, ok := r.schedule.Due(r.end)
 	if !ok || newRecord.At == model.Forever {
 		return model.Forever
@@ -82,7 +83,7 @@ func (r *race) crossingAtRate(trend consumer.Trend, produceRate float64) model.I
 	// loss comes no earlier than the deletion of the active segment, which includes the records that it has yet to get.
 	lag := (float64(r.end) - trend.OffsetOnLine(r.now)) / produce
 	lagGrowth := 1 - trend.PerMs/produce
-	activeKept := float64(r.stretched(newRecord).Sub(r.now))
+	activeKept := float64(r.stretchedDue(newRecord).Sub(r.now))
 	keptAfterRoll := activeKept - float64(r.schedule.UntilRoll())
 	untilLoss := max(activeKept, (keptAfterRoll-lag)/lagGrowth)
 	if untilLoss >= float64(model.UnlimitedAge) {
@@ -91,9 +92,9 @@ func (r *race) crossingAtRate(trend consumer.Trend, produceRate float64) model.I
 	return r.now.Add(model.Millis(max(0, untilLoss)))
 }
 
-// stretched returns when a segment becomes deletable if future records take r.stretch times as long to arrive as
+// stretchedDue returns when a segment becomes deletable if future records take r.stretch times as long to arrive as
 // expected. That moves the deadline by size, but not the deadline by time.
-func (r *race) stretched(d deadline.Due) model.Instant {
+func (r *race) stretchedDue(d deadline.Due) model.Instant {
 	bySize, byTime := d.Other, d.At
 	if d.Rule == retention.BySize {
 		bySize, byTime = d.At, d.Other
@@ -104,17 +105,17 @@ func (r *race) stretched(d deadline.Due) model.Instant {
 	return min(bySize, byTime)
 }
 
-// closest returns the least time that any unread segment has left when the consumer leaves it. It looks only at the
-// records already in the log, and samples the segments of a long log. found is false if a deadline is unknown, if the
-// consumer never gets through the segments, or if none of them is ever deleted.
-func (r *race) closest(trend consumer.Trend) (least model.Millis, found bool) {
-	if r.nominal {
-		return r.recordClosest(trend)
+// leastSpareTime returns the least time that any unread segment has left when the consumer leaves it. It looks only at
+// the records already in the log, and samples the segments of a long log. found is false if a deadline is unknown, if
+// the consumer never gets through the segments, or if none of them is ever deleted.
+func (r *race) leastSpareTime(trend consumer.Trend) (least model.Millis, found bool) {
+	if r.segmentsUnknown {
+		return r.leastSparePerRecord(trend)
 	}
-	first, last := r.schedule.Index(r.from), r.schedule.Index(r.end-1)
+	first, last := r.schedule.RowIndex(r.from), r.schedule.RowIndex(r.end-1)
 	step := 1 + (last-first)/maxMarginRows
 	for row := first; ; row = min(last, row+step) {
-		due, known := r.schedule.Row(row)
+		due, known := r.schedule.RowDue(row)
 		leavesAt, leaves := trend.Reaches(r.schedule.RowEnd(row), r.now)
 		if !known || !leaves {
 			return 0, false

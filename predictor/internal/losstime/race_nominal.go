@@ -9,9 +9,9 @@ import (
 
 // This file handles brokers whose segment rules are unknown (nominal retention). Each record then has its own deadline.
 
-// recordCrossing returns the deadline of the first record that becomes deletable before the consumer has committed it.
-// It tests a sample of the unread offsets, and then searches the gap before the first sampled offset that is lost.
-func (r *race) recordCrossing(trend consumer.Trend) model.Instant {
+// firstLostRecordDue returns the deadline of the first record that becomes deletable before the consumer has committed
+// it. It tests a sample of the unread offsets, and then searches the gap before the first sampled offset that is lost.
+func (r *race) firstLostRecordDue(trend consumer.Trend) model.Instant {
 	isLost := func(o model.Offset) bool {
 		left, ok := r.spare(trend, o)
 		return ok && left < 0
@@ -21,16 +21,16 @@ func (r *race) recordCrossing(trend consumer.Trend) model.Instant {
 		if isLost(o) {
 			firstLost := sort.Search(int(o-gapStart), func(i int) bool { return isLost(gapStart + model.Offset(i)) })
 			due, _ := r.schedule.Due(gapStart + model.Offset(firstLost))
-			return max(r.now, r.stretched(due))
+			return max(r.now, r.stretchedDue(due))
 		}
 		gapStart = o + 1
 	}
-	return r.crossingBeyondEnd(trend)
+	return r.overtakenBeyondEnd(trend)
 }
 
-// recordClosest returns the least time that a sampled unread record has left when the consumer commits it. found is
-// false if no sampled record has a deadline.
-func (r *race) recordClosest(trend consumer.Trend) (least model.Millis, found bool) {
+// leastSparePerRecord returns the least time that a sampled unread record has left when the consumer commits it. found
+// is false if no sampled record has a deadline.
+func (r *race) leastSparePerRecord(trend consumer.Trend) (least model.Millis, found bool) {
 	for o := range r.sampledOffsets {
 		if left, ok := r.spare(trend, o); ok && (!found || left < least) {
 			least, found = max(0, left), true
@@ -44,7 +44,7 @@ func (r *race) recordClosest(trend consumer.Trend) (least model.Millis, found bo
 func (r *race) spare(trend consumer.Trend, o model.Offset) (left model.Millis, ok bool) {
 	due, ok := r.schedule.Due(o)
 	committedAt := model.MaybeOf(trend.Reaches(o+1, r.now)).Or(model.Forever)
-	return r.stretched(due).Sub(committedAt), ok && due.At != model.Forever
+	return r.stretchedDue(due).Sub(committedAt), ok && due.At != model.Forever
 }
 
 // sampledOffsets yields evenly spaced unread offsets, including the first and the last.

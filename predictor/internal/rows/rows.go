@@ -26,12 +26,14 @@ const (
 	padding = 8    // This many bytes follow the last row, so that any value can be loaded as one 64-bit word.
 )
 
-// Writer returns a Coder that appends the fields that it is given.
+// Writer returns a Coder that appends the fields that it is given. capacity is the initial size of its buffer in bytes.
+// Instants are stored as their difference from base, so a base near them saves bytes.
 func Writer(capacity int, base model.Instant) Coder {
 	return Coder{data: make([]byte, 0, capacity), base: base}
 }
 
-// Reader returns a Coder that sets the fields that it is given from the row at the start of data.
+// Reader returns a Coder that sets the fields that it is given from the row at the start of data. base must be the
+// instant that Writer was given.
 func Reader(data []byte, base model.Instant) Coder {
 	return Coder{data: data, reading: true, base: base}
 }
@@ -63,8 +65,8 @@ func write(data []byte, v, base int64, known bool) []byte {
 	return binary.LittleEndian.AppendUint64(append(data, byte(length)), zigzag)[:len(data)+1+length]
 }
 
-// read decodes the value that begins at data[i], and returns it with the index of the next value. The caller must
-// have checked that data[i] is not the marker for an unknown value.
+// read decodes the value that begins at data[i], adds base to it, and returns it with the index of the next value. The
+// caller must have checked that data[i] is not the marker for an unknown value.
 func read(data []byte, i int, base int64) (v int64, next int) {
 	length := data[i]
 	if length == forever {

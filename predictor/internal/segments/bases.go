@@ -15,18 +15,19 @@ import (
 // already known. The other bases are interpolated until the lookup of pendingAt has settled the next base. Unless the
 // list is empty, its first base is settled and is at or below the log start offset.
 type Bases struct {
-	offsets   []model.Offset // offsets are the bases, ascending.
-	rolls     []roll         // rolls are the rolls by time, ascending. The time curve would drop some of these points.
-	oldest    model.Stamped  // oldest is the first record of the first segment, even if that record has been deleted.
-	pendingAt model.Instant  // If pending, this is the timestamp whose lookup settles the next base.
-	settled   int32          // settled is the number of leading bases that wait for no lookup.
-	pending   bool
-	fromFiles bool // All bases were read from the leader's segment files.
-	exact     bool // A segment certainly begins at the first base.
-	undated   bool // The later bases were estimated without the timestamp of the first segment's first record.
+	offsets             []model.Offset // offsets are the bases, ascending.
+	rolls               []roll         // rolls are the records that rolled a segment by segment.ms, ascending.
+	oldest              model.Stamped  // oldest is the first segment's first record, even if it has been deleted.
+	pendingAt           model.Instant  // If pending, this is the timestamp whose lookup settles the next base.
+	settled             int32          // settled is the number of leading bases that wait for no lookup.
+	pending             bool
+	fromFiles           bool // All bases were read from the leader's segment files.
+	exact               bool // A segment certainly begins at the first base.
+	lacksFirstTimestamp bool // The later bases were estimated without the first segment's first timestamp.
 }
 
-// roll is a lookup result that starts a segment: the first record with a timestamp at or after threshold.
+// roll is a lookup result that starts a segment: the first record with a timestamp at or after threshold. Bases keeps
+// these records itself, because model.TimeCurve would drop some of them.
 type roll struct {
 	threshold model.Instant
 	offset    model.Offset
@@ -42,15 +43,16 @@ func (b *Bases) Settled() []model.Offset { return b.offsets[:b.settled] }
 // Pending returns the timestamp that must be looked up to locate the next base, if a lookup is needed.
 func (b *Bases) Pending() model.Maybe[model.Instant] { return model.MaybeOf(b.pendingAt, b.pending) }
 
-// Exact returns the first base. ok is false unless a segment certainly begins there.
-func (b *Bases) Exact() (base model.Offset, ok bool) {
+// ExactFirstBase returns the base offset of the first segment. ok is false unless a segment certainly begins there.
+func (b *Bases) ExactFirstBase() (base model.Offset, ok bool) {
 	if len(b.offsets) == 0 {
 		return 0, false
 	}
 	return b.offsets[0], b.exact
 }
 
-// Complete reports whether the bases cover the whole log, so that the last base begins the active segment.
+// Complete reports whether the bases cover the whole log, so that the last base begins the active segment. An estimate
+// stops at MaxBases bases, so one of that length may be cut short.
 func (b *Bases) Complete(l *history.Log) bool {
 	return (b.fromFiles || len(b.offsets) < MaxBases) && followsRollRules(l.Settings())
 }
@@ -79,9 +81,9 @@ func (b *Bases) Around(o model.Offset) (base, next model.Maybe[model.Offset]) {
 	return base, next
 }
 
-// Near reports whether o is close to an estimated base. It also returns true if fewer than two bases are known,
+// NearBase reports whether o is close to an estimated base. It also returns true if fewer than two bases are known,
 // because nothing then rules that out.
-func (b *Bases) Near(o model.Offset) bool {
+func (b *Bases) NearBase(o model.Offset) bool {
 	all := b.offsets
 	nearBase := func(i int) bool {
 		if i <= 0 || i >= len(all) {
@@ -139,13 +141,13 @@ func (b *Bases) rollTimestamp(base model.Offset) (model.Instant, bool) {
 // FirstTimestamp estimates the timestamp of the first record in the segment at base, assuming that timestamps are in
 // order. If that record was deleted before it was looked up, the timestamp of the oldest known record is returned.
 func (b *Bases) FirstTimestamp(times *model.TimeCurve, base model.Offset) (model.Instant, bool) {
-	if b.oldest.Found && b.oldest.Offset == base {
+	if b.oldest.Found && b.oldest.Offset == base { // The first segment's first record is kept even after its deletion.
 		return b.oldest.Stamp, true
 	}
 	if at, ok := b.rollTimestamp(base); ok {
 		return at, true
 	}
-	record, ok := times.Protector(base)
+	record, ok := times.Protector(base) // This is the last known record at or before base.
 	if !ok {
 		record, ok = times.FirstPoint()
 	}
@@ -157,11 +159,11 @@ func (b *Bases) restart(base model.Offset) {
 	b.offsets = append(b.offsets[:0], base)
 	b.settled = 1
 	b.exact = base == 0 // Offset 0 always begins a segment.
-	b.undated = true
+	b.lacksFirstTimestamp = true
 	b.rolls = slices.DeleteFunc(b.rolls, func(r roll) bool { return r.offset != base })
 }
 
-// truncate keeps only the first n bases, and counts them as settled.
+// truncate keeps only the first n bases, and counts them as settled: they wait for no timestamp lookup.
 func (b *Bases) truncate(n int) {
 	b.offsets = b.offsets[:n]
 	b.settled = int32(n)
@@ -187,21 +189,22 @@ func (b *Bases) advanceToBase(start model.Offset) {
 	b.exact = true
 }
 
-// dropFirst removes the first n bases. A base that thereby becomes the first counts as settled, but not as exact.
+// dropFirst removes the first n bases. A base that thereby becomes the first waits for no lookup (it is settled), but
+// a segment is not certain to begin there (it is not exact).
 func (b *Bases) dropFirst(n int) {
 	b.offsets = slices.Delete(b.offsets, 0, n)
 	b.settled = max(1, b.settled-int32(n))
 	b.exact = b.exact && n == 0
 }
 
-// dateFirst remembers the timestamp of the first segment's first record, which the time curve drops once the log start
+// rememberFirstRecord keeps the timestamp of the first segment's first record, which times drops once the log start
 // offset has passed that record. It discards the later bases if they were estimated without that timestamp.
-func (b *Bases) dateFirst(times *model.TimeCurve) {
+func (b *Bases) rememberFirstRecord(times *model.TimeCurve) {
 	if len(b.offsets) == 0 {
 		return
 	}
 	base := b.offsets[0]
-	first, ok := times.Protector(base)
+	first, ok := times.Protector(base) // This is the last known record at or before base.
 	if !ok || first.Offset != base {
 		timestamp, found := b.rollTimestamp(base)
 		if !found {
@@ -209,11 +212,11 @@ func (b *Bases) dateFirst(times *model.TimeCurve) {
 		}
 		first = model.Stamped{Offset: base, Stamp: timestamp, Found: true}
 	}
-	if b.undated && !b.fromFiles {
+	if b.lacksFirstTimestamp && !b.fromFiles {
 		b.truncate(1)
 	}
 	b.oldest = first
-	b.undated = false
+	b.lacksFirstTimestamp = false
 }
 
 // dropSizeRolls discards the first settled base that was derived from sizes, and all later bases, so that they are

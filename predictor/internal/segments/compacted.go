@@ -50,9 +50,9 @@ func (c *Compacted) Span(age model.Millis) model.Millis {
 	return c.span
 }
 
-// Survivor returns the timestamp of the first record that the log cleaner has left. It returns false unless the cleaner
-// has removed offset o and all earlier records.
-func (c *Compacted) Survivor(l *history.Log, o model.Offset) (model.Instant, bool) {
+// FirstSurvivorTimestamp returns the timestamp of the first record that the log cleaner has left. It returns false
+// unless the cleaner has removed offset o and all earlier records.
+func (c *Compacted) FirstSurvivorTimestamp(l *history.Log, o model.Offset) (model.Instant, bool) {
 	if c == nil || !l.Settings().Policy.Compacts() {
 		return 0, false
 	}

@@ -53,7 +53,8 @@ func (e *Estimator) ChangeReplica() {
 func (e *Estimator) ObserveSettings(l *history.Log, old *model.Settings) (changed bool) {
 	set := l.Settings()
 	if set.Nominal && !old.Nominal {
-		// Bases are not extended under nominal settings, so a pending lookup would be repeated for ever.
+		// The broker turns out not to follow Kafka's segment rules. No more bases are derived then, so a pending lookup
+		// would be repeated for ever.
 		e.bases = Bases{}
 	}
 	sizeChanged := old.SegmentBytes != set.SegmentBytes
@@ -93,14 +94,14 @@ func (e *Estimator) Restart(start model.Offset, exact bool) {
 
 // ObserveAdvance corrects the estimate after the log start offset has advanced. Call it while l still has the
 // timestamps of the deleted records. Only a deletion by retention is sure to stop at a segment base; DeleteRecords can
-// stop anywhere.
+// stop anywhere. byRetention says that the advance is attributed to retention.
 func (e *Estimator) ObserveAdvance(l *history.Log, byRetention bool, now model.Instant) {
 	start := l.Start()
 	e.startIsBase = byRetention
 	e.advanced = true
 	e.deletedTimeRoll = e.deletedTimeRoll || mayHaveRolledByTime(l, &e.bases)
 	emptied := l.HasEnd() && start >= l.End() // An emptied log says nothing about the estimated bases.
-	if e.bases.Near(start) && !emptied {
+	if e.bases.NearBase(start) && !emptied {
 		e.confirmations++
 	} else {
 		e.confirmations = 0
@@ -109,7 +110,7 @@ func (e *Estimator) ObserveAdvance(l *history.Log, byRetention bool, now model.I
 		e.bases.advanceTo(start)
 		return
 	}
-	_, usedLength := e.Length(l)
+	_, usedLength := e.OffsetsPerSegment(l) // The bases were derived from a fixed number of offsets per segment.
 	if r, ok := e.roller(l, now); ok {
 		e.length = e.length.update(r, start)
 	}
@@ -135,7 +136,7 @@ func mayHaveRolledByTime(l *history.Log, b *Bases) bool {
 
 // ObserveOldest remembers the timestamp at which the first segment begins. Call it whenever the log's oldest known
 // record changes.
-func (e *Estimator) ObserveOldest(l *history.Log) { e.bases.dateFirst(l.Times()) }
+func (e *Estimator) ObserveOldest(l *history.Log) { e.bases.rememberFirstRecord(l.Times()) }
 
 // ObserveFiles replaces the estimated bases with the base offsets of the leader's segment files.
 func (e *Estimator) ObserveFiles(files []model.Segment) {
@@ -169,18 +170,18 @@ func (e *Estimator) Extend(l *history.Log, now model.Instant) {
 	}
 }
 
-// roller returns a roller for the log. ok is false if the settings or the high watermark are unknown, or if Kafka's
-// rules for rolling a segment do not explain the log.
+// roller returns a roller, which derives each segment base from the previous one. ok is false if the settings or the
+// high watermark are unknown, or if Kafka's rules for rolling a segment do not explain the log.
 func (e *Estimator) roller(l *history.Log, now model.Instant) (r roller, ok bool) {
 	r = roller{log: l, bases: &e.bases, change: e.change, now: now}
-	r.length, _ = e.Length(l)
+	r.length, _ = e.OffsetsPerSegment(l)
 	return r, l.HasSettings() && l.HasEnd() && followsRollRules(l.Settings())
 }
 
-// Length returns the number of offsets in a full segment, for logs whose sizes do not show when a segment is full. The
-// number is learned from deletions, or assumed while sizes are unreadable. ok is false if it is neither; the log's
-// sizes and segment.bytes then decide.
-func (e *Estimator) Length(l *history.Log) (n model.Offset, ok bool) {
+// OffsetsPerSegment returns the number of offsets in a full segment, for logs whose sizes do not show when a segment is
+// full. The number is learned from deletions, or assumed while sizes are unreadable. ok is false if it is neither; the
+// log's sizes and segment.bytes then decide.
+func (e *Estimator) OffsetsPerSegment(l *history.Log) (n model.Offset, ok bool) {
 	if learned, ok := e.length.get(); ok {
 		return learned, true
 	}
@@ -206,7 +207,7 @@ func (e *Estimator) LikelyEnd(o, maxBatch model.Offset) (end model.Offset, ok bo
 // Save writes to a checkpoint whether the log start offset is a segment base, and the learned segment length. c.Start
 // must already be set.
 func (e *Estimator) Save(c *checkpoint.Partition) {
-	base, exact := e.bases.Exact()
+	base, exact := e.bases.ExactFirstBase()
 	c.Base = exact && e.startIsBase && base == c.Start
 	if length := e.length; length != nil {
 		c.Strides = []int64{
@@ -221,7 +222,7 @@ func (e *Estimator) Save(c *checkpoint.Partition) {
 
 // Restore loads the learned segment length from a checkpoint, and clamps each value to its valid range.
 func (e *Estimator) Restore(c *checkpoint.Partition) {
-	saved := c.Strides
+	saved := c.Strides // Save writes the five fields of learnedLength, in the order in which they are read below.
 	if len(saved) != 5 || saved[0] <= 0 {
 		return
 	}

@@ -36,9 +36,9 @@ func (f Files) Load(r *model.LocalReplica) Files {
 	return f
 }
 
-// Closed returns the index of the segment that holds o. ok is false if o is below the first segment or in the active
-// segment.
-func (f Files) Closed(o model.Offset) (i int, ok bool) {
+// ClosedIndex returns the index of the segment that holds o. ok is false if o is below the first segment or in the
+// active segment.
+func (f Files) ClosedIndex(o model.Offset) (i int, ok bool) {
 	i = sort.Search(len(f), func(i int) bool { return f[i].Base > o }) - 1
 	return i, i >= 0 && i+1 < len(f)
 }

@@ -35,19 +35,20 @@ func (l *learnedLength) get() (model.Offset, bool) {
 }
 
 // update learns from a deletion by retention that has moved the log start offset to start, a true segment base. l may
-// be nil, and the result stays nil while the topic config explains the deletions.
+// be nil, and the result stays nil while the topic config explains the deletions. r predicts bases from the estimate
+// as it was before the deletion.
 func (l *learnedLength) update(r roller, start model.Offset) *learnedLength {
 	if r.bases.fromFiles || r.log.Settings().Tiered {
 		return l
 	}
-	previousBase, exact := r.bases.Exact()
+	previousBase, exact := r.bases.ExactFirstBase()
 	if !exact || previousBase >= start {
 		return l
 	}
 	configError, hasConfigError := baseError(r, lengthFromConfig, start)
 	if l != nil && l.samples > 0 {
 		ownError, hasOwnError := baseError(r, max(1, model.Offset(math.Round(l.offsets))), start)
-		// A deletion that both methods predict about equally well favours neither, and is not scored.
+		// A deletion that the learned length and the topic config predict about equally well is not scored.
 		decisive := !hasConfigError || math.Abs(ownError-configError) >= minErrorGap
 		if hasOwnError && decisive {
 			l.ownError += (ownError - l.ownError) / float64(l.samples)

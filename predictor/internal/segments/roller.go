@@ -89,7 +89,7 @@ func (r *roller) nextUnder(set *model.Settings, base, end model.Offset) (model.O
 	switch {
 	case r.interpolate:
 		next = min(max(lo, r.offsetAt(threshold, end)), hi.Or(end))
-	case hi != model.Known(lo):
+	case hi != model.Known(lo): // The roll may be at several offsets, so threshold must be looked up.
 		r.pending = model.Known(threshold)
 		return 0, false
 	default: // Lookups have located the roll exactly.
@@ -121,7 +121,7 @@ func (r *roller) fullAt(limit model.Bytes, base, end model.Offset) (o model.Offs
 		return base + r.length, base+r.length < end
 	}
 	bytes := r.log.Bytes()
-	total, _ := bytes.Settled()
+	total, _ := bytes.Settled() // This is the newest total of appended bytes that later size reads will not replace.
 	if extrapolated, ok := bytes.At(end); ok && extrapolated-total > limit/staleSizeDivisor {
 		total = extrapolated // Too much has arrived since the last settled size read to wait for the next.
 	}

@@ -17,8 +17,9 @@ type unverifiedAdvance struct {
 	expired bool
 }
 
-// extend records the log's latest advance in u and returns u. If u is nil, it first saves the state of the bases in a
-// new value, unless the bases come from files or do not cover the deleted records; then it returns nil.
+// extend records the latest advance of the log start offset in u and returns u. If u is nil, it first saves the state
+// of the bases in a new value, unless the bases come from files or do not cover the deleted records; then it returns
+// nil.
 func (u *unverifiedAdvance) extend(l *history.Log, b *Bases) *unverifiedAdvance {
 	if u == nil {
 		i := b.index(l.Start() - 1)
@@ -132,7 +133,7 @@ func (e *Estimator) ObserveSize(l *history.Log, size model.SizeRead) bool {
 }
 
 // findFirstBase restarts the estimate below the log start offset, if the size of a new leader's log shows that its
-// first segment begins there.
+// first segment begins below that offset.
 func (e *Estimator) findFirstBase(l *history.Log, size model.SizeRead) {
 	b := &e.bases
 	if b.exact || b.fromFiles {
@@ -141,7 +142,7 @@ func (e *Estimator) findFirstBase(l *history.Log, size model.SizeRead) {
 	if len(b.offsets) != 0 && b.offsets[0] != size.LogStart {
 		return // The estimate does not merely assume that the log start offset is a base.
 	}
-	base, ok := l.Bytes().Begins()
+	base, ok := l.Bytes().Begins() // This estimates the first segment's base offset from the log's size.
 	first, dated := l.Times().FirstPoint()
 	if !ok || !dated || base >= size.LogStart {
 		return

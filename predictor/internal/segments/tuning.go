@@ -29,7 +29,7 @@ const (
 // These constants decide when a segment length learned from deletions replaces the topic config. An error is the
 // distance from a true segment base to the nearest predicted base, in segments.
 const (
-	// maxBaseError is the largest error at which the topic config still explains a true base.
+	// maxBaseError is the largest error, in segments, at which the topic config still explains a true base.
 	maxBaseError = 0.2
 	// If the errors of the config and of the learned length differ by less than minErrorGap, a deletion favours neither.
 	minErrorGap = 0.05

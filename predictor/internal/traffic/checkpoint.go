@@ -15,7 +15,7 @@ func (f *Forecast) Save(c *checkpoint.Partition) {
 		return
 	}
 	c.UsualRate = new(f.usual.perMs)
-	if f.Faster() {
+	if f.FasterThanExpected() {
 		c.PresentRate, c.PresentSince = f.present.PerMs, f.present.Since
 	}
 }

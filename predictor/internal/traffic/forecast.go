@@ -22,10 +22,10 @@ const day = retention.Day
 // Update also measures the present rate, which puts the forecast in one of three states:
 //
 //   - The present rate is no faster than the history predicts. Only the history counts.
-//   - It is faster (Faster). The present rate counts for about as far ahead as it has lasted.
+//   - It is faster (FasterThanExpected). The present rate counts for about as far ahead as it has lasted.
 //   - It is also far above the usual rate (Surges). The usual rate then stays fixed until the surge has lasted a day.
 //
-// lookahead is positive exactly in the last two states.
+// The field lookahead is positive exactly in the last two states.
 type Forecast struct {
 	series
 	errors  trialErrors
@@ -33,9 +33,9 @@ type Forecast struct {
 	present Present
 	// lookahead is for how long after the last size read the present rate is expected to go on. It is 0 unless that rate
 	// is faster than the history predicts.
-	lookahead  model.Millis
-	unmeasured uint8 // unmeasured counts the polls since the present rate was measured.
-	bursty     bool  // The traffic comes in irregular bursts, so its mean rate predicts best.
+	lookahead          model.Millis
+	pollsSinceMeasured uint8 // pollsSinceMeasured counts the polls since the present rate was measured.
+	bursty             bool  // The traffic comes in irregular bursts, so its mean rate predicts best.
 }
 
 // Duration says for how long a present rate that is faster than the history predicts is assumed to go on.
@@ -60,7 +60,8 @@ func (f *Forecast) Update(l *history.Log) *Forecast {
 	}
 	// In the first polls, timestamp lookups still refine the history from before the first poll.
 	warmingUp := l.AppendedBytes().Span() <= warmupPolls*l.Poll()
-	rebuild := warmingUp || len(f.totals) == 0 || float64(total) < f.latest
+	totalFell := float64(total) < f.latest // The history holds a running total, which must not fall.
+	rebuild := warmingUp || len(f.totals) == 0 || totalFell
 	if rebuild {
 		f.series = newSeries(l)
 		f.bursty = false
@@ -69,20 +70,20 @@ func (f *Forecast) Update(l *history.Log) *Forecast {
 	appended := float64(total) - f.latest
 	elapsed := at.Sub(f.until)
 	f.add(at, float64(total), f.errors.limit)
-	f.evaluate(float64(limit))
+	f.evaluateMethod(float64(limit))
 
 	remeasure := rebuild || !f.presentStillHolds(l)
 	if remeasure {
 		f.present = measurePresent(l, f.usual.perMs, f.present)
-		f.unmeasured = 0
+		f.pollsSinceMeasured = 0
 	}
-	f.unmeasured++
+	f.pollsSinceMeasured++
 	// A rebuilt history gives a better usual rate, unless that rate came from the state file.
 	usualIsOutdated := rebuild && !f.usual.restored
 	if usualIsOutdated || !f.usual.known {
 		f.usual = usualRateOf(&f.series, f.present)
 	}
-	if remeasure || f.Faster() {
+	if remeasure || f.FasterThanExpected() {
 		f.lookahead = f.presentLookahead(l)
 	}
 	if !rebuild {
@@ -94,7 +95,7 @@ func (f *Forecast) Update(l *history.Log) *Forecast {
 // presentStillHolds reports whether this poll can keep the last measurement of the present rate, which saves most of
 // the cost of an update. That measurement must be recent, must cover many polls, and must agree with the last few polls.
 func (f *Forecast) presentStillHolds(l *history.Log) bool {
-	if f.present.Window < remeasurePolls*l.Poll() || f.unmeasured >= remeasurePolls {
+	if f.present.Window < remeasurePolls*l.Poll() || f.pollsSinceMeasured >= remeasurePolls {
 		return false
 	}
 	recent, _ := l.AppendedBytes().Rate(minIntervals * l.Poll())
@@ -141,27 +142,27 @@ func (f *Forecast) Present() (p Present, ok bool) {
 	return f.present, f.present.Window > 0
 }
 
-// Usual returns the bytes appended per millisecond, leaving out surges. ok is false if that rate is unknown.
-func (f *Forecast) Usual() (perMs float64, ok bool) {
+// UsualRate returns the bytes appended per millisecond, leaving out surges. ok is false if that rate is unknown.
+func (f *Forecast) UsualRate() (perMs float64, ok bool) {
 	if f == nil {
 		return 0, false
 	}
 	return f.usual.perMs, f.usual.known
 }
 
-// Faster reports whether the present rate is faster than the history predicts.
-func (f *Forecast) Faster() bool { return f != nil && f.lookahead > 0 }
+// FasterThanExpected reports whether the present rate is faster than the history predicts.
+func (f *Forecast) FasterThanExpected() bool { return f != nil && f.lookahead > 0 }
 
 // Surges reports whether the present rate is both faster than the history predicts and far above the usual rate.
-func (f *Forecast) Surges() bool { return f.Faster() && f.usual.isSurge(f.present) }
+func (f *Forecast) Surges() bool { return f.FasterThanExpected() && f.usual.isSurge(f.present) }
 
 // PresentUntil returns until when the present rate is expected to go on. It returns 0 unless that rate is faster than
-// the history predicts.
-func (f *Forecast) PresentUntil(lasts Duration) model.Instant {
+// the history predicts. riseLasts says for how long such a rate is assumed to go on.
+func (f *Forecast) PresentUntil(riseLasts Duration) model.Instant {
 	switch {
-	case !f.Faster():
+	case !f.FasterThanExpected():
 		return 0
-	case lasts == Indefinitely:
+	case riseLasts == Indefinitely:
 		return model.Forever
 	}
 	return f.until.Add(f.lookahead)
@@ -169,14 +170,17 @@ func (f *Forecast) PresentUntil(lasts Duration) model.Instant {
 
 // TimeFor returns how long producers are expected to take for the next amount bytes, or false if that is unknown or
 // never happens. A present rate that is faster than the history counts if the bytes arrive while it is expected to last.
-// prior is the bytes per millisecond that the log's timestamps imply (history.PriorByteRate).
-func (f *Forecast) TimeFor(l *history.Log, amount int64, prior model.Maybe[float64], lasts Duration) (model.Millis, bool) {
-	byHistory, ok := f.timeByHistory(l, amount, prior)
-	if !f.Faster() {
+// priorRate is the bytes per millisecond that the log's timestamps imply (history.PriorByteRate). riseLasts says for
+// how long the faster rate is assumed to go on.
+func (f *Forecast) TimeFor(
+	l *history.Log, amount int64, priorRate model.Maybe[float64], riseLasts Duration,
+) (model.Millis, bool) {
+	byHistory, ok := f.timeByHistory(l, amount, priorRate)
+	if !f.FasterThanExpected() {
 		return byHistory, ok
 	}
 	atPresentRate := model.Saturate[model.Millis](float64(max(0, amount)) / f.present.PerMs)
-	lastsLongEnough := atPresentRate < model.UnlimitedAge && f.until.Add(atPresentRate) <= f.PresentUntil(lasts)
+	lastsLongEnough := atPresentRate < model.UnlimitedAge && f.until.Add(atPresentRate) <= f.PresentUntil(riseLasts)
 	if lastsLongEnough && (!ok || atPresentRate < byHistory) {
 		return atPresentRate, true
 	}
@@ -184,16 +188,17 @@ func (f *Forecast) TimeFor(l *history.Log, amount int64, prior model.Maybe[float
 }
 
 // timeByHistory returns how long the next amount bytes take according to the history alone, without the present rate.
-// It returns false if that is unknown or never happens. prior is the bytes per millisecond from before the first poll.
-func (f *Forecast) timeByHistory(l *history.Log, amount int64, prior model.Maybe[float64]) (model.Millis, bool) {
+// It returns false if that is unknown or never happens. priorRate is the bytes per millisecond that the log's
+// timestamps imply for the time before the first poll.
+func (f *Forecast) timeByHistory(l *history.Log, amount int64, priorRate model.Maybe[float64]) (model.Millis, bool) {
 	if f == nil || len(f.totals) == 0 {
-		return l.AppendedBytes().TimeFor(amount, prior)
+		return l.AppendedBytes().TimeFor(amount, priorRate)
 	}
 	if f.bursty || f.coversDay(f.until) {
 		d, ok := f.predict(f.until, float64(amount))
 		return model.Saturate[model.Millis](d), ok && d < float64(model.UnlimitedAge)
 	}
-	d, ok := l.AppendedBytes().TimeFor(amount, prior)
+	d, ok := l.AppendedBytes().TimeFor(amount, priorRate)
 	// The recent traffic may hold a burst, which is not expected to repeat, so the rate is capped near the usual rate.
 	if fastest := maxLevel * f.usual.perMs; fastest > 0 {
 		d = max(d, model.Saturate[model.Millis](float64(amount)/fastest))
@@ -201,14 +206,17 @@ func (f *Forecast) timeByHistory(l *history.Log, amount int64, prior model.Maybe
 	return d, ok && d < model.UnlimitedAge
 }
 
-// When returns the time at which amount bytes will have been appended since the last size read. It returns
-// model.Forever if that is unknown or never happens. prior and lasts are passed on to TimeFor.
-func (f *Forecast) When(l *history.Log, amount float64, prior model.Maybe[float64], lasts Duration) model.Instant {
+// WhenAppended returns the time at which amount bytes will have been appended since the last size read. It returns
+// model.Forever if that is unknown or never happens. priorRate is the bytes per millisecond that the log's timestamps
+// imply. riseLasts says for how long a present rate that is faster than the history predicts is assumed to go on.
+func (f *Forecast) WhenAppended(
+	l *history.Log, amount float64, priorRate model.Maybe[float64], riseLasts Duration,
+) model.Instant {
 	_, sizeReadAt, _ := l.AppendedBytes().Last()
 	if amount <= 0 {
 		return sizeReadAt
 	}
-	if d, ok := f.TimeFor(l, model.Saturate[int64](math.Ceil(amount)), prior, lasts); ok {
+	if d, ok := f.TimeFor(l, model.Saturate[int64](math.Ceil(amount)), priorRate, riseLasts); ok {
 		return sizeReadAt.Add(d)
 	}
 	return model.Forever
@@ -222,7 +230,7 @@ func (f *Forecast) predict(now model.Instant, amount float64) (d float64, ok boo
 		appended := f.totalAt(now) - f.total(0)
 		return amount / appended * float64(now.Sub(f.first)), appended > 0
 	case f.coversDay(now):
-		return f.replayDay(now, amount/f.level(now))
+		return f.replayDay(now, amount/f.dailyScale(now))
 	}
 	// The next bytes take as long as the same number of bytes took most recently.
 	began, ok := f.timeOf(f.totalAt(now) - amount)
@@ -233,13 +241,14 @@ func (f *Forecast) predict(now model.Instant, amount float64) (d float64, ok boo
 // levelWindow more to compare the two days.
 func (f *Forecast) coversDay(now model.Instant) bool { return now.Add(-day-levelWindow) >= f.first }
 
-// level returns the factor by which yesterday's traffic is scaled to predict today's. It compares the last levelWindow
-// with the same window a day earlier, and damps their ratio by a square root and by fixed bounds.
-func (f *Forecast) level(now model.Instant) float64 {
+// dailyScale returns the factor by which yesterday's traffic is scaled to predict today's. It compares the last
+// levelWindow with the same window a day earlier, and damps their ratio by a square root and by fixed bounds.
+func (f *Forecast) dailyScale(now model.Instant) float64 {
 	padding := max(1, f.bytesWithin(now, day)) / levelPriorDivisor
 	recent := max(0, f.bytesWithin(now, levelWindow)) // Rounding can make the bytes of a window negative.
 	dayAgo := now.Add(-day)
-	if recent == 0 { // Yesterday's step may hold a burst that is still to come today, so that step is left out.
+	if recent == 0 {
+		// The history's time step at this time yesterday may hold a burst that is still to come today, so it is left out.
 		dayAgo = f.edgeBefore(dayAgo)
 	}
 	yesterday := max(0, f.bytesWithin(dayAgo, levelWindow))
@@ -250,7 +259,8 @@ func (f *Forecast) level(now model.Instant) float64 {
 // replayDay returns the milliseconds that amount bytes take to arrive after now, if the traffic of the last day repeats
 // every day. ok is false if that day had no traffic.
 func (f *Forecast) replayDay(now model.Instant, amount float64) (d float64, ok bool) {
-	// The series spreads a daily burst over its step, so only a day of whole steps is sure to hold all of the burst.
+	// The history spreads a burst evenly over the time step that holds it, so only a day of whole steps is sure to hold
+	// all of a daily burst.
 	daily := max(f.bytesWithin(now, day), f.bytesWithin(f.edgeBefore(now), day))
 	if daily < 1 {
 		return 0, false
@@ -263,7 +273,8 @@ func (f *Forecast) replayDay(now model.Instant, amount float64) (d float64, ok b
 }
 
 // isBursty reports whether the traffic comes in bursts that do not repeat daily. It measures bursts by how much the
-// bytes per step drop from one step to the next. Rises are not counted, because a rise that lasts is no burst.
+// appended bytes drop from one time step of the history to the next. Rises are not counted, because a rise that lasts
+// is no burst.
 func (f *Forecast) isBursty() bool {
 	threshold := burstyAbove
 	if f.bursty {

@@ -76,8 +76,8 @@ func TestDailyPatternIsReplayed(t *testing.T) {
 func TestSpreadFollowsPastErrors(t *testing.T) {
 	spread := func(q *Forecast, limit float64) (less, more float64) {
 		q.errors = trialErrors{}
-		q.evaluate(limit)
-		early, late := q.Spread(1, 4)
+		q.evaluateMethod(limit)
+		early, late := q.TimeErrors(1, 4)
 		return -early, late
 	}
 	if less, more := spread(forecastOf(20, func(float64) float64 { return 1 }), day/4); less < -0.05 || more > 0.05 {
@@ -116,7 +116,7 @@ func TestBurstsAreForecastAtMeanRate(t *testing.T) {
 		}{{"bursts", bursts, true}, {"day and night", dayAndNight, false}, {"jump", jump, false}} {
 			q := forecastOf(hours, c.rate)
 			q.errors = trialErrors{}
-			q.evaluate(24 * 3_600_000)
+			q.evaluateMethod(24 * 3_600_000)
 			if q.bursty != c.bursty {
 				t.Errorf("%s, hour %d: bursty is %v", c.name, hours, q.bursty)
 			}

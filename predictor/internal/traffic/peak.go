@@ -16,9 +16,9 @@ import (
 // Each size read, and the record timestamps from before the first poll, can raise the peaks. The peaks per poll never
 // fall. The peaks per window exist only while retention.bytes applies, and count after minWindowPolls polls.
 type Peak struct {
-	polled  int64        // polled is the most bytes that size reads have shown to arrive within one poll interval.
-	indexed int64        // indexed is the most bytes per poll interval that the record timestamps imply.
-	windows *windowPeaks // windows is nil unless retention.bytes applies.
+	fromSizes      int64        // fromSizes is the most bytes that size reads have shown to arrive in one poll interval.
+	fromTimestamps int64        // fromTimestamps is the most bytes per poll interval that the record timestamps imply.
+	windows        *windowPeaks // windows is nil unless retention.bytes applies.
 }
 
 // Observe updates the peaks after a size read.
@@ -27,7 +27,7 @@ func (p *Peak) Observe(l *history.Log) {
 	if appended, covered := l.AppendedBytes().Since(poll); covered > 0 {
 		// If the size reads are more than a poll interval apart, their bytes are scaled down to one interval.
 		perPoll := float64(appended) * float64(poll) / float64(max(covered, poll))
-		p.polled = max(p.polled, int64(math.Ceil(perPoll)))
+		p.fromSizes = max(p.fromSizes, int64(math.Ceil(perPoll)))
 	}
 	if !retention.Sized(l.Settings()) {
 		p.windows = nil
@@ -44,11 +44,12 @@ func (p *Peak) Observe(l *history.Log) {
 }
 
 // ObserveTimestamps raises the peak to the fastest rate that the log's known timestamps imply. Observe does this at each
-// size read. Call it directly when a floor may be computed from new timestamps or settings before the next size read.
+// size read. Call it directly when an earliest possible deletion time may be computed from new timestamps or settings
+// before the next size read.
 func (p *Peak) ObserveTimestamps(l *history.Log) {
 	if retention.Sized(l.Settings()) && history.Lookback(l) >= l.Poll() {
 		bytesPerMs := l.Times().Fastest(peakResolution(l)) * l.Bytes().PerOffset()
-		p.indexed = max(p.indexed, int64(bytesPerMs*float64(l.Poll())))
+		p.fromTimestamps = max(p.fromTimestamps, int64(bytesPerMs*float64(l.Poll())))
 	}
 }
 
@@ -59,7 +60,9 @@ func peakResolution(l *history.Log) model.Millis {
 
 // ForNewTopic returns the peaks for a topic that was deleted and created again. It keeps the peaks per poll, because
 // the same producers presumably write to the new topic.
-func (p *Peak) ForNewTopic() Peak { return Peak{polled: p.polled, indexed: p.indexed} }
+func (p *Peak) ForNewTopic() Peak {
+	return Peak{fromSizes: p.fromSizes, fromTimestamps: p.fromTimestamps}
+}
 
 // MinTime returns the least time that producers need to append amount bytes, if they exceed their peak rate by no more
 // than a safety factor. rate is another known rate in bytes per millisecond, or 0. sparse says that few timestamps are
@@ -72,7 +75,7 @@ func (p *Peak) MinTime(l *history.Log, amount model.Bytes, rate float64, sparse 
 	if sparse {
 		factor *= sparseFactor
 	}
-	perPoll := factor * float64(max(p.polled, p.indexed))
+	perPoll := factor * float64(max(p.fromSizes, p.fromTimestamps))
 	if perPoll <= 0 && rate <= 0 {
 		return 0, false
 	}
@@ -95,7 +98,7 @@ func (p *Peak) MinTime(l *history.Log, amount model.Bytes, rate float64, sparse 
 
 // Save writes the peak per poll and the peaks per window to a checkpoint.
 func (p *Peak) Save(c *checkpoint.Partition) {
-	c.Most = p.polled
+	c.Most = p.fromSizes
 	if w := p.windows; w != nil {
 		c.Watched = w.polled
 		for _, peak := range w.bytes {
@@ -107,10 +110,10 @@ func (p *Peak) Save(c *checkpoint.Partition) {
 // Restore loads the peaks from a checkpoint. It scales the peak per poll up if the poll interval has grown, and loads
 // the peaks per window only if that interval is unchanged.
 func (p *Peak) Restore(c *checkpoint.Partition, poll model.Millis) {
-	p.polled = max(0, c.Most)
+	p.fromSizes = max(0, c.Most)
 	if c.Poll > 0 && poll > c.Poll {
 		scale := math.Ceil(float64(poll) / float64(c.Poll))
-		p.polled = int64(min(float64(p.polled)*scale, math.MaxInt64/2))
+		p.fromSizes = int64(min(float64(p.fromSizes)*scale, math.MaxInt64/2))
 	}
 	if len(c.Brief) == len(windowPolls) && c.Poll == poll {
 		p.windows = &windowPeaks{polled: max(0, c.Watched), known: max(0, c.Watched)}

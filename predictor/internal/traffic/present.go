@@ -42,7 +42,7 @@ func measurePresent(l *history.Log, usual float64, last Present) Present {
 	// The change happened somewhere in the oldest of the steady intervals, so the rate is taken from their newer half.
 	from := max(min(steadySince, minIntervals), polled.oldestWithin(polled[steadySince].ago/2))
 	rate := polled[0].rateSince(polled[from])
-	// Earlier traffic belongs to the same rise if it had at least this rate.
+	// Earlier traffic belongs to the present rise in traffic if its bytes per millisecond were at least high.
 	high := rate - max(maxFall*(rate-usual), minChange*rate)
 
 	_, now, _ := l.AppendedBytes().Last()
@@ -50,7 +50,8 @@ func measurePresent(l *history.Log, usual float64, last Present) Present {
 	since := now.Add(-model.Millis(lasted))
 	// If the traffic has been high since the first poll, only the record timestamps or the previous result show when it
 	// rose. The previous result may come from before a restart.
-	if rose == len(polled)-1 {
+	highSinceFirstPoll := rose == len(polled)-1
+	if highSinceFirstPoll {
 		_, lasted = appendDatedReadings(polled, l).findRise(rose, high, rate)
 		since = now.Add(-model.Millis(lasted))
 		if last.Window > 0 && last.PerMs >= high {
@@ -164,7 +165,7 @@ func (r readings) findRise(from int, high, present float64) (rose int, lasted fl
 			rose = i
 		}
 	}
-	if rose+2 >= len(r) {
+	if rose+2 >= len(r) { // Placing the rise within an interval needs two older readings.
 		return rose, r[rose].ago
 	}
 	// Old readings are far apart, so the rise may lie well inside the next older interval. The rate of that interval is

@@ -52,8 +52,8 @@ func newSeries(l *history.Log) series {
 	return s
 }
 
-// add records the total of appended bytes at an instant, and interpolates the edges since the previous instant. limit
-// is retention.bytes, which decides how a full series makes room.
+// add records the total of appended bytes at an instant, and interpolates the edges (the totals at evenly spaced
+// instants) since the previous instant. limit is retention.bytes, which decides how a full series makes room.
 func (s *series) add(at model.Instant, total, limit float64) {
 	if at <= s.until {
 		return
@@ -68,7 +68,7 @@ func (s *series) add(at model.Instant, total, limit float64) {
 	s.until, s.latest = at, total
 }
 
-// appendEdge stores the total of appended bytes at the next edge.
+// appendEdge stores the total of appended bytes at the next edge, which is one step after the last stored total.
 func (s *series) appendEdge(total float64) {
 	if len(s.totals) == 0 {
 		s.origin = total
@@ -76,8 +76,9 @@ func (s *series) appendEdge(total float64) {
 	s.totals = append(s.totals, float32(total-s.origin))
 }
 
-// makeRoom frees space in a full series. It drops the oldest edge if the series already covers enough bytes compared
-// with limit (retention.bytes), or if its step cannot grow any further. Otherwise it doubles the step.
+// makeRoom frees space in a full series. It drops the oldest total if the series already covers enough bytes compared
+// with limit (retention.bytes), or if the time step between totals cannot grow any further. Otherwise it doubles the
+// step.
 func (s *series) makeRoom(limit float64) {
 	coversEnough := s.latest-s.total(0) >= minTurnovers*limit
 	if s.step > baseStep || coversEnough {
@@ -98,7 +99,7 @@ func (s *series) makeRoom(limit float64) {
 	s.step *= 2
 }
 
-// total returns the total of appended bytes at edge i.
+// total returns the series' i-th stored total of appended bytes.
 func (s *series) total(i int) float64 { return s.origin + float64(s.totals[i]) }
 
 // edge returns the time of the series' i-th stored total.
@@ -107,7 +108,8 @@ func (s *series) edge(i int) model.Instant { return s.first.Add(s.step * model.M
 // edgeBefore rounds t down to a whole number of steps after the beginning of the series.
 func (s *series) edgeBefore(t model.Instant) model.Instant { return t.Add(-(t.Sub(s.first) % s.step)) }
 
-// point returns the time and the total of edge i, or of the latest size read if i is past the last edge.
+// point returns the i-th stored total of appended bytes with its time. Past the last one it returns the latest size
+// read.
 func (s *series) point(i int) (model.Instant, float64) {
 	if i < len(s.totals) {
 		return s.edge(i), s.total(i)

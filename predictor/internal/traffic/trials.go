@@ -13,12 +13,12 @@ type trialErrors struct {
 	limit       float64       // limit is the retention.bytes for which the errors were measured.
 	at          model.Instant // at is when the errors were measured.
 	early, late [len(trialShares)]float32
-	tried       int // tried is the number of leading shares for which the history was long enough.
+	tried       int // tried is the number of leading trialShares that the history was long enough to test.
 }
 
-// evaluate decides whether the traffic is bursty, which selects the forecast method, and measures that method's past
-// errors. It does so once per step of the series, and whenever limit (retention.bytes) has changed.
-func (f *Forecast) evaluate(limit float64) {
+// evaluateMethod decides whether the traffic is bursty, which selects the forecast method, and measures that method's
+// past errors. It does so once per step of the series, and whenever limit (retention.bytes) has changed.
+func (f *Forecast) evaluateMethod(limit float64) {
 	errors := &f.errors
 	if errors.limit == limit && f.until < errors.at.Add(f.step) {
 		return
@@ -73,16 +73,17 @@ func (f *Forecast) pastErrors(amount float64) (early, late float64, ok bool) {
 	return scale * max(early, mirrorShare*late), scale * max(late, mirrorShare*early), true
 }
 
-// Spread returns how much earlier and later than forecast retention.bytes may be reached, as absolute log ratios that
-// cover nine in ten cases. left is the forecast time left, and lifetime is how long the log keeps a record. Both results
-// are 0 if the errors are unknown.
-func (f *Forecast) Spread(left, lifetime model.Millis) (early, late float64) {
+// TimeErrors returns how much earlier and later than forecast retention.bytes may be reached, as absolute log ratios
+// that cover nine in ten cases. left is the forecast time left, and lifetime is how long the log keeps a record. Both
+// results are 0 if the errors are unknown.
+func (f *Forecast) TimeErrors(left, lifetime model.Millis) (early, late float64) {
 	if f == nil || lifetime <= 0 || f.errors.tried == 0 {
 		return 0, 0
 	}
 	errors := &f.errors
 	share := float64(left) / float64(lifetime)
-	// i selects the smallest tried share that is at least share, or else the largest tried share.
+	// Errors were measured for several shares of retention.bytes. i selects the smallest of them that is at least share,
+	// or else the largest.
 	i := 0
 	for i+1 < errors.tried && trialShares[i] < share {
 		i++

@@ -100,7 +100,8 @@ const (
 	burstEdges = 4
 	// The present rate is measured again after remeasurePolls polls, even if it seems unchanged.
 	remeasurePolls = 16
-	// maxReadings is the number of readings that fit into the buffer on the stack. More readings need an allocation.
+	// maxReadings is the number of readings that fit into measurePresent's buffer on the stack. More readings need an
+	// allocation.
 	maxReadings = 64
 
 	// A surge counts as unbroken while its rate is below the present rate by less than maxFall of the way to the usual

@@ -11,8 +11,8 @@ import (
 // windowPeaks holds the most bytes that have arrived within a window, for each window length in windowPolls. For the
 // next few minutes, that is a tighter bound on the traffic than the peak of one poll repeated at every poll.
 //
-// The peaks only rise. None of them counts until polled has reached minWindowPolls poll intervals, and a long window
-// counts only once it fits into known several times.
+// The peaks only rise. None of them counts until sizes have been read for minWindowPolls poll intervals, and a long
+// window counts only once the known history is several times as long.
 type windowPeaks struct {
 	bytes  [len(windowPolls)]float32
 	polled model.Millis // polled is the longest time for which sizes were read without interruption.
@@ -32,8 +32,8 @@ func (w *windowPeaks) observe(volume *model.Growth, poll model.Millis) {
 	}
 }
 
-// observeTimestamps raises the peaks to what the record timestamps imply, which covers the lookback before the first
-// poll. A window shorter than resolution gets the fastest rate of a period of that length.
+// observeTimestamps raises the peaks to what the record timestamps imply. lookback is how much time before the first
+// poll they cover. resolution is the shortest period for which they give a rate; a shorter window gets that rate too.
 func (w *windowPeaks) observeTimestamps(l *history.Log, resolution, lookback model.Millis) {
 	w.known = max(w.known, w.polled+lookback)
 	var measuredOver model.Millis
