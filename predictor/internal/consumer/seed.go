@@ -26,6 +26,7 @@ func (t *Tracker) Seed(commits []model.Passed, now model.Instant, poll model.Mil
 	}
 	var seeded Tracker
 	seeded.Restore(checkpointOfLastRun(commits, poll), last.At, last.Offset)
+	seeded.seenReading = t.seenReading
 
 	batchRuns, intervalsInRuns := findRuns(commits, poll)
 	if schedule, ok := batchRuns.schedule(); ok && schedule.onTime(now, poll) {

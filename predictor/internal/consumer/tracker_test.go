@@ -284,3 +284,17 @@ func TestWaitUnit(t *testing.T) {
 		}
 	}
 }
+
+func TestSeedingKeepsThatTheConsumerWasSeenReading(t *testing.T) {
+	var earlier []model.Passed
+	for i := range model.Millis(10) {
+		at := model.Instant(0).Add((i + 1) * pollInterval)
+		earlier = append(earlier, model.Passed{At: at, Offset: model.Offset(80 * i), Wait: model.Known(pollInterval)})
+	}
+	var tracker Tracker
+	tracker.MarkReading()
+	tracker.Seed(earlier, model.Instant(0).Add(11*pollInterval), pollInterval)
+	if !tracker.State().Advancing || !tracker.SeenReading() {
+		t.Errorf("advancing: %t, seen reading: %t", tracker.State().Advancing, tracker.SeenReading())
+	}
+}
