@@ -25,7 +25,7 @@ type Errors struct {
 	Sum    model.Millis
 }
 
-// Recent sums up the most recently scored forecasts.
+// Recent sums up the last forecasts that were scored, which means compared with the deletion that followed.
 type Recent struct {
 	Scored int
 	Late   int                       // Late counts the forecasts whose floor was later than the deletion.

@@ -61,9 +61,9 @@ func setSeenReading(entries []entry) {
 	}
 }
 
-// complete fills in the fields of the entry's forecast that depend on the group's other partitions: SeenReading,
+// addTopicFields fills in the fields of the entry's forecast that depend on the group's other partitions: SeenReading,
 // TombstonesExpire, OffsetExpires and OffsetRenewed. describeTopics must have run.
-func (e *entry) complete(f *Forecast) {
+func (e *entry) addTopicFields(f *Forecast) {
 	f.SeenReading = e.seenReading
 	compacted := f.Inputs.DeleteRetention.IsKnown()
 	if e.seenReading && compacted {
@@ -91,8 +91,9 @@ func (e *entry) rememberExpiry(now model.Instant) {
 
 // tombstonesExpire returns the earliest time at which compaction may remove a tombstone that the group has not read.
 //
-// It counts delete.retention.ms from the arrival of the first unread record, or from when the group began its pass over
-// the log if that is later. Compaction counts from when it first sees a tombstone, which cannot precede the arrival.
+// It counts delete.retention.ms from the arrival of the first unread record, or from when the group began to read
+// through the log if that is later. Compaction counts from when it first sees a tombstone, which cannot precede the
+// arrival.
 func tombstonesExpire(f *Forecast, e *entry) model.Maybe[model.Instant] {
 	log, appends := e.part.state.Log(), e.part.state.Appends()
 	if !f.Lag.IsKnown() || appends == nil || f.State == model.Known(CaughtUp) {

@@ -91,9 +91,9 @@ type PairMemory struct {
 	Share     *ShareMemory  `json:"h,omitempty"`
 	Activity  Activity      `json:"y,omitzero"`
 	Remainder *Remainder    `json:"z,omitempty"`
-	// SeenReading says whether the group was seen reading. It is nil in older files, where a zero Activity means true.
+	// SeenReading says whether the group was seen reading. Older state files lack it, and a zero Activity then means true.
 	SeenReading *bool `json:"sr,omitempty"`
-	// PassStart is when the group began its pass over a compacted log, in Unix seconds.
+	// PassStart is when the group began to read through a compacted log, in Unix seconds.
 	PassStart uint32 `json:"ps,omitempty"`
 	// Position was first committed within 2^CommitSpread ms after Committed. Committed is 0 if that time is unknown.
 	Committed    model.Instant `json:"ca,omitempty"`
@@ -219,7 +219,7 @@ func (m PairMemory) restore(savedAt model.Instant) *pairstate.Pair {
 	if m.SeenReading != nil {
 		c.SeenReading = *m.SeenReading
 	} else {
-		c.SeenReading = m.Activity == Activity{} // Older files lack the field. A zero Activity is an offset in use.
+		c.SeenReading = m.Activity == Activity{} // Older files lack SeenReading. A zero Activity means in use.
 	}
 	if m.Urgency == UrgencyCritical || m.Urgency == UrgencyWarning {
 		c.Held = pairstate.Held{Urgency: uint8(m.Urgency), HalfUsed: m.HalfUsed}

@@ -13,7 +13,7 @@ import (
 )
 
 // forecaster assembles the Forecasts and the Outlook of one partition at one instant. It changes no pair. One forecaster
-// is reused for all partitions: reset points it at the next, and keeps only the first four fields.
+// is reused for all partitions: reset points it at the next, and keeps only the two estimators, groups and turns.
 type forecaster struct {
 	estimator *losstime.Estimator
 	// lastingSurge estimates losses if the present produce rate continues. It is valid only while that rate is faster
@@ -60,7 +60,7 @@ func (fc *forecaster) reset(part *partition, now model.Instant) *forecaster {
 }
 
 // forecast fills in f, which must be zero, with the forecast of one entry on the forecaster's partition. It leaves the
-// fields that depend on earlier reports or on the group's other partitions to holdUrgency and entry.complete.
+// fields that depend on earlier reports or on the group's other partitions to holdUrgency and entry.addTopicFields.
 func (fc *forecaster) forecast(f *Forecast, e *entry) {
 	g, pair := e.group, e.pair
 	f.Key = model.PairKey{Group: g.Name, PartitionKey: fc.key}
@@ -89,7 +89,7 @@ func (fc *forecaster) forecast(f *Forecast, e *entry) {
 	if f.Position.IsKnown() && f.Lag.Or(0) > 0 && f.State != model.Known(CaughtUp) {
 		fc.measureProgress(f, pair)
 	}
-	// SeenReading covers one partition here. entry.complete later replaces it with the value for the whole topic.
+	// SeenReading covers one partition here. entry.addTopicFields later replaces it with the value for the whole topic.
 	f.SeenReading = pair != nil && pair.Consumer().SeenReading()
 	f.OpenTransaction = f.stalledWhileRunning(g) && pair.AtOpenTransaction(fc.part.OpenTransaction(), fc.log.Start())
 }
@@ -228,7 +228,7 @@ func (fc *forecaster) describeStaleBelowStart(f *Forecast, g *model.Group, next 
 	f.Used = model.Known(max(1, f.Used.Or(0)))
 	f.setLossTimes(fc.now)
 	f.Floor = model.Maybe[model.Instant]{}
-	// The lag includes the deleted offsets, because a lag below 2 would not page.
+	// The lag includes the deleted offsets, because a single offset may be a transaction marker and would not page.
 	f.Lag = model.Known(fc.log.End() - next)
 }
 

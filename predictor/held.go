@@ -15,8 +15,8 @@ import (
 // operator's thresholds, and decides the verdict's alerts. It reads Forecast.Incomplete, which is set here, but never
 // the urgency. A change to the held urgency therefore neither keeps nor ends one of those alerts.
 
-// holdUrgency sets f.Incomplete and f.MinUrgency, and returns the state that the pair should hold until the next report.
-// polled is when the last poll began.
+// holdUrgency keeps a pair's urgency from dropping while inputs are missing. It sets f.Incomplete and f.MinUrgency,
+// and returns the state that the pair should hold until the next report. polled is when the last poll began.
 //
 // A complete forecast replaces the held urgency. An incomplete forecast can raise the held urgency, but not lower it.
 // The held urgency affects only Forecast.Assess: package verdict keeps its alerts by its own rules.

@@ -67,7 +67,7 @@ type entry struct {
 	// readBySibling is set if the group has no offset here, and another replica of the same service reads the partition
 	// under its own group ID.
 	readBySibling bool
-	// describeTopics sets the following fields, and complete copies them to the Forecast fields of the same names.
+	// describeTopics sets the following fields, and addTopicFields copies them to the Forecast fields of the same names.
 	seenReading, offsetRenewed, offsetExpiresKnown bool
 	offsetExpires                                  model.Instant
 }
@@ -88,7 +88,8 @@ func (x *index) update(sorted []*partition) {
 	}
 }
 
-// add appends an entry for the group on each of the partitions, unless the group has one there. It skips nil partitions.
+// add appends an entry for the group on each of the partitions, unless the group has one there. It skips nil
+// partitions. An entry's pair is taken from all.
 func (x *index) add(g *model.Group, all *pairs, parts ...*partition) {
 	for _, part := range parts {
 		if part == nil || x.lastGroup[part.rank] == g {

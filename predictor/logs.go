@@ -227,7 +227,7 @@ func (fc *forecaster) progress(e *entry) Progress {
 		// The rate stays unknown: a batch job has no steady rate, and a group without commits shows none.
 	case !f.barelyBehind(fc.now):
 		out.Rate = model.Known(0.0)
-	default:
+	default: // The lag is small. That shows a healthy consumer only if the group has members and records are arriving.
 		out.KeepsUp = e.group.HasMembers() && !history.Idle(fc.log, fc.now) && f.NextStamp.IsKnown()
 	}
 	return out

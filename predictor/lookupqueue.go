@@ -31,9 +31,9 @@ type lookupQueue struct {
 	planned bool // planned is set once the partitions know the committed offsets of the last poll.
 	scratch bounds.Iterator
 
-	deferring      bool
+	deferring      bool // deferring is set if there are more partitions than a positive Config.BackgroundLookups.
 	polls          int
-	mappingSlots   int // mappingSlots counts the lagging logs that may still be mapped in this poll.
+	mappingSlots   int // mappingSlots counts how many more lagging logs may have no lookup deferred in this poll.
 	deferredBudget int // deferredBudget counts the deferred lookups that may still be made until the next refill.
 	nextDeferred   int // nextDeferred is the position in all of the partition that is offered the next deferred lookup.
 }
@@ -43,14 +43,14 @@ type lookupStatus struct {
 	urgency float32 // urgency is the share of retention that the slowest group has used, if that group lags.
 	queued  bool    // queued is set if the partition is in lookupQueue.order.
 	done    bool    // done is set if the partition needs no urgent lookup until the next poll or lookup result.
-	hasSlot bool    // hasSlot is set if the partition holds one of this poll's mapping slots.
+	hasSlot bool    // hasSlot is set if the partition is one of the lagging logs with no lookup deferred in this poll.
 	// atRisk is set if the last report found unconsumed records at risk or an overdue deletion. The partition's lookups
 	// are then not deferred.
 	atRisk bool
 }
 
-// startPoll empties the queue for a new poll, and refills the limits from background, which is
-// Config.BackgroundLookups. The caller must then pass each partition to plan.
+// startPoll empties the queue for a new poll, and refills mappingSlots and deferredBudget from
+// background, which is Config.BackgroundLookups. The caller must then pass each partition to plan.
 func (q *lookupQueue) startPoll(all []*partition, now model.Instant, background int) {
 	clear(q.order)
 	q.order = q.order[:0]
@@ -122,7 +122,8 @@ func (q *lookupQueue) take(limit int, include func(*partition) bool) (out []mode
 }
 
 // nextUrgent returns the timestamp of a partition's next lookup that cannot wait, or false if there is none. A lagging
-// log that needs a lookup takes a free mapping slot, and then has none of its lookups deferred in this poll.
+// log that needs a lookup takes one of q.mappingSlots if any is left, and then has none of its lookups deferred in this
+// poll.
 func (q *lookupQueue) nextUrgent(part *partition) (model.Instant, bool) {
 	state, status := &part.state, &part.lookups
 	slotAvailable := q.deferring && q.mappingSlots > 0 && !status.hasSlot

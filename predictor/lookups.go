@@ -87,7 +87,7 @@ func (p *Predictor) planLookups() {
 	for _, part := range p.index.sorted {
 		log, planner := part.state.Log(), part.state.Lookups()
 		planner.ClearTargets()
-		for _, g := range p.pairs.on(part.key) {
+		for _, g := range p.pairs.onPartition(part.key) {
 			if !needsTimestamps(g.pair) {
 				continue
 			}

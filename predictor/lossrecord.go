@@ -219,15 +219,15 @@ func (p *Predictor) awaitingRewind(reported []LossRecord, now model.Instant) map
 		}
 		recent := now.Sub(r.Updated).Duration() < threshold.UnresolvedLoss
 		recentAndCertain := recent && !r.MaybeRead
-		if recentAndCertain || p.required.holds(groupTopicOf(r.Key())) {
+		if recentAndCertain || p.required.mustRead(groupTopicOf(r.Key())) {
 			keys[r.Key()] = true
 		}
 	}
 	return keys
 }
 
-// insert appends a record that already has its ID. The record becomes its pair's newest, unless that has an ID at least
-// as high.
+// insert appends a record that already has its ID. The record becomes its pair's newest, unless the pair already has a
+// record with an ID at least as high.
 func (l *lossRecords) insert(r LossRecord) {
 	if l.newest == nil {
 		l.newest = map[model.PairKey]*LossRecord{}

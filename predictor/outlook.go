@@ -23,7 +23,7 @@ func (fc *forecaster) outlook() Outlook {
 	atLeast, below := log.Times().Newest(log.End() - 1)
 	if atLeast.IsKnown() && below.IsKnown() {
 		out.Newest = model.Known(below.Or(0) - 1)
-	} else if atLeast.Or(0) >= fc.now {
+	} else if atLeast.Or(0) >= fc.now { // A future timestamp is reported even without an upper bound.
 		out.Newest = atLeast
 	}
 	future, hasFuture := log.Times().FirstSince(fc.now)

@@ -46,8 +46,8 @@ func (list *partitionPairs) find(group string) (i int, found bool) {
 	})
 }
 
-// on returns the pairs of one partition, sorted by group.
-func (ps *pairs) on(key model.PartitionKey) []groupPair {
+// onPartition returns the pairs of one partition, sorted by group.
+func (ps *pairs) onPartition(key model.PartitionKey) []groupPair {
 	ps.sort()
 	if list := ps.byPartition.Get(key); list != nil {
 		return list.groups

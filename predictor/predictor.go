@@ -56,9 +56,9 @@ type Predictor struct {
 	losses     lossRecords
 	turns      turns
 
-	required  requirements
-	firstPoll model.Instant          // firstPoll is when the first poll began.
-	compared  map[model.PairKey]bool // compared holds the pairs that compareOnce has checked.
+	required    requirements
+	firstPoll   model.Instant          // firstPoll is when the first poll began.
+	skipChecked map[model.PairKey]bool // compared holds the pairs that recordUnwatchedSkip has checked.
 
 	// The following fields describe only the last poll.
 	partlyCommitted []groupTopic        // Each of these groups has offsets on only some partitions of the topic.
@@ -106,17 +106,17 @@ func New(cfg Config) *Predictor {
 	}
 	cfg.ClockTolerance = max(0, cfg.ClockTolerance)
 	p := &Predictor{
-		cfg:        cfg,
-		groups:     expiry.NewGroups(),
-		saved:      newSavedState(0),
-		turns:      turns{},
-		compared:   map[model.PairKey]bool{},
-		deletedNow: map[groupTopic]bool{},
-		siblings:   map[string]siblings{},
-		timings:    checktime.Brokers{},
-		settings:   logstate.SettingsCache{},
-		errors:     calibration.Pool{},
-		score:      &score{},
+		cfg:         cfg,
+		groups:      expiry.NewGroups(),
+		saved:       newSavedState(0),
+		turns:       turns{},
+		skipChecked: map[model.PairKey]bool{},
+		deletedNow:  map[groupTopic]bool{},
+		siblings:    map[string]siblings{},
+		timings:     checktime.Brokers{},
+		settings:    logstate.SettingsCache{},
+		errors:      calibration.Pool{},
+		score:       &score{},
 	}
 	p.auditor = audit.New(p.score, cfg.ClockTolerance)
 	p.forecaster = forecaster{
@@ -183,7 +183,7 @@ func (p *Predictor) forgetIfDiscontinuous(s *model.Snapshot) {
 	if otherCluster {
 		// A standby cluster took over. Its offsets differ, and that must not count as a loss.
 		*p = *New(p.cfg)
-	} else if s.Started < old.Started {
+	} else if clockSetBack := s.Started < old.Started; clockSetBack {
 		p.forgetTimes()
 	}
 }
@@ -334,7 +334,7 @@ func (p *Predictor) observeTopicOfGroup(
 ) []backlog {
 	g := poll.Group
 	gt := groupTopic{g.Name, keys[0].Topic}
-	required := p.required.holds(gt)
+	required := p.required.mustRead(gt)
 	if len(keys) < int(p.snapshot.Topics[gt.topic].Partitions) {
 		p.partlyCommitted = append(p.partlyCommitted, gt)
 	}
@@ -383,7 +383,7 @@ func (p *Predictor) observeMissingOffset(key model.PairKey, pair *pairstate.Pair
 // observeNoOffset records that the coordinator has no offset for a pair. When the offset is first missing, it also
 // decides whether the offset has expired or was deleted.
 func (p *Predictor) observeNoOffset(key model.PairKey, pair *pairstate.Pair) {
-	pair.SetRequired(p.required.holds(groupTopicOf(key)))
+	pair.SetRequired(p.required.mustRead(groupTopicOf(key)))
 	justRemoved := pair.HasOffset()
 	if justRemoved {
 		written := p.writtenBeforeCommit(key, pair)

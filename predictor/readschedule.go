@@ -182,10 +182,12 @@ type probe struct {
 	deletion model.Instant
 }
 
-// probes holds the candidates for probes by broker. A broker is identified by the timing of its retention checks.
+// probes holds, by broker, the partitions whose next deletion can reveal when retention checks run. A broker is
+// identified by the timing of its retention checks.
 type probes map[*checktime.Timing][]probe
 
-// add makes a partition a candidate for a probe if its next deletion is expected within the next few polls.
+// add lists a partition as one that can reveal when its broker runs retention checks, if its next deletion is expected
+// within the next few polls.
 func (ps probes) add(part *partition, deletion model.Maybe[model.Instant], now model.Instant) {
 	checks := part.state.Checks()
 	at, known := deletion.Get()

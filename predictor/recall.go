@@ -8,8 +8,9 @@ import (
 // The protect command saves the offsets of required groups, and passes them to Predictor.Require as "last known
 // offsets". This file compares those offsets with what the polls show.
 
-// partitionFor returns the partition of a last known offset. It returns nil if the last poll cannot be compared with the
-// offset, because the partition was not polled, its topic was re-created, or the group's offsets were not read.
+// partitionFor returns the partition of an offset that the protect command has saved. It returns nil if the last poll
+// cannot be compared with the offset, because the partition was not polled, its topic was re-created, or the group's
+// offsets were not read.
 func (p *Predictor) partitionFor(lastKnown PairMemory) *partition {
 	part := p.partitions.Get(lastKnown.key().PartitionKey)
 	if part == nil || part.state.ID() != lastKnown.ID || !offsetsAreKnown(p.snapshot, lastKnown.Group) {
@@ -18,13 +19,13 @@ func (p *Predictor) partitionFor(lastKnown PairMemory) *partition {
 	return part
 }
 
-// savedAt returns when a last known offset was saved.
+// savedAt returns when the protect command saved a group's last known offset.
 func (p *Predictor) savedAt(lastKnown PairMemory) model.Instant {
 	return p.snapshot.At.Add(-lastKnown.Ago)
 }
 
-// recallCommit tells a pair what a last known offset adds to the polls: when protect committed the offset again after it
-// had expired, and when the offset will expire. It must run before the pair observes the poll.
+// recallCommit tells a pair what an offset saved by the protect command adds to the polls: when protect committed the
+// offset again after it had expired, and when the offset will expire. It must run before the pair observes the poll.
 func (p *Predictor) recallCommit(lastKnown PairMemory) {
 	key := lastKnown.key()
 	pair, g := p.pairs.get(key), p.groups.Get(key.Group)
@@ -42,8 +43,8 @@ func (p *Predictor) recallCommit(lastKnown PairMemory) {
 	}
 }
 
-// recallOffset gives a pair its last known offset if the coordinator has none, and looks for losses from before the
-// first poll. It must run after the pair has observed the poll.
+// recallOffset gives a pair the offset that the protect command has saved if the coordinator has none, and looks for
+// losses from before the first poll. It must run after the pair has observed the poll.
 func (p *Predictor) recallOffset(lastKnown PairMemory) {
 	part := p.partitionFor(lastKnown)
 	if part == nil || !part.state.Log().HasOffsets() || p.groups.Deleted(lastKnown.Group) {
@@ -65,7 +66,7 @@ func (p *Predictor) recallOffset(lastKnown PairMemory) {
 	if !committed {
 		p.recallMissing(lastKnown, part)
 	}
-	p.compareOnce(lastKnown, part)
+	p.recordUnwatchedSkip(lastKnown, part)
 }
 
 // recallAssumed restores the offset from which a group without a commit should begin to read. That offset was chosen
@@ -76,9 +77,9 @@ func (p *Predictor) recallAssumed(lastKnown PairMemory, part *partition) {
 	}
 }
 
-// recallMissing handles a last known offset that the coordinator no longer has. The pair gets it as an expired offset,
-// unless the pair's own offset is the same or was read later. An offset that disappeared before it could expire is noted
-// as deleted.
+// recallMissing handles an offset that the protect command has saved and the coordinator no longer has. The pair gets
+// it as an expired offset, unless the pair's own offset is the same or was read later. An offset that disappeared
+// before it could expire is noted as deleted.
 func (p *Predictor) recallMissing(lastKnown PairMemory, part *partition) {
 	s, savedAt := p.snapshot, p.savedAt(lastKnown)
 	pair := p.pairWithoutOffset(lastKnown.key(), part)
@@ -109,19 +110,19 @@ func (p *Predictor) pairWithoutOffset(key model.PairKey, part *partition) *pairs
 		pair.LastCommit().MarkSeen()
 	}
 	pair.ObserveNoOffset()
-	pair.SetRequired(p.required.holds(groupTopicOf(key)))
+	pair.SetRequired(p.required.mustRead(groupTopicOf(key)))
 	return pair
 }
 
-// compareOnce records what a group may have skipped between the saving of its last known offset and the first poll, when
-// no exporter was watching. It checks each pair once, and only if the state file does not cover that time.
-func (p *Predictor) compareOnce(lastKnown PairMemory, part *partition) {
+// recordUnwatchedSkip records what a group may have skipped between the saving of its last known offset and the first
+// poll, when no exporter was watching. It checks each pair once, and only if the state file does not cover that time.
+func (p *Predictor) recordUnwatchedSkip(lastKnown PairMemory, part *partition) {
 	key, savedAt := lastKnown.key(), p.savedAt(lastKnown)
 	unwatched := savedAt < p.firstPoll && savedAt > p.saved.at
-	if !unwatched || p.compared[key] {
+	if !unwatched || p.skipChecked[key] {
 		return
 	}
-	p.compared[key] = true
+	p.skipChecked[key] = true
 	pair, log := p.pairs.get(key), part.state.Log()
 	firstRecord := (*pairstate.Remainder)(lastKnown.Remainder).FirstRecord(lastKnown.Position)
 	if pair.Offset().Value == lastKnown.Position {

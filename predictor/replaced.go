@@ -68,9 +68,9 @@ func (p *Predictor) lastAdvance(g *model.Group) (last model.Instant) {
 		if pair == nil {
 			continue
 		}
-		// OffsetChangesAgo(0) is the current offset, and OffsetChangesAgo(1) exists only if the pair had another offset before it.
-		if _, _, advanced := pair.Consumer().OffsetChangesAgo(1); advanced {
-			_, at, _ := pair.Consumer().OffsetChangesAgo(0)
+		const current, previous = 0, 1 // A previous offset exists only if polls have seen the offset change.
+		if _, _, advanced := pair.Consumer().OffsetChangesAgo(previous); advanced {
+			_, at, _ := pair.Consumer().OffsetChangesAgo(current)
 			last = max(last, at)
 		}
 	}

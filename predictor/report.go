@@ -167,7 +167,7 @@ func (p *Predictor) Report(now model.Instant) *Report {
 				e.pair.ObserveReport(fc.log, held)
 				e.rememberExpiry(now)
 			}
-			e.complete(&f)
+			e.addTopicFields(&f)
 			samples.add(i, e, &f, awaitsRewind[f.Key], now)
 			reads.addPair(e, &f, now)
 			out.setPair(i, &f)

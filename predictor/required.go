@@ -52,7 +52,7 @@ func (p *Predictor) RequireNow(isRequired func(group, topic string) bool, offset
 	for key, pair := range p.pairs.all {
 		gt := groupTopicOf(key)
 		if !has(required, gt) {
-			required[gt] = p.required.holds(gt)
+			required[gt] = p.required.mustRead(gt)
 		}
 		pair.SetRequired(required[gt])
 	}
@@ -64,8 +64,8 @@ func (p *Predictor) RequireNow(isRequired func(group, topic string) bool, offset
 	p.index.described = false
 }
 
-// holds reports whether the group is required to read the topic.
-func (r *requirements) holds(gt groupTopic) bool {
+// mustRead reports whether the group is required to read the topic.
+func (r *requirements) mustRead(gt groupTopic) bool {
 	return r.isRequired != nil && r.isRequired(gt.group, gt.topic)
 }
 

@@ -48,8 +48,8 @@ type sampleCandidate struct {
 	deletion model.Instant // deletion is when the next unread offset is expected to be deleted, or 0.
 }
 
-// add clears the sampled mark of the i-th entry, and makes the entry a candidate if its offset should be read before the
-// next poll. awaitsRewind is set if the pair has skipped records that it could still rewind to.
+// add marks the pair of e, the i-th entry, as not being read between polls, and makes it a candidate for such reads if
+// it needs them. awaitsRewind is set if the pair has skipped records that it could still rewind to.
 func (all *sampleCandidates) add(i int32, e *entry, f *Forecast, awaitsRewind bool, now model.Instant) {
 	if e.pair == nil {
 		return

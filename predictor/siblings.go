@@ -46,7 +46,7 @@ func (p *Predictor) findSiblings(topic string) siblings {
 	byGroup := siblings{}
 	distinct := map[string]*partitionSet{} // The key is the printed list of partitions.
 	for _, part := range p.partitions.Topic(topic) {
-		for _, g := range p.pairs.on(part.key) {
+		for _, g := range p.pairs.onPartition(part.key) {
 			if byGroup[g.name] != nil || !p.groups.NeverJoined(g.name) {
 				continue
 			}

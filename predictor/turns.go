@@ -39,7 +39,8 @@ func backlogOf(pair *pairstate.Pair, log *history.Log) (b backlog, behind bool) 
 }
 
 // observe checks whether one group reads its backlogs on one topic in turns, which means that some are paused while
-// another is being read. If so, it stores a mean rate for each pair that takes turns. It may reorder all.
+// another is being read. If so, it stores a mean rate for each pair that takes turns. It may reorder the backlogs in
+// all. polled is when the poll began.
 func (ts turns) observe(all []backlog, polled model.Instant) {
 	var waitUnit model.Millis
 	for _, b := range all {
@@ -58,7 +59,7 @@ func (ts turns) observe(all []backlog, polled model.Instant) {
 
 // setRates stores the mean consumption rate of each pair that one group reads in turns. A pair's rate from one of its own
 // turns to the next is preferred, because the members of a group differ in speed. Otherwise the pair gets a share of the
-// group's total rate, in proportion to its lag.
+// group's total rate, in proportion to its lag. waitUnit is the largest consumer.WaitUnit of the group's logs.
 func (ts turns) setRates(rotating []backlog, waitUnit model.Millis) {
 	var totalRate float64
 	var totalLag model.Offset

@@ -9,13 +9,13 @@ import (
 // This file finds where a group should begin to read a partition on which it has no committed offset. That case is
 // common, because many clients commit only on partitions from which they have read a record.
 
-// assumeOffsets gives each required group an assumed offset on the partitions where it has no committed offset, if it has
-// offsets elsewhere on the topic. It then counts the losses from all assumed offsets. An assumed offset stays until the
-// group commits there, or neither has nor had offsets on the topic.
+// assumeOffsets gives each required group an assumed offset, from which it should begin to read, on the partitions
+// where it has no committed offset, if it has offsets elsewhere on the topic. It then counts the losses from all
+// assumed offsets. An assumed offset stays until the group commits there, or neither has nor had offsets on the topic.
 func (p *Predictor) assumeOffsets() {
 	for _, gt := range p.partlyCommitted {
 		g := p.groups.Get(gt.group)
-		if usesConsumerOffsets(g) && p.required.holds(gt) && offsetsAreKnown(p.snapshot, gt.group) {
+		if usesConsumerOffsets(g) && p.required.mustRead(gt) && offsetsAreKnown(p.snapshot, gt.group) {
 			p.assumeOffsetsOn(gt, g)
 		}
 	}
@@ -135,7 +135,8 @@ func (p *Predictor) hasOrHadOffset(gt groupTopic, partition int32) bool {
 	return pair != nil && pair.Expired() && !p.groups.Deleted(gt.group)
 }
 
-// measureUncommitted fills in what a required group stands to lose on a partition where it has no offset.
+// measureUncommitted fills in what a required group stands to lose on a partition where it has no offset. position is
+// where the group should begin to read.
 func (fc *forecaster) measureUncommitted(f *Forecast, pair *pairstate.Pair, position model.Offset) {
 	from := max(position, fc.log.Start())
 	fc.measure(f, from)

@@ -8,10 +8,10 @@ import (
 	"kafka-retention-exporter/predictor/internal/lookup"
 )
 
-// ReportUnder forecasts one topic as if its retention.ms were age and its retention.bytes were size. -1 means no limit.
+// ReportUnder forecasts one topic as if it had the given retention.ms and retention.bytes, where -1 means no limit.
 // The call changes no later forecast. The result is not packed, and has only At, Pairs and Partitions. Until the next
 // Observe, all results for a topic list the same pairs in the same order.
-func (p *Predictor) ReportUnder(topic string, age model.Millis, size model.Bytes, now model.Instant) *Report {
+func (p *Predictor) ReportUnder(topic string, retentionMs model.Millis, retentionBytes model.Bytes, now model.Instant) *Report {
 	r := &Report{At: now, Partitions: map[model.PartitionKey]Outlook{}}
 	if p.snapshot == nil {
 		return r
@@ -20,20 +20,20 @@ func (p *Predictor) ReportUnder(topic string, age model.Millis, size model.Bytes
 		p.describeTopics(p.entries(map[string]Reason{}))
 	}
 	for _, part := range p.partitions.Topic(topic) {
-		p.reportPartitionUnder(r, part, age, size)
+		p.reportPartitionUnder(r, part, retentionMs, retentionBytes)
 	}
 	slices.SortStableFunc(r.Pairs, func(a, b Forecast) int { return strings.Compare(a.Key.Group, b.Key.Group) })
 	return r
 }
 
-// reportPartitionUnder adds the forecasts and the outlook of one partition to r, as if its retention.ms were age and its
-// retention.bytes were size. It swaps the log's settings for the duration of the call.
-func (p *Predictor) reportPartitionUnder(r *Report, part *partition, age model.Millis, size model.Bytes) {
+// reportPartitionUnder adds the forecasts and the outlook of one partition to r, as if it had the given
+// retention.ms and retention.bytes. It swaps the log's settings for the duration of the call.
+func (p *Predictor) reportPartitionUnder(r *Report, part *partition, retentionMs model.Millis, retentionBytes model.Bytes) {
 	log := part.state.Log()
 	actual := log.Settings()
 	if log.HasSettings() {
 		other := *actual
-		other.RetentionMs, other.RetentionBytes = age, size
+		other.RetentionMs, other.RetentionBytes = retentionMs, retentionBytes
 		log.Configure(new(other.Normalized()))
 		defer log.Configure(actual)
 	}
@@ -47,7 +47,7 @@ func (p *Predictor) reportPartitionUnder(r *Report, part *partition, age model.M
 			// Only the effect on f is wanted. The pair must not hold an urgency from hypothetical settings.
 			f.holdUrgency(e.pair, p.snapshot.Started, r.At)
 		}
-		e.complete(&f)
+		e.addTopicFields(&f)
 		r.Pairs = append(r.Pairs, f)
 	}
 	r.Partitions[part.key] = fc.outlook()

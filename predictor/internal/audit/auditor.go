@@ -21,7 +21,7 @@ type Recorder interface {
 	Violated(Cause)
 }
 
-// Subject is the partition under audit.
+// Subject is the partition under audit: the model of its log, its sampled forecasts and its past forecast errors.
 type Subject struct {
 	State   *logstate.Partition
 	Samples *Samples
@@ -32,8 +32,8 @@ type Subject struct {
 //
 //   - BeforePoll samples the forecast, which is then open in its partition's Samples.
 //   - AfterPoll closes the sample when its offset is deleted or is long overdue, and scores it if possible.
-//   - If the deletion came before the sample's floor, AfterPoll makes it a pending violation instead. ExplainViolations reports
-//     the violation once the topic's settings have been read again.
+//   - If the deletion came before the sample's floor, AfterPoll makes it a pending violation instead. ExplainViolations
+//     reports the violation once the topic's settings have been read again.
 //
 // A sample is scored at most once. At most maxPending violations are pending; further ones are dropped.
 type Auditor struct {
@@ -99,7 +99,7 @@ func (a *Auditor) AfterPoll(p Subject, s, previous *model.Snapshot, f *model.Par
 	p.Samples.open = slices.DeleteFunc(p.Samples.open, func(m sample) (closed bool) {
 		deleted := advance != nil && m.offset < advance.To
 		switch {
-		case deleted && advance.Until < m.floor:
+		case deleted && advance.Until < m.floor: // The deletion came before its promised earliest time.
 			a.addViolation(p, violation{key: f.Key, id: p.State.ID(), sample: m, advance: *advance, purged: purged})
 			return true
 		case deleted:
@@ -108,10 +108,10 @@ func (a *Auditor) AfterPoll(p Subject, s, previous *model.Snapshot, f *model.Par
 			}
 			return true
 		case m.floorOnly:
-			return true // Such a sample is valid only for the poll in which it was added.
-		case m.empty:
+			return true // BeforePoll added this sample only to test the deletion that this poll shows.
+		case m.emptyLog:
 			return freshStart && s.At > m.floor // The floor has held, and there is no forecast to score.
-		case freshStart && m.msUntil(s.At) > overdueFactor*m.loss:
+		case freshStart && m.msUntil(s.At) > overdueFactor*m.loss: // The deletion is long overdue.
 			a.score(p, m, s.At, 0)
 			return true
 		}
@@ -119,19 +119,19 @@ func (a *Auditor) AfterPoll(p Subject, s, previous *model.Snapshot, f *model.Par
 	})
 }
 
-// addViolation queues a violation until its cause can be decided, unless the queue is full.
+// addViolation queues an early deletion until its cause can be decided, unless the queue is full.
 func (a *Auditor) addViolation(p Subject, v violation) {
 	if len(a.pending) >= maxPending {
 		return
 	}
-	v.needsSize = p.Samples.events.past().cause(p.State, v) == Unexplained
+	v.needsSize = p.Samples.events.findingsSoFar().cause(p.State, v) == Unexplained
 	a.pending = append(a.pending, v)
 }
 
 // score records the error of a sampled forecast whose offset was deleted within margin of the time at. A forecast is not
 // scored if an unforeseeable event, such as a config change, has happened since it was made.
 func (a *Auditor) score(p Subject, m sample, at model.Instant, margin model.Millis) {
-	if m.empty || p.Samples.events.past().lastEventAt > m.madeAt {
+	if m.emptyLog || p.Samples.events.findingsSoFar().lastEventAt > m.madeAt {
 		return
 	}
 	class := calibration.ClassOf(m.rule, horizons[m.horizon].bucket, p.State.Log().Settings())
@@ -153,8 +153,9 @@ func (a *Auditor) SizesWanted(polled model.Instant) map[model.PartitionKey]bool 
 	return wanted
 }
 
-// ExplainViolations reports each pending violation, with its cause, once its topic's settings have been read after the deletion.
-// It drops the violations of deleted topics. find must return the zero Subject for a partition that no longer exists.
+// ExplainViolations reports each pending violation, which is a deletion before its promised earliest time, with its
+// cause, once its topic's settings have been read after the deletion. It drops the violations of deleted topics. find
+// must return the zero Subject for a partition that no longer exists.
 func (a *Auditor) ExplainViolations(s *model.Snapshot, find func(model.PartitionKey) Subject) {
 	a.pending = slices.DeleteFunc(a.pending, func(v violation) (done bool) {
 		p := find(v.key)
@@ -173,9 +174,9 @@ func (a *Auditor) ExplainViolations(s *model.Snapshot, find func(model.Partition
 // reportViolation reports an early deletion with its cause. If the forecast should have foreseen the deletion, the
 // forecast's error is reported too.
 func (a *Auditor) reportViolation(p Subject, v violation) {
-	cause := p.Samples.events.past().cause(p.State, v)
+	cause := p.Samples.events.findingsSoFar().cause(p.State, v)
 	a.recorder.Violated(cause)
-	hasForecast := !v.sample.empty && !v.sample.floorOnly
+	hasForecast := !v.sample.emptyLog && !v.sample.floorOnly
 	if !hasForecast || !cause.foreseeable() {
 		return
 	}

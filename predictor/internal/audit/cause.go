@@ -29,7 +29,7 @@ const (
 // of log.initial.task.delay.ms.
 const initialCheckDelay = 30_000
 
-// foreseeable reports whether the forecast is at fault, not an outside event.
+// foreseeable reports whether an early deletion with this cause is the fault of the forecast, not of an outside event.
 func (c Cause) foreseeable() bool { return c == Unexplained || c == ProduceCeiling || c == Compaction }
 
 // events detects the events that invalidate a log's earlier forecasts: a change of its retention settings, a new leader
@@ -50,16 +50,16 @@ type findings struct {
 	purges      purges
 }
 
-// past returns a copy of the findings so far, which is empty if there are none.
-func (e *events) past() findings {
+// findingsSoFar returns a copy of what polls have shown that may explain an early deletion. It may be empty.
+func (e *events) findingsSoFar() findings {
 	if e.found == nil {
 		return findings{}
 	}
 	return *e.found
 }
 
-// update returns the findings so that the caller can change them, and allocates them on first use.
-func (e *events) update() *findings {
+// editFindings returns the findings so that the caller can change them, and allocates them on first use.
+func (e *events) editFindings() *findings {
 	if e.found == nil {
 		e.found = &findings{}
 	}
@@ -67,7 +67,7 @@ func (e *events) update() *findings {
 }
 
 func (e *events) record(c Cause, now model.Instant) {
-	f := e.update()
+	f := e.editFindings()
 	f.lastEvent, f.lastEventAt = c, now
 }
 
@@ -110,8 +110,8 @@ func (e *events) observeLeader(f *model.Partition, previous *model.Snapshot, now
 	}
 	switch {
 	case f.Leader == oldLeader:
-		if f.LeaderEpoch != oldEpoch {
-			e.update().restartedAt = now
+		if restarted := f.LeaderEpoch != oldEpoch; restarted {
+			e.editFindings().restartedAt = now
 		}
 	case previous != nil && wasOutOfSync(f.Leader, previous.Partitions[f.Key].ISR):
 		e.record(UncleanElection, now)
@@ -134,7 +134,7 @@ func (f findings) cause(p *logstate.Partition, v violation) Cause {
 	// an exact match counts as a segment boundary.
 	atBoundary := advance.NearBase && (advance.AtBase || !sample.floorOnly)
 	switch {
-	case f.lastEventAt > sample.madeAt:
+	case f.lastEventAt > sample.madeAt: // A config change, new leader or truncation came after the forecast.
 		return f.lastEvent
 	case p.Log().Settings().Policy.Compacts():
 		return Compaction
@@ -142,7 +142,7 @@ func (f findings) cause(p *logstate.Partition, v violation) Cause {
 		return ProduceCeiling
 	case v.purged || stillOnDisk:
 		return RecordsDeleted
-	case sample.empty:
+	case sample.emptyLog:
 		return BackDated
 	case followsRestart && wholeSegments:
 		return DamagedIndex

@@ -23,18 +23,18 @@ type purges struct {
 // called before the log l observes f.
 func (e *events) observeSize(l *history.Log, f *model.Partition, now model.Instant) {
 	if size, ok := f.Size.Get(); ok && !l.Settings().Tiered && segments.FreedNoSegment(l.Bytes(), size) {
-		e.update().purges.stillOnDiskAt = now
+		e.editFindings().purges.stillOnDiskAt = now
 	}
 }
 
 // observeAdvance counts a rise of the log start offset for or against DeleteRecords. It reports whether an application
 // was calling DeleteRecords regularly before this rise, as Kafka Streams always does on its repartition topics.
 func (e *events) observeAdvance(topic string, a *logstate.Advance) (regular bool) {
-	count := e.past().purges.count
-	if !a.ByRetention && !a.NearBase {
-		e.update().purges.count = min(count+1, maxPurges)
+	count := e.findingsSoFar().purges.count
+	if onlyDeleteRecords := !a.ByRetention && !a.NearBase; onlyDeleteRecords {
+		e.editFindings().purges.count = min(count+1, maxPurges)
 	} else if count > 0 {
-		e.update().purges.count = count - 1
+		e.editFindings().purges.count = count - 1
 	}
 	return count >= minPurges || retention.PurgedByStreams(topic)
 }

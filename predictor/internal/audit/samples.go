@@ -36,7 +36,7 @@ type sample struct {
 	loss, earliest, latest float32
 	horizon                uint8 // This is an index into horizons.
 	rule                   retention.Rule
-	empty                  bool // The sample is for the next record of an empty log, and has only a floor.
+	emptyLog               bool // The sample is for the next record of an empty log, and has only a floor.
 	floorOnly              bool // The sample was added for an offset that was deleted early, and has only a floor.
 }
 
@@ -59,7 +59,8 @@ func (m *sample) compare(at model.Instant, margin model.Millis) (miss model.Mill
 
 func (s *Samples) add(m sample) { s.open = append(s.open, m) }
 
-// wanted reports for each horizon whether a new sample is due and there is room for it.
+// wanted reports for each horizon, which is a time before the deletion, whether a new sample is due and there is room
+// for it.
 func (s *Samples) wanted(now model.Instant) (wanted [len(horizons)]bool) {
 	var open [len(horizons)]int
 	for _, m := range s.open {
@@ -86,7 +87,7 @@ func (s *Samples) take(p *logstate.Partition, e *losstime.Estimator, wanted []bo
 		}
 		c := &s.cursors[i]
 		c.next = now.Add(max(timeLeft/maxOpen, l.Poll()))
-		m := sample{madeAt: now, horizon: uint8(i), empty: l.Start() >= l.End()}
+		m := sample{madeAt: now, horizon: uint8(i), emptyLog: l.Start() >= l.End()}
 		var found bool
 		if horizon.divisor == 1 { // Only the newest record has its whole lifetime left.
 			m.offset, found = c.pickNewest(l)
@@ -139,11 +140,12 @@ func (c *cursor) pickDueBy(l *history.Log, s *deadline.Schedule, t model.Instant
 	return first + model.Offset(hash%uint64(count)), true
 }
 
-// forecast fills in the sample's floor and predicted deletion time, and reports whether the sample is worth keeping.
+// forecast fills in the sample's earliest possible and predicted deletion times, and reports whether the sample is
+// worth keeping.
 func (m *sample) forecast(e *losstime.Estimator) bool {
 	floor := e.Floor(m.offset)
 	m.floor = floor.Or(0)
-	if m.empty {
+	if m.emptyLog {
 		return floor.IsKnown()
 	}
 	due, ok := e.Schedule().CommittedDeadline(m.offset)

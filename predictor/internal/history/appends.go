@@ -103,8 +103,9 @@ func (a *Appends) observeDeleteRetention(length model.Millis, at model.Instant) 
 	}
 }
 
-// LowestDeleteRetention returns the lowest value that delete.retention.ms has had since an instant. The first compaction of a
-// tombstone fixes the time of its removal (KIP-534), so raising the setting afterwards does not keep the tombstone.
+// LowestDeleteRetention returns the lowest value that delete.retention.ms has had since an instant. The first
+// compaction of a tombstone fixes the time of its removal (KIP-534), so raising the setting afterwards does not keep
+// the tombstone.
 func (a *Appends) LowestDeleteRetention(since model.Instant) (length model.Millis, ok bool) {
 	for _, r := range a.retentions {
 		if r.until >= since {

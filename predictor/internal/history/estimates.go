@@ -7,11 +7,12 @@ import (
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
-// TimestampDelay returns how far the timestamps of new records trail their arrival, as in a backfill or a lagging mirror.
+// TimestampDelay returns how far the timestamps of new records trail their arrival, as in a backfill or a lagging
+// mirror.
 func (l *Log) TimestampDelay() model.Millis { return l.delay }
 
-// UpdateTimestampDelay recomputes how far the timestamps of new records trail their arrival. It keeps the old value unless the
-// log has grown and a lookup has given an upper bound on its largest timestamp.
+// UpdateTimestampDelay recomputes how far the timestamps of new records trail their arrival. It keeps the old value
+// unless the log has grown and a lookup has given an upper bound on its largest timestamp.
 func (l *Log) UpdateTimestampDelay() {
 	arrivedAt, grew := l.ends.Rose()
 	_, below := l.times.Newest(l.End() - 1)
@@ -57,8 +58,8 @@ func ExpiresBetweenAppends(l *Log) bool {
 	return appendInterval > max(retentionMs, idlePolls*l.poll)
 }
 
-// LargestTimestamp estimates the largest timestamp in the log. For an idle log it returns the largest timestamp that a lookup
-// has found, so that an unfinished search never makes a forecast late.
+// LargestTimestamp estimates the largest timestamp in the log. For an idle log it returns the largest timestamp that a
+// lookup has found, so that an unfinished search never makes a forecast late.
 func LargestTimestamp(l *Log, now model.Instant) (model.Instant, bool) {
 	if found, below := l.times.Newest(l.End() - 1); below.IsKnown() && l.ends.Span() > 0 && Idle(l, now) {
 		return found.Get()
@@ -66,8 +67,8 @@ func LargestTimestamp(l *Log, now model.Instant) (model.Instant, bool) {
 	return newestIfLive(l, now)
 }
 
-// newestIfLive estimates the largest timestamp of a log that may still be written to: the latest timestamp that fits
-// the lookup results or, if they give no upper bound, the last arrival. It returns false if no timestamp is known.
+// newestIfLive estimates the largest timestamp of a log that may still be written to: the latest timestamp that the
+// lookup results allow or, if they give no upper bound, the last arrival. It returns false if no timestamp is known.
 func newestIfLive(l *Log, now model.Instant) (model.Instant, bool) {
 	at, below := l.times.Newest(l.End() - 1)
 	found, ok := at.Get()
@@ -212,7 +213,7 @@ func Lifetime(l *Log, now model.Instant) model.Maybe[model.Millis] {
 // is unknown or unlimited.
 func TimeScale(l *Log, now model.Instant) model.Millis { return Lifetime(l, now).Or(retention.Day) }
 
-// WrittenBefore returns the largest known timestamp of a record below o.
+// WrittenBefore returns the largest known timestamp of a record below offset o.
 func (l *Log) WrittenBefore(o model.Offset) model.Maybe[model.Instant] {
 	r, ok := l.times.Protector(o - 1)
 	return model.MaybeOf(r.Stamp, ok && r.Offset < o)

@@ -83,7 +83,7 @@ func (l *Log) HighWatermarks() *model.Growth { return &l.ends }
 // AppendedBytes returns the total of appended bytes over time.
 func (l *Log) AppendedBytes() *model.Growth { return &l.volume }
 
-// Configure replaces the settings; nil makes them unknown.
+// Configure replaces the topic's settings; nil makes them unknown.
 func (l *Log) Configure(set *model.Settings) { l.settings = set }
 
 // ObserveStart records a read of the log start offset.
@@ -114,7 +114,7 @@ func (l *Log) Unread(o model.Offset) model.Maybe[model.Offset] {
 	return model.MaybeOf(max(0, l.End()-max(o, l.Start())), l.HasOffsets())
 }
 
-// BytesFrom returns the bytes from o to the end of the log at the last size read.
+// BytesFrom returns the bytes from offset o to the end of the log at the last size read.
 func (l *Log) BytesFrom(o model.Offset) (n model.Bytes, ok bool) {
 	total, sized := l.bytes.Total()
 	below, known := l.bytes.At(o)
@@ -124,7 +124,7 @@ func (l *Log) BytesFrom(o model.Offset) (n model.Bytes, ok bool) {
 // Deletable reports whether the log holds records and retention.ms or retention.bytes applies to it.
 func (l *Log) Deletable() bool { return retention.Deletes(l.Settings()) && l.Start() < l.End() }
 
-// SawArrive reports whether o was appended after the first poll.
+// SawArrive reports whether offset o was appended after the first poll.
 func (l *Log) SawArrive(o model.Offset) bool {
 	_, end, ok := l.ends.First()
 	return ok && int64(o) >= end

@@ -26,7 +26,8 @@ func (p *Partition) ObserveTopic(id model.TopicID) (recreated bool) {
 }
 
 // Observe updates the partition from f, its entry in the snapshot s of one poll. It returns the rise of the log start
-// offset since the previous read, or nil if there was none.
+// offset since the previous read, or nil if there was none. timings holds when each broker runs its retention checks,
+// and cache lets partitions share equal settings.
 func (p *Partition) Observe(s *model.Snapshot, f *model.Partition, timings checktime.Brokers, cache SettingsCache) (advance *Advance) {
 	l := &p.log
 	savedAt, _ := l.EndRead().At() // Just after Restore, the last read of the high watermark has the checkpoint's time.
@@ -84,7 +85,7 @@ func (p *Partition) observeOffsets(s *model.Snapshot, f *model.Partition) (advan
 	if hasStart && hasEnd && start > end { // Different leaders have responded, so neither offset is used.
 		hasStart, hasEnd = false, false
 	}
-	if p.leaderChanged && hasStart {
+	if p.leaderChanged && hasStart { // The new leader has returned its log start offset.
 		p.forgetReplica()
 	}
 	if stable, ok := f.LastStable.FreshSince(s.Started); ok {
@@ -246,7 +247,7 @@ func (p *Partition) observeSize(f *model.Partition, polled model.Instant) {
 	switch {
 	case !l.Settings().Tiered:
 		p.remote = nil
-	case hasRemote && size.Still:
+	case hasRemote && size.Still: // The log start offset did not move while the size was read.
 		if p.remote == nil {
 			p.remote = &remoteSize{}
 			l.Bytes().Move() // Earlier sizes were only local, so the difference from them must not count as traffic.

@@ -108,7 +108,8 @@ func (p *Partition) Arrivals() *history.Arrivals { return p.arrivals }
 // until TrackAppendTimes or Restore has started the recording.
 func (p *Partition) Appends() *history.Appends { return p.appends }
 
-// TrackAppendTimes starts to record when the offsets of a compacted log are appended. Only logs that a group reads need this.
+// TrackAppendTimes starts to record when the offsets of a compacted log are appended. Only logs that a group reads need
+// this.
 func (p *Partition) TrackAppendTimes() {
 	if p.appends == nil {
 		p.appends = p.appends.Update(&p.log)
@@ -172,7 +173,7 @@ func (p *Partition) Missing() Missing {
 // SizeIsLocal reports whether the log is tiered and its sizes omit the remote segments.
 func (p *Partition) SizeIsLocal() bool { return p.log.Settings().Tiered && p.remote == nil }
 
-// AwaitsLookups reports whether the timestamp at o is still too uncertain for a forecast.
+// AwaitsLookups reports whether the timestamp at offset o of a tiered log is still too uncertain for a forecast.
 func (p *Partition) AwaitsLookups(o model.Offset, now model.Instant) bool {
 	return p.arrivals == nil && p.lookups.Awaits(&p.log, o, now)
 }

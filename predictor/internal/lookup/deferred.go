@@ -15,7 +15,8 @@ import (
 // offset and at the log end are enough for its earliest loss time and for the share of retention that it has used.
 
 // NextUrgent returns the next timestamp to look up, like Next, but defers the lookups of segment boundaries and past
-// traffic while no unread records are at risk. Nothing is deferred if mapNow is set.
+// traffic while no unread records are at risk. Nothing is deferred if mapNow is set. round counts the rounds of
+// lookups, so that the useful lookups take turns.
 func (p *Planner) NextUrgent(l *history.Log, b *segments.Bases, now model.Instant, round int, mapNow bool) (model.Instant, bool) {
 	if !mapNow && p.mayDefer(l, now) {
 		if !p.hasNext(l, b, now) {
@@ -44,9 +45,9 @@ func (p *Planner) mayDefer(l *history.Log, now model.Instant) bool {
 	return !set.Tiered && !retention.Sized(set) && !p.slowestIsBehind(l, riskCutoff(l, now), now)
 }
 
-// CanSkipNextUrgent reports whether a call of NextUrgent can be skipped, because it would return no lookup and change nothing.
-// It is a quick test for the usual case: no group lags, and the timestamps at all committed offsets and at the log end
-// are known to lie within one tolerance.
+// CanSkipNextUrgent reports whether a call of NextUrgent can be skipped, because it would return no lookup and change
+// nothing. It is a quick test for the usual case: no group lags, and the timestamps at all committed offsets and at the
+// log end are known to lie within FineTolerance of each other.
 func (p *Planner) CanSkipNextUrgent(l *history.Log, b *segments.Bases, now model.Instant) bool {
 	set := l.Settings()
 	if !retention.Timed(set) || retention.Sized(set) || set.Tiered {
@@ -74,7 +75,7 @@ func (p *Planner) CanSkipNextUrgent(l *history.Log, b *segments.Bases, now model
 		return false
 	}
 	if p.Deferred() {
-		return p.postponed() // NextUrgent would change the state of a log that is catching up.
+		return p.postponed() // NextUrgent must run if the planner has begun to make up for deferred lookups.
 	}
 	return !p.hasNext(l, b, now)
 }
@@ -112,8 +113,8 @@ func (p *Planner) Deferred() bool { return p.catchUpLeft > 0 }
 // postponed reports whether lookups are deferred and the planner has not begun to make up for them.
 func (p *Planner) postponed() bool { return p.catchUpLeft == catchUpLookups }
 
-// AwaitsDeferred reports whether a forecast is waiting for lookups that were deferred. That happens when a group has jumped
-// to an offset whose timestamp is unknown, or when unread records have come to be at risk.
+// AwaitsDeferred reports whether a forecast is waiting for lookups that were deferred. That happens when a group has
+// jumped to an offset whose timestamp is unknown, or when unread records have come to be at risk.
 func (p *Planner) AwaitsDeferred(l *history.Log, b *segments.Bases, now model.Instant) bool {
 	if !p.Deferred() {
 		return false
@@ -122,7 +123,8 @@ func (p *Planner) AwaitsDeferred(l *history.Log, b *segments.Bases, now model.In
 		_, needsTimestamp := p.nextForUsedRatio(l, now)
 		return needsTimestamp || p.slowestIsBehind(l, riskCutoff(l, now), now)
 	}
-	// The planner has begun to make up for the deferred lookups. Forecasts wait until the log is roughly known.
+	// The planner has begun to make up for the deferred lookups. Forecasts wait until its segments and timestamps are
+	// roughly known.
 	if retention.Sized(l.Settings()) || b.Pending().IsKnown() {
 		return true
 	}
@@ -173,8 +175,8 @@ func (p *Planner) nextForUsedRatio(l *history.Log, now model.Instant) (t model.I
 	return 0, false
 }
 
-// SlowestUsedRatio estimates the share of retention that the slowest group has used, and reports whether that is enough to count
-// as lagging. The estimate needs no lookup other than the timestamp of the oldest record.
+// SlowestUsedRatio estimates the share of retention that the slowest group has used, and reports whether that is enough
+// to count as lagging. The estimate needs no lookup other than the timestamp of the oldest record.
 func (p *Planner) SlowestUsedRatio(l *history.Log, now model.Instant) (used float64, lags bool) {
 	o, unread := p.slowest(l)
 	if !unread {
@@ -216,8 +218,8 @@ func riskCutoff(l *history.Log, now model.Instant) model.Instant {
 	return min(lagCutoff(l, now), now.Add(max(warnLead, pageLead)+margin-retentionMs))
 }
 
-// SlowestLags reports whether the slowest group is known to have used the share lagUsed of retention.ms, or is at an offset
-// that cannot be dated.
+// SlowestLags reports whether the slowest group is known to have used the share lagUsed of retention.ms, or is at an
+// offset that cannot be dated.
 func (p *Planner) SlowestLags(l *history.Log, now model.Instant) bool {
 	return p.slowestIsBehind(l, lagCutoff(l, now), now)
 }
@@ -229,7 +231,7 @@ func (p *Planner) slowestIsBehind(l *history.Log, cutoff, now model.Instant) boo
 	return unread && retention.Timed(l.Settings()) && olderThan(l, o, cutoff, now)
 }
 
-// olderThan reports whether the timestamp at o is known to precede cutoff, or o cannot be dated.
+// olderThan reports whether the timestamp at offset o is known to precede cutoff, or o cannot be dated.
 func olderThan(l *history.Log, o model.Offset, cutoff, now model.Instant) bool {
 	at, below := l.Times().Newest(o)
 	return !at.IsKnown() || below.Or(now) <= cutoff

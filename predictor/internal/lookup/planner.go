@@ -68,6 +68,7 @@ func (p *Planner) ClearTargets() { p.committed, p.segmentEnds = p.committed[:0],
 func (p *Planner) AddCommitted(o model.Offset) { p.committed = append(p.committed, o) }
 
 // AddSegmentEnds plans, for each committed offset, to date the last offset that is certainly in the same segment.
+// The iterator it supplies those segment bounds.
 func (p *Planner) AddSegmentEnds(it *bounds.Iterator) {
 	for _, o := range p.committed {
 		if end, ok := it.SegmentEnd(o); ok && end > o+1 {
@@ -131,8 +132,9 @@ func (p *Planner) candidates(l *history.Log, b *segments.Bases, now model.Instan
 	return useful
 }
 
-// NextForWhatIf returns the next lookup for forecasts under other retention settings than the present ones. Unlike Next, it
-// finds segments and timestamps whichever limits apply now, and to a precision that suits a much shorter retention.
+// NextForWhatIf returns the next lookup for forecasts under other retention settings than the present ones. Unlike
+// Next, it finds segments and timestamps whichever limits apply now, and to a precision that suits a much shorter
+// retention.
 func (p *Planner) NextForWhatIf(l *history.Log, b *segments.Bases, now model.Instant) (model.Instant, bool) {
 	switch {
 	case !l.HasSettings() || !l.HasEnd():
@@ -152,15 +154,17 @@ func (p *Planner) NextForWhatIf(l *history.Log, b *segments.Bases, now model.Ins
 	return t, ok && p.Deferred() // Unless lookups were deferred, the regular ones fill the gaps in the log's past.
 }
 
-// NextForFutureRecord returns the timestamp to look up in order to find a record that is dated in the future. It returns false if
-// the log's largest timestamp already has an upper bound, or the log is tiered, undated or has nothing to delete.
+// NextForFutureRecord returns the timestamp to look up in order to find a record that is dated in the future. It
+// returns false if the log's largest timestamp already has an upper bound, or the log is tiered, undated or has nothing
+// to delete.
 func NextForFutureRecord(l *history.Log, now model.Instant) (model.Instant, bool) {
 	atLeast, below := l.Times().Newest(l.End() - 1)
 	unbounded := atLeast.IsKnown() && !below.IsKnown()
 	return max(now, atLeast.Or(0)+1), unbounded && l.Deletable() && !l.Settings().Tiered
 }
 
-// Learn adds a lookup result to the log's time curve, and reports whether it was usable.
+// Learn adds a lookup result to the log's known timestamps, and reports whether it was usable. polled is when the
+// last poll began.
 func (p *Planner) Learn(l *history.Log, est *segments.Estimator, a model.TimeAnswer, polled model.Instant) bool {
 	if p.tiered != nil && a.Found && a.Offset <= l.Start() {
 		p.tiered.startTime = model.Known(a.Stamp)
@@ -168,7 +172,7 @@ func (p *Planner) Learn(l *history.Log, est *segments.Estimator, a model.TimeAns
 	if !l.HasOffsets() {
 		return false
 	}
-	if a.Found && (a.Offset < l.Start() || followsDeletion(l, a)) {
+	if a.Found && (a.Offset < l.Start() || followsDeletion(l, a)) { // A deletion overlapped with the lookup.
 		return false
 	}
 	p.keepTargets(l, est.Bases())
@@ -245,8 +249,8 @@ func (p *Planner) yieldTargets(yield func(target) bool, l *history.Log, b *segme
 	}
 }
 
-// bisect returns the timestamp to look up next in order to narrow the bounds on a target's timestamp. It returns false
-// if no lookup is useful at present.
+// bisect returns the timestamp to look up next in order to narrow the bounds on the timestamp at goal.offset. It
+// returns false if no lookup is useful at present.
 func (p *Planner) bisect(l *history.Log, goal target, now model.Instant) (model.Instant, bool) {
 	atLeast, below := l.Times().Newest(goal.offset)
 	lo, ok := atLeast.Get()

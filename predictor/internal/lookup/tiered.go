@@ -35,8 +35,8 @@ func (p *Planner) ObserveTiering(l *history.Log, localStart model.Read[model.Off
 	}
 }
 
-// SkippedAsRecent reports whether offset o is on a tiered partition and arrived so recently that a healthy consumer may not
-// have committed it yet. Such an offset gets no lookup, and is forecast like the log end.
+// SkippedAsRecent reports whether offset o is on a tiered partition and arrived so recently that a healthy consumer may
+// not have committed it yet. Such an offset gets no lookup, and is forecast like the log end.
 func SkippedAsRecent(l *history.Log, o model.Offset) bool {
 	if !l.Settings().Tiered {
 		return false
