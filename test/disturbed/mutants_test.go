@@ -24,7 +24,7 @@ func TestTheQuickSeedsCatchPlantedFaults(t *testing.T) {
 		},
 		"an old log end is a truncation": {
 			{"predictor/internal/reset/tracker.go", "|| r.Committed < t.last.Committed {", "|| r.Committed < t.last.Committed || r.End < t.last.End {"},
-			{"predictor/internal/pairstate/resets.go", "OldEnd: !p.hasEnd()", "OldEnd: false"},
+			{"predictor/internal/pairstate/resets.go", "OldEnd:    !poll.hasFreshEnd()", "OldEnd: false"},
 		},
 		"a new leader starts without sizes": {
 			{"predictor/internal/logstate/observe.go", "p.leaderChanged = true", "p.forgetReplica(); *p.log.AppendedBytes(), p.traffic = model.Growth{}, nil"},
