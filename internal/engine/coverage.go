@@ -18,9 +18,10 @@ type Coverage struct {
 	Topics    int      `json:"topics"`
 	Groups    int      `json:"groups"`
 
-	// A pair is a group and a partition. Each pair counts in exactly one of Full (its forecast uses the full model),
-	// Reduced (its forecast uses less than the full model) and None (it has no forecast). A pair that only needs more
-	// polls counts under the forecast that it will get, and also in WarmingUp.
+	// A pair is a group and a partition. Each pair counts in exactly one of Full, Reduced and None. A forecast is
+	// reduced if it is simplified because the log's size, the record timestamps or the broker's retention rules are
+	// unknown. None counts the pairs without a forecast. A pair that only needs more polls counts in WarmingUp, and
+	// also in Full or Reduced.
 	Full      int    `json:"pairs_full"`
 	Reduced   int    `json:"pairs_reduced"`
 	None      int    `json:"pairs_none"`
@@ -28,9 +29,9 @@ type Coverage struct {
 	ByBasis   Counts `json:"reduced_by_basis"`
 	ByReason  Counts `json:"none_by_reason"`
 
-	// UnknownGroups counts, by reason, the groups whose partitions cannot be determined.
+	// UnknownGroups counts, by reason, the groups for which it is unknown which partitions they read.
 	UnknownGroups Counts `json:"unknown_groups"`
-	// NamedNotFound lists the groups of --group.name that have no committed offsets.
+	// NamedNotFound lists the groups that were named with the flag --group.name, but have no committed offsets.
 	NamedNotFound []string `json:"named_groups_not_found,omitempty"`
 }
 
@@ -66,6 +67,7 @@ func (r *Result) Coverage() Coverage {
 		coverage.UnknownGroups[reason.String()]++
 	}
 	for _, name := range snap.GroupsNamed {
+		// Portion is this exporter's shard of the cluster. A group in another shard is not expected in the snapshot.
 		if _, found := snap.Groups[name]; !found && snap.Portion.Owns(name) {
 			coverage.NamedNotFound = append(coverage.NamedNotFound, name)
 		}
@@ -73,17 +75,18 @@ func (r *Result) Coverage() Coverage {
 	return coverage
 }
 
-// addPair counts the forecast of one group and partition as full, reduced or none.
+// addPair counts the forecast of one group and partition as full, as reduced (simplified because an input is missing),
+// or as none (the loss time is unknown).
 func (c *Coverage) addPair(f *predictor.Forecast) {
 	reason, lossUnknown := f.Reason.Get()
 	if reason == predictor.NotEnoughHistory {
-		c.WarmingUp++ // The pair also counts below, under the forecast that it will get.
+		c.WarmingUp++ // The pair only needs more polls, so it also counts as Full or Reduced below.
 	} else if lossUnknown {
 		c.None++
 		c.ByReason[reason.String()]++
 		return
 	}
-	usesFullModel := f.Basis == 0
+	usesFullModel := f.Basis == 0 // Basis is the set of simplifications that the forecast had to make.
 	if usesFullModel {
 		c.Full++
 		return

@@ -29,7 +29,8 @@ type Config struct {
 	MaxAge model.Millis
 }
 
-// MaxAge returns how long a running exporter trusts a value after it was read: three polls, and at least 10 s.
+// MaxAge returns how long data read from Kafka stays usable before it counts as stale: three poll intervals, and at
+// least 10 s.
 func MaxAge(interval model.Millis) model.Millis { return max(3*interval, 10_000) }
 
 // Engine turns the polls of one cluster into results, and holds the state that lasts between polls: the predictor's
@@ -64,7 +65,7 @@ type Input struct {
 	Settings alertconfig.Settings
 	// Searches are the timestamp lookups to make. If the list is empty, Step uses [Engine.SearchesForPoll].
 	Searches []Search
-	// Protect, if set, runs a step of a [protect.Controller].
+	// Protect, if set, lets a [protect.Controller] raise or restore retentions for this poll, and returns its status.
 	Protect func(rollback.Poll) *protect.Status
 }
 
@@ -111,8 +112,8 @@ func (e *Engine) LastPoll() rollback.Poll {
 	return e.pollOf(&unpublished)
 }
 
-// pollOf returns r in the form that the packages protect and rollback use. r must not be a published result, because
-// the poll's Reviser overwrites r.Report.
+// pollOf returns r in the form that the packages protect and rollback use. The poll's Reviser can repeat the forecasts
+// and then overwrites r.Report, so r must not yet be shared with other goroutines.
 func (e *Engine) pollOf(r *Result) rollback.Poll {
 	return rollback.Poll{
 		Snapshot: r.Snapshot, Report: r.Report, Predictor: e.predictor, Interval: e.config.Interval,
@@ -120,7 +121,8 @@ func (e *Engine) pollOf(r *Result) rollback.Poll {
 	}
 }
 
-// reviser implements [rollback.Reviser] by replacing the report of an unpublished result.
+// reviser implements [rollback.Reviser]: it repeats the forecasts of a poll, and stores them in a result that is not
+// yet shared with other goroutines.
 type reviser struct {
 	predictor *lockedPredictor
 	result    *Result
@@ -135,14 +137,15 @@ func (v reviser) Revise(known rollback.Requirements) *predictor.Report {
 	return v.result.Report
 }
 
-// ResultUnder returns a copy of the last result with the verdicts and findings that other alert settings would give,
-// ignoring earlier alerts. It serves commands that learn their settings only after they have polled.
+// ResultUnder returns a copy of the last result with the alerts and the config advice that other alert settings would
+// give, ignoring earlier alerts. It serves commands that learn their settings only after they have polled.
 func (e *Engine) ResultUnder(settings alertconfig.Settings) *Result {
 	r := new(*e.Last())
 	r.Settings = settings
 	if r.Report != nil {
+		// The settings say which groups must read which topics, so forecast again. This replaces r.Report.
 		reviser{e.predictor, r}.Revise(rollback.Requirements{Readers: r.Readers()})
-		new(Engine).makeVerdicts(r) // A new engine remembers no alerts.
+		new(Engine).makeVerdicts(r) // Use an empty engine, so that the alerts of earlier polls have no effect.
 		r.addTotals()
 		r.addFindings()
 	}
@@ -156,6 +159,7 @@ func (e *Engine) forecast(ctx context.Context, r *Result, searches []Search) {
 		earlierPolls := r.Polls - 1
 		searches = e.SearchesForPoll(earlierPolls, len(r.Snapshot.Partitions))
 	}
+	// Tell the predictor which groups must read which topics, and the committed offsets that protect has saved.
 	e.predictor.Require(r.Readers(), r.Protection.LastOffsets(r.Snapshot.At))
 	e.predictor.Observe(r.Snapshot)
 	for _, search := range searches {
@@ -176,28 +180,31 @@ func (e *Engine) protect(r *Result, step func(rollback.Poll) *protect.Status) {
 func (e *Engine) makeVerdicts(r *Result) {
 	r.Verdicts = e.judge.Evaluate(verdict.Input{
 		Snapshot: r.Snapshot, Report: r.Report, Settings: r.Settings, MaxAge: e.config.MaxAge,
+		// These say which groups protect looks after, what it will do for them, and which retentions it has raised.
 		Protected: r.Protection.Protects, Cover: r.Protection.CoverOf, Extensions: r.Protection.Extensions(),
 	})
 }
 
-// followRaises sets r.Raises to the topics whose retention a person has raised while a group was at risk. It sets
-// r.SaveNow if such a raise has begun, changed or ended.
+// followRaises sets r.Raises to the topics whose retention a person has raised while a group was at risk. If such a
+// raise has begun, changed or ended, it sets r.SaveNow, which asks for the state file to be written.
 func (e *Engine) followRaises(r *Result) {
 	in := rollback.Input{Poll: e.pollOf(r), Verdicts: r.Verdicts}
 	if r.Protection != nil {
+		// Pass on the topics that protect itself has raised, so that they are not mistaken for a person's raises.
 		in.Extended = r.Protection.Originals()
 		in.ExtendedUnknown = !r.Protection.StateKnown
 	}
 	r.Raises, r.SaveNow = e.raises.Update(&in)
 }
 
-// addFindings sets the findings on topic configs and the disk forecasts. It needs r's verdicts and totals.
+// addFindings sets r.Findings, the advice on topic configs, and r.Volumes, the forecasts of broker disk usage. r's
+// verdicts and totals must already be set.
 func (r *Result) addFindings() {
 	r.Findings, r.Volumes = advice.Review(r.Verdicts, r.Snapshot, r.Report, r.Lags, r.Report.At)
 }
 
-// publish makes next the latest result and returns it. It sets next.SaveNow if a verdict has become critical, or has
-// stopped being critical, since the result last.
+// publish makes next the latest result in place of last, and returns it. If the two differ in which verdicts are
+// critical, it sets next.SaveNow, which asks for the state file to be written.
 func (e *Engine) publish(last, next *Result) *Result {
 	next.SaveNow = next.SaveNow || !next.hasSamePages(last)
 	e.last.Store(next)
@@ -212,8 +219,8 @@ func (e *Engine) Memory() predictor.Memory {
 	return m
 }
 
-// Recall restores the content of a state file. If the engine has already made a report, only the predictor's part is
-// restored, and the engine keeps its own verdicts and raises.
+// Recall loads the content of a state file into the engine. The saved alerts and retention raises are loaded only
+// before the first forecast, so that they do not replace newer ones. The predictor's part is always loaded.
 func (e *Engine) Recall(m predictor.Memory) {
 	e.predictor.Recall(m)
 	if e.Last().Report == nil {
@@ -222,7 +229,8 @@ func (e *Engine) Recall(m predictor.Memory) {
 	}
 }
 
-// Logs returns the predictor's picture of each partition log of a topic, for whatif and the status page.
+// Logs describes each partition of a topic as the predictor models it: its offsets, its estimated segments and the
+// groups that read it. The whatif command and the status page use it.
 func (e *Engine) Logs(topic string, now model.Instant) []predictor.Log {
 	return e.predictor.Logs(topic, now)
 }

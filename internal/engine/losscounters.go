@@ -23,7 +23,8 @@ func (m monotonic) observe(n int64) monotonic {
 	return m
 }
 
-// partitionCounters count the offsets that one group has lost and skipped on one partition.
+// partitionCounters count, for one group and partition, the offsets that were deleted unread (lost), and those that
+// were still in the log when the group jumped over them after a loss (skipped).
 type partitionCounters struct{ lost, skipped monotonic }
 
 // lossCounters holds the counters by partition for each group and topic with lost or skipped offsets. It is rebuilt for
@@ -48,8 +49,8 @@ func (c lossCounters) add(f *predictor.Forecast, last lossCounters) {
 	c[key][f.Key.Partition] = counters
 }
 
-// LossTotals returns how many offsets a group has lost and skipped on a topic. Neither total falls when one of the
-// group's partitions disappears from the report.
+// LossTotals returns how many offsets of a topic were deleted before a group read them (lost), and how many more the
+// group jumped over after a loss (skipped). Neither total falls when a partition disappears from the report.
 func (t *Totals) LossTotals(group, topic string) (lost, skipped int64) {
 	for _, c := range t.counters[groupTopic{group, topic}] {
 		lost += c.lost.beforeReset + c.lost.last

@@ -61,8 +61,8 @@ func (l *lockedPredictor) Questions(limit int) []model.TimeQuestion {
 	return l.p.Questions(limit)
 }
 
-// CatchUp returns up to limit timestamp lookups that the predictor had deferred and that forecasts are waiting for. It
-// returns nil if the predictor does not defer lookups.
+// CatchUp returns up to limit timestamp lookups that the predictor had put off to save broker time, and that forecasts
+// are now waiting for. It returns nil if the predictor never puts off lookups.
 func (l *lockedPredictor) CatchUp(limit int) []model.TimeQuestion {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -142,8 +142,8 @@ func (l *lockedPredictor) ObserveSamples(samples []model.OffsetSample) (lost boo
 }
 
 // Require tells the predictor, for the following polls, which groups must read a topic and which need not. offsets are
-// the last known committed offsets that protect has saved. Require does nothing if the predictor does not support
-// requirements.
+// the committed offsets that protect has saved in case Kafka expires them. Require does nothing if the predictor lacks
+// the methods for this.
 func (l *lockedPredictor) Require(readers verdict.Readers, offsets []predictor.PairMemory) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -153,9 +153,9 @@ func (l *lockedPredictor) Require(readers verdict.Readers, offsets []predictor.P
 	}
 }
 
-// RequireNow tells the predictor which groups must read a topic and which need not, and gives it the committed offsets
-// and the skips that protect has saved. That applies to the last poll as well as later ones. RequireNow returns a new
-// report for the time at, or nil if the predictor does not support requirements.
+// RequireNow tells the predictor which groups must read a topic and which need not. It also passes on what protect has
+// saved: committed offsets, and offset ranges that groups may have skipped. All this applies to the last poll as well
+// as later ones. RequireNow returns a new report for the time at, or nil if the predictor lacks the methods for this.
 func (l *lockedPredictor) RequireNow(known rollback.Requirements, at model.Instant) *predictor.Report {
 	l.mu.Lock()
 	defer l.mu.Unlock()

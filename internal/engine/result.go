@@ -14,7 +14,7 @@ import (
 
 // Result is what is known after a poll. It is never modified, so any number of readers may share it.
 type Result struct {
-	// The fields from Polls to SaveNow describe the last poll, even if that poll failed.
+	// The next fields, up to SaveNow, describe the last poll, even if that poll failed.
 
 	// Polls is the number of polls so far.
 	Polls int64
@@ -23,17 +23,17 @@ type Result struct {
 	// Problems lists the failures of the poll and of its timestamp lookups.
 	Problems []model.Problem
 	Settings alertconfig.Settings
-	// SaveNow asks for the state file to be written soon, because a page or a raise of retention has begun or ended.
-	// Neither can be read from Kafka again after a crash.
+	// SaveNow asks for the state file to be written soon, because a critical alert or a person's raise of a retention
+	// has begun or ended. After a crash, neither fact could be recovered from Kafka.
 	SaveNow bool
 
-	// The fields from LastSuccess on come from the last poll that reached a broker.
+	// The remaining fields of the struct describe the last poll that reached a broker.
 
 	// LastSuccess holds the time at which the engine finished the last poll that reached a broker.
 	LastSuccess model.Read[struct{}]
 	// Report is nil until a poll has reached a broker.
 	Report *predictor.Report
-	// Protection is nil unless the command is protect.
+	// Protection is the status of the automatic retention raises. It is nil unless the protect command is running.
 	Protection *protect.Status
 	// Verdicts are sorted by group and topic.
 	Verdicts []verdict.Verdict
@@ -71,7 +71,7 @@ func problemsOf(s *model.Snapshot) []model.Problem {
 	return append(problems, model.Problem{Stage: model.StageMetadata, Cause: "unreachable", Count: 1})
 }
 
-// hasSamePages reports whether the same groups and topics are critical in both results.
+// hasSamePages reports whether both results page for the same groups and topics. A critical verdict is a page.
 func (r *Result) hasSamePages(other *Result) bool {
 	return slices.Equal(r.criticalGroupTopics(), other.criticalGroupTopics())
 }

@@ -21,13 +21,13 @@ type Search struct {
 // Unlimited is the value of Search.MaxBatches for a search that runs until it is done or its context ends.
 const Unlimited = math.MaxInt
 
-// These constants limit the timestamp lookups of a running exporter. A round is one lookup per partition. Each round
-// halves a new predictor's uncertainty, so the first polls get more rounds.
+// These constants limit how many timestamp lookups a running exporter makes per poll. A round is one lookup per
+// partition. The first polls get more rounds, because a new predictor knows nothing of the logs' timestamps yet.
 const (
-	warmupPolls  = 5      // The warm-up lasts this many polls.
-	warmupRounds = 16     // A poll gets this many rounds during the warm-up.
-	steadyRounds = 3      // A poll gets this many rounds after the warm-up.
-	batchSize    = 10_000 // A batch of a round has at most this many lookups.
+	warmupPolls  = 5      // This many polls after the start form the warm-up, which gets extra lookups.
+	warmupRounds = 16     // A poll in the warm-up may make this many timestamp lookups per partition.
+	steadyRounds = 3      // A poll after the warm-up may make this many timestamp lookups per partition.
+	batchSize    = 10_000 // At most this many timestamp lookups are sent as one batch.
 )
 
 // BackgroundLookups is the mean number of timestamp lookups per poll that a running exporter may spend on partitions
@@ -42,6 +42,7 @@ func (e *Engine) ForecastSearch(maxBatches int) Search {
 // batchesPerPoll returns how many batches of timestamp lookups a running exporter may send in one poll. The first
 // polls, which are the warm-up, get more batches than later ones.
 func batchesPerPoll(earlierPolls int64, partitions int) int {
+	// A round is one lookup for each partition.
 	batchesPerRound := max(1, (partitions+batchSize-1)/batchSize)
 	if earlierPolls < warmupPolls {
 		return warmupRounds * batchesPerRound
@@ -62,7 +63,8 @@ func (e *Engine) SearchesForPoll(earlierPolls int64, partitions int) []Search {
 	return []Search{e.ForecastSearch(batches), catchUp}
 }
 
-// SegmentSearch returns the search that locates every segment of the topics, whatever their retention.
+// SegmentSearch returns a search for the timestamp lookups that locate all log segments of the topics, whatever their
+// retention. Predictor.Study chooses the lookups.
 func (e *Engine) SegmentSearch(topics ...string) Search {
 	return Search{MaxBatches: Unlimited, Next: func() (batch []model.TimeQuestion) {
 		for _, topic := range topics {

@@ -10,7 +10,7 @@ import (
 )
 
 // Totals sum up the forecasts of a report, of which there is one for each pair of a group and a partition. All totals
-// are computed in a single pass, because each pass over a packed report decodes every forecast.
+// are computed in a single pass, because a report may store its forecasts encoded, and each pass then decodes them all.
 type Totals struct {
 	// Lags holds the largest lag seen on each topic since the engine started.
 	Lags advice.Lags
@@ -18,9 +18,10 @@ type Totals struct {
 	Reasons map[predictor.Reason]int
 	// OldestInput is the time of the oldest offset reading that any forecast depends on.
 	OldestInput model.Instant
-	// LostOrSkipped is the sum of the lost and the skipped offsets over all forecasts in the report.
+	// LostOrSkipped counts, over all forecasts in the report, the offsets that were deleted unread and those that a
+	// group jumped over after such a loss.
 	LostOrSkipped int64
-	// PairsBelowLogStart counts the forecasts in the state Lost, whose group is below the log start offset.
+	// PairsBelowLogStart counts the pairs of a group and a partition where the committed offset is below the log start.
 	PairsBelowLogStart int
 
 	counters lossCounters
@@ -39,8 +40,8 @@ func (r *Result) addTotals() {
 		counters:    lossCounters{},
 	}
 	exempt := func(group, topic string) bool { return group != "" && readers.Of(r.Snapshot, group, topic).Exempt() }
-	// No finding may depend on the lag of a group that need not read the topic, so drop the lags that were recorded
-	// before their group became exempt.
+	// A group is exempt if it need not read the topic. Its lag must not affect the config advice, so drop any lag that
+	// was recorded before the group became exempt.
 	maps.DeleteFunc(t.Lags, func(topic string, lag advice.Lag) bool {
 		return exempt(lag.Group, topic) || exempt(lag.BytesGroup, topic)
 	})

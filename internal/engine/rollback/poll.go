@@ -26,12 +26,12 @@ type Poll struct {
 	Interval model.Millis
 	// Readers says which group must read which topic. It is never nil.
 	Readers *verdict.Readers
-	// Reviser is nil if Report must stay as it is, as in a dry run of protect.
+	// Reviser can repeat the poll's forecasts. It is nil if Report must not be replaced, as in a dry run of protect.
 	Reviser Reviser
 }
 
-// Reviser repeats the forecasts of a poll with requirements that were learned only after that poll, such as the offsets
-// in protect's state topic. Revise returns the new report.
+// Reviser repeats the forecasts of a poll with facts that were learned only after that poll, such as the committed
+// offsets that protect has saved in its state topic. Revise returns the new report.
 type Reviser interface {
 	Revise(Requirements) *predictor.Report
 }
@@ -43,18 +43,19 @@ type Requirements struct {
 	Readers verdict.Readers
 	// Offsets are the last known committed offsets, which may since have expired in Kafka.
 	Offsets []predictor.PairMemory
-	// Skips record the offsets that groups may have skipped.
+	// Skips are the offset ranges that groups may have jumped over, unread, after their committed offsets expired.
 	Skips []predictor.LossRecord
 }
 
-// ReportUnder forecasts a topic as if it had the given retention limits, and adjusts each forecast to whether its group
-// must read the topic. It returns an empty report if the predictor cannot forecast under other limits.
+// ReportUnder forecasts a topic as if it had the given retention limits. It returns an empty report if the predictor
+// cannot forecast under other limits.
 func (p *Poll) ReportUnder(topic string, limits topicconfig.Limits) *predictor.Report {
 	r := p.Predictor.ReportUnder(topic, limits.Age, limits.Size, p.Report.At)
 	if r == nil {
 		return &predictor.Report{At: p.Report.At}
 	}
 	for i := range r.Pairs {
+		// Whether the group is configured to read the topic overrides what the predictor has inferred about that.
 		p.Readers.Apply(p.Snapshot, &r.Pairs[i])
 	}
 	return r
@@ -64,20 +65,20 @@ func (p *Poll) ReportUnder(topic string, limits topicconfig.Limits) *predictor.R
 // earlier one.
 func (p *Poll) HasFreshOffsets(f *predictor.Forecast) bool {
 	if f.ExpiredUnread.IsKnown() {
-		// The committed offset has expired. This poll must have read the log end offset, and confirmed that the offset
-		// is still missing: either it fetched the group's offsets, or the group is gone.
+		// The committed offset has expired. This poll must have read the log end offset, and confirmed that the group
+		// still has no committed offset: either it fetched the group's offsets, or the group is gone.
 		_, endRead := p.Snapshot.Partitions[f.Key.PartitionKey].End.FreshSince(p.Snapshot.Started)
 		group, listed := p.Snapshot.Groups[f.Key.Group]
 		_, offsetsFetched := group.OffsetsRead.FreshSince(p.Snapshot.Started)
 		return endRead && (offsetsFetched || !listed)
 	}
 	at, known := f.InputsAt.Get()
-	sourceIsStale := f.StaleAge.IsKnown() // The offset comes from an external source that is out of date.
+	sourceIsStale := f.StaleAge.IsKnown() // StaleAge is known only for an outdated offset stored outside Kafka.
 	return known && at >= p.Snapshot.Started && !sourceIsStale
 }
 
-// The lead time is how long before its earliest possible loss a group counts as close to that loss. By default it starts
-// before the default page would fire, so that there is time to react to a raise that fails or is reverted.
+// A group counts as close to a loss once its earliest possible loss is less than the lead time away. The default lead
+// time is longer than the default threshold for paging, which leaves time to react if a raise of the retention fails.
 const (
 	longestLead  = model.Millis(6 * 3_600_000) // The default lead time is at most 6 hours.
 	leadDivisor  = 4                           // The default lead time is at most a quarter of the retention.
@@ -104,6 +105,7 @@ func (p *Poll) ShortestLead() model.Millis { return minLeadPolls * p.Interval }
 func EarliestLoss(r *predictor.Report, f *predictor.Forecast) model.Maybe[model.Instant] {
 	switch {
 	case f.ExpiredUnread.IsKnown() && f.ExpiredDeadline.IsKnown():
+		// The committed offset has expired, and this is when the first record after it is deleted.
 		return f.ExpiredDeadline
 	case f.Lag == model.Known[model.Offset](0):
 		return model.Known(model.Forever)
@@ -111,13 +113,13 @@ func EarliestLoss(r *predictor.Report, f *predictor.Forecast) model.Maybe[model.
 		outlook, _ := r.Outlook(f.Key.PartitionKey)
 		return outlook.NextDeletion
 	}
-	return f.Floor
+	return f.Floor // Floor is the earliest possible loss time if the group stops reading now.
 }
 
-// UsedHalfOfRetention reports whether the group's lag has reached half of the retention. The result is unknown if
-// f.Used is. A group with less lag is not considered close to a loss, although a traffic surge could bring a deletion
-// by retention.bytes near for any lag. The operator's alert thresholds do not change the share of one half.
+// UsedHalfOfRetention reports whether the group's lag has reached half of the retention, by time or by size. The result
+// is unknown if that share, f.Used, is unknown. Callers treat a group with less lag as far from a loss.
 func UsedHalfOfRetention(f *predictor.Forecast) model.Maybe[bool] {
 	used, known := f.Used.Get()
+	// WarnUsed is the constant 0.5. The operator's alert thresholds do not change it.
 	return model.MaybeOf(used >= threshold.WarnUsed, known)
 }

@@ -27,18 +27,18 @@ type Raise struct {
 	change string // change is the first sentence of Message, which says what was raised.
 }
 
-// Outdated returns the raise as it is shown when the last poll failed or is too old: not safe, without a command, and
-// with a message that the cluster cannot be read.
+// Outdated returns the notice of a raised retention as it is shown when the last poll failed or is too old. It offers
+// no rollback command, and says that the cluster cannot be read.
 func (r Raise) Outdated() Raise { return r.withUnknownSafety("the cluster cannot be read") }
 
-// withUnknownSafety returns a copy of r that is not safe, and whose message says why the effect of a rollback is
-// unknown.
+// withUnknownSafety returns a copy of r that offers no rollback, and whose message says why it is unknown whether
+// restoring the old retention would lose records.
 func (r Raise) withUnknownSafety(why string) Raise {
 	return r.withoutRollback("Whether a rollback would lose records is unknown: " + why + ".")
 }
 
-// withoutRollback returns a copy of r that is not safe and has no command. Its message says what was raised, followed
-// by sentence.
+// withoutRollback returns a copy of r with Safe unset and no rollback command. Its message says which retention limits
+// were raised, followed by sentence.
 func (r Raise) withoutRollback(sentence string) Raise {
 	return Raise{Topic: r.Topic, Message: strings.TrimSpace(r.change + " " + sentence), change: r.change}
 }
@@ -68,8 +68,8 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 	plan := r.plan(topic, ranges, brokerDefaults)
 	lower := in.ReportUnder(r.Topic, plan.limits)
 	safety := in.JudgeLowering(r.Topic, lower)
-	// in.JudgeLowering finds only the losses that are imminent. A rollback must not bring back an alert either, so also
-	// work out the alerts under the old retention.
+	// JudgeLowering above finds only imminent losses. A rollback must not bring back an alert either, so also work out
+	// the alerts that the groups would have under the old retention.
 	r.oldVerdicts = r.oldJudge.Evaluate(verdict.Input{
 		Snapshot: in.Snapshot, Report: lower, Settings: in.Readers.Settings, Protected: in.Readers.Protected,
 	})
@@ -102,15 +102,16 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 	return r.withRollback(raise, plan)
 }
 
-// maxBehind is the most group names that record.Behind holds. Without a limit, consumers that keep changing their group
-// ID would make that list grow forever.
+// maxBehind limits record.Behind, the list of groups that are at risk under the old retention. Without a limit,
+// consumers that keep changing their group ID would make that list grow forever.
 const maxBehind = 100
 
 // noteBehind updates r.Behind, the groups that are at risk under the old retention or were so when their committed
 // offsets vanished. The list lets the message name such a group even after the predictor has forgotten its offsets.
 // lower holds the forecasts under the old retention, and atRisk lists the groups that are at risk in this poll.
 func (r *record) noteBehind(lower *predictor.Report, readers *verdict.Readers, atRisk []string) {
-	// Remove each group that has a committed offset or need not read the topic. If it is still at risk, it is added again.
+	// Keep only the groups whose committed offsets have vanished and that are still meant to read the topic. The groups
+	// that are at risk in this poll are added after the loop.
 	for _, f := range lower.All() {
 		if f.Position.IsKnown() || readers.IsExempt(f.Key.Group, r.Topic) {
 			r.Behind = slices.DeleteFunc(r.Behind, func(group string) bool { return group == f.Key.Group })
@@ -121,8 +122,8 @@ func (r *record) noteBehind(lower *predictor.Report, readers *verdict.Readers, a
 	r.Behind = r.Behind[:min(len(r.Behind), maxBehind)]
 }
 
-// withRollback returns raise marked as safe, with the rollback command. Its message names the groups whose unread
-// records were left out of that decision, and says which records the rollback deletes.
+// withRollback returns raise with Safe set and with the command that restores the old retention. The message says which
+// records that command deletes, and names the groups whose unread records were ignored in judging it safe.
 func (r *record) withRollback(raise Raise, plan plan) Raise {
 	text := append([]string{raise.change, "The old retention is safe again."}, plan.notes...)
 	if unconsumed := r.groupsWhere(isUnconsumed); len(unconsumed) > 0 {
@@ -186,7 +187,7 @@ func (r *record) describeChange() string {
 	return "Its " + strings.Join(parts, " and its ") + " while a group was at risk."
 }
 
-// plan describes how to roll back a raise.
+// plan describes how to return a topic's raised retention to its old value.
 type plan struct {
 	limits  topicconfig.Limits  // limits are the topic's retention limits after the rollback.
 	command topicconfig.Command // command carries out the rollback.
@@ -222,8 +223,8 @@ func (r *record) plan(topic model.Topic, ranges [numLimits]settingRange, brokerD
 	return p
 }
 
-// settlingTime returns how long the rollback must look safe before it is reported as safe. interval is the time between
-// two polls.
+// settlingTime returns how long the rollback must look safe before it is reported as safe: a fraction of the restored
+// retention.ms, within fixed bounds. interval is the time between two polls.
 func (p plan) settlingTime(interval model.Millis) model.Millis {
 	wait := longestSettle
 	if p.limits.Age >= 0 {

@@ -11,12 +11,13 @@ import (
 
 // Safety describes what lower retention limits would do to the groups of a topic. All its lists are sorted.
 type Safety struct {
-	// Losing lists the groups that would lose records, at once or within the lead time; see [Poll.LeadTime].
+	// Losing lists the groups that could lose records at once, or within the safety margin that [Poll.LeadTime]
+	// returns.
 	Losing []string
 	// Unknown lists the reasons why a loss cannot be ruled out, such as "the lag of group billing is unknown".
 	Unknown []string
-	// Joining lists the groups that have members and may read the topic, but have not committed an offset there. Some
-	// groups never commit, so these groups do not make the lower limits unsafe.
+	// Joining lists the groups that have members and may read the topic, but have not committed an offset there. They
+	// do not block a lower retention, because some groups never commit and would block it forever.
 	Joining []string
 }
 
@@ -43,12 +44,13 @@ func (s Safety) WhyUnsafe() string {
 // the earliest possible deletion, so neither a group's consumption rate nor the alert thresholds can make a rollback
 // safe.
 func (p *Poll) JudgeLowering(topic string, lower *predictor.Report) Safety {
-	// Groups may be invisible here, because another exporter covers them or because they could not be listed.
+	// A loss cannot be ruled out if groups may be missing from the snapshot, because another exporter watches them or
+	// because the brokers did not list them.
 	s := Safety{Unknown: slices.Concat(advice.LeftToOthers(p.Snapshot, topic), advice.Unlisted(p.Snapshot))}
 	if len(lower.Partitions) == 0 {
 		s.Unknown = append(s.Unknown, "the topic is not watched")
 	}
-	// A group whose partitions are unknown might read this topic.
+	// UnknownGroups are the groups for which it is unknown which partitions they read, so each might read this topic.
 	for group, reason := range p.Report.UnknownGroups {
 		if p.Readers.Of(p.Snapshot, group, topic).Exempt() {
 			continue
@@ -75,19 +77,20 @@ func (p *Poll) judgePair(s *Safety, lower *predictor.Report, f *predictor.Foreca
 	group := f.Key.Group
 	earliestLoss, earliestLossKnown := EarliestLoss(lower, f).Get()
 	if !earliestLossKnown {
-		earliestLoss, earliestLossKnown = f.Stopped.Get() // Use the estimated loss time for a group that stops at once.
+		// Fall back on Stopped, the best estimate of the loss time if the group stopped reading now.
+		earliestLoss, earliestLossKnown = f.Stopped.Get()
 	}
 	switch {
 	case f.Status == predictor.StatusNeverCommitted && p.Snapshot.Groups[group].HasMembers():
 		s.Joining = append(s.Joining, group)
+	// A group that is not expected to read this partition has nothing to lose.
 	case !verdict.Reads(f):
-		// The group is not expected to read this partition, so it has nothing to lose.
 	case f.ExpiredUnread.Or(0) > 0:
 		s.Unknown = append(s.Unknown, "the offsets of group "+group+" have expired")
 	case !p.HasFreshOffsets(f):
 		s.Unknown = append(s.Unknown, "the lag of group "+group+" is unknown")
+	// A group is safe if its lag is known to be less than half of the lower retention.
 	case !UsedHalfOfRetention(f).Or(true):
-		// The lag is known to be less than half of the lower retention, which is safe.
 	case !earliestLossKnown:
 		s.Unknown = append(s.Unknown, "group "+group+" has no forecast")
 	case earliestLoss <= lower.At.Add(p.LeadTime(f, 0)):

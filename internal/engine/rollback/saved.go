@@ -28,8 +28,8 @@ func (t *Tracker) Restore(saved []json.RawMessage) {
 	for _, line := range saved {
 		var decoded struct {
 			record
-			// This slice hides the array record.Limits, so that a missing limit is noticed. In the array, a missing
-			// limit would look like an old value of 0.
+			// This slice shadows the array record.Limits, so that its length shows whether the JSON has both retention
+			// limits. Decoding into the array would silently turn a missing limit into a retention of 0.
 			Limits []limit `json:"l"`
 		}
 		if json.Unmarshal(line, &decoded) != nil || len(decoded.Limits) != numLimits {
@@ -40,8 +40,8 @@ func (t *Tracker) Restore(saved []json.RawMessage) {
 	}
 }
 
-// savedLimit is the JSON form of a limit in the state file. For the old value, it stores only whether that value was
-// inherited, and not from which kind of broker default.
+// savedLimit is the JSON form of one tracked retention limit in the state file. Of the source of the value before the
+// raise, it stores only whether that was a topic override or a broker default.
 type savedLimit struct {
 	Old struct {
 		Value     int64 `json:"v"`
@@ -66,6 +66,7 @@ func (l *limit) UnmarshalJSON(text []byte) error {
 	err := json.Unmarshal(text, &saved)
 	old := topicconfig.Setting{Value: saved.Old.Value, Source: model.SourceTopic}
 	if saved.Old.Inherited {
+		// The file does not say which kind of broker default it was, and any kind will do.
 		old.Source = model.SourceDefault
 	}
 	*l = limit{Old: old, Raised: saved.Raised, Value: saved.Value, LoweredAt: saved.LoweredAt}

@@ -24,8 +24,8 @@ func isRaise(k topicconfig.Key, from, to topicconfig.Setting) bool {
 type settingRange struct{ lowest, highest topicconfig.Setting }
 
 // settingRangesOf returns, for each retention limit, the lowest and the highest setting among a topic's brokers. It
-// uses only the settings that were read in the same poll as the newest, that is, at most half a poll interval earlier.
-// ok is false if the topic's config is unreadable or has never been read.
+// ignores a broker whose settings were read more than half a poll interval before the newest ones, because they come
+// from an earlier poll. ok is false if the topic's config is unreadable or has never been read.
 func settingRangesOf(t model.Topic, interval model.Millis) (ranges [numLimits]settingRange, ok bool) {
 	var newest model.Instant
 	for _, read := range t.Settings {
@@ -52,9 +52,9 @@ func settingRangesOf(t model.Topic, interval model.Millis) (ranges [numLimits]se
 	return ranges, ok
 }
 
-// wasLowered reports whether any broker shows a lower retention limit in after than in before, which are the same topic
-// in two polls. Only the settings in after that were read at or after since count. A lower broker default does not
-// count, nor does a topic that was deleted and created again.
+// wasLowered compares a topic in two polls, before and after, and reports whether any broker now shows a lower
+// retention limit. It ignores settings that were last read earlier than since. A lower broker default does not count,
+// nor does a topic that was deleted and created again.
 func wasLowered(before, after model.Topic, since model.Instant) bool {
 	for broker, read := range after.Settings {
 		newSettings, fresh := read.FreshSince(since)
@@ -84,8 +84,8 @@ type brokerKey struct {
 	key    topicconfig.Key
 }
 
-// defaultsOf learns the brokers' default retention limits from the topics that inherit them. If several topics show the
-// same default, the newest reading wins.
+// defaultsOf learns the brokers' default retention limits from the topics that inherit them. If several topics inherit
+// a limit from the same broker, the most recently read value is used.
 func defaultsOf(s *model.Snapshot) defaults {
 	out := defaults{}
 	for _, topic := range s.Topics {

@@ -14,15 +14,15 @@ const (
 	minute = model.Millis(60_000)
 	day    = 24 * 60 * minute
 
-	// gracePeriod is how long after a group was last at risk a higher retention still counts as a response to that
-	// risk, unless three poll intervals are longer. It is also how long a topic may be missing from the metadata before
-	// its record is dropped.
+	// gracePeriod has two uses. A higher retention counts as a response to a risk for this long after a group was last
+	// at risk, or for three poll intervals if that is longer. And a topic stays tracked for this long after it has
+	// disappeared from the metadata.
 	gracePeriod = 15 * minute
-	// acceptLoweredAfter is how long a lowered limit must last before a rollback would return to it. Until then, the
-	// low value may be a mistake, or may have been set only to empty the topic.
+	// acceptLoweredAfter is how long a lowered retention limit must last before it counts as the topic's normal value,
+	// to which a later raise would be rolled back. Until then, it may be a mistake, or meant only to empty the topic.
 	acceptLoweredAfter = day
-	// permanentAfterSafe is how long after a safe rollback was announced the raise is considered permanent and is
-	// forgotten.
+	// permanentAfterSafe is how long a raised retention stays tracked after the operator was told that it is safe to
+	// roll back. After that, the raise is assumed to be permanent.
 	permanentAfterSafe = 3 * day
 	// permanentAfterRaise is how long after its last change a raise is forgotten, even if a rollback is not safe.
 	permanentAfterRaise = 30 * day
@@ -35,7 +35,8 @@ const (
 // The zero value is ready to use. Call Update after each poll that reached a broker. Save may run concurrently.
 type Tracker struct {
 	mu sync.Mutex
-	// records holds, by name, the topics that are raised, or were recently at risk, lowered or extended by protect.
+	// records holds, by name, each topic whose retention a person has raised or recently lowered, whose retention
+	// protect has extended, or on which a group was recently at risk.
 	records map[string]*record
 	// topics holds the topics of the previous poll, so that Update can notice a lowered limit.
 	topics map[string]model.Topic
@@ -91,9 +92,10 @@ type limit struct {
 	// Old is the setting that a rollback would restore.
 	Old    topicconfig.Setting
 	Raised bool
-	// Value is the highest value that any broker shows. It is set only while Raised is.
+	// Value is the raised value of the retention limit: the highest that any broker shows. It is 0 unless Raised is
+	// set.
 	Value int64
-	// LoweredAt is when a broker first showed a value below Old, or 0 if the limit is not lowered.
+	// LoweredAt is when a broker first showed the retention limit below its old value, or 0 if it is not lowered.
 	LoweredAt model.Instant
 }
 
@@ -106,17 +108,19 @@ func (r *record) raised() bool {
 type Input struct {
 	Poll
 	Verdicts []verdict.Verdict
-	// Extended holds the topics on which the snapshot shows, or may still show, a retention that protect has written.
+	// Extended holds the original settings of each topic whose retention protect has raised. That includes a topic that
+	// protect has restored, as long as the snapshot may still show the raised retention.
 	Extended map[string]Originals
-	// ExtendedUnknown is set while protect cannot read its state topic, so that Extended may be incomplete.
+	// ExtendedUnknown is set while protect cannot read its state topic. Extended, the map of the topics whose retention
+	// protect has raised, may then be incomplete.
 	ExtendedUnknown bool
 }
 
 // Originals are the settings that protect will restore, for the limits that it has raised.
 type Originals = map[topicconfig.Key]topicconfig.Setting
 
-// Update processes one poll and returns the present raises, sorted by topic. changed reports whether any raise has
-// begun, ended or changed its value.
+// Update processes one poll, and returns the topics whose retention a person has raised while a group was at risk,
+// sorted by name. changed reports whether any such raise has begun, ended or changed its value.
 func (t *Tracker) Update(in *Input) (raises []Raise, changed bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -125,7 +129,7 @@ func (t *Tracker) Update(in *Input) (raises []Raise, changed bool) {
 		t.addExtended(name, originals, in)
 	}
 	t.topics = in.Snapshot.Topics
-	// Finding the defaults reads every topic, so it is done only if a rollback needs them.
+	// Finding the brokers' default retention scans every topic, so it is done only if a rollback needs it.
 	brokerDefaults := sync.OnceValue(func() defaults { return defaultsOf(in.Snapshot) })
 	for _, name := range slices.Sorted(maps.Keys(t.records)) {
 		r := t.records[name]
@@ -158,8 +162,8 @@ func (r *record) isReported() bool {
 	return r.raised() && !r.Extended && r.missingSince == 0
 }
 
-// addAtRisk tracks each topic on which a group has a retention alert, and notes the time of that risk. The settings from
-// before a raise are then known when the raise comes.
+// addAtRisk starts to track each topic on which a group has a retention alert, and notes the time of that risk. This
+// saves the topic's present retention, in case a person raises it in response to the alert.
 func (t *Tracker) addAtRisk(in *Input) {
 	for i := range in.Verdicts {
 		v := &in.Verdicts[i]
@@ -172,8 +176,9 @@ func (t *Tracker) addAtRisk(in *Input) {
 	}
 }
 
-// findOrAdd returns the record of a topic. If there is none, it creates a record with the limits in topic as the old
-// values. It returns nil if there is no record and the topic's config is unknown.
+// findOrAdd returns what the tracker remembers about a topic. If there is no record yet, it creates one, with the
+// retention limits in topic as the values that a rollback would restore. It returns nil if it cannot create the record
+// because the topic's config is unknown.
 func (t *Tracker) findOrAdd(name string, topic model.Topic, interval model.Millis) *record {
 	if r := t.records[name]; r != nil {
 		return r
@@ -207,9 +212,9 @@ func (t *Tracker) addLowered(in *Input) {
 	}
 }
 
-// addExtended tracks a topic that protect has extended, with protect's original settings as the old values. If a person
-// later overwrites protect's values, a rollback then returns to the originals. A limit that a person had already raised
-// keeps its old value.
+// addExtended tracks a topic whose retention protect has raised. The settings from before protect's change become the
+// ones that a rollback would restore, in case a person later overwrites protect's values. The exception is a limit that
+// a person had already raised: a rollback still restores its value from before that person's change.
 func (t *Tracker) addExtended(name string, originals Originals, in *Input) {
 	r := t.findOrAdd(name, in.Snapshot.Topics[name], in.Interval)
 	if r == nil {
@@ -222,7 +227,8 @@ func (t *Tracker) addExtended(name string, originals Originals, in *Input) {
 	}
 }
 
-// follow updates the record from the topic's state in a new poll, and reports whether the record is still needed.
+// follow updates what the tracker remembers about a topic from a new poll. It reports whether to keep tracking the
+// topic.
 func (r *record) follow(in *Input) (keep bool) {
 	now := in.Report.At
 	topic, listed := in.Snapshot.Topics[r.Topic]
@@ -242,7 +248,7 @@ func (r *record) follow(in *Input) (keep bool) {
 		_, r.Extended = in.Extended[r.Topic]
 	}
 	if r.Extended {
-		// While protect extends the topic, a group counts as at risk and no rollback counts as safe.
+		// Protect has raised the retention, which implies that a group is at risk and that a rollback is not safe.
 		r.LastAtRisk = now
 		r.SafeSince, r.AnnouncedAt = 0, 0
 		return true
@@ -251,8 +257,8 @@ func (r *record) follow(in *Input) (keep bool) {
 	if !known {
 		return true // Keep the record until the config can be read again.
 	}
-	// A config change may have been made right after the previous poll, however long ago that was. So a risk that
-	// times out in this poll still counts for the changes that this poll shows.
+	// Read LastAtRisk before it expires below. A raise that this poll shows may have been made right after the previous
+	// poll, when the risk was still recent.
 	wasAtRisk := r.LastAtRisk != 0
 	if now.Sub(r.LastAtRisk) >= max(gracePeriod, 3*in.Interval) {
 		r.LastAtRisk = 0
@@ -274,8 +280,8 @@ func (r *record) follow(in *Input) (keep bool) {
 	return keep || r.LastAtRisk != 0
 }
 
-// follow updates the state of the limit k from the settings that the brokers show. A raise begins when all brokers show
-// a higher value while a group is at risk, and ends when no broker shows a higher value.
+// follow updates the state of the retention limit k from the settings that the brokers show. A raise begins when all
+// brokers show a value above l.Old while a group is at risk, and ends when no broker shows such a value.
 func (l *limit) follow(k topicconfig.Key, shown settingRange, atRisk bool, now model.Instant) {
 	raiseContinues := l.Raised && isRaise(k, l.Old, shown.highest)
 	raiseBegins := atRisk && isRaise(k, l.Old, shown.lowest)
@@ -283,7 +289,7 @@ func (l *limit) follow(k topicconfig.Key, shown settingRange, atRisk bool, now m
 		*l = limit{Old: l.Old, Raised: true, Value: shown.highest.Value}
 		return
 	}
-	belowOld := isRaise(k, shown.lowest, l.Old) // Going back to the old value would be a raise.
+	belowOld := isRaise(k, shown.lowest, l.Old) // The limit is below Old if going back to Old would be a raise.
 	loweredLongAgo := l.LoweredAt != 0 && now.Sub(l.LoweredAt) >= acceptLoweredAfter
 	if !belowOld || loweredLongAgo {
 		*l = limit{Old: shown.lowest} // The present setting becomes the one to roll back to.

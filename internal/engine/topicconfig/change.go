@@ -44,6 +44,7 @@ func SetLimits(name string, topic model.Topic, entries ...Entry) Command {
 func LocalRetentionBlocksChange(t model.Topic) bool {
 	for _, read := range t.Settings {
 		settings, _ := read.Get()
+		// SameAsTotal is Kafka's -2, which makes local.retention.* follow retention.*.
 		hasLocalLimit := settings.LocalRetentionMs != model.SameAsTotal || settings.LocalRetentionBytes != model.SameAsTotal
 		if settings.Tiered && settings.RemoteCopyDisabled && hasLocalLimit {
 			return true
@@ -77,6 +78,7 @@ const AlterTopic = `kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --e
 // Command returns the change as a kafka-configs.sh command and as a kubectl command for Strimzi.
 func (c Change) Command() Command {
 	if c.ResetLocalRetention {
+		// SameAsTotal is Kafka's -2, which makes local.retention.* follow retention.*.
 		c.Set = append(slices.Clip(c.Set),
 			Number("local.retention.ms", int64(model.SameAsTotal)),
 			Number("local.retention.bytes", int64(model.SameAsTotal)))

@@ -25,7 +25,7 @@ func Keys() [2]Key { return [2]Key{RetentionMs, RetentionBytes} }
 // IsLimit reports whether k is retention.ms or retention.bytes.
 func (k Key) IsLimit() bool { return k == RetentionMs || k == RetentionBytes }
 
-// Unlimited is the usual value of a limit that deletes nothing.
+// Unlimited is the value of retention.ms or retention.bytes that turns off deletion by that limit.
 const Unlimited = -1
 
 // Normalize returns Unlimited for a value that deletes nothing, because it is negative or too large ever to be reached.
@@ -83,7 +83,7 @@ func (l Limits) With(k Key, value int64) Limits {
 	return l
 }
 
-// Has reports whether the limit k can delete records, that is, whether it is not unlimited.
+// Has reports whether the retention limit k is finite, so that it can delete records.
 func (l Limits) Has(k Key) bool { return k.Normalize(l.Get(k)) != Unlimited }
 
 // Apply returns a copy of the settings s in which retention.ms and retention.bytes come from l. The copy is normalized,
@@ -132,7 +132,7 @@ func LongestOf(t model.Topic) (l Limits, ok bool) {
 	return l, ok
 }
 
-// Names lists the limits that are not unlimited, for example "retention.ms (6h) or retention.bytes (1 GiB per
+// Names lists the finite limits for a message, for example "retention.ms (6h) or retention.bytes (1 GiB per
 // partition)". It returns "retention" if both are unlimited.
 func (l Limits) Names() string {
 	var names []string
@@ -148,7 +148,8 @@ func (l Limits) Names() string {
 	return strings.Join(names, " or ")
 }
 
-// Setting is the value of a limit and where it comes from. The JSON tags are those of protect's state topic.
+// Setting is the value of retention.ms or retention.bytes, with its config source. The JSON tags define how protect
+// stores it in its state topic.
 type Setting struct {
 	Value  int64              `json:"value"`
 	Source model.ConfigSource `json:"source"`
@@ -165,7 +166,8 @@ func (k Key) Of(s model.Settings) Setting {
 // Inherited reports whether the value comes from a broker default, and not from an override on the topic.
 func (s Setting) Inherited() bool { return s.Source != model.SourceTopic }
 
-// Same reports whether both settings are inherited, whatever their values, or both are overrides with equal values.
+// Same reports whether two settings mean the same topic config: either both inherit the broker default, whatever its
+// value, or both override it with the same value.
 func (s Setting) Same(other Setting) bool {
 	bothInherited := s.Inherited() && other.Inherited()
 	return bothInherited || s == other

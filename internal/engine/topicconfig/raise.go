@@ -10,23 +10,24 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// lagFactor is the ratio of a suggested limit to the lag. The lag then uses a third of the retention, which leaves room
-// below the alert threshold for the lag of a stopped group to keep growing.
+// lagFactor is the ratio of a suggested retention limit to the group's lag. The lag then takes up a third of the
+// retention, so that it can grow for a while before it causes an alert.
 const lagFactor = 3
 
 // epochTimestampAge is 50 years. A record can seem that old only if its timestamp is near 0, the Unix epoch.
 const epochTimestampAge = model.Millis(50 * 365 * 24 * 3_600_000)
 
-// Raised suggests higher limits that postpone a loss under the present limits l. used is the ratio of the lag to the
-// present retention. Both limits are raised, because a limit left unchanged would delete the records instead. Neither
-// suggestion is below atLeast. In the result, 0 means "leave unchanged", and stands for a limit that is unlimited in l.
+// Raised suggests a higher retention.ms and retention.bytes in place of the present limits l. used is the ratio of the
+// lag to the present retention. Both are raised, because a limit left unchanged would delete the records instead.
+// Neither suggestion is below atLeast. For a limit that is already unlimited, the result is 0, which means "leave
+// unchanged".
 func (l Limits) Raised(used float64, atLeast Limits) (raised Limits) {
 	if l.Age >= 0 {
 		raised.Age = Longest(RoundAge(withHeadroom(l.Age, used)), atLeast.Age)
 		timeLag := used * float64(l.Age)
 		if timeLag > float64(epochTimestampAge) {
-			// The timestamps are near 0, so only an unlimited retention.ms helps. The value of used then comes from
-			// those timestamps, and says nothing about the lag in bytes.
+			// A lag of over 50 years means that the record timestamps are near 0, so only an unlimited retention.ms
+			// helps. Such a lag says nothing about the lag in bytes, so it must not scale retention.bytes.
 			raised.Age = Unlimited
 			used = 1
 		}
@@ -37,9 +38,10 @@ func (l Limits) Raised(used float64, atLeast Limits) (raised Limits) {
 	return raised
 }
 
-// WithoutNeedlessRaise returns raised, the limits that [Limits.Raised] suggested in place of l, without a raise that
-// gains nothing. If one limit would still delete records first after its raise, the other is set to 0 ("leave
-// unchanged"). byteRate is the produce rate in bytes per second. oldestUnread is the age of the oldest unread record.
+// WithoutNeedlessRaise takes higher limits that are suggested in place of the present limits l, and drops a suggestion
+// that would keep no more records. For example, a higher retention.ms is useless if even the higher retention.bytes
+// deletes records before the present retention.ms does. A dropped suggestion becomes 0, which means "leave unchanged".
+// byteRate is the produce rate in bytes per second. oldestUnread is the age of the oldest unread record.
 func (l Limits) WithoutNeedlessRaise(raised Limits, byteRate float64, oldestUnread model.Millis) Limits {
 	if l.Age < 0 || l.Size < 0 {
 		return raised
@@ -48,6 +50,7 @@ func (l Limits) WithoutNeedlessRaise(raised Limits, byteRate float64, oldestUnre
 		return model.Saturate[model.Millis](1000 * float64(size) / byteRate)
 	}
 	sizeStillDeletesFirst := raised.Size > 0 && timeToWrite(raised.Size) <= l.Age
+	// A higher retention.ms is dropped only if the unread records are still far younger than the present one.
 	ageHasHeadroom := oldestUnread <= l.Age/lagFactor
 	ageStillDeletesFirst := raised.Age > 0 && raised.Age <= timeToWrite(l.Size)
 	switch {
@@ -70,8 +73,9 @@ func (l Limits) Entries() (entries []Entry) {
 	return entries
 }
 
-// Words says how much a topic keeps under the suggested limits l: a duration, a size per partition, both, or "all
-// records" if neither limit is positive. A positive extraDisk is added in brackets after a duration or size.
+// Words describes for a message how much a topic keeps under the suggested limits l, in which 0 means "unchanged" and
+// is left out. The text is a duration, a size per partition, or both, followed by extraDisk if that is positive. If
+// neither limit is positive, it is "all records".
 func (l Limits) Words(extraDisk model.Bytes) string {
 	var limits []string
 	if l.Age > 0 {
@@ -97,7 +101,7 @@ func (l Limits) ExtraDisk(p *model.Partition, present model.Settings, byteRate m
 	old := LimitsOf(present)
 	size, _ := p.Size.Get()
 	if !byteRate.IsKnown() && old.Age > 0 {
-		// Assume that the present log was written during one retention.ms.
+		// Estimate the produce rate by assuming that the log holds exactly retention.ms worth of records.
 		byteRate = model.Known(float64(size.Bytes) / old.Age.Duration().Seconds())
 	}
 	bytesKept := func(limits Limits) float64 {

@@ -1,6 +1,6 @@
 // Package audit compares sampled forecasts with the deletions that follow. The errors calibrate the prediction
-// intervals. A floor is the promised earliest time of a deletion; each deletion before its floor is a violation, and is
-// reported with its cause.
+// intervals. A forecast's floor is the earliest possible time of a deletion. A deletion before its floor is called a
+// violation, and is reported with its cause.
 package audit
 
 import (
@@ -14,10 +14,10 @@ import (
 
 // Recorder receives the results of the audit.
 type Recorder interface {
-	// Scored reports a forecast's absolute error, whether the deletion fell within the prediction interval, and whether
-	// it came before the forecast's earliest deletion time.
+	// Scored reports a forecast's absolute error, and whether the deletion fell within the prediction interval.
+	// floorLate is set if the deletion came before the time that the forecast gave as the earliest possible.
 	Scored(miss model.Millis, inInterval, floorLate bool)
-	// Violated reports a deletion that certainly came before its promised earliest time.
+	// Violated reports a deletion that certainly came before the time that was forecast as the earliest possible.
 	Violated(Cause)
 }
 
@@ -42,8 +42,8 @@ type Auditor struct {
 	pending   []violation
 }
 
-// violation is a deletion that came before its promised earliest time. Its cause is decided only after the topic's
-// settings have been read again, because they may have changed just before the deletion.
+// violation is a deletion that came before the time that was forecast as the earliest possible. Its cause is decided
+// only after the topic's settings have been read again, because they may have changed just before the deletion.
 type violation struct {
 	key       model.PartitionKey
 	id        model.TopicID
@@ -53,19 +53,21 @@ type violation struct {
 	needsSize bool // No cause is known so far, but the log's size may reveal a DeleteRecords call.
 }
 
-// New returns an auditor that reports to r.
+// New returns an auditor that reports to r. clockTolerance is subtracted from each earliest possible deletion time.
 func New(r Recorder, clockTolerance model.Millis) *Auditor {
 	return &Auditor{recorder: r, estimator: losstime.New(clockTolerance)}
 }
 
-// BeforePoll samples the forecasts as they stood at the time previous, the previous poll. Call it before the partition
-// observes f, its entry in the new poll. If f shows a deletion, BeforePoll also tests the earliest deletion time of the
-// last deleted offset, because the regular samples would miss an early deletion of the offsets between them.
+// BeforePoll saves a few forecasts as they stood at the previous poll, to compare them with later deletions. Call it
+// before the partition observes f, its entry in the new poll. Few offsets are sampled, so if f shows a deletion,
+// BeforePoll also checks whether the last deleted offset was deleted before its floor (earliest possible deletion
+// time).
 func (a *Auditor) BeforePoll(p Subject, f *model.Partition, previous, now model.Instant) {
 	l := p.State.Log()
 	p.Samples.events.observeSize(l, f, now)
 	newStart, _ := f.LogStart.Get()
 	lastDeleted := min(newStart, l.End()) - 1
+	// Nominal means that Kafka's segment rules may not apply to the topic, so that its forecasts have no floor.
 	testDeletion := l.HasOffsets() && lastDeleted >= l.Start() && !l.Settings().Nominal
 	wanted := p.Samples.wanted(previous)
 	if !testDeletion && !slices.Contains(wanted[:], true) {
@@ -78,7 +80,7 @@ func (a *Auditor) BeforePoll(p Subject, f *model.Partition, previous, now model.
 	}
 	deletedEarly := func(m sample) bool { return m.offset < newStart && now < m.floor }
 	if slices.ContainsFunc(p.Samples.open, deletedEarly) {
-		return // A regular sample already shows the violation.
+		return // An existing sample already shows that this deletion came too early.
 	}
 	if floor, ok := a.estimator.Floor(lastDeleted).Get(); ok && floor != model.Forever && now < floor {
 		startReadAt, _ := l.StartRead().At()
@@ -86,12 +88,13 @@ func (a *Auditor) BeforePoll(p Subject, f *model.Partition, previous, now model.
 	}
 }
 
-// AfterPoll closes the samples whose offsets have been deleted or are long overdue for deletion. advance is the rise of
-// the log start offset in poll s, or nil. previous is the snapshot before s, or nil at the first poll.
+// AfterPoll scores and removes the sampled forecasts whose offsets have been deleted or are long overdue for deletion.
+// A deletion before the sample's floor (earliest possible deletion time) is queued as a violation. advance is the rise
+// of the log start offset in poll s, or nil. previous is the snapshot before s, or nil at the first poll.
 func (a *Auditor) AfterPoll(p Subject, s, previous *model.Snapshot, f *model.Partition, advance *logstate.Advance) {
 	events := &p.Samples.events
 	events.observe(p.State.Log(), f, previous, s.At)
-	purged := false
+	purged := false // purged says whether an application regularly calls DeleteRecords on this log.
 	if advance != nil {
 		purged = events.observeAdvance(f.Key.Topic, advance)
 	}
@@ -99,7 +102,7 @@ func (a *Auditor) AfterPoll(p Subject, s, previous *model.Snapshot, f *model.Par
 	p.Samples.open = slices.DeleteFunc(p.Samples.open, func(m sample) (closed bool) {
 		deleted := advance != nil && m.offset < advance.To
 		switch {
-		case deleted && advance.Until < m.floor: // The deletion came before its promised earliest time.
+		case deleted && advance.Until < m.floor: // The deletion came before its earliest possible time.
 			a.addViolation(p, violation{key: f.Key, id: p.State.ID(), sample: m, advance: *advance, purged: purged})
 			return true
 		case deleted:
@@ -110,8 +113,10 @@ func (a *Auditor) AfterPoll(p Subject, s, previous *model.Snapshot, f *model.Par
 		case m.floorOnly:
 			return true // BeforePoll added this sample only to test the deletion that this poll shows.
 		case m.emptyLog:
-			return freshStart && s.At > m.floor // The floor has held, and there is no forecast to score.
-		case freshStart && m.msUntil(s.At) > overdueFactor*m.loss: // The deletion is long overdue.
+			// A sample of an empty log has only an earliest possible deletion time. Drop it once that time has passed.
+			return freshStart && s.At > m.floor
+		// The offset has lasted many times longer than predicted, so score it as if it were deleted now.
+		case freshStart && m.msUntil(s.At) > overdueFactor*m.loss:
 			a.score(p, m, s.At, 0)
 			return true
 		}
@@ -124,19 +129,24 @@ func (a *Auditor) addViolation(p Subject, v violation) {
 	if len(a.pending) >= maxPending {
 		return
 	}
+	// If nothing explains the deletion yet, the log's size is needed, because it may reveal a DeleteRecords call.
 	v.needsSize = p.Samples.events.findingsSoFar().cause(p.State, v) == Unexplained
 	a.pending = append(a.pending, v)
 }
 
-// score records the error of a sampled forecast whose offset was deleted within margin of the time at. A forecast is not
-// scored if an unforeseeable event, such as a config change, has happened since it was made.
+// score records the error of a sampled forecast whose offset was deleted within margin of the time at. It skips a
+// sample of an empty log, which has no predicted time, and one made before an unforeseeable event such as a config
+// change.
 func (a *Auditor) score(p Subject, m sample, at model.Instant, margin model.Millis) {
 	if m.emptyLog || p.Samples.events.findingsSoFar().lastEventAt > m.madeAt {
 		return
 	}
+	// Errors are pooled by class, which depends on the limit that deletes the offset and on how far ahead the forecast
+	// looked. m.loss is the predicted time until the deletion.
 	class := calibration.ClassOf(m.rule, horizons[m.horizon].bucket, p.State.Log().Settings())
 	p.Errors.Add(class, float64(m.loss), float64(m.msUntil(at)-m.loss), losstime.CheckError(p.State)+margin)
 	miss, inInterval := m.compare(at, margin)
+	// The deletion did not come before the forecast's earliest possible time.
 	const floorLate = false
 	a.recorder.Scored(miss, inInterval, floorLate)
 }
@@ -153,9 +163,9 @@ func (a *Auditor) SizesWanted(polled model.Instant) map[model.PartitionKey]bool 
 	return wanted
 }
 
-// ExplainViolations reports each pending violation, which is a deletion before its promised earliest time, with its
-// cause, once its topic's settings have been read after the deletion. It drops the violations of deleted topics. find
-// must return the zero Subject for a partition that no longer exists.
+// ExplainViolations reports the cause of each queued violation, which is a deletion before the time that was forecast
+// as the earliest possible. It waits until the topic's settings have been read after the deletion, and drops the
+// violations of deleted topics. find must return the zero Subject for a partition that no longer exists.
 func (a *Auditor) ExplainViolations(s *model.Snapshot, find func(model.PartitionKey) Subject) {
 	a.pending = slices.DeleteFunc(a.pending, func(v violation) (done bool) {
 		p := find(v.key)
@@ -176,20 +186,22 @@ func (a *Auditor) ExplainViolations(s *model.Snapshot, find func(model.Partition
 func (a *Auditor) reportViolation(p Subject, v violation) {
 	cause := p.Samples.events.findingsSoFar().cause(p.State, v)
 	a.recorder.Violated(cause)
+	// These two kinds of sample have only an earliest possible deletion time, and no predicted time to score.
 	hasForecast := !v.sample.emptyLog && !v.sample.floorOnly
 	if !hasForecast || !cause.foreseeable() {
 		return
 	}
 	if at, margin, ok := deletionTime(p.State, &v.advance); ok {
 		miss, inInterval := v.sample.compare(at, margin)
+		// The deletion came before the forecast's earliest possible time.
 		const floorLate = true
 		a.recorder.Scored(miss, inInterval, floorLate)
 	}
 }
 
-// deletionTime returns when the log start offset rose, to within margin. It prefers the known time of the broker's
-// retention check, because polls defer reading that offset between checks. Otherwise it returns the middle between the
-// two reads; ok is false if they are too far apart to date the deletion.
+// deletionTime returns when the log start offset rose, to within margin. The rise lies between two reads of that
+// offset. If the broker's retention check between them is known, the result is the time of that check. Otherwise it is
+// the middle between the reads, and ok is false if they are too far apart to date the deletion.
 func deletionTime(p *logstate.Partition, a *logstate.Advance) (at model.Instant, margin model.Millis, ok bool) {
 	if at, ok := a.Check.Get(); ok {
 		return at, 0, true

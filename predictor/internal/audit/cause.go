@@ -9,15 +9,16 @@ import (
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
-// Cause is why records were deleted before their promised earliest deletion time. predictor.Cause exports these values.
+// Cause is why records were deleted before the time that was forecast as the earliest possible. predictor.Cause exports
+// these values.
 type Cause int
 
 // These are the causes of an early deletion.
 const (
 	UncleanElection Cause = iota + 1 // A replica that was out of sync became the leader, or the log was truncated.
-	Failover                         // Another replica, which has other segments, became the leader.
+	Failover                         // Another replica, whose segment boundaries differ, became the leader.
 	ConfigChanged                    // retention.ms or retention.bytes changed, or began or ceased to apply.
-	DamagedIndex                     // Segments were deleted after a broker restart, as with a damaged time index.
+	DamagedIndex                     // The deletion followed a broker restart, which suggests a damaged time index.
 	Compaction                       // The topic is compacted.
 	BackDated                        // An empty log received records with old timestamps.
 	ProduceCeiling                   // The log reached retention.bytes faster than was thought possible.
@@ -39,14 +40,14 @@ type events struct {
 	epoch    int32
 	end      model.Offset
 	settings *model.Settings
-	found    *findings // Most logs have no findings, so this is nil until the first.
+	found    *findings // This is the evidence that may explain an early deletion, or nil if there is none.
 }
 
 // findings is what polls have shown of a log that may explain an early deletion.
 type findings struct {
-	lastEvent   Cause         // This is the latest event that invalidated the log's forecasts.
-	lastEventAt model.Instant // A poll saw the latest invalidating event at this time; 0 if there was none.
-	restartedAt model.Instant // The same leader last began a new leader epoch at this time, as it does after a restart.
+	lastEvent   Cause         // This is the log's latest config change, leader change or truncation.
+	lastEventAt model.Instant // A poll last saw a config change, new leader or truncation then; 0 if never.
+	restartedAt model.Instant // A poll last saw a new epoch of the same leader then, which suggests a restart.
 	purges      purges
 }
 
@@ -58,7 +59,8 @@ func (e *events) findingsSoFar() findings {
 	return *e.found
 }
 
-// editFindings returns the findings so that the caller can change them, and allocates them on first use.
+// editFindings returns the evidence that may explain an early deletion, for the caller to change. It allocates that
+// evidence on first use.
 func (e *events) editFindings() *findings {
 	if e.found == nil {
 		e.found = &findings{}
@@ -66,13 +68,14 @@ func (e *events) editFindings() *findings {
 	return e.found
 }
 
+// record notes that a poll at the time now showed a config change, a new leader or a truncation, as c says.
 func (e *events) record(c Cause, now model.Instant) {
 	f := e.editFindings()
 	f.lastEvent, f.lastEventAt = c, now
 }
 
-// observe records the events that a poll shows. The log l must already have observed f, the partition's entry in that
-// poll. previous is the snapshot before, or nil at the first poll.
+// observe records a config change, a new leader, a restart or a truncation, if a poll shows one. The log l must already
+// have observed f, the partition's entry in that poll. previous is the snapshot before, or nil at the first poll.
 func (e *events) observe(l *history.Log, f *model.Partition, previous *model.Snapshot, now model.Instant) {
 	if l.HasSettings() {
 		if e.settings != nil && limitsDiffer(e.settings, l.Settings()) {
@@ -97,6 +100,7 @@ func limitsDiffer(a, b *model.Settings) bool {
 	if a.RetentionMs != b.RetentionMs || a.RetentionBytes != b.RetentionBytes {
 		return true
 	}
+	// Timed and Sized report whether retention.ms and retention.bytes apply.
 	return retention.Timed(a) != retention.Timed(b) || retention.Sized(a) != retention.Sized(b)
 }
 
@@ -124,14 +128,17 @@ func wasOutOfSync(id model.BrokerID, isr []model.BrokerID) bool {
 	return len(isr) > 0 && !slices.Contains(isr, id)
 }
 
-// cause returns the likeliest reason why records were deleted before their promised earliest deletion time.
+// cause returns the likeliest reason why records were deleted before the time that was forecast as the earliest
+// possible. v.advance is the rise of the log start offset that showed the deletion.
 func (f findings) cause(p *logstate.Partition, v violation) Cause {
 	sample, advance := v.sample, v.advance
+	// Retention frees the bytes at once, so deleted records that stay on disk point to DeleteRecords.
 	stillOnDisk := f.purges.stillOnDiskAt >= advance.Until
 	followsRestart := f.restartedAt != 0 && advance.After.Sub(f.restartedAt) <= initialCheckDelay+p.Checks().Interval
+	// The deletion ended near an estimated segment boundary, or at the log end.
 	wholeSegments := advance.NearBase || advance.Emptied
-	// Some DeleteRecords calls end near a segment's base offset by chance. So if no regular sample was violated, only
-	// an exact match counts as a segment boundary.
+	// Retention deletes up to a segment's base offset, but DeleteRecords can end near one by chance. A floorOnly sample
+	// is added for any early deletion, so for such a sample only an exact match counts as a segment boundary.
 	atBoundary := advance.NearBase && (advance.AtBase || !sample.floorOnly)
 	switch {
 	case f.lastEventAt > sample.madeAt: // A config change, new leader or truncation came after the forecast.
@@ -139,11 +146,12 @@ func (f findings) cause(p *logstate.Partition, v violation) Cause {
 	case p.Log().Settings().Policy.Compacts():
 		return Compaction
 	case advance.AtSizeLimit:
-		return ProduceCeiling
+		return ProduceCeiling // The log reached retention.bytes faster than was thought possible.
 	case v.purged || stillOnDisk:
 		return RecordsDeleted
 	case sample.emptyLog:
-		return BackDated
+		return BackDated // The empty log must have received records with old timestamps.
+	// A restart can leave a damaged time index, which makes segments look older than they are.
 	case followsRestart && wholeSegments:
 		return DamagedIndex
 	case !advance.ByRetention && !atBoundary:

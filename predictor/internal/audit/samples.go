@@ -11,33 +11,34 @@ import (
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
-// Samples holds forecasts of one partition until deletions show how good they were. For each horizon, which is a time
-// before the deletion, a new forecast is sampled at intervals while fewer than maxOpen are open. Auditor.AfterPoll
-// removes a sample when its offset is deleted or long overdue.
+// Samples holds forecasts of one partition until deletions show how good they were. Forecasts are sampled at several
+// horizons, that is, times left until the deletion (such as an hour or a day), with at most maxOpen waiting for each.
+// Auditor.AfterPoll removes a sample when its offset is deleted or long overdue.
 type Samples struct {
 	events  events
 	cursors [len(horizons)]cursor
 	open    []sample
 }
 
-// cursor is how far the sampling of forecasts has come for one horizon, which is a time before the deletion.
+// cursor says when and from which offset the next forecast is sampled. There is one cursor for each horizon, that is,
+// for each time left until the deletion (such as an hour or a day) at which forecasts are tested.
 type cursor struct {
 	next model.Instant // No new sample is taken before this time.
-	end  model.Offset  // The offsets below end have had their chance to be sampled; 0 before the first attempt.
+	end  model.Offset  // Only offsets from end on can still be sampled; 0 before the first attempt.
 }
 
 // sample is the forecast for an imaginary consumer that has stopped at an offset.
 type sample struct {
 	offset model.Offset
-	// madeAt is the time of the forecast, and floor is the earliest deletion time that it promised.
+	// madeAt is the time of the forecast, and floor is the earliest possible deletion time that it gave.
 	madeAt, floor model.Instant
 	// loss is the predicted deletion time, and earliest and latest bound its prediction interval. All three are in
 	// milliseconds after madeAt.
 	loss, earliest, latest float32
-	horizon                uint8 // This is an index into horizons.
+	horizon                uint8 // This index into horizons says how far ahead the forecast looks.
 	rule                   retention.Rule
-	emptyLog               bool // The sample is for the next record of an empty log, and has only a floor.
-	floorOnly              bool // The sample was added for an offset that was deleted early, and has only a floor.
+	emptyLog               bool // The log was empty, so only the earliest possible deletion time is set.
+	floorOnly              bool // The sample was added after an early deletion, and has no predicted time.
 }
 
 // msUntil returns the milliseconds from the time of the forecast until t.
@@ -51,6 +52,7 @@ func (m *sample) msUntil(t model.Instant) float32 {
 // compare returns the forecast's absolute error for a deletion at the time at, which is known to within margin, and
 // whether that deletion may have been within the prediction interval.
 func (m *sample) compare(at model.Instant, margin model.Millis) (miss model.Millis, inInterval bool) {
+	// m.loss is the predicted deletion time. Like actual and the interval, it counts from the time of the forecast.
 	actual := m.msUntil(at)
 	miss = model.Millis(math.Abs(float64(actual - m.loss)))
 	inInterval = m.earliest <= actual+float32(margin) && actual-float32(margin) <= m.latest
@@ -59,8 +61,8 @@ func (m *sample) compare(at model.Instant, margin model.Millis) (miss model.Mill
 
 func (s *Samples) add(m sample) { s.open = append(s.open, m) }
 
-// wanted reports for each horizon, which is a time before the deletion, whether a new sample is due and there is room
-// for it.
+// wanted reports for each horizon whether it is time to sample another forecast, and fewer than maxOpen samples still
+// wait for their deletion. A horizon is how long before a deletion its forecast is sampled.
 func (s *Samples) wanted(now model.Instant) (wanted [len(horizons)]bool) {
 	var open [len(horizons)]int
 	for _, m := range s.open {
@@ -72,8 +74,8 @@ func (s *Samples) wanted(now model.Instant) (wanted [len(horizons)]bool) {
 	return wanted
 }
 
-// take samples one forecast for each wanted horizon. It picks an offset whose time until deletion has just fallen to
-// that horizon.
+// take saves one forecast for each wanted horizon, to compare it later with the real deletion. A horizon is a fraction
+// of a record's lifetime, and take picks an offset that has about that much time left until its deletion.
 func (s *Samples) take(p *logstate.Partition, e *losstime.Estimator, wanted []bool, now model.Instant) {
 	lifetime, ok := e.Schedule().Lifetime()
 	if !ok {
@@ -103,14 +105,15 @@ func (s *Samples) take(p *logstate.Partition, e *losstime.Estimator, wanted []bo
 	}
 }
 
-// hasAllInputs reports whether the forecast for offset o lacks no input and waits for no timestamp lookup. The errors of
-// forecasts that do would widen the prediction intervals of all other logs.
+// hasAllInputs reports whether the forecast for offset o has all its inputs, including the results of its timestamp
+// lookups. Only such forecasts are audited: the large errors of incomplete ones would widen the prediction intervals of
+// all other logs.
 func hasAllInputs(p *logstate.Partition, o model.Offset, now model.Instant) bool {
 	return !p.Missing().Any() && !p.Lookups().Deferred() && !p.AwaitsLookups(o, now)
 }
 
-// pickNewest returns the log's last offset, or the next offset if the log is empty. It returns false unless that offset
-// is higher than all that it has returned before.
+// pickNewest picks the offset whose forecast is sampled next: the log's last offset or, if the log is empty, the offset
+// of the next record. The second result is true only if that offset is above all earlier picks.
 func (c *cursor) pickNewest(l *history.Log) (model.Offset, bool) {
 	newest := max(l.Start(), l.End()-1)
 	previous := c.end - 1
@@ -118,8 +121,9 @@ func (c *cursor) pickNewest(l *history.Log) (model.Offset, bool) {
 	return newest, newest > previous
 }
 
-// pickDueBy picks one of the offsets that are due for deletion by t, and were not yet due at the previous pick. It
-// returns false if there are too few such offsets, and on the first call, which only sets the starting point.
+// pickDueBy picks the offset whose forecast is sampled next: a pseudo-random one of those that are due for deletion by
+// t and were not candidates at the previous pick. It returns false if these are less than 1/minNewDivisor of a segment,
+// and on the first call, which only sets the starting point.
 func (c *cursor) pickDueBy(l *history.Log, s *deadline.Schedule, t model.Instant) (model.Offset, bool) {
 	last, segmentLength, ok := s.LastDueBy(t)
 	if !ok {
@@ -135,13 +139,13 @@ func (c *cursor) pickDueBy(l *history.Log, s *deadline.Schedule, t model.Instant
 		return 0, false
 	}
 	c.end = last + 1
-	const golden = 0x9E3779B97F4A7C15 // Fibonacci hashing favours no part of a segment.
+	const golden = 0x9E3779B97F4A7C15 // This multiplier (Fibonacci hashing) spreads the picks evenly.
 	hash := uint64(last) * golden >> 11
 	return first + model.Offset(hash%uint64(count)), true
 }
 
-// forecast fills in the sample's earliest possible and predicted deletion times, and reports whether the sample is
-// worth keeping.
+// forecast fills in the sample's earliest possible deletion time (floor) and its predicted deletion time (loss). It
+// reports whether the sample has a time that a later deletion can be compared with.
 func (m *sample) forecast(e *losstime.Estimator) bool {
 	floor := e.Floor(m.offset)
 	m.floor = floor.Or(0)
@@ -152,6 +156,7 @@ func (m *sample) forecast(e *losstime.Estimator) bool {
 	if !ok || due.At <= m.madeAt || due.At == model.Forever {
 		return false
 	}
+	// Predict the loss time of a consumer that stays at this offset.
 	predicted := e.Stopped(due).NotBefore(floor)
 	m.loss = m.msUntil(predicted.Loss)
 	m.earliest = m.msUntil(predicted.Earliest)

@@ -13,21 +13,24 @@ var horizons = [...]struct {
 }{{96, calibration.Near}, {24, calibration.Near}, {4, calibration.Mid}, {1, calibration.Far}}
 
 const (
-	// maxOpen limits the open samples for each horizon of a partition, because there may be 100,000 partitions.
+	// maxOpen limits how many sampled forecasts may wait for their deletion, per partition and entry of horizons. It is
+	// small to save memory, because there may be 100,000 partitions.
 	maxOpen = 2
-	// A new sample needs at least 1/minNewDivisor of a segment's offsets to have come within the horizon. Fewer may be
-	// only the jitter of the estimated segment boundaries.
+	// Another forecast is sampled only when the offsets that are due for deletion by the sampled time have grown by
+	// 1/minNewDivisor of a segment. Less growth may only be noise in the estimated segment boundaries.
 	minNewDivisor = 4
-	// A sample whose offset still exists after overdueFactor times the predicted time is scored as if deleted then.
+	// If a sampled offset lasts overdueFactor times as long as predicted, its forecast is scored as if the offset had
+	// been deleted at that moment.
 	overdueFactor = 8
 	// Two reads of the log start offset can date a deletion if they are at most maxGapPolls poll intervals apart, or
 	// one retention check interval if that is longer.
 	maxGapPolls = 3
 	// After minPurges recent DeleteRecords calls on a log, its next deletion is assumed to be such a call too.
 	minPurges = 2
-	// maxPurges caps the count of recent DeleteRecords calls, so that the fifth early deletion in a row at a segment
-	// boundary is no longer attributed to them.
+	// maxPurges caps the count of a log's recent DeleteRecords calls. Every other kind of deletion lowers the count by
+	// one, so the cap limits how long deletions are still attributed to DeleteRecords after the calls have stopped.
 	maxPurges = 5
-	// maxPending limits the violations that wait for their topic's settings. More would come from the same few deletions.
+	// maxPending limits the queue of early deletions whose cause is decided once their topic's settings are read again.
+	// Further entries are dropped, because they would most likely have the same causes.
 	maxPending = 1000
 )

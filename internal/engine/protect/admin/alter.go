@@ -23,16 +23,15 @@ import (
 // alterFunc is a kadm method that sends an IncrementalAlterConfigs request, either to apply or only to validate it.
 type alterFunc func(*kadm.Client, context.Context, []kadm.AlterConfig, ...string) (kadm.AlterConfigsResponses, error)
 
-// Alter changes the retention limits of topics, and returns the errors by topic. An inherited setting deletes the
-// topic's override. Alter implements [protect.Cluster].
+// Alter changes the retention limits of topics, and returns the errors by topic. If a setting says to inherit the
+// broker default, Alter deletes the topic's override. Alter implements [protect.Cluster].
 func (c *Client) Alter(ctx context.Context, changes map[string]map[topicconfig.Key]topicconfig.Setting) map[string]error {
 	return c.alter(ctx, changes, (*kadm.Client).AlterTopicConfigs)
 }
 
-// newWriter returns a Kafka client for a single write, made so that the write is not applied long after it was decided.
-// The client never retries, and the caller must close it right after use, so that no request stays queued. If a broker
-// is known to have just responded, that broker is the only seed, because a frozen broker would apply the change
-// whenever it wakes up.
+// newWriter returns a Kafka client for a single write, which must take effect promptly or not at all. The client never
+// retries, and the caller must close it right after use, so that no request stays queued. It bootstraps from a broker
+// that has recently responded, if one is known, because a frozen broker would apply the write whenever it wakes up.
 func (c *Client) newWriter() (*kgo.Client, error) {
 	options := []kgo.Opt{kgo.RequestRetries(0)}
 	if c.responsiveBroker != "" {
@@ -72,8 +71,8 @@ func (c *Client) alter(ctx context.Context, changes map[string]map[topicconfig.K
 	return errs
 }
 
-// alterOperations converts settings into IncrementalAlterConfigs operations. An inherited setting deletes the topic's
-// override, and any other sets it. Keys other than retention.ms and retention.bytes are refused.
+// alterOperations converts settings into IncrementalAlterConfigs operations. A setting that inherits the broker default
+// deletes the topic's override, and any other sets it. Keys other than retention.ms and retention.bytes are refused.
 func alterOperations(settings map[topicconfig.Key]topicconfig.Setting) (configs []kadm.AlterConfig, err error) {
 	for _, key := range slices.Sorted(maps.Keys(settings)) {
 		switch setting := settings[key]; {

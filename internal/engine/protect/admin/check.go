@@ -47,7 +47,8 @@ func (c *Client) CheckStore(ctx context.Context) (replicas int, errs []error) {
 	}
 	configErr := c.checkCompacted(ctx, broker)
 	if errors.Is(configErr, kerr.UnknownTopicOrPartition) && loadErr != nil {
-		configErr = nil // The error of Load already covers a missing topic.
+		// loadErr already reports the missing state topic, so do not report it twice.
+		configErr = nil
 	}
 	errs = []error{loadErr, configErr, c.checkWrite(ctx, broker), c.checkTransactionLog(ctx, broker)}
 	return len(c.state.partition.Replicas), slices.DeleteFunc(errs, func(err error) bool { return err == nil })

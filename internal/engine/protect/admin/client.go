@@ -44,8 +44,8 @@ type Client struct {
 
 	// client is nil before the first request.
 	client *kgo.Client
-	// responsiveBroker is the address of the broker that responded first when askReplicas last got a response. It
-	// is empty until then.
+	// responsiveBroker is the address of a broker that has recently responded, or "" if none has. Config changes and
+	// offset commits bootstrap from it, to avoid a frozen broker. askReplicas sets it.
 	responsiveBroker string
 	state            stateCopy
 	// producer is nil unless this instance has acquired the state topic for writing.
@@ -75,13 +75,14 @@ func (c *Client) connect() (err error) {
 		return nil
 	}
 	maxVersions := map[kmsg.Key]int16{
-		// Later versions of these two requests use a batched format.
+		// Cap the next two requests at version 3. Later versions use a batched format, which this package does not
+		// build.
 		kmsg.FindCoordinator:    3,
 		kmsg.AddPartitionsToTxn: 3,
-		// Later versions of these two requests select the transaction protocol of KIP-890, which older brokers lack.
+		// Cap Produce and EndTxn: later versions select the transaction protocol of KIP-890, which older brokers lack.
 		kmsg.Produce: 11,
 		kmsg.EndTxn:  4,
-		// With a later version, brokers report the authorized operations only for classic groups.
+		// Cap DescribeGroups: above version 5, brokers report the authorized operations only for classic groups.
 		kmsg.DescribeGroups: 5,
 	}
 	versions := kversion.Stable()
@@ -98,9 +99,9 @@ type metadata struct {
 	topics  map[string]kmsg.MetadataResponseTopic
 }
 
-// metadata requests fresh metadata for the topics: for all topics if the list is nil, and for none if it is empty. While
-// there is no response, it repeats the request every nextBrokerAfter, and the first response or error decides. It sends
-// a raw request, because kadm would answer from kgo's cache.
+// metadata requests fresh metadata for the topics: for all topics if the list is nil, and for none if it is empty.
+// While there is no response, it asks another broker every nextBrokerAfter, and returns the first response or error. It
+// sends a raw request, because kadm would answer from kgo's cache.
 func (c *Client) metadata(ctx context.Context, topics []string) (metadata, error) {
 	if err := c.connect(); err != nil {
 		return metadata{}, err
@@ -122,8 +123,8 @@ func (c *Client) metadata(ctx context.Context, topics []string) (metadata, error
 			}
 		}()
 		select {
+		// With no response yet, loop to ask another broker too. The earlier requests stay in flight.
 		case <-time.After(nextBrokerAfter):
-			// Ask another broker too. The earlier requests stay in flight.
 		case <-ctx.Done():
 			return metadata{}, requestFailed(ctx.Err())
 		case r := <-results:
@@ -185,8 +186,8 @@ type reply[R kmsg.Response] struct {
 }
 
 // askReplicas sends one request to each broker that has a replica of the topics in m, in parallel, and returns the
-// replies by broker ID. The function request builds the request from the broker's partitions by topic. After the first
-// successful response, the other brokers get only slowBrokerWait, and its sender becomes c.responsiveBroker.
+// replies by broker ID. The function request builds the request from the broker's partitions by topic. The first broker
+// to respond is saved as c.responsiveBroker, and the others then have slowBrokerWait left to respond.
 func askReplicas[R kmsg.Response](ctx context.Context, c *Client, m metadata, request func(broker int32, partitions map[string][]int32) kmsg.Request) map[int32]*reply[R] {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

@@ -52,8 +52,8 @@ func (c *Client) Acquire(ctx context.Context) (map[string][]byte, error) {
 	}
 	topicID := c.state.id
 	p := &producer{coordinator: unknownCoordinator}
-	// If there is no coordinator, check whether there can ever be one. Any other error is left to the next request,
-	// which looks for the coordinator again.
+	// If no transaction coordinator is available, the check below finds out whether the cluster has too few brokers
+	// ever to have one. Any other error is ignored here, because initProducer looks for the coordinator again.
 	err := c.findCoordinator(ctx, p)
 	if errors.Is(err, kerr.CoordinatorNotAvailable) {
 		if err := c.checkTransactionLog(ctx, c.state.partition.Leader); err != nil {
@@ -69,11 +69,14 @@ func (c *Client) Acquire(ctx context.Context) (map[string][]byte, error) {
 	if err != nil {
 		return nil, explain(err, acl.ReadState, c.stateTopic)
 	}
-	c.state.values = nil // Read from the start, because the old copy may have missed a tombstone or a truncation.
+	// Discard the in-memory copy of the state topic, which may have missed a tombstone or a truncation, so that the
+	// whole topic is read again.
+	c.state.values = nil
 	if err := c.readStateTopic(ctx, end); err != nil {
 		return nil, err
 	}
-	if c.state.id == topicID { // If the topic was created anew meanwhile, Commit must wait for another Acquire.
+	// Become the writer only if the state topic was not deleted and created again during this call.
+	if c.state.id == topicID {
 		c.producer = p
 	}
 	return c.state.cloneValues(), nil
@@ -91,8 +94,9 @@ func (c *Client) initProducer(ctx context.Context, p *producer) error {
 	})
 }
 
-// checkCompacted returns an error unless the broker confirms that the state topic's cleanup.policy is exactly "compact".
-// Under any other policy, retention could delete the saved original values.
+// checkCompacted returns an error unless the broker confirms that the state topic's cleanup.policy is exactly
+// "compact". Under any other policy, Kafka could delete the records in which protect saves each topic's original
+// retention.
 func (c *Client) checkCompacted(ctx context.Context, broker int32) error {
 	const key = "cleanup.policy"
 	request := &kmsg.DescribeConfigsRequest{Resources: []kmsg.DescribeConfigsRequestResource{
@@ -260,8 +264,8 @@ func (c *Client) produce(ctx context.Context, p *producer, values map[string][]b
 func (p *producer) encodeBatch(values map[string][]byte) []byte {
 	const (
 		transactional = 1 << 4 // This bit of the batch's attributes marks it as transactional.
-		// These are the byte positions of the length field and the CRC field in the encoded batch. Each of the two
-		// fields covers all bytes after itself.
+		// These are the start and end byte positions of the length field and the CRC field in the encoded batch. Each
+		// field is computed over all bytes that follow it.
 		lengthAt, lengthEnd = 8, 12
 		crcAt, crcEnd       = 17, 21
 	)
@@ -274,7 +278,7 @@ func (p *producer) encodeBatch(values map[string][]byte) []byte {
 	}
 	for i, key := range slices.Sorted(maps.Keys(values)) {
 		record := kmsg.Record{OffsetDelta: int32(i), Key: []byte(key), Value: values[key]}
-		// A record's length excludes the length field itself, which is still 0 in this trial encoding.
+		// Encode the record once to measure it, and subtract the size of its length field, which is still 0.
 		record.Length = int32(len(record.AppendTo(nil)) - kbin.VarintLen(0))
 		batch.Records = record.AppendTo(batch.Records)
 	}

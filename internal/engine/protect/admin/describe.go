@@ -95,9 +95,9 @@ func (m metadata) checkTopicID(name string) error {
 }
 
 // configsRequest returns a DescribeConfigs request for the retention limits of the topics in partitions, and for the
-// broker's own retention configs. The latter are needed to learn the default, because Kafka lists no synonym of
-// retention.ms unless log.retention.ms is set. It is a raw request, because kadm cannot ask a given broker for a
-// topic's configs.
+// broker's log.retention.* configs. Those are needed to learn the default, because the config synonyms of a topic's
+// retention.ms omit log.retention.minutes and log.retention.hours. It is a raw request, because kadm cannot ask a given
+// broker for a topic's configs.
 func configsRequest(broker int32, partitions map[string][]int32) kmsg.Request {
 	brokerResource := kmsg.DescribeConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: strconv.Itoa(int(broker))}
 	var keys []string
@@ -164,7 +164,7 @@ func limitsOf(r *reply[*kmsg.DescribeConfigsResponse], topic string) (map[topicc
 		}
 		value, err := strconv.ParseInt(*config.Value, 10, 64)
 		setting := topicconfig.Setting{Value: value, Source: model.ConfigSource(config.Source)}
-		defaultValue := value // An inherited value is itself the default.
+		defaultValue := value // Unless the topic overrides the limit, its value is the broker default.
 		if err == nil && !setting.Inherited() {
 			defaultValue, err = inheritedValue(key, config.ConfigSynonyms, brokerConfigs)
 		}

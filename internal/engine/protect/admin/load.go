@@ -36,13 +36,13 @@ const (
 // there. If values is nil, a read begins at the log start offset. That is so at first, for a new topic ID, after an
 // offset out of range, and in every Acquire.
 //
-// A successful Metadata request sets located. A failed read clears it, and so does every Fetch of a version that cannot
-// detect a re-created topic.
+// The field located says that the topic's ID and leader need no new Metadata request. A failed read clears it, and so
+// does every Fetch of a version that cannot detect a re-created topic.
 type stateCopy struct {
 	// id is the topic ID, or zero if the topic has never been found.
 	id        [16]byte
 	partition kmsg.MetadataResponseTopicPartition
-	// located is set while id and partition can be used without a new Metadata request.
+	// located is set while the state topic's ID and leader can be used without a new Metadata request.
 	located    bool
 	values     map[string][]byte
 	nextOffset int64
@@ -89,7 +89,8 @@ func (c *Client) locateStateTopic(ctx context.Context) error {
 				c.stateTopic, min(3, len(m.brokers))),
 		}
 	case errors.As(err, new(*DeniedError)):
-		// Describe was denied. The error asks for Read, which is needed anyway and implies Describe.
+		// The Describe ACL is missing. Report Read as missing instead, because it is needed anyway and implies
+		// Describe.
 		return &DeniedError{acl.ReadState, c.stateTopic}
 	case err != nil:
 		return err
@@ -146,7 +147,7 @@ func (c *Client) readStateTopic(ctx context.Context, minEnd int64) (err error) {
 		if pauseBeforeRetry(ctx) {
 			continue
 		}
-		// The time is up.
+		// ctx has ended or is about to, so report why the read did not finish.
 		if state.nextOffset < lastStable {
 			// There are records to read, but the responses are empty, as happens when a quota throttles the client.
 			return requestFailed(context.DeadlineExceeded)
@@ -166,7 +167,8 @@ func (c *Client) fetch(ctx context.Context) (lastStable int64, err error) {
 	if len(response.Topics) != 1 || len(response.Topics[0].Partitions) != 1 {
 		return 0, cmp.Or(kerr.ErrorForCode(response.ErrorCode), errIncomplete)
 	}
-	// An older version of Fetch does not notice a re-created topic, so the next read must check the topic ID itself.
+	// A Fetch that names the topic by its ID fails if the topic was re-created. Older versions do not, so after one of
+	// them, clear located to make the next read check the ID with a Metadata request.
 	state.located = response.Version >= firstFetchVersionByID
 	options := kgo.ProcessFetchPartitionOpts{Offset: state.nextOffset, IsolationLevel: kgo.ReadCommitted(), Topic: c.stateTopic}
 	fetched, next := kgo.ProcessFetchPartition(options, &response.Topics[0].Partitions[0], kgo.DefaultDecompressor(), nil)

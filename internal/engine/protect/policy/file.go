@@ -33,8 +33,8 @@ func ReadFile(path string) (*Policy, error) {
 	return p, nil
 }
 
-// Decode parses the YAML text of a policy. A policy permits writes to Kafka, so Decode is strict: a mistake that causes
-// only a warning in the alert overrides file is an error here.
+// Decode parses the YAML text of a policy. A policy permits writes to Kafka, so every mistake in it, such as an unknown
+// key, is an error and not just a warning.
 func Decode(text []byte) (*Policy, error) {
 	if err := input.MaxSettings.Check(int64(len(text))); err != nil {
 		return nil, err
@@ -66,7 +66,7 @@ func readPolicy(document *yaml.Node) (*Policy, error) {
 		case "state_topic":
 			p.StateTopic, err = readScalar(f.Value, parseStateTopic)
 		case "dry_run":
-			p.DryRun, err = readScalar(f.Value, input.Switch)
+			p.DryRun, err = readScalar(f.Value, input.Switch) // input.Switch parses a boolean.
 		case "min_free":
 			p.MinFree, err = readScalar(f.Value, parseMinFree)
 		case "rules":

@@ -23,17 +23,19 @@ type Policy struct {
 type Rule struct {
 	// Topic and Group are patterns that must match a whole name.
 	Topic, Group *regexp.Regexp
-	// Topics and Groups list the plain names among the alternatives of the patterns Topic and Group.
+	// Topics and Groups list the literal names in the patterns Topic and Group, such as "a" and "b" in "a|b|c.*".
 	Topics, Groups []string
 	// Caps are the highest retention.ms and retention.bytes that protect may write. A cap that the rule omits is 0.
 	Caps topicconfig.Limits
 	// MaxDuration is how long the retention may stay raised.
 	MaxDuration model.Millis
-	// Page is false if a protected group should page only when its protection is about to end.
+	// Page says whether a group at risk still causes a page although protect raises the retention for it. If Page is
+	// false, the group causes a page only when that protection is about to end.
 	Page bool
 	// Lead is how long before the earliest possible loss protect raises the retention. 0 selects the default.
 	Lead model.Millis
-	// ReleaseAfter is how long the groups must stay recovered before protect restores the original retention.
+	// ReleaseAfter is how long the groups' lag must stay below a quarter of the original retention before protect
+	// restores that retention.
 	ReleaseAfter model.Millis
 	// RestoreOffsets lets protect commit the offsets of the rule's groups again after they have expired.
 	RestoreOffsets bool
@@ -44,7 +46,8 @@ func (r *Rule) Matches(group, topic string) bool {
 	return r.Topic.MatchString(topic) && r.Group.MatchString(group)
 }
 
-// DefaultReleaseAfter, 15 minutes, is the ReleaseAfter of a rule that does not set release_after.
+// DefaultReleaseAfter is how long protect waits, after the groups have caught up, before it restores the original
+// retention. It applies to a rule that does not set release_after.
 const DefaultReleaseAfter = model.Millis(15 * 60_000)
 
 // RuleFor returns the first rule that matches the group and the topic, or nil if no rule does.

@@ -98,8 +98,8 @@ func readPattern(n *yaml.Node) (pattern *regexp.Regexp, literals []string, err e
 	if strings.TrimSpace(text) == "" {
 		return nil, nil, errors.New("is blank; give a name, or '.*' for all")
 	}
-	// The text must compile on its own. Otherwise "a)|(b" would close the brackets that WholeName puts around it, and
-	// match a part of a name.
+	// Check that the text compiles before it is wrapped in anchors and parentheses below. Otherwise a text such as
+	// "a)|(b" would escape the parentheses, and match a part of a name.
 	if _, err := input.Pattern(text); err != nil {
 		return nil, nil, err
 	}
