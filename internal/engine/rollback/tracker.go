@@ -108,8 +108,8 @@ func (r *record) raised() bool {
 type Input struct {
 	Poll
 	Verdicts []verdict.Verdict
-	// Extended holds the original settings of each topic whose retention protect has raised. That includes a topic that
-	// protect has restored, as long as the snapshot may still show the raised retention.
+	// Extended holds the original settings of each topic whose retention protect has raised. A topic that protect has
+	// just restored has a nil entry for as long as the snapshot may still show the raised retention.
 	Extended map[string]Originals
 	// ExtendedUnknown is set while protect cannot read its state topic. Extended, the map of the topics whose retention
 	// protect has raised, may then be incomplete.
