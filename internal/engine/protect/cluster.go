@@ -39,8 +39,9 @@ type Cluster interface {
 	Describe(ctx context.Context, topics []string) map[string]Description
 	// LogDirs returns the log directories whose free space could be read. The error explains why others are missing.
 	LogDirs(ctx context.Context, topics []string) ([]LogDir, error)
-	// Alter changes the limits of each topic together, and returns the errors by topic. For an inherited setting, it
-	// deletes the topic's override. Alter sends nothing after ctx has ended.
+	// Alter changes retention.ms and retention.bytes of a topic together, for each topic in changes, and returns the
+	// errors by topic. For an inherited setting, it deletes the topic's override. Alter sends nothing after ctx has
+	// ended.
 	Alter(ctx context.Context, changes map[string]map[topicconfig.Key]topicconfig.Setting) map[string]error
 	// FetchOffsets returns a group's committed offsets on a topic, by partition. The result is empty if the group does
 	// not exist.
@@ -57,11 +58,12 @@ type Commit struct {
 	Metadata string       `json:"metadata,omitempty"`
 }
 
-// Store reads and writes the state topic, as a map from each key to its last committed value.
+// Store reads and writes the state topic, the Kafka topic in which protect keeps its own state. It presents that topic
+// as a map from each message key to the last value that a transaction has committed for it.
 type Store interface {
-	// Load returns the values by key, and writes nothing. The result may lack the latest commits.
+	// Load returns the state topic's values by key, and writes nothing. The result may lack the latest transactions.
 	Load(ctx context.Context) (map[string][]byte, error)
-	// Acquire fences all other writers, and then returns everything that was committed.
+	// Acquire fences all other writers of the state topic, and then returns the last committed value of every key.
 	Acquire(ctx context.Context) (map[string][]byte, error)
 	// Commit writes all values or none. A nil value deletes its key. After an error, the values may or may not have
 	// been written, and Acquire must precede the next Commit.

@@ -14,9 +14,9 @@ type configs map[topicconfig.Key]Config
 
 var errDisagree = errors.New("its replicas have different limits")
 
-// agreedLimits merges the replicas' configs into one for each limit. It fails unless all replicas have the same
-// override, or all inherit the limit. Where the brokers' defaults differ, it returns the config whose default keeps the
-// fewest records. mixedDefaults is set if the replicas inherit different values.
+// agreedLimits merges the replicas' configs into one for each limit, retention.ms and retention.bytes. It fails unless
+// all replicas have the same override, or all inherit the limit. Where the brokers' defaults differ, it returns the
+// config whose default keeps the fewest records. mixedDefaults is set if the replicas inherit different values.
 func (d Description) agreedLimits() (merged configs, mixedDefaults bool, err error) {
 	if d.Err != nil {
 		return nil, false, d.Err
@@ -44,9 +44,9 @@ func (d Description) agreedLimits() (merged configs, mixedDefaults bool, err err
 	return merged, mixedDefaults, nil
 }
 
-// reconcile updates the record to match the topic's actual config. A value that protect has sent counts as its own
-// whenever it shows up, until someone else changes that limit. lateRaise is set if such a value has shown up after the
-// extension had ended.
+// reconcile updates the record to match the topic's actual config. limit.Previous and limit.Next are the settings
+// before and after the last change. A value that protect has sent counts as protect's own whenever it shows up, until
+// someone else changes that limit. lateRaise is set if such a value has shown up after the extension had ended.
 func (r *Record) reconcile(now model.Instant, actual configs) (lateRaise bool) {
 	wasExtended := r.extended()
 	stillPending := false
@@ -89,7 +89,7 @@ func (r *Record) reconcile(now model.Instant, actual configs) (lateRaise bool) {
 	return lateRaise
 }
 
-// extended reports whether, according to the record, the topic may have a limit that protect has raised.
+// extended reports whether the topic may have a retention limit that protect has raised, judging by r alone.
 func (r *Record) extended() bool {
 	for i := range r.Limits {
 		if r.mayBeRaised(&r.Limits[i]) {
@@ -100,7 +100,7 @@ func (r *Record) extended() bool {
 }
 
 // mayBeRaised reports whether one of the record's limits may have a value that protect wrote. While a change is
-// pending, the topic may have the value from before or after that change.
+// pending, the topic may have the value from before that change (Previous) or from after it (Next).
 func (r *Record) mayBeRaised(limit *Limit) bool {
 	if limit.isOurs(limit.Next) {
 		return true

@@ -23,13 +23,13 @@ import (
 )
 
 const (
-	// stepTimeout bounds how long a step delays the publication of its poll.
+	// stepTimeout bounds one Controller.Step. The results of a poll are published only after its step has ended.
 	stepTimeout = 8 * time.Second
-	// writeWindow is how long after its decision a change may still be sent. A heartbeat lasts at least this long, so
-	// no other instance takes over in that time.
+	// writeWindow is how long after deciding on a change an instance may still send it to the brokers. The instance's
+	// heartbeat is valid for at least this long, so no other instance takes over in that time.
 	writeWindow = 5 * time.Second
-	// confirmReads is how often a step reads a changed config to see the change. Brokers show a change within about
-	// 100 ms, and a later step confirms a slower change.
+	// confirmReads is the most times that a step reads a config back after changing it. Brokers usually show a change
+	// within about 100 ms. If they take longer, a later step confirms the change.
 	confirmReads = 4
 	// firstConfirmPause is the wait before the first read of a changed config. The wait doubles with each read.
 	firstConfirmPause = 50 * time.Millisecond
@@ -63,12 +63,12 @@ type Controller struct {
 
 	journal journal
 	log     eventLog
-	memory  map[string]Memory // The previous step left this memory for each topic.
+	memory  map[string]Memory // The map has, by topic, what the previous step observed of the topic's extension.
 	// predictorOffsets are the saved offsets that the predictor was last given. It is nil before the first time.
 	predictorOffsets savedOffsets
 	acls             commitACLs
 	changeCounts     map[Reason]int64 // The map counts this process's config changes.
-	steps            int              // This many steps have begun.
+	steps            int              // This counts the steps, one for each poll, that this process has begun.
 }
 
 // step holds the input and the results of one run of a Controller, which follows one poll.
@@ -105,12 +105,12 @@ func (c *Controller) Step(ctx context.Context, p rollback.Poll) *Status {
 	access := readWrite
 	if c.Policy.DryRun {
 		access = readOnly
-		p.Reviser = nil // A dry run must change no verdict, so it does not revise the forecasts.
+		p.Reviser = nil // A dry run must not affect alerts, so it must not have the predictor redo its forecasts.
 	}
 	s := c.begin(ctx, p, nil, access)
 	mayWrite := !c.Policy.DryRun && c.journal.readErr == nil && !c.otherIsActive()
 	if mayWrite {
-		// An instance writes until a write succeeds, even without work, so that a missing ACL shows before it matters.
+		// Until a write has succeeded, act runs even without work, so that a missing ACL shows before it matters.
 		if s.hasWork() || s.hasOffsetWork() || !c.journal.writable {
 			s.act(ctx)
 		} else {
@@ -123,14 +123,15 @@ func (c *Controller) Step(ctx context.Context, p rollback.Poll) *Status {
 	return status
 }
 
-// Inspect returns the status and writes nothing.
+// Inspect decides on each topic as Step does, and returns the status, but writes nothing.
 func (c *Controller) Inspect(ctx context.Context, p rollback.Poll) *Status {
 	s := c.begin(ctx, p, nil, readOnly)
 	s.checkACLs(ctx)
 	return s.finish()
 }
 
-// Stop warns of the topics that stay extended, and lets another instance take over at once.
+// Stop logs a warning for each topic whose retention stays raised. It then writes a heartbeat that is valid for no
+// time, so that another instance can take over at once.
 func (c *Controller) Stop(ctx context.Context) {
 	c.log.stop(c.Logger)
 	if !c.journal.acquired {
@@ -142,7 +143,7 @@ func (c *Controller) Stop(ctx context.Context) {
 }
 
 // begin loads the state topic, and returns a step that has made its decisions but has written nothing. release is nil
-// except for the command protect release.
+// unless the user has run the command "protect release", which restores the original retention on request.
 func (c *Controller) begin(ctx context.Context, p rollback.Poll, release *ReleaseRequest, access access) *step {
 	c.journal.snapshot = p.Snapshot
 	c.journal.load(ctx, c.Store, c.Instance, c.now)
@@ -169,6 +170,7 @@ func (s *step) readAndDecide(ctx context.Context) {
 	state := s.journal.state
 	s.in.Now = s.now()
 	s.in.State = state
+	// Readers says which group must read which topic. The policy and the state topic add to the operator's settings.
 	s.in.Readers = &verdict.Readers{
 		Settings:  s.in.Readers.Settings,
 		Protected: func(group, topic string) bool { return state.protects(s.Policy, group, topic) },
@@ -184,9 +186,9 @@ func (s *step) readAndDecide(ctx context.Context) {
 	s.decide()
 }
 
-// tellPredictor gives the predictor the saved offsets and the skipped offset ranges from the state topic, if it may
-// lack them, as after a start. The step then decides on revised forecasts, in which each group that must read a
-// topic has a position there.
+// tellPredictor gives the predictor what the state topic has saved: the groups' offsets, and the offset ranges that
+// groups may have skipped. It does so only if the predictor may lack them, as after a start. The step then decides on
+// the forecasts that the predictor has redone with that knowledge.
 func (s *step) tellPredictor(stored savedOffsets) {
 	if s.in.Reviser == nil {
 		return
@@ -202,7 +204,8 @@ func (s *step) tellPredictor(stored savedOffsets) {
 	s.predictorOffsets = stored
 }
 
-// decide replaces the step's decisions, using the present time, the latest state and the failed changes.
+// decide computes the step's decisions anew, from the present time, the latest copy of the state topic, and the config
+// changes that have failed in this step.
 func (s *step) decide() {
 	s.in.Now = s.now()
 	s.in.State = s.journal.state
@@ -210,7 +213,8 @@ func (s *step) decide() {
 	s.decisions = Decide(&s.in)
 }
 
-// hasWork reports whether a topic's record must be written, or an extended topic requires a heartbeat.
+// hasWork reports whether a topic's Record must be written to the state topic, or a topic's retention is raised, in
+// which case this instance must keep sending heartbeats.
 func (s *step) hasWork() bool {
 	if len(s.uncommitted(withIntents).records) > 0 {
 		return true
@@ -218,7 +222,8 @@ func (s *step) hasWork() bool {
 	return slices.ContainsFunc(s.decisions, func(d Decision) bool { return d.Status.Extended })
 }
 
-// hasOffsetWork reports whether the saved offsets must be written, lack their metadata, or must be committed again.
+// hasOffsetWork reports whether any saved consumer offsets must be written to the state topic, still need their commit
+// metadata fetched, or have expired in Kafka and must be committed again.
 func (s *step) hasOffsetWork() bool {
 	return len(s.uncommitted(withIntents).offsets) > 0 ||
 		len(s.restorableReaders(lacksMetadata)) > 0 ||
@@ -233,7 +238,7 @@ func (s *step) decisionOn(topic string) *Decision {
 	return nil
 }
 
-// recordChoice says which record to write for a topic whose config is to change.
+// recordChoice says which Record to write to the state topic for a topic whose config is about to change.
 type recordChoice uint8
 
 const (
@@ -241,8 +246,9 @@ const (
 	withoutIntents                     // Write Decision.Record, which describes the config as it is.
 )
 
-// uncommitted returns the records and saved offsets that differ from the state topic's content. It also sets the
-// cluster ID in the records that it compares. choice says which record counts for a topic whose config is to change.
+// uncommitted returns the Records and saved offsets that have yet to be written to the state topic. It also sets the
+// cluster ID in the Records that it compares. For a topic whose config is about to change, choice selects between the
+// Record that announces the change (Intent) and the Record of the config as it is.
 func (s *step) uncommitted(choice recordChoice) update {
 	u := update{records: map[string]*Record{}, offsets: map[string]*SavedOffsets{}}
 	stored := &s.journal.stored
@@ -293,7 +299,8 @@ func (s *step) act(ctx context.Context) {
 		if !s.journal.acquire(ctx, s.Store) {
 			return
 		}
-		// A new heartbeat means that Load missed a commit, so the records may be newer than the configs that were read.
+		// If the heartbeat differs, the earlier load missed a write to the state topic. The decisions then rest on old
+		// state and possibly old configs, so they are made again.
 		if s.journal.state.Heartbeat != heartbeatBefore {
 			s.readAndDecide(ctx)
 		}
@@ -311,10 +318,11 @@ func (s *step) act(ctx context.Context) {
 	}
 }
 
-// changeConfigs commits the intents, sends the config changes, waits for the replicas to show them, and commits the
-// result. It reports whether the step may go on writing.
+// changeConfigs writes the intended config changes to the state topic, sends them to the brokers, waits for the
+// replicas to show them, and writes the result to the state topic. It reports whether the step may go on writing.
 func (s *step) changeConfigs(ctx context.Context) bool {
 	recordsChange := len(s.uncommitted(withIntents).records) > 0
+	// This write also renews the heartbeat, so it is made even if no Record has changed.
 	if !s.commit(ctx, withIntents) {
 		return false
 	}
@@ -333,7 +341,7 @@ func (s *step) changeConfigs(ctx context.Context) bool {
 	}
 	s.decide()
 	if ctx.Err() != nil {
-		return false // The next step commits the result.
+		return false // Time is up, so the next step writes the result to the state topic.
 	}
 	if s.uncommitted(withoutIntents).isEmpty() {
 		return true
@@ -359,7 +367,7 @@ func (s *step) send(ctx context.Context, changes limitChanges) {
 			s.configFailures[topic] = errTooLate
 			delete(changes, topic)
 		case !unchanged:
-			s.in.Topics[topic] = latest[topic] // The next decision sees what has changed.
+			s.in.Topics[topic] = latest[topic] // The config has changed, so the next decision uses the new one.
 			delete(changes, topic)
 		}
 	}

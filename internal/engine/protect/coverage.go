@@ -13,8 +13,8 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// Coverage is one line of the coverage report. It says whether protect would prevent a loss for a rule, or for a group
-// or topic that the rule names literally.
+// Coverage is one line of the coverage report. It says whether protect would prevent a loss for a rule of the policy,
+// or for a group or topic that the rule lists by its plain name rather than by a pattern.
 type Coverage struct {
 	Rule int // Rules are numbered from 1, in the order of the policy file.
 	// Group or Topic is set if the coverage is about that name. Both are empty if it is about the whole rule.
@@ -42,7 +42,7 @@ type coverage struct {
 	matched []judgedReader
 }
 
-// judgedReader says whether protect covers one group on one topic.
+// judgedReader says whether protect would keep one group from losing records on one topic.
 type judgedReader struct {
 	group, topic string
 	rule         *policy.Rule // This is the first rule that matches the group and topic.
@@ -50,8 +50,9 @@ type judgedReader struct {
 	cover        verdict.Cover
 }
 
-// newCoverage judges each group and topic that a rule matches, if the group is expected to read the topic, is exempt by
-// the overrides file, or is known only by its saved offsets.
+// newCoverage judges whether protect would prevent a loss, for each group and topic that a rule matches. It includes a
+// group that is expected to read the topic, that the overrides file exempts from reading it, or that is known only from
+// the offsets saved in the state topic. An element of s.in.readers is one group on one topic.
 func newCoverage(s *step) coverage {
 	c := coverage{step: s}
 	hasReader := map[groupTopic]bool{}
@@ -71,7 +72,8 @@ func newCoverage(s *step) coverage {
 			c.matched = append(c.matched, judged)
 		}
 	}
-	// A dry run's predictor is not given the saved offsets, so a group whose offsets have expired may have no reader.
+	// The loop adds groups that have saved offsets but are missing from s.in.readers. That can happen in a dry run
+	// after a group's offsets have expired, because the predictor is then not given the saved offsets.
 	for _, topic := range slices.Sorted(maps.Keys(s.in.saved)) {
 		for _, group := range slices.Sorted(maps.Keys(s.in.saved[topic].Groups)) {
 			if rule := s.Policy.RuleFor(group, topic); rule != nil && !hasReader[groupTopic{group, topic}] {
@@ -82,7 +84,8 @@ func newCoverage(s *step) coverage {
 	return c
 }
 
-// judge returns whether a topic would be raised when a group needs it and, if not, the reason.
+// judge returns whether a topic's retention would be raised when a group needs it and, if not, the reason. Quiet is set
+// if the rule says "page: false".
 func (c *coverage) judge(group, topic string, rule *policy.Rule) judgedReader {
 	whyNot := c.whyNotRaised(group, topic, rule)
 	return judgedReader{
@@ -91,8 +94,8 @@ func (c *coverage) judge(group, topic string, rule *policy.Rule) judgedReader {
 	}
 }
 
-// whyNotRaised says in a sentence why a topic would not be raised when a group needs it. It returns "" if the topic
-// would be raised, or never needs a raise.
+// whyNotRaised says in a sentence why a topic's retention would not be raised when a group needs it. It returns "" if
+// the topic would be raised, or never needs a raise.
 func (c *coverage) whyNotRaised(group, topic string, rule *policy.Rule) string {
 	settings := settingsOf(c.in.Snapshot, topic)
 	d := c.decisionOn(topic)
@@ -103,7 +106,7 @@ func (c *coverage) whyNotRaised(group, topic string, rule *policy.Rule) string {
 		return "The topic's config cannot be read."
 	case !settings.Limited():
 		return "" // Retention deletes nothing on this topic.
-	case d == nil: // The topic has no record and no group at risk, so this step did not decide on it.
+	case d == nil: // The step skipped the topic, as it has no entry in the state topic and no group at risk.
 		return obstacleUnder(c.in.Snapshot, rule, topic, topicconfig.LimitsOf(settings))
 	case d.Record != nil && (d.Record.ChangedByOthers || d.Record.isSuspended(group)):
 		return "The topic is not raised again until the group has recovered."
@@ -117,12 +120,13 @@ func (c *coverage) whyNotRaised(group, topic string, rule *policy.Rule) string {
 	return obstacleUnder(c.in.Snapshot, rule, topic, topicconfig.LimitsOf(settings))
 }
 
-// obstacleUnder says in a sentence why a rule cannot raise a topic that has the given limits: the topic is unsupported,
-// or a cap is missing or too low. It returns "" if the rule can raise the topic.
+// obstacleUnder says in a sentence why a rule cannot raise a topic's retention from the given limits: the topic is
+// unsupported, or the rule's cap on a limit is missing or too low. It returns "" if the rule can raise the retention.
 func obstacleUnder(s *model.Snapshot, rule *policy.Rule, topic string, limits topicconfig.Limits) string {
 	if why := cmp.Or(whyUnsupported(s, topic), missingCap(limits, rule)); why != "" {
 		return why
 	}
+	// A cap below the present value is an obstacle by itself. A cap at the value is one only if no limit can rise.
 	noLimitCanRise := highestAllowed(limits, rule) == limits
 	for _, key := range topicconfig.Keys() {
 		if !limits.Has(key) {
@@ -136,7 +140,8 @@ func obstacleUnder(s *model.Snapshot, rule *policy.Rule, topic string, limits to
 	return ""
 }
 
-// covers returns, for the verdicts, what protect can be counted on to do for each group on each topic.
+// covers returns, for each group and topic, whether protect will raise the retention and restore expired offsets. The
+// alerts take that into account.
 func (c *coverage) covers() map[groupTopic]verdict.Cover {
 	out := map[groupTopic]verdict.Cover{}
 	for _, r := range c.matched {
@@ -145,7 +150,8 @@ func (c *coverage) covers() map[groupTopic]verdict.Cover {
 	return out
 }
 
-// lines returns the coverage of each rule, followed by that of each group and topic that the rule names literally.
+// lines returns the lines of the coverage report: one for each rule, followed by one for each group and topic that the
+// rule lists by its plain name rather than by a pattern.
 func (c *coverage) lines() (lines []Coverage) {
 	for i := range c.Policy.Rules {
 		rule := &c.Policy.Rules[i]
@@ -184,8 +190,9 @@ func (r judgedReader) explain() string {
 	return "Group " + human.Escape(r.group) + " on topic " + r.topic + ": " + r.whyNot
 }
 
-// ruleLine returns the line for a whole rule. readers are all that the rule matches, even where an earlier rule applies.
-// A rule counts as covered if it protects any group, because a pattern may also match groups that it cannot protect.
+// ruleLine returns the coverage report's line for a whole rule. readers are the pairs of group and topic that the rule
+// matches, including those for which an earlier rule takes precedence. One protected group is enough for the rule to
+// count as covered, because its pattern may also match groups that cannot be protected.
 func (c *coverage) ruleLine(rule *policy.Rule, readers []judgedReader) Coverage {
 	own := filterReaders(readers, func(r judgedReader) bool { return r.rule == rule })
 	switch {
@@ -203,15 +210,15 @@ func (c *coverage) ruleLine(rule *policy.Rule, readers []judgedReader) Coverage 
 	return line
 }
 
-// groupLine returns the line for a group that a rule names literally. readers has the group on each of the rule's topics
-// that it reads. The group counts as covered only if it is covered on all those topics.
+// groupLine returns the coverage report's line for a group that a rule lists by name. readers has one element for each
+// of the rule's topics that the group reads. The group counts as covered only if it is protected on all those topics.
 func (c *coverage) groupLine(group string, readers []judgedReader) Coverage {
 	_, watched := c.in.Snapshot.Groups[group]
 	line := Coverage{Detail: "It has no committed offsets on the rule's topics."}
 	switch {
 	case len(readers) > 0:
 		line = lineOf(readers)
-		const onlyLiteralNames = false // The lookup must also find an override that matches the group by a pattern.
+		const onlyLiteralNames = false // With false, an override that matches the group by a pattern is found too.
 		required, isSet := c.in.Readers.Settings.Required(group, readers[0].topic, onlyLiteralNames)
 		if line.Covered && isSet && !required {
 			line.Detail += " required: false in the overrides file has no effect, because that entry does not name the group literally."
@@ -225,8 +232,8 @@ func (c *coverage) groupLine(group string, readers []judgedReader) Coverage {
 	return line
 }
 
-// topicLine returns the line for a topic that a rule names literally. readers are the rule's groups on that topic. The
-// topic counts as covered if any of those groups is covered.
+// topicLine returns the coverage report's line for a topic that a rule lists by name. readers are the rule's groups on
+// that topic. The topic counts as covered if any of those groups is protected.
 func (c *coverage) topicLine(topic string, readers []judgedReader) Coverage {
 	_, watched := c.in.Snapshot.Topics[topic]
 	line := Coverage{Detail: "None of the rule's groups reads it."}
@@ -244,8 +251,8 @@ func (c *coverage) topicLine(topic string, readers []judgedReader) Coverage {
 	return line
 }
 
-// lineOf returns a covered line that counts the readers' groups and topics, if all readers are covered. Otherwise the
-// line explains the first reader that is not covered.
+// lineOf returns a line of the coverage report for the given pairs of group and topic. If all are protected, the line
+// counts the groups and topics. Otherwise it explains why the first unprotected pair is not covered.
 func lineOf(readers []judgedReader) Coverage {
 	groups, topics := map[string]bool{}, map[string]bool{}
 	for _, r := range readers {

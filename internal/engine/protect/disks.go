@@ -12,14 +12,15 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// freeSpaceTolerance is by how much two readings of one file system's free space may differ, as a share of its size.
+// freeSpaceTolerance is how much the free space of two log dirs may differ, as a share of their total space, for them
+// to still count as being on the same file system.
 const freeSpaceTolerance = 1e-4
 
 // fileSystem is the storage that one or more log dirs share.
 type fileSystem struct {
 	LogDir                        // The first log dir supplies the file system's name, size and free space.
 	replicas map[string][]replica // The map lists the replicas on this file system, by topic.
-	// reserved has, by topic, how many more bytes the topic's logs may take here until its extension ends.
+	// reserved has, by topic, how many more bytes the topic's logs may take here while its retention stays raised.
 	reserved map[string]model.Bytes
 }
 
@@ -30,7 +31,7 @@ type replica struct {
 	size   model.Bytes
 }
 
-// disks is the disk budget that all extensions share during one call of Decide.
+// disks is the disk budget that all topics with a raised retention share during one call of Decide.
 type disks struct {
 	in      *Input
 	topics  []*topic
@@ -88,18 +89,19 @@ func (d *disks) meanRate(r replica) float64 {
 	return outlook.ByteRate.Or(0)
 }
 
-// sustainedRate tracks a partition's highest produce rate during an extension. Each rate is averaged over at least a
-// whole period, so that one large batch does not count as a lasting rate. The zero value has no period yet. A period
-// begins at the first reading of a log with records, and again at the first reading after the last period has passed.
+// sustainedRate tracks a partition's highest produce rate while the topic's retention is raised. Time is divided into
+// measuring periods, and the bytes written in one are averaged over at least its full length, so that one large batch
+// does not count as a lasting rate. The first period begins when the log is first seen with records, and each further
+// period at the first reading after the previous one has passed. In the zero value, no period has begun.
 //
 // Invariant: peak never falls.
 type sustainedRate struct {
-	peak        float64       // The peak is in bytes per second.
-	periodStart model.Instant // The present period began at this time.
+	peak        float64       // This is the highest produce rate so far, in bytes per second.
+	periodStart model.Instant // The present period of measuring the rate began at this time.
 	startLogEnd model.Offset  // The partition had this log end offset at periodStart.
 }
 
-// updateRates updates the sustained rate of each partition in the topic's memory.
+// updateRates updates the highest sustained produce rate of each of the topic's partitions, in t.out.Memory.
 func (d *disks) updateRates(t *topic) {
 	rates := map[int32]sustainedRate{}
 	maps.Copy(rates, t.out.Memory.rates)
@@ -111,8 +113,9 @@ func (d *disks) updateRates(t *topic) {
 	t.out.Memory.rates = rates
 }
 
-// nextRate returns a partition's sustained rate after one more reading of a replica. The peak is at least the log's
-// mean rate, and at least the rate in the present period, which is as long as the default lead time.
+// nextRate returns a partition's highest sustained produce rate, updated with one more reading of a replica. The peak
+// rises to the log's mean rate, or to the rate in the present measuring period, if either is higher. A period lasts as
+// long as the default lead time (how long before a possible loss protect acts), which LeadTime returns for 0.
 func (d *disks) nextRate(rate sustainedRate, r replica) sustainedRate {
 	rate.peak = max(rate.peak, d.meanRate(r))
 	partition := d.in.Snapshot.Partitions[r.PartitionKey]
@@ -142,9 +145,9 @@ func (d *disks) checkInterval(broker model.BrokerID) model.Millis {
 	return settings.CheckInterval
 }
 
-// growth returns how much a topic's logs on a file system can grow under the given limits, in an extension that lasts
-// until end. Each log grows at its highest sustained rate until the limits hold its size steady, or until the retention
-// check after the end has removed its files.
+// growth returns how much a topic's logs on a file system can grow if the topic has the given retention limits until
+// end. Each log grows at its highest sustained produce rate until the limits hold its size steady, but at most until
+// the first retention check after end has removed its files.
 func (d *disks) growth(fs *fileSystem, t *topic, limits topicconfig.Limits, end model.Instant) (sum model.Bytes) {
 	for _, r := range fs.replicas[t.name] {
 		rate := t.out.Memory.rates[r.Partition].peak
@@ -171,8 +174,8 @@ func (d *disks) freedByRestore(fs *fileSystem, t *topic) (sum model.Bytes) {
 	return sum
 }
 
-// extraBytes estimates what all replicas of a topic hold beyond its original retention. The result is unknown if the
-// topic's settings or the size of any replica is unknown.
+// extraBytes estimates how many bytes all replicas of a topic hold beyond what its original retention would keep. The
+// result is unknown if the topic's settings or the size of any replica is unknown.
 func (d *disks) extraBytes(t *topic) model.Maybe[model.Bytes] {
 	var sum model.Bytes
 	for _, fs := range d.systems {
@@ -245,12 +248,13 @@ func (d *disks) fileSystemTooSmall(t *topic, limits topicconfig.Limits, end mode
 	return ""
 }
 
-// minShareFreed is how much a restore must free to justify losing records, as a share of the space by which a file
-// system is below half of min_free.
+// minShareFreed is the least that ending a raised retention must free to justify losing records. It is a share of the
+// shortfall, which is half of the policy's min_free minus the file system's free space.
 const minShareFreed = 0.1
 
-// restoreForSpace decides to end the largest extension on each file system that has less than half of min_free. If that
-// would free too little, all extensions there stay, and their topics are marked so that they report the file system.
+// restoreForSpace handles each file system whose free space is below half of min_free. It decides to restore the
+// original retention of the topic for which that frees the most. If even that would free too little, it restores no
+// topic there, and sets lowFileSystem on the extended topics so that they report the shortage.
 func (d *disks) restoreForSpace() {
 	for _, fs := range d.systems {
 		free, candidates := d.freeSpaceAndExtensions(fs)
@@ -283,7 +287,7 @@ func (d *disks) freeSpaceAndExtensions(fs *fileSystem) (free model.Bytes, extend
 		}
 		timeToDelete := d.checkInterval(fs.Broker) + t.settings.FileDeleteDelay + 2*d.in.Interval
 		switch {
-		case t.out.Intent != nil: // The intent is a restore, because raises are decided later.
+		case t.out.Intent != nil: // This decision restores the original retention, because raises are decided later.
 			free += d.freedByRestore(fs, t)
 		case t.extended && t.actualConfig != nil:
 			extended = append(extended, t)

@@ -11,7 +11,7 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// recoveredBelowShare is the share of the original retention that a group's lag must fall below to count as recovered.
+// A group counts as recovered once its lag takes up less than recoveredBelowShare of the topic's original retention.
 const recoveredBelowShare = 0.25
 
 // byGroup iterates over a report that is sorted by group. For each group, it yields the index in r.Pairs of the group's
@@ -43,8 +43,9 @@ func pairsOf(r *predictor.Report, group string) []predictor.Forecast {
 	return r.Pairs[from:to]
 }
 
-// assessGroups finds the groups that need a raise, and updates the record's groups. If the topic is extended, it also
-// updates the end of the extension, and judges whether a restore would be safe.
+// assessGroups finds the groups that need a higher retention, and updates the groups in the topic's Record. If the
+// retention is raised already, it also updates when that raise ends, and judges whether going back to the original
+// retention would be safe. safety.Unknown collects the reasons why a loss cannot be ruled out.
 func (t *topic) assessGroups() {
 	t.out.Memory = t.in.Memory[t.name]
 	safety := &t.out.Safety
@@ -79,8 +80,9 @@ func (t *topic) assessGroups() {
 	}
 }
 
-// staysSuspended reports whether a suspended group has yet to recover, or its offsets cannot be read. Recovery is
-// measured against the limits from before the extension, even if someone else has changed them since.
+// staysSuspended reports whether a suspended group, for which the retention is not raised until it has caught up,
+// remains so. It does if it is still behind or its offsets cannot be read. Its lag is measured against the limits from
+// before the extension, even if someone else has changed them since.
 func (t *topic) staysSuspended(g Group) bool {
 	if offsetsUnreadable(&t.in.Poll, g.Name) {
 		return true
@@ -92,9 +94,10 @@ func (t *topic) staysSuspended(g Group) bool {
 	return !t.groupRecovered(pairsOf(t.reportUnder(original), g.Name))
 }
 
-// canLeaveRecord reports whether a group can be removed from the topic's record. During an extension, a group leaves
-// if it is exempt from reading the topic or its offsets were deleted. After an extension, a group stays while it is
-// suspended, and while an unsafe restore pages, because that page is addressed to the record's groups.
+// canLeaveRecord reports whether a group can be removed from the topic's entry in the state topic. While the retention
+// is raised, a group leaves if it is exempt from reading the topic or its offsets were deleted. Afterwards, a group
+// stays while it is suspended, that is, must catch up before the next raise. It also stays while a restore that may
+// have lost records is being alerted on, because that alert names the entry's groups.
 func (t *topic) canLeaveRecord(g Group) bool {
 	if !t.extended {
 		return !g.Suspended && !t.record.endedUnsafely(t.in.Now)
@@ -110,7 +113,8 @@ func (t *topic) canLeaveRecord(g Group) bool {
 	return hadOffsets && t.in.hasNoOffsets(g.Name, t.name)
 }
 
-// isExempt reports whether a group need not read the topic, because of the overrides file or the group's name.
+// isExempt reports whether a group need not read the topic: the overrides file says "required: false", or the group has
+// no members and has the default name of a Kafka tool.
 func (t *topic) isExempt(group string) bool {
 	return t.in.Readers.Of(t.in.Snapshot, group, t.name).Exempt()
 }
@@ -118,15 +122,18 @@ func (t *topic) isExempt(group string) bool {
 // hasOffset reports whether a forecast rests on a committed offset, or on an offset that has expired.
 func hasOffset(f predictor.Forecast) bool { return f.Position.IsKnown() || f.ExpiredUnread.IsKnown() }
 
-// groupRecovered reports whether a group could do without the extension. pairs are its forecasts under the topic's
-// original retention. For a group that is required to read the topic, they cover every partition with unread records,
-// even where the group has no committed offset.
+// groupRecovered reports whether a group has caught up enough to do without the raised retention. pairs are its
+// forecasts, one for each partition, under the topic's original retention. For a group that is required to read the
+// topic, they cover every partition with unread records, even where the group has no committed offset.
 func (t *topic) groupRecovered(pairs []predictor.Forecast) bool {
 	for i := range pairs {
 		f := &pairs[i]
+		// A partition counts only if the group is expected to read it.
 		if !verdict.Reads(f) {
 			continue
 		}
+		// An expired offset with no record after it is not behind. Used is the share of the retention that the lag
+		// takes up.
 		expiredAtLogEnd := f.ExpiredUnread == model.Known[model.Offset](0)
 		isBehind := !expiredAtLogEnd && f.Used.Or(1) >= recoveredBelowShare // An unknown share counts as behind.
 		if isBehind || !t.in.HasFreshOffsets(f) {
@@ -136,9 +143,9 @@ func (t *topic) groupRecovered(pairs []predictor.Forecast) bool {
 	return true
 }
 
-// updateGroups adds to a record the groups that depend on the extension and match a rule. For each group of the record,
-// it notes what the group may have skipped and whether it has offsets. It also moves the record's end to the longest
-// max_duration of the groups' rules, but never to an earlier time.
+// updateGroups adds to a Record the groups that depend on the raised retention and match a rule. For each group of the
+// Record, it notes which offsets the group may have skipped and whether it has offsets. It also moves record.End to
+// record.Start plus the longest max_duration of the groups' rules, but never to an earlier time.
 func (t *topic) updateGroups(record *Record) {
 	for _, name := range t.dependentGroups() {
 		if record.group(name) == nil && t.in.Policy.RuleFor(name, t.name) != nil {
@@ -159,8 +166,8 @@ func (t *topic) updateGroups(record *Record) {
 	}
 }
 
-// dependentGroups returns the groups that would lose records in a restore, need a raise, or may have skipped records
-// that they can still read. A name may occur more than once.
+// dependentGroups returns the groups that depend on a raised retention: they would lose records under the original
+// retention, need a raise, or may have skipped records that are still in the log. A name may occur more than once.
 func (t *topic) dependentGroups() []string {
 	names := slices.Clone(t.out.Safety.Losing)
 	for _, n := range t.needs {

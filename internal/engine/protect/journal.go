@@ -22,28 +22,32 @@ const loadTimeout = stepTimeout / 2
 //     goes back to following when a write fails, when load finds a heartbeat that is not this instance's, or when the
 //     Controller has nothing to write or stops.
 //
-// Invariant: the copy has no value of another cluster, and keeps the record of an extension even if the state topic
-// loses that record.
+// Invariant: the copy has no entry that was written on another Kafka cluster and mirrored into this state topic. It
+// keeps the Record of a topic with a raised retention even if the state topic loses that Record.
 type journal struct {
-	// stored is what the state topic holds for this cluster.
+	// stored is what the state topic holds, without the entries that were mirrored into it from another Kafka cluster.
 	stored State
-	// state is stored plus the values that the state topic has lost by accident. The next commit writes those again.
+	// state is the field stored plus the entries that the state topic has lost by accident, as when it was recreated.
+	// The next commit writes those entries again.
 	state    State
 	everRead bool // The state topic has been read at least once.
-	// snapshot is the last poll. Its cluster ID and topic IDs tell this cluster's values from another cluster's.
+	// snapshot is the last poll. Its cluster ID and topic IDs show which entries of the state topic were written on
+	// this Kafka cluster, and which were mirrored from another.
 	snapshot *model.Snapshot
-	// otherClusterWroteAt is when the latest value of another cluster was written, or 0.
+	// MirrorMaker 2 may copy another Kafka cluster's state topic into this one. otherClusterWroteAt is the latest time
+	// in any such copied entry that this process has seen, or 0 if it has seen none.
 	otherClusterWroteAt model.Instant
 	acquired            bool // This instance has fenced the other writers, and may commit.
-	writable            bool // The last write succeeded, or failed only because another instance had taken over.
+	writable            bool // The last write to the state topic succeeded, or failed only by being fenced.
 	// heartbeatSeenAt is when load last found a new heartbeat, by this process's clock.
 	heartbeatSeenAt model.Instant
 	// readErr and writeErr are the errors of the last read and the last write of the state topic, or nil.
 	readErr, writeErr error
 }
 
-// load refreshes the copy of the state topic without fencing any writer. After an error, the old copy stays and
-// readErr is set. instance is this process's name in the heartbeat.
+// load refreshes the copy of the state topic without fencing any writer. After an error, the old copy stays and readErr
+// is set. instance is this process's name in the heartbeat. The process keeps its right to write (j.acquired) only if
+// the loaded heartbeat is its own.
 func (j *journal) load(ctx context.Context, store Store, instance string, now func() model.Instant) {
 	ctx, cancel := context.WithTimeout(ctx, loadTimeout)
 	defer cancel()
@@ -56,7 +60,7 @@ func (j *journal) load(ctx context.Context, store Store, instance string, now fu
 	lastHeartbeat := j.state.Heartbeat
 	stillAcquired := j.acquired && loaded.Heartbeat.Instance == instance
 	if stillAcquired && loaded.Heartbeat != lastHeartbeat {
-		return // The loaded values lack this instance's latest commits, so the copy is newer.
+		return // The read missed this instance's latest writes, so the copy in memory is newer and stays.
 	}
 	j.adopt(loaded)
 	j.acquired = stillAcquired
@@ -65,9 +69,10 @@ func (j *journal) load(ctx context.Context, store Store, instance string, now fu
 	}
 }
 
-// adopt replaces the copy with what was read from the state topic. It keeps the old values that only an accident can
-// have removed: the state topic was recreated, or another cluster's value has overwritten this cluster's. A missing
-// heartbeat shows such an accident, and so does the missing record of an extension.
+// adopt replaces the copy in memory with what was read from the state topic. It keeps the old entries that only an
+// accident can have removed: the state topic was recreated, or an entry mirrored from another Kafka cluster has
+// overwritten this cluster's. protect never deletes the heartbeat, or the Record of a topic whose retention is raised,
+// so the lack of either shows such an accident.
 func (j *journal) adopt(loaded State) {
 	otherClusterWroteAt := loaded.dropOtherClusters(j.snapshot)
 	j.otherClusterWroteAt = max(j.otherClusterWroteAt, otherClusterWroteAt)
@@ -115,7 +120,8 @@ func (j *journal) acquire(ctx context.Context, store Store) bool {
 	return true
 }
 
-// update holds the values to write to the state topic, by topic name. A nil value deletes the topic's entry.
+// update holds the Records and saved offsets to write to the state topic, each keyed by the name of the topic that it
+// is about. A nil pointer deletes that entry.
 type update struct {
 	records map[string]*Record
 	offsets map[string]*SavedOffsets

@@ -6,8 +6,9 @@ import (
 	"kafka-retention-exporter/internal/engine/verdict"
 )
 
-// eventLog logs each problem, gap in the coverage and change that a dry run would make, at the step where it first
-// appears. It remembers only the events of the previous step, so an event that ends and returns is logged again.
+// eventLog logs three kinds of event, each at the step where it first appears: a problem, a group or topic that the
+// policy names but does not protect, and a change that a dry run would make. It remembers only the events of the
+// previous step, so an event that ends and returns is logged again.
 type eventLog struct {
 	logged map[Problem]bool // The previous step had these events. A Problem serves as the key for every kind of event.
 	last   *Status          // The previous step returned this status.

@@ -8,24 +8,27 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// need describes a group that matches a rule and could lose records so soon that the topic should be raised.
+// need describes a group that matches a rule and could lose records so soon that the topic's retention should be
+// raised.
 type need struct {
 	group string
 	rule  *policy.Rule
-	// pairIndexes locates the group's endangered partitions in the Pairs of the topic's reports. It is empty if the
-	// group's position is unknown, and the whole log is protected for it.
+	// pairIndexes has the index in predictor.Report.Pairs of each partition on which the group could lose records. It
+	// is empty if it is unknown what the group has read, in which case every record of the topic counts as unread.
 	pairIndexes []int
-	// lead is how long before earliestLoss the topic should be raised.
+	// lead is how long before earliestLoss the topic's retention should be raised.
 	lead model.Millis
 	// earliestLoss is the earliest time at which the group could lose records under the present limits.
 	earliestLoss model.Instant
-	// reportOnly is set if earliestLoss rests on stale offsets or is not a lower bound. Such a need causes no raise.
+	// reportOnly is set if earliestLoss rests on stale offsets, or is an estimate rather than a lower bound. Such a
+	// need is reported as a problem, but does not cause the retention to be raised.
 	reportOnly bool
 	// estimatedLoss is the likely time of the group's next loss. It equals earliestLoss if there is no estimate.
 	estimatedLoss model.Instant
 }
 
-// newNeed returns a group's need with no loss in sight. Its rule is nil unless the policy matches the group and topic.
+// newNeed returns a blank need for a higher retention: both its loss times are Forever until the caller lowers them.
+// Its rule is nil unless the policy matches the group and topic.
 func (t *topic) newNeed(group string) need {
 	n := need{group: group, earliestLoss: model.Forever, estimatedLoss: model.Forever}
 	if t.in.Policy.MatchesTopic(t.name) {
@@ -34,7 +37,8 @@ func (t *topic) newNeed(group string) need {
 	return n
 }
 
-// addFirstWithinLead adds to t.needs the first candidate, if any, that could lose records within its lead time.
+// addFirstWithinLead adds to t.needs the first candidate, if any, whose earliest possible loss is at most n.lead away,
+// so that it is time to raise the retention.
 func (t *topic) addFirstWithinLead(candidates ...need) {
 	for _, n := range candidates {
 		if n.earliestLoss <= t.in.Now.Add(n.lead) {
@@ -44,16 +48,17 @@ func (t *topic) addFirstWithinLead(candidates ...need) {
 	}
 }
 
-// leadTime returns how long before a forecast's earliest loss the topic should be raised. The rule's lead is cut to
-// half of max_duration, so that half of the extension is left for the time after that loss would have occurred.
+// leadTime returns how long before a forecast's earliest possible loss the retention should be raised. A raise lasts
+// for max_duration, so the rule's lead is cut to half of that. The other half is left for the time after that loss.
 func (t *topic) leadTime(f *predictor.Forecast, rule *policy.Rule) model.Millis {
 	wanted := t.in.LeadTime(f, rule.Lead)
 	shortened := min(wanted, rule.MaxDuration/2)
-	return t.in.LeadTime(f, shortened) // The second call applies the minimum of a few polls again.
+	return t.in.LeadTime(f, shortened) // LeadTime lengthens shortened again if it is less than a few poll intervals.
 }
 
-// addNeed adds a need for one group if it matches a rule and could lose records within the lead time. pairs are the
-// group's forecasts under the original retention, and firstIndex is the index of pairs[0] in the topic's reports.
+// addNeed notes in t.needs that a group needs a higher retention, if it matches a rule and could lose records within
+// the lead time. pairs are the group's forecasts under the original retention, one for each partition. firstIndex is
+// the index of pairs[0] in the Pairs of any report from t.reportUnder.
 //
 // A partition with stale offsets, or without a lower bound on its loss time, cannot justify a raise. Such partitions
 // form a need that is only reported, and only if none of the group's other partitions calls for a raise.
@@ -78,10 +83,11 @@ func (t *topic) addNeed(firstIndex int, pairs []predictor.Forecast) {
 		n := &toRaise
 		switch {
 		case !hasEarliestLoss && underPresent.State == model.Known(predictor.Lost):
-			continue // The group is below the log start, and the next deletion has not been estimated yet.
+			continue // The group's offset is below the log start, and the next deletion has no estimate yet.
 		case !hasEarliestLoss && t.in.Starting && t.in.HasFreshOffsets(underOriginal):
 			continue // A new process needs a few polls before it can forecast the earliest loss.
 		case !hasEarliestLoss:
+			// Stopped is the estimated loss time if the group stopped reading now. It is not a lower bound.
 			earliestLoss = underPresent.Stopped.Or(model.Forever)
 			n = &toReport
 		case !t.extended && t.awaitsDeletionEstimate(underPresent, earliestLoss):
@@ -99,34 +105,39 @@ func (t *topic) addNeed(firstIndex int, pairs []predictor.Forecast) {
 	t.addFirstWithinLead(toRaise, toReport)
 }
 
-// awaitsDeletionEstimate reports whether the first raise should wait until the partition's next deletion is estimated,
-// which takes a new process a few polls. The raise does not wait if the earliest loss could come first.
+// awaitsDeletionEstimate reports whether the first raise of a topic's retention should wait until the partition's next
+// segment deletion is estimated, which takes a new process a few polls. The raise waits only while the earliest
+// possible loss is further away than ShortestLead, the few polls that a raise takes.
 func (t *topic) awaitsDeletionEstimate(f *predictor.Forecast, earliestLoss model.Instant) bool {
 	outlook, _ := t.reportUnder(t.presentLimits).Outlook(f.Key.PartitionKey)
 	hasTime := earliestLoss > t.in.Now.Add(t.in.ShortestLead())
 	return t.in.Starting && !outlook.NextDeletion.IsKnown() && hasTime
 }
 
-// firstRaiseCanWait reports whether a partition deletes nothing for longer than both the lead time and a quarter of
-// max_duration, so that an extension would waste that time. This happens because the earliest loss by retention.ms is
-// a record's own expiry, while Kafka deletes whole segments, up to segment.ms later. The raise never waits once the
-// earliest loss by retention.bytes is within the lead time, because a traffic surge can bring that deletion forward.
-// pairIndex locates the group's partition in the Pairs of the topic's reports.
+// firstRaiseCanWait reports whether it is too early to begin raising the retention for a group's partition. A raise
+// lasts only for max_duration, so it waits while no deletion is due within the lead time or within a quarter of
+// max_duration. A deletion can be that far off because the earliest possible loss by retention.ms is a record's own
+// expiry, while Kafka deletes whole segments, up to segment.ms later. The raise never waits if retention.bytes could
+// cause a loss within the lead time, because a traffic surge can bring that deletion forward. pairIndex is the index of
+// the group's forecast for the partition in Report.Pairs.
 func (t *topic) firstRaiseCanWait(pairIndex int, lead model.Millis, rule *policy.Rule) bool {
 	present := t.reportUnder(t.presentLimits)
 	f := &present.Pairs[pairIndex]
 	outlook, _ := present.Outlook(f.Key.PartitionKey)
-	// If the next deletion or the loss time of a stopped group is unknown, the 0 prevents any wait.
+	// f.Earliest is the early edge of the predicted loss time, and f.Stopped is the loss time if the group stopped now.
+	// If NextDeletion or Stopped is unknown, the 0 puts firstDeletion in the past, so the raise does not wait.
 	firstDeletion := min(outlook.NextDeletion.Or(0), f.Earliest.Or(model.Forever), f.Stopped.Or(0))
 	if firstDeletion <= t.in.Now.Add(max(lead, rule.MaxDuration/4)) {
 		return false
 	}
 	bySizeOnly := t.reportUnder(t.presentLimits.With(topicconfig.RetentionMs, topicconfig.Unlimited))
+	// Floor is a lower bound on the loss time if the group stopped reading now.
 	return bySizeOnly.Pairs[pairIndex].Floor.Or(0) > t.in.Now.Add(lead)
 }
 
-// addNeedOfWholeLog adds a need for a group if any partition of the topic deletes a segment within the lead time. It
-// protects a group whose unread records have no forecast, because its offsets are unknown or it may have skipped them.
+// addNeedOfWholeLog notes that a group needs a higher retention if any partition of the topic deletes a segment within
+// the lead time. It is for a group whose unread records have no forecast, because its offsets are unknown or it may
+// have skipped records. If the group's offsets or a log end offset could not be read, the need is only reported.
 func (t *topic) addNeedOfWholeLog(group string) {
 	n := t.newNeed(group)
 	if n.rule == nil {
@@ -144,13 +155,14 @@ func (t *topic) addNeedOfWholeLog(group string) {
 	t.addFirstWithinLead(n)
 }
 
-// forecastWithLifetime returns a forecast with only a partition's record lifetime, which is all that LeadTime reads.
+// forecastWithLifetime returns a placeholder forecast to pass to LeadTime, which reads only Inputs.Lifetime: how long
+// the partition keeps a record.
 func forecastWithLifetime(lifetime model.Maybe[model.Millis]) *predictor.Forecast {
 	return &predictor.Forecast{Inputs: predictor.Inputs{Lifetime: lifetime}}
 }
 
-// earliestLossUnder returns the earliest time at which the group of a need could lose records under the given limits.
-// For a need that protects the whole log, that is the next deletion on any partition.
+// earliestLossUnder returns the earliest time at which n's group could lose records under the given retention limits.
+// If n lists no partitions, every record counts as unread, so the result is the next deletion on any partition.
 func (t *topic) earliestLossUnder(limits topicconfig.Limits, n *need) model.Instant {
 	report := t.reportUnder(limits)
 	earliestLoss := model.Forever
@@ -162,14 +174,15 @@ func (t *topic) earliestLossUnder(limits topicconfig.Limits, n *need) model.Inst
 	}
 	for _, i := range n.pairIndexes {
 		f := &report.Pairs[i]
+		// Without a lower bound, the estimated loss time if the group stopped now is used, or else n.earliestLoss.
 		fallback := f.Stopped.Or(n.earliestLoss)
 		earliestLoss = min(earliestLoss, rollback.EarliestLoss(report, f).Or(fallback))
 	}
 	return earliestLoss
 }
 
-// lossTime estimates when a group next loses records on a partition. If the group is below the log start already, or
-// its offset has expired, the forecast has no such deadline, and lossTime returns the next deletion of unread records.
+// lossTime estimates when a group next loses records on a partition. That is normally the forecast's deadline. If the
+// group's offset is below the log start already, or has expired, it is the next deletion of unread records instead.
 func lossTime(r *predictor.Report, f *predictor.Forecast) model.Maybe[model.Instant] {
 	assessment := f.Assess(r.At)
 	if assessment.Deleted || f.ExpiredUnread.IsKnown() {

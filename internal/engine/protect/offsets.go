@@ -14,12 +14,13 @@ import (
 // This file decides which committed offsets are saved in the state topic. [SavedOffset] describes their life cycle.
 
 const (
-	// maxSavedBytes bounds the JSON size of one topic's saved offsets, which allows about 10,000 offsets. It keeps the
-	// value below the default max.message.bytes, even after a commit by protect has added fields to each offset.
+	// maxSavedBytes bounds the JSON size of one topic's saved offsets, which allows about 10,000 offsets. They are one
+	// message in the state topic, which must stay below the default max.message.bytes even after protect has committed
+	// the offsets again and added fields to each.
 	maxSavedBytes = 700_000
-	// An offset that no member keeps from expiring is saved once it has had no commit for idlePolls polls, or for
-	// offsets.retention.minutes divided by idleDivisor if that is shorter. Because of this wait, a consumer that restarts
-	// or uses assign() causes no write.
+	// An offset whose group has no member subscribed to the topic is saved in the state topic once it has had no commit
+	// for idlePolls polls, or for offsets.retention.minutes divided by idleDivisor if that is shorter. The wait avoids
+	// saving the offsets of a consumer that is merely restarting, or that uses assign() and keeps committing.
 	idlePolls   = 10
 	idleDivisor = 4
 )
@@ -74,8 +75,8 @@ func (in *Input) offsetsToSave(stored savedOffsets) savedOffsets {
 	return out
 }
 
-// offsetsOfUnreportedGroups returns the stored offsets of the groups that this poll does not report on their topic.
-// They are kept until it is certain that they were deleted.
+// offsetsOfUnreportedGroups returns the offsets from the state topic of the groups for which this poll has no position
+// on the topic. They stay saved until it is certain that the group's offsets were deleted in Kafka.
 func (in *Input) offsetsOfUnreportedGroups(stored savedOffsets) savedOffsets {
 	reported := map[groupTopic]bool{}
 	for i := range in.readers {
@@ -84,7 +85,8 @@ func (in *Input) offsetsOfUnreportedGroups(stored savedOffsets) savedOffsets {
 	out := savedOffsets{}
 	for topic, saved := range stored {
 		for group, g := range saved.Groups {
-			// With a Reviser, the predictor knows the stored offsets, and reports them unless they were deleted.
+			// Only with a Reviser is the predictor given the stored offsets. It then reports them even after their
+			// expiry, so a group without any offsets has had them deleted.
 			deleted := in.Reviser != nil && in.hasNoOffsets(group, topic)
 			if !reported[groupTopic{group, topic}] && !deleted {
 				out.set(group, topic, saved.TopicID, g)
@@ -102,11 +104,13 @@ func (in *Input) hasNoOffsets(group, topic string) bool {
 	}
 	first, _ := sort.Find(in.Report.Len(), compare)
 	for i := first; i < in.Report.Len() && compare(i) == 0; i++ {
+		// Any forecast that is not marked NoCommit may rest on a committed or expired offset.
 		if in.Report.Pair(i).Reason != model.Known(predictor.NoCommit) {
 			return false
 		}
 	}
-	// The report shows no offset, which is a proof only if the poll would have seen an offset.
+	// The report shows no offset of the group. That proves that none exists only if the poll is recent and has read the
+	// topic's log offsets and the group's committed offsets.
 	if !in.hasLogOffsets(topic) || !in.pollIsRecent() {
 		return false
 	}
@@ -129,8 +133,8 @@ func (in *Input) hasLogOffsets(topic string) bool {
 	return t.ID != model.TopicID{}
 }
 
-// toSave returns the offsets that the state topic should hold for a reader, where old is what it holds so far. The
-// result is empty if nothing should be saved.
+// toSave returns the offsets that the state topic should hold for r's group and topic, where old is what it holds so
+// far. The result is empty if nothing should be saved.
 func (r *reader) toSave(in *Input, old SavedGroup) SavedGroup {
 	if !r.isWorthSaving(in, old) {
 		return SavedGroup{}
@@ -139,6 +143,7 @@ func (r *reader) toSave(in *Input, old SavedGroup) SavedGroup {
 	hasHadMembers := in.Snapshot.Groups[r.group].ProtocolType != "" // Kafka sets the type when a member joins.
 	next.HadMembers = old.HadMembers || hasHadMembers
 	for _, p := range r.positions {
+		// The group never committed on this partition, so p.offset is where it is assumed to begin.
 		if p.source == assumed {
 			next.Assumed[p.partition] = p.offset
 			continue
@@ -148,13 +153,14 @@ func (r *reader) toSave(in *Input, old SavedGroup) SavedGroup {
 		if !unchanged {
 			saved = SavedOffset{Commit: Commit{Offset: p.offset}}
 		}
+		// A saved offset stays saved until it moves, or a subscribed member keeps it from expiring.
 		staysSaved := unchanged && !r.subscribed
 		if staysSaved || r.isIdle(in, p) {
 			next.Offsets[p.partition] = p.refresh(saved)
 		}
 	}
 	if !maps.Equal(next.Offsets, old.Offsets) || !maps.Equal(next.Assumed, old.Assumed) {
-		next.At = max(in.Now, old.At+1) // At must rise with each change, even if another instance's clock was ahead.
+		next.At = max(in.Now, old.At+1) // At must rise with each change, even if old.At is from a faster clock.
 	}
 	return next
 }
@@ -164,6 +170,7 @@ func (r *reader) toSave(in *Input, old SavedGroup) SavedGroup {
 // of a retired group are not kept for ever.
 func (r *reader) isWorthSaving(in *Input, old SavedGroup) bool {
 	kind := in.Snapshot.Groups[r.group].Kind
+	// Offsets stored outside Kafka and those of share groups are never saved.
 	if !r.expectedToRead || kind == model.KindExternal || kind == model.KindShare {
 		return false
 	}
@@ -171,7 +178,8 @@ func (r *reader) isWorthSaving(in *Input, old SavedGroup) bool {
 		return true
 	}
 	hasLostRecords := slices.ContainsFunc(r.positions, func(p position) bool {
-		// The predictor reports an expired offset as at least the log start, so only the saved offset shows its loss.
+		// For an expired offset, p.offset is never below the log start, so it cannot show a loss. The offset that was
+		// saved before the expiry can.
 		saved, wasSaved := old.Offsets[p.partition]
 		lostAfterExpiry := p.source == expired && wasSaved && saved.Offset < p.logStart
 		return p.offset < p.logStart || lostAfterExpiry
@@ -180,7 +188,8 @@ func (r *reader) isWorthSaving(in *Input, old SavedGroup) bool {
 }
 
 // isIdle reports whether a position has stopped moving, so that its offset should be saved. That is so if the offset
-// has expired, if the group has stopped before unread records, or if the offset can expire and has no recent commit.
+// has expired, if the group has stopped reading and has unread records, or if the offset can expire and has no recent
+// commit.
 func (r *reader) isIdle(in *Input, p position) bool {
 	stoppedWithBacklog := p.stopped && p.hasUnread
 	if p.source == expired || stoppedWithBacklog {
@@ -189,7 +198,8 @@ func (r *reader) isIdle(in *Input, p position) bool {
 	if r.subscribed || in.offsetsRetention == 0 {
 		return false
 	}
-	// An offset whose expiry is unknown may expire at any time, so the 0 makes it count as idle.
+	// An offset expires offsetsRetention after it became idle. If the expiry is unknown, it may come at any time, so
+	// the 0 puts idleSince in the distant past.
 	idleSince := p.expires.Or(0).Add(-in.offsetsRetention)
 	return in.Now.Sub(idleSince) >= min(idlePolls*in.Interval, in.offsetsRetention/idleDivisor)
 }
@@ -203,16 +213,17 @@ func (p position) isAt(saved model.Offset) bool {
 	return p.source == expired && p.offset == max(saved, p.logStart)
 }
 
-// refresh returns a saved offset with its count of transaction markers and its expiry updated from the position.
+// refresh returns a saved offset with two fields updated from the position: Markers, which counts the transaction
+// markers between the offset and the first unread record, and Expires, the earliest time at which it may expire.
 func (p position) refresh(saved SavedOffset) SavedOffset {
 	saved.Markers = max(0, p.firstUnread.Or(0)-saved.Offset)
 	switch expires, known := p.expires.Get(); {
-	case p.source == expired: // For an expired offset, expires is when it was last seen. The earlier time is kept.
+	case p.source == expired: // Here expires is when a poll last saw the offset. The earlier time is kept.
 		if saved.Expires == 0 || expires < saved.Expires {
 			saved.Expires = expires
 		}
 	case expires == model.Forever, p.keepsCommitting:
-		saved.Expires = 0 // The offset cannot expire at present, or its expiry is only an estimate.
+		saved.Expires = 0 // 0 means unknown: the offset cannot expire now, or its expiry is only an estimate.
 	case known:
 		saved.Expires = expires
 	}

@@ -13,14 +13,15 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// maxWritten is how many of protect's latest values a Limit remembers, so that a write that arrives late is recognized.
+// maxWritten is how many of the retention values that protect last sent are kept in Limit.Written. They let protect
+// recognize its own config change if the brokers apply it late.
 const maxWritten = 64
 
-// maxSteps is the most steps that one raise can have. Each step adds half of the original limit.
+// maxSteps is the most steps by which a retention limit is raised at once. Each step adds half of the original limit.
 const maxSteps = 1 << 10
 
-// decideRaises decides on a raise for each topic that has a group in need and is not being restored. The topic that
-// could lose records first gets disk space first.
+// decideRaises decides whether to raise the retention of each topic that has a group near a loss, unless its original
+// retention is being restored. The topic that could lose records first gets disk space first.
 func decideRaises(topics []*topic, disks *disks) {
 	var inNeed []*topic
 	for _, t := range topics {
@@ -36,16 +37,16 @@ func decideRaises(topics []*topic, disks *disks) {
 	}
 }
 
-// raise is the search for a topic's next, higher limits.
+// raise works out how far one topic's retention limits should be raised next.
 type raise struct {
 	*topic
 	disks    *disks
-	eligible []need // The topic may be raised for these needs, which are sorted by their earliest loss.
+	eligible []need // The retention may be raised for these groups. The earliest possible loss comes first.
 }
 
-// decide raises the topic by as many steps as its groups need and the disk budget allows. It returns what prevents a
-// sufficient raise, or a zero Problem. There can be both a raise and an obstacle, if the raise is smaller than needed or
-// leaves out a group.
+// decide plans to raise the topic's retention by as many steps as its groups need and the disk budget allows. Each step
+// adds half of the original limit. It returns what prevents a sufficient raise, or a zero Problem. There can be both a
+// raise and an obstacle, if the raise is smaller than needed or leaves out a group.
 func (r *raise) decide() (obstacle Problem) {
 	obstacle = r.selectEligible()
 	if len(r.eligible) == 0 {
@@ -60,6 +61,7 @@ func (r *raise) decide() (obstacle Problem) {
 		return problem(UnknownInput, "It is not raised, because "+why+".")
 	}
 	end := r.extensionEnd()
+	// The search finds the most steps, up to wantedSteps, that still fit on the disks.
 	grantedSteps := sort.Search(wantedSteps, func(steps int) bool {
 		oneStepMore := r.limitsAfter(steps + 1)
 		return r.disks.fileSystemTooSmall(r.topic, oneStepMore, end) != ""
@@ -85,12 +87,13 @@ func (r *raise) stepsWanted() int {
 		if r.limitsSuffice(limits) {
 			return true
 		}
-		return limits == r.limitsAfter(steps+1) // A further step changes nothing at the caps.
+		return limits == r.limitsAfter(steps+1) // The limits have reached the caps if a further step changes nothing.
 	})
 }
 
-// selectEligible fills r.eligible with the needs for which the topic may be raised. It returns the problem that rules
-// out the whole topic or one of its needs, or a zero Problem if there is nothing to report.
+// selectEligible fills r.eligible with those of r.needs, the groups near a loss, for which the retention may be raised.
+// It returns the problem that rules out the whole topic or one of those groups, or a zero Problem if there is nothing
+// to report.
 func (r *raise) selectEligible() (obstacle Problem) {
 	if why := whyUnsupported(r.in.Snapshot, r.name); why != "" {
 		return problem(Unsupported, why)
@@ -120,9 +123,10 @@ func (r *raise) selectEligible() (obstacle Problem) {
 	return obstacle
 }
 
-// whyUnsupported says in a sentence why protect never raises a topic, whatever the policy. It returns "" if the topic
-// can be raised.
+// whyUnsupported says in a sentence why protect never raises a topic's retention, whatever the policy. It returns "" if
+// the retention can be raised.
 func whyUnsupported(s *model.Snapshot, topic string) string {
+	// Beside is set if the exporter watches only one broker's partitions. Portion is its shard of the cluster.
 	isSidecar := s.Beside.IsKnown()
 	switch settings := settingsOf(s, topic); {
 	case !s.Portion.Whole() || isSidecar:
@@ -131,6 +135,7 @@ func whyUnsupported(s *model.Snapshot, topic string) string {
 		return "It is not raised, because it is compacted, and compaction goes on whatever the retention."
 	case settings.Tiered:
 		return "It is not raised, because it is tiered, and the growth of its local log is unknown."
+	// Nominal means that Kafka's segment rules are not known to apply. Topic IDs exist since Kafka 2.8.
 	case settings.Nominal || s.Topics[topic].ID == model.TopicID{}:
 		return "It is not raised, because its brokers are not known to follow the rules of Apache Kafka 2.8 or later."
 	case s.Platform.Lacks.Has(model.LocalStorage):
@@ -169,8 +174,9 @@ func missingCap(present topicconfig.Limits, rule *policy.Rule) string {
 	return ""
 }
 
-// highestAllowed returns the highest limits that any of the rules allows. It never lowers a present limit, and never
-// adds a limit. A raised value is one less than the cap, so that it differs from a round value that a person would set.
+// highestAllowed returns the highest retention limits that any of the rules allows. It never lowers a present limit,
+// and leaves an unlimited one unlimited. A raised value is the cap minus 1, so that protect can tell its own value from
+// a round value that a person would set.
 func highestAllowed(present topicconfig.Limits, rules ...*policy.Rule) topicconfig.Limits {
 	out := present
 	for _, rule := range rules {
@@ -198,8 +204,9 @@ func (r *raise) limitsAfter(steps int) topicconfig.Limits {
 		}
 		from := r.presentLimits.Get(key)
 		if !r.hasOurValue(key) {
-			from-- // protect's values are one less than a round number, so that they differ from a person's.
+			from-- // Ending 1 below a round number lets protect tell its own value from one that a person has set.
 		}
+		// restoredLimits has the original value. A step of at least 2 is still a raise after the decrement above.
 		stepSize := max(2, r.restoredLimits.Get(key)/2)
 		increase := model.Saturate[int64](float64(stepSize) * float64(steps))
 		out = out.With(key, min(caps.Get(key), model.Sum(from, increase)))
@@ -207,8 +214,8 @@ func (r *raise) limitsAfter(steps int) topicconfig.Limits {
 	return out
 }
 
-// limitsSuffice reports whether the limits move each eligible group's earliest loss beyond its lead time, or as far as
-// the caps of the group's own rule can move it.
+// limitsSuffice reports whether the given retention limits postpone each eligible group's earliest possible loss to
+// more than n.lead from now, or as far as the caps of the group's own rule can postpone it.
 func (r *raise) limitsSuffice(limits topicconfig.Limits) bool {
 	for i := range r.eligible {
 		n := &r.eligible[i]
@@ -222,16 +229,16 @@ func (r *raise) limitsSuffice(limits topicconfig.Limits) bool {
 	return true
 }
 
-// canPostponeLoss reports whether a raise up to the rules' caps would postpone the earliest loss of any eligible
-// group. No raise does if the limit that deletes the records is at its cap already.
+// canPostponeLoss reports whether raising the retention up to the rules' caps would postpone the earliest possible loss
+// of any eligible group. It is false if the limit that deletes the records is at its cap already.
 func (r *raise) canPostponeLoss() bool {
 	return slices.ContainsFunc(r.eligible, func(n need) bool {
 		return r.earliestLossUnder(highestAllowed(r.presentLimits, n.rule), &n) > n.earliestLoss
 	})
 }
 
-// extensionEnd returns the end of the running extension. A new extension ends after the longest max_duration among the
-// eligible groups' rules.
+// extensionEnd returns when the raised retention must end. If the retention is raised already, its end stays as it is.
+// Otherwise the end is now plus the longest max_duration among the eligible groups' rules.
 func (r *raise) extensionEnd() model.Instant {
 	if r.extended {
 		return r.record.End
@@ -243,19 +250,20 @@ func (r *raise) extensionEnd() model.Instant {
 	return r.in.Now.Add(duration)
 }
 
-// setIntent records the decision to raise the topic to the limits in next. If the topic is not extended yet, the intent
-// begins an extension that lasts until end.
+// setIntent records the decision to raise the topic's retention to the limits in next. The intent is the state topic
+// entry that announces the change. If the retention is not raised yet, it begins an extension that lasts until end.
 func (r *raise) setIntent(next topicconfig.Limits, end model.Instant) {
 	mostUrgent := r.eligible[0]
 	why := "group " + human.Escape(mostUrgent.group) + " could lose records from " + verdict.Timestamp(mostUrgent.earliestLoss)
 	intent := r.newIntent(AtRisk, why)
-	if id := r.in.Topics[r.name].ID; id != intent.TopicID { // The topic has no record yet, or was recreated.
+	if id := r.in.Topics[r.name].ID; id != intent.TopicID { // The topic has no Record yet, or was recreated.
 		intent.Version = FormatVersion
 		intent.TopicID = id
 		intent.Limits = nil
 	}
 	if !r.extended {
 		intent.Start, intent.End = r.in.Now, end
+		// Of the previous extension's groups, only those that must still catch up before their next raise stay.
 		intent.Groups = slices.DeleteFunc(intent.Groups, func(g Group) bool { return !g.Suspended })
 		r.updateGroups(intent)
 	}
@@ -282,8 +290,8 @@ func (r *raise) setIntent(next topicconfig.Limits, end model.Instant) {
 	}
 }
 
-// Obstacle says in a sentence why a topic of the policy would not be raised: it is unsupported, or a rule that matches
-// it lacks a cap for one of its limits. Otherwise Obstacle returns "".
+// Obstacle says in a sentence why the retention of a topic that the policy matches would not be raised: the topic is
+// unsupported, or a matching rule lacks a cap for one of its limits. Otherwise Obstacle returns "".
 func Obstacle(s *model.Snapshot, rules *policy.Policy, topic string) string {
 	if why := whyUnsupported(s, topic); why != "" {
 		return why

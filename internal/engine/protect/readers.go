@@ -17,12 +17,12 @@ type reader struct {
 	requirement  verdict.Requirement
 	positions    []position
 
-	expectedToRead bool // The group is expected to read this topic.
+	expectedToRead bool // On at least one partition, the group has not abandoned or left the topic.
 	seenReading    bool // The group was seen reading this topic, or is required to read it.
-	atRisk         bool // The group may need a raise.
+	atRisk         bool // The group lags so far that it may need a higher retention.
 	hasMembers     bool // The group has members, on this topic or another.
-	subscribed     bool // A member may subscribe to this topic, which keeps its offsets from expiring.
-	fresh          bool // This poll has read all the offsets that the positions rest on.
+	subscribed     bool // A member subscribes to this topic, or the members' subscriptions are unknown.
+	fresh          bool // All offsets that the positions rest on were read in this poll, not an earlier one.
 	unsaved        bool // The state topic has no room for the group's offsets.
 }
 
@@ -32,12 +32,13 @@ type position struct {
 	source    source
 	offset    model.Offset
 	logStart  model.Offset
-	// firstUnread is offset plus the transaction markers that directly follow it. It is known only for a required group.
+	// firstUnread is the first offset that the group has yet to read, after any transaction markers at its position. It
+	// is known only if the policy or the overrides file requires the group to read the topic.
 	firstUnread model.Maybe[model.Offset]
 	// expires is the earliest time at which a committed offset may expire. For an offset that has expired, it is when
 	// the offset was last seen.
 	expires         model.Maybe[model.Instant]
-	keepsCommitting bool // The group commits the same offset again, so expires is an estimate.
+	keepsCommitting bool // The group keeps committing unchanged offsets, so expires is an estimate.
 	hasUnread       bool // The log has records after the position.
 	stopped         bool // The group does not advance on this partition.
 }
@@ -51,8 +52,8 @@ const (
 	assumed                 // The group never committed on the partition, and the offset is where it should begin.
 )
 
-// readersOf returns a reader for each group and topic that a rule matches, sorted by group and topic. It leaves out a
-// group without any position on the topic, unless the group is exempt from reading it.
+// readersOf sums up the poll's forecasts into one reader for each group and topic that a rule matches, sorted by group
+// and topic. It leaves out a group without any position on the topic, unless the group is exempt from reading it.
 func readersOf(p *rollback.Poll, rules *policy.Policy) (readers []reader) {
 	var current reader
 	finishCurrent := func() {
@@ -67,6 +68,7 @@ func readersOf(p *rollback.Poll, rules *policy.Policy) (readers []reader) {
 		}
 		if current.rule != nil {
 			f := p.Report.Pair(i)
+			// If the group is configured as required or exempt, that overrides the status that the predictor inferred.
 			current.requirement.Apply(&f)
 			current.addForecast(p, &f)
 		}
@@ -75,7 +77,8 @@ func readersOf(p *rollback.Poll, rules *policy.Policy) (readers []reader) {
 	return readers
 }
 
-// newReader returns a reader without positions. Its rule is nil unless the policy matches the group and the topic.
+// newReader begins the summary of one group on one topic, to which addForecast then adds each partition. Its rule is
+// nil unless the policy matches the group and the topic.
 func newReader(p *rollback.Poll, rules *policy.Policy, group, topic string) reader {
 	r := reader{group: group, topic: topic, fresh: true}
 	if rules.MatchesTopic(topic) {
@@ -102,6 +105,7 @@ func (r *reader) addForecast(p *rollback.Poll, f *predictor.Forecast) {
 		return
 	}
 	r.positions = append(r.positions, position)
+	// Retired means that the group has probably abandoned or left the partition.
 	r.expectedToRead = r.expectedToRead || !verdict.StatusOf(f).Retired()
 	r.atRisk = r.atRisk || mayNeedRaise(f)
 	r.seenReading = r.seenReading || f.SeenReading
@@ -124,6 +128,7 @@ func positionOf(f *predictor.Forecast) (p position, ok bool) {
 		p.source, p.offset = committed, f.Position.Or(0)
 	case f.ExpiredOffset.IsKnown():
 		p.source, p.offset = expired, f.ExpiredOffset.Or(0)
+	// A group that is required to read the partition but never committed is assumed to begin at FirstUnread.
 	case f.FirstUnread.IsKnown() && f.Lag.IsKnown():
 		p.source, p.offset = assumed, f.FirstUnread.Or(0)
 	default:
@@ -132,9 +137,9 @@ func positionOf(f *predictor.Forecast) (p position, ok bool) {
 	return p, true
 }
 
-// mayNeedRaise reports whether a group is expected to read a partition and has used half of its retention. f is the
-// forecast under the original retention. Once the committed offset has expired, the used share of the retention is
-// unknown, so any unread record counts, provided that the group was seen reading.
+// mayNeedRaise reports whether a group is expected to read a partition and lags by at least half of the retention. f is
+// the forecast under the original retention. If the committed offset has expired, that share is unknown, so any unread
+// record is enough, provided that the group was seen reading.
 func mayNeedRaise(f *predictor.Forecast) bool {
 	if !verdict.Reads(f) {
 		return false
@@ -148,13 +153,13 @@ func offsetsUnreadable(p *rollback.Poll, group string) bool {
 	if reason, unknown := p.Report.UnknownGroups[group]; unknown && reason != predictor.NoCommit {
 		return true
 	}
-	// UnknownGroups is not enough: a group whose offsets were not read can still have forecasts, from earlier polls and
-	// for the partitions that its members are assigned.
+	// UnknownGroups lists only groups whose partitions are unknown. A group whose offsets this poll did not read can
+	// still have known partitions, from earlier polls or from its members' assignments, so the read is checked too.
 	g, listed := p.Snapshot.Groups[group]
 	if _, read := g.OffsetsRead.FreshSince(p.Snapshot.Started); listed && !read {
 		return true
 	}
-	// A problem with groups that names no group, such as a failed listing, may hide any group.
+	// An error while reading groups that names no group, such as a failed ListGroups request, may affect any group.
 	return slices.ContainsFunc(p.Snapshot.Problems, func(problem model.Problem) bool {
 		return problem.Stage == model.StageGroups && problem.Group == ""
 	})

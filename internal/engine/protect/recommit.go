@@ -19,11 +19,12 @@ const (
 	maxBytesWithMetadata = 400_000
 )
 
-// offsetFilter selects saved offsets. It receives each offset with its reader, and that reader's present position.
+// offsetFilter selects among the offsets saved in the state topic. It receives the summary of the group on the topic,
+// the group's present position on a partition, and the offset that is saved for that partition.
 type offsetFilter func(*reader, position, SavedOffset) bool
 
-// restorableReaders returns the readers that have restore_offsets in their rule, positions from this poll, and at least
-// one saved offset that the filter selects.
+// restorableReaders returns the readers, each one group on one topic, whose rule sets restore_offsets, whose offsets
+// were read in this poll, and that have at least one saved offset which the filter selects.
 func (s *step) restorableReaders(filter offsetFilter) (out []*reader) {
 	for i := range s.in.readers {
 		r := &s.in.readers[i]
@@ -34,7 +35,7 @@ func (s *step) restorableReaders(filter offsetFilter) (out []*reader) {
 	return out
 }
 
-// savedWhere returns the saved offsets of a reader that the filter selects, by partition.
+// savedWhere returns, by partition, the saved offsets of r's group and topic that the filter selects.
 func (s *step) savedWhere(r *reader, filter offsetFilter) map[int32]SavedOffset {
 	g, _ := s.in.saved.of(r.group, r.topic)
 	out := map[int32]SavedOffset{}
@@ -46,7 +47,8 @@ func (s *step) savedWhere(r *reader, filter offsetFilter) map[int32]SavedOffset 
 	return out
 }
 
-// lacksMetadata reports whether the metadata of a saved offset has yet to be fetched, and Kafka still has the offset.
+// lacksMetadata reports whether Kafka still has a saved offset, and the metadata string that was committed with it has
+// yet to be fetched.
 func lacksMetadata(_ *reader, p position, saved SavedOffset) bool {
 	return p.source == committed && !saved.Fetched
 }
@@ -59,8 +61,9 @@ func needsCommit(r *reader, p position, _ SavedOffset) bool {
 	return p.source == expired && !r.hasMembers && isWanted
 }
 
-// fetchMetadata adds the commit metadata to the saved offsets, as far as there is room, since the collector does not
-// keep that metadata. If a request fails, the next step repeats it.
+// fetchMetadata fetches the metadata string that was committed with each saved offset, because a poll does not keep it.
+// It adds the string to the saved offset while the topic's saved offsets stay within maxBytesWithMetadata. If a request
+// fails, the next step repeats it.
 func (s *step) fetchMetadata(ctx context.Context) {
 	due := s.restorableReaders(lacksMetadata)
 	for _, r := range due[:min(len(due), fetchesPerStep)] {
@@ -83,8 +86,9 @@ func (s *step) fetchMetadata(ctx context.Context) {
 	}
 }
 
-// restoreOffsets commits the expired offsets again, unless their topic was deleted or recreated, and reports each
-// failure as a problem. It first commits to the state topic, which proves that no other instance has taken over.
+// restoreOffsets commits the groups' expired offsets again, unless their topic was deleted or recreated, and reports
+// each failure as a problem. It first writes a heartbeat to the state topic, which proves that no other instance has
+// taken over. It does nothing during the command "protect release".
 func (s *step) restoreOffsets(ctx context.Context) {
 	due := s.restorableReaders(needsCommit)
 	if len(due) == 0 || !s.in.pollIsRecent() || s.in.Release != nil {
@@ -115,8 +119,9 @@ func (s *step) restoreOffsets(ctx context.Context) {
 	}
 }
 
-// recommit commits a reader's expired offsets again, unless the deadline has passed. Kafka has no conditional commit,
-// so recommit fetches the group's offsets just before, and skips each partition that has an offset again.
+// recommit commits the expired offsets of r's group and topic again, unless the deadline has passed. Kafka has no
+// conditional commit, so recommit fetches the group's offsets just before, and skips each partition that has an offset
+// again.
 func (s *step) recommit(ctx context.Context, r *reader, deadline model.Instant) error {
 	present, err := s.Cluster.FetchOffsets(ctx, r.group, r.topic)
 	if err != nil {
@@ -159,7 +164,8 @@ func (s *step) asRestored(r *reader, partition int32, saved SavedOffset, now mod
 	saved.Restored = now
 	saved.Fetched = true
 	saved.Expires = now.Add(s.in.offsetsRetention)
-	// The offsets of an empty classic group all expire together, whenever they were committed.
+	// If an empty classic group once had members, Kafka expires all its offsets together, so this commit does not
+	// postpone the group's expiry. If that expiry is unknown, Expires becomes 0, which means unknown.
 	g := s.in.Snapshot.Groups[r.group]
 	hasHadMembers := g.ProtocolType != ""
 	if g.Kind == model.KindClassic && hasHadMembers {

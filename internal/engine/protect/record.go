@@ -31,25 +31,28 @@ const (
 // to restore in Limit.Original.
 type Record struct {
 	Version int `json:"version"`
-	// Cluster is the ID of the cluster on which the record was written. It is empty in records of the first release.
+	// Cluster is the ID of the Kafka cluster on which the record was written. It is empty in records that the first
+	// version of this program wrote.
 	Cluster string        `json:"cluster,omitempty"`
 	TopicID model.TopicID `json:"topic_id"`
 	Start   model.Instant `json:"start"`
 	End     model.Instant `json:"end"`
 	Limits  []Limit       `json:"limits"`
 	Groups  []Group       `json:"groups,omitempty"`
-	// ChangedByOthers is set when someone else changes a raised limit, and cleared when the groups have recovered.
-	// The topic is not raised in between.
+	// ChangedByOthers is set when someone else changes a retention limit that protect has raised, and cleared when the
+	// groups have caught up. While it is set, protect does not raise the topic's retention.
 	ChangedByOthers bool `json:"yielded,omitempty"`
 
-	// At and the fields below describe the last config change.
+	// At is the time of the topic's last config change. The fields after it describe the same change.
 	At     model.Instant `json:"at"`
 	Reason Reason        `json:"reason"`
-	// Pending is set until the replicas show the change.
+	// Pending is set from the decision to change the topic's config until its replicas show that change.
 	Pending bool `json:"pending,omitempty"`
-	// Unsafe says why a restore may lose records. It is empty for a safe restore and for a raise.
+	// Unsafe says why the last change, a return to the original retention, may lose records. It is empty if that return
+	// is safe, or if the last change was a raise.
 	Unsafe string `json:"unsafe,omitempty"`
-	// Freed is the space that a restore for LowDiskSpace will free on the file system that ran low. It is 0 otherwise.
+	// Freed is set only if the original retention was restored for the reason LowDiskSpace. It estimates the space that
+	// this frees on the file system that ran low.
 	Freed model.Bytes `json:"freed_bytes,omitempty"`
 }
 
@@ -60,8 +63,9 @@ type Limit struct {
 	Original topicconfig.Setting `json:"original"`
 	Previous topicconfig.Setting `json:"previous"`
 	Next     topicconfig.Setting `json:"next"`
-	// Written lists the values that protect may have sent, so that it can tell its own values from other people's. The
-	// list is emptied when someone else changes the limit, which is theirs from then on, whatever value they give it.
+	// Written lists the retention values that protect may have sent to the brokers, so that it can tell its own values
+	// from other people's. The list is emptied when someone else changes the limit, so that none of their later values
+	// is mistaken for protect's.
 	Written []int64 `json:"written"`
 }
 
@@ -70,33 +74,35 @@ func (l *Limit) isOurs(s topicconfig.Setting) bool {
 	return !s.Inherited() && slices.Contains(l.Written, s.Value)
 }
 
-// Group is a consumer group for which a topic was extended.
+// Group is a consumer group for which a topic's retention was raised.
 type Group struct {
 	Name string `json:"name"`
-	// Offsets has the group's committed offsets in a record of the first release. Loading moves them to [SavedOffsets].
+	// Offsets has the group's committed offsets, but only in records that the first version of this program wrote.
+	// Loading such a record moves them to [SavedOffsets].
 	Offsets map[int32]model.Offset `json:"offsets,omitempty"`
-	// SkippedFrom and SkippedTo have, by partition, the start and end offsets of the records that the group may have
-	// skipped and can still read. Records of earlier releases lack SkippedFrom.
+	// SkippedFrom and SkippedTo have, by partition, the start and end of the offset range that the group may have
+	// skipped and can still read. SkippedFrom is missing if an earlier version of this program wrote the entry.
 	SkippedTo   map[int32]model.Offset `json:"skipped,omitempty"`
 	SkippedFrom map[int32]model.Offset `json:"skipped_from,omitempty"`
-	// Suspended is set if the group must recover before the topic is raised for it again.
+	// Suspended is set if the group must catch up before the topic's retention is raised for it again.
 	Suspended bool `json:"suspended,omitempty"`
 }
 
 // Reason is why protect changes a config.
 type Reason string
 
-// AtRisk is the reason for a raise. All other reasons are for a restore.
+// AtRisk is the reason for raising the retention. All others are reasons for restoring the original retention.
 const (
-	AtRisk        Reason = "at_risk"        // A group could lose records within the lead time.
+	AtRisk        Reason = "at_risk"        // A group could lose records soon: within its rule's lead time.
 	Recovered     Reason = "recovered"      // The groups have caught up.
 	DefaultRaised Reason = "default_raised" // The brokers' default keeps at least as much as the raised value.
-	MaxDuration   Reason = "max_duration"   // The extension has reached its end.
-	LowDiskSpace  Reason = "low_disk_space" // A file system has less than half of min_free.
-	Released      Reason = "released"       // Someone has run protect release.
+	MaxDuration   Reason = "max_duration"   // The retention has been raised for the policy's max_duration.
+	LowDiskSpace  Reason = "low_disk_space" // A file system's free space is below half of the policy's min_free.
+	Released      Reason = "released"       // Someone has run the command "protect release".
 )
 
-// suspendsGroups reports whether, after a restore for this reason, the groups must recover before the next raise.
+// suspendsGroups reports whether restoring the original retention for this reason suspends the topic's groups: they
+// must catch up before the retention is raised for them again.
 func (r Reason) suspendsGroups() bool { return r == MaxDuration || r == LowDiskSpace || r == Released }
 
 // limit returns the record's entry for a limit, or nil if there is none.
@@ -115,7 +121,7 @@ func (r *Record) group(name string) *Group {
 	return nil
 }
 
-// isSuspended reports whether a group must recover before the topic is raised for it again.
+// isSuspended reports whether a group must catch up before the topic's retention is raised for it again.
 func (r *Record) isSuspended(group string) bool {
 	g := r.group(group)
 	return g != nil && g.Suspended
@@ -125,7 +131,8 @@ func (r *Record) hasSuspendedGroup() bool {
 	return slices.ContainsFunc(r.Groups, func(g Group) bool { return g.Suspended })
 }
 
-// endedUnsafely reports whether the last change was a restore that may have lost records, and is recent enough to page.
+// endedUnsafely reports whether the last change restored the original retention although that may have lost records,
+// and is recent enough to still be alerted on.
 func (r *Record) endedUnsafely(now model.Instant) bool {
 	return r.Unsafe != "" && now.Sub(r.At).Duration() < threshold.RecentLoss
 }

@@ -9,19 +9,19 @@ import (
 	"kafka-retention-exporter/internal/human"
 )
 
-// Outcome is the result of releasing one topic.
+// Outcome is the result of the command "protect release", which restores the original retention, for one topic.
 type Outcome struct {
 	Topic    string
 	Restored bool
-	// Unsafe is set if the restore may lose records, whether it was forced or refused.
+	// Unsafe is set if going back to the original retention may lose records, whether or not that was done.
 	Unsafe bool
 	// Message tells the operator the result in whole sentences.
 	Message string
 }
 
 // Release restores the original retention of a topic, or of all extended topics if topic is empty. Without force, it
-// skips a topic that may lose records. It returns an Outcome for each requested topic that was extended or has an
-// invalid record. An error means that the state topic could not be read or written.
+// skips a topic that may lose records. It returns an Outcome for each requested topic that had a raised retention, or
+// whose entry in the state topic is invalid. An error means that the state topic could not be read or written.
 func (c *Controller) Release(ctx context.Context, p rollback.Poll, topic string, force bool) ([]Outcome, error) {
 	request := &ReleaseRequest{Topic: topic, Force: force}
 	s := c.begin(ctx, p, request, readWrite)
@@ -31,7 +31,7 @@ func (c *Controller) Release(ctx context.Context, p rollback.Poll, topic string,
 	before := s.decisions
 	if !c.Policy.DryRun && slices.ContainsFunc(before, func(d Decision) bool { return d.Intent != nil }) {
 		s.act(ctx)
-		err := c.journal.writeErr // Stop commits again, which replaces writeErr.
+		err := c.journal.writeErr // The error is read first, because Stop writes again and overwrites writeErr.
 		c.Stop(ctx)
 		if err != nil {
 			return nil, err
@@ -55,7 +55,8 @@ func (c *Controller) Release(ctx context.Context, p rollback.Poll, topic string,
 // includes reports whether the request asks to restore a topic, by its name or by asking for all topics.
 func (r *ReleaseRequest) includes(topic string) bool { return r.Topic == "" || r.Topic == topic }
 
-// outcome says what the release has done to one topic. before is the decision on the topic from before any write.
+// outcome says what the command "protect release" has done to one topic. before is the decision on that topic as it was
+// before the command wrote anything.
 func (s *step) outcome(before *Decision) Outcome {
 	o := Outcome{Topic: before.Status.Topic, Unsafe: !before.Safety.Safe()}
 	after := s.decisionOn(o.Topic)

@@ -13,7 +13,8 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// recordKeptFor is how long a record stays after its extension has ended, so that a late raise is recognized.
+// recordKeptFor is how long a topic's Record stays in the state topic after its raised retention has ended. In that
+// time, protect still recognizes a raise of its own that the brokers apply late.
 const recordKeptFor = model.Millis(24 * 3_600_000)
 
 func problem(reason ProblemReason, message string) Problem {
@@ -23,7 +24,8 @@ func problem(reason ProblemReason, message string) Problem {
 // report adds the status and the problems to a topic's decision, after any change to the topic has been decided.
 type report struct{ *topic }
 
-// decision completes the topic's decision with the record to keep, the problems and the status, and returns it.
+// decision completes the topic's decision with its problems, its status and the Record that the state topic should
+// keep, if any, and returns it.
 func (t *topic) decision() Decision {
 	hasRecord := len(t.record.Limits) > 0
 	changedRecently := t.in.Now.Sub(t.record.At) < recordKeptFor
@@ -48,8 +50,8 @@ func (t *topic) decision() Decision {
 	return t.out
 }
 
-// addProblem reports a problem once for each of the groups, so that its alert joins their other alerts. Without groups,
-// it reports the problem once for the topic.
+// addProblem reports a problem once for each of the groups, so that each alert carries a group's name like that group's
+// other alerts. Without groups, it reports the problem once for the topic.
 func (r report) addProblem(p Problem, groups ...string) {
 	if len(groups) == 0 {
 		groups = []string{""}
@@ -73,8 +75,9 @@ func (r report) recordedGroups() (names []string) {
 	return names
 }
 
-// addObstacle reports why a needed raise or restore is not made. A missing raise is critical only if a loss is estimated
-// within the lead time, not if a loss is merely possible by then.
+// addObstacle reports why a needed change of the retention is not made. A failed restore is critical if max_duration or
+// low disk space demanded it. A missing raise is critical only if a loss is estimated within the lead time, not if a
+// loss is merely possible by then.
 func (r report) addObstacle() {
 	intent := r.out.Intent
 	if err := r.in.Failures[r.name]; err != nil && intent != nil {
@@ -93,11 +96,11 @@ func (r report) addObstacle() {
 		p := r.obstacle
 		pageWithin := n.lead
 		if p.Reason == UnknownInput {
-			pageWithin /= 2 // A restarting broker may be the cause, so it gets time to return before a page.
+			pageWithin /= 2 // A broker restart may hide the input, so the alert becomes critical later.
 		}
 		p.Critical = n.estimatedLoss <= r.in.Now.Add(pageWithin)
 		if p.Reason == Cap && !p.Critical {
-			continue // A traffic surge could cause an early loss at any retention.bytes, so a note is enough.
+			continue // No loss is expected soon, and no cap can rule out one from a traffic surge, so a note is enough.
 		}
 		r.addProblem(p, n.group)
 		reported = true
@@ -107,9 +110,10 @@ func (r report) addObstacle() {
 	}
 }
 
-// addForeignChange reports to each suspended group that someone else has changed a raised limit. The problem is critical
-// if the group needs a raise and a loss is forecast. It is reported only once the state topic has recorded the change,
-// because an instance with an old copy of the record would mistake the active instance's change for someone else's.
+// addForeignChange reports that someone else has changed a limit that protect had raised, once for each group that is
+// suspended (gets no raise until it has caught up). The problem is critical if the group needs a raise and a loss is
+// forecast. It is reported only once the state topic (r.in.State) has recorded the change too, because an instance with
+// an old copy of the record would mistake the active instance's change for someone else's.
 func (r report) addForeignChange() {
 	if !r.record.ChangedByOthers || !r.in.State.Records[r.name].ChangedByOthers {
 		return
@@ -160,8 +164,9 @@ func (r report) addExtensionProblems() {
 	r.addMissingOffsets()
 }
 
-// addMissingOffsets reports a critical problem for each group of the record whose offsets the predictor does not know.
-// Such a group has no verdict that could page for it. The message gives the commands to reset it to its saved offsets.
+// addMissingOffsets reports a critical problem for each group of the topic's Record whose offsets the predictor does
+// not know. Such a group has no forecast, so no other alert would fire for it. The message gives the commands that
+// reset the group to its saved offsets.
 func (r report) addMissingOffsets() {
 	if !r.hasCurrentForecast() {
 		return
@@ -196,8 +201,8 @@ func (r report) addMissingOffsets() {
 	}
 }
 
-// addEndedExtension reports on a topic that is not extended. It adds a critical problem for a while after a restore that
-// may have lost records, and a note while the groups must recover before the next raise.
+// addEndedExtension reports on a topic whose retention is not raised. It adds a critical problem for a while after a
+// restore that may have lost records, and a note while the groups must catch up before the next raise.
 func (r report) addEndedExtension() {
 	record := &r.record
 	if record.endedUnsafely(r.in.Now) {
@@ -233,9 +238,9 @@ func (r report) setStatus() {
 	}
 }
 
-// setExtension gives the verdicts the topic's forecasts under its original retention, and the time until which each
-// group is protected. Just after a restore, the snapshot may still show the raised value, so the verdicts get those
-// forecasts until the snapshot has caught up.
+// setExtension fills in r.out.Extension, from which the alerts learn the topic's forecasts under its original
+// retention, and the time until which each group is protected. Just after a restore, the poll's snapshot may still show
+// the raised value, so those forecasts are supplied until the snapshot has caught up.
 func (r report) setExtension() {
 	if !settingsKnown(r.settings) {
 		return
@@ -267,11 +272,12 @@ func (r report) protectedUntil(group string) model.Maybe[model.Instant] {
 	forecasts := r.reportUnder(r.dependableLimits(group))
 	until := r.record.End
 	for _, f := range pairsOf(forecasts, group) {
+		// A partition counts only if the group is expected to read it and is not below the log start already.
 		if !verdict.Reads(&f) || f.State == model.Known(predictor.Lost) {
 			continue
 		}
 		loss, known := lossTime(forecasts, &f).Get()
-		if !known && !hasLast { // The group's rate may not be known yet, so assume that it reads nothing.
+		if !known && !hasLast { // The group's rate may be unknown so far, so use the loss time if it stopped now.
 			loss, known = f.Stopped.Get()
 		}
 		if !known {
@@ -282,8 +288,9 @@ func (r report) protectedUntil(group string) model.Maybe[model.Instant] {
 	if until == r.record.End {
 		return model.Known(until)
 	}
-	// An estimate moves at every poll, but the message that quotes it must not. So the last reported time stays while it
-	// is only a little early, and a new time is reported 5 % early, which leaves room for the estimate to move.
+	// The estimate moves at every poll, but the alert that quotes it should not. So the last reported time stays
+	// while it is at most tolerance too early. A new time is reported early by 5 % of the time left, so that it can
+	// stay when the estimate moves a little earlier.
 	timeLeft := max(0, until.Sub(r.in.Now))
 	tolerance := max(timeLeft/5, r.in.Interval)
 	if hasLast && last <= until && until.Sub(last) <= tolerance {
@@ -292,8 +299,8 @@ func (r report) protectedUntil(group string) model.Maybe[model.Instant] {
 	return model.Known(until.Add(-timeLeft / 20))
 }
 
-// dependableLimits returns the highest limits that a group can count on: the caps of its rule, or the present limits if
-// the topic will not be raised further for the group.
+// dependableLimits returns the highest retention limits that a group can count on: the caps of its rule, or the present
+// limits if protect will not raise them further for the group. Unattended means that no instance can write.
 func (r report) dependableLimits(group string) topicconfig.Limits {
 	topicBlocked := r.in.Unattended || r.record.ChangedByOthers || r.obstacle.Reason != ""
 	rule := r.in.Policy.RuleFor(group, r.name)

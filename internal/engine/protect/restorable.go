@@ -10,8 +10,8 @@ import (
 
 // This file predicts, before any offset expires, whether restore_offsets will be able to commit it again.
 
-// whyNotRestored says in a sentence why a reader's offsets are not saved, or would not be committed again although
-// its rule asks for that. Otherwise it returns "".
+// whyNotRestored says in a sentence why the offsets of r's group and topic are not saved, or would not be committed
+// again after their expiry although the rule sets restore_offsets. Otherwise it returns "".
 func (s *step) whyNotRestored(r *reader) string {
 	hasExpiredBacklog := slices.ContainsFunc(r.positions, func(p position) bool { return p.source == expired && p.hasUnread })
 	switch {
@@ -21,6 +21,7 @@ func (s *step) whyNotRestored(r *reader) string {
 		return ""
 	case s.acls.denied[r.key()]:
 		return "An ACL is missing to commit its offsets again. Run doctor --policy."
+	// Offsets expire despite members if none subscribes to the topic, and Kafka then refuses protect's commit.
 	case r.hasMembers && (!r.subscribed || hasExpiredBacklog):
 		return "Its offsets cannot be committed again after their expiry while the group has members."
 	}

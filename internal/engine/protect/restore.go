@@ -16,7 +16,7 @@ func (t *topic) considerRestore() {
 	}
 	whyWait := t.trackRecovery()
 	if t.actualConfig == nil {
-		return // Without the topic's config, it is unknown which limits still have a value of protect.
+		return // Without the topic's config, it is unknown which limits still have a value that protect wrote.
 	}
 	if request := t.in.Release; request != nil {
 		allowed := request.Force || t.out.Safety.Safe()
@@ -38,9 +38,9 @@ func (t *topic) considerRestore() {
 	}
 }
 
-// trackRecovery updates the topic's memory of how long its groups have been recovered. It returns a clause that says
-// why the extension cannot end as recovered yet, or "" if it can. A raise that took effect after its extension had
-// ended is undone without the wait for release_after.
+// trackRecovery updates the topic's memory of how long all its groups have been caught up. It returns a clause that
+// says why the original retention cannot be restored yet, or "" if it can. The groups must normally stay caught up for
+// release_after, except after a late raise: one that the brokers applied after its extension had ended.
 func (t *topic) trackRecovery() (whyWait string) {
 	memory := &t.out.Memory
 	behind, releaseAfter := t.groupStillBehind()
@@ -65,7 +65,8 @@ func (t *topic) trackRecovery() (whyWait string) {
 }
 
 // trackJoiningGroups remembers since when each group has had members but no committed offset on the topic. It returns a
-// group for which that began less than wait ago, or "". The wait is bounded because some groups never commit.
+// group for which that began less than wait ago, or "". Such a group may be about to read the topic, so it delays the
+// return to the original retention, but only for wait, because some groups never commit.
 func (t *topic) trackJoiningGroups(wait model.Millis) (newcomer string) {
 	joiningSince := map[string]model.Instant{}
 	for _, group := range t.out.Safety.Joining {
@@ -82,8 +83,9 @@ func (t *topic) trackJoiningGroups(wait model.Millis) (newcomer string) {
 	return newcomer
 }
 
-// groupStillBehind returns a group that has not recovered and that a rule or the record protects, or "" if there is
-// none. It also returns the longest release_after among the rules of the topic's groups.
+// groupStillBehind returns a group that has not caught up and that matches a rule or is in the topic's Record, or "" if
+// there is none. It also returns the longest release_after among the rules of the topic's groups, which is how long
+// they must stay caught up before the original retention is restored.
 func (t *topic) groupStillBehind() (behind string, releaseAfter model.Millis) {
 	anyGroupHasRule := false
 	for _, pairs := range byGroup(t.reportUnder(t.restoredLimits)) {
@@ -98,7 +100,7 @@ func (t *topic) groupStillBehind() (behind string, releaseAfter model.Millis) {
 			behind = group
 		}
 	}
-	if !anyGroupHasRule { // The groups may have been deleted.
+	if !anyGroupHasRule { // The groups may have been deleted, so the rules that match the topic set the wait.
 		releaseAfter = t.releaseAfterOfTopic()
 	}
 	return behind, releaseAfter
@@ -115,8 +117,8 @@ func (t *topic) releaseAfterOfTopic() model.Millis {
 	return longest.Or(policy.DefaultReleaseAfter)
 }
 
-// keysReachedByDefault returns the raised limits that were inherited before the raise, and for which the brokers'
-// default keeps at least as much as the raised value. Deleting their overrides loses nothing.
+// keysReachedByDefault returns the limits that protect has raised from an inherited value, and whose broker default now
+// keeps at least as much as the raised value. Deleting the topic's overrides of these limits loses nothing.
 func (t *topic) keysReachedByDefault() (keys []topicconfig.Key) {
 	for _, key := range t.raisedKeys() {
 		config := t.actualConfig[key]
@@ -137,15 +139,16 @@ func (t *topic) raisedKeys() (keys []topicconfig.Key) {
 	return keys
 }
 
-// restore decides to end the extension, even if that loses records. The intent then says why the restore is unsafe.
-// why gives the reason for the restore, as a clause that can follow "because".
+// restore decides to give the topic its original retention back, even if that loses records. In that case, the Unsafe
+// field of the announced change says why. why is the reason for the restore, as a clause that can follow "because".
 func (t *topic) restore(reason Reason, why string) {
 	intent := t.newIntent(reason, why)
 	intent.Unsafe = t.out.Safety.WhyUnsafe()
 	t.restoreKeys(t.raisedKeys())
 }
 
-// restoreKeys makes the decision's intent, which must exist, set the given limits back to their original settings.
+// restoreKeys adds to the planned config change that the given limits go back to their original settings. The caller
+// must have begun that change with newIntent.
 func (t *topic) restoreKeys(keys []topicconfig.Key) {
 	for _, key := range keys {
 		limit := t.out.Intent.limit(key)

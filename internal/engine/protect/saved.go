@@ -22,11 +22,12 @@ type SavedOffsets struct {
 // the maps, so callers replace them rather than modify them.
 type SavedGroup struct {
 	Offsets map[int32]SavedOffset `json:"offsets"`
-	// Assumed has the first offset to read on the partitions where a required group never committed.
+	// Assumed has the offset at which the group should begin, for each partition that it is required to read and on
+	// which it has never committed.
 	Assumed map[int32]model.Offset `json:"assumed,omitempty"`
-	// HadMembers is set once the group was seen with a protocol type. A group that protect has recreated by a commit
-	// has no protocol type, so a new process would otherwise take it for a sibling: one of several groups without
-	// members that divide a topic's partitions among them.
+	// HadMembers is set once the group was seen with a protocol type, which Kafka sets when a member joins. A group
+	// that protect has recreated by committing its offsets has no protocol type. Without this flag, a new process could
+	// mistake it for one of several memberless groups that each read only some of a topic's partitions.
 	HadMembers bool `json:"had_members,omitempty"`
 	// At is when Offsets or Assumed last changed.
 	At model.Instant `json:"at"`
@@ -47,9 +48,10 @@ type SavedGroup struct {
 // Invariant: while an instance is active, a required group loses its position only if someone deletes its offsets.
 type SavedOffset struct {
 	Commit
-	// Markers counts the transaction markers that follow the offset. A new process could not tell them from records.
+	// Markers counts the transaction markers that directly follow the offset. It is saved because a restarted process
+	// could not tell them from unread records.
 	Markers model.Offset `json:"markers,omitempty"`
-	// Expires is the earliest time at which the offset expires, or 0 if that is unknown.
+	// Expires is the earliest time at which Kafka may expire the offset, or 0 if that is unknown.
 	Expires model.Instant `json:"expires,omitempty"`
 	// Fetched is set once the offset's metadata has been read, or protect has committed the offset itself.
 	Fetched bool `json:"fetched,omitempty"`
@@ -57,10 +59,11 @@ type SavedOffset struct {
 	Restored model.Instant `json:"restored,omitempty"`
 }
 
-// UnmarshalJSON reads a group in the present format or in the format of an earlier release. That release stored
-// "expires" and "fetched" once for the whole group, so they are copied to each offset.
+// UnmarshalJSON reads a group in the present format or in that of an earlier version of this program. That version
+// stored "expires" and "fetched" once for the whole group, so they are copied to each offset. It called HadMembers
+// "joined", and set "missing" while Kafka lacked some of the offsets.
 func (g *SavedGroup) UnmarshalJSON(text []byte) error {
-	type plain SavedGroup // This type lacks UnmarshalJSON, which would call itself.
+	type plain SavedGroup // This type lacks the method UnmarshalJSON, so decoding into it does not recurse.
 	var whole struct {
 		plain
 		Expires model.Instant `json:"expires"`
@@ -73,6 +76,7 @@ func (g *SavedGroup) UnmarshalJSON(text []byte) error {
 	}
 	*g = SavedGroup(whole.plain)
 	g.HadMembers = g.HadMembers || whole.Joined
+	// Offsets that were gone before they were saved have no expiry time, so the time of saving stands in for it.
 	savedAfterExpiry := whole.Missing && !whole.Fetched && whole.Expires == 0
 	if savedAfterExpiry {
 		whole.Expires = g.At
@@ -113,7 +117,8 @@ func (s savedOffsets) update(group, topic string, changed map[int32]SavedOffset,
 	s[topic].Groups[group] = g
 }
 
-// hasNewerThan reports whether s has a group that is missing from other, or that has changed later than in other.
+// hasNewerThan reports whether s has a group that other lacks, or a group whose time of last change (At) is later in s
+// than in other.
 func (s savedOffsets) hasNewerThan(other savedOffsets) bool {
 	for topic, saved := range s {
 		for group, g := range saved.Groups {
@@ -125,8 +130,9 @@ func (s savedOffsets) hasNewerThan(other savedOffsets) bool {
 	return false
 }
 
-// lastOffsets converts the saved and assumed offsets to the form that [predictor.Predictor.Require] accepts. Their ages
-// are counted up to polled, the time of the poll.
+// lastOffsets converts the saved offsets to the form that [predictor.Predictor.Require] accepts. It includes the
+// offsets that are assumed for partitions on which a group never committed. Ago is the time from the last change of the
+// group's saved offsets to polled, the time of the poll.
 func (s savedOffsets) lastOffsets(polled model.Instant) (out []predictor.PairMemory) {
 	for topic, saved := range s {
 		for group, g := range saved.Groups {
@@ -141,6 +147,7 @@ func (s savedOffsets) lastOffsets(polled model.Instant) (out []predictor.PairMem
 				m.Expires = o.Expires
 				m.Restored = o.Restored
 				if o.Markers > 0 {
+					// This tells the predictor that only transaction markers lie between the offset and NoRecordsBelow.
 					m.Remainder = &predictor.Remainder{NoRecordsBelow: o.Offset + o.Markers}
 				}
 				out = append(out, m)

@@ -19,12 +19,13 @@ type State struct {
 	// Records and Offsets are keyed by topic name.
 	Records map[string]Record
 	Offsets map[string]SavedOffsets
-	// Invalid has, by topic, why a record cannot be used. protect changes neither that topic's config nor its record.
+	// Invalid has, by topic, why the topic's Record in the state topic cannot be used. protect changes neither the
+	// config nor the Record of such a topic.
 	Invalid map[string]error
 }
 
-// Decode parses the values of a Store. It lists unusable records in State.Invalid, and ignores an unusable heartbeat
-// and unusable offsets, which the next commit replaces.
+// Decode parses the state topic's messages, given by key. It lists unusable Records in State.Invalid, and ignores an
+// unusable heartbeat and unusable saved offsets, which the next write replaces.
 func Decode(values map[string][]byte) State {
 	s := State{Records: map[string]Record{}, Offsets: map[string]SavedOffsets{}, Invalid: map[string]error{}}
 	if json.Unmarshal(values[heartbeatKey], &s.Heartbeat) != nil {
@@ -51,7 +52,7 @@ func Decode(values map[string][]byte) State {
 	return s
 }
 
-// decodeRecord parses a topic's record, and checks that it has all that a restore needs.
+// decodeRecord parses a topic's Record, and checks that it has all that is needed to restore the original retention.
 func decodeRecord(value []byte) (r Record, err error) {
 	err = json.Unmarshal(value, &r)
 	if r.Version > FormatVersion { // A later format may not parse, so the version is checked before the error.
@@ -67,6 +68,7 @@ func decodeRecord(value []byte) (r Record, err error) {
 	for i := range r.Limits {
 		limit := &r.Limits[i]
 		isRepeated := r.limit(limit.Key) != limit // r.limit returns the first entry with the key.
+		// protect never raises an unlimited retention, so an override of -1 cannot be a true original.
 		isUnlimitedOverride := !limit.Original.Inherited() && limit.Original.Value < 0
 		hasOriginal := limit.Original.Source != 0 && !isUnlimitedOverride
 		if !limit.Key.IsLimit() || isRepeated || !hasOriginal {
@@ -89,11 +91,12 @@ func (s State) clone() State {
 	return s
 }
 
-// dropOtherClusters removes the foreign values: those written on another cluster, from which MirrorMaker 2 may copy the
-// state topic. local is a poll of this cluster. It returns the latest time in a foreign record or heartbeat, or 0.
+// dropOtherClusters removes the foreign entries: those written on another Kafka cluster, whose state topic MirrorMaker
+// 2 may copy into this one. local is a poll of this cluster. It returns the latest time in a foreign record or
+// heartbeat, or 0. That time is used to warn of the mirroring.
 //
-// The first release wrote no cluster ID. Its records are foreign if the local topic has another topic ID, and its
-// heartbeat is kept only if some record belongs to a local topic.
+// The first version of this program wrote no cluster ID. Its records are foreign if the local topic has another topic
+// ID, and its heartbeat is kept only if some record belongs to a local topic.
 func (s *State) dropOtherClusters(local *model.Snapshot) (latest model.Instant) {
 	isOtherCluster := func(id string) bool { return id != "" && local.ClusterID != "" && id != local.ClusterID }
 	hasLocalRecord := false
@@ -109,7 +112,8 @@ func (s *State) dropOtherClusters(local *model.Snapshot) (latest model.Instant) 
 			continue
 		}
 		delete(s.Records, topic)
-		// An ended record without a cluster ID is not reported, since its topic may merely have been recreated.
+		// latest triggers a warning about mirroring. A record with neither a cluster ID nor a raised retention does not
+		// count for it, because its topic may merely have been recreated on this cluster.
 		if hasClusterID || r.extended() {
 			latest = max(latest, r.At)
 		}
@@ -125,8 +129,8 @@ func (s *State) dropOtherClusters(local *model.Snapshot) (latest model.Instant) 
 	return latest
 }
 
-// migrateOffsets moves the committed offsets that the first release kept in each Record to s.Offsets. It discards them
-// if the extension has ended, or if s.Offsets has the group already.
+// migrateOffsets moves the committed offsets that the first version of this program kept in each Record to s.Offsets.
+// It discards them if the topic's retention is no longer raised, or if s.Offsets has the group already.
 func (s *State) migrateOffsets() {
 	for topic, stored := range s.Records {
 		r := stored.clone()
@@ -148,15 +152,17 @@ func (s *State) migrateOffsets() {
 	}
 }
 
-// protects reports whether a group must read a topic, because the topic is extended for the group or a rule names the
-// group literally. With an empty topic, it reports whether any rule names the group literally.
+// protects reports whether protect treats a group as required to read a topic: either the topic's retention is raised
+// for the group, or a rule lists the group by its plain name rather than by a pattern. With an empty topic, it reports
+// whether any rule lists the group by name.
 func (s *State) protects(rules *policy.Policy, group, topic string) bool {
 	r, recorded := s.Records[topic]
 	extendedForGroup := recorded && r.extended() && r.group(group) != nil
 	return extendedForGroup || rules.NamesLiterally(group, topic)
 }
 
-// skips returns the offset ranges that groups may have skipped on the extended topics, as the predictor's loss records.
+// skips returns the offset ranges that groups may have skipped on topics with a raised retention, as the predictor's
+// loss records. Inferred and MaybeRead mark each loss as uncertain: the group may have read the range after all.
 func (s *State) skips() (out []predictor.LossRecord) {
 	for _, topic := range slices.Sorted(maps.Keys(s.Records)) {
 		r := s.Records[topic]

@@ -12,14 +12,15 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// Status is the result of one step. It is immutable.
+// Status is the result of one run of the Controller, which follows one poll. It is immutable.
 type Status struct {
 	DryRun bool
 	// StateErr is why the state topic cannot be read or written, or empty.
 	StateErr string
-	// StateKnown is false until the state topic has been read. Topics may lack extensions until then.
+	// StateKnown is false until the state topic has been read. Until then, the field Topics may omit topics whose
+	// retention is raised.
 	StateKnown bool
-	// Named counts the watched topics that the policy names.
+	// Named counts the watched topics that a rule of the policy matches.
 	Named int
 	// Topics lists the topics that are extended, or have a note or a problem. It is sorted by name.
 	Topics []TopicStatus
@@ -28,23 +29,26 @@ type Status struct {
 	// Changes counts the config changes that this process has made, by reason.
 	Changes map[Reason]int64
 
-	// Coverage has a line for each rule, followed by a line for each group and topic that the rule names literally.
+	// Coverage says what the policy really protects. It has a line for each rule, followed by a line for each group and
+	// topic that the rule lists by its plain name rather than by a pattern.
 	Coverage []Coverage
 
 	extensions map[string]verdict.Extension
-	// protected, covers and saved are inputs of the verdicts. They are nil in a dry run, which changes no verdict.
+	// protected, covers and saved back the methods Protects, CoverOf and LastOffsets, whose results affect forecasts
+	// and alerts. They are nil in a dry run, which must affect neither.
 	protected func(group, topic string) bool
 	covers    map[groupTopic]verdict.Cover
 	saved     savedOffsets
 }
 
-// Protects reports whether a group must read a topic, because a rule names the group literally or the topic is extended
-// for it. s may be nil.
+// Protects reports whether protect treats a group as required to read a topic: either a rule lists the group by its
+// plain name rather than by a pattern, or the topic's retention is raised for the group. s may be nil.
 func (s *Status) Protects(group, topic string) bool {
 	return s != nil && s.protected != nil && s.protected(group, topic)
 }
 
-// CoverOf returns what protect can be counted on to do for a group on a topic. s may be nil.
+// CoverOf returns whether protect will raise the retention and restore expired offsets for a group on a topic. s may be
+// nil.
 func (s *Status) CoverOf(group, topic string) verdict.Cover {
 	if s == nil {
 		return verdict.Cover{}
@@ -52,7 +56,8 @@ func (s *Status) CoverOf(group, topic string) verdict.Cover {
 	return s.covers[groupTopic{group, topic}]
 }
 
-// LastOffsets returns the saved offsets for the predictor, with their ages counted up to now. s may be nil.
+// LastOffsets returns the consumer offsets saved in the state topic, in the form that the predictor accepts. Each has
+// its age as of now. s may be nil.
 func (s *Status) LastOffsets(now model.Instant) []predictor.PairMemory {
 	if s == nil {
 		return nil
@@ -69,8 +74,8 @@ func (s *Status) Extensions() map[string]verdict.Extension {
 	return s.extensions
 }
 
-// Originals returns the settings that protect will restore, by topic. A topic that has just been restored has a nil
-// entry while the snapshot may still show its raised value.
+// Originals returns, by topic, the original retention settings that protect will restore. Just after a restore, the
+// poll may still show the raised value. The topic is then still in s.extensions, and gets a nil entry.
 func (s *Status) Originals() map[string]rollback.Originals {
 	topics := map[string]rollback.Originals{}
 	for topic := range s.extensions {
@@ -94,12 +99,13 @@ type TopicStatus struct {
 	// Note says in whole sentences why the topic is not raised or not restored yet, or what a dry run would do. It does
 	// not repeat Status.Problems.
 	Note string
-	// Extended is set while a limit has a value that protect wrote. The fields below apply only then.
+	// Extended is set while retention.ms or retention.bytes has a raised value that protect wrote. The fields below
+	// apply only then.
 	Extended   bool
 	Limits     []LimitStatus
-	Groups     []string // The topic was raised for these groups.
+	Groups     []string // The topic's retention was raised for these groups.
 	Start, End model.Instant
-	// ExtraBytes estimates what all replicas hold beyond the original retention.
+	// ExtraBytes estimates how many bytes all replicas hold beyond what the original retention would keep.
 	ExtraBytes model.Maybe[model.Bytes]
 }
 
@@ -138,11 +144,13 @@ type Problem struct {
 	Critical bool
 	// Message gives the cause and the cure in whole sentences. It changes only when the facts do.
 	Message string
-	// Command and Notes are the steps that Message ends with or refers to, as in [verdict.Text]. Both may be empty.
+	// Command has the shell commands that Message ends with or refers to, and Notes has the remarks that go with them,
+	// as in [verdict.Text]. Both may be empty.
 	Command, Notes string
 }
 
-// Routing returns the severity and owner of the problem's alert. Overrides apply only to a problem with a group.
+// Routing returns the severity and owner of the problem's alert. For a problem with a group, the operator's settings
+// for that group and topic supply the owner and may cap the severity.
 func (p Problem) Routing(settings alertconfig.Settings) (severity alertconfig.Severity, owner string) {
 	severity = alertconfig.Warning
 	if p.Critical {
@@ -160,27 +168,28 @@ type ProblemReason string
 
 // A Problem has one of these reasons.
 const (
-	// StateTopic means that the state topic cannot be read or written, or has a record that is invalid or was written
-	// on another cluster.
+	// StateTopic means that protect's state topic cannot be read or written, or has an entry that is invalid or was
+	// mirrored from another Kafka cluster.
 	StateTopic ProblemReason = "state_topic"
-	// NoController means that a topic is extended and no instance of protect is active.
+	// NoController means that a topic's retention is raised, and no instance of protect is active to restore it.
 	NoController ProblemReason = "no_controller"
-	// Unsupported means that a topic cannot be raised, for example because it is compacted or tiered, its brokers may
-	// not follow Kafka's retention rules, or its rule lacks a cap for a limit.
+	// Unsupported means that a topic's retention cannot be raised, for example because the topic is compacted or
+	// tiered, its brokers may not follow Kafka's retention rules, or its rule lacks a cap for a limit.
 	Unsupported ProblemReason = "unsupported"
 	// Refused means that a config change or a commit of expired offsets has failed.
 	Refused ProblemReason = "refused"
 	// UnknownInput means that a config, a replica's size or a forecast is missing or stale.
 	UnknownInput ProblemReason = "unknown"
-	// ForeignChange means that someone else has changed a raised limit.
+	// ForeignChange means that someone else has changed a retention limit that protect had raised.
 	ForeignChange ProblemReason = "foreign_change"
-	// Cap means that a topic needs a raise, but its limits have reached the policy's caps.
+	// Cap means that a topic needs a higher retention, but its limits have reached the highest that the policy allows.
 	Cap ProblemReason = "cap"
 	// DiskSpace means that a needed raise does not fit on the disks, or that a file system is nearly full.
 	DiskSpace ProblemReason = "disk_space"
-	// Ending means that an extension is about to reach max_duration, and the restore may lose records.
+	// Ending means that a raised retention is about to reach max_duration, and going back to the original retention
+	// then may lose records.
 	Ending ProblemReason = "ending"
-	// Ended means that a recent restore may have lost records.
+	// Ended means that protect has recently restored the original retention, which may have lost records.
 	Ended ProblemReason = "ended"
 	// OffsetsExpired means that the committed offsets of a protected group have expired or were deleted.
 	OffsetsExpired ProblemReason = "offsets_expired"

@@ -25,7 +25,7 @@ func (s *step) finish() *Status {
 	if s.journal.readErr != nil || cannotWrite {
 		out.StateErr = human.Escape(cmp.Or(s.journal.readErr, s.journal.writeErr).Error())
 		s.in.Unattended = true
-		s.decide() // Decide again, so that the status does not count on raises that cannot be made.
+		s.decide() // Decide again with Unattended set, so that the status promises no raise that cannot be made.
 	}
 	s.remember()
 
@@ -46,10 +46,10 @@ func (s *step) finish() *Status {
 	coverage := newCoverage(s)
 	out.Coverage = coverage.lines()
 	if out.DryRun {
-		return out // A dry run changes no verdict, and only logs that it cannot read the state topic.
+		return out // The rest feeds the alerts, which a dry run must not affect.
 	}
 
-	state, rules := s.journal.state, s.Policy // The status is immutable, so its function must not see later states.
+	state, rules := s.journal.state, s.Policy // The closure below uses copies, so that later steps cannot alter it.
 	out.protected = func(group, topic string) bool { return state.protects(rules, group, topic) }
 	out.saved = s.predictorOffsets
 	if out.StateErr == "" {
@@ -59,7 +59,8 @@ func (s *step) finish() *Status {
 	return out
 }
 
-// remember keeps for the next step the memory of each decision, and the saved offsets that the predictor will be given.
+// remember keeps two things for the next step: what each decision has observed of its topic, and the saved offsets that
+// the predictor is given at the next poll.
 func (s *step) remember() {
 	s.memory = map[string]Memory{}
 	for i := range s.decisions {
@@ -68,12 +69,13 @@ func (s *step) remember() {
 	}
 	s.predictorOffsets = s.in.saved
 	if !s.journal.everRead {
-		s.predictorOffsets = nil // The predictor must still be told what the unread state topic holds.
+		s.predictorOffsets = nil // The state topic is still unread. nil makes a later step pass its offsets on.
 	}
 }
 
-// addStateTopicProblem adds a problem to the status if the state topic cannot be used, or has recent records of another
-// cluster. An unusable state topic is critical if it has never been read, or if there is work that needs it.
+// addStateTopicProblem adds a problem to the status if the state topic cannot be used, or has recent entries that were
+// mirrored from another Kafka cluster. An unusable state topic is critical if it has never been read, or if a Record
+// must be written or a topic's retention is raised (hasWork).
 func (s *step) addStateTopicProblem(out *Status) {
 	if out.StateErr != "" {
 		out.Problems = append(out.Problems, Problem{
@@ -91,7 +93,8 @@ func (s *step) addStateTopicProblem(out *Status) {
 	}
 }
 
-// addDecision adds a topic's extension and problems to the status, and lists the topic if there is anything to show.
+// addDecision adds a topic's problems to the status, and its forecasts under the original retention if there are any.
+// It lists the topic in s.Topics if its retention is raised, or it has a note or a problem.
 func (s *Status) addDecision(d *Decision) {
 	status := d.Status
 	if d.Extension.Original != nil {
@@ -110,8 +113,9 @@ func (s *Status) addDecision(d *Decision) {
 	}
 }
 
-// addUnraisableTopics lists the topics that would not be raised when a group needs it. A topic with an invalid record
-// gets a problem, and any other topic gets a note unless it is listed already. It also counts the topics in s.Named.
+// addUnraisableTopics adds to s.Topics the topics whose retention would not be raised when a group needs it. A topic
+// with an invalid entry in the state topic gets a problem, and any other gets a note unless it is listed already. It
+// also counts in s.Named all watched topics that the policy matches.
 func (s *Status) addUnraisableTopics(in *Input) {
 	notes := map[string]string{}
 	for topic := range in.Snapshot.Topics {

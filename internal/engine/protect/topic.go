@@ -14,28 +14,31 @@ type topic struct {
 	name string
 	out  Decision
 
-	record Record // This is a copy of the topic's record. It has no Limits if the state topic has no record.
-	// settings is the topic's config in the poll's snapshot, which may be older than actualConfig, or zero if unknown.
+	record Record // This is a copy of the topic's entry in the state topic. It has no Limits if there is none.
+	// settings is the topic's config as the poll saw it, or zero if unknown. It may be older than actualConfig, which
+	// is read from the brokers after the poll.
 	settings model.Settings
 	// actualConfig has the limits that this step read from the replicas. If it is nil, configErr says why.
 	actualConfig  configs
 	configErr     error
 	mixedDefaults bool // The replicas inherit different limits from their brokers.
-	lateRaise     bool // A raise has taken effect after its extension had ended.
-	extended      bool // A limit has a value that protect wrote. Without actualConfig, the record decides this.
-	// presentLimits are the topic's limits as they are, and restoredLimits are those that a restore would leave.
+	lateRaise     bool // The brokers have applied a raise of protect after its extension had ended.
+	extended      bool // protect has raised the retention. If actualConfig is nil, this comes from record.
+	// presentLimits are the topic's retention.ms and retention.bytes now. restoredLimits are what they would be once
+	// protect has undone its raise.
 	presentLimits, restoredLimits topicconfig.Limits
 
-	reports map[topicconfig.Limits]*predictor.Report // The map caches the results of reportUnder.
+	reports map[topicconfig.Limits]*predictor.Report // The map caches the topic's forecasts by retention limits.
 	needs   []need
-	// obstacle is why the groups cannot count on further raises. Its Reason is empty if they can.
+	// obstacle is why the topic's retention cannot be raised as its groups need. Its Reason is empty if it can be.
 	obstacle Problem
-	// lowFileSystem names a file system that is low on space, where ending this extension would free too little. It is
-	// empty if there is none.
+	// lowFileSystem names a file system that is low on space, but on which restoring this topic's original retention
+	// would free too little to be worth it. It is empty if there is none.
 	lowFileSystem string
 }
 
-// newTopic gathers a topic's config and record, and updates its copy of the record to match the config.
+// newTopic gathers a topic's config and its Record from the state topic, and updates a copy of the Record to match the
+// config. It has two views of the topic: in.Snapshot is from the poll, and in.Topics was read after the poll.
 func newTopic(in *Input, name string) *topic {
 	stored := in.State.Records[name]
 	t := &topic{in: in, name: name, record: stored.clone(), reports: map[topicconfig.Limits]*predictor.Report{}}
@@ -44,7 +47,8 @@ func newTopic(in *Input, name string) *topic {
 	t.actualConfig, t.mixedDefaults, t.configErr = described.agreedLimits()
 
 	polledID := in.Snapshot.Topics[name].ID
-	// A broker that is starting may not know a topic yet, so the poll must confirm a deletion.
+	// A broker that is starting may wrongly deny that a topic exists, so the topic counts as deleted only if the poll
+	// does not show the recorded topic ID either.
 	deleted := errors.Is(described.Err, ErrNoTopic) && polledID != t.record.TopicID
 	recreated := described.Err == nil && described.ID != t.record.TopicID
 	switch {
@@ -62,8 +66,9 @@ func newTopic(in *Input, name string) *topic {
 	return t
 }
 
-// deriveLimits sets t.presentLimits, t.restoredLimits and t.extended. If the topic's config cannot be read, it takes
-// the present limits from the snapshot, and trusts the record about which limits are raised.
+// deriveLimits sets t.presentLimits, t.restoredLimits (the limits once protect has undone its raise) and t.extended. If
+// this step could not read the topic's config, it takes the present limits from the poll, and trusts the record about
+// which limits are raised: those with protect's value before (Previous) or after (Next) the last change.
 func (t *topic) deriveLimits() {
 	t.presentLimits = topicconfig.LimitsOf(t.settings)
 	for key, config := range t.actualConfig {
@@ -81,8 +86,8 @@ func (t *topic) deriveLimits() {
 	}
 }
 
-// endRecordOfDeletedTopic marks the record's extension as ended. It keeps the original settings, in case the brokers
-// were wrong and the topic still exists.
+// endRecordOfDeletedTopic marks the raised retention in a deleted topic's Record as ended: each limit's latest setting,
+// Next, becomes the original. The Record keeps its limits, in case the brokers were wrong and the topic still exists.
 func (t *topic) endRecordOfDeletedTopic() {
 	r := &t.record
 	if r.extended() {
@@ -97,7 +102,8 @@ func (t *topic) endRecordOfDeletedTopic() {
 	}
 }
 
-// hasOurValue reports whether this step read a value for a limit that protect wrote, on a topic with the record's ID.
+// hasOurValue reports whether a retention limit, as this step read it, has a value that protect wrote. It is false if
+// the topic was recreated, so that its ID differs from the record's.
 func (t *topic) hasOurValue(key topicconfig.Key) bool {
 	limit := t.record.limit(key)
 	return limit != nil && t.in.Topics[t.name].ID == t.record.TopicID && limit.isOurs(t.actualConfig[key].Setting)
@@ -112,15 +118,15 @@ func (t *topic) reportUnder(limits topicconfig.Limits) *predictor.Report {
 	return t.reports[limits]
 }
 
-// hasCurrentForecast reports whether the topic's forecasts can be acted on: the poll is recent, and knows the config of
-// the topic that this step has described.
+// hasCurrentForecast reports whether the topic's forecasts can be acted on: the poll is recent, and has the topic's
+// config.
 func (t *topic) hasCurrentForecast() bool { return settingsKnown(t.settings) && t.in.pollIsRecent() }
 
 // settingsKnown reports whether a topic's settings have been read. Real settings always have a cleanup policy.
 func settingsKnown(settings model.Settings) bool { return settings.Policy != 0 }
 
-// settingsOf returns a topic's settings from the broker that was read last, or on a tie from the lowest broker ID. It
-// returns zero settings if they have not been read, or if the last request for them was refused.
+// settingsOf returns a topic's settings from the broker that was read most recently, or on a tie from the lowest broker
+// ID. It returns zero settings if they have not been read, or if the last request for them was refused.
 func settingsOf(s *model.Snapshot, name string) (settings model.Settings) {
 	if s.Topics[name].Unreadable {
 		return model.Settings{}
@@ -135,6 +141,7 @@ func settingsOf(s *model.Snapshot, name string) (settings model.Settings) {
 		winsTie := at == newestAt && broker < newestBroker
 		if at > newestAt || winsTie {
 			settings, _ = read.Get()
+			// On marks the settings if this broker is not known to follow Apache Kafka's retention rules.
 			settings = settings.On(s.Brokers[broker])
 			newestAt, newestBroker = at, broker
 		}
@@ -142,8 +149,9 @@ func settingsOf(s *model.Snapshot, name string) (settings model.Settings) {
 	return settings
 }
 
-// newIntent begins a config change: it makes a pending copy of the record the decision's intent, and returns that copy.
-// The intent changes no limit yet. The caller sets Limit.Next and t.out.Changes for each limit to change.
+// newIntent begins a config change. It copies the topic's Record, marks the copy as pending, stores it in t.out.Intent
+// and returns it. The intent changes no limit yet: the caller sets Limit.Next and t.out.Changes for each limit to
+// change.
 func (t *topic) newIntent(reason Reason, why string) *Record {
 	intent := t.record.clone()
 	intent.At = t.in.Now
