@@ -25,8 +25,9 @@ type Evidence struct {
 	// ledFrom is the high watermark when the leader was first seen to lead. Below that offset the replica may have been
 	// a follower, which appends in larger chunks and so rolls its segments at other offsets.
 	ledFrom model.Offset
-	// chance is the probability that the recent deletions ended within the bounds by luck. It is 0 before the first
-	// deletion. A deletion outside the bounds raises it above 1, as a penalty.
+	// chance is the probability that the recent deletions ended within the bounds on the segment bases by luck, or 0
+	// before the first deletion. A deletion outside the bounds sets it above 1. It is then no probability but a
+	// penalty, which later deletions within the bounds must first cancel.
 	chance    float64
 	valid     bool // Deletions have confirmed the bounds.
 	awaitsEnd bool // A leader was elected, and the next high watermark becomes ledFrom.
@@ -42,7 +43,9 @@ func BatchSpan(l *history.Log) model.Millis { return batchSpanPolls * l.Poll() }
 // ObserveElection records that the leader may have been a follower until now.
 func (e *Evidence) ObserveElection() { e.awaitsEnd = true }
 
-// ObserveEnd updates the bounds on a batch from a new high watermark. Call it while l still has the previous one.
+// ObserveEnd raises the upper bounds on the size of a record batch to what was appended up to end, a new high
+// watermark. After a leader election, it also stores end as the offset from which this replica has led. Call it while l
+// still has the previous high watermark.
 func (e *Evidence) ObserveEnd(l *history.Log, end model.Offset) {
 	if appended := end - l.End(); l.HasEnd() && appended > 0 {
 		e.batchOffsets = max(e.batchOffsets, appended)
@@ -61,9 +64,9 @@ func (e *Evidence) ObserveAppended(n model.Bytes) { e.batchBytes = max(e.batchBy
 // Invalidate stops the use of the bounds on the segment bases, until new deletions confirm them.
 func (e *Evidence) Invalidate() { e.valid, e.chance = false, 0 }
 
-// Validate tests the bounds against a log start offset that retention has just set, which is a true segment base.
-// Call it before est observes that deletion. Bounds that cover a third of a segment are hit by chance one time in
-// three, so several hits may be needed to make the evidence valid.
+// Validate tests the bounds on the segment bases against a log start offset that retention has just set, which is a
+// true segment base. Call it before est observes that deletion. Wide bounds may contain that offset by luck, so
+// e.chance multiplies the probabilities of such luck over the deletions. The bounds become valid once it is small.
 func (e *Evidence) Validate(l *history.Log, est *segments.Estimator) {
 	base, exact := est.Bases().ExactFirstBase()
 	var it Iterator
@@ -79,6 +82,8 @@ func (e *Evidence) Validate(l *history.Log, est *segments.Estimator) {
 		previous, bounds := all[i-1], all[i]
 		if logStart < bounds.lo { // The deletion ended where the bounds allow no base.
 			e.valid = false
+			// The chance is raised above 1 as a penalty, so that more deletions within the bounds are needed to confirm
+			// them.
 			e.chance = min(max(1, chanceSoFar)*missPenalty, maxPenalty)
 			return
 		}
@@ -95,13 +100,15 @@ func (e *Evidence) Validate(l *history.Log, est *segments.Estimator) {
 	}
 }
 
-// Save writes to a checkpoint the bounds on a batch, and the lowest offset from which bounds on bases can be derived.
+// Save writes to a checkpoint the offset from which this leader has rolled segments under the current settings
+// (LedFrom), and the most offsets and bytes that a record batch can have (Burst).
 func (e *Evidence) Save(c *checkpoint.Partition, est *segments.Estimator) {
 	c.LedFrom = max(e.ledFrom, est.ConfiguredFrom())
 	c.Burst = [2]int64{int64(e.batchOffsets), int64(e.batchBytes)}
 }
 
-// Restore loads what Save wrote. Confirmations are not saved, so new deletions must confirm the bounds.
+// Restore loads the offset from which this leader has rolled segments (LedFrom), and the most offsets and bytes that a
+// record batch can have (Burst). New deletions must confirm the bounds on the segment bases again.
 func (e *Evidence) Restore(c *checkpoint.Partition) {
 	e.ledFrom = max(0, c.LedFrom)
 	e.batchOffsets = model.Offset(max(0, c.Burst[0]))

@@ -22,7 +22,7 @@ type Iterator struct {
 	bases    *segments.Bases
 	evidence *Evidence
 	all      []baseBounds // all holds the bounds derived so far, ascending. It is empty if none can be derived.
-	done     bool         // The last two bounds overlap, so no more are derived.
+	done     bool         // The offset ranges of the last two bases overlap, so no more are derived.
 
 	// These fields bound the last base in all: its offset, the total of bytes appended before it, and the timestamp of
 	// its first batch.
@@ -42,8 +42,8 @@ func (it *Iterator) Reset(l *history.Log, est *segments.Estimator, e *Evidence) 
 	}
 }
 
-// SegmentEnd returns a lower bound on the base offset of the segment that follows o's segment. ok is false unless o
-// certainly lies between two bounded bases.
+// SegmentEnd returns a lower bound on the base offset of the segment that follows o's segment. ok is true only if o's
+// segment is certain: o is at or above the upper bound of one base, and below the lower bound of the next.
 func (it *Iterator) SegmentEnd(o model.Offset) (end model.Offset, ok bool) {
 	all := it.extendPast(o)
 	i := sort.Search(len(all), func(i int) bool { return all[i].lo > o })
@@ -60,7 +60,7 @@ func (it *Iterator) start(l *history.Log, est *segments.Estimator, e *Evidence, 
 		return
 	}
 	if set := l.Settings(); set.Policy.Compacts() || set.Tiered || set.Nominal {
-		return // The roll rules alone do not explain the segments of such a log.
+		return // The segments of a compacted, tiered or non-Kafka (Nominal) log do not follow from the roll settings.
 	}
 	if base < max(e.ledFrom, est.ConfiguredFrom()) {
 		return // The segment may have been written by a follower, or under other settings.
@@ -85,7 +85,7 @@ func (it *Iterator) extendPast(o model.Offset) []baseBounds {
 		previous := it.offset
 		it.next()
 		it.all = append(it.all, it.offset)
-		it.done = it.offset.lo <= previous.hi // Bounds that overlap may describe the same base.
+		it.done = it.offset.lo <= previous.hi // Overlapping ranges cannot tell two segment bases apart.
 	}
 	return it.all
 }
@@ -112,11 +112,12 @@ func (it *Iterator) next() {
 	loBySize, sizeRollBytes := it.earliestSizeRoll()
 	loByTime, timeRollTime := it.earliestTimeRoll()
 	beforeSizeRoll, _ := it.log.Times().Protector(loBySize) // This is the last known record at or before loBySize.
-	// Timestamps may be out of order, so the new segment's first timestamp may be older than an earlier record's.
+	// This is a lower bound on the first timestamp of a segment that a roll by size begins. Timestamps may be out of
+	// order, so a part of segment.ms is subtracted from the timestamp of the earlier record.
 	sizeRollTime := beforeSizeRoll.Stamp.Add(-it.log.Settings().SegmentMs / disorderDivisor)
 	lo := min(loBySize, loByTime)
 	switch {
-	case lo > hi: // The inputs contradict each other, so the previous lower bounds stay.
+	case lo > hi: // The lower bound exceeds the upper bound, so the lower bounds of the previous base are kept.
 		lo = it.offset.lo
 	case loByTime > hi: // The segment certainly rolled by size.
 		it.minBytes = sizeRollBytes
@@ -133,9 +134,9 @@ func (it *Iterator) next() {
 	it.maxTime = it.maxBatchTimestamp(hi)
 }
 
-// earliestSizeRoll returns lower bounds on the offset, and on the total of appended bytes, at which the current
-// segment rolls by size. A segment cannot roll while it has room for the largest batch, nor before a known batch
-// boundary up to which it is still within its size limit.
+// earliestSizeRoll returns lower bounds on the offset, and on the total of appended bytes, at which the current segment
+// rolls by size. The segment cannot roll while the largest possible batch still fits. If a known batch boundary is
+// certainly within the size limit, the segment also reaches at least that boundary.
 func (it *Iterator) earliestSizeRoll() (model.Offset, model.Bytes) {
 	set, bytes := it.log.Settings(), it.log.Bytes()
 	limit := set.SegmentBytes
@@ -175,7 +176,8 @@ func (it *Iterator) earliestTimeRoll() (model.Offset, model.Instant) {
 	firstTooNew := it.log.Times().NotBefore(rollTime)
 	if record, ok := it.bases.RollAt(rollTime); ok {
 		firstTooNew = record.Offset
-		if record.Offset >= it.offset.hi { // A record at a lower offset may precede the segment.
+		// The record is certainly in this segment or later, so its timestamp is a bound.
+		if record.Offset >= it.offset.hi {
 			rollTime = record.Stamp
 		}
 	}
@@ -203,15 +205,17 @@ func (it *Iterator) maxBatchTimestamp(o model.Offset) model.Maybe[model.Instant]
 	_, boundary := it.batchBoundaries(o)
 	batchEnd := min(o+it.evidence.batchOffsets, boundary)
 	below, bounded := it.log.Times().Below(batchEnd)
-	// A batch from before the first poll may be longer than any that was seen, so its time span is assumed instead.
+	// A batch from before the first poll may have more offsets than any batch seen since. The bound is then at least
+	// the bound on the timestamp at o, plus the time that such a batch is assumed to span.
 	if belowAtOffset, ok := it.log.Times().Below(o + 1); ok && !it.log.SawArrive(o) {
 		below = max(below, belowAtOffset.Add(BatchSpan(it.log)))
 	}
 	return model.MaybeOf(below-1, bounded)
 }
 
-// batchBoundaries returns known batch boundaries with below <= o < above. Every high watermark that was read is a
-// batch boundary, because replicas fetch whole batches. If none is above o, it returns 0 and the high watermark.
+// batchBoundaries returns the nearest known batch boundaries with below <= o < above. Every high watermark that was
+// read is a batch boundary, because replicas fetch whole batches. If no such boundaries are known around o, it returns
+// 0 and the present high watermark.
 func (it *Iterator) batchBoundaries(o model.Offset) (below, above model.Offset) {
 	if lo, hi, ok := it.log.HighWatermarks().Around(int64(o)); ok {
 		return model.Offset(lo), model.Offset(hi)

@@ -3,16 +3,20 @@ package bounds
 // These constants decide when deletions have confirmed the bounds. They apply to the probability that the deletions
 // ended within the bounds by chance.
 const (
-	// maxChanceExact is the highest chance that confirms bounds derived from a certain segment base.
+	// Bounds that were derived from a certain segment base are confirmed once the probability that deletions ended
+	// within them by luck is at most maxChanceExact.
 	maxChanceExact = 1.0 / 4
-	// maxChanceAssumed is the highest chance that confirms bounds derived from an assumed segment base. It is lower than
-	// maxChanceExact, because the same deletions must also confirm that base.
+	// Bounds that were derived from an assumed segment base are confirmed once the probability that deletions ended
+	// within them by luck is at most maxChanceAssumed. The limit is stricter, because the base itself may be wrong.
 	maxChanceAssumed = 1.0 / 16
-	// minChance is the lowest chance credited to one deletion, so that a hit on exact bounds does not give 0.
+	// The probability that one deletion ended within the bounds by luck counts as at least minChance. Bounds of zero
+	// width would otherwise give 0, which stands for no deletion yet.
 	minChance = 1.0 / 1024
-	// missPenalty multiplies the chance for each deletion that ends outside the bounds.
+	// Each deletion that ends outside the bounds on the segment bases multiplies Evidence.chance by missPenalty,
+	// starting from at least 1. More deletions within the bounds are then needed to confirm them.
 	missPenalty = 4
-	// maxPenalty caps the chance after repeated misses, so that a few hits can confirm the bounds again.
+	// maxPenalty caps Evidence.chance after repeated deletions outside the bounds, so that a few deletions within the
+	// bounds can confirm them again.
 	maxPenalty = 16
 )
 
@@ -22,7 +26,8 @@ const (
 	batchSpanPolls = 2
 	// A batch may have defaultMaxBatch bytes even if polls have seen less. That is the default of message.max.bytes.
 	defaultMaxBatch = 1 << 20
-	// With small segments, such an unseen batch has at most segment.bytes divided by minBatchesPerSegment.
+	// A batch that is larger than any seen by polls is assumed to have at most segment.bytes divided by
+	// minBatchesPerSegment. That limit matters only for small segments.
 	minBatchesPerSegment = 64
 	// A timestamp is older than those of earlier records by at most segment.ms divided by disorderDivisor.
 	disorderDivisor = 2

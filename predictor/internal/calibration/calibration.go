@@ -59,7 +59,7 @@ type Pool map[Class]pooled
 
 // pooled holds the last maxPooled forecast errors of one class.
 type pooled struct {
-	codes []uint8 // codes are the encoded errors, oldest first.
+	codes []uint8 // codes are the forecast errors, oldest first, each as one byte on a logarithmic scale.
 	width float64 // width is the 90 % quantile of the errors.
 }
 
@@ -70,7 +70,8 @@ func (p Pool) add(c Class, codes ...uint8) {
 	p[c] = pooled{codes: all, width: quantile90(slices.Clone(all))}
 }
 
-// Save returns the pool's checkpoint, in a fixed order.
+// Save returns the pooled forecast errors for the state file, as one entry per class in a fixed order. In an entry,
+// Zone is the horizon, Kin is the number of digits in retention.ms, and Labels are the errors at one byte each.
 func (p Pool) Save() (out []checkpoint.Errors) {
 	for class, errors := range p {
 		out = append(out, checkpoint.Errors{
@@ -86,8 +87,9 @@ func (p Pool) Save() (out []checkpoint.Errors) {
 	return out
 }
 
-// Restore adds the saved errors of one class to the pool. It ignores a record that is empty or has an invalid horizon.
-// In the state file, Zone is the horizon, Kin is the number of digits in retention.ms, and Labels are the errors.
+// Restore adds the saved forecast errors of one class to the pool, unless there are none or the horizon is invalid. In
+// the saved entry, Zone is the horizon (how far ahead the forecasts looked), Kin is the number of digits in
+// retention.ms, and Labels holds each error as one byte on a logarithmic scale.
 func (p Pool) Restore(c checkpoint.Errors) {
 	if c.Zone < Horizons && len(c.Labels) > 0 {
 		p.add(Class{rule: retention.Rule(c.Rule), horizon: Horizon(c.Zone), digits: c.Kin}, c.Labels...)
@@ -101,7 +103,7 @@ func (p Pool) Restore(c checkpoint.Errors) {
 // partition's own errors are all of one retention rule, and an error under the other rule discards them.
 type Errors struct {
 	pool Pool
-	own  *ownErrors // own is nil until the partition has an error.
+	own  *ownErrors // own holds this partition's forecast errors. It is nil until the first is measured.
 }
 
 // ownErrors holds one partition's errors under one retention rule, by horizon.
@@ -177,7 +179,8 @@ func (e *Errors) Restore(c *checkpoint.Partition) {
 	}
 }
 
-// An error is stored in one byte on a logarithmic scale, up to about 6. The scale is part of the state file format.
+// A forecast error, the absolute log ratio of actual to predicted time, is stored as one byte. Byte b stands for
+// minError * 2^(b/codesPerDoubling), which is at most about 6. This scale is part of the state file format.
 const (
 	minError         = 1e-4
 	codesPerDoubling = 16

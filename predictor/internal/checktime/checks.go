@@ -38,8 +38,8 @@ func (c Checks) Next(t model.Instant) model.Instant {
 	return t.Add(wrap(checkPhase-phase, c.Interval))
 }
 
-// KnownWithin returns the width of the part of the interval in which the retention checks are known to run. ok is false
-// until enough deletions agree on that part.
+// KnownWithin returns how precisely the time of a retention check is known: the width of the window, within each check
+// interval, in which the check runs. ok is false until enough deletions agree on that window.
 func (c Checks) KnownWithin() (width model.Millis, ok bool) {
 	agreed := c.Timing.consensus(c.Interval)
 	return agreed.width, agreed.reliable

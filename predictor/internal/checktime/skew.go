@@ -2,20 +2,20 @@ package checktime
 
 import "kafka-retention-exporter/model"
 
-// skew bounds how far our clock is ahead of a broker's. Each deletion gives such bounds: a retention check deletes
-// what has expired since the previous check on the broker's clock, and we see the deletion on our clock.
+// skew holds a lower and an upper bound on how far our clock is ahead of a broker's. Each deletion gives such bounds,
+// because the records expire by the broker's clock and we see their deletion by ours.
 //
 // The clocks count as equal until the bounds have excluded 0 for minSkewChecks retention checks; then the skew is
-// known. Deletions only narrow the bounds, except that a deletion which contradicts them starts over. lo <= hi holds.
+// known. Each deletion narrows the bounds, or replaces them if it contradicts them. lo <= hi always holds.
 type skew struct {
 	lo, hi model.Millis
 	checks int           // checks counts the retention checks since lo and hi have ruled out a skew of 0.
 	last   model.Instant // last is when the last counted check was seen.
 }
 
-// observe narrows the skew to the bounds lo and hi, which come from a deletion seen at the given time. It reports
-// whether the skew became known or unknown. It ignores bounds that are more than half a check interval (period) away
-// from 0, because such a deletion has another cause.
+// observe narrows the bounds on the clock skew to lo and hi, which come from a deletion seen at the given time. It
+// reports whether the skew became known or unknown. It ignores bounds that imply a skew of more than half a check
+// interval (period), because clock skew is then unlikely to explain the time of the deletion.
 func (s *skew) observe(lo, hi, period model.Millis, at model.Instant) (changed bool) {
 	if lo > hi || lo > period/2 || hi < -period/2 {
 		return false

@@ -20,10 +20,10 @@ import (
 //
 // All votes are on the broker's clock, and cached is cleared whenever they change.
 type Timing struct {
-	period   model.Millis           // period is the check interval for which the votes were collected.
-	votes    []window               // votes has at most maxVotes windows, oldest first.
-	cached   model.Maybe[consensus] // cached is the consensus of the votes, once it has been computed.
-	misses   int                    // misses counts consecutive polls with a deletion outside the consensus.
+	period   model.Millis           // period is the broker's retention check interval.
+	votes    []window               // votes says when in the interval each recent deletion happened, oldest first.
+	cached   model.Maybe[consensus] // cached is the window that most deletions share, once it is computed.
+	misses   int                    // misses counts consecutive polls with a deletion at an unexpected time.
 	missedAt model.Instant          // missedAt is the time of the last poll that misses has counted.
 	skew     skew
 }
@@ -35,13 +35,14 @@ type window struct{ from, width model.Millis }
 type consensus struct {
 	window
 	usable   bool // Enough deletions agree to estimate the time of a check.
-	reliable bool // Enough deletions agree to skip reads and to narrow prediction intervals.
+	reliable bool // So many deletions agree that polling and prediction intervals can rely on the window.
 }
 
 // Deletion is an advance of the log start offset that a retention check has made.
 type Deletion struct {
 	After, Until model.Instant // The deletion happened between these two reads, on our clock.
-	// If Dated, the largest deleted timestamp expired between these instants, on the broker's clock.
+	// The newest deleted record passed retention.ms between MinExpiry and MaxExpiry, on the broker's clock. Both are
+	// valid only if Dated is set.
 	MinExpiry, MaxExpiry model.Instant
 	Dated                bool
 }
@@ -58,20 +59,21 @@ func (t *Timing) observe(period model.Millis, d Deletion) {
 		return
 	}
 	t.countMiss(vote, d.Until)
-	if vote.width*2 > period { // Such a vote can contradict the timing, but is too wide to locate the check.
+	if vote.width*2 > period { // A window over half the interval is too wide to locate the check, and is not stored.
 		return
 	}
 	t.votes = append(t.votes, vote)
 	t.cached = model.Maybe[consensus]{}
 	if len(t.votes) > maxVotes {
-		// The oldest vote narrows the second oldest before it is dropped, so that its precision is not lost.
+		// The oldest window is dropped. The second oldest is first cut to their overlap, so that no precision is lost.
 		t.votes[1], _ = t.votes[1].intersect(t.votes[0], period)
 		t.votes = slices.Delete(t.votes, 0, 1)
 	}
 }
 
-// bracket returns the instants, on the broker's clock, between which the retention check that made a deletion ran.
-// It first updates the clock skew from the deletion, and discards the votes if the skew becomes known or unknown.
+// bracket returns the instants, on the broker's clock, between which the retention check that made a deletion ran. It
+// first updates the clock skew from the deletion. If the skew thereby becomes known or unknown, it discards the times
+// of earlier deletions, which were converted to the broker's clock with the old skew.
 func (t *Timing) bracket(d Deletion) (after, until model.Instant) {
 	latest := d.MaxExpiry.Add(t.period) // A check runs within one interval after the records have expired.
 	if d.Dated {
@@ -117,8 +119,9 @@ func (t *Timing) reset() {
 	t.cached = model.Maybe[consensus]{}
 }
 
-// consensus returns the window of the check interval that most votes share. The result is not usable if t is nil, or
-// if its votes were collected for an interval other than period.
+// consensus returns the part of the check interval on which most deletions agree. Each vote is the window of the
+// interval in which one deletion happened. The result is not usable if t is nil, or if the votes were collected for a
+// check interval other than period.
 func (t *Timing) consensus(period model.Millis) consensus {
 	if t == nil || period != t.period {
 		return consensus{}
@@ -127,7 +130,7 @@ func (t *Timing) consensus(period model.Millis) consensus {
 	if ok {
 		return c
 	}
-	// The shared window begins where some vote begins, so the beginning of each vote is tried.
+	// The overlap of several windows begins where one of them begins, so the beginning of each window is tried.
 	mostVotes := 0
 	for _, candidate := range t.votes {
 		count, width := 0, period
@@ -159,8 +162,8 @@ func (v window) intersect(w window, period model.Millis) (window, bool) {
 	return v, false
 }
 
-// wrap returns d modulo period, in the range [0, period). It avoids the division where it can, because the search for
-// a consensus calls it for every pair of votes.
+// wrap returns d modulo period, in the range [0, period). It avoids the division where it can, because it is called in
+// a quadratic loop.
 func wrap(d, period model.Millis) model.Millis {
 	if d >= period || d <= -period {
 		d %= period
@@ -183,7 +186,8 @@ func (t *Timing) Save(id model.BrokerID) checkpoint.Timing {
 	return c
 }
 
-// Restore returns the timing that a checkpoint holds. It leaves out a clock skew and votes that are out of range.
+// Restore returns the timing that a checkpoint holds: the bounds on the clock skew (Ahead), and the windows of the
+// check interval in which deletions happened (Votes). It leaves out values that are out of range.
 func Restore(c checkpoint.Timing) *Timing {
 	t := &Timing{period: c.Period}
 	if lo, hi := c.Ahead[0], c.Ahead[1]; lo < hi && -c.Period <= lo && hi <= c.Period {

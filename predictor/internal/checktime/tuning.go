@@ -10,12 +10,12 @@ const (
 	maxMisses = 3
 	// usableThirds is how many thirds of the deletions must agree before the time of a retention check is estimated.
 	usableThirds = 1
-	// reliableThirds is how many thirds of the deletions must agree before the check timing is used to skip reads or to
-	// narrow prediction intervals.
+	// reliableThirds is how many thirds of the deletions must agree on the time of the retention check before polls
+	// rely on that time to skip reading offsets between checks, and before it narrows prediction intervals.
 	reliableThirds = 2
 	// The check interval divided by slackDivisor is the allowance for clock drift and for the check's own duration.
 	slackDivisor = 100
-	// minSkewChecks is the number of retention checks that must rule out that our clock equals the broker's. One late
-	// check proves nothing.
+	// Our clock counts as different from the broker's only after the deletions of minSkewChecks retention checks have
+	// shown a difference. A single check may just have run late.
 	minSkewChecks = 10
 )

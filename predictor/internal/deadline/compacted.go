@@ -6,9 +6,10 @@ import (
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
-// locateMerged estimates the segment of seg.offset in a compacted log, where the log cleaner merges segments. The log's
-// first segment is expected to end one usual time span after its first record, and any later segment half a span after
-// the offset. seg stays undated if no timestamp is known.
+// locateMerged estimates the largest timestamp that the segment of seg.offset will get in a compacted log, where the
+// log cleaner merges segments. span is the time that a merged segment usually covers. The log's first segment is
+// expected to end one span after its first record, and any later segment half a span after the record at the offset.
+// seg.dated stays false if no timestamp is known.
 func (c *locator) locateMerged(seg *segment) {
 	age := c.log.Settings().RetentionMs
 	first, hasFirst := c.log.Times().FirstPoint()
@@ -24,7 +25,8 @@ func (c *locator) locateMerged(seg *segment) {
 	if timestamp > final {
 		final = timestamp.Add(span / 2)
 	}
-	if retention.Expiry(final, age) < c.now { // The segment has outlived the estimate, so it is expected to expire soon.
+	// The estimate has passed without a deletion, so the segment is assumed to expire soon.
+	if retention.Expiry(final, age) < c.now {
 		final = c.now.Add(-retention.Fraction(age, 1-overdueMerged))
 	}
 	seg.final = min(final, max(c.minFinalTimestamp(seg.offset), c.mergeLimit(seg.offset)))
@@ -43,10 +45,10 @@ func (c *locator) mergeLimit(o model.Offset) model.Instant {
 	if idle {
 		limit = c.newest
 	}
-	// A record that came more than segment.ms after all earlier records began the active segment. The cleaner does not
-	// merge that segment until it rolls, which may be too late for the records before the gap.
+	// A record that came more than segment.ms after all earlier records began a new active segment. The log cleaner
+	// cannot merge that segment with the earlier ones until it rolls, and they may expire before then.
 	active, found := l.Times().FirstSince(c.newest.Add(-set.SegmentMs))
-	lo, hi := l.Times().Newest(active.Offset - 1) // These bracket the largest timestamp before the active segment.
+	lo, hi := l.Times().Newest(active.Offset - 1) // The largest timestamp before that segment is between lo and hi.
 	bracketed := found && lo.IsKnown() && hi.IsKnown()
 	followsGap := bracketed && active.Stamp.Sub(hi.Or(0)) > set.SegmentMs
 	if followsGap && o < active.Offset {
@@ -55,7 +57,7 @@ func (c *locator) mergeLimit(o model.Offset) model.Instant {
 			limit = lo.Or(0)
 		}
 	}
-	// A merged segment holds at most segment.bytes.
+	// A merged segment holds at most segment.bytes, so it gets no record from further than that after o.
 	if size, ok := l.Bytes().Size(); ok && set.SegmentBytes > 0 && size.Bytes > set.SegmentBytes {
 		fullAt := o + model.Offset(float64(size.EndAfter-size.LogStart)*float64(set.SegmentBytes)/float64(size.Bytes))
 		if timestamp, ok := c.timestamp(fullAt); ok && fullAt < l.End() {

@@ -37,7 +37,7 @@ type segment struct {
 	roll   model.Instant
 	newest model.Instant // newest is the segment's largest timestamp so far.
 	final  model.Instant // final is the largest timestamp that the segment will have when it is closed.
-	dated  bool          // newest and final are known.
+	dated  bool          // This is set if the timestamps newest and final are known.
 }
 
 // reset prepares the locator for a partition, reusing its memory. surge says for how long a surge in traffic is assumed
@@ -53,6 +53,8 @@ func (c *locator) reset(p *logstate.Partition, now model.Instant, surge traffic.
 		byArrival: p.Missing().Timestamps,
 		surge:     surge,
 	}
+	// Segment bases can be estimated only from record timestamps, and only if the broker is known to follow Kafka's
+	// segment rules (the settings are not Nominal).
 	if !c.byArrival && !l.Settings().Nominal {
 		c.bases = p.Bases().All()
 		c.complete = p.Bases().Complete(l)
@@ -101,7 +103,7 @@ func (c *locator) locate(o model.Offset) segment {
 		seg.next = model.Known(c.bases[i+1])
 		seg.final, seg.dated = c.timestamp(c.bases[i+1] - 1)
 		seg.newest = seg.final
-	case !c.complete && inLog: // The offset is beyond the known bases. On average, half a segment follows it.
+	case !c.complete && inLog: // o's segment is unknown, so o is assumed to be in its middle.
 		seg.newest, seg.dated = c.timestamp(o)
 		halfBySize := min(c.newest, c.timestampAfter(o, 0.5, c.newest))
 		halfByTime := seg.newest.Add(segments.RollAge(c.log.Settings()) / 2)
@@ -217,6 +219,7 @@ func (c *locator) timestampAfter(o model.Offset, share float64, newest model.Ins
 
 // minFinalTimestamp returns a lower bound on the largest timestamp that o's segment will have when it is closed.
 func (c *locator) minFinalTimestamp(o model.Offset) model.Instant {
+	// The first result of Newest is a lower bound on the largest timestamp up to the given offset.
 	at, _ := c.log.Times().Newest(min(o, c.log.End()-1))
 	if o >= c.log.End() {
 		return max(at.Or(0), c.now)
@@ -228,6 +231,8 @@ func (c *locator) minFinalTimestamp(o model.Offset) model.Instant {
 // A segment ends at most segment.ms or segment.bytes after any of its offsets.
 func (c *locator) maxFinalTimestamp(seg segment) model.Instant {
 	set := c.log.Settings()
+	// The estimate needs no margin if the segment never rolls, or if the broker's segment rules are unknown (Nominal),
+	// so that each record counts as a segment of its own.
 	neverRolls := seg.roll == model.Forever && !seg.next.IsKnown()
 	if set.Nominal || neverRolls {
 		return seg.final
@@ -238,14 +243,14 @@ func (c *locator) maxFinalTimestamp(seg segment) model.Instant {
 	byTime := c.minFinalTimestamp(seg.offset).Add(set.SegmentMs)
 	bySize := c.timestampAfter(seg.offset, 1, c.now)
 	latest := max(seg.final, min(byTime, bySize))
-	if seg.next.IsKnown() { // The estimated end of a closed segment is rarely wrong by a whole segment.
+	if seg.next.IsKnown() { // The segment is closed, so only a part of the largest possible error is added.
 		return seg.final.Add(latest.Sub(seg.final) / closedErrorDivisor)
 	}
 	return latest
 }
 
-// lastAppend returns the latest time at which a segment of records without timestamps can get its last record. For an
-// idle log, it assumes that the producers do not resume.
+// lastAppend returns the latest possible time at which a segment gets its last record, in a log whose records have no
+// timestamps. For an idle log, it assumes that the producers do not resume.
 func (c *locator) lastAppend(seg segment) model.Instant {
 	arrivalError := c.log.Poll() + history.ArrivalResolution(c.log)
 	last := seg.final.Add(c.log.Settings().SegmentMs).Add(arrivalError)

@@ -19,17 +19,18 @@ func (s *Schedule) NextDeletion() (check model.Instant, ok bool) {
 	}
 	due, ok := s.Due(l.Start())
 	_, nextBase := p.Bases().Around(l.Start())
-	// If the oldest segment is still active, a single poll does not show whether it still grows.
+	// The deadline of an active segment depends on whether records still arrive, which takes two polls to see. The
+	// result is settled sooner only if the oldest segment is closed or is never deleted.
 	settled := due.At == model.Forever || nextBase.IsKnown() || l.HighWatermarks().Span() > 0
 	return s.CheckAfter(due.At), ok && settled
 }
 
-// Overdue returns since when retention.ms should have advanced the log start offset. ok is false unless that was so
+// Overdue returns since when retention.ms should have advanced the log start offset. ok is true only if that was so
 // long ago that the deletion must be stuck.
 //
-// The time counts from the last advance of the log start offset at the earliest, because a broker that keeps deleting
-// records which arrived late is not stuck. It also counts from the last config change at the earliest, because no
-// retention check may have run since.
+// since is never before the last advance of the log start offset, because a broker that still deletes is not stuck,
+// even if producers send records that have already expired. Nor is it before the last config change, because the broker
+// needs a retention check to apply new settings.
 func (s *Schedule) Overdue() (since model.Instant, ok bool) {
 	p, l := s.loc.part, s.loc.log
 	age, timed := l.Settings().TimeLimit()

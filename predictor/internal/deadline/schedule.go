@@ -40,7 +40,7 @@ type row struct {
 	from     model.Offset
 	due      Due
 	computed bool // due and known have been computed.
-	known    bool // No input for due was missing.
+	known    bool // due is valid, because all of its inputs were known.
 }
 
 // Reset prepares the schedule for a partition, reusing its memory. If both limits are set but the partition's size is
@@ -99,8 +99,8 @@ func (s *Schedule) RowEnd(i int) model.Offset {
 	return s.loc.log.End()
 }
 
-// RowDue returns when row i becomes deletable. A row is a segment, or a piece of the log whose segments are unknown; a
-// piece is due when the offset in its middle is. It returns false if an input is missing.
+// RowDue returns when row i becomes deletable. A row is a segment, or a piece of the log whose segments are unknown. A
+// piece gets the deadline of its middle offset. It returns false if an input is missing.
 func (s *Schedule) RowDue(i int) (Due, bool) {
 	r := &s.rows[i]
 	end := s.RowEnd(i)
@@ -126,7 +126,8 @@ func (s *Schedule) Due(o model.Offset) (d Due, ok bool) {
 	return s.compute(o)
 }
 
-// cached returns when row r becomes deletable. The first call computes that for offset o, which represents the row.
+// cached returns when row r, a segment or a piece of the log, becomes deletable. The first call computes that for
+// offset o, which stands for all offsets in the row, and stores the result in r.
 func (s *Schedule) cached(r *row, o model.Offset) (Due, bool) {
 	if !r.computed {
 		r.due, r.known = s.compute(o)
@@ -152,6 +153,7 @@ func (s *Schedule) compute(o model.Offset) (Due, bool) {
 		}
 	}
 	expiry := retention.Expiry(seg.final, age)
+	// The segment expires by retention.ms, unless its timestamp is so far in the future that it is taken never to.
 	if timed && expiry < d.At && !retention.NeverExpires(seg.newest, age, s.loc.now) {
 		d.At, d.Rule = expiry, retention.ByTime
 	}
@@ -277,8 +279,9 @@ func (s *Schedule) LastDueBy(t model.Instant) (last, length model.Offset, ok boo
 	return end - 1, end - s.rows[lastDue].from, end > start
 }
 
-// RollError returns the error to assume for due, a deadline under retention.ms, because the time at which its segment
-// rolls is uncertain. ok is false unless retention.ms applies and the log's timestamps and segment bases are known.
+// RollError returns by how much due, a deadline under retention.ms, may be wrong because the time at which its segment
+// rolls is uncertain. That is a share of a segment's mean time span, plus half of segment.jitter.ms. ok is true only if
+// retention.ms applies and the log's timestamps and segment bases are known.
 func (s *Schedule) RollError(due model.Instant) (margin model.Millis, ok bool) {
 	loc := &s.loc
 	set := loc.log.Settings()
@@ -292,7 +295,8 @@ func (s *Schedule) RollError(due model.Instant) (margin model.Millis, ok bool) {
 	switch {
 	case loc.part.Bases().MostlyFull():
 		margin = model.Millis(sizeRollError * meanSpan)
-	case due > retention.Expiry(loc.newest, set.RetentionMs): // The segment has yet to roll.
+	// The deadline is later than the expiry of the newest record, so the segment has yet to roll.
+	case due > retention.Expiry(loc.newest, set.RetentionMs):
 		margin = model.Millis(futureRollError * meanSpan)
 	}
 	return margin + set.SegmentJitterMs/2, true

@@ -27,8 +27,8 @@ func (r *sizeRule) due(c *locator, seg segment) (model.Instant, bool) {
 	return r.limitReachedAt(c, float64(bytesAfter(c, seg))), true
 }
 
-// bounds returns the earliest and the latest likely time at which retention.bytes makes a segment deletable. It allows
-// for half a segment more or less of bytes after the segment.
+// bounds returns the earliest and the latest likely time at which retention.bytes makes a segment deletable. The
+// segment's end is an estimate, so the bytes after it are assumed to be wrong by up to half a segment either way.
 func (r *sizeRule) bounds(c *locator, seg segment) (lo, hi model.Instant) {
 	if c.complete && r.cached && r.base == seg.base {
 		return r.lo, r.hi
@@ -50,10 +50,11 @@ func (r *sizeRule) limitReachedAt(c *locator, bytes float64) model.Instant {
 	return c.part.Traffic().WhenAppended(c.log, float64(r.limit)-bytes, c.priorRate, c.surge)
 }
 
-// unblockedAt returns when retention.ms (age) can delete offset o although an earlier segment holds a future timestamp.
-// The retention check that deletes that segment by size goes on to delete by time (UnifiedLog.deleteOldSegments). No
-// lookup reaches past the future timestamp, so o is dated by its arrival, or else assumed to have expired. It returns
-// false if no earlier segment blocks o, or if the log's size is unknown.
+// unblockedAt returns when retention.ms (age) can delete offset o, if an earlier segment has a future timestamp and so
+// blocks deletion by time. The block ends when retention.bytes deletes that segment (UnifiedLog.deleteOldSegments). The
+// result is that time, or o's arrival plus age if polls saw o arrive and that is later. The arrival stands in for o's
+// timestamp, which ListOffsets cannot find after a larger one. It returns false if no earlier segment blocks o, or if
+// the log's size is unknown.
 func (r *sizeRule) unblockedAt(c *locator, o model.Offset, age model.Millis) (model.Instant, bool) {
 	blocker, ok := c.log.Times().Protector(o) // This record has the largest known timestamp at or before o.
 	if !ok || !retention.Blocks(blocker.Stamp, age, c.now) || c.index(o) <= c.index(blocker.Offset) {

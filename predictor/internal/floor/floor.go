@@ -46,16 +46,17 @@ func (c *Calculator) Reset(in Inputs, now model.Instant) {
 	c.bounds.Reset(in.Log, in.Segments, in.Bounds)
 	if retention.Sized(in.Log.Settings()) {
 		c.priorRate = history.PriorByteRate(in.Log, now).Or(0)
+		// sparse means that the known timestamps have long gaps, and warmingUp that lookups are still filling them.
 		c.sparse, c.warmingUp = in.Lookups.Coverage(in.Log)
 	}
 }
 
-// Of returns the earliest instant at which retention can delete offset o, or model.Forever if the topic has no limit.
-// ok is false if an input is missing.
+// Of returns the earliest possible time at which retention deletes offset o, or model.Forever if the topic has no
+// limit. ok is false if an input is missing.
 //
-// Under retention.ms, a record keeps its own segment and all later segments until it expires, and so protects o.
-// retention.bytes may delete that record first and so expose o to retention.ms. Both limits are therefore applied to
-// the protecting record instead of o.
+// retention.ms cannot delete o while an unexpired record, the protector, is in o's segment or an earlier one. That
+// protection ends when the protector expires or when retention.bytes deletes it, so the result is the earlier of those
+// two times.
 func (c *Calculator) Of(o model.Offset) (floor model.Instant, ok bool) {
 	set := c.in.Log.Settings()
 	floor, ok = model.Forever, c.in.Log.HasSettings()
@@ -86,8 +87,9 @@ func (c *Calculator) protectingRecord(o model.Offset) (model.Stamped, bool) {
 	if i, ok := c.files.ClosedIndex(o); ok {
 		return model.Stamped{Offset: c.files[i+1].Base - 1, Stamp: c.files[i].Newest}, true
 	}
-	// If o was compacted away, its segment holds the log's first record or is empty. An empty segment expires by
-	// its modification time (LogSegment.largestTimestamp), which is no earlier than o's arrival.
+	// If compaction has removed o, its segment either holds the log's first remaining record or is empty. An empty
+	// segment expires by its modification time (LogSegment.largestTimestamp), which is no earlier than o's arrival. The
+	// earlier of that record's timestamp and o's arrival is therefore a safe bound.
 	if firstTimestamp, ok := c.in.Compacted.FirstSurvivorTimestamp(l, o); ok {
 		if arrived, seen := l.HighWatermarks().Before(int64(o) + 1); seen {
 			return model.Stamped{Offset: o, Stamp: min(firstTimestamp, arrived.Add(-l.Poll()))}, true
@@ -96,9 +98,10 @@ func (c *Calculator) protectingRecord(o model.Offset) (model.Stamped, bool) {
 	atOrBefore, ok := l.Times().Protector(o) // This is the last known record at or before o.
 	// A later record keeps o from expiring too, if the bounds on the segment bases prove that it is in o's segment.
 	if end, certain := c.bounds.SegmentEnd(o); ok && certain {
-		// This is the last known record that is certainly in the segment.
+		// end is a lower bound on the next segment's base, so this is the last known record in o's segment or before
+		// it.
 		last, _ := l.Times().Protector(max(o, end-1))
-		if !l.SawArrive(end) { // No poll saw the next segment's first batch, so that batch may begin before end.
+		if !l.SawArrive(end) { // Batches from before the first poll have unknown lengths, so a margin is subtracted.
 			last.Stamp = last.Stamp.Add(-bounds.BatchSpan(l))
 		}
 		if last.Stamp > atOrBefore.Stamp {
@@ -108,8 +111,9 @@ func (c *Calculator) protectingRecord(o model.Offset) (model.Stamped, bool) {
 	return atOrBefore, ok
 }
 
-// bySize returns the earliest instant at which the bytes after o's segment can reach limit, which is retention.bytes.
-// The result already depends on an assumed peak rate, so a likely end of the segment will do if no end is certain.
+// bySize returns the earliest possible time at which the bytes after o's segment reach limit, which is retention.bytes.
+// It assumes that producers write at their peak rate. The bytes are counted from a proven lower bound on the end of the
+// segment, or else from a likely one, or else from o. It returns false if the size or the peak rate is unknown.
 func (c *Calculator) bySize(o model.Offset, limit model.Bytes) (model.Instant, bool) {
 	l := c.in.Log
 	maxBatch := c.in.Bounds.MaxBatch()
@@ -119,7 +123,7 @@ func (c *Calculator) bySize(o model.Offset, limit model.Bytes) (model.Instant, b
 		o = max(o, end)
 	}
 	bytesAfter, ok := l.Bytes().AtMost(o)
-	peakRateUnknown := l.AppendedBytes().Span() == 0 || c.warmingUp // It needs two size reads and timestamp lookups.
+	peakRateUnknown := l.AppendedBytes().Span() == 0 || c.warmingUp // A peak needs two size reads and finished lookups.
 	if !ok || peakRateUnknown {
 		return 0, false
 	}
@@ -164,7 +168,7 @@ func assumedBytesAfter(l *history.Log, o model.Offset) model.Bytes {
 	}
 	firstSeen := model.Offset(end) // Polls have seen the records from this offset on arrive.
 	if firstSeen <= max(o, size.LogStart) {
-		return math.MaxInt64 // No old record follows o.
+		return math.MaxInt64 // All records after o arrived after the first poll, so their size is measured.
 	}
 	if l.AppendedBytes().Span() < minMeanPolls*l.Poll() {
 		return math.MaxInt64 // Sizes have been read for too short a time to trust the mean record size.

@@ -93,8 +93,9 @@ func (e *Estimator) Stopped(d deadline.Deadline) Estimate {
 	return out
 }
 
-// Safe returns an estimate without a loss, for a consumer that leaves an offset with deadline d at movesAt. The early
-// edge of the interval is when the consumer would lose records if it stopped now.
+// Safe returns an estimate without a loss, for a consumer that is expected to move on at movesAt from an offset with
+// deadline d. Earliest is when the consumer would lose records if it stopped now. Closest is the time from movesAt to
+// that loss.
 func (e *Estimator) Safe(d deadline.Deadline, movesAt model.Maybe[model.Instant]) Estimate {
 	lossIfStopped := e.schedule.CheckAfter(d.At)
 	spare := max(0, lossIfStopped.Sub(movesAt.Or(0)))
@@ -108,10 +109,12 @@ func (e *Estimator) Safe(d deadline.Deadline, movesAt model.Maybe[model.Instant]
 func (e *Estimator) BetweenRuns(d deadline.Deadline, runs consumer.BatchSchedule, wasLosing bool) Estimate {
 	earliestLoss := e.intervals.cautiousEarliest(d)
 	nextRun, latestRun := runs.NextRun(e.part.Log().Poll())
+	// A run may be late by a share of the time between its expected start and the earliest likely loss.
 	grace := min(max(0, earliestLoss.Sub(nextRun)), model.UnlimitedAge) * lateRunPercent / 100
 	deletion := e.schedule.CheckAfter(d.At)
 	if wasLosing && d.Rule == retention.BySize {
-		// A deadline by size moves with the traffic, so a loss stays in the forecast until it is clearly averted.
+		// A deadline by size moves with the traffic. So that the forecast does not flap, a forecast loss is withdrawn
+		// only if the run comes before even the earliest likely deadline, d.Lo.
 		deletion = e.schedule.CheckAfter(d.Lo)
 	}
 	mayRunTooLate := latestRun >= deletion
@@ -138,6 +141,8 @@ func (e *Estimator) Moving(d deadline.Deadline, from model.Offset, trend consume
 		wasLosing:       wasLosing,
 		segmentsUnknown: e.part.Missing().Rules,
 	}
+	// The prediction interval comes from repeating the forecast for a consumer that is slower, and for one that is
+	// faster, by rateError offsets per millisecond.
 	rateError := rateSigmas*trend.StdErr + minRateError*trend.PerMs
 	due := max(r.overtakenAt(trend), d.At) // No later offset is deleted before the consumer's present offset.
 	out := Estimate{Loss: s.CheckAfter(due)}

@@ -32,9 +32,10 @@ type intervals struct {
 	}
 }
 
-// CheckError returns the uncertainty in the time of a given retention check of a partition. Without segment files, it
-// includes the poll interval if checks are more frequent than polls or if segments are remote, because the timestamps
-// are then no more precise than a poll.
+// CheckError returns by how much the estimated time of a partition's retention check may be wrong. That is normally
+// half the check interval, or less once deletions have shown when in the interval the check runs. It is half a check
+// interval plus half a poll interval if the broker's segment files cannot be read, and the topic is tiered or checks
+// are more frequent than polls. The timestamps are then no more precise than a poll.
 func CheckError(p *logstate.Partition) model.Millis {
 	interval, poll := p.Checks().Interval, p.Log().Poll()
 	withoutFiles := p.Leader().Files == nil
@@ -45,7 +46,7 @@ func CheckError(p *logstate.Partition) model.Millis {
 	if width, ok := p.Checks().KnownWithin(); ok {
 		margin = min(max(width*checkWindowPercent/100/2, checkDuration), margin)
 	}
-	if withoutFiles && interval == poll { // The deletion may come one check later.
+	if withoutFiles && interval == poll { // With one check per poll, the deletion may come one check later.
 		margin += interval / nextCheckDivisor
 	}
 	return margin
@@ -69,15 +70,17 @@ func (v *intervals) margin(at model.Instant, rule retention.Rule, sign edgeSign)
 	}
 	logRatio := width.logRatio
 	if rule == retention.BySize {
-		// The error of the traffic forecast can only widen the interval. It counts in full until forecast errors have
-		// been measured, and after that it is averaged with them.
+		// Under retention.bytes there are two errors: that of past deletion forecasts (logRatio) and that of the
+		// traffic forecast. The larger one is used. Once logRatio is measured, the traffic error is first averaged with
+		// it.
 		trafficError, lateTrafficError := v.part.Traffic().TimeErrors(left, lifetime)
 		if sign == lateEdge {
 			trafficError = lateTrafficError
 		}
 		if width.learned {
 			trafficError = (logRatio + trafficError) / 2
-		} else if 2*left > lifetime { // A short history of sizes cannot test a forecast this far ahead.
+		} else if 2*left > lifetime {
+			// The deletion is far ahead and no errors are measured, so a wider default applies.
 			logRatio = defaultLongWidth
 		}
 		logRatio = max(logRatio, trafficError)
@@ -105,9 +108,10 @@ func (v *intervals) edge(at, bound model.Instant, rule retention.Rule, sign edge
 	}
 }
 
-// cautiousEarliest returns the early edge of a deadline's prediction interval, for deciding when to page. Until forecast
-// errors have been measured, it widens the edge of a deadline by time to a fixed share of the time left, but not beyond
-// d.Lo, the earliest likely deadline.
+// cautiousEarliest returns the earliest likely time of the deletion at deadline d, for deciding when to alert. That is
+// the early edge of the prediction interval. Under retention.ms, until forecast errors have been measured, the result
+// is moved earlier to allow for an error of a fixed share of the time left. That move stops at d.Lo, the earliest
+// likely deadline.
 func (v *intervals) cautiousEarliest(d deadline.Deadline) model.Instant {
 	at := v.schedule.CheckAfter(d.At)
 	edge := v.edge(at, d.Lo, d.Rule, earlyEdge)
@@ -119,9 +123,9 @@ func (v *intervals) cautiousEarliest(d deadline.Deadline) model.Instant {
 	return min(edge, max(d.Lo, at.Add(-margin)))
 }
 
-// coverAdjacentChecks widens the prediction interval of a distant deadline by time to the previous or the next
-// retention check, if a slightly different last timestamp in the segment would move the deletion to that check. due
-// is the deadline, and rule is the retention limit that sets it.
+// coverAdjacentChecks widens a prediction interval to include the previous or the next retention check, if a slightly
+// different last timestamp in the segment would move the deletion to that check. It does so only if the deadline due is
+// far ahead and is set by retention.ms, as rule says.
 func (v *intervals) coverAdjacentChecks(e *Estimate, due model.Instant, rule retention.Rule) {
 	if rule != retention.ByTime || due == model.Forever {
 		return
@@ -131,7 +135,7 @@ func (v *intervals) coverAdjacentChecks(e *Estimate, due model.Instant, rule ret
 	}
 	poll := v.part.Log().Poll()
 	if v.part.Checks().Interval <= poll {
-		return // With checks this frequent, checkError already covers an adjacent check.
+		return // Checks come at least once per poll, so the error of a check's time already covers the next one.
 	}
 	lifetime, ok := v.schedule.Lifetime()
 	if !ok || calibration.HorizonOf(due.Sub(v.now), lifetime) != calibration.Far {
@@ -159,9 +163,9 @@ func (v *intervals) applyOtherRule(e *Estimate, d deadline.Due) {
 	e.Latest = min(e.Latest, at.Add(lateMargin))
 }
 
-// combineEdges merges a and b, two edges of prediction intervals around the loss time at, into one edge. Their errors
-// have independent causes, so the log ratios of their times left add as a root sum of squares. It returns a if the two
-// edges are not on the same side of at.
+// combineEdges returns one edge of a prediction interval that allows for two independent errors. a and b are the edges
+// that each error alone gives around the loss time at. Each error is log(time left to the edge / time left to at), and
+// the two are added as a root sum of squares. It returns a if a and b are not on the same side of at.
 func (v *intervals) combineEdges(at, a, b model.Instant) model.Instant {
 	if a == model.Forever || b == model.Forever {
 		return model.Forever

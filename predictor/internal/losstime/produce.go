@@ -9,8 +9,8 @@ import (
 
 // produceRates holds the offsets that producers append per millisecond. A rate is 0 if it is unknown.
 type produceRates struct {
-	usual   float64 // usual leaves out an ongoing rise in traffic.
-	present float64 // present is set only while the traffic is faster than its history predicts.
+	usual   float64 // usual is the produce rate without any ongoing rise in traffic.
+	present float64 // present is the current produce rate if that is faster than the history predicts, and else 0.
 	// presentUntil is when the present rate is expected to end. A forecast uses the present rate if that rate
 	// causes a loss by then, and otherwise the usual rate.
 	presentUntil model.Instant

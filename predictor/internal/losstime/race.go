@@ -19,9 +19,9 @@ type race struct {
 	segmentsUnknown bool    // The broker's segment rules are unknown, so each record has its own deadline.
 }
 
-// overtakenAt returns the first instant at which the consumer is in a segment that is deletable, or model.Forever if
-// that never happens. A consumer that has left a segment by the time of its deletion is safe until then, so the search
-// skips ahead to the segment in which the consumer is at that time.
+// overtakenAt returns when the first segment that is deleted before the consumer has left it becomes deletable, or
+// model.Forever if there is none. It starts with the consumer's present segment, and computes where the consumer is
+// when that segment is deleted. If the consumer is in a later segment by then, it repeats the test for that one.
 func (r *race) overtakenAt(trend consumer.Trend) model.Instant {
 	if r.segmentsUnknown {
 		return r.firstLostRecordDue(trend)
@@ -79,8 +79,8 @@ func (r *race) overtakenAtRate(trend consumer.Trend, produceRate float64) model.
 	if keepsUp || (mayKeepUp && !r.wasLosing) {
 		return model.Forever
 	}
-	// The consumer's lag in milliseconds grows until it reaches the time for which a segment is kept after it rolls. The
-	// loss comes no earlier than the deletion of the active segment, which includes the records that it has yet to get.
+	// lag is the consumer's lag in milliseconds of produced records. Records are lost once it has grown to the time for
+	// which a closed segment is kept, but not before the present active segment is deleted.
 	lag := (float64(r.end) - trend.OffsetOnLine(r.now)) / produce
 	lagGrowth := 1 - trend.PerMs/produce
 	activeKept := float64(r.stretchedDue(newRecord).Sub(r.now))

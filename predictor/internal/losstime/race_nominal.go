@@ -10,7 +10,8 @@ import (
 // This file handles brokers whose segment rules are unknown (nominal retention). Each record then has its own deadline.
 
 // firstLostRecordDue returns the deadline of the first record that becomes deletable before the consumer has committed
-// it. It tests a sample of the unread offsets, and then searches the gap before the first sampled offset that is lost.
+// it. It tests evenly spaced unread offsets until one is lost, and then does a binary search between that offset and
+// the previous one tested. If none is lost, it goes on to the records that have yet to arrive.
 func (r *race) firstLostRecordDue(trend consumer.Trend) model.Instant {
 	isLost := func(o model.Offset) bool {
 		left, ok := r.spare(trend, o)

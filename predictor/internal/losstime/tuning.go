@@ -10,14 +10,16 @@ const (
 	// how close a consumer comes to a deletion. It bounds the cost per group and partition.
 	maxMarginRows = 24
 
-	// checkDuration is the milliseconds until a retention check has reached its last log and a read shows the deletion.
+	// checkDuration is the assumed milliseconds from the start of a retention check until its last deletion is visible.
 	checkDuration = 500
-	// Prediction intervals cover checkWindowPercent of the window in which a broker's retention check is known to run.
+	// Past deletions narrow the time of a broker's retention check to a window. Prediction intervals cover
+	// checkWindowPercent percent of that window.
 	checkWindowPercent = 95
 	// If retention checks are exactly as frequent as polls, a deletion may come one check later. The check interval
 	// divided by nextCheckDivisor is then added to the uncertainty of a check's time.
 	nextCheckDivisor = 4
-	// A segment's last timestamp may be wrong by adjacentCheckPolls poll intervals: one for each end of the segment.
+	// The estimate of a segment's last timestamp may be wrong by adjacentCheckPolls poll intervals, because both the
+	// beginning and the end of the segment are known only to within one poll.
 	adjacentCheckPolls = 2
 
 	// Until forecast errors are measured, the error from not knowing when a segment rolls counts for at most the time
@@ -27,7 +29,7 @@ const (
 	// for a deletion by size more than half a record's lifetime ahead. A short byte history cannot test such a forecast.
 	defaultLongWidth = 0.3
 
-	// When a batch job misses a run, lateRunPercent of the time from that run to the earliest loss may pass before the
-	// loss is forecast. It is below half, so that the operator gets the larger part of that time.
+	// A batch job may be late by lateRunPercent percent of the time from its expected run to the earliest likely loss.
+	// After that, the loss is forecast. The value is below 50, so that the operator gets most of that time to react.
 	lateRunPercent = 40
 )

@@ -22,8 +22,8 @@ const (
 	Day = 86_400_000
 	// MaxSpan caps the windows and timeouts that scale with retention, at 35 years.
 	MaxSpan = model.Millis(1 << 40)
-	// MaxSavedAge is how old a size or rate from the state file may be and still replace a measurement. That is long
-	// enough for a restart, but too short to hide that the ACL to read sizes was revoked long ago.
+	// MaxSavedAge (15 minutes) is the greatest age at which a size or rate from the state file is still used. That
+	// bridges a restart, but does not hide for long that sizes can no longer be read, as after an ACL change.
 	MaxSavedAge = model.Millis(900_000)
 )
 
@@ -56,9 +56,9 @@ func Fraction(age model.Millis, share float64) model.Millis {
 	return model.Millis(share * float64(age))
 }
 
-// Blocks reports whether a record's timestamp is so far in the future that it blocks deletion by time: the record's
-// segment and all later segments outlive age, which is retention.ms. Clock skew explains a timestamp only up to the
-// smaller of two limits: what a broker accepts by default, and retention.ms (counted as at least a second).
+// Blocks reports whether a record's timestamp is so far in the future that it keeps its segment, and all later
+// segments, beyond age (retention.ms). The timestamp must be ahead by more than an hour (defaultMaxAhead) or by more
+// than retention.ms, and by more than a second in any case. A smaller lead is put down to clock skew.
 func Blocks(timestamp model.Instant, age model.Millis, now model.Instant) bool {
 	return timestamp.Sub(now) > min(defaultMaxAhead, max(age, 1000))
 }

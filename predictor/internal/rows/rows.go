@@ -26,13 +26,13 @@ const (
 	padding = 8    // This many bytes follow the last row, so that any value can be loaded as one 64-bit word.
 )
 
-// Writer returns a Coder that appends the fields that it is given. capacity is the initial size of its buffer in bytes.
-// Instants are stored as their difference from base, so a base near them saves bytes.
+// Writer returns a Coder that encodes fields and appends them to a new buffer of the given capacity in bytes. Instants
+// are stored as their difference from base, so a base near them saves bytes.
 func Writer(capacity int, base model.Instant) Coder {
 	return Coder{data: make([]byte, 0, capacity), base: base}
 }
 
-// Reader returns a Coder that sets the fields that it is given from the row at the start of data. base must be the
+// Reader returns a Coder that decodes the row at the start of data into the fields passed to it. base must be the
 // instant that Writer was given.
 func Reader(data []byte, base model.Instant) Coder {
 	return Coder{data: data, reading: true, base: base}

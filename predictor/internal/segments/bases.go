@@ -11,23 +11,23 @@ import (
 
 // Bases holds the estimated segment base offsets of a log. Its exported methods do not change it.
 //
-// The leading bases are settled: they are read from the leader's files, or follow from lookups and sizes that are
-// already known. The other bases are interpolated until the lookup of pendingAt has settled the next base. Unless the
-// list is empty, its first base is settled and is at or below the log start offset.
+// The first bases in the list are settled: they come from the leader's files, or from known timestamps and sizes. The
+// later bases are only interpolated, until a ListOffsets lookup of the timestamp pendingAt locates the next one. If the
+// list is not empty, its first base is settled and is at or below the log start offset.
 type Bases struct {
 	offsets             []model.Offset // offsets are the bases, ascending.
 	rolls               []roll         // rolls are the records that rolled a segment by segment.ms, ascending.
 	oldest              model.Stamped  // oldest is the first segment's first record, even if it has been deleted.
-	pendingAt           model.Instant  // If pending, this is the timestamp whose lookup settles the next base.
-	settled             int32          // settled is the number of leading bases that wait for no lookup.
+	pendingAt           model.Instant  // If pending, looking up this timestamp locates the next segment base.
+	settled             int32          // The first settled bases need no further timestamp lookup.
 	pending             bool
 	fromFiles           bool // All bases were read from the leader's segment files.
 	exact               bool // A segment certainly begins at the first base.
 	lacksFirstTimestamp bool // The later bases were estimated without the first segment's first timestamp.
 }
 
-// roll is a lookup result that starts a segment: the first record with a timestamp at or after threshold. Bases keeps
-// these records itself, because model.TimeCurve would drop some of them.
+// roll is the record that began a new segment because of segment.ms: the first record with a timestamp at or after
+// threshold. Bases stores these records itself, because the log's model.TimeCurve keeps only some looked-up records.
 type roll struct {
 	threshold model.Instant
 	offset    model.Offset
@@ -58,10 +58,11 @@ func (b *Bases) Complete(l *history.Log) bool {
 }
 
 // followsRollRules reports whether segment.ms and segment.bytes decide where a topic's segments begin. They do not if
-// the log cleaner merges segments, or if the broker has its own storage layer.
+// the log cleaner merges segments, or if the broker is not known to store segments as Apache Kafka does (Nominal).
 func followsRollRules(s *model.Settings) bool { return !s.Policy.Compacts() && !s.Nominal }
 
-// MostlyFull reports whether most closed segments rolled by size rather than by time.
+// MostlyFull reports whether most closed segments rolled by size rather than by time. b.rolls has one entry for each
+// segment that rolled by time.
 func (b *Bases) MostlyFull() bool { return 2*len(b.rolls) < len(b.offsets)-1 }
 
 // index returns the index of the segment that holds o, or -1 if o is below the first base.
@@ -100,8 +101,8 @@ func (b *Bases) NearBase(o model.Offset) bool {
 	return nearBase(above-1) || nearBase(above)
 }
 
-// RollAt returns the first record with a timestamp at or after threshold. It returns false unless the lookup of exactly
-// that threshold has located a roll by time.
+// RollAt returns the first record with a timestamp at or after threshold, if a lookup of exactly that timestamp has
+// found a record that began a new segment because of segment.ms. Otherwise it returns false.
 func (b *Bases) RollAt(threshold model.Instant) (model.Stamped, bool) {
 	if i, found := b.findRoll(threshold); found {
 		return model.Stamped{Offset: b.rolls[i].offset, Stamp: b.rolls[i].timestamp, Found: true}, true
@@ -109,14 +110,16 @@ func (b *Bases) RollAt(threshold model.Instant) (model.Stamped, bool) {
 	return model.Stamped{}, false
 }
 
-// findRoll returns the index of the roll with the given threshold and true, or else where to insert it and false.
+// findRoll searches the records that began a segment because of segment.ms for the one that a lookup of the timestamp
+// threshold has found. It returns that record's index and true, or else where to insert it and false.
 func (b *Bases) findRoll(threshold model.Instant) (int, bool) {
 	return slices.BinarySearchFunc(b.rolls, threshold, func(r roll, t model.Instant) int {
 		return cmp.Compare(r.threshold, t)
 	})
 }
 
-// addRoll remembers a roll by time, and forgets the rolls below the first base.
+// addRoll remembers a record that began a new segment because of segment.ms. It forgets such records below the first
+// segment base.
 func (b *Bases) addRoll(r roll) {
 	for len(b.rolls) > 0 && b.rolls[0].offset < b.offsets[0] {
 		b.rolls = slices.Delete(b.rolls, 0, 1)
@@ -126,8 +129,8 @@ func (b *Bases) addRoll(r roll) {
 	}
 }
 
-// rollTimestamp returns the timestamp of the record at a base. It returns false unless a lookup has located that base
-// as a roll by time.
+// rollTimestamp returns the timestamp of the record at a segment base. It returns false unless a lookup has shown that
+// this record began its segment because of segment.ms.
 func (b *Bases) rollTimestamp(base model.Offset) (model.Instant, bool) {
 	i, found := slices.BinarySearchFunc(b.rolls, base, func(r roll, o model.Offset) int {
 		return cmp.Compare(r.offset, o)
@@ -141,7 +144,7 @@ func (b *Bases) rollTimestamp(base model.Offset) (model.Instant, bool) {
 // FirstTimestamp estimates the timestamp of the first record in the segment at base, assuming that timestamps are in
 // order. If that record was deleted before it was looked up, the timestamp of the oldest known record is returned.
 func (b *Bases) FirstTimestamp(times *model.TimeCurve, base model.Offset) (model.Instant, bool) {
-	if b.oldest.Found && b.oldest.Offset == base { // The first segment's first record is kept even after its deletion.
+	if b.oldest.Found && b.oldest.Offset == base { // b.oldest stays known even after that record is deleted.
 		return b.oldest.Stamp, true
 	}
 	if at, ok := b.rollTimestamp(base); ok {
@@ -163,7 +166,7 @@ func (b *Bases) restart(base model.Offset) {
 	b.rolls = slices.DeleteFunc(b.rolls, func(r roll) bool { return r.offset != base })
 }
 
-// truncate keeps only the first n bases, and counts them as settled: they wait for no timestamp lookup.
+// truncate keeps only the first n segment bases, and marks all of them as needing no further timestamp lookup.
 func (b *Bases) truncate(n int) {
 	b.offsets = b.offsets[:n]
 	b.settled = int32(n)
@@ -189,16 +192,17 @@ func (b *Bases) advanceToBase(start model.Offset) {
 	b.exact = true
 }
 
-// dropFirst removes the first n bases. A base that thereby becomes the first waits for no lookup (it is settled), but
-// a segment is not certain to begin there (it is not exact).
+// dropFirst removes the first n segment bases. The first remaining base always counts as settled, which means that it
+// needs no timestamp lookup. It is only an estimate, so b.exact is cleared if any base was removed.
 func (b *Bases) dropFirst(n int) {
 	b.offsets = slices.Delete(b.offsets, 0, n)
 	b.settled = max(1, b.settled-int32(n))
 	b.exact = b.exact && n == 0
 }
 
-// rememberFirstRecord keeps the timestamp of the first segment's first record, which times drops once the log start
-// offset has passed that record. It discards the later bases if they were estimated without that timestamp.
+// rememberFirstRecord copies the first record of the first segment to b.oldest, because the curve times forgets that
+// record once the log start offset has passed it. If the later bases were estimated without that record's timestamp,
+// they are discarded, so that they are estimated again.
 func (b *Bases) rememberFirstRecord(times *model.TimeCurve) {
 	if len(b.offsets) == 0 {
 		return
@@ -219,8 +223,8 @@ func (b *Bases) rememberFirstRecord(times *model.TimeCurve) {
 	b.lacksFirstTimestamp = false
 }
 
-// dropSizeRolls discards the first settled base that was derived from sizes, and all later bases, so that they are
-// estimated again.
+// dropSizeRolls discards the estimated segment bases from the first one that was derived from segment.bytes rather than
+// segment.ms, so that they are estimated again. Only bases that need no further timestamp lookup are tested.
 func (b *Bases) dropSizeRolls() {
 	if b.fromFiles {
 		return

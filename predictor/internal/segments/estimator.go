@@ -23,14 +23,14 @@ import (
 // An estimated first base is at or below the log start offset.
 type Estimator struct {
 	bases         Bases
-	change        *configChange      // change is nil until the settings that roll segments have changed.
-	length        *learnedLength     // length is nil until the topic config has failed to explain a deletion.
-	unverified    *unverifiedAdvance // unverified is set from a deletion by retention until the next size read.
+	change        *configChange      // change is the last change of segment.ms or a similar setting, or nil.
+	length        *learnedLength     // length is nil until a deletion ends far from every predicted segment base.
+	unverified    *unverifiedAdvance // unverified is a deletion that may yet turn out to be DeleteRecords, or nil.
 	confirmations int32              // confirmations counts the consecutive deletions that ended near an estimated base.
 	startIsBase   bool               // As far as is known, the log start offset is a segment base.
 
 	// These flags say what has happened since the last usable size read.
-	newReplica      bool // The bases were forgotten, because another replica leads or the log was truncated.
+	newReplica      bool // The segment bases were discarded after a leader change or a log truncation.
 	advanced        bool // The log start offset has advanced.
 	deletedTimeRoll bool // A segment was deleted that may have rolled by time, and so may not have been full.
 }
@@ -53,8 +53,8 @@ func (e *Estimator) ChangeReplica() {
 func (e *Estimator) ObserveSettings(l *history.Log, old *model.Settings) (changed bool) {
 	set := l.Settings()
 	if set.Nominal && !old.Nominal {
-		// The broker turns out not to follow Kafka's segment rules. No more bases are derived then, so a pending lookup
-		// would be repeated for ever.
+		// Nominal means that the broker is not known to follow Kafka's segment rules. The estimate is no longer updated
+		// then, so it is discarded. Otherwise its pending timestamp lookup would be repeated for ever.
 		e.bases = Bases{}
 	}
 	sizeChanged := old.SegmentBytes != set.SegmentBytes
@@ -100,7 +100,7 @@ func (e *Estimator) ObserveAdvance(l *history.Log, byRetention bool, now model.I
 	e.startIsBase = byRetention
 	e.advanced = true
 	e.deletedTimeRoll = e.deletedTimeRoll || mayHaveRolledByTime(l, &e.bases)
-	emptied := l.HasEnd() && start >= l.End() // An emptied log says nothing about the estimated bases.
+	emptied := l.HasEnd() && start >= l.End() // Deleting all records does not confirm an estimated base.
 	if e.bases.NearBase(start) && !emptied {
 		e.confirmations++
 	} else {
@@ -110,14 +110,14 @@ func (e *Estimator) ObserveAdvance(l *history.Log, byRetention bool, now model.I
 		e.bases.advanceTo(start)
 		return
 	}
-	_, usedLength := e.OffsetsPerSegment(l) // The bases were derived from a fixed number of offsets per segment.
+	_, usedLength := e.OffsetsPerSegment(l) // This is true if segments were sized by an offset count, not by bytes.
 	if r, ok := e.roller(l, now); ok {
 		e.length = e.length.update(r, start)
 	}
 	e.unverified = e.unverified.extend(l, &e.bases)
 	e.bases.advanceToBase(start)
 	if _, learned := e.length.get(); learned || usedLength {
-		e.bases.truncate(1) // The later bases came from a segment length that is outdated.
+		e.bases.truncate(1) // The deletion may have changed the offsets per segment, so later bases are derived again.
 	}
 }
 
@@ -179,8 +179,8 @@ func (e *Estimator) roller(l *history.Log, now model.Instant) (r roller, ok bool
 }
 
 // OffsetsPerSegment returns the number of offsets in a full segment, for logs whose sizes do not show when a segment is
-// full. The number is learned from deletions, or assumed while sizes are unreadable. ok is false if it is neither; the
-// log's sizes and segment.bytes then decide.
+// full. The number is learned from deletions, or else guessed from segment.bytes while the log's size is unknown. ok is
+// false if there is no such number; the caller then compares the log's bytes with segment.bytes.
 func (e *Estimator) OffsetsPerSegment(l *history.Log) (n model.Offset, ok bool) {
 	if learned, ok := e.length.get(); ok {
 		return learned, true
@@ -191,8 +191,9 @@ func (e *Estimator) OffsetsPerSegment(l *history.Log) (n model.Offset, ok bool) 
 	return model.Offset(max(1, l.Settings().SegmentBytes/defaultRecordBytes)), true
 }
 
-// LikelyEnd returns an offset that o's segment very likely reaches. maxBatch is the most offsets in one batch. ok is
-// false unless recent deletions have confirmed the estimate, and also if o may belong to the previous segment.
+// LikelyEnd returns an offset that o's segment very likely reaches: its estimated end less a margin. maxBatch is the
+// most offsets in one batch. ok is true only if recent deletions have confirmed the estimated segment bases, and if o
+// is so far above its segment's base that it is unlikely to belong to the previous segment.
 func (e *Estimator) LikelyEnd(o, maxBatch model.Offset) (end model.Offset, ok bool) {
 	i := e.bases.index(o)
 	if i < 0 || i+1 >= int(e.bases.settled) || e.confirmations < minConfirmations {
@@ -204,8 +205,8 @@ func (e *Estimator) LikelyEnd(o, maxBatch model.Offset) (end model.Offset, ok bo
 	return next - margin, o >= base+margin
 }
 
-// Save writes to a checkpoint whether the log start offset is a segment base, and the learned segment length. c.Start
-// must already be set.
+// Save writes to a checkpoint whether the log start offset is a segment base (Base), and the learned number of offsets
+// per segment with its statistics (Strides). c.Start must already be set.
 func (e *Estimator) Save(c *checkpoint.Partition) {
 	base, exact := e.bases.ExactFirstBase()
 	c.Base = exact && e.startIsBase && base == c.Start

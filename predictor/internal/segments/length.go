@@ -6,11 +6,13 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// learnedLength learns the number of offsets in a segment from deletions, for logs whose segments the topic config
-// does not explain: the size limit is hidden, the index fills first, or sizes are unreadable. Floors do not use it.
+// learnedLength learns the number of offsets in a segment from deletions. It serves logs whose segments do not end
+// where the topic config predicts, as when segment.bytes is not reported, an index fills first, or sizes cannot be
+// read. The earliest possible deletion time does not rely on this length.
 //
-// It is nil until a deletion ends far from every base that the config predicts. From then on, deletions score both the
-// learned length and the config. The learned length replaces the config only while it predicts clearly better.
+// It is nil until a deletion ends far from every segment base that the config predicts. Each later deletion measures
+// the error of both the learned length and the config. The learned length is used only while its error is clearly
+// smaller.
 type learnedLength struct {
 	offsets   float64 // offsets is a moving average of the offsets per segment.
 	samples   int     // samples counts the deletions in that average, up to maxLengthSamples.
@@ -48,7 +50,8 @@ func (l *learnedLength) update(r roller, start model.Offset) *learnedLength {
 	configError, hasConfigError := baseError(r, lengthFromConfig, start)
 	if l != nil && l.samples > 0 {
 		ownError, hasOwnError := baseError(r, max(1, model.Offset(math.Round(l.offsets))), start)
-		// A deletion that the learned length and the topic config predict about equally well is not scored.
+		// If the learned length and the topic config miss the true base by about the same distance, the deletion does
+		// not show which is better, and their mean errors stay unchanged.
 		decisive := !hasConfigError || math.Abs(ownError-configError) >= minErrorGap
 		if hasOwnError && decisive {
 			l.ownError += (ownError - l.ownError) / float64(l.samples)
@@ -57,6 +60,7 @@ func (l *learnedLength) update(r roller, start model.Offset) *learnedLength {
 			}
 		}
 	}
+	// Only a deletion that ends far from every base that the topic config predicts adds to the learned length.
 	if hasConfigError && configError > maxBaseError {
 		if l == nil {
 			l = &learnedLength{configError: configError}

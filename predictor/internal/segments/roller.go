@@ -14,8 +14,8 @@ type roller struct {
 	bases       *Bases
 	change      *configChange
 	now         model.Instant
-	length      model.Offset               // If positive, this number of offsets replaces segment.bytes.
-	interpolate bool                       // If set, a base that needs a missing lookup is interpolated.
+	length      model.Offset               // If positive, a segment is full after this many offsets.
+	interpolate bool                       // If set, bases are interpolated instead of waiting for timestamp lookups.
 	pending     model.Maybe[model.Instant] // pending is the timestamp that must be looked up to find the next base.
 }
 
@@ -23,7 +23,8 @@ type roller struct {
 type configChange struct {
 	from   model.Offset    // The current settings apply from this offset on.
 	before *model.Settings // before holds the settings that applied below from.
-	// awaitsEnd says that the next high watermark becomes from, because the old settings may have applied until then.
+	// awaitsEnd is set from a config change until the next high watermark is read. That offset is then stored in the
+	// field from, because records up to it may have been appended under the old settings.
 	awaitsEnd bool
 }
 
@@ -74,10 +75,12 @@ func (r *roller) nextUnder(set *model.Settings, base, end model.Offset) (model.O
 			firstTimestamp = max(firstTimestamp, estimated)
 		}
 	}
-	// The first record with a timestamp at or after threshold rolls the segment. Its offset is between lo and hi.
+	// The first record with a timestamp at or after threshold begins a new segment, because of segment.ms.
 	threshold := firstTimestamp.Add(RollAge(set)).Add(1)
+	// The offset of the first record with a timestamp at or after threshold is between lo and hi.
 	lo, hi := times.First(threshold)
-	// New records are not expected to have reached a future threshold, unless a lookup has found such a timestamp.
+	// No record is expected to have reached threshold while it is later than the timestamps that new records get (now
+	// minus their usual delay). A known hi means that a lookup has found such a record nevertheless.
 	thresholdAhead := threshold > r.now.Add(-r.log.TimestampDelay()) && !hi.IsKnown()
 	tooYoung := lo >= end || thresholdAhead
 	mayRollByTime := dated && set.SegmentMs > 0 && !tooYoung
@@ -89,10 +92,10 @@ func (r *roller) nextUnder(set *model.Settings, base, end model.Offset) (model.O
 	switch {
 	case r.interpolate:
 		next = min(max(lo, r.offsetAt(threshold, end)), hi.Or(end))
-	case hi != model.Known(lo): // The roll may be at several offsets, so threshold must be looked up.
+	case hi != model.Known(lo): // Only a range is known for the next base, so a timestamp lookup is needed.
 		r.pending = model.Known(threshold)
 		return 0, false
-	default: // Lookups have located the roll exactly.
+	default: // Timestamp lookups have found the exact offset at which the next segment begins.
 		if record, ok := times.FirstSince(threshold); ok && record.Offset == next {
 			r.bases.addRoll(roll{threshold: threshold, offset: next, timestamp: record.Stamp})
 		}
@@ -121,9 +124,9 @@ func (r *roller) fullAt(limit model.Bytes, base, end model.Offset) (o model.Offs
 		return base + r.length, base+r.length < end
 	}
 	bytes := r.log.Bytes()
-	total, _ := bytes.Settled() // This is the newest total of appended bytes that later size reads will not replace.
+	total, _ := bytes.Settled() // This is the latest total of appended bytes that is final.
 	if extrapolated, ok := bytes.At(end); ok && extrapolated-total > limit/staleSizeDivisor {
-		total = extrapolated // Too much has arrived since the last settled size read to wait for the next.
+		total = extrapolated // The total is far out of date, so an estimate from the high watermark replaces it.
 	}
 	begin, ok := bytes.At(base)
 	if !ok || limit <= 0 || begin+limit > total {

@@ -6,20 +6,21 @@ import (
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
-// unverifiedAdvance holds what is needed to undo advances of the log start offset that looked like retention. The next
-// size read shows whether they were DeleteRecords instead, which frees no bytes of a segment that stays.
+// unverifiedAdvance holds what is needed to undo the effect on the estimated segment bases of deletions that looked
+// like retention. The next size read shows whether they were DeleteRecords instead, which does not shrink the log on
+// disk at once.
 type unverifiedAdvance struct {
-	base   model.Offset  // base is the estimated base of the segment that held the last record of the first advance.
+	base   model.Offset  // base is the estimated base of the segment in which the first such deletion ended.
 	exact  bool          // A segment certainly began at base.
-	oldest model.Stamped // oldest is the value of Bases.oldest before the first advance.
-	// expired says that all deleted records had certainly expired. That points to retention, because DeleteRecords has
-	// no reason to stop just there.
+	oldest model.Stamped // oldest is the first segment's first record, as known before the deletions.
+	// expired says that all deleted records were certainly older than retention.ms. The deletion was then most likely
+	// made by retention and not by DeleteRecords.
 	expired bool
 }
 
-// extend records the latest advance of the log start offset in u and returns u. If u is nil, it first saves the state
-// of the bases in a new value, unless the bases come from files or do not cover the deleted records; then it returns
-// nil.
+// extend notes a deletion that looked like retention, until a size read can show whether it was DeleteRecords. The
+// first such deletion (u is nil) saves the state of the bases, so that it can be restored. The result is nil if there
+// is nothing to save, because the bases come from segment files or do not cover the deleted records.
 func (u *unverifiedAdvance) extend(l *history.Log, b *Bases) *unverifiedAdvance {
 	if u == nil {
 		i := b.index(l.Start() - 1)
@@ -44,11 +45,12 @@ type sizeChange struct {
 	passed      float64 // passed is the size of the records that the log start offset has passed.
 	freed       float64 // freed is how much has left the disk.
 	appended    float64 // appended is how much producers have added.
-	passedKnown bool    // passed could be estimated.
+	passedKnown bool    // The size of the deleted records (the field passed) could be estimated.
 }
 
-// sizeChangeOf compares a new size read with the last size read in the byte curve. ok is false unless the log start
-// offset advanced between the two reads, and stood still during the new read.
+// sizeChangeOf estimates the bytes that were deleted, freed on disk and appended between the previous size read, which
+// bytes holds, and a new one. ok is true only if the log start offset advanced between the two reads, and did not move
+// during the new read (size.Still).
 func sizeChangeOf(bytes *model.ByteCurve, size model.SizeRead) (c sizeChange, ok bool) {
 	previous, ok := bytes.Size()
 	if !ok || !size.Still || size.LogStart <= previous.LogStart {
@@ -76,9 +78,9 @@ func (c sizeChange) mayHaveLeftPartialSegment() bool {
 	return !c.passedKnown || c.passed-c.freed > maxLeftShare*(c.passed+c.appended)
 }
 
-// FreedNoSegment reports whether the log start offset has advanced since the last size read in the byte curve, while
-// the deleted bytes have stayed on disk. Retention frees the bytes at once; DeleteRecords leaves that to the next
-// retention check.
+// FreedNoSegment reports whether the log start offset has advanced since the previous size read, while the deleted
+// bytes have stayed on disk. That indicates DeleteRecords, which leaves the files to the next retention check.
+// Retention frees the bytes at once.
 func FreedNoSegment(bytes *model.ByteCurve, size model.SizeRead) bool {
 	c, ok := sizeChangeOf(bytes, size)
 	return ok && c.passed > 0 && c.freedNoSegment()
@@ -105,22 +107,25 @@ func (e *Estimator) DetectDeleteRecords(bytes *model.ByteCurve, size model.SizeR
 		return true
 	}
 	if !advance.expired && change.mayHaveLeftPartialSegment() {
-		// After DeleteRecords, a retention check frees the whole segments and leaves the partly deleted segment.
+		// The deletion may have been DeleteRecords, followed by a retention check that freed only the whole segments.
+		// The log start offset is then inside a segment, so it is no longer a certain base.
 		e.bases.exact = false
 	}
 	return false
 }
 
-// ObserveSize adds a size read to the log's byte curve, and reports whether the read was usable.
+// ObserveSize adds a size read to the log's map from offsets to bytes, and corrects the estimated segment bases. It
+// reports whether the read was usable.
 func (e *Estimator) ObserveSize(l *history.Log, size model.SizeRead) bool {
-	var deletedSegment model.Filled // This is the size of each deleted segment, or zero unless all of them were full.
+	var deletedSegment model.Filled // This stays zero unless every deleted segment is believed to have been full.
 	if limit := l.Settings().SegmentBytes; limit > 0 && !e.deletedTimeRoll {
+		// A full segment has segment.bytes, and Off is the possible error of that size.
 		deletedSegment = model.Filled{Bytes: limit, Off: limit / fullSlackDivisor}
 	}
 	if !l.Bytes().Observe(size, e.startIsBase, deletedSegment) {
 		return false
 	}
-	if e.advanced { // The deletion has refined the byte curve, so the rolls by size are estimated again.
+	if e.advanced { // A deletion improves the byte estimates, so the bases that rest on them are derived again.
 		e.bases.dropSizeRolls()
 	}
 	if e.newReplica {
@@ -140,15 +145,15 @@ func (e *Estimator) findFirstBase(l *history.Log, size model.SizeRead) {
 		return // The first base is already certain.
 	}
 	if len(b.offsets) != 0 && b.offsets[0] != size.LogStart {
-		return // The estimate does not merely assume that the log start offset is a base.
+		return // A first base other than the log start offset is already estimated, and is kept.
 	}
 	base, ok := l.Bytes().Begins() // This estimates the first segment's base offset from the log's size.
 	first, dated := l.Times().FirstPoint()
 	if !ok || !dated || base >= size.LogStart {
 		return
 	}
-	// The segment's first record cannot be looked up. The offsets below the log start offset are assumed to have taken
-	// as long as the same number of offsets above it.
+	// The segment's first record is deleted, so its timestamp is extrapolated: the n offsets below the log start offset
+	// are assumed to have taken as long to arrive as the n offsets above it.
 	first.Offset = max(0, base)
 	startReadAt, _ := l.StartRead().At()
 	mirroredOffset := 2*size.LogStart - first.Offset

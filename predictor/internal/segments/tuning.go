@@ -7,8 +7,8 @@ const (
 
 	// An offset is near an estimated base if their distance is at most a segment's length divided by nearBaseDivisor.
 	nearBaseDivisor = 30
-	// A log's size is extrapolated once more than segment.bytes divided by staleSizeDivisor has arrived since it was
-	// read.
+	// The bytes appended to a log are extrapolated from its high watermark once the last final size read is out of date
+	// by more than segment.bytes divided by staleSizeDivisor.
 	staleSizeDivisor = 4
 	// The size of a full segment is uncertain by segment.bytes divided by fullSlackDivisor.
 	fullSlackDivisor = 256
@@ -21,20 +21,22 @@ const (
 const (
 	// If at most maxFreedShare of the deleted bytes has left the disk, no segment was removed.
 	maxFreedShare = 0.25
-	// If the deleted bytes that are still on disk are at most maxLeftShare of the deleted and appended bytes, the log
-	// start offset is a segment base.
+	// A deletion counts as having removed only whole segments if the deleted bytes that are still on disk are at most
+	// maxLeftShare times the sum of the bytes deleted and appended between two size reads.
 	maxLeftShare = 1.0 / 32
 )
 
 // These constants decide when a segment length learned from deletions replaces the topic config. An error is the
 // distance from a true segment base to the nearest predicted base, in segments.
 const (
-	// maxBaseError is the largest error, in segments, at which the topic config still explains a true base.
+	// The topic config counts as having predicted a true segment base if it missed that base by at most maxBaseError
+	// times the length of a segment.
 	maxBaseError = 0.2
-	// If the errors of the config and of the learned length differ by less than minErrorGap, a deletion favours neither.
+	// A deletion is used to compare the topic config with the learned segment length only if their errors in predicting
+	// it differ by at least minErrorGap segments.
 	minErrorGap = 0.05
-	// The learned length may replace the config only if the config's mean error is above maxConfigError. A smaller error
-	// can come from bytes that no size read has seen.
+	// The learned segment length is used only if the topic config misses the true segment bases by more than
+	// maxConfigError segments on average. A smaller miss can come from inexact size estimates.
 	maxConfigError = 0.5
 	// The learned length replaces the config only if its mean error is more than minLengthGain times smaller.
 	minLengthGain = 4
@@ -42,15 +44,15 @@ const (
 	minLengthSamples = 2
 	// The moving averages cover only maxLengthSamples deletions, so that a change of the length shows soon.
 	maxLengthSamples = 4
-	// After more than maxMultiples consecutive deletions of several segments, such a deletion counts as one longer
-	// segment.
+	// If more than maxMultiples deletions in a row each seem to span several segments, the learned segment length is
+	// taken to be too short. It is then replaced by the length of the last deletion.
 	maxMultiples = 3
 )
 
 // These constants apply to the segments that the log cleaner has merged.
 const (
-	// Until a deletion is seen, a merged segment is assumed to span defaultMergedSpan times retention.ms. Such a segment
-	// grows until it expires.
+	// Until a deletion is seen, a segment that the log cleaner has merged is assumed to span defaultMergedSpan times
+	// retention.ms. The cleaner keeps merging newer records into such a segment until it expires.
 	defaultMergedSpan = 1.3
 	// maxMergedSamples is the number of deletions in the moving average of a merged segment's time span.
 	maxMergedSamples = 4
@@ -60,8 +62,10 @@ const (
 const (
 	// A likely end is given only after minConfirmations consecutive deletions have ended near an estimated base.
 	minConfirmations = 2
-	// The margin includes the segment's length divided by unevenSizeDivisor, to allow for uneven record sizes.
+	// The safety margin before a segment's estimated end includes the segment's length divided by unevenSizeDivisor, to
+	// allow for uneven record sizes.
 	unevenSizeDivisor = 16
-	// The margin also includes one batch, but at most the segment's length divided by maxBatchDivisor.
+	// The safety margin before a segment's estimated end includes the offsets of one batch, but at most the segment's
+	// length divided by maxBatchDivisor.
 	maxBatchDivisor = 4
 )

@@ -8,8 +8,8 @@ import (
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
-// Save writes to a checkpoint what cannot be read from the log once a surge has replaced its records: the usual rate,
-// and the rate and the beginning of an ongoing rise in traffic.
+// Save writes the usual byte rate to a checkpoint. During a rise in traffic, it also writes the present rate and when
+// the rise began. A restart could not recover these from the log once retention has deleted the older records.
 func (f *Forecast) Save(c *checkpoint.Partition) {
 	if f == nil || !f.usual.known {
 		return

@@ -43,7 +43,7 @@ type Duration uint8
 
 // These are the two assumptions about a faster present rate.
 const (
-	AsLongAgain  Duration = iota // The rate goes on for about as long as it has lasted.
+	AsLongAgain  Duration = iota // The faster rate goes on for about as long as it has already lasted.
 	Indefinitely                 // The rate never falls.
 )
 
@@ -58,9 +58,10 @@ func (f *Forecast) Update(l *history.Log) *Forecast {
 	if f == nil {
 		f = &Forecast{}
 	}
-	// In the first polls, timestamp lookups still refine the history from before the first poll.
+	// During the first polls, timestamp lookups still improve the estimate of the traffic before the first poll, so the
+	// history is built again at each of these polls.
 	warmingUp := l.AppendedBytes().Span() <= warmupPolls*l.Poll()
-	totalFell := float64(total) < f.latest // The history holds a running total, which must not fall.
+	totalFell := float64(total) < f.latest // A running total cannot fall, so the history must then be built again.
 	rebuild := warmingUp || len(f.totals) == 0 || totalFell
 	if rebuild {
 		f.series = newSeries(l)
@@ -78,7 +79,8 @@ func (f *Forecast) Update(l *history.Log) *Forecast {
 		f.pollsSinceMeasured = 0
 	}
 	f.pollsSinceMeasured++
-	// A rebuilt history gives a better usual rate, unless that rate came from the state file.
+	// After the history was built again, the usual rate is computed from it again. A usual rate from the state file is
+	// kept, because it covers traffic that the log may have deleted.
 	usualIsOutdated := rebuild && !f.usual.restored
 	if usualIsOutdated || !f.usual.known {
 		f.usual = usualRateOf(&f.series, f.present)
@@ -112,7 +114,7 @@ func (f *Forecast) presentLookahead(l *history.Log) model.Millis {
 	written := model.Saturate[int64](f.present.PerMs * float64(lasted))
 	expected, ok := f.timeByHistory(l, written, history.PriorByteRate(l, f.until))
 	if ok && float64(expected) <= fasterFactor*float64(lasted) {
-		return 0 // The history predicts that as many bytes arrive about as fast.
+		return 0 // The present rate is not clearly faster than the history predicts.
 	}
 	factor := riseLookahead
 	if _, unprecedented := l.AppendedBytes().Surge(); unprecedented {
@@ -169,9 +171,9 @@ func (f *Forecast) PresentUntil(riseLasts Duration) model.Instant {
 }
 
 // TimeFor returns how long producers are expected to take for the next amount bytes, or false if that is unknown or
-// never happens. A present rate that is faster than the history counts if the bytes arrive while it is expected to last.
-// priorRate is the bytes per millisecond that the log's timestamps imply (history.PriorByteRate). riseLasts says for
-// how long the faster rate is assumed to go on.
+// never happens. It predicts from the history, unless the present rate is faster and is expected to last until the
+// bytes have arrived. priorRate is the log's size divided by its age, in bytes per millisecond. riseLasts says for how
+// long the faster rate is assumed to go on.
 func (f *Forecast) TimeFor(
 	l *history.Log, amount int64, priorRate model.Maybe[float64], riseLasts Duration,
 ) (model.Millis, bool) {
@@ -199,7 +201,8 @@ func (f *Forecast) timeByHistory(l *history.Log, amount int64, priorRate model.M
 		return model.Saturate[model.Millis](d), ok && d < float64(model.UnlimitedAge)
 	}
 	d, ok := l.AppendedBytes().TimeFor(amount, priorRate)
-	// The recent traffic may hold a burst, which is not expected to repeat, so the rate is capped near the usual rate.
+	// d comes from the recent traffic, which may hold a burst that will not repeat. The rate is therefore capped at
+	// maxLevel times the usual rate.
 	if fastest := maxLevel * f.usual.perMs; fastest > 0 {
 		d = max(d, model.Saturate[model.Millis](float64(amount)/fastest))
 	}
@@ -237,18 +240,20 @@ func (f *Forecast) predict(now model.Instant, amount float64) (d float64, ok boo
 	return float64(now.Sub(began)), ok
 }
 
-// coversDay reports whether the history before now is long enough to replay yesterday's traffic: a day, and one
-// levelWindow more to compare the two days.
+// coversDay reports whether the history before now is long enough to predict from yesterday's traffic. That takes a day
+// plus levelWindow, the period over which today's traffic is compared with yesterday's.
 func (f *Forecast) coversDay(now model.Instant) bool { return now.Add(-day-levelWindow) >= f.first }
 
 // dailyScale returns the factor by which yesterday's traffic is scaled to predict today's. It compares the last
 // levelWindow with the same window a day earlier, and damps their ratio by a square root and by fixed bounds.
 func (f *Forecast) dailyScale(now model.Instant) float64 {
+	// padding is added to both days' bytes, so that two idle windows give a factor of 1.
 	padding := max(1, f.bytesWithin(now, day)) / levelPriorDivisor
 	recent := max(0, f.bytesWithin(now, levelWindow)) // Rounding can make the bytes of a window negative.
 	dayAgo := now.Add(-day)
 	if recent == 0 {
-		// The history's time step at this time yesterday may hold a burst that is still to come today, so it is left out.
+		// Nothing has arrived lately, so a daily burst may be just ahead. The history spreads yesterday's burst over
+		// its whole time step, so the comparison with yesterday ends before that step.
 		dayAgo = f.edgeBefore(dayAgo)
 	}
 	yesterday := max(0, f.bytesWithin(dayAgo, levelWindow))
@@ -259,14 +264,14 @@ func (f *Forecast) dailyScale(now model.Instant) float64 {
 // replayDay returns the milliseconds that amount bytes take to arrive after now, if the traffic of the last day repeats
 // every day. ok is false if that day had no traffic.
 func (f *Forecast) replayDay(now model.Instant, amount float64) (d float64, ok bool) {
-	// The history spreads a burst evenly over the time step that holds it, so only a day of whole steps is sure to hold
-	// all of a daily burst.
+	// daily is the bytes of one day. The history spreads a burst over its time step, so a day that ends in the middle
+	// of a step may miss part of a burst. The day that ends at the last step boundary is therefore tried too.
 	daily := max(f.bytesWithin(now, day), f.bytesWithin(f.edgeBefore(now), day))
 	if daily < 1 {
 		return 0, false
 	}
 	wholeDays := math.Floor(amount / daily)
-	// The bytes that remain after the whole days take as long as they took from this time yesterday.
+	// amount is some whole days of traffic plus a rest. The rest takes as long as it took from this time yesterday.
 	dayAgo := now.Add(-day)
 	restArrived, _ := f.timeOf(min(f.totalAt(dayAgo)+amount-wholeDays*daily, f.totalAt(now)))
 	return wholeDays*day + float64(restArrived.Sub(dayAgo)), true
@@ -276,6 +281,7 @@ func (f *Forecast) replayDay(now model.Instant, amount float64) (d float64, ok b
 // appended bytes drop from one time step of the history to the next. Rises are not counted, because a rise that lasts
 // is no burst.
 func (f *Forecast) isBursty() bool {
+	// Traffic that already counts as bursty has a lower threshold, so that the result does not flap.
 	threshold := burstyAbove
 	if f.bursty {
 		threshold = burstyUntil

@@ -21,7 +21,8 @@ type Peak struct {
 	windows        *windowPeaks // windows is nil unless retention.bytes applies.
 }
 
-// Observe updates the peaks after a size read.
+// Observe updates the most bytes seen to arrive per poll interval and per longer window. Call it after each read of the
+// log's size.
 func (p *Peak) Observe(l *history.Log) {
 	poll := l.Poll()
 	if appended, covered := l.AppendedBytes().Since(poll); covered > 0 {
@@ -38,14 +39,15 @@ func (p *Peak) Observe(l *history.Log) {
 		p.windows = &windowPeaks{}
 	}
 	p.windows.observe(l.AppendedBytes(), poll)
+	// While there are only few size reads, the peaks are also derived from the timestamps of older records.
 	if lookback := history.Lookback(l); lookback > 0 && l.AppendedBytes().Span() <= minWindowPolls*poll {
 		p.windows.observeTimestamps(l, peakResolution(l), lookback)
 	}
 }
 
-// ObserveTimestamps raises the peak to the fastest rate that the log's known timestamps imply. Observe does this at each
-// size read. Call it directly when an earliest possible deletion time may be computed from new timestamps or settings
-// before the next size read.
+// ObserveTimestamps raises the peak byte rate to the fastest rate that the log's known record timestamps imply. Observe
+// calls it at each size read. Call it also when timestamps or settings change between two size reads, so that the
+// earliest possible deletion time does not rest on an outdated peak.
 func (p *Peak) ObserveTimestamps(l *history.Log) {
 	if retention.Sized(l.Settings()) && history.Lookback(l) >= l.Poll() {
 		bytesPerMs := l.Times().Fastest(peakResolution(l)) * l.Bytes().PerOffset()
@@ -53,7 +55,8 @@ func (p *Peak) ObserveTimestamps(l *history.Log) {
 	}
 }
 
-// peakResolution returns the shortest period over which a rate is derived from record timestamps.
+// peakResolution returns the shortest period over which a peak rate is derived from record timestamps: a fixed fraction
+// of the time for which the log keeps records, but at least one poll interval.
 func peakResolution(l *history.Log) model.Millis {
 	return max(history.Lookback(l)/indexDivisor, l.Poll())
 }
@@ -81,22 +84,25 @@ func (p *Peak) MinTime(l *history.Log, amount model.Bytes, rate float64, sparse 
 	}
 	d = math.MaxInt64
 	if perPoll > 0 {
-		// The bytes of one poll interval may arrive all at once, so the last interval does not count.
+		// The bytes of one poll interval may all arrive at its very beginning, so the last interval adds no time.
 		polls := math.Ceil(float64(amount)/perPoll) - 1
 		d = model.Saturate[model.Millis](polls * float64(l.Poll()))
 	}
 	if rate > 0 {
 		d = min(d, model.Saturate[model.Millis](float64(amount)/(factor*rate)))
 	}
-	// The peaks of longer windows may give a tighter bound. Earlier windows do not bound an ongoing surge.
+	// The most bytes seen in windows of several polls may show that more time is needed. They are not used during a
+	// surge, which exceeds all earlier traffic.
 	if _, surges := l.AppendedBytes().Surge(); !surges && p.windows != nil {
+		// Windows have their own safety factor, windowFactor, which takes the place of peakFactor.
 		windowSafety := windowFactor * factor / peakFactor
 		d = max(d, p.windows.minTime(float64(amount)/windowSafety, rate, l.Poll()))
 	}
 	return d, true
 }
 
-// Save writes the peak per poll and the peaks per window to a checkpoint.
+// Save writes to a checkpoint the most bytes seen in one poll interval (Most), the most bytes seen in a window of each
+// length (Brief), and for how long the windows were observed (Watched).
 func (p *Peak) Save(c *checkpoint.Partition) {
 	c.Most = p.fromSizes
 	if w := p.windows; w != nil {
@@ -107,8 +113,9 @@ func (p *Peak) Save(c *checkpoint.Partition) {
 	}
 }
 
-// Restore loads the peaks from a checkpoint. It scales the peak per poll up if the poll interval has grown, and loads
-// the peaks per window only if that interval is unchanged.
+// Restore loads from a checkpoint the most bytes seen in one poll interval (Most), scaled up if that interval has
+// grown. If the interval is unchanged, it also loads the most bytes seen in a window of each length (Brief) and for how
+// long the windows were observed (Watched).
 func (p *Peak) Restore(c *checkpoint.Partition, poll model.Millis) {
 	p.fromSizes = max(0, c.Most)
 	if c.Poll > 0 && poll > c.Poll {

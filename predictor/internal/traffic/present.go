@@ -23,7 +23,8 @@ type reading struct {
 	bytes float64 // bytes is how much was appended between this read and the last read.
 }
 
-// rateSince returns the bytes per millisecond from an older reading to r.
+// rateSince returns the bytes per millisecond from an older reading to r. Both fields of a reading count back from the
+// last size read, so the older reading has the larger values.
 func (r reading) rateSince(older reading) float64 {
 	return (older.bytes - r.bytes) / (older.ago - r.ago)
 }
@@ -39,10 +40,12 @@ func measurePresent(l *history.Log, usual float64, last Present) Present {
 		return last
 	}
 	steadySince := polled.sinceLastChange()
-	// The change happened somewhere in the oldest of the steady intervals, so the rate is taken from their newer half.
+	// The rate is measured from the reading at index from until now. That is the newer half of the steady period, whose
+	// beginning may still hold the old rate. It spans at least minIntervals intervals if the period has that many.
 	from := max(min(steadySince, minIntervals), polled.oldestWithin(polled[steadySince].ago/2))
 	rate := polled[0].rateSince(polled[from])
-	// Earlier traffic belongs to the present rise in traffic if its bytes per millisecond were at least high.
+	// high is the lowest earlier rate that still counts as part of the present rise in traffic. It lies below the
+	// present rate by a share of the distance to the usual rate, or by a share of the rate itself if that is more.
 	high := rate - max(maxFall*(rate-usual), minChange*rate)
 
 	_, now, _ := l.AppendedBytes().Last()
@@ -73,7 +76,8 @@ func polledReadings(r readings, volume *model.Growth) readings {
 	return r
 }
 
-// appendDatedReadings appends to r readings for the time before the first poll, estimated from record timestamps.
+// appendDatedReadings extends r, a list of size reads from the newest to the oldest, back to before the first poll. It
+// estimates each added entry from the offset that the log had reached by then, according to record timestamps.
 func appendDatedReadings(r readings, l *history.Log) readings {
 	total, now, _ := l.AppendedBytes().Last()
 	for at := range history.BeforeFirstPoll(l) {
@@ -103,7 +107,7 @@ func (r readings) sinceLastChange() int {
 	noise := r.noise()
 	for {
 		cut := 0
-		clearest := changeSigmas * changeSigmas * noise // A change must be clearer than this to count.
+		clearest := changeSigmas * changeSigmas * noise // A change of rate must score above this to count.
 		for i := 1; i < oldest; i++ {
 			after, before := r[0].rateSince(r[i]), r[i].rateSince(r[oldest])
 			if !isChange(before, after, i) {
@@ -152,7 +156,8 @@ func (r readings) noise() float64 {
 // long as the rate was at least high, apart from short dips. It returns the index of the oldest such reading, and for
 // how many milliseconds the traffic has been high. high and present are in bytes per millisecond.
 func (r readings) findRise(from int, high, present float64) (rose int, lasted float64) {
-	// surplus returns the bytes since reading i in excess of the rate high. It is largest where the traffic rose.
+	// surplus returns the bytes appended since reading i, minus those that the rate high would have brought. It is
+	// largest for the reading at which the traffic rose above that rate.
 	surplus := func(i int) float64 { return r[i].bytes - high*r[i].ago }
 	shortPauseBytes := high * minIntervals * r[1].ago
 	rose = from
@@ -165,7 +170,7 @@ func (r readings) findRise(from int, high, present float64) (rose int, lasted fl
 			rose = i
 		}
 	}
-	if rose+2 >= len(r) { // Placing the rise within an interval needs two older readings.
+	if rose+2 >= len(r) { // The interpolation below needs two readings older than the rise.
 		return rose, r[rose].ago
 	}
 	// Old readings are far apart, so the rise may lie well inside the next older interval. The rate of that interval is

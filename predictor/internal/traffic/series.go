@@ -13,11 +13,11 @@ import (
 // Each size read adds the edges that it has passed. A full series drops its oldest edge or doubles its step, so it never
 // has more than maxSteps edges. No edge is later than until.
 type series struct {
-	step   model.Millis  // step is the time between two edges.
-	first  model.Instant // first is the time of the oldest edge.
-	totals []float32     // totals has the total at each edge minus origin, which keeps float32 precise enough.
-	origin float64       // origin is the total at the oldest edge.
-	latest float64       // latest is the total at until.
+	step   model.Millis  // step is the time between two stored totals.
+	first  model.Instant // first is the time of the oldest stored total.
+	totals []float32     // totals has the appended bytes at each step, minus origin to keep float32 precise.
+	origin float64       // origin is the total of appended bytes at the beginning of the series.
+	latest float64       // latest is the total of appended bytes at the latest size read.
 	until  model.Instant // until is the time of the latest size read.
 }
 
@@ -91,7 +91,7 @@ func (s *series) makeRoom(limit float64) {
 		s.origin += float64(dropped)
 		return
 	}
-	// Every second edge is kept. maxSteps is even, so the time of the next edge does not change.
+	// Every second total is kept. maxSteps is even, so the next total is still due at the same time.
 	for i := range maxSteps / 2 {
 		s.totals[i] = s.totals[2*i]
 	}
@@ -108,8 +108,8 @@ func (s *series) edge(i int) model.Instant { return s.first.Add(s.step * model.M
 // edgeBefore rounds t down to a whole number of steps after the beginning of the series.
 func (s *series) edgeBefore(t model.Instant) model.Instant { return t.Add(-(t.Sub(s.first) % s.step)) }
 
-// point returns the i-th stored total of appended bytes with its time. Past the last one it returns the latest size
-// read.
+// point returns the i-th stored total of appended bytes with its time. If i is past the last stored total, it returns
+// the time and the total of the latest size read.
 func (s *series) point(i int) (model.Instant, float64) {
 	if i < len(s.totals) {
 		return s.edge(i), s.total(i)

@@ -7,13 +7,13 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// trialErrors holds how wrong the traffic forecast would have been in the past, for each share of retention.bytes in
-// trialShares. Nine in ten log ratios of actual to predicted time lie in [-early, late].
+// trialErrors holds how wrong the traffic forecast would have been in the past. For each amount of bytes in
+// trialShares, nine in ten values of log(actual time / predicted time) lie between -early and late.
 type trialErrors struct {
 	limit       float64       // limit is the retention.bytes for which the errors were measured.
 	at          model.Instant // at is when the errors were measured.
 	early, late [len(trialShares)]float32
-	tried       int // tried is the number of leading trialShares that the history was long enough to test.
+	tried       int // tried says for how many of the amounts in trialShares, smallest first, errors were measured.
 }
 
 // evaluateMethod decides whether the traffic is bursty, which selects the forecast method, and measures that method's
@@ -43,8 +43,9 @@ func (f *Forecast) pastErrors(amount float64) (early, late float64, ok bool) {
 	from := f.first
 	scale := 1.0
 	if f.coversDay(f.until) && !f.bursty {
-		// Replaying yesterday can be tested only after the history's first day. While that part is too short, the whole
-		// history is tested, mostly without replay, and the errors are scaled down.
+		// The forecast from yesterday's traffic can be tested only after the first day of the history. If too little
+		// history follows that day, the tests start at the beginning instead. They then mostly measure the less
+		// accurate forecast from recent traffic, so the errors are scaled down.
 		from = f.first.Add(day + levelWindow)
 		if predicted, ok := f.predict(f.until, amount); !ok || float64(f.until.Sub(from)) < minReplayCover*predicted {
 			from = f.first
@@ -70,17 +71,20 @@ func (f *Forecast) pastErrors(amount float64) (early, late float64, ok bool) {
 	tail := n / tailDivisor
 	early = max(-logRatios[tail], 0)
 	late = max(logRatios[n-1-tail], 0)
+	// Each side gets at least mirrorShare of the other side's error, because all tests may have fallen in a period in
+	// which the traffic only rose or only fell.
 	return scale * max(early, mirrorShare*late), scale * max(late, mirrorShare*early), true
 }
 
-// TimeErrors returns how much earlier and later than forecast retention.bytes may be reached, as absolute log ratios
-// that cover nine in ten cases. left is the forecast time left, and lifetime is how long the log keeps a record. Both
-// results are 0 if the errors are unknown.
+// TimeErrors returns how much earlier and how much later than forecast retention.bytes may be reached. Each result is
+// an absolute value of log(actual time / forecast time), and together they cover nine in ten cases. left is the
+// forecast time left, and lifetime is how long the log keeps a record. Both results are 0 if the errors are unknown.
 func (f *Forecast) TimeErrors(left, lifetime model.Millis) (early, late float64) {
 	if f == nil || lifetime <= 0 || f.errors.tried == 0 {
 		return 0, 0
 	}
 	errors := &f.errors
+	// The log gets about retention.bytes in one lifetime, so this is the share of that limit that has yet to arrive.
 	share := float64(left) / float64(lifetime)
 	// Errors were measured for several shares of retention.bytes. i selects the smallest of them that is at least share,
 	// or else the largest.
@@ -90,13 +94,14 @@ func (f *Forecast) TimeErrors(left, lifetime model.Millis) (early, late float64)
 	}
 	early, late = float64(errors.early[i]), float64(errors.late[i])
 	beyondTried := trialShares[i] < share
-	if beyondTried && i+1 < len(trialShares) { // The history was too short to try an amount this large.
+	if beyondTried && i+1 < len(trialShares) { // No error was measured for so many bytes, so a larger one is assumed.
 		return early * untriedFactor, late * untriedFactor
 	}
 	if beyondTried || i == 0 {
 		return early, late
 	}
-	// The errors of the two neighbouring shares are interpolated on a logarithmic scale.
+	// share lies between two shares of retention.bytes for which errors were measured. The errors are interpolated
+	// between the two, by the logarithm of the share.
 	weight := math.Log(share/trialShares[i-1]) / math.Log(trialShares[i]/trialShares[i-1])
 	early = float64(errors.early[i-1])*(1-weight) + early*weight
 	late = float64(errors.late[i-1])*(1-weight) + late*weight

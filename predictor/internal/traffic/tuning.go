@@ -7,20 +7,24 @@ import "kafka-retention-exporter/model"
 const (
 	// Producers may reach peakFactor times the most bytes that have arrived in one poll interval.
 	peakFactor = 1.5
-	// Producers may be sparseFactor times faster again while so few timestamps are known that day and night look alike.
+	// While few record timestamps are known, the busiest time of the day may have been missed. The assumed peak rate is
+	// then multiplied by sparseFactor.
 	sparseFactor = 2.0
-	// Record timestamps give a rate only over periods of at least history.Lookback divided by indexDivisor.
+	// A peak rate is derived from record timestamps only over periods of at least retention.ms divided by indexDivisor.
+	// Without retention.ms, the time that the log's records cover takes its place.
 	indexDivisor = 24
 
 	// A window may bring windowFactor times the bytes of the busiest earlier window of its length. The factor is lower
 	// than peakFactor, because bursts average out over a window.
 	windowFactor = 1.2
-	// The peaks per window bound the traffic for at most maxWindow, which is too short for a daily or weekly pattern to
-	// change the rate.
+	// The most bytes seen in past windows limit the expected traffic only for the next maxWindow (15 minutes). Further
+	// ahead, a daily or weekly pattern may raise the rate.
 	maxWindow = model.Millis(900_000)
-	// A window's peak counts only if the window fits minWindowCount times into the known history.
+	// The most bytes seen in a window of some length are used as a bound only once the known history is minWindowCount
+	// times that long.
 	minWindowCount = 4
-	// The peaks per window count only after minWindowPolls polls. The log's timestamps have been read by then.
+	// The most bytes seen per window are used as a bound only after minWindowPolls polls. By then, lookups have read
+	// the timestamps that show the traffic before the first poll.
 	minWindowPolls = 60
 )
 
@@ -29,14 +33,17 @@ var windowPolls = [...]model.Millis{1, 2, 3, 4, 6, 8, 12, 16, 24, 32, 48, 64, 96
 
 // These constants set the length and the resolution of the history of appended bytes.
 const (
-	// The history has at most maxSteps steps. At baseStep that is nearly two days, which is enough to replay one day.
+	// The history of appended bytes has at most maxSteps time steps. With steps of 30 minutes that is nearly two days,
+	// which is enough to predict today's traffic from yesterday's.
 	maxSteps = 88
-	// baseStep is the longest step that a history starts with. A step that is longer than baseStep is not doubled again.
+	// baseStep (30 minutes) is the longest time step with which a history of appended bytes starts. A full history may
+	// double its step, but only until the step exceeds baseStep.
 	baseStep = model.Millis(1_800_000)
-	// A new history divides history.Lookback into at least minSteps steps, so that a short retention is resolved too. A
-	// step is never shorter than the poll interval.
+	// A new history of appended bytes divides the time for which the log keeps records into at least minSteps steps, so
+	// that a short retention gets short steps. A step is never shorter than the poll interval.
 	minSteps = 16
-	// The history should cover minTurnovers times retention.bytes before its oldest steps are dropped.
+	// A full history of appended bytes drops its oldest step once it covers minTurnovers times retention.bytes. Until
+	// then it makes room by doubling the length of its steps, as far as that is allowed.
 	minTurnovers = 4
 	// For the first warmupPolls polls, timestamp lookups still refine the history from before the first poll.
 	warmupPolls = 12
@@ -52,8 +59,9 @@ const (
 	// so that two idle windows give a factor of 1.
 	levelPriorDivisor = 1000
 
-	// Traffic becomes bursty when its drops from step to step add up to more than burstyAbove of all bytes, and stays so
-	// until they fall to burstyUntil. The two values prevent flapping.
+	// The decreases in appended bytes from one time step to the next are summed. Traffic counts as bursty once that sum
+	// exceeds the share burstyAbove of all bytes, and until it falls to the share burstyUntil. The gap prevents
+	// flapping.
 	burstyAbove, burstyUntil = 0.1, 0.07
 	// Bursts count as daily if yesterday's traffic predicts them dailyGain times better than the mean rate does.
 	dailyGain = 3
@@ -63,18 +71,19 @@ const (
 const (
 	// trials is the number of past instants at which a forecast is tried. It bounds the cost.
 	trials = 32
-	// The error of a forecast is unknown unless minTrials trials have an outcome.
+	// The error of the traffic forecast counts as unknown until minTrials forecasts at past instants could be compared
+	// with what followed.
 	minTrials = 4
-	// Each tail outside a 90 % interval holds the number of trials divided by tailDivisor.
+	// A 90 % interval leaves out one in tailDivisor of the measured errors at each end.
 	tailDivisor = 20
-	// mirrorShare of the error on one side is assumed on the other side too, because all trials may lie in a part of the
-	// day in which the traffic only rises or only falls.
+	// The error towards a later time is at least mirrorShare of the error towards an earlier time, and the reverse. All
+	// tested forecasts may lie in a part of the day in which the traffic only rises or only falls.
 	mirrorShare = 0.5
-	// An amount of bytes that the history is too short to try gets untriedFactor times the error of the largest amount
-	// that was tried.
+	// If the history is too short to test a forecast for some amount of bytes, its error is assumed to be untriedFactor
+	// times the error for the largest amount that was tested.
 	untriedFactor = 2
-	// Replaying yesterday's traffic can be tested once the history beyond its first day covers minReplayCover times the
-	// forecast time.
+	// The forecast from yesterday's traffic is tested only once the history after its first day is minReplayCover times
+	// as long as the time that the forecast predicts.
 	minReplayCover = 1.25
 	// Until replaying yesterday's traffic can be tested, its error is assumed to be untestedDaily times the error of the
 	// forecast from recent traffic.
@@ -93,7 +102,8 @@ const (
 	// A new rate must also differ by changeSigmas standard deviations of the noise. The number is high because many
 	// places are tested for a change, and because the estimate of the noise leaves out the largest differences.
 	changeSigmas = 6
-	// The noise is estimated from the last noiseReadings size reads. Older reads are thinned out.
+	// The random variation of the byte rate is estimated from the last noiseReadings size reads. Of older reads, only
+	// some are kept.
 	noiseReadings = 24
 	// One burst causes up to burstEdges large differences between adjacent poll intervals, because it begins and ends
 	// inside an interval. The estimate of the noise leaves out that many.
@@ -104,8 +114,9 @@ const (
 	// allocation.
 	maxReadings = 64
 
-	// A surge counts as unbroken while its rate is below the present rate by less than maxFall of the way to the usual
-	// rate. A deeper dip does not break it either, if the missing bytes are at most maxDip of the surge's bytes since.
+	// These limits decide how far back a rise in traffic reaches. An earlier rate belongs to the rise if it is below
+	// the present rate by at most maxFall times (present rate - usual rate). A deeper dip belongs to it too, if the
+	// bytes missing in the dip are at most maxDip times the bytes appended since.
 	maxFall, maxDip = 1. / 3, 0.1
 )
 
@@ -116,10 +127,10 @@ const (
 	// A rate of more than surgeFactor times the usual rate is a surge. A daily peak is rarely that high.
 	surgeFactor = 2
 
-	// A faster rate is expected to go on for one of these factors times as long as it has lasted. With a factor of at
-	// least 0.5, a page comes while a third of the time to the loss is still left. With at most 2.3, a burst that uses
-	// 30 % of a group's room under retention.bytes does not page.
-	riseLookahead          = 0.6 // This applies to a smaller rise, which is often a daily peak that is about to pass.
-	surgeLookahead         = 1.0 // This applies to an ordinary surge.
+	// A rate above the forecast is expected to go on for one of these factors times as long as it has lasted. A factor
+	// of at least 0.5 raises the alert while a third of the time from the rise to the loss is still left. A factor of
+	// at most 2.3 raises no alert for a burst that brings 30 % of the bytes that would cause a loss.
+	riseLookahead          = 0.6 // This applies to a rise too small to be a surge, such as a passing daily peak.
+	surgeLookahead         = 1.0 // This applies to a rate of more than surgeFactor times the usual rate.
 	unprecedentedLookahead = 2.0 // This applies to a surge far above all earlier traffic, where nothing suggests an end.
 )

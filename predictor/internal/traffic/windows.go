@@ -51,14 +51,15 @@ func (w *windowPeaks) observeTimestamps(l *history.Log, resolution, lookback mod
 	}
 }
 
-// minTime returns the least time that amount bytes need if no window brings more than its peak, up to maxWindow. It
-// returns 0 if the peaks give no bound. rate is another known rate in bytes per millisecond, or 0; the result is at most
-// the time at that rate.
+// minTime returns the least time in which amount bytes can arrive, if no time window brings more bytes than the most
+// seen in a window of its length. The result is at most maxWindow, and is 0 if the windows give no bound. If rate is
+// positive, the result is also at most the time that the bytes take at rate bytes per millisecond.
 func (w *windowPeaks) minTime(amount, rate float64, poll model.Millis) (d model.Millis) {
 	if w.polled < minWindowPolls*poll {
 		return 0
 	}
-	// Windows at their peak are laid end to end, longest first, for as long as their bytes stay below amount.
+	// The loop adds up the lengths of as many windows as fit, longest first, while their bytes stay below amount. Each
+	// window is assumed to bring the most bytes ever seen in a window of its length.
 	bytesLeft := amount
 	for i, polls := range slices.Backward(windowPolls[:]) {
 		span := polls * poll
