@@ -11,8 +11,8 @@ import (
 // When the offsets return, the first forecasts are often incomplete and could not raise those alerts again. The Judge
 // therefore remembers the ended alerts for a while, and treats them as previous alerts once their offsets are back.
 
-// offsetsAbsent reports whether any partition that raised an alert has no committed offset in the present report. It
-// is always false for ForecastMissing.
+// offsetsAbsent reports whether any partition that raised an alert has no committed offset in the present report. It is
+// always false for a ForecastMissing alert, which is itself about missing inputs.
 func (s *subject) offsetsAbsent(a *Alert) bool {
 	if a.Name == ForecastMissing {
 		return false

@@ -13,29 +13,30 @@ import (
 // state is what an alert carries from one report to the next. [subject.alert] describes how it changes. The JSON tags
 // define its format in the state file.
 type state struct {
-	// Severity is warning or critical. The severity limit of an override is not applied to it.
+	// Severity is warning or critical. It is the severity before the overrides file caps it.
 	Severity Severity `json:"s"`
-	// Risk, Cause and Partition describe the condition that the alert's message is about.
+	// Risk, Cause and Partition say what the alert's message is about: what will happen, why, and on which partition.
 	Risk      Risk  `json:"r"`
 	Cause     Cause `json:"c,omitempty"`
 	Partition int32 `json:"p,omitempty"`
-	// Partitions lists, in ascending order, the partitions whose conditions reached Severity.
+	// Partitions lists, in ascending order, the partitions that are urgent enough to give the alert its Severity.
 	Partitions []int32 `json:"ps,omitempty"`
 	// Since is when the alert began or last rose in severity.
 	Since model.Instant `json:"a"`
-	// Confirmed is the time of the last report from which the alert was updated, rather than only kept.
+	// Confirmed is the time of the last report that updated the alert. A report that lacks an input may leave the alert
+	// as it was, and then does not count.
 	Confirmed model.Instant `json:"u"`
 	// Restored is set if the alert was read from the state file and no report has updated it since.
 	Restored bool `json:"-"`
-	// AbsentSince is when one of Partitions was found without a committed offset. It is set only for a restored
-	// alert that waits for the offset, and for an alert in Judge.absent.
+	// AbsentSince is when one of the alert's partitions was found without a committed offset. It is set only while the
+	// alert waits for that offset to return, either after a restart or in Judge.absent.
 	AbsentSince model.Instant `json:"-"`
 	// PageAt is when a warning becomes critical if its deadlines do not move. It is 0 if the alert cannot page.
 	PageAt model.Instant `json:"pa,omitempty"`
 	// Settings are the retention limits and the thresholds under which the alert was last updated.
 	Settings operatorSettings `json:"l"`
-	// Rates and Surge are the read and write rates that the alert's message gives. They follow only large changes, to
-	// keep the text stable.
+	// Rates are the read and write rates that the alert's message quotes, and Surge its figures on unusually high
+	// traffic. Both are updated only on a large change, to keep the text stable.
 	Rates rates `json:"ra,omitzero"`
 	Surge surge `json:"su,omitzero"`
 	// StaleSince is when the offsets from an external source were last current. It is 0 unless they are stale.
@@ -68,7 +69,7 @@ func (as alerts) hasName(name AlertName) bool {
 	return slices.ContainsFunc(as, func(a Alert) bool { return a.Name == name })
 }
 
-// hasPage reports whether an alert with that name is critical, before any override limits its severity.
+// hasPage reports whether an alert with that name is critical, before the overrides file caps its severity.
 func (as alerts) hasPage(name AlertName) bool {
 	return slices.ContainsFunc(as, func(a Alert) bool { return a.Name == name && a.state.Severity == alertconfig.Critical })
 }
@@ -134,8 +135,8 @@ func (s *subject) alert(id alertID) (a Alert, raised bool) {
 	return s.describe(lead, next), true
 }
 
-// highestSeverity returns the highest severity among the conditions of an alert, and the partitions that reach it. mode
-// says whether the thresholds are widened by the margin against flapping.
+// highestSeverity returns the highest severity that any partition gives the alert id, and the partitions that give it.
+// mode says whether to use the configured thresholds, or the wider ones that keep a firing alert from flapping.
 func (s *subject) highestSeverity(id alertID, mode thresholdMode) (highest Severity, partitions []int32) {
 	for i := range s.conditions {
 		c := &s.conditions[i]
@@ -156,9 +157,9 @@ func (s *subject) highestSeverity(id alertID, mode thresholdMode) (highest Sever
 	return highest, slices.Compact(partitions)
 }
 
-// leadingCondition returns the condition that an alert's message describes, or nil if there is none. As a rule, that is
-// the earliest way to lose unread records. A secondary condition, which loses no unread record at its deadline, is
-// chosen only if no other one is urgent enough for the alert.
+// leadingCondition picks the condition (one risk on one partition) that the message of the alert id describes, or nil
+// if there is none. As a rule, that is the primary condition with the earliest deadline. A condition is primary if
+// unread records are lost at its deadline. Any other is picked only if it warns or pages and no primary one does.
 func (s *subject) leadingCondition(id alertID) *condition {
 	if id.name == RecordsLost {
 		if lead := s.leadingFurtherLoss(id); lead != nil {
@@ -173,28 +174,34 @@ func (s *subject) leadingCondition(id alertID) *condition {
 	}
 	return s.earliestCondition(func(c *condition) bool {
 		if c.risk == Skipped && !supports(c) {
-			return false // Advice on these skipped records would displace the advice on what raises the alert.
+			// The message should advise on what raises the alert, and these skipped records are not urgent enough for
+			// that.
+			return false
 		}
 		return isPrimary(c)
 	})
 }
 
-// leadingFurtherLoss returns the condition that a RecordsLost alert describes while the same loss can still grow,
-// because the group is below the log start or has skipped readable records. It returns nil if neither is the case.
+// leadingFurtherLoss picks the condition (one risk on one partition) that a RecordsLost alert describes while the loss
+// can still grow, because the group is below the log start or has skipped records that are still in the log. It returns
+// nil if neither is the case.
 func (s *subject) leadingFurtherLoss(id alertID) *condition {
 	furtherLoss := s.earliestCondition(func(c *condition) bool { return c.id == id && (c.risk == Skipped || c.risk == Losing) })
 	if furtherLoss == nil {
 		return nil
 	}
+	// first is the earliest of all conditions that lose unread records at their deadline; secondary ones lose none.
 	first := s.earliestCondition(func(c *condition) bool { return c.id == id && !c.secondary })
 	if !furtherLoss.deadline.IsKnown() && !s.supportsAlert(first) {
-		return furtherLoss // A distant deadline must not stand in for an unknown deadline.
+		// first is too far off to warn. Showing its deadline would hide that the further loss may come at any time.
+		return furtherLoss
 	}
+	// The committed offsets expire first. That needs its own advice, because a higher retention does not prevent it.
 	if first.risk == OffsetsExpire {
 		return first
 	}
-	// The advice on the further loss also helps against retention on other partitions, so the alert keeps that advice
-	// and gives the earliest deadline of all.
+	// Otherwise the message keeps the advice on the further loss, which also helps against deletions on other
+	// partitions, and shows the earliest deadline of all.
 	lead := *furtherLoss
 	lead.deadline = first.deadline
 	return &lead
@@ -208,11 +215,13 @@ func (s *subject) anyAlertingPair(a *Alert, test func(*predictor.Forecast) bool)
 	})
 }
 
-// marginApplies reports whether an alert may have improved only by the noise of an estimate, so that the margin against
-// flapping should hold it. A definite change, such as a group that has caught up or a raised retention, needs no margin.
+// marginApplies reports whether a firing alert should be judged by the wider thresholds that prevent flapping. It
+// should if its improvement may be only noise in an estimate. A definite change, such as a group that has caught up or
+// a raised retention, ends the alert at the normal thresholds.
 func (s *subject) marginApplies(a *Alert) bool {
 	if a.Name == RecordsLost || a.Name == ForecastMissing {
-		return false // These alerts report facts, not estimates.
+		// A past loss and a missing forecast are facts, so they have no noise.
+		return false
 	}
 	return s.anyAlertingPair(a, func(f *predictor.Forecast) bool {
 		retentionOrThresholdChanged := s.operatorSettingsOf(f) != a.state.Settings
@@ -221,19 +230,21 @@ func (s *subject) marginApplies(a *Alert) bool {
 		}
 		risk := a.state.Risk
 		if risk == OffsetsExpire || risk == Tombstones || risk == RetentionUsed {
-			return true // These risks need no loss forecast, and can apply to a group that keeps up.
+			// These risks are estimated even without a loss forecast, and even for a group that keeps up.
+			return true
 		}
 		if keepsUp(f) {
 			return false
 		}
 		hasLossForecast := StatusOf(f).Expected() && f.Loss.IsKnown()
-		stillNotConsumed := a.Status == StatusOf(f).String() // Only a NotConsumed alert has a status.
+		// Only a NotConsumed alert has a Status. It says why the group is not expected to read, such as "abandoned".
+		stillNotConsumed := a.Status == StatusOf(f).String()
 		return hasLossForecast || stillNotConsumed
 	})
 }
 
 // missingWaitIsOver reports whether a ForecastMissing alert has lasted for as long as its Prometheus rule waits before
-// it fires. A warning threshold below fullWaitsFrom shortens that wait in proportion.
+// it fires. If the time left at which the group warns is set below fullWaitsFrom, that wait shrinks in proportion.
 func (s *subject) missingWaitIsOver(a state) bool {
 	scale := min(1, float64(model.MillisOf(s.alertSettings.Warn))/float64(fullWaitsFrom))
 	lasted := a.Confirmed.Sub(a.Since)
@@ -250,8 +261,8 @@ func (s *subject) operatorSettingsOf(f *predictor.Forecast) operatorSettings {
 	return settings
 }
 
-// describe returns the alert whose message is about the condition lead. next has the alert's severity and times, and
-// the rates that its previous message gave; describe fills in the rest.
+// describe builds an alert whose message is about lead, one risk on one partition. next has the alert's severity and
+// times, and the rates that its previous message quoted; describe fills in the rest.
 func (s *subject) describe(lead *condition, next state) Alert {
 	next.Risk = lead.risk
 	next.Settings = s.operatorSettingsOf(lead.pair)
@@ -285,10 +296,11 @@ func (s *subject) earliestPageTime(id alertID) (earliest model.Instant) {
 	return earliest
 }
 
-// causeAndRates returns the cause of a condition, and the read and write rates for its message. stated are the rates in
-// the previous message, which stay while they are close to the present rates.
+// causeAndRates returns why the partition of lead is at risk, and the read and write rates to quote in the message.
+// stated are the rates in the previous message, which stay while they are close to the present rates.
 func (s *subject) causeAndRates(lead *condition, stated rates) (Cause, rates) {
 	cause := s.causeOf(lead)
+	// Behind means that the group lags at an unknown rate, and Losing that it is below the log start.
 	if cause == Behind && lead.risk == Losing && s.previousCause() == Slow {
 		// No consumption rate is measured below the log start, so a slow group keeps its last cause and rates.
 		return Slow, s.previous[0].state.Rates

@@ -24,12 +24,16 @@ func (s *subject) causeOf(c *condition) Cause {
 	case c.risk == Unknown:
 		return NoCause
 	case c.risk == Skipped, c.risk == Lost:
+		// A group that has skipped records, or has moved past lost ones, has had its offset reset.
 		return Reset
 	case !status.Expected():
+		// The group is not expected to read the partition, and its status, such as "abandoned", says why.
 		return Cause(status.String())
 	case f.StaleAge.IsKnown():
+		// The group stores its offsets outside Kafka, and they are out of date.
 		return StaleOffsets
 	case s.departures.areRecurring(s.now) && !OnSchedule(f):
+		// The group keeps losing all its members, and is not a batch job that will run in time.
 		return Rebalancing
 	case pairState == predictor.Batch:
 		return Batch
@@ -42,6 +46,7 @@ func (s *subject) causeOf(c *condition) Cause {
 	case f.OpenTransaction:
 		return OpenTransaction
 	case s.hasJustResumed(f):
+		// Behind means that the group lags at a rate that is not known yet, and Slow that the rate is known.
 		return Behind
 	case status == predictor.StatusStopped, pairState == predictor.Stalled, s.pagesForOverdueCommit(c):
 		return Stalled
@@ -64,21 +69,23 @@ func (s *subject) stoppedWithoutMembers(c *condition) bool {
 	if c.risk == OffsetsExpired && !s.snapshot.Groups[s.group].HasMembers() {
 		return true
 	}
-	// A commit after an expiry creates the group anew without a protocol type, so that it looks like a group that never
-	// had members. Only the previous cause shows that it had some.
+	// A commit after the offsets have expired makes Kafka create the group anew, as if it had never had members. Only
+	// the cause in the previous verdict then shows that the group had members and lost them.
 	isStoppedAndEmpty := StatusOf(f) == predictor.StatusStopped && f.Inputs.GroupState == emptyState
 	return isStoppedAndEmpty && s.previousCause() == NoMembers
 }
 
-// pagesForOverdueCommit reports whether a pair has gone too long without its first commit, and its deadline is near
-// enough to page.
+// pagesForOverdueCommit reports whether the committed offset on the partition of c has not advanced since the exporter
+// first saw it, for too long, and the deadline of c is near enough to page.
 func (s *subject) pagesForOverdueCommit(c *condition) bool {
 	return s.commitIsOverdue(c.pair) && s.severityOfDeadline(c.deadline, c.pair) == alertconfig.Critical
 }
 
-// ratesAreKnown reports whether a message about the pair f can say how fast records are read and written. If f is
-// advancing or below the log start, a rate from any lagging partition of the topic is enough.
+// ratesAreKnown reports whether a message about the forecast f can say how fast records are read and written. If the
+// group is advancing or below the log start on that partition, a rate from any lagging partition of the topic is
+// enough.
 func (s *subject) ratesAreKnown(f *predictor.Forecast) bool {
+	// Pace is the consumption rate.
 	if f.Inputs.Pace.IsKnown() && f.Inputs.ProduceRate.IsKnown() {
 		return true
 	}
@@ -87,13 +94,14 @@ func (s *subject) ratesAreKnown(f *predictor.Forecast) bool {
 	return measured && (pairState == predictor.Progressing || pairState == predictor.Lost)
 }
 
-// hasStoppedAtItsOffset reports whether a pair has a committed offset, and does not read the records after it.
+// hasStoppedAtItsOffset reports whether the group has a committed offset on the partition of f, and has stopped reading
+// the records after it.
 func (s *subject) hasStoppedAtItsOffset(f *predictor.Forecast) bool {
 	return f.Position.IsKnown() && s.hasStopped(f)
 }
 
-// hasJustResumed reports whether the group's members have returned since the last verdict, or a pair that still counts
-// as stalled has advanced in this poll.
+// hasJustResumed reports whether the group has only just started to read again: its members have returned since the
+// last verdict, or its committed offset has advanced in this poll while the forecast f still calls it stalled.
 func (s *subject) hasJustResumed(f *predictor.Forecast) bool {
 	if s.previousCause() == NoMembers && s.snapshot.Groups[s.group].HasMembers() {
 		return true
@@ -145,7 +153,8 @@ func (s *subject) why(c *condition, a state) string {
 		return "The group has never committed an offset on " + partitionsText(a.Partitions, c.pair) + "."
 	case Abandoned, Remainder:
 		return NoteOn(c.pair).Text
-	case Reset, NoCause: // The text for the risk says all that is known.
+	case Reset, NoCause:
+		// These causes need no sentence, because the rest of the message says all that is known.
 	}
 	return ""
 }
@@ -175,6 +184,7 @@ func (s *subject) slowText(lead *predictor.Forecast, r rates) string {
 func (s *subject) behindText(lead *predictor.Forecast) string {
 	lagging := s.laggingWith(lead)
 	where := s.whereText(lagging)
+	// Unmoved means that the committed offset has not advanced since the exporter first saw it.
 	unmoved := slices.DeleteFunc(lagging, func(f *predictor.Forecast) bool { return !f.Unmoved })
 	commit := "commit"
 	onlyOnSomePartitions := s.whereText(unmoved) != ""
@@ -210,14 +220,16 @@ func (s *subject) assignedToText(partitions []int32) string {
 	return ", assigned to " + human.List(slices.Compact(names), maxNamedMembers)
 }
 
-// noProgressSinceText returns a sentence that says since when the group has made no progress, on the pair that has
-// waited longest. It returns "" if all the pairs keep up.
+// noProgressSinceText returns a sentence that says since when the group has made no progress, on the partition that has
+// waited longest. It returns "" if the group keeps up on all the given partitions.
 func (s *subject) noProgressSinceText(pairs []*predictor.Forecast) string {
 	since := model.Forever
 	sinceFirstSeen := false
 	for _, f := range pairs {
 		if at, known := f.ProgressAt.Get(); known && at < since {
 			since = s.lastProgress(f)
+			// Unmoved means that no progress was ever seen. ProgressAt is then when the exporter first saw the group,
+			// unless it is Backdated to an earlier time that a source of offsets outside Kafka has recorded.
 			sinceFirstSeen = f.Unmoved && !f.Backdated
 		}
 	}
@@ -230,8 +242,9 @@ func (s *subject) noProgressSinceText(pairs []*predictor.Forecast) string {
 	return "It has made no progress since " + minuteOf(since) + "."
 }
 
-// noCommitText returns a sentence that says for how long a pair has not committed since it was first seen. It returns ""
-// if the pair has moved, or if the exporter has only just started. commit is a phrase such as "commit on partition 2".
+// noCommitText returns a sentence that says for how long a committed offset has stood still since the exporter first
+// saw it. It returns "" if the offset has advanced, or if the exporter has only just started. commit is a phrase such
+// as "commit on partition 2".
 func (s *subject) noCommitText(f *predictor.Forecast, commit string) string {
 	if !f.Unmoved {
 		return ""
@@ -241,7 +254,8 @@ func (s *subject) noCommitText(f *predictor.Forecast, commit string) string {
 	if waited >= maxFirstCommitWait || appearedAfterStart {
 		return s.noProgressSinceText([]*predictor.Forecast{f})
 	}
-	// The wait is given in a few steps only, because the text is a label value, and each new value is a new series.
+	// The time waited is rounded down to a few fixed values, because the text is a Prometheus label value, and each new
+	// value starts a new series.
 	for _, minutes := range []model.Millis{10, 5, 2} {
 		if waited >= minutes*minute {
 			return fmt.Sprintf("It has made no %s in the %d minutes since the exporter started.", commit, minutes)

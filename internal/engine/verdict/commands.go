@@ -14,7 +14,7 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// CanRewind reports whether a group can still read records that it skipped.
+// CanRewind reports whether a group has skipped records that are still in the log, and has not moved back to them yet.
 func CanRewind(r predictor.LossRecord) bool { return r.Readable.Len() > 0 && !r.Rewound }
 
 // RewindSteps returns a dry run that moves a group back to the first record that it skipped on each partition, on all
@@ -36,7 +36,8 @@ func RewindSteps(group string, records []predictor.LossRecord) Steps {
 	return ResetSteps(group, offsets)
 }
 
-// restoreSteps returns a dry run that commits all expired offsets of the group again.
+// restoreSteps returns the shell commands for a dry run that commits the group's expired offsets again. It leaves out
+// retired offsets, which are those of an abandoned group or on a topic that the group has left.
 func (s *subject) restoreSteps() Steps {
 	offsets := map[model.PartitionKey]model.Offset{}
 	report := s.report
@@ -95,7 +96,8 @@ func partitionStrings(partitions []int32) []string {
 	return numbers
 }
 
-// canReset reports whether kafka-consumer-groups.sh can reset a pair's offset.
+// canReset reports whether kafka-consumer-groups.sh can reset the group's offset. It cannot for offsets that are stored
+// outside Kafka, nor for share groups and streams groups, which have their own tools.
 func canReset(f *predictor.Forecast) bool {
 	kind := f.Inputs.GroupKind
 	return kind != model.KindExternal && kind != model.KindShare && kind != model.KindStreams
@@ -118,14 +120,14 @@ func (s *subject) neverCommittedSteps(partitions []int32) Steps {
 		}
 	}
 	if allAtLogStart && len(offsets) > 0 {
-		// A command with --to-earliest stays the same after each deletion, unlike a command with offsets.
+		// An alert's text should change rarely, and --to-earliest stays the same after each deletion, unlike offsets.
 		return logStartSteps(s.group, s.topic, partitions)
 	}
 	return ResetSteps(s.group, offsets)
 }
 
-// uncommittedBacklog returns the partitions on which a required group has unread records and no offset, and a dry run
-// that moves it to those records.
+// uncommittedBacklog returns the partitions on which a group that must read the topic has unread records and has never
+// committed. reset is a dry run that sets its offsets to the first of those records.
 func (s *subject) uncommittedBacklog() (partitions []int32, reset Steps) {
 	offsets := map[model.PartitionKey]model.Offset{}
 	for _, f := range s.pairs {
@@ -145,7 +147,7 @@ func (s *subject) saveOffsetsCommand() string {
 	if !s.snapshot.Groups[s.group].HasMembers() {
 		return consumerGroupsCommand(s.group) + " --all-topics --reset-offsets --to-current --dry-run --export >" + file
 	}
-	// A row begins with the group's name, which may have spaces, and goes on with the topic, partition and offset.
+	// A row of --describe begins with the group's name, which may have spaces. The topic, partition and offset follow.
 	topicColumn := len(strings.Fields(s.group)) + 1
 	filter := fmt.Sprintf(`awk -v OFS=, '$%[3]d ~ /^[0-9]+$/ {print $%[1]d, $%[2]d, $%[3]d; n++} END {exit !n}'`,
 		topicColumn, topicColumn+1, topicColumn+2)

@@ -15,16 +15,17 @@ type condition struct {
 	id       alertID // id names the alert that the condition can raise.
 	risk     Risk
 	deadline model.Maybe[model.Instant]
-	pair     *predictor.Forecast // pair is nil if the report has no pair for the partition.
+	pair     *predictor.Forecast // pair is the group's forecast on the partition, or nil if there is none.
 
-	// minSeverity is the severity that the condition has however much time is left. It may be empty.
+	// minSeverity is the lowest severity that the condition has, even if its deadline is far off. It may be empty.
 	minSeverity Severity
 	// The condition warns when the time left is at most warnWithin, and pages when it is at most pageWithin. The
 	// operator's thresholds can shorten both. A value of 0 means that the time left never warns or never pages.
 	warnWithin, pageWithin model.Millis
-	// used is the share of the retention that the lag has used. It is 0 if the used threshold does not apply.
+	// used is the lag as a share of the retention. It is 0 for a condition that does not warn by that share.
 	used float64
-	// secondary is set if no unread record is lost at the deadline. A message prefers any other condition.
+	// secondary is set if no unread record is lost at the deadline, as when the offset of a caught-up group expires. An
+	// alert's message prefers to describe a condition that is not secondary.
 	secondary bool
 }
 
@@ -46,9 +47,10 @@ func (c *condition) allowPage(period model.Maybe[model.Millis]) {
 	c.pageWithin = max(1, period.Or(math.MaxInt64)/threshold.PageDivisor)
 }
 
-// usualRetention returns how long a pair's records are kept under the usual traffic. The warning and page horizons
-// are shares of this time, so a surge of traffic does not shorten them.
+// usualRetention returns how long a partition's records are kept under the usual traffic. The times left at which an
+// alert warns and pages are fractions of this, so a surge of traffic does not delay the alert.
 func usualRetention(f *predictor.Forecast) model.Maybe[model.Millis] {
+	// UsualLifetime is known only if a recent surge has shortened Lifetime.
 	return cmp.Or(f.Inputs.UsualLifetime, f.Inputs.Lifetime)
 }
 
@@ -56,12 +58,13 @@ func usualRetention(f *predictor.Forecast) model.Maybe[model.Millis] {
 type thresholdMode uint8
 
 const (
-	toRaise thresholdMode = iota // The thresholds apply as they are configured.
-	toKeep                       // The thresholds are widened by timeMargin and usedMargin.
+	toRaise thresholdMode = iota // toRaise uses the thresholds as configured, to start an alert.
+	toKeep                       // toKeep widens them, so that a firing alert does not flap.
 )
 
 // severity returns the severity of a condition under the group's thresholds, or "" if the condition reaches none. The
-// mode toKeep widens the thresholds by the margin against flapping.
+// mode toKeep widens the thresholds a little, so that a firing alert does not flap. Besides a near deadline, a lag
+// that takes up too large a share of the retention (c.used) warns too.
 func (s *subject) severity(c *condition, mode thresholdMode) Severity {
 	timeFactor, usedFactor := 1.0, 1.0
 	if mode == toKeep {
@@ -87,8 +90,8 @@ func (s *subject) severity(c *condition, mode thresholdMode) Severity {
 // supportsAlert reports whether a condition is urgent enough to raise a warning or a page, or to keep one from ending.
 func (s *subject) supportsAlert(c *condition) bool { return s.severity(c, toKeep) != "" }
 
-// severityOfDeadline returns the severity that a loss at that deadline would have on the pair f. The thresholds
-// include the margin against flapping.
+// severityOfDeadline returns the severity that a loss at that deadline would have on the partition of f. It uses the
+// slightly wider thresholds that keep a firing alert from flapping.
 func (s *subject) severityOfDeadline(deadline model.Maybe[model.Instant], f *predictor.Forecast) Severity {
 	c := condition{deadline: deadline}
 	c.allowWarning(usualRetention(f))
@@ -112,14 +115,18 @@ func (s *subject) addConditions(f *predictor.Forecast) {
 	s.addLoss(f, assessment)
 	s.addRetention(f, assessment)
 	s.addExpiry(f)
-	// A pair that lacks only its consumption rate is left to addMissingRates, which needs the group's thresholds.
+	// IfStopped means that only the consumption rate is missing. addMissingRates handles that case later, once the
+	// group's thresholds have been looked up.
 	if reason, missing := f.WhyNoForecast(assessment); missing && !assessment.IfStopped {
 		s.addMissing(f, reason.String())
 	}
 	status := StatusOf(f)
+	// FailoverExposed counts the unread offsets that an in-sync replica has already deleted. They do not matter if the
+	// group is retired, that is, abandoned or gone from the topic.
 	if f.FailoverExposed.Or(0) > 0 && !status.Retired() {
 		s.add(condition{id: alertID{name: FailoverExposed}, risk: Failover, pair: f, minSeverity: alertconfig.Warning})
 	}
+	// The remaining risks apply only to a group that is expected to read the partition.
 	if !status.Expected() {
 		return
 	}
@@ -129,8 +136,8 @@ func (s *subject) addConditions(f *predictor.Forecast) {
 			warnWithin: max(1, f.Inputs.DeleteRetention.Or(0)/tombstoneDivisor),
 		})
 	}
-	// The share of the retention at which this group's lag warns has not been looked up yet, so the lowest such
-	// threshold of any group filters the pairs.
+	// used is the lag as a share of the retention. This group's own threshold for it is looked up later, so the lowest
+	// threshold of any group serves as a first filter.
 	used := usedByLag(f)
 	mayWarn := used > usedMargin*s.settings.LowestUsedThreshold()
 	if mayWarn && mayHaveLag(f) && !OnSchedule(f) {
@@ -144,11 +151,13 @@ func mayHaveLag(f *predictor.Forecast) bool { return f.Lag.Or(1) > 0 }
 // addLoss adds a condition if the group has lost records on the partition, and one for each range of records that it
 // has skipped there and can still read.
 func (s *subject) addLoss(f *predictor.Forecast, assessment predictor.Assessment) {
+	// A group that is abandoned or has left the topic does not alert on its losses.
 	if StatusOf(f).Retired() {
 		return
 	}
 	if s.pagesBelowLogStart(f, assessment) || LostRecently(f, s.now) {
 		s.add(condition{
+			// The loss is in the past, so it has no deadline, and the message prefers any coming loss (secondary).
 			id: alertID{name: RecordsLost}, risk: Lost, deadline: never(), pair: f,
 			minSeverity: alertconfig.Critical, secondary: true,
 		})
@@ -161,8 +170,9 @@ func (s *subject) addLoss(f *predictor.Forecast, assessment predictor.Assessment
 	}
 }
 
-// pagesBelowLogStart reports whether a pair pages because its position is still below the log start. Such a page can
-// start for threshold.UnresolvedLoss after the last counted loss, and then stays until the group moves.
+// pagesBelowLogStart reports whether the group pages because its next unread offset is still below the log start. Such
+// a page can start only within threshold.UnresolvedLoss of the last counted loss. Once it has started, it stays for as
+// long as the offset is below the log start.
 func (s *subject) pagesBelowLogStart(f *predictor.Forecast, assessment predictor.Assessment) bool {
 	backlogWasDeleted := hasUncommittedBacklog(f) && f.FirstUnread.Or(0) < f.Inputs.LogStart.Or(0)
 	belowLogStart := assessment.Deleted || backlogWasDeleted
@@ -174,11 +184,12 @@ func (s *subject) pagesBelowLogStart(f *predictor.Forecast, assessment predictor
 	return canStart || s.previous.hasName(RecordsLost)
 }
 
-// addRetention adds a condition for the next deletion of a pair's unread records. If no deletion is forecast, it adds
-// none, and sets s.lacksForecast if a deletion cannot be ruled out either.
+// addRetention adds a condition for the next deletion of the group's unread records on the partition of f. If no
+// deletion is forecast, it adds none. It then sets s.lacksForecast if a deletion is still possible.
 func (s *subject) addRetention(f *predictor.Forecast, assessment predictor.Assessment) {
 	status := StatusOf(f)
 	c := condition{id: alertID{name: LossPredicted}, risk: Retention, deadline: s.lossTime(f, assessment), pair: f}
+	// A group that is not expected to read the partition, such as an abandoned one, gets its own alert.
 	if !status.Expected() {
 		c.id = alertID{name: NotConsumed, status: status.String()}
 	}
@@ -187,18 +198,21 @@ func (s *subject) addRetention(f *predictor.Forecast, assessment predictor.Asses
 		c.risk = Losing
 		c.minSeverity = s.minSeverityBelowLogStart(f)
 	case !assessment.Deadline.IsKnown():
-		if !f.ExpiredUnread.IsKnown() { // An expired offset gets its deadline from addExpired.
+		// If the committed offset has expired, the forecast is not missing: addExpired supplies the deadline.
+		if !f.ExpiredUnread.IsKnown() {
 			s.lacksForecast = true
 		}
 		return
 	case assessment.Deadline == never():
+		// SizeUnknown means that retention.bytes could not be forecast, and may still delete unread records.
 		if assessment.SizeUnknown {
 			s.lacksForecast = true
 		}
 		return
 	}
 	c.allowWarning(usualRetention(f))
-	// A deadline that only assumes that the group has stopped cannot page until the group's commit is overdue.
+	// IfStopped means that the consumption rate is unknown, so the deadline assumes that the group reads nothing. Such
+	// a deadline can page only once the group has gone too long without a commit.
 	onlyAssumed := assessment.IfStopped && !s.commitIsOverdue(f)
 	if status.Expected() && !onlyAssumed && !s.mayBeMarker(f.Lag) {
 		c.allowPage(usualRetention(f))
@@ -206,16 +220,19 @@ func (s *subject) addRetention(f *predictor.Forecast, assessment predictor.Asses
 	s.add(c)
 }
 
-// minSeverityBelowLogStart returns the severity that a pair below the log start has, however far off the
-// next deletion is.
+// minSeverityBelowLogStart returns the lowest severity for a group whose offset is below the log start. It applies even
+// if the next deletion is far off.
 func (s *subject) minSeverityBelowLogStart(f *predictor.Forecast) Severity {
 	switch {
 	case !StatusOf(f).Expected():
 		return alertconfig.Warning
 	case !mayHaveLag(f):
-		return "" // A consumer does not commit on an empty partition, so an old offset can stay below the log start.
+		// The log is empty. A consumer has nothing to commit there, so an old offset is harmless.
+		return ""
 	case s.extended:
-		return alertconfig.Critical // Without protect's raise, retention would be deleting more unread records.
+		// protect has raised the retention. The alert is judged by the original one, which would be deleting more
+		// unread records now.
+		return alertconfig.Critical
 	}
 	return alertconfig.Warning
 }
@@ -233,8 +250,8 @@ func (s *subject) lossTime(f *predictor.Forecast, assessment predictor.Assessmen
 	return outlook.NextDeletion
 }
 
-// addExpiry adds a condition if a pair's committed offset will expire or has expired. A coming expiry pages only for a
-// stopped group that has unread records and was seen reading.
+// addExpiry adds a condition if the committed offset on the partition of f will expire or has expired. A coming expiry
+// pages only for a stopped group that has unread records and that the exporter has seen reading.
 func (s *subject) addExpiry(f *predictor.Forecast) {
 	if f.ExpiredUnread.IsKnown() {
 		s.addExpired(f)
@@ -247,8 +264,9 @@ func (s *subject) addExpiry(f *predictor.Forecast) {
 	status := StatusOf(f)
 	unread := f.Lag.Or(0)
 	hasReadAllRecords := f.FirstUnread.IsKnown() && f.FirstUnread == f.Inputs.End
+	// StatusRemainder means that only a few offsets at the end of an idle log are unread.
 	if status == predictor.StatusRemainder || hasReadAllRecords {
-		unread = 0 // Any lag that is left consists of transaction markers or aborted records.
+		unread = 0 // Any lag that is left is probably transaction markers or aborted records.
 	}
 	if unread == 0 && f.Unsubscribed {
 		return // The group has read everything and left the topic, so it does not need this offset.
@@ -259,11 +277,13 @@ func (s *subject) addExpiry(f *predictor.Forecast) {
 	}
 	c := condition{
 		id: alertID{name: LossPredicted}, risk: OffsetsExpire, deadline: f.OffsetExpires, pair: f,
+		// A condition is secondary if no unread record is likely to be lost at its deadline.
 		secondary: unread == 0 || status == predictor.StatusActive,
 	}
 	offsetsRetention := s.report.Groups[f.Key.Group].OffsetsRetention
 	period := model.MaybeOf(offsetsRetention, offsetsRetention > 0)
 	c.allowWarning(period)
+	// mutesExpiry is true if protect will commit the offsets again and its policy turns the page off.
 	if status == predictor.StatusStopped && s.expiryCanPage(f, unread) && !s.cover.mutesExpiry() {
 		c.allowPage(period)
 		s.noteExpiry(expiresAt)
@@ -278,8 +298,10 @@ func (s *subject) addExpired(f *predictor.Forecast) {
 	expiredAt := f.OffsetExpires.Or(s.now)
 	group := s.snapshot.Groups[s.group]
 	tooOldToWarn := !s.required && s.now.Sub(expiredAt).Duration() >= threshold.UnresolvedLoss
-	// A consumer that is back does not commit on a partition until it reads a record there.
+	// A consumer that has returned does not commit on a partition until it reads a record there. With nothing unread,
+	// its missing offset therefore needs no alert.
 	consumerIsBack := unread == 0 && group.HasMembers() && group.Subscribed[s.topic]
+	// Retired means that the group is abandoned or has left the topic.
 	if StatusOf(f).Retired() || tooOldToWarn || consumerIsBack {
 		return
 	}
@@ -290,8 +312,10 @@ func (s *subject) addExpired(f *predictor.Forecast) {
 	c.allowWarning(usualRetention(f))
 	canPage := s.expiryCanPage(f, unread)
 	if canPage && s.previous.hasPageForLoss() {
-		c.minSeverity = alertconfig.Critical // A page that ended at the expiry would look like a recovery.
+		// The group was paging before. Ending the page because its offset has expired would look like a recovery.
+		c.minSeverity = alertconfig.Critical
 	}
+	// mutesExpiry is true if protect will commit the offsets again and its policy turns the page off.
 	if canPage && !s.cover.mutesExpiry() {
 		c.allowPage(usualRetention(f))
 		s.noteExpiry(expiredAt)
@@ -299,7 +323,8 @@ func (s *subject) addExpired(f *predictor.Forecast) {
 	s.add(c)
 }
 
-// noteExpiry records the time of an offset expiry that can page. s.expiry keeps the earliest such time.
+// noteExpiry records when a committed offset expires, for an expiry that is serious enough to page. s.expiry keeps the
+// earliest such time.
 func (s *subject) noteExpiry(at model.Instant) {
 	s.expiry = model.Known(min(at, s.expiry.Or(at)))
 }

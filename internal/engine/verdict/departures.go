@@ -19,13 +19,14 @@ type departures struct {
 	Count int           `json:"n"`
 	First model.Instant `json:"f"`
 	Last  model.Instant `json:"l"`
-	// Period is the mean time between two departures, in whole minutes. It follows only large changes of the mean, so
-	// that the message stays the same.
+	// Period is the mean time between two occasions on which the group lost its last member, in whole minutes. It is
+	// updated only when the mean changes a lot, so that the alert's message stays the same.
 	Period model.Millis `json:"p"`
 }
 
-// trackDepartures counts how often the group has lost its last member on the topic. It carries the count from the
-// verdict last over to s and v, and adds one if that has happened since. last is nil if there is no earlier verdict.
+// trackDepartures counts how often the group has lost its last member on the topic. It copies the count from last, the
+// previous verdict, to s and the new verdict v, and adds one if the last member has gone since. The count starts again
+// after a long gap. last may be nil.
 func (s *subject) trackDepartures(v, last *Verdict) {
 	v.hasMembers = s.snapshot.Groups[s.group].HasMembers() && !s.hasLeftTopic()
 	if last == nil {

@@ -22,13 +22,15 @@ type Input struct {
 	Snapshot *model.Snapshot
 	Report   *predictor.Report
 	Settings alertconfig.Settings
-	// Protected reports whether the policy of protect requires a group on a topic. It may be nil.
+	// Protected reports whether the policy of protect, which extends retention, covers a group on a topic. Such a group
+	// must read the topic. The function may be nil.
 	Protected func(group, topic string) bool
-	// Cover returns whether protect will raise the retention or restore the offsets for a group. It may be nil.
+	// Cover returns what protect will do for a group on a topic: raise the retention, or commit expired offsets again.
+	// The function may be nil.
 	Cover func(group, topic string) Cover
-	// MaxAge is the age beyond which the inputs of a forecast are stale; with 0, they never are. An alert from the state
-	// file waits as long for its committed offsets, because a coordinator that is loading may omit them without
-	// an error.
+	// MaxAge is the age beyond which the inputs of a forecast are stale; with 0, they never are. It is also how long an
+	// alert that was restored from the state file outlasts missing committed offsets, because a coordinator that is
+	// loading may omit them without an error.
 	MaxAge model.Millis
 	// Extensions are the topics whose retention protect has raised.
 	Extensions map[string]Extension
@@ -76,10 +78,11 @@ type evaluation struct {
 	started  model.Instant // started is the time of the first report since the exporter started.
 	maxAge   model.Millis  // maxAge is a copy of Input.MaxAge.
 
-	groupLosses map[string][]predictor.LossRecord // groupLosses has the unresolved losses of each group.
+	// groupLosses has, by group, the losses that are recent or whose skipped records can still be read.
+	groupLosses map[string][]predictor.LossRecord
 	raises      retentionRaises
 	shared      shared
-	limitNames  map[topicconfig.Limits]string // limitNames caches the results of Limits.Names.
+	limitNames  map[topicconfig.Limits]string // limitNames caches texts such as "retention.ms (6h)".
 }
 
 // indexLosses fills e.groupLosses with the report's losses that still matter to a verdict, by group.
@@ -116,7 +119,7 @@ type Judge struct {
 	absent map[key]alerts
 	// started is the time of the first report, or 0 before it.
 	started model.Instant
-	// extraDisk has the disk space that the last messages gave for each suggested raise of a retention.
+	// extraDisk has, for each suggested raise of a retention, the extra disk space that the last messages quoted.
 	extraDisk map[topicLimits]model.Bytes
 }
 
@@ -130,7 +133,7 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 	j.forgetAbsent(e.now.Add(-absentFactor * in.MaxAge))
 	verdicts := e.blankVerdicts(j.last)
 
-	// All verdicts reuse the memory of one subject and one list of forecasts.
+	// The loop reuses s and forecasts for every verdict, to avoid allocations.
 	var s subject
 	var forecasts []predictor.Forecast
 	for i := range verdicts {
@@ -164,6 +167,7 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 	}
 
 	j.extraDisk = e.raises.statedDisk
+	// From == To means that the report has no partition for the verdict.
 	hasNothingToShow := func(v Verdict) bool { return v.From == v.To && len(v.Alerts) == 0 }
 	j.last = slices.DeleteFunc(verdicts, hasNothingToShow)
 	return j.last
@@ -188,9 +192,9 @@ func (j *Judge) beginEvaluation(in *Input) *evaluation {
 	return e
 }
 
-// forecastsToJudge returns copies of the forecasts for the partitions of v. They use the original retention if protect
-// has raised it, reflect whether the group must read the topic, and have no stale values. The result reuses the memory
-// of buffer.
+// forecastsToJudge returns adjusted copies of the forecasts for the partitions of v. If protect has raised the
+// retention, they are the forecasts under the original one. Their status follows v.Requirement, which says whether the
+// group must read the topic, and values older than e.maxAge are unknown. The result reuses the memory of buffer.
 func (e *evaluation) forecastsToJudge(v *Verdict, extension Extension, buffer []predictor.Forecast) []predictor.Forecast {
 	count := v.To - v.From
 	forecasts := slices.Grow(buffer[:0], count)[:count]
@@ -206,8 +210,8 @@ func (e *evaluation) forecastsToJudge(v *Verdict, extension Extension, buffer []
 	return forecasts
 }
 
-// blankVerdicts returns an undecided verdict for each group and topic that has pairs in the report, or may have pairs
-// that could not be read. The result is sorted by key. previous are the verdicts of the last report.
+// blankVerdicts returns a verdict, not yet judged, for each group and topic that has partitions in the report, or may
+// have partitions that could not be read. The result is sorted by key. previous are the verdicts of the last report.
 func (e *evaluation) blankVerdicts(previous []Verdict) []Verdict {
 	count := 0
 	for range e.pairRanges {
@@ -234,7 +238,8 @@ func (e *evaluation) blankVerdicts(previous []Verdict) []Verdict {
 			include(key{name, partition.Topic})
 		}
 	}
-	// A previous alert may have to be kept without its pairs, as long as this exporter still watches the group.
+	// A previous alert may have to stay although the report lacks its partitions. That applies only while the group
+	// belongs to this exporter's shard (Portion) and passes the group filters.
 	for i := range previous {
 		v := &previous[i]
 		alertedOnTopic := len(v.Alerts) > 0 && v.Topic != ""
@@ -252,7 +257,7 @@ func (e *evaluation) blankVerdicts(previous []Verdict) []Verdict {
 	return verdicts
 }
 
-// pairRanges yields the indexes [from, to) of the pairs of each group and topic.
+// pairRanges yields, for each group and topic, the index range [from, to) of its partitions' forecasts in the report.
 func (e *evaluation) pairRanges(yield func(from, to int) bool) {
 	for from, to := 0, 0; from < e.report.Len(); from = to {
 		first := e.report.Key(from)
@@ -273,10 +278,11 @@ func (e *evaluation) groupIsExcluded(group string) bool {
 	return found
 }
 
-// groupIsUnreadable reports whether a group may have pairs that the report lacks: either its offsets are unknown, or
-// the group is missing from the snapshot after a request for the groups has failed.
+// groupIsUnreadable reports whether a group may have committed offsets that the report lacks: either they could not be
+// determined, or the group is missing from the snapshot after a request for the groups has failed.
 func (e *evaluation) groupIsUnreadable(group string) bool {
 	if reason, unknown := e.report.UnknownGroups[group]; unknown {
+		// A group that commits nothing has no offsets to miss.
 		return reason != predictor.NoCommit
 	}
 	if _, listed := e.snapshot.Groups[group]; listed {
@@ -287,14 +293,14 @@ func (e *evaluation) groupIsUnreadable(group string) bool {
 	})
 }
 
-// lossIsUnresolved reports whether a loss still matters to a verdict: it has grown within threshold.UnresolvedLoss, or
-// the group has skipped records that it can still read.
+// lossIsUnresolved reports whether a loss still matters to a verdict: it last grew less than threshold.UnresolvedLoss
+// ago, or the group has skipped records that it can still read.
 func (e *evaluation) lossIsUnresolved(loss *predictor.LossRecord) bool {
 	return e.now.Sub(loss.Updated).Duration() < threshold.UnresolvedLoss || e.warnsOfSkip(loss)
 }
 
-// warnsOfSkip reports whether a loss deserves the warning for skipped records that can still be read. If the group may
-// just as well have read those records, the loss warns only for a required group.
+// warnsOfSkip reports whether a loss deserves the warning for skipped records that can still be read. If it is
+// uncertain whether the group skipped or read them (MaybeRead), it warns only if the group is configured as required.
 func (e *evaluation) warnsOfSkip(loss *predictor.LossRecord) bool {
 	if !CanRewind(*loss) {
 		return false

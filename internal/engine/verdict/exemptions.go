@@ -6,11 +6,12 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// This file says which pairs are exempt from an alert. The rollback advice, protect, check and the metrics by topic
-// ask these functions instead of repeating them.
+// This file says when a group on a partition is exempt from an alert. The advice on lowering a retention again, the
+// commands protect and check, and the per-topic metrics all call these functions, so that they agree.
 
-// StatusOf returns a pair's status. A forecast that was built outside the predictor may have Unsubscribed set but no
-// Status; such a pair counts as having left the topic.
+// StatusOf returns the status of a group on a partition. It is f.Status, except that a group whose members have all
+// unsubscribed from the topic always counts as having left it, unless its status already says that it need not read. A
+// forecast that was built outside the predictor may have Unsubscribed set and Status unset.
 func StatusOf(f *predictor.Forecast) predictor.Status {
 	if f.Unsubscribed && f.Status.Expected() {
 		return predictor.StatusLeft
@@ -18,33 +19,37 @@ func StatusOf(f *predictor.Forecast) predictor.Status {
 	return f.Status
 }
 
-// Reads reports whether a pair has a committed offset, or an expired one, from which its group is expected to read.
+// Reads reports whether the group is expected to read the partition from a committed offset, or from an expired one. It
+// is false if that offset is just one below the log start (SingleOffsetGap), because the one deleted offset may have
+// been a transaction marker.
 func Reads(f *predictor.Forecast) bool {
 	return StatusOf(f).Expected() && f.Reason != model.Known(predictor.SingleOffsetGap)
 }
 
-// MayBeMarker reports whether exactly one offset is unread. That offset may be a transaction marker, so it can warn
-// but does not page.
+// MayBeMarker reports whether exactly one offset is unread. That offset may be a transaction marker rather than a
+// record, so its coming deletion can warn but does not page.
 func MayBeMarker(unread model.Maybe[model.Offset]) bool { return unread.Or(0) == 1 }
 
-// mayBeMarker reports whether the group's only unread offset may be a transaction marker. It is false for a required
-// group, because the predictor has already left the markers out of that group's position.
+// mayBeMarker reports whether the group's only unread offset may be a transaction marker. It is false for a group that
+// is configured as required, because the predictor does not count markers as unread for such a group.
 func (s *subject) mayBeMarker(unread model.Maybe[model.Offset]) bool {
 	return !s.required && MayBeMarker(unread)
 }
 
-// expiryCanPage reports whether the expiry of a stopped pair's committed offset can page. The pair must have unread
-// records, and must have been seen reading: any other group may have been retired long ago.
+// expiryCanPage reports whether the expiry of a stopped group's committed offset can page. The group must have unread
+// records, and the exporter must have seen it reading; otherwise it may have been out of use for a long time.
 func (s *subject) expiryCanPage(f *predictor.Forecast, unread model.Offset) bool {
 	return f.SeenReading && unread > 0 && !s.mayBeMarker(model.Known(unread))
 }
 
-// OnSchedule reports whether a pair belongs to a batch job that will run in time. Such a pair gets no HalfUsed alert.
+// OnSchedule reports whether the group is a batch job whose next run comes before any unread record is deleted. Such a
+// group gets no alert for a lag that takes up much of the retention (HalfUsed).
 func OnSchedule(f *predictor.Forecast) bool {
 	return f.State == model.Known(predictor.Batch) && f.Loss == never()
 }
 
-// LostRecently reports whether a loss is recent enough to page, even if the group has moved past it.
+// LostRecently reports whether a loss is recent enough to page, even if the group has moved past it. It is false for a
+// retired group, which is one that is abandoned or has left the topic.
 func LostRecently(f *predictor.Forecast, now model.Instant) bool {
 	lostAt, counted := f.LastLost.Get()
 	return counted && now.Sub(lostAt).Duration() < threshold.RecentLoss && !StatusOf(f).Retired()

@@ -11,8 +11,8 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// Extension is a topic whose retention protect has raised. The original retention decides the severity of its
-// verdicts, because a raise removes no cause and can be undone at any time.
+// Extension describes a topic whose retention protect has raised. Its alerts are still judged by the original
+// retention, because a raise does not fix the consumer and can be undone at any time.
 type Extension struct {
 	// Original has the forecasts for the topic under the retention that it had before the raise.
 	Original *predictor.Report
@@ -22,9 +22,10 @@ type Extension struct {
 
 // Protection is what a retention that protect has raised does for one group.
 type Protection struct {
-	// Until is when the extension ends, or when the group loses records despite the extension.
+	// Until is when the raised retention stops protecting the group: when the raise ends, or when the group loses
+	// records despite it.
 	Until model.Maybe[model.Instant]
-	// Quiet is set if the group should only warn about retention until its protection is about to end.
+	// Quiet is set if the policy says "page: false". A coming deletion then only warns, until Until is near.
 	Quiet bool
 }
 
@@ -32,15 +33,16 @@ type Protection struct {
 type Cover struct {
 	Raises          bool // Raises is set if protect will raise the retention in time.
 	RestoresOffsets bool // RestoresOffsets is set if protect will commit the offsets again when they have expired.
-	Quiet           bool // Quiet is set if the group's rule in the policy says "page: false".
+	Quiet           bool // Quiet is set if the group's rule in protect's policy says "page: false".
 }
 
 // mutesExpiry reports whether the expiry of the group's offsets only warns, because protect will commit them again and
 // the policy says "page: false".
 func (c Cover) mutesExpiry() bool { return c.RestoresOffsets && c.Quiet }
 
-// useOriginal replaces the forecast f by the pair's forecast under the original retention. It leaves f alone if the
-// pair is really below the log start, or if the two forecasts differ in their last loss, so that no real loss is hidden.
+// useOriginal replaces f by the forecast for the same group and partition under the retention before protect raised it.
+// So that no real loss is hidden, it leaves f alone if the group is below the log start, or if the two forecasts
+// disagree on when records were last lost.
 func (e Extension) useOriginal(f *predictor.Forecast) {
 	if e.Original == nil || f.State == model.Known(predictor.Lost) {
 		return
@@ -53,8 +55,8 @@ func (e Extension) useOriginal(f *predictor.Forecast) {
 	}
 }
 
-// protectedDeadline returns when a condition really loses records. While protect has raised the retention, a deletion
-// comes no earlier than the end of the group's protection.
+// protectedDeadline returns the deadline of c, allowing for a retention that protect has raised. c.deadline assumes the
+// original retention, but a deletion comes no earlier than the end of the group's protection.
 func (s *subject) protectedDeadline(c *condition) model.Maybe[model.Instant] {
 	until, protected := s.protection.Until.Get()
 	deadline, known := c.deadline.Get()
@@ -65,13 +67,14 @@ func (s *subject) protectedDeadline(c *condition) model.Maybe[model.Instant] {
 	return c.deadline
 }
 
-// postponePages delays the retention pages of a protected group whose policy says "page: false". It splits each such
-// condition in two: the deadline under the original retention only warns, and the protected deadline can page.
+// postponePages delays the pages for a coming deletion while protect has raised the retention and the group's policy
+// says "page: false". It splits each such condition in two: one has the deadline under the original retention and only
+// warns, and the other has the deadline under the raised retention and can page.
 func (s *subject) postponePages() {
 	if !s.protection.Quiet {
 		return
 	}
-	for i, c := range s.conditions { // The loop does not visit the conditions that it adds.
+	for i, c := range s.conditions { // range does not visit the conditions that s.add appends below.
 		if c.risk == Retention && c.pageWithin > 0 {
 			s.conditions[i].pageWithin = 0
 			postponed := c
@@ -82,7 +85,7 @@ func (s *subject) postponePages() {
 }
 
 // suggestedRaise returns the higher retention that a message suggests for the topic. It suggests none while protect
-// covers the group, because protect would take a raise by hand for someone else's change and leave the topic alone.
+// covers the group, because protect stops managing a topic whose retention someone has changed by hand.
 func (s *subject) suggestedRaise(c *condition) raise {
 	if s.isCovered(c) {
 		return raise{}
@@ -90,8 +93,8 @@ func (s *subject) suggestedRaise(c *condition) raise {
 	return s.raises.forTopic(s.topic)
 }
 
-// isCovered reports whether protect takes care of the group's records: either the end of its protection is too far off
-// to page, or the group is not protected yet and protect will raise the retention in time.
+// isCovered reports whether protect takes care of the group's records. If protect has raised the retention for the
+// group, the end of that protection must be too far off to page. Otherwise protect must be going to raise it in time.
 func (s *subject) isCovered(c *condition) bool {
 	if !s.protection.Until.IsKnown() {
 		return s.cover.Raises

@@ -5,9 +5,10 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// lastProgress returns the time since which a pair has made no progress, for a message. For offsets from an external
-// source, it prefers the source's own time of progress if that is earlier. ProgressAt may then be the timestamp of the
-// first unread record, which changes as timestamp lookups refine it.
+// lastProgress returns the time since which the group has made no progress on a partition, for a message. That is
+// f.ProgressAt, unless the offsets are stored outside Kafka and last moved before the first poll (Backdated).
+// ProgressAt may then be an estimate that keeps changing, so the time that their source has recorded is used if it is
+// earlier.
 func (s *subject) lastProgress(f *predictor.Forecast) model.Instant {
 	at := f.ProgressAt.Or(s.now)
 	if !f.Backdated {
@@ -16,9 +17,9 @@ func (s *subject) lastProgress(f *predictor.Forecast) model.Instant {
 	return min(at, s.snapshot.Groups[s.group].Progressed.Or(at))
 }
 
-// staleSince returns when a pair's offsets from an external source were last current, or 0 if they are not stale. The
-// time in a previous alert stays, even if the source advances and is always late, because each new message is a new
-// Prometheus series.
+// staleSince returns when offsets that are stored outside Kafka were last current, or 0 if they are not stale. If a
+// previous alert already has such a time, staleSince returns that one. Otherwise a source that is always late would
+// change the message in every poll, and each new message is a new Prometheus series.
 func (s *subject) staleSince(f *predictor.Forecast) model.Instant {
 	age, stale := f.StaleAge.Get()
 	if !stale {

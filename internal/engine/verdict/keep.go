@@ -3,8 +3,8 @@ package verdict
 // This file decides whether an alert is kept because an input is missing. Four other places deal with missing inputs,
 // and each answers a different question:
 //
-//   - The predictor sets Forecast.Incomplete if a poll has not read all inputs of a pair. It also holds the released
-//     Urgency of that pair, which no verdict reads.
+//   - The predictor sets Forecast.Incomplete if a poll has not read all inputs of a pair. It also keeps the
+//     pair's last Urgency for users of its public API; verdicts do not read that.
 //   - ClearStale sets Forecast.Incomplete if the inputs are too old. It keeps no alert by itself.
 //   - absent.go remembers an alert that has ended because its committed offsets vanished, in case they come back.
 //   - Verdict.Outdated goes on showing the last alerts while there is no new report at all.
@@ -30,9 +30,9 @@ func (s *subject) keepIfInputIsMissing(old Alert) (kept Alert, ok bool) {
 	return Alert{}, false
 }
 
-// keep returns an alert that cannot be updated, with its last message and deadline. That deadline still draws nearer,
-// so a warning becomes critical once the deadline is within the page threshold. It stays a warning if the group's
-// offsets can be read and only its consumption rate is not known yet.
+// keep returns an alert that a missing input prevents from being updated, with its last message and deadline. That
+// deadline still draws nearer, so a warning becomes critical once the deadline is within the page threshold. It stays a
+// warning if a partition has just not been watched for long enough to know its consumption rate.
 func (s *subject) keep(a Alert) Alert {
 	pageIsDue := a.state.PageAt != 0 && a.state.PageAt <= s.now
 	if a.state.Severity != alertconfig.Warning || !pageIsDue {
@@ -64,15 +64,18 @@ func (s *subject) awaitsOffsetsAfterRestart(a *Alert) bool {
 // lacksInput reports whether the report lacks an input that is needed to tell whether an alert is over.
 func (s *subject) lacksInput(a *Alert) bool {
 	if a.Name == ForecastMissing {
-		return false // This alert is about the missing input itself, and ends with its reason.
+		// This alert reports the missing input itself, so a missing input must not keep it from ending.
+		return false
 	}
 	if len(s.pairs) == 0 {
 		return s.groupIsUnreadable(s.group)
 	}
+	// The risk Losing means that the group is still below the log start, so that its loss is not over.
 	isAboutPastLoss := a.Name == RecordsLost && a.state.Risk != Losing
 	warnsOfSkip := a.Name == LossPredicted && a.Reason == skippedReason
 	if isAboutPastLoss || warnsOfSkip {
-		return false // The loss records decide when these alerts end, so they need no forecast.
+		// An alert about a past loss or skipped records ends by the report's list of losses, and needs no forecast.
+		return false
 	}
 	return s.anyAlertingPair(a, func(f *predictor.Forecast) bool { return s.pairLacksInput(a, f) })
 }
@@ -84,18 +87,21 @@ func (s *subject) pairLacksInput(a *Alert, f *predictor.Forecast) bool {
 	isAboutExpiry := risk == OffsetsExpire || risk == OffsetsExpired
 	switch {
 	case isAboutExpiry && f.Reason == model.Known(predictor.ExpiredPosition):
-		// The offset has expired, so all that matters is how many records it has left unread.
+		// The committed offset has expired, so the only input needed is the count of unread offsets after it. A retired
+		// group (abandoned, or gone from the topic) does not need even that.
 		return !f.ExpiredUnread.IsKnown() && !StatusOf(f).Retired()
 	case risk == OffsetsExpire && lacksExpiryTime(f):
 		return true
 	case risk == RetentionUsed && lacksUsedRatio(f):
 		return true
 	}
+	// Any other missing input counts, unless a changed retention or threshold lowers the alert regardless of it.
 	return f.Incomplete && !s.loweredByNewSettings(a, f)
 }
 
-// lacksExpiryTime reports whether a group without members has a committed offset that may expire at an unknown time.
-// An offset that the group keeps committing unchanged does not count, because no input is missing there.
+// lacksExpiryTime reports whether a group without members has a committed offset that may expire at an unknown time. An
+// offset that the group keeps committing unchanged (OffsetRenewed) does not count: its expiry time can be unknown even
+// with all inputs present.
 func lacksExpiryTime(f *predictor.Forecast) bool {
 	mayExpire := f.Position.IsKnown() && f.Inputs.GroupState == emptyState && !f.OffsetRenewed
 	return mayExpire && !f.OffsetExpires.IsKnown()
@@ -108,13 +114,16 @@ func lacksUsedRatio(f *predictor.Forecast) bool {
 	return hasBacklog && StatusOf(f).Expected() && !f.Used.IsKnown()
 }
 
-// loweredByNewSettings reports whether a changed retention limit or threshold lowers an alert even if the group reads
-// no more. The alert can then fall without the consumption rate, which a new exporter may not know for an hour.
+// loweredByNewSettings reports whether the operator has changed a retention limit or threshold by so much that the
+// alert's severity falls even if the group reads no more. The alert then need not wait for the consumption rate, which
+// a newly started exporter may not know for an hour.
 func (s *subject) loweredByNewSettings(a *Alert, f *predictor.Forecast) bool {
+	// f.Stopped is the loss time if the group stopped reading now.
 	lacksOnlyRate := lacksHistory(f) && f.Stopped.IsKnown()
 	if !lacksOnlyRate || s.operatorSettingsOf(f) == a.state.Settings {
 		return false
 	}
+	// A HalfUsed alert is judged by the lag as a share of the retention, and any other by the time left.
 	if a.Name == HalfUsed {
 		byUsedRatio := condition{used: f.Used.Or(1)}
 		return s.severity(&byUsedRatio, toKeep).Rank() < a.state.Severity.Rank()
@@ -122,15 +131,16 @@ func (s *subject) loweredByNewSettings(a *Alert, f *predictor.Forecast) bool {
 	return s.severityOfDeadline(f.Stopped, f).Rank() < a.state.Severity.Rank()
 }
 
-// hidesEarlierDeadline reports whether updating the LossPredicted alert old from the condition lead would replace its
-// deadline by a later one, although the partition with the old deadline lacks an input and may be as urgent as before.
+// hidesEarlierDeadline reports whether old, a LossPredicted alert, must keep its deadline rather than take the later
+// deadline of lead. It must if the partition with the old deadline lacks an input, and so may be as urgent as before.
 func (s *subject) hidesEarlierDeadline(lead *condition, old Alert) bool {
 	if lead.id.name != LossPredicted || compareDeadlines(old.Deadline, lead.deadline) >= 0 {
 		return false
 	}
 	samePartition := lead.pair.Key.Partition == old.state.Partition
 	if samePartition && lead.pair.Unmoved && lead.risk == Retention {
-		return false // The deadline of a pair that has never moved needs no consumption rate, so it is a true update.
+		// The offset has never been seen to advance, so its new deadline holds without a consumption rate.
+		return false
 	}
 	old.state.Partitions = []int32{old.state.Partition} // Only the partition with the old deadline matters here.
 	return s.lacksInput(&old)

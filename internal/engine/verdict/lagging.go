@@ -7,8 +7,8 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// laggingWith returns a new slice with the pair lead and the group's other pairs on the topic that lag about as much as
-// lead, or more.
+// laggingWith returns a new slice with the forecast lead, and the group's other forecasts on the topic whose lag is
+// comparable to that of lead, or larger. Lags are compared as shares of the retention (Used).
 func (s *subject) laggingWith(lead *predictor.Forecast) []*predictor.Forecast {
 	return slices.DeleteFunc(slices.Clone(s.pairs), func(f *predictor.Forecast) bool {
 		lagsFarLess := f.Used.Or(0) < comparableLag*lead.Used.Or(0)

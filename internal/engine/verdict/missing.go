@@ -7,16 +7,18 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// addMissing adds a condition that raises ForecastMissing. f is nil if the report has no pair to which the
-// reason applies.
+// addMissing adds a condition that raises ForecastMissing for the given reason. f is nil if the reason concerns no
+// partition in the report.
 func (s *subject) addMissing(f *predictor.Forecast, reason string) {
 	s.add(condition{id: alertID{name: ForecastMissing, reason: reason}, risk: Unknown, pair: f, minSeverity: alertconfig.Warning})
 }
 
-// addMissingRates adds ForecastMissing for the pairs that lack only a consumption rate, if they would warn had they
-// stopped. A pair that has never moved is left out, because it pages in time without a rate.
+// addMissingRates adds ForecastMissing for each partition whose forecast lacks only the consumption rate, if the
+// partition would warn were the group to stop reading. It leaves out a committed offset that has never been seen to
+// advance (Unmoved), because that case pages in time even without a rate.
 func (s *subject) addMissingRates() {
 	for _, f := range s.pairs {
+		// Reason is known only if there is no loss time.
 		if !f.Reason.IsKnown() || f.Unmoved {
 			continue
 		}
@@ -33,9 +35,10 @@ func (s *subject) addMissingRates() {
 	}
 }
 
-// reconcileMissingWithPage adjusts the ForecastMissing alerts of a group that pages, because their usual text, that
-// records could be lost without a page, would be false. Such an alert is dropped if the page already covers it by
-// assuming that the group has stopped. Any other says instead that the time left in the page may be wrong.
+// reconcileMissingWithPage adjusts the ForecastMissing alerts of a group that is paging. Their usual text, that records
+// could be lost without a page, would be false. An alert for an unknown consumption rate or for stale external offsets
+// is dropped, because the page then already assumes that the group has stopped. Any other gets a text that says that
+// the time left in the page may be wrong.
 func (s *subject) reconcileMissingWithPage() {
 	if !s.raised.hasPageForLoss() {
 		return

@@ -49,6 +49,7 @@ func (p *Partitions) Deadlines(v *Verdict, f predictor.Forecast) []Deadline {
 	}
 	p.pair = f
 	v.Requirement.Apply(&p.pair)
+	// A page assumes that the present produce rate lasts, so the deadlines of its partitions must do so too.
 	if alerts(v.Alerts).hasPage(LossPredicted) {
 		assumeSurgeLasts(&p.pair)
 	}
@@ -57,12 +58,15 @@ func (p *Partitions) Deadlines(v *Verdict, f predictor.Forecast) []Deadline {
 	return p.deadlines
 }
 
-// deadlines returns the sorted deadlines of the conditions that lose unread records or have the risk verdictRisk. It
-// appends them to out, which must be empty. A missing forecast adds an entry with the risk Unknown.
+// deadlines returns, in ascending order, the deadlines of the conditions at which unread records are lost, and of those
+// with the risk that the verdict shows, verdictRisk. It appends them to out, which must be empty. A missing forecast
+// adds an entry with the risk Unknown.
 func (s *subject) deadlines(out []Deadline, verdictRisk Risk) []Deadline {
 	for _, c := range s.conditions {
-		// A deadline that only assumes that the group stops is shown only if the verdict is about retention too.
+		// Without enough history for a consumption rate, the deadline assumes that the group reads nothing. Such a
+		// deadline counts as a missing forecast, unless the verdict itself shows the risk Retention.
 		onlyAssumed := c.risk == Retention && lacksHistory(c.pair)
+		// Nothing is lost at the deadline of a secondary condition, and RetentionUsed only reports a large lag.
 		losesRecords := !c.secondary && c.risk != RetentionUsed
 		switch {
 		case c.risk == Unknown, onlyAssumed && verdictRisk != Retention:

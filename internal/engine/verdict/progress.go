@@ -10,14 +10,17 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// hasJustAdvanced reports whether a pair with a backlog has advanced in this poll.
+// hasJustAdvanced reports whether the group has a backlog on the partition, and its committed offset has advanced in
+// this poll.
 func (s *subject) hasJustAdvanced(f *predictor.Forecast) bool {
 	advancedAt, hasBacklog := f.ProgressAt.Get() // ProgressAt is unknown while the group keeps up.
+	// If no advance was ever seen (Unmoved), ProgressAt is not the time of one. Started is when this poll began.
 	return hasBacklog && !f.Unmoved && advancedAt >= s.snapshot.Started
 }
 
-// commitIsOverdue reports whether a pair has not advanced since it was first seen, and has waited for so long that it
-// pages. The predictor may not call such a pair stalled yet, because it does not know the pair's commit interval.
+// commitIsOverdue reports whether a committed offset has not advanced since the exporter first saw it (Unmoved), and
+// that has lasted for maxFirstCommitWait. The predictor may not call the group stalled yet, because it does not know
+// how often the group commits.
 func (s *subject) commitIsOverdue(f *predictor.Forecast) bool {
 	if !f.Unmoved || f.State == model.Known(predictor.Progressing) {
 		return false
@@ -25,8 +28,8 @@ func (s *subject) commitIsOverdue(f *predictor.Forecast) bool {
 	return s.now.Sub(f.ProgressAt.Or(s.now)) >= maxFirstCommitWait
 }
 
-// hasStopped reports whether a pair does not read, although it has unread records. That is so if the predictor calls it
-// stopped or stalled (see predictor/internal/consumer/stopped.go), or if its first commit is overdue.
+// hasStopped reports whether the group does not read a partition, although it has unread records there. That is so if
+// the predictor calls it stopped or stalled, or if its offset has stood still for too long since it was first seen.
 func (s *subject) hasStopped(f *predictor.Forecast) bool {
 	if f.Lag.Or(0) <= 0 {
 		return false
@@ -35,8 +38,9 @@ func (s *subject) hasStopped(f *predictor.Forecast) bool {
 	return predictorSaysStopped || s.commitIsOverdue(f)
 }
 
-// usedByLag returns the share of the retention that a pair's lag has used. Records with old timestamps have used some
-// of it before they arrive. For a group that keeps up, only the time that it took to write the unread records counts.
+// usedByLag returns the lag as a share of the retention. That is normally f.Used, which counts the age of the next
+// unread record. A record with an old timestamp is old on arrival, which is not the consumer's fault. For a group that
+// keeps up, the share is therefore capped by the time that it took to write the unread records.
 func usedByLag(f *predictor.Forecast) float64 {
 	used := f.Used.Or(0)
 	produceRate := f.Inputs.ProduceRate.Or(0)
@@ -55,10 +59,11 @@ type rates struct {
 	Written float64 `json:"w"`
 }
 
-// ratesOf sums the rates of the pairs. A pair that keeps up counts as reading all that is written. measured is false
-// unless some pair with a backlog has a consumption rate above 0.
+// ratesOf sums the read and write rates of the given partitions. Where the group keeps up, it counts as reading all
+// that is written. measured is true if some partition with a backlog has a consumption rate above 0.
 func ratesOf(pairs []*predictor.Forecast) (r rates, measured bool) {
 	for _, f := range pairs {
+		// The recent rates cover the same period, so they are preferred. Pace is the estimated consumption rate.
 		written := f.Inputs.RecentWritten.Or(f.Inputs.ProduceRate.Or(0))
 		read := f.Inputs.RecentRead.Or(f.Inputs.Pace.Or(0))
 		if keepsUp(f) {
@@ -94,7 +99,8 @@ func (r rates) fallsBehind() bool { return r.Read > 0 && r.Read < behindShare*r.
 // clause returns the end of a sentence about the group, such as "reads 80 of the 100 records written each second."
 func (r rates) clause() string {
 	read, written := roundRate(r.Read, 2), roundRate(r.Written, 2)
-	if read == written { // One more digit may show the difference.
+	// The two rates look equal when rounded, so one more digit may show their difference.
+	if read == written {
 		read, written = roundRate(r.Read, 3), roundRate(r.Written, 3)
 	}
 	if r.Read < r.Written {

@@ -60,8 +60,8 @@ type retentionRaises struct {
 	*evaluation
 	needs     map[string]topicNeed // needs has an entry for each topic in the report.
 	suggested map[string]raise     // suggested caches the results of forTopic.
-	// statedDisk has the extra disk space that each suggestion gives in this report, and previousStatedDisk has the
-	// figures from the report before.
+	// statedDisk has the extra disk space that the messages of this report quote for each suggested retention.
+	// previousStatedDisk has the same for the report before.
 	statedDisk, previousStatedDisk map[topicLimits]model.Bytes
 }
 
@@ -73,12 +73,13 @@ type topicLimits struct {
 
 // topicNeed sums up how much retention the groups that must read a topic need.
 type topicNeed struct {
-	// limits are the shortest present limits of any partition of the topic.
+	// limits are the lowest retention.ms and retention.bytes that apply to any partition of the topic at present.
 	limits topicconfig.Limits
-	// used is the highest ratio of lag to retention among those groups, and at least 1. The ratio of a group that warns
-	// at a lower ratio than the default is scaled up, so that the raise also ends that group's warning.
+	// used is the highest ratio of lag to retention among the groups that must read the topic, and at least 1. If a
+	// group is set to warn at a lower ratio than the default, its ratio is scaled up, so that the suggested retention
+	// also ends that group's warning.
 	used float64
-	// oldestUnread is the age of the oldest record that one of those groups has yet to read.
+	// oldestUnread is the age of the oldest record that is still unread by a group that must read the topic.
 	oldestUnread model.Millis
 }
 
@@ -100,10 +101,11 @@ func (r *retentionRaises) forTopic(name string) raise {
 }
 
 // raiseToMeet returns a higher retention that is enough for the groups that must read a topic, or the zero value if
-// there is no limit to raise. While the produce rate is far above the usual one, it leaves alone a limit that is far
-// from deleting anything.
+// there is no limit to raise. It normally raises both retention.ms and retention.bytes. During a surge of traffic, it
+// leaves one of them alone if the other would delete the records first anyway.
 func (r *retentionRaises) raiseToMeet(name string, need topicNeed) raise {
 	topic := r.snapshot.Topics[name]
+	// Brokers may have different defaults. The suggestion must not be below the limits of any of them.
 	longest, _ := topicconfig.LongestOf(topic)
 	limits := need.limits.Raised(need.used, longest)
 	if byteRate := r.surgeRate(name); byteRate > 0 {
@@ -131,8 +133,9 @@ func (r *retentionRaises) surgeRate(topic string) (highest float64) {
 	return highest
 }
 
-// describe puts a raise and its extra disk space into words, and records that figure for the next report. The figure
-// from the last report stays while the estimate is close to it, so that the message does not change.
+// describe puts the raised limits and the extra disk space that they need into words, and records that disk space for
+// the next report. It repeats the last report's figure while the estimate is close to it, so that the message does not
+// change.
 func (r *retentionRaises) describe(topic string, raised topicconfig.Limits) string {
 	suggestion := topicLimits{topic, raised}
 	extra := r.extraDisk(topic, raised)
@@ -162,7 +165,8 @@ func (r *retentionRaises) extraDisk(topic string, raised topicconfig.Limits) (ex
 	return extra
 }
 
-// collectNeeds creates the maps of r, and fills r.needs in one pass over all pairs of the report.
+// collectNeeds creates the maps of r, and fills r.needs with how much retention each topic needs for the groups that
+// must read it.
 func (r *retentionRaises) collectNeeds() {
 	r.needs = map[string]topicNeed{}
 	r.suggested = map[string]raise{}
@@ -171,6 +175,7 @@ func (r *retentionRaises) collectNeeds() {
 	for _, f := range r.report.All() {
 		need, seen := r.needs[f.Key.Topic]
 		if !seen {
+			// used will be the highest ratio of lag to retention on the topic, and at least 1.
 			need = topicNeed{limits: limitsOf(f), used: 1}
 		}
 		need.limits = need.limits.Shortest(limitsOf(f))
@@ -178,8 +183,10 @@ func (r *retentionRaises) collectNeeds() {
 		if requirement.MustRead(StatusOf(f).Expected()) {
 			used := f.Used.Or(0)
 			need.used = max(need.used, used)
+			// NextStamp is the timestamp by which retention judges the next unread record.
 			need.oldestUnread = max(need.oldestUnread, r.now.Sub(f.NextStamp.Or(r.now)))
-			// A group that warns at a lower ratio of lag to retention than the default needs a larger raise.
+			// If a group is set to warn at a lower ratio of lag to retention than the default, it takes a larger raise
+			// to end its warning.
 			mayWarnEarlier := lowestThreshold < threshold.WarnUsed && used > usedMargin*lowestThreshold
 			if mayWarnEarlier {
 				groupThreshold := r.settings.For(f.Key.Group, f.Key.Topic).Used

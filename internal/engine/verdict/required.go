@@ -9,30 +9,33 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// Readers answers whether a group must read a topic. The zero value has no overrides and no policy: it exempts only the
-// groups of Kafka's own tools, and leaves all others to the status that the predictor infers.
+// Readers answers whether a group must read a topic, from the overrides file and the policy of protect. The zero value
+// has neither: it exempts only the groups of Kafka's own tools, and leaves the rest to the predictor's inference.
 type Readers struct {
 	Settings alertconfig.Settings
-	// Protected reports whether the policy of protect requires a group on a topic. It may be nil.
+	// Protected reports whether the policy of protect, which extends retention, covers a group on a topic. Such a group
+	// must read the topic. The function may be nil.
 	Protected func(group, topic string) bool
 }
 
 // Requirement is whether a group must read a topic, and which source says so.
 type Requirement uint8
 
-// These are the requirements. The overrides take precedence over the policy, and the policy over the group's name.
+// These values say whether a group must read a topic. The overrides file takes precedence over the policy of protect,
+// and that policy over the group's name.
 const (
-	ByEvidence          Requirement = iota // No source has an answer, so the inferred status of each pair decides.
+	ByEvidence          Requirement = iota // Nothing is configured, so the group's observed behavior decides.
 	RequiredByOverrides                    // The overrides file says "required: true".
 	ExemptByOverrides                      // The overrides file says "required: false".
 	RequiredByPolicy                       // The policy of protect covers the group.
 	ExemptByName                           // The group has the default name of a Kafka tool, and no members.
 )
 
-// Of returns the requirement of a group on a topic. topic is empty if the group's partitions are unknown.
+// Of returns whether a group must read a topic, and which source says so. topic is empty if the group's partitions are
+// unknown. If s is nil, the group's members are unknown, so the result is never ExemptByName.
 //
-// The overrides can exempt a protected group only by its plain name, because a pattern may not have been meant for that
-// group. If s is nil, the group's members are unknown, so the result is never ExemptByName.
+// If the policy of protect covers the group, the overrides file can exempt it only by its literal name, because a
+// regular expression may not have been meant for that group.
 func (r Readers) Of(s *model.Snapshot, group, topic string) Requirement {
 	protected := r.Protected != nil && r.Protected(group, topic)
 	required, set := r.Settings.Required(group, topic, protected)
@@ -55,7 +58,8 @@ func (r Readers) IsRequired(group, topic string) bool { return r.Of(nil, group, 
 // IsExempt reports whether the overrides say that a group need not read a topic.
 func (r Readers) IsExempt(group, topic string) bool { return r.Of(nil, group, topic).Exempt() }
 
-// Apply looks up the requirement of a forecast's group and topic, and adjusts the forecast with [Requirement.Apply].
+// Apply looks up whether the group of f must read the topic, and changes the status in f to match; see
+// [Requirement.Apply].
 func (r Readers) Apply(s *model.Snapshot, f *predictor.Forecast) {
 	r.Of(s, f.Key.Group, f.Key.Topic).Apply(f)
 }
@@ -70,7 +74,7 @@ func isToolGroup(group string) bool {
 	if rest, ksql := strings.CutPrefix(group, "_confluent-ksql-"); ksql {
 		return strings.Contains(rest, "transient_") && !strings.Contains(rest, "query_")
 	}
-	// These two tests rule out most names, and are faster than the regular expression.
+	// These two string checks rule out most names, and are faster than the regular expression.
 	mayMatch := strings.Contains(group, "-consumer") || strings.HasPrefix(group, "test-group-")
 	return mayMatch && toolGroup.MatchString(group)
 }
@@ -81,8 +85,8 @@ func (q Requirement) Required() bool { return q == RequiredByOverrides || q == R
 // Exempt reports whether the group need not read the topic, whatever status the predictor infers.
 func (q Requirement) Exempt() bool { return q == ExemptByOverrides || q == ExemptByName }
 
-// MustRead reports whether the group must read the topic. byEvidence is whether the status of any of its pairs expects
-// the group to read; it decides only if the group is neither required nor exempt.
+// MustRead reports whether the group must read the topic. byEvidence is whether the predictor infers from the group's
+// behavior that it reads some partition. That decides only if the group is neither required nor exempt.
 func (q Requirement) MustRead(byEvidence bool) bool {
 	switch {
 	case q.Required():
@@ -104,9 +108,9 @@ func (q Requirement) Source() string {
 	}[q]
 }
 
-// Apply overrides the status that the predictor has inferred in a forecast. A required pair with records beyond its
-// position is always expected to read them. An exempt pair counts as abandoned with nothing at stake, so that no
-// decision waits for it.
+// Apply overrides the status that the predictor has inferred in f. A required group is always expected to read its
+// unread records. An exempt group counts as abandoned with no record at risk, so that it raises no alert and holds up
+// no change of the retention.
 func (q Requirement) Apply(f *predictor.Forecast) {
 	switch {
 	case q.Exempt():
@@ -116,6 +120,7 @@ func (q Requirement) Apply(f *predictor.Forecast) {
 		}
 	case q.Required():
 		f.SeenReading = true
+		// Retired means that the group looks abandoned or has left the topic.
 		if StatusOf(f).Retired() {
 			setStatusStopped(f)
 		}
@@ -125,20 +130,22 @@ func (q Requirement) Apply(f *predictor.Forecast) {
 	}
 }
 
-// hasUncommittedBacklog reports whether a required group has unread records on a partition where it never committed.
+// hasUncommittedBacklog reports whether a group that must read the topic has unread records on a partition where it
+// never committed. FirstUnread is known only for such required groups, and Position is the committed offset.
 func hasUncommittedBacklog(f *predictor.Forecast) bool {
 	return f.FirstUnread.IsKnown() && !f.Position.IsKnown() && f.Lag.Or(0) > 0
 }
 
-// setStatusStopped marks a pair as stopped, and clears the fields that describe a pair that is not expected to read.
+// setStatusStopped marks the group as one that should read the partition but has stopped. It clears the fields that
+// apply only to a group that is not expected to read.
 func setStatusStopped(f *predictor.Forecast) {
 	f.Status = predictor.StatusStopped
 	f.Unsubscribed = false
 	f.Unconsumed = predictor.Unconsumed{}
 }
 
-// countAsStopped gives a pair without a committed offset the forecast of a consumer that has stopped at its first
-// unread record.
+// countAsStopped gives a group that never committed on a partition the forecast of a consumer that has stopped at its
+// first unread record. f.Stopped is the loss time if the group reads nothing.
 func countAsStopped(f *predictor.Forecast) {
 	setStatusStopped(f)
 	f.State = model.Known(predictor.Stalled)

@@ -16,8 +16,8 @@ func (v *Verdict) HasRetentionAlert() bool {
 	return false
 }
 
-// concernsRetention reports whether a higher retention would postpone the alert's risk, for a group that is
-// expected to read.
+// concernsRetention reports whether a higher retention would postpone what the alert is about. It is false for
+// NotConsumed, the alert about a group that is not expected to read.
 func (a *Alert) concernsRetention() bool {
 	switch a.state.Risk {
 	case Retention, RetentionUsed, Losing, Skipped, OffsetsExpired:
@@ -27,8 +27,8 @@ func (a *Alert) concernsRetention() bool {
 	}
 }
 
-// Judged returns the forecast on which a pair's verdict is based. While protect has raised the topic's retention, that
-// is the forecast under the original retention. Otherwise it is f.
+// Judged returns the forecast by which the alerts for the group and partition of f are judged. While protect has raised
+// the topic's retention, that is normally the forecast under the original retention. Otherwise it is f.
 func Judged(f predictor.Forecast, extensions map[string]Extension) predictor.Forecast {
 	extensions[f.Key.Topic].useOriginal(&f)
 	return f

@@ -8,7 +8,7 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// savedVerdict is a verdict with alerts, as a record of the state file.
+// savedVerdict is the form in which the state file stores a verdict that has alerts.
 type savedVerdict struct {
 	Group      string       `json:"g"`
 	Topic      string       `json:"t,omitempty"`
@@ -31,8 +31,8 @@ type savedAlert struct {
 	RaiseWords string             `json:"xw,omitempty"`
 }
 
-// Save returns a record of the state file for each verdict with an alert. NotConsumed alerts are left out: there can
-// be very many, and the first poll raises them again.
+// Save returns a record of the state file for each verdict with an alert. It leaves out NotConsumed alerts, which are
+// about groups that are not expected to read: there can be very many, and the first poll raises them again.
 func Save(verdicts []Verdict) (records []json.RawMessage) {
 	for i := range verdicts {
 		v := &verdicts[i]
@@ -67,7 +67,8 @@ func (a *Alert) toSaved() savedAlert {
 }
 
 // Restore loads the records that Save returned before a restart, and returns their verdicts. It must be called before
-// the first Evaluate. It skips a record or an alert that it cannot understand, because the next forecast replaces it.
+// the first Evaluate. It skips a record or an alert that it cannot understand, because the next forecast raises the
+// alert again if it still applies.
 func (j *Judge) Restore(records []json.RawMessage) (verdicts []Verdict) {
 	savedNames := []AlertName{RecordsLost, LossPredicted, FailoverExposed, ForecastMissing, HalfUsed}
 	for _, record := range records {

@@ -34,12 +34,13 @@ func ClearStale(f *predictor.Forecast, reportTime, cutoff model.Instant) {
 	f.Used = model.Maybe[float64]{}
 	f.OpenTransaction = false
 	if f.State == model.Known(predictor.Lost) {
-		// A pair below the log start keeps its state and its loss time. It keeps Unsubscribed too, or else a group that
-		// has left the topic would page for an old loss.
+		// A group below the log start stays so, however old the inputs are, so its state and loss time are kept. So is
+		// Unsubscribed, or else a group that has left the topic would page for an old loss.
 		return
 	}
 	f.Unsubscribed = false
 	f.Unconsumed = predictor.Unconsumed{}
+	// These are the estimates and bounds of the loss time.
 	f.Loss = unknownTime
 	f.Earliest = unknownTime
 	f.Latest = unknownTime

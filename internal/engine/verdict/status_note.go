@@ -9,16 +9,18 @@ import (
 // StatusNote explains why a group is not expected to read a partition.
 type StatusNote struct {
 	Text string
-	// Command removes the obsolete offsets, and Condition says when to run it. Both may be empty.
+	// Command is a shell command that deletes the group's obsolete offsets. Condition is a phrase that says when to run
+	// it, such as "If the group is retired". Both may be empty.
 	Condition, Command string
-	// Preview is a read-only command that shows the offsets. Kafka has no dry run for Command.
+	// Preview is a read-only command that lists the offsets that Command would delete, as Kafka has no dry run for
+	// that.
 	Preview string
 }
 
 const leftText = "The group goes on without this topic: its consumer has died or was removed."
 
-// NoteOn returns the note that explains a pair's status. The note is empty for an active or stopped pair, unless its
-// offsets come from a stale external source.
+// NoteOn returns a note that explains why a group is not expected to read a partition, and how to delete its offsets.
+// For an active or stopped group, the note is empty, unless its offsets are stored outside Kafka and are out of date.
 func NoteOn(f *predictor.Forecast) StatusNote {
 	tool, topicOption := "kafka-consumer-groups.sh", "--topic "
 	switch f.Inputs.GroupKind {
@@ -63,7 +65,9 @@ func staleNote(f *predictor.Forecast) string {
 	}
 	text := "Its offsets are " + human.Duration(age) + " old: the consumer has stopped, or the source of the offsets is itself broken."
 	offsetsInLog := f.Inputs.End.Or(0) - f.Inputs.LogStart.Or(0)
-	if f.Lag.Or(0) > offsetsInLog { // The lag of a stale source includes the offsets that were deleted.
+	// For stale offsets, Lag also counts deleted offsets, so a lag above the log's length means that the log start has
+	// passed them.
+	if f.Lag.Or(0) > offsetsInLog {
 		text += " The log start has passed them. That counts as a loss only once the source confirms them."
 	}
 	return text

@@ -8,7 +8,7 @@ import (
 // Step is one shell command, and the sentences that explain it. Neither contains a line break.
 type Step struct {
 	Command string
-	Note    string // Note is empty if the advice before the command says what it does.
+	Note    string // Note is empty if the alert's advice already explains the command.
 }
 
 // Steps are commands that a person runs one after the other. They are never joined into one command, because one may

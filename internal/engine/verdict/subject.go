@@ -11,7 +11,7 @@ import (
 )
 
 // subject is the working memory for the verdict on one group and topic. It lasts for one report only: what the next
-// report needs goes into the Verdict, and comes back as previous and departures.
+// report needs goes into the Verdict, and comes back in the fields previous and departures.
 //
 // The method decide works in three steps. It lists the risks of all partitions as conditions, turns the conditions and
 // the previous alerts into the present alerts, and sums up those alerts in the verdict.
@@ -19,13 +19,13 @@ type subject struct {
 	*evaluation
 	key
 	pairs    []*predictor.Forecast  // pairs has a forecast for each partition, in ascending order.
-	losses   []predictor.LossRecord // losses are the group's unresolved losses on all its topics.
+	losses   []predictor.LossRecord // losses are the group's recent or recoverable losses, on all topics.
 	previous alerts                 // previous are the alerts of the last verdict, the most urgent first.
 	// alertSettings has the group's thresholds, severity limit and owner. It is unset until decideAlerts runs.
 	alertSettings alertconfig.Match
-	// required is set if the overrides or protect require the group to read.
+	// required is set if the overrides file or the policy of protect says that the group must read the topic.
 	required bool
-	// extended is set if protect has raised the topic's retention. The pairs are then forecast under the original one.
+	// extended is set if protect has raised the topic's retention. The forecasts in pairs then assume the original one.
 	extended   bool
 	protection Protection
 	cover      Cover
@@ -34,7 +34,7 @@ type subject struct {
 	conditions    []condition
 	raised        alerts                     // raised are the alerts of the present report.
 	lacksForecast bool                       // lacksForecast is set if some partition has no forecast.
-	expiry        model.Maybe[model.Instant] // expiry is the earliest offset expiry that can page.
+	expiry        model.Maybe[model.Instant] // expiry is when committed offsets first expire, if that can page.
 }
 
 func (s *subject) add(c condition) { s.conditions = append(s.conditions, c) }
@@ -95,8 +95,9 @@ func (s *subject) decideAlerts(v *Verdict) {
 	s.summarize(v)
 }
 
-// raiseAlerts sets s.raised to the alerts that the conditions raise, and the previous alerts that stay. Once records
-// are lost, a single RecordsLost alert replaces LossPredicted, so that one incident is one alert.
+// raiseAlerts sets s.raised to the alerts that the conditions (the risks on each partition) raise, and the previous
+// alerts that stay. Once records are lost, a single RecordsLost alert replaces LossPredicted, so that one incident is
+// one alert.
 func (s *subject) raiseAlerts() {
 	hasLoss := slices.ContainsFunc(s.conditions, func(c condition) bool { return c.id.name == RecordsLost })
 	lossID := alertID{name: RecordsLost}
@@ -115,7 +116,7 @@ func (s *subject) raiseAlerts() {
 			ids = append(ids, c.id)
 		}
 	}
-	// A previous alert without a condition may still be kept because an input is missing.
+	// A previous alert for which this report shows no risk is checked too, because it stays if an input is missing.
 	for _, a := range s.previous {
 		replaced := hasLoss && a.id().mergesIntoLoss()
 		if !replaced && !slices.Contains(ids, a.id()) {
@@ -132,7 +133,7 @@ func (s *subject) raiseAlerts() {
 }
 
 // mergesIntoLoss reports whether an alert becomes part of the single RecordsLost alert once records are lost. The
-// warning for skipped records does not, although its name is LossPredicted too.
+// warning for skipped records is a LossPredicted alert with a reason in its id, and stays separate.
 func (id alertID) mergesIntoLoss() bool {
 	return id.name == RecordsLost || id == alertID{name: LossPredicted}
 }
@@ -144,8 +145,8 @@ func skippedWarning() alertID { return alertID{name: LossPredicted, reason: skip
 // that a RecordsLost alert has in this report.
 //
 // The warning starts together with the page for the skip, so that it is firing before that page ends. It stays until
-// the records are read again or deleted. A skip that keeps protect from restoring the original retention warns even
-// without a page.
+// the records are read again or deleted. If protect has raised the retention and the group is required, the skip keeps
+// protect from lowering it again, and warns even without a page.
 func (s *subject) addSkippedWarning(lossID alertID) {
 	pagesForSkip := lossID.reason == skippedReason
 	alreadyWarns := s.previous.hasID(skippedWarning())
@@ -154,6 +155,7 @@ func (s *subject) addSkippedWarning(lossID alertID) {
 		return
 	}
 	for _, f := range s.pairs {
+		// A group that is abandoned or has left the topic does not warn.
 		if StatusOf(f).Retired() {
 			continue
 		}
@@ -168,8 +170,8 @@ func (s *subject) addSkippedWarning(lossID alertID) {
 	}
 }
 
-// skippedReason is the reason label of the alerts about skipped records. The label turns a RecordsLost alert that is
-// already firing into a new alert, because a changed message alone would notify nobody.
+// skippedReason is the value of the Prometheus label "reason" on alerts about skipped records. If a group skips records
+// while its RecordsLost alert is firing, the new label makes that a new alert. A changed message would notify nobody.
 const skippedReason = "skipped"
 
 // isRecent reports whether a loss has grown so recently that it still pages.
@@ -187,8 +189,8 @@ func (s *subject) hasSkipped() bool {
 	return slices.ContainsFunc(s.losses, isRecentSkip) || slices.ContainsFunc(s.previous, reportsSkip)
 }
 
-// compareAlerts orders the most urgent alert first: by severity, then by kind of alert, then by deadline. The labels
-// break a tie, so that the order is the same in every report.
+// compareAlerts orders the most urgent alert first: by severity, then by kind of alert, then by deadline. Status and
+// Reason break a tie, so that the order is the same in every report.
 func compareAlerts(a, b Alert) int {
 	return cmp.Or(
 		cmp.Compare(b.state.Severity.Rank(), a.state.Severity.Rank()),
@@ -201,7 +203,8 @@ func compareAlerts(a, b Alert) int {
 // order returns the place of an alert among alerts of the same severity, with 0 for the most urgent.
 func (n AlertName) order() int {
 	if n == NotConsumed {
-		n = LossPredicted // Both alerts predict a deletion, so their deadlines decide.
+		// NotConsumed ranks the same as LossPredicted, because both predict a deletion.
+		n = LossPredicted
 	}
 	return slices.Index([]AlertName{RecordsLost, LossPredicted, FailoverExposed, HalfUsed, ForecastMissing}, n)
 }
@@ -210,7 +213,8 @@ func (n AlertName) order() int {
 func (s *subject) summarize(v *Verdict) {
 	if len(v.Alerts) > 0 {
 		first := &v.Alerts[0]
-		// Forecasts are missing for a while after each start and leader change, so ForecastMissing counts only later.
+		// Forecasts are missing for a while after each exporter start and leader change, so a ForecastMissing alert
+		// sets the verdict's severity only once it has lasted for some time.
 		if first.Name != ForecastMissing || s.missingWaitIsOver(first.state) {
 			v.Severity = first.Severity
 		}
@@ -225,21 +229,24 @@ func (s *subject) summarize(v *Verdict) {
 		v.Deadline = shown.Deadline
 		v.Text = shown.Text
 	case s.lacksForecast || slices.ContainsFunc(s.conditions, isRetention):
-		// A retention condition that alertToShow has passed over only assumes that the group stops, and is no forecast.
+		// No alert can be shown, and some partition has no real forecast. A deletion that is still listed here only
+		// assumes that the group reads nothing, because its consumption rate is unknown.
 		f := s.pairWithoutForecast()
 		v.Risk = Unknown
 		v.Partition = f.Key.Partition
 		v.Deadline = model.Maybe[model.Instant]{}
+		// A forecast that gives no reason lacks the log's size, which retention.bytes needs.
 		v.Text = s.shared.text(unknownText(f.Reason.Or(predictor.SizeUnreadable).String()))
 	}
 	if s.lacksForecast && v.Deadline == never() {
-		v.Deadline = model.Maybe[model.Instant]{} // The partition without a forecast may still lose records.
+		// The deadline changes from "never" to unknown, because the partition without a forecast may lose records.
+		v.Deadline = model.Maybe[model.Instant]{}
 	}
 }
 
 // alertToShow returns the alert whose risk, deadline and text the verdict shows. As a rule, that is the first of the
-// sorted alerts. If there is none, or it is HalfUsed or ForecastMissing, a loss that is too far off to raise an alert
-// says more, and the result describes that loss.
+// sorted alerts. If there is none, or it only reports a large lag (HalfUsed) or a missing forecast, a predicted loss is
+// more informative, even one that is too far off to alert. The result then describes that loss, and has no severity.
 func (s *subject) alertToShow(sorted []Alert) (shown Alert, found bool) {
 	if len(sorted) > 0 {
 		shown, found = sorted[0], true
@@ -249,6 +256,7 @@ func (s *subject) alertToShow(sorted []Alert) (shown Alert, found bool) {
 	}
 	distantLoss := s.earliestCondition(func(c *condition) bool {
 		predictsLoss := c.id.name == LossPredicted || c.id.name == NotConsumed
+		// A secondary condition loses no unread record, and a deadline without enough history is only an assumption.
 		return predictsLoss && !c.secondary && !lacksHistory(c.pair)
 	})
 	if distantLoss != nil {
@@ -257,7 +265,8 @@ func (s *subject) alertToShow(sorted []Alert) (shown Alert, found bool) {
 	return shown, found
 }
 
-// pairWithoutForecast returns the first pair that gives a reason for having no loss time, or else the first pair.
+// pairWithoutForecast returns the forecast of the first partition that has no loss time, which is when its Reason is
+// known. If there is no such partition, it returns the first forecast.
 func (s *subject) pairWithoutForecast() *predictor.Forecast {
 	for _, f := range s.pairs {
 		if f.Reason.IsKnown() {

@@ -8,9 +8,9 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// assumeSurgeLastsIfPaging bases the loss times of a group that pages on the present produce rate, however briefly that
-// rate has lasted. The page then gives the true time left, and stays for as long as the surge outruns the group. The
-// result reports whether any loss time has changed.
+// assumeSurgeLastsIfPaging applies to a group that pages during a surge of traffic. It gives the group the earlier loss
+// times that follow from the present produce rate, however briefly that rate has lasted. The page then stays, with the
+// shorter time left, while the surge is faster than the group reads. The result reports whether a loss time changed.
 func (s *subject) assumeSurgeLastsIfPaging() (changed bool) {
 	if !slices.ContainsFunc(s.pairs, surgeHastensLoss) || !s.pagesForPredictedLoss() {
 		return false
@@ -21,7 +21,7 @@ func (s *subject) assumeSurgeLastsIfPaging() (changed bool) {
 	return true
 }
 
-// assumeSurgeLasts gives a pair the loss time at the present produce rate, if that is earlier.
+// assumeSurgeLasts replaces f.Loss by the loss time if the present produce rate lasts, if that is earlier.
 func assumeSurgeLasts(f *predictor.Forecast) {
 	if surgeHastensLoss(f) {
 		f.Loss = f.LossIfSurgeLasts
@@ -33,7 +33,7 @@ func surgeHastensLoss(f *predictor.Forecast) bool {
 	return f.Loss.IsKnown() && f.LossIfSurgeLasts.Or(model.Forever) < f.Loss.Or(0)
 }
 
-// pagesForPredictedLoss reports whether LossPredicted is critical by the present conditions, or was in the last verdict.
+// pagesForPredictedLoss reports whether the LossPredicted alert is critical in this report, or was in the last one.
 func (s *subject) pagesForPredictedLoss() bool {
 	severity, _ := s.highestSeverity(alertID{name: LossPredicted}, toRaise)
 	return severity == alertconfig.Critical || s.previous.hasPage(LossPredicted)

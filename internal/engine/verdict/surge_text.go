@@ -17,13 +17,16 @@ type surge struct {
 	LagGrowth float64 `json:"g,omitempty"`
 }
 
-// surgeOf returns the rates of the traffic on a condition's partition, if it is far above the usual. It returns the
-// zero value if there is no such surge, or if retention.bytes is not what threatens the group.
+// surgeOf returns the figures for a message about traffic far above the usual rate on the partition of c. Records and
+// Bytes are summed over the group's partitions of the topic. It returns the zero value if there is no such surge, or if
+// retention.bytes is not what threatens the group.
 func (s *subject) surgeOf(c *condition) surge {
 	f := c.pair
 	outlook, _ := s.report.Outlook(f.Key.PartitionKey)
 	onPartition, surges := outlook.Surge.Get()
 	byRetention := c.risk == Retention || c.risk == RetentionUsed || c.risk == Losing
+	// Even if retention.ms applies now, retention.bytes is the threat if a lasting surge would lose records before
+	// Stopped, the loss time of a group that reads nothing.
 	bySize := f.Rule != model.Known(predictor.ByTime) || f.LossIfSurgeLasts.Or(model.Forever) < f.Stopped.Or(model.Forever)
 	if !surges || !byRetention || !bySize {
 		return surge{}
@@ -41,8 +44,9 @@ func (s *subject) surgeOf(c *condition) surge {
 	return out
 }
 
-// update returns the figures for the next message. The figures in u, from the last message, stay while they are close
-// to the current ones. The start time stays with them, because its estimate gets less precise as time passes.
+// update returns the figures on a traffic surge for the next message. The figures in u, from the last message, stay
+// while they are close to the current ones. So does the surge's start time, because later estimates of it are less
+// precise. A Since of 0 means that there is no surge.
 func (u surge) update(current surge) surge {
 	sameTraffic := similarRates(u.Records, current.Records) && similarRates(u.Bytes, current.Bytes)
 	if u.Since == 0 || current.Since == 0 || !sameTraffic {

@@ -12,7 +12,7 @@ import (
 )
 
 // Message returns the whole text as one string, with the commands last. If the commands would make it longer than
-// MaxMessage, the message refers to the group's page instead.
+// MaxMessage, the message refers to the group's web page instead.
 func (t *Text) Message() string {
 	prose := sentences(t.Why, t.What, t.Advice)
 	whole := prose + t.Steps().MessageSuffix()
@@ -31,7 +31,8 @@ func sentences(parts ...string) string {
 }
 
 // Outdated returns the verdict to show once its report is too old. A verdict with an alert stays as it is, so that an
-// outage ends no page, and so does the verdict of an exempt group. Any other verdict gets the risk Unknown.
+// outage does not end a page. The verdict of a group that need not read the topic also stays. Any other verdict gets
+// the risk Unknown.
 func (v *Verdict) Outdated() Verdict {
 	if len(v.Alerts) > 0 || v.Requirement.Exempt() {
 		return *v
@@ -79,7 +80,8 @@ func (s *subject) text(c *condition, a state) Text {
 	switch {
 	case c.id.name == NotConsumed:
 		s.adviseUnconsumed(t, f, a.Partitions)
-	case c.risk != Retention && c.risk != RetentionUsed: // For these two risks, adviseMoreTime has added the sentence.
+	case c.risk != Retention && c.risk != RetentionUsed:
+		// For Retention and RetentionUsed, adviseMoreTime has already added the advice on a retired group.
 		t.Advice = sentences(s.retirementAdvice(f), t.Advice)
 	}
 	if c.id.name == RecordsLost {
@@ -88,9 +90,9 @@ func (s *subject) text(c *condition, a state) Text {
 	return *t
 }
 
-// retirementAdvice returns a sentence on how to end the alerts of a group without members, which looks the same whether
-// it has crashed or was retired. It returns "" if the group has members, keeps joining, commits without joining, or
-// stores its offsets outside Kafka. f may be nil.
+// retirementAdvice returns a sentence on how to end the alerts of a group without members, in case it is no longer in
+// use; a crashed group looks the same. It returns "" if the group has members, keeps joining and leaving, commits
+// without joining, or stores its offsets outside Kafka. f may be nil.
 func (s *subject) retirementAdvice(f *predictor.Forecast) string {
 	if f == nil || f.Inputs.GroupState != emptyState || f.Inputs.GroupKind == model.KindExternal {
 		return ""
@@ -110,6 +112,7 @@ func (s *subject) retirementAdvice(f *predictor.Forecast) string {
 func (s *subject) retentionText(c *condition) string {
 	f := c.pair
 	deleted := "will be deleted by " + s.limitsText(f) + "."
+	// While protect has raised the retention, the text is about what the original retention would do.
 	if s.extended {
 		deleted = "would be deleted by " + s.limitsText(f) + "."
 	}
@@ -118,6 +121,7 @@ func (s *subject) retentionText(c *condition) string {
 	case s.mayBeMarker(f.Lag):
 		text = "Its only unread offset, which may be a transaction marker, " + deleted
 	case StatusOf(f).Expected() && f.Assess(s.now).IfStopped:
+		// IfStopped means that the consumption rate is unknown, so the deadline assumes that the group reads nothing.
 		text = "If it reads no more, its unread records " + deleted
 	}
 	if fault, faulty := model.TimestampFaultOf(f.NextStamp.Or(s.now), s.now); faulty {
@@ -143,7 +147,8 @@ func (s *subject) limitsText(f *predictor.Forecast) string {
 	if s.limitNames[limits] == "" {
 		s.limitNames[limits] = limits.Names()
 	}
-	// If protect has raised the retention, only a pair below the log start is forecast under the raised one.
+	// While protect has raised the retention, f assumes the original retention, unless the group is below the log
+	// start.
 	if s.extended && f.State != model.Known(predictor.Lost) {
 		return "the original " + s.limitNames[limits]
 	}
@@ -193,6 +198,7 @@ func (s *subject) remedy(c *condition, a state) string {
 // adviseMoreTime sets the advice and the commands of t for a group whose unread records are nearing deletion: first the
 // remedy for the cause, and then how to buy time with a higher retention.
 func (s *subject) adviseMoreTime(t *Text, c *condition, a state) {
+	// RetentionUsed means that the lag takes up much of the retention, and never() that no loss is forecast.
 	onlyLags := c.risk == RetentionUsed && c.deadline == never()
 	catchesUp := a.Cause == Slow && a.Rates.Read > a.Rates.Written
 	if onlyLags && catchesUp {
@@ -208,6 +214,7 @@ func (s *subject) adviseMoreTime(t *Text, c *condition, a state) {
 		return
 	}
 	t.setCommands(suggestion, nil)
+	// s.extended is set once protect has raised the retention, and isCovered is true if protect will do so in time.
 	if !s.extended && s.isCovered(c) {
 		t.Advice += " protect will raise the retention to buy time."
 		return
@@ -222,8 +229,9 @@ func (s *subject) adviseMoreTime(t *Text, c *condition, a state) {
 	t.Advice += " To buy " + timeBought + ", keep " + suggestion.words + ":"
 }
 
-// adviseUnconsumed replaces the advice and the commands of t for a NotConsumed alert about the pair f. partitions are
-// all that raised the alert. It gives only read-only commands, because Kafka has no dry run for deleting offsets.
+// adviseUnconsumed replaces the advice and the commands of t for a NotConsumed alert, which is about records that the
+// group is not expected to read. f is the forecast that the message describes, and partitions are all that raised the
+// alert. The commands are read-only; the one that deletes offsets is left out, because Kafka has no dry run for it.
 func (s *subject) adviseUnconsumed(t *Text, f *predictor.Forecast, partitions []int32) {
 	*t = Text{Why: t.Why, What: t.What}
 	switch note := NoteOn(f); {
@@ -234,6 +242,7 @@ func (s *subject) adviseUnconsumed(t *Text, f *predictor.Forecast, partitions []
 		t.Advice = sentences(checkPartitions, s.retirementAdvice(f))
 		adviseRaiseAndReset(t, raise{}, s.neverCommittedSteps(partitions), "read them")
 	default:
+		// Only a few offsets at the end of an idle log are unread, and they are probably transaction markers.
 		t.Advice = sentences("If the topic has no transactions, the consumer is stuck.", s.retirementAdvice(f))
 	}
 }
@@ -268,10 +277,12 @@ func (s *subject) hasNotMovedPast(loss predictor.LossRecord) bool {
 	})
 }
 
-// explainLost fills in t for a group that has lost records on the pair f, and has no more at stake.
+// explainLost writes the message t for a group that has lost records on the partition of f, and is not about to lose
+// more.
 func (s *subject) explainLost(t *Text, f *predictor.Forecast) {
 	t.What = "It has moved past the gap."
 	t.Advice = "The group's page lists the offsets to backfill."
+	// FirstUnread is known only for a group that must read the topic, and Position is the committed offset.
 	if f.FirstUnread.IsKnown() && !f.Position.IsKnown() {
 		t.What = "It has no committed offset on " + partitionsText(nil, f) + "."
 	}
@@ -331,6 +342,7 @@ func (s *subject) explainSkipped(t *Text, c *condition) {
 		t.What += " This alert turns into a warning after " + human.Words(model.MillisOf(threshold.RecentLoss)) + "."
 	}
 	t.Advice = "If it has read them, silence this alert."
+	// protect has raised the retention, and keeps it raised while a required group can still read skipped records.
 	if s.extended && s.required {
 		t.Advice = "If it has read them, run protect release --force --topic=" + human.ShellWord(s.topic) + " and silence this alert."
 	}
@@ -342,8 +354,9 @@ func (s *subject) explainSkipped(t *Text, c *condition) {
 	adviseRaiseAndReset(t, suggestion, RewindSteps(s.group, s.losses), "read them")
 }
 
-// adviseRaiseAndReset sets the commands of t to a raise of the retention and a reset of the group's offsets, and
-// introduces them in the advice. Either may be empty. purpose says what the reset is for, such as "read them".
+// adviseRaiseAndReset sets the commands of t to the suggested raise of the retention and a reset of the group's
+// offsets, and ends the advice with words that introduce them. suggestion and reset may each be empty. purpose says
+// what the reset is for, such as "read them".
 func adviseRaiseAndReset(t *Text, suggestion raise, reset Steps, purpose string) {
 	t.setCommands(suggestion, reset)
 	switch {
@@ -364,6 +377,7 @@ func (s *subject) explainExpiry(t *Text, c *condition) {
 	var deletion string
 	var suggestion raise
 	if s.retentionIsNear(c) {
+		// While protect has raised the retention (s.extended), the text is about what the original one would do.
 		verb := "will"
 		if s.extended {
 			verb = "would"
@@ -393,11 +407,12 @@ func (s *subject) explainExpiry(t *Text, c *condition) {
 	adviseRaiseAndReset(t, suggestion, s.restoreSteps(), "restore them")
 }
 
-// retentionIsNear reports whether, besides an offset expiry, a deletion by retention is near enough to
-// raise the same alert.
+// retentionIsNear reports whether retention will delete unread records soon enough to warn or page, within the alert
+// that the given offset expiry belongs to.
 func (s *subject) retentionIsNear(expiry *condition) bool {
 	return slices.ContainsFunc(s.conditions, func(c condition) bool {
-		c.minSeverity = "" // Only the time left counts here. c is a copy.
+		// c is a copy. Clearing its minimum severity makes the check below depend only on the time left.
+		c.minSeverity = ""
 		deletes := c.risk == Retention || c.risk == Losing || c.risk == OffsetsExpired
 		return c.id.name == expiry.id.name && deletes && s.severity(&c, toRaise) != ""
 	})

@@ -11,7 +11,8 @@ const (
 	usedMargin = 0.9
 )
 
-// maxFirstCommitWait is how long a group may go without a commit on a partition while its commit interval is unknown.
+// maxFirstCommitWait is how long a newly seen group with a backlog may go without advancing its committed offset before
+// it counts as stopped. Its usual commit interval is not known until then.
 const maxFirstCommitWait = 15 * minute
 
 // A group counts as joining and leaving repeatedly once it has lost all its members minDepartures times, with at most
@@ -21,15 +22,17 @@ const (
 	maxDepartureGap = 10 * minute
 )
 
-// absentFactor times Input.MaxAge is how long an alert is remembered while its committed offsets are missing. That
-// outlasts the ten polls for which the predictor remembers the pair.
+// absentFactor times Input.MaxAge is how long an alert is remembered after its committed offsets have gone missing.
+// That is longer than the ten polls for which the predictor remembers a missing offset.
 const absentFactor = 4
 
-// fullWaitsFrom is the lowest warning threshold at which ForecastMissing waits for all of threshold.MissingWait. A lower
-// threshold shortens the wait in proportion, as --scale does in the Prometheus rules.
+// fullWaitsFrom is compared with the time left at which a group warns. From this value up, a ForecastMissing alert
+// waits for all of threshold.MissingWait before it counts. Below it, the wait shrinks in proportion, as it does in
+// Prometheus rules that are generated with --scale.
 const fullWaitsFrom = 60 * minute
 
-// tombstoneDivisor makes the warning about unread tombstones start in the last fifth of delete.retention.ms.
+// tombstoneDivisor makes unread tombstones warn once at most delete.retention.ms/tombstoneDivisor is left until
+// compaction may remove them.
 const tombstoneDivisor = 5
 
 // A message is a label value, so each new text is a new Prometheus series. A number in a message therefore stays until
@@ -37,15 +40,15 @@ const tombstoneDivisor = 5
 const (
 	rateTolerance   = 0.2 // rateTolerance applies to the rates at which records are read and written.
 	diskTolerance   = 0.3 // diskTolerance applies to the disk space that a higher retention needs.
-	periodTolerance = 0.3 // periodTolerance applies to the mean time between two departures of a group's members.
+	periodTolerance = 0.3 // periodTolerance applies to the interval at which a group loses all its members.
 )
 
-// behindShare is the fraction of the produce rate below which a batch job is said to fall behind. It is less than 1 to
-// allow for the error of both rates.
+// A message says that a batch job falls behind if its consumption rate is below behindShare times the produce rate. The
+// value is less than 1 to allow for measurement errors in both rates.
 const behindShare = 0.9
 
-// comparableLag decides which partitions a message names as lagging. Their ratio of lag to retention must be at least
-// this fraction of that ratio on the partition that the alert is about.
+// comparableLag decides which other partitions an alert's message names as lagging. Their lag must be at least this
+// fraction of the lag on the partition that the alert is about, with both lags measured as shares of the retention.
 const comparableLag = 0.5
 
 // A message names at most this many partitions and group members.

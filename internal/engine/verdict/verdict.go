@@ -20,33 +20,33 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// Severity is empty, info, warning or critical. Only an override makes it info.
+// Severity is empty, info, warning or critical. It is info only if the overrides file caps it at that.
 type Severity = alertconfig.Severity
 
 // Verdict is the state of one group on one topic. Several verdicts may share Alerts and Text, so both are read-only.
 type Verdict struct {
 	// Topic is empty for a group whose partitions are unknown.
 	Group, Topic string
-	// The report's pairs with the indexes [From, To) are the verdict's partitions. The range is empty while the group
-	// cannot be read.
+	// [From, To) is the index range in the predictor's report of the group's forecasts for this topic, one for each
+	// partition. The range is empty while the group's offsets cannot be read.
 	From, To int
-	Owner    string // Owner comes from the overrides file. It is empty for a healthy group.
+	Owner    string // Owner is the overrides file's label for routing alerts. It is empty for a healthy group.
 
 	// Severity is the highest severity of the alerts, or empty if there are none. A ForecastMissing alert counts only
 	// after 15 minutes.
 	Severity Severity
 	Risk     Risk
 	Cause    Cause
-	// Deadline is when the group next loses records by Risk. It is model.Forever if nothing more is at stake.
+	// Deadline is when the event that Risk names next happens. It is model.Forever if no further loss is expected.
 	Deadline model.Maybe[model.Instant]
 	// Partition is the number of the partition that decides Risk and Deadline.
 	Partition int32
-	// FreshLoss is set while a loss is recent enough to page by itself.
+	// FreshLoss is set while a loss is so recent that it pages even if the group has moved past it.
 	FreshLoss bool
 	// Requirement is whether the group must read the topic. An exempt group has no alert and no risk.
 	Requirement Requirement
-	// Expiry is when the committed offsets expire, or have expired, if the group has stopped with unread records and
-	// was seen reading. Only such an expiry can page or counts for the check command. Otherwise Expiry is unknown.
+	// Expiry is when the committed offsets expire, or have expired. It is known only if the group has stopped with
+	// unread records and the exporter has seen it reading. Only such an expiry can page, or count in the check command.
 	Expiry model.Maybe[model.Instant]
 
 	// Alerts is sorted with the most urgent alert first. That alert decides Severity.
@@ -54,7 +54,7 @@ type Verdict struct {
 	// Text is nil if Risk is NoRisk.
 	Text *Text
 
-	hasMembers bool        // hasMembers is set if the group has a member that may read the topic.
+	hasMembers bool        // hasMembers is set if some member may be subscribed to the topic.
 	departures *departures // departures counts how often the group has lost its last member on the topic.
 }
 
@@ -73,16 +73,18 @@ type Text struct {
 	Strimzi string
 	// Raise has the retention limits that Command sets, and 0 for a limit that Command leaves alone.
 	Raise topicconfig.Limits
-	// RaiseWords is the phrase in Advice or Notes that gives Raise and its disk space. It is empty if there is no raise.
+	// RaiseWords is the phrase in Advice or Notes that states the suggested retention and the extra disk space that it
+	// needs. It is empty if no higher retention is suggested.
 	RaiseWords string
 }
 
-// Alert is one alert about a group and topic. It makes the compact Prometheus rule of the same name fire.
+// Alert is one alert about a group and topic. It makes the Prometheus rule of the same name fire, in the rules that
+// "rules --compact" generates.
 type Alert struct {
 	Name     AlertName
 	Severity Severity
-	// Status and Reason are label values. Status is set only for NotConsumed. Reason is set for ForecastMissing, and
-	// for a RecordsLost or LossPredicted alert about skipped records.
+	// Status and Reason are Prometheus label values. Status is set only for NotConsumed, and says why the group is not
+	// expected to read. Reason says why a forecast is missing, or is "skipped" for an alert about skipped records.
 	Status, Reason string
 	Deadline       model.Maybe[model.Instant] // Deadline is when records are next lost, or model.Forever for never.
 	Text           *Text
@@ -116,14 +118,15 @@ const (
 	OffsetsExpired Risk = "offsets_expired" // The offsets have expired, and retention will delete the unread records.
 	Tombstones     Risk = "tombstones"      // Compaction may remove tombstones that the group has not read.
 	Failover       Risk = "failover"        // A leader change would lose unread records.
-	RetentionUsed  Risk = "retention_used"  // The lag has used too much of the retention, but no loss is forecast.
+	RetentionUsed  Risk = "retention_used"  // The lag takes up more of the retention than its threshold allows.
 	Unknown        Risk = "unknown"         // There is no forecast.
 )
 
 // Cause is why a group is at risk. Its values appear in the label and the JSON field "cause".
 type Cause string
 
-// These are the causes that a verdict can have. The last four are named after the predictor.Status of the pair.
+// These are the causes that a verdict can have. Abandoned, Left, NeverCommitted and Remainder say why a group is not
+// expected to read, and are named after the predictor.Status values that explain them.
 const (
 	NoCause         Cause = ""
 	NoMembers       Cause = "no_members"
@@ -132,7 +135,7 @@ const (
 	Slow            Cause = "slow"
 	Rebalancing     Cause = "rebalancing"
 	Batch           Cause = "batch"         // The group runs on a schedule.
-	Reset           Cause = "reset"         // The group has moved past the records that it lost.
+	Reset           Cause = "reset"         // The group's offset has jumped past lost or skipped records.
 	StaleOffsets    Cause = "stale_offsets" // The group's offsets come from an external source, and are out of date.
 	Behind          Cause = "behind"        // The group lags, and its consumption rate is unknown.
 	Abandoned       Cause = "abandoned"

@@ -47,7 +47,8 @@ func (r Risk) Caption(deadline, now model.Instant) string {
 		event = "its committed offsets expire"
 	case Tombstones:
 		event = "compaction may remove unread tombstones"
-	default: // All other risks are described as a deletion by retention.
+	default:
+		// All other risks keep the first value of event, which says that retention deletes unread records.
 	}
 	if isDue(deadline, now) {
 		return "at any moment, " + event
@@ -64,7 +65,8 @@ func Causes() []Cause {
 }
 
 // Words returns the sentence for the status page that says whether a group must read a topic, and why. byEvidence is
-// whether the status of any of its pairs expects the group to read; it matters only if q is ByEvidence.
+// whether the predictor infers from the group's behavior that it reads the topic. It matters only if nothing else
+// decides, which is when q is ByEvidence.
 func (q Requirement) Words(byEvidence bool) string {
 	switch {
 	case q == RequiredByOverrides:

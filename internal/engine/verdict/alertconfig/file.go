@@ -12,7 +12,8 @@ import (
 // File is a decoded overrides file.
 type File struct {
 	Overrides []Override
-	// Warnings name blank values, and a file without entries. A templating tool may have left either by mistake.
+	// Warnings has a message for each blank value, and one if the file has no entries. Both are valid, but a templating
+	// tool may have caused them by mistake.
 	Warnings []string
 }
 

@@ -9,24 +9,25 @@ import (
 	"kafka-retention-exporter/internal/input"
 )
 
-// Override changes the alerts of matching groups and topics. Unset thresholds are inherited.
+// Override is one entry of the overrides file, and changes the alerts of the groups and topics that it matches. A
+// threshold that it leaves unset keeps its general value.
 type Override struct {
 	// Group and Topic are regular expressions that must match the whole name. An empty one matches every name.
 	Group string
 	Topic string
 
-	// Used, Warn and Page replace the fields of Thresholds with the same names, unless they are nil.
+	// Used, Warn and Page replace the general alert thresholds of the same names (see Thresholds), unless they are nil.
 	Used     *float64
 	Warn     *time.Duration
 	Page     *time.Duration
 	Severity Severity // Severity is the highest severity that the alerts can have, or empty for no limit.
-	Owner    string   // Owner is the value of the owner label, and may be a template.
+	Owner    string   // Owner is the alerts' "owner" label, for routing. It may be a template.
 	// Required says whether the groups must read the topics. The first matching entry that sets it decides.
 	Required *bool
 }
 
-// SetsOnlyRequired reports whether Required is all that v sets. Later entries that match the same group and topic still
-// apply after such an entry.
+// SetsOnlyRequired reports whether v sets Required and nothing else besides its patterns. Normally only the first entry
+// that matches a group and topic applies, but such an entry does not keep later ones from applying.
 func (v Override) SetsOnlyRequired() bool {
 	return v.Required != nil && v == Override{Group: v.Group, Topic: v.Topic, Required: v.Required}
 }
@@ -45,10 +46,11 @@ func validatePattern(key, pattern string) error {
 	return nil
 }
 
-// Warnings describes the entries that are valid but probably mistakes: a suspicious pattern, or an entry that an
-// earlier entry hides.
+// Warnings describes the entries that are valid but probably mistakes: a suspicious pattern, or an entry that has no
+// effect because an earlier entry always matches first.
 func Warnings(overrides []Override) (warnings []string) {
-	// The key "required" is looked up apart from the other keys, so an entry can be hidden for either or both.
+	// The first matching entry that sets "required" decides that key, and the first that sets anything else decides the
+	// other keys. Earlier entries are therefore tracked separately for the two.
 	settingsEntries, requiredEntries := firstEntries{}, firstEntries{}
 	for i, v := range overrides {
 		number := i + 1

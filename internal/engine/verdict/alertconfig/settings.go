@@ -15,7 +15,7 @@ import (
 type Settings struct {
 	thresholds Thresholds
 	entries    []entry
-	lowestUsed float64 // lowestUsed is the lowest Thresholds.Used, with or without an override.
+	lowestUsed float64 // lowestUsed is the lowest Thresholds.Used among the general thresholds and all overrides.
 }
 
 // entry is an Override with its patterns and its owner template compiled. A nil pattern matches every name.
@@ -23,7 +23,7 @@ type entry struct {
 	Override
 	group, topic *regexp.Regexp
 	owner        *template.Template // owner is nil if Override.Owner is plain text.
-	groupNames   []string           // groupNames are the alternatives of the group pattern that are plain names.
+	groupNames   []string           // groupNames are the group pattern's literal names: "app" for "app|test-.*".
 }
 
 // matches reports whether the entry applies to a group and a topic. An empty topic means that the group's topics are
@@ -68,11 +68,13 @@ func NewSettings(t Thresholds, overrides []Override) (Settings, error) {
 // Thresholds returns the thresholds that apply without an override.
 func (s Settings) Thresholds() Thresholds { return cmp.Or(s.thresholds, Default()) }
 
-// LowestUsedThreshold returns the lowest share of the retention at which the lag of any group warns.
+// LowestUsedThreshold returns the lowest threshold, over all groups, for the warning that a lag takes up too large a
+// share of the retention.
 func (s Settings) LowestUsedThreshold() float64 { return cmp.Or(s.lowestUsed, Default().Used) }
 
-// Required returns the value of "required" in the first matching entry that sets it; set is false if no entry does. If
-// exemptOnlyByName is set, "required: false" counts only in an entry that lists the group by its plain name.
+// Required returns whether the group must read the topic, by the first matching entry that sets "required"; set is
+// false if no entry does. If exemptOnlyByName is set, "required: false" counts only in an entry whose pattern spells
+// out the group's name, rather than matching it by a wildcard.
 func (s Settings) Required(group, topic string, exemptOnlyByName bool) (required, set bool) {
 	for i := range s.entries {
 		e := &s.entries[i]
@@ -105,8 +107,9 @@ func (s Settings) For(group, topic string) Match {
 	return Match{Thresholds: s.Thresholds()}
 }
 
-// parseOwner compiles an owner template and tries it on sample labels. It returns nil for plain text. The template can
-// use $labels and the text functions of Prometheus, so that one overrides file serves both the rules and the exporter.
+// parseOwner compiles the template for an alert's owner label, and tries it on a sample group and topic. It returns nil
+// for plain text. The template can use $labels and some text functions of Prometheus, so that the same overrides file
+// works in generated Prometheus rules and in the exporter.
 func parseOwner(text string) (owner *template.Template, err error) {
 	if !strings.Contains(text, "{{") {
 		return owner, nil

@@ -20,7 +20,7 @@ import (
 type Source struct {
 	thresholds Thresholds
 	path       string
-	reread     bool   // reread is false without a file, and for a pipe, which can be read only once.
+	reread     bool   // reread is set if Refresh should read the file again. It is false for a pipe or no file.
 	text       []byte // text is the last valid content of the file.
 	settings   Settings
 	warnings   []string
@@ -46,7 +46,8 @@ func Open(t Thresholds, path string) (*Source, error) {
 		return nil, err
 	}
 	info, err := os.Stat(path)
-	s.reread = err != nil || info.Mode().IsRegular() // A pipe can be read only once.
+	// A pipe can be read only once, so only a regular file is read again. If Stat fails, the file is assumed to be one.
+	s.reread = err != nil || info.Mode().IsRegular()
 	return s, nil
 }
 

@@ -1,5 +1,5 @@
-// Package alertconfig holds the alert thresholds and reads the overrides file, for the exporter's verdicts and
-// for the rules.
+// Package alertconfig holds the alert thresholds, and reads the overrides file that changes them for some groups and
+// topics. Both the exporter and the generator of Prometheus rules use it.
 package alertconfig
 
 import (
@@ -11,8 +11,8 @@ import (
 
 // Thresholds decide when a risk warns or pages.
 type Thresholds struct {
-	Warn time.Duration // A loss within min(Warn, retention/2) warns.
-	Page time.Duration // A loss within min(Page, retention/6) pages.
+	Warn time.Duration // A group warns when the time until a loss is at most min(Warn, retention/2).
+	Page time.Duration // A group pages when the time until a loss is at most min(Page, retention/6).
 	Used float64       // Lag that exceeds this fraction of the retention warns. Used is in (0, 1].
 }
 

@@ -1,4 +1,5 @@
-// Package threshold holds the defaults that the alert rules and a pair's urgency must agree on.
+// Package threshold holds the default alert thresholds and delays, so that the Prometheus rules and the exporter's own
+// ratings of urgency agree.
 package threshold
 
 import "time"
@@ -12,7 +13,7 @@ const (
 	PageDivisor = 6
 )
 
-// WarnUsed is the fraction of the retention that lag may use without a warning.
+// WarnUsed is the default share of the retention that a group's lag may take up. A larger lag raises a warning.
 const WarnUsed = 0.5
 
 // These limits say for how long after a loss the page for that loss can start.
@@ -28,8 +29,8 @@ const (
 	MinSuggestedBytes = 1 << 20
 )
 
-// These durations delay the start and the end of an alert in the compact Prometheus rules. The exporter reports its
-// alerts to those rules without a delay.
+// These durations delay the start and the end of an alert in the Prometheus rules that "rules --compact" generates. The
+// exporter's own metrics show an alert without a delay.
 const (
 	// PageWait is how long a critical verdict must last before its page fires.
 	PageWait = 2 * time.Minute
@@ -42,7 +43,7 @@ const (
 	// MissingWait is how long a forecast must be missing before ForecastMissing fires. Forecasts are missing for a
 	// while after each start of the exporter and each leader change.
 	MissingWait = 15 * time.Minute
-	// Hold is how long an alert keeps firing after its verdict has ended. It covers a restart of the exporter, and
-	// the wait of a page that replaces another alert.
+	// Hold is how long a Prometheus alert keeps firing after the exporter has stopped reporting it. That bridges a
+	// restart of the exporter, and the PageWait of a page that replaces the alert.
 	Hold = 5 * time.Minute
 )
