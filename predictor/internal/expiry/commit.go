@@ -13,21 +13,21 @@ import (
 // Observe, Resume and Infer store a commit that a poll has read, and make it Seen. MarkDeleted marks the commit as
 // deleted until the next one is stored.
 //
-// The time in the field after is never later than the commit, so an expiry computed from it can be early but not late.
+// The field named after is a lower bound on the commit time, so an expiry computed from it can be early but not late.
 type LastCommit struct {
 	offset   model.Offset
 	epoch    int32         // The commit's leader epoch is negative if the client sent none.
 	seen     bool          // This process knows that a commit exists or has existed.
 	deleted  bool          // The offset was removed before it could expire.
-	inferred bool          // The commit was dated by a checkpoint or a list of groups, not by a read of the offsets.
-	spread   uint8         // The commit was made within 2^spread ms of the time in the field after.
+	inferred bool          // The commit's time bounds come from a checkpoint or ListGroups, not from OffsetFetch.
+	spread   uint8         // The commit was made at most 2^spread ms later than its earliest possible time.
 	full     *model.Commit // The whole commit is kept only if it has an explicit expiry or a share group's lag.
 	after    model.Instant // This is the earliest time at which the commit may have been made, or 0 if unknown.
 }
 
-// Observe records a commit that was read at now. isNew says that the group had no offset here at previousRead, the read
-// before. If the commit is new or has changed, it is dated between previousRead and now. Committing the same offset
-// again goes unnoticed, which only makes the predicted expiry early.
+// Observe records a commit that was read at now. previousRead is when the group's offsets were read before that, and
+// isNew says that the group had no offset on this partition then. A new or changed commit was made between previousRead
+// and now. Committing the same offset again goes unnoticed, which only makes the predicted expiry early.
 func (c *LastCommit) Observe(commit model.Commit, isNew bool, previousRead, now model.Instant) {
 	if isNew || c.differsFrom(&commit) {
 		c.setCommitTime(previousRead, now)
@@ -50,8 +50,8 @@ func (c *LastCommit) Resume(commit model.Commit, savedAt, now model.Instant) {
 	c.store(commit)
 }
 
-// Infer records a commit that was made between after and now, where after is the time of a checkpoint or of a list
-// of groups rather than of a read of the group's offsets.
+// Infer records a commit that was made between after and now, and marks that range as inferred. This means that after
+// is the time of a checkpoint or of a ListGroups response, and the group's offsets were not fetched at that time.
 func (c *LastCommit) Infer(commit model.Commit, after, now model.Instant) {
 	c.setCommitTime(after, now)
 	c.inferred = true
@@ -84,11 +84,11 @@ func (c *LastCommit) store(commit model.Commit) {
 // SavedCommit is the part of a LastCommit that is kept across a restart of the exporter.
 type SavedCommit struct {
 	After    model.Instant // After is the earliest time at which the commit may have been made, or 0 if unknown.
-	Spread   uint8         // The commit was made within 2^Spread ms of After.
+	Spread   uint8         // The commit was made at most 2^Spread ms later than its earliest possible time.
 	HasEpoch bool          // The commit had a leader epoch.
 }
 
-// Save returns the commit's checkpoint.
+// Save returns what a checkpoint keeps of the commit. The commit time is left out if it is unknown (c.after is 0).
 func (c *LastCommit) Save() SavedCommit {
 	if c.after == 0 {
 		return SavedCommit{HasEpoch: c.HasEpoch()}
@@ -100,22 +100,24 @@ func (c *LastCommit) Save() SavedCommit {
 func RestoreCommit(s SavedCommit, offset model.Offset) LastCommit {
 	c := LastCommit{offset: offset, epoch: -1, inferred: true, after: max(0, s.After), spread: min(s.Spread, maxSpread)}
 	if s.HasEpoch {
-		c.epoch = 0 // The checkpoint does not have the epoch's value, so any valid epoch will do.
+		// The checkpoint says only that there was a leader epoch. Any value that is not negative records that.
+		c.epoch = 0
 	}
 	return c
 }
 
-// HasEpoch reports whether the commit has a leader epoch. Most consumers send the epoch of the last record that they
-// have read. Kafka's command-line tools send no epoch.
+// HasEpoch reports whether a commit is known, from a poll (seen) or a checkpoint (inferred), and has a leader epoch.
+// Most consumers send the epoch of the last record that they have read. Kafka's command-line tools send no epoch.
 func (c *LastCommit) HasEpoch() bool { return (c.seen || c.inferred) && c.epoch >= 0 }
 
 // Seen reports whether this process knows of a commit.
 func (c *LastCommit) Seen() bool { return c.seen }
 
-// MarkSeen records a commit of which nothing else is known.
+// MarkSeen records that the group has committed on this partition. It stores neither an offset nor a commit time.
 func (c *LastCommit) MarkSeen() { c.seen = true }
 
-// MarkDeleted records that the commit was removed before it could expire. The next Observe undoes it.
+// MarkDeleted records that the committed offset was deleted, as opposed to having expired. Storing the next commit
+// clears the mark.
 func (c *LastCommit) MarkDeleted() { c.deleted = true }
 
 // Deleted reports whether the committed offset was removed before it could expire.
@@ -150,8 +152,8 @@ func (c *LastCommit) ExpiryFacts(topic string) Commit {
 
 func unknownIfZero(t model.Instant) model.Maybe[model.Instant] { return model.MaybeOf(t, t != 0) }
 
-// MadeAfter returns the earliest time at which the commit may have been made. It returns 0 unless this process has
-// dated the commit by reading the group's offsets.
+// MadeAfter returns a lower bound on the time of the commit. It returns 0 if there is none, or if the bound was only
+// inferred from a checkpoint or a ListGroups response.
 func (c *LastCommit) MadeAfter() model.Instant {
 	if c.inferred {
 		return 0
@@ -164,13 +166,14 @@ type Commit struct {
 	topic    string
 	after    model.Maybe[model.Instant] // This is the earliest time at which the commit may have been made.
 	expires  model.Maybe[model.Instant] // Only clients before Kafka 2.1 can set this explicit expiry time.
-	spread   model.Millis               // The offset was committed within spread of after, and perhaps again later.
+	spread   model.Millis               // The commit was made in [after, after+spread], and perhaps repeated later.
 	hasEpoch bool                       // The commit has a leader epoch, which Kafka's tools do not send.
 	deleted  bool                       // The offset was removed before it could expire.
-	inferred bool                       // The commit was dated by a checkpoint or a list of groups, not by a read.
+	inferred bool                       // The commit's time bounds come from a checkpoint or from ListGroups.
 }
 
-// observedTime returns the earliest time of the commit. It is unknown unless a read of the offsets gave that time.
+// observedTime returns a lower bound on the time of the commit, normally the last OffsetFetch that did not show it yet.
+// It is unknown if there is no bound, or if the bound was only inferred from a checkpoint or a ListGroups response.
 func (c Commit) observedTime() model.Maybe[model.Instant] {
 	return model.MaybeOf(c.after.Or(0), c.after.IsKnown() && !c.inferred)
 }

@@ -27,16 +27,16 @@ type Groups struct {
 	policy          policy
 	all             map[string]*group
 	sorted          []namedGroup                // This caches the map all, sorted by name. It is nil if outdated.
-	saved           map[string]checkpoint.Group // These groups are gone, or were restored and not listed since.
+	saved           map[string]checkpoint.Group // These groups expired long ago, or are known only from a checkpoint.
 	listedAt        model.Instant               // All groups of the shard were last listed at this time; 0 if never.
 	restoredAt      model.Instant               // The restored checkpoint is from this time; 0 without a checkpoint.
-	previousListing model.Instant               // This is the value that listedAt had before the current poll.
+	previousListing model.Instant               // This is when all groups were last listed before the current poll.
 	shard           model.Portion
 }
 
 // group is what polls have seen of one consumer group. A time of 0 means that no poll has seen the event.
 type group struct {
-	// listed is the group as the last poll that listed it returned it.
+	// listed is the group's description from the most recent poll that returned the group.
 	listed model.Group
 	// lastMembersAt is the last poll in which the group had members.
 	lastMembersAt model.Maybe[model.Instant]
@@ -46,7 +46,8 @@ type group struct {
 	idleAt model.Instant
 	// readAt is the last read of the group's offsets, and previousReadAt the last read before the current poll.
 	readAt, previousReadAt model.Instant
-	// createdAt is when the group was first listed, provided that it did not exist shortly before.
+	// createdAt is the first poll that listed the group. It is 0 unless a complete list shortly before lacked the
+	// group.
 	createdAt model.Instant
 	// joined is true if an earlier run of the exporter has seen the group with members.
 	joined bool
@@ -72,19 +73,21 @@ func NewGroups() *Groups {
 	return &Groups{all: map[string]*group{}, saved: map[string]checkpoint.Group{}}
 }
 
-// ListedAll reports whether every coordinator listed its groups in the poll.
+// ListedAll reports whether the poll's list of groups is complete. A problem in the groups stage that names no group
+// means that some coordinator did not list its groups.
 func ListedAll(s *model.Snapshot) bool {
 	return !slices.ContainsFunc(s.Problems, func(p model.Problem) bool { return p.Stage == model.StageGroups && p.Group == "" })
 }
 
-// Observe updates the groups from the snapshot of one poll. poll is the poll interval. A group that vanished before
-// its offsets could expire counts as deleted, although it may only be missing from the responses for a while.
-// commits must return the last commits of each group whose name is selected.
+// Observe updates the groups from the snapshot of one poll. poll is the poll interval. A group that vanished before its
+// offsets could expire counts as deleted, although it may only be missing from the responses for a while. The callback
+// commits must return, by group name, the last commits of the groups that its argument selects.
 func (gs *Groups) Observe(s *model.Snapshot, poll model.Millis, commits func(selected func(group string) bool) map[string][]Commit) {
 	gs.policy = policyOf(s)
+	// s.Portion is the shard of the cluster's groups that this exporter monitors.
 	if !s.Portion.Equal(gs.shard) {
 		gs.shard = s.Portion
-		gs.listedAt = 0 // Earlier lists say nothing about the groups of the new shard.
+		gs.listedAt = 0 // This exporter now monitors other groups, so it has no complete list of them yet.
 	}
 	gs.previousListing = gs.listedAt
 	for name, listed := range s.Groups {
@@ -106,8 +109,10 @@ func (gs *Groups) Observe(s *model.Snapshot, poll model.Millis, commits func(sel
 // poll is the poll interval.
 func (gs *Groups) addListed(name string, polledAt model.Instant, poll model.Millis) *group {
 	saved, existed := gs.saved[name]
+	// saved.Busy is when the group last had members.
 	g := &group{lastMembersAt: unknownIfZero(saved.Busy), emptiedAt: saved.Emptied, createdAt: saved.Began}
 	hasRecentList := gs.listedAt != 0 && polledAt.Sub(gs.listedAt) <= recentPolls*poll
+	// A group that a recent, complete list did not have has just been created.
 	if !existed && hasRecentList {
 		g.createdAt = polledAt
 	}
@@ -115,12 +120,17 @@ func (gs *Groups) addListed(name string, polledAt model.Instant, poll model.Mill
 	return g
 }
 
-// observeListed updates g with what the poll that started at polledAt has returned for it.
+// observeListed updates g from listed, the group as returned by the poll that started at polledAt. The times at which
+// the group had members or became empty change only if that poll has also fetched the group's offsets.
 func (gs *Groups) observeListed(g *group, listed *model.Group, polledAt model.Instant) {
-	if !g.listed.HasMembers() { // The group had no members before this poll.
+	// g.listed is still from an earlier poll. If the group had no members then, or is new, it was idle at the latest of
+	// the last fetch of its offsets, the last complete list of groups, and the restored checkpoint.
+	if !g.listed.HasMembers() {
 		g.idleAt = max(g.readAt, gs.listedAt, gs.restoredAt)
 	}
-	if g.expiredAt != 0 { // The last complete list showed that the group had no offsets, which is as good as a read.
+	// An expired group has returned. Its absence from the last complete list of groups proves that it had no offsets
+	// then, so that list counts as a read of its offsets.
+	if g.expiredAt != 0 {
 		g.readAt = max(g.readAt, gs.listedAt)
 	}
 	g.listed = *listed
@@ -138,14 +148,15 @@ func (gs *Groups) observeListed(g *group, listed *model.Group, polledAt model.In
 	}
 }
 
-// add starts to track a group, and drops its checkpoint.
+// add starts to track a group, and removes the entry that gs.saved may hold for it from a checkpoint or an expiry.
 func (gs *Groups) add(name string, g *group) {
 	delete(gs.saved, name)
 	gs.all[name] = g
 	gs.sorted = nil
 }
 
-// addExpired starts to track a group that vanished with its offsets at expiredAt.
+// addExpired starts to track a group that vanished with its offsets at expiredAt. When the group last had members is
+// taken from the field Busy of its checkpoint.
 func (gs *Groups) addExpired(name string, expiredAt model.Instant) {
 	gs.add(name, &group{
 		listed:        model.Group{Name: name, State: "Empty"},
@@ -190,8 +201,9 @@ func (gs *Groups) observeUnlisted(s *model.Snapshot, poll model.Millis, commits 
 	}
 }
 
-// dropUnlisted stops tracking the unlisted groups that belong to another shard, or that vanished long enough ago.
-// An expired group leaves a checkpoint behind, in case it returns.
+// dropUnlisted stops tracking a group that poll s did not list, if another exporter's shard now has the group or it
+// vanished long enough ago. In case an expired group returns, gs.saved keeps when it last had members (Busy) and when
+// it expired (Gone). poll is the poll interval.
 func (gs *Groups) dropUnlisted(s *model.Snapshot, poll model.Millis) {
 	for name, g := range gs.all {
 		if _, listed := s.Groups[name]; listed {
@@ -219,13 +231,15 @@ func (gs *Groups) mayHaveExpired(g *group, commits []Commit, now model.Instant) 
 	if gs.policy.retention == 0 || g.listed.Kind == model.KindShare {
 		return false
 	}
-	// If the offsets had expired earlier, a consumer has come and gone without a commit, and the coordinator has
-	// removed the group for having no offsets.
+	// The group was last listed without offsets, although it once had a commit that nobody deleted. So its offsets had
+	// already expired, and the coordinator has now removed the group for having none.
 	if len(g.listed.Offsets) == 0 && slices.ContainsFunc(commits, func(c Commit) bool { return !c.deleted }) {
 		return true
 	}
 	at, known := gs.expiresIfEmpty(g, commits).Get()
-	if !known { // Only a classic group that just had members cannot have expired: its period starts when they leave.
+	// If the expiry time is unknown, expiry is possible. The exception is a classic group that had members at the last
+	// poll, because the retention period of its offsets starts only when they leave.
+	if !known {
 		return !g.listed.HasMembers() || g.listed.Kind != model.KindClassic
 	}
 	return at <= now
@@ -238,14 +252,16 @@ func (gs *Groups) expiresIfEmpty(g *group, commits []Commit) model.Maybe[model.I
 	return gs.policy.expires(&empty, g.lastMembersAt, commits)
 }
 
-// NotDueYet reports whether an offset cannot have expired by now. expires is the earliest expiry that was predicted at
-// savedAt. That prediction proves nothing if offsets.retention.minutes has been lowered since.
+// NotDueYet reports whether it is certainly too early at now for a committed offset to have expired. expires is its
+// earliest possible expiry, as predicted at savedAt. A prediction that lies more than offsets.retention.minutes after
+// savedAt shows that the setting has been lowered since, and the result is then false.
 func (gs *Groups) NotDueYet(expires, savedAt, now model.Instant) bool {
 	fitsRetention := expires <= savedAt.Add(gs.policy.retention+clockSkew)
 	return fitsRetention && expires > now.Add(clockSkew)
 }
 
-// NeverJoined reports whether a group commits to Kafka, and nothing shows that it ever had a member.
+// NeverJoined reports whether a classic group has only been used to commit offsets, as by consumers that call assign():
+// it has no protocol type, and no member has ever been seen in it.
 func (gs *Groups) NeverJoined(name string) bool {
 	g := gs.all[name]
 	if g == nil || g.joined || g.lastMembersAt.IsKnown() {
@@ -263,7 +279,8 @@ func (gs *Groups) Deleted(name string) bool {
 	return g != nil && g.deletedAt != 0
 }
 
-// Gone reports whether a group expired so long ago that it is no longer reported.
+// Gone reports whether a group expired so long ago that it is no longer reported. Such a group remains only in
+// gs.saved, where the field Gone is the time of its expiry.
 func (gs *Groups) Gone(name string) bool { return gs.saved[name].Gone != 0 }
 
 // ForgetGone removes and returns the groups that expired too long ago to be expected back.
@@ -278,8 +295,9 @@ func (gs *Groups) ForgetGone(now model.Instant) (names map[string]bool) {
 	return names
 }
 
-// CannotExpire reports whether a committed offset cannot have expired by now, so that its absence means that it was
-// deleted. written is the timestamp of a record below the offset; the commit was made after that record was written.
+// CannotExpire reports whether it is certainly too early at now for the named group's commit c to have expired. If that
+// offset is missing, it must then have been deleted. written is the timestamp of a record below the offset, and so
+// another lower bound on the time of the commit.
 func (gs *Groups) CannotExpire(name string, c Commit, written model.Maybe[model.Instant], now model.Instant) bool {
 	g := gs.all[name]
 	retention := gs.policy.retention
@@ -294,6 +312,7 @@ func (gs *Groups) CannotExpire(name string, c Commit, written model.Maybe[model.
 	case c.expires.IsKnown():
 		return c.expires.Or(0) > coordinatorNow
 	}
+	// periodStart is a lower bound on when the offset's retention period began, or 0 if there is none.
 	periodStart := c.after.Or(0)
 	emptyClassic := g.listed.Kind == model.KindClassic && !g.listed.HasMembers()
 	if emptyClassic && !gs.policy.byCommitTime {
@@ -303,7 +322,9 @@ func (gs *Groups) CannotExpire(name string, c Commit, written model.Maybe[model.
 		if lastMembersAt, ok := g.lastMembersAt.Get(); ok && hadMembers {
 			return lastMembersAt.Add(retention) > coordinatorNow
 		}
-		if hadMembers && !c.hasEpoch { // A commit without a leader epoch may be an operator's.
+		// A commit without a leader epoch may come from an operator's tool, so its time does not show when the last
+		// member left.
+		if hadMembers && !c.hasEpoch {
 			periodStart = 0
 		}
 		periodStart = max(periodStart, g.lastMembersAt.Or(0))
@@ -325,7 +346,8 @@ func (gs *Groups) Lifetime(name string) (createdAt, lastMembersAt model.Maybe[mo
 	return unknownIfZero(g.createdAt), g.lastMembersAt
 }
 
-// BeganSince returns the names of the listed groups that polls saw being created at or after t.
+// BeganSince returns the names of the groups that the last poll listed and that are known to have been created at or
+// after t.
 func (gs *Groups) BeganSince(t model.Instant) (names []string) {
 	for _, g := range gs.byName() {
 		if g.createdAt != 0 && g.createdAt >= t && g.isListed() {
@@ -359,7 +381,7 @@ type Listing struct {
 	Absence      Absence
 }
 
-// Listed yields the groups of the last poll, by name.
+// Listed yields the name and the Listing of each group that the last poll returned, in the order of the names.
 func (gs *Groups) Listed(yield func(string, Listing) bool) {
 	for _, g := range gs.byName() {
 		if g.isListed() && !yield(g.name, Listing{&g.listed, g.previousReadAt, gs.absence(g.group)}) {
@@ -368,15 +390,18 @@ func (gs *Groups) Listed(yield func(string, Listing) bool) {
 	}
 }
 
-// Absence is what earlier polls saw of a group. It helps to judge the first commit of a group that has just returned.
+// Absence is what earlier polls saw of a group. When a group without offsets commits again, this helps to decide
+// whether it has read or skipped its backlog.
 type Absence struct {
-	Idle       model.Instant // Idle is the last earlier poll in which the group was absent or empty; 0 if none.
+	Idle       model.Instant // The group was last missing or without members at this earlier poll; 0 if never.
 	Listed     model.Instant // Listed is the last earlier poll that listed all groups; 0 if none.
 	HadMembers bool          // A poll has seen the group with members.
-	Created    bool          // The group did not exist at the time Listed.
+	Created    bool          // The group was created after the previous poll that listed all groups.
 	Expiring   bool          // The group's offsets can expire, and offsets.retention.minutes is known.
 }
 
+// absence returns what the polls before the current one saw of g: when it was last missing or empty, and whether it has
+// been created since the previous complete list of groups.
 func (gs *Groups) absence(g *group) Absence {
 	return Absence{
 		Idle:       g.idleAt,
@@ -399,7 +424,8 @@ func (gs *Groups) Expires(name string, commits []Commit) (at model.Maybe[model.I
 	return gs.policy.expires(&g.listed, g.lastMembersAt, commits), ok
 }
 
-// Save returns the checkpoints of the groups of which anything is known.
+// Save returns a checkpoint for each group of which more than the name is known. commits holds each group's last
+// commits. In a checkpoint, Busy is when the group last had members, and Gone is when it expired.
 func (gs *Groups) Save(commits map[string][]Commit) []checkpoint.Group {
 	out := slices.Collect(maps.Values(gs.saved))
 	for name, g := range gs.all {
@@ -417,7 +443,7 @@ func (gs *Groups) Save(commits map[string][]Commit) []checkpoint.Group {
 	return out
 }
 
-// Restore keeps a group's checkpoint until a poll lists the group or it is added as expired.
+// Restore sets a group's checkpoint aside. It is used when a poll lists the group, or the group is found to be expired.
 func (gs *Groups) Restore(c checkpoint.Group) { gs.saved[c.Group] = c }
 
 // RestoreListing records the time of a checkpoint and the groups that existed then. Call it before Restore.
@@ -428,11 +454,13 @@ func (gs *Groups) RestoreListing(at model.Instant, names map[string]bool) {
 	}
 }
 
-// Revive adds a restored group that polls do not list as an expired group, and reports whether it did so. It does so
-// if the coordinator may have removed the group for having no offsets, because they expired or their topic was deleted.
-// It returns false if the group itself must have been deleted, or if its expiry has been reported for long enough.
+// Revive handles a group that is in the restored checkpoint but that polls do not list. If the coordinator may have
+// removed the group for having no offsets, because they expired or their topic was deleted, Revive tracks it as an
+// expired group and returns true. It returns false if the group itself must have been deleted, or if its expiry has
+// been reported for long enough.
 func (gs *Groups) Revive(name string, topicDeleted bool, now model.Instant) bool {
 	saved := gs.saved[name]
+	// saved.Gone is when the group expired, and saved.Busy is when it last had members. Each is 0 if never.
 	wasExpired := saved.Gone != 0
 	reportedLongEnough := wasExpired && now.Sub(saved.Gone) > reportFor
 	if saved.Expires == model.Forever || reportedLongEnough {
@@ -450,7 +478,8 @@ func (gs *Groups) Revive(name string, topicDeleted bool, now model.Instant) bool
 		earliestExpiry = saved.Busy.Add(gs.policy.retention)
 	}
 	if earliestExpiry > now {
-		// The group was deleted. Without this mark, a call after earliestExpiry would count it as expired.
+		// The group vanished before it could expire, so it was deleted. Setting Expires to Forever keeps a later call
+		// from counting it as expired.
 		saved.Group = name
 		saved.Expires = model.Forever
 		gs.saved[name] = saved

@@ -6,9 +6,10 @@ import "kafka-retention-exporter/model"
 type policy struct {
 	retention     model.Millis // This is the brokers' shortest offsets.retention.minutes, or 0 if unknown.
 	checkInterval model.Millis // This is the brokers' longest offsets.retention.check.interval.ms.
-	byCommitTime  bool         // A broker is older than Kafka 2.1, where only commit times count (KIP-211).
+	byCommitTime  bool         // A broker predates Kafka 2.1 (KIP-211), so offsets expire even if a group has members.
 }
 
+// policyOf derives the rules for the expiry of committed offsets from the brokers' settings and Kafka releases.
 func policyOf(s *model.Snapshot) (p policy) {
 	for _, broker := range s.Brokers {
 		if settings, _ := broker.Settings.Get(); settings.OffsetsRetention > 0 {
@@ -24,9 +25,9 @@ func policyOf(s *model.Snapshot) (p policy) {
 	return p
 }
 
-// expires returns the earliest time at which one of a group's offsets may expire, or model.Forever while none can.
-// The result is unknown if polls did not see the retention period start; an inferred commit time does not count.
-// lastMembersAt is when the group last had members.
+// expires returns the earliest time at which one of a group's offsets may expire, or model.Forever while none can. An
+// offset expires offsets.retention.minutes after its commit or after the group became empty, depending on the group.
+// The result is unknown if polls did not observe that event. lastMembersAt is when the group last had members.
 func (p policy) expires(g *model.Group, lastMembersAt model.Maybe[model.Instant], commits []Commit) model.Maybe[model.Instant] {
 	classic := g.Kind == model.KindClassic
 	neverJoined := classic && g.ProtocolType == ""
@@ -52,10 +53,12 @@ func (p policy) expires(g *model.Group, lastMembersAt model.Maybe[model.Instant]
 func (p policy) expiresWithMembers(g *model.Group, commits []Commit) model.Maybe[model.Instant] {
 	stableConsumers := g.ProtocolType == "consumer" && g.State == "Stable"
 	if g.Kind == model.KindClassic && !stableConsumers {
-		return model.Known(model.Forever) // The coordinator knows no subscriptions, so it keeps all offsets.
+		// The coordinator knows the subscriptions of a classic group only while it is a stable group of consumers.
+		// Otherwise it expires none of the offsets of a group with members.
+		return model.Known(model.Forever)
 	}
 	if g.Subscribed == nil {
-		return model.Maybe[model.Instant]{} // The group has not been described yet.
+		return model.Maybe[model.Instant]{} // The topics that the members subscribe to are not known yet.
 	}
 	return p.firstExpiry(commits, g.Subscribed, Commit.observedTime)
 }

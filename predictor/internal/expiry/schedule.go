@@ -2,7 +2,7 @@ package expiry
 
 import "kafka-retention-exporter/model"
 
-// Schedule predicts when each single offset of one group expires.
+// Schedule predicts the expiry of one group's committed offsets, separately for each partition.
 type Schedule struct {
 	policy policy
 	group  *group
@@ -32,14 +32,16 @@ func (s *Schedule) EarliestExpiry(c Commit, seenAt model.Instant) (at model.Mayb
 	case s.policy.retention == 0:
 		return at, false
 	}
-	c.inferred = false // An inferred commit time is good enough as a lower bound.
+	// policy.expires ignores a commit time that was inferred from a checkpoint or a list of groups. Such a time is
+	// still a valid lower bound, so the mark is cleared on this copy of the commit.
+	c.inferred = false
 	leftAfter, leftBy := s.lastMemberLeft()
 	at = s.policy.expires(&g.listed, leftAfter, []Commit{c})
 	if !s.outlasted(at, seenAt) {
 		return at, false
 	}
-	// The offset has outlasted its earliest expiry. Only outlasting its latest possible expiry proves that its
-	// retention period was restarted.
+	// The offset still existed after its earliest possible expiry. That proves a restart of its retention period only
+	// if it also outlasted its latest possible expiry, so repeat the test with the latest possible commit time.
 	c.after = model.MaybeOf(c.after.Or(0).Add(c.spread), c.after.IsKnown())
 	latest := s.policy.expires(&g.listed, model.MaybeOf(leftBy, leftAfter.IsKnown()), []Commit{c})
 	if s.outlasted(latest, seenAt) {
@@ -63,10 +65,11 @@ func (s *Schedule) lastMemberLeft() (after model.Maybe[model.Instant], by model.
 // the offset should have expired by seenAt even on that assumption.
 func (s *Schedule) ExpiryIfRenewed(seenAt model.Instant) model.Maybe[model.Instant] {
 	g, retention := s.group, s.policy.retention
-	// The consumer's last commit was made between from and until.
+	// from and until are the lower and the upper bound on the time of the consumer's last commit.
 	from, known := s.newest.after.Get()
 	until := from.Add(s.newest.spread)
 	if lastMembersAt, ok := g.lastMembersAt.Get(); ok {
+		// linger is how long a member may have stayed in the group after its last commit.
 		linger := min(maxLinger, retention/lingerDivisor)
 		from = max(from, lastMembersAt.Add(-linger))
 		until = max(until, lastMembersAt, g.emptiedAt)

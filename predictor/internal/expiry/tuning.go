@@ -19,7 +19,7 @@ const clockSkew = model.Millis(10_000)
 // default of seven days, that covers a wrong time zone.
 const producerClockDivisor = 10
 
-// maxSpread caps the uncertainty of a commit time at 2^40 ms, which is 35 years.
+// The uncertainty of a commit time is stored as a power of two. maxSpread caps it at 2^40 ms, which is 35 years.
 const maxSpread = 40
 
 // missedChecks is how many of the coordinator's expiry checks an offset must survive to prove that it was not due.

@@ -15,7 +15,8 @@ import (
 // A nil *Appends stands for a log that is not compacted or not tracked. Update creates the value, extends it at each
 // poll, and starts over if the clock was set back. There are always between two and maxAppends ranges.
 type Appends struct {
-	// ranges are in ascending order. The last range begins at the high watermark and has the time of its last read.
+	// ranges are runs of offsets with a lower bound on their append time, in ascending order. The last range holds no
+	// offsets yet: it begins at the high watermark, and its time is when that was last read.
 	ranges []arrivalRange
 	// retentions are the earlier, lower values of delete.retention.ms, followed by the current value. Both the values
 	// and their times ascend.
@@ -28,8 +29,8 @@ type deleteRetention struct {
 	until  model.Instant
 }
 
-// Update adds the latest poll of l and returns the Appends to keep, which is nil if the log is not compacted.
-// The receiver may be nil.
+// Update records when the offsets that the latest poll of l has shown were appended. The caller must replace the
+// receiver, which may be nil, with the result. The result is nil if the log is not compacted.
 func (a *Appends) Update(l *Log) *Appends {
 	if !l.HasSettings() || !l.HasEnd() {
 		return a
@@ -47,7 +48,9 @@ func (a *Appends) Update(l *Log) *Appends {
 	}
 	a.observeDeleteRetention(deleteRetentionMs, readAt)
 
-	previous := a.lastRange() // The last range only marks the previous high watermark, and is replaced.
+	// The last range holds only the previous high watermark and its read time. It is removed here, and a range for the
+	// new high watermark is appended below.
+	previous := a.lastRange()
 	a.ranges = a.ranges[:len(a.ranges)-1]
 	if end < previous.from { // The log was truncated.
 		a.ranges = a.ranges[:max(1, a.countRangesUpTo(end-1))]
@@ -65,9 +68,10 @@ func (a *Appends) Update(l *Log) *Appends {
 
 func (a *Appends) lastRange() arrivalRange { return a.ranges[len(a.ranges)-1] }
 
-// addRanges dates the offsets between the previous high watermark and end, which was read at readAt. Ranges begin at
-// least resolution apart. After a long gap between two polls the offsets are spread evenly over the gap; otherwise a
-// group that kept up would seem to be behind by the whole gap.
+// addRanges estimates when the offsets from the previous high watermark (previous.from, read at previous.after) up to
+// end (read at readAt) were appended. It adds ranges whose times are at least resolution apart. After a long gap
+// between two polls the offsets are spread evenly over the gap; otherwise a group that kept up would seem to be behind
+// by the whole gap.
 func (a *Appends) addRanges(previous arrivalRange, end model.Offset, readAt model.Instant, resolution model.Millis) {
 	gap := readAt.Sub(previous.after)
 	steps := min(max(1, gap/resolution), maxAppends)
@@ -85,19 +89,22 @@ func (a *Appends) addRanges(previous arrivalRange, end model.Offset, readAt mode
 	}
 }
 
-// observeDeleteRetention records the value that delete.retention.ms has at a poll. Of the earlier values, only the
-// lower ones are kept.
+// observeDeleteRetention records that delete.retention.ms is length at the poll at. Earlier values that are not lower
+// are dropped, because only the lowest value since a given time is ever asked for.
 func (a *Appends) observeDeleteRetention(length model.Millis, at model.Instant) {
 	if n := len(a.retentions); n > 0 {
 		previous := &a.retentions[n-1]
 		appliedAtLastPoll := previous.until == a.lastRange().after
 		if appliedAtLastPoll && previous.length < length {
-			previous.until = at // The value was raised since the last poll, perhaps only just now.
+			// delete.retention.ms was raised since the last poll, so the old value may have applied until now.
+			previous.until = at
 		}
 	}
 	a.retentions = slices.DeleteFunc(a.retentions, func(r deleteRetention) bool { return r.length >= length })
 	a.retentions = append(a.retentions, deleteRetention{length, at})
-	if len(a.retentions) > maxDeleteRetentions { // The two oldest values merge into the lower one.
+	// If too many values of delete.retention.ms are kept, the oldest one, which is the lowest, takes over the period of
+	// the second oldest.
+	if len(a.retentions) > maxDeleteRetentions {
 		a.retentions[0].until = a.retentions[1].until
 		a.retentions = slices.Delete(a.retentions, 1, 2)
 	}
@@ -135,12 +142,13 @@ func (a *Appends) countRangesUpTo(o model.Offset) int {
 	return sort.Search(len(a.ranges), func(i int) bool { return a.ranges[i].from > o })
 }
 
-// AppendedAfter returns an instant shortly before offset o was appended, or the time of the first poll if o is older.
+// AppendedAfter returns an instant shortly before offset o was appended. If o was already in the log at the first poll,
+// it returns the time of that poll.
 func (a *Appends) AppendedAfter(o model.Offset) model.Instant {
 	return a.ranges[max(0, a.countRangesUpTo(o)-1)].after
 }
 
-// Save writes the append times and the values of delete.retention.ms to a checkpoint.
+// Save writes the append times to c.Appends, and the values of delete.retention.ms to c.Horizons.
 func (a *Appends) Save(c *checkpoint.Partition) {
 	for _, r := range a.ranges {
 		c.Appends = append(c.Appends, [2]int64{int64(r.from), int64(r.after)})
@@ -150,7 +158,8 @@ func (a *Appends) Save(c *checkpoint.Partition) {
 	}
 }
 
-// RestoreAppends reads what Appends.Save wrote. It returns nil if the checkpoint has too few or too many ranges.
+// RestoreAppends reads the append times from c.Appends, and the values of delete.retention.ms from c.Horizons. It
+// returns nil if the number of append times is not one that Appends.Save can have written.
 func RestoreAppends(c *checkpoint.Partition) *Appends {
 	if len(c.Appends) < 2 || len(c.Appends) > maxAppends {
 		return nil

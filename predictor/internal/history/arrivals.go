@@ -17,20 +17,22 @@ import (
 // the arrival of its offsets.
 type Arrivals struct {
 	ranges []arrivalRange // The ranges ascend in both offset and time.
-	end    model.Offset   // The last range ends before this offset.
+	end    model.Offset   // Arrival times have been recorded up to this offset, exclusive.
 }
 
-// arrivalRange is a run of offsets that begins at from, ends where the next range begins, and arrived after a time.
+// arrivalRange is a run of offsets from the offset in its field from up to the start of the next range. Its field after
+// is a lower bound on when those offsets were appended.
 type arrivalRange struct {
 	from  model.Offset
 	after model.Instant
 }
 
-// ArrivalResolution returns how precisely arrival times are kept.
+// ArrivalResolution returns the precision with which the arrival times of records without timestamps are kept.
 func ArrivalResolution(l *Log) model.Millis { return l.Settings().RetentionMs / arrivalsPerRetention }
 
-// Update adds the latest poll of l and returns the Arrivals to keep, which is nil if the log does not need any.
-// oldest is the result of the lookup of the oldest record's timestamp. The receiver may be nil.
+// Update records when the offsets that the latest poll of l has shown arrived. The caller must replace the receiver,
+// which may be nil, with the result. The result is nil unless retention can delete from the log and its records seem to
+// have no timestamps. oldest is the result of the lookup of the oldest record's timestamp.
 func (a *Arrivals) Update(l *Log, oldest model.Read[model.Stamped]) *Arrivals {
 	record, lookedUp := oldest.Get()
 	if record.Found {
@@ -38,7 +40,9 @@ func (a *Arrivals) Update(l *Log, oldest model.Read[model.Stamped]) *Arrivals {
 	}
 	if a == nil {
 		_, hasTimestamps := l.times.FirstPoint()
-		awaitsLookup := l.Settings().Tiered && !lookedUp // A tiered log gets this lookup only when a group lags.
+		// On a tiered log the oldest record is looked up only when a group lags. Until then, having no known timestamp
+		// does not show that the records lack them.
+		awaitsLookup := l.Settings().Tiered && !lookedUp
 		if hasTimestamps || awaitsLookup || !l.Deletable() {
 			return nil
 		}
@@ -46,17 +50,20 @@ func (a *Arrivals) Update(l *Log, oldest model.Read[model.Stamped]) *Arrivals {
 	}
 	a.extend(l)
 	a.ranges = slices.Delete(a.ranges, 0, max(0, a.index(l.Start())))
-	if extra := len(a.ranges) - maxArrivals; extra > 0 { // The oldest range absorbs the ranges that follow it.
+	// If there are too many ranges, those after the oldest are dropped, so their offsets get the oldest range's time.
+	if extra := len(a.ranges) - maxArrivals; extra > 0 {
 		a.ranges = slices.Delete(a.ranges, 1, 1+extra)
 	}
 	return a
 }
 
-// extend dates the offsets by which the high watermark has risen beyond the last range.
+// extend records arrival times for the offsets from a.end up to the high watermark. Each rise of the high watermark
+// gets the time of the last poll before it, or joins the previous range if that is less than ArrivalResolution older.
 func (a *Arrivals) extend(l *Log) {
 	_, firstEnd, _ := l.ends.First()
 	a.end = max(a.end, model.Offset(firstEnd))
 	for {
+		// nextEnd is the first polled high watermark above a.end.
 		_, nextEnd, rose := l.ends.Around(int64(a.end))
 		if !rose {
 			return
@@ -74,7 +81,8 @@ func (a *Arrivals) index(o model.Offset) int {
 	return sort.Search(len(a.ranges), func(i int) bool { return a.ranges[i].from > o }) - 1
 }
 
-// ArrivedAfter returns an instant shortly before offset o arrived. ok is false if o arrived before the first poll.
+// ArrivedAfter returns an instant shortly before offset o was appended. ok is false if o is below the offsets whose
+// arrival is recorded, as when it was already in the log at the first poll.
 func (a *Arrivals) ArrivedAfter(o model.Offset) (at model.Instant, ok bool) {
 	if i := a.index(o); i >= 0 {
 		return a.ranges[i].after, true

@@ -12,9 +12,11 @@ import (
 func (l *Log) TimestampDelay() model.Millis { return l.delay }
 
 // UpdateTimestampDelay recomputes how far the timestamps of new records trail their arrival. It keeps the old value
-// unless the log has grown and a lookup has given an upper bound on its largest timestamp.
+// unless the log has grown and a lookup has given an upper bound on its largest timestamp. A delay of up to
+// minDelayPolls poll intervals counts as 0.
 func (l *Log) UpdateTimestampDelay() {
-	arrivedAt, grew := l.ends.Rose()
+	arrivedAt, grew := l.ends.Rose() // arrivedAt is the last poll that saw the high watermark rise.
+	// below is an exclusive upper bound on the log's largest timestamp.
 	_, below := l.times.Newest(l.End() - 1)
 	if !grew || !below.IsKnown() {
 		return
@@ -26,8 +28,8 @@ func (l *Log) UpdateTimestampDelay() {
 }
 
 // Idle reports whether no more records are expected on a log. Expecting records postpones the predicted expiry of the
-// active segment, so it needs evidence: polls have seen the log grow twice, or once with a current timestamp. At the
-// first poll, the newest timestamp alone decides.
+// active segment, so it needs evidence: the high watermark has risen recently, and either it has risen at least twice
+// or the largest timestamp is recent. At the first poll, the largest timestamp alone decides.
 func Idle(l *Log, now model.Instant) bool {
 	timeout := idlePolls * l.poll
 	_, grew := l.ends.Rose()
@@ -38,7 +40,7 @@ func Idle(l *Log, now model.Instant) bool {
 	if l.ends.Idle(now, timeout) {
 		return true
 	}
-	if _, grewTwice := l.ends.Every(); grewTwice {
+	if _, grewTwice := l.ends.Every(); grewTwice { // Every gives the usual time between rises of the high watermark.
 		return false
 	}
 	newest, ok := newestIfLive(l, now)
@@ -52,24 +54,27 @@ func ExpiresBetweenAppends(l *Log) bool {
 		return false
 	}
 	if retentionMs == 0 || l.delay > retentionMs {
-		return true // The records have already expired when they arrive.
+		return true // retention.ms is 0, or new records are backdated by more than it, so they expire on arrival.
 	}
 	appendInterval, _ := l.ends.Every()
 	return appendInterval > max(retentionMs, idlePolls*l.poll)
 }
 
-// LargestTimestamp estimates the largest timestamp in the log. For an idle log it returns the largest timestamp that a
-// lookup has found, so that an unfinished search never makes a forecast late.
+// LargestTimestamp estimates the largest timestamp in the log. For a log that gets no more records it returns the
+// largest timestamp that a lookup has found. That is a lower bound, so the predicted deletion is never too late.
 func LargestTimestamp(l *Log, now model.Instant) (model.Instant, bool) {
+	// found and below are the lower and the upper bound on the log's largest timestamp.
 	if found, below := l.times.Newest(l.End() - 1); below.IsKnown() && l.ends.Span() > 0 && Idle(l, now) {
 		return found.Get()
 	}
 	return newestIfLive(l, now)
 }
 
-// newestIfLive estimates the largest timestamp of a log that may still be written to: the latest timestamp that the
-// lookup results allow or, if they give no upper bound, the last arrival. It returns false if no timestamp is known.
+// newestIfLive estimates the largest timestamp of a log that may still be written to. It uses the upper bound that
+// timestamp lookups have given, capped at now. Without such a bound it uses the time at which the log last grew, less
+// the delay by which its timestamps trail their arrival. It returns false if no timestamp is known.
 func newestIfLive(l *Log, now model.Instant) (model.Instant, bool) {
+	// at <= the log's largest timestamp < below.
 	at, below := l.times.Newest(l.End() - 1)
 	found, ok := at.Get()
 	if !ok || !l.HasEnd() {
@@ -103,7 +108,7 @@ func OldestDated(l *Log, now model.Instant) (model.Stamped, bool) {
 }
 
 // Lookback returns how much of a log's past matters for forecasts. That is retention.ms or, if there is no such limit,
-// the time that the log's records cover.
+// the time from the oldest known record to the newest known record or the first poll, whichever is later.
 func Lookback(l *Log) model.Millis {
 	if retentionMs, timed := l.Settings().TimeLimit(); timed {
 		return min(retentionMs, retention.MaxSpan)
@@ -151,7 +156,8 @@ func (l *Log) ExpectedEnd(at model.Instant) model.Offset {
 	return l.End() + model.Offset(rate*float64(max(0, at.Sub(l.endAt))))
 }
 
-// Rate returns a counter's growth per millisecond: the rate of an ongoing surge, or else the mean over the window.
+// Rate returns a counter's growth per millisecond. During a surge, which is growth far above anything in the counter's
+// history, that is the rate of the surge. Otherwise it is the mean over the window.
 func Rate(g *model.Growth, window model.Millis) (perMs float64, ok bool) {
 	if rate, ok := g.Surge(); ok {
 		return rate, true
@@ -164,7 +170,8 @@ func Rate(g *model.Growth, window model.Millis) (perMs float64, ok bool) {
 func PriorByteRate(l *Log, now model.Instant) model.Maybe[float64] {
 	size, sized := l.bytes.Size()
 	first, dated := OldestDated(l, now)
-	if !sized { // A new leader has not reported its size yet.
+	// If there is no current read of the size, as after a change of leader, estimate it from earlier reads.
+	if !sized {
 		size.Bytes, sized = l.BytesFrom(first.Offset)
 	}
 	return model.MaybeOf(float64(size.Bytes)/float64(now.Sub(first.Stamp)), sized && dated && size.Bytes > 0)
@@ -178,8 +185,8 @@ func PriorOffsetRate(l *Log, now model.Instant) model.Maybe[float64] {
 	return model.MaybeOf(float64(offsets)/float64(now.Sub(oldest.Stamp)), dated && offsets > 0)
 }
 
-// LongRunByteRate returns the mean bytes per millisecond over all records in the log. If the polls reach further back
-// than the oldest record, it returns the rate that they measured within RateWindow instead.
+// LongRunByteRate returns the mean bytes per millisecond at which the records now in the log were written. If polling
+// began before the oldest of them was written, it returns the rate that polls measured within RateWindow instead.
 func LongRunByteRate(l *Log) (perMs float64, ok bool) {
 	_, sizeReadAt, hasSize := l.volume.Last()
 	oldest, dated := OldestDated(l, sizeReadAt)
@@ -209,12 +216,13 @@ func Lifetime(l *Log, now model.Instant) model.Maybe[model.Millis] {
 	return model.MaybeOf(retentionMs, timed)
 }
 
-// TimeScale returns the base of the timeouts that scale with retention: how long a record is kept, or a day if that
-// is unknown or unlimited.
+// TimeScale returns how long the log keeps a record, or a day if that is unknown or unlimited. Callers derive timeouts
+// from it, so that these are shorter on a topic with a short retention.
 func TimeScale(l *Log, now model.Instant) model.Millis { return Lifetime(l, now).Or(retention.Day) }
 
 // WrittenBefore returns the largest known timestamp of a record below offset o.
 func (l *Log) WrittenBefore(o model.Offset) model.Maybe[model.Instant] {
+	// Protector returns the last record at or before the given offset whose timestamp a lookup has found.
 	r, ok := l.times.Protector(o - 1)
 	return model.MaybeOf(r.Stamp, ok && r.Offset < o)
 }

@@ -11,11 +11,11 @@ import (
 // Log is the observed history of one partition. Only package logstate and the results of timestamp lookups modify it.
 //
 // The settings, the log start offset and the high watermark are each unknown until a poll has read them; the settings
-// can become unknown again. Polls and lookups then add points to the curves. A high watermark below the previous one
-// means that the log was truncated, and empties all curves, so that they never describe records that were replaced.
+// can become unknown again. Polls and lookups add timestamps and sizes. A high watermark below the previous one
+// means that the log was truncated, and drops all of those, so that they never describe records that were replaced.
 type Log struct {
 	poll             model.Millis    // This is the poll interval.
-	settings         *model.Settings // Partitions share equal settings. The pointer is nil if they are unknown.
+	settings         *model.Settings // The topic's settings are nil if unknown. Other partitions may share the pointer.
 	start, end       model.Offset    // The log start offset and the high watermark are 0 until they are read.
 	startAt, endAt   model.Instant   // These are the times at which start and end were read.
 	hasStart, hasEnd bool
@@ -23,7 +23,7 @@ type Log struct {
 	bytes            model.ByteCurve // bytes maps an offset to the bytes appended before that offset.
 	ends             model.Growth    // ends is the high watermark over time.
 	volume           model.Growth    // volume is the total of appended bytes over time.
-	delay            model.Millis    // The timestamps of new records trail their arrival by this time.
+	delay            model.Millis    // The timestamps of new records are this much older than their arrival.
 }
 
 // New returns an empty history for the given poll interval.
@@ -106,7 +106,7 @@ func (l *Log) ObserveEnd(r model.Read[model.Offset]) {
 	l.ends.Add(l.endAt, int64(end))
 }
 
-// ForgetPollHistory drops the history of the high watermark and of the appended bytes, which are dated by poll times.
+// ForgetPollHistory drops the two time series that polls have recorded: the high watermark and the appended bytes.
 func (l *Log) ForgetPollHistory() { l.ends, l.volume = model.Growth{}, model.Growth{} }
 
 // Unread returns the number of offsets in the log from o on.
@@ -114,7 +114,7 @@ func (l *Log) Unread(o model.Offset) model.Maybe[model.Offset] {
 	return model.MaybeOf(max(0, l.End()-max(o, l.Start())), l.HasOffsets())
 }
 
-// BytesFrom returns the bytes from offset o to the end of the log at the last size read.
+// BytesFrom estimates the bytes from offset o to where the log ended when its size was last read.
 func (l *Log) BytesFrom(o model.Offset) (n model.Bytes, ok bool) {
 	total, sized := l.bytes.Total()
 	below, known := l.bytes.At(o)
@@ -155,8 +155,9 @@ func (l *Log) Restore(c *checkpoint.Partition) {
 	l.bytes.Resume(c.Bytes)
 }
 
-// KeepSavedSize uses the size from the checkpoint as the latest size, if no poll has read a size since the restart.
-// That size is dated by when the log reached the offset at which it was measured, or else by savedAt.
+// KeepSavedSize starts the time series of appended bytes (l.volume) with the total from the restored checkpoint, unless
+// a poll has read the log's size since the restart. The time of that sample is when the high watermark reached the
+// offset at which the size was measured, or savedAt if that time is unknown.
 func (l *Log) KeepSavedSize(savedAt model.Instant) {
 	total, sized := l.bytes.Total()
 	if _, _, read := l.volume.Last(); read || !sized {

@@ -4,16 +4,17 @@ const (
 	// idlePolls is the number of polls without a new record after which a log is idle. Polling cannot measure shorter
 	// pauses.
 	idlePolls = 3
-	// minDelayPolls is the number of poll intervals by which timestamps may trail the poll that first sees their
-	// records without counting as backdated.
+	// A record counts as backdated only if its timestamp is more than minDelayPolls poll intervals older than the poll
+	// that first sees the record.
 	minDelayPolls = 3
 
-	// A usual rate is the mean over retention.ms / rateWindowDivisor. The window is at least minRateWindowPolls poll
-	// intervals long, to smooth out batches.
+	// A log's usual produce rate is its mean over the last retention.ms / rateWindowDivisor. That window is at least
+	// minRateWindowPolls poll intervals long, to smooth out batches.
 	rateWindowDivisor  = 4
 	minRateWindowPolls = 8
 
-	// Arrival times are kept to within retention.ms / arrivalsPerRetention, which is under 1 % of the retention.
+	// For records without timestamps, the time of arrival is kept to within retention.ms / arrivalsPerRetention, which
+	// is under 1 % of the retention.
 	arrivalsPerRetention = 128
 	// maxArrivals limits the number of arrival times for one log. They cover three times retention.ms, because a long
 	// segment keeps records beyond their retention.
@@ -27,5 +28,5 @@ const (
 	maxAppends               = 64
 )
 
-// maxDeleteRetentions is how many values of delete.retention.ms are kept for a log.
+// maxDeleteRetentions is how many successive values of a topic's delete.retention.ms are remembered for one log.
 const maxDeleteRetentions = 4

@@ -9,20 +9,24 @@ import (
 
 // Advance is a rise of the log start offset, with the evidence on what caused it.
 type Advance struct {
-	To           model.Offset               // To is the new log start offset.
-	After, Until model.Instant              // The log start offset rose between these two times.
-	Check        model.Maybe[model.Instant] // Check is the retention check between those times, on the broker's clock.
-	ByRetention  bool                       // Retention explains the rise. Otherwise it was probably DeleteRecords.
-	AtSizeLimit  bool                       // The log had reached retention.bytes.
-	NearBase     bool                       // The new log start may be a segment's base offset, as far as estimates show.
-	AtBase       bool                       // The new log start is exactly the estimated base offset of a segment.
-	Emptied      bool                       // The new log start is the high watermark.
+	To           model.Offset  // To is the new log start offset.
+	After, Until model.Instant // The log start offset rose between these two times.
+	// Check is when the broker ran the retention check that may have raised the log start offset, on the broker's
+	// clock. It is unknown unless exactly one check is known to have run between After and Until.
+	Check       model.Maybe[model.Instant]
+	ByRetention bool // Retention explains the rise. Otherwise it was probably DeleteRecords.
+	AtSizeLimit bool // The log had reached retention.bytes.
+	NearBase    bool // The new log start is near an estimated segment base, or too few are known.
+	AtBase      bool // The new log start is exactly the estimated base offset of a segment.
+	Emptied     bool // The log is now empty: its start has reached the high watermark.
 }
 
-// wasDue reports whether retention can explain why all records below the log start offset were deleted by the time
-// at, which is on the broker's clock.
+// wasDue reports whether retention can explain the deletion of all records below the log start offset. It can if they
+// may have exceeded retention.ms by one poll interval after at, or if the log is near retention.bytes. at is on the
+// broker's clock.
 func wasDue(l *history.Log, at model.Instant) bool {
 	if retentionMs, timed := l.Settings().TimeLimit(); timed {
+		// newestDeleted is a lower bound on the largest timestamp among the deleted records.
 		newestDeleted, _ := l.Times().Newest(l.Start() - 1)
 		timestamp, known := newestDeleted.Get()
 		if !known || retention.Expiry(timestamp, retentionMs) <= at.Add(l.Poll()) {
@@ -39,12 +43,14 @@ func isFull(l *history.Log) bool {
 	return sized && known && float64(n) >= fullShare*float64(limit)
 }
 
-// deletion describes a deletion by retention between after and until, from which the times of the broker's retention
-// checks are learned. The expiry of the deleted records counts only if retention.bytes cannot have been the cause.
+// deletion describes a deletion by retention that happened between after and until. Package checktime learns from such
+// deletions when the broker runs its retention checks. MinExpiry and MaxExpiry bound when the deleted records exceeded
+// retention.ms. They are valid (Dated) only if both are known and retention.bytes does not apply.
 func deletion(l *history.Log, after, until model.Instant) checktime.Deletion {
 	retentionMs, timed := l.Settings().TimeLimit()
 	onlyTimed := timed && !retention.Sized(l.Settings())
-	atLeast, below := l.Times().Newest(l.Start() - 1) // These bound the largest timestamp that was deleted.
+	// atLeast <= the largest timestamp among the deleted records < below.
+	atLeast, below := l.Times().Newest(l.Start() - 1)
 	return checktime.Deletion{
 		After:     after,
 		Until:     until,

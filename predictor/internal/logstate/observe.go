@@ -32,13 +32,15 @@ func (p *Partition) Observe(s *model.Snapshot, f *model.Partition, timings check
 	l := &p.log
 	savedAt, _ := l.EndRead().At() // Just after Restore, the last read of the high watermark has the checkpoint's time.
 	p.observeLeader(f)
-	leader := p.leader.ID.Or(f.Leader) // While the partition has no leader, this is the last one.
+	leader := p.leader.ID.Or(f.Leader) // While the partition has no leader, its last known leader is used.
 	broker := brokerOf(s, f, leader)
 	p.observeSettings(cache.resolve(s.Topics[f.Key.Topic], f.Leader, broker, l.Settings()), s.At)
 
 	set := l.Settings()
 	plain := l.HasSettings() && hasPlainRetention(set)
 	p.checks = checktime.Checks{Interval: retention.CheckInterval(broker, set)}
+	// The timing of a broker's retention checks is used only if they alone delete the topic's records. set.Nominal
+	// means that Apache Kafka's retention rules are not known to apply, so even the check interval is unknown.
 	if plain {
 		p.checks.Timing = timings.Of(leader)
 	} else if set.Nominal {
@@ -66,13 +68,14 @@ func (p *Partition) Observe(s *model.Snapshot, f *model.Partition, timings check
 		p.segments.ObserveFiles(files.Segments)
 	}
 	if advance != nil && !advance.AtSizeLimit {
-		advance.AtSizeLimit = isFull(l) // The size that this poll has read may show what the previous size did not.
+		// The rise of the log start was judged with the previous poll's size. Test again with the size just read.
+		advance.AtSizeLimit = isFull(l)
 	}
 	return advance
 }
 
 // hasPlainRetention reports whether a topic loses records only through Apache Kafka's periodic check of its local
-// segments: it is not compacted, not tiered, and not on a broker with other retention rules.
+// segments: it is not compacted, not tiered, and not on a broker that may have other retention rules (Nominal).
 func hasPlainRetention(set *model.Settings) bool {
 	return !set.Policy.Compacts() && !set.Tiered && !set.Nominal
 }
@@ -82,15 +85,18 @@ func hasPlainRetention(set *model.Settings) bool {
 func (p *Partition) observeOffsets(s *model.Snapshot, f *model.Partition) (advance *Advance) {
 	start, hasStart := f.LogStart.FreshSince(s.Started)
 	end, hasEnd := f.End.FreshSince(s.Started)
-	if hasStart && hasEnd && start > end { // Different leaders have responded, so neither offset is used.
+	// A log start above the high watermark means that the two came from different leaders, so neither is used.
+	if hasStart && hasEnd && start > end {
 		hasStart, hasEnd = false, false
 	}
-	if p.leaderChanged && hasStart { // The new leader has returned its log start offset.
+	// The previous leader's segment boundaries are dropped once the new leader has returned its log start offset.
+	if p.leaderChanged && hasStart {
 		p.forgetReplica()
 	}
 	if stable, ok := f.LastStable.FreshSince(s.Started); ok {
 		p.stable = stable
-		// The comparison is with the previous poll's high watermark, so that the usual short transactions do not count.
+		// p.log.End() is still the previous poll's high watermark. So a transaction counts as open only if it has held
+		// back the last stable offset since that poll, and the usual short transactions do not count.
 		p.inTransaction = stable < p.log.End()
 	}
 	if hasEnd {
@@ -113,13 +119,15 @@ func (p *Partition) Learn(s *model.Snapshot, a model.TimeAnswer) {
 	}
 	p.log.UpdateTimestampDelay()
 	p.segments.Extend(&p.log, s.At)
+	// While lookups of the log's past are deferred or being made up for, a result may reveal a higher peak rate.
 	if p.lookups.Deferred() {
 		p.peak.ObserveTimestamps(&p.log)
 	}
 }
 
-// PlanFloorLookups plans the timestamp lookups that tighten the earliest possible deletion time of each committed
-// offset. None are needed if the leader's segment files were read. The iterator is scratch memory and is overwritten.
+// PlanFloorLookups plans the timestamp lookups that tighten the floor of each committed offset, which is the earliest
+// time at which retention can delete it. None are needed if the leader's segment files were read. The iterator is
+// scratch memory and is overwritten.
 func (p *Partition) PlanFloorLookups(it *bounds.Iterator) {
 	if p.leader.Files == nil {
 		it.Reset(&p.log, &p.segments, &p.bounds)
@@ -140,6 +148,8 @@ func brokerOf(s *model.Snapshot, f *model.Partition, leader model.BrokerID) mode
 	return b
 }
 
+// observeLeader records the partition's leader and leader epoch. Replicas roll their segments at different offsets, so
+// a change of leader invalidates p.bounds, the bounds on the segments' base offsets.
 func (p *Partition) observeLeader(f *model.Partition) {
 	if !f.LeaderKnown {
 		return
@@ -149,7 +159,8 @@ func (p *Partition) observeLeader(f *model.Partition) {
 		p.leaderChanged = true
 		p.bounds.Invalidate()
 	}
-	// If an epoch was skipped, another broker may have led in between.
+	// Record that the leader may have been a follower until now. That is also possible for an unchanged leader if a
+	// leader epoch was skipped, because another broker may have led in between.
 	if len(f.Replicas) > 1 && (changed || f.LeaderEpoch > p.leader.Epoch+1) {
 		p.bounds.ObserveElection()
 	}
@@ -160,7 +171,7 @@ func (p *Partition) observeLeader(f *model.Partition) {
 // the same records, so the history of the traffic is kept.
 func (p *Partition) forgetReplica() {
 	p.leaderChanged = false
-	p.log.Bytes().Move()
+	p.log.Bytes().Move() // Later sizes may come from another replica.
 	p.segments.ChangeReplica()
 	p.bounds.Invalidate()
 }
@@ -175,7 +186,9 @@ func (p *Partition) observeSettings(set *model.Settings, at model.Instant) {
 	if !hadSettings {
 		return
 	}
-	if !retention.Sized(old) { // If retention.bytes has just been set, the peak traffic is needed from this poll on.
+	// The peak produce rate matters only under retention.bytes. In case that limit has just been set, bring the peak up
+	// to date from the known record timestamps.
+	if !retention.Sized(old) {
 		p.peak.ObserveTimestamps(&p.log)
 	}
 	if set == nil {
@@ -207,15 +220,19 @@ func (p *Partition) observeStart(r model.Read[model.Offset], now model.Instant) 
 	if !hadStart || l.Start() != oldStart {
 		p.startSince, _ = r.At()
 	}
+	// The estimate of the segments' base offsets starts over if there is none yet, or if the log start has fallen.
 	restartEstimate := !hadStart || len(p.Bases().All()) == 0 || l.Start() < oldStart
 	if hadStart && l.Start() > oldStart {
 		due := !restartEstimate && wasDue(l, p.checks.BrokerTime(p.startSince))
+		// Retention deletes whole segments at a periodic check. So this deletion shows when the broker runs its checks,
+		// and the new log start is a true base offset against which the estimates can be tested.
 		if due {
 			p.checks.Observe(deletion(l, previousReadAt, p.startSince))
 			p.bounds.Validate(l, &p.segments)
 			p.compacted.ObserveAdvance(l, now)
 		}
-		emptied := l.Start() >= l.End() // The start of an empty log says nothing about segment boundaries.
+		// If the log was emptied, its new start is just the high watermark, and says nothing about segment sizes.
+		emptied := l.Start() >= l.End()
 		advance = &Advance{
 			To:          l.Start(),
 			After:       previousReadAt,
@@ -239,7 +256,8 @@ func (p *Partition) observeStart(r model.Read[model.Offset], now model.Instant) 
 	return advance
 }
 
-// observeSize records the log's size, if the poll that started at polled has read it, and updates the traffic estimates.
+// observeSize records the log's size and updates the estimates of its traffic. It ignores a size that was read before
+// polled, the start of the current poll.
 func (p *Partition) observeSize(f *model.Partition, polled model.Instant) {
 	l := &p.log
 	size, fresh := f.Size.FreshSince(polled)
@@ -247,13 +265,15 @@ func (p *Partition) observeSize(f *model.Partition, polled model.Instant) {
 	switch {
 	case !l.Settings().Tiered:
 		p.remote = nil
-	case hasRemote && size.Still: // The log start offset did not move while the size was read.
+	// The broker has reported the size in object storage, and the log start did not move during that read (Still).
+	case hasRemote && size.Still:
 		if p.remote == nil {
 			p.remote = &remoteSize{}
-			l.Bytes().Move() // Earlier sizes were only local, so the difference from them must not count as traffic.
+			// Earlier sizes omitted the remote segments. Move keeps the jump in size from counting as appended bytes.
+			l.Bytes().Move()
 		}
 		size.Bytes = p.remote.estimateTotal(size, remoteBytes)
-	default: // The size covers only the local segments, which begin at the local log start offset.
+	default: // This tiered log's size covers only its local segments, which begin at the local log start offset.
 		localStart, freshLocalStart := f.LocalLogStart.FreshSince(polled)
 		size.LogStart = max(size.LogStart, localStart)
 		fresh = fresh && freshLocalStart
@@ -288,14 +308,17 @@ func (p *Partition) observeOldest(r model.Read[model.Stamped]) {
 	}
 	p.log.Times().LearnOldest(oldest)
 	p.segments.ObserveOldest(&p.log)
-	if p.log.Settings().Policy.Compacts() { // The log cleaner has removed every record below the oldest one.
+	// In a compacted log the oldest record may lie above the log start, because the cleaner has removed those before
+	// it.
+	if p.log.Settings().Policy.Compacts() {
 		p.compacted = p.compacted.WithOldest(oldest)
 		p.log.Times().Trim(oldest.Offset)
 	}
 }
 
-// leaderFiles returns the segment files of the partition's leader, or nil unless this poll has read them. Files that
-// disagree with the broker's responses are only a copy of the log, and are not returned.
+// leaderFiles returns the leader's segment files, as read from a local log directory. It returns nil if this poll has
+// not read them. It also returns nil if they have another topic id or disagree with the broker's responses (Differs),
+// because they are then not the log that the broker is serving.
 func leaderFiles(s *model.Snapshot, f *model.Partition) *model.LocalReplica {
 	broker, ok := s.Local.FreshSince(s.Started)
 	if !ok || !f.LeaderKnown || broker.ID != f.Leader {

@@ -31,7 +31,7 @@ import (
 // components.
 type Partition struct {
 	id       model.TopicID
-	previous *DeletedLog // The previous log of this name is nil unless the topic was re-created.
+	previous *DeletedLog // If the topic was re-created, this is its log from before. Otherwise it is nil.
 	leader   Leader
 	// leaderChanged is true from a change of leader until the new leader has returned its log start offset. Meanwhile
 	// the previous leader's segments remain the estimate.
@@ -42,7 +42,7 @@ type Partition struct {
 	checks        checktime.Checks
 	// The log start offset has had its present value from startSince until at least startAsOf.
 	startSince, startAsOf model.Instant
-	settingsSince         model.Instant // The present settings were first seen at this time.
+	settingsSince         model.Instant // The topic's present settings were first seen at this time.
 
 	log       history.Log
 	arrivals  *history.Arrivals
@@ -91,14 +91,14 @@ func (p *Partition) Leader() Leader { return p.leader }
 // is not known to follow Apache Kafka's retention rules.
 func (p *Partition) Checks() checktime.Checks { return p.checks }
 
-// StartUnchanged returns the period in which the log start offset has had its present value. If polls have deferred
-// reading that offset, the period includes those polls, on the assumption that it has not moved.
+// StartUnchanged returns the period in which the log start offset has had its present value. A poll may skip reading
+// that offset on purpose, to save requests. The period includes such polls, on the assumption that it has not moved.
 func (p *Partition) StartUnchanged() (since, asOf model.Instant) { return p.startSince, p.startAsOf }
 
-// SettingsSince returns the first poll that showed the present settings.
+// SettingsSince returns the time of the first poll that showed the topic's present settings.
 func (p *Partition) SettingsSince() model.Instant { return p.settingsSince }
 
-// Log returns the observed history.
+// Log returns what polls have read of the partition over time: its settings, offsets, timestamps and sizes.
 func (p *Partition) Log() *history.Log { return &p.log }
 
 // Arrivals returns the times at which the records arrived. It returns nil unless the records lack timestamps.
@@ -124,7 +124,8 @@ func (p *Partition) OpenTransaction() model.Maybe[model.Offset] {
 // Bases returns the estimated base offsets of the log's segments.
 func (p *Partition) Bases() *segments.Bases { return p.segments.Bases() }
 
-// StartIsBase reports whether retention, rather than DeleteRecords, may have set the log start.
+// StartIsBase reports whether the log start offset is believed to be the base offset of a segment. That holds after a
+// deletion by retention, whereas DeleteRecords can move the log start into the middle of a segment.
 func (p *Partition) StartIsBase() bool { return p.segments.StartIsBase() }
 
 // SegmentLength returns the learned or assumed number of offsets in a full segment. It returns false if segment
@@ -150,8 +151,9 @@ func (p *Partition) FloorInputs() floor.Inputs {
 
 // Missing lists the inputs that a partition's forecasts lack.
 type Missing struct {
-	Size       bool // retention.bytes applies, but the log's size is unknown or omits its remote segments.
-	Timestamps bool // retention.ms applies, but the records can only be dated by their arrival.
+	Size bool // retention.bytes applies, but the log's size is unknown or omits its remote segments.
+	// Timestamps is true if retention.ms applies, but the records have no timestamps and only polls can date them.
+	Timestamps bool
 	Rules      bool // A retention limit applies, but the broker's rules for segments and retention checks are unknown.
 }
 
@@ -166,14 +168,16 @@ func (p *Partition) Missing() Missing {
 	return Missing{
 		Size:       retention.Sized(set) && (!sized || p.SizeIsLocal()),
 		Timestamps: p.arrivals != nil && p.leader.Files == nil && retention.Timed(set),
-		Rules:      set.Nominal && retention.Deletes(set),
+		// Nominal means that Apache Kafka's rules for segments and retention checks are not known to apply.
+		Rules: set.Nominal && retention.Deletes(set),
 	}
 }
 
 // SizeIsLocal reports whether the log is tiered and its sizes omit the remote segments.
 func (p *Partition) SizeIsLocal() bool { return p.log.Settings().Tiered && p.remote == nil }
 
-// AwaitsLookups reports whether the timestamp at offset o of a tiered log is still too uncertain for a forecast.
+// AwaitsLookups reports whether the timestamp at offset o of a tiered log is still too uncertain for a forecast. It is
+// false for a log whose records have no timestamps, because p.arrivals dates those without lookups.
 func (p *Partition) AwaitsLookups(o model.Offset, now model.Instant) bool {
 	return p.arrivals == nil && p.lookups.Awaits(&p.log, o, now)
 }
@@ -230,6 +234,7 @@ func (p *Partition) Restore(c *checkpoint.Partition, f *model.Partition) bool {
 	p.leader = Leader{ID: model.Known(c.Leader), Epoch: c.Epoch}
 	p.segments.Restore(c)
 	p.bounds.Restore(c)
+	// c.Base says that the saved log start offset was the base offset of a segment.
 	if start, ok := f.LogStart.Get(); ok && start == c.Start && c.Base {
 		p.log.ObserveStart(model.ReadAt(start, c.At))
 		const knownToBeBase = true // The log start was the base offset of a segment, and has not moved.

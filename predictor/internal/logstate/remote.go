@@ -2,22 +2,24 @@ package logstate
 
 import "kafka-retention-exporter/model"
 
-// remoteSize estimates the size of a whole tiered log from its size in object storage. The remote size grows only when
-// a segment is uploaded. Used as it is, the records that await their upload would seem to have no bytes, and forecasts
-// would be late. So each read that shows an upload renews the bytes per offset, and the reads in between extrapolate.
+// remoteSize estimates the size of a whole tiered log from its size in object storage. That size omits the records that
+// await their upload, which would make forecasts late. So their bytes are estimated from their number of offsets and
+// the mean bytes per offset, which is measured again at each read that shows an upload.
 type remoteSize struct {
-	bytes     model.Bytes  // This is the remote size at the previous read.
+	bytes     model.Bytes  // This is the log's size in object storage at the previous read.
 	start     model.Offset // This is the log start offset at the previous read.
-	uploaded  model.Offset // This is the high watermark at the last read that showed an upload.
-	perOffset float64      // The mean bytes per offset are 0 until object storage holds records.
+	uploaded  model.Offset // This was the high watermark when a segment was last seen to reach object storage.
+	perOffset float64      // This is the mean bytes per offset, or 0 until object storage holds records.
 }
 
-// estimateTotal records a read of the remote size. It returns that size plus an estimate of the bytes that await
-// their upload, or the size on the leader's disk if that is larger.
+// estimateTotal records remote, the size of a tiered log in object storage. It returns that size plus an estimate of
+// the bytes that await their upload, or the size on the leader's disk (size.Bytes) if that is larger.
 func (r *remoteSize) estimateTotal(size model.SizeRead, remote model.Bytes) model.Bytes {
+	// size.EndAfter is the high watermark that was read just after the size.
 	waitingBytes := r.perOffset * float64(max(0, size.EndAfter-r.uploaded))
 	deletedBytes := r.perOffset * float64(max(0, size.LogStart-r.start))
 	addedBytes := float64(remote-r.bytes) + deletedBytes
+	// deletedBytes is only an estimate, so the growth must exceed a margin to count as an upload.
 	sawUpload := addedBytes > minUploadShare*min(waitingBytes, deletedBytes)
 	if sawUpload || r.perOffset == 0 {
 		waitingBytes = 0

@@ -15,13 +15,14 @@ func (c SettingsCache) Trim(topics int) {
 	}
 }
 
-// resolve returns a shared copy of a topic's settings, as the broker lastLeader applies them. leader is the partition's
-// leader in this poll, whose copy of the settings is preferred; lastLeader is the last known one. resolve returns nil
-// if no settings are known, or if access to them is denied and they may have changed unseen. If the settings equal
-// previous, it returns that pointer, which saves hashing them.
+// resolve returns a topic's settings as a pointer that partitions with equal settings share. It prefers the settings
+// that the broker with the id leader has reported. lastLeader is the partition's last known leader, which decides
+// whether Apache Kafka's retention rules apply. resolve returns nil if no settings are known, or if access to them is
+// denied and they may have changed unseen. If the settings equal *previous, it returns previous, to save a map lookup.
 func (c SettingsCache) resolve(topic model.Topic, leader model.BrokerID, lastLeader model.Broker, previous *model.Settings) *model.Settings {
 	set, found := topic.Settings[leader].Get()
-	if !found { // A new leader's settings have not been read yet, so the most cautious ones stand in.
+	// If the leader has not reported the topic's settings yet, use those of the broker with the shortest retention.ms.
+	if !found {
 		set, found = shortestRetention(topic)
 	}
 	if !found || topic.Unreadable {

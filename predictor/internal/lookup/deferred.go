@@ -10,19 +10,20 @@ import (
 	"kafka-retention-exporter/predictor/internal/segments"
 )
 
-// Most lookups map a log, which means that they find its segment boundaries and its past traffic. Under retention.ms
-// alone, a group that is far from a loss needs neither, so these lookups can be deferred. The timestamps at the group's
-// offset and at the log end are enough for its earliest loss time and for the share of retention that it has used.
+// Most ListOffsets lookups by timestamp serve to find a log's segment boundaries and its past traffic. These can be
+// deferred if only retention.ms applies and no group is near a loss. The timestamps at a group's offset and at the log
+// end are then enough to give its earliest possible loss time and the share of retention.ms that its lag has used.
 
-// NextUrgent returns the next timestamp to look up, like Next, but defers the lookups of segment boundaries and past
-// traffic while no unread records are at risk. Nothing is deferred if mapNow is set. round counts the rounds of
-// lookups, so that the useful lookups take turns.
+// NextUrgent returns the next timestamp to look up with ListOffsets, like Next. But unless mapNow is set, it defers the
+// lookups of segment boundaries and past traffic while no unread records are near their deletion. round is the number
+// of the current round of lookups, and rotates the choice among the useful lookups.
 func (p *Planner) NextUrgent(l *history.Log, b *segments.Bases, now model.Instant, round int, mapNow bool) (model.Instant, bool) {
 	if !mapNow && p.mayDefer(l, now) {
 		if !p.hasNext(l, b, now) {
 			p.catchUpLeft = 0
 			return 0, false
 		}
+		// catchUpLeft is how many lookups it will take to make up for the deferred ones. 0 means none are deferred.
 		p.catchUpLeft = catchUpLookups
 		return p.nextEssential(l, b, now, round)
 	}
@@ -39,7 +40,7 @@ func (p *Planner) NextUrgent(l *history.Log, b *segments.Bases, now model.Instan
 }
 
 // mayDefer reports whether the lookups of segment boundaries and past traffic can wait. They cannot on a tiered log,
-// under retention.bytes, or if the slowest group's unread records are at risk.
+// under retention.bytes, or if the record at the lowest committed offset is near its deletion by retention.ms.
 func (p *Planner) mayDefer(l *history.Log, now model.Instant) bool {
 	set := l.Settings()
 	return !set.Tiered && !retention.Sized(set) && !p.slowestIsBehind(l, riskCutoff(l, now), now)
@@ -58,6 +59,7 @@ func (p *Planner) CanSkipNextUrgent(l *history.Log, b *segments.Bases, now model
 	if hasUnread {
 		lowest = slowest
 	}
+	// Newest returns a lower and an upper bound on the largest timestamp up to an offset.
 	lowestAtLeast, lowestBelow := l.Times().Newest(lowest)
 	endAtLeast, endBelow := l.Times().Newest(l.End() - 1)
 	oldest, dated := lowestAtLeast.Get()
@@ -69,26 +71,28 @@ func (p *Planner) CanSkipNextUrgent(l *history.Log, b *segments.Bases, now model
 		return false
 	}
 	if hasUnread && oldest <= lagCutoff(l, now) {
-		return false // The slowest group may lag.
+		return false // The first unread record may be old enough for its group to count as lagging.
 	}
 	if _, needed := nextForOldestSegment(l, b, now); needed {
 		return false
 	}
 	if p.Deferred() {
-		return p.postponed() // NextUrgent must run if the planner has begun to make up for deferred lookups.
+		// The call can be skipped while lookups remain deferred, but not once the planner is making up for them.
+		return p.postponed()
 	}
 	return !p.hasNext(l, b, now)
 }
 
-// hasNext reports whether Next would return a lookup for a log that is not tiered. It tests for gaps in the log's known
-// timestamps first, which is quick and is usually true while lookups are deferred.
+// hasNext reports whether Next would return a timestamp to look up, for a log that is not tiered. It first tests for a
+// long period in which no record's timestamp is known, because that test is cheaper than listing the candidates.
 func (p *Planner) hasNext(l *history.Log, b *segments.Bases, now model.Instant) bool {
 	_, gaps := nextGridPoint(l)
 	return p.needsLookups(l) && (gaps || len(p.candidates(l, b, now)) > 0)
 }
 
-// Tolerance returns how precisely the timestamp at the committed offset o is looked up. While lookups are deferred, a
-// lagging offset gets only the coarse tolerance, unless its timestamp may decide a warning.
+// Tolerance returns the precision to which the timestamp at the committed offset o is to be found. That is normally
+// FineTolerance. While the log's other lookups are deferred, a lagging offset gets only CoarseTolerance, unless more
+// precision is needed to tell whether its group has crossed the warning threshold.
 func (p *Planner) Tolerance(l *history.Log, o model.Offset, now model.Instant) model.Millis {
 	if p.Deferred() && olderThan(l, o, lagCutoff(l, now), now) && !mayDecideWarning(l, o, now) {
 		return CoarseTolerance(l.Settings())
@@ -96,21 +100,24 @@ func (p *Planner) Tolerance(l *history.Log, o model.Offset, now model.Instant) m
 	return FineTolerance(l.Settings())
 }
 
-// mayDecideWarning reports whether the bounds on the timestamp at offset o leave it open whether a group at o has used
-// enough of retention.ms for the default warning.
+// mayDecideWarning reports whether the timestamp at offset o is too uncertain to tell if a group at o gets the default
+// warning. That warning is due once the group's first unread record is older than the share WarnUsed of retention.ms.
 func mayDecideWarning(l *history.Log, o model.Offset, now model.Instant) bool {
+	// atLeast <= the largest timestamp up to o < below.
 	atLeast, below := l.Times().Newest(o)
 	cutoff := now.Add(-retention.Fraction(l.Settings().RetentionMs, threshold.WarnUsed))
-	mayBeOlder := atLeast.Or(now) < cutoff.Add(l.Poll()) // The report is made up to one poll interval later.
+	// One poll interval is added because the record goes on ageing until the forecast is reported.
+	mayBeOlder := atLeast.Or(now) < cutoff.Add(l.Poll())
 	mayBeNewer := cutoff < below.Or(now)
 	return mayBeOlder && mayBeNewer
 }
 
-// Deferred reports whether lookups of the log's segment boundaries and past traffic were deferred and have not been
-// made up for yet.
+// Deferred reports whether the timestamp lookups that find the log's segment boundaries and past traffic are
+// outstanding: they are still being held back, or the planner is making up for them and has catchUpLeft to go.
 func (p *Planner) Deferred() bool { return p.catchUpLeft > 0 }
 
-// postponed reports whether lookups are deferred and the planner has not begun to make up for them.
+// postponed reports whether the log's non-urgent lookups are still being held back. catchUpLeft stays at its maximum,
+// catchUpLookups, until the planner begins to make up for them.
 func (p *Planner) postponed() bool { return p.catchUpLeft == catchUpLookups }
 
 // AwaitsDeferred reports whether a forecast is waiting for lookups that were deferred. That happens when a group has
@@ -123,8 +130,9 @@ func (p *Planner) AwaitsDeferred(l *history.Log, b *segments.Bases, now model.In
 		_, needsTimestamp := p.nextForUsedRatio(l, now)
 		return needsTimestamp || p.slowestIsBehind(l, riskCutoff(l, now), now)
 	}
-	// The planner has begun to make up for the deferred lookups. Forecasts wait until its segments and timestamps are
-	// roughly known.
+	// The planner is making up for the deferred lookups. Forecasts wait for all of them under retention.bytes.
+	// Otherwise they wait while a segment boundary is still to be looked up (Pending), or a needed timestamp is too
+	// uncertain.
 	if retention.Sized(l.Settings()) || b.Pending().IsKnown() {
 		return true
 	}
@@ -137,14 +145,16 @@ func (p *Planner) AwaitsDeferred(l *history.Log, b *segments.Bases, now model.In
 	return false
 }
 
-// mappedTolerance returns the precision to which the timestamp at any offset is known once no lookup is deferred.
+// mappedTolerance returns the precision to which the timestamp at any offset is known on a mapped log, which is a log
+// whose lookups of segment boundaries and past traffic have all been made.
 func mappedTolerance(l *history.Log) model.Millis {
 	return max(CoarseTolerance(l.Settings()), minGapPolls*l.Poll())
 }
 
-// nextForUsedRatio returns a lookup that a group's used share of retention.ms is waiting for while lookups are
-// deferred. It prefers the lowest committed offset whose timestamp is too uncertain to give a share at all. Next comes
-// an offset whose share is too rough to decide a warning.
+// nextForUsedRatio returns a timestamp to look up in order to compute a group's used ratio, which is the age of its
+// first unread record divided by retention.ms. It applies only while other lookups are deferred. It prefers the lowest
+// committed offset whose timestamp is too uncertain for even a rough ratio. Next comes an offset whose ratio is too
+// rough to tell whether a warning is due.
 func (p *Planner) nextForUsedRatio(l *history.Log, now model.Instant) (t model.Instant, ok bool) {
 	set := l.Settings()
 	if !p.Deferred() || !retention.Timed(set) || set.Tiered {
@@ -175,8 +185,9 @@ func (p *Planner) nextForUsedRatio(l *history.Log, now model.Instant) (t model.I
 	return 0, false
 }
 
-// SlowestUsedRatio estimates the share of retention that the slowest group has used, and reports whether that is enough
-// to count as lagging. The estimate needs no lookup other than the timestamp of the oldest record.
+// SlowestUsedRatio estimates the share of retention used by the group with the lowest committed offset: the age of its
+// first unread record over retention.ms, or its unread bytes over retention.bytes, whichever is larger. lags says
+// whether that share is at least lagUsed. The estimate needs no lookup other than the timestamp of the oldest record.
 func (p *Planner) SlowestUsedRatio(l *history.Log, now model.Instant) (used float64, lags bool) {
 	o, unread := p.slowest(l)
 	if !unread {
@@ -206,9 +217,10 @@ func lagCutoff(l *history.Log, now model.Instant) model.Instant {
 	return now.Add(-retention.Fraction(l.Settings().RetentionMs, lagUsed))
 }
 
-// riskCutoff returns a timestamp such that older unread records are at risk. Their group lags, and they may be deleted
-// within the default lead time of a warning or the longest lead time of a page. A margin allows for the uncertainty of
-// timestamps, and for the polls that the deferred lookups need.
+// riskCutoff returns the timestamp before which an unread record is so near its deletion that the log's lookups must no
+// longer be deferred. Such a record is old enough for its group to count as lagging, and retention.ms may delete it
+// within the time by which a warning or a page precedes a loss. A margin allows for the uncertainty of timestamps, and
+// for the polls that it takes to make up for the deferred lookups.
 func riskCutoff(l *history.Log, now model.Instant) model.Instant {
 	set := l.Settings()
 	retentionMs := set.RetentionMs
@@ -218,28 +230,30 @@ func riskCutoff(l *history.Log, now model.Instant) model.Instant {
 	return min(lagCutoff(l, now), now.Add(max(warnLead, pageLead)+margin-retentionMs))
 }
 
-// SlowestLags reports whether the slowest group is known to have used the share lagUsed of retention.ms, or is at an
-// offset that cannot be dated.
+// SlowestLags reports whether retention.ms applies and the record at the lowest committed offset is older than the
+// share lagUsed of it. A record with no known lower bound on its timestamp counts as that old.
 func (p *Planner) SlowestLags(l *history.Log, now model.Instant) bool {
 	return p.slowestIsBehind(l, lagCutoff(l, now), now)
 }
 
-// slowestIsBehind reports whether retention.ms applies and the slowest group's first unread record is older than
-// cutoff or cannot be dated.
+// slowestIsBehind reports whether retention.ms applies and the record at the lowest committed offset is older than
+// cutoff. A record with no known lower bound on its timestamp counts as older.
 func (p *Planner) slowestIsBehind(l *history.Log, cutoff, now model.Instant) bool {
 	o, unread := p.slowest(l)
 	return unread && retention.Timed(l.Settings()) && olderThan(l, o, cutoff, now)
 }
 
-// olderThan reports whether the timestamp at offset o is known to precede cutoff, or o cannot be dated.
+// olderThan reports whether the records up to offset o are all known to be older than cutoff. It also returns true if
+// their largest timestamp has no known lower bound, because they may then be of any age.
 func olderThan(l *history.Log, o model.Offset, cutoff, now model.Instant) bool {
+	// at is a lower bound on the largest timestamp up to o, and below is an exclusive upper bound on it.
 	at, below := l.Times().Newest(o)
 	return !at.IsKnown() || below.Or(now) <= cutoff
 }
 
-// nextEssential returns a lookup that cannot be deferred: one that dates a committed offset or the log end, or else one
-// that finds the end of the oldest segment. The slowest group goes first for as long as it may be lagging. Once that
-// group is known to lag, a rough timestamp is enough for the log end.
+// nextEssential returns a timestamp whose lookup cannot be deferred. Such a lookup narrows the timestamp at a committed
+// offset or at the log end, or else finds the end of the oldest segment. The lowest committed offset goes first for as
+// long as its group may be lagging. Once that group is known to lag, a rough timestamp is enough for the log end.
 func (p *Planner) nextEssential(l *history.Log, b *segments.Bases, now model.Instant, round int) (model.Instant, bool) {
 	if !retention.Timed(l.Settings()) {
 		return 0, false
@@ -268,6 +282,7 @@ func (p *Planner) nextEssential(l *history.Log, b *segments.Bases, now model.Ins
 			continue
 		}
 		t = guessRecent(l, goal, now).Or(t)
+		// atLeast is a lower bound on the timestamp at the offset.
 		atLeast, _ := l.Times().Newest(goal.offset)
 		if goal.offset == slowest && atLeast.Or(now) < lagCutoff(l, now) {
 			return t, true
@@ -280,10 +295,11 @@ func (p *Planner) nextEssential(l *history.Log, b *segments.Bases, now model.Ins
 	return useful[round%len(useful)], true
 }
 
-// nextForOldestSegment returns the lookup that finds the end of the oldest segment, once the segment's first record has
-// expired. Without that lookup, any DeleteRecords would be mistaken for retention, and the new log start offset for the
-// base offset of a segment.
+// nextForOldestSegment returns the timestamp whose lookup finds the end of the oldest segment, if that end is unknown
+// and the segment's first record has exceeded retention.ms. Without that lookup, any DeleteRecords would be mistaken
+// for retention, and the new log start offset for the base offset of a segment.
 func nextForOldestSegment(l *history.Log, b *segments.Bases, now model.Instant) (model.Instant, bool) {
+	// Settled lists the base offsets that are located so far, and Pending is the lookup that locates the next one.
 	t, pending := b.Pending().Get()
 	if !pending || len(b.Settled()) != 1 {
 		return 0, false
@@ -292,11 +308,12 @@ func nextForOldestSegment(l *history.Log, b *segments.Bases, now model.Instant) 
 	return t, dated && retention.Expiry(oldest.Stamp, l.Settings().RetentionMs) <= now
 }
 
-// guessRecent returns a timestamp to look up on the assumption that the target offset has just been written. The result
-// is unknown if the known timestamps rule that out. On a busy log, one recent record dates the log end and every group
-// that keeps up, and a newer record does so for longer. So the first try is the time just before the target arrived,
-// and the second try is half a tolerance ago.
+// guessRecent returns a timestamp to look up on the assumption that the record at goal.offset has just been written.
+// The result is unknown if the known timestamps rule that out. On a busy log, finding one recent record bounds the
+// timestamps at the log end and at every group that keeps up, and the newer the record, the longer it stays useful. So
+// the first try is the time just before goal.offset arrived, and the second try is goal.tolerance/2 before now.
 func guessRecent(l *history.Log, goal target, now model.Instant) model.Maybe[model.Instant] {
+	// atLeast <= the largest timestamp up to the offset < below.
 	atLeast, below := l.Times().Newest(goal.offset)
 	t := now.Add(-goal.tolerance / 2)
 	if firstTry := !below.IsKnown(); firstTry {
@@ -307,8 +324,8 @@ func guessRecent(l *history.Log, goal target, now model.Instant) model.Maybe[mod
 	return model.MaybeOf(t, withinBounds && l.TimestampDelay() == 0 && !postdated(l))
 }
 
-// postdated reports whether the newest known record arrived more than a poll interval before its own timestamp. In
-// such a log, a lookup of the current time finds a record that is far from the log end.
+// postdated reports whether the log's producer dates its records in the future: the newest record with a known
+// timestamp had arrived more than a poll interval before that timestamp.
 func postdated(l *history.Log) bool {
 	newest, dated := l.Times().Head()
 	arrivedBy, arrivalKnown := l.HighWatermarks().Passed(int64(newest.Offset) + 1)

@@ -6,9 +6,9 @@ import (
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
-// Coverage reports how well the log's past traffic is known from timestamps. sparse means that long periods without a
-// known record remain. warmingUp means that lookups are still filling such gaps, while the few polls so far may have
-// fallen in the quietest part of the day.
+// Coverage reports how well the log's past traffic is known from record timestamps. sparse means that there is a long
+// period in which no record's timestamp is known. warmingUp means that lookups have yet to fill such a gap, because
+// polling has only just begun or they were deferred. The traffic seen so far may then be far below the daily peak.
 func (p *Planner) Coverage(l *history.Log) (sparse, warmingUp bool) {
 	_, width := widestGap(l)
 	sparse = width > max(history.Lookback(l)/sparseDivisor, minGapPolls*l.Poll())
@@ -29,23 +29,24 @@ func nextSurgePoint(l *history.Log, now model.Instant) (model.Instant, bool) {
 		return 0, false
 	}
 	for at := range history.BeforeFirstPoll(l) {
-		if lo, hi := l.Times().First(at); lo < hi.Or(l.End()) { // The first offset at that time is not yet known.
+		// lo and hi bound the first offset whose timestamp is at or after at. If they differ, a lookup is useful.
+		if lo, hi := l.Times().First(at); lo < hi.Or(l.End()) {
 			return at, true
 		}
 	}
 	return 0, false
 }
 
-// nextGridPoint returns the middle of the longest period without a known record, and whether that period is long
-// enough to be worth a lookup.
+// nextGridPoint returns the middle of the longest period in which no record's timestamp is known, and whether that
+// period is long enough to be worth a lookup. Such lookups reveal the log's past traffic.
 func nextGridPoint(l *history.Log) (model.Instant, bool) {
 	from, width := widestGap(l)
 	return from.Add(width / 2), width > gridStep(l)
 }
 
-// gridStep returns the longest period without a known record that needs no further lookup. The step grows for a log
-// that is older than its retention. Otherwise the time curve, whose size is limited, would drop one point for each new
-// one, and the lookups would never end.
+// gridStep returns how far apart the known record timestamps of a log may be before a lookup between them is needed.
+// The step grows if the log's records span more than its retention. Only a limited number of timestamps is kept, so
+// with a fixed step each result would displace another, and the lookups would never end.
 func gridStep(l *history.Log) model.Millis {
 	oldest, _ := l.Times().FirstPoint()
 	newest, _ := l.Times().Head()
@@ -53,7 +54,8 @@ func gridStep(l *history.Log) model.Millis {
 	return max(span/gridDivisor, minGapPolls*l.Poll())
 }
 
-// widestGap returns the longest time range without a known record.
+// widestGap returns the start and the length of the longest period that may hold records, but in which no record's
+// timestamp is known.
 func widestGap(l *history.Log) (from model.Instant, width model.Millis) {
 	from, to := l.Times().Widest()
 	width = to.Sub(from)
@@ -65,6 +67,7 @@ func widestGap(l *history.Log) (from model.Instant, width model.Millis) {
 	newest, dated := l.Times().Head()
 	firstPollAt, firstEnd, polled := l.HighWatermarks().First()
 	if dated && polled && int64(newest.Offset)+1 < firstEnd {
+		// below is an upper bound on the timestamps of the records that existed at the first poll.
 		_, below := l.Times().Newest(model.Offset(firstEnd - 1))
 		gapEnd := min(firstPollAt, below.Or(firstPollAt))
 		if gap := gapEnd.Sub(newest.Stamp); gap > width {

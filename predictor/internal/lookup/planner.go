@@ -16,21 +16,21 @@ import (
 // Planner chooses the timestamp lookups of one partition. Each poll gives it the groups' committed offsets; it is then
 // asked for one lookup in each round, and is told the results.
 //
-// Most lookups map the log: they find its segment boundaries and its past traffic. With many partitions, NextUrgent
+// Most lookups serve to find the log's segment boundaries and its past traffic. With many partitions, NextUrgent
 // defers those lookups. The planner is then in one of three states:
 //
 //   - Not deferred (catchUpLeft is 0): no lookup is being held back.
-//   - Postponed (catchUpLeft is catchUpLookups): no records are at risk, so only the essential lookups are made.
-//   - Catching up (in between): records came to be at risk, or the caller asked for the map. Each lookup counts down.
+//   - Postponed (catchUpLeft is catchUpLookups): no unread record is near deletion, so only urgent lookups are made.
+//   - Catching up (in between): the deferred lookups are now being made, and each lookup decrements catchUpLeft.
 //
 // The planner returns to the first state when no useful lookup is left or the count reaches 0. catchUpLeft never
 // exceeds catchUpLookups.
 type Planner struct {
 	committed   []model.Offset // These are the groups' committed offsets in the last poll.
 	segmentEnds []model.Offset // Each is the last offset that is certainly in the same segment as a committed offset.
-	notFoundAt  model.Instant  // This is the last poll in which a lookup found no record.
+	notFoundAt  model.Instant  // This is the last poll in which ListOffsets found no record at or after a timestamp.
 	tiered      *tiered        // This is nil unless the topic is tiered.
-	catchUpLeft int            // A log whose lookups were deferred counts as caught up after this many more lookups.
+	catchUpLeft int            // This many more lookups make up for the deferred ones; 0 if none are outstanding.
 }
 
 // target is an offset for which the largest timestamp up to that offset must be found, to within a tolerance.
@@ -56,19 +56,22 @@ func FineTolerance(set *model.Settings) model.Millis {
 	return max(minTolerance, set.RetentionMs/fineDivisor)
 }
 
-// CoarseTolerance returns the largest uncertainty of a timestamp that still gives a useful share of used retention.
+// CoarseTolerance returns the precision to which the timestamp at a committed offset must be known in order to report
+// roughly what share of retention.ms the group's lag has used.
 func CoarseTolerance(set *model.Settings) model.Millis {
 	return max(FineTolerance(set), set.RetentionMs/coarseDivisor)
 }
 
-// ClearTargets forgets the committed offsets of the previous poll.
+// ClearTargets forgets the offsets whose timestamps were to be found in the previous poll: the committed offsets and
+// the ends of their segments.
 func (p *Planner) ClearTargets() { p.committed, p.segmentEnds = p.committed[:0], p.segmentEnds[:0] }
 
-// AddCommitted adds an offset from which a group will read.
+// AddCommitted adds a group's committed offset to the offsets whose timestamps the planner must find.
 func (p *Planner) AddCommitted(o model.Offset) { p.committed = append(p.committed, o) }
 
-// AddSegmentEnds plans, for each committed offset, to date the last offset that is certainly in the same segment.
-// The iterator it supplies those segment bounds.
+// AddSegmentEnds adds to the offsets whose timestamps must be found: for each committed offset, the last offset that is
+// certainly in the same segment. A segment is kept until its newest record expires, so that timestamp shows how long
+// the committed offset is safe. The iterator supplies the bounds on the segments.
 func (p *Planner) AddSegmentEnds(it *bounds.Iterator) {
 	for _, o := range p.committed {
 		if end, ok := it.SegmentEnd(o); ok && end > o+1 {
@@ -80,8 +83,8 @@ func (p *Planner) AddSegmentEnds(it *bounds.Iterator) {
 // ForgetResults drops what the planner remembers of earlier lookups. It must be called when the log was truncated.
 func (p *Planner) ForgetResults() { p.notFoundAt, p.tiered = 0, nil }
 
-// Next returns a timestamp whose lookup makes a forecast more precise, or false if there is none. round counts the
-// rounds of lookups. The useful lookups take turns by round, so that each of them is eventually made.
+// Next returns a timestamp whose lookup with ListOffsets makes a forecast more precise, or false if there is none.
+// round is the number of the current round of lookups. It rotates the choice, so that each useful lookup is made.
 func (p *Planner) Next(l *history.Log, b *segments.Bases, now model.Instant, round int) (model.Instant, bool) {
 	if !p.needsLookups(l) {
 		return 0, false
@@ -99,8 +102,8 @@ func (p *Planner) Next(l *history.Log, b *segments.Bases, now model.Instant, rou
 	if len(useful) == 0 {
 		return nextGridPoint(l)
 	}
-	// Segment boundaries are found one after another, which needs the most rounds. Their lookup is the first
-	// candidate, and gets every second round.
+	// If the lookup of the next segment boundary is pending, it is useful[0]. It gets every second round, because
+	// boundaries can only be found one after another and so take the most rounds.
 	if b.Pending().IsKnown() && round%2 == 0 {
 		return useful[0], true
 	}
@@ -132,9 +135,9 @@ func (p *Planner) candidates(l *history.Log, b *segments.Bases, now model.Instan
 	return useful
 }
 
-// NextForWhatIf returns the next lookup for forecasts under other retention settings than the present ones. Unlike
-// Next, it finds segments and timestamps whichever limits apply now, and to a precision that suits a much shorter
-// retention.
+// NextForWhatIf returns the next timestamp to look up for forecasts under hypothetical retention settings. Unlike Next,
+// it finds segment boundaries and timestamps even if no present limit needs them, and to a precision that suits a much
+// shorter retention.
 func (p *Planner) NextForWhatIf(l *history.Log, b *segments.Bases, now model.Instant) (model.Instant, bool) {
 	switch {
 	case !l.HasSettings() || !l.HasEnd():
@@ -151,13 +154,15 @@ func (p *Planner) NextForWhatIf(l *history.Log, b *segments.Bases, now model.Ins
 		}
 	}
 	t, ok := nextGridPoint(l)
-	return t, ok && p.Deferred() // Unless lookups were deferred, the regular ones fill the gaps in the log's past.
+	// t lies in a period with no known record timestamp. The regular lookups fill such gaps unless they were deferred.
+	return t, ok && p.Deferred()
 }
 
-// NextForFutureRecord returns the timestamp to look up in order to find a record that is dated in the future. It
-// returns false if the log's largest timestamp already has an upper bound, or the log is tiered, undated or has nothing
-// to delete.
+// NextForFutureRecord returns the timestamp to look up in order to find a record whose timestamp is in the future. It
+// returns false if the log's largest timestamp already has an upper bound or has no lower bound yet, if the log is
+// tiered, or if retention can delete nothing from it.
 func NextForFutureRecord(l *history.Log, now model.Instant) (model.Instant, bool) {
+	// atLeast <= the log's largest timestamp < below.
 	atLeast, below := l.Times().Newest(l.End() - 1)
 	unbounded := atLeast.IsKnown() && !below.IsKnown()
 	return max(now, atLeast.Or(0)+1), unbounded && l.Deletable() && !l.Settings().Tiered
@@ -172,7 +177,9 @@ func (p *Planner) Learn(l *history.Log, est *segments.Estimator, a model.TimeAns
 	if !l.HasOffsets() {
 		return false
 	}
-	if a.Found && (a.Offset < l.Start() || followsDeletion(l, a)) { // A deletion overlapped with the lookup.
+	// Discard a result that a concurrent deletion has affected: the record found has since been deleted, or the lookup
+	// skipped a known record that must have been deleted.
+	if a.Found && (a.Offset < l.Start() || followsDeletion(l, a)) {
 		return false
 	}
 	p.keepTargets(l, est.Bases())
@@ -187,12 +194,13 @@ func (p *Planner) Learn(l *history.Log, est *segments.Estimator, a model.TimeAns
 	return true
 }
 
-// hasManyGroups reports whether so many groups read the partition that they compete for its lookups, and for the
-// limited number of results that its time curve keeps.
+// hasManyGroups reports whether so many groups read the partition that they compete for its timestamp lookups, and for
+// the limited number of lookup results that are kept.
 func (p *Planner) hasManyGroups() bool { return len(p.committed) >= manyGroups }
 
-// keepTargets tells the time curve which lookup results it must not thin out. On a partition with many groups, these
-// are the results around each offset that is being dated. On other partitions there are none.
+// keepTargets tells l.Times(), which keeps only a limited number of lookup results, which of them it must not drop. On
+// a partition with many groups, these are the results next to each offset whose timestamp is being searched for. On
+// other partitions any result may be dropped.
 func (p *Planner) keepTargets(l *history.Log, b *segments.Bases) {
 	var offsets []model.Offset
 	if p.hasManyGroups() {
@@ -204,10 +212,11 @@ func (p *Planner) keepTargets(l *history.Log, b *segments.Bases) {
 	l.Times().Keep(offsets)
 }
 
-// followsDeletion reports whether a lookup has skipped a known record that it should have returned. That record must
-// have been deleted since the log start offset was read, and the result would be mistaken for a segment roll. In a
-// compacted log such gaps are normal, and the function returns false.
+// followsDeletion reports whether a lookup of the timestamp a.At has skipped a known record that it should have
+// returned. That record must have been deleted since the log start offset was read, and the result would be mistaken
+// for a segment roll. In a compacted log such gaps are normal, and the function returns false.
 func followsDeletion(l *history.Log, a model.TimeAnswer) bool {
+	// Protector returns the last record at or before the given offset whose timestamp is known.
 	before, ok := l.Times().Protector(a.Offset - 1)
 	return ok && before.Stamp >= a.At && !l.Settings().Policy.Compacts()
 }
@@ -219,6 +228,9 @@ func (p *Planner) targets(l *history.Log, b *segments.Bases, committed []model.O
 	return func(yield func(target) bool) { p.yieldTargets(yield, l, b, committed) }
 }
 
+// yieldTargets yields each offset whose timestamp a forecast needs, with the precision that it needs: the committed
+// offsets, the last offsets of their segments, and the last offset of the log. If no group reads the log, the last
+// offset of the oldest segment is yielded instead of the groups' offsets, and a lower precision is enough.
 func (p *Planner) yieldTargets(yield func(target) bool, l *history.Log, b *segments.Bases, committed []model.Offset) {
 	tolerance := FineTolerance(l.Settings())
 	yieldSegmentEnd := func(o model.Offset) bool {
@@ -252,13 +264,16 @@ func (p *Planner) yieldTargets(yield func(target) bool, l *history.Log, b *segme
 // bisect returns the timestamp to look up next in order to narrow the bounds on the timestamp at goal.offset. It
 // returns false if no lookup is useful at present.
 func (p *Planner) bisect(l *history.Log, goal target, now model.Instant) (model.Instant, bool) {
+	// atLeast <= the largest timestamp up to the offset < below.
 	atLeast, below := l.Times().Newest(goal.offset)
 	lo, ok := atLeast.Get()
 	if !ok {
-		return 0, false // The first lower bound is the oldest record, which the collector looks up by itself.
+		// Bisection needs a lower bound. The oldest record's timestamp will give one, and is looked up elsewhere.
+		return 0, false
 	}
 	tolerance := goal.tolerance
-	if goal.kind == logEnd { // The further a timestamp lies in the future, the less precision it needs.
+	// If the log's largest timestamp lies in the future, then the further ahead it is, the less precision it needs.
+	if goal.kind == logEnd {
 		tolerance = max(tolerance, lo.Sub(now)/futureDivisor)
 	}
 	hi, bounded := below.Get()
@@ -273,29 +288,32 @@ func (p *Planner) bisect(l *history.Log, goal target, now model.Instant) (model.
 	if !ok {
 		guess = lo.Add(width / 2)
 	}
-	margin := width / bisectDivisor // The lookup stays this far from both bounds, so that the range always shrinks.
+	// The timestamp to look up stays this far from both bounds, so that either result narrows the range.
+	margin := width / bisectDivisor
 	t := max(guess, lo.Add(margin), lo+1)
 	t = min(t, hi.Add(-margin))
 	if goal.kind == nextUnread && (p.hasManyGroups() || p.postponed()) {
-		// Whole multiples of the tolerance keep the ranges as wide as is allowed. A moving group then stays within
-		// one range for longer, and needs fewer lookups.
+		// Round the lookup to a whole number of tolerances above the lower bound lo, so that known timestamps are no
+		// closer together than needed. An advancing group then stays between two of them for longer, and needs fewer
+		// lookups.
 		steps := max(1, t.Sub(lo)/tolerance)
 		t = lo.Add(steps * tolerance)
 	}
 	return t, width > tolerance+1
 }
 
-// recentlyFoundNothing reports whether a lookup in a recent, earlier poll found no record, so that the newest records
-// need no lookup yet. Every poll sees new records whose timestamps have no upper bound; if they are backdated, looking
-// them up each time would be wasted. The first records on a log that had been idle are looked up in any case.
+// recentlyFoundNothing reports whether the lookup of the newest records can wait, because a lookup in a recent, earlier
+// poll found no record at or after its timestamp. If the producer backdates its records, such a lookup would find
+// nothing at every poll. The result is false for the first records on a log that had been idle.
 func (p *Planner) recentlyFoundNothing(l *history.Log, tolerance model.Millis, now model.Instant) bool {
 	ago := now.Sub(p.notFoundAt)
 	recently := ago > 0 && ago <= min(tolerance, maxQuietPolls*l.Poll())
 	return recently && !firstArrivalAfter(l, tolerance)
 }
 
-// guessUpperBound returns a lookup for a timestamp that is known to be at least lo, but has no upper bound yet. It
-// tries the timestamp that new records are expected to have. It returns false if lo is within tolerance before now.
+// guessUpperBound returns a timestamp to look up in order to get an upper bound on a record timestamp that is only
+// known to be at least lo. It tries now, or an earlier time if the log's records are backdated. It returns false if lo
+// is at most tolerance before now, because the timestamp is then known precisely enough.
 func guessUpperBound(l *history.Log, lo model.Instant, tolerance model.Millis, now model.Instant) (model.Instant, bool) {
 	age := now.Sub(lo)
 	if age < 0 { // The records are dated in the future, so the search continues beyond lo.
@@ -307,10 +325,11 @@ func guessUpperBound(l *history.Log, lo model.Instant, tolerance model.Millis, n
 	return now, age > tolerance
 }
 
-// firstArrivalAfter reports whether the log had had no new record for longer than idle at the first poll, and has grown
-// at most once since. Nothing then shows which timestamps its new records have.
+// firstArrivalAfter reports whether any new records are the first after a pause: at the first poll the log's largest
+// timestamp was more than idle in the past, and the high watermark has risen at most once since.
 func firstArrivalAfter(l *history.Log, idle model.Millis) bool {
 	firstPollAt, firstEnd, _ := l.HighWatermarks().First()
+	// below is an upper bound on the timestamps of the records that existed at the first poll.
 	_, below := l.Times().Newest(model.Offset(firstEnd - 1))
 	idleAtFirstPoll := firstPollAt.Sub(below.Or(firstPollAt))
 	_, grewTwice := l.HighWatermarks().Every()

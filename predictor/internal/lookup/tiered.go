@@ -30,6 +30,7 @@ func (p *Planner) ObserveTiering(l *history.Log, localStart model.Read[model.Off
 		p.tiered = &tiered{}
 	}
 	p.tiered.localStart, _ = localStart.Get()
+	// results counts the lookup results since a group began to lag, so it restarts when no group lags.
 	if !slices.ContainsFunc(p.committed, func(o model.Offset) bool { return p.tiered.lags(l, o) }) {
 		p.tiered.results = 0
 	}
@@ -48,8 +49,9 @@ func SkippedAsRecent(l *history.Log, o model.Offset) bool {
 	return seen && now.Sub(after) <= grace
 }
 
-// lags reports whether the committed offset o is far enough behind to be worth lookups. In the first polls even healthy
-// groups are at offsets of unknown age, so only an offset that exists in remote storage alone counts then.
+// lags reports whether the committed offset o is far enough behind to be worth timestamp lookups on a tiered log.
+// During the first minLagPolls polls it is not yet known how recently an offset arrived. An offset then counts only if
+// it is below the local log start, and so has already left the broker's disk.
 func (t *tiered) lags(l *history.Log, o model.Offset) bool {
 	if o >= l.End() || SkippedAsRecent(l, o) {
 		return false
@@ -68,6 +70,7 @@ func (p *Planner) nextTiered(l *history.Log, b *segments.Bases, now model.Instan
 	var useful []model.Instant
 	first, dated := l.Times().FirstPoint()
 	oldestUnknown := !dated || first.Offset > l.Start()
+	// oldestAt is what the log start offset was when the oldest record was last looked up.
 	oldestLookedUp := p.tiered.oldestAt == model.Known(l.Start())
 	if oldestUnknown && !oldestLookedUp {
 		if !dated || first.Offset > lagging[0] {
@@ -80,7 +83,8 @@ func (p *Planner) nextTiered(l *history.Log, b *segments.Bases, now model.Instan
 			return t, true
 		}
 	}
-	// Segment boundaries matter only up to the end of the segment that holds the highest lagging offset.
+	// Pending is the lookup that finds the next segment boundary, and Settled lists the boundaries found so far. No
+	// more are needed once one lies above the highest lagging offset.
 	if t, ok := b.Pending().Get(); ok && slices.Max(b.Settled()) <= slices.Max(lagging) {
 		useful = append(useful, t)
 	}
@@ -99,8 +103,8 @@ func (p *Planner) nextTiered(l *history.Log, b *segments.Bases, now model.Instan
 const oldestRecord model.Instant = 0
 
 // guessLowerBound returns a timestamp whose lookup should find a record at or below offset o, for when no such record
-// is known. It prefers a time somewhat after the log start to the oldest record itself, because on a busy log the
-// oldest record may be deleted every time before the result arrives.
+// is known. If possible it returns a time somewhat later than that of the log start. Otherwise it asks for the oldest
+// record, which is the worse choice: on a busy log, that record may always be deleted before the result arrives.
 func (t *tiered) guessLowerBound(l *history.Log, o model.Offset, now model.Instant) model.Instant {
 	startTime, ok := t.startTime.Get()
 	if width := history.TimestampAtMost(l, o, now).Sub(startTime); ok && width > CoarseTolerance(l.Settings()) {
@@ -109,7 +113,8 @@ func (t *tiered) guessLowerBound(l *history.Log, o model.Offset, now model.Insta
 	return oldestRecord
 }
 
-// learn adds a lookup result, which may be several polls old, to the log's time curve.
+// learn adds the result of a timestamp lookup on a tiered log to the log's known timestamps. The result may be several
+// polls old. a.At is the timestamp that was looked up, and a.Asked is when the request was sent.
 func (t *tiered) learn(l *history.Log, est *segments.Estimator, a model.TimeAnswer) {
 	t.results++
 	if a.At == oldestRecord {
@@ -118,7 +123,8 @@ func (t *tiered) learn(l *history.Log, est *segments.Estimator, a model.TimeAnsw
 		est.ObserveOldest(l)
 		return
 	}
-	// "No such record" holds only for the records that existed when the request was sent.
+	// A lookup that found no record says nothing about records appended after the request was sent. So if the log has
+	// grown since, end is set back to the last high watermark that was polled before the request.
 	end := l.End()
 	interpolatedEnd := int64(l.HighWatermarks().At(a.Asked))
 	if endBeforeRequest, _, grown := l.HighWatermarks().Around(interpolatedEnd); grown {
@@ -127,14 +133,14 @@ func (t *tiered) learn(l *history.Log, est *segments.Estimator, a model.TimeAnsw
 	l.Times().Learn(a, end)
 }
 
-// Awaits reports whether the forecast for offset o on a tiered partition must wait for lookups. It must if the
-// timestamp at o is unknown. Until enoughLookups results have arrived, it also must if that timestamp is uncertain by
-// more than both the coarse tolerance and half of the time that is certainly left before o expires.
+// Awaits reports whether the forecast for offset o on a tiered partition must wait for timestamp lookups. It must if
+// the timestamp at o has no lower bound yet. Until enoughLookups results have arrived, it must also wait while the
+// bounds on that timestamp are further apart than both CoarseTolerance and half the least time left until o expires.
 func (p *Planner) Awaits(l *history.Log, o model.Offset, now model.Instant) bool {
 	if p.tiered == nil || o >= l.End() {
 		return false
 	}
-	atLeast, _ := l.Times().Newest(o)
+	atLeast, _ := l.Times().Newest(o) // This is a lower bound on the largest timestamp up to o.
 	lo, dated := atLeast.Get()
 	if !dated {
 		return true

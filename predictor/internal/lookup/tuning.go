@@ -7,61 +7,68 @@ import "kafka-retention-exporter/model"
 const (
 	// minTolerance is the finest precision of a timestamp. A finer one is of no use to an operator.
 	minTolerance = model.Millis(1000)
-	// Committed offsets and the ends of their segments are dated to within retention.ms / fineDivisor.
+	// The timestamps at committed offsets and at the ends of their segments are found to within retention.ms /
+	// fineDivisor.
 	fineDivisor = 1000
-	// On a partition that no group reads, offsets are dated to within retention.ms / unreadDivisor.
+	// On a partition that no group reads, timestamps are found only to within retention.ms / unreadDivisor.
 	unreadDivisor = 200
 	// A precision of retention.ms / coarseDivisor is enough to report the share of retention that a group has used,
 	// while the finer search is still running.
 	coarseDivisor = 50
-	// studyTolerance is the precision for what-if calculations, whose retention may be far shorter than the present one.
+	// studyTolerance is the precision of record timestamps for forecasts under a hypothetical retention.ms, which may
+	// be far shorter than the present one.
 	studyTolerance = model.Millis(10_000)
-	// A timestamp in the future is dated only to within its distance from now, divided by futureDivisor.
+	// A record timestamp that lies in the future is found only to within its distance from now, divided by
+	// futureDivisor.
 	futureDivisor = 32
-	// A lookup between two bounds stays 1/bisectDivisor of their distance away from both, so that the range always
-	// shrinks.
+	// When a record's timestamp is searched for by bisection, each lookup stays 1/bisectDivisor of the range away from
+	// both bounds, so that the range always shrinks.
 	bisectDivisor = 4
-	// manyGroups is the number of groups on one partition from which the few recent results that a time curve always
-	// keeps are too few for all the offsets that must be dated.
+	// Only a limited number of timestamp lookup results is kept for a partition. If at least manyGroups groups read it,
+	// the searches for their offsets would displace each other's results, so those results are kept in addition.
 	manyGroups = 3
-	// maxQuietPolls is the most polls for which new records are assumed to be as backdated as the last ones, and so
-	// get no lookup.
+	// After a timestamp lookup has found no record, as happens when records are backdated, the newest records get no
+	// further lookup for at most maxQuietPolls polls.
 	maxQuietPolls = 20
 )
 
 // These constants set how densely lookups cover a log's past, which shows its traffic before the first poll.
 // The lookback is retention.ms or, without that limit, the time that the log covers.
 const (
-	// Periods without a known record are split until they are at most the lookback / gridDivisor long. For a lookback
-	// of a day, that is half an hour.
+	// Lookups split each period without a known record timestamp until it is at most history.Lookback / gridDivisor
+	// long. The lookback is normally retention.ms; if that is a day, the result is half an hour.
 	gridDivisor = 48
-	// A period without a known record can hide a daily peak if it is longer than the lookback / sparseDivisor.
+	// A period without a known record timestamp can hide a daily peak of traffic if it is longer than history.Lookback,
+	// which is normally retention.ms, divided by sparseDivisor.
 	sparseDivisor = 12
-	// A period of up to minGapPolls poll intervals gets no lookup, which would add nothing to what polling shows.
+	// Two known record timestamps that are at most minGapPolls poll intervals apart get no lookup between them, because
+	// it would show the traffic in no more detail than polling does.
 	minGapPolls = 2
-	// warmupPolls is the number of polls for which the earliest deletion time waits for the lookups of the log's past.
+	// warmupPolls is the number of polls that timestamp lookups are given to reveal a log's past traffic. A forecast of
+	// the earliest possible deletion time may wait that long for them.
 	warmupPolls = 6
 	// If the first polls measure more than suspectedSurge times the log's mean byte rate, they may have fallen in a
 	// surge of traffic.
 	suspectedSurge = 1.25
 )
 
-// These constants govern the deferral of lookups.
+// These constants govern when a log's non-urgent timestamp lookups are deferred, and how they are made up for.
 const (
-	// lagUsed is the share of retention that a group must have used to count as lagging. The default alerts begin at 0.5.
+	// A group counts as lagging once its unread records take up the share lagUsed of the retention, by age or by size.
+	// The default alerts begin at a share of 0.5.
 	lagUsed = 0.1
-	// catchUpLookups is the number of lookups after which a partition has made up for deferred ones. A partition that
-	// is not deferred gets as many in its first polls.
+	// catchUpLookups is how many timestamp lookups a partition gets to make up for those that were deferred. That is as
+	// many as a partition gets in its first polls if nothing is deferred.
 	catchUpLookups = 80
 )
 
 // These constants apply to tiered partitions, where a lookup may read remote storage.
 const (
-	// An offset lags once it has been unread for retention.ms / lagDivisor. That time is at least minLagPolls and at
-	// most maxLagPolls poll intervals.
+	// On a tiered partition, a committed offset gets timestamp lookups once its record has been unread for retention.ms
+	// / lagDivisor. That time is at least minLagPolls and at most maxLagPolls poll intervals.
 	lagDivisor               = 20
 	minLagPolls, maxLagPolls = 2, 10
-	// enoughLookups is the number of results after which timestamps are interpolated however far apart the known
-	// ones are. Otherwise a moving group would lose its forecast whenever it outran the lookups.
+	// After enoughLookups lookup results on a tiered partition, forecasts no longer wait for precise timestamps and
+	// interpolate between the known ones. Otherwise a group would lose its forecast whenever it outran the lookups.
 	enoughLookups = 8
 )

@@ -10,13 +10,15 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// cohort holds the groups that began in the same poll and read the same topics. As possible successors of an old group
-// they differ only in when they were last active. So one check covers the whole cohort, and thousands of new groups
-// do not take quadratic time.
+// cohort holds the consumer groups that were created in the same poll and read the same topics. As possible successors
+// of a stopped group they differ only in when they were last active. So one check covers the whole cohort, and
+// thousands of new groups do not take quadratic time.
 type cohort struct {
-	members  []Group // The most recently active member comes first.
-	taken    int     // members[:taken] have each been matched with a group that they replace.
-	doubtful int     // members[:doubtful] could also have replaced a group that was left without a successor.
+	members []Group // These are the cohort's consumer groups, with the most recently active one first.
+	taken   int     // The first taken groups in members have each been matched with an older group that they replace.
+	// doubtful is the number of groups at the start of members whose match is ambiguous. Each could instead have
+	// replaced another stopped group, for which no successor was left.
+	doubtful int
 }
 
 // cohortsByTopic divides the groups with a known creation time into cohorts (same start, same topics), and returns for
@@ -55,8 +57,8 @@ func cohortsByTopic(groups []Group) map[string][]*cohort {
 	return byTopic
 }
 
-// successors returns the cohorts that have a member which may have taken over from the group old. Testing a cohort's
-// first member is enough, because that member was active last.
+// successors returns the cohorts (sets of groups with the same creation time and topics) in which some group may have
+// taken over from the group old. Testing a cohort's first group is enough, because it is the most recently active one.
 func successors(old Group, byTopic map[string][]*cohort) (out []*cohort) {
 	if !old.Stopped {
 		return nil
@@ -73,14 +75,15 @@ func successors(old Group, byTopic map[string][]*cohort) (out []*cohort) {
 	return out
 }
 
-// hasSuccessorFor reports whether the cohort has an unmatched member that was active at least as late as the group old.
+// hasSuccessorFor reports whether one of the cohort's groups is not yet matched with a group that it replaces, and was
+// active at least as recently as the group old. c.members[c.taken] is the most recently active unmatched group.
 func (c *cohort) hasSuccessorFor(old Group) bool {
 	return c.taken < len(c.members) && c.members[c.taken].Active >= old.Active
 }
 
-// compareAsSuccessor returns a negative number if the next unmatched member of c is a likelier successor of the group
-// old than the next unmatched member of other. The likelier successor is the group that started closer to the end of
-// old.
+// compareAsSuccessor compares two cohorts by the first group in each that does not replace another group yet. It
+// returns a negative number if c's group is likelier than other's to have replaced the group old, which means that it
+// was created closer to the last activity of old.
 func (c *cohort) compareAsSuccessor(other *cohort, old Group) int {
 	a, b := c.members[c.taken], other.members[other.taken]
 	return cmp.Or(cmp.Compare(handoverGap(a, old), handoverGap(b, old)), lastActiveFirst(a, b))

@@ -32,14 +32,15 @@ func Replaced(groups []Group) (names []string) {
 	type match struct {
 		oldName string
 		cohort  *cohort
-		member  int // This is the successor's index among the cohort's members.
+		member  int // This is the index in cohort.members of the group that replaces the group oldName.
 	}
 	var matches []match
 	for _, old := range groups {
 		candidates := successors(old, byTopic)
 		best := likeliestSuccessor(candidates, old)
 		if best == nil {
-			// Any candidate that is already matched may have replaced this group instead.
+			// No successor is left for this old group. The new groups that are already matched with other old groups
+			// may have replaced this one instead, so their matches become doubtful.
 			for _, c := range candidates {
 				c.doubtful = c.taken
 			}
@@ -56,8 +57,8 @@ func Replaced(groups []Group) (names []string) {
 	return names
 }
 
-// likeliestSuccessor returns the cohort whose next unmatched member has most likely taken over from the group old.
-// It returns nil if no candidate has a suitable member left.
+// likeliestSuccessor returns the cohort (a set of similar new groups) whose first unmatched group has most likely taken
+// over from the group old. It returns nil if no candidate has a suitable group left.
 func likeliestSuccessor(candidates []*cohort, old Group) (best *cohort) {
 	for _, c := range candidates {
 		if !c.hasSuccessorFor(old) {
@@ -74,8 +75,8 @@ func lastActiveFirst(a, b Group) int {
 	return cmp.Or(cmp.Compare(b.Active, a.Active), cmp.Compare(a.Name, b.Name))
 }
 
-// handoverGap returns the time between the last activity of the group old and the start of the group next, whichever
-// came first.
+// handoverGap returns the absolute difference between the creation time of the group next and the time at which the
+// group old was last active.
 func handoverGap(next, old Group) model.Millis {
 	d := next.Began.Or(0).Sub(old.Active)
 	return max(d, -d)
@@ -101,10 +102,12 @@ func replaces(next, old Group) bool {
 	return readsTopicsOf(next.Group, old.Group) && !readsOtherPartitions(next.Group, old.Group)
 }
 
-// assignsItself reports whether a group's consumers choose their partitions with assign().
+// assignsItself reports whether a group's consumers choose their partitions with assign(). Such consumers never join
+// the group, so it has no protocol type.
 func assignsItself(g *model.Group) bool { return g.Kind == model.KindClassic && g.ProtocolType == "" }
 
-// readsOtherPartitions reports whether two groups divide the partitions between them, so that both are needed.
+// readsOtherPartitions reports whether two groups both use assign() and have offsets on no common partition. They then
+// divide the partitions between them, so neither replaces the other.
 func readsOtherPartitions(next, old *model.Group) bool {
 	for key := range old.Offsets {
 		if _, shared := next.Offsets[key]; shared {
@@ -145,7 +148,7 @@ var (
 const placeholder = "\x00"
 
 // Pattern returns a group's name with a placeholder for each generated part, such as a UUID or a hash. ok is false if
-// the name has no generated part, or nothing else. Counters, versions and dates do not count as generated: a person
+// the name has no generated part or no fixed part. Counters, versions and dates do not count as generated: a person
 // may have chosen them for groups that all matter.
 func Pattern(name string) (pattern string, ok bool) {
 	pattern = uuid.ReplaceAllString(name, placeholder)

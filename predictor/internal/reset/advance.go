@@ -7,11 +7,11 @@ import "kafka-retention-exporter/model"
 type Gap struct {
 	At                   model.Instant
 	From, Start, Resumed model.Offset
-	// Lost estimates how many of the deleted offsets were neither read nor counted before.
+	// Lost estimates how many of the deleted offsets the group had not read, less those already counted as lost.
 	Lost model.Offset
 	// Observed is true if the committed offset was seen below the log start.
 	Observed bool
-	// MaybeRead is true if the group may as well have read [Start, Resumed) before it committed.
+	// MaybeRead is true if the group may have read, rather than skipped, the offsets from Start up to Resumed.
 	MaybeRead bool
 }
 
@@ -19,19 +19,21 @@ type Gap struct {
 type resetTarget int
 
 const (
-	elsewhere resetTarget = iota // Neither value explains it. The cause may be a seek, by_duration, or faster reading.
-	earliest                     // The group has resumed at the log start.
-	latest                       // The group has resumed at the log end.
+	// The group has resumed at neither the log start nor the log end. The cause may be a seek,
+	// auto.offset.reset=by_duration, or faster reading.
+	elsewhere resetTarget = iota
+	earliest              // The group has resumed at the log start.
+	latest                // The group has resumed at the log end.
 )
 
 // advance is a rise of a group's committed offset that may have passed over deleted offsets.
 type advance struct {
 	rate           rate          // This is the group's consumption rate before the advance.
 	from           model.Offset  // This is the committed offset before the advance.
-	since          model.Instant // The group may have been reading from this time on.
-	before         Reading       // This is the last reading before the group can have reached the deleted offsets.
-	after          Reading       // This is the first reading with the new committed offset.
-	resolution     model.Millis  // This is the time between two readings, and so how late a commit may be seen.
+	since          model.Instant // The group is assumed to have read on from its old offset since this time.
+	before         Reading       // This is the last observation from before the group can have been reset.
+	after          Reading       // This is the first observation that shows the new committed offset.
+	resolution     model.Millis  // The committed offset is fetched at this interval, so a commit may be seen this late.
 	wasRunning     bool          // The group was committing regularly before the advance.
 	seenBelowStart bool          // The old committed offset was seen below the log start.
 	// uncommitted is how long a group that had stopped may have read, at an unknown rate, before this commit.
@@ -56,14 +58,15 @@ func (a *advance) isJump() bool {
 	return a.exceedsReadable(offsets, inferredJumpFactor)
 }
 
-// explainedBySpeedUp reports whether faster reading, rather than a reset, explains a jump of the committed offset.
-// progress is how far the group has advanced from the jump up to the reading r.
+// explainedBySpeedUp reports whether a jump of the committed offset is explained by the group consuming faster than
+// before, rather than by an offset reset. progress is the group's advance from the jump up to the later observation r.
 func (a *advance) explainedBySpeedUp(progress Step, r Reading) bool {
 	spedUp := a.rate.exceeded(progress, a.resolution, inferredJumpFactor)
 	if !spedUp {
 		return false
 	}
-	// A group that keeps pace with the producers may be able to read faster still.
+	// A group that has consumed at least half of what was produced since the jump may be limited by the producers, so
+	// its true speed may be higher than progress shows.
 	keepsPace := progress.Offsets >= (r.End-a.after.End)/2
 	readableAtNewRate := inferredJumpFactor * progress.perMs() * float64(a.after.At.Sub(a.since)+a.resolution)
 	return keepsPace || float64(a.after.Committed-a.from) <= readableAtNewRate
@@ -77,7 +80,8 @@ func (a *advance) produceRate() float64 {
 // resetTarget returns the value of auto.offset.reset that best explains the new committed offset.
 func (a *advance) resetTarget() resetTarget {
 	mayHaveReadAll := a.mayHaveReadAll()
-	// If a required group was stopped below the log start, it may have skipped its backlog, however small that was.
+	// Required means that the group is configured as having to read this topic. If such a group was stopped below the
+	// log start, it is suspected of skipping its backlog, even a backlog small enough to have been read.
 	mayHaveSkipped := a.after.Required && a.seenBelowStart && !a.wasRunning
 	switch {
 	case a.passedBacklog() && (mayHaveSkipped || !mayHaveReadAll):
@@ -91,16 +95,16 @@ func (a *advance) resetTarget() resetTarget {
 // passedBacklog reports whether the new committed offset is as far on as a reset to the log end would have put it.
 func (a *advance) passedBacklog() bool {
 	if a.after.Share {
-		return false // The broker always moves a share group to the log start.
+		return false // A share group is never reset to the log end: the broker moves it to the log start.
 	}
-	// librdkafka resets at its next fetch, long before the application has emptied its queue and commits. So a running
-	// group may have been reset to the log end as it was at the deletion.
+	// A running group may have been reset as early as the deletion, so use the log end from just before that.
+	// librdkafka, for example, resets at its next fetch, long before the application has emptied its queue and commits.
 	endAtReset := a.endBeforeDeletion
 	if !a.wasRunning {
 		if a.before.End <= a.after.Start {
 			return false // The whole backlog was deleted, so a reset to the log start would look the same.
 		}
-		// The group may have resumed before the previous reading, without committing yet.
+		// The stopped group may have resumed as early as a.since without committing. Estimate the log end at that time.
 		endAtReset = a.before.End - model.Offset(a.produceRate()*float64(a.before.At.Sub(a.since)))
 	}
 	margin := max(0, endAtReset-a.after.Start) / nearEndDivisor
@@ -112,7 +116,8 @@ func (a *advance) mayHaveReadAll() bool {
 	return !a.exceedsReadable(a.after.Committed-a.after.Start, inferredJumpFactor)
 }
 
-// earliestResetTime returns the earliest time at which the group's offset can have been reset.
+// earliestResetTime returns the earliest time at which the group's offset can have been reset. For a running group that
+// is the last observation known to precede the reset. For a stopped group it is when it is assumed to have resumed.
 func (a *advance) earliestResetTime() model.Instant {
 	if a.wasRunning {
 		return a.before.At
@@ -120,30 +125,34 @@ func (a *advance) earliestResetTime() model.Instant {
 	return a.since
 }
 
-// atEnd reports whether the new commit shows no lag beyond what arrives between two readings.
+// atEnd reports whether the group is at the log end after the advance: its lag is at most what is produced in
+// a.resolution, the time between two fetches of its committed offset.
 func (a *advance) atEnd() bool {
 	return float64(a.after.End-a.after.Committed) <= a.produceRate()*float64(a.resolution)
 }
 
-// suggestsReset reports whether a reset is the likely cause of an advance, if the deletion and the new commit were seen
-// together and their order is unknown.
+// suggestsReset reports whether an offset reset is the likely cause of the advance. It is for the case that one
+// observation shows both a higher log start and a higher committed offset, so that their order is unknown.
 func (a *advance) suggestsReset() bool {
-	// A single deleted offset may be a transaction marker.
+	// There is no sign of a reset if the group is still below the log start, or if at most one offset from its old
+	// position on was deleted. A single offset may be a transaction marker rather than a record.
 	if a.after.Start-a.from <= 1 || a.after.belowStart() {
 		return false
 	}
 	if !a.wasRunning {
-		// A stopped group that appears at the log end may have caught up in time, or an operator may have moved it.
+		// For a stopped group, only resuming at the log start suggests a reset. If it appears at the log end, it may
+		// have caught up before the deletion, or an operator may have moved it.
 		return a.resetTarget() == earliest && a.after.Committed < a.before.End
 	}
-	// If the two readings are far apart, the deletion is assumed to lie near the middle between them.
+	// The deletion happened between the observations a.before and a.after. It is assumed to lie one fetch interval
+	// (a.resolution) before their midpoint, but not before a.before.
 	deletedAt := a.before.At.Add(max(0, a.after.At.Sub(a.before.At)/2-a.resolution))
 	// The group was reset only if, at its usual rate, it had not reached the new log start by the deletion.
 	return a.resetTarget() != elsewhere && a.from+a.rate.offsetsReadIn(deletedAt.Sub(a.since)) < a.after.Start
 }
 
-// gap returns the offsets that the group missed: the whole advance, less what the group is estimated to have read
-// before and after its reset.
+// gap returns the offsets that the group missed in a reset: the whole rise of its committed offset, less what it is
+// estimated to have read before and after the reset. Offsets below a.after.Counted have been counted as lost already.
 func (a *advance) gap() Gap {
 	start := max(a.from, min(a.after.Start, a.after.Committed))
 	g := Gap{At: a.after.At, From: max(a.from, a.after.Counted), Start: start, Resumed: start, Observed: a.seenBelowStart}
@@ -156,6 +165,7 @@ func (a *advance) gap() Gap {
 	case latest:
 		ago, readAfter := a.sinceResetToLatest()
 		g.Resumed = max(start, a.after.Committed-readAfter)
+		// a.uncommitted is how long a restarted group may have been consuming before this commit.
 		hadTimeToRead := a.uncommitted > promptCommit && beyondStart <= maxReadPerMs*model.Offset(a.uncommitted)
 		g.MaybeRead = hadTimeToRead || a.mayHaveReadAll()
 		readBefore = a.rate.offsetsReadIn(elapsed - ago)
@@ -175,7 +185,8 @@ func (a *advance) sinceResetToLatest() (ago model.Millis, read model.Offset) {
 	produceRate, consumeRate := a.produceRate(), a.rate.perMs()
 	window := float64(a.after.At.Sub(a.earliestResetTime()))
 	if !a.rate.known() || produceRate <= consumeRate {
-		// Nothing dates the reset, so it is assumed to lie in the middle of the possible times.
+		// Only a lag that grows at a known rate shows when the reset happened. Here there is none, so the reset is
+		// assumed to lie in the middle of the window in which it can have happened.
 		producedSince := model.Offset(produceRate * window / 2)
 		return model.Millis(window / 2), min(producedSince, max(0, a.after.Committed-a.before.End))
 	}

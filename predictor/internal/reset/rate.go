@@ -6,7 +6,7 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// Step is one advance of a committed offset.
+// Step is one rise of a group's committed offset: by how many offsets it rose, and in what time.
 type Step struct {
 	Offsets model.Offset
 	Took    model.Millis // Took is the time since the previous advance.
@@ -14,14 +14,15 @@ type Step struct {
 
 func (s Step) perMs() float64 { return float64(s.Offsets) / float64(s.Took) }
 
-// rate estimates how fast a group reads. It holds the latest advances of the committed offset that were made by
-// reading, oldest first.
+// rate estimates how fast a group consumes. It holds the latest rises of the committed offset, oldest first, apart from
+// those that an offset reset may have caused.
 type rate struct {
 	steps [maxSteps]Step
 	n     int
 }
 
-// add appends a step, and drops the oldest step if there is no room. It ignores a step without offsets or duration.
+// add records a rise of the committed offset, and drops the oldest one if maxSteps are stored. It ignores a step whose
+// number of offsets or duration is not positive.
 func (r *rate) add(s Step) {
 	if s.Offsets <= 0 || s.Took <= 0 {
 		return
@@ -35,7 +36,7 @@ func (r *rate) add(s Step) {
 
 func (r *rate) known() bool { return r.n > 0 }
 
-// median returns the lower median of valueOf over all steps, or 0 if there are no steps.
+// median returns the lower median of valueOf over the recorded rises of the committed offset, or 0 if there are none.
 func (r *rate) median(valueOf func(Step) float64) float64 {
 	var values [maxSteps]float64
 	for i, s := range r.steps[:r.n] {
@@ -50,9 +51,9 @@ func (r *rate) interval() model.Millis {
 	return model.Millis(r.median(func(s Step) float64 { return float64(s.Took) }))
 }
 
-// usualSteps yields the steps that show the group's normal speed. It skips a step that is so fast that it must be a
-// seek, or so slow that it must include a pause. The newest step never counts as a seek: the group may just have sped
-// up.
+// usualSteps yields the rises of the committed offset that show the group's normal speed. It skips one that is so fast
+// that it must be a seek, or so slow that it must include a pause. The newest one never counts as a seek: the group may
+// just have sped up.
 func (r *rate) usualSteps(yield func(Step) bool) {
 	median := r.median(Step.perMs)
 	for i, s := range r.steps[:r.n] {
@@ -90,6 +91,8 @@ func (r *rate) offsetsReadIn(d model.Millis) model.Offset {
 // Commits are seen up to resolution late, so s may have taken that much longer than it seems.
 func (r *rate) exceeded(s Step, resolution model.Millis, factor float64) bool {
 	most := r.perMs() * float64(s.Took)
+	// A single commit may cover more than the mean rate suggests. So also allow for the speed of each earlier step,
+	// kept up for no longer than that step took.
 	for usual := range r.usualSteps {
 		most = max(most, usual.perMs()*float64(min(usual.Took, s.Took+resolution)))
 	}

@@ -7,19 +7,20 @@ import "kafka-retention-exporter/model"
 type Restart struct {
 	Start     model.Offset // Start is the log start offset.
 	Unread    model.Offset // Unread is the first unread offset that is still in the log.
-	End       model.Offset // End is the log end offset just before the group returned.
+	End       model.Offset // End is the log end offset from just before the group resumed consuming.
 	Committed model.Offset // Committed is the offset of the new commit.
-	// HadEpoch is true if the expired commit had a leader epoch, and HasEpoch if the new commit has one. A consumer
-	// that sends epochs has none to send until it has read a record.
+	// HadEpoch is true if the group's expired commit had a leader epoch, and HasEpoch if its new commit has one. Most
+	// consumers commit the epoch of the last record that they have read, and so commit none before their first record.
 	HadEpoch, HasEpoch bool
 	NoMarker           bool         // The first unread offset is known to be a record, not a transaction marker.
-	Running            model.Millis // Running is the longest time for which the group may have been reading.
-	Unseen             model.Millis // Unseen is the time since the previous poll.
+	Running            model.Millis // The group may have been consuming for up to this long before the new commit.
+	Unseen             model.Millis // For this long before the new commit was seen, no poll observed the group.
 
 	rate rate
 }
 
-// AddStep adds an advance of the committed offset from before that offset expired. Add the oldest advance first.
+// AddStep records a rise of the group's committed offset from before that offset expired, in order to estimate how fast
+// the group consumes. Add the oldest step first.
 func (r *Restart) AddStep(s Step) { r.rate.add(s) }
 
 // AtEnd reports whether the group had a backlog, and its new commit is near or beyond the end of that backlog.
@@ -36,15 +37,20 @@ func (r *Restart) AtEnd() bool {
 // have skipped it.
 func (r *Restart) MaybeRead() bool {
 	if r.HadEpoch && !r.HasEpoch {
-		return false // The consumer sends epochs, so a commit without one shows that it has read no record.
+		// The old commit had a leader epoch, so this client sends the epoch of the last record that it has read. The
+		// new commit has none, so the client has read no record since it resumed.
+		return false
 	}
 	if r.Committed-r.Start <= maxPollRecords {
-		return true // A single poll of the consumer can have returned all of these records.
+		// One call of the consumer's poll() can have returned every record from the log start to the new commit.
+		return true
 	}
 	passed := r.Committed - r.Unread
 	readOldRecord := r.HasEpoch && r.Committed <= r.End
 	hadTimeUnseen := r.Unseen > MaxCommitInterval
-	if readOldRecord || hadTimeUnseen { // The group's earlier rate is no guide, so the highest plausible rate applies.
+	// The group has provably read a record of its backlog, or it went unobserved for long. It may then have been far
+	// faster than before, so test against the highest plausible rate instead of its earlier rate.
+	if readOldRecord || hadTimeUnseen {
 		return passed <= maxReadPerMs*model.Offset(r.Running)
 	}
 	return float64(passed) <= inferredJumpFactor*float64(r.rate.offsetsReadIn(r.Running))

@@ -13,7 +13,7 @@ type Reading struct {
 	OldStart, OldEnd bool
 	// External is true for offsets that are stored outside Kafka, where no group membership shows a consumer's restart.
 	External bool
-	// Required is true for a group that must read the topic.
+	// Required is true if the group is configured as having to read the topic.
 	Required bool
 	// EarlyStart is true if the log start was read so long before the committed offset that a deletion and a reset may
 	// lie in between.
@@ -22,7 +22,7 @@ type Reading struct {
 	Sampled bool
 	// NoMembers is true if the group's consumers have left.
 	NoMembers bool
-	// Share is true for a share group, which the broker always moves to the log start.
+	// Share is true for a share group. If its next records are deleted, the broker always moves it to the log start.
 	Share bool
 	// Obsolete is true if the group has moved back to an offset that had already been deleted. The group cannot read
 	// from there, so it either goes on from its previous offset or is reset.
@@ -50,15 +50,16 @@ func (r Reading) belowStart() bool { return r.Committed < r.Start }
 type Tracker struct {
 	poll       model.Millis  // This is the poll interval.
 	rate       rate          // This is the group's consumption rate.
-	last       Reading       // This is the newest reading that was not ignored.
+	last       Reading       // This is the newest accepted observation of the group's offset and the log's ends.
 	advancedAt model.Instant // The present committed offset was first seen at this time.
 	sampledAt  model.Instant // This is the time of the newest reading that was taken between two polls.
-	// unseen is for how long readings have been missing since the last advance. The group may have been unable to
-	// reach a broker too, so this time does not count as a pause of the group.
+	// unseen is the total time by which observations have come late since the committed offset last rose. An outage
+	// that delays them may also have kept the group from its broker, so this time does not count as a pause of the
+	// group.
 	unseen   model.Millis
-	joinedAt model.Instant // Members reappeared at this time; 0 unless that was after the last advance.
+	joinedAt model.Instant // The empty group got members again at this time; 0 if not since its offset last rose.
 	obsolete bool          // The group's newest commit is of an offset that had already been deleted.
-	// beforeReset is the newest reading that certainly precedes any reset that the next commit may reveal.
+	// beforeReset is the newest observation that is certainly older than any offset reset that is not yet detected.
 	beforeReset Reading
 	// belowSince is when the committed offset was first seen below the log start, and overtakingStart is the first log
 	// start offset that was seen above it. Both have a meaning only while the committed offset is below the log start.
@@ -66,7 +67,8 @@ type Tracker struct {
 	overtakingStart model.Offset
 	// endBeforeDeletion is the log end when the group was last seen at or above the log start.
 	endBeforeDeletion model.Offset
-	// unconfirmed is a jump that cannot be judged before the next log start offset or the group's next commits.
+	// unconfirmed is a jump of the committed offset that may be an offset reset, or nil. It is judged once a fresh log
+	// start offset or the group's next commits are known.
 	unconfirmed *advance
 	jumpedAt    model.Instant // A jump over deleted offsets was last found at this time.
 }
@@ -85,6 +87,8 @@ func (t *Tracker) AddStep(s Step) { t.rate.add(s) }
 
 // Observe records the next reading, and returns a Gap for each offset reset that the reading establishes.
 func (t *Tracker) Observe(r Reading) (gaps []Gap) {
+	// Obsolete means that the group has committed a lower offset that had already been deleted. It cannot consume from
+	// there, so it is tracked as if it were still at its previous offset.
 	if r.Obsolete {
 		t.obsolete = true
 		if !r.NoMembers && !t.last.NoMembers {
@@ -97,10 +101,12 @@ func (t *Tracker) Observe(r Reading) (gaps []Gap) {
 		return nil
 	}
 	if r.OldEnd && r.Committed == t.last.Committed {
-		return nil // The partition's leader did not respond, so a pause says nothing about the group.
+		// The log end could not be fetched (OldEnd), so the leader may be down. The group then cannot consume either,
+		// and its unchanged offset must not count as a stop.
+		return nil
 	}
-	// The log start can seem to fall: a reading between polls may be newer than the poll's value, and a new leader may
-	// have deleted less.
+	// The log start offset can seem to fall: a fetch between polls may be newer than the poll's value, and a new leader
+	// may have deleted less. Keep the higher value if r's is from an earlier poll (OldStart) or the group is running.
 	if r.OldStart || t.isRunning() {
 		r.Start = max(r.Start, t.last.Start)
 	}
@@ -130,8 +136,8 @@ func (t *Tracker) Observe(r Reading) (gaps []Gap) {
 	return gaps
 }
 
-// noteUnseen adds to t.unseen, the time in which a running group went unobserved, by how much a reading at now is late.
-// A delay of up to half a poll interval is ignored.
+// noteUnseen measures how much later than expected the observation at now has come. If the group was running, that
+// delay is added to t.unseen, the time for which it went unobserved. A delay of up to half a poll interval is ignored.
 func (t *Tracker) noteUnseen(now model.Instant) {
 	expectedInterval := t.poll
 	if t.last.Sampled {
@@ -142,25 +148,32 @@ func (t *Tracker) noteUnseen(now model.Instant) {
 	}
 }
 
-// observeAdvance records a reading with a higher committed offset. It returns the advance if that is a jump which a
-// reset may explain, and otherwise nil.
+// observeAdvance records an observation r in which the committed offset has risen. It returns that rise if it is a
+// jump, which is more than the group can have consumed, and an offset reset may explain it. Otherwise it returns nil.
 func (t *Tracker) observeAdvance(r Reading) *advance {
 	a := t.describeAdvance(r)
 	var mayBeReset bool
 	switch {
 	case a.seenBelowStart:
-		// For a stopped group, a single deleted offset is no evidence: it may be a transaction marker.
+		// If the group was stopped and only one offset from its position on was deleted, it may have lost nothing: that
+		// offset may be a transaction marker.
 		mayHaveLost := a.wasRunning || t.last.Start-a.from > 1
+		// A reset would have moved the group at least to overtakingStart, the first log start seen above its offset.
 		mayBeReset = r.Committed >= t.overtakingStart && mayHaveLost
 	case t.obsolete && a.resetTarget() == latest:
-		// The group went from a deleted offset to the log end. That skips records only if it had a backlog.
+		// The group had committed an offset that was already deleted, and is now at the log end. It has skipped records
+		// only if its backlog (from its last valid offset to the log end) was more than it can have consumed.
 		mayBeReset = a.exceedsReadable(t.last.End-a.from, inferredJumpFactor)
-		a.after.OldStart = false // The verdict on this jump does not depend on the log start.
+		// This jump can be judged without a fresh log start offset, so clear the flag that would make it wait for one.
+		a.after.OldStart = false
 	case r.OldStart:
-		// The log start may have passed the group unseen. The next read of the log start decides.
+		// The log start offset is from an earlier poll, and may have passed the group since. So a running group's jump
+		// is a possible reset until a fresh log start decides. Only one jump can wait for that at a time.
 		mayBeReset = a.wasRunning && t.unconfirmed == nil
 	case r.EarlyStart && r.Start <= a.from:
-		// The log start may have passed the group just after it was read, so it counts as outdated too.
+		// The log start was fetched long before the committed offset, and may have passed the group in between. So it
+		// is marked as outdated, and a running group's jump is a possible reset, unless another jump is still
+		// undecided.
 		mayBeReset = a.wasRunning && t.unconfirmed == nil
 		a.after.OldStart = true
 	default:
@@ -168,8 +181,9 @@ func (t *Tracker) observeAdvance(r Reading) *advance {
 	}
 	jumped := mayBeReset && a.isJump()
 
-	// The rate learns only from ordinary reading. An advance from below the log start may include a small reset. A jump
-	// counts as reading if the only reason to suspect it is that the log start was read early.
+	// Only ordinary consumption may update the consumption rate. That excludes an advance from below the log start,
+	// which may include a small reset. It also excludes a jump, unless the jump is suspect only because the log start
+	// was fetched long before the committed offset (onlyEarlyStart).
 	onlyEarlyStart := a.after.OldStart && !r.OldStart
 	if !a.seenBelowStart && (!jumped || onlyEarlyStart) {
 		t.rate.add(Step{r.Committed - a.from, r.At.Sub(t.advancedAt)})
@@ -203,8 +217,8 @@ func (t *Tracker) describeAdvance(r Reading) advance {
 	if a.wasRunning {
 		return a
 	}
-	// A stopped group is assumed to have resumed half a commit interval before the last reading, or one poll interval
-	// before it if that is later.
+	// The group was stopped, so the advance is measured from when it resumed (a.since). That is assumed to be half its
+	// usual commit interval, but at most one poll interval, before the last observation.
 	a.before = t.last
 	a.since = t.last.At.Add(-min(t.rate.interval(), 2*t.poll) / 2)
 	if !r.NoMembers {
@@ -216,20 +230,26 @@ func (t *Tracker) describeAdvance(r Reading) advance {
 // uncommittedTime returns for how long a group that had stopped may have been reading again before the commit in r.
 func (t *Tracker) uncommittedTime(r Reading) (d model.Millis) {
 	if r.External {
-		return MaxCommitInterval // No group membership shows when such a consumer restarted.
+		// A consumer that stores its offsets outside Kafka joins no group, so its restart cannot be seen. Assume the
+		// longest time that a running consumer goes without a commit.
+		return MaxCommitInterval
 	}
-	// A commit interval counts only if it is clearly longer than the poll interval, since polls cannot measure less.
+	// The group may have consumed for its usual commit interval before it committed. That interval is used only if it
+	// is clearly longer than the poll interval, since polls cannot measure less, and is not that of a batch job.
 	if usual := r.CommitInterval; usual > t.poll*3/2 && usual <= MaxCommitInterval {
 		d = usual
 	}
+	// The group may also have consumed since its members were seen to rejoin. If the poll interval exceeds rarePoll,
+	// they probably joined well before that poll, so the excess is added.
 	if sinceJoin := t.last.At.Sub(t.joinedAt); t.joinedAt != 0 && sinceJoin <= MaxCommitInterval {
 		d = max(d, sinceJoin+max(0, t.poll-rarePoll))
 	}
 	return d
 }
 
-// needsConfirmation reports whether a jump must wait for later readings before it counts as a reset. It must if the
-// log start at the time is not known yet, or if the group had time to speed up unseen before the deletion.
+// needsConfirmation reports whether a jump of the committed offset must wait for later observations before it counts as
+// an offset reset. It must if it was seen with an outdated log start (OldStart), or if the group had time to speed up
+// unobserved before the deletion and so may have consumed the offsets that it passed.
 func (t *Tracker) needsConfirmation(a *advance) bool {
 	if !a.seenBelowStart {
 		maySpeedUp := a.after.At.Sub(a.since) >= t.poll/2 && a.rate.known()
@@ -241,24 +261,27 @@ func (t *Tracker) needsConfirmation(a *advance) bool {
 	}
 	target := a.resetTarget()
 	if target == latest {
-		return a.atEnd() // A group without lag may have caught up by reading.
+		return a.atEnd() // A group that now has no lag may have caught up by consuming, rather than by a reset.
 	}
+	// A jump to the log start needs no confirmation. A jump to neither end of the log may be faster consumption.
 	return target == elsewhere
 }
 
-// confirm judges t.unconfirmed, a jump of the committed offset that may be a reset, by the later reading r. nextJump is
-// a further jump that r shows, or nil. It returns the unconfirmed jump once the group has gone on too slowly to have
-// read that far, or has been reset again. It returns nil while the jump is undecided, and when it drops a jump that
-// turns out to be no reset.
+// confirm uses the later observation r to judge t.unconfirmed, a jump of the committed offset that may be an offset
+// reset. nextJump is a further jump that r shows, or nil. confirm returns the unconfirmed jump if it was a reset: the
+// group has since been too slow to have consumed that far, or has been reset again. It returns nil while the jump is
+// undecided, and when it drops a jump that turns out to be no reset.
 func (t *Tracker) confirm(r Reading, nextJump *advance) *advance {
 	a := t.unconfirmed
 	if a == nil || r.OldStart {
 		return nil
 	}
-	if a.after.OldStart && !a.seenBelowStart { // The jump has been waiting for the log start offset that r brings.
+	// The jump was seen with an outdated log start offset (OldStart). Judge it again with the fresh one in r.
+	if a.after.OldStart && !a.seenBelowStart {
 		a.after.Start = r.Start
 		a.after.OldStart = false
-		// A log start that is read too long after a sample may be from a deletion that followed the jump.
+		// If the jump was seen in an extra fetch between polls (Sampled) and the log start is fetched much later, that
+		// log start may come from a deletion after the jump, and is no evidence of a reset.
 		startTooLate := a.after.Sampled && r.At.Sub(a.after.At) > 2*model.SampleInterval(t.poll)
 		if startTooLate || !a.suggestsReset() {
 			t.unconfirmed = nil
@@ -289,14 +312,17 @@ func (t *Tracker) tooEarlyToJudge(progress Step) bool {
 	return progress.Offsets == 0 && progress.Took < t.commitTimeout()
 }
 
-// remember makes r the last reading, and updates the times and offsets by which later jumps are judged. jump is the
-// jump that r shows, or nil.
+// remember stores r as the last observation, and updates the times and offsets by which later jumps of the committed
+// offset are judged. jump is the suspected offset reset that r shows, or nil.
 func (t *Tracker) remember(r Reading, jump *advance) {
 	jumped := jump != nil
+	// A jump that was seen only with an outdated log start (OldStart) is not known to have passed deleted offsets.
 	jumpedOverDeleted := jumped && (jump.seenBelowStart || !jump.after.OldStart)
 	if jumpedOverDeleted {
 		t.jumpedAt = r.At
 	}
+	// belowSince and overtakingStart describe when and by which log start the group was overtaken. They follow each
+	// observation until that happens. They are then kept until the group jumps or reaches that log start, respectively.
 	if jumped || !t.last.belowStart() {
 		t.belowSince = r.At
 	}
@@ -328,15 +354,16 @@ func (t *Tracker) isRunning() bool {
 	return seenWithoutCommit <= t.commitTimeout()
 }
 
-// isSampled reports whether an extra reading between polls was taken within the last poll interval.
+// isSampled reports whether the committed offset is also being fetched between polls: such an extra fetch happened less
+// than one poll interval before now.
 func (t *Tracker) isSampled(now model.Instant) bool {
 	return t.sampledAt != 0 && now.Sub(t.sampledAt) < t.poll
 }
 
-// ShouldDelayCounting reports whether the caller should wait before it counts a loss. That is so, for up to maxWait,
-// while the committed offset is below the log start but the group is still running: its next commits will show what it
-// missed. Without readings between polls, waiting would delay the report of every loss. The caller should then wait
-// only if the group's next commit is expected to reach the log start.
+// ShouldDelayCounting reports whether the caller should wait before it counts a loss. A running group whose committed
+// offset is below the log start may already have fetched the deleted records, and its next commits will show what it
+// missed. So the caller should wait for up to maxWait, provided that those commits will be seen soon: either offsets
+// are also fetched between polls, or the group's next commit is expected to reach the log start.
 func (t *Tracker) ShouldDelayCounting() bool {
 	r := t.last
 	if !r.belowStart() || !t.isRunning() || r.At.Sub(t.belowSince) > maxWait {
@@ -345,7 +372,8 @@ func (t *Tracker) ShouldDelayCounting() bool {
 	return t.isSampled(r.At) || r.Committed+t.rate.offsetsReadIn(t.rate.interval()) >= r.Start
 }
 
-// Undecided reports whether the group's next commits may show that a reset has made it miss offsets.
+// Undecided reports whether the group's next commits may still reveal a loss through an offset reset. That is so if the
+// group is running below the log start, or has made an unconfirmed jump that is not waiting for a fresh log start.
 func (t *Tracker) Undecided() bool {
 	if t.last.belowStart() && t.isRunning() {
 		return true
@@ -353,7 +381,8 @@ func (t *Tracker) Undecided() bool {
 	return t.unconfirmed != nil && !t.unconfirmed.after.OldStart
 }
 
-// Idle reports whether the tracker can be dropped without missing a reset.
+// Idle reports whether the tracker can be dropped without missing an offset reset: the committed offset is not below
+// the log start, no jump awaits confirmation, and the group has not rewound to a deleted offset (obsolete).
 func (t *Tracker) Idle() bool { return !t.last.belowStart() && t.unconfirmed == nil && !t.obsolete }
 
 // JumpedSince reports whether the committed offset has jumped over deleted offsets after at.
@@ -362,8 +391,8 @@ func (t *Tracker) JumpedSince(at model.Instant) bool { return t.jumpedAt > at }
 // Committed returns the committed offset of the newest reading.
 func (t *Tracker) Committed() model.Offset { return t.last.Committed }
 
-// BeforeJump returns the time, log start and committed offset from before a jump that is not confirmed yet. ok is false
-// if there is no such jump.
+// BeforeJump returns the time, log start and committed offset from before a jump of the committed offset that is not
+// yet confirmed as a reset. The log start is capped at that committed offset. ok is false if there is no such jump.
 func (t *Tracker) BeforeJump() (r Reading, ok bool) {
 	a := t.unconfirmed
 	if a == nil {
