@@ -13,18 +13,25 @@ type Timing struct {
 	Broker model.BrokerID `json:"b"`
 	// Period is the time from one retention check to the next.
 	Period model.Millis `json:"p"`
-	// Votes are the windows within the period in which checks were seen, each as its start and its width.
+	// Votes are the time windows in which the broker's checks were seen to delete segments. Each is given as its start
+	// within the check period, and its width.
 	Votes [][2]model.Millis `json:"v"`
 	// Ahead is the lower and the upper bound on how far the exporter's clock is ahead of the broker's.
 	Ahead [2]model.Millis `json:"a,omitzero"`
 }
 
-// Errors holds the errors of past forecasts for one class of partitions. Rule, Zone and Kin identify the class.
+// Errors holds how wrong past forecasts of a deletion time were, for one class of forecasts. The class is identified by
+// the fields Rule (the retention limit), Zone (how far ahead) and Kin (the magnitude of retention.ms).
 type Errors struct {
-	Rule   uint8  `json:"r"`           // Rule is the retention.Rule under which the forecasts were made.
-	Zone   uint8  `json:"z"`           // Zone is the calibration.Horizon: how far ahead the forecasts looked.
-	Kin    uint8  `json:"k,omitempty"` // Kin is the number of decimal digits of retention.ms, or 0.
-	Labels []byte `json:"l"`           // Labels are the errors, encoded as one byte each.
+	// Rule is the retention limit, time or size, that the forecasts expected to delete the records; see retention.Rule.
+	Rule uint8 `json:"r"`
+	Zone uint8 `json:"z"` // Zone is how far ahead the forecasts looked: calibration.Near, Mid or Far.
+	// Kin is the number of decimal digits of retention.ms, or 0 without that limit. Topics whose retention is of the
+	// same magnitude share their forecast errors.
+	Kin uint8 `json:"k,omitempty"`
+	// Labels holds one byte for each past forecast, oldest first. The byte encodes, on a logarithmic scale, how far the
+	// actual time until the deletion was from the predicted time. The name Labels is kept only for compatibility.
+	Labels []byte `json:"l"`
 }
 
 // Group holds the times that decide when a group's offsets expire.
@@ -34,56 +41,62 @@ type Group struct {
 	Busy model.Instant `json:"b"`
 	// Began is when the group was created, or 0 if that was not seen.
 	Began model.Instant `json:"n,omitempty"`
-	// Expires is the earliest expiry of the group's offsets if its members left now: 0 if unknown, model.Forever if
-	// never.
+	// Expires is the earliest time at which the group's offsets could expire if its members left now. It is 0 if that
+	// is unknown, and model.Forever if they cannot expire.
 	Expires model.Instant `json:"x,omitempty"`
 	// Gone is when the group was found removed with its offsets, or 0 while it exists.
 	Gone model.Instant `json:"o,omitempty"`
-	// Emptied is when the group was first seen without members after Busy, or 0 if it was not.
+	// Emptied is when the group was first seen empty after it last had members, or 0 if it was not seen empty since.
 	Emptied model.Instant `json:"e,omitempty"`
 }
 
-// Partition is what was learned about one log. Timestamps are left out: the broker's time index has them.
+// Partition is what was learned about one partition's log. Record timestamps are not saved, because they can be looked
+// up on the broker again.
 type Partition struct {
 	Topic     string         `json:"t"`
 	Partition int32          `json:"p"`
 	ID        model.TopicID  `json:"i"`
-	At        model.Instant  `json:"a"` // At is when Start was read.
+	At        model.Instant  `json:"a"` // At is when the log start offset was read.
 	Leader    model.BrokerID `json:"l"`
 	Epoch     int32          `json:"e"`           // Epoch is the leader epoch.
 	Start     model.Offset   `json:"s"`           // Start is the log start offset.
 	End       model.Offset   `json:"n"`           // End is the high watermark.
 	Base      bool           `json:"b,omitempty"` // Start is known to be the base offset of a segment.
-	// LedFrom is the offset from which this leader has rolled segments by the current settings.
+	// LedFrom is the offset from which on all segments were written under the current leader and segment settings.
 	LedFrom model.Offset `json:"f,omitempty"`
 	// Most is the largest number of bytes that was appended within one poll interval.
 	Most int64 `json:"m,omitempty"`
-	// Poll is the poll interval with which Most and Brief were measured.
+	// Poll is the poll interval with which the peaks of appended bytes (the fields Most and Brief) were measured.
 	Poll model.Millis `json:"o"`
 	// Burst holds two upper bounds on the size of a record batch: in offsets, and in bytes.
 	Burst [2]int64 `json:"u"`
-	// Deprecated: Lack is no longer used.
+	// Deprecated: Lack is unused. It remains because this struct is part of the exported API.
 	Lack [2]int64 `json:"k"`
-	// Brief holds the most bytes that were appended within a window, for each of several window lengths.
+	// Brief holds the peaks of the write traffic: for each of several lengths of time, the most bytes that were
+	// appended within that time.
 	Brief []int64 `json:"q,omitempty"`
-	// Watched is for how long the log was observed to find the peaks in Brief.
+	// Watched is for how long the log was observed to find the peaks of its write traffic (the field Brief).
 	Watched model.Millis `json:"d,omitempty"`
-	// Strides holds five numbers on the learned segment length: the length in offsets, the number of samples, the
-	// number of consecutive deletions that spanned several segments, and the errors of the learned and of the
-	// configured length in thousandths of a segment.
+	// Strides holds five numbers about the length of the log's segments, as learned from past deletions. In order, they
+	// are the length in offsets, the number of samples, the number of consecutive deletions that spanned several
+	// segments, the error of the learned length, and the error of the length that the topic's settings imply. Both
+	// errors are in thousandths of a segment.
 	Strides []int64 `json:"h,omitempty"`
-	// Ends holds earlier high watermarks, each as milliseconds before At and offsets before End.
+	// Ends holds earlier samples of the high watermark. Each is how many milliseconds before the field At it was taken,
+	// and how many offsets it is below the field End.
 	Ends [][2]int64 `json:"g,omitempty"`
 	// Bytes maps offsets to the bytes appended before them.
 	Bytes *model.ByteSketch `json:"c,omitempty"`
-	// Arrivals dates records without timestamps. Each entry is an offset and an instant before that offset arrived.
+	// Arrivals estimates the age of records that have no timestamp. Each entry is an offset, and a time in Unix
+	// milliseconds at which the log had not reached that offset yet.
 	Arrivals [][2]int64 `json:"v,omitempty"`
-	// Rule is the retention.Rule under which Errors were measured.
+	// Rule is the retention limit, time or size, that applied to the forecasts in the field Errors; see retention.Rule.
 	Rule uint8 `json:"r,omitempty"`
-	// Errors holds the encoded errors of this partition's past forecasts, by how far ahead they looked.
+	// Errors holds how wrong this partition's past forecasts were, at one byte per forecast. There is one slice for
+	// each calibration.Horizon, which is how far ahead a forecast looked.
 	Errors [][]byte `json:"w,omitempty"`
-	// Appends dates the records of a compacted log that a group reads. Each entry is an offset and an instant before
-	// that offset was appended.
+	// Appends tells when records were appended to a compacted log that a group reads. Each entry is an offset, and a
+	// time in Unix milliseconds at which the log had not reached that offset yet.
 	Appends [][2]int64 `json:"ap,omitempty"`
 	// Horizons are the values of delete.retention.ms, each with the last instant at which it applied.
 	Horizons [][2]int64 `json:"dr,omitempty"`
@@ -91,7 +104,8 @@ type Partition struct {
 	Stable *model.Offset `json:"ls,omitempty"`
 	// UsualRate is the bytes per millisecond apart from surges, if retention.bytes applies.
 	UsualRate *float64 `json:"ur,omitempty"`
-	// PresentRate is the bytes per millisecond since PresentSince, if that is faster than the history predicts.
+	// PresentRate is the bytes appended per millisecond since PresentSince. It is set only while the log is written
+	// faster than its earlier traffic predicts.
 	PresentRate  float64       `json:"pr,omitempty"`
 	PresentSince model.Instant `json:"ps,omitempty"`
 }
@@ -99,28 +113,33 @@ type Partition struct {
 // Consumer is the saved consumption history of one group on one partition. An age is the milliseconds before the last
 // poll, and a distance is the number of offsets below the last committed offset.
 type Consumer struct {
-	// Trail holds earlier committed offsets, oldest first, each as its age and its distance.
+	// Trail holds earlier committed offsets, oldest first. Each is how many milliseconds before the last poll it was
+	// seen, and how far it is below the last committed offset.
 	Trail [][2]int64 `json:"t"`
 	// Waits are the latest commit intervals in milliseconds, oldest first.
 	Waits []int32 `json:"w,omitempty"`
-	// Runs are the latest batch runs, each as the age of its start, its length in milliseconds and its number of
-	// advances.
+	// Runs are the consumer's latest batch runs (periods of reading). Each is how many milliseconds before the last
+	// poll it began, its length in milliseconds, and how many times the committed offset rose in it.
 	Runs [][3]int64 `json:"r,omitempty"`
-	// Spells are the pauses of a consumer that keeps stopping. Each has the ages of its start and of its end, how far
-	// the offset during the pause is below the last committed offset, and how many milliseconds old the record at that
-	// offset was when the pause ended.
+	// Spells are the pauses of a consumer that keeps stopping. Each has four numbers: how many milliseconds before the
+	// last poll the pause began, the same for its end, how far the offset during the pause is below the last committed
+	// offset, and how many milliseconds old the record at that offset was when the pause ended.
 	Spells [][4]int64 `json:"q,omitempty"`
-	// Swings holds the relative variance of the consumption rate and its number of samples, for each window length.
+	// Swings says how much the consumption rate fluctuates. There is one entry for each length of time over which the
+	// rate is measured: the rate's variance divided by the squared rate, and the number of samples behind it.
 	Swings [][2]float32 `json:"s,omitempty"`
 	// Lively is the milliseconds since the consumer last advanced or had no lag.
 	Lively model.Millis `json:"l,omitempty"`
-	// Regime is the milliseconds since the consumer's current rate began.
+	// Regime is the milliseconds since the measurement of the consumption rate last started over, as it does after a
+	// rewind, a stall or a long pause.
 	Regime model.Millis `json:"g,omitempty"`
-	// Behind is the milliseconds since the consumer last kept up.
+	// Behind is the milliseconds since the consumer last kept up with the producers.
 	Behind model.Millis `json:"b,omitempty"`
-	// Rewound is the milliseconds since the offset moved back. It is nil unless the new rate is still unknown.
+	// Rewound is the milliseconds since the committed offset moved back. It is set only until the consumption rate
+	// after that rewind is known.
 	Rewound *model.Millis `json:"d,omitempty"`
-	// Advances counts the increases of the committed offset at the current rate.
+	// Advances counts how often the committed offset has risen since the measurement of the consumption rate last
+	// started over, as it does after a rewind, a stall or a long pause.
 	Advances int `json:"n,omitempty"`
 	// Stalled is set if the consumer has stood still with a lag for too long, and has not resumed reading.
 	Stalled bool `json:"x,omitempty"`
@@ -128,6 +147,6 @@ type Consumer struct {
 	Near bool `json:"c,omitempty"`
 	// Unmoved is set if the consumer has had the same offset, with a lag, since it was first seen.
 	Unmoved bool `json:"u,omitempty"`
-	// Left is set if the group was seen without its members since the consumer's last advance.
+	// Left is set if the group's members have left: a poll saw it empty when or after its committed offset last rose.
 	Left bool `json:"e,omitempty"`
 }

@@ -15,8 +15,8 @@ type BatchSchedule struct {
 	longest model.Millis  // longest is the longest time between two starts that still counted as regular.
 }
 
-// NextRun returns when the next run is expected to start, and when it starts at the latest, judging by the longest
-// regular gap between runs so far.
+// NextRun returns when the batch job's next run is expected to start, and its latest plausible start, which is based on
+// the longest regular gap between runs so far. poll is the poll interval.
 func (s BatchSchedule) NextRun(poll model.Millis) (expected, latest model.Instant) {
 	return s.last.Add(s.period), s.last.Add(s.longest + latePolls*poll)
 }
@@ -30,35 +30,41 @@ func (s BatchSchedule) onTime(now model.Instant, poll model.Millis) bool {
 // BatchSchedule returns the schedule of the consumer's runs. ok is false if it has none or a run is overdue.
 func (t *Tracker) BatchSchedule(now model.Instant, poll model.Millis) (s BatchSchedule, ok bool) {
 	s, ok = t.runs.schedule()
-	if !ok && t.finished { // A consumer that caught up and then left looks like a job, so two runs are enough.
+	// A consumer that caught up and then left the group looks like a batch job, so two runs are enough for a schedule.
+	if !ok && t.finished {
 		s, ok = t.runs.tentativeSchedule()
 	}
 	return s, ok && s.onTime(now, poll)
 }
 
-// inferRunBeforeFirstPoll adds a batch run that ended before the first poll, if the consumer's first advance, at the
-// given time, follows a long pause. That run presumably read everything, so it ended no later than when the first
-// record that it left unread was written.
+// inferRunBeforeFirstPoll adds a batch run that ended before the first poll, if the committed offset first rises, at
+// the given time, after a long pause. That run presumably read to the log end, so it ended before the first record that
+// it left unread was written. waitUnit is the time unit of the limit for a long pause; see WaitUnit.
 func (t *Tracker) inferRunBeforeFirstPoll(log *history.Log, at model.Instant, waitUnit model.Millis) {
 	firstUnread := t.offsets.last
 	if len(t.runs) > 0 || firstUnread < log.Start() || !t.RunEnded(at, waitUnit) {
 		return
 	}
+	// Times().Newest gives a lower bound on the largest record timestamp up to an offset.
 	if written, _ := log.Times().Newest(firstUnread); written.IsKnown() {
 		t.runs.addUnobserved(min(written.Or(0), t.activeAt))
 	}
 }
 
-// runs lists a consumer's latest periods of reading, oldest first and at most maxRuns. An advance after a pause longer
-// than Tracker.RunGap begins a new run; any other advance extends the newest. Most consumers never pause, and so have a
-// single run.
+// runs lists a consumer's latest periods of reading, oldest first and at most maxRuns. A rise of the committed offset
+// (an advance) after a pause longer than Tracker.RunGap begins a new run; any other advance extends the newest. Most
+// consumers never pause, and so have a single run.
 type runs []run
 
 // run is one period of reading without a long pause.
 type run struct {
-	start    model.Instant // start is the time of the run's first advance.
-	length   int32         // length is the milliseconds from start to the last advance, or the constant unobserved.
-	advances int32         // advances counts the run's advances. It is 2 for a run that no poll saw in progress.
+	start model.Instant // start is when the committed offset first rose in this run.
+	// length is the milliseconds from start to the run's last commit. It is unobserved (-1) for a run that ended before
+	// the first poll.
+	length int32
+	// advances counts how often the committed offset rose in the run. A run that no poll saw in progress gets 2, so
+	// that it counts as a batch run and not as a single commit.
+	advances int32
 	// from is the committed offset before the run. It is known only if polls saw the pause before the run.
 	from model.Maybe[model.Offset]
 }
@@ -72,23 +78,27 @@ func (r *runs) add(newest run) {
 	*r = append(slices.Delete(*r, 0, excess), newest)
 }
 
-// addUnobserved adds a run from before the first poll, of which only the end is known.
+// addUnobserved adds a batch run from before the first poll, of which only the end is known; the field start holds that
+// end. The run gets two advances, because a run with one would be taken for a single commit.
 func (r *runs) addUnobserved(end model.Instant) {
 	r.add(run{start: end, length: unobserved, advances: 2})
 }
 
-// addWhole adds a run that both began and ended between two polls. from is the committed offset before the run, and at
-// is the poll that saw its result.
+// addWhole adds a batch run that both began and ended between two polls. from is the committed offset before the run,
+// and at is the poll that saw its result. The run gets two advances, because a run with one would be taken for a single
+// commit.
 func (r *runs) addWhole(at model.Instant, from model.Offset) {
 	r.add(run{start: at, advances: 2, from: model.Known(from)})
 }
 
-// begin adds a run without any advance yet. from is the committed offset before the run, if that is known.
+// begin adds a batch run in which no rise of the committed offset is counted yet. from is the committed offset before
+// the run, if that is known.
 func (r *runs) begin(at model.Instant, from model.Maybe[model.Offset]) {
 	r.add(run{start: at, from: from})
 }
 
-// advance extends the newest run by an advance at the given time. If there is no run yet, it begins the first.
+// advance extends the newest batch run by a rise of the committed offset at the given time. If there is no run yet, it
+// begins the first.
 func (r *runs) advance(at model.Instant) {
 	if len(*r) == 0 {
 		r.add(run{start: at})
@@ -98,8 +108,8 @@ func (r *runs) advance(at model.Instant) {
 	newest.advances = min(newest.advances+1, math.MaxInt32-1)
 }
 
-// forgetOffsets drops the offsets at which the runs began. It must follow any jump of the committed offset, or RunRate
-// would count that jump as records read.
+// forgetOffsets drops the offsets at which the runs began. It must be called after any jump of the committed offset, or
+// RunRate would count that jump as records read.
 func (r runs) forgetOffsets() {
 	for i := range r {
 		r[i].from = model.Maybe[model.Offset]{}
@@ -117,7 +127,8 @@ func (r runs) gap(i int) model.Millis {
 }
 
 // schedule returns the schedule of the runs, and whether they are those of a batch job: they are regular, take less
-// than half of the time, and most have several advances. One advance per run is just a long commit interval.
+// than half of the time, and in most of them the committed offset advanced several times. One advance per run is just a
+// long commit interval.
 func (r runs) schedule() (BatchSchedule, bool) {
 	period, longest, regular := r.period()
 	if !regular {
@@ -157,8 +168,9 @@ func (r runs) period() (period, longest model.Millis, ok bool) {
 	return findPeriod(gaps)
 }
 
-// tentativeSchedule derives a schedule from only two runs, if both are short and have several advances. An unobserved
-// run may precede them. Two such runs may be chance, so the caller needs other evidence of a batch job.
+// tentativeSchedule derives a schedule from only two batch runs, if both are short and the committed offset advanced
+// several times in each. A run from before the first poll may precede them, and is ignored. Two such runs may be
+// chance, so the caller needs other evidence of a batch job.
 func (r runs) tentativeSchedule() (BatchSchedule, bool) {
 	if len(r) == 3 && r[0].length == unobserved {
 		r = r[1:]

@@ -8,7 +8,8 @@ import (
 )
 
 // Save returns the Tracker's checkpoint, or nil before the first poll. The checkpoint gives times as milliseconds
-// before the last poll, and offsets as distances below the last committed offset.
+// before the last poll, and offsets as distances below the last committed offset. Its field names are fixed by the
+// exported API: Waits are commit intervals, Spells are pauses, and Swings are variances of the consumption rate.
 func (t *Tracker) Save() *checkpoint.Consumer {
 	if t.offsets.len() == 0 {
 		return nil
@@ -63,11 +64,14 @@ func (t *Tracker) saveOffsets() (points [][2]int64) {
 	return points
 }
 
-// Restore replaces the Tracker by a checkpoint whose last poll saw the committed offset last at seenAt. The time from
-// then until the next poll counts as missed polls. Values that cannot be right are clamped or dropped.
+// Restore replaces the Tracker by a checkpoint. seenAt is the time of the checkpoint's last poll, and last is the
+// committed offset that it saw. The time from then until the next poll counts as missed polls. Values that cannot be
+// right are clamped or dropped. The checkpoint's field names are fixed by the exported API: Trail holds earlier
+// offsets, Waits commit intervals, Spells pauses, and Swings variances of the consumption rate.
 func (t *Tracker) Restore(c *checkpoint.Consumer, seenAt model.Instant, last model.Offset) {
 	*t = Tracker{
-		polls:       2, // The count of polls stops at 2, and a restored consumer counts as seen twice.
+		// The Tracker only needs to know whether it has seen 0, 1 or more polls, so 2 stands for "more".
+		polls:       2,
 		advances:    int32(min(max(0, c.Advances), maxPoints)),
 		stalled:     c.Stalled,
 		keepsUp:     c.Near,
@@ -93,8 +97,9 @@ func (t *Tracker) Restore(c *checkpoint.Consumer, seenAt model.Instant, last mod
 	t.variance.restore(c.Swings)
 }
 
-// restore fills an empty history with saved points, and ends it with the offset last at seenAt. It drops points that
-// are out of order in time, too old to store, or above last.
+// restore fills an empty history with saved points, each an age in milliseconds and a distance below last. It then adds
+// last, the newest committed offset, at the time seenAt. It drops points that are out of order in time, too old to
+// store, or above last.
 func (h *offsetHistory) restore(points [][2]int64, seenAt model.Instant, last model.Offset) {
 	previousAge := model.Millis(math.MaxInt32)
 	for _, point := range points {
@@ -107,7 +112,8 @@ func (h *offsetHistory) restore(points [][2]int64, seenAt model.Instant, last mo
 	h.add(seenAt, last)
 }
 
-// restoreRuns decodes batch runs that were saved as their age at seenAt, their length and their number of advances.
+// restoreRuns decodes batch runs. Each was saved as its age at seenAt, its length (unobserved, or -1, if that is
+// unknown), and how often the committed offset rose in it.
 func restoreRuns(saved [][3]int64, seenAt model.Instant) (all runs) {
 	for _, fields := range saved {
 		age := model.Millis(max(0, fields[0]))
@@ -144,7 +150,8 @@ func restoreCycles(saved [][4]int64, seenAt model.Instant, last model.Offset) *c
 	return all
 }
 
-// restore loads the saved variance and sample count of each window length. It ignores values that are out of range.
+// restore loads, for each length of time over which the rate is measured, the saved variance and its sample count. It
+// ignores values that are out of range.
 func (v *rateVariance) restore(saved [][2]float32) {
 	for k, fields := range saved[:min(len(saved), windows)] {
 		variance, samples := fields[0], fields[1]

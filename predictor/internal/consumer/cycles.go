@@ -13,7 +13,7 @@ import (
 // A nil pointer holds no resumption, and every method accepts it. An advance after a pause adds a resumption, and the
 // Tracker drops them all when the consumer keeps up or rewinds. A value that is not nil holds at least one.
 type cycles struct {
-	n   int                   // n is the number of resumptions in all.
+	n   int                   // n is how many elements of the array all are in use.
 	all [maxCycles]resumption // The resumptions are in order of time, oldest first.
 }
 
@@ -46,8 +46,9 @@ func (c *cycles) add(r resumption) *cycles {
 	return c
 }
 
-// updateCycles records that the consumer has resumed if a reading is an advance after a pause. It forgets all cycles if
-// the consumer kept up at the last poll or has rewound. It must be called before the reading enters the offset history.
+// updateCycles tracks the stop-start cycles of a lagging consumer: it records a resumption if the committed offset has
+// risen after a pause. It forgets all cycles if the consumer kept up at the last poll or has rewound. It must be called
+// before r enters the offset history. waitUnit is the time unit of the limit for a pause; see WaitUnit.
 func (t *Tracker) updateCycles(log *history.Log, r Reading, waitUnit model.Millis) {
 	last := t.offsets.last
 	if t.keepsUp || r.Offset < last {
@@ -55,18 +56,20 @@ func (t *Tracker) updateCycles(log *history.Log, r Reading, waitUnit model.Milli
 		return
 	}
 	advanced := t.polls > 0 && r.Offset > last
-	// The pause is measured up to the previous poll, because missed polls are no pause.
+	// inactiveFor ends at the previous poll and not at r.At, so that the time of missed polls does not count as a
+	// pause.
 	if advanced && t.inactiveFor() >= t.pauseLimit(waitUnit) {
 		t.cycles = t.cycles.observe(log, resumption{stoppedAt: t.activeAt, at: r.At, offset: last})
 	}
 }
 
-// observe fills in a resumption's time lag, the age of the first unread record, and adds the resumption. It adds
-// nothing if the log cannot date the offset, or if the previous resumption is so recent that the cycle would be too
-// short to show a trend.
+// observe adds a resumption (the end of a consumer's pause), after it has filled in timeLag, the age of the first
+// unread record. It adds nothing if it is unknown when that record was written, or if the previous resumption is so
+// recent that the cycle between them would be too short to show a trend.
 func (c *cycles) observe(log *history.Log, r resumption) *cycles {
 	written, dated := log.HighWatermarks().Reached(int64(r.offset))
-	if !dated { // No poll saw the offset arrive, so the timestamps of the records must date it.
+	if !dated {
+		// No poll saw the log end reach the offset, so its write time is estimated from the timestamps of the records.
 		newest, _ := history.LargestTimestamp(log, 0)
 		written, dated = log.Times().Estimate(r.offset, log.End(), newest)
 	}
@@ -91,8 +94,9 @@ func (c *cycles) longest() (cycle, pause model.Millis) {
 	return cycle, pause
 }
 
-// fallsBehind reports whether the consumer's time lag has grown over several cycles, and the cycles still go on:
-// neither the current cycle nor the current pause, which began at activeAt, is much longer than the longest so far.
+// fallsBehind reports whether a consumer that keeps stopping and resuming falls further behind: the age of its first
+// unread record has grown over several cycles. The cycles must also still go on: neither the current cycle nor the
+// current pause, which began at activeAt, is much longer than the longest so far.
 func (c *cycles) fallsBehind(activeAt, now model.Instant, poll model.Millis) bool {
 	if len(c.list()) < minResumptions {
 		return false

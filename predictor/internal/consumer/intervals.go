@@ -7,8 +7,8 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// intervals holds a consumer's latest commit intervals: the times for which it had a lag and did not commit. A nil
-// pointer is an empty set.
+// intervals holds a consumer's latest commit intervals. Each is how long the consumer had unread records before it
+// committed. A nil pointer is an empty set.
 type intervals struct {
 	ring   [maxIntervals]int32 // ring holds milliseconds. The next interval goes to index n % maxIntervals.
 	n      int32               // n counts all intervals ever added.

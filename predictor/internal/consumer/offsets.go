@@ -14,9 +14,11 @@ import (
 // To save memory, points are stored as 32-bit distances from the first. The history therefore spans at most 24 days,
 // and if it spans more than 2^32 offsets, all but the last lose their low bits.
 type offsetHistory struct {
-	n          int32         // n is the number of points.
-	shift      uint8         // shift is the number of low bits that were dropped from each of the deltas.
-	rewound    bool          // The committed offset moved back to reach the first point.
+	n int32 // n is the number of points.
+	// shift is how many low bits were dropped from each stored offset difference, so that it fits into 32 bits.
+	shift uint8
+	// The history begins with a rewind: its first offset is lower than the offset that was committed before.
+	rewound    bool
 	begin      model.Instant // begin is the time of the first point.
 	base       model.Offset  // base is the offset of the first point.
 	last       model.Offset  // last is the offset of the last point, and is always exact.
@@ -26,7 +28,7 @@ type offsetHistory struct {
 // distances holds how far each point of an offsetHistory is from the first.
 type distances struct {
 	millis [maxPoints]int32  // millis[i] is the time of point i minus offsetHistory.begin.
-	deltas [maxPoints]uint32 // deltas[i] is the offset of point i minus offsetHistory.base, without its low bits.
+	deltas [maxPoints]uint32 // deltas[i] is (the offset of point i - offsetHistory.base) >> offsetHistory.shift.
 }
 
 func (h *offsetHistory) len() int { return int(h.n) }
@@ -53,14 +55,15 @@ func (h *offsetHistory) offset(i int) model.Offset {
 	return h.base + model.Offset(h.deltas[i])<<h.shift
 }
 
-// move adds the duration by to the time of every point, and offsets to its committed offset.
+// move shifts every point of the history: by is added to its time, and offsets to its committed offset.
 func (h *offsetHistory) move(by model.Millis, offsets model.Offset) {
 	h.begin = h.begin.Add(by)
 	h.base += offsets
 	h.last += offsets
 }
 
-// add appends a point. It first drops the points that are too old for a 32-bit distance, and another if it needs room.
+// add appends a point. Times are stored as 32-bit milliseconds after the first point, so it first drops the points that
+// are too old for that. If the history is still full, it drops one more.
 func (h *offsetHistory) add(at model.Instant, offset model.Offset) {
 	if h.n > 0 && h.distances == nil {
 		h.distances = &distances{}
@@ -119,8 +122,8 @@ func (h *offsetHistory) mostRedundant() int {
 	return best
 }
 
-// offsetBefore interpolates the committed offset at a time that lies ago before the last point. ago must be positive,
-// and must not reach back beyond the first point.
+// offsetBefore interpolates the committed offset as it was ago milliseconds before the last point. ago must be
+// positive, and must not reach back beyond the first point.
 func (h *offsetHistory) offsetBefore(ago model.Millis) float64 {
 	target := h.millis[h.n-1] - int32(ago)
 	next, _ := slices.BinarySearch(h.millis[:h.n], target+1) // next is the first point after target.

@@ -5,7 +5,7 @@ import (
 	"kafka-retention-exporter/predictor/internal/history"
 )
 
-// RunPeriod returns the time from one of the consumer's runs to the next, or 0 if the runs are not regular.
+// RunPeriod returns the time from one of the consumer's batch runs to the next, or 0 if the runs are not regular.
 func (t *Tracker) RunPeriod() model.Millis {
 	if period, _, regular := t.runs.period(); regular {
 		return period
@@ -31,8 +31,8 @@ func (t *Tracker) RunRate() (perMs float64, period model.Millis, ok bool) {
 }
 
 // RecentRate returns the mean offsets consumed per millisecond, pauses included, over a period that ends at the last
-// poll. That period is recentRateUnits times waitUnit (see WaitUnit), or as long as the offset history if that is
-// shorter.
+// poll. That period is recentRateUnits times waitUnit (10 minutes by default), or as long as the offset history if that
+// is shorter. waitUnit is usually the poll interval; see WaitUnit.
 func (t *Tracker) RecentRate(waitUnit model.Millis) (perMs float64, period model.Millis) {
 	h := &t.offsets
 	if h.len() == 0 {
@@ -47,14 +47,15 @@ func (t *Tracker) RecentRate(waitUnit model.Millis) (perMs float64, period model
 	return consumed / float64(period), period
 }
 
-// SteadyTrend returns the trend of a consumer that is at offset from now, and reads perMs offsets per millisecond.
+// SteadyTrend returns the trend of a consumer that reads perMs offsets per millisecond. At the time now, its offset is
+// from.
 func SteadyTrend(now model.Instant, from model.Offset, perMs float64) Trend {
 	return Trend{PerMs: perMs, StdErr: defaultDeviation * perMs, at: now, offset: float64(from)}
 }
 
-// countCommitsAtLogEnd counts the consecutive advances that each reached the log end of one poll earlier. A poll
-// without a lag sets the count to its maximum, reachedEndCommits. The count restarts if the next commit is overdue or
-// the members have left.
+// countCommitsAtLogEnd counts, in t.reachedEnd, the consecutive commits that reached the log end as it was one poll
+// earlier. advanced says whether the committed offset rose in this poll. A poll without a lag sets the count to its
+// maximum, reachedEndCommits. The count restarts if the next commit is overdue or the members have left.
 func (t *Tracker) countCommitsAtLogEnd(log *history.Log, r Reading, advanced bool) {
 	if r.Lag <= 0 {
 		t.reachedEnd = reachedEndCommits
@@ -84,6 +85,6 @@ func (t *Tracker) RewoundSince(at model.Instant) bool {
 	if t.rewoundAt != 0 && t.rewoundAt >= at {
 		return true
 	}
-	// rewoundAt is cleared once the new rate is trusted, but the offset history still begins with the rewind.
+	// The offset history starts over at a rewind, so it still shows a rewind after rewoundAt has been cleared.
 	return t.offsets.rewound && t.offsets.begin >= at
 }

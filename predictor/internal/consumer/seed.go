@@ -7,9 +7,10 @@ import (
 	"kafka-retention-exporter/predictor/internal/checkpoint"
 )
 
-// Seed replaces the Tracker by what earlier commits from __consumer_offsets show; they must be oldest first. It does
-// nothing if the rate is known already or the consumer has just rewound. The commits count only if the next commit or
-// batch run is not overdue, because a longer silence may be either a stall or an idle topic.
+// Seed initialises the Tracker from earlier commits in __consumer_offsets, which must be oldest first, so that the
+// consumption rate is known without waiting for polls. It does nothing if the rate is known already or the consumer has
+// just rewound. It uses the commits only if the next commit or batch run is not overdue, because a longer silence may
+// be either a stall or an idle topic.
 func (t *Tracker) Seed(commits []model.Passed, now model.Instant, poll model.Millis) {
 	if t.advancing() || t.rewoundAt != 0 {
 		return
@@ -56,8 +57,8 @@ func afterLastBreak(commits []model.Passed, isBreak func(earlier, later model.Pa
 	return commits
 }
 
-// runGapOf returns the pause that separates two batch runs. It uses the given quantile of the waits before the commits
-// as the commit interval within a run.
+// runGapOf returns the length of a pause that separates two batch runs. It estimates the commit interval within a run
+// as the given quantile of the commits' Wait, which is the time since the previous commit.
 func runGapOf(commits []model.Passed, quantile float64, poll model.Millis) model.Millis {
 	var waits *intervals
 	for _, commit := range commits {
@@ -69,7 +70,8 @@ func runGapOf(commits []model.Passed, quantile float64, poll model.Millis) model
 }
 
 // checkpointOfLastRun returns the checkpoint that a Tracker would have saved if its polls had observed the commits
-// since the last pause. A commit whose wait is unknown counts as following a pause.
+// since the last pause. A commit counts as following a pause if its Wait, the time since the previous commit, is long
+// or unknown.
 func checkpointOfLastRun(commits []model.Passed, poll model.Millis) *checkpoint.Consumer {
 	gap := runGapOf(commits[1:], runQuantile, poll)
 	commits = afterLastBreak(commits, func(_, later model.Passed) bool {
@@ -79,17 +81,20 @@ func checkpointOfLastRun(commits []model.Passed, poll model.Millis) *checkpoint.
 	advances := len(commits) - 1
 	last := commits[advances]
 	span := last.At.Sub(commits[0].At)
+	// Regime is for how long the rate has been measured, and Behind for how long the consumer has not kept up.
 	saved := &checkpoint.Consumer{Advances: advances, Regime: span, Behind: span}
 	for i, commit := range commits[:advances] {
 		saved.Trail = append(saved.Trail, [2]int64{int64(last.At.Sub(commit.At)), int64(last.Offset - commit.Offset)})
-		wait := max(commits[i+1].Wait.Or(0), poll) // Polls cannot see an interval shorter than their own.
+		// Polls cannot measure a commit interval that is shorter than the poll interval.
+		wait := max(commits[i+1].Wait.Or(0), poll)
 		saved.Waits = append(saved.Waits, int32(min(wait, math.MaxInt32)))
 	}
 	return saved
 }
 
 // findRuns returns the batch runs in a commit history, and the commit intervals within those runs. The history omits
-// some commits, so the end of a run is derived from how long the first commit of the next run waited.
+// some commits, so the end of a run is derived from the next run's first commit, whose Wait is the time since the
+// commit before it.
 func findRuns(commits []model.Passed, poll model.Millis) (found runs, intervalsInRuns *intervals) {
 	gap := runGapOf(commits, seedRunQuantile, poll)
 	for _, commit := range commits {

@@ -17,8 +17,8 @@ import (
 //
 // After its first poll a Tracker is in one of four states:
 //
-//	starting   It has seen fewer than two advances at the current rate, so the rate is unknown.
-//	advancing  It has seen two or more advances at the current rate, so FitTrend can return a trend.
+//	starting   The committed offset has risen (advanced) fewer than twice in this run, so the rate is unknown.
+//	advancing  The committed offset has advanced at least twice in this run, so FitTrend can return a trend.
 //	stalled    The consumer has a lag, and its offset stood still for longer than stallTimeout.
 //	rewound    The offset moved back, and the rate since then is not trusted yet.
 //
@@ -37,32 +37,46 @@ import (
 // is slowed by an outage of the cluster, keeps its state and its earlier rate; see skipGap.
 //
 // Invariants: the offsets in the history never decrease. activeAt <= seenAt. A stalled consumer has a lag, does not
-// keep up, and has fewer than two advances at the current rate.
+// keep up, and has advanced fewer than two times in this run.
 type Tracker struct {
-	offsets   offsetHistory
-	variance  rateVariance
-	runs      runs
-	cycles    *cycles    // cycles is nil until a consumer that does not keep up resumes after a pause.
+	offsets  offsetHistory
+	variance rateVariance
+	runs     runs
+	// cycles holds the stop-start cycles of a lagging consumer. It is nil until such a consumer resumes after a pause.
+	cycles    *cycles
 	intervals *intervals // intervals is nil until a commit interval has been measured.
-	advances  int32      // advances counts the advances since rateSince. A stall sets it to 0.
+	// advances counts how often the committed offset has risen since the time rateSince. A stall sets it to 0.
+	advances int32
 
-	polls       uint8 // polls counts the observed polls, up to 2.
-	stalled     bool  // The consumer stalled, and has not caught up, rewound or advanced twice in one run since.
-	keepsUp     bool  // The lag at the last poll was 0, or no more than the commit interval explains.
-	missedPolls bool  // At least one poll since seenAt did not show this consumer.
-	restored    bool  // The state comes from a checkpoint, and no poll has followed.
-	finished    bool  // The consumer kept up, then its group was seen empty, and it has not advanced since.
-	seenReading bool  // MarkReading was called.
+	polls uint8 // polls counts the observed polls, up to 2.
+	// The consumer stood still with a lag for too long, and has not since caught up, rewound, or raised its offset
+	// twice without a long pause in between.
+	stalled     bool
+	keepsUp     bool // The lag at the last poll was 0, or no more than the commit interval explains.
+	missedPolls bool // At least one poll since seenAt did not show this consumer.
+	restored    bool // The state comes from a checkpoint, and no poll has followed.
+	// The consumer seems to have finished a job: it kept up, then its group was seen empty, and its offset has not
+	// risen since.
+	finished    bool
+	seenReading bool  // A consumer of the group is known to have read the partition.
 	unmoved     bool  // Every poll so far has shown the same offset, with a lag.
-	membersLeft bool  // The group was seen without its members at or after the last advance.
+	membersLeft bool  // A poll saw the group without its members when or after the committed offset last rose.
 	reachedEnd  uint8 // reachedEnd counts the latest commits that reached the log end, up to reachedEndCommits.
 	outage      outage
 
-	seenAt    model.Instant // seenAt is the time of the last poll.
-	activeAt  model.Instant // activeAt is when the consumer last advanced or had no lag, plus any time missed since.
-	rateSince model.Instant // rateSince is when the current rate began: the first poll, a rewind or a resumption.
-	rewoundAt model.Instant // rewoundAt is when the offset moved back. It is 0 once the new rate is trusted.
-	keptUpAt  model.Instant // keptUpAt is when the consumer last kept up. Until then, the producers limited its rate.
+	seenAt model.Instant // seenAt is the time of the last poll.
+	// activeAt is when the committed offset last rose or had no lag. It is moved forward by the time of missed polls,
+	// so that this time does not count as a pause.
+	activeAt model.Instant
+	// rateSince is when the measurement of the consumption rate last started over: at the first poll, a rewind, or the
+	// first commit after a stall or a long pause.
+	rateSince model.Instant
+	// rewoundAt is when the committed offset last moved back. It is 0 again once the consumption rate after that rewind
+	// is known.
+	rewoundAt model.Instant
+	// keptUpAt is when the consumer last kept up with the producers. Its rate before that time shows only how fast they
+	// wrote.
+	keptUpAt model.Instant
 }
 
 // Reading is what one poll shows of a group on a partition.
@@ -71,17 +85,19 @@ type Reading struct {
 	Offset    model.Offset  // Offset is the committed offset.
 	Lag       model.Offset  // Lag is the number of unread offsets that are still in the log.
 	AfterLoss bool          // The consumer jumped to Offset over deleted records.
-	Inactive  bool          // The group has shown no member or commit so far.
-	Undated   bool          // Lookups have yet to find the timestamp of the record at Offset.
+	Inactive  bool          // No poll has seen the group with a member or with a changed offset.
+	Undated   bool          // The timestamp of the record at Offset is still being looked up.
 	NoMembers bool          // The group had members and has none.
 }
 
 // State is what a Tracker concludes about its consumer from the polls so far.
 type State struct {
-	Rewound   bool          // The offset moved back, the new rate is unknown, and the consumer has not stalled.
+	// The committed offset moved back recently: the consumption rate since then is not known yet, and the consumer has
+	// not stalled.
+	Rewound   bool
 	KeepsUp   bool          // The lag is 0, or no more than the commit interval explains.
 	Stalled   bool          // The consumer stood still with a lag for too long, and has not resumed reading since.
-	Advancing bool          // The consumer has advanced often enough for a trend.
+	Advancing bool          // The committed offset has risen often enough to estimate a rate.
 	SeenTwice bool          // At least two polls have shown the consumer.
 	ActiveAt  model.Instant // ActiveAt is when the consumer last advanced or had no lag.
 	// Unmoved is set if every poll has shown the same offset, with a lag. ActiveAt is then the time of the first poll,
@@ -102,7 +118,8 @@ func (t *Tracker) State() State {
 	}
 }
 
-// Observe updates the Tracker with one poll. log and bases must have observed that poll already.
+// Observe updates the Tracker with r, the result of one poll. log and bases (the segments' base offsets) must have
+// observed that poll already. In the Tracker, unmoved means that every poll so far showed the same offset with a lag.
 func (t *Tracker) Observe(log *history.Log, bases *segments.Bases, r Reading) {
 	t.noteMissedPolls(r.At, log.Poll())
 	waitUnit := WaitUnit(log, r.At)
@@ -114,6 +131,7 @@ func (t *Tracker) Observe(log *history.Log, bases *segments.Bases, r Reading) {
 
 	jumpedWhileRunning := r.AfterLoss && t.wasRunning(waitUnit)
 	if jumpedWhileRunning || t.slowedByOutage(r, log.Poll()) {
+		// The move does not show how fast the consumer reads, so it is left out of the rate.
 		t.skipGap(r.At, r.Offset)
 	} else {
 		if advanced {
@@ -138,7 +156,8 @@ func (t *Tracker) Observe(log *history.Log, bases *segments.Bases, r Reading) {
 	}
 	t.countCommitsAtLogEnd(log, r, advanced)
 	t.keepsUp = r.Lag <= 0 || t.lagIsNormal(log, r.Lag)
-	if t.keepsUp { // The rate so far is the producers', and says nothing about how fast the consumer can read.
+	// While the consumer keeps up, it reads only as fast as the producers write, so its own rate is measured afresh.
+	if t.keepsUp {
 		t.keptUpAt = t.offsets.lastAt()
 		t.variance.restart(t.keptUpAt, t.offsets.last)
 	}
@@ -162,7 +181,7 @@ func (t *Tracker) MarkReading() { t.seenReading = true }
 // SeenReading reports whether a consumer of the group is known to have read the partition; see MarkReading.
 func (t *Tracker) SeenReading() bool { return t.seenReading }
 
-// ForgetTimes drops everything that the Tracker has dated by polls. Only SeenReading keeps its value.
+// ForgetTimes resets the Tracker, to drop all the times that it has recorded. Only SeenReading keeps its value.
 func (t *Tracker) ForgetTimes() { *t = Tracker{seenReading: t.seenReading} }
 
 // CommitInterval returns the median time between the consumer's commits, or 0 if that is unknown.
@@ -182,7 +201,8 @@ func (t *Tracker) OffsetChangesAgo(n int) (offset model.Offset, at model.Instant
 	return 0, 0, false
 }
 
-// Steps yields the size and duration of each advance at the current rate, oldest first.
+// Steps yields the size and duration of each rise of the committed offset, oldest first. It leaves out those from
+// before rateSince, when the measurement of the rate last started over.
 func (t *Tracker) Steps(yield func(model.Offset, model.Millis) bool) {
 	h := &t.offsets
 	for i := 1; i < h.len(); i++ {
@@ -204,7 +224,8 @@ func (t *Tracker) Steps(yield func(model.Offset, model.Millis) bool) {
 
 // observeOffset compares a reading with the last offset, and makes the transition that follows: a start, a rewind, an
 // advance or a stall. It ignores a reading that is no newer than the last one. poll is the poll interval, waitUnit is
-// the result of WaitUnit, and stallTimeout is how long the offset may stand still before that is a stall.
+// the time unit of the limits for pauses, and stallTimeout is how long the offset may stand still before that is a
+// stall.
 func (t *Tracker) observeOffset(r Reading, poll, waitUnit, stallTimeout model.Millis) {
 	if t.polls > 0 && r.At <= t.seenAt {
 		return
@@ -234,12 +255,12 @@ func (t *Tracker) observeOffset(r Reading, poll, waitUnit, stallTimeout model.Mi
 	}
 
 	if t.rewoundAt != 0 && t.advancing() && r.At.Sub(t.rewoundAt) >= rewindSettling(t.CommitInterval(), poll) {
-		t.rewoundAt = 0 // The rate since the rewind can now be trusted.
+		t.rewoundAt = 0 // Enough time and commits have passed since the rewind to trust the new consumption rate.
 	}
 }
 
-// restart begins a new offset history and a new rate at the given offset. The commit intervals and the times of
-// earlier runs are kept.
+// restart begins a new offset history at the given offset, and starts the measurement of the consumption rate over. The
+// commit intervals and the times of earlier batch runs are kept.
 func (t *Tracker) restart(at model.Instant, offset model.Offset) {
 	t.runs.forgetOffsets()
 	t.offsets = offsetHistory{}
@@ -261,7 +282,8 @@ func (t *Tracker) rewind(at model.Instant, offset model.Offset) {
 }
 
 // advance records that the committed offset has risen to the given offset. The first advance after a stall, or after a
-// pause between two batch runs, begins a new rate. The second advance ends a stall.
+// pause between two batch runs, starts the measurement of the rate over. The second advance ends a stall. poll is the
+// poll interval, and waitUnit is the time unit of the limit for that pause.
 func (t *Tracker) advance(at model.Instant, offset model.Offset, poll, waitUnit model.Millis) {
 	newRun := t.RunEnded(at, waitUnit)
 	if newRun {
@@ -286,21 +308,24 @@ func (t *Tracker) advance(at model.Instant, offset model.Offset, poll, waitUnit 
 	}
 }
 
-// addCommitInterval records how long the consumer waited before the advance that is being observed. The wait from the
-// first poll, or from a rewind, to the first advance is only part of an interval. It counts only if it became a stall.
+// addCommitInterval records wait, the time for which the consumer had a lag before its committed offset rose, as a
+// commit interval. Before the first rise (t.advances is 0), only part of the interval may have been observed, so wait
+// counts only if it was long enough to be a stall.
 func (t *Tracker) addCommitInterval(wait model.Millis) {
 	switch {
 	case t.advances > 0:
 		t.intervals = t.intervals.add(wait)
 	case t.stalled && t.intervals != nil:
 		t.intervals = t.intervals.add(wait)
-	case t.stalled: // The wait began before the first poll, which on average saw half of it.
+	case t.stalled:
+		// This is the first interval, and it began before the first poll. On average, half of it was observed.
 		t.intervals = t.intervals.add(2 * wait)
 	}
 }
 
-// ranBetweenPolls reports whether an advance is the work of a job that joined, read and left between two polls: the
-// group had no members before and has none now, and the consumer was not active at the previous poll.
+// ranBetweenPolls reports whether a rise of the committed offset is the work of a job that joined, read and left
+// between two polls. The group had no members before and has none now, and the consumer was last active clearly more
+// than one poll interval ago.
 func (t *Tracker) ranBetweenPolls(r Reading, poll model.Millis) bool {
 	return t.membersLeft && r.NoMembers && float64(r.At.Sub(t.activeAt)) > missedPollFactor*float64(poll)
 }
@@ -317,8 +342,9 @@ func (t *Tracker) addRunBetweenPolls(at model.Instant, offset model.Offset) {
 	t.finished = false
 }
 
-// skipGap shifts the whole offset history so that it ends at the given time and offset. The jump over a loss, or the
-// slow advance across an outage, then leaves no trace, and the rate from before it carries on.
+// skipGap leaves a move of the committed offset out of the consumption rate, such as a jump over deleted records or a
+// slow rise during an outage. It shifts the whole offset history so that it ends at the given time and offset, and the
+// rate from before the move carries on.
 func (t *Tracker) skipGap(at model.Instant, offset model.Offset) {
 	gap := at.Sub(t.offsets.lastAt())
 	t.runs.forgetOffsets()
@@ -345,8 +371,10 @@ func (t *Tracker) lagIsNormal(log *history.Log, lag model.Offset) bool {
 	allowed := keepUpIntervals * max(interval, log.Poll())
 	if t.keepsUp {
 		allowed += allowed / keepUpSlackDivisor
-	} else if float64(interval) > sawtoothPolls*float64(log.Poll()) { // Several polls see each commit interval.
-		// The lag grows until the next commit, and must still be normal just before that commit.
+	} else if float64(interval) > sawtoothPolls*float64(log.Poll()) {
+		// Commits are so far apart that polls see the lag rise between them.
+		// The lag grows until the next commit, and must still be normal just before that commit. The lag may equal what
+		// is written in the time allowed, so the time until that commit is subtracted from it.
 		untilNextCommit := max(0, interval-t.inactiveFor())
 		allowed -= untilNextCommit
 	}

@@ -14,7 +14,8 @@ type Trend struct {
 	// The line passes through the point (at, offset).
 	at     model.Instant
 	offset float64
-	// If interval is positive, the offset stays at committed until nextCommit, and then rises once per interval.
+	// interval is the commit interval if the offset is modelled as rising in steps, and otherwise 0. With steps, the
+	// offset equals the field committed until the time nextCommit, and then rises once per interval.
 	interval   model.Millis
 	committed  float64
 	nextCommit model.Instant
@@ -44,8 +45,9 @@ func (t Trend) WithAddedRate(perMs float64) Trend {
 	return t
 }
 
-// Reaches returns when the consumer will have committed offset, or now if the line has passed it. ok is false if the
-// consumer never gets there.
+// Reaches returns when the consumer will have committed offset, or now if the trend line has passed it. It adds
+// t.interval, the longest wait for a commit of a consumer that commits rarely. ok is false if the consumer never gets
+// there.
 func (t Trend) Reaches(offset model.Offset, now model.Instant) (at model.Instant, ok bool) {
 	const never = 1e15 // This many milliseconds are over 30,000 years. The limit keeps an Instant from overflowing.
 	remaining := float64(offset) - t.OffsetOnLine(now)
@@ -59,7 +61,8 @@ func (t Trend) Reaches(offset model.Offset, now model.Instant) (at model.Instant
 }
 
 // FitTrend returns the trend over the longest recent period in which the consumer read at one rate. ok is false until
-// the consumer has advanced twice at its current rate.
+// the committed offset has risen twice since the consumer last started or stalled. If commits are many polls apart, the
+// trend rises in steps.
 func (t *Tracker) FitTrend(now model.Instant, poll model.Millis) (trend Trend, ok bool) {
 	h := &t.offsets
 	first := t.firstPointToFit()
@@ -79,15 +82,16 @@ func (t *Tracker) FitTrend(now model.Instant, poll model.Millis) (trend Trend, o
 		// On average, the last commit was made half a poll before it was seen.
 		trend.nextCommit = max(h.lastAt().Add(interval-poll/2), now)
 	} else if interval > poll {
-		// Each point was seen just after a commit. Until the next commit, the committed offset trails the line.
+		// The line runs through offsets that were seen just after a commit. Between commits the committed offset is
+		// below that line, so the line is lowered by the average difference.
 		trend.offset -= trend.PerMs * float64(interval-poll) / 2
 	}
 	return trend, true
 }
 
-// firstPointToFit returns the index of the oldest point of the offset history that belongs to the current rate. Points
-// from when the consumer kept up show only the producers' rate, so they are used only if there would be fewer than
-// minFitPoints without them.
+// firstPointToFit returns the index of the oldest point of the offset history since rateSince, when the measurement of
+// the rate last started over. Points from when the consumer kept up show only the producers' rate, so they are used
+// only if there would be fewer than minFitPoints without them.
 func (t *Tracker) firstPointToFit() int {
 	h := &t.offsets
 	for i := range h.len() {

@@ -13,15 +13,16 @@ import (
 // Until the shortest window is first complete, only the common start of the windows is stored. A consumer that keeps up
 // restarts the windows at every poll, and so never allocates more. A restart keeps the variances measured so far.
 type rateVariance struct {
-	at     model.Instant // at is the time of the last restart.
-	offset model.Offset  // offset is the committed offset at the last restart.
-	all    *windowSet    // all is nil until the shortest window is first complete.
+	at     model.Instant // at is when the measurement last started over; see restart.
+	offset model.Offset  // offset is the committed offset when the measurement last started over.
+	all    *windowSet    // all holds the measurements. It is nil until the shortest time window has first elapsed.
 }
 
-// windowSet holds one window for each window length, shortest first.
+// windowSet holds one measurement of the consumption rate for each length of time window, shortest first.
 type windowSet struct {
 	windows [windows]window
-	// samples counts the comparisons behind each window's variance. It is not a field of window, to avoid padding.
+	// samples counts, for each window length, the rate changes that its variance was computed from. It is not a field
+	// of window, to avoid padding.
 	samples [windows]uint8
 }
 
@@ -60,7 +61,7 @@ func (v *rateVariance) allocate() *windowSet {
 	return v.all
 }
 
-// samples returns how many comparisons the variance of window k rests on, up to maxWindowSamples.
+// samples returns how many rate changes the variance for window length k was computed from, up to maxWindowSamples.
 func (v *rateVariance) samples(k int) uint8 {
 	if v.all == nil {
 		return 0
@@ -97,7 +98,8 @@ func (s *windowSet) addSample(k int, rate float32) {
 	}
 	s.samples[k] = min(s.samples[k]+1, maxWindowSamples)
 	relativeChange := (rate - w.rate) * 2 / (rate + w.rate)
-	// Half of the squared difference of two values estimates their variance. A far larger value is a rate change.
+	// Half of the squared difference of two rates estimates their variance. The sample is capped, because a far larger
+	// difference is a lasting change of the rate and not noise.
 	sample := min(relativeChange*relativeChange/2, maxVarianceJump*w.variance)
 	w.variance += (sample - w.variance) / float32(s.samples[k]+1)
 }

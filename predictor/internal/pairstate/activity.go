@@ -11,18 +11,23 @@ import "kafka-retention-exporter/model"
 type Activity struct {
 	// Inactive is set while the group has had no member and has changed no offset since it was first seen.
 	Inactive bool `json:"i,omitempty"`
-	// FoundLost is set if the offset of an inactive group was below the log start when first seen.
+	// FoundLost is set if the offset was already below the log start when it was first seen, and the group has shown no
+	// member or changed offset since.
 	FoundLost bool `json:"f,omitempty"`
-	// Abandoned is set if an inactive group was found below the log start, or if the group was replaced.
+	// Abandoned is set if the group seems to be out of use: it has shown no member or commit and its offset was below
+	// the log start when first seen, or a group with a newer generated id has replaced it.
 	Abandoned bool `json:"a,omitempty"`
-	// Left is set if the group went on without this topic. It stays set while the group has no members.
+	// Left is set if the group is still in use but has stopped reading this topic. It stays set while the group has no
+	// members.
 	Left bool `json:"l,omitempty"`
 }
 
 // GroupActivity combines the evidence of all pairs of one group in one poll. Call Add for each pair, and then Apply.
 type GroupActivity struct {
-	active    bool // At least one pair is not Inactive.
-	foundLost bool // At least one pair was found lost, with more unread than transaction markers can explain.
+	active bool // The group has shown a member or a changed offset: at least one of its pairs is not Inactive.
+	// At least one offset was below the log start when first seen, with more unread offsets than transaction markers
+	// and aborted records can explain.
+	foundLost bool
 	pairs     []topicActivity
 }
 
@@ -32,7 +37,8 @@ type topicActivity struct {
 	activity *Activity
 }
 
-// Add adds the evidence of a pair that has observed the poll. It ignores a pair that has never had an offset.
+// Add adds the evidence on whether the group still uses q's offset. q must have observed the poll. It ignores a pair
+// that has never had an offset.
 func (s *GroupActivity) Add(q *Pair, poll *Poll) {
 	if !q.offsetKnown {
 		return
@@ -40,6 +46,8 @@ func (s *GroupActivity) Add(q *Pair, poll *Poll) {
 	if !q.activity.Inactive {
 		s.active = true
 	}
+	// FoundLost means below the log start when first seen. Up to maxRemainder unread offsets are no evidence, because
+	// they may be only transaction markers and aborted records.
 	if q.activity.FoundLost && poll.Partition.Log().End()-q.offset > maxRemainder {
 		s.foundLost = true
 	}
@@ -51,8 +59,10 @@ func Unsubscribed(g *model.Group, topic string) bool {
 	return g.HasMembers() && g.Subscribed != nil && !g.Subscribed[topic]
 }
 
-// Apply updates the Activity of the added pairs, and empties s for the next group. A group is abandoned as a whole:
-// otherwise its partitions would page one by one as retention reaches them.
+// Apply decides for each added pair whether group g has stopped reading its topic (Left) or is out of use altogether
+// (Abandoned). It then empties s for the next group. One offset that was below the log start when first seen
+// (FoundLost) makes a whole inactive group abandoned: otherwise its partitions would page one by one as retention
+// reaches them.
 func (s *GroupActivity) Apply(g *model.Group) {
 	unused := s.unusedTopics()
 	for _, pair := range s.pairs {
@@ -60,9 +70,10 @@ func (s *GroupActivity) Apply(g *model.Group) {
 		switch {
 		case g.HasMembers() && g.Subscribed != nil: // The subscriptions show which topics the group uses.
 			*a = Activity{Left: Unsubscribed(g, pair.topic)}
-		case g.HasMembers() && !g.Rebalancing(): // The members cannot be described, so no topic becomes left.
+		case g.HasMembers() && !g.Rebalancing():
+			// The members' subscriptions are unknown, so Left may stay set but is never newly set.
 			*a = Activity{Left: a.Left && unused[pair.topic]}
-		case g.HasMembers() || s.active: // The group is in use, and only its offsets show on which topics.
+		case g.HasMembers() || s.active: // The group is in use, and only its offsets show which topics it reads.
 			*a = Activity{Left: unused[pair.topic]}
 		default: // The group has shown no activity at all.
 			a.Abandoned = a.Abandoned || a.FoundLost || s.foundLost
@@ -71,9 +82,10 @@ func (s *GroupActivity) Apply(g *model.Group) {
 	*s = GroupActivity{pairs: s.pairs[:0]}
 }
 
-// unusedTopics returns the topics that the group went on without, or whose offset was below the log start when first
-// seen, and on which no offset has changed since. A topic is left as a whole, because the command that cleans up
-// deletes the offsets of all its partitions.
+// unusedTopics returns the topics that the group no longer seems to read. Such a topic has a partition that the group
+// has stopped reading (Left) or whose offset was below the log start when first seen (FoundLost), and no partition
+// whose offset is in use. Topics are judged as a whole, because Kafka's tool for deleting a group's offsets on a topic
+// deletes those of all its partitions.
 func (s *GroupActivity) unusedTopics() (unused map[string]bool) {
 	for _, pair := range s.pairs {
 		if pair.activity.Left || pair.activity.FoundLost {

@@ -10,26 +10,32 @@ import (
 type Checkpoint struct {
 	Offset        Offset
 	Counters      Counters
-	Counted       model.Offset // Counted is the highest log start that Counters accounts for.
+	Counted       model.Offset // Counted is the log start up to which deleted offsets are accounted for in Counters.
 	NextTimestamp uint32       // NextTimestamp is a Unix time in seconds at or before the first unread record, or 0.
-	Purges        bool         // The group deletes what it has read.
-	Obsolete      bool         // The coordinator has a long deleted offset in place of Offset.Value.
-	SeenReading   bool         // A consumer of the group was seen to read the partition.
-	ReadsToEnd    bool         // Each recent commit reached the log end of the poll before.
-	PassStart     uint32       // PassStart is Pair.PassStart as a Unix time in seconds, or 0.
-	Commit        expiry.SavedCommit
-	Activity      Activity
-	Held          Held
-	Remainder     *Remainder
-	Consumer      *checkpoint.Consumer
-	// ShareEpisode is known only for a share group. It counts the offsets lost since the group was last within the log.
+	Purges        bool         // The group itself deletes the records that it has read.
+	// The last commit moved back to a long deleted offset. It is ignored, and Offset.Value is the offset from before
+	// it.
+	Obsolete    bool
+	SeenReading bool // A consumer of the group was seen to read the partition.
+	ReadsToEnd  bool // Each recent commit reached the log end of the poll before.
+	// PassStart is when the group began to read a compacted log or last rewound on it, in Unix seconds, or 0.
+	PassStart uint32
+	Commit    expiry.SavedCommit
+	Activity  Activity
+	Held      Held
+	Remainder *Remainder
+	Consumer  *checkpoint.Consumer
+	// ShareEpisode is known only for a share group. It counts the offsets lost since the log last held all of the
+	// group's unacknowledged offsets.
 	ShareEpisode model.Maybe[int64]
-	Assumed      bool          // Offset.Value is where a required group without an offset should begin to read.
-	Expires      model.Instant // Expires is the earliest expiry of the committed offset, or 0.
-	Restored     model.Instant // Restored is when protect last committed the expired offset again, or 0.
+	// The group must read the topic but has no committed offset, and Offset.Value is where it should begin.
+	Assumed bool
+	Expires model.Instant // Expires is the earliest time at which the committed offset can expire, or 0.
+	// Restored is when the protect feature last committed the group's expired offset again, or 0.
+	Restored model.Instant
 }
 
-// Save returns the pair's checkpoint.
+// Save returns the checkpoint of the pair (one group on one partition), from which Restore rebuilds it after a restart.
 func (q *Pair) Save() Checkpoint {
 	c := Checkpoint{
 		Offset:        q.Offset(),
@@ -58,30 +64,34 @@ func (q *Pair) Save() Checkpoint {
 }
 
 // adjustForReset changes the offset in a checkpoint so that a recent jump of the committed offset over deleted records
-// is counted exactly once, even if the process restarts now.
+// is counted as a loss exactly once, even if the process restarts now. c.Counted is the log start up to which losses
+// are counted.
 func (q *Pair) adjustForReset(c *Checkpoint) {
 	tracker := q.resets.tracker
 	if tracker == nil {
 		return
 	}
-	// A jump that was counted since the last poll must not be found again after a restart.
+	// A read between polls may have seen the offset jump and counted the loss. The checkpoint then gets the offset from
+	// after the jump, so that a restart does not count the loss again.
 	jumpCountedSincePoll := tracker.JumpedSince(q.readAt) && q.offset < c.Counted
 	if jumpCountedSincePoll {
 		c.Offset.Value = tracker.Committed()
 		c.Counters.BelowSince = 0
 	}
-	// A jump that is not counted yet must be found again, so the checkpoint gets the offset from before it.
+	// If a jump of the offset is not counted as a loss yet, the checkpoint gets the offset from before it, so that the
+	// jump is detected again after a restart.
 	if before, unconfirmed := tracker.BeforeJump(); unconfirmed {
 		c.Offset.Value, c.Offset.ReadAt = before.Committed, before.At
 		c.Counted = before.Start
 		if c.Consumer != nil {
-			c.Consumer.Near = false // The consumer keeps up only since the jump.
+			c.Consumer.Near = false // Near means "keeps up", which the consumer did not before the jump.
 		}
 	}
 }
 
-// Restore returns the pair that a checkpoint was saved from. The group may have committed in the meantime, so the
-// pair's LastCommit().Seen is false.
+// Restore returns the pair that a checkpoint was saved from. The group may have committed since the save, so the pair's
+// LastCommit().Seen is false until a poll reads its offset. For a share group, c.ShareEpisode is the number of offsets
+// lost in an ongoing loss.
 func Restore(c Checkpoint) *Pair {
 	saved := c.Offset
 	q := &Pair{

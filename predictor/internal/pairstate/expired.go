@@ -13,20 +13,20 @@ func (q *Pair) Expired() bool {
 	return gone && !q.commit.Deleted() && q.share == nil
 }
 
-// Expiry returns the earliest expiry of the committed offset as noted by SetExpiry, or 0.
+// Expiry returns the earliest time at which the committed offset can expire, as noted by SetExpiry, or 0.
 func (q *Pair) Expiry() model.Instant { return q.rare().expires }
 
-// SetExpiry notes the earliest expiry of the committed offset, or 0 for none. A later poll can then tell that the
-// offset may have expired unseen.
+// SetExpiry notes the earliest time at which the committed offset can expire, or 0 for none. A later poll can then tell
+// that the offset may have expired between two polls.
 func (q *Pair) SetExpiry(at model.Instant) {
 	if at != q.Expiry() {
 		q.editRare().expires = at
 	}
 }
 
-// ObserveRestore records that protect, at the given time, has committed an offset in place of the expired one: the same
-// offset, or the log start if that was higher. It returns the records that were deleted between the two offsets. A
-// restore that the pair knows of already changes nothing.
+// ObserveRestore records that the protect feature, at the given time, has committed an offset in place of the group's
+// expired one: the same offset, or the log start if that was higher. It counts and returns the records that were
+// deleted between the two offsets. A restore that the pair knows of already changes nothing.
 func (q *Pair) ObserveRestore(offset model.Offset, at model.Instant) []Loss {
 	if at <= q.rare().restoredAt {
 		return nil
@@ -49,25 +49,30 @@ func (q *Pair) ObserveRestore(offset model.Offset, at model.Instant) []Loss {
 	return q.countLoss(Loss{At: at, From: from, To: offset, Lost: max(0, offset-from), Expired: true})
 }
 
-// lastIdleAt returns the time of the last earlier poll in which no member of the group read the topic, or 0 if there
-// was no such poll.
+// lastIdleAt returns the time of the last earlier poll at which no member of the group was consuming the topic, or 0 if
+// there was no such poll. poll.Absence.Idle is the last poll at which the group was absent or empty.
 func (q *Pair) lastIdleAt(poll *Poll) model.Instant {
-	if q.activity.Left { // The group may have had members all along, but none of them read this topic.
+	if q.activity.Left {
+		// The group has stopped consuming this topic, even if it has members. So the previous poll that fetched its
+		// offsets (PreviousRead) was idle too.
 		return max(poll.Absence.Idle, poll.PreviousRead)
 	}
 	return poll.Absence.Idle
 }
 
-// mayHaveReset reports whether a consumer may have started without an offset since the last poll, so that
-// auto.offset.reset has placed it.
+// mayHaveReset reports whether a consumer may have started without a committed offset since the last poll, so that
+// auto.offset.reset chose its position. That requires an offset that may have expired, or a group that must read the
+// topic (Required) and has never committed here (Assumed).
 func (q *Pair) mayHaveReset(poll *Poll) bool {
 	if q.Assumed() {
 		return q.Required() && q.lastIdleAt(poll) != 0
 	}
+	// The group has given up the topic, or its offsets are not known to expire.
 	if poll.Retired || !poll.Absence.Expiring {
 		return false
 	}
-	if q.lastIdleAt(poll) < q.readAt { // Members have kept the offset from expiring since it was last read.
+	if q.lastIdleAt(poll) < q.readAt {
+		// Members have consumed the topic ever since the offset was last fetched, so it cannot have expired.
 		return false
 	}
 	if q.Expired() {
@@ -77,7 +82,8 @@ func (q *Pair) mayHaveReset(poll *Poll) bool {
 		return false
 	}
 	if q.resets.tracker != nil && q.resets.tracker.JumpedSince(q.readAt) {
-		return false // A read of the offset between two polls has seen the jump already.
+		// An extra fetch of the offset between two polls has seen it jump, and the reset detector handles that.
+		return false
 	}
 	// No poll saw the offset missing, but it may have expired between two polls.
 	wasDue := q.Expiry() != 0 && q.Expiry() <= poll.Snapshot.At
@@ -85,20 +91,21 @@ func (q *Pair) mayHaveReset(poll *Poll) bool {
 }
 
 // mayHaveStartedBeforeRestore reports whether a consumer with assign() may have started without an offset shortly
-// before protect committed the expired offset again. A group member cannot have started then, because Kafka would have
-// rejected protect's commit.
+// before the protect feature committed the group's expired offset again. A group member cannot have started then,
+// because Kafka would have rejected that commit.
 func (q *Pair) mayHaveStartedBeforeRestore(poll *Poll) bool {
 	restoredAt := q.rare().restoredAt
 	return restoredAt != 0 && q.readAt.Sub(restoredAt) <= maxCommitDelayAfterRestore && hasOnlyCommitted(poll.Group)
 }
 
-// hasOnlyCommitted reports whether no member has joined a group since it was created.
+// hasOnlyCommitted reports whether a group is used only to store commits, as with assign(): no member has ever joined
+// it, so it has no protocol type.
 func hasOnlyCommitted(g *model.Group) bool { return !g.HasMembers() && g.ProtocolType == "" }
 
-// countReturn counts and returns what a group has passed over, if it commits again after it may have had no offset. The
-// records that were deleted meanwhile are lost. If the commit is beyond the group's backlog (its unread records still
-// in the log), the group has either read or skipped that backlog. countReturn must be called before the pair stores the
-// commit.
+// countReturn counts and returns what a group has missed, if it commits again after its offset may have expired or was
+// never there. The records that were deleted meanwhile are lost. If the commit is at the end of the group's backlog
+// (its unread records still in the log), the group has either read or skipped that backlog. countReturn must be called
+// before the pair stores the commit.
 func (q *Pair) countReturn(poll *Poll) []Loss {
 	if !q.mayHaveReset(poll) {
 		return nil
@@ -115,13 +122,15 @@ func (q *Pair) countReturn(poll *Poll) []Loss {
 
 	loss := q.deletedWhileAway(poll, previous)
 	restart := q.describeRestart(poll, loss.To, commit)
-	// A commit with a leader epoch follows a record that was read. After a reset to the log end, that record would lie
-	// beyond the old log end, so a commit at or below it shows that the group has read its backlog.
+	// Assumed means that the group had no offset here yet. A commit has a leader epoch only if a record was read.
+	// After a reset to the log end, that record would lie beyond restart.End, the log end before the group started. So
+	// a commit with an epoch at or below restart.End shows that the group has read its backlog.
 	hasRead := q.Assumed() && restart.HasEpoch && restart.Committed <= restart.End
 	if restart.AtEnd() && !hasRead {
 		loss.Skipped = commit.Offset - loss.To
 		loss.MaybeRead = restart.MaybeRead()
-	} else if q.HasOffset() { // Nothing shows that the offset had really expired.
+	} else if q.HasOffset() {
+		// No poll saw the offset missing and the commit skipped nothing, so there is no sign of a reset.
 		return nil
 	}
 	losses := q.countLoss(loss)
@@ -132,7 +141,8 @@ func (q *Pair) countReturn(poll *Poll) []Loss {
 	q.counter.markCountedUpTo(log.Start())
 	q.resets.tracker = nil // The reset detector must not count the same jump again.
 	q.resets.jumped = true
-	// A tool that commits for a removed group re-creates it without a protocol type.
+	// A group that once had members and now has no protocol type was removed, and then re-created by an operator's tool
+	// that set its offsets. Such a deliberate skip does not page.
 	byOperator := poll.Absence.HadMembers && hasOnlyCommitted(poll.Group) && !q.mayHaveStartedBeforeRestore(poll)
 	if q.pagesForSkipped(loss) && !byOperator {
 		q.counter.Last = loss.At
@@ -140,8 +150,8 @@ func (q *Pair) countReturn(poll *Poll) []Loss {
 	return losses
 }
 
-// deletedWhileAway returns the loss of a returning group that was to read from the offset from: the offsets from there
-// to the log start. It does not add that loss to the counters.
+// deletedWhileAway returns the loss of a group that commits again after it may have had no offset. The loss runs from
+// the offset from, which the group was to read next, to the log start. It is not added to the counters.
 func (q *Pair) deletedWhileAway(poll *Poll, from model.Offset) Loss {
 	to := max(from, poll.Partition.Log().Start())
 	loss := Loss{At: poll.Snapshot.At, From: from, To: to, Inferred: !q.counter.BelowLogStart(), Expired: !q.Assumed()}
@@ -152,14 +162,15 @@ func (q *Pair) deletedWhileAway(poll *Poll, from model.Offset) Loss {
 	return loss
 }
 
-// describeRestart collects what package reset needs to judge the first commit of a returning group. unread is the
-// group's first unread offset that is still in the log.
+// describeRestart collects the facts that tell whether a group that may have had no offset has read or skipped its
+// backlog before its new commit. unread is the group's first unread offset that is still in the log.
 func (q *Pair) describeRestart(poll *Poll, unread model.Offset, commit model.Commit) reset.Restart {
 	log := poll.Partition.Log()
 	now := poll.Snapshot.At
 	idleAt := q.lastIdleAt(poll)
 	backlogAt := idleAt
-	// A group that never had members may have been running all along, and have read recent records before this commit.
+	// A group without members, as with assign(), may have been running unnoticed. It may have read the records of its
+	// last commit interval without committing them, so those are not part of its backlog.
 	if !poll.Absence.HadMembers {
 		backlogAt = idleAt.Add(-q.longestCommitInterval(log, now))
 	}
@@ -180,8 +191,9 @@ func (q *Pair) describeRestart(poll *Poll, unread model.Offset, commit model.Com
 	return restart
 }
 
-// longestCommitInterval returns for how long a running consumer may leave records uncommitted. For a required group the
-// result is capped at a share of a record's lifetime, so that those records are not at risk.
+// longestCommitInterval returns for how long a running consumer is assumed to leave records uncommitted at most. For a
+// group that must read the topic (Required), the result is capped at a small share of a record's lifetime (TimeScale),
+// so that those records are far from deletion.
 func (q *Pair) longestCommitInterval(log *history.Log, now model.Instant) model.Millis {
 	if !q.Required() {
 		return reset.MaxCommitInterval
@@ -189,10 +201,10 @@ func (q *Pair) longestCommitInterval(log *history.Log, now model.Instant) model.
 	return min(reset.MaxCommitInterval, history.TimeScale(log, now)/commitLagDivisor)
 }
 
-// CountUnseenReturn records that a group may have skipped its backlog, because it may have had no usable offset while
-// no poll watched it. from is where the group was before, and expired says whether that offset had expired. The group
-// has either read or skipped its backlog if it is now beyond half of it; half allows for the records that have arrived
-// since it returned. Otherwise the result is nil.
+// CountUnseenReturn counts and returns a possible skip of a group's backlog, for a group that may have lost its offset
+// and resumed while no poll watched it. from is its earlier offset, and expired says whether that had expired. If the
+// group is now past half of the backlog, it has either read or skipped those records; otherwise the result is nil. Half
+// is enough, because the backlog as measured now includes records that arrived after the group resumed.
 func (q *Pair) CountUnseenReturn(log *history.Log, from model.Offset, expired bool, now model.Instant) []Loss {
 	unread := max(from, log.Start())
 	passed := q.offset - unread
@@ -208,8 +220,8 @@ func (q *Pair) CountUnseenReturn(log *history.Log, from model.Offset, expired bo
 	return q.countLoss(loss)
 }
 
-// pagesForSkipped reports whether a loss has skipped records that should page. Records that the group may have read
-// page only if the group is required.
+// pagesForSkipped reports whether a loss includes records that a reset jumped over and that should page the operator.
+// If the group may have read them after all, they page only if it must read the topic (Required).
 func (q *Pair) pagesForSkipped(loss Loss) bool {
 	return loss.Skipped > 0 && (!loss.MaybeRead || q.Required())
 }

@@ -11,17 +11,19 @@ import (
 // Loss is a gap in what a group read. It has up to two parts: deleted offsets, and then offsets that were still in the
 // log when the group jumped over them.
 type Loss struct {
-	Topic        model.TopicID
-	At           model.Instant // At is when the gap was seen.
-	From, To     model.Offset  // The offsets [From, To) were deleted.
-	Lost         model.Offset  // Lost is how many of the deleted offsets count as unread.
-	Skipped      model.Offset  // Skipped is how many offsets from To on the group jumped over.
-	FromTime     model.Instant // FromTime is the timestamp of a record at or before From, or 0 if unknown.
-	Inferred     bool          // The committed offset was never seen below the log start.
-	MaybeRead    bool          // The Skipped offsets may have been read, and are not counted.
-	Expired      bool          // The committed offset had expired.
-	TopicDeleted bool          // The offsets were deleted with their topic.
-	Preexisting  bool          // The offsets were deleted before the pair was first seen.
+	Topic    model.TopicID
+	At       model.Instant // At is when the gap was seen.
+	From, To model.Offset  // The offsets [From, To) were deleted.
+	Lost     model.Offset  // Lost is how many of the deleted offsets count as unread.
+	Skipped  model.Offset  // Skipped is how many offsets from To on the group jumped over.
+	FromTime model.Instant // FromTime is the timestamp of a record at or before From, or 0 if unknown.
+	// The loss is inferred from a jump of the committed offset, which no poll saw below the log start.
+	Inferred bool
+	// The group may have read the Skipped offsets after all, so they are not added to the skip counter.
+	MaybeRead    bool
+	Expired      bool // The committed offset had expired.
+	TopicDeleted bool // The offsets were deleted with their topic.
+	Preexisting  bool // The offsets were deleted before the pair was first seen.
 }
 
 // Counters sums up a pair's losses.
@@ -29,11 +31,13 @@ type Counters struct {
 	Lost       int64         // Lost counts the offsets that were deleted unread.
 	Skipped    int64         // Skipped counts the offsets that were still in the log when a reset jumped over them.
 	BelowSince model.Instant // BelowSince is since when the offset is below the log start, or 0 if it is not.
-	Last       model.Instant // Last is when offsets were last lost, or skipped in a way that pages; 0 if never.
+	// Last is when offsets were last lost, or were skipped by a reset that should page the operator. It is 0 if that
+	// never happened.
+	Last model.Instant
 }
 
-// BelowLogStart reports whether the committed offset is below the log start. It is false if the gap may be a
-// transaction marker or is otherwise in doubt; see Doubt.
+// BelowLogStart reports whether the committed offset is below the log start. It is false if the loss is in doubt, for
+// example if the only deleted offset may be a transaction marker; see Doubt.
 func (c Counters) BelowLogStart() bool { return c.BelowSince != 0 }
 
 // lossCounter makes sure that each deleted offset is counted once. It starts at the first log start that is read for
@@ -44,12 +48,14 @@ func (c Counters) BelowLogStart() bool { return c.BelowSince != 0 }
 // new log or without an offset.
 type lossCounter struct {
 	Counters
-	countedUpTo model.Offset // countedUpTo is the highest log start whose deletions are accounted for.
-	hasBaseline bool         // setBaseline has given countedUpTo its first value.
+	// countedUpTo is the log start up to which deleted offsets are accounted for, so that none counts twice.
+	countedUpTo model.Offset
+	hasBaseline bool // Counting has begun: countedUpTo has been given its first value.
 	// The last two fields have nothing to do with losses. They are here because they fit into the struct's padding,
 	// which saves memory.
-	held      Held
-	passStart uint32 // passStart is Pair.PassStart as a Unix time in seconds, or 0.
+	held Held
+	// passStart is when the group began to read a compacted log or last rewound on it, in Unix seconds, or 0.
+	passStart uint32
 }
 
 // markBelowLogStart records that the offset is below the log start. BelowSince keeps the time at which that was first
@@ -75,7 +81,9 @@ func (c *lossCounter) observe(offset, logStart model.Offset, isMarker model.Mayb
 	c.setBaseline(logStart)
 	mayBeOnlyMarker := logStart-offset == 1 && !c.BelowLogStart() && isMarker.Or(true)
 	if mayBeOnlyMarker {
-		if isMarker.IsKnown() { // Otherwise the offset may still count, once the gap has grown.
+		// An offset that is known to be a marker is no loss. If that is unknown, the offset may still count as lost
+		// once more offsets are deleted.
+		if isMarker.IsKnown() {
 			c.markCountedUpTo(logStart)
 		}
 		return 0
@@ -104,14 +112,17 @@ type Doubt uint8
 
 // These are the values of Doubt.
 const (
-	NoDoubt      Doubt = iota // The offset can be forecast.
-	MaybeMarker               // Only one offset was deleted, and it may have been a transaction marker.
-	NoShareCount              // The broker does not count a share group's unacknowledged offsets.
-	OldOffset                 // The offset was not read since the deletion, and the group may have moved.
+	NoDoubt     Doubt = iota // The offset can be forecast.
+	MaybeMarker              // Only one offset was deleted, and it may have been a transaction marker.
+	// A share group is below the log start, but the broker gives no count of its unacknowledged offsets.
+	NoShareCount
+	// The committed offset was last fetched before the deletion, so the group may have moved on since.
+	OldOffset
 )
 
-// Doubt returns why the pair cannot be forecast from next, the offset that it reads next, or NoDoubt if it can. It is
-// meant for a pair whose Losses().BelowLogStart is false.
+// Doubt returns why no forecast can be made from next, the offset that the group reads next, or NoDoubt if one can. It
+// is meant for a pair that is not known to be losing records (Losses().BelowLogStart is false), although next may be
+// below the log start.
 func (q *Pair) Doubt(part *logstate.Partition, next model.Offset) Doubt {
 	if q.share != nil && q.share.doubt != NoDoubt {
 		return q.share.doubt
@@ -120,10 +131,13 @@ func (q *Pair) Doubt(part *logstate.Partition, next model.Offset) Doubt {
 	if gap <= 0 {
 		return NoDoubt
 	}
-	if gap > 1 || q.share != nil { // Had a poll read the offset since the deletion, it would have judged the gap.
+	if gap > 1 || q.share != nil {
+		// This gap would count as a loss if a poll had fetched the offset since the deletion. It does not, so the
+		// offset is out of date.
 		return OldOffset
 	}
-	// After a known marker, and for a required group, the records that follow the gap still need a forecast.
+	// Exactly one offset was deleted. The records after it still get a forecast if it is known to be a transaction
+	// marker, or if the group must read the topic (Required).
 	if markerBelowStart(part).Or(false) || q.Required() {
 		return NoDoubt
 	}
@@ -139,11 +153,13 @@ func (q *Pair) countDeleted(poll *Poll) []Loss {
 	if !known {
 		return nil
 	}
-	// A log start from an earlier poll can prove a loss, but not its absence.
+	// The log start only rises. So one from an earlier poll proves a loss if it is above the offset, and otherwise
+	// proves nothing.
 	if _, fresh := log.StartRead().FreshSince(poll.Snapshot.Started); !fresh && offset >= logStart {
 		return nil
 	}
-	// A group that is still processing what it had fetched shows with its next commits how much it has really missed.
+	// A consumer may still be processing records that it fetched before their deletion. Counting then waits for its
+	// next commits, which show how much it has really missed.
 	moreThanMarker := logStart-offset > 1 // A single deleted offset may be a transaction marker.
 	if q.resets.tracker != nil && q.resets.tracker.ShouldDelayCounting() && moreThanMarker {
 		q.counter.markBelowLogStart(now)
@@ -153,6 +169,7 @@ func (q *Pair) countDeleted(poll *Poll) []Loss {
 		return q.countDeletedOfShareGroup(poll, offset)
 	}
 	isMarker := markerBelowStart(poll.Partition)
+	// If offset already lies beyond all trailing transaction markers, it is known to be a record.
 	if q.hasSkippedMarkers() && !isMarker.IsKnown() {
 		isMarker = model.Known(false)
 	}
@@ -161,24 +178,27 @@ func (q *Pair) countDeleted(poll *Poll) []Loss {
 }
 
 // countDeletedOfShareGroup counts and returns what was newly deleted before a share group acknowledged it. offset is
-// the first that may be unacknowledged. Nothing is counted in a poll that did not read the log end.
+// the first offset that may be unacknowledged. Nothing is counted in a poll that did not read the log end.
 func (q *Pair) countDeletedOfShareGroup(poll *Poll, offset model.Offset) []Loss {
 	if !poll.hasFreshEnd() {
 		return nil
 	}
 	log := poll.Partition.Log()
 	lost := q.share.newlyLost(&q.counter, log, offset, q.commit.Unfinished(), poll.Snapshot.At)
-	// The unacknowledged offsets need not be adjacent, so the range covers every place where they may be.
+	// The lost offsets need not be adjacent, so the reported range begins at the lowest offset that may be
+	// unacknowledged and is not counted yet.
 	from := max(q.share.start, q.share.finished, q.counter.countedUpTo)
 	return q.countLoss(Loss{At: poll.Snapshot.At, From: from, To: log.Start(), Lost: lost})
 }
 
-// lostBeforeFirstSeen returns the gap of a pair that is below the log start in its first poll. The gap gets a loss
-// record, but the counters leave it out: they would rise again each time the exporter starts without a state file.
+// lostBeforeFirstSeen returns the deleted offsets of a pair that is already below the log start in its first poll. They
+// are reported as a Loss, but not added to the counters, which would otherwise rise again each time the exporter starts
+// without a state file.
 func (q *Pair) lostBeforeFirstSeen(poll *Poll) []Loss {
 	log := poll.Partition.Log()
 	from := q.remainder.NextToRead(q.offset)
-	mayBeRemainder := log.End()-from <= maxRemainder // So few offsets may be only markers and aborted records.
+	// So few unread offsets may be only transaction markers and aborted records.
+	mayBeRemainder := log.End()-from <= maxRemainder
 	hasExactGap := q.share == nil && !q.fromEarlierTopic
 	if !q.counter.BelowLogStart() || mayBeRemainder || !hasExactGap {
 		return nil
@@ -196,7 +216,8 @@ func (q *Pair) countDeletedLog(from, end model.Offset, now model.Instant) []Loss
 	return q.countLoss(Loss{At: now, From: from, To: end, Lost: end - from, TopicDeleted: true})
 }
 
-// countGaps counts and returns the losses in the gaps that resets of the group's offset have left.
+// countGaps counts and returns a Loss for each gap, which is the offsets that a reset of the group's offset jumped
+// over. A gap has deleted offsets [From, Start), and offsets [Start, Resumed) that were still in the log.
 func (q *Pair) countGaps(g *model.Group, gaps []reset.Gap) (losses []Loss) {
 	for _, gap := range gaps {
 		loss := Loss{
@@ -212,15 +233,17 @@ func (q *Pair) countGaps(g *model.Group, gaps []reset.Gap) (losses []Loss) {
 			losses = append(losses, counted...)
 			q.counter.markCountedUpTo(gap.Start)
 		}
-		if q.pagesForSkipped(loss) && g.HasMembers() { // An operator who moves a stopped group is not paged for that.
+		// Setting counter.Last makes the skip page. Without members, an operator has moved the offset on purpose, which
+		// does not page.
+		if q.pagesForSkipped(loss) && g.HasMembers() {
 			q.counter.Last = gap.At
 		}
 	}
 	return losses
 }
 
-// countLoss adds a loss to the counters, and returns it with Topic and FromTime filled in. It returns nil if the loss
-// has neither lost nor skipped offsets.
+// countLoss adds a loss to the counters, and returns it with Topic and FromTime (the saved timestamp of the first
+// unread record) filled in. It returns nil if the loss has neither lost nor skipped offsets.
 func (q *Pair) countLoss(loss Loss) []Loss {
 	if loss.Lost <= 0 && loss.Skipped == 0 {
 		return nil

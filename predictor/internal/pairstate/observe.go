@@ -11,14 +11,15 @@ import (
 
 // Poll is what one poll shows of one group on one partition.
 type Poll struct {
-	Snapshot     *model.Snapshot
-	Group        *model.Group
-	Key          model.PartitionKey
-	Partition    *logstate.Partition      // Partition is already updated with this poll.
-	Commit       model.Read[model.Commit] // Commit is the pair's committed offset. An earlier poll may have read it.
-	PreviousRead model.Instant            // PreviousRead is when the group's offsets were last read before, or 0.
-	Absence      expiry.Absence           // Absence tells when earlier polls saw the group absent or without members.
-	Retired      bool                     // The group seems to have given up the topic, and need not read it.
+	Snapshot  *model.Snapshot
+	Group     *model.Group
+	Key       model.PartitionKey
+	Partition *logstate.Partition      // Partition is already updated with this poll.
+	Commit    model.Read[model.Commit] // Commit is the pair's committed offset. An earlier poll may have read it.
+	// PreviousRead is when an earlier poll last fetched the group's committed offsets, or 0.
+	PreviousRead model.Instant
+	Absence      expiry.Absence // Absence tells when earlier polls saw the group absent or without members.
+	Retired      bool           // The group seems to have given up the topic, and is not required to read it.
 }
 
 // hasFreshEnd reports whether the partition's leader returned the high watermark in this poll.
@@ -27,8 +28,8 @@ func (p *Poll) hasFreshEnd() bool {
 	return fresh
 }
 
-// awaitsTimestamp reports whether the timestamp of the unread record at offset is needed for retention.ms, and lookups
-// have yet to find it.
+// awaitsTimestamp reports whether a forecast for retention.ms needs the timestamp of the unread record at offset, and
+// the timestamp lookups have yet to find it. A very recent record on a tiered partition gets no lookup.
 func (p *Poll) awaitsTimestamp(offset model.Offset) bool {
 	log := p.Partition.Log()
 	if offset >= log.End() || !retention.Timed(log.Settings()) {
@@ -37,20 +38,23 @@ func (p *Poll) awaitsTimestamp(offset model.Offset) bool {
 	return !lookup.SkippedAsRecent(log, offset) && p.Partition.AwaitsLookups(offset, p.Snapshot.At)
 }
 
-// Observe updates the pair with a poll that has an offset for it, and returns what the group has lost since the last
-// poll. It also brings the read time of poll.Commit up to date.
+// Observe updates the pair (one group on one partition) with a poll that has an offset for it, and returns what the
+// group has lost since the last poll. It also sets the time of poll.Commit to when that offset was last fetched.
 func (q *Pair) Observe(poll *Poll) (losses []Loss) {
 	poll.Commit = poll.Group.LastRead(poll.Commit)
 	log := poll.Partition.Log()
+	// An alternation tracks several consumers that overwrite each other's commits.
 	if q.rare().alternation.ended(poll.Snapshot.At, log.Poll()) {
 		q.uncommon.alternation = nil
 	}
 	if id := poll.Partition.ID(); q.topic != id {
 		losses = q.changeTopic(id, poll.Partition.DeletedLogOf(q.topic), poll.Snapshot.At)
 	}
+	// Group.Earlier holds the commits that were found in __consumer_offsets.
 	q.consumer.Seed(poll.Group.Earlier[poll.Key], poll.Snapshot.Started, log.Poll())
 
-	// A jump of the offset must be judged while the pair still has the offset from before it.
+	// These two calls detect a reset, after an expired offset or after a deletion. They compare the new offset with the
+	// previous one, so they must run before the pair stores the new one.
 	jumpedOver := q.countReturn(poll)
 	if jumpedOver == nil {
 		jumpedOver = q.countGaps(poll.Group, q.resets.observe(q, poll))
@@ -68,6 +72,7 @@ func (q *Pair) Observe(poll *Poll) (losses []Loss) {
 	} else if poll.Group.Kind == model.KindExternal {
 		q.observeStale(poll)
 	}
+	// An offset source outside Kafka may show that its consumer had stopped before the first poll.
 	q.backdate(poll)
 	if poll.Group.State == "Empty" {
 		q.consumer.ObserveEmptyGroup()
@@ -75,7 +80,9 @@ func (q *Pair) Observe(poll *Poll) (losses []Loss) {
 	return losses
 }
 
-// observeCommit makes a commit the pair's offset, and updates everything that follows the offset except the losses.
+// observeCommit stores a commit as the pair's offset, and updates what depends on that offset: the commit time, the
+// evidence that the group is in use, the remainder (trailing offsets that are probably transaction markers), and the
+// consumption rate. It counts no losses.
 func (q *Pair) observeCommit(poll *Poll, commit model.Commit) {
 	readAt, _ := poll.Commit.At()
 
@@ -86,7 +93,9 @@ func (q *Pair) observeCommit(poll *Poll, commit model.Commit) {
 	q.dateCommit(poll, commit, readAt)
 	offset := q.interpretCommit(poll, commit, readAt)
 	q.observePass(poll, offset)
-	if !q.offsetKnown { // The operator has configured an external offset source, so such a source is in use.
+	// A new offset starts as inactive if its group has no members. An external source never has members, but counts as
+	// in use because the operator has configured it.
+	if !q.offsetKnown {
 		q.activity.Inactive = !poll.Group.HasMembers() && poll.Group.Kind != model.KindExternal
 	}
 	moved := q.offsetKnown && q.offset != offset
@@ -105,7 +114,9 @@ func (q *Pair) observeCommit(poll *Poll, commit model.Commit) {
 	}
 
 	// These steps compare the new offset with the log end.
-	if !poll.hasFreshEnd() { // The lag is unknown, and the consumer may have no leader to read from either.
+	if !poll.hasFreshEnd() {
+		// Without the log end the lag is unknown, and the partition may have no leader to read from. So this poll is
+		// left out of the consumption rate.
 		q.resets.jumped = q.resets.jumped || q.counter.BelowLogStart()
 		return
 	}
@@ -115,7 +126,8 @@ func (q *Pair) observeCommit(poll *Poll, commit model.Commit) {
 	} else {
 		q.beyondEnd = 0
 	}
-	if byFasterConsumer { // Of several consumers that commit here, only the slowest one's rate is tracked.
+	// If several consumers overwrite each other's commits on this partition, only the slowest one's rate is tracked.
+	if byFasterConsumer {
 		q.consumer.SkipPoll()
 	} else {
 		q.observeConsumption(poll, moved)
@@ -123,8 +135,8 @@ func (q *Pair) observeCommit(poll *Poll, commit model.Commit) {
 	q.resets.jumped = false
 }
 
-// dateCommit stores a commit as the pair's last, with the period in which it must have been made. That period decides
-// when the offset expires.
+// dateCommit stores a commit as the pair's last, with the earliest and the latest time at which it can have been made.
+// Those times decide when the offset expires. readAt is when this poll fetched the commit.
 func (q *Pair) dateCommit(poll *Poll, commit model.Commit, readAt model.Instant) {
 	isNew := !q.HasOffset()
 	switch {
@@ -132,16 +144,17 @@ func (q *Pair) dateCommit(poll *Poll, commit model.Commit, readAt model.Instant)
 		q.commit.Infer(commit, poll.Absence.Listed, readAt)
 	case isNew: // The group had no offset here when its offsets were last read.
 		q.commit.Observe(commit, isNew, poll.PreviousRead, readAt)
-	case q.commit.Seen(): // This process read the previous offset, at q.readAt.
+	case q.commit.Seen(): // This process fetched the previous offset itself, at q.readAt.
 		q.commit.Observe(commit, isNew, q.readAt, readAt)
 	default: // The previous offset comes from a checkpoint.
 		q.commit.Resume(commit, q.readAt, readAt)
 	}
 }
 
-// interpretCommit returns the first offset that the group may not have read, given its commit. That is the committed
-// offset, unless the commit is obsolete (it moves back to a long deleted offset) or a share group's. It notes which of
-// those cases applies, and whether the offset is still the one from an earlier topic of this name.
+// interpretCommit returns the first offset that the group may not have read, given its commit. That is usually the
+// committed offset. A commit that moves back to a long deleted offset is obsolete, and the previous offset is returned.
+// For a share group it is the first offset that may be unacknowledged. The method records these cases in q, and clears
+// q.fromEarlierTopic once the offset has changed on a re-created topic.
 func (q *Pair) interpretCommit(poll *Poll, commit model.Commit, readAt model.Instant) model.Offset {
 	log := poll.Partition.Log()
 	offset := commit.Offset

@@ -19,7 +19,7 @@ import (
 // A Pair is in one of five states:
 //
 //	no offset  No committed offset is known. This is the zero value.
-//	assumed    A required group has no offset here, and the field offset is where it should begin to read.
+//	assumed    The group must read the topic but has no offset here. The field offset is where it should begin.
 //	committed  The coordinator had an offset when it was last asked; see HasOffset.
 //	expired    The coordinator no longer has the offset, which is remembered; see Expired.
 //	deleted    As expired, but the offset was removed before it could expire, so the group has no position.
@@ -43,13 +43,14 @@ import (
 //
 // There may be 100,000 pairs, so the rare parts are behind pointers, and the small fields are adjacent.
 type Pair struct {
-	topic            model.TopicID // topic is the id of the topic that the pair was last observed on.
-	offset           model.Offset  // offset is the first offset that the group may not have read.
-	readAt           model.Instant // readAt is when the coordinator last returned the offset or showed there is none.
-	offsetKnown      bool          // The field offset holds a committed offset.
-	offsetRemoved    bool          // The coordinator no longer has the offset.
-	fromEarlierTopic bool          // The offset was committed on an earlier topic of this name.
-	beyondEnd        uint8         // beyondEnd counts the consecutive polls that found the offset above the log end.
+	topic  model.TopicID // topic is the id of the topic that the pair was last observed on.
+	offset model.Offset  // offset is the first offset that the group may not have read.
+	// readAt is when the coordinator last returned the offset, or last showed that there is none.
+	readAt           model.Instant
+	offsetKnown      bool  // The field offset holds a committed offset.
+	offsetRemoved    bool  // The coordinator no longer has the offset.
+	fromEarlierTopic bool  // The offset was committed on a deleted topic that had the same name.
+	beyondEnd        uint8 // beyondEnd counts the consecutive polls that found the offset above the log end.
 	activity         Activity
 
 	commit    expiry.LastCommit
@@ -63,11 +64,15 @@ type Pair struct {
 
 // uncommonState is the part of a Pair that most pairs do without.
 type uncommonState struct {
-	alternation *alternation  // alternation is nil unless the committed offset has lately moved back.
-	required    bool          // The group must read the topic, whatever its status.
-	assumed     bool          // The group has no offset here, and Pair.offset is where it should begin to read.
-	expires     model.Instant // expires is the earliest expiry of the committed offset, or 0 if that is unknown.
-	restoredAt  model.Instant // restoredAt is when protect last committed the expired offset again, or 0.
+	// alternation tracks consumers that overwrite each other's commits. It is nil unless the committed offset has
+	// lately moved back.
+	alternation *alternation
+	required    bool // The group must read the topic, even if it looks abandoned.
+	assumed     bool // The group has no offset here, and Pair.offset is where it should begin to read.
+	// expires is the earliest time at which the committed offset can expire, or 0 if that is unknown.
+	expires model.Instant
+	// restoredAt is when the protect feature last committed the group's expired offset again, or 0.
+	restoredAt model.Instant
 }
 
 // rare returns a copy of the fields that few pairs need, for reading. It is the zero value for most pairs.
@@ -90,18 +95,20 @@ func (q *Pair) editRare() *uncommonState {
 type Offset struct {
 	Topic model.TopicID
 	Value model.Offset // Value is the first offset that the group may not have read.
-	// Reported is the offset as the coordinator returned it. It differs from Value for a share group, and for a group
-	// that has committed a long deleted offset by mistake.
+	// Reported is the offset as the coordinator returned it. It differs from Value, the first offset that may be
+	// unread, for a share group and for a group that has committed a long deleted offset by mistake.
 	Reported  model.Offset
 	ReadAt    model.Instant // ReadAt is when the coordinator last returned the offset.
 	Known     bool          // The pair has or had a committed offset.
 	Removed   bool          // The coordinator no longer has the offset.
 	Deleted   bool          // The offset was removed before it could expire.
-	Recreated bool          // The offset was committed on an earlier topic of this name.
+	Recreated bool          // The offset was committed on a deleted topic that had the same name.
 	BeyondEnd bool          // The offset was above the log end in the last beyondEndPolls polls.
 }
 
-// Offset returns the last committed offset.
+// Offset describes the last committed offset. In the result, Value is the first offset that the group may not have
+// read, and Reported is what the coordinator returned. They differ for a share group, and after an obsolete commit,
+// which moves back to a long deleted offset.
 func (q *Pair) Offset() Offset {
 	o := Offset{
 		Topic:     q.topic,
@@ -145,7 +152,8 @@ func (q *Pair) Activity() Activity { return q.activity }
 // LooksRetired reports whether the group seems to be abandoned, or to have gone on without this topic.
 func (q *Pair) LooksRetired() bool { return q.activity.Abandoned || q.activity.Left }
 
-// Remainder returns what is known of transaction markers after the committed offset. It is nil for most pairs.
+// Remainder returns what is known of the transaction markers and aborted records that follow the committed offset and
+// look unread. It is nil for most pairs.
 func (q *Pair) Remainder() *Remainder { return q.remainder }
 
 // Consumer returns the consumption history.
@@ -154,13 +162,14 @@ func (q *Pair) Consumer() *consumer.Tracker { return &q.consumer }
 // LastCommit returns what is known about the last commit.
 func (q *Pair) LastCommit() *expiry.LastCommit { return &q.commit }
 
-// ConsumersLeft reports whether a group had members and has none. It is false for a group that only commits, because
-// such a group never has members.
+// ConsumersLeft reports whether all members of a group have left it. It is false for a group that only stores commits,
+// as with assign(): such a group has no protocol type, and never has members.
 func ConsumersLeft(g *model.Group) bool { return g.State == "Empty" && g.ProtocolType != "" }
 
 // ObserveNoOffset records that the coordinator has no offset for the pair. Any later offset is then committed on the
 // present topic, and not on an earlier topic of the same name.
 func (q *Pair) ObserveNoOffset() {
+	// An offset counts as removed only if this process knows that there was one.
 	q.offsetRemoved = q.commit.Seen()
 	q.fromEarlierTopic = false
 }
@@ -168,8 +177,9 @@ func (q *Pair) ObserveNoOffset() {
 // Retire marks the pair as abandoned, until a member joins or an offset of its group changes.
 func (q *Pair) Retire() { q.activity = Activity{Inactive: true, Abandoned: true} }
 
-// Recreate moves a pair without an offset from the deleted log old to the topic id, which has taken its name. It
-// returns what was unread of the old log. The pair keeps only its loss counters and its activity.
+// Recreate handles a topic that was deleted and created again, for a pair without an offset. old is the deleted log,
+// and id is the new topic. It counts and returns what was unread of the old log. The pair keeps only its loss counters
+// and the evidence on whether the group is in use.
 func (q *Pair) Recreate(id model.TopicID, old *logstate.DeletedLog, now model.Instant) []Loss {
 	losses := q.changeTopic(id, old, now)
 	*q = Pair{topic: id, counter: q.counter, activity: q.activity}
@@ -179,13 +189,15 @@ func (q *Pair) Recreate(id model.TopicID, old *logstate.DeletedLog, now model.In
 // ExcuseLossBelow records that the group does not need the offsets below end, so that their deletion is no loss.
 func (q *Pair) ExcuseLossBelow(end model.Offset) { q.counter.markCountedUpTo(end) }
 
-// changeTopic moves the pair to the topic id, and forgets what it knew of reading the previous topic. If old, the
-// deleted log of that topic, is not nil, it counts and returns what was unread there.
+// changeTopic moves the pair to a new topic of the same name, with the given id, and forgets how the group read the
+// previous topic. If old, the deleted log of that topic, is not nil, it counts and returns what was unread there.
 func (q *Pair) changeTopic(id model.TopicID, old *logstate.DeletedLog, now model.Instant) (losses []Loss) {
 	if q.offsetKnown && old != nil {
 		losses = q.leaveDeletedLog(old, now)
 	}
-	if q.offsetRemoved && q.topic != (model.TopicID{}) { // The remembered offset says nothing about the new log.
+	if q.offsetRemoved && q.topic != (model.TopicID{}) {
+		// The removed offset belongs to the previous topic, so it is marked as deleted and no longer used as the
+		// group's position.
 		q.commit.MarkDeleted()
 	}
 	q.topic = id
@@ -221,28 +233,30 @@ func (q *Pair) leaveDeletedLog(old *logstate.DeletedLog, now model.Instant) []Lo
 	return losses
 }
 
-// Held is what the last reports concluded about a pair. Each field keeps its value while the forecast lacks the input
-// for it.
+// Held is what the last reports concluded about a pair. It is kept so that an alert does not clear merely because a
+// later poll lacks an input of the forecast.
 type Held struct {
 	Losing   bool  // A loss is forecast.
-	HalfUsed bool  // The used share of the retention is above the warning threshold.
-	Urgency  uint8 // Urgency is a predictor.Urgency, or 0 for none.
+	HalfUsed bool  // The group's lag has used up more of the retention than the warning threshold allows.
+	Urgency  uint8 // Urgency is the pair's last predictor.Urgency, if that was warning or critical, and otherwise 0.
 }
 
-// Held returns what was last passed to ObserveReport.
+// Held returns what the last report concluded about the pair, as it was passed to ObserveReport.
 func (q *Pair) Held() Held { return q.counter.held }
 
-// ObserveReport stores what a report concluded about the pair. It also saves the timestamp at the first unread offset
-// for a later loss record, because that timestamp cannot be looked up after the record's deletion.
+// ObserveReport stores held, which is what a report concluded about the pair. It also saves the timestamp of the first
+// unread record for the report of a later loss, because that timestamp cannot be looked up after the record's deletion.
 func (q *Pair) ObserveReport(log *history.Log, held Held) {
 	q.counter.held = held
 	if !q.offsetKnown {
 		return
 	}
 	followingReset := q.resets.tracker != nil && !q.resets.tracker.Idle()
-	if followingReset && q.resets.nextTimestamp != 0 { // Keep the timestamp from before the possible loss.
+	if followingReset && q.resets.nextTimestamp != 0 {
+		// An offset reset may be under way, so the timestamp from before the possible loss is kept.
 		return
 	}
+	// Times().Newest gives a lower bound on the largest record timestamp up to an offset.
 	timestamp, _ := log.Times().Newest(max(q.offset, q.counter.countedUpTo))
 	q.resets.nextTimestamp = uint32(min(max(0, timestamp.Or(0)/1000), math.MaxUint32))
 }

@@ -7,9 +7,9 @@ import (
 )
 
 // Position returns the first offset that the group has yet to read, which may be below the log start. That is the
-// committed offset, or else the last known offset, or else for a required group the assumed offset. Transaction markers
-// that follow the offset are left out. The result does not depend on whether the group still uses the offset. ok is
-// false if the group has no position. q may be nil.
+// committed offset, or else the expired one. For a group that must read the topic (Required) and has never committed,
+// it is the offset given to Assume. Transaction markers that follow the offset are passed over. The result does not
+// depend on whether the group still uses the offset. ok is false if the group has no position. q may be nil.
 func (q *Pair) Position(part *logstate.Partition) (_ model.Offset, ok bool) {
 	if q == nil {
 		return 0, false
@@ -21,7 +21,8 @@ func (q *Pair) Position(part *logstate.Partition) (_ model.Offset, ok bool) {
 	if !q.offsetKnown || deleted {
 		return 0, false
 	}
-	// A Remainder is recorded only once the log is idle. A required group's markers are left out before that too.
+	// Trailing transaction markers are recorded in q.remainder only once the log is idle. For a group that must read
+	// the topic, likely markers are passed over even before that.
 	if q.Required() && q.remainder == nil && q.mayBeAtMarkers(part) {
 		return part.Log().End(), true
 	}
@@ -35,7 +36,8 @@ func (q *Pair) mayBeAtMarkers(part *logstate.Partition) bool {
 	if unread < 1 || unread > maxMarkers {
 		return false
 	}
-	if q.offset == 0 || q.share != nil { // A log begins with a record, and share groups have their own count.
+	// Offset 0 is always a record, and for a share group the broker counts the unacknowledged offsets itself.
+	if q.offset == 0 || q.share != nil {
 		return false
 	}
 	if endOfRecords, exact := recordsEnd(part.Leader().Files, log.End()); exact {
@@ -44,15 +46,16 @@ func (q *Pair) mayBeAtMarkers(part *logstate.Partition) bool {
 	return grewSoonAfterCommit(log, &q.consumer)
 }
 
-// hasSkippedMarkers reports whether the pair's position has left all transaction markers behind, so that the next
-// offset is a record. That holds for a required group with a Remainder, because the Remainder of such a group covers
-// only markers.
+// hasSkippedMarkers reports whether the next offset to read is known to be a record, and not a transaction marker. That
+// holds if q.remainder marks where the trailing markers end, and the group must read the topic (Required). For any
+// other group, q.remainder may also pass over offsets that could be records.
 func (q *Pair) hasSkippedMarkers() bool { return q.Required() && q.remainder != nil }
 
-// Required reports whether the group must read the topic, whatever its status.
+// Required reports whether the group must read the topic, so that its unread records matter even if it looks abandoned.
 func (q *Pair) Required() bool { return q.rare().required }
 
-// SetRequired records whether the group must read the topic. If so, only transaction markers count as a Remainder.
+// SetRequired records whether the group must read the topic. If so, the offsets at the log end that are written off as
+// no records (q.remainder) are cut down to transaction markers, so that every possible record counts as unread.
 func (q *Pair) SetRequired(required bool) {
 	if required != q.Required() {
 		q.editRare().required = required
@@ -62,8 +65,9 @@ func (q *Pair) SetRequired(required bool) {
 	}
 }
 
-// RecallMarkers adopts what another process knew of a required group: that only transaction markers lie between its
-// offset and firstRecord. It does nothing for any other group, or if firstRecord is below the offset or beyond the log.
+// RecallMarkers adopts what another exporter process had saved: that only transaction markers lie between the group's
+// offset and firstRecord. It does nothing unless the group must read the topic (Required), and firstRecord lies between
+// that offset and the log end.
 func (q *Pair) RecallMarkers(firstRecord model.Offset, log *history.Log) {
 	if q.Required() && q.offset <= firstRecord && firstRecord <= log.End() {
 		q.remainder = recordsBeginAt(firstRecord)
@@ -73,8 +77,8 @@ func (q *Pair) RecallMarkers(firstRecord model.Offset, log *history.Log) {
 // Assumed reports whether the pair has no committed offset, and uses the offset that was given to Assume instead.
 func (q *Pair) Assumed() bool { return q.rare().assumed }
 
-// Assume sets where a required group should begin to read a partition on which it has no offset. Records that are
-// deleted already do not count as lost.
+// Assume sets where a group that must read the topic should begin, on a partition on which it has no committed offset.
+// Records that are deleted already do not count as lost.
 func (q *Pair) Assume(part *logstate.Partition, offset model.Offset) {
 	if !q.Assumed() {
 		q.startOver(part.ID())
@@ -84,11 +88,12 @@ func (q *Pair) Assume(part *logstate.Partition, offset model.Offset) {
 	q.offset = offset
 }
 
-// ForgetAssumed undoes Assume, and leaves the pair without an offset.
+// ForgetAssumed drops the starting offset that Assume has set, and leaves the pair without an offset.
 func (q *Pair) ForgetAssumed() { q.startOver(q.topic) }
 
-// ObserveStillUncommitted records that a poll found no committed offset for a pair with an assumed offset. If the group
-// is required, it counts and returns the records from the assumed offset on that were newly deleted.
+// ObserveStillUncommitted records that a poll found no committed offset for a pair that only has a starting offset from
+// Assume. If the group must read the topic (Required), it counts and returns the records from that offset on that were
+// newly deleted.
 func (q *Pair) ObserveStillUncommitted(log *history.Log, now model.Instant) []Loss {
 	from := max(q.offset, q.counter.countedUpTo)
 	q.readAt = now
@@ -99,8 +104,8 @@ func (q *Pair) ObserveStillUncommitted(log *history.Log, now model.Instant) []Lo
 	return q.countLoss(Loss{At: now, From: from, To: log.Start(), Lost: log.Start() - from})
 }
 
-// RecallExpired gives the pair an offset that another process read at readAt, and that has since expired. The parameter
-// left says whether the group has gone on without this topic.
+// RecallExpired gives the pair an offset that another exporter process fetched at readAt and saved, and that has since
+// expired. The parameter left says whether the group has stopped reading this topic.
 func (q *Pair) RecallExpired(topic model.TopicID, offset model.Offset, readAt model.Instant, left bool) {
 	counted := max(q.counter.countedUpTo, offset)
 	q.startOver(topic)
@@ -114,7 +119,7 @@ func (q *Pair) RecallExpired(topic model.TopicID, offset model.Offset, readAt mo
 }
 
 // startOver leaves the pair on the given topic without an offset. It keeps only the totals of its losses, the time of
-// the last loss, and whether the group is required.
+// the last loss, and whether the group must read the topic.
 func (q *Pair) startOver(topic model.TopicID) {
 	required := q.Required()
 	counters := q.counter.Counters

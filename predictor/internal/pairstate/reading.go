@@ -20,27 +20,30 @@ func (q *Pair) showsReading(poll *Poll, commit model.Commit) bool {
 	if !advanced {
 		return false
 	}
-	// Kafka's tools cannot move the offset of a group with members or of an external source, and send no leader epoch.
+	// A consumer must have moved the offset, and not an operator: Kafka's tools cannot move the offset of a group with
+	// members or one that is stored outside Kafka, and they send no leader epoch.
 	if g.HasMembers() || g.Kind == model.KindExternal || commit.LeaderEpoch >= 0 {
 		return true
 	}
 	if _, _, advancedBefore := q.consumer.OffsetChangesAgo(1); advancedBefore {
 		return true
 	}
-	// A first advance without members and without a leader epoch is an operator's reset, unless the group may always
-	// commit like that and its offset needed no repair.
+	// The offset rose for the first time, without members and without a leader epoch, which looks like an operator's
+	// reset. It still counts as reading if the group has only ever committed like that, and an operator had no reason
+	// for a reset: the offset was neither below the log start nor removed.
 	commitsLikeTool := !ConsumersLeft(g) && !q.commit.HasEpoch()
 	neededRepair := q.counter.BelowLogStart() || q.offsetRemoved
 	return commitsLikeTool && !neededRepair
 }
 
-// PassStart returns when the group began its pass over a compacted log: when it was first seen there, or last rewound.
+// PassStart returns when the group began its current read through a compacted log (its pass): when it was first seen
+// there, or last rewound.
 func (q *Pair) PassStart() model.Maybe[model.Instant] {
 	return model.MaybeOf(model.Instant(q.counter.passStart)*1000, q.counter.passStart != 0)
 }
 
-// observePass notes the start of a pass over a compacted log, if the pair has none yet or offset begins a new one. It
-// must be called while q.offset is still the previous offset.
+// observePass records the present time as the start of the group's read through a compacted log (its pass), if no start
+// is known yet or offset is a rewind. It must be called while q.offset is still the previous offset.
 func (q *Pair) observePass(poll *Poll, offset model.Offset) {
 	compacted := poll.Partition.Log().Settings().DeleteRetentionMs.IsKnown()
 	if !compacted {
@@ -53,26 +56,28 @@ func (q *Pair) observePass(poll *Poll, offset model.Offset) {
 	}
 }
 
-// beginsNewPass reports whether a move from the pair's offset to the given offset is a rewind that begins a new pass
-// over a compacted log.
+// beginsNewPass reports whether a move from the pair's offset to the given offset is a rewind, with which the group
+// begins a new read through a compacted log (a pass).
 func (q *Pair) beginsNewPass(poll *Poll, offset model.Offset) bool {
 	if offset >= q.offset {
 		return false
 	}
-	// Members that repeat only the records since the commit before, as after a rebalance, continue their pass.
+	// Members that move back by no more than one commit, as after a rebalance, only repeat a few records. That is no
+	// new pass through the log.
 	commitBefore, _, hasCommitBefore := q.consumer.OffsetChangesAgo(1)
 	withinLastCommit := hasCommitBefore && offset >= commitBefore && offset > poll.Partition.Log().Start()
 	if poll.Group.HasMembers() && withinLastCommit {
 		return false
 	}
-	// The slower of several consumers that overwrite each other's commits also continues its pass.
+	// If several consumers overwrite each other's commits, a move back to the slowest one's offset is no rewind.
 	alternation := q.rare().alternation
 	bySlowerConsumer := alternation.isConfirmed() && offset >= alternation.slowest
 	return !bySlowerConsumer
 }
 
-// AtOpenTransaction reports whether a consumer at the committed offset waits for a transaction that begins at the last
-// stable offset. Markers and aborted records may lie between the two offsets.
+// AtOpenTransaction reports whether a consumer at the committed offset waits for an open transaction, which begins at
+// the last stable offset. Up to maxRemainder offsets may lie between the two, because they may be only transaction
+// markers and aborted records.
 func (q *Pair) AtOpenTransaction(lastStable model.Maybe[model.Offset], logStart model.Offset) bool {
 	stable, known := lastStable.Get()
 	offset := max(q.offset, logStart)

@@ -17,11 +17,14 @@ import (
 // Invariant: committed offset <= NoRecordsBelow <= End.
 type Remainder struct {
 	End model.Offset `json:"e"` // End is the high watermark of the idle log.
-	// Deleting the offsets below NoRecordsBelow is no loss. The offsets from there to End may be records.
+	// The unread offsets below NoRecordsBelow are taken for transaction markers or aborted records, so deleting them is
+	// no loss. The offsets from there to End may be records.
 	NoRecordsBelow model.Offset `json:"n"`
-	// DeletedAt is when retention last deleted offsets of the remainder that may have been records, or 0.
+	// DeletedAt is when retention last deleted trailing unread offsets that were probably transaction markers or
+	// aborted records, but may have been real records. It is 0 if that never happened.
 	DeletedAt model.Instant `json:"d,omitempty"`
-	Followed  bool          `json:"f,omitempty"` // Records follow the remainder: the log has grown beyond End.
+	// The log has grown beyond End, so new records follow the trailing markers.
+	Followed bool `json:"f,omitempty"`
 }
 
 // CoversAllUnread reports whether nothing is unread but the remainder: offsets at the log end that are probably
@@ -29,7 +32,8 @@ type Remainder struct {
 func (r *Remainder) CoversAllUnread() bool { return r != nil && !r.Followed }
 
 // NextToRead returns the first offset, at or above the committed offset, that the group is expected to read. It passes
-// over the offsets that r takes for transaction markers or aborted records. r may be nil.
+// over the offsets that r takes for transaction markers or aborted records. While the log is idle, those are all up to
+// r.End. Once it has grown (Followed), they are only those below r.NoRecordsBelow. r may be nil.
 func (r *Remainder) NextToRead(committed model.Offset) model.Offset {
 	switch {
 	case r == nil:
@@ -56,9 +60,10 @@ func (r *Remainder) FirstRecord(committed model.Offset) model.Offset {
 	return max(committed, r.NoRecordsBelow)
 }
 
-// nextRemainder returns the pair's Remainder after a poll, or nil if it has none. It may change q.remainder in place.
-// moved says whether the committed offset changed in this poll. The pair must have stored that offset, and its
-// consumption history must not have observed it yet.
+// nextRemainder returns the pair's Remainder after a poll: the unread offsets at the log end that are probably only
+// transaction markers or aborted records, or nil if there are none. It may change q.remainder in place. moved says
+// whether the committed offset changed in this poll. The pair must have stored that offset, and q.consumer must not
+// have observed it yet.
 func (q *Pair) nextRemainder(poll *Poll, moved bool) *Remainder {
 	log := poll.Partition.Log()
 	r := q.remainder
@@ -68,14 +73,18 @@ func (q *Pair) nextRemainder(poll *Poll, moved bool) *Remainder {
 	if !log.HasOffsets() || q.offset >= log.End() {
 		return r
 	}
-	if q.share != nil || q.fromEarlierTopic { // Such an offset was not committed as "last record + 1" of this log.
+	// Only a commit of "last record + 1" on this log leaves transaction markers unread. The offset of a share group, or
+	// one from a deleted topic of this name, is no such commit.
+	if q.share != nil || q.fromEarlierTopic {
 		return r
 	}
-	now := max(q.readAt, poll.Snapshot.Started) // A stale external source is not read at every poll.
+	// An offset that is stored outside Kafka may be stale, and q.readAt then lies before this poll.
+	now := max(q.readAt, poll.Snapshot.Started)
 	if r != nil {
 		r.Followed = log.End() > r.End
 		if log.End()-r.End > maxRemainder && q.consumer.State().Stalled && q.consumerIsRunning(poll) {
-			// The consumer ignores real records too, so it is no evidence about the offsets that are still in the log.
+			// The consumer runs but leaves real records unread too. That it left the earlier offsets unread therefore
+			// no longer shows that they are transaction markers, and those still in the log may be records again.
 			r.NoRecordsBelow = max(q.offset, min(r.NoRecordsBelow, log.Start()))
 		}
 	}
@@ -83,25 +92,30 @@ func (q *Pair) nextRemainder(poll *Poll, moved bool) *Remainder {
 	if q.Required() {
 		r.keepOnlyMarkers()
 	}
-	if r.CoversAllUnread() && log.Start() > r.NoRecordsBelow { // Deleted offsets may have been records.
+	if r.CoversAllUnread() && log.Start() > r.NoRecordsBelow {
+		// Retention has deleted offsets that were presumed to be transaction markers or aborted records, but may have
+		// been real records.
 		r.NoRecordsBelow = min(log.Start(), r.End)
 		r.DeletedAt = now
 	}
 	return r
 }
 
-// consumerIsRunning reports whether a consumer is there to read the partition, so that it would have read any record: a
-// member is assigned the partition, or an external source gives no reason to doubt it.
+// consumerIsRunning reports whether a consumer is presumed to be running, so that it would have read any real record: a
+// member is assigned the partition, or the group stores its offsets outside Kafka and passes the test below.
 func (q *Pair) consumerIsRunning(poll *Poll) bool {
 	g := poll.Group
 	if g.HasMembers() && g.Assigned[poll.Key] {
 		return true
 	}
+	// Such a group has no members. sourceMayHaveRemainder presumes that it runs if it is within a few transaction
+	// markers of the log end, or if its Kafka Connect worker has stored offsets since the log last grew.
 	return g.Kind == model.KindExternal && q.sourceMayHaveRemainder(poll)
 }
 
-// detectRemainder returns a new Remainder if the poll shows what the pair's unread offsets are, and otherwise the
-// previous Remainder r, which may be nil. moved says whether the committed offset changed in this poll.
+// detectRemainder decides whether the pair's unread offsets are records, or only transaction markers and aborted
+// records. It returns a new Remainder if the poll shows which, and otherwise the previous Remainder r, which may be
+// nil. moved says whether the committed offset changed in this poll.
 func (q *Pair) detectRemainder(r *Remainder, poll *Poll, moved bool, now model.Instant) *Remainder {
 	log := poll.Partition.Log()
 	unread := log.End() - q.offset
@@ -109,18 +123,21 @@ func (q *Pair) detectRemainder(r *Remainder, poll *Poll, moved bool, now model.I
 	if exact && r.FirstRecord(q.offset) >= endOfRecords {
 		return noRecordsUpTo(log.End())
 	}
-	// If a required group's few unread offsets are records, a Remainder must save that fact. After a restart of the
-	// exporter it would be unknown when they arrived, and they would be taken for transaction markers.
+	// If a group that must read the topic has one or two unread offsets that are records, that fact is saved in a
+	// Remainder. After a restart of the exporter it would be unknown when they arrived, and they would be taken for
+	// transaction markers.
 	fewUnexplained := r == nil && unread <= maxMarkers
 	if q.Required() && fewUnexplained && !q.mayBeAtMarkers(poll.Partition) {
 		return recordsBeginAt(q.offset)
 	}
 
-	// Without the leader's files, a Remainder is inferred from a consumer that stands still just before the log end.
+	// If the leader's log files do not show the answer (exact), a running consumer that stands still just before the
+	// log end is the evidence that only transaction markers or aborted records follow.
 	if exact || moved || r.CoversAllUnread() {
 		return r
 	}
-	if q.offset == 0 || unread > maxRemainder { // A log begins with a record, and many offsets include records.
+	// Offset 0 is always a record, and more than maxRemainder offsets are assumed to include records.
+	if q.offset == 0 || unread > maxRemainder {
 		return r
 	}
 	if !q.Required() && !q.consumerIsRunning(poll) {
@@ -128,7 +145,7 @@ func (q *Pair) detectRemainder(r *Remainder, poll *Poll, moved bool, now model.I
 	}
 	belowSinceFirstSeen := q.counter.BelowLogStart() && q.counter.Lost == 0
 	logIsEmpty := log.Start() == log.End()
-	// The few offsets were deleted before the first poll.
+	// The few unread offsets were already deleted at the first poll, and are presumed to have been no records.
 	if logIsEmpty && (!q.counter.hasBaseline || belowSinceFirstSeen) {
 		return noRecordsUpTo(log.End())
 	}
@@ -138,8 +155,9 @@ func (q *Pair) detectRemainder(r *Remainder, poll *Poll, moved bool, now model.I
 	return r.inferFromIdleLog(log, &q.consumer, q.offset, now)
 }
 
-// inferFromIdleLog returns a Remainder for the few offsets from the committed offset to the log end, once neither the
-// log nor that offset has moved for longer than usual. Until then it returns r, which may be nil.
+// inferFromIdleLog concludes that the few offsets from the committed offset to the log end are probably only
+// transaction markers or aborted records, once neither the log nor that offset has moved for longer than usual. It then
+// returns a Remainder for them. Until then it returns r, which may be nil.
 func (r *Remainder) inferFromIdleLog(log *history.Log, tracker *consumer.Tracker, committed model.Offset, now model.Instant) *Remainder {
 	_, committedAt, seen := tracker.OffsetChangesAgo(0)
 	if !seen {
@@ -149,6 +167,7 @@ func (r *Remainder) inferFromIdleLog(log *history.Log, tracker *consumer.Tracker
 	firstRecord := log.End()
 	onlyMarkers := r == nil && log.End()-committed <= maxMarkers && grewSoonAfterCommit(log, tracker)
 	if !onlyMarkers { // The offsets may be records, so the log must also be idle for longer than it usually is.
+		// Every gives the usual time between two increases of the log end.
 		usualGap, _ := log.HighWatermarks().Every()
 		usualWait = max(usualWait, idleGaps*usualGap)
 		firstRecord = r.FirstRecord(committed)
@@ -181,7 +200,8 @@ func recordsBeginAt(firstRecord model.Offset) *Remainder {
 	return &Remainder{End: firstRecord, NoRecordsBelow: firstRecord, Followed: true}
 }
 
-// keepOnlyMarkers shortens the remainder so that every offset that may be a record counts as unread. r may be nil.
+// keepOnlyMarkers shortens r, the unread offsets that are presumed to be no records, to those that are taken for
+// transaction markers. Every offset that may be a record then counts as unread. r may be nil.
 func (r *Remainder) keepOnlyMarkers() {
 	if r != nil && r.NoRecordsBelow < r.End {
 		*r = *recordsBeginAt(r.NoRecordsBelow)

@@ -7,8 +7,9 @@ import (
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
-// resetDetector finds the losses that auto.offset.reset hides. It runs a reset.Tracker, but only while a deletion is
-// near or has just happened, because most pairs never need one.
+// resetDetector finds the losses that auto.offset.reset hides, when it moves a consumer past deleted records before a
+// poll sees its offset below the log start. It runs a reset.Tracker, but only while a deletion is near or has just
+// happened, because most pairs never need one.
 //
 // The detector is off while tracker is nil. It turns on when the committed offset is below the log start or may have
 // jumped over deleted offsets, and when SetSampled announces reads between polls. It turns off once the tracker is idle
@@ -20,11 +21,12 @@ type resetDetector struct {
 	sampled       bool   // The pair's offsets are also read between polls.
 	purges        bool   // The group deletes what it has read, so the log start follows its commits.
 	obsolete      bool   // The last poll's commit moved back to a long deleted offset; see Pair.isObsolete.
-	jumped        bool   // The offset has been reset, and the consumption history has not seen the new offset yet.
+	// A reset has moved the committed offset, and the jump has yet to be left out of the consumption rate.
+	jumped bool
 }
 
-// observe returns the gaps that resets have left in what the group read, as far as this poll establishes them. It must
-// be called before the pair stores the poll's commit.
+// observe returns the ranges of offsets that auto.offset.reset has made the group jump over, as far as this poll
+// establishes them. It must be called before the pair stores the poll's commit.
 func (d *resetDetector) observe(q *Pair, poll *Poll) (gaps []reset.Gap) {
 	if !q.hasComparableOffset(poll) {
 		d.tracker = nil
@@ -45,6 +47,8 @@ func (d *resetDetector) observe(q *Pair, poll *Poll) (gaps []reset.Gap) {
 		gaps = q.feedResetTracker(&tracker, poll.Group, reading)
 		d.jumped = d.jumped || tracker.JumpedSince(q.readAt)
 		d.tracker = nil
+		// The tracker is kept if it follows a possible reset, if the offsets will be read again before the next poll,
+		// or if this poll did not get the log end.
 		if !tracker.Idle() || d.sampled || reading.OldEnd {
 			d.tracker = new(tracker)
 		}
@@ -63,8 +67,8 @@ func (q *Pair) hasComparableOffset(poll *Poll) bool {
 	return !longRemoved && !q.sourceHadGap(poll)
 }
 
-// resetReading returns the offsets of a poll in the form that a reset.Tracker needs, with notes on how current they
-// are.
+// resetReading returns the offsets of a poll in the form that a reset.Tracker needs to detect an offset reset. OldStart
+// and OldEnd are set if this poll did not get the log start or the log end, and the log end is then extrapolated.
 func (q *Pair) resetReading(poll *Poll, committed model.Offset) reset.Reading {
 	log := poll.Partition.Log()
 	committedAt, _ := poll.Commit.At()
@@ -88,12 +92,14 @@ func (q *Pair) resetReading(poll *Poll, committed model.Offset) reset.Reading {
 }
 
 // mayBeOvertaken reports whether retention may have overtaken the group: its offset is or was below the log start, or
-// it has advanced from a place that may have been deleted since the last poll.
+// it has risen from an offset that may have been deleted since the last poll. The latter includes a log start that is
+// from an earlier poll (OldStart), or was read well before the committed offset (EarlyStart).
 func (q *Pair) mayBeOvertaken(poll *Poll, reading *reset.Reading) bool {
 	if q.counter.BelowLogStart() || reading.Committed < reading.Start {
 		return true
 	}
-	// A group that keeps up jumps with every burst, and a group that purges the log is always just ahead of its start.
+	// For two kinds of group, a jump past the log start is no sign of a reset. One that keeps up jumps with every burst
+	// of records, and one that deletes what it has read is always just ahead of the log start.
 	if q.consumer.State().KeepsUp || q.purgesLog(poll) {
 		return false
 	}
@@ -108,22 +114,25 @@ func (q *Pair) purgesLog(poll *Poll) bool {
 	return q.resets.purges || retention.PurgedByStreams(poll.Key.Topic)
 }
 
-// detectPurge decides at each new deletion whether the group purges the log. It does if the deletion does not look like
-// retention's, which removes whole segments, and ends just behind a group that reads normally.
+// detectPurge decides at each new deletion whether the group itself deletes the records that it has read (purges the
+// log). It does if the deletion does not look like retention's, which removes whole segments, and ends just behind a
+// group that reads normally.
 func (d *resetDetector) detectPurge(q *Pair, poll *Poll, logStart model.Offset) {
 	commitBefore, _, hasAdvanced := q.consumer.OffsetChangesAgo(1)
 	newDeletion := logStart > q.counter.countedUpTo
 	if !hasAdvanced || !newDeletion {
 		return
 	}
-	// A later purge may end on a segment boundary by chance.
+	// Retention always leaves the log start on a segment's base offset. A group that is known to delete what it has
+	// read (d.purges) may also do so by chance.
 	notByRetention := d.purges || !poll.Partition.StartIsBase()
 	readsNormally := d.tracker == nil && !d.jumped && !q.counter.BelowLogStart()
 	d.purges = notByRetention && readsNormally && logStart >= commitBefore
 }
 
 // isObsolete reports whether a commit moves a reading group back to an offset that was deleted before the previous
-// poll. Such a commit undoes no reading, and is ignored unless the group stays there for longer than maxObsoleteAge.
+// poll. Such a commit is taken for a mistake and ignored, because the group is already past those records. It counts as
+// a real rewind once the group stays there for maxObsoleteAge longer than its commit interval.
 func (q *Pair) isObsolete(committed, logStart model.Offset, now model.Instant) bool {
 	if !q.offsetKnown || q.share != nil {
 		return false
@@ -131,7 +140,8 @@ func (q *Pair) isObsolete(committed, logStart model.Offset, now model.Instant) b
 	if committed >= min(q.offset, q.counter.countedUpTo, logStart) {
 		return false
 	}
-	if q.rare().alternation.isConfirmed() { // The slower of several consumers may really be at that offset.
+	// If several consumers overwrite each other's commits, the slowest may really be at that deleted offset.
+	if q.rare().alternation.isConfirmed() {
 		return false
 	}
 	state := q.consumer.State()
@@ -140,7 +150,8 @@ func (q *Pair) isObsolete(committed, logStart model.Offset, now model.Instant) b
 }
 
 // resumeTracker returns a copy of the detector's reset.Tracker. If there is none, it starts one from the offsets of the
-// pair's last poll and from the recent advances of its committed offset.
+// pair's last poll and from the recent rises of its committed offset. q.counter.countedUpTo, the offset up to which
+// deletions are accounted for, stands in for the log start of that poll.
 func (d *resetDetector) resumeTracker(q *Pair, log *history.Log) reset.Tracker {
 	if d.tracker != nil {
 		return *d.tracker
@@ -150,8 +161,9 @@ func (d *resetDetector) resumeTracker(q *Pair, log *history.Log) reset.Tracker {
 	if firstSampleAt, _, ok := log.HighWatermarks().First(); ok && firstSampleAt.Sub(last.At) < log.Poll() {
 		last.End = model.Offset(log.HighWatermarks().At(last.At))
 	}
-	// Counting a loss raises countedUpTo above the offset. If that is still to come, as when the exporter restarted
-	// while it delayed the count, countedUpTo is not the last poll's log start, so the present one is used.
+	// countedUpTo normally equals the last poll's log start. It is lower if the offset is below the log start and that
+	// loss is not counted yet, as when the exporter restarted while it delayed the count. The present log start is then
+	// used instead.
 	lossNotCountedYet := q.counter.BelowLogStart() && q.counter.countedUpTo <= q.offset
 	if lossNotCountedYet {
 		last.Start = log.Start()
@@ -167,8 +179,9 @@ func (d *resetDetector) resumeTracker(q *Pair, log *history.Log) reset.Tracker {
 	return tracker
 }
 
-// feedResetTracker completes a reading with what is known of the pair and its group, passes it to the tracker, and
-// returns the gaps that the tracker finds.
+// feedResetTracker completes a reading of the offsets with what is known of the pair and its group, and passes it to
+// the tracker. It returns the ranges of offsets that the tracker finds an offset reset to have jumped over. A commit is
+// Obsolete if it moves back to a long deleted offset, and Counted is the offset up to which losses are counted.
 func (q *Pair) feedResetTracker(tracker *reset.Tracker, g *model.Group, reading reset.Reading) []reset.Gap {
 	reading.Obsolete = q.isObsolete(reading.Committed, reading.Start, reading.At)
 	reading.CommitInterval = q.consumer.CommitInterval()
@@ -194,7 +207,8 @@ func (q *Pair) SetSampled(log *history.Log, sampled bool) {
 }
 
 // ObserveSample passes offsets that were read between two polls to the reset detector, and counts and returns the
-// losses that they show.
+// losses that they show. EarlyStart tells the detector that a deletion and a reset may both have happened between the
+// reads of the log start and of the committed offset.
 func (q *Pair) ObserveSample(g *model.Group, sample model.OffsetSample) []Loss {
 	if q.resets.tracker == nil {
 		return nil
@@ -223,7 +237,8 @@ func (q *Pair) JumpUnconfirmed() bool {
 	return ok
 }
 
-// NeedsLogStart reports whether the log start must be read at every poll to count this pair's losses.
+// NeedsLogStart reports whether the log start must be read at every poll to count this pair's losses: counting has not
+// begun yet, the offset is below the log start, or an offset reset is being watched for.
 func (q *Pair) NeedsLogStart() bool {
 	return !q.counter.hasBaseline || q.counter.BelowLogStart() || q.resets.tracker != nil
 }

@@ -15,15 +15,20 @@ import (
 //
 // Invariant: every offset below max(start, finished) is acknowledged.
 type shareState struct {
-	start       model.Offset              // start is the start offset that the coordinator last returned.
+	// start is the share group's start offset, as the coordinator last returned it.
+	start       model.Offset
 	finished    model.Offset              // All offsets below finished are known to be acknowledged.
 	previousEnd model.Maybe[model.Offset] // previousEnd is the log end at the previous poll.
-	episode     model.Offset              // episode counts the offsets lost since the group was last within the log.
-	countedUpTo model.Offset              // countedUpTo is the log start at the last call of newlyLost.
-	doubt       Doubt                     // doubt is why the last call of newlyLost could not decide, or NoDoubt.
+	// episode counts the offsets lost in the ongoing loss: since the log last held all of the share group's
+	// unacknowledged offsets.
+	episode     model.Offset
+	countedUpTo model.Offset // countedUpTo is the log start when losses were last counted.
+	// doubt is why the last count could not tell whether offsets were lost, or NoDoubt.
+	doubt Doubt
 }
 
-// skipFinished returns the first offset from start on that may be unacknowledged. If s is nil, that is start.
+// skipFinished returns the first offset from start on that a share group may not have acknowledged. s is nil for any
+// other group, and the result is then start.
 func (s *shareState) skipFinished(start model.Offset) model.Offset {
 	if s == nil {
 		return start
@@ -32,7 +37,8 @@ func (s *shareState) skipFinished(start model.Offset) model.Offset {
 }
 
 // observe stores a share group's start offset, and returns the first offset that may be unacknowledged. If the broker
-// counts none, that is at least the log end of the previous poll: this poll's log end was read after the count.
+// counts 0 unacknowledged offsets, all offsets below the previous poll's log end are acknowledged (s.finished). This
+// poll's log end does not qualify, because it was read after that count.
 func (s *shareState) observe(commit model.Commit, log *history.Log) model.Offset {
 	s.start = commit.Offset
 	if !log.HasEnd() {
@@ -52,9 +58,10 @@ func (s *shareState) observe(commit model.Commit, log *history.Log) model.Offset
 }
 
 // newlyLost returns how many offsets a share group has lost since the last call, and updates counter, except for its
-// totals of lost and skipped offsets. offset is the first that may be unacknowledged, and unfinished is the broker's
-// count of unacknowledged offsets. A loss is certain only if that count exceeds what the log holds; its upper bound is
-// then returned. The log start must have been read before the group's offsets, and the log end after them.
+// totals of lost and skipped offsets. offset is the first offset that may be unacknowledged, and unfinished is the
+// broker's count of unacknowledged offsets. A loss is certain only if that count exceeds what the log holds. The result
+// is then an upper bound, less what s.episode has counted of the same ongoing loss. The log start must have been read
+// before the group's offsets, and the log end after them.
 func (s *shareState) newlyLost(
 	counter *lossCounter, log *history.Log, offset model.Offset, unfinished model.Maybe[model.Offset], now model.Instant,
 ) model.Offset {
@@ -67,8 +74,8 @@ func (s *shareState) newlyLost(
 	withinLog := offset >= logStart
 	mayAllBeInLog := hasCount && unacknowledged <= log.End()-logStart
 	if withinLog || mayAllBeInLog {
-		// The deleted offsets can no longer count as lost if the group is past them, or if they were counted while the
-		// group was below the log start.
+		// The deleted offsets are settled if the share group is past them, or if they were already counted as lost.
+		// Otherwise a later poll may still find that they were unacknowledged.
 		if withinLog || counter.BelowLogStart() {
 			counter.markCountedUpTo(logStart)
 			s.episode = 0

@@ -7,53 +7,58 @@ import "kafka-retention-exporter/model"
 const beyondEndPolls = 2
 
 // missingPolls is for how many polls an offset may be absent from the coordinator's responses and still be compared
-// with the next one. After a longer absence it was really removed.
+// with the next one to detect a reset. After a longer absence it counts as really removed.
 const missingPolls = 5
 
-// maxObsoleteAge is how long, beyond its commit interval, a group with unread records may stay at a long deleted offset
-// by mistake: 10 minutes. After that, the group counts as having rewound there to replay the log.
+// maxObsoleteAge is for how long, beyond the group's commit interval, a commit that moves back to a long deleted offset
+// is ignored as a mistake: 10 minutes. After that, the group counts as having rewound to replay the log.
 const maxObsoleteAge = model.Millis(600_000)
 
-// maxCommitDelayAfterRestore is how long after protect has restored an offset a consumer with assign(), which started
-// before that, may make its first commit: 15 minutes.
+// maxCommitDelayAfterRestore is 15 minutes. A consumer with assign() may start without an offset just before the
+// protect feature commits the group's expired offset again. Its first commit is expected within this time.
 const maxCommitDelayAfterRestore = model.Millis(900_000)
 
-// A healthy consumer's lag between two commits is at most a record's lifetime divided by commitLagDivisor.
+// A healthy consumer is assumed to commit at least once within a record's lifetime divided by commitLagDivisor.
 const commitLagDivisor = 10
 
-// minResetTime is the least time from a deletion to the commit that shows a consumer's reset.
+// minResetTime is the shortest time in which a consumer can notice a deletion, reset its offset and commit it.
 const minResetTime = model.Millis(200)
 
-// sourceGapPolls is how many polls without a current offset make a gap in an external source's history.
+// sourceGapPolls applies to offsets that are stored outside Kafka. After more than this many polls without an
+// up-to-date offset, a jump of the offset is no sign of a reset.
 const sourceGapPolls = 3
 
-// These constants decide whether the last few unread offsets of an idle log are a Remainder, and so probably no
-// records.
+// These constants decide whether the last few unread offsets of an idle log are probably only transaction markers or
+// aborted records; see Remainder.
 const (
 	// Up to maxMarkers trailing offsets are assumed to be transaction markers, and raise no warning.
 	maxMarkers = 2
-	// Up to maxRemainder trailing offsets may be a small aborted transaction. They warn but do not page.
+	// Up to maxRemainder unread offsets at the log end may be a small aborted transaction. Their deletion raises a
+	// warning, but does not page.
 	maxRemainder = 16
 	// markerDelay is the longest time from a record to its transaction marker: the default of transaction.timeout.ms.
 	markerDelay = model.Millis(60_000)
-	// A rarely written topic is idle after idleGaps of its usual gaps between records.
+	// A rarely written log counts as idle once it has not grown for idleGaps times its usual time between records.
 	idleGaps = 3
 	// A log is idle after minIdlePolls poll intervals at the earliest, so that two polls see no change.
 	minIdlePolls = 1.5
-	// The wait for a log to be idle is at most a record's lifetime divided by maxIdleDivisor, to end before any alert.
+	// The wait until a log counts as idle is at most a record's lifetime divided by maxIdleDivisor. Unread transaction
+	// markers are then recognised before they could raise an alert.
 	maxIdleDivisor = 3
 )
 
 // These constants describe several consumers that overwrite each other's commits; see alternation.
 const (
-	// An alternation ends when the offset has not returned to the slowest consumer's for both alternationPolls polls
-	// and alternationTime. That time covers consumers that commit once a minute.
+	// Consumers no longer count as overwriting each other's commits once the committed offset has not moved back to the
+	// slowest one's for both alternationPolls polls and alternationTime. That time covers consumers that commit once a
+	// minute.
 	alternationPolls = 20
 	alternationTime  = model.Millis(180_000)
-	// The slowest consumer trails the committed offset by at most maxLeadFactor times the largest backward move. The
-	// small backward moves of a rebalance then cannot make a healthy consumer look far behind.
+	// Of several consumers that overwrite each other's commits, the slowest is assumed to trail the committed offset by
+	// at most maxLeadFactor times its largest backward move. The small backward moves of a rebalance then cannot make a
+	// healthy consumer look far behind.
 	maxLeadFactor = 2
-	// An offset belongs to an even slower consumer if it is below the slowest known one by more than the largest
-	// backward move divided by slowerDivisor.
+	// If several consumers overwrite each other's commits, an offset shows an additional, even slower one if it is
+	// below the slowest known offset by more than the largest backward move divided by slowerDivisor.
 	slowerDivisor = 8
 )
