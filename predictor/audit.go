@@ -7,13 +7,16 @@ import (
 	"kafka-retention-exporter/predictor/internal/audit"
 )
 
-// Audit compares sampled forecasts with the deletions that followed. After an unforeseeable event, such as a config
-// change, a forecast is not scored. A late floor, which is a deletion before Forecast.Floor, is counted even then.
+// Audit compares sampled forecasts with the deletions that followed. A forecast is scored, which means that its error
+// is recorded, unless an unforeseeable event such as a config change came in between. A deletion before Forecast.Floor,
+// the promised lower bound on its time, is counted even after such an event.
 type Audit struct {
-	Deadlines  int64 // Deadlines counts the scored forecasts.
-	BandHits   int64 // BandHits counts the scored forecasts whose deletion fell within the 90 % prediction interval.
-	Errors     Errors
-	Violations map[Cause]int64 // Violations counts the late floors by cause. Every cause has an entry.
+	Deadlines int64 // Deadlines counts the forecasts that were compared with the actual deletion.
+	BandHits  int64 // BandHits counts the forecasts whose 90 % prediction interval contained the actual deletion time.
+	Errors    Errors
+	// Violations counts, by cause, the deletions that came before Forecast.Floor, the promised lower bound on their time.
+	// Every cause has an entry.
+	Violations map[Cause]int64
 	Recent     Recent
 }
 
@@ -28,15 +31,16 @@ type Errors struct {
 // Recent sums up the last forecasts that were scored, which means compared with the deletion that followed.
 type Recent struct {
 	Scored int
-	Late   int                       // Late counts the forecasts whose floor was later than the deletion.
+	// Late counts the forecasts whose lower bound on the deletion time (Forecast.Floor) was after the actual deletion.
+	Late   int
 	Median model.Maybe[model.Millis] // Median is the median absolute error of the forecasts.
 }
 
-// Cause is why records were deleted before their Forecast.Floor, as in the metric audit_floor_violations_total. Each
-// cause but Unexplained breaks one of the floor's assumptions, which docs/forecast.md lists.
+// Cause is why records were deleted before Forecast.Floor, the promised lower bound on their deletion time. Each cause
+// but Unexplained breaks an assumption of that bound; docs/forecast.md lists the assumptions.
 type Cause int
 
-// These are the causes of a deletion before its floor. docs/forecast.md explains each.
+// These are the reasons why a deletion can come before its forecast lower bound. docs/forecast.md explains each.
 const (
 	UncleanElection = Cause(audit.UncleanElection)
 	Failover        = Cause(audit.Failover)
@@ -55,7 +59,7 @@ var causeLabels = [...]string{
 	ProduceCeiling: "produce_ceiling", RecordsDeleted: "records_deleted", Unexplained: "unexplained",
 }
 
-// String returns the metric's label value.
+// String returns the cause's name as it appears in metric labels.
 func (c Cause) String() string { return label(causeLabels[:], int(c)) }
 
 // Causes lists every cause.
@@ -68,27 +72,28 @@ var errorBounds = [...]model.Millis{
 	120_000, 300_000, 600_000, 1_800_000, 3_600_000, 10_800_000, 43_200_000,
 }
 
-// score accumulates the results of the audit. It implements audit.Recorder. Its counters only grow, and each new result
-// discards the cached summary.
+// score accumulates how well past forecasts matched the actual deletions. It implements audit.Recorder. Its counters
+// only grow, and each new result discards the cached summary.
 type score struct {
 	scored, hits int64
 	violations   [len(causeLabels)]int64
 	counts       [len(errorBounds)]int64
 	sum          model.Millis
-	// misses and late are ring buffers of the last maxRecent forecasts: the absolute error, and whether the deletion came
-	// before the floor.
+	// misses and late are ring buffers of the last maxRecent forecasts. misses holds each absolute error, and late says
+	// whether the deletion came before the forecast's lower bound.
 	misses []model.Millis
 	late   []bool
 	cached *Audit
 }
 
-// Violated counts a deletion that came before its floor.
+// Violated counts, under cause c, a deletion that came before the forecast's lower bound on its time.
 func (s *score) Violated(c audit.Cause) {
 	s.violations[c]++
 	s.cached = nil
 }
 
-// Scored adds the result of one forecast. miss is its absolute error.
+// Scored adds the result of comparing one forecast with the actual deletion. miss is the absolute error. inInterval is
+// set if the deletion fell within the prediction interval, and floorLate if it came before the forecast's lower bound.
 func (s *score) Scored(miss model.Millis, inInterval, floorLate bool) {
 	if s.scored < maxRecent {
 		s.misses = append(s.misses, 0)
@@ -109,7 +114,7 @@ func (s *score) Scored(miss model.Millis, inInterval, floorLate bool) {
 	}
 }
 
-// summary returns the results so far as an Audit. It is cached until the next result arrives.
+// summary returns the accuracy of the forecasts so far. The result is cached until another forecast is scored.
 func (s *score) summary() Audit {
 	if s.cached != nil {
 		return *s.cached

@@ -6,8 +6,9 @@ import (
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
-// describeTopics sets the fields of the entries that depend on a group's other partitions: whether the group was seen
-// reading the topic, and when its offsets expire. entries must be ordered by group and topic.
+// describeTopics sets those fields of each entry (one group on one partition) that depend on the group's other
+// partitions: whether the group was seen reading the topic, and when its offsets expire. entries must be ordered by
+// group and topic.
 func (p *Predictor) describeTopics(entries []entry) {
 	p.index.described = true
 	var schedule expiry.Schedule
@@ -43,7 +44,7 @@ func (p *Predictor) expirySchedule(entries []entry) expiry.Schedule {
 // hasOffset reports whether the coordinator has a committed offset for the entry.
 func (e *entry) hasOffset() bool { return e.pair != nil && e.pair.HasOffset() }
 
-// commit returns the entry's last commit. e.pair must not be nil.
+// commit returns what is known of the entry's last commit, for working out when it expires. e.pair must not be nil.
 func (e *entry) commit() expiry.Commit { return e.pair.LastCommit().ExpiryFacts(e.part.key.Topic) }
 
 // setSeenReading marks all entries of one group on one topic as seen reading, if a member subscribes to the topic or the
@@ -75,8 +76,8 @@ func (e *entry) addTopicFields(f *Forecast) {
 	}
 }
 
-// rememberExpiry stores in the pair when its offset expires, if that is within expiryHorizon. A later poll, even after
-// an outage, can then tell that the offset may have expired in between.
+// rememberExpiry stores in e.pair when its committed offset expires, if that is within expiryHorizon. A later poll,
+// even after an outage, can then tell that the offset may have expired in between.
 func (e *entry) rememberExpiry(now model.Instant) {
 	if !e.hasOffset() {
 		return
@@ -91,17 +92,18 @@ func (e *entry) rememberExpiry(now model.Instant) {
 
 // tombstonesExpire returns the earliest time at which compaction may remove a tombstone that the group has not read.
 //
-// It counts delete.retention.ms from the arrival of the first unread record, or from when the group began to read
-// through the log if that is later. Compaction counts from when it first sees a tombstone, which cannot precede the
-// arrival.
+// It counts delete.retention.ms from the arrival of the first unread record, because compaction cannot see a tombstone
+// before it arrives. If the group was first seen on the log, or was rewound, after that arrival, it counts from then.
 func tombstonesExpire(f *Forecast, e *entry) model.Maybe[model.Instant] {
 	log, appends := e.part.state.Log(), e.part.state.Appends()
 	if !f.Lag.IsKnown() || appends == nil || f.State == model.Known(CaughtUp) {
 		return model.Maybe[model.Instant]{}
 	}
+	// Take the lowest offset if several consumers overwrite each other's commits, and skip transaction markers after it.
 	firstUnread := max(e.pair.Remainder().NextToRead(e.pair.SlowestOffset(log)), log.Start())
 	passStart, passBegun := e.pair.PassStart().Get()
 	since := max(appends.AppendedAfter(firstUnread), passStart)
+	// Raising delete.retention.ms does not help a tombstone that compaction has already seen, so the lowest value counts.
 	deleteRetention := model.MaybeOf(appends.LowestDeleteRetention(since)).Or(f.Inputs.DeleteRetention.Or(0))
 	keptFor := max(deleteRetention, minTombstonePolls*log.Poll())
 	return model.MaybeOf(since.Add(keptFor), passBegun && firstUnread < log.End())
@@ -121,6 +123,7 @@ func setOffsetsExpire(schedule *expiry.Schedule, entries []entry) {
 		at, renewed := schedule.EarliestExpiry(e.commit(), e.pair.Offset().ReadAt)
 		e.offsetExpires, e.offsetExpiresKnown = at.Get()
 		e.offsetRenewed = renewed
+		// A group that has stopped using the topic is not renewing its offsets there.
 		if renewed && !e.pair.Activity().Left {
 			anyRenewed = true
 		}

@@ -24,7 +24,8 @@ type Memory struct {
 	Partitions []PartitionMemory
 	Pairs      []PairMemory
 	Losses     []LossRecord
-	// Verdicts and Raises are the exporter's records in the same file. The predictor does not use them.
+	// Verdicts and Raises hold the exporter's alert state and the retention increases that it tracks. They share the
+	// state file with the predictor, which does not use them.
 	Verdicts []json.RawMessage
 	Raises   []json.RawMessage
 }
@@ -32,17 +33,19 @@ type Memory struct {
 type (
 	// PhaseMemory is the timing of a broker's retention checks.
 	PhaseMemory checkpoint.Timing
-	// WidthMemory holds the forecast errors of one class of partitions. They set the width of the prediction intervals.
+	// WidthMemory holds past errors of the forecast deletion times, pooled over similar partitions. The errors set the
+	// width of the prediction intervals.
 	WidthMemory checkpoint.Errors
 	// GroupMemory holds the times that decide when a group's offsets expire, such as when it last had members.
 	GroupMemory checkpoint.Group
 	// PartitionMemory is the checkpoint of one partition's log.
 	PartitionMemory checkpoint.Partition
-	// PaceMemory is a pair's consumption history.
+	// PaceMemory is the saved history of how fast one group has consumed one partition.
 	PaceMemory checkpoint.Consumer
 	// Activity is the evidence on whether a group still uses a committed offset.
 	Activity pairstate.Activity
-	// Remainder describes trailing offsets of an idle log that are probably not records.
+	// Remainder describes the last few offsets of an idle log that a group leaves unread, and that are probably
+	// transaction markers or aborted records.
 	Remainder pairstate.Remainder
 )
 
@@ -51,64 +54,71 @@ type PairMemory struct {
 	Group     string `json:"g"`
 	Topic     string `json:"t"`
 	Partition int32  `json:"p,omitempty"`
-	// ID is the topic ID. In a Memory it is zero if it equals the ID in the partition's PartitionMemory.
+	// ID is the topic ID. To save space, Predictor.Memory leaves it zero if the partition's checkpoint has the same ID.
 	ID model.TopicID `json:"i,omitzero"`
-	// Ago is how long before the checkpoint Position was read.
+	// Ago is the time from the read of the committed offset (Position) to the checkpoint.
 	Ago model.Millis `json:"a"`
 	// Position is the committed offset.
 	Position model.Offset `json:"o"`
 	// Lost counts the offsets that were deleted unread.
 	Lost int64 `json:"l,omitempty"`
-	// Counted is the highest log start offset that Lost accounts for.
+	// Counted is the log start offset up to which deletions have been counted in Lost, so that none is counted twice.
 	Counted model.Offset `json:"c"`
-	// LostAt is when Position was found below the log start offset, or 0 if it is not below.
+	// LostAt is when the committed offset was found below the log start offset, or 0 if it is not below.
 	LostAt model.Instant `json:"d,omitempty"`
 	// LastLost is when a loss was last counted.
 	LastLost model.Instant `json:"e,omitempty"`
-	// Skipped counts the offsets that offset resets jumped over.
+	// Skipped counts the offsets that were still in the log when an offset reset made the group jump over them.
 	Skipped int64 `json:"sk,omitempty"`
 	// NextTimestamp is a time at or before the timestamp of the first unread record, in Unix seconds.
 	NextTimestamp uint32 `json:"ts,omitempty"`
-	// Purges is set if the group deletes the records that it has read.
+	// Purges is set if the group itself deletes the records that it has read, as Kafka Streams does on repartition
+	// topics.
 	Purges bool `json:"pu,omitempty"`
-	// Obsolete is set if the coordinator holds, in place of Position, an offset whose record was deleted long ago.
+	// Obsolete is set if the group's latest commit went back to an offset that had long been deleted. Position then keeps
+	// the offset from before that commit.
 	Obsolete bool `json:"ob,omitempty"`
 	// Expired is set if the coordinator no longer has the committed offset.
 	Expired bool `json:"ex,omitempty"`
 	// Deleted is set, together with Expired, if the committed offset was removed before it could expire.
 	Deleted bool `json:"de,omitempty"`
-	// Urgency is the last Forecast.MinUrgency.
+	// Urgency is the last Forecast.MinUrgency: the rating that is kept while the forecast's inputs are missing.
 	Urgency Urgency `json:"ur,omitempty"`
-	// HalfUsed is set if the last known Forecast.Used was above the warning threshold.
+	// HalfUsed is set if the lag, when it was last known, took up more than half of the retention.
 	HalfUsed bool `json:"hu,omitempty"`
-	// NoOffset is set if Position is not a committed offset, because the topic was re-created or Assumed is set.
+	// NoOffset is set if Position is not a committed offset. Either the topic was re-created, or the group never
+	// committed here and Position is where it should begin to read.
 	NoOffset bool `json:"no,omitempty"`
 	// TopicDeleted is when the partition was found deleted, or 0 while the partition exists.
 	TopicDeleted model.Instant `json:"td,omitempty"`
-	// SourceAt is when the offsets of an external source were current. It is 0 for a group that commits to Kafka.
+	// SourceAt is set only for a group that stores its offsets outside Kafka. It is when those offsets were up to date.
 	SourceAt  model.Instant `json:"xa,omitempty"`
 	Pace      *PaceMemory   `json:"m,omitempty"`
 	Share     *ShareMemory  `json:"h,omitempty"`
 	Activity  Activity      `json:"y,omitzero"`
 	Remainder *Remainder    `json:"z,omitempty"`
-	// SeenReading says whether the group was seen reading. Older state files lack it, and a zero Activity then means true.
+	// SeenReading says whether the group was seen reading the partition. It is nil in older state files; the group then
+	// counts as seen reading if the Activity field is zero.
 	SeenReading *bool `json:"sr,omitempty"`
-	// PassStart is when the group began to read through a compacted log, in Unix seconds.
+	// PassStart is when the group was first seen on a compacted log or was last rewound there, in Unix seconds.
 	PassStart uint32 `json:"ps,omitempty"`
-	// Position was first committed within 2^CommitSpread ms after Committed. Committed is 0 if that time is unknown.
+	// Committed and CommitSpread bound when the offset in Position was first committed: between Committed and
+	// 2^CommitSpread ms later. Committed is 0 if that time is unknown.
 	Committed    model.Instant `json:"ca,omitempty"`
 	CommitSpread uint8         `json:"cs,omitempty"`
-	// HasEpoch is set if the commit of Position has a leader epoch.
+	// HasEpoch is set if the last commit carried a leader epoch. Most consumers send one, and Kafka's tools do not.
 	HasEpoch bool `json:"le,omitempty"`
-	// ReadsToEnd is set if each recent commit reached the high watermark of the poll before it.
+	// ReadsToEnd is set if each recent commit reached the high watermark that the exporter had read one poll earlier.
 	ReadsToEnd bool `json:"re,omitempty"`
-	// Assumed is set, with NoOffset, if Position is where a required group without an offset should begin to read.
+	// Assumed is set if the group must read this partition but has no committed offset on it. Position is then the offset
+	// from which the group should begin to read, and NoOffset is set too.
 	Assumed bool `json:"as,omitempty"`
 	// Expires is the earliest time at which the committed offset may expire, or 0 if that time was not stored.
 	Expires model.Instant `json:"xp,omitempty"`
-	// Restored is when the protect command committed Position again after the offset had expired.
+	// Restored is when the protect command committed an offset for the group to replace one that had expired.
 	Restored model.Instant `json:"rs,omitempty"`
-	// HadMembers tells Predictor.Require that the group has had members. The state file stores that with the group.
+	// HadMembers is set if the group has ever had members. It is only an input to Predictor.Require, and is not
+	// serialized here because the state file stores it once per group.
 	HadMembers bool `json:"-"`
 }
 
@@ -117,7 +127,7 @@ type PairMemory struct {
 type ShareMemory struct {
 	// Start is the share-partition start offset that the coordinator returned.
 	Start model.Offset `json:"s"`
-	// Episode is the number of offsets that were counted as lost since the group was last within the log.
+	// Episode counts the offsets lost in the current loss, which began when the group fell below the log start offset.
 	Episode int64 `json:"e,omitempty"`
 }
 
@@ -129,7 +139,8 @@ func (m PairMemory) key() model.PairKey {
 	return model.PairKey{Group: m.Group, PartitionKey: model.PartitionKey{Topic: m.Topic, Partition: m.Partition}}
 }
 
-// savePair converts a pair to its form in the state file. The result's Ago counts back from now.
+// savePair converts the state of one group on one partition to its form in the state file. The result's Ago field is
+// the age of the committed offset as of now.
 func savePair(key model.PairKey, pair *pairstate.Pair, now model.Instant) PairMemory {
 	c := pair.Save()
 	m := PairMemory{
@@ -169,7 +180,8 @@ func savePair(key model.PairKey, pair *pairstate.Pair, now model.Instant) PairMe
 		Restored:      c.Restored,
 	}
 	if !c.Offset.Known && !c.Assumed {
-		m.Ago = now.Sub(c.Counters.Last) // Without an offset, the checkpoint ages from the pair's last loss.
+		// There is no offset to take the age of, so the age of the last loss decides when the checkpoint is dropped.
+		m.Ago = now.Sub(c.Counters.Last)
 	}
 	if episode, ok := c.ShareEpisode.Get(); ok {
 		m.Share = &ShareMemory{Start: c.Offset.Reported, Episode: episode}
@@ -177,15 +189,16 @@ func savePair(key model.PairKey, pair *pairstate.Pair, now model.Instant) PairMe
 	return m
 }
 
-// savePair converts a pair to its form in the state file. For an external source, it adds when the offsets were current.
+// savePair converts the state of one group on one partition to its form in the state file. If the group stores its
+// offsets outside Kafka, it adds the time at which they were up to date (Group.Told).
 func (p *Predictor) savePair(key model.PairKey, pair *pairstate.Pair, now model.Instant) PairMemory {
 	m := savePair(key, pair, now)
 	m.SourceAt = p.snapshot.Groups[key.Group].Told.Or(0)
 	return m
 }
 
-// restore rebuilds a pair from its form in the state file. savedAt is the time from which m.Ago counts back. Negative
-// counters, which only a damaged file has, become 0.
+// restore rebuilds the state of one group on one partition from the state file. m.Ago is the age that the committed
+// offset had at savedAt. Negative counters, which only a damaged file has, become 0.
 func (m PairMemory) restore(savedAt model.Instant) *pairstate.Pair {
 	c := pairstate.Checkpoint{
 		Offset: pairstate.Offset{
@@ -219,7 +232,8 @@ func (m PairMemory) restore(savedAt model.Instant) *pairstate.Pair {
 	if m.SeenReading != nil {
 		c.SeenReading = *m.SeenReading
 	} else {
-		c.SeenReading = m.Activity == Activity{} // Older files lack SeenReading. A zero Activity means in use.
+		// Older state files lack SeenReading. There, a zero Activity means that nothing suggested an unused offset.
+		c.SeenReading = m.Activity == Activity{}
 	}
 	if m.Urgency == UrgencyCritical || m.Urgency == UrgencyWarning {
 		c.Held = pairstate.Held{Urgency: uint8(m.Urgency), HalfUsed: m.HalfUsed}
@@ -231,8 +245,8 @@ func (m PairMemory) restore(savedAt model.Instant) *pairstate.Pair {
 	return pairstate.Restore(c)
 }
 
-// worthRestoring reports whether a pair in a state file is recent enough to load. Expired offsets and the offsets of
-// external sources are loaded at any age.
+// worthRestoring reports whether a saved offset is recent enough to load; m.Ago is its age when it was saved. Expired
+// offsets, and offsets that are stored outside Kafka, are loaded at any age.
 func (m PairMemory) worthRestoring() bool {
 	if m.Ago < 0 {
 		return false
@@ -242,15 +256,16 @@ func (m PairMemory) worthRestoring() bool {
 	return m.Ago < maxSavedAge || expired || external
 }
 
-// Recall loads a checkpoint before the first poll. A saved partition, pair or group takes effect when a poll finds it,
-// and only as far as the saved data still matches the cluster. After the first poll, Recall only merges the loss
-// records, which another exporter may have saved.
+// Recall loads a checkpoint before the first poll. The saved state of a partition or group takes effect when a poll
+// finds it, and only as far as it still matches the cluster. After the first poll, Recall only merges the checkpoint's
+// list of losses, which another exporter may have saved.
 func (p *Predictor) Recall(m Memory) {
 	if p.snapshot != nil {
 		p.losses.merge(m.Losses)
 		return
 	}
 	p.saved = newSavedState(m.At)
+	// Phases says when each broker runs its retention checks, and Widths holds the errors of past forecasts.
 	for _, timing := range m.Phases {
 		p.timings[timing.Broker] = checktime.Restore(checkpoint.Timing(timing))
 	}
@@ -277,6 +292,7 @@ func (p *Predictor) Recall(m Memory) {
 	}
 	p.groups.RestoreListing(m.At, hasPairs)
 	for _, g := range m.Groups {
+		// g.Busy is when the group last had members.
 		if hasPairs[g.Group] || m.At.Sub(g.Busy) < maxSavedAge {
 			p.groups.Restore(checkpoint.Group(g))
 		}
@@ -292,6 +308,7 @@ func (p *Predictor) Memory() Memory {
 	m.Pairs = p.savePairs(p.snapshot.At)
 	losses := p.losses.list()
 	m.Losses = losses[:min(len(losses), MaxLossRecords)]
+	// Phases says when each broker runs its retention checks, and Widths holds the errors of past forecasts.
 	for _, id := range slices.Sorted(maps.Keys(p.timings)) {
 		m.Phases = append(m.Phases, PhaseMemory(p.timings[id].Save(id)))
 	}
@@ -326,8 +343,8 @@ func (p *Predictor) savePartitions() (out []PartitionMemory) {
 	return out
 }
 
-// savePairs returns the checkpoints of the pairs, ordered by group and partition. They include the saved pairs that no
-// poll has matched yet, until those reach maxSavedAge.
+// savePairs returns a checkpoint for each pair (one group on one partition), ordered by group and partition. It
+// includes the loaded checkpoints that no poll has found in the cluster yet, until their age (Ago) reaches maxSavedAge.
 func (p *Predictor) savePairs(now model.Instant) (out []PairMemory) {
 	out = slices.Grow(out, len(p.saved.pairs)+p.pairs.count)
 	for _, m := range p.saved.pairs {
@@ -338,14 +355,14 @@ func (p *Predictor) savePairs(now model.Instant) (out []PairMemory) {
 	}
 	for key, pair := range p.pairs.all {
 		part, offset := p.partitions.Get(key.PartitionKey), pair.Offset()
-		// A removed offset is saved only while its partition is polled.
+		// An offset that has expired or was deleted is saved only while the exporter still polls its partition.
 		offsetMatters := offset.Known && (!offset.Removed || part != nil)
 		if !offsetMatters && !pair.Assumed() && !lostWithTopic(pair, now) {
 			continue
 		}
 		m := p.savePair(key, pair, now)
 		if part != nil && part.state.ID() == m.ID {
-			m.ID = model.TopicID{} // Recall copies the topic ID from the partition's checkpoint.
+			m.ID = model.TopicID{} // This saves space. On loading, the ID is copied from the partition's checkpoint.
 		}
 		out = append(out, m)
 	}

@@ -9,14 +9,14 @@ import (
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
-// observeDeletedTopics removes the partitions that the poll lacks, and the pairs of partitions that no longer exist.
-// Deleting a topic counts as a loss only if the topic is re-created, so pairs with unread records or past losses are
-// kept in p.saved for that case.
+// observeDeletedTopics removes the partitions that the poll lacks. Where a partition no longer exists, it also removes
+// each group's state on it. Deleting a topic counts as a loss only if the topic is re-created, so the state of groups
+// with unread records or past losses is kept in p.saved for that case.
 func (p *Predictor) observeDeletedTopics(s *model.Snapshot) {
 	pollLacksSome := len(p.partitions.All()) > len(s.Partitions)
 	p.pairs.deletePartitions(func(list *partitionPairs) bool {
 		polled := p.partitions.Get(list.key) != nil && (!pollLacksSome || has(s.Partitions, list.key))
-		// A partition can exist without being polled: a sidecar skips the partitions that other brokers lead.
+		// A partition can exist without being polled: an exporter that runs beside one broker polls only those it leads.
 		exists := polled || list.key.Partition < s.Topics[list.key.Topic].Partitions
 		if exists {
 			return false
@@ -33,15 +33,15 @@ func (p *Predictor) observeDeletedTopics(s *model.Snapshot) {
 	p.saved.trimDeleted(s.At, p.cfg.Poll)
 }
 
-// saveDeleted keeps a pair of a just deleted topic in p.saved, if the pair has unread records or past losses to report
-// should the topic be re-created.
+// saveDeleted keeps a group's state on a partition of a just deleted topic in p.saved. It does so only if the group has
+// unread records or past losses there, which must be reported if the topic is re-created.
 func (p *Predictor) saveDeleted(s *model.Snapshot, key model.PairKey, pair *pairstate.Pair) {
 	part, offset := p.partitions.Get(key.PartitionKey), pair.Offset()
 	if part == nil || part.state.ID() != offset.Topic || removedEarlier(offset, s.At, p.cfg.Poll) {
 		return // The pair had no offset on the log that was deleted.
 	}
 	if !s.Portion.Owns(key.Group) || p.groups.Deleted(key.Group) {
-		return // The group belongs to another shard, or was deleted too.
+		return // Another exporter's shard has this group, or the group was deleted too.
 	}
 	log := part.state.Log()
 	p.excuseRecomputed(key, pair, log.End())
@@ -74,21 +74,22 @@ func (p *Predictor) excuseRecomputed(key model.PairKey, pair *pairstate.Pair, en
 	}
 }
 
-// removedEarlier reports whether an offset expired or was deleted too long ago to have gone with a topic whose deletion
-// is noticed now.
+// removedEarlier reports whether a committed offset disappeared well before a topic deletion that is noticed now. If
+// so, the offset expired or was deleted on its own, and not as part of the topic's deletion. poll is the poll interval.
 func removedEarlier(o pairstate.Offset, now model.Instant, poll model.Millis) bool {
 	return o.Removed && now.Sub(o.ReadAt) > removedEarlierPolls*poll
 }
 
-// lostWithTopic reports whether a pair has no committed offset but has lost records recently, as after the re-creation
-// of its topic. Such a pair stays in reports and checkpoints for deletedTopicAge.
+// lostWithTopic reports whether a group has no committed offset on a partition but lost records there within the last
+// deletedTopicAge. That is the case after the topic was deleted and re-created.
 func lostWithTopic(pair *pairstate.Pair, now model.Instant) bool {
 	lastLoss := pair.Losses().Last
 	return lastLoss != 0 && !pair.Offset().Known && now.Sub(lastLoss) <= deletedTopicAge
 }
 
-// countRecreation checks whether the topic of a pair without an offset was re-created. If so, it records what the pair
-// had not read of the old log as lost. drop is true if the topic was re-created and the pair has no loss to report.
+// countRecreation handles a group that has no committed offset on a partition. If the topic was re-created, it records
+// what the group had not read of the old log as lost. drop tells the caller to discard pair: it is true if the topic
+// was re-created and the group has never lost anything on the partition.
 func (p *Predictor) countRecreation(key model.PairKey, pair *pairstate.Pair) (drop bool) {
 	part, g := p.partitions.Get(key.PartitionKey), p.groups.Get(key.Group)
 	if part == nil || g == nil || p.groups.Deleted(key.Group) {
@@ -104,8 +105,8 @@ func (p *Predictor) countRecreation(key model.PairKey, pair *pairstate.Pair) (dr
 	return pair.Losses().Last == 0
 }
 
-// restoreWithoutOffsets restores the saved pairs whose committed offset the poll shows to be gone. It runs after
-// observePairs, which restores the saved pairs that still have an offset.
+// restoreWithoutOffsets restores the saved pairs (one group on one partition) whose committed offset the poll shows to
+// be gone. It runs after observePairs, which restores the saved pairs that still have an offset.
 func (p *Predictor) restoreWithoutOffsets(s *model.Snapshot) {
 	for key, saved := range p.saved.pairs {
 		part := p.partitions.Get(key.PartitionKey)
@@ -124,7 +125,8 @@ func (p *Predictor) restoreWithoutOffsets(s *model.Snapshot) {
 		}
 		groupGone := p.groups.Get(key.Group) == nil || p.groups.Deleted(key.Group)
 		if groupGone {
-			// The group is tracked again only if the coordinator may have removed it for having no offsets left.
+			// A missing group is tracked again only if it may have vanished because its offsets expired or went with their
+			// topic. Share group offsets never expire, and saved.Deleted says that someone deleted the offset.
 			removedOnPurpose := saved.Share != nil || saved.Deleted
 			if removedOnPurpose {
 				continue
@@ -136,6 +138,7 @@ func (p *Predictor) restoreWithoutOffsets(s *model.Snapshot) {
 		}
 		pair := p.saved.takePair(key)
 		if pair.Offset().Known {
+			// The saved offset proves that the group once committed here.
 			pair.LastCommit().MarkSeen()
 		}
 		p.observeNoOffset(key, pair)

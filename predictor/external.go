@@ -7,9 +7,9 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// withUnreadableSources fills in the external offset sources that the poll could not read. Each gets its last known
-// offsets, from the checkpoint if necessary, and the time at which they become stale. It never modifies s: the result
-// is a copy if a source was filled in, and otherwise s itself.
+// withUnreadableSources fills in the groups whose offsets are stored outside Kafka and could not be read in this poll.
+// Each gets its last known offsets, from the checkpoint if necessary, and in Lapses the time at which they become
+// stale. It never modifies s: the result is a copy if a group was filled in, and otherwise s itself.
 func (p *Predictor) withUnreadableSources(s *model.Snapshot) *model.Snapshot {
 	out := s
 	for name, g := range s.Groups {
@@ -34,8 +34,8 @@ func (p *Predictor) withUnreadableSources(s *model.Snapshot) *model.Snapshot {
 	return out
 }
 
-// recallSource returns an external offset source with the offsets from the checkpoint. It is for a source that has not
-// been read since the exporter started.
+// recallSource returns g with the offsets from the checkpoint, and with Told set to when they were up to date. It is
+// for a group whose offsets are stored outside Kafka and have not been read since the exporter started.
 func (p *Predictor) recallSource(g model.Group, s *model.Snapshot) model.Group {
 	g.Offsets = map[model.PartitionKey]model.Read[model.Commit]{}
 	add := func(saved PairMemory, savedAt model.Instant) {
@@ -58,7 +58,7 @@ func (p *Predictor) recallSource(g model.Group, s *model.Snapshot) model.Group {
 			add(saved, p.saved.at)
 		}
 	}
-	// An earlier poll may already have moved the source's pairs from p.saved to p.pairs.
+	// An earlier poll may already have moved the group's checkpoints from p.saved to the live state in p.pairs.
 	for key, pair := range p.pairs.all {
 		if key.Group == g.Name {
 			add(p.savePair(key, pair, s.At), s.At)

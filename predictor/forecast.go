@@ -11,12 +11,12 @@ type Forecast struct {
 	// describes the offsets that the group leaves unread.
 	Status     Status
 	Unconsumed Unconsumed
-	// Reason says why Loss is unknown. Exactly one of Reason and Loss is known.
+	// Reason says why the time of the first loss (Loss) could not be forecast. Exactly one of Reason and Loss is known.
 	Reason model.Maybe[Reason]
-	// MinUrgency, unless it is 0, makes Assess rate the pair at least this urgent. It keeps the last known urgency while
+	// MinUrgency, unless it is 0, is the least urgent rating that Assess may return. It keeps the last known rating while
 	// inputs are missing.
 	MinUrgency Urgency
-	// Incomplete is set if an input is missing or older than this poll. Such a forecast does not show that a risk is over.
+	// Incomplete is set if an input is missing or older than this poll. Such a forecast must not be used to end an alert.
 	Incomplete bool
 	// SeenReading is set if the exporter has seen the group read this topic, even if that was before a restart.
 	SeenReading bool
@@ -27,19 +27,19 @@ type Forecast struct {
 	// Unmoved is set if the group has neither advanced nor caught up since the exporter first saw it. ProgressAt is then
 	// the time when the group was first seen, unless Backdated is set.
 	Unmoved bool
-	// Backdated is set, together with Unmoved, if ProgressAt lies before the first poll of the pair. That happens for
-	// offsets stored outside Kafka, if their source records when they were last stored.
+	// Backdated is set, together with Unmoved, if ProgressAt is earlier than the exporter's first sight of the group.
+	// That happens for offsets stored outside Kafka, if the store records when they were last written.
 	Backdated bool
 	// Basis lists the ways in which missing inputs simplify the forecast. It is 0 for the full model.
 	Basis Basis
 
 	Position model.Maybe[model.Offset] // Position is the committed offset.
 	Lag      model.Maybe[model.Offset] // Lag counts the unread offsets that are still in the log.
-	// NextStamp is the largest timestamp up to and including the next unread record.
+	// NextStamp is the largest record timestamp in the log up to and including the next unread record.
 	NextStamp model.Maybe[model.Instant]
-	// FirstUnread is the first offset that a required group (see Predictor.Require) has yet to read. It may be below the
-	// log start offset, and is unknown for other groups. If the group never committed on this partition, Lag, Used, Floor
-	// and Stopped count from FirstUnread.
+	// FirstUnread is the first offset that the group has yet to read, and may be below the log start offset. It is known
+	// only for groups that Predictor.Require says must read the topic. If the group never committed on this partition,
+	// Lag, Used, Floor and Stopped count from FirstUnread.
 	FirstUnread model.Maybe[model.Offset]
 	// FailoverExposed counts the unread offsets that would be lost if the in-sync replica with the
 	// highest log start became leader.
@@ -50,46 +50,48 @@ type Forecast struct {
 
 	// Loss is the best estimate of when retention first deletes an unread record, at the current consumption rate.
 	Loss model.Maybe[model.Instant]
-	// Earliest is the lower edge of the 90 % prediction interval of Loss.
+	// Earliest is the lower edge of the 90 % prediction interval for the time of the first loss.
 	Earliest model.Maybe[model.Instant]
-	// Latest is the upper edge of the 90 % prediction interval of Loss.
+	// Latest is the upper edge of the 90 % prediction interval for the time of the first loss.
 	Latest model.Maybe[model.Instant]
-	// Stopped is the best estimate of the loss time if the group stopped reading now.
+	// Stopped is the best estimate of when retention would delete an unread record if the group stopped reading now.
 	Stopped model.Maybe[model.Instant]
-	// Floor is a lower bound on the loss time if the group stopped reading now. The clock tolerance is subtracted.
+	// Floor is a lower bound on when retention would delete an unread record if the group stopped reading now.
+	// Config.ClockTolerance is already subtracted from it, to allow for clock skew.
 	Floor model.Maybe[model.Instant]
 	// LossIfSurgeLasts is the loss time if producers keep their present rate. It is known only if retention.bytes
 	// applies, the present rate is faster than the history predicts, and the group would lose records at that rate.
 	LossIfSurgeLasts model.Maybe[model.Instant]
-	// Closest is the least time to spare for a group with no loss forecast. For a lagging group, it is the shortest time
-	// between finishing a segment and that segment's deletion. For a group that keeps up, it is the time from now to
-	// Stopped. For a batch job, it is the time from the next run to Stopped.
+	// Closest is the smallest margin by which the group is expected to avoid a loss. It is known only if no loss is
+	// forecast. For a lagging group, it is the shortest time between finishing a segment and that segment's deletion. For
+	// a group that keeps up, it is the time from now to the deletion of the next unread offset. For a batch job, it is
+	// the time from the next run to that deletion.
 	Closest model.Maybe[model.Millis]
 	// Rule is the retention limit that deletes the next unread offset. It is unknown if no limit does.
 	Rule model.Maybe[Rule]
 
-	// ExpiredUnread counts the offsets in the log after an expired committed offset. A reset to
-	// latest skips them.
+	// ExpiredUnread is known if the committed offset has expired. It counts the offsets in the log that the group had not
+	// read, and that it would skip with auto.offset.reset=latest.
 	ExpiredUnread model.Maybe[model.Offset]
 	// ExpiredOffset is the committed offset that has expired, or the log start offset if that is higher. It is known
 	// whenever ExpiredUnread is known.
 	ExpiredOffset model.Maybe[model.Offset]
-	// ExpiredDeadline is when retention deletes the first of the ExpiredUnread offsets. It is model.Forever if there are
-	// no such offsets or retention never deletes them.
+	// ExpiredDeadline is when retention deletes the first offset that the group had not read when its committed offset
+	// expired. It is model.Forever if there is no such offset or retention never deletes it.
 	ExpiredDeadline model.Maybe[model.Instant]
 	// OffsetExpires is the earliest time at which the coordinator may expire the committed offset, or model.Forever
 	// while the offset cannot expire. Once the offset has expired, OffsetExpires is when a poll last saw the offset.
 	OffsetExpires model.Maybe[model.Instant]
-	// OffsetRenewed is set if this offset, or another of the group on the topic, still exists after it should have
-	// expired. That shows that the group keeps committing unchanged offsets. OffsetExpires is then a later estimate, or
-	// is unknown although no input is missing.
+	// OffsetRenewed is set if one of the group's offsets on the topic still exists after it should have expired. That
+	// shows that the group keeps committing unchanged offsets, which postpones their expiry. OffsetExpires then allows
+	// for those commits, or is unknown if their time cannot be estimated.
 	OffsetRenewed bool
 	// TombstonesExpire is when compaction may remove a tombstone that the group has not read. It is known only if the
 	// topic is compacted, and the group was seen reading and does not keep up.
 	TombstonesExpire model.Maybe[model.Instant]
 
-	// Unsubscribed is set if the group has members and none subscribes to the topic. Unlike
-	// StatusLeft, it ends when the group has no members.
+	// Unsubscribed is set if the group has members and none subscribes to the topic. It is false for a group without
+	// members, whereas StatusLeft persists in that case.
 	Unsubscribed bool
 
 	// StaleAge is the age of offsets that are stored outside Kafka, and is known only if they are stale. The forecast
@@ -103,7 +105,7 @@ type Forecast struct {
 	SkippedOffsets int64
 	LastLost       model.Maybe[model.Instant] // LastLost is when the last loss was counted.
 
-	// PositionAt is when the committed offset was read.
+	// PositionAt is when the exporter last fetched the committed offset.
 	PositionAt model.Maybe[model.Instant]
 	// InputsAt is the oldest read time of the log start offset, the high watermark and the committed offset. Callers use
 	// it to detect a stale forecast. An offset that is stored outside Kafka does not count here; see StaleAge.
@@ -122,8 +124,8 @@ type Inputs struct {
 	// Lifetime is how long a record is kept: retention.ms, or the time to append retention.bytes if
 	// that is shorter.
 	Lifetime model.Maybe[model.Millis]
-	// UsualLifetime is how long a record would be kept without the traffic surges of the last day. It is known only if
-	// it is longer than Lifetime.
+	// UsualLifetime is how long retention would keep a record without the traffic surges of the last day. It is known
+	// only if it is longer than Lifetime, which is how long a record is kept at present.
 	UsualLifetime model.Maybe[model.Millis]
 	CheckInterval model.Maybe[model.Millis]
 	// DeleteRetention is delete.retention.ms. It is known only if the topic is compacted.
@@ -131,7 +133,7 @@ type Inputs struct {
 	Pace            model.Maybe[float64] // Pace is the consumption rate, in offsets per second.
 	ProduceRate     model.Maybe[float64] // ProduceRate is in offsets per second.
 	// RecentRead and RecentWritten are the offsets consumed and appended per second over the same recent period. Where
-	// they are known, they describe the group better than Pace and ProduceRate, for example if it reads with pauses.
+	// they are known, prefer them to the rates in Pace and ProduceRate, which mislead if the group reads with pauses.
 	RecentRead, RecentWritten model.Maybe[float64]
 	// RunPeriod is the time from one run of a batch job to the next.
 	RunPeriod model.Maybe[model.Millis]
@@ -154,19 +156,19 @@ type Outlook struct {
 	NextDeletion model.Maybe[model.Instant]
 	// NextBytes is how much the retention check at NextDeletion deletes. It is unknown if nothing can be deleted.
 	NextBytes model.Maybe[model.Bytes]
-	// Overdue is the latest time by which the oldest segment should have been deleted. It is known
-	// only once several retention checks have kept the segment.
+	// Overdue is set if the broker fails to delete the oldest segment: several retention checks have kept it although it
+	// was deletable. The value is the latest time by which the segment should have been deleted.
 	Overdue model.Maybe[model.Instant]
 	// FailoverLogStart is the highest log start offset among the in-sync replicas, including the leader. It
 	// is unknown if the log start offset of a follower could not be read.
 	FailoverLogStart model.Maybe[model.Offset]
-	// Newest is an upper bound on the log's timestamps. If lookups have found a future timestamp but no upper bound yet,
-	// Newest is that timestamp.
+	// Newest is an upper bound on the record timestamps in the log. If no upper bound is known yet but a record with a
+	// future timestamp has been found, Newest is that record's timestamp.
 	Newest model.Maybe[model.Instant]
 	// Blocker is the first record whose timestamp is so far in the future that it blocks deletion by retention.ms.
 	Blocker model.Maybe[model.Stamped]
-	// Behind is the base offset of the first segment after the Blocker record, whose own segment can only be deleted
-	// whole. Behind is unknown if the Blocker record is in the active segment.
+	// Behind is the base offset of the segment after the one that holds Blocker, a record with a far-future timestamp. It
+	// is unknown if that record is in the active segment.
 	Behind model.Maybe[model.Offset]
 	// Rose is when the high watermark was last seen to rise. It is unknown if no poll has seen a rise.
 	Rose     model.Maybe[model.Instant]
@@ -175,14 +177,14 @@ type Outlook struct {
 	Lifetime model.Maybe[model.Millis] // Lifetime is how long a record is kept, as in Inputs.Lifetime.
 	// Surge is known only while traffic is far above its usual rate.
 	Surge model.Maybe[Surge]
-	Basis Basis // Basis is the Forecast.Basis of every pair on this partition.
+	Basis Basis // Basis lists the ways in which missing inputs simplify all forecasts on this partition.
 }
 
 // GroupOutlook is the forecast for a group as a whole.
 type GroupOutlook struct {
-	// OffsetsExpire is the earliest time at which a committed offset of the group may expire. It is
-	// model.Forever while no offset can expire, and unknown if polls did not see when the
-	// offsets.retention.minutes period began.
+	// OffsetsExpire is the earliest time at which a committed offset of the group may expire. It is model.Forever while
+	// no offset can expire. It is unknown if the exporter did not see the event from which offsets.retention.minutes
+	// counts, such as the last member leaving.
 	OffsetsExpire model.Maybe[model.Instant]
 	// OffsetsRetention is the shortest offsets.retention.minutes of the brokers.
 	OffsetsRetention model.Millis

@@ -12,12 +12,12 @@ import (
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
-// forecaster assembles the Forecasts and the Outlook of one partition at one instant. It changes no pair. One forecaster
-// is reused for all partitions: reset points it at the next, and keeps only the two estimators, groups and turns.
+// forecaster assembles the Forecasts and the Outlook of one partition at one instant, without changing any group's
+// state. One forecaster is reused for all partitions: call reset before each.
 type forecaster struct {
 	estimator *losstime.Estimator
-	// lastingSurge estimates losses if the present produce rate continues. It is valid only while that rate is faster
-	// than the history predicts.
+	// lastingSurge estimates losses on the assumption that the present produce rate continues. It may be used only while
+	// that rate is higher than the partition's past traffic predicts.
 	lastingSurge *losstime.Estimator
 	groups       *expiry.Groups
 	turns        turns
@@ -30,8 +30,9 @@ type forecaster struct {
 	basis         Basis
 	failoverStart model.Maybe[model.Offset]
 	wholeLog      model.Maybe[unread] // wholeLog caches what a group that never committed has left unread.
-	// minTolerance is the uncertainty that is always accepted in a timestamp. It is set for forecasts under hypothetical
-	// retention limits, because the lookups were only as precise as the actual limits need.
+	// minTolerance is an uncertainty in a record's timestamp that is always small enough to accept. It is set for
+	// forecasts under hypothetical retention limits, because timestamps were looked up only as precisely as the actual
+	// limits need.
 	minTolerance model.Millis
 }
 
@@ -40,6 +41,7 @@ func (fc *forecaster) reset(part *partition, now model.Instant) *forecaster {
 	state := &part.state
 	fc.estimator.Reset(state, &part.errors, now)
 	if state.Traffic().FasterThanExpected() {
+		// This second estimator assumes that the present, unusually high produce rate continues.
 		fc.lastingSurge.Reset(state, &part.errors, now)
 	}
 	*fc = forecaster{
@@ -59,8 +61,8 @@ func (fc *forecaster) reset(part *partition, now model.Instant) *forecaster {
 	return fc
 }
 
-// forecast fills in f, which must be zero, with the forecast of one entry on the forecaster's partition. It leaves the
-// fields that depend on earlier reports or on the group's other partitions to holdUrgency and entry.addTopicFields.
+// forecast fills in f, which must be zero, with the forecast for one group on the forecaster's partition. It leaves out
+// the fields that depend on earlier reports (see holdUrgency) or on the group's other partitions (see addTopicFields).
 func (fc *forecaster) forecast(f *Forecast, e *entry) {
 	g, pair := e.group, e.pair
 	f.Key = model.PairKey{Group: g.Name, PartitionKey: fc.key}
@@ -69,12 +71,14 @@ func (fc *forecaster) forecast(f *Forecast, e *entry) {
 	f.Inputs.GroupState = g.State
 	f.Inputs.GroupKind = g.Kind
 	f.Unsubscribed = pairstate.Unsubscribed(g, fc.key.Topic)
+	// Lapsed means that the group stores its offsets outside Kafka, and that they are stale.
 	if g.Lapsed(fc.now) {
 		f.StaleAge = fc.offsetsAge(g)
 	}
 	position, hasPosition := pair.Position(fc.part)
 	f.FirstUnread = model.MaybeOf(position, hasPosition && pair.Required())
 	reason := fc.checkOffset(f, g, pair)
+	// An assumed offset is where a group that never committed here should begin to read.
 	hasAssumedOffset := hasPosition && pair.Assumed()
 	switch {
 	case reason == 0:
@@ -94,8 +98,8 @@ func (fc *forecaster) forecast(f *Forecast, e *entry) {
 	f.OpenTransaction = f.stalledWhileRunning(g) && pair.AtOpenTransaction(fc.part.OpenTransaction(), fc.log.Start())
 }
 
-// stalledWhileRunning reports whether a stopped pair has unread records although its consumers may be running. Such a
-// pair may be waiting for an open transaction.
+// stalledWhileRunning reports whether a group has stopped advancing and has unread records, although its consumers may
+// be running. Such a group may be waiting for an open transaction.
 func (f *Forecast) stalledWhileRunning(g *model.Group) bool {
 	if f.Status != StatusStopped || f.Lag.Or(0) <= 0 {
 		return false
@@ -103,7 +107,7 @@ func (f *Forecast) stalledWhileRunning(g *model.Group) bool {
 	if g.Kind == model.KindShare {
 		return false // A share group has no single offset to wait at.
 	}
-	// Consumers that use assign() commit without joining the group, so they count if they were seen reading.
+	// Consumers that use assign() commit without being members. They count as running if they were seen reading.
 	runsWithoutMembers := f.SeenReading && !pairstate.ConsumersLeft(g) && !f.StaleAge.IsKnown()
 	return g.HasMembers() || runsWithoutMembers
 }
@@ -120,13 +124,15 @@ func (fc *forecaster) checkOffset(f *Forecast, g *model.Group, pair *pairstate.P
 	f.SkippedOffsets = losses.Skipped
 	f.LastLost = model.MaybeOf(losses.Last, losses.Last != 0)
 	switch {
-	case f.StaleAge.IsKnown() && !losses.BelowLogStart() && !fc.canForecastStale(pair): // A counted loss does not go stale.
+	// Stale offsets from outside Kafka may give no forecast, but a loss that was already counted is still reported.
+	case f.StaleAge.IsKnown() && !losses.BelowLogStart() && !fc.canForecastStale(pair):
 		return Stale
 	case offset.Removed && !offset.Deleted && g.Kind != model.KindShare:
 		return ExpiredPosition
 	case offset.Removed || !offset.Known:
 		return NoCommit
 	}
+	// Reported is the offset exactly as the coordinator returned it.
 	f.Position = model.Known(offset.Reported)
 	f.PositionAt = model.Known(offset.ReadAt)
 	switch {
@@ -140,8 +146,9 @@ func (fc *forecaster) checkOffset(f *Forecast, g *model.Group, pair *pairstate.P
 	return 0
 }
 
-// describeExpired fills in when a pair's expired offset was last seen, how many offsets from next on are unread, and when
-// retention deletes the first of them.
+// describeExpired fills in f for a group whose committed offset has expired: when the offset was last seen, how many
+// offsets are unread, and when retention deletes the first of them. next is the first offset that the group has not
+// read.
 func (fc *forecaster) describeExpired(f *Forecast, pair *pairstate.Pair, next model.Offset) {
 	offset := pair.Offset()
 	f.OffsetExpires = model.Known(offset.ReadAt)
@@ -153,23 +160,26 @@ func (fc *forecaster) describeExpired(f *Forecast, pair *pairstate.Pair, next mo
 	}
 }
 
-// offsetsAge returns how long ago the offsets of an external source were current, or 0 if that time is unknown.
+// offsetsAge returns the age of offsets that are stored outside Kafka, or 0 if it is unknown. g.Told is when they were
+// last up to date.
 func (fc *forecaster) offsetsAge(g *model.Group) model.Maybe[model.Millis] {
 	return model.Known(max(0, fc.now.Sub(g.Told.Or(fc.now))))
 }
 
-// canForecastStale reports whether a forecast is made from a stale external offset. No forecast is made if the offset
-// never lagged or moved and records have arrived since, because nothing shows that a consumer is expected to read those
-// records. pair may be nil.
+// canForecastStale reports whether to forecast from a stale offset that is stored outside Kafka. It returns false if
+// records are unread but the offset was never seen to move or lag while it was up to date: nothing then shows that a
+// consumer is meant to read those records. pair may be nil.
 func (fc *forecaster) canForecastStale(pair *pairstate.Pair) bool {
 	if pair == nil || !pair.HasOffset() {
 		return false
 	}
+	// NextToRead skips the transaction markers that follow the committed offset.
 	nothingUnread := pair.Remainder().NextToRead(pair.Offset().Value) >= fc.log.End()
 	return !pair.NeverActive() || nothingUnread
 }
 
-// doubtReasons gives the Reason for each case in which an offset below the log start is not certainly a loss.
+// doubtReasons says why there is no forecast when a committed offset is below the log start but a loss is not certain.
+// It is indexed by the cause of the doubt.
 var doubtReasons = [...]Reason{
 	pairstate.MaybeMarker:  SingleOffsetGap,
 	pairstate.NoShareCount: UnsupportedGroup,
@@ -187,13 +197,16 @@ func (fc *forecaster) predict(f *Forecast, g *model.Group, pair *pairstate.Pair,
 		f.setLossTimes(losses.BelowSince)
 		return 0
 	}
+	// A doubt is a reason why an offset below the log start may not mean a loss. OldOffset is the doubt that the offset
+	// was last read before the deletion, so that the group may have moved on.
 	doubt := pair.Doubt(fc.part, next)
 	if g.Kind == model.KindExternal && doubt == pairstate.OldOffset {
 		fc.describeStaleBelowStart(f, g, next)
 		return 0
 	}
 	state := fc.state(g, pair.Consumer(), from)
-	// One deleted offset may be a transaction marker. After more, it is unknown where the group is, and so is its state.
+	// If only one unread offset was deleted, it may have been a transaction marker, and the state still holds. If more
+	// were deleted, the group's real position is unknown, and so is its state.
 	deletedUnread := from - next
 	f.State = model.MaybeOf(state, state != 0 && deletedUnread <= 1)
 	if doubt != pairstate.NoDoubt {
@@ -209,7 +222,8 @@ func (fc *forecaster) predict(f *Forecast, g *model.Group, pair *pairstate.Pair,
 		return NotEnoughHistory
 	}
 	if fc.basis.Has(Nominal) {
-		// A broker with its own retention code may delete only whole segments, which is up to segment.ms later.
+		// Nominal marks a broker that is not Apache Kafka, where a record counts as deleted once it exceeds a limit. Such a
+		// broker may wait to delete the whole segment, which is up to segment.ms later.
 		estimate.Latest = estimate.Latest.Add(max(0, fc.log.Settings().SegmentMs))
 	}
 	estimate = estimate.NotBefore(f.Floor)
@@ -220,26 +234,29 @@ func (fc *forecaster) predict(f *Forecast, g *model.Group, pair *pairstate.Pair,
 	return 0
 }
 
-// describeStaleBelowStart fills in f for a stale external offset that the log start has passed. The consumer may have
-// moved on since, so no loss is counted. Instead the loss is forecast for now, until the source is current again.
+// describeStaleBelowStart fills in f for a stale offset, stored outside Kafka, that is below the log start. The
+// consumer may have moved on since, so no loss is counted. Instead the loss time is set to now, until a fresh offset is
+// read.
 func (fc *forecaster) describeStaleBelowStart(f *Forecast, g *model.Group, next model.Offset) {
 	f.State = model.Known(Stalled)
 	f.StaleAge = fc.offsetsAge(g)
 	f.Used = model.Known(max(1, f.Used.Or(0)))
 	f.setLossTimes(fc.now)
 	f.Floor = model.Maybe[model.Instant]{}
-	// The lag includes the deleted offsets, because a single offset may be a transaction marker and would not page.
+	// Count the deleted offsets too. Otherwise the lag could be 1, which may be a transaction marker and might not page.
 	f.Lag = model.Known(fc.log.End() - next)
 }
 
-// state returns the first State that applies to a pair without a loss, or 0 if too little is known. from is the pair's
-// first unread offset in the log.
+// state classifies how a group that is not below the log start consumes the partition, or returns 0 if too little is
+// known. from is the group's first unread offset in the log.
 func (fc *forecaster) state(g *model.Group, tracker *consumer.Tracker, from model.Offset) State {
-	// A cycling consumer stops and starts, and falls behind from cycle to cycle. A scheduled one runs at regular times.
+	// cycling means that the consumer stops and starts repeatedly, and is further behind after each pause. scheduled
+	// means that it runs at regular times, like a batch job.
 	_, cycling := tracker.CycleTrend(fc.now, fc.log.Poll())
 	_, scheduled := tracker.BatchSchedule(fc.now, fc.log.Poll())
 	observed := tracker.State()
 	consumersLeft := pairstate.ConsumersLeft(g)
+	// A group whose offsets are stored outside Kafka and have gone stale is assumed to have stopped.
 	staleSource := g.Lapsed(fc.now)
 	switch {
 	case staleSource && from < fc.log.End():
@@ -262,13 +279,15 @@ func (fc *forecaster) state(g *model.Group, tracker *consumer.Tracker, from mode
 	return 0
 }
 
-// predictIfStopped fills in Floor, Stopped and Rule for a consumer that stays at offset from. If nothing is unread or
-// retention deletes nothing, it also sets Loss to model.Forever. It returns when the offset's segment becomes deletable,
-// or else the reason why that is unknown.
+// predictIfStopped fills in when retention deletes offset from if the consumer stays there: the best estimate
+// (Stopped), a lower bound (Floor) and the limit that deletes it (Rule). If nothing is unread or retention deletes
+// nothing, it also sets Loss to model.Forever. It returns when the offset's segment becomes deletable, or else why that
+// is unknown.
 func (fc *forecaster) predictIfStopped(f *Forecast, from model.Offset) (due deadline.Deadline, unknown Reason) {
 	switch {
 	case !fc.log.HasSettings():
 		return due, ConfigUnreadable
+	// With TimeOnly, retention.ms is applied alone, so the forecast can do without the log's size.
 	case fc.part.Missing().Size && !fc.basis.Has(TimeOnly):
 		return due, SizeUnreadable
 	case !retention.Deletes(fc.log.Settings()):
@@ -298,17 +317,19 @@ func (fc *forecaster) predictIfStopped(f *Forecast, from model.Offset) (due dead
 	return due, NotEnoughHistory
 }
 
-// estimate returns the loss time of a pair at offset from, whose segment becomes deletable at due. It chooses the model
-// of the consumer that fits f.State, and returns false if the consumption history is too short for any model.
+// estimate returns when a group at offset from first loses records; due is when that offset's segment becomes
+// deletable. It treats the consumer as stopped, moving or a batch job according to f.State, and returns false if the
+// consumption history is too short to tell.
 //
-// It fills in f.Inputs.Pace if it uses a consumption rate. It changes f.State to Progressing if the pair only waits for
-// its turn while the group reads other partitions.
+// It sets f.Inputs.Pace to the consumption rate if it uses one. It changes f.State to Progressing if the group reads
+// its partitions in turns, so that a pause on this one is no stall.
 func (fc *forecaster) estimate(
 	estimator *losstime.Estimator, f *Forecast, g *model.Group, pair *pairstate.Pair,
 	from model.Offset, due deadline.Deadline,
 ) (losstime.Estimate, bool) {
 	tracker, poll := pair.Consumer(), fc.log.Poll()
 	state := f.State.Or(0)
+	// wasLosing is set if the previous forecast predicted a loss.
 	wasLosing := pair.Held().Losing
 	turnTrend, inTurns := fc.turns.trend(pair, from, fc.now, due.At)
 	if inTurns && state != Rebalancing && !g.Lapsed(fc.now) {
@@ -326,7 +347,8 @@ func (fc *forecaster) estimate(
 		return losstime.Estimate{}, false
 	}
 
-	// A trend over stop-start cycles takes precedence over both a batch schedule and the trend of the recent commits.
+	// If the consumer stops and starts repeatedly and keeps falling behind, use its trend across those pauses. Only
+	// otherwise use its batch schedule or the trend of its recent commits.
 	trend, hasTrend := tracker.CycleTrend(fc.now, poll)
 	if !hasTrend {
 		if state == Batch && fc.runIsOver(g, tracker) {
@@ -341,13 +363,14 @@ func (fc *forecaster) estimate(
 		return estimator.Safe(due, model.Known(fc.now)), true
 	case hasTrend:
 		return estimator.Moving(due, from, trend, wasLosing), true
-	case state == Batch: // A run has just begun, and has no rate yet.
+	case state == Batch: // A batch job's run has just begun, and its consumption rate is not known yet.
 		return estimator.Safe(due, model.Maybe[model.Instant]{}), true
 	}
 	return estimator.Stopped(due), tracker.State().Stalled
 }
 
 // runIsOver reports whether a batch job is between two runs: its members have left, or its commits have ceased.
+// WaitUnit, usually the poll interval, is the unit in which the pause in commits is judged.
 func (fc *forecaster) runIsOver(g *model.Group, tracker *consumer.Tracker) bool {
 	return pairstate.ConsumersLeft(g) || tracker.RunEnded(fc.now, consumer.WaitUnit(fc.log, fc.now))
 }

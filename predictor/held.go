@@ -8,23 +8,23 @@ import (
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
-// This file keeps a pair's Urgency from dropping while inputs are missing. Urgency is a released rating of one pair by
-// the default thresholds, and is kept for compatibility.
+// This file keeps a forecast's Urgency from dropping while inputs are missing. Urgency rates one group on one partition
+// by the default thresholds, and exists for compatibility with the released API.
 //
-// Package verdict has a separate mechanism that keeps an alert firing. That one works on a group and topic, uses the
-// operator's thresholds, and decides the verdict's alerts. It reads Forecast.Incomplete, which is set here, but never
-// the urgency. A change to the held urgency therefore neither keeps nor ends one of those alerts.
+// Alerts do not depend on Urgency. Package verdict keeps them firing by its own rules, for which it reads
+// Forecast.Incomplete. That field is also set here.
 
-// holdUrgency keeps a pair's urgency from dropping while inputs are missing. It sets f.Incomplete and f.MinUrgency,
-// and returns the state that the pair should hold until the next report. polled is when the last poll began.
+// holdUrgency keeps a forecast's urgency from dropping while inputs are missing. It sets f.Incomplete and f.MinUrgency,
+// and returns what the caller should store in pair for the next report. polled is when the last poll began.
 //
-// A complete forecast replaces the held urgency. An incomplete forecast can raise the held urgency, but not lower it.
-// The held urgency affects only Forecast.Assess: package verdict keeps its alerts by its own rules.
+// A complete forecast replaces the stored urgency. An incomplete forecast can make it more urgent, but not less. The
+// stored urgency affects only Forecast.Assess, and no alert.
 func (f *Forecast) holdUrgency(pair *pairstate.Pair, polled, now model.Instant) pairstate.Held {
 	held := pair.Held()
 	current := f.urgencyOfDeadline(now)
 	reason, _ := f.Reason.Get()
-	// A forecast is fresh if the last poll read its inputs, and its commit cannot turn out to be an offset reset.
+	// A forecast is fresh if the last poll read its inputs, and the committed offset has made no jump that is still
+	// suspected of being an offset reset.
 	fresh := f.InputsAt.Or(polled-1) >= polled && !pair.JumpUnconfirmed()
 	if fresh {
 		held.Losing = f.Loss.Or(model.Forever) != model.Forever
@@ -42,6 +42,7 @@ func (f *Forecast) holdUrgency(pair *pairstate.Pair, polled, now model.Instant) 
 		urgency = current
 		held.HalfUsed = false
 	case hasForecast:
+		// HalfUsed keeps a warning for a lag of over half the retention, even while that share (f.Used) is unknown.
 		if used, known := f.Used.Get(); known {
 			held.HalfUsed = used > threshold.WarnUsed && current <= UrgencyWarning
 		}
@@ -50,7 +51,7 @@ func (f *Forecast) holdUrgency(pair *pairstate.Pair, polled, now model.Instant) 
 			urgency = min(current, UrgencyWarning)
 		}
 	case held.Losing && reason == 0:
-		// The inputs are old, but the loss that they predict still draws nearer.
+		// The inputs are old, but the predicted loss draws nearer as time passes, so the urgency may still rise.
 		urgency = min(urgency, current)
 	}
 	if urgency <= UrgencyWarning {
@@ -69,10 +70,11 @@ func (r Reason) isMissingInput() bool {
 	return false
 }
 
-// urgencyOfDeadline returns the pair's urgency without its past losses, and never more urgent than UrgencyCritical.
-// UrgencyLost must not be held, because it ends a fixed time after the last loss.
+// urgencyOfDeadline rates the forecast by its coming loss alone, ignoring past losses. The caller stores the result, so
+// UrgencyLost, which must end a fixed time after a loss, is lowered to UrgencyCritical. A larger Urgency is less
+// urgent.
 func (f *Forecast) urgencyOfDeadline(now model.Instant) Urgency {
-	// LastLost is hidden in place, which avoids a copy of the large Forecast.
+	// Clear LastLost for the call of Assess and put it back afterwards. That is cheaper than copying the large Forecast.
 	lastLost := f.LastLost
 	f.LastLost = model.Maybe[model.Instant]{}
 	urgency := f.Assess(now).Urgency

@@ -7,30 +7,32 @@ import (
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
-// index orders the partitions and pairs for reports. It reuses its memory from one report to the next.
+// index puts the partitions, and the groups on each, in the order of a report. It reuses its memory between reports.
 //
-// Adding or removing a partition makes the index stale, and update then renumbers the partitions. Predictor.entries
-// rebuilds the entries for each report, and describeTopics completes them.
+// A partition's rank is its position in sorted. Adding or removing a partition makes the index stale until update
+// renumbers the partitions. Predictor.entries rebuilds the entries, one per group and partition, for each report.
 //
 // Invariant: unless the index is stale, sorted[part.rank] is part for every partition.
 type index struct {
 	sorted []*partition // sorted holds the partitions in key order. A partition's position here is its rank.
 	stale  bool         // stale is set if a partition was added or removed since the last update.
-	// described is set while the entries belong to the last poll and describeTopics has completed them.
+	// described is set once describeTopics has filled in the entries for the last poll. The next poll clears it.
 	described bool
 
 	groups  []*model.Group
 	entries []entry // entries is ordered by group, topic and partition.
-	// firstEntry holds, by partition rank, the position in entries of the partition's first pair, or -1 if it has none.
+	// firstEntry is parallel to sorted. For each partition it holds the position in entries of the first entry on that
+	// partition, or -1 if there is none.
 	firstEntry []int32
-	// lastGroup holds, by partition rank, the last group that got an entry on the partition. It prevents duplicates.
+	// lastGroup is parallel to sorted. It holds the last group that got an entry on each partition, to prevent
+	// duplicates.
 	lastGroup []*model.Group
 
 	logStarts deferredLogStarts
 
-	// Only packed reports use the following fields.
-	keys                        *partitionOrder // keys caches the result of order, and is nil until that is called.
-	forecastBytes, outlookBytes int             // These are the sizes of the last packed report's rows.
+	// The following fields are used only with Config.PackReports, which stores a report as rows of bytes.
+	keys                        *partitionOrder // keys caches the result of the order method, or is nil.
+	forecastBytes, outlookBytes int             // These are the byte sizes of the last report's packed data.
 }
 
 // partitionOrder maps between partition keys and their positions in index.sorted. Reports share it, so it is immutable.
@@ -39,7 +41,8 @@ type partitionOrder struct {
 	ranks map[model.PartitionKey]int32
 }
 
-// order returns the mapping between partition keys and ranks. It is built once for each set of partitions.
+// order returns the mapping between partition keys and their positions (ranks) in x.sorted. It is cached until the set
+// of partitions changes.
 func (x *index) order() *partitionOrder {
 	if x.keys != nil {
 		return x.keys
@@ -63,8 +66,8 @@ type entry struct {
 	pair  *pairstate.Pair // pair is nil if no state is kept, as before the group's first commit on the partition.
 	next  int32           // next is the position in index.entries of the partition's next entry, or -1 after the last.
 
-	hasPosition bool // hasPosition is set if the entry's forecast has a known Position.
-	// readBySibling is set if the group has no offset here, and another replica of the same service reads the partition
+	hasPosition bool // hasPosition is set if the entry's forecast has a committed offset.
+	// readBySibling is set if the group has no offset here, and another instance of the same service reads the partition
 	// under its own group ID.
 	readBySibling bool
 	// describeTopics sets the following fields, and addTopicFields copies them to the Forecast fields of the same names.
@@ -72,7 +75,7 @@ type entry struct {
 	offsetExpires                                  model.Instant
 }
 
-// update renumbers the partitions if one was added or removed, and discards everything that is stored by rank.
+// update renumbers the partitions if one was added or removed, and discards all that was indexed by the old numbers.
 func (x *index) update(sorted []*partition) {
 	if !x.stale {
 		return
@@ -88,8 +91,8 @@ func (x *index) update(sorted []*partition) {
 	}
 }
 
-// add appends an entry for the group on each of the partitions, unless the group has one there. It skips nil
-// partitions. An entry's pair is taken from all.
+// add appends an entry for group g on each of the partitions, unless g already has one there. It skips nil partitions.
+// The group's state on each partition is looked up in all.
 func (x *index) add(g *model.Group, all *pairs, parts ...*partition) {
 	for _, part := range parts {
 		if part == nil || x.lastGroup[part.rank] == g {
@@ -114,9 +117,10 @@ func (x *index) link() {
 	}
 }
 
-// entries rebuilds and returns the pairs of a report, ordered by group, topic and partition. A group is paired with all
-// partitions of the topics on which it has an offset, with its assigned partitions, and with the partitions that
-// partitionsWithoutOffsets lists. Groups whose partitions cannot be determined are added to unknown, with the reason.
+// entries rebuilds and returns the group-partition combinations of a report, ordered by group, topic and partition. A
+// group gets an entry on all partitions of the topics where it has an offset, on its assigned partitions, and on those
+// that partitionsWithoutOffsets lists. Groups whose partitions cannot be determined are added to unknown, with the
+// reason.
 func (p *Predictor) entries(unknown map[string]Reason) []entry {
 	withoutOffsets := p.partitionsWithoutOffsets()
 	x := &p.index
@@ -166,8 +170,9 @@ func (p *Predictor) addPolledEntries(g *model.Group) {
 }
 
 // markReadBySiblings marks those entries of group g where g has no offset and a sibling group reads the partition.
-// Siblings are replicas of one service that commit under separate group IDs, and that never have members.
+// Siblings are instances of one service that commit under separate group IDs, and that never have members.
 func (p *Predictor) markReadBySiblings(g *model.Group, entries []entry) {
+	// There is nothing to mark if g has an offset for every entry, or has ever had members.
 	if len(entries) == len(g.Offsets) || !p.groups.NeverJoined(g.Name) {
 		return
 	}
@@ -178,8 +183,8 @@ func (p *Predictor) markReadBySiblings(g *model.Group, entries []entry) {
 }
 
 // partitionsWithoutOffsets lists, by group, the partitions that are reported although the group has no committed offset
-// there. On each, an offset that was in use has expired, a required group has an assumed offset, or the group lost
-// records when the topic was re-created.
+// there. There are three cases: an offset that was in use has expired; the group must read the topic, and so was given
+// an assumed start offset; or the group lost records when the topic was re-created.
 func (p *Predictor) partitionsWithoutOffsets() map[string][]*partition {
 	if !p.pairs.anyWithoutOffset() {
 		return nil
@@ -209,8 +214,9 @@ func (p *Predictor) partitionsWithoutOffsets() map[string][]*partition {
 	return byGroup
 }
 
-// whyNoPairs returns the reason to report for a group that has no pairs. It returns 0 if the group needs no forecast,
-// because it is empty, reads only unmonitored topics, or does not consume at all, like the workers of Kafka Connect.
+// whyNoPairs returns the reason to report for a group for which no partitions were found. It returns 0 if the group
+// needs no forecast: it is empty, reads only unmonitored topics (g.Elsewhere), or does not consume at all, like the
+// workers of Kafka Connect.
 func whyNoPairs(g *model.Group) Reason {
 	noOffsets := len(g.Offsets) == 0
 	if noOffsets && g.Unsupported {

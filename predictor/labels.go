@@ -10,7 +10,7 @@ import (
 // State is how a group is consuming a partition, as in the metric group_state.
 type State int
 
-// These are the states of a pair, in order of precedence: the first that applies is reported.
+// These are the ways in which a group can be consuming a partition. The first that applies is reported.
 const (
 	Lost State = iota + 1
 	Rewound
@@ -27,13 +27,13 @@ var stateLabels = [...]string{
 	Empty: "empty", CaughtUp: "caught_up", Stalled: "stalled", Progressing: "progressing",
 }
 
-// String returns the metric's label value.
+// String returns the state's name as it appears in metric labels.
 func (s State) String() string { return label(stateLabels[:], int(s)) }
 
-// Reason is why a pair has no loss time, as in the metric forecasts_unknown.
+// Reason is why no loss time can be forecast for a group on a partition. It labels the metric forecasts_unknown.
 type Reason int
 
-// These are the reasons why a pair has no loss time.
+// These are the reasons why no loss time can be forecast for a group on a partition.
 const (
 	NoCommit Reason = iota + 1
 	ExpiredPosition
@@ -47,7 +47,8 @@ const (
 	Recreated
 	SingleOffsetGap
 	UnsupportedGroup
-	BrokerUnverified // BrokerUnverified is never reported. Brokers with other retention code get Nominal forecasts.
+	// BrokerUnverified is never reported: brokers that are not Apache Kafka get a simplified forecast instead.
+	BrokerUnverified
 	Limit
 )
 
@@ -59,7 +60,7 @@ var reasonLabels = [...]string{
 	BrokerUnverified: "broker_unverified", Limit: "limit",
 }
 
-// String returns the metric's label value.
+// String returns the reason's name as it appears in metric labels.
 func (r Reason) String() string { return label(reasonLabels[:], int(r)) }
 
 // Reasons lists every reason.
@@ -82,15 +83,15 @@ var ruleLabels = [...]string{ByTime: "time", BySize: "size"}
 // String returns the name used in text and JSON.
 func (r Rule) String() string { return label(ruleLabels[:], int(r)) }
 
-// Basis is the set of ways in which a forecast uses less than the full model. A forecast with any of
-// them has loss estimates and a used ratio, but no floor. The zero value is the full model.
+// Basis is a bit set of the simplifications that missing inputs force on a forecast; 0 means none. A simplified
+// forecast still has loss estimates and Forecast.Used, but no guaranteed lower bound (Forecast.Floor).
 type Basis uint8
 
 const (
-	// TimeOnly means that retention.bytes is set but the log's size is unknown, so that only
-	// retention.ms is applied. The used ratio is a lower bound and the loss may come earlier.
+	// TimeOnly means that retention.bytes is set but the log's size is unknown, so that only retention.ms is applied. The
+	// lag may then take up more of the retention than is reported, and the loss may come earlier.
 	TimeOnly Basis = 1 << iota
-	// Arrival means that records have no timestamps and are dated by when the log end passed them.
+	// Arrival means that the records have no timestamps, so their age is counted from when polls saw them arrive.
 	Arrival
 	// Nominal means that the broker's retention code is not Apache Kafka's. A record counts as deleted
 	// as soon as it exceeds a limit; the broker may keep it longer.
@@ -100,7 +101,7 @@ const (
 // Has reports whether the set contains the given member.
 func (b Basis) Has(one Basis) bool { return b&one != 0 }
 
-// Names returns the label values of the set's members, sorted.
+// Names returns the metric label value of each flag that is set in b, in alphabetical order.
 func (b Basis) Names() (names []string) {
 	if b.Has(Arrival) {
 		names = append(names, "arrival")
@@ -118,13 +119,13 @@ func (b Basis) Names() (names []string) {
 func basisOf(part *logstate.Partition) (b Basis) {
 	missing := part.Missing()
 	if missing.Size && retention.Timed(part.Log().Settings()) {
-		b |= TimeOnly
+		b |= TimeOnly // Only retention.ms is applied.
 	}
 	if missing.Timestamps {
-		b |= Arrival
+		b |= Arrival // Records are dated by when they arrived.
 	}
 	if missing.Rules {
-		b |= Nominal
+		b |= Nominal // The broker's retention rules are unknown, so a record counts as deleted once it exceeds a limit.
 	}
 	return b
 }

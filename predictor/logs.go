@@ -16,14 +16,15 @@ type Log struct {
 	Leader   model.Maybe[model.BrokerID]
 	Settings model.Settings
 	Marks    model.Marks
-	// Segments ends with the active segment. If Settings.Nominal is set, the broker's segments are unknown, and each
-	// element is instead the range between two offsets with known timestamps.
+	// Segments lists the log's segments, oldest first, and ends with the active one. On a broker that is not Apache Kafka
+	// (Settings.Nominal), segments are unknown, and each element is the range between two offsets with known timestamps.
 	Segments []model.Segment
 	Sized    bool // Sized is set if the segment sizes are known. Otherwise they are 0.
 	// Goes holds, for each segment, the time of the retention check that is expected to delete it, or model.Forever.
 	// Goes is nil if those times are unknown.
 	Goes []model.Instant
-	// Laid is set if the base offsets of all segments are estimated. Otherwise the last segment stands for several.
+	// Laid is set if Segments has one element for every segment of the log. If it is false, the later segment boundaries
+	// are unknown, and the last element may cover several segments.
 	Laid     bool
 	Check    model.Millis         // Check is the interval between retention checks.
 	NextPass model.Instant        // NextPass is the time of the next retention check.
@@ -31,7 +32,7 @@ type Log struct {
 	Arriving float64              // Arriving is the present produce rate, in bytes per second.
 	Gap      model.Millis         // Gap is the present time between two records, or 0 if no records arrive.
 	Readers  []Reader             // Readers is sorted by group.
-	// ActiveSince is the first timestamp of the active segment. It is unknown while no records arrive.
+	// ActiveSince is the timestamp of the first record in the active segment. It is unknown while no records arrive.
 	ActiveSince model.Maybe[model.Instant]
 }
 
@@ -41,17 +42,17 @@ type Reader struct {
 	Group    string
 	Position model.Offset
 	Before   model.Bytes // Before counts the bytes in the log that precede the next unread record.
-	// Lag is the age of the largest timestamp up to the next unread record. It is unknown if nothing is unread.
+	// Lag is the time lag: the age of the largest record timestamp up to and including the next unread record. It is
+	// unknown if nothing is unread.
 	Lag model.Maybe[model.Millis]
 	Progress
 }
 
-// Progress is the part of a pair's forecast that also holds under other retention settings. The zero
+// Progress says how a group is advancing through a partition, which does not depend on the retention settings. The zero
 // value is a group whose consumption rate is unknown.
 type Progress struct {
 	Status Status
-	// Rate is the consumption rate in offsets per second. It is 0 for a group that is behind and was not seen to
-	// read, as the check command also assumes.
+	// Rate is the consumption rate in offsets per second. A group that is behind and was not seen to read gets 0.
 	Rate model.Maybe[float64]
 	// KeepsUp is set if the lag is no more than a healthy consumer has between two commits.
 	KeepsUp bool
@@ -59,8 +60,8 @@ type Progress struct {
 	FallsBehind bool
 }
 
-// Logs returns the layout and the readers of each partition of a topic, in partition order. It leaves out partitions
-// whose offsets or settings are unknown.
+// Logs returns the estimated segments of each partition of a topic, with the groups that read it, in partition order.
+// It leaves out partitions whose offsets or settings are unknown.
 func (p *Predictor) Logs(topic string, now model.Instant) []Log {
 	entries := p.entries(map[string]Reason{})
 	var readers []Reader // This buffer is reused and copied, so that each Log gets a slice of the exact size.
@@ -80,8 +81,8 @@ func (p *Predictor) LogsWithoutReaders(topic string, now model.Instant) []Log {
 	return p.logs(topic, now, func(*partition, *forecaster, *Log) {})
 }
 
-// logs returns the layout of each partition of a topic whose offsets and settings are known. It calls addReaders on
-// each layout, with a forecaster that is set to the partition.
+// logs returns the estimated segments and their deletion times (Log.Goes) for each partition of a topic whose offsets
+// and settings are known. It calls addReaders on each Log, with a forecaster that is set to the partition.
 func (p *Predictor) logs(topic string, now model.Instant, addReaders func(*partition, *forecaster, *Log)) (out []Log) {
 	for _, part := range p.partitions.Topic(topic) {
 		if log := part.state.Log(); !log.HasSettings() || !log.HasOffsets() {
@@ -96,7 +97,8 @@ func (p *Predictor) logs(topic string, now model.Instant, addReaders func(*parti
 	return out
 }
 
-// describeLog returns the estimated layout of a partition, with all fields but Goes and Readers.
+// describeLog returns a partition's offsets, settings, produce rates and estimated segments. The caller fills in the
+// segments' deletion times (Log.Goes) and the groups that read the partition (Log.Readers).
 func describeLog(key model.PartitionKey, part *logstate.Partition, now model.Instant) Log {
 	log := part.Log()
 	_, hasSize := log.Bytes().Total()
@@ -108,18 +110,20 @@ func describeLog(key model.PartitionKey, part *logstate.Partition, now model.Ins
 		Settings: *log.Settings(),
 		Marks:    model.Marks{Start: log.Start(), HighWatermark: log.End(), End: log.End()},
 		Sized:    hasSize && (empty || log.Bytes().PerOffset() > 0),
-		Laid:     part.Bases().Complete(log),
+		Laid:     part.Bases().Complete(log), // Laid says that the segment boundaries are estimated up to the log end.
 		Check:    part.Checks().Interval,
 		NextPass: part.Checks().Next(now),
 		ByteRate: perSecond(history.LongRunByteRate(log)),
-		Arriving: perSecond(log.AppendedBytes().Rate(rateWindow)).Or(0),
+		Arriving: perSecond(log.AppendedBytes().Rate(rateWindow)).Or(0), // Arriving is the present byte rate.
 	}
 	if offsetsPerMs, ok := log.HighWatermarks().Rate(rateWindow); ok && offsetsPerMs > 0 {
-		out.Gap = model.Millis(1 / offsetsPerMs)
+		out.Gap = model.Millis(1 / offsetsPerMs) // Gap is the mean time between two records.
 	}
 	bases := part.Bases().All()
 	switch {
 	case log.Settings().Nominal:
+		// Nominal marks a broker that is not Apache Kafka. Its segments are unknown, so the ranges between offsets with
+		// known timestamps stand in for them.
 		bases = datedOffsets(log)
 	case len(bases) == 0:
 		bases = []model.Offset{log.Start()}
@@ -140,7 +144,8 @@ func estimateSegments(part *logstate.Partition, bases []model.Offset, now model.
 	for i, end := range ends {
 		segment := model.Segment{Base: bases[i], Size: bytesBetween(log, bases[i], end)}
 		if part.AwaitsLookups(end-1, now) {
-			// Use an upper bound on the timestamps, so that the segment counts as expired only if a lookup proves it.
+			// The segment's timestamps are still too uncertain. Use an upper bound on them, so that the segment does not
+			// count as expired too early. ModTime dates a segment for which Largest is not set.
 			segment.ModTime = history.TimestampAtMost(log, end-1, now)
 		} else if end > log.Start() {
 			segment.Largest, segment.Stamped = log.Times().Estimate(end-1, log.End(), newest)
@@ -150,8 +155,8 @@ func estimateSegments(part *logstate.Partition, bases []model.Offset, now model.
 	return segments
 }
 
-// datedOffsets returns the log start offset and the later offsets whose timestamps were looked up. Lookups cluster at
-// committed offsets and at the cutoffs of the whatif command, so the ranges between the offsets are shortest there.
+// datedOffsets returns, in ascending order, the log start offset and the later offsets whose record timestamps are
+// known from ListOffsets lookups.
 func datedOffsets(log *history.Log) []model.Offset {
 	offsets := []model.Offset{log.Start()}
 	record, ok := log.Times().FirstPoint()
@@ -186,19 +191,24 @@ func deletionTimes(schedule *deadline.Schedule, layout *Log, now model.Instant) 
 	return times
 }
 
-// reader describes an entry's group as a reader of the partition. firstBase is the base offset of the oldest segment.
-// ok is false if the group has no records to lose there.
+// reader returns the position and lag of an entry's group on the partition. firstBase is the base offset of the oldest
+// segment. ok is false if the group has no records to lose there.
 func (fc *forecaster) reader(e *entry, firstBase model.Offset) (r Reader, ok bool) {
 	log, pair := fc.log, e.pair
 	r = Reader{Group: e.group.Name, Position: log.Start(), Progress: fc.progress(e)}
 	uncommitted := pair == nil || pair.Assumed()
 	if uncommitted || pair.Offset().Removed || pair.Offset().Recreated {
+		// Without a usable offset, the group counts only if it commits elsewhere, and if no other instance of the same
+		// service (a sibling) reads this partition under its own group ID.
 		ok = r.Status == StatusNeverCommitted && commitsOffsets(e.group) && !e.readBySibling
 	} else {
+		// Take the lowest offset if several consumers overwrite each other's commits, and skip transaction markers after
+		// it.
 		r.Position = pair.Remainder().FirstRecord(pair.SlowestOffset(log))
 		ok = pair.Offset().Known
 	}
 	from := min(max(r.Position, log.Start()), log.End())
+	// This is a lower bound on the largest record timestamp up to offset from.
 	timestamp, _ := log.Times().Newest(from)
 	age, dated := model.RecordAge(timestamp.Or(0), fc.now)
 	r.Before = bytesBetween(log, min(firstBase, log.Start()), from)
@@ -206,7 +216,7 @@ func (fc *forecaster) reader(e *entry, firstBase model.Offset) (r Reader, ok boo
 	return r, ok
 }
 
-// progress forecasts an entry, and returns the part of the result that does not depend on the retention settings.
+// progress returns how an entry's group is advancing: its status, its consumption rate, and whether it keeps up.
 func (fc *forecaster) progress(e *entry) Progress {
 	var f Forecast
 	fc.forecast(&f, e)
@@ -219,13 +229,14 @@ func (fc *forecaster) progress(e *entry) Progress {
 		out.KeepsUp = true
 	case state == Progressing:
 		if trend, ok := e.pair.Consumer().FitTrend(fc.now, fc.log.Poll()); ok {
-			rate := f.Inputs.Pace.Or(trend.PerMs * 1000) // A forecast has no Pace while retention is unlimited.
+			// Prefer the consumption rate that the forecast used (Pace). It used none if retention is unlimited.
+			rate := f.Inputs.Pace.Or(trend.PerMs * 1000)
 			out.Rate = model.Known(rate)
 			out.FallsBehind = rate < fallsBehindRatio*f.Inputs.ProduceRate.Or(0)
 		}
 	case state == Batch, e.pair == nil, e.pair.Assumed():
-		// The rate stays unknown: a batch job has no steady rate, and a group without commits shows none.
-	case !f.barelyBehind(fc.now):
+		// Leave the rate unknown: a batch job has no steady rate, and a group that never committed has none to measure.
+	case !f.barelyBehind(fc.now): // The group is behind and was not seen to advance.
 		out.Rate = model.Known(0.0)
 	default: // The lag is small. That shows a healthy consumer only if the group has members and records are arriving.
 		out.KeepsUp = e.group.HasMembers() && !history.Idle(fc.log, fc.now) && f.NextStamp.IsKnown()

@@ -8,49 +8,58 @@ import (
 	"kafka-retention-exporter/predictor/internal/bounds"
 )
 
-// lookupQueue decides which partitions get a timestamp lookup. A round offers one lookup to each queued partition, and
-// may span several batches of requests.
+// lookupQueue decides which partitions get a timestamp lookup (ListOffsets by time). In one round, each queued
+// partition may make one lookup; a round may span several batches of requests.
 //
-// Observe clears planned. The first request for lookups after that calls startPoll, and then plan for each partition.
-// A queued partition is done once it has no lookup to make, and is offered lookups again when a result arrives for it.
+// After each poll, call startPoll, and then plan for each partition. A queued partition is done once it has no lookup
+// to make, and may make lookups again when a result arrives for it.
 //
-// In a large cluster the queue is deferring. Lookups that only map a log, which means finding its segment boundaries
-// and past traffic, then wait unless records are at risk. Lagging logs share a limited number of mapping slots, and the
-// other logs share a budget of deferred lookups.
+// In a large cluster, the lookups that only find a log's segment boundaries and past traffic are deferred unless
+// records are at risk. A limited number of logs on which a group lags (mappingSlots) are exempt. The other logs share a
+// budget of such lookups (deferredBudget).
 //
-// Invariant: once the poll is planned, a partition is in order, once, exactly if its lookupStatus is queued.
+// Invariant: once the poll is planned, order holds exactly the partitions whose lookupStatus is queued, each once.
 type lookupQueue struct {
 	all   []*partition // all holds every partition, in key order.
 	order []*partition // order holds the partitions that may need a lookup in this poll.
-	// next is the position in order at which the round continues. A poll resumes an unfinished round, so that a limit on
-	// lookups starves no partition.
+	// next is the position in order of the partition whose turn is next. It carries over to the next poll, so that a
+	// limit on lookups starves no partition.
 	next    int
 	round   int
 	now     model.Instant
 	sorted  bool // sorted is set once sort has run in this poll.
-	planned bool // planned is set once the partitions know the committed offsets of the last poll.
+	planned bool // planned is set once the queue has been filled for the last poll.
 	scratch bounds.Iterator
 
-	deferring      bool // deferring is set if there are more partitions than a positive Config.BackgroundLookups.
-	polls          int
-	mappingSlots   int // mappingSlots counts how many more lagging logs may have no lookup deferred in this poll.
-	deferredBudget int // deferredBudget counts the deferred lookups that may still be made until the next refill.
-	nextDeferred   int // nextDeferred is the position in all of the partition that is offered the next deferred lookup.
+	// deferring is set if lookups that are not urgent must wait, because Config.BackgroundLookups is positive and the
+	// cluster has more partitions than that.
+	deferring bool
+	polls     int
+	// mappingSlots is how many more logs on which a group lags can be exempted from deferral in this poll. Such a log
+	// need not wait with any of its timestamp lookups.
+	mappingSlots   int
+	deferredBudget int // deferredBudget is how many low-priority lookups may still be made until the next refill.
+	// nextDeferred is the position in q.all of the partition that is next in line for a low-priority lookup.
+	nextDeferred int
 }
 
 // lookupStatus is a partition's state in the lookupQueue. All fields but atRisk are reset at each poll.
 type lookupStatus struct {
-	urgency float32 // urgency is the share of retention that the slowest group has used, if that group lags.
-	queued  bool    // queued is set if the partition is in lookupQueue.order.
-	done    bool    // done is set if the partition needs no urgent lookup until the next poll or lookup result.
-	hasSlot bool    // hasSlot is set if the partition is one of the lagging logs with no lookup deferred in this poll.
-	// atRisk is set if the last report found unconsumed records at risk or an overdue deletion. The partition's lookups
-	// are then not deferred.
+	// urgency is the share of retention taken up by the largest lag of any group. It is set only if that lag is large.
+	urgency float32
+	queued  bool // queued is set if the partition is in lookupQueue.order.
+	done    bool // done is set if the partition needs no urgent lookup until the next poll or lookup result.
+	// hasSlot is set if the partition took one of lookupQueue.mappingSlots, which lets it make even its low-priority
+	// lookups in this poll.
+	hasSlot bool
+	// atRisk is set if the last report found an overdue deletion, or records that retention will delete and that a group
+	// is not expected to read. The partition then makes even its low-priority timestamp lookups without waiting.
 	atRisk bool
 }
 
-// startPoll empties the queue for a new poll, and refills mappingSlots and deferredBudget from
-// background, which is Config.BackgroundLookups. The caller must then pass each partition to plan.
+// startPoll empties the queue for a new poll, and refills the two allowances for low-priority timestamp lookups:
+// mappingSlots, the number of lagging logs that may make them without waiting, and deferredBudget, which all other logs
+// share. background is Config.BackgroundLookups. The caller must then pass each partition to plan.
 func (q *lookupQueue) startPoll(all []*partition, now model.Instant, background int) {
 	clear(q.order)
 	q.order = q.order[:0]
@@ -66,8 +75,8 @@ func (q *lookupQueue) startPoll(all []*partition, now model.Instant, background 
 	q.polls++
 }
 
-// plan resets a partition's status for this poll, and queues the partition unless a quick test shows that it needs no
-// urgent lookup. The partition's lookup planner must already have the committed offsets.
+// plan resets a partition's status for this poll, and queues the partition for timestamp lookups unless a quick test
+// shows that it needs no urgent one. The partition's lookup planner must already have the committed offsets.
 func (q *lookupQueue) plan(part *partition) {
 	part.lookups = lookupStatus{done: true, atRisk: part.lookups.atRisk}
 	state := &part.state
@@ -87,8 +96,8 @@ func (q *lookupQueue) add(part *partition) {
 	part.lookups.done = false
 }
 
-// take returns at most limit lookups that cannot wait, one for each queued partition that include accepts. If it stops
-// at the limit, the next call continues with the following partition.
+// take returns at most limit timestamp lookups that cannot wait, one for each queued partition that include accepts. If
+// it stops at the limit, the next call continues with the following partition.
 func (q *lookupQueue) take(limit int, include func(*partition) bool) (out []model.TimeQuestion) {
 	if !q.sorted {
 		q.sort(limit)
@@ -112,7 +121,7 @@ func (q *lookupQueue) take(limit int, include func(*partition) bool) (out []mode
 			continue
 		}
 		if len(out) == cap(out) {
-			// Double the capacity. append grows a large slice by only a quarter, and so allocates five times its size.
+			// Double the capacity, up to limit. append would grow a large slice in smaller steps, and allocate more in total.
 			out = slices.Grow(out, min(len(out)+1, limit-len(out)))
 		}
 		out = append(out, model.TimeQuestion{Key: part.key, At: at})
@@ -121,9 +130,10 @@ func (q *lookupQueue) take(limit int, include func(*partition) bool) (out []mode
 	return out
 }
 
-// nextUrgent returns the timestamp of a partition's next lookup that cannot wait, or false if there is none. A lagging
-// log that needs a lookup takes one of q.mappingSlots if any is left, and then has none of its lookups deferred in this
-// poll.
+// nextUrgent returns the timestamp to look up next on a partition, or false if all its lookups can wait.
+//
+// Lookups of segment boundaries and past traffic can wait unless mapNow is set. In each poll, up to q.mappingSlots logs
+// on which a group lags (SlowestLags) get a slot, which sets mapNow for them.
 func (q *lookupQueue) nextUrgent(part *partition) (model.Instant, bool) {
 	state, status := &part.state, &part.lookups
 	slotAvailable := q.deferring && q.mappingSlots > 0 && !status.hasSlot
@@ -138,8 +148,9 @@ func (q *lookupQueue) nextUrgent(part *partition) (model.Instant, bool) {
 	return at, ok
 }
 
-// sort moves the partitions on which a group lags to the front of the queue, beginning with the highest share of
-// retention used. It leaves the order alone if no lookups are deferred and all partitions fit in one batch of limit.
+// sort moves the partitions on which a group lags to the front of the queue, ordered by the share of retention that the
+// largest lag takes up, highest first. It skips the sorting if every partition is served at once anyway: no lookups are
+// deferred, and one batch of limit lookups covers the queue.
 func (q *lookupQueue) sort(limit int) {
 	q.sorted = true
 	if len(q.order) <= limit && !q.deferring {
@@ -158,8 +169,8 @@ func (q *lookupQueue) sort(limit int) {
 	})
 }
 
-// appendDeferred fills a batch up to limit with deferred lookups, while their budget lasts. The partitions take turns,
-// and a partition gets a deferred lookup only if it needs no urgent lookup.
+// appendDeferred fills the batch out, up to limit, with low-priority timestamp lookups that were put off earlier, while
+// their budget lasts. The partitions take turns, and a partition gets such a lookup only if it needs no urgent one.
 func (q *lookupQueue) appendDeferred(out []model.TimeQuestion, limit int) []model.TimeQuestion {
 	if !q.deferring {
 		return out

@@ -9,9 +9,9 @@ import (
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
-// Questions returns at most max timestamp lookups that narrow the forecasts. It prefers the most urgent partitions, and
-// returns at most one lookup for each, because a broker rejects duplicates in a request. Pass the results to Learn, and
-// repeat until Questions returns nothing.
+// Questions returns at most max timestamp lookups (ListOffsets by time) that make the forecasts more precise. It
+// prefers the most urgent partitions, and returns at most one lookup for each, because a broker rejects duplicates in a
+// request. Pass the results to Learn, and repeat until Questions returns nothing.
 func (p *Predictor) Questions(max int) []model.TimeQuestion {
 	if p.snapshot == nil {
 		return nil
@@ -21,8 +21,9 @@ func (p *Predictor) Questions(max int) []model.TimeQuestion {
 	return byPartition(p.lookups.appendDeferred(needed, max))
 }
 
-// CatchUp is like Questions, but covers only the partitions whose forecasts are waiting for lookups that were deferred
-// (see Config.BackgroundLookups). A caller that limits its rounds of Questions should allow extra rounds of CatchUp.
+// CatchUp returns at most max timestamp lookups, like Questions, but only for the partitions whose forecasts are
+// waiting for lookups that Config.BackgroundLookups put off. A caller that limits how often it calls Questions per poll
+// should allow extra calls of CatchUp.
 func (p *Predictor) CatchUp(max int) []model.TimeQuestion {
 	if p.snapshot == nil {
 		return nil
@@ -42,8 +43,8 @@ func byPartition(lookups []model.TimeQuestion) []model.TimeQuestion {
 	return lookups
 }
 
-// Study is like Questions, but returns the lookups that find the segments and past traffic of all logs of one topic,
-// even if its present retention limits do not need them. Use it before Logs.
+// Study returns the next timestamp lookups that find the segment boundaries and past traffic of a topic's logs, even if
+// the present retention limits do not need them. Pass the results to Learn, and repeat. Logs is more exact afterwards.
 func (p *Predictor) Study(topic string) (out []model.TimeQuestion) {
 	p.planLookups()
 	for _, part := range p.partitions.Topic(topic) {
@@ -91,6 +92,7 @@ func (p *Predictor) planLookups() {
 			if !needsTimestamps(g.pair) {
 				continue
 			}
+			// SlowestOffset is the committed offset, or the lowest one if several consumers overwrite each other's commits.
 			planner.AddCommitted(max(log.Start(), g.pair.SlowestOffset(log)))
 			// If transaction markers follow the committed offset, the first record after them needs a timestamp too.
 			committed := g.pair.Offset().Value
@@ -101,12 +103,15 @@ func (p *Predictor) planLookups() {
 		if offset, ok := skipped[part]; ok {
 			planner.AddCommitted(offset)
 		}
+		// These further lookups tighten the lower bound on when each of those offsets is deleted.
 		part.state.PlanFloorLookups(&p.lookups.scratch)
 		p.lookups.plan(part)
 	}
 }
 
-// needsTimestamps reports whether a forecast is made from the pair's offset, which then needs timestamp lookups.
+// needsTimestamps reports whether a forecast is made from the group's offset, which then needs timestamp lookups. That
+// holds for a committed offset, for an expired one unless the group has abandoned it, and for the start offset that is
+// assumed for a group that must read the partition but never committed there.
 func needsTimestamps(pair *pairstate.Pair) bool {
 	if pair.HasOffset() {
 		return true
@@ -140,11 +145,12 @@ func (p *Predictor) skippedOffsets() map[*partition]model.Offset {
 	return lowest
 }
 
-// reviewDeferred reconciles a partition's outlook with the deferral of its timestamp lookups, and returns the outlook.
+// reviewDeferred does two things for a partition whose low-priority timestamp lookups may be put off, and returns o.
 //
-// It marks the partition as at risk if unconsumed records will be deleted or a deletion is overdue, because the lookup
-// planner cannot see those risks from the committed offsets. If lookups were deferred, it removes the estimates that are
-// too rough and could raise a false finding about the topic.
+// It marks the partition as at risk, which ends the deferral, if a deletion is overdue or unconsumedAtRisk is set. The
+// latter means that retention deletes records that a group is not expected to read.
+//
+// If lookups were put off, it clears the estimates in o that need them and could otherwise raise a false warning.
 func reviewDeferred(part *partition, o Outlook, unconsumedAtRisk bool) Outlook {
 	part.lookups.atRisk = unconsumedAtRisk || o.Overdue.IsKnown()
 	if !part.state.Lookups().Deferred() {
@@ -152,6 +158,7 @@ func reviewDeferred(part *partition, o Outlook, unconsumedAtRisk bool) Outlook {
 	}
 	o.Overdue = model.Maybe[model.Instant]{}
 	if part.state.Bases().Pending().IsKnown() {
+		// A segment boundary has yet to be looked up, so the size of the active segment is unreliable.
 		o.Active = model.Maybe[model.Bytes]{}
 	}
 	return o

@@ -37,7 +37,7 @@ func (l *lossRecords) adopt(r LossRecord) {
 	newest := l.newest[r.Key()]
 	l.insert(r)
 	if newest != nil && newest.Updated > r.Updated {
-		// The pair's own record is more recent and may still be growing, so later losses must extend that record.
+		// This exporter's record for the group and partition is more recent and may still grow, so it stays the newest.
 		l.newest[r.Key()] = newest
 	}
 }

@@ -35,15 +35,16 @@ type LossRecord struct {
 	// At is when the loss was detected, and Updated is when the loss last grew.
 	At      model.Instant `json:"a"`
 	Updated model.Instant `json:"u"`
-	// Inferred is true if the committed offset was never seen below the log start.
+	// Inferred is true if the loss was deduced, for example from a jump of the committed offset, and no poll saw that
+	// offset below the log start.
 	Inferred bool `json:"e,omitempty"`
-	// Deleted is the range of deleted offsets. It begins at the last committed offset, so it covers all that must be
-	// backfilled.
+	// Deleted is the range of offsets that were deleted before the group committed past them. It begins at the last
+	// committed offset, so it covers every record that the group may have missed.
 	Deleted OffsetRange `json:"d"`
 	// Lost counts the offsets in Deleted, except for offsets that the group probably read without committing.
 	Lost int64 `json:"l"`
-	// FromTime and ToTime are record timestamps that enclose the deleted range: FromTime is at or before Deleted.From,
-	// and ToTime at or after Deleted.To. Each is 0 if it is unknown.
+	// FromTime and ToTime bracket the timestamps of the deleted records. FromTime is no later than the timestamp at
+	// offset Deleted.From, and ToTime no earlier than the one at offset Deleted.To. Each is 0 if it is unknown.
 	FromTime model.Instant `json:"df,omitempty"`
 	ToTime   model.Instant `json:"dt,omitempty"`
 	// Skipped is the range of offsets that were still in the log when the group jumped over them.
@@ -56,7 +57,7 @@ type LossRecord struct {
 	TopicDeleted bool `json:"td,omitempty"`
 	// Expired is true if the group's committed offset had expired.
 	Expired bool `json:"ex,omitempty"`
-	// Rewound is true once the group has moved back to or below an offset in Skipped.
+	// Rewound is true once the group has moved its committed offset back far enough to read offsets that it had skipped.
 	Rewound bool `json:"rw,omitempty"`
 
 	// Readable is the part of Skipped that is still in the log. ReadableUntil is when retention is expected to delete
@@ -74,19 +75,21 @@ func (r *LossRecord) Key() model.PairKey {
 // their topic was deleted.
 func (r *LossRecord) Uncertain() bool { return r.TopicDeleted && r.Lost == 0 }
 
-// lossRecords is the list of recorded losses. The zero value is empty.
+// lossRecords lists the gaps in what groups have read, as one LossRecord per gap. The zero value is empty.
 //
-// A loss starts a new record, or extends the newest record of its pair. A record stops growing once the group has
-// skipped offsets, and is marked as rewound if the group later moves back to them. trim drops the oldest records.
+// A loss starts a new entry, or extends the newest entry for the same group and partition. An entry stops growing once
+// the group has skipped offsets, and is marked as rewound if the group later moves back to them.
 //
-// Invariant: every record in newest is also in all, and no record has an ID above lastID.
+// Invariant: every entry in newest is also in all, and no entry has an ID above lastID.
 type lossRecords struct {
-	all    []*LossRecord
-	newest map[model.PairKey]*LossRecord // newest holds, for each pair, the record that a further loss may extend.
+	all []*LossRecord
+	// newest holds, for each group and partition, the entry that a further loss may extend.
+	newest map[model.PairKey]*LossRecord
 	lastID int64
 }
 
-// add extends the pair's newest record with r if r continues it, and otherwise inserts r under a new ID.
+// add stores loss r. If r continues the newest loss of the same group and partition, it extends that entry. Otherwise
+// it inserts r under a new ID.
 func (l *lossRecords) add(r LossRecord) {
 	old := l.newest[r.Key()]
 	if old == nil || !old.continuedBy(&r) {
@@ -96,7 +99,7 @@ func (l *lossRecords) add(r LossRecord) {
 	}
 	if r.Deleted.Len() > 0 {
 		old.Deleted.To = r.Deleted.To
-		old.ToTime = 0 // reportLosses finds the timestamp for the new end.
+		old.ToTime = 0 // The timestamp at the range's end is now unknown, until reportLosses looks it up.
 	}
 	old.Lost += r.Lost
 	old.Skipped = r.Skipped
@@ -106,18 +109,19 @@ func (l *lossRecords) add(r LossRecord) {
 	old.Updated = r.Updated
 }
 
-// continuedBy reports whether a later loss of the same pair belongs to the same gap as r. The later deleted range must
-// reach from within or right after r's range to at least its end, and the group must not have skipped in between.
+// continuedBy reports whether a later loss of the same group and partition extends the gap that r describes. The later
+// deleted range must start no later than r's end and finish no earlier, and r must have no skipped offsets.
 func (r *LossRecord) continuedBy(later *LossRecord) bool {
 	adjoins := later.Deleted.From <= r.Deleted.To && r.Deleted.To <= later.Deleted.To
 	return r.TopicID == later.TopicID && adjoins && r.Skipped.Len() == 0
 }
 
-// record converts the losses that a pair has just counted to loss records, and adds them to the list.
+// record converts the losses just counted for one group on one partition to LossRecords, and adds them to the list.
 func (l *lossRecords) record(key model.PairKey, g *model.Group, losses []pairstate.Loss) {
 	for _, loss := range losses {
 		if loss.Preexisting {
-			// The pair's state may be gone while its records remain, as in a state file that was cut short.
+			// These offsets were deleted before the group was first seen here. An earlier run of the exporter may have listed
+			// some of them already, so leave those out.
 			loss.From = max(loss.From, l.recordedUpTo(key, loss.Topic))
 			loss.Lost = loss.To - loss.From
 			if loss.Lost <= 0 {
@@ -147,7 +151,8 @@ func (l *lossRecords) record(key model.PairKey, g *model.Group, losses []pairsta
 	}
 }
 
-// recordedUpTo returns the end of the deleted offsets in a pair's newest record, or 0 if it has none on this topic.
+// recordedUpTo returns the end of the deleted range in the newest LossRecord of a group and partition. It returns 0 if
+// there is no such entry with this topic ID.
 func (l *lossRecords) recordedUpTo(key model.PairKey, topic model.TopicID) model.Offset {
 	newest := l.newest[key]
 	if newest == nil || newest.TopicID != topic {
@@ -156,7 +161,7 @@ func (l *lossRecords) recordedUpTo(key model.PairKey, topic model.TopicID) model
 	return newest.Deleted.To
 }
 
-// hasSkip reports whether a pair has a record of skipped offsets that ends at or after end.
+// hasSkip reports whether a LossRecord of the group and partition has a skipped range that ends at or after end.
 func (l *lossRecords) hasSkip(key model.PairKey, topic model.TopicID, end model.Offset) bool {
 	return slices.ContainsFunc(l.all, func(r *LossRecord) bool {
 		samePair := r.Key() == key && r.TopicID == topic
@@ -164,7 +169,8 @@ func (l *lossRecords) hasSkip(key model.PairKey, topic model.TopicID, end model.
 	})
 }
 
-// addSkipOnce adds a record of skipped offsets, unless the pair already has a skipped range that ends no earlier.
+// addSkipOnce adds r, a loss with skipped offsets, unless a skip of the same group and partition that reaches at least
+// as far is already listed.
 func (l *lossRecords) addSkipOnce(r LossRecord) {
 	if !l.hasSkip(r.Key(), r.TopicID, r.Skipped.To) {
 		l.adopt(r)
@@ -184,8 +190,9 @@ func (l *lossRecords) markRewound(all *pairs) {
 	}
 }
 
-// observeSample marks the records of a pair as rewound if an offset that was read between polls shows a rewind. The
-// next poll could miss that rewind, because the group may have caught up again by then.
+// observeSample marks a group's losses on a partition as rewound if a committed offset that was read between polls is
+// back in or below the skipped range. The next poll could miss that, because the group may have caught up again by
+// then.
 func (l *lossRecords) observeSample(s model.OffsetSample, topic model.TopicID) {
 	if l.newest[s.Key] == nil {
 		return
@@ -208,8 +215,9 @@ func (r *LossRecord) observeOffset(topic model.TopicID, offset model.Offset, rea
 	}
 }
 
-// awaitingRewind returns the pairs that skipped records in the last day and could still rewind to read them. For a
-// required group, older and uncertain skips count too, because they keep protect from ending a retention extension.
+// awaitingRewind returns the groups and partitions with skipped offsets that are still in the log, so that a rewind
+// could recover them. Normally a skip counts only if it is certain and less than a day old. For a group that must read
+// the topic every skip counts, because the protect command keeps retention extended for it.
 func (p *Predictor) awaitingRewind(reported []LossRecord, now model.Instant) map[model.PairKey]bool {
 	keys := map[model.PairKey]bool{}
 	for i := range reported {
@@ -226,8 +234,8 @@ func (p *Predictor) awaitingRewind(reported []LossRecord, now model.Instant) map
 	return keys
 }
 
-// insert appends a record that already has its ID. The record becomes its pair's newest, unless the pair already has a
-// record with an ID at least as high.
+// insert appends a LossRecord that already has its ID. It becomes the newest of its group and partition, unless they
+// already have one with an ID at least as high.
 func (l *lossRecords) insert(r LossRecord) {
 	if l.newest == nil {
 		l.newest = map[model.PairKey]*LossRecord{}
@@ -286,7 +294,8 @@ func (l *lossRecords) list() []LossRecord {
 }
 
 // reportLosses returns copies of the loss records for a Report. Each copy says which skipped offsets are still in the
-// log, and until when. If lookups have narrowed a record's ToTime, the stored record is updated too.
+// log, and until when. It also tightens ToTime, the timestamp at the end of the deleted range, in both the copy and the
+// original.
 func (p *Predictor) reportLosses(now model.Instant) []LossRecord {
 	out := p.losses.list()
 	for i, stored := range p.losses.all {
@@ -296,9 +305,10 @@ func (p *Predictor) reportLosses(now model.Instant) []LossRecord {
 			continue
 		}
 		log := part.state.Log()
+		// Newest returns a lower and an exclusive upper bound on the largest record timestamp up to an offset.
 		_, upperBound := log.Times().Newest(r.Deleted.To)
 		if below, ok := upperBound.Get(); ok && (r.ToTime == 0 || below <= r.ToTime) {
-			r.ToTime = below - 1 // The upper bound is exclusive.
+			r.ToTime = below - 1 // below is an exclusive bound, and ToTime is inclusive.
 			stored.ToTime = r.ToTime
 		}
 		if r.Skipped.To <= log.Start() {

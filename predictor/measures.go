@@ -18,12 +18,13 @@ func inputsOf(part *logstate.Partition, now model.Instant) Inputs {
 	settings := log.Settings()
 	size, sized := log.Bytes().Size()
 	in := Inputs{
-		LogStart:        model.MaybeOf(log.StartRead().Get()),
-		End:             model.MaybeOf(log.EndRead().Get()),
-		Size:            model.MaybeOf(size.Bytes, sized),
-		RetentionMs:     model.MaybeOf(settings.TimeLimit()),
-		RetentionBytes:  model.MaybeOf(settings.SizeLimit()),
-		Lifetime:        history.Lifetime(log, now),
+		LogStart:       model.MaybeOf(log.StartRead().Get()),
+		End:            model.MaybeOf(log.EndRead().Get()),
+		Size:           model.MaybeOf(size.Bytes, sized),
+		RetentionMs:    model.MaybeOf(settings.TimeLimit()),
+		RetentionBytes: model.MaybeOf(settings.SizeLimit()),
+		Lifetime:       history.Lifetime(log, now),
+		// Only Apache Kafka is known to run periodic retention checks. Nominal marks any other broker.
 		CheckInterval:   model.MaybeOf(part.Checks().Interval, !settings.Nominal),
 		Leader:          part.Leader().ID,
 		DeleteRetention: settings.DeleteRetentionMs,
@@ -59,17 +60,20 @@ func failoverStart(s *model.Snapshot, polled *model.Partition, poll model.Millis
 // used. from is the first unread offset that is still in the log.
 func (fc *forecaster) measure(f *Forecast, from model.Offset) {
 	log := fc.log
+	// InputsAt is the oldest of the times as of which the log start, the log end and the committed offset are known.
 	_, startAt := fc.part.StartUnchanged()
 	endAt, _ := log.EndRead().At()
 	offsetAt := f.PositionAt.Or(fc.now)
 	if f.Inputs.GroupKind == model.KindExternal {
-		offsetAt = fc.now // An old external offset is still forecast, and StaleAge reports its age.
+		// An offset stored outside Kafka may be old without invalidating the forecast. f.StaleAge reports its age.
+		offsetAt = fc.now
 	}
 	f.InputsAt = model.Known(min(offsetAt, startAt, endAt))
 	f.Lag = log.Unread(from)
 	f.Used = model.Known(0.0)
 	startAfterFailover := min(fc.failoverStart.Or(0), log.End())
 	f.FailoverExposed = model.MaybeOf(max(0, startAfterFailover-from), fc.failoverStart.IsKnown())
+	// Nominal marks a broker that is not Apache Kafka, whose segments are unknown.
 	if !log.Settings().Nominal {
 		f.Inputs.SegmentBase, f.Inputs.SegmentEnd = fc.part.Bases().Around(from)
 	}
@@ -78,7 +82,7 @@ func (fc *forecaster) measure(f *Forecast, from model.Offset) {
 	}
 	tolerance := fc.part.Lookups().Tolerance(log, from, fc.now)
 	f.NextStamp = model.MaybeOf(fc.timestamp(from, tolerance))
-	// Records that arrived since the last size read count at the mean record size.
+	// The size of the records that arrived since the log's size was last read is estimated from the mean record size.
 	total, hasTotal := log.Bytes().At(log.End())
 	read, hasRead := log.Bytes().At(from)
 	f.Inputs.BytesUnread = model.MaybeOf(max(1, total-read), hasTotal && hasRead && log.Bytes().PerOffset() > 0)
@@ -86,18 +90,20 @@ func (fc *forecaster) measure(f *Forecast, from model.Offset) {
 }
 
 // measureProgress fills in when a group that is behind last made progress. It also fills in the recent read rate where
-// Inputs.Pace does not describe the group: it reads its partitions in turns, runs as a batch job, or has no Pace.
+// the forecast's consumption rate (Inputs.Pace) is missing or misleading: the group reads its partitions in turns, or
+// runs as a batch job.
 func (fc *forecaster) measureProgress(f *Forecast, pair *pairstate.Pair) {
 	tracker := pair.Consumer()
 	observed := tracker.State()
 	f.ProgressAt = model.MaybeOf(observed.ActiveAt, observed.ActiveAt != 0)
+	// Unmoved means that no poll has seen progress. Backdated means that ProgressAt precedes the first poll of the group.
 	f.Unmoved = observed.Unmoved
 	f.Backdated = tracker.Backdated()
 	var readPerMs float64
 	var period model.Millis
 	switch {
 	case has(fc.turns, pair):
-		readPerMs, period = tracker.RecentRate(consumer.WaitUnit(fc.log, fc.now))
+		readPerMs, period = tracker.RecentRate(consumer.WaitUnit(fc.log, fc.now)) // WaitUnit is usually the poll interval.
 	case f.State == model.Known(Batch):
 		f.Inputs.RunPeriod = model.MaybeOf(tracker.RunPeriod(), tracker.RunPeriod() > 0)
 		if runRate, runPeriod, known := tracker.RunRate(); known {
@@ -114,13 +120,14 @@ func (fc *forecaster) measureProgress(f *Forecast, pair *pairstate.Pair) {
 	}
 }
 
-// timestamp returns the largest timestamp up to an offset, and whether lookups have found it to within tolerance. If
-// compaction has removed the offset and all before it, the timestamp of the first remaining record is returned.
+// timestamp returns a lower bound on the largest record timestamp up to an offset, and whether that bound is accurate
+// to within tolerance. If compaction has removed the offset and all before it, it returns the first remaining record's
+// timestamp.
 func (fc *forecaster) timestamp(offset model.Offset, tolerance model.Millis) (model.Instant, bool) {
 	if first, ok := fc.part.Compacted().FirstSurvivorTimestamp(fc.log, offset); ok {
 		return first, true
 	}
-	// The timestamp lies in [atLeast, below). The upper bound is exclusive, so an exact timestamp has a width of 1.
+	// The largest record timestamp up to offset lies in [atLeast, below), so a width of 1 means that it is known exactly.
 	atLeast, below := fc.log.Times().Newest(offset)
 	width := below.Or(fc.now).Sub(atLeast.Or(0))
 	return atLeast.Or(0), atLeast.IsKnown() && width <= max(tolerance, fc.minTolerance)+1
@@ -134,11 +141,13 @@ func (fc *forecaster) roughTimestamp(offset model.Offset) (model.Instant, bool) 
 		return at, true
 	}
 	switch {
-	case fc.part.Arrivals() != nil: // The records have no timestamps.
+	case fc.part.Arrivals() != nil: // The records have no timestamps, so use the time at which they arrived.
 		return fc.part.Arrivals().ArrivedAfter(offset)
-	case lookup.SkippedAsRecent(log, offset): // A recent offset on a tiered topic gets no lookup.
+	// On a tiered topic, the timestamps of recent offsets are not looked up. Use the last poll before the offset arrived.
+	case lookup.SkippedAsRecent(log, offset):
 		return log.HighWatermarks().Before(int64(offset) + 1)
 	case log.Settings().Tiered && !fc.part.AwaitsLookups(offset, fc.now):
+		// No further lookup is awaited for this offset of a tiered log, so interpolate.
 		newest, _ := history.LargestTimestamp(log, fc.now)
 		return log.Times().Estimate(offset, log.End(), newest)
 	}
@@ -157,6 +166,7 @@ func (fc *forecaster) usedRatio(from model.Offset, unreadBytes model.Maybe[model
 	}
 	if sizeLimit, applies := fc.estimator.Schedule().SizeLimit(); applies {
 		ratio = max(ratio, shareOfLimit(float64(unreadBytes.Or(0)), float64(sizeLimit)))
+		// SizeIsLocal means that the log is tiered and its known sizes omit the remote segments.
 		known = known && unreadBytes.IsKnown() && !fc.part.SizeIsLocal()
 	}
 	return model.MaybeOf(ratio, known)

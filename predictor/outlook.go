@@ -8,14 +8,15 @@ import (
 	"kafka-retention-exporter/predictor/internal/traffic"
 )
 
-// outlook returns the Outlook of the forecaster's partition.
+// outlook returns the forecast for the partition regardless of who reads it: the next deletion, the log's growth, and
+// any future timestamp that blocks deletion.
 func (fc *forecaster) outlook() Outlook {
 	log, schedule := fc.log, fc.estimator.Schedule()
 	out := Outlook{
 		Lifetime:         fc.inputs.Lifetime,
 		Basis:            fc.basis,
 		FailoverLogStart: fc.failoverStart,
-		Rose:             model.MaybeOf(log.HighWatermarks().Rose()),
+		Rose:             model.MaybeOf(log.HighWatermarks().Rose()), // This is when the high watermark last rose.
 		ByteRate:         perSecond(history.LongRunByteRate(log)),
 		Surge:            surgeOf(fc.part),
 	}
@@ -28,6 +29,7 @@ func (fc *forecaster) outlook() Outlook {
 	}
 	future, hasFuture := log.Times().FirstSince(fc.now)
 	if hasFuture && retention.Timed(log.Settings()) && retention.Blocks(future.Stamp, log.Settings().RetentionMs, fc.now) {
+		// This record's future timestamp blocks deletion. Behind is the base offset of the segment after its own.
 		out.Blocker = model.Known(future)
 		_, out.Behind = fc.part.Bases().Around(future.Offset)
 	}
@@ -65,7 +67,8 @@ func groupOutlooks(groups *expiry.Groups, x *index) map[string]GroupOutlook {
 	return out
 }
 
-// Comes estimates when a partition will have received amount more bytes. ok is false if its size is unknown.
+// Comes estimates when producers will have appended amount more bytes to a partition. ok is false if its size is
+// unknown.
 func (p *Predictor) Comes(key model.PartitionKey, amount model.Bytes, now model.Instant) (at model.Instant, ok bool) {
 	part := p.partitions.Get(key)
 	if part == nil {
@@ -75,5 +78,7 @@ func (p *Predictor) Comes(key model.PartitionKey, amount model.Bytes, now model.
 	if _, _, sized := log.AppendedBytes().Last(); !sized {
 		return 0, false
 	}
+	// PriorByteRate is the produce rate that the log's size and timestamps imply. AsLongAgain assumes that a present rise
+	// in traffic goes on for about as long as it has lasted so far.
 	return part.state.Traffic().WhenAppended(log, float64(amount), history.PriorByteRate(log, now), traffic.AsLongAgain), true
 }

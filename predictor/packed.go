@@ -16,7 +16,9 @@ type packedReport struct {
 	pairs     []packedPair
 	forecasts []byte
 
-	outlookRows []uint32 // outlookRows holds, by partition rank, where the partition's row starts in outlooks.
+	// outlookRows holds, for each partition in key order, the byte position in outlooks at which its encoded Outlook
+	// starts.
+	outlookRows []uint32
 	outlooks    []byte
 }
 
@@ -29,7 +31,7 @@ type packedGroup struct {
 // packedPair locates the parts of one forecast in a packedReport.
 type packedPair struct {
 	group, partition int32  // These are positions in packedReport.groups and packedReport.partitions.keys.
-	row              uint32 // row is where the forecast starts in packedReport.forecasts.
+	row              uint32 // row is the byte position in packedReport.forecasts at which the encoded forecast starts.
 }
 
 // key returns the key of the i-th pair.
@@ -60,7 +62,8 @@ func (p *packedReport) outlook(rank int32) (o Outlook) {
 // forecasts there, so they share one row.
 type forecastRows struct {
 	coder rows.Coder
-	// neverCommitted holds, by partition rank, the last row that was written for a pair with StatusNeverCommitted.
+	// neverCommitted holds, for each partition in key order, where the last forecast with StatusNeverCommitted was
+	// encoded.
 	neverCommitted []span
 }
 
@@ -71,8 +74,9 @@ func newForecastRows(at model.Instant, partitions, capacity int) *forecastRows {
 	return &forecastRows{rows.Writer(capacity, at), make([]span, partitions)}
 }
 
-// add packs a forecast on the partition with the given rank, and returns where its row starts. A never-committed pair
-// reuses the partition's last never-committed row if the two rows are equal.
+// add encodes f as a row of bytes, and returns where the row starts. rank is the position of f's partition in key
+// order. To save memory, a forecast with StatusNeverCommitted reuses the partition's last such row if the bytes are
+// equal.
 func (w *forecastRows) add(rank int32, f *Forecast) uint32 {
 	from := w.coder.Len()
 	f.code(&w.coder)
@@ -144,8 +148,8 @@ func (w *packer) finish() {
 	w.index.forecastBytes, w.index.outlookBytes = len(w.report.forecasts), len(w.report.outlooks)
 }
 
-// code writes the forecast to c, or reads the forecast from c if that is a reader. It covers all fields but Key and the
-// group's state and kind, which packedReport stores separately. A test fails if a field is missing here.
+// code encodes the forecast into c, or decodes it from c if c is a reader. It covers all fields but Key and the group's
+// state and kind, which packedReport stores separately. A test fails if a field is missing here.
 func (f *Forecast) code(c *rows.Coder) {
 	c.Flags(&f.Incomplete, &f.SeenReading, &f.OpenTransaction, &f.OffsetRenewed, &f.Unsubscribed,
 		&f.Unconsumed.Deleted, &f.Unmoved, &f.Backdated)
@@ -170,7 +174,7 @@ func (f *Forecast) code(c *rows.Coder) {
 		&f.ProgressAt, &f.LossIfSurgeLasts)
 }
 
-// code writes the outlook to c, or reads the outlook from c if that is a reader. Blocker and Surge are copied to local
+// code encodes the outlook into c, or decodes it from c if c is a reader. Blocker and Surge are copied to local
 // variables and back, so that the same statements serve both directions.
 func (o *Outlook) code(c *rows.Coder) {
 	rows.Int(c, &o.Basis)

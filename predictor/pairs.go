@@ -10,14 +10,15 @@ import (
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
-// pairs holds the state of every pair, by partition and group. The zero value is empty. It is separate from
-// Predictor.partitions, because a sidecar stops polling a partition whose leader has moved, but keeps its pairs.
+// pairs holds the state of every pair, which is one group on one partition. The zero value is empty. It is separate
+// from Predictor.partitions, because an exporter that runs beside one broker stops polling a partition whose leader has
+// moved away, but keeps that partition's pairs.
 //
 // Invariant: each pair is either in its partition's sorted list or in unsorted, and count is the total of both.
 type pairs struct {
 	byPartition partmap.Map[partitionPairs]
-	// unsorted holds new pairs that do not belong at the end of their partition's list, until the lists are next read.
-	// Inserting each pair by itself would take quadratic time.
+	// unsorted buffers new pairs that would have to be inserted in the middle of their partition's sorted list. They are
+	// merged in together before the lists are next iterated, because inserting them one by one would take quadratic time.
 	unsorted   map[model.PairKey]*pairstate.Pair
 	count      int
 	withOffset int // withOffset counts the pairs that had a committed offset in the last poll.
@@ -27,13 +28,13 @@ type pairs struct {
 // callers can then skip several passes over them.
 func (ps *pairs) anyWithoutOffset() bool { return ps.withOffset < ps.count }
 
-// partitionPairs holds the pairs of one partition.
+// partitionPairs holds the state of each group on one partition.
 type partitionPairs struct {
 	key    model.PartitionKey
 	groups []groupPair // groups is sorted by name.
 }
 
-// groupPair is a pair with the name of its group.
+// groupPair is one group's state on a partition, with the group's name.
 type groupPair struct {
 	name string
 	pair *pairstate.Pair

@@ -20,12 +20,13 @@ import (
 type Config struct {
 	Poll           model.Millis // Poll is the poll interval. A value of 0 or less means 30 s.
 	ClockTolerance model.Millis // ClockTolerance is subtracted from every Forecast.Floor. A negative value means 0.
-	// BackgroundLookups, if positive, limits the timestamp lookups that map logs on which no record is at risk. To map
-	// a log is to find its segment boundaries and past traffic. Such logs share this many lookups per poll on average.
-	// In addition, this many logs on which a group lags are mapped at a time. The limit has no effect on a cluster with
-	// at most this many partitions.
+	// BackgroundLookups, if positive, limits the timestamp lookups that find the segment boundaries and past traffic of
+	// logs on which no record is at risk. Together, such logs get this many lookups per poll on average. In addition, up
+	// to this many logs on which a group lags are exempt from the limit in each poll. The limit has no effect on a
+	// cluster with at most this many partitions.
 	BackgroundLookups int
-	// PackReports saves most of a Report's memory. Its forecasts and outlooks can then be read only through its methods.
+	// PackReports stores a Report's forecasts and outlooks as encoded bytes, which saves most of their memory. They can
+	// then be read only through the Report's methods.
 	PackReports bool
 }
 
@@ -56,14 +57,18 @@ type Predictor struct {
 	losses     lossRecords
 	turns      turns
 
-	required    requirements
-	firstPoll   model.Instant          // firstPoll is when the first poll began.
-	skipChecked map[model.PairKey]bool // compared holds the pairs that recordUnwatchedSkip has checked.
+	required  requirements
+	firstPoll model.Instant // firstPoll is when the first poll began.
+	// skipChecked holds the pairs that were already checked for records skipped while no exporter was running.
+	skipChecked map[model.PairKey]bool
 
-	// The following fields describe only the last poll.
-	partlyCommitted []groupTopic        // Each of these groups has offsets on only some partitions of the topic.
-	deletedNow      map[groupTopic]bool // Each of these groups has just had an offset on the topic deleted.
-	siblings        map[string]siblings // siblings caches the results of findSiblings, by topic.
+	// The following fields are rebuilt at each poll.
+	// partlyCommitted lists where a group has committed offsets on some, but not all, partitions of a topic.
+	partlyCommitted []groupTopic
+	// deletedNow marks where one of a group's offsets on a topic was just found to be deleted rather than expired.
+	deletedNow map[groupTopic]bool
+	// siblings caches, by topic, which groups are instances of one service that split the partitions among themselves.
+	siblings map[string]siblings
 
 	// All partitions share the following fields.
 	timings  checktime.Brokers
@@ -91,7 +96,8 @@ type partition struct {
 	failoverStart model.Maybe[model.Offset]
 }
 
-// subject returns the parts of the partition that the auditor works on. A nil partition gives the zero Subject.
+// subject returns the parts of the partition that are needed to compare its past forecasts with actual deletions. A nil
+// partition gives the zero Subject.
 func (p *partition) subject() audit.Subject {
 	if p == nil {
 		return audit.Subject{}
@@ -128,7 +134,7 @@ func New(cfg Config) *Predictor {
 	return p
 }
 
-// Observe updates the predictor with one poll. It updates the logs before the pairs, so that each committed offset is
+// Observe updates the predictor with one poll. It updates the logs before the groups, so that each committed offset is
 // compared with a log start offset that was read before it.
 func (p *Predictor) Observe(s *model.Snapshot) {
 	p.forgetIfDiscontinuous(s)
@@ -144,13 +150,14 @@ func (p *Predictor) Observe(s *model.Snapshot) {
 	p.settings.Trim(len(s.Topics))
 	p.losses.trim(s.At)
 
-	// Update the logs.
+	// Update the logs, and find out why any deletion came before its forecast lower bound (a violation).
 	p.observePartitions(s, previous)
 	p.auditor.ExplainViolations(s, func(key model.PartitionKey) audit.Subject { return p.partitions.Get(key).subject() })
 	p.observeDeletedTopics(s)
 
-	// Update the groups and their pairs.
+	// Update the groups. The losses that this adds begin at firstNewLoss, and are put in a fixed order afterwards.
 	firstNewLoss := len(p.losses.all)
+	// These are the offsets that the protect command has saved.
 	for _, lastKnown := range p.required.offsets {
 		p.recallCommit(lastKnown)
 	}
@@ -181,21 +188,22 @@ func (p *Predictor) forgetIfDiscontinuous(s *model.Snapshot) {
 	}
 	otherCluster := old.ClusterID != "" && s.ClusterID != "" && s.ClusterID != old.ClusterID
 	if otherCluster {
-		// A standby cluster took over. Its offsets differ, and that must not count as a loss.
+		// Start over: another cluster, such as a standby, has different offsets, and that must not count as a loss.
 		*p = *New(p.cfg)
 	} else if clockSetBack := s.Started < old.Started; clockSetBack {
 		p.forgetTimes()
 	}
 }
 
-// dropWithGroup reports whether to drop a pair because its group is no longer tracked. Until then a pair is kept even
-// without a committed offset, so that its loss counters do not restart. If a dropped pair's offset was in use and has
-// expired, the pair is copied to p.saved, to show what the group skips if it returns.
+// dropWithGroup reports whether to drop a group's state on a partition (pair) because the group is no longer tracked.
+// Until then the state is kept even without a committed offset, so that its loss counters do not restart. If the offset
+// was in use and has expired, the state is copied to p.saved, to show what the group skips if it returns.
 func (p *Predictor) dropWithGroup(key model.PairKey, pair *pairstate.Pair) bool {
 	if p.groups.Get(key.Group) != nil {
 		return false
 	}
 	expiredInUse := pair.Expired() && !retired(pair) && pair.Consumer().SeenReading()
+	// Gone means that the group expired so long ago that it is no longer reported.
 	if expiredInUse && p.groups.Gone(key.Group) {
 		p.saved.pairs[key] = savePair(key, pair, p.saved.at)
 	}
@@ -297,8 +305,8 @@ func (p *Predictor) observePartition(part *partition, polled *model.Partition, p
 	part.failoverStart = failoverStart(p.snapshot, polled, p.cfg.Poll)
 }
 
-// observePairs updates the pairs with the committed offsets of the poll, one group and topic at a time. It then updates
-// or drops the pairs for which the poll has no offset.
+// observePairs updates each pair (one group on one partition) with the poll's committed offset, one group and topic at
+// a time. It then updates or drops the pairs for which the poll has no offset.
 func (p *Predictor) observePairs(s *model.Snapshot) {
 	var activity pairstate.GroupActivity
 	var keys []model.PartitionKey
@@ -317,8 +325,10 @@ func (p *Predictor) observePairs(s *model.Snapshot) {
 				to++
 			}
 			backlogs = p.observeTopicOfGroup(&poll, keys[from:to], &activity, backlogs[:0])
+			// Detect whether the group works off its lagging partitions one at a time.
 			p.turns.observe(backlogs, s.Started)
 		}
+		// Decide from all of the group's partitions whether it still uses its offsets.
 		activity.Apply(g)
 	}
 	if p.pairs.anyWithoutOffset() {
@@ -326,9 +336,9 @@ func (p *Predictor) observePairs(s *model.Snapshot) {
 	}
 }
 
-// observeTopicOfGroup updates the pairs of poll.Group on one topic, and records their losses. keys are the partitions of
-// that topic on which the group has an offset. Each pair is added to activity. Unless the group's consumers have left,
-// the pairs that do not keep up are appended to backlogs, which is returned.
+// observeTopicOfGroup updates the state of poll.Group on each partition of one topic, and records its losses. keys are
+// the partitions on which the group has an offset. activity collects evidence on whether the group still uses its
+// offsets. The partitions on which a group with consumers is behind are appended to backlogs, which is returned.
 func (p *Predictor) observeTopicOfGroup(
 	poll *pairstate.Poll, keys []model.PartitionKey, activity *pairstate.GroupActivity, backlogs []backlog,
 ) []backlog {
@@ -352,6 +362,7 @@ func (p *Predictor) observeTopicOfGroup(
 		poll.Retired = retired(pair)
 		part.state.TrackAppendTimes()
 		if deletedLog := part.state.DeletedLogOf(pair.Offset().Topic); deletedLog != nil {
+			// The topic was re-created. That is no loss if Kafka Streams was reset and computes the records again.
 			p.excuseRecomputed(key, pair, deletedLog.End)
 		}
 		losses := pair.Observe(poll)
@@ -367,12 +378,13 @@ func (p *Predictor) observeTopicOfGroup(
 	return backlogs
 }
 
-// observeMissingOffset updates a pair if the poll has no offset for it. drop is true if the pair's topic was re-created
-// and the pair has no loss to report.
+// observeMissingOffset updates a group's state on a partition if the poll has no committed offset for it. drop tells
+// the caller to discard that state: it is true if the topic was re-created and the group has no loss to report.
 func (p *Predictor) observeMissingOffset(key model.PairKey, pair *pairstate.Pair) (drop bool) {
 	if has(p.snapshot.Groups[key.Group].Offsets, key.PartitionKey) {
 		return false
 	}
+	// An offset that disappeared long ago did not go with its topic, so a re-creation is not counted against it.
 	if !removedEarlier(pair.Offset(), p.snapshot.At, p.cfg.Poll) {
 		drop = p.countRecreation(key, pair)
 	}
@@ -395,13 +407,14 @@ func (p *Predictor) observeNoOffset(key model.PairKey, pair *pairstate.Pair) {
 	pair.ObserveNoOffset()
 }
 
-// writtenBeforeCommit returns the timestamp of a record below a pair's removed offset. The commit came after that
-// record, so a recent timestamp suggests that the offset was deleted rather than expired. This evidence is weak, so the
-// result is unknown unless polls saw the offset disappear.
+// writtenBeforeCommit returns a lower bound on when a now missing offset was committed: the timestamp of a record below
+// that offset. A recent timestamp suggests that the offset was deleted rather than expired. This evidence is weak, so
+// the result is unknown unless the offset was still seen a few polls ago.
 func (p *Predictor) writtenBeforeCommit(key model.PairKey, pair *pairstate.Pair) model.Maybe[model.Instant] {
 	offset := pair.Offset()
 	removedUnseen := p.snapshot.At.Sub(offset.ReadAt) > 2*removedEarlierPolls*p.cfg.Poll
-	// An operator can move an offset past recent records without postponing its expiry.
+	// A commit without a leader epoch may come from Kafka's tools. Such a commit need not postpone the offset's expiry,
+	// so for a group that must read the topic, a recent record is not accepted as proof of a deletion.
 	mayBeOperatorCommit := pair.Required() && !pair.LastCommit().HasEpoch()
 	if removedUnseen || mayBeOperatorCommit {
 		return model.Maybe[model.Instant]{}

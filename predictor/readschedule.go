@@ -12,22 +12,22 @@ import (
 	"kafka-retention-exporter/predictor/internal/retention"
 )
 
-// readPlan collects, while a report is built, which reads the forecasts need. readSchedule turns it into the schedule
-// for the collector.
+// readPlan collects, while a report is built, which offsets and sizes must be read from Kafka at the next polls.
+// readSchedule turns it into the schedule for the collector.
 type readPlan struct {
-	partitions []partitionReads // partitions is indexed by partition rank.
+	partitions []partitionReads // partitions has one element per partition, in key order.
 	// lastStable holds the partitions whose last stable offset must be read, because a running group is stalled there.
 	lastStable map[model.PartitionKey]bool
 	probes     probes
 }
 
-// partitionReads is what the forecasts on one partition need to have read.
+// partitionReads holds what decides how often a partition's log start offset and size are read from Kafka.
 type partitionReads struct {
 	// needsLogStart is set if the log start offset must be read at every poll, because a group may be near that offset or
 	// has stopped reading.
 	needsLogStart bool
-	// firstLoss is the earliest time at which a group would lose records if it stopped now. Groups that are already below
-	// the log start do not count.
+	// firstLoss is the soonest estimated time at which any group would lose records if it stopped now. Groups that are
+	// already below the log start do not count.
 	firstLoss model.Instant
 }
 
@@ -40,9 +40,11 @@ func (p *Predictor) newReadPlan() readPlan {
 	}
 }
 
-// addPair adds the reads that one pair's forecast needs to the plan. It also sets e.hasPosition, for readSchedule.
+// addPair notes which of the partition's offsets must be read at every poll, given f, the forecast for one group on it.
+// It also updates the partition's soonest loss time, and sets e.hasPosition for readSchedule.
 func (plan readPlan) addPair(e *entry, f *Forecast, now model.Instant) {
 	if f.stalledWhileRunning(e.group) {
+		// The last stable offset shows whether the group is waiting for an open transaction.
 		plan.lastStable[e.part.key] = true
 	}
 	e.hasPosition = f.Position.IsKnown()
@@ -51,13 +53,17 @@ func (plan readPlan) addPair(e *entry, f *Forecast, now model.Instant) {
 		reads.needsLogStart = mayLoseSoon(f, e.part.state.Log(), now) || mayHaveStopped(f, e, now)
 	}
 	if f.State != model.Known(Lost) {
+		// f.Stopped is when the group would lose records if it stopped now.
 		reads.firstLoss = min(reads.firstLoss, f.Stopped.Or(model.Forever))
 	}
 }
 
-// readSchedule returns which reads the collector may defer, and until when. Retention moves a log start offset only at
-// a retention check, so that offset is read once after each check, unless a group may be near it or has stopped reading.
-// Call readSchedule after sampleCandidates.choose, because sampling affects which pairs need the log start offset.
+// readSchedule returns which reads of log start offsets and sizes the collector may defer, and until when. Retention
+// moves a log start offset only at a retention check, so that offset is read once after each check, unless a group may
+// be near it or has stopped reading.
+//
+// Call it after sampleCandidates.choose, because a group whose offset is read between polls needs the log start offset
+// at every poll.
 func (p *Predictor) readSchedule(plan readPlan, entries []entry, now model.Instant) model.Attention {
 	schedule := model.Attention{
 		Sizes:         map[model.PartitionKey]model.Instant{},
@@ -65,7 +71,8 @@ func (p *Predictor) readSchedule(plan readPlan, entries []entry, now model.Insta
 		LastStable:    plan.lastStable,
 		SettingsPolls: settingsPolls,
 	}
-	// deferUntil is indexed by partition rank. Where it is 0, the log start offset is read at every poll.
+	// deferUntil holds, for each partition in key order, until when the read of its log start offset may be put off. 0
+	// means that the offset is read at every poll.
 	deferUntil := make([]model.Instant, len(p.index.sorted))
 	for _, part := range p.index.sorted {
 		log, leader := part.state.Log(), part.state.Leader().ID.Or(0)
@@ -77,17 +84,20 @@ func (p *Predictor) readSchedule(plan readPlan, entries []entry, now model.Insta
 			continue
 		}
 		reads := plan.partitions[part.rank]
-		deletesAnyTime := log.Settings().Nominal // The broker does not run Apache Kafka's retention checks.
+		// Nominal marks a broker that is not Apache Kafka, and so is not known to delete only at periodic retention checks.
+		deletesAnyTime := log.Settings().Nominal
 		everyPoll := reads.needsLogStart || deletesAnyTime || p.lossCountNeedsLogStart(part, entries)
 		if readAt, read := log.StartRead().At(); read && !everyPoll {
 			deferUntil[part.rank] = checks.NextFinished(readAt)
 		}
+		// Read the size at least sizeReads times in the time that is left until a group could lose records.
 		longestSizeWait := min(checks.Interval, reads.firstLoss.Sub(now)/sizeReads)
 		if at, ok := nextSizeRead(log, longestSizeWait); ok {
 			schedule.Sizes[part.key] = at
 		}
 	}
-	// On each broker, the partitions with the nearest deletions are read at every poll, to time its retention checks.
+	// On each broker, read the log start offsets that are expected to move soonest at every poll. The poll in which they
+	// move shows when that broker runs its retention checks.
 	for _, onBroker := range plan.probes {
 		slices.SortStableFunc(onBroker, func(a, b probe) int { return cmp.Compare(a.deletion, b.deletion) })
 		for _, probe := range onBroker[:min(maxProbes, len(onBroker))] {
@@ -98,8 +108,8 @@ func (p *Predictor) readSchedule(plan readPlan, entries []entry, now model.Insta
 	return schedule
 }
 
-// lossCountNeedsLogStart reports whether any pair on a partition needs the log start offset at every poll to count its
-// losses.
+// lossCountNeedsLogStart reports whether the partition's log start offset must be read at every poll to count the
+// losses of any group that has a committed offset on it.
 func (p *Predictor) lossCountNeedsLogStart(part *partition, entries []entry) bool {
 	for i := p.index.firstEntry[part.rank]; i >= 0; i = entries[i].next {
 		if entries[i].hasPosition && entries[i].pair.NeedsLogStart() {
@@ -112,12 +122,13 @@ func (p *Predictor) lossCountNeedsLogStart(part *partition, entries []entry) boo
 // deferredLogStarts caches the map in Attention.LogStarts, which says until when the read of each log start offset is
 // deferred. Between two retention checks, most reports have the same map.
 type deferredLogStarts struct {
-	byRank []model.Instant // byRank has the same times as byKey, by partition rank, with 0 where no read is deferred.
+	// byRank holds, for each partition in key order, until when the read of its log start offset is deferred, or 0.
+	byRank []model.Instant
 	byKey  map[model.PartitionKey]model.Instant
 }
 
-// update returns the nonzero times of byRank as a map by partition. It returns the cached map if the times are
-// unchanged, so callers must not modify the result.
+// update converts byRank, which has one time for each partition in sorted, to a map by partition key without the zero
+// times. It returns the cached map if the times are unchanged, so callers must not modify the result.
 func (d *deferredLogStarts) update(byRank []model.Instant, sorted []*partition) map[model.PartitionKey]model.Instant {
 	if d.byKey == nil || !slices.Equal(byRank, d.byRank) {
 		*d = deferredLogStarts{byRank, make(map[model.PartitionKey]model.Instant, len(d.byKey))}
@@ -133,19 +144,24 @@ func (d *deferredLogStarts) update(byRank []model.Instant, sorted []*partition) 
 // mayLoseSoon reports whether retention may delete an unread record of the pair within nearPolls polls. It is also true
 // if the time left is unknown.
 func mayLoseSoon(f *Forecast, log *history.Log, now model.Instant) bool {
+	// SingleOffsetGap means that the committed offset is just one below the log start.
 	if !f.Lag.IsKnown() || f.Reason == model.Known(SingleOffsetGap) {
 		return true
 	}
+	// Floor is a lower bound on the deletion time of the next unread record, and Stopped is the best estimate of that
+	// time. Basis is 0 if no input is missing.
 	earliestLoss := f.Floor
 	if f.Basis == 0 && lookup.SkippedAsRecent(log, f.Position.Or(0)) {
-		earliestLoss = f.Stopped // This offset gets no timestamp lookups, so it has no useful floor.
+		// The timestamp of a recent offset on a tiered topic is not looked up, so the lower bound would be far too early.
+		// Use the best estimate of the deletion time instead.
+		earliestLoss = f.Stopped
 	}
 	return f.Lag.Or(0) > 0 && earliestLoss.Or(now) <= now.Add(nearPolls*log.Poll())
 }
 
-// mayHaveStopped reports whether a group with unread records has no consumers or has missed a commit. That is an earlier
-// sign than StatusStopped. A DeleteRecords call must be seen before such a group resumes, because the group's offset
-// reset would afterwards look like catching up.
+// mayHaveStopped reports whether a group with unread records has no consumers or has missed a commit. It reacts sooner
+// than StatusStopped. The caller then reads the log start offset at every poll, to notice a DeleteRecords call before
+// the group resumes: afterwards, the group's offset reset would look like catching up.
 func mayHaveStopped(f *Forecast, e *entry, now model.Instant) bool {
 	if f.Lag.Or(0) == 0 || !f.Status.Expected() {
 		return false
@@ -154,13 +170,13 @@ func mayHaveStopped(f *Forecast, e *entry, now model.Instant) bool {
 		return true
 	}
 	tracker, poll := e.pair.Consumer(), e.part.state.Log().Poll()
-	pause := now.Sub(tracker.State().ActiveAt) - poll/2 // Half a poll allows for jitter.
+	pause := now.Sub(tracker.State().ActiveAt) - poll/2 // Subtract half a poll interval to allow for jitter.
 	return pause > poll && pause > min(tracker.CommitInterval(), commitLagAge)
 }
 
-// nextSizeRead returns until when the next size read of a log under retention.bytes may be deferred, by at most longest
-// after the last read. It returns false if the size should be read at the next poll. Each interval is a power of two
-// times the poll interval, and is aligned to the clock, so that the reads of many partitions coincide.
+// nextSizeRead returns when the size of a log under retention.bytes must next be read, which is at most longest after
+// the last read. It returns false if the read cannot be deferred. The wait is a power of two times the poll interval,
+// and is aligned to the clock, so that the reads of many partitions coincide.
 func nextSizeRead(log *history.Log, longest model.Millis) (model.Instant, bool) {
 	_, sizeKnown := log.Bytes().Size() // After a leader change the size is unknown, and so is read at once.
 	if !sizeKnown || !retention.Sized(log.Settings()) {
@@ -196,7 +212,8 @@ func (ps probes) add(part *partition, deletion model.Maybe[model.Instant], now m
 	}
 	ahead := nearPolls * part.state.Log().Poll()
 	if _, timed := checks.KnownWithin(); !timed {
-		// While the check timing is unknown, the expected deletion includes a mean wait of half an interval.
+		// While it is unknown when the checks run, at includes a mean wait of half a check interval. The deletion may come
+		// that much sooner, so look further ahead.
 		ahead += checks.Interval / 2
 	}
 	if at <= checks.BrokerTime(now).Add(ahead) {

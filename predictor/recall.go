@@ -5,8 +5,8 @@ import (
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
-// The protect command saves the offsets of required groups, and passes them to Predictor.Require as "last known
-// offsets". This file compares those offsets with what the polls show.
+// The protect command saves the committed offsets of the groups that it protects, and passes them to Predictor.Require
+// as "last known offsets". This file compares those offsets with what the polls show.
 
 // partitionFor returns the partition of an offset that the protect command has saved. It returns nil if the last poll
 // cannot be compared with the offset, because the partition was not polled, its topic was re-created, or the group's
@@ -24,14 +24,16 @@ func (p *Predictor) savedAt(lastKnown PairMemory) model.Instant {
 	return p.snapshot.At.Add(-lastKnown.Ago)
 }
 
-// recallCommit tells a pair what an offset saved by the protect command adds to the polls: when protect committed the
-// offset again after it had expired, and when the offset will expire. It must run before the pair observes the poll.
+// recallCommit passes two facts from an offset that the protect command has saved to the group's state on the
+// partition: when protect committed the offset again after it had expired (Restored), and when the offset will expire
+// (Expires). It must run before that state is updated with the poll.
 func (p *Predictor) recallCommit(lastKnown PairMemory) {
 	key := lastKnown.key()
 	pair, g := p.pairs.get(key), p.groups.Get(key.Group)
 	if pair == nil || g == nil {
 		return
 	}
+	// An assumed offset was never committed: it is only where a group without a commit should begin to read.
 	if lastKnown.Assumed || p.partitionFor(lastKnown) == nil {
 		return
 	}
@@ -43,8 +45,8 @@ func (p *Predictor) recallCommit(lastKnown PairMemory) {
 	}
 }
 
-// recallOffset gives a pair the offset that the protect command has saved if the coordinator has none, and looks for
-// losses from before the first poll. It must run after the pair has observed the poll.
+// recallOffset uses an offset that the protect command has saved as the group's position, if the coordinator has none.
+// It also looks for records that the group skipped before the first poll. It must run after the poll has been observed.
 func (p *Predictor) recallOffset(lastKnown PairMemory) {
 	part := p.partitionFor(lastKnown)
 	if part == nil || !part.state.Log().HasOffsets() || p.groups.Deleted(lastKnown.Group) {
@@ -57,6 +59,7 @@ func (p *Predictor) recallOffset(lastKnown PairMemory) {
 	if lastKnown.HadMembers {
 		p.groups.MarkJoined(lastKnown.Group)
 	}
+	// An assumed offset was never committed. It is where a group without a commit should begin to read.
 	if lastKnown.Assumed {
 		if !committed {
 			p.recallAssumed(lastKnown, part)
@@ -69,35 +72,37 @@ func (p *Predictor) recallOffset(lastKnown PairMemory) {
 	p.recordUnwatchedSkip(lastKnown, part)
 }
 
-// recallAssumed restores the offset from which a group without a commit should begin to read. That offset was chosen
-// when the group was first seen, possibly by an earlier process. A pair with an expired offset keeps the expired offset.
+// recallAssumed restores the saved offset from which a group that never committed on a partition should begin to read.
+// If the group did commit there and that offset has expired, the expired offset is kept instead.
 func (p *Predictor) recallAssumed(lastKnown PairMemory, part *partition) {
 	if pair := p.pairWithoutOffset(lastKnown.key(), part); !pair.Expired() {
 		pair.Assume(&part.state, lastKnown.Position)
 	}
 }
 
-// recallMissing handles an offset that the protect command has saved and the coordinator no longer has. The pair gets
-// it as an expired offset, unless the pair's own offset is the same or was read later. An offset that disappeared
-// before it could expire is noted as deleted.
+// recallMissing handles an offset that the protect command has saved and the coordinator no longer has. That offset
+// becomes the group's expired offset, unless the predictor's own last offset is the same or was read later. An offset
+// that disappeared before it could expire is noted as deleted.
 func (p *Predictor) recallMissing(lastKnown PairMemory, part *partition) {
 	s, savedAt := p.snapshot, p.savedAt(lastKnown)
 	pair := p.pairWithoutOffset(lastKnown.key(), part)
 	own, logStart := pair.Offset(), part.state.Log().Start()
-	// protect saves and commits the log start offset in place of a lower offset, so all lower offsets count as equal.
+	// The protect command raises an offset that is below the log start to the log start, so do the same before comparing.
 	differs := max(own.Value, logStart) != max(lastKnown.Position, logStart)
 	ownIsOutdated := differs && own.ReadAt < savedAt
 	if !own.Known || ownIsOutdated {
 		g := s.Groups[lastKnown.Group]
 		pair.RecallExpired(lastKnown.ID, lastKnown.Position, savedAt, pairstate.Unsubscribed(&g, lastKnown.Topic))
 	}
-	// An offset that was saved after the poll began may also have been committed after it, so its absence proves nothing.
+	// A missing offset whose expiry is not due yet was deleted. That holds only if it was saved before this poll began;
+	// otherwise it may have been committed after the poll read the offsets.
 	if savedAt < s.Started && p.groups.NotDueYet(lastKnown.Expires, savedAt, s.At) {
 		p.deletedNow[groupTopicOf(lastKnown.key())] = true
 	}
 }
 
-// pairWithoutOffset returns a pair for which the last poll has no offset, restoring or creating it if necessary.
+// pairWithoutOffset returns a group's state on a partition where the last poll has no committed offset for it. It
+// restores that state from a checkpoint, or creates it, if necessary.
 func (p *Predictor) pairWithoutOffset(key model.PairKey, part *partition) *pairstate.Pair {
 	if pair := p.pairs.get(key); pair != nil {
 		return pair
@@ -107,6 +112,7 @@ func (p *Predictor) pairWithoutOffset(key model.PairKey, part *partition) *pairs
 	}
 	pair := p.pair(key)
 	if pair.Offset().Known {
+		// The restored offset proves that the group once committed here.
 		pair.LastCommit().MarkSeen()
 	}
 	pair.ObserveNoOffset()
@@ -114,8 +120,9 @@ func (p *Predictor) pairWithoutOffset(key model.PairKey, part *partition) *pairs
 	return pair
 }
 
-// recordUnwatchedSkip records what a group may have skipped between the saving of its last known offset and the first
-// poll, when no exporter was watching. It checks each pair once, and only if the state file does not cover that time.
+// recordUnwatchedSkip records what a group may have skipped while no exporter was watching: between the protect
+// command's saving of lastKnown and the first poll. It checks each group and partition once, and only if the state file
+// is older than lastKnown.
 func (p *Predictor) recordUnwatchedSkip(lastKnown PairMemory, part *partition) {
 	key, savedAt := lastKnown.key(), p.savedAt(lastKnown)
 	unwatched := savedAt < p.firstPoll && savedAt > p.saved.at
@@ -124,9 +131,10 @@ func (p *Predictor) recordUnwatchedSkip(lastKnown PairMemory, part *partition) {
 	}
 	p.skipChecked[key] = true
 	pair, log := p.pairs.get(key), part.state.Log()
+	// firstRecord is the saved offset, moved past any transaction markers that follow it.
 	firstRecord := (*pairstate.Remainder)(lastKnown.Remainder).FirstRecord(lastKnown.Position)
 	if pair.Offset().Value == lastKnown.Position {
-		// The group has not moved, so the saved knowledge of transaction markers after its offset still holds.
+		// The committed offset is unchanged, so the offsets from it up to firstRecord are still known to hold no records.
 		pair.RecallMarkers(firstRecord, log)
 		return
 	}
@@ -138,6 +146,7 @@ func (p *Predictor) recordUnwatchedSkip(lastKnown PairMemory, part *partition) {
 	recordsDeleted := firstRecord < log.Start()
 	mayHaveReset := pair.HasOffset() && (mayHaveExpired || recordsDeleted)
 	if mayHaveReset && !p.losses.hasSkip(key, lastKnown.ID, firstRecord+1) {
+		// This records a possible skip if the group is now past half of the offsets from firstRecord to the log end.
 		losses := pair.CountUnseenReturn(log, firstRecord, mayHaveExpired, p.snapshot.At)
 		p.losses.record(key, p.groups.Get(key.Group), losses)
 	}

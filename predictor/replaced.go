@@ -68,7 +68,8 @@ func (p *Predictor) lastAdvance(g *model.Group) (last model.Instant) {
 		if pair == nil {
 			continue
 		}
-		const current, previous = 0, 1 // A previous offset exists only if polls have seen the offset change.
+		// These count offset changes back from now. There is a previous offset only if polls saw a change.
+		const current, previous = 0, 1
 		if _, _, advanced := pair.Consumer().OffsetChangesAgo(previous); advanced {
 			_, at, _ := pair.Consumer().OffsetChangesAgo(current)
 			last = max(last, at)

@@ -17,14 +17,15 @@ type ReplicaOutlook struct {
 	Segments int
 	Bytes    model.Bytes
 	Offsets  model.Offset
-	// Blocker is the base offset of the first unexpired segment. It is known only if the following segment has expired,
-	// so that the unexpired segment blocks its deletion.
+	// Blocker is the base offset of the first segment that retention.ms still keeps. It is known only if the next segment
+	// is already older than retention.ms, and so is kept only because deletion stops at this one.
 	Blocker model.Maybe[model.Offset]
 	Newest  model.Maybe[model.Instant] // Newest is the largest timestamp in the replica.
 }
 
-// replicaOutlooks returns the outlook of each replica whose segment files the last poll read. Compacted and tiered
-// replicas get no next deletion. report must already hold the outlooks of the partitions.
+// replicaOutlooks returns what retention will do next to each replica whose segment files the last poll read from disk.
+// For compacted and tiered replicas, the next deletion is left unknown. report must already hold the partitions'
+// outlooks.
 func (p *Predictor) replicaOutlooks(report *Report, now model.Instant) map[model.PartitionKey]ReplicaOutlook {
 	local, ok := p.snapshot.Local.FreshSince(p.snapshot.Started)
 	if !ok {
@@ -49,7 +50,7 @@ func (p *Predictor) replicaOutlooks(report *Report, now model.Instant) map[model
 			part := p.partitions.Get(key)
 			isLeader := part != nil && part.state.Leader().Files == replica
 			if isLeader {
-				// Only a leader has a traffic forecast, which also accounts for the records that are yet to arrive.
+				// For a leader, prefer the partition's forecast, which also accounts for the records that are yet to arrive.
 				outlook, _ := report.Outlook(key)
 				next = outlook.NextDeletion.Or(next)
 			}
@@ -63,6 +64,7 @@ func (p *Predictor) replicaOutlooks(report *Report, now model.Instant) map[model
 // fileDue returns when retention may delete a segment if nothing more is appended. The result is never before now.
 func fileDue(f segments.File, set *model.Settings, now model.Instant) model.Instant {
 	switch {
+	// f.After is the size of all later segments, and f.Newest is the largest timestamp up to and including this segment.
 	case retention.Sized(set) && f.After >= set.RetentionBytes:
 		return now
 	case retention.Timed(set):

@@ -6,8 +6,8 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// Report is the outcome of one poll. With Config.PackReports, Pairs and Partitions are nil; the methods read
-// either form.
+// Report holds the forecasts that follow from one poll. With Config.PackReports, the fields Pairs and Partitions are
+// nil and their data is stored as encoded bytes. The methods work in both cases.
 type Report struct {
 	At    model.Instant
 	Pairs []Forecast // Pairs is ordered by group, topic and partition.
@@ -21,10 +21,11 @@ type Report struct {
 	UnknownGroups map[string]Reason
 	// Audit is the accuracy of earlier forecasts.
 	Audit Audit
-	// Attention lists the reads that the next polls may defer.
+	// Attention tells the collector which reads from Kafka the next polls may put off, and until when.
 	Attention model.Attention
-	// Sample lists the pairs that are near a deletion, or that may rewind to records they have skipped. Until the next
-	// poll, the caller should read their offsets every model.SampleInterval and pass them to ObserveSamples.
+	// Sample lists the groups and partitions where unread records may soon be deleted, or where the group may rewind to
+	// records that it has skipped. Until the next poll, the caller should read their offsets every model.SampleInterval
+	// and pass them to ObserveSamples.
 	Sample []model.PairKey
 	// Losses are the recorded losses, the most recently updated first.
 	Losses []LossRecord
@@ -32,7 +33,7 @@ type Report struct {
 	packed *packedReport
 }
 
-// Len returns the number of pairs.
+// Len returns the number of forecasts in the report, which has one per group and partition.
 func (r *Report) Len() int {
 	if r.packed == nil {
 		return len(r.Pairs)
@@ -137,10 +138,11 @@ func (r *Report) Outlooks() iter.Seq2[model.PartitionKey, Outlook] {
 	}
 }
 
-// Report forecasts every pair as of now, and chooses what to read before and during the next poll. It works through one
-// partition at a time, so that all groups on a partition share one calculation of the segments' deletion times.
+// Report forecasts every group on each of its partitions as of now, and chooses what to read from Kafka before and
+// during the next poll. It works through one partition at a time, so that all groups on a partition share one
+// calculation of the segments' deletion times.
 //
-// Report also stores in each pair what later polls need from this forecast, such as its urgency and its offset's expiry.
+// Report also stores what later polls need from each forecast, such as its urgency and its offset's expiry.
 func (p *Predictor) Report(now model.Instant) *Report {
 	r := &Report{At: now, Audit: p.score.summary(), UnknownGroups: map[string]Reason{}}
 	if p.snapshot == nil {
@@ -187,7 +189,7 @@ func (p *Predictor) Report(now model.Instant) *Report {
 // reportWriter stores the forecasts and outlooks of one report.
 type reportWriter interface {
 	setPair(i int32, f *Forecast)
-	setOutlook(part *partition, o Outlook) // setOutlook is called in the order of index.sorted.
+	setOutlook(part *partition, o Outlook) // setOutlook must be called for the partitions in key order.
 	finish()
 }
 

@@ -15,20 +15,20 @@ func (k groupTopic) pairKey(part *partition) model.PairKey {
 	return model.PairKey{Group: k.group, PartitionKey: part.key}
 }
 
-// requirements holds what the caller has set through [Predictor.Require] and [Predictor.Exempt]: which groups must or
-// need not read a topic, and the last known offsets that were saved outside the predictor. It lasts until the next call.
+// requirements holds what the caller has set through [Predictor.Require] and [Predictor.Exempt]: which groups must read
+// a topic, which need not, and the committed offsets that the caller has saved. Each call replaces the earlier value.
 type requirements struct {
 	isRequired func(group, topic string) bool
 	isExempt   func(group, topic string) bool
 	offsets    []PairMemory
 }
 
-// Require says, for later polls, which groups must read which topics. A pair for which isRequired returns true gets an
-// assumed position where it has no committed offset, and is still reported after its offset has expired.
+// Require says, for later polls, which groups must read which topics. Where such a group has no committed offset, it is
+// forecast from an assumed start offset. It is also still reported after its offset has expired.
 //
-// offsets are the last known offsets of some pairs. Each needs its group, topic, partition, ID and Position, and an Ago
-// that counts back from the next poll. While the coordinator has no offset for such a pair, the last known offset is
-// reported as expired, unless it was deleted.
+// offsets are committed offsets that the caller has saved. Each needs its group, topic, partition, topic ID and
+// Position, and in Ago its age at the next poll. While the coordinator lacks such an offset, the saved one is reported
+// as expired, unless it was deleted.
 //
 // Require is not a stable API.
 func (p *Predictor) Require(isRequired func(group, topic string) bool, offsets []PairMemory) {
@@ -36,12 +36,14 @@ func (p *Predictor) Require(isRequired func(group, topic string) bool, offsets [
 	p.required.offsets = offsets
 }
 
-// Exempt says which groups need not read a topic. Where the replicas of a service split a topic's partitions among
-// several groups, an exempt group does not count as the reader of a partition. Exempt is not a stable API.
+// Exempt says which groups need not read a topic. This matters where instances of one service split a topic's
+// partitions under separate group IDs: a partition that only an exempt group reads does not count as covered for the
+// other groups. Exempt is not a stable API.
 func (p *Predictor) Exempt(isExempt func(group, topic string) bool) { p.required.isExempt = isExempt }
 
-// RequireNow is like Require, but also applies to the last poll, and the offsets' Ago counts back from that poll. skips
-// are loss records of skipped offsets, which are added unless the predictor has them. RequireNow is not a stable API.
+// RequireNow says which groups must read which topics, like Require, but takes effect without waiting for the next
+// poll. Each offset's Ago is its age at the last poll. skips are losses with skipped offsets, which are added unless
+// they are already listed. RequireNow is not a stable API.
 func (p *Predictor) RequireNow(isRequired func(group, topic string) bool, offsets []PairMemory, skips []LossRecord) {
 	p.Require(isRequired, offsets)
 	if p.snapshot == nil {
@@ -74,8 +76,8 @@ func (r *requirements) exempts(gt groupTopic) bool {
 	return r.isExempt != nil && r.isExempt(gt.group, gt.topic)
 }
 
-// completePositions gives required pairs a position where the last poll has no committed offset: the last known offset
-// if the caller has supplied one, and otherwise an assumed offset.
+// completePositions gives a position to each group that must read a partition but has no committed offset there. It
+// uses the offset that the caller has saved, if any, and otherwise assumes where the group should begin to read.
 func (p *Predictor) completePositions() {
 	for _, lastKnown := range p.required.offsets {
 		p.recallOffset(lastKnown)

@@ -7,8 +7,8 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// ObserveSamples updates the pairs in Report.Sample with offsets that were read after the last poll. It reports whether
-// those offsets show a loss, which the next Report then includes.
+// ObserveSamples takes the offsets that the caller has read since the last poll for the groups and partitions listed in
+// Report.Sample. It reports whether those offsets show a loss, which the next Report then includes.
 func (p *Predictor) ObserveSamples(samples []model.OffsetSample) (lost bool) {
 	for _, s := range samples {
 		if pair := p.pairs.get(s.Key); pair != nil {
@@ -22,34 +22,38 @@ func (p *Predictor) ObserveSamples(samples []model.OffsetSample) (lost bool) {
 	return lost
 }
 
-// samplePriority decides which pairs are sampled between polls if there are too many candidates. Lower values go first.
+// samplePriority decides whose committed offsets are also read between polls if there are too many candidates. Lower
+// values go first.
 type samplePriority int
 
 const (
-	// sampleUndecided is for a group that the log start has passed and that is still reading. Its next commits show
-	// whether it has lost records.
+	// sampleUndecided is for a group that is still reading although the log start has passed an offset that it committed.
+	// Its next commits show whether it had already read the deleted records or was reset past them.
 	sampleUndecided samplePriority = iota
-	// sampleRunning is for a running group that a deletion may overtake. It could reset its offset before the next poll.
+	// sampleRunning is for a running group whose unread records may soon be deleted. It could reset its offset before the
+	// next poll, which would hide the loss.
 	sampleRunning
-	// sampleStopped is for a stopped group near a deletion. The next poll finds it below the log start even without
-	// samples, unless the group restarts just then.
+	// sampleStopped is for a stopped group whose unread records may soon be deleted. It has a low priority, because the
+	// next poll finds it below the log start anyway, unless the group restarts just then.
 	sampleStopped
-	// sampleSkipped is for a group that has skipped records. It could rewind and catch up again before the next poll.
+	// sampleSkipped is for a group that has skipped records. It could rewind, read them and catch up before the next
+	// poll, and the rewind would then go unnoticed.
 	sampleSkipped
 )
 
 // sampleCandidates are the pairs whose offsets are worth reading between polls.
 type sampleCandidates []sampleCandidate
 
-// sampleCandidate is a pair that competes for being sampled between polls.
+// sampleCandidate is a group on a partition whose committed offset may be chosen to be read between polls.
 type sampleCandidate struct {
 	entry    int32 // entry is the pair's position in index.entries.
 	priority samplePriority
 	deletion model.Instant // deletion is when the next unread offset is expected to be deleted, or 0.
 }
 
-// add marks the pair of e, the i-th entry, as not being read between polls, and makes it a candidate for such reads if
-// it needs them. awaitsRewind is set if the pair has skipped records that it could still rewind to.
+// add lists e, the i-th entry of the report, as a candidate if its committed offset should be read between polls. It
+// first clears the mark that the previous report's choice left on e.pair. awaitsRewind is set if the group has skipped
+// records that it could still rewind to.
 func (all *sampleCandidates) add(i int32, e *entry, f *Forecast, awaitsRewind bool, now model.Instant) {
 	if e.pair == nil {
 		return
@@ -62,8 +66,9 @@ func (all *sampleCandidates) add(i int32, e *entry, f *Forecast, awaitsRewind bo
 	}
 }
 
-// choose returns the pairs to sample, by priority and then by the nearest deletion, within maxSampledPairs and
-// maxSampledGroups. It marks them as sampled, except for pairs that are only watched for a rewind.
+// choose returns the groups and partitions whose offsets are to be read between polls, by priority and then by the
+// nearest deletion, within maxSampledPairs and maxSampledGroups. It turns on the detection of offset resets
+// (SetSampled) for them, except for those that are only watched for a rewind.
 func (all *sampleCandidates) choose(entries []entry) (keys []model.PairKey) {
 	slices.SortFunc(*all, func(a, b sampleCandidate) int {
 		return cmp.Or(
@@ -93,10 +98,10 @@ func priorityOf(f *Forecast, e *entry, now model.Instant) (samplePriority, bool)
 	switch {
 	case g.Kind == model.KindExternal || pair.Offset().Removed:
 		return 0, false
-	case pair.ResetUndecided():
+	case pair.ResetUndecided(): // The group's next commits may reveal a loss that an offset reset has hidden.
 		return sampleUndecided, true
 	case pair.Losses().BelowLogStart():
-		// A group below the log start that still commits may be overtaken again before the next poll.
+		// A group below the log start that still commits may lose further records before the next poll.
 		return sampleRunning, f.Status == StatusActive
 	case !deletionIsNear(f, e, now):
 		return 0, false
@@ -109,12 +114,13 @@ func priorityOf(f *Forecast, e *entry, now model.Instant) (samplePriority, bool)
 // deletionIsNear reports whether retention may pass the committed offset of a lagging group within the next polls.
 func deletionIsNear(f *Forecast, e *entry, now model.Instant) bool {
 	horizon := now.Add(nearPolls * e.part.state.Log().Poll())
+	// f.Floor is a lower bound on the deletion time, and f.Used is the share of retention that the lag takes up.
 	floorIsNear := f.Floor.Or(now) <= horizon
 	lags := f.Used.Or(1) >= minSampledUsed
 	if !floorIsNear || !lags {
 		return false
 	}
-	// The estimated deletion time may be late by one retention check.
+	// f.Stopped is the best estimate of the deletion time. It may be late by one interval between retention checks.
 	estimate, known := f.Stopped.Get()
 	return known && estimate <= horizon.Add(e.part.state.Checks().Interval)
 }

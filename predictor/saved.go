@@ -10,13 +10,13 @@ import (
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
-// savedState holds the checkpoints of partitions and pairs that wait for a poll to find them again.
+// savedState holds the checkpoints of partitions and pairs (one group on one partition) until a poll finds them again.
 //
 // A checkpoint comes from the state file, from a topic that was deleted, or from a group whose offsets expired. It is
 // removed when a poll finds its partition or pair and restores it. The checkpoints of deleted topics and expired groups
 // are also dropped after a while.
 //
-// Invariant: the Ago of every pair counts back from at, whenever that pair was added.
+// Invariant: each pair's Ago is the age of its offset at the time in the field at, even if the pair was added later.
 type savedState struct {
 	partitions map[model.PartitionKey]checkpoint.Partition
 	pairs      map[model.PairKey]PairMemory
@@ -37,14 +37,14 @@ func (s *savedState) takePair(key model.PairKey) *pairstate.Pair {
 	return m.restore(s.at)
 }
 
-// addDeleted saves a pair whose topic was deleted, with the offset range of the deleted log. If the topic is re-created,
-// the two show what the group had not read.
+// addDeleted saves a group's state on a partition whose topic was deleted, and the offset range of the deleted log. If
+// the topic is re-created, the saved offset and that range show what the group had not read.
 func (s *savedState) addDeleted(key model.PairKey, pair *pairstate.Pair, log *history.Log, now model.Instant) {
 	m := savePair(key, pair, s.at)
 	m.TopicDeleted = now
 	// The offset went with its topic, so it counts as neither expired nor deleted by an operator.
 	m.Expired, m.Deleted = false, false
-	m.Pace = nil
+	m.Pace = nil // The history of the consumption rate is not needed to count a loss.
 	s.pairs[key] = m
 	s.partitions[key.PartitionKey] = checkpoint.Partition{
 		Topic: key.Topic, Partition: key.Partition, ID: m.ID, At: now, Leader: -1, Start: log.Start(), End: log.End(),
@@ -73,8 +73,9 @@ func (s *savedState) trimDeleted(now model.Instant, poll model.Millis) {
 	}
 }
 
-// lostWithPartition returns the loss of a saved pair whose topic was re-created with too few partitions to include the
-// pair. It returns that loss only once. The loss gets a record but no counter, because the partition has no metrics.
+// lostWithPartition returns what a group had not read of a partition that no longer exists because its topic was
+// re-created with fewer partitions. It returns that loss only once. No loss counter rises, because the partition has no
+// metrics.
 func (s *savedState) lostWithPartition(key model.PairKey, poll *model.Snapshot) []pairstate.Loss {
 	saved := s.pairs[key]
 	if saved.Expired || saved.NoOffset {

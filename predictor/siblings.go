@@ -7,13 +7,13 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// Some services let each replica assign itself a few partitions and commit under a group ID of its own. Such groups are
-// siblings: none was ever seen with members, and their sets of partitions are disjoint. A group is not expected to read
-// a partition that a sibling reads, because the sibling raises its own alert if it stops. A retired or exempt group
-// raises no such alert, and so does not count as a sibling.
+// Some services let each instance assign itself a few partitions and commit under a group ID of its own. Such groups
+// are siblings: none was ever seen with members, and their sets of partitions are disjoint. A group is not expected to
+// read a partition that a sibling reads, because the sibling raises its own alert if it stops. A group that has
+// abandoned the topic, or is exempt from reading it, raises no such alert and so does not count as a sibling.
 
-// siblings maps each group on one topic to its partitionSet, which says what the group's siblings read. Siblings are
-// replicas of one service that commit under separate group IDs.
+// siblings maps the name of each group on one topic to the partitions that it and its siblings read. Siblings are
+// instances of one service that commit under separate group IDs.
 type siblings map[string]*partitionSet
 
 // partitionSet is a set of partitions of one topic. It is shared by all groups that have or had offsets on exactly those
@@ -21,13 +21,13 @@ type siblings map[string]*partitionSet
 type partitionSet struct {
 	list []int32 // list holds the partition numbers in ascending order.
 	read bool    // read is set if at least one of the set's groups is expected to read the topic.
-	// readByOthers is indexed by partition number. It marks the partitions of every other set that is read and has no
-	// partition in common with this set.
+	// readByOthers is indexed by partition number. It is true for the partitions that sibling groups read: groups that
+	// are expected to read the topic and have no partition in common with this set.
 	readByOthers []bool
 }
 
-// siblingReads reports whether a sibling of the pair's group reads the pair's partition. A sibling is another replica of
-// the same service, which commits under its own group ID. Only groups that never had members can have siblings.
+// siblingReads reports whether a sibling of key.Group reads key's partition. A sibling is another instance of the same
+// service, which commits under its own group ID. Only groups that never had members can have siblings.
 func (p *Predictor) siblingReads(key model.PairKey) bool {
 	if !p.groups.NeverJoined(key.Group) {
 		return false
@@ -39,8 +39,9 @@ func (p *Predictor) siblingReads(key model.PairKey) bool {
 	return set != nil && int(key.Partition) < len(set.readByOthers) && set.readByOthers[key.Partition]
 }
 
-// findSiblings works out, for each group on a topic that never had members, which partitions are read by such groups
-// that share no partition with it. Many groups may have the same partitions, so it compares only the distinct sets.
+// findSiblings returns, for each group on the topic, the partitions that its siblings read. Siblings are instances of
+// one service with separate group IDs: groups that never had members and have no partition in common. Many groups may
+// have the same partitions, so only the distinct sets of partitions are compared.
 func (p *Predictor) findSiblings(topic string) siblings {
 	partitionCount := p.snapshot.Topics[topic].Partitions
 	byGroup := siblings{}
@@ -57,6 +58,7 @@ func (p *Predictor) findSiblings(topic string) siblings {
 				distinct[id] = &partitionSet{list: list, readByOthers: make([]bool, partitionCount)}
 			}
 			byGroup[g.name] = distinct[id]
+			// A group counts as a reader unless it has abandoned the topic or is exempt from reading it.
 			if !retired(g.pair) && !p.required.exempts(gt) {
 				distinct[id].read = true
 			}

@@ -5,10 +5,11 @@ import (
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
-// Status classifies a pair by whether its group is expected to read the partition. docs/verdict.md has the rules.
+// Status says whether a group is expected to read a partition. docs/verdict.md has the rules.
 type Status uint8
 
-// These are the statuses of a pair. Only active and stopped pairs can page before a loss.
+// These are the statuses of a group on a partition. Only an active or stopped group can raise a paging alert before
+// records are lost.
 const (
 	// StatusActive means that the group is reading, or is not known to have stopped.
 	StatusActive Status = iota
@@ -17,7 +18,7 @@ const (
 	// StatusAbandoned means that the group was below the log start when it was first seen, or was replaced by a group
 	// with a new ID, and has shown no activity since.
 	StatusAbandoned
-	// StatusLeft means that the group has gone on without this topic.
+	// StatusLeft means that the group is still in use, but no longer consumes this topic.
 	StatusLeft
 	// StatusNeverCommitted means that the group has no committed offset on this partition.
 	StatusNeverCommitted
@@ -40,11 +41,12 @@ func (s Status) String() string {
 // describes them.
 func (s Status) Expected() bool { return s == StatusActive || s == StatusStopped }
 
-// Retired reports whether the committed offset is probably obsolete. Losses are then counted but do not page, and the
-// offset may be deleted or expire without an alert.
+// Retired reports whether the group has probably stopped using its committed offset for good. Losses are then counted
+// but raise no paging alert, and the offset may be deleted or expire without any alert.
 func (s Status) Retired() bool { return s == StatusAbandoned || s == StatusLeft }
 
-// Unconsumed describes offsets that may hold records and that the group is not expected to read.
+// Unconsumed describes the unread offsets on a partition that the group is not expected to read, for example because it
+// has left the topic or never committed there.
 type Unconsumed struct {
 	Offsets model.Maybe[model.Offset] // Offsets counts the unconsumed offsets that are still in the log.
 	// Deadline is when retention deletes the first unconsumed offset, or model.Forever if no record is at risk.
@@ -60,8 +62,8 @@ func nothingUnconsumed() Unconsumed {
 	return Unconsumed{Offsets: model.Known[model.Offset](0), Deadline: never()}
 }
 
-// statusOf returns the status of a pair. pair is nil before the group's first commit on the partition. A stopped pair
-// gets StatusActive too: classify tells the two apart once the forecast has a State.
+// statusOf returns whether group g is expected to read a partition. pair is nil before the group's first commit there.
+// It never returns StatusStopped: the caller tells stopped from active groups once the forecast has a State.
 func statusOf(g *model.Group, pair *pairstate.Pair) Status {
 	if pair == nil {
 		if _, read := g.OffsetsRead.Get(); read && g.Refused == "" {
@@ -70,27 +72,30 @@ func statusOf(g *model.Group, pair *pairstate.Pair) Status {
 		return StatusActive // The group may have an offset that could not be read.
 	}
 	switch {
-	case pair.Assumed():
+	case pair.Assumed(): // The offset is only an assumed starting point, not a commit.
 		return StatusNeverCommitted
 	case pair.Activity().Abandoned:
 		return StatusAbandoned
 	case pair.Activity().Left:
 		return StatusLeft
-	case !pair.Offset().Known && pair.Losses().Last != 0: // The pair lost its offset when the topic was re-created.
+	case !pair.Offset().Known && pair.Losses().Last != 0: // The committed offset went away when the topic was re-created.
 		return StatusNeverCommitted
 	case pair.Offset().Deleted:
 		return StatusNeverCommitted
+	// A remainder is a few offsets at the end of an idle log that are probably transaction markers.
 	case pair.Remainder().CoversAllUnread() && !pair.Offset().Removed && !pair.Losses().BelowLogStart():
 		return StatusRemainder
 	}
 	return StatusActive
 }
 
-// classify sets Status and Unconsumed of a forecast whose State and loss times are set. position is the first offset
-// that the group is expected to read.
+// classify sets f.Status, which says whether the group is expected to read the partition. If it is not, classify
+// describes the unread offsets in f.Unconsumed. f's State and loss times must be set. position is the first offset that
+// the group is expected to read.
 func (fc *forecaster) classify(f *Forecast, e *entry, position model.Offset) {
 	g, pair := e.group, e.pair
 	f.Status = statusOf(g, pair)
+	// A remainder is a few offsets after the committed offset that are probably transaction markers or aborted records.
 	hasRemainder := pair != nil && (pair.Remainder() != nil || position > pair.Offset().Value)
 	if hasRemainder && f.Lag.IsKnown() && !pair.Losses().BelowLogStart() {
 		fc.includeRemainder(f, pair.Offset().Value)
@@ -99,6 +104,8 @@ func (fc *forecaster) classify(f *Forecast, e *entry, position model.Offset) {
 	case StatusAbandoned, StatusLeft:
 		f.Unconsumed = f.unconsumed()
 	case StatusNeverCommitted:
+		// Nothing is at risk if the group never commits at all, or another instance of its service reads this partition. If
+		// its offsets are stored outside Kafka and are stale (Lapsed), f.Unconsumed stays unknown.
 		if !commitsOffsets(g) || e.readBySibling {
 			f.Unconsumed = nothingUnconsumed()
 		} else if !g.Lapsed(fc.now) {
@@ -117,9 +124,9 @@ func (fc *forecaster) classify(f *Forecast, e *entry, position model.Offset) {
 	}
 }
 
-// includeRemainder makes a forecast's Lag and Floor count from the committed offset. The other estimates skip a
-// remainder, which is a few unread offsets that are probably transaction markers. Lag and Floor must hold even if those
-// offsets are records.
+// includeRemainder recomputes f.Lag and f.Floor, the lower bound on the loss time, from the committed offset. The other
+// estimates skip the remainder, which is a few unread offsets that are probably transaction markers. Lag and Floor must
+// be right even if those offsets are records.
 func (fc *forecaster) includeRemainder(f *Forecast, committed model.Offset) {
 	exact := fc.stoppedAt(committed)
 	f.Lag = model.Known(max(f.Lag.Or(0), exact.Lag.Or(0)))
@@ -137,8 +144,9 @@ func (fc *forecaster) hasStopped(state State, g *model.Group, pair *pairstate.Pa
 	return state == Stalled || state == Empty
 }
 
-// committedLately reports whether a pair has committed so recently that its consumer counts as running. It also looks at
-// the time of the last commit, because the consumption history is not updated while the pair is below the log start.
+// committedLately reports whether a group has committed on a partition so recently that its consumer counts as running.
+// ActiveAt is not updated while the group is below the log start, so the time of the last commit counts too. RunGap is
+// the pause after which the consumer's run counts as ended.
 func committedLately(pair *pairstate.Pair, now model.Instant, poll model.Millis) bool {
 	lastActive := max(pair.LastCommit().MadeAfter(), pair.Consumer().State().ActiveAt)
 	return now.Sub(lastActive) <= pair.Consumer().RunGap(poll)
@@ -150,7 +158,7 @@ func commitsOffsets(g *model.Group) bool { return len(g.Offsets) > 0 }
 // unread describes the part of a log from some offset to the end, independently of any group.
 type unread struct {
 	Unconsumed
-	recent   bool // recent is set if the part is no larger than the lag of a healthy consumer between two commits.
+	recent   bool // recent is set if the unread records are no more than a healthy consumer's lag between two commits.
 	inputsAt model.Maybe[model.Instant]
 }
 
@@ -173,8 +181,9 @@ func (fc *forecaster) unreadFrom(from model.Offset) unread {
 	return unread{Unconsumed: stopped.unconsumed(), recent: stopped.barelyBehind(fc.now), inputsAt: stopped.InputsAt}
 }
 
-// setUnconsumed sets f.Unconsumed from u, and f.InputsAt too if that is unknown. If the group has members and the unread
-// records are recent, a commit is probably on its way, so the deadline is model.Forever.
+// setUnconsumed copies the description of the unread offsets from u to f.Unconsumed. It also sets f.InputsAt, the time
+// at which the inputs were read, if that is unknown. If the group has members and the unread records are recent, a
+// commit is probably on its way, so no deletion deadline is reported.
 func (f *Forecast) setUnconsumed(g *model.Group, u unread) {
 	f.Unconsumed = u.Unconsumed
 	if g.HasMembers() && u.recent {
@@ -185,7 +194,8 @@ func (f *Forecast) setUnconsumed(g *model.Group, u unread) {
 	}
 }
 
-// unconsumed returns what the pair loses if its group never reads again.
+// unconsumed returns the offsets that the group loses if it never reads again, and when (f.Stopped) the first is
+// deleted.
 func (f *Forecast) unconsumed() Unconsumed {
 	lost := f.State == model.Known(Lost)
 	if lag, ok := f.Lag.Get(); ok && lag == 0 && !lost {

@@ -19,8 +19,9 @@ func surgeOf(part *logstate.Partition) model.Maybe[Surge] {
 	return model.MaybeOf(Surge{present.Since, present.PerMs * 1000}, part.Traffic().Surges())
 }
 
-// reportedRates returns the offsets and the bytes appended per second. Under retention.bytes, they are the rates since
-// the traffic last changed, if those are known. Otherwise they are measured over the log's usual rate window.
+// reportedRates returns the offsets and the bytes appended per second. They are the rates since the traffic last
+// changed (Present) if those are known, which is only under retention.bytes. Otherwise they are averages over
+// RateWindow.
 func reportedRates(part *logstate.Partition) (offsets, bytes model.Maybe[float64]) {
 	log := part.Log()
 	if present, known := part.Traffic().Present(); known {
@@ -48,9 +49,9 @@ func usualLifetime(part *logstate.Partition, lifetime model.Maybe[model.Millis])
 	return model.MaybeOf(usual, usual > lifetime.Or(0))
 }
 
-// lossIfSurgeLasts returns when a group that reads on from offset from would lose records if producers kept their present
-// rate. The result is unknown unless that rate is faster than the history predicts, and leads to a loss. f.State and
-// f.Floor must be set.
+// lossIfSurgeLasts returns when a group that reads on from offset from would lose records if producers kept their
+// present rate. The result is unknown unless that rate is higher than past traffic predicts and leads to a loss.
+// f.State and f.Floor, the lower bound on the loss time, must be set.
 func (fc *forecaster) lossIfSurgeLasts(
 	f *Forecast, g *model.Group, pair *pairstate.Pair, from model.Offset,
 ) model.Maybe[model.Instant] {

@@ -7,37 +7,39 @@ import (
 
 // These constants decide which reads the collector may defer, and which pairs are sampled between polls.
 const (
-	// nearPolls is how many polls ahead a deletion counts as near. Such a deletion could precede the next deferred read.
+	// nearPolls is how many polls ahead a deletion counts as near. A near deletion makes the exporter read the offsets
+	// that it affects more often.
 	nearPolls = 3
-	// settingsPolls is the number of polls within which a changed topic config is noticed where no group lags.
+	// settingsPolls is the number of polls within which a topic config change must be noticed, even if no group lags.
 	settingsPolls = 2
-	// minDeferPolls is the longest retention check interval, in polls, at which deferring reads saves nothing.
+	// minDeferPolls is a threshold on the broker's retention check interval, in polls. Reads of log start offsets and
+	// sizes are deferred only if the interval is longer, because deferring saves nothing otherwise.
 	minDeferPolls = 2
 	// maxProbes is the number of partitions per broker whose log start offset is read at every poll, to learn when the
 	// broker runs its retention checks.
 	maxProbes = 8
-	// sizeReads is the least number of times that a log's size is read in the time left until its first loss. The bytes
-	// that arrive between two reads then move a forecast by 0.5 %.
+	// sizeReads is the minimum number of times that a log's size is read in the time left until a group could lose
+	// records. The bytes that arrive between two reads then shift the forecast by about 1/200 of that time.
 	sizeReads = 200
-	// silentPolls is the number of polls without a response after which a follower's last log start offset is ignored.
-	// It is also how long a group without members may go without a commit before a new group can replace it.
+	// silentPolls is a timeout, in polls, with two uses. A follower whose broker has not responded for this long has its
+	// log start offset ignored. A group without members that has been inactive for this long counts as stopped.
 	silentPolls = 3
 
-	// maxSampledPairs limits the pairs whose offsets are read between polls, and with them the size of the requests.
+	// maxSampledPairs limits how many committed offsets are read between polls, which keeps those requests small.
 	maxSampledPairs = 1000
 	// maxSampledGroups limits the groups whose offsets are read between polls. Brokers before Kafka 3.0 need one
 	// OffsetFetch request per group.
 	maxSampledGroups = 100
-	// minSampledUsed is the share of retention that a lag must take up before a near deletion gets its pair sampled.
-	// With a very short retention, a deletion is always near, even for healthy groups.
+	// minSampledUsed is the share of retention that a group's lag must take up for its offset to be read between polls
+	// when a deletion is near. Without it, a very short retention would make every healthy group qualify.
 	minSampledUsed = 0.5
 )
 
-// backgroundPolls is the number of polls whose deferred timestamp lookups are sent together, which saves requests.
+// backgroundPolls is how many polls' worth of low-priority timestamp lookups are sent together, which saves requests.
 const backgroundPolls = 10
 
-// The offsets of an external source that cannot be read become stale, like any other reading, once both of these
-// periods have passed since the last read.
+// If offsets that are stored outside Kafka cannot be read, the last ones read count as stale once both of these periods
+// have passed.
 const (
 	unreadablePolls = 3
 	minUnreadable   = model.Millis(10_000)
@@ -50,26 +52,26 @@ const (
 	maxSavedAge = model.Millis(7 * retention.Day)
 	// maxLossRecordAge is how long a loss record is kept after its last update. It leaves time for a backfill.
 	maxLossRecordAge = model.Millis(30 * retention.Day)
-	// remainderDeletedFor is how long a pair with StatusRemainder reports that unread offsets were deleted. It is long
-	// enough for a warning to fire.
+	// remainderDeletedFor is how long it is reported that retention deleted the last few unread offsets of an idle log,
+	// which were probably transaction markers (StatusRemainder). It is long enough for a warning to fire.
 	remainderDeletedFor = model.Millis(3_600_000)
-	// expiryHorizon is how near the expiry of a committed offset must be for the pair to store it. Leaving out later
-	// expiries saves memory on most pairs.
+	// expiryHorizon limits which expiry times of committed offsets are remembered between polls: only those at most this
+	// far ahead. Leaving out the later ones saves memory for most offsets.
 	expiryHorizon = model.Millis(retention.Day)
-	// maxRecent is the number of scored forecasts that Audit.Recent covers.
+	// maxRecent is the number of latest forecasts whose accuracy Audit.Recent sums up.
 	maxRecent = 1000
 
-	// deletedTopicAge is how long the pairs of a deleted topic are kept in case the topic is re-created. A loss through
-	// re-creation is reported for the same time.
+	// deletedTopicAge is how long the groups' state on a deleted topic is kept in case the topic is re-created. A loss
+	// through re-creation is reported for equally long.
 	deletedTopicAge = model.Millis(retention.Day)
-	// maxDeletedPairs limits the number of pairs of deleted topics that are kept.
+	// maxDeletedPairs limits the number of group-partition states that are kept for deleted topics.
 	maxDeletedPairs = 1000
-	// deletedTopicPolls is the number of polls after a topic's deletion during which its pairs are kept even beyond
-	// maxDeletedPairs. Most re-creations happen in that time.
+	// deletedTopicPolls is the number of polls after a topic's deletion during which the groups' state on it is kept even
+	// if that exceeds maxDeletedPairs. Most re-creations happen in that time.
 	deletedTopicPolls = 10
-	// removedEarlierPolls separates the offsets that were deleted with their topic from those removed before. An offset
-	// that disappeared more than this many polls before its topic was removed separately. The margin is needed because
-	// the collector may take four polls longer to accept the deletion of a topic.
+	// removedEarlierPolls is the most polls by which a committed offset may disappear before its topic and still count as
+	// deleted with the topic. The margin is needed because the collector may notice a topic's deletion four polls later
+	// than the missing offset.
 	removedEarlierPolls = 6
 )
 
@@ -78,20 +80,19 @@ const (
 	// commitLagAge is the age that unread records may reach between two commits of a healthy consumer. It is the
 	// default of max.poll.interval.ms.
 	commitLagAge = model.Millis(5 * 60_000)
-	// commitLagRatio is the share of retention that the lag of a healthy consumer may take up between two commits. It
-	// is stricter than commitLagAge where retention is short.
+	// commitLagRatio is the share of retention that the lag of a healthy consumer may take up between two commits.
 	commitLagRatio = 0.1
 	// fallsBehindRatio is the share of the produce rate below which a consumer counts as falling behind. It leaves room
 	// for noise in a rate that is measured from a few commits.
 	fallsBehindRatio = 0.9
-	// minTombstonePolls is the shortest delete.retention.ms, in polls, that forecasts use. It takes that many polls to
-	// show that a group keeps up.
+	// minTombstonePolls is a lower limit, in polls, on the delete.retention.ms that forecasts assume. It takes that many
+	// polls to see that a group keeps up, so a shorter value would make a healthy group look at risk.
 	minTombstonePolls = 5
-	// currentRatePolls is the window, in polls, over which the present produce rate is measured. It is short, but spans
-	// more than one batch.
+	// currentRatePolls is the window, in polls, over which the present produce rate is measured. It is short, but long
+	// enough that a single producer batch does not decide the rate.
 	currentRatePolls = 4
 )
 
-// maxTurnUnits is the longest time for which a group is assumed to read one partition before it moves to the next. The
-// unit is consumer.WaitUnit, which makes it 15 minutes by default.
+// maxTurnUnits is the longest time for which a group is assumed to read one partition before it moves to the next. It
+// is a multiple of consumer.WaitUnit, which is usually the poll interval, and comes to 15 minutes by default.
 const maxTurnUnits = 30

@@ -10,14 +10,14 @@ import (
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
-// turns holds the pairs of groups that read their backlog one partition at a time, as consumers often do. By itself,
-// each such partition would look stalled between its turns and too fast during them. The map is rebuilt at each poll.
+// turns has an entry for each partition of a group that works off its lag one partition at a time. Seen alone, such a
+// partition would look stalled between its turns and too fast during them. The map is rebuilt at each poll.
 //
-// The value is the pair's mean consumption rate in offsets per millisecond. It is unknown for a pair that is being read
-// and has no rate over its own turns yet. Such a pair is forecast from its recent commits, like any other.
+// The value is the group's mean consumption rate on the partition, in offsets per millisecond. It is unknown if the
+// partition is being read and no rate across its turns is known yet; the forecast then uses the recent commits.
 type turns map[*pairstate.Pair]model.Maybe[float64]
 
-// backlog is a pair whose group does not keep up with the partition, together with its lag.
+// backlog describes a partition on which a group does not keep up: the group's state there, the log and the lag.
 type backlog struct {
 	pair *pairstate.Pair
 	log  *history.Log
@@ -27,9 +27,11 @@ type backlog struct {
 // activeAt returns when the pair last advanced or had no lag.
 func (b backlog) activeAt() model.Instant { return b.pair.Consumer().State().ActiveAt }
 
-// backlogOf returns the backlog of a pair that has observed the poll. behind is true if the pair has unread records and
-// does not keep up, unless it was rewound, is below the log start, or probably has only transaction markers left.
+// backlogOf returns a group's lag on a partition, as of the last poll. behind is true if the group has unread records
+// and does not keep up. It is false if the group was rewound, is below the log start, or probably has only transaction
+// markers left to read (a remainder).
 func backlogOf(pair *pairstate.Pair, log *history.Log) (b backlog, behind bool) {
+	// SlowestOffset is the committed offset, or the lowest one if several consumers overwrite each other's commits.
 	b = backlog{pair: pair, log: log, lag: log.End() - pair.SlowestOffset(log)}
 	observed := pair.Consumer().State()
 	if b.lag <= 0 || !pair.HasOffset() || observed.KeepsUp {
@@ -38,10 +40,11 @@ func backlogOf(pair *pairstate.Pair, log *history.Log) (b backlog, behind bool) 
 	return b, !observed.Rewound && !pair.Losses().BelowLogStart() && !pair.Remainder().CoversAllUnread()
 }
 
-// observe checks whether one group reads its backlogs on one topic in turns, which means that some are paused while
-// another is being read. If so, it stores a mean rate for each pair that takes turns. It may reorder the backlogs in
-// all. polled is when the poll began.
+// observe checks whether a group reads its lagging partitions of one topic in turns, which means that some are paused
+// while another is being read. If so, it stores a mean consumption rate for each partition that takes turns. It may
+// reorder all. polled is when the poll began.
 func (ts turns) observe(all []backlog, polled model.Instant) {
+	// waitUnit is the time unit in which pauses are judged. It is usually the poll interval.
 	var waitUnit model.Millis
 	for _, b := range all {
 		waitUnit = max(waitUnit, consumer.WaitUnit(b.log, polled))
@@ -57,9 +60,10 @@ func (ts turns) observe(all []backlog, polled model.Instant) {
 	}
 }
 
-// setRates stores the mean consumption rate of each pair that one group reads in turns. A pair's rate from one of its own
-// turns to the next is preferred, because the members of a group differ in speed. Otherwise the pair gets a share of the
-// group's total rate, in proportion to its lag. waitUnit is the largest consumer.WaitUnit of the group's logs.
+// setRates stores the mean consumption rate of each partition that one group reads in turns. A partition's own rate
+// from the start of one turn to the next (RunRate) is preferred, because the members of a group differ in speed.
+// Otherwise the partition gets a share of the group's total rate, in proportion to its lag. waitUnit, usually the poll
+// interval, is the time unit in which pauses are judged.
 func (ts turns) setRates(rotating []backlog, waitUnit model.Millis) {
 	var totalRate float64
 	var totalLag model.Offset
@@ -76,16 +80,17 @@ func (ts turns) setRates(rotating []backlog, waitUnit model.Millis) {
 			ts[b.pair] = model.Known(ownRate)
 			continue
 		}
-		// A pair that is being read gets no rate here, and is forecast from its recent commits.
+		// Only a partition that waits for its turn gets a share. One that is being read is forecast from its recent
+		// commits.
 		waiting := tracker.Paused(waitUnit) || !tracker.State().Advancing
 		share := totalRate * float64(b.lag) / float64(totalLag)
 		ts[b.pair] = model.MaybeOf(share, waiting)
 	}
 }
 
-// inRotation returns the backlogs that the group still reads in turns. It sorts all by when each was last read, the most
-// recent first, and cuts the list at the first gap that is longer than one turn. A partition that stays paused while the
-// others move therefore soon drops out.
+// inRotation returns the lagging partitions that a group still reads in turns. It sorts all by when each was last read,
+// the most recent first, and cuts the list at the first gap that is longer than the longest turn. A partition that
+// stays paused while the others move therefore soon drops out. waitUnit is usually the poll interval.
 func inRotation(all []backlog, waitUnit model.Millis) []backlog {
 	slices.SortFunc(all, func(a, b backlog) int { return cmp.Compare(b.activeAt(), a.activeAt()) })
 	n := 1
@@ -95,8 +100,9 @@ func inRotation(all []backlog, waitUnit model.Millis) []backlog {
 	return all[:n]
 }
 
-// trend returns a steady trend from offset from, at the mean rate of a pair that is read in turns. ok is false if the
-// pair has no such rate, or has waited for its turn for longer than the time that is left until its records are due.
+// trend returns a constant-rate trend from offset from, for a partition that its group reads in turns with others. due
+// is when that offset becomes deletable. ok is false if the partition has no mean rate, or if it has already waited
+// longer for its turn than the time left until due, so that its turn may come too late.
 func (ts turns) trend(pair *pairstate.Pair, from model.Offset, now, due model.Instant) (_ consumer.Trend, ok bool) {
 	rate, hasRate := ts[pair].Get()
 	waited := now.Sub(pair.Consumer().State().ActiveAt)

@@ -9,9 +9,9 @@ import (
 // This file finds where a group should begin to read a partition on which it has no committed offset. That case is
 // common, because many clients commit only on partitions from which they have read a record.
 
-// assumeOffsets gives each required group an assumed offset, from which it should begin to read, on the partitions
-// where it has no committed offset, if it has offsets elsewhere on the topic. It then counts the losses from all
-// assumed offsets. An assumed offset stays until the group commits there, or neither has nor had offsets on the topic.
+// assumeOffsets handles the groups that must read a topic but have committed offsets on only some of its partitions. On
+// each other partition it assumes an offset from which the group should begin to read. It then counts the records that
+// were deleted from the assumed offsets on.
 func (p *Predictor) assumeOffsets() {
 	for _, gt := range p.partlyCommitted {
 		g := p.groups.Get(gt.group)
@@ -29,8 +29,9 @@ func usesConsumerOffsets(g *model.Group) bool {
 	return g.Kind != model.KindShare && g.Kind != model.KindExternal
 }
 
-// assumeOffsetsOn gives a group an assumed offset on each partition of a topic where it has no position yet, unless a
-// sibling group reads that partition.
+// assumeOffsetsOn sets the offset from which a group should begin to read, on each partition of a topic where the group
+// has no position yet. It skips partitions that a sibling reads, which is another instance of the same service with its
+// own group ID.
 func (p *Predictor) assumeOffsetsOn(gt groupTopic, g *model.Group) {
 	for _, part := range p.partitions.Topic(gt.topic) {
 		key, log := gt.pairKey(part), part.state.Log()
@@ -42,7 +43,7 @@ func (p *Predictor) assumeOffsetsOn(gt groupTopic, g *model.Group) {
 			continue
 		}
 		if pair.Offset().Deleted {
-			// By deleting the offset, an operator has given up the records that are in the log.
+			// An operator deleted the committed offset, which counts as giving up the existing records. Start at the log end.
 			pair.Assume(&part.state, log.End())
 		} else {
 			pair.Assume(&part.state, p.firstOffsetToRead(g, part))
@@ -81,9 +82,10 @@ func logEndAt(log *history.Log, t model.Maybe[model.Instant]) (_ model.Offset, k
 	return model.Offset(log.HighWatermarks().At(at)), true
 }
 
-// observeAssumed records what the pairs with an assumed offset have lost. It forgets an assumed offset if the group no
-// longer uses the topic, the topic was re-created, or a sibling group reads the partition. The pair is then dropped too,
-// unless it has had a loss.
+// observeAssumed counts losses on the partitions where a group has no commit, only an assumed offset from which it
+// should begin to read. It forgets that offset if the group no longer uses the topic, the topic was re-created, or
+// another instance of the same service (a sibling) reads the partition. The group's state on the partition is then
+// dropped too, unless it has had a loss.
 func (p *Predictor) observeAssumed() {
 	usesTopic := map[groupTopic]bool{} // This map caches the results of hasOrHadOffsets.
 	forgotten := map[*pairstate.Pair]bool{}
@@ -135,8 +137,9 @@ func (p *Predictor) hasOrHadOffset(gt groupTopic, partition int32) bool {
 	return pair != nil && pair.Expired() && !p.groups.Deleted(gt.group)
 }
 
-// measureUncommitted fills in what a required group stands to lose on a partition where it has no offset. position is
-// where the group should begin to read.
+// measureUncommitted fills in the lag and the deletion times for a group that must read a partition but has no
+// committed offset there. position is where the group should begin to read. Stopped is the estimated time at which
+// retention deletes that offset, Floor a lower bound on that time, and Rule the limit that deletes it.
 func (fc *forecaster) measureUncommitted(f *Forecast, pair *pairstate.Pair, position model.Offset) {
 	from := max(position, fc.log.Start())
 	fc.measure(f, from)

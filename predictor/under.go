@@ -8,9 +8,10 @@ import (
 	"kafka-retention-exporter/predictor/internal/lookup"
 )
 
-// ReportUnder forecasts one topic as if it had the given retention.ms and retention.bytes, where -1 means no limit.
-// The call changes no later forecast. The result is not packed, and has only At, Pairs and Partitions. Until the next
-// Observe, all results for a topic list the same pairs in the same order.
+// ReportUnder forecasts one topic as if it had the given retention.ms and retention.bytes, where -1 means no limit. The
+// call changes no later forecast. The result has only the fields At, Pairs and Partitions, even with
+// Config.PackReports. Until the next Observe, all results for a topic list the same groups and partitions in the same
+// order.
 func (p *Predictor) ReportUnder(topic string, retentionMs model.Millis, retentionBytes model.Bytes, now model.Instant) *Report {
 	r := &Report{At: now, Partitions: map[model.PartitionKey]Outlook{}}
 	if p.snapshot == nil {
@@ -38,13 +39,15 @@ func (p *Predictor) reportPartitionUnder(r *Report, part *partition, retentionMs
 		defer log.Configure(actual)
 	}
 	fc := p.forecaster.reset(part, r.At)
+	// Timestamps were looked up only as precisely as the actual limits need, so accept that precision.
 	fc.minTolerance = lookup.CoarseTolerance(actual)
 	for i := p.index.firstEntry[part.rank]; i >= 0; i = p.index.entries[i].next {
 		e := &p.index.entries[i]
 		var f Forecast
 		fc.forecast(&f, e)
 		if e.pair != nil {
-			// Only the effect on f is wanted. The pair must not hold an urgency from hypothetical settings.
+			// This sets f.Incomplete and f.MinUrgency. The result is discarded, so that an urgency from hypothetical settings
+			// is not stored for later reports.
 			f.holdUrgency(e.pair, p.snapshot.Started, r.At)
 		}
 		e.addTopicFields(&f)

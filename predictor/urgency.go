@@ -8,7 +8,8 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// Urgency rates a pair by retention alone and by the default thresholds. A smaller value is more urgent.
+// Urgency rates how soon retention deletes a group's unread records on a partition, by the default thresholds. A
+// smaller value is more urgent.
 //
 // Urgency is a released API that is kept for compatibility, so its rules do not change. Package verdict decides alerts
 // without it, and also considers the expiry of offsets and the operator's settings.
@@ -17,11 +18,12 @@ type Urgency int
 // These are the urgencies of a pair, with the most urgent first.
 const (
 	UrgencyLost     Urgency = iota + 1 // Records were lost, which warrants a page.
-	UrgencyCritical                    // A loss is forecast within the page horizon.
-	UrgencyWarning                     // A loss may come within the warning horizon, or Forecast.Used is high.
-	UrgencyLater                       // A loss is forecast, but beyond the warning horizon.
-	UrgencyUnknown                     // The pair has no usable forecast.
-	UrgencySafe                        // No loss is forecast.
+	UrgencyCritical                    // A loss is forecast soon enough to page someone (threshold.PageHorizon).
+	// A loss may come within threshold.WarnHorizon, or the lag is over half the retention.
+	UrgencyWarning
+	UrgencyLater   // A loss is forecast, but too far ahead for a warning.
+	UrgencyUnknown // The pair has no usable forecast.
+	UrgencySafe    // No loss is forecast.
 )
 
 var urgencyLabels = [...]string{
@@ -29,13 +31,13 @@ var urgencyLabels = [...]string{
 	UrgencyLater: "later", UrgencyUnknown: "unknown", UrgencySafe: "safe",
 }
 
-// String returns the value of the JSON field.
+// String returns the urgency's name as it appears in JSON.
 func (u Urgency) String() string { return label(urgencyLabels[:], int(u)) }
 
-// Urgencies lists every urgency, the highest first.
+// Urgencies lists every urgency, the most urgent first.
 func Urgencies() []Urgency { return enumerate[Urgency](len(urgencyLabels)) }
 
-// Assessment rates a pair by the default thresholds.
+// Assessment says when a group loses records on a partition, and how urgent that is by the default thresholds.
 type Assessment struct {
 	Urgency Urgency
 	// Deadline is when unread offsets will be or were deleted. It is model.Forever if no loss is forecast.
@@ -44,16 +46,18 @@ type Assessment struct {
 	Deleted bool
 	// IfStopped is set if the consumption rate is unknown and Deadline assumes that the group reads nothing.
 	IfStopped bool
-	// SizeUnknown is set if the group lags and retention.bytes may delete its records before Deadline.
+	// SizeUnknown is set if the group lags and the log's size is unknown, so that retention.bytes may delete its records
+	// earlier than Deadline says.
 	SizeUnknown bool
 }
 
-// Assess rates the pair at now. It reads only the forecast's exported fields, so if a caller clears stale values from
-// the forecast, the assessment reflects that.
+// Assess returns when the group loses records and how urgent that is at now. It reads only the forecast's exported
+// fields, so if a caller clears stale values from the forecast, the assessment reflects that.
 func (f *Forecast) Assess(now model.Instant) Assessment {
 	expected := f.Status.Expected()
 	if f.Unsubscribed && expected {
-		// A forecast that was built outside this package may lack a Status. Assess it as a group that left the topic.
+		// No member subscribes to the topic, yet Status says that the group reads it, as in a Forecast that a caller built
+		// without a Status. Assess it as a group that has left the topic.
 		left := *f
 		left.Status = StatusLeft
 		left.Unconsumed = f.unconsumed()
@@ -61,6 +65,7 @@ func (f *Forecast) Assess(now model.Instant) Assessment {
 		return left.Assess(now)
 	}
 	a := Assessment{Deadline: f.Loss, Deleted: f.State == model.Known(Lost)}
+	// f.Loss is the loss time at the group's consumption rate, and f.Stopped is the loss time if it reads nothing more.
 	rateUnknown := !f.Loss.IsKnown() && f.Stopped.IsKnown()
 	switch {
 	case !expected:
@@ -72,6 +77,7 @@ func (f *Forecast) Assess(now model.Instant) Assessment {
 		a.Deadline = f.Stopped
 		a.IfStopped = true
 	}
+	// TimeOnly means that retention.bytes is set but was ignored, because the log's size is unknown.
 	if expected && f.Basis.Has(TimeOnly) {
 		a.SizeUnknown = f.State != model.Known(CaughtUp) && !f.barelyBehind(now)
 	}
@@ -93,7 +99,8 @@ func (f *Forecast) urgency(a Assessment, now model.Instant) Urgency {
 	}
 
 	deadline, known := a.Deadline.Get()
-	// dueWithin reports whether the time to the deadline is at most longest, and at most Inputs.Lifetime / divisor.
+	// dueWithin reports whether the deadline is within a horizon: longest, or the time for which retention keeps a record
+	// divided by divisor, whichever is shorter.
 	dueWithin := func(longest time.Duration, divisor model.Millis) bool {
 		horizon := model.MillisOf(longest)
 		if lifetime, limited := f.Inputs.Lifetime.Get(); limited {
@@ -102,6 +109,7 @@ func (f *Forecast) urgency(a Assessment, now model.Instant) Urgency {
 		return known && deadline <= now.Add(horizon)
 	}
 	mayBeMarker := f.Lag.Or(0) == 1 // A single unread offset may be a transaction marker.
+	// IfStopped means that the deadline is only a worst case, which assumes that the group reads nothing more.
 	canPage := expected && !a.IfStopped && !mayBeMarker
 	batchOnSchedule := f.State == model.Known(Batch) && deadline == model.Forever
 	usesMuchRetention := expected && !batchOnSchedule && f.Used.Or(0) > threshold.WarnUsed
@@ -120,13 +128,15 @@ func (f *Forecast) urgency(a Assessment, now model.Instant) Urgency {
 	return UrgencySafe
 }
 
-// barelyBehind reports whether the lag is no more than a healthy consumer has between two commits.
+// barelyBehind reports whether the lag is no more than a healthy consumer has between two commits. f.Used is the share
+// of retention that the lag takes up, and f.NextStamp dates the next unread record.
 func (f *Forecast) barelyBehind(now model.Instant) bool {
 	return f.Used.Or(1) < commitLagRatio && now.Sub(f.NextStamp.Or(now)) <= commitLagAge
 }
 
-// Missing returns why a pair that may have unread records has no forecast, like WhyNoForecast. Unlike that method, it
-// returns false for a pair that would raise no warning by the default thresholds even if its group had stopped.
+// Missing returns why there is no forecast for a group that may have unread records, like WhyNoForecast. In addition,
+// it returns false if only the consumption rate is unknown (a.IfStopped) and even a stopped group would be less urgent
+// than a warning. A larger Urgency is less urgent.
 func (f *Forecast) Missing(now model.Instant) (reason Reason, ok bool) {
 	a := f.Assess(now)
 	if a.IfStopped && a.Urgency > UrgencyWarning && !f.assumesStaleSourceStopped() {
@@ -135,9 +145,10 @@ func (f *Forecast) Missing(now model.Instant) (reason Reason, ok bool) {
 	return f.WhyNoForecast(a)
 }
 
-// WhyNoForecast returns why a pair that may have unread records has no forecast. a is the pair's assessment, whose
-// Urgency is not read. ok is false if the pair has a forecast or needs none, and for an expired offset, which is reported
-// through ExpiredUnread instead. A forecast from stale external offsets is only a worst case, so it counts as missing.
+// WhyNoForecast returns why there is no forecast for a group that may have unread records. a is the assessment of f;
+// its Urgency is ignored. ok is false if there is a forecast, if none is needed, or if the committed offset has
+// expired, which ExpiredUnread reports. A forecast from stale offsets stored outside Kafka is only a worst case, so it
+// counts as missing.
 func (f *Forecast) WhyNoForecast(a Assessment) (reason Reason, ok bool) {
 	if f.assumesStaleSourceStopped() {
 		return Stale, true
@@ -149,17 +160,19 @@ func (f *Forecast) WhyNoForecast(a Assessment) (reason Reason, ok bool) {
 	}
 	emptyLog := f.Inputs.End.IsKnown() && f.Inputs.End == f.Inputs.LogStart
 	mayHaveUnread := !emptyLog && f.Lag.Or(1) > 0
+	// SingleOffsetGap means that one unread offset was deleted. It may have been a record, so it counts even without lag.
 	return reason, reason == SingleOffsetGap || mayHaveUnread
 }
 
-// assumesStaleSourceStopped reports whether the pair's external offsets are stale, so that the forecast assumes that the
-// consumer stopped at the last known offset.
+// assumesStaleSourceStopped reports whether the group's offsets are stored outside Kafka and are stale, so that the
+// forecast assumes that the consumer stopped at the last known offset.
 func (f *Forecast) assumesStaleSourceStopped() bool {
 	return f.StaleAge.IsKnown() && f.Status.Expected() && f.State == model.Known(Stalled)
 }
 
-// UnreadableGroups returns the sorted names of the UnknownGroups that may have unread records. A group that commits
-// nothing is not among them: it has no offset to lose.
+// UnreadableGroups returns the sorted names of the groups whose partitions cannot be determined, and that may have
+// unread records. It leaves out groups that commit nothing, because they have no position that retention could
+// overtake.
 func (r *Report) UnreadableGroups() (names []string) {
 	for name, reason := range r.UnknownGroups {
 		if reason != NoCommit {
