@@ -199,7 +199,7 @@ func compactIncident(used string) expected {
 		e.addCompact(g.name, g.owner, "LossPredicted", g.highest, twoHours+`Its unread records will be deleted by retention.ms \(1d\)`+fix)
 	}
 	e.addCompact("lost", "", "HalfUsed", "warning", ".*\n.*Its lag has used over "+used+fix)
-	e.addCompact("lost", "", "RecordsLost", "critical", ".*\n.*4 offsets were deleted before it read them.*--to-earliest --dry-run # .*")
+	e.addCompact("lost", "", "RecordsLost", "critical", ".*\n.*4 offsets were deleted before it read them.*\n1\\. kafka-configs.sh .*\n2\\. .*--to-earliest --dry-run # .*")
 	return e
 }
 
