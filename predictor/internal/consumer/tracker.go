@@ -232,7 +232,9 @@ func (t *Tracker) observeOffset(r Reading, poll, waitUnit, stallTimeout model.Mi
 	}
 	// The time of missed polls does not count as a pause, unless the consumer was stalled before them and still is.
 	stillStalled := t.stalled && r.Offset == t.offsets.last
-	if t.missedPolls && !stillStalled {
+	// The exporter's own downtime counts for an offset that has never moved, so a restart does not delay its page.
+	unmovedAcrossRestart := t.restored && t.unmoved
+	if t.missedPolls && !stillStalled && !unmovedAcrossRestart {
 		missed := max(0, r.At.Sub(t.seenAt)-poll)
 		t.activeAt = t.activeAt.Add(missed)
 	}
