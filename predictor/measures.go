@@ -71,6 +71,7 @@ func (fc *forecaster) measure(f *Forecast, from model.Offset) {
 	f.InputsAt = model.Known(min(offsetAt, startAt, endAt))
 	f.Lag = log.Unread(from)
 	f.Used = model.Known(0.0)
+	// FailoverExposed counts the unread offsets that the in-sync replica with the highest log start has already deleted.
 	startAfterFailover := min(fc.failoverStart.Or(0), log.End())
 	f.FailoverExposed = model.MaybeOf(max(0, startAfterFailover-from), fc.failoverStart.IsKnown())
 	// Nominal marks a broker that is not Apache Kafka, whose segments are unknown.

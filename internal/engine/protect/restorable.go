@@ -34,6 +34,7 @@ func (s *step) willRestore(r *reader) bool {
 		return false
 	}
 	_, saved := s.in.saved.of(r.group, r.topic)
+	// The map has an entry for every checked group, allowed or not. whyNotRestored reports a denial.
 	_, aclsChecked := s.acls.denied[r.key()]
 	if !saved || !aclsChecked {
 		return false

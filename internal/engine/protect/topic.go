@@ -86,8 +86,8 @@ func (t *topic) deriveLimits() {
 	}
 }
 
-// endRecordOfDeletedTopic marks the raised retention in a deleted topic's Record as ended: each limit's latest setting,
-// Next, becomes the original. The Record keeps its limits, in case the brokers were wrong and the topic still exists.
+// endRecordOfDeletedTopic marks the raised retention in a deleted topic's Record as ended, by setting each limit back
+// to its original. The Record keeps its limits, in case the brokers were wrong and the topic still exists.
 func (t *topic) endRecordOfDeletedTopic() {
 	r := &t.record
 	if r.extended() {

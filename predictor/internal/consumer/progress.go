@@ -85,6 +85,6 @@ func (t *Tracker) RewoundSince(at model.Instant) bool {
 	if t.rewoundAt != 0 && t.rewoundAt >= at {
 		return true
 	}
-	// The offset history starts over at a rewind, so it still shows a rewind after rewoundAt has been cleared.
+	// rewoundAt is set only until the consumer has settled. After that, the offset history tells: it begins at the rewind.
 	return t.offsets.rewound && t.offsets.begin >= at
 }

@@ -110,8 +110,8 @@ func (v *intervals) edge(at, bound model.Instant, rule retention.Rule, sign edge
 
 // cautiousEarliest returns the earliest likely time of the deletion at deadline d, for deciding when to alert. That is
 // the early edge of the prediction interval. Under retention.ms, until forecast errors have been measured, the result
-// is moved earlier to allow for an error of a fixed share of the time left. That move stops at d.Lo, the earliest
-// likely deadline.
+// is moved earlier to allow for an error of a fixed share of the time left. That move stops at d.Lo, the lower
+// bound of when the segment becomes due.
 func (v *intervals) cautiousEarliest(d deadline.Deadline) model.Instant {
 	at := v.schedule.CheckAfter(d.At)
 	edge := v.edge(at, d.Lo, d.Rule, earlyEdge)

@@ -43,7 +43,7 @@ func (p *Poll) awaitsTimestamp(offset model.Offset) bool {
 func (q *Pair) Observe(poll *Poll) (losses []Loss) {
 	poll.Commit = poll.Group.LastRead(poll.Commit)
 	log := poll.Partition.Log()
-	// An alternation tracks several consumers that overwrite each other's commits.
+	// An alternation tracks several consumers that overwrite each other's commits. rare reads q.uncommon, which may be nil.
 	if q.rare().alternation.ended(poll.Snapshot.At, log.Poll()) {
 		q.uncommon.alternation = nil
 	}
@@ -53,8 +53,8 @@ func (q *Pair) Observe(poll *Poll) (losses []Loss) {
 	// Group.Earlier holds the commits that were found in __consumer_offsets.
 	q.consumer.Seed(poll.Group.Earlier[poll.Key], poll.Snapshot.Started, log.Poll())
 
-	// These two calls detect a reset, after an expired offset or after a deletion. They compare the new offset with the
-	// previous one, so they must run before the pair stores the new one.
+	// countReturn counts the offsets that a reset jumped over after the committed offset had expired, and countGaps those
+	// after a deletion. Both compare the new offset with the previous one, so they run before the pair stores the new one.
 	jumpedOver := q.countReturn(poll)
 	if jumpedOver == nil {
 		jumpedOver = q.countGaps(poll.Group, q.resets.observe(q, poll))

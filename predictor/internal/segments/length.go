@@ -36,9 +36,9 @@ func (l *learnedLength) get() (model.Offset, bool) {
 	return model.Offset(math.Round(l.offsets)), true
 }
 
-// update learns from a deletion by retention that has moved the log start offset to start, a true segment base. l may
-// be nil, and the result stays nil while the topic config explains the deletions. r predicts bases from the estimate
-// as it was before the deletion.
+// update learns the number of offsets in a segment from a deletion by retention that has moved the log start offset to
+// start, a true segment base. l may be nil, and the result stays nil while the topic config explains the deletions. r
+// predicts segment bases from what was known before the deletion.
 func (l *learnedLength) update(r roller, start model.Offset) *learnedLength {
 	if r.bases.fromFiles || r.log.Settings().Tiered {
 		return l
@@ -54,6 +54,7 @@ func (l *learnedLength) update(r roller, start model.Offset) *learnedLength {
 		// not show which is better, and their mean errors stay unchanged.
 		decisive := !hasConfigError || math.Abs(ownError-configError) >= minErrorGap
 		if hasOwnError && decisive {
+			// Both errors are running means. configError has one more sample, from the deletion that created l.
 			l.ownError += (ownError - l.ownError) / float64(l.samples)
 			if hasConfigError {
 				l.configError += (configError - l.configError) / float64(min(l.samples+1, maxLengthSamples))

@@ -100,8 +100,8 @@ func (f *Forecast) TimeErrors(left, lifetime model.Millis) (early, late float64)
 	if beyondTried || i == 0 {
 		return early, late
 	}
-	// share lies between two shares of retention.bytes for which errors were measured. The errors are interpolated
-	// between the two, by the logarithm of the share.
+	// share is the bytes that are still to be written, as a share of retention.bytes. Errors were measured only at
+	// trialShares, so they are interpolated between the two nearest, by the logarithm of the share.
 	weight := math.Log(share/trialShares[i-1]) / math.Log(trialShares[i]/trialShares[i-1])
 	early = float64(errors.early[i-1])*(1-weight) + early*weight
 	late = float64(errors.late[i-1])*(1-weight) + late*weight
