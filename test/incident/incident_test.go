@@ -157,10 +157,18 @@ func wantSkipped(t *testing.T, m *monitor, from, to offsets, readableUntil time.
 	for p := range from {
 		skipped += to[p] - from[p]
 	}
-	page := m.await(pager, "a page about skipped records", saying("It has either read or skipped"))
-	reported, err := strconv.ParseInt(strings.ReplaceAll(page.find(t, `It has either read or skipped ([\d,]+) records`), ",", ""), 10, 64)
-	harness.Must(t, err)
-	if reported < skipped*99/100 || reported > skipped*102/100 {
+	// The group may commit one partition before the other, and a page in between counts only that one.
+	var reported int64
+	page := m.await(pager, fmt.Sprintf("a page about %d skipped records", skipped), func(n notification) bool {
+		if !saying("It has either read or skipped")(n) {
+			return false
+		}
+		var err error
+		reported, err = strconv.ParseInt(strings.ReplaceAll(n.find(t, `It has either read or skipped ([\d,]+) records`), ",", ""), 10, 64)
+		harness.Must(t, err)
+		return reported >= skipped*99/100
+	})
+	if reported > skipped*102/100 {
 		t.Errorf("the page reports %d skipped records, and the consumer missed %d", reported, skipped)
 	}
 	// Prometheus sends an alert's text again only once a minute, so the time left may be that old.
