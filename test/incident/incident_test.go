@@ -226,7 +226,7 @@ func offsetsExpire(in *incident) {
 
 	c := in.consume(group, latest(), l)
 	page = wantSkipped(t, m, stoppedAt, c.awaitRecords(l), readableUntil)
-	page.wantSaying(t, "offsets had expired")
+	page.wantSaying(t, "offsets had reached their expiry")
 	l.awaitRead(group)
 	c.stop()
 	if recorded := m.query(`sum(kafka_retention_group_skipped_records_total) >= 6000`); len(recorded) == 0 {
