@@ -115,7 +115,7 @@ func (d *disks) updateRates(t *topic) {
 
 // nextRate returns a partition's highest sustained produce rate, updated with one more reading of a replica. The peak
 // rises to the log's mean rate, or to the rate in the present measuring period, if either is higher. A period lasts as
-// long as the default lead time (how long before a possible loss protect acts), which LeadTime returns for 0.
+// long as the default lead time (how long before a possible loss protect acts), which Lead returns for 0.
 func (d *disks) nextRate(rate sustainedRate, r replica) sustainedRate {
 	rate.peak = max(rate.peak, d.meanRate(r))
 	partition := d.in.Snapshot.Partitions[r.PartitionKey]
@@ -125,7 +125,7 @@ func (d *disks) nextRate(rate sustainedRate, r replica) sustainedRate {
 		return rate
 	}
 	outlook, _ := d.in.Report.Outlook(r.PartitionKey)
-	period := d.in.LeadTime(forecastWithLifetime(outlook.Lifetime), 0)
+	period := d.in.Lead(forecastWithLifetime(outlook.Lifetime), 0)
 	elapsed := d.in.Now.Sub(rate.periodStart)
 	if rate.periodStart != 0 {
 		// The new offsets are converted to bytes by the log's mean size per offset.

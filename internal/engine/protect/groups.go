@@ -66,7 +66,7 @@ func (t *topic) assessGroups() {
 	if !t.extended {
 		return
 	}
-	*safety = t.in.JudgeLowering(t.name, afterRestore)
+	*safety = t.in.Judge(t.name, afterRestore)
 	t.updateGroups(record)
 	for _, g := range record.Groups {
 		switch {
@@ -136,7 +136,7 @@ func (t *topic) groupRecovered(pairs []predictor.Forecast) bool {
 		// takes up.
 		expiredAtLogEnd := f.ExpiredUnread == model.Known[model.Offset](0)
 		isBehind := !expiredAtLogEnd && f.Used.Or(1) >= recoveredBelowShare // An unknown share counts as behind.
-		if isBehind || !t.in.HasFreshOffsets(f) {
+		if isBehind || !t.in.Fresh(f) {
 			return false
 		}
 	}

@@ -51,9 +51,9 @@ func (t *topic) addFirstWithinLead(candidates ...need) {
 // leadTime returns how long before a forecast's earliest possible loss the retention should be raised. A raise lasts
 // for max_duration, so the rule's lead is cut to half of that. The other half is left for the time after that loss.
 func (t *topic) leadTime(f *predictor.Forecast, rule *policy.Rule) model.Millis {
-	wanted := t.in.LeadTime(f, rule.Lead)
+	wanted := t.in.Lead(f, rule.Lead)
 	shortened := min(wanted, rule.MaxDuration/2)
-	return t.in.LeadTime(f, shortened) // LeadTime lengthens shortened again if it is less than a few poll intervals.
+	return t.in.Lead(f, shortened) // Lead lengthens shortened again if it is less than a few poll intervals.
 }
 
 // addNeed notes in t.needs that a group needs a higher retention, if it matches a rule and could lose records within
@@ -84,7 +84,7 @@ func (t *topic) addNeed(firstIndex int, pairs []predictor.Forecast) {
 		switch {
 		case !hasEarliestLoss && underPresent.State == model.Known(predictor.Lost):
 			continue // The group's offset is below the log start, and the next deletion has no estimate yet.
-		case !hasEarliestLoss && t.in.Starting && t.in.HasFreshOffsets(underOriginal):
+		case !hasEarliestLoss && t.in.Starting && t.in.Fresh(underOriginal):
 			continue // A new process needs a few polls before it can forecast the earliest loss.
 		case !hasEarliestLoss:
 			// Stopped is the estimated loss time if the group stopped reading now. It is not a lower bound.
@@ -94,7 +94,7 @@ func (t *topic) addNeed(firstIndex int, pairs []predictor.Forecast) {
 			continue
 		case !t.extended && earliestLoss <= t.in.Now.Add(lead) && t.firstRaiseCanWait(index, lead, rule):
 			continue
-		case !t.in.HasFreshOffsets(underOriginal):
+		case !t.in.Fresh(underOriginal):
 			n = &toReport
 		}
 		n.pairIndexes = append(n.pairIndexes, index)
@@ -155,7 +155,7 @@ func (t *topic) addNeedOfWholeLog(group string) {
 	t.addFirstWithinLead(n)
 }
 
-// forecastWithLifetime returns a placeholder forecast to pass to LeadTime, which reads only Inputs.Lifetime: how long
+// forecastWithLifetime returns a placeholder forecast to pass to Lead, which reads only Inputs.Lifetime: how long
 // the partition keeps a record.
 func forecastWithLifetime(lifetime model.Maybe[model.Millis]) *predictor.Forecast {
 	return &predictor.Forecast{Inputs: predictor.Inputs{Lifetime: lifetime}}

@@ -109,7 +109,7 @@ func (r *reader) addForecast(p *rollback.Poll, f *predictor.Forecast) {
 	r.expectedToRead = r.expectedToRead || !verdict.StatusOf(f).Retired()
 	r.atRisk = r.atRisk || mayNeedRaise(f)
 	r.seenReading = r.seenReading || f.SeenReading
-	r.fresh = r.fresh && p.HasFreshOffsets(f)
+	r.fresh = r.fresh && p.Fresh(f)
 }
 
 // positionOf returns the position in a forecast. ok is false if it has no committed, expired or assumed offset.

@@ -160,7 +160,7 @@ func (p Problem) Routing(settings alertconfig.Settings) (severity alertconfig.Se
 		return severity, ""
 	}
 	match := settings.For(p.Group, p.Topic)
-	return severity.AtMost(match.MaxSeverity), match.Owner
+	return severity.AtMost(match.Highest), match.Owner
 }
 
 // ProblemReason is the kind of a Problem. Its values appear as a label on the alert KafkaRetentionProtectFailing.

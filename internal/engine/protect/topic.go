@@ -113,7 +113,7 @@ func (t *topic) hasOurValue(key topicconfig.Key) bool {
 // the same pairs of group and partition in the same order, so an index into one report is valid in the others.
 func (t *topic) reportUnder(limits topicconfig.Limits) *predictor.Report {
 	if t.reports[limits] == nil {
-		t.reports[limits] = t.in.ReportUnder(t.name, limits)
+		t.reports[limits] = t.in.Under(t.name, limits)
 	}
 	return t.reports[limits]
 }

@@ -47,9 +47,9 @@ type Requirements struct {
 	Skips []predictor.LossRecord
 }
 
-// ReportUnder forecasts a topic as if it had the given retention limits. It returns an empty report if the predictor
+// Under forecasts a topic as if it had the given retention limits. It returns an empty report if the predictor
 // cannot forecast under other limits.
-func (p *Poll) ReportUnder(topic string, limits topicconfig.Limits) *predictor.Report {
+func (p *Poll) Under(topic string, limits topicconfig.Limits) *predictor.Report {
 	r := p.Predictor.ReportUnder(topic, limits.Age, limits.Size, p.Report.At)
 	if r == nil {
 		return &predictor.Report{At: p.Report.At}
@@ -61,9 +61,9 @@ func (p *Poll) ReportUnder(topic string, limits topicconfig.Limits) *predictor.R
 	return r
 }
 
-// HasFreshOffsets reports whether all offsets that the forecast depends on were read in this poll, and not in an
+// Fresh reports whether all offsets that the forecast depends on were read in this poll, and not in an
 // earlier one.
-func (p *Poll) HasFreshOffsets(f *predictor.Forecast) bool {
+func (p *Poll) Fresh(f *predictor.Forecast) bool {
 	if f.ExpiredUnread.IsKnown() {
 		// The committed offset has expired. This poll must have read the log end offset, and confirmed that the group
 		// still has no committed offset: either it fetched the group's offsets, or the group is gone.
@@ -85,9 +85,9 @@ const (
 	minLeadPolls = 5                           // Every lead time is at least this many poll intervals.
 )
 
-// LeadTime returns the lead time for a forecast: how long before its earliest possible loss the group counts as close
+// Lead returns the lead time for a forecast: how long before its earliest possible loss the group counts as close
 // to that loss. configured is the operator's value, or 0 for the default. The result is never below ShortestLead.
-func (p *Poll) LeadTime(f *predictor.Forecast, configured model.Millis) model.Millis {
+func (p *Poll) Lead(f *predictor.Forecast, configured model.Millis) model.Millis {
 	lead := configured
 	if lead == 0 {
 		retention := f.Inputs.Lifetime.Or(model.UnlimitedAge)

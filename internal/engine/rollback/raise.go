@@ -66,14 +66,14 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 		return raise.withUnknownSafety("its config cannot be read")
 	}
 	plan := r.plan(topic, ranges, brokerDefaults)
-	lower := in.ReportUnder(r.Topic, plan.limits)
-	safety := in.JudgeLowering(r.Topic, lower)
-	// JudgeLowering above finds only imminent losses. A rollback must not bring back an alert either, so also work out
+	lower := in.Under(r.Topic, plan.limits)
+	safety := in.Judge(r.Topic, lower)
+	// Judge above finds only imminent losses. A rollback must not bring back an alert either, so also work out
 	// the alerts that the groups would have under the old retention.
 	r.oldVerdicts = r.oldJudge.Evaluate(verdict.Input{
 		Snapshot: in.Snapshot, Report: lower, Settings: in.Readers.Settings, Protected: in.Readers.Protected,
 	})
-	alerting := r.groupsWhere((*verdict.Verdict).HasRetentionAlert)
+	alerting := r.groupsWhere((*verdict.Verdict).RetentionAlerts)
 	atRisk := slices.Concat(safety.Losing, alerting)
 	r.noteBehind(lower, in.Readers, atRisk)
 	if len(atRisk) > 0 {

@@ -11,7 +11,7 @@ import (
 
 // Safety describes what lower retention limits would do to the groups of a topic. All its lists are sorted.
 type Safety struct {
-	// Losing lists the groups that could lose records at once, or within the safety margin that [Poll.LeadTime]
+	// Losing lists the groups that could lose records at once, or within the safety margin that [Poll.Lead]
 	// returns.
 	Losing []string
 	// Unknown lists the reasons why a loss cannot be ruled out, such as "the lag of group billing is unknown".
@@ -39,11 +39,11 @@ func (s Safety) WhyUnsafe() string {
 	return human.Escape(human.List(s.Unknown, namesShown))
 }
 
-// JudgeLowering decides whether a topic's retention can be lowered without a loss. lower holds the topic's forecasts
-// under the lower limits. JudgeLowering ignores the groups that need not read the topic, as the alerts do. It goes by
+// Judge decides whether a topic's retention can be lowered without a loss. lower holds the topic's forecasts
+// under the lower limits. Judge ignores the groups that need not read the topic, as the alerts do. It goes by
 // the earliest possible deletion, so neither a group's consumption rate nor the alert thresholds can make a rollback
 // safe.
-func (p *Poll) JudgeLowering(topic string, lower *predictor.Report) Safety {
+func (p *Poll) Judge(topic string, lower *predictor.Report) Safety {
 	// A loss cannot be ruled out if groups may be missing from the snapshot, because another exporter watches them or
 	// because the brokers did not list them.
 	s := Safety{Unknown: slices.Concat(advice.LeftToOthers(p.Snapshot, topic), advice.Unlisted(p.Snapshot))}
@@ -87,13 +87,13 @@ func (p *Poll) judgePair(s *Safety, lower *predictor.Report, f *predictor.Foreca
 	case !verdict.Reads(f):
 	case f.ExpiredUnread.Or(0) > 0:
 		s.Unknown = append(s.Unknown, "the offsets of group "+group+" have expired")
-	case !p.HasFreshOffsets(f):
+	case !p.Fresh(f):
 		s.Unknown = append(s.Unknown, "the lag of group "+group+" is unknown")
 	// A group is safe if its lag is known to be less than half of the lower retention.
 	case !UsedHalfOfRetention(f).Or(true):
 	case !earliestLossKnown:
 		s.Unknown = append(s.Unknown, "group "+group+" has no forecast")
-	case earliestLoss <= lower.At.Add(p.LeadTime(f, 0)):
+	case earliestLoss <= lower.At.Add(p.Lead(f, 0)):
 		s.Losing = append(s.Losing, group)
 	}
 }

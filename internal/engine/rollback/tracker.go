@@ -167,7 +167,7 @@ func (r *record) isReported() bool {
 func (t *Tracker) addAtRisk(in *Input) {
 	for i := range in.Verdicts {
 		v := &in.Verdicts[i]
-		if !v.HasRetentionAlert() {
+		if !v.RetentionAlerts() {
 			continue
 		}
 		if r := t.findOrAdd(v.Topic, in.Snapshot.Topics[v.Topic], in.Interval); r != nil {

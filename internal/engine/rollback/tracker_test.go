@@ -110,7 +110,7 @@ func TestALoweredValueIsNoRollbackTarget(t *testing.T) {
 			c.setAge(minute)
 			c.run(hour)
 			c.stopped["billing"] = c.end()
-			if c.run(10 * minute); !c.verdicts[0].HasRetentionAlert() {
+			if c.run(10 * minute); !c.verdicts[0].RetentionAlerts() {
 				t.Fatalf("the verdict is %+v", c.verdicts[0])
 			}
 			if c.setAge(next); next == 10*hour {

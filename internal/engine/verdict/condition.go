@@ -139,7 +139,7 @@ func (s *subject) addConditions(f *predictor.Forecast) {
 	// used is the lag as a share of the retention. This group's own threshold for it is looked up later, so the lowest
 	// threshold of any group serves as a first filter.
 	used := usedByLag(f)
-	mayWarn := used > usedMargin*s.settings.LowestUsedThreshold()
+	mayWarn := used > usedMargin*s.settings.LowestUsed()
 	if mayWarn && mayHaveLag(f) && !OnSchedule(f) {
 		s.add(condition{id: alertID{name: HalfUsed}, risk: RetentionUsed, deadline: s.lossTime(f, assessment), pair: f, used: used})
 	}

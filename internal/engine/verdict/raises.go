@@ -171,7 +171,7 @@ func (r *retentionRaises) collectNeeds() {
 	r.needs = map[string]topicNeed{}
 	r.suggested = map[string]raise{}
 	r.statedDisk = map[topicLimits]model.Bytes{}
-	lowestThreshold := r.settings.LowestUsedThreshold()
+	lowestThreshold := r.settings.LowestUsed()
 	for _, f := range r.report.All() {
 		need, seen := r.needs[f.Key.Topic]
 		if !seen {

@@ -5,9 +5,9 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// HasRetentionAlert reports whether a group that is expected to read has a warning or page that a higher retention
+// RetentionAlerts reports whether a group that is expected to read has a warning or page that a higher retention
 // would postpone.
-func (v *Verdict) HasRetentionAlert() bool {
+func (v *Verdict) RetentionAlerts() bool {
 	for i := range v.Alerts {
 		if a := &v.Alerts[i]; a.concernsRetention() && a.Severity.Rank() >= alertconfig.Warning.Rank() {
 			return true

@@ -24,7 +24,7 @@ func TestRetentionAlerts(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := newCluster(t)
 			tc.prepare(c)
-			if v := c.after(0); v.HasRetentionAlert() != tc.want {
+			if v := c.after(0); v.RetentionAlerts() != tc.want {
 				t.Errorf("want %t for %+v", tc.want, v)
 			}
 		})

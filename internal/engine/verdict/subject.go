@@ -126,7 +126,7 @@ func (s *subject) raiseAlerts() {
 
 	for _, id := range ids {
 		if a, raised := s.alert(id); raised {
-			a.Severity = a.state.Severity.AtMost(s.alertSettings.MaxSeverity)
+			a.Severity = a.state.Severity.AtMost(s.alertSettings.Highest)
 			s.raised = append(s.raised, a)
 		}
 	}

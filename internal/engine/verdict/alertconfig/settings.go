@@ -41,8 +41,8 @@ func (e *entry) matches(group, topic string) bool {
 // Match is what the settings say about one group and topic.
 type Match struct {
 	Thresholds
-	MaxSeverity Severity // MaxSeverity is the highest severity that an alert can have, or empty for no limit.
-	Owner       string
+	Highest Severity // Highest is the highest severity that an alert can have, or empty for no limit.
+	Owner   string
 }
 
 // NewSettings validates and compiles the settings. Errors begin with the name of the setting.
@@ -68,9 +68,9 @@ func NewSettings(t Thresholds, overrides []Override) (Settings, error) {
 // Thresholds returns the thresholds that apply without an override.
 func (s Settings) Thresholds() Thresholds { return cmp.Or(s.thresholds, Default()) }
 
-// LowestUsedThreshold returns the lowest threshold, over all groups, for the warning that a lag takes up too large a
+// LowestUsed returns the lowest threshold, over all groups, for the warning that a lag takes up too large a
 // share of the retention.
-func (s Settings) LowestUsedThreshold() float64 { return cmp.Or(s.lowestUsed, Default().Used) }
+func (s Settings) LowestUsed() float64 { return cmp.Or(s.lowestUsed, Default().Used) }
 
 // Required returns whether the group must read the topic, by the first matching entry that sets "required"; set is
 // false if no entry does. If exemptOnlyByName is set, "required: false" counts only in an entry whose pattern spells
@@ -97,7 +97,7 @@ func (s Settings) For(group, topic string) Match {
 		if e.SetsOnlyRequired() || !e.matches(group, topic) {
 			continue
 		}
-		match := Match{Thresholds: s.thresholds.With(e.Override), MaxSeverity: e.Severity, Owner: e.Owner}
+		match := Match{Thresholds: s.thresholds.With(e.Override), Highest: e.Severity, Owner: e.Owner}
 		if e.owner != nil {
 			// A template that fails leaves the owner empty, so the alert takes Alertmanager's default route.
 			match.Owner, _ = expandOwner(e.owner, group, topic)
