@@ -62,7 +62,7 @@ func ordinaryDay(t *testing.T, p programs) {
 	ended[problem{group: losing}] = resumed
 	leave := d.losses.join(losing, latest(), 0)
 	d.expect(pager, resumed, 3*time.Minute, losing, "It has either read or skipped", "turns into a warning")
-	slowWarning := d.expect(chat, d.began, 14*time.Minute, slow, "records written each second")
+	slowWarning := d.expect(chat, d.began, 14*time.Minute, slow, "written each second")
 	stalledPage := d.expect(pager, d.began, 20*time.Minute, stalled, "It has stalled", "Time left: 2h")
 
 	raise := func(group, topic string, n notification) {

@@ -104,9 +104,18 @@ func (r rates) clause() string {
 		read, written = roundRate(r.Read, 3), roundRate(r.Written, 3)
 	}
 	if r.Read < r.Written {
-		return fmt.Sprintf("reads %s of the %s records written each second.", read, written)
+		return fmt.Sprintf("reads %s of the %s %s written each second.", read, written, singularIfOne(written, "record", "records"))
 	}
-	return fmt.Sprintf("reads %s records each second while %s are written, and has a backlog.", read, written)
+	return fmt.Sprintf("reads %s %s each second while %s %s written, and has a backlog.",
+		read, singularIfOne(read, "record", "records"), written, singularIfOne(written, "is", "are"))
+}
+
+// singularIfOne returns the form of a word that agrees with a formatted number.
+func singularIfOne(number, singular, plural string) string {
+	if number == "1" {
+		return singular
+	}
+	return plural
 }
 
 // roundRate formats a rate with that many significant digits, at most four decimals, and no exponent.
