@@ -240,8 +240,9 @@ func (fc *forecaster) predict(f *Forecast, g *model.Group, pair *pairstate.Pair,
 func (fc *forecaster) describeStaleBelowStart(f *Forecast, g *model.Group, next model.Offset) {
 	f.State = model.Known(Stalled)
 	f.StaleAge = fc.offsetsAge(g)
-	f.Used = model.Known(max(1, f.Used.Or(0)))
+	f.Used = model.Known(max(1, f.Used.Or(0))) // The lag takes up at least the whole retention.
 	f.setLossTimes(fc.now)
+	// Floor promises that no unread record is deleted before it. That may have happened already, so it is unknown.
 	f.Floor = model.Maybe[model.Instant]{}
 	// Count the deleted offsets too. Otherwise the lag could be 1, which may be a transaction marker and might not page.
 	f.Lag = model.Known(fc.log.End() - next)

@@ -57,9 +57,11 @@ type lookupStatus struct {
 	atRisk bool
 }
 
-// startPoll empties the queue for a new poll, and refills the two allowances for low-priority timestamp lookups:
-// mappingSlots, the number of lagging logs that may make them without waiting, and deferredBudget, which all other logs
-// share. background is Config.BackgroundLookups. The caller must then pass each partition to plan.
+// startPoll empties the queue for a new poll. The caller must then pass each partition to plan.
+//
+// It also renews the limits on low-priority timestamp lookups, from background (Config.BackgroundLookups). That many
+// logs on which a group lags may make all their lookups in this poll. The other logs share that many lookups per poll,
+// on average, and leave the rest for later polls.
 func (q *lookupQueue) startPoll(all []*partition, now model.Instant, background int) {
 	clear(q.order)
 	q.order = q.order[:0]

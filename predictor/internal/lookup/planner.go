@@ -221,9 +221,7 @@ func followsDeletion(l *history.Log, a model.TimeAnswer) bool {
 	return ok && before.Stamp >= a.At && !l.Settings().Policy.Compacts()
 }
 
-// targets yields the offsets whose timestamps a forecast needs: each committed offset, the last offset of its segment,
-// and the last offset of the log. Without groups it yields the end of the oldest segment, which is deleted next, and
-// the last offset of the log.
+// targets returns an iterator over the offsets whose timestamps a forecast needs. yieldTargets lists them.
 func (p *Planner) targets(l *history.Log, b *segments.Bases, committed []model.Offset) iter.Seq[target] {
 	return func(yield func(target) bool) { p.yieldTargets(yield, l, b, committed) }
 }
@@ -251,6 +249,8 @@ func (p *Planner) yieldTargets(yield func(target) bool, l *history.Log, b *segme
 			return
 		}
 	}
+	// The segment ends above are estimates. These are the last offsets that are certainly in the same segments, so their
+	// timestamps give a safe bound on how long each committed offset is kept.
 	for _, o := range p.segmentEnds {
 		if !yield(target{o, tolerance, segmentEnd}) {
 			return

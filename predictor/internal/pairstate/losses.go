@@ -209,6 +209,8 @@ func (q *Pair) lostBeforeFirstSeen(poll *Poll) []Loss {
 // countDeletedLog counts and returns the offsets [from, end), which were unread at the last poll before their topic was
 // deleted. If the group has probably read them since, they are returned but not counted.
 func (q *Pair) countDeletedLog(from, end model.Offset, now model.Instant) []Loss {
+	// A group whose commits kept reaching the log end has probably finished. That is not presumed of a Kafka share
+	// group, for which q.share is set.
 	probablyRead := q.consumer.ReadsToEnd() && q.share == nil
 	if end > from && probablyRead {
 		return []Loss{{Topic: q.topic, At: now, From: from, To: end, TopicDeleted: true}}

@@ -52,7 +52,8 @@ func (b *Bases) ExactFirstBase() (base model.Offset, ok bool) {
 }
 
 // Complete reports whether the bases cover the whole log, so that the last base begins the active segment. An estimate
-// stops at MaxBases bases, so one of that length may be cut short.
+// stops at MaxBases bases, so one of that length may be cut short. Bases never count as complete for a compacted topic
+// or a broker other than Apache Kafka, because segment.ms and segment.bytes do not decide where their segments begin.
 func (b *Bases) Complete(l *history.Log) bool {
 	return (b.fromFiles || len(b.offsets) < MaxBases) && followsRollRules(l.Settings())
 }
