@@ -65,11 +65,32 @@ func scoreAlerts(t *testing.T, board *score.Board, p *stack.Prometheus, records 
 		t.Fatal(err)
 	}
 	board.Add(run, func(set score.Set) score.Alarms { return alarms(fired, set) })
+	logPageLeads(t, run, fired)
 	paged := func(alert string) []string {
 		return slices.Sorted(maps.Keys(alarms(fired, score.Set{Alerts: []string{alert}})))
 	}
 	if have, want := paged(score.CompactPrefix+"RecordsLost"), paged("KafkaRetentionRecordsLost"); !slices.Equal(have, want) {
 		t.Errorf("the compact rules report losses of %q, the others of %q", have, want)
+	}
+}
+
+// logPageLeads logs how long before each pair's first loss each paging alert began. The board has only totals, so this
+// shows which pair a rule set missed.
+func logPageLeads(t *testing.T, run score.Run, fired []stack.Series) {
+	t.Helper()
+	for _, fate := range run.Fates {
+		if len(fate.Losses) == 0 {
+			continue
+		}
+		var leads []string
+		for _, s := range fired {
+			ofPair := pairName(s.Labels["consumergroup"], s.Labels["topic"]) == fate.Pair
+			lead := fate.Losses[0].Sub(s.Points[0].At)
+			if ofPair && s.Labels["severity"] == "critical" && lead > 0 {
+				leads = append(leads, fmt.Sprintf("%s %.1f s", s.Labels["alertname"], lead.Seconds()))
+			}
+		}
+		t.Logf("pages before the loss of %s: %s", fate.Pair, strings.Join(leads, ", "))
 	}
 }
 
