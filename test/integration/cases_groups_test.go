@@ -42,6 +42,7 @@ func member(ctx context.Context, c *kafkatest.Cluster, group string, opts ...kgo
 		c.Must(ctx.Err())
 	}
 	c.Must(commitAs(ctx, cl, group, topicID(ctx, c, group), 3))
+	awaitCommitted(ctx, c, group, group)
 	return cl
 }
 
@@ -71,6 +72,13 @@ func committed(ctx context.Context, c *kafkatest.Cluster, group, topic string) b
 	return ok && o.At >= 0
 }
 
+// awaitCommitted waits until a new commit can be fetched. The client may not know a new topic's ID yet.
+func awaitCommitted(ctx context.Context, c *kafkatest.Cluster, group, topic string) {
+	for !committed(ctx, c, group, topic) {
+		time.Sleep(100 * time.Millisecond)
+	}
+}
+
 // polledWatch returns a Watch that has polled once.
 func polledWatch(ctx context.Context, t *testing.T, c *kafkatest.Cluster) *watch.Watch {
 	w := newWatch(t, c)
@@ -78,12 +86,10 @@ func polledWatch(ctx context.Context, t *testing.T, c *kafkatest.Cluster) *watch
 	return w
 }
 
-// awaitOffsetExpiry returns when the offset was first seen missing, and the last predicted expiry.
+// awaitOffsetExpiry returns when the offset was first seen missing, and the last predicted expiry. The offset may be
+// missing at once, so the caller must have seen it before.
 func awaitOffsetExpiry(ctx context.Context, t *testing.T, c *kafkatest.Cluster, w *watch.Watch, group, topic string) (seen time.Time, predicted model.Maybe[model.Instant]) {
 	t.Helper()
-	for !committed(ctx, c, group, topic) && ctx.Err() == nil { // the client may not know a new topic's ID yet
-		time.Sleep(100 * time.Millisecond)
-	}
 	for ctx.Err() == nil {
 		if !committed(ctx, c, group, topic) {
 			return time.Now(), predicted
@@ -153,6 +159,7 @@ func unsubscribed(t *testing.T, c *kafkatest.Cluster) {
 	w := polledWatch(ctx, t, c)
 	commit := time.Now().Truncate(time.Millisecond)
 	c.Must(commitAs(ctx, cl, "partly", topicID(ctx, c, "dropped"), 0))
+	awaitCommitted(ctx, c, "partly", "dropped")
 	seen, predicted := awaitOffsetExpiry(ctx, t, c, w, "partly", "dropped")
 	expiredAfter(t, seen, commit.Add(expiry), predicted)
 	if !predicted.IsKnown() {
@@ -169,6 +176,7 @@ func onlyCommits(t *testing.T, c *kafkatest.Cluster) {
 	c.Must(c.CreateTopic(ctx, kafkatest.Topic{Name: "simple"}))
 	commit := time.Now().Truncate(time.Millisecond)
 	c.Must(c.Commit(ctx, "simple", "simple", 0, 0))
+	awaitCommitted(ctx, c, "simple", "simple")
 	reader := c.Client(kgo.ConsumeTopics("simple"))
 	go func() {
 		for ctx.Err() == nil && !reader.PollFetches(ctx).IsClientClosed() {
