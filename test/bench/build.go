@@ -9,7 +9,8 @@ import (
 	"strings"
 )
 
-const releaseCommit = "f55f81c"
+// releaseCommit is the latest release.
+const releaseCommit = "40f5f17"
 
 // version is a built exporter and the directory of the rule files that ship with it.
 type version struct{ binary, alerts string }
