@@ -95,7 +95,7 @@ func TestFailedTrialKeepsItsFiguresAndTheNextRuns(t *testing.T) {
 		{"kafka", func(_ context.Context, _ workspace, r *results) error {
 			r.Cluster.Day = today()
 			r.Cluster.Release.Calm = phaseCost{Polls: 2, CPUMs: 400, BrokerMs: 200, PeakMB: 100}
-			r.Cluster.Summary.Calm = phaseCost{Polls: 1, CPUMs: 180, BrokerMs: 100, PeakMB: 60}
+			r.Cluster.Summary.Calm = phaseCost{Polls: 1, CPUMs: 240, BrokerMs: 100, PeakMB: 60}
 			return failure
 		}},
 		{"idle", func(_ context.Context, _ workspace, r *results) error {
@@ -108,14 +108,14 @@ func TestFailedTrialKeepsItsFiguresAndTheNextRuns(t *testing.T) {
 		t.Errorf("error %v", err)
 	}
 	want := `| Exporter peak memory, calm | 100 MB | 60 MB | 0.600 | 1.05 | met |
-| Exporter CPU per poll and scrape, calm | 200 ms | 180 ms | 0.900 | 0.85 | missed |
+| Exporter CPU per poll and scrape, calm | 200 ms | 240 ms | 1.200 | 1.1 | missed |
 | Broker CPU per poll, calm | 100 ms | 100 ms | 1.000 | 1.1 | met |
 | Exporter peak memory, 65,000 idle groups | 1,600 MB | 400 MB | 0.250 | 1.05 | met |
 `
 	if !strings.Contains(out.String(), want) {
 		t.Errorf("printed:\n%s\nwant:\n%s", &out, want)
 	}
-	if kept, err := os.ReadFile("kept/results.json"); err != nil || !strings.Contains(string(kept), `"CPUMs": 180`) {
+	if kept, err := os.ReadFile("kept/results.json"); err != nil || !strings.Contains(string(kept), `"CPUMs": 240`) {
 		t.Errorf("kept %s, %v", kept, err)
 	}
 	if published, err := readResults(); err != nil || published.Cluster.Day != "" || published.Idle.Summary.PeakMB != 400 {

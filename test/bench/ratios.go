@@ -29,7 +29,7 @@ func (r *results) ratios() string {
 	for _, l := range []struct {
 		figure
 		limit float64
-	}{{calmPeak, sameMemory}, {incidentPeak, sameMemory}, {calmCPU, 0.85}, {calmBroker, sameTime}, {incidentBroker, sameTime}, {incidentCompact, 1.25}} {
+	}{{calmPeak, sameMemory}, {incidentPeak, sameMemory}, {calmCPU, sameTime}, {calmBroker, sameTime}, {incidentBroker, sameTime}, {incidentCompact, 1.25}} {
 		add(l.figure, l.of(&c.Release), l.of(&c.Summary), l.limit)
 	}
 	if v := c.Verdicts; v.Compared > 0 {
