@@ -111,10 +111,8 @@ func (f *Forecast) presentLookahead(l *history.Log) model.Millis {
 		return 0
 	}
 	lasted := f.until.Sub(f.present.Since)
-	written := model.Saturate[int64](f.present.PerMs * float64(lasted))
-	expected, ok := f.timeByHistory(l, written, history.PriorByteRate(l, f.until))
-	if ok && float64(expected) <= fasterFactor*float64(lasted) {
-		return 0 // The present rate is not clearly faster than the history predicts.
+	if !f.fasterThanHistory(l, lasted) && !f.fasterUntilDailyBurst(l, lasted) {
+		return 0
 	}
 	factor := riseLookahead
 	if _, unprecedented := l.AppendedBytes().Surge(); unprecedented {
@@ -123,6 +121,31 @@ func (f *Forecast) presentLookahead(l *history.Log) model.Millis {
 		factor = surgeLookahead
 	}
 	return model.Millis(factor * float64(lasted))
+}
+
+// fasterThanHistory reports whether the present rate is clearly faster than the history predicts for the next span.
+func (f *Forecast) fasterThanHistory(l *history.Log, span model.Millis) bool {
+	written := model.Saturate[int64](f.present.PerMs * float64(span))
+	expected, ok := f.timeByHistory(l, written, history.PriorByteRate(l, f.until))
+	return !ok || float64(expected) > fasterFactor*float64(span)
+}
+
+// fasterUntilDailyBurst reports whether yesterday's traffic predicts a burst within the next span, and the present rate
+// is clearly faster than the traffic before that burst. Over the whole span the burst hides the difference, but a group
+// may lose records before the burst begins.
+func (f *Forecast) fasterUntilDailyBurst(l *history.Log, span model.Millis) bool {
+	if f.bursty || !f.coversDay(f.until) {
+		return false
+	}
+	burstBytes := surgeFactor * f.usual.perMs * float64(f.step)
+	dayAgo := f.until.Add(-day)
+	for ahead := model.Millis(0); ahead < min(span, day-f.step); ahead += f.step {
+		stepEnd := dayAgo.Add(ahead + f.step)
+		if f.bytesWithin(stepEnd, f.step) > burstBytes {
+			return ahead > 0 && f.fasterThanHistory(l, ahead)
+		}
+	}
+	return false
 }
 
 // updateUsual averages the bytes appended since the previous size read into the usual rate. A surge is left out until
