@@ -12,12 +12,14 @@
 //	topic NAME [KEY=VALUE...]     creates or changes a topic: partitions, rate (records a second on each partition,
 //	                              1 by default), retention.ms (7d), retention.bytes, segment.ms (7d), segment.bytes (1GiB),
 //	                              delete.retention.ms (which makes it compacted), delay (the age of a timestamp on
-//	                              arrival) and quiet (the partition that gets no records). A record has 500 bytes
+//	                              arrival), ahead (how fast the producer's clock is) and quiet (the partition that gets
+//	                              no records). A record has 500 bytes
 //	recreate TOPIC                deletes a topic and creates it again
 //	offsets.retention DURATION    sets offsets.retention.minutes (7d)
 //	group NAME TOPIC [OPTION...]  adds a consumer that keeps up. With latest, that is its auto.offset.reset; with assign,
 //	                              it does not join its group; with lazy, it commits only where it has read a record; with
 //	                              kip848, its offsets expire one by one; with only=N, it reads just that partition;
+//	                              with noepoch, its commits have no leader epoch;
 //	                              with members=N, that many members share the partitions (by default each has its own)
 //	external GROUP spark|file     makes it store its offsets in a Spark checkpoint, or in a file that becomes stale
 //	produce TOPIC PARTITION N     appends N records
@@ -49,6 +51,6 @@
 // are gone and "+" the new ones. Lines with "Kafka:" are what truly happened in the cluster.
 // Whatever the file expects, a story fails if a floor is late.
 //
-// TestRandomSurges writes its own stories, and judges them by what the consumer missed. It prints a failing one as a
-// story file. SEED=123 go test -run RandomSurges ./test/stories repeats one.
+// TestRandomSurges and TestRandomRestarts write their own stories, and judge them by what the consumers missed. They
+// print a failing one as a story file. SEED=123 go test -run RandomSurges ./test/stories repeats one.
 package stories

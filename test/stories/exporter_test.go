@@ -36,8 +36,8 @@ type exporter struct {
 	stateFile bytes.Buffer
 	gaps      sim.Gaps
 	sources   []*source
-	// polled, if set, is called with the result of each poll.
-	polled func(*engine.Result)
+	// polled are called with the result of each poll.
+	polled []func(*engine.Result)
 
 	startsLater bool
 	starts      int
@@ -124,8 +124,8 @@ func (e *exporter) poll() {
 	}
 	result := e.engine.Step(context.Background(), in)
 	e.out.addResult(result)
-	if e.polled != nil {
-		e.polled(result)
+	for _, notify := range e.polled {
+		notify(result)
 	}
 	if result.Report != nil && len(result.Report.Sample) > 0 {
 		interval, running := model.SampleInterval(e.cluster.Poll), e.engine

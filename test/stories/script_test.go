@@ -29,7 +29,9 @@ type story struct {
 	out      *transcript
 	// batches counts the commands that have replaced a consumer's schedule.
 	batches map[*sim.Consumer]int
-	ended   bool
+	// isOver, if set, says after each command whether the rest of the story can be left out.
+	isOver func() bool
+	ended  bool
 }
 
 func newStory() *story {
@@ -58,6 +60,9 @@ func (s *story) play(text string) (string, error) {
 				return "", fmt.Errorf("line %d: %w", i+1, err)
 			}
 			comments = nil
+		}
+		if s.isOver != nil && s.isOver() {
+			return "", s.out.err
 		}
 	}
 	if !s.ended {
@@ -151,6 +156,9 @@ func (s *story) topic(args []string) (err error) {
 			t.SegmentBytes = model.Bytes(size)
 		case "delay":
 			t.Delay, err = duration(value)
+		case "ahead":
+			t.Delay, err = duration(value)
+			t.Delay = -t.Delay
 		case "delete.retention.ms":
 			t.DeleteRetention, err = duration(value)
 		case "quiet":
@@ -202,6 +210,7 @@ func (s *story) group(args []string) error {
 	c := s.AddConsumer(args[0], t)
 	c.Latest, c.Assigns = slices.Contains(args[2:], "latest"), slices.Contains(args[2:], "assign")
 	c.Lazy, c.ByCommit = slices.Contains(args[2:], "lazy"), slices.Contains(args[2:], "kip848")
+	c.NoEpoch = slices.Contains(args[2:], "noepoch")
 	for _, option := range args[2:] {
 		if count, given := strings.CutPrefix(option, "members="); given {
 			var err error

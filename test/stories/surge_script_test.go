@@ -2,11 +2,8 @@ package stories
 
 import (
 	"cmp"
-	"fmt"
 	"math"
-	"math/rand/v2"
 	"slices"
-	"strings"
 
 	"kafka-retention-exporter/model"
 	backtest "kafka-retention-exporter/predictor/backtest/sim"
@@ -19,8 +16,7 @@ const usualRate = 10.0
 // surgeScript is a random story in which the traffic of a topic with retention.bytes rises, either until its group
 // loses records or for a short burst.
 type surgeScript struct {
-	random   *rand.Rand
-	commands []timedCommand
+	script
 
 	lifetime model.Millis // how long usualRate takes to write retention.bytes
 	limit    float64      // retention.bytes, in records
@@ -34,14 +30,8 @@ type surgeScript struct {
 	readRate float64      // records a second that the group reads during the surge
 	unread   float64      // records that it has not read when the surge begins, roughly
 	period   model.Millis // between its runs, if it runs on a schedule
-	end      model.Millis
 	// coldStart is when the exporter starts without a state file, or 0 if it does so only at the beginning.
 	coldStart model.Millis
-}
-
-type timedCommand struct {
-	at   model.Millis
-	text string
 }
 
 type rateChange struct {
@@ -56,7 +46,7 @@ type burst struct {
 
 // newSurgeScript draws a story. traces are recorded traffic for its past, and may be empty.
 func newSurgeScript(seed uint64, traces []backtest.Trace) *surgeScript {
-	s := &surgeScript{random: rand.New(rand.NewPCG(seed, 0))}
+	s := &surgeScript{script: newScript(seed)}
 	s.lifetime = s.duration(2*sim.Hour, 5*sim.Day)
 	s.limit = usualRate * seconds(s.lifetime)
 	s.segment = s.limit / s.logBetween(5, 40)
@@ -70,24 +60,8 @@ func newSurgeScript(seed uint64, traces []backtest.Trace) *surgeScript {
 		s.drawShortBurst()
 	}
 	s.drawRestarts()
+	s.addTraffic()
 	return s
-}
-
-func seconds(d model.Millis) float64 { return d.Duration().Seconds() }
-
-func (s *surgeScript) between(low, high float64) float64 { return low + (high-low)*s.random.Float64() }
-
-func (s *surgeScript) logBetween(low, high float64) float64 {
-	return math.Exp(s.between(math.Log(low), math.Log(high)))
-}
-
-// duration draws whole ticks from a log-uniform distribution.
-func (s *surgeScript) duration(low, high model.Millis) model.Millis {
-	return model.Millis(s.logBetween(float64(low), float64(high))) / defaults.Tick * defaults.Tick
-}
-
-func (s *surgeScript) add(at model.Millis, format string, args ...any) {
-	s.commands = append(s.commands, timedCommand{at, fmt.Sprintf(format, args...)})
 }
 
 // drawPast draws the usual traffic, and up to three earlier bursts that each write at most a quarter of the limit.
@@ -212,24 +186,17 @@ func (s *surgeScript) timeToWriteLimit(end model.Millis) model.Millis {
 	return end - at
 }
 
-// text returns the story file.
-func (s *surgeScript) text() string {
-	commands := slices.Clone(s.commands)
+// addTraffic adds the topic, and a command for each change of its rate.
+func (s *surgeScript) addTraffic() {
+	s.describe("topic orders rate=%g retention.bytes=%.0f segment.bytes=%.0f", usualRate, s.limit*sim.RecordBytes, s.segmentBytes())
+	s.describe("group billing orders")
+	s.describe("read billing 100")
 	for at, last := model.Millis(0), usualRate; at < s.end; at += defaults.Tick {
 		if rate := s.rateAt(at); rate != last {
-			commands, last = append(commands, timedCommand{at, fmt.Sprintf("topic orders rate=%.1f", rate)}), rate
+			s.add(at, "topic orders rate=%.1f", rate)
+			last = rate
 		}
 	}
-	commands = append(commands, timedCommand{s.end, "end"})
-	slices.SortStableFunc(commands, func(a, b timedCommand) int { return cmp.Compare(a.at, b.at) })
-
-	var out strings.Builder
-	fmt.Fprintf(&out, "topic orders rate=%g retention.bytes=%.0f segment.bytes=%.0f\n", usualRate, s.limit*sim.RecordBytes, s.segmentBytes())
-	out.WriteString("group billing orders\nread billing 100\n\n")
-	for _, c := range commands {
-		fmt.Fprintf(&out, "%s %s\n", clock(c.at), c.text)
-	}
-	return out.String()
 }
 
 // segmentBytes returns a segment.bytes that holds the largest batch.
@@ -240,6 +207,3 @@ func (s *surgeScript) segmentBytes() float64 {
 	}
 	return max(s.segment, 2*fastest*seconds(defaults.Tick)) * sim.RecordBytes
 }
-
-// clock writes a time as a story does.
-func clock(d model.Millis) string { return d.Duration().String() }

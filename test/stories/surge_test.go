@@ -1,18 +1,11 @@
 package stories
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
-	"strconv"
-	"sync/atomic"
 	"testing"
 
-	"kafka-retention-exporter/internal/engine"
-	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
-	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
 	backtest "kafka-retention-exporter/predictor/backtest/sim"
 	"kafka-retention-exporter/test/internal/sim"
@@ -32,88 +25,46 @@ const tracesFolder = "../../../shared/traces"
 //     the truth plus 10 minutes, and it stays critical unless the group gains.
 //   - A burst that takes under 30 % of the room that a group had left does not page, unless the usual rates would.
 func TestRandomSurges(t *testing.T) {
-	tier.Run(t)
-	first, count := uint64(1), uint64(quickSurges)
 	var traces []backtest.Trace
 	if tier.IsFull() {
 		var err error
 		if traces, err = backtest.Traces(tracesFolder); err != nil {
 			t.Fatal(err)
 		}
-		count = fullSurges
 	}
-	if seed, err := strconv.ParseUint(os.Getenv("SEED"), 10, 64); err == nil {
-		first, count = seed, 1
-	}
-	var losses, bursts atomic.Uint64
-	t.Run("seed", func(t *testing.T) {
-		for seed := first; seed < first+count; seed++ {
-			t.Run(fmt.Sprint(seed), func(t *testing.T) {
-				t.Parallel()
-				run := &surgeRun{surgeScript: newSurgeScript(seed, traces)}
-				story, err := run.play()
-				switch {
-				case err != nil:
-				case run.lasting && run.overtakenBySurge() && !run.surgeLooksUsual():
-					losses.Add(1)
-					err = run.checkPageInTime()
-				case !run.lasting && run.burstIsShort():
-					bursts.Add(1)
-					err = run.checkNoPage()
-				}
-				if err != nil {
-					t.Errorf("seed %d: %v\n%s", seed, err, story)
-				}
-			})
+	judgeSeeds(t, quickSurges, fullSurges, func(seed uint64) judgement {
+		run := &surgeRun{surgeScript: newSurgeScript(seed, traces)}
+		story, err := run.play()
+		switch {
+		case err != nil:
+			return judgement{story: story, err: err}
+		case run.lasting && run.overtakenBySurge() && !run.surgeLooksUsual():
+			return judgement{"losses to a lasting surge", story, run.checkPageInTime()}
+		case !run.lasting && run.burstIsShort():
+			return judgement{"short bursts", story, run.checkNoPage()}
 		}
+		return judgement{}
 	})
-	t.Logf("%d stories: %d losses to a lasting surge and %d short bursts were judged", count, losses.Load(), bursts.Load())
-	if judged := losses.Load() + bursts.Load(); count > 1 && 6*judged < 5*count {
-		t.Errorf("only %d of %d stories fall under a promise", judged, count)
-	}
 }
 
-// surgeRun is what happened in a random story.
+// surgeRun is what happened in a random story. Its polls are those from the beginning of the surge until the loss.
 type surgeRun struct {
 	*surgeScript
-	polls []surgePoll // from the beginning of the surge until the loss
-	// lostAt is when retention first deleted a record that the group had not read, or 0.
-	lostAt model.Millis
+	*history
 	// unreadBefore is the group's backlog when the surge began, and mostUnread the largest during the surge.
 	unreadBefore, mostUnread float64
-}
-
-// surgePoll is a verdict, with the true backlog at its time.
-type surgePoll struct {
-	at       model.Millis
-	critical bool
-	timeLeft model.Maybe[model.Millis]
-	unread   float64
 }
 
 // play runs the story, and returns its text with what the exporter said.
 func (r *surgeRun) play() (string, error) {
 	s := newStory()
-	// The watch falls after the retention check in each tick.
-	s.After(s.Tick/2-s.Elapsed(), func() { s.Every(s.Tick, func() { r.watchConsumer(s) }) })
-	s.exporter.polled = func(result *engine.Result) {
-		if s.Elapsed() < r.surge.from || r.lostAt != 0 || len(result.Verdicts) == 0 {
-			return
-		}
-		v := result.Verdicts[0]
-		deadline, known := v.Deadline.Get()
-		unread, _ := s.Consumers[0].Unread()
-		r.polls = append(r.polls, surgePoll{s.Elapsed(), v.Severity == alertconfig.Critical, model.MaybeOf(deadline.Sub(s.Now), known), float64(unread)})
-	}
+	r.history = s.follow("billing", r.surge.from)
+	s.everyTick(func() { r.measureBacklog(s) })
 	return s.play(r.text())
 }
 
-func (r *surgeRun) watchConsumer(s *story) {
-	consumer := s.Consumers[0]
-	unread, deleted := consumer.Unread()
-	if deleted > 0 || consumer.Missed > 0 {
-		r.lostAt = cmp.Or(r.lostAt, s.Elapsed())
-	}
+func (r *surgeRun) measureBacklog(s *story) {
+	unread, _ := s.Consumers[0].Unread()
 	switch {
 	case s.Elapsed() <= r.surge.from:
 		r.unreadBefore = float64(unread)
@@ -135,11 +86,6 @@ func (r *surgeRun) burstIsShort() bool {
 // It then finds no trace of any other traffic, so the story has no surge for it.
 func (r *surgeRun) surgeLooksUsual() bool {
 	return r.coldStart != 0 && r.coldStart-r.timeToWriteLimit(r.coldStart) >= r.surge.from
-}
-
-// pageThreshold returns the default threshold on a topic with that retention.
-func pageThreshold(retention model.Millis) model.Millis {
-	return min(model.MillisOf(threshold.PageHorizon), retention/threshold.PageDivisor)
 }
 
 // knownRetention returns the topic's usual retention. An exporter without a state file has only the log to go by, which
@@ -199,6 +145,6 @@ func (r *surgeRun) checkNoPage() error {
 }
 
 // usualRatesPage reports whether the usual traffic would fill the group's room within the page threshold.
-func (r *surgeRun) usualRatesPage(p surgePoll) bool {
+func (r *surgeRun) usualRatesPage(p polledVerdict) bool {
 	return p.unread+(r.peakRate()-r.readRate)*seconds(pageThreshold(r.lifetime)) >= r.limit
 }

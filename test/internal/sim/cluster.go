@@ -61,7 +61,7 @@ type Topic struct {
 	Segment model.Millis
 	// SegmentBytes, if positive, replaces Kafka's default segment.bytes.
 	SegmentBytes model.Bytes
-	// Delay is how old a record's timestamp is on arrival.
+	// Delay is how old a record's timestamp is on arrival. It is negative if the producer's clock is fast.
 	Delay model.Millis
 	// DeleteRetention, if positive, is delete.retention.ms of a compacted topic. Nothing is ever compacted.
 	DeleteRetention model.Millis

@@ -174,7 +174,7 @@ func readConsumer(s *model.Snapshot, consumer *Consumer) {
 	for i, offset := range consumer.Offsets {
 		if consumer.HasOffset(i) {
 			commit := model.Commit{Offset: offset}
-			if consumer.partitions[i].byTool {
+			if consumer.NoEpoch || consumer.partitions[i].byTool {
 				commit.LeaderEpoch = -1
 			}
 			g.Offsets[consumer.Topic.Partitions[i].Key] = model.ReadAt(commit, s.At)

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"slices"
+	"sort"
 
 	"kafka-retention-exporter/model"
 )
@@ -27,6 +28,8 @@ type Consumer struct {
 	Lazy bool
 	// ByCommit is set for the group protocol of KIP-848, under which each offset expires by the time of its own commit.
 	ByCommit bool
+	// NoEpoch is set if its commits have no leader epoch, like those of Kafka's tools.
+	NoEpoch bool
 	// Paused has the partitions that it does not read for now, and Ignored those that are not its own.
 	Paused, Ignored map[int]bool
 
@@ -200,6 +203,16 @@ func (c *Consumer) FirstUnread(partition int) model.Offset {
 		return max(start, min(skipped.From, c.Offsets[partition]))
 	}
 	return max(start, c.Offsets[partition])
+}
+
+// LastRead returns the timestamp of the record before its offset on a partition. ok is false if Kafka has deleted it.
+func (c *Consumer) LastRead(partition int) (timestamp model.Instant, ok bool) {
+	p, offset := c.Topic.Partitions[partition], c.Offsets[partition]
+	if offset <= p.Log.Start() {
+		return 0, false
+	}
+	next := sort.Search(len(p.batches), func(i int) bool { return p.batches[i].Offset >= offset })
+	return p.batches[next-1].Stamp, true
 }
 
 // Consumer returns that of a group on a topic, or nil.

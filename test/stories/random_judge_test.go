@@ -1,0 +1,150 @@
+package stories
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strconv"
+	"sync"
+	"testing"
+
+	"kafka-retention-exporter/internal/engine"
+	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/internal/sim"
+	"kafka-retention-exporter/test/tier"
+)
+
+// judgement is the outcome of one random story.
+type judgement struct {
+	promise string // This names the kind of story that was judged. It is empty if no promise covers the story.
+	story   string
+	err     error
+}
+
+// judgeSeeds judges as many random stories as the tier asks for, or only that of the variable SEED. Five in six of them
+// must fall under a promise, so that exceptions cannot hide a fault.
+func judgeSeeds(t *testing.T, quick, full uint64, judge func(seed uint64) judgement) {
+	tier.Run(t)
+	first, count := uint64(1), quick
+	if tier.IsFull() {
+		count = full
+	}
+	if seed, err := strconv.ParseUint(os.Getenv("SEED"), 10, 64); err == nil {
+		first, count = seed, 1
+	}
+	var mu sync.Mutex
+	judged := map[string]uint64{}
+	t.Run("seed", func(t *testing.T) {
+		for seed := first; seed < first+count; seed++ {
+			t.Run(fmt.Sprint(seed), func(t *testing.T) {
+				t.Parallel()
+				j := judge(seed)
+				if j.err != nil {
+					t.Errorf("seed %d: %v\n%s", seed, j.err, j.story)
+				}
+				mu.Lock()
+				defer mu.Unlock()
+				judged[j.promise]++
+			})
+		}
+	})
+	uncovered := judged[""]
+	delete(judged, "")
+	t.Logf("of %d stories, these were judged: %v", count, judged)
+	if count > 1 && 6*uncovered > count {
+		t.Errorf("%d of %d stories fall under no promise", uncovered, count)
+	}
+}
+
+// history is what the exporter said about a group with one consumer, until that consumer first lost records.
+type history struct {
+	polls []polledVerdict
+	// lostAt is when retention first deleted a record that it had not read, or an offset with unread records expired.
+	// It is 0 if neither has happened.
+	lostAt model.Millis
+	// expired is the partition of that offset. It is unknown for a loss to retention.
+	expired model.Maybe[int]
+}
+
+// polledVerdict is a verdict, with the true backlog at its time.
+type polledVerdict struct {
+	at       model.Millis
+	critical bool
+	timeLeft model.Maybe[model.Millis]
+	unread   float64
+}
+
+// everyTick calls a function in each tick, after the retention check.
+func (s *story) everyTick(do func()) {
+	s.After(s.Tick/2-s.Elapsed(), func() { s.Every(s.Tick, do) })
+}
+
+// follow returns the history of a group on the topic orders, which fills as the story is played. It has the polls from a
+// time on.
+func (s *story) follow(group string, from model.Millis) *history {
+	h := &history{}
+	s.everyTick(func() { h.noteLoss(s.Consumer(group, "orders"), s.Elapsed()) })
+	s.exporter.polled = append(s.exporter.polled, func(result *engine.Result) {
+		i := slices.IndexFunc(result.Verdicts, func(v verdict.Verdict) bool { return v.Group == group })
+		if s.Elapsed() < from || h.lostAt != 0 || i < 0 {
+			return
+		}
+		v := &result.Verdicts[i]
+		deadline, known := v.Deadline.Get()
+		unread, _ := s.Consumer(group, "orders").Unread()
+		h.polls = append(h.polls, polledVerdict{
+			at: s.Elapsed(), critical: v.Severity == alertconfig.Critical, timeLeft: model.MaybeOf(deadline.Sub(s.Now), known), unread: float64(unread),
+		})
+	})
+	return h
+}
+
+func (h *history) noteLoss(c *sim.Consumer, now model.Millis) {
+	if h.lostAt != 0 {
+		return
+	}
+	if _, deleted := c.Unread(); deleted > 0 || c.Missed > 0 {
+		h.lostAt = now
+		return
+	}
+	for _, partition := range c.ExpiredPartitions() {
+		if c.Offsets[partition] < c.Topic.Partitions[partition].Log.End() {
+			h.lostAt, h.expired = now, model.Known(partition)
+		}
+	}
+}
+
+// firstPage returns the time of the first critical verdict, if there was one.
+func (h *history) firstPage() (at model.Millis, paged bool) {
+	i := slices.IndexFunc(h.polls, func(p polledVerdict) bool { return p.critical })
+	if i < 0 {
+		return 0, false
+	}
+	return h.polls[i].at, true
+}
+
+// pagesSince returns for how long the verdict was critical from a time on, and the longest break in that page. The time
+// in which no exporter ran counts as neither.
+func (h *history) pagesSince(from model.Millis) (critical, longestBreak model.Millis) {
+	var currentBreak model.Millis
+	for _, p := range h.polls {
+		switch {
+		case p.at < from:
+		case p.critical:
+			critical += defaults.Poll
+			currentBreak = 0
+		case critical > 0:
+			currentBreak += defaults.Poll
+			longestBreak = max(longestBreak, currentBreak)
+		}
+	}
+	return critical, longestBreak
+}
+
+// pageThreshold returns the default threshold for records or offsets that are kept for that long.
+func pageThreshold(retention model.Millis) model.Millis {
+	return min(model.MillisOf(threshold.PageHorizon), retention/threshold.PageDivisor)
+}

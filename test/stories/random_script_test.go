@@ -1,0 +1,79 @@
+package stories
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"strings"
+
+	"kafka-retention-exporter/model"
+)
+
+// script collects the commands of a story that is drawn from a seed.
+type script struct {
+	random   *rand.Rand
+	cluster  []string // These commands have no time.
+	commands []timedCommand
+	end      model.Millis
+}
+
+type timedCommand struct {
+	at   model.Millis
+	text string
+}
+
+func newScript(seed uint64) script { return script{random: rand.New(rand.NewPCG(seed, 0))} }
+
+func (s *script) between(low, high float64) float64 { return low + (high-low)*s.random.Float64() }
+
+func (s *script) logBetween(low, high float64) float64 {
+	return math.Exp(s.between(math.Log(low), math.Log(high)))
+}
+
+// duration draws whole ticks from a log-uniform distribution.
+func (s *script) duration(low, high model.Millis) model.Millis {
+	return wholeTicks(s.logBetween(float64(low), float64(high)))
+}
+
+// moment draws whole ticks from a uniform distribution.
+func (s *script) moment(from, to model.Millis) model.Millis {
+	return wholeTicks(s.between(float64(from), float64(to)))
+}
+
+func wholeTicks(ms float64) model.Millis { return model.Millis(ms) / defaults.Tick * defaults.Tick }
+
+// oneIn is true once in n calls, on average.
+func (s *script) oneIn(n int) bool { return s.random.IntN(n) == 0 }
+
+func (s *script) oneOf(choices ...string) string { return choices[s.random.IntN(len(choices))] }
+
+// describe adds a command without a time.
+func (s *script) describe(format string, args ...any) {
+	s.cluster = append(s.cluster, fmt.Sprintf(format, args...))
+}
+
+// add adds a command with a time. Commands may be added in any order.
+func (s *script) add(at model.Millis, format string, args ...any) {
+	s.commands = append(s.commands, timedCommand{at, fmt.Sprintf(format, args...)})
+}
+
+// text returns the story file, without the commands after its end.
+func (s *script) text() string {
+	commands := slices.DeleteFunc(slices.Clone(s.commands), func(c timedCommand) bool { return c.at > s.end })
+	commands = append(commands, timedCommand{s.end, "end"})
+	slices.SortStableFunc(commands, func(a, b timedCommand) int { return cmp.Compare(a.at, b.at) })
+
+	var out strings.Builder
+	out.WriteString(strings.Join(s.cluster, "\n") + "\n\n")
+	for _, c := range commands {
+		fmt.Fprintf(&out, "%s %s\n", clock(c.at), c.text)
+	}
+	return out.String()
+}
+
+// clock writes a time as a story does.
+func clock(d model.Millis) string { return d.Duration().String() }
+
+func seconds(d model.Millis) float64 { return d.Duration().Seconds() }
