@@ -52,6 +52,9 @@ type LossRecord struct {
 	// MaybeRead is true if the group may have read the Skipped range rather than jumped over it.
 	// Forecast.SkippedOffsets does not count such a range.
 	MaybeRead bool `json:"mr,omitempty"`
+	// Unwatched is true if the group reached the log end while no exporter watched it, and has kept up since. It may
+	// then have read both ranges, so Lost is 0 and MaybeRead is true.
+	Unwatched bool `json:"uw,omitempty"`
 	// TopicDeleted is true if the offsets were deleted together with their topic. Lost is then 0 if the group has
 	// probably read them all.
 	TopicDeleted bool `json:"td,omitempty"`
@@ -72,8 +75,8 @@ func (r *LossRecord) Key() model.PairKey {
 }
 
 // Uncertain reports whether the group may have lost nothing, because it probably read the deleted offsets just before
-// their topic was deleted.
-func (r *LossRecord) Uncertain() bool { return r.TopicDeleted && r.Lost == 0 }
+// their topic was deleted, or may have read them while no exporter watched it.
+func (r *LossRecord) Uncertain() bool { return (r.TopicDeleted || r.Unwatched) && r.Lost == 0 }
 
 // lossRecords lists the gaps in what groups have read, as one LossRecord per gap. The zero value is empty.
 //
@@ -103,7 +106,7 @@ func (l *lossRecords) add(r LossRecord) {
 	}
 	old.Lost += r.Lost
 	old.Skipped = r.Skipped
-	old.MaybeRead = r.MaybeRead
+	old.MaybeRead, old.Unwatched = r.MaybeRead, r.Unwatched
 	old.Expired = old.Expired || r.Expired
 	old.TopicDeleted = r.TopicDeleted
 	old.Updated = r.Updated
@@ -145,7 +148,7 @@ func (l *lossRecords) record(key model.PairKey, g *model.Group, losses []pairsta
 		}
 		if loss.Skipped > 0 {
 			r.Skipped = OffsetRange{loss.To, loss.To + loss.Skipped}
-			r.MaybeRead = loss.MaybeRead
+			r.MaybeRead, r.Unwatched = loss.MaybeRead, loss.Unwatched
 		}
 		l.add(r)
 	}
@@ -216,7 +219,7 @@ func (r *LossRecord) observeOffset(topic model.TopicID, offset model.Offset, rea
 }
 
 // awaitingRewind returns the groups and partitions with skipped offsets that are still in the log, so that a rewind
-// could recover them. Normally a skip counts only if it is certain and less than a day old. For a group that must read
+// could recover them. Normally a skip counts only if it warns and is less than a day old. For a group that must read
 // the topic every skip counts, because the protect command keeps retention extended for it.
 func (p *Predictor) awaitingRewind(reported []LossRecord, now model.Instant) map[model.PairKey]bool {
 	keys := map[model.PairKey]bool{}
@@ -226,8 +229,8 @@ func (p *Predictor) awaitingRewind(reported []LossRecord, now model.Instant) map
 			continue
 		}
 		recent := now.Sub(r.Updated).Duration() < threshold.UnresolvedLoss
-		recentAndCertain := recent && !r.MaybeRead
-		if recentAndCertain || p.required.mustRead(groupTopicOf(r.Key())) {
+		warns := !r.MaybeRead || r.Unwatched
+		if recent && warns || p.required.mustRead(groupTopicOf(r.Key())) {
 			keys[r.Key()] = true
 		}
 	}

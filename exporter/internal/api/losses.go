@@ -44,7 +44,7 @@ type jsonDeleted struct {
 	FromTime  any  `json:"from_time"`
 	ToTime    any  `json:"to_time"`
 	WithTopic bool `json:"with_topic"` // the topic was deleted
-	Uncertain bool `json:"uncertain"`  // the group has probably read them just before that
+	Uncertain bool `json:"uncertain"`  // the group may have read them, so they are not counted
 }
 
 type jsonSkipped struct {

@@ -28,7 +28,7 @@ type lossID struct {
 func (l *Losses) Update(records []predictor.LossRecord) {
 	for _, r := range slices.Backward(records) {
 		switch withSkipped, logged := l.logged[lossID{r.ID, r.At}]; {
-		case !logged && r.Uncertain():
+		case !logged && r.Uncertain() && r.TopicDeleted:
 			l.logger.Info("Consumer group has probably read the last records of a deleted topic", lossAttributes(r)...)
 		case !logged && r.Lost == 0 && r.MaybeRead:
 			l.logger.Warn("Consumer group may have skipped records", lossAttributes(r)...)

@@ -32,18 +32,18 @@ type rewind struct {
 }
 
 type lossRow struct {
-	At                          displayTime
-	Group, Topic                string
-	GroupURL, URL               string
-	Partition                   int32
-	Evidence                    string
-	Lost, Deleted               string
-	FromTime, ToTime            displayTime
-	Skipped, SkippedRange       string
-	MaybeRead, Expired, Rewound bool
-	TopicDeleted, Uncertain     bool
-	Readable                    string
-	ReadableUntil               displayTime
+	At                                 displayTime
+	Group, Topic                       string
+	GroupURL, URL                      string
+	Partition                          int32
+	Evidence                           string
+	Lost, Deleted                      string
+	FromTime, ToTime                   displayTime
+	Skipped, SkippedRange              string
+	MaybeRead, Expired, Rewound        bool
+	TopicDeleted, Unwatched, Uncertain bool
+	Readable                           string
+	ReadableUntil                      displayTime
 }
 
 // lossTable formats the first records. It leaves out a rewind command that one of the cards has.
@@ -58,7 +58,7 @@ func (s scene) lossTable(records []predictor.LossRecord, limit int, cards []card
 			Evidence: view.Evidence(r), Lost: human.Count(r.Lost, "record"), Deleted: rangeText(r.Deleted),
 			FromTime: formatMaybeTime(view.RecordTime(r.FromTime)), ToTime: formatMaybeTime(view.RecordTime(r.ToTime)),
 			Skipped: human.Count(r.Skipped.Len(), "record"), SkippedRange: rangeText(r.Skipped), MaybeRead: r.MaybeRead, Expired: r.Expired, Rewound: r.Rewound,
-			TopicDeleted: r.TopicDeleted, Uncertain: r.Uncertain(), Readable: rangeText(r.Readable), ReadableUntil: formatMaybeTime(r.ReadableUntil),
+			TopicDeleted: r.TopicDeleted, Unwatched: r.Unwatched, Uncertain: r.Uncertain(), Readable: rangeText(r.Readable), ReadableUntil: formatMaybeTime(r.ReadableUntil),
 		})
 	}
 	for _, group := range groups {

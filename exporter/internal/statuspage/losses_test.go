@@ -13,7 +13,8 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// withLosses reports a loss for each group, the latest first. The group "old" is abandoned, and "sink" may have skipped records.
+// withLosses reports a loss for each group, the latest first. The group "old" is abandoned, "sink" may have skipped
+// records, and "scaled" may have caught up while no exporter watched it.
 func withLosses(t *testing.T, groups []string, test func(get func(path string) string)) {
 	synctest.Test(t, func(t *testing.T) {
 		r := exportertest.NewRig(t, 30*time.Second, time.Now, exportertest.HealthyCluster)
@@ -28,6 +29,10 @@ func withLosses(t *testing.T, groups []string, test func(get func(path string) s
 				record := predictor.LossRecord{Group: group, Topic: "orders", At: now}
 				if group == "sink" {
 					record.Skipped, record.MaybeRead = predictor.OffsetRange{From: 10, To: 30}, true
+				}
+				if group == "scaled" {
+					record.Deleted, record.Skipped = predictor.OffsetRange{From: 5, To: 10}, predictor.OffsetRange{From: 10, To: 30}
+					record.MaybeRead, record.Unwatched = true, true
 				}
 				report.Losses = append(report.Losses, record)
 			}
@@ -57,6 +62,20 @@ func TestASkipThatMayBeReadingIsMarked(t *testing.T) {
 			if !strings.Contains(get(path), want) {
 				t.Errorf("%s lacks %q", path, want)
 			}
+		}
+	})
+}
+
+func TestALossThatMayBeCatchingUpIsMarked(t *testing.T) {
+	withLosses(t, []string{"scaled"}, func(get func(string) string) {
+		page, api := get("/"), get("/api/v1/losses")
+		for _, want := range []string{"uncertain: possibly none", "may have caught up while the exporter could not watch it", "uncertain: 20 records or none"} {
+			if !strings.Contains(page, want) {
+				t.Errorf("the page lacks %q", want)
+			}
+		}
+		if strings.Count(api, `"uncertain":true`) != 2 {
+			t.Errorf("both ranges should be uncertain in %s", api)
 		}
 	})
 }

@@ -21,6 +21,7 @@ type Loss struct {
 	Inferred bool
 	// The group may have read the Skipped offsets after all, so they are not added to the skip counter.
 	MaybeRead    bool
+	Unwatched    bool // The group may have caught up while no poll watched it, so no offset counts as lost either.
 	Expired      bool // The committed offset had expired.
 	TopicDeleted bool // The offsets were deleted with their topic.
 	Preexisting  bool // The offsets were deleted before the pair was first seen.
@@ -230,6 +231,7 @@ func (q *Pair) countGaps(g *model.Group, gaps []reset.Gap) (losses []Loss) {
 			Skipped:   max(0, gap.Resumed-gap.Start),
 			Inferred:  !gap.Observed,
 			MaybeRead: gap.MaybeRead,
+			Unwatched: gap.Unwatched,
 		}
 		if counted := q.countLoss(loss); counted != nil {
 			losses = append(losses, counted...)

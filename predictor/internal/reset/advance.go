@@ -13,6 +13,8 @@ type Gap struct {
 	Observed bool
 	// MaybeRead is true if the group may have read, rather than skipped, the offsets from Start up to Resumed.
 	MaybeRead bool
+	// Unwatched is true if the group may as well have caught up while no poll watched it. Lost is then 0.
+	Unwatched bool
 }
 
 // resetTarget is the value of auto.offset.reset that explains where a group has committed after a jump.
@@ -36,6 +38,7 @@ type advance struct {
 	resolution     model.Millis  // The committed offset is fetched at this interval, so a commit may be seen this late.
 	wasRunning     bool          // The group was committing regularly before the advance.
 	seenBelowStart bool          // The old committed offset was seen below the log start.
+	unwatched      bool          // No observation was made for over MaxCommitInterval before the advance was seen.
 	// uncommitted is how long a group that had stopped may have read, at an unknown rate, before this commit.
 	uncommitted model.Millis
 	// endBeforeDeletion is the log end offset when the group was last seen at or above the log start.
@@ -61,8 +64,7 @@ func (a *advance) isJump() bool {
 // explainedBySpeedUp reports whether a jump of the committed offset is explained by the group consuming faster than
 // before, rather than by an offset reset. progress is the group's advance from the jump up to the later observation r.
 func (a *advance) explainedBySpeedUp(progress Step, r Reading) bool {
-	spedUp := a.rate.exceeded(progress, a.resolution, inferredJumpFactor)
-	if !spedUp {
+	if !a.spedUp(progress) {
 		return false
 	}
 	// A group that has consumed at least half of what was produced since the jump may be limited by the producers, so
@@ -70,6 +72,29 @@ func (a *advance) explainedBySpeedUp(progress Step, r Reading) bool {
 	keepsPace := progress.Offsets >= (r.End-a.after.End)/2
 	readableAtNewRate := inferredJumpFactor * progress.perMs() * float64(a.after.At.Sub(a.since)+a.resolution)
 	return keepsPace || float64(a.after.Committed-a.from) <= readableAtNewRate
+}
+
+// spedUp reports whether the group's progress since the advance is clearly faster than it was before.
+func (a *advance) spedUp(progress Step) bool {
+	return a.rate.exceeded(progress, a.resolution, inferredJumpFactor)
+}
+
+// mayHaveCaughtUp reports whether a running group has reached the log end while no poll watched it, and is still there
+// at the later observation r. It may then have been scaled up before the deletion, and have read everything.
+func (a *advance) mayHaveCaughtUp(r Reading, poll model.Millis) bool {
+	if !a.unwatched || !a.wasRunning || a.seenBelowStart || a.resetTarget() != latest {
+		return false
+	}
+	commitAge := max(poll, r.CommitInterval) + poll/2
+	return float64(r.End-r.Committed) <= a.produceRate()*float64(commitAge)
+}
+
+// unwatchedGap returns all that the group may have missed, if it may also have caught up.
+func (a *advance) unwatchedGap() Gap {
+	g := a.gap()
+	g.Lost, g.Resumed = 0, a.after.Committed
+	g.MaybeRead, g.Unwatched = true, true
+	return g
 }
 
 // produceRate returns the offsets per millisecond that were appended between the readings before and after the advance.

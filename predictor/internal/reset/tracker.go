@@ -122,8 +122,8 @@ func (t *Tracker) Observe(r Reading) (gaps []Gap) {
 	if r.Committed > t.last.Committed {
 		jump = t.observeAdvance(r)
 	}
-	if earlierJump := t.confirm(r, jump); earlierJump != nil {
-		gaps = append(gaps, earlierJump.gap())
+	if gap, confirmed := t.confirm(r, jump); confirmed {
+		gaps = append(gaps, gap)
 	}
 	if jump != nil {
 		if t.needsConfirmation(jump) {
@@ -209,6 +209,7 @@ func (t *Tracker) describeAdvance(r Reading) advance {
 		resolution:        t.poll,
 		wasRunning:        t.isRunning(),
 		seenBelowStart:    t.last.belowStart(),
+		unwatched:         r.At.Sub(t.last.At) > MaxCommitInterval,
 		endBeforeDeletion: t.endBeforeDeletion,
 	}
 	if t.isSampled(r.At) {
@@ -268,13 +269,13 @@ func (t *Tracker) needsConfirmation(a *advance) bool {
 }
 
 // confirm uses the later observation r to judge t.unconfirmed, a jump of the committed offset that may be an offset
-// reset. nextJump is a further jump that r shows, or nil. confirm returns the unconfirmed jump if it was a reset: the
-// group has since been too slow to have consumed that far, or has been reset again. It returns nil while the jump is
-// undecided, and when it drops a jump that turns out to be no reset.
-func (t *Tracker) confirm(r Reading, nextJump *advance) *advance {
+// reset. nextJump is a further jump that r shows, or nil. confirm returns the jump's gap if it was a reset: the
+// group has since been too slow to have consumed that far, or has been reset again. It also returns a gap if that cannot
+// be told. ok is false while the jump is undecided, and for a jump that turns out to be no reset.
+func (t *Tracker) confirm(r Reading, nextJump *advance) (gap Gap, ok bool) {
 	a := t.unconfirmed
 	if a == nil || r.OldStart {
-		return nil
+		return Gap{}, false
 	}
 	// The jump was seen with an outdated log start offset (OldStart). Judge it again with the fresh one in r.
 	if a.after.OldStart && !a.seenBelowStart {
@@ -285,7 +286,7 @@ func (t *Tracker) confirm(r Reading, nextJump *advance) *advance {
 		startTooLate := a.after.Sampled && r.At.Sub(a.after.At) > 2*model.SampleInterval(t.poll)
 		if startTooLate || !a.suggestsReset() {
 			t.unconfirmed = nil
-			return nil
+			return Gap{}, false
 		}
 		if a.after.OldEnd || a.after.EarlyStart {
 			t.jumpedAt = r.At
@@ -293,14 +294,22 @@ func (t *Tracker) confirm(r Reading, nextJump *advance) *advance {
 	}
 	progress := Step{r.Committed - a.after.Committed, r.At.Sub(a.after.At)}
 	if nextJump == nil && t.tooEarlyToJudge(progress) {
-		return nil
+		return Gap{}, false
+	}
+	if nextJump == nil && a.mayHaveCaughtUp(r, t.poll) {
+		// A group that is as slow as before needs some time to fall behind again.
+		if !a.spedUp(progress) && progress.Took < MaxCommitInterval {
+			return Gap{}, false
+		}
+		t.unconfirmed = nil
+		return a.unwatchedGap(), true
 	}
 	t.unconfirmed = nil
 	resetAgain := nextJump != nil && (nextJump.seenBelowStart || nextJump.resetTarget() == earliest)
 	if !resetAgain && a.explainedBySpeedUp(progress, r) {
-		return nil
+		return Gap{}, false
 	}
-	return a
+	return a.gap(), true
 }
 
 // tooEarlyToJudge reports whether a group's progress since a jump does not show its new rate yet: under half a poll
