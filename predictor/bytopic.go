@@ -23,6 +23,7 @@ func (p *Predictor) describeTopics(entries []entry) {
 		}
 		setSeenReading(entries[from:to])
 		setOffsetsExpire(&schedule, entries[from:to])
+		estimateUnknownExpiries(&schedule, entries[from:to])
 	}
 }
 
@@ -63,15 +64,17 @@ func setSeenReading(entries []entry) {
 }
 
 // addTopicFields fills in the fields of the entry's forecast that depend on the group's other partitions: SeenReading,
-// TombstonesExpire, OffsetExpires and OffsetRenewed. describeTopics must have run.
+// LooksUnused, TombstonesExpire and those on the offset's expiry. describeTopics must have run.
 func (e *entry) addTopicFields(f *Forecast) {
 	f.SeenReading = e.seenReading
+	f.LooksUnused = e.pair != nil && e.pair.LooksUnused()
 	compacted := f.Inputs.DeleteRetention.IsKnown()
 	if e.seenReading && compacted {
 		f.TombstonesExpire = tombstonesExpire(f, e)
 	}
 	if e.hasOffset() {
 		f.OffsetExpires = model.MaybeOf(e.offsetExpires, e.offsetExpiresKnown)
+		f.OffsetMayExpire = model.MaybeOf(e.offsetExpires, e.offsetExpiresEstimated)
 		f.OffsetRenewed = e.offsetRenewed
 	}
 }
@@ -141,6 +144,17 @@ func setOffsetsExpire(schedule *expiry.Schedule, entries []entry) {
 		if known && postpones {
 			e.offsetExpires, e.offsetExpiresKnown = at, true
 			e.offsetRenewed = true
+		}
+	}
+}
+
+// estimateUnknownExpiries estimates the expiry of each committed offset for which setOffsetsExpire has found no time.
+func estimateUnknownExpiries(schedule *expiry.Schedule, entries []entry) {
+	for i := range entries {
+		e := &entries[i]
+		if e.hasOffset() && !e.offsetExpiresKnown {
+			estimate := schedule.Estimate(e.pair.LastRead(), e.pair.Required(), e.pair.Offset().ReadAt)
+			e.offsetExpires, e.offsetExpiresEstimated = estimate.Get()
 		}
 	}
 }

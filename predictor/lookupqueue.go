@@ -30,6 +30,7 @@ type lookupQueue struct {
 	sorted  bool // sorted is set once sort has run in this poll.
 	planned bool // planned is set once the queue has been filled for the last poll.
 	scratch bounds.Iterator
+	stopped *stoppedGroups // This supplies the lookups that date an expiry of committed offsets.
 
 	// deferring is set if lookups that are not urgent must wait, because Config.BackgroundLookups is positive and the
 	// cluster has more partitions than that.
@@ -82,7 +83,7 @@ func (q *lookupQueue) startPoll(all []*partition, now model.Instant, background 
 func (q *lookupQueue) plan(part *partition) {
 	part.lookups = lookupStatus{done: true, atRisk: part.lookups.atRisk}
 	state := &part.state
-	mayDefer := q.deferring && !part.lookups.atRisk
+	mayDefer := q.deferring && !part.lookups.atRisk && !q.stopped.searchesOn(part)
 	if mayDefer && state.Lookups().CanSkipNextUrgent(state.Log(), state.Bases(), q.now) {
 		return
 	}
@@ -132,11 +133,25 @@ func (q *lookupQueue) take(limit int, include func(*partition) bool) (out []mode
 	return out
 }
 
-// nextUrgent returns the timestamp to look up next on a partition, or false if all its lookups can wait.
+// nextUrgent returns the timestamp to look up next on a partition, or false if all its lookups can wait. A lookup that
+// dates an expiry of committed offsets comes first if that expiry may be near, and otherwise last.
+func (q *lookupQueue) nextUrgent(part *partition) (model.Instant, bool) {
+	forExpiry, expiryIsNear, datesExpiry := q.stopped.nextLookup(part)
+	if expiryIsNear {
+		return forExpiry, true
+	}
+	if at, ok := q.nextForRetention(part); ok {
+		return at, true
+	}
+	return forExpiry, datesExpiry
+}
+
+// nextForRetention returns the timestamp to look up next in order to forecast a partition's deletions, or false if all
+// such lookups can wait.
 //
 // Lookups of segment boundaries and past traffic can wait unless mapNow is set. In each poll, up to q.mappingSlots logs
 // on which a group lags (SlowestLags) get a slot, which sets mapNow for them.
-func (q *lookupQueue) nextUrgent(part *partition) (model.Instant, bool) {
+func (q *lookupQueue) nextForRetention(part *partition) (model.Instant, bool) {
 	state, status := &part.state, &part.lookups
 	slotAvailable := q.deferring && q.mappingSlots > 0 && !status.hasSlot
 	takesSlot := slotAvailable && state.Lookups().SlowestLags(state.Log(), q.now)

@@ -148,6 +148,7 @@ func (p *Predictor) Report(now model.Instant) *Report {
 	if p.snapshot == nil {
 		return r
 	}
+	p.stopped.narrowAll()
 	entries := p.entries(r.UnknownGroups)
 	p.describeTopics(entries)
 	out := p.newReportWriter(r)

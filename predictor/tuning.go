@@ -38,6 +38,10 @@ const (
 // backgroundPolls is how many polls' worth of low-priority timestamp lookups are sent together, which saves requests.
 const backgroundPolls = 10
 
+// maxSearchPolls is the number of polls after which the expiry of a stopped group's offsets is estimated from the records
+// that were found so far, although lookups on some of its partitions have not finished.
+const maxSearchPolls = 20
+
 // If offsets that are stored outside Kafka cannot be read, the last ones read count as stale once both of these periods
 // have passed.
 const (

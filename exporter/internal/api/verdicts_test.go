@@ -53,7 +53,7 @@ func TestCheckAndForecastsHaveTheSameVerdicts(t *testing.T) {
 	})
 }
 
-func TestOnlyTheExpiryOfAGroupSeenReadingCountsForCheck(t *testing.T) {
+func TestOnlyTheExpiryOfAGroupInUseCountsForCheck(t *testing.T) {
 	withDeadlines(t, func(r *exportertest.Rig) {
 		for params, want := range map[string]struct {
 			exit, verdicts int

@@ -24,7 +24,7 @@ func DeadlinesReport(_ *model.Snapshot, now model.Instant) *predictor.Report {
 	expiring.OffsetExpires = in(2 * hour)
 	skipped.Status, skipped.State, skipped.LastLost = predictor.StatusActive, model.Known(predictor.Progressing), in(0)
 	tombstones.TombstonesExpire = in(3 * hour)
-	unseen.OffsetExpires, unseen.SeenReading = in(hour/2), false
+	unseen.OffsetExpires, unseen.SeenReading, unseen.LooksUnused = in(hour/2), false, true
 	unread := predictor.OffsetRange{From: 10, To: 60}
 	loss := predictor.LossRecord{Group: "skipped", Topic: "orders", At: now, Updated: now, Expired: true, Skipped: unread, Readable: unread, ReadableUntil: in(hour)}
 	otherTopic := loss

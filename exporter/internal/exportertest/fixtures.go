@@ -146,7 +146,7 @@ func VariedReport(s *model.Snapshot, now model.Instant) *predictor.Report {
 	moved.Status, moved.Unconsumed = predictor.StatusLeft, predictor.Unconsumed{Offsets: lost.Lag, Deadline: gone, Deleted: true}
 	lost.StaleAge = model.Known(model.Millis(600_000))
 	none := predictor.Forecast{Key: model.PairKey{Group: "fresh", PartitionKey: key}, Reason: model.Known(predictor.NoCommit)}
-	expired := predictor.Forecast{Key: model.PairKey{Group: "weekly", PartitionKey: key}, Reason: model.Known(predictor.ExpiredPosition), ExpiredUnread: model.Known(model.Offset(40))}
+	expired := predictor.Forecast{Key: model.PairKey{Group: "weekly", PartitionKey: key}, Reason: model.Known(predictor.ExpiredPosition), ExpiredUnread: model.Known(model.Offset(40)), LooksUnused: true}
 	silent := atRisk
 	silent.Key = model.PairKey{Group: "billing", PartitionKey: model.PartitionKey{Topic: "secret"}}
 	silent.InputsAt = model.Known(now - 90_001)

@@ -1,6 +1,7 @@
 package statuspage
 
 import (
+	"cmp"
 	"net/url"
 	"strconv"
 
@@ -78,7 +79,7 @@ func (s scene) safeUntil(f predictor.Forecast, deadlines []verdict.Deadline) dis
 			until = min(until, d.At.Or(model.Forever))
 		}
 	}
-	until = min(until, f.OffsetExpires.Or(model.Forever), f.TombstonesExpire.Or(model.Forever))
+	until = min(until, cmp.Or(f.OffsetExpires, f.OffsetMayExpire).Or(model.Forever), f.TombstonesExpire.Or(model.Forever))
 	if group := s.Report.Groups[f.Key.Group]; f.Inputs.GroupKind != model.KindExternal {
 		until = min(until, group.OffsetsExpire.Or(model.Forever))
 		if group.OffsetsRetention > 0 {

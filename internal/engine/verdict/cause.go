@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -76,9 +77,12 @@ func (s *subject) stoppedWithoutMembers(c *condition) bool {
 }
 
 // pagesForOverdueCommit reports whether the committed offset on the partition of c has not advanced since the exporter
-// first saw it, for too long, and the deadline of c is near enough to page.
+// first saw it, for too long, and that is why c can page: the offset will expire, or the deadline of c is near enough.
 func (s *subject) pagesForOverdueCommit(c *condition) bool {
-	return s.commitIsOverdue(c.pair) && s.severityOfDeadline(c.deadline, c.pair) == alertconfig.Critical
+	if !s.commitIsOverdue(c.pair) {
+		return false
+	}
+	return c.risk == OffsetsExpire || s.severityOfDeadline(c.deadline, c.pair) == alertconfig.Critical
 }
 
 // ratesAreKnown reports whether a message about the forecast f can say how fast records are read and written. If the
@@ -251,7 +255,7 @@ func (s *subject) noCommitText(f *predictor.Forecast, commit string) string {
 	}
 	waited := s.now.Sub(f.ProgressAt.Or(s.now))
 	appearedAfterStart := f.ProgressAt.Or(0) > s.started
-	if waited >= maxFirstCommitWait || appearedAfterStart {
+	if waited.Duration() >= threshold.FirstCommitWait || appearedAfterStart {
 		return s.noProgressSinceText([]*predictor.Forecast{f})
 	}
 	// The time waited is rounded down to a few fixed values, because the text is a Prometheus label value, and each new

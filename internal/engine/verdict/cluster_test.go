@@ -141,7 +141,7 @@ func (c *cluster) fallBehind(nextDeletion model.Millis) *predictor.Forecast {
 // expire removes the committed offset of a pair.
 func (c *cluster) expire(f *predictor.Forecast) {
 	*f = predictor.Forecast{
-		Key: f.Key, Inputs: f.Inputs, SeenReading: f.SeenReading, Reason: model.Known(predictor.ExpiredPosition),
+		Key: f.Key, Inputs: f.Inputs, SeenReading: f.SeenReading, LooksUnused: f.LooksUnused, Reason: model.Known(predictor.ExpiredPosition),
 		ExpiredUnread: offsets(5000), ExpiredOffset: offsets(1000), OffsetExpires: c.in(0), ExpiredDeadline: c.in(3 * day),
 	}
 }

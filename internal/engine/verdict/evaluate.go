@@ -300,10 +300,11 @@ func (e *evaluation) lossIsUnresolved(loss *predictor.LossRecord) bool {
 }
 
 // warnsOfSkip reports whether a loss deserves the warning for skipped records that can still be read. If it is
-// uncertain whether the group skipped or read them (MaybeRead), it warns only if the group is configured as required.
+// uncertain whether the group skipped or read them (MaybeRead), it warns only if the group is configured as required,
+// or if the group would have lost records at the rate at which it was last seen (Unwatched).
 func (e *evaluation) warnsOfSkip(loss *predictor.LossRecord) bool {
 	if !CanRewind(*loss) {
 		return false
 	}
-	return !loss.MaybeRead || e.readers.IsRequired(loss.Group, loss.Topic)
+	return !loss.MaybeRead || loss.Unwatched || e.readers.IsRequired(loss.Group, loss.Topic)
 }

@@ -37,9 +37,9 @@ func (s *subject) mayBeMarker(unread model.Maybe[model.Offset]) bool {
 }
 
 // expiryCanPage reports whether the expiry of a stopped group's committed offset can page. The group must have unread
-// records, and the exporter must have seen it reading; otherwise it may have been out of use for a long time.
+// records, and must have been in use lately.
 func (s *subject) expiryCanPage(f *predictor.Forecast, unread model.Offset) bool {
-	return f.SeenReading && unread > 0 && !s.mayBeMarker(model.Known(unread))
+	return !f.LooksUnused && unread > 0 && !s.mayBeMarker(model.Known(unread))
 }
 
 // OnSchedule reports whether the group is a batch job whose next run comes before any unread record is deleted. Such a

@@ -100,11 +100,11 @@ func (s *subject) pairLacksInput(a *Alert, f *predictor.Forecast) bool {
 }
 
 // lacksExpiryTime reports whether a group without members has a committed offset that may expire at an unknown time. An
-// offset that the group keeps committing unchanged (OffsetRenewed) does not count: its expiry time can be unknown even
-// with all inputs present.
+// offset that looks unused, or that the group keeps committing unchanged (OffsetRenewed), does not count: its expiry
+// time can be unknown even with all inputs present.
 func lacksExpiryTime(f *predictor.Forecast) bool {
-	mayExpire := f.Position.IsKnown() && f.Inputs.GroupState == emptyState && !f.OffsetRenewed
-	return mayExpire && !f.OffsetExpires.IsKnown()
+	mayExpire := f.Position.IsKnown() && f.Inputs.GroupState == emptyState && !f.OffsetRenewed && !f.LooksUnused
+	return mayExpire && !f.OffsetExpires.IsKnown() && !f.OffsetMayExpire.IsKnown()
 }
 
 // lacksUsedRatio reports whether a pair has a backlog to read, and it is unknown what share of the retention that

@@ -5,6 +5,7 @@ import (
 	"math"
 	"strconv"
 
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -19,13 +20,13 @@ func (s *subject) hasJustAdvanced(f *predictor.Forecast) bool {
 }
 
 // commitIsOverdue reports whether a committed offset has not advanced since the exporter first saw it (Unmoved), and
-// that has lasted for maxFirstCommitWait. The predictor may not call the group stalled yet, because it does not know
+// that has lasted for threshold.FirstCommitWait. The predictor may not call the group stalled yet, because it does not know
 // how often the group commits.
 func (s *subject) commitIsOverdue(f *predictor.Forecast) bool {
 	if !f.Unmoved || f.State == model.Known(predictor.Progressing) {
 		return false
 	}
-	return s.now.Sub(f.ProgressAt.Or(s.now)) >= maxFirstCommitWait
+	return s.now.Sub(f.ProgressAt.Or(s.now)).Duration() >= threshold.FirstCommitWait
 }
 
 // hasStopped reports whether the group does not read a partition, although it has unread records there. That is so if

@@ -119,7 +119,7 @@ func (q Requirement) Apply(f *predictor.Forecast) {
 			Unconsumed: predictor.Unconsumed{Offsets: f.Lag, Deadline: never()},
 		}
 	case q.Required():
-		f.SeenReading = true
+		f.SeenReading, f.LooksUnused = true, false
 		// Retired means that the group looks abandoned or has left the topic.
 		if StatusOf(f).Retired() {
 			setStatusStopped(f)

@@ -104,6 +104,10 @@ func (s *subject) retirementAdvice(f *predictor.Forecast) string {
 	if stillCommits && !s.hasLostAllMembers(f) {
 		return ""
 	}
+	if f.OffsetMayExpire.IsKnown() && s.expiryIsNear() {
+		// Nothing would show that the offsets were deleted before they could expire, so the alert would stay.
+		return "If the group is retired, set required: false for it."
+	}
 	return "If the group is retired, delete it or set required: false for it."
 }
 
@@ -127,11 +131,15 @@ func (s *subject) retentionText(c *condition) string {
 	if fault, faulty := model.TimestampFaultOf(f.NextStamp.Or(s.now), s.now); faulty {
 		text += " The producer's timestamps are " + string(fault) + "."
 	}
-	nearExpiry := s.earliestCondition(func(other *condition) bool { return other.risk == OffsetsExpire && s.supportsAlert(other) })
-	if nearExpiry != nil && c.id.name != NotConsumed {
+	if s.expiryIsNear() && c.id.name != NotConsumed {
 		text += " Its committed offsets also expire soon, and a higher retention does not prevent that."
 	}
 	return text
+}
+
+// expiryIsNear reports whether committed offsets expire soon enough for a warning.
+func (s *subject) expiryIsNear() bool {
+	return s.earliestCondition(func(c *condition) bool { return c.risk == OffsetsExpire && s.supportsAlert(c) }) != nil
 }
 
 // limitsText names the retention limit that will delete a pair's next unread record, such as "retention.ms (6h)". If it
@@ -319,10 +327,12 @@ func (s *subject) explainLosing(t *Text, c *condition) {
 // explainSkipped fills in t for a group whose committed offset has jumped to the log end. The text says that the group
 // has either read or skipped the records in between, because the jump does not show which.
 func (s *subject) explainSkipped(t *Text, c *condition) {
-	var skipped, readable int64
-	var expired bool
+	var deleted, skipped, readable int64
+	expired, unwatched := false, true
 	for _, loss := range s.losses {
 		if loss.Topic == s.topic && CanRewind(loss) {
+			deleted = model.Sum(deleted, loss.Deleted.Len())
+			unwatched = unwatched && loss.Unwatched
 			skipped = model.Sum(skipped, loss.Skipped.Len())
 			readable = model.Sum(readable, loss.Readable.Len())
 			expired = expired || loss.Expired
@@ -336,8 +346,13 @@ func (s *subject) explainSkipped(t *Text, c *condition) {
 	if readable < skipped {
 		some = "of which some"
 	}
-	t.What = "It has either read or skipped " + human.Count(skipped, "record") + ", " + some + " can still be read until retention deletes them. " +
-		"With auto.offset.reset=latest it has skipped them."
+	records := human.Count(skipped, "record") + ", " + some + " can still be read until retention deletes them."
+	t.What = "It has either read or skipped " + records + " With auto.offset.reset=latest it has skipped them."
+	if unwatched {
+		t.Why = "It has reached the log end while the exporter could not watch it."
+		t.What = "It has either caught up, or missed up to " + human.Count(deleted, "deleted offset") + " and skipped up to " + records +
+			" If it missed any, its consumers have logged an offset reset."
+	}
 	if c.id.name == RecordsLost {
 		t.What += " This alert turns into a warning after " + human.Words(model.MillisOf(threshold.RecentLoss)) + "."
 	}
@@ -370,6 +385,15 @@ func adviseRaiseAndReset(t *Text, suggestion raise, reset Steps, purpose string)
 // explainExpiry fills in t for committed offsets that will expire or have expired. If retention will soon delete the
 // unread records as well, the text says so and suggests a raise.
 func (s *subject) explainExpiry(t *Text, c *condition) {
+	// A group below the log start must be reset before it starts, or it skips the records that are left.
+	isLosing := func(other *condition) bool { return other.id == c.id && other.risk == Losing }
+	if losing := s.earliestCondition(isLosing); losing != nil && c.risk == OffsetsExpire {
+		s.explainLosing(t, losing)
+		if !s.cover.RestoresOffsets {
+			t.What += " Its offsets " + s.expiryWords(c) + " (offsets.retention.minutes), so start it soon after the reset."
+		}
+		return
+	}
 	skipped := "its unread records"
 	if c.pair.Lag.Or(0) == 0 && c.pair.ExpiredUnread.Or(0) == 0 {
 		skipped = "what is written until it starts"
@@ -393,7 +417,7 @@ func (s *subject) explainExpiry(t *Text, c *condition) {
 		return
 	}
 	if c.risk == OffsetsExpire {
-		t.What = "Its committed offsets will expire (offsets.retention.minutes). With auto.offset.reset=latest it will then " + effect
+		t.What = "Its committed offsets " + s.expiryWords(c) + " (offsets.retention.minutes). With auto.offset.reset=latest it will then " + effect
 		t.Advice = "Raising the topic's retention does not help. Start a consumer, or save the offsets:"
 		t.Command = s.saveOffsetsCommand()
 		if suggestion.Shell != "" {
@@ -405,6 +429,18 @@ func (s *subject) explainExpiry(t *Text, c *condition) {
 	t.What = "Its committed offsets have expired. With auto.offset.reset=latest it will " + effect
 	t.Advice = "Restore its offsets before it starts."
 	adviseRaiseAndReset(t, suggestion, s.restoreSteps(), "restore them")
+}
+
+// expiryWords returns the verb and the time of a coming expiry. An estimated expiry only "may" happen.
+func (s *subject) expiryWords(c *condition) string {
+	estimate, estimated := c.pair.OffsetMayExpire.Get()
+	switch {
+	case !estimated:
+		return "will expire"
+	case estimate <= s.now:
+		return "may expire at any time"
+	}
+	return "may expire from " + minuteOf(estimate) + " on"
 }
 
 // retentionIsNear reports whether retention will delete unread records soon enough to warn or page, within the alert

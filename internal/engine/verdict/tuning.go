@@ -11,10 +11,6 @@ const (
 	usedMargin = 0.9
 )
 
-// maxFirstCommitWait is how long a newly seen group with a backlog may go without advancing its committed offset before
-// it counts as stopped. Its usual commit interval is not known until then.
-const maxFirstCommitWait = 15 * minute
-
 // A group counts as joining and leaving repeatedly once it has lost all its members minDepartures times, with at most
 // maxDepartureGap from one time to the next. The gap covers the longest restart delay of Kubernetes, which is 5 minutes.
 const (

@@ -6,7 +6,7 @@
 // point, and these files have the rules:
 //
 //   - required.go says whether a group must read a topic, and exemptions.go which pairs do not alert.
-//   - condition.go finds the risks of a pair, and applies the thresholds.
+//   - condition.go and expiry.go find the risks of a pair, and apply the thresholds.
 //   - alert.go decides when an alert starts and ends, and keep.go whether it stays while an input is missing.
 //   - surge.go says which produce rate a page is based on.
 //   - progress.go measures how a group reads, cause.go says why it is at risk, and text.go writes the message.
@@ -45,8 +45,8 @@ type Verdict struct {
 	FreshLoss bool
 	// Requirement is whether the group must read the topic. An exempt group has no alert and no risk.
 	Requirement Requirement
-	// Expiry is when the committed offsets expire, or have expired. It is known only if the group has stopped with
-	// unread records and the exporter has seen it reading. Only such an expiry can page, or count in the check command.
+	// Expiry is the time from which the committed offsets may expire, or when they have expired. It is known only if the
+	// group was in use lately and has stopped with unread records. Only such an expiry can page, or count in check.
 	Expiry model.Maybe[model.Instant]
 
 	// Alerts is sorted with the most urgent alert first. That alert decides Severity.

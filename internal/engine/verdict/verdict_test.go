@@ -114,8 +114,8 @@ func TestVerdicts(t *testing.T) {
 			},
 			want: "offsets_expire no_members 50m", expiry: true,
 		},
-		"the group was never seen reading": {
-			arrange: func(c *cluster) { f := c.stop(2 * day); f.OffsetExpires, f.SeenReading = c.in(hour), false },
+		"the group looks unused": {
+			arrange: func(c *cluster) { f := c.stop(2 * day); f.OffsetExpires, f.LooksUnused = c.in(hour), true },
 			want:    "warning offsets_expire no_members 1h0m LossPredicted",
 		},
 		"offsets expire with nothing unread": {
@@ -177,7 +177,7 @@ func TestVerdicts(t *testing.T) {
 		},
 		"a losing group's offsets expire first": {
 			arrange: func(c *cluster) { f := c.fallBehind(2 * day); f.LastLost, f.OffsetExpires = c.in(-hour), c.in(hour) },
-			want:    "critical offsets_expire no_members 1h0m RecordsLost HalfUsed", expiry: true, says: []string{"were deleted before it read them", "Start a consumer"},
+			want:    "critical offsets_expire no_members 1h0m RecordsLost HalfUsed", expiry: true, says: []string{"were deleted before it read them", "Its offsets will expire", "--to-earliest"},
 		},
 		"a distant expiry does not replace an unknown deletion": {
 			arrange: func(c *cluster) {

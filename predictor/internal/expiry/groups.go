@@ -1,6 +1,6 @@
 // Package expiry predicts when the coordinator expires a group's committed offsets. Their retention period starts at a
 // commit or when the group becomes empty. Kafka's API returns neither time, so the package keeps lower bounds on both,
-// and a predicted expiry may be early but not late.
+// and a predicted expiry may be early but not late. If polls saw neither event, LastRead gives an estimate.
 package expiry
 
 import (
@@ -273,6 +273,11 @@ func (gs *Groups) NeverJoined(name string) bool {
 // MarkJoined records that a group has had members. The group must already be tracked.
 func (gs *Groups) MarkJoined(name string) { gs.all[name].joined = true }
 
+// CanExpire reports whether a tracked group's offsets are subject to a known offsets.retention.minutes.
+func (gs *Groups) CanExpire(name string) bool {
+	return gs.all[name].canExpire() && gs.policy.retention > 0
+}
+
 // Deleted reports whether a group vanished before its offsets could expire.
 func (gs *Groups) Deleted(name string) bool {
 	g := gs.all[name]
@@ -420,8 +425,7 @@ func (gs *Groups) Retention() model.Millis { return gs.policy.retention }
 func (gs *Groups) Expires(name string, commits []Commit) (at model.Maybe[model.Instant], ok bool) {
 	g := gs.all[name]
 	hasOffsets := len(commits) > 0 && g.expiredAt == 0
-	ok = hasOffsets && g.canExpire() && gs.policy.retention > 0
-	return gs.policy.expires(&g.listed, g.lastMembersAt, commits), ok
+	return gs.policy.expires(&g.listed, g.lastMembersAt, commits), hasOffsets && gs.CanExpire(name)
 }
 
 // Save returns a checkpoint for each group of which more than the name is known. commits holds each group's last

@@ -25,6 +25,9 @@ func policyOf(s *model.Snapshot) (p policy) {
 	return p
 }
 
+// removalDelay returns for how long an offset may still exist after it is due.
+func (p policy) removalDelay() model.Millis { return missedChecks*p.checkInterval + clockSkew }
+
 // expires returns the earliest time at which one of a group's offsets may expire, or model.Forever while none can. An
 // offset expires offsets.retention.minutes after its commit or after the group became empty, depending on the group.
 // The result is unknown if polls did not observe that event. lastMembersAt is when the group last had members.

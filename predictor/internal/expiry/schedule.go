@@ -84,5 +84,5 @@ func (s *Schedule) ExpiryIfRenewed(seenAt model.Instant) model.Maybe[model.Insta
 // outlasted reports whether seenAt is so long after due that the coordinator would have removed an offset that was
 // really due then. It is false if due is unknown.
 func (s *Schedule) outlasted(due model.Maybe[model.Instant], seenAt model.Instant) bool {
-	return seenAt > due.Or(model.Forever).Add(missedChecks*s.policy.checkInterval+clockSkew)
+	return seenAt > due.Or(model.Forever).Add(s.policy.removalDelay())
 }

@@ -35,3 +35,14 @@ const (
 
 // goneFor is how long an expired group is remembered, in case it returns.
 const goneFor = model.Millis(7 * retention.Day)
+
+// The timestamp of the last record that a stopped group has read is found to within offsets.retention.minutes /
+// precisionDivisor. That is 10 minutes by default, and takes 11 lookups. It is never finer than minPrecision.
+const (
+	precisionDivisor = 1000
+	minPrecision     = model.Millis(1000)
+)
+
+// undatedWait is how long a required group must be stopped before an expiry that cannot be dated is reported. It is
+// longer than a deployment.
+const undatedWait = model.Millis(3_600_000)

@@ -33,6 +33,7 @@ type Checkpoint struct {
 	Expires model.Instant // Expires is the earliest time at which the committed offset can expire, or 0.
 	// Restored is when the protect feature last committed the group's expired offset again, or 0.
 	Restored model.Instant
+	LastRead *expiry.LastRead
 }
 
 // Save returns the checkpoint of the pair (one group on one partition), from which Restore rebuilds it after a restart.
@@ -50,11 +51,12 @@ func (q *Pair) Save() Checkpoint {
 		Commit:        q.commit.Save(),
 		Activity:      q.activity,
 		Held:          q.counter.held,
-		Remainder:     q.remainder.clone(),
+		Remainder:     cloneOf(q.remainder),
 		Consumer:      q.consumer.Save(),
 		Assumed:       q.Assumed(),
 		Expires:       q.Expiry(),
 		Restored:      q.rare().restoredAt,
+		LastRead:      cloneOf(q.LastRead()),
 	}
 	q.adjustForReset(&c)
 	if q.share != nil {
@@ -97,7 +99,7 @@ func Restore(c Checkpoint) *Pair {
 	q := &Pair{
 		topic:     saved.Topic,
 		activity:  c.Activity,
-		remainder: c.Remainder.clone(),
+		remainder: cloneOf(c.Remainder),
 		counter:   lossCounter{Counters: c.Counters, countedUpTo: c.Counted, hasBaseline: saved.Known, held: c.Held, passStart: c.PassStart},
 		resets:    resetDetector{nextTimestamp: c.NextTimestamp, purges: c.Purges, obsolete: c.Obsolete},
 	}
@@ -110,7 +112,7 @@ func Restore(c Checkpoint) *Pair {
 		q.offsetRemoved = saved.Removed
 		q.commit = expiry.RestoreCommit(c.Commit, saved.Value)
 	}
-	rare := uncommonState{assumed: assumed, expires: c.Expires, restoredAt: c.Restored}
+	rare := uncommonState{assumed: assumed, expires: c.Expires, restoredAt: c.Restored, lastRead: cloneOf(c.LastRead)}
 	if rare != (uncommonState{}) {
 		*q.editRare() = rare
 	}
@@ -133,4 +135,12 @@ func Restore(c Checkpoint) *Pair {
 		q.consumer.MarkReadsToEnd()
 	}
 	return q
+}
+
+// cloneOf returns a pointer to a copy of a value, or nil for nil.
+func cloneOf[T any](value *T) *T {
+	if value == nil {
+		return nil
+	}
+	return new(*value)
 }

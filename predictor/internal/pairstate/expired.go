@@ -2,6 +2,7 @@ package pairstate
 
 import (
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/internal/expiry"
 	"kafka-retention-exporter/predictor/internal/history"
 	"kafka-retention-exporter/predictor/internal/reset"
 )
@@ -22,6 +23,23 @@ func (q *Pair) SetExpiry(at model.Instant) {
 	if at != q.Expiry() {
 		q.editRare().expires = at
 	}
+}
+
+// LastRead returns what is known of the last record that the group read before it was found stopped, or nil.
+func (q *Pair) LastRead() *expiry.LastRead { return q.rare().lastRead }
+
+// SetLastRead stores the value that LastRead returns.
+func (q *Pair) SetLastRead(r *expiry.LastRead) {
+	if r != q.LastRead() {
+		q.editRare().lastRead = r
+	}
+}
+
+// LooksUnused reports whether nothing shows that the offset was in use lately: the group has shown no member or commit,
+// and is not known to have read a recent record. It is false for a group that must read the topic.
+func (q *Pair) LooksUnused() bool {
+	readLately := q.LastRead() != nil && q.LastRead().Timestamp != 0
+	return q.activity.Inactive && !readLately && !q.Required()
 }
 
 // ObserveRestore records that the protect feature, at the given time, has committed an offset in place of the group's

@@ -104,6 +104,10 @@ func (q *Pair) observeCommit(poll *Poll, commit model.Commit) {
 		q.remainder = nil
 		q.SetExpiry(0)
 	}
+	// A move by a tool does not postpone the expiry of a classic group's offsets, so only a consumer ends the stop.
+	if Subscribed(poll.Group, poll.Key.Topic) || moved && q.consumer.SeenReading() {
+		q.SetLastRead(nil)
+	}
 	byFasterConsumer := q.observeAlternation(offset, readAt)
 
 	q.offset, q.readAt = offset, readAt

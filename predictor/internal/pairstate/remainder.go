@@ -44,14 +44,6 @@ func (r *Remainder) NextToRead(committed model.Offset) model.Offset {
 	return max(committed, r.End)
 }
 
-// clone returns a copy of r, or nil if r is nil.
-func (r *Remainder) clone() *Remainder {
-	if r == nil {
-		return nil
-	}
-	return new(*r)
-}
-
 // FirstRecord returns the first offset, at or above the committed offset, that may hold a record. r may be nil.
 func (r *Remainder) FirstRecord(committed model.Offset) model.Offset {
 	if r == nil {

@@ -22,6 +22,10 @@ const (
 	UnresolvedLoss = 24 * time.Hour   // UnresolvedLoss applies while the committed offset is below the log start.
 )
 
+// FirstCommitWait is how long a newly seen group with a backlog may go without advancing its committed offset before it
+// counts as stopped. Its usual commit interval is not known until then.
+const FirstCommitWait = 15 * time.Minute
+
 // A suggested retention.ms or retention.bytes is never below these values, because doubling a tiny limit would
 // hardly postpone a loss.
 const (

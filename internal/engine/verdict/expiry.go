@@ -1,0 +1,103 @@
+package verdict
+
+import (
+	"cmp"
+
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+// addExpiry adds a condition if the committed offset on the partition of f will expire or has expired. A coming expiry
+// pages only for a stopped group that has unread records and was in use lately.
+func (s *subject) addExpiry(f *predictor.Forecast) {
+	if f.ExpiredUnread.IsKnown() {
+		s.addExpired(f)
+		return
+	}
+	expiresAt, known := cmp.Or(f.OffsetExpires, f.OffsetMayExpire).Get()
+	if !known || expiresAt == model.Forever {
+		return
+	}
+	unread, stopped := unreadAtExpiry(f), s.stoppedBeforeExpiry(f)
+	if unread == 0 && f.Unsubscribed {
+		return // The group has read everything and left the topic, so it does not need this offset.
+	}
+	if isEstimate := !f.OffsetExpires.IsKnown(); isEstimate && (unread == 0 || !stopped) {
+		return // The last record that a group has read says nothing about the commits of a consumer that runs.
+	}
+	c := condition{
+		id: alertID{name: LossPredicted}, risk: OffsetsExpire, deadline: model.Known(expiresAt), pair: f,
+		// A condition is secondary if no unread record is likely to be lost at its deadline.
+		secondary: unread == 0 || StatusOf(f) == predictor.StatusActive && !stopped,
+	}
+	offsetsRetention := s.report.Groups[f.Key.Group].OffsetsRetention
+	period := model.MaybeOf(offsetsRetention, offsetsRetention > 0)
+	c.allowWarning(period)
+	// mutesExpiry is true if protect will commit the offsets again and its policy turns the page off.
+	if stopped && s.expiryCanPage(f, unread) && !s.cover.mutesExpiry() {
+		c.allowPage(period)
+		s.noteExpiry(expiresAt)
+	}
+	s.add(c)
+}
+
+// unreadAtExpiry returns how many records the group would skip if its offset expired now. It leaves out a lag that is
+// probably only transaction markers or aborted records.
+func unreadAtExpiry(f *predictor.Forecast) model.Offset {
+	hasReadAllRecords := f.FirstUnread.IsKnown() && f.FirstUnread == f.Inputs.End
+	if StatusOf(f) == predictor.StatusRemainder || hasReadAllRecords {
+		return 0
+	}
+	return f.Lag.Or(0)
+}
+
+// stoppedBeforeExpiry reports whether a group that is expected to read has stopped, so that no commit postpones the
+// expiry of its offset.
+func (s *subject) stoppedBeforeExpiry(f *predictor.Forecast) bool {
+	if StatusOf(f) != predictor.StatusActive {
+		return StatusOf(f) == predictor.StatusStopped
+	}
+	// When an operator rewinds the offsets of a group without members, the group looks active but is still stopped.
+	rewoundByOperator := f.State == model.Known(predictor.Rewound) && s.hasLostAllMembers(f)
+	return rewoundByOperator || s.commitIsOverdue(f)
+}
+
+// addExpired adds a condition for a committed offset that has expired. Its deadline is when retention deletes the
+// records that the group had not read.
+func (s *subject) addExpired(f *predictor.Forecast) {
+	unread := f.ExpiredUnread.Or(0)
+	expiredAt := f.OffsetExpires.Or(s.now)
+	group := s.snapshot.Groups[s.group]
+	tooOldToWarn := !s.required && s.now.Sub(expiredAt).Duration() >= threshold.UnresolvedLoss
+	// A consumer that has returned does not commit on a partition until it reads a record there. With nothing unread,
+	// its missing offset therefore needs no alert.
+	consumerIsBack := unread == 0 && group.HasMembers() && group.Subscribed[s.topic]
+	// Retired means that the group is abandoned or has left the topic.
+	if StatusOf(f).Retired() || tooOldToWarn || consumerIsBack {
+		return
+	}
+	c := condition{
+		id: alertID{name: LossPredicted}, risk: OffsetsExpired, deadline: f.ExpiredDeadline, pair: f,
+		minSeverity: alertconfig.Warning, secondary: unread == 0,
+	}
+	c.allowWarning(usualRetention(f))
+	canPage := s.expiryCanPage(f, unread)
+	if canPage && s.previous.hasPageForLoss() {
+		// The group was paging before. Ending the page because its offset has expired would look like a recovery.
+		c.minSeverity = alertconfig.Critical
+	}
+	// mutesExpiry is true if protect will commit the offsets again and its policy turns the page off.
+	if canPage && !s.cover.mutesExpiry() {
+		c.allowPage(usualRetention(f))
+		s.noteExpiry(expiredAt)
+	}
+	s.add(c)
+}
+
+// noteExpiry records when a committed offset expires, for an expiry that is serious enough to page. s.expiry keeps the
+// earliest such time.
+func (s *subject) noteExpiry(at model.Instant) {
+	s.expiry = model.Known(min(at, s.expiry.Or(at)))
+}

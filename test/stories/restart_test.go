@@ -1,0 +1,144 @@
+package stories
+
+import (
+	"errors"
+	"fmt"
+	"testing"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/internal/sim"
+)
+
+// The number of random stories with restarts in test/run and in test/full.
+const quickRestarts, fullRestarts = 16, 300
+
+// longestRelearning is for how long a restart may interrupt the page of a consumer that is stalled, slow or uses assign().
+const longestRelearning = 25 * sim.Minute
+
+// TestRandomRestarts holds random stories to these promises, however often the exporter starts without a state file:
+//
+//   - A consumer that fails for good is critical for at least half of the page threshold before its first loss.
+//   - A restart does not interrupt that page if the group's members have left, and otherwise for at most 25 minutes.
+//   - A healthy group never pages.
+//
+// The first two do not cover an expiry that the last record that the group has read cannot date.
+func TestRandomRestarts(t *testing.T) {
+	judgeSeeds(t, quickRestarts, fullRestarts, func(seed uint64) judgement {
+		run := &restartRun{restartScript: newRestartScript(seed)}
+		story, err := run.play()
+		if err == nil {
+			err = run.checkHealthyGroups()
+		}
+		if err != nil || !run.lossCanBeDated() {
+			return judgement{story: story, err: err}
+		}
+		cause := "retention"
+		if run.billing.expired.IsKnown() {
+			cause = "expiry"
+		}
+		return judgement{fmt.Sprint(cause, " after a ", run.failure), story, run.checkPageInTime()}
+	})
+}
+
+// restartRun is what happened in a random story with restarts.
+type restartRun struct {
+	*restartScript
+	billing *history
+	healthy map[string]*history
+	// lastRead has, by partition, the timestamp of the last record that billing had read at the last start without a
+	// state file. It lacks the partitions on which that record was deleted.
+	lastRead map[int]model.Instant
+}
+
+// play runs the story twice: without an exporter to learn the time of the loss, and then with its restarts. It returns
+// the text of the second run.
+func (r *restartRun) play() (string, error) {
+	s := newStory()
+	s.exporter.startsLater = true
+	r.billing = s.follow("billing", 0)
+	s.isOver = func() bool { return r.billing.lostAt != 0 }
+	if _, err := s.play(r.text()); err != nil {
+		return r.text(), err
+	}
+	if r.billing.lostAt == 0 {
+		return r.text(), errors.New("billing loses nothing")
+	}
+	r.drawExporter(r.billing.lostAt, r.threshold())
+
+	s = newStory()
+	r.billing, r.healthy = s.follow("billing", 0), map[string]*history{}
+	for _, group := range healthyGroups {
+		r.healthy[group] = s.follow(group, 0)
+	}
+	s.After(r.lastColdStart()-s.Elapsed(), func() { r.noteLastRead(s.Consumer("billing", "orders")) })
+	return s.play(r.text())
+}
+
+func (r *restartRun) lastColdStart() model.Millis { return r.coldStarts[len(r.coldStarts)-1] }
+
+func (r *restartRun) noteLastRead(billing *sim.Consumer) {
+	r.lastRead = map[int]model.Instant{}
+	for partition := range r.partitions {
+		if timestamp, inLog := billing.LastRead(partition); inLog {
+			r.lastRead[partition] = timestamp
+		}
+	}
+}
+
+// threshold returns the page threshold of billing's first loss.
+func (r *restartRun) threshold() model.Millis {
+	if r.billing.expired.IsKnown() {
+		return pageThreshold(r.offsetsRetention)
+	}
+	return pageThreshold(r.retention)
+}
+
+// lossCanBeDated reports whether the last exporter without a state file could foresee the loss. It could not if offsets
+// expired, and the last record that the group had read was deleted or older than offsets.retention.minutes by the time
+// that the exporter could tell that the group had stopped.
+func (r *restartRun) lossCanBeDated() bool {
+	partition, expired := r.billing.expired.Get()
+	if !expired {
+		return true
+	}
+	lastRead := r.lastRead[partition]
+	if r.expiresTogether() {
+		for _, timestamp := range r.lastRead {
+			lastRead = max(lastRead, timestamp)
+		}
+	}
+	foundStopped := sim.Epoch.Add(r.lastColdStart() + r.allowedBreak())
+	return lastRead.Add(r.offsetsRetention) > foundStopped
+}
+
+// allowedBreak returns for how long a restart may interrupt billing's page.
+func (r *restartRun) allowedBreak() model.Millis {
+	if r.failure == stops && !r.assigns() {
+		return 0
+	}
+	return longestRelearning
+}
+
+func (r *restartRun) checkPageInTime() error {
+	critical, longestBreak := r.billing.pagesSince(r.billing.lostAt - r.threshold())
+	if critical < r.threshold()/2 {
+		return fmt.Errorf("billing is critical for %s of the last %s before its loss at %s", clock(critical), clock(r.threshold()), clock(r.billing.lostAt))
+	}
+	if longestBreak > r.allowedBreak() {
+		return fmt.Errorf("the page of billing is interrupted for %s before its loss at %s", clock(longestBreak), clock(r.billing.lostAt))
+	}
+	return nil
+}
+
+func (r *restartRun) checkHealthyGroups() error {
+	for _, group := range healthyGroups {
+		h := r.healthy[group]
+		if h.lostAt != 0 {
+			return fmt.Errorf("%s is not healthy: it loses records at %s", group, clock(h.lostAt))
+		}
+		if at, paged := h.firstPage(); paged {
+			return fmt.Errorf("the healthy group %s pages at %s", group, clock(at))
+		}
+	}
+	return nil
+}
