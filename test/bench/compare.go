@@ -78,7 +78,7 @@ func pollFlags(broker string, interval time.Duration) []string {
 // fill creates the topics, their history and the groups, and warms up the broker.
 func fill(ctx context.Context, l *load, s scenario, out io.Writer) error {
 	start := time.Now()
-	if err := l.createTopics(ctx); err != nil {
+	if err := l.createTopics(ctx, nil); err != nil {
 		return err
 	}
 	created := time.Now()

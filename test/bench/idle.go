@@ -15,14 +15,14 @@ import (
 	"kafka-retention-exporter/test/docs"
 )
 
-// idleScenario is one busy topic with groups that each committed one offset and never return.
+// idleScenario is one busy topic with groups that each committed one offset, within the last week, and never return.
 type idleScenario struct {
 	groups, polls int
 	interval      time.Duration // of polls and scrapes
 }
 
-// fullIdleScenario has a poll to spare: the lookups for so many groups take five, and some series need them.
-func fullIdleScenario() idleScenario { return idleScenario{65_000, 6, defaultInterval} }
+// fullIdleScenario has the five polls of the exporter's warm-up, and enough later ones for a median.
+func fullIdleScenario() idleScenario { return idleScenario{65_000, 14, defaultInterval} }
 
 func quickIdleScenario() idleScenario { return idleScenario{300, 5, 2 * time.Second} }
 
@@ -37,6 +37,8 @@ type idleComparison struct {
 type idleCost struct {
 	Polls, Series int
 	CPUMs, PeakMB float64 // since it started
+	// These are the medians for one poll and its scrape, over the second half of the polls.
+	SettledCPUMs, SettledBrokerMs float64
 }
 
 // idleContender is an exporter that the benchmark scrapes itself.
@@ -45,6 +47,8 @@ type idleContender struct {
 	name, binary string
 	last         scrape
 	cost         *idleCost
+	// These have the CPU time that each poll and its scrape took of the exporter and of the broker.
+	cpuMs, brokerMs []float64
 }
 
 func compareIdle(ctx context.Context, s idleScenario, w workspace, r *idleComparison) error {
@@ -75,7 +79,7 @@ func compareIdle(ctx context.Context, s idleScenario, w workspace, r *idleCompar
 		defer c.stop()
 	}
 	r.Day, r.Machine, r.Groups = today(), machine(), s.groups
-	if err := s.alternate(ctx, l, both, append(pollFlags(b.Address(), s.interval), summaryFlag), w.out); err != nil {
+	if err := s.alternate(ctx, b, l, both, append(pollFlags(b.Address(), s.interval), summaryFlag), w.out); err != nil {
 		return err
 	}
 	release.stop()
@@ -93,10 +97,16 @@ func (s idleScenario) slot() time.Duration { return s.interval / 2 }
 
 func (s idleScenario) fill(ctx context.Context, l *load, out io.Writer) error {
 	start := time.Now()
-	if err := l.createTopics(ctx); err != nil {
+	// With the default retention.ms, the oldest groups would page for a deletion.
+	if err := l.createTopics(ctx, map[string]*string{"retention.ms": new(fmt.Sprint(30 * 24 * time.Hour.Milliseconds()))}); err != nil {
 		return err
 	}
-	if err := l.advance(ctx, history(time.Now(), s.slot())); err != nil {
+	const week, spacing = 7 * 24 * time.Hour, 2 * time.Minute
+	var timestamps []time.Time
+	for at := start.Add(-week); at.Before(start); at = at.Add(spacing) {
+		timestamps = append(timestamps, at)
+	}
+	if err := l.advance(ctx, timestamps); err != nil {
 		return err
 	}
 	if err := l.commitIdle(ctx, s.groups); err != nil {
@@ -108,10 +118,14 @@ func (s idleScenario) fill(ctx context.Context, l *load, out io.Writer) error {
 
 // alternate gives each exporter half of every interval: it polls at the start, and is scraped after
 // two thirds. Starting an exporter sets the times of all its polls.
-func (s idleScenario) alternate(ctx context.Context, l *load, both []*idleContender, flags []string, out io.Writer) error {
+func (s idleScenario) alternate(ctx context.Context, b *broker, l *load, both []*idleContender, flags []string, out io.Writer) error {
 	start := time.Now()
 	for i := range len(both) * s.polls {
 		c, at := both[i%len(both)], start.Add(time.Duration(i)*s.slot())
+		brokerBefore, err := threadCPU(b.PID(), servesRequests)
+		if err != nil {
+			return err
+		}
 		if err := sleep(ctx, time.Until(at)); err != nil {
 			return err
 		}
@@ -123,7 +137,7 @@ func (s idleScenario) alternate(ctx context.Context, l *load, both []*idleConten
 		if err := sleep(ctx, time.Until(at.Add(s.slot()*2/3))); err != nil {
 			return err
 		}
-		if err := c.measure(ctx); err != nil {
+		if err := c.measure(ctx, b, brokerBefore); err != nil {
 			return fmt.Errorf("%s: %w", c.name, errors.Join(err, c.exited()))
 		}
 		fmt.Fprintf(out, "idle %-7s %+v\n", c.name, *c.cost)
@@ -134,7 +148,12 @@ func (s idleScenario) alternate(ctx context.Context, l *load, both []*idleConten
 	return nil
 }
 
-func (c *idleContender) measure(ctx context.Context) (err error) {
+// measure scrapes the exporter after a poll. brokerBefore is the CPU time that the broker had spent on requests before it.
+func (c *idleContender) measure(ctx context.Context, b *broker, brokerBefore time.Duration) error {
+	brokerAfter, err := threadCPU(b.PID(), servesRequests)
+	if err != nil {
+		return err
+	}
 	if c.last, err = scrapeOf(ctx, c.server); err != nil {
 		return err
 	}
@@ -146,7 +165,13 @@ func (c *idleContender) measure(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	*c.cost = idleCost{Polls: int(pollsOf(c.last)), Series: c.last.series(), CPUMs: milliseconds(cpu), PeakMB: peak}
+	c.cpuMs = append(c.cpuMs, milliseconds(cpu)-c.cost.CPUMs)
+	c.brokerMs = append(c.brokerMs, milliseconds(brokerAfter-brokerBefore))
+	settled := len(c.cpuMs) / 2
+	*c.cost = idleCost{
+		Polls: int(pollsOf(c.last)), Series: c.last.series(), CPUMs: milliseconds(cpu), PeakMB: peak,
+		SettledCPUMs: median(c.cpuMs[settled:]), SettledBrokerMs: median(c.brokerMs[settled:]),
+	}
 	return nil
 }
 

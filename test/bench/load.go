@@ -79,14 +79,14 @@ func newLoad(address string, s size) (*load, error) {
 
 func (l *load) close() { l.client.Close() }
 
-// createTopics creates topics with default configs and waits until their logs exist.
-func (l *load) createTopics(ctx context.Context) error {
+// createTopics creates topics and waits until their logs exist. With nil, they have the default configs.
+func (l *load) createTopics(ctx context.Context, configs map[string]*string) error {
 	names := make([]string, l.size.Topics)
 	for i := range names {
 		names[i] = topicName(i)
 	}
 	for some := range slices.Chunk(names, topicsPerRequest) {
-		created, err := l.admin.CreateTopics(ctx, partitionsPerTopic, 1, nil, some...)
+		created, err := l.admin.CreateTopics(ctx, partitionsPerTopic, 1, configs, some...)
 		if err := errors.Join(err, created.Error()); err != nil {
 			return fmt.Errorf("create topics: %w", err)
 		}
@@ -197,17 +197,16 @@ func (l *load) commit(ctx context.Context) error {
 	return workers.Wait()
 }
 
-// commitIdle commits one offset for each group, on the first topic, at a record that is one to two
-// days old. The only broker is every group's coordinator, which saves a FindCoordinator per group.
+// commitIdle commits one offset for each group, on the first topic. The groups differ only by a UUID, and
+// their offsets are spread over the whole log. The only broker is every group's coordinator, which saves a FindCoordinator per group.
 func (l *load) commitIdle(ctx context.Context, groups int) error {
-	const day = int(24 * time.Hour / oldSpacing) // in records
 	workers, ctx := errgroup.WithContext(ctx)
 	workers.SetLimit(32)
 	for g := range groups {
 		partition := kmsg.NewOffsetCommitRequestTopicPartition()
-		partition.Partition, partition.Offset = int32(g%partitionsPerTopic), int64(oldRecords-day-g/partitionsPerTopic%day)
+		partition.Partition, partition.Offset = int32(g%partitionsPerTopic), 1+int64(g)*(l.end-recordsPerWrite)/int64(groups)
 		request := kmsg.NewPtrOffsetCommitRequest()
-		request.Group = groupName(g)
+		request.Group = fmt.Sprintf("reader-%08x-0000-4000-8000-000000000000", g)
 		request.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: l.topics[0].Topic, TopicID: l.topics[0].ID, Partitions: []kmsg.OffsetCommitRequestTopicPartition{partition}}}
 		workers.Go(func() error {
 			response, err := request.RequestWith(ctx, l.leader)

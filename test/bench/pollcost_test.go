@@ -55,7 +55,7 @@ func laggingCluster(t *testing.T) (address string) {
 		timestamps = append(timestamps, time.Now().Add(-age))
 	}
 	l.lag = func(group int) int64 { return int64(len(timestamps) - group) }
-	must(t, l.createTopics(t.Context()))
+	must(t, l.createTopics(t.Context(), nil))
 	must(t, l.advance(t.Context(), timestamps))
 	return cluster.ListenAddrs()[0]
 }

@@ -39,7 +39,10 @@ func (r *results) ratios() string {
 			fmt.Sprintf("%d of %d later", v.Later, all), "0", outcome(v.Later == 0 && v.Compared == all),
 		})
 	}
-	add(figure{name: "Exporter peak memory, " + number(float64(r.Idle.Groups)) + " idle groups", unit: "MB"}, r.Idle.Release.PeakMB, r.Idle.Summary.PeakMB, sameMemory)
+	idle, release, current := ", "+number(float64(r.Idle.Groups))+" idle groups", &r.Idle.Release, &r.Idle.Summary
+	add(figure{name: "Exporter peak memory" + idle, unit: "MB"}, release.PeakMB, current.PeakMB, sameMemory)
+	add(figure{name: "Exporter CPU per poll and scrape" + idle, unit: "ms"}, release.SettledCPUMs, current.SettledCPUMs, 1.2)
+	add(figure{name: "Broker CPU per poll" + idle, unit: "ms"}, release.SettledBrokerMs, current.SettledBrokerMs, 1.2)
 	if rows == nil {
 		return ""
 	}

@@ -210,7 +210,7 @@ func (d *restartDay) wantSeverities(want map[string]string) {
 
 // wantFiring checks that LossPredicted fires for each group with its severity. Chat hears of a change only every 10
 // minutes, so a warning could otherwise end unnoticed.
-func (d *restartDay) wantFiring(severities map[string]string) {
+func (d *firstDay) wantFiring(severities map[string]string) {
 	d.t.Helper()
 	for group, severity := range severities {
 		alert := fmt.Sprintf(`ALERTS{alertname="KafkaRetentionLossPredicted", alertstate="firing", consumergroup=%q, severity=%q}`, group, severity)

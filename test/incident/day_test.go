@@ -41,6 +41,7 @@ func TestFirstDay(t *testing.T) {
 		"ordinary": func(t *testing.T) { ordinaryDay(t, p) },
 		"surge":    func(t *testing.T) { surgeAfterABurst(t, p) },
 		"restart":  func(t *testing.T) { exportersRestart(t, p) },
+		"move":     func(t *testing.T) { podMoves(t, p) },
 	}.Run(t)
 }
 
