@@ -18,7 +18,7 @@ const (
 )
 
 // latestLoss is the time until which a story with restarts has traffic.
-const latestLoss = 45 * sim.Day
+const latestLoss = 55 * sim.Day
 
 // healthyGroups read the same topic as billing, and lose nothing.
 var healthyGroups = []string{"steady", "deployed", "scheduled"}

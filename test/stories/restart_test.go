@@ -18,7 +18,8 @@ const longestRelearning = 25 * sim.Minute
 // TestRandomRestarts holds random stories to these promises, however often the exporter starts without a state file:
 //
 //   - A consumer that fails for good is critical for at least half of the page threshold before its first loss.
-//   - A restart does not interrupt that page if the group's members have left, and otherwise for at most 25 minutes.
+//   - A restart interrupts that page for at most 25 minutes. If the group's members have left, it is at most one poll,
+//     and none before an expiry.
 //   - A healthy group never pages.
 //
 // The first two do not cover an expiry that the last record that the group has read cannot date.
@@ -113,10 +114,13 @@ func (r *restartRun) lossCanBeDated() bool {
 
 // allowedBreak returns for how long a restart may interrupt billing's page.
 func (r *restartRun) allowedBreak() model.Millis {
-	if r.failure == stops && !r.assigns() {
+	switch {
+	case r.failure != stops || r.assigns():
+		return longestRelearning
+	case r.billing.expired.IsKnown():
 		return 0
 	}
-	return longestRelearning
+	return defaults.Poll // The deletion of an active segment is forecast from the second poll on.
 }
 
 func (r *restartRun) checkPageInTime() error {
