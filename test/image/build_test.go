@@ -15,8 +15,9 @@ import (
 )
 
 const (
-	built   = "/out/kafka-retention-exporter" // in the build stage
-	program = "/bin/kafka-retention-exporter" // in the final stage
+	built    = "/out/kafka-retention-exporter"     // in the build stage
+	program  = "/bin/kafka-retention-exporter"     // in the final stage
+	stateDir = "/var/lib/kafka-retention-exporter" // in the final stage
 )
 
 // TestBuildIsReproducibleAndStatic builds twice per architecture, in different directories.

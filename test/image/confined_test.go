@@ -3,6 +3,7 @@ package image
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -17,13 +18,16 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/moby/buildkit/frontend/dockerfile/instructions"
+	"github.com/twmb/franz-go/pkg/kfake"
 )
 
-// confine execs a program as the image's user, with no_new_privs, in a chroot where only /state is
-// writable.
+// confine execs a program as the image's user, with no_new_privs, in a chroot where only the state
+// directory is writable.
 const confine = `set -e
 mount --bind "$1" "$1"
-mount --bind "$2" "$1/state"
+mount --bind "$2" "$1` + stateDir + `"
 mount -o remount,bind,ro "$1"
 root=$1; shift 2
 exec setpriv --no-new-privs chroot --userspec=65532:65532 --groups= "$root" "$@"`
@@ -31,15 +35,13 @@ exec setpriv --no-new-privs chroot --userspec=65532:65532 --groups= "$root" "$@"
 // TestRunsUnprivilegedWithReadOnlyRoot starts the binary as the final stage would. Without brokers
 // it must be healthy, not ready, and exit cleanly on SIGTERM.
 func TestRunsUnprivilegedWithReadOnlyRoot(t *testing.T) {
-	if os.Getuid() != 0 {
-		t.Skip("left out: running as another user with a read-only root needs root")
-	}
+	image := makeRoot(t)
 	silent, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer silent.Close()
-	p := start(t, makeRoot(t), "--kafka.brokers="+silent.Addr().String(), "--poll.interval=1s", "--web.listen-address=127.0.0.1:0", "--state.file=/state/state")
+	p := start(t, image, newVolume(t, image), "--kafka.brokers="+silent.Addr().String())
 	if status, _ := p.get(t, "/-/healthy"); status != http.StatusOK {
 		t.Errorf("health: %d", status)
 	}
@@ -53,31 +55,73 @@ func TestRunsUnprivilegedWithReadOnlyRoot(t *testing.T) {
 	p.stop(t)
 }
 
-// makeRoot creates the final stage's file system, with nothing writable by its user.
+// TestNamedVolumeKeepsTheState starts three containers in turn on one volume.
+func TestNamedVolumeKeepsTheState(t *testing.T) {
+	image := makeRoot(t)
+	volume := newVolume(t, image)
+	run := func(clusterID string) (metrics string) {
+		cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.ClusterID(clusterID))
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer cluster.Close()
+		p := start(t, image, volume, "--kafka.brokers="+cluster.ListenAddrs()[0])
+		defer p.stop(t)
+		return p.awaitMetrics(t, `(?m)^kafka_retention_polls_total [3-9]`)
+	}
+	const written, notWritten = "kafka_retention_state_file_write_failing 0\n", "kafka_retention_state_file_write_failing 1\n"
+	if !strings.Contains(run("first"), written) {
+		t.Error("the first container cannot write its state file")
+	}
+	if !strings.Contains(run("first"), written) {
+		t.Error("the second container cannot write its state file")
+	}
+	// Only an exporter that has read the file can know that it belongs to another cluster.
+	if !strings.Contains(run("other"), notWritten) {
+		t.Error("a container for another cluster did not find the state file")
+	}
+}
+
+// makeRoot creates the final stage's file system from its COPY instructions.
 func makeRoot(t *testing.T) (folder string) {
 	t.Helper()
+	if os.Getuid() != 0 {
+		t.Skip("left out: running as another user with a read-only root needs root")
+	}
 	// Other users cannot enter t.TempDir.
 	folder, err := os.MkdirTemp("", "image")
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = os.RemoveAll(folder) })
-	for _, dir := range []string{"bin", "state"} {
-		if err := os.Mkdir(filepath.Join(folder, dir), 0o755); err != nil {
-			t.Fatal(err)
+	out := filepath.Dir(compile(t, runtime.GOARCH))
+	_, final := stages(t)
+	for _, c := range commandsOf[*instructions.CopyCommand](final) {
+		source, target := filepath.Join(root, c.SourcePaths[0]), filepath.Join(folder, c.DestPath)
+		if c.From != "" {
+			source = filepath.Join(out, filepath.Base(c.SourcePaths[0]))
 		}
+		mustRun(t, "mkdir", "-p", filepath.Dir(target))
+		mustRun(t, "cp", "-R", source, target)
+		mustRun(t, "chown", "-R", cmp.Or(c.Chown, "0:0"), target)
 	}
-	if err := os.Chmod(folder, 0o755); err != nil {
-		t.Fatal(err)
-	}
-	text, err := os.ReadFile(compile(t, runtime.GOARCH))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(filepath.Join(folder, program), text, 0o755); err != nil {
-		t.Fatal(err)
-	}
+	mustRun(t, "chmod", "-R", "a+rX", folder)
 	return folder
+}
+
+// newVolume returns a directory with the owner and mode of the image's state directory, as Docker prepares a new named volume.
+func newVolume(t *testing.T, image string) (volume string) {
+	t.Helper()
+	volume = filepath.Join(t.TempDir(), "volume")
+	mustRun(t, "cp", "-a", filepath.Join(image, stateDir), volume)
+	return volume
+}
+
+func mustRun(t *testing.T, name string, args ...string) {
+	t.Helper()
+	if out, err := exec.CommandContext(t.Context(), name, args...).CombinedOutput(); err != nil {
+		t.Fatalf("%s %v: %v\n%s", name, args, err, out)
+	}
 }
 
 // confined is the running exporter.
@@ -87,14 +131,11 @@ type confined struct {
 	done chan struct{} // closed at the end of its log
 }
 
-func start(t *testing.T, folder string, args ...string) *confined {
+func start(t *testing.T, image, volume string, args ...string) *confined {
 	t.Helper()
-	state := t.TempDir()
-	if err := os.Chown(state, 65532, 65532); err != nil {
-		t.Fatal(err)
-	}
+	args = append(args, "--poll.interval=1s", "--web.listen-address=127.0.0.1:0", "--state.file="+stateDir+"/state")
 	p := &confined{done: make(chan struct{})}
-	p.cmd = exec.Command("unshare", append([]string{"--mount", "sh", "-c", confine, "sh", folder, state, program}, args...)...)
+	p.cmd = exec.Command("unshare", append([]string{"--mount", "sh", "-c", confine, "sh", image, volume, program}, args...)...)
 	p.cmd.Env = []string{"PATH=" + os.Getenv("PATH")}
 	p.cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	log, err := p.cmd.StderrPipe()
@@ -143,6 +184,18 @@ func (p *confined) get(t *testing.T, path string) (status int, body string) {
 	return response.StatusCode, string(text)
 }
 
+// awaitMetrics returns the first /metrics that matches a pattern.
+func (p *confined) awaitMetrics(t *testing.T, pattern string) (page string) {
+	t.Helper()
+	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(100 * time.Millisecond) {
+		if _, page = p.get(t, "/metrics"); regexp.MustCompile(pattern).MatchString(page) {
+			return page
+		}
+	}
+	t.Fatalf("no %s in\n%s", pattern, page)
+	return ""
+}
+
 // checkConfined checks the process's user, capabilities and mounts in /proc.
 func (p *confined) checkConfined(t *testing.T) {
 	t.Helper()
@@ -164,7 +217,7 @@ func (p *confined) checkConfined(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !regexp.MustCompile(`(?m)^\S+ \S+ \S+ \S+ / ro,`).Match(mounts) || !regexp.MustCompile(`(?m)^\S+ \S+ \S+ \S+ /state rw,`).Match(mounts) {
+	if !regexp.MustCompile(`(?m)^\S+ \S+ \S+ \S+ / ro,`).Match(mounts) || !regexp.MustCompile(`(?m)^\S+ \S+ \S+ \S+ `+stateDir+` rw,`).Match(mounts) {
 		t.Errorf("mounts:\n%s", mounts)
 	}
 }

@@ -87,7 +87,7 @@ func TestFinalStageHoldsTheProgramAndRunsItConfined(t *testing.T) {
 	for _, c := range commandsOf[*instructions.CopyCommand](final) {
 		copies = append(copies, c.From+":"+strings.Join(c.SourcePaths, ",")+" "+c.DestPath)
 	}
-	if want := []string{":LICENSE /LICENSE", "build:" + built + " " + program}; !slices.Equal(copies, want) {
+	if want := []string{":LICENSE /LICENSE", "build:" + built + " " + program, "build:/out/state " + stateDir}; !slices.Equal(copies, want) {
 		t.Errorf("copies %q, want %q", copies, want)
 	}
 }
