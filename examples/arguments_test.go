@@ -73,8 +73,8 @@ func TestProgramAcceptsTheArguments(t *testing.T) {
 	})
 }
 
-// deploymentArgs writes the Deployment's volumes to temporary directories and returns its arguments
-// with those paths.
+// deploymentArgs writes the volumes of the Deployment or StatefulSet to temporary directories and
+// returns its arguments with those paths.
 func deploymentArgs(t *testing.T, objects []object) []string {
 	t.Helper()
 	configs := map[string]map[string]string{}
@@ -84,7 +84,7 @@ func deploymentArgs(t *testing.T, objects []object) []string {
 		}
 	}
 	for _, o := range objects {
-		if o.Kind != "Deployment" {
+		if o.Kind != "Deployment" && o.Kind != "StatefulSet" {
 			continue
 		}
 		pod := o.Spec.Template.Spec
@@ -106,7 +106,7 @@ func deploymentArgs(t *testing.T, objects []object) []string {
 		}
 		localPaths := strings.NewReplacer(replacements...)
 		for _, m := range container.VolumeMounts {
-			if len(contents[m.Name]) == 0 {
+			if len(contents[m.Name]) == 0 && m.Name != "state" {
 				t.Errorf("volume %s is empty", m.Name)
 			}
 			for name, text := range contents[m.Name] {
@@ -121,7 +121,7 @@ func deploymentArgs(t *testing.T, objects []object) []string {
 		}
 		return args
 	}
-	t.Fatal("no Deployment")
+	t.Fatal("no Deployment or StatefulSet")
 	return nil
 }
 

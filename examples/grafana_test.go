@@ -63,6 +63,7 @@ func TestGrafanaFindsPrometheusAndDashboards(t *testing.T) {
 type composeFile struct {
 	Name     string
 	Services map[string]service
+	Volumes  map[string]any
 }
 
 type service struct {
@@ -77,12 +78,14 @@ type service struct {
 	Restart      string
 }
 
-// mounts maps container paths to host paths. dir is the directory of the Compose file.
+// mounts maps container paths to host paths, and leaves out named volumes. dir is the directory of the Compose file.
 func (s service) mounts(dir string) map[string]string {
 	all := map[string]string{}
 	for _, volume := range s.Volumes {
 		parts := strings.Split(volume, ":")
-		all[parts[1]] = filepath.Join(dir, parts[0])
+		if strings.HasPrefix(parts[0], ".") {
+			all[parts[1]] = filepath.Join(dir, parts[0])
+		}
 	}
 	return all
 }

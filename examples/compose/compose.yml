@@ -28,7 +28,12 @@ services:
 
   kafka-retention-exporter:
     build: ../..
-    command: [--kafka.brokers=kafka:9092, --poll.interval=15s, --metrics.detail=summary]
+    command:
+      - --kafka.brokers=kafka:9092
+      - --poll.interval=15s
+      - --metrics.detail=summary
+      - --state.file=/var/lib/kafka-retention-exporter/state
+    volumes: ["exporter-state:/var/lib/kafka-retention-exporter"]
     depends_on: [kafka]
     ports: ["127.0.0.1:10059:10059"]
     read_only: true
@@ -61,3 +66,6 @@ services:
       - ../../dashboards:/var/lib/grafana/dashboards/kafka-retention:ro
     depends_on: [prometheus]
     ports: ["127.0.0.1:3000:3000"]
+
+volumes:
+  exporter-state:

@@ -1,5 +1,8 @@
 # Three exporters that shard a large Kafka cluster. Use this instead of deployment.yml, with the same
 # Service and monitors. It needs one more ACL: Read on the group kafka-retention-exporter.
+#
+# If a Deployment of this name runs, apply this file and then delete it:
+#   kubectl -n kafka delete deployment kafka-retention-exporter
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -24,24 +27,25 @@ data:
       detail: summary # full adds series and alerts per partition
     poll:
       interval: 30s
+    state:
+      file: /var/lib/kafka-retention-exporter/state
 ---
 apiVersion: apps/v1
-kind: Deployment
+kind: StatefulSet
 metadata:
   name: kafka-retention-exporter
   namespace: kafka
   labels:
     app.kubernetes.io/name: kafka-retention-exporter
 spec:
+  serviceName: kafka-retention-exporter
   replicas: 3
+  podManagementPolicy: Parallel # a pod that is not ready keeps no other from starting
   selector:
     matchLabels:
       app.kubernetes.io/name: kafka-retention-exporter
-  strategy:
-    type: RollingUpdate
-    rollingUpdate: # one pod at a time, because each change moves shards
-      maxSurge: 1
-      maxUnavailable: 0
+  updateStrategy:
+    type: RollingUpdate # one pod at a time, because each change moves shards
   template:
     metadata:
       labels:
@@ -60,6 +64,8 @@ spec:
         runAsNonRoot: true
         runAsUser: 65532
         runAsGroup: 65532
+        fsGroup: 65532 # lets the exporter write to the state volume
+        fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
       containers:
@@ -98,7 +104,18 @@ spec:
             - name: config
               mountPath: /etc/kafka-retention-exporter
               readOnly: true
+            - name: state
+              mountPath: /var/lib/kafka-retention-exporter
       volumes:
         - name: config
           configMap:
             name: kafka-retention-exporter
+  volumeClaimTemplates:
+    - metadata:
+        name: state
+      spec:
+        # Without a default storage class, add storageClassName, or the pods stay pending.
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests:
+            storage: 256Mi

@@ -168,6 +168,15 @@ spec:
         resources:
           requests:
             storage: 100Gi
+    # For new brokers, uncomment this claim. It replaces the emptyDir, so that the state outlasts the pod.
+    # Kubernetes refuses to add it to a StatefulSet that exists.
+    # - metadata:
+    #     name: exporter-state
+    #   spec:
+    #     accessModes: [ReadWriteOnce]
+    #     resources:
+    #       requests:
+    #         storage: 256Mi
 ---
 # Each sidecar is a separate target. The rules merge them.
 apiVersion: monitoring.coreos.com/v1

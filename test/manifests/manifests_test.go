@@ -27,6 +27,7 @@ const (
 type manifests struct {
 	deployments     []apps.Deployment
 	statefulSets    []apps.StatefulSet
+	claims          []core.PersistentVolumeClaim
 	services        []core.Service
 	configs         []core.ConfigMap
 	accounts        []core.ServiceAccount
@@ -47,6 +48,8 @@ func (m *manifests) add(text []byte) error {
 		return decode(text, &m.deployments)
 	case "StatefulSet":
 		return decode(text, &m.statefulSets)
+	case "PersistentVolumeClaim":
+		return decode(text, &m.claims)
 	case "Service":
 		return decode(text, &m.services)
 	case "ConfigMap":
@@ -63,6 +66,29 @@ func (m *manifests) add(text []byte) error {
 		return decode(text, &m.users)
 	}
 	return errors.New("kind " + kind.Kind + " is not checked")
+}
+
+// workload is the part that a Deployment and a StatefulSet have in common.
+type workload struct {
+	selector map[string]string
+	template core.PodTemplateSpec
+	// volumes include one for each claim template, as a StatefulSet's pods do.
+	volumes []core.Volume
+}
+
+// workload returns the first Deployment, or else the first StatefulSet.
+func (m manifests) workload() workload {
+	if len(m.deployments) > 0 {
+		spec := m.deployments[0].Spec
+		return workload{spec.Selector.MatchLabels, spec.Template, spec.Template.Spec.Volumes}
+	}
+	spec := m.statefulSets[0].Spec
+	w := workload{spec.Selector.MatchLabels, spec.Template, spec.Template.Spec.Volumes}
+	for _, claim := range spec.VolumeClaimTemplates {
+		source := core.VolumeSource{PersistentVolumeClaim: &core.PersistentVolumeClaimVolumeSource{ClaimName: claim.Name}}
+		w.volumes = append(w.volumes, core.Volume{Name: claim.Name, VolumeSource: source})
+	}
+	return w
 }
 
 func decode[T any](text []byte, into *[]T) error {
@@ -108,8 +134,8 @@ func TestEveryManifestDecodesStrictly(t *testing.T) {
 		paths = append(paths, found...)
 	}
 	m := read(t, append(paths, alerts)...)
-	have := []int{len(m.deployments), len(m.statefulSets), len(m.services), len(m.configs), len(m.accounts), len(m.serviceMonitors), len(m.podMonitors), len(m.rules), len(m.users)}
-	if want := []int{3, 1, 2, 3, 3, 1, 2, 1, 1}; !slices.Equal(have, want) {
+	have := []int{len(m.deployments), len(m.statefulSets), len(m.claims), len(m.services), len(m.configs), len(m.accounts), len(m.serviceMonitors), len(m.podMonitors), len(m.rules), len(m.users)}
+	if want := []int{2, 2, 2, 2, 3, 3, 1, 2, 1, 1}; !slices.Equal(have, want) {
 		t.Errorf("object counts by kind are %v, want %v", have, want)
 	}
 }
@@ -130,7 +156,8 @@ func TestDecodingFindsMistakes(t *testing.T) {
 func TestPodsAreConfinedAndProbed(t *testing.T) {
 	for _, path := range []string{"deployment.yml", "sharded.yml", "strimzi/deployment.yml"} {
 		t.Run(path, func(t *testing.T) {
-			pod := read(t, filepath.Join(folder, path)).deployments[0].Spec.Template.Spec
+			w := read(t, filepath.Join(folder, path)).workload()
+			pod := w.template.Spec
 			c := pod.Containers[0]
 			if s := pod.SecurityContext; s == nil || !*s.RunAsNonRoot || *s.RunAsUser != 65532 || s.SeccompProfile == nil {
 				t.Errorf("pod security context: %+v", s)
@@ -156,7 +183,7 @@ func TestPodsAreConfinedAndProbed(t *testing.T) {
 				t.Errorf("port %d is not the program's default", c.Ports[0].ContainerPort)
 			}
 			volumes := map[string]bool{}
-			for _, v := range pod.Volumes {
+			for _, v := range w.volumes {
 				volumes[v.Name] = true
 			}
 			for _, mount := range c.VolumeMounts {
@@ -177,10 +204,10 @@ func TestMonitorsReachThePods(t *testing.T) {
 	for _, deployment := range []string{"deployment.yml", "sharded.yml", "strimzi/deployment.yml"} {
 		m := read(t, filepath.Join(folder, deployment), filepath.Join(folder, "service.yml"),
 			filepath.Join(folder, "servicemonitor.yml"), filepath.Join(folder, "podmonitor.yml"))
-		pod, service := m.deployments[0].Spec.Template, m.services[0]
+		pod, service := m.workload().template, m.services[0]
 		port := pod.Spec.Containers[0].Ports[0].Name
 		for what, selection := range map[string][2]map[string]string{
-			"Deployment":     {m.deployments[0].Spec.Selector.MatchLabels, pod.Labels},
+			"workload":       {m.workload().selector, pod.Labels},
 			"Service":        {service.Spec.Selector, pod.Labels},
 			"ServiceMonitor": {m.serviceMonitors[0].Spec.Selector.MatchLabels, service.Labels},
 			"PodMonitor":     {m.podMonitors[0].Spec.Selector.MatchLabels, pod.Labels},

@@ -145,7 +145,7 @@ func TestShardsAreMembersOfOneGroup(t *testing.T) {
 	if err := strict.Unmarshal([]byte(m.configs[0].Data["config.yml"]), &config); err != nil {
 		t.Fatal(err)
 	}
-	if *m.deployments[0].Spec.Replicas < 2 || config.Cluster.Group == "" {
-		t.Errorf("%d replicas in group %q", *m.deployments[0].Spec.Replicas, config.Cluster.Group)
+	if *m.statefulSets[0].Spec.Replicas < 2 || config.Cluster.Group == "" {
+		t.Errorf("%d replicas in group %q", *m.statefulSets[0].Spec.Replicas, config.Cluster.Group)
 	}
 }

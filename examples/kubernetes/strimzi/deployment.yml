@@ -28,6 +28,21 @@ data:
       detail: summary # full adds series and alerts per partition
     poll:
       interval: 30s
+    state:
+      file: /var/lib/kafka-retention-exporter/state
+---
+# The state file outlasts the pod on this claim, so that a rollout or a node drain interrupts no page.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: kafka-retention-exporter
+  namespace: kafka
+spec:
+  # Without a default storage class, add storageClassName, or the pod stays pending.
+  accessModes: [ReadWriteOnce]
+  resources:
+    requests:
+      storage: 256Mi
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -37,16 +52,13 @@ metadata:
   labels:
     app.kubernetes.io/name: kafka-retention-exporter
 spec:
-  # One is enough. A second one doubles series and requests to Kafka; rules and dashboards merge them.
+  # One is enough. A second one needs a claim of its own, which the Helm chart can give it.
   replicas: 1
   selector:
     matchLabels:
       app.kubernetes.io/name: kafka-retention-exporter
   strategy:
-    type: RollingUpdate
-    rollingUpdate: # keep the old pod until the new one has polled Kafka
-      maxSurge: 1
-      maxUnavailable: 0
+    type: Recreate # a new pod on another node cannot mount the volume while the old one has it
   template:
     metadata:
       labels:
@@ -58,6 +70,8 @@ spec:
         runAsNonRoot: true
         runAsUser: 65532
         runAsGroup: 65532
+        fsGroup: 65532 # lets the exporter write to the state volume
+        fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
       containers:
@@ -102,6 +116,8 @@ spec:
             - name: user
               mountPath: /etc/kafka-user
               readOnly: true
+            - name: state
+              mountPath: /var/lib/kafka-retention-exporter
       volumes:
         - name: config
           configMap:
@@ -116,3 +132,6 @@ spec:
             items:
               - key: password
                 path: password
+        - name: state
+          persistentVolumeClaim:
+            claimName: kafka-retention-exporter
