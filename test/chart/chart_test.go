@@ -16,7 +16,7 @@ import (
 )
 
 func TestHelmLint(t *testing.T) {
-	for name, v := range map[string]map[string]any{"defaults": nil, "everything": values(t, everything)} {
+	for name, v := range map[string]map[string]any{"defaults": nil, "recommended": values(t, recommended), "everything": values(t, everything)} {
 		result := lint.All(folder, v, "monitoring", true)
 		if len(result.Messages) == 0 {
 			t.Errorf("%s: no lint messages, want at least the missing icon", name)
@@ -278,7 +278,6 @@ func TestInvalidValuesAreRejected(t *testing.T) {
 		{"invalid object name", "clusters: [{name: A_B, config: {kafka: {brokers: [b]}}}]", "pattern"},
 		{"cluster without brokers", "clusters: [{name: a}]", "cluster a has no config.kafka.brokers"},
 		{"duplicate name", "clusters: [{name: a, config: {kafka: {brokers: [b]}}}, {name: a, config: {kafka: {brokers: [c]}}}]", "two clusters are named a"},
-		{"one claim for several replicas", "defaults: {replicas: 2, state: {claim: {enabled: true}}}", "2 replicas cannot share one state claim"},
 		{"listen address instead of port", "defaults: {config: {web: {listen-address: ':1'}}}", "set port instead"},
 		{"dotted listen address", "defaults: {config: {web.listen-address: ':1'}}", "set port instead"},
 		{"dotted second source of overrides", "defaults: {config: {alerts.overrides: /own.yml}, overrides: [{group: a, page: 1h}]}", "both overrides"},

@@ -23,8 +23,9 @@ import (
 )
 
 const (
-	folder     = "../../examples/kubernetes/chart"
-	everything = "testdata/everything.yaml"
+	folder      = "../../examples/kubernetes/chart"
+	recommended = folder + "/values-recommended.yaml"
+	everything  = "testdata/everything.yaml"
 )
 
 func load(t *testing.T) *helm.Chart {
@@ -49,14 +50,19 @@ func render(chart *helm.Chart, v map[string]any) (documents []string, err error)
 	return renderRelease(chart, "kre", "monitoring", v)
 }
 
-// renderRelease returns the documents that helm template would, sorted by template name.
-func renderRelease(chart *helm.Chart, name, namespace string, v map[string]any) (documents []string, err error) {
+// renderFiles returns the output of each template.
+func renderFiles(chart *helm.Chart, name, namespace string, v map[string]any) (map[string]string, error) {
 	release := chartutil.ReleaseOptions{Name: name, Namespace: namespace, Revision: 1, IsInstall: true}
 	all, err := chartutil.ToRenderValues(chart, v, release, nil)
 	if err != nil {
 		return nil, err
 	}
-	files, err := engine.Render(chart, all)
+	return engine.Render(chart, all)
+}
+
+// renderRelease returns the documents that helm template would, sorted by template name.
+func renderRelease(chart *helm.Chart, name, namespace string, v map[string]any) (documents []string, err error) {
+	files, err := renderFiles(chart, name, namespace, v)
 	if err != nil {
 		return nil, err
 	}

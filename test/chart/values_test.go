@@ -53,25 +53,20 @@ func TestEveryValueReachesTheManifests(t *testing.T) {
 	}
 }
 
-// unhide removes the test clusters' settings that mask the default at path: a claim, or three
-// replicas, which rule one out.
+// unhide removes the first test cluster's claim if it masks the default at path, and turns on the default claim for its other values.
 func unhide(all map[string]any, path string) (undo func(), ok bool) {
 	ofClaim := strings.HasPrefix(path, ".defaults.state.claim.")
-	if !ofClaim && path != ".defaults.replicas" && path != ".defaults.state.sizeLimit" {
+	if !ofClaim && path != ".defaults.state.sizeLimit" {
 		return nil, false
 	}
-	clusters := all["clusters"].([]any)
-	first := clusters[0].(map[string]any)
+	first := all["clusters"].([]any)[0].(map[string]any)
 	claim := all["defaults"].(map[string]any)["state"].(map[string]any)["claim"].(map[string]any)
 	own, enabled := first["state"], claim["enabled"]
 	delete(first, "state")
-	if ofClaim {
-		all["clusters"] = clusters[:1]
-	}
 	if ofClaim && !strings.HasSuffix(path, ".enabled") {
 		claim["enabled"] = true
 	}
-	return func() { first["state"], claim["enabled"], all["clusters"] = own, enabled, clusters }, true
+	return func() { first["state"], claim["enabled"] = own, enabled }, true
 }
 
 // walk visits every leaf of v, including empty lists and maps.

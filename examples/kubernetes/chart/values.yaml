@@ -1,4 +1,5 @@
 # All supported values. values.schema.json rejects unknown keys.
+# Install with values-recommended.yaml: these defaults lose the state whenever a pod is replaced.
 
 enabled: true # false installs nothing; for the condition of a parent chart
 
@@ -80,13 +81,13 @@ defaults:
   secrets: []
   volumes: [] # extra volumes, such as krb5.conf from a ConfigMap
   volumeMounts: []
-  # The state file keeps loss counts and history across restarts.
+  # The state file keeps pages, loss records and history across restarts.
   state:
     enabled: true
     sizeLimit: 256Mi # for the emptyDir, which survives container restarts but not pod deletion
-    claim: # use a PersistentVolumeClaim instead; needs replicas: 1
+    claim: # recommended: a PersistentVolumeClaim for each replica instead
       enabled: false
-      existing: "" # name of an existing claim; one is created if empty
+      existing: "" # name of an existing claim for the first replica; one is created if empty
       size: 256Mi
       storageClass: "" # the cluster's default if empty
       accessModes: [ReadWriteOnce]

@@ -5,7 +5,7 @@
 {{ if eq (toString .Values.enabled) "false" }}true{{ end }}
 {{- end }}
 
-{{- /* Validates the clusters and returns them as YAML under "clusters": merged with the defaults, with settings in place of config, and with policyFile if protect is on. */}}
+{{- /* Validates the clusters and returns them as YAML under "clusters": merged with the defaults, with settings in place of config, with hasClaim, and with policyFile if protect is on. */}}
 {{- define "kafkaRetention.clusters" -}}
 {{- $all := list -}}
 {{- $names := list -}}
@@ -15,7 +15,7 @@
   {{- if has .name $names }}{{ fail (printf "two clusters are named %s" .name) }}{{ end -}}
   {{- $names = append $names .name -}}
   {{- $c := mergeOverwrite (deepCopy $shared) (deepCopy (omit $.Values.defaults "config")) (deepCopy (omit . "config")) -}}
-  {{- if and $c.state.enabled $c.state.claim.enabled (gt (int $c.replicas) 1) }}{{ fail (printf "cluster %s: %d replicas cannot share one state claim" .name (int $c.replicas)) }}{{ end -}}
+  {{- $_ := set $c "hasClaim" (and $c.state.enabled $c.state.claim.enabled) -}}
 
   {{- $settings := dict -}}
   {{- /*
@@ -47,4 +47,29 @@
   {{- $all = append $all $c -}}
 {{- end -}}
 {{ toYaml (dict "clusters" $all) }}
+{{- end }}
+
+{{- /*
+Returns a copy of a cluster for each of its Deployments, as YAML under "deployments".
+Replicas with a claim get a Deployment each, and all but the first have a podIndex. The first is the same as a single
+replica, so it keeps its claim when the number changes. A StatefulSet could not take over that claim.
+*/}}
+{{- define "kafkaRetention.deployments" -}}
+{{- $all := list -}}
+{{- range $cluster := (include "kafkaRetention.clusters" . | fromYaml).clusters -}}
+  {{- if and .hasClaim (gt (int .replicas) 1) -}}
+    {{- range $index := until (int .replicas) -}}
+      {{- $replica := deepCopy $cluster -}}
+      {{- $_ := set $replica "replicas" 1 -}}
+      {{- if gt $index 0 -}}
+        {{- $_ = set $replica "podIndex" (toString $index) -}}
+        {{- $_ = unset $replica.state.claim "existing" -}}
+      {{- end -}}
+      {{- $all = append $all $replica -}}
+    {{- end -}}
+  {{- else -}}
+    {{- $all = append $all $cluster -}}
+  {{- end -}}
+{{- end -}}
+{{ toYaml (dict "deployments" $all) }}
 {{- end }}

@@ -33,11 +33,24 @@ claim, and cannot change a selector. Templates for one cluster take a dict with 
 {{ regexMatch "^[a-z][-a-z0-9]*$" $name | ternary $name (include "kafkaRetention.hashedName" (dict "text" $name "identity" $name)) }}
 {{- end }}
 
-{{- /* A release that turns uniqueNames on keeps the claim that it has. */}}
+{{- /* Returns name, with the podIndex if there is one. The hash keeps replica 1 of "main" apart from a cluster "main-1". */}}
+{{- define "kafkaRetention.replicaName" -}}
+{{- if .podIndex -}}
+{{ include "kafkaRetention.hashedName" (dict "text" (print .name "-" .podIndex) "identity" (print .name "/" .podIndex)) }}
+{{- else -}}
+{{ .name }}
+{{- end -}}
+{{- end }}
+
+{{- define "kafkaRetention.deploymentName" -}}
+{{ include "kafkaRetention.replicaName" (dict "name" (include "kafkaRetention.objectName" .) "podIndex" .cluster.podIndex) }}
+{{- end }}
+
+{{- /* A release that turns uniqueNames on keeps the claims that it has. */}}
 {{- define "kafkaRetention.claimName" -}}
-{{- $name := include "kafkaRetention.objectName" . -}}
+{{- $name := include "kafkaRetention.deploymentName" . -}}
 {{- if and .top.Values.uniqueNames .top.Release.IsUpgrade -}}
-  {{- $short := include "kafkaRetention.shortName" . -}}
+  {{- $short := include "kafkaRetention.replicaName" (dict "name" (include "kafkaRetention.shortName" .) "podIndex" .cluster.podIndex) -}}
   {{- $claim := lookup "v1" "PersistentVolumeClaim" .top.Release.Namespace $short -}}
   {{- $ofRelease := eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $claim) .top.Release.Name -}}
   {{- $ofChart := regexMatch (print "^" .top.Chart.Name "-[0-9]+[.]") (dig "metadata" "labels" "helm.sh/chart" "" $claim) -}}
@@ -74,6 +87,14 @@ app.kubernetes.io/name: {{ include "kafkaRetention.labelValue" (default .top.Cha
 app.kubernetes.io/instance: {{ quote .top.Release.Name }}
 {{- with .cluster }}
 kafka_cluster: {{ quote .name }}
+{{- end }}
+{{- end }}
+
+{{- /* The labels of one Deployment's pods. The index has a StatefulSet's label, which the alert rules ignore. */}}
+{{- define "kafkaRetention.podSelector" -}}
+{{ include "kafkaRetention.selector" . }}
+{{- with .cluster.podIndex }}
+apps.kubernetes.io/pod-index: {{ quote . }}
 {{- end }}
 {{- end }}
 

@@ -1,4 +1,4 @@
-{{- range (include "kafkaRetention.clusters" . | fromYaml).clusters }}
+{{- range (include "kafkaRetention.deployments" . | fromYaml).deployments }}
 {{- $of := dict "top" $ "cluster" . }}
 {{- $taken := dict }}
 {{- range .volumes }}{{ $_ := set $taken (toString .name) true }}{{ end }}
@@ -11,15 +11,15 @@
 apiVersion: apps/v1
 kind: Deployment
 metadata:
-  name: {{ include "kafkaRetention.objectName" $of | quote }}
+  name: {{ include "kafkaRetention.deploymentName" $of | quote }}
   {{- include "kafkaRetention.metadata" $of | nindent 2 }}
 spec:
   replicas: {{ int .replicas }}
   selector:
     matchLabels:
-      {{- include "kafkaRetention.selector" $of | nindent 6 }}
+      {{- include "kafkaRetention.podSelector" $of | nindent 6 }}
   strategy:
-    {{- if and .state.enabled .state.claim.enabled }}
+    {{- if .hasClaim }}
     type: Recreate # only one pod may use the volume
     {{- else }}
     type: RollingUpdate
@@ -30,7 +30,7 @@ spec:
   template:
     metadata:
       labels:
-        {{- merge (include "kafkaRetention.selector" $of | fromYaml) (default (dict) .podLabels) | toYaml | nindent 8 }}
+        {{- merge (include "kafkaRetention.podSelector" $of | fromYaml) (default (dict) .podLabels) | toYaml | nindent 8 }}
       annotations: # the checksum restarts the pod when the config changes
         {{- $checksums := dict "checksum/config" (include "kafkaRetention.configFile" . | sha256sum) }}
         {{- with .policyFile }}{{ $_ := set $checksums "checksum/policy" (sha256sum .) }}{{ end }}
@@ -54,9 +54,19 @@ spec:
       tolerations:
         {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- with .affinity }}
+      {{- if .affinity }}
       affinity:
-        {{- toYaml . | nindent 8 }}
+        {{- toYaml .affinity | nindent 8 }}
+      {{- else if .podIndex }}
+      affinity: # by default, the scheduler spreads only the pods of one Deployment
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels:
+                    {{- include "kafkaRetention.selector" $of | nindent 20 }}
       {{- end }}
       {{- with .topologySpreadConstraints }}
       topologySpreadConstraints:
@@ -149,7 +159,7 @@ spec:
             name: {{ include "kafkaRetention.objectName" $of | quote }}
         {{- if .state.enabled }}
         - name: {{ $stateVolume }}
-          {{- if .state.claim.enabled }}
+          {{- if .hasClaim }}
           persistentVolumeClaim:
             claimName: {{ or .state.claim.existing (include "kafkaRetention.claimName" $of) | quote }}
           {{- else if .state.sizeLimit }}

@@ -1,5 +1,5 @@
-{{- range (include "kafkaRetention.clusters" . | fromYaml).clusters }}
-{{- if and .state.enabled .state.claim.enabled (not .state.claim.existing) }}
+{{- range (include "kafkaRetention.deployments" . | fromYaml).deployments }}
+{{- if and .hasClaim (not .state.claim.existing) }}
 {{- $of := dict "top" $ "cluster" . }}
 ---
 apiVersion: v1
