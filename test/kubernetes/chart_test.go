@@ -10,7 +10,11 @@ import (
 	"kafka-retention-exporter/test/internal/harness"
 )
 
-const chart = examples + "/chart"
+const (
+	chart = examples + "/chart"
+	// recommended is the flag with which the manual installs the chart.
+	recommended = "--values=" + chart + "/values-recommended.yaml"
+)
 
 // withClaim renders every kind of object.
 const withClaim = "defaults: {state: {claim: {enabled: true}}}, serviceMonitor: {enabled: true}, prometheusRule: {enabled: true}"
@@ -20,12 +24,13 @@ func chartInstalls(t *testing.T, s *server) {
 	for name, c := range map[string]struct {
 		release, values string
 		workloads       int
+		flags           []string
 	}{
-		"defaults":          {"kre", "{}", 1},
-		"README":            {"kafka-retention", readme, 2},
-		"dotted keys":       {"kre", readFile(t, "testdata/dotted.yaml"), 2},
-		"unusual names":     {"01", readFile(t, "testdata/names.yaml"), 3},
-		"release with dots": {"kafka-retention-expor.example.com", "{" + withClaim + "}", 1},
+		"defaults":          {"kre", "{}", 1, nil},
+		"README":            {"kafka-retention", readme, 2, []string{recommended}},
+		"dotted keys":       {"kre", readFile(t, "testdata/dotted.yaml"), 2, nil},
+		"unusual names":     {"01", readFile(t, "testdata/names.yaml"), 3, nil},
+		"release with dots": {"kafka-retention-expor.example.com", "{" + withClaim + "}", 1, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			n := s.namespace(t)
@@ -33,7 +38,7 @@ func chartInstalls(t *testing.T, s *server) {
 			n.addSecret("orders-cluster-ca-cert", ca)
 			n.addSecret("kafka.example.com-tls", ca)
 			n.addSecret("orders-exporter", map[string]string{"password": "secret", "web.yml": "http_server_config: {http2: false}"})
-			n.helm("install", c.release, chart, c.values)
+			n.helm("install", c.release, chart, c.values, c.flags...)
 			n.checkPods(c.workloads)
 		})
 	}
@@ -49,6 +54,7 @@ func chartUpgrades(t *testing.T, s *server) {
 		flags           []string
 	}{
 		"same values":             {"kre", values, nil},
+		"recommended values":      {"kre", values, []string{recommended}},
 		"truncated name":          {"kafka-retention-exporter-prod", values, nil},
 		"reuse-values":            {"kre", "{}", []string{"--reuse-values"}},
 		"reset-then-reuse-values": {"kre", "defaults: {config: {metrics.detail: summary}}", []string{"--reset-then-reuse-values"}},

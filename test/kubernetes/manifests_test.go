@@ -4,6 +4,7 @@ import (
 	"crypto/tls"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -23,6 +24,14 @@ var manifests = map[string][]string{
 	"sidecar":    {"sidecar.yml"},
 }
 
+// mountedClaims are the claims that the pods of each set have at the state directory. "" stands for a pod without one.
+var mountedClaims = map[string][]string{
+	"deployment": {"kafka-retention-exporter"},
+	"sharded":    {"state-kafka-retention-exporter-0", "state-kafka-retention-exporter-1", "state-kafka-retention-exporter-2"},
+	"strimzi":    {"kafka-retention-exporter"},
+	"sidecar":    {"", "", ""},
+}
+
 // addStrimziSecrets creates what the operator would, with the given CA certificates.
 func (n namespace) addStrimziSecrets(certificates map[string]string) {
 	certificates["ca.p12"], certificates["ca.password"] = "not PEM", "secret"
@@ -37,19 +46,39 @@ func manifestsInstall(t *testing.T, s *server) {
 			n.addStrimziSecrets(map[string]string{"ca.crt": selfSigned(t).certificate})
 			n.applyExamples(examples, files...)
 			n.checkPods(1)
+			n.awaitClaims(mountedClaims[name]...)
 		})
 	}
 }
 
 func manifestsUpgrade(t *testing.T, s *server) {
-	for name, files := range manifests {
-		t.Run(name, func(t *testing.T) {
-			n := s.namespace(t)
-			n.addStrimziSecrets(map[string]string{"ca.crt": selfSigned(t).certificate})
-			n.applyExamples(s.released, files...)
-			n.checkUpgrade(1, func() { n.applyExamples(examples, files...) })
-		})
+	for _, release := range releases {
+		released := examplesOf(t, release)
+		for name, files := range manifests {
+			t.Run(release+"/"+name, func(t *testing.T) {
+				n := s.namespace(t)
+				n.addStrimziSecrets(map[string]string{"ca.crt": selfSigned(t).certificate})
+				n.applyExamples(released, files...)
+				upgrade := func() { n.applyExamples(examples, files...) }
+				if name == "sharded" {
+					// The StatefulSet starts beside the Deployment, which the file says to delete.
+					n.checkUpgrade(2, upgrade)
+					output(t, n.kubectl(nil, "delete", "deployment", "kafka-retention-exporter"))
+				} else {
+					n.checkUpgrade(1, upgrade)
+				}
+				n.awaitClaims(mountedClaims[name]...)
+			})
+		}
 	}
+}
+
+// sidecarsCanHaveAClaim uncomments the claim of sidecar.yml.
+func sidecarsCanHaveAClaim(t *testing.T, s *server) {
+	n := s.namespace(t)
+	commented := regexp.MustCompile(`(?m)^    # (- metadata:|  )`)
+	n.applyExample(commented.ReplaceAllString(readFile(t, examples+"/sidecar.yml"), "    $1"))
+	n.awaitClaims("exporter-state-kafka-0", "exporter-state-kafka-1", "exporter-state-kafka-2")
 }
 
 // strimziCAKeyIsReplaced lets the exporter connect while the Secret has the new CA and the previous one.

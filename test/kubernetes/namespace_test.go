@@ -42,12 +42,12 @@ func (n namespace) apply(manifest string) {
 	output(n.t, n.kubectl([]byte(manifest), "apply", "--validate=strict", "--warnings-as-errors", "-f", "-"))
 }
 
-// helm runs install or upgrade with values in YAML.
-func (n namespace) helm(verb, release, chart, values string, flags ...string) {
+// helm runs install or upgrade with values in YAML, which win over a values file in flags. It returns what Helm prints.
+func (n namespace) helm(verb, release, chart, values string, flags ...string) string {
 	n.t.Helper()
-	cmd := n.command("helm", append([]string{verb, release, chart, "--namespace=" + n.name, "--values=-"}, flags...)...)
+	cmd := n.command("helm", slices.Concat([]string{verb, release, chart, "--namespace=" + n.name}, flags, []string{"--values=-"})...)
 	cmd.Stdin = strings.NewReader(values)
-	output(n.t, cmd)
+	return string(output(n.t, cmd))
 }
 
 func (n namespace) addSecret(name string, files map[string]string) {
@@ -80,7 +80,7 @@ func (n namespace) objects() map[string]object {
 	harness.Must(n.t, json.Unmarshal(output(n.t, n.kubectl(nil, "get", kinds, "--output=json")), &list))
 	all := map[string]object{}
 	for _, o := range list.Items {
-		if o.Metadata.DeletionTimestamp == "" { // without controllers, a deleted claim keeps its finalizer
+		if o.Metadata.DeletionTimestamp == "" { // no controller removes a deleted claim's finalizer
 			all[o.Kind+"/"+o.Metadata.Name] = o
 		}
 	}
@@ -138,7 +138,7 @@ func claimTemplates(t *testing.T, workload object) (names []string) {
 }
 
 // checkUpgrade runs upgrade, which must replace no object, change no selector, and leave every claim
-// and state file where it is.
+// and state file where it is. A pod that had neither may gain them.
 func (n namespace) checkUpgrade(workloads int, upgrade func()) {
 	n.t.Helper()
 	before := n.objects()
@@ -155,7 +155,7 @@ func (n namespace) checkUpgrade(workloads int, upgrade func()) {
 			n.t.Errorf("%s: the claims %s became %s", name, old.Spec.VolumeClaimTemplates, now.Spec.VolumeClaimTemplates)
 		case old.Spec.Template != nil:
 			was, is := localPod(n.t, old, before).storage(), localPod(n.t, now, after).storage()
-			if !slices.Equal(was, is) {
+			if len(was) > 0 && !slices.Equal(was, is) {
 				n.t.Errorf("%s: %q became %q", name, was, is)
 			}
 		}
@@ -180,5 +180,10 @@ func (n namespace) applyExamples(dir string, files ...string) {
 	for _, file := range files {
 		texts = append(texts, readFile(n.t, filepath.Join(dir, file)))
 	}
-	n.apply(strings.ReplaceAll(strings.Join(texts, "---\n"), "namespace: kafka\n", "namespace: "+n.name+"\n"))
+	n.applyExample(strings.Join(texts, "---\n"))
+}
+
+func (n namespace) applyExample(text string) {
+	n.t.Helper()
+	n.apply(strings.ReplaceAll(text, "namespace: kafka\n", "namespace: "+n.name+"\n"))
 }

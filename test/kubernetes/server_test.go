@@ -17,8 +17,8 @@ import (
 	"kafka-retention-exporter/test/tier"
 )
 
-// released is the commit from which upgrades start.
-const released = "df1c88b"
+// releases are the commits from which upgrades start.
+var releases = []string{"df1c88b", "239ecb5"}
 
 const examples = "../../examples/kubernetes"
 
@@ -26,25 +26,28 @@ const examples = "../../examples/kubernetes"
 type server struct {
 	home     string // of helm and kubectl; holds the kubeconfig
 	exporter string // the binary
-	released string // examples/kubernetes of that commit
+	released string // examples/kubernetes of the first release
 }
 
 func TestOnAPIServer(t *testing.T) {
 	tier.Full(t)
 	s := startServer(t)
 	for name, test := range map[string]func(*testing.T, *server){
-		"AdmissionIsEnforced":      admissionIsEnforced,
-		"ChartInstalls":            chartInstalls,
-		"ChartUpgrades":            chartUpgrades,
-		"SimilarReleasesCoexist":   similarReleasesCoexist,
-		"SubchartLeavesParent":     subchartLeavesParent,
-		"SubchartUpgrades":         subchartUpgrades,
-		"UniqueNamesKeepTheClaim":  uniqueNamesKeepTheClaim,
-		"ManifestsInstall":         manifestsInstall,
-		"ManifestsUpgrade":         manifestsUpgrade,
-		"StrimziCAKeyIsReplaced":   strimziCAKeyIsReplaced,
-		"StrimziPatchFindsTopic":   strimziPatchFindsItsTopic,
-		"BrokerStartsOnANewVolume": brokerStartsOnANewVolume,
+		"AdmissionIsEnforced":          admissionIsEnforced,
+		"ChartInstalls":                chartInstalls,
+		"ChartUpgrades":                chartUpgrades,
+		"SimilarReleasesCoexist":       similarReleasesCoexist,
+		"SubchartLeavesParent":         subchartLeavesParent,
+		"SubchartUpgrades":             subchartUpgrades,
+		"UniqueNamesKeepTheClaim":      uniqueNamesKeepTheClaim,
+		"DefaultsUpgradeToRecommended": defaultsUpgradeToRecommended,
+		"EachReplicaKeepsItsClaim":     eachReplicaKeepsItsClaim,
+		"SidecarsCanHaveAClaim":        sidecarsCanHaveAClaim,
+		"ManifestsInstall":             manifestsInstall,
+		"ManifestsUpgrade":             manifestsUpgrade,
+		"StrimziCAKeyIsReplaced":       strimziCAKeyIsReplaced,
+		"StrimziPatchFindsTopic":       strimziPatchFindsItsTopic,
+		"BrokerStartsOnANewVolume":     brokerStartsOnANewVolume,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -55,13 +58,10 @@ func TestOnAPIServer(t *testing.T) {
 
 func startServer(t *testing.T) *server {
 	dir := t.TempDir()
-	s := &server{home: dir, exporter: filepath.Join(dir, "kafka-retention-exporter"), released: filepath.Join(dir, "examples/kubernetes")}
-	output(t, exec.Command("go", "build", "-o", s.exporter, "kafka-retention-exporter"))
-	archive := filepath.Join(dir, "released.tar")
-	if out, err := exec.Command("git", "-C", "../..", "archive", "-o", archive, released, "examples/kubernetes").CombinedOutput(); err != nil {
-		t.Fatalf("the upgrades need commit %s; in a shallow clone, run git fetch --unshallow: %v\n%s", released, err, out)
-	}
-	output(t, exec.Command("tar", "-xf", archive, "-C", dir))
+	s := &server{home: dir, exporter: filepath.Join(dir, "kafka-retention-exporter"), released: examplesOf(t, releases[0])}
+	build := exec.Command("go", "build", "-o", s.exporter, "kafka-retention-exporter")
+	build.Env = append(os.Environ(), "CGO_ENABLED=0") // A pod has no shared libraries.
+	output(t, build)
 
 	clients, peers := fmt.Sprintf("http://127.0.0.1:%d", kafkatest.FreePort(t)), fmt.Sprintf("http://127.0.0.1:%d", kafkatest.FreePort(t))
 	port, token := kafkatest.FreePort(t), rand.Text()
@@ -100,7 +100,20 @@ func startServer(t *testing.T) *server {
 		output(t, create)
 	}
 	output(t, s.command("kubectl", "wait", "--for=condition=Established", "customresourcedefinitions", "--all"))
+	s.start(t, "kube-controller-manager", "--kubeconfig=kubeconfig", "--leader-elect=false", "--secure-port=0",
+		"--controllers=deployment,replicaset,statefulset,garbagecollector")
 	return s
+}
+
+// examplesOf returns a copy of examples/kubernetes at a commit.
+func examplesOf(t *testing.T, commit string) string {
+	dir := t.TempDir()
+	archive := filepath.Join(dir, "released.tar")
+	if out, err := exec.Command("git", "-C", "../..", "archive", "-o", archive, commit, "examples/kubernetes").CombinedOutput(); err != nil {
+		t.Fatalf("the upgrades need commit %s; in a shallow clone, run git fetch --unshallow: %v\n%s", commit, err, out)
+	}
+	output(t, exec.Command("tar", "-xf", archive, "-C", dir))
+	return filepath.Join(dir, "examples/kubernetes")
 }
 
 // start runs a program until the test ends.

@@ -1,0 +1,139 @@
+package kubernetes
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"kafka-retention-exporter/test/internal/harness"
+)
+
+const stateDir = "/var/lib/kafka-retention-exporter"
+
+// livePod is a pod that a controller has created.
+type livePod struct {
+	Metadata struct {
+		Name, UID string
+		Labels    map[string]string
+	}
+	Spec struct {
+		SecurityContext struct{ RunAsUser, RunAsGroup, FSGroup int }
+		Containers      []container
+		Volumes         []volume
+	}
+}
+
+func (n namespace) pods() []livePod {
+	n.t.Helper()
+	var list struct{ Items []livePod }
+	harness.Must(n.t, json.Unmarshal(output(n.t, n.kubectl(nil, "get", "pods", "--output=json")), &list))
+	return list.Items
+}
+
+func (p livePod) exporter() container {
+	return p.Spec.Containers[slices.IndexFunc(p.Spec.Containers, func(c container) bool { return c.Name == "exporter" })]
+}
+
+func (p livePod) volume(name string) volume {
+	return p.Spec.Volumes[slices.IndexFunc(p.Spec.Volumes, func(v volume) bool { return v.Name == name })]
+}
+
+// stateClaim returns the claim at the exporter's state directory, or "" if there is none.
+func (p livePod) stateClaim() string {
+	for _, mount := range p.exporter().VolumeMounts {
+		if claim := p.volume(mount.Name).PersistentVolumeClaim; claim != nil && mount.MountPath == stateDir {
+			return claim.ClaimName
+		}
+	}
+	return ""
+}
+
+// awaitClaims waits until there is exactly one pod for each of the state claims, and returns the pods by claim.
+func (n namespace) awaitClaims(want ...string) (byClaim map[string]livePod) {
+	n.t.Helper()
+	want = slices.Sorted(slices.Values(want))
+	harness.Await(n.t, fmt.Sprintf("the pods have the state claims %q", want), func() bool {
+		var got []string
+		byClaim = map[string]livePod{}
+		for _, p := range n.pods() {
+			got = append(got, p.stateClaim())
+			byClaim[p.stateClaim()] = p
+		}
+		slices.Sort(got)
+		return slices.Equal(got, want)
+	})
+	return byClaim
+}
+
+// claims returns the UID of each claim by its name.
+func (n namespace) claims() map[string]string {
+	uids := map[string]string{}
+	for _, o := range n.objects() {
+		if o.Kind == "PersistentVolumeClaim" {
+			uids[o.Metadata.Name] = o.Metadata.UID
+		}
+	}
+	return uids
+}
+
+// defaultsUpgradeToRecommended changes the strategy of a Deployment that exists, in both ways in which Helm can apply it.
+func defaultsUpgradeToRecommended(t *testing.T, s *server) {
+	const warning = "no state claim"
+	for _, release := range releases {
+		released := examplesOf(t, release) + "/chart"
+		for _, mode := range []string{"--server-side=true", "--server-side=false"} {
+			t.Run(release+"/"+mode, func(t *testing.T) {
+				n := s.namespace(t)
+				n.helm("install", "kre", released, "{}", mode)
+				if notes := n.helm("upgrade", "kre", chart, "{}", mode); !strings.Contains(notes, warning) {
+					t.Errorf("the defaults give no warning:\n%s", notes)
+				}
+				if notes := n.helm("upgrade", "kre", chart, "{}", mode, recommended); strings.Contains(notes, warning) {
+					t.Errorf("the recommended values give a warning:\n%s", notes)
+				}
+				n.awaitClaims("kre-main")
+				n.checkPods(1)
+			})
+		}
+	}
+}
+
+// eachReplicaKeepsItsClaim goes from one replica to two, through a rollout and a renaming, and back to one.
+func eachReplicaKeepsItsClaim(t *testing.T, s *server) {
+	const first, second = "kre-main", "kre-main-1-da5b2a44"
+	n := s.namespace(t)
+	n.helm("install", "kre", chart, "{}", recommended)
+	single := n.awaitClaims(first)[first]
+
+	n.checkUpgrade(2, func() { n.helm("upgrade", "kre", chart, "defaults: {replicas: 2}", recommended) })
+	pair := n.awaitClaims(first, second)
+	if pair[first].Metadata.UID != single.Metadata.UID {
+		t.Error("the second replica has replaced the pod of the first")
+	}
+	claims := n.claims()
+
+	const protect = "protect: {enabled: true, policy: {rules: [{topic: a, group: b, max_retention_ms: 14d, max_duration: 3d}]}}"
+	for _, values := range []string{"defaults: {replicas: 2, " + protect + "}", "{uniqueNames: true, defaults: {replicas: 2}}"} {
+		n.helm("upgrade", "kre", chart, values, recommended)
+		before := pair
+		harness.Await(t, "both pods are replaced", func() bool {
+			pair = n.awaitClaims(first, second)
+			return pair[first].Metadata.UID != before[first].Metadata.UID && pair[second].Metadata.UID != before[second].Metadata.UID
+		})
+		n.checkPods(2)
+		if now := n.claims(); !maps.Equal(now, claims) {
+			t.Errorf("%s: the claims %v became %v", values, claims, now)
+		}
+	}
+
+	n.helm("upgrade", "kre", chart, "uniqueNames: true", recommended)
+	if n.awaitClaims(first)[first].Metadata.UID != pair[first].Metadata.UID {
+		t.Error("removing the second replica has replaced the pod of the first")
+	}
+	if now := n.claims(); len(now) != 1 || now[first] != claims[first] {
+		t.Errorf("with one replica, the claims %v became %v", claims, now)
+	}
+}
