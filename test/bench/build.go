@@ -10,7 +10,7 @@ import (
 )
 
 // releaseCommit is the latest release.
-const releaseCommit = "40f5f17"
+const releaseCommit = "239ecb5"
 
 // version is a built exporter and the directory of the rule files that ship with it.
 type version struct{ binary, alerts string }

@@ -26,20 +26,20 @@ type internalTypes struct {
 var reachable = []internalTypes{
 	{
 		"internal/connection/kafkaconn",
-		map[release]string{"7998167": "collector", "df1c88b": "collector", "f55f81c": "internal/kafkaconn", "40f5f17": "internal/connection/kafkaconn"},
+		map[release]string{"7998167": "collector", "df1c88b": "collector", "f55f81c": "internal/kafkaconn", "40f5f17": "internal/connection/kafkaconn", "239ecb5": "internal/connection/kafkaconn"},
 		"ConfigError|TLSFiles|HostCheck|HostInSAN|HostInSANOrCommonName|HostUnchecked",
 	},
-	{"internal/connection/kafkaconn", map[release]string{"40f5f17": "internal/connection/kafkaconn"}, "Connector"},
-	{"collector/internal/probe", map[release]string{"40f5f17": "collector/internal/probe"}, "Prober"},
+	{"internal/connection/kafkaconn", map[release]string{"40f5f17": "internal/connection/kafkaconn", "239ecb5": "internal/connection/kafkaconn"}, "Connector"},
+	{"collector/internal/probe", map[release]string{"40f5f17": "collector/internal/probe", "239ecb5": "collector/internal/probe"}, "Prober"},
 	{
 		"internal/engine/verdict/alertconfig",
-		map[release]string{"f55f81c": "internal/alertconfig", "40f5f17": "internal/engine/verdict/alertconfig"},
+		map[release]string{"f55f81c": "internal/alertconfig", "40f5f17": "internal/engine/verdict/alertconfig", "239ecb5": "internal/engine/verdict/alertconfig"},
 		"Settings|Thresholds|Match",
 	},
-	{"internal/query", map[release]string{"f55f81c": "internal/query", "40f5f17": "internal/query"}, "Filter|Patterns"},
-	{"internal/engine", map[release]string{"40f5f17": "internal/engine"}, "Coverage"},
-	{"internal/engine/rollback", map[release]string{"f55f81c": "internal/rollback", "40f5f17": "internal/engine/rollback"}, "Poll|Raise"},
-	{"internal/engine/verdict", map[release]string{"f55f81c": "internal/verdict", "40f5f17": "internal/engine/verdict"}, "Verdict|Extension"},
+	{"internal/query", map[release]string{"f55f81c": "internal/query", "40f5f17": "internal/query", "239ecb5": "internal/query"}, "Filter|Patterns"},
+	{"internal/engine", map[release]string{"40f5f17": "internal/engine", "239ecb5": "internal/engine"}, "Coverage"},
+	{"internal/engine/rollback", map[release]string{"f55f81c": "internal/rollback", "40f5f17": "internal/engine/rollback", "239ecb5": "internal/engine/rollback"}, "Poll|Raise"},
+	{"internal/engine/verdict", map[release]string{"f55f81c": "internal/verdict", "40f5f17": "internal/engine/verdict", "239ecb5": "internal/engine/verdict"}, "Verdict|Extension"},
 }
 
 var (

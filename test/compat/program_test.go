@@ -16,7 +16,7 @@ func TestProgram(t *testing.T) {
 		output(t, ".", binary, "rules", "--overrides="+r.file("overrides.yml"))
 	})
 	t.Run("policy", func(t *testing.T) {
-		for _, r := range []release{"f55f81c", "40f5f17"} {
+		for _, r := range []release{"f55f81c", "40f5f17", "239ecb5"} {
 			output(t, ".", binary, "protect", "--config.check", "--kafka.brokers=one:9092", "--policy="+r.file("protect.yml"))
 		}
 	})

@@ -18,7 +18,7 @@ const (
 type release string
 
 // releases are in order, with the latest last.
-var releases = []release{"7998167", "df1c88b", "f55f81c", "40f5f17"}
+var releases = []release{"7998167", "df1c88b", "f55f81c", "40f5f17", "239ecb5"}
 
 var recording = flag.String("record", "", "record the API and the names of this tree as those of the given release")
 

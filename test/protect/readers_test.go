@@ -203,11 +203,15 @@ func extensionOfF55f81c(s *stage) {
 	}
 }
 
+func extensionOf40f5f17(s *stage) { restoreOffsetsSavedBy(s, "40f5f17") }
+
+func extensionOf239ecb5(s *stage) { restoreOffsetsSavedBy(s, "239ecb5") }
+
 // The offsets expire at about 70 s, while no instance runs. The successor has only what the old release has saved.
-func extensionOf40f5f17(s *stage) {
+func restoreOffsetsSavedBy(s *stage, release string) {
 	s.policy.restoreOffsets = true
 	orders := s.createTopic("orders", byMinute)
-	s.binary = s.released["40f5f17"]
+	s.binary = s.released[release]
 	old, billing := s.beginAndStop(orders)
 	before := billing.committed()[0]
 	s.sleepUntil(65)

@@ -67,6 +67,7 @@ var shortScenarios = []scenario{
 var readerScenarios = []scenario{
 	{"00 extension of f55f81c is ended", shared, extensionOfF55f81c},
 	{"00 extension of 40f5f17 is ended", shortOffsets, extensionOf40f5f17},
+	{"00 extension of 239ecb5 is ended", shortOffsets, extensionOf239ecb5},
 	{"19 group loses records on another topic", shared, losesOnAnotherTopic},
 	{"20 group is already losing records", shared, alreadyLosing},
 	{"22 group returns at latest", shortOffsets, returnsAtLatest},
@@ -109,7 +110,10 @@ func TestScenarios(t *testing.T) { runScenarios(t, newSuite(t), longScenarios, s
 // TestProtectedReaders has the scenarios on who is protected, and on expired offsets.
 func TestProtectedReaders(t *testing.T) {
 	all := newSuite(t)
-	all.released = map[string]string{"f55f81c": endtoend.BuildRelease(t, "f55f81c"), "40f5f17": endtoend.BuildRelease(t, "40f5f17")}
+	all.released = map[string]string{}
+	for _, commit := range []string{"f55f81c", "40f5f17", "239ecb5"} {
+		all.released[commit] = endtoend.BuildRelease(t, commit)
+	}
 	runScenarios(t, all, readerScenarios, shortReaderScenarios)
 }
 

@@ -17,6 +17,7 @@ var releasedPages = map[string]string{
 	"df1c88b": `accuracy alerts api architecture commands configuration connecting contributing demo deployment doctor
 		external-offsets faults forecast-basis forecast-cases forecast groups inputs losses metrics migrating pairs
 		performance permissions platforms sidecar state-file testing tiered-storage`,
+	"239ecb5": "first-day protect troubleshooting verdict",
 }
 
 func TestEveryReleasedPageLeadsToAPageAndSection(t *testing.T) {

@@ -34,6 +34,11 @@ func versionOneLog(t *testing.T) [][2]string { return releasedLog(t, "f55f81c") 
 // and its offsets expired and were committed again.
 func savedOffsetsLog(t *testing.T) [][2]string { return releasedLog(t, "40f5f17") }
 
+// partitionExpiriesLog returns what protect wrote to a fake broker once each saved offset had its own expiry. The
+// offsets of three stopped groups expired. Those of billing were committed again, audit then skipped to the log end,
+// and support had only a transaction marker left to read.
+func partitionExpiriesLog(t *testing.T) [][2]string { return releasedLog(t, "239ecb5") }
+
 // savedOffsetsExpired is the position in savedOffsetsLog of the record which says that the offsets have expired.
 const savedOffsetsExpired = 42
 
@@ -49,6 +54,23 @@ func TestVersionOneIsEncodedAsItWasRead(t *testing.T) {
 			continue
 		}
 		again := map[string][]byte{heartbeatKey: encode(state.Heartbeat), "topic/orders": encode(state.Records["orders"])}[key]
+		if string(again) != value || len(state.Invalid) > 0 {
+			t.Errorf("%s\nbecame\n%s\n%v", value, again, state.Invalid)
+		}
+	}
+}
+
+func TestPartitionExpiriesAreEncodedAsTheyWereRead(t *testing.T) {
+	for _, r := range partitionExpiriesLog(t) {
+		key, value := r[0], r[1]
+		if value == "" { // The record is a tombstone.
+			continue
+		}
+		state := Decode(map[string][]byte{key: []byte(value)})
+		kind, topic, _ := strings.Cut(key, "/")
+		again := map[string][]byte{
+			heartbeatKey: encode(state.Heartbeat), "topic": encode(state.Records[topic]), "offsets": encode(state.Offsets[topic]),
+		}[kind]
 		if string(again) != value || len(state.Invalid) > 0 {
 			t.Errorf("%s\nbecame\n%s\n%v", value, again, state.Invalid)
 		}
@@ -138,6 +160,45 @@ func TestSavedOffsetsKeepTheirMeaning(t *testing.T) {
 	j.adopt(Decode(values))
 	if !reflect.DeepEqual(j.state, want) {
 		t.Errorf("got  %+v\nwant %+v", j.state, want)
+	}
+}
+
+func TestPartitionExpiriesKeepTheirMeaning(t *testing.T) {
+	values := map[string][]byte{}
+	for _, r := range partitionExpiriesLog(t) {
+		values[r[0]] = []byte(r[1])
+		if r[1] == "" {
+			delete(values, r[0])
+		}
+	}
+	j := journal{snapshot: &model.Snapshot{ClusterID: "kfake"}}
+	j.adopt(Decode(values))
+
+	restored := SavedOffset{
+		Commit:  Commit{Offset: 30, Metadata: "kgo-d8cc92b0e0aa6ba5b0f647323892d00c"},
+		Expires: 946692630000, Fetched: true, Restored: 946689030000,
+	}
+	beforeMarker := SavedOffset{Commit: Commit{Offset: 17}, Markers: 1, Expires: 946689000000}
+	wantOffsets := map[string]map[string]SavedGroup{
+		"orders":  {"billing": {Offsets: map[int32]SavedOffset{0: restored}, Assumed: map[int32]model.Offset{1: 0}, HadMembers: true, At: 946689030000}},
+		"refunds": {"support": {Offsets: map[int32]SavedOffset{0: beforeMarker}, HadMembers: true, At: 946685700000}},
+	}
+	gotOffsets := map[string]map[string]SavedGroup{}
+	for topic, saved := range j.state.Offsets {
+		gotOffsets[topic] = saved.Groups
+	}
+	if !reflect.DeepEqual(gotOffsets, wantOffsets) {
+		t.Errorf("got  %+v\nwant %+v", gotOffsets, wantOffsets)
+	}
+
+	for topic, want := range map[string]Group{
+		"orders":   {Name: "billing"},
+		"invoices": {Name: "audit", SkippedFrom: map[int32]model.Offset{0: 30}, SkippedTo: map[int32]model.Offset{0: 258}},
+	} {
+		got := j.state.Records[topic]
+		if !got.extended() || !reflect.DeepEqual(got.Groups, []Group{want}) {
+			t.Errorf("%s has %+v, want an extension for %+v", topic, got, want)
+		}
 	}
 }
 
