@@ -30,12 +30,8 @@ func (l *Losses) Update(records []predictor.LossRecord) {
 		switch withSkipped, logged := l.logged[lossID{r.ID, r.At}]; {
 		case !logged && r.Uncertain() && r.TopicDeleted:
 			l.logger.Info("Consumer group has probably read the last records of a deleted topic", lossAttributes(r)...)
-		case !logged && r.Lost == 0 && r.MaybeRead:
-			l.logger.Warn("Consumer group may have skipped records", lossAttributes(r)...)
-		case !logged && r.Lost == 0:
-			l.logger.Warn("Consumer group skipped records", lossAttributes(r)...)
 		case !logged:
-			l.logger.Warn("Consumer group lost records", lossAttributes(r)...)
+			l.logNew(r)
 		case !withSkipped && r.MaybeRead:
 			l.logger.Warn("Consumer group may have skipped records after a loss", lossAttributes(r)...)
 		case !withSkipped && r.Skipped.Len() > 0:
@@ -43,6 +39,18 @@ func (l *Losses) Update(records []predictor.LossRecord) {
 		}
 	}
 	l.MarkLogged(records)
+}
+
+// logNew logs the message that every loss has. A second line follows if the group has only skipped records. Operators
+// alert on each of these messages, so neither may replace the other.
+func (l *Losses) logNew(r predictor.LossRecord) {
+	l.logger.Warn("Consumer group lost records", lossAttributes(r)...)
+	switch {
+	case r.Lost == 0 && r.MaybeRead:
+		l.logger.Warn("Consumer group may have skipped records", lossAttributes(r)...)
+	case r.Lost == 0:
+		l.logger.Warn("Consumer group skipped records", lossAttributes(r)...)
+	}
 }
 
 // MarkLogged replaces the set of records that count as logged.
@@ -68,7 +76,7 @@ func lossAttributes(r predictor.LossRecord) []any {
 		out = append(out, "deleted_to_time", r.ToTime.String())
 	}
 	if r.Skipped.Len() > 0 {
-		out = append(out, "skipped_from", int64(r.Skipped.From), "skipped_to", int64(r.Skipped.To))
+		out = append(out, "skipped", r.Skipped.Len(), "skipped_from", int64(r.Skipped.From), "skipped_to", int64(r.Skipped.To))
 	}
 	if r.TopicDeleted {
 		out = append(out, "topic_deleted", true)

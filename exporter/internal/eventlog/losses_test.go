@@ -8,20 +8,49 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-func TestNoLineReportsALossOfNothing(t *testing.T) {
-	offsets := predictor.OffsetRange{From: 100, To: 200}
-	for message, r := range map[string]predictor.LossRecord{
-		"skipped records":          {Skipped: offsets},
-		"may have skipped records": {Skipped: offsets, MaybeRead: true},
-		"has probably read the last records of a deleted topic": {Deleted: offsets, TopicDeleted: true},
+func TestEachLossIsLoggedOnceWithEveryReleasedMessage(t *testing.T) {
+	deleted, skipped := predictor.OffsetRange{From: 70, To: 100}, predictor.OffsetRange{From: 100, To: 250}
+	for name, c := range map[string]struct {
+		record     predictor.LossRecord
+		messages   []string
+		attributes string
+	}{
+		"deletion": {
+			predictor.LossRecord{Deleted: deleted, Lost: 30},
+			[]string{"lost records"}, "lost=30 deleted_from=70 deleted_to=100",
+		},
+		"deletion and skip": {
+			predictor.LossRecord{Deleted: deleted, Lost: 30, Skipped: skipped},
+			[]string{"lost records"}, "lost=30 deleted_from=70 deleted_to=100 skipped=150",
+		},
+		"skip": {
+			predictor.LossRecord{Skipped: skipped},
+			[]string{"lost records", "skipped records"}, "skipped=150 skipped_from=100 skipped_to=250",
+		},
+		"uncertain skip": {
+			predictor.LossRecord{Skipped: skipped, MaybeRead: true},
+			[]string{"lost records", "may have skipped records"}, "skipped=150 skipped_from=100 skipped_to=250 skipped_uncertain=true",
+		},
+		"probably read": {
+			predictor.LossRecord{Deleted: deleted, TopicDeleted: true},
+			[]string{"has probably read the last records of a deleted topic"}, "deleted_from=70 deleted_to=100 topic_deleted=true",
+		},
 	} {
-		var out strings.Builder
-		log := NewLosses(slog.New(slog.NewTextHandler(&out, nil)))
-		log.Update([]predictor.LossRecord{r})
-		log.Update([]predictor.LossRecord{r})
-		text := out.String()
-		if strings.Count(text, "\n") != 1 || !strings.Contains(text, `"Consumer group `+message+`"`) || strings.Contains(text, "lost") {
-			t.Errorf("want one line that says %q, and no loss; have %s", message, text)
-		}
+		t.Run(name, func(t *testing.T) {
+			var out strings.Builder
+			log := NewLosses(slog.New(slog.NewTextHandler(&out, nil)))
+			log.Update([]predictor.LossRecord{c.record})
+			log.Update([]predictor.LossRecord{c.record})
+			lines := strings.Split(strings.TrimSpace(out.String()), "\n")
+			if len(lines) != len(c.messages) {
+				t.Fatalf("want a line for each of %q; have\n%s", c.messages, &out)
+			}
+			for i, line := range lines {
+				hasMessage := strings.Contains(line, `msg="Consumer group `+c.messages[i]+`"`)
+				if !hasMessage || !strings.Contains(line, c.attributes) || strings.Contains(line, "lost=0") {
+					t.Errorf("want %q with %s, and no lost=0; have %s", c.messages[i], c.attributes, line)
+				}
+			}
+		})
 	}
 }
