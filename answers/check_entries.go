@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
@@ -173,40 +172,13 @@ func writeExplanations(p *printer, entries []entry, limit int) (omitted bool) {
 		e := same[0].explanation
 		p.section()
 		p.linef("%s:", human.List(distinct(same, func(e entry) string { return e.names.String() }), maxNames))
-		for _, sentence := range []string{e.Why, e.What, e.Advice} {
+		for _, sentence := range []string{e.Why, e.What, e.adviceWithoutNotes()} {
 			if sentence != "" {
 				p.linef("  %s", sentence)
 			}
 		}
-		writeSteps(p, stepsOf(e.Command, e.Notes))
-		if withPatch := stepsOf(e.Strimzi, ""); len(withPatch) > 0 {
-			p.strimzi(withPatch[0].Command) // The other steps are the same with Strimzi.
-		}
+		writeSteps(p, e.stepsToPrint())
 		writeDeletion(p, e.review, e.deletion)
 	}
 	return len(alike) > limit
-}
-
-// stepsOf splits the commands of an answer into steps. An exporter quotes every control character in a command, so a
-// text with any but the line breaks is not a list of steps. It stays in one piece, which the printer escapes.
-func stepsOf(commands, notes string) verdict.Steps {
-	joined := strings.ReplaceAll(commands, "\n", "")
-	if human.Escape(joined) != joined {
-		return verdict.Steps{{Command: commands, Note: notes}}
-	}
-	return verdict.StepsOf(commands, notes)
-}
-
-// writeSteps writes each command with its note below it, and numbers them if there are several.
-func writeSteps(p *printer, steps verdict.Steps) {
-	for i, step := range steps {
-		label := "  "
-		if len(steps) > 1 {
-			label = fmt.Sprintf("%d. ", i+1)
-		}
-		p.linef("  %s%s", label, step.Command)
-		if step.Note != "" {
-			p.linef("  %*s%s", len(label), "", step.Note)
-		}
-	}
 }

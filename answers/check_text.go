@@ -114,7 +114,7 @@ func writeDeletion(p *printer, review, deletion string) {
 }
 
 func (f Finding) writeAdvice(p *printer) {
-	p.linef("  %s", f.Consequence)
+	p.linef("  %s", f.consequenceWithoutNotes())
 	label := "fix:"
 	for _, fix := range f.withNotes(f.Cure) {
 		p.linef("  %-4s %s", label, fix)

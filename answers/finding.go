@@ -1,7 +1,9 @@
 package answers
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/internal/human"
@@ -9,9 +11,10 @@ import (
 
 // Finding is the JSON form of advice.Finding. Its commands have no shell comment, so that a script can append flags.
 type Finding struct {
-	Topic       string `json:"topic"`
-	Finding     string `json:"finding"`
-	Evidence    string `json:"evidence"`
+	Topic    string `json:"topic"`
+	Finding  string `json:"finding"`
+	Evidence string `json:"evidence"`
+	// Consequence ends with Notes, so that a client which shows only Consequence and Cure still warns of a deletion.
 	Consequence string `json:"consequence"`
 	// Cure has alternative fixes. A fix for which there is no command is a sentence that begins with "#".
 	Cure []string `json:"cure"`
@@ -29,11 +32,27 @@ func Findings(findings []advice.Finding) []Finding {
 		cure, notes := cutComments(f.Cure)
 		strimzi, _ := cutComments(f.Strimzi) // A patch has no comment that its command lacks.
 		out = append(out, Finding{
-			Topic: f.Topic, Finding: f.Kind.String(), Evidence: f.Evidence, Consequence: f.Consequence,
+			Topic: f.Topic, Finding: f.Kind.String(), Evidence: f.Evidence, Consequence: f.Consequence + notesSuffix(notes),
 			Cure: cure, Strimzi: strimzi, Notes: notes,
 		})
 	}
 	return out
+}
+
+// notesSuffix returns the end of a finding's Consequence, which has a sentence for each note.
+func notesSuffix(notes []string) string {
+	var out strings.Builder
+	for i, note := range notes {
+		if note != "" {
+			fmt.Fprintf(&out, " Note on fix %d: %s.", i+1, note)
+		}
+	}
+	return out.String()
+}
+
+// consequenceWithoutNotes returns Consequence for a text that shows each note beside its fix.
+func (f Finding) consequenceWithoutNotes() string {
+	return strings.TrimSuffix(f.Consequence, notesSuffix(f.Notes))
 }
 
 // cutComments splits each line into its command and its shell comment. comments is nil if no line has one.

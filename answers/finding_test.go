@@ -31,6 +31,15 @@ func TestCommandOfAFindingHasNoComment(t *testing.T) {
 	}
 }
 
+// The client of 40f5f17 prints a finding's consequence and fixes, but does not know its notes.
+func TestConsequenceOfAFindingEndsWithItsNotes(t *testing.T) {
+	finding := advice.Finding{Consequence: "It grows.", Cure: []string{"unset", "alter # deletes old records"}}
+	const want = "It grows. Note on fix 2: deletes old records."
+	if got := answers.Findings([]advice.Finding{finding})[0].Consequence; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestTextOfAFindingKeepsItsNotes(t *testing.T) {
 	finding := advice.Finding{
 		Topic: "orders", Kind: advice.InertRetention,

@@ -1,6 +1,7 @@
 package answers_test
 
 import (
+	"encoding/json"
 	"strings"
 	"testing"
 
@@ -8,18 +9,42 @@ import (
 )
 
 func TestCheckNumbersStepsAndExplainsEachBelowItsCommand(t *testing.T) {
-	check := answers.Check{Verdicts: []answers.Verdict{{
-		Group: "billing", Topic: "orders", Severity: "critical",
-		Explanation: answers.Explanation{
-			Advice: "To read them:", Command: "raise\nreset --dry-run", Strimzi: "patch\nreset --dry-run", Notes: "This raises.\nThis previews.",
-		},
-	}}}
+	for exporter, explanation := range map[string]string{
+		"present": `{"advice": "To read them: This raises. This previews.", "command": "raise && reset --dry-run",
+			"strimzi": "patch && reset --dry-run", "command_notes": "This raises. This previews.", "steps": [
+			{"command": "raise", "note": "This raises.", "strimzi": "patch"}, {"command": "reset --dry-run", "note": "This previews."}]}`,
+		"239ecb5": `{"advice": "To read them:", "command": "raise\nreset --dry-run",
+			"strimzi": "patch\nreset --dry-run", "command_notes": "This raises.\nThis previews."}`,
+	} {
+		t.Run(exporter, func(t *testing.T) {
+			const want = "  To read them:\n  1. raise\n     This raises.\n  2. reset --dry-run\n     This previews.\n"
+			text := tableOf(t, explanation)
+			if !strings.Contains(text, want) || !strings.Contains(text, "\n    patch\n") || strings.Count(text, "--dry-run") != 1 {
+				t.Errorf("got:\n%s\nwant the patch alone, after:\n%s", text, want)
+			}
+		})
+	}
+}
+
+func TestCheckEscapesAStep(t *testing.T) {
+	text := tableOf(t, `{"command": "reset", "steps": [{"command": "reset\n\u001b[2J", "note": "a\rb"}]}`)
+	if want := "    reset\\n\\x1b[2J\n    a\\rb\n"; !strings.Contains(text, want) {
+		t.Errorf("got:\n%s\nwant:\n%s", text, want)
+	}
+}
+
+// tableOf returns the detailed text of check for one verdict, whose explanation is given in JSON.
+func tableOf(t *testing.T, explanation string) string {
+	t.Helper()
+	v := answers.Verdict{Group: "billing", Topic: "orders", Severity: "critical"}
+	if err := json.Unmarshal([]byte(explanation), &v.Explanation); err != nil {
+		t.Fatal(err)
+	}
+	check := answers.Check{Verdicts: []answers.Verdict{v}}
+	roundTrip(t, check)
 	var out strings.Builder
 	if err := check.Table(&out); err != nil {
 		t.Fatal(err)
 	}
-	const want = "  To read them:\n  1. raise\n     This raises.\n  2. reset --dry-run\n     This previews.\n"
-	if text := out.String(); !strings.Contains(text, want) || !strings.Contains(text, "\n    patch\n") || strings.Count(text, "--dry-run") != 1 {
-		t.Errorf("got:\n%s\nwant the patch alone, after:\n%s", text, want)
-	}
+	return out.String()
 }

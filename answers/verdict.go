@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"math"
+	"strings"
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/internal/engine/verdict"
@@ -40,13 +41,21 @@ type Verdict struct {
 
 // Explanation describes a verdict or an alert in whole sentences. Any field may be empty.
 type Explanation struct {
-	Why     string `json:"why"`
-	What    string `json:"what"`
-	Advice  string `json:"advice"`
-	Command string `json:"command"`           // one command on each line
+	Why  string `json:"why"`
+	What string `json:"what"`
+	// Advice ends with Notes, so that a client which shows only Advice and Command leaves nothing out.
+	Advice string `json:"advice"`
+	// Command is one line for a shell. It runs the steps in order, and stops at one that fails.
+	Command string `json:"command"`
 	Strimzi string `json:"strimzi,omitempty"` // Command for a KafkaTopic, if it changes a topic config
-	// Notes explains each line of Command. It is empty if Advice explains the only command.
+	// Notes has the notes of all steps on one line. Notes and Steps are empty for a single command that needs no note.
 	Notes string `json:"command_notes,omitempty"`
+	Steps Steps  `json:"steps,omitzero"`
+}
+
+// adviceWithoutNotes returns Advice for a text that shows each note beside its step.
+func (e Explanation) adviceWithoutNotes() string {
+	return strings.TrimSuffix(e.Advice, " "+e.Notes)
 }
 
 // Alert is a condition that raises an alert of the compact rules.
@@ -90,11 +99,16 @@ func explanationOf(t *verdict.Text) Explanation {
 	if t == nil {
 		return Explanation{}
 	}
-	e := Explanation{Why: t.Why, What: t.What, Advice: t.Advice, Command: t.Command, Notes: t.Notes}
+	steps := t.Steps()
+	e := Explanation{Why: t.Why, What: t.What, Advice: t.Advice, Command: steps.OneLine()}
+	if t.Notes != "" {
+		e.Notes = strings.ReplaceAll(t.Notes, "\n", " ")
+		e.Advice += " " + e.Notes
+		e.Steps = newSteps(listSteps(steps, t.Strimzi))
+	}
 	if t.Strimzi != "" {
-		steps := t.Steps()
 		steps[0].Command = t.Strimzi
-		e.Strimzi = steps.Commands()
+		e.Strimzi = steps.OneLine()
 	}
 	return e
 }

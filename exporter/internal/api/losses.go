@@ -72,7 +72,7 @@ func (s *Server) ServeLosses(w http.ResponseWriter, req *http.Request) {
 			continue
 		}
 		seen[r.Group] = true
-		if command := verdict.RewindSteps(r.Group, v.Report.Losses).Commands(); command != "" {
+		if command := verdict.RewindSteps(r.Group, v.Report.Losses).OneLine(); command != "" {
 			body.Rewinds = append(body.Rewinds, jsonRewind{view.LabelValue(r.Group), command})
 		}
 	}

@@ -11,8 +11,8 @@ type Step struct {
 	Note    string // Note is empty if the alert's advice already explains the command.
 }
 
-// Steps are commands that a person runs one after the other. They are never joined into one command, because one may
-// change a config at once while the next is a dry run.
+// Steps are commands that a person runs one after the other. A text for people never joins them into one command,
+// because one may change a config at once while the next is a dry run.
 type Steps []Step
 
 // StepsOf pairs each line of commands with the same line of notes. It reverses [Steps.Commands] and [Steps.Notes].
@@ -30,18 +30,23 @@ func StepsOf(commands, notes string) Steps {
 }
 
 // Commands returns the commands, one on each line.
-func (s Steps) Commands() string { return s.lines(func(step Step) string { return step.Command }) }
+func (s Steps) Commands() string { return s.join("\n", func(step Step) string { return step.Command }) }
+
+// OneLine returns the commands for a script: a single shell command that stops at the first step that fails.
+func (s Steps) OneLine() string {
+	return s.join(" && ", func(step Step) string { return step.Command })
+}
 
 // Notes returns the notes, one on each line.
-func (s Steps) Notes() string { return s.lines(func(step Step) string { return step.Note }) }
+func (s Steps) Notes() string { return s.join("\n", func(step Step) string { return step.Note }) }
 
-// lines returns one field of each step, with a line for each step.
-func (s Steps) lines(field func(Step) string) string {
-	lines := make([]string, len(s))
+// join returns one field of each step, with a separator between them.
+func (s Steps) join(separator string, field func(Step) string) string {
+	values := make([]string, len(s))
 	for i, step := range s {
-		lines[i] = field(step)
+		values[i] = field(step)
 	}
-	return strings.Join(lines, "\n")
+	return strings.Join(values, separator)
 }
 
 // MessageSuffix returns the steps as the end of a message. A single step continues the line, and several are numbered
