@@ -1,0 +1,162 @@
+package releasedclients
+
+import (
+	"errors"
+	"net/http"
+	"net/http/httptest"
+	"os/exec"
+	"regexp"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/endtoend"
+	"kafka-retention-exporter/test/fakebroker"
+	"kafka-retention-exporter/test/internal/harness"
+	"kafka-retention-exporter/test/tier"
+)
+
+var releases = []string{"40f5f17", "239ecb5"}
+
+func TestReleasedClientsPrintWhatThePresentOneDoes(t *testing.T) {
+	tier.Full(t)
+	present := endtoend.Build(t)
+	released := map[string]string{}
+	for _, commit := range releases {
+		released[commit] = endtoend.BuildRelease(t, commit)
+	}
+	url := freeze(t, startIncident(t, present))
+
+	// The phrases show that the incident has each form of advice.
+	for command, phrases := range map[string][]string{
+		"check":          {"1. kafka-configs.sh", "2. printf", "3. kafka-consumer-groups.sh", "This raises the retention", "--execute"},
+		"check --detail": {"--to-earliest --dry-run", "kubectl patch", " # deletes the records"},
+		"whatif --topic=orders --set=retention.ms=60000": {"billing"},
+		"plan --topic=orders":                            {"orders"},
+	} {
+		t.Run(command, func(t *testing.T) {
+			want := run(t, present, command, url)
+			for _, phrase := range phrases {
+				if !strings.Contains(want.text, phrase) {
+					t.Errorf("the present client does not print %q:\n%s", phrase, want.text)
+				}
+			}
+			for commit, binary := range released {
+				t.Run(commit, func(t *testing.T) { compare(t, run(t, binary, command, url), want) })
+			}
+		})
+	}
+}
+
+// result is what a client has printed, and its exit code.
+type result struct {
+	text string
+	exit int
+}
+
+// layout matches what clients may arrange differently: line breaks, indents, the numbers of steps, and the start of a
+// shell comment.
+var layout = regexp.MustCompile(`\n *(\d\. )?| # `)
+
+// compare requires that a released client exits as the present one does, and prints all that it prints.
+func compare(t *testing.T, got, want result) {
+	t.Helper()
+	t.Logf("the released client prints:\n%s\nthe present one prints:\n%s", got.text, want.text)
+	if got.exit != want.exit {
+		t.Errorf("the exit code is %d, want %d", got.exit, want.exit)
+	}
+	for _, part := range layout.Split(want.text, -1) {
+		if !strings.Contains(got.text, part) {
+			t.Errorf("missing: %s", part)
+		}
+	}
+	const printfFormat = `'%s\n'`
+	if strings.Contains(strings.ReplaceAll(got.text, printfFormat, ""), `\n`) {
+		t.Error("it prints an escaped line break")
+	}
+}
+
+func run(t *testing.T, binary, command, url string) result {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), binary, append(strings.Fields(command), "--from="+url)...)
+	out, err := cmd.CombinedOutput()
+	if _, exited := errors.AsType[*exec.ExitError](err); err != nil && !exited {
+		t.Fatal(err)
+	}
+	return result{string(out), cmd.ProcessState.ExitCode()}
+}
+
+// startIncident runs an exporter until two groups have lost records on both partitions of orders. billing is still
+// below the log start, and audit has skipped to the log end. The topic users has a finding whose fix deletes records.
+func startIncident(t *testing.T, binary string) *endtoend.Program {
+	ctx := t.Context()
+	c, err := fakebroker.Start(ctx, fakebroker.Options{})
+	harness.Must(t, err)
+	t.Cleanup(func() { harness.Must(t, c.Close()) })
+	harness.Must(t, c.CreateTopic(ctx, "users", 1, map[string]string{"cleanup.policy": "compact", "retention.ms": "3600000"}))
+	harness.Must(t, c.CreateTopic(ctx, "orders", 2, map[string]string{"retention.ms": "3600000", "segment.ms": "60000"}))
+	const records = 1000
+	commit := func(group string, offset model.Offset) {
+		for partition := range int32(2) {
+			harness.Must(t, c.Commit(ctx, group, "orders", partition, offset))
+		}
+	}
+	batch := make([]fakebroker.Record, records)
+	for i := range batch {
+		batch[i].Stamp = model.InstantOf(time.Now().Add(-30 * time.Minute))
+	}
+	for partition := range int32(2) {
+		_, err := c.Produce(ctx, "orders", partition, batch...)
+		harness.Must(t, err)
+	}
+	commit("billing", 10)
+	commit("audit", 10)
+
+	exporter := endtoend.Run(t, binary, c.Addresses(), nil)
+	awaitText(t, exporter, "/api/v1/forecasts?group=audit", `"committed_offset":10`)
+	for partition := range int32(2) {
+		harness.Must(t, c.DeleteRecords(ctx, "orders", partition, 100))
+	}
+	awaitText(t, exporter, "/api/v1/losses?group=audit", `"partition":1`)
+	commit("audit", records)
+	awaitText(t, exporter, "/api/v1/losses?group=audit", "--from-file")
+	return exporter
+}
+
+func awaitText(t *testing.T, exporter *endtoend.Program, path, text string) {
+	t.Helper()
+	for deadline := time.Now().Add(endtoend.Patience); ; time.Sleep(100 * time.Millisecond) {
+		body, _ := exporter.Get(path)
+		if strings.Contains(string(body), text) {
+			return
+		}
+		if time.Now().After(deadline) {
+			t.Fatalf("%s lacks %s:\n%s", path, text, body)
+		}
+	}
+}
+
+// freeze returns the URL of a proxy that repeats the exporter's first answer to each request, so that all clients
+// print the same poll.
+func freeze(t *testing.T, exporter *endtoend.Program) string {
+	var mu sync.Mutex
+	bodies := map[string][]byte{}
+	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
+		mu.Lock()
+		defer mu.Unlock()
+		path := req.URL.RequestURI()
+		if bodies[path] == nil {
+			body, ok := exporter.Get(path)
+			if !ok {
+				t.Errorf("the exporter refuses %s: %s", path, body)
+			}
+			bodies[path] = body
+		}
+		w.Header().Set("Content-Type", "application/json")
+		_, _ = w.Write(bodies[path])
+	}))
+	t.Cleanup(proxy.Close)
+	return proxy.URL
+}
