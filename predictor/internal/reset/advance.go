@@ -38,7 +38,7 @@ type advance struct {
 	resolution     model.Millis  // The committed offset is fetched at this interval, so a commit may be seen this late.
 	wasRunning     bool          // The group was committing regularly before the advance.
 	seenBelowStart bool          // The old committed offset was seen below the log start.
-	unwatched      bool          // No observation was made for over MaxCommitInterval before the advance was seen.
+	unwatched      bool          // The poll that saw the advance came over MaxCommitInterval late.
 	// uncommitted is how long a group that had stopped may have read, at an unknown rate, before this commit.
 	uncommitted model.Millis
 	// endBeforeDeletion is the log end offset when the group was last seen at or above the log start.

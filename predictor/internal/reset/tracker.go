@@ -209,7 +209,7 @@ func (t *Tracker) describeAdvance(r Reading) advance {
 		resolution:        t.poll,
 		wasRunning:        t.isRunning(),
 		seenBelowStart:    t.last.belowStart(),
-		unwatched:         r.At.Sub(t.last.At) > MaxCommitInterval,
+		unwatched:         r.At.Sub(t.last.At) > t.poll+MaxCommitInterval,
 		endBeforeDeletion: t.endBeforeDeletion,
 	}
 	if t.isSampled(r.At) {
