@@ -5,7 +5,6 @@ import (
 	_ "embed"
 	"fmt"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"text/template"
@@ -78,26 +77,31 @@ func (o Options) compactGroups() (string, error) {
 		}
 	}
 	rules, err := template.New("compact").Delims("[[", "]]").Funcs(template.FuncMap{
-		"scaled":          duration(scale.Scaled, promql.Duration),
-		"scaledSeconds":   duration(scale.Scaled, promql.Seconds),
-		"window":          duration(scale.Window, promql.Duration),
-		"windowSeconds":   duration(scale.Window, promql.Seconds),
-		"over":            duration(scale.Window, promql.Range),
-		"keep":            duration(scale.Scaled, o.keepFiringFor),
-		"gap":             promql.ScrapeGap.String,
-		"holdOf":          func(r relay) string { return promql.Duration(r.hold(scale)) },
-		"holdRange":       func(r relay) string { return promql.Range(r.hold(scale)) },
-		"pageWait":        threshold.PageWait.String,
-		"pageWaitOffsets": func() []string { return pageWaitOffsets(scale) },
-		"urgentWithin":    threshold.UrgentWithin.String,
-		"warningWait":     threshold.WarningWait.String,
-		"missingWait":     threshold.MissingWait.String,
-		"portable":        func() bool { return o.Portable },
-		"message":         o.messageLabel,
-		"relay":           newRelay,
-		"replicaLines":    replicaLines,
-		"runbook":         o.runbookValue,
-		"statusPage":      func() string { return strings.TrimSuffix(cmp.Or(o.ExternalURL, localExporter), "/") },
+		"scaled":            duration(scale.Scaled, promql.Duration),
+		"scaledSeconds":     duration(scale.Scaled, promql.Seconds),
+		"window":            duration(scale.Window, promql.Duration),
+		"windowSeconds":     duration(scale.Window, promql.Seconds),
+		"over":              duration(scale.Window, promql.Range),
+		"keep":              duration(scale.Scaled, o.keepFiringFor),
+		"gap":               promql.ScrapeGap.String,
+		"holdOf":            func(r relay) string { return promql.Duration(r.hold(scale)) },
+		"holdRange":         func(r relay) string { return promql.Range(r.hold(scale)) },
+		"pageWait":          threshold.PageWait.String,
+		"pageWaitOffsets":   func() []string { return pageWaitOffsets(scale) },
+		"urgentWithin":      threshold.UrgentWithin.String,
+		"warningWait":       threshold.WarningWait.String,
+		"missingWait":       threshold.MissingWait.String,
+		"portable":          func() bool { return o.Portable },
+		"message":           o.messageLabel,
+		"relay":             newRelay,
+		"replaced":          func() string { return promql.Replaced },
+		"replacedExpr":      scale.ReplacedExpr,
+		"replacedByProtect": func() string { return promql.ReplacedByProtect },
+		"mixedClusters":     func() string { return promql.MixedClusters },
+		"indent":            indent,
+		"replicaLines":      replicaLines,
+		"runbook":           o.runbookValue,
+		"statusPage":        func() string { return strings.TrimSuffix(cmp.Or(o.ExternalURL, localExporter), "/") },
 	}).Parse(compactSource)
 	if err != nil {
 		return "", err
@@ -145,11 +149,13 @@ func (o Options) runbookValue(name string) string {
 	return strconv.Quote(url)
 }
 
-// replicaLines returns the list of replica labels in lines that fit a rule.
-func replicaLines() (lines []string) {
-	const labelsPerLine = 3
-	for labels := range slices.Chunk(strings.Fields(promql.Replica), labelsPerLine) {
-		lines = append(lines, strings.Join(labels, " "))
-	}
-	return lines
+// indent indents every line of text but the first, which the template indents.
+func indent(spaces int, text string) string {
+	return strings.ReplaceAll(text, "\n", "\n"+strings.Repeat(" ", spaces))
 }
+
+// replicaLine matches as many labels of a list as fit a line of a rule.
+var replicaLine = regexp.MustCompile(`\w.{0,100}(,|$)`)
+
+// replicaLines returns the list of replica labels in lines that fit a rule.
+func replicaLines() []string { return replicaLine.FindAllString(promql.Replica, -1) }

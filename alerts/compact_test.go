@@ -139,6 +139,18 @@ func TestScaleAppliesToTheTimeLeftThatSkipsTheWait(t *testing.T) {
 	}
 }
 
+func TestScaleAppliesToTheDayForWhichAlertsAreKept(t *testing.T) {
+	promtool := requireTool(t, "promtool", "prometheus")
+	for form, o := range compactForms() {
+		t.Run(form, func(t *testing.T) {
+			o.Scale = 1.0 / 24
+			dir := t.TempDir()
+			write(t, dir, "compact.yml", marshal(t, renderedFile(t, o)))
+			run(t, promtool, "test", "rules", write(t, dir, "outage.yml", read(t, "rules_test/scaled/outage.yml")))
+		})
+	}
+}
+
 func TestCompactRulesRefuseThresholds(t *testing.T) {
 	for flag, set := range map[string]func(*alerts.Options){
 		"warn":      func(o *alerts.Options) { o.Warn = time.Hour },
@@ -188,7 +200,7 @@ func TestCompactRulesWatchTheExporterAsTheOthersDo(t *testing.T) {
 		})
 	}
 	write(t, dir, "compact.yml", marshal(t, rules))
-	for _, name := range []string{"exporter.yml", "sidecars.yml", "nothing_watched.yml", "state_file.yml"} {
+	for _, name := range []string{"exporter.yml", "sidecars.yml", "nothing_watched.yml", "state_file.yml", "cover.yml"} {
 		var file map[string]yaml.Node
 		unmarshal(t, read(t, "rules_test/"+name), &file)
 		tests := file["tests"]

@@ -21,7 +21,7 @@ func TestRecordedNamesAreDocumented(t *testing.T) {
 	if err := yaml.Unmarshal(read(t, "kafka_exporter_names.yml"), &file); err != nil {
 		t.Fatal(err)
 	}
-	merged := regexp.MustCompile(`max without \([\w, ]+\) \(`).FindString(rendered(t, alerts.Default())[0].Expr)
+	merged := regexp.MustCompile(`max without \([\w, ]+\) \(`).FindString(alertRules(t, alerts.Default())[0].Expr)
 	page, replicas := string(read(t, "../docs/metrics.md")), regexp.MustCompile(regexp.QuoteMeta(merged)+`(\w+)\)`)
 	for _, r := range file.Groups[0].Rules {
 		if row := "| `" + r.Record + "` | `" + replicas.ReplaceAllString(r.Expr, "$1") + "` |"; !strings.Contains(page, row) {

@@ -61,9 +61,11 @@ func TestTemplateQueriesAreLimited(t *testing.T) {
 }
 
 func TestNoAlertJoinsScrapedWithRecordedSeries(t *testing.T) {
-	scraped, recorded := regexp.MustCompile(`(^|[^:])kafka_retention_`), regexp.MustCompile(`:kafka_retention_|ALERTS`)
+	scraped, recorded := regexp.MustCompile(`(^|[^:])kafka_retention_`), regexp.MustCompile(`:kafka_retention_|kafka_retention:|ALERTS`)
+	// A label that the ruler adds does not disturb a join that names its labels.
+	joinedOn := regexp.MustCompile(`on \(job, kafka_cluster\) (\(\s+)?\w+_over_time\([\w:]+`)
 	for _, r := range rendered(t, portable(teams(t, 3))) {
-		if r.Alert != "" && scraped.MatchString(r.Expr) && recorded.MatchString(r.Expr) {
+		if r.Alert != "" && scraped.MatchString(r.Expr) && recorded.MatchString(joinedOn.ReplaceAllString(r.Expr, "")) {
 			t.Errorf("%s:\n%s", r.Alert, r.Expr)
 		}
 	}

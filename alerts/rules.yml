@@ -4,15 +4,31 @@
 groups:
   - name: kafka-retention-exporter
     rules:
+      # 0 while a job reports, and 1 if it has just stopped and a new job reports the same Kafka cluster.
+      - record: kafka_retention:exporter_replaced
+        expr: |-
+          max by (job, kafka_cluster, cluster_id) (
+            0 * present_over_time(kafka_retention_cluster_info[1d]) and on (job, kafka_cluster) kafka_retention_up
+            or present_over_time(kafka_retention_cluster_info[1d])
+              and on (job, kafka_cluster) present_over_time(kafka_retention_up[15m])
+              and on (cluster_id) (
+                kafka_retention_cluster_info
+                unless on (job, kafka_cluster) present_over_time(kafka_retention_up[1d] offset 15m)
+                unless on (job, kafka_cluster) kafka_retention_sidecar_up
+              )
+          )
       - alert: KafkaRetentionExporterDown
         expr: |-
-          0 * max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_up[1d]))
-            unless max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_up)
+          0 * max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (last_over_time(kafka_retention_up[1d]))
+            unless max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_up)
+            unless on (job, kafka_cluster, broker) (kafka_retention_up unless on (job, kafka_cluster) present_over_time(ALERTS{alertname="KafkaRetentionClustersMixed"}[1d]))
+            unless on (job, kafka_cluster) last_over_time(kafka_retention:exporter_replaced[1d]) == 1
           or
-          0 * max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_sidecar_up[1d]))
-            unless max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_sidecar_up)
-            and max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_broker_up) == 1
-            unless ignoring (broker) max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_up == 1 unless ignoring (broker) kafka_retention_sidecar_up)
+          0 * max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (last_over_time(kafka_retention_sidecar_up[1d]))
+            unless max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_sidecar_up)
+            unless on (job, kafka_cluster, broker) (kafka_retention_sidecar_up unless on (job, kafka_cluster) present_over_time(ALERTS{alertname="KafkaRetentionClustersMixed"}[1d]))
+            and on (job, kafka_cluster, broker) kafka_retention_broker_up == 1
+            unless on (job, kafka_cluster) (kafka_retention_up == 1 unless ignoring (broker) kafka_retention_sidecar_up)
           or
           absent(last_over_time(kafka_retention_up[1d])) == 1
         for: 5m
@@ -25,15 +41,19 @@ groups:
           summary: The Kafka retention exporter is down.
       - alert: KafkaRetentionPollStale
         expr: |-
-          time() - max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_last_poll_timestamp_seconds) > 300
-            unless max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_up) == 1
+          (
+            time() - max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_last_poll_timestamp_seconds) > 300
+              unless max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_up) == 1
+            or
+            max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_up) == 0
+              unless max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_last_poll_timestamp_seconds)
+          )
+            unless on (job, kafka_cluster, broker) (kafka_retention_up == 1 unless on (job, kafka_cluster) present_over_time(ALERTS{alertname="KafkaRetentionClustersMixed"}[1d]))
           or
-          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_up) == 0
-            unless max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_last_poll_timestamp_seconds)
-          or
-          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_sidecar_up) == 0
-            and max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_broker_up) == 1
-            unless ignoring (broker) max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_up == 1 unless ignoring (broker) kafka_retention_sidecar_up)
+          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_sidecar_up) == 0
+            unless on (job, kafka_cluster, broker) (kafka_retention_sidecar_up == 1 unless on (job, kafka_cluster) present_over_time(ALERTS{alertname="KafkaRetentionClustersMixed"}[1d]))
+            and on (job, kafka_cluster, broker) kafka_retention_broker_up == 1
+            unless on (job, kafka_cluster) (kafka_retention_up == 1 unless ignoring (broker) kafka_retention_sidecar_up)
         for: 5m
         keep_firing_for: 5m
         labels:
@@ -44,7 +64,7 @@ groups:
           summary: The exporter is running but cannot reach the Kafka cluster.
       - alert: KafkaRetentionProtectDown
         expr: |-
-          last_over_time(max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_protect_extensions[1m]))[24h:1m]) > 0
+          last_over_time(max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (last_over_time(kafka_retention_protect_extensions[1m]))[24h:1m]) > 0
             unless on (job, kafka_cluster) kafka_retention_protect_topics
             unless on (job, kafka_cluster) min by (job, kafka_cluster) (
             last_over_time(kafka_retention_protect_original_retention_seconds[1d])
@@ -53,6 +73,10 @@ groups:
             last_over_time(kafka_retention_protect_original_retention_bytes[1d])
               >= bool on (job, kafka_cluster, topic) group_left () max by (job, kafka_cluster, topic) (kafka_retention_topic_retention_bytes)
           ) == 1
+            unless on (job, kafka_cluster) (
+            last_over_time(kafka_retention:exporter_replaced[1d]) == 1 and on (cluster_id)
+              (kafka_retention_cluster_info and on (job, kafka_cluster) kafka_retention_protect_topics)
+          )
         for: 5m
         keep_firing_for: 5m
         labels:
@@ -63,8 +87,9 @@ groups:
           summary: A topic is extended and protect is down.
       - alert: KafkaRetentionNothingWatched
         expr: |-
-          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, kind) (kafka_retention_groups{kind="watched"}) == 0
-            unless count without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, consumergroup, topic, partition) (kafka_retention_group_lost_records_total)
+          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, kind) (kafka_retention_groups{kind="watched"}) == 0
+            unless count without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, consumergroup, topic, partition) (kafka_retention_group_lost_records_total)
+            unless on (job, kafka_cluster, broker) (kafka_retention_groups{kind="watched"} > 0 unless on (job, kafka_cluster) present_over_time(ALERTS{alertname="KafkaRetentionClustersMixed"}[1d]))
         for: 15m
         keep_firing_for: 15m
         labels:
@@ -74,7 +99,7 @@ groups:
           runbook_url: http://localhost:10059/runbooks/KafkaRetentionNothingWatched.md
           summary: The exporter reaches the Kafka cluster but monitors no consumer groups.
       - alert: KafkaRetentionStateFileNotWritten
-        expr: max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_state_file_write_failing) == 1
+        expr: max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_state_file_write_failing) == 1
         for: 15m
         keep_firing_for: 5m
         labels:
@@ -94,7 +119,7 @@ groups:
           runbook_url: http://localhost:10059/runbooks/KafkaRetentionClustersMixed.md
           summary: Several Kafka clusters are scraped without distinct kafka_cluster labels.
       - alert: KafkaRetentionAuditViolated
-        expr: max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (increase(kafka_retention_audit_floor_violations_total{cause="unexplained"}[1h])) > 0
+        expr: max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (increase(kafka_retention_audit_floor_violations_total{cause="unexplained"}[1h])) > 0
         keep_firing_for: 1h
         labels:
           severity: warning
@@ -106,28 +131,28 @@ groups:
     rules:
       # protect has raised the topic's retention.
       - record: topic:kafka_retention_protect_extended:group
-        expr: group without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_protect_extension_start_timestamp_seconds or last_over_time(kafka_retention_protect_extension_start_timestamp_seconds[2m]) unless on (job, kafka_cluster) kafka_retention_protect_topics)
+        expr: group without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_protect_extension_start_timestamp_seconds or last_over_time(kafka_retention_protect_extension_start_timestamp_seconds[2m]) unless on (job, kafka_cluster) kafka_retention_protect_topics)
       # Time left on an extended topic, if lag has used much of the original retention.
       - record: group_topic:kafka_retention_protected_half_used_seconds:min
         expr: |-
-          clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, alert, severity, owner) ((kafka_retention_verdict_alert{alert="HalfUsed"} or last_over_time(kafka_retention_verdict_alert{alert="HalfUsed"}[2m]) unless on (job, kafka_cluster) kafka_retention_protect_topics)
+          clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, alert, severity, owner) ((kafka_retention_verdict_alert{alert="HalfUsed"} or last_over_time(kafka_retention_verdict_alert{alert="HalfUsed"}[2m]) unless on (job, kafka_cluster) kafka_retention_protect_topics)
             and ignoring (alert, consumergroup, severity, owner, message) last_over_time(kafka_retention_protect_extension_start_timestamp_seconds[15m])) - time(), 0)
       # Time left on an extended topic, if the verdict predicts a loss.
       - record: group_topic:kafka_retention_protected_loss_seconds:min
         expr: |-
-          clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, alert, severity, owner) ((kafka_retention_verdict_alert{alert="LossPredicted"} or last_over_time(kafka_retention_verdict_alert{alert="LossPredicted"}[2m]) unless on (job, kafka_cluster) kafka_retention_protect_topics)
+          clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, alert, severity, owner) ((kafka_retention_verdict_alert{alert="LossPredicted"} or last_over_time(kafka_retention_verdict_alert{alert="LossPredicted"}[2m]) unless on (job, kafka_cluster) kafka_retention_protect_topics)
             and ignoring (alert, consumergroup, severity, owner, message) last_over_time(kafka_retention_protect_extension_start_timestamp_seconds[15m])) - time(), 0)
       # The same, if the verdict pages.
       - record: group_topic:kafka_retention_protected_critical_loss_seconds:min
         expr: |-
-          clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, alert, severity, owner) ((kafka_retention_verdict_alert{alert="LossPredicted", severity="critical"} or last_over_time(kafka_retention_verdict_alert{alert="LossPredicted", severity="critical"}[2m]) unless on (job, kafka_cluster) kafka_retention_protect_topics)
+          clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, alert, severity, owner) ((kafka_retention_verdict_alert{alert="LossPredicted", severity="critical"} or last_over_time(kafka_retention_verdict_alert{alert="LossPredicted", severity="critical"}[2m]) unless on (job, kafka_cluster) kafka_retention_protect_topics)
             and ignoring (alert, consumergroup, severity, owner, message) last_over_time(kafka_retention_protect_extension_start_timestamp_seconds[15m])) - time(), 0)
       # What keeps protect from preventing a loss.
       - record: group_topic:kafka_retention_protect_problem_seconds:min
-        expr: clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, alert, severity, owner) (kafka_retention_verdict_alert{alert="ProtectFailing"} or last_over_time(kafka_retention_verdict_alert{alert="ProtectFailing"}[2m]) unless on (job, kafka_cluster) kafka_retention_protect_topics) - time(), 0)
+        expr: clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, alert, severity, owner) (kafka_retention_verdict_alert{alert="ProtectFailing"} or last_over_time(kafka_retention_verdict_alert{alert="ProtectFailing"}[2m]) unless on (job, kafka_cluster) kafka_retention_protect_topics) - time(), 0)
       # The same, if it pages.
       - record: group_topic:kafka_retention_protect_critical_problem_seconds:min
-        expr: clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, alert, severity, owner) (kafka_retention_verdict_alert{alert="ProtectFailing", severity="critical"} or last_over_time(kafka_retention_verdict_alert{alert="ProtectFailing", severity="critical"}[2m]) unless on (job, kafka_cluster) kafka_retention_protect_topics) - time(), 0)
+        expr: clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, alert, severity, owner) (kafka_retention_verdict_alert{alert="ProtectFailing", severity="critical"} or last_over_time(kafka_retention_verdict_alert{alert="ProtectFailing", severity="critical"}[2m]) unless on (job, kafka_cluster) kafka_retention_protect_topics) - time(), 0)
       - alert: KafkaRetentionProtectFailing
         expr: |-
           label_join(label_join((
@@ -163,69 +188,69 @@ groups:
       # retention.ms, in seconds.
       - record: topic:kafka_retention_topic_retention_seconds:min
         expr: |-
-          min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_topic_retention_seconds)
+          min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_topic_retention_seconds)
           or
-          min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_topic_retention_seconds[15m]))
+          min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (last_over_time(kafka_retention_topic_retention_seconds[15m]))
       # How long a size-limited partition keeps records.
       - record: partition:kafka_retention_partition_effective_retention_seconds:max
         expr: |-
-          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_partition_effective_retention_seconds)
+          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_partition_effective_retention_seconds)
           or
-          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_partition_effective_retention_seconds[15m]))
+          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (last_over_time(kafka_retention_partition_effective_retention_seconds[15m]))
       # The group has unsubscribed from the topic. Outlasts a restart of the group.
       - record: pair:kafka_retention_group_unsubscribed:max
         expr: |-
-          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_unsubscribed)
+          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_group_unsubscribed)
           or
-          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_group_unsubscribed[15m]))
-            unless ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state) (kafka_retention_group_state{state!~"empty|lost"})
+          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (last_over_time(kafka_retention_group_unsubscribed[15m]))
+            unless ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, state) (kafka_retention_group_state{state!~"empty|lost"})
       # The group is abandoned or has left the topic. Outlasts the pair, so deleting its offsets raises nothing.
       - record: pair:kafka_retention_group_retired:max
         expr: |-
           max without (status) (
-            max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_group_status{status=~"abandoned|left"}[15m]))
-              unless ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, status) (kafka_retention_group_lost_records_total unless ignoring (status) kafka_retention_group_status{status=~"abandoned|left"})
+            max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (last_over_time(kafka_retention_group_status{status=~"abandoned|left"}[15m]))
+              unless ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, status) (kafka_retention_group_lost_records_total unless ignoring (status) kafka_retention_group_status{status=~"abandoned|left"})
           )
       # The committed offset is below the log start. A disconnected replica keeps reporting "lost", so any other state wins.
       - record: pair:kafka_retention_group_lost:max
         expr: |-
-          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state) (kafka_retention_group_state{state="lost"})
-            unless ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state) (kafka_retention_group_state{state!="lost"})
+          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, state) (kafka_retention_group_state{state="lost"})
+            unless ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, state) (kafka_retention_group_state{state!="lost"})
       # Offsets that were deleted unread.
       - record: pair:kafka_retention_group_lost_records:max
         expr: |-
-          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_lost_records_total)
+          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_group_lost_records_total)
             unless pair:kafka_retention_group_unsubscribed:max
       # When a loss was last counted.
       - record: pair:kafka_retention_group_last_lost_timestamp_seconds:max
-        expr: max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_group_last_lost_timestamp_seconds[15m]))
+        expr: max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (last_over_time(kafka_retention_group_last_lost_timestamp_seconds[15m]))
       # The only unread offset may be a transaction marker, which many clients never commit past.
       - record: pair:kafka_retention_group_lag_is_one:max
         expr: |-
-          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_lag_records) == 1
+          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_group_lag_records) == 1
           or
-          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_single_offsets_at_risk)
-            unless count without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_loss_timestamp_seconds{partition=""} < Inf) > count without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_single_offsets_at_risk)
+          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_group_single_offsets_at_risk)
+            unless count without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_group_loss_timestamp_seconds{partition=""} < Inf) > count without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_group_single_offsets_at_risk)
       # Time to loss: the best estimate.
       - record: pair:kafka_retention_group_time_to_loss_seconds:min
         expr: |-
-          clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) ((kafka_retention_group_loss_timestamp_seconds or last_over_time(kafka_retention_group_loss_timestamp_seconds[2m])) unless ignoring (state) kafka_retention_group_state{state="lost"}) - time(), 0)
+          clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) ((kafka_retention_group_loss_timestamp_seconds or last_over_time(kafka_retention_group_loss_timestamp_seconds[2m])) unless ignoring (state) kafka_retention_group_state{state="lost"}) - time(), 0)
             unless pair:kafka_retention_group_lost:max
             unless pair:kafka_retention_group_retired:max
             unless pair:kafka_retention_group_unsubscribed:max
       # Time to loss: the late end of the prediction interval.
       - record: pair:kafka_retention_group_time_to_latest_loss_seconds:min
         expr: |-
-          clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) ((kafka_retention_group_loss_latest_timestamp_seconds or last_over_time(kafka_retention_group_loss_latest_timestamp_seconds[2m])) unless ignoring (state) kafka_retention_group_state{state="lost"}) - time(), 0)
+          clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) ((kafka_retention_group_loss_latest_timestamp_seconds or last_over_time(kafka_retention_group_loss_latest_timestamp_seconds[2m])) unless ignoring (state) kafka_retention_group_state{state="lost"}) - time(), 0)
             unless pair:kafka_retention_group_lost:max
             unless pair:kafka_retention_group_retired:max
             unless pair:kafka_retention_group_unsubscribed:max
       # Time to loss of a stopped group with unread records. A whole topic has the state of the partition that loses first, so it takes that partition's time.
       - record: pair:kafka_retention_group_stopped_time_to_loss_seconds:min
         expr: |-
-          clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) ((kafka_retention_group_loss_timestamp_seconds{partition=""} or last_over_time(kafka_retention_group_loss_timestamp_seconds{partition=""}[2m]) or kafka_retention_group_stopped_loss_timestamp_seconds or last_over_time(kafka_retention_group_stopped_loss_timestamp_seconds[2m]))
-            and ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state) (kafka_retention_group_state{state=~"stalled|empty"})
-            and ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_lag_records > 0) unless ignoring (state) kafka_retention_group_state{state="lost"}) - time(), 0)
+          clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) ((kafka_retention_group_loss_timestamp_seconds{partition=""} or last_over_time(kafka_retention_group_loss_timestamp_seconds{partition=""}[2m]) or kafka_retention_group_stopped_loss_timestamp_seconds or last_over_time(kafka_retention_group_stopped_loss_timestamp_seconds[2m]))
+            and ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, state) (kafka_retention_group_state{state=~"stalled|empty"})
+            and ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_group_lag_records > 0) unless ignoring (state) kafka_retention_group_state{state="lost"}) - time(), 0)
             unless pair:kafka_retention_group_lost:max
             unless pair:kafka_retention_group_retired:max
             unless pair:kafka_retention_group_unsubscribed:max
@@ -236,28 +261,28 @@ groups:
           or
           pair:kafka_retention_group_near_loss_seconds:min
             and ignoring (alertname, alertstate, alertgroup, severity, owner) ALERTS{alertname="KafkaRetentionLossPredicted", severity="critical", alertstate="firing"}
-            and ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, reason, alertgroup) (kafka_retention_forecast_missing{reason=~"stale|.*unreadable"})
+            and ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, reason, alertgroup) (kafka_retention_forecast_missing{reason=~"stale|.*unreadable"})
             unless pair:kafka_retention_group_time_to_loss_seconds:min
-            unless ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state, alertgroup) (kafka_retention_group_state{state="caught_up"})
+            unless ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, state, alertgroup) (kafka_retention_group_state{state="caught_up"})
       # A batch group that is on schedule and has no predicted loss.
       - record: pair:kafka_retention_group_batch:max
         expr: |-
-          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state) (kafka_retention_group_state{state="batch"})
-            unless ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_loss_timestamp_seconds < Inf)
+          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, state) (kafka_retention_group_state{state="batch"})
+            unless ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_group_loss_timestamp_seconds < Inf)
           or
-          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state) (last_over_time(kafka_retention_group_state{state="batch"}[15m]))
-            unless ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, state) (kafka_retention_group_state)
+          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, state) (last_over_time(kafka_retention_group_state{state="batch"}[15m]))
+            unless ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, state) (kafka_retention_group_state)
       # Lag as a share of the retention. A lost pair reports 1 even without lag, so that case is excluded.
       - record: pair:kafka_retention_group_retention_used_ratio:max
         expr: |-
           (
-            max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_retention_used_ratio)
+            max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_group_retention_used_ratio)
             or
-            max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_group_retention_used_ratio[15m]))
+            max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (last_over_time(kafka_retention_group_retention_used_ratio[15m]))
           )
             unless pair:kafka_retention_group_retired:max
             unless pair:kafka_retention_group_unsubscribed:max
-            unless max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_group_lag_records[15m])) == 0
+            unless max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (last_over_time(kafka_retention_group_lag_records[15m])) == 0
       - alert: KafkaRetentionRecordsLost
         expr: |-
           pair:kafka_retention_group_lost_records:max
@@ -645,25 +670,25 @@ groups:
     rules:
       # Unread records that an in-sync replica has deleted.
       - record: pair:kafka_retention_group_failover_exposed_records:max
-        expr: max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_failover_exposed_records > 0)
+        expr: max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_group_failover_exposed_records > 0)
       # Time to loss of offsets that the group is not reading.
       - record: pair:kafka_retention_group_unconsumed_time_to_loss_seconds:min
-        expr: clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_group_unconsumed_loss_timestamp_seconds[2m])) - time(), 0)
+        expr: clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (last_over_time(kafka_retention_group_unconsumed_loss_timestamp_seconds[2m])) - time(), 0)
       # The pair may have unread records, and no replica has a forecast.
       - record: pair:kafka_retention_forecast_missing:max
         expr: |-
-          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_forecast_missing[2m]))
-            unless ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, reason) (kafka_retention_group_loss_timestamp_seconds unless ignoring (reason) kafka_retention_forecast_missing)
+          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (last_over_time(kafka_retention_forecast_missing[2m]))
+            unless ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, reason) (kafka_retention_group_loss_timestamp_seconds unless ignoring (reason) kafka_retention_forecast_missing)
       # An earlier forecast is gone. Reads one old sample, because a range would be costly.
       - record: pair:kafka_retention_forecast_withdrawn:group
         expr: |-
-          group without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_loss_timestamp_seconds offset 1h
-            unless ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_loss_timestamp_seconds))
+          group without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_group_loss_timestamp_seconds offset 1h
+            unless ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_group_loss_timestamp_seconds))
       # The pair has no forecast, and its group had one on the topic. Otherwise each start would record every pair.
       - record: pair:kafka_retention_forecast_absent:group
         expr: |-
-          group without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_lost_records_total
-            unless ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_loss_timestamp_seconds))
+          group without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_group_lost_records_total
+            unless ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_group_loss_timestamp_seconds))
             and ignoring (partition, alertname, alertstate, alertgroup, severity, owner) (
             pair:kafka_retention_forecast_withdrawn:group
             or
@@ -671,26 +696,26 @@ groups:
           )
       # Time until the broker may delete the committed offsets.
       - record: group:kafka_retention_group_time_to_offsets_expiry_seconds:min
-        expr: clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_offsets_expire_timestamp_seconds) - time(), 0)
+        expr: clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_group_offsets_expire_timestamp_seconds) - time(), 0)
       # Time until the offsets expire, if the exporter's verdict pages for that.
       - record: group_topic:kafka_retention_time_to_offsets_expiry_seconds:min
         expr: |-
-          clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_verdict_deadline_timestamp_seconds) - time(), 0)
-            and ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, risk, cause, owner) (kafka_retention_verdict_severity{risk="offsets_expire"} >= 3)
+          clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_verdict_deadline_timestamp_seconds) - time(), 0)
+            and ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, risk, cause, owner) (kafka_retention_verdict_severity{risk="offsets_expire"} >= 3)
         labels:
           risk: offsets_expire
       # Time until compaction may remove unread tombstones, if the exporter's verdict warns of that.
       - record: group_topic:kafka_retention_time_to_tombstone_removal_seconds:min
         expr: |-
-          clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_verdict_deadline_timestamp_seconds) - time(), 0)
-            and ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, risk, cause, owner) (kafka_retention_verdict_severity{risk="tombstones"} >= 1)
+          clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_verdict_deadline_timestamp_seconds) - time(), 0)
+            and ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, risk, cause, owner) (kafka_retention_verdict_severity{risk="tombstones"} >= 1)
         labels:
           risk: tombstones
       # Unread records of a group whose offsets disappeared recently.
       - record: group_topic:kafka_retention_group_expired_unread_records:sum
         expr: |-
-          sum without (partition) (max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_expired_unread_records))
-            unless max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, partition) (kafka_retention_group_expired_unread_records offset 24h)
+          sum without (partition) (max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_group_expired_unread_records))
+            unless max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, partition) (kafka_retention_group_expired_unread_records offset 24h)
       - alert: KafkaRetentionFailoverExposed
         expr: |-
           pair:kafka_retention_group_failover_exposed_records:max
@@ -785,9 +810,9 @@ groups:
         annotations:
           description: |-
             {{$read := false}}
-            {{- range printf `sort(sum without (partition) (clamp_min(max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_group_committed_offset{topic=%[1]q,consumergroup=%[2]q}[2d]))
-                - ignoring (consumergroup) group_left () max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_partition_log_start_offset{topic=%[1]q}), 0)
-                and max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_expired_unread_records{topic=%[1]q,consumergroup=%[2]q})))` $labels.topic $labels.consumergroup (or $labels.partition "") | query}}
+            {{- range printf `sort(sum without (partition) (clamp_min(max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (last_over_time(kafka_retention_group_committed_offset{topic=%[1]q,consumergroup=%[2]q}[2d]))
+                - ignoring (consumergroup) group_left () max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_partition_log_start_offset{topic=%[1]q}), 0)
+                and max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_group_expired_unread_records{topic=%[1]q,consumergroup=%[2]q})))` $labels.topic $labels.consumergroup (or $labels.partition "") | query}}
               {{- $ours := true}}
               {{- range $k, $v := .Labels}}{{if eq (index $labels $k) $v ""}}{{else if not (eq $k "__name__" "owner" "severity")}}{{$ours = false}}{{end}}{{end}}
               {{- $fact := or .Labels.fact ""}}
@@ -839,15 +864,17 @@ groups:
     rules:
       # Time until a volume is full.
       - record: volume:kafka_retention_volume_time_to_full_seconds:min
-        expr: clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_volume_full_timestamp_seconds) - time(), 0)
+        expr: clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_volume_full_timestamp_seconds) - time(), 0)
       # The last estimate for a volume whose series has disappeared, as that of a full one does.
       - record: volume:kafka_retention_offline_volume_time_to_full_seconds:min
         expr: |-
-          clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (last_over_time(kafka_retention_volume_full_timestamp_seconds[24h])) - time(), 0)
-            unless min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_volume_full_timestamp_seconds)
+          clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (last_over_time(kafka_retention_volume_full_timestamp_seconds[24h])) - time(), 0)
+            unless min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_volume_full_timestamp_seconds)
+            unless on (job, kafka_cluster, broker, dir) (kafka_retention_volume_full_timestamp_seconds unless on (job, kafka_cluster) present_over_time(ALERTS{alertname="KafkaRetentionClustersMixed"}[1d]))
+            unless on (job, kafka_cluster) last_over_time(kafka_retention:exporter_replaced[1d]) == 1
       # Someone raised the retention while a group was at risk.
       - record: topic:kafka_retention_raised_seconds:min
-        expr: clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, alert, severity, owner) (last_over_time(kafka_retention_verdict_alert{alert="Raised"}[2m])) - time(), 0)
+        expr: clamp_min(min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, alert, severity, owner) (last_over_time(kafka_retention_verdict_alert{alert="Raised"}[2m])) - time(), 0)
       - alert: KafkaRetentionDiskFilling
         expr: |-
           volume:kafka_retention_volume_time_to_full_seconds:min < 14400
@@ -883,7 +910,7 @@ groups:
           runbook_url: http://localhost:10059/runbooks/KafkaRetentionDiskFilling.md
           summary: A broker's volume will fill up before retention frees space.
       - alert: KafkaRetentionTopicFinding
-        expr: max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_topic_finding{finding!~"broker_default|broker_unverified|uncovered"}) == 1
+        expr: max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_topic_finding{finding!~"broker_default|broker_unverified|uncovered"}) == 1
         for: 15m
         keep_firing_for: 15m
         labels:
@@ -910,49 +937,49 @@ groups:
     rules:
       # retention.ms in seconds, if it is a limit.
       - record: topic:kafka_retention_description:fact
-        expr: min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_topic_retention_seconds) < 3.1536e+09
+        expr: min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_topic_retention_seconds) < 3.1536e+09
         labels:
           fact: age
       # retention.bytes, if it is a limit.
       - record: topic:kafka_retention_description:fact
-        expr: min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_topic_retention_bytes) < 1e+18
+        expr: min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_topic_retention_bytes) < 1e+18
         labels:
           fact: size
       # The brokers have different defaults.
       - record: topic:kafka_retention_description:fact
-        expr: max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, finding) (kafka_retention_topic_finding{finding="brokers_disagree"})
+        expr: max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, finding) (kafka_retention_topic_finding{finding="brokers_disagree"})
         labels:
           fact: differ
       # Unread records are dated to 1970.
       - record: topic:kafka_retention_description:fact
         expr: |-
-          min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, consumergroup, partition) (kafka_retention_group_next_record_timestamp_seconds < 1e7)
+          min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, consumergroup, partition) (kafka_retention_group_next_record_timestamp_seconds < 1e7)
             and on () vector(time()) > 1e8
         labels:
           fact: epoch
       # The highest used ratio, if above 1.
       - record: topic:kafka_retention_description:fact
-        expr: max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, consumergroup, partition) (kafka_retention_group_retention_used_ratio > 1)
+        expr: max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, consumergroup, partition) (kafka_retention_group_retention_used_ratio > 1)
         labels:
           fact: overdue
       # For a lagging pair under both limits: the used ratio minus its part by age. Positive if the size limit is nearer.
       - record: pair:kafka_retention_description:fact
         expr: |-
-          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_retention_used_ratio > 0.25
-              and ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, consumergroup, partition) (kafka_retention_topic_retention_bytes < 1e+18))
-            - clamp_min(time() - min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_group_next_record_timestamp_seconds
-              and ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, consumergroup, partition) (kafka_retention_topic_retention_bytes < 1e+18)), 0)
+          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_group_retention_used_ratio > 0.25
+              and ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, consumergroup, partition) (kafka_retention_topic_retention_bytes < 1e+18))
+            - clamp_min(time() - min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_group_next_record_timestamp_seconds
+              and ignoring (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, consumergroup, partition) (kafka_retention_topic_retention_bytes < 1e+18)), 0)
             / ignoring (consumergroup, partition) group_left () (
-            min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_topic_retention_seconds) < 3.1536e+09
-            and min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_topic_retention_bytes) < 1e+18
+            min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_topic_retention_seconds) < 3.1536e+09
+            and min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_topic_retention_bytes) < 1e+18
           )
         labels:
           fact: sizeLead
       # The earlier value of a limit that was just lowered. Spares the next rule a long range over all topics.
       - record: topic:kafka_retention_lowered_limit:max
         expr: |-
-          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (max_over_time(kafka_retention_topic_retention_seconds[1h]))
-            > min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_topic_retention_seconds)
+          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (max_over_time(kafka_retention_topic_retention_seconds[1h]))
+            > min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_topic_retention_seconds)
         labels:
           fact: age
       # The earlier value of a limit that was lowered within a day.
@@ -976,8 +1003,8 @@ groups:
       # The earlier value of a limit that was just lowered. Spares the next rule a long range over all topics.
       - record: topic:kafka_retention_lowered_limit:max
         expr: |-
-          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (max_over_time(kafka_retention_topic_retention_bytes[1h]))
-            > min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart) (kafka_retention_topic_retention_bytes)
+          max without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (max_over_time(kafka_retention_topic_retention_bytes[1h]))
+            > min without (instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name, pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version) (kafka_retention_topic_retention_bytes)
         labels:
           fact: size
       # The earlier value of a limit that was lowered within a day.

@@ -121,8 +121,11 @@ func TestEveryRuleMergesReplicas(t *testing.T) {
 	const selector = `kafka_retention_\w+(?:\{[^}]*\})?`
 	alternatives := regexp.MustCompile(`(\(` + selector + `)(?: or ` + selector + `| or last_over_time\(` + selector + `\[2m\]\))+`)
 	merged := regexp.MustCompile(`(?:(?:min|max|count|group) without|(?:and|unless) ignoring) \(instance, pod, node, pod_template_hash[\w, ]*\) \(+|count by \(job, kafka_cluster, cluster_id\) \(|unless ignoring \((?:state|broker|status|reason)\) kafka` +
-		`|unless on \(job, kafka_cluster\) kafka|and ignoring \(alert, [\w, ]*\) last_over_time\(kafka|max by \(job, kafka_cluster, topic\) \(|last_over_time\(\w+\[1d\]\)\s+>= bool on`)
+		`|(?:and|unless) on \((?:job, kafka_cluster[\w, ]*|cluster_id)\)\s+\(?kafka|and ignoring \(alert, [\w, ]*\) last_over_time\(kafka|max by \(job, kafka_cluster, topic\) \(|last_over_time\(\w+\[1d\]\)\s+>= bool on`)
 	for _, r := range rendered(t, alerts.Default()) {
+		if strings.HasPrefix(r.Expr, "max by (job, kafka_cluster, cluster_id) (\n") {
+			continue // The whole expression is aggregated.
+		}
 		r.Expr = alternatives.ReplaceAllString(r.Expr, "$1") // inside the same aggregation
 		expr := regexp.MustCompile(`\w+:kafka_retention_\w+:\w+`).ReplaceAllString(r.Expr, "recorded")
 		expr = strings.ReplaceAll(expr, "absent(last_over_time(kafka_retention_up", "absent(")

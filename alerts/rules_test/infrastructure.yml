@@ -129,3 +129,18 @@ tests:
       - {series: 'kafka_retention_topic_retention_seconds{job="kre", instance="a", topic="t"}', values: 604800+0x6 stale 604800+0x6 stale 604800+0x6 stale 604800+0x6 stale 604800+0x6 stale 604800+0x6 stale 604800+0x6 stale 604800+0x6 stale}
     promql_expr_test:
       - {eval_time: 60m, expr: 'count by (alertname) (ALERTS{alertstate="firing"})', exp_samples: [{labels: '{alertname="KafkaRetentionLossPredicted"}', value: 1}]}
+
+  - name: a page goes on through two new pods with Strimzi's labels
+    interval: 1m
+    input_series:
+      - {series: 'kafka_retention_up{instance="a", pod="a", kubernetes_pod_name="a", node_name="a", node_ip="a"}', values: 1+0x19 stale}
+      - {series: 'kafka_retention_group_loss_timestamp_seconds{instance="a", pod="a", kubernetes_pod_name="a", node_name="a", node_ip="a", consumergroup="g", topic="t", partition="0"}', values: 9000+0x19 stale}
+      - {series: 'kafka_retention_up{instance="b", pod="b", kubernetes_pod_name="b", node_name="b", node_ip="b"}', values: _x22 1 1 stale}
+      - {series: 'kafka_retention_group_loss_timestamp_seconds{instance="b", pod="b", kubernetes_pod_name="b", node_name="b", node_ip="b", consumergroup="g", topic="t", partition="0"}', values: _x23 9100 stale}
+      - {series: 'kafka_retention_up{instance="c", pod="c", kubernetes_pod_name="c", node_name="c", node_ip="c"}', values: _x26 1+0x20}
+      - {series: 'kafka_retention_group_loss_timestamp_seconds{instance="c", pod="c", kubernetes_pod_name="c", node_name="c", node_ip="c", consumergroup="g", topic="t", partition="0"}', values: _x27 8900+0x20}
+    promql_expr_test:
+      - eval_time: 45m
+        expr: sum without (alertstate, topic, partition) (count_over_time(ALERTS{alertstate="firing", severity="critical"}[2h]))
+        exp_samples:
+          - {labels: '{alertname="KafkaRetentionLossPredicted", consumergroup="g", severity="critical"}', value: 44}

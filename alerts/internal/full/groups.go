@@ -44,7 +44,7 @@ func (e ruleEntry) MarshalYAML() (any, error) {
 func (o Options) Groups() []Group {
 	global := o.with(alertconfig.Override{})
 	groups := []Group{
-		global.group("exporter", nil, exporterRules()),
+		global.group("exporter", []ruleEntry{o.replacedRecord()}, exporterRules()),
 		o.group("protect", o.protectRecords(), protectRules()),
 		o.group("loss", o.lossRecords(), lossRules()),
 		o.group("status", o.statusRecords(), statusRules()),

@@ -4,7 +4,7 @@
 //
 // Threshold alerts implement hysteresis by looking themselves up in ALERTS. Such an alert reads either the exporter's
 // metrics, or recorded series and ALERTS, never both: Thanos Ruler and vmalert can add labels to what they write, and a
-// join of both kinds would match nothing.
+// join of both kinds would match nothing. Only a join with "on", which names its labels, may mix them.
 //
 // records.go defines the inputs of alerts, facts.go the numbers in descriptions, and override_rules.go the lookup
 // tables for overrides.

@@ -145,7 +145,7 @@ func (o Options) volumeRecords() []ruleEntry {
 	return []ruleEntry{
 		record(volumeTimeToFull, "Time until a volume is full.", secondsUntil(full)),
 		record(offlineVolumeTimeToFull, "The last estimate for a volume whose series has disappeared, as that of a full one does.",
-			secondsUntil(o.last(full, 24*time.Hour))+unless(promql.Merged("min", full))),
+			secondsUntil(o.last(full, 24*time.Hour))+unless(promql.Merged("min", full))+unlessReplica(full, "dir")+unlessReplaced),
 	}
 }
 

@@ -1,11 +1,16 @@
 package full
 
 import (
+	"strings"
 	"time"
 
 	"kafka-retention-exporter/alerts/internal/promql"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 )
+
+func (o Options) replacedRecord() ruleEntry {
+	return record(promql.ReplacedRecord, "0 while a job reports, and 1 if it has just stopped and a new job reports the same Kafka cluster.", o.ReplacedExpr())
+}
 
 // exporterRules monitor the exporter itself.
 func exporterRules() []rule {
@@ -46,9 +51,9 @@ func exporterDown() rule {
 		alert: "KafkaRetentionExporterDown", severity: alertconfig.Critical,
 		expr: func(exprContext) string {
 			return "0 * max without (" + promql.Replica + ") (last_over_time(kafka_retention_up[1d]))\n" +
-				"  unless max without (" + promql.Replica + ") (kafka_retention_up)\nor\n" +
+				"  unless max without (" + promql.Replica + ") (kafka_retention_up)" + unlessReplica("kafka_retention_up") + unlessReplaced + "\nor\n" +
 				"0 * max without (" + promql.Replica + ") (last_over_time(kafka_retention_sidecar_up[1d]))\n" +
-				"  unless max without (" + promql.Replica + ") (kafka_retention_sidecar_up)\n" + unwatched + "\nor\n" +
+				"  unless max without (" + promql.Replica + ") (kafka_retention_sidecar_up)" + unlessReplica("kafka_retention_sidecar_up") + unwatched + "\nor\n" +
 				"absent(last_over_time(kafka_retention_up[1d])) == 1"
 		},
 		wait: 5 * time.Minute, keepFiring: 5 * time.Minute, waitSpansScrapes: true,
@@ -61,8 +66,18 @@ func exporterDown() rule {
 // unwatched restricts sidecar alerts to brokers that another exporter reaches and no cluster-wide
 // exporter covers. A dead broker leads no partitions, and losing all exporters raises a single
 // alert.
-const unwatched = "  and max without (" + promql.Replica + ") (kafka_retention_broker_up) == 1\n" +
-	"  unless ignoring (broker) max without (" + promql.Replica + ") (kafka_retention_up == 1 unless ignoring (broker) kafka_retention_sidecar_up)"
+const unwatched = "\n  and on (job, kafka_cluster, broker) kafka_retention_broker_up == 1" +
+	"\n  unless on (job, kafka_cluster) (kafka_retention_up == 1 unless ignoring (broker) kafka_retention_sidecar_up)"
+
+// unlessReplaced excludes the exporters that have a successor.
+const unlessReplaced = "\n  unless on (job, kafka_cluster) " + promql.Replaced
+
+// unlessReplica excludes the exporters with a replica that meets a condition, whatever its other labels.
+// The condition must be about the same broker, if any, and have the same values of any further labels.
+func unlessReplica(condition string, labels ...string) string {
+	same := strings.Join(append([]string{"job", "kafka_cluster", "broker"}, labels...), ", ")
+	return unless("on (" + same + ") (" + condition + " unless on (job, kafka_cluster) " + promql.MixedClusters + ")")
+}
 
 func pollStale() rule {
 	return rule{
@@ -71,9 +86,12 @@ func pollStale() rule {
 			const last = "max without (" + promql.Replica + ") (kafka_retention_last_poll_timestamp_seconds)"
 			const up = "max without (" + promql.Replica + ") (kafka_retention_up)"
 			// The check of up allows for poll intervals above five minutes.
-			return "time() - " + last + " > " + promql.Seconds(t.Window(5*time.Minute)) + "\n  unless " + up + " == 1\nor\n" +
-				up + " == 0\n  unless " + last + "\nor\n" +
-				"max without (" + promql.Replica + ") (kafka_retention_sidecar_up) == 0\n" + unwatched
+			stale := "time() - " + last + " > " + promql.Seconds(t.Window(5*time.Minute)) + unless(up+" == 1")
+			neverPolled := up + " == 0" + unless(last)
+			sidecar := promql.Merged("max", "kafka_retention_sidecar_up") + " == 0"
+			return anyOf(
+				block(anyOf(stale, neverPolled))+unlessReplica("kafka_retention_up == 1"),
+				sidecar+unlessReplica("kafka_retention_sidecar_up == 1")+unwatched)
 		},
 		wait: 5 * time.Minute, keepFiring: 5 * time.Minute, waitSpansScrapes: true,
 		summary: "The exporter is running but cannot reach the Kafka cluster.",
@@ -103,7 +121,8 @@ func nothingWatched() rule {
 		alert: "KafkaRetentionNothingWatched", severity: alertconfig.Warning,
 		expr: func(exprContext) string {
 			return "max without (" + promql.Replica + `, kind) (kafka_retention_groups{kind="watched"}) == 0` + "\n" +
-				"  unless count without (" + promql.Replica + ", consumergroup, topic, partition) (kafka_retention_group_lost_records_total)"
+				"  unless count without (" + promql.Replica + ", consumergroup, topic, partition) (kafka_retention_group_lost_records_total)" +
+				unlessReplica(`kafka_retention_groups{kind="watched"} > 0`)
 		},
 		wait: 15 * time.Minute, keepFiring: 15 * time.Minute,
 		summary: "The exporter reaches the Kafka cluster but monitors no consumer groups.",

@@ -80,7 +80,7 @@ func protectDown() rule {
 	return rule{
 		alert: "KafkaRetentionProtectDown", severity: alertconfig.Critical,
 		expr: func(t exprContext) string {
-			return lastExtended(t.Scale) + unless(protectReports, "on (job, kafka_cluster) "+allRestored())
+			return lastExtended(t.Scale) + unless(protectReports, "on (job, kafka_cluster) "+allRestored(), "on (job, kafka_cluster) "+block(promql.ReplacedByProtect))
 		},
 		wait: 5 * time.Minute, keepFiring: 5 * time.Minute, waitSpansScrapes: true,
 		summary: "A topic is extended and protect is down.",

@@ -151,3 +151,16 @@ tests:
           - {labels: '{alertname="KafkaRetentionExporterTooOld"}', value: 51}
           - {labels: '{alertname="KafkaRetentionNothingWatched"}', value: 46}
           - {labels: '{alertname="KafkaRetentionStateFileNotWritten"}', value: 46}
+
+  - name: an alert about the exporter itself that had not fired yet does not stay
+    interval: 1m
+    input_series:
+      - {series: 'kafka_retention_up{instance="a"}', values: 1+0x4 stale}
+      - {series: 'kafka_retention_state_file_write_failing{instance="a"}', values: 1+0x4 stale}
+      - {series: 'kafka_retention_groups{instance="a", kind="watched"}', values: 0+0x4 stale}
+    promql_expr_test:
+      - eval_time: 40m
+        expr: sum by (alertname) (count_over_time(ALERTS{alertstate="firing"}[2h]))
+        exp_samples:
+          - {labels: '{alertname="KafkaRetentionExporterDown"}', value: 31}
+      - {eval_time: 40m, expr: 'ALERTS{alertstate="pending"}', exp_samples: []}

@@ -9,9 +9,24 @@ spec:
   groups:
     # The exporter judges consumer groups itself, and reports their alerts as kafka_retention_verdict_alert.
     # This group finds the alerts that it cannot raise, and records them for each exporter in the same way.
-    # An exporter that records 0 covers for the others of its cluster.
+    # Two kinds of exporter cover for another: a replica, which has the same job and kafka_cluster, and a successor.
     - name: kafka-retention-exporter-health
       rules:
+        # The value is 0 while a job reports, and 1 if it has just stopped and has a successor. A successor has the
+        # same cluster ID, has just begun to report under another job or kafka_cluster, and is no sidecar.
+        - record: kafka_retention:exporter_replaced
+          expr: |
+            max by (job, kafka_cluster, cluster_id) (
+              0 * present_over_time(kafka_retention_cluster_info[1d]) and on (job, kafka_cluster) kafka_retention_up
+              or present_over_time(kafka_retention_cluster_info[1d])
+                and on (job, kafka_cluster) present_over_time(kafka_retention_up[15m])
+                and on (cluster_id) (
+                  kafka_retention_cluster_info
+                  unless on (job, kafka_cluster) present_over_time(kafka_retention_up[1d] offset 15m)
+                  unless on (job, kafka_cluster) kafka_retention_sidecar_up
+                )
+            )
+
         # A broker depends on its sidecar if it is up and no exporter covers the whole cluster.
         - record: kafka_retention:sidecar_needed
           expr: |
@@ -22,22 +37,20 @@ spec:
         - record: kafka_retention:exporter_alert
           expr: |
             0 * kafka_retention_up or present_over_time(kafka_retention_up[1d])
+              unless on (job, kafka_cluster) last_over_time(kafka_retention:exporter_replaced[1d]) == 1
             or (0 * kafka_retention_sidecar_up or present_over_time(kafka_retention_sidecar_up[1d]))
               and on (job, kafka_cluster, broker) kafka_retention:sidecar_needed
-          labels:
-            alertname: KafkaRetentionExporterDown
+          labels: {alertname: KafkaRetentionExporterDown}
 
         - record: kafka_retention:exporter_alert
           expr: |
             0 * (time() - kafka_retention_last_poll_timestamp_seconds <= 300) or kafka_retention_up == bool 0
             or kafka_retention_sidecar_up == bool 0 and on (job, kafka_cluster, broker) kafka_retention:sidecar_needed
-          labels:
-            alertname: KafkaRetentionPollStale
+          labels: {alertname: KafkaRetentionPollStale}
 
         - record: kafka_retention:exporter_alert
           expr: kafka_retention_up unless ignoring (severity) kafka_retention_verdict_threshold_seconds
-          labels:
-            alertname: KafkaRetentionExporterTooOld
+          labels: {alertname: KafkaRetentionExporterTooOld}
 
         # A group with a loss counter is monitored, even if Kafka no longer lists it.
         - record: kafka_retention:exporter_alert
@@ -45,18 +58,15 @@ spec:
             min without (kind, consumergroup, topic, partition) (
               kafka_retention_groups{kind="watched"} == bool 0 or 0 * kafka_retention_group_lost_records_total
             )
-          labels:
-            alertname: KafkaRetentionNothingWatched
+          labels: {alertname: KafkaRetentionNothingWatched}
 
         - record: kafka_retention:exporter_alert
           expr: kafka_retention_state_file_write_failing == 1
-          labels:
-            alertname: KafkaRetentionStateFileNotWritten
+          labels: {alertname: KafkaRetentionStateFileNotWritten}
 
         - record: kafka_retention:exporter_alert
           expr: increase(kafka_retention_audit_floor_violations_total{cause="unexplained"}[1h]) > 0
-          labels:
-            alertname: KafkaRetentionAuditViolated
+          labels: {alertname: KafkaRetentionAuditViolated}
 
         # The value is when the volume is full. A full volume goes offline and loses its series, so the last operand
         # keeps the alert of a volume that has disappeared, for a day.
@@ -70,8 +80,8 @@ spec:
               and on (job, kafka_cluster, broker, dir)
                 last_over_time(kafka_retention_volume_full_timestamp_seconds[24h])
               unless on (job, kafka_cluster, broker, dir) kafka_retention_volume_full_timestamp_seconds
-          labels:
-            alertname: KafkaRetentionDiskFilling
+              unless on (job, kafka_cluster) last_over_time(kafka_retention:exporter_replaced[1d]) == 1
+          labels: {alertname: KafkaRetentionDiskFilling}
 
         # The range catches a last scrape that falls between two evaluations.
         - record: kafka_retention:protect_extensions:max
@@ -90,25 +100,29 @@ spec:
             )
 
         # The last report of protect counted an extension, no instance reports now, and nobody has restored the topics.
+        # A successor covers only if it runs protect.
         - record: kafka_retention:exporter_alert
           expr: |
             present_over_time(kafka_retention_protect_extensions[24h])
             and on (job, kafka_cluster) last_over_time(kafka_retention:protect_extensions:max[24h]) > 0
             unless on (job, kafka_cluster) kafka_retention_protect_topics
             unless on (job, kafka_cluster) kafka_retention:protect_restored:min == 1
-          labels:
-            alertname: KafkaRetentionProtectDown
+            unless on (job, kafka_cluster) (
+              last_over_time(kafka_retention:exporter_replaced[1d]) == 1 and on (cluster_id)
+                (kafka_retention_cluster_info and on (job, kafka_cluster) kafka_retention_protect_topics)
+            )
+          labels: {alertname: KafkaRetentionProtectDown}
 
         # The next three rules keep the alerts of an exporter that is down or cannot reach Kafka.
-        # An exporter is missed if it worked in the last day, and neither it nor a replica works now.
+        # An exporter is missed if it worked in the last day, does not work now, and no other covers for it.
         - record: kafka_retention:exporter_missed
           expr: |
-            (max_over_time(kafka_retention_up[1d]) == 1 unless on (job, kafka_cluster) kafka_retention_up == 1)
-            or (
-              max_over_time(kafka_retention_sidecar_up[1d]) == 1
+            max_over_time(kafka_retention_up[24h]) == 1
+              unless on (job, kafka_cluster) kafka_retention_up == 1
+              unless on (job, kafka_cluster) last_over_time(kafka_retention:exporter_replaced[1d]) == 1
+            or max_over_time(kafka_retention_sidecar_up[24h]) == 1
               and on (job, kafka_cluster, broker) last_over_time(kafka_retention:sidecar_needed[5m])
               unless on (job, kafka_cluster, broker) kafka_retention_sidecar_up == 1
-            )
 
         # These are the pages and warnings in each exporter's last report. The rule repeats its own result while the
         # exporter is missed, so an alert that had ended does not come back.
@@ -120,13 +134,16 @@ spec:
               (kafka_retention:last_alert and on (job, kafka_cluster, instance) kafka_retention:exporter_missed)
 
         # Those of a missed exporter stay if they already fire, and their message says that it is old.
+        # A verdict has the label alert instead of alertname.
         - record: kafka_retention:kept_alert
           expr: |
             label_replace(
               kafka_retention:last_alert
               and on (job, kafka_cluster, instance) kafka_retention:exporter_missed
-              and on (job, kafka_cluster, alert, consumergroup, topic)
-                ALERTS{alertname=~"KafkaRetention.+", alertstate="firing"},
+              and on (job, kafka_cluster, alertname, alert, consumergroup, topic) (
+                ALERTS{alertname=~"KafkaRetention.+", alertstate="firing", alert=""}
+                or group without (alertname) (ALERTS{alertstate="firing", alert!=""})
+              ),
               "message", "The exporter is down or cannot reach Kafka, so this is its last report. $1",
               "message", "(?s)(.+)"
             )
@@ -136,19 +153,22 @@ spec:
     - name: kafka-retention
       rules:
         # This records each alert once, however many exporters report it, with the message of its earliest deadline.
-        # If your replicas differ by another label, add it to this list. The range bridges a failed scrape.
+        # An exporter that records 0 covers for its replicas, unless several Kafka clusters have their labels.
+        # If your pods differ by another label, add it to this list. The range bridges a failed scrape.
         # When the verdict of a warning ends and no page replaces it, the last operand repeats it once without its
         # message. The alert then gives no advice for the minutes in which it still fires.
         - record: kafka_retention:alert:min
           expr: |
             bottomk without (message) (1,
               min without (
-                instance, pod, node,
-                pod_template_hash, controller_revision_hash, pod_template_generation,
-                statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version,
-                helm_sh_chart
+                instance, pod, node, pod_template_hash, controller_revision_hash, pod_template_generation, pod_name,
+                pod_ip, node_name, node_ip, kubernetes_pod_name, kubernetes_node, strimzi_io_pod_name, helm_sh_chart,
+                statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version
               ) (
-                kafka_retention:exporter_alert
+                kafka_retention:exporter_alert == 0
+                or on (job, kafka_cluster, broker, alertname) kafka_retention:exporter_alert
+                or kafka_retention:exporter_alert
+                  and on (job, kafka_cluster) present_over_time(ALERTS{alertname="KafkaRetentionClustersMixed"}[1d])
                 or kafka_retention_verdict_alert
                 or last_over_time(kafka_retention_verdict_alert[2m]) unless on (job, instance) kafka_retention_up
                 or on (job, kafka_cluster, alertname, alert, consumergroup, topic, severity) kafka_retention:kept_alert
@@ -165,10 +185,7 @@ spec:
         # They empty the label message, so that a new text is not a new alert.
 
         - alert: KafkaRetentionRecordsLost
-          expr: |
-            clamp_min(bottomk without (message) (1,
-              kafka_retention:alert:min{alert="RecordsLost"}
-            ) - time(), 0)
+          expr: clamp_min(bottomk without (message) (1, kafka_retention:alert:min{alert="RecordsLost"}) - time(), 0)
           keep_firing_for: 5m
           labels:
             message: ""
@@ -241,10 +258,7 @@ spec:
               http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
 
         - alert: KafkaRetentionHalfUsed
-          expr: |
-            clamp_min(bottomk without (message) (1,
-              kafka_retention:alert:min{alert="HalfUsed"}
-            ) - time(), 0)
+          expr: clamp_min(bottomk without (message) (1, kafka_retention:alert:min{alert="HalfUsed"}) - time(), 0)
           for: 5m
           keep_firing_for: 4m
           labels:
@@ -261,10 +275,7 @@ spec:
               http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
 
         - alert: KafkaRetentionNotConsumed
-          expr: |
-            clamp_min(bottomk without (message) (1,
-              kafka_retention:alert:min{alert="NotConsumed"}
-            ) - time(), 0)
+          expr: clamp_min(bottomk without (message) (1, kafka_retention:alert:min{alert="NotConsumed"}) - time(), 0)
           for: 10m
           keep_firing_for: 4m
           labels:
@@ -281,10 +292,7 @@ spec:
               http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
 
         - alert: KafkaRetentionFailoverExposed
-          expr: |
-            clamp_min(bottomk without (message) (1,
-              kafka_retention:alert:min{alert="FailoverExposed"}
-            ) - time(), 0)
+          expr: clamp_min(bottomk without (message) (1, kafka_retention:alert:min{alert="FailoverExposed"}) - time(), 0)
           for: 10m
           keep_firing_for: 4m
           labels:
@@ -301,10 +309,7 @@ spec:
               http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
 
         - alert: KafkaRetentionForecastMissing
-          expr: |
-            clamp_min(bottomk without (message) (1,
-              kafka_retention:alert:min{alert="ForecastMissing"}
-            ) - time(), 0)
+          expr: clamp_min(bottomk without (message) (1, kafka_retention:alert:min{alert="ForecastMissing"}) - time(), 0)
           for: 15m
           keep_firing_for: 4m
           labels:
@@ -321,10 +326,7 @@ spec:
               http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
 
         - alert: KafkaRetentionProtectFailing
-          expr: |
-            clamp_min(bottomk without (message) (1,
-              kafka_retention:alert:min{alert="ProtectFailing"}
-            ) - time(), 0)
+          expr: clamp_min(bottomk without (message) (1, kafka_retention:alert:min{alert="ProtectFailing"}) - time(), 0)
           for: 2m
           keep_firing_for: 5m
           labels:
@@ -338,10 +340,7 @@ spec:
               {{ or $labels.message "The exporter no longer reports this." }}
 
         - alert: KafkaRetentionRaised
-          expr: |
-            clamp_min(bottomk without (message) (1,
-              kafka_retention:alert:min{alert="Raised"}
-            ) - time(), 0)
+          expr: clamp_min(bottomk without (message) (1, kafka_retention:alert:min{alert="Raised"}) - time(), 0)
           keep_firing_for: 4m
           labels:
             message: ""
