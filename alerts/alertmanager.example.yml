@@ -1,5 +1,10 @@
 # Example routing for the exporter's alerts, with or without --compact. Copy the routes
-# under your root route, then add the inhibit rules and receivers.
+# under your root route, before your own, then add the inhibit rules, receivers and template.
+# Add this to the target_matchers of your own inhibit rules, or one group's page may mute another's warnings:
+#
+#   - alertname !~ "KafkaRetention.+"
+#
+# To check the result:
 #
 #   amtool check-config alertmanager.example.yml
 #   amtool config routes test --config.file=alertmanager.example.yml alertname=KafkaRetentionHalfUsed severity=warning

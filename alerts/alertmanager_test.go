@@ -452,10 +452,20 @@ type alertmanager struct {
 // startAlertmanager runs the example with shortened waits and its receivers on port.
 func startAlertmanager(t *testing.T, port string) *alertmanager {
 	t.Helper()
+	return startAlertmanagerWith(t, shortenedExample(t, port))
+}
+
+func shortenedExample(t *testing.T, port string) string {
+	t.Helper()
 	config, err := monitoring.AlertmanagerConfig("127.0.0.1:"+port, 1.0/600)
 	if err != nil {
 		t.Fatal(err)
 	}
+	return config
+}
+
+func startAlertmanagerWith(t *testing.T, config string) *alertmanager {
+	t.Helper()
 	server, err := monitoring.StartAlertmanager(t.Context(), t.TempDir(), fmt.Sprintf("127.0.0.1:%d", kafkatest.FreePort(t)), config)
 	if err != nil {
 		t.Fatal(err)
@@ -503,7 +513,7 @@ func (am *alertmanager) postAll() {
 	}
 }
 
-// awaitInhibition waits until exactly the expected alerts are inhibited.
+// awaitInhibition waits until exactly the expected alerts are inhibited or silenced.
 func (am *alertmanager) awaitInhibition() {
 	am.t.Helper()
 	var wrong []string
@@ -525,14 +535,14 @@ func (am *alertmanager) differing() (wrong []string) {
 	body, _ := am.get("/api/v2/alerts")
 	var have []struct {
 		Labels map[string]string
-		Status struct{ InhibitedBy []string }
+		Status struct{ State string }
 	}
 	if err := json.Unmarshal(body, &have); err != nil {
 		am.t.Fatal(err)
 	}
 	state := map[string]bool{}
 	for _, a := range have {
-		state[identity(a.Labels)] = len(a.Status.InhibitedBy) > 0
+		state[identity(a.Labels)] = a.Status.State == "suppressed"
 	}
 	for id, want := range am.muted {
 		if got, known := state[id]; !known || got != want {
