@@ -2,5 +2,6 @@
 // scrape the same exporters. The Kafka cluster is in-process and its records are backdated, so that
 // the expected alerts do not depend on timing.
 //
-// The tests of a restart and of the wait of a page set the verdicts themselves, and follow them to the pager.
+// The tests of a restart, of the wait of a page and of an exporter that moves or dies set the verdicts themselves,
+// and follow them to the pager.
 package rulers

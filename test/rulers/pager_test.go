@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -25,6 +26,7 @@ type stubExporter struct {
 
 	mu       sync.Mutex
 	verdicts []verdict
+	down     bool
 }
 
 func startStubExporter(t *testing.T) *stubExporter {
@@ -35,16 +37,29 @@ func startStubExporter(t *testing.T) *stubExporter {
 	return e
 }
 
+// set replaces the verdicts. An exporter that was stopped reports again.
 func (e *stubExporter) set(verdicts ...verdict) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.verdicts = slices.Clone(verdicts)
+	e.verdicts, e.down = slices.Clone(verdicts), false
+}
+
+// stop makes every scrape fail.
+func (e *stubExporter) stop() {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.down = true
 }
 
 func (e *stubExporter) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
+	if e.down {
+		w.WriteHeader(http.StatusServiceUnavailable)
+		return
+	}
 	page := fmt.Appendf(nil, `kafka_retention_up 1
+kafka_retention_cluster_info{cluster_id="A"} 1
 kafka_retention_last_poll_timestamp_seconds %d
 kafka_retention_verdict_threshold_seconds{severity="critical"} 14400
 `, time.Now().Unix())
@@ -57,8 +72,16 @@ kafka_retention_verdict_threshold_seconds{severity="critical"} 14400
 }
 
 // scrapes returns the scrape_configs for the exporter.
-func (e *stubExporter) scrapes() string {
-	return fmt.Sprintf("scrape_configs: [{job_name: kafka-retention, scrape_interval: 1s, static_configs: [{targets: [%q]}]}]\n", e.address)
+func (e *stubExporter) scrapes() string { return scrapesOf(e.target("")) }
+
+// target returns the exporter as an entry of static_configs, with labels in YAML.
+func (e *stubExporter) target(labels string) string {
+	return fmt.Sprintf("{targets: [%q], labels: {%s}}", e.address, labels)
+}
+
+// scrapesOf returns the scrape_configs for some targets.
+func scrapesOf(targets ...string) string {
+	return "scrape_configs: [{job_name: kafka-retention, scrape_interval: 1s, static_configs: [" + strings.Join(targets, ", ") + "]}]\n"
 }
 
 // pager records what an Alertmanager with the example configuration sends to its receiver of pages.
@@ -67,6 +90,7 @@ type pager struct {
 
 	mu    sync.Mutex
 	pages []page
+	chat  []string // These are the texts that the other receivers got.
 }
 
 // page is one alert in one notification.
@@ -91,11 +115,12 @@ func startPager(t *testing.T) *pager {
 }
 
 func (p *pager) receive(m monitoring.Message) {
-	if m.Path != "/page" {
-		return
-	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	if m.Path != "/page" {
+		p.chat = append(p.chat, m.Text)
+		return
+	}
 	for _, a := range m.Alerts {
 		p.pages = append(p.pages, page{a, time.Now()})
 	}
@@ -106,6 +131,25 @@ func (p *pager) about(group string) []page {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return slices.DeleteFunc(slices.Clone(p.pages), func(one page) bool { return one.Labels["consumergroup"] != group })
+}
+
+// expect compares the statuses of the pages about a consumer group. The pages about the exporter have no group.
+func (p *pager) expect(t *testing.T, group string, want ...string) {
+	t.Helper()
+	var have []string
+	for _, one := range p.about(group) {
+		have = append(have, one.Status)
+	}
+	if !slices.Equal(have, want) {
+		t.Errorf("about %q, the pager got %+v, want %v", group, p.about(group), want)
+	}
+}
+
+// chatTexts returns what the other receivers got, oldest first.
+func (p *pager) chatTexts() []string {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return slices.Clone(p.chat)
 }
 
 // await returns when the pager first heard that an alert about a group has a status.
