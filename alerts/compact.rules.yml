@@ -159,9 +159,10 @@ groups:
               statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version
             ) (
               kafka_retention:exporter_alert == 0
-              or on (job, kafka_cluster, broker, alertname) kafka_retention:exporter_alert
-              or kafka_retention:exporter_alert
-                and on (job, kafka_cluster) present_over_time(ALERTS{alertname="KafkaRetentionClustersMixed"}[1d])
+              or kafka_retention:exporter_alert unless on (job, kafka_cluster, broker, alertname) (
+                kafka_retention:exporter_alert == 0
+                unless on (job, kafka_cluster) present_over_time(ALERTS{alertname="KafkaRetentionClustersMixed"}[1d])
+              )
               or kafka_retention_verdict_alert
               or last_over_time(kafka_retention_verdict_alert[2m]) unless on (job, instance) kafka_retention_up
               or on (job, kafka_cluster, alertname, alert, consumergroup, topic, severity) kafka_retention:kept_alert

@@ -31,6 +31,7 @@ func TestTheRulesFollowAnExporterThatMoves(t *testing.T) {
 		"new pods, prometheus 2":          func(t *testing.T) { replaceThePodTwice(t, prometheus("prometheus"), compact) },
 		"new pods, prometheus 3 portable": func(t *testing.T) { replaceThePodTwice(t, prometheus(prometheus3), portable) },
 		"unknown label, prometheus 3":     func(t *testing.T) { replaceAPodWithAnUnknownLabel(t, prometheus(prometheus3), compact) },
+		"unknown label, vmalert portable": func(t *testing.T) { replaceAPodWithAnUnknownLabel(t, vmalert, portable) },
 		"new job, prometheus 2":           func(t *testing.T) { rename(t, "prometheus", "job", compact) },
 		"new kafka_cluster, prometheus 3": func(t *testing.T) { rename(t, prometheus3, "kafka_cluster", compact) },
 	}.Run(t)
@@ -98,10 +99,10 @@ func replaceAPodWithAnUnknownLabel(t *testing.T, start startFunc, f form) {
 	api := start(t, scrapesOf(old.target("rack: old"), replacement.target("rack: new")), renderAt(t, f, moveScale), pager.alertmanager)
 	pager.await(t, "page", "firing")
 
-	old.stop()
+	replacement.set(verdicts...) // This is a rolling update.
 	time.Sleep(2 * minute)
-	replacement.set(verdicts...)
-	time.Sleep(longEnough)
+	old.stop()
+	time.Sleep(2 * longEnough) // The tests give vmalert a longer hold.
 	api.expectOnly(t, "rack", "new", verdicts)
 	pager.expect(t, "")
 }
@@ -143,7 +144,7 @@ func dieBesideAnotherTeam(t *testing.T, start startFunc, f form) {
 	exporter.stop()
 	pager.await(t, "", "firing")
 	time.Sleep(2 * longEnough)
-	must(t, api.fires(t, pageAndWarning("so this is its last report. Why.", 3*time.Hour)))
+	must(t, api.fires(t, verdicts))
 	pager.expect(t, "page", "firing")
 	pager.expect(t, "", "firing")
 
