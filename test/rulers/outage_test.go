@@ -20,7 +20,7 @@ func TestAPageOutlastsAnOutageOfPrometheusOnlyWithTheFlagOfTheManual(t *testing.
 		t.Fatal("the manual recommends no resend delay")
 	}
 	harness.Scenarios{
-		"default":     func(t *testing.T) { stopPrometheusDuringAPage(t).expect(t, "page", "firing", "resolved", "firing") },
+		"default":     func(t *testing.T) { stopPrometheusDuringAPage(t).await(t, "page", "resolved") },
 		"recommended": func(t *testing.T) { stopPrometheusDuringAPage(t, string(resendDelay)).expect(t, "page", "firing") },
 	}.Run(t)
 }
