@@ -76,7 +76,14 @@ func (o Options) compactGroups() (string, error) {
 			return format(resize(d)), err
 		}
 	}
-	rules, err := template.New("compact").Delims("[[", "]]").Funcs(template.FuncMap{
+	rules := template.New("compact").Delims("[[", "]]")
+	// include returns the output of a template, so that it can be indented.
+	include := func(name string) (string, error) {
+		var out strings.Builder
+		err := rules.ExecuteTemplate(&out, name, nil)
+		return out.String(), err
+	}
+	_, err := rules.Funcs(template.FuncMap{
 		"scaled":            duration(scale.Scaled, promql.Duration),
 		"scaledSeconds":     duration(scale.Scaled, promql.Seconds),
 		"window":            duration(scale.Window, promql.Duration),
@@ -98,6 +105,7 @@ func (o Options) compactGroups() (string, error) {
 		"replacedExpr":      scale.ReplacedExpr,
 		"replacedByProtect": func() string { return promql.ReplacedByProtect },
 		"mixedClusters":     func() string { return promql.MixedClusters },
+		"include":           include,
 		"indent":            indent,
 		"replicaLines":      replicaLines,
 		"runbook":           o.runbookValue,
@@ -106,9 +114,7 @@ func (o Options) compactGroups() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	var out strings.Builder
-	err = rules.Execute(&out, nil)
-	return out.String(), err
+	return include(rules.Name())
 }
 
 // pageWaitOffsets returns how long ago a verdict must have been critical to have lasted the wait of a page.

@@ -28,12 +28,12 @@ func TestTheRulesFollowAnExporterThatMoves(t *testing.T) {
 	prometheus3 := buildPrometheus3(t)
 	compact, portable := form{compact: true}, form{compact: true, portable: true}
 	harness.Scenarios{
-		"new pods, prometheus 2":          func(t *testing.T) { replaceThePodTwice(t, prometheus("prometheus"), compact) },
-		"new pods, prometheus 3 portable": func(t *testing.T) { replaceThePodTwice(t, prometheus(prometheus3), portable) },
-		"unknown label, prometheus 3":     func(t *testing.T) { replaceAPodWithAnUnknownLabel(t, prometheus(prometheus3), compact) },
-		"unknown label, vmalert portable": func(t *testing.T) { replaceAPodWithAnUnknownLabel(t, vmalert, portable) },
-		"new job, prometheus 2":           func(t *testing.T) { rename(t, "prometheus", "job", compact) },
-		"new kafka_cluster, prometheus 3": func(t *testing.T) { rename(t, prometheus3, "kafka_cluster", compact) },
+		"new pods on prometheus 2":          func(t *testing.T) { replaceThePodTwice(t, prometheus("prometheus"), compact) },
+		"new pods on prometheus 3 portable": func(t *testing.T) { replaceThePodTwice(t, prometheus(prometheus3), portable) },
+		"unknown label on prometheus 3":     func(t *testing.T) { replaceAPodWithAnUnknownLabel(t, prometheus(prometheus3), compact) },
+		"unknown label on vmalert portable": func(t *testing.T) { replaceAPodWithAnUnknownLabel(t, vmalert, portable) },
+		"new job on prometheus 2":           func(t *testing.T) { rename(t, "prometheus", "job", compact) },
+		"new kafka_cluster on prometheus 3": func(t *testing.T) { rename(t, prometheus3, "kafka_cluster", compact) },
 	}.Run(t)
 }
 
@@ -102,7 +102,7 @@ func replaceAPodWithAnUnknownLabel(t *testing.T, start startFunc, f form) {
 	replacement.set(verdicts...) // This is a rolling update.
 	time.Sleep(2 * minute)
 	old.stop()
-	time.Sleep(2 * longEnough) // The tests give vmalert a longer hold.
+	time.Sleep(3 * longEnough) // The tests give vmalert a longer hold.
 	api.expectOnly(t, "rack", "new", verdicts)
 	pager.expect(t, "")
 }

@@ -103,7 +103,7 @@ func (r ruler) fires(t *testing.T, verdicts []verdict) error {
 			return a.State == "firing" && a.identity().group == v.group && hasMessage
 		}
 		if !slices.ContainsFunc(active, relays) {
-			return fmt.Errorf("no alert fires for %+v", v)
+			return fmt.Errorf("no alert fires for %+v; the ruler has %+v", v, active)
 		}
 	}
 	return nil
