@@ -1,124 +1,83 @@
 package protectsim
 
 import (
-	"encoding/json"
 	"fmt"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 	"testing"
 
+	"kafka-retention-exporter/test/internal/mutant"
 	"kafka-retention-exporter/test/tier"
 )
 
-// mutant is the product without one check.
-type mutant struct {
+// missingCheck is the product without one check.
+type missingCheck struct {
 	invariant int
 	name      string
-	edits     []edit
+	edits     []edit // Their paths are relative to internal/engine/protect.
 }
 
-// edit replaces text that occurs once in a file, whose path is relative to internal/engine/protect.
-type edit struct{ file, old, new string }
+type edit = mutant.Edit
 
-var mutants = []mutant{
+var replace = mutant.Replace
+
+var mutants = []missingCheck{
 	{1, "any topic is raised", []edit{
-		{"readers.go", "if rules.MatchesTopic(topic) {\n\t\tr.rule = rules.RuleFor(group, topic)", "if len(rules.Rules) > 0 {\nr.rule = &rules.Rules[0]"},
-		{"need.go", "if t.in.Policy.MatchesTopic(t.name) {", "if n.rule = &t.in.Policy.Rules[0]; false {"},
+		replace("readers.go", "if rules.MatchesTopic(topic) {\n\t\tr.rule = rules.RuleFor(group, topic)", "if len(rules.Rules) > 0 {\nr.rule = &rules.Rules[0]"),
+		replace("need.go", "if t.in.Policy.MatchesTopic(t.name) {", "if n.rule = &t.in.Policy.Rules[0]; false {"),
 	}},
-	{1, "offsets are committed without restore_offsets", []edit{{"recommit.go", "r.rule.RestoreOffsets && ", ""}}},
-	{2, "no cap", []edit{{"raise.go", "rule.Caps.Get(key)-1", "100*rule.Caps.Get(key)-1"}}},
-	{2, "a cap below the original lowers it", []edit{{"raise.go", "max(out.Get(key), rule.Caps.Get(key)-1)", "rule.Caps.Get(key)-1"}}},
-	{2, "a limit is added", []edit{{"raise.go", "present.Has(key) && rule.Caps.Has(key)", "rule.Caps.Has(key)"}}},
-	{3, "a failed commit is ignored", []edit{{"controller.go", "if !s.commit(ctx, withIntents) {", "if !s.commit(ctx, withIntents) && false {"}}},
+	{1, "offsets are committed without restore_offsets", []edit{replace("recommit.go", "r.rule.RestoreOffsets && ", "")}},
+	{2, "no cap", []edit{replace("raise.go", "rule.Caps.Get(key)-1", "100*rule.Caps.Get(key)-1")}},
+	{2, "a cap below the original lowers it", []edit{replace("raise.go", "max(out.Get(key), rule.Caps.Get(key)-1)", "rule.Caps.Get(key)-1")}},
+	{2, "a limit is added", []edit{replace("raise.go", "present.Has(key) && rule.Caps.Has(key)", "rule.Caps.Has(key)")}},
+	{3, "a failed commit is ignored", []edit{replace("controller.go", "if !s.commit(ctx, withIntents) {", "if !s.commit(ctx, withIntents) && false {")}},
 	{4, "an inherited value is restored as an override", []edit{
-		{"restore.go", "Changes[key] = limit.Original", "Changes[key] = topicconfig.Setting{Value: limit.Original.Value, Source: model.SourceTopic}"},
+		replace("restore.go", "Changes[key] = limit.Original", "Changes[key] = topicconfig.Setting{Value: limit.Original.Value, Source: model.SourceTopic}"),
 	}},
-	{4, "any override counts as ours", []edit{{"record.go", "slices.Contains(l.Written, s.Value)", "s != l.Original"}}},
+	{4, "any override counts as ours", []edit{replace("record.go", "slices.Contains(l.Written, s.Value)", "s != l.Original")}},
 	{4, "the topic ID is ignored", []edit{
-		{"topic.go", "described.Err == nil && described.ID != t.record.TopicID", "false"},
-		{"topic.go", " && t.in.Topics[t.name].ID == t.record.TopicID", ""},
+		replace("topic.go", "described.Err == nil && described.ID != t.record.TopicID", "false"),
+		replace("topic.go", " && t.in.Topics[t.name].ID == t.record.TopicID", ""),
 	}},
-	{4, "the last read is ignored", []edit{{"controller.go", "case !unchanged:", "case !unchanged && false:"}}},
-	{5, "groups that are not named are ignored", []edit{{"restore.go", "case !t.out.Safety.Safe():", "case false:"}}},
-	{5, "a release needs no force", []edit{{"restore.go", "request.Force || t.out.Safety.Safe()", "true"}}},
-	{5, "an unsafe restore does not page", []edit{{"report.go", "if record.endedUnsafely(r.in.Now) {", "if false {"}}},
-	{6, "no end", []edit{{"restore.go", "case t.in.Now >= t.record.End:", "case false:"}}},
-	{7, "old offsets count as fresh", []edit{{"../rollback/poll.go", "at >= p.Snapshot.Started &&", "at > 0 &&"}}},
-	{7, "an old poll counts as current", []edit{{"decide.go", "<= max(3*in.Interval, minPollAge)", "<= 1000*minPollAge"}}},
-	{7, "an old decision is sent", []edit{{"controller.go", "case timeLeft <= 0:", "case false:"}}},
-	{7, "unknown disk space counts as enough", []edit{{"raise.go", `r.disks.whyNoBudget(r.topic); why != ""`, "r.disks.whyNoBudget(r.topic); false"}}},
-	{8, "the verdict judges by the raised retention", []edit{{"../verdict/extension.go", "*f = e.Original.Pairs[i]", "return"}}},
-	{8, "every rule is quiet", []edit{{"report.go", "rule != nil && !rule.Page", "rule != nil"}}},
-	{8, "the message has no end", []edit{{"report.go", "Until: model.Known(until), ", ""}}},
-	{9, "a dry run acts", []edit{{"controller.go", ":= !c.Policy.DryRun && c.journal", ":= c.journal"}}},
-	{9, "a dry run releases", []edit{{"release.go", "if !c.Policy.DryRun && slices", "if slices"}}},
-	{10, "a guess ends an extension", []edit{{"state.go", "recorded && r.extended() && r.group(group) != nil", "recorded && r.extended() && false"}}},
-	{10, "a guess overrules the policy", []edit{{"state.go", " || rules.NamesLiterally(group, topic)", ""}}},
-	{10, "a skip counts as a recovery", []edit{{"groups.go", "case len(g.SkippedTo) > 0:", "case false:"}}},
+	{4, "the last read is ignored", []edit{replace("controller.go", "case !unchanged:", "case !unchanged && false:")}},
+	{5, "groups that are not named are ignored", []edit{replace("restore.go", "case !t.out.Safety.Safe():", "case false:")}},
+	{5, "a release needs no force", []edit{replace("restore.go", "request.Force || t.out.Safety.Safe()", "true")}},
+	{5, "an unsafe restore does not page", []edit{replace("report.go", "if record.endedUnsafely(r.in.Now) {", "if false {")}},
+	{6, "no end", []edit{replace("restore.go", "case t.in.Now >= t.record.End:", "case false:")}},
+	{7, "old offsets count as fresh", []edit{replace("../rollback/poll.go", "at >= p.Snapshot.Started &&", "at > 0 &&")}},
+	{7, "an old poll counts as current", []edit{replace("decide.go", "<= max(3*in.Interval, minPollAge)", "<= 1000*minPollAge")}},
+	{7, "an old decision is sent", []edit{replace("controller.go", "case timeLeft <= 0:", "case false:")}},
+	{7, "unknown disk space counts as enough", []edit{replace("raise.go", `r.disks.whyNoBudget(r.topic); why != ""`, "r.disks.whyNoBudget(r.topic); false")}},
+	{8, "the verdict judges by the raised retention", []edit{replace("../verdict/extension.go", "*f = e.Original.Pairs[i]", "return")}},
+	{8, "every rule is quiet", []edit{replace("report.go", "rule != nil && !rule.Page", "rule != nil")}},
+	{8, "the message has no end", []edit{replace("report.go", "Until: model.Known(until), ", "")}},
+	{9, "a dry run acts", []edit{replace("controller.go", ":= !c.Policy.DryRun && c.journal", ":= c.journal")}},
+	{9, "a dry run releases", []edit{replace("release.go", "if !c.Policy.DryRun && slices", "if slices")}},
+	{10, "a guess ends an extension", []edit{replace("state.go", "recorded && r.extended() && r.group(group) != nil", "recorded && r.extended() && false")}},
+	{10, "a guess overrules the policy", []edit{replace("state.go", " || rules.NamesLiterally(group, topic)", "")}},
+	{10, "a skip counts as a recovery", []edit{replace("groups.go", "case len(g.SkippedTo) > 0:", "case false:")}},
 }
 
 const pairState = "../../../predictor/internal/pairstate/"
 
 // readerMutants are for TestRandomReaders.
-var readerMutants = []mutant{
-	{10, "a partition without an offset is left out", []edit{{"../verdict/required.go", "if hasUncommittedBacklog(f) {", "if false {"}}},
-	{10, "a few unread records are a remainder", []edit{{pairState + "remainder.go", "r != nil && r.NoRecordsBelow < r.End", "false"}}},
+var readerMutants = []missingCheck{
+	{10, "a partition without an offset is left out", []edit{replace("../verdict/required.go", "if hasUncommittedBacklog(f) {", "if false {")}},
+	{10, "a few unread records are a remainder", []edit{replace(pairState+"remainder.go", "r != nil && r.NoRecordsBelow < r.End", "false")}},
 	{5, "the end follows the groups that are left", []edit{
-		{"groups.go", "memory.hadOffsets = map[string]bool{}", "memory.hadOffsets = map[string]bool{}\nif len(record.Groups) > 0 {\nrecord.End = record.Start + 1\n}"},
+		replace("groups.go", "memory.hadOffsets = map[string]bool{}", "memory.hadOffsets = map[string]bool{}\nif len(record.Groups) > 0 {\nrecord.End = record.Start + 1\n}"),
 	}},
-	{5, "an expiry between two polls is no doubt", []edit{{pairState + "expired.go", "return wasDue || ", "return wasDue && false || "}}},
+	{5, "an expiry between two polls is no doubt", []edit{replace(pairState+"expired.go", "return wasDue || ", "return wasDue && false || ")}},
 	{1, "the first saved offset stays", []edit{
-		{"offsets.go", "wasSaved && p.isAt(saved.Offset)", "wasSaved"},
-		{"offsets.go", "unchanged && !r.subscribed", "unchanged"},
+		replace("offsets.go", "wasSaved && p.isAt(saved.Offset)", "wasSaved"),
+		replace("offsets.go", "unchanged && !r.subscribed", "unchanged"),
 	}},
-	{10, "only the first partition is restored", []edit{{"recommit.go", "return p.source == expired && ", "return p.partition == 0 && p.source == expired && "}}},
+	{10, "only the first partition is restored", []edit{replace("recommit.go", "return p.source == expired && ", "return p.partition == 0 && p.source == expired && ")}},
 }
 
 // sources returns the changed files by absolute path.
-func (m mutant) sources(t *testing.T) map[string]string {
-	out := map[string]string{}
-	for _, e := range m.edits {
-		path, err := filepath.Abs(filepath.Join("../../internal/engine/protect", e.file))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if out[path] == "" {
-			text, err := os.ReadFile(path)
-			if err != nil {
-				t.Fatal(err)
-			}
-			out[path] = string(text)
-		}
-		if n := strings.Count(out[path], e.old); n != 1 {
-			t.Errorf("%s: %q occurs %d times in %s, want once", m.name, e.old, n, e.file)
-		}
-		out[path] = strings.Replace(out[path], e.old, e.new, 1)
-	}
-	return out
-}
-
-// overlay writes the changed files, and returns the argument of go's -overlay.
-func (m mutant) overlay(t *testing.T) string {
-	dir, replace := t.TempDir(), map[string]string{}
-	write := func(name string, data []byte) string {
-		path := filepath.Join(dir, name)
-		if err := os.WriteFile(path, data, 0o644); err != nil {
-			t.Fatal(err)
-		}
-		return path
-	}
-	for path, text := range m.sources(t) {
-		replace[path] = write(filepath.Base(path), []byte(text))
-	}
-	list, err := json.Marshal(map[string]map[string]string{"Replace": replace})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return write("overlay.json", list)
+func (m missingCheck) sources(t *testing.T) map[string]string {
+	return mutant.Apply(t, "../../internal/engine/protect", m.edits)
 }
 
 func TestEveryInvariantHasAMutantThatApplies(t *testing.T) {
@@ -146,13 +105,11 @@ func TestMutantsAreCaught(t *testing.T) {
 }
 
 // expectCaught runs a test on the mutant, and expects it to fail for the mutant's invariant.
-func (m mutant) expectCaught(t *testing.T, test string) {
+func (m missingCheck) expectCaught(t *testing.T, test string) {
 	t.Run(fmt.Sprint(m.invariant, " ", m.name), func(t *testing.T) {
 		t.Parallel()
-		run := exec.CommandContext(t.Context(), "go", "test", "-overlay", m.overlay(t), "-vet=off", "-count=1", "-failfast", "-run", "^"+test+"$", ".")
-		run.Env = append(os.Environ(), "SEED=1", fmt.Sprint("INVARIANT=", m.invariant))
-		out, _ := run.CombinedOutput() // it must fail, and the output says why
-		caught := regexp.MustCompile(fmt.Sprintf(`FAIL: %s/seed/(\d+) .*\n.* (invariant %d: .*)`, test, m.invariant)).FindSubmatch(out)
+		out := mutant.Test(t, m.sources(t), "^"+test+"$", "SEED=1", fmt.Sprint("INVARIANT=", m.invariant))
+		caught := regexp.MustCompile(fmt.Sprintf(`FAIL: %s/seed/(\d+) .*\n.* (invariant %d: .*)`, test, m.invariant)).FindStringSubmatch(out)
 		if caught == nil {
 			t.Fatalf("no run failed for invariant %d:\n%s", m.invariant, out)
 		}
