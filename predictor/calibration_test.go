@@ -33,7 +33,7 @@ func TestIntervalWidthFollowsForecastError(t *testing.T) {
 		{"time, infrequent checks", simulation{settings: settings(120_000, -1, 12_000), produce: steadyProducer(100, 1), checkInterval: 5000}, 0.02, 0.10},
 		{"size", simulation{settings: settings(-1, 200_000, 12_000), produce: steadyProducer(100, 1), checkInterval: 1000}, 0.01, 0.10},
 		{"size, in bursts", simulation{settings: settings(-1, 900_000, 12_000), produce: burstyProducer(2), checkInterval: 1000}, 0.30, 0.90},
-		{"both limits similar, in bursts", simulation{settings: settings(60_000, 230_000, 6000), produce: burstyProducer(2), checkInterval: 1000}, 0.30, 0.70},
+		{"both limits similar, in bursts", simulation{settings: settings(60_000, 230_000, 6000), produce: burstyProducer(2), checkInterval: 1000}, 0.30, 0.90},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			w := c.sim

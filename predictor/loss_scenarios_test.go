@@ -112,12 +112,16 @@ func TestBurstFillsTheSizeLimit(t *testing.T) {
 	f := s.forecast("g")
 	f.wantBetween("stopped", f.Stopped, 29*hour, 31*hour+5*minute)
 	f.wantNever("loss", f.Loss)
-	s.pollRange(5*second, 30*second, func(t model.Millis) {
+	importing := func(t model.Millis) {
 		s.end = before + 20*1024*model.Offset(t/second)
 		g.committed = before + 5*1024*model.Offset(t/second)
-	})
+	}
+	s.pollRange(5*second, 30*second, importing)
 	f = s.forecast("g")
 	f.wantLagAndLost(450*1024, 0)
+	f.wantBetween("loss if the import lasts", f.LossIfSurgeLasts, 60*second, 73*second+300*second)
+	s.pollRange(35*second, 55*second, importing)
+	f = s.forecast("g")
 	f.wantBetween("loss", f.Loss, 60*second, 73*second+300*second)
 	if rule, _ := f.Rule.Get(); rule != predictor.BySize {
 		t.Errorf("rule is %v, want size", rule)

@@ -169,6 +169,7 @@ func (p *Predictor) Report(now model.Instant) *Report {
 				held := f.holdUrgency(e.pair, p.snapshot.Started, now)
 				e.pair.ObserveReport(fc.log, held)
 				e.rememberExpiry(now)
+				observeBacklog(&f, e)
 			}
 			e.addTopicFields(&f)
 			samples.add(i, e, &f, awaitsRewind[f.Key], now)

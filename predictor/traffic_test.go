@@ -29,8 +29,8 @@ func TestLossTimeBetweenDailyFiles(t *testing.T) {
 	})
 }
 
-// Bursts arrive every few hours. Just after one, Stopped must follow the mean byte rate, not the
-// latest.
+// Bursts arrive every few hours. Once one has ended, Stopped must follow the mean byte rate, not that
+// of the burst.
 func TestLossTimeAfterABurst(t *testing.T) {
 	const per, limit = 5 * minute, 60_000 // records
 	var ends []model.Offset               // log end every five minutes
@@ -48,7 +48,7 @@ func TestLossTimeAfterABurst(t *testing.T) {
 		return epoch.Add(per*model.Millis(i) - day)
 	}
 	g := s.addGroup("g", 0)
-	const after = 5*64 + 4 // polls, of which the last saw the end of a burst
+	const after = 5*64 + 7 // polls, of which the last four came after a burst
 	s.pollRange(0, (after-288)*per, func(now model.Millis) {
 		s.end = ends[288+now/per]
 		s.start = max(s.start, s.end-limit-2000)

@@ -23,6 +23,7 @@
 //	                              with members=N, that many members share the partitions (by default each has its own)
 //	external GROUP spark|file     makes it store its offsets in a Spark checkpoint, or in a file that becomes stale
 //	produce TOPIC PARTITION N     appends N records
+//	pulses TOPIC RATE FOR RATE FOR  makes its rate alternate between the two, each for that long
 //	hot TOPIC PARTITION RATE      gives a partition that many more records a second
 //	read GROUP[/TOPIC] RATE       makes it read that many records a second; with 0 it stays a member without committing
 //	stop GROUP[/TOPIC]            makes it leave the group
@@ -51,6 +52,6 @@
 // are gone and "+" the new ones. Lines with "Kafka:" are what truly happened in the cluster.
 // Whatever the file expects, a story fails if a floor is late.
 //
-// TestRandomSurges and TestRandomRestarts write their own stories, and judge them by what the consumers missed. They
-// print a failing one as a story file. SEED=123 go test -run RandomSurges ./test/stories repeats one.
+// TestRandomSurges, TestHealthyGroups and TestRandomRestarts write their own stories, and judge them by what the consumers
+// missed. They print a failing one as a story file. SEED=123 go test -run RandomSurges ./test/stories repeats one.
 package stories

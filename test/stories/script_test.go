@@ -29,13 +29,15 @@ type story struct {
 	out      *transcript
 	// batches counts the commands that have replaced a consumer's schedule.
 	batches map[*sim.Consumer]int
+	// rateChanges counts the commands that have set a topic's rate.
+	rateChanges map[*sim.Topic]int
 	// isOver, if set, says after each command whether the rest of the story can be left out.
 	isOver func() bool
 	ended  bool
 }
 
 func newStory() *story {
-	s := &story{Cluster: sim.New(defaults), batches: map[*sim.Consumer]int{}}
+	s := &story{Cluster: sim.New(defaults), batches: map[*sim.Consumer]int{}, rateChanges: map[*sim.Topic]int{}}
 	s.OffsetsRetention = 7 * sim.Day
 	s.out = newTranscript(s.Cluster)
 	s.exporter = newExporter(s.Cluster, s.out)
@@ -111,6 +113,7 @@ var commands = map[string]struct {
 	"shift":             {2, onConsumers((*story).shift)},
 	"external":          {2, onConsumers((*story).external)},
 	"produce":           {3, (*story).produce},
+	"pulses":            {5, (*story).pulses},
 	"hot":               {3, (*story).hot},
 	"crash":             {2, onConsumers((*story).crash)},
 	"poll":              {1, (*story).pollInterval},
@@ -147,6 +150,7 @@ func (s *story) topic(args []string) (err error) {
 		switch key {
 		case "partitions":
 		case "rate":
+			s.rateChanges[t]++
 			t.Rate, err = strconv.ParseFloat(value, 64)
 		case "segment.ms":
 			t.Segment, err = duration(value)
@@ -254,6 +258,32 @@ func (s *story) hot(args []string) error {
 		p.ExtraRate, err = strconv.ParseFloat(args[2], 64)
 	}
 	return err
+}
+
+// pulses makes a topic's rate alternate between two values, until a command sets its rate.
+func (s *story) pulses(args []string) error {
+	t := s.Topic(args[0])
+	if t == nil {
+		return fmt.Errorf("there is no topic %q", args[0])
+	}
+	high, highErr := strconv.ParseFloat(args[1], 64)
+	pulse, pulseErr := duration(args[2])
+	low, lowErr := strconv.ParseFloat(args[3], 64)
+	pause, pauseErr := duration(args[4])
+	if err := errors.Join(highErr, pulseErr, lowErr, pauseErr); err != nil {
+		return err
+	}
+	s.rateChanges[t]++
+	schedule := s.rateChanges[t]
+	var set func(rate, next float64, length, nextLength model.Millis)
+	set = func(rate, next float64, length, nextLength model.Millis) {
+		if s.rateChanges[t] == schedule {
+			t.Rate = rate
+			s.After(length, func() { set(next, rate, nextLength, length) })
+		}
+	}
+	set(high, low, pulse, pause)
+	return nil
 }
 
 // onConsumers runs a command on each consumer that its first argument names. That ends their batch schedules.

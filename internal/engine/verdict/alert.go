@@ -283,7 +283,7 @@ func (s *subject) describe(lead *condition, next state) Alert {
 func (s *subject) earliestPageTime(id alertID) (earliest model.Instant) {
 	for i := range s.conditions {
 		c := &s.conditions[i]
-		deadline := c.deadline.Or(model.Forever)
+		deadline := cmp.Or(c.expected, c.deadline).Or(model.Forever)
 		canPage := c.pageWithin > 0 && deadline != model.Forever
 		if c.id != id || !canPage {
 			continue

@@ -79,6 +79,9 @@ func (s *subject) postponePages() {
 			s.conditions[i].pageWithin = 0
 			postponed := c
 			postponed.deadline = s.protectedDeadline(&c)
+			if expected, assumesSurge := c.expected.Get(); assumesSurge {
+				postponed.expected = model.Known(max(expected, postponed.deadline.Or(0)))
+			}
 			s.add(postponed)
 		}
 	}

@@ -124,6 +124,8 @@ func (s *subject) retentionText(c *condition) string {
 	switch {
 	case s.mayBeMarker(f.Lag):
 		text = "Its only unread offset, which may be a transaction marker, " + deleted
+	case s.surgeOf(c) != surge{}:
+		text = "If this traffic lasts, its unread records " + deleted
 	case StatusOf(f).Expected() && f.Assess(s.now).IfStopped:
 		// IfStopped means that the consumption rate is unknown, so the deadline assumes that the group reads nothing.
 		text = "If it reads no more, its unread records " + deleted

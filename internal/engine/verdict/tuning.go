@@ -11,6 +11,13 @@ const (
 	usedMargin = 0.9
 )
 
+// A group that has twice recovered by itself from some share of retention.bytes pages only from gateMargin above that
+// share. It always pages from maxGate on, which leaves a sixth of the time that a surge takes to overtake it.
+const (
+	gateMargin = 0.05
+	maxGate    = 0.8
+)
+
 // A group counts as joining and leaving repeatedly once it has lost all its members minDepartures times, with at most
 // maxDepartureGap from one time to the next. The gap covers the longest restart delay of Kubernetes, which is 5 minutes.
 const (

@@ -8,7 +8,7 @@
 //   - required.go says whether a group must read a topic, and exemptions.go which pairs do not alert.
 //   - condition.go and expiry.go find the risks of a pair, and apply the thresholds.
 //   - alert.go decides when an alert starts and ends, and keep.go whether it stays while an input is missing.
-//   - surge.go says which produce rate a page is based on.
+//   - size.go says when a coming deletion by retention.bytes can alert.
 //   - progress.go measures how a group reads, cause.go says why it is at risk, and text.go writes the message.
 package verdict
 

@@ -47,7 +47,19 @@ func (r *sizeRule) limitReachedAt(c *locator, bytes float64) model.Instant {
 	if r.limit == 0 { // A limit of 0 deletes even the active segment, without waiting for it to roll.
 		bytes = 0
 	}
-	return c.part.Traffic().WhenAppended(c.log, float64(r.limit)-bytes, c.priorRate, c.surge)
+	return c.part.Traffic().WhenAppended(c.log, float64(r.limit)-bytes, c.priorRate)
+}
+
+// BytesUntilDue returns how many more bytes make offset o deletable by retention.bytes, if they arrive at that many bytes
+// per millisecond. The rate decides only how full an active segment gets before it rolls.
+func (s *Schedule) BytesUntilDue(o model.Offset, perMs float64) float64 {
+	seg := s.loc.locate(o)
+	if seg.next.IsKnown() || !s.loc.complete {
+		return float64(s.size.limit - bytesAfter(&s.loc, seg))
+	}
+	active, _ := s.loc.log.BytesFrom(seg.base.Or(o))
+	untilFull := max(0, s.loc.log.Settings().SegmentBytes-active)
+	return float64(s.size.limit) + min(float64(untilFull), perMs*float64(s.UntilRoll()))
 }
 
 // unblockedAt returns when retention.ms (age) can delete offset o, if an earlier segment has a future timestamp and so

@@ -1,8 +1,6 @@
 package history
 
 import (
-	"iter"
-
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/retention"
 )
@@ -122,24 +120,6 @@ func Lookback(l *Log) model.Millis {
 	return max(newest.Stamp, firstPollAt).Sub(oldest.Stamp)
 }
 
-// BeforeFirstPoll yields the instants 1, 2, 4, ... poll intervals before the first read of the log's size. It goes
-// back at most a day, and no further than the timestamp of the oldest known record.
-func BeforeFirstPoll(l *Log) iter.Seq[model.Instant] {
-	return func(yield func(model.Instant) bool) {
-		firstSizeAt, _, hasSize := l.volume.First()
-		oldest, dated := OldestDated(l, firstSizeAt)
-		if !hasSize || !dated {
-			return
-		}
-		for distance := l.poll; distance <= retention.Day; distance *= 2 {
-			at := max(firstSizeAt.Add(-distance), oldest.Stamp)
-			if !yield(at) || at == oldest.Stamp {
-				return
-			}
-		}
-	}
-}
-
 // RateWindow returns the window over which a log's usual produce rate is measured: a fraction of retention.ms or,
 // if there is no such limit, of the time for which the log has been polled.
 func RateWindow(l *Log) model.Millis {
@@ -163,6 +143,17 @@ func Rate(g *model.Growth, window model.Millis) (perMs float64, ok bool) {
 		return rate, true
 	}
 	return g.Rate(window)
+}
+
+// OffsetRate converts bytes per millisecond to offsets per millisecond, by the size of the records in a recent window.
+func OffsetRate(l *Log, byteRate float64, window model.Millis) float64 {
+	total, _ := l.bytes.Total()
+	end, _ := l.bytes.End()
+	from, located := l.bytes.Offset(total - model.Bytes(byteRate*float64(window)))
+	if bytes, _ := l.BytesFrom(from); located && bytes > 0 {
+		return byteRate * float64(end-from) / float64(bytes)
+	}
+	return byteRate / max(1, l.bytes.PerOffset())
 }
 
 // PriorByteRate estimates the bytes per millisecond at which the log was written, as its size divided by the age of

@@ -224,7 +224,7 @@ func (p *Partition) Restore(c *checkpoint.Partition, f *model.Partition) bool {
 	p.appends = history.RestoreAppends(c)
 	p.log.Restore(c)
 	if now, read := f.End.At(); read {
-		p.traffic = traffic.Restore(c, p.log.Poll(), now)
+		p.traffic = traffic.Restore(c, now)
 	}
 	p.restored = c.At != 0
 	if !f.LeaderKnown || f.Leader != c.Leader || f.LeaderEpoch != c.Epoch {

@@ -17,26 +17,6 @@ func (p *Planner) Coverage(l *history.Log) (sparse, warmingUp bool) {
 	return sparse, warmingUp
 }
 
-// nextSurgePoint returns a lookup that helps to find when a surge of traffic began, if the exporter seems to have
-// started during one. It applies only under retention.bytes, and only in the first polls.
-func nextSurgePoint(l *history.Log, now model.Instant) (model.Instant, bool) {
-	if !retention.Sized(l.Settings()) || l.AppendedBytes().Span() > warmupPolls*l.Poll() {
-		return 0, false
-	}
-	polledRate, measured := l.AppendedBytes().Rate(l.AppendedBytes().Span())
-	priorRate, dated := history.PriorByteRate(l, now).Get()
-	if !measured || !dated || polledRate <= suspectedSurge*priorRate {
-		return 0, false
-	}
-	for at := range history.BeforeFirstPoll(l) {
-		// lo and hi bound the first offset whose timestamp is at or after at. If they differ, a lookup is useful.
-		if lo, hi := l.Times().First(at); lo < hi.Or(l.End()) {
-			return at, true
-		}
-	}
-	return 0, false
-}
-
 // nextGridPoint returns the middle of the longest period in which no record's timestamp is known, and whether that
 // period is long enough to be worth a lookup. Such lookups reveal the log's past traffic.
 func nextGridPoint(l *history.Log) (model.Instant, bool) {

@@ -93,11 +93,6 @@ func (p *Planner) Next(l *history.Log, b *segments.Bases, now model.Instant, rou
 		t, ok := p.nextTiered(l, b, now)
 		return t, ok && retention.Timed(l.Settings())
 	}
-	if round%2 == 1 {
-		if t, ok := nextSurgePoint(l, now); ok {
-			return t, true
-		}
-	}
 	useful := p.candidates(l, b, now)
 	if len(useful) == 0 {
 		return nextGridPoint(l)

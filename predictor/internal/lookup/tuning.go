@@ -47,9 +47,6 @@ const (
 	// warmupPolls is the number of polls that timestamp lookups are given to reveal a log's past traffic. A forecast of
 	// the earliest possible deletion time may wait that long for them.
 	warmupPolls = 6
-	// If the first polls measure more than suspectedSurge times the log's mean byte rate, they may have fallen in a
-	// surge of traffic.
-	suspectedSurge = 1.25
 )
 
 // These constants govern when a log's non-urgent timestamp lookups are deferred, and how they are made up for.

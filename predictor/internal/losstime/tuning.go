@@ -33,3 +33,7 @@ const (
 	// After that, the loss is forecast. The value is below 50, so that the operator gets most of that time to react.
 	lateRunPercent = 40
 )
+
+// surgeMargin is the share of retention.bytes that a surge may bring sooner than its mean rate would, in one pulse or by
+// chance. It decides the time left of a group that is nearly overtaken.
+const surgeMargin = 0.02

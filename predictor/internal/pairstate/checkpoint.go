@@ -32,8 +32,9 @@ type Checkpoint struct {
 	Assumed bool
 	Expires model.Instant // Expires is the earliest time at which the committed offset can expire, or 0.
 	// Restored is when the protect feature last committed the group's expired offset again, or 0.
-	Restored model.Instant
-	LastRead *expiry.LastRead
+	Restored   model.Instant
+	LastRead   *expiry.LastRead
+	Recoveries *Recoveries
 }
 
 // Save returns the checkpoint of the pair (one group on one partition), from which Restore rebuilds it after a restart.
@@ -57,6 +58,7 @@ func (q *Pair) Save() Checkpoint {
 		Expires:       q.Expiry(),
 		Restored:      q.rare().restoredAt,
 		LastRead:      cloneOf(q.LastRead()),
+		Recoveries:    cloneOf(q.rare().recoveries),
 	}
 	q.adjustForReset(&c)
 	if q.share != nil {
@@ -112,7 +114,9 @@ func Restore(c Checkpoint) *Pair {
 		q.offsetRemoved = saved.Removed
 		q.commit = expiry.RestoreCommit(c.Commit, saved.Value)
 	}
-	rare := uncommonState{assumed: assumed, expires: c.Expires, restoredAt: c.Restored, lastRead: cloneOf(c.LastRead)}
+	rare := uncommonState{
+		assumed: assumed, expires: c.Expires, restoredAt: c.Restored, lastRead: cloneOf(c.LastRead), recoveries: cloneOf(c.Recoveries),
+	}
 	if rare != (uncommonState{}) {
 		*q.editRare() = rare
 	}

@@ -62,3 +62,11 @@ const (
 	// below the slowest known offset by more than the largest backward move divided by slowerDivisor.
 	slowerDivisor = 8
 )
+
+// These constants decide whether a group has recovered by itself from a backlog under retention.bytes.
+const (
+	// A group has recovered once its backlog is at most recoveredShare of the limit.
+	recoveredShare = 0.1
+	// A group that works off its backlog at more than speedUpFactor times its earlier rate was probably scaled up.
+	speedUpFactor = 1.5
+)
