@@ -40,6 +40,7 @@ func Risks(report *predictor.Report, within model.Millis) (risks []Risk, unsure 
 
 // RiskOf is Risks for one pair. If its forecast is unknown, the result has only the Forecast, with the reason.
 func RiskOf(f predictor.Forecast, now model.Instant, within model.Millis) (r Risk, atRisk, unknown bool) {
+	verdict.AssumeSurgeLasts(&f)
 	a := f.Assess(now)
 	switch deadline, known := a.Deadline.Get(); {
 	case verdict.LostRecently(&f, now) && !a.Deleted: // the group has since skipped the lost records

@@ -3,6 +3,7 @@ package statuspage
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"kafka-retention-exporter/exporter/internal/view"
@@ -124,6 +125,17 @@ func (r projection) caughtUp() float64 {
 }
 
 func (r projection) endAt(after float64) float64 { return r.end + r.produceRate*after }
+
+// deletionsInSurge returns when each segment of a log is deleted at the latest, if that many bytes arrive each second.
+func deletionsInSurge(log predictor.Log, byteRate float64, now model.Instant) []model.Instant {
+	deletions := slices.Clone(log.Goes)
+	room := float64(log.Settings.RetentionBytes)
+	for i := len(deletions) - 1; i >= 0 && byteRate > 0; i-- {
+		deletions[i] = min(deletions[i], now.Add(model.Saturate[model.Millis](1000*max(0, room)/byteRate)))
+		room -= float64(log.Segments[i].Size)
+	}
+	return deletions
+}
 
 // logStartAt returns the projected log start. Past the existing segments it advances at the produce
 // rate.

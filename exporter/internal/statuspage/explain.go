@@ -60,7 +60,15 @@ func explainForecast(f predictor.Forecast, now model.Instant) string {
 	if isOverdue(f, now) {
 		return "Its next record is past the limit, and the next retention check deletes it within " + orUnknown(f.Inputs.CheckInterval, human.Duration) + ". " + rateText(f)
 	}
+	if assumesSurge(f) {
+		return usageText(f, now) + " " + rateText(f) + " The time left assumes that this traffic lasts."
+	}
 	return usageText(f, now) + " " + rateText(f)
+}
+
+// assumesSurge reports whether the loss time of f holds only if the present surge lasts.
+func assumesSurge(f predictor.Forecast) bool {
+	return f.LossIfSurgeLasts.IsKnown() && f.Loss == f.LossIfSurgeLasts
 }
 
 // isOverdue reports whether the next unread record only awaits the next retention check. The time of that check may

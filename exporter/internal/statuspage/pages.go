@@ -20,6 +20,7 @@ import (
 	"kafka-retention-exporter/exporter/internal/httpcache"
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/engine/protect"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -67,6 +68,13 @@ type scene struct {
 	rows
 	// now is where the time left counts from: the last poll, unless that is stale.
 	now model.Instant
+}
+
+// Pair returns a pair's forecast as the pages show it. Like a verdict, it assumes that a surge lasts.
+func (s scene) Pair(i int) predictor.Forecast {
+	f := s.View.Pair(i)
+	verdict.AssumeSurgeLasts(&f)
+	return f
 }
 
 func (p *Pages) scene() scene {

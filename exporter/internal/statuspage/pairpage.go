@@ -59,6 +59,9 @@ func (p *Pages) ServePair(w http.ResponseWriter, req *http.Request) {
 	otherPartition := func(r predictor.LossRecord) bool { return r.Partition != f.Key.Partition }
 	page.Losses = s.lossTable(slices.DeleteFunc(v.Losses(f.Key.Group, f.Key.Topic), otherPartition), pairLosses, page.Cards)
 	log, known := p.logOf(f, v)
+	if known && assumesSurge(f) {
+		log.Goes = deletionsInSurge(log, f.Inputs.ByteRate.Or(0), v.Report.At)
+	}
 	if known {
 		page.Projection = newProjectionChart(f, log, v.Report.At)
 	}

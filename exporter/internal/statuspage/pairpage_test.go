@@ -4,6 +4,7 @@ import (
 	"html"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -119,4 +120,34 @@ func TestPairPageNamesTheStateOnce(t *testing.T) {
 			})
 		}
 	}
+}
+
+// A surge has used too little of retention.bytes for an alert, and the history predicts no loss.
+func TestPagesShowTheLossIfASurgeLasts(t *testing.T) {
+	inSurge := func(s *model.Snapshot, now model.Instant) *predictor.Report {
+		report := withInputs(s, now)
+		isOther := func(f predictor.Forecast) bool {
+			return f.Key != model.PairKey{Group: "billing", PartitionKey: model.PartitionKey{Topic: "orders"}}
+		}
+		report.Pairs, report.Losses = slices.DeleteFunc(report.Pairs, isOther), nil
+		f := &report.Pairs[0]
+		f.Status, f.State, f.Used = predictor.StatusActive, model.Known(predictor.Progressing), model.Known(0.36)
+		f.Inputs.RetentionBytes, f.Inputs.BytesUnread = model.Known[model.Bytes](1000), model.Known[model.Bytes](360)
+		f.Loss, f.Stopped, f.Floor = model.Known(model.Forever), model.Known(now.Add(200*60_000)), model.Known(now)
+		f.LossIfSurgeLasts = model.Known(now.Add(14 * 60_000))
+		f.FailoverExposed = model.Known[model.Offset](0)
+		return report
+	}
+	withStatusPage(t, inSurge, func(r *exportertest.Rig) {
+		page := r.Get("/pair?group=billing&topic=orders&partition=0").Body.String()
+		for _, want := range []string{"no alert", "deletion in 14m", "The time left assumes that this traffic lasts."} {
+			if !strings.Contains(page, want) {
+				t.Errorf("the pair's page lacks %q", want)
+			}
+		}
+		list := r.Get("/").Body.String()
+		if strings.Contains(strings.ToLower(page+list), "no loss expected") || strings.Contains(page, "3h 20m") || !strings.Contains(list, "14m") {
+			t.Errorf("the pages do not go by the surge:\n%s\n%s", list, page)
+		}
+	})
 }
