@@ -94,12 +94,20 @@ func (s *story) follow(group string, from model.Millis) *history {
 		}
 		v := &result.Verdicts[i]
 		deadline, known := v.Deadline.Get()
-		unread, _ := s.Consumer(group, "orders").Unread()
+		unread := unreadOfBusiest(s.Consumer(group, "orders"))
 		h.polls = append(h.polls, polledVerdict{
-			at: s.Elapsed(), critical: v.Severity == alertconfig.Critical, timeLeft: model.MaybeOf(deadline.Sub(s.Now), known), unread: float64(unread),
+			at: s.Elapsed(), critical: v.Severity == alertconfig.Critical, timeLeft: model.MaybeOf(deadline.Sub(s.Now), known), unread: unread,
 		})
 	})
 	return h
+}
+
+// unreadOfBusiest returns a consumer's backlog on partition 0, which no other partition exceeds in traffic.
+func unreadOfBusiest(c *sim.Consumer) float64 {
+	if c.Offsets == nil {
+		return 0
+	}
+	return float64(c.Topic.Partitions[0].Log.End() - c.Offsets[0])
 }
 
 func (h *history) noteLoss(c *sim.Consumer, now model.Millis) {

@@ -1,106 +1,46 @@
 package stories
 
 import (
-	"cmp"
 	"math"
-	"slices"
 
 	"kafka-retention-exporter/model"
 	backtest "kafka-retention-exporter/predictor/backtest/sim"
 	"kafka-retention-exporter/test/internal/sim"
 )
 
-// usualRate is the mean number of records a second that the topic of a random story gets, apart from bursts.
-const usualRate = 10.0
-
 // surgeScript is a random story in which the traffic of a topic with retention.bytes rises, either until its group
 // loses records or for a short burst.
 type surgeScript struct {
-	script
+	sizeScript
 
-	lifetime model.Millis // how long usualRate takes to write retention.bytes
-	limit    float64      // retention.bytes, in records
-	segment  float64      // segment.bytes, in records
-	// pattern is the usual traffic, and bursts are the exceptions from it before the surge.
-	pattern []rateChange
-	bursts  []burst
-
-	surge    burst
+	surge    burst // Its rate is the mean of the surge.
 	lasting  bool
+	steady   bool         // The surge has no pulses, pauses or noise.
 	readRate float64      // records a second that the group reads during the surge
 	unread   float64      // records that it has not read when the surge begins, roughly
 	period   model.Millis // between its runs, if it runs on a schedule
+	nearLoss bool         // The group has stopped so long before the surge that it has used 50 to 90 % of the limit.
+	// usedToBacklog is set if the group has twice recovered from more than half of the limit.
+	usedToBacklog bool
 	// coldStart is when the exporter starts without a state file, or 0 if it does so only at the beginning.
 	coldStart model.Millis
 }
 
-type rateChange struct {
-	at   model.Millis
-	rate float64
-}
-
-type burst struct {
-	from, to model.Millis
-	rate     float64
-}
-
 // newSurgeScript draws a story. traces are recorded traffic for its past, and may be empty.
 func newSurgeScript(seed uint64, traces []backtest.Trace) *surgeScript {
-	s := &surgeScript{script: newScript(seed)}
-	s.lifetime = s.duration(2*sim.Hour, 5*sim.Day)
-	s.limit = usualRate * seconds(s.lifetime)
-	s.segment = s.limit / s.logBetween(5, 40)
-	s.lasting = s.random.IntN(5) < 3
+	s := &surgeScript{sizeScript: newSizeScript(seed, traces, 5*sim.Day)}
+	s.lasting = !s.oneIn(4)
 	s.surge.from = s.duration(14*sim.Hour, 60*sim.Hour)
-	s.drawPast(traces)
 	s.drawConsumer()
 	if s.lasting {
 		s.drawLastingSurge()
 	} else {
 		s.drawShortBurst()
 	}
+	s.drawEarlierBursts()
 	s.drawRestarts()
-	s.addTraffic()
+	s.addTopic()
 	return s
-}
-
-// drawPast draws the usual traffic, and up to three earlier bursts that each write at most a quarter of the limit.
-func (s *surgeScript) drawPast(traces []backtest.Trace) {
-	s.pattern = []rateChange{{0, usualRate}}
-	switch kind := s.random.IntN(4); {
-	case kind == 0:
-		swing, peak := s.between(0.2, 0.8), s.duration(sim.Hour, sim.Day)
-		s.follow(backtest.Daily(swing, peak), 30*sim.Minute)
-	case kind == 1 && len(traces) > 0:
-		trace := traces[s.random.IntN(len(traces))]
-		s.follow(trace.From(0, s.random.IntN(len(trace.Values))), trace.Step)
-	}
-	if s.random.IntN(2) == 0 {
-		return
-	}
-	for range 1 + s.random.IntN(3) {
-		length := s.duration(2*sim.Minute, 30*sim.Minute)
-		from := model.Millis(s.between(0, float64(s.surge.from-sim.Hour))) / sim.Minute * sim.Minute
-		s.bursts = append(s.bursts, burst{from, from + length, usualRate + s.between(0.01, 0.25)*s.limit/seconds(length)})
-	}
-}
-
-// follow makes a shape the usual traffic, scaled to a mean of usualRate.
-func (s *surgeScript) follow(shape backtest.Shape, step model.Millis) {
-	sum := 0.0
-	s.pattern = nil
-	for at := model.Millis(0); at < s.surge.from+sim.Day; at += step {
-		s.pattern = append(s.pattern, rateChange{at, shape(model.Instant(at))})
-		sum += shape(model.Instant(at))
-	}
-	for i := range s.pattern {
-		s.pattern[i].rate *= usualRate * float64(len(s.pattern)) / sum
-	}
-}
-
-// peakRate returns the highest rate of the usual traffic.
-func (s *surgeScript) peakRate() float64 {
-	return slices.MaxFunc(s.pattern, func(a, b rateChange) int { return cmp.Compare(a.rate, b.rate) }).rate
 }
 
 // drawConsumer draws a group that reads, runs on a schedule, or stops some time before the surge.
@@ -112,7 +52,11 @@ func (s *surgeScript) drawConsumer() {
 	switch s.random.IntN(5) {
 	case 0, 1:
 		stopped := s.duration(sim.Minute, min(s.lifetime/2, s.surge.from/2))
-		s.add(s.surge.from-stopped, "%s", []string{"stop billing", "read billing 0"}[s.random.IntN(2)])
+		if s.lasting && s.oneIn(4) {
+			s.nearLoss = true
+			stopped = min(s.timeToWrite(s.between(0.5, 0.9)*s.limit, s.surge.from), s.surge.from)
+		}
+		s.add(s.surge.from-stopped, "%s", s.oneOf("stop billing", "read billing 0"))
 		s.readRate, s.unread = 0, usualRate*seconds(stopped)
 	case 2:
 		s.period = s.duration(20*sim.Minute, min(s.lifetime/4, 4*sim.Hour))
@@ -121,7 +65,7 @@ func (s *surgeScript) drawConsumer() {
 	}
 }
 
-// drawLastingSurge draws a rate that overtakes the group in about five minutes to twelve hours.
+// drawLastingSurge draws a mean rate that overtakes the group in about five minutes to twelve hours, and its shape.
 func (s *surgeScript) drawLastingSurge() {
 	length := s.duration(5*sim.Minute, 12*sim.Hour)
 	if s.period > 0 {
@@ -130,6 +74,46 @@ func (s *surgeScript) drawLastingSurge() {
 	s.surge.rate = math.Ceil(max(s.readRate+(s.limit-s.unread)/seconds(length), 1.5*usualRate))
 	s.end = s.surge.from + 2*length + 15*sim.Minute
 	s.surge.to = s.end
+
+	// A pulse, or what a pause leaves out, is at most a tenth of the limit. A surge has at least five pulses.
+	longestPulse := min(length/5, wholeTicks(1000*0.1*s.limit/s.surge.rate))
+	switch kind := s.random.IntN(6); {
+	case kind <= 1 && longestPulse >= 6*defaults.Tick:
+		s.addPulses(s.duration(6*defaults.Tick, longestPulse))
+	case kind == 2 && longestPulse >= 6*defaults.Tick:
+		noise, step := s.noise(), s.duration(defaults.Tick, longestPulse/4)
+		for at := s.surge.from; at < s.end; at += step {
+			s.bursts = append(s.bursts, burst{at, at + step, s.surge.rate * noise(0)})
+		}
+	case kind == 3:
+		at := s.moment(s.surge.from+length/2, s.surge.from+length)
+		s.bursts = append(s.bursts, burst{at, at + min(longestPulse, 10*sim.Minute), usualRate})
+	case kind == 4:
+		s.addRampBefore(s.duration(sim.Minute, max(sim.Minute, length/4)))
+		s.steady = true
+	default:
+		s.steady = true
+	}
+	s.bursts = append(s.bursts, s.surge)
+}
+
+// addPulses makes the surge write its mean in one pulse in each period, and nothing in between.
+func (s *surgeScript) addPulses(period model.Millis) {
+	pulse := s.moment(max(defaults.Tick, period/6), period*3/4)
+	rate := s.surge.rate * float64(period) / float64(pulse)
+	for at := s.surge.from; at < s.end; at += period {
+		s.bursts = append(s.bursts, burst{at, at + pulse, rate}, burst{at + pulse, at + period, 0})
+	}
+}
+
+// addRampBefore lets the traffic rise to the rate of the surge in steps.
+func (s *surgeScript) addRampBefore(length model.Millis) {
+	const steps = 6
+	step := wholeTicks(float64(length / steps))
+	for i := range model.Millis(steps) {
+		at := s.surge.from - (steps-i)*step
+		s.bursts = append(s.bursts, burst{at, at + step, usualRate + (s.surge.rate-usualRate)*float64(i)/steps})
+	}
 }
 
 // drawShortBurst draws a burst that takes up to 30 % of the room that the group has left.
@@ -139,12 +123,33 @@ func (s *surgeScript) drawShortBurst() {
 	s.surge.rate = math.Floor(s.readRate + taken/seconds(length))
 	s.surge.to = s.surge.from + length
 	s.end = s.surge.to + 3*sim.Hour
+	s.bursts = append(s.bursts, s.surge)
+}
+
+// drawEarlierBursts draws up to three bursts that each write at most a quarter of the limit. Or it draws two jobs that
+// each leave a reading group with 55 to 80 % of the limit, from which it recovers.
+func (s *surgeScript) drawEarlierBursts() {
+	const job = 30 * sim.Minute
+	recoversInTime := s.readRate > 0 && (s.readRate-s.peakRate())*seconds(s.surge.from/3) > s.limit
+	if s.lasting && recoversInTime && s.oneIn(2) {
+		s.usedToBacklog = true
+		share := s.between(0.55, 0.8)
+		s.addBurst(sim.Hour, job, share, s.readRate)
+		s.addBurst(wholeTicks(float64(s.surge.from/2)), job, share, s.readRate)
+		return
+	}
+	if s.oneIn(2) {
+		return
+	}
+	for range 1 + s.random.IntN(3) {
+		s.addBurst(s.moment(0, s.surge.from-sim.Hour), s.duration(2*sim.Minute, job), s.between(0.01, 0.25), usualRate)
+	}
 }
 
 // drawRestarts may start the exporter shortly before the surge, or restart it before or during the surge.
 func (s *surgeScript) drawRestarts() {
 	at := s.surge.from - s.duration(10*sim.Minute, 3*sim.Hour)
-	if s.random.IntN(2) == 0 {
+	if s.oneIn(2) {
 		at = s.surge.from + s.duration(defaults.Tick, (s.surge.to-s.surge.from)/2+defaults.Tick)
 	}
 	switch s.random.IntN(6) {
@@ -157,53 +162,4 @@ func (s *surgeScript) drawRestarts() {
 	case 2, 3:
 		s.add(at, "exporter restart")
 	}
-}
-
-// rateAt returns the traffic at a time.
-func (s *surgeScript) rateAt(at model.Millis) float64 {
-	if at < 0 {
-		return usualRate
-	}
-	for _, b := range append([]burst{s.surge}, s.bursts...) {
-		if b.from <= at && at < b.to {
-			return b.rate
-		}
-	}
-	i, found := slices.BinarySearchFunc(s.pattern, at, func(c rateChange, at model.Millis) int { return cmp.Compare(c.at, at) })
-	if !found {
-		i--
-	}
-	return s.pattern[i].rate
-}
-
-// timeToWriteLimit returns how long the last retention.bytes before a time took to write.
-func (s *surgeScript) timeToWriteLimit(end model.Millis) model.Millis {
-	at, records := end, 0.0
-	for records < s.limit {
-		at -= defaults.Tick
-		records += s.rateAt(at) * seconds(defaults.Tick)
-	}
-	return end - at
-}
-
-// addTraffic adds the topic, and a command for each change of its rate.
-func (s *surgeScript) addTraffic() {
-	s.describe("topic orders rate=%g retention.bytes=%.0f segment.bytes=%.0f", usualRate, s.limit*sim.RecordBytes, s.segmentBytes())
-	s.describe("group billing orders")
-	s.describe("read billing 100")
-	for at, last := model.Millis(0), usualRate; at < s.end; at += defaults.Tick {
-		if rate := s.rateAt(at); rate != last {
-			s.add(at, "topic orders rate=%.1f", rate)
-			last = rate
-		}
-	}
-}
-
-// segmentBytes returns a segment.bytes that holds the largest batch.
-func (s *surgeScript) segmentBytes() float64 {
-	fastest := max(s.peakRate(), s.surge.rate)
-	for _, b := range s.bursts {
-		fastest = max(fastest, b.rate)
-	}
-	return max(s.segment, 2*fastest*seconds(defaults.Tick)) * sim.RecordBytes
 }

@@ -13,32 +13,41 @@ import (
 )
 
 // The number of random stories in test/run and in test/full.
-const quickSurges, fullSurges = 80, 600
+const quickSurges, fullSurges = 80, 900
 
 // tracesFolder has recorded traffic, if it lies beside the repository.
 const tracesFolder = "../../../shared/traces"
 
+// recordedTraffic returns the traces that test/full mixes into the random stories. test/run uses none.
+func recordedTraffic(t *testing.T) []backtest.Trace {
+	if !tier.IsFull() {
+		return nil
+	}
+	traces, err := backtest.Traces(tracesFolder)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Logf("%d recorded traces were found", len(traces))
+	return traces
+}
+
 // TestRandomSurges holds random stories to two promises:
 //
-//   - If the rates stay the same until a loss, the verdict is critical without a break for the last third of that time,
-//     or for three quarters of the page threshold if that is less. While it is critical, the time left is at most twice
-//     the truth plus 10 minutes, and it stays critical unless the group gains.
+//   - If the traffic keeps its mean until a loss, the verdict is critical without a break for the last third of that time,
+//     or for three quarters of the page threshold if that is less. A sixth is enough for a group that is used to a large
+//     backlog. While it is critical, the time left is at most twice the truth plus 10 minutes. For a group that
+//     was near a loss before the surge, that holds only in the last third. Under a steady surge, the verdict stays
+//     critical unless the group gains.
 //   - A burst that takes under 30 % of the room that a group had left does not page, unless the usual rates would.
 func TestRandomSurges(t *testing.T) {
-	var traces []backtest.Trace
-	if tier.IsFull() {
-		var err error
-		if traces, err = backtest.Traces(tracesFolder); err != nil {
-			t.Fatal(err)
-		}
-	}
+	traces := recordedTraffic(t)
 	judgeSeeds(t, quickSurges, fullSurges, func(seed uint64) judgement {
 		run := &surgeRun{surgeScript: newSurgeScript(seed, traces)}
 		story, err := run.play()
 		switch {
 		case err != nil:
 			return judgement{story: story, err: err}
-		case run.lasting && run.overtakenBySurge() && !run.surgeLooksUsual():
+		case run.lasting && run.overtakenBySurge() && !run.surgeLooksUsual() && !run.scheduleIsGuessed():
 			return judgement{"losses to a lasting surge", story, run.checkPageInTime()}
 		case !run.lasting && run.burstIsShort():
 			return judgement{"short bursts", story, run.checkNoPage()}
@@ -64,12 +73,12 @@ func (r *surgeRun) play() (string, error) {
 }
 
 func (r *surgeRun) measureBacklog(s *story) {
-	unread, _ := s.Consumers[0].Unread()
+	unread := unreadOfBusiest(s.Consumers[0])
 	switch {
 	case s.Elapsed() <= r.surge.from:
-		r.unreadBefore = float64(unread)
+		r.unreadBefore = unread
 	case s.Elapsed() <= r.surge.to+s.Tick:
-		r.mostUnread = max(r.mostUnread, float64(unread))
+		r.mostUnread = max(r.mostUnread, unread)
 	}
 }
 
@@ -85,7 +94,17 @@ func (r *surgeRun) burstIsShort() bool {
 // surgeLooksUsual reports whether an exporter without a state file starts after the surge has replaced the whole log.
 // It then finds no trace of any other traffic, so the story has no surge for it.
 func (r *surgeRun) surgeLooksUsual() bool {
-	return r.coldStart != 0 && r.coldStart-r.timeToWriteLimit(r.coldStart) >= r.surge.from
+	return r.coldStart != 0 && r.coldStart-r.timeToWrite(r.limit, r.coldStart) >= r.surge.from
+}
+
+// scheduleIsGuessed reports whether an exporter without a state file has seen only one run of a scheduled group, on a
+// topic whose producer pauses. It dates the run before by the next record, and so may expect the next run too early.
+func (r *surgeRun) scheduleIsGuessed() bool {
+	if r.period == 0 || r.coldStart == 0 {
+		return false
+	}
+	runsSeen, runBefore := r.lostAt/r.period-r.coldStart/r.period, r.coldStart/r.period*r.period
+	return runsSeen == 1 && r.rateAt(runBefore) == 0
 }
 
 // knownRetention returns the topic's usual retention. An exporter without a state file has only the log to go by, which
@@ -94,7 +113,7 @@ func (r *surgeRun) knownRetention() model.Millis {
 	if r.coldStart == 0 {
 		return r.lifetime
 	}
-	return min(r.lifetime, r.timeToWriteLimit(min(r.coldStart, r.surge.from)))
+	return min(r.lifetime, r.timeToWrite(r.limit, min(r.coldStart, r.surge.from)))
 }
 
 // measuringTime is how long the exporter needs to measure a new rate: three whole poll intervals.
@@ -105,8 +124,20 @@ func (r *surgeRun) isMeasuring(at model.Millis) bool {
 	return slices.ContainsFunc([]model.Millis{r.coldStart, r.surge.from}, func(start model.Millis) bool { return start <= at && at < start+measuringTime })
 }
 
+// lastCaughtUp returns when the surge began, or when a scheduled group last ran in it.
+func (r *surgeRun) lastCaughtUp() model.Millis {
+	if r.period == 0 {
+		return r.surge.from
+	}
+	return max(r.surge.from, (r.lostAt-defaults.Tick)/r.period*r.period)
+}
+
 func (r *surgeRun) checkPageInTime() error {
-	lead := min((r.lostAt-r.surge.from)/3, pageThreshold(r.knownRetention())*3/4)
+	lead := (r.lostAt - r.lastCaughtUp()) / 3
+	if r.usedToBacklog {
+		lead /= 2
+	}
+	lead = min(lead, pageThreshold(r.knownRetention())*3/4)
 	paged := false
 	for i, p := range r.polls {
 		truth := r.lostAt - p.at
@@ -118,9 +149,9 @@ func (r *surgeRun) checkPageInTime() error {
 			paged = false
 		case !p.critical && due:
 			return fmt.Errorf("at %s the verdict is not critical, %s before the loss; it must be for the last %s", clock(p.at), clock(truth), clock(lead))
-		case !p.critical && paged && !gained:
+		case !p.critical && paged && !gained && r.steady:
 			return fmt.Errorf("at %s the page ends, %s before the loss", clock(p.at), clock(truth))
-		case p.critical && p.timeLeft.Or(model.UnlimitedAge) > 2*truth+10*sim.Minute:
+		case p.critical && (due || !r.nearLoss) && p.timeLeft.Or(model.UnlimitedAge) > 2*truth+10*sim.Minute:
 			return fmt.Errorf("at %s the page gives %s, but %s are left", clock(p.at), clock(p.timeLeft.Or(model.UnlimitedAge)), clock(truth))
 		default:
 			paged = p.critical

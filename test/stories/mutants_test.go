@@ -1,0 +1,76 @@
+package stories
+
+import (
+	"strings"
+	"testing"
+
+	"kafka-retention-exporter/test/internal/mutant"
+	"kafka-retention-exporter/test/tier"
+)
+
+// missingRule is the product without one rule or constant. The test caughtBy must fail on it, in its quick form. A seed may
+// follow its name.
+type missingRule struct {
+	name     string
+	caughtBy string
+	edit     mutant.Edit
+}
+
+// withConstant returns the edit that gives a constant in a package's tuning.go another value.
+func withConstant(pkg, declaration, value string) mutant.Edit {
+	name, _, _ := strings.Cut(declaration, "=")
+	return mutant.Replace(pkg+"/tuning.go", declaration, name+"= "+value)
+}
+
+const (
+	trafficPackage   = "predictor/internal/traffic"
+	pairStatePackage = "predictor/internal/pairstate"
+	verdictPackage   = "internal/engine/verdict"
+)
+
+var missingRules = []missingRule{
+	{"no estimate of an expiry", "TestRandomRestarts",
+		mutant.Replace("predictor/bytopic.go", "estimateUnknownExpiries(&schedule, entries[from:to])", "")},
+	{"no gate", "TestHealthyGroups",
+		mutant.Replace(verdictPackage+"/size.go", "!known || share >= gate", "!known || share >= 0")},
+	{"no rate over the latest bytes", "TestRandomSurges",
+		mutant.Replace(trafficPackage+"/surge.go", "f.recent.fastestWindow(bytes, f.recent.endedLull()).window()", "Window{}")},
+
+	{"coarse old periods page late", "TestStories/surge-in-pulses", withConstant(trafficPackage, "periodsPerAge = 4", "0.25")},
+	{"coarse new periods page late", "TestStories/surge-in-pulses", withConstant(trafficPackage, "finestShare   = 1. / 32", "2.")},
+	{"a short memory pages late", "TestStories/surge-in-pulses", withConstant(trafficPackage, "keptLimits = 2", "0.25")},
+	{"a new exporter pages late", "TestStories/surge-pod-moves", withConstant(trafficPackage, "datedPieces = 64", "1")},
+	{"one pulse sets the rate", "TestStories/surge-long-pulses", withConstant(trafficPackage, "presentShare = 0.2", "0.01")},
+	{"a first pause ends a page", "TestStories/surge-fast-one-pause", withConstant(trafficPackage, "minPause    = model.Millis(900_000)", "0")},
+	{"a page outlasts its surge", "TestStories/surge-ends-stopped", withConstant(trafficPackage, "minPause    = model.Millis(900_000)", "day")},
+	{"each long pause ends a page", "TestStories/surge-long-pulses", withConstant(trafficPackage, "pauseFactor = 1.5", "0")},
+	{"any rise is a surge", "TestStories/surge-small-rise", withConstant(trafficPackage, "surgeFactor = 2", "1")},
+	{"a surge shortens the thresholds", "TestStories/surge-thresholds", withConstant(trafficPackage, "usualSpan = 7 * day", "day / 4")},
+	{"the time left is too long", "TestRandomSurges SEED=172", withConstant("predictor/internal/losstime", "surgeMargin = 0.02", "0")},
+	{"no group recovers", "TestStories/nightly-job$", withConstant(pairStatePackage, "recoveredShare = 0.1", "-1")},
+	{"more consumers are a recovery", "TestStories/nightly-job-rescued", withConstant(pairStatePackage, "speedUpFactor = 1.5", "1000")},
+	{"the same backlog pages again", "TestStories/nightly-job$", withConstant(verdictPackage, "gateMargin = 0.05", "0")},
+	{"a group gets used to any backlog", "TestStories/nightly-job-near", withConstant(verdictPackage, "maxGate    = 0.8", "2")},
+}
+
+func TestMutantsApply(t *testing.T) {
+	for _, rule := range missingRules {
+		mutant.Apply(t, "../..", []mutant.Edit{rule.edit})
+	}
+}
+
+func TestMutantsAreCaught(t *testing.T) {
+	tier.Full(t)
+	for _, rule := range missingRules {
+		t.Run(rule.name, func(t *testing.T) {
+			test, seed, _ := strings.Cut(rule.caughtBy, " SEED=")
+			out := mutant.Test(t, mutant.Apply(t, "../..", []mutant.Edit{rule.edit}), "^"+test, "KRE_FULL=", "SEED="+seed)
+			_, failure, failed := strings.Cut(out, "    --- FAIL: ")
+			if !failed {
+				t.Fatalf("%s does not fail:\n%s", rule.caughtBy, out)
+			}
+			lines := strings.SplitN(failure, "\n", 5)
+			t.Log(strings.Join(lines[:len(lines)-1], "\n"))
+		})
+	}
+}
