@@ -14,23 +14,27 @@ import (
 // The topic of the surge holds 12 hours of its usual traffic, so its group usually pages 2 hours before a loss.
 const (
 	overtaken = "overtaken-service"
+	deployed  = "deployed-service" // This group keeps up with any traffic, but is down for some minutes of the surge.
 
 	recordBytes  = 1000
 	limitBytes   = 42 << 20 // This is retention.bytes, about 43,500 records.
 	segmentBytes = 1 << 20
 
 	usualRate = 1                      // The rates are in records per second.
-	highRate  = 40                     // The burst and the surge have this rate.
+	highRate  = 40                     // The burst has this rate, and the surge has it on average.
+	pulse     = 45 * time.Second       // The surge writes for this long, about 8 % of the limit, and then rests as long.
 	readPause = 200 * time.Millisecond // The group reads at most 5 records per second.
 )
 
 // These times count from the start of the broker. The burst takes 15 % of the group's room. The surge has taken the rest
 // after 33.5 minutes, so the retention check at 35.5 minutes deletes the first unread record.
 const (
-	burstBegins = 7 * time.Minute
-	burstEnds   = 10 * time.Minute
-	surgeBegins = 15 * time.Minute // A page for the burst would have come by now.
-	lossAtLast  = 41 * time.Minute // This allows for one more retention check.
+	burstBegins  = 7 * time.Minute
+	burstEnds    = 10 * time.Minute
+	surgeBegins  = 15 * time.Minute // A page for the burst would have come by now.
+	deployBegins = 19 * time.Minute
+	deployEnds   = 22 * time.Minute
+	lossAtLast   = 41 * time.Minute // This allows for one more retention check.
 )
 
 // surgingTopic has one partition that is limited by retention.bytes.
@@ -40,12 +44,14 @@ type surgingTopic struct {
 	written int // This counts the records since started.
 }
 
-// surgeAfterABurst follows a group that reads all the time, through a short burst and then a surge that overtakes it.
+// surgeAfterABurst follows a group that reads all the time, through a short burst and then a surge in pulses that
+// overtakes it.
 func surgeAfterABurst(t *testing.T, p programs) {
 	const leastLead = 5 * time.Minute
 	in := newIncident(t, kafkatest.Start(t, kafkaDefaults()), p, "")
 	events := in.createSurging("events", time.Now())
 	events.join(overtaken, latest(), readPause)
+	leave := events.join(deployed, latest(), 0)
 	m := in.followFirstDay(firstDayFlags(t))
 	defer m.wantTrueResolutions(endings{}) // The surge does not end.
 
@@ -62,6 +68,12 @@ func surgeAfterABurst(t *testing.T, p programs) {
 		t.Fatalf("the burst paged:\n%s\n%s", pages[0].Title, pages[0].Text)
 	}
 
+	harness.SleepUntil(events.started.Add(deployBegins))
+	leave()
+	harness.SleepUntil(events.started.Add(deployEnds))
+	t.Logf("the deploy has taken %.0f %% of the limit", 100*events.lagShare(deployed))
+	events.join(deployed, latest(), 0)
+
 	lost := events.awaitLoss(overtaken)
 	t.Logf("the first unread record was deleted %.0f s after the surge began", lost.Sub(surged).Seconds())
 	pages := slices.DeleteFunc(m.sent(pager), func(n notification) bool { return n.at.After(lost) })
@@ -73,6 +85,10 @@ func surgeAfterABurst(t *testing.T, p programs) {
 	t.Logf("the page of the surge had a lead of %.0f s", lead.Seconds())
 	if lead < leastLead {
 		t.Errorf("the page came %v before the loss, want at least %v", lead, leastLead)
+	}
+	alerted := m.query(`count_over_time(ALERTS{consumergroup="` + deployed + `"}[1h])`)
+	if len(alerted) > 0 {
+		t.Errorf("the deploy raised alerts: %v", alerted)
 	}
 }
 
@@ -104,8 +120,8 @@ func (l *surgingTopic) writeDue(ctx context.Context) error {
 	elapsed := now.Sub(l.started)
 	inBurst := max(0, min(elapsed, burstEnds)-burstBegins)
 	inSurge := max(0, elapsed-surgeBegins)
-	high := inBurst + inSurge
-	due := int(usualRate*(elapsed-high).Seconds() + highRate*high.Seconds())
+	inPulses := inSurge/(2*pulse)*pulse + min(inSurge%(2*pulse), pulse)
+	due := int(usualRate*elapsed.Seconds() + (highRate-usualRate)*(inBurst+2*inPulses).Seconds())
 	if due <= l.written {
 		return nil
 	}
