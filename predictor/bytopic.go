@@ -24,6 +24,10 @@ func (p *Predictor) describeTopics(entries []entry) {
 		setSeenReading(entries[from:to])
 		setOffsetsExpire(&schedule, entries[from:to])
 		estimateUnknownExpiries(&schedule, entries[from:to])
+		inDoubt := p.deletionWouldLookLikeExpiry(entries[from:to])
+		for i := from; i < to; i++ {
+			entries[i].deletionLooksLikeExpiry = inDoubt
+		}
 	}
 }
 
@@ -76,6 +80,7 @@ func (e *entry) addTopicFields(f *Forecast) {
 		f.OffsetExpires = model.MaybeOf(e.offsetExpires, e.offsetExpiresKnown)
 		f.OffsetMayExpire = model.MaybeOf(e.offsetExpires, e.offsetExpiresEstimated)
 		f.OffsetRenewed = e.offsetRenewed
+		f.DeletionLooksLikeExpiry = e.deletionLooksLikeExpiry
 	}
 }
 
@@ -124,6 +129,9 @@ func setOffsetsExpire(schedule *expiry.Schedule, entries []entry) {
 			continue
 		}
 		at, renewed := schedule.EarliestExpiry(e.commit(), e.pair.Offset().ReadAt)
+		if !at.IsKnown() && !renewed {
+			at = schedule.Remembered(e.pair.Expiry(), e.pair.Offset().ReadAt)
+		}
 		e.offsetExpires, e.offsetExpiresKnown = at.Get()
 		e.offsetRenewed = renewed
 		// A group that has stopped using the topic is not renewing its offsets there.

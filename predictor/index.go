@@ -72,6 +72,7 @@ type entry struct {
 	readBySibling bool
 	// describeTopics sets the following fields, and addTopicFields copies them to the Forecast fields of the same names.
 	seenReading, offsetRenewed, offsetExpiresKnown bool
+	deletionLooksLikeExpiry                        bool
 	offsetExpiresEstimated                         bool // offsetExpires is only an estimate, for Forecast.OffsetMayExpire.
 	offsetExpires                                  model.Instant
 }

@@ -2,6 +2,7 @@ package predictor
 
 import (
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/internal/expiry"
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
@@ -39,8 +40,14 @@ func (p *Predictor) recallCommit(lastKnown PairMemory) {
 	}
 	losses := pair.ObserveRestore(lastKnown.Position, lastKnown.Restored)
 	p.losses.record(key, g, losses)
+	p.recallExpiry(lastKnown, pair)
+}
+
+// recallExpiry gives a pair the earliest expiry that the protect command has saved with its offset.
+func (p *Predictor) recallExpiry(lastKnown PairMemory, pair *pairstate.Pair) {
 	sameOffset := pair.HasOffset() && pair.Offset().Value == lastKnown.Position
-	if sameOffset && pair.Expiry() == 0 {
+	holds := p.groups.SavedExpiryHolds(lastKnown.Group, lastKnown.Expires, p.savedAt(lastKnown))
+	if sameOffset && holds && pair.Expiry() == 0 {
 		pair.SetExpiry(lastKnown.Expires)
 	}
 }
@@ -69,6 +76,10 @@ func (p *Predictor) recallOffset(lastKnown PairMemory) {
 	if !committed {
 		p.recallMissing(lastKnown, part)
 	}
+	if pair := p.pairs.get(lastKnown.key()); pair != nil {
+		pair.Consumer().MarkReading() // The protect command saves only the offsets of a group that reads the topic.
+		p.recallExpiry(lastKnown, pair)
+	}
 	p.recordUnwatchedSkip(lastKnown, part)
 }
 
@@ -90,14 +101,18 @@ func (p *Predictor) recallMissing(lastKnown PairMemory, part *partition) {
 	// The protect command raises an offset that is below the log start to the log start, so do the same before comparing.
 	differs := max(own.Value, logStart) != max(lastKnown.Position, logStart)
 	ownIsOutdated := differs && own.ReadAt < savedAt
-	if !own.Known || ownIsOutdated {
+	isNews := !own.Known || ownIsOutdated
+	if isNews {
 		g := s.Groups[lastKnown.Group]
 		pair.RecallExpired(lastKnown.ID, lastKnown.Position, savedAt, pairstate.Unsubscribed(&g, lastKnown.Topic))
 	}
-	// A missing offset whose expiry is not due yet was deleted. That holds only if it was saved before this poll began;
-	// otherwise it may have been committed after the poll read the offsets.
-	if savedAt < s.Started && p.groups.NotDueYet(lastKnown.Expires, savedAt, s.At) {
-		p.deletedNow[groupTopicOf(lastKnown.key())] = true
+	if savedAt >= s.Started {
+		return // The offset may have been committed after the poll read the offsets.
+	}
+	proof := p.groups.ProofBySavedExpiry(lastKnown.Group, lastKnown.Expires, savedAt, s.At)
+	expiredBeforeSaving := lastKnown.Expires != 0 && lastKnown.Expires <= savedAt
+	if proof != expiry.NoProof || isNews && !expiredBeforeSaving {
+		p.vanished.add(lastKnown.key(), proof)
 	}
 }
 
@@ -150,17 +165,4 @@ func (p *Predictor) recordUnwatchedSkip(lastKnown PairMemory, part *partition) {
 		losses := pair.CountUnseenReturn(log, firstRecord, mayHaveExpired, p.snapshot.At)
 		p.losses.record(key, p.groups.Get(key.Group), losses)
 	}
-}
-
-// markDeletedTogether marks all missing offsets of a group on a topic as deleted rather than expired, if one of those
-// offsets was just found to be deleted.
-func (p *Predictor) markDeletedTogether() {
-	for gt := range p.deletedNow {
-		for _, part := range p.partitions.Topic(gt.topic) {
-			if pair := p.pairs.get(gt.pairKey(part)); pair != nil && pair.Expired() {
-				pair.LastCommit().MarkDeleted()
-			}
-		}
-	}
-	clear(p.deletedNow)
 }

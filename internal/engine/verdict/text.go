@@ -104,8 +104,9 @@ func (s *subject) retirementAdvice(f *predictor.Forecast) string {
 	if stillCommits && !s.hasLostAllMembers(f) {
 		return ""
 	}
-	if f.OffsetMayExpire.IsKnown() && s.expiryIsNear() {
-		// Nothing would show that the offsets were deleted before they could expire, so the alert would stay.
+	isGone := f.ExpiredUnread.IsKnown() && !s.cover.RestoresOffsets
+	if f.DeletionLooksLikeExpiry || isGone {
+		// Deleting the group would not end the alert.
 		return "If the group is retired, set required: false for it."
 	}
 	return "If the group is retired, delete it or set required: false for it."

@@ -252,14 +252,6 @@ func (gs *Groups) expiresIfEmpty(g *group, commits []Commit) model.Maybe[model.I
 	return gs.policy.expires(&empty, g.lastMembersAt, commits)
 }
 
-// NotDueYet reports whether it is certainly too early at now for a committed offset to have expired. expires is its
-// earliest possible expiry, as predicted at savedAt. A prediction that lies more than offsets.retention.minutes after
-// savedAt shows that the setting has been lowered since, and the result is then false.
-func (gs *Groups) NotDueYet(expires, savedAt, now model.Instant) bool {
-	fitsRetention := expires <= savedAt.Add(gs.policy.retention+clockSkew)
-	return fitsRetention && expires > now.Add(clockSkew)
-}
-
 // NeverJoined reports whether a classic group has only been used to commit offsets, as by consumers that call assign():
 // it has no protocol type, and no member has ever been seen in it.
 func (gs *Groups) NeverJoined(name string) bool {
@@ -298,51 +290,6 @@ func (gs *Groups) ForgetGone(now model.Instant) (names map[string]bool) {
 		}
 	}
 	return names
-}
-
-// CannotExpire reports whether it is certainly too early at now for the named group's commit c to have expired. If that
-// offset is missing, it must then have been deleted. written is the timestamp of a record below the offset, and so
-// another lower bound on the time of the commit.
-func (gs *Groups) CannotExpire(name string, c Commit, written model.Maybe[model.Instant], now model.Instant) bool {
-	g := gs.all[name]
-	retention := gs.policy.retention
-	coordinatorNow := now.Add(clockSkew) // This is the latest time that the coordinator's clock may show.
-	switch {
-	case g == nil:
-		return false
-	case g.deletedAt != 0:
-		return true
-	case retention == 0 || !g.canExpire():
-		return false
-	case c.expires.IsKnown():
-		return c.expires.Or(0) > coordinatorNow
-	}
-	// periodStart is a lower bound on when the offset's retention period began, or 0 if there is none.
-	periodStart := c.after.Or(0)
-	emptyClassic := g.listed.Kind == model.KindClassic && !g.listed.HasMembers()
-	if emptyClassic && !gs.policy.byCommitTime {
-		// If the group ever had members, the retention period of its offsets starts when the last one left, and a later
-		// commit by an operator postpones nothing.
-		hadMembers := g.listed.ProtocolType != ""
-		if lastMembersAt, ok := g.lastMembersAt.Get(); ok && hadMembers {
-			return lastMembersAt.Add(retention) > coordinatorNow
-		}
-		// A commit without a leader epoch may come from an operator's tool, so its time does not show when the last
-		// member left.
-		if hadMembers && !c.hasEpoch {
-			periodStart = 0
-		}
-		periodStart = max(periodStart, g.lastMembersAt.Or(0))
-	}
-	if periodStart.Add(retention) > coordinatorNow {
-		return true
-	}
-	writtenAt, known := written.Get()
-	if !known || writtenAt > now {
-		return false
-	}
-	producerSkew := retention / producerClockDivisor
-	return writtenAt.Add(retention-producerSkew) > now
 }
 
 // Lifetime returns when a group was created and when it last had members, as far as polls have seen that.

@@ -50,6 +50,13 @@ func (s *Schedule) EarliestExpiry(c Commit, seenAt model.Instant) (at model.Mayb
 	return at, false
 }
 
+// Remembered returns the earliest expiry that an earlier poll or process has predicted, or 0, for an offset that still
+// existed at seenAt. The result is unknown if the offset has outlasted it, or if a classic group has had members since.
+func (s *Schedule) Remembered(at, seenAt model.Instant) model.Maybe[model.Instant] {
+	hasHadMembers := s.group.listed.Kind == model.KindClassic && s.group.lastMembersAt.IsKnown()
+	return model.MaybeOf(at, at != 0 && !hasHadMembers && !s.outlasted(model.Known(at), seenAt))
+}
+
 // lastMemberLeft returns the times between which the group's last member left. If no poll saw a member of a classic
 // group, the time of the group's latest commit is used, provided that its leader epoch shows that a consumer made it.
 func (s *Schedule) lastMemberLeft() (after model.Maybe[model.Instant], by model.Instant) {

@@ -87,7 +87,9 @@ func (q *Pair) observeCommit(poll *Poll, commit model.Commit) {
 	readAt, _ := poll.Commit.At()
 
 	// These steps compare the commit with the pair's previous offset.
-	if q.showsReading(poll, commit) {
+	if Subscribed(poll.Group, poll.Key.Topic) || q.advancedByConsumer(poll.Group, commit) {
+		// A move by a tool does not postpone the expiry of a classic group's offsets, so only a consumer ends a stop.
+		q.SetLastRead(nil)
 		q.consumer.MarkReading()
 	}
 	q.dateCommit(poll, commit, readAt)
@@ -103,10 +105,6 @@ func (q *Pair) observeCommit(poll *Poll, commit model.Commit) {
 		q.activity = Activity{}
 		q.remainder = nil
 		q.SetExpiry(0)
-	}
-	// A move by a tool does not postpone the expiry of a classic group's offsets, so only a consumer ends the stop.
-	if Subscribed(poll.Group, poll.Key.Topic) || moved && q.consumer.SeenReading() {
-		q.SetLastRead(nil)
 	}
 	byFasterConsumer := q.observeAlternation(offset, readAt)
 

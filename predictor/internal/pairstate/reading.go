@@ -9,13 +9,9 @@ import (
 // Subscribed reports whether a member of the group subscribes to the topic.
 func Subscribed(g *model.Group, topic string) bool { return g.HasMembers() && g.Subscribed[topic] }
 
-// showsReading reports whether this poll or an earlier one shows that a consumer of the group reads the partition. It
-// must be called before the pair stores the commit.
-func (q *Pair) showsReading(poll *Poll, commit model.Commit) bool {
-	g := poll.Group
-	if q.consumer.SeenReading() || Subscribed(g, poll.Key.Topic) {
-		return true
-	}
+// advancedByConsumer reports whether a consumer, and not a tool, has moved the offset forward to a commit. It must be
+// called before the pair stores that commit.
+func (q *Pair) advancedByConsumer(g *model.Group, commit model.Commit) bool {
 	advanced := q.offsetKnown && commit.Offset > q.Offset().Reported
 	if !advanced {
 		return false
