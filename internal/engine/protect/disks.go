@@ -252,27 +252,26 @@ func (d *disks) fileSystemTooSmall(t *topic, limits topicconfig.Limits, end mode
 // shortfall, which is half of the policy's min_free minus the file system's free space.
 const minShareFreed = 0.1
 
-// restoreForSpace handles each file system whose free space is below half of min_free. It decides to restore the
-// original retention of the topic for which that frees the most. If even that would free too little, it restores no
-// topic there, and sets lowFileSystem on the extended topics so that they report the shortage.
+// restoreForSpace handles each file system that has less than min_free. Its extended topics report that. Below half of
+// min_free, it decides to restore the original retention of the topic for which that frees the most, unless even that
+// would free too little.
 func (d *disks) restoreForSpace() {
 	for _, fs := range d.systems {
 		free, candidates := d.freeSpaceAndExtensions(fs)
-		shortfall := d.in.Policy.MinFree/2*float64(fs.Total) - float64(free)
-		if len(candidates) == 0 || shortfall <= 0 {
-			continue
-		}
-		largest := slices.MaxFunc(candidates, func(a, b *topic) int {
-			return cmp.Compare(d.freedByRestore(fs, a), d.freedByRestore(fs, b))
-		})
-		freed := d.freedByRestore(fs, largest)
-		if float64(freed) >= minShareFreed*shortfall {
-			largest.restore(LowDiskSpace, fs.String()+" has less than half of min_free")
-			largest.out.Intent.Freed = freed
+		minFree := d.in.Policy.MinFree * float64(fs.Total)
+		if len(candidates) == 0 || float64(free) >= minFree {
 			continue
 		}
 		for _, t := range candidates {
 			t.lowFileSystem = fs.String()
+		}
+		largest := slices.MaxFunc(candidates, func(a, b *topic) int {
+			return cmp.Compare(d.freedByRestore(fs, a), d.freedByRestore(fs, b))
+		})
+		freed, shortfall := d.freedByRestore(fs, largest), minFree/2-float64(free)
+		if shortfall > 0 && float64(freed) >= minShareFreed*shortfall {
+			largest.restore(LowDiskSpace, fs.String()+" has less than half of min_free")
+			largest.out.Intent.Freed = freed
 		}
 	}
 }
