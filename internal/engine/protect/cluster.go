@@ -76,3 +76,9 @@ var (
 	// ErrFenced says that another writer has acquired the Store.
 	ErrFenced = errors.New("another instance has taken over")
 )
+
+// RefusedError says that a broker has answered a config change with a refusal, so that the change cannot arrive later.
+type RefusedError struct{ Reason error }
+
+func (e RefusedError) Error() string { return e.Reason.Error() }
+func (e RefusedError) Unwrap() error { return e.Reason }

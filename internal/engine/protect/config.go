@@ -45,8 +45,8 @@ func (d Description) agreedLimits() (merged configs, mixedDefaults bool, err err
 }
 
 // reconcile updates the record to match the topic's actual config. limit.Previous and limit.Next are the settings
-// before and after the last change. A value that protect has sent counts as protect's own whenever it shows up, until
-// someone else changes that limit. lateRaise is set if such a value has shown up after the extension had ended.
+// before and after the last change. Any other value is someone else's, unless it was still in flight. lateRaise is set if
+// such a write has arrived after the extension had ended.
 func (r *Record) reconcile(now model.Instant, actual configs) (lateRaise bool) {
 	wasExtended := r.extended()
 	stillPending := false
@@ -64,12 +64,15 @@ func (r *Record) reconcile(now model.Instant, actual configs) (lateRaise bool) {
 			stillPending = true
 			continue
 		}
-		switch {
-		case limit.isOurs(config.Setting): // An earlier write of protect has arrived late.
+		if late := slices.Index(limit.InFlight, config.Value); late >= 0 && limit.isOurs(config.Setting) {
+			limit.InFlight = slices.Concat(limit.InFlight[:late], limit.InFlight[late+1:])
 			lateRaise = !wasExtended
-		case r.mayBeRaised(limit): // Someone else has replaced the raised value.
-			limit.Written = []int64{}
-			foreignChange = true
+			if r.Pending {
+				limit.stopAwaiting()
+			}
+		} else if raised := r.mayBeRaised(limit); raised || limit.isOurs(config.Setting) {
+			limit.Written, limit.InFlight = []int64{}, nil
+			foreignChange = foreignChange || raised
 		}
 		limit.Next = config.Setting
 	}

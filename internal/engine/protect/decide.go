@@ -69,6 +69,8 @@ type Memory struct {
 	rates map[int32]sustainedRate
 	// reportedUntil has, by group, the time until which the group was last reported to be safe from a loss.
 	reportedUntil map[string]model.Instant
+	// refused is set if a broker has refused the last config change.
+	refused bool
 }
 
 // Decision is the result of Decide for one topic.

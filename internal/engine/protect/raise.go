@@ -17,8 +17,12 @@ import (
 // recognize its own config change if the brokers apply it late.
 const maxWritten = 64
 
-// maxSteps is the most steps by which a retention limit is raised at once. Each step adds half of the original limit.
-const maxSteps = 1 << 10
+// maxSteps is the most steps by which a retention limit is raised at once. It allows for a tiny original.
+const maxSteps = 1 << 30
+
+// A step adds half of the original limit. Once a limit is more than largeRaise times its original, a step adds half of
+// the present limit instead, so that a tiny original does not need a raise at every poll.
+const largeRaise = 4
 
 // decideRaises decides whether to raise the retention of each topic that has a group near a loss, unless its original
 // retention is being restored. The topic that could lose records first gets disk space first.
@@ -44,8 +48,8 @@ type raise struct {
 	eligible []need // The retention may be raised for these groups. The earliest possible loss comes first.
 }
 
-// decide plans to raise the topic's retention by as many steps as its groups need and the disk budget allows. Each step
-// adds half of the original limit. It returns what prevents a sufficient raise, or a zero Problem. There can be both a
+// decide plans to raise the topic's retention by as many steps as its groups need and the disk budget allows.
+// It returns what prevents a sufficient raise, or a zero Problem. There can be both a
 // raise and an obstacle, if the raise is smaller than needed or leaves out a group.
 func (r *raise) decide() (obstacle Problem) {
 	obstacle = r.selectEligible()
@@ -79,7 +83,7 @@ func (r *raise) decide() (obstacle Problem) {
 }
 
 // stepsWanted returns the fewest steps, from 1 to maxSteps, after which no eligible group needs a further raise, or the
-// limits have reached the policy's caps. Each step adds half of the original limit.
+// limits have reached the policy's caps.
 func (r *raise) stepsWanted() int {
 	return 1 + sort.Search(maxSteps-1, func(i int) bool {
 		steps := i + 1
@@ -189,8 +193,8 @@ func highestAllowed(present topicconfig.Limits, rules ...*policy.Rule) topicconf
 	return out
 }
 
-// limitsAfter returns the topic's limits after a raise by a number of steps. Each step adds half of the original value
-// to each limit that the topic has, up to the highest cap among the eligible groups' rules.
+// limitsAfter returns the topic's limits after a raise by a number of steps. Each step adds to each limit that the
+// topic has, up to the highest cap among the eligible groups' rules.
 func (r *raise) limitsAfter(steps int) topicconfig.Limits {
 	rules := make([]*policy.Rule, len(r.eligible))
 	for i, n := range r.eligible {
@@ -206,8 +210,11 @@ func (r *raise) limitsAfter(steps int) topicconfig.Limits {
 		if !r.hasOurValue(key) {
 			from-- // Ending 1 below a round number lets protect tell its own value from one that a person has set.
 		}
-		// restoredLimits has the original value. A step of at least 2 is still a raise after the decrement above.
-		stepSize := max(2, r.restoredLimits.Get(key)/2)
+		base := r.restoredLimits.Get(key) // This is the original value.
+		if from/largeRaise > base {
+			base = from
+		}
+		stepSize := max(2, base/2) // A step of 2 is still a raise after the decrement above.
 		increase := model.Saturate[int64](float64(stepSize) * float64(steps))
 		out = out.With(key, min(caps.Get(key), model.Sum(from, increase)))
 	}
@@ -283,11 +290,15 @@ func (r *raise) setIntent(next topicconfig.Limits, end model.Instant) {
 		limit.Previous = actual
 		limit.Next = topicconfig.Setting{Value: value, Source: model.SourceTopic}
 		if !limit.isOurs(limit.Next) {
-			excess := max(0, len(limit.Written)-maxWritten+1) // The oldest values make room for the new value.
-			limit.Written = slices.Concat(limit.Written[excess:], []int64{value})
+			limit.Written = withLatest(limit.Written, value)
 		}
 		r.out.Changes[key] = limit.Next
 	}
+}
+
+// withLatest returns a copy of values with one more. The oldest make room, so that there are at most maxWritten.
+func withLatest(values []int64, latest int64) []int64 {
+	return slices.Concat(values[max(0, len(values)-maxWritten+1):], []int64{latest})
 }
 
 // Obstacle says in a sentence why the retention of a topic that the policy matches would not be raised: the topic is

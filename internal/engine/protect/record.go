@@ -67,11 +67,21 @@ type Limit struct {
 	// from other people's. The list is emptied when someone else changes the limit, so that none of their later values
 	// is mistaken for protect's.
 	Written []int64 `json:"written"`
+	// InFlight has the value of each write that the brokers may still apply: protect has announced another change without
+	// having seen it. Only such a value counts as protect's own if it shows up later, and only once for each write.
+	InFlight []int64 `json:"in_flight,omitempty"`
 }
 
 // isOurs reports whether a setting is a topic override with a value that protect may have sent.
 func (l *Limit) isOurs(s topicconfig.Setting) bool {
 	return !s.Inherited() && slices.Contains(l.Written, s.Value)
+}
+
+// stopAwaiting notes that the change to Next has not shown up. If it is a raise, it may still do so.
+func (l *Limit) stopAwaiting() {
+	if l.isOurs(l.Next) {
+		l.InFlight = withLatest(l.InFlight, l.Next.Value)
+	}
 }
 
 // Group is a consumer group for which a topic's retention was raised.
@@ -137,7 +147,7 @@ func (r *Record) endedUnsafely(now model.Instant) bool {
 	return r.Unsafe != "" && now.Sub(r.At).Duration() < threshold.RecentLoss
 }
 
-// clone returns a copy of the record with its own Limits and Groups. The copy shares Limit.Written and the groups'
+// clone returns a copy of the record with its own Limits and Groups. The copy shares the limits' lists and the groups'
 // maps, so callers replace those rather than modify them.
 func (r *Record) clone() Record {
 	c := *r

@@ -2,6 +2,7 @@ package protect
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 	"strings"
 
@@ -44,6 +45,7 @@ func (t *topic) decision() Decision {
 	r.setStatus()
 	r.setExtension()
 	t.out.obstacle = t.obstacle
+	t.out.Memory.refused = errors.As(t.in.Failures[t.name], new(RefusedError))
 	for _, n := range t.needs {
 		t.out.groupsInNeed = append(t.out.groupsInNeed, n.group)
 	}
@@ -156,8 +158,8 @@ func (r report) addExtensionProblems() {
 	if r.lowFileSystem != "" {
 		// A group can have only one problem for each reason, so this problem replaces any other about disk space.
 		r.out.Problems = slices.DeleteFunc(r.out.Problems, func(p Problem) bool { return p.Reason == DiskSpace })
-		p := problem(DiskSpace, "The extension stays although "+r.lowFileSystem+
-			" has less than half of min_free, because ending it would free little. Add or free disk space.")
+		p := problem(DiskSpace, "There is less than min_free on "+r.lowFileSystem+
+			". Below half of min_free, protect may end the extension, even if that loses records. Add or free disk space.")
 		p.Critical = true
 		r.addProblem(p, r.recordedGroups()...)
 	}

@@ -32,8 +32,7 @@ type topic struct {
 	needs   []need
 	// obstacle is why the topic's retention cannot be raised as its groups need. Its Reason is empty if it can be.
 	obstacle Problem
-	// lowFileSystem names a file system that is low on space, but on which restoring this topic's original retention
-	// would free too little to be worth it. It is empty if there is none.
+	// lowFileSystem names a file system of the extended topic that has less than min_free. It is empty if there is none.
 	lowFileSystem string
 }
 
@@ -162,6 +161,9 @@ func (t *topic) newIntent(reason Reason, why string) *Record {
 	for i := range intent.Limits {
 		limit := &intent.Limits[i]
 		limit.Previous = t.actualConfig[limit.Key].Setting
+		if !limit.Previous.Same(limit.Next) && !t.in.Memory[t.name].refused {
+			limit.stopAwaiting()
+		}
 		limit.Next = limit.Previous
 	}
 	t.out.Intent = &intent

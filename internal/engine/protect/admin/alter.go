@@ -112,7 +112,9 @@ func refusal(responses kadm.AlterConfigsResponses, topic string) error {
 		errors.Is(response.Err, kerr.InvalidConfig),
 		errors.Is(response.Err, kerr.InvalidRequest):
 		refused := fmt.Errorf("the broker refuses it with %s: %s", kafkaconn.CauseOf(response.Err), response.ErrMessage)
-		return errors.New(strings.TrimRight(kafkaconn.DetailOf(refused), ".:"))
+		return protect.RefusedError{Reason: errors.New(strings.TrimRight(kafkaconn.DetailOf(refused), ".:"))}
+	case errors.Is(response.Err, kerr.TopicAuthorizationFailed):
+		return protect.RefusedError{Reason: explain(response.Err, acl.AlterTopics, topic)}
 	default:
 		return explain(response.Err, acl.AlterTopics, topic)
 	}
