@@ -60,6 +60,26 @@ func TestSmallExtensionOutlastsAFullDisk(t *testing.T) {
 	s.expectCalm()
 }
 
+// An instance announces a raise and crashes, so its successor cannot rule out that the raise arrives later.
+func TestAWriteInFlightIsRepairedOnce(t *testing.T) {
+	s := newIncident(t, seconds, byTime)
+	first := s.begin()
+	s.faults.boundary = func(p *process, c call, after bool) {
+		if p == first && c == alter && !after {
+			s.start()
+			p.crash()
+		}
+	}
+	s.comeBack()
+	announced := sim.Override(s.writes(s.orders, protect.AtRisk)[0].settings[ms].Value)
+	s.Write(s.orders, map[topicconfig.Key]topicconfig.Setting{ms: announced})
+	s.Until(s.Elapsed() + 3*s.Poll)
+	s.expect(!s.orders.Config().Extended(), "the late write is not repaired")
+	s.Set(s.orders, ms, announced)
+	s.Until(s.Elapsed() + minute)
+	s.expect(s.orders.Config().Overrides[ms] == announced.Value, "the operator's value became %v", s.orders.Config().Overrides)
+}
+
 func TestStateTopicIsCreatedAgain(t *testing.T) {
 	s := newIncident(t, seconds, byTime)
 	p := s.begin()
@@ -178,6 +198,42 @@ func TestACommitSinceThePollStays(t *testing.T) {
 	s.Until(150 * second)
 	s.expect(resetTo > 0 && s.billing.Offsets[0] == resetTo, "it is at %d after a reset to %d", s.billing.Offsets[0], resetTo)
 	s.expect(s.checker.counts[recommits] == 0, "%d commits", s.checker.counts[recommits])
+}
+
+// An instance is paused between its first heartbeat of a step and the commit. Its successor commits the offsets, and the
+// operator then deletes them.
+func TestAReplacedInstanceCommitsNothing(t *testing.T) {
+	s := newIncident(t, seconds, byTime)
+	s.OffsetsRetention, s.policy.Rules[0].RestoreOffsets = 2*minute, true
+	first := s.begin()
+	paused := false
+	s.faults.boundary = func(p *process, c call, after bool) {
+		if p == first && c == commit && after && s.billing.HasExpired(0) && !paused {
+			paused = true
+			s.start()
+			s.After(8*second, func() { s.Delete(s.billing) })
+			p.pause(9 * second)
+		}
+	}
+	s.Until(145 * second)
+	s.expect(paused && s.billing.Offsets == nil && s.checker.counts[recommits] == 1, "%d commits, and the offsets %v", s.checker.counts[recommits], s.billing.Offsets)
+}
+
+// The topic is created again between the poll that finds the offset expired and the commit.
+func TestNothingIsCommittedOnANewTopic(t *testing.T) {
+	s := newIncident(t, seconds, byTime)
+	s.OffsetsRetention, s.policy.Rules[0].RestoreOffsets = 2*minute, true
+	recreated := false
+	s.faults.boundary = func(p *process, c call, after bool) {
+		if c == commit && after && s.billing.HasExpired(0) && !recreated {
+			recreated = true
+			s.Create(s.orders, byTime)
+			p.sleep(200) // The brokers show the new topic by then.
+		}
+	}
+	s.begin()
+	s.Until(150 * second)
+	s.expect(recreated && s.checker.counts[recommits] == 0, "%d commits", s.checker.counts[recommits])
 }
 
 // A consumer with assign() that starts between the expiry and protect's commit goes on from the log end.

@@ -31,6 +31,7 @@ const (
 	partialRecommits = "commits of only some partitions"
 	revivals         = "exception: a deleted group is committed again"
 	pagedLosses      = "losses of a protected group after a page"
+	earlierValues    = "values of protect that a person sets again"
 	seenSkips        = "skips that an instance has seen"
 	overwrittenRisk  = "exception: a foreign change is overwritten"
 	oldValueRisk     = "exception: an old value is written"
@@ -46,6 +47,8 @@ type checker struct {
 	unpaged  map[*sim.Consumer]model.Instant
 	reported map[string]bool
 	watches  map[*sim.Consumer]*watch
+	// deletedInUse has the groups that are deleted soon after their last commit, with the time of that commit.
+	deletedInUse map[string]model.Instant
 }
 
 // history is what a checker remembers of a topic.
@@ -103,7 +106,10 @@ func recordOf(values map[string][]byte, t *sim.Topic) (r record, found bool) {
 }
 
 func newChecker(w *world) checker {
-	return checker{w: w, counts: map[string]int{}, topics: map[*sim.Topic]*history{}, unpaged: map[*sim.Consumer]model.Instant{}, reported: map[string]bool{}, watches: map[*sim.Consumer]*watch{}}
+	return checker{
+		w: w, counts: map[string]int{}, topics: map[*sim.Topic]*history{}, unpaged: map[*sim.Consumer]model.Instant{},
+		reported: map[string]bool{}, watches: map[*sim.Consumer]*watch{}, deletedInUse: map[string]model.Instant{},
+	}
 }
 
 // fail reports the first failure of each kind. Invariant 0 is any other property. INVARIANT selects one.
@@ -284,6 +290,9 @@ func (c *checker) loserOf(wr *write, intent record) *sim.Consumer {
 			continue
 		}
 		for i, offset := range g.Offsets {
+			if !protected && !hasPosition(g, i) {
+				continue
+			}
 			log := g.Topic.Partitions[i].Log
 			start := func(overrides sim.Overrides) model.Offset {
 				return model.Decide(log.Segments(), log.Marks(), c.w.Settings(g.Topic, v, overrides), c.w.Now, model.Release{}).Start

@@ -16,6 +16,9 @@ func (c *checker) commits(p *process, g *sim.Consumer, offsets map[int32]protect
 	if rule := ruleOf(p.policy, g); rule == nil || !rule.RestoreOffsets || polled.hasMembers {
 		c.fail(1, "%s commits for %s on %s, which has members or no restore_offsets", p.name, g.Group, g.Topic.Name)
 	}
+	if committedAt, deleted := c.deletedInUse[g.Group]; deleted && committedAt.Sub(p.started) > 4*c.w.Poll {
+		c.fail(1, "%s commits for %s, whose commits it has seen until just before its deletion", p.name, g.Group)
+	}
 	if !existed { // a deletion that may have been an expiry is undone once
 		c.counts[revivals]++
 		return

@@ -13,7 +13,7 @@
 //  8. Whoever would be paged without protect is paged with it, and told until when the group is protected.
 //  9. Neither a dry run nor protect status writes.
 //  10. While an instance is active, a protected group loses no record without a page before it. Its protection ends
-//     only by the operator or with a page.
+//     only by the operator or with a page. A stopped group whose offsets were saved gets a raise, even by a pattern.
 //
 // Kafka cannot make a config change conditional, which leaves two exceptions. They are counted: a write replaces a
 // change made since the last read, and a delayed write sets an old value.

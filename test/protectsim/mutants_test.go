@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"kafka-retention-exporter/test/internal/mutant"
@@ -58,7 +59,10 @@ var mutants = []missingCheck{
 	{10, "a skip counts as a recovery", []edit{replace("groups.go", "case len(g.SkippedTo) > 0:", "case false:")}},
 }
 
-const pairState = "../../../predictor/internal/pairstate/"
+const (
+	predictorDir = "../../../predictor/"
+	pairState    = predictorDir + "internal/pairstate/"
+)
 
 // readerMutants are for TestRandomReaders.
 var readerMutants = []missingCheck{
@@ -68,11 +72,22 @@ var readerMutants = []missingCheck{
 		replace("groups.go", "memory.hadOffsets = map[string]bool{}", "memory.hadOffsets = map[string]bool{}\nif len(record.Groups) > 0 {\nrecord.End = record.Start + 1\n}"),
 	}},
 	{5, "an expiry between two polls is no doubt", []edit{replace(pairState+"expired.go", "return wasDue || ", "return wasDue && false || ")}},
+	{10, "saved offsets do not show that a group reads", []edit{replace(predictorDir+"recall.go", "pair.Consumer().MarkReading()", "")}},
+	{1, "a deletion counts only for its own topic", []edit{replace(predictorDir+"vanished.go", "deletedGroups[key.Group] = true", "")}},
+	{4, "any earlier value is a late write", []edit{
+		replace("config.go", "if late := slices.Index(limit.InFlight, config.Value)", "limit.InFlight = limit.Written\nif late := slices.Index(limit.InFlight, config.Value)"),
+	}},
 	{1, "the first saved offset stays", []edit{
 		replace("offsets.go", "wasSaved && p.isAt(saved.Offset)", "wasSaved"),
 		replace("offsets.go", "unchanged && !r.subscribed", "unchanged"),
 	}},
 	{10, "only the first partition is restored", []edit{replace("recommit.go", "return p.source == expired && ", "return p.partition == 0 && p.source == expired && ")}},
+}
+
+// incidentMutants are for the tests of single incidents. Each is named after the test that must fail.
+var incidentMutants = []missingCheck{
+	{name: "TestAReplacedInstanceCommitsNothing", edits: []edit{replace("recommit.go", "if !s.commit(ctx, withoutIntents) {", "if false {")}},
+	{name: "TestNothingIsCommittedOnANewTopic", edits: []edit{replace("recommit.go", " && description.ID == s.in.saved[r.topic].TopicID", "")}},
 }
 
 // sources returns the changed files by absolute path.
@@ -82,7 +97,7 @@ func (m missingCheck) sources(t *testing.T) map[string]string {
 
 func TestEveryInvariantHasAMutantThatApplies(t *testing.T) {
 	covered := map[int]bool{}
-	for _, m := range slices.Concat(mutants, readerMutants) {
+	for _, m := range slices.Concat(mutants, readerMutants, incidentMutants) {
 		m.sources(t)
 		covered[m.invariant] = true
 	}
@@ -101,6 +116,11 @@ func TestMutantsAreCaught(t *testing.T) {
 	}
 	for _, m := range readerMutants {
 		m.expectCaught(t, "TestRandomReaders")
+	}
+	for _, m := range incidentMutants {
+		if out := mutant.Test(t, m.sources(t), "^"+m.name+"$"); !strings.Contains(out, "--- FAIL: "+m.name) {
+			t.Errorf("%s does not fail:\n%s", m.name, out)
+		}
 	}
 }
 

@@ -19,6 +19,7 @@ type process struct {
 	w          *world
 	name       string
 	policy     *policy.Policy
+	started    model.Instant
 	skew       model.Millis // its clock less the brokers'
 	controller *protect.Controller
 	// readOnly is set for a dry run and protect status, and release and force for protect release.
@@ -57,7 +58,7 @@ type step struct {
 type killed struct{}
 
 func (w *world) spawn(run func(*process)) *process {
-	p := &process{w: w, name: fmt.Sprint("p", len(w.processes)), policy: w.policy, readOnly: w.policy.DryRun}
+	p := &process{w: w, name: fmt.Sprint("p", len(w.processes)), started: w.Now, policy: w.policy, readOnly: w.policy.DryRun}
 	p.exporter, p.plain = newExporter(p, false), newExporter(p, true)
 	p.controller = &protect.Controller{
 		Policy: p.policy, Cluster: p, Store: p, Instance: p.name, Logger: slog.New(slog.DiscardHandler),

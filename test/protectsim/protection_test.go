@@ -1,6 +1,8 @@
 package protectsim
 
 import (
+	"encoding/json"
+	"maps"
 	"slices"
 
 	"kafka-retention-exporter/internal/engine/protect"
@@ -17,6 +19,13 @@ type watch struct {
 	recorded, skipped bool
 	// named is set once an instance whose policy names it has seen its offsets. Expired ones leave no trace in Kafka.
 	named bool
+	// saved is set once the state topic has had its offsets.
+	saved bool
+	// existed is set if it had committed anywhere by the last step. Before that, nobody can see what it skips.
+	existed bool
+	// skipIsUncommitted is set while it has skipped on a partition where it has yet to commit. A later instance that finds
+	// a commit there cannot know of that skip.
+	skipIsUncommitted bool
 	// by is the process whose steps have been active and undisturbed from since on.
 	by    *process
 	since model.Instant
@@ -58,7 +67,11 @@ func (c *checker) isProtected(g *sim.Consumer, p *policy.Policy, r record) bool 
 // may take it for one that was abandoned or has left a topic.
 func (c *checker) mayLookRetired(g *sim.Consumer) bool {
 	_, deleted := g.Unread()
-	return deleted > 0 || slices.ContainsFunc(c.w.Consumers, func(other *sim.Consumer) bool { return other != g && other.Group == g.Group })
+	return deleted > 0 || c.readsOtherTopics(g)
+}
+
+func (c *checker) readsOtherTopics(g *sim.Consumer) bool {
+	return slices.ContainsFunc(c.w.Consumers, func(other *sim.Consumer) bool { return other != g && other.Group == g.Group })
 }
 
 // checkProtection runs after each step of an instance.
@@ -79,7 +92,8 @@ func (c *checker) checkProtection(p *process, g *sim.Consumer, active bool) {
 	w.named = isNamed(g, p.policy) && (w.named || p.step.groups[g] && !g.Running)
 	if w.by != p {
 		w.by, w.since, w.skippedAt = p, c.w.Now, 0
-	} else if skips := truth.missed - w.missed; truth.skipped && skips > w.deleted && c.w.Now.Sub(w.since) > 3*c.w.Poll {
+		w.skipped = w.skipped && !w.skipIsUncommitted
+	} else if skips := truth.missed - w.missed; w.existed && truth.skipped && skips > w.deleted && c.w.Now.Sub(w.since) > 3*c.w.Poll {
 		w.skippedAt = c.w.Now
 		w.skipped = w.skipped || extended && w.recorded
 		c.counts[seenSkips]++
@@ -90,6 +104,12 @@ func (c *checker) checkProtection(p *process, g *sim.Consumer, active bool) {
 			c.fail(10, "%s loses records of %s without a page before", g.Group, g.Topic.Name)
 		}
 	}
+	if firstLoss := w.deleted == 0 && truth.deleted > 0; firstLoss && c.w.Now.Sub(max(w.since, h.surprisedAt)) > warmUp {
+		c.checkRaisedFor(p, g, w)
+	}
+	w.saved = w.saved || hasSavedOffsets(c.w.store.asOf(c.w.Now).values, g)
+	w.skipIsUncommitted = slices.ContainsFunc(slices.Collect(maps.Keys(g.Skipped)), func(i int) bool { return !hasPosition(g, i) })
+	_, w.existed = p.step.groups[g]
 	w.missed, w.deleted = truth.missed, truth.deleted
 	c.checkRestored(p, g, truth)
 	critical := func(q protect.Problem) bool { return q.Critical && (q.Topic == "" || q.Topic == g.Topic.Name) }
@@ -97,6 +117,30 @@ func (c *checker) checkProtection(p *process, g *sim.Consumer, active bool) {
 		w.pagedAt = c.w.Now
 	}
 	c.checkSkipPaged(g)
+}
+
+// hasPosition reports whether a consumer has or had an offset on a partition. Only a protected group is followed elsewhere.
+func hasPosition(g *sim.Consumer, partition int) bool {
+	return g.Offsets != nil && (g.HasOffset(partition) || g.HasExpired(partition))
+}
+
+func hasSavedOffsets(values map[string][]byte, g *sim.Consumer) bool {
+	var saved struct{ Groups map[string]json.RawMessage }
+	return json.Unmarshal(values["offsets/"+g.Topic.Name], &saved) == nil && saved.Groups[g.Group] != nil
+}
+
+// checkRaisedFor runs when a group begins to lose records. If it has stopped and its offsets were saved, protect must
+// have raised the retention or say why not, whether a rule names the group or only matches it.
+func (c *checker) checkRaisedFor(p *process, g *sim.Consumer, w *watch) {
+	_, wasRaised := recordOf(c.w.store.asOf(c.w.Now).values, g.Topic)
+	lostAtOffset := slices.ContainsFunc(g.Topic.Partitions, func(part *sim.Partition) bool {
+		i := int(part.Key.Partition)
+		return hasPosition(g, i) && g.Offsets[i] < part.Log.Start()
+	})
+	isOwedARaise := w.saved && lostAtOffset && !g.Running && ruleOf(p.policy, g) != nil && !c.readsOtherTopics(g)
+	if isOwedARaise && !wasRaised && len(p.status.Problems) == 0 {
+		c.fail(10, "%s loses records of %s, which was never raised although its offsets were saved", g.Group, g.Topic.Name)
+	}
 }
 
 // checkSkipPaged expects a page between a named group's skip and the deletion of the last of those records.

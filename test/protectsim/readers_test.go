@@ -2,6 +2,7 @@ package protectsim
 
 import (
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"kafka-retention-exporter/internal/engine/protect"
@@ -10,10 +11,11 @@ import (
 	"kafka-retention-exporter/test/internal/sim"
 )
 
-// TestRandomReaders varies the consumers of one topic, where TestRandomRuns varies the faults.
+// TestRandomReaders varies the consumers and what operators do to them, where TestRandomRuns varies the faults.
 func TestRandomReaders(t *testing.T) {
 	playSeeds(t, playReaders, []string{
 		string(protect.AtRisk), string(protect.Recovered), string(protect.MaxDuration), recommits, partialRecommits, seenSkips, pagedLosses,
+		earlierValues,
 	})
 }
 
@@ -26,10 +28,14 @@ func playReaders(t *testing.T, seed uint64) *world {
 	orders := c.AddTopic("orders", pick(c, 2, 3), byTime)
 	c.setRules(c.addReader("billing", orders), c.addReader("reports", orders))
 	c.drawTraffic(orders)
-	c.Until(0)
 	for _, g := range c.Consumers {
-		c.After(c.between(10*second, minute), func() { c.outage(g) })
+		c.After(c.between(10*second, minute)-c.Elapsed(), func() { c.outage(g) })
 	}
+	if c.happens(0.5) {
+		c.addRebuiltService()
+	}
+	c.Until(0)
+	c.maybeOften(minute, func() { c.setEarlierValue(orders) })
 	c.restartOften()
 	c.Until(troubled)
 	c.settle()
@@ -43,9 +49,60 @@ func (c *chance) addReader(group string, t *sim.Topic) policy.Rule {
 	g.ByCommit = c.happens(0.4)
 	g.Assigns = !g.ByCommit && c.happens(0.25)
 	c.Logf("%s is lazy: %t, latest: %t, KIP-848: %t, assigns: %t", group, g.Lazy, g.Latest, g.ByCommit, g.Assigns)
-	rule := c.rule(t.Name, group)
+	rule := c.rule(t.Name, pick(c, group, group, group+".*"))
 	rule.MaxDuration, rule.Page, rule.RestoreOffsets = pick(c, minute, 3*minute, 8*minute), c.happens(0.5), c.happens(0.6)
 	return rule
+}
+
+// addRebuiltService adds a group of a random kind that reads a busy topic and a quiet one. Now and then its operator
+// deletes it, so that it reads everything again.
+func (c *chance) addRebuiltService() {
+	busy, quiet := c.AddTopic("events", 1, byTime), c.AddTopic("rates", 1, sim.Overrides{ms: int64(day)})
+	quiet.Partitions[0].Quiet = true
+	c.Produce(quiet.Partitions[0], 10)
+	consumers := []*sim.Consumer{c.AddConsumer("rebuilt", busy), c.AddConsumer("rebuilt", quiet)}
+	byCommit, assigns, noEpoch := c.happens(0.5), c.happens(0.5), c.happens(0.3)
+	for _, g := range consumers {
+		g.ByCommit, g.Assigns, g.NoEpoch = byCommit, assigns && !byCommit, noEpoch
+	}
+	rule := c.rule("events|rates", pick(c, "rebuilt", "rebuilt.*"))
+	rule.RestoreOffsets, rule.Caps.Age = true, 2*day
+	c.setRules(append(c.policy.Rules, rule)...)
+	c.After(10*second-c.Elapsed(), func() { c.rebuild(consumers) })
+}
+
+// rebuild stops a group's consumers, deletes the group long before its offsets are due, and starts it again. It repeats.
+func (c *chance) rebuild(consumers []*sim.Consumer) {
+	each := func(do func(*sim.Consumer)) {
+		for _, g := range consumers {
+			do(g)
+		}
+	}
+	c.unlessCalm(c.between(30*second, 2*minute), func() {
+		each(c.Stop)
+		stoppedAt := c.Now
+		c.After(c.between(second, 30*second), func() {
+			each(c.Delete)
+			c.checker.deletedInUse[consumers[0].Group] = stoppedAt
+			c.After(20*second, func() {
+				delete(c.checker.deletedInUse, consumers[0].Group)
+				each(func(g *sim.Consumer) { c.Read(g, 1000) })
+				c.rebuild(consumers)
+			})
+		})
+	})
+}
+
+// setEarlierValue sets a value that protect has written before, as a person does who takes it from the log. The
+// original comes back a little later.
+func (c *chance) setEarlierValue(t *sim.Topic) {
+	written := slices.DeleteFunc(slices.Clone(t.Versions), func(v *sim.Version) bool { return !v.Ours(ms) })
+	if len(written) == 0 || t.Config().Extended() || t.Config().Foreign {
+		return
+	}
+	c.Set(t, ms, sim.Override(pick(c, written...).Overrides[ms]))
+	c.checker.counts[earlierValues]++
+	c.After(c.between(10*second, 30*second), func() { c.Set(t, ms, sim.Override(byTime[ms])) })
 }
 
 // drawTraffic makes the partitions busy or quiet. A quiet one gets a few records now and then, but none before time 0.
@@ -108,6 +165,7 @@ func (c *chance) shift(g *sim.Consumer) {
 	for i, offset := range g.Offsets {
 		if to := offset - 3; g.HasOffset(i) && !g.Running && to >= g.Topic.Partitions[i].Log.Start() && len(g.Skipped) == 0 {
 			c.Reset(g, i, to)
+			c.checker.topics[g.Topic].surprisedAt = c.Now // The next retention check may delete those records.
 		}
 	}
 }
