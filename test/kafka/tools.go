@@ -49,13 +49,14 @@ func writeTools(ctx context.Context, folder string) error {
 		return err
 	}
 	for script, main := range map[string]string{
-		"kafka-acls.sh":            "AclCommand",
-		"kafka-configs.sh":         "ConfigCommand",
-		"kafka-consumer-groups.sh": "consumer.group.ConsumerGroupCommand",
-		"kafka-delete-records.sh":  "DeleteRecordsCommand",
-		"kafka-get-offsets.sh":     "GetOffsetShell",
-		"kafka-log-dirs.sh":        "LogDirsCommand",
-		"kafka-topics.sh":          "TopicCommand",
+		"kafka-acls.sh":             "AclCommand",
+		"kafka-configs.sh":          "ConfigCommand",
+		"kafka-console-consumer.sh": "consumer.ConsoleConsumer",
+		"kafka-consumer-groups.sh":  "consumer.group.ConsumerGroupCommand",
+		"kafka-delete-records.sh":   "DeleteRecordsCommand",
+		"kafka-get-offsets.sh":      "GetOffsetShell",
+		"kafka-log-dirs.sh":         "LogDirsCommand",
+		"kafka-topics.sh":           "TopicCommand",
 	} {
 		quoted := fmt.Sprintf("%q", append(classArchiveFlags(classPath), log.flag+logFile, "-cp", classPath))
 		text := fmt.Sprintf("#!/bin/sh\nexec java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xlog:disable -Xlog:all=warning:stderr %s org.apache.kafka.tools.%s \"$@\"\n",

@@ -86,6 +86,8 @@ var shortReaderScenarios = []scenario{
 	{"39 group is reset before the controller starts", shortOffsets, resetGroupExpires(true)},
 	{"39 group is reset after the controller starts", shortOffsets, resetGroupExpires(false)},
 	{"47 only segment stays open", shared, segmentStaysOpen},
+	{"48 pattern outlasts a new controller", shortOffsets, patternOutlastsAMove},
+	{"49 deleted KIP-848 group stays away", shared, deletedGroupStaysAway},
 }
 
 func TestMain(m *testing.M) {
