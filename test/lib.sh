@@ -143,9 +143,9 @@ with_kubernetes() {
 		echo "${pins[*]}" >"$prefix/stamp"
 	fi
 	local PATH=$prefix/bin:$PATH
-	for program in etcd kube-apiserver kubectl helm; do
+	for program in etcd kube-apiserver kube-controller-manager kubectl helm; do
 		command -v "$program" >/dev/null && continue
-		echo "missing $program. Put etcd, kube-apiserver, kubectl and helm on PATH, or micromamba, which installs: ${pins[*]}" >&2
+		echo "missing $program. Put etcd, kube-apiserver, kube-controller-manager, kubectl and helm on PATH, or micromamba, which installs: ${pins[*]}" >&2
 		return 1
 	done
 	"$@"
