@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/internal/verdictwords"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -16,6 +18,7 @@ import (
 type entry struct {
 	names
 	severity, timeLeft string
+	loss               verdictwords.Loss
 	partitions         int
 	unread             total
 	cause, risk        string
@@ -51,11 +54,13 @@ func (c Check) entries(now model.Instant) (out []entry) {
 
 // entryOfVerdict takes the verdict's partitions that retention puts at risk, soonest first.
 func entryOfVerdict(v Verdict, risks []Risk, now model.Instant) entry {
+	judged := verdict.Verdict{Severity: verdict.Severity(orEmpty(v.Severity)), Risk: verdict.Risk(orEmpty(v.Risk)), Deadline: v.Deadline.Maybe}
+	loss := verdictwords.Loss(v.RecordsLost)
 	e := entry{
-		names: names{v.Group, v.Topic}, severity: verdict.SeverityWords(verdict.Severity(orEmpty(v.Severity))),
-		timeLeft:   verdict.TimeLeftWords(verdict.Risk(orEmpty(v.Risk)), v.Deadline.Maybe, now),
+		names: names{v.Group, v.Topic}, severity: verdict.SeverityWords(judged.Severity),
+		loss: loss, timeLeft: verdictwords.TimeLeft(&judged, loss, now),
 		partitions: v.Partitions, unread: total{v.Unread.Or(0), !v.Unread.IsKnown()},
-		cause: verdict.Cause(orEmpty(v.Cause)).Words(), risk: verdict.Risk(orEmpty(v.Risk)).Words(),
+		cause: verdictwords.Cause(verdict.Cause(orEmpty(v.Cause))), risk: verdictwords.Risk(judged.Risk),
 		owner: v.Owner, explanation: explanation{Explanation: v.Explanation}, inHorizon: len(risks) > 0,
 	}
 	if len(risks) == 0 {
@@ -72,6 +77,11 @@ func entryOfVerdict(v Verdict, risks []Risk, now model.Instant) entry {
 		e.risk += " (nominal)"
 	}
 	return e
+}
+
+// lossAndTimeLeft returns the cell of the column TIME LEFT, which names a loss first.
+func (e entry) lossAndTimeLeft() string {
+	return strings.Trim(e.loss.Words()+", "+e.timeLeft, ", ")
 }
 
 func orEmpty(value string) string {
@@ -122,6 +132,19 @@ func (r Risk) rule() string {
 	return cmp.Or(rule, "-")
 }
 
+// writeLosses names the groups that have lost records, or may have.
+func writeLosses(p *printer, entries []entry) {
+	write := func(label string, loss verdictwords.Loss) {
+		lost := slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return e.loss != loss })
+		if len(lost) > 0 {
+			p.linef("%s: %s.", label, human.List(distinct(lost, func(e entry) string { return e.names.String() }), maxNames))
+		}
+	}
+	write("Records lost", verdictwords.CertainLoss)
+	write("Records may be lost", verdictwords.PossibleLoss)
+	p.section()
+}
+
 func writeEntries(p *printer, entries []entry) {
 	head := []string{"SEVERITY", "TIME LEFT", "GROUP", "TOPIC", "PARTITIONS", "UNREAD", "CAUSE", "RISK"}
 	owned := slices.ContainsFunc(entries, func(e entry) bool { return e.owner != "" })
@@ -130,7 +153,7 @@ func writeEntries(p *printer, entries []entry) {
 	}
 	var rows [][]string
 	for _, e := range entries {
-		row := []string{e.severity, e.timeLeft, e.group, e.topic, human.Int(e.partitions), e.unread.format(human.Int), e.cause, e.risk, e.owner}
+		row := []string{e.severity, e.lossAndTimeLeft(), e.group, e.topic, human.Int(e.partitions), e.unread.format(human.Int), e.cause, e.risk, e.owner}
 		rows = append(rows, cells(head, row...))
 	}
 	p.table(head, rows)
@@ -142,11 +165,11 @@ func writePartitions(p *printer, entries []entry, risks map[names][]Risk) {
 	var rows [][]string
 	for _, e := range entries {
 		if len(risks[e.names]) == 0 {
-			rows = append(rows, cells(head, e.severity, e.timeLeft, e.group, e.topic, e.cause, e.risk, "", "", e.unread.exact()))
+			rows = append(rows, cells(head, e.severity, e.lossAndTimeLeft(), e.group, e.topic, e.cause, e.risk, "", "", e.unread.exact()))
 		}
 		for _, r := range risks[e.names] {
 			rows = append(rows, cells(
-				head, e.severity, e.timeLeft, e.group, fmt.Sprintf("%s/%d", r.Topic, r.Partition), e.cause, e.risk,
+				head, e.severity, e.lossAndTimeLeft(), e.group, fmt.Sprintf("%s/%d", r.Topic, r.Partition), e.cause, e.risk,
 				spaced(r.State), r.rule(), r.Records.String(), r.Bytes.String(), r.Deadline.String(), r.Floor.String(),
 			))
 		}

@@ -16,11 +16,12 @@ import (
 // maxExplanations is how many verdicts a summary explains.
 const maxExplanations = 10
 
-// Summary writes one row per group and topic, most urgent first, explains the first, and folds the findings that
-// concern them by kind. The time left counts from c.At, or from now if that is unknown.
+// Summary names the losses, writes one row per group and topic, most urgent first, explains the first, and folds the
+// findings that concern them by kind. The time left counts from c.At, or from now if that is unknown.
 func (c Check) Summary(w io.Writer, now model.Instant) error {
 	p, entries := newPrinter(w), c.entries(c.At.Or(now))
 	p.brief = true
+	writeLosses(p, entries)
 	writeEntries(p, entries)
 	omitted := writeExplanations(p, entries, maxExplanations)
 	if c.Verdicts == nil {
@@ -64,6 +65,7 @@ func findingsThatConcern(entries []entry, all []Finding) []Finding {
 // Table writes a row for each partition at risk, with exact times and sizes, and every explanation and finding.
 func (c Check) Table(w io.Writer) error {
 	p, entries := newPrinter(w), c.entries(c.At.Or(model.InstantOf(time.Now())))
+	writeLosses(p, entries)
 	writePartitions(p, entries, c.risksByName())
 	writeExplanations(p, entries, len(entries))
 	explained := map[string]bool{}

@@ -9,6 +9,7 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/verdictwords"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -24,6 +25,9 @@ type Verdict struct {
 	Risk     string `json:"risk"`     // what will happen, or none
 	Cause    string `json:"cause"`    // why, or none
 	Deadline When   `json:"deadline"` // when the group next loses records
+	// RecordsLost is "yes" if the verdict reports records that are already lost, and "possibly" if the group has only
+	// jumped over some. It is empty otherwise, and in the answer of an older exporter.
+	RecordsLost string `json:"records_lost,omitempty"`
 	// TimeLeft is from the poll to Deadline, and never negative.
 	TimeLeft Seconds `json:"time_left_seconds"`
 	// Expiry is when the offsets of a stopped group that was seen reading expire, or expired, with records unread.
@@ -75,6 +79,7 @@ func NewVerdict(v *verdict.Verdict, pair func(int) predictor.Forecast, now model
 		Severity: cmp.Or(string(v.Severity), none), Risk: cmp.Or(string(v.Risk), none), Cause: cmp.Or(string(v.Cause), none),
 		Deadline: When{v.Deadline}, TimeLeft: secondsUntil(v.Deadline, now), Expiry: When{v.Expiry},
 		Partitions: v.To - v.From, Explanation: explanationOf(v.Text), Alerts: []Alert{},
+		RecordsLost: string(verdictwords.LossOf(v, pair)),
 	}
 	if v.Risk != verdict.NoRisk && out.Partitions > 0 {
 		out.Partition = Number{model.Known(int64(v.Partition))}

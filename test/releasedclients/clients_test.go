@@ -60,6 +60,18 @@ type result struct {
 // shell comment.
 var layout = regexp.MustCompile(`\n *(\d\. )?| # `)
 
+// lossSummary matches the words with which only the present client puts a loss first. The messages report it in all.
+var lossSummary = regexp.MustCompile(`(?m)^Records (may be )?lost: .*\n|records (may be )?lost, next loss in `)
+
+// padding matches the space between the columns of a table, which depends on the widest cell.
+var padding = regexp.MustCompile(`(\S) {2,}`)
+
+// inReleasedWords returns the text of the present client as the released ones word it.
+func inReleasedWords(text string) string {
+	causes := strings.NewReplacer("offset reset  ", "reset  ", "lagging at an unknown rate  ", "behind  ", "lagging  ", "slow  ")
+	return causes.Replace(lossSummary.ReplaceAllString(text, ""))
+}
+
 // compare requires that a released client exits as the present one does, and prints all that it prints.
 func compare(t *testing.T, got, want result) {
 	t.Helper()
@@ -67,8 +79,9 @@ func compare(t *testing.T, got, want result) {
 	if got.exit != want.exit {
 		t.Errorf("the exit code is %d, want %d", got.exit, want.exit)
 	}
-	for _, part := range layout.Split(want.text, -1) {
-		if !strings.Contains(got.text, part) {
+	printed := padding.ReplaceAllString(got.text, "$1 ")
+	for _, part := range layout.Split(padding.ReplaceAllString(inReleasedWords(want.text), "$1 "), -1) {
+		if !strings.Contains(printed, part) {
 			t.Errorf("missing: %s", part)
 		}
 	}
