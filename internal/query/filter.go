@@ -10,6 +10,7 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/internal/engine/rollback"
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -20,6 +21,27 @@ type Filter struct {
 	Topics, Groups Patterns
 	// GroupNames are selected whatever Groups says.
 	GroupNames []string
+
+	// owned limits the selection to these groups and topics, unless it is nil. It also has each group with the topic "".
+	owned map[groupTopic]bool
+}
+
+type groupTopic struct{ group, topic string }
+
+// OwnedBy limits a filter to the groups and topics of the verdicts that have one of the owners. Without owners, it
+// returns f. ownerOf returns the owner of a group on a topic.
+func OwnedBy(f Filter, owners []string, verdicts []verdict.Verdict, ownerOf func(group, topic string) string) Filter {
+	if len(owners) == 0 {
+		return f
+	}
+	f.owned = map[groupTopic]bool{}
+	for i := range verdicts {
+		if v := &verdicts[i]; slices.Contains(owners, ownerOf(v.Group, v.Topic)) {
+			f.owned[groupTopic{v.Group, v.Topic}] = true
+			f.owned[groupTopic{v.Group, ""}] = true
+		}
+	}
+	return f
 }
 
 // Patterns selects the names that match Include and not Exclude. A nil pattern has no effect.
@@ -31,11 +53,14 @@ func (p Patterns) selects(name string) bool {
 
 // IsZero reports whether nothing is set.
 func (f Filter) IsZero() bool {
-	return f.Topics == Patterns{} && f.Groups == Patterns{} && len(f.GroupNames) == 0
+	return f.Topics == Patterns{} && f.Groups == Patterns{} && len(f.GroupNames) == 0 && f.owned == nil
 }
 
 // Selects reports whether f selects a group and a topic. An empty name is unknown, and may be any.
 func (f Filter) Selects(group, topic string) bool {
+	if f.owned != nil && group != "" && !f.owned[groupTopic{group, topic}] {
+		return false
+	}
 	return (group == "" || f.SelectsGroup(group)) && (topic == "" || f.Topics.selects(topic))
 }
 

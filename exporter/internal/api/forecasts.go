@@ -153,6 +153,7 @@ func verdictsJSON(v *view.View, only selection) iter.Seq[answers.Verdict] {
 				continue
 			}
 			one := answers.NewVerdict(&v.Verdicts[i], v.Pair, v.Report.At)
+			one.Owner = v.Owner(one.Group, one.Topic)
 			one.Group, one.Topic = view.LabelValue(one.Group), view.LabelValue(one.Topic)
 			if !yield(one) {
 				return

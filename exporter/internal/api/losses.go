@@ -57,16 +57,16 @@ type jsonSkipped struct {
 	Rewind        string     `json:"rewind_command,omitempty"`
 }
 
-// ServeLosses lists the loss records, optionally those of one group or topic.
+// ServeLosses lists the loss records, optionally those of one group or topic, or of some owners.
 func (s *Server) ServeLosses(w http.ResponseWriter, req *http.Request) {
-	params, err := readParams(req, []string{"group", "topic"}, nil)
+	params, err := readParams(req, []string{"group", "topic"}, []string{"owner"})
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
 	body := jsonLosses{Losses: []jsonLoss{}}
 	v, seen := s.View(), map[string]bool{}
-	for _, r := range v.Losses(params.Get("group"), params.Get("topic")) {
+	for _, r := range v.Losses(params.Get("group"), params.Get("topic"), ownersIn(params)...) {
 		body.Losses = append(body.Losses, lossJSON(r))
 		if seen[r.Group] {
 			continue

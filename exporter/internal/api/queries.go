@@ -59,7 +59,7 @@ func respond(w http.ResponseWriter, req *http.Request, body any) {
 }
 
 func (s *Server) check(req *http.Request) (none answers.CheckStream, err error) {
-	params, err := readParams(req, []string{"within"}, query.FilterParams())
+	params, err := readParams(req, []string{"within"}, append(query.FilterParams(), "owner"))
 	if err != nil {
 		return none, err
 	}
@@ -71,7 +71,9 @@ func (s *Server) check(req *http.Request) (none answers.CheckStream, err error) 
 	if err != nil {
 		return none, err
 	}
-	return query.Check(s.View().Judged(), s.Now(), within, filter), nil
+	v := s.View()
+	filter = query.OwnedBy(filter, ownersIn(params), v.LastVerdicts(), v.Owner)
+	return query.Check(v.Judged(), s.Now(), within, filter), nil
 }
 
 func (s *Server) whatIf(ctx context.Context, v *view.View, params url.Values) (any, error) {

@@ -22,11 +22,11 @@ const noSeverity = "none"
 type selection struct {
 	query.Filter
 	// An empty list selects all.
-	severities, urgencies []string
+	severities, urgencies, owners []string
 }
 
 func readSelection(req *http.Request) (s selection, err error) {
-	params, err := readParams(req, nil, append(query.FilterParams(), "severity", "urgency"))
+	params, err := readParams(req, nil, append(query.FilterParams(), "severity", "urgency", "owner"))
 	if err != nil {
 		return s, err
 	}
@@ -42,6 +42,7 @@ func readSelection(req *http.Request) (s selection, err error) {
 	if err != nil {
 		return s, err
 	}
+	s.owners = ownersIn(params)
 	s.Filter, err = query.ParseFilter(params)
 	return s, err
 }
@@ -60,14 +61,22 @@ func choices(params url.Values, name string, options ...string) (chosen []string
 	return chosen, nil
 }
 
+// ownersIn returns the owners that the parameters name. Empty values are ignored.
+func ownersIn(params url.Values) []string {
+	return slices.DeleteFunc(slices.Clone(params["owner"]), func(owner string) bool { return owner == "" })
+}
+
 func among(selected []string, value string) bool {
 	return len(selected) == 0 || slices.Contains(selected, value)
 }
 
-// subject reports whether a group and topic are selected by their names and by the severity of their verdict. Names
-// are matched as the response has them. An empty topic is unknown, and may be any.
+// subject reports whether a group and topic are selected by their names, their owner and the severity of their verdict.
+// Names are matched as the response has them. An empty topic is unknown, and may be any.
 func (s selection) subject(v *view.View, group, topic string) bool {
 	if !s.SelectsGroup(view.LabelValue(group)) || !s.Selects("", view.LabelValue(topic)) {
+		return false
+	}
+	if !v.IsOwnedBy(s.owners, group, topic) {
 		return false
 	}
 	return len(s.severities) == 0 || slices.Contains(s.severities, cmp.Or(string(verdict.SeverityOf(v.Verdicts, group, topic)), noSeverity))

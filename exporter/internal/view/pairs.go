@@ -62,13 +62,15 @@ func (v *View) judgedReport() *predictor.Report {
 	})
 }
 
-// Losses returns the loss records of a group on a topic, newest first. An empty name matches all.
-func (v *View) Losses(group, topic string) (out []predictor.LossRecord) {
+// Losses returns the loss records of a group on a topic, newest first. An empty name matches all, and so does an
+// empty list of owners.
+func (v *View) Losses(group, topic string, owners ...string) (out []predictor.LossRecord) {
 	if v.Report == nil {
 		return nil
 	}
 	for _, r := range v.Report.Losses {
-		if (group == "" || r.Group == group || LabelValue(r.Group) == group) && (topic == "" || r.Topic == topic) && len(out) < predictor.MaxLossRecords {
+		named := (group == "" || r.Group == group || LabelValue(r.Group) == group) && (topic == "" || r.Topic == topic)
+		if named && len(out) < predictor.MaxLossRecords && v.IsOwnedBy(owners, r.Group, r.Topic) {
 			out = append(out, r)
 		}
 	}
