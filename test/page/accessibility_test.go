@@ -182,7 +182,7 @@ func checkKeyboard(t *testing.T, s *testServer) {
 	if first := eval[stop](b, focused); first.Href != "#content" || !first.Shown {
 		t.Errorf("the first stop is %+v, want the skip link", first)
 	}
-	wanted := map[string]bool{"q": true, "cause": true, "copy": true, "list-by-unread": true, "metrics": true, "./?severity=critical": true, "./group?name=billing": true}
+	wanted := map[string]bool{"q": true, "owner": true, "cause": true, "copy": true, "list-by-unread": true, "metrics": true, "./?severity=critical": true, "./group?name=billing": true}
 	for range 60 {
 		b.do(chromedp.KeyEvent(kb.Tab))
 		at := eval[stop](b, focused)

@@ -8,6 +8,8 @@ import (
 	"math"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"sync"
 	"testing"
 	"time"
@@ -58,6 +60,7 @@ type cluster struct {
 	groups           map[string][]consumer
 	offsetsRetention model.Millis // 0 is Kafka's default
 	policy           string       // of protect; empty for the plain exporter
+	overrides        string       // the text of the overrides file, if any
 
 	mu        sync.Mutex
 	now       model.Instant
@@ -209,6 +212,12 @@ func serve(t *testing.T, c *cluster, polls int) *testServer {
 	c.now = begin
 	forecasts := predictor.New(predictor.Config{Poll: pollEvery, ClockTolerance: 1000})
 	cfg := exporter.Config{PollInterval: 100 * time.Millisecond, SizesEvery: time.Minute}
+	if c.overrides != "" {
+		cfg.Alerts.OverridesFile = filepath.Join(t.TempDir(), "overrides.yml")
+		if err := os.WriteFile(cfg.Alerts.OverridesFile, []byte(c.overrides), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
 	r, err := exporter.New(cfg, c, forecasts, c.clock, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)

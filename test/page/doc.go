@@ -5,6 +5,10 @@
 //	cd test/page && go test ./... -update  # also writes the screenshots of the docs to exporter/pictures
 //	cd test/page && go test . -shots=DIR   # also writes every screenshot to DIR
 //
+// This writes only the two pictures of the status page:
+//
+//	go test -C test/page . -run 'TestThreePairs/pictures|TestOpenAndSortRows' -update
+//
 // The tests use the real exporter and predictor on a simulated cluster in virtual time, so every
 // run renders the same pages.
 package page

@@ -25,6 +25,7 @@ func threePairs() *cluster {
 			"fraud-report": {{topic: "payments", behind: 31 * hour, state: "Stable"}},
 			"billing":      {{topic: "payments", behind: 2000, speed: 1, state: "Stable"}},
 		},
+		overrides: "overrides: [{group: 'billing|fraud-.*', owner: payments}, {group: 'search-.*', owner: search}]",
 	}
 }
 
@@ -107,5 +108,26 @@ func shopWith(billing consumer, topics ...string) *cluster {
 		billing.topic = name
 		c.groups["billing"] = append(c.groups["billing"], billing)
 	}
+	return c
+}
+
+const connector = "connect-s3-sink-datalake-raw-clickstream-production"
+
+// teams has a loss, a page, warnings and healthy groups, with three owners. The group archive has two, and adhoc-export none.
+func teams() *cluster {
+	const clicks = "prod.eu-west-1.storefront.clickstream.enriched.v2"
+	c := shopWith(consumer{behind: 24*hour + 30*minute, speed: 0.1, state: "Stable", stopsAfter: minute, stoppedState: "Empty"}, "orders")
+	c.topics[clicks] = topic{partitions: 12, perSecond: 200, recordSize: 500, settings: settings(day, -1, hour)}
+	c.topics["audit-log"] = topic{partitions: 1, perSecond: 3, recordSize: 500, settings: settings(day, -1, 4*day)}
+	c.groups["search-index"] = []consumer{{topic: "orders", behind: 22*hour + 20*minute, speed: 0.45, state: "Stable"}}
+	c.groups[connector] = []consumer{{topic: clicks, behind: 15 * hour, speed: 1.2, state: "Stable"}}
+	c.groups["compliance"] = []consumer{{topic: "audit-log", behind: 27 * hour, speed: 0.5, state: "Stable"}}
+	c.groups["adhoc-export"] = []consumer{{topic: "shipments", behind: 2000, speed: 1, state: "Stable"}}
+	c.overrides = `overrides:
+- {group: 'billing|fraud-.*', owner: payments}
+- {group: archive, topic: 'payments|refunds', owner: payments}
+- {group: 'archive|connect-.*|compliance', owner: data-platform}
+- {group: 'search-.*', owner: search}
+`
 	return c
 }

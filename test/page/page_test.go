@@ -59,7 +59,7 @@ const visibleTextJS = `(() => {
 		if (box.width > 1 && box.height > 1 && box.top >= 0 && box.left >= 0 && box.bottom <= innerHeight && box.right <= innerWidth)
 			out.push(walk.currentNode.data.trim());
 	}
-	return out.filter(Boolean).join("\n");
+	return out.filter(Boolean).join(" ");
 })()`
 
 // The subtests share one exporter and do not change it.

@@ -33,11 +33,16 @@ func TestOpenAndSortRows(t *testing.T) {
 	}
 
 	const overflowing = `[...document.querySelectorAll("html, #rows .wide, .pairs td, .pairs th")].filter((e) => e.scrollWidth > e.clientWidth).map((e) => e.className)`
-	for _, width := range []int64{360, 800, 1160, 1920} {
+	for _, width := range []int64{360, 800, 1160, 1220, 1920} {
 		b.size(width, 800)
 		if got := eval[[]string](b, overflowing); len(got) > 0 {
 			t.Errorf("too wide at %d: %q", width, got)
 		}
+	}
+
+	b.size(1280, 800)
+	if n := eval[int](b, linesJS+`(document.querySelector("#rows td.c-unread"))`); n != 1 {
+		t.Errorf("a number above a billion takes %d lines", n)
 	}
 
 	b.follow(".more a")

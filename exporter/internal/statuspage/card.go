@@ -6,18 +6,18 @@ import (
 
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/internal/verdictwords"
 	"kafka-retention-exporter/model"
 )
 
 // card explains the verdicts of one group that differ only in topic, deadline, command and the size of a raise.
 type card struct {
 	line                  // of the most urgent
-	Caption        string // continues TimeLeft
+	Left, Caption  string // the time until Deadline, and the words that continue it
 	Group, URL     string
 	Topics         []link
 	More           int // topics that are left out
 	Deadline       displayTime
-	Owner          string
 	Text           explanation // with a line of Command for each topic that needs its own
 	Alerts         []link      // to their runbooks
 	OtherSentences []string    // what the other alerts add
@@ -32,20 +32,21 @@ type card struct {
 
 type link struct{ Text, URL string }
 
-// cards returns the cards for topic rows of one group, the most urgent first. A card covers at most maxTopics.
+// cards returns the cards for topic rows of one group, in the order of lossFirst. A card covers at most maxTopics.
 func (s scene) cards(topics []*row, maxTopics int) (out []card) {
 	type likeness struct {
 		severity verdict.Severity
 		risk     verdict.Risk
+		loss     verdictwords.Loss
 		owner    string
 		text     verdict.Text
 	}
 	index := map[likeness]int{}
-	for _, r := range (ordering{column: byTime}).sorted(topics) {
+	for _, r := range slices.SortedFunc(slices.Values(topics), lossFirst) {
 		if r.Text == nil {
 			continue
 		}
-		key := likeness{r.Severity, r.Risk, r.Owner, verdict.Text{Why: r.Text.Why, What: r.Text.What, Advice: adviceWith(r.Text, "")}}
+		key := likeness{r.Severity, r.Risk, r.loss, r.Owner, verdict.Text{Why: r.Text.Why, What: r.Text.What, Advice: adviceWith(r.Text, "")}}
 		if _, seen := index[key]; !seen {
 			index[key] = len(out)
 			out = append(out, s.newCard(r))
@@ -62,9 +63,10 @@ func (s scene) cards(topics []*row, maxTopics int) (out []card) {
 
 func (s scene) newCard(r *row) card {
 	text := verdict.Text{Why: r.Text.Why, What: r.Text.What, Advice: r.Text.Advice}
-	c := card{line: s.line(r), Group: nameText(r.Group), URL: groupURL(r.Group), Owner: nameText(r.Owner), Text: explanation{Text: text}}
+	c := card{line: s.line(r), Group: nameText(r.Group), URL: groupURL(r.Group), Text: explanation{Text: text}}
 	if at := r.Deadline.Or(model.Forever); at != model.Forever {
 		c.Deadline, c.Caption = formatTime(at), r.Risk.Caption(at, s.now)
+		c.Left = verdict.TimeLeftWords(r.Risk, r.Deadline, s.now)
 	}
 	return c
 }

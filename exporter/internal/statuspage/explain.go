@@ -118,7 +118,7 @@ func usageText(f predictor.Forecast, now model.Instant) string {
 	if rule, ok := f.Rule.Get(); ok && rule == predictor.BySize {
 		unread, known := f.Inputs.BytesUnread.Get()
 		if !known {
-			return "Its backlog is growing towards the limit."
+			return "The size of its backlog is unknown."
 		}
 		return "Its backlog is " + human.Bytes(unread) + "."
 	}
@@ -126,7 +126,7 @@ func usageText(f predictor.Forecast, now model.Instant) string {
 	fault, faulty := model.TimestampFaultOf(timestamp, now)
 	switch {
 	case !known:
-		return "Its next record is approaching the limit."
+		return "The age of its next record is unknown."
 	case faulty:
 		return "The producer's timestamps are " + string(fault) + "."
 	case timestamp > now:

@@ -15,6 +15,7 @@ import (
 type filter struct {
 	Search       string // words that must each occur in the group or the topic, ignoring case
 	Group, Topic string
+	Owner        string
 	Cause        string
 	Severity     string // of the group; a result of severityName
 	// These select partitions. The page offers neither, but links and bookmarks have them.
@@ -24,6 +25,14 @@ type filter struct {
 
 // Any reports whether any condition is set.
 func (f filter) Any() bool { return f != filter{} }
+
+// owners returns the selected owner as a list, which is empty if there is none.
+func (f filter) owners() []string {
+	if f.Owner == "" {
+		return nil
+	}
+	return []string{f.Owner}
+}
 
 // groupsOf returns the groups that have a matching topic, folded from those topics. It ignores Severity.
 func (f filter) groupsOf(s scene) []*row {
@@ -37,11 +46,13 @@ func (f filter) groupsOf(s scene) []*row {
 	return groupRows(topics)
 }
 
-// topics returns the topic rows whose names and cause match.
+// topics returns the topic rows whose names, owner and cause match.
 func (f filter) topics(all []*row) (out []*row) {
 	found := f.search()
 	for _, r := range all {
-		if matches(f.Group, r.Group) && matches(f.Topic, r.Topic) && matches(f.Cause, string(r.Cause)) && found(r.searchText) {
+		named := matches(f.Group, r.Group) && matches(f.Topic, r.Topic) && found(r.searchText)
+		owned := f.Owner == "" || slices.Contains(r.owners, f.Owner)
+		if named && owned && matches(f.Cause, string(r.Cause)) {
 			out = append(out, r)
 		}
 	}

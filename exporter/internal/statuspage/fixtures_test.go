@@ -100,7 +100,7 @@ func partitionsOf(page string) []string {
 // verdictsOf returns the severity and time left of each group and topic in the tables.
 func verdictsOf(page string) (out []string) {
 	for _, cell := range captures(page, `<td class="c-time"><span class="severity">(.*?)</td>`) {
-		out = append(out, strings.Replace(cell, "</span>", "", 1))
+		out = append(out, regexp.MustCompile(`<[^>]*>`).ReplaceAllString(cell, ""))
 	}
 	return out
 }

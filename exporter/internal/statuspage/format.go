@@ -66,5 +66,14 @@ func percentText(ratio float64) string { return fmt.Sprintf("%.0f%%", ratio*100)
 // nameText returns a name as the metrics label it, with its invisible characters escaped.
 func nameText(name string) string { return human.Escape(view.LabelValue(name)) }
 
-// nameParts splits a name after its first dots, where browsers would not wrap it otherwise.
-func nameParts(name string) []string { return strings.SplitAfterN(name, ".", 10) }
+// nameParts splits a name after its first dots and underscores, where browsers would not wrap it otherwise.
+func nameParts(name string) (parts []string) {
+	for range 9 {
+		end := strings.IndexAny(name, "._") + 1
+		if end == 0 {
+			break
+		}
+		parts, name = append(parts, name[:end]), name[end:]
+	}
+	return append(parts, name)
+}

@@ -59,9 +59,10 @@ func auditText(v *view.View) string {
 	if !ok {
 		return "Forecast accuracy: not scored yet."
 	}
-	late := "was never late"
+	early := "No deletion"
 	if last.Late > 0 {
-		late = "was late " + human.Count(last.Late, "time")
+		early = human.Count(last.Late, "deletion")
 	}
-	return fmt.Sprintf("In the last %s, the floor %s; median error %s.", human.Count(last.Scored, "scored forecast"), late, human.Duration(median))
+	return fmt.Sprintf("Forecast accuracy: the median error of the last %s is %s. %s came before the earliest time that was forecast.",
+		human.Count(last.Scored, "scored forecast"), human.Duration(median), early)
 }

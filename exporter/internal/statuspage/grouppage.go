@@ -31,6 +31,7 @@ type groupPage struct {
 	MoreCards  int
 	Protection protection
 	Extended   bool // one of Topics is
+	Owned      bool // one of Topics has an owner
 	Notes      []advice.StatusNote
 	Topics     []topicText
 	Pages      pageLinks
@@ -57,13 +58,13 @@ func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
 	shown, pages := paginate(ordering{column: byTime}.sorted(topics), "topic", pageRows, number, func(n int) string {
 		return groupURL(name) + "&page=" + strconv.Itoa(n)
 	})
-	page.Pages = pages
+	page.Pages, page.Owned = pages, len(ownersOf(shown)) > 0
 	cards := s.cards(shown, pageRows)
 	page.Cards, page.MoreCards = cards[:min(len(cards), maxCards)], max(0, len(cards)-maxCards)
 	page.Protection, page.Notes = s.protectionOf(name, ""), s.deletionNotes(shown)
 	for _, topic := range shown {
 		text := s.topicText(topic)
-		text.URL, text.Required = listURL(filter{Group: name, Topic: topic.Topic}), topic.Requirement.Words(topic.anyExpected || topic.partitions == 0)
+		text.URL, text.Required = listURL(filter{Group: name, Topic: topic.Topic}), requirementText(topic)
 		page.Topics, page.Extended = append(page.Topics, text), page.Extended || text.Extended
 	}
 	groups := groupRows(topics)
@@ -83,6 +84,17 @@ func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
 		code = http.StatusNotFound
 	}
 	p.render(w, req, code, "group.html", page)
+}
+
+// requirementText says whether a group is expected to read a topic, and why.
+func requirementText(topic *row) string {
+	switch {
+	case topic.Requirement != verdict.ByEvidence:
+		return topic.Requirement.Words(false)
+	case topic.anyExpected || topic.partitions == 0:
+		return "The group seems to use this topic."
+	}
+	return "The group does not seem to use this topic."
 }
 
 // whyMissing says why the exporter does not know a group, and where to look for it.

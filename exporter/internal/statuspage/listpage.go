@@ -6,6 +6,8 @@ import (
 
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/internal/verdictwords"
 	"kafka-retention-exporter/predictor"
 )
 
@@ -13,7 +15,7 @@ import (
 type listPage struct {
 	frame
 	Query           query
-	Causes          []verdict.Cause
+	Owners, Causes  []option
 	HasGroups       bool // before filtering
 	Top             topCard
 	Losses          lossTable
@@ -36,9 +38,9 @@ func (p *Pages) ServeList(w http.ResponseWriter, req *http.Request) {
 		apart = nil
 	}
 	inUse, abandoned := splitGroups(q.groupsOf(s), apart)
-	named, _ := splitGroups(filter{Group: q.Group, Topic: q.Topic}.groupsOf(s), apart)
+	named, _ := splitGroups(filter{Group: q.Group, Topic: q.Topic, Owner: q.Owner}.groupsOf(s), apart)
 	// The losses of an abandoned group grow with every deletion, and would always be the latest.
-	losses := slices.DeleteFunc(s.Losses(q.Group, q.Topic), func(r predictor.LossRecord) bool { return apart[r.Group] })
+	losses := slices.DeleteFunc(s.Losses(q.Group, q.Topic, q.owners()...), func(r predictor.LossRecord) bool { return apart[r.Group] })
 	tiles := tilesOf(q, inUse)
 	inUse, abandoned = q.withSeverity(inUse), q.withSeverity(abandoned)
 	otherFindings := q
@@ -47,7 +49,8 @@ func (p *Pages) ServeList(w http.ResponseWriter, req *http.Request) {
 	page := listPage{
 		frame:           p.frame(s.View, "Kafka retention"),
 		Query:           q,
-		Causes:          verdict.Causes(),
+		Owners:          s.ownerOptions(q.Owner),
+		Causes:          causeOptions(q.Cause),
 		HasGroups:       len(s.topics) > 0,
 		Top:             top,
 		Losses:          s.lossTable(losses, listLosses, top.cards()),
@@ -65,6 +68,31 @@ func (p *Pages) ServeList(w http.ResponseWriter, req *http.Request) {
 	p.render(w, req, http.StatusOK, "list.html", page)
 }
 
+// option is a choice in a menu of the filter.
+type option struct {
+	Value, Label string
+	Selected     bool
+}
+
+// ownerOptions always includes the selected owner, so that the menu shows why the list is empty if it is misspelt.
+func (s scene) ownerOptions(selected string) (out []option) {
+	owners := slices.Clip(s.owners[:min(len(s.owners), menuOwners)])
+	if selected != "" {
+		owners = appendNew(owners, selected)
+	}
+	for _, owner := range owners {
+		out = append(out, option{owner, human.Escape(owner), owner == selected})
+	}
+	return out
+}
+
+func causeOptions(selected string) (out []option) {
+	for _, cause := range verdict.Causes() {
+		out = append(out, option{string(cause), verdictwords.Cause(cause), string(cause) == selected})
+	}
+	return out
+}
+
 func splitGroups(groups []*row, apart map[string]bool) (inUse, abandoned []*row) {
 	for _, g := range groups {
 		if apart[g.Group] {
@@ -76,7 +104,7 @@ func splitGroups(groups []*row, apart map[string]bool) (inUse, abandoned []*row)
 	return inUse, abandoned
 }
 
-// topCard sums up the cluster, or the group and topic that the URL names.
+// topCard sums up the cluster, or the group, topic and owner that the URL names.
 type topCard struct {
 	Card            *card // the most urgent verdict; nil if none has an alert or a deadline
 	OtherTopics     int   // of that group, with an alert that Card does not describe

@@ -15,6 +15,7 @@ type column string
 const (
 	byTime       column = "time"
 	byGroup      column = "group"
+	byOwner      column = "owner"
 	byTopic      column = "topic"
 	byPartitions column = "partitions"
 	byUnread     column = "unread"
@@ -28,6 +29,7 @@ var columns = []struct {
 }{
 	{byTime, "Severity and time left", false},
 	{byGroup, "Group", false},
+	{byOwner, "Owner", false},
 	{byTopic, "Topics", false},
 	{byPartitions, "Partitions", false},
 	{byUnread, "Unread offsets", true},
@@ -76,6 +78,8 @@ func (o ordering) compare(a, b *row) int {
 		own = o.directed(verdict.Compare(a.Verdict, b.Verdict))
 	case byGroup:
 		own = o.directed(strings.Compare(a.Group, b.Group))
+	case byOwner:
+		own = o.directed(slices.Compare(a.owners, b.owners))
 	case byTopic:
 		own = o.directed(strings.Compare(a.Topic, b.Topic))
 	case byPartitions:
@@ -119,8 +123,11 @@ type header struct {
 	Sorted     string // the value of aria-sort; empty if another column sorts
 }
 
-func headersOf(q query) (out []header) {
+func (s scene) headers(q query) (out []header) {
 	for _, c := range columns {
+		if c.name == byOwner && len(s.owners) == 0 {
+			continue
+		}
 		h, next := header{Column: c.name, Label: c.label}, ordering{c.name, c.largestFirst}
 		switch q.Sort {
 		case ordering{c.name, false}:

@@ -58,6 +58,7 @@ type Pages struct {
 type rows struct {
 	topics, groups []*row // sorted by group
 	abandoned      map[string]bool
+	owners         []string        // of all groups, sorted
 	status         *protect.Status // nil without protect, and once it is stale
 	extensions     map[string]*protect.TopicStatus
 }
@@ -93,7 +94,7 @@ func (p *Pages) rowsOf(v *view.View) rows {
 		topics := topicRows(v)
 		groups := groupRows(topics)
 		status, extensions := extensionsOf(v)
-		p.lastView, p.last = weak.Make(v), rows{topics, groups, abandonedGroups(groups), status, extensions}
+		p.lastView, p.last = weak.Make(v), rows{topics, groups, abandonedGroups(groups), ownersOf(groups), status, extensions}
 		runtime.AddCleanup(v, p.forget, p.lastView)
 	}
 	return p.last

@@ -8,6 +8,7 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/internal/verdictwords"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -23,7 +24,7 @@ type pairText struct {
 	Rule             string // the retention limit that deletes its next record
 	Why              string
 	Lag, Used        string
-	OverLimit        bool        // as in amounts
+	AwaitsDeletion   bool        // as in amounts
 	OriginalUsed     string      // empty unless the topic is extended
 	Earliest, Latest displayTime // of that deletion; zero if none is forecast
 	SafeUntil        displayTime
@@ -38,12 +39,13 @@ type deadlineText struct {
 
 // pairText formats a pair of the given group and topic.
 func (s scene) pairText(f predictor.Forecast, topic *row) pairText {
+	amounts := amountsOf(f)
 	t := pairText{
 		Group: nameText(f.Key.Group), Topic: nameText(f.Key.Topic), Partition: f.Key.Partition,
 		GroupURL: groupURL(f.Key.Group), TopicURL: listURL(filter{Topic: f.Key.Topic}),
 		RowURL: listURL(filter{Group: f.Key.Group, Topic: f.Key.Topic}),
 		Note:   advice.NoteOn(f), Rule: ruleText(f), Why: explain(f, s.Report.At),
-		Lag: orUnknown(advice.Unread(f), human.Int), Used: orUnknown(f.Used, percentText), OverLimit: amountsOf(f).overLimit,
+		Lag: orUnknown(advice.Unread(f), human.Int), Used: amounts.usedText(), AwaitsDeletion: amounts.awaitsDeletion(),
 		ExpiryUnknown: !f.OffsetExpires.IsKnown() && f.Inputs.GroupState == "Empty",
 	}
 	if s.extensions[f.Key.Topic] != nil {
@@ -51,7 +53,7 @@ func (s scene) pairText(f predictor.Forecast, topic *row) pairText {
 	}
 	deadlines := topic.Deadlines(s.Report, f)[0]
 	for _, d := range deadlines {
-		text := deadlineText{Risk: d.Risk.Words(), TimeLeft: verdict.TimeLeftWords(d.Risk, d.At, s.now)}
+		text := deadlineText{Risk: verdictwords.Risk(d.Risk), TimeLeft: verdict.TimeLeftWords(d.Risk, d.At, s.now)}
 		if at := d.At.Or(model.Forever); at != model.Forever {
 			text.At = formatTime(at)
 		}

@@ -17,6 +17,8 @@ const (
 	maxOpenRows    = 10  // opening another closes the one that was opened first
 	openTopics     = 20  // shown below an opened group
 	openPartitions = 12  // shown below an opened topic
+	rowOwners      = 2   // named in the row of a group
+	menuOwners     = 200 // offered by the filter; a template can give each topic its own
 	maxSearchRunes = 300 // every row repeats the search in a link
 )
 
@@ -37,7 +39,7 @@ func parseQuery(v url.Values) query {
 		filter: filter{
 			Search: fmt.Sprintf("%.*s", maxSearchRunes, search),
 			Group:  v.Get("group"), Topic: v.Get("topic"), Cause: v.Get("cause"), Severity: v.Get("severity"),
-			State: v.Get("state"), Risk: v.Get("risk"),
+			Owner: v.Get("owner"), State: v.Get("state"), Risk: v.Get("risk"),
 		},
 		Sort: parseOrdering(v.Get("sort")), harmless: v.Get("findings") == "all",
 	}
@@ -56,7 +58,7 @@ func (q query) url() string {
 	v := url.Values{}
 	for name, value := range map[string]string{
 		"q": q.Search, "group": q.Group, "topic": q.Topic, "cause": q.Cause, "severity": q.Severity,
-		"state": q.State, "risk": q.Risk, "sort": q.Sort.String(), "findings": q.Findings(),
+		"owner": q.Owner, "state": q.State, "risk": q.Risk, "sort": q.Sort.String(), "findings": q.Findings(),
 	} {
 		if value != "" {
 			v.Set(name, value)

@@ -12,6 +12,7 @@ import (
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/internal/verdictwords"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -23,20 +24,34 @@ type amounts struct {
 	used       model.Maybe[float64]
 	// If a partition's value is unknown, the total is only a lower bound.
 	unreadPartial, usedPartial bool
-	// overLimit is set if unread records have outlived the retention and are still in the log.
-	overLimit bool
+	// belowLogStart is set if a partition's next unread record has been deleted.
+	belowLogStart bool
 }
 
 func amountsOf(f predictor.Forecast) amounts {
 	unread := advice.Unread(f)
 	return amounts{
 		partitions: 1, unread: unread, used: f.Used, unreadPartial: !unread.IsKnown(), usedPartial: !f.Used.IsKnown(),
-		overLimit: f.Used.Or(0) > 1 && !view.IsLost(f),
+		belowLogStart: view.IsLost(f),
 	}
 }
 
+// awaitsDeletion reports whether unread records have outlived the retention, and all are still in the log.
+func (a *amounts) awaitsDeletion() bool { return a.used.Or(0) > 1 && !a.belowLogStart }
+
+// usedText formats the used ratio. More than 100% would look like a loss, which it need not be.
+func (a *amounts) usedText() string {
+	switch {
+	case a.used.Or(0) > 1:
+		return "over the limit"
+	case a.used.IsKnown() && a.usedPartial:
+		return "≥ " + orUnknown(a.used, percentText)
+	}
+	return orUnknown(a.used, percentText)
+}
+
 func (a *amounts) add(b amounts) {
-	a.partitions, a.overLimit = a.partitions+b.partitions, a.overLimit || b.overLimit
+	a.partitions, a.belowLogStart = a.partitions+b.partitions, a.belowLogStart || b.belowLogStart
 	a.unread, a.unreadPartial = view.Sum(a.unread, b.unread), a.unreadPartial || b.unreadPartial
 	a.used, a.usedPartial = view.Max(a.used, b.used), a.usedPartial || b.usedPartial
 }
@@ -47,6 +62,10 @@ type row struct {
 	// Verdict is the most urgent of a group. That of a partition has a risk and a deadline, but no severity.
 	*verdict.Verdict
 	amounts
+	// loss is that of the verdict. A group also has the loss of any other topic with the same severity.
+	loss verdictwords.Loss
+	// owners are the distinct owners, sorted. A topic has at most one, and a partition none.
+	owners     []string
 	searchText string // of a topic: both names as displayed, in lower case
 	topics     []*row // of a group
 	pair       int    // of a partition: its index in the report
@@ -64,6 +83,10 @@ func topicRows(v *view.View) []*row {
 			r.Verdict = &v.Verdicts[i]
 		} else {
 			r.Verdict = &verdict.Verdict{Group: r.Group, Topic: r.Topic, From: r.From, To: r.To, Requirement: r.Requirement, Risk: verdict.Unknown}
+		}
+		r.loss = verdictwords.LossOf(r.Verdict, v.Pair)
+		if owner := v.Owner(r.Group, r.Topic); owner != "" {
+			r.owners = []string{owner}
 		}
 		r.searchText = strings.ToLower(nameText(r.Group) + " " + nameText(r.Topic))
 		for j := r.From; j < r.To; j++ {
@@ -91,7 +114,28 @@ func groupRows(topics []*row) (groups []*row) {
 			g.Verdict = t.Verdict
 		}
 	}
+	for _, g := range groups {
+		g.owners = ownersOf(g.topics)
+		g.loss = slices.MinFunc(g.topics, lossFirst).loss
+	}
 	return groups
+}
+
+// lossFirst orders the topics of one group by severity, then those with a loss before the others, then by urgency.
+func lossFirst(a, b *row) int {
+	return cmp.Or(
+		cmp.Compare(b.Severity.Rank(), a.Severity.Rank()), cmp.Compare(b.loss.Rank(), a.loss.Rank()),
+		ordering{column: byTime}.compare(a, b),
+	)
+}
+
+// ownersOf returns the distinct owners of some rows, sorted.
+func ownersOf(rows []*row) (owners []string) {
+	for _, r := range rows {
+		owners = append(owners, r.owners...)
+	}
+	slices.Sort(owners)
+	return slices.Compact(owners)
 }
 
 // partitionRows returns the partitions of a topic row that the filter selects.
@@ -101,7 +145,8 @@ func partitionRows(v *view.View, topic *row, only filter) (rows []*row) {
 		f := v.Pair(i)
 		if first := partitions.Deadlines(topic.Verdict, f)[0]; only.selectsPartition(&f, topic.Verdict, first.Risk) {
 			own := &verdict.Verdict{Group: topic.Group, Topic: topic.Topic, Partition: f.Key.Partition, Risk: first.Risk, Deadline: first.At}
-			rows = append(rows, &row{Verdict: own, amounts: amountsOf(f), pair: i})
+			own.From, own.To = i, i+1
+			rows = append(rows, &row{Verdict: own, amounts: amountsOf(f), loss: verdictwords.LossOf(own, v.Pair), pair: i})
 		}
 	}
 	return rows

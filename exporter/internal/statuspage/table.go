@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/internal/verdictwords"
 	"kafka-retention-exporter/model"
 )
 
@@ -13,20 +14,27 @@ type table struct {
 	ID      string // of the enclosing section
 	Count   string
 	Headers []header
+	Owned   bool // some group has an owner, so the table has that column
 	Groups  []groupText
 	Pages   pageLinks
 }
 
+// Columns returns the number of columns, which are the sortable ones and the risk.
+func (t table) Columns() int { return len(t.Headers) + 1 }
+
 // line has the cells that groups, topics and partitions share.
 type line struct {
-	Level        string // CSS class
-	Severity     string
-	TimeLeft     string
-	Risk, Cause  string
-	Partitions   string
-	Unread, Used string
-	OverLimit    bool // as in amounts
-	Extended     bool // the topic of the verdict is
+	Level          string // CSS class
+	Severity       string
+	Loss           string // comes before TimeLeft, which may then be empty
+	TimeLeft       string
+	Owners         []link // to the list of their groups
+	MoreOwners     int
+	Risk, Cause    string
+	Partitions     string
+	Unread, Used   string
+	AwaitsDeletion bool // as in amounts
+	Extended       bool // the topic of the verdict is
 }
 
 // toggle is the link that opens or closes a row.
@@ -79,7 +87,7 @@ func (s scene) mainTable(q query, groups []*row) table {
 	text.Rows = s.partitionTexts(shown)
 	group := s.groupText(groups[0])
 	group.Topics = []topicText{text}
-	return table{ID: "list", Count: pages.Range, Headers: headersOf(q), Groups: []groupText{group}, Pages: pages}
+	return table{ID: "list", Count: pages.Range, Headers: s.headers(q), Owned: len(s.owners) > 0, Groups: []groupText{group}, Pages: pages}
 }
 
 func (s scene) abandonedTable(q query, groups []*row) table {
@@ -93,7 +101,7 @@ func (s scene) abandonedTable(q query, groups []*row) table {
 // groupTable formats one page of groups.
 func (s scene) groupTable(q query, groups []*row, id string, size, page int, pageURL func(int) string) table {
 	shown, pages := paginate(q.Sort.sorted(groups), "group", size, page, pageURL)
-	t := table{ID: id, Count: pages.Range + ", " + totalsText(groups), Headers: headersOf(q), Pages: pages}
+	t := table{ID: id, Count: pages.Range + ", " + totalsText(groups), Headers: s.headers(q), Owned: len(s.owners) > 0, Pages: pages}
 	for _, g := range shown {
 		text := s.groupText(g)
 		text.Toggle = q.groupToggle(g)
@@ -160,16 +168,18 @@ func (s scene) partitionTexts(partitions []*row) (out []partitionText) {
 
 func (s scene) line(r *row) line {
 	l := line{
-		Level: levelOf(r.Verdict), Severity: verdict.SeverityWords(r.Severity), TimeLeft: verdict.TimeLeftWords(r.Risk, r.Deadline, s.now),
-		Risk: r.Risk.Words(), Cause: r.Cause.Words(), Partitions: human.Count(r.partitions, "partition"),
-		Unread: orUnknown(r.unread, human.Int), Used: orUnknown(r.used, percentText), Extended: s.extensions[r.Topic] != nil,
+		Level: levelOf(r.Verdict), Severity: verdict.SeverityWords(r.Severity),
+		Loss: r.loss.Words(), TimeLeft: verdictwords.TimeLeft(r.Verdict, r.loss, s.now),
+		Risk: verdictwords.Risk(r.Risk), Cause: verdictwords.Cause(r.Cause), Partitions: human.Count(r.partitions, "partition"),
+		Unread: orUnknown(r.unread, human.Int), Used: r.usedText(), Extended: s.extensions[r.Topic] != nil,
 	}
-	l.OverLimit = r.overLimit
+	l.AwaitsDeletion = r.awaitsDeletion() && r.loss == verdictwords.NoLoss
 	if r.unread.IsKnown() && r.unreadPartial {
 		l.Unread = "≥ " + l.Unread
 	}
-	if r.used.IsKnown() && r.usedPartial {
-		l.Used = "≥ " + l.Used
+	l.MoreOwners = max(0, len(r.owners)-rowOwners)
+	for _, owner := range r.owners[:len(r.owners)-l.MoreOwners] {
+		l.Owners = append(l.Owners, link{human.Escape(owner), listURL(filter{Owner: owner})})
 	}
 	return l
 }

@@ -192,7 +192,7 @@ func TestRecoveredPartitionDoesNotHideTheNextLoss(t *testing.T) {
 		return []predictor.Forecast{recovered, forecast("g", "t", 1, now, time.Hour)}
 	}, func(get func(string) string) {
 		page := get("")
-		if got := verdictsOf(page); !slices.Equal(got, []string{"critical 1h"}) || !strings.Contains(page, "Records were deleted before it read them.") {
+		if got := verdictsOf(page); !slices.Equal(got, []string{"critical records lost next loss in 1h"}) || !strings.Contains(page, "Records were deleted before it read them.") {
 			t.Errorf("verdicts %q in %s", got, page)
 		}
 	})
@@ -222,6 +222,25 @@ func TestGroupOpensIntoTopicsAndPartitions(t *testing.T) {
 		}
 		if got := get(toggles(topic)[0]); got != closed {
 			t.Errorf("closing the group leaves the topics %q", topicsOf(got))
+		}
+	})
+}
+
+func TestNearerDeadlineOnAnotherTopicDoesNotHideALoss(t *testing.T) {
+	withPairs(t, func(now model.Instant) []predictor.Forecast {
+		lost := forecast("g", "b", 0, now, never)
+		lost.State, lost.LostOffsets = model.Known(predictor.Lost), 7
+		lost.LastLost = model.Known(now.Add(-20 * 60_000)) // A more recent loss would be the most urgent verdict anyway.
+		return []predictor.Forecast{forecast("g", "a", 0, now, time.Minute), lost}
+	}, func(get func(string) string) {
+		if got := verdictsOf(get("")); !slices.Equal(got, []string{"critical records lost next loss in 1m"}) {
+			t.Errorf("the group's row is %q", got)
+		}
+		if got := topCard(get("")); got != "level-critical records lost" {
+			t.Errorf("the list begins with %q", got)
+		}
+		if got := captures(get("group?name=g"), `<p class="left">([^<]*)`); !slices.Equal(got, []string{"records lost", "1m"}) {
+			t.Errorf("the group's page has the headlines %q", got)
 		}
 	})
 }

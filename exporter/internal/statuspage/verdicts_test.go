@@ -20,14 +20,14 @@ import (
 func TestEveryPageShowsTheEarliestDeadline(t *testing.T) {
 	withStatusPage(t, exportertest.DeadlinesReport, func(r *exportertest.Rig) {
 		list := r.Get("/").Body.String()
-		if got, want := groupsOf(list), []string{"skipped", "expiring", "unseen", "tombstones", "retention"}; !slices.Equal(got, want) || topCard(list) != "level-critical 1h" {
+		if got, want := groupsOf(list), []string{"skipped", "expiring", "unseen", "tombstones", "retention"}; !slices.Equal(got, want) || topCard(list) != "level-critical records may be lost" {
 			t.Errorf("groups %q under the card %q, want %q", got, topCard(list), want)
 		}
 		for group, c := range map[string]struct {
 			card, command string
 			safeFor       time.Duration
 		}{
-			"skipped":    {"level-critical 1h", "orders,0,10 payments,0,10", time.Hour},
+			"skipped":    {"level-critical records may be lost", "orders,0,10 payments,0,10", time.Hour},
 			"expiring":   {"level-critical 2h", "--to-current", 2 * time.Hour},
 			"unseen":     {"level-warning 30m", "--to-current", 30 * time.Minute},
 			"tombstones": {"level-warning 3h", "A higher delete.retention.ms does not keep", 3 * time.Hour},

@@ -1,4 +1,4 @@
-// Optional enhancements: refresh, sort and open rows in place, filter while typing, and copy buttons.
+// Optional enhancements: refresh, sort and open rows in place, filter while typing, wrapped commands and copy buttons.
 // All content is rendered by the server.
 "use strict";
 (() => {
@@ -38,6 +38,7 @@
       const response = await fetch(address, {signal: AbortSignal.any([request.signal, AbortSignal.timeout(10000)])});
       const next = new DOMParser().parseFromString(await response.text(), "text/html");
       if (!next.getElementById("content")) throw new Error("unexpected response");
+      keepWordsWhole(next);
       for (const part of document.querySelectorAll(".live")) {
         const fresh = next.getElementById(part.id);
         removeCopyButtons(part);
@@ -60,6 +61,23 @@
     }, refreshMs);
   }
   document.addEventListener("visibilitychange", () => { if (!document.hidden) load(location.href); });
+
+  // keepWordsWhole marks each word of a command, and each flag and date in a sentence, because browsers break a line
+  // after any hyphen. Without this, a long command scrolls sideways.
+  function keepWordsWhole(page) {
+    for (const code of page.querySelectorAll("code.command")) markWords(code, /(\S+)/);
+    for (const sentence of page.querySelectorAll(".live p, .live strong")) markWords(sentence, /(\B--\S+|\d{4}-\d\d-\d\d)/);
+  }
+  function markWords(element, pattern) {
+    for (const text of [...element.childNodes].filter((node) => node.nodeType === Node.TEXT_NODE)) {
+      const parts = text.data.split(pattern); // the matches have the odd indexes
+      if (parts.length === 1) continue;
+      const marked = document.createDocumentFragment();
+      parts.forEach((part, i) => marked.append(i % 2 ? word(part) : part));
+      text.replaceWith(marked);
+    }
+  }
+  function word(textContent) { return Object.assign(document.createElement("span"), {className: "word", textContent}); }
 
   // Copy buttons are removed before a part is compared with the server's HTML.
   function copyButtons() { return [...document.querySelectorAll("button.copy")]; }
@@ -117,6 +135,7 @@
     });
   }
 
+  keepWordsWhole(document);
   addCopyButtons();
   scheduleRefresh();
 })();
