@@ -44,8 +44,8 @@ func TestUIDsAreStable(t *testing.T) {
 			t.Errorf("%s has the uid %q, want %q", d.File, d.UID, want[d.File])
 		}
 		delete(want, d.File)
-		if d.Editable || d.Title == "" || d.Description == "" {
-			t.Errorf("%s: editable %t, title %q, description %q", d.File, d.Editable, d.Title, d.Description)
+		if d.Title == "" || d.Description == "" {
+			t.Errorf("%s: title %q, description %q", d.File, d.Title, d.Description)
 		}
 	}
 	for file := range want {
@@ -178,7 +178,9 @@ func TestMatchersUseEveryVariable(t *testing.T) {
 func TestOverviewExcludesUnsubscribedTopics(t *testing.T) {
 	forEachPanel(t, func(t *testing.T, d dashboards.Dashboard, p dashboards.Panel) {
 		for _, q := range p.Targets {
-			if d.File == "retention-overview.json" && strings.Contains(q.Expr, "kafka_retention_group_") && !strings.Contains(q.Expr, "unless on (kafka_cluster, consumergroup, topic, partition) kafka_retention_group_unsubscribed{") {
+			byLabel := strings.Contains(q.Expr, "unless on (kafka_cluster, consumergroup, topic, partition) kafka_retention_group_unsubscribed{")
+			byAlert := strings.Contains(q.Expr, "kafka_retention_verdict_alert{")
+			if d.File == "retention-overview.json" && strings.Contains(q.Expr, "kafka_retention_group_") && !byLabel && !byAlert {
 				t.Errorf("query %s includes unsubscribed topics: %s", q.RefID, q.Expr)
 			}
 		}

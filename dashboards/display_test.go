@@ -138,7 +138,7 @@ func TestInfinityIsDroppedOrShownAsText(t *testing.T) {
 		config := fieldConfigOf(t, d, p)
 		for _, q := range p.Targets {
 			// The first metric gives the value; others filter.
-			if !slices.Contains(infinite, metricsIn(q.Expr)[0]) || strings.Contains(q.Expr, "< Inf") || strings.HasPrefix(q.Expr, "count(") {
+			if !slices.Contains(infinite, metricsIn(q.Expr)[0]) || strings.Contains(q.Expr, "< Inf") || strings.HasPrefix(q.Expr, "(count(") {
 				continue
 			}
 			mappings := config.Defaults.Mappings

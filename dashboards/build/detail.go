@@ -6,9 +6,6 @@ import (
 	"github.com/grafana/grafana-foundation-sdk/go/units"
 )
 
-// detailUID identifies the dashboard that the overview's rows link to.
-const detailUID = "kafka-retention-group-partition"
-
 // seeStatusPage fills the panels whose metrics need --metrics.detail=full.
 const seeStatusPage = "see the status page"
 
@@ -23,7 +20,8 @@ func groupAndPartition() (classic, error) {
 		uid: detailUID, title: "Kafka retention / Group and partition",
 		text: "Lag and loss forecast for one group on one partition, or on one topic with --metrics.detail=summary. The time range extends into the future to show the forecast.",
 		from: "now-12h", to: "now+12h", variables: variables,
-		statusQuery: "?group=${group:percentencode}&topic=${topic:percentencode}",
+		statusQuery:   "?group=${group:percentencode}&topic=${topic:percentencode}",
+		overviewQuery: "&${group:queryparam}&${topic:queryparam}",
 		sections: []section{
 			{"$group on $topic $partition, now", panels(
 				stateNow(), timeLeftNow(), lossNow(), floorNow(), usedNow(), unreadNow(), lostSoFar(), expiryNow())},
@@ -41,71 +39,71 @@ func groupAndPartition() (classic, error) {
 
 func stateNow() panel {
 	return atPresent(statPanel(panelInfo{"State", "The group's state on this partition. Lost takes precedence and ends with a commit at or above the log start.", units.NoUnit, 4, 4},
-		query{maxBy("state", onePair.of("group_state")), "{{state}}"}).TextMode(common.BigValueTextModeName))
+		query{orUnknown(maxBy("state", onePair.of("group_state")), "state"), "{{state}}"}).TextMode(common.BigValueTextModeName))
 }
 
 func timeLeftNow() panel {
 	return atPresent(statPanel(panelInfo{"Time left", "Estimated time until retention deletes the first unread record, at the current consumption rate and if the group stopped now.", units.DurationSeconds, 5, 4},
-		query{timeUntil(minBy(byCluster, onePair.of("group_loss_timestamp_seconds"))), "at current rate"},
-		query{timeUntil(minBy(byCluster, onePair.of("group_stopped_loss_timestamp_seconds"))), "if stopped"}).
+		query{timeUntil(minBy(byCluster, onePair.of("group_loss_timestamp_seconds"))), "at current rate {{kafka_cluster}}"},
+		query{timeUntil(minBy(byCluster, onePair.of("group_stopped_loss_timestamp_seconds"))), "if stopped {{kafka_cluster}}"}).
 		Mappings(infAs(noLoss)).Thresholds(timeLeftSteps()))
 }
 
 func lossNow() panel {
 	at := func(name string) string { return milliseconds(minBy(byCluster, onePair.of(name))) }
 	return atPresent(statPanel(panelInfo{"Loss time", "Estimated loss time, and the upper end of its 90% prediction interval.", units.DatetimeISO, 9, 4},
-		query{at("group_loss_timestamp_seconds"), "estimate"},
-		query{at("group_loss_latest_timestamp_seconds"), "latest"}).
+		query{at("group_loss_timestamp_seconds"), "estimate {{kafka_cluster}}"},
+		query{at("group_loss_latest_timestamp_seconds"), "latest {{kafka_cluster}}"}).
 		Mappings(infAs(noLoss)))
 }
 
 func earliestLoss() panel {
 	return atPresent(statPanel(panelInfo{"Earliest loss time", "Lower end of the 90% prediction interval of the loss time.", units.DatetimeISO, 6, 4},
-		query{milliseconds(minBy(byCluster, onePair.of("group_loss_earliest_timestamp_seconds"))), "earliest"}).
+		query{milliseconds(minBy(byCluster, onePair.of("group_loss_earliest_timestamp_seconds"))), "earliest {{kafka_cluster}}"}).
 		Mappings(infAs(noLoss)).NoValue(seeStatusPage))
 }
 
 func floorNow() panel {
 	return atPresent(statPanel(panelInfo{"Safe until (floor)", "Lower bound on the loss time if the group stopped now. It does not cover config changes, DeleteRecords, or a failover to a replica with a higher log start.", units.DatetimeISO, 6, 4},
-		query{milliseconds(minBy(byCluster, onePair.of("group_stopped_loss_floor_timestamp_seconds"))), "floor"}).
+		query{milliseconds(minBy(byCluster, onePair.of("group_stopped_loss_floor_timestamp_seconds"))), "floor {{kafka_cluster}}"}).
 		Mappings(infAs("forever")))
 }
 
 func usedNow() panel {
 	return atPresent(statPanel(panelInfo{"Retention used", "Lag as a share of the retention, by time or size, whichever is higher. Above 100%, the next retention check can delete unread records.", units.PercentUnit, 6, 4},
-		query{maxBy(byCluster, onePair.of("group_retention_used_ratio")), "used"}).Thresholds(usedSteps()))
+		query{maxBy(byCluster, onePair.of("group_retention_used_ratio")), "used {{kafka_cluster}}"}).Thresholds(usedSteps()))
 }
 
 func unreadNow() panel {
 	return atPresent(statPanel(panelInfo{"Lag", "Offsets from the committed offset, or the log start if higher, to the high watermark.", units.Short, 6, 4},
-		query{maxBy(byCluster, onePair.of("group_lag_records")), "lag"}))
+		query{maxBy(byCluster, onePair.of("group_lag_records")), "lag {{kafka_cluster}}"}))
 }
 
 func lostSoFar() panel {
-	return atPresent(statPanel(panelInfo{"Lost so far", "Offsets deleted before the group read them, since the exporter started. Estimated for a running consumer.", units.Short, 6, 4},
-		query{maxBy(byCluster, onePair.of("group_lost_records_total")), "lost"}).Thresholds(steps(good, from(1, bad))))
+	return atPresent(statPanel(panelInfo{"Lost so far", "Offsets deleted before the group read them, since the exporter started or, with a state file, since that was created. Estimated for a running consumer.", units.LocaleFormat, 6, 4},
+		query{maxBy(byCluster, onePair.of("group_lost_records_total")), "lost {{kafka_cluster}}"}).Thresholds(steps(from(1, bad))))
 }
 
 func exposedNow() panel {
 	return atPresent(statPanel(panelInfo{"Exposed to failover", "Unread offsets that would be lost if the in-sync replica with the highest log start became leader. Absent if followers cannot be queried, and while 0 with --metrics.detail=summary.", units.Short, 6, 4},
-		query{maxBy(byCluster, onePair.of("group_failover_exposed_records")), "exposed"}).NoValue("none known").Thresholds(steps(good, from(1, warning))))
+		query{maxBy(byCluster, onePair.of("group_failover_exposed_records")), "exposed {{kafka_cluster}}"}).NoValue("none known").Thresholds(zeroIsGood(warning)))
 }
 
 func expiryNow() panel {
 	return atPresent(statPanel(panelInfo{"Offsets expire in", "Time until the broker may delete the group's committed offsets (offsets.retention.minutes). The group then falls back on auto.offset.reset.", units.DurationSeconds, 6, 4},
-		query{timeUntil(minBy(byCluster, oneGroup.of("group_offsets_expire_timestamp_seconds"))), "expiry"}).
+		query{timeUntil(minBy(byCluster, oneGroup.of("group_offsets_expire_timestamp_seconds"))), "expiry {{kafka_cluster}}"}).
 		Mappings(infAs("not while active")).Thresholds(timeLeftSteps()))
 }
 
 func nextDeletion() panel {
 	return atPresent(statPanel(panelInfo{"Next deletion", "Estimated time until the broker next deletes a segment of this partition, read or not.", units.DurationSeconds, 6, 4},
-		query{timeUntil(minBy(byCluster, onePartition.of("partition_next_deletion_timestamp_seconds"))), "next deletion"}).
+		query{timeUntil(minBy(byCluster, onePartition.of("partition_next_deletion_timestamp_seconds"))), "next deletion {{kafka_cluster}}"}).
 		Mappings(infAs("nothing to delete")).NoValue(seeStatusPage))
 }
 
 func oldestRecord() panel {
 	return atPresent(statPanel(panelInfo{"Oldest record", "Age of the record at the log start of this partition.", units.DurationSeconds, 6, 4},
-		query{age(onePartition.of("partition_oldest_record_timestamp_seconds")), "age"}).NoValue(seeStatusPage))
+		query{age(onePartition.of("partition_oldest_record_timestamp_seconds")), "age {{kafka_cluster}}"}).NoValue(seeStatusPage))
 }
 
 func age(timestamp string) string { return "time() - " + minBy(byCluster, timestamp) }
@@ -215,17 +213,17 @@ func partitions() panel {
 func audit() []panel {
 	const window = "1d"
 	counted := func(metric, by string) string { return sumBy(by, increase(clusters.of(metric), window)) }
-	const unscored = "not scored yet"
+	const unscored = "no scores"
 	errors := histogram{clusters, "audit_deadline_error_seconds", func(counter string) string { return increase(counter, window) }}
 	quantile := func(q string) string { return errors.quantile(q, byCluster) + " >= 0" }
 	return panels(
-		atPresent(statPanel(panelInfo{"Forecasts scored", "Forecast deletion times that were compared with the actual deletion in the last day.", units.Short, 6, 4},
-			query{counted("audit_deadlines_total", byCluster), "scored"}).NoValue(unscored)),
-		atPresent(statPanel(panelInfo{"Interval coverage", "Share of scored forecasts whose deletion fell within the 90% prediction interval.", units.PercentUnit, 6, 4},
-			query{counted("audit_band_hits_total", byCluster) + " / (" + counted("audit_deadlines_total", byCluster) + " > 0)", "inside"}).NoValue(unscored)),
-		atPresent(statPanel(panelInfo{"Floor violations", "Deletions before the floor (lower bound) in the last day, by cause. Every cause except unexplained is a documented exception.", units.Short, 6, 4},
-			query{counted("audit_floor_violations_total", "cause"), "{{cause}}"}).NoValue(unscored)),
-		atPresent(statPanel(panelInfo{"Error", "Median and 90th percentile of the absolute error of scored forecasts.", units.DurationSeconds, 6, 4},
-			query{quantile("0.5"), "median"}, query{quantile("0.9"), "p90"}).NoValue(unscored)),
+		atPresent(statPanel(panelInfo{"Forecasts scored", "Forecast deletion times that were compared with the actual deletion in the last day, summed over the exporters.", units.Short, 4, 4},
+			query{"round(" + counted("audit_deadlines_total", byCluster) + ")", "scored {{kafka_cluster}}"}).NoValue(unscored)),
+		atPresent(statPanel(panelInfo{"Interval coverage", "Share of scored forecasts whose deletion fell within the 90% prediction interval.", units.PercentUnit, 4, 4},
+			query{counted("audit_band_hits_total", byCluster) + " / (" + counted("audit_deadlines_total", byCluster) + " > 0)", "inside {{kafka_cluster}}"}).NoValue(unscored)),
+		atPresent(statPanel(panelInfo{"Floor violations", "Deletions before the floor (lower bound) in the last day, by cause. Every cause except unexplained is a documented exception.", units.Short, 11, 4},
+			query{"round(" + counted("audit_floor_violations_total", "cause") + ")", "{{cause}}"}).NoValue(unscored)),
+		atPresent(statPanel(panelInfo{"Error", "Median and 90th percentile of the absolute error of scored forecasts.", units.DurationSeconds, 5, 4},
+			query{quantile("0.5"), "median {{kafka_cluster}}"}, query{quantile("0.9"), "p90 {{kafka_cluster}}"}).NoValue(unscored)),
 	)
 }

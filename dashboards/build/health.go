@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/grafana/grafana-foundation-sdk/go/common"
+	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
 	"github.com/grafana/grafana-foundation-sdk/go/units"
 )
 
@@ -12,7 +13,7 @@ func exporterHealth() (classic, error) {
 	variables := append(sourceVariables(),
 		multiSelect("instance", "Instance", "Exporter instances.", string("kafka_retention_up{"+clusters+"}"), "instance"))
 	return page{
-		uid: "kafka-retention-exporter-health", title: "Kafka retention / Exporter health",
+		uid: healthUID, title: "Kafka retention / Exporter health",
 		text: "Poll failures, missing forecasts and resource usage of the exporter.",
 		from: "now-6h", to: "now", variables: variables,
 		sections: []section{
@@ -29,37 +30,55 @@ const (
 	instanceLegend = "{{instance}} {{kafka_cluster}}"
 )
 
+// ofExporters keeps the series of the targets that have served the exporter's metrics within the window. Other programs
+// serve the same standard metrics, even in the same job.
+func ofExporters(expr, window string) string {
+	return fmt.Sprintf("(%s) and on (job, instance) present_over_time(%s[%s])", expr, instances.of("up"), window)
+}
+
+// standard selects a metric of Prometheus or its Go client.
+func standard(metric string) string { return fmt.Sprintf("%s{%s}", metric, instances) }
+
+// upAndDown counts the series that are 1, and in red those that are 0.
+func upAndDown(a panelInfo, series, up, down string) panel {
+	return statPanel(a, query{fmt.Sprintf("sum(%s)", series), up}, query{fmt.Sprintf("sum(1 - (%s))", series), down}).
+		OverrideByName(down, []dashboard.DynamicConfigValue{property("thresholds", steps(from(1, bad)).T)})
+}
+
 func scraped() panel {
-	return statPanel(panelInfo{"Scraped", "Number of exporters that Prometheus can and cannot scrape.", units.NoUnit, 4, 4},
-		query{fmt.Sprintf("sum(up{%s})", instances), "up"},
-		query{fmt.Sprintf("sum(1 - up{%s})", instances), "down"})
+	return upAndDown(panelInfo{"Scraped", "Number of exporters that Prometheus can and cannot scrape. A target counts if it has served the exporter's metrics in the last day.", units.NoUnit, 4, 4},
+		ofExporters(standard("up"), "1d"), "up", "down")
 }
 
 func reached() panel {
-	return statPanel(panelInfo{"Connected to Kafka", "Exporters whose last poll reached at least one broker.", units.NoUnit, 4, 4},
-		query{fmt.Sprintf("sum(%s)", instances.of("up")), "connected"})
+	return upAndDown(panelInfo{"Connected to Kafka", "Exporters whose last poll reached at least one broker, and those whose poll did not.", units.NoUnit, 4, 4},
+		instances.of("up"), "connected", "not connected")
 }
 
+// latePoll is the age in seconds from which the last poll is no longer green.
+const latePoll = 120
+
 func lastPoll() panel {
-	return statPanel(panelInfo{"Last poll", "Time since the last successful poll, for the exporter furthest behind. Series are withdrawn after three poll intervals.", units.DurationSeconds, 4, 4},
-		query{"time() - min(" + instances.of("last_poll_timestamp_seconds") + ")", "age"}).
-		Thresholds(steps(good, from(120, warning), from(300, bad)))
+	age := "time() - min(" + instances.of("last_poll_timestamp_seconds") + ")"
+	return statPanel(panelInfo{"Last poll", "Time since the last successful poll, for the exporter furthest behind. Unknown while a cluster has no exporter that reaches it. Series are withdrawn after three poll intervals.", units.DurationSeconds, 4, 4},
+		query{fmt.Sprintf("%s >= %d or %s", age, latePoll, unlessAny(age, unwatched(instances))), "age"}).
+		Thresholds(steps(from(0, good), from(latePoll, warning), from(300, bad)))
 }
 
 func watched() panel {
-	return statPanel(panelInfo{"Groups", "Groups that the cluster lists (seen) and that match the filters (watched).", units.NoUnit, 4, 4},
-		query{fmt.Sprintf("max by (kind) (%s)", instances.of("groups")), "{{kind}}"})
+	return statPanel(panelInfo{"Groups", "Groups that the clusters list (seen) and that match the filters (watched). Of several exporters of one cluster, the one with the most counts.", units.NoUnit, 4, 4},
+		query{sumBy("kind", maxBy(byCluster+", kind", instances.of("groups"))), "{{kind}}"})
 }
 
 func failingBrokers() panel {
 	silent := fmt.Sprintf("count(%s == 0)", minBy(byCluster+", broker", instances.of("broker_up")))
 	return statPanel(panelInfo{"Failing brokers", "Brokers that failed at least one request in the last poll.", units.NoUnit, 4, 4},
-		query{orZero(silent, instances), "failing"}).Thresholds(steps(good, from(1, bad)))
+		query{orZero(silent, instances, unwatched(instances)), "failing"}).Thresholds(zeroIsGood(bad))
 }
 
 func builds() panel {
 	return statPanel(panelInfo{"Version", "Running exporter versions. More than one means that a rollout is in progress or stuck.", units.NoUnit, 4, 4},
-		query{fmt.Sprintf("count by (version) (%s)", instances.of("build_info")), "{{version}}"}).
+		query{orUnknown(fmt.Sprintf("count by (version) (%s)", instances.of("build_info")), "version"), "{{version}}"}).
 		TextMode(common.BigValueTextModeName)
 }
 
@@ -80,7 +99,7 @@ func pollFailures() panel {
 
 func unknownReasons() panel {
 	return chart(panelInfo{"Pairs without a forecast, by reason", "Group-partition pairs with an unknown loss time. A group with unknown partitions counts once. /api/v1/forecasts lists them.", units.NoUnit, 12, 8},
-		query{maxBy("reason", instances.of("forecasts_unknown")), "{{reason}}"}).
+		query{sumBy("reason", maxBy(byCluster+", reason", instances.of("forecasts_unknown"))), "{{reason}}"}).
 		Min(0).FillOpacity(40).Stacking(common.NewStackingConfigBuilder().Mode(common.StackingModeNormal))
 }
 
@@ -98,15 +117,15 @@ func requests() panel {
 
 func cpu() panel {
 	return chart(panelInfo{"CPU", "CPU usage of the exporter, as a share of one core.", units.PercentUnit, 12, 8},
-		query{fmt.Sprintf("rate(process_cpu_seconds_total{%s}[$__rate_interval])", instances), instanceLegend}).Min(0)
+		query{ofExporters(rate(standard("process_cpu_seconds_total")), "$__rate_interval"), instanceLegend}).Min(0)
 }
 
 func memory() panel {
 	return chart(panelInfo{"Memory", "Resident memory of the exporter. It depends on the number of group-partition pairs and should level off.", units.BytesIEC, 12, 8},
-		query{fmt.Sprintf("process_resident_memory_bytes{%s}", instances), instanceLegend}).Min(0)
+		query{ofExporters(standard("process_resident_memory_bytes"), "$__rate_interval"), instanceLegend}).Min(0)
 }
 
 func goroutines() panel {
 	return chart(panelInfo{"Goroutines", "Goroutines in the exporter. Steady growth indicates a leak; please report it.", units.NoUnit, 12, 8},
-		query{fmt.Sprintf("go_goroutines{%s}", instances), instanceLegend}).Min(0)
+		query{ofExporters(standard("go_goroutines"), "$__rate_interval"), instanceLegend}).Min(0)
 }

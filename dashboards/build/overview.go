@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/grafana/grafana-foundation-sdk/go/common"
+	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
 	"github.com/grafana/grafana-foundation-sdk/go/units"
 )
 
@@ -13,7 +14,7 @@ func overview() (classic, error) {
 		multiSelect("group", "Group", "Consumer groups.", string("kafka_retention_group_lost_records_total{"+clusters+"}"), "consumergroup"),
 		multiSelect("topic", "Topic", "Topics.", string("kafka_retention_topic_retention_seconds{"+clusters+"}"), "topic"))
 	return page{
-		uid: "kafka-retention-overview", title: "Kafka retention / Overview",
+		uid: overviewUID, title: "Kafka retention / Overview",
 		text: "Which consumer groups lose records to retention, and when.",
 		from: "now-24h", to: "now", variables: variables,
 		sections: []section{
@@ -35,72 +36,84 @@ const perTopic = " With --metrics.detail=summary, a group counts once per topic.
 // loss is each pair's earliest loss time across exporter replicas.
 func loss() string { return minBy(byPair, inUse(pairs.of("group_loss_timestamp_seconds"))) }
 
+// aboutCounts ends the description of each count of groups.
+const aboutCounts = " A group counts once for each topic." + aboutUnknown
+
+const aboutUnknown = " Groups that need not read are left out. Unknown means that none was found, but an exporter is down, cannot reach Kafka or lacks a forecast."
+
+// aboutEarlyLosses is the limit of [mustRead].
+const aboutEarlyLosses = " A group that need not read still counts while its lag is below half of the retention."
+
 func nextLoss() panel {
-	isLost := pairs.where(`state="lost"`).of("group_state")
-	// The loss time of a lost pair is in the past. Its verdict says when the group next loses records on that topic.
-	first := fmt.Sprintf("%s unless on (%s) %s", inUse(pairs.of("group_loss_timestamp_seconds")), byPair, isLost)
-	further := fmt.Sprintf("%s > time() and on (%s, topic) (%s)", pairs.of("verdict_deadline_timestamp_seconds"), byGroup, inUse(isLost))
-	return statPanel(panelInfo{"Next loss", "Estimated time until the next loss that is still to come. Lost counts the groups that are already below the log start. Zero means due at the next retention check. Unknown means that no group has a forecast. This dashboard excludes abandoned groups and topics that a group has left.", units.DurationSeconds, 4, 4},
-		query{timeUntil(fmt.Sprintf("min((%s) or (%s))", first, further)), "next loss"}).
+	next := fmt.Sprintf("min(%s)", untilNextLoss())
+	return statPanel(panelInfo{"Next loss", "Estimated time until the next loss that is still to come, by retention or by an expiry of offsets. Zero means that it is due now. More than a day is shown only while every exporter reaches Kafka and no forecast is missing. Groups that need not read are left out." + aboutEarlyLosses, units.DurationSeconds, 4, 4},
+		query{fmt.Sprintf("%s < %d or %s", next, day, unlessAny(next, unknowns())), "next loss"}).
 		Mappings(infAs(noLoss)).Thresholds(timeLeftSteps())
 }
 
 func lostNow() panel {
-	lost := fmt.Sprintf("count(%s)", maxBy(byPair, inUse(pairs.where(`state="lost"`).of("group_state"))))
-	return statPanel(panelInfo{"Lost", "Group-partition pairs whose committed offset is below the log start." + perTopic, units.NoUnit, 4, 4},
-		query{orZero(lost, clusters), "lost"}).Thresholds(steps(good, from(1, bad)))
+	lost := countGroups(fmt.Sprintf("%s or (%s)", lossAlerts(), alerting(belowLogStart())))
+	return statPanel(panelInfo{"Lost", "Groups that are below the log start, or have lost records in the last 15 minutes." + aboutCounts, units.NoUnit, 4, 4},
+		query{orZero(lost, clusters, unknowns()), "lost"}).Thresholds(zeroIsGood(bad))
 }
 
 func withinADay() panel {
-	soon := fmt.Sprintf("count(%s - time() < 24 * 3600 > 0)", loss())
-	return statPanel(panelInfo{"Loss within a day", "Group-partition pairs predicted to lose records in the next 24 hours, excluding those already lost." + perTopic, units.NoUnit, 4, 4},
-		query{orZero(soon, clusters), "within a day"}).Thresholds(steps(good, from(1, warning)))
+	soon := fmt.Sprintf("count(%s < %d)", untilNextLoss(), day)
+	return statPanel(panelInfo{"Loss within a day", "Groups whose next loss is due now or within 24 hours, whether or not they have lost records before." + aboutCounts + aboutEarlyLosses, units.NoUnit, 4, 4},
+		query{orZero(soon, clusters, unknowns()), "within a day"}).Thresholds(zeroIsGood(warning))
 }
 
 func halfUsed() panel {
-	half := fmt.Sprintf("count(%s > 0.5)", maxBy(byPair, inUse(pairs.of("group_retention_used_ratio"))))
-	return statPanel(panelInfo{"Half used", "Group-partition pairs whose lag exceeds half the topic's retention, by time or size." + perTopic, units.NoUnit, 4, 4},
-		query{orZero(half, clusters), "half used"}).Thresholds(steps(good, from(1, warning)))
+	// The ratio of a group below the log start does not measure its lag.
+	half := fmt.Sprintf("(%s) unless on (%s) %s", alerting(overHalf()), byGroupAndTopic, belowLogStart())
+	return statPanel(panelInfo{"Half used", "Groups that have an alert and whose lag exceeds half the topic's retention, by time or size, except those below the log start." + aboutCounts, units.NoUnit, 4, 4},
+		query{orZero(countGroups(half), clusters, unknowns()), "half used"}).Thresholds(zeroIsGood(warning))
 }
 
 func recordsLost() panel {
-	lost := maxBy(byPair, inUse(increase(pairs.of("group_lost_records_total"), "$__range")))
-	return statPanel(panelInfo{"Records lost in the range", "Offsets deleted before a group read them, in the selected time range.", units.Short, 4, 4},
-		query{fmt.Sprintf("sum(%s)", lost), "records"}).Thresholds(steps(good, from(1, bad)))
+	lost := fmt.Sprintf("sum_over_time(%s[$__range:$__interval])", lostInStep())
+	// The last step ends up to one interval ago, so a loss that has just been reported may not be counted yet.
+	gaps := fmt.Sprintf("%s or %s", unknowns(), lossAlerts())
+	return statPanel(panelInfo{"Records lost in the range", "Offsets deleted before a group read them, in the selected time range. A loss during more than six hours without an exporter is not counted." + aboutUnknown, units.LocaleFormat, 4, 4},
+		query{orZero(fmt.Sprintf("sum(%s)", lost), clusters, gaps), "records"}).Thresholds(zeroIsGood(bad)).
+		MaxDataPoints(day / 120) // a step of two minutes in the default range
 }
 
 func unknownNow() panel {
+	unknown := fmt.Sprintf("sum(%s)", maxBy(byCluster+", reason", clusters.of("forecasts_unknown")))
 	return statPanel(panelInfo{"Without a forecast", "Group-partition pairs with an unknown loss time, regardless of the group and topic filters. Exporter health shows the reasons.", units.NoUnit, 4, 4},
-		query{fmt.Sprintf("sum(%s)", maxBy(byCluster+", reason", clusters.of("forecasts_unknown"))), "unknown"}).
-		Thresholds(steps(good, from(1, warning)))
+		query{orZero(unknown, clusters, unwatched(clusters)), "pairs"}).Thresholds(zeroIsGood(warning))
 }
+
+// noneReported fills an empty list. It is also true while the exporter is down.
+const noneReported = "none reported"
 
 // maxRows keeps the browser responsive on large clusters.
 const maxRows = 500
 
 func verdictTable() panel {
-	const byVerdict = byGroup + ", topic"
-	severity := firstN(maxRows, "topk", byVerdict, maxBy(byVerdict, pairs.of("verdict_severity")), maxBy(byVerdict+", risk, cause", pairs.of("verdict_severity")))
-	left := timeUntil(minBy(byVerdict, pairs.of("verdict_deadline_timestamp_seconds"))) + " and on (" + byVerdict + ") (" + severity + ")"
+	severity := firstN(maxRows, "topk", byGroupAndTopic, maxBy(byGroupAndTopic, pairs.of("verdict_severity")), maxBy(byGroupAndTopic+", risk, cause", pairs.of("verdict_severity")))
+	left := timeUntil(minBy(byGroupAndTopic, pairs.of("verdict_deadline_timestamp_seconds"))) + " and on (" + byGroupAndTopic + ") (" + severity + ")"
 	names := []map[string]any{{"type": "value", "options": map[string]any{
 		"1": map[string]any{"text": "info"}, "2": map[string]any{"text": "warning", "color": warning}, "3": map[string]any{"text": "critical", "color": bad},
 	}}}
-	return tablePanel(panelInfo{"Groups at risk", fmt.Sprintf("The exporter's verdict on up to %d groups and topics: the earliest way to lose records, its cause and the time left. Empty on a healthy cluster. Click a group for the status page, which has the command.", maxRows), units.NoUnit, 24, 7},
+	return tablePanel(panelInfo{"Groups at risk", fmt.Sprintf("The exporter's verdict on up to %d groups and topics: the earliest way to lose records, its cause and the time left. Empty on a healthy cluster, and while no exporter reports. Click a group for the status page, which has the command.", maxRows), units.NoUnit, 24, 7},
 		"Time left",
 		label("Cluster", "kafka_cluster"), label("Group", "consumergroup", link("The group on the status page", statusPage+"?group=${__data.fields.Group:percentencode}")), label("Topic", "topic"),
 		value("Severity", units.NoUnit, severity, property("mappings", names), colorText()),
-		timeLeft("Time left", left, noLoss), label("Risk", "risk"), label("Cause", "cause"),
-	).NoValue("none")
+		value("Time left", units.DurationSeconds, left, mapped(noLoss), property("noValue", "unknown")),
+		label("Risk", "risk"), label("Cause", "cause"),
+	).NoValue(noneReported)
 }
 
 // soonest keeps the pairs with the earliest losses.
 func soonest(expr string) string { return firstN(maxRows, "bottomk", byPair, loss(), expr) }
 
 func forecastTable() panel {
-	detail := link("Group and partition", "/d/"+detailUID+"?${datasource:queryparam}&${kafka_cluster:queryparam}&${job:queryparam}"+
+	detail := link("Group and partition", dashboardURL(detailUID)+
 		"&var-group=${__data.fields.Group:percentencode}&var-topic=${__data.fields.Topic:percentencode}&var-partition=${__data.fields.Partition:percentencode}")
 	status := link("Partitions on the status page", statusPage+"?group=${__data.fields.Group:percentencode}&topic=${__data.fields.Topic:percentencode}")
-	return tablePanel(panelInfo{"Forecasts", fmt.Sprintf("Up to %d group-partition pairs, earliest loss first. Time left and Loss assume the current consumption rate. Latest is the upper end of the 90%% prediction interval. If stopped is the time left if the group stopped now, and Floor is the lower bound on that loss time. Click a group for details, or a topic for its partitions on the status page.", maxRows) + perTopic, units.NoUnit, 24, 11},
+	return tablePanel(panelInfo{"Forecasts", fmt.Sprintf("Up to %d group-partition pairs, earliest loss by retention first. Groups at risk also has expiring offsets. Time left and Loss assume the current consumption rate. Latest is the upper end of the 90%% prediction interval. If stopped is the time left if the group stopped now, and Floor is the lower bound on that loss time. Click a group for details, or a topic for its partitions on the status page.", maxRows) + perTopic, units.NoUnit, 24, 11},
 		"Time left",
 		label("Cluster", "kafka_cluster"), label("Group", "consumergroup", detail), label("Topic", "topic", status), label("Partition", "partition"), label("State", "state"),
 		timeLeft("Time left", soonest(timeUntil(loss())), noLoss),
@@ -129,17 +142,18 @@ const maxSeries = 30
 
 func timeLeftByGroup() panel {
 	lossAtEnd := minBy(byGroup, inUseAtEnd("group_loss_timestamp_seconds"))
-	return statusHistory(panelInfo{"Time left by group", fmt.Sprintf("Time until the first loss, for the %d groups with the least. Red: lost or within four hours. Orange: within a day. Green: later or never. Gaps are unknown.", maxSeries), units.DurationSeconds, 24, 10},
-		query{firstN(maxSeries, "bottomk", byGroup, lossAtEnd, timeUntil(minBy(byGroup, inUse(pairs.of("group_loss_timestamp_seconds"))))), "{{consumergroup}} {{kafka_cluster}}"}).
+	left := timeUntil(minBy(byGroup, withDeadlines(inUse(pairs.of("group_loss_timestamp_seconds")))))
+	known := fmt.Sprintf("%s < %d or (%[1]s unless on (%[3]s) %s)", left, day, byGroup, pairs.of("forecast_missing"))
+	return statusHistory(panelInfo{"Time left by group", fmt.Sprintf("Time until the first loss, for the %d groups with the earliest loss by retention. Red: lost or within four hours. Orange: within a day. Green: later or never. Gaps are unknown.", maxSeries), units.DurationSeconds, 24, 10},
+		query{firstN(maxSeries, "bottomk", byGroup, lossAtEnd, known), "{{consumergroup}} {{kafka_cluster}}"}).
 		Mappings(infAs(noLoss)).Thresholds(timeLeftSteps())
 }
 
 func usedOverTime() panel {
-	byGroupAndTopic := byGroup + ", topic"
 	most := maxBy(byGroupAndTopic, inUseAtEnd("group_retention_used_ratio"))
 	return chart(panelInfo{"Retention used", fmt.Sprintf("Lag as a share of the retention on the worst partition of each group and topic, for the current top %d. Above 100%%, the next retention check can delete unread records.", maxSeries), units.PercentUnit, 12, 9},
 		query{firstN(maxSeries, "topk", byGroupAndTopic, most, maxBy(byGroupAndTopic, inUse(pairs.of("group_retention_used_ratio")))), "{{consumergroup}} / {{topic}} {{kafka_cluster}}"}).
-		Min(0).Thresholds(steps("transparent", from(0.5, warning), from(1, bad))).
+		Min(0).Thresholds(steps(from(0.5, warning), from(1, bad))).
 		ThresholdsStyle(common.NewGraphThresholdsStyleConfigBuilder().Mode(common.GraphThresholdsStyleModeDashed))
 }
 
@@ -151,15 +165,15 @@ func timeLeftIfStopped() panel {
 }
 
 func lostOverTime() panel {
-	lost := maxBy(byPair, inUse(increase(pairs.of("group_lost_records_total"), "$__rate_interval")))
-	return chart(panelInfo{"Records lost", "Offsets that retention deleted before the group had read them, per step of the chart, by group and topic.", units.Short, 12, 8},
-		query{sumBy(byGroup+", topic", lost), "{{consumergroup}} / {{topic}} {{kafka_cluster}}"}).
-		Min(0).DrawStyle(common.GraphDrawStyleBars).FillOpacity(80)
+	return chart(panelInfo{"Records lost", "Offsets that retention deleted before the group had read them, per step of the chart, by group and topic. It has the groups that had an alert in the range.", units.Short, 12, 8},
+		query{sumBy(byGroupAndTopic, lostInStep()), "{{consumergroup}} / {{topic}} {{kafka_cluster}}"}).
+		Min(0).DrawStyle(common.GraphDrawStyleBars).FillOpacity(80).NoValue(noneReported).
+		ColorScheme(dashboard.NewFieldColorBuilder().Mode(dashboard.FieldColorModeIdShades).FixedColor(bad))
 }
 
 func states() panel {
-	return chart(panelInfo{"Pairs by state", "Number of group-partition pairs in each state. Stalled and empty groups are not consuming." + perTopic, units.NoUnit, 12, 8},
-		query{fmt.Sprintf("count by (state) (%s)", maxBy(byPair+", state", inUse(pairs.of("group_state")))), "{{state}}"}).
+	return chart(panelInfo{"Pairs by state", "Number of group-partition pairs in each state. Stalled and empty groups are not consuming. Groups that need not read are left out." + aboutEarlyLosses + perTopic, units.NoUnit, 12, 8},
+		query{fmt.Sprintf("count by (state) (%s)", maxBy(byPair+", state", mustRead(pairs.of("group_state")))), "{{state}}"}).
 		Min(0).FillOpacity(40).Stacking(common.NewStackingConfigBuilder().Mode(common.StackingModeNormal))
 }
 
@@ -169,7 +183,7 @@ func findings() panel {
 		label("Cluster", "kafka_cluster"), label("Topic", "topic"),
 		label("Finding", "finding", link("Runbook", runbooks+"KafkaRetentionTopicFinding.md")),
 		labelSource(maxBy(byTopic+", finding", topics.of("topic_finding"))),
-	).NoValue("none")
+	).NoValue(noneReported)
 }
 
 func settings() panel {
@@ -201,7 +215,7 @@ func extensions() panel {
 		value("End", units.DatetimeISO, milliseconds(end)), value("Ends in", units.DurationSeconds, timeUntil(end)),
 		value("Original time", units.DurationSeconds, minBy(byTopic, topics.of("protect_original_retention_seconds")), mapped("off"), notRaised),
 		value("Original bytes", units.BytesIEC, minBy(byTopic, topics.of("protect_original_retention_bytes")), mapped("off"), notRaised),
-	).NoValue("none")
+	).NoValue(noneReported)
 }
 
 func volumes() panel {

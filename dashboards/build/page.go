@@ -13,8 +13,16 @@ const runbooks = "${exporter_url:raw}/runbooks/"
 // statusPage is the URL of the exporter's status page, which has partitions at any --metrics.detail.
 const statusPage = "${exporter_url:raw}/"
 
-// tag is on every dashboard, so that each links to the others.
-const tag = "kafka-retention"
+const (
+	overviewUID = "kafka-retention-overview"
+	detailUID   = "kafka-retention-group-partition"
+	healthUID   = "kafka-retention-exporter-health"
+)
+
+// dashboardURL leads to a dashboard, with the values of the variables that all of them share.
+func dashboardURL(uid string) string {
+	return "/d/" + uid + "?${datasource:queryparam}&${kafka_cluster:queryparam}&${job:queryparam}&${exporter_url:queryparam}"
+}
 
 // needsFull ends the title of a row whose series the summary lacks.
 const needsFull = " (needs --metrics.detail=full)"
@@ -24,6 +32,7 @@ type page struct {
 	uid, title, text string
 	from, to         string
 	statusQuery      string // filters the status page
+	overviewQuery    string // filters the overview
 	variables        []cog.Builder[dashboard.VariableModel]
 	sections         []section // open at first; each of their queries has data with --metrics.detail=summary
 	collapsed        []section // follow the others; their titles say what they need
@@ -45,15 +54,9 @@ type classic = dashboard.Dashboard
 func (p page) build() (classic, error) {
 	//nolint:staticcheck // deprecated, see classic
 	d := dashboard.NewDashboardBuilder(p.title).Uid(p.uid).Description(p.text).
-		Tags([]string{tag, "kafka"}).Timezone("browser").Readonly().
+		Tags([]string{"kafka-retention", "kafka"}).Timezone("browser").Editable().
 		Time(p.from, p.to).Refresh("1m").Tooltip(dashboard.DashboardCursorSyncCrosshair).
-		Annotations(nil).Variables(p.variables).WithVariable(exporterURL()).
-		Link(dashboard.NewDashboardLinkBuilder("Kafka retention").Type(dashboard.DashboardLinkTypeDashboards).
-			Tags([]string{tag}).IncludeVars(true).Icon("external link").Tooltip("The other dashboards of the exporter")).
-		Link(dashboard.NewDashboardLinkBuilder("Runbooks").Type(dashboard.DashboardLinkTypeLink).
-			Url(runbooks).TargetBlank(true).Icon("doc").Tooltip("What to do when an alert fires")).
-		Link(dashboard.NewDashboardLinkBuilder("Status page").Type(dashboard.DashboardLinkTypeLink).
-			Url(statusPage + p.statusQuery).TargetBlank(true).Icon("external link").Tooltip("Offsets and forecasts of each partition"))
+		Annotations(nil).Variables(p.variables).WithVariable(exporterURL()).Links(p.links())
 	for _, s := range p.sections {
 		d.WithRow(dashboard.NewRowBuilder(s.title))
 		for _, one := range s.panels {
@@ -70,6 +73,27 @@ func (p page) build() (classic, error) {
 	built, err := d.Build()
 	assignIDs(built.Panels)
 	return built, err
+}
+
+// links returns the links in the header. Grafana's own list of dashboards would pass on every variable, and "All" is
+// no choice on the dashboard of one group.
+func (p page) links() (links []cog.Builder[dashboard.DashboardLink]) {
+	for _, other := range []struct{ uid, title, query string }{
+		{overviewUID, "Overview", p.overviewQuery}, {detailUID, "Group and partition", ""}, {healthUID, "Exporter health", ""},
+	} {
+		if other.uid != p.uid {
+			links = append(links, headerLink(dashboard.DashboardLink{Title: other.title, Icon: "dashboard"}, dashboardURL(other.uid)+other.query))
+		}
+	}
+	return append(links,
+		headerLink(dashboard.DashboardLink{Title: "Runbooks", Icon: "doc", Tooltip: "What to do when an alert fires", TargetBlank: true}, runbooks),
+		headerLink(dashboard.DashboardLink{Title: "Status page", Icon: "external link", Tooltip: "Offsets and forecasts of each partition", TargetBlank: true}, statusPage+p.statusQuery))
+}
+
+// headerLink completes a link without the SDK's builder, which would place it in a menu.
+func headerLink(link dashboard.DashboardLink, url string) fixed[dashboard.DashboardLink] {
+	link.Type, link.Url, link.Tags = dashboard.DashboardLinkTypeLink, &url, []string{}
+	return fixed[dashboard.DashboardLink]{link}
 }
 
 func assignIDs(panels []dashboard.PanelOrRowPanel) {
@@ -104,7 +128,7 @@ func exporterURL() *dashboard.TextBoxVariableBuilder {
 	local := new("http://localhost:10059")
 	current := dashboard.StringOrArrayOfString{String: local}
 	return dashboard.NewTextBoxVariableBuilder("exporter_url").Label("Exporter URL").
-		Description("Where your browser reaches the exporter, which serves the status page and the runbooks.").
+		Description("Where your browser reaches the exporter, which serves the status page and the runbooks. Save the dashboard to keep it. Links pass it on to the other dashboards.").
 		DefaultValue(dashboard.StringOrMap{String: local}).Current(dashboard.VariableOption{Text: current, Value: current})
 }
 

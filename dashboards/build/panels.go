@@ -1,6 +1,8 @@
 package main
 
 import (
+	"strings"
+
 	"github.com/grafana/grafana-foundation-sdk/go/cog"
 	"github.com/grafana/grafana-foundation-sdk/go/cog/variants"
 	"github.com/grafana/grafana-foundation-sdk/go/common"
@@ -10,6 +12,7 @@ import (
 	"github.com/grafana/grafana-foundation-sdk/go/statetimeline"
 	"github.com/grafana/grafana-foundation-sdk/go/statushistory"
 	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
+	"github.com/grafana/grafana-foundation-sdk/go/units"
 )
 
 // panelInfo holds the settings that every panel needs. The page is 24 units wide.
@@ -26,13 +29,20 @@ type builder[P any] interface {
 	Title(string) P
 	Description(string) P
 	Unit(string) P
+	Decimals(float64) P
 	Span(uint32) P
 	Height(uint32) P
 	Datasource(common.DataSourceRef) P
 	Targets([]cog.Builder[variants.Dataquery]) P
 }
 
+// twoUnits is the number of decimals with which Grafana shows 47 hours as "1 day, 23 hours" and not as "1 day".
+const twoUnits = 1
+
 func describe[P builder[P]](p P, a panelInfo, targets []cog.Builder[variants.Dataquery]) P {
+	if a.unit == units.DurationSeconds {
+		p.Decimals(twoUnits)
+	}
 	return p.Title(a.title).Description(a.text).Unit(a.unit).Span(a.width).Height(a.height).
 		Datasource(source()).Targets(targets)
 }
@@ -63,12 +73,19 @@ func instantTargets(queries []query, format prometheus.PromQueryFormat) (all []c
 	return all
 }
 
-// statPanel shows single values, or "unknown" if absent.
+// statPanel shows single values, or "unknown" if absent. If it can have several, each has its name. Grafana would
+// omit the name while only one of them is known.
 func statPanel(a panelInfo, queries ...query) *stat.PanelBuilder {
+	text := common.BigValueTextModeAuto
+	hasSeveralKinds := len(queries) > 1 || strings.HasPrefix(queries[0].legend, "{{")
+	if hasSeveralKinds {
+		text = common.BigValueTextModeValueAndName
+	}
 	return describe(stat.NewPanelBuilder(), a, instantTargets(queries, prometheus.PromQueryFormatTimeSeries)).
+		Orientation(common.VizOrientationAuto).TextMode(text).
 		ReduceOptions(common.NewReduceDataOptionsBuilder().Calcs([]string{"lastNotNull"})).
 		GraphMode(common.BigValueGraphModeNone).ColorMode(common.BigValueColorModeValue).
-		Thresholds(steps(plain)).NoValue("unknown")
+		Thresholds(steps()).NoValue("unknown")
 }
 
 func chart(a panelInfo, queries ...query) *timeseries.PanelBuilder {
@@ -81,13 +98,20 @@ func chart(a panelInfo, queries ...query) *timeseries.PanelBuilder {
 // statusHistory draws a row of colored cells per series.
 func statusHistory(a panelInfo, queries ...query) *statushistory.PanelBuilder {
 	return describe(statushistory.NewPanelBuilder(), a, rangeTargets(queries)).
-		ShowValue(common.VisibilityModeNever).RowHeight(0.9).ColWidth(0.95).MaxDataPoints(120).
+		ShowValue(common.VisibilityModeNever).RowHeight(0.9).ColWidth(0.95).MaxDataPoints(120).Tooltip(singleTooltip()).
+		ColorScheme(dashboard.NewFieldColorBuilder().Mode(dashboard.FieldColorModeIdThresholds)).
 		Legend(common.NewVizLegendOptionsBuilder().ShowLegend(true).DisplayMode(common.LegendDisplayModeList).Placement(common.LegendPlacementBottom))
 }
 
+// timeline draws a bar per series. All are blue, because Grafana would choose green for the value 1.
 func timeline(a panelInfo, queries ...query) *statetimeline.PanelBuilder {
 	return describe(statetimeline.NewPanelBuilder(), a, rangeTargets(queries)).
-		ShowValue(common.VisibilityModeAuto).MergeValues(true).RowHeight(0.8)
+		ShowValue(common.VisibilityModeAuto).MergeValues(true).RowHeight(0.8).Tooltip(singleTooltip()).
+		ColorScheme(dashboard.NewFieldColorBuilder().Mode(dashboard.FieldColorModeIdFixed).FixedColor("blue"))
+}
+
+func singleTooltip() *common.VizTooltipOptionsBuilder {
+	return common.NewVizTooltipOptionsBuilder().Mode(common.TooltipDisplayModeSingle).Sort(common.SortOrderNone)
 }
 
 // Threshold colors.
@@ -98,11 +122,17 @@ const (
 	good    = "green"
 )
 
-// steps returns absolute thresholds on top of a base color.
-func steps(base string, more ...dashboard.Threshold) fixed[dashboard.ThresholdsConfig] {
+// steps returns absolute thresholds. Below the first there is no color, because Grafana also uses that range for
+// an absent value.
+func steps(thresholds ...dashboard.Threshold) fixed[dashboard.ThresholdsConfig] {
 	return fixed[dashboard.ThresholdsConfig]{dashboard.ThresholdsConfig{
-		Mode: dashboard.ThresholdsModeAbsolute, Steps: append([]dashboard.Threshold{{Color: base}}, more...),
+		Mode: dashboard.ThresholdsModeAbsolute, Steps: append([]dashboard.Threshold{{Color: plain}}, thresholds...),
 	}}
+}
+
+// zeroIsGood colors a count of problems.
+func zeroIsGood(otherwise string) fixed[dashboard.ThresholdsConfig] {
+	return steps(from(0, good), from(1, otherwise))
 }
 
 func from(value float64, color string) dashboard.Threshold {
@@ -117,18 +147,18 @@ func (f fixed[T]) Build() (T, error) { return f.T, nil }
 
 // timeLeftSteps follow the shipped alerts: a page below four hours, a warning below a day.
 func timeLeftSteps() fixed[dashboard.ThresholdsConfig] {
-	return steps(bad, from(4*3600, warning), from(24*3600, good))
+	return steps(from(0, bad), from(4*3600, warning), from(day, good))
 }
 
 // usedSteps mark the HalfUsed threshold and the retention limit.
 func usedSteps() fixed[dashboard.ThresholdsConfig] {
-	return steps(good, from(0.5, warning), from(1, bad))
+	return steps(from(0, good), from(0.5, warning), from(1, bad))
 }
 
 // infAs displays +Inf as text. Older Grafana releases take a range's missing end for 0, so the value is also mapped
 // by name, as JavaScript and Prometheus print it. No real duration or timestamp reaches 1e15.
 func infAs(text string) []dashboard.ValueMapping {
-	result := dashboard.ValueMappingResult{Text: new(text), Color: new(good)}
+	result := dashboard.ValueMappingResult{Text: new(text)}
 	return []dashboard.ValueMapping{
 		{ValueMap: &dashboard.ValueMap{
 			Type: dashboard.MappingTypeValueToText, Options: map[string]dashboard.ValueMappingResult{"Infinity": result, "+Inf": result},

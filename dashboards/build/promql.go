@@ -34,7 +34,9 @@ const (
 	byCluster = "kafka_cluster"
 	byGroup   = byCluster + ", consumergroup"
 	byTopic   = byCluster + ", topic"
-	byPair    = byGroup + ", topic, partition"
+
+	byGroupAndTopic = byGroup + ", topic"
+	byPair          = byGroupAndTopic + ", partition"
 )
 
 func minBy(labels, expr string) string { return fmt.Sprintf("min by (%s) (%s)", labels, expr) }
@@ -44,13 +46,13 @@ func maxBy(labels, expr string) string { return fmt.Sprintf("max by (%s) (%s)", 
 func sumBy(labels, expr string) string { return fmt.Sprintf("sum by (%s) (%s)", labels, expr) }
 
 // timeUntil is the seconds until a timestamp, or 0 once it has passed.
-func timeUntil(timestamp string) string { return fmt.Sprintf("clamp_min(%s - time(), 0)", timestamp) }
+func timeUntil(timestamp string) string { return fmt.Sprintf("clamp_min((%s) - time(), 0)", timestamp) }
 
 // finite leaves out +Inf.
-func finite(expr string) string { return fmt.Sprintf("%s < Inf", expr) }
+func finite(expr string) string { return fmt.Sprintf("(%s) < Inf", expr) }
 
 // milliseconds converts Unix seconds to Grafana's timestamp unit.
-func milliseconds(timestamp string) string { return timestamp + " * 1000" }
+func milliseconds(timestamp string) string { return fmt.Sprintf("(%s) * 1000", timestamp) }
 
 func increase(counter, window string) string { return fmt.Sprintf("increase(%s[%s])", counter, window) }
 
@@ -107,12 +109,12 @@ func atEnd(metric string) string { return metric + " @ end()" }
 // firstN keeps the n series that order (topk or bottomk) picks from ranked. Charts must rank with
 // atEnd, so that every step picks the same series.
 func firstN(n int, order, labels, ranked, expr string) string {
-	return fmt.Sprintf("%s and on (%s) %s(%d, %s)", expr, labels, order, n, ranked)
+	return fmt.Sprintf("(%s) and on (%s) %s(%d, %s)", expr, labels, order, n, ranked)
 }
 
-// orZero is 0 where a count finds nothing, but only while an exporter reaches the cluster.
-func orZero(count string, s scope) string {
-	return fmt.Sprintf("%s or 0 * (max(%s) == 1)", count, s.of("up"))
+// orUnknown gives a stat that shows a label the text "unknown" for an empty result. Grafana would leave it blank.
+func orUnknown(expr, label string) string {
+	return fmt.Sprintf(`(%s) or on () label_replace(vector(0), %q, "unknown", "", "")`, expr, label)
 }
 
 func lines(parts ...string) string { return strings.Join(parts, "\n") }

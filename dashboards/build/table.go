@@ -26,7 +26,7 @@ func tablePanel(a panelInfo, sortBy string, columns ...column) *table.PanelBuild
 		Transformations([]dashboard.DataTransformerConfig{{Id: "merge", Options: map[string]any{}}, arranged}).
 		SortBy([]cog.Builder[common.TableSortByFieldState]{common.NewTableSortByFieldStateBuilder().DisplayName(sortBy).Desc(false)}).
 		Footer(common.NewTableFooterOptionsBuilder().Show(false).Reducer([]string{})). // without a reducer it does not decode strictly
-		Filterable(true).Thresholds(steps(plain)).NoValue("unknown")
+		Filterable(true).Thresholds(steps()).NoValue("unknown")
 	for _, c := range columns {
 		if len(c.show) > 0 {
 			t.OverrideByName(c.name, c.show)
@@ -69,7 +69,11 @@ func label(name, label string, show ...dashboard.DynamicConfigValue) column {
 }
 
 func value(name, unit, expr string, show ...dashboard.DynamicConfigValue) column {
-	return column{name: name, expr: expr, show: append([]dashboard.DynamicConfigValue{property("unit", unit)}, show...)}
+	show = append(show, property("unit", unit))
+	if unit == units.DurationSeconds {
+		show = append(show, property("decimals", twoUnits))
+	}
+	return column{name: name, expr: expr, show: show}
 }
 
 // labelSource is a hidden column that contributes only labels.
