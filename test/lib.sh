@@ -95,6 +95,7 @@ missing_packages() {
 		python) python3 -c 'import ensurepip' 2>/dev/null || echo python3 python3-venv ;;
 		kerberos) [ -x /usr/sbin/krb5kdc ] && [ -x /usr/sbin/kadmin.local ] || echo krb5-kdc krb5-admin-server ;;
 		pgrep) command -v pgrep >/dev/null || echo procps ;;
+		npm) command -v npm >/dev/null || echo nodejs npm ;;
 		chromium) command -v chromium >/dev/null || echo chromium fonts-dejavu-core ;;
 		*) command -v "$need" >/dev/null || echo "$need" ;;
 		esac
@@ -149,6 +150,14 @@ with_kubernetes() {
 		return 1
 	done
 	"$@"
+}
+
+# grafana_packages installs Grafana's pinned npm packages into .cache when their pins have changed.
+grafana_packages() {
+	local pins=test/stack/testdata/grafana dir=.cache/grafana
+	cmp -s "$pins/package-lock.json" "$dir/stamp" && return
+	mkdir -p "$dir" && cp "$pins"/{package.json,package-lock.json,.npmrc} "$dir" &&
+		(cd "$dir" && npm ci --loglevel=error && cp package-lock.json stamp)
 }
 
 # prepare_tests NEED...: what every run needs, and the programs that missing_packages knows by these names.

@@ -80,6 +80,9 @@ type incident struct {
 	began, now time.Time
 	// These are the times after now at which the broker next deleted unread records of the two groups.
 	analyticsLoses, exportsLoses time.Time
+	// These describe the first partition of orders: its segments at now, and its deletions before and after.
+	segments  []model.Segment
+	deletions []fakebroker.Change
 }
 
 // recordIncident plays the incident in virtual time, at the default timings.
@@ -97,8 +100,11 @@ func recordIncident(t *testing.T) *incident {
 			produceEverywhere(t, cluster, in.began.Add(-ago))
 		}
 		in.play(t, cluster)
+		in.segments, err = cluster.Segments(t.Context(), model.PartitionKey{Topic: "orders"})
+		noError(t, err)
 
 		time.Sleep(3 * time.Hour)
+		in.deletions = cluster.Changes(model.PartitionKey{Topic: "orders"})
 		in.analyticsLoses, in.exportsLoses = in.nextLoss(t, cluster, "analytics"), in.nextLoss(t, cluster, "exports")
 	})
 	in.samples.WriteString("# EOF\n")
@@ -117,11 +123,15 @@ func (in *incident) nextLoss(t *testing.T, cluster *fakebroker.Cluster, group st
 	return time.Time{}
 }
 
-// serve runs an exporter as the program does until ctx ends, and returns its handler.
-func serve(ctx context.Context, t *testing.T, running *sync.WaitGroup, cluster *fakebroker.Cluster, detail exporter.Detail) http.Handler {
+func configOf(cluster *fakebroker.Cluster, detail exporter.Detail) app.Config {
 	config := app.Default()
 	config.Cluster.Brokers, config.Cluster.Dial = cluster.Addresses(), cluster.Dial
 	config.Metrics.Detail, config.Logger = detail, slog.New(slog.DiscardHandler)
+	return config
+}
+
+// serve runs an exporter as the program does until ctx ends, and returns its handler.
+func serve(ctx context.Context, t *testing.T, running *sync.WaitGroup, config app.Config) http.Handler {
 	a, err := app.New(config)
 	noError(t, err)
 	handler := make(chan http.Handler, 1)
@@ -145,8 +155,8 @@ func (in *incident) play(t *testing.T, cluster *fakebroker.Cluster) {
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	handlers := map[string]http.Handler{
-		"summary": serve(ctx, t, &running, cluster, exporter.Summary),
-		"full":    serve(ctx, t, &running, cluster, exporter.Full),
+		"summary": serve(ctx, t, &running, configOf(cluster, exporter.Summary)),
+		"full":    serve(ctx, t, &running, configOf(cluster, exporter.Full)),
 	}
 	time.Sleep(time.Second) // Clients and scrapes come between the polls.
 	for elapsed := time.Duration(0); elapsed <= incidentLength; elapsed += incidentScrape {
@@ -157,8 +167,9 @@ func (in *incident) play(t *testing.T, cluster *fakebroker.Cluster) {
 		if elapsed == incidentLength/2 {
 			noError(t, cluster.DeleteRecords(ctx, "mails", 0, 120))
 		}
+		in.now = time.Now()
 		for job, handler := range handlers {
-			in.scrape(t, job, handler)
+			target{job, job, "main"}.scrape(t, &in.samples, handler)
 		}
 		time.Sleep(incidentScrape)
 	}
@@ -189,16 +200,23 @@ func produceEverywhere(t *testing.T, cluster *fakebroker.Cluster, at time.Time) 
 	}
 }
 
-// scrape records an exporter's samples with the target labels and the series up, as Prometheus does.
-func (in *incident) scrape(t *testing.T, job string, handler http.Handler) {
+// target has the labels that Prometheus adds to the samples of a program.
+type target struct{ job, instance, cluster string }
+
+// scrape records an exporter's samples and the series up, as Prometheus does.
+func (to target) scrape(t *testing.T, samples *bytes.Buffer, handler http.Handler) {
 	page := httptest.NewRecorder()
 	handler.ServeHTTP(page, httptest.NewRequest(http.MethodGet, "/metrics", nil))
 	if page.Code != http.StatusOK {
 		t.Fatalf("status %d: %s", page.Code, page.Body)
 	}
-	in.now = time.Now()
-	target := fmt.Sprintf(`job=%q,instance=%[1]q,kafka_cluster="main"`, job)
-	for line := range strings.Lines(page.Body.String() + "up 1\n") {
+	to.record(samples, page.Body.String()+"up 1\n")
+}
+
+// record adds the samples of a page in Prometheus' text format, at the present time.
+func (to target) record(samples *bytes.Buffer, page string) {
+	targetLabels := fmt.Sprintf(`job=%q,instance=%q,kafka_cluster=%q`, to.job, to.instance, to.cluster)
+	for line := range strings.Lines(page) {
 		if strings.HasPrefix(line, "#") {
 			continue
 		}
@@ -207,7 +225,7 @@ func (in *incident) scrape(t *testing.T, job string, handler http.Handler) {
 		if hasLabels {
 			labels = "," + strings.TrimSuffix(labels, "}")
 		}
-		fmt.Fprintf(&in.samples, "%s{%s%s} %s %d\n", name, target, labels, strings.TrimSpace(line[split:]), in.now.Unix())
+		fmt.Fprintf(samples, "%s{%s%s} %s %d\n", name, targetLabels, labels, strings.TrimSpace(line[split:]), time.Now().Unix())
 	}
 }
 

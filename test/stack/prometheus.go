@@ -22,6 +22,9 @@ import (
 // Prometheus queries a running server.
 type Prometheus struct{ base string }
 
+// URL returns the address of the server.
+func (p *Prometheus) URL() string { return p.base }
+
 // Start runs Prometheus until the test ends. It scrapes exporter every second and sends alerts to
 // alertmanager (both host:port).
 func Start(t testing.TB, exporter string, rules []byte, alertmanager string) *Prometheus {

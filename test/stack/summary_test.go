@@ -23,6 +23,7 @@ import (
 const (
 	overviewUID = "kafka-retention-overview"
 	groupUID    = "kafka-retention-group-partition"
+	healthUID   = "kafka-retention-exporter-health"
 )
 
 // requirePrometheus skips the test if Prometheus is missing, or fails it with KRE_BROKER=1.
