@@ -22,6 +22,9 @@ route:
   group_interval: 5m
   repeat_interval: 4h
   routes:
+    # This alert exists only for an inhibit rule.
+    - matchers: [alertname = "KafkaRetentionHalfUsed", reason = "paged"]
+      receiver: nobody
     # Info alerts go to a daily digest.
     - matchers: [alertname =~ "KafkaRetention.+", severity = "info"]
       receiver: digest
@@ -46,6 +49,10 @@ route:
         # The label owner comes from the overrides file.
         - matchers: [owner = "payments"]
           receiver: payments-pager
+        - matchers: [owner = "checkout"]
+          receiver: pagerduty
+        - matchers: [owner = "logistics"]
+          receiver: opsgenie
         # These often have one cause.
         - matchers: [alertname =~ "KafkaRetention(ExporterDown|PollStale|ProtectDown)"]
           group_by: [kafka_cluster, namespace, env, region]
@@ -54,7 +61,8 @@ route:
           group_by: [kafka_cluster, namespace, env, region, alertname]
     # One chat message for all groups that cross a threshold together. group_wait covers the five
     # minutes between KafkaRetentionHalfUsed and the warning KafkaRetentionLossPredicted.
-    - matchers: [alertname =~ "KafkaRetention.+"]
+    # ConsumerGroupStopped is the optional rule in examples/prometheus.
+    - matchers: [alertname =~ "KafkaRetention.+|ConsumerGroupStopped"]
       receiver: chat
       group_by: [kafka_cluster, namespace, env, region]
       group_wait: 6m
@@ -73,6 +81,10 @@ inhibit_rules:
   # A page inhibits the warnings of its group, except those that another owner must see.
   - source_matchers: [alertname =~ "KafkaRetention.+", severity = "critical", consumergroup != ""]
     target_matchers: [alertname =~ "KafkaRetention.+", severity = "warning"]
+    equal: [job, namespace, kafka_cluster, env, region, consumergroup, owner]
+  # After its page, a group catches up without a message to chat. Only the compact rules have this source.
+  - source_matchers: [alertname = "KafkaRetentionHalfUsed", reason = "paged"]
+    target_matchers: [alertname = "KafkaRetentionHalfUsed", severity = "warning"]
     equal: [job, namespace, kafka_cluster, env, region, consumergroup, owner]
   - source_matchers: [alertname = "KafkaRetentionDiskFilling", severity = "critical"]
     target_matchers: [alertname = "KafkaRetentionDiskFilling", severity = "warning"]
@@ -113,7 +125,8 @@ inhibit_rules:
     equal: [job, namespace, kafka_cluster, env, region]
 
 receivers:
-  # A webhook gets the alerts as JSON, with all labels and annotations.
+  - name: nobody
+  # A webhook gets the alerts as JSON, with all labels and annotations. A resolved alert still has its last advice there.
   - name: pager
     webhook_configs:
       - url: http://127.0.0.1:9099/page
@@ -122,6 +135,26 @@ receivers:
     webhook_configs:
       - url: http://127.0.0.1:9099/payments
         send_resolved: true
+  # For these two, set your key and delete the URL. Alertmanager then uses that of the service.
+  - name: pagerduty
+    pagerduty_configs:
+      - url: http://127.0.0.1:9099/pagerduty
+        routing_key: YOUR-INTEGRATION-KEY
+        severity: critical
+        description: '{{ template "kafka_retention.title" . }}'
+        details:
+          firing: '{{ template "kafka_retention.text" . }}'
+          resolved: "" # The default would repeat the advice of the resolved alerts.
+  - name: opsgenie
+    opsgenie_configs:
+      - api_url: http://127.0.0.1:9099/opsgenie/
+        api_key: YOUR-API-KEY
+        priority: P1
+        update_alerts: true # Without it, an open alert would keep its first text after a loss.
+        message: >-
+          {{ define "kafka_retention.escape" }}{{ template "kafka_retention.escape_opsgenie" . }}{{ end -}}
+          {{ template "kafka_retention.title" . }}
+        description: '{{ template "kafka_retention.text" . }}'
   # The templates work with any receiver that has a text field. Any Kafka client can choose a group's name, so
   # these receivers escape it, replace the default fallback, which has raw labels, and turn off formatting.
   - name: chat

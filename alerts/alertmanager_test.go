@@ -42,6 +42,9 @@ func TestExampleRoutes(t *testing.T) {
 		{[]string{"alertname=KafkaRetentionDiskFilling", "severity=warning", "broker=1"}, "chat"},
 		{[]string{"alertname=KafkaRetentionProtectFailing", "severity=critical", "consumergroup=audit", "owner=payments"}, "payments-pager"},
 		{[]string{"alertname=KafkaRetentionProtectFailing", "severity=warning", "reason=state_topic"}, "chat"},
+		{[]string{"alertname=KafkaRetentionHalfUsed", "severity=info", "reason=paged", "owner=payments"}, "nobody"},
+		{[]string{"alertname=KafkaRetentionHalfUsed", "severity=info"}, "digest"},
+		{[]string{"alertname=ConsumerGroupStopped", "severity=warning", "consumergroup=audit", "owner=payments"}, "payments-chat"},
 		{[]string{"alertname=SomethingElse", "severity=critical"}, "chat"},
 	} {
 		args := append([]string{"config", "routes", "test", "--config.file=" + exampleConfig, "--verify.receivers=" + c.want}, c.labels...)
@@ -216,9 +219,9 @@ func TestAlertsAboutProtectJoinTheirIncidents(t *testing.T) {
 			t.Errorf("want %q with %q:\n%s\n%s", title, texts, m.Title, m.Text)
 		}
 	}
-	expect("/page", "critical: 2 alerts about Kafka retention. Group shop, topic a.", "It is at its cap.", "It is protected until noon.", "runbooks/ProtectFailing")
+	expect("/page", "critical: Summary of LossPredicted. Group shop, topic a.", "It is at its cap.", "It is protected until noon.", "runbooks/ProtectFailing")
 	expect("/page", "critical: Summary of ProtectFailing. Topic b.", "No instance is active.")
-	expect("/page", "critical: 2 alerts about Kafka retention.", "Run protect release.", "Restart it.")
+	expect("/page", "critical: Summary of ExporterDown.", "Run protect release.", "Restart it.")
 	expect("/digest", "info: Summary of Raised. Topic c.", "A rollback would lose records.")
 
 	unsafe["endsAt"] = time.Now()

@@ -57,6 +57,9 @@ func (r rule) waitsUnlessUrgent() bool {
 	return r.Alert == "KafkaRetentionLossPredicted" && r.Labels["severity"] == "critical"
 }
 
+// onlyInhibits reports whether a compact rule is the one whose alert notifies nobody.
+func (r rule) onlyInhibits() bool { return r.Labels["reason"] == "paged" }
+
 // wait returns how long a compact rule waits if nothing is urgent.
 func (r rule) wait() string {
 	offsets := regexp.MustCompile(`offset (\w+)`).FindAllStringSubmatch(r.Expr, -1)
@@ -106,7 +109,7 @@ func TestCompactAlertsStayInTheGroupOfTheirSeries(t *testing.T) {
 				if isMerge && i > 0 {
 					t.Errorf("%s: %s is not the first rule of its group", form, r.Record)
 				}
-				if (isMerge || r.Alert != "") && g.Name != "kafka-retention" {
+				if (isMerge || r.Alert != "" && !r.onlyInhibits()) && g.Name != "kafka-retention" {
 					t.Errorf("%s: %s%s is in the group %s", form, r.Record, r.Alert, g.Name)
 				}
 			}
@@ -121,7 +124,7 @@ func TestCompactRulesWaitAsLongAsTheOthers(t *testing.T) {
 		others := rendered(t, o)
 		for _, r := range alertRules(t, compact(o)) {
 			same := slices.ContainsFunc(others, func(other rule) bool { return other.Alert == r.Alert && other.For == r.wait() })
-			if !same && r.Alert != "KafkaRetentionExporterTooOld" {
+			if !same && r.Alert != "KafkaRetentionExporterTooOld" && !r.onlyInhibits() {
 				t.Errorf("%s waits %q at scale %v", r.Alert, r.wait(), scale)
 			}
 		}

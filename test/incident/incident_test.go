@@ -83,7 +83,7 @@ func serviceStops(in *incident) {
 	m.await(pager, "the page is resolved", resolved)
 	harness.SleepUntil(raised.Add(settled))
 
-	if active := m.query(`ALERTS{alert!="Raised"} or kafka_retention_verdict_alert{alert!="Raised"}`); len(active) > 0 {
+	if active := m.query(`ALERTS{alert!="Raised", reason!="paged"} or kafka_retention_verdict_alert{alert!="Raised"}`); len(active) > 0 {
 		t.Errorf("after the commands there are still %v", active)
 	}
 	if notices := m.query(`ALERTS{alert="Raised", severity="info", reason="unsafe"}`); len(notices) != len(topics) {

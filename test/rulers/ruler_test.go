@@ -101,7 +101,7 @@ func vmalert(t *testing.T, scrapes, rules, alertmanager string) ruler {
 	rules = regexp.MustCompile(`(?m)^ *keep_firing_for: .*\n`).ReplaceAllString(rules, "") // needs 1.92; Debian 12 has 1.79
 	// VictoriaMetrics takes up to 10 s to show a new series, first the scraped and then the recorded one. That delay
 	// cannot be scaled, so the hold of the portable rules and the range that bridges a failed scrape must still cover it.
-	holdOrBridge := regexp.MustCompile(`(last_over_time\((kafka_retention:alert:min\{.*\}|kafka_retention_verdict_alert))\[\w+\]`)
+	holdOrBridge := regexp.MustCompile(`(last_over_time\((kafka_retention:alert:min\{alert="\w+"(, severity!?="critical")?\}|kafka_retention_verdict_alert))\[\w+\]`)
 	rules = holdOrBridge.ReplaceAllString(rules, "${1}[40s]")
 	storage, address := loopback(t), loopback(t)
 	serve(t, "victoria-metrics", "-httpListenAddr="+storage, "-promscrape.config="+tempFile(t, scrapes), "-storageDataPath="+t.TempDir(),

@@ -284,7 +284,8 @@ func (s subject) differences(t *testing.T, want expected) (found []string) {
 		}
 		for _, a := range r.Alerts {
 			s.checkInvariants(t, a)
-			if a.State != "firing" {
+			// The alert that only inhibits ends some time after the incident, and has tests of its own.
+			if a.State != "firing" || a.Labels["reason"] == "paged" {
 				continue
 			}
 			id, text := a.identity(), a.Annotations["description"]

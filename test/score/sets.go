@@ -54,7 +54,7 @@ func compact() []Set {
 	return []Set{
 		{"**compact pages**: `KafkaRetentionLossPredicted` (critical)", paging(), predicted, map[string]string{"severity": "critical"}},
 		{"compact `KafkaRetentionLossPredicted`, from its warning on", warning(), predicted, nil},
-		{"compact warning `KafkaRetentionHalfUsed`", warning(), []string{CompactPrefix + "HalfUsed"}, nil},
+		{"compact warning `KafkaRetentionHalfUsed`", warning(), []string{CompactPrefix + "HalfUsed"}, map[string]string{"reason": ""}},
 	}
 }
 

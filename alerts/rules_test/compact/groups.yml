@@ -169,8 +169,8 @@ tests:
       - {series: 'kafka_retention:alert:min{alert="HalfUsed", consumergroup="g", topic="t", severity="warning", message="Old."}', values: 9600}
       - {series: 'kafka_retention_verdict_alert{alert="HalfUsed", consumergroup="g", topic="t", severity="warning", message="New."}', values: _ 9000+0x20}
     promql_expr_test:
-      - {eval_time: 2m, expr: 'count(ALERTS{alertstate="firing", consumergroup="g"})', exp_samples: [{labels: '{}', value: 2}]}
-      - {eval_time: 5m, expr: 'count(ALERTS{alertstate="firing", consumergroup="g"})', exp_samples: [{labels: '{}', value: 3}]}
+      - {eval_time: 2m, expr: 'count(ALERTS{alertstate="firing", consumergroup="g", reason!="paged"})', exp_samples: [{labels: '{}', value: 2}]}
+      - {eval_time: 5m, expr: 'count(ALERTS{alertstate="firing", consumergroup="g", reason!="paged"})', exp_samples: [{labels: '{}', value: 3}]}
 
   - name: exporters of one cluster give one alert, with the highest severity and its earliest deadline
     interval: 1m
@@ -183,7 +183,7 @@ tests:
       - {series: 'kafka_retention_verdict_alert{instance="b", alert="HalfUsed", consumergroup="g", topic="t", severity="warning", message="B."}', values: 4800+0x20}
     promql_expr_test:
       - eval_time: 20m
-        expr: count by (alertname, consumergroup, severity) (ALERTS{alertstate="firing", alertname="KafkaRetentionHalfUsed"})
+        expr: count by (alertname, consumergroup, severity) (ALERTS{alertstate="firing", alertname="KafkaRetentionHalfUsed", reason!="paged"})
         exp_samples:
           - {labels: '{alertname="KafkaRetentionHalfUsed", consumergroup="g", severity="warning"}', value: 1}
     alert_rule_test:
@@ -272,8 +272,8 @@ tests:
       - {series: 'kafka_retention_verdict_alert{instance="a", alert="LossPredicted", consumergroup="g", topic="t", severity="critical", message="Why."}', values: 9000+0x9 stale}
       - {series: 'kafka_retention_verdict_alert{instance="a", alert="HalfUsed", consumergroup="g", topic="t", severity="warning", message="Why."}', values: 9000+0x9 stale}
     promql_expr_test:
-      - {eval_time: 14m, expr: 'count(ALERTS{alertstate="firing", consumergroup="g"})', exp_samples: [{labels: '{}', value: 2}]}
-      - {eval_time: 15m, expr: 'ALERTS{consumergroup="g"}', exp_samples: []}
+      - {eval_time: 14m, expr: 'count(ALERTS{alertstate="firing", consumergroup="g", reason!="paged"})', exp_samples: [{labels: '{}', value: 2}]}
+      - {eval_time: 15m, expr: 'ALERTS{consumergroup="g", reason!="paged"}', exp_samples: []}
 
   - name: when the exporter goes down, its pages outlast the start of ExporterDown
     interval: 1m
@@ -282,7 +282,7 @@ tests:
       - {series: 'kafka_retention_verdict_alert{instance="a", alert="LossPredicted", consumergroup="g", topic="t", severity="critical", message="Why."}', values: 9000+0x9 stale}
     promql_expr_test:
       - {eval_time: 15m, expr: 'count(ALERTS{alertstate="firing", alertname="KafkaRetentionExporterDown"})', exp_samples: [{labels: '{}', value: 1}]}
-      - {eval_time: 16m, expr: 'count(ALERTS{alertstate="firing", consumergroup="g"})', exp_samples: [{labels: '{}', value: 1}]}
+      - {eval_time: 16m, expr: 'count(ALERTS{alertstate="firing", consumergroup="g", reason!="paged"})', exp_samples: [{labels: '{}', value: 1}]}
 
   - name: every alert fires if the exporter is scraped every four minutes
     interval: 4m

@@ -494,3 +494,23 @@ spec:
               Broker {{ $labels.broker }}, directory {{ $labels.dir }}
               {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}.
               {{- if lt $value 1e9 }} Time left: {{ humanizeDuration $value }}.{{ end }}
+
+    # The example Alertmanager file sends this alert to nobody, and lets it inhibit the HalfUsed warnings of its group.
+    # Otherwise the end of a page would release them, and chat would hear of a lag that someone has just dealt with.
+    - name: kafka-retention-inhibition
+      rules:
+        # It starts with a page, and must outlast the end of the warnings. They fire for 5 minutes after their verdict,
+        # Prometheus repeats their end for 15, and chat gets a message every 10.
+        - alert: KafkaRetentionHalfUsed
+          expr: |
+            group without (alert, topic, message) (
+              last_over_time(kafka_retention:alert:min{alert="HalfUsed", severity="warning"}[35m])
+            ) and on (job, kafka_cluster, consumergroup, owner)
+              (ALERTS{alert!="", severity="critical", alertstate="firing"} or ALERTS{reason="paged"})
+          labels:
+            severity: info
+            reason: paged
+          annotations:
+            summary: A group has paged, so its lag is no news.
+            runbook_url: http://localhost:10059/runbooks/KafkaRetentionHalfUsed.md
+            description: This alert only inhibits the group's warnings about its lag. It needs no action.

@@ -1,0 +1,129 @@
+package alerts_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"unicode/utf8"
+)
+
+// The owners whose pages the example sends to each service. Its URLs are those of the test's mailbox.
+const pagerDutyOwner, opsgenieOwner = "checkout", "logistics"
+
+func ownedPage(owner, name, group, topic, message string) map[string]any {
+	return withLabels(verdictAlert(name, "critical", group, topic, message), map[string]string{"owner": owner, "kafka_cluster": "main"})
+}
+
+func decodeJSON[T any](t *testing.T, body string) (value T) {
+	t.Helper()
+	if err := json.Unmarshal([]byte(body), &value); err != nil {
+		t.Fatal(err)
+	}
+	return value
+}
+
+func TestPagerDutyGetsTheTemplateAndNoAdviceThatHasEnded(t *testing.T) {
+	requireTool(t, "prometheus-alertmanager", "prometheus-alertmanager")
+	t.Parallel()
+	type event struct {
+		Key     string `json:"dedup_key"`
+		Payload struct {
+			Summary, Severity string
+			Details           map[string]string `json:"custom_details"`
+		}
+	}
+	box := newMailbox(t)
+	am := startAlertmanager(t, box.port())
+	am.alerts = []map[string]any{
+		ownedPage(pagerDutyOwner, "LossPredicted", "shop", "a", "Raise a."), ownedPage(pagerDutyOwner, "LossPredicted", "shop", "b", "Raise b."),
+	}
+	am.postAll()
+	first := decodeJSON[event](t, box.await(t, "/pagerduty", "Raise a."))
+	if p := first.Payload; p.Summary != "critical: Summary of LossPredicted. Group shop, cluster main." || p.Severity != "critical" ||
+		!strings.HasPrefix(p.Details["firing"], "Group shop on topic a.") || !strings.Contains(p.Details["firing"], "Raise b.") {
+		t.Errorf("PagerDuty got %+v", p)
+	}
+
+	end(am.alerts[0])
+	am.postAll()
+	if body := box.await(t, "/pagerduty", "Resolved, topic a"); strings.Contains(body, "Raise a.") || !strings.Contains(body, "Raise b.") {
+		t.Errorf("want the advice for b alone: %s", body)
+	}
+	end(am.alerts[1])
+	am.postAll()
+	if body := box.await(t, "/pagerduty", `"event_action":"resolve"`); strings.Contains(body, "Raise") || decodeJSON[event](t, body).Key != first.Key {
+		t.Errorf("want the same incident resolved without advice: %s", body)
+	}
+}
+
+func TestOpsgenieGetsTheTemplateAndItsUpdates(t *testing.T) {
+	requireTool(t, "prometheus-alertmanager", "prometheus-alertmanager")
+	t.Parallel()
+	box := newMailbox(t)
+	am := startAlertmanager(t, box.port())
+	am.alerts = []map[string]any{ownedPage(opsgenieOwner, "LossPredicted", "shop", "a", "Raise a.")}
+	am.postAll()
+	created := decodeJSON[struct{ Message, Description, Priority, Alias string }](t, box.await(t, "/opsgenie/v2/alerts", "Raise a."))
+	if created.Message != "critical: Summary of LossPredicted. Group shop, topic a, cluster main." || created.Priority != "P1" ||
+		!strings.HasPrefix(created.Description, "Group shop on topic a.") {
+		t.Errorf("Opsgenie got %+v", created)
+	}
+
+	alert := "/opsgenie/v2/alerts/" + created.Alias
+	am.alerts = append(am.alerts, ownedPage(opsgenieOwner, "RecordsLost", "shop", "a", "Reset it."))
+	am.postAll()
+	box.await(t, alert+"/message", "Summary of RecordsLost.")
+	box.await(t, alert+"/description", "Reset it.")
+	end(am.alerts...)
+	am.postAll()
+	if body := box.await(t, alert+"/close", ""); strings.Contains(body, "Raise") || strings.Contains(body, "Reset") {
+		t.Errorf("the closing request has advice: %s", body)
+	}
+}
+
+func TestPagesWithLongNamesFitTheLimitsOfBothServices(t *testing.T) {
+	requireTool(t, "prometheus-alertmanager", "prometheus-alertmanager")
+	t.Parallel()
+	const (
+		opsgenieTitle, opsgenieText, pagerDutyTitle = 130, 15000, 1024
+
+		summary = "A consumer group is predicted to lose records."
+		usual   = "com.example.fulfilment.shipment-tracker-v2"
+	)
+	longest, longTopic := "begin-"+strings.Repeat("ü", 150)+"-end", strings.Repeat("t", 240)
+	box := newMailbox(t)
+	am := startAlertmanager(t, box.port())
+	add := func(owner, group, topic string) {
+		page := ownedPage(owner, "LossPredicted", group, topic, strings.Repeat(topic+" ", 3))
+		page["annotations"].(map[string]string)["summary"] = summary
+		am.alerts = append(am.alerts, page)
+	}
+	add(opsgenieOwner, usual, "fulfilment.shipment-events.v1")
+	add(opsgenieOwner, longest, longTopic)
+	add(pagerDutyOwner, longest, longTopic)
+	for i := range 200 {
+		add(opsgenieOwner, "wide", fmt.Sprint(i, longTopic))
+	}
+	am.postAll()
+
+	for group, parts := range map[string][]string{
+		usual:   {summary + " Group " + usual + ", cluster main."},
+		longest: {summary + " Group begin-ü", "ü…ü", "ü-end, cluster main."},
+		"wide":  {"critical: " + summary + " Group wide, cluster main."},
+	} {
+		m := decodeJSON[struct{ Message, Description string }](t, box.await(t, "/opsgenie/v2/alerts", "Group "+group))
+		lacksPart := slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(m.Message, part) })
+		if lacksPart || utf8.RuneCountInString(m.Message) > opsgenieTitle || len(m.Description) > opsgenieText {
+			t.Errorf("want %q within the limits, but Opsgenie got %q and a text of %d bytes", parts, m.Message, len(m.Description))
+		}
+	}
+	title := decodeJSON[struct{ Payload struct{ Summary string } }](t, box.await(t, "/pagerduty", "begin-")).Payload.Summary
+	if !strings.HasSuffix(title, ", cluster main.") || utf8.RuneCountInString(title) > pagerDutyTitle {
+		t.Errorf("PagerDuty got %q", title)
+	}
+	if warnings := am.console(); warnings != "" {
+		t.Errorf("Alertmanager logs:\n%s", warnings)
+	}
+}
