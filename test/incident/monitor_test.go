@@ -124,14 +124,12 @@ func (m *monitor) receive(w http.ResponseWriter, r *http.Request) {
 	render.ServeHTTP(w, r)
 }
 
+// logNotifications logs each notification whole. That of a webhook is rendered with the example template.
 func (m *monitor) logNotifications() {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	for _, n := range m.received {
-		if strings.HasSuffix(n.Path, asWebhook) {
-			continue
-		}
-		m.t.Logf("%.0f s, %s: %s\n%s", n.at.Sub(m.began).Seconds(), n.Path, n.Title, n.Text)
+	read := slices.DeleteFunc(m.all(), func(n notification) bool { return strings.HasSuffix(n.Path, asWebhook) })
+	for i, n := range read {
+		m.t.Logf("notification %d of %d, to %s at %s, after %.0f s:\n%s\n%s",
+			i+1, len(read), n.Path, n.at.UTC().Format(time.TimeOnly), n.at.Sub(m.began).Seconds(), n.Title, n.Text)
 	}
 }
 
