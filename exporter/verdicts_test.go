@@ -92,6 +92,28 @@ func TestThePollAfterAChangeAppliesTheOverrides(t *testing.T) {
 	})
 }
 
+// examples/prometheus/stopped-groups.rules.yml takes the owner from this series.
+func TestTheOwnerOfAGroupIsServedWhileItsLossIsTooFarOffToAlert(t *testing.T) {
+	const alert = "kafka_retention_verdict_alert{"
+	scrape := func(overrides string) (page string) {
+		synctest.Test(t, func(t *testing.T) {
+			path := filepath.Join(t.TempDir(), "overrides.yml")
+			if err := os.WriteFile(path, []byte(overrides), 0o600); err != nil {
+				t.Fatal(err)
+			}
+			r := alertingRig(t, exporter.Config{Alerts: exporter.Alerts{Warn: time.Minute, Page: time.Second, OverridesFile: path}})
+			r.Start()
+			page = scrapeAfter(r, 0)
+		})
+		return page
+	}
+	owned := scrape("[{group: billing, owner: payments}]")
+	exportertest.Has(t, owned, alert+`alert="",consumergroup="billing",message="",owner="payments",reason="",severity="info",status="",topic="orders"} +Inf`)
+	exportertest.HasNot(t, owned, "kafka_retention_verdict_severity{")
+	exportertest.HasNot(t, scrape("[{group: other, owner: payments}]"), alert)
+	exportertest.HasNot(t, scrape("[{group: billing, owner: payments, warn: 2h}]"), alert+`alert=""`)
+}
+
 func TestAVerdictOutlastsTheClusterUntilThatPages(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := alertingRig(t, exporter.Config{})

@@ -241,6 +241,7 @@ func (b board) checkExampleRule(t *testing.T, job string) {
 			groups = append(groups, s.Labels["consumergroup"])
 		}
 		slices.Sort(groups)
+		groups = slices.Compact(groups) // The rule has an alert for each partition.
 		if want := []string{"analytics", "auditor", "exports", "mailer", "reports"}; !slices.Equal(groups, want) {
 			t.Errorf("after %v it finds %v, want %v", after, groups, want)
 		}

@@ -18,7 +18,7 @@ var (
 		"When the group next loses records, by the risk of its verdict. Present with kafka_retention_verdict_severity if known; +Inf if no loss is forecast.",
 		"consumergroup", "topic")
 	verdictAlert = gauge("verdict_alert",
-		"One series for each alert that the compact rules raise for a group or topic, with its message. The value is its deadline in Unix seconds, or +Inf if it has none.",
+		"One series for each alert that the compact rules raise for a group or topic, with its message. The value is its deadline in Unix seconds, or +Inf if it has none. A series with an empty alert gives the owner of a group whose loss is too far off to alert.",
 		"alert", "consumergroup", "topic", "severity", "owner", "status", "reason", "message")
 	verdictCount = gauge("verdicts", "Number of verdicts with this severity. Absent if no poll has succeeded for 15 minutes.", "severity")
 	verdictLimit = gauge("verdict_threshold_seconds", "--alerts.warn and --alerts.page, by the severity that they set.", "severity")
@@ -44,6 +44,10 @@ func addVerdicts(out sampleSet, v *view.View) {
 		if len(one.Alerts) > 0 && (one.Severity == alertconfig.Critical || !v.OverLimit(one)) {
 			addVerdict(out, one, messages)
 		}
+		lossIsDistant := len(one.Alerts) == 0 && one.Deadline.Or(model.Forever) != model.Forever
+		if lossIsDistant && one.Owner != "" && !v.OverLimit(one) {
+			addOwner(out, one)
+		}
 	}
 	if servesVerdicts(v) {
 		for _, severity := range []verdict.Severity{alertconfig.Critical, alertconfig.Info, alertconfig.Warning} {
@@ -57,6 +61,12 @@ func servesVerdicts(v *view.View) bool { return v.Verdicts != nil || v.Current()
 
 func severityLabel(out sampleSet, s verdict.Severity) labelSet {
 	return out.labels("severity", string(s))
+}
+
+// addOwner gives the user's own rules the owner of a group that has no alert yet, such as one that has just stopped. The
+// series has no alert name, so no shipped rule raises it.
+func addOwner(out sampleSet, v *verdict.Verdict) {
+	topicAlert{group: v.Group, topic: v.Topic, severity: alertconfig.Info, owner: v.Owner}.addTo(out)
 }
 
 func addVerdict(out sampleSet, v *verdict.Verdict, messages map[*verdict.Text]labelID) {
