@@ -23,7 +23,7 @@ tests:
               summary: A consumer group has lost records.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionRecordsLost.md
               description: |-
-                Group lost on topic t (cluster east). Time left: 4m 50s.
+                Group lost on topic t (cluster east). It has lost records. Time left: 4m 50s.
                 It skipped 5 records. To read them: rewind
                 http://localhost:10059/group?name=lost
       - eval_time: 1m
@@ -154,7 +154,7 @@ tests:
               summary: A consumer group has lost records.
               runbook_url: http://localhost:10059/runbooks/KafkaRetentionRecordsLost.md
               description: |-
-                Group g on topic t. Time left: 5m 0s.
+                Group g on topic t. It has lost records. Time left: 5m 0s.
                 Two.
                 http://localhost:10059/group?name=g
 

@@ -197,6 +197,7 @@ spec:
               Group {{ reReplaceAll "[[:cntrl:]]" "?" $labels.consumergroup }}
               {{- with $labels.topic }} on topic {{ . }}{{ end }}
               {{- with $labels.kafka_cluster }} (cluster {{ . }}){{ end }}.
+              {{- if $labels.reason }} It may have skipped records.{{ else }} It has lost records.{{ end }}
               {{- if and $labels.message (lt $value 1e9) }} Time left: {{ humanizeDuration $value }}.{{ end }}
               {{ or $labels.message "The exporter no longer reports this." }}
               http://localhost:10059/group?name={{ urlquery $labels.consumergroup }}
