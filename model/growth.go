@@ -125,6 +125,19 @@ func (g *Growth) Rate(window Millis) (perMs float64, ok bool) {
 	return float64(tip.value-from.value) / float64(tip.at.Sub(from.at)), true
 }
 
+// RateWithin is like Rate, but never reaches back further than window unless the last two samples do. It also returns the
+// period that the rate covers, which is 0 with fewer than two samples.
+func (g *Growth) RateWithin(window Millis) (perMs float64, period Millis) {
+	n := g.len()
+	if n < 2 {
+		return 0, 0
+	}
+	tip := g.point(n - 1)
+	from := g.point(min(g.firstAfter(tip.at.Add(-window-1)), n-2))
+	period = tip.at.Sub(from.at)
+	return float64(tip.value-from.value) / float64(period), period
+}
+
 // TimeFor estimates how long the counter needs to grow by amount: as long as its latest increase by
 // amount took. The part that the history does not cover is extrapolated at the rate earlier (per
 // millisecond), or else at the mean rate. ok is false if it takes UnlimitedAge or longer.

@@ -58,6 +58,8 @@ type LossRecord struct {
 	// TopicDeleted is true if the offsets were deleted together with their topic. Lost is then 0 if the group has
 	// probably read them all.
 	TopicDeleted bool `json:"td,omitempty"`
+	// Early is true if some of the offsets were not due under the topic's retention, as after DeleteRecords.
+	Early bool `json:"ea,omitempty"`
 	// Expired is true if the group's committed offset had expired.
 	Expired bool `json:"ex,omitempty"`
 	// Rewound is true once the group has moved its committed offset back far enough to read offsets that it had skipped.
@@ -108,6 +110,7 @@ func (l *lossRecords) add(r LossRecord) {
 	old.Skipped = r.Skipped
 	old.MaybeRead, old.Unwatched = r.MaybeRead, r.Unwatched
 	old.Expired = old.Expired || r.Expired
+	old.Early = old.Early || r.Early
 	old.TopicDeleted = r.TopicDeleted
 	old.Updated = r.Updated
 }
@@ -141,6 +144,7 @@ func (l *lossRecords) record(key model.PairKey, g *model.Group, losses []pairsta
 			Updated:      loss.At,
 			Inferred:     loss.Inferred,
 			Expired:      loss.Expired,
+			Early:        loss.Early,
 			TopicDeleted: loss.TopicDeleted,
 			Deleted:      OffsetRange{loss.From, loss.To},
 			Lost:         int64(loss.Lost),

@@ -90,35 +90,64 @@ func (fc *forecaster) measure(f *Forecast, from model.Offset) {
 	f.Used = fc.usedRatio(from, f.Inputs.BytesUnread)
 }
 
-// measureProgress fills in when a group that is behind last made progress. It also fills in the recent read rate where
-// the forecast's consumption rate (Inputs.Pace) is missing or misleading: the group reads its partitions in turns, or
-// runs as a batch job.
+// measureProgress fills in when a group that is behind last made progress, and how much it has lately read of what was
+// written.
 func (fc *forecaster) measureProgress(f *Forecast, pair *pairstate.Pair) {
 	tracker := pair.Consumer()
-	observed := tracker.State()
-	f.ProgressAt = model.MaybeOf(observed.ActiveAt, observed.ActiveAt != 0)
+	f.ProgressAt = model.MaybeOf(tracker.ProgressAt(), tracker.ProgressAt() != 0)
 	// Unmoved means that no poll has seen progress. Backdated means that ProgressAt precedes the first poll of the group.
-	f.Unmoved = observed.Unmoved
+	f.Unmoved = tracker.State().Unmoved
 	f.Backdated = tracker.Backdated()
-	var readPerMs float64
+	var readPerMs, writtenPerMs float64
 	var period model.Millis
+	waitUnit := consumer.WaitUnit(fc.log, fc.now) // WaitUnit is usually the poll interval.
 	switch {
 	case has(fc.turns, pair):
-		readPerMs, period = tracker.RecentRate(consumer.WaitUnit(fc.log, fc.now)) // WaitUnit is usually the poll interval.
+		readPerMs, period = tracker.RecentRate(waitUnit)
+		writtenPerMs, _ = fc.log.HighWatermarks().Rate(period)
 	case f.State == model.Known(Batch):
 		f.Inputs.RunPeriod = model.MaybeOf(tracker.RunPeriod(), tracker.RunPeriod() > 0)
-		if runRate, runPeriod, known := tracker.RunRate(); known {
+		// The rate of earlier runs says nothing about a surge that has begun since.
+		if runRate, runPeriod, known := tracker.RunRate(); known && !surgeOf(fc.part).IsKnown() {
 			readPerMs, period = runRate, runPeriod
+			writtenPerMs, _ = fc.log.HighWatermarks().Rate(period)
 		}
-	case f.State == model.Known(Progressing) && !f.Inputs.Pace.IsKnown():
-		// The forecast used no consumption rate, for example because the group's next records are already deletable.
+	case f.State == model.Known(Progressing):
 		trend, known := tracker.FitTrend(fc.now, fc.log.Poll())
-		f.Inputs.RecentRead = perSecond(trend.PerMs, known)
+		if !known {
+			return
+		}
+		// A period of a few seconds may fall between two batches of a producer.
+		if steady := tracker.SteadyFor(trend, waitUnit); steady >= waitUnit {
+			writtenPerMs, period = fc.writtenWhileSteady(steady, waitUnit)
+			readPerMs = tracker.MeanRate(max(1, min(period, steady)))
+		}
 	}
 	if period > 0 {
 		f.Inputs.RecentRead = model.Known(readPerMs * 1000)
-		f.Inputs.RecentWritten = perSecond(fc.log.HighWatermarks().Rate(period))
+		f.Inputs.RecentWritten = model.Known(writtenPerMs * 1000)
 	}
+}
+
+// writtenWhileSteady returns the offsets appended per millisecond, to compare with a consumption rate that has held for the
+// time steady. It also returns the period of that mean.
+func (fc *forecaster) writtenWhileSteady(steady, waitUnit model.Millis) (perMs float64, period model.Millis) {
+	usualWindow := history.RateWindow(fc.log)
+	if present, known := presentTraffic(fc.part); known {
+		// A surge has a measured mean, even if it comes in pulses. A group begins to lag only some time after it has begun.
+		if surgeOf(fc.part).IsKnown() && present.Length <= 2*steady {
+			return history.OffsetRate(fc.log, present.PerMs, present.Length), present.Length
+		}
+		usualWindow = present.Length // It leaves out a surge that has ended.
+	}
+	// The higher of two means neither takes a pause of the producers for a recovery, nor hides a rise.
+	ends := fc.log.HighWatermarks()
+	usual, usualPeriod := ends.RateWithin(min(steady, usualWindow))
+	recent, recentPeriod := ends.RateWithin(min(steady, consumer.RecentPeriod(waitUnit)))
+	if recent > usual {
+		return recent, recentPeriod
+	}
+	return usual, usualPeriod
 }
 
 // timestamp returns a lower bound on the largest record timestamp up to an offset, and whether that bound is accurate

@@ -78,8 +78,9 @@ func (e *Engine) Step(ctx context.Context, in Input) *Result {
 	if in.Snapshot.Reached {
 		e.forecast(ctx, r, in.Searches)
 		e.protect(r, in.Protect)
-		e.makeVerdicts(r)
 		e.followRaises(r)
+		e.makeVerdicts(r)
+		e.raises.NoteRisks(new(e.pollOf(r)), r.Verdicts)
 		r.addTotals()
 		r.addFindings()
 		r.LastSuccess = model.ReadAt(struct{}{}, e.config.Now())
@@ -179,16 +180,17 @@ func (e *Engine) protect(r *Result, step func(rollback.Poll) *protect.Status) {
 // makeVerdicts sets r.Verdicts, the severity and message for each group and topic, from the forecasts in r.Report.
 func (e *Engine) makeVerdicts(r *Result) {
 	r.Verdicts = e.judge.Evaluate(verdict.Input{
-		Snapshot: r.Snapshot, Report: r.Report, Settings: r.Settings, MaxAge: e.config.MaxAge,
+		Snapshot: r.Snapshot, Report: r.Report, Settings: r.Settings, MaxAge: e.config.MaxAge, Lowered: e.raises.Lowered(),
 		// These say which groups protect looks after, what it will do for them, and which retentions it has raised.
 		Protected: r.Protection.Protects, Cover: r.Protection.CoverOf, Extensions: r.Protection.Extensions(),
 	})
 }
 
 // followRaises sets r.Raises to the topics whose retention a person has raised while a group was at risk. If such a
-// raise has begun, changed or ended, it sets r.SaveNow, which asks for the state file to be written.
+// raise has begun, changed or ended, it sets r.SaveNow, which asks for the state file to be written. It must run before
+// makeVerdicts, so that the first page after a retention was lowered says so.
 func (e *Engine) followRaises(r *Result) {
-	in := rollback.Input{Poll: e.pollOf(r), Verdicts: r.Verdicts}
+	in := rollback.Input{Poll: e.pollOf(r)}
 	if r.Protection != nil {
 		// Pass on the topics that protect itself has raised, so that they are not mistaken for a person's raises.
 		in.Extended = r.Protection.Originals()

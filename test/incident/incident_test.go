@@ -33,12 +33,13 @@ func TestIncidents(t *testing.T) {
 	}})
 	kafka := kafkatest.Start(t, kafkatest.Options{})
 	harness.Scenarios{
-		"a service stops":       func(t *testing.T) { serviceStops(newIncident(t, kafka, p, "service")) },
-		"forty groups lag":      func(t *testing.T) { fortyGroupsLag(newIncident(t, kafka, p, "forty")) },
-		"a group is reset":      func(t *testing.T) { groupIsReset(newIncident(t, kafka, p, "reset")) },
-		"a transaction is open": func(t *testing.T) { transactionIsOpen(newIncident(t, kafka, p, "blocked")) },
-		"offsets expire":        func(t *testing.T) { offsetsExpire(newIncident(t, expiring, p, "expiry")) },
-		"a topic is left":       func(t *testing.T) { topicIsLeft(newIncident(t, expiring, p, "left")) },
+		"a service stops":        func(t *testing.T) { serviceStops(newIncident(t, kafka, p, "service")) },
+		"forty groups lag":       func(t *testing.T) { fortyGroupsLag(newIncident(t, kafka, p, "forty")) },
+		"a group is reset":       func(t *testing.T) { groupIsReset(newIncident(t, kafka, p, "reset")) },
+		"a transaction is open":  func(t *testing.T) { transactionIsOpen(newIncident(t, kafka, p, "blocked")) },
+		"offsets expire":         func(t *testing.T) { offsetsExpire(newIncident(t, expiring, p, "expiry")) },
+		"a raise follows a loss": func(t *testing.T) { raiseFollowsLoss(newIncident(t, expiring, p, "raised")) },
+		"a topic is left":        func(t *testing.T) { topicIsLeft(newIncident(t, expiring, p, "left")) },
 	}.Run(t)
 }
 
@@ -164,11 +165,11 @@ func wantSkipped(t *testing.T, m *monitor, from, to offsets, readableUntil time.
 			return false
 		}
 		var err error
-		reported, err = strconv.ParseInt(strings.ReplaceAll(n.find(t, `It has either read or skipped ([\d,]+) records`), ",", ""), 10, 64)
+		reported, err = strconv.ParseInt(strings.ReplaceAll(n.find(t, `It has either read or skipped about ([\d,]+) records`), ",", ""), 10, 64)
 		harness.Must(t, err)
-		return reported >= skipped*99/100
+		return reported >= skipped*97/100 // The page rounds the count to two digits.
 	})
-	if reported > skipped*102/100 {
+	if reported > skipped*103/100 {
 		t.Errorf("the page reports %d skipped records, and the consumer missed %d", reported, skipped)
 	}
 	// Prometheus sends an alert's text again only once a minute, so the time left may be that old.
@@ -213,7 +214,7 @@ func offsetsExpire(in *incident) {
 	if !maps.Equal(l.committed(group), stoppedAt) {
 		t.Error("the page came after the expiry")
 	}
-	page.wantSaying(t, "it has no members", "offsets will expire", "Raising the topic's retention does not help")
+	page.wantSaying(t, "it has no members", "offsets will expire", "whatever the topic's retention")
 	in.run(onlyCommand(t, page))
 	saved, err := os.ReadFile(filepath.Join(in.workDir, group+"-offsets.csv"))
 	harness.Must(t, err)
@@ -251,6 +252,39 @@ func offsetsExpire(in *incident) {
 	m.wantOneIncident()
 }
 
+// A stopped group is below the log start. After the first step of its page, the raise, its offsets expire before the next
+// deletion. The page must still say to reset it before it starts.
+func raiseFollowsLoss(in *incident) {
+	t, group := in.t, "raised"
+	l := in.createTopic("orders", 2)
+	l.write(10, old())
+	m := in.readAndStop(group, l)
+	l.write(100, old())
+	readable := l.ends()
+	l.writeBacklog(2000, time.Now().Add(offsetsRetention-time.Minute))
+	for p, offset := range readable {
+		in.kafka.Must(in.kafka.DeleteRecords(t.Context(), l.name, p, offset))
+	}
+	page := m.await(pager, "a page with a raise and a reset", func(n notification) bool {
+		return saying("200 offsets were deleted")(n) && saying("kafka-configs.sh")(n)
+	})
+	page.wantSaying(t, "Reset it first", "Then start its consumers")
+	in.run(page.commands()[0])
+
+	var alerts []stack.Series
+	harness.Await(t, "the page is about the expiry", func() bool {
+		alerts = m.query(`kafka_retention_verdict_alert{alert="RecordsLost", message=~"(?s).*offsets will expire.*", message!~"(?s).*kafka-configs.*"}`)
+		return len(alerts) > 0
+	})
+	next := notification{Message: monitoring.Message{Text: alerts[0].Labels["message"]}}
+	next.wantSaying(t, "Reset it first", "Then start its consumers")
+	in.run(strings.Replace(onlyCommand(t, next), "--dry-run", "--execute", 1))
+	if got := in.consume(group, latest(), l).awaitRecords(l); !maps.Equal(got, readable) {
+		t.Errorf("after the steps the group reads from %v, want %v", got, readable)
+	}
+	m.wantOneIncident()
+}
+
 // Kafka's tool cannot export the offsets of a group with members.
 func topicIsLeft(in *incident) {
 	t, group := in.t, "left behind"
@@ -268,7 +302,7 @@ func topicIsLeft(in *incident) {
 
 	var alerts []stack.Series
 	harness.Await(t, "an alert has a command for a group with members", func() bool {
-		alerts = m.query(`kafka_retention_verdict_alert{message=~".*save the offsets.*--describe.*"}`)
+		alerts = m.query(`kafka_retention_verdict_alert{message=~".*save its offsets.*--describe.*"}`)
 		return len(alerts) > 0
 	})
 	in.run(onlyCommand(t, notification{Message: monitoring.Message{Text: alerts[0].Labels["message"]}}))

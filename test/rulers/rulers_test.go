@@ -75,8 +75,8 @@ func TestEveryRulerRaisesTheSameAlerts(t *testing.T) {
 	await(t, subjects, func(f form) expected {
 		if f.compact { // to the exporter, the commit of lost is a reset that skips records
 			e := expected{}
-			e.addCompact("lost", "", "RecordsLost", "critical", ` Time left: .*\n.*4 offsets were deleted before it read them.* 88 records.*`+rewindSteps)
-			e.addCompact("lost", "", "LossPredicted", "warning", ` Time left: .*\n.*It has either read or skipped 88 records.*`+rewindSteps)
+			e.addCompact("lost", "", "RecordsLost", "critical", ` It may have skipped records\. Time left: .*\n.*4 offsets were deleted before it read them.* 88 records.*`+rewindSteps)
+			e.addCompact("lost", "", "LossPredicted", "warning", ` Time left: .*\n.*It has either read or skipped about 88 records.*`+rewindSteps)
 			return e
 		}
 		return findings()

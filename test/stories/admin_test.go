@@ -42,6 +42,7 @@ func (a *admin) LogDirs(_ context.Context, topics []string) (dirs []protect.LogD
 }
 
 func (a *admin) Alter(_ context.Context, changes map[string]map[topicconfig.Key]topicconfig.Setting) map[string]error {
+	a.out.check.forgetForecasts()
 	for _, name := range slices.Sorted(maps.Keys(changes)) {
 		a.cluster.Write(a.cluster.Topic(name), changes[name])
 		for _, key := range slices.Sorted(maps.Keys(changes[name])) {

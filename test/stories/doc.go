@@ -15,6 +15,7 @@
 //	                              arrival), ahead (how fast the producer's clock is) and quiet (the partition that gets
 //	                              no records). A record has 500 bytes
 //	recreate TOPIC                deletes a topic and creates it again
+//	purge TOPIC                   deletes all but its newest records, as DeleteRecords does
 //	offsets.retention DURATION    sets offsets.retention.minutes (7d)
 //	group NAME TOPIC [OPTION...]  adds a consumer that keeps up. With latest, that is its auto.offset.reset; with assign,
 //	                              it does not join its group; with lazy, it commits only where it has read a record; with
@@ -50,8 +51,9 @@
 // Each expected line has the time of a poll and what changed: an alert with its time left and message, a problem or a
 // config change of protect, or the notice of a raise. When a message changes, "-" marks the start of the sentences that
 // are gone and "+" the new ones. Lines with "Kafka:" are what truly happened in the cluster.
-// Whatever the file expects, a story fails if a floor is late.
+// Whatever the file expects, a story fails if a floor is late, or if a figure in a message is untrue.
 //
-// TestRandomSurges, TestHealthyGroups and TestRandomRestarts write their own stories, and judge them by what the consumers
-// missed. They print a failing one as a story file. SEED=123 go test -run RandomSurges ./test/stories repeats one.
+// TestRandomSurges, TestHealthyGroups, TestRandomRestarts and TestOperatorWhoObeys write their own stories, and judge them by
+// what the consumers missed.
+// They print a failing one as a story file. SEED=123 go test -run RandomSurges ./test/stories repeats one.
 package stories

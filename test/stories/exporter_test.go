@@ -112,6 +112,7 @@ func (e *exporter) stop() {
 
 func (e *exporter) poll() {
 	e.out.addTruth()
+	e.out.check.noteFacts()
 	if e.engine == nil {
 		return
 	}
@@ -124,6 +125,9 @@ func (e *exporter) poll() {
 	}
 	result := e.engine.Step(context.Background(), in)
 	e.out.addResult(result)
+	if e.gaps == (sim.Gaps{}) { // Otherwise an alert may keep an old message.
+		e.out.check.checkPoll(result)
+	}
 	for _, notify := range e.polled {
 		notify(result)
 	}

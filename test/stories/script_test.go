@@ -92,6 +92,9 @@ func (s *story) runLine(line string, comments []string) error {
 		return fmt.Errorf("%s needs %d arguments", words[0], command.arguments)
 	}
 	s.ended = words[0] == "end"
+	if onlyWatches := slices.Contains([]string{"check", "plan", "status", "exporter", "unreadable"}, words[0]); !onlyWatches {
+		s.out.check.forgetForecasts()
+	}
 	return command.run(s, words[1:])
 }
 
@@ -120,6 +123,7 @@ var commands = map[string]struct {
 	"unreadable":        {1, (*story).unreadable},
 	"deny":              {1, func(s *story, args []string) error { s.exporter.admin.denied = args; return nil }},
 	"status":            {0, func(s *story, _ []string) error { return s.exporter.status() }},
+	"purge":             {1, (*story).purge},
 	"recreate":          {1, (*story).recreate},
 	"delete":            {1, onConsumers((*story).delete)},
 	"rewind":            {1, onConsumers((*story).rewind)},
@@ -193,6 +197,21 @@ func (s *story) recreate(args []string) error {
 		return fmt.Errorf("there is no topic %q", args[0])
 	}
 	s.Create(t, t.Config().Overrides)
+	return nil
+}
+
+// purge deletes all but the newest record of each partition, as a client does with DeleteRecords.
+func (s *story) purge(args []string) error {
+	t := s.Topic(args[0])
+	if t == nil {
+		return fmt.Errorf("there is no topic %q", args[0])
+	}
+	clear(s.out.floors) // A floor holds only for retention.
+	for _, p := range t.Partitions {
+		if err := errors.Join(p.Log.DeleteRecords(p.Log.End()-1), p.Plain.DeleteRecords(p.Plain.End()-1)); err != nil {
+			return err
+		}
+	}
 	return nil
 }
 
@@ -279,6 +298,7 @@ func (s *story) pulses(args []string) error {
 	set = func(rate, next float64, length, nextLength model.Millis) {
 		if s.rateChanges[t] == schedule {
 			t.Rate = rate
+			s.out.check.forgetForecasts()
 			s.After(length, func() { set(next, rate, nextLength, length) })
 		}
 	}
@@ -372,6 +392,7 @@ func (s *story) batch(c *sim.Consumer, args []string) error {
 	run = func() {
 		if s.batches[c] == schedule {
 			s.Read(c, rate)
+			s.out.check.forgetForecasts()
 			s.After(s.Tick, stopIfDone)
 			s.After(every, run)
 		}

@@ -24,6 +24,7 @@ type transcript struct {
 	said   map[string]statement // by subject
 	truth  map[*sim.Consumer]truth
 	floors map[model.PairKey]floor
+	check  *truthCheck
 }
 
 // statement is what the exporter says about one subject. The time left is not part of it, because it always changes.
@@ -31,9 +32,11 @@ type statement struct{ headline, message string }
 
 // truth is what has happened to a consumer.
 type truth struct {
-	expired          []int // partitions
-	overtaken        bool
-	missed, repeated model.Offset
+	expired []int // partitions
+	// Of the unread records that Kafka has deleted, deleted counts those ahead of its offsets, and passedDeleted those
+	// behind them. gone also counts those that it had skipped.
+	deleted, passedDeleted, gone model.Offset
+	missed, repeated             model.Offset
 }
 
 // floor promises that an offset is not deleted before an instant, under one config.
@@ -44,7 +47,9 @@ type floor struct {
 }
 
 func newTranscript(c *sim.Cluster) *transcript {
-	return &transcript{cluster: c, truth: map[*sim.Consumer]truth{}, floors: map[model.PairKey]floor{}}
+	t := &transcript{cluster: c, truth: map[*sim.Consumer]truth{}, floors: map[model.PairKey]floor{}}
+	t.check = newTruthCheck(c, t.fail)
+	return t
 }
 
 func (t *transcript) fail(err error) { t.err = cmp.Or(t.err, err) }
@@ -110,7 +115,7 @@ func timeLeft(a verdict.Alert, now model.Instant) string {
 func (t *transcript) addTruth() {
 	for _, c := range t.cluster.Consumers {
 		_, deleted := c.Unread()
-		last, now := t.truth[c], truth{c.ExpiredPartitions(), deleted > 0, c.Missed, c.Repeated}
+		last, now := t.truth[c], truth{c.ExpiredPartitions(), deleted, c.PassedDeleted, recordsGone(c), c.Missed, c.Repeated}
 		var expired []int32
 		for _, partition := range now.expired {
 			if !slices.Contains(last.expired, partition) {
@@ -123,11 +128,22 @@ func (t *transcript) addTruth() {
 		if now.repeated > last.repeated {
 			t.addf("Kafka: %s must read %s of %s again", c.Group, human.Count(now.repeated-last.repeated, "record"), c.Topic.Name)
 		}
-		if now.overtaken && !last.overtaken {
+		if now.deleted > 0 && last.deleted == 0 {
 			t.addf("Kafka: retention deletes %s of %s that %s has not read", human.Count(deleted, "record"), c.Topic.Name, c.Group)
 		}
 		if now.missed > last.missed {
 			t.addf("Kafka: %s misses %s of %s", c.Group, human.Count(now.missed-last.missed, "record"), c.Topic.Name)
+		}
+		expiredUnread := slices.ContainsFunc(expired, func(i int32) bool { return c.Offsets[i] < c.Topic.Partitions[i].Log.End() })
+		switch {
+		case now.deleted+now.passedDeleted > last.deleted+last.passedDeleted:
+			t.check.noteEvent(c, unreadLost)
+		case expiredUnread:
+			t.check.noteEvent(c, unreadExpiry)
+		case now.gone > last.gone:
+			t.check.noteEvent(c, skippedLost)
+		case len(expired) > 0:
+			t.check.noteEvent(c, harmlessExpiry)
 		}
 		t.truth[c] = now
 	}
@@ -137,6 +153,16 @@ func (t *transcript) addTruth() {
 			t.fail(fmt.Errorf("the floor of %v was %v, but offset %d was deleted by %v", key, f.at, f.offset, t.cluster.Now))
 		}
 	}
+}
+
+// recordsGone counts the records that Kafka has deleted before a consumer read them, including those that it had skipped.
+func recordsGone(c *sim.Consumer) model.Offset {
+	_, records := c.Unread()
+	records += c.PassedDeleted
+	for partition, skip := range c.Skipped {
+		records += max(0, min(skip.To, c.Topic.Partitions[partition].Log.Start())-skip.From)
+	}
+	return records
 }
 
 // somePartitions continues the name of a topic with a list of partitions, unless those are all of them.

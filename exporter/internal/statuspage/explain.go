@@ -2,7 +2,6 @@ package statuspage
 
 import (
 	"fmt"
-	"math"
 	"strings"
 
 	"kafka-retention-exporter/advice"
@@ -140,20 +139,20 @@ func isPaused(f predictor.Forecast) bool {
 	return isStopped(f) || f.State == model.Known(predictor.Rebalancing)
 }
 
-// rateText compares the consumption rate with the produce rate.
+// rateText compares the consumption rate with the produce rate of the same period.
 func rateText(f predictor.Forecast) string {
 	if state, _ := f.State.Get(); isPaused(f) {
 		return "The group " + stateText(state) + "."
 	}
-	rate, ok := f.Inputs.Pace.Get()
-	if !ok {
-		return ""
+	read, readKnown := f.Inputs.RecentRead.Get()
+	written, writtenKnown := f.Inputs.RecentWritten.Get()
+	if readKnown && writtenKnown {
+		return "The group reads " + formatRate(read) + "; producers write " + formatRate(written) + "."
 	}
-	out := "The group reads " + formatRate(rate)
-	if produced, ok := f.Inputs.ProduceRate.Get(); ok && !math.IsInf(produced, 0) {
-		out += "; producers write " + formatRate(produced)
+	if pace, known := f.Inputs.Pace.Get(); known {
+		return "The group reads " + formatRate(pace) + "."
 	}
-	return out + "."
+	return ""
 }
 
 func stateText(s predictor.State) string {

@@ -52,6 +52,7 @@ func withInputs(s *model.Snapshot, now model.Instant) *predictor.Report {
 				LogStart: model.Known(model.Offset(10)), End: model.Known(model.Offset(100)), Size: model.Known(model.Bytes(9000)),
 				BytesUnread: model.Known(model.Bytes(600 << 20)), RetentionMs: model.Known(model.Millis(86_400_000)), RetentionBytes: model.Known(model.Bytes(1 << 30)),
 				CheckInterval: model.Known(model.Millis(300_000)), Pace: model.Known(0.001), ProduceRate: model.Known(0.01), ByteRate: model.Known(1.0),
+				RecentRead: model.Known(0.001), RecentWritten: model.Known(0.01),
 				SegmentBase: model.Known(model.Offset(40)), SegmentEnd: model.Known(model.Offset(70)), GroupState: "Stable", Leader: model.Known(model.BrokerID(1)),
 			}
 		}

@@ -90,7 +90,7 @@ func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
 func requirementText(topic *row) string {
 	switch {
 	case topic.Requirement != verdict.ByEvidence:
-		return topic.Requirement.Words(false)
+		return topic.Requirement.Words()
 	case topic.anyExpected || topic.partitions == 0:
 		return "The group seems to use this topic."
 	}

@@ -138,10 +138,10 @@ func (c *cluster) poll() {
 	in.Poll = rollback.Poll{Snapshot: s, Report: c.predictor.Report(c.now), Predictor: c.predictor, Readers: &c.readers, Interval: c.interval}
 	var changed bool
 	c.verdicts = c.judge.Evaluate(verdict.Input{Snapshot: s, Report: in.Report})
-	in.Verdicts = c.verdicts
 	if c.raises, changed = c.tracker.Update(&in); changed {
 		c.changes++
 	}
+	c.tracker.NoteRisks(&in.Poll, c.verdicts)
 }
 
 func (c *cluster) run(d model.Millis) {

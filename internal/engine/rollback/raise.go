@@ -74,7 +74,8 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 		Snapshot: in.Snapshot, Report: lower, Settings: in.Readers.Settings, Protected: in.Readers.Protected,
 	})
 	alerting := r.groupsWhere((*verdict.Verdict).RetentionAlerts)
-	atRisk := slices.Concat(safety.Losing, alerting)
+	skipping := groupsWithSkips(&in.Poll, r.Topic)
+	atRisk := slices.Concat(safety.Losing, alerting, skipping)
 	r.noteBehind(lower, in.Readers, atRisk)
 	if len(atRisk) > 0 {
 		r.LastAtRisk = now
@@ -83,6 +84,8 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 	switch {
 	case len(safety.Losing) > 0:
 		return raise.withoutRollback("A rollback would still lose records of " + groupNames(safety.Losing) + ".")
+	case len(skipping) > 0:
+		return raise.withoutRollback("A rollback would put at risk the records that " + groupNames(skipping) + " skipped.")
 	case len(alerting) > 0:
 		return raise.withoutRollback("After a rollback, " + groupNames(alerting) + " would still be at risk of losing records.")
 	case !safety.Safe():
@@ -100,6 +103,17 @@ func (r *record) judge(in *Input, brokerDefaults func() defaults) Raise {
 		r.AnnouncedAt = now
 	}
 	return r.withRollback(raise, plan)
+}
+
+// groupsWithSkips returns, sorted, the groups that have skipped records of a topic and can still read them.
+func groupsWithSkips(p *Poll, topic string) (groups []string) {
+	for i := range p.Report.Losses {
+		loss := &p.Report.Losses[i]
+		if loss.Topic == topic && p.Readers.WarnsOfSkip(loss) && !p.Readers.Of(p.Snapshot, loss.Group, topic).Exempt() {
+			groups = append(groups, loss.Group)
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(groups)))
 }
 
 // maxBehind limits record.Behind, the list of groups that are at risk under the old retention. Without a limit,

@@ -32,7 +32,8 @@ const (
 // such raise until it is rolled back or has become permanent. It keeps a record only for the topics that need one; the
 // type record describes their states.
 //
-// The zero value is ready to use. Call Update after each poll that reached a broker. Save may run concurrently.
+// The zero value is ready to use. Call Update and NoteRisks after each poll that reached a broker.
+// Save may run concurrently.
 type Tracker struct {
 	mu sync.Mutex
 	// records holds, by name, each topic whose retention a person has raised or recently lowered, whose retention
@@ -107,7 +108,6 @@ func (r *record) raised() bool {
 // Input is what [Tracker.Update] needs to know about one poll.
 type Input struct {
 	Poll
-	Verdicts []verdict.Verdict
 	// Extended holds the original settings of each topic whose retention protect has raised. A topic that protect has
 	// just restored has a nil entry for as long as the snapshot may still show the raised retention.
 	Extended map[string]Originals
@@ -152,7 +152,6 @@ func (t *Tracker) Update(in *Input) (raises []Raise, changed bool) {
 			changed = true
 		}
 	}
-	t.addAtRisk(in)
 	return raises, changed
 }
 
@@ -162,18 +161,36 @@ func (r *record) isReported() bool {
 	return r.raised() && !r.Extended && r.missingSince == 0
 }
 
-// addAtRisk starts to track each topic on which a group has a retention alert, and notes the time of that risk. This
-// saves the topic's present retention, in case a person raises it in response to the alert.
-func (t *Tracker) addAtRisk(in *Input) {
-	for i := range in.Verdicts {
-		v := &in.Verdicts[i]
+// NoteRisks starts to track each topic on which a group has a retention alert, and notes the time of that risk. This
+// saves the topic's present retention, in case a person raises it in response to the alert. Call it after Update, with
+// the verdicts of the same poll.
+func (t *Tracker) NoteRisks(p *Poll, verdicts []verdict.Verdict) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for i := range verdicts {
+		v := &verdicts[i]
 		if !v.RetentionAlerts() {
 			continue
 		}
-		if r := t.findOrAdd(v.Topic, in.Snapshot.Topics[v.Topic], in.Interval); r != nil {
-			r.LastAtRisk = in.Report.At
+		if r := t.findOrAdd(v.Topic, p.Snapshot.Topics[v.Topic], p.Interval); r != nil {
+			r.LastAtRisk = p.Report.At
 		}
 	}
+}
+
+// Lowered returns, by topic, the retention limits that were lowered within acceptLoweredAfter and are still low.
+func (t *Tracker) Lowered() map[string][]verdict.Lowering {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	lowered := map[string][]verdict.Lowering{}
+	for name, r := range t.records {
+		for i, k := range topicconfig.Keys() {
+			if l := r.Limits[i]; l.LoweredAt != 0 && !r.Extended {
+				lowered[name] = append(lowered[name], verdict.Lowering{Key: k, From: k.Normalize(l.Old.Value), At: l.LoweredAt})
+			}
+		}
+	}
+	return lowered
 }
 
 // findOrAdd returns what the tracker remembers about a topic. If there is no record yet, it creates one, with the

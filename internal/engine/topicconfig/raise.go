@@ -10,9 +10,9 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// lagFactor is the ratio of a suggested retention limit to the group's lag. The lag then takes up a third of the
+// LagFactor is the ratio of a suggested retention limit to the group's lag. The lag then takes up a third of the
 // retention, so that it can grow for a while before it causes an alert.
-const lagFactor = 3
+const LagFactor = 3
 
 // epochTimestampAge is 50 years. A record can seem that old only if its timestamp is near 0, the Unix epoch.
 const epochTimestampAge = model.Millis(50 * 365 * 24 * 3_600_000)
@@ -34,30 +34,6 @@ func (l Limits) Raised(used float64, atLeast Limits) (raised Limits) {
 	}
 	if l.Size >= 0 {
 		raised.Size = Longest(roundSize(withHeadroom(l.Size, used)), atLeast.Size)
-	}
-	return raised
-}
-
-// WithoutNeedlessRaise takes higher limits that are suggested in place of the present limits l, and drops a suggestion
-// that would keep no more records. For example, a higher retention.ms is useless if even the higher retention.bytes
-// deletes records before the present retention.ms does. A dropped suggestion becomes 0, which means "leave unchanged".
-// byteRate is the produce rate in bytes per second. oldestUnread is the age of the oldest unread record.
-func (l Limits) WithoutNeedlessRaise(raised Limits, byteRate float64, oldestUnread model.Millis) Limits {
-	if l.Age < 0 || l.Size < 0 {
-		return raised
-	}
-	timeToWrite := func(size model.Bytes) model.Millis {
-		return model.Saturate[model.Millis](1000 * float64(size) / byteRate)
-	}
-	sizeStillDeletesFirst := raised.Size > 0 && timeToWrite(raised.Size) <= l.Age
-	// A higher retention.ms is dropped only if the unread records are still far younger than the present one.
-	ageHasHeadroom := oldestUnread <= l.Age/lagFactor
-	ageStillDeletesFirst := raised.Age > 0 && raised.Age <= timeToWrite(l.Size)
-	switch {
-	case sizeStillDeletesFirst && ageHasHeadroom:
-		raised.Age = 0
-	case ageStillDeletesFirst:
-		raised.Size = 0
 	}
 	return raised
 }
@@ -123,16 +99,16 @@ func (l Limits) ExtraDisk(p *model.Partition, present model.Settings, byteRate m
 	return model.Saturate[model.Bytes](extra * float64(len(p.Replicas)))
 }
 
-// AgeFor suggests a retention.ms for a lag in time: lagFactor times the lag, rounded up.
+// AgeFor suggests a retention.ms for a lag in time: LagFactor times the lag, rounded up.
 func AgeFor(lag model.Millis) model.Millis { return RoundAge(withHeadroom(lag, 1)) }
 
-// SizeFor suggests a retention.bytes for a lag in bytes: lagFactor times the lag, rounded up.
+// SizeFor suggests a retention.bytes for a lag in bytes: LagFactor times the lag, rounded up.
 func SizeFor(lag model.Bytes) model.Bytes { return roundSize(withHeadroom(lag, 1)) }
 
-// withHeadroom returns lagFactor times the limit, or lagFactor times the lag if the lag is larger. used is the ratio of
+// withHeadroom returns LagFactor times the limit, or LagFactor times the lag if the lag is larger. used is the ratio of
 // the lag to the limit. The result saturates at 2^63-1, which is a legal retention.ms.
 func withHeadroom[T ~int64](limit T, used float64) T {
-	return model.Saturate[T](math.Ceil(float64(limit) * lagFactor * max(1, used)))
+	return model.Saturate[T](math.Ceil(float64(limit) * LagFactor * max(1, used)))
 }
 
 // RoundAge rounds a duration up to whole minutes, to whole hours from 2 hours on, or to whole days from 2 days on.

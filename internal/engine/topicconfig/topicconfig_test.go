@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/internal/engine/topicconfig"
-	"kafka-retention-exporter/model"
 )
 
 func TestCommandHasBothForms(t *testing.T) {
@@ -46,24 +45,5 @@ func TestEveryUnlimitedValueKeepsMost(t *testing.T) {
 	a, b := topicconfig.Limits{Age: 5, Size: -1}, topicconfig.Limits{Age: 7, Size: 3}
 	if a.Longest(b) != (topicconfig.Limits{Age: 7, Size: -1}) || a.Shortest(b) != (topicconfig.Limits{Age: 5, Size: 3}) {
 		t.Errorf("the longest limits are %v, and the shortest %v", a.Longest(b), a.Shortest(b))
-	}
-}
-
-func TestOnlyTheNearLimitIsRaisedInASurge(t *testing.T) {
-	const hour, gib = model.Millis(3_600_000), model.Bytes(1 << 30)
-	present, raised := topicconfig.Limits{Age: 168 * hour, Size: 10 * gib}, topicconfig.Limits{Age: 504 * hour, Size: 30 * gib}
-	for name, c := range map[string]struct {
-		turnover, oldestUnread model.Millis // turnover is the time that 10 GiB take
-		want                   topicconfig.Limits
-	}{
-		"the size is near":                {6 * hour, hour, topicconfig.Limits{Size: 30 * gib}},
-		"the backlog is old as well":      {6 * hour, 100 * hour, raised},
-		"the raised size outlasts a week": {100 * hour, hour, raised},
-		"the size is far":                 {1000 * hour, 100 * hour, topicconfig.Limits{Age: 504 * hour}},
-	} {
-		byteRate := float64(present.Size) / c.turnover.Duration().Seconds()
-		if got := present.WithoutNeedlessRaise(raised, byteRate, c.oldestUnread); got != c.want {
-			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
-		}
 	}
 }

@@ -3,6 +3,7 @@ package verdict
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/internal/engine/verdict/threshold"
@@ -39,6 +40,8 @@ type state struct {
 	// traffic. Both are updated only on a large change, to keep the text stable.
 	Rates rates `json:"ra,omitzero"`
 	Surge surge `json:"su,omitzero"`
+	// Recovering is set while a HalfUsed alert is only info, because the group is catching up and has not warned yet.
+	Recovering bool `json:"rc,omitempty"`
 	// StaleSince is when the offsets from an external source were last current. It is 0 unless they are stale.
 	StaleSince model.Instant `json:"to,omitempty"`
 }
@@ -110,7 +113,7 @@ func (s *subject) alert(id alertID) (a Alert, raised bool) {
 	severity, partitions := s.highestSeverity(id, toRaise)
 	if severity.Rank() < oldSeverity.Rank() {
 		if kept, ok := s.keepIfInputIsMissing(old); ok {
-			return kept, true
+			return s.redescribeIfResumed(kept), true
 		}
 		withMargin, partitionsWithMargin := s.highestSeverity(id, toKeep)
 		if withMargin.Rank() >= oldSeverity.Rank() && s.marginApplies(&old) {
@@ -123,7 +126,7 @@ func (s *subject) alert(id alertID) (a Alert, raised bool) {
 		return Alert{}, false
 	}
 	if severity == oldSeverity && s.hidesEarlierDeadline(lead, old) {
-		return s.keep(old), true
+		return s.redescribeIfResumed(s.keep(old)), true
 	}
 	next := state{
 		Severity: severity, Partitions: partitions, Since: s.now, Confirmed: s.now,
@@ -131,6 +134,9 @@ func (s *subject) alert(id alertID) (a Alert, raised bool) {
 	}
 	if severity.Rank() <= oldSeverity.Rank() {
 		next.Since = min(old.state.Since, s.now)
+	}
+	if id.name == HalfUsed {
+		next = s.withRecovery(next, old.state.Recovering)
 	}
 	return s.describe(lead, next), true
 }
@@ -243,12 +249,23 @@ func (s *subject) marginApplies(a *Alert) bool {
 	})
 }
 
-// missingWaitIsOver reports whether a ForecastMissing alert has lasted for as long as its Prometheus rule waits before
-// it fires. If the time left at which the group warns is set below fullWaitsFrom, that wait shrinks in proportion.
-func (s *subject) missingWaitIsOver(a state) bool {
+// withRecovery returns the next state of a HalfUsed alert, with Recovering set if the alert need not warn. An alert that
+// has warned stays a warning, so that nobody takes it for resolved.
+func (s *subject) withRecovery(next state, wasRecovering bool) state {
+	hasWarned := !wasRecovering && s.waitIsOver(next, threshold.WarningWait)
+	next.Recovering = !hasWarned && s.lagEndsSoon()
+	if wasRecovering && !next.Recovering {
+		next.Since = s.now // The Prometheus rule begins to wait for the warning.
+	}
+	return next
+}
+
+// waitIsOver reports whether an alert has lasted for as long as its Prometheus rule waits before it fires. If the time
+// left at which the group warns is set below fullWaitsFrom, that wait shrinks in proportion.
+func (s *subject) waitIsOver(a state, wait time.Duration) bool {
 	scale := min(1, float64(model.MillisOf(s.alertSettings.Warn))/float64(fullWaitsFrom))
 	lasted := a.Confirmed.Sub(a.Since)
-	return float64(lasted) >= scale*float64(model.MillisOf(threshold.MissingWait))
+	return float64(lasted) >= scale*float64(model.MillisOf(wait))
 }
 
 // operatorSettingsOf returns the thresholds of the group and the retention limits of a pair. f may be nil.
@@ -275,8 +292,22 @@ func (s *subject) describe(lead *condition, next state) Alert {
 	}
 	return Alert{
 		Name: lead.id.name, Status: lead.id.status, Reason: lead.id.reason,
-		Deadline: s.protectedDeadline(lead), Text: s.shared.text(s.text(lead, next)), state: next,
+		Deadline: s.deadlineOf(lead), Text: s.shared.text(s.text(lead, next)), state: next,
 	}
+}
+
+// deadlineOf returns the deadline of an alert whose message is about lead. A large lag has no deadline of its own, so
+// it shows the group's next loss on the topic.
+func (s *subject) deadlineOf(lead *condition) model.Maybe[model.Instant] {
+	deadline := s.protectedDeadline(lead)
+	if lead.risk != RetentionUsed {
+		return deadline
+	}
+	next := s.earliestCondition(func(c *condition) bool { return c.id.mergesIntoLoss() && !c.secondary })
+	if next == nil {
+		return deadline
+	}
+	return slices.MinFunc([]model.Maybe[model.Instant]{deadline, s.protectedDeadline(next)}, compareDeadlines)
 }
 
 // earliestPageTime returns when the first deadline of an alert comes within the page threshold, or 0 if none can page.
@@ -305,10 +336,18 @@ func (s *subject) causeAndRates(lead *condition, stated rates) (Cause, rates) {
 		// No consumption rate is measured below the log start, so a slow group keeps its last cause and rates.
 		return Slow, s.previous[0].state.Rates
 	}
+	if cause == Batch && !lead.pair.Inputs.RecentRead.IsKnown() {
+		return Batch, rates{}
+	}
 	described := s.pairs
 	if cause == Slow {
 		described = s.laggingWith(lead.pair)
 	}
 	current, _ := ratesOf(described)
+	// The sum over several partitions must not hide that the group falls behind where it will lose records.
+	gainsWhereItMatters := lead.deadline == never() || timeToCatchUp(lead.pair) > 0
+	if cause == Slow && gainsWhereItMatters {
+		current.CatchUp = timeToCatchUp(described...)
+	}
 	return cause, stated.update(current)
 }

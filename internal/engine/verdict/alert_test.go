@@ -3,6 +3,7 @@ package verdict_test
 import (
 	"encoding/json"
 	"math/rand/v2"
+	"strings"
 	"testing"
 
 	"kafka-retention-exporter/internal/engine/verdict"
@@ -26,7 +27,7 @@ func TestNoiseAroundAThresholdChangesNothing(t *testing.T) {
 		for range 200 {
 			pause()
 			f := c.lag(c.in(model.Millis(noisy(float64(4 * hour)))))
-			f.Used, f.Inputs.Pace = model.Known(noisy(0.5)), model.Known(noisy(10))
+			f.Used, f.Inputs.RecentRead = model.Known(noisy(0.5)), model.Known(noisy(10))
 			if v := c.expect(minute, critical); len(v.Alerts) != 2 || *v.Text != *first.Text {
 				c.t.Fatalf("%+v became %+v", first.Text, v)
 			}
@@ -233,8 +234,8 @@ func TestASlowGroupKeepsItsCauseBelowTheLogStart(t *testing.T) {
 	c := newCluster(t)
 	f := c.lag(c.in(minute))
 	before := c.expect(0, critical)
-	f.State, f.LastLost, f.Inputs.Pace = model.Known(predictor.Lost), c.in(0), model.Maybe[float64]{}
-	if v := c.expect(minute, critical); v.Risk != verdict.Losing || v.Text.Why != before.Text.Why {
+	f.State, f.LastLost, f.Inputs.RecentRead = model.Known(predictor.Lost), c.in(0), model.Maybe[float64]{}
+	if v := c.expect(minute, critical); v.Risk != verdict.Losing || !strings.HasSuffix(v.Text.Why, before.Text.Why) {
 		t.Errorf("%+v", v.Text)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
@@ -89,8 +90,7 @@ func (s *subject) pagesForOverdueCommit(c *condition) bool {
 // group is advancing or below the log start on that partition, a rate from any lagging partition of the topic is
 // enough.
 func (s *subject) ratesAreKnown(f *predictor.Forecast) bool {
-	// Pace is the consumption rate.
-	if f.Inputs.Pace.IsKnown() && f.Inputs.ProduceRate.IsKnown() {
+	if f.Inputs.RecentRead.IsKnown() {
 		return true
 	}
 	_, measured := ratesOf(s.pairs)
@@ -234,7 +234,8 @@ func (s *subject) noProgressSinceText(pairs []*predictor.Forecast) string {
 			since = s.lastProgress(f)
 			// Unmoved means that no progress was ever seen. ProgressAt is then when the exporter first saw the group,
 			// unless it is Backdated to an earlier time that a source of offsets outside Kafka has recorded.
-			sinceFirstSeen = f.Unmoved && !f.Backdated
+			// After the exporter's start, that is when the offset was committed.
+			sinceFirstSeen = f.Unmoved && !f.Backdated && at <= s.started
 		}
 	}
 	switch {
@@ -278,7 +279,7 @@ func minuteOf(at model.Instant) string {
 func batchText(f *predictor.Forecast, r rates) string {
 	text := "It reads in batches"
 	if period, known := f.Inputs.RunPeriod.Get(); known {
-		text = "It runs every " + human.Words(roundPeriod(period))
+		text = "It runs every " + strings.TrimPrefix(human.Words(roundPeriod(period)), "1 ")
 	}
 	if r.fallsBehind() {
 		return text + ", and " + r.clause()

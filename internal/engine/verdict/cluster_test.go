@@ -74,7 +74,7 @@ func (c *cluster) stop(left model.Millis) *predictor.Forecast {
 // lag makes the first partition read more slowly than is written.
 func (c *cluster) lag(loss model.Maybe[model.Instant]) *predictor.Forecast {
 	f := c.pair()
-	f.State, f.Lag, f.Loss, f.Inputs.Pace = model.Known(predictor.Progressing), offsets(5000), loss, model.Known(10.0)
+	f.State, f.Lag, f.Loss, f.Inputs.RecentRead = model.Known(predictor.Progressing), offsets(5000), loss, model.Known(10.0)
 	return f
 }
 

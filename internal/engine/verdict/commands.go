@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"sort"
 	"strconv"
 	"strings"
 	"unicode"
@@ -21,35 +20,7 @@ func CanRewind(r predictor.LossRecord) bool { return r.Readable.Len() > 0 && !r.
 // topics. It ignores the losses of other groups, skipped records that cannot be read any more, and offsets that are
 // stored outside Kafka. It returns nil if that leaves nothing to rewind.
 func RewindSteps(group string, records []predictor.LossRecord) Steps {
-	offsets := map[model.PartitionKey]model.Offset{}
-	for _, r := range records {
-		if r.Group != group || !CanRewind(r) || r.External {
-			continue
-		}
-		// kafka-consumer-groups.sh treats an offset below the log start as the log start, so the command stays valid
-		// while retention deletes more.
-		partition := r.Key().PartitionKey
-		if old, seen := offsets[partition]; !seen || r.Skipped.From < old {
-			offsets[partition] = r.Skipped.From
-		}
-	}
-	return ResetSteps(group, offsets)
-}
-
-// restoreSteps returns the shell commands for a dry run that commits the group's expired offsets again. It leaves out
-// retired offsets, which are those of an abandoned group or on a topic that the group has left.
-func (s *subject) restoreSteps() Steps {
-	offsets := map[model.PartitionKey]model.Offset{}
-	report := s.report
-	// The report is sorted by group, so the group's pairs on all topics follow each other.
-	first := sort.Search(report.Len(), func(i int) bool { return report.Key(i).Group >= s.group })
-	for i := first; i < report.Len() && report.Key(i).Group == s.group; i++ {
-		f := report.Pair(i)
-		if offset, ok := f.ExpiredOffset.Get(); ok && !StatusOf(&f).Retired() {
-			offsets[f.Key.PartitionKey] = offset
-		}
-	}
-	return ResetSteps(s.group, offsets)
+	return reset{}.withSkips(group, records).steps(group)
 }
 
 // consumerGroupsCommand returns the start of a kafka-consumer-groups.sh command for a group.
@@ -81,11 +52,18 @@ func ResetSteps(group string, offsets map[model.PartitionKey]model.Offset) Steps
 	}
 }
 
-// logStartSteps returns a dry run that moves a group to the log start on the given partitions. The command lists them,
-// because a reset of the whole topic would also rewind the group on its other partitions.
-func logStartSteps(group, topic string, partitions []int32) Steps {
-	preview := consumerGroupsCommand(group) + " --topic " + human.ShellWord(topic) + ":" + strings.Join(partitionStrings(partitions), ",") + " --reset-offsets --to-earliest --dry-run"
-	return Steps{{preview, previewNote}}
+// logStartSteps returns a dry run that moves a group to the log start on the given partitions, which must be sorted. The
+// command lists them, because a reset of a whole topic would also rewind the group on its other partitions.
+func logStartSteps(group string, partitions []model.PartitionKey) Steps {
+	var topics strings.Builder
+	for i, p := range partitions {
+		if i > 0 && p.Topic == partitions[i-1].Topic {
+			fmt.Fprintf(&topics, ",%d", p.Partition)
+		} else {
+			fmt.Fprintf(&topics, " --topic %s:%d", human.ShellWord(p.Topic), p.Partition)
+		}
+	}
+	return Steps{{consumerGroupsCommand(group) + topics.String() + " --reset-offsets --to-earliest --dry-run", previewNote}}
 }
 
 func partitionStrings(partitions []int32) []string {
@@ -94,49 +72,6 @@ func partitionStrings(partitions []int32) []string {
 		numbers[i] = strconv.Itoa(int(p))
 	}
 	return numbers
-}
-
-// canReset reports whether kafka-consumer-groups.sh can reset the group's offset. It cannot for offsets that are stored
-// outside Kafka, nor for share groups and streams groups, which have their own tools.
-func canReset(f *predictor.Forecast) bool {
-	kind := f.Inputs.GroupKind
-	return kind != model.KindExternal && kind != model.KindShare && kind != model.KindStreams
-}
-
-// neverCommittedSteps returns a dry run that moves the group to its first unread record on each of the given
-// partitions, on which it has no committed offset.
-func (s *subject) neverCommittedSteps(partitions []int32) Steps {
-	offsets := map[model.PartitionKey]model.Offset{}
-	allAtLogStart := true
-	for _, f := range s.pairs {
-		unread, known := f.Unconsumed.Offsets.Get()
-		if !known || !canReset(f) || !slices.Contains(partitions, f.Key.Partition) {
-			continue
-		}
-		firstUnread := f.Inputs.End.Or(0) - unread
-		offsets[f.Key.PartitionKey] = firstUnread
-		if firstUnread > f.Inputs.LogStart.Or(0) {
-			allAtLogStart = false
-		}
-	}
-	if allAtLogStart && len(offsets) > 0 {
-		// An alert's text should change rarely, and --to-earliest stays the same after each deletion, unlike offsets.
-		return logStartSteps(s.group, s.topic, partitions)
-	}
-	return ResetSteps(s.group, offsets)
-}
-
-// uncommittedBacklog returns the partitions on which a group that must read the topic has unread records and has never
-// committed. reset is a dry run that sets its offsets to the first of those records.
-func (s *subject) uncommittedBacklog() (partitions []int32, reset Steps) {
-	offsets := map[model.PartitionKey]model.Offset{}
-	for _, f := range s.pairs {
-		if hasUncommittedBacklog(f) && canReset(f) {
-			partitions = append(partitions, f.Key.Partition)
-			offsets[f.Key.PartitionKey] = f.FirstUnread.Or(0)
-		}
-	}
-	return partitions, ResetSteps(s.group, offsets)
 }
 
 // saveOffsetsCommand returns a command that saves the group's committed offsets in a file for --reset-offsets

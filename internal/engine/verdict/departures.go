@@ -32,8 +32,12 @@ func (s *subject) trackDepartures(v, last *Verdict) {
 	if last == nil {
 		return
 	}
-	if last.departures.continues(s.now) {
-		s.departures = last.departures
+	series := last.departures
+	if len(last.Alerts) > 0 && last.Alerts[0].state.Restored {
+		series = series.assumedUntil(s.now, last.Alerts[0].state.Confirmed)
+	}
+	if series.continues(s.now) {
+		s.departures = series
 	}
 	if last.hasMembers && !v.hasMembers {
 		s.departures = s.departures.withDeparture(s.now)
@@ -66,6 +70,16 @@ func (d *departures) withDeparture(at model.Instant) *departures {
 		next.Period = max(minute, roundTo(mean, minute))
 	}
 	return &next
+}
+
+// assumedUntil returns a copy of d as if recurring departures had gone on while the exporter was down, which was from
+// stoppedAt until now. d may be nil.
+func (d *departures) assumedUntil(now, stoppedAt model.Instant) *departures {
+	if !d.areRecurring(stoppedAt) || d.continues(now.Add(d.Period)) {
+		return d
+	}
+	unseen := now.Sub(d.Last) / max(minute, d.Period)
+	return &departures{Count: d.Count + int(unseen), First: d.First, Last: now, Period: d.Period}
 }
 
 func (d *departures) text() string {

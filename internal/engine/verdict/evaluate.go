@@ -34,6 +34,8 @@ type Input struct {
 	MaxAge model.Millis
 	// Extensions are the topics whose retention protect has raised.
 	Extensions map[string]Extension
+	// Lowered has, by topic, the retention limits that were lowered lately.
+	Lowered map[string][]Lowering
 }
 
 // key identifies a verdict by its group and topic.
@@ -80,6 +82,8 @@ type evaluation struct {
 
 	// groupLosses has, by group, the losses that are recent or whose skipped records can still be read.
 	groupLosses map[string][]predictor.LossRecord
+	lowered     map[string][]Lowering
+	resets      groupResets
 	raises      retentionRaises
 	shared      shared
 	limitNames  map[topicconfig.Limits]string // limitNames caches texts such as "retention.ms (6h)".
@@ -119,8 +123,8 @@ type Judge struct {
 	absent map[key]alerts
 	// started is the time of the first report, or 0 before it.
 	started model.Instant
-	// extraDisk has, for each suggested raise of a retention, the extra disk space that the last messages quoted.
-	extraDisk map[topicLimits]model.Bytes
+	// suggested has, by topic, the raise of the retention that the last messages suggested.
+	suggested map[string]raise
 }
 
 // Evaluate returns a verdict for each group and topic, sorted by both, and remembers them. The caller must not modify
@@ -132,6 +136,7 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 	e := j.beginEvaluation(&in)
 	j.forgetAbsent(e.now.Add(-absentFactor * in.MaxAge))
 	verdicts := e.blankVerdicts(j.last)
+	e.resets = groupResets{evaluation: e, verdicts: verdicts, cover: in.Cover}
 
 	// The loop reuses s and forecasts for every verdict, to avoid allocations.
 	var s subject
@@ -166,7 +171,7 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 		j.rememberAbsent(&s)
 	}
 
-	j.extraDisk = e.raises.statedDisk
+	j.suggested = e.raises.suggested
 	// From == To means that the report has no partition for the verdict.
 	hasNothingToShow := func(v Verdict) bool { return v.From == v.To && len(v.Alerts) == 0 }
 	j.last = slices.DeleteFunc(verdicts, hasNothingToShow)
@@ -184,10 +189,11 @@ func (j *Judge) beginEvaluation(in *Input) *evaluation {
 		now:        in.Report.At,
 		started:    j.started,
 		maxAge:     in.MaxAge,
+		lowered:    in.Lowered,
 		shared:     newShared(),
 		limitNames: map[topicconfig.Limits]string{},
 	}
-	e.raises = retentionRaises{evaluation: e, previousStatedDisk: j.extraDisk}
+	e.raises = retentionRaises{evaluation: e, previous: j.suggested}
 	e.indexLosses()
 	return e
 }
@@ -296,15 +302,5 @@ func (e *evaluation) groupIsUnreadable(group string) bool {
 // lossIsUnresolved reports whether a loss still matters to a verdict: it last grew less than threshold.UnresolvedLoss
 // ago, or the group has skipped records that it can still read.
 func (e *evaluation) lossIsUnresolved(loss *predictor.LossRecord) bool {
-	return e.now.Sub(loss.Updated).Duration() < threshold.UnresolvedLoss || e.warnsOfSkip(loss)
-}
-
-// warnsOfSkip reports whether a loss deserves the warning for skipped records that can still be read. If it is
-// uncertain whether the group skipped or read them (MaybeRead), it warns only if the group is configured as required,
-// or if the group would have lost records at the rate at which it was last seen (Unwatched).
-func (e *evaluation) warnsOfSkip(loss *predictor.LossRecord) bool {
-	if !CanRewind(*loss) {
-		return false
-	}
-	return !loss.MaybeRead || loss.Unwatched || e.readers.IsRequired(loss.Group, loss.Topic)
+	return e.now.Sub(loss.Updated).Duration() < threshold.UnresolvedLoss || e.readers.WarnsOfSkip(loss)
 }

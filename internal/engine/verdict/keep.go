@@ -145,3 +145,17 @@ func (s *subject) hidesEarlierDeadline(lead *condition, old Alert) bool {
 	old.state.Partitions = []int32{old.state.Partition} // Only the partition with the old deadline matters here.
 	return s.lacksInput(&old)
 }
+
+// redescribeIfResumed returns a kept alert with a new message and deadline if its group was stopped and has read since,
+// at a rate that is not known yet. The severity stays.
+func (s *subject) redescribeIfResumed(kept Alert) Alert {
+	lead := s.leadingCondition(kept.id())
+	if lead == nil || lead.risk != Retention || lead.pair.Key.Partition != kept.state.Partition {
+		return kept
+	}
+	wasStopped := kept.state.Cause == Stalled || kept.state.Cause == NoMembers
+	if !wasStopped || lead.pair.Unmoved || !lacksHistory(lead.pair) {
+		return kept
+	}
+	return s.describe(lead, kept.state)
+}

@@ -3,6 +3,7 @@ package verdict
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 
 	"kafka-retention-exporter/internal/engine/verdict/threshold"
@@ -58,15 +59,16 @@ func usedByLag(f *predictor.Forecast) float64 {
 type rates struct {
 	Read    float64 `json:"r"`
 	Written float64 `json:"w"`
+	// CatchUp is how long the group takes to read its backlog at these rates, or 0 if it does not clearly gain on it.
+	CatchUp model.Millis `json:"c,omitempty"`
 }
 
 // ratesOf sums the read and write rates of the given partitions. Where the group keeps up, it counts as reading all
 // that is written. measured is true if some partition with a backlog has a consumption rate above 0.
 func ratesOf(pairs []*predictor.Forecast) (r rates, measured bool) {
 	for _, f := range pairs {
-		// The recent rates cover the same period, so they are preferred. Pace is the estimated consumption rate.
 		written := f.Inputs.RecentWritten.Or(f.Inputs.ProduceRate.Or(0))
-		read := f.Inputs.RecentRead.Or(f.Inputs.Pace.Or(0))
+		read := f.Inputs.RecentRead.Or(0)
 		if keepsUp(f) {
 			read = written
 		} else if read > 0 {
@@ -79,15 +81,47 @@ func ratesOf(pairs []*predictor.Forecast) (r rates, measured bool) {
 }
 
 // update returns the rates for the next message. The rates r from the last message stay while they are close to the
-// current rates, and agree with them on whether the backlog grows.
+// current rates, and agree with them on whether the backlog grows and on the time to catch up.
 func (r rates) update(current rates) rates {
 	areClose := similarRates(r.Read, current.Read) && similarRates(r.Written, current.Written)
 	backlogGrew := r.Read < r.Written
 	backlogGrows := current.Read < current.Written
-	if areClose && backlogGrew == backlogGrows {
+	sameCatchUp := math.Abs(float64(r.CatchUp-current.CatchUp)) <= periodTolerance*float64(r.CatchUp)
+	if areClose && backlogGrew == backlogGrows && sameCatchUp {
 		return r
 	}
 	return current
+}
+
+// timeToCatchUp returns how long the group takes to read its backlog on some partitions together. It returns 0 unless the
+// group clearly gains on it.
+func timeToCatchUp(pairs ...*predictor.Forecast) model.Millis {
+	r, _ := ratesOf(pairs)
+	if r.Written >= behindShare*r.Read {
+		return 0
+	}
+	var backlog float64
+	for _, f := range pairs {
+		backlog += float64(f.Lag.Or(0))
+	}
+	return max(1, model.Saturate[model.Millis](1000*backlog/(r.Read-r.Written)))
+}
+
+// lagEndsSoon reports whether no loss is expected, and the measured rates bring the lag below its threshold on every
+// partition within the time left at which the group would page.
+func (s *subject) lagEndsSoon() bool {
+	return !slices.ContainsFunc(s.conditions, func(c condition) bool {
+		if c.risk != RetentionUsed || !s.supportsAlert(&c) {
+			return false
+		}
+		catchUp := timeToCatchUp(c.pair)
+		if c.deadline != never() || c.pair.State != model.Known(predictor.Progressing) || catchUp == 0 {
+			return true
+		}
+		c.allowPage(usualRetention(c.pair)) // c is a copy.
+		excessShare := 1 - s.alertSettings.Used/c.used
+		return excessShare*float64(catchUp) > float64(c.pageHorizon(s.alertSettings.Thresholds))
+	})
 }
 
 // similarRates reports whether two rates differ by at most rateTolerance, so that a message need not change
@@ -107,8 +141,30 @@ func (r rates) clause() string {
 	if r.Read < r.Written {
 		return fmt.Sprintf("reads %s of the %s %s written each second.", read, written, singularIfOne(written, "record", "records"))
 	}
-	return fmt.Sprintf("reads %s %s each second while %s %s written, and has a backlog.",
-		read, singularIfOne(read, "record", "records"), written, singularIfOne(written, "is", "are"))
+	return fmt.Sprintf("reads %s %s each second while %s %s written, and %s.",
+		read, singularIfOne(read, "record", "records"), written, singularIfOne(written, "is", "are"), r.backlogWords())
+}
+
+// backlogWords says what becomes of the backlog of a group that reads at least as much as is written.
+func (r rates) backlogWords() string {
+	switch {
+	case r.CatchUp == 0:
+		return "has a backlog"
+	case r.CatchUp < 6*minute: // A shorter time would change the message in almost every poll.
+		return "is catching up, which takes a few minutes"
+	}
+	return "is catching up, which takes about " + human.Words(roundEstimate(r.CatchUp))
+}
+
+// roundEstimate rounds an estimated duration to days, hours, 10 minutes or minutes, whichever is the largest unit of
+// which it has at least two.
+func roundEstimate(d model.Millis) model.Millis {
+	for _, unit := range []model.Millis{24 * 60 * minute, 60 * minute, 10 * minute} {
+		if d >= 2*unit {
+			return roundTo(d, unit)
+		}
+	}
+	return roundTo(d, minute)
 }
 
 // singularIfOne returns the form of a word that agrees with a formatted number.

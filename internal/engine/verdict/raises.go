@@ -4,7 +4,6 @@ import (
 	"math"
 
 	"kafka-retention-exporter/internal/engine/topicconfig"
-	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -12,10 +11,21 @@ import (
 // raise is a suggestion to keep a topic's records for longer. The zero value suggests nothing.
 type raise struct {
 	topicconfig.Command
-	limits topicconfig.Limits
-	words  string // words describes the new limits, such as "13 days (about 40 GiB more disk)".
-	// addedBytes is the amount by which the suggestion raises retention.bytes.
-	addedBytes model.Bytes
+	// limits are the suggested limits, with 0 for one that stays. from are the topic's present limits.
+	limits, from topicconfig.Limits
+	extraDisk    model.Bytes
+	words        string // words describes the new limits, such as "13 days (about 40 GiB more disk)".
+	// undoesLowering is set if the limits are those from before they were lowered.
+	undoesLowering bool
+	// outlastsSurge is set if the limits buy at least surgeReserve, even if the present traffic lasts.
+	outlastsSurge bool
+}
+
+// Lowering says that a retention limit of a topic was lowered from some value, and when a poll first showed that.
+type Lowering struct {
+	Key  topicconfig.Key
+	From int64
+	At   model.Instant
 }
 
 // setCommands sets the commands of t: first the command that raises the retention, and then the further steps. Either
@@ -58,35 +68,15 @@ func SuggestedLimits(verdicts []Verdict) map[string]topicconfig.Limits {
 // alert does not undo the command in another's. Its maps are nil until an alert first asks for a suggestion.
 type retentionRaises struct {
 	*evaluation
-	needs     map[string]topicNeed // needs has an entry for each topic in the report.
-	suggested map[string]raise     // suggested caches the results of forTopic.
-	// statedDisk has the extra disk space that the messages of this report quote for each suggested retention.
-	// previousStatedDisk has the same for the report before.
-	statedDisk, previousStatedDisk map[topicLimits]model.Bytes
-}
-
-// topicLimits identifies a suggestion by its topic and its new limits.
-type topicLimits struct {
-	topic  string
-	limits topicconfig.Limits
-}
-
-// topicNeed sums up how much retention the groups that must read a topic need.
-type topicNeed struct {
-	// limits are the lowest retention.ms and retention.bytes that apply to any partition of the topic at present.
-	limits topicconfig.Limits
-	// used is the highest ratio of lag to retention among the groups that must read the topic, and at least 1. If a
-	// group is set to warn at a lower ratio than the default, its ratio is scaled up, so that the suggested retention
-	// also ends that group's warning.
-	used float64
-	// oldestUnread is the age of the oldest record that is still unread by a group that must read the topic.
-	oldestUnread model.Millis
+	needs map[string]topicNeed // needs has an entry for each topic in the report.
+	// suggested has the results of forTopic, and previous those for the report before.
+	suggested, previous map[string]raise
 }
 
 // forTopic returns the suggested raise for a topic. It returns the zero value if the topic has no known limit.
 func (r *retentionRaises) forTopic(name string) raise {
 	if r.needs == nil {
-		r.collectNeeds()
+		r.needs, r.suggested = r.topicNeeds(), map[string]raise{}
 	}
 	if suggestion, cached := r.suggested[name]; cached {
 		return suggestion
@@ -100,51 +90,59 @@ func (r *retentionRaises) forTopic(name string) raise {
 	return suggestion
 }
 
-// raiseToMeet returns a higher retention that is enough for the groups that must read a topic, or the zero value if
-// there is no limit to raise. It normally raises both retention.ms and retention.bytes. During a surge of traffic, it
-// leaves one of them alone if the other would delete the records first anyway.
+// raiseToMeet returns a higher retention that is enough for the groups that must read a topic, or the zero value if there
+// is no limit to raise. It repeats the last report's values while they are close, so that the message does not change.
 func (r *retentionRaises) raiseToMeet(name string, need topicNeed) raise {
 	topic := r.snapshot.Topics[name]
-	// Brokers may have different defaults. The suggestion must not be below the limits of any of them.
-	longest, _ := topicconfig.LongestOf(topic)
-	limits := need.limits.Raised(need.used, longest)
-	if byteRate := r.surgeRate(name); byteRate > 0 {
-		limits = need.limits.WithoutNeedlessRaise(limits, byteRate, need.oldestUnread)
+	previous := r.previous[name]
+	if previous.from != need.limits {
+		previous = raise{}
+	}
+	limits, undoes := need.limitsBefore(r.lowered[name])
+	if !undoes {
+		limits = need.keepIfEnough(previous.limits, need.raisedLimits(r.roomPerReplica(name)))
 	}
 	if limits == (topicconfig.Limits{}) {
 		return raise{}
 	}
-	presentSize := max(0, need.limits.Size) // An unlimited size is negative.
+	// Brokers may have different defaults. The suggestion must not be below the limits of any of them.
+	longest, _ := topicconfig.LongestOf(topic)
+	for _, k := range topicconfig.Keys() {
+		if limits.Get(k) != 0 {
+			limits = limits.With(k, topicconfig.Longest(limits.Get(k), longest.Get(k)))
+		}
+	}
+	extra := r.extraDisk(name, limits)
+	if limits == previous.limits && math.Abs(float64(extra-previous.extraDisk)) <= diskTolerance*float64(previous.extraDisk) {
+		extra = previous.extraDisk
+	}
 	return raise{
-		Command:    topicconfig.SetLimits(name, topic, limits.Entries()...),
-		limits:     limits,
-		words:      r.describe(name, limits),
-		addedBytes: max(0, limits.Size-presentSize),
+		Command: topicconfig.SetLimits(name, topic, limits.Entries()...), limits: limits, from: need.limits,
+		extraDisk: extra, words: limits.Words(extra), undoesLowering: undoes, outlastsSurge: need.surgeFitsInto(limits),
 	}
 }
 
-// surgeRate returns the highest produce rate, in bytes per second, among the partitions of a topic whose traffic is far
-// above the usual. It returns 0 if there is no such partition.
-func (r *retentionRaises) surgeRate(topic string) (highest float64) {
-	for n := range r.snapshot.Topics[topic].Partitions {
-		outlook, _ := r.report.Outlook(model.PartitionKey{Topic: topic, Partition: n})
-		highest = max(highest, outlook.Surge.Or(predictor.Surge{}).ByteRate)
+// roomPerReplica returns by how many bytes each replica of a topic can grow before a log dir runs short of space. It is
+// unknown if no broker reports its free space.
+func (r *retentionRaises) roomPerReplica(topic string) (room model.Maybe[model.Bytes]) {
+	if r.needs[topic].surgeGrowth == 0 {
+		return room // Only a surge needs the answer.
 	}
-	return highest
-}
-
-// describe puts the raised limits and the extra disk space that they need into words, and records that disk space for
-// the next report. It repeats the last report's figure while the estimate is close to it, so that the message does not
-// change.
-func (r *retentionRaises) describe(topic string, raised topicconfig.Limits) string {
-	suggestion := topicLimits{topic, raised}
-	extra := r.extraDisk(topic, raised)
-	previous := r.previousStatedDisk[suggestion]
-	if math.Abs(float64(extra-previous)) <= diskTolerance*float64(previous) {
-		extra = previous
+	for _, broker := range r.snapshot.Brokers {
+		for _, dir := range broker.Dirs {
+			var replicas float64
+			for n := range r.snapshot.Topics[topic].Partitions {
+				if _, hosted := dir.Replicas[model.PartitionKey{Topic: topic, Partition: n}]; hosted {
+					replicas++
+				}
+			}
+			if usable, known := dir.Usable.Get(); known && replicas > 0 {
+				each := model.Bytes(diskShare * float64(usable) / replicas)
+				room = model.Known(min(each, room.Or(each)))
+			}
+		}
 	}
-	r.statedDisk[suggestion] = extra
-	return raised.Words(extra)
+	return room
 }
 
 // extraDisk estimates how many more bytes all replicas of a topic hold once a raise has taken its full effect. It
@@ -163,38 +161,6 @@ func (r *retentionRaises) extraDisk(topic string, raised topicconfig.Limits) (ex
 		}
 	}
 	return extra
-}
-
-// collectNeeds creates the maps of r, and fills r.needs with how much retention each topic needs for the groups that
-// must read it.
-func (r *retentionRaises) collectNeeds() {
-	r.needs = map[string]topicNeed{}
-	r.suggested = map[string]raise{}
-	r.statedDisk = map[topicLimits]model.Bytes{}
-	lowestThreshold := r.settings.LowestUsed()
-	for _, f := range r.report.All() {
-		need, seen := r.needs[f.Key.Topic]
-		if !seen {
-			// used will be the highest ratio of lag to retention on the topic, and at least 1.
-			need = topicNeed{limits: limitsOf(f), used: 1}
-		}
-		need.limits = need.limits.Shortest(limitsOf(f))
-		requirement := r.readers.Of(r.snapshot, f.Key.Group, f.Key.Topic)
-		if requirement.MustRead(StatusOf(f).Expected()) {
-			used := f.Used.Or(0)
-			need.used = max(need.used, used)
-			// NextStamp is the timestamp by which retention judges the next unread record.
-			need.oldestUnread = max(need.oldestUnread, r.now.Sub(f.NextStamp.Or(r.now)))
-			// If a group is set to warn at a lower ratio of lag to retention than the default, it takes a larger raise
-			// to end its warning.
-			mayWarnEarlier := lowestThreshold < threshold.WarnUsed && used > usedMargin*lowestThreshold
-			if mayWarnEarlier {
-				groupThreshold := r.settings.For(f.Key.Group, f.Key.Topic).Used
-				need.used = max(need.used, used*threshold.WarnUsed/groupThreshold)
-			}
-		}
-		r.needs[f.Key.Topic] = need
-	}
 }
 
 // limitsOf returns the retention.ms and retention.bytes of a pair. A limit that does not apply is unlimited.

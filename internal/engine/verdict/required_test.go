@@ -55,7 +55,7 @@ func TestWhoMustRead(t *testing.T) {
 		{"_confluent-ksql-transient_query_CSAS_ORDERS_1", "orders", verdict.ByEvidence},
 	} {
 		if got := readers.Of(s, c.group, c.topic); got != c.want {
-			t.Errorf("%s on %q: %q, want %q", c.group, c.topic, got.Words(true), c.want.Words(true))
+			t.Errorf("%s on %q: %q, want %q", c.group, c.topic, got.Words(), c.want.Words())
 		}
 	}
 	if owner := settings.For("bills", "orders").Owner; owner != "platform" {

@@ -21,7 +21,7 @@ const (
 // A group counts as joining and leaving repeatedly once it has lost all its members minDepartures times, with at most
 // maxDepartureGap from one time to the next. The gap covers the longest restart delay of Kubernetes, which is 5 minutes.
 const (
-	minDepartures   = 3
+	minDepartures   = 2
 	maxDepartureGap = 10 * minute
 )
 
@@ -29,9 +29,9 @@ const (
 // That is longer than the ten polls for which the predictor remembers a missing offset.
 const absentFactor = 4
 
-// fullWaitsFrom is compared with the time left at which a group warns. From this value up, a ForecastMissing alert
-// waits for all of threshold.MissingWait before it counts. Below it, the wait shrinks in proportion, as it does in
-// Prometheus rules that are generated with --scale.
+// fullWaitsFrom is compared with the time left at which a group warns. From this value up, an alert's Prometheus
+// rule is assumed to wait for its whole default time. Below it, the wait shrinks in proportion, as it does in
+// rules that are generated with --scale.
 const fullWaitsFrom = 60 * minute
 
 // tombstoneDivisor makes unread tombstones warn once at most delete.retention.ms/tombstoneDivisor is left until
@@ -43,16 +43,25 @@ const tombstoneDivisor = 5
 const (
 	rateTolerance   = 0.2 // rateTolerance applies to the rates at which records are read and written.
 	diskTolerance   = 0.3 // diskTolerance applies to the disk space that a higher retention needs.
-	periodTolerance = 0.3 // periodTolerance applies to the interval at which a group loses all its members.
+	periodTolerance = 0.3 // periodTolerance applies to the time to catch up, and to that between a group's departures.
 )
 
-// A message says that a batch job falls behind if its consumption rate is below behindShare times the produce rate. The
-// value is less than 1 to allow for measurement errors in both rates.
+// A message says that a group falls behind or catches up only if the lower of its consumption rate and the produce rate
+// is below behindShare times the higher. The value is less than 1 to allow for measurement errors in both rates.
 const behindShare = 0.9
 
 // comparableLag decides which other partitions an alert's message names as lagging. Their lag must be at least this
 // fraction of the lag on the partition that the alert is about, with both lags measured as shares of the retention.
 const comparableLag = 0.5
+
+// A suggested retention stays while it is at least keptShare of what would be suggested afresh.
+const keptShare = 0.5
+
+// In a surge, a suggested retention buys at least surgeReserve, as far as it fits into diskShare of the free space.
+const (
+	surgeReserve = 12 * 60 * minute
+	diskShare    = 0.8
+)
 
 // A message names at most this many partitions and group members.
 const (

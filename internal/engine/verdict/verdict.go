@@ -9,7 +9,8 @@
 //   - condition.go and expiry.go find the risks of a pair, and apply the thresholds.
 //   - alert.go decides when an alert starts and ends, and keep.go whether it stays while an input is missing.
 //   - size.go says when a coming deletion by retention.bytes can alert.
-//   - progress.go measures how a group reads, cause.go says why it is at risk, and text.go writes the message.
+//   - progress.go measures how a group reads, and cause.go says why it is at risk.
+//   - text.go says what will happen, and advice.go what to do about it.
 package verdict
 
 import (
@@ -20,7 +21,8 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// Severity is empty, info, warning or critical. It is info only if the overrides file caps it at that.
+// Severity is empty, info, warning or critical. It is info if the overrides file caps it at that, or if a large lag will
+// soon be gone.
 type Severity = alertconfig.Severity
 
 // Verdict is the state of one group on one topic. Several verdicts may share Alerts and Text, so both are read-only.
@@ -61,7 +63,7 @@ type Verdict struct {
 // Text explains a verdict in whole sentences, without the group, the topic or the time left. It changes only when
 // the facts do, so that it can be a label value.
 type Text struct {
-	Why    string // Why gives the cause, such as "It has stopped: it has no members."
+	Why    string // Why gives any loss so far and then the cause, such as "It has stopped: it has no members."
 	What   string // What gives the risk, such as "Its unread records will be deleted by retention.ms (6h)."
 	Advice string // Advice says what to do. It ends with a colon if there is a Command.
 	// Command has a shell command on each line, or is empty. It may cover other topics of the group.

@@ -52,7 +52,7 @@ func TestVerdicts(t *testing.T) {
 			says: []string{"It lags on partition 0. There it reads 10 of the 50 records written each second."},
 		},
 		"a fast group with a backlog": {
-			arrange: func(c *cluster) { c.lag(c.in(hour)).Inputs.Pace = model.Known(1234.0) }, want: "critical retention slow 1h0m LossPredicted",
+			arrange: func(c *cluster) { c.lag(c.in(hour)).Inputs.RecentRead = model.Known(1234.0) }, want: "critical retention slow 1h0m LossPredicted",
 			says: []string{"There it reads 1,200 records each second while 50 are written"},
 		},
 		"a stalled group": {
@@ -80,11 +80,11 @@ func TestVerdicts(t *testing.T) {
 		},
 		"offsets expire before the records": {
 			arrange: func(c *cluster) { c.stop(2 * day).OffsetExpires = c.in(3 * hour) }, want: "critical offsets_expire no_members 3h0m LossPredicted", expiry: true,
-			says: []string{"does not help", "Start a consumer, or save the offsets", "--to-current --dry-run --export"},
+			says: []string{"whatever the topic's retention", "Start its consumers.", "save its offsets", "--to-current --dry-run --export"},
 		},
 		"offsets expire just before the records": {
 			arrange: func(c *cluster) { c.stop(4 * hour).OffsetExpires = c.in(3 * hour) }, want: "critical offsets_expire no_members 3h0m LossPredicted", expiry: true,
-			says: []string{"also be deleted soon by retention.ms", "Start a consumer", "'retention.ms=1814400000' # This raises the retention to ", "\n2. kafka-consumer-groups.sh"},
+			says: []string{"also be deleted soon by retention.ms", "Start its consumers.", "'retention.ms=1814400000' # This raises the retention to ", "\n2. kafka-consumer-groups.sh"},
 		},
 		"an operator rewound the stopped group": {
 			arrange: func(c *cluster) {
@@ -159,11 +159,11 @@ func TestVerdicts(t *testing.T) {
 		},
 		"a reset to latest": {
 			arrange: func(c *cluster) { c.skip(c.pair(), 707, 5*minute) }, want: "critical skipped_records reset 5m RecordsLost LossPredicted",
-			says: []string{"707 offsets were deleted", "skipped 64,851 records", "retention.ms=1814400000' # This raises the retention to ", "--topic orders:0 --reset-offsets --to-offset 2000 --dry-run"},
+			says: []string{"About 710 offsets were deleted", "skipped about 65,000 records", "retention.ms=1814400000' # This raises the retention to ", "--topic orders:0 --reset-offsets --to-offset 2000 --dry-run"},
 		},
 		"a jump after an expiry": {
 			arrange: func(c *cluster) { c.skip(c.pair(), 0, 3*day).Expired = true }, want: "critical skipped_records reset 72h0m RecordsLost LossPredicted",
-			says: []string{"had reached their expiry, and it has jumped to the log end. It has either read or skipped 64,851 records", "To read them: kafka-consumer-groups.sh"},
+			says: []string{"had reached their expiry, and it has jumped to the log end. It has either read or skipped about 65,000 records", "To read them: kafka-consumer-groups.sh"},
 		},
 		"a rewound group": {
 			arrange: func(c *cluster) { c.skip(c.pair(), 707, 5*minute).Rewound = true }, want: "critical lost reset never RecordsLost",
@@ -177,7 +177,7 @@ func TestVerdicts(t *testing.T) {
 		},
 		"a losing group's offsets expire first": {
 			arrange: func(c *cluster) { f := c.fallBehind(2 * day); f.LastLost, f.OffsetExpires = c.in(-hour), c.in(hour) },
-			want:    "critical offsets_expire no_members 1h0m RecordsLost HalfUsed", expiry: true, says: []string{"were deleted before it read them", "Its offsets will expire", "--to-earliest"},
+			want:    "critical offsets_expire no_members 1h0m RecordsLost HalfUsed", expiry: true, says: []string{"were deleted before it read them", "Its committed offsets will expire", "Reset it first", "--to-earliest"},
 		},
 		"a distant expiry does not replace an unknown deletion": {
 			arrange: func(c *cluster) {

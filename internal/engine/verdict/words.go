@@ -64,21 +64,14 @@ func Causes() []Cause {
 	return []Cause{NoMembers, Stalled, OpenTransaction, Slow, Rebalancing, Batch, Reset, StaleOffsets, Behind, Abandoned, Left, NeverCommitted, Remainder}
 }
 
-// Words returns the sentence for the status page that says whether a group must read a topic, and why. byEvidence is
-// whether the predictor infers from the group's behavior that it reads the topic. It matters only if nothing else
-// decides, which is when q is ByEvidence.
-func (q Requirement) Words(byEvidence bool) string {
-	switch {
-	case q == RequiredByOverrides:
-		return "Required by the overrides file."
-	case q == ExemptByOverrides:
-		return "Not required, says the overrides file."
-	case q == RequiredByPolicy:
-		return "Required by the policy of protect."
-	case q == ExemptByName:
-		return "Not required: it has the throw-away name of a Kafka tool, and no members."
-	case byEvidence:
-		return "Required by the evidence: its offsets look in use."
-	}
-	return "Not required by the evidence: its offsets look unused."
+// Words returns the sentence for the status page that says whether a group must read a topic, and why. It returns "" if
+// nothing is configured.
+func (q Requirement) Words() string {
+	return [...]string{
+		ByEvidence:          "",
+		RequiredByOverrides: "Required by the overrides file.",
+		ExemptByOverrides:   "Not required, says the overrides file.",
+		RequiredByPolicy:    "Required by the policy of protect.",
+		ExemptByName:        "Not required: it has the throw-away name of a Kafka tool, and no members.",
+	}[q]
 }

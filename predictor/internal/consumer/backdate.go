@@ -5,8 +5,8 @@ import "kafka-retention-exporter/model"
 // Backdate records that the consumer has left records unread since a time before the first poll, so that it counts as
 // stalled sooner. It changes nothing once the consumer has moved or caught up.
 func (t *Tracker) Backdate(since model.Instant) {
-	if t.unmoved {
-		t.activeAt = min(t.activeAt, since)
+	if t.unmoved && since < t.activeAt {
+		t.noteProgress(since)
 	}
 }
 

@@ -17,9 +17,10 @@ func (t *Tracker) Save() *checkpoint.Consumer {
 	c := &checkpoint.Consumer{
 		Trail:    t.saveOffsets(),
 		Lively:   t.ageOf(t.activeAt),
+		Progress: t.ProgressAt(),
 		Regime:   t.ageOf(t.rateSince),
 		Behind:   t.ageOf(t.keptUpAt),
-		Advances: int(min(t.advances, maxPoints)),
+		Advances: int(t.advances),
 		Stalled:  t.stalled,
 		Near:     t.keepsUp,
 		Unmoved:  t.unmoved,
@@ -72,7 +73,7 @@ func (t *Tracker) Restore(c *checkpoint.Consumer, seenAt model.Instant, last mod
 	*t = Tracker{
 		// The Tracker only needs to know whether it has seen 0, 1 or more polls, so 2 stands for "more".
 		polls:       2,
-		advances:    int32(min(max(0, c.Advances), maxPoints)),
+		advances:    uint8(min(max(0, c.Advances), maxPoints)),
 		stalled:     c.Stalled,
 		keepsUp:     c.Near,
 		unmoved:     c.Unmoved,
@@ -83,6 +84,12 @@ func (t *Tracker) Restore(c *checkpoint.Consumer, seenAt model.Instant, last mod
 		activeAt:    seenAt.Add(-c.Lively),
 		rateSince:   seenAt.Add(-c.Regime),
 		keptUpAt:    seenAt.Add(-c.Behind),
+	}
+	if missed := t.activeAt.Sub(c.Progress); c.Progress > 0 && missed > 0 {
+		t.activeAt = c.Progress
+		if !c.Stalled { // A stalled consumer has no pause to excuse.
+			t.excusePause(missed)
+		}
 	}
 	if c.Rewound != nil {
 		t.rewoundAt = seenAt.Add(-*c.Rewound)

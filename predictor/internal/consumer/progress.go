@@ -30,21 +30,41 @@ func (t *Tracker) RunRate() (perMs float64, period model.Millis, ok bool) {
 	return float64(consumed) / float64(max(1, period)), period, consumed > 0 && period > 0
 }
 
+// RecentPeriod returns the period over which a recent rate is measured, which is 10 minutes by default. waitUnit is usually
+// the poll interval; see WaitUnit.
+func RecentPeriod(waitUnit model.Millis) model.Millis { return recentRateUnits * waitUnit }
+
 // RecentRate returns the mean offsets consumed per millisecond, pauses included, over a period that ends at the last
-// poll. That period is recentRateUnits times waitUnit (10 minutes by default), or as long as the offset history if that
-// is shorter. waitUnit is usually the poll interval; see WaitUnit.
+// poll. That period is RecentPeriod, or as long as the offset history if that is shorter.
 func (t *Tracker) RecentRate(waitUnit model.Millis) (perMs float64, period model.Millis) {
 	h := &t.offsets
 	if h.len() == 0 {
 		return 0, 0
 	}
-	period = min(recentRateUnits*waitUnit, t.seenAt.Sub(h.begin))
+	period = min(RecentPeriod(waitUnit), t.seenAt.Sub(h.begin))
 	periodStart := t.seenAt.Add(-period)
 	if h.lastAt() <= periodStart { // The offset has not moved in the period.
 		return 0, period
 	}
 	consumed := float64(h.last) - h.offsetBefore(h.lastAt().Sub(periodStart))
 	return consumed / float64(period), period
+}
+
+// SteadyFor returns for how long the consumer has read at the rate of a fitted trend. A Span below RecentPeriod
+// may be a single turn on the partition, so the result is then that period, as far as the rate has been measured.
+func (t *Tracker) SteadyFor(trend Trend, waitUnit model.Millis) model.Millis {
+	measured := model.Millis(t.offsets.age(t.firstPointToFit()))
+	return max(trend.Span, min(RecentPeriod(waitUnit), measured))
+}
+
+// MeanRate returns the mean offsets consumed per millisecond in a period that ends at the last poll. The usual wait for the
+// next commit does not count as a pause. The period must be positive, and no longer than SteadyFor.
+func (t *Tracker) MeanRate(period model.Millis) float64 {
+	overdue := max(0, t.inactiveFor()-t.CommitInterval())
+	if overdue >= period {
+		return 0
+	}
+	return (float64(t.offsets.last) - t.offsets.offsetBefore(period-overdue)) / float64(period)
 }
 
 // SteadyTrend returns the trend of a consumer that reads perMs offsets per millisecond. At the time now, its offset is

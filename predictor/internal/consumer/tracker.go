@@ -6,6 +6,8 @@
 package consumer
 
 import (
+	"math"
+
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/history"
 	"kafka-retention-exporter/predictor/internal/segments"
@@ -45,8 +47,11 @@ type Tracker struct {
 	// cycles holds the stop-start cycles of a lagging consumer. It is nil until such a consumer resumes after a pause.
 	cycles    *cycles
 	intervals *intervals // intervals is nil until a commit interval has been measured.
-	// advances counts how often the committed offset has risen since the time rateSince. A stall sets it to 0.
-	advances int32
+	// missedSeconds is by how much missed polls have moved activeAt forward, up to 18 hours.
+	missedSeconds uint16
+	// advances counts how often the committed offset has risen since the time rateSince, up to maxPoints. A stall sets it
+	// to 0.
+	advances uint8
 
 	polls uint8 // polls counts the observed polls, up to 2.
 	// The consumer stood still with a lag for too long, and has not since caught up, rewound, or raised its offset
@@ -99,7 +104,7 @@ type State struct {
 	Stalled   bool          // The consumer stood still with a lag for too long, and has not resumed reading since.
 	Advancing bool          // The committed offset has risen often enough to estimate a rate.
 	SeenTwice bool          // At least two polls have shown the consumer.
-	ActiveAt  model.Instant // ActiveAt is when the consumer last advanced or had no lag.
+	ActiveAt  model.Instant // ActiveAt is when the consumer last advanced or had no lag, plus the time of missed polls.
 	// Unmoved is set if every poll has shown the same offset, with a lag. ActiveAt is then the time of the first poll,
 	// or the earlier time given to Backdate.
 	Unmoved bool
@@ -116,6 +121,20 @@ func (t *Tracker) State() State {
 		ActiveAt:  t.activeAt,
 		Unmoved:   t.unmoved,
 	}
+}
+
+// ProgressAt returns when the consumer last advanced or had no lag, or 0 before the first poll.
+func (t *Tracker) ProgressAt() model.Instant {
+	return t.activeAt.Add(-1000 * model.Millis(t.missedSeconds))
+}
+
+// noteProgress records that the committed offset has moved or has no lag.
+func (t *Tracker) noteProgress(at model.Instant) { t.activeAt, t.missedSeconds = at, 0 }
+
+// excusePause moves activeAt forward by a time that does not count as a pause.
+func (t *Tracker) excusePause(missed model.Millis) {
+	t.activeAt = t.activeAt.Add(missed)
+	t.missedSeconds = uint16(min(math.MaxUint16, model.Millis(t.missedSeconds)+missed/1000))
 }
 
 // Observe updates the Tracker with r, the result of one poll. log and bases (the segments' base offsets) must have
@@ -146,7 +165,7 @@ func (t *Tracker) Observe(log *history.Log, bases *segments.Bases, r Reading) {
 	}
 
 	if r.Lag <= 0 { // A consumer with nothing to read is neither stalled nor replaying.
-		t.activeAt = t.seenAt
+		t.noteProgress(t.seenAt)
 		t.stalled = false
 		t.rewoundAt = 0
 	}
@@ -235,8 +254,7 @@ func (t *Tracker) observeOffset(r Reading, poll, waitUnit, stallTimeout model.Mi
 	// The exporter's own downtime counts for an offset that has never moved, so a restart does not delay its page.
 	unmovedAcrossRestart := t.restored && t.unmoved
 	if t.missedPolls && !stillStalled && !unmovedAcrossRestart {
-		missed := max(0, r.At.Sub(t.seenAt)-poll)
-		t.activeAt = t.activeAt.Add(missed)
+		t.excusePause(max(0, r.At.Sub(t.seenAt)-poll))
 	}
 	t.seenAt = r.At
 	t.missedPolls = false
@@ -268,7 +286,7 @@ func (t *Tracker) restart(at model.Instant, offset model.Offset) {
 	t.offsets = offsetHistory{}
 	t.offsets.add(at, offset)
 	t.variance.restart(at, offset)
-	t.activeAt = at
+	t.noteProgress(at)
 	t.rateSince = at
 	t.keptUpAt = at
 	t.advances = 0
@@ -302,9 +320,9 @@ func (t *Tracker) advance(at model.Instant, offset model.Offset, poll, waitUnit 
 	}
 	t.variance.add(at, offset, poll)
 	t.offsets.add(at, offset)
-	t.activeAt = at
+	t.noteProgress(at)
 	t.finished = false
-	t.advances++
+	t.advances = min(t.advances+1, maxPoints)
 	if t.advancing() {
 		t.stalled = false
 	}
@@ -338,7 +356,7 @@ func (t *Tracker) addRunBetweenPolls(at model.Instant, offset model.Offset) {
 	t.runs.addWhole(at, t.offsets.last)
 	t.variance.restart(at, offset)
 	t.offsets.add(at, offset)
-	t.activeAt = at
+	t.noteProgress(at)
 	t.rateSince = at
 	t.advances = 1
 	t.finished = false
@@ -354,7 +372,7 @@ func (t *Tracker) skipGap(at model.Instant, offset model.Offset) {
 	t.variance.restart(at, offset)
 	t.rateSince = t.rateSince.Add(gap)
 	t.keptUpAt = t.keptUpAt.Add(gap)
-	t.activeAt = at
+	t.noteProgress(at)
 	t.seenAt = at
 	t.rewoundAt = 0
 	t.missedPolls = false

@@ -11,6 +11,8 @@ import (
 type Trend struct {
 	PerMs  float64 // PerMs is the consumption rate, in offsets per millisecond.
 	StdErr float64 // StdErr is the standard error of PerMs.
+	// Span is for how long the consumer has read at that rate. It is 0 if the trend was not fitted to its offsets.
+	Span model.Millis
 	// The line passes through the point (at, offset).
 	at     model.Instant
 	offset float64
@@ -203,6 +205,7 @@ func (f *fitter) trend(first int) Trend {
 		line.offset += newestResiduals / anchorPoints
 	}
 	span := max(f.offsets.age(first), 1)
+	line.Span = model.Millis(span)
 	slopeError = max(slopeError, minSlopeError*line.PerMs*f.interval/span)
 	line.StdErr = math.Hypot(slopeError, line.PerMs*f.variance.deviation(span, f.poll))
 	return line

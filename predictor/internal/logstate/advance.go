@@ -36,6 +36,16 @@ func wasDue(l *history.Log, at model.Instant) bool {
 	return isFull(l)
 }
 
+// limitsExplainAll reports whether wasDue knows all that lets the broker delete records by itself. It does not if the
+// log is compacted or not Apache Kafka's, or if retention.bytes applies to an unknown size.
+func limitsExplainAll(l *history.Log) bool {
+	if !l.HasSettings() || l.Settings().Nominal || l.Settings().Policy.Compacts() {
+		return false
+	}
+	_, sizeKnown := l.BytesFrom(l.Start())
+	return !retention.Sized(l.Settings()) || sizeKnown && !l.Settings().Tiered
+}
+
 // isFull reports whether the log's size is at or near retention.bytes.
 func isFull(l *history.Log) bool {
 	limit, sized := l.Settings().SizeLimit()

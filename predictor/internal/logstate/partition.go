@@ -37,6 +37,7 @@ type Partition struct {
 	// the previous leader's segments remain the estimate.
 	leaderChanged bool
 	restored      bool         // A checkpoint was restored, and no poll has been observed since.
+	deletedEarly  bool         // Retention cannot explain the last rise of the log start offset.
 	inTransaction bool         // An open transaction held back the last stable offset when that was last read.
 	stable        model.Offset // The last stable offset is meaningful only if inTransaction is set.
 	checks        checktime.Checks
@@ -127,6 +128,9 @@ func (p *Partition) Bases() *segments.Bases { return p.segments.Bases() }
 // StartIsBase reports whether the log start offset is believed to be the base offset of a segment. That holds after a
 // deletion by retention, whereas DeleteRecords can move the log start into the middle of a segment.
 func (p *Partition) StartIsBase() bool { return p.segments.StartIsBase() }
+
+// DeletedEarly reports whether the last deletion took records that were not due under the known retention limits.
+func (p *Partition) DeletedEarly() bool { return p.deletedEarly }
 
 // SegmentLength returns the learned or assumed number of offsets in a full segment. It returns false if segment
 // boundaries are estimated from sizes and segment.bytes instead.

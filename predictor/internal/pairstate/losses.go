@@ -24,6 +24,7 @@ type Loss struct {
 	Unwatched    bool // The group may have caught up while no poll watched it, so no offset counts as lost either.
 	Expired      bool // The committed offset had expired.
 	TopicDeleted bool // The offsets were deleted with their topic.
+	Early        bool // The offsets were not due under the topic's retention.
 	Preexisting  bool // The offsets were deleted before the pair was first seen.
 }
 

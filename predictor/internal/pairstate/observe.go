@@ -77,6 +77,10 @@ func (q *Pair) Observe(poll *Poll) (losses []Loss) {
 	if poll.Group.State == "Empty" {
 		q.consumer.ObserveEmptyGroup()
 	}
+	for i := range losses {
+		loss := &losses[i]
+		loss.Early = poll.Partition.DeletedEarly() && loss.Lost > 0 && !loss.TopicDeleted
+	}
 	return losses
 }
 

@@ -105,6 +105,21 @@ func (q *Pair) consumerIsRunning(poll *Poll) bool {
 	return g.Kind == model.KindExternal && q.sourceMayHaveRemainder(poll)
 }
 
+// leavesMarkersWithoutJoining reports whether a group that commits without members, such as a Flink job, seems to have
+// read all but transaction markers. Nothing shows whether such a consumer runs, so the markers must have arrived just
+// after its last commit. If their arrival was not seen, only a single offset counts.
+func (q *Pair) leavesMarkersWithoutJoining(poll *Poll) bool {
+	if poll.Group.HasMembers() || ConsumersLeft(poll.Group) {
+		return false
+	}
+	log := poll.Partition.Log()
+	unread := log.End() - q.offset
+	if _, grew := log.HighWatermarks().Rose(); !grew {
+		return unread == 1
+	}
+	return unread <= maxMarkers && grewSoonAfterCommit(log, &q.consumer)
+}
+
 // detectRemainder decides whether the pair's unread offsets are records, or only transaction markers and aborted
 // records. It returns a new Remainder if the poll shows which, and otherwise the previous Remainder r, which may be
 // nil. moved says whether the committed offset changed in this poll.
@@ -132,7 +147,7 @@ func (q *Pair) detectRemainder(r *Remainder, poll *Poll, moved bool, now model.I
 	if q.offset == 0 || unread > maxRemainder {
 		return r
 	}
-	if !q.Required() && !q.consumerIsRunning(poll) {
+	if !q.Required() && !q.consumerIsRunning(poll) && !q.leavesMarkersWithoutJoining(poll) {
 		return r
 	}
 	belowSinceFirstSeen := q.counter.BelowLogStart() && q.counter.Lost == 0

@@ -79,6 +79,8 @@ type Partition struct {
 	Quiet bool
 	// ExtraRate is the records per second that it gets on top of the topic's rate.
 	ExtraRate float64
+	// Written counts its records, including those of a deleted topic of the same name.
+	Written model.Offset
 
 	batches []model.Stamped
 	owed    float64 // a fraction of a record
@@ -127,13 +129,15 @@ func (c *Cluster) AddTopic(name string, partitions int, overrides Overrides) *To
 func (c *Cluster) Create(t *Topic, overrides Overrides) {
 	c.created++
 	c.Logf("%s is created with %v", t.Name, overrides)
-	for _, p := range t.Partitions {
-		p.Log, p.Plain, p.batches = model.NewLog(model.Settings{}, c.Now), model.NewLog(model.Settings{}, c.Now), nil
-	}
 	for _, consumer := range c.Consumers {
 		if consumer.Topic == t {
+			unread, _ := consumer.Unread()
+			consumer.PassedDeleted += unread
 			consumer.forget()
 		}
+	}
+	for _, p := range t.Partitions {
+		p.Log, p.Plain, p.batches = model.NewLog(model.Settings{}, c.Now), model.NewLog(model.Settings{}, c.Now), nil
 	}
 	c.configure(t, Version{ID: model.TopicID{1, c.created}, Overrides: overrides, Original: overrides, Foreign: true})
 }
@@ -175,6 +179,7 @@ func (c *Cluster) Produce(p *Partition, records model.Offset) {
 
 func (c *Cluster) produce(p *Partition, n model.Offset, timestamp model.Instant) {
 	base := p.Log.End()
+	p.Written += n
 	p.batches = append(p.batches, model.Stamped{Offset: base, Stamp: timestamp, Found: true})
 	for _, log := range []*model.Log{p.Log, p.Plain} {
 		err := log.Append(c.Now, model.Batch{Base: base, Last: base + n - 1, Size: model.Bytes(n) * RecordBytes, MaxStamp: timestamp, Stamped: true})

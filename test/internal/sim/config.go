@@ -32,6 +32,7 @@ func Override(value int64) topicconfig.Setting {
 // Version is a topic's config after a change.
 type Version struct {
 	ID        model.TopicID
+	At        model.Instant // At is the time of the change.
 	Overrides Overrides
 	// Original are the overrides as they would be without protect.
 	Original Overrides
@@ -78,7 +79,7 @@ func (c *Cluster) Settings(t *Topic, v *Version, overrides Overrides) model.Sett
 }
 
 func (c *Cluster) configure(t *Topic, v Version) {
-	v.defaults = c.defaults
+	v.At, v.defaults = c.Now, c.defaults
 	for i, b := range c.Brokers {
 		v.shownAt[i] = c.Now.Add(b.Lag)
 	}

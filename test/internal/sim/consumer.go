@@ -37,7 +37,9 @@ type Consumer struct {
 	Offsets []model.Offset
 	// Missed counts the records that it has passed without reading them.
 	Missed model.Offset
-	// Skipped has, by partition, the records among those that were still in the log, until it is rewound.
+	// PassedDeleted counts the records before its offsets that Kafka deleted unread.
+	PassedDeleted model.Offset
+	// Skipped has, by partition, the missed records that were still in the log, until it is rewound.
 	Skipped map[int]Skip
 	// Repeated counts the records that it had read, and to which CommitOffsets has moved it back.
 	Repeated model.Offset
@@ -52,6 +54,7 @@ type Consumer struct {
 // Skip is the offsets [From, To), of which a consumer skipped the last at an instant.
 type Skip struct {
 	From, To model.Offset
+	Jumped   model.Offset // Jumped is where the last of these skips began.
 	At       model.Instant
 }
 
@@ -61,6 +64,7 @@ type partitionState struct {
 	committedAt        model.Instant
 	byTool             bool         // that commit has no leader epoch
 	readTo             model.Offset // after the last record that it has read
+	recordsRead        model.Offset
 	// resets is set if it has started without an offset, and has yet to apply auto.offset.reset.
 	resets bool
 }
@@ -163,6 +167,7 @@ func (c *Consumer) consumePartition(i int, n model.Offset, now model.Instant) {
 	read := min(n, log.End()-c.Offsets[i])
 	if read > 0 {
 		c.Offsets[i] += read
+		state.recordsRead += read
 		state.readTo, state.byTool = c.Offsets[i], false
 	}
 	if read > 0 || !c.Lazy || outOfRange && state.committed {
@@ -175,6 +180,7 @@ func (c *Consumer) moveTo(partition int, to model.Offset, now model.Instant) {
 	c.pass(partition, to, now)
 	if skipped := c.Skipped[partition]; to < skipped.To {
 		c.Missed -= skipped.To - max(to, skipped.From)
+		c.PassedDeleted += max(0, to-skipped.From)
 		delete(c.Skipped, partition)
 	}
 	c.Offsets[partition] = to
@@ -184,16 +190,18 @@ func (c *Consumer) moveTo(partition int, to model.Offset, now model.Instant) {
 func (c *Consumer) pass(partition int, to model.Offset, now model.Instant) {
 	c.Missed += max(0, to-c.Offsets[partition])
 	from := max(c.Offsets[partition], c.Topic.Partitions[partition].Log.Start())
+	c.PassedDeleted += max(0, min(from, to)-c.Offsets[partition])
 	if from >= to {
 		return
 	}
 	if c.Skipped == nil {
 		c.Skipped = map[int]Skip{}
 	}
+	jumped := from
 	if earlier, skipped := c.Skipped[partition]; skipped && earlier.To > c.Topic.Partitions[partition].Log.Start() {
 		from = earlier.From
 	}
-	c.Skipped[partition] = Skip{From: from, To: to, At: now}
+	c.Skipped[partition] = Skip{From: from, To: to, Jumped: jumped, At: now}
 }
 
 // FirstUnread returns the first offset of a partition that it has not read and that Kafka still has.
@@ -213,6 +221,36 @@ func (c *Consumer) LastRead(partition int) (timestamp model.Instant, ok bool) {
 	}
 	next := sort.Search(len(p.batches), func(i int) bool { return p.batches[i].Offset >= offset })
 	return p.batches[next-1].Stamp, true
+}
+
+// RecordsRead returns how many records it has read on a partition, including those that it has read twice.
+func (c *Consumer) RecordsRead(partition int) model.Offset {
+	if c.partitions == nil {
+		return 0
+	}
+	return c.partitions[partition].recordsRead
+}
+
+// RetentionUsed returns the share of retention.ms or retention.bytes, whichever is larger, that a consumer's unread
+// records take up on a partition. The limits are those that the topic would have without protect.
+func (c *Cluster) RetentionUsed(consumer *Consumer, partition int) (share float64) {
+	p := consumer.Topic.Partitions[partition]
+	next := p.Log.Start()
+	if consumer.HasOffset(partition) {
+		next = max(next, consumer.Offsets[partition])
+	}
+	if next >= p.Log.End() {
+		return 0
+	}
+	settings := p.Plain.Settings()
+	if limit, timed := settings.TimeLimit(); timed {
+		batch := sort.Search(len(p.batches), func(i int) bool { return p.batches[i].Offset > next }) - 1
+		share = float64(c.Now.Sub(p.batches[batch].Stamp)) / float64(limit)
+	}
+	if limit, sized := settings.SizeLimit(); sized {
+		share = max(share, float64(p.Log.End()-next)*RecordBytes/float64(limit))
+	}
+	return share
 }
 
 // Consumer returns that of a group on a topic, or nil.

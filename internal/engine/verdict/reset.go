@@ -1,0 +1,127 @@
+package verdict
+
+import (
+	"maps"
+	"slices"
+	"sort"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+// reset has the offsets to which a group must be moved, so that it reads every unread record that is still in the log.
+// kafka-consumer-groups.sh treats an offset below the log start as the log start, so a reset stays valid while retention
+// deletes more.
+type reset map[model.PartitionKey]resetOffset
+
+// resetOffset is where a group must resume on one partition.
+type resetOffset struct {
+	offset model.Offset
+	// isLogStart is set if the command can name the log start in place of the offset. It then stays the same after each
+	// deletion.
+	isLogStart bool
+}
+
+// withSkips returns a copy of r that also moves a group back to the records that it has skipped and can still read.
+func (r reset) withSkips(group string, losses []predictor.LossRecord) reset {
+	merged := reset{}
+	maps.Copy(merged, r)
+	for _, loss := range losses {
+		if loss.Group != group || !CanRewind(loss) || loss.External {
+			continue
+		}
+		partition := loss.Key().PartitionKey
+		if old, listed := merged[partition]; !listed || loss.Skipped.From < old.offset {
+			merged[partition] = resetOffset{offset: loss.Skipped.From}
+		}
+	}
+	return merged
+}
+
+// steps returns a dry run of the reset, or nil if it is empty.
+func (r reset) steps(group string) Steps {
+	if len(r) == 0 {
+		return nil
+	}
+	offsets := map[model.PartitionKey]model.Offset{}
+	allAtLogStart := true
+	for partition, to := range r {
+		offsets[partition] = to.offset
+		allAtLogStart = allAtLogStart && to.isLogStart
+	}
+	if allAtLogStart {
+		return logStartSteps(group, slices.SortedFunc(maps.Keys(r), model.PartitionKey.Compare))
+	}
+	return ResetSteps(group, offsets)
+}
+
+// groupResets finds the partitions on which a group has no offset from which a consumer could resume. It looks at all
+// topics, because a group starts on all of them at once. The verdicts of a group follow each other, so it remembers only
+// the last group's reset.
+type groupResets struct {
+	*evaluation
+	verdicts []Verdict                       // verdicts are those of the report, sorted by group.
+	cover    func(group, topic string) Cover // cover is Input.Cover, and may be nil.
+	group    string
+	last     reset
+}
+
+// of returns the reset that a group needs before it starts. The caller must not modify it.
+func (g *groupResets) of(group string) reset {
+	if g.last != nil && g.group == group {
+		return g.last
+	}
+	g.group, g.last = group, reset{}
+	first := sort.Search(len(g.verdicts), func(i int) bool { return g.verdicts[i].Group >= group })
+	for v := first; v < len(g.verdicts) && g.verdicts[v].Group == group; v++ {
+		for i := g.verdicts[v].From; i < g.verdicts[v].To; i++ {
+			f := g.report.Pair(i)
+			if to, needed := g.offsetFor(&f); needed {
+				g.last[f.Key.PartitionKey] = to
+			}
+		}
+	}
+	return g.last
+}
+
+// offsetFor returns where a group must resume on a partition, if a consumer would apply auto.offset.reset there: its offset
+// is below the log start, has expired, or was never committed. It may change the status in f.
+func (g *groupResets) offsetFor(f *predictor.Forecast) (to resetOffset, needed bool) {
+	belowLogStart := f.State == model.Known(predictor.Lost)
+	expiredOffset, expired := f.ExpiredOffset.Get()
+	if !belowLogStart && !expired && !hasUncommittedBacklog(f) {
+		return resetOffset{}, false
+	}
+	g.readers.Apply(g.snapshot, f)
+	switch {
+	case StatusOf(f).Retired():
+		return resetOffset{}, false
+	case expired:
+		restoredByProtect := g.cover != nil && g.cover(f.Key.Group, f.Key.Topic).RestoresOffsets
+		return resetOffset{offset: expiredOffset}, !restoredByProtect
+	case belowLogStart:
+		return resetOffset{offset: f.Position.Or(0), isLogStart: true}, canReset(f)
+	}
+	return resetOffset{offset: f.FirstUnread.Or(0)}, canReset(f)
+}
+
+// canReset reports whether kafka-consumer-groups.sh can reset the group's offset. It cannot for offsets that are stored
+// outside Kafka, nor for share groups and streams groups, which have their own tools.
+func canReset(f *predictor.Forecast) bool {
+	kind := f.Inputs.GroupKind
+	return kind != model.KindExternal && kind != model.KindShare && kind != model.KindStreams
+}
+
+// neverCommittedReset returns the reset that moves the group to its first unread record on each of the given partitions,
+// which it is not expected to read.
+func (s *subject) neverCommittedReset(partitions []int32) reset {
+	r := reset{}
+	for _, f := range s.pairs {
+		unread, known := f.Unconsumed.Offsets.Get()
+		if known && canReset(f) && slices.Contains(partitions, f.Key.Partition) {
+			firstUnread := f.Inputs.End.Or(0) - unread
+			r[f.Key.PartitionKey] = resetOffset{offset: firstUnread, isLogStart: firstUnread <= f.Inputs.LogStart.Or(0)}
+		}
+	}
+	return r
+}

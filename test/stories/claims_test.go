@@ -1,0 +1,304 @@
+package stories
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/internal/sim"
+)
+
+// A message keeps a rate until the measured one differs by a fifth, and shows two digits of it. rateSlack is the factor
+// by which a stated rate may therefore differ from the true one.
+const rateSlack = 1.35
+
+// longestPeriod is the longest period for which a message may state a mean rate.
+const longestPeriod = 8 * sim.Day
+
+// claim is a phrase of a message, with what is needed to compare it with the truth.
+type claim struct {
+	*facts
+	cluster *sim.Cluster
+	*watch
+	text *verdict.Text
+	// values are the parts of the phrase that its pattern captures.
+	values []string
+	check  func(*claim) error
+}
+
+var (
+	readsFaster = regexp.MustCompile(`reads ([\d.,]+) records? each second while ([\d.,]+) (?:is|are) written`)
+	surgedTo    = regexp.MustCompile(`surged to ([\d.,]+) records`)
+)
+
+// claimKinds has each kind of figure that a message can state, and its check.
+var claimKinds = []struct {
+	pattern *regexp.Regexp
+	check   func(*claim) error
+}{
+	{regexp.MustCompile(`no progress since (\d.{15}) UTC`), (*claim).checkNoProgress},
+	{regexp.MustCompile(`no progress since the exporter first saw it, at (.{16}) UTC`), (*claim).checkFirstSight},
+	{regexp.MustCompile(`joined and left about once in (\d+ \w+) since (.{16}) UTC`), (*claim).checkDepartures},
+	{regexp.MustCompile(`reads ([\d.,]+) of the ([\d.,]+) records? written`), (*claim).checkRates},
+	{readsFaster, (*claim).checkRates},
+	{regexp.MustCompile(`is catching up(?:, which takes (?:about (\d+ \w+)|(a few minutes)))?`), (*claim).checkCatchingUp},
+	{regexp.MustCompile(`Speed up`), (*claim).checkTooSlow},
+	{surgedTo, (*claim).checkSurge},
+	{regexp.MustCompile(`To buy (about|at least) (\d+ \w+)`), (*claim).checkTimeBought},
+	{regexp.MustCompile(`lag has used (over|nearly) (\d+)%`), (*claim).checkUsed},
+	{regexp.MustCompile(`(About )?([\d,]+) offsets? (?:were|was) deleted before it read`), (*claim).checkDeleted},
+	{regexp.MustCompile(`either read or skipped (about )?([\d,]+) record`), (*claim).checkSkipped},
+	{regexp.MustCompile(`(retention\.\w+) was lowered from .*? at (.{16}) UTC`), (*claim).checkLowered},
+}
+
+// claimsIn returns the phrases of a message that state a figure.
+func claimsIn(text *verdict.Text) (claims []claim) {
+	prose := strings.Join([]string{text.Why, text.What, text.Advice}, " ")
+	for _, kind := range claimKinds {
+		if match := kind.pattern.FindStringSubmatch(prose); match != nil {
+			claims = append(claims, claim{text: text, values: match[1:], check: kind.check})
+		}
+	}
+	return claims
+}
+
+func number(text string) float64 {
+	n, _ := strconv.ParseFloat(strings.ReplaceAll(text, ",", ""), 64)
+	return n
+}
+
+func instant(minute string) model.Instant {
+	at, _ := time.Parse("2006-01-02 15:04", minute)
+	return model.Instant(at.UnixMilli())
+}
+
+// lengthOf reads a duration such as "4 hours".
+func lengthOf(words string) model.Millis {
+	count, unit, _ := strings.Cut(words, " ")
+	d, _ := input.PositiveDuration(count + unit[:1])
+	return model.MillisOf(d)
+}
+
+func withinFactor(factor, a, b float64) bool { return a <= factor*b && b <= factor*a }
+
+func minuteText(at model.Instant) string {
+	return time.UnixMilli(int64(at)).UTC().Format("2006-01-02 15:04")
+}
+
+var namedPartitions = regexp.MustCompile(`It (?:lags|has stalled) on partitions? ([\d, and]+)`)
+
+// partitions returns those that the message is about.
+func (c *claim) partitions() (numbers []int) {
+	match := namedPartitions.FindStringSubmatch(c.text.Why)
+	if match == nil {
+		return c.own()
+	}
+	for word := range strings.FieldsSeq(strings.ReplaceAll(match[1], ",", " ")) {
+		if n, err := strconv.Atoi(word); err == nil {
+			numbers = append(numbers, n)
+		}
+	}
+	return numbers
+}
+
+// seenBy returns the time of the first poll that could show an event.
+func (c *claim) seenBy(event model.Instant) model.Instant {
+	i, _ := slices.BinarySearch(c.polls, event)
+	return c.polls[min(i, len(c.polls)-1)]
+}
+
+// checkNoProgress accepts any time from the last move of an offset until the partition first had records to read.
+func (c *claim) checkNoProgress() error {
+	stated := instant(c.values[0])
+	movedAt, waitingSince := model.Forever, model.Forever
+	for _, i := range c.partitions() {
+		p := &c.facts.partitions[i]
+		movedAt, waitingSince = min(movedAt, p.movedAt), min(waitingSince, p.waitingSince)
+	}
+	if stated < movedAt.Add(-sim.Minute-c.cluster.Poll) || stated > c.seenBy(waitingSince).Add(c.cluster.Poll) {
+		return fmt.Errorf("it has made no progress since %s", minuteText(waitingSince))
+	}
+	return nil
+}
+
+// checkFirstSight requires that an exporter first saw the group at the stated time, and that it has not moved since.
+func (c *claim) checkFirstSight() error {
+	stated := instant(c.values[0])
+	isStated := func(at model.Instant) bool { return stated <= at && at < stated.Add(sim.Minute) }
+	stoodStill := func(i int) bool { return c.facts.partitions[i].movedAt < stated.Add(sim.Minute) }
+	switch {
+	case !slices.ContainsFunc(c.partitions(), stoodStill):
+		return errors.New("it has moved since then")
+	case !slices.ContainsFunc(c.firstPolls, isStated):
+		return errors.New("no exporter first saw it then")
+	}
+	return nil
+}
+
+func (c *claim) checkDepartures() error {
+	since := instant(c.values[1])
+	count, last := c.departuresSince(since)
+	if count < 2 {
+		return fmt.Errorf("it has left %d times since then", count)
+	}
+	mean := last.Sub(since) / model.Millis(count-1)
+	if !withinFactor(2, float64(mean), float64(lengthOf(c.values[0]))) {
+		return fmt.Errorf("it has left once in %s", clock(mean))
+	}
+	return nil
+}
+
+// inSomePeriod reports whether the true rates on the message's partitions satisfy a test in one period.
+func (c *claim) inSomePeriod(test func(trueRates) bool) bool {
+	return c.anyPeriod(c.partitions(), c.cluster.Poll, longestPeriod, test)
+}
+
+// checkRates requires that both rates held in the same period, and that a long mean does not hide a rise of the traffic.
+// Only a job on a schedule and a topic with retention.bytes, whose traffic may come in pulses, are exempt from the latter.
+func (c *claim) checkRates() error {
+	read, written := number(c.values[0]), number(c.values[1])
+	agree := func(r trueRates) bool {
+		return withinFactor(rateSlack, r.read, read) && withinFactor(rateSlack, r.written, written)
+	}
+	if !c.inSomePeriod(agree) {
+		return errors.New("no period had both rates")
+	}
+	_, sized := c.consumer.Topic.Partitions[0].Log.Settings().SizeLimit()
+	if scheduled := strings.Contains(c.text.Why, ", and reads"); sized || scheduled {
+		return nil
+	}
+	notHigher := func(r trueRates) bool { return r.written <= rateSlack*written }
+	if !c.anyPeriod(c.partitions(), c.cluster.Poll, 20*sim.Minute, notHigher) {
+		return errors.New("more has been written for 20 minutes")
+	}
+	return nil
+}
+
+func (c *claim) checkCatchingUp() error {
+	backlog := c.backlog(c.partitions())
+	catchesUp := func(r trueRates) bool {
+		takes := backlog / (r.read - r.written)
+		switch {
+		case r.read <= r.written:
+			return false
+		case c.values[0] != "":
+			return withinFactor(2, takes, seconds(lengthOf(c.values[0])))
+		}
+		return c.values[1] == "" || takes <= seconds(10*sim.Minute)
+	}
+	if !c.inSomePeriod(catchesUp) {
+		return errors.New("it does not at the rates of any period")
+	}
+	return nil
+}
+
+// checkTooSlow refuses the advice to speed up if the message's own rates say that the group is catching up, and it does so
+// on each partition.
+func (c *claim) checkTooSlow() error {
+	stated := readsFaster.FindStringSubmatch(c.text.Why)
+	gains := func(r trueRates) bool { return r.read > rateSlack*r.written }
+	if stated == nil || !gains(trueRates{number(stated[1]), number(stated[2])}) {
+		return nil
+	}
+	for _, i := range c.partitions() {
+		if !c.anyPeriod([]int{i}, c.cluster.Poll, 10*sim.Minute, gains) {
+			return nil
+		}
+	}
+	return errors.New("it is catching up")
+}
+
+func (c *claim) checkSurge() error {
+	agrees := func(r trueRates) bool { return withinFactor(rateSlack, r.written, number(c.values[0])) }
+	if !c.anyPeriod(c.own(), c.cluster.Poll, longestPeriod, agrees) {
+		return errors.New("no period had that rate")
+	}
+	return nil
+}
+
+// checkTimeBought compares the stated time with that in which the backlog on the busiest partition grows by the raise, in a
+// period with the traffic that the message states.
+func (c *claim) checkTimeBought() error {
+	present := c.consumer.Topic.Partitions[0].Log.Settings().RetentionBytes
+	added := float64(c.text.Raise.Size-present) / sim.RecordBytes
+	stated, traffic := seconds(lengthOf(c.values[1])), number(surgedTo.FindStringSubmatch(c.text.Why)[1])
+	agrees := func(r trueRates) bool {
+		bought := added / max(0, r.written-r.read)
+		isPresentRate := r.written >= traffic/float64(len(c.own()))/rateSlack
+		return isPresentRate && bought >= stated/rateSlack && (c.values[0] == "at least" || bought <= 2*stated)
+	}
+	if !c.anyPeriod([]int{0}, c.cluster.Poll, longestPeriod, agrees) {
+		return errors.New("it does not at the stated traffic")
+	}
+	return nil
+}
+
+// checkUsed allows for the uncertainty of a timestamp between two lookups.
+func (c *claim) checkUsed() error {
+	const slack = 0.03
+	used, stated := 0.0, number(c.values[1])/100
+	for i := range c.facts.partitions { // A required group must also read those that its consumer ignores.
+		used = max(used, c.cluster.RetentionUsed(c.consumer, i))
+	}
+	if c.values[0] == "nearly" {
+		stated *= 0.9
+	}
+	if used < stated-slack {
+		return fmt.Errorf("its lag has used %.0f%%", 100*used)
+	}
+	return nil
+}
+
+// checkCount compares a stated number of records with the truth. An estimate has two digits, and may be off by the
+// traffic of two polls, because the exporter does not see where a jump of an offset began and ended.
+func (c *claim) checkCount(truth model.Offset) error {
+	isEstimate, stated := c.values[0] != "", number(c.values[1])
+	agrees := func(r trueRates) bool {
+		return math.Abs(stated-float64(truth)) <= 0.05*float64(truth)+2*seconds(c.cluster.Poll)*max(r.read, r.written)
+	}
+	if stated == float64(truth) || isEstimate && c.anyPeriod(c.own(), c.cluster.Poll, longestPeriod, agrees) {
+		return nil
+	}
+	return fmt.Errorf("there were %d", truth)
+}
+
+func (c *claim) checkDeleted() error {
+	if len(c.own()) < len(c.facts.partitions) {
+		return nil // The simulation does not count what nobody reads.
+	}
+	// A message leaves out the losses that are long past.
+	total := c.deleted[len(c.deleted)-1]
+	if slices.ContainsFunc(c.deleted, func(earlier model.Offset) bool { return c.checkCount(total-earlier) == nil }) {
+		return nil
+	}
+	return c.checkCount(total)
+}
+
+func (c *claim) checkSkipped() error {
+	var skipped model.Offset
+	for partition, skip := range c.consumer.Skipped {
+		if c.consumer.HasOffset(partition) { // Nothing shows a skip until the next commit.
+			skipped += skip.To - skip.Jumped
+		}
+	}
+	if skipped == 0 {
+		return nil // It has read them, which the message allows for.
+	}
+	return c.checkCount(skipped)
+}
+
+func (c *claim) checkLowered() error {
+	changedAt := c.consumer.Topic.Config().At
+	if stated := instant(c.values[1]); stated < changedAt.Add(-sim.Minute) || stated > c.seenBy(changedAt.Add(c.cluster.Configs)) {
+		return fmt.Errorf("the config last changed at %s", minuteText(changedAt))
+	}
+	return nil
+}

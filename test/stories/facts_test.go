@@ -1,0 +1,123 @@
+package stories
+
+import (
+	"slices"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/internal/sim"
+)
+
+// facts is what has truly happened to one consumer, as of each time at which an exporter polls or would poll.
+type facts struct {
+	consumer   *sim.Consumer
+	partitions []partitionFacts
+	// departures are the times at which it was found to have left its group.
+	departures []model.Instant
+	wasRunning bool
+	// deleted has each value that the count of records that Kafka deleted unread has had.
+	deleted []model.Offset
+}
+
+// partitionFacts is what has truly happened to a consumer on one partition.
+type partitionFacts struct {
+	// totals has an entry for each poll interval.
+	totals []totals
+	// movedAt is when its committed offset last moved, and waitingSince when it last moved or had so few offsets
+	// to read that they may be transaction markers and aborted records.
+	movedAt, waitingSince model.Instant
+	offset                model.Offset
+	hadOffset             bool
+}
+
+// fewOffsets is how many unread offsets the exporter may take for transaction markers and aborted records.
+const fewOffsets = 16
+
+// totals are the numbers of records that were read and written so far.
+type totals struct{ read, written model.Offset }
+
+func newFacts(c *sim.Consumer) *facts {
+	return &facts{consumer: c, partitions: make([]partitionFacts, len(c.Topic.Partitions)), deleted: []model.Offset{0}}
+}
+
+// note adds the present. It must be called once in each poll interval.
+func (f *facts) note(now model.Instant) {
+	c := f.consumer
+	if f.wasRunning && !c.Running {
+		f.departures = append(f.departures, now)
+	}
+	f.wasRunning = c.Running
+	if _, ahead := c.Unread(); ahead+c.PassedDeleted != f.deleted[len(f.deleted)-1] {
+		f.deleted = append(f.deleted, ahead+c.PassedDeleted)
+	}
+	for i := range f.partitions {
+		p, end := &f.partitions[i], c.Topic.Partitions[i].Log.End()
+		p.totals = append(p.totals, totals{c.RecordsRead(i), c.Topic.Partitions[i].Written})
+		if c.Offsets == nil {
+			continue
+		}
+		if c.HasOffset(i) && c.Offsets[i] != p.offset {
+			p.offset, p.movedAt, p.waitingSince = c.Offsets[i], now, now
+		}
+		if c.HasOffset(i) && !p.hadOffset {
+			p.waitingSince = now
+		}
+		p.hadOffset = c.HasOffset(i)
+		if end-p.offset <= fewOffsets {
+			p.waitingSince = now
+		}
+	}
+}
+
+// own returns the partitions that the consumer reads.
+func (f *facts) own() (partitions []int) {
+	for i := range f.partitions {
+		if !f.consumer.Ignored[i] {
+			partitions = append(partitions, i)
+		}
+	}
+	return partitions
+}
+
+// trueRates are the records that were read and written each second in one period.
+type trueRates struct{ read, written float64 }
+
+// anyPeriod reports whether the rates on some partitions satisfy a test in any period that ends now and lasts at most
+// longest. poll is the poll interval.
+func (f *facts) anyPeriod(partitions []int, poll, longest model.Millis, test func(trueRates) bool) bool {
+	last := len(f.partitions[0].totals) - 1
+	for polls := 1; polls <= min(last, int(longest/poll)); polls += 1 + polls/30 {
+		var sum trueRates
+		for _, i := range partitions {
+			from, to := f.partitions[i].totals[last-polls], f.partitions[i].totals[last]
+			sum.read += float64(to.read-from.read) / (float64(polls) * seconds(poll))
+			sum.written += float64(to.written-from.written) / (float64(polls) * seconds(poll))
+		}
+		if test(sum) {
+			return true
+		}
+	}
+	return false
+}
+
+// backlog returns the unread records that are still in the logs of some partitions.
+func (f *facts) backlog(partitions []int) (records float64) {
+	for _, i := range partitions {
+		log := f.consumer.Topic.Partitions[i].Log
+		records += float64(log.End() - max(log.Start(), f.partitions[i].offset))
+	}
+	return records
+}
+
+// hasMovedSince reports whether any offset has moved after a time.
+func (f *facts) hasMovedSince(at model.Instant) bool {
+	return slices.ContainsFunc(f.partitions, func(p partitionFacts) bool { return p.movedAt > at })
+}
+
+// departuresSince returns how often the consumer has left its group from a time on, and when it last did.
+func (f *facts) departuresSince(since model.Instant) (count int, last model.Instant) {
+	first, _ := slices.BinarySearch(f.departures, since)
+	if first == len(f.departures) {
+		return 0, 0
+	}
+	return len(f.departures) - first, f.departures[len(f.departures)-1]
+}

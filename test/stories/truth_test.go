@@ -1,0 +1,217 @@
+package stories
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"kafka-retention-exporter/internal/engine"
+	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/internal/sim"
+)
+
+// longestOutdated is for how long a running exporter may keep a message that was true after the facts have changed.
+const longestOutdated = 5 * sim.Minute
+
+// watch has the times at which an exporter has read the whole cluster, and those of them that were its first.
+type watch struct{ polls, firstPolls []model.Instant }
+
+// truthCheck compares each figure in the exporter's messages with what has happened in the cluster.
+type truthCheck struct {
+	cluster *sim.Cluster
+	fail    func(error)
+
+	facts map[*sim.Consumer]*facts
+	watch watch
+	// messages has the present message of each alert.
+	messages map[alertKey]*checkedMessage
+	// forecasts are the times left that were stated since changedAt, when the future last changed.
+	forecasts []statedTimeLeft
+	changedAt model.Instant
+}
+
+type alertKey struct {
+	consumer       *sim.Consumer
+	name           verdict.AlertName
+	status, reason string
+}
+
+// checkedMessage is the message of an alert.
+type checkedMessage struct {
+	text   verdict.Text
+	claims []claim
+	// trueInPoll is the number of the last poll in which all its claims held, or 0 if they never have.
+	trueInPoll int
+	// forecastAt is when its time left was last added to the forecasts.
+	forecastAt model.Instant
+}
+
+func newTruthCheck(c *sim.Cluster, fail func(error)) *truthCheck {
+	return &truthCheck{cluster: c, fail: fail, facts: map[*sim.Consumer]*facts{}}
+}
+
+// noteFacts must be called once in each poll interval, whether or not an exporter runs.
+func (t *truthCheck) noteFacts() {
+	for _, c := range t.cluster.Consumers {
+		if t.facts[c] == nil {
+			t.facts[c] = newFacts(c)
+		}
+		t.facts[c].note(t.cluster.Now)
+	}
+	t.failOverdueForecasts()
+}
+
+// checkPoll checks the alerts of a poll that could read the whole cluster.
+func (t *truthCheck) checkPoll(r *engine.Result) {
+	t.watch.polls = append(t.watch.polls, t.cluster.Now)
+	if r.Polls == 1 {
+		t.watch.firstPolls = append(t.watch.firstPolls, t.cluster.Now)
+		t.changedAt = t.cluster.Now // A new exporter has yet to measure the rates.
+	}
+	messages := map[alertKey]*checkedMessage{}
+	for i := range r.Verdicts {
+		v := &r.Verdicts[i]
+		for j := range v.Alerts {
+			a := &v.Alerts[j]
+			key := alertKey{t.cluster.Consumer(v.Group, v.Topic), a.Name, a.Status, a.Reason}
+			if key.consumer == nil {
+				continue
+			}
+			m := t.messages[key]
+			if m == nil || m.text != *a.Text {
+				m = &checkedMessage{text: *a.Text, claims: claimsIn(a.Text)}
+			}
+			messages[key] = m
+			t.checkClaims(key, m)
+			t.noteForecast(key, m, a, v)
+		}
+	}
+	t.messages = messages
+}
+
+// checkClaims fails if a new message is untrue, or an older one has been for too long.
+func (t *truthCheck) checkClaims(key alertKey, m *checkedMessage) {
+	poll := len(t.watch.polls)
+	if configIsUnread := t.cluster.Now.Sub(key.consumer.Topic.Config().At) <= t.cluster.Configs; configIsUnread {
+		return
+	}
+	for _, c := range m.claims {
+		c.facts, c.cluster, c.watch = t.facts[key.consumer], t.cluster, &t.watch
+		err := c.check(&c)
+		if err == nil {
+			continue
+		}
+		if m.trueInPoll == 0 || model.Millis(poll-m.trueInPoll)*t.cluster.Poll > longestOutdated {
+			t.untrue(key, t.cluster.Now, fmt.Sprintf("%q in %q", c.values, m.text.Why+" "+m.text.What+" "+m.text.Advice), err)
+		}
+		return
+	}
+	m.trueInPoll = poll
+}
+
+func (t *truthCheck) untrue(key alertKey, at model.Instant, statement string, truth error) {
+	t.fail(fmt.Errorf("at %s, %s of %s says %s, but %w", clock(at.Sub(sim.Epoch)), key.name, key.consumer.Group, statement, truth))
+}
+
+// statedTimeLeft is the deadline that an alert gave at some time.
+type statedTimeLeft struct {
+	key          alertKey
+	at, deadline model.Instant
+	// isBound is set if the message says that the loss may come later, or not at all.
+	isBound bool
+	// assumesStop is set if the message says that the group does not read.
+	assumesStop bool
+	// knowsExpiry is set if the exporter could date the expiry of the offsets. A new one cannot always do that.
+	knowsExpiry bool
+}
+
+// farExceeds reports whether one time left is longer than another by more than the error of a forecast. Besides two retention
+// checks, that is a factor of two under retention.bytes. Otherwise it is a half, plus 1 % of retention.ms for the end of a
+// segment that the exporter has not seen roll.
+func (f statedTimeLeft) farExceeds(longer, shorter model.Millis) bool {
+	settings := f.key.consumer.Topic.Partitions[0].Log.Settings()
+	if _, sized := settings.SizeLimit(); sized {
+		return longer > 2*shorter+2*defaults.Check
+	}
+	return longer > shorter*3/2+2*defaults.Check+max(0, settings.RetentionMs/100)
+}
+
+// timeToNotice is how long a time left may ignore a change. A surge counts as over only after a pause of 15 minutes.
+const timeToNotice = 20 * sim.Minute
+
+// conditionalWords mark a message whose time left assumes the worst.
+var conditionalWords = []string{"If it reads no more", "may expire", "may be a", "may remove", "protect", "rate is not known", "stale"}
+
+// noteForecast remembers the time left of each new message, and then once an hour. HalfUsed shows the time left of the
+// verdict v.
+func (t *truthCheck) noteForecast(key alertKey, m *checkedMessage, a *verdict.Alert, v *verdict.Verdict) {
+	now, at := t.cluster.Now, a.Deadline.Or(model.Forever)
+	isMeasuring := now.Sub(t.changedAt) <= timeToNotice
+	if at == model.Forever || isMeasuring || now.Sub(m.forecastAt) < sim.Hour {
+		return
+	}
+	m.forecastAt = now
+	c, prose := key.consumer, m.text.Why+m.text.What+m.text.Advice
+	if key.name == verdict.HalfUsed {
+		prose += v.Text.What
+	}
+	// The manual says that a fast clock, or a tool that has moved the group forward, makes an estimated expiry late.
+	misledEstimate := strings.Contains(prose, "may expire") && (c.Topic.Delay < 0 || c.Missed > 0)
+	if readsSomePartitions := len(t.facts[c].own()) < len(c.Topic.Partitions); readsSomePartitions || misledEstimate {
+		return
+	}
+	// A deletion by size depends on traffic that has yet to come. Only a page promises not to be far too late about it.
+	_, sized := c.Topic.Partitions[0].Log.Settings().SizeLimit()
+	if sized && a.Severity != alertconfig.Critical {
+		return
+	}
+	isBound := sized || slices.ContainsFunc(conditionalWords, func(words string) bool { return strings.Contains(prose, words) })
+	assumesStop := strings.Contains(prose, "It has stopped") || strings.Contains(prose, "It has stalled")
+	t.forecasts = append(t.forecasts, statedTimeLeft{key, now, at, isBound, assumesStop, v.Expiry.IsKnown()})
+}
+
+// forgetForecasts drops the times left that were stated so far. Call it when a command, a schedule or protect
+// changes the future.
+func (t *truthCheck) forgetForecasts() { t.forecasts, t.changedAt = nil, t.cluster.Now }
+
+// event is something that a time left can be about.
+type event int
+
+const (
+	unreadLost     event = iota // Unread records are deleted.
+	unreadExpiry                // A committed offset with unread records expires.
+	skippedLost                 // Records that the consumer has skipped are deleted.
+	harmlessExpiry              // A committed offset without unread records expires.
+)
+
+// noteEvent compares the times left of a consumer with the present, at which an event happens.
+func (t *truthCheck) noteEvent(c *sim.Consumer, e event) {
+	t.forecasts = slices.DeleteFunc(t.forecasts, func(f statedTimeLeft) bool {
+		concerned := f.key.consumer == c && (e != skippedLost || f.key.reason == "skipped")
+		stated, truth := f.deadline.Sub(f.at), t.cluster.Now.Sub(f.at)
+		foreseeable := e != harmlessExpiry && (e != unreadExpiry || f.knowsExpiry)
+		// Under retention.bytes, a new rate is believed once it has lasted for as long as it has yet to last.
+		if _, sized := c.Topic.Partitions[0].Log.Settings().SizeLimit(); sized && f.at.Sub(t.changedAt) < truth {
+			foreseeable = false
+		}
+		if concerned && foreseeable && f.farExceeds(stated, truth) {
+			t.untrue(f.key, f.at, clock(stated)+" left", fmt.Errorf("the loss came after %s", clock(truth)))
+		}
+		return concerned
+	})
+}
+
+// failOverdueForecasts fails if a stated time left has long passed without a loss.
+func (t *truthCheck) failOverdueForecasts() {
+	for _, f := range t.forecasts {
+		stated, waited := max(0, f.deadline.Sub(f.at)), t.cluster.Now.Sub(f.at)
+		if f.isBound || !f.farExceeds(waited, stated) {
+			continue
+		}
+		if hasResumed := f.assumesStop && t.facts[f.key.consumer].hasMovedSince(f.at); !hasResumed {
+			t.untrue(f.key, f.at, clock(stated)+" left", fmt.Errorf("nothing was lost in %s", clock(waited)))
+		}
+	}
+}
