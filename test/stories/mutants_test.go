@@ -36,6 +36,11 @@ var missingRules = []missingRule{
 	{"no rate over the latest bytes", "TestRandomSurges",
 		mutant.Replace(trafficPackage+"/surge.go", "f.recent.fastestWindow(bytes, f.recent.endedLull()).window()", "Window{}")},
 
+	{"the nearest risk alone gives the steps", "TestOperatorWhoObeys",
+		mutant.Replace(verdictPackage+"/advice.go", "case len(offsets) > 0:", "case len(offsets) > 0 && c.risk != OffsetsExpire:")},
+	{"the two rates are of different periods", "TestStories/written-rate-is-old",
+		mutant.Replace(verdictPackage+"/progress.go", "f.Inputs.RecentWritten.Or(f.Inputs.ProduceRate.Or(0))", "f.Inputs.ProduceRate.Or(0)")},
+
 	{"coarse old periods page late", "TestStories/surge-in-pulses", withConstant(trafficPackage, "periodsPerAge = 4", "0.25")},
 	{"coarse new periods page late", "TestStories/surge-in-pulses", withConstant(trafficPackage, "finestShare   = 1. / 32", "2.")},
 	{"a short memory pages late", "TestStories/surge-in-pulses", withConstant(trafficPackage, "keptLimits = 2", "0.25")},
