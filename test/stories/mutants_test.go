@@ -36,7 +36,7 @@ var missingRules = []missingRule{
 	{"no rate over the latest bytes", "TestRandomSurges",
 		mutant.Replace(trafficPackage+"/surge.go", "f.recent.fastestWindow(bytes, f.recent.endedLull()).window()", "Window{}")},
 
-	{"the nearest risk alone gives the steps", "TestOperatorWhoObeys",
+	{"the nearest risk alone gives the steps", "TestOperatorWhoObeys SEED=95",
 		mutant.Replace(verdictPackage+"/advice.go", "case len(offsets) > 0:", "case len(offsets) > 0 && c.risk != OffsetsExpire:")},
 	{"the two rates are of different periods", "TestStories/written-rate-is-old",
 		mutant.Replace(verdictPackage+"/progress.go", "f.Inputs.RecentWritten.Or(f.Inputs.ProduceRate.Or(0))", "f.Inputs.ProduceRate.Or(0)")},
