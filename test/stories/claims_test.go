@@ -49,7 +49,7 @@ var claimKinds = []struct {
 	{regexp.MustCompile(`joined and left about once in (\d+ \w+) since (.{16}) UTC`), (*claim).checkDepartures},
 	{regexp.MustCompile(`reads ([\d.,]+) of the ([\d.,]+) records? written`), (*claim).checkRates},
 	{readsFaster, (*claim).checkRates},
-	{regexp.MustCompile(`is catching up(?:, which takes (?:about (\d+ \w+)|(a few minutes)))?`), (*claim).checkCatchingUp},
+	{regexp.MustCompile(`reads ([\d.,]+) records? each second, and is catching up, which takes (?:about (\d+ \w+)|a few minutes)`), (*claim).checkCatchingUp},
 	{regexp.MustCompile(`Speed up`), (*claim).checkTooSlow},
 	{surgedTo, (*claim).checkSurge},
 	{regexp.MustCompile(`To buy (about|at least) (\d+ \w+)`), (*claim).checkTimeBought},
@@ -187,12 +187,12 @@ func (c *claim) checkCatchingUp() error {
 	catchesUp := func(r trueRates) bool {
 		takes := backlog / (r.read - r.written)
 		switch {
-		case r.read <= r.written:
+		case r.read <= r.written || !withinFactor(rateSlack, r.read, number(c.values[0])):
 			return false
-		case c.values[0] != "":
-			return withinFactor(2, takes, seconds(lengthOf(c.values[0])))
+		case c.values[1] == "":
+			return takes <= seconds(10*sim.Minute)
 		}
-		return c.values[1] == "" || takes <= seconds(10*sim.Minute)
+		return withinFactor(2, takes, seconds(lengthOf(c.values[1])))
 	}
 	if !c.inSomePeriod(catchesUp) {
 		return errors.New("it does not at the rates of any period")

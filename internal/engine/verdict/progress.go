@@ -83,7 +83,8 @@ func ratesOf(pairs []*predictor.Forecast) (r rates, measured bool) {
 // update returns the rates for the next message. The rates r from the last message stay while they are close to the
 // current rates, and agree with them on whether the backlog grows and on the time to catch up.
 func (r rates) update(current rates) rates {
-	areClose := similarRates(r.Read, current.Read) && similarRates(r.Written, current.Written)
+	writtenIsStated := r.CatchUp == 0
+	areClose := similarRates(r.Read, current.Read) && (!writtenIsStated || similarRates(r.Written, current.Written))
 	backlogGrew := r.Read < r.Written
 	backlogGrows := current.Read < current.Written
 	sameCatchUp := math.Abs(float64(r.CatchUp-current.CatchUp)) <= periodTolerance*float64(r.CatchUp)
@@ -134,6 +135,10 @@ func (r rates) fallsBehind() bool { return r.Read > 0 && r.Read < behindShare*r.
 // clause returns the end of a sentence about the group, such as "reads 80 of the 100 records written each second."
 func (r rates) clause() string {
 	read, written := roundRate(r.Read, 2), roundRate(r.Written, 2)
+	if r.CatchUp > 0 { // A low produce rate varies a lot, and would change the message in every poll.
+		return fmt.Sprintf("reads %s %s each second, and is catching up, which takes %s.",
+			read, singularIfOne(read, "record", "records"), r.catchUpWords())
+	}
 	// The two rates look equal when rounded, so one more digit may show their difference.
 	if read == written {
 		read, written = roundRate(r.Read, 3), roundRate(r.Written, 3)
@@ -141,19 +146,16 @@ func (r rates) clause() string {
 	if r.Read < r.Written {
 		return fmt.Sprintf("reads %s of the %s %s written each second.", read, written, singularIfOne(written, "record", "records"))
 	}
-	return fmt.Sprintf("reads %s %s each second while %s %s written, and %s.",
-		read, singularIfOne(read, "record", "records"), written, singularIfOne(written, "is", "are"), r.backlogWords())
+	return fmt.Sprintf("reads %s %s each second while %s %s written, and has a backlog.",
+		read, singularIfOne(read, "record", "records"), written, singularIfOne(written, "is", "are"))
 }
 
-// backlogWords says what becomes of the backlog of a group that reads at least as much as is written.
-func (r rates) backlogWords() string {
-	switch {
-	case r.CatchUp == 0:
-		return "has a backlog"
-	case r.CatchUp < 6*minute: // A shorter time would change the message in almost every poll.
-		return "is catching up, which takes a few minutes"
+// catchUpWords returns the time to catch up, such as "about 2 hours".
+func (r rates) catchUpWords() string {
+	if r.CatchUp < 6*minute { // A shorter time would change the message in almost every poll.
+		return "a few minutes"
 	}
-	return "is catching up, which takes about " + human.Words(roundEstimate(r.CatchUp))
+	return "about " + human.Words(roundEstimate(r.CatchUp))
 }
 
 // roundEstimate rounds an estimated duration to days, hours, 10 minutes or minutes, whichever is the largest unit of

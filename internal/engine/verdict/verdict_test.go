@@ -53,7 +53,7 @@ func TestVerdicts(t *testing.T) {
 		},
 		"a fast group with a backlog": {
 			arrange: func(c *cluster) { c.lag(c.in(hour)).Inputs.RecentRead = model.Known(1234.0) }, want: "critical retention slow 1h0m LossPredicted",
-			says: []string{"There it reads 1,200 records each second while 50 are written"},
+			says: []string{"There it reads 1,200 records each second, and is catching up"},
 		},
 		"a stalled group": {
 			arrange: func(c *cluster) {
