@@ -3,7 +3,7 @@ package docs
 
 import "embed"
 
-// Files holds the Markdown pages.
+// Files holds the Markdown pages: the contents in README.md, and the others in a folder for each kind of reader.
 //
-//go:embed *.md
+//go:embed *.md */*.md
 var Files embed.FS

@@ -20,14 +20,21 @@ import (
 type section struct {
 	title string
 	route string // the first element of the URL path
-	dir   string // in the repository; links between pages are relative to it
+	dir   string // in the repository
 	files fs.FS
-	moved map[string]string // by former page name, a link relative to the section
+	index string // the page that the route itself shows; if empty, it shows a list of the pages
+
+	// The links in these maps are relative to the section.
+	movedPages    map[string]string            // by former page name
+	movedHeadings map[string]map[string]string // by present page name and former heading ID
 }
 
 var sections = []section{
-	{"Runbooks", "runbooks", "alerts/runbooks", runbooks.Files, nil},
-	{"Manual", "docs", "docs", docs.Files, movedDocs},
+	{title: "Runbooks", route: "runbooks", dir: "alerts/runbooks", files: runbooks.Files},
+	{
+		title: "Manual", route: "docs", dir: "docs", files: docs.Files, index: "README",
+		movedPages: movedDocs, movedHeadings: movedDocHeadings,
+	},
 }
 
 //go:embed page.html
@@ -59,9 +66,12 @@ func redirect(w http.ResponseWriter, location string) {
 // servePage serves the index, or the page that the path names with or without ".md".
 func (s section) servePage(w http.ResponseWriter, req *http.Request) {
 	name := strings.TrimSuffix(strings.TrimPrefix(req.URL.Path, "/"+s.route+"/"), ".md")
-	if location, moved := s.moved[name]; moved {
+	if location, moved := s.movedPages[name]; moved {
 		redirect(w, location)
 		return
+	}
+	if name == "" {
+		name = s.index
 	}
 	source, err := s.markdown(name)
 	if err != nil {
@@ -69,12 +79,18 @@ func (s section) servePage(w http.ResponseWriter, req *http.Request) {
 		return
 	}
 	httpcache.ServeUncached(w, req, http.StatusOK, "text/html; charset=utf-8", func(to io.Writer) error {
-		p, err := render(source, s.resolve)
+		p, err := render(source, func(link string) (string, bool) { return s.resolve(name, link) })
 		if err != nil {
 			return err
 		}
+		p.Root, p.Route, p.MovedHeadings = rootOf(name), s.route, s.movedHeadings[name]
 		return pageTemplate.Execute(to, p)
 	})
+}
+
+// rootOf returns the relative URL that leads from the named page of a section to the status page.
+func rootOf(name string) string {
+	return strings.Repeat("../", 1+strings.Count(name, "/"))
 }
 
 // markdown returns the named page, or a list of all pages if name is empty.
@@ -90,19 +106,19 @@ func (s section) markdown(name string) ([]byte, error) {
 	return index, err
 }
 
-// resolve converts a link of one of the section's pages to a URL. It returns false for a file of the
-// repository that is not served.
-func (s section) resolve(link string) (url string, served bool) {
+// resolve converts a link on the named page to a URL. It returns false for a file of the repository that is not
+// served.
+func (s section) resolve(name, link string) (url string, served bool) {
 	if strings.HasPrefix(link, "#") || strings.Contains(link, "://") {
 		return link, true
 	}
-	target := path.Join(s.dir, link)
+	target := path.Join(s.dir, path.Dir(name), link)
 	for _, to := range sections {
 		if target == to.dir {
-			return "../" + to.route + "/", true
+			return rootOf(name) + to.route + "/", true
 		}
-		if dir, file := path.Split(target); dir == to.dir+"/" && strings.Contains(file, ".md") {
-			return "../" + to.route + "/" + file, true
+		if file, inside := strings.CutPrefix(target, to.dir+"/"); inside && strings.Contains(file, ".md") {
+			return rootOf(name) + to.route + "/" + file, true
 		}
 	}
 	return "", false

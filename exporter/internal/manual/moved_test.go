@@ -4,6 +4,9 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"net/url"
+	"os"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -11,13 +14,20 @@ import (
 	"kafka-retention-exporter/internal/app"
 )
 
-// releasedPages lists the pages under docs, by release.
-var releasedPages = map[string]string{
-	"7998167": "faults groups rights versions",
-	"df1c88b": `accuracy alerts api architecture commands configuration connecting contributing demo deployment doctor
-		external-offsets faults forecast-basis forecast-cases forecast groups inputs losses metrics migrating pairs
-		performance permissions platforms sidecar state-file testing tiered-storage`,
-	"239ecb5": "first-day protect troubleshooting verdict",
+// releasedPages returns the IDs of the headings of each page that a release had under docs.
+func releasedPages(t *testing.T) map[string][]string {
+	t.Helper()
+	text, err := os.ReadFile("testdata/released.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	pages := map[string][]string{}
+	for line := range strings.Lines(string(text)) {
+		if words := strings.Fields(line); words[0] != "#" {
+			pages[words[0]] = words[1:]
+		}
+	}
+	return pages
 }
 
 func TestEveryReleasedPageLeadsToAPageAndSection(t *testing.T) {
@@ -28,17 +38,40 @@ func TestEveryReleasedPageLeadsToAPageAndSection(t *testing.T) {
 	for _, prefix := range []string{"", "/ops/retention"} {
 		server := httptest.NewServer(app.Mount{RoutePrefix: prefix}.Handler(routes))
 		t.Cleanup(server.Close)
-		for _, pages := range releasedPages {
-			for page := range strings.FieldsSeq(pages) {
-				checkAddress(t, server.URL+prefix+"/docs/"+page)
-				checkAddress(t, server.URL+prefix+"/docs/"+page+".md")
+		for page, headings := range releasedPages(t) {
+			open(t, server.URL+prefix+"/docs/"+page)
+			target, body := open(t, server.URL+prefix+"/docs/"+page+".md")
+			// A redirect that names a section replaces the fragment of the address. Any other keeps it.
+			if target.Fragment != "" {
+				continue
+			}
+			for _, heading := range headings {
+				checkHeading(t, target, body, heading)
 			}
 		}
 	}
 }
 
-// checkAddress follows redirects and expects a page that has the section which the last one names.
-func checkAddress(t *testing.T, address string) {
+// checkHeading expects a page to have either the heading, or a note with a working link to its new place.
+func checkHeading(t *testing.T, page *url.URL, body, id string) {
+	t.Helper()
+	if count := strings.Count(body, ` id="`+id+`"`); count != 1 {
+		t.Errorf("%s has the released heading %s %d times, want once", page, id, count)
+	}
+	note := regexp.MustCompile(`<p class="moved" id="` + regexp.QuoteMeta(id) + `">[^<]*<a href="([^"]+)"`).FindStringSubmatch(body)
+	if note == nil {
+		return
+	}
+	place, err := page.Parse(note[1])
+	if err != nil {
+		t.Fatal(err)
+	}
+	open(t, place.String())
+}
+
+// open follows redirects and expects a page that has the heading which the last address names. It returns that
+// address and the page.
+func open(t *testing.T, address string) (target *url.URL, body string) {
 	t.Helper()
 	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, address, nil)
 	if err != nil {
@@ -49,15 +82,17 @@ func checkAddress(t *testing.T, address string) {
 		t.Fatal(err)
 	}
 	defer response.Body.Close()
-	body, err := io.ReadAll(response.Body)
+	content, err := io.ReadAll(response.Body)
 	if err != nil {
 		t.Fatal(err)
 	}
-	target := response.Request.URL
+	target, body = response.Request.URL, string(content)
 	if response.StatusCode != http.StatusOK {
 		t.Errorf("%s leads to %s: status %d", address, target, response.StatusCode)
 	}
-	if target.Fragment != "" && !strings.Contains(string(body), `id="`+target.Fragment+`"`) {
+	heading := regexp.MustCompile(`<h\d id="` + regexp.QuoteMeta(target.Fragment) + `"`)
+	if target.Fragment != "" && !heading.MatchString(body) {
 		t.Errorf("%s leads to %s, which has no such heading", address, target)
 	}
+	return target, body
 }
