@@ -1,4 +1,4 @@
-# The binary and its packages, the three test tiers (docs/testing.md), and generated files.
+# The binary and its packages, the three test tiers (docs/development/testing.md), and generated files.
 
 VERSION  ?= $(shell packaging/version)
 REVISION := $(shell git rev-parse HEAD 2>/dev/null || echo unknown)

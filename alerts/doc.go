@@ -1,5 +1,5 @@
 // Package alerts defines the exporter's Prometheus rules and renders them as a rule file ([Render])
-// or a PrometheusRule ([RenderKubernetes]). docs/verdict.md explains the thresholds and overrides.
+// or a PrometheusRule ([RenderKubernetes]). docs/reference/verdict.md explains the thresholds and overrides.
 //
 // The compact rules ([Options.Compact]) relay the exporter's verdicts, and are written in compact.tmpl.
 // The full rules compute their own, and are kept for compatibility in internal/full.

@@ -14,7 +14,7 @@ import (
 	"kafka-retention-exporter/test/endtoend"
 )
 
-const manual = "../docs/alerts.md"
+const manual = "../docs/reference/alerts.md"
 
 // TestManualTables compares the manual's table of alerts with the compact rules.
 func TestManualTables(t *testing.T) {
@@ -32,7 +32,7 @@ func TestManualTables(t *testing.T) {
 		return
 	}
 	if want != have {
-		t.Error("the table in docs/alerts.md is out of date: run make docs")
+		t.Error("the table in docs/reference/alerts.md is out of date: run make docs")
 	}
 }
 
@@ -40,7 +40,7 @@ func TestManualTables(t *testing.T) {
 func alertTable(rules []rule) string {
 	var rows [][]string
 	for _, r := range rules {
-		name := "[" + r.Alert + "](../alerts/runbooks/" + r.Alert + ".md)"
+		name := "[" + r.Alert + "](../../alerts/runbooks/" + r.Alert + ".md)"
 		severity := cmp.Or(r.Labels["severity"], "the verdict's")
 		if strings.Contains(r.Expr, `severity!="critical"`) {
 			severity = "warning, info"
@@ -56,10 +56,10 @@ func alertTable(rules []rule) string {
 
 // TestManualCommands runs the manual's commands.
 func TestManualCommands(t *testing.T) {
-	text := string(read(t, manual))
+	text := string(read(t, manual)) + string(read(t, "../docs/reference/full-rule-set.md"))
 	requireTool(t, "promtool", "prometheus")
 	shell := shell{dir: t.TempDir(), env: append(os.Environ(), "PATH="+filepath.Dir(endtoend.Build(t))+":"+os.Getenv("PATH"))}
-	overrides := endtoend.YAMLExample(t, string(read(t, "../docs/verdict.md")), "overrides")
+	overrides := endtoend.YAMLExample(t, string(read(t, "../docs/reference/verdict.md")), "overrides")
 	write(t, shell.dir, "overrides.yml", []byte(overrides))
 	commands := endtoend.Commands(text)
 	for _, command := range commands {

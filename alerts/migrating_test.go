@@ -22,7 +22,7 @@ func TestRecordedNamesAreDocumented(t *testing.T) {
 		t.Fatal(err)
 	}
 	merged := regexp.MustCompile(`max without \([\w, ]+\) \(`).FindString(alertRules(t, alerts.Default())[0].Expr)
-	page, replicas := string(read(t, "../docs/metrics.md")), regexp.MustCompile(regexp.QuoteMeta(merged)+`(\w+)\)`)
+	page, replicas := string(read(t, "../docs/reference/metrics.md")), regexp.MustCompile(regexp.QuoteMeta(merged)+`(\w+)\)`)
 	for _, r := range file.Groups[0].Rules {
 		if row := "| `" + r.Record + "` | `" + replicas.ReplaceAllString(r.Expr, "$1") + "` |"; !strings.Contains(page, row) {
 			t.Errorf("no row %s", row)

@@ -11,10 +11,10 @@ import (
 	"kafka-retention-exporter/internal/engine/verdict/threshold"
 )
 
-// readmeInterval returns an interval of the README's Prometheus configuration, or else Prometheus' default.
-func readmeInterval(t *testing.T, name string) time.Duration {
+// guideInterval returns an interval of the guide's Prometheus configuration, or else Prometheus' default.
+func guideInterval(t *testing.T, name string) time.Duration {
 	t.Helper()
-	setting := regexp.MustCompile(name + `: (\w+)`).FindSubmatch(read(t, "../README.md"))
+	setting := regexp.MustCompile(name + `: (\w+)`).FindSubmatch(read(t, "../docs/guide/first-day.md"))
 	if setting == nil {
 		return time.Minute
 	}
@@ -49,7 +49,7 @@ func TestTheTableOfWaitsHoldsForTheSetupOfTheREADME(t *testing.T) {
 		seen               = 10*time.Minute + time.Second // This scrape is the first to show the event.
 		end                = seen + 10*time.Minute
 	)
-	scrape, evaluation := readmeInterval(t, "scrape_interval"), readmeInterval(t, "evaluation_interval")
+	scrape, evaluation := guideInterval(t, "scrape_interval"), guideInterval(t, "evaluation_interval")
 	// scraped returns a series that has one value before the event, and another from then on.
 	scraped := func(series, before, after string) map[string]string {
 		values := "_"

@@ -137,7 +137,7 @@ func TestExporterURLIsSetOnce(t *testing.T) {
 		if !d.Editable {
 			t.Errorf("%s cannot be saved with another URL", d.File)
 		}
-		// docs/alerts.md has a command that replaces this default in provisioned files.
+		// docs/reference/dashboards.md has a command that replaces this default in provisioned files.
 		if !strings.Contains(text, `"query": "http://localhost:10059"`) {
 			t.Errorf("%s has another default", d.File)
 		}

@@ -1,4 +1,4 @@
-# A policy for `kafka-retention-exporter protect`. docs/protect.md describes each key.
+# A policy for `kafka-retention-exporter protect`. docs/reference/protect.md describes each key.
 state_topic: _retention_protect
 dry_run: true # log what would change, and write nothing
 min_free: 20%

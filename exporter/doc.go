@@ -12,7 +12,7 @@
 //
 // # Routes
 //
-// All routes use GET. These are their usual parameters; docs/api.md lists all of them.
+// All routes use GET. These are their usual parameters; docs/reference/api.md lists all of them.
 //
 //	/metrics           Prometheus text, OpenMetrics or protobuf; plain or gzip; the caller chooses this path
 //	/api/v1/forecasts  the verdicts, and every pair's forecast: ?group=G&topic=T&severity=critical
@@ -31,5 +31,5 @@
 // Of these routes, only whatif sends requests to Kafka. At most 8 queries (check, whatif, plan) and 64 other
 // requests run at once; further ones get 503. Probes are not limited. There is no pprof endpoint.
 //
-// docs/architecture.md lists the internal packages.
+// docs/development/architecture.md lists the internal packages.
 package exporter

@@ -20,7 +20,7 @@ func TestRunbooksAreServedAsHTML(t *testing.T) {
 		if got := page.Header().Get("Content-Type"); got != "text/html; charset=utf-8" {
 			t.Errorf("%s has the type %q", path, got)
 		}
-		for _, want := range []string{"<title>KafkaRetentionLossPredicted</title>", `<h2 id="fix">`, "<table>", "<pre><code", `href="../docs/verdict.md`} {
+		for _, want := range []string{"<title>KafkaRetentionLossPredicted</title>", `<h2 id="fix">`, "<table>", "<pre><code", `href="../docs/reference/verdict.md`} {
 			if !strings.Contains(page.Body.String(), want) {
 				t.Errorf("%s lacks %s", path, want)
 			}

@@ -37,10 +37,10 @@ type Recent struct {
 }
 
 // Cause is why records were deleted before Forecast.Floor, the promised lower bound on their deletion time. Each cause
-// but Unexplained breaks an assumption of that bound; docs/forecast.md lists the assumptions.
+// but Unexplained breaks an assumption of that bound; docs/design/forecast.md lists the assumptions.
 type Cause int
 
-// These are the reasons why a deletion can come before its forecast lower bound. docs/forecast.md explains each.
+// These are the reasons why a deletion can come before its forecast lower bound. docs/design/forecast.md explains each.
 const (
 	UncleanElection = Cause(audit.UncleanElection)
 	Failover        = Cause(audit.Failover)

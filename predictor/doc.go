@@ -11,6 +11,6 @@
 // A value that cannot be computed is an unknown model.Maybe, and Forecast.Reason says why. The predictor raises no
 // alerts: package verdict decides them from the forecasts.
 //
-// This package holds the API, routes each poll and assembles the Report. docs/architecture.md lists the internal
-// packages, each of which keeps its tuned constants in tuning.go. docs/forecast.md has the conditions of the floor.
+// This package holds the API, routes each poll and assembles the Report. docs/development/architecture.md lists the internal
+// packages, each of which keeps its tuned constants in tuning.go. docs/design/forecast.md has the conditions of the floor.
 package predictor

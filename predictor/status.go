@@ -5,7 +5,7 @@ import (
 	"kafka-retention-exporter/predictor/internal/pairstate"
 )
 
-// Status says whether a group is expected to read a partition. docs/verdict.md has the rules.
+// Status says whether a group is expected to read a partition. docs/reference/verdict.md has the rules.
 type Status uint8
 
 // These are the statuses of a group on a partition. Only an active or stopped group can raise a paging alert before

@@ -17,7 +17,7 @@
 // document that is truncated, malformed or lists a partition twice is rejected as a whole.
 //
 // Spark's offset log and tables such as the CSV of kafka-consumer-groups.sh --export are recognized by
-// their content; see docs/external-offsets.md.
+// their content; see docs/reference/external-offsets.md.
 //
 // For Kafka Connect source connectors such as MirrorMaker 2, see Connect.
 package positions

@@ -86,7 +86,7 @@ spec:
               path: /-/ready
               port: metrics
             periodSeconds: 5
-          resources: # the limit suits about 10,000 partitions; see docs/performance.md
+          resources: # the limit suits about 10,000 partitions; see docs/design/performance.md
             requests:
               cpu: 50m
               memory: 64Mi

@@ -4,7 +4,7 @@
 #
 # A pod is unready while any of its containers is down, even one without probes. So "supervise" restarts
 # the exporter inside its container, and nothing here lets Kubernetes stop that container: add no
-# probe, memory limit or volume size limit. See docs/deployment.md.
+# probe, memory limit or volume size limit. See docs/reference/deployment.md.
 apiVersion: v1
 kind: Service
 metadata:

@@ -104,20 +104,20 @@ func TestAnAlertAboutTheLosingGroupArrives(t *testing.T) {
 // documentedMessages returns the notifications in the documented output, without their times.
 func documentedMessages(t *testing.T) (messages []string) {
 	t.Helper()
-	text, err := os.ReadFile("../../docs/alerts.md")
+	text, err := os.ReadFile("../../docs/reference/alerts.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, after, found := strings.Cut(string(text), "$ go run ./examples/stack\n")
 	if !found {
-		t.Fatal("docs/alerts.md does not show the command")
+		t.Fatal("docs/reference/alerts.md does not show the command")
 	}
 	output, _, _ := strings.Cut(after, "```")
 	for _, message := range regexp.MustCompile(`(?m)^\d\d:\d\d:\d\d  `).Split(output, -1)[1:] {
 		messages = append(messages, strings.TrimSpace(message))
 	}
 	if len(messages) < 2 {
-		t.Fatalf("docs/alerts.md shows %d messages", len(messages))
+		t.Fatalf("docs/reference/alerts.md shows %d messages", len(messages))
 	}
 	return messages
 }

@@ -18,11 +18,11 @@ var update = flag.Bool("update", false, "write the generated tables into docs/")
 // TestManualTables compares the documented metrics, flags and commands with the program's.
 func TestManualTables(t *testing.T) {
 	for path, tables := range map[string]map[string]string{
-		"docs/metrics.md":       {"metrics": metricTable()},
-		"docs/configuration.md": {"flags": flagTable()},
-		"docs/commands.md":      {"commands": commandTable(doctorCommand, checkCommand, whatIfCommand, planCommand)},
-		"docs/protect.md":       {"protect": commandTable(protectCommand, statusCommand, releaseCommand)},
-		"docs/alerts.md":        {"rules": commandTable(rulesCommand)},
+		"docs/reference/metrics.md":       {"metrics": metricTable()},
+		"docs/reference/configuration.md": {"flags": flagTable()},
+		"docs/reference/commands.md":      {"commands": commandTable(doctorCommand, checkCommand, whatIfCommand, planCommand)},
+		"docs/reference/protect.md":       {"protect": commandTable(protectCommand, statusCommand, releaseCommand)},
+		"docs/reference/alerts.md":        {"rules": commandTable(rulesCommand)},
 	} {
 		t.Run(path, func(t *testing.T) { checkTables(t, repoRoot+path, tables) })
 	}
@@ -110,7 +110,7 @@ func codeList(words []string) string {
 }
 
 func TestDocumentedExternalOffsetsAreValid(t *testing.T) {
-	text, err := os.ReadFile(repoRoot + "docs/external-offsets.md")
+	text, err := os.ReadFile(repoRoot + "docs/reference/external-offsets.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,7 +8,7 @@ import (
 )
 
 const (
-	reportFile = "docs/performance.md"
+	reportFile = "docs/design/performance.md"
 	readmeFile = "README.md"
 )
 
@@ -38,7 +38,7 @@ func (r *results) sections() (all []section) {
 // headline gives the cost of the recommended setup, summary and the compact rules, in the incident.
 func (r *comparison) headline() string {
 	p := &r.Summary.Incident
-	return fmt.Sprintf("On a [cluster](docs/performance.md) with %s pairs of a group and a partition, all of them alerting, the setup above serves %s series and needs %s MB.\n"+
+	return fmt.Sprintf("On a [cluster](docs/design/performance.md) with %s pairs of a group and a partition, all of them alerting, the setup above serves %s series and needs %s MB.\n"+
 		"A poll then takes %s ms of the exporter's CPU and %s ms of the broker's, and Prometheus evaluates the rules in %s ms.\n",
 		number(float64(r.Size.pairs())), number(float64(p.Prometheus.ScrapedSeries)), number(p.PeakMB),
 		number(p.cpuPerPoll()), number(p.brokerPerPoll()), number(p.Compact.RuleMs))

@@ -44,7 +44,8 @@ func TestRecommendedValues(t *testing.T) {
 func TestEveryInstructionUsesTheRecommendedValues(t *testing.T) {
 	command := regexp.MustCompile(`helm (install|upgrade) (.*\\\n)*.*`)
 	for _, page := range []string{
-		"README.md", "docs/first-day.md", "docs/deployment.md", "examples/kubernetes/README.md", "examples/kubernetes/chart/README.md",
+		"README.md", "docs/guide/first-day.md", "docs/guide/running.md", "docs/reference/deployment.md",
+		"examples/kubernetes/README.md", "examples/kubernetes/chart/README.md",
 	} {
 		text := read(t, "../../"+page)
 		if !strings.Contains(text, "values-recommended.yaml") {

@@ -16,7 +16,7 @@ import (
 // and the table must agree with the collector's list of requests.
 func TestACLsAreTheSameEverywhere(t *testing.T) {
 	table := aclTable(t)
-	page, _, _ := strings.Cut(textOf(t, "../../docs/permissions.md"), "\n## Protect")
+	page, _, _ := strings.Cut(textOf(t, "../../docs/reference/permissions.md"), "\n## Protect")
 	granted := map[string]bool{}
 	for _, command := range regexp.MustCompile(`(?m)^\$ (kafka-acls\.sh .*)$`).FindAllStringSubmatch(page, -1) {
 		for _, acl := range aclsOfCommand(command[1]) {
@@ -46,11 +46,11 @@ func TestACLsAreTheSameEverywhere(t *testing.T) {
 
 type aclRow struct{ requests, msk string }
 
-// aclTable reads the first table of docs/permissions.md.
+// aclTable reads the first table of docs/reference/permissions.md.
 func aclTable(t *testing.T) map[string]aclRow {
 	t.Helper()
 	rows := map[string]aclRow{}
-	first, _, _ := strings.Cut(textOf(t, "../../docs/permissions.md"), "\n## ")
+	first, _, _ := strings.Cut(textOf(t, "../../docs/reference/permissions.md"), "\n## ")
 	for line := range strings.Lines(first) {
 		cells := strings.Split(line, " | ")
 		if name, ok := strings.CutPrefix(cells[0], "| "); ok && len(cells) > 2 && name != "ACL" {

@@ -50,18 +50,53 @@ func hasHeading(text, anchor string) bool {
 	return false
 }
 
+// TestPathsOutsideMarkdownResolve checks the pages that code, rules, dashboards, templates and examples name.
+func TestPathsOutsideMarkdownResolve(t *testing.T) {
+	reference := regexp.MustCompile(`\b(docs/[\w/-]+\.md|runbooks/Kafka\w+\.md)(?:#([\w-]+))?`)
+	found := 0
+	err := fs.WalkDir(os.DirFS("../.."), ".", func(path string, e fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return err
+		case e.IsDir() && path != "." && (e.Name()[0] == '.' || e.Name() == "testdata" || path == "dist"):
+			return fs.SkipDir
+		case !e.Type().IsRegular() || filepath.Ext(path) == ".md" || path == "kafka-retention-exporter":
+			return nil
+		}
+		text := textOf(t, filepath.Join("../..", path))
+		if !strings.Contains(text, ".md") {
+			return nil
+		}
+		for _, match := range reference.FindAllStringSubmatch(text, -1) {
+			found++
+			target := filepath.Join("../..", strings.Replace(match[1], "runbooks/", "alerts/runbooks/", 1))
+			if _, err := os.Stat(target); err != nil {
+				t.Errorf("%s: %v", path, err)
+			} else if match[2] != "" && !hasHeading(textOf(t, target), match[2]) {
+				t.Errorf("%s: %s has no heading %s", path, match[1], match[2])
+			}
+		}
+		return nil
+	})
+	if err != nil || found == 0 {
+		t.Fatalf("found %d paths: %v", found, err)
+	}
+}
+
+// The README links to the pages of the guide, and the manual's contents link to every page.
 func TestReadmeIsShortAndLinksEveryPage(t *testing.T) {
-	readme := textOf(t, "../../README.md")
+	readme, contents := textOf(t, "../../README.md"), textOf(t, "../../docs/README.md")
 	if len(readme) > 11_000 {
 		t.Errorf("the README has %d bytes; move reference material to docs", len(readme))
 	}
-	pages, err := fs.Glob(os.DirFS("../.."), "docs/*.md")
-	if err != nil || len(pages) == 0 {
-		t.Fatalf("no pages: %v", err)
-	}
-	for _, page := range pages {
-		if !strings.Contains(readme, "]("+page+")") {
+	for _, page := range pagesIn(t, "guide") {
+		if !strings.Contains(readme, "](docs/"+page+")") {
 			t.Errorf("the README does not link to %s", page)
+		}
+	}
+	for _, page := range pagesIn(t, "*") {
+		if !strings.Contains(contents, "]("+page+")") {
+			t.Errorf("docs/README.md does not link to %s", page)
 		}
 	}
 }

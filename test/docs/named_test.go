@@ -17,7 +17,7 @@ var evidenceHead = regexp.MustCompile(`(?i)\| (test|real broker) \|\s*$`)
 // TestTablesNameTestsThatExist: each test named under docs exists, and a table with a column of tests
 // names one in every row.
 func TestTablesNameTestsThatExist(t *testing.T) {
-	files, err := filepath.Glob("../../docs/*.md")
+	files, err := filepath.Glob("../../docs/*/*.md")
 	if err != nil || len(files) < 2 {
 		t.Fatalf("files of docs: %v, %v", files, err)
 	}

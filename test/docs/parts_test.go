@@ -19,11 +19,11 @@ func TestEveryPackageIsInAPart(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	manual := textOf(t, "../../docs/testing.md")
+	manual := textOf(t, "../../docs/development/testing.md")
 	for line := range strings.Lines(string(list)) {
 		for _, name := range strings.Fields(line)[:2] {
 			if !strings.Contains(manual, "`"+name+"`") {
-				t.Errorf("docs/testing.md does not name the part or step %s", name)
+				t.Errorf("docs/development/testing.md does not name the part or step %s", name)
 			}
 		}
 	}

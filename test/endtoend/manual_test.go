@@ -25,11 +25,11 @@ func TestManual(t *testing.T) {
 	flags := flagName.FindAllString(strings.ReplaceAll(shell(t, dir, "kafka-retention-exporter --help-long"), "--[no-]", "--"), -1)
 	otherProgram := regexp.MustCompile(`kafka-[a-z-]+\.sh|--operation|test/full|examples/demo|promtool|amtool|helm |docker |sha256sum|systemctl|--rules\.alert\.`)
 
-	pages, err := filepath.Glob(root + "/docs/*.md")
+	pages, err := filepath.Glob(root + "/docs/*/*.md")
 	if err != nil || len(pages) == 0 {
 		t.Fatalf("no pages: %v", err)
 	}
-	for _, page := range append(pages, "../README.md") {
+	for _, page := range append(pages, "README.md", "../README.md", "../CONTRIBUTING.md") {
 		page = strings.TrimPrefix(page, root+"/docs/")
 		text := ManualPage(t, page)
 		for _, command := range Commands(text) {
@@ -74,8 +74,8 @@ func exampleFiles(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
 	for name, text := range map[string]string{
-		"config.yml":        YAMLExample(t, ManualPage(t, "configuration.md"), "kafka"),
-		"overrides.yml":     YAMLExample(t, ManualPage(t, "verdict.md"), "overrides"),
+		"config.yml":        YAMLExample(t, ManualPage(t, "reference/configuration.md"), "kafka"),
+		"overrides.yml":     YAMLExample(t, ManualPage(t, "reference/verdict.md"), "overrides"),
 		"client.properties": "bootstrap.servers=kafka-1:9092\n",
 		"password.txt":      "secret",
 	} {

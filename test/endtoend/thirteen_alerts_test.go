@@ -21,7 +21,7 @@ import (
 	"kafka-retention-exporter/test/stack"
 )
 
-var update = flag.Bool("update", false, "write the score of the alert rules into docs/accuracy.md")
+var update = flag.Bool("update", false, "write the score of the alert rules into docs/design/accuracy.md")
 
 // queryStep is the resolution of the ALERTS query. Rules are evaluated every second.
 const queryStep = 500 * time.Millisecond
@@ -129,7 +129,7 @@ func pairName(group, topic string) string { return group + " " + topic }
 // writeScore publishes the score in the documentation.
 func writeScore(t *testing.T, board *score.Board) {
 	t.Helper()
-	const path = root + "/docs/accuracy.md"
+	const path = root + "/docs/design/accuracy.md"
 	page, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)

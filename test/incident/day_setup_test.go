@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	firstDayPage  = "first-day.md"
+	firstDayPage  = "guide/first-day.md"
 	serveCommand  = "kafka-retention-exporter --kafka.brokers=localhost:9092 "
 	overridesFlag = "--alerts.overrides="
 )

@@ -14,16 +14,6 @@ import (
 	kafkatest "kafka-retention-exporter/test/kafka"
 )
 
-// splitReadme separates the section on protect from the rest.
-func splitReadme(t *testing.T) (rest, protect string) {
-	before, after, _ := strings.Cut(endtoend.Readme(t), "\n## Prevent the loss\n")
-	protect, after, found := strings.Cut(after, "\n## ")
-	if !found {
-		t.Fatal("the README has no section on protect")
-	}
-	return before + "\n" + after, protect
-}
-
 // runInShell runs a command in the root of the repository, with bin as GOBIN and first in PATH.
 func runInShell(t *testing.T, c *kafkatest.Cluster, bin, command string, wantExit int, wantOutput string) {
 	t.Helper()
@@ -49,8 +39,7 @@ func TestReadmeCommands(t *testing.T) {
 		runInShell(t, c, dir, command, wantExit, wantOutput)
 	}
 
-	readme, _ := splitReadme(t)
-	for _, command := range endtoend.Commands(readme) {
+	for _, command := range endtoend.Commands(endtoend.Readme(t)) {
 		command = local.Replace(command)
 		args := strings.TrimPrefix(command, "kafka-retention-exporter ")
 		is := func(prefix string) bool { return strings.HasPrefix(args, prefix) }
@@ -77,13 +66,13 @@ func TestReadmeCommands(t *testing.T) {
 			t.Errorf("the test does not know the README's command %q", command)
 		}
 	}
-	config := filepath.Join(dir, "prometheus.yml")
-	c.Must(os.WriteFile(config, []byte(endtoend.YAMLExample(t, readme, "rule_files")), 0o600))
+	config, firstDay := filepath.Join(dir, "prometheus.yml"), endtoend.ManualPage(t, "guide/first-day.md")
+	c.Must(os.WriteFile(config, []byte(endtoend.YAMLExample(t, firstDay, "rule_files")), 0o600))
 	run("promtool check config "+config, 0, "1 rule files found")
 }
 
-// TestReadmeProtectCommands runs them for a stopped group that is three hours from a loss, so the release is refused.
-// It lowers min_free, so that it does not depend on the machine's free space.
+// TestReadmeProtectCommands runs the commands of the guide's page on protect, for a stopped group that is three hours
+// from a loss, so the release is refused. It lowers min_free, so that it does not depend on the machine's free space.
 func TestReadmeProtectCommands(t *testing.T) {
 	c := shared(t)
 	bin := kafkatest.Tools(t)
@@ -95,7 +84,7 @@ func TestReadmeProtectCommands(t *testing.T) {
 	filters := fmt.Sprintf("--topic.include=%s --group.include=%s", name, name)
 	local := strings.NewReplacer("=localhost:9092", "="+c.Addresses()[0]+" "+filters, "localhost:9092", c.Addresses()[0],
 		"protect.yml", policy, "orders", name, "billing", name)
-	_, section := splitReadme(t)
+	section := endtoend.ManualPage(t, "guide/protect.md")
 	c.Must(os.WriteFile(policy, []byte(local.Replace(endtoend.YAMLExample(t, section, "dry_run"))+"min_free: 0.1%\n"), 0o600))
 
 	for _, command := range endtoend.Commands(section) {

@@ -38,7 +38,7 @@ type architecture struct {
 // path or any unique end of it.
 func readArchitecture(t *testing.T) architecture {
 	t.Helper()
-	page, err := os.ReadFile("../../docs/architecture.md")
+	page, err := os.ReadFile("../../docs/development/architecture.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -127,7 +127,7 @@ func TestImportsFollowTheTables(t *testing.T) {
 	a, imports := readArchitecture(t), productImports(t)
 	for pkg, paths := range imports {
 		if _, listed := a.mayImport[pkg]; !listed {
-			t.Errorf("docs/architecture.md lacks %s", pkg)
+			t.Errorf("docs/development/architecture.md lacks %s", pkg)
 		}
 		for _, path := range paths {
 			if !a.allows(pkg, path) {
@@ -137,7 +137,7 @@ func TestImportsFollowTheTables(t *testing.T) {
 	}
 	for pkg := range a.mayImport {
 		if _, exists := imports[pkg]; !exists {
-			t.Errorf("docs/architecture.md lists %s, which does not exist", pkg)
+			t.Errorf("docs/development/architecture.md lists %s, which does not exist", pkg)
 		}
 		if slices.Contains(a.mayImport.reachable(pkg), pkg) {
 			t.Errorf("the tables allow a cycle through %s", pkg)

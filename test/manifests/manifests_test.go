@@ -240,7 +240,7 @@ func selects(selector, labels map[string]string) bool {
 	return len(selector) > 0
 }
 
-// TestStrimziUserCanOnlyDescribe expects exactly the ACLs in docs/permissions.md, which
+// TestStrimziUserCanOnlyDescribe expects exactly the ACLs in docs/reference/permissions.md, which
 // test/security tries on a real broker.
 func TestStrimziUserCanOnlyDescribe(t *testing.T) {
 	m := read(t, filepath.Join(folder, "strimzi/kafkauser.yml"), filepath.Join(folder, "strimzi/deployment.yml"))

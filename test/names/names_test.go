@@ -81,14 +81,14 @@ func recorded(t *testing.T) (all []string) {
 }
 
 func TestEveryServedNameIsDocumented(t *testing.T) {
-	text, err := os.ReadFile(filepath.Join(root, "docs/metrics.md"))
+	text, err := os.ReadFile(filepath.Join(root, "docs/reference/metrics.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, name := range names.Served() {
 		whole := regexp.MustCompile(`_(bucket|sum|count)$`).ReplaceAllString(name, "")
 		if !strings.Contains(string(text), "| `"+name+"` |") && !strings.Contains(string(text), "| `"+whole+"` | histogram |") {
-			t.Errorf("docs/metrics.md lacks %s", name)
+			t.Errorf("docs/reference/metrics.md lacks %s", name)
 		}
 	}
 }

@@ -157,13 +157,13 @@ func TestRuleFile(t *testing.T) {
 }
 
 func TestTheManualPublishesAScore(t *testing.T) {
-	page, err := os.ReadFile("../../docs/accuracy.md")
+	page, err := os.ReadFile("../../docs/design/accuracy.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, row := range []string{"| **compact pages**", "| **full set, pages**"} {
 		if !strings.Contains(string(page), row) {
-			t.Errorf("docs/accuracy.md has no row %s; run TestThirteenScenarios with -update", row)
+			t.Errorf("docs/design/accuracy.md has no row %s; run TestThirteenScenarios with -update", row)
 		}
 	}
 }

@@ -9,11 +9,12 @@ import (
 
 // The documented ACL tables must list exactly the cases of TestSecuredBroker.
 func TestACLTableMatchesTestCases(t *testing.T) {
-	text, err := os.ReadFile("../../docs/permissions.md")
+	text, err := os.ReadFile("../../docs/reference/permissions.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	one, more, _ := strings.Cut(string(text), "\n## ")
+	exporter, _, _ := strings.Cut(string(text), protectSection)
+	one, more, _ := strings.Cut(exporter, "\n## ")
 	var names []string
 	for _, d := range degradations() {
 		names = append(names, d.name)
@@ -28,10 +29,12 @@ func TestACLTableMatchesTestCases(t *testing.T) {
 	}
 }
 
-// firstCells returns the first cell of each table row that cites TestSecuredBroker.
+// firstCells returns the first cell of each row below a table's head. It leaves out the ACL on a connect-topic, which
+// collector/positions tests.
 func firstCells(text string) (cells []string) {
-	for line := range strings.Lines(text) {
-		if cell, ok := strings.CutPrefix(line, "| "); ok && strings.Contains(line, "`test/security.TestSecuredBroker`") {
+	_, rows, _ := strings.Cut(text, "\n|---")
+	for line := range strings.Lines(rows) {
+		if cell, ok := strings.CutPrefix(line, "| "); ok && !strings.HasPrefix(cell, "Read on a `connect-topic`") {
 			cell, _, _ = strings.Cut(cell, " | ")
 			cells = append(cells, strings.ReplaceAll(cell, "`", ""))
 		}

@@ -37,7 +37,7 @@ func TestProtectACLs(t *testing.T) {
 	s := newSecured(t)
 	s.Must(s.CreateTopic(s.ctx, kafkatest.Topic{Name: "orders", Configs: map[string]string{"retention.bytes": "1000000", "segment.ms": "3600000"}}))
 	s.addUsers(protectUser)
-	_, section, _ := strings.Cut(endtoend.ManualPage(t, "permissions.md"), protectSection)
+	_, section, _ := strings.Cut(endtoend.ManualPage(t, "reference/permissions.md"), protectSection)
 	for _, command := range endtoend.Commands(section) {
 		s.administer(t, command)
 	}

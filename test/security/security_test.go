@@ -114,7 +114,7 @@ func (s *secured) documentedCommands(t *testing.T) (flags []string) {
 	}
 	path := "PATH=" + folder + ":" + kafkatest.Tools(t) + ":" + os.Getenv("PATH")
 	lists := 0
-	exporter, _, _ := strings.Cut(endtoend.ManualPage(t, "permissions.md"), protectSection)
+	exporter, _, _ := strings.Cut(endtoend.ManualPage(t, "reference/permissions.md"), protectSection)
 	for _, command := range endtoend.Commands(exporter) {
 		list := strings.HasPrefix(command, "kafka-acls.sh ")
 		if !list && !strings.Contains(command, "--kafka.sasl.mechanism") {

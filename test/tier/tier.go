@@ -1,5 +1,5 @@
 // Package tier moves a test out of the quicker test tiers. A test that calls nothing here runs in
-// all of them. See docs/testing.md.
+// all of them. See docs/development/testing.md.
 package tier
 
 import (

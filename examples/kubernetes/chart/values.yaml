@@ -41,7 +41,7 @@ securityContext: # of the container
 # Defaults for every entry in clusters, which can override any of them.
 # Maps are merged and lists are replaced.
 defaults:
-  # Exporter configuration; see docs/configuration.md. Keys may be nested or dotted.
+  # Exporter configuration; see docs/reference/configuration.md. Keys may be nested or dotted.
   # Use port instead of web.listen-address.
   config:
     poll:
@@ -62,12 +62,12 @@ defaults:
     log:
       level: info
       format: logfmt
-  # Entries of the exporter's overrides file; see docs/verdict.md. A changed entry applies without a restart.
+  # Entries of the exporter's overrides file; see docs/reference/verdict.md. A changed entry applies without a restart.
   # These and config.alerts (warn, page, used) reach Prometheus' alerts with prometheusRule.compact.
   #   - {group: billing-.*, page: 8h, owner: payments}
   #   - {group: tmp-.*, required: false}
   overrides: []
-  # Runs `protect`, which raises retention before a loss. Read docs/protect.md first. A changed policy restarts the pod.
+  # Runs `protect`, which raises retention before a loss. Read docs/guide/protect.md first. A changed policy restarts the pod.
   protect:
     enabled: false
     # The policy file. It is a dry run unless it has dry_run: false.
@@ -95,7 +95,7 @@ defaults:
   replicas: 1
   port: 10059
   scheme: HTTP # HTTPS if web.config.file enables TLS
-  resources: # the limit suits about 10,000 partitions; see docs/performance.md
+  resources: # the limit suits about 10,000 partitions; see docs/design/performance.md
     requests:
       cpu: 50m
       memory: 64Mi

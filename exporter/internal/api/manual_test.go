@@ -20,11 +20,11 @@ func TestManualDescribesEveryField(t *testing.T) {
 		page, heading string
 		fields        []string
 	}{
-		{"api.md", "Forecasts", jsonNames(reflect.TypeFor[jsonReport](), verdict, pair, protect)},
-		{"api.md", "Protect", jsonNames(protect)},
-		{"api.md", "Verdicts", jsonNames(verdict)},
-		{"api.md", "Pairs", jsonNames(pair)},
-		{"losses.md", "The record of a loss", jsonNames(reflect.TypeFor[jsonLoss]())},
+		{"reference/api.md", "Forecasts", jsonNames(reflect.TypeFor[jsonReport](), verdict, pair, protect)},
+		{"reference/api.md", "Protect", jsonNames(protect)},
+		{"reference/api.md", "Verdicts", jsonNames(verdict)},
+		{"reference/api.md", "Pairs", jsonNames(pair)},
+		{"reference/api.md", "The record of a loss", jsonNames(reflect.TypeFor[jsonLoss]())},
 	} {
 		t.Run(c.heading, func(t *testing.T) {
 			section := sectionOf(t, c.page, c.heading)

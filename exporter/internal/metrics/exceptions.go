@@ -10,7 +10,7 @@ import (
 
 var (
 	groupStatus = pairGauge("group_status",
-		"Constant 1 for a pair that is abandoned, left, never_committed or a remainder (docs/verdict.md); absent for active and stopped pairs.", "status")
+		"Constant 1 for a pair that is abandoned, left, never_committed or a remainder (docs/reference/verdict.md); absent for active and stopped pairs.", "status")
 	groupUnconsumed = pairGauge("group_unconsumed_loss_timestamp_seconds",
 		"When retention deletes, or deleted, offsets that the group is not expected to read, by status; absent if none are at stake.", "status")
 	forecastMissing = pairGauge("forecast_missing",

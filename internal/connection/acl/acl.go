@@ -1,5 +1,5 @@
 // Package acl lists the Kafka ACLs that the exporter uses, and finds the missing ones in a poll's
-// errors. docs/permissions.md has the same list.
+// errors. docs/reference/permissions.md has the same list.
 package acl
 
 import "kafka-retention-exporter/model"

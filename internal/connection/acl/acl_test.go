@@ -21,7 +21,7 @@ func TestDenialWithoutATopicName(t *testing.T) {
 }
 
 func TestACLsMatchTheDocs(t *testing.T) {
-	doc, err := os.ReadFile("../../../docs/permissions.md")
+	doc, err := os.ReadFile("../../../docs/reference/permissions.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,7 +13,7 @@ import (
 var update = flag.Bool("update", false, "write the generated tables into docs/")
 
 func TestManualTables(t *testing.T) {
-	const path = "../../../docs/connecting.md"
+	const path = "../../../docs/reference/connecting.md"
 	have, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)

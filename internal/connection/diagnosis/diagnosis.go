@@ -1,4 +1,4 @@
-// Package diagnosis defines the results of the doctor command. docs/troubleshooting.md lists the causes.
+// Package diagnosis defines the results of the doctor command. docs/reference/troubleshooting.md lists the causes.
 package diagnosis
 
 // Step is a subject that doctor examines.

@@ -125,7 +125,7 @@ func must(t *testing.T, err error) {
 
 // configOfManual writes a config file with the manual's entry for MirrorMaker 2, and returns its path.
 func configOfManual(t *testing.T, us *kafkatest.Cluster) string {
-	manual, err := os.ReadFile("../../../docs/external-offsets.md")
+	manual, err := os.ReadFile("../../../docs/reference/external-offsets.md")
 	must(t, err)
 	_, example, _ := strings.Cut(string(manual), "```yaml\n")
 	example, _, _ = strings.Cut(example, "```")
