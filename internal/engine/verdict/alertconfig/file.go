@@ -12,8 +12,8 @@ import (
 // File is a decoded overrides file.
 type File struct {
 	Overrides []Override
-	// Warnings has a message for each blank value, and one if the file has no entries. Both are valid, but a templating
-	// tool may have caused them by mistake.
+	// Warnings has a message for each blank value, and one if the file has no entries and does not say so with "[]".
+	// Both are valid, but a templating tool may have caused them by mistake.
 	Warnings []string
 }
 
@@ -49,12 +49,16 @@ func (file *File) read(text []byte) error {
 	if err != nil {
 		return err
 	}
+	emptyOnPurpose := false
 	for _, document := range documents {
-		entries, err := overrideEntries(document)
+		list, err := overrideList(document)
 		if err != nil {
 			return err
 		}
-		for _, entry := range entries {
+		if list.Kind == yaml.SequenceNode && len(list.Content) == 0 {
+			emptyOnPurpose = true
+		}
+		for _, entry := range input.Items(list) {
 			if input.IsNull(entry) {
 				continue
 			}
@@ -65,28 +69,29 @@ func (file *File) read(text []byte) error {
 			file.Overrides = append(file.Overrides, v)
 		}
 	}
-	if len(file.Overrides) == 0 {
+	if len(file.Overrides) == 0 && !emptyOnPurpose {
 		file.Warnings = append(file.Warnings, "overrides: the file has no entries")
 	}
 	return nil
 }
 
-// overrideEntries returns the list under "overrides", or the document's items if it is a list.
-func overrideEntries(document *yaml.Node) (entries []*yaml.Node, err error) {
+// overrideList returns the value of "overrides", or the document itself if it is a list. A missing value is null.
+func overrideList(document *yaml.Node) (*yaml.Node, error) {
 	if document.Kind == yaml.SequenceNode {
-		return input.Items(document), nil
+		return document, nil
 	}
 	fields, err := input.Fields(document)
 	if err != nil {
 		return nil, err
 	}
+	list := &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!null"}
 	for _, f := range fields {
 		if f.Key != "overrides" {
 			return nil, f.Wrap(errors.New(`unknown key; list the entries under "overrides:"`))
 		}
-		entries = input.Items(f.Value)
+		list = f.Value
 	}
-	return entries, nil
+	return list, nil
 }
 
 // readEntry decodes one entry of the list. It adds a warning to file.Warnings for each key with a blank value.

@@ -89,3 +89,29 @@ func TestAnOverrideWithATopicSkipsAWholeGroup(t *testing.T) {
 		t.Errorf("the owner is %q", got)
 	}
 }
+
+func TestOnlyAnExplicitEmptyListLogsNoWarning(t *testing.T) {
+	for text, wantWarning := range map[string]bool{
+		"overrides: []":                 false,
+		"# None yet.\noverrides: []":    false,
+		"[]":                            false,
+		"":                              true,
+		"# overrides: []":               true,
+		"{}":                            true,
+		"overrides:":                    true,
+		"overrides:\n-":                 true,
+		"[]\n---\n- {group: a, used: }": true,
+	} {
+		path := filepath.Join(t.TempDir(), "overrides.yml")
+		write(t, path, text)
+		source, err := alertconfig.Open(alertconfig.Thresholds{}, path)
+		if err != nil {
+			t.Fatalf("%q: %v", text, err)
+		}
+		var log bytes.Buffer
+		source.LogWarnings(slog.New(slog.NewTextHandler(&log, nil)))
+		if warned := log.Len() > 0; warned != wantWarning {
+			t.Errorf("%q logged %q, want a warning: %t", text, &log, wantWarning)
+		}
+	}
+}
