@@ -4,6 +4,7 @@ package main
 
 import (
 	"context"
+	_ "embed" // for go:embed
 	"os"
 	"os/signal"
 	"syscall"
@@ -11,7 +12,13 @@ import (
 	"kafka-retention-exporter/internal/cli"
 )
 
+// changelog is the source of the version number.
+//
+//go:embed CHANGELOG.md
+var changelog string
+
 func main() {
+	cli.SetVersion(changelog)
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	code := cli.Run(ctx, os.Args[1:], os.LookupEnv, os.Stdout, os.Stderr)
 	stop()

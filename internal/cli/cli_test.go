@@ -120,7 +120,8 @@ func freeAddress(t *testing.T) string {
 }
 
 func TestVersionFallsBackOnBuildInfo(t *testing.T) {
-	if _, out, _ := runCLI(t, "--version"); !regexp.MustCompile(`, version \S+ \(branch`).MatchString(out) {
+	SetVersion("## 1.2.3 (2027-01-01, commit 0123abc)")
+	if _, out, _ := runCLI(t, "--version"); !regexp.MustCompile(`, version 1\.2\.3\+\S+ \(branch`).MatchString(out) {
 		t.Errorf("no version in %q", out)
 	}
 }

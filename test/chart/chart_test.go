@@ -307,7 +307,13 @@ func TestVersionsAgree(t *testing.T) {
 	if image := rendered(t, nil).deployments[0].Spec.Template.Spec.Containers[0].Image; !strings.HasSuffix(image, ":"+newest[1]) {
 		t.Errorf("image %s", image)
 	}
-	if image := "kafka-retention-exporter:" + newest[1]; !strings.Contains(read(t, "../../examples/kubernetes/deployment.yml"), image) {
-		t.Errorf("deployment.yml does not use image %s", image)
+	if chart.Metadata.Version != newest[1] {
+		t.Errorf("the chart has version %s, the newest release is %s", chart.Metadata.Version, newest[1])
+	}
+	image := "kafka-retention-exporter:" + newest[1]
+	for _, manifest := range []string{"deployment.yml", "sharded.yml", "sidecar.yml", "strimzi/deployment.yml"} {
+		if !strings.Contains(read(t, "../../examples/kubernetes/"+manifest), image) {
+			t.Errorf("%s does not use image %s", manifest, image)
+		}
 	}
 }

@@ -33,7 +33,7 @@ func TestInstalledProgramForecasts(t *testing.T) {
 		c.awaitForecast(t, endtoend.Run(t, fromArchive, c.brokers, nil), "")
 	})
 	t.Run("git URL", func(t *testing.T) {
-		checkVersion(t, fromGit, "v", revision)
+		checkVersion(t, fromGit, strings.TrimSuffix(r.version, ".dirty"), revision)
 		c.awaitForecast(t, endtoend.Run(t, fromGit, c.brokers, nil), "")
 	})
 	t.Run("Debian package", func(t *testing.T) {
