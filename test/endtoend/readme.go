@@ -2,6 +2,7 @@ package endtoend
 
 import (
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -26,11 +27,30 @@ func YAMLExample(t testing.TB, text, key string) string {
 // ManualPage returns the text of a file under docs.
 func ManualPage(t testing.TB, name string) string {
 	t.Helper()
-	text, err := os.ReadFile("../../docs/" + name)
+	text, err := os.ReadFile(filepath.Join(moduleRoot(t), "docs", name))
 	if err != nil {
 		t.Fatal(err)
 	}
 	return string(text)
+}
+
+// moduleRoot returns the nearest directory with a go.mod, from the directory of the test upwards.
+func moduleRoot(t testing.TB) string {
+	t.Helper()
+	dir, err := os.Getwd()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for {
+		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
+			return dir
+		}
+		parent := filepath.Dir(dir)
+		if parent == dir {
+			t.Fatal("no go.mod above the working directory")
+		}
+		dir = parent
+	}
 }
 
 // Commands extracts the commands from Markdown console blocks, without prompts and trailing
