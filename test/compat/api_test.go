@@ -16,13 +16,14 @@ import (
 // TestGoAPI runs apidiff over every package of the module, including those under test.
 func TestGoAPI(t *testing.T) {
 	tier.Run(t)
-	apidiff := strings.TrimSpace(output(t, "../tools/apidiff", "go", "tool", "-n", "apidiff"))
+	apidiff := apidiffProgram(t)
 	current := filepath.Join(t.TempDir(), "api.zip")
 	output(t, root, apidiff, "-m", "-w", current, module)
 	eachRelease(t, func(t *testing.T, r release) {
 		r.record(t, "api.zip", read(t, current))
 		report := output(t, ".", apidiff, "-m", "-incompatible", r.file("api.zip"), current)
 		changes := slices.DeleteFunc(slices.Collect(strings.Lines(report)), onlyMoved)
+		changes = slices.DeleteFunc(changes, func(line string) bool { return r.onlyLostASuite(t, apidiff, line) })
 		for _, types := range reachable {
 			changes = append(changes, types.changes(t, apidiff, r, current)...)
 		}

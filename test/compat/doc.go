@@ -3,5 +3,6 @@
 // Package protect tests the state topic in testdata, and test/pairs the released rule files.
 //
 // Each release has a directory in testdata, recorded at its commit, so the tests need no Git history.
-// Additions pass. docs/development/testing.md says how to add a release.
+// Additions pass, and a package below test that exported nothing may move or go.
+// docs/development/testing.md says how to add a release.
 package compat
