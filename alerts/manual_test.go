@@ -66,7 +66,7 @@ func TestManualCommands(t *testing.T) {
 		if command == "go run ./examples/stack" {
 			continue // its own test runs it
 		}
-		// test/manifests validates the resource in place of kubectl.
+		// test/release/manifests validates the resource in place of kubectl.
 		shell.run(t, strings.TrimSuffix(command, " | kubectl apply -f -"))
 	}
 	if len(commands) < 5 {

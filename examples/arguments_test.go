@@ -18,7 +18,7 @@ import (
 	"kafka-retention-exporter/test/tier"
 )
 
-// object is the part of a Kubernetes object that these tests need. test/manifests decodes all of
+// object is the part of a Kubernetes object that these tests need. test/release/manifests decodes all of
 // it.
 type object struct {
 	Kind     string

@@ -58,7 +58,7 @@ func TestGrafanaFindsPrometheusAndDashboards(t *testing.T) {
 	}
 }
 
-// composeFile is the part of a Compose file that these tests need. test/manifests checks the
+// composeFile is the part of a Compose file that these tests need. test/release/manifests checks the
 // schema.
 type composeFile struct {
 	Name     string

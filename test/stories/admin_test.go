@@ -12,7 +12,7 @@ import (
 	"kafka-retention-exporter/test/internal/sim"
 )
 
-// admin is the protect.Cluster and the protect.Store of a story. Only a denied commit fails; test/protectsim has
+// admin is the protect.Cluster and the protect.Store of a story. Only a denied commit fails; test/protect/simulation has
 // other faults.
 type admin struct {
 	cluster    *sim.Cluster

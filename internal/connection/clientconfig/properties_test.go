@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// test/security compares such files with the real clients. Only UTF-8 in a Java file is read differently.
+// test/inputs/security compares such files with the real clients. Only UTF-8 in a Java file is read differently.
 func TestPasswordIsReadAsTheRealClientReadsIt(t *testing.T) {
 	const user = plain + `username="u" `
 	for name, c := range map[string]struct{ text, want string }{

@@ -16,7 +16,7 @@ import (
 // later releases must read them.
 func releasedLog(t *testing.T, release string) (records [][2]string) {
 	t.Helper()
-	text, err := os.ReadFile("../../../test/compat/testdata/" + release + "/state-topic.tsv")
+	text, err := os.ReadFile("../../../test/release/compat/testdata/" + release + "/state-topic.tsv")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -150,7 +150,7 @@ func createFilled(ctx context.Context, c *kafkatest.Cluster, topic string) {
 
 // Every tested group type must be documented.
 func TestTableHasARowForEachKind(t *testing.T) {
-	text, err := os.ReadFile("../../docs/reference/platforms.md")
+	text, err := os.ReadFile("../../../docs/reference/platforms.md")
 	if err != nil {
 		t.Fatal(err)
 	}

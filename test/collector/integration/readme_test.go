@@ -18,7 +18,7 @@ import (
 func runInShell(t *testing.T, c *kafkatest.Cluster, bin, command string, wantExit int, wantOutput string) {
 	t.Helper()
 	cmd := exec.CommandContext(c.Context(waitTimeout), "sh", "-c", command)
-	cmd.Dir, cmd.Env = "../..", append(os.Environ(), "GOBIN="+bin, "PATH="+bin+":"+os.Getenv("PATH"))
+	cmd.Dir, cmd.Env = "../../..", append(os.Environ(), "GOBIN="+bin, "PATH="+bin+":"+os.Getenv("PATH"))
 	out, err := cmd.CombinedOutput()
 	if cmd.ProcessState.ExitCode() != wantExit || !strings.Contains(string(out), wantOutput) {
 		t.Fatalf("%s: %v, want exit %d and %q in:\n%s", command, err, wantExit, wantOutput, out)

@@ -29,7 +29,7 @@ const (
 // exporter polling every second. The order alternates to cancel drift. It stops when the median's
 // confidence interval is narrow enough.
 //
-//	KRE_BROKER=1 KRE_THROUGHPUT=1 go test -run TestThroughput -v ./test/sidecar
+//	KRE_BROKER=1 KRE_THROUGHPUT=1 go test -run TestThroughput -v ./test/collector/sidecar
 func TestThroughput(t *testing.T) {
 	if os.Getenv("KRE_THROUGHPUT") == "" {
 		t.Skip("needs an idle machine: runs in test/measure, or with KRE_THROUGHPUT=1")

@@ -1,3 +1,3 @@
-// Package faults tests which series the exporter keeps, withdraws and restores when real brokers
+// Package failover tests which series the exporter keeps, withdraws and restores when real brokers
 // stop, freeze, change leaders, differ in config, load offsets or send oversized responses.
-package faults
+package failover

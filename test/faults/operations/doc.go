@@ -4,7 +4,7 @@
 // test/internal/harness.
 //
 //	test/full operations
-//	KRE_BROKER=1 KRE_FULL=1 go test -v -run TestLeaderStops ./test/operations  # about 5 minutes
+//	KRE_BROKER=1 KRE_FULL=1 go test -v -run TestLeaderStops ./test/faults/operations  # about 5 minutes
 //
 // KRE_OPERATIONS_BINARY is the absolute path of another exporter to test, such as a release.
 //

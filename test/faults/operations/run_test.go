@@ -52,7 +52,7 @@ func newRun(t *testing.T) *run {
 	if !given {
 		binary = endtoend.Build(t)
 	}
-	dir := harness.KeptDir(t, "../../.cache/logs/operations")
+	dir := harness.KeptDir(t, "../../../.cache/logs/operations")
 	kafka := kafkatest.Start(t, kafkatest.Options{Brokers: brokers})
 	r := &run{Suite: harness.NewSuite(t, kafka, harness.Options{Binary: binary, Dir: dir, CommitEvery: commitEvery}), timeline: &timeline{}}
 	t.Cleanup(r.saveArtifacts)

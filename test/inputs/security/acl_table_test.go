@@ -9,7 +9,7 @@ import (
 
 // The documented ACL tables must list exactly the cases of TestSecuredBroker.
 func TestACLTableMatchesTestCases(t *testing.T) {
-	text, err := os.ReadFile("../../docs/reference/permissions.md")
+	text, err := os.ReadFile("../../../docs/reference/permissions.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -117,7 +117,7 @@ func (s served) checkAlertCommands(page string) {
 	if _, err := exec.LookPath("promtool"); err != nil && os.Getenv("KRE_BROKER") != "1" {
 		s.t.Skip("needs promtool, Debian package prometheus")
 	}
-	rules, err := filepath.Abs("../../alerts/rules.yml")
+	rules, err := filepath.Abs("../../../alerts/rules.yml")
 	must(s.t, err)
 	var file strings.Builder
 	fmt.Fprintf(&file, "rule_files: [%q]\nevaluation_interval: 1m\ntests:\n- interval: 1m\n  input_series:\n", rules)
@@ -228,7 +228,7 @@ func follow(t *testing.T, steps []step, own config) config {
 }
 
 func TestRunbookCommands(t *testing.T) {
-	const dir = "../../alerts/runbooks/KafkaRetention"
+	const dir = "../../../alerts/runbooks/KafkaRetention"
 	pages, err := filepath.Glob(dir + "*.md")
 	must(t, err)
 	raise := steps(t, dir+"LossPredicted.md")

@@ -1,6 +1,6 @@
 // The status page is tested in a browser. What drives the browser is needed for nothing else, so
 // this is a module of its own and none of it becomes a dependency of the program.
-module kafka-retention-exporter/test/page
+module kafka-retention-exporter/test/outputs/page
 
 go 1.26.0
 
@@ -27,4 +27,4 @@ require (
 	gopkg.in/yaml.v3 v3.0.1 // indirect
 )
 
-replace kafka-retention-exporter => ../..
+replace kafka-retention-exporter => ../../..

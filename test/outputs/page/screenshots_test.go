@@ -44,7 +44,7 @@ func (b *tab) save(name string, whole bool) {
 		writePNG(b.t, filepath.Join(*shots, name+".png"), shot)
 	}
 	if *update && slices.Contains(inDocs, name) {
-		writePNG(b.t, filepath.Join("../../exporter/pictures", name+".png"), shot)
+		writePNG(b.t, filepath.Join("../../../exporter/pictures", name+".png"), shot)
 	}
 }
 

@@ -25,7 +25,7 @@ func TestStackScreenshot(t *testing.T) {
 		"g1.expr": {`kafka_retention_verdict_deadline_timestamp_seconds - time() < Inf`}, "g1.tab": {"0"}, "g1.range_input": {"1m"}, "g1.step_input": {"1"},
 	}.Encode())
 	b.await(`document.querySelectorAll("svg path").length > 0 && document.body.innerText.includes("KafkaRetentionLossPredicted")`)
-	writePNG(t, "../../examples/stack/prometheus.png", b.screenshot(true))
+	writePNG(t, "../../../examples/stack/prometheus.png", b.screenshot(true))
 }
 
 // startStack starts the example stack, waits until an alert pages and returns Prometheus' URL.
@@ -33,7 +33,7 @@ func startStack(t *testing.T) (prometheus string) {
 	t.Helper()
 	binary := filepath.Join(t.TempDir(), "stack")
 	build := exec.CommandContext(t.Context(), "go", "build", "-o", binary, "kafka-retention-exporter/examples/stack")
-	build.Dir = "../.."
+	build.Dir = "../../.."
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("build: %v: %s", err, out)
 	}

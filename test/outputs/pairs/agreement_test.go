@@ -53,7 +53,7 @@ func TestAllOutputsAgreeOnEveryKindOfPair(t *testing.T) {
 			t.Run("answers", func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) { simulate(t, shape, scraped) })
 			})
-			t.Run("alerts", func(t *testing.T) { scraped.compareAlerts(t, "../../alerts/rules.yml") })
+			t.Run("alerts", func(t *testing.T) { scraped.compareAlerts(t, "../../../alerts/rules.yml") })
 			for _, release := range []string{"f55f81c", "40f5f17", "239ecb5"} {
 				rules := unpack(t, "testdata/compact-"+release+".yml.gz")
 				t.Run("compact alerts of "+release, func(t *testing.T) { scraped.compareAlerts(t, rules) })

@@ -31,7 +31,7 @@ func BenchmarkCompactRules(b *testing.B) {
 	if err != nil {
 		b.Fatalf("read the rules of %s, which needs a clone with its history: %v", *baseline, err)
 	}
-	now, err := os.ReadFile("../../" + file)
+	now, err := os.ReadFile("../../../" + file)
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -56,9 +56,9 @@ func (r ruler) rules(t *testing.T) (rules []ruleState, err error) {
 // buildPrometheus3 leaves out service discovery, whose cloud SDKs are slow to compile.
 func buildPrometheus3(t *testing.T) string {
 	t.Helper()
-	binary, err := filepath.Abs("../../.cache/bin/prometheus3")
+	binary, err := filepath.Abs("../../../.cache/bin/prometheus3")
 	must(t, err)
-	build := exec.CommandContext(t.Context(), "go", "build", "-C", "../tools/prometheus", "-tags=remove_all_sd", "-ldflags=-s",
+	build := exec.CommandContext(t.Context(), "go", "build", "-C", "../../tools/prometheus", "-tags=remove_all_sd", "-ldflags=-s",
 		"-o", binary, "github.com/prometheus/prometheus/cmd/prometheus")
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("build Prometheus 3: %v\n%s", err, out)

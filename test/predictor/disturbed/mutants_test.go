@@ -24,7 +24,7 @@ func TestTheQuickSeedsCatchPlantedFaults(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			out := mutant.Test(t, mutant.Apply(t, "../..", edits), "^TestGapsOfThreePolls", "KRE_FULL=")
+			out := mutant.Test(t, mutant.Apply(t, "../../..", edits), "^TestGapsOfThreePolls", "KRE_FULL=")
 			if caught := strings.Count(out, "disturbances: ["); caught == 0 {
 				t.Errorf("no disturbed exporter differs:\n%s", out)
 			} else {

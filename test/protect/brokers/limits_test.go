@@ -1,4 +1,4 @@
-package protect
+package brokers
 
 // Scenarios in which the policy or the disk ends the protection.
 

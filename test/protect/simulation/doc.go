@@ -1,4 +1,4 @@
-// Package protectsim tests the protect command in virtual time. The predictor, the verdicts and the controller are
+// Package simulation tests the protect command in virtual time. The predictor, the verdicts and the controller are
 // real; brokers, clients and the state topic are simulated. A checker that knows the simulation's truth holds every run
 // to these invariants, and names them by number:
 //
@@ -17,4 +17,4 @@
 //
 // Kafka cannot make a config change conditional, which leaves two exceptions. They are counted: a write replaces a
 // change made since the last read, and a delayed write sets an old value.
-package protectsim
+package simulation

@@ -1,4 +1,4 @@
-package protectsim
+package simulation
 
 import (
 	"fmt"
@@ -92,7 +92,7 @@ var incidentMutants = []missingCheck{
 
 // sources returns the changed files by absolute path.
 func (m missingCheck) sources(t *testing.T) map[string]string {
-	return mutant.Apply(t, "../../internal/engine/protect", m.edits)
+	return mutant.Apply(t, "../../../internal/engine/protect", m.edits)
 }
 
 func TestEveryInvariantHasAMutantThatApplies(t *testing.T) {

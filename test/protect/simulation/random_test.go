@@ -1,4 +1,4 @@
-package protectsim
+package simulation
 
 import (
 	"bytes"

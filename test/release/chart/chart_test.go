@@ -176,7 +176,7 @@ func TestMonitorFollowsTheRoutePrefix(t *testing.T) {
 
 // TestRulesAreTheShippedOnes checks the chart's copy of the rules, before and after rendering.
 func TestRulesAreTheShippedOnes(t *testing.T) {
-	shipped := read(t, "../../alerts/prometheusrule.yml")
+	shipped := read(t, "../../../alerts/prometheusrule.yml")
 	if read(t, filepath.Join(folder, "files/prometheusrule.yml")) != shipped {
 		t.Error("files/prometheusrule.yml is not alerts/prometheusrule.yml: go test ./alerts -update")
 	}
@@ -296,7 +296,7 @@ func TestInvalidValuesAreRejected(t *testing.T) {
 
 // TestVersionsAgree compares the chart and image versions with the changelog's newest release.
 func TestVersionsAgree(t *testing.T) {
-	newest := regexp.MustCompile(`(?m)^## (\d+\.\d+\.\d+)`).FindStringSubmatch(read(t, "../../CHANGELOG.md"))
+	newest := regexp.MustCompile(`(?m)^## (\d+\.\d+\.\d+)`).FindStringSubmatch(read(t, "../../../CHANGELOG.md"))
 	if newest == nil {
 		t.Fatal("no release in CHANGELOG.md")
 	}
@@ -312,7 +312,7 @@ func TestVersionsAgree(t *testing.T) {
 	}
 	image := "kafka-retention-exporter:" + newest[1]
 	for _, manifest := range []string{"deployment.yml", "sharded.yml", "sidecar.yml", "strimzi/deployment.yml"} {
-		if !strings.Contains(read(t, "../../examples/kubernetes/"+manifest), image) {
+		if !strings.Contains(read(t, "../../../examples/kubernetes/"+manifest), image) {
 			t.Errorf("%s does not use image %s", manifest, image)
 		}
 	}

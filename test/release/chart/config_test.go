@@ -46,7 +46,7 @@ func withConfig(defaults, own map[string]any) map[string]any {
 func TestEveryFlagCanBeSetInEveryForm(t *testing.T) {
 	// These are not configuration keys, or are set by another chart value.
 	skipped := []string{"version", "config.file", "config.check", "web.listen-address"}
-	table := regexp.MustCompile(`(?s)<!-- generated: flags -->.*?<!-- end of flags -->`).FindString(read(t, "../../docs/reference/configuration.md"))
+	table := regexp.MustCompile(`(?s)<!-- generated: flags -->.*?<!-- end of flags -->`).FindString(read(t, "../../../docs/reference/configuration.md"))
 	flags := regexp.MustCompile("(?m)^\\| `--([\\w.-]+)`").FindAllStringSubmatch(table, -1)
 	if len(flags) < 35 {
 		t.Fatalf("docs/reference/configuration.md lists only %d flags", len(flags))

@@ -1,4 +1,4 @@
-module kafka-retention-exporter/test/chart
+module kafka-retention-exporter/test/release/chart
 
 go 1.26.0
 

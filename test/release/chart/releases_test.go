@@ -19,7 +19,7 @@ var releases = []string{"7998167", "df1c88b", "f55f81c", "40f5f17", "239ecb5"}
 func git(t *testing.T, args ...string) []byte {
 	t.Helper()
 	var stderr bytes.Buffer
-	cmd := exec.CommandContext(t.Context(), "git", append([]string{"-C", "../.."}, args...)...)
+	cmd := exec.CommandContext(t.Context(), "git", append([]string{"-C", "../../.."}, args...)...)
 	cmd.Stderr = &stderr
 	out, err := cmd.Output()
 	if err != nil {
@@ -49,7 +49,7 @@ func releasedValues(t *testing.T, release string) map[string]string {
 		"no values":              "{}",
 		"values.yaml":            show("examples/kubernetes/chart/values.yaml"),
 		"README":                 readme[1],
-		"everything":             show("test/chart/" + everything),
+		"everything":             show("test/chart/" + everything), // its folder in these releases
 		"a claim":                "defaults: {state: {claim: {enabled: true}}}",
 		"an existing claim":      "defaults: {state: {claim: {enabled: true, existing: own}}}",
 		"a claim and no replica": "defaults: {replicas: 0, state: {claim: {enabled: true}}}",

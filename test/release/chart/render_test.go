@@ -23,7 +23,7 @@ import (
 )
 
 const (
-	folder      = "../../examples/kubernetes/chart"
+	folder      = "../../../examples/kubernetes/chart"
 	recommended = folder + "/values-recommended.yaml"
 	everything  = "testdata/everything.yaml"
 )

@@ -47,7 +47,7 @@ func TestEveryInstructionUsesTheRecommendedValues(t *testing.T) {
 		"README.md", "docs/guide/first-day.md", "docs/guide/running.md", "docs/reference/deployment.md",
 		"examples/kubernetes/README.md", "examples/kubernetes/chart/README.md",
 	} {
-		text := read(t, "../../"+page)
+		text := read(t, "../../../"+page)
 		if !strings.Contains(text, "values-recommended.yaml") {
 			t.Errorf("%s does not name the recommended values", page)
 		}

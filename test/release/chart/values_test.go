@@ -135,7 +135,7 @@ func text(t *testing.T, path string, chart *helm.Chart, v map[string]any) string
 func TestProgramAcceptsTheConfiguration(t *testing.T) {
 	program := filepath.Join(t.TempDir(), "kafka-retention-exporter")
 	build := exec.CommandContext(t.Context(), "go", "build", "-o", program, ".")
-	build.Dir = "../.."
+	build.Dir = "../../.."
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("build the program: %v\n%s", err, out)
 	}

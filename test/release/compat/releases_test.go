@@ -11,7 +11,7 @@ import (
 
 const (
 	module = "kafka-retention-exporter"
-	root   = "../.."
+	root   = "../../.."
 )
 
 // release is a released commit, and the name of its directory in testdata.

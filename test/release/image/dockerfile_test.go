@@ -13,7 +13,7 @@ import (
 	"github.com/moby/buildkit/frontend/dockerfile/parser"
 )
 
-const root = "../.."
+const root = "../../.."
 
 // stages parses the Dockerfile and fails on warnings.
 func stages(t *testing.T) (build, final instructions.Stage) {

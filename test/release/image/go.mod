@@ -1,4 +1,4 @@
-module kafka-retention-exporter/test/image
+module kafka-retention-exporter/test/release/image
 
 go 1.26.0
 

@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	root    = "../.."
+	root    = "../../.."
 	program = "kafka-retention-exporter"
 	host    = runtime.GOOS + "/" + runtime.GOARCH
 )

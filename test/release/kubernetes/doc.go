@@ -7,7 +7,7 @@
 // directory for each claim. It has a real broker, Prometheus and Alertmanager, and default timings.
 // It needs root, and takes about 20 minutes.
 //
-// Helm 3 only renders the chart, in test/chart. The Prometheus Operator's resources are only decoded with
+// Helm 3 only renders the chart, in test/release/chart. The Prometheus Operator's resources are only decoded with
 // its types. Strimzi's CA Secret is imitated, and its KafkaUser was only read against its documentation.
 // The brokers of sidecar.yml run on the log dir that the pod's command chooses, but not from their image.
 //

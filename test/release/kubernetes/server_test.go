@@ -20,7 +20,7 @@ import (
 // releases are the commits from which upgrades start.
 var releases = []string{"df1c88b", "239ecb5"}
 
-const examples = "../../examples/kubernetes"
+const examples = "../../../examples/kubernetes"
 
 // server is a running API server, and what all tests on it share.
 type server struct {
@@ -90,7 +90,7 @@ func startServer(t *testing.T) *server {
 		"ServiceMonitor": "monitoring.coreos.com", "PodMonitor": "monitoring.coreos.com", "PrometheusRule": "monitoring.coreos.com",
 		"KafkaUser": "kafka.strimzi.io", "KafkaTopic": "kafka.strimzi.io",
 	} {
-		// These accept any content. test/chart and test/manifests check it against the operators' types.
+		// These accept any content. test/release/chart and test/release/manifests check it against the operators' types.
 		create := s.command("kubectl", "create", "-f", "-")
 		create.Stdin = strings.NewReader(fmt.Sprintf(`---
 {apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: %[1]ss.%[2]s},
@@ -109,7 +109,7 @@ func startServer(t *testing.T) *server {
 func examplesOf(t *testing.T, commit string) string {
 	dir := t.TempDir()
 	archive := filepath.Join(dir, "released.tar")
-	if out, err := exec.Command("git", "-C", "../..", "archive", "-o", archive, commit, "examples/kubernetes").CombinedOutput(); err != nil {
+	if out, err := exec.Command("git", "-C", "../../..", "archive", "-o", archive, commit, "examples/kubernetes").CombinedOutput(); err != nil {
 		t.Fatalf("the upgrades need commit %s; in a shallow clone, run git fetch --unshallow: %v\n%s", commit, err, out)
 	}
 	output(t, exec.Command("tar", "-xf", archive, "-C", dir))

@@ -14,7 +14,7 @@ import (
 const maxMethods = 30
 
 func TestCollectorTypesStaySmall(t *testing.T) {
-	paths, err := filepath.Glob("../../collector/*.go")
+	paths, err := filepath.Glob("../../../collector/*.go")
 	if err != nil {
 		t.Fatal(err)
 	}

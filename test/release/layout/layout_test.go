@@ -38,7 +38,7 @@ type architecture struct {
 // path or any unique end of it.
 func readArchitecture(t *testing.T) architecture {
 	t.Helper()
-	page, err := os.ReadFile("../../docs/development/architecture.md")
+	page, err := os.ReadFile("../../../docs/development/architecture.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -102,7 +102,7 @@ func (a architecture) allows(pkg, imported string) bool {
 func productImports(t *testing.T) graph {
 	t.Helper()
 	list := exec.CommandContext(t.Context(), "go", "list", "-f", `{{.ImportPath}} {{join .Imports " "}}`, "./...")
-	list.Dir, list.Stderr = "../..", t.Output()
+	list.Dir, list.Stderr = "../../..", t.Output()
 	out, err := list.Output()
 	if err != nil {
 		t.Fatal(err)
@@ -179,8 +179,8 @@ func TestForbiddenImportsAreRejected(t *testing.T) {
 }
 
 func TestMainIsAloneInTheRoot(t *testing.T) {
-	files, err := filepath.Glob("../../*.go")
-	if err != nil || !slices.Equal(files, []string{"../../main.go"}) {
+	files, err := filepath.Glob("../../../*.go")
+	if err != nil || !slices.Equal(files, []string{"../../../main.go"}) {
 		t.Errorf("the root has %v (%v), want only main.go", files, err)
 	}
 }

@@ -43,7 +43,7 @@ func writingNames() []string {
 // writesOf returns the writing names that a package selects in its files, without tests.
 func writesOf(t *testing.T, pkg string) (found []string) {
 	t.Helper()
-	paths, err := filepath.Glob("../../" + pkg + "/*.go")
+	paths, err := filepath.Glob("../../../" + pkg + "/*.go")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,7 +10,7 @@ import (
 // loadCompose loads the file as Compose does: schema, references between services, paths.
 func loadCompose(t *testing.T) *types.Project {
 	t.Helper()
-	options, err := cli.NewProjectOptions([]string{"../../examples/compose/compose.yml"}, cli.WithResolvedPaths(true))
+	options, err := cli.NewProjectOptions([]string{"../../../examples/compose/compose.yml"}, cli.WithResolvedPaths(true))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-module kafka-retention-exporter/test/manifests
+module kafka-retention-exporter/test/release/manifests
 
 go 1.26.0
 

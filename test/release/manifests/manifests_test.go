@@ -19,8 +19,8 @@ import (
 )
 
 const (
-	folder = "../../examples/kubernetes"
-	alerts = "../../alerts/prometheusrule.yml"
+	folder = "../../../examples/kubernetes"
+	alerts = "../../../alerts/prometheusrule.yml"
 )
 
 // manifests holds decoded objects by kind.
@@ -279,7 +279,7 @@ func TestStrimziUserCanOnlyDescribe(t *testing.T) {
 }
 
 // TestStrimziTrustsTheWholeSecret exists because the previous CA is kept under a key with a date in
-// its name. test/kubernetes tries the handshake.
+// its name. test/release/kubernetes tries the handshake.
 func TestStrimziTrustsTheWholeSecret(t *testing.T) {
 	m := read(t, filepath.Join(folder, "strimzi/deployment.yml"))
 	pod := m.deployments[0].Spec.Template.Spec

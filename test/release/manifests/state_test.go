@@ -11,7 +11,7 @@ import (
 	strict "sigs.k8s.io/yaml"
 )
 
-// stateDir is the directory that the image's user owns. test/image checks that.
+// stateDir is the directory that the image's user owns. test/release/image checks that.
 const stateDir = "/var/lib/kafka-retention-exporter"
 
 // TestStateFileIsOnAClaim follows the state file from the configuration to a claim that the exporter may write.

@@ -1,4 +1,4 @@
-// Prometheus 3 for test/rulers. Debian 12 and 13 ship Prometheus 2.
+// Prometheus 3 for test/outputs/rulers. Debian 12 and 13 ship Prometheus 2.
 module kafka-retention-exporter/test/tools/prometheus
 
 go 1.26.8

@@ -3,8 +3,8 @@
 // Streams with exactly-once processing, librdkafka (through confluent-kafka) and franz-go. Every check
 // runs on the plain and on the compact rules, and also on a second exporter with --metrics.detail=summary.
 //
-//	KRE_BROKER=1 go test -v ./test/clients                                                # about 90 s
-//	KRE_BROKER=1 KRE_FULL=1 go test -v -timeout 30m -run TestDefaultFlags ./test/clients  # about 12 minutes
+//	KRE_BROKER=1 go test -v ./test/verdict/clients                                                # about 90 s
+//	KRE_BROKER=1 KRE_FULL=1 go test -v -timeout 30m -run TestDefaultFlags ./test/verdict/clients  # about 12 minutes
 //
 // It needs Prometheus and whatever package test/internal/harness needs.
 //

@@ -7,5 +7,5 @@
 //
 // Each scene of TestFirstDay, ordinary, surge, restart and move, can run alone:
 //
-//	KRE_BROKER=1 KRE_FULL=1 go test -v -timeout 60m -run TestFirstDay/surge ./test/incident
+//	KRE_BROKER=1 KRE_FULL=1 go test -v -timeout 60m -run TestFirstDay/surge ./test/verdict/incident
 package incident

@@ -51,7 +51,7 @@ func TestKilledMirrorPagesBeforeItsLossAndHealthyOneNever(t *testing.T) {
 
 	address := fmt.Sprintf("127.0.0.1:%d", kafkatest.FreePort(t))
 	exporter := endtoend.RunAt(t, binary, address, eu.Addresses(), nil, "--poll.interval=5s", "--config.file="+configOfManual(t, us))
-	rules, err := os.ReadFile("../../../alerts/rules.yml")
+	rules, err := os.ReadFile("../../../../alerts/rules.yml")
 	must(t, err)
 	prometheus := stack.StartEvery(t, 2*time.Second, address, rules, stack.DiscardAlerts(t))
 	of := func(metric, topic string) string { return endtoend.Of(metric, manualName, topic, 0) }
@@ -125,7 +125,7 @@ func must(t *testing.T, err error) {
 
 // configOfManual writes a config file with the manual's entry for MirrorMaker 2, and returns its path.
 func configOfManual(t *testing.T, us *kafkatest.Cluster) string {
-	manual, err := os.ReadFile("../../../docs/reference/external-offsets.md")
+	manual, err := os.ReadFile("../../../../docs/reference/external-offsets.md")
 	must(t, err)
 	_, example, _ := strings.Cut(string(manual), "```yaml\n")
 	example, _, _ = strings.Cut(example, "```")
