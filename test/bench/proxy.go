@@ -1,13 +1,13 @@
 package main
 
 import (
-	"encoding/binary"
-	"io"
+	"context"
 	"net"
 	"sync"
 
-	"github.com/twmb/franz-go/pkg/kbin"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kafka-retention-exporter/test/internal/wire"
 )
 
 // traffic counts requests and what they cover.
@@ -34,25 +34,15 @@ func (t *traffic) requests() int { return total(t.Requests) }
 
 // trafficOf decodes a request without its length prefix.
 func trafficOf(frame []byte) (traffic, error) {
-	r := kbin.Reader{Src: frame}
-	key, version := r.Int16(), r.Int16()
-	t := traffic{Requests: map[string]int{kmsg.NameForKey(key): 1}}
-	decode := func(request kmsg.Request) error {
-		r.Int32()          // correlation ID
-		r.NullableString() // client ID
-		request.SetVersion(version)
-		if request.IsFlexible() {
-			kmsg.SkipTags(&r)
-		}
-		return request.ReadFrom(r.Src)
+	request, err := wire.DecodeRequest(frame)
+	if err != nil {
+		return traffic{}, err
 	}
-	var err error
-	switch request := kmsg.RequestForKey(key).(type) {
+	t := traffic{Requests: map[string]int{kmsg.NameForKey(request.Key()): 1}}
+	switch request := request.(type) {
 	case *kmsg.DescribeConfigsRequest:
-		err = decode(request)
 		t.Configs = len(request.Resources)
 	case *kmsg.ListOffsetsRequest:
-		err = decode(request)
 		for _, topic := range request.Topics {
 			for _, p := range topic.Partitions {
 				if p.Timestamp >= 0 {
@@ -63,11 +53,11 @@ func trafficOf(frame []byte) (traffic, error) {
 			}
 		}
 	}
-	return t, err
+	return t, nil
 }
 
-// proxy forwards Kafka connections and counts their requests. The exporter's own metrics do not
-// count timestamp lookups.
+// proxy counts the requests on the connections that package wire relays. The exporter's own metrics
+// do not count timestamp lookups.
 type proxy struct {
 	listener net.Listener
 	target   string
@@ -131,35 +121,17 @@ func (p *proxy) serve(client net.Conn) {
 		p.traffic.add(t)
 		p.inFlight[client] += inFlight
 	}
-	var responses sync.WaitGroup
-	responses.Go(func() {
-		forward(client, upstream, func([]byte) error { count(traffic{}, -1); return nil })
-	})
-	forward(upstream, client, func(frame []byte) error {
+	onRequest := func(frame []byte) bool {
 		t, err := trafficOf(frame)
 		count(t, 1)
-		return err
-	})
-	responses.Wait()
+		return err == nil
+	}
+	onResponse := func(frame []byte) ([]byte, bool) {
+		count(traffic{}, -1)
+		return frame, true
+	}
+	wire.RelayFrames(context.Background(), client, upstream, onRequest, onResponse)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	delete(p.inFlight, client)
-}
-
-// forward copies length-prefixed frames until the first error, then closes dst.
-func forward(dst, src net.Conn, inspect func(frame []byte) error) {
-	defer func() { _ = dst.Close() }()
-	for {
-		frame := make([]byte, 4)
-		if _, err := io.ReadFull(src, frame); err != nil {
-			return
-		}
-		frame = append(frame, make([]byte, binary.BigEndian.Uint32(frame))...)
-		if _, err := io.ReadFull(src, frame[4:]); err != nil || inspect(frame[4:]) != nil {
-			return
-		}
-		if _, err := dst.Write(frame); err != nil {
-			return
-		}
-	}
 }

@@ -1,9 +1,10 @@
-// Package wire relays a Kafka connection and lets a test hold requests and change responses.
+// Package wire relays a Kafka connection, so that a test can count or hold requests and change responses.
 package wire
 
 import (
 	"context"
 	"encoding/binary"
+	"fmt"
 	"io"
 	"net"
 	"testing"
@@ -28,6 +29,21 @@ func Relay(ctx context.Context, t *testing.T, client, broker net.Conn, edit Edit
 }
 
 func relay(ctx context.Context, t *testing.T, client, broker net.Conn, admit Admit, edit Edit) {
+	var request kmsg.Request // The broker is handling this one.
+	onRequest := func(frame []byte) bool {
+		var err error
+		if request, err = DecodeRequest(frame); err != nil {
+			t.Error(err)
+		}
+		return admit(request)
+	}
+	onResponse := func(frame []byte) ([]byte, bool) { return editFrame(t, request, frame, edit) }
+	RelayFrames(ctx, client, broker, onRequest, onResponse)
+}
+
+// RelayFrames is like Relay, but decodes nothing. A frame has no length prefix. onResponse returns the frame for the
+// client. If either function returns false, the connection is closed instead.
+func RelayFrames(ctx context.Context, client, broker net.Conn, onRequest func([]byte) bool, onResponse func([]byte) ([]byte, bool)) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	context.AfterFunc(ctx, func() { _, _ = client.Close(), broker.Close() })
@@ -43,15 +59,14 @@ func relay(ctx context.Context, t *testing.T, client, broker net.Conn, admit Adm
 		}
 	}()
 	for frame := range requests {
-		request := decodeRequest(t, frame)
-		if !admit(request) || writeFrame(broker, frame) != nil {
+		if !onRequest(frame) || writeFrame(broker, frame) != nil {
 			return
 		}
 		response, err := readFrame(broker)
 		if err != nil {
 			return
 		}
-		response, ok := editFrame(t, request, response, edit)
+		response, ok := onResponse(response)
 		if !ok || writeFrame(client, response) != nil {
 			return
 		}
@@ -76,7 +91,8 @@ func writeFrame(w io.Writer, frame []byte) error {
 	return err
 }
 
-func decodeRequest(t *testing.T, frame []byte) kmsg.Request {
+// DecodeRequest decodes a request without its length prefix.
+func DecodeRequest(frame []byte) (kmsg.Request, error) {
 	r := kbin.Reader{Src: frame}
 	request := kmsg.RequestForKey(r.Int16())
 	request.SetVersion(r.Int16())
@@ -86,9 +102,9 @@ func decodeRequest(t *testing.T, frame []byte) kmsg.Request {
 		kmsg.SkipTags(&r)
 	}
 	if err := request.ReadFrom(r.Src); err != nil {
-		t.Errorf("decode %T: %v", request, err)
+		return request, fmt.Errorf("decode %T: %w", request, err)
 	}
-	return request
+	return request, nil
 }
 
 func editFrame(t *testing.T, request kmsg.Request, frame []byte, edit Edit) ([]byte, bool) {
