@@ -241,7 +241,7 @@ func selects(selector, labels map[string]string) bool {
 }
 
 // TestStrimziUserCanOnlyDescribe expects exactly the ACLs in docs/reference/permissions.md, which
-// test/security tries on a real broker.
+// test/inputs/security tries on a real broker.
 func TestStrimziUserCanOnlyDescribe(t *testing.T) {
 	m := read(t, filepath.Join(folder, "strimzi/kafkauser.yml"), filepath.Join(folder, "strimzi/deployment.yml"))
 	user, got := m.users[0], map[string][]string{}
