@@ -87,9 +87,7 @@ func (t *Tracker) Restore(c *checkpoint.Consumer, seenAt model.Instant, last mod
 	}
 	if missed := t.activeAt.Sub(c.Progress); c.Progress > 0 && missed > 0 {
 		t.activeAt = c.Progress
-		if !c.Stalled { // A stalled consumer has no pause to excuse.
-			t.excusePause(missed)
-		}
+		t.excusePause(min(missed, 1000*math.MaxUint16)) // A longer time would move ProgressAt.
 	}
 	if c.Rewound != nil {
 		t.rewoundAt = seenAt.Add(-*c.Rewound)
