@@ -107,7 +107,8 @@ func (q *Pair) consumerIsRunning(poll *Poll) bool {
 
 // leavesMarkersWithoutJoining reports whether a group that commits without members, such as a Flink job, seems to have
 // read all but transaction markers. Nothing shows whether such a consumer runs, so the markers must have arrived just
-// after its last commit. If their arrival was not seen, only a single offset counts.
+// after its last commit. If their arrival was not seen, only a single offset counts, and not yet in the few seconds for
+// which whatif watches a log.
 func (q *Pair) leavesMarkersWithoutJoining(poll *Poll) bool {
 	if poll.Group.HasMembers() || ConsumersLeft(poll.Group) {
 		return false
@@ -115,7 +116,7 @@ func (q *Pair) leavesMarkersWithoutJoining(poll *Poll) bool {
 	log := poll.Partition.Log()
 	unread := log.End() - q.offset
 	if _, grew := log.HighWatermarks().Rose(); !grew {
-		return unread == 1
+		return unread == 1 && log.HighWatermarks().Span() > markerDelay
 	}
 	return unread <= maxMarkers && grewSoonAfterCommit(log, &q.consumer)
 }
