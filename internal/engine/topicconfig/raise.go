@@ -33,7 +33,7 @@ func (l Limits) Raised(used float64, atLeast Limits) (raised Limits) {
 		}
 	}
 	if l.Size >= 0 {
-		raised.Size = Longest(roundSize(withHeadroom(l.Size, used)), atLeast.Size)
+		raised.Size = Longest(RoundSize(withHeadroom(l.Size, used)), atLeast.Size)
 	}
 	return raised
 }
@@ -103,7 +103,7 @@ func (l Limits) ExtraDisk(p *model.Partition, present model.Settings, byteRate m
 func AgeFor(lag model.Millis) model.Millis { return RoundAge(withHeadroom(lag, 1)) }
 
 // SizeFor suggests a retention.bytes for a lag in bytes: LagFactor times the lag, rounded up.
-func SizeFor(lag model.Bytes) model.Bytes { return roundSize(withHeadroom(lag, 1)) }
+func SizeFor(lag model.Bytes) model.Bytes { return RoundSize(withHeadroom(lag, 1)) }
 
 // withHeadroom returns LagFactor times the limit, or LagFactor times the lag if the lag is larger. used is the ratio of
 // the lag to the limit. The result saturates at 2^63-1, which is a legal retention.ms.
@@ -116,8 +116,8 @@ func RoundAge(age model.Millis) model.Millis {
 	return roundUp(age, threshold.MinSuggestedMs, 3_600_000, 86_400_000)
 }
 
-// roundSize rounds a size up to whole MiB or, from 2 GiB on, to whole GiB.
-func roundSize(size model.Bytes) model.Bytes {
+// RoundSize rounds a size up to whole MiB or, from 2 GiB on, to whole GiB.
+func RoundSize(size model.Bytes) model.Bytes {
 	return roundUp(size, threshold.MinSuggestedBytes, 1<<30)
 }
 

@@ -116,7 +116,7 @@ func (n topicNeed) raisedLimits(room model.Maybe[model.Bytes]) (raised topicconf
 	if !sizeBinds || n.limits.Size < 0 {
 		return raised
 	}
-	// A whole multiple of the present limit is as round as that limit, and does not follow the size of the log.
+	// A whole multiple of the present limit does not follow the size of the log.
 	multiple := math.Ceil(topicconfig.LagFactor * max(1, size))
 	if n.surgeGrowth > 0 {
 		limit := float64(max(1, n.limits.Size))
@@ -125,7 +125,7 @@ func (n topicNeed) raisedLimits(room model.Maybe[model.Bytes]) (raised topicconf
 		fits := math.Floor(1 + float64(room.Or(math.MaxInt64))/limit)
 		multiple = max(multiple, min(wanted, fits))
 	}
-	raised.Size = max(threshold.MinSuggestedBytes, model.Saturate[model.Bytes](multiple*float64(n.limits.Size)))
+	raised.Size = topicconfig.RoundSize(model.Saturate[model.Bytes](multiple * float64(n.limits.Size)))
 	return raised
 }
 
