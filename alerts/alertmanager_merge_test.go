@@ -40,7 +40,7 @@ type alertmanagerFile struct {
 // mergedAsTheManualSays returns sharedConfig with the example, whose receivers are on port.
 func mergedAsTheManualSays(t *testing.T, port string) []byte {
 	t.Helper()
-	matcher := regexp.MustCompile("`(alertname !~ [^`]+)`").FindSubmatch(read(t, manual))
+	matcher := regexp.MustCompile("`(alertname !~ [^`]+)`").FindSubmatch(read(t, "../docs/guide/first-day.md"))
 	if matcher == nil {
 		t.Fatal("the manual has no matcher for other inhibit rules")
 	}

@@ -193,13 +193,14 @@ func (e expected) addCompact(group, owner, name, severity, text string) {
 func compactIncident(used string) expected {
 	const twoHours = ` Time left: (1h 5\dm|2h \dm) \d+s\.\nIt has st.* `
 	const fix = `.* To buy time, keep .*: kafka-configs.sh .* orders --add-config 'retention.ms=\d+'`
+	const reset = `.*\n1\. kafka-configs.sh .*\n2\. .*--to-earliest --dry-run # .*`
 	e := expected{}
 	for _, g := range []struct{ name, owner, highest string }{{"stopped", "", "critical"}, {"muted", "team-orders", "warning"}} {
 		e.addCompact(g.name, g.owner, "HalfUsed", "warning", twoHours+"Its lag has used over "+used+fix)
 		e.addCompact(g.name, g.owner, "LossPredicted", g.highest, twoHours+`Its unread records will be deleted by retention.ms \(1d\)`+fix)
 	}
-	e.addCompact("lost", "", "HalfUsed", "warning", ".*\n.*Its lag has used over "+used+fix)
-	e.addCompact("lost", "", "RecordsLost", "critical", ".*\n.*4 offsets were deleted before it read them.*\n1\\. kafka-configs.sh .*\n2\\. .*--to-earliest --dry-run # .*")
+	e.addCompact("lost", "", "HalfUsed", "warning", ".*\n.*Its committed offset is below the log start"+reset)
+	e.addCompact("lost", "", "RecordsLost", "critical", " It has lost records.*\n4 offsets were deleted before it read them"+reset)
 	return e
 }
 

@@ -89,7 +89,7 @@ func noOffsetOnOnePartition(s *stage) {
 	if offsets := billing.committed(); len(offsets) != 1 || offsets[0].At != 5 {
 		s.t.Fatalf("the offsets are %+v, want one on partition 0", offsets)
 	}
-	s.wantAlertBy(pageBy, match{name: "LossPredicted", severity: "critical", saying: "on partition 1, where it has no offset"})
+	s.wantAlertBy(pageBy, match{name: "LossPredicted", severity: "critical", saying: "It has no committed offset on partition 1"})
 	billing.join()
 	wantQuietRecovery(billing)
 }
