@@ -135,6 +135,8 @@ func startIncident(t *testing.T, binary string) *endtoend.Program {
 	awaitText(t, exporter, "/api/v1/losses?group=audit", `"partition":1`)
 	commit("audit", records)
 	awaitText(t, exporter, "/api/v1/losses?group=audit", "--from-file")
+	// A read between polls may find the jump first.
+	awaitText(t, exporter, "/api/v1/forecasts?group=audit", `"committed_offset":1000`)
 	return exporter
 }
 
