@@ -87,9 +87,9 @@ func (s *subject) deletionIsNear(c *condition) bool {
 	return !c.deadline.IsKnown() || s.severityOfDeadline(c.deadline, c.pair) != ""
 }
 
-// expiresFirst reports whether committed offsets expire, with records unread, before the deadline of c.
+// expiresFirst reports whether committed offsets expire, with records unread, before the known deadline of c.
 func (s *subject) expiresFirst(c *condition) bool {
-	return slices.ContainsFunc(s.conditions, func(other condition) bool {
+	return c.deadline.IsKnown() && slices.ContainsFunc(s.conditions, func(other condition) bool {
 		return other.risk == OffsetsExpire && !other.secondary && compareDeadlines(other.deadline, c.deadline) < 0
 	})
 }
@@ -193,6 +193,11 @@ func (s *subject) ifSkipWasReadAdvice() string {
 	return "If it has read them, silence this alert."
 }
 
+const (
+	retireByOverride = "If the group is retired, set required: false for it."
+	retireByEither   = "If the group is retired, delete it or set required: false for it."
+)
+
 // retirementAdvice returns a sentence on how to end the alerts of a group without members, in case it is no longer in
 // use; a crashed group looks the same. It returns "" if the operator has said that the group must read, or if it has
 // members, keeps joining and leaving, commits without joining, or stores its offsets outside Kafka. f may be nil.
@@ -209,9 +214,9 @@ func (s *subject) retirementAdvice(f *predictor.Forecast) string {
 	}
 	if f.DeletionLooksLikeExpiry || f.ExpiredUnread.IsKnown() {
 		// Deleting the group would not end the alert.
-		return "If the group is retired, set required: false for it."
+		return retireByOverride
 	}
-	return "If the group is retired, delete it or set required: false for it."
+	return retireByEither
 }
 
 // adviseUnconsumed sets the advice and the commands of t for a NotConsumed alert, which is about records that the group

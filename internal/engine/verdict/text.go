@@ -9,19 +9,24 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// Message returns the whole text as one string, with the commands last. If the commands would make it longer than
-// MaxMessage, the message refers to the group's web page instead.
+// Message returns the whole text as one string, with the commands last. If that is longer than MaxMessage, it
+// leaves out the advice on a retired group. If it is still too long, it refers to the group's web page for the commands.
 func (t *Text) Message() string {
 	prose := sentences(t.Why, t.What, t.Advice)
 	whole := prose + t.Steps().MessageSuffix()
 	if len(whole) <= MaxMessage {
 		return whole
 	}
+	if shorter := withoutRetirement.Replace(whole); len(shorter) <= MaxMessage {
+		return shorter
+	}
 	if strings.Contains(t.Command, "\n") {
 		return sentences(prose, "The steps are on the group's page.")
 	}
 	return sentences(prose, "The command is on the group's page.")
 }
+
+var withoutRetirement = strings.NewReplacer(" "+retireByOverride, "", " "+retireByEither, "")
 
 // sentences joins the parts that are not empty with spaces.
 func sentences(parts ...string) string {
@@ -76,7 +81,7 @@ func (s *subject) what(c *condition) string {
 	case RetentionUsed:
 		return sentences(s.usedText(c), s.expiryBesideText(c), s.protectionText(), s.uncommittedText())
 	case Losing:
-		return sentences(s.losingText(c), s.expiryBesideText(c))
+		return s.losingText(c)
 	case Lost:
 		return s.pastLossText(c.pair)
 	case OffsetsExpire, OffsetsExpired:
