@@ -97,6 +97,7 @@ func (o Options) compactGroups() (string, error) {
 		"pageWaitOffsets":   func() []string { return pageWaitOffsets(scale) },
 		"urgentWithin":      threshold.UrgentWithin.String,
 		"warningWait":       threshold.WarningWait.String,
+		"halfUsedWait":      threshold.HalfUsedWait.String,
 		"missingWait":       threshold.MissingWait.String,
 		"portable":          func() bool { return o.Portable },
 		"message":           o.messageLabel,

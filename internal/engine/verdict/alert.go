@@ -252,7 +252,7 @@ func (s *subject) marginApplies(a *Alert) bool {
 // withRecovery returns the next state of a HalfUsed alert, with Recovering set if the alert need not warn. An alert that
 // has warned stays a warning, so that nobody takes it for resolved.
 func (s *subject) withRecovery(next state, wasRecovering bool) state {
-	hasWarned := !wasRecovering && s.waitIsOver(next, threshold.WarningWait)
+	hasWarned := !wasRecovering && s.waitIsOver(next, threshold.HalfUsedWait)
 	next.Recovering = !hasWarned && s.lagEndsSoon()
 	if wasRecovering && !next.Recovering {
 		next.Since = s.now // The Prometheus rule begins to wait for the warning.

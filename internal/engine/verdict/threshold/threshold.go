@@ -44,6 +44,8 @@ const (
 
 	// WarningWait is how long a warning must last before it fires.
 	WarningWait = 10 * time.Minute
+	// HalfUsedWait is how long a lag must be above its threshold before HalfUsed fires.
+	HalfUsedWait = 5 * time.Minute
 	// MissingWait is how long a forecast must be missing before ForecastMissing fires. Forecasts are missing for a
 	// while after each start of the exporter and each leader change.
 	MissingWait = 15 * time.Minute
