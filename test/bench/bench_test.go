@@ -169,6 +169,8 @@ func TestChecksRejectInvalidPhases(t *testing.T) {
 	must(t, checkCalm(nil))
 	must(t, checkIdle(parsed(t, forecast, "kafka_retention_polls_total 5"), idleScenario{groups: 1, polls: 5}))
 	must(t, checkReleasedSeries(parsed(t, forecast), parsed(t, forecast, "added 1")))
+	dated := func(group string) string { return nextRecordTimestamp + `{consumergroup="` + group + `"} 1` }
+	must(t, checkReleasedIdleSeries(parsed(t, dated("a")), parsed(t, dated("b"))))
 	must(t, checkIncident(alerts, 2))
 	for name, err := range map[string]error{
 		"missing forecast":    checkForecasts(parsed(t, forecast), 2),
@@ -181,6 +183,8 @@ func TestChecksRejectInvalidPhases(t *testing.T) {
 		"missing idle group":  checkIdle(parsed(t, forecast, "kafka_retention_polls_total 5"), idleScenario{groups: 2, polls: 5}),
 		"slow idle polls":     checkIdle(parsed(t, forecast, "kafka_retention_polls_total 3"), idleScenario{groups: 1, polls: 5}),
 		"removed series":      checkReleasedSeries(parsed(t, forecast, "removed 1"), parsed(t, forecast)),
+		"fewer dated groups":  checkReleasedIdleSeries(parsed(t, dated("a"), dated("b")), parsed(t, dated("a"))),
+		"removed idle series": checkReleasedIdleSeries(parsed(t, dated("a"), "removed 1"), parsed(t, dated("a"))),
 		"incomplete incident": checkIncident(alerts, 3),
 	} {
 		if err == nil {

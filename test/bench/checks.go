@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"strings"
 )
 
@@ -14,6 +15,9 @@ const (
 	usedRatio       = "kafka_retention_group_retention_used_ratio"
 	stoppedLossTime = "kafka_retention_group_stopped_loss_timestamp_seconds"
 )
+
+// nextRecordTimestamp is served for a group once a lookup has dated its committed offset.
+const nextRecordTimestamp = "kafka_retention_group_next_record_timestamp_seconds"
 
 // checkForecasts requires want used ratios and loss times, from polls that all succeeded.
 func checkForecasts(s scrape, want int) error {
@@ -53,6 +57,19 @@ func checkReleasedSeries(release, current scrape) error {
 		return fmt.Errorf("released series are missing: %v", missing)
 	}
 	return nil
+}
+
+// checkReleasedIdleSeries is checkReleasedSeries for more groups on a partition than the lookups can date. Each exporter
+// dates other offsets there, so only the number of groups with nextRecordTimestamp is compared.
+func checkReleasedIdleSeries(release, current scrape) error {
+	const leastShare = 0.9
+	released, served := len(release.samples[nextRecordTimestamp]), len(current.samples[nextRecordTimestamp])
+	if float64(served) < leastShare*float64(released) {
+		return fmt.Errorf("%s has %d series, and %d in the release", nextRecordTimestamp, served, released)
+	}
+	release.samples = maps.Clone(release.samples)
+	delete(release.samples, nextRecordTimestamp)
+	return checkReleasedSeries(release, current)
 }
 
 // checkRules requires that no evaluation failed and that every alert has its message. own holds

@@ -83,7 +83,7 @@ func compareIdle(ctx context.Context, s idleScenario, w workspace, r *idleCompar
 		return err
 	}
 	release.stop()
-	problems := []error{checkReleasedSeries(release.last, current.last), current.runCheck(ctx, w.out)}
+	problems := []error{checkReleasedIdleSeries(release.last, current.last), current.runCheck(ctx, w.out)}
 	for _, c := range both {
 		if err := checkIdle(c.last, s); err != nil {
 			problems = append(problems, fmt.Errorf("%s: %w", c.name, err))
