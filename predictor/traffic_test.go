@@ -62,6 +62,29 @@ func TestLossTimeAfterABurst(t *testing.T) {
 	}
 }
 
+// The broker is down for 12 minutes. The first poll after that sees only a part of what the producers have held back.
+// The rest is no surge, so it must not hasten the next deletion.
+func TestLossTimeAfterProducersCatchUp(t *testing.T) {
+	const limit, segment = 7200, 600 // These are records, of which one arrives each second.
+	const downFrom, downUntil, deletedAt = 60 * minute, 72 * minute, 90 * minute
+	set := settings(-1, 100*limit, 7*day)
+	set.SegmentBytes = 100 * segment
+	s := newFixture(t, set)
+	s.checkInterval = pollInterval
+	s.maxTimestamp = evenTimestamps(-limit*second, second)
+	s.addGroup("g", model.Offset(deletedAt/second)-1)
+	produce := func(now model.Millis) {
+		s.end = limit + model.Offset(now/second)
+		s.start = (s.end - limit) / segment * segment
+	}
+	s.pollRange(0, downFrom, produce)
+	produce(downFrom + 7*minute)
+	s.pollAt(downUntil)
+	s.pollRange(downUntil+pollInterval, deletedAt-8*minute, produce)
+	f := s.forecast("g")
+	f.wantBetween("stopped", f.Stopped, deletedAt-minute, deletedAt+minute)
+}
+
 // trafficRun simulates days of traffic on a model.Log, with a group that stops. Polls start at t=0.
 type trafficRun struct {
 	settings    model.Settings

@@ -57,9 +57,25 @@ func (r *recent) update(l *history.Log, limit float64, rebuild bool) {
 	} else {
 		sinceEnd, _ := l.BytesFrom(r.end)
 		appended := total - r.total.Or(total-int64(sinceEnd))
-		r.add(periodOf(at.Sub(r.until), float64(appended)), limit)
+		p := periodOf(at.Sub(r.until), float64(appended))
+		if r.awaitsCatchUp(p, l.Poll(), limit) {
+			return
+		}
+		r.add(p, limit)
 	}
 	r.until, r.total = at, model.Known(total)
+}
+
+// awaitsCatchUp reports whether p looks like an outage of the broker, after which producers have yet to send what they
+// held back. Those bytes belong to p. A window that began with them would take them for a surge.
+func (r *recent) awaitsCatchUp(p period, poll model.Millis, limit float64) bool {
+	missedPolls := float32(outagePolls*poll) < p.ms && p.ms < float32(minPause)
+	return missedPolls && p.rate() < caughtUpShare*r.presentRate(limit)
+}
+
+// presentRate returns the bytes per millisecond that the traffic has kept for presentShare of the limit.
+func (r *recent) presentRate(limit float64) float64 {
+	return r.fastestWindow(presentShare*limit, period{}).rate()
 }
 
 // datedPeriods calls add with the periods before the first size read, oldest first, as record timestamps show them.
@@ -104,7 +120,7 @@ func (r *recent) add(p period, limit float64) {
 	}
 	r.periods = append(r.periods, p)
 	r.merge(limit)
-	present := r.fastestWindow(presentShare*limit, period{}).rate()
+	present := r.presentRate(limit)
 	if shallow := r.lull.rate() >= present/surgeFactor; shallow && p.rate() < r.lull.rate()/surgeFactor {
 		r.lull = period{} // The surge was only a little below its mean until now, so the lull begins here.
 	}
