@@ -49,6 +49,8 @@ var missingRules = []missingRule{
 	{"a first pause ends a page", "TestStories/surge-fast-one-pause", withConstant(trafficPackage, "minPause    = model.Millis(900_000)", "0")},
 	{"a page outlasts its surge", "TestStories/surge-ends-stopped", withConstant(trafficPackage, "minPause    = model.Millis(900_000)", "day")},
 	{"each long pause ends a page", "TestStories/surge-long-pulses", withConstant(trafficPackage, "pauseFactor = 1.5", "0")},
+	{"a catch-up is a surge", "TestStories/catch-up-after-outage", withConstant(trafficPackage, "caughtUpShare = 0.8", "0")},
+	{"the end of a surge is an outage", "TestStories/surge-ends-stopped", withConstant(trafficPackage, "outagePolls   = 3", "0")},
 	{"any rise is a surge", "TestStories/surge-small-rise", withConstant(trafficPackage, "surgeFactor = 2", "1")},
 	{"a surge shortens the thresholds", "TestStories/surge-thresholds", withConstant(trafficPackage, "usualSpan = 7 * day", "day / 4")},
 	{"the time left is too long", "TestRandomSurges SEED=172", withConstant("predictor/internal/losstime", "surgeMargin = 0.02", "0")},
