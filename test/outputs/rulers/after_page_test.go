@@ -12,6 +12,7 @@ import (
 
 func TestAGroupCatchesUpAfterItsPageWithoutAMessageToChat(t *testing.T) {
 	tier.Full(t)
+	t.Parallel()
 	harness.Scenarios{
 		"prometheus 2":     func(t *testing.T) { catchUpAfterAPage(t, prometheus("prometheus"), form{compact: true}) },
 		"vmalert portable": func(t *testing.T) { catchUpAfterAPage(t, vmalert, form{compact: true, portable: true}) },

@@ -26,6 +26,7 @@ const longEnough = 10 * minute
 func TestTheRulesFollowAnExporterThatMoves(t *testing.T) {
 	tier.Full(t)
 	prometheus3 := buildPrometheus3(t)
+	t.Parallel()
 	compact, portable := form{compact: true}, form{compact: true, portable: true}
 	harness.Scenarios{
 		"new pods on prometheus 2":          func(t *testing.T) { replaceThePodTwice(t, prometheus("prometheus"), compact) },
@@ -39,6 +40,7 @@ func TestTheRulesFollowAnExporterThatMoves(t *testing.T) {
 
 func TestTheAlertsOfADeadExporterAreKept(t *testing.T) {
 	tier.Full(t)
+	t.Parallel()
 	harness.Scenarios{
 		"prometheus 2":     func(t *testing.T) { dieBesideAnotherTeam(t, prometheus("prometheus"), form{compact: true}) },
 		"vmalert portable": func(t *testing.T) { dieBesideAnotherTeam(t, vmalert, form{compact: true, portable: true}) },

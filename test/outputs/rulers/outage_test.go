@@ -13,6 +13,7 @@ import (
 // The rules are not scaled here, because the times are those of Prometheus and Alertmanager.
 func TestAPageOutlastsAnOutageOfPrometheusOnlyWithTheFlagOfTheManual(t *testing.T) {
 	tier.Full(t)
+	t.Parallel()
 	manual, err := os.ReadFile("../../../docs/reference/alerts.md")
 	must(t, err)
 	resendDelay := regexp.MustCompile(`--rules\.alert\.resend-delay=\w+`).Find(manual)

@@ -54,6 +54,7 @@ func (r ruler) rules(t *testing.T) (rules []ruleState, err error) {
 }
 
 // buildPrometheus3 leaves out service discovery, whose cloud SDKs are slow to compile.
+// Call it before t.Parallel, so that no build replaces a program that is running.
 func buildPrometheus3(t *testing.T) string {
 	t.Helper()
 	binary, err := filepath.Abs("../../../.cache/bin/prometheus3")

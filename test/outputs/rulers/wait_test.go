@@ -13,6 +13,7 @@ import (
 func TestAnUrgentPageSkipsItsWaitAndStaysOneAlert(t *testing.T) {
 	tier.Full(t)
 	prometheus3 := prometheus(buildPrometheus3(t))
+	t.Parallel()
 	compact, portable := form{compact: true}, form{compact: true, portable: true}
 	harness.Scenarios{
 		"prometheus 2":          func(t *testing.T) { crossTheUrgentTime(t, prometheus("prometheus"), compact) },
