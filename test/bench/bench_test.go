@@ -75,13 +75,8 @@ func TestWriteReplacesOnlyTheMarkedSections(t *testing.T) {
 			t.Errorf("got %v:\n%s\nwant:\n%s", err, got, page)
 		}
 	}
-	for _, row := range []string{
-		"| Broker CPU per poll, calm | 550 ms | 200 ms |\n",
-		"| 100,000 (extrapolated) | `summary` | 4,100 MB |",
-	} {
-		if !strings.Contains(want[reportFile], row) {
-			t.Errorf("no %q in:\n%s", row, want[reportFile])
-		}
+	if row := "| Broker CPU per poll, calm | 550 ms | 200 ms |\n"; !strings.Contains(want[reportFile], row) {
+		t.Errorf("no %q in:\n%s", row, want[reportFile])
 	}
 }
 

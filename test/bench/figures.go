@@ -13,16 +13,12 @@ type figure struct {
 
 // Figures that appear outside the table of all measurements.
 var (
-	scrapedSeries = figure{"Scraped series", "", func(c *costs) float64 {
-		return float64(max(c.Calm.Prometheus.ScrapedSeries, c.Incident.Prometheus.ScrapedSeries))
-	}}
 	incidentRules   = figure{"Rule evaluation, incident", "ms", func(c *costs) float64 { return c.Incident.Prometheus.RuleMs }}
 	incidentCompact = figure{"Evaluation of the compact rules, incident", "ms", func(c *costs) float64 { return c.Incident.Compact.RuleMs }}
 	prometheusPeak  = figure{"Prometheus peak memory", "MB", func(c *costs) float64 { return c.Incident.Prometheus.PeakMB }}
 	calmCPU         = figure{"Exporter CPU per poll and scrape, calm", "ms", func(c *costs) float64 { return c.Calm.cpuPerPoll() }}
-	exporterPeak    = figure{"Exporter peak memory", "MB", func(c *costs) float64 { return c.Incident.PeakMB }}
 	calmPeak        = figure{"Exporter peak memory, calm", "MB", func(c *costs) float64 { return c.Calm.PeakMB }}
-	incidentPeak    = figure{"Exporter peak memory, incident", "MB", exporterPeak.of}
+	incidentPeak    = figure{"Exporter peak memory, incident", "MB", func(c *costs) float64 { return c.Incident.PeakMB }}
 	incidentBroker  = figure{"Broker CPU per poll, incident", "ms", func(c *costs) float64 { return c.Incident.brokerPerPoll() }}
 	calmBroker      = figure{"Broker CPU per poll, calm", "ms", func(c *costs) float64 { return c.Calm.brokerPerPoll() }}
 )

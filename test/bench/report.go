@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"math"
 
 	"kafka-retention-exporter/test/docs"
 )
@@ -18,7 +17,7 @@ type section struct{ file, name, text string }
 // sections renders the trials that were measured to their end.
 func (r *results) sections() (all []section) {
 	if c := &r.Cluster; c.Default.Incident.Prometheus.PeakMB > 0 && c.Summary.Incident.Prometheus.PeakMB > 0 {
-		all = append(all, section{readmeFile, "cost", c.headline()}, section{reportFile, "sizing", c.sizing()}, section{reportFile, "bench", c.measurements()})
+		all = append(all, section{readmeFile, "cost", c.headline()}, section{reportFile, "bench", c.measurements()})
 	}
 	if c := &r.Cluster; c.Summary.Incident.Compact.PeakMB > 0 {
 		all = append(all, section{reportFile, "rules", c.ruleSets()})
@@ -63,35 +62,4 @@ func (r *comparison) ruleSets() string {
 		row("`rules`", c.Calm.Prometheus, c.Incident.Prometheus),
 		row("`rules --compact`", c.Calm.Compact, c.Incident.Compact),
 	})
-}
-
-// sizing scales the measured figures linearly.
-func (r *comparison) sizing() string {
-	figures := []figure{exporterPeak, calmCPU, scrapedSeries, prometheusPeak, incidentRules}
-	head := []string{"Pairs", "Detail"}
-	for _, f := range figures {
-		head = append(head, f.name)
-	}
-	var rows [][]string
-	add := func(detail string, c *costs, scale float64) {
-		row := []string{number(scale * float64(r.Size.pairs())), detail}
-		if scale != 1 {
-			row[0] += " (extrapolated)"
-		}
-		for _, f := range figures {
-			row = append(row, f.format(roundUp(scale*f.of(c))))
-		}
-		rows = append(rows, row)
-	}
-	for _, scale := range []float64{1, 3, 10} {
-		add("`summary`", &r.Summary, scale)
-		add("`full`", &r.Default, scale)
-	}
-	return docs.Table(head, rows)
-}
-
-// roundUp rounds to an integer with at most two significant digits.
-func roundUp(value float64) float64 {
-	step := math.Pow(10, max(0, math.Floor(math.Log10(value))-1))
-	return math.Ceil(value/step) * step
 }
