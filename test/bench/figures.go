@@ -13,9 +13,7 @@ type figure struct {
 
 // Figures that appear outside the table of all measurements.
 var (
-	incidentRules   = figure{"Rule evaluation, incident", "ms", func(c *costs) float64 { return c.Incident.Prometheus.RuleMs }}
 	incidentCompact = figure{"Evaluation of the compact rules, incident", "ms", func(c *costs) float64 { return c.Incident.Compact.RuleMs }}
-	prometheusPeak  = figure{"Prometheus peak memory", "MB", func(c *costs) float64 { return c.Incident.Prometheus.PeakMB }}
 	calmCPU         = figure{"Exporter CPU per poll and scrape, calm", "ms", func(c *costs) float64 { return c.Calm.cpuPerPoll() }}
 	calmPeak        = figure{"Exporter peak memory, calm", "MB", func(c *costs) float64 { return c.Calm.PeakMB }}
 	incidentPeak    = figure{"Exporter peak memory, incident", "MB", func(c *costs) float64 { return c.Incident.PeakMB }}

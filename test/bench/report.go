@@ -58,7 +58,7 @@ func (r *comparison) ruleSets() string {
 		return []string{name, number(calm.RuleMs) + " ms", number(incident.RuleMs) + " ms", number(incident.PeakMB) + " MB"}
 	}
 	c := &r.Summary
-	return docs.Table([]string{"Rule set", "Rule evaluation, calm", incidentRules.name, prometheusPeak.name}, [][]string{
+	return docs.Table([]string{"Rule set", "Rule evaluation, calm", "Rule evaluation, incident", "Prometheus peak memory"}, [][]string{
 		row("`rules`", c.Calm.Prometheus, c.Incident.Prometheus),
 		row("`rules --compact`", c.Calm.Compact, c.Incident.Compact),
 	})
