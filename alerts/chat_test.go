@@ -130,6 +130,25 @@ func TestChatCountsAndNamesEachResolvedGroupOnce(t *testing.T) {
 	}
 }
 
+func TestAResolvedPageHasEachLineOnce(t *testing.T) {
+	requireTool(t, "prometheus-alertmanager", "prometheus-alertmanager")
+	t.Parallel()
+	box := newMailbox(t)
+	am := startAlertmanager(t, box.port())
+	for _, reason := range []string{"one", "another"} {
+		alert := verdictAlert("RecordsLost", "critical", "north", "a", "Why.")
+		alert["labels"].(map[string]string)["reason"] = reason
+		am.alerts = append(am.alerts, alert)
+	}
+	am.postAll()
+	box.await(t, "/page", "north")
+	end(am.alerts...)
+	am.postAll()
+	if m := decodeNotification(t, box.await(t, "/page", `"status":"resolved"`)); strings.Count(m.Text, "Resolved") != 1 {
+		t.Errorf("want one line for two alerts that read the same:\n%s", m.Text)
+	}
+}
+
 // test/stack.TestExampleRuleForStoppedGroups shows that the example rule sends such alerts.
 func TestAStoppedGroupReachesItsTeamOnceForAllPartitions(t *testing.T) {
 	requireTool(t, "prometheus-alertmanager", "prometheus-alertmanager")
