@@ -53,6 +53,7 @@ var claimKinds = []struct {
 	{regexp.MustCompile(`Speed up`), (*claim).checkTooSlow},
 	{surgedTo, (*claim).checkSurge},
 	{regexp.MustCompile(`To buy (about|at least) (\d+ \w+)`), (*claim).checkTimeBought},
+	{regexp.MustCompile(`retention\.ms=\d+,retention\.bytes=\d+`), (*claim).checkBothBind},
 	{regexp.MustCompile(`lag has used (over|nearly) (\d+)%`), (*claim).checkUsed},
 	{regexp.MustCompile(`(About )?([\d,]+) offsets? (?:were|was) deleted before it read`), (*claim).checkDeleted},
 	{regexp.MustCompile(`either read or skipped (about )?([\d,]+) record`), (*claim).checkSkipped},
@@ -61,9 +62,9 @@ var claimKinds = []struct {
 
 // claimsIn returns the phrases of a message that state a figure.
 func claimsIn(text *verdict.Text) (claims []claim) {
-	prose := strings.Join([]string{text.Why, text.What, text.Advice}, " ")
+	message := strings.Join([]string{text.Why, text.What, text.Advice, text.Command}, " ")
 	for _, kind := range claimKinds {
-		if match := kind.pattern.FindStringSubmatch(prose); match != nil {
+		if match := kind.pattern.FindStringSubmatch(message); match != nil {
 			claims = append(claims, claim{text: text, values: match[1:], check: kind.check})
 		}
 	}
@@ -241,12 +242,29 @@ func (c *claim) checkTimeBought() error {
 	return nil
 }
 
+// checkBothBind refuses a raise of both limits, unless some lag on the topic takes up comparable shares of them.
+func (c *claim) checkBothBind() error {
+	const comparable = 8 // A raise triples a limit, and stays while it is half of what is needed.
+	for _, consumer := range c.cluster.Consumers {
+		if consumer.Topic != c.consumer.Topic {
+			continue
+		}
+		for i := range consumer.Topic.Partitions {
+			if age, size := c.cluster.RetentionUsed(consumer, i); age > 0 && withinFactor(comparable, age, size) {
+				return nil
+			}
+		}
+	}
+	return errors.New("only one of the limits binds")
+}
+
 // checkUsed allows for the uncertainty of a timestamp between two lookups.
 func (c *claim) checkUsed() error {
 	const slack = 0.03
 	used, stated := 0.0, number(c.values[1])/100
 	for i := range c.facts.partitions { // A required group must also read those that its consumer ignores.
-		used = max(used, c.cluster.RetentionUsed(c.consumer, i))
+		age, size := c.cluster.RetentionUsed(c.consumer, i)
+		used = max(used, age, size)
 	}
 	if c.values[0] == "nearly" {
 		stated *= 0.9

@@ -192,11 +192,14 @@ func (r *record) describeChange() string {
 		if !l.Raised {
 			continue
 		}
-		old := k.Format(l.Old.Value)
+		old, raised := k.Format(l.Old.Value), k.Format(l.Value)
+		if raised == old { // Rounding hides a small raise.
+			raised = "slightly more"
+		}
 		if l.Old.Inherited() {
 			old += " (the broker default)"
 		}
-		parts = append(parts, string(k)+" was raised from "+old+" to "+k.Format(l.Value))
+		parts = append(parts, string(k)+" was raised from "+old+" to "+raised)
 	}
 	return "Its " + strings.Join(parts, " and its ") + " while a group was at risk."
 }

@@ -84,7 +84,10 @@ func (s *subject) deletionIsNear(c *condition) bool {
 	if !deletes || c.secondary || c.id.name == NotConsumed {
 		return false
 	}
-	return !c.deadline.IsKnown() || s.severityOfDeadline(c.deadline, c.pair) != ""
+	if !c.deadline.IsKnown() {
+		return !s.lostBeforeDue() // A loss suggests that the next deletion is near only if the retention caused it.
+	}
+	return s.severityOfDeadline(c.deadline, c.pair) != ""
 }
 
 // expiresFirst reports whether committed offsets expire, with records unread, before the known deadline of c.

@@ -154,7 +154,11 @@ func (s *subject) why(c *condition, a state) string {
 	case Left:
 		return leftText
 	case NeverCommitted:
-		return "The group has never committed an offset on " + partitionsText(a.Partitions, c.pair) + "."
+		partitions := a.Partitions
+		if c.id.name != NotConsumed { // Any other alert may also be about partitions that have an offset.
+			partitions = s.uncommittedPartitions()
+		}
+		return "The group has never committed an offset on " + partitionsText(partitions, c.pair) + "."
 	case Abandoned, Remainder:
 		return NoteOn(c.pair).Text
 	case Reset, NoCause:

@@ -28,7 +28,9 @@ func consumerGroupsCommand(group string) string {
 	return `kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group ` + human.ShellQuote(group)
 }
 
-const previewNote = "This previews the reset. Stop the group, and repeat it with --execute in place of --dry-run."
+// previewNote asks for a wait, so that a poll sees the reset. Otherwise, a consumer that reads its whole backlog at once
+// would look as if it had skipped it.
+const previewNote = "This previews the reset. Stop the group, repeat it with --execute in place of --dry-run, and wait a minute."
 
 // ResetSteps returns a dry run that sets a group's committed offsets, or nil if offsets is empty. For several
 // partitions, a first step writes the offsets to a file.

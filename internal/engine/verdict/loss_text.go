@@ -10,15 +10,14 @@ import (
 )
 
 // lostText says how many offsets of the topic were deleted unread, and by what if that was not the retention. It counts
-// the losses that are recent, or that the group has not moved past. It returns "" if the group has only skipped records.
+// the current losses. It returns "" if the group has only skipped records.
 func (s *subject) lostText() string {
 	var lost int64
-	var estimated, early, recreated bool
+	var estimated, recreated bool
 	for _, loss := range s.losses {
-		if loss.Topic == s.topic && (s.isRecent(loss) || s.hasNotMovedPast(loss)) {
+		if s.isCurrent(loss) {
 			lost = model.Sum(lost, loss.Lost)
 			estimated = estimated || loss.Inferred || loss.TopicDeleted || loss.Lost != loss.Deleted.Len()
-			early = early || loss.Early
 			recreated = recreated || loss.TopicDeleted
 		}
 	}
@@ -37,10 +36,21 @@ func (s *subject) lostText() string {
 	switch {
 	case recreated:
 		return text + " The topic was deleted and created again."
-	case early && len(s.lowered[s.topic]) == 0:
+	case s.lostBeforeDue():
 		return text + " They were not due yet, so look for a call of DeleteRecords or a changed config."
 	}
 	return text
+}
+
+// isCurrent reports whether a loss is on the subject's topic, and either is recent or the group has not moved past it.
+func (s *subject) isCurrent(loss predictor.LossRecord) bool {
+	return loss.Topic == s.topic && (s.isRecent(loss) || s.hasNotMovedPast(loss))
+}
+
+// lostBeforeDue reports whether a current loss took records that were not due, and no lowered limit explains that.
+func (s *subject) lostBeforeDue() bool {
+	isEarly := func(loss predictor.LossRecord) bool { return loss.Early && s.isCurrent(loss) }
+	return len(s.lowered[s.topic]) == 0 && slices.ContainsFunc(s.losses, isEarly)
 }
 
 // roughCount formats an estimated number with two significant digits.

@@ -130,12 +130,15 @@ func (n topicNeed) raisedLimits(room model.Maybe[model.Bytes]) (raised topicconf
 }
 
 // keepIfEnough returns the fresh suggestion, but with each previous limit that is not much lower. That keeps a suggestion
-// from following a lag that rises and falls with each segment.
+// from following a lag that rises and falls with each segment. A limit that is far from binding is not kept.
 func (n topicNeed) keepIfEnough(previous, fresh topicconfig.Limits) topicconfig.Limits {
 	kept := fresh
+	largestShare := max(n.shareOf(topicconfig.RetentionMs), n.shareOf(topicconfig.RetentionBytes))
 	for _, k := range topicconfig.Keys() {
 		old, needed := previous.Get(k), fresh.Get(k)
-		if needed != topicconfig.Unlimited && float64(old) >= keptShare*float64(needed) {
+		isEnough := needed != topicconfig.Unlimited && float64(old) >= keptShare*float64(needed)
+		mayBind := needed != 0 || topicconfig.LagFactor*n.shareOf(k) >= keptShare*largestShare
+		if isEnough && mayBind {
 			kept = kept.With(k, old)
 		}
 	}

@@ -11,7 +11,7 @@ import (
 func TestAdviceWithSeveralCommandsIsNumberedSteps(t *testing.T) {
 	const (
 		raise   = `kafka-configs\.sh [^#]* --add-config 'retention.ms=1814400000' # This raises the retention to 21 days[^#]*\.`
-		preview = ` --dry-run # This previews the reset\. Stop the group, and repeat it with --execute in place of --dry-run\.`
+		preview = ` --dry-run # This previews the reset\. Stop the group, repeat it with --execute in place of --dry-run, and wait a minute\.`
 	)
 	for name, test := range map[string]struct {
 		arrange func(*cluster)

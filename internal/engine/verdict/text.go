@@ -59,7 +59,7 @@ func (s *subject) text(c *condition, a state) Text {
 	if c.risk == Skipped {
 		t.Why, t.What = s.skippedText(c)
 	} else {
-		t.What = s.what(c)
+		t.What = s.what(c, a.Cause)
 	}
 	if c.id.name == RecordsLost {
 		t.Why = sentences(s.lostText(), t.Why)
@@ -74,12 +74,12 @@ func (s *subject) text(c *condition, a state) Text {
 }
 
 // what returns the sentences that say what will happen to the group's records.
-func (s *subject) what(c *condition) string {
+func (s *subject) what(c *condition, cause Cause) string {
 	switch c.risk {
 	case Retention:
-		return sentences(s.retentionText(c), s.expiryBesideText(c), s.protectionText(), s.uncommittedText())
+		return sentences(s.retentionText(c), s.expiryBesideText(c), s.protectionText(), s.uncommittedText(cause))
 	case RetentionUsed:
-		return sentences(s.usedText(c), s.expiryBesideText(c), s.protectionText(), s.uncommittedText())
+		return sentences(s.usedText(c), s.expiryBesideText(c), s.protectionText(), s.uncommittedText(cause))
 	case Losing:
 		return s.losingText(c)
 	case Lost:
@@ -118,13 +118,18 @@ func (s *subject) losingText(c *condition) string {
 	return belowLogStartText + ", and " + s.limitsText(c.pair) + " will delete more of its unread records."
 }
 
-// uncommittedText names the partitions on which a group that must read the topic has unread records and no offset.
-func (s *subject) uncommittedText() string {
-	uncommitted := slices.DeleteFunc(slices.Clone(s.pairs), func(f *predictor.Forecast) bool { return !hasUncommittedBacklog(f) })
-	if len(uncommitted) == 0 {
+// uncommittedPartitions returns those on which a group that must read the topic has unread records and no offset.
+func (s *subject) uncommittedPartitions() []int32 {
+	return partitionsOf(slices.DeleteFunc(slices.Clone(s.pairs), func(f *predictor.Forecast) bool { return !hasUncommittedBacklog(f) }))
+}
+
+// uncommittedText names the uncommitted partitions, unless the sentence on the alert's cause has done so.
+func (s *subject) uncommittedText(cause Cause) string {
+	uncommitted := s.uncommittedPartitions()
+	if len(uncommitted) == 0 || cause == NeverCommitted {
 		return ""
 	}
-	return "It has no committed offset on " + partitionsText(partitionsOf(uncommitted), nil) + "."
+	return "It has no committed offset on " + partitionsText(uncommitted, nil) + "."
 }
 
 // expiryBesideText mentions committed offsets that expire before the deletion that c is about, or soon after it.

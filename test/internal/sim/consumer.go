@@ -231,26 +231,26 @@ func (c *Consumer) RecordsRead(partition int) model.Offset {
 	return c.partitions[partition].recordsRead
 }
 
-// RetentionUsed returns the share of retention.ms or retention.bytes, whichever is larger, that a consumer's unread
-// records take up on a partition. The limits are those that the topic would have without protect.
-func (c *Cluster) RetentionUsed(consumer *Consumer, partition int) (share float64) {
+// RetentionUsed returns the shares of retention.ms and of retention.bytes that a consumer's unread records take up on a
+// partition. The limits are those that the topic would have without protect.
+func (c *Cluster) RetentionUsed(consumer *Consumer, partition int) (age, size float64) {
 	p := consumer.Topic.Partitions[partition]
 	next := p.Log.Start()
 	if consumer.HasOffset(partition) {
 		next = max(next, consumer.Offsets[partition])
 	}
 	if next >= p.Log.End() {
-		return 0
+		return 0, 0
 	}
 	settings := p.Plain.Settings()
 	if limit, timed := settings.TimeLimit(); timed {
 		batch := sort.Search(len(p.batches), func(i int) bool { return p.batches[i].Offset > next }) - 1
-		share = float64(c.Now.Sub(p.batches[batch].Stamp)) / float64(limit)
+		age = float64(c.Now.Sub(p.batches[batch].Stamp)) / float64(limit)
 	}
 	if limit, sized := settings.SizeLimit(); sized {
-		share = max(share, float64(p.Log.End()-next)*RecordBytes/float64(limit))
+		size = float64(p.Log.End()-next) * RecordBytes / float64(limit)
 	}
-	return share
+	return age, size
 }
 
 // Consumer returns that of a group on a topic, or nil.
