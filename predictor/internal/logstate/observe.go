@@ -224,7 +224,8 @@ func (p *Partition) observeStart(r model.Read[model.Offset], now model.Instant) 
 	restartEstimate := !hadStart || len(p.Bases().All()) == 0 || l.Start() < oldStart
 	if hadStart && l.Start() > oldStart {
 		due := !restartEstimate && wasDue(l, p.checks.BrokerTime(p.startSince))
-		p.deletedEarly = !restartEstimate && !due && limitsExplainAll(l)
+		mayPrecedeSettings := p.settingsSince > previousReadAt // The records may have been due under the previous limits.
+		p.deletedEarly = !restartEstimate && !due && !mayPrecedeSettings && limitsExplainAll(l)
 		// Retention deletes whole segments at a periodic check. So this deletion shows when the broker runs its checks,
 		// and the new log start is a true base offset against which the estimates can be tested.
 		if due {
