@@ -242,17 +242,19 @@ func (c *claim) checkTimeBought() error {
 	return nil
 }
 
-// checkBothBind refuses a raise of both limits, unless some lag on the topic takes up comparable shares of them.
+// checkBothBind refuses a raise of both limits, unless a lag or a whole log of the topic takes up comparable shares of them.
 func (c *claim) checkBothBind() error {
-	const comparable = 8 // A raise triples a limit, and stays while it is half of what is needed.
-	for _, consumer := range c.cluster.Consumers {
-		if consumer.Topic != c.consumer.Topic {
-			continue
+	areComparable := func(age, size float64) bool {
+		const factor = 8 // A raise triples a limit, and stays while it is half of what is needed.
+		return age > 0 && withinFactor(factor, age, size)
+	}
+	topic := c.consumer.Topic
+	for i, p := range topic.Partitions {
+		lagFits := func(other *sim.Consumer) bool {
+			return other.Topic == topic && areComparable(c.cluster.RetentionUsed(other, i))
 		}
-		for i := range consumer.Topic.Partitions {
-			if age, size := c.cluster.RetentionUsed(consumer, i); age > 0 && withinFactor(comparable, age, size) {
-				return nil
-			}
+		if areComparable(c.cluster.RetentionUsedFrom(p, p.Log.Start())) || slices.ContainsFunc(c.cluster.Consumers, lagFits) {
+			return nil
 		}
 	}
 	return errors.New("only one of the limits binds")

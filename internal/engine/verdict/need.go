@@ -17,6 +17,8 @@ type topicNeed struct {
 	// ageUsed and sizeUsed are the largest shares of the two limits that a group's lag takes up. If a group is set to
 	// warn at a lower share than the default, its shares are scaled up, so that the suggested retention ends its warning.
 	ageUsed, sizeUsed float64
+	// logAge and logSize are the largest shares of the two limits that a partition's whole log takes up.
+	logAge, logSize float64
 	// surgeGrowth is how fast a backlog grows at most in a surge, in bytes per second. It is 0 without a surge.
 	surgeGrowth float64
 }
@@ -30,6 +32,8 @@ func (e *evaluation) topicNeeds() map[string]topicNeed {
 			need.limits = limitsOf(f)
 		}
 		need.limits = need.limits.Shortest(limitsOf(f))
+		logAge, logSize := sharesOfLog(f)
+		need.logAge, need.logSize = max(need.logAge, logAge), max(need.logSize, logSize)
 		if e.readers.Of(e.snapshot, f.Key.Group, f.Key.Topic).MustRead(StatusOf(f).Expected()) {
 			age, size := sharesUsed(f, e.now)
 			scale := e.headroomScale(f)
@@ -53,10 +57,22 @@ func sharesUsed(f *predictor.Forecast, now model.Instant) (age, size float64) {
 		return float64(now.Sub(timestamp)) / retentionMs, size
 	}
 	// The timestamp is not looked up while retention.bytes deletes long before retention.ms.
-	if lifetime, known := usualRetention(f).Get(); known {
+	if lifetime, known := f.Inputs.Lifetime.Get(); known {
 		return used * float64(lifetime) / retentionMs, size
 	}
 	return used, size
+}
+
+// sharesOfLog returns the shares of retention.ms and of retention.bytes that a partition's log takes up once it is full.
+func sharesOfLog(f *predictor.Forecast) (age, size float64) {
+	retentionMs := f.Inputs.RetentionMs.Or(math.MaxInt64)
+	if lifetime := f.Inputs.Lifetime.Or(retentionMs); lifetime < retentionMs {
+		return float64(lifetime) / float64(retentionMs), 1
+	}
+	if size, known := shareOfSizeLimit(f, f.Inputs.Size); known {
+		return 1, min(1, size)
+	}
+	return 1, 1
 }
 
 // headroomScale returns how many times the usual raise it takes to end the warning of a group that is set to warn at a
@@ -78,6 +94,15 @@ func (e *evaluation) surgeGrowth(f *predictor.Forecast) float64 {
 		return 0
 	}
 	return surge.ByteRate * (1 - r.Read/r.Written)
+}
+
+// withLogForSmallLag returns n, with the shares of the whole log in place of those of a small lag. Such a lag does not show
+// which limit binds. After a skip, for example, there is none, and the oldest records are at risk.
+func (n topicNeed) withLogForSmallLag() topicNeed {
+	if max(n.ageUsed, n.sizeUsed) < smallLag {
+		n.ageUsed, n.sizeUsed = n.logAge, n.logSize
+	}
+	return n
 }
 
 // shareOf returns the largest share of one limit that a group's lag takes up, or 0 if that limit is unlimited.

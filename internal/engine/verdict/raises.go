@@ -100,6 +100,7 @@ func (r *retentionRaises) raiseToMeet(name string, need topicNeed) raise {
 	}
 	limits, undoes := need.limitsBefore(r.lowered[name])
 	if !undoes {
+		need = need.withLogForSmallLag()
 		limits = need.keepIfEnough(previous.limits, need.raisedLimits(r.roomPerReplica(name)))
 	}
 	if limits == (topicconfig.Limits{}) {

@@ -57,6 +57,9 @@ const comparableLag = 0.5
 // A suggested retention stays while it is at least keptShare of what would be suggested afresh.
 const keptShare = 0.5
 
+// A lag below smallLag, as a share of the retention, does not show which limit binds.
+const smallLag = 0.25
+
 // In a surge, a suggested retention buys at least surgeReserve, as far as it fits into diskShare of the free space.
 const (
 	surgeReserve = 12 * 60 * minute

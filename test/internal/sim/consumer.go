@@ -239,6 +239,11 @@ func (c *Cluster) RetentionUsed(consumer *Consumer, partition int) (age, size fl
 	if consumer.HasOffset(partition) {
 		next = max(next, consumer.Offsets[partition])
 	}
+	return c.RetentionUsedFrom(p, next)
+}
+
+// RetentionUsedFrom is RetentionUsed for the records from an offset on, which must not be below the log start.
+func (c *Cluster) RetentionUsedFrom(p *Partition, next model.Offset) (age, size float64) {
 	if next >= p.Log.End() {
 		return 0, 0
 	}
