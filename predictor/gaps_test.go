@@ -49,6 +49,49 @@ func TestAResetRightAfterAFailoverIsRecorded(t *testing.T) {
 	}
 }
 
+// resetDuringFailover returns a run in which the leader fails before a deletion. The consumer pauses for 10 s and is then
+// reset, but the exporter finds the new leader only at the first poll that comes 10 s or more after the deletion.
+func resetDuringFailover(t *testing.T, c client, seed int, beforeDeletion model.Millis) *resetRun {
+	r := newResetRun(t, c, settings(150*second, -1, 200*second), seed)
+	deletion := r.checkAfter(350 * second)
+	r.runUntil(deletion - beforeDeletion)
+	r.leaderless, r.perSecond = true, 0
+	r.runUntil(deletion - beforeDeletion + 10*second)
+	r.perSecond = c.perSecond
+	r.runUntil(deletion + second)
+	r.stopRetention()
+	nextPoll := deletion + 10*second
+	for model.Millis(epoch.Add(nextPoll))%pollInterval != 0 {
+		nextPoll += tick
+	}
+	r.runUntil(nextPoll)
+	r.leaderless = false
+	return r
+}
+
+// The seconds after the jump may hold one commit more than usual, and the pause has lowered the group's mean rate.
+func TestCommitsAtTheUsualRateAreNoSpeedUp(t *testing.T) {
+	for _, latest := range []bool{false, true} {
+		for seed := range 2 * resetSeeds {
+			for _, beforeDeletion := range []model.Millis{16 * second, 25 * second} {
+				r := resetDuringFailover(t, client{perSecond: 95, commitEvery: 11 * second, latest: latest}, seed, beforeDeletion)
+				r.runUntil(r.now.Sub(epoch) + 3*pollInterval)
+				r.wantRecorded()
+			}
+		}
+	}
+}
+
+// The group reads most of what is produced afterwards, but its backlog shows that the producers do not limit it.
+func TestScalingUpAfterAResetDoesNotHideIt(t *testing.T) {
+	for seed := range resetSeeds {
+		r := resetDuringFailover(t, client{perSecond: 40, commitEvery: 5 * second}, seed, 16*second)
+		r.perSecond = 120
+		r.runUntil(r.now.Sub(epoch) + 3*pollInterval)
+		r.wantRecorded()
+	}
+}
+
 func TestARestartKeepsAResetThatIsNotConfirmedYet(t *testing.T) {
 	for seed := range resetSeeds {
 		r := newResetRun(t, client{perSecond: 20, commitEvery: 5 * second, latest: true}, byTime(), seed)

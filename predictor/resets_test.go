@@ -123,8 +123,11 @@ func (r *resetRun) restartAt(t model.Millis, meanwhile func()) {
 func (r *resetRun) stopRetention() { r.checkOffset++ }
 
 // firstDeletion is the retention check that deletes the first segment under byTime.
-func (r *resetRun) firstDeletion() model.Millis {
-	t := 221*second + tick
+func (r *resetRun) firstDeletion() model.Millis { return r.checkAfter(221 * second) }
+
+// checkAfter returns the time of the first retention check after t.
+func (r *resetRun) checkAfter(t model.Millis) model.Millis {
+	t += tick
 	for (model.Millis(epoch.Add(t))-r.checkOffset/tick*tick)%r.checkInterval != 0 {
 		t += tick
 	}
@@ -135,6 +138,13 @@ func (r *resetRun) wantCounted() {
 	r.t.Helper()
 	if missed := r.missed(); missed == 0 || math.Abs(float64(r.counted-missed)) > 0.1*float64(missed) {
 		r.t.Errorf("%d records counted, the client missed %d in %+v; records: %+v", r.counted, missed, r.gaps, r.report.Losses)
+	}
+}
+
+func (r *resetRun) wantRecorded() {
+	r.t.Helper()
+	if len(r.gaps) != 1 || len(r.report.Losses) != 1 || r.counted == 0 {
+		r.t.Errorf("want one gap and one counted record: gaps %+v, %d counted, records %+v", r.gaps, r.counted, r.report.Losses)
 	}
 }
 

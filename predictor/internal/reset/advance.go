@@ -67,16 +67,21 @@ func (a *advance) explainedBySpeedUp(progress Step, r Reading) bool {
 	if !a.spedUp(progress) {
 		return false
 	}
-	// A group that has consumed at least half of what was produced since the jump may be limited by the producers, so
-	// its true speed may be higher than progress shows.
-	keepsPace := progress.Offsets >= (r.End-a.after.End)/2
+	// A group that has read its old backlog, and at least half of what was produced since the jump, may be limited by
+	// the producers. Its true speed may then be higher than progress shows.
+	hasReadBacklog := r.Committed >= a.before.End
+	keepsPace := hasReadBacklog && progress.Offsets >= (r.End-a.after.End)/2
 	readableAtNewRate := inferredJumpFactor * progress.perMs() * float64(a.after.At.Sub(a.since)+a.resolution)
 	return keepsPace || float64(a.after.Committed-a.from) <= readableAtNewRate
 }
 
 // spedUp reports whether the group's progress since the advance is clearly faster than it was before.
 func (a *advance) spedUp(progress Step) bool {
-	return a.rate.exceeded(progress, a.resolution, inferredJumpFactor)
+	// The progress began at the commit that made the advance, which was this old on average when it was first seen.
+	commitAge := min(a.rate.interval(), a.resolution) / 2
+	usual := a.rate.offsetsReadIn(progress.Took + commitAge)
+	isAboveMeanRate := float64(progress.Offsets) > inferredJumpFactor*float64(usual)
+	return isAboveMeanRate && a.rate.exceeded(progress, a.resolution, inferredJumpFactor)
 }
 
 // mayHaveCaughtUp reports whether a running group has reached the log end while no poll watched it, and is still there
