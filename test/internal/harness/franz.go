@@ -3,6 +3,7 @@ package harness
 import (
 	"context"
 	"encoding/binary"
+	"errors"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -71,7 +72,7 @@ func (h *franzHost) consume(ctx context.Context, c Consumer, rate *atomic.Int64)
 	defer cl.Close()
 	for next := c.first; ctx.Err() == nil; {
 		fetches := cl.PollRecords(ctx, 10)
-		if err := fetches.Err(); err != nil {
+		if err := fatalError(fetches); err != nil {
 			return err
 		}
 		records := fetches.Records()
@@ -94,6 +95,17 @@ func (h *franzHost) consume(ctx context.Context, c Consumer, rate *atomic.Int64)
 		}
 	}
 	return ctx.Err()
+}
+
+// fatalError returns the first error that the client does not recover from. After a lost group session, as when the
+// coordinator is killed, it joins again by itself.
+func fatalError(fetches kgo.Fetches) error {
+	for _, failed := range fetches.Errors() {
+		if _, rejoins := errors.AsType[*kgo.ErrGroupSession](failed.Err); !rejoins {
+			return failed.Err
+		}
+	}
+	return nil
 }
 
 func (h *franzHost) SetRate(group string, rate int) {
