@@ -50,7 +50,7 @@ func TestAResetRightAfterAFailoverIsRecorded(t *testing.T) {
 }
 
 // resetDuringFailover returns a run in which the leader fails before a deletion. The consumer pauses for 10 s and is then
-// reset, but the exporter finds the new leader only at the first poll that comes 10 s or more after the deletion.
+// reset, but the exporter finds the new leader only at the first poll that comes more than 10 s after the deletion.
 func resetDuringFailover(t *testing.T, c client, seed int, beforeDeletion model.Millis) *resetRun {
 	r := newResetRun(t, c, settings(150*second, -1, 200*second), seed)
 	deletion := r.checkAfter(350 * second)
@@ -60,11 +60,7 @@ func resetDuringFailover(t *testing.T, c client, seed int, beforeDeletion model.
 	r.perSecond = c.perSecond
 	r.runUntil(deletion + second)
 	r.stopRetention()
-	nextPoll := deletion + 10*second
-	for model.Millis(epoch.Add(nextPoll))%pollInterval != 0 {
-		nextPoll += tick
-	}
-	r.runUntil(nextPoll)
+	r.runUntil(pollAfter(deletion + 10*second))
 	r.leaderless = false
 	return r
 }
@@ -88,7 +84,7 @@ func TestScalingUpAfterAResetDoesNotHideIt(t *testing.T) {
 		r := resetDuringFailover(t, client{perSecond: 40, commitEvery: 5 * second}, seed, 16*second)
 		r.perSecond = 120
 		r.runUntil(r.now.Sub(epoch) + 3*pollInterval)
-		r.wantRecorded()
+		r.wantCounted()
 	}
 }
 
@@ -96,7 +92,7 @@ func TestARestartKeepsAResetThatIsNotConfirmedYet(t *testing.T) {
 	for seed := range resetSeeds {
 		r := newResetRun(t, client{perSecond: 20, commitEvery: 5 * second, latest: true}, byTime(), seed)
 		r.noSamples = true
-		afterReset := (r.firstDeletion()+6*second+model.Millis(epoch))/pollInterval*pollInterval + pollInterval - model.Millis(epoch)
+		afterReset := pollAfter(r.firstDeletion() + 6*second)
 		r.runUntil(afterReset + second)
 		r.stopRetention()
 		r.restartAt(afterReset+pollInterval/2, nil)

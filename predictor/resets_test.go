@@ -134,6 +134,12 @@ func (r *resetRun) checkAfter(t model.Millis) model.Millis {
 	return t
 }
 
+// pollAfter returns the time of the first poll after t.
+func pollAfter(t model.Millis) model.Millis {
+	sinceLastPoll := model.Millis(epoch.Add(t)) % pollInterval
+	return t - sinceLastPoll + pollInterval
+}
+
 func (r *resetRun) wantCounted() {
 	r.t.Helper()
 	if missed := r.missed(); missed == 0 || math.Abs(float64(r.counted-missed)) > 0.1*float64(missed) {
@@ -141,6 +147,7 @@ func (r *resetRun) wantCounted() {
 	}
 }
 
+// wantRecorded leaves the count open. It is for runs in which no poll sees how far the client read before its reset.
 func (r *resetRun) wantRecorded() {
 	r.t.Helper()
 	if len(r.gaps) != 1 || len(r.report.Losses) != 1 || r.counted == 0 {
