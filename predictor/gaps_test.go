@@ -60,7 +60,7 @@ func resetDuringFailover(t *testing.T, c client, seed int, beforeDeletion model.
 	r.perSecond = c.perSecond
 	r.runUntil(deletion + second)
 	r.stopRetention()
-	r.runUntil(pollAfter(deletion + 10*second))
+	r.runUntil(firstPollAfter(deletion + 10*second))
 	r.leaderless = false
 	return r
 }
@@ -92,7 +92,7 @@ func TestARestartKeepsAResetThatIsNotConfirmedYet(t *testing.T) {
 	for seed := range resetSeeds {
 		r := newResetRun(t, client{perSecond: 20, commitEvery: 5 * second, latest: true}, byTime(), seed)
 		r.noSamples = true
-		afterReset := pollAfter(r.firstDeletion() + 6*second)
+		afterReset := firstPollAfter(r.firstDeletion() + 6*second)
 		r.runUntil(afterReset + second)
 		r.stopRetention()
 		r.restartAt(afterReset+pollInterval/2, nil)

@@ -134,8 +134,8 @@ func (r *resetRun) checkAfter(t model.Millis) model.Millis {
 	return t
 }
 
-// pollAfter returns the time of the first poll after t.
-func pollAfter(t model.Millis) model.Millis {
+// firstPollAfter returns the time of the first poll after t.
+func firstPollAfter(t model.Millis) model.Millis {
 	sinceLastPoll := model.Millis(epoch.Add(t)) % pollInterval
 	return t - sinceLastPoll + pollInterval
 }
