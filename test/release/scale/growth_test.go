@@ -38,23 +38,42 @@ func BenchmarkWorkload(b *testing.B) {
 // BenchmarkGrowth compares the first ten minutes on 10,000 and 100,000 partitions. Neither cpu-growth
 // nor peak-growth should exceed 12.
 func BenchmarkGrowth(b *testing.B) {
-	const polls = 20
 	for _, phase := range []workload{calm, incident} {
 		for _, readers := range []int{1, 5} {
-			var small result
-			for i, topics := range []int{1000, 10_000} {
-				b.Run(fmt.Sprintf("%s/groups=%d/partitions=%d", phase, readers, topics*partitionsPerTopic), func(b *testing.B) {
-					r := measure(b, cluster{layout: defaultConfigs, workload: phase, topics: topics, readers: readers}, polls, exporter.Summary)
-					if r.report(b); i == 0 {
-						small = r
-					} else if small.PeakMB > 0 {
-						b.ReportMetric(r.CPUMillis/small.CPUMillis, "cpu-growth")
-						b.ReportMetric(r.PeakMB/small.PeakMB, "peak-growth")
-					}
-				})
-			}
+			b.Run(fmt.Sprintf("%s/groups=%d", phase, readers), func(b *testing.B) { compareSizes(b, phase, readers) })
 		}
 	}
+}
+
+// compareSizes reports the large cluster's cost as a multiple of the small one's mean cost. A run on the small cluster
+// takes only seconds, so its CPU time follows the machine's momentary speed. It is therefore repeated before and after
+// the large run.
+func compareSizes(b *testing.B, phase workload, readers int) {
+	const polls, smallTopics, largeTopics, runsPerSide = 20, 1000, 10_000, 3
+	run := func(topics int) (r result) {
+		b.Run(fmt.Sprintf("partitions=%d", topics*partitionsPerTopic), func(b *testing.B) {
+			r = measure(b, cluster{layout: defaultConfigs, workload: phase, topics: topics, readers: readers}, polls, exporter.Summary)
+			r.report(b)
+		})
+		return r
+	}
+	var small, large result
+	for i := range 2 * runsPerSide {
+		if i == runsPerSide {
+			large = run(largeTopics)
+		}
+		r := run(smallTopics)
+		small.CPUMillis += r.CPUMillis / (2 * runsPerSide)
+		small.PeakMB += r.PeakMB / (2 * runsPerSide)
+	}
+	b.Run("ratio", func(b *testing.B) {
+		if small.PeakMB == 0 || large.PeakMB == 0 {
+			b.Skip("the ratio needs both sizes, and /proc for the peak memory")
+		}
+		b.ReportMetric(0, "ns/op")
+		b.ReportMetric(large.CPUMillis/small.CPUMillis, "cpu-growth")
+		b.ReportMetric(large.PeakMB/small.PeakMB, "peak-growth")
+	})
 }
 
 // BenchmarkUptime shows how memory levels off as the histories of 1,000 partitions fill up.
