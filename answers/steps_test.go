@@ -13,7 +13,7 @@ func TestCheckNumbersStepsAndExplainsEachBelowItsCommand(t *testing.T) {
 		"present": `{"advice": "To read them: This raises. This previews.", "command": "raise && reset --dry-run",
 			"strimzi": "patch && reset --dry-run", "command_notes": "This raises. This previews.", "steps": [
 			{"command": "raise", "note": "This raises.", "strimzi": "patch"}, {"command": "reset --dry-run", "note": "This previews."}]}`,
-		"239ecb5": `{"advice": "To read them:", "command": "raise\nreset --dry-run",
+		"0.5.0": `{"advice": "To read them:", "command": "raise\nreset --dry-run",
 			"strimzi": "patch\nreset --dry-run", "command_notes": "This raises.\nThis previews."}`,
 	} {
 		t.Run(exporter, func(t *testing.T) {

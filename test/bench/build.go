@@ -7,10 +7,9 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
-)
 
-// releaseCommit is the latest release.
-const releaseCommit = "239ecb5"
+	"kafka-retention-exporter/test/internal/releases"
+)
 
 // version is a built exporter and the directory of the rule files that ship with it.
 type version struct{ binary, alerts string }
@@ -37,13 +36,13 @@ func build(ctx context.Context, source, dir string) (version, error) {
 	return v, err
 }
 
-// buildRelease extracts releaseCommit from the history of the current directory and compiles it.
+// buildRelease extracts the latest release from the history of the current directory and compiles it.
 func buildRelease(ctx context.Context, dir string) (version, error) {
 	source := filepath.Join(dir, "release-source")
 	if err := os.Mkdir(source, 0o755); err != nil {
 		return version{}, err
 	}
-	if _, err := output(ctx, "git", "archive", "-o", source+".tar", releaseCommit); err != nil {
+	if _, err := output(ctx, "git", "archive", "-o", source+".tar", releases.Latest().Commit); err != nil {
 		return version{}, fmt.Errorf("the benchmark needs a clone with its history: %w", err)
 	}
 	if _, err := output(ctx, "tar", "-xf", source+".tar", "-C", source); err != nil {

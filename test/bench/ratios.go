@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/test/docs"
+	"kafka-retention-exporter/test/internal/releases"
 )
 
 // Up to these ratios, a figure is no higher than the release's, allowing for the noise of one run.
@@ -46,7 +47,7 @@ func (r *results) ratios() string {
 	if rows == nil {
 		return ""
 	}
-	return "\n" + docs.Table([]string{"With `summary`", "Release " + releaseCommit, "Working tree", "Ratio", "At most", "Result"}, rows)
+	return "\n" + docs.Table([]string{"With `summary`", "Release " + releases.Latest().Number, "Working tree", "Ratio", "At most", "Result"}, rows)
 }
 
 func formatByPoll(counts map[int]int) string {

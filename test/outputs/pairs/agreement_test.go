@@ -23,6 +23,7 @@ import (
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/internal/releases"
 	"kafka-retention-exporter/test/invariants"
 )
 
@@ -54,9 +55,9 @@ func TestAllOutputsAgreeOnEveryKindOfPair(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) { simulate(t, shape, scraped) })
 			})
 			t.Run("alerts", func(t *testing.T) { scraped.compareAlerts(t, "../../../alerts/rules.yml") })
-			for _, release := range []string{"f55f81c", "40f5f17", "239ecb5"} {
-				rules := unpack(t, "testdata/compact-"+release+".yml.gz")
-				t.Run("compact alerts of "+release, func(t *testing.T) { scraped.compareAlerts(t, rules) })
+			for _, r := range releases.Since("0.3.0") {
+				rules := unpack(t, r.File("compact.yml.gz"))
+				t.Run("compact alerts of "+r.Number, func(t *testing.T) { scraped.compareAlerts(t, rules) })
 			}
 			t.Run("released alerts", scraped.compareReleasedAlerts)
 		})
@@ -235,17 +236,16 @@ func (file *ruleTest) run(t *testing.T) {
 
 // compareReleasedAlerts checks that a stale source pages without a break with the rule files of earlier releases.
 func (h history) compareReleasedAlerts(t *testing.T) {
-	files, err := filepath.Glob("testdata/rules-*.yml.gz")
-	if err != nil || len(files) == 0 {
-		t.Fatalf("no released rule files: %v", err)
-	}
-	for _, name := range files {
-		file := h.ruleTest(t, unpack(t, name), func(series string) bool { return strings.Contains(series, `-source"`) })
+	for _, r := range releases.All() {
+		if r.Number == "0.4.0" || r.Number == "0.5.0" {
+			continue // These releases have the rules of 0.3.0.
+		}
+		file := h.ruleTest(t, unpack(t, r.File("rules.yml.gz")), func(series string) bool { return strings.Contains(series, `-source"`) })
 		for m := before; m <= after; m++ {
 			file.expect(m, `count(ALERTS{alertname="KafkaRetentionLossPredicted", alertstate="firing", severity="critical"})`, "{labels: '{}', value: 2}")
 			file.expect(m, `ALERTS{alertname="KafkaRetentionRecordsLost"}`, "")
 		}
-		t.Run(filepath.Base(name), file.run)
+		t.Run(r.Number, file.run)
 	}
 }
 

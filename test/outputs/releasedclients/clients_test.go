@@ -15,17 +15,16 @@ import (
 	"kafka-retention-exporter/test/endtoend"
 	"kafka-retention-exporter/test/fakebroker"
 	"kafka-retention-exporter/test/internal/harness"
+	"kafka-retention-exporter/test/internal/releases"
 	"kafka-retention-exporter/test/tier"
 )
-
-var releases = []string{"40f5f17", "239ecb5"}
 
 func TestReleasedClientsPrintWhatThePresentOneDoes(t *testing.T) {
 	tier.Full(t)
 	present := endtoend.Build(t)
-	released := map[string]string{}
-	for _, commit := range releases {
-		released[commit] = endtoend.BuildRelease(t, commit)
+	released := map[releases.Release]string{}
+	for _, r := range releases.Since("0.4.0") {
+		released[r] = endtoend.BuildRelease(t, r.Commit)
 	}
 	url := freeze(t, startIncident(t, present))
 
@@ -43,8 +42,8 @@ func TestReleasedClientsPrintWhatThePresentOneDoes(t *testing.T) {
 					t.Errorf("the present client does not print %q:\n%s", phrase, want.text)
 				}
 			}
-			for commit, binary := range released {
-				t.Run(commit, func(t *testing.T) { compare(t, run(t, binary, command, url), want) })
+			for r, binary := range released {
+				t.Run(r.Number, func(t *testing.T) { compare(t, run(t, binary, command, url), want.inWordsOf(r)) })
 			}
 		})
 	}
@@ -60,16 +59,19 @@ type result struct {
 // shell comment.
 var layout = regexp.MustCompile(`\n *(\d\. )?| # `)
 
-// lossSummary matches the words with which only the present client puts a loss first. The messages report it in all.
+// lossSummary matches the words with which a client since 0.6.0 puts a loss first. The messages report it in all.
 var lossSummary = regexp.MustCompile(`(?m)^Records (may be )?lost: .*\n|records (may be )?lost, next loss in `)
 
 // padding matches the space between the columns of a table, which depends on the widest cell.
 var padding = regexp.MustCompile(`(\S) {2,}`)
 
-// inReleasedWords returns the text of the present client as the released ones word it.
-func inReleasedWords(text string) string {
+// inWordsOf returns the result of the present client as the client of a release words it.
+func (present result) inWordsOf(r releases.Release) result {
+	if !r.Before("0.6.0") {
+		return present
+	}
 	causes := strings.NewReplacer("offset reset  ", "reset  ", "lagging at an unknown rate  ", "behind  ", "lagging  ", "slow  ")
-	return causes.Replace(lossSummary.ReplaceAllString(text, ""))
+	return result{causes.Replace(lossSummary.ReplaceAllString(present.text, "")), present.exit}
 }
 
 // compare requires that a released client exits as the present one does, and prints all that it prints.
@@ -80,7 +82,7 @@ func compare(t *testing.T, got, want result) {
 		t.Errorf("the exit code is %d, want %d", got.exit, want.exit)
 	}
 	printed := padding.ReplaceAllString(got.text, "$1 ")
-	for _, part := range layout.Split(padding.ReplaceAllString(inReleasedWords(want.text), "$1 "), -1) {
+	for _, part := range layout.Split(padding.ReplaceAllString(want.text, "$1 "), -1) {
 		if !strings.Contains(printed, part) {
 			t.Errorf("missing: %s", part)
 		}

@@ -184,9 +184,9 @@ func foreignRecords(s *stage) {
 	orders.wantRestoredOnce()
 }
 
-func extensionOfF55f81c(s *stage) {
+func extensionOfFirstProtect(s *stage) {
 	orders := s.createTopic("orders", byTime)
-	s.binary = s.released["f55f81c"]
+	s.binary = s.released["0.3.0"]
 	old, billing := s.beginAndStop(orders)
 	orders.awaitRaise()
 	old.awaitPolls(2)
@@ -202,10 +202,6 @@ func extensionOfF55f81c(s *stage) {
 		s.t.Errorf("the raises are %v", raises)
 	}
 }
-
-func extensionOf40f5f17(s *stage) { restoreOffsetsSavedBy(s, "40f5f17") }
-
-func extensionOf239ecb5(s *stage) { restoreOffsetsSavedBy(s, "239ecb5") }
 
 // The offsets expire at about 70 s, while no instance runs. The successor has only what the old release has saved.
 func restoreOffsetsSavedBy(s *stage, release string) {

@@ -16,6 +16,7 @@ import (
 
 	"kafka-retention-exporter/test/endtoend"
 	"kafka-retention-exporter/test/internal/harness"
+	"kafka-retention-exporter/test/internal/releases"
 	kafkatest "kafka-retention-exporter/test/kafka"
 	"kafka-retention-exporter/test/tier"
 )
@@ -63,11 +64,17 @@ var shortScenarios = []scenario{
 	{"18 no instance is active", shared, noInstanceIsActive},
 }
 
-// The scenarios of an upgrade have no number of their own.
+// upgradeScenarios hand an extension over from each release that has protect. They have no number of their own.
+func upgradeScenarios() []scenario {
+	all := []scenario{{"00 extension of 0.3.0 is ended", shared, extensionOfFirstProtect}}
+	for _, r := range releases.Since("0.4.0") {
+		run := func(s *stage) { restoreOffsetsSavedBy(s, r.Number) }
+		all = append(all, scenario{"00 extension of " + r.Number + " is ended", shortOffsets, run})
+	}
+	return all
+}
+
 var readerScenarios = []scenario{
-	{"00 extension of f55f81c is ended", shared, extensionOfF55f81c},
-	{"00 extension of 40f5f17 is ended", shortOffsets, extensionOf40f5f17},
-	{"00 extension of 239ecb5 is ended", shortOffsets, extensionOf239ecb5},
 	{"19 group loses records on another topic", shared, losesOnAnotherTopic},
 	{"20 group is already losing records", shared, alreadyLosing},
 	{"22 group returns at latest", shortOffsets, returnsAtLatest},
@@ -100,7 +107,7 @@ func TestMain(m *testing.M) {
 // suite is what the scenarios share.
 type suite struct {
 	binary, tools string
-	released      map[string]string // binaries, by commit
+	released      map[string]string // binaries, by version number
 	clusters      map[clusterKind]*kafkatest.Cluster
 	alerts        *alertLog
 	// starting lets one scenario at a time create its topics and start its controller.
@@ -113,10 +120,10 @@ func TestScenarios(t *testing.T) { runScenarios(t, newSuite(t), longScenarios, s
 func TestProtectedReaders(t *testing.T) {
 	all := newSuite(t)
 	all.released = map[string]string{}
-	for _, commit := range []string{"f55f81c", "40f5f17", "239ecb5"} {
-		all.released[commit] = endtoend.BuildRelease(t, commit)
+	for _, r := range releases.Since("0.3.0") {
+		all.released[r.Number] = endtoend.BuildRelease(t, r.Commit)
 	}
-	runScenarios(t, all, readerScenarios, shortReaderScenarios)
+	runScenarios(t, all, slices.Concat(upgradeScenarios(), readerScenarios), shortReaderScenarios)
 }
 
 func newSuite(t *testing.T) *suite {

@@ -125,10 +125,11 @@ func TestDottedKeyReplacesAReleasedDefault(t *testing.T) {
 		"poll.interval", "clock.tolerance", "topic.include", "topic.exclude", "topic.internal", "group.include", "group.exclude",
 		"metrics.granularity", "metrics.detail", "metrics.max-pairs", "log.level", "log.format",
 	}
-	for _, release := range []string{"f55f81c", "40f5f17"} {
+	for _, release := range releases(t) {
+		released := releasedFile(t, release, "examples/kubernetes/chart/values.yaml")
 		for _, key := range keys {
 			for value, want := range map[any][]any{"own": {"own"}, nil: nil} {
-				v := values(t, "testdata/values-"+release+".yaml")
+				v := inline(t, released)
 				v["defaults"].(map[string]any)["config"].(map[string]any)[key] = value
 				text, config := rendered(t, v).config(t, "main")
 				if !slices.Equal(valuesOf(config, key), want) {

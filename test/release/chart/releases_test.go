@@ -13,8 +13,19 @@ import (
 	"helm.sh/helm/v3/pkg/chart/loader"
 )
 
-// releases are commits, oldest first.
-var releases = []string{"7998167", "df1c88b", "f55f81c", "40f5f17", "239ecb5"}
+// releases returns the commits in the changelog's headings, oldest first. This module reads them itself, so that it
+// does not depend on the exporter's module.
+func releases(t *testing.T) (commits []string) {
+	t.Helper()
+	heading := regexp.MustCompile(`(?m)^## .*, commit ([0-9a-f]+)\)$`)
+	for _, match := range slices.Backward(heading.FindAllStringSubmatch(read(t, changelog), -1)) {
+		commits = append(commits, match[1])
+	}
+	if len(commits) == 0 {
+		t.Fatal("the changelog has no release")
+	}
+	return commits
+}
 
 func git(t *testing.T, args ...string) []byte {
 	t.Helper()
@@ -43,31 +54,43 @@ func releasedChart(t *testing.T, release string) *helm.Chart {
 // releasedValues returns values files that worked with a release, by name.
 func releasedValues(t *testing.T, release string) map[string]string {
 	t.Helper()
-	show := func(path string) string { return string(git(t, "show", release+":"+path)) }
-	readme := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindStringSubmatch(show("examples/kubernetes/chart/README.md"))
-	return map[string]string{
+	readme := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindStringSubmatch(releasedFile(t, release, "examples/kubernetes/chart/README.md"))
+	all := map[string]string{
 		"no values":              "{}",
-		"values.yaml":            show("examples/kubernetes/chart/values.yaml"),
 		"README":                 readme[1],
-		"everything":             show("test/chart/" + everything), // its folder in these releases
 		"a claim":                "defaults: {state: {claim: {enabled: true}}}",
 		"an existing claim":      "defaults: {state: {claim: {enabled: true, existing: own}}}",
 		"a claim and no replica": "defaults: {replicas: 0, state: {claim: {enabled: true}}}",
 		"two replicas":           "defaults: {replicas: 2}",
 		"two without state":      "defaults: {replicas: 2, state: {enabled: false, claim: {enabled: true}}}",
 	}
+	valuesFile := regexp.MustCompile(`(?m)^.*/chart/(values.*\.yaml|` + everything + `)$`)
+	paths := valuesFile.FindAllString(string(git(t, "ls-tree", "-r", "--name-only", release)), -1)
+	if len(paths) < 2 {
+		t.Fatalf("%s has the values files %q, want at least values.yaml and %s", release, paths, everything)
+	}
+	for _, path := range paths {
+		all[path] = releasedFile(t, release, path)
+	}
+	return all
+}
+
+func releasedFile(t *testing.T, release, path string) string {
+	t.Helper()
+	return string(git(t, "show", release+":"+path))
 }
 
 // TestReleasedValuesRenderAsBefore expects the text of the latest release's chart, for the values of every release.
 func TestReleasedValuesRenderAsBefore(t *testing.T) {
-	today, latest := load(t), releasedChart(t, releases[len(releases)-1])
+	all := releases(t)
+	today, latest := load(t), releasedChart(t, all[len(all)-1])
 	compare := func(name, values string) {
 		got, want := text(t, name, today, inline(t, values)), text(t, name, latest, inline(t, values))
 		if got != want {
 			t.Errorf("%s: %s", name, firstDifference(got, want))
 		}
 	}
-	for _, release := range releases {
+	for _, release := range all {
 		for name, values := range releasedValues(t, release) {
 			compare(release+", "+name, values)
 		}
@@ -87,7 +110,7 @@ func firstDifference(got, want string) string {
 
 // TestReleasedValuesKeepTheirWorkloads compares with each release's own chart, whose text differs in other ways.
 func TestReleasedValuesKeepTheirWorkloads(t *testing.T) {
-	for _, release := range releases {
+	for _, release := range releases(t) {
 		chart := releasedChart(t, release)
 		for name, values := range releasedValues(t, release) {
 			got := rendered(t, inline(t, values)).workloads()

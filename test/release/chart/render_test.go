@@ -23,6 +23,7 @@ import (
 )
 
 const (
+	changelog   = "../../../CHANGELOG.md"
 	folder      = "../../../examples/kubernetes/chart"
 	recommended = folder + "/values-recommended.yaml"
 	everything  = "testdata/everything.yaml"

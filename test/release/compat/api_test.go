@@ -10,6 +10,7 @@ import (
 
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/fakebroker"
+	"kafka-retention-exporter/test/internal/releases"
 	"kafka-retention-exporter/test/tier"
 )
 
@@ -19,11 +20,11 @@ func TestGoAPI(t *testing.T) {
 	apidiff := apidiffProgram(t)
 	current := filepath.Join(t.TempDir(), "api.zip")
 	output(t, root, apidiff, "-m", "-w", current, module)
-	eachRelease(t, func(t *testing.T, r release) {
-		r.record(t, "api.zip", read(t, current))
-		report := output(t, ".", apidiff, "-m", "-incompatible", r.file("api.zip"), current)
+	record(t, "api.zip", read(t, current))
+	eachRelease(t, func(t *testing.T, r releases.Release) {
+		report := output(t, ".", apidiff, "-m", "-incompatible", r.File("api.zip"), current)
 		changes := slices.DeleteFunc(slices.Collect(strings.Lines(report)), onlyMoved)
-		changes = slices.DeleteFunc(changes, func(line string) bool { return r.onlyLostASuite(t, apidiff, line) })
+		changes = slices.DeleteFunc(changes, func(line string) bool { return onlyLostASuite(t, apidiff, r, line) })
 		for _, types := range reachable {
 			changes = append(changes, types.changes(t, apidiff, r, current)...)
 		}
@@ -38,9 +39,9 @@ func TestOutsideProgram(t *testing.T) {
 	tier.Run(t)
 	checkout, err := filepath.Abs(root)
 	must(t, err)
-	eachRelease(t, func(t *testing.T, r release) {
+	eachRelease(t, func(t *testing.T, r releases.Release) {
 		dir := t.TempDir()
-		must(t, os.CopyFS(dir, os.DirFS(r.file("outside"))))
+		must(t, os.CopyFS(dir, os.DirFS(r.File("outside"))))
 		must(t, os.WriteFile(filepath.Join(dir, "go.sum"), read(t, root+"/go.sum"), 0o644))
 		output(t, dir, "go", "mod", "edit", "-replace", module+"="+checkout)
 		if got := output(t, dir, "go", "run", "-mod=mod", ".", laggingCluster(t)[0]); got != "lag 7\n" {

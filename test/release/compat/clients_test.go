@@ -10,6 +10,7 @@ import (
 
 	"kafka-retention-exporter/internal/connection/clientconfig"
 	"kafka-retention-exporter/test/endtoend"
+	"kafka-retention-exporter/test/internal/releases"
 	"kafka-retention-exporter/test/tier"
 )
 
@@ -20,7 +21,7 @@ var expectation = regexp.MustCompile(`(?m)^# (Warning|Password): (.*)$`)
 func TestClientFiles(t *testing.T) {
 	tier.Run(t)
 	binary := endtoend.Build(t)
-	t.Chdir(release("df1c88b").file("clients"))
+	t.Chdir(releases.Numbered("0.2.0").File("clients"))
 	t.Setenv("CLIENT_PASSWORD", "secret")
 	files, err := filepath.Glob("*.properties")
 	if err != nil || len(files) == 0 {

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"kafka-retention-exporter/test/internal/releases"
 	"kafka-retention-exporter/test/tier"
 )
 
@@ -20,10 +21,9 @@ import (
 func TestNoNewInternalTypeIsExposed(t *testing.T) {
 	tier.Run(t)
 	const file = "internal-types.txt"
-	latest := releases[len(releases)-1]
 	current := exposedInternalTypes(t, root)
-	latest.record(t, file, []byte(strings.Join(current, "\n")+"\n"))
-	for _, line := range unreleased(current, string(read(t, latest.file(file)))) {
+	record(t, file, []byte(strings.Join(current, "\n")+"\n"))
+	for _, line := range unreleased(current, string(read(t, releases.Latest().File(file)))) {
 		t.Errorf("%s, which is internal; use a public type, or move the name to an internal package", line)
 	}
 }

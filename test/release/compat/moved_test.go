@@ -9,37 +9,47 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"kafka-retention-exporter/test/internal/releases"
 )
 
 // A released name may be an alias of an internal type, or have one in its signature. Other modules cannot import such
 // a type, so its package may move. But they can use its fields and methods, which apidiff ignores, and apidiff reports
 // every use of a moved type as changed.
 
-// internalTypes are those of one package that other modules can reach.
+// internalTypes are the types of one package that other modules can reach.
 type internalTypes struct {
-	// pkg is the present package, and released the one in each release that has them. Both are within the module.
-	pkg      string
-	released map[release]string
-	names    string // regular expression of the types and their constants
+	names string // This regular expression matches the types and their constants.
+	// locations has the packages that have held the types, with the present one last. After a move, add the new package
+	// with the number of the changelog's top section.
+	locations []location
 }
+
+// location is a package within the module, and the first version that has the types there.
+type location struct{ since, pkg string }
 
 var reachable = []internalTypes{
 	{
-		"internal/connection/kafkaconn",
-		map[release]string{"7998167": "collector", "df1c88b": "collector", "f55f81c": "internal/kafkaconn", "40f5f17": "internal/connection/kafkaconn", "239ecb5": "internal/connection/kafkaconn"},
 		"ConfigError|TLSFiles|HostCheck|HostInSAN|HostInSANOrCommonName|HostUnchecked",
+		[]location{{"0.1.0", "collector"}, {"0.3.0", "internal/kafkaconn"}, {"0.4.0", "internal/connection/kafkaconn"}},
 	},
-	{"internal/connection/kafkaconn", map[release]string{"40f5f17": "internal/connection/kafkaconn", "239ecb5": "internal/connection/kafkaconn"}, "Connector"},
-	{"collector/internal/probe", map[release]string{"40f5f17": "collector/internal/probe", "239ecb5": "collector/internal/probe"}, "Prober"},
-	{
-		"internal/engine/verdict/alertconfig",
-		map[release]string{"f55f81c": "internal/alertconfig", "40f5f17": "internal/engine/verdict/alertconfig", "239ecb5": "internal/engine/verdict/alertconfig"},
-		"Settings|Thresholds|Match",
-	},
-	{"internal/query", map[release]string{"f55f81c": "internal/query", "40f5f17": "internal/query", "239ecb5": "internal/query"}, "Filter|Patterns"},
-	{"internal/engine", map[release]string{"40f5f17": "internal/engine", "239ecb5": "internal/engine"}, "Coverage"},
-	{"internal/engine/rollback", map[release]string{"f55f81c": "internal/rollback", "40f5f17": "internal/engine/rollback", "239ecb5": "internal/engine/rollback"}, "Poll|Raise"},
-	{"internal/engine/verdict", map[release]string{"f55f81c": "internal/verdict", "40f5f17": "internal/engine/verdict", "239ecb5": "internal/engine/verdict"}, "Verdict|Extension"},
+	{"Connector", []location{{"0.4.0", "internal/connection/kafkaconn"}}},
+	{"Prober", []location{{"0.4.0", "collector/internal/probe"}}},
+	{"Settings|Thresholds|Match", []location{{"0.3.0", "internal/alertconfig"}, {"0.4.0", "internal/engine/verdict/alertconfig"}}},
+	{"Filter|Patterns", []location{{"0.3.0", "internal/query"}}},
+	{"Coverage", []location{{"0.4.0", "internal/engine"}}},
+	{"Poll|Raise", []location{{"0.3.0", "internal/rollback"}, {"0.4.0", "internal/engine/rollback"}}},
+	{"Verdict|Extension", []location{{"0.3.0", "internal/verdict"}, {"0.4.0", "internal/engine/verdict"}}},
+}
+
+// packageIn returns the package of the types in a release. It returns false if that release did not expose them.
+func (it internalTypes) packageIn(r releases.Release) (string, bool) {
+	for _, l := range slices.Backward(it.locations) {
+		if !r.Before(l.since) {
+			return l.pkg, true
+		}
+	}
+	return "", false
 }
 
 var (
@@ -54,12 +64,14 @@ func onlyMoved(line string) bool {
 }
 
 // changes compares the types of a release with their present definitions.
-func (it internalTypes) changes(t *testing.T, apidiff string, r release, current string) []string {
+func (it internalTypes) changes(t *testing.T, apidiff string, r releases.Release, current string) []string {
 	t.Helper()
-	if it.released[r] == "" {
+	released, exposed := it.packageIn(r)
+	if !exposed {
 		return nil
 	}
-	report := output(t, ".", apidiff, "-allow-internal", "-incompatible", exportData(t, r.file("api.zip"), it.released[r]), exportData(t, current, it.pkg))
+	present := it.locations[len(it.locations)-1].pkg
+	report := output(t, ".", apidiff, "-allow-internal", "-incompatible", exportData(t, r.File("api.zip"), released), exportData(t, current, present))
 	concerned := regexp.MustCompile(`^- (\(\*)?(` + it.names + `)\b`)
 	return slices.DeleteFunc(slices.Collect(strings.Lines(report)), func(line string) bool { return !concerned.MatchString(line) || onlyMoved(line) })
 }

@@ -19,6 +19,7 @@ import (
 	"kafka-retention-exporter/internal/doctor"
 	"kafka-retention-exporter/internal/query"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/internal/releases"
 	"kafka-retention-exporter/test/tier"
 )
 
@@ -31,9 +32,9 @@ func TestNames(t *testing.T) {
 	current.addMetrics()
 	current.addJSON(t)
 	current.addServed(t)
-	eachRelease(t, func(t *testing.T, r release) {
-		r.record(t, "names.txt", []byte(strings.Join(slices.Sorted(maps.Keys(current)), "\n")+"\n"))
-		for line := range strings.Lines(string(read(t, r.file("names.txt")))) {
+	record(t, "names.txt", []byte(strings.Join(slices.Sorted(maps.Keys(current)), "\n")+"\n"))
+	eachRelease(t, func(t *testing.T, r releases.Release) {
+		for line := range strings.Lines(string(read(t, r.File("names.txt")))) {
 			if name := strings.TrimSpace(line); !current[name] {
 				t.Errorf("released, but missing: %s", name)
 			}

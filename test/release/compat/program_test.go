@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/test/endtoend"
+	"kafka-retention-exporter/test/internal/releases"
 	"kafka-retention-exporter/test/tier"
 )
 
@@ -11,13 +12,13 @@ import (
 func TestProgram(t *testing.T) {
 	tier.Run(t)
 	binary := endtoend.Build(t)
-	eachRelease(t, func(t *testing.T, r release) {
-		output(t, "testdata", binary, "--config.check", "--config.file="+string(r)+"/config.yml")
-		output(t, ".", binary, "rules", "--overrides="+r.file("overrides.yml"))
+	eachRelease(t, func(t *testing.T, r releases.Release) {
+		output(t, r.File("."), binary, "--config.check", "--config.file=config.yml")
+		output(t, ".", binary, "rules", "--overrides="+r.File("overrides.yml"))
 	})
 	t.Run("policy", func(t *testing.T) {
-		for _, r := range []release{"f55f81c", "40f5f17", "239ecb5"} {
-			output(t, ".", binary, "protect", "--config.check", "--kafka.brokers=one:9092", "--policy="+r.file("protect.yml"))
+		for _, r := range releases.Since("0.3.0") {
+			output(t, ".", binary, "protect", "--config.check", "--kafka.brokers=one:9092", "--policy="+r.File("protect.yml"))
 		}
 	})
 	t.Run("password variable", func(t *testing.T) {

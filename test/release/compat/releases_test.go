@@ -5,8 +5,11 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
+
+	"kafka-retention-exporter/test/internal/releases"
 )
 
 const (
@@ -14,33 +17,38 @@ const (
 	root   = "../../.."
 )
 
-// release is a released commit, and the name of its directory in testdata.
-type release string
-
-// releases are in order, with the latest last.
-var releases = []release{"7998167", "df1c88b", "f55f81c", "40f5f17", "239ecb5"}
-
-var recording = flag.String("record", "", "record the API and the names of this tree as those of the given release")
+var recording = flag.String("record", "", "write the fixtures of this tree to the given directory")
 
 // eachRelease runs a subtest per release.
-func eachRelease(t *testing.T, test func(*testing.T, release)) {
-	for _, r := range releases {
-		t.Run(string(r), func(t *testing.T) { test(t, r) })
+func eachRelease(t *testing.T, test func(*testing.T, releases.Release)) {
+	for _, r := range releases.All() {
+		t.Run(r.Number, func(t *testing.T) { test(t, r) })
 	}
 }
 
-func (r release) file(name string) string { return filepath.Join("testdata", string(r), name) }
-
-// record replaces a file of the release if -record names it. Only a checkout of that commit may do so.
-func (r release) record(t *testing.T, name string, content []byte) {
+// record writes a fixture of this tree if the flag -record is given.
+func record(t *testing.T, name string, content []byte) {
 	t.Helper()
-	if *recording != string(r) {
-		return
+	if *recording != "" {
+		must(t, os.WriteFile(filepath.Join(*recording, name), content, 0o644))
 	}
-	if head := output(t, root, "git", "rev-parse", "HEAD"); !strings.HasPrefix(head, string(r)) {
-		t.Fatalf("-record needs a checkout of %s; this is %s", r, head)
+}
+
+// TestEachReleaseHasItsFixtures also fails for fixtures without a heading, because no guard would read them.
+func TestEachReleaseHasItsFixtures(t *testing.T) {
+	var listed, recorded []string
+	for _, r := range releases.All() {
+		listed = append(listed, r.Commit)
 	}
-	must(t, os.WriteFile(r.file(name), content, 0o644))
+	files, err := filepath.Glob("testdata/*/names.txt")
+	must(t, err)
+	for _, file := range files {
+		recorded = append(recorded, filepath.Base(filepath.Dir(file)))
+	}
+	slices.Sort(listed)
+	if !slices.Equal(listed, recorded) {
+		t.Errorf("the changelog has the releases %v, but testdata has %v", listed, recorded)
+	}
 }
 
 // output runs a program in dir and returns its standard output.

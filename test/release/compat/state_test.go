@@ -20,14 +20,15 @@ import (
 	"kafka-retention-exporter/memory"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
+	"kafka-retention-exporter/test/internal/releases"
 )
 
 // TestStateFileLoadsWhole restores the predictor, the verdicts and the raises from a released state file, and saves
 // them again. Every value of the file must still be there.
 func TestStateFileLoadsWhole(t *testing.T) { eachRelease(t, checkStateFile) }
 
-func checkStateFile(t *testing.T, r release) {
-	fixture := r.file("state")
+func checkStateFile(t *testing.T, r releases.Release) {
+	fixture := r.File("state")
 	loaded, damage, err := memory.Load(fixture)
 	if err != nil || damage.Any() {
 		t.Fatalf("damage %+v, error %v", damage, err)
@@ -52,7 +53,7 @@ func checkStateFile(t *testing.T, r release) {
 // TestSavedPageAndRaiseAreServed starts an exporter with a released state file while the groups cannot be listed.
 func TestSavedPageAndRaiseAreServed(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "state")
-	must(t, os.WriteFile(file, read(t, release("f55f81c").file("state")), 0o600))
+	must(t, os.WriteFile(file, read(t, releases.Numbered("0.3.0").File("state")), 0o600))
 	loaded, _, err := memory.Load(file)
 	must(t, err)
 	clock := func() time.Time { return time.UnixMilli(int64(loaded.At)) }

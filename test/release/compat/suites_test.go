@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"kafka-retention-exporter/test/internal/releases"
 	"kafka-retention-exporter/test/tier"
 )
 
@@ -12,15 +13,15 @@ var removedTestPackage = regexp.MustCompile(`^- package ` + module + `/(test/\S+
 
 // onlyLostASuite reports whether a line of apidiff says only that a package below test is gone which exported nothing
 // in the release. No program can have used such a package, so it may move or go. A helper keeps its import path.
-func (r release) onlyLostASuite(t *testing.T, apidiff, line string) bool {
+func onlyLostASuite(t *testing.T, apidiff string, r releases.Release, line string) bool {
 	t.Helper()
 	removed := removedTestPackage.FindStringSubmatch(line)
 	if removed == nil {
 		return false
 	}
 	// Against a package without exports, apidiff reports each export as removed.
-	released := exportData(t, r.file("api.zip"), removed[1])
-	empty := exportData(t, releases[0].file("api.zip"), "test/cases")
+	released := exportData(t, r.File("api.zip"), removed[1])
+	empty := exportData(t, releases.Numbered("0.1.0").File("api.zip"), "test/cases")
 	return output(t, ".", apidiff, "-incompatible", released, empty) == ""
 }
 
@@ -34,7 +35,7 @@ func TestOnlyATestPackageWithoutExportsMayGo(t *testing.T) {
 		"test/kafka":       false,
 		"model":            false,
 	} {
-		if releases[len(releases)-1].onlyLostASuite(t, apidiff, "- package "+module+"/"+pkg+": removed\n") != want {
+		if onlyLostASuite(t, apidiff, releases.Numbered("0.5.0"), "- package "+module+"/"+pkg+": removed\n") != want {
 			t.Errorf("%s: excused is %t", pkg, !want)
 		}
 	}

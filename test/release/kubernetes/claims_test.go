@@ -82,10 +82,10 @@ func (n namespace) claims() map[string]string {
 // defaultsUpgradeToRecommended changes the strategy of a Deployment that exists, in both ways in which Helm can apply it.
 func defaultsUpgradeToRecommended(t *testing.T, s *server) {
 	const warning = "no state claim"
-	for _, release := range releases {
-		released := examplesOf(t, release) + "/chart"
+	for _, release := range upgradedReleases() {
+		released := examplesOf(t, release.Commit) + "/chart"
 		for _, mode := range []string{"--server-side=true", "--server-side=false"} {
-			t.Run(release+"/"+mode, func(t *testing.T) {
+			t.Run(release.Number+"/"+mode, func(t *testing.T) {
 				n := s.namespace(t)
 				n.helm("install", "kre", released, "{}", mode)
 				if notes := n.helm("upgrade", "kre", chart, "{}", mode); !strings.Contains(notes, warning) {

@@ -52,15 +52,15 @@ func manifestsInstall(t *testing.T, s *server) {
 }
 
 func manifestsUpgrade(t *testing.T, s *server) {
-	for _, release := range releases {
-		released := examplesOf(t, release)
+	for _, release := range upgradedReleases() {
+		released := examplesOf(t, release.Commit)
 		for name, files := range manifests {
-			t.Run(release+"/"+name, func(t *testing.T) {
+			t.Run(release.Number+"/"+name, func(t *testing.T) {
 				n := s.namespace(t)
 				n.addStrimziSecrets(map[string]string{"ca.crt": selfSigned(t).certificate})
 				n.applyExamples(released, files...)
 				upgrade := func() { n.applyExamples(examples, files...) }
-				if name == "sharded" {
+				if name == "sharded" && release.Before("0.6.0") {
 					// The StatefulSet starts beside the Deployment, which the file says to delete.
 					n.checkUpgrade(2, upgrade)
 					output(t, n.kubectl(nil, "delete", "deployment", "kafka-retention-exporter"))

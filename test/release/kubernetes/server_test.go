@@ -12,13 +12,16 @@ import (
 	"time"
 
 	"kafka-retention-exporter/test/internal/harness"
+	"kafka-retention-exporter/test/internal/releases"
 	kafkatest "kafka-retention-exporter/test/kafka"
 	"kafka-retention-exporter/test/process"
 	"kafka-retention-exporter/test/tier"
 )
 
-// releases are the commits from which upgrades start.
-var releases = []string{"df1c88b", "239ecb5"}
+// upgradedReleases returns the releases from which upgrades start.
+func upgradedReleases() []releases.Release {
+	return append([]releases.Release{releases.Numbered("0.2.0")}, releases.Since("0.5.0")...)
+}
 
 const examples = "../../../examples/kubernetes"
 
@@ -58,7 +61,7 @@ func TestOnAPIServer(t *testing.T) {
 
 func startServer(t *testing.T) *server {
 	dir := t.TempDir()
-	s := &server{home: dir, exporter: filepath.Join(dir, "kafka-retention-exporter"), released: examplesOf(t, releases[0])}
+	s := &server{home: dir, exporter: filepath.Join(dir, "kafka-retention-exporter"), released: examplesOf(t, upgradedReleases()[0].Commit)}
 	build := exec.Command("go", "build", "-o", s.exporter, "kafka-retention-exporter")
 	build.Env = append(os.Environ(), "CGO_ENABLED=0") // A pod has no shared libraries.
 	output(t, build)

@@ -6,6 +6,6 @@ metrics: {detail: standard, granularity: topic}
 alerts:
   warn: 36h
   page: 5h
-  overrides: 239ecb5/overrides.yml
+  overrides: overrides.yml
 log: {level: warn, format: json}
 state.file: state

@@ -6,5 +6,5 @@ alerts:
   warn: 2d
   page: 6h
   used: 60%
-  overrides: 40f5f17/overrides.yml
+  overrides: overrides.yml
 state.file: state

@@ -1,4 +1,4 @@
-command-config: df1c88b/client.properties
+command-config: client.properties
 kafka:
   sasl:
     username: ${MONITOR_USER:-monitor}

@@ -3,5 +3,5 @@ alerts:
   warn: 2d
   page: 6h
   used: 60%
-  overrides: f55f81c/overrides.yml
+  overrides: overrides.yml
 state.file: state
