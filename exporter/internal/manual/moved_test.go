@@ -6,6 +6,7 @@ import (
 	"net/http/httptest"
 	"net/url"
 	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -17,14 +18,20 @@ import (
 // releasedPages returns the IDs of the headings of each page that a release had under docs.
 func releasedPages(t *testing.T) map[string][]string {
 	t.Helper()
-	text, err := os.ReadFile("testdata/released.txt")
-	if err != nil {
-		t.Fatal(err)
+	files, err := filepath.Glob("../../../test/release/compat/testdata/*/manual.txt")
+	if err != nil || len(files) == 0 {
+		t.Fatalf("no release has a list of pages: %v", err)
 	}
 	pages := map[string][]string{}
-	for line := range strings.Lines(string(text)) {
-		if words := strings.Fields(line); words[0] != "#" {
-			pages[words[0]] = words[1:]
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for line := range strings.Lines(string(text)) {
+			if words := strings.Fields(line); words[0] != "#" {
+				pages[words[0]] = append(pages[words[0]], words[1:]...)
+			}
 		}
 	}
 	return pages

@@ -3,8 +3,8 @@ package protect
 import (
 	"encoding/json"
 	"os"
+	"path/filepath"
 	"reflect"
-	"slices"
 	"strings"
 	"testing"
 
@@ -12,11 +12,13 @@ import (
 	"kafka-retention-exporter/model"
 )
 
+const releaseFolders = "../../../test/release/compat/testdata"
+
 // releasedLog returns the keys and values that a release wrote to its state topic. The files are never regenerated:
 // later releases must read them.
 func releasedLog(t *testing.T, release string) (records [][2]string) {
 	t.Helper()
-	text, err := os.ReadFile("../../../test/release/compat/testdata/" + release + "/state-topic.tsv")
+	text, err := os.ReadFile(filepath.Join(releaseFolders, release, "state-topic.tsv"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -45,29 +47,29 @@ const savedOffsetsExpired = 42
 // versionOneIntent is the position of the first raise's intent in versionOneLog.
 const versionOneIntent = 2
 
-func TestVersionOneIsEncodedAsItWasRead(t *testing.T) {
-	for _, r := range slices.Concat(versionOneLog(t), savedOffsetsLog(t)) {
-		key, value := r[0], r[1]
-		state := Decode(map[string][]byte{key: []byte(value)})
-		if key == "offsets/orders" {
-			checkOffsetsAreMigrated(t, value, state.Offsets["orders"])
-			continue
-		}
-		again := map[string][]byte{heartbeatKey: encode(state.Heartbeat), "topic/orders": encode(state.Records["orders"])}[key]
-		if string(again) != value || len(state.Invalid) > 0 {
-			t.Errorf("%s\nbecame\n%s\n%v", value, again, state.Invalid)
-		}
+func TestReleasedRecordsAreEncodedAsTheyWereRead(t *testing.T) {
+	files, err := filepath.Glob(releaseFolders + "/*/state-topic.tsv")
+	if err != nil || len(files) == 0 {
+		t.Fatalf("no release has a state topic: %v", err)
+	}
+	for _, file := range files {
+		release := filepath.Base(filepath.Dir(file))
+		t.Run(release, func(t *testing.T) { checkEncodedAsRead(t, release) })
 	}
 }
 
-func TestPartitionExpiriesAreEncodedAsTheyWereRead(t *testing.T) {
-	for _, r := range partitionExpiriesLog(t) {
+func checkEncodedAsRead(t *testing.T, release string) {
+	for _, r := range releasedLog(t, release) {
 		key, value := r[0], r[1]
 		if value == "" { // The record is a tombstone.
 			continue
 		}
 		state := Decode(map[string][]byte{key: []byte(value)})
 		kind, topic, _ := strings.Cut(key, "/")
+		if kind == "offsets" && release == "40f5f17" {
+			checkOffsetsAreMigrated(t, value, state.Offsets[topic])
+			continue
+		}
 		again := map[string][]byte{
 			heartbeatKey: encode(state.Heartbeat), "topic": encode(state.Records[topic]), "offsets": encode(state.Offsets[topic]),
 		}[kind]

@@ -39,9 +39,9 @@ func TestOutsideProgram(t *testing.T) {
 	tier.Run(t)
 	checkout, err := filepath.Abs(root)
 	must(t, err)
-	eachRelease(t, func(t *testing.T, r releases.Release) {
+	eachUser(t, func(t *testing.T, folder string) {
 		dir := t.TempDir()
-		must(t, os.CopyFS(dir, os.DirFS(r.File("outside"))))
+		must(t, os.CopyFS(dir, os.DirFS(filepath.Join(folder, "outside"))))
 		must(t, os.WriteFile(filepath.Join(dir, "go.sum"), read(t, root+"/go.sum"), 0o644))
 		output(t, dir, "go", "mod", "edit", "-replace", module+"="+checkout)
 		if got := output(t, dir, "go", "run", "-mod=mod", ".", laggingCluster(t)[0]); got != "lag 7\n" {

@@ -12,9 +12,9 @@ import (
 func TestProgram(t *testing.T) {
 	tier.Run(t)
 	binary := endtoend.Build(t)
-	eachRelease(t, func(t *testing.T, r releases.Release) {
-		output(t, r.File("."), binary, "--config.check", "--config.file=config.yml")
-		output(t, ".", binary, "rules", "--overrides="+r.File("overrides.yml"))
+	eachUser(t, func(t *testing.T, folder string) {
+		output(t, folder, binary, "--config.check", "--config.file=config.yml")
+		output(t, folder, binary, "rules", "--overrides=overrides.yml")
 	})
 	t.Run("policy", func(t *testing.T) {
 		for _, r := range releases.Since("0.3.0") {

@@ -15,6 +15,8 @@ import (
 const (
 	module = "kafka-retention-exporter"
 	root   = "../../.."
+	// next has the files that a user of this tree would write. Each release records a copy.
+	next = "testdata/next"
 )
 
 var recording = flag.String("record", "", "write the fixtures of this tree to the given directory")
@@ -24,6 +26,12 @@ func eachRelease(t *testing.T, test func(*testing.T, releases.Release)) {
 	for _, r := range releases.All() {
 		t.Run(r.Number, func(t *testing.T) { test(t, r) })
 	}
+}
+
+// eachUser runs a subtest on the folder of each release, and on the files for the next one.
+func eachUser(t *testing.T, test func(t *testing.T, folder string)) {
+	eachRelease(t, func(t *testing.T, r releases.Release) { test(t, r.File(".")) })
+	t.Run("next", func(t *testing.T) { test(t, next) })
 }
 
 // record writes a fixture of this tree if the flag -record is given.
@@ -47,7 +55,7 @@ func TestEachReleaseHasItsFixtures(t *testing.T) {
 	}
 	slices.Sort(listed)
 	if !slices.Equal(listed, recorded) {
-		t.Errorf("the changelog has the releases %v, but testdata has %v", listed, recorded)
+		t.Errorf("the changelog has the releases %v, but testdata has %v; test/release/record records a new one", listed, recorded)
 	}
 }
 

@@ -25,10 +25,11 @@ import (
 
 // TestStateFileLoadsWhole restores the predictor, the verdicts and the raises from a released state file, and saves
 // them again. Every value of the file must still be there.
-func TestStateFileLoadsWhole(t *testing.T) { eachRelease(t, checkStateFile) }
+func TestStateFileLoadsWhole(t *testing.T) {
+	eachRelease(t, func(t *testing.T, r releases.Release) { checkStateFile(t, r.File("state")) })
+}
 
-func checkStateFile(t *testing.T, r releases.Release) {
-	fixture := r.File("state")
+func checkStateFile(t *testing.T, fixture string) {
 	loaded, damage, err := memory.Load(fixture)
 	if err != nil || damage.Any() {
 		t.Fatalf("damage %+v, error %v", damage, err)

@@ -1,0 +1,278 @@
+package compat
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"path/filepath"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kafka-retention-exporter/internal/app"
+	"kafka-retention-exporter/internal/engine/protect/policy"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/fakebroker"
+	"kafka-retention-exporter/test/tier"
+)
+
+// TestIncidentFillsTheStateFileAndTopic produces the state file and the state topic that a release records. A field
+// is guarded only if they have it, so add an event to the incident for each new field.
+func TestIncidentFillsTheStateFileAndTopic(t *testing.T) {
+	tier.Run(t)
+	stateFile := filepath.Join(t.TempDir(), "state")
+	var stateTopic []byte
+	synctest.Test(t, func(t *testing.T) {
+		in := newIncident(t, stateFile)
+		in.play()
+		stateTopic = in.readStateTopic()
+	})
+	state := read(t, stateFile)
+
+	for _, kind := range []string{"phase", "width", "group", "partition", "pair", "loss", "verdict", "raise"} {
+		if !bytes.Contains(state, []byte(`{"k":"`+kind+`"`)) {
+			t.Errorf("the state file has no entry of the kind %s", kind)
+		}
+	}
+	for _, text := range []string{"heartbeat\t", "topic/orders\t", "offsets/orders\t", `"restored"`, `"skipped_from"`, `"in_flight"`} {
+		if !bytes.Contains(stateTopic, []byte(text)) {
+			t.Errorf("the state topic lacks %q", text)
+		}
+	}
+	checkStateFile(t, stateFile)
+	record(t, "state", state)
+	record(t, "state-topic.tsv", stateTopic)
+}
+
+// incident is a fake cluster that protect watches in virtual time. Records and offsets are kept for an hour, but the
+// topics clicks and views are limited by size.
+type incident struct {
+	t       *testing.T
+	cluster *fakebroker.Cluster
+	config  app.Config
+	policy  *policy.Policy
+
+	minute  int
+	rates   map[string]int // Each topic receives this many records in a minute.
+	ends    map[string]model.Offset
+	readers []*reader
+}
+
+// reader is a consumer that commits each minute without joining its group.
+type reader struct {
+	group, topic string
+	offset       model.Offset
+	rate         model.Offset // It reads at most this many records in a minute.
+}
+
+// fast is a read rate at which any backlog of the incident is gone in a minute.
+const fast = 100_000
+
+func (in *incident) play() {
+	stopArchive := in.join("archive", "payments")
+	stopBilling := in.join("billing", "orders")
+	stopAudit := in.join("audit", "invoices")
+	ledger := in.addReader("ledger", "payments")
+	reports := in.addReader("reports", "payments")
+	reports.rate = 1
+	support := in.addReader("support-eu", "refunds")
+	mailer := in.addReader("mailer", "emails")
+	search := in.addReader("search", "clicks")
+	indexer := in.addReader("indexer", "views")
+	indexer.rate = 400
+
+	// The group archive stops before the first poll.
+	in.runUntil(5)
+	stopArchive()
+	in.runUntil(8)
+	stopProtect := in.startProtect()
+
+	// Most groups stall or stop. Only search recovers soon.
+	in.runUntil(14)
+	for _, r := range []*reader{ledger, support, search} {
+		r.rate = 0
+	}
+	in.runUntil(22)
+	stopBilling()
+	stopAudit()
+	search.rate = 40
+
+	// The group indexer recovers from two bursts without reading faster.
+	for _, minute := range []int{23, 38} {
+		in.runUntil(minute)
+		in.rates["views"] = 1800
+		in.runUntil(minute + 2)
+		in.rates["views"] = 20
+	}
+
+	// The topics of the policy are raised, and the first attempt times out. The group support-eu then catches up.
+	in.timeOutNextRaise()
+	in.runUntil(62)
+	support.rate = fast
+	mailer.rate = 0
+
+	// While protect is down, ledger loses records and the slow group reports reaches the log end.
+	in.runUntil(72)
+	stopProtect()
+	in.runUntil(77)
+	reports.rate = fast
+	in.runUntil(79)
+	stopProtect = in.startProtect()
+
+	// The offsets of billing and audit expire. Those of billing are restored, and audit returns at the log end.
+	in.runUntil(90)
+	stopAudit = in.join("audit", "invoices")
+
+	// The topic clicks has a surge in two pulses, and mailer starts to catch up. Records are deleted before they are due.
+	in.rates["clicks"] = 400
+	in.runUntil(96)
+	in.rates["clicks"] = 20
+	in.runUntil(100)
+	in.rates["clicks"] = 400
+	mailer.rate = 7
+	must(in.t, in.cluster.DeleteRecords(in.t.Context(), "payments", 0, in.ends["payments"]/2))
+
+	// A new group replays emails.
+	in.runUntil(107)
+	replay := in.addReader("replay", "emails")
+	replay.offset, replay.rate = in.ends["emails"]-290, 20
+	in.runUntil(110)
+	in.rates["clicks"] = 20
+	in.runUntil(112)
+	stopProtect()
+	stopAudit()
+}
+
+func newIncident(t *testing.T, stateFile string) *incident {
+	c, err := fakebroker.Start(t.Context(), fakebroker.Options{
+		CheckInterval: time.Minute,
+		Configs:       map[string]string{"offsets.retention.minutes": "60", "offsets.retention.check.interval.ms": "60000"},
+		Network:       &kfake.VirtualNetwork{},
+	})
+	must(t, err)
+	t.Cleanup(func() { must(t, c.Close()) })
+	rules, err := policy.ReadFile(filepath.Join(next, "protect.yml"))
+	must(t, err)
+	in := &incident{t: t, cluster: c, config: configFor(t, c), policy: rules, rates: map[string]int{}, ends: map[string]model.Offset{}}
+	in.config.StateFile = stateFile
+
+	must(t, c.CreateTopic(t.Context(), rules.StateTopic, 1, map[string]string{"cleanup.policy": "compact"}))
+	// The second partition of each topic stays empty.
+	for _, topic := range []string{"orders", "invoices", "refunds", "payments", "emails"} {
+		must(t, c.CreateTopic(t.Context(), topic, 2, map[string]string{"retention.ms": "3600000", "segment.ms": "300000"}))
+		in.rates[topic] = 5
+	}
+	for _, topic := range []string{"clicks", "views"} {
+		must(t, c.CreateTopic(t.Context(), topic, 1, map[string]string{"retention.bytes": "100000", "segment.ms": "300000"}))
+		in.rates[topic] = 20
+	}
+	return in
+}
+
+// runUntil produces and commits once a minute until that minute of the incident.
+func (in *incident) runUntil(minute int) {
+	ctx := in.t.Context()
+	for ; in.minute < minute; in.minute++ {
+		for topic, rate := range in.rates {
+			records := make([]fakebroker.Record, rate)
+			for i := range records {
+				records[i] = fakebroker.Record{Stamp: model.InstantOf(time.Now()), Value: []byte("a short message")}
+			}
+			first, err := in.cluster.Produce(ctx, topic, 0, records...)
+			must(in.t, err)
+			in.ends[topic] = first + model.Offset(rate)
+		}
+		for _, r := range in.readers {
+			r.offset = min(r.offset+r.rate, in.ends[r.topic])
+			must(in.t, in.cluster.Commit(ctx, r.group, r.topic, 0, r.offset))
+		}
+		time.Sleep(time.Minute + time.Millisecond) // The millisecond orders the events after a poll at the same time.
+	}
+}
+
+func (in *incident) addReader(group, topic string) *reader {
+	r := &reader{group: group, topic: topic, rate: fast}
+	in.readers = append(in.readers, r)
+	return r
+}
+
+// join starts a member of a group. It keeps up, and starts at the log end if the group has no offsets.
+func (in *incident) join(group, topic string) (stop func()) {
+	client := in.client(kgo.ConsumerGroup(group), kgo.ConsumeTopics(topic), kgo.ConsumeResetOffset(kgo.NewOffset().AtEnd()))
+	ctx, cancel := context.WithCancel(in.t.Context())
+	var polling sync.WaitGroup
+	polling.Go(func() {
+		for ctx.Err() == nil {
+			client.PollFetches(ctx)
+		}
+	})
+	return func() {
+		cancel()
+		polling.Wait()
+		client.Close()
+	}
+}
+
+func (in *incident) client(options ...kgo.Opt) *kgo.Client {
+	client, err := kgo.NewClient(append(in.cluster.ClientOptions(), options...)...)
+	must(in.t, err)
+	in.t.Cleanup(client.Close)
+	return client
+}
+
+func (in *incident) startProtect() (stop func()) {
+	a, err := app.NewProtecting(in.config, in.policy)
+	must(in.t, err)
+	stop = sync.OnceFunc(a.Close)
+	in.t.Cleanup(stop)
+	a.Start(in.t.Context())
+	return stop
+}
+
+// timeOutNextRaise makes the broker answer the next change of a topic's config with REQUEST_TIMED_OUT.
+func (in *incident) timeOutNextRaise() {
+	fake := in.cluster.Kfake()
+	fake.ControlKey(int16(kmsg.IncrementalAlterConfigs), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		request := r.(*kmsg.IncrementalAlterConfigsRequest)
+		if request.ValidateOnly {
+			return nil, nil, false
+		}
+		response := request.ResponseKind().(*kmsg.IncrementalAlterConfigsResponse)
+		for _, resource := range request.Resources {
+			response.Resources = append(response.Resources, kmsg.IncrementalAlterConfigsResponseResource{
+				ResourceType: resource.ResourceType, ResourceName: resource.ResourceName, ErrorCode: kerr.RequestTimedOut.Code,
+			})
+		}
+		return response, nil, true
+	})
+}
+
+// readStateTopic returns a line for each committed record, with a tab between the key and the value.
+func (in *incident) readStateTopic() []byte {
+	topic := in.policy.StateTopic
+	// The last offset is a transaction marker, so the client must return those too.
+	client := in.client(kgo.ConsumeTopics(topic), kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.KeepControlRecords())
+	ends, err := kadm.NewClient(client).ListEndOffsets(in.t.Context(), topic)
+	must(in.t, err)
+	ctx, cancel := context.WithTimeout(in.t.Context(), time.Minute)
+	defer cancel()
+	var lines []byte
+	for offset := int64(0); offset < ends[topic][0].Offset; {
+		fetches := client.PollFetches(ctx)
+		must(in.t, fetches.Err())
+		for _, r := range fetches.Records() {
+			if !r.Attrs.IsControl() {
+				lines = fmt.Appendf(lines, "%s\t%s\n", r.Key, r.Value)
+			}
+			offset = r.Offset + 1
+		}
+	}
+	return lines
+}
