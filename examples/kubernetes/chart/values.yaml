@@ -5,7 +5,7 @@ enabled: true # false installs nothing; for the condition of a parent chart
 
 image:
   repository: registry.example.com/kafka-retention-exporter # placeholder: build it from the Dockerfile
-  tag: "" # the chart's appVersion if empty
+  tag: "" # set it to the tag that you pushed; if empty, it is 0.5.0 in every version of the chart
   digest: "" # sha256:...; takes precedence over the tag
   pullPolicy: IfNotPresent
 imagePullSecrets: [] # - name: registry

@@ -294,23 +294,44 @@ func TestInvalidValuesAreRejected(t *testing.T) {
 	}
 }
 
-// TestVersionsAgree compares the chart and image versions with the changelog's newest release.
+// TestDefaultTagNeverMoves also expects the notes to ask for a tag, unless the values name an image.
+func TestDefaultTagNeverMoves(t *testing.T) {
+	digest := "sha256:" + strings.Repeat("a", 64)
+	for values, want := range map[string]struct {
+		suffix string
+		asks   bool
+	}{
+		"{}":                              {":0.5.0", true},
+		`image: {tag: ""}`:                {":0.5.0", true},
+		"image: {tag: own}":               {":own", false},
+		"image: {digest: " + digest + "}": {"@" + digest, false},
+	} {
+		image := rendered(t, inline(t, values)).deployments[0].Spec.Template.Spec.Containers[0].Image
+		if !strings.HasSuffix(image, want.suffix) {
+			t.Errorf("%s: the image is %s, want %s at its end", values, image, want.suffix)
+		}
+		files, err := renderFiles(load(t), "kre", "monitoring", inline(t, values))
+		if err != nil {
+			t.Fatal(err)
+		}
+		notes := files["kafka-retention-exporter/templates/NOTES.txt"]
+		if strings.Contains(notes, "Set image.tag") != want.asks {
+			t.Errorf("%s: want a request for image.tag = %t in\n%s", values, want.asks, notes)
+		}
+	}
+}
+
+// TestVersionsAgree compares the versions in the chart and the manifests with the changelog's top section.
 func TestVersionsAgree(t *testing.T) {
-	newest := regexp.MustCompile(`(?m)^## (\d+\.\d+\.\d+)`).FindStringSubmatch(read(t, "../../../CHANGELOG.md"))
-	if newest == nil {
-		t.Fatal("no release in CHANGELOG.md")
+	top := regexp.MustCompile(`(?m)^## (\d+\.\d+\.\d+)`).FindStringSubmatch(read(t, changelog))
+	if top == nil {
+		t.Fatal("no version in CHANGELOG.md")
 	}
-	chart := load(t)
-	if chart.Metadata.AppVersion != newest[1] {
-		t.Errorf("the chart installs %s, the newest release is %s", chart.Metadata.AppVersion, newest[1])
+	chart := load(t).Metadata
+	if chart.Version != top[1] || chart.AppVersion != top[1] {
+		t.Errorf("the chart has the version %s and the appVersion %s, want %s", chart.Version, chart.AppVersion, top[1])
 	}
-	if image := rendered(t, nil).deployments[0].Spec.Template.Spec.Containers[0].Image; !strings.HasSuffix(image, ":"+newest[1]) {
-		t.Errorf("image %s", image)
-	}
-	if chart.Metadata.Version != newest[1] {
-		t.Errorf("the chart has version %s, the newest release is %s", chart.Metadata.Version, newest[1])
-	}
-	image := "kafka-retention-exporter:" + newest[1]
+	image := "kafka-retention-exporter:" + top[1]
 	for _, manifest := range []string{"deployment.yml", "sharded.yml", "sidecar.yml", "strimzi/deployment.yml"} {
 		if !strings.Contains(read(t, "../../../examples/kubernetes/"+manifest), image) {
 			t.Errorf("%s does not use image %s", manifest, image)

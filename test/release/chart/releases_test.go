@@ -39,15 +39,14 @@ func git(t *testing.T, args ...string) []byte {
 	return out
 }
 
-// releasedChart returns the templates and defaults of a release, with today's version and rule files.
+// releasedChart returns the templates and defaults of a release, with today's rule files.
 func releasedChart(t *testing.T, release string) *helm.Chart {
 	t.Helper()
 	chart, err := loader.LoadArchive(bytes.NewReader(git(t, "archive", "--format=tar.gz", "--prefix=chart/", release+":examples/kubernetes/chart")))
 	if err != nil {
 		t.Fatal(err)
 	}
-	today := load(t)
-	chart.Metadata, chart.Files = today.Metadata, today.Files
+	chart.Files = load(t).Files
 	return chart
 }
 
@@ -84,6 +83,7 @@ func releasedFile(t *testing.T, release, path string) string {
 func TestReleasedValuesRenderAsBefore(t *testing.T) {
 	all := releases(t)
 	today, latest := load(t), releasedChart(t, all[len(all)-1])
+	today.Metadata.Version, today.Metadata.AppVersion = latest.Metadata.Version, latest.Metadata.AppVersion // They are in labels.
 	compare := func(name, values string) {
 		got, want := text(t, name, today, inline(t, values)), text(t, name, latest, inline(t, values))
 		if got != want {

@@ -73,3 +73,8 @@ replica, so it keeps its claim when the number changes. A StatefulSet could not 
 {{- end -}}
 {{ toYaml (dict "deployments" $all) }}
 {{- end }}
+
+{{- /* The default tag never changes, because a values file without a tag would then name an image that nobody has pushed. */}}
+{{- define "kafkaRetention.defaultTag" -}}
+0.5.0
+{{- end }}
