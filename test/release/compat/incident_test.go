@@ -80,8 +80,6 @@ func (in *incident) play() {
 	stopBilling := in.join("billing", "orders")
 	stopAudit := in.join("audit", "invoices")
 	ledger := in.addReader("ledger", "payments")
-	reports := in.addReader("reports", "payments")
-	reports.rate = 1
 	support := in.addReader("support-eu", "refunds")
 	mailer := in.addReader("mailer", "emails")
 	search := in.addReader("search", "clicks")
@@ -94,11 +92,13 @@ func (in *incident) play() {
 	in.runUntil(8)
 	stopProtect := in.startProtect()
 
-	// Most groups stall or stop. Only search recovers soon.
+	// Most groups stall or stop, and the new group reports reads slowly. Only search recovers soon.
 	in.runUntil(14)
 	for _, r := range []*reader{ledger, support, search} {
 		r.rate = 0
 	}
+	reports := in.addReader("reports", "payments")
+	reports.rate = 1
 	in.runUntil(22)
 	stopBilling()
 	stopAudit()
@@ -119,7 +119,7 @@ func (in *incident) play() {
 	mailer.rate = 0
 
 	// While protect is down, ledger loses records and the slow group reports reaches the log end.
-	in.runUntil(72)
+	in.runUntil(68)
 	stopProtect()
 	in.runUntil(77)
 	reports.rate = fast
