@@ -19,7 +19,7 @@ func SetVersion(changelog string) {
 }
 
 // versionOf returns what packaging/version prints for the sources of a build: the tag of a tagged commit, or else the
-// changelog's newest release with the commit's time and hash.
+// number of the changelog's top section with the commit's time and hash.
 func versionOf(changelog string, info *debug.BuildInfo) string {
 	heading := releaseHeading.FindStringSubmatch(changelog)
 	if heading == nil {

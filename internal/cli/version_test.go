@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-func TestVersionIsTheNewestReleaseWithTheCommit(t *testing.T) {
-	const changelog = "# Changelog\n\n## Unreleased\n\n### 9.9.9\n\n## 0.10.0 (2027-01-02, commit 1111111)\n\n## 0.9.0 (2027-01-01, commit 2222222)\n"
+func TestVersionIsTheTopSectionWithTheCommit(t *testing.T) {
+	const changelog = "# Changelog\n\n### 9.9.9\n\n## 0.10.0 (unreleased)\n\n## 0.9.0 (2027-01-01, commit 2222222)\n"
 	commit := func(modified string) []debug.BuildSetting {
 		return []debug.BuildSetting{
 			{Key: "vcs.revision", Value: "0123456789abcdef0123456789abcdef01234567"},

@@ -3,8 +3,11 @@ package install
 import (
 	"os/exec"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
+
+	"kafka-retention-exporter/test/internal/releases"
 )
 
 // releasedPackages are the versions of the Debian packages that were built while the changelog named only 0.1.0.
@@ -16,25 +19,25 @@ var releasedPackages = []string{
 	"0.1.0+20261228232651.239ecb56",
 }
 
-// releaseNumbers returns the numbers of the changelog's releases, with the newest first.
-func releaseNumbers(t *testing.T) (numbers []string) {
-	t.Helper()
-	// A release cannot name its own commit, so the next commit adds that.
-	release := regexp.MustCompile(`^## (\d+\.\d+\.\d+) \(\d{4}-\d\d-\d\d(, commit [0-9a-f]{7,})?\)\n`)
-	for line := range strings.Lines(read(t, root, "CHANGELOG.md")) {
-		if !strings.HasPrefix(line, "## ") || line == "## Unreleased\n" {
-			continue
-		}
-		heading := release.FindStringSubmatch(line)
-		if heading == nil {
-			t.Fatalf("the heading %q lacks a version or a date", line)
-		}
-		numbers = append(numbers, heading[1])
+// TestChangelogNumbersAscend checks the headings from which a build takes its number, and the guards their releases.
+func TestChangelogNumbersAscend(t *testing.T) {
+	changelog := read(t, root, "CHANGELOG.md")
+	all := releases.All()
+	headings := regexp.MustCompile(`(?m)^## .*`).FindAllString(changelog, -1)
+	if len(headings) != len(all)+1 {
+		t.Fatalf("each heading but the first must be like \"## 1.2.3 (2027-01-02, commit 1234abcd)\", but they are %q", headings)
 	}
-	if len(numbers) == 0 {
-		t.Fatal("the changelog has no release")
+	top := regexp.MustCompile(`^## (\d+\.\d+\.\d+) \(unreleased\)$`).FindStringSubmatch(headings[0])
+	if top == nil {
+		t.Fatalf("the first heading must be like \"## 1.2.3 (unreleased)\", but it is %q", headings[0])
 	}
-	return numbers
+	later := top[1]
+	for _, r := range slices.Backward(all) {
+		if !r.Before(later) {
+			t.Errorf("the section %s is above %s, so it needs a higher number", later, r.Number)
+		}
+		later = r.Number
+	}
 }
 
 func TestNewPackagesSortAboveExistingOnes(t *testing.T) {
@@ -49,9 +52,7 @@ func TestNewPackagesSortAboveExistingOnes(t *testing.T) {
 	for _, existing := range releasedPackages {
 		compare(present, "gt", existing)
 	}
-	numbers := releaseNumbers(t)
-	compare(present, "ge", numbers[0])
-	for i, older := range numbers[1:] {
-		compare(numbers[i], "gt", older+"+source") // No build after a release sorts higher than this one.
+	for _, r := range releases.All() {
+		compare(present, "gt", r.Number+"+source") // No build with that number sorts higher than this one.
 	}
 }
