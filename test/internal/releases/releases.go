@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"sync"
 )
 
 // Release is a commit that the changelog names in a heading.
@@ -76,16 +75,15 @@ func changelog() string {
 	return string(text)
 }
 
-// root returns the nearest directory that has a changelog, at or above the working directory.
-var root = sync.OnceValue(func() string {
-	dir, err := os.Getwd()
-	if err != nil {
-		panic(err)
-	}
-	for ; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+// startDir is the working directory of the process at its start. A test may change to another.
+var startDir, _ = os.Getwd()
+
+// root returns the nearest directory that has a changelog, at or above startDir.
+func root() string {
+	for dir := startDir; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
 		if _, err := os.Stat(filepath.Join(dir, "CHANGELOG.md")); err == nil {
 			return dir
 		}
 	}
 	panic("the working directory is outside the repository")
-})
+}
