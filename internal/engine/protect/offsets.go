@@ -184,7 +184,7 @@ func (r *reader) isWorthSaving(in *Input, old SavedGroup) bool {
 		lostAfterExpiry := p.source == expired && wasSaved && saved.Offset < p.logStart
 		return p.offset < p.logStart || lostAfterExpiry
 	})
-	return !hasLostRecords && (r.seenReading || !old.isEmpty())
+	return !hasLostRecords && (r.inUse || !old.isEmpty())
 }
 
 // isIdle reports whether a position has stopped moving, so that its offset should be saved. That is so if the offset

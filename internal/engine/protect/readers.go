@@ -18,7 +18,7 @@ type reader struct {
 	positions    []position
 
 	expectedToRead bool // On at least one partition, the group has not abandoned or left the topic.
-	seenReading    bool // The group was seen reading this topic, or is required to read it.
+	inUse          bool // On at least one partition, the group's offset was in use lately.
 	atRisk         bool // The group lags so far that it may need a higher retention.
 	hasMembers     bool // The group has members, on this topic or another.
 	subscribed     bool // A member subscribes to this topic, or the members' subscriptions are unknown.
@@ -108,9 +108,13 @@ func (r *reader) addForecast(p *rollback.Poll, f *predictor.Forecast) {
 	// Retired means that the group has probably abandoned or left the partition.
 	r.expectedToRead = r.expectedToRead || !verdict.StatusOf(f).Retired()
 	r.atRisk = r.atRisk || mayNeedRaise(f)
-	r.seenReading = r.seenReading || f.SeenReading
+	r.inUse = r.inUse || wasInUse(f)
 	r.fresh = r.fresh && p.Fresh(f)
 }
+
+// wasInUse reports whether someone would miss a group's offset. That holds for each offset whose expiry can page. It also
+// holds for one that protect has saved, which the predictor reports as SeenReading, so that a restart ends no protection.
+func wasInUse(f *predictor.Forecast) bool { return !f.LooksUnused || f.SeenReading }
 
 // positionOf returns the position in a forecast. ok is false if it has no committed, expired or assumed offset.
 func positionOf(f *predictor.Forecast) (p position, ok bool) {
@@ -139,12 +143,12 @@ func positionOf(f *predictor.Forecast) (p position, ok bool) {
 
 // mayNeedRaise reports whether a group is expected to read a partition and lags by at least half of the retention. f is
 // the forecast under the original retention. If the committed offset has expired, that share is unknown, so any unread
-// record is enough, provided that the group was seen reading.
+// record is enough, provided that the offset was in use lately.
 func mayNeedRaise(f *predictor.Forecast) bool {
 	if !verdict.Reads(f) {
 		return false
 	}
-	hasExpiredBacklog := f.ExpiredUnread.Or(0) > 0 && f.SeenReading
+	hasExpiredBacklog := f.ExpiredUnread.Or(0) > 0 && wasInUse(f)
 	return rollback.UsedHalfOfRetention(f).Or(false) || hasExpiredBacklog
 }
 

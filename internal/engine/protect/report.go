@@ -174,8 +174,8 @@ func (r report) addMissingOffsets() {
 		return
 	}
 	hasVerdict := func(f predictor.Forecast) bool {
-		expiredAfterReading := f.ExpiredUnread.IsKnown() && f.SeenReading
-		return f.Position.IsKnown() || expiredAfterReading
+		expiredInUse := f.ExpiredUnread.IsKnown() && wasInUse(&f)
+		return f.Position.IsKnown() || expiredInUse
 	}
 	for _, g := range r.record.Groups {
 		if offsetsUnreadable(&r.in.Poll, g.Name) {
