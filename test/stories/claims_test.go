@@ -54,6 +54,7 @@ var claimKinds = []struct {
 	{surgedTo, (*claim).checkSurge},
 	{regexp.MustCompile(`To buy (about|at least) (\d+ \w+)`), (*claim).checkTimeBought},
 	{regexp.MustCompile(`retention\.ms=\d+,retention\.bytes=\d+`), (*claim).checkBothBind},
+	{regexp.MustCompile(`about ([\d.]+) (\w+) more disk`), (*claim).checkDisk},
 	{regexp.MustCompile(`lag has used (over|nearly) (\d+)%`), (*claim).checkUsed},
 	{regexp.MustCompile(`(About )?([\d,]+) offsets? (?:were|was) deleted before it read`), (*claim).checkDeleted},
 	{regexp.MustCompile(`either read or skipped (about )?([\d,]+) record`), (*claim).checkSkipped},

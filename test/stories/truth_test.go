@@ -9,6 +9,7 @@ import (
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/internal/sim"
 )
 
@@ -60,6 +61,7 @@ func (t *truthCheck) noteFacts() {
 		}
 		t.facts[c].note(t.cluster.Now)
 	}
+	t.noteRewindDeletions()
 	t.failOverdueForecasts()
 }
 
@@ -85,7 +87,7 @@ func (t *truthCheck) checkPoll(r *engine.Result) {
 			}
 			messages[key] = m
 			t.checkClaims(key, m)
-			t.noteForecast(key, m, a, v)
+			t.noteForecast(key, m, a, v, r.Report.Losses)
 		}
 	}
 	t.messages = messages
@@ -125,17 +127,49 @@ type statedTimeLeft struct {
 	assumesStop bool
 	// knowsExpiry is set if the exporter could date the expiry of the offsets. A new one cannot always do that.
 	knowsExpiry bool
+	// rewind has, by partition, the first offset that the group may have skipped. The time left then ends with the
+	// deletion of that offset, even if the group has in fact read it.
+	rewind map[int32]model.Offset
 }
 
-// farExceeds reports whether one time left is longer than another by more than the error of a forecast. Besides two retention
-// checks, that is a factor of two under retention.bytes. Otherwise it is a half, plus 1 % of retention.ms for the end of a
-// segment that the exporter has not seen roll.
-func (f statedTimeLeft) farExceeds(longer, shorter model.Millis) bool {
-	settings := f.key.consumer.Topic.Partitions[0].Log.Settings()
-	if _, sized := settings.SizeLimit(); sized {
-		return longer > 2*shorter+2*defaults.Check
+// rewindIsDeleted reports whether Kafka has deleted a record that the group may have skipped.
+func (f statedTimeLeft) rewindIsDeleted() bool {
+	for partition, offset := range f.rewind {
+		if f.key.consumer.Topic.Partitions[partition].Log.Start() > offset {
+			return true
+		}
 	}
-	return longer > shorter*3/2+2*defaults.Check+max(0, settings.RetentionMs/100)
+	return false
+}
+
+// A time left may be longer than the truth by one of these factors, besides its margin.
+const (
+	lateByTime = 1.05
+	lateBySize = 1.1
+)
+
+// The truth may be longer than a time left by one of these factors, besides its margin. They are larger, because an alert
+// that comes early loses no records.
+const (
+	earlyByTime = 1.5
+	earlyBySize = 2
+)
+
+// isSized reports whether the topic has retention.bytes.
+func (f statedTimeLeft) isSized() bool {
+	_, sized := f.key.consumer.Topic.Partitions[0].Log.Settings().SizeLimit()
+	return sized
+}
+
+// longestAllowed returns a time left plus the error of a forecast: a factor, and a margin of two retention checks. Without
+// retention.bytes, the margin also has 1 % of retention.ms for the end of a segment that the exporter has not seen roll.
+func (f statedTimeLeft) longestAllowed(left model.Millis, byTime, bySize float64) model.Millis {
+	margin := 2 * defaults.Check
+	if f.isSized() {
+		return model.Millis(bySize*float64(left)) + margin
+	}
+	retention := f.key.consumer.Topic.Partitions[0].Log.Settings().RetentionMs
+	return model.Millis(byTime*float64(left)) + margin + max(0, retention/100)
 }
 
 // timeToNotice is how long a time left may ignore a change. A surge counts as over only after a pause of 15 minutes.
@@ -146,7 +180,7 @@ var conditionalWords = []string{"If it reads no more", "may expire", "may be a",
 
 // noteForecast remembers the time left of each new message, and then once an hour. HalfUsed shows the time left of the
 // verdict v.
-func (t *truthCheck) noteForecast(key alertKey, m *checkedMessage, a *verdict.Alert, v *verdict.Verdict) {
+func (t *truthCheck) noteForecast(key alertKey, m *checkedMessage, a *verdict.Alert, v *verdict.Verdict, losses []predictor.LossRecord) {
 	now, at := t.cluster.Now, a.Deadline.Or(model.Forever)
 	isMeasuring := now.Sub(t.changedAt) <= timeToNotice
 	if at == model.Forever || isMeasuring || now.Sub(m.forecastAt) < sim.Hour {
@@ -169,7 +203,26 @@ func (t *truthCheck) noteForecast(key alertKey, m *checkedMessage, a *verdict.Al
 	}
 	isBound := sized || slices.ContainsFunc(conditionalWords, func(words string) bool { return strings.Contains(prose, words) })
 	assumesStop := strings.Contains(prose, "It has stopped") || strings.Contains(prose, "It has stalled")
-	t.forecasts = append(t.forecasts, statedTimeLeft{key, now, at, isBound, assumesStop, v.Expiry.IsKnown()})
+	t.forecasts = append(t.forecasts, statedTimeLeft{key, now, at, isBound, assumesStop, v.Expiry.IsKnown(), rewindOf(key, losses)})
+}
+
+// rewindOf returns, by partition, the oldest offset in the log that an alert says its group may have skipped. The result
+// is empty for an alert about something else.
+func rewindOf(key alertKey, losses []predictor.LossRecord) map[int32]model.Offset {
+	if key.reason != "skipped" {
+		return nil
+	}
+	c, oldest := key.consumer, map[int32]model.Offset{}
+	for _, loss := range losses {
+		if loss.Group != c.Group || loss.Topic != c.Topic.Name || !verdict.CanRewind(loss) {
+			continue
+		}
+		from := max(loss.Skipped.From, c.Topic.Partitions[loss.Partition].Log.Start())
+		if other, found := oldest[loss.Partition]; !found || from < other {
+			oldest[loss.Partition] = from
+		}
+	}
+	return oldest
 }
 
 // forgetForecasts drops the times left that were stated so far. Call it when a command, a schedule or protect
@@ -190,24 +243,41 @@ const (
 func (t *truthCheck) noteEvent(c *sim.Consumer, e event) {
 	t.forecasts = slices.DeleteFunc(t.forecasts, func(f statedTimeLeft) bool {
 		concerned := f.key.consumer == c && (e != skippedLost || f.key.reason == "skipped")
-		stated, truth := f.deadline.Sub(f.at), t.cluster.Now.Sub(f.at)
 		foreseeable := e != harmlessExpiry && (e != unreadExpiry || f.knowsExpiry)
-		// Under retention.bytes, a new rate is believed once it has lasted for as long as it has yet to last.
-		if _, sized := c.Topic.Partitions[0].Log.Settings().SizeLimit(); sized && f.at.Sub(t.changedAt) < truth {
-			foreseeable = false
-		}
-		if concerned && foreseeable && f.farExceeds(stated, truth) {
-			t.untrue(f.key, f.at, clock(stated)+" left", fmt.Errorf("the loss came after %s", clock(truth)))
+		if concerned && foreseeable {
+			t.failIfLate(f)
 		}
 		return concerned
 	})
+}
+
+// noteRewindDeletions compares a time left with the present, once a record that its group may have skipped is deleted.
+func (t *truthCheck) noteRewindDeletions() {
+	for _, f := range t.forecasts {
+		if f.rewindIsDeleted() {
+			t.failIfLate(f)
+		}
+	}
+	t.forecasts = slices.DeleteFunc(t.forecasts, statedTimeLeft.rewindIsDeleted)
+}
+
+// failIfLate fails if a time left was too long for a loss that happens now.
+func (t *truthCheck) failIfLate(f statedTimeLeft) {
+	stated, truth := f.deadline.Sub(f.at), t.cluster.Now.Sub(f.at)
+	// Under retention.bytes, a new rate is believed once it has lasted for as long as it has yet to last.
+	if f.isSized() && f.at.Sub(t.changedAt) < truth {
+		return
+	}
+	if stated > f.longestAllowed(truth, lateByTime, lateBySize) {
+		t.untrue(f.key, f.at, clock(stated)+" left", fmt.Errorf("the loss came after %s", clock(truth)))
+	}
 }
 
 // failOverdueForecasts fails if a stated time left has long passed without a loss.
 func (t *truthCheck) failOverdueForecasts() {
 	for _, f := range t.forecasts {
 		stated, waited := max(0, f.deadline.Sub(f.at)), t.cluster.Now.Sub(f.at)
-		if f.isBound || !f.farExceeds(waited, stated) {
+		if f.isBound || waited <= f.longestAllowed(stated, earlyByTime, earlyBySize) {
 			continue
 		}
 		if hasResumed := f.assumesStop && t.facts[f.key.consumer].hasMovedSince(f.at); !hasResumed {

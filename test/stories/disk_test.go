@@ -1,0 +1,88 @@
+package stories
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+
+	"kafka-retention-exporter/internal/engine/topicconfig"
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/internal/input"
+	"kafka-retention-exporter/test/internal/sim"
+)
+
+// diskSlack is the factor by which a disk figure may differ from the true need. A message keeps its figure until the
+// estimate differs by 30 %, and shows two digits of it. That makes a factor of 1.5, and the rest is for the measured rate.
+const diskSlack = 1.7
+
+// timeBeforeStory is how long the cluster runs before time 0.
+var timeBeforeStory = defaults.Retention * 3 / 2
+
+// checkDisk compares the stated disk space with what the suggested raise adds to all replicas of the topic, if the traffic
+// of some period lasts.
+func (c *claim) checkDisk() error {
+	stated, err := input.Size(c.values[0] + c.values[1])
+	if err != nil {
+		return err
+	}
+	var least, most float64
+	for i, p := range c.consumer.Topic.Partitions {
+		low, high := math.Inf(1), 0.0
+		for _, written := range c.produceRates(i) {
+			extra := extraBytes(p, c.text.Raise, written)
+			low, high = min(low, extra), max(high, extra)
+		}
+		least += low
+		most += high
+	}
+	// The exporter divides a log's size by the age of its oldest record, so its figure is low if records are old on arrival.
+	if c.consumer.Topic.Delay > 0 {
+		least *= c.shareOfAgeInLog()
+	}
+	if float64(stated) < least/diskSlack || float64(stated) > most*diskSlack {
+		return fmt.Errorf("the raise needs %s to %s of disk", human.Bytes(least), human.Bytes(most))
+	}
+	return nil
+}
+
+// shareOfAgeInLog returns the share of retention.ms that is left when a record arrives.
+func (c *claim) shareOfAgeInLog() float64 {
+	topic := c.consumer.Topic
+	retention := topic.Partitions[0].Log.Settings().RetentionMs
+	if retention <= topic.Delay {
+		return 0
+	}
+	return 1 - seconds(topic.Delay)/seconds(retention)
+}
+
+// produceRates returns the records that a partition got each second: before time 0, and in each period that ends now.
+func (c *claim) produceRates(partition int) []float64 {
+	writtenBefore := c.facts.partitions[partition].totals[0].written
+	rates := []float64{float64(writtenBefore) / seconds(timeBeforeStory)}
+	c.anyPeriod([]int{partition}, c.cluster.Poll, longestPeriod, func(r trueRates) bool {
+		rates = append(rates, r.written)
+		return false // No period ends the search.
+	})
+	return rates
+}
+
+// extraBytes returns how much a raise adds to all replicas of a partition that gets so many records each second. A limit
+// of 0 in raise stays as it is.
+func extraBytes(p *sim.Partition, raise topicconfig.Limits, written float64) float64 {
+	present := topicconfig.LimitsOf(p.Log.Settings())
+	raised := topicconfig.Limits{Age: cmp.Or(raise.Age, present.Age), Size: cmp.Or(raise.Size, present.Size)}
+	return float64(len(p.Replicas)) * (bytesKept(raised, written) - bytesKept(present, written))
+}
+
+// bytesKept returns the size of a full log that gets so many records each second. It leaves out the oldest segment, which
+// a raise does not change.
+func bytesKept(limits topicconfig.Limits, written float64) float64 {
+	kept := math.Inf(1)
+	if limits.Age != topicconfig.Unlimited {
+		kept = written * sim.RecordBytes * seconds(limits.Age)
+	}
+	if limits.Size != topicconfig.Unlimited {
+		kept = min(kept, float64(limits.Size))
+	}
+	return kept
+}

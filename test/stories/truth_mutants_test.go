@@ -1,0 +1,56 @@
+package stories
+
+import (
+	"strings"
+	"testing"
+
+	"kafka-retention-exporter/test/internal/mutant"
+	"kafka-retention-exporter/test/tier"
+)
+
+// untrueFigure is a product that states a wrong figure. The truth check must refuse it in a story, with some words. Those
+// words tell its failure from a difference to the expected lines, which -update would remove.
+type untrueFigure struct {
+	name, story, words string
+	edit               mutant.Edit
+}
+
+var longerTimeLeft = mutant.Replace(verdictPackage+"/alert.go", "Deadline: s.deadlineOf(lead),",
+	`Deadline: func() model.Maybe[model.Instant] {
+		at, known := s.deadlineOf(lead).Get()
+		if known && at != model.Forever {
+			at = s.now.Add(at.Sub(s.now) * 14 / 10)
+		}
+		return model.MaybeOf(at, known)
+	}(),`)
+
+// withDiskFigure returns the edit that makes a message state an expression of extraDisk as the disk space.
+func withDiskFigure(expression string) mutant.Edit {
+	return mutant.Replace("internal/engine/topicconfig/raise.go", "human.RoughBytes(extraDisk)", "human.RoughBytes("+expression+")")
+}
+
+var untrueFigures = []untrueFigure{
+	{"a time left by retention.ms is 40 percent too long", "stopped", "but the loss came after", longerTimeLeft},
+	{"a time left by retention.bytes is 40 percent too long", "size-binds", "but the loss came after", longerTimeLeft},
+	{"the disk figure is tenfold", "stopped", "but the raise needs", withDiskFigure("10 * extraDisk")},
+	{"the disk figure leaves out a replica", "stopped", "but the raise needs", withDiskFigure("extraDisk / 2")},
+}
+
+func TestUntrueFiguresApply(t *testing.T) {
+	for _, figure := range untrueFigures {
+		mutant.Apply(t, "../..", []mutant.Edit{figure.edit})
+	}
+}
+
+func TestUntrueFiguresAreCaught(t *testing.T) {
+	tier.Full(t)
+	for _, figure := range untrueFigures {
+		t.Run(figure.name, func(t *testing.T) {
+			sources := mutant.Apply(t, "../..", []mutant.Edit{figure.edit})
+			out := mutant.Test(t, sources, "^TestStories$/^"+figure.story+"$")
+			if !strings.Contains(out, figure.words) {
+				t.Fatalf("the truth check of %s does not say %q:\n%s", figure.story, figure.words, out)
+			}
+		})
+	}
+}
