@@ -15,6 +15,9 @@ import (
 // estimate differs by 30 %, and shows two digits of it. That makes a factor of 1.5, and the rest is for the measured rate.
 const diskSlack = 1.7
 
+// diskNoise is the size of a few records, which decide the rate of a very quiet topic.
+const diskNoise = fewOffsets * sim.RecordBytes
+
 // timeBeforeStory is how long the cluster runs before time 0.
 var timeBeforeStory = defaults.Retention * 3 / 2
 
@@ -39,7 +42,7 @@ func (c *claim) checkDisk() error {
 	if c.consumer.Topic.Delay > 0 {
 		least *= c.shareOfAgeInLog()
 	}
-	if float64(stated) < least/diskSlack || float64(stated) > most*diskSlack {
+	if float64(stated) < least/diskSlack-diskNoise || float64(stated) > most*diskSlack+diskNoise {
 		return fmt.Errorf("the raise needs %s to %s of disk", human.Bytes(least), human.Bytes(most))
 	}
 	return nil

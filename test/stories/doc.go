@@ -13,13 +13,13 @@
 //	                              1 by default), retention.ms (7d), retention.bytes, segment.ms (7d), segment.bytes (1GiB),
 //	                              delete.retention.ms (which makes it compacted), delay (the age of a timestamp on
 //	                              arrival), ahead (how fast the producer's clock is) and quiet (the partition that gets
-//	                              no records). A record has 500 bytes
+//	                              no records). With transactional, a marker follows each batch. A record has 500 bytes
 //	recreate TOPIC                deletes a topic and creates it again
 //	purge TOPIC                   deletes all but its newest records, as DeleteRecords does
 //	offsets.retention DURATION    sets offsets.retention.minutes (7d)
 //	group NAME TOPIC [OPTION...]  adds a consumer that keeps up. With latest, that is its auto.offset.reset; with assign,
-//	                              it does not join its group; with lazy, it commits only where it has read a record; with
-//	                              kip848, its offsets expire one by one; with only=N, it reads just that partition;
+//	                              it does not join its group; with lazy, it commits only just after a record that it has read;
+//	                              with kip848, its offsets expire one by one; with only=N, it reads just that partition;
 //	                              with noepoch, its commits have no leader epoch;
 //	                              with members=N, that many members share the partitions (by default each has its own)
 //	external GROUP spark|file     makes it store its offsets in a Spark checkpoint, or in a file that becomes stale
@@ -53,7 +53,7 @@
 // are gone and "+" the new ones. Lines with "Kafka:" are what truly happened in the cluster.
 // Whatever the file expects, a story fails if a floor is late, or if a figure in a message is untrue.
 //
-// TestRandomSurges, TestHealthyGroups, TestRandomRestarts and TestOperatorWhoObeys write their own stories, and judge them by
-// what the consumers missed.
+// TestRandomSurges, TestHealthyGroups, TestRandomRestarts, TestQuietTopics and TestOperatorWhoObeys write their own stories, and
+// judge them by what the consumers missed.
 // They print a failing one as a story file. SEED=123 go test -run RandomSurges ./test/stories repeats one.
 package stories

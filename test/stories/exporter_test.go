@@ -39,6 +39,9 @@ type exporter struct {
 	// polled are called with the result of each poll.
 	polled []func(*engine.Result)
 
+	// figuresUnchecked is set if the figures in messages are not compared with the truth. The floors always are.
+	figuresUnchecked bool
+
 	startsLater bool
 	starts      int
 	// These are nil while it is stopped.
@@ -125,7 +128,8 @@ func (e *exporter) poll() {
 	}
 	result := e.engine.Step(context.Background(), in)
 	e.out.addResult(result)
-	if e.gaps == (sim.Gaps{}) { // Otherwise an alert may keep an old message.
+	mayKeepOldMessage := e.gaps != (sim.Gaps{})
+	if !mayKeepOldMessage && !e.figuresUnchecked {
 		e.out.check.checkPoll(result)
 	}
 	for _, notify := range e.polled {
@@ -148,6 +152,11 @@ func (e *exporter) sample(asked *engine.Engine) {
 		e.out.addTruth()
 		e.out.addResult(result)
 	}
+}
+
+// isNew reports whether a result is the first of an exporter that has started without a state file.
+func (e *exporter) isNew(result *engine.Result) bool {
+	return result.Polls == 1 && e.stateFile.Len() == 0
 }
 
 // check does what check --from does.

@@ -80,11 +80,12 @@ func drawFailingConsumer(seed uint64) (*obeyedRun, error) {
 			failing.cluster[i] = strings.Replace(failing.cluster[i], " latest", "", 1)
 		}
 	}
-	unwatched := &restartRun{restartScript: failing}
-	if err := unwatched.findLoss(); err != nil {
+	billing, err := untilFirstLoss(failing.text())
+	if err != nil {
 		return nil, err
 	}
-	lostAt := unwatched.billing.lostAt
+	unwatched := &restartRun{restartScript: failing, billing: billing}
+	lostAt := billing.lostAt
 	failing.drawExporter(lostAt, unwatched.threshold())
 
 	r := &obeyedRun{script: &failing.script, kind: "in time"}

@@ -1,6 +1,7 @@
 package stories
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -100,6 +101,21 @@ func (s *story) follow(group string, from model.Millis) *history {
 		})
 	})
 	return h
+}
+
+// untilFirstLoss plays a story without an exporter, and returns the history of billing up to its first loss.
+func untilFirstLoss(text string) (*history, error) {
+	s := newStory()
+	s.exporter.startsLater = true
+	billing := s.follow("billing", 0)
+	s.isOver = func() bool { return billing.lostAt != 0 }
+	if _, err := s.play(text); err != nil {
+		return nil, err
+	}
+	if billing.lostAt == 0 {
+		return nil, errors.New("billing loses nothing")
+	}
+	return billing, nil
 }
 
 // unreadOfBusiest returns a consumer's backlog on partition 0, which no other partition exceeds in traffic.

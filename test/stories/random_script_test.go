@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/internal/sim"
 )
 
 // script collects the commands of a story that is drawn from a seed.
@@ -57,6 +58,29 @@ func (s *script) describe(format string, args ...any) {
 // add adds a command with a time. Commands may be added in any order.
 func (s *script) add(at model.Millis, format string, args ...any) {
 	s.commands = append(s.commands, timedCommand{at, fmt.Sprintf(format, args...)})
+}
+
+// healthyGroups read the same topic as billing, and lose nothing.
+var healthyGroups = []string{"steady", "deployed", "scheduled"}
+
+// drawKind draws the protocol of a group, and what its commits are like.
+func (s *script) drawKind() string {
+	return strings.Join(strings.Fields(s.oneOf("", "", "kip848", "assign")+" "+s.oneOf("", "lazy")+" "+s.oneOf("", "", "noepoch")), " ")
+}
+
+// drawHealthyGroups adds the healthyGroups. shortest is for how long the cluster keeps both records and offsets.
+func (s *script) drawHealthyGroups(shortest model.Millis) {
+	s.describe("group steady orders %s", s.drawKind())
+	s.describe("commit steady %s", s.oneOf("10s", "1m", "5m"))
+
+	s.describe("group deployed orders %s", s.drawKind())
+	for at := s.moment(0, sim.Day); at < s.end; at += s.moment(sim.Hour, sim.Day) {
+		s.add(at, "stop deployed")
+		s.add(at+s.duration(sim.Minute, 10*sim.Minute), "read deployed 10")
+	}
+
+	s.describe("group scheduled orders %s", s.oneOf("", "kip848", "assign", "noepoch"))
+	s.add(0, "batch scheduled %s", clock(s.duration(sim.Hour/2, min(sim.Day, shortest/4))))
 }
 
 // text returns the story file, without the commands after its end.

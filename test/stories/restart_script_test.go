@@ -20,9 +20,6 @@ const (
 // latestLoss is the time until which a story with restarts has traffic.
 const latestLoss = 55 * sim.Day
 
-// healthyGroups read the same topic as billing, and lose nothing.
-var healthyGroups = []string{"steady", "deployed", "scheduled"}
-
 // restartScript is a random story in which the group billing fails for good beside healthy groups, and the exporter
 // restarts before billing loses records.
 type restartScript struct {
@@ -44,7 +41,7 @@ func newRestartScript(seed uint64) *restartScript {
 	s.end = latestLoss
 	s.drawTopic()
 	s.drawFailure()
-	s.drawHealthyGroups()
+	s.drawHealthyGroups(min(s.retention, s.offsetsRetention))
 	return s
 }
 
@@ -88,11 +85,6 @@ func (s *restartScript) drawQuietTraffic() {
 	}
 }
 
-// drawKind draws the protocol of a group, and what its commits are like.
-func (s *restartScript) drawKind() string {
-	return strings.Join(strings.Fields(s.oneOf("", "", "kip848", "assign")+" "+s.oneOf("", "lazy")+" "+s.oneOf("", "", "noepoch")), " ")
-}
-
 func (s *restartScript) drawFailure() {
 	s.options = s.drawKind()
 	s.describe("group billing orders latest %s", s.options)
@@ -111,21 +103,6 @@ func (s *restartScript) drawFailure() {
 		s.failure = stops
 		s.add(at, "stop billing")
 	}
-}
-
-func (s *restartScript) drawHealthyGroups() {
-	shortest := min(s.retention, s.offsetsRetention)
-	s.describe("group steady orders %s", s.drawKind())
-	s.describe("commit steady %s", s.oneOf("10s", "1m", "5m"))
-
-	s.describe("group deployed orders %s", s.drawKind())
-	for at := s.moment(0, sim.Day); at < s.end; at += s.moment(sim.Hour, sim.Day) {
-		s.add(at, "stop deployed")
-		s.add(at+s.duration(sim.Minute, 10*sim.Minute), "read deployed 10")
-	}
-
-	s.describe("group scheduled orders %s", s.oneOf("", "kip848", "assign", "noepoch"))
-	s.add(0, "batch scheduled %s", clock(s.duration(sim.Hour/2, min(sim.Day, shortest/4))))
 }
 
 // drawExporter ends the story just after the loss, and draws the exporter's start and its restarts. They are at least

@@ -1,7 +1,6 @@
 package stories
 
 import (
-	"errors"
 	"fmt"
 	"testing"
 
@@ -54,7 +53,8 @@ type restartRun struct {
 // play runs the story twice: without an exporter to learn the time of the loss, and then with its restarts. It returns
 // the text of the second run.
 func (r *restartRun) play() (string, error) {
-	if err := r.findLoss(); err != nil {
+	var err error
+	if r.billing, err = untilFirstLoss(r.text()); err != nil {
 		return r.text(), err
 	}
 	r.drawExporter(r.billing.lostAt, r.threshold())
@@ -66,21 +66,6 @@ func (r *restartRun) play() (string, error) {
 	}
 	s.After(r.lastColdStart()-s.Elapsed(), func() { r.noteLastRead(s.Consumer("billing", "orders")) })
 	return s.play(r.text())
-}
-
-// findLoss plays the story without an exporter, until billing first loses records.
-func (r *restartRun) findLoss() error {
-	s := newStory()
-	s.exporter.startsLater = true
-	r.billing = s.follow("billing", 0)
-	s.isOver = func() bool { return r.billing.lostAt != 0 }
-	if _, err := s.play(r.text()); err != nil {
-		return err
-	}
-	if r.billing.lostAt == 0 {
-		return errors.New("billing loses nothing")
-	}
-	return nil
 }
 
 func (r *restartRun) lastColdStart() model.Millis { return r.coldStarts[len(r.coldStarts)-1] }

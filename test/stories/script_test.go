@@ -169,6 +169,8 @@ func (s *story) topic(args []string) (err error) {
 			t.Delay = -t.Delay
 		case "delete.retention.ms":
 			t.DeleteRetention, err = duration(value)
+		case "transactional":
+			t.Transactional = true
 		case "quiet":
 			for i, p := range t.Partitions {
 				p.Quiet = strconv.Itoa(i) == value

@@ -65,8 +65,10 @@ type Topic struct {
 	Delay model.Millis
 	// DeleteRetention, if positive, is delete.retention.ms of a compacted topic. Nothing is ever compacted.
 	DeleteRetention model.Millis
-	Partitions      []*Partition
-	Versions        []*Version
+	// Transactional is set if a transaction marker follows each batch.
+	Transactional bool
+	Partitions    []*Partition
+	Versions      []*Version
 }
 
 // Partition has one log, which all its replicas share.
@@ -82,10 +84,17 @@ type Partition struct {
 	// Written counts its records, including those of a deleted topic of the same name.
 	Written model.Offset
 
-	batches []model.Stamped
-	owed    float64 // a fraction of a record
+	batches []batch
+	markers []model.Offset // ascending
+	owed    float64        // a fraction of a record
 	leader  model.BrokerID
 	epoch   int32
+}
+
+// batch is the base offset and the timestamp of some records, or of a transaction marker.
+type batch struct {
+	model.Stamped
+	newest model.Instant // This is the largest timestamp up to and including this batch.
 }
 
 // New returns a cluster without topics, one and a half retentions before Epoch.
@@ -137,7 +146,8 @@ func (c *Cluster) Create(t *Topic, overrides Overrides) {
 		}
 	}
 	for _, p := range t.Partitions {
-		p.Log, p.Plain, p.batches = model.NewLog(model.Settings{}, c.Now), model.NewLog(model.Settings{}, c.Now), nil
+		p.Log, p.Plain = model.NewLog(model.Settings{}, c.Now), model.NewLog(model.Settings{}, c.Now)
+		p.batches, p.markers = nil, nil
 	}
 	c.configure(t, Version{ID: model.TopicID{1, c.created}, Overrides: overrides, Original: overrides, Foreign: true})
 }
@@ -150,7 +160,7 @@ func (c *Cluster) work() {
 			c.elect(p)
 			p.owed += (t.Rate + p.ExtraRate) * seconds
 			if n := model.Offset(p.owed); n > 0 && !p.Quiet {
-				c.produce(p, n, c.Now.Add(-t.Delay))
+				c.produce(t, p, n)
 			}
 			p.owed -= math.Floor(p.owed)
 		}
@@ -174,13 +184,32 @@ func (c *Cluster) elect(p *Partition) {
 // Produce appends one batch of records to a partition, even a quiet one.
 func (c *Cluster) Produce(p *Partition, records model.Offset) {
 	c.Logf("%d records arrive on %v", records, p.Key)
-	c.produce(p, records, c.Now)
+	c.produce(c.Topic(p.Key.Topic), p, records)
 }
 
-func (c *Cluster) produce(p *Partition, n model.Offset, timestamp model.Instant) {
+func (c *Cluster) produce(t *Topic, p *Partition, records model.Offset) {
+	p.Written += records
+	c.appendBatch(p, records, c.Now.Add(-t.Delay))
+	if t.Transactional {
+		p.markers = append(p.markers, p.Log.End())
+		c.appendBatch(p, 1, c.Now) // The broker's clock dates a marker.
+	}
+}
+
+// Records counts the offsets in [from, to) that are not transaction markers.
+func (p *Partition) Records(from, to model.Offset) model.Offset {
+	first, _ := slices.BinarySearch(p.markers, from)
+	last, _ := slices.BinarySearch(p.markers, to)
+	return max(0, to-from-model.Offset(last-first))
+}
+
+func (c *Cluster) appendBatch(p *Partition, n model.Offset, timestamp model.Instant) {
 	base := p.Log.End()
-	p.Written += n
-	p.batches = append(p.batches, model.Stamped{Offset: base, Stamp: timestamp, Found: true})
+	newest := timestamp
+	if len(p.batches) > 0 {
+		newest = max(newest, p.batches[len(p.batches)-1].newest)
+	}
+	p.batches = append(p.batches, batch{model.Stamped{Offset: base, Stamp: timestamp, Found: true}, newest})
 	for _, log := range []*model.Log{p.Log, p.Plain} {
 		err := log.Append(c.Now, model.Batch{Base: base, Last: base + n - 1, Size: model.Bytes(n) * RecordBytes, MaxStamp: timestamp, Stamped: true})
 		if err != nil {
@@ -192,11 +221,17 @@ func (c *Cluster) produce(p *Partition, n model.Offset, timestamp model.Instant)
 
 // firstSince is a timestamp lookup.
 func (p *Partition) firstSince(log *model.Log, at model.Instant) model.Stamped {
-	i := sort.Search(len(p.batches), func(i int) bool { return p.batches[i].Offset >= log.Start() && p.batches[i].Stamp >= at })
-	if i == len(p.batches) {
+	first := sort.Search(len(p.batches), func(i int) bool { return p.batches[i].Offset >= log.Start() })
+	inLog := p.batches[first:]
+	i := sort.Search(len(inLog), func(i int) bool { return inLog[i].newest >= at })
+	// A deleted batch may have had a later timestamp than those that follow it.
+	for i < len(inLog) && inLog[i].Stamp < at {
+		i++
+	}
+	if i == len(inLog) {
 		return model.Stamped{}
 	}
-	return p.batches[i]
+	return inLog[i].Stamped
 }
 
 // deleteSegments is a retention check of all brokers.

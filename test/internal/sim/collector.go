@@ -68,8 +68,8 @@ func (c *Collector) Sample(pairs []model.PairKey) (samples []model.OffsetSample)
 		return nil
 	}
 	for _, consumer := range c.Cluster.Consumers {
-		for i, offset := range consumer.Offsets {
-			p := consumer.Topic.Partitions[i]
+		for i := range consumer.Offsets {
+			p, offset := consumer.Topic.Partitions[i], consumer.CommittedOffset(i)
 			if key := (model.PairKey{Group: consumer.Group, PartitionKey: p.Key}); consumer.HasOffset(i) && slices.Contains(pairs, key) {
 				samples = append(samples, model.OffsetSample{Key: key, At: c.Now(), LogStart: p.Log.Start(), Committed: offset, End: p.Log.End()})
 			}
@@ -171,9 +171,9 @@ func readConsumer(s *model.Snapshot, consumer *Consumer) {
 		}
 		g.Assignments = append(g.Assignments, consumer.assignments()...)
 	}
-	for i, offset := range consumer.Offsets {
+	for i := range consumer.Offsets {
 		if consumer.HasOffset(i) {
-			commit := model.Commit{Offset: offset}
+			commit := model.Commit{Offset: consumer.CommittedOffset(i)}
 			if consumer.NoEpoch || consumer.partitions[i].byTool {
 				commit.LeaderEpoch = -1
 			}

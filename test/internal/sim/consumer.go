@@ -24,7 +24,7 @@ type Consumer struct {
 	Turn model.Millis
 	// CommitEvery, if positive, is the time between its commits. It then reads all at once.
 	CommitEvery model.Millis
-	// Lazy is set if it commits only where it has read a record.
+	// Lazy is set if it commits only where it has read a record, and so never past a trailing transaction marker.
 	Lazy bool
 	// ByCommit is set for the group protocol of KIP-848, under which each offset expires by the time of its own commit.
 	ByCommit bool
@@ -65,6 +65,8 @@ type partitionState struct {
 	byTool             bool         // that commit has no leader epoch
 	readTo             model.Offset // after the last record that it has read
 	recordsRead        model.Offset
+	// pastMarker is set if it has fetched a transaction marker that its committed offset is still at.
+	pastMarker bool
 	// resets is set if it has started without an offset, and has yet to apply auto.offset.reset.
 	resets bool
 }
@@ -92,7 +94,9 @@ func (c *Cluster) Read(consumer *Consumer, factor float64) {
 	c.Logf("%s reads %s at %g times the rate", consumer.Group, consumer.Topic.Name, factor)
 	if !consumer.Running {
 		for i := range consumer.partitions {
-			consumer.partitions[i].resets = !consumer.partitions[i].committed
+			consumer.Offsets[i] = consumer.CommittedOffset(i)
+			state := &consumer.partitions[i]
+			state.resets, state.pastMarker = !state.committed, false
 		}
 	}
 	consumer.Running, consumer.Speed = true, factor*c.Rate
@@ -158,19 +162,24 @@ func (c *Consumer) resetOffset(partition int) model.Offset {
 
 // consumePartition reads up to n records, and commits.
 func (c *Consumer) consumePartition(i int, n model.Offset, now model.Instant) {
-	log, state := c.Topic.Partitions[i].Log, &c.partitions[i]
+	partition, state := c.Topic.Partitions[i], &c.partitions[i]
+	log := partition.Log
 	outOfRange := n > 0 && c.Offsets[i] < log.Start()
 	if state.resets && !state.committed || outOfRange {
 		c.moveTo(i, c.resetOffset(i), now)
 	}
 	state.resets = false
 	read := min(n, log.End()-c.Offsets[i])
+	records := partition.Records(c.Offsets[i], c.Offsets[i]+read)
 	if read > 0 {
 		c.Offsets[i] += read
-		state.recordsRead += read
-		state.readTo, state.byTool = c.Offsets[i], false
+		state.pastMarker = c.Lazy && partition.Records(c.Offsets[i]-1, c.Offsets[i]) == 0
 	}
-	if read > 0 || !c.Lazy || outOfRange && state.committed {
+	if records > 0 {
+		state.recordsRead += records
+		state.readTo, state.byTool = c.CommittedOffset(i), false
+	}
+	if records > 0 || !c.Lazy || outOfRange && state.committed {
 		state.committed, state.expired, state.committedAt = true, false, now
 	}
 }
@@ -184,6 +193,15 @@ func (c *Consumer) moveTo(partition int, to model.Offset, now model.Instant) {
 		delete(c.Skipped, partition)
 	}
 	c.Offsets[partition] = to
+	c.partitions[partition].pastMarker = false
+}
+
+// CommittedOffset returns the offset that it last committed on a partition, even if that has expired.
+func (c *Consumer) CommittedOffset(partition int) model.Offset {
+	if c.partitions[partition].pastMarker {
+		return c.Offsets[partition] - 1
+	}
+	return c.Offsets[partition]
 }
 
 // pass counts the records up to an offset as missed.

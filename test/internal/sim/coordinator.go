@@ -82,9 +82,9 @@ func (c *Consumer) forget() { c.Offsets, c.partitions, c.Skipped = nil, nil, nil
 func (c *Cluster) FetchOffsets(group, topic string) map[int32]protect.Commit {
 	out := map[int32]protect.Commit{}
 	if consumer := c.Consumer(group, topic); consumer != nil {
-		for i, offset := range consumer.Offsets {
+		for i := range consumer.Offsets {
 			if consumer.HasOffset(i) {
-				out[int32(i)] = protect.Commit{Offset: offset}
+				out[int32(i)] = protect.Commit{Offset: consumer.CommittedOffset(i)}
 			}
 		}
 	}
