@@ -22,6 +22,13 @@ type Recoveries struct {
 	At     model.Instant `json:"a,omitempty"`
 }
 
+// These are the indexes of Recoveries.Growing and Recoveries.Shrinking, which are arrays in the state file and in the
+// released API.
+const (
+	offsetsRead = iota
+	millisTaken
+)
+
 // Backlog is what a report shows of a group on a partition to which retention.bytes applies.
 type Backlog struct {
 	Unread, Limit model.Bytes
@@ -65,13 +72,14 @@ func (r *Recoveries) observe(b Backlog, offset model.Offset, at model.Instant) {
 	reset := offset < r.Offset || offset > r.Offset && b.MovedByTool
 	r.Helped = r.Helped || reset || b.Limit != r.Limit || b.Unread >= b.Limit
 	if !b.Resting {
-		r.Shrinking[0] += int64(offset - r.Offset)
-		r.Shrinking[1] += int64(at.Sub(r.At))
+		r.Shrinking[offsetsRead] += int64(offset - r.Offset)
+		r.Shrinking[millisTaken] += int64(at.Sub(r.At))
 	}
 	r.Offset, r.At = offset, at
 	if b.Unread >= r.Peak {
 		r.Peak = b.Unread
-		r.Growing = [2]int64{r.Growing[0] + r.Shrinking[0], r.Growing[1] + r.Shrinking[1]}
+		r.Growing[offsetsRead] += r.Shrinking[offsetsRead]
+		r.Growing[millisTaken] += r.Shrinking[millisTaken]
 		r.Shrinking = [2]int64{}
 	}
 }
@@ -87,9 +95,9 @@ func (r *Recoveries) finish() {
 
 // spedUp reports whether the group read clearly faster after the peak than before. It is false if it rested until then.
 func (r *Recoveries) spedUp() bool {
-	if r.Growing[1] <= 0 || r.Shrinking[1] <= 0 {
+	if r.Growing[millisTaken] <= 0 || r.Shrinking[millisTaken] <= 0 {
 		return false
 	}
-	rate := func(read [2]int64) float64 { return float64(read[0]) / float64(read[1]) }
+	rate := func(phase [2]int64) float64 { return float64(phase[offsetsRead]) / float64(phase[millisTaken]) }
 	return rate(r.Shrinking) > speedUpFactor*rate(r.Growing)
 }
