@@ -147,7 +147,7 @@ func setOffsetsExpire(schedule *expiry.Schedule, entries []entry) {
 		if !e.hasOffset() {
 			continue
 		}
-		at, known := schedule.ExpiryIfRenewed(e.pair.Offset().ReadAt).Get()
+		at, known := schedule.ExpiryIfRenewed(e.pair.Offset().ReadAt, e.pair.Consumer().State().ActiveAt).Get()
 		postpones := !e.offsetExpiresKnown || at > e.offsetExpires
 		if known && postpones {
 			e.offsetExpires, e.offsetExpiresKnown = at, true

@@ -137,11 +137,14 @@ func (q *lookupQueue) take(limit int, include func(*partition) bool) (out []mode
 // dates an expiry of committed offsets comes first if that expiry may be near, and otherwise last.
 func (q *lookupQueue) nextUrgent(part *partition) (model.Instant, bool) {
 	forExpiry, expiryIsNear, datesExpiry := q.stopped.nextLookup(part)
-	if expiryIsNear {
-		return forExpiry, true
+	delete(q.stopped.asked, part)
+	if !expiryIsNear {
+		if at, ok := q.nextForRetention(part); ok {
+			return at, true
+		}
 	}
-	if at, ok := q.nextForRetention(part); ok {
-		return at, true
+	if datesExpiry {
+		q.stopped.asked[part] = true
 	}
 	return forExpiry, datesExpiry
 }

@@ -69,10 +69,16 @@ func (p *Predictor) Scan() (out []model.TimeQuestion) {
 // Learn adds the results of timestamp lookups to their partitions, and lets those partitions ask for further lookups.
 func (p *Predictor) Learn(answers []model.TimeAnswer) {
 	for _, a := range answers {
-		if part := p.partitions.Get(a.Key); part != nil {
-			part.state.Learn(p.snapshot, a)
-			p.lookups.add(part)
+		part := p.partitions.Get(a.Key)
+		if part == nil {
+			continue
 		}
+		if p.stopped.asked[part] {
+			p.stopped.learn(part, a)
+		} else {
+			part.state.Learn(p.snapshot, a)
+		}
+		p.lookups.add(part)
 	}
 }
 

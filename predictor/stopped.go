@@ -14,7 +14,7 @@ import (
 // stop can still estimate when its offsets expire; see expiry.LastRead.
 //
 // In each poll, call startPoll, and then for each group add with each of its pairs and finishGroup. nextLookup then
-// chooses timestamp lookups, and narrowAll applies their results.
+// chooses timestamp lookups, learn takes their results, and narrowAll combines them for each group.
 type stoppedGroups struct {
 	groups   *expiry.Groups
 	furthest replacement.Furthest
@@ -26,6 +26,8 @@ type stoppedGroups struct {
 	searches, previous map[string]*search
 	// open has, by partition, the bounds that those searches have to narrow.
 	open map[*partition][]*expiry.LastRead
+	// asked has the partitions whose next lookup result belongs to a search.
+	asked map[*partition]bool
 }
 
 // placedPair is a group's state on a partition, with that partition.
@@ -46,6 +48,7 @@ func (sg *stoppedGroups) startPoll(s *model.Snapshot) {
 	sg.previous = sg.searches
 	sg.searches = map[string]*search{}
 	sg.open = map[*partition][]*expiry.LastRead{}
+	sg.asked = map[*partition]bool{}
 	sg.now = s.Started
 	sg.furthest.Observe(s.Groups)
 }
@@ -170,6 +173,15 @@ func (sg *stoppedGroups) isOpen(p placedPair) bool {
 func (sg *stoppedGroups) narrowAll() {
 	for _, s := range sg.searches {
 		sg.narrow(s)
+	}
+}
+
+// learn applies the result of a lookup that nextLookup has asked for. The log's known timestamps do not get it: they can
+// prove that an offset was deleted, and a late estimate must not make an expiry count as a deletion.
+func (sg *stoppedGroups) learn(part *partition, a model.TimeAnswer) {
+	delete(sg.asked, part)
+	for _, r := range sg.open[part] {
+		sg.groups.NoteLookup(r, a)
 	}
 }
 

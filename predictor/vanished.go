@@ -13,7 +13,8 @@ type vanishedOffsets map[model.PairKey]expiry.Proof
 
 func (v vanishedOffsets) add(key model.PairKey, proof expiry.Proof) { v[key] = max(v[key], proof) }
 
-// observeNoOffset records that the coordinator has no offset for a pair.
+// observeNoOffset records that the coordinator has no offset for a pair. A required group whose offsets have expired is
+// reported until it commits again.
 func (p *Predictor) observeNoOffset(key model.PairKey, pair *pairstate.Pair) {
 	pair.SetRequired(p.required.mustRead(groupTopicOf(key)))
 	if pair.HasOffset() {
@@ -24,6 +25,9 @@ func (p *Predictor) observeNoOffset(key model.PairKey, pair *pairstate.Pair) {
 		}
 	}
 	pair.ObserveNoOffset()
+	if pair.Required() && pair.Expired() && p.groups.Get(key.Group) != nil {
+		p.groups.KeepExpired(key.Group, p.snapshot.At)
+	}
 }
 
 // proofOfDeletion returns what would show that a pair's offset was deleted, if it were missing at the last poll.
@@ -93,14 +97,14 @@ func (p *Predictor) markDeletedTogether() {
 }
 
 // deletionWouldLookLikeExpiry reports whether the offsets of a stopped group on one topic would count as expired if
-// someone deleted them now. It is false for offsets that look unused, because nobody is paged for those.
+// someone deleted them now. It is false for a retired group, whose expiry raises no alert.
 func (p *Predictor) deletionWouldLookLikeExpiry(entries []entry) (inDoubt bool) {
 	g := entries[0].group
 	if g.HasMembers() || !p.groups.CanExpire(g.Name) {
 		return false
 	}
 	for _, e := range entries {
-		if !e.hasOffset() || e.pair.LooksUnused() {
+		if !e.hasOffset() || retired(e.pair) {
 			continue
 		}
 		key := model.PairKey{Group: g.Name, PartitionKey: e.part.key}

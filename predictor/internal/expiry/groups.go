@@ -440,9 +440,13 @@ func (gs *Groups) Revive(name string, topicDeleted bool, now model.Instant) bool
 	return true
 }
 
-// KeepExpired adds a group as having expired at now, unless the group is already tracked.
+// KeepExpired makes a group that polls do not list count as having expired at now, so that it is reported for reportFor
+// from now on. It leaves a listed or deleted group alone.
 func (gs *Groups) KeepExpired(name string, now model.Instant) {
-	if gs.all[name] == nil {
+	switch g := gs.all[name]; {
+	case g == nil:
 		gs.addExpired(name, now)
+	case g.expiredAt != 0:
+		g.expiredAt = now
 	}
 }

@@ -63,6 +63,15 @@ func (gs *Groups) Narrow(r *LastRead, times *model.TimeCurve, logStart model.Off
 	r.Below = min(r.Below, below.Or(r.Below))
 }
 
+// NoteLookup tightens the bounds of r with the result of a timestamp lookup.
+func (gs *Groups) NoteLookup(r *LastRead, a model.TimeAnswer) {
+	if a.Found && a.Offset < r.Committed {
+		gs.NoteRead(r, a.Stamp)
+	} else {
+		r.Below = min(r.Below, a.At)
+	}
+}
+
 // NextLookup returns the timestamp whose lookup narrows r. open is false once r is precise enough, or the record is
 // known to be too old to count.
 func (gs *Groups) NextLookup(r *LastRead) (at model.Instant, open bool) {
@@ -107,7 +116,7 @@ func (s *Schedule) Estimate(r *LastRead, required bool, seenAt model.Instant) mo
 		due := r.FoundAt.Add(undatedWait)
 		return model.MaybeOf(due, due <= seenAt)
 	case s.group.lastMembersAt.IsKnown():
-		return s.ExpiryIfRenewed(seenAt)
+		return s.ExpiryIfRenewed(seenAt, 0)
 	}
 	return model.Maybe[model.Instant]{}
 }

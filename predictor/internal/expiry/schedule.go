@@ -69,8 +69,9 @@ func (s *Schedule) lastMemberLeft() (after model.Maybe[model.Instant], by model.
 
 // ExpiryIfRenewed returns the earliest expiry of an offset on the assumption that its consumer committed it again and
 // again until it stopped, as Kafka's Java consumer does. The result is unknown if the group still has members, or if
-// the offset should have expired by seenAt even on that assumption.
-func (s *Schedule) ExpiryIfRenewed(seenAt model.Instant) model.Maybe[model.Instant] {
+// the offset should have expired by seenAt even on that assumption. waitingSince is when the consumer last advanced or had
+// nothing to read, or 0.
+func (s *Schedule) ExpiryIfRenewed(seenAt, waitingSince model.Instant) model.Maybe[model.Instant] {
 	g, retention := s.group, s.policy.retention
 	// from and until are the lower and the upper bound on the time of the consumer's last commit.
 	from, known := s.newest.after.Get()
@@ -81,6 +82,10 @@ func (s *Schedule) ExpiryIfRenewed(seenAt model.Instant) model.Maybe[model.Insta
 		from = max(from, lastMembersAt.Add(-linger))
 		until = max(until, lastMembersAt, g.emptiedAt)
 		known = true
+	} else if !s.outlasted(model.Known(until.Add(retention)), waitingSince) {
+		// A consumer with assign() may have run until its first unread record arrived. If the offset was overdue even then,
+		// its commits are too old to date the expiry.
+		until = max(until, waitingSince)
 	}
 	if !known || g.listed.HasMembers() || s.outlasted(model.Known(until.Add(retention)), seenAt) {
 		return model.Maybe[model.Instant]{}

@@ -211,9 +211,16 @@ func Lifetime(l *Log, now model.Instant) model.Maybe[model.Millis] {
 // from it, so that these are shorter on a topic with a short retention.
 func TimeScale(l *Log, now model.Instant) model.Millis { return Lifetime(l, now).Or(retention.Day) }
 
-// WrittenBefore returns the largest known timestamp of a record below offset o.
+// WrittenBefore returns the largest known timestamp of a record below offset o. If the log has a timestamp from after its
+// last growth, a producer's clock is fast, and the result is earlier by that much.
 func (l *Log) WrittenBefore(o model.Offset) model.Maybe[model.Instant] {
 	// Protector returns the last record at or before the given offset whose timestamp a lookup has found.
 	r, ok := l.times.Protector(o - 1)
-	return model.MaybeOf(r.Stamp, ok && r.Offset < o)
+	newest, _ := l.times.Head()
+	grewAt, grew := l.ends.Rose()
+	if !grew {
+		grewAt, _, _ = l.ends.First()
+	}
+	ahead := max(0, newest.Stamp.Sub(grewAt))
+	return model.MaybeOf(r.Stamp.Add(-ahead), ok && r.Offset < o)
 }
