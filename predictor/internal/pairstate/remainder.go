@@ -1,6 +1,7 @@
 package pairstate
 
 import (
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor/internal/consumer"
 	"kafka-retention-exporter/predictor/internal/history"
@@ -74,8 +75,9 @@ func (q *Pair) nextRemainder(poll *Poll, moved bool) *Remainder {
 	now := max(q.readAt, poll.Snapshot.Started)
 	if r != nil {
 		r.Followed = log.End() > r.End
-		if log.End()-r.End > maxRemainder && q.consumer.State().Stalled && q.consumerIsRunning(poll) {
-			// The consumer runs but leaves real records unread too. That it left the earlier offsets unread therefore
+		stalledWithBacklog := log.End()-r.End > maxRemainder && q.consumer.State().Stalled
+		if (stalledWithBacklog || r.laterOffsetsHaveWaited(log, now)) && q.consumerIsRunning(poll) {
+			// The consumer runs but leaves later offsets unread too. That it left the earlier offsets unread therefore
 			// no longer shows that they are transaction markers, and those still in the log may be records again.
 			r.NoRecordsBelow = max(q.offset, min(r.NoRecordsBelow, log.Start()))
 		}
@@ -91,6 +93,14 @@ func (q *Pair) nextRemainder(poll *Poll, moved bool) *Remainder {
 		r.DeletedAt = now
 	}
 	return r
+}
+
+// laterOffsetsHaveWaited reports whether offsets that arrived after the presumed transaction markers have been unread for
+// longer than a healthy consumer leaves them.
+func (r *Remainder) laterOffsetsHaveWaited(log *history.Log, now model.Instant) bool {
+	arrivedAt, sawArrival := log.HighWatermarks().Passed(int64(r.NoRecordsBelow + 1))
+	longestWait := min(model.MillisOf(threshold.FirstCommitWait), history.TimeScale(log, now)/commitLagDivisor)
+	return sawArrival && now.Sub(arrivedAt) > longestWait
 }
 
 // consumerIsRunning reports whether a consumer is presumed to be running, so that it would have read any real record: a
