@@ -55,6 +55,12 @@ type LossRecord struct {
 	// Unwatched is true if the group reached the log end while no exporter watched it, and has kept up since. It may
 	// then have read both ranges, so Lost is 0 and MaybeRead is true.
 	Unwatched bool `json:"uw,omitempty"`
+	// AutoReset is true if polls saw the group's offset expired or below the log start, and a consumer then committed at
+	// the log end. Its auto.offset.reset has decided whether it skipped or read the Skipped range.
+	AutoReset bool `json:"ar,omitempty"`
+	// Unsuspected is true if nothing but AutoReset points to a skip, as when the backlog was small enough to have been
+	// read. MaybeRead is then true too.
+	Unsuspected bool `json:"us,omitempty"`
 	// TopicDeleted is true if the offsets were deleted together with their topic. Lost is then 0 if the group has
 	// probably read them all.
 	TopicDeleted bool `json:"td,omitempty"`
@@ -97,6 +103,11 @@ type lossRecords struct {
 // it inserts r under a new ID.
 func (l *lossRecords) add(r LossRecord) {
 	old := l.newest[r.Key()]
+	if old != nil && r.AutoReset && old.hasSkipped(&r) {
+		old.AutoReset = true
+		old.Skipped.From = min(old.Skipped.From, r.Skipped.From) // The record may have left out presumed markers.
+		return
+	}
 	if old == nil || !old.continuedBy(&r) {
 		r.ID = l.lastID + 1
 		l.insert(r)
@@ -109,10 +120,16 @@ func (l *lossRecords) add(r LossRecord) {
 	old.Lost += r.Lost
 	old.Skipped = r.Skipped
 	old.MaybeRead, old.Unwatched = r.MaybeRead, r.Unwatched
+	old.AutoReset, old.Unsuspected = r.AutoReset, r.Unsuspected
 	old.Expired = old.Expired || r.Expired
 	old.Early = old.Early || r.Early
 	old.TopicDeleted = r.TopicDeleted
 	old.Updated = r.Updated
+}
+
+// hasSkipped reports whether r already has a skip of the offsets that a later loss of the same group and partition skips.
+func (r *LossRecord) hasSkipped(later *LossRecord) bool {
+	return r.TopicID == later.TopicID && !r.Rewound && r.Skipped.To > later.Skipped.From
 }
 
 // continuedBy reports whether a later loss of the same group and partition extends the gap that r describes. The later
@@ -153,6 +170,7 @@ func (l *lossRecords) record(key model.PairKey, g *model.Group, losses []pairsta
 		if loss.Skipped > 0 {
 			r.Skipped = OffsetRange{loss.To, loss.To + loss.Skipped}
 			r.MaybeRead, r.Unwatched = loss.MaybeRead, loss.Unwatched
+			r.AutoReset, r.Unsuspected = loss.AutoReset, loss.AutoReset
 		}
 		l.add(r)
 	}
@@ -233,8 +251,9 @@ func (p *Predictor) awaitingRewind(reported []LossRecord, now model.Instant) map
 			continue
 		}
 		recent := now.Sub(r.Updated).Duration() < threshold.UnresolvedLoss
-		warns := !r.MaybeRead || r.Unwatched
-		if recent && warns || p.required.mustRead(groupTopicOf(r.Key())) {
+		warns := !r.MaybeRead || r.Unwatched || r.AutoReset
+		holdsExtension := !r.Unsuspected && p.required.mustRead(groupTopicOf(r.Key()))
+		if recent && warns || holdsExtension {
 			keys[r.Key()] = true
 		}
 	}

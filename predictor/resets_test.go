@@ -229,11 +229,6 @@ func TestGroupsThatEscapeADeletionAreNotReported(t *testing.T) {
 			r.runUntil(r.firstDeletion() - 8*second)
 			r.perSecond = 20_000
 		},
-		"catches up 35 s before and commits once a minute": func(r *resetRun) {
-			r.commitEvery += 55 * second
-			r.runUntil(r.firstDeletion() - 35*second)
-			r.perSecond = 20_000
-		},
 		"catches up while the exporter is down": func(r *resetRun) {
 			r.runUntil(r.firstDeletion() - 40*second)
 			r.restartAt(r.firstDeletion()+20*second, func() { r.perSecond = 20_000 })
@@ -266,6 +261,31 @@ func TestGroupsThatEscapeADeletionAreNotReported(t *testing.T) {
 				r.wantQuiet()
 			}
 		})
+	}
+}
+
+// A group that commits rarely may be seen below the log start although it has caught up. Its next commit is at the log end,
+// as after a reset, so it gets a record that counts nothing.
+func TestGroupThatCatchesUpBeforeItsCommitIsOnlyInDoubt(t *testing.T) {
+	inDoubt := 0
+	for seed := range resetSeeds {
+		r := newResetRun(t, client{perSecond: 40, commitEvery: 5 * second, latest: true}, byTime(), seed)
+		r.commitEvery += 55 * second
+		r.runUntil(r.firstDeletion() - 35*second)
+		r.perSecond = 20_000
+		r.runUntil(r.firstDeletion() + 130*second)
+		for _, loss := range r.report.Losses {
+			if !loss.Unsuspected || !loss.MaybeRead || loss.Lost > 0 {
+				t.Errorf("seed %d: a client that missed nothing has the record %+v", seed, loss)
+			}
+			inDoubt++
+		}
+		if len(r.gaps) > 0 || r.counted > 0 || r.report.Pairs[0].LastLost.IsKnown() {
+			t.Errorf("seed %d: gaps %+v and %d records counted, want none", seed, r.gaps, r.counted)
+		}
+	}
+	if inDoubt == 0 {
+		t.Error("no poll saw the group below the log start")
 	}
 }
 

@@ -30,6 +30,8 @@ func (l *Losses) Update(records []predictor.LossRecord) {
 		switch withSkipped, logged := l.logged[lossID{r.ID, r.At}]; {
 		case !logged && r.Uncertain() && r.TopicDeleted:
 			l.logger.Info("Consumer group has probably read the last records of a deleted topic", lossAttributes(r)...)
+		case !logged && r.Unsuspected && r.Lost == 0:
+			l.logger.Warn("Consumer group may have skipped records", lossAttributes(r)...)
 		case !logged:
 			l.logNew(r)
 		case !withSkipped && r.MaybeRead:

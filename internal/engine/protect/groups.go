@@ -185,7 +185,7 @@ func (t *topic) dependentGroups() []string {
 // still read.
 func (t *topic) readableSkips() []predictor.LossRecord {
 	return slices.DeleteFunc(slices.Clone(t.in.Report.Losses), func(loss predictor.LossRecord) bool {
-		return loss.Topic != t.name || !verdict.CanRewind(loss)
+		return loss.Topic != t.name || !verdict.CanRewind(loss) || loss.Unsuspected
 	})
 }
 

@@ -108,13 +108,9 @@ func (r *reader) addForecast(p *rollback.Poll, f *predictor.Forecast) {
 	// Retired means that the group has probably abandoned or left the partition.
 	r.expectedToRead = r.expectedToRead || !verdict.StatusOf(f).Retired()
 	r.atRisk = r.atRisk || mayNeedRaise(f)
-	r.inUse = r.inUse || wasInUse(f)
+	r.inUse = r.inUse || !f.LooksUnused
 	r.fresh = r.fresh && p.Fresh(f)
 }
-
-// wasInUse reports whether someone would miss a group's offset. That holds for each offset whose expiry can page. It also
-// holds for one that protect has saved, which the predictor reports as SeenReading, so that a restart ends no protection.
-func wasInUse(f *predictor.Forecast) bool { return !f.LooksUnused || f.SeenReading }
 
 // positionOf returns the position in a forecast. ok is false if it has no committed, expired or assumed offset.
 func positionOf(f *predictor.Forecast) (p position, ok bool) {
@@ -148,7 +144,7 @@ func mayNeedRaise(f *predictor.Forecast) bool {
 	if !verdict.Reads(f) {
 		return false
 	}
-	hasExpiredBacklog := f.ExpiredUnread.Or(0) > 0 && wasInUse(f)
+	hasExpiredBacklog := f.ExpiredUnread.Or(0) > 0 && !f.LooksUnused
 	return rollback.UsedHalfOfRetention(f).Or(false) || hasExpiredBacklog
 }
 

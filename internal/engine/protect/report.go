@@ -174,7 +174,7 @@ func (r report) addMissingOffsets() {
 		return
 	}
 	hasVerdict := func(f predictor.Forecast) bool {
-		expiredInUse := f.ExpiredUnread.IsKnown() && wasInUse(&f)
+		expiredInUse := f.ExpiredUnread.IsKnown() && !f.LooksUnused
 		return f.Position.IsKnown() || expiredInUse
 	}
 	for _, g := range r.record.Groups {

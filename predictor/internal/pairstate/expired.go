@@ -36,10 +36,11 @@ func (q *Pair) SetLastRead(r *expiry.LastRead) {
 }
 
 // LooksUnused reports whether nothing shows that the offset was in use lately: the group has shown no member or commit,
-// and is not known to have read a recent record. It is false for a group that must read the topic.
+// and is not known to have read a recent record. It is false for a group that must read the topic, and for an offset that
+// the protect feature has saved, which counts as seen reading.
 func (q *Pair) LooksUnused() bool {
 	readLately := q.LastRead() != nil && q.LastRead().Timestamp != 0
-	return q.activity.Inactive && !readLately && !q.Required()
+	return q.activity.Inactive && !readLately && !q.consumer.SeenReading() && !q.Required()
 }
 
 // ObserveRestore records that the protect feature, at the given time, has committed an offset in place of the group's
@@ -78,6 +79,12 @@ func (q *Pair) lastIdleAt(poll *Poll) model.Instant {
 	return poll.Absence.Idle
 }
 
+// canHaveExpired reports whether the group's offsets are known to expire, and no member has kept them all the time since
+// this one was last fetched.
+func (q *Pair) canHaveExpired(poll *Poll) bool {
+	return poll.Absence.Expiring && q.lastIdleAt(poll) >= q.readAt
+}
+
 // mayHaveReset reports whether a consumer may have started without a committed offset since the last poll, so that
 // auto.offset.reset chose its position. That requires an offset that may have expired, or a group that must read the
 // topic (Required) and has never committed here (Assumed).
@@ -85,12 +92,7 @@ func (q *Pair) mayHaveReset(poll *Poll) bool {
 	if q.Assumed() {
 		return q.Required() && q.lastIdleAt(poll) != 0
 	}
-	// The group has given up the topic, or its offsets are not known to expire.
-	if poll.Retired || !poll.Absence.Expiring {
-		return false
-	}
-	if q.lastIdleAt(poll) < q.readAt {
-		// Members have consumed the topic ever since the offset was last fetched, so it cannot have expired.
+	if poll.Retired || !q.canHaveExpired(poll) {
 		return false
 	}
 	if q.Expired() {

@@ -20,8 +20,11 @@ type Loss struct {
 	// The loss is inferred from a jump of the committed offset, which no poll saw below the log start.
 	Inferred bool
 	// The group may have read the Skipped offsets after all, so they are not added to the skip counter.
-	MaybeRead    bool
-	Unwatched    bool // The group may have caught up while no poll watched it, so no offset counts as lost either.
+	MaybeRead bool
+	Unwatched bool // The group may have caught up while no poll watched it, so no offset counts as lost either.
+	// AutoReset marks a range that only repeats what the offsets show: the group had no valid offset, and then committed at
+	// the log end. Another Loss may have the same skipped offsets, with a verdict on whether they were read.
+	AutoReset    bool
 	Expired      bool // The committed offset had expired.
 	TopicDeleted bool // The offsets were deleted with their topic.
 	Early        bool // The offsets were not due under the topic's retention.

@@ -22,6 +22,9 @@ type Poll struct {
 	Retired      bool           // The group seems to have given up the topic, and is not required to read it.
 }
 
+// previousPoll returns when a poll last read the group's offsets or showed that the group does not exist, or 0.
+func (p *Poll) previousPoll() model.Instant { return max(p.PreviousRead, p.Absence.Listed) }
+
 // hasFreshEnd reports whether the partition's leader returned the high watermark in this poll.
 func (p *Poll) hasFreshEnd() bool {
 	_, fresh := p.Partition.Log().EndRead().FreshSince(p.Snapshot.Started)
@@ -54,12 +57,14 @@ func (q *Pair) Observe(poll *Poll) (losses []Loss) {
 	q.consumer.Seed(poll.Group.Earlier[poll.Key], poll.Snapshot.Started, log.Poll())
 
 	// countReturn counts the offsets that a reset jumped over after the committed offset had expired, and countGaps those
-	// after a deletion. Both compare the new offset with the previous one, so they run before the pair stores the new one.
+	// after a deletion. These steps compare the new offset with the previous one, so they run before the pair stores it.
+	q.noteResumeAtEnd(poll)
 	jumpedOver := q.countReturn(poll)
 	if jumpedOver == nil {
 		jumpedOver = q.countGaps(poll.Group, q.resets.observe(q, poll))
 	}
 	losses = append(losses, jumpedOver...)
+	losses = append(losses, q.takePossibleSkip()...)
 
 	if commit, fresh := poll.Commit.FreshSince(poll.Snapshot.Started); fresh {
 		q.observeCommit(poll, commit)
@@ -192,10 +197,15 @@ func (q *Pair) observeConsumption(poll *Poll, moved bool) {
 	if staysBelowLogStart {
 		return
 	}
+	lag := log.End() - max(q.remainder.NextToRead(slowest), log.Start())
+	// A deletion that has taken the whole backlog is no progress. A single offset may have been a transaction marker.
+	if lostBacklog := lag == 0 && log.Start()-q.remainder.NextToRead(slowest) > 1; lostBacklog && q.counter.hasBaseline {
+		return
+	}
 	q.consumer.Observe(log, poll.Partition.Bases(), consumer.Reading{
 		At:        max(q.readAt, poll.Snapshot.Started),
 		Offset:    slowest,
-		Lag:       log.End() - max(q.remainder.NextToRead(slowest), log.Start()),
+		Lag:       lag,
 		AfterLoss: q.counter.BelowLogStart() || q.resets.jumped,
 		Inactive:  q.activity.Inactive,
 		NoMembers: ConsumersLeft(poll.Group),

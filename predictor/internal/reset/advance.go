@@ -137,8 +137,7 @@ func (a *advance) passedBacklog() bool {
 		// The stopped group may have resumed as early as a.since without committing. Estimate the log end at that time.
 		endAtReset = a.before.End - model.Offset(a.produceRate()*float64(a.before.At.Sub(a.since)))
 	}
-	margin := max(0, endAtReset-a.after.Start) / nearEndDivisor
-	return a.after.Committed >= endAtReset-margin
+	return ReachesEnd(a.after.Committed, a.after.Start, endAtReset)
 }
 
 // mayHaveReadAll reports whether the group is fast enough to have read from the log start up to its new offset.

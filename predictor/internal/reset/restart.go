@@ -30,7 +30,12 @@ func (r *Restart) AtEnd() bool {
 	if backlog <= 0 || mayBeMarker {
 		return false
 	}
-	return r.Committed >= r.End-backlog/nearEndDivisor
+	return ReachesEnd(r.Committed, r.Unread, r.End)
+}
+
+// ReachesEnd reports whether a commit is near or beyond the end of the backlog [from, end).
+func ReachesEnd(committed, from, end model.Offset) bool {
+	return committed >= end-max(0, end-from)/nearEndDivisor
 }
 
 // MaybeRead reports whether a group that is now at the end of its backlog may have read that backlog, rather than

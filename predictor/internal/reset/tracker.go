@@ -155,9 +155,10 @@ func (t *Tracker) observeAdvance(r Reading) *advance {
 	var mayBeReset bool
 	switch {
 	case a.seenBelowStart:
-		// If the group was stopped and only one offset from its position on was deleted, it may have lost nothing: that
-		// offset may be a transaction marker.
-		mayHaveLost := a.wasRunning || t.last.Start-a.from > 1
+		// A single deleted offset may be a transaction marker, which even a healthy group leaves unread on an idle log. Such
+		// a group has no large backlog when the marker is deleted.
+		skippedBacklog := a.endBeforeDeletion-a.from > maxPollRecords && a.resetTarget() == latest
+		mayHaveLost := a.wasRunning || t.last.Start-a.from > 1 || skippedBacklog
 		// A reset would have moved the group at least to overtakingStart, the first log start seen above its offset.
 		mayBeReset = r.Committed >= t.overtakingStart && mayHaveLost
 	case t.obsolete && a.resetTarget() == latest:

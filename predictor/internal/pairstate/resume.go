@@ -1,0 +1,78 @@
+package pairstate
+
+import (
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor/internal/reset"
+)
+
+// A consumer that starts without a valid offset applies auto.offset.reset. The detectors of resets and expiries count a
+// skip only if the evidence is strong. This file finds every commit that may be such a skip, from observed offsets alone,
+// so that a wrong guess of theirs cannot leave the skip unreported.
+
+// noteResumeAtEnd remembers a possible skip if the group had no valid offset, and has now committed at the log end. It
+// must be called before the pair stores the commit.
+func (q *Pair) noteResumeAtEnd(poll *Poll) {
+	log := poll.Partition.Log()
+	commit, fresh := poll.Commit.FreshSince(poll.Snapshot.Started)
+	if !fresh || commit.Offset <= q.offset || !log.HasOffsets() || !q.resumesByAutoReset(poll, commit) {
+		return
+	}
+	firstUnread := max(q.offset, log.Start()) // A rewind to a transaction marker is harmless, so none is left out.
+	previousEnd := model.Offset(log.HighWatermarks().At(poll.previousPoll()))
+	hadBacklog := previousEnd-firstUnread > maxMarkers
+	if !hadBacklog || !reset.ReachesEnd(commit.Offset, firstUnread, previousEnd) {
+		return
+	}
+	if !q.counter.BelowLogStart() && !q.mayHaveRestartedWithBacklog(poll, firstUnread) {
+		return
+	}
+	q.editRare().possibleSkip = &Loss{
+		At: poll.Snapshot.At, From: firstUnread, To: firstUnread, Skipped: commit.Offset - firstUnread,
+		MaybeRead: true, AutoReset: true, Expired: q.Expired(), Inferred: !q.counter.BelowLogStart(),
+	}
+}
+
+// resumesByAutoReset reports whether a consumer that started before this commit would have applied auto.offset.reset: the
+// earlier polls saw the pair's offset expired or below the log start, and no operator has set the new one.
+func (q *Pair) resumesByAutoReset(poll *Poll, commit model.Commit) bool {
+	hasOwnOffsets := q.share != nil || poll.Group.Kind == model.KindExternal
+	if !q.offsetKnown || hasOwnOffsets || q.fromEarlierTopic || isByOperator(poll, commit) {
+		return false
+	}
+	// An offset is out of range even if all that was deleted after it are transaction markers.
+	logStart := poll.Partition.Log().Start()
+	onlyMarkersDeleted := q.offset < logStart && logStart-q.remainder.NextToRead(q.offset) <= 1
+	if q.HasOffset() {
+		return q.counter.BelowLogStart() || onlyMarkersDeleted
+	}
+	return q.Expired() && q.canHaveExpired(poll)
+}
+
+// isByOperator reports whether a commit looks like that of Kafka's tools: it has no leader epoch, and its group is
+// without the members that it usually has.
+func isByOperator(poll *Poll, commit model.Commit) bool {
+	usesMembers := poll.Absence.HadMembers || ConsumersLeft(poll.Group)
+	return commit.LeaderEpoch < 0 && usesMembers && !poll.Group.HasMembers()
+}
+
+// mayHaveRestartedWithBacklog reports whether a consumer may have started while records from firstUnread on were waiting.
+// A consumer that was running all along has fetched past any marker, and needs no committed offset. It has not been running
+// if its group was without members then, or if the records have waited for longer than a running consumer leaves them.
+func (q *Pair) mayHaveRestartedWithBacklog(poll *Poll, firstUnread model.Offset) bool {
+	backlogSince, sawArrival := poll.Partition.Log().HighWatermarks().Passed(int64(firstUnread + maxMarkers + 1))
+	if !sawArrival {
+		return true
+	}
+	wasWithoutMembers := !hasOnlyCommitted(poll.Group) && q.lastIdleAt(poll) >= backlogSince
+	return wasWithoutMembers || poll.previousPoll().Sub(backlogSince) >= reset.MaxCommitInterval
+}
+
+// takePossibleSkip returns the skip that noteResumeAtEnd has remembered, once the reset detector has judged that jump.
+func (q *Pair) takePossibleSkip() []Loss {
+	skip := q.rare().possibleSkip
+	if skip == nil || q.JumpUnconfirmed() {
+		return nil
+	}
+	q.uncommon.possibleSkip = nil
+	return q.countLoss(*skip)
+}
