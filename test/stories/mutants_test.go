@@ -36,6 +36,11 @@ var missingRules = []missingRule{
 	{"no rate over the latest bytes", "TestRandomSurges",
 		mutant.Replace(trafficPackage+"/surge.go", "f.recent.fastestWindow(bytes, f.recent.endedLull()).window()", "Window{}")},
 
+	{"a page ends without a new fact", "TestQuietTopics",
+		mutant.Replace(verdictPackage+"/subject.go", "s.holdPage()", "")},
+	{"a resume at the log end is silent", "TestQuietTopics",
+		mutant.Replace(pairStatePackage+"/observe.go", "q.noteResumeAtEnd(poll)", "")},
+
 	{"the nearest risk alone gives the steps", "TestOperatorWhoObeys SEED=95",
 		mutant.Replace(verdictPackage+"/advice.go", "case len(offsets) > 0:", "case len(offsets) > 0 && c.risk != OffsetsExpire:")},
 	{"the two rates are of different periods", "TestStories/written-rate-is-old",

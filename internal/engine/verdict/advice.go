@@ -25,6 +25,9 @@ func (s *subject) advise(t *Text, c *condition, a state) {
 	cure := sentences(s.remedy(c, a), a.Surge.remedy())
 	retirement := s.retirementAdvice(c.pair)
 	offsets := s.resets.of(s.group)
+	if c.risk == Losing {
+		offsets = offsets.withLogStart(c.pair) // A page may have stayed for an offset that looks harmless by itself.
+	}
 
 	var further Steps
 	switch {
@@ -190,7 +193,8 @@ func (s *subject) remedyForSlow(c *condition, a state) string {
 // ifSkipWasReadAdvice says how to end the alert of a group that has read the records that it may have skipped.
 func (s *subject) ifSkipWasReadAdvice() string {
 	// protect has raised the retention, and keeps it raised while a required group can still read skipped records.
-	if s.extended && s.required {
+	holdsExtension := func(loss predictor.LossRecord) bool { return loss.Topic == s.topic && s.readers.WarnsOfSkip(&loss) }
+	if s.extended && s.required && slices.ContainsFunc(s.losses, holdsExtension) {
 		return "If it has read them, run protect release --force --topic=" + human.ShellWord(s.topic) + " and silence this alert."
 	}
 	return "If it has read them, silence this alert."

@@ -68,17 +68,11 @@ func (as alerts) index(id alertID) int {
 
 func (as alerts) hasID(id alertID) bool { return as.index(id) >= 0 }
 
-func (as alerts) hasName(name AlertName) bool {
-	return slices.ContainsFunc(as, func(a Alert) bool { return a.Name == name })
+// isPageForLoss reports whether an alert for a predicted or an actual loss is critical, before the overrides file caps its
+// severity.
+func (a Alert) isPageForLoss() bool {
+	return (a.Name == LossPredicted || a.Name == RecordsLost) && a.state.Severity == alertconfig.Critical
 }
-
-// hasPage reports whether an alert with that name is critical, before the overrides file caps its severity.
-func (as alerts) hasPage(name AlertName) bool {
-	return slices.ContainsFunc(as, func(a Alert) bool { return a.Name == name && a.state.Severity == alertconfig.Critical })
-}
-
-// hasPageForLoss reports whether an alert for a predicted or an actual loss is critical.
-func (as alerts) hasPageForLoss() bool { return as.hasPage(LossPredicted) || as.hasPage(RecordsLost) }
 
 // alert advances the alert with that id by one report, and returns its new value. raised is false if the alert is off.
 // It compares the alert in the previous verdict with the conditions that the present report shows.
@@ -160,6 +154,7 @@ func (s *subject) highestSeverity(id alertID, mode thresholdMode) (highest Sever
 			partitions = append(partitions, c.pair.Key.Partition)
 		}
 	}
+	slices.Sort(partitions)
 	return highest, slices.Compact(partitions)
 }
 

@@ -21,9 +21,15 @@ func StatusOf(f *predictor.Forecast) predictor.Status {
 
 // Reads reports whether the group is expected to read the partition from a committed offset, or from an expired one. It
 // is false if that offset is just one below the log start (SingleOffsetGap), because the one deleted offset may have
-// been a transaction marker.
+// been a transaction marker, unless the group has stopped with a backlog.
 func Reads(f *predictor.Forecast) bool {
-	return StatusOf(f).Expected() && f.Reason != model.Known(predictor.SingleOffsetGap)
+	mayHaveReadAll := f.Reason == model.Known(predictor.SingleOffsetGap) && !hasStoppedOutOfRange(f)
+	return StatusOf(f).Expected() && !mayHaveReadAll
+}
+
+// hasStoppedOutOfRange reports whether a stopped group has a backlog, which auto.offset.reset may skip when it starts.
+func hasStoppedOutOfRange(f *predictor.Forecast) bool {
+	return StatusOf(f) == predictor.StatusStopped && f.Lag.Or(0) > 0 && isOutOfRange(f)
 }
 
 // MayBeMarker reports whether exactly one offset is unread. That offset may be a transaction marker rather than a

@@ -35,8 +35,10 @@ func (s *subject) addExpiry(f *predictor.Forecast) {
 	offsetsRetention := s.report.Groups[f.Key.Group].OffsetsRetention
 	period := model.MaybeOf(offsetsRetention, offsetsRetention > 0)
 	c.allowWarning(period)
+	// A healthy job with assign() also outlives its earliest expiry between two runs, so that starts no page.
+	hasOutlived := expiresAt < s.now && s.renewalIsUnproven(f)
 	// mutesExpiry is true if protect will commit the offsets again and its policy turns the page off.
-	if stopped && s.expiryCanPage(f, unread) && !s.cover.mutesExpiry() {
+	if stopped && !hasOutlived && s.expiryCanPage(f, unread) && !s.cover.mutesExpiry() {
 		c.allowPage(period)
 		s.noteExpiry(expiresAt)
 	}
@@ -83,13 +85,8 @@ func (s *subject) addExpired(f *predictor.Forecast) {
 		minSeverity: alertconfig.Warning, secondary: unread == 0,
 	}
 	c.allowWarning(usualRetention(f))
-	canPage := s.expiryCanPage(f, unread)
-	if canPage && s.previous.hasPageForLoss() {
-		// The group was paging before. Ending the page because its offset has expired would look like a recovery.
-		c.minSeverity = alertconfig.Critical
-	}
 	// mutesExpiry is true if protect will commit the offsets again and its policy turns the page off.
-	if canPage && !s.cover.mutesExpiry() {
+	if s.expiryCanPage(f, unread) && !s.cover.mutesExpiry() {
 		c.allowPage(usualRetention(f))
 		s.noteExpiry(expiredAt)
 	}

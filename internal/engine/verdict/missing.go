@@ -40,7 +40,7 @@ func (s *subject) addMissingRates() {
 // is dropped, because the page then already assumes that the group has stopped. Any other gets a text that says that
 // the time left in the page may be wrong.
 func (s *subject) reconcileMissingWithPage() {
-	if !s.raised.hasPageForLoss() {
+	if !slices.ContainsFunc(s.raised, Alert.isPageForLoss) {
 		return
 	}
 	hasStaleSource := slices.ContainsFunc(s.pairs, func(f *predictor.Forecast) bool { return f.StaleAge.IsKnown() })

@@ -58,11 +58,11 @@ func (r Readers) IsRequired(group, topic string) bool { return r.Of(nil, group, 
 // IsExempt reports whether the overrides say that a group need not read a topic.
 func (r Readers) IsExempt(group, topic string) bool { return r.Of(nil, group, topic).Exempt() }
 
-// WarnsOfSkip reports whether a loss deserves the warning for skipped records that can still be read. If it is
-// uncertain whether the group skipped or read them (MaybeRead), it warns only if the group is configured as required,
+// WarnsOfSkip reports whether a loss deserves a warning for as long as its skipped records can still be read. If it is
+// uncertain whether the group skipped or read them (MaybeRead), that holds only if the group is configured as required,
 // or if the group would have lost records at the rate at which it was last seen (Unwatched).
 func (r Readers) WarnsOfSkip(loss *predictor.LossRecord) bool {
-	if !CanRewind(*loss) {
+	if !CanRewind(*loss) || loss.Unsuspected {
 		return false
 	}
 	return !loss.MaybeRead || loss.Unwatched || r.IsRequired(loss.Group, loss.Topic)

@@ -38,6 +38,16 @@ func (r reset) withSkips(group string, losses []predictor.LossRecord) reset {
 	return merged
 }
 
+// withLogStart returns a copy of r that also moves the group to the log start on the partition of f, if Kafka's tool can.
+func (r reset) withLogStart(f *predictor.Forecast) reset {
+	if _, listed := r[f.Key.PartitionKey]; listed || !canReset(f) {
+		return r
+	}
+	merged := reset{f.Key.PartitionKey: {offset: f.Position.Or(0), isLogStart: true}}
+	maps.Copy(merged, r)
+	return merged
+}
+
 // steps returns a dry run of the reset, or nil if it is empty.
 func (r reset) steps(group string) Steps {
 	if len(r) == 0 {
@@ -87,7 +97,7 @@ func (g *groupResets) of(group string) reset {
 // offsetFor returns where a group must resume on a partition, if a consumer would apply auto.offset.reset there: its offset
 // is below the log start, has expired, or was never committed. It may change the status in f.
 func (g *groupResets) offsetFor(f *predictor.Forecast) (to resetOffset, needed bool) {
-	belowLogStart := f.State == model.Known(predictor.Lost)
+	belowLogStart := f.State == model.Known(predictor.Lost) || hasStoppedOutOfRange(f)
 	expiredOffset, expired := f.ExpiredOffset.Get()
 	if !belowLogStart && !expired && !hasUncommittedBacklog(f) {
 		return resetOffset{}, false

@@ -7,7 +7,8 @@
 //
 //   - required.go says whether a group must read a topic, and exemptions.go which pairs do not alert.
 //   - condition.go and expiry.go find the risks of a pair, and apply the thresholds.
-//   - alert.go decides when an alert starts and ends, and keep.go whether it stays while an input is missing.
+//   - alert.go decides when an alert starts and ends, ending.go whether a page may end, and keep.go whether an alert
+//     stays while an input is missing.
 //   - size.go says when a coming deletion by retention.bytes can alert.
 //   - progress.go measures how a group reads, and cause.go says why it is at risk.
 //   - text.go says what will happen, and advice.go what to do about it.

@@ -1,0 +1,113 @@
+package verdict
+
+// This file decides whether a page for a loss may end. It ends only on a new fact:
+//
+//   - The group has committed another offset, has been replaced, or has left the topic.
+//   - Its offsets were renewed, or were deleted with the group or the topic.
+//   - A limit, a threshold or an override has changed, or a deletion has moved with the traffic.
+//   - The page has lasted for threshold.RecentLoss after a loss, or for threshold.UnresolvedLoss after an expiry.
+//
+// The guesses that keep a page from starting, such as that an offset is a transaction marker, do not end one. Nor does a
+// loss that has shortened the backlog. keep.go covers inputs that are missing.
+
+import (
+	"slices"
+
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+// holdPage changes s.conditions so that the page of the last verdict stays on each partition where it has no new fact.
+func (s *subject) holdPage() {
+	i := slices.IndexFunc(s.previous, Alert.isPageForLoss)
+	if i < 0 {
+		return
+	}
+	page := &s.previous[i]
+	for _, f := range s.pairs {
+		if StatusOf(f).Retired() {
+			continue
+		}
+		// The page also goes on for a partition that has not raised it, if the same cure is needed there.
+		raisedPage := slices.Contains(page.state.Partitions, f.Key.Partition)
+		switch {
+		case page.Name == RecordsLost && isBelowLogStart(f):
+			s.add(lostCondition(f))
+		case f.ExpiredUnread.IsKnown() && (raisedPage || s.expiryCanPage(f, f.ExpiredUnread.Or(0))):
+			s.keepCritical(f, OffsetsExpired)
+		case !raisedPage:
+			continue
+		case isOutOfRange(f):
+			s.holdOutOfRange(f)
+		case StatusOf(f) == predictor.StatusRemainder:
+			s.holdRemainder(f)
+		case page.state.Risk == OffsetsExpire && s.renewalIsUnproven(f):
+			s.keepCritical(f, OffsetsExpire)
+		}
+	}
+}
+
+// conditionOf returns the condition for a risk on the partition of f, or nil.
+func (s *subject) conditionOf(f *predictor.Forecast, risk Risk) *condition {
+	i := slices.IndexFunc(s.conditions, func(c condition) bool { return c.pair == f && c.risk == risk })
+	if i < 0 {
+		return nil
+	}
+	return &s.conditions[i]
+}
+
+// keepCritical makes a risk on the partition of f page whatever its deadline, if the partition still has that risk.
+func (s *subject) keepCritical(f *predictor.Forecast, risk Risk) {
+	if c := s.conditionOf(f, risk); c != nil {
+		c.minSeverity = alertconfig.Critical
+	}
+}
+
+// holdOutOfRange keeps the page of a group whose offset has been deleted, even if no loss was counted for that.
+func (s *subject) holdOutOfRange(f *predictor.Forecast) {
+	s.conditions = slices.DeleteFunc(s.conditions, func(c condition) bool {
+		return c.pair == f && (c.risk == Retention || c.risk == Losing)
+	})
+	s.add(condition{id: alertID{name: LossPredicted}, risk: Losing, deadline: s.nextDeletion(f), pair: f, minSeverity: alertconfig.Critical})
+}
+
+// holdRemainder lets the deletion of a few unread offsets go on paging, although they now look like a remainder.
+func (s *subject) holdRemainder(f *predictor.Forecast) {
+	if c := s.conditionOf(f, Retention); c != nil {
+		c.id = alertID{name: LossPredicted}
+		c.allowPage(usualRetention(f))
+	}
+}
+
+// renewalIsUnproven reports whether a stopped consumer with assign() has only been inferred to have committed its offset
+// again. Nothing shows when it stopped, so the offset may still expire at any time.
+func (s *subject) renewalIsUnproven(f *predictor.Forecast) bool {
+	return f.OffsetRenewed && s.stoppedBeforeExpiry(f) && !s.hasLostAllMembers(f)
+}
+
+// lossHasShortenedBacklog reports whether the group lost records on the partition of c within its page threshold. A small
+// share of retention.bytes is then no sign that it is safe.
+func (s *subject) lossHasShortenedBacklog(c *condition) bool {
+	lostAt, counted := c.pair.LastLost.Get()
+	return counted && s.now.Sub(lostAt) < c.pageHorizon(s.alertSettings.Thresholds)
+}
+
+// isBelowLogStart reports whether records are known to have been deleted from the group's next unread offset on.
+func isBelowLogStart(f *predictor.Forecast) bool {
+	backlogWasDeleted := hasUncommittedBacklog(f) && f.FirstUnread.Or(0) < f.Inputs.LogStart.Or(0)
+	return StatusOf(f).Expected() && (f.State == model.Known(predictor.Lost) || backlogWasDeleted)
+}
+
+// isOutOfRange reports whether a consumer that starts would apply auto.offset.reset, because its committed offset is below
+// the log start. That is so even if the deleted offsets were only transaction markers.
+func isOutOfRange(f *predictor.Forecast) bool {
+	if f.State == model.Known(predictor.Lost) {
+		return true
+	}
+	committed, known := f.Position.Get()
+	// Unreadable means that the offset was last fetched before the deletion.
+	isCurrent := known && f.Lag.IsKnown() && f.Reason != model.Known(predictor.Unreadable)
+	hasOwnOffsets := f.Inputs.GroupKind == model.KindShare || f.Inputs.GroupKind == model.KindExternal
+	return isCurrent && !hasOwnOffsets && committed < f.Inputs.LogStart.Or(0)
+}
