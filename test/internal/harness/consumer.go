@@ -13,7 +13,8 @@ type Client string
 const (
 	JavaClassic        Client = "java"
 	JavaKIP848         Client = "java848"
-	JavaShare          Client = "share" // KafkaShareConsumer; it starts at the log start
+	JavaAssign         Client = "assign" // assign() with automatic commits; it joins no group
+	JavaShare          Client = "share"  // KafkaShareConsumer; it starts at the log start
 	Librdkafka         Client = "librdkafka"
 	FranzGo            Client = "franz"
 	Streams            Client = "streams"             // exactly-once
@@ -63,11 +64,19 @@ type Consumer struct {
 	Buffer      int // bytes fetched ahead
 }
 
+// Expecting returns the consumer of a later run, whose predecessor has received every record before a sequence number.
+func (c Consumer) Expecting(sequence int64) Consumer {
+	c.first = sequence
+	return c
+}
+
 // mode selects the loop that a client program runs.
 func (c Consumer) mode() string {
 	switch {
 	case c.client == JavaShare:
 		return "share"
+	case c.client == JavaAssign:
+		return "assign"
 	case c.client == Streams:
 		return "stream"
 	case c.client == StreamsRepartition:

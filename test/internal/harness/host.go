@@ -26,7 +26,8 @@ type Host interface {
 //	rate GROUP RATE
 //	stop GROUP
 //
-// It prints "gap GROUP FROM TO UNIX_MILLIS" for each gap and exits on any client error.
+// It prints "gap GROUP FROM TO UNIX_MILLIS" for each gap and exits on any client error. The Java program also
+// prints "closed GROUP MODE" when a consumer has stopped.
 type ProcessHost struct {
 	t       *testing.T
 	brokers []string
@@ -85,6 +86,11 @@ func (h *ProcessHost) Gaps() (all []Gap) {
 		}
 	}
 	return all
+}
+
+// timesClosed returns how often the Java program has closed such a consumer.
+func (h *ProcessHost) timesClosed(c Consumer) int {
+	return strings.Count(h.output(), fmt.Sprintln("closed", c.Group, c.mode()))
 }
 
 func (h *ProcessHost) output() string {

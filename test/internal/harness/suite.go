@@ -65,8 +65,9 @@ type Suite struct {
 	Trace  *Trace
 	Groups []Group
 
-	options             Options
-	java, python, franz Host
+	options       Options
+	java          *ProcessHost
+	python, franz Host
 }
 
 // NewSuite starts the client programs and the trace.
@@ -148,6 +149,13 @@ func (s *Suite) CommitFirst(t *testing.T, c Consumer) {
 func (s *Suite) Stop(t *testing.T, c Consumer) {
 	s.Host(c.client).Stop(c.Group)
 	Await(t, c.Group+" is empty", func() bool { return s.Trace.Last().States[c.Group] == "Empty" })
+}
+
+// StopAssigned closes a consumer of JavaAssign, and waits for that. The state of its group does not show when it stops.
+func (s *Suite) StopAssigned(t *testing.T, c Consumer) {
+	before := s.java.timesClosed(c)
+	s.java.Stop(c.Group)
+	Await(t, "the consumer of "+c.Group+" is closed", func() bool { return s.java.timesClosed(c) > before })
 }
 
 // ResetOffset does what an operator does: stop the consumer, commit an offset, start it again.

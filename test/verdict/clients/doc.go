@@ -5,6 +5,7 @@
 //
 //	KRE_BROKER=1 go test -v ./test/verdict/clients                                                # about 90 s
 //	KRE_BROKER=1 KRE_FULL=1 go test -v -timeout 30m -run TestDefaultFlags ./test/verdict/clients  # about 12 minutes
+//	KRE_BROKER=1 KRE_FULL=1 go test -v -timeout 30m -run TestRestart ./test/verdict/clients       # about 4 minutes
 //
 // It needs Prometheus and whatever package test/internal/harness needs.
 //
@@ -21,7 +22,7 @@
 // catch up shortly before a deletion, are reset by an operator before it, purge their own repartition
 // topic, or keep up all the time. Those that never lag must get no page of any kind.
 //
-// # The two tests
+// # The tests
 //
 // TestDefaultFlags runs in real time. Topics receive 200 records/s, keep 150 s of them by time or by
 // size and roll a segment every 71 s. The broker checks retention every 37 s. Slow consumers read 40
@@ -32,6 +33,10 @@
 //
 // TestEveryClient has one deletion per topic, of backdated records, with a short poll interval and the
 // shortened rules. Each step waits for a condition, and it sets no time limit for a report.
+//
+// TestRestartAfterDeletion and TestRestartAfterExpiry start a Java consumer with auto.offset.reset=latest
+// after its group has lost its valid offset. They compare the exporter's own verdicts with the consumer's
+// gap, without Prometheus. Each scene has its own quiet topic and its own exporter.
 //
 // # Debugging
 //

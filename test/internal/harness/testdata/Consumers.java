@@ -70,18 +70,23 @@ public class Consumers {
         @Override
         public void run() {
             switch (mode) {
-                case "auto-commit" -> consume(false);
+                case "auto-commit", "assign" -> consume(false);
                 case "manual-commit" -> consume(true);
                 case "share" -> share();
                 case "stream" -> stream(false);
                 case "repartition" -> stream(true);
                 default -> throw new IllegalArgumentException(mode);
             }
+            System.out.println("closed " + group + " " + mode);
         }
 
         void consume(boolean manualCommit) {
             try (var consumer = new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
-                consumer.subscribe(List.of(topic));
+                if (mode.equals("assign")) {
+                    consumer.assign(List.of(new TopicPartition(topic, 0)));
+                } else {
+                    consumer.subscribe(List.of(topic));
+                }
                 while (!stopped) {
                     long last = -1;
                     for (var record : consumer.poll(Duration.ofSeconds(1))) {
