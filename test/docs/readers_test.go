@@ -29,6 +29,16 @@ func TestGuideTakesHalfAnHour(t *testing.T) {
 	}
 }
 
+// No alert precedes these expiries, so an operator must learn of them from the guide.
+func TestLimitsNameTheExpiriesThatCannotBeForeseen(t *testing.T) {
+	limits := textOf(t, "../../docs/guide/limits.md")
+	for _, cause := range []string{"compaction has removed", "OffsetCommit v2"} {
+		if !strings.Contains(limits, cause) {
+			t.Errorf("the limits do not mention %q", cause)
+		}
+	}
+}
+
 // test/security runs the commands of the reference against a broker, so the guide must have the same ones.
 func TestGuideGrantsTheACLsOfTheReference(t *testing.T) {
 	command := regexp.MustCompile(`(?m)kafka-acls\.sh --.*$`)
