@@ -170,7 +170,8 @@ func (l *lossRecords) record(key model.PairKey, g *model.Group, losses []pairsta
 		if loss.Skipped > 0 {
 			r.Skipped = OffsetRange{loss.To, loss.To + loss.Skipped}
 			r.MaybeRead, r.Unwatched = loss.MaybeRead, loss.Unwatched
-			r.AutoReset, r.Unsuspected = loss.AutoReset, loss.AutoReset
+			r.AutoReset = loss.AutoReset
+			r.Unsuspected = loss.AutoReset // If a detector has found the same skip, add keeps that one instead.
 		}
 		l.add(r)
 	}

@@ -197,9 +197,11 @@ func (q *Pair) observeConsumption(poll *Poll, moved bool) {
 	if staysBelowLogStart {
 		return
 	}
-	lag := log.End() - max(q.remainder.NextToRead(slowest), log.Start())
+	next := q.remainder.NextToRead(slowest)
+	lag := log.End() - max(next, log.Start())
 	// A deletion that has taken the whole backlog is no progress. A single offset may have been a transaction marker.
-	if lostBacklog := lag == 0 && log.Start()-q.remainder.NextToRead(slowest) > 1; lostBacklog && q.counter.hasBaseline {
+	lostBacklog := lag == 0 && log.Start()-next > 1
+	if lostBacklog && q.counter.hasBaseline {
 		return
 	}
 	q.consumer.Observe(log, poll.Partition.Bases(), consumer.Reading{

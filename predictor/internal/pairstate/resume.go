@@ -14,7 +14,8 @@ import (
 func (q *Pair) noteResumeAtEnd(poll *Poll) {
 	log := poll.Partition.Log()
 	commit, fresh := poll.Commit.FreshSince(poll.Snapshot.Started)
-	if !fresh || commit.Offset <= q.offset || !log.HasOffsets() || !q.resumesByAutoReset(poll, commit) {
+	advanced := fresh && commit.Offset > q.offset
+	if !advanced || !log.HasOffsets() || !q.resumesByAutoReset(poll, commit) {
 		return
 	}
 	firstUnread := max(q.offset, log.Start()) // A rewind to a transaction marker is harmless, so none is left out.
@@ -35,8 +36,9 @@ func (q *Pair) noteResumeAtEnd(poll *Poll) {
 // resumesByAutoReset reports whether a consumer that started before this commit would have applied auto.offset.reset: the
 // earlier polls saw the pair's offset expired or below the log start, and no operator has set the new one.
 func (q *Pair) resumesByAutoReset(poll *Poll, commit model.Commit) bool {
-	hasOwnOffsets := q.share != nil || poll.Group.Kind == model.KindExternal
-	if !q.offsetKnown || hasOwnOffsets || q.fromEarlierTopic || isByOperator(poll, commit) {
+	hadOffsetOnThisLog := q.offsetKnown && !q.fromEarlierTopic
+	usesConsumerOffsets := q.share == nil && poll.Group.Kind != model.KindExternal
+	if !hadOffsetOnThisLog || !usesConsumerOffsets || isByOperator(poll, commit) {
 		return false
 	}
 	// An offset is out of range even if all that was deleted after it are transaction markers.
