@@ -265,24 +265,30 @@ func raiseFollowsLoss(in *incident) {
 	for p, offset := range readable {
 		in.kafka.Must(in.kafka.DeleteRecords(t.Context(), l.name, p, offset))
 	}
-	page := m.await(pager, "a page with a raise and a reset", func(n notification) bool {
-		return saying("200 offsets were deleted")(n) && saying("kafka-configs.sh")(n)
-	})
-	page.wantSaying(t, "Reset it first", "Then start its consumers")
-	in.run(page.commands()[0])
+	m.await(pager, "a page for the loss", saying("200 offsets were deleted")).wantSaying(t, "Reset it first", "Then start its consumers")
 
-	var alerts []stack.Series
-	harness.Await(t, "the page is about the expiry", func() bool {
-		alerts = m.query(`kafka_retention_verdict_alert{alert="RecordsLost", message=~"(?s).*offsets will expire.*", message!~"(?s).*kafka-configs.*"}`)
-		return len(alerts) > 0
-	})
-	next := notification{Message: monitoring.Message{Text: alerts[0].Labels["message"]}}
+	// The raise joins the message once a lookup has dated the new log start, which may be a poll after the page was sent.
+	withRaise := m.awaitLossMessage("the page suggests a raise", `message=~"(?s).*kafka-configs.*"`)
+	withRaise.wantSaying(t, "Reset it first", "Then start its consumers")
+	in.run(withRaise.commands()[0])
+
+	next := m.awaitLossMessage("the page is about the expiry", `message=~"(?s).*offsets will expire.*", message!~"(?s).*kafka-configs.*"`)
 	next.wantSaying(t, "Reset it first", "Then start its consumers")
 	in.run(strings.Replace(onlyCommand(t, next), "--dry-run", "--execute", 1))
 	if got := in.consume(group, latest(), l).awaitRecords(l); !maps.Equal(got, readable) {
 		t.Errorf("after the steps the group reads from %v, want %v", got, readable)
 	}
 	m.wantOneIncident()
+}
+
+// awaitLossMessage returns the present message of the page for a loss, once it satisfies some label matchers.
+func (m *monitor) awaitLossMessage(what, matchers string) notification {
+	var alerts []stack.Series
+	harness.Await(m.t, what, func() bool {
+		alerts = m.query(`kafka_retention_verdict_alert{alert="RecordsLost", ` + matchers + `}`)
+		return len(alerts) > 0
+	})
+	return notification{Message: monitoring.Message{Text: alerts[0].Labels["message"]}}
 }
 
 // Kafka's tool cannot export the offsets of a group with members.
