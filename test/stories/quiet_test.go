@@ -268,7 +268,8 @@ func (r *quietRun) looksDue(group string) bool {
 	return slices.ContainsFunc(facts.partitions, func(p partitionFacts) bool { return r.story.Now.Sub(p.movedAt) >= dueFrom })
 }
 
-// alertCount counts the pages and the warnings that the compact rules would send.
+// alertCount counts how often a verdict became critical, and how often it became a warning that outlasted the wait of its rule.
+// One warning that follows another without a break does not count again.
 type alertCount struct{ pages, warnings int }
 
 // healthyGroup counts the alerts of a group that loses nothing.
