@@ -40,6 +40,8 @@ var missingRules = []missingRule{
 		mutant.Replace(verdictPackage+"/subject.go", "s.holdPage()", "")},
 	{"a resume at the log end is silent", "TestQuietTopics",
 		mutant.Replace(pairStatePackage+"/observe.go", "q.noteResumeAtEnd(poll)", "")},
+	{"saved offsets do not show that a group reads", "TestStories/protect-pattern-expired",
+		mutant.Replace("predictor/recall.go", "pair.Consumer().MarkReading()", "")},
 
 	{"the nearest risk alone gives the steps", "TestOperatorWhoObeys SEED=95",
 		mutant.Replace(verdictPackage+"/advice.go", "case len(offsets) > 0:", "case len(offsets) > 0 && c.risk != OffsetsExpire:")},

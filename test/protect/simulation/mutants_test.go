@@ -72,7 +72,6 @@ var readerMutants = []missingCheck{
 		replace("groups.go", "memory.hadOffsets = map[string]bool{}", "memory.hadOffsets = map[string]bool{}\nif len(record.Groups) > 0 {\nrecord.End = record.Start + 1\n}"),
 	}},
 	{5, "an expiry between two polls is no doubt", []edit{replace(pairState+"expired.go", "return wasDue || ", "return wasDue && false || ")}},
-	{10, "saved offsets do not show that a group reads", []edit{replace(predictorDir+"recall.go", "pair.Consumer().MarkReading()", "")}},
 	{1, "a deletion counts only for its own topic", []edit{replace(predictorDir+"vanished.go", "deletedGroups[key.Group] = true", "")}},
 	{4, "any earlier value is a late write", []edit{
 		replace("config.go", "if late := slices.Index(limit.InFlight, config.Value)", "limit.InFlight = limit.Written\nif late := slices.Index(limit.InFlight, config.Value)"),
