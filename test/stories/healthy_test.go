@@ -49,7 +49,6 @@ func TestHealthyGroups(t *testing.T) {
 // newHealthyScript draws a week in which billing is deployed, scales to zero, runs hourly, or falls behind in a nightly
 // job. Its daily backlog is up to 65 % of the limit.
 func newHealthyScript(seed uint64, traces []backtest.Trace) *sizeScript {
-	const week = 7 * sim.Day
 	s := new(newSizeScript(seed, traces, week))
 	s.end = week
 	share := s.between(0.1, 0.48)

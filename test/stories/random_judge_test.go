@@ -62,7 +62,8 @@ func judgeSeeds(t *testing.T, quick, full uint64, judge func(seed uint64) judgem
 
 // history is what the exporter said about a group with one consumer, until that consumer first lost records.
 type history struct {
-	polls []polledVerdict
+	polls        []polledVerdict
+	pollInterval model.Millis
 	// lostAt is when retention first deleted a record that it had not read, or an offset with unread records expired.
 	// It is 0 if neither has happened.
 	lostAt model.Millis
@@ -93,6 +94,7 @@ func (s *story) follow(group string, from model.Millis) *history {
 		if s.Elapsed() < from || h.lostAt != 0 || i < 0 {
 			return
 		}
+		h.pollInterval = s.Poll
 		v := &result.Verdicts[i]
 		deadline, known := v.Deadline.Get()
 		unread := unreadOfBusiest(s.Consumer(group, "orders"))
@@ -127,7 +129,7 @@ func unreadOfBusiest(c *sim.Consumer) float64 {
 }
 
 func (h *history) noteLoss(c *sim.Consumer, now model.Millis) {
-	if h.lostAt != 0 {
+	if h.lostAt != 0 || c == nil { // The group may appear later.
 		return
 	}
 	if _, deleted := c.Unread(); deleted > 0 || c.Missed > 0 {
@@ -150,6 +152,15 @@ func (h *history) firstPage() (at model.Millis, paged bool) {
 	return h.polls[i].at, true
 }
 
+// logFirstPage logs when a group first paged, so that the output of two commits can be compared.
+func logFirstPage(t *testing.T, seed uint64, group string, h *history) {
+	firstPage := "never"
+	if at, paged := h.firstPage(); paged {
+		firstPage = clock(at)
+	}
+	t.Logf("seed %d, group %s: first page %s, first loss %s", seed, group, firstPage, clock(h.lostAt))
+}
+
 // pagesSince returns for how long the verdict was critical from a time on, and the longest break in that page. The time
 // in which no exporter ran counts as neither.
 func (h *history) pagesSince(from model.Millis) (critical, longestBreak model.Millis) {
@@ -158,10 +169,10 @@ func (h *history) pagesSince(from model.Millis) (critical, longestBreak model.Mi
 		switch {
 		case p.at < from:
 		case p.critical:
-			critical += defaults.Poll
+			critical += h.pollInterval
 			currentBreak = 0
 		case critical > 0:
-			currentBreak += defaults.Poll
+			currentBreak += h.pollInterval
 			longestBreak = max(longestBreak, currentBreak)
 		}
 	}

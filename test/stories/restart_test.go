@@ -27,6 +27,7 @@ func TestRandomRestarts(t *testing.T) {
 		run := &restartRun{restartScript: newRestartScript(seed)}
 		story, err := run.play()
 		if err == nil {
+			logFirstPage(t, seed, "billing", run.billing)
 			err = run.checkHealthyGroups()
 		}
 		if err != nil || !run.lossCanBeDated() {

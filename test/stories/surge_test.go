@@ -44,6 +44,7 @@ func TestRandomSurges(t *testing.T) {
 	judgeSeeds(t, quickSurges, fullSurges, func(seed uint64) judgement {
 		run := &surgeRun{surgeScript: newSurgeScript(seed, traces)}
 		story, err := run.play()
+		logFirstPage(t, seed, "billing", run.history)
 		switch {
 		case err != nil:
 			return judgement{story: story, err: err}

@@ -1,0 +1,278 @@
+package stories
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"kafka-retention-exporter/internal/engine"
+	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/test/internal/sim"
+)
+
+// The number of stories of a company in test/run and in test/full.
+const quickCompany, fullCompany = 12, 300
+
+// TestOrdinaryCompany plays a fortnight on each topic of a company that has set no overrides. It does so for a team that
+// never reads its warnings, and for one that answers them. Both are held to these promises:
+//
+//   - No page starts for a visitor without members, unless the exporter has lost its state since the visitor appeared.
+//   - No other group is kept from paging as a visitor.
+//
+// With -v it counts the losses that paged in time, and the needless pages by kind.
+func TestOrdinaryCompany(t *testing.T) {
+	var mu sync.Mutex
+	var ignoring, answering companyCount
+	judgeSeeds(t, quickCompany, fullCompany, func(seed uint64) judgement {
+		script := newCompanyScript(seed)
+		ignored := &companyRun{companyScript: script}
+		story, err := ignored.play()
+		answered := ignored
+		if err == nil && ignored.hasWarned { // Without a warning, both teams have the same story.
+			answered = &companyRun{companyScript: script, answersWarnings: true}
+			story, err = answered.play()
+		}
+		mu.Lock()
+		defer mu.Unlock()
+		ignoring.add(ignored)
+		answering.add(answered)
+		for _, g := range ignored.watched {
+			if g.role.isNeeded() && g.lostAt != 0 {
+				logFirstPage(t, seed, g.name, g.history)
+			}
+		}
+		return judgement{"fortnights", story, err}
+	})
+	t.Logf("the team that never reads warnings: %v", ignoring)
+	t.Logf("the team that answers warnings: %v", answering)
+}
+
+// companyRun is what happened on one topic of a company.
+type companyRun struct {
+	*companyScript
+	// answersWarnings is set if the team does what each warning says, in its next working hours. No team answers a page, so
+	// that a page can be judged by the loss that follows it.
+	answersWarnings bool
+
+	story     *story
+	watched   []*watchedGroup
+	hasWarned bool
+	// exempted are the groups for which the team has set required: false.
+	exempted []string
+	fault    error
+}
+
+// watchedGroup is what the exporter said about a group, and what the group did.
+type watchedGroup struct {
+	*companyGroup
+	*history
+	consumer *sim.Consumer // This is nil until the group appears.
+
+	// appearedAt is 0 unless the present exporter, or one whose state it has, saw the group appear.
+	appearedAt, lastRanAt model.Millis
+	hasPaged              bool
+
+	pages []span
+	// gone counts the records that it can no longer read from its offsets, and losses are the times at which that grew.
+	gone   model.Offset
+	losses []model.Millis
+
+	// warnsSince is when its present warning began, or 0. answered is set once the team has acted on that warning.
+	warnsSince model.Millis
+	answered   bool
+}
+
+type span struct{ from, to model.Millis }
+
+// play runs the story, and returns its text with what the exporter said.
+func (r *companyRun) play() (string, error) {
+	r.story = newStory()
+	r.story.exporter.figuresUnchecked = true
+	for _, g := range r.groups {
+		r.watched = append(r.watched, &watchedGroup{companyGroup: g, history: r.story.follow(g.name, 0)})
+	}
+	r.story.everyTick(r.noteUse)
+	r.story.exporter.polled = append(r.story.exporter.polled, r.judgePoll)
+	text, err := r.story.play(r.text())
+	return cmp.Or(text, r.text()), errors.Join(r.fault, err)
+}
+
+// noteUse notes which groups run in the present tick.
+func (r *companyRun) noteUse() {
+	now := r.story.Elapsed()
+	for _, g := range r.watched {
+		if g.consumer == nil {
+			g.consumer, g.appearedAt = r.story.Consumer(g.name, "orders"), max(0, now)
+		}
+		if g.consumer != nil && g.consumer.Running {
+			g.lastRanAt = now
+		}
+	}
+}
+
+func (r *companyRun) failf(format string, args ...any) {
+	r.fault = cmp.Or(r.fault, fmt.Errorf("at %s, %s", clock(r.story.Elapsed()), fmt.Sprintf(format, args...)))
+}
+
+func (r *companyRun) judgePoll(result *engine.Result) {
+	now := r.story.Elapsed()
+	for _, g := range r.watched {
+		if g.consumer == nil {
+			continue
+		}
+		if r.story.exporter.isNew(result) {
+			g.appearedAt = 0
+		}
+		v := verdictOf(result, g.name)
+		r.checkVisitorRule(g, v)
+		g.noteLosses(now)
+		g.noteSeverity(v.Severity, now)
+		if g.warningIsOpen(now) {
+			r.hasWarned = true
+			if r.answersWarnings && r.isWorkingTime(now) {
+				g.answered = true
+				r.answer(g, v.Alerts[0].Text.Advice)
+			}
+		}
+	}
+}
+
+// checkVisitorRule compares a verdict with what its group has truly done. The exporter has to estimate the page threshold
+// under retention.bytes, so a group that has run for between half and twice as long may count either way.
+func (r *companyRun) checkVisitorRule(g *watchedGroup, v verdict.Verdict) {
+	mayBeVisitor := g.appearedAt > 0 && !g.replaces && !g.hasPaged && !r.story.HasMembers(g.name)
+	usedFor, limit := g.lastRanAt-g.appearedAt, pageThreshold(r.kept)
+	if mayBeVisitor && usedFor <= limit/2 && v.Severity == alertconfig.Critical {
+		r.failf("the visitor %s pages", g.name)
+	}
+	saysVisitor := slices.ContainsFunc(v.Alerts, func(a verdict.Alert) bool { return strings.Contains(a.Text.What, "does not page") })
+	if saysVisitor && (!mayBeVisitor || usedFor >= 2*limit) {
+		r.failf("%s is kept from paging, although it is no visitor", g.name)
+	}
+}
+
+func (g *watchedGroup) noteLosses(now model.Millis) {
+	gone := recordsGone(g.consumer)
+	if g.consumer.HasExpired(0) {
+		gone, _ = g.consumer.Unread()
+	}
+	if gone > g.gone {
+		g.losses = append(g.losses, now)
+	}
+	g.gone = gone
+}
+
+// noteSeverity follows the group's pages and warnings. A page that returns within the hold of its rule is the same page.
+func (g *watchedGroup) noteSeverity(severity verdict.Severity, now model.Millis) {
+	if severity != alertconfig.Warning {
+		g.warnsSince, g.answered = 0, false
+	} else if g.warnsSince == 0 {
+		g.warnsSince = now
+	}
+	if severity != alertconfig.Critical {
+		return
+	}
+	if !g.hasPaged || (now-g.pages[len(g.pages)-1].to).Duration() > threshold.Hold {
+		g.pages = append(g.pages, span{from: now})
+	}
+	g.hasPaged, g.pages[len(g.pages)-1].to = true, now
+}
+
+// warningIsOpen reports whether a warning has outlasted the wait of its rule, and nobody has answered it.
+func (g *watchedGroup) warningIsOpen(now model.Millis) bool {
+	return g.warnsSince != 0 && !g.answered && (now-g.warnsSince).Duration() >= threshold.WarningWait
+}
+
+// answer does what the advice of a warning says. The team knows which groups it needs and when its jobs run, but takes no
+// step that the advice does not name.
+func (r *companyRun) answer(g *watchedGroup, advice string) {
+	s := r.story
+	isUnused := !g.role.isNeeded() && s.Elapsed() >= g.unusedFrom
+	waitsForItsRun := g.period > 0 && s.Elapsed()-g.lastRanAt <= g.period
+	var command string
+	switch {
+	case isUnused && (strings.Contains(advice, "delete it or") || strings.Contains(advice, "delete its offsets")):
+		command = "delete " + g.name
+	case isUnused && strings.Contains(advice, "required: false"):
+		r.exempted = append(r.exempted, g.name)
+		command = "overrides [{required: false, group: [" + strings.Join(r.exempted, ", ") + "]}]"
+	case isUnused:
+		return
+	case waitsForItsRun && strings.Contains(advice, "raise offsets.retention.minutes"):
+		command = "offsets.retention " + clock(2*s.OffsetsRetention)
+	case waitsForItsRun || !asksToMend.MatchString(advice):
+		return
+	case g.period > 0:
+		command = "batch " + g.name + " " + clock(g.period)
+	default:
+		command = fmt.Sprint("read ", g.name, " ", 5*fullSpeed)
+	}
+	s.out.addf("the team: %s", command)
+	words := strings.Fields(command)
+	s.out.fail(commands[words[0]].run(s, words[1:]))
+}
+
+// companyCount sums up the stories of one team. Of a group's losses, only the first is counted.
+type companyCount struct {
+	losses, pagedInTime int
+	neededPages         int
+	needlessPages       map[role]int
+}
+
+func (c *companyCount) add(r *companyRun) {
+	if c.needlessPages == nil {
+		c.needlessPages = map[role]int{}
+	}
+	for _, g := range r.watched {
+		if g.role.isNeeded() && g.lostAt != 0 {
+			c.losses++
+			if r.pagedInTime(g) {
+				c.pagedInTime++
+			}
+		}
+		for _, page := range g.pages {
+			if g.role.isNeeded() && r.hasLossNear(g, page) {
+				c.neededPages++
+			} else {
+				c.needlessPages[g.role]++
+			}
+		}
+	}
+}
+
+// pagedInTime reports whether a group was critical for half of the page threshold before its first loss.
+func (r *companyRun) pagedInTime(g *watchedGroup) bool {
+	lead := pageThreshold(r.kept)
+	critical, _ := g.pagesSince(g.lostAt - lead)
+	return critical >= lead/2
+}
+
+// hasLossNear reports whether a group lost records during a page, or within the page threshold of it. So it is also true
+// for the page of a failed group whose loss comes after the end of the story.
+func (r *companyRun) hasLossNear(g *watchedGroup, page span) bool {
+	margin := pageThreshold(r.kept)
+	hasFailed := r.end-g.lastRanAt > g.period && !g.consumer.Running || g.consumer.Speed == 0
+	if hasFailed && page.to+companyPoll >= r.end {
+		return true
+	}
+	return slices.ContainsFunc(g.losses, func(at model.Millis) bool { return page.from-margin <= at && at <= page.to+margin })
+}
+
+func (c companyCount) String() string {
+	pages := c.neededPages
+	var kinds []string
+	for _, kind := range slices.Sorted(maps.Keys(c.needlessPages)) {
+		pages += c.needlessPages[kind]
+		kinds = append(kinds, fmt.Sprint(kind, " ", c.needlessPages[kind]))
+	}
+	return fmt.Sprintf("%d of %d losses paged in time; %d of %d pages were needed; needless: %s",
+		c.pagedInTime, c.losses, c.neededPages, pages, strings.Join(kinds, ", "))
+}
