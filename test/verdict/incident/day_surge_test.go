@@ -141,9 +141,7 @@ func (l *surgingTopic) lagShare(group string) float64 {
 func (l *surgingTopic) awaitLoss(group string) (intact time.Time) {
 	for ; time.Since(l.started) < lossAtLast; time.Sleep(time.Second) {
 		asked := time.Now()
-		starts, err := l.in.kafka.Admin().ListStartOffsets(l.in.t.Context(), l.name)
-		l.in.kafka.Must(err)
-		if starts[l.name][0].Offset > l.committed(group)[0] {
+		if l.logStart() > l.committed(group)[0] {
 			return intact
 		}
 		intact = asked

@@ -42,6 +42,7 @@ func TestFirstDay(t *testing.T) {
 		"surge":    func(t *testing.T) { surgeAfterABurst(t, p) },
 		"restart":  func(t *testing.T) { exportersRestart(t, p) },
 		"move":     func(t *testing.T) { podMoves(t, p) },
+		"peek":     func(t *testing.T) { someonePeeks(t, p) },
 	}.Run(t)
 }
 
@@ -53,7 +54,7 @@ func ordinaryDay(t *testing.T, p programs) {
 	defer d.wantTrueResolutions(ended)
 
 	stoppedPage := d.expect(pager, d.began, 5*time.Minute, stopped, "it has no members", "Time left: 3h")
-	d.expect(pager, d.began, 5*time.Minute, retired, "If the group is retired, delete it")
+	d.expect(pager, d.began, 5*time.Minute, retired, "If it is retired, delete it")
 	d.expect(pager, d.began, 5*time.Minute, losing, "predicted to lose records")
 	d.expect(pager, d.logged("Consumer group lost records"), 2*time.Minute, losing, "offsets were deleted before it read them")
 	d.wantTimestampsAfterTheCheck()

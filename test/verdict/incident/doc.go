@@ -5,7 +5,7 @@
 //	test/full incident  # TestIncidents, with shortened waits: about 5 minutes
 //	test/full day       # TestFirstDay, with every timing at its default: about 45 minutes
 //
-// Each scene of TestFirstDay, ordinary, surge, restart and move, can run alone:
+// Each scene of TestFirstDay, ordinary, surge, restart, move and peek, can run alone:
 //
 //	KRE_BROKER=1 KRE_FULL=1 go test -v -timeout 60m -run TestFirstDay/surge ./test/verdict/incident
 package incident
