@@ -62,6 +62,9 @@ func wantRefusal(orders *topic, page match, reason string) {
 func dryRun(s *stage) {
 	s.policy.defaultDryRun = true
 	orders := s.createTopic("orders", byTime)
+	// The group exists before the controller starts. The policy of a dry run affects no alert, so a new group that
+	// runs for only ten seconds would not page.
+	s.kafka.Must(s.kafka.Commit(s.t.Context(), s.name("billing"), orders.name, 0, 0))
 	controller, billing := s.beginAndStop(orders)
 	s.sleepUntil(82)
 	wantStatus(controller, orders.name, "Dry run: it would set retention.ms")
