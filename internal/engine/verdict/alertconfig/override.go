@@ -46,12 +46,16 @@ func validatePattern(key, pattern string) error {
 	return nil
 }
 
-// Warnings describes the entries that are valid but probably mistakes: a suspicious pattern, or an entry that has no
-// effect because an earlier entry always matches first.
+// Warnings describes the entries that are valid but probably mistakes: a suspicious pattern, an entry that has no effect
+// because an earlier entry always matches first, or a required group that another entry keeps from paging.
 func Warnings(overrides []Override) (warnings []string) {
 	// The first matching entry that sets "required" decides that key, and the first that sets anything else decides the
 	// other keys. Earlier entries are therefore tracked separately for the two.
 	settingsEntries, requiredEntries := firstEntries{}, firstEntries{}
+	entries := make([]entry, len(overrides))
+	for i, v := range overrides {
+		entries[i] = newEntry(v)
+	}
 	for i, v := range overrides {
 		number := i + 1
 		warn := func(text string) { warnings = append(warnings, fmt.Sprintf("overrides: entry %d: %s", number, text)) }
@@ -76,8 +80,37 @@ func Warnings(overrides []Override) (warnings []string) {
 				warn(fmt.Sprintf("required never applies, because entry %d sets it first; merge or reorder them", hiddenBy))
 			}
 		}
+		if cappedBy := entryThatStopsPages(v, entries); cappedBy > 0 {
+			warn(fmt.Sprintf("its required groups do not page, because the severity of entry %d applies to them; "+
+				"give this entry severity: critical, and put it first", cappedBy))
+		}
 	}
 	return warnings
+}
+
+// entryThatStopsPages returns the number of an entry whose severity keeps groups from paging that v only marks as required.
+// It returns 0 if there is none.
+func entryThatStopsPages(v Override, entries []entry) int {
+	if !v.SetsOnlyRequired() || !*v.Required {
+		return 0
+	}
+	for _, group := range sampleNames(v.Group) {
+		for _, topic := range sampleNames(v.Topic) {
+			if i := firstToApply(entries, group, topic); i >= 0 && !entries[i].Severity.AllowsPage() {
+				return i + 1
+			}
+		}
+	}
+	return 0
+}
+
+// sampleNames returns the names that a pattern spells out. If it has none, its own text stands for the names that it
+// matches, because a wider pattern such as ".*" matches that text too.
+func sampleNames(pattern string) []string {
+	if names := input.Literals(pattern); len(names) > 0 {
+		return names
+	}
+	return []string{cmp.Or(pattern, ".*")}
 }
 
 // patterns are the group pattern and the topic pattern of an entry, as the file has them.

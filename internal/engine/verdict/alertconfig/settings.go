@@ -26,6 +26,13 @@ type entry struct {
 	groupNames   []string           // groupNames are the group pattern's literal names: "app" for "app|test-.*".
 }
 
+// newEntry compiles the patterns of v, which must be valid.
+func newEntry(v Override) entry {
+	group, _ := input.WholeName(v.Group)
+	topic, _ := input.WholeName(v.Topic)
+	return entry{Override: v, group: group, topic: topic, groupNames: input.Literals(v.Group)}
+}
+
 // matches reports whether the entry applies to a group and a topic. An empty topic means that the group's topics are
 // unknown, and matches only an entry without a topic pattern.
 func (e *entry) matches(group, topic string) bool {
@@ -56,10 +63,9 @@ func NewSettings(t Thresholds, overrides []Override) (Settings, error) {
 		if err != nil {
 			return Settings{}, fmt.Errorf("overrides: entry %d: owner: %w; it may use $labels.consumergroup and $labels.topic", i+1, err)
 		}
-		// Validate has already compiled both patterns, so neither can fail here.
-		group, _ := input.WholeName(v.Group)
-		topic, _ := input.WholeName(v.Topic)
-		s.entries = append(s.entries, entry{Override: v, group: group, topic: topic, owner: owner, groupNames: input.Literals(v.Group)})
+		e := newEntry(v)
+		e.owner = owner
+		s.entries = append(s.entries, e)
 		s.lowestUsed = min(s.lowestUsed, t.With(v).Used)
 	}
 	return s, nil
@@ -93,18 +99,22 @@ func (s Settings) Required(group, topic string, exemptOnlyByName bool) (required
 // For returns the thresholds, the severity limit and the owner of a group on a topic. They come from the first
 // matching entry that sets more than "required". Without such an entry, only the general thresholds apply.
 func (s Settings) For(group, topic string) Match {
-	for _, e := range s.entries {
-		if e.SetsOnlyRequired() || !e.matches(group, topic) {
-			continue
-		}
-		match := Match{Thresholds: s.thresholds.With(e.Override), Highest: e.Severity, Owner: e.Owner}
-		if e.owner != nil {
-			// A template that fails leaves the owner empty, so the alert takes Alertmanager's default route.
-			match.Owner, _ = expandOwner(e.owner, group, topic)
-		}
-		return match
+	i := firstToApply(s.entries, group, topic)
+	if i < 0 {
+		return Match{Thresholds: s.Thresholds()}
 	}
-	return Match{Thresholds: s.Thresholds()}
+	e := &s.entries[i]
+	match := Match{Thresholds: s.thresholds.With(e.Override), Highest: e.Severity, Owner: e.Owner}
+	if e.owner != nil {
+		// A template that fails leaves the owner empty, so the alert takes Alertmanager's default route.
+		match.Owner, _ = expandOwner(e.owner, group, topic)
+	}
+	return match
+}
+
+// firstToApply returns the index of the first entry that matches and sets more than "required", or -1.
+func firstToApply(entries []entry, group, topic string) int {
+	return slices.IndexFunc(entries, func(e entry) bool { return !e.SetsOnlyRequired() && e.matches(group, topic) })
 }
 
 // parseOwner compiles the template for an alert's owner label, and tries it on a sample group and topic. It returns nil

@@ -33,6 +33,9 @@ func (s Severity) validate() error {
 	return nil
 }
 
+// AllowsPage reports whether an alert can be critical under the limit s.
+func (s Severity) AllowsPage() bool { return s == "" || s == Critical }
+
 // AtMost caps s at limit, unless limit is empty.
 func (s Severity) AtMost(limit Severity) Severity {
 	if limit != "" && s.Rank() > limit.Rank() {
