@@ -7,16 +7,18 @@ import (
 )
 
 // describeTopics sets those fields of each entry (one group on one partition) that depend on the group's other
-// partitions: whether the group was seen reading the topic, and when its offsets expire. entries must be ordered by
-// group and topic.
+// partitions: whether the group was seen reading the topic, for how long it has been in use, and when its offsets
+// expire. entries must be ordered by group and topic.
 func (p *Predictor) describeTopics(entries []entry) {
 	p.index.described = true
 	var schedule expiry.Schedule
+	var usedFor model.Maybe[model.Millis]
 	for from, to := 0, 0; from < len(entries); from = to {
 		group, topic := entries[from].group, entries[from].part.key.Topic
 		startsGroup := from == 0 || entries[from-1].group != group
 		if startsGroup {
 			schedule = p.expirySchedule(entries[from:])
+			usedFor = p.groups.UsedFor(group.Name, latestCommit(entries[from:]))
 		}
 		for to < len(entries) && entries[to].group == group && entries[to].part.key.Topic == topic {
 			to++
@@ -27,6 +29,7 @@ func (p *Predictor) describeTopics(entries []entry) {
 		inDoubt := p.deletionWouldLookLikeExpiry(entries[from:to])
 		for i := from; i < to; i++ {
 			entries[i].deletionLooksLikeExpiry = inDoubt
+			entries[i].usedFor = usedFor
 		}
 	}
 }
@@ -44,6 +47,20 @@ func (p *Predictor) expirySchedule(entries []entry) expiry.Schedule {
 		}
 	}
 	return schedule
+}
+
+// latestCommit returns an upper bound on when the first entry's group last changed an offset, even one that has expired
+// since. It returns 0 if no poll has seen that. The group's entries must come first in the list.
+func latestCommit(entries []entry) (latest model.Instant) {
+	for _, e := range entries {
+		if e.group != entries[0].group {
+			break
+		}
+		if e.pair != nil {
+			latest = max(latest, e.pair.LastCommit().MadeBefore())
+		}
+	}
+	return latest
 }
 
 // hasOffset reports whether the coordinator has a committed offset for the entry.
@@ -68,10 +85,11 @@ func setSeenReading(entries []entry) {
 }
 
 // addTopicFields fills in the fields of the entry's forecast that depend on the group's other partitions: SeenReading,
-// LooksUnused, TombstonesExpire and those on the offset's expiry. describeTopics must have run.
+// LooksUnused, UsedFor, TombstonesExpire and those on the offset's expiry. describeTopics must have run.
 func (e *entry) addTopicFields(f *Forecast) {
 	f.SeenReading = e.seenReading
 	f.LooksUnused = e.pair != nil && e.pair.LooksUnused()
+	f.UsedFor = e.usedFor
 	compacted := f.Inputs.DeleteRetention.IsKnown()
 	if e.seenReading && compacted {
 		f.TombstonesExpire = tombstonesExpire(f, e)

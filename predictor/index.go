@@ -75,6 +75,7 @@ type entry struct {
 	deletionLooksLikeExpiry                        bool
 	offsetExpiresEstimated                         bool // offsetExpires is only an estimate, for Forecast.OffsetMayExpire.
 	offsetExpires                                  model.Instant
+	usedFor                                        model.Maybe[model.Millis]
 }
 
 // update renumbers the partitions if one was added or removed, and discards all that was indexed by the old numbers.

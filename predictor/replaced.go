@@ -10,7 +10,8 @@ import (
 // happens when a service generates a new group ID at each start.
 func (p *Predictor) retireReplacedGroups(s *model.Snapshot) {
 	for _, groups := range p.recentGroupsByPattern(s) {
-		for _, name := range replacement.Replaced(groups) {
+		for name, successor := range replacement.Successors(groups) {
+			p.groups.MarkSuccessor(successor)
 			for key := range s.Groups[name].Offsets {
 				if pair := p.pairs.get(model.PairKey{Group: name, PartitionKey: key}); pair != nil {
 					pair.Retire()

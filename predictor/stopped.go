@@ -67,14 +67,14 @@ func (sg *stoppedGroups) finishGroup(g *model.Group) {
 	if len(pairs) == 0 || !sg.groups.CanExpire(g.Name) {
 		return
 	}
-	sg.markSuperseded(g, pairs)
+	sg.retireSuperseded(g, pairs)
 	for _, p := range pairs {
 		if p.LastRead() == nil && sg.needsLastRead(g, p) {
 			p.SetLastRead(sg.groups.NewLastRead(p.Offset().Value, p.expiryFacts(), sg.now))
 		}
 	}
 	hasUnread := slices.ContainsFunc(pairs, placedPair.hasUnread)
-	pairs = slices.DeleteFunc(pairs, func(p placedPair) bool { return p.LastRead() == nil || p.isSuperseded() })
+	pairs = slices.DeleteFunc(pairs, func(p placedPair) bool { return p.LastRead() == nil })
 	found := search{pairs: pairs, together: sg.groups.ExpireTogether(g)}
 	if open := sg.narrow(&found); open && hasUnread {
 		sg.continueSearch(g.Name, found)
@@ -85,25 +85,22 @@ func (p placedPair) hasUnread() bool { return p.Offset().Value < p.part.state.Lo
 
 func (p placedPair) expiryFacts() expiry.Commit { return p.LastCommit().ExpiryFacts(p.part.key.Topic) }
 
-// isSuperseded reports whether the pair belongs to an old group of a service that takes a new group ID at each start.
-func (p placedPair) isSuperseded() bool { return p.LastRead() != nil && p.LastRead().Superseded }
-
-// markSuperseded marks the pairs on whose topic a group with a newer ID has read further. That applies only while the
-// group has shown no member or commit, and is not required. The mark stays if the newer group is deleted.
-func (sg *stoppedGroups) markSuperseded(g *model.Group, pairs []placedPair) {
-	var topics []string
-	asked := false
+// retireSuperseded marks a stopped group as abandoned on each topic where a group with a newer generated ID has read
+// further. That applies only if the group has shown no member or commit, and is neither required nor a new consumer.
+func (sg *stoppedGroups) retireSuperseded(g *model.Group, pairs []placedPair) {
+	var successors map[string]string
 	for _, p := range pairs {
-		switch applies := p.Activity().Inactive && !p.Required(); {
-		case p.isSuperseded() && !applies:
+		foundStopped := p.Activity().Inactive && sg.hasStopped(g, p) && !sg.groups.IsNewConsumer(g.Name)
+		if !foundStopped || p.Required() || p.LooksRetired() {
+			continue
+		}
+		if successors == nil {
+			successors = sg.furthest.Successors(g)
+		}
+		if successor, found := successors[p.part.key.Topic]; found {
+			sg.groups.MarkSuccessor(successor)
+			p.Retire()
 			p.SetLastRead(nil)
-		case !p.isSuperseded() && applies:
-			if !asked {
-				topics, asked = sg.furthest.Superseded(g), true
-			}
-			if slices.Contains(topics, p.part.key.Topic) {
-				p.SetLastRead(&expiry.LastRead{Superseded: true})
-			}
 		}
 	}
 }

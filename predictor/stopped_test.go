@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
 )
 
 // lastReadAt is the timestamp of the last record that the group of foundStopped has read.
@@ -115,6 +116,19 @@ func TestAnUndatedExpiryCountsFromTheLastMemberThatWasSeen(t *testing.T) {
 	s.forecast("g").wantEstimate(0)
 }
 
+func TestAGroupThatAnOlderStateFileMarksAsSupersededIsAbandoned(t *testing.T) {
+	s, _ := foundStopped(t)
+	s.pollAt(0)
+	saved := s.pred.Memory()
+	saved.Pairs[0].LastRead = &predictor.LastReadMemory{Superseded: true}
+	s.pred = predictor.New(predictor.Config{Poll: s.poll})
+	s.pred.Recall(saved)
+	s.pollAfter(pollInterval)
+	if f := s.forecast("g"); f.OffsetMayExpire.IsKnown() || f.Status != predictor.StatusAbandoned {
+		t.Errorf("the estimate is %v and the status is %v", f.OffsetMayExpire, f.Status)
+	}
+}
+
 func TestASupersededGroupStaysSoWhenItsSuccessorIsDeleted(t *testing.T) {
 	const old, successor = "job-1799970000", "job-1799973600"
 	s, g := foundStopped(t)
@@ -126,8 +140,8 @@ func TestASupersededGroupStaysSoWhenItsSuccessorIsDeleted(t *testing.T) {
 	newer.unlisted = true
 	s.restart()
 	s.pollAfter(pollInterval)
-	if f := s.forecast(old); f.OffsetMayExpire.IsKnown() || !f.LooksUnused {
-		t.Errorf("the estimate is %v and LooksUnused is %t", f.OffsetMayExpire, f.LooksUnused)
+	if f := s.forecast(old); f.OffsetMayExpire.IsKnown() || f.Status != predictor.StatusAbandoned {
+		t.Errorf("the estimate is %v and the status is %v", f.OffsetMayExpire, f.Status)
 	}
 
 	s.pred.Require(func(string, string) bool { return true }, nil)

@@ -63,7 +63,7 @@ func (p *Predictor) writtenBeforeCommit(key model.PairKey, pair *pairstate.Pair)
 	written := part.state.Log().WrittenBefore(offset.Value)
 	// A record that is newer than the last one that the group had read when it was found stopped shows only that a tool
 	// has moved the offset, or that the producer's clock is fast.
-	if lastRead := pair.LastRead(); lastRead != nil && !lastRead.Superseded && written.Or(0) > lastRead.Below {
+	if lastRead := pair.LastRead(); lastRead != nil && written.Or(0) > lastRead.Below {
 		return model.Known(lastRead.Below)
 	}
 	return written

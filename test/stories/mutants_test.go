@@ -43,6 +43,11 @@ var missingRules = []missingRule{
 	{"saved offsets do not show that a group reads", "TestStories/protect-pattern-expired",
 		mutant.Replace("predictor/recall.go", "pair.Consumer().MarkReading()", "")},
 
+	{"a visitor pages", "TestOrdinaryCompany",
+		mutant.Replace(verdictPackage+"/subject.go", "isVisitor := s.isVisitor()", "isVisitor := false")},
+	{"a replacing group is a visitor", "TestOrdinaryCompany",
+		mutant.Replace("predictor/internal/expiry/newgroups.go", "gs.all[name].isNew = false", "")},
+
 	{"the nearest risk alone gives the steps", "TestOperatorWhoObeys SEED=95",
 		mutant.Replace(verdictPackage+"/advice.go", "case len(offsets) > 0:", "case len(offsets) > 0 && c.risk != OffsetsExpire:")},
 	{"the two rates are of different periods", "TestStories/written-rate-is-old",

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"kafka-retention-exporter/internal/engine/protect/policy"
 	"kafka-retention-exporter/internal/engine/rollback"
 	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/engine/verdict"
@@ -34,8 +35,9 @@ type Status struct {
 	Coverage []Coverage
 
 	extensions map[string]verdict.Extension
-	// protected, covers and saved back the methods Protects, CoverOf and LastOffsets, whose results affect forecasts
-	// and alerts. They are nil in a dry run, which must affect neither.
+	// The following fields back the methods Protects, CoverOf and LastOffsets, whose results affect forecasts and alerts.
+	// They are nil in a dry run, which must affect neither.
+	policy    *policy.Policy
 	protected func(group, topic string) bool
 	covers    map[groupTopic]verdict.Cover
 	saved     savedOffsets
@@ -50,10 +52,12 @@ func (s *Status) Protects(group, topic string) bool {
 // CoverOf returns whether protect will raise the retention and restore expired offsets for a group on a topic. s may be
 // nil.
 func (s *Status) CoverOf(group, topic string) verdict.Cover {
-	if s == nil {
+	if s == nil || s.policy == nil {
 		return verdict.Cover{}
 	}
-	return s.covers[groupTopic{group, topic}]
+	cover := s.covers[groupTopic{group, topic}]
+	cover.Matched = s.policy.RuleFor(group, topic) != nil
+	return cover
 }
 
 // LastOffsets returns the consumer offsets saved in the state topic, in the form that the predictor accepts. Each has

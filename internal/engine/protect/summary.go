@@ -50,6 +50,7 @@ func (s *step) finish() *Status {
 	}
 
 	state, rules := s.journal.state, s.Policy // The closure below uses copies, so that later steps cannot alter it.
+	out.policy = rules
 	out.protected = func(group, topic string) bool { return state.protects(rules, group, topic) }
 	out.saved = s.predictorOffsets
 	if out.StateErr == "" {

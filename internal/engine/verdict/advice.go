@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -47,7 +48,7 @@ func (s *subject) advise(t *Text, c *condition, a state) {
 		if suggestion.Shell != "" {
 			further[0].Note = "This saves the offsets to a file."
 		}
-		t.Advice = sentences(cure, retirement, "If it cannot run in time, save its offsets:")
+		t.Advice = sentences(cure, s.weeklyJobAdvice(c, a), retirement, "If it cannot run in time, save its offsets:")
 	default:
 		t.Advice = sentences(cure, retirement)
 	}
@@ -58,6 +59,18 @@ func (s *subject) advise(t *Text, c *condition, a state) {
 }
 
 const resetFirst = "Reset it first, or auto.offset.reset=latest will skip unread records."
+
+// weeklyJobAdvice gives the lasting cure for a job whose offsets nearly expire between its runs. A page leaves it out, because
+// that cure is work for the daytime.
+func (s *subject) weeklyJobAdvice(c *condition, a state) string {
+	pageFollows := a.Severity == alertconfig.Warning && c.pageWithin > 0 && !s.isVisitor()
+	if !pageFollows || s.snapshot.Groups[s.group].HasMembers() {
+		return ""
+	}
+	return raiseOffsetsRetention
+}
+
+const raiseOffsetsRetention = "If it runs weekly, raise offsets.retention.minutes on all brokers and restart them."
 
 // then returns advice as the step that follows another. It returns "" for "".
 func then(advice string) string {
@@ -121,7 +134,10 @@ func (s *subject) raiseAdvice(c *condition, a state, suggestion raise) string {
 	return "To buy " + bought + ", keep " + suggestion.words + ":"
 }
 
-const checkPartitions = "Check that its consumers know all partitions of the topic."
+const (
+	checkPartitions = "Check that its consumers know all partitions of the topic."
+	startOrRepair   = "Start its consumers, or find out why they do not commit."
+)
 
 // remedy returns the advice that removes an alert's cause, or "" if the group needs none. c is the condition that the
 // message describes, and a is the alert's state.
@@ -134,6 +150,9 @@ func (s *subject) remedy(c *condition, a state) string {
 		}
 		return backfill
 	case OffsetsExpire, OffsetsExpired:
+		if s.isDownOrStuck(a.Cause) {
+			return startOrRepair
+		}
 		return "Start its consumers."
 	default:
 		return s.remedyForCause(c, a)
@@ -147,6 +166,9 @@ func (s *subject) remedyForCause(c *condition, a state) string {
 	case Left:
 		return "Start its consumer of this topic."
 	case Stalled:
+		if s.isDownOrStuck(a.Cause) {
+			return startOrRepair
+		}
 		return "Find out why its consumers do not commit."
 	case OpenTransaction:
 		return "Find the transaction with kafka-transactions.sh describe-producers, and end it."
@@ -201,8 +223,8 @@ func (s *subject) ifSkipWasReadAdvice() string {
 }
 
 const (
-	retireByOverride = "If the group is retired, set required: false for it."
-	retireByEither   = "If the group is retired, delete it or set required: false for it."
+	retireByOverride = "If it is retired, set required: false."
+	retireByEither   = "If it is retired, delete it or set required: false."
 )
 
 // retirementAdvice returns a sentence on how to end the alerts of a group without members, in case it is no longer in

@@ -14,7 +14,7 @@ import (
 // state is what an alert carries from one report to the next. [subject.alert] describes how it changes. The JSON tags
 // define its format in the state file.
 type state struct {
-	// Severity is warning or critical. It is the severity before the overrides file caps it.
+	// Severity is warning or critical. It is the severity before [subject.capSeverities] lowers it.
 	Severity Severity `json:"s"`
 	// Risk, Cause and Partition say what the alert's message is about: what will happen, why, and on which partition.
 	Risk      Risk  `json:"r"`
@@ -42,6 +42,8 @@ type state struct {
 	Surge surge `json:"su,omitzero"`
 	// Recovering is set while a HalfUsed alert is only info, because the group is catching up and has not warned yet.
 	Recovering bool `json:"rc,omitempty"`
+	// Visitor is set while the group is a visitor without members, whose alerts are at most warnings.
+	Visitor bool `json:"vi,omitempty"`
 	// StaleSince is when the offsets from an external source were last current. It is 0 unless they are stale.
 	StaleSince model.Instant `json:"to,omitempty"`
 }
@@ -68,8 +70,7 @@ func (as alerts) index(id alertID) int {
 
 func (as alerts) hasID(id alertID) bool { return as.index(id) >= 0 }
 
-// isPageForLoss reports whether an alert for a predicted or an actual loss is critical, before the overrides file caps its
-// severity.
+// isPageForLoss reports whether an alert for a predicted or an actual loss is critical, before its severity is capped.
 func (a Alert) isPageForLoss() bool {
 	return (a.Name == LossPredicted || a.Name == RecordsLost) && a.state.Severity == alertconfig.Critical
 }

@@ -171,10 +171,17 @@ func (s *subject) why(c *condition, a state) string {
 // their members.
 func (s *subject) stalledText() string {
 	stalled := slices.DeleteFunc(slices.Clone(s.pairs), func(f *predictor.Forecast) bool { return !s.hasStopped(f) })
-	if where := s.whereText(stalled); where != "" {
-		return sentences("It has stalled"+where+".", s.noProgressSinceText(stalled))
+	what := "It has stalled"
+	if s.isDownOrStuck(Stalled) {
+		what = "It has stopped committing"
 	}
-	return sentences("It has stalled: its committed offsets do not advance.", s.noProgressSinceText(stalled))
+	return sentences(what+s.whereText(stalled)+".", s.noProgressSinceText(stalled))
+}
+
+// isDownOrStuck reports whether a group has stalled without members. Its consumers do not join it, so nothing shows whether
+// they still run.
+func (s *subject) isDownOrStuck(cause Cause) bool {
+	return cause == Stalled && !s.snapshot.Groups[s.group].HasMembers()
 }
 
 // slowText says how fast the group reads and how fast records are written. lead is the forecast of the partition that

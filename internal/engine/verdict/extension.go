@@ -31,6 +31,7 @@ type Protection struct {
 
 // Cover is what protect can be counted on to do for a group on a topic, whether or not it has raised the retention yet.
 type Cover struct {
+	Matched         bool // Matched is set if a rule of the policy matches, even if protect cannot act on it.
 	Raises          bool // Raises is set if protect will raise the retention in time.
 	RestoresOffsets bool // RestoresOffsets is set if protect will commit the offsets again when they have expired.
 	Quiet           bool // Quiet is set if the group's rule in protect's policy says "page: false".

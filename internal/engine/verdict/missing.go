@@ -52,7 +52,7 @@ func (s *subject) reconcileMissingWithPage() {
 	for i := range s.raised {
 		if a := &s.raised[i]; a.Name == ForecastMissing {
 			text := *a.Text
-			text.What = "Its forecast cannot be updated (reason " + a.Reason + "), so the time left in its page may be wrong."
+			text.What = "Its forecast cannot be updated (reason " + a.Reason + "), so its time left may be wrong."
 			a.Text = s.shared.text(text)
 		}
 	}

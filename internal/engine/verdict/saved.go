@@ -8,12 +8,13 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// savedVerdict is the form in which the state file stores a verdict that has alerts.
+// savedVerdict is the form in which the state file stores a verdict that has alerts, or whose group has paged while it was new.
 type savedVerdict struct {
-	Group      string       `json:"g"`
-	Topic      string       `json:"t,omitempty"`
-	Alerts     []savedAlert `json:"as"`
-	Departures *departures  `json:"dp,omitempty"`
+	Group         string       `json:"g"`
+	Topic         string       `json:"t,omitempty"`
+	Alerts        []savedAlert `json:"as"`
+	Departures    *departures  `json:"dp,omitempty"`
+	PagedWhileNew bool         `json:"pn,omitempty"`
 }
 
 // savedAlert is an alert in the format of the state file.
@@ -31,18 +32,18 @@ type savedAlert struct {
 	RaiseWords string             `json:"xw,omitempty"`
 }
 
-// Save returns a record of the state file for each verdict with an alert. It leaves out NotConsumed alerts, which are
-// about groups that are not expected to read: there can be very many, and the first poll raises them again.
+// Save returns the records of the state file for the verdicts. It leaves out NotConsumed alerts, which are about groups
+// that are not expected to read: there can be very many, and the first poll raises them again.
 func Save(verdicts []Verdict) (records []json.RawMessage) {
 	for i := range verdicts {
 		v := &verdicts[i]
-		saved := savedVerdict{Group: v.Group, Topic: v.Topic, Departures: v.departures}
+		saved := savedVerdict{Group: v.Group, Topic: v.Topic, Departures: v.departures, PagedWhileNew: v.pagedWhileNew}
 		for j := range v.Alerts {
 			if a := &v.Alerts[j]; a.Name != NotConsumed {
 				saved.Alerts = append(saved.Alerts, a.toSaved())
 			}
 		}
-		if len(saved.Alerts) == 0 {
+		if len(saved.Alerts) == 0 && !saved.PagedWhileNew {
 			continue
 		}
 		if record, err := json.Marshal(saved); err == nil { // Marshal fails only for a rate that is not finite.
@@ -76,7 +77,7 @@ func (j *Judge) Restore(records []json.RawMessage) (verdicts []Verdict) {
 		if json.Unmarshal(record, &saved) != nil {
 			continue
 		}
-		v := Verdict{Group: saved.Group, Topic: saved.Topic, departures: saved.Departures}
+		v := Verdict{Group: saved.Group, Topic: saved.Topic, departures: saved.Departures, pagedWhileNew: saved.PagedWhileNew}
 		for i := range saved.Alerts {
 			a := saved.Alerts[i].toAlert()
 			isValid := slices.Contains(savedNames, a.Name) && a.state.Severity.Rank() > 0

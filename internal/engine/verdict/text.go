@@ -10,14 +10,15 @@ import (
 )
 
 // Message returns the whole text as one string, with the commands last. If that is longer than MaxMessage, it
-// leaves out the advice on a retired group. If it is still too long, it refers to the group's web page for the commands.
+// leaves out the advice for a retired group and a weekly job. If it is still too long, it refers to the group's web page
+// for the commands.
 func (t *Text) Message() string {
 	prose := sentences(t.Why, t.What, t.Advice)
 	whole := prose + t.Steps().MessageSuffix()
 	if len(whole) <= MaxMessage {
 		return whole
 	}
-	if shorter := withoutRetirement.Replace(whole); len(shorter) <= MaxMessage {
+	if shorter := withoutSideAdvice.Replace(whole); len(shorter) <= MaxMessage {
 		return shorter
 	}
 	if strings.Contains(t.Command, "\n") {
@@ -26,7 +27,7 @@ func (t *Text) Message() string {
 	return sentences(prose, "The command is on the group's page.")
 }
 
-var withoutRetirement = strings.NewReplacer(" "+retireByOverride, "", " "+retireByEither, "")
+var withoutSideAdvice = strings.NewReplacer(" "+retireByOverride, "", " "+retireByEither, "", " "+raiseOffsetsRetention, "")
 
 // sentences joins the parts that are not empty with spaces.
 func sentences(parts ...string) string {

@@ -9,9 +9,9 @@
 //   - condition.go and expiry.go find the risks of a pair, and apply the thresholds.
 //   - alert.go decides when an alert starts and ends, ending.go whether a page may end, and keep.go whether an alert
 //     stays while an input is missing.
-//   - size.go says when a coming deletion by retention.bytes can alert.
+//   - size.go says when a coming deletion by retention.bytes can alert, and visitor.go which new groups do not page.
 //   - progress.go measures how a group reads, and cause.go says why it is at risk.
-//   - text.go says what will happen, and advice.go what to do about it.
+//   - text.go says what will happen, paging_text.go whether a page follows, and advice.go what to do about it.
 package verdict
 
 import (
@@ -59,6 +59,8 @@ type Verdict struct {
 
 	hasMembers bool        // hasMembers is set if some member may be subscribed to the topic.
 	departures *departures // departures counts how often the group has lost its last member on the topic.
+	// pagedWhileNew is set if the exporter saw the group appear, and the group has paged since. It is then no visitor.
+	pagedWhileNew bool
 }
 
 // Text explains a verdict in whole sentences, without the group, the topic or the time left. It changes only when

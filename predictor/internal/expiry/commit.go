@@ -161,6 +161,14 @@ func (c *LastCommit) MadeAfter() model.Instant {
 	return c.after
 }
 
+// MadeBefore returns an upper bound on the time at which the offset was first committed, or 0 if there is none.
+func (c *LastCommit) MadeBefore() model.Instant {
+	if c.after == 0 {
+		return 0
+	}
+	return c.after.Add(1 << c.spread)
+}
+
 // Commit holds the facts that decide when one committed offset expires.
 type Commit struct {
 	topic    string

@@ -49,6 +49,8 @@ type group struct {
 	// createdAt is the first poll that listed the group. It is 0 unless a complete list shortly before lacked the
 	// group.
 	createdAt model.Instant
+	// isNew is set if the group appeared between two polls of one process, and continues no earlier group.
+	isNew bool
 	// joined is true if an earlier run of the exporter has seen the group with members.
 	joined bool
 	// expiredAt and deletedAt are 0 while the group is listed. The poll that misses the group sets one of them.
@@ -111,10 +113,12 @@ func (gs *Groups) addListed(name string, polledAt model.Instant, poll model.Mill
 	saved, existed := gs.saved[name]
 	// saved.Busy is when the group last had members.
 	g := &group{lastMembersAt: unknownIfZero(saved.Busy), emptiedAt: saved.Emptied, createdAt: saved.Began}
+	g.isNew = saved.New && saved.Gone == 0
 	hasRecentList := gs.listedAt != 0 && polledAt.Sub(gs.listedAt) <= recentPolls*poll
 	// A group that a recent, complete list did not have has just been created.
 	if !existed && hasRecentList {
 		g.createdAt = polledAt
+		g.isNew = gs.listedAt != gs.restoredAt // After a restart, a changed filter may have revealed an old group.
 	}
 	gs.add(name, g)
 	return g
@@ -133,6 +137,7 @@ func (gs *Groups) observeListed(g *group, listed *model.Group, polledAt model.In
 	if g.expiredAt != 0 {
 		g.readAt = max(g.readAt, gs.listedAt)
 	}
+	g.isNew = g.isNew && g.isListed()
 	g.listed = *listed
 	g.previousReadAt = g.readAt
 	g.expiredAt, g.deletedAt = 0, 0
@@ -155,12 +160,16 @@ func (gs *Groups) add(name string, g *group) {
 	gs.sorted = nil
 }
 
-// addExpired starts to track a group that vanished with its offsets at expiredAt. When the group last had members is
-// taken from the field Busy of its checkpoint.
+// addExpired starts to track a group that vanished with its offsets at expiredAt. The rest is taken from its checkpoint,
+// whose field Busy says when it last had members.
 func (gs *Groups) addExpired(name string, expiredAt model.Instant) {
+	saved := gs.saved[name]
 	gs.add(name, &group{
 		listed:        model.Group{Name: name, State: "Empty"},
-		lastMembersAt: unknownIfZero(gs.saved[name].Busy),
+		lastMembersAt: unknownIfZero(saved.Busy),
+		createdAt:     saved.Began,
+		isNew:         saved.New,
+		joined:        saved.New,
 		expiredAt:     expiredAt,
 	})
 }
@@ -381,6 +390,7 @@ func (gs *Groups) Save(commits map[string][]Commit) []checkpoint.Group {
 	out := slices.Collect(maps.Values(gs.saved))
 	for name, g := range gs.all {
 		c := checkpoint.Group{Group: name, Busy: g.lastMembersAt.Or(0), Emptied: g.emptiedAt, Began: g.createdAt, Gone: g.expiredAt}
+		c.New = gs.IsNewConsumer(name)
 		if !g.canExpire() {
 			c.Expires = model.Forever
 		} else if gs.policy.retention > 0 && len(commits[name]) > 0 {

@@ -23,8 +23,8 @@ type LastRead struct {
 	Below model.Instant `json:"b,omitempty"`
 	// Settled is set once the search has ended on all of the group's partitions. There is no estimate before that.
 	Settled bool `json:"s,omitempty"`
-	// Superseded is set in place of all other fields if the record does not matter, because a group whose name differs
-	// only by a generated ID has read further.
+	// Superseded is set only in the state files of release 0.6.0, in place of all other fields. It marks a group that
+	// another has replaced, and is loaded as an abandoned group.
 	Superseded bool `json:"u,omitempty"`
 }
 

@@ -49,17 +49,18 @@ func (f *Furthest) Observe(groups map[string]model.Group) {
 	}
 }
 
-// Superseded returns the topics on which another group has read further than g, and differs from it only by an ID.
-func (f *Furthest) Superseded(g *model.Group) (topics []string) {
+// Successors returns, by topic, the group that has read further than g and differs from it only by an ID.
+func (f *Furthest) Successors(g *model.Group) map[string]string {
+	names := map[string]string{}
 	f.positions(g, func(s series, own position) {
 		if f.leaders == nil {
 			f.findLeaders()
 		}
-		if f.leaders[s].compare(own) > 0 {
-			topics = append(topics, s.topic)
+		if leader := f.leaders[s]; leader.compare(own) > 0 {
+			names[s.topic] = leader.group
 		}
 	})
-	return topics
+	return names
 }
 
 func (f *Furthest) findLeaders() {

@@ -23,10 +23,10 @@ type Group struct {
 	Stopped bool                       // The group's consumers are not running.
 }
 
-// Replaced returns the names of the stopped groups that a newer group has replaced. All groups must have the same name
-// Pattern, and the slice is reordered. A new group replaces at most one old group. If several old groups compete for
-// too few successors, it is unclear which were replaced, so none of them is returned.
-func Replaced(groups []Group) (names []string) {
+// Successors returns, by the name of each stopped group that a newer one has replaced, the name of that newer group. All
+// groups must have the same name Pattern, and the slice is reordered. A new group replaces at most one old group. If
+// several old groups compete for too few successors, it is unclear which were replaced, so none of them is returned.
+func Successors(groups []Group) map[string]string {
 	slices.SortFunc(groups, lastActiveFirst)
 	byTopic := cohortsByTopic(groups)
 	type match struct {
@@ -49,9 +49,10 @@ func Replaced(groups []Group) (names []string) {
 		matches = append(matches, match{old.Name, best, best.taken})
 		best.taken++
 	}
+	names := map[string]string{}
 	for _, m := range matches {
 		if m.member >= m.cohort.doubtful {
-			names = append(names, m.oldName)
+			names[m.oldName] = m.cohort.members[m.member].Name
 		}
 	}
 	return names

@@ -3,6 +3,7 @@ package replacement
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -99,8 +100,7 @@ func TestCohortsFindTheSameGroupsAsPairwiseComparison(t *testing.T) {
 	r, total := rand.New(rand.NewPCG(1, 2)), 0
 	for range 1000 {
 		groups := randomGroups(r, 1+r.IntN(30), 1+r.IntN(6))
-		got, want := Replaced(groups), replacedPairwise(groups)
-		slices.Sort(got)
+		got, want := slices.Sorted(maps.Keys(Successors(groups))), replacedPairwise(groups)
 		slices.Sort(want)
 		if !slices.Equal(got, want) {
 			t.Fatalf("%v are replaced, want %v", got, want)
@@ -112,12 +112,12 @@ func TestCohortsFindTheSameGroupsAsPairwiseComparison(t *testing.T) {
 	}
 }
 
-func BenchmarkReplaced(b *testing.B) {
+func BenchmarkSuccessors(b *testing.B) {
 	for _, n := range []int{1000, 10_000} {
 		b.Run(fmt.Sprint("groups=", n), func(b *testing.B) {
 			groups := randomGroups(rand.New(rand.NewPCG(1, 2)), n, 60)
 			for b.Loop() {
-				Replaced(groups)
+				Successors(groups)
 			}
 		})
 	}

@@ -41,6 +41,11 @@ func TestIncidentFillsTheStateFileAndTopic(t *testing.T) {
 			t.Errorf("the state file has no entry of the kind %s", kind)
 		}
 	}
+	for _, field := range []string{`"w":true`, `"vi":true`, `"pn":true`} {
+		if !bytes.Contains(state, []byte(field)) {
+			t.Errorf("the state file lacks %s, which tells a visitor from another new group", field)
+		}
+	}
 	for _, text := range []string{"heartbeat\t", "topic/orders\t", "offsets/orders\t", `"restored"`, `"skipped_from"`, `"in_flight"`} {
 		if !bytes.Contains(stateTopic, []byte(text)) {
 			t.Errorf("the state topic lacks %q", text)
@@ -99,6 +104,12 @@ func (in *incident) play() {
 	}
 	reports := in.addReader("reports", "payments")
 	reports.rate = 1
+
+	// Two new groups join. One is only a visitor, and the other runs for long enough to page.
+	stopVisitor := in.join("visitor", "emails")
+	stopTrial := in.join("trial", "emails")
+	in.runUntil(16)
+	stopVisitor()
 	in.runUntil(22)
 	stopBilling()
 	stopAudit()
@@ -111,6 +122,8 @@ func (in *incident) play() {
 		in.runUntil(minute + 2)
 		in.rates["views"] = 20
 	}
+
+	stopTrial()
 
 	// The topics of the policy are raised, and the first attempt times out. The group support-eu then catches up.
 	in.timeOutNextRaise()

@@ -1,0 +1,75 @@
+package stories
+
+import (
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/internal/verdictwords"
+)
+
+// firstDay returns the section of the guide's first page whose heading begins with these words.
+func firstDay(t *testing.T, heading string) string {
+	page, err := os.ReadFile("../../docs/guide/first-day.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, rest, found := strings.Cut(string(page), "\n## "+heading)
+	if !found {
+		t.Fatalf("the guide has no heading %q", heading)
+	}
+	section, _, _ := strings.Cut(rest, "\n## ")
+	return section
+}
+
+// lastVerdict plays a story, and returns its last verdict on a group.
+func lastVerdict(t *testing.T, s *story, text, group string) verdict.Verdict {
+	if _, err := s.play(text); err != nil {
+		t.Fatal(err)
+	}
+	return verdictOf(s.exporter.engine.Last(), group)
+}
+
+func TestTheFirstDayFindsEachKindOfDeadGroup(t *testing.T) {
+	step := firstDay(t, "6.")
+	for _, kind := range []string{"", "kip848", "assign"} {
+		story := "topic orders\ngroup dead orders " + kind + "\n1h stop dead\n1d exporter start\n1d16m end\n"
+		cause := verdictwords.Cause(lastVerdict(t, newStory(), story, "dead").Cause)
+		if !strings.Contains(step, `"`+cause+`"`) {
+			t.Errorf("step 6 does not name the cause %q of a dead group of the kind %q", cause, kind)
+		}
+	}
+}
+
+func TestTheFirstDayLetsOnlyListedGroupsPage(t *testing.T) {
+	examples := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllStringSubmatch(firstDay(t, "4."), -1)
+	file, err := alertconfig.Decode([]byte(examples[len(examples)-1][1]))
+	if warnings := alertconfig.Warnings(file.Overrides); err != nil || len(warnings) > 0 {
+		t.Fatal(err, warnings)
+	}
+	for group, want := range map[string]verdict.Severity{"billing": alertconfig.Critical, "reports": alertconfig.Warning} {
+		s := newStory()
+		if s.exporter.settings, err = alertconfig.NewSettings(alertconfig.Default(), file.Overrides); err != nil {
+			t.Fatal(err)
+		}
+		story := "topic orders retention.ms=6h segment.ms=10m\ngroup " + group + " orders\n10m stop " + group + "\n6h end\n"
+		if got := lastVerdict(t, s, story, group).Severity; got != want {
+			t.Errorf("%s is %q, want %q", group, got, want)
+		}
+	}
+}
+
+func TestTheFirstDaysTestGroupPagesOnlyIfRequired(t *testing.T) {
+	const story = "topic test rate=0 retention.ms=10m\n10m produce test 0 100\n" +
+		"10m group my-test test\n10m read my-test 1\n10m10s stop my-test\n30m end\n"
+	for overrides, want := range map[string]verdict.Severity{
+		"overrides []": alertconfig.Warning, "overrides [{group: my-test, required: true}]": alertconfig.Critical,
+	} {
+		if got := lastVerdict(t, newStory(), overrides+"\n"+story, "my-test").Severity; got != want {
+			t.Errorf("with %s, the test group is %q, want %q", overrides, got, want)
+		}
+	}
+}
