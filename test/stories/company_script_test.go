@@ -21,7 +21,7 @@ const companyPoll = 5 * sim.Minute
 type role string
 
 const (
-	service      role = "near miss" // This is any group that the company needs and that has no other role.
+	service      role = "service" // This is any group that the company needs and that has no other role.
 	weeklyJob    role = "weekly job"
 	replayed     role = "replay"
 	visitor      role = "visitor"
@@ -226,7 +226,7 @@ func (s *companyScript) barelyKeepsUp(g *companyGroup) habit {
 }
 
 // drawGeneratedIDs makes g a service that takes a new group ID at each deployment. One in ten such services fails for good,
-// and half of those do so soon after their last deployment.
+// within an hour of a deployment.
 func (s *companyScript) drawGeneratedIDs(g *companyGroup) {
 	name := g.name
 	newID := func() string { return fmt.Sprintf("%s-%08x-cd98-43aa-8f00-1234567890ab", name, s.random.Uint32()) }
@@ -234,7 +234,7 @@ func (s *companyScript) drawGeneratedIDs(g *companyGroup) {
 	s.describe("group %s orders latest", g.name)
 	fails, until := s.oneIn(10), s.end
 	if fails {
-		until = s.moment(sim.Day, fortnight)
+		until = s.moment(4*sim.Day, fortnight)
 	}
 	var deployedAt model.Millis
 	for at := s.moment(sim.Hour, 4*sim.Day); at < until; at += s.moment(sim.Day, week) {
@@ -245,11 +245,8 @@ func (s *companyScript) drawGeneratedIDs(g *companyGroup) {
 		s.add(at, "group %s orders latest", g.name)
 		deployedAt = at
 	}
-	if fails && s.oneIn(2) {
-		until = deployedAt + s.duration(5*sim.Minute, sim.Hour)
-	}
 	if fails {
-		s.add(until, "stop %s", g.name)
+		s.add(deployedAt+s.duration(10*sim.Minute, sim.Hour), "stop %s", g.name)
 	}
 }
 

@@ -45,8 +45,8 @@ func TestOrdinaryCompany(t *testing.T) {
 		ignoring.add(ignored)
 		answering.add(answered)
 		for _, g := range ignored.watched {
-			if g.role.isNeeded() && g.lostAt != 0 {
-				logFirstPage(t, seed, g.name, g.history)
+			if g.hasPaged || g.lostAt != 0 {
+				logFirstPage(t, seed, fmt.Sprintf("%s (%s)", g.name, g.role), g.history)
 			}
 		}
 		return judgement{"fortnights", story, err}
@@ -85,7 +85,8 @@ type watchedGroup struct {
 	gone   model.Offset
 	losses []model.Millis
 
-	// warnsSince is when its present warning began, or 0. answered is set once the team has acted on that warning.
+	// warnsOf is the risk of its present warning, which began at warnsSince. answered is set once the team has acted on it.
+	warnsOf    verdict.Risk
 	warnsSince model.Millis
 	answered   bool
 }
@@ -110,7 +111,10 @@ func (r *companyRun) noteUse() {
 	now := r.story.Elapsed()
 	for _, g := range r.watched {
 		if g.consumer == nil {
-			g.consumer, g.appearedAt = r.story.Consumer(g.name, "orders"), max(0, now)
+			g.consumer = r.story.Consumer(g.name, "orders")
+			if isFirstTick := now < r.story.Tick; !isFirstTick {
+				g.appearedAt = now
+			}
 		}
 		if g.consumer != nil && g.consumer.Running {
 			g.lastRanAt = now
@@ -134,12 +138,13 @@ func (r *companyRun) judgePoll(result *engine.Result) {
 		v := verdictOf(result, g.name)
 		r.checkVisitorRule(g, v)
 		g.noteLosses(now)
-		g.noteSeverity(v.Severity, now)
+		g.notePage(v, now)
+		g.noteWarning(v, now)
 		if g.warningIsOpen(now) {
 			r.hasWarned = true
 			if r.answersWarnings && r.isWorkingTime(now) {
 				g.answered = true
-				r.answer(g, v.Alerts[0].Text.Advice)
+				r.answer(g, v.Alerts[0].Text)
 			}
 		}
 	}
@@ -170,14 +175,23 @@ func (g *watchedGroup) noteLosses(now model.Millis) {
 	g.gone = gone
 }
 
-// noteSeverity follows the group's pages and warnings. A page that returns within the hold of its rule is the same page.
-func (g *watchedGroup) noteSeverity(severity verdict.Severity, now model.Millis) {
-	if severity != alertconfig.Warning {
-		g.warnsSince, g.answered = 0, false
-	} else if g.warnsSince == 0 {
-		g.warnsSince = now
+// noteWarning follows the group's most urgent warning. One about another risk is a new warning.
+func (g *watchedGroup) noteWarning(v verdict.Verdict, now model.Millis) {
+	risk := verdict.NoRisk
+	if v.Severity == alertconfig.Warning {
+		risk = v.Risk
 	}
-	if severity != alertconfig.Critical {
+	if v.Severity == alertconfig.Warning && v.Alerts[0].Name == verdict.HalfUsed {
+		risk = verdict.RetentionUsed // The verdict shows the loss that is still too far off to warn.
+	}
+	if risk != g.warnsOf {
+		g.warnsOf, g.warnsSince, g.answered = risk, now, false
+	}
+}
+
+// notePage follows the group's pages. A page that returns within the hold of its rule is the same page.
+func (g *watchedGroup) notePage(v verdict.Verdict, now model.Millis) {
+	if v.Severity != alertconfig.Critical {
 		return
 	}
 	if !g.hasPaged || (now-g.pages[len(g.pages)-1].to).Duration() > threshold.Hold {
@@ -188,13 +202,13 @@ func (g *watchedGroup) noteSeverity(severity verdict.Severity, now model.Millis)
 
 // warningIsOpen reports whether a warning has outlasted the wait of its rule, and nobody has answered it.
 func (g *watchedGroup) warningIsOpen(now model.Millis) bool {
-	return g.warnsSince != 0 && !g.answered && (now-g.warnsSince).Duration() >= threshold.WarningWait
+	return g.warnsOf != verdict.NoRisk && !g.answered && (now-g.warnsSince).Duration() >= threshold.WarningWait
 }
 
 // answer does what the advice of a warning says. The team knows which groups it needs and when its jobs run, but takes no
 // step that the advice does not name.
-func (r *companyRun) answer(g *watchedGroup, advice string) {
-	s := r.story
+func (r *companyRun) answer(g *watchedGroup, warning *verdict.Text) {
+	s, advice := r.story, warning.Advice
 	isUnused := !g.role.isNeeded() && s.Elapsed() >= g.unusedFrom
 	waitsForItsRun := g.period > 0 && s.Elapsed()-g.lastRanAt <= g.period
 	var command string
@@ -208,6 +222,8 @@ func (r *companyRun) answer(g *watchedGroup, advice string) {
 		return
 	case waitsForItsRun && strings.Contains(advice, "raise offsets.retention.minutes"):
 		command = "offsets.retention " + clock(2*s.OffsetsRetention)
+	case waitsForItsRun && warning.Raise.Age > 0:
+		command = "topic orders retention.ms=" + clock(warning.Raise.Age)
 	case waitsForItsRun || !asksToMend.MatchString(advice):
 		return
 	case g.period > 0:

@@ -43,9 +43,9 @@ var missingRules = []missingRule{
 	{"saved offsets do not show that a group reads", "TestStories/protect-pattern-expired",
 		mutant.Replace("predictor/recall.go", "pair.Consumer().MarkReading()", "")},
 
-	{"a visitor pages", "TestOrdinaryCompany",
+	{"a visitor pages", "TestOrdinaryCompany SEED=38",
 		mutant.Replace(verdictPackage+"/subject.go", "isVisitor := s.isVisitor()", "isVisitor := false")},
-	{"a replacing group is a visitor", "TestOrdinaryCompany",
+	{"a replacing group is a visitor", "TestOrdinaryCompany SEED=164",
 		mutant.Replace("predictor/internal/expiry/newgroups.go", "gs.all[name].isNew = false", "")},
 
 	{"the nearest risk alone gives the steps", "TestOperatorWhoObeys SEED=95",
