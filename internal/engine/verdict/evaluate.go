@@ -82,7 +82,7 @@ type evaluation struct {
 
 	// groupLosses has, by group, the losses that are recent or whose skipped records can still be read.
 	groupLosses map[string][]predictor.LossRecord
-	pagedGroups map[string]bool // pagedGroups has the new groups that have paged before this report.
+	established map[string]bool // established has the new groups that can no longer be visitors.
 	lowered     map[string][]Lowering
 	resets      groupResets
 	raises      retentionRaises
@@ -195,7 +195,7 @@ func (j *Judge) beginEvaluation(in *Input) *evaluation {
 		limitNames: map[topicconfig.Limits]string{},
 	}
 	e.raises = retentionRaises{evaluation: e, previous: j.suggested}
-	e.pagedGroups = pagedGroups(j.last)
+	e.established = establishedGroups(j.last)
 	e.indexLosses()
 	return e
 }

@@ -8,13 +8,13 @@ import (
 	"kafka-retention-exporter/model"
 )
 
-// savedVerdict is the form in which the state file stores a verdict that has alerts, or whose group has paged while it was new.
+// savedVerdict is the form in which the state file stores a verdict that has alerts, or whose group is established.
 type savedVerdict struct {
-	Group         string       `json:"g"`
-	Topic         string       `json:"t,omitempty"`
-	Alerts        []savedAlert `json:"as"`
-	Departures    *departures  `json:"dp,omitempty"`
-	PagedWhileNew bool         `json:"pn,omitempty"`
+	Group       string       `json:"g"`
+	Topic       string       `json:"t,omitempty"`
+	Alerts      []savedAlert `json:"as"`
+	Departures  *departures  `json:"dp,omitempty"`
+	Established bool         `json:"es,omitempty"`
 }
 
 // savedAlert is an alert in the format of the state file.
@@ -37,13 +37,13 @@ type savedAlert struct {
 func Save(verdicts []Verdict) (records []json.RawMessage) {
 	for i := range verdicts {
 		v := &verdicts[i]
-		saved := savedVerdict{Group: v.Group, Topic: v.Topic, Departures: v.departures, PagedWhileNew: v.pagedWhileNew}
+		saved := savedVerdict{Group: v.Group, Topic: v.Topic, Departures: v.departures, Established: v.established}
 		for j := range v.Alerts {
 			if a := &v.Alerts[j]; a.Name != NotConsumed {
 				saved.Alerts = append(saved.Alerts, a.toSaved())
 			}
 		}
-		if len(saved.Alerts) == 0 && !saved.PagedWhileNew {
+		if len(saved.Alerts) == 0 && !saved.Established {
 			continue
 		}
 		if record, err := json.Marshal(saved); err == nil { // Marshal fails only for a rate that is not finite.
@@ -77,7 +77,7 @@ func (j *Judge) Restore(records []json.RawMessage) (verdicts []Verdict) {
 		if json.Unmarshal(record, &saved) != nil {
 			continue
 		}
-		v := Verdict{Group: saved.Group, Topic: saved.Topic, departures: saved.Departures, pagedWhileNew: saved.PagedWhileNew}
+		v := Verdict{Group: saved.Group, Topic: saved.Topic, departures: saved.Departures, established: saved.Established}
 		for i := range saved.Alerts {
 			a := saved.Alerts[i].toAlert()
 			isValid := slices.Contains(savedNames, a.Name) && a.state.Severity.Rank() > 0

@@ -57,10 +57,9 @@ type Verdict struct {
 	// Text is nil if Risk is NoRisk.
 	Text *Text
 
-	hasMembers bool        // hasMembers is set if some member may be subscribed to the topic.
-	departures *departures // departures counts how often the group has lost its last member on the topic.
-	// pagedWhileNew is set if the exporter saw the group appear, and the group has paged since. It is then no visitor.
-	pagedWhileNew bool
+	hasMembers  bool        // hasMembers is set if some member may be subscribed to the topic.
+	departures  *departures // departures counts how often the group has lost its last member on the topic.
+	established bool        // established is set for a new group that can no longer be a visitor.
 }
 
 // Text explains a verdict in whole sentences, without the group, the topic or the time left. It changes only when

@@ -13,7 +13,7 @@ import (
 // isVisitor reports whether the group is a visitor without members. s.alertSettings must be set.
 func (s *subject) isVisitor() bool {
 	operatorNeedsIt := s.required || s.cover.Matched
-	if operatorNeedsIt || s.pagedGroups[s.group] || s.snapshot.Groups[s.group].HasMembers() {
+	if operatorNeedsIt || s.established[s.group] || s.snapshot.Groups[s.group].HasMembers() {
 		return false
 	}
 	if len(s.pairs) == 0 { // Its offsets cannot be read, so it stays what it was.
@@ -30,17 +30,22 @@ func (s *subject) isPastVisit(f *predictor.Forecast) bool {
 	return !isNew || usedFor >= deletion.pageHorizon(s.alertSettings.Thresholds)
 }
 
-// hasPagedWhileNew reports whether a new group pages with the verdict v, or has paged before.
-func (s *subject) hasPagedWhileNew(v *Verdict) bool {
-	isNew := len(s.pairs) > 0 && s.pairs[0].UsedFor.IsKnown()
-	return s.pagedGroups[s.group] || isNew && v.Severity == alertconfig.Critical
+// isEstablished reports whether a new group is no visitor for good, because it has paged or has run past its page threshold.
+// The threshold alone would not show that later, since it grows when someone raises the retention.
+func (s *subject) isEstablished(v *Verdict) bool {
+	if s.established[s.group] || len(v.Alerts) == 0 || len(s.pairs) == 0 {
+		return s.established[s.group]
+	}
+	usedFor, isNew := s.pairs[0].UsedFor.Get()
+	dependsOnRetention := usedFor.Duration() < s.alertSettings.Page && slices.ContainsFunc(s.pairs, s.isPastVisit)
+	return isNew && (v.Severity == alertconfig.Critical || dependsOnRetention)
 }
 
-// pagedGroups returns the names of the new groups that have paged on any topic.
-func pagedGroups(verdicts []Verdict) map[string]bool {
+// establishedGroups returns the names of the groups that a verdict on any topic marks as established.
+func establishedGroups(verdicts []Verdict) map[string]bool {
 	groups := map[string]bool{}
 	for i := range verdicts {
-		if v := &verdicts[i]; v.pagedWhileNew {
+		if v := &verdicts[i]; v.established {
 			groups[v.Group] = true
 		}
 	}

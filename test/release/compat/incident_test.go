@@ -41,7 +41,7 @@ func TestIncidentFillsTheStateFileAndTopic(t *testing.T) {
 			t.Errorf("the state file has no entry of the kind %s", kind)
 		}
 	}
-	for _, field := range []string{`"w":true`, `"vi":true`, `"pn":true`} {
+	for _, field := range []string{`"w":true`, `"vi":true`, `"es":true`} {
 		if !bytes.Contains(state, []byte(field)) {
 			t.Errorf("the state file lacks %s, which tells a visitor from another new group", field)
 		}
