@@ -162,7 +162,9 @@ func noInstanceIsActive(s *stage) {
 	s.wantText("the refusal", refused.log(), billing.group, "--force")
 	orders.wantChanges(1, 0)
 
-	s.sleepUntil(125)
+	// The release must come before retention deletes the saved offset, at about 149 s. After that, it cannot tell whether
+	// the group has read its backlog or skipped it.
+	s.sleepUntil(115)
 	billing.join()
 	billing.wantSaved()
 	s.sleep(2) // for its commit
