@@ -112,7 +112,7 @@ func (r *companyRun) noteUse() {
 	for _, g := range r.watched {
 		if g.consumer == nil {
 			g.consumer = r.story.Consumer(g.name, "orders")
-			if isFirstTick := now < r.story.Tick; !isFirstTick {
+			if existedBefore := now < sim.Minute; !existedBefore {
 				g.appearedAt = now
 			}
 		}
