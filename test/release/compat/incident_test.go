@@ -43,7 +43,7 @@ func TestIncidentFillsTheStateFileAndTopic(t *testing.T) {
 	}
 	for _, field := range []string{`"w":true`, `"vi":true`, `"es":true`} {
 		if !bytes.Contains(state, []byte(field)) {
-			t.Errorf("the state file lacks %s, which tells a visitor from another new group", field)
+			t.Errorf("the state file lacks %s, which shows whether a new group is a visitor", field)
 		}
 	}
 	for _, text := range []string{"heartbeat\t", "topic/orders\t", "offsets/orders\t", `"restored"`, `"skipped_from"`, `"in_flight"`} {

@@ -104,7 +104,7 @@ func entryThatStopsPages(v Override, entries []entry) int {
 	return 0
 }
 
-// sampleNames returns the names that a pattern spells out. If it has none, its own text stands for the names that it
+// sampleNames returns the literal names in a pattern. If it has none, its own text stands for the names that it
 // matches, because a wider pattern such as ".*" matches that text too.
 func sampleNames(pattern string) []string {
 	if names := input.Literals(pattern); len(names) > 0 {
