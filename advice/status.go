@@ -2,6 +2,7 @@ package advice
 
 import (
 	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -17,7 +18,9 @@ type StatusNote struct {
 
 // NoteOn returns the note on a pair's status. It is empty for active and stopped pairs, unless their
 // offsets are stale.
-func NoteOn(f predictor.Forecast) StatusNote { return StatusNote(verdict.NoteOn(&f)) }
+func NoteOn(f predictor.Forecast) StatusNote {
+	return StatusNote(wording.NoteOn(verdict.StandingOf(&f)))
+}
 
 // Unread returns a pair's lag or, if it never committed, the offsets in the log.
 func Unread(f predictor.Forecast) model.Maybe[model.Offset] {

@@ -8,8 +8,8 @@ import (
 
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/internal/human"
-	"kafka-retention-exporter/internal/verdictwords"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -18,7 +18,7 @@ import (
 type entry struct {
 	names
 	severity, timeLeft string
-	loss               verdictwords.Loss
+	loss               verdict.Loss
 	partitions         int
 	unread             total
 	cause, risk        string
@@ -55,12 +55,12 @@ func (c Check) entries(now model.Instant) (out []entry) {
 // entryOfVerdict takes the verdict's partitions that retention puts at risk, soonest first.
 func entryOfVerdict(v Verdict, risks []Risk, now model.Instant) entry {
 	judged := verdict.Verdict{Severity: verdict.Severity(orEmpty(v.Severity)), Risk: verdict.Risk(orEmpty(v.Risk)), Deadline: v.Deadline.Maybe}
-	loss := verdictwords.Loss(v.RecordsLost)
+	loss := verdict.Loss(v.RecordsLost)
 	e := entry{
-		names: names{v.Group, v.Topic}, severity: verdict.SeverityWords(judged.Severity),
-		loss: loss, timeLeft: verdictwords.TimeLeft(&judged, loss, now),
+		names: names{v.Group, v.Topic}, severity: wording.Severity(judged.Severity),
+		loss: loss, timeLeft: wording.TimeLeft(&judged, loss, now),
 		partitions: v.Partitions, unread: total{v.Unread.Or(0), !v.Unread.IsKnown()},
-		cause: verdictwords.Cause(verdict.Cause(orEmpty(v.Cause))), risk: verdictwords.Risk(judged.Risk),
+		cause: wording.Cause(verdict.Cause(orEmpty(v.Cause))), risk: wording.Risk(judged.Risk),
 		owner: v.Owner, explanation: explanation{Explanation: v.Explanation}, inHorizon: len(risks) > 0,
 	}
 	if len(risks) == 0 {
@@ -81,7 +81,7 @@ func entryOfVerdict(v Verdict, risks []Risk, now model.Instant) entry {
 
 // lossAndTimeLeft returns the cell of the column TIME LEFT, which names a loss first.
 func (e entry) lossAndTimeLeft() string {
-	return strings.Trim(e.loss.Words()+", "+e.timeLeft, ", ")
+	return strings.Trim(wording.Loss(e.loss)+", "+e.timeLeft, ", ")
 }
 
 func orEmpty(value string) string {
@@ -134,14 +134,14 @@ func (r Risk) rule() string {
 
 // writeLosses names the groups that have lost records, or may have.
 func writeLosses(p *printer, entries []entry) {
-	write := func(label string, loss verdictwords.Loss) {
+	write := func(label string, loss verdict.Loss) {
 		lost := slices.DeleteFunc(slices.Clone(entries), func(e entry) bool { return e.loss != loss })
 		if len(lost) > 0 {
 			p.linef("%s: %s.", label, human.List(distinct(lost, func(e entry) string { return e.names.String() }), maxNames))
 		}
 	}
-	write("Records lost", verdictwords.CertainLoss)
-	write("Records may be lost", verdictwords.PossibleLoss)
+	write("Records lost", verdict.CertainLoss)
+	write("Records may be lost", verdict.PossibleLoss)
 	p.section()
 }
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"kafka-retention-exporter/advice"
-	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -172,7 +172,7 @@ func severityCounts(groups [][]entry) string {
 		if label == predictor.UrgencyUnknown.String() { // a risk has a deadline, so only the consumption rate is unknown
 			label = "if stopped"
 		}
-		if label == verdict.SeverityWords("") {
+		if label == wording.Severity("") {
 			label = "with " + label
 		}
 		counts = append(counts, human.Int(len(same))+" "+label)

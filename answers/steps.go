@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/internal/human"
 )
 
@@ -56,7 +56,7 @@ func (s *Steps) UnmarshalJSON(text []byte) error {
 }
 
 // listSteps converts the steps of a verdict. patch is the first step for Strimzi, or "".
-func listSteps(steps verdict.Steps, patch string) []Step {
+func listSteps(steps wording.Steps, patch string) []Step {
 	list := make([]Step, len(steps))
 	for i, step := range steps {
 		list[i] = Step{Command: step.Command, Note: step.Note}
@@ -82,12 +82,12 @@ func (e Explanation) stepsToPrint() []Step {
 
 // splitLines makes a step of each line of commands. An exporter quotes every control character in a command, so a
 // text with any but the line breaks is not a list of steps. It stays in one piece, which the printer escapes.
-func splitLines(commands, notes string) verdict.Steps {
+func splitLines(commands, notes string) wording.Steps {
 	joined := strings.ReplaceAll(commands, "\n", "")
 	if human.Escape(joined) != joined {
-		return verdict.Steps{{Command: commands, Note: notes}}
+		return wording.Steps{{Command: commands, Note: notes}}
 	}
-	return verdict.StepsOf(commands, notes)
+	return wording.StepsOf(commands, notes)
 }
 
 // writeSteps writes each command with its note below it, and numbers them if there are several. Their forms for

@@ -9,7 +9,7 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/internal/engine/verdict"
-	"kafka-retention-exporter/internal/verdictwords"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -78,8 +78,8 @@ func NewVerdict(v *verdict.Verdict, pair func(int) predictor.Forecast, now model
 		Group: v.Group, Topic: v.Topic, Owner: v.Owner, RequiredBy: v.Requirement.Source(),
 		Severity: cmp.Or(string(v.Severity), none), Risk: cmp.Or(string(v.Risk), none), Cause: cmp.Or(string(v.Cause), none),
 		Deadline: When{v.Deadline}, TimeLeft: secondsUntil(v.Deadline, now), Expiry: When{v.Expiry},
-		Partitions: v.To - v.From, Explanation: explanationOf(v.Text), Alerts: []Alert{},
-		RecordsLost: string(verdictwords.LossOf(v, pair)),
+		Partitions: v.To - v.From, Explanation: explanationOf(v.Decision), Alerts: []Alert{},
+		RecordsLost: string(verdict.LossOf(v, pair)),
 	}
 	if v.Risk != verdict.NoRisk && out.Partitions > 0 {
 		out.Partition = Number{model.Known(int64(v.Partition))}
@@ -95,15 +95,13 @@ func NewVerdict(v *verdict.Verdict, pair func(int) predictor.Forecast, now model
 	}
 	out.Required = v.Requirement.MustRead(anyExpected)
 	for _, a := range v.Alerts {
-		out.Alerts = append(out.Alerts, Alert{string(a.Name), string(a.Severity), a.Status, a.Reason, When{a.Deadline}, explanationOf(a.Text)})
+		out.Alerts = append(out.Alerts, Alert{string(a.Name), string(a.Severity), a.Status, a.Reason, When{a.Deadline}, explanationOf(a.Decision)})
 	}
 	return out
 }
 
-func explanationOf(t *verdict.Text) Explanation {
-	if t == nil {
-		return Explanation{}
-	}
+func explanationOf(d *verdict.Decision) Explanation {
+	t := wording.Of(d)
 	steps := t.Steps()
 	e := Explanation{Why: t.Why, What: t.What, Advice: t.Advice, Command: steps.OneLine()}
 	if t.Notes != "" {

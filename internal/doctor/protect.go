@@ -16,6 +16,7 @@ import (
 	"kafka-retention-exporter/internal/engine/protect/admin"
 	"kafka-retention-exporter/internal/engine/rollback"
 	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -131,7 +132,7 @@ func (p *protectCheck) addExtensions(status *protect.Status) {
 	var extensions []string
 	for _, t := range status.Topics {
 		if t.Extended {
-			extensions = append(extensions, t.Topic+" until "+verdict.Timestamp(t.End))
+			extensions = append(extensions, t.Topic+" until "+wording.Timestamp(t.End))
 		}
 	}
 	if len(extensions) > 0 {

@@ -14,6 +14,7 @@ import (
 	"kafka-retention-exporter/internal/engine/rollback"
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -217,7 +218,7 @@ func (e *Engine) publish(last, next *Result) *Result {
 // that people have raised.
 func (e *Engine) Memory() predictor.Memory {
 	m := e.predictor.Memory()
-	m.Verdicts, m.Raises = verdict.Save(e.Last().Verdicts), e.raises.Save()
+	m.Verdicts, m.Raises = verdict.Save(e.Last().Verdicts, wording.ToSave), e.raises.Save()
 	return m
 }
 

@@ -8,7 +8,7 @@ import (
 	"text/tabwriter"
 
 	"kafka-retention-exporter/internal/engine/protect"
-	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/internal/human"
 )
 
@@ -54,7 +54,7 @@ func (o ProtectStatus) extensions() string {
 			extra = human.Bytes(n)
 		}
 		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\n", human.Escape(e.Topic), strings.Join(limits, ", "), strings.Join(originals, ", "),
-			extra, verdict.Timestamp(e.End.Or(0)), human.Escape(human.List(e.Groups, groupsShown)))
+			extra, wording.Timestamp(e.End.Or(0)), human.Escape(human.List(e.Groups, groupsShown)))
 	}
 	_ = table.Flush() // a Builder does not fail
 	return out.String()

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/internal/input"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/internal/sim"
@@ -28,7 +28,7 @@ type claim struct {
 	*facts
 	cluster *sim.Cluster
 	*watch
-	text *verdict.Text
+	text wording.Text
 	// values are the parts of the phrase that its pattern captures.
 	values []string
 	check  func(*claim) error
@@ -62,7 +62,7 @@ var claimKinds = []struct {
 }
 
 // claimsIn returns the phrases of a message that state a figure.
-func claimsIn(text *verdict.Text) (claims []claim) {
+func claimsIn(text wording.Text) (claims []claim) {
 	message := strings.Join([]string{text.Why, text.What, text.Advice, text.Command}, " ")
 	for _, kind := range claimKinds {
 		if match := kind.pattern.FindStringSubmatch(message); match != nil {

@@ -14,6 +14,7 @@ import (
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/internal/engine/verdict/threshold"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/internal/sim"
 )
@@ -144,7 +145,7 @@ func (r *companyRun) judgePoll(result *engine.Result) {
 			r.hasWarned = true
 			if r.answersWarnings && r.isWorkingTime(now) {
 				g.answered = true
-				r.answer(g, v.Alerts[0].Text)
+				r.answer(g, wording.Of(v.Alerts[0].Decision))
 			}
 		}
 	}
@@ -158,7 +159,7 @@ func (r *companyRun) checkVisitorRule(g *watchedGroup, v verdict.Verdict) {
 	if mayBeVisitor && usedFor <= limit/2 && v.Severity == alertconfig.Critical {
 		r.failf("the visitor %s pages", g.name)
 	}
-	saysVisitor := slices.ContainsFunc(v.Alerts, func(a verdict.Alert) bool { return strings.Contains(a.Text.What, "does not page") })
+	saysVisitor := slices.ContainsFunc(v.Alerts, func(a verdict.Alert) bool { return strings.Contains(wording.Of(a.Decision).What, "does not page") })
 	if saysVisitor && (!mayBeVisitor || usedFor >= 2*limit) {
 		r.failf("%s is kept from paging, although it is no visitor", g.name)
 	}
@@ -207,7 +208,7 @@ func (g *watchedGroup) warningIsOpen(now model.Millis) bool {
 
 // answer does what the advice of a warning says. The team knows which groups it needs and when its jobs run, but takes no
 // step that the advice does not name.
-func (r *companyRun) answer(g *watchedGroup, warning *verdict.Text) {
+func (r *companyRun) answer(g *watchedGroup, warning wording.Text) {
 	s, advice := r.story, warning.Advice
 	isUnused := !g.role.isNeeded() && s.Elapsed() >= g.unusedFrom
 	waitsForItsRun := g.period > 0 && s.Elapsed()-g.lastRanAt <= g.period

@@ -8,7 +8,7 @@ import (
 
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
-	"kafka-retention-exporter/internal/verdictwords"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 )
 
 // firstDay returns the section of the guide's first page whose heading begins with these words.
@@ -37,7 +37,7 @@ func TestTheFirstDayFindsEachKindOfDeadGroup(t *testing.T) {
 	step := firstDay(t, "6.")
 	for _, kind := range []string{"", "kip848", "assign"} {
 		story := "topic orders\ngroup dead orders " + kind + "\n1h stop dead\n1d exporter start\n1d16m end\n"
-		cause := verdictwords.Cause(lastVerdict(t, newStory(), story, "dead").Cause)
+		cause := wording.Cause(lastVerdict(t, newStory(), story, "dead").Cause)
 		if !strings.Contains(step, `"`+cause+`"`) {
 			t.Errorf("step 6 does not name the cause %q of a dead group of the kind %q", cause, kind)
 		}

@@ -37,21 +37,21 @@ var missingRules = []missingRule{
 		mutant.Replace(trafficPackage+"/surge.go", "f.recent.fastestWindow(bytes, f.recent.endedLull()).window()", "Window{}")},
 
 	{"a page ends without a new fact", "TestQuietTopics",
-		mutant.Replace(verdictPackage+"/subject.go", "s.holdPage()", "")},
+		mutant.Replace(verdictPackage+"/decide.go", "finder.holdPage()", "")},
 	{"a resume at the log end is silent", "TestQuietTopics",
 		mutant.Replace(pairStatePackage+"/observe.go", "q.noteResumeAtEnd(poll)", "")},
 	{"saved offsets do not show that a group reads", "TestStories/protect-pattern-expired",
 		mutant.Replace("predictor/recall.go", "pair.Consumer().MarkReading()", "")},
 
 	{"a visitor pages", "TestOrdinaryCompany SEED=38",
-		mutant.Replace(verdictPackage+"/subject.go", "isVisitor := s.isVisitor()", "isVisitor := false")},
+		mutant.Replace(verdictPackage+"/lifecycle.go", "isVisitor := l.isVisitor()", "isVisitor := false")},
 	{"a replacing group is a visitor", "TestOrdinaryCompany SEED=164",
 		mutant.Replace("predictor/internal/expiry/newgroups.go", "gs.all[name].isNew = false", "")},
 
 	{"the nearest risk alone gives the steps", "TestOperatorWhoObeys SEED=95",
-		mutant.Replace(verdictPackage+"/advice.go", "case len(offsets) > 0:", "case len(offsets) > 0 && c.risk != OffsetsExpire:")},
+		mutant.Replace(verdictPackage+"/plan.go", "case len(reset) > 0:", "case len(reset) > 0 && c.risk != OffsetsExpire:")},
 	{"the two rates are of different periods", "TestStories/written-rate-is-old",
-		mutant.Replace(verdictPackage+"/progress.go", "f.Inputs.RecentWritten.Or(f.Inputs.ProduceRate.Or(0))", "f.Inputs.ProduceRate.Or(0)")},
+		mutant.Replace(verdictPackage+"/rates.go", "f.Inputs.RecentWritten.Or(f.Inputs.ProduceRate.Or(0))", "f.Inputs.ProduceRate.Or(0)")},
 
 	{"coarse old periods page late", "TestStories/surge-in-pulses", withConstant(trafficPackage, "periodsPerAge = 4", "0.25")},
 	{"coarse new periods page late", "TestStories/surge-in-pulses", withConstant(trafficPackage, "finestShare   = 1. / 32", "2.")},

@@ -9,8 +9,8 @@ import (
 
 	"kafka-retention-exporter/internal/engine"
 	"kafka-retention-exporter/internal/engine/topicconfig"
-	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/internal/sim"
 )
@@ -27,7 +27,7 @@ type operator struct {
 	// curedSpeed is how many records the consumer reads each second once its fault is mended.
 	curedSpeed float64
 
-	page *verdict.Text // page is the present page, or nil.
+	page *wording.Text // page is the present page, or nil.
 	// todo has the steps that it has yet to take, and done the commands that it has run.
 	todo []string
 	done []string
@@ -51,7 +51,7 @@ func (o *operator) watch(result *engine.Result) {
 	o.page = nil
 	for _, v := range result.Verdicts {
 		if v.Group == "billing" && v.Severity == alertconfig.Critical {
-			o.page = v.Alerts[0].Text
+			o.page = new(wording.Of(v.Alerts[0].Decision))
 		}
 	}
 	if !o.busy && o.story.Elapsed() >= o.awayUntil {

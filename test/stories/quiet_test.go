@@ -13,6 +13,7 @@ import (
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/internal/engine/verdict/threshold"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/internal/sim"
 )
@@ -228,7 +229,7 @@ func rewindsIn(v verdict.Verdict) map[int]model.Offset {
 		if a.Reason != "skipped" {
 			continue
 		}
-		matches := append(rewindOfOne.FindAllStringSubmatch(a.Text.Command, -1), rewindOfSeveral.FindAllStringSubmatch(a.Text.Command, -1)...)
+		matches := append(rewindOfOne.FindAllStringSubmatch(wording.Of(a.Decision).Command, -1), rewindOfSeveral.FindAllStringSubmatch(wording.Of(a.Decision).Command, -1)...)
 		for _, match := range matches {
 			partition, _ := strconv.Atoi(match[1])
 			rewinds[partition] = model.Offset(number(match[2]))

@@ -10,6 +10,7 @@ import (
 	"kafka-retention-exporter/internal/engine"
 	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/internal/sim"
@@ -82,7 +83,7 @@ func (t *transcript) addResult(r *engine.Result) {
 	for _, v := range r.Verdicts {
 		for _, a := range v.Alerts {
 			subject := strings.Join(strings.Fields(fmt.Sprint(v.Group, " on ", v.Topic, ", ", a.Name, " ", a.Status, " ", a.Reason)), " ")
-			say(subject, statement{string(a.Severity), a.Text.Message()}, func() string { return timeLeft(a, t.cluster.Now) })
+			say(subject, statement{string(a.Severity), wording.Message(a.Decision)}, func() string { return timeLeft(a, t.cluster.Now) })
 		}
 	}
 	for _, raise := range r.Raises {

@@ -15,11 +15,11 @@ type untrueFigure struct {
 	edit               mutant.Edit
 }
 
-var longerTimeLeft = mutant.Replace(verdictPackage+"/alert.go", "Deadline: s.deadlineOf(lead),",
+var longerTimeLeft = mutant.Replace(verdictPackage+"/decide.go", "Deadline: r.deadlineOf(lead),",
 	`Deadline: func() model.Maybe[model.Instant] {
-		at, known := s.deadlineOf(lead).Get()
+		at, known := r.deadlineOf(lead).Get()
 		if known && at != model.Forever {
-			at = s.now.Add(at.Sub(s.now) * 14 / 10)
+			at = r.now.Add(at.Sub(r.now) * 14 / 10)
 		}
 		return model.MaybeOf(at, known)
 	}(),`)

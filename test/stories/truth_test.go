@@ -8,6 +8,7 @@ import (
 	"kafka-retention-exporter/internal/engine"
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 	"kafka-retention-exporter/test/internal/sim"
@@ -41,7 +42,7 @@ type alertKey struct {
 
 // checkedMessage is the message of an alert.
 type checkedMessage struct {
-	text   verdict.Text
+	text   wording.Text
 	claims []claim
 	// trueInPoll is the number of the last poll in which all its claims held, or 0 if they never have.
 	trueInPoll int
@@ -82,8 +83,8 @@ func (t *truthCheck) checkPoll(r *engine.Result) {
 				continue
 			}
 			m := t.messages[key]
-			if m == nil || m.text != *a.Text {
-				m = &checkedMessage{text: *a.Text, claims: claimsIn(a.Text)}
+			if text := wording.Of(a.Decision); m == nil || m.text != text {
+				m = &checkedMessage{text: text, claims: claimsIn(text)}
 			}
 			messages[key] = m
 			t.checkClaims(key, m)
@@ -189,7 +190,7 @@ func (t *truthCheck) noteForecast(key alertKey, m *checkedMessage, a *verdict.Al
 	m.forecastAt = now
 	c, prose := key.consumer, m.text.Why+m.text.What+m.text.Advice
 	if key.name == verdict.HalfUsed {
-		prose += v.Text.What
+		prose += wording.Of(v.Decision).What
 	}
 	// The manual says that a fast clock, or a tool that has moved the group forward, makes an estimated expiry late.
 	misledEstimate := strings.Contains(prose, "may expire") && (c.Topic.Delay < 0 || c.Missed > 0)

@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -72,7 +73,7 @@ func (s *Server) ServeLosses(w http.ResponseWriter, req *http.Request) {
 			continue
 		}
 		seen[r.Group] = true
-		if command := verdict.RewindSteps(r.Group, v.Report.Losses).OneLine(); command != "" {
+		if command := wording.ResetSteps(verdict.RewindOf(r.Group, v.Report.Losses)).OneLine(); command != "" {
 			body.Rewinds = append(body.Rewinds, jsonRewind{view.LabelValue(r.Group), command})
 		}
 	}

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/exporter/internal/view"
-	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 )
 
 // topicAlert is a series of verdictAlert that belongs to no verdict.
@@ -37,12 +37,12 @@ func addRaises(out sampleSet, v *view.View) {
 	}
 }
 
-// messageLabel joins a text and its command into valid UTF-8 of at most verdict.MaxMessage bytes. It never cuts the command.
+// messageLabel joins a text and its command into valid UTF-8 of at most wording.MaxMessage bytes. It never cuts the command.
 func messageLabel(text, command string) string {
-	if whole := strings.ToValidUTF8(strings.TrimSpace(text+" "+command), "?"); len(whole) <= verdict.MaxMessage {
+	if whole := strings.ToValidUTF8(strings.TrimSpace(text+" "+command), "?"); len(whole) <= wording.MaxMessage {
 		return whole
 	}
 	const ending = " ... The rest is on the status page."
 	text = strings.ToValidUTF8(text, "?")
-	return strings.ToValidUTF8(text[:min(len(text), verdict.MaxMessage-len(ending))], "") + ending
+	return strings.ToValidUTF8(text[:min(len(text), wording.MaxMessage-len(ending))], "") + ending
 }

@@ -7,6 +7,7 @@ import (
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/model"
 )
 
@@ -36,7 +37,7 @@ func addVerdicts(out sampleSet, v *view.View) {
 	if failing, ok := v.OverridesFailing.Get(); ok {
 		out.add(overridesBad, boolValue(failing), nil)
 	}
-	messages := map[*verdict.Text]labelID{} // many verdicts share a text
+	messages := map[*verdict.Decision]labelID{} // many verdicts share a decision
 	count := map[verdict.Severity]int{}
 	for i := range v.Verdicts {
 		one := &v.Verdicts[i]
@@ -69,7 +70,7 @@ func addOwner(out sampleSet, v *verdict.Verdict) {
 	topicAlert{group: v.Group, topic: v.Topic, severity: alertconfig.Info, owner: v.Owner}.addTo(out)
 }
 
-func addVerdict(out sampleSet, v *verdict.Verdict, messages map[*verdict.Text]labelID) {
+func addVerdict(out sampleSet, v *verdict.Verdict, messages map[*verdict.Decision]labelID) {
 	subject := out.labels("consumergroup", view.LabelValue(v.Group), "topic", view.LabelValue(v.Topic))
 	owner := view.LabelValue(v.Owner)
 	if v.Severity != "" {
@@ -78,10 +79,10 @@ func addVerdict(out sampleSet, v *verdict.Verdict, messages map[*verdict.Text]la
 	}
 	for i := range v.Alerts {
 		a := &v.Alerts[i]
-		message, known := messages[a.Text]
+		message, known := messages[a.Decision]
 		if !known {
-			message = out.id("message", strings.ToValidUTF8(a.Text.Message(), "?"))
-			messages[a.Text] = message
+			message = out.id("message", strings.ToValidUTF8(wording.Message(a.Decision), "?"))
+			messages[a.Decision] = message
 		}
 		out.add(verdictAlert, view.UnixSeconds(a.Deadline.Or(model.Forever)), out.with(slices.Concat(subject, labelSet{message}),
 			"alert", string(a.Name), "severity", string(a.Severity), "owner", owner, "status", a.Status, "reason", a.Reason))

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/internal/human"
-	"kafka-retention-exporter/internal/verdictwords"
 	"kafka-retention-exporter/model"
 )
 
@@ -26,8 +26,8 @@ type card struct {
 	raises   []string // the words for each topic's raise, with its name
 
 	// The steps of all topics are the raises, and then each distinct sequence of the other steps.
-	raiseSteps verdict.Steps
-	otherSteps []verdict.Steps
+	raiseSteps wording.Steps
+	otherSteps []wording.Steps
 }
 
 type link struct{ Text, URL string }
@@ -37,23 +37,24 @@ func (s scene) cards(topics []*row, maxTopics int) (out []card) {
 	type likeness struct {
 		severity verdict.Severity
 		risk     verdict.Risk
-		loss     verdictwords.Loss
+		loss     verdict.Loss
 		owner    string
-		text     verdict.Text
+		text     wording.Text
 	}
 	index := map[likeness]int{}
 	for _, r := range slices.SortedFunc(slices.Values(topics), lossFirst) {
-		if r.Text == nil {
+		if r.Decision == nil {
 			continue
 		}
-		key := likeness{r.Severity, r.Risk, r.loss, r.Owner, verdict.Text{Why: r.Text.Why, What: r.Text.What, Advice: adviceWith(r.Text, "")}}
+		text := wording.Of(r.Decision)
+		key := likeness{r.Severity, r.Risk, r.loss, r.Owner, wording.Text{Why: text.Why, What: text.What, Advice: adviceWith(text, "")}}
 		if _, seen := index[key]; !seen {
 			index[key] = len(out)
-			out = append(out, s.newCard(r))
+			out = append(out, s.newCard(r, text))
 		}
 		c := &out[index[key]]
 		if len(c.Topics) < maxTopics {
-			c.add(r.Verdict, s)
+			c.add(r.Verdict, text, s)
 		} else {
 			c.More++
 		}
@@ -61,40 +62,41 @@ func (s scene) cards(topics []*row, maxTopics int) (out []card) {
 	return out
 }
 
-func (s scene) newCard(r *row) card {
-	text := verdict.Text{Why: r.Text.Why, What: r.Text.What, Advice: r.Text.Advice}
+func (s scene) newCard(r *row, t wording.Text) card {
+	text := wording.Text{Why: t.Why, What: t.What, Advice: t.Advice}
 	c := card{line: s.line(r), Group: nameText(r.Group), URL: groupURL(r.Group), Text: explanation{Text: text}}
 	if at := r.Deadline.Or(model.Forever); at != model.Forever {
-		c.Deadline, c.Caption = formatTime(at), r.Risk.Caption(at, s.now)
-		c.Left = verdict.TimeLeftWords(r.Risk, r.Deadline, s.now)
+		c.Deadline, c.Caption = formatTime(at), wording.Caption(r.Risk, at, s.now)
+		c.Left = wording.TimeUntil(r.Risk, r.Deadline, s.now)
 	}
 	return c
 }
 
-func (c *card) add(v *verdict.Verdict, s scene) {
+func (c *card) add(v *verdict.Verdict, text wording.Text, s scene) {
 	c.Topics = append(c.Topics, link{topicName(v.Topic), listURL(filter{Group: v.Group, Topic: v.Topic})})
-	if command := v.Text.Command; command != "" && !slices.Contains(c.commands, command) {
+	if command := text.Command; command != "" && !slices.Contains(c.commands, command) {
 		c.commands = append(c.commands, command)
 		c.Text.Command = strings.Join(c.commands, "\n")
-		c.Text.Change.join(s.verdictChange("card", v))
-		c.addSteps(v.Text)
+		c.Text.Change.join(s.verdictChange("card", v, text))
+		c.addSteps(text)
 	}
-	if v.Text.RaiseWords != "" {
-		c.raises = append(c.raises, v.Text.RaiseWords+" on "+topicName(v.Topic))
+	if text.RaiseWords != "" {
+		c.raises = append(c.raises, text.RaiseWords+" on "+topicName(v.Topic))
 	}
-	if v.Text.Advice != c.Text.Advice {
-		c.Text.Advice = adviceWith(v.Text, human.List(c.raises, topTopics))
+	if text.Advice != c.Text.Advice {
+		c.Text.Advice = adviceWith(text, human.List(c.raises, topTopics))
 	}
 	for _, a := range v.Alerts {
 		c.Alerts = appendNew(c.Alerts, link{string(a.Name), "runbooks/KafkaRetention" + string(a.Name)})
-		if a.Name != verdict.HalfUsed && a.Text != nil && !strings.Contains(v.Text.What, a.Text.What) { // every table has the used ratio
-			c.OtherSentences = appendNew(c.OtherSentences, a.Text.What)
+		what := wording.Of(a.Decision).What
+		if a.Name != verdict.HalfUsed && !strings.Contains(text.What, what) { // every table has the used ratio
+			c.OtherSentences = appendNew(c.OtherSentences, what)
 		}
 	}
 }
 
 // addSteps adds the steps of one more topic. A rewind covers all topics of the group, so it is listed once.
-func (c *card) addSteps(t *verdict.Text) {
+func (c *card) addSteps(t wording.Text) {
 	steps := explainedSteps(t)
 	if len(steps) == 0 {
 		return
@@ -103,7 +105,7 @@ func (c *card) addSteps(t *verdict.Text) {
 		c.raiseSteps = append(c.raiseSteps, steps[0])
 		steps = steps[1:]
 	}
-	listed := slices.ContainsFunc(c.otherSteps, func(other verdict.Steps) bool { return slices.Equal(other, steps) })
+	listed := slices.ContainsFunc(c.otherSteps, func(other wording.Steps) bool { return slices.Equal(other, steps) })
 	if !listed {
 		c.otherSteps = append(c.otherSteps, steps)
 	}
@@ -111,7 +113,7 @@ func (c *card) addSteps(t *verdict.Text) {
 }
 
 // adviceWith returns the advice with other words for its raise, if it has one.
-func adviceWith(t *verdict.Text, raise string) string {
+func adviceWith(t wording.Text, raise string) string {
 	if t.RaiseWords == "" {
 		return t.Advice
 	}

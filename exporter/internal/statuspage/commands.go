@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 )
 
 // configChange is the data of the template "change", which follows commands that change topic configs.
@@ -33,14 +34,14 @@ func (c *configChange) join(other configChange) {
 
 // explanation is the data of the template "text".
 type explanation struct {
-	verdict.Text
+	wording.Text
 	// Explained has the commands that have a note. The template shows them in place of Command.
-	Explained verdict.Steps
+	Explained wording.Steps
 	Change    configChange
 }
 
 // explainedSteps returns the steps of a text if they have notes, and nil if its advice explains the only command.
-func explainedSteps(t *verdict.Text) verdict.Steps {
+func explainedSteps(t wording.Text) wording.Steps {
 	if t.Notes == "" {
 		return nil
 	}
@@ -48,6 +49,6 @@ func explainedSteps(t *verdict.Text) verdict.Steps {
 }
 
 // verdictChange returns the change that a verdict suggests. place tells the card from the table.
-func (s scene) verdictChange(place string, v *verdict.Verdict) configChange {
-	return s.changeOf(place+"-"+topicID(v.Group, v.Topic).String(), v.Topic, v.Text.Raise != topicconfig.Limits{}, v.Text.Strimzi)
+func (s scene) verdictChange(place string, v *verdict.Verdict, t wording.Text) configChange {
+	return s.changeOf(place+"-"+topicID(v.Group, v.Topic).String(), v.Topic, t.Raise != topicconfig.Limits{}, t.Strimzi)
 }

@@ -10,6 +10,7 @@ import (
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/model"
 )
 
@@ -90,7 +91,7 @@ func (p *Pages) ServeGroup(w http.ResponseWriter, req *http.Request) {
 func requirementText(topic *row) string {
 	switch {
 	case topic.Requirement != verdict.ByEvidence:
-		return topic.Requirement.Words()
+		return wording.Requirement(topic.Requirement)
 	case topic.anyExpected || topic.partitions == 0:
 		return "The group seems to use this topic."
 	}
@@ -155,7 +156,7 @@ func memberListOf(g model.Group) *memberList {
 	}
 	list.None = "The members could not be read."
 	if g.Members != nil || g.State == "Empty" || g.State == "Dead" {
-		list.None = "The group has " + verdict.NoMembers.Words() + "."
+		list.None = "The group has no members."
 	}
 	return list
 }

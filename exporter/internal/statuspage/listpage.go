@@ -6,8 +6,8 @@ import (
 
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/internal/human"
-	"kafka-retention-exporter/internal/verdictwords"
 	"kafka-retention-exporter/predictor"
 )
 
@@ -87,8 +87,8 @@ func (s scene) ownerOptions(selected string) (out []option) {
 }
 
 func causeOptions(selected string) (out []option) {
-	for _, cause := range verdict.Causes() {
-		out = append(out, option{string(cause), verdictwords.Cause(cause), string(cause) == selected})
+	for _, cause := range wording.Causes() {
+		out = append(out, option{string(cause), wording.Cause(cause), string(cause) == selected})
 	}
 	return out
 }
@@ -156,7 +156,7 @@ func tilesOf(q query, groups []*row) (out []tile) {
 	}
 	for _, severity := range []verdict.Severity{alertconfig.Critical, alertconfig.Warning, alertconfig.Info, ""} {
 		name := severityName(severity)
-		t := tile{Level: "level-" + name, Label: verdict.SeverityWords(severity), Groups: counts[severity], Selected: q.Severity == name}
+		t := tile{Level: "level-" + name, Label: wording.Severity(severity), Groups: counts[severity], Selected: q.Severity == name}
 		if t.Selected {
 			name = ""
 		}

@@ -7,6 +7,7 @@ import (
 
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/predictor"
 )
@@ -28,7 +29,7 @@ type lossTable struct {
 // rewind is the command that moves a group back on all its topics.
 type rewind struct {
 	Group string
-	Steps verdict.Steps
+	Steps wording.Steps
 }
 
 type lossRow struct {
@@ -62,7 +63,7 @@ func (s scene) lossTable(records []predictor.LossRecord, limit int, cards []card
 		})
 	}
 	for _, group := range groups {
-		steps := verdict.RewindSteps(group, s.Report.Losses)
+		steps := wording.ResetSteps(verdict.RewindOf(group, s.Report.Losses))
 		command := steps.Commands()
 		if command != "" && !slices.ContainsFunc(cards, func(c card) bool { return strings.Contains(c.Text.Command, command) }) {
 			table.Rewinds = append(table.Rewinds, rewind{nameText(group), steps})

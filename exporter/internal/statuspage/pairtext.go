@@ -7,8 +7,8 @@ import (
 
 	"kafka-retention-exporter/advice"
 	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/internal/human"
-	"kafka-retention-exporter/internal/verdictwords"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -53,7 +53,7 @@ func (s scene) pairText(f predictor.Forecast, topic *row) pairText {
 	}
 	deadlines := topic.Deadlines(s.Report, f)[0]
 	for _, d := range deadlines {
-		text := deadlineText{Risk: verdictwords.Risk(d.Risk), TimeLeft: verdict.TimeLeftWords(d.Risk, d.At, s.now)}
+		text := deadlineText{Risk: wording.Risk(d.Risk), TimeLeft: wording.TimeUntil(d.Risk, d.At, s.now)}
 		if at := d.At.Or(model.Forever); at != model.Forever {
 			text.At = formatTime(at)
 		}

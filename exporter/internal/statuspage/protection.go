@@ -10,6 +10,7 @@ import (
 	"kafka-retention-exporter/internal/engine/rollback"
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/internal/human"
 )
 
@@ -54,7 +55,7 @@ type raisedTopic struct {
 type protectProblem struct {
 	line
 	Groups, Message string
-	Steps           verdict.Steps
+	Steps           wording.Steps
 }
 
 type raiseText struct {
@@ -215,9 +216,9 @@ func (s scene) protectProblems(problems []protect.Problem) (out []protectProblem
 	}
 	slices.SortStableFunc(all, func(a, b *folded) int { return b.severity.Rank() - a.severity.Rank() })
 	for _, f := range all {
-		steps := verdict.StepsOf(f.Command, f.Notes)
+		steps := wording.StepsOf(f.Command, f.Notes)
 		out = append(out, protectProblem{
-			line:   line{Level: "level-" + severityName(f.severity), Severity: verdict.SeverityWords(f.severity)},
+			line:   line{Level: "level-" + severityName(f.severity), Severity: wording.Severity(f.severity)},
 			Groups: human.List(f.groups, shownNames), Message: strings.TrimSuffix(f.Message, steps.MessageSuffix()), Steps: steps,
 		})
 	}

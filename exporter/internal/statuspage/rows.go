@@ -12,7 +12,6 @@ import (
 	"kafka-retention-exporter/exporter/internal/view"
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
-	"kafka-retention-exporter/internal/verdictwords"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -63,7 +62,7 @@ type row struct {
 	*verdict.Verdict
 	amounts
 	// loss is that of the verdict. A group also has the loss of any other topic with the same severity.
-	loss verdictwords.Loss
+	loss verdict.Loss
 	// owners are the distinct owners, sorted. A topic has at most one, and a partition none.
 	owners     []string
 	searchText string // of a topic: both names as displayed, in lower case
@@ -84,7 +83,7 @@ func topicRows(v *view.View) []*row {
 		} else {
 			r.Verdict = &verdict.Verdict{Group: r.Group, Topic: r.Topic, From: r.From, To: r.To, Requirement: r.Requirement, Risk: verdict.Unknown}
 		}
-		r.loss = verdictwords.LossOf(r.Verdict, v.Pair)
+		r.loss = verdict.LossOf(r.Verdict, v.Pair)
 		if owner := v.Owner(r.Group, r.Topic); owner != "" {
 			r.owners = []string{owner}
 		}
@@ -146,7 +145,7 @@ func partitionRows(v *view.View, topic *row, only filter) (rows []*row) {
 		if first := partitions.Deadlines(topic.Verdict, f)[0]; only.selectsPartition(&f, topic.Verdict, first.Risk) {
 			own := &verdict.Verdict{Group: topic.Group, Topic: topic.Topic, Partition: f.Key.Partition, Risk: first.Risk, Deadline: first.At}
 			own.From, own.To = i, i+1
-			rows = append(rows, &row{Verdict: own, amounts: amountsOf(f), loss: verdictwords.LossOf(own, v.Pair), pair: i})
+			rows = append(rows, &row{Verdict: own, amounts: amountsOf(f), loss: verdict.LossOf(own, v.Pair), pair: i})
 		}
 	}
 	return rows

@@ -4,8 +4,8 @@ import (
 	"cmp"
 
 	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/internal/human"
-	"kafka-retention-exporter/internal/verdictwords"
 	"kafka-retention-exporter/model"
 )
 
@@ -139,8 +139,9 @@ func (s scene) openedTopic(q query, group, topic *row) topicText {
 		id := topicID(topic.Group, topic.Topic)
 		text.Toggle = toggle{ID: id, URL: q.toggled(id).url(), Open: q.isOpen(id)}
 	}
-	if topic.Text != nil && (text.Toggle.Open || topic.Verdict == group.Verdict) {
-		text.Text = &explanation{*topic.Text, explainedSteps(topic.Text), s.verdictChange("row", topic.Verdict)}
+	if topic.Decision != nil && (text.Toggle.Open || topic.Verdict == group.Verdict) {
+		words := wording.Of(topic.Decision)
+		text.Text = &explanation{words, explainedSteps(words), s.verdictChange("row", topic.Verdict, words)}
 	}
 	if !text.Toggle.Open {
 		return text
@@ -168,12 +169,12 @@ func (s scene) partitionTexts(partitions []*row) (out []partitionText) {
 
 func (s scene) line(r *row) line {
 	l := line{
-		Level: levelOf(r.Verdict), Severity: verdict.SeverityWords(r.Severity),
-		Loss: r.loss.Words(), TimeLeft: verdictwords.TimeLeft(r.Verdict, r.loss, s.now),
-		Risk: verdictwords.Risk(r.Risk), Cause: verdictwords.Cause(r.Cause), Partitions: human.Count(r.partitions, "partition"),
+		Level: levelOf(r.Verdict), Severity: wording.Severity(r.Severity),
+		Loss: wording.Loss(r.loss), TimeLeft: wording.TimeLeft(r.Verdict, r.loss, s.now),
+		Risk: wording.Risk(r.Risk), Cause: wording.Cause(r.Cause), Partitions: human.Count(r.partitions, "partition"),
 		Unread: orUnknown(r.unread, human.Int), Used: r.usedText(), Extended: s.extensions[r.Topic] != nil,
 	}
-	l.AwaitsDeletion = r.awaitsDeletion() && r.loss == verdictwords.NoLoss
+	l.AwaitsDeletion = r.awaitsDeletion() && r.loss == verdict.NoLoss
 	if r.unread.IsKnown() && r.unreadPartial {
 		l.Unread = "≥ " + l.Unread
 	}

@@ -3,7 +3,7 @@ package protect
 import (
 	"log/slog"
 
-	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 )
 
 // eventLog logs three kinds of event, each at the step where it first appears: a problem, a group or topic that the
@@ -63,7 +63,7 @@ func (l *eventLog) stop(logger *slog.Logger) {
 func logChange(logger *slog.Logger, d *Decision) {
 	switch intent := d.Intent; {
 	case intent.Reason == AtRisk:
-		logger.Info("Raised the retention", append(changeAttributes(d), "until", verdict.Timestamp(intent.End))...)
+		logger.Info("Raised the retention", append(changeAttributes(d), "until", wording.Timestamp(intent.End))...)
 	case intent.Unsafe != "":
 		logger.Warn("Restored the retention", append(changeAttributes(d), "although", intent.Unsafe)...)
 	default:

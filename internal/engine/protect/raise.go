@@ -8,7 +8,7 @@ import (
 
 	"kafka-retention-exporter/internal/engine/protect/policy"
 	"kafka-retention-exporter/internal/engine/topicconfig"
-	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 )
@@ -261,7 +261,7 @@ func (r *raise) extensionEnd() model.Instant {
 // entry that announces the change. If the retention is not raised yet, it begins an extension that lasts until end.
 func (r *raise) setIntent(next topicconfig.Limits, end model.Instant) {
 	mostUrgent := r.eligible[0]
-	why := "group " + human.Escape(mostUrgent.group) + " could lose records from " + verdict.Timestamp(mostUrgent.earliestLoss)
+	why := "group " + human.Escape(mostUrgent.group) + " could lose records from " + wording.Timestamp(mostUrgent.earliestLoss)
 	intent := r.newIntent(AtRisk, why)
 	if id := r.in.Topics[r.name].ID; id != intent.TopicID { // The topic has no Record yet, or was recreated.
 		intent.Version = FormatVersion

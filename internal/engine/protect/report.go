@@ -9,6 +9,7 @@ import (
 	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/threshold"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -144,7 +145,7 @@ func (r report) addExtensionProblems() {
 	warningTime := max(5*r.in.Interval, min(model.MillisOf(threshold.PageHorizon), quarterOfExtension))
 	endIsNear := r.in.Now >= record.End.Add(-warningTime)
 	if endIsNear && !r.out.Safety.Safe() {
-		p := problem(Ending, "At "+verdict.Timestamp(record.End)+" protect restores the original retention, although "+
+		p := problem(Ending, "At "+wording.Timestamp(record.End)+" protect restores the original retention, although "+
 			r.out.Safety.WhyUnsafe()+". For more time, raise max_duration and restart protect.")
 		p.Critical = true
 		r.addProblem(p, r.recordedGroups()...)
@@ -189,11 +190,11 @@ func (r report) addMissingOffsets() {
 		for partition, offset := range saved.Offsets {
 			offsets[model.PartitionKey{Topic: r.name, Partition: partition}] = offset.Offset
 		}
-		steps := verdict.ResetSteps(g.Name, offsets)
+		steps := wording.ResetSteps(verdict.Reset{Group: g.Name, Offsets: offsets})
 		if len(steps) == 0 {
-			steps = verdict.Steps{{Command: "kafka-consumer-groups.sh --reset-offsets"}}
+			steps = wording.Steps{{Command: "kafka-consumer-groups.sh --reset-offsets"}}
 		}
-		text := verdict.Text{
+		text := wording.Text{
 			What:    "Its committed offsets have expired or were deleted. If it is retired, run protect release --force.",
 			Advice:  "Otherwise restore them before it starts:",
 			Command: steps.Commands(), Notes: steps.Notes(),

@@ -149,7 +149,7 @@ type Problem struct {
 	// Message gives the cause and the cure in whole sentences. It changes only when the facts do.
 	Message string
 	// Command has the shell commands that Message ends with or refers to, and Notes has the remarks that go with them,
-	// as in [verdict.Text]. Both may be empty.
+	// as in [wording.Text]. Both may be empty.
 	Command, Notes string
 }
 

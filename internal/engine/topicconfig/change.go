@@ -32,10 +32,15 @@ type Change struct {
 // Set returns the command that sets some configs of a topic.
 func Set(topic string, entries ...Entry) Command { return Change{Topic: topic, Set: entries}.Command() }
 
-// SetLimits returns the command that sets retention limits of a topic. If the brokers would reject the new limits
-// because of local.retention.*, the command also makes local.retention.* follow retention.*.
+// LimitsChange returns the change that sets retention limits of a topic. If the brokers would reject the new limits
+// because of local.retention.*, it also makes local.retention.* follow retention.*.
+func LimitsChange(name string, topic model.Topic, entries ...Entry) Change {
+	return Change{Topic: name, Set: entries, ResetLocalRetention: LocalRetentionBlocksChange(topic)}
+}
+
+// SetLimits returns the command for a [LimitsChange].
 func SetLimits(name string, topic model.Topic, entries ...Entry) Command {
-	return Change{Topic: name, Set: entries, ResetLocalRetention: LocalRetentionBlocksChange(topic)}.Command()
+	return LimitsChange(name, topic, entries...).Command()
 }
 
 // LocalRetentionBlocksChange reports whether a tiered topic has its own value for local.retention.* while

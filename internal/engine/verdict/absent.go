@@ -13,7 +13,7 @@ import (
 
 // offsetsAbsent reports whether any partition that raised an alert has no committed offset in the present report. It is
 // always false for a ForecastMissing alert, which is itself about missing inputs.
-func (s *subject) offsetsAbsent(a *Alert) bool {
+func (s *situation) offsetsAbsent(a *Alert) bool {
 	if a.Name == ForecastMissing {
 		return false
 	}
@@ -30,9 +30,9 @@ func (s *subject) offsetsAbsent(a *Alert) bool {
 
 // rememberAbsent stores in j.absent each alert of the group and topic that has ended in this report while the group's
 // committed offsets are missing, so that the alert can resume if they return.
-func (j *Judge) rememberAbsent(s *subject) {
+func (j *Judge) rememberAbsent(s *situation, raised alerts) {
 	for _, a := range s.previous {
-		stillRaised := s.raised.hasID(a.id())
+		stillRaised := raised.hasID(a.id())
 		if stillRaised || !s.offsetsAbsent(&a) {
 			continue
 		}
@@ -46,7 +46,7 @@ func (j *Judge) rememberAbsent(s *subject) {
 
 // resumeAbsent moves the remembered alerts whose committed offsets are back from j.absent to s.previous. It drops such
 // an alert if s.previous already has a newer alert with the same id.
-func (j *Judge) resumeAbsent(s *subject) {
+func (j *Judge) resumeAbsent(s *situation) {
 	if len(j.absent[s.key]) == 0 {
 		return
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -28,8 +29,8 @@ func TestNoiseAroundAThresholdChangesNothing(t *testing.T) {
 			pause()
 			f := c.lag(c.in(model.Millis(noisy(float64(4 * hour)))))
 			f.Used, f.Inputs.RecentRead = model.Known(noisy(0.5)), model.Known(noisy(10))
-			if v := c.expect(minute, critical); len(v.Alerts) != 2 || *v.Text != *first.Text {
-				c.t.Fatalf("%+v became %+v", first.Text, v)
+			if v := c.expect(minute, critical); len(v.Alerts) != 2 || wording.Of(v.Decision) != wording.Of(first.Decision) {
+				c.t.Fatalf("%+v became %+v", wording.Of(first.Decision), v)
 			}
 		}
 	})
@@ -109,7 +110,7 @@ func TestAMissingInputEndsNoPage(t *testing.T) {
 				for range 3 {
 					pause()
 					c.after(hour)
-					if v := c.last[len(c.last)-1]; v.Severity != critical || v.Deadline != first.Deadline || *v.Text != *first.Text {
+					if v := c.last[len(c.last)-1]; v.Severity != critical || v.Deadline != first.Deadline || wording.Of(v.Decision) != wording.Of(first.Decision) {
 						c.t.Fatalf("%+v became %+v", first, v)
 					}
 				}
@@ -235,8 +236,8 @@ func TestASlowGroupKeepsItsCauseBelowTheLogStart(t *testing.T) {
 	f := c.lag(c.in(minute))
 	before := c.expect(0, critical)
 	f.State, f.LastLost, f.Inputs.RecentRead = model.Known(predictor.Lost), c.in(0), model.Maybe[float64]{}
-	if v := c.expect(minute, critical); v.Risk != verdict.Losing || !strings.HasSuffix(v.Text.Why, before.Text.Why) {
-		t.Errorf("%+v", v.Text)
+	if v := c.expect(minute, critical); v.Risk != verdict.Losing || !strings.HasSuffix(wording.Of(v.Decision).Why, wording.Of(before.Decision).Why) {
+		t.Errorf("%+v", wording.Of(v.Decision))
 	}
 }
 
@@ -244,7 +245,7 @@ func TestSkippedRecordsWarnAfterThePageUntilTheyAreReadAgain(t *testing.T) {
 	c := newCluster(t)
 	c.skip(c.pair(), 707, 3*day)
 	c.expect(14*minute, critical)
-	if v := c.expect(minute, warning); v.Risk != verdict.Skipped || v.Text.Command == "" {
+	if v := c.expect(minute, warning); v.Risk != verdict.Skipped || wording.Of(v.Decision).Command == "" {
 		t.Errorf("%+v", v)
 	}
 	c.expect(2*day, warning)

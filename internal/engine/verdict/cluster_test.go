@@ -5,6 +5,7 @@ import (
 
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -116,7 +117,7 @@ func (c *cluster) expect(after model.Millis, want verdict.Severity) verdict.Verd
 
 func (c *cluster) restart() {
 	c.judge = verdict.Judge{}
-	c.last = c.judge.Restore(verdict.Save(c.last))
+	c.last = c.judge.Restore(verdict.Save(c.last, wording.ToSave))
 }
 
 // skip records that the group has jumped over 64,851 offsets of a pair.

@@ -2,8 +2,8 @@ package verdict
 
 import (
 	"math"
+	"time"
 
-	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 )
 
@@ -27,7 +27,7 @@ type departures struct {
 // trackDepartures counts how often the group has lost its last member on the topic. It copies the count from last, the
 // previous verdict, to s and the new verdict v, and adds one if the last member has gone since. The count starts again
 // after a long gap. last may be nil.
-func (s *subject) trackDepartures(v, last *Verdict) {
+func (s *situation) trackDepartures(v, last *Verdict) {
 	v.hasMembers = s.snapshot.Groups[s.group].HasMembers() && !s.hasLeftTopic()
 	if last == nil {
 		return
@@ -67,7 +67,7 @@ func (d *departures) withDeparture(at model.Instant) *departures {
 	mean := at.Sub(d.First) / model.Millis(max(1, d.Count))
 	periodIsOutdated := math.Abs(float64(mean-d.Period)) > periodTolerance*float64(mean)
 	if periodIsOutdated {
-		next.Period = max(minute, roundTo(mean, minute))
+		next.Period = max(minute, model.MillisOf(mean.Duration().Round(time.Minute)))
 	}
 	return &next
 }
@@ -80,8 +80,4 @@ func (d *departures) assumedUntil(now, stoppedAt model.Instant) *departures {
 	}
 	unseen := now.Sub(d.Last) / max(minute, d.Period)
 	return &departures{Count: d.Count + int(unseen), First: d.First, Last: now, Period: d.Period}
-}
-
-func (d *departures) text() string {
-	return "Its members have joined and left about once in " + human.Words(d.Period) + " since " + minuteOf(d.First) + "."
 }

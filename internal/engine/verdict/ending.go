@@ -18,14 +18,14 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// holdPage changes s.conditions so that the page of the last verdict stays on each partition where it has no new fact.
-func (s *subject) holdPage() {
-	i := slices.IndexFunc(s.previous, Alert.isPageForLoss)
+// holdPage changes rf.conditions so that the page of the last verdict stays on each partition where it has no new fact.
+func (rf *riskFinder) holdPage() {
+	i := slices.IndexFunc(rf.previous, Alert.isPageForLoss)
 	if i < 0 {
 		return
 	}
-	page := &s.previous[i]
-	for _, f := range s.pairs {
+	page := &rf.previous[i]
+	for _, f := range rf.pairs {
 		if StatusOf(f).Retired() {
 			continue
 		}
@@ -33,48 +33,48 @@ func (s *subject) holdPage() {
 		raisedPage := slices.Contains(page.state.Partitions, f.Key.Partition)
 		switch {
 		case page.Name == RecordsLost && isBelowLogStart(f):
-			s.add(lostCondition(f))
-		case f.ExpiredUnread.IsKnown() && (raisedPage || s.expiryCanPage(f, f.ExpiredUnread.Or(0))):
-			s.keepCritical(f, OffsetsExpired)
+			rf.add(lostCondition(f))
+		case f.ExpiredUnread.IsKnown() && (raisedPage || rf.expiryCanPage(f, f.ExpiredUnread.Or(0))):
+			rf.keepCritical(f, OffsetsExpired)
 		case !raisedPage:
 			continue
 		case isOutOfRange(f):
-			s.holdOutOfRange(f)
+			rf.holdOutOfRange(f)
 		case StatusOf(f) == predictor.StatusRemainder:
-			s.holdRemainder(f)
-		case page.state.Risk == OffsetsExpire && s.renewalIsUnproven(f):
-			s.keepCritical(f, OffsetsExpire)
+			rf.holdRemainder(f)
+		case page.state.Risk == OffsetsExpire && rf.renewalIsUnproven(f):
+			rf.keepCritical(f, OffsetsExpire)
 		}
 	}
 }
 
 // conditionOf returns the condition for a risk on the partition of f, or nil.
-func (s *subject) conditionOf(f *predictor.Forecast, risk Risk) *condition {
-	i := slices.IndexFunc(s.conditions, func(c condition) bool { return c.pair == f && c.risk == risk })
+func (rf *riskFinder) conditionOf(f *predictor.Forecast, risk Risk) *condition {
+	i := slices.IndexFunc(rf.conditions, func(c condition) bool { return c.pair == f && c.risk == risk })
 	if i < 0 {
 		return nil
 	}
-	return &s.conditions[i]
+	return &rf.conditions[i]
 }
 
 // keepCritical makes a risk on the partition of f page whatever its deadline, if the partition still has that risk.
-func (s *subject) keepCritical(f *predictor.Forecast, risk Risk) {
-	if c := s.conditionOf(f, risk); c != nil {
+func (rf *riskFinder) keepCritical(f *predictor.Forecast, risk Risk) {
+	if c := rf.conditionOf(f, risk); c != nil {
 		c.minSeverity = alertconfig.Critical
 	}
 }
 
 // holdOutOfRange keeps the page of a group whose offset has been deleted, even if no loss was counted for that.
-func (s *subject) holdOutOfRange(f *predictor.Forecast) {
-	s.conditions = slices.DeleteFunc(s.conditions, func(c condition) bool {
+func (rf *riskFinder) holdOutOfRange(f *predictor.Forecast) {
+	rf.conditions = slices.DeleteFunc(rf.conditions, func(c condition) bool {
 		return c.pair == f && (c.risk == Retention || c.risk == Losing)
 	})
-	s.add(condition{id: alertID{name: LossPredicted}, risk: Losing, deadline: s.nextDeletion(f), pair: f, minSeverity: alertconfig.Critical})
+	rf.add(condition{id: alertID{name: LossPredicted}, risk: Losing, deadline: rf.nextDeletion(f), pair: f, minSeverity: alertconfig.Critical})
 }
 
 // holdRemainder lets the deletion of a few unread offsets go on paging, although they now look like a remainder.
-func (s *subject) holdRemainder(f *predictor.Forecast) {
-	if c := s.conditionOf(f, Retention); c != nil {
+func (rf *riskFinder) holdRemainder(f *predictor.Forecast) {
+	if c := rf.conditionOf(f, Retention); c != nil {
 		c.id = alertID{name: LossPredicted}
 		c.allowPage(usualRetention(f))
 	}
@@ -82,15 +82,8 @@ func (s *subject) holdRemainder(f *predictor.Forecast) {
 
 // renewalIsUnproven reports whether a stopped consumer with assign() has only been inferred to have committed its offset
 // again. Nothing shows when it stopped, so the offset may still expire at any time.
-func (s *subject) renewalIsUnproven(f *predictor.Forecast) bool {
+func (s *situation) renewalIsUnproven(f *predictor.Forecast) bool {
 	return f.OffsetRenewed && s.stoppedBeforeExpiry(f) && !s.hasLostAllMembers(f)
-}
-
-// lossHasShortenedBacklog reports whether the group lost records on the partition of c within its page threshold. A small
-// share of retention.bytes is then no sign that it is safe.
-func (s *subject) lossHasShortenedBacklog(c *condition) bool {
-	lostAt, counted := c.pair.LastLost.Get()
-	return counted && s.now.Sub(lostAt) < c.pageHorizon(s.alertSettings.Thresholds)
 }
 
 // isBelowLogStart reports whether records are known to have been deleted from the group's next unread offset on.

@@ -6,7 +6,6 @@ import (
 	"sort"
 	"strings"
 
-	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/internal/engine/verdict/threshold"
 	"kafka-retention-exporter/model"
@@ -87,7 +86,6 @@ type evaluation struct {
 	resets      groupResets
 	raises      retentionRaises
 	shared      shared
-	limitNames  map[topicconfig.Limits]string // limitNames caches texts such as "retention.ms (6h)".
 }
 
 // indexLosses fills e.groupLosses with the report's losses that still matter to a verdict, by group.
@@ -106,7 +104,7 @@ func (e *evaluation) indexLosses() {
 // For the Judge, each alert of a group on a topic is in one of four states:
 //
 //   - Off: the Judge holds nothing about the alert.
-//   - Active: the alert is part of a verdict in last. Each Evaluate updates, keeps or ends it; see [subject.alert].
+//   - Active: the alert is part of a verdict in last. Each Evaluate updates, keeps or ends it; see [lifecycle.alert].
 //   - Restored: Restore has put the alert into last from the state file. It is treated like an active alert, but
 //     also outlasts missing committed offsets for Input.MaxAge. The first report that updates it makes it active.
 //   - Absent: the alert has ended while committed offsets of its partitions were missing. It is in absent, and is not
@@ -125,7 +123,7 @@ type Judge struct {
 	// started is the time of the first report, or 0 before it.
 	started model.Instant
 	// suggested has, by topic, the raise of the retention that the last messages suggested.
-	suggested map[string]raise
+	suggested map[string]*Raise
 }
 
 // Evaluate returns a verdict for each group and topic, sorted by both, and remembers them. The caller must not modify
@@ -139,8 +137,9 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 	verdicts := e.blankVerdicts(j.last)
 	e.resets = groupResets{evaluation: e, verdicts: verdicts, cover: in.Cover}
 
-	// The loop reuses s and forecasts for every verdict, to avoid allocations.
-	var s subject
+	// The loop reuses s, d and forecasts for every verdict, to avoid allocations.
+	var s situation
+	var d decider
 	var forecasts []predictor.Forecast
 	for i := range verdicts {
 		v := &verdicts[i]
@@ -150,10 +149,9 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 			continue
 		}
 		extension := in.Extensions[v.Topic]
-		s = subject{
+		s = situation{
 			evaluation: e, key: v.key(), required: v.Requirement.Required(), losses: e.groupLosses[v.Group],
-			extended: extension.Original != nil, protection: extension.Groups[v.Group],
-			pairs: s.pairs[:0], conditions: s.conditions[:0], raised: s.raised[:0],
+			extended: extension.Original != nil, protection: extension.Groups[v.Group], pairs: s.pairs[:0],
 		}
 		if in.Cover != nil {
 			s.cover = in.Cover(v.Group, v.Topic)
@@ -168,8 +166,8 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 			s.pairs = append(s.pairs, &forecasts[n])
 		}
 		j.resumeAbsent(&s)
-		s.decide(v)
-		j.rememberAbsent(&s)
+		d.decide(&s, v)
+		j.rememberAbsent(&s, v.Alerts)
 	}
 
 	j.suggested = e.raises.suggested
@@ -183,16 +181,15 @@ func (j *Judge) Evaluate(in Input) []Verdict {
 func (j *Judge) beginEvaluation(in *Input) *evaluation {
 	j.started = cmp.Or(j.started, in.Report.At)
 	e := &evaluation{
-		snapshot:   cmp.Or(in.Snapshot, &model.Snapshot{}),
-		report:     in.Report,
-		settings:   in.Settings,
-		readers:    Readers{Settings: in.Settings, Protected: in.Protected},
-		now:        in.Report.At,
-		started:    j.started,
-		maxAge:     in.MaxAge,
-		lowered:    in.Lowered,
-		shared:     newShared(),
-		limitNames: map[topicconfig.Limits]string{},
+		snapshot: cmp.Or(in.Snapshot, &model.Snapshot{}),
+		report:   in.Report,
+		settings: in.Settings,
+		readers:  Readers{Settings: in.Settings, Protected: in.Protected},
+		now:      in.Report.At,
+		started:  j.started,
+		maxAge:   in.MaxAge,
+		lowered:  in.Lowered,
+		shared:   newShared(),
 	}
 	e.raises = retentionRaises{evaluation: e, previous: j.suggested}
 	e.established = establishedGroups(j.last)

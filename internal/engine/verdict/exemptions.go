@@ -38,13 +38,13 @@ func MayBeMarker(unread model.Maybe[model.Offset]) bool { return unread.Or(0) ==
 
 // mayBeMarker reports whether the group's only unread offset may be a transaction marker. It is false for a group that
 // is configured as required, because the predictor does not count markers as unread for such a group.
-func (s *subject) mayBeMarker(unread model.Maybe[model.Offset]) bool {
+func (s *situation) mayBeMarker(unread model.Maybe[model.Offset]) bool {
 	return !s.required && MayBeMarker(unread)
 }
 
 // expiryCanPage reports whether the expiry of a stopped group's committed offset can page. The group must have unread
 // records, and must have been in use lately.
-func (s *subject) expiryCanPage(f *predictor.Forecast, unread model.Offset) bool {
+func (s *situation) expiryCanPage(f *predictor.Forecast, unread model.Offset) bool {
 	return !f.LooksUnused && unread > 0 && !s.mayBeMarker(model.Known(unread))
 }
 

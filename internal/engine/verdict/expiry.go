@@ -11,16 +11,16 @@ import (
 
 // addExpiry adds a condition if the committed offset on the partition of f will expire or has expired. A coming expiry
 // pages only for a stopped group that has unread records and was in use lately.
-func (s *subject) addExpiry(f *predictor.Forecast) {
+func (rf *riskFinder) addExpiry(f *predictor.Forecast) {
 	if f.ExpiredUnread.IsKnown() {
-		s.addExpired(f)
+		rf.addExpired(f)
 		return
 	}
 	expiresAt, known := cmp.Or(f.OffsetExpires, f.OffsetMayExpire).Get()
 	if !known || expiresAt == model.Forever {
 		return
 	}
-	unread, stopped := unreadAtExpiry(f), s.stoppedBeforeExpiry(f)
+	unread, stopped := unreadAtExpiry(f), rf.stoppedBeforeExpiry(f)
 	if unread == 0 && f.Unsubscribed {
 		return // The group has read everything and left the topic, so it does not need this offset.
 	}
@@ -32,17 +32,17 @@ func (s *subject) addExpiry(f *predictor.Forecast) {
 		// A condition is secondary if no unread record is likely to be lost at its deadline.
 		secondary: unread == 0 || StatusOf(f) == predictor.StatusActive && !stopped,
 	}
-	offsetsRetention := s.report.Groups[f.Key.Group].OffsetsRetention
+	offsetsRetention := rf.report.Groups[f.Key.Group].OffsetsRetention
 	period := model.MaybeOf(offsetsRetention, offsetsRetention > 0)
 	c.allowWarning(period)
 	// A healthy job with assign() also outlives its earliest expiry between two runs, so that starts no page.
-	hasOutlived := expiresAt < s.now && s.renewalIsUnproven(f)
+	hasOutlived := expiresAt < rf.now && rf.renewalIsUnproven(f)
 	// mutesExpiry is true if protect will commit the offsets again and its policy turns the page off.
-	if stopped && !hasOutlived && s.expiryCanPage(f, unread) && !s.cover.mutesExpiry() {
+	if stopped && !hasOutlived && rf.expiryCanPage(f, unread) && !rf.cover.mutesExpiry() {
 		c.allowPage(period)
-		s.noteExpiry(expiresAt)
+		rf.noteExpiry(expiresAt)
 	}
-	s.add(c)
+	rf.add(c)
 }
 
 // unreadAtExpiry returns how many records the group would skip if its offset expired now. It leaves out a lag that is
@@ -57,7 +57,7 @@ func unreadAtExpiry(f *predictor.Forecast) model.Offset {
 
 // stoppedBeforeExpiry reports whether a group that is expected to read has stopped, so that no commit postpones the
 // expiry of its offset.
-func (s *subject) stoppedBeforeExpiry(f *predictor.Forecast) bool {
+func (s *situation) stoppedBeforeExpiry(f *predictor.Forecast) bool {
 	if StatusOf(f) != predictor.StatusActive {
 		return StatusOf(f) == predictor.StatusStopped
 	}
@@ -68,14 +68,14 @@ func (s *subject) stoppedBeforeExpiry(f *predictor.Forecast) bool {
 
 // addExpired adds a condition for a committed offset that has expired. Its deadline is when retention deletes the
 // records that the group had not read.
-func (s *subject) addExpired(f *predictor.Forecast) {
+func (rf *riskFinder) addExpired(f *predictor.Forecast) {
 	unread := f.ExpiredUnread.Or(0)
-	expiredAt := f.OffsetExpires.Or(s.now)
-	group := s.snapshot.Groups[s.group]
-	tooOldToWarn := !s.required && s.now.Sub(expiredAt).Duration() >= threshold.UnresolvedLoss
+	expiredAt := f.OffsetExpires.Or(rf.now)
+	group := rf.snapshot.Groups[rf.group]
+	tooOldToWarn := !rf.required && rf.now.Sub(expiredAt).Duration() >= threshold.UnresolvedLoss
 	// A consumer that has returned does not commit on a partition until it reads a record there. With nothing unread,
 	// its missing offset therefore needs no alert.
-	consumerIsBack := unread == 0 && group.HasMembers() && group.Subscribed[s.topic]
+	consumerIsBack := unread == 0 && group.HasMembers() && group.Subscribed[rf.topic]
 	// Retired means that the group is abandoned or has left the topic.
 	if StatusOf(f).Retired() || tooOldToWarn || consumerIsBack {
 		return
@@ -86,15 +86,15 @@ func (s *subject) addExpired(f *predictor.Forecast) {
 	}
 	c.allowWarning(usualRetention(f))
 	// mutesExpiry is true if protect will commit the offsets again and its policy turns the page off.
-	if s.expiryCanPage(f, unread) && !s.cover.mutesExpiry() {
+	if rf.expiryCanPage(f, unread) && !rf.cover.mutesExpiry() {
 		c.allowPage(usualRetention(f))
-		s.noteExpiry(expiredAt)
+		rf.noteExpiry(expiredAt)
 	}
-	s.add(c)
+	rf.add(c)
 }
 
-// noteExpiry records when a committed offset expires, for an expiry that is serious enough to page. s.expiry keeps the
+// noteExpiry records when a committed offset expires, for an expiry that is serious enough to page. rf.expiry keeps the
 // earliest such time.
-func (s *subject) noteExpiry(at model.Instant) {
-	s.expiry = model.Known(min(at, s.expiry.Or(at)))
+func (rf *riskFinder) noteExpiry(at model.Instant) {
+	rf.expiry = model.Known(min(at, rf.expiry.Or(at)))
 }

@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"time"
 
-	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -58,7 +56,7 @@ func (e Extension) useOriginal(f *predictor.Forecast) {
 
 // protectedDeadline returns the deadline of c, allowing for a retention that protect has raised. c.deadline assumes the
 // original retention, but a deletion comes no earlier than the end of the group's protection.
-func (s *subject) protectedDeadline(c *condition) model.Maybe[model.Instant] {
+func (s *situation) protectedDeadline(c *condition) model.Maybe[model.Instant] {
 	until, protected := s.protection.Until.Get()
 	deadline, known := c.deadline.Get()
 	raisePostponesIt := c.risk == Retention || c.risk == RetentionUsed || c.risk == OffsetsExpired
@@ -71,51 +69,19 @@ func (s *subject) protectedDeadline(c *condition) model.Maybe[model.Instant] {
 // postponePages delays the pages for a coming deletion while protect has raised the retention and the group's policy
 // says "page: false". It splits each such condition in two: one has the deadline under the original retention and only
 // warns, and the other has the deadline under the raised retention and can page.
-func (s *subject) postponePages() {
-	if !s.protection.Quiet {
+func (rf *riskFinder) postponePages() {
+	if !rf.protection.Quiet {
 		return
 	}
-	for i, c := range s.conditions { // range does not visit the conditions that s.add appends below.
+	for i, c := range rf.conditions { // range does not visit the conditions that rf.add appends below.
 		if c.risk == Retention && c.pageWithin > 0 {
-			s.conditions[i].pageWithin = 0
+			rf.conditions[i].pageWithin = 0
 			postponed := c
-			postponed.deadline = s.protectedDeadline(&c)
+			postponed.deadline = rf.protectedDeadline(&c)
 			if expected, assumesSurge := c.expected.Get(); assumesSurge {
 				postponed.expected = model.Known(max(expected, postponed.deadline.Or(0)))
 			}
-			s.add(postponed)
+			rf.add(postponed)
 		}
 	}
-}
-
-// suggestedRaise returns the higher retention that a message suggests for the topic. It suggests none while protect
-// covers the group, because protect stops managing a topic whose retention someone has changed by hand.
-func (s *subject) suggestedRaise(c *condition) raise {
-	if s.isCovered(c) {
-		return raise{}
-	}
-	return s.raises.forTopic(s.topic)
-}
-
-// isCovered reports whether protect takes care of the group's records. If protect has raised the retention for the
-// group, the end of that protection must be too far off to page. Otherwise protect must be going to raise it in time.
-func (s *subject) isCovered(c *condition) bool {
-	if !s.protection.Until.IsKnown() {
-		return s.cover.Raises
-	}
-	return s.severityOfDeadline(s.protection.Until, c.pair) != alertconfig.Critical
-}
-
-// protectionText says until when a raised retention protects the group, or returns "" if none does.
-func (s *subject) protectionText() string {
-	until, protected := s.protection.Until.Get()
-	if !protected {
-		return ""
-	}
-	return "It is protected until " + Timestamp(until) + " by a raised retention."
-}
-
-// Timestamp formats an instant for a message, in UTC and to the second.
-func Timestamp(at model.Instant) string {
-	return time.UnixMilli(int64(at)).UTC().Format("2006-01-02 15:04:05 UTC")
 }

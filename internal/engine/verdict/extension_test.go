@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -43,14 +44,14 @@ func TestTheOriginalRetentionDecidesTheSeverityDuringAnExtension(t *testing.T) {
 			if v.Severity != test.want || v.Deadline != c.in(max(test.left, test.protected)) {
 				t.Errorf("the severity is %q and the deadline %v: %+v", v.Severity, v.Deadline, v)
 			}
-			message := v.Text.Message()
-			for _, want := range []string{"would be deleted by the original retention.ms (7d)", "protected until " + verdict.Timestamp(c.now.Add(test.protected))} {
+			message := wording.Message(v.Decision)
+			for _, want := range []string{"would be deleted by the original retention.ms (7d)", "protected until " + wording.Timestamp(c.now.Add(test.protected))} {
 				if !strings.Contains(message, want) {
 					t.Errorf("%q lacks %q", message, want)
 				}
 			}
-			if (v.Text.Command != "") != test.command || strings.Contains(message, "without protect") != test.command {
-				t.Errorf("the command is %q", v.Text.Command)
+			if (wording.Of(v.Decision).Command != "") != test.command || strings.Contains(message, "without protect") != test.command {
+				t.Errorf("the command is %q", wording.Of(v.Decision).Command)
 			}
 		})
 	}
@@ -60,8 +61,8 @@ func TestAGroupPagesDuringAnExtensionIfItsProtectionIsUnknown(t *testing.T) {
 	c := newCluster(t)
 	c.stop(hour)
 	v := c.extended(verdict.Protection{Quiet: true})
-	if v.Severity != critical || v.Deadline != c.in(hour) || strings.Contains(v.Text.Message(), "protected") {
-		t.Errorf("the verdict is %+v: %s", v, v.Text.Message())
+	if v.Severity != critical || v.Deadline != c.in(hour) || strings.Contains(wording.Message(v.Decision), "protected") {
+		t.Errorf("the verdict is %+v: %s", v, wording.Message(v.Decision))
 	}
 }
 

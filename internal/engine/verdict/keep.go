@@ -19,13 +19,13 @@ import (
 
 // keepIfInputIsMissing is called for an alert of the last verdict whose severity the present report no longer reaches.
 // If a missing input may be the reason, it returns the alert with its last message and deadline, and true.
-func (s *subject) keepIfInputIsMissing(old Alert) (kept Alert, ok bool) {
-	if s.awaitsOffsetsAfterRestart(&old) {
-		old.state.AbsentSince = cmp.Or(old.state.AbsentSince, s.now)
-		return s.keep(old), true
+func (l *lifecycle) keepIfInputIsMissing(old Alert) (kept Alert, ok bool) {
+	if l.awaitsOffsetsAfterRestart(&old) {
+		old.state.AbsentSince = cmp.Or(old.state.AbsentSince, l.now)
+		return l.keep(old), true
 	}
-	if s.lacksInput(&old) {
-		return s.keep(old), true
+	if l.lacksInput(&old) {
+		return l.keep(old), true
 	}
 	return Alert{}, false
 }
@@ -33,16 +33,16 @@ func (s *subject) keepIfInputIsMissing(old Alert) (kept Alert, ok bool) {
 // keep returns an alert that a missing input prevents from being updated, with its last message and deadline. That
 // deadline still draws nearer, so a warning becomes critical once the deadline is within the page threshold. It stays a
 // warning if a partition has just not been watched for long enough to know its consumption rate.
-func (s *subject) keep(a Alert) Alert {
-	pageIsDue := a.state.PageAt != 0 && a.state.PageAt <= s.now
+func (l *lifecycle) keep(a Alert) Alert {
+	pageIsDue := a.state.PageAt != 0 && a.state.PageAt <= l.now
 	if a.state.Severity != alertconfig.Warning || !pageIsDue {
 		return a
 	}
-	if s.anyAlertingPair(&a, lacksHistory) {
+	if l.anyAlertingPair(&a, lacksHistory) {
 		return a
 	}
 	a.state.Severity = alertconfig.Critical
-	a.state.Since = s.now
+	a.state.Since = l.now
 	return a
 }
 
@@ -53,22 +53,22 @@ func lacksHistory(f *predictor.Forecast) bool {
 
 // awaitsOffsetsAfterRestart reports whether an alert from the state file is still waiting for a committed offset that
 // is missing. It waits for Input.MaxAge, because a coordinator that is loading may omit offsets without an error.
-func (s *subject) awaitsOffsetsAfterRestart(a *Alert) bool {
+func (l *lifecycle) awaitsOffsetsAfterRestart(a *Alert) bool {
 	if !a.state.Restored {
 		return false
 	}
-	waited := s.now.Sub(cmp.Or(a.state.AbsentSince, s.now))
-	return waited < s.maxAge && s.offsetsAbsent(a)
+	waited := l.now.Sub(cmp.Or(a.state.AbsentSince, l.now))
+	return waited < l.maxAge && l.offsetsAbsent(a)
 }
 
 // lacksInput reports whether the report lacks an input that is needed to tell whether an alert is over.
-func (s *subject) lacksInput(a *Alert) bool {
+func (l *lifecycle) lacksInput(a *Alert) bool {
 	if a.Name == ForecastMissing {
 		// This alert reports the missing input itself, so a missing input must not keep it from ending.
 		return false
 	}
-	if len(s.pairs) == 0 {
-		return s.groupIsUnreadable(s.group)
+	if len(l.pairs) == 0 {
+		return l.groupIsUnreadable(l.group)
 	}
 	// The risk Losing means that the group is still below the log start, so that its loss is not over.
 	isAboutPastLoss := a.Name == RecordsLost && a.state.Risk != Losing
@@ -77,12 +77,12 @@ func (s *subject) lacksInput(a *Alert) bool {
 		// An alert about a past loss or skipped records ends by the report's list of losses, and needs no forecast.
 		return false
 	}
-	return s.anyAlertingPair(a, func(f *predictor.Forecast) bool { return s.pairLacksInput(a, f) })
+	return l.anyAlertingPair(a, func(f *predictor.Forecast) bool { return l.pairLacksInput(a, f) })
 }
 
 // pairLacksInput reports whether the forecast f lacks a value that is needed to tell whether the alert's risk is over
 // on that partition.
-func (s *subject) pairLacksInput(a *Alert, f *predictor.Forecast) bool {
+func (l *lifecycle) pairLacksInput(a *Alert, f *predictor.Forecast) bool {
 	risk := a.state.Risk
 	isAboutExpiry := risk == OffsetsExpire || risk == OffsetsExpired
 	switch {
@@ -96,7 +96,7 @@ func (s *subject) pairLacksInput(a *Alert, f *predictor.Forecast) bool {
 		return true
 	}
 	// Any other missing input counts, unless a changed retention or threshold lowers the alert regardless of it.
-	return f.Incomplete && !s.loweredByNewSettings(a, f)
+	return f.Incomplete && !l.loweredByNewSettings(a, f)
 }
 
 // lacksExpiryTime reports whether a group without members has a committed offset that may expire at an unknown time. An
@@ -117,23 +117,23 @@ func lacksUsedRatio(f *predictor.Forecast) bool {
 // loweredByNewSettings reports whether the operator has changed a retention limit or threshold by so much that the
 // alert's severity falls even if the group reads no more. The alert then need not wait for the consumption rate, which
 // a newly started exporter may not know for an hour.
-func (s *subject) loweredByNewSettings(a *Alert, f *predictor.Forecast) bool {
+func (l *lifecycle) loweredByNewSettings(a *Alert, f *predictor.Forecast) bool {
 	// f.Stopped is the loss time if the group stopped reading now.
 	lacksOnlyRate := lacksHistory(f) && f.Stopped.IsKnown()
-	if !lacksOnlyRate || s.operatorSettingsOf(f) == a.state.Settings {
+	if !lacksOnlyRate || l.thresholds.operatorSettingsOf(f) == a.state.Settings {
 		return false
 	}
 	// A HalfUsed alert is judged by the lag as a share of the retention, and any other by the time left.
 	if a.Name == HalfUsed {
 		byUsedRatio := condition{used: f.Used.Or(1)}
-		return s.severity(&byUsedRatio, toKeep).Rank() < a.state.Severity.Rank()
+		return l.thresholds.severity(&byUsedRatio, toKeep).Rank() < a.state.Severity.Rank()
 	}
-	return s.severityOfDeadline(f.Stopped, f).Rank() < a.state.Severity.Rank()
+	return l.thresholds.severityOfDeadline(f.Stopped, f).Rank() < a.state.Severity.Rank()
 }
 
 // hidesEarlierDeadline reports whether old, a LossPredicted alert, must keep its deadline rather than take the later
 // deadline of lead. It must if the partition with the old deadline lacks an input, and so may be as urgent as before.
-func (s *subject) hidesEarlierDeadline(lead *condition, old Alert) bool {
+func (l *lifecycle) hidesEarlierDeadline(lead *condition, old Alert) bool {
 	if lead.id.name != LossPredicted || compareDeadlines(old.Deadline, lead.deadline) >= 0 {
 		return false
 	}
@@ -143,13 +143,13 @@ func (s *subject) hidesEarlierDeadline(lead *condition, old Alert) bool {
 		return false
 	}
 	old.state.Partitions = []int32{old.state.Partition} // Only the partition with the old deadline matters here.
-	return s.lacksInput(&old)
+	return l.lacksInput(&old)
 }
 
 // redescribeIfResumed returns a kept alert with a new message and deadline if its group was stopped and has read since,
 // at a rate that is not known yet. The severity stays.
-func (s *subject) redescribeIfResumed(kept Alert) Alert {
-	lead := s.leadingCondition(kept.id())
+func (l *lifecycle) redescribeIfResumed(kept Alert) Alert {
+	lead := l.risks.leadingCondition(kept.id())
 	if lead == nil || lead.risk != Retention || lead.pair.Key.Partition != kept.state.Partition {
 		return kept
 	}
@@ -157,5 +157,5 @@ func (s *subject) redescribeIfResumed(kept Alert) Alert {
 	if !wasStopped || lead.pair.Unmoved || !lacksHistory(lead.pair) {
 		return kept
 	}
-	return s.describe(lead, kept.state)
+	return describe(l.risks, lead, kept.state)
 }

@@ -8,17 +8,16 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// raise is a suggestion to keep a topic's records for longer. The zero value suggests nothing.
-type raise struct {
-	topicconfig.Command
-	// limits are the suggested limits, with 0 for one that stays. from are the topic's present limits.
-	limits, from topicconfig.Limits
-	extraDisk    model.Bytes
-	words        string // words describes the new limits, such as "13 days (about 40 GiB more disk)".
-	// undoesLowering is set if the limits are those from before they were lowered.
-	undoesLowering bool
-	// outlastsSurge is set if the limits buy at least surgeReserve, even if the present traffic lasts.
-	outlastsSurge bool
+// Raise is a suggestion to keep a topic's records for longer.
+type Raise struct {
+	Change topicconfig.Change
+	// Limits are the suggested limits, with 0 for one that stays. from are the topic's present limits.
+	Limits, from topicconfig.Limits
+	ExtraDisk    model.Bytes // ExtraDisk is what all replicas then need in addition, or 0 if that is unknown.
+	// UndoesLowering is set if the limits are those from before they were lowered.
+	UndoesLowering bool
+	// BuysInSurge is how much time the limits buy at least if the present surge lasts, or 0 if that is little.
+	BuysInSurge model.Millis
 }
 
 // Lowering says that a retention limit of a topic was lowered from some value, and when a poll first showed that.
@@ -28,23 +27,15 @@ type Lowering struct {
 	At   model.Instant
 }
 
-// setCommands sets the commands of t: first the command that raises the retention, and then the further steps. Either
-// may be empty.
-func (t *Text) setCommands(suggestion raise, further Steps) {
-	t.Command = suggestion.Shell
-	t.Strimzi = suggestion.Strimzi
-	t.Raise = suggestion.limits
-	t.RaiseWords = suggestion.words
-	if len(further) == 0 {
-		return
+// SuggestedLimits returns the retention limits that a decision suggests, with 0 for a limit that stays.
+func (d *Decision) SuggestedLimits() topicconfig.Limits {
+	switch {
+	case d.Saved != nil:
+		return d.Saved.Raise
+	case d.Plan.Raise != nil:
+		return d.Plan.Raise.Limits
 	}
-	var steps Steps
-	if suggestion.Shell != "" {
-		steps = Steps{{suggestion.Shell, "This raises the retention to " + suggestion.words + "."}}
-	}
-	steps = append(steps, further...)
-	t.Command = steps.Commands()
-	t.Notes = steps.Notes()
+	return topicconfig.Limits{}
 }
 
 // SuggestedLimits returns, for each topic with an alert that a higher retention would postpone, the highest limits that
@@ -55,9 +46,9 @@ func SuggestedLimits(verdicts []Verdict) map[string]topicconfig.Limits {
 		v := &verdicts[i]
 		for j := range v.Alerts {
 			a := &v.Alerts[j]
-			suggestsRaise := a.Text.Raise != topicconfig.Limits{}
-			if a.concernsRetention() || suggestsRaise {
-				byTopic[v.Topic] = a.Text.Raise.Longest(byTopic[v.Topic])
+			limits := a.Decision.SuggestedLimits()
+			if a.concernsRetention() || limits != (topicconfig.Limits{}) {
+				byTopic[v.Topic] = limits.Longest(byTopic[v.Topic])
 			}
 		}
 	}
@@ -70,41 +61,41 @@ type retentionRaises struct {
 	*evaluation
 	needs map[string]topicNeed // needs has an entry for each topic in the report.
 	// suggested has the results of forTopic, and previous those for the report before.
-	suggested, previous map[string]raise
+	suggested, previous map[string]*Raise
 }
 
-// forTopic returns the suggested raise for a topic. It returns the zero value if the topic has no known limit.
-func (r *retentionRaises) forTopic(name string) raise {
+// forTopic returns the suggested raise for a topic. It returns nil if the topic has no known limit.
+func (r *retentionRaises) forTopic(name string) *Raise {
 	if r.needs == nil {
-		r.needs, r.suggested = r.topicNeeds(), map[string]raise{}
+		r.needs, r.suggested = r.topicNeeds(), map[string]*Raise{}
 	}
 	if suggestion, cached := r.suggested[name]; cached {
 		return suggestion
 	}
 	need, inReport := r.needs[name]
 	if !inReport {
-		return raise{}
+		return nil
 	}
 	suggestion := r.raiseToMeet(name, need)
 	r.suggested[name] = suggestion
 	return suggestion
 }
 
-// raiseToMeet returns a higher retention that is enough for the groups that must read a topic, or the zero value if there
+// raiseToMeet returns a higher retention that is enough for the groups that must read a topic, or nil if there
 // is no limit to raise. It repeats the last report's values while they are close, so that the message does not change.
-func (r *retentionRaises) raiseToMeet(name string, need topicNeed) raise {
+func (r *retentionRaises) raiseToMeet(name string, need topicNeed) *Raise {
 	topic := r.snapshot.Topics[name]
 	previous := r.previous[name]
-	if previous.from != need.limits {
-		previous = raise{}
+	if previous == nil || previous.from != need.limits {
+		previous = &Raise{}
 	}
 	limits, undoes := need.limitsBefore(r.lowered[name])
 	if !undoes {
 		need = need.withLogForSmallLag()
-		limits = need.keepIfEnough(previous.limits, need.raisedLimits(r.roomPerReplica(name)))
+		limits = need.keepIfEnough(previous.Limits, need.raisedLimits(r.roomPerReplica(name)))
 	}
 	if limits == (topicconfig.Limits{}) {
-		return raise{}
+		return nil
 	}
 	// Brokers may have different defaults. The suggestion must not be below the limits of any of them.
 	longest, _ := topicconfig.LongestOf(topic)
@@ -114,13 +105,14 @@ func (r *retentionRaises) raiseToMeet(name string, need topicNeed) raise {
 		}
 	}
 	extra := r.extraDisk(name, limits)
-	if limits == previous.limits && math.Abs(float64(extra-previous.extraDisk)) <= diskTolerance*float64(previous.extraDisk) {
-		extra = previous.extraDisk
+	if limits == previous.Limits && math.Abs(float64(extra-previous.ExtraDisk)) <= diskTolerance*float64(previous.ExtraDisk) {
+		extra = previous.ExtraDisk
 	}
-	return raise{
-		Command: topicconfig.SetLimits(name, topic, limits.Entries()...), limits: limits, from: need.limits,
-		extraDisk: extra, words: limits.Words(extra), undoesLowering: undoes, outlastsSurge: need.surgeFitsInto(limits),
+	raise := &Raise{Change: topicconfig.LimitsChange(name, topic, limits.Entries()...), Limits: limits, from: need.limits, ExtraDisk: extra, UndoesLowering: undoes}
+	if need.surgeFitsInto(limits) {
+		raise.BuysInSurge = surgeReserve
 	}
+	return raise
 }
 
 // roomPerReplica returns by how many bytes each replica of a topic can grow before a log dir runs short of space. It is

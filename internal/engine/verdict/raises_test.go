@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/internal/engine/topicconfig"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -35,7 +36,7 @@ func TestOnlyALimitThatBindsIsRaised(t *testing.T) {
 	} {
 		c := newCluster(t)
 		c.lagUnderBothLimits(test.ageUsed, test.sizeUsed)
-		if got := c.expect(0, critical).Text.Raise; got != test.want {
+		if got := c.expect(0, critical).Decision.SuggestedLimits(); got != test.want {
 			t.Errorf("%s: got %+v, want %+v", name, got, test.want)
 		}
 	}
@@ -60,7 +61,7 @@ func TestARaiseInASurgeBuysTwelveHoursIfTheDisksHaveRoom(t *testing.T) {
 		c.snapshot.Brokers = map[model.BrokerID]model.Broker{1: {Dirs: map[string]model.Volume{
 			"/data": {Usable: model.ReadAt(test.free, c.now), Replicas: replicas},
 		}}}
-		if text := c.expect(0, critical).Text; text.Raise.Size != test.want || !strings.Contains(text.Advice, test.says) {
+		if text := wording.Of(c.expect(0, critical).Decision); text.Raise.Size != test.want || !strings.Contains(text.Advice, test.says) {
 			t.Errorf("%s: %s", name, text.Message())
 		}
 	}

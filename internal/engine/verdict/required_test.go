@@ -6,6 +6,7 @@ import (
 
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/model"
 )
 
@@ -55,7 +56,7 @@ func TestWhoMustRead(t *testing.T) {
 		{"_confluent-ksql-transient_query_CSAS_ORDERS_1", "orders", verdict.ByEvidence},
 	} {
 		if got := readers.Of(s, c.group, c.topic); got != c.want {
-			t.Errorf("%s on %q: %q, want %q", c.group, c.topic, got.Words(), c.want.Words())
+			t.Errorf("%s on %q: %q, want %q", c.group, c.topic, wording.Requirement(got), wording.Requirement(c.want))
 		}
 	}
 	if owner := settings.For("bills", "orders").Owner; owner != "platform" {

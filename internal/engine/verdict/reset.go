@@ -9,6 +9,21 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
+// Reset says where to move a group's committed offsets. The zero value moves nothing.
+type Reset struct {
+	Group   string
+	Offsets map[model.PartitionKey]model.Offset
+	// ToLogStart is set if the log start can stand for each of the offsets.
+	ToLogStart bool
+}
+
+// RewindOf returns the reset that moves a group back to the first record that it skipped on each partition, on all
+// topics. It ignores the losses of other groups, skipped records that cannot be read any more, and offsets that are
+// stored outside Kafka.
+func RewindOf(group string, records []predictor.LossRecord) Reset {
+	return reset{}.withSkips(group, records).of(group)
+}
+
 // reset has the offsets to which a group must be moved, so that it reads every unread record that is still in the log.
 // kafka-consumer-groups.sh treats an offset below the log start as the log start, so a reset stays valid while retention
 // deletes more.
@@ -48,21 +63,17 @@ func (r reset) withLogStart(f *predictor.Forecast) reset {
 	return merged
 }
 
-// steps returns a dry run of the reset, or nil if it is empty.
-func (r reset) steps(group string) Steps {
+// of returns r as the Reset of a group.
+func (r reset) of(group string) Reset {
 	if len(r) == 0 {
-		return nil
+		return Reset{}
 	}
-	offsets := map[model.PartitionKey]model.Offset{}
-	allAtLogStart := true
+	out := Reset{Group: group, Offsets: map[model.PartitionKey]model.Offset{}, ToLogStart: true}
 	for partition, to := range r {
-		offsets[partition] = to.offset
-		allAtLogStart = allAtLogStart && to.isLogStart
+		out.Offsets[partition] = to.offset
+		out.ToLogStart = out.ToLogStart && to.isLogStart
 	}
-	if allAtLogStart {
-		return logStartSteps(group, slices.SortedFunc(maps.Keys(r), model.PartitionKey.Compare))
-	}
-	return ResetSteps(group, offsets)
+	return out
 }
 
 // groupResets finds the partitions on which a group has no offset from which a consumer could resume. It looks at all
@@ -122,11 +133,11 @@ func canReset(f *predictor.Forecast) bool {
 	return kind != model.KindExternal && kind != model.KindShare && kind != model.KindStreams
 }
 
-// neverCommittedReset returns the reset that moves the group to its first unread record on each of the given partitions,
+// firstUnconsumed returns the reset that moves the group to its first unread record on each of the given partitions,
 // which it is not expected to read.
-func (s *subject) neverCommittedReset(partitions []int32) reset {
+func firstUnconsumed(pairs []*predictor.Forecast, partitions []int32) reset {
 	r := reset{}
-	for _, f := range s.pairs {
+	for _, f := range pairs {
 		unread, known := f.Unconsumed.Offsets.Get()
 		if known && canReset(f) && slices.Contains(partitions, f.Key.Partition) {
 			firstUnread := f.Inputs.End.Or(0) - unread

@@ -32,15 +32,22 @@ type savedAlert struct {
 	RaiseWords string             `json:"xw,omitempty"`
 }
 
+// SavedText is the message of an alert in the state file. The package wording explains its fields.
+type SavedText struct {
+	Why, What, Advice, Command, Notes, Strimzi string
+	Raise                                      topicconfig.Limits
+	RaiseWords                                 string
+}
+
 // Save returns the records of the state file for the verdicts. It leaves out NotConsumed alerts, which are about groups
-// that are not expected to read: there can be very many, and the first poll raises them again.
-func Save(verdicts []Verdict) (records []json.RawMessage) {
+// that are not expected to read: there can be very many, and the first poll raises them again. textOf words a decision.
+func Save(verdicts []Verdict, textOf func(*Decision) SavedText) (records []json.RawMessage) {
 	for i := range verdicts {
 		v := &verdicts[i]
 		saved := savedVerdict{Group: v.Group, Topic: v.Topic, Departures: v.departures, Established: v.established}
 		for j := range v.Alerts {
 			if a := &v.Alerts[j]; a.Name != NotConsumed {
-				saved.Alerts = append(saved.Alerts, a.toSaved())
+				saved.Alerts = append(saved.Alerts, a.toSaved(textOf(a.Decision)))
 			}
 		}
 		if len(saved.Alerts) == 0 && !saved.Established {
@@ -54,8 +61,7 @@ func Save(verdicts []Verdict) (records []json.RawMessage) {
 }
 
 // toSaved converts an alert to the format of the state file.
-func (a *Alert) toSaved() savedAlert {
-	t := a.Text
+func (a *Alert) toSaved(t SavedText) savedAlert {
 	saved := savedAlert{
 		state: a.state, Name: a.Name, Reason: a.Reason,
 		Text:  [4]string{t.Why, t.What, t.Advice, t.Command},
@@ -95,11 +101,12 @@ func (j *Judge) Restore(records []json.RawMessage) (verdicts []Verdict) {
 
 // toAlert converts an alert from the format of the state file, and marks it as restored.
 func (saved *savedAlert) toAlert() Alert {
-	text := &Text{
+	text := &SavedText{
 		Why: saved.Text[0], What: saved.Text[1], Advice: saved.Text[2], Command: saved.Text[3],
 		Notes: saved.Notes, Strimzi: saved.Strimzi, Raise: saved.Raise, RaiseWords: saved.RaiseWords,
 	}
-	a := Alert{Name: saved.Name, Reason: saved.Reason, Text: text, state: saved.state}
+	decision := &Decision{Alert: saved.Name, Risk: saved.Risk, Cause: saved.Cause, Saved: text}
+	a := Alert{Name: saved.Name, Reason: saved.Reason, Decision: decision, state: saved.state}
 	a.state.Restored = true
 	if saved.Deadline != nil {
 		a.Deadline = model.Known(*saved.Deadline)

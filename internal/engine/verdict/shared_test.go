@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -42,13 +43,14 @@ func TestAVerdictIsTheSameAloneAndAmongSimilarGroups(t *testing.T) {
 	}
 }
 
-func TestEqualGroupsStoreTheirTextAndAlertsOnce(t *testing.T) {
+func TestEqualGroupsStoreTheirDecisionAndAlertsOnce(t *testing.T) {
 	c := newCluster(t)
 	twin := *c.lag(c.in(hour))
 	twin.Key.Group = "shipping"
+	c.snapshot.Groups["shipping"] = c.snapshot.Groups["billing"]
 	c.report.Pairs = []predictor.Forecast{*c.pair(), twin}
 	c.expect(0, critical)
-	if a, b := c.last[0], c.last[1]; a.Text != b.Text || &a.Alerts[0] != &b.Alerts[0] {
+	if a, b := c.last[0], c.last[1]; a.Decision != b.Decision || &a.Alerts[0] != &b.Alerts[0] {
 		t.Errorf("%+v and %+v are stored apart", a, b)
 	}
 }
@@ -61,7 +63,7 @@ func TestSavedVerdictsMayComeInAnyOrder(t *testing.T) {
 		c.report.Pairs = append(c.report.Pairs, pair)
 	}
 	c.expect(0, critical)
-	saved := verdict.Save(c.last)
+	saved := verdict.Save(c.last, wording.ToSave)
 	slices.Reverse(saved)
 	c.last, c.report.Pairs = c.judge.Restore(saved), nil
 	c.after(minute)

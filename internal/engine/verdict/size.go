@@ -10,14 +10,14 @@ import (
 // arrive, so it alerts only once the group's backlog has used much of the limit.
 
 // warnGate returns the share of retention.bytes from which a coming deletion by size can warn.
-func (s *subject) warnGate() float64 { return min(threshold.WarnUsed, s.alertSettings.Used) }
+func (t *thresholds) warnGate() float64 { return min(threshold.WarnUsed, t.Used) }
 
 // pageGate returns the share of retention.bytes from which a coming deletion by size can page. It lies above a backlog
 // from which the group has twice recovered by itself.
-func (s *subject) pageGate(f *predictor.Forecast) float64 {
+func (t *thresholds) pageGate(f *predictor.Forecast) float64 {
 	recoveredFrom, known := shareOfSizeLimit(f, f.RecoveredFrom)
-	if !known || recoveredFrom < s.warnGate() {
-		return s.warnGate()
+	if !known || recoveredFrom < t.warnGate() {
+		return t.warnGate()
 	}
 	return min(recoveredFrom+gateMargin, maxGate)
 }
@@ -30,7 +30,7 @@ func shareOfSizeLimit(f *predictor.Forecast, bytes model.Maybe[model.Bytes]) (sh
 
 // deadlineAtGate returns the deadline by which a coming deletion is judged. While the backlog is below the gate, a share
 // of retention.bytes, that is no earlier than retention.ms can delete the next unread record.
-func (s *subject) deadlineAtGate(f *predictor.Forecast, deadline model.Instant, gate float64) model.Instant {
+func (t *thresholds) deadlineAtGate(f *predictor.Forecast, deadline model.Instant, gate float64) model.Instant {
 	share, known := shareOfSizeLimit(f, f.Inputs.BytesUnread)
 	if !known || share >= gate {
 		return deadline
@@ -40,7 +40,7 @@ func (s *subject) deadlineAtGate(f *predictor.Forecast, deadline model.Instant, 
 		return model.Forever
 	}
 	// If the record's timestamp is not known exactly, Used still limits its age.
-	oldest := s.now.Add(-model.Saturate[model.Millis](f.Used.Or(1) * float64(retentionMs)))
+	oldest := t.now.Add(-model.Saturate[model.Millis](f.Used.Or(1) * float64(retentionMs)))
 	return max(deadline, f.NextStamp.Or(oldest).Add(retentionMs))
 }
 

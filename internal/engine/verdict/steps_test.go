@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 )
 
 func TestAdviceWithSeveralCommandsIsNumberedSteps(t *testing.T) {
@@ -43,7 +44,7 @@ func TestAdviceWithSeveralCommandsIsNumberedSteps(t *testing.T) {
 			c := newCluster(t)
 			test.arrange(c)
 			v := c.after(0)
-			message := v.Text.Message()
+			message := wording.Message(v.Decision)
 			lines := strings.Split(message, "\n")
 			if len(lines) != 1+len(test.steps) || strings.Contains(message, "&&") || strings.Contains(lines[0], "This raises") {
 				t.Fatalf("want the advice and %d steps:\n%s", len(test.steps), message)
@@ -53,11 +54,11 @@ func TestAdviceWithSeveralCommandsIsNumberedSteps(t *testing.T) {
 					t.Errorf("got  %s\nwant %s", lines[i+1], step)
 				}
 			}
-			if strings.Contains(v.Text.Strimzi, "--dry-run") {
-				t.Errorf("the patch is joined to a dry run: %s", v.Text.Strimzi)
+			if strings.Contains(wording.Of(v.Decision).Strimzi, "--dry-run") {
+				t.Errorf("the patch is joined to a dry run: %s", wording.Of(v.Decision).Strimzi)
 			}
-			restored := new(verdict.Judge).Restore(verdict.Save(c.last))
-			if got, want := restored[0].Alerts[0].Text.Message(), v.Alerts[0].Text.Message(); got != want {
+			restored := new(verdict.Judge).Restore(verdict.Save(c.last, wording.ToSave))
+			if got, want := wording.Message(restored[0].Alerts[0].Decision), wording.Message(v.Alerts[0].Decision); got != want {
 				t.Errorf("the state file turns the message\n%s\ninto\n%s", want, got)
 			}
 		})

@@ -65,12 +65,3 @@ const (
 	surgeReserve = 12 * 60 * minute
 	diskShare    = 0.8
 )
-
-// A message names at most this many partitions and group members.
-const (
-	maxNamedPartitions = 8
-	maxNamedMembers    = 2
-)
-
-// MaxMessage is the length limit of a message in bytes. Some Prometheus services reject label values over 1,024.
-const MaxMessage = 1000

@@ -1,32 +1,30 @@
 // Package verdict decides, for each group and topic, how urgent it is, how much time is left, what will happen and
 // why. The metrics, the status page, the API and check all show its result, and judge nothing themselves. It has no
-// clock and does no I/O.
+// clock and does no I/O. Its result is data, which the package wording turns into sentences and commands.
 //
 // A pair is one group on one partition. An alert pages if its severity is critical. [Judge.Evaluate] is the entry
-// point, and these files have the rules:
+// point, and decide.go has the order of the steps. Each step is a type that reads the group's situation:
 //
-//   - required.go says whether a group must read a topic, and exemptions.go which pairs do not alert.
-//   - condition.go and expiry.go find the risks of a pair, and apply the thresholds.
-//   - alert.go decides when an alert starts and ends, ending.go whether a page may end, and keep.go whether an alert
-//     stays while an input is missing.
-//   - size.go says when a coming deletion by retention.bytes can alert, and visitor.go which new groups do not page.
-//   - progress.go measures how a group reads, and cause.go says why it is at risk.
-//   - text.go says what will happen, paging_text.go whether a page follows, and advice.go what to do about it.
+//   - A riskFinder lists the risks of each pair as conditions. required.go and exemptions.go say which pairs count.
+//   - The thresholds give a condition its severity. size.go has those for retention.bytes.
+//   - The lifecycle decides when an alert starts and ends. ending.go says whether a page may end, keep.go whether an alert
+//     stays while an input is missing, and visitor.go which new groups do not page.
+//   - A diagnosis finds the cause, and a planner the steps against it. With the threat, these are the [Decision].
 package verdict
 
 import (
 	"cmp"
 
-	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
 	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
 )
 
 // Severity is empty, info, warning or critical. It is info if the overrides file caps it at that, or if a large lag will
 // soon be gone.
 type Severity = alertconfig.Severity
 
-// Verdict is the state of one group on one topic. Several verdicts may share Alerts and Text, so both are read-only.
+// Verdict is the state of one group on one topic. Several verdicts may share Alerts and Decision, so both are read-only.
 type Verdict struct {
 	// Topic is empty for a group whose partitions are unknown.
 	Group, Topic string
@@ -54,33 +52,28 @@ type Verdict struct {
 
 	// Alerts is sorted with the most urgent alert first. That alert decides Severity.
 	Alerts []Alert
-	// Text is nil if Risk is NoRisk.
-	Text *Text
+	// Decision is what the verdict's message says. It is nil if Risk is NoRisk.
+	Decision *Decision
 
 	hasMembers  bool        // hasMembers is set if some member may be subscribed to the topic.
 	departures  *departures // departures counts how often the group has lost its last member on the topic.
 	established bool        // established is set for a new group that can no longer be a visitor.
 }
 
-// Text explains a verdict in whole sentences, without the group, the topic or the time left. It changes only when
-// the facts do, so that it can be a label value.
-type Text struct {
-	Why    string // Why gives any loss so far and then the cause, such as "It has stopped: it has no members."
-	What   string // What gives the risk, such as "Its unread records will be deleted by retention.ms (6h)."
-	Advice string // Advice says what to do. It ends with a colon if there is a Command.
-	// Command has a shell command on each line, or is empty. It may cover other topics of the group.
-	Command string
-	// Notes has a line that explains each line of Command. It is empty if Advice explains the only command.
-	Notes string
-	// Strimzi makes the same config change as the first line of Command, on a Strimzi KafkaTopic resource. It is
-	// empty if that line changes no topic config.
-	Strimzi string
-	// Raise has the retention limits that Command sets, and 0 for a limit that Command leaves alone.
-	Raise topicconfig.Limits
-	// RaiseWords is the phrase in Advice or Notes that states the suggested retention and the extra disk space that it
-	// needs. It is empty if no higher retention is suggested.
-	RaiseWords string
+// Outdated returns the verdict to show once its report is too old. A verdict with an alert stays as it is, so that an
+// outage does not end a page. The verdict of a group that need not read the topic also stays. Any other verdict gets
+// the risk Unknown.
+func (v *Verdict) Outdated() Verdict {
+	if len(v.Alerts) > 0 || v.Requirement.Exempt() {
+		return *v
+	}
+	return Verdict{
+		Group: v.Group, Topic: v.Topic, From: v.From, To: v.To, Partition: v.Partition, Requirement: v.Requirement,
+		Risk: Unknown, Decision: outdated,
+	}
 }
+
+var outdated = noForecast(predictor.Stale)
 
 // Alert is one alert about a group and topic. It makes the Prometheus rule of the same name fire, in the rules that
 // "rules --compact" generates.
@@ -91,7 +84,7 @@ type Alert struct {
 	// expected to read. Reason says why a forecast is missing, or is "skipped" for an alert about skipped records.
 	Status, Reason string
 	Deadline       model.Maybe[model.Instant] // Deadline is when records are next lost, or model.Forever for never.
-	Text           *Text
+	Decision       *Decision
 	state          state
 }
 
@@ -124,28 +117,6 @@ const (
 	Failover       Risk = "failover"        // A leader change would lose unread records.
 	RetentionUsed  Risk = "retention_used"  // The lag takes up more of the retention than its threshold allows.
 	Unknown        Risk = "unknown"         // There is no forecast.
-)
-
-// Cause is why a group is at risk. Its values appear in the label and the JSON field "cause".
-type Cause string
-
-// These are the causes that a verdict can have. Abandoned, Left, NeverCommitted and Remainder say why a group is not
-// expected to read, and are named after the predictor.Status values that explain them.
-const (
-	NoCause         Cause = ""
-	NoMembers       Cause = "no_members"
-	Stalled         Cause = "stalled"
-	OpenTransaction Cause = "open_transaction" // The group has stalled at the last stable offset.
-	Slow            Cause = "slow"
-	Rebalancing     Cause = "rebalancing"
-	Batch           Cause = "batch"         // The group runs on a schedule.
-	Reset           Cause = "reset"         // The group's offset has jumped past lost or skipped records.
-	StaleOffsets    Cause = "stale_offsets" // The group's offsets come from an external source, and are out of date.
-	Behind          Cause = "behind"        // The group lags, and its consumption rate is unknown.
-	Abandoned       Cause = "abandoned"
-	Left            Cause = "left"
-	NeverCommitted  Cause = "never_committed"
-	Remainder       Cause = "remainder"
 )
 
 // Compare orders the most urgent verdict first: by severity, then verdicts with a fresh loss, then by deadline. An

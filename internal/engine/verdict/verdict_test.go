@@ -8,6 +8,7 @@ import (
 
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -234,12 +235,12 @@ func TestVerdicts(t *testing.T) {
 			if got := summary(v, c.now); got != test.want || v.Expiry.IsKnown() != test.expiry {
 				t.Errorf("got %q with expiry %v, want %q", got, v.Expiry, test.want)
 			}
-			if (v.Text == nil) != (v.Risk == verdict.NoRisk) {
-				t.Errorf("risk %q has the text %v", v.Risk, v.Text)
+			if (v.Decision == nil) != (v.Risk == verdict.NoRisk) {
+				t.Errorf("risk %q has the text %v", v.Risk, wording.Of(v.Decision))
 			}
 			for _, part := range test.says {
-				if !strings.Contains(v.Text.Message(), part) {
-					t.Errorf("the message lacks %q: %s", part, v.Text.Message())
+				if !strings.Contains(wording.Message(v.Decision), part) {
+					t.Errorf("the message lacks %q: %s", part, wording.Message(v.Decision))
 				}
 			}
 		})
@@ -279,7 +280,7 @@ func TestTheSuggestedRetentionEndsEveryAlert(t *testing.T) {
 				keep(retention)
 				c.after(0)
 				keep(retention)
-				_, value, _ := strings.Cut(c.after(20*minute).Text.Command, "retention.ms=")
+				_, value, _ := strings.Cut(wording.Of(c.after(20*minute).Decision).Command, "retention.ms=")
 				var raised model.Millis
 				if _, err := fmt.Sscanf(value, "%d'", &raised); err != nil || raised%minute != 0 {
 					t.Fatalf("%q is no round value: %v", value, err)
@@ -303,8 +304,8 @@ func TestRewindCoversTheWholeGroup(t *testing.T) {
 	c.after(0)
 	const want = `printf '%s\n' orders,0,2000 refunds,3,2000 >reset.csv` + "\n" +
 		`kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group 'billing' --reset-offsets --from-file reset.csv --dry-run`
-	if len(c.last) != 2 || slices.ContainsFunc(c.last, func(v verdict.Verdict) bool { return v.Text.Command != want }) {
-		t.Errorf("%+v", c.last[0].Text)
+	if len(c.last) != 2 || slices.ContainsFunc(c.last, func(v verdict.Verdict) bool { return wording.Of(v.Decision).Command != want }) {
+		t.Errorf("%+v", wording.Of(c.last[0].Decision))
 	}
 }
 
@@ -315,7 +316,7 @@ func TestALongCommandStaysOutOfTheMessage(t *testing.T) {
 		c.report.Pairs = append(c.report.Pairs, caughtUp("orders", partition))
 		c.skip(&c.report.Pairs[partition], 1, hour)
 	}
-	text := c.after(0).Text
+	text := wording.Of(c.after(0).Decision)
 	if message := text.Message(); len(message) > 1000 || strings.Contains(message, "printf") || !strings.Contains(text.Command, "orders,199,2000") {
 		t.Error(message)
 	}

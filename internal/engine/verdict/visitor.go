@@ -10,8 +10,8 @@ import (
 	"kafka-retention-exporter/predictor"
 )
 
-// isVisitor reports whether the group is a visitor without members. s.alertSettings must be set.
-func (s *subject) isVisitor() bool {
+// isVisitor reports whether the group is a visitor without members. s.thresholds must be set.
+func (s *situation) isVisitor() bool {
 	operatorNeedsIt := s.required || s.cover.Matched
 	if operatorNeedsIt || s.established[s.group] || s.snapshot.Groups[s.group].HasMembers() {
 		return false
@@ -19,25 +19,25 @@ func (s *subject) isVisitor() bool {
 	if len(s.pairs) == 0 { // Its offsets cannot be read, so it stays what it was.
 		return slices.ContainsFunc(s.previous, func(a Alert) bool { return a.state.Visitor })
 	}
-	return !slices.ContainsFunc(s.pairs, s.isPastVisit)
+	return !slices.ContainsFunc(s.pairs, s.thresholds.isPastVisit)
 }
 
 // isPastVisit reports whether a group is not new, or has been in use for as long as its page threshold on a partition.
-func (s *subject) isPastVisit(f *predictor.Forecast) bool {
+func (t *thresholds) isPastVisit(f *predictor.Forecast) bool {
 	usedFor, isNew := f.UsedFor.Get()
 	var deletion condition
 	deletion.allowPage(usualRetention(f))
-	return !isNew || usedFor >= deletion.pageHorizon(s.alertSettings.Thresholds)
+	return !isNew || usedFor >= t.pageHorizon(&deletion)
 }
 
 // isEstablished reports whether a new group is no visitor for good, because it has paged or has run past its page threshold.
 // The threshold alone would not show that later, since it grows when someone raises the retention.
-func (s *subject) isEstablished(v *Verdict) bool {
+func (s *situation) isEstablished(v *Verdict) bool {
 	if s.established[s.group] || len(v.Alerts) == 0 || len(s.pairs) == 0 {
 		return s.established[s.group]
 	}
 	usedFor, isNew := s.pairs[0].UsedFor.Get()
-	dependsOnRetention := usedFor.Duration() < s.alertSettings.Page && slices.ContainsFunc(s.pairs, s.isPastVisit)
+	dependsOnRetention := usedFor.Duration() < s.thresholds.Page && slices.ContainsFunc(s.pairs, s.thresholds.isPastVisit)
 	return isNew && (v.Severity == alertconfig.Critical || dependsOnRetention)
 }
 

@@ -13,6 +13,7 @@ import (
 	"kafka-retention-exporter/internal/engine/topicconfig"
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/internal/sim"
 )
@@ -470,8 +471,8 @@ func (c *checker) checkPage(p *process, g *sim.Consumer) {
 			undated := f.ExpiredUnread.IsKnown() && !f.ExpiredDeadline.IsKnown()
 			complete = complete && !f.Incomplete && !undated
 		}
-		if knows && complete && got.Risk == verdict.Retention && got.Deadline != model.Known(model.Forever) && !strings.Contains(got.Text.Message(), "protected until") {
-			c.w.Logf("%s says of %s: %s", p.name, g.Group, got.Text.Message())
+		if knows && complete && got.Risk == verdict.Retention && got.Deadline != model.Known(model.Forever) && !strings.Contains(wording.Message(got.Decision), "protected until") {
+			c.w.Logf("%s says of %s: %s", p.name, g.Group, wording.Message(got.Decision))
 			c.fail(8, "the page for %s does not say until when it is protected", g.Group)
 		}
 	case p.step.disturbed:

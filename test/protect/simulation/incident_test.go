@@ -7,6 +7,7 @@ import (
 	"kafka-retention-exporter/internal/engine/protect"
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/internal/sim"
 )
@@ -166,8 +167,8 @@ func (s *incident) messageChanges(g *sim.Consumer, from, to model.Millis) (n int
 	var last string
 	for _, t := range s.shown {
 		var text string
-		if v := t.of(g); v.Text != nil {
-			text = v.Text.Message()
+		if v := t.of(g); v.Decision != nil {
+			text = wording.Message(v.Decision)
 		}
 		for _, p := range t.status.Problems {
 			text += " | " + p.Message

@@ -7,6 +7,7 @@ import (
 
 	"kafka-retention-exporter/internal/engine/protect"
 	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/test/internal/sim"
 )
@@ -260,7 +261,7 @@ func TestOffsetsExpire(t *testing.T) {
 			s.expect(s.always(135*second, never, func(t shown) bool {
 				text := ""
 				if pages(s.billing)(t) {
-					text = t.of(s.billing).Text.Message()
+					text = wording.Message(t.of(s.billing).Decision)
 				}
 				for _, p := range t.status.Problems {
 					if p.Critical {

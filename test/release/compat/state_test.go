@@ -17,6 +17,7 @@ import (
 	"kafka-retention-exporter/exporter"
 	"kafka-retention-exporter/internal/engine"
 	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/memory"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -39,7 +40,7 @@ func checkStateFile(t *testing.T, fixture string) {
 	e.Recall(loaded)
 	p.Observe(&model.Snapshot{ClusterID: loaded.Cluster, Started: loaded.At, At: loaded.At, Brokers: map[model.BrokerID]model.Broker{0: {ID: 0}, 1: {ID: 1}}})
 	again := e.Memory()
-	again.Verdicts = verdict.Save(new(verdict.Judge).Restore(loaded.Verdicts)) // the engine has none before its first poll
+	again.Verdicts = verdict.Save(new(verdict.Judge).Restore(loaded.Verdicts), wording.ToSave) // the engine has none before its first poll
 	var saved bytes.Buffer
 	must(t, memory.Encode(&saved, again))
 

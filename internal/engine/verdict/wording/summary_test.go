@@ -1,11 +1,11 @@
-package verdictwords_test
+package wording_test
 
 import (
 	"testing"
 
 	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
-	"kafka-retention-exporter/internal/verdictwords"
+	"kafka-retention-exporter/internal/engine/verdict/wording"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
 )
@@ -35,9 +35,9 @@ func TestLossAndTimeLeft(t *testing.T) {
 		"skipped records are kept":     {risk: verdict.Skipped, deadline: never, timeLeft: "no deadline"},
 	} {
 		v := &verdict.Verdict{To: 1, Severity: alertconfig.Warning, Risk: c.risk, Deadline: c.deadline, Alerts: c.alerts}
-		loss := verdictwords.LossOf(v, func(int) predictor.Forecast { return c.pair })
-		if left := verdictwords.TimeLeft(v, loss, now); loss.Words() != c.loss || left != c.timeLeft {
-			t.Errorf("%s: %q and %q, want %q and %q", name, loss.Words(), left, c.loss, c.timeLeft)
+		loss := verdict.LossOf(v, func(int) predictor.Forecast { return c.pair })
+		if left := wording.TimeLeft(v, loss, now); wording.Loss(loss) != c.loss || left != c.timeLeft {
+			t.Errorf("%s: %q and %q, want %q and %q", name, wording.Loss(loss), left, c.loss, c.timeLeft)
 		}
 	}
 }

@@ -1,4 +1,4 @@
-package verdict
+package wording
 
 import (
 	"fmt"
@@ -64,6 +64,3 @@ func (s Steps) MessageSuffix() string {
 	}
 	return out.String()
 }
-
-// Steps returns each line of Command with its note.
-func (t *Text) Steps() Steps { return StepsOf(t.Command, t.Notes) }

@@ -1,6 +1,7 @@
-package verdict
+package wording
 
 import (
+	"kafka-retention-exporter/internal/engine/verdict"
 	"kafka-retention-exporter/internal/human"
 	"kafka-retention-exporter/model"
 	"kafka-retention-exporter/predictor"
@@ -17,13 +18,11 @@ type StatusNote struct {
 	Preview string
 }
 
-const leftText = "The group goes on without this topic: its consumer has died or was removed."
-
 // NoteOn returns a note that explains why a group is not expected to read a partition, and how to delete its offsets.
 // For an active or stopped group, the note is empty, unless its offsets are stored outside Kafka and are out of date.
-func NoteOn(f *predictor.Forecast) StatusNote {
+func NoteOn(s verdict.Standing) StatusNote {
 	tool, topicOption := "kafka-consumer-groups.sh", "--topic "
-	switch f.Inputs.GroupKind {
+	switch s.Kind {
 	case model.KindShare:
 		tool = "kafka-share-groups.sh"
 	case model.KindStreams:
@@ -31,13 +30,12 @@ func NoteOn(f *predictor.Forecast) StatusNote {
 	default: // Every other kind of group uses the consumer groups tool.
 	}
 	command := func(action string) string {
-		return tool + ` --bootstrap-server "$BOOTSTRAP" ` + action + " --group " + human.ShellQuote(f.Key.Group)
+		return tool + ` --bootstrap-server "$BOOTSTRAP" ` + action + " --group " + human.ShellQuote(s.Group)
 	}
-	switch StatusOf(f) {
+	switch s.Status {
 	case predictor.StatusAbandoned:
 		return StatusNote{
-			Text: "The group is probably abandoned: it was below a log start when first seen or a new group id has replaced it, and it has had no member and no new offset since. " +
-				"A consumer that crashes at every start looks the same, so delete the group only if it is retired. If it must read, set required: true for it.",
+			Text:      abandonedText,
 			Condition: "If the group is retired",
 			Command:   command("--delete"),
 			Preview:   command("--describe"),
@@ -46,28 +44,25 @@ func NoteOn(f *predictor.Forecast) StatusNote {
 		return StatusNote{
 			Text:      leftText,
 			Condition: "Find that consumer, and only if it is retired",
-			Command:   command("--delete-offsets " + topicOption + human.ShellWord(f.Key.Topic)),
+			Command:   command("--delete-offsets " + topicOption + human.ShellWord(s.Topic)),
 			Preview:   command("--describe"),
 		}
 	case predictor.StatusNeverCommitted:
 		return StatusNote{Text: "The group has never committed an offset on this partition."}
 	case predictor.StatusRemainder:
-		return StatusNote{Text: "Only a few offsets at the end of an idle log are unread, probably transaction markers or aborted records."}
+		return StatusNote{Text: remainderText}
 	}
-	return StatusNote{Text: staleNote(f)}
+	return StatusNote{Text: staleNote(s)}
 }
 
-// staleNote says how old a pair's offset is, if it comes from a stale external source. Otherwise it returns "".
-func staleNote(f *predictor.Forecast) string {
-	age, stale := f.StaleAge.Get()
+// staleNote says how old an offset is, if it comes from a stale external source. Otherwise it returns "".
+func staleNote(s verdict.Standing) string {
+	age, stale := s.StaleAge.Get()
 	if !stale {
 		return ""
 	}
 	text := "Its offsets are " + human.Duration(age) + " old: the consumer has stopped, or the source of the offsets is itself broken."
-	offsetsInLog := f.Inputs.End.Or(0) - f.Inputs.LogStart.Or(0)
-	// For stale offsets, Lag also counts deleted offsets, so a lag above the log's length means that the log start has
-	// passed them.
-	if f.Lag.Or(0) > offsetsInLog {
+	if s.Overtaken {
 		text += " The log start has passed them. That counts as a loss only once the source confirms them."
 	}
 	return text

@@ -1,0 +1,59 @@
+package verdict
+
+import (
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+// Decision has everything that the message of an alert says, as data. The package wording turns it into sentences and
+// commands. Several verdicts may share a Decision, so it is read-only.
+type Decision struct {
+	Alert AlertName // Alert is empty for a verdict that only lacks a forecast.
+	Risk  Risk
+	Cause Cause
+
+	Evidence Evidence // Evidence has the figures for Cause.
+	Threat   Threat   // Threat has the figures for Risk.
+	Plan     Plan
+	Paging   Paging
+
+	// Saved is set for an alert from the state file that no report has updated yet. The file has the message in place of
+	// its figures.
+	Saved *SavedText
+}
+
+// Paging is what the reader of an alert must know about the page of the same group.
+type Paging uint8
+
+// These are the values of a Paging.
+const (
+	PagingUnstated   Paging = iota
+	PageFollows             // The group has stopped, and will page unless someone acts.
+	NoPageForVisitor        // The group does not page, because it is a visitor.
+	PageIsOpen              // The group pages, with a time left that a missing forecast may make wrong.
+)
+
+// noForecast returns the decision for a group that has no alert, and no forecast for that reason.
+func noForecast(reason predictor.Reason) *Decision {
+	return &Decision{Risk: Unknown, Threat: Threat{MissingReason: reason.String()}}
+}
+
+// Standing has the facts that explain why a group is not expected to read a partition, or why its offset may be wrong.
+type Standing struct {
+	Group, Topic string
+	Kind         model.GroupKind
+	Status       predictor.Status
+	// StaleAge is the age of an offset from an external source that is out of date. Overtaken is set if the log start has
+	// passed that offset.
+	StaleAge  model.Maybe[model.Millis]
+	Overtaken bool
+}
+
+// StandingOf returns the standing of a group on the partition of f.
+func StandingOf(f *predictor.Forecast) Standing {
+	offsetsInLog := f.Inputs.End.Or(0) - f.Inputs.LogStart.Or(0)
+	return Standing{
+		Group: f.Key.Group, Topic: f.Key.Topic, Kind: f.Inputs.GroupKind, Status: StatusOf(f), StaleAge: f.StaleAge,
+		Overtaken: f.Lag.Or(0) > offsetsInLog, // For stale offsets, Lag also counts deleted offsets.
+	}
+}

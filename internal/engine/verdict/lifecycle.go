@@ -1,0 +1,202 @@
+package verdict
+
+import (
+	"slices"
+
+	"kafka-retention-exporter/internal/engine/verdict/alertconfig"
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
+	"kafka-retention-exporter/predictor"
+)
+
+// lifecycle decides which alerts of a group on a topic start, stay and end in one report. keep.go covers missing inputs.
+type lifecycle struct {
+	*situation
+	risks  *risks
+	raised alerts // raised are the alerts of the present report.
+}
+
+// raiseAlerts sets l.raised to the alerts that the conditions raise, and the previous alerts that stay.
+func (l *lifecycle) raiseAlerts() {
+	ids := make([]alertID, 0, 8) // The constant capacity keeps the slice on the stack.
+	for i := range l.risks.conditions {
+		if id := l.risks.conditions[i].id; !slices.Contains(ids, id) {
+			ids = append(ids, id)
+		}
+	}
+	hasLoss := slices.ContainsFunc(ids, func(id alertID) bool { return id.name == RecordsLost })
+	// A previous alert for which this report shows no risk is checked too, because it stays if an input is missing.
+	for _, a := range l.previous {
+		replaced := hasLoss && a.id().mergesIntoLoss()
+		if !replaced && !slices.Contains(ids, a.id()) {
+			ids = append(ids, a.id())
+		}
+	}
+
+	for _, id := range ids {
+		if a, raised := l.alert(id); raised {
+			l.raised = append(l.raised, a)
+		}
+	}
+}
+
+// alert advances the alert with that id by one report, and returns its new value. raised is false if the alert is off.
+// It compares the alert in the previous verdict with the conditions that the present report shows.
+//
+// After each report, an alert is in one of four states:
+//
+//   - Off: no condition reaches a threshold, and nothing holds the alert.
+//   - Raised: the alert has the highest severity that its conditions reach. Its message and deadline are current.
+//   - Within the margin: the conditions have fallen below the threshold of the previous severity, but only slightly.
+//     The severity stays, so that a noisy forecast does not make it flap. The message and deadline are current.
+//   - Kept: an input is missing, so the report cannot show whether the risk has fallen. The alert keeps its last
+//     severity, message and deadline, except that a warning becomes critical when that deadline comes near.
+//
+// A severity rises at once, from any state. When the conditions reach less than the previous severity, the first of
+// these rules that applies decides:
+//
+//  1. If an input is missing, the alert is kept; see keepIfInputIsMissing.
+//  2. If the improvement is only an estimate and is within the margin, the severity stays; see marginApplies.
+//  3. Otherwise the alert falls to the severity that its conditions reach, which may be off.
+//
+// An alert whose severity stays is also kept if an update would hide the earlier deadline of an unreadable partition.
+//
+// The invariant is that missing data never looks like a recovery: a severity falls only if the report shows a lower
+// risk on all partitions that raised it, or shows that their committed offsets are gone.
+func (l *lifecycle) alert(id alertID) (a Alert, raised bool) {
+	var old Alert // The zero value has no severity, and stands for an alert that was off.
+	if i := l.previous.index(id); i >= 0 {
+		old = l.previous[i]
+	}
+	oldSeverity := old.state.Severity
+
+	severity, partitions := l.risks.highestSeverity(id, toRaise)
+	if severity.Rank() < oldSeverity.Rank() {
+		if kept, ok := l.keepIfInputIsMissing(old); ok {
+			return l.redescribeIfResumed(kept), true
+		}
+		withMargin, partitionsWithMargin := l.risks.highestSeverity(id, toKeep)
+		if withMargin.Rank() >= oldSeverity.Rank() && l.marginApplies(&old) {
+			severity, partitions = oldSeverity, partitionsWithMargin
+		}
+	}
+
+	lead := l.risks.leadingCondition(id)
+	if severity == "" || lead == nil {
+		return Alert{}, false
+	}
+	if severity == oldSeverity && l.hidesEarlierDeadline(lead, old) {
+		return l.redescribeIfResumed(l.keep(old)), true
+	}
+	next := state{
+		Severity: severity, Partitions: partitions, Since: l.now, Confirmed: l.now,
+		Rates: old.state.Rates, Surge: old.state.Surge,
+	}
+	if severity.Rank() <= oldSeverity.Rank() {
+		next.Since = min(old.state.Since, l.now)
+	}
+	if id.name == HalfUsed {
+		next = l.withRecovery(next, old.state.Recovering)
+	}
+	return describe(l.risks, lead, next), true
+}
+
+// marginApplies reports whether a firing alert should be judged by the wider thresholds that prevent flapping. It
+// should if its improvement may be only noise in an estimate. A definite change, such as a group that has caught up or
+// a raised retention, ends the alert at the normal thresholds.
+func (l *lifecycle) marginApplies(a *Alert) bool {
+	if a.Name == RecordsLost || a.Name == ForecastMissing {
+		// A past loss and a missing forecast are facts, so they have no noise.
+		return false
+	}
+	return l.anyAlertingPair(a, func(f *predictor.Forecast) bool {
+		retentionOrThresholdChanged := l.thresholds.operatorSettingsOf(f) != a.state.Settings
+		if retentionOrThresholdChanged {
+			return false
+		}
+		risk := a.state.Risk
+		if risk == OffsetsExpire || risk == Tombstones || risk == RetentionUsed {
+			// These risks are estimated even without a loss forecast, and even for a group that keeps up.
+			return true
+		}
+		if keepsUp(f) {
+			return false
+		}
+		hasLossForecast := StatusOf(f).Expected() && f.Loss.IsKnown()
+		// Only a NotConsumed alert has a Status. It says why the group is not expected to read, such as "abandoned".
+		stillNotConsumed := a.Status == StatusOf(f).String()
+		return hasLossForecast || stillNotConsumed
+	})
+}
+
+// withRecovery returns the next state of a HalfUsed alert, with Recovering set if the alert need not warn. An alert that
+// has warned stays a warning, so that nobody takes it for resolved.
+func (l *lifecycle) withRecovery(next state, wasRecovering bool) state {
+	hasWarned := !wasRecovering && l.thresholds.waitIsOver(next, threshold.HalfUsedWait)
+	next.Recovering = !hasWarned && l.risks.lagEndsSoon()
+	if wasRecovering && !next.Recovering {
+		next.Since = l.now // The Prometheus rule begins to wait for the warning.
+	}
+	return next
+}
+
+// capSeverities sets the severity that each raised alert shows. The overrides file can lower it, and so can a visitor or a
+// lag that ends soon.
+func (l *lifecycle) capSeverities() {
+	isVisitor := l.isVisitor()
+	for i := range l.raised {
+		a := &l.raised[i]
+		a.state.Visitor = isVisitor
+		a.Severity = a.state.Severity.AtMost(l.thresholds.Highest)
+		if isVisitor {
+			a.Severity = a.Severity.AtMost(alertconfig.Warning)
+		}
+		if a.state.Recovering {
+			a.Severity = a.Severity.AtMost(alertconfig.Info)
+		}
+	}
+}
+
+// dropMissingBesidePage drops the ForecastMissing alerts for an unknown consumption rate and for stale external offsets
+// while the group pages, because the page already assumes that the group has stopped.
+func (l *lifecycle) dropMissingBesidePage() {
+	if !slices.ContainsFunc(l.raised, Alert.isPageForLoss) {
+		return
+	}
+	hasStaleSource := slices.ContainsFunc(l.pairs, func(f *predictor.Forecast) bool { return f.StaleAge.IsKnown() })
+	l.raised = slices.DeleteFunc(l.raised, func(a Alert) bool {
+		lacksRate := a.Reason == predictor.NotEnoughHistory.String()
+		sourceIsStale := a.Reason == predictor.Stale.String() && hasStaleSource
+		return a.Name == ForecastMissing && (lacksRate || sourceIsStale)
+	})
+}
+
+// notePaging sets Decision.Paging of each raised alert. It runs once the severities are final, because an alert that keeps
+// its decision for lack of an input can still become a page.
+func (l *lifecycle) notePaging() {
+	for i := range l.raised {
+		a := &l.raised[i]
+		if paging := l.pagingOf(a); paging != a.Decision.Paging {
+			changed := *a.Decision // A published verdict may point to the original.
+			changed.Paging = paging
+			a.Decision = &changed
+		}
+	}
+}
+
+// pagingOf returns what the reader of an alert must know about the group's page.
+func (l *lifecycle) pagingOf(a *Alert) Paging {
+	pages := slices.ContainsFunc(l.raised, Alert.isPageForLoss)
+	isAboutBacklog := a.id().mergesIntoLoss() || a.Name == HalfUsed
+	hasStopped := a.state.Cause == NoMembers || a.state.Cause == Stalled
+	switch {
+	case a.Name == ForecastMissing && pages:
+		return PageIsOpen
+	case !isAboutBacklog || !l.thresholds.Highest.AllowsPage():
+		return PagingUnstated
+	case a.state.Visitor:
+		return NoPageForVisitor
+	case !pages && hasStopped && l.risks.earliestPageTime(alertID{name: LossPredicted}) != 0:
+		return PageFollows
+	}
+	return PagingUnstated
+}

@@ -1,0 +1,178 @@
+package verdict
+
+import (
+	"cmp"
+	"slices"
+
+	"kafka-retention-exporter/model"
+	"kafka-retention-exporter/predictor"
+)
+
+// risks are the conditions of a group on a topic, as a riskFinder has listed them. Its methods compare them.
+type risks struct {
+	*situation
+	conditions    []condition
+	lacksForecast bool                       // lacksForecast is set if some partition has no forecast.
+	expiry        model.Maybe[model.Instant] // expiry is when committed offsets first expire, if that can page.
+}
+
+// earliestCondition returns the condition with the earliest deadline among the conditions that accept is true for, or
+// nil if there is none. In a tie, the one whose lag has used more of the retention wins.
+func (r *risks) earliestCondition(accept func(*condition) bool) (first *condition) {
+	for i := range r.conditions {
+		c := &r.conditions[i]
+		if !accept(c) {
+			continue
+		}
+		if first == nil || compareConditions(c, first) < 0 {
+			first = c
+		}
+	}
+	return first
+}
+
+// highestSeverity returns the highest severity that any partition gives the alert id, and the partitions that give it.
+// mode says whether to use the configured thresholds, or the wider ones that keep a firing alert from flapping.
+func (r *risks) highestSeverity(id alertID, mode thresholdMode) (highest Severity, partitions []int32) {
+	for i := range r.conditions {
+		c := &r.conditions[i]
+		if c.id != id {
+			continue
+		}
+		severity := r.thresholds.severity(c, mode)
+		if severity == "" {
+			continue
+		}
+		if severity.Rank() > highest.Rank() {
+			highest, partitions = severity, nil
+		}
+		if severity == highest && c.pair != nil {
+			partitions = append(partitions, c.pair.Key.Partition)
+		}
+	}
+	slices.Sort(partitions)
+	return highest, slices.Compact(partitions)
+}
+
+// leadingCondition picks the condition (one risk on one partition) that the message of the alert id describes, or nil
+// if there is none. As a rule, that is the primary condition with the earliest deadline. A condition is primary if
+// unread records are lost at its deadline. Any other is picked only if it warns or pages and no primary one does.
+func (r *risks) leadingCondition(id alertID) *condition {
+	if id.name == RecordsLost {
+		if lead := r.leadingFurtherLoss(id); lead != nil {
+			return lead
+		}
+	}
+	supports := func(c *condition) bool { return c.id == id && r.thresholds.supportsAlert(c) }
+	isPrimary := func(c *condition) bool { return c.id == id && !c.secondary }
+	firstSupportingPrimary := r.earliestCondition(func(c *condition) bool { return supports(c) && isPrimary(c) })
+	if firstSupportingPrimary == nil {
+		return cmp.Or(r.earliestCondition(supports), r.earliestCondition(isPrimary))
+	}
+	return r.earliestCondition(func(c *condition) bool {
+		if c.risk == Skipped && !supports(c) {
+			// The message should advise on what raises the alert, and these skipped records are not urgent enough for
+			// that.
+			return false
+		}
+		return isPrimary(c)
+	})
+}
+
+// leadingFurtherLoss picks the condition (one risk on one partition) that a RecordsLost alert describes while the loss
+// can still grow, because the group is below the log start or has skipped records that are still in the log. It returns
+// nil if neither is the case.
+func (r *risks) leadingFurtherLoss(id alertID) *condition {
+	furtherLoss := r.earliestCondition(func(c *condition) bool { return c.id == id && (c.risk == Skipped || c.risk == Losing) })
+	if furtherLoss == nil {
+		return nil
+	}
+	// first is the earliest of all conditions that lose unread records at their deadline; secondary ones lose none.
+	first := r.earliestCondition(func(c *condition) bool { return c.id == id && !c.secondary })
+	if !furtherLoss.deadline.IsKnown() && !r.thresholds.supportsAlert(first) {
+		// first is too far off to warn. Showing its deadline would hide that the further loss may come at any time.
+		return furtherLoss
+	}
+	// The committed offsets expire first. That needs its own advice, because a higher retention does not prevent it.
+	if first.risk == OffsetsExpire {
+		return first
+	}
+	// Otherwise the message keeps the advice on the further loss, which also helps against deletions on other
+	// partitions, and shows the earliest deadline of all.
+	lead := *furtherLoss
+	lead.deadline = first.deadline
+	return &lead
+}
+
+// deadlineOf returns the deadline of an alert whose message is about lead. A large lag has no deadline of its own, so
+// it shows the group's next loss on the topic.
+func (r *risks) deadlineOf(lead *condition) model.Maybe[model.Instant] {
+	deadline := r.protectedDeadline(lead)
+	if lead.risk != RetentionUsed {
+		return deadline
+	}
+	next := r.earliestCondition(func(c *condition) bool { return c.id.mergesIntoLoss() && !c.secondary })
+	if next == nil {
+		return deadline
+	}
+	return slices.MinFunc([]model.Maybe[model.Instant]{deadline, r.protectedDeadline(next)}, compareDeadlines)
+}
+
+// earliestPageTime returns when the first deadline of an alert comes within the page threshold, or 0 if none can page.
+func (r *risks) earliestPageTime(id alertID) (earliest model.Instant) {
+	for i := range r.conditions {
+		c := &r.conditions[i]
+		deadline := cmp.Or(c.expected, c.deadline).Or(model.Forever)
+		canPage := c.pageWithin > 0 && deadline != model.Forever
+		if c.id != id || !canPage {
+			continue
+		}
+		pageAt := deadline.Add(-r.thresholds.pageHorizon(c))
+		if earliest == 0 || pageAt < earliest {
+			earliest = pageAt
+		}
+	}
+	return earliest
+}
+
+// hidesMissingForecast reports whether showing c, if it raises no alert, would hide that retention may delete records at
+// any time. That holds for an expiry of offsets beside a missing forecast.
+func (r *risks) hidesMissingForecast(c *condition) bool {
+	return c.risk == OffsetsExpire && r.lacksForecast
+}
+
+// deletionIsNear reports whether retention may delete the unread or skipped records of c soon enough for a warning.
+func (r *risks) deletionIsNear(c *condition) bool {
+	deletes := c.risk == Retention || c.risk == Losing || c.risk == Skipped || c.risk == OffsetsExpired
+	if !deletes || c.secondary || c.id.name == NotConsumed {
+		return false
+	}
+	if !c.deadline.IsKnown() {
+		return !r.lostBeforeDue() // A loss suggests that the next deletion is near only if the retention caused it.
+	}
+	return r.thresholds.severityOfDeadline(c.deadline, c.pair) != ""
+}
+
+// expiresFirst reports whether committed offsets expire, with records unread, before the known deadline of c.
+func (r *risks) expiresFirst(c *condition) bool {
+	return c.deadline.IsKnown() && slices.ContainsFunc(r.conditions, func(other condition) bool {
+		return other.risk == OffsetsExpire && !other.secondary && compareDeadlines(other.deadline, c.deadline) < 0
+	})
+}
+
+// lagEndsSoon reports whether no loss is expected, and the measured rates bring the lag below its threshold on every
+// partition within the time left at which the group would page.
+func (r *risks) lagEndsSoon() bool {
+	return !slices.ContainsFunc(r.conditions, func(c condition) bool {
+		if c.risk != RetentionUsed || !r.thresholds.supportsAlert(&c) {
+			return false
+		}
+		catchUp := timeToCatchUp(c.pair)
+		if c.deadline != never() || c.pair.State != model.Known(predictor.Progressing) || catchUp == 0 {
+			return true
+		}
+		c.allowPage(usualRetention(c.pair)) // c is a copy.
+		excessShare := 1 - r.thresholds.Used/c.used
+		return excessShare*float64(catchUp) > float64(r.thresholds.pageHorizon(&c))
+	})
+}

@@ -1,0 +1,226 @@
+package wording
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/model"
+)
+
+// causeWords has all that is said about one cause.
+type causeWords struct {
+	cause verdict.Cause
+	// name stands for the cause on the status page and in check.
+	name string
+	// sentence explains the cause with its evidence.
+	sentence func(*verdict.Evidence) string
+	// remedy says how to remove the cause. It may return "" if the figures show that nothing is needed.
+	remedy func(*verdict.Decision) string
+}
+
+// These sentences serve in several places.
+const (
+	startConsumers  = "Start its consumers."
+	checkConsumers  = "Check that its consumers run and keep up."
+	checkPartitions = "Check that its consumers know all partitions of the topic."
+	backfill        = "The group's page lists the offsets to backfill."
+	leftText        = "The group goes on without this topic: its consumer has died or was removed."
+	remainderText   = "Only a few offsets at the end of an idle log are unread, probably transaction markers or aborted records."
+	abandonedText   = "The group is probably abandoned: it was below a log start when first seen or a new group id has replaced it, " +
+		"and it has had no member and no new offset since. A consumer that crashes at every start looks the same, " +
+		"so delete the group only if it is retired. If it must read, set required: true for it."
+)
+
+var causes = []causeWords{
+	{verdict.NoMembers, "no members", noMembersText, advises(startConsumers)},
+	{verdict.Stalled, "stalled", stalledText, stalledRemedy},
+	{
+		verdict.OpenTransaction, "open transaction",
+		says("It is blocked by an open transaction at the last stable offset."),
+		advises("Find the transaction with kafka-transactions.sh describe-producers, and end it."),
+	},
+	{verdict.Slow, "lagging", slowText, slowRemedy}, // A group that is catching up fast has this cause too.
+	{verdict.Rebalancing, "rebalancing", rebalancingText, rebalancingRemedy},
+	{verdict.Batch, "batch", batchText, batchRemedy},
+	{verdict.OffsetReset, "offset reset", says("It has moved past the gap."), advises(backfill)},
+	{verdict.StaleOffsets, "stale offsets", staleOffsetsText, advises("Check the consumer and the source of its offsets.")},
+	{verdict.Behind, "lagging at an unknown rate", behindText, advises(checkConsumers)},
+	{verdict.Abandoned, "abandoned", says(abandonedText), advises(checkConsumers)},
+	{verdict.Left, "left the topic", says(leftText), advises("Start its consumer of this topic.")},
+	{verdict.NeverCommitted, "never committed", neverCommittedText, advises(checkPartitions)},
+	{verdict.Remainder, "last offsets unread", says(remainderText), remainderRemedy},
+}
+
+// says returns a sentence that needs no evidence.
+func says(sentence string) func(*verdict.Evidence) string {
+	return func(*verdict.Evidence) string { return sentence }
+}
+
+// advises returns a remedy that is always the same.
+func advises(remedy string) func(*verdict.Decision) string {
+	return func(*verdict.Decision) string { return remedy }
+}
+
+// wordsFor returns the words for a cause. A cause that only a newer exporter knows is named after its label value.
+func wordsFor(cause verdict.Cause) causeWords {
+	if i := slices.IndexFunc(causes, func(w causeWords) bool { return w.cause == cause }); i >= 0 {
+		return causes[i]
+	}
+	return causeWords{cause, strings.ReplaceAll(string(cause), "_", " "), says(""), advises(checkConsumers)}
+}
+
+// Causes lists every cause.
+func Causes() []verdict.Cause {
+	list := make([]verdict.Cause, len(causes))
+	for i, w := range causes {
+		list[i] = w.cause
+	}
+	return list
+}
+
+// Cause returns the name of a cause for the status page and the check command. It is empty for NoCause.
+func Cause(c verdict.Cause) string { return wordsFor(c).name }
+
+func noMembersText(e *verdict.Evidence) string {
+	return sentences("It has stopped: it has no members.", noProgressText(e))
+}
+
+func stalledText(e *verdict.Evidence) string {
+	if !e.HasMembers {
+		return sentences("It has stopped committing"+whereText(e)+".", noProgressText(e))
+	}
+	return sentences("It has stalled"+whereText(e)+".", noProgressText(e))
+}
+
+func stalledRemedy(d *verdict.Decision) string {
+	if !d.Evidence.HasMembers {
+		return "Start its consumers, or find out why they do not commit."
+	}
+	return "Find out why its consumers do not commit."
+}
+
+func slowText(e *verdict.Evidence) string {
+	if where := whereText(e); where != "" {
+		return "It lags" + where + ". There it " + ratesClause(e.Rates)
+	}
+	return "It " + ratesClause(e.Rates)
+}
+
+func slowRemedy(d *verdict.Decision) string {
+	catchesUp := d.Evidence.Rates.CatchUp > 0
+	switch {
+	case catchesUp && d.Threat.NoLossExpected:
+		return "It needs nothing if that lasts."
+	case catchesUp:
+		return ""
+	case d.Evidence.AnotherConsumerHelps:
+		return "Speed up or add consumers."
+	}
+	return "Speed up its consumers. Adding one does not help, because they cannot share a partition."
+}
+
+func rebalancingText(e *verdict.Evidence) string {
+	if period, keepsLeaving := e.Period.Get(); keepsLeaving {
+		return "Its members have joined and left about once in " + human.Words(period) + " since " + minuteOf(e.Since) + "."
+	}
+	return "It is rebalancing."
+}
+
+func rebalancingRemedy(d *verdict.Decision) string {
+	if keepsLeaving := d.Evidence.Period.IsKnown(); keepsLeaving {
+		return "Find out why its members keep leaving. If it runs on a schedule, let each run read more."
+	}
+	return "Find out why its members keep joining or leaving."
+}
+
+func batchText(e *verdict.Evidence) string {
+	text := "It reads in batches"
+	if period, known := e.Period.Get(); known {
+		text = "It runs every " + strings.TrimPrefix(human.Words(roundPeriod(period)), "1 ")
+	}
+	if e.Rates.FallsBehind() {
+		return text + ", and " + ratesClause(e.Rates)
+	}
+	return text + "."
+}
+
+func batchRemedy(d *verdict.Decision) string {
+	switch {
+	case d.Evidence.Rates.FallsBehind():
+		return "Let each run read more, or run it more often."
+	case len(d.Threat.Lowered) > 0:
+		return "" // Its schedule suited the retention.
+	}
+	return "Run it sooner."
+}
+
+func staleOffsetsText(e *verdict.Evidence) string {
+	const text = "Its offsets are stale: the consumer has stopped, or their source is broken."
+	if e.Since <= 0 {
+		return text
+	}
+	return sentences(text, "They were last current at "+minuteOf(e.Since)+".")
+}
+
+func behindText(e *verdict.Evidence) string {
+	return sentences("It lags"+whereText(e)+", and its consumption rate is not known.", noProgressText(e), noCommitText(e))
+}
+
+func neverCommittedText(e *verdict.Evidence) string {
+	return "The group has never committed an offset on " + partitionsText(e.Partitions) + "."
+}
+
+func remainderRemedy(d *verdict.Decision) string {
+	if d.Alert == verdict.NotConsumed {
+		return "If the topic has no transactions, the consumer is stuck."
+	}
+	return checkConsumers
+}
+
+// whereText returns a clause such as " on partition 2, assigned to app-2 at 10.0.0.2", or "" if all partitions are concerned.
+func whereText(e *verdict.Evidence) string {
+	if len(e.Partitions) == 0 {
+		return ""
+	}
+	where := " on " + partitionsText(e.Partitions)
+	if len(e.Members) == 0 {
+		return where
+	}
+	names := make([]string, len(e.Members))
+	for i, m := range e.Members {
+		// A client can choose any name, so the name and the host are escaped and cut short.
+		names[i] = fmt.Sprintf("%.60s at %.45s", human.Escape(m.Name), human.Escape(m.Host))
+	}
+	slices.Sort(names)
+	return where + ", assigned to " + human.List(slices.Compact(names), maxNamedMembers)
+}
+
+// noProgressText says since when the group has made no progress, or returns "" if that is not known.
+func noProgressText(e *verdict.Evidence) string {
+	since, known := e.NoProgressSince.Get()
+	switch {
+	case !known:
+		return ""
+	case e.SinceFirstSeen:
+		return "It has made no progress since the exporter first saw it, at " + minuteOf(since) + "."
+	}
+	return "It has made no progress since " + minuteOf(since) + "."
+}
+
+// noCommitText says for how long a new exporter has seen no commit. It returns "" if that is only a moment.
+func noCommitText(e *verdict.Evidence) string {
+	commit := "commit"
+	if len(e.NoCommitOn) > 0 {
+		commit += " on " + partitionsText(e.NoCommitOn)
+	}
+	// The time is rounded down to a few fixed values, because each new message starts a new Prometheus series.
+	for _, minutes := range []model.Millis{10, 5, 2} {
+		if e.NoCommitFor >= minutes*minute {
+			return fmt.Sprintf("It has made no %s in the %d minutes since the exporter started.", commit, minutes)
+		}
+	}
+	return ""
+}

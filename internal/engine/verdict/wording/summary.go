@@ -1,0 +1,117 @@
+package wording
+
+import (
+	"cmp"
+	"strings"
+
+	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/model"
+)
+
+// Severity returns the name of a severity.
+func Severity(s verdict.Severity) string { return cmp.Or(string(s), "no alert") }
+
+// Risk returns the name of a risk. It is empty for NoRisk.
+func Risk(r verdict.Risk) string {
+	switch r {
+	case verdict.RetentionUsed:
+		return "large lag"
+	case verdict.Failover:
+		return "leader change"
+	default:
+		return strings.ReplaceAll(string(r), "_", " ")
+	}
+}
+
+// Loss returns the words that come before the time left. They are empty for NoLoss.
+func Loss(l verdict.Loss) string {
+	switch l {
+	case verdict.CertainLoss:
+		return "records lost"
+	case verdict.PossibleLoss:
+		return "records may be lost"
+	default:
+		return ""
+	}
+}
+
+// TimeLeft returns the time until a verdict's deadline. After a loss it is the time until the next one, and empty if
+// none is forecast. An alert without a deadline says what it is about, because "no loss expected" would contradict it.
+func TimeLeft(v *verdict.Verdict, loss verdict.Loss, now model.Instant) string {
+	if loss != verdict.NoLoss {
+		return nextLoss(v.Deadline.Or(model.Forever), now)
+	}
+	alertsWithoutDeadline := v.Severity != "" && v.Deadline == model.Known(model.Forever)
+	switch {
+	case !alertsWithoutDeadline || v.Risk == verdict.Lost:
+		return TimeUntil(v.Risk, v.Deadline, now)
+	case v.Risk == verdict.RetentionUsed:
+		return "far behind"
+	}
+	return "no deadline"
+}
+
+func nextLoss(deadline, now model.Instant) string {
+	switch {
+	case deadline == model.Forever:
+		return ""
+	case deadline <= now:
+		return "next loss at any moment"
+	}
+	return "next loss in " + human.Duration(deadline.Sub(now))
+}
+
+// TimeUntil returns the time until the deadline of a risk. If there is no such time, it returns words such as
+// "lost" or "unknown".
+func TimeUntil(r verdict.Risk, deadline model.Maybe[model.Instant], now model.Instant) string {
+	at, known := deadline.Get()
+	switch {
+	case r == verdict.Lost:
+		return "lost"
+	case !known:
+		return "unknown"
+	case at == model.Forever:
+		return "no loss expected"
+	case isDue(at, now):
+		return "due"
+	}
+	return human.Duration(at.Sub(now))
+}
+
+// Caption returns the words that follow the time left, such as "until retention deletes unread records". The deadline
+// must be a time, not model.Forever.
+func Caption(r verdict.Risk, deadline, now model.Instant) string {
+	event := "retention deletes unread records"
+	switch r {
+	case verdict.Losing:
+		event = "retention deletes more unread records"
+	case verdict.Skipped:
+		event = "retention deletes the records that it skipped"
+	case verdict.OffsetsExpire:
+		event = "its committed offsets expire"
+	case verdict.Tombstones:
+		event = "compaction may remove unread tombstones"
+	default:
+		// All other risks keep the first value of event, which says that retention deletes unread records.
+	}
+	if isDue(deadline, now) {
+		return "at any moment, " + event
+	}
+	return "until " + event
+}
+
+// isDue reports whether a deadline has passed, or is less than a second away.
+func isDue(deadline, now model.Instant) bool { return deadline.Sub(now) < 1000 }
+
+// Requirement returns the sentence for the status page that says whether a group must read a topic, and why. It returns "" if
+// nothing is configured.
+func Requirement(q verdict.Requirement) string {
+	return [...]string{
+		verdict.ByEvidence:          "",
+		verdict.RequiredByOverrides: "Required by the overrides file.",
+		verdict.ExemptByOverrides:   "Not required, says the overrides file.",
+		verdict.RequiredByPolicy:    "Required by the policy of protect.",
+		verdict.ExemptByName:        "Not required: it has the throw-away name of a Kafka tool, and no members.",
+	}[q]
+}

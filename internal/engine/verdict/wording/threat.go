@@ -1,0 +1,257 @@
+package wording
+
+import (
+	"kafka-retention-exporter/internal/engine/verdict"
+	"kafka-retention-exporter/internal/engine/verdict/threshold"
+	"kafka-retention-exporter/internal/human"
+	"kafka-retention-exporter/model"
+)
+
+const belowLogStartText = "Its committed offset is below the log start"
+
+// why returns the sentences on the records that are lost so far, and on the cause.
+func why(d *verdict.Decision) string {
+	lost := lostText(d.Threat.Lost)
+	switch d.Risk {
+	case verdict.Skipped:
+		return sentences(lost, jumpCauseText(d.Threat.Jump))
+	case verdict.Lost: // The group's present state follows under what.
+		return lost
+	default:
+		return sentences(lost, wordsFor(d.Cause).sentence(&d.Evidence), surgeText(d.Evidence.Surge))
+	}
+}
+
+// what returns the sentences that say what will happen to the group's records.
+func what(d *verdict.Decision) string {
+	t := &d.Threat
+	switch d.Risk {
+	case verdict.Retention:
+		return sentences(retentionText(t), expiryBesideText(t.Expiry), protectionText(t), uncommittedText(d))
+	case verdict.RetentionUsed:
+		return sentences(usedText(t), expiryBesideText(t.Expiry), protectionText(t), uncommittedText(d))
+	case verdict.Losing:
+		return losingText(t)
+	case verdict.Lost:
+		return pastLossText(d)
+	case verdict.Skipped:
+		return jumpText(d)
+	case verdict.OffsetsExpire, verdict.OffsetsExpired:
+		return sentences(expiryText(d), deletionBesideText(t))
+	case verdict.Tombstones:
+		return "Compaction may remove tombstones that it has not read (delete.retention.ms), and it would then keep deleted keys." +
+			" A higher delete.retention.ms does not keep the tombstones that are already compacted."
+	case verdict.Failover:
+		return "An in-sync replica has deleted records that it has not read, and a leader change would lose them."
+	case verdict.Unknown:
+		return missingText(d)
+	case verdict.NoRisk: // No decision has this risk.
+	}
+	return ""
+}
+
+func missingText(d *verdict.Decision) string {
+	reason := "(reason " + d.Threat.MissingReason + ")"
+	if d.Paging == verdict.PageIsOpen {
+		return "Its forecast cannot be updated " + reason + ", so its time left may be wrong."
+	}
+	return "It has no forecast " + reason + ", so retention could delete unread records without a page beforehand."
+}
+
+// retentionText says which limit will delete the group's unread records. It also mentions faulty producer timestamps.
+func retentionText(t *verdict.Threat) string {
+	subject := map[verdict.Premise]string{
+		verdict.NoPremise:    "Its unread records",
+		verdict.IfNoMarker:   "Its only unread offset, which may be a transaction marker,",
+		verdict.IfSurgeLasts: "If this traffic lasts, its unread records",
+		verdict.IfStopped:    "If it reads no more, its unread records",
+	}[t.Deletion.Premise]
+	text := subject + " " + will(t) + " be deleted by " + limitsText(t.Deletion) + "."
+	if fault := t.Deletion.TimestampFault; fault != "" {
+		text += " The producer's timestamps are " + string(fault) + "."
+	}
+	return text
+}
+
+// will returns the verb for a deletion. While protect has raised the retention, the text says what the original one would do.
+func will(t *verdict.Threat) string {
+	if t.Extended {
+		return "would"
+	}
+	return "will"
+}
+
+// limitsText names the retention limit that deletes the records, such as "retention.ms (6h)".
+func limitsText(d *verdict.Deletion) string {
+	if d.Original {
+		return "the original " + d.Limits.Names()
+	}
+	return d.Limits.Names()
+}
+
+// usedText says how much of the retention the lag has used. That share says nothing about a group below the log start.
+func usedText(t *verdict.Threat) string {
+	if t.BelowLogStart {
+		return belowLogStartText + "."
+	}
+	relation := "over "
+	if t.NearlyUsed {
+		relation = "nearly "
+	}
+	return "Its lag has used " + relation + percent(t.UsedThreshold) + " of " + limitsText(t.Deletion) + "."
+}
+
+// losingText describes a committed offset below the log start.
+func losingText(t *verdict.Threat) string {
+	if t.NoLossExpected {
+		return belowLogStartText + "."
+	}
+	return belowLogStartText + ", and " + limitsText(t.Deletion) + " will delete more of its unread records."
+}
+
+// uncommittedText names the partitions without an offset, unless the sentence on the cause has done so.
+func uncommittedText(d *verdict.Decision) string {
+	if len(d.Threat.Uncommitted) == 0 || d.Cause == verdict.NeverCommitted {
+		return ""
+	}
+	return "It has no committed offset on " + partitionsText(d.Threat.Uncommitted) + "."
+}
+
+// protectionText says until when a raised retention protects the group, or returns "" if none does.
+func protectionText(t *verdict.Threat) string {
+	until, protected := t.ProtectedUntil.Get()
+	if !protected {
+		return ""
+	}
+	return "It is protected until " + Timestamp(until) + " by a raised retention."
+}
+
+func loweredText(lowered []verdict.Lowering) (text string) {
+	for _, l := range lowered {
+		text = sentences(text, string(l.Key)+" was lowered from "+l.Key.Format(l.From)+" at "+minuteOf(l.At)+".")
+	}
+	return text
+}
+
+// expiryBesideText mentions committed offsets that expire before a deletion, or soon after it.
+func expiryBesideText(e verdict.Expiry) string {
+	const despiteRaise = ", and a higher retention does not prevent that."
+	switch {
+	case e.Order == verdict.ExpiresFirst && e.IsEstimate:
+		return "Its committed offsets may expire first" + despiteRaise
+	case e.Order == verdict.ExpiresFirst:
+		return "Its committed offsets expire first" + despiteRaise
+	case e.Order == verdict.ExpiresSoonAfter:
+		return "Its committed offsets also expire soon" + despiteRaise
+	}
+	return ""
+}
+
+// expiryText describes committed offsets that will expire or have expired.
+func expiryText(d *verdict.Decision) string {
+	e := d.Threat.Expiry
+	if e.Restored {
+		return "Its committed offsets expire (offsets.retention.minutes), and protect then commits them again."
+	}
+	if d.Risk == verdict.OffsetsExpired {
+		return "Its committed offsets have expired, so auto.offset.reset=earliest would read the whole log again."
+	}
+	expiry := "Its committed offsets " + expiryWords(e) + " (offsets.retention.minutes), whatever the topic's retention."
+	if d.Plan.Offsets == verdict.ResetOffsets {
+		return expiry // The advice to reset the offsets explains the effect.
+	}
+	skipped := "what is written until it starts"
+	if e.HasUnread {
+		skipped = "its unread records"
+	}
+	return expiry + " With auto.offset.reset=latest it will then skip " + skipped + "; with earliest it reads the whole log again."
+}
+
+// expiryWords returns the verb and the time of a coming expiry. An estimated expiry only "may" happen.
+func expiryWords(e verdict.Expiry) string {
+	from, isAhead := e.From.Get()
+	switch {
+	case !e.IsEstimate:
+		return "will expire"
+	case !isAhead:
+		return "may expire at any time"
+	}
+	return "may expire from " + minuteOf(from) + " on"
+}
+
+// deletionBesideText says that a group whose offsets expire is below the log start, or will soon lose unread records.
+func deletionBesideText(t *verdict.Threat) string {
+	switch {
+	case t.BelowLogStart:
+		return belowLogStartText + "."
+	case t.Deletion == nil:
+		return ""
+	}
+	return sentences("Its unread records "+will(t)+" also be deleted soon by "+limitsText(t.Deletion)+".", protectionText(t))
+}
+
+// lostText says how many offsets were deleted unread, and by what if that was not the retention. lost may be nil.
+func lostText(lost *verdict.LostRecords) string {
+	var text string
+	switch {
+	case lost == nil:
+		return ""
+	case lost.Offsets == 0:
+		text = "Records were deleted before it read them."
+	case lost.Offsets == 1:
+		text = "1 offset was deleted before it read it."
+	case lost.IsEstimate:
+		text = "About " + roughCount(lost.Offsets) + " offsets were deleted before it read them."
+	default:
+		text = human.Int(lost.Offsets) + " offsets were deleted before it read them."
+	}
+	switch {
+	case lost.Recreated:
+		return text + " The topic was deleted and created again."
+	case lost.WereNotDue:
+		return text + " They were not due yet, so look for a call of DeleteRecords or a changed config."
+	}
+	return text
+}
+
+// pastLossText says where a group stands that has lost records, and is not about to lose more.
+func pastLossText(d *verdict.Decision) string {
+	switch lost := d.Threat.Lost; {
+	case lost != nil && lost.Recreated:
+		return ""
+	case len(d.Threat.Uncommitted) > 0:
+		return uncommittedText(d)
+	}
+	return wordsFor(d.Cause).sentence(&d.Evidence)
+}
+
+func jumpCauseText(jump *verdict.Jump) string {
+	switch {
+	case jump.Unwatched:
+		return "It has reached the log end while the exporter could not watch it."
+	case jump.AfterExpiry:
+		return "Its committed offsets had reached their expiry, and it has jumped to the log end."
+	}
+	return "It has jumped to the log end."
+}
+
+// jumpText says that the group has either read or skipped the records that its offset has passed.
+func jumpText(d *verdict.Decision) string {
+	jump := d.Threat.Jump
+	stillReadable := ", which can still be read until retention deletes them."
+	if jump.Readable < jump.Skipped {
+		stillReadable = ", of which some can still be read until retention deletes them."
+	}
+	// The log end at the time of the jump is known only to within a poll.
+	rough := roughCount(jump.Skipped)
+	text := "It has either read or skipped about " + rough + singularIfOne(rough, " record", " records") + stillReadable +
+		" With auto.offset.reset=latest it has skipped them."
+	if jump.Unwatched {
+		text = "It has either caught up, or missed up to " + human.Count(jump.Deleted, "deleted offset") + " and skipped up to " +
+			human.Count(jump.Skipped, "record") + stillReadable + " If it missed any, its consumers have logged an offset reset."
+	}
+	if d.Alert == verdict.RecordsLost {
+		text += " This alert turns into a warning after " + human.Words(model.MillisOf(threshold.RecentLoss)) + "."
+	}
+	return text
+}
